@@ -1,4 +1,4 @@
-# Waggle's own tests: two tiers for every change, and the full tier and a search once a night.
+# Waggle's own tests: every regression test for each change, and campaigns once a night.
 # Tests that need the data folder beside the repository are listed as skipped.
 name: test
 on:
@@ -26,34 +26,7 @@ jobs:
           distribution: temurin
           java-version: 21
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: script/test
-      - run: script/test --extended
-  full:
-    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-    runs-on: ubuntu-latest
-    container: debian:12
-    timeout-minutes: 180
-    strategy:
-      fail-fast: false
-      matrix:
-        part: [lint, sanitized, builds, core, reports, card, card-table, postgresql, redis, mysql, mongodb, kafka,
-               designs, services, languages, junit, packaging]
-    steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
-      - uses: actions/checkout@v4
-        with:
-          fetch-depth: 0 # some tests use the files of earlier releases
-      - uses: actions/setup-java@v4 # Debian 12 has no JDK 21
-        with:
-          distribution: temurin
-          java-version: 21
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: script/test --full ${{ matrix.part }}
-      - if: always()
-        uses: actions/upload-artifact@v4
-        with:
-          name: ${{ matrix.part }}
-          path: build/test-results/full
+      - run: .ci/run
   search:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest

@@ -20,6 +20,7 @@ ROOT = Path(__file__).resolve().parents[2]
 PYTHON = shutil.which("/usr/bin/python3") or sys.executable  # the suites need Debian's packages
 CAPACITY_FAILURE_RATE = 0.2  # the accuracy that the manual states for `waggle capacity`
 SIGNIFICANCE = 0.01
+SKIPPED = 77  # the exit code
 SWARM_BATCH = 100
 FUZZ_SECONDS = 20
 DESIGN_FUZZ_SECONDS = 120
@@ -99,18 +100,49 @@ def run_logged(command: list[str], log: Path) -> int:
     return done.returncode
 
 
+def add_trial(findings: Findings, command: list[str], log: Path) -> None:
+    """A failure counts even if a part of the trial was skipped."""
+    code = run_logged(command, log)
+    if code in (0, SKIPPED) and log.with_suffix(".skips").exists():
+        findings.untested += 1
+        return
+    findings.tried += 1
+    if code != 0:
+        findings.failures.append(f"{shlex.join(command)}  # {log}")
+
+
 def trials(context: Context, command_for: Callable[[int], list[str]]) -> Findings:
     findings = Findings()
     for seed in context.seeds():
-        command, log = command_for(seed), context.out / f"{seed}.log"
-        code = run_logged(command, log)
-        if log.with_suffix(".skips").exists():
-            findings.untested += 1
-            continue
-        findings.tried += 1
-        if code != 0:
-            findings.failures.append(f"{shlex.join(command)}  # {log}")
+        add_trial(findings, command_for(seed), context.out / f"{seed}.log")
     return findings
+
+
+def pytest(context: Context, seed: int, *words: str) -> list[str]:
+    """`words` are variables, followed by pytest's arguments."""
+    variables = [f"WAGGLE={context.waggle}", f"WAGGLE_CAMPAIGN={seed}"]
+    variables += [word for word in words if word.startswith("WAGGLE_")]
+    arguments = [word for word in words if word not in variables]
+    return ["env", *variables, PYTHON, "-m", "pytest", "-m", "", "--timeout", "0", *arguments]
+
+
+def tests_in(context: Context, *arguments: str) -> list[str]:
+    """Their IDs, in a random order."""
+    command = pytest(context, 1, "--collect-only", "-q", *arguments)
+    tests = [
+        line for line in subprocess.check_output(command, text=True).split("\n") if "::" in line
+    ]
+    return random.sample(tests, len(tests))
+
+
+def each_of(context: Context, tests: list[str], *variables: str) -> Findings:
+    """In a variable, {seed} stands for the seed of the trial."""
+
+    def command(seed: int) -> list[str]:
+        settings = [variable.format(seed=seed) for variable in variables]
+        return pytest(context, seed, *settings, tests[seed % len(tests)])
+
+    return trials(context, command)
 
 
 def swarm(context: Context) -> Findings:
@@ -170,38 +202,21 @@ def false_alarms(context: Context) -> Findings:
 
 
 def card_table(context: Context) -> Findings:
-    lines = (ROOT / "tests/kit/table/cases.tsv").read_text().splitlines()
-    names = [line.split("\t")[0] for line in lines if not line.startswith("#")]
-    random.shuffle(names)
-
-    def command(seed: int) -> list[str]:
-        variables = [f"WAGGLE={context.waggle}", "WAGGLE_TEST_FULL=1", f"WAGGLE_TABLE_SEED={seed}"]
-        row = f"test_{names[seed % len(names)]}_"
-        return ["env", *variables, PYTHON, "tests/kit/table_suite.py", "-k", row]
-
-    return trials(context, command)
+    rows = tests_in(context, "tests/kit/table_suite.py::Table")
+    return each_of(context, rows, "WAGGLE_TABLE_SEED={seed}")
 
 
 def capacity(context: Context) -> Findings:
-    suite = [PYTHON, "tests/reports/capacity_property_suite.py", context.waggle, "none"]
-    findings = trials(context, lambda seed: ["env", f"WAGGLE_CAPACITY_SEEDS={seed}", *suite])
+    suite = "tests/reports/capacity_property_suite.py"
+    findings = each_of(context, [suite], "WAGGLE_CAPACITY_SEEDS={seed}")
     findings.expected_rate = CAPACITY_FAILURE_RATE
     return findings
 
 
 def designs(context: Context) -> Findings:
-    source = (ROOT / "tests/designs/designs.py").read_text()
-    table = source.split("\nDESIGNS = {")[1].split("\n}")[0]
-    names = re.findall(r'^    "(\w+)": ', table, re.M)
-    random.shuffle(names)
-
-    def command(seed: int) -> list[str]:
-        seconds = min(DESIGN_FUZZ_SECONDS, context.seconds)
-        variables = [f"WAGGLE_FUZZ_SEED={seed}", f"WAGGLE_FUZZ_TIME={seconds}s"]
-        suite = [PYTHON, "tests/designs/designs_fuzz_suite.py", context.waggle]
-        return ["env", *variables, *suite, f"{names[seed % len(names)]}_survives"]
-
-    return trials(context, command)
+    time_limit = f"WAGGLE_FUZZ_TIME={min(DESIGN_FUZZ_SECONDS, context.seconds)}s"
+    tests = tests_in(context, "tests/designs/designs_fuzz_suite.py")
+    return each_of(context, tests, "WAGGLE_FUZZ_SEED={seed}", time_limit)
 
 
 def add_batch(findings: Findings, size: int, log: Path) -> None:
@@ -232,22 +247,28 @@ def exporters(context: Context) -> Findings:
 
 
 def clients(context: Context) -> Findings:
-    source = (ROOT / "tests/tcp/reuse_suite.py").read_text()
-    defects = re.findall(r'^    "([A-Z_]+)": ', source, re.M)
-    choices = [("reuse", f"{defect.lower()}_has") for defect in defects]
-    choices += [("mongodb_card", "pymongo_passes"), ("mongodb_card", "reveal_these_defects")]
-    random.shuffle(choices)
+    return each_of(context, tests_in(context, "-m", "campaign", "tests/tcp", "tests/database"))
 
-    def command(seed: int) -> list[str]:
-        suite, case = choices[seed % len(choices)]
-        words = [PYTHON, f"tests/tcp/{suite}_suite.py", context.waggle, case]
-        return ["env", "WAGGLE_TEST_SEARCH=1", *words]
 
-    return trials(context, command)
+def repetitions(context: Context) -> Findings:
+    return each_of(context, tests_in(context, "-m", "campaign"))
+
+
+def sizes(context: Context) -> Findings:
+    files = [str(path) for path in Path("tests").rglob("*.py") if "CAMPAIGN" in path.read_text()]
+    suites = [name for name in files if name.endswith("_suite.py")]
+    return each_of(context, random.sample(suites, len(suites)))
+
+
+def real_servers(context: Context) -> Findings:
+    findings = Findings()
+    for name in ("s3rver", "versitygw", "opensearch"):
+        add_trial(findings, [PYTHON, "script/real-servers", name], context.out / f"{name}.log")
+    return findings
 
 
 def determinism(context: Context) -> Findings:
-    for preset in ("release", "asan-ubsan"):
+    for preset in ("release", "asan-ubsan", "dev"):
         subprocess.run(["script/build", preset, "waggle"], check=True)
     scenarios = sorted(map(str, Path("scenarios").rglob("*.yaml")))
     random.shuffle(scenarios)
@@ -255,7 +276,8 @@ def determinism(context: Context) -> Findings:
 
     def command(seed: int) -> list[str]:
         chosen = itertools.islice(remaining, SCENARIOS_PER_TRIAL)
-        options = ["--combined", "--warm-up", "1", "--seeds", f"{seed}..{seed}"]
+        options = ["--single-shortcuts", "--presets", "release,dev"] if seed % 2 else ["--combined"]
+        options += ["--warm-up", "1", "--seeds", f"{seed}..{seed}"]
         return [PYTHON, "script/determinism", *options, *chosen]
 
     return trials(context, command)
@@ -280,6 +302,9 @@ SEARCHES = {
     "designs": designs,
     "exporters": exporters,
     "clients": clients,
+    "repetitions": repetitions,
+    "sizes": sizes,
+    "real-servers": real_servers,
     "determinism": determinism,
     "analyzer": analyzer,
 }

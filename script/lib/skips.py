@@ -6,7 +6,6 @@ variable WAGGLE_SKIP_LOG names. The kinds are:
 
   data      a file or folder of ../shared is missing
   tool      a program or library is missing
-  tier      the test runs only with WAGGLE_TEST_FULL=1, or only in another build
   platform  the kernel or the permissions do not allow the test
   optional  a program is missing that nobody has to install, because it is not open source"""
 
@@ -16,7 +15,7 @@ import sys
 from collections import Counter
 from pathlib import Path
 
-KINDS = ("data", "tool", "tier", "platform", "optional")
+KINDS = ("data", "tool", "platform", "optional")
 SHARED = Path(__file__).resolve().parents[2].parent / "shared"
 # A plain clone cannot have other people's files.
 EXPECTS_DATA = "WAGGLE_REAL_DATA" in os.environ or SHARED.exists()
@@ -30,6 +29,14 @@ def record(kind: str, reason: str, test: str) -> None:
         line = "\t".join(" ".join(field.split()) for field in (kind, reason, test))
         with open(log, "ab", buffering=0) as file:
             file.write(f"{line}\n".encode())
+
+
+def record_reason(reason: str, test: str) -> None:
+    """A reason without a kind counts as `tool`, so that it cannot go unnoticed in CI."""
+    kind, _, phrase = reason.partition(": ")
+    if kind not in KINDS:
+        kind, phrase = "tool", reason
+    record(kind, phrase, test)
 
 
 def count(log: Path) -> Counter[tuple[str, str]]:

@@ -8,8 +8,4 @@ if(NOT WG_SANITIZE AND MICROHTTPD_FOUND)
   add_library(artifacts_leaky MODULE leaky.c)
   target_include_directories(artifacts_leaky PRIVATE ${PROJECT_SOURCE_DIR}/engine/include)
   wg_link_as_is(artifacts_leaky)
-  foreach(suite secrets portable)
-    wg_suite(artifacts_${suite} ${suite}_suite.py PART reports
-             ENVIRONMENT WAGGLE=${waggle} LEAKY=$<TARGET_FILE:artifacts_leaky>)
-  endforeach()
 endif()

@@ -4,14 +4,10 @@ import html
 import json
 import re
 import shutil
-import sys
-from pathlib import Path
 from xml.etree import ElementTree
 
+import pytest
 from project import FAILS, KILL, Project
-
-sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
-import cases  # type: ignore
 
 COMMAND = r"waggle (?:replay|run) tests/s.yaml --seed 1(?: --answers (?:'[^']*'|[\w/.]+))?"
 
@@ -30,10 +26,12 @@ class ReplayCommands(Project):
         again = self.result(run["replay"].removeprefix("waggle "), 1)
         self.assertEqual(again["violations"], run["violations"])
 
+    @pytest.mark.slow
     def test_a_program(self):
         self.scenario(self.program("raise OSError()"))
         self.check_all_formats("replay")
 
+    @pytest.mark.slow
     def test_shared_objects(self):
         for isolate in ("none", "process"):
             self.scenario(self.library(isolate=isolate), faults=KILL)
@@ -49,6 +47,7 @@ class ReplayCommands(Project):
             self.scenario({"id": "e", "type": kind, "sink": {"url": url}}, expect=FAILS)
             self.check_all_formats("replay")
 
+    @pytest.mark.slow
     def test_stored_results_do_not_depend_on_the_run_directory(self):
         self.scenario(self.program("raise OSError()"))
         sweep = "run tests/s.yaml --seed 1 -j 1 --shrink off"
@@ -80,6 +79,7 @@ class AnotherCheckout(Project):
         (self.top / "else/where").mkdir(parents=True)
         self.root = self.root.rename(self.top / "else/where/clone")
 
+    @pytest.mark.slow
     def test_replay_report_shrink_merge_and_resume(self):
         self.scenario(self.library(args={"password": "made-up-for-this-test"}), faults=KILL)
         run = self.run_it(1)
@@ -103,6 +103,7 @@ class AnotherCheckout(Project):
             1,
         )
 
+    @pytest.mark.slow
     def test_scenarios_of_the_plugin_commands(self):
         self.scenario(self.library())
         options = "-j 1 --leaks ignore"
@@ -118,6 +119,7 @@ class AnotherCheckout(Project):
                 self.assertIn(done.returncode, (0, 1), done.stderr)
                 self.assertIn(str(self.root / "build/leaky.so"), done.stderr)
 
+    @pytest.mark.slow
     def test_directory_and_contents(self):
         (self.root / "tests/stored").write_text("")
         self.scenario(self.program(sink={"contents": "cat stored"}))
@@ -125,12 +127,14 @@ class AnotherCheckout(Project):
         self.move_checkout()
         self.assertEqual(self.result("run out/scenarios/s.yaml --seed 1", 0)["hash"], run["hash"])
 
+    @pytest.mark.slow
     def test_exporters_from(self):
         self.scenario(**self.broker_file({}, "pass"))
         run = self.run_it(0)
         self.move_checkout()
         self.assertEqual(self.result("run out/scenarios/s.yaml --seed 1", 0)["hash"], run["hash"])
 
+    @pytest.mark.slow
     def test_absolute_paths_outside_the_project_stay(self):
         self.library()
         outside = str((self.root / "build/leaky.so").rename(self.top / "installed.so"))
@@ -138,7 +142,3 @@ class AnotherCheckout(Project):
         self.run_it(1)
         self.assertIn(json.dumps(outside), (self.root / "out/scenarios/s.yaml").read_text())
         self.waggle("replay out/scenarios/s.yaml --seed 1", 1)
-
-
-if __name__ == "__main__":
-    cases.main()

@@ -12,7 +12,9 @@ import unittest
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
-WAGGLE = Path(os.environ["WAGGLE"]).resolve()
+import built
+
+WAGGLE = built.WAGGLE
 PROGRAM = """import base64, json, os, sys, time, urllib.parse, urllib.request
 for line in sys.stdin:
     call = json.loads(line)
@@ -88,7 +90,9 @@ class Project(unittest.TestCase):
 
     def library(self, **keys):
         (self.root / "build").mkdir(exist_ok=True)
-        shutil.copy(os.environ["LEAKY"], self.root / "build/leaky.so")
+        shutil.copy(
+            built.file("tests/artifacts/libartifacts_leaky.so"), self.root / "build/leaky.so"
+        )
         return {"id": "x", "path": "../build/leaky.so", **keys}
 
     def broker_file(self, args, on_open):

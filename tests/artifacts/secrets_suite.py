@@ -3,13 +3,9 @@
 import base64
 import json
 import re
-import sys
-from pathlib import Path
 
+import pytest
 from project import FAILS, INCIDENTS, KILL, Project
-
-sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
-import cases  # type: ignore
 
 # Every marker contains this word, which no encoding but Base64 changes.
 WORD = "mrk7"
@@ -53,6 +49,7 @@ class Secrets(Project):
     def seen(self):
         return json.loads((self.root / "tests/seen").read_text())
 
+    @pytest.mark.slow
     def test_every_route_to_a_program(self):
         self.env |= {name: marker(name) for name in ("ARG", "VAR", "WORD", "SH", "DB_PASSWORD")}
         self.env |= {"ODD": AWKWARD, "URL": f"db://me:{marker('in-url')}@host"}
@@ -97,6 +94,7 @@ class Secrets(Project):
         self.waggle("report out -o later.html", 0)
         self.assert_clean()
 
+    @pytest.mark.slow
     def test_a_crash_a_hang_and_a_protocol_violation(self):
         self.env["PASS"] = marker("long" * 30)
         value = "os.environ['DB']"
@@ -112,6 +110,7 @@ class Secrets(Project):
                 self.assertEqual(run["violations"][0]["invariant"], invariant)
                 self.assert_clean()
 
+    @pytest.mark.slow
     def test_a_shared_object_is_replayed_and_shrunk(self):
         self.env["ARG"] = AWKWARD
         args = {"a": "${env.ARG}", "apiKey": marker("literal")}
@@ -128,6 +127,7 @@ class Secrets(Project):
         self.assertNotIn("not available", self.printed)
         self.assert_clean()
 
+    @pytest.mark.slow
     def test_rejected_args_and_the_plugin_commands(self):
         self.scenario(self.library(args={"password": marker("a"), "mode": "reject"}))
         self.assertIn("****", self.waggle("run tests/s.yaml --seed 1", 2).stderr)
@@ -147,6 +147,7 @@ class Secrets(Project):
         self.assertIn("*" * len(marker("b")), self.waggle(command, 0).stderr)
         self.assert_clean()
 
+    @pytest.mark.slow
     def test_the_file_of_exporters_from(self):
         self.env["FROM_ENV"] = marker("placeholder")
         args = {"connect": {"password": marker("file")}, "token": "${FROM_ENV}"}
@@ -171,6 +172,7 @@ class Secrets(Project):
             self.assertIn("****", self.waggle("check tests/s.yaml", 2).stderr)
         self.assert_clean()
 
+    @pytest.mark.slow
     def test_a_server_gets_the_secret_and_echoes_it(self):
         def echo(request):
             quoted = json.dumps([request.path, str(request.headers), AWKWARD])
@@ -203,6 +205,7 @@ class Secrets(Project):
         self.assertEqual({r.headers["Authorization"] for r in requests}, {"Basic " + basic})
         self.assert_clean()
 
+    @pytest.mark.slow
     def test_a_simulated_service_gets_the_secret(self):
         self.env["T"] = marker("token")
         send = (
@@ -223,6 +226,7 @@ class Secrets(Project):
 
 
 class Behaviour(Project):
+    @pytest.mark.slow
     def test_common_words_change_no_result(self):
         words = ["true", "call", "result", "position", "exporter", "failed", "hash", "1", "ok"]
         self.env |= {f"W{i}": word for i, word in enumerate(words)}
@@ -246,6 +250,7 @@ class Behaviour(Project):
         self.assertTrue(requests)
         self.assertEqual([r.path for r in requests if b'"lifecycle"' in r.body], [])
 
+    @pytest.mark.slow
     def test_headers_expand_only_variables_of_their_exporter(self):
         url, requests = self.server()
         self.env |= {"OWN": marker("own"), "OTHER": marker("other")}
@@ -262,6 +267,7 @@ class Behaviour(Project):
         sent = {request.headers["X-A"] for request in requests}
         self.assertEqual(sent, {marker("own") + " ${env.OTHER} ${env.UNSET}"})
 
+    @pytest.mark.slow
     def test_settings_load_and_a_missing_variable_is_named(self):
         url, _ = self.server()
         self.scenario(
@@ -270,6 +276,7 @@ class Behaviour(Project):
         self.waggle("check tests/s.yaml", 0)
         self.assertIn("variable P is not set", self.waggle("run tests/s.yaml --seed 1", 0).stderr)
 
+    @pytest.mark.slow
     def test_a_reference_to_a_missing_variable_stays(self):
         keep = "json.dump([args['a'], sys.argv[1]], open('seen', 'w'))"
         self.scenario(self.program(keep, words=["${env.B}"], args={"a": "${env.A}"}))
@@ -286,12 +293,14 @@ class Behaviour(Project):
             self.assertIn('printed {"password":"****', done.stdout + done.stderr)
             self.assertNotIn("smith", done.stdout + done.stderr)
 
+    @pytest.mark.slow
     def test_the_name_of_a_field_is_not_a_secret(self):
         given = "build/leaky.so --args 'partitionKey: processInstanceKey'"
         self.library()
         self.waggle(f"plugin test {given} -j 1 --only steady --leaks ignore --out out", 1)
         self.assertIn("processInstanceKey", (self.root / "out/target.yaml").read_text())
 
+    @pytest.mark.slow
     def test_a_kept_scenario_without_its_original(self):
         self.scenario(self.library(args={"password": marker("a")}), faults=KILL)
         run = self.run_it(1)
@@ -330,7 +339,3 @@ class Redirects(Project):
         self.assertTrue(first)
         self.assertEqual([r.body for r in moved], [r.body for r in first])
         self.assertEqual({r.headers["Authorization"] for r in moved}, {None})
-
-
-if __name__ == "__main__":
-    cases.main()

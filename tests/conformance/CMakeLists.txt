@@ -18,7 +18,7 @@ target_include_directories(fixture_context PRIVATE ${PROJECT_SOURCE_DIR}/engine/
 set_target_properties(fixture_context PROPERTIES
                       LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/fixtures
                       INTERPROCEDURAL_OPTIMIZATION OFF)
-# Two builds of one exporter, for the upgrades of tests/integration/operations.py.
+# Two builds of one exporter, for the upgrades of tests/cluster/operations_suite.py.
 foreach(format one two)
   add_library(fixture_format_${format} MODULE fixtures/format.c)
   target_include_directories(fixture_format_${format} PRIVATE ${PROJECT_SOURCE_DIR}/engine/include)
@@ -42,7 +42,3 @@ wg_test(conf_port SOURCES test_port.c ${PROJECT_SOURCE_DIR}/tests/unit/exporting
 target_compile_definitions(test_conf_port PRIVATE
                            FIXTURE_DIR="${CMAKE_CURRENT_BINARY_DIR}/fixtures")
 add_dependencies(test_conf_port fixture_context fixture_recorder)
-
-# rows.txt and promises.txt name tests that exist.
-wg_suite(named_tests named_tests.py ${PROJECT_SOURCE_DIR} PART lint)
-wg_suite(named_tests_self_test named_tests.py --self-test PART lint)

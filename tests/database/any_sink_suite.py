@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Sinks without `sink.database` in the scenario: `sink.rows`, and the option `--database`."""
 
 import json
@@ -7,11 +6,13 @@ import shlex
 import sys
 from pathlib import Path
 
+import pytest
+
 HERE = Path(__file__).resolve().parent
-sys.path.append(str(HERE.parent / "tcp"))
 from tcp_runs import NAMES, Run, harness, scenario, sink_servers  # type: ignore  # noqa: E402
 
-case = harness.case
+pytestmark = pytest.mark.slow
+
 TABLES = """CREATE TABLE exporter_position (partition_id int PRIMARY KEY, position bigint);
 CREATE TABLE jobs (key bigint PRIMARY KEY, process_instance_key bigint,
     element_instance_key bigint, state text, worker text, assignee text, trace text)"""
@@ -34,8 +35,7 @@ def exporter(sink=None, **args):
     }
 
 
-@case
-def listed_rows_get_the_model():
+def test_listed_rows_get_the_model():
     done = Run(exporter(), options=["--repeat", 0]).passes()
     for part in "jobs: one row for each JOB key", "assignee always null; trace generated":
         assert part in "".join(done.result["sink_model"]), done.result["sink_model"]
@@ -44,8 +44,7 @@ def listed_rows_get_the_model():
     wrong.replays()
 
 
-@case
-def a_database_option_gives_a_scenario_its_sink():
+def test_a_database_option_gives_a_scenario_its_sink():
     entry = exporter()
     url = entry["args"]["url"].replace("${sink.host}:${sink.port}", entry.pop("sink")["proxy"])
     path = scenario(entry)
@@ -58,8 +57,7 @@ def a_database_option_gives_a_scenario_its_sink():
         assert again.returncode == 1 and "sink-state" in again.stdout, again
 
 
-@case
-def a_scenario_says_if_its_assertions_did_not_run():
+def test_a_scenario_says_if_its_assertions_did_not_run():
     target = scenario(exporter({"assert": "true"}))
     cluster = harness.ONE_BROKER | {"skipRecords": [1]}
     own = harness.scenario({"id": "mine"}, cluster=cluster, seeds={"demo": 1}, verify="brief")
@@ -67,8 +65,7 @@ def a_scenario_says_if_its_assertions_did_not_run():
     assert "1 of 1 seeds checked, without assertions" in card, card
 
 
-@case
-def a_wrong_listing_is_an_error_and_blames_no_exporter():
+def test_a_wrong_listing_is_an_error_and_blames_no_exporter():
     row = {"table": "jobs", "row": {"id": "x"}}
     lines = [
         ([1], "line 1 of sink.rows"),
@@ -84,8 +81,7 @@ def a_wrong_listing_is_an_error_and_blames_no_exporter():
         assert not done.violations, done
 
 
-@case
-def rows_of_a_server_need_its_address_and_a_way_to_empty_them():
+def test_rows_of_a_server_need_its_address_and_a_way_to_empty_them():
     for sink, why in [
         ({"clear": None}, "`rows` needs `clear`"),
         ({"proxy": None}, "`${sink.port}` needs `proxy`"),
@@ -94,7 +90,3 @@ def rows_of_a_server_need_its_address_and_a_way_to_empty_them():
     ]:
         done = harness.execute(harness.WAGGLE, "check", scenario(exporter(sink)))
         assert done.returncode == 2 and why in done.stderr, done
-
-
-if __name__ == "__main__":
-    harness.main()

@@ -1,11 +1,10 @@
-#!/usr/bin/env python3
 """On recorded observations: an exporter is blamed for a cause, never for a resemblance."""
 
+import pytest
 import yaml
 from model_suite import KILL
 from observed import Run, exporter, harness, notes, violates
 
-case = harness.case
 TIME = "to_timestamp({timestamp} / 1000.0) AT TIME ZONE 'UTC'"
 OWN_INSTANCE = "SELECT id FROM instance WHERE key = {processInstanceKey}"
 DEPLOYS = {"brokers": 1, "replicationFactor": 1, "version": "8.8", "deployments": "distributed"}
@@ -51,8 +50,7 @@ def orm(number="version", parent=OWN_INSTANCE, **args):
     return tables(schema, on, **args)
 
 
-@case
-def rows_are_matched_by_their_natural_key():
+def test_rows_are_matched_by_their_natural_key():
     schema = "CREATE TABLE kinds (id bigint PRIMARY KEY, name text UNIQUE)"
     insert = "INSERT INTO kinds VALUES ({id}, {bpmnProcessId}) ON CONFLICT DO NOTHING"
     on = {"PROCESS": insert, "INCIDENT": insert.replace("bpmnProcessId", "errorType")}
@@ -62,50 +60,45 @@ def rows_are_matched_by_their_natural_key():
     assert "left out: kinds.id" in str(done.result["not_checked"]), done.result
 
 
-@case
-def a_version_needs_no_option_but_a_count_of_events_may_not_double():
+def test_a_version_needs_no_option_but_a_count_of_events_may_not_double():
     done = Run(orm(forgets=True), KILL).passes()
     assert "version is a version" in done.result["sink_model"], done.result
     violates(Run(orm("events", forgets=True), KILL), "lines-missing", "events is", column="events")
 
 
-@case
-def a_name_alone_makes_no_version():
+def test_a_name_alone_makes_no_version():
     schema = "CREATE TABLE job (key bigint PRIMARY KEY, version int)"
     count = "ON CONFLICT (key) DO UPDATE SET version = job.version + 1"
     on = {"JOB": "INSERT INTO job VALUES ({key}, 1) " + count}
     violates(Run(tables(schema, on, forgets=True), KILL), "lines-missing", "version is")
 
 
-@case
-def a_number_that_counts_writes_is_a_version_whatever_its_name():
+def test_a_number_that_counts_writes_is_a_version_whatever_its_name():
     done = Run(orm("stamp", merges=True, forgets=True), KILL, contract="batchEnds").passes()
     assert "`stamp` differs between" in str(notes(done, "sink-prediction")), done.result
 
 
-@case
-def a_flag_that_depends_on_batches_is_no_version():
+def test_a_flag_that_depends_on_batches_is_no_version():
     schema = "CREATE TABLE job (key bigint PRIMARY KEY, done int)"
     on = {"JOB": "INSERT INTO job VALUES ({key}, 0) ON CONFLICT (key) DO UPDATE SET done = 1"}
     done = Run(tables(schema, on, merges=True), contract="batchEnds")
     violates(done, "batch-ends", "done is 1", table="job")
 
 
-@case
-def a_foreign_key_stands_for_its_parent():
+def test_a_foreign_key_stands_for_its_parent():
     is_quiet(Run(orm(), **WAITING))
     done = Run(orm(parent="SELECT max(id) FROM instance"), **WAITING)
     violates(done, "wrong-parent", "another process instance", table="job")
 
 
-@case
-def a_foreign_key_may_refer_to_an_earlier_instance():
+@pytest.mark.slow
+def test_a_foreign_key_may_refer_to_an_earlier_instance():
     earlier = "SELECT id FROM instance WHERE key < {processInstanceKey} ORDER BY key DESC LIMIT 1"
     Run(orm(parent=earlier), **WAITING).passes()
 
 
-@case
-def a_number_may_be_a_part_of_the_key_of_a_parent():
+@pytest.mark.slow
+def test_a_number_may_be_a_part_of_the_key_of_a_parent():
     schema = (
         "CREATE TABLE process (id serial PRIMARY KEY, name text, v int, UNIQUE (name, v));"
         "CREATE TABLE job (key bigint PRIMARY KEY, process_id int REFERENCES process)"
@@ -121,15 +114,15 @@ def a_number_may_be_a_part_of_the_key_of_a_parent():
     violates(done, "lines-missing", "without faults", column="process_id->v")
 
 
-@case
-def a_deletion_without_the_name_of_its_file_erases_nothing():
+@pytest.mark.slow
+def test_a_deletion_without_the_name_of_its_file_erases_nothing():
     schema = "CREATE TABLE process (key bigint PRIMARY KEY, file text)"
     upsert = "VALUES ({key}, {resourceName}) ON CONFLICT (key) DO UPDATE SET file = excluded.file"
     Run(tables(schema, {"PROCESS": f"INSERT INTO process {upsert}"}), **history("events")).passes()
 
 
-@case
-def a_definition_without_instances_has_no_counts():
+@pytest.mark.slow
+def test_a_definition_without_instances_has_no_counts():
     schema = "CREATE TABLE tally (definition bigint PRIMARY KEY, n int)"
     count = "INSERT INTO tally VALUES ({processDefinitionKey}, 1) ON CONFLICT (definition) DO "
     on = {"INSTANCE.ELEMENT_ACTIVATED": count + "UPDATE SET n = tally.n + 1"}
@@ -145,28 +138,25 @@ def variables(key, update="value = excluded.value", where="true", on=None, **sin
     return tables(schema, {"VARIABLE": upsert, **(on or {})}, sink)
 
 
-@case
-def two_variables_may_not_share_a_row():
+@pytest.mark.slow
+def test_two_variables_may_not_share_a_row():
     done = Run(variables("instance, name"), **history("calls"))
     violates(done, "shared-row", "one row", table="variables", column="value", field="VARIABLE.key")
     Run(variables("instance, name", selectsBy=["VARIABLE.key"]), **history("calls")).passes()
     is_quiet(Run(variables("scope, name"), **history("calls")))
 
 
-@case
-def an_aggregate_is_no_shared_row():
+def test_an_aggregate_is_no_shared_row():
     counts = "value = excluded.value, n = variables.n + 1"
     Run(variables("instance, name", counts), **history("calls")).passes()
 
 
-@case
-def a_filter_by_scope_is_no_shared_row():
+def test_a_filter_by_scope_is_no_shared_row():
     mine = variables("instance, name", where="{scopeKey} = {processInstanceKey}")
     Run(mine, **history("calls")).passes()
 
 
-@case
-def a_migration_may_not_erase_a_value():
+def test_a_migration_may_not_erase_a_value():
     done = Run(variables("scope, name"), **history("migration"))
     violates(done, "erased-value", "MIGRATED", table="variables", column="value")
     assert done.result["violations"][0]["field"] == "value.value"
@@ -174,8 +164,7 @@ def a_migration_may_not_erase_a_value():
     is_quiet(Run(variables("scope, name", on={"VARIABLE.MIGRATED": ""}), **history("migration")))
 
 
-@case
-def an_update_that_changes_nothing_is_a_warning():
+def test_an_update_that_changes_nothing_is_a_warning():
     done = Run(variables("scope, name", "n = 1"), **history("purchase")).passes()
     assert "keeps its old value" in str(notes(done, "sink-prediction")), done.result
 
@@ -190,21 +179,18 @@ def on_day(today, expression):
     return Run(job_with(expression), contract="sampleLog", variables={"WAGGLE_TODAY": today})
 
 
-@case
-def a_function_that_equals_the_date_only_today_is_no_copy():
+def test_a_function_that_equals_the_date_only_today_is_no_copy():
     is_quiet(on_day("2026-12-01T12:00:00Z", f"date_trunc('month', {TIME})::date"))
     is_quiet(on_day("2026-12-16T05:00:00Z", f"({TIME})::date - 1"))
 
 
-@case
-def a_clock_with_twelve_hours_fails_at_any_hour():
+def test_a_clock_with_twelve_hours_fails_at_any_hour():
     for hour in ("09", "15"):
         done = on_day(f"2026-12-16T{hour}:00:00Z", f"to_char({TIME}, 'YYYY-MM-DD HH:MI:SS')")
         violates(done, "wrong-copy", "copies timestamp")
 
 
-@case
-def a_count_that_equals_a_field_by_chance_is_only_a_warning():
+def test_a_count_that_equals_a_field_by_chance_is_only_a_warning():
     schema = "CREATE TABLE job (key bigint PRIMARY KEY, retries int);CREATE TABLE open (key bigint)"
     on = {
         "JOB.CREATED": "INSERT INTO job SELECT {key}, 3 * (count(*) < 2)::int FROM open "
@@ -215,8 +201,7 @@ def a_count_that_equals_a_field_by_chance_is_only_a_warning():
     assert "copies value.retries" in str(notes(done, "sink-prediction")), done.result
 
 
-@case
-def an_exhausted_budget_is_reported():
+def test_an_exhausted_budget_is_reported():
     columns = [f"c{number}" for number in range(5)]
     schema = f"CREATE TABLE job (key bigint PRIMARY KEY, {' text, '.join(columns)} text)"
     hidden = ", CASE WHEN {type} = 'secret' THEN '***' ELSE {elementId} END" * len(columns)
@@ -224,7 +209,3 @@ def an_exhausted_budget_is_reported():
     rewrite = [{"change": "text", "name": "work", "json": '"secret"'}]
     done = Run(tables(schema, on), rewrite=rewrite).passes()
     assert "only 4 experiments" in str(notes(done, "sink-experiments")), done.result
-
-
-if __name__ == "__main__":
-    harness.main()

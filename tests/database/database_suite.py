@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """`sink.database` against a PostgreSQL and a Redis that hold other data."""
 
 import contextlib
@@ -13,11 +12,12 @@ import sys
 import time
 from pathlib import Path
 
+import built
+import pytest
+
 HERE = Path(__file__).resolve().parent
-sys.path.append(str(HERE.parent / "tcp"))
 from tcp_runs import Run, harness, scenario, sink_servers  # type: ignore  # noqa: E402
 
-case = harness.case
 COMMAND = [sys.executable, "-BS", str(HERE / "to_database.py")]
 KILL = {"at": "3s", "fault": "broker.kill", "target": "all", "for": "1s"}
 NEW = {"cluster": {"brokers": 1, "replicationFactor": 1, "version": "8.10"}}
@@ -118,8 +118,8 @@ class Redis:
 postgres, redis = functools.cache(Postgres), functools.cache(Redis)
 
 
-@case
-def postgres_gets_a_copy_while_others_are_connected():
+@pytest.mark.slow
+def test_postgres_gets_a_copy_while_others_are_connected():
     with postgres().visitor():
         done = verified(Run(exporter(postgres().url), KILL, contract="purge", **NEW))
     assert done.count("sink.documentsCompared") > 0 and done.count("exporter.purgesChecked") == 1
@@ -136,8 +136,8 @@ def postgres_gets_a_copy_while_others_are_connected():
     assert postgres().is_as_before()
 
 
-@case
-def the_copy_lacks_only_the_earlier_export():
+@pytest.mark.slow
+def test_the_copy_lacks_only_the_earlier_export():
     out = harness.new_folder() / "dump"
     dump = f"{shlex.join(postgres().dump_command('NAME'))} > {shlex.quote(str(out))}"
     with postgres().visitor():
@@ -148,16 +148,16 @@ def the_copy_lacks_only_the_earlier_export():
     assert statements(out.read_text()) == [x for x in postgres().original if x not in exported]
 
 
-@case
-def redis_gets_an_unused_database_whatever_the_exporter_selects():
+@pytest.mark.slow
+def test_redis_gets_an_unused_database_whatever_the_exporter_selects():
     mine = exporter(redis().url, first=["SELECT", "15"])
     done = verified(run(mine, KILL, contract="purge", **NEW))  # the purge is a FLUSHALL
     assert done.count("sink.documentsCompared") > 0 and done.count("exporter.purgesChecked") == 1
     assert redis().is_as_before()
 
 
-@case
-def redis_a_forgotten_select_fails_after_a_fault():
+@pytest.mark.slow
+def test_redis_a_forgotten_select_fails_after_a_fault():
     reset = {"after": {"event": "db.commit", "nth": 2}, "fault": "db.shutdown", "times": 1}
     verified(run(exporter(redis().url, first=["SELECT", "3"]), reset))
     forgetful = exporter(redis().url, first=["SELECT", "3"], defect="first-once")
@@ -165,40 +165,40 @@ def redis_a_forgotten_select_fails_after_a_fault():
     assert redis().is_as_before()
 
 
-@case
-def fuzzing_leaves_other_data_alone():
+@pytest.mark.slow
+def test_fuzzing_leaves_other_data_alone():
     path = scenario(exporter(postgres().url))
     for words in (("plugin", "fuzz", path, "--runs", 3), ("swarm", path, "--seeds", 2)):
         harness.must(harness.WAGGLE, *words, "--out", harness.new_folder() / "out")
         assert postgres().is_as_before()
 
 
-@case
-def records_from_while_it_was_disabled_are_not_required_after_later_ones():
+@pytest.mark.slow
+def test_records_from_while_it_was_disabled_are_not_required_after_later_ones():
     """The power loss undoes the disabling, and the position table drops them as duplicates."""
     disable = {"at": "2s", "fault": "exporter.disable", "exporter": "mine", "for": "2s"}
     power = {"at": "8s", "fault": "cluster.powerLoss", "for": "1s"}
     run(exporter(postgres().url, replays=False), disable, power).passes()
 
 
-@case
-def a_lost_record_is_found_and_replayed_without_the_server():
+@pytest.mark.slow
+def test_a_lost_record_is_found_and_replayed_without_the_server():
     for server in (postgres(), redis()):
         mine = exporter("${env.DATABASE}", defect="loses-one")
         done = run(mine, KILL, variables={"DATABASE": server.url})
         done.finds("ack-soundness").replays()
 
 
-@case
-def records_that_are_shed_from_a_backlog_are_no_filter():
+@pytest.mark.slow
+def test_records_that_are_shed_from_a_backlog_are_no_filter():
     mine = exporter(postgres().url, defect="sheds-variables", batch=1000)
     outage = {"after": {"event": "exporter.export", "nth": 1}, "fault": "sink.down", "for": "8s"}
     load = [{"process": "one-task", "rate": "2/s", "until": "4s", "variables": "9B"}]
     run(mine, outage, workload=load, verify="brief").finds("ack-soundness")
 
 
-@case
-def projections_are_compared_but_not_taken_for_records():
+@pytest.mark.slow
+def test_projections_are_compared_but_not_taken_for_records():
     for layout in ("latest", "counts"):
         done = verified(run(exporter(postgres().url, layout=layout), KILL))
         assert f"{layout}: " in done.errors and "each record" not in done.errors, done.errors
@@ -207,8 +207,7 @@ def projections_are_compared_but_not_taken_for_records():
     assert "no table has a row for each" in card.stdout, card.stdout + card.stderr
 
 
-@case
-def an_exporter_that_misses_the_proxy_exports_nothing():
+def test_an_exporter_that_misses_the_proxy_exports_nothing():
     for server in (postgres(), redis()):
         direct = exporter(server.url) | {"args": {"url": server.url}}
         run(direct).refuses(2, "nothing leads it to the run's database", "${sink.port}")
@@ -219,20 +218,20 @@ def an_exporter_that_misses_the_proxy_exports_nothing():
         assert server.is_as_before()
 
 
-@case
-def a_reference_run_cannot_miss_the_proxy_either():
+@pytest.mark.slow
+def test_a_reference_run_cannot_miss_the_proxy_either():
     later = {"url": redis().url, "run": "${run.id}", "file": str(harness.new_folder() / "run")}
     done = run(exporter(redis().url, later=later), KILL)
     assert "tried to connect to the server directly" in done.errors + json.dumps(done.result), done
     assert redis().is_as_before()
 
 
-@case
-def without_tracing_nothing_runs_without_consent():
+@pytest.mark.slow
+def test_without_tracing_nothing_runs_without_consent():
     mine = exporter(redis().url, {"fileTracing": "off"})
     run(mine).refuses(2, "without tracing", "sink.disposable")
     done = harness.execute(
-        os.environ["WITHOUT_PTRACE"],
+        str(built.file("tests/file-faults/without_ptrace")),
         *(harness.WAGGLE, "run", scenario(exporter(redis().url)), "--out", harness.new_folder()),
         variables={"LSAN_OPTIONS": "detect_leaks=0"},  # that check needs ptrace
     )
@@ -240,24 +239,24 @@ def without_tracing_nothing_runs_without_consent():
     assert redis().is_as_before()
 
 
-@case
-def a_redis_user_who_may_not_select_writes_nothing():
+@pytest.mark.slow
+def test_a_redis_user_who_may_not_select_writes_nothing():
     redis().server.query("ACL", "SETUSER", "limited", "on", ">secret", "~*", "+@all", "-select")
     mine = exporter(redis().url, first=["AUTH", "limited", "secret"])
     run(mine).refuses(2, "does not log in with the user that the URL names")
     assert redis().is_as_before()
 
 
-@case
-def the_proxy_replaces_the_database_that_the_exporter_names():
+@pytest.mark.slow
+def test_the_proxy_replaces_the_database_that_the_exporter_names():
     mine = exporter(postgres().url)
     mine["args"] = {"url": "postgresql://${sink.user}@${sink.host}:${sink.port}/shop"}
     verified(run(mine))
     assert postgres().is_as_before()
 
 
-@case
-def only_an_exporter_that_requests_replays_must_repair_a_rewind():
+@pytest.mark.slow
+def test_only_an_exporter_that_requests_replays_must_repair_a_rewind():
     options = ["--only", "db-rewind", "--shrink", "off"]
     for server in (postgres(), redis()):
         plain = {"replays": False}
@@ -272,8 +271,8 @@ def only_an_exporter_that_requests_replays_must_repair_a_rewind():
     assert [(one["invariant"], one["blame"]) for one in done.violations] == [("sink-loss", "sink")]
 
 
-@case
-def mistakes_are_explained():
+@pytest.mark.slow
+def test_mistakes_are_explained():
     with socket.socket() as closed:
         closed.bind((sink_servers.HOST, 0))
         nowhere = f"redis://{sink_servers.HOST}:{closed.getsockname()[1]}"
@@ -283,8 +282,8 @@ def mistakes_are_explained():
     run(exporter("localhost:5432")).refuses(2, "must start with postgresql://")
 
 
-@case
-def without_a_database_of_its_own_a_run_needs_consent():
+@pytest.mark.slow
+def test_without_a_database_of_its_own_a_run_needs_consent():
     postgres().server.query("CREATE ROLE modest LOGIN")
     postgres().server.query("CREATE DATABASE scratch OWNER modest")
     url = f"postgresql://modest@{postgres().server.address}/scratch"
@@ -297,8 +296,8 @@ def without_a_database_of_its_own_a_run_needs_consent():
     assert postgres().sql("TABLE schema_migrations; TABLE old", "scratch") == "1\n"
 
 
-@case
-def an_object_that_cannot_be_recreated_needs_the_template():
+@pytest.mark.slow
+def test_an_object_that_cannot_be_recreated_needs_the_template():
     postgres().server.query("CREATE DATABASE exotic")
     postgres().sql("CREATE AGGREGATE total (int) (sfunc = int4pl, stype = int)", "exotic")
     check = shlex.join([*postgres().psql("NAME"), "SELECT total(1)"])
@@ -310,8 +309,8 @@ def an_object_that_cannot_be_recreated_needs_the_template():
     assert not postgres().created()
 
 
-@case
-def credentials_appear_nowhere():
+@pytest.mark.slow
+def test_credentials_appear_nowhere():
     server = redis().server
     server.query("ACL", "SETUSER", "default", f">{PASSWORD}")
     try:
@@ -345,8 +344,8 @@ def stuck_waggle(server):
             process.terminate()
 
 
-@case
-def orphans_are_removed_and_the_databases_of_others_stay():
+@pytest.mark.slow
+def test_orphans_are_removed_and_the_databases_of_others_stay():
     for server in (postgres(), redis()):
         with stuck_waggle(server) as (_, living), stuck_waggle(server) as (victim, orphan):
             os.kill(victim.pid, signal.SIGKILL)
@@ -360,7 +359,3 @@ def orphans_are_removed_and_the_databases_of_others_stay():
 def card_of(*arguments):
     command = [harness.WAGGLE, "plugin", "test", "--quiet", *arguments]
     return harness.execute(*command, cwd=harness.new_folder())
-
-
-if __name__ == "__main__":
-    harness.main()

@@ -1,13 +1,13 @@
-#!/usr/bin/env python3
 """`cluster.date`: runs with a real server take place today, and all others on a fixed date."""
 
 import datetime
 import re
 
+import pytest
 from model_suite import Run, card, exporter, harness, private_servers, scenario, violates
 
-harness.CASES.clear()  # those of the imported suite
-case = harness.case
+pytestmark = pytest.mark.slow
+
 HOUR_MS = 3_600_000
 FIXED = {**harness.ONE_BROKER, "date": "fixed"}
 ANOTHER_DAY = {"WAGGLE_TODAY": "2031-05-06"}
@@ -25,8 +25,7 @@ def expiring(keep_ms):
     return exporter(sink, program="expiring.py", keepMs=keep_ms)
 
 
-@case
-def retention_by_the_servers_clock_passes():
+def test_retention_by_the_servers_clock_passes():
     outage = {"at": "3s", "fault": "sink.down", "for": "2s"}
     first = "DELETE FROM seen WHERE at < now() - interval '90 days'"
     run(exporter(schema=SEEN, also=INSERT, first=first), outage).passes()
@@ -43,8 +42,7 @@ def partitioned(today):
     return exporter(schema=schema, also=INSERT)
 
 
-@case
-def partitions_for_the_present_suffice():
+def test_partitions_for_the_present_suffice():
     today = datetime.datetime.now(datetime.UTC).date()
     done, out = card(partitioned(today), "steady,neighbour-open-fails")
     assert done.returncode == 0 and "2 passed" in done.stdout, done
@@ -52,8 +50,7 @@ def partitions_for_the_present_suffice():
     assert written and abs((datetime.date.fromisoformat(written[1]) - today).days) <= 1, written
 
 
-@case
-def two_cases_can_be_skipped_to_avoid_distant_dates():
+def test_two_cases_can_be_skipped_to_avoid_distant_dates():
     mine = partitioned(datetime.datetime.now(datetime.UTC).date())
     done, _ = card(mine, "new-year", "--shrink", "off")
     assert done.returncode == 1 and "--skip new-year,odd-numbers" in done.stdout, done
@@ -62,8 +59,7 @@ def two_cases_can_be_skipped_to_avoid_distant_dates():
     assert done.returncode == 0 and "4 passed" in done.stdout, done
 
 
-@case
-def a_correct_exporter_passes_around_midnight_of_31_december():
+def test_a_correct_exporter_passes_around_midnight_of_31_december():
     kill = {"at": "3s", "fault": "broker.kill", "target": "all", "for": "1s"}
     for date in ("2025-12-31T23:59:00Z", "2026-01-01T00:29:57Z"):  # the second log spans it
         mine, cluster = exporter(program="predicted.py"), {**harness.ONE_BROKER, "date": date}
@@ -71,15 +67,13 @@ def a_correct_exporter_passes_around_midnight_of_31_december():
         assert re.search("day [^;]*timestamp", done.result["sink_model"]), done.result
 
 
-@case
-def old_records_may_expire_at_once():
+def test_old_records_may_expire_at_once():
     also = "DELETE FROM jobs WHERE {timestamp} < {now} - 7776000000"
     old = [{"change": "date", "json": "1709164800000"}]
     run(exporter(also=also), rewrite=old).passes()
 
 
-@case
-def a_second_delivery_may_note_the_day_or_the_local_time():
+def test_a_second_delivery_may_note_the_day_or_the_local_time():
     kill = {"at": "3s", "fault": "broker.kill", "target": "all", "for": "1s"}
     schema = "CREATE TABLE seen (position bigint PRIMARY KEY, day date, minute timestamp)"
     insert = (
@@ -93,8 +87,7 @@ def a_second_delivery_may_note_the_day_or_the_local_time():
     violates(done, "lines-missing", "but null without faults")
 
 
-@case
-def the_hour_of_a_record_is_compared_at_any_minute():
+def test_the_hour_of_a_record_is_compared_at_any_minute():
     # In its first minutes, the start of an hour counts as the real time.
     earlier = datetime.datetime.now(datetime.UTC) - datetime.timedelta(minutes=4)
     late = earlier.strftime("%Y-%m-%dT%H:45:00Z")
@@ -105,8 +98,7 @@ def the_hour_of_a_record_is_compared_at_any_minute():
     assert "seen.hour" not in str(done.result.get("not_checked")), done.result
 
 
-@case
-def the_servers_hour_and_day_are_left_out_once_they_have_changed():
+def test_the_servers_hour_and_day_are_left_out_once_they_have_changed():
     schema = "CREATE TABLE seen (position bigint PRIMARY KEY, hour timestamptz, day date)"
     values = "{position}, date_trunc('hour', now(), 'UTC'), (now() AT TIME ZONE 'UTC')::date"
     yesterday = datetime.datetime.now(datetime.UTC).date() - datetime.timedelta(1)
@@ -117,8 +109,7 @@ def the_servers_hour_and_day_are_left_out_once_they_have_changed():
     assert (is_now or "seen.hour" in left_out) and "seen.day" in left_out, left_out
 
 
-@case
-def a_long_timer_does_not_expire_new_entries():
+def test_a_long_timer_does_not_expire_new_entries():
     model = harness.new_folder() / "slow.bpmn"
     text = (harness.ROOT / "sim/scenario/histories/ban.bpmn").read_text()
     model.write_text(text.replace("PT0.1S", "P7D"))
@@ -127,8 +118,7 @@ def a_long_timer_does_not_expire_new_entries():
     assert done.result["figures"]["lost"] == 0 and "skippedMs" in str(done.result), done
 
 
-@case
-def a_wrong_expiry_fails_and_a_right_one_survives_a_long_run():
+def test_a_wrong_expiry_fails_and_a_right_one_survives_a_long_run():
     violates(run(expiring(-HOUR_MS)), "wrong-expiry", "nothing stays in the sink today")
     jump = {"at": "2s", "fault": "clock.jump", "by": "25h", "target": "all", "for": "2s"}
     done = run(expiring(HOUR_MS // 12), jump).passes()
@@ -138,8 +128,7 @@ def a_wrong_expiry_fails_and_a_right_one_survives_a_long_run():
     assert "change: date" in (out / "new-year.yaml").read_text()
 
 
-@case
-def the_time_of_a_record_is_compared_but_the_real_one_is_not():
+def test_the_time_of_a_record_is_compared_but_the_real_one_is_not():
     schema = "CREATE TABLE seen (position bigint PRIMARY KEY, at timestamptz, minute timestamptz)"
     insert = (
         f"INSERT INTO seen VALUES ({{position}}, {AT}, date_trunc('minute', now())) "
@@ -151,14 +140,12 @@ def the_time_of_a_record_is_compared_but_the_real_one_is_not():
     assert "minute generated" in done.result["sink_model"], done.result["sink_model"]
 
 
-@case
-def a_replay_has_the_recorded_date():
+def test_a_replay_has_the_recorded_date():
     done = run(exporter(defect="acks-early"), variables=ANOTHER_DAY)
     violates(done, "acked-entity-lost", "no row for JOB").replays()
 
 
-@case
-def simulated_runs_and_approved_states_do_not_depend_on_the_day():
+def test_simulated_runs_and_approved_states_do_not_depend_on_the_day():
     built_in = {"type": "recorder"}
     hashes = [run(built_in, variables=day).passes().result["hash"] for day in ({}, ANOTHER_DAY)]
     dated = run(built_in, cluster={**harness.ONE_BROKER, "date": "2031-05-06"}).passes()
@@ -171,8 +158,7 @@ def simulated_runs_and_approved_states_do_not_depend_on_the_day():
     run(mine, cluster={**harness.ONE_BROKER, "date": "today"}).passes()
 
 
-@case
-def a_saved_finding_has_no_date():
+def test_a_saved_finding_has_no_date():
     saved = harness.new_folder()
     words = ["--runs", 3, "--shrink", "off", "--save", saved, "--out", harness.new_folder()]
     target = scenario(exporter(defect="acks-early"))
@@ -181,8 +167,7 @@ def a_saved_finding_has_no_date():
     assert done.returncode == 1 and texts and "date:" not in texts[0], (done, texts)
 
 
-@case
-def invalid_dates_are_rejected_with_their_place():
+def test_invalid_dates_are_rejected_with_their_place():
     mine = {"type": "stdio", "command": ["true"], "sink": {"proxy": "127.0.0.1:1"}}
     for date, variables, place in (
         ("2027-02-30", {}, "cluster.date"),
@@ -193,7 +178,3 @@ def invalid_dates_are_rejected_with_their_place():
         done = harness.execute(harness.WAGGLE, "check", path, variables=variables)
         said = done.stdout + done.stderr
         assert done.returncode == 2 and "invalid date" in said and place in said, said
-
-
-if __name__ == "__main__":
-    harness.main()

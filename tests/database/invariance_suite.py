@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """No verdict depends on the day, the hour, the password, or the order of independent lines.
 
 WAGGLE_INVARIANCE_DRAWS is the number of seeded draws for each exporter."""
@@ -7,11 +6,12 @@ import os
 import random
 import shlex
 
+import pytest
 from cause_suite import TIME, job_with, orm, tables
 from model_suite import Run, exporter, harness, scenario, sink_servers
 
-harness.CASES.clear()  # those of the imported suites
-case = harness.case
+pytestmark = pytest.mark.slow
+
 DRAWS = int(os.environ.get("WAGGLE_INVARIANCE_DRAWS", "3"))
 DAYS = ["2025-12-31", "2026-01-01", "2026-06-01", "2026-03-29", "2028-02-29", "2026-10-14"]
 HOURS = ["00:05", "00:37", "09:00", "12:37", "15:00", "23:59"]
@@ -52,27 +52,23 @@ def always_gives(reason, design, **keys):
         assert (done.code, found) == (bool(reason), reason), (today, mine["sink"], done)
 
 
-@case
-def the_start_of_a_period_always_passes():
+def test_the_start_of_a_period_always_passes():
     for period in ("month", "week"):
         always_gives(None, job_with(f"date_trunc('{period}', {TIME})::date"), contract="sampleLog")
 
 
-@case
-def a_wrong_format_always_fails():
+def test_a_wrong_format_always_fails():
     for pattern in ("IYYY-MM-DD", "YYYY-MM-DD HH:MI:SS.MS"):
         always_gives("wrong-copy", job_with(f"to_char({TIME}, '{pattern}')"), contract="sampleLog")
 
 
-@case
-def a_key_without_the_partition_always_fails():
+def test_a_key_without_the_partition_always_fails():
     on = {"PROCESS_INSTANCE": "INSERT INTO job VALUES ({position}) ON CONFLICT DO NOTHING"}
     design = tables("CREATE TABLE job (position bigint PRIMARY KEY)", on)
     always_gives("partitions-collide", design, cluster=harness.ONE_BROKER | {"partitions": 2})
 
 
-@case
-def a_state_command_always_shows_dropped_rows():
+def test_a_state_command_always_shows_dropped_rows():
     query = shlex.join([*sink_servers.postgres().client, "SELECT key, 'job' FROM job"])
     sink = {"state": query + " -d ${sink.database}"}
     on = {"JOB.CREATED": "INSERT INTO job SELECT {key} WHERE {key} % 3 > 0"}
@@ -81,8 +77,7 @@ def a_state_command_always_shows_dropped_rows():
     )
 
 
-@case
-def an_approved_state_always_passes_until_the_exporter_changes():
+def test_an_approved_state_always_passes_until_the_exporter_changes():
     for number in range(DRAWS):
         draw, folder = random.Random(number), harness.new_folder()
         design = orm(sink={"approved": str(folder / "approved")})
@@ -93,7 +88,3 @@ def an_approved_state_always_passes_until_the_exporter_changes():
         design["on"]["JOB"] = design["on"]["JOB"].replace("{intent}", "lower({intent})")
         done = Run(with_password(design, draw), options=options, variables=some_day(draw))
         assert [each["reason"] for each in done.violations] == ["differs-from-approved"], done
-
-
-if __name__ == "__main__":
-    harness.main()

@@ -1,23 +1,20 @@
-#!/usr/bin/env python3
 """The model of a sink: each relation finds its defect, and passes the correct designs beside it."""
 
 import html
 import json
-import os
 import re
 import shlex
 import sys
 from pathlib import Path
-from unittest import SkipTest
+
+import private_servers
+import pytest
+from tcp_runs import NAMES, Run, harness, scenario, sink_servers
 
 HERE = Path(__file__).resolve().parent
-sys.path.append(str(HERE.parent / "tcp"))
-from tcp_runs import NAMES, Run, harness, scenario, sink_servers  # type: ignore  # noqa: E402
 
-# isort: split
-import private_servers  # type: ignore  # noqa: E402
+pytestmark = pytest.mark.slow
 
-case = harness.case
 LONG = {"workload": [{"process": "one-task", "rate": "10/s", "until": "6s"}]}
 LINE = (
     "jobs: one row for each JOB key. Checked against the log: key <- key; "
@@ -56,14 +53,12 @@ def card(mine, only, *options):
     return harness.execute(harness.WAGGLE, *words), out
 
 
-@case
-def a_correct_projection_passes_all_relations():
+def test_a_correct_projection_passes_all_relations():
     done = run(exporter(), contract="sampleLog", **LONG).passes()
     assert LINE in done.result["sink_model"] and done.count("sink.tablesChecked") == 1, done.result
 
 
-@case
-def the_card_shows_the_model_in_every_format():
+def test_the_card_shows_the_model_in_every_format():
     xml = harness.new_folder() / "card.xml"
     done, out = card(exporter(), "steady", "--junit", xml)
     assert LINE in done.stdout, done
@@ -73,8 +68,7 @@ def the_card_shows_the_model_in_every_format():
     assert LINE in json.loads(done.stdout)["sink_model"], done
 
 
-@case
-def assertions_and_an_approved_state_use_the_database_of_the_run():
+def test_assertions_and_an_approved_state_use_the_database_of_the_run():
     query = "SELECT 'FAIL: ' || count(*) || ' jobs' FROM jobs"
     check = f'{sink_servers.postgres().client[0]} "$WAGGLE_SINK_URL" -Atc "{query}"'
     violates(run(exporter({"assert": check})), "assertion", " jobs").replays()
@@ -91,15 +85,13 @@ def assertions_and_an_approved_state_use_the_database_of_the_run():
     violates(run(exporter(sink)), "differs-from-approved", evidence).replays()
 
 
-@case
-def dropped_entities_fail_unless_the_filter_is_declared():
+def test_dropped_entities_fail_unless_the_filter_is_declared():
     violates(run(exporter(defect="drops-by-key")), "incomplete", "has no row for JOB").replays()
     done = run(exporter({"selectsBy": ["JOB.key"]}, defect="drops-by-key"), **LONG).passes()
     assert "exist is checked only against a reference run" in done.result["sink_model"], done.result
 
 
-@case
-def a_filter_for_the_users_process_gets_a_model():
+def test_a_filter_for_the_users_process_gets_a_model():
     own = {
         "processes": [{"id": "order", "steps": [{"task": "pack"}]}],
         "workload": [{"process": "order", "rate": "2/s", "until": "4s"}],
@@ -107,8 +99,7 @@ def a_filter_for_the_users_process_gets_a_model():
     assert LINE in run(exporter(process="order"), **own).passes().result["sink_model"]
 
 
-@case
-def a_cap_above_the_size_of_the_sample_is_no_loss():
+def test_a_cap_above_the_size_of_the_sample_is_no_loss():
     redis = {"database": private_servers.named("redis")}
     for sink, rule in ((redis, "capped queue"), (None, "which it removes again")):
         done = run(exporter(sink, program="to_database.py", cap=1000), **LONG).passes()
@@ -123,8 +114,7 @@ def redelivered(schema, also, sink=None, design="forgets-position"):
     return Run(mine, KILL, options=["--repeat", 0, "--shrink", "off"])
 
 
-@case
-def no_name_excludes_a_table():
+def test_no_name_excludes_a_table():
     schema = "CREATE TABLE process_migrations (intent text PRIMARY KEY, number int)"
     count = (
         "INSERT INTO process_migrations AS old VALUES ('{intent}', 1) "
@@ -135,8 +125,7 @@ def no_name_excludes_a_table():
         redelivered(schema, count, sink, design="").passes()
 
 
-@case
-def only_the_position_is_left_out_of_its_table():
+def test_only_the_position_is_left_out_of_its_table():
     schema = "CREATE TABLE open_jobs (id int PRIMARY KEY, open int, position bigint)"
     gauge = (
         "INSERT INTO open_jobs AS old VALUES (1, 1, {position}) ON CONFLICT (id) DO UPDATE SET "
@@ -146,16 +135,14 @@ def only_the_position_is_left_out_of_its_table():
     assert "position is not compared" in redelivered(schema, gauge, design="").passes().errors
 
 
-@case
-def an_exporter_that_is_stuck_in_the_sample_log_fails():
+def test_an_exporter_that_is_stuck_in_the_sample_log_fails():
     done = run(exporter(also="SELECT 1 / ({position} / 900000000 - 1)"))
     violates(done, "fails-without-faults", "division by zero").replays()
     seen = done.result["evidence"]
     assert seen["response"] == "22012 division by zero" and seen["server"] == "PostgreSQL", seen
 
 
-@case
-def the_rows_of_a_projection_show_an_early_acknowledgement_and_a_purge():
+def test_the_rows_of_a_projection_show_an_early_acknowledgement_and_a_purge():
     violates(run(exporter(defect="acks-early")), "acked-entity-lost", "no row for JOB").replays()
     violates(run(exporter(defect="acks-last-event")), "acked-entity-lost", "jobs.state=done")
     for defect, name in (("acks-early", "kill-at-acknowledge"), ("purges-nothing", "purge")):
@@ -166,8 +153,7 @@ def the_rows_of_a_projection_show_an_early_acknowledgement_and_a_purge():
         assert done.returncode == 1 and "FAILED" in done.stdout, done
 
 
-@case
-def a_kill_during_a_second_delivery_may_leave_an_earlier_state():
+def test_a_kill_during_a_second_delivery_may_leave_an_earlier_state():
     kills = [
         {"after": {"event": "exporter.ack", "nth": nth}, "fault": "broker.kill", "for": "1s"}
         for nth in (100, 120)  # the second is between the first and the last event of a job
@@ -177,8 +163,7 @@ def a_kill_during_a_second_delivery_may_leave_an_earlier_state():
     assert done.count("fault.fired.broker.kill") == 2, done.result
 
 
-@case
-def rows_that_wait_in_the_metadata_are_not_lost():
+def test_rows_that_wait_in_the_metadata_are_not_lost():
     mine = exporter(design="buffers-in-metadata")
     done, _ = card(mine, "steady,kill-at-acknowledge")
     assert done.returncode == 0 and "1 passed, 0 failed, 1 skipped" in done.stdout, done
@@ -196,8 +181,7 @@ def approved_in_redis(layout, generated):
     return mine, state, re.sub("generated: .*\n", "", state.read_text()).replace("/2\n", "/1\n", 1)
 
 
-@case
-def format_1_leaves_out_a_generated_field_together_with_its_namesake():
+def test_format_1_leaves_out_a_generated_field_together_with_its_namesake():
     mine, state, text = approved_in_redis("latest", "job:*.field#key")
     old = re.sub(r"key=\S* \| ", "", text)
     state.write_text(old)
@@ -206,8 +190,7 @@ def format_1_leaves_out_a_generated_field_together_with_its_namesake():
     violates(run(mine), "differs-from-approved", "CREATED")
 
 
-@case
-def only_format_1_leaves_out_all_values_of_a_hash_together():
+def test_only_format_1_leaves_out_all_values_of_a_hash_together():
     mine, state, text = approved_in_redis("counts", "counts.value.trace")
     state.write_text(state.read_text().replace("=CREATED | value=", "=CREATED | value=9"))
     violates(run(mine), "differs-from-approved", "counts/CREATED: value is")
@@ -216,16 +199,12 @@ def only_format_1_leaves_out_all_values_of_a_hash_together():
     run(mine).passes()
 
 
-@case
-def drawn_values_may_not_make_rows_vanish():
-    if not os.environ.get("WAGGLE_TEST_FULL"):
-        raise SkipTest(harness.cases.ONLY_FULL)
+def test_drawn_values_may_not_make_rows_vanish():
     done, _ = card(exporter(defect="drops-headers"), "chaos", "--shrink", "off")
     assert done.returncode == 1 and "jobs has no row for JOB" in done.stdout, done.stdout
 
 
-@case
-def open_entities_are_compared_after_prefixes():
+def test_open_entities_are_compared_after_prefixes():
     done, _ = card(exporter(design="open-only"), "batch-ends")
     assert done.returncode == 0 and "finished ones are removed" in done.stdout, done
     defective = exporter(design="open-only", defect="deletes-last")
@@ -233,8 +212,7 @@ def open_entities_are_compared_after_prefixes():
     assert done.returncode == 1 and "where its batches end" in done.stdout, done
 
 
-@case
-def users_choose_the_tables_that_keep_their_rows():
+def test_users_choose_the_tables_that_keep_their_rows():
     schema = "CREATE TABLE large AS SELECT generate_series(1, 20000);CREATE TABLE small AS SELECT 1"
     out, client = harness.new_folder() / "counts", sink_servers.postgres().client
     query = shlex.join([*client, "SELECT count(*), (SELECT count(*) FROM small) FROM large"])
@@ -254,8 +232,7 @@ JOBS = (
 )
 
 
-@case
-def the_card_says_which_columns_are_checked():
+def test_the_card_says_which_columns_are_checked():
     mine = exporter(program="predicted.py", designs=["orders"])
     done, _ = card(mine, "steady,sample-log", "--format", "json")
     summary = json.loads(done.stdout)
@@ -266,12 +243,7 @@ def the_card_says_which_columns_are_checked():
     assert "jobs.shard" in advice and "--assert" in advice and "jobs.day" not in advice, advice
 
 
-@case
-def a_restart_before_the_first_instance_leaves_the_other_restarts_tested():
+def test_a_restart_before_the_first_instance_leaves_the_other_restarts_tested():
     options = ["--zeebe-version", "8.10", "--require-complete", "--quick", "--seed", 3]
     done, _ = card(exporter(program="predicted.py"), "each-restart", *options)
     assert done.returncode == 0, done
-
-
-if __name__ == "__main__":
-    harness.main()

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """`sink.database` against a MongoDB that holds other data."""
 
 import contextlib
@@ -10,15 +9,17 @@ import sys
 import time
 from pathlib import Path
 
+import pytest
+
 TCP = Path(__file__).resolve().parents[1] / "tcp"
-sys.path.append(str(TCP))
 from tcp_runs import Run, harness, scenario  # type: ignore  # noqa: E402
 
 # isort: split
 import mongodb_server  # type: ignore  # noqa: E402
 from relay import relay  # type: ignore  # noqa: E402
 
-case = harness.case
+pytestmark = pytest.mark.slow
+
 KILL = {"at": "3s", "fault": "broker.kill", "target": "all", "for": "1s"}
 NEW = {"cluster": {"brokers": 1, "replicationFactor": 1, "version": "8.10"}}
 LOOKS_LIKE_OURS = "waggle_0123456789abcdef01234567"
@@ -117,8 +118,7 @@ def waiting_waggle(url=None, **sink):
             process.terminate()
 
 
-@case
-def records_are_compared_without_their_object_ids():
+def test_records_are_compared_without_their_object_ids():
     done = verified(run(exporter(design="transaction", whole=True), KILL, contract="purge", **NEW))
     assert done.count("sink.documentsCompared") > 0 and done.count("exporter.purgesChecked") == 1
     for note in (
@@ -132,8 +132,7 @@ def records_are_compared_without_their_object_ids():
     assert shop().is_as_before()
 
 
-@case
-def the_copy_lacks_only_the_rows_of_emptied_collections():
+def test_the_copy_lacks_only_the_rows_of_emptied_collections():
     with waiting_waggle(emptyTables=["records", "positions"]) as (_, name):
         copy = describe(shop().client[name])
     expected = shop().original[0]
@@ -142,8 +141,7 @@ def the_copy_lacks_only_the_rows_of_emptied_collections():
     assert shop().is_as_before()
 
 
-@case
-def no_command_reaches_another_database():
+def test_no_command_reaches_another_database():
     """Each is a list of pairs, because its first key is its name. All work without the proxy."""
     target = {"db": "other", "coll": "records"}
     insertion = {"op": "i", "ns": "other.records", "o": {"_id": 1}}
@@ -173,15 +171,13 @@ def no_command_reaches_another_database():
     assert shop().is_as_before()
 
 
-@case
-def an_exporter_that_misses_the_proxy_exports_nothing():
+def test_an_exporter_that_misses_the_proxy_exports_nothing():
     direct = exporter(url=shop().url + "&serverSelectionTimeoutMS=500", unused="${sink.port}")
     run(direct).refuses(2, "tried to connect to the server directly")
     assert shop().is_as_before()
 
 
-@case
-def orphans_are_removed_and_the_databases_of_others_stay():
+def test_orphans_are_removed_and_the_databases_of_others_stay():
     with waiting_waggle() as (_, living), waiting_waggle() as (victim, orphan):
         victim.kill()
         victim.wait()
@@ -191,16 +187,14 @@ def orphans_are_removed_and_the_databases_of_others_stay():
     assert shop().is_as_before()
 
 
-@case
-def the_client_library_has_no_file_that_a_kill_would_leave():
+def test_the_client_library_has_no_file_that_a_kill_would_leave():
     with waiting_waggle() as (process, _):
         children = Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text().split()
         maps = "".join(Path(f"/proc/{child}/maps").read_text() for child in children)
     assert "libmongoc" in maps and "/dev/shm/mongoc" not in maps, maps
 
 
-@case
-def behind_mongos_a_run_leaves_the_database_of_another_one():
+def test_behind_mongos_a_run_leaves_the_database_of_another_one():
     router = mongodb_server.router()
     router.admin.shop.statuses.insert_one({"name": "open"})
     url = f"mongodb://{router.address}/shop"
@@ -209,8 +203,7 @@ def behind_mongos_a_run_leaves_the_database_of_another_one():
         assert set(router.admin.list_database_names()) - THEIRS == {living}
 
 
-@case
-def a_gateway_that_changes_names_causes_no_deletion():
+def test_a_gateway_that_changes_names_causes_no_deletion():
     def hide_application(data):
         return data.replace(b"waggle", b"pooler") if b"application" in data else data
 
@@ -230,8 +223,7 @@ def a_gateway_that_changes_names_causes_no_deletion():
     assert shop().is_as_before()
 
 
-@case
-def a_user_logs_in_to_its_own_database_and_needs_consent():
+def test_a_user_logs_in_to_its_own_database_and_needs_consent():
     server = mongodb_server.standalone("--auth")
     server.admin.admin.command("createUser", "root", pwd="root", roles=["root"])
     with mongodb_server.pymongo().MongoClient(f"mongodb://root:root@{server.address}") as root:
@@ -251,7 +243,3 @@ def a_user_logs_in_to_its_own_database_and_needs_consent():
         verified(run(exporter(modest, {"disposable": True})))
         assert root.shop.old.count_documents({}) == 0 < root.shop.records.count_documents({})
         assert set(root.list_database_names()) <= THEIRS
-
-
-if __name__ == "__main__":
-    harness.main()

@@ -1,19 +1,16 @@
-#!/usr/bin/env python3
 """The report card for exporters that write to MariaDB, with PyMySQL and with libmariadb."""
 
 import functools
-import sys
-from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "tcp"))
+import pytest
 from cards import passes_client_cases, passes_whole_card, run_card  # type: ignore
-from tcp_runs import harness, scenario  # type: ignore
+from tcp_runs import scenario  # type: ignore
 
 # isort: split
 from mysql_exporters import PASSWORD, libmariadb, pymysql  # type: ignore
 from mysql_servers import mariadb  # type: ignore
 
-case = harness.case
+pytestmark = pytest.mark.slow
 
 
 @functools.cache
@@ -30,8 +27,7 @@ def card(exporter, *options, only=()):
     return run_card(scenario(exporter), *options, only=only, secret=PASSWORD)
 
 
-@case
-def the_card_finds_mistakes_in_handling_errors():
+def test_the_card_finds_mistakes_in_handling_errors():
     for bug, name, invariant in [
         ("repeats-statement", "each-db-error", "ack-soundness"),
         ("repeats-commit", "each-db-error", "ack-soundness"),
@@ -43,16 +39,10 @@ def the_card_finds_mistakes_in_handling_errors():
         assert marks[name]["happened"].startswith(f"{invariant} (blame: plugin)"), marks[name]
 
 
-@case
-def pymysql_passes():
+def test_pymysql_passes():
     passes_client_cases(card, pymysql(url()))
 
 
-@case
-def libmariadb_passes():
+def test_libmariadb_passes():
     # It stores no documents, and its clocks cannot jump.
     passes_whole_card(card, libmariadb(url()), skips=["content", "sink-down-for-long"])
-
-
-if __name__ == "__main__":
-    harness.main()

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """`sink.database` with a MariaDB or MySQL server that holds other data."""
 
 import ast
@@ -13,8 +12,9 @@ import sys
 import time
 from pathlib import Path
 
+import pytest
+
 HERE = Path(__file__).resolve().parent
-sys.path.append(str(HERE.parent / "tcp"))
 from tcp_runs import Run, harness, scenario, sink_servers  # type: ignore  # noqa: E402
 
 # isort: split
@@ -24,7 +24,8 @@ from mysql_exporters import PASSWORD, pymysql  # type: ignore  # noqa: E402
 from mysql_servers import MYSQLD, mariadb  # type: ignore  # noqa: E402
 from relay import relay  # type: ignore  # noqa: E402
 
-case = harness.case
+pytestmark = pytest.mark.slow
+
 SCHEMA = r"""
 CREATE USER app IDENTIFIED BY '{password}'; CREATE USER plain;
 GRANT ALL ON `waggle\_%`.* TO app, plain; GRANT ALL ON shop.* TO app, plain;
@@ -119,8 +120,7 @@ def rows_of(*requests, **options):
     return [one[1] for one in responses if one[0] == "row"]
 
 
-@case
-def the_copy_has_the_schema_and_the_reference_rows():
+def test_the_copy_has_the_schema_and_the_reference_rows():
     questions = [ZONES, "SELECT version FROM schema_migrations", "SELECT count(*) FROM a_view"]
     questions += ["SELECT @@collation_database"]
     expected = server().query(";".join(["USE shop", *questions])).split()
@@ -128,8 +128,7 @@ def the_copy_has_the_schema_and_the_reference_rows():
     assert rows_of(*map(client.query, questions), emptyTables=["records"]) == [*expected, "0"]
 
 
-@case
-def every_way_to_the_users_database_leads_to_the_copy():
+def test_every_way_to_the_users_database_leads_to_the_copy():
     write = client.query("INSERT INTO audit VALUES (1)")
     change_user = client.packets(b"\x11plain\0\0shop\0\x2d\0mysql_native_password\0")
     ways = [
@@ -152,8 +151,7 @@ def every_way_to_the_users_database_leads_to_the_copy():
         assert rows_of(write, count, login=client.login("plain", database), **kept) == ["1"]
 
 
-@case
-def sql_that_could_reach_other_data_is_refused():
+def test_sql_that_could_reach_other_data_is_refused():
     for sql, words in [
         ("DELETE FROM bank.accounts", "names a database other than"),
         ("DROP DATABASE bank", "names a database other than"),
@@ -174,8 +172,7 @@ def sql_that_could_reach_other_data_is_refused():
     converse(client.packets(b"\2bank"))[0].refuses(2, "second database, `bank`")
 
 
-@case
-def compression_that_was_not_offered_is_explained():
+def test_compression_that_was_not_offered_is_explained():
     login = client.login("plain", "shop", 1 << 5)
     converse(client.query("DO 0"), login=login)[0].refuses(2, "Turn off TLS and compression")
 
@@ -186,8 +183,7 @@ def new_database(name, definitions):
     return url(name)
 
 
-@case
-def objects_that_reach_further_are_left_out_until_they_are_needed():
+def test_objects_that_reach_further_are_left_out_until_they_are_needed():
     database = new_database(
         "reports",
         """CREATE VIEW outside AS SELECT id FROM bank.accounts;
@@ -211,8 +207,7 @@ def objects_that_reach_further_are_left_out_until_they_are_needed():
     converse(database=database, disposable=True)[0].refuses(2, "could reach other data")
 
 
-@case
-def jdbc_drivers_work_with_a_pool_flyway_and_hibernate():
+def test_jdbc_drivers_work_with_a_pool_flyway_and_hibernate():
     jars, folder = java_tools.fetch("mysql-clients"), harness.new_folder()
     libraries = ":".join(map(str, jars.glob("*.jar")))
     java_tools.javac(libraries, folder, HERE / "MysqlClients.java")
@@ -227,8 +222,7 @@ def jdbc_drivers_work_with_a_pool_flyway_and_hibernate():
         assert "database: migrated: " in run.passes().errors, run
 
 
-@case
-def counters_keep_their_values():
+def test_counters_keep_their_values():
     table = "CREATE TABLE t (id int AUTO_INCREMENT KEY, partition_id int, position bigint);"
     table += "INSERT t VALUES (70, 1, 9)"
     sequence = "CREATE SEQUENCE s NOCACHE; ALTER SEQUENCE s RESTART WITH 5000; DO nextval(s)"
@@ -238,8 +232,7 @@ def counters_keep_their_values():
     assert MYSQLD or rows_of(client.query("SELECT nextval(s)"), database=database) == ["5001"]
 
 
-@case
-def the_restricted_account_of_the_manual_works_and_a_missing_grant_is_named():
+def test_the_restricted_account_of_the_manual_works_and_a_missing_grant_is_named():
     manual = (harness.ROOT / "docs" / "reference" / "sinks.md").read_text()
     sql = manual.split("\n### MySQL")[1].split("```sql\n")[1].split("```")[0]
     sql = sql.replace("SELECT ON mysql.proc", "SHOW_ROUTINE ON *.*") if MYSQLD else sql
@@ -252,8 +245,7 @@ def the_restricted_account_of_the_manual_works_and_a_missing_grant_is_named():
         assert "the copy lacks" not in Run(exporter).passes().errors
 
 
-@case
-def nothing_is_written_through_a_pooler_or_to_a_wrong_database():
+def test_nothing_is_written_through_a_pooler_or_to_a_wrong_database():
     sent = []
 
     def record(data):
@@ -274,8 +266,7 @@ def nothing_is_written_through_a_pooler_or_to_a_wrong_database():
         Run(pymysql(url())).passes()  # it removes the empty database
 
 
-@case
-def a_value_that_is_too_large_to_copy_is_an_error():
+def test_a_value_that_is_too_large_to_copy_is_an_error():
     server().query("CREATE TABLE shop.large AS SELECT repeat(x'ff', @@max_allowed_packet / 2) AS b")
     try:
         converse()[0].refuses(2, "TABLE `large`", "max_allowed_packet")
@@ -283,8 +274,7 @@ def a_value_that_is_too_large_to_copy_is_an_error():
         server().query("DROP TABLE shop.large")
 
 
-@case
-def generated_values_are_left_out():
+def test_generated_values_are_left_out():
     with nothing_changes():
         run = Run(
             pymysql(url(), table="shop.records"),
@@ -295,8 +285,7 @@ def generated_values_are_left_out():
     assert PASSWORD not in run.errors + json.dumps(run.result), run
 
 
-@case
-def a_killed_run_is_cleaned_up_but_a_living_one_is_not():
+def test_a_killed_run_is_cleaned_up_but_a_living_one_is_not():
     before = databases()
     path = scenario(conversation(client.query("DO sleep(600)"))[0])
     options = ["--seed", "1", "--out", f"{path}.out", "--run-timeout", "10m"]
@@ -323,8 +312,7 @@ def a_killed_run_is_cleaned_up_but_a_living_one_is_not():
         Run(pymysql(url())).passes()
 
 
-@case
-def a_disposable_database_is_emptied_except_for_its_migrations():
+def test_a_disposable_database_is_emptied_except_for_its_migrations():
     tables = "CREATE TABLE records LIKE shop.records; CREATE TABLE schema_migrations SELECT 7 AS v"
     server().query(f"CREATE DATABASE scratch; GRANT ALL ON scratch.* TO app; USE scratch; {tables}")
     server().query("INSERT INTO scratch.records (partition_id, position) VALUES (1, 999999)")
@@ -332,7 +320,3 @@ def a_disposable_database_is_emptied_except_for_its_migrations():
         Run(pymysql(url("scratch"), sink={"disposable": True})).passes()
     left = "SELECT max(position) < 999999 FROM records; SELECT v FROM schema_migrations"
     assert server().query(f"USE scratch; {left}").split() == ["1", "7"]
-
-
-if __name__ == "__main__":
-    harness.main()

@@ -1,10 +1,10 @@
 """The two exporters for MySQL as entries of a scenario. The suites import tcp_runs first."""
 
-import os
 import sys
 from pathlib import Path
 from unittest import SkipTest
 
+import built
 import python_packages  # type: ignore
 
 PASSWORD = "quiet-Lantern-42"
@@ -23,6 +23,10 @@ def pymysql(url, sink=None, **args):
 
 
 def libmariadb(url):
-    if "WAGGLE_MARIADB_EXPORTER" not in os.environ:
+    if not built.file("tests/database/libmariadb_exporter.so").exists():
         raise SkipTest("tool: libmariadb is not installed")
-    return {"path": os.environ["WAGGLE_MARIADB_EXPORTER"], "args": ARGS, "sink": {"database": url}}
+    return {
+        "path": str(built.file("tests/database/libmariadb_exporter.so")),
+        "args": ARGS,
+        "sink": {"database": url},
+    }

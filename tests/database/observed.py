@@ -8,12 +8,13 @@ import lzma
 import os
 from pathlib import Path
 
+import built
 import model_suite
 from model_suite import harness
 
-harness.CASES.clear()  # those of the imported suite
 FOLDER = Path(__file__).resolve().parent / "observations"
-REPLAY = os.environ.get("WAGGLE_REPLAY") or Path(harness.WAGGLE).with_name("replay_observations")
+BESIDE_WAGGLE = built.WAGGLE.with_name("replay_observations")  # script/mutants puts one there
+REPLAY = BESIDE_WAGGLE if BESIDE_WAGGLE.exists() else built.file("replay_observations")
 STALE = 3
 
 

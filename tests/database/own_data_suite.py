@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """A mistake in the set-up costs none of the user's data, and shows none of their secrets."""
 
 import json
@@ -9,16 +8,10 @@ import threading
 from contextlib import closing, contextmanager
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "programs"))
-from harness import (  # type: ignore
-    ONE_BROKER,
-    WAGGLE,
-    case,
-    execute,
-    main,
-    new_folder,
-    scenario,
-)
+import pytest
+from harness import ONE_BROKER, WAGGLE, execute, new_folder, scenario
+
+pytestmark = pytest.mark.slow
 
 HERE = Path(__file__).resolve().parent
 JOBS = "CREATE TABLE jobs (id bigint PRIMARY KEY, state text);"
@@ -85,15 +78,13 @@ def server():
         listener.shutdown()
 
 
-@case
-def the_right_argument_gets_its_card_and_its_purge():
+def test_the_right_argument_gets_its_card_and_its_purge():
     project = Project(RIGHT)
     assert project.card("steady,purge") == 0, project.said
     assert project.verdicts == {"steady": "passed", "purge": "passed"} and project.is_unchanged()
 
 
-@case
-def no_command_changes_an_existing_database():
+def test_no_command_changes_an_existing_database():
     for journal, words in (
         ("DELETE", ["test", "--only", "steady,purge"]),
         ("WAL", ["test", "--only", "purge"]),
@@ -107,8 +98,7 @@ def no_command_changes_an_existing_database():
         assert project.is_unchanged(), words
 
 
-@case
-def nor_can_the_exporter_replace_it():
+def test_nor_can_the_exporter_replace_it():
     for code in (
         "import os; os.remove(args['usual'])",
         "open(args['usual'], 'w')",
@@ -119,8 +109,7 @@ def nor_can_the_exporter_replace_it():
         assert "tried to change" in project.said and project.is_unchanged(), project.said
 
 
-@case
-def it_may_read_the_users_database_and_write_a_temporary_one():
+def test_it_may_read_the_users_database_and_write_a_temporary_one():
     code = (
         "import tempfile\n"
         "with closing(sqlite3.connect(args['usual'])) as own: own.execute('SELECT * FROM jobs')\n"
@@ -132,8 +121,7 @@ def it_may_read_the_users_database_and_write_a_temporary_one():
     assert project.is_unchanged()
 
 
-@case
-def a_new_database_elsewhere_ends_the_card_and_is_named():
+def test_a_new_database_elsewhere_ends_the_card_and_is_named():
     project = Project(MISSPELT)
     project.own.unlink()
     assert project.card("steady,kill,purge") != 0
@@ -142,8 +130,7 @@ def a_new_database_elsewhere_ends_the_card_and_is_named():
     assert not (project.folder / "out/kill.yaml").exists()
 
 
-@case
-def without_tracing_the_users_rows_are_still_not_purged():
+def test_without_tracing_the_users_rows_are_still_not_purged():
     sink = {"database": "sqlite", "schema": "schema.sql", "fileTracing": "off"}
     project = Project(MISSPELT, sink, steps=[{"at": "2s", "do": "purge"}], contract="purge")
     assert project.card("purge") != 0 and UNUSED in project.reason, project.said
@@ -153,8 +140,7 @@ def without_tracing_the_users_rows_are_still_not_purged():
     assert Project(RIGHT, sink).card("purge") == 0
 
 
-@case
-def another_server_ends_the_card_and_the_fuzzer_and_is_named():
+def test_another_server_ends_the_card_and_the_fuzzer_and_is_named():
     with server() as (own, received), server() as (for_tests, _):
         sink = {"proxy": f"127.0.0.1:{for_tests}", "state": "true", "clear": "true"}
         project = Project({"usual": own, "prot": "${sink.port}"}, sink, contract="purge")
@@ -172,8 +158,7 @@ def another_server_ends_the_card_and_the_fuzzer_and_is_named():
         assert project.verdicts == {"close-without-open": "passed"}, project.said
 
 
-@case
-def files_outside_the_runs_folder_end_the_card_and_are_named():
+def test_files_outside_the_runs_folder_end_the_card_and_are_named():
     listing = 'test -e "${run.folder}/records" || true'
     code = "open('records', 'a').write('1')"
     args = {"before": code, "only": "", "flder": "${run.folder}"}
@@ -182,8 +167,7 @@ def files_outside_the_runs_folder_end_the_card_and_are_named():
     assert f"wrote to {project.folder}/records" in project.reason, project.said
 
 
-@case
-def a_narrow_filter_gets_its_card():
+def test_a_narrow_filter_gets_its_card():
     for narrow in {"types": ["DECISION_EVALUATION"]}, {"types": None, "only": "USER_TASK"}:
         project = Project({**RIGHT, **narrow})
         project.card("every-type", load=())
@@ -191,14 +175,12 @@ def a_narrow_filter_gets_its_card():
         assert project.verdicts == {"every-type": "passed"}, project.said
 
 
-@case
-def a_crash_before_the_first_write_is_still_a_failure():
+def test_a_crash_before_the_first_write_is_still_a_failure():
     project = Project({**RIGHT, "before": "1 / 0"})
     assert project.card("close-without-open") == 1 and UNUSED not in project.reason, project.said
 
 
-@case
-def a_secret_in_a_statement_is_masked_in_every_file():
+def test_a_secret_in_a_statement_is_masked_in_every_file():
     code = (
         "import os\nquoted = os.environ['DB_PASSWORD'].replace(chr(39), 2 * chr(39))\n"
         "raise ValueError(f'cannot run {quoted}', f'\"{quoted}\"')"
@@ -212,14 +194,10 @@ def a_secret_in_a_statement_is_masked_in_every_file():
     assert len(files) > 2 and not [path for path in files if b"hidden-here" in path.read_bytes()]
 
 
-@case
-def doctor_checks_the_folder_that_runs_use():
+def test_doctor_checks_the_folder_that_runs_use():
     folder = new_folder()
     for temporary, level in (folder, "ok"), (folder / "missing", "FAIL"):
         done = execute(WAGGLE, "doctor", variables={"TMPDIR": str(temporary)})
         (line,) = (line for line in done.stdout.splitlines() if line.split()[1:2] == ["tmp"])
         assert line.split()[0] == level, done
     assert done.returncode == 1 and str(temporary) in line and not list(folder.iterdir())
-
-
-main()

@@ -1,11 +1,10 @@
-#!/usr/bin/env python3
 """The model predicts cells and rows in every run, and fails only what an experiment confirms."""
 
 import json
 
-from observed import Run, exporter, harness, notes, violates
+import pytest
+from observed import Run, exporter, notes, violates
 
-case = harness.case
 IN_SUMMER = {"WAGGLE_TODAY": "2025-06-11T09:00:00Z"}
 TWO_PROCESSES = {
     "processes": [{"id": "slow", "steps": [{"timer": "wait", "after": "700ms"}, {"task": "pack"}]}],
@@ -32,8 +31,8 @@ def rewritten(mine, *changes):
     return Run(mine, rewrite=list(changes), **VARIABLES)
 
 
-@case
-def unusual_values_show_wrong_copies_and_functions():
+@pytest.mark.slow
+def test_unusual_values_show_wrong_copies_and_functions():
     for defect, evidence in (
         ("int-position", "`seen` copies position, but has"),
         ("week-year", "`day` copies timestamp, but has"),
@@ -43,21 +42,21 @@ def unusual_values_show_wrong_copies_and_functions():
         violates(done, "wrong-copy", evidence)
 
 
-@case
-def a_date_that_is_already_wrong_today_fails_too():
+@pytest.mark.slow
+def test_a_date_that_is_already_wrong_today_fails_too():
     in_week_1 = {"WAGGLE_TODAY": "2025-12-31T12:00:00Z"}
     done = Run(predicted("week-year"), contract="sampleLog", variables=in_week_1)
     violates(done, "wrong-copy", "`day` copies timestamp", table="jobs", column="day")
 
 
-@case
-def columns_with_short_names_may_be_swapped():
+@pytest.mark.slow
+def test_columns_with_short_names_may_be_swapped():
     violates(Run(predicted("swaps")), "swapped-columns", "`type` holds value.elementId")
     Run(predicted("swaps", contentIgnore=[r"^value\.(type|elementId)$"])).passes()
 
 
-@case
-def a_name_that_only_ends_like_a_field_is_no_evidence_of_a_swap():
+@pytest.mark.slow
+def test_a_name_that_only_ends_like_a_field_is_no_evidence_of_a_swap():
     def with_names(of_element, of_type):
         schema = f"CREATE TABLE steps (key bigint PRIMARY KEY, {of_element} text, {of_type} text)"
         values = "{key}, '{value[elementId]}', '{value[type]}'"
@@ -68,8 +67,7 @@ def a_name_that_only_ends_like_a_field_is_no_evidence_of_a_swap():
     violates(with_names("job_type", "element_id"), "swapped-columns", "holds value.elementId")
 
 
-@case
-def a_wrong_cell_fails_with_its_record_and_the_experiment():
+def test_a_wrong_cell_fails_with_its_record_and_the_experiment():
     done = rewritten(predicted("csv"), change("text", "worker", "null"))
     violates(done, "wrong-copy", "has null instead of `null` in the row of JOB 22517")
     done = rewritten(predicted("byte"), change("number", "retries", 300))
@@ -78,15 +76,15 @@ def a_wrong_cell_fails_with_its_record_and_the_experiment():
     violates(done, "wrong-copy", "it is right with an ordinary value in its place")
 
 
-@case
-def a_value_of_another_instance_fails():
+@pytest.mark.slow
+def test_a_value_of_another_instance_fails():
     done = Run(predicted("last-process"), **TWO_PROCESSES)
     violates(done, "wrong-copy", "it is right without the records of other instances")
     assert not notes(Run(predicted(), **TWO_PROCESSES).passes(), "sink-prediction")
 
 
-@case
-def deliberate_changes_of_values_pass():
+@pytest.mark.slow
+def test_deliberate_changes_of_values_pass():
     for changes in (
         [change("text", "worker", "a\0b"), change("text", "work", "PRÜFUNG")],
         [change("variable", "payload", {"b": [1.50, "é"], "a": 2**53 + 1})],
@@ -98,35 +96,30 @@ def deliberate_changes_of_values_pass():
         assert not notes(done, "sink-prediction"), done.result["not_checked"]
 
 
-@case
-def a_prediction_that_no_experiment_confirms_is_a_note():
+def test_a_prediction_that_no_experiment_confirms_is_a_note():
     done = rewritten(predicted(None, "redacts"), change("text", "payload", "secret")).passes()
     assert "has `***`" in notes(done, "sink-prediction")[0], done.result["not_checked"]
 
 
-@case
-def a_row_for_each_event_keeps_the_unset_value_of_its_own_event():
+def test_a_row_for_each_event_keeps_the_unset_value_of_its_own_event():
     done = Run(predicted(None, "logs-changes")).passes()
     assert not notes(done, "sink-prediction"), done.result["not_checked"]
 
 
-@case
-def a_row_for_each_event_may_not_hold_a_value_of_no_event():
+def test_a_row_for_each_event_may_not_hold_a_value_of_no_event():
     load = [{"process": "one-task", "rate": "2/s", "until": "2s", "workers": {"timeout": "10m"}}]
     done = Run(predicted("caps-timeout", "logs-changes"), workload=load)
     violates(done, "wrong-copy", "timeout")
 
 
-@case
-def an_ignored_event_that_ends_nothing_is_a_note():
+def test_an_ignored_event_that_ends_nothing_is_a_note():
     workers = {"timeout": "1s", "crash": "100%", "restartAfter": "1m", "until": "2s"}
     load = [{"process": "one-task", "rate": "2/s", "until": "1s", "workers": workers}]
     done = Run(predicted(None, "ignores-timeouts"), workload=load).passes()
     assert "may ignore that event" in notes(done, "sink-prediction")[0], done.result["not_checked"]
 
 
-@case
-def an_entity_that_has_ended_may_not_stay_open():
+def test_an_entity_that_has_ended_may_not_stay_open():
     for designs in ((), ("deletes",)):
         done = Run(predicted("ignores-cancellation", *designs), **CANCELLED_JOBS)
         violates(done, "left-open", "`created`; the row changes if it ends with COMPLETED")
@@ -136,14 +129,14 @@ def an_entity_that_has_ended_may_not_stay_open():
     violates(done, "left-open", "with ordinary values in JOB.worker")
 
 
-@case
-def a_state_that_the_end_does_not_change_is_no_open_entity():
+@pytest.mark.slow
+def test_a_state_that_the_end_does_not_change_is_no_open_entity():
     done = Run(predicted(None, "orders"), contract="sampleLog").passes()
     assert "`work` = `pending`" in notes(done, "sink-prediction")[0], done.result["not_checked"]
 
 
-@case
-def a_drawn_value_may_not_remove_a_row_unless_the_filter_is_declared():
+@pytest.mark.slow
+def test_a_drawn_value_may_not_remove_a_row_unless_the_filter_is_declared():
     renamed = change("text", "payload", "tmp_a")
     done = rewritten(predicted("drops-prefix"), renamed)
     violates(done, "incomplete", "in VARIABLE.name", field="VARIABLE.name")
@@ -153,21 +146,16 @@ def a_drawn_value_may_not_remove_a_row_unless_the_filter_is_declared():
     rewritten(predicted(None, "moves-large-values"), large).passes()
 
 
-@case
-def a_row_may_make_way_for_a_later_one_with_the_same_drawn_value():
+def test_a_row_may_make_way_for_a_later_one_with_the_same_drawn_value():
     done = rewritten(predicted(None, "keeps-latest"), change("text", "one-task", "other")).passes()
     assert "has taken its place" in notes(done, "sink-prediction")[0], done.result["not_checked"]
 
 
-@case
-def only_a_failure_at_the_turn_of_a_year_is_blamed_on_the_date():
+@pytest.mark.slow
+def test_only_a_failure_at_the_turn_of_a_year_is_blamed_on_the_date():
     at = "to_timestamp({timestamp} / 1000.0)"
     keys = {"contract": "sampleLog", "variables": IN_SUMMER}
     done = Run(exporter(also=f"SELECT 1 / ({at} < '2025-07-01')::int"), **keys)
     assert "all distant dates" in notes(done.passes(), "sink-model")[0], done.result
     mine = exporter(also=f"SELECT 1 / (extract(doy FROM {at}) < 364)::int")
     violates(Run(mine, **keys), "fails-without-faults", "division by zero")
-
-
-if __name__ == "__main__":
-    harness.main()

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Private servers, and the other ways in which an exporter reaches its database without set-up."""
 
 import contextlib
@@ -19,18 +18,19 @@ from typing import Any
 from unittest import SkipTest
 from urllib.parse import urlparse
 
+import built
+import pytest
 from database_suite import HERE, KILL, exporter, harness, run, scenario, verified, wait_until
 
 # isort: split
 import mongodb_server  # type: ignore
 import mysql_exporters
 import mysql_servers  # type: ignore
-import private_servers  # type: ignore
-import sink_servers  # type: ignore
+import private_servers
+import sink_servers
 
 Json = dict[str, Any]
-harness.CASES.clear()
-case, private = harness.case, private_servers.named
+private = private_servers.named
 OUTAGE = {"at": "2s", "fault": "sink.down", "for": "2s"}
 
 
@@ -81,8 +81,8 @@ def passes_and_leaves_nothing(mine: Json, **variables: str) -> Any:
         return done
 
 
-@case
-def redis_starts_by_name() -> None:
+@pytest.mark.slow
+def test_redis_starts_by_name() -> None:
     passes_and_leaves_nothing(exporter(private("redis")))
 
 
@@ -119,8 +119,8 @@ def foreign_dump(*options: str) -> str:
     return "SET future_timeout = 0;\n" + str(dump).replace("C.utf8", "xx_XX.utf8")
 
 
-@case
-def postgresql_starts_by_name_with_a_dump_as_its_schema_and_without_tls() -> None:
+@pytest.mark.slow
+def test_postgresql_starts_by_name_with_a_dump_as_its_schema_and_without_tls() -> None:
     sql = schema(foreign_dump("--create", "--clean"), "utf-16", "\r\n")
     needs_row = "SELECT 1 / count(*) FROM kind_names WHERE name = 'é'"
     sink = {"schema": sql, "assert": 'test -z "$PGSSLMODE" || echo FAIL'}
@@ -129,14 +129,14 @@ def postgresql_starts_by_name_with_a_dump_as_its_schema_and_without_tls() -> Non
     assert "the locale C" in done.errors and "ignores PGSSLMODE" in done.errors, done
 
 
-@case
-def a_dump_may_drop_missing_objects_and_switch_to_missing_roles() -> None:
+@pytest.mark.slow
+def test_a_dump_may_drop_missing_objects_and_switch_to_missing_roles() -> None:
     sql = schema(foreign_dump("--clean", "--use-set-session-authorization"))
     assert query_postgresql(sql, "SELECT count(*) FROM sales.kind_names, pg_policy") == "3"
 
 
-@case
-def a_script_may_use_commands_of_psql_but_not_change_the_password() -> None:
+@pytest.mark.slow
+def test_a_script_may_use_commands_of_psql_but_not_change_the_password() -> None:
     sql = schema(
         "\\set table kinds\nSELECT 'CREATE DATABASE shop' \\gexec\n"
         "ALTER ROLE postgres PASSWORD 'other';\n\\c shop\nCREATE TABLE :table AS SELECT 7;"
@@ -162,8 +162,8 @@ def run_with_dump_for_mysql(collation: str, *options: str, **variables: str) -> 
     return str(passes_and_leaves_nothing(mine, **variables).errors)
 
 
-@case
-def mariadb_stands_in_for_mysql_and_says_so() -> None:
+@pytest.mark.slow
+def test_mariadb_stands_in_for_mysql_and_says_so() -> None:
     programs = map(mysql_servers._program, ("mariadbd", "mariadb-install-db"))
     folders = ":".join(str(Path(program).parent) for program in programs)
     options = ["--add-drop-database", "--databases"]
@@ -175,8 +175,8 @@ def mariadb_stands_in_for_mysql_and_says_so() -> None:
     assert re.search(r"caveat +MySQL is not installed", summary), summary
 
 
-@case
-def mysql_starts_if_it_is_installed() -> None:
+@pytest.mark.slow
+def test_mysql_starts_if_it_is_installed() -> None:
     if not mysql_servers.MYSQLD:
         raise SkipTest("optional: WAGGLE_TEST_MYSQLD is not set")
     path = f"{os.environ['PATH']}:{Path(mysql_servers.MYSQLD).parent}"
@@ -184,8 +184,8 @@ def mysql_starts_if_it_is_installed() -> None:
     assert "MariaDB" not in printed and "in a private MySQL" in printed, printed
 
 
-@case
-def mongodb_starts_by_name_and_has_transactions() -> None:
+@pytest.mark.slow
+def test_mongodb_starts_by_name_and_has_transactions() -> None:
     mine = exporter(private("mongodb"), design="transaction")
     mine["args"]["url"] += "?socketTimeoutMS=60000"
     mine["command"] = [sys.executable, "-B", str(HERE.parent / "tcp/mongodb_exporter.py")]
@@ -221,26 +221,26 @@ def is_removed_after_kill(name: str, **account: Any) -> None:
         wait_until(lambda: not processes_in(folder) and not secret.parent.exists())
 
 
-@case
-def no_server_outlives_a_killed_command() -> None:
+@pytest.mark.slow
+def test_no_server_outlives_a_killed_command() -> None:
     for name in "redis", "postgresql", "mariadb":
         is_removed_after_kill(name)
 
 
-@case
-def mongodb_does_not_outlive_a_killed_command() -> None:
+@pytest.mark.slow
+def test_mongodb_does_not_outlive_a_killed_command() -> None:
     is_removed_after_kill("mongodb")
 
 
-@case
-def a_user_without_a_name_gets_servers_too() -> None:
+@pytest.mark.slow
+def test_a_user_without_a_name_gets_servers_too() -> None:
     account = {"user": 23456, "group": 23456, "extra_groups": []}
     for name in "redis", "postgresql", "mariadb":
         is_removed_after_kill(name, **(account if os.geteuid() == 0 else {}))
 
 
-@case
-def a_server_that_only_root_can_reach_has_a_remedy() -> None:
+@pytest.mark.slow
+def test_a_server_that_only_root_can_reach_has_a_remedy() -> None:
     if os.geteuid() != 0:
         raise SkipTest("optional: the tests do not run as root")
     folder = harness.new_folder()
@@ -249,15 +249,20 @@ def a_server_that_only_root_can_reach_has_a_remedy() -> None:
     done.refuses(2, "a folder that all users can reach")
 
 
-@case
-def without_ptrace_there_is_a_verdict_and_its_limit() -> None:
+@pytest.mark.slow
+def test_without_ptrace_there_is_a_verdict_and_its_limit() -> None:
     for mine, faults, code, words in (
         (in_redis(), [OUTAGE], 0, "ptrace was not permitted, so a connection"),
         (in_redis(swallows=True), [OUTAGE], 1, "ack-soundness"),
         (in_redis(advertised="127.0.0.1", always=True), [], 2, "bypasses the proxy"),
     ):
         done = harness.execute(
-            *(os.environ["WITHOUT_PTRACE"], harness.WAGGLE, "run", scenario(mine, *faults)),
+            *(
+                str(built.file("tests/file-faults/without_ptrace")),
+                harness.WAGGLE,
+                "run",
+                scenario(mine, *faults),
+            ),
             *("--seed", 1, "--shrink", "off", "--repeat", 0, "--out", harness.new_folder()),
             variables={"LSAN_OPTIONS": "detect_leaks=0"},  # that check needs ptrace
         )
@@ -265,8 +270,8 @@ def without_ptrace_there_is_a_verdict_and_its_limit() -> None:
         assert done.returncode == code and words in printed, done
 
 
-@case
-def a_server_dies_with_its_supervisor_and_the_next_one_removes_its_folder() -> None:
+@pytest.mark.slow
+def test_a_server_dies_with_its_supervisor_and_the_next_one_removes_its_folder() -> None:
     with open_folder() as folder:
         with waiting_command(folder, "redis"):
             (supervisor,) = (p for p, line in processes_in(folder).items() if b"__server" in line)
@@ -278,13 +283,13 @@ def a_server_dies_with_its_supervisor_and_the_next_one_removes_its_folder() -> N
         assert not list(folder.glob("waggle-*/secret"))
 
 
-@case
-def a_temporary_folder_may_be_closed_to_other_users() -> None:
+@pytest.mark.slow
+def test_a_temporary_folder_may_be_closed_to_other_users() -> None:
     run(in_redis(), variables={"TMPDIR": str(harness.new_folder())}).passes()
 
 
-@case
-def a_wrong_password_is_rejected() -> None:
+@pytest.mark.slow
+def test_a_wrong_password_is_rejected() -> None:
     for name, words in ("redis", "WRONGPASS"), ("postgresql", "password authentication failed"):
         mine = exporter(private(name), eager=True)
         mine["args"]["url"] = name + "://${sink.user}:guess@${sink.host}:${sink.port}/0"
@@ -292,23 +297,22 @@ def a_wrong_password_is_rejected() -> None:
         assert done.code != 0 and words in done.errors, done
 
 
-@case
-def a_swallowed_error_of_redis_is_quoted() -> None:
+@pytest.mark.slow
+def test_a_swallowed_error_of_redis_is_quoted() -> None:
     program = [sys.executable, "-BS", str(HERE.parent / "kit/limits_program.py")]
     mine = exporter(private("redis"), host="${sink.host}", port="${sink.port}")
     done = card(mine | {"command": program}, "--only", "steady")
     assert done.returncode == 1 and re.search("responded: .*(NOAUTH|unauth)", done.stdout), done
 
 
-@case
-def mariadb_has_no_account_without_a_password() -> None:
+@pytest.mark.slow
+def test_mariadb_has_no_account_without_a_password() -> None:
     client = "mariadb --no-defaults -h $WAGGLE_SINK_HOST -P $WAGGLE_SINK_PORT -e 'SELECT 1'"
     check = f"for u in root tester any; do {client} -u $u 2>&1 | grep -q denied || echo FAIL; done"
     assert run(in_mariadb({"assert": check})).passes().count("sink.assertionsRun") == 1
 
 
-@case
-def a_missing_package_is_named_and_a_failing_server_is_quoted() -> None:
+def test_a_missing_package_is_named_and_a_failing_server_is_quoted() -> None:
     with open_folder() as folder:
         only = {"WAGGLE_SERVER_PATH": str(folder)}
         for name, package in ("postgresql", "postgresql"), ("redis", "redis-server"):
@@ -320,8 +324,8 @@ def a_missing_package_is_named_and_a_failing_server_is_quoted() -> None:
         run(exporter("redis"), variables=only).refuses(2, "cannot use\n  requirepass ****")
 
 
-@case
-def a_port_that_was_taken_is_replaced() -> None:
+@pytest.mark.slow
+def test_a_port_that_was_taken_is_replaced() -> None:
     with open_folder() as folder:
         once = "mkdir tried && echo Address already in use && exit 1"
         (folder / "redis-server").write_text(f'#!/bin/sh\n{once}\nexec redis-server "$@"\n')
@@ -329,8 +333,8 @@ def a_port_that_was_taken_is_replaced() -> None:
         run(in_redis(), variables={"WAGGLE_SERVER_PATH": str(folder)}).passes()
 
 
-@case
-def mistakes_in_names_and_schemas_are_explained() -> None:
+@pytest.mark.slow
+def test_mistakes_in_names_and_schemas_are_explained() -> None:
     run(exporter("postgress")).refuses(2, "or be just sqlite, postgresql")
     for database in "redis", "postgresql://127.0.0.1:1/mine", "${env.OWN}":
         done = run(exporter(database, {"schema": "a.sql"}), variables={"OWN": "redis"})
@@ -348,8 +352,8 @@ def mistakes_in_names_and_schemas_are_explained() -> None:
         run(exporter(private(name), {"schema": wrong})).refuses(2, f"{wrong}:3: ", words)
 
 
-@case
-def a_failure_is_repeated_without_its_server_and_no_file_has_the_password() -> None:
+@pytest.mark.slow
+def test_a_failure_is_repeated_without_its_server_and_no_file_has_the_password() -> None:
     folder, noted = harness.new_folder(), harness.new_folder() / "passwords"
     mine = in_redis(swallows=True)
     note = f'echo "$WORD" >>{shlex.quote(str(noted))}; exec "$@"'
@@ -371,8 +375,8 @@ def a_failure_is_repeated_without_its_server_and_no_file_has_the_password() -> N
     assert not any(password in text for password in passwords for text in texts)
 
 
-@case
-def the_options_reach_the_command_that_repeats_a_case() -> None:
+@pytest.mark.slow
+def test_the_options_reach_the_command_that_repeats_a_case() -> None:
     folder = harness.new_folder()
     shutil.copytree(HERE / "schemas/migration", folder / "migration")
     mine = exporter(private("postgresql"), first="TABLE kind_names", defect="loses-one")
@@ -386,8 +390,8 @@ def the_options_reach_the_command_that_repeats_a_case() -> None:
         assert each.returncode == 1 and "ack-soundness" in each.stdout, each
 
 
-@case
-def a_saved_finding_gets_a_new_server() -> None:
+@pytest.mark.slow
+def test_a_saved_finding_gets_a_new_server() -> None:
     saved, faulty = harness.new_folder(), in_redis(design="colliding")
     done = waggle("fuzz", scenario(faulty), "--save", saved, "--shrink", "off", "--time", "10m")
     assert done.returncode == 1 and list(saved.glob("*.yaml")), done
@@ -396,16 +400,16 @@ def a_saved_finding_gets_a_new_server() -> None:
         assert done.returncode == code, done
 
 
-@case
-def an_advertised_address_meets_the_same_faults() -> None:
+@pytest.mark.slow
+def test_an_advertised_address_meets_the_same_faults() -> None:
     verified(run(in_redis(advertised="127.0.0.1"), OUTAGE))
     direct: Json = {"advertised": "127.0.0.1", "always": True}
     assert verified(run(in_redis(**direct), OUTAGE, brokers=3)).hits
     run(in_redis(**direct, swallows=True), OUTAGE).finds("ack-soundness")
 
 
-@case
-def an_advertised_address_may_be_ipv6() -> None:
+@pytest.mark.slow
+def test_an_advertised_address_may_be_ipv6() -> None:
     try:
         socket.socket(socket.AF_INET6).close()
     except OSError as error:
@@ -413,8 +417,8 @@ def an_advertised_address_may_be_ipv6() -> None:
     assert verified(run(in_redis(advertised="::ffff:127.0.0.1", always=True), OUTAGE)).hits
 
 
-@case
-def a_fixed_port_has_an_option() -> None:
+@pytest.mark.slow
+def test_a_fixed_port_has_an_option() -> None:
     port, mine = sink_servers.free_port(), in_redis()
     mine["args"]["url"] = f"redis://:${{sink.password}}@127.0.0.1:{port}"
     for options, words in ([], "--proxy-port"), (["--proxy-port", 70000], "proxyPort"):
@@ -424,8 +428,8 @@ def a_fixed_port_has_an_option() -> None:
     assert done.returncode == 0, done
 
 
-@case
-def colliding_partitions_are_one_finding() -> None:
+@pytest.mark.slow
+def test_colliding_partitions_are_one_finding() -> None:
     target = scenario(in_redis(design="colliding"))
     only = ["--only", "quiet-log,two-partitions", "--shrink", "off"]
     printed = waggle("test", target, *only, variables={"WAGGLE_VERBOSE": "0"}).stdout
@@ -433,22 +437,17 @@ def colliding_partitions_are_one_finding() -> None:
     assert "quiet-log" in printed and "two-partitions" in printed, printed
 
 
-@case
-def streams_of_one_layout_have_one_line() -> None:
+@pytest.mark.slow
+def test_streams_of_one_layout_have_one_line() -> None:
     model = run(in_redis(design="streams")).passes().result["sink_model"]
     assert len(model.splitlines()) == 1, model
     assert " more: queues of one layout" in model and "pos <- position" in model, model
 
 
-@case
-def init_takes_only_the_sinks_of_a_language() -> None:
+def test_init_takes_only_the_sinks_of_a_language() -> None:
     folder = harness.new_folder()
     for language, sink in ("go", "postgresql"), ("java", "oracle"):
         done = waggle("init", "--language", language, "--sink", sink, folder)
         assert done.returncode == 2 and "--sink" in done.stderr and not list(folder.iterdir())
     waggle("init", "--language", "java", "--sink", "postgresql", "--zeebe-version", "8.8", folder)
     assert '"8.8"' in (folder / "src/test/java/example/ReportCardTest.java").read_text()
-
-
-if __name__ == "__main__":
-    harness.main()

@@ -1,29 +1,26 @@
-#!/usr/bin/env python3
 """On recorded observations, each relation finds its defect and passes the correct designs."""
 
+import pytest
 from model_suite import KILL, LONG
-from observed import Run, exporter, harness, violates
-
-case = harness.case
+from observed import Run, exporter, violates
 
 
 def redelivered(schema, also):
     return Run(exporter(None, schema, also=also, design="forgets-position"), KILL)
 
 
-@case
-def entities_are_also_required_in_the_log_of_the_run():
+@pytest.mark.slow
+def test_entities_are_also_required_in_the_log_of_the_run():
     violates(Run(exporter(defect="drops-later"), **LONG), "incomplete", "which is older")
     Run(exporter(design="keeps-25"), **LONG).passes()
 
 
-@case
-def positions_that_are_compared_as_text_lose_rows():
+def test_positions_that_are_compared_as_text_lose_rows():
     violates(Run(exporter(defect="compares-text")), "incomplete", "has no row for JOB")
 
 
-@case
-def only_the_partitions_of_the_cluster_must_be_stored():
+@pytest.mark.slow
+def test_only_the_partitions_of_the_cluster_must_be_stored():
     Run(exporter(partitions=1)).passes()
     done = Run(exporter(partitions=3), contract="sampleLog").passes()
     assert "all of partition 4" in str(done.result["not_checked"]), done.result
@@ -31,8 +28,8 @@ def only_the_partitions_of_the_cluster_must_be_stored():
     violates(Run(exporter(partitions=1), cluster=two, **LONG), "incomplete", "of partition 2")
 
 
-@case
-def a_time_that_only_a_second_delivery_sets_is_left_out():
+@pytest.mark.slow
+def test_a_time_that_only_a_second_delivery_sets_is_left_out():
     schema = "CREATE TABLE seen (position bigint PRIMARY KEY, again text)"
     for value in ("now()", "md5(random()::text)"):
         again = f"ON CONFLICT (position) DO UPDATE SET again = {value}"
@@ -42,24 +39,22 @@ def a_time_that_only_a_second_delivery_sets_is_left_out():
     violates(redelivered(schema, again), "lines-missing", "again is 1, but null without faults")
 
 
-@case
-def numbers_may_follow_flushes_but_a_gauge_may_not():
+def test_numbers_may_follow_flushes_but_a_gauge_may_not():
     flushes = "CREATE TABLE flushes (name text PRIMARY KEY, total int, last_size int)"
     Run(exporter(schema=flushes, design="counts-flushes"), contract="batchEnds").passes()
     done = Run(exporter(schema=flushes, defect="counts-batches"), contract="batchEnds")
     violates(done, "batch-ends", "total is")
 
 
-@case
-def a_count_that_only_large_batches_lose_is_no_counter_of_flushes():
+@pytest.mark.slow
+def test_a_count_that_only_large_batches_lose_is_no_counter_of_flushes():
     flushes = "CREATE TABLE flushes (name text PRIMARY KEY, total int, last_size int)"
     Run(exporter(schema=flushes, design="counts-flushes", batch=1000), **LONG).passes()
     done = Run(exporter(schema=flushes, defect="counts-one-page", batch=1000), **LONG)
     violates(done, "lines-missing", "total is")
 
 
-@case
-def an_entity_that_is_omitted_for_its_values_is_only_a_note():
+def test_an_entity_that_is_omitted_for_its_values_is_only_a_note():
     loads = [{"from": "0s", "until": "2s"}, {"from": "2s", "until": "4s", "process": "other"}]
     own = {
         "processes": [{"id": "other", "steps": [{"task": "work", "retries": 7}]}],
@@ -68,27 +63,25 @@ def an_entity_that_is_omitted_for_its_values_is_only_a_note():
     Run(exporter(omitsRetries=7), **own).passes()
 
 
-@case
-def swapped_columns_fail():
+def test_swapped_columns_fail():
     done = Run(exporter(defect="swaps-columns"))
     violates(done, "swapped-columns", "`process_instance_key` holds value.elementInstanceKey")
 
 
-@case
-def a_rejected_command_may_not_change_an_entity():
+def test_a_rejected_command_may_not_change_an_entity():
     violates(Run(exporter(defect="applies-commands")), "changed-by-command", "`state` from `done`")
 
 
-@case
-def a_copy_stays_a_copy_unless_the_change_is_declared():
+@pytest.mark.slow
+def test_a_copy_stays_a_copy_unless_the_change_is_declared():
     done = Run(exporter(defect="wrong-charset"), contract="sampleLog")
     violates(done, "wrong-copy", "`worker` copies value.worker")
     declared = {"contentIgnore": [r"^value\.worker"]}
     Run(exporter(declared, defect="wrong-charset"), contract="sampleLog").passes()
 
 
-@case
-def a_copy_stays_a_copy_with_rewritten_values():
+@pytest.mark.slow
+def test_a_copy_stays_a_copy_with_rewritten_values():
     rewrite = [{"change": "text", "name": "worker", "json": '"100% sure"'}]
     done = Run(exporter(defect="escapes-twice"), rewrite=rewrite)
     violates(done, "wrong-copy", "has `100%% sure`")
@@ -96,11 +89,6 @@ def a_copy_stays_a_copy_with_rewritten_values():
     Run(exporter({"contentIgnore": ["worker"]}, defect="escapes-twice"), rewrite=rewrite).passes()
 
 
-@case
-def an_acknowledged_entity_must_have_its_row():
+def test_an_acknowledged_entity_must_have_its_row():
     violates(Run(exporter(defect="acks-early")), "acked-entity-lost", "no row for JOB")
     assert Run(exporter()).passes().result["outcome"] == "held"
-
-
-if __name__ == "__main__":
-    harness.main()

@@ -1,15 +1,14 @@
-#!/usr/bin/env python3
 """Whatever a run does to a worker's database, pg_dump finds no trace of it in the next run."""
 
 import contextlib
-import os
 import re
-import sys
-from pathlib import Path
 from subprocess import PIPE, Popen
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "tcp"))
+import built
+import pytest
 from tcp_runs import NAMES, harness, sink_servers  # type: ignore
+
+pytestmark = pytest.mark.slow
 
 SCHEMA = """
 CREATE TYPE state AS ENUM ('open');
@@ -40,7 +39,10 @@ def runs():
     server, name = sink_servers.postgres(), next(NAMES)
     server.query(f"CREATE DATABASE {name}")
     server.query(SCHEMA, "-d", name)
-    command = [os.environ["REOPEN_DATABASE"], f"postgresql://postgres@{server.address}/{name}"]
+    command = [
+        str(built.file("tests/database/reopen_database")),
+        f"postgresql://postgres@{server.address}/{name}",
+    ]
     with Popen(command, stdin=PIPE, stdout=PIPE, text=True) as worker:
         copy = worker.stdout.readline().strip()
 
@@ -61,8 +63,7 @@ def identity(name):
     return sink_servers.postgres().query(f"SELECT oid FROM pg_database WHERE datname = '{name}'")
 
 
-@harness.case
-def changes_are_reverted_or_lead_to_a_new_copy():
+def test_changes_are_reverted_or_lead_to_a_new_copy():
     with runs() as (next_run, copy):
         clean = dump(copy)
         for change in (*REVERTED, *COPIED_AGAIN):
@@ -73,8 +74,7 @@ def changes_are_reverted_or_lead_to_a_new_copy():
             assert (identity(copy) == before) == (change in REVERTED), change
 
 
-@harness.case
-def only_the_copy_commits_without_waiting_for_the_disk() -> None:
+def test_only_the_copy_commits_without_waiting_for_the_disk() -> None:
     with runs() as (_, copy):
         names = sink_servers.postgres().query(
             "SELECT datname FROM pg_database d JOIN pg_db_role_setting ON setdatabase = d.oid"
@@ -83,8 +83,7 @@ def only_the_copy_commits_without_waiting_for_the_disk() -> None:
         assert copy in names and all(name.startswith("waggle_") for name in names.split()), names
 
 
-@harness.case
-def an_open_transaction_cannot_commit_in_the_next_run():
+def test_an_open_transaction_cannot_commit_in_the_next_run():
     server = sink_servers.postgres()
     with runs() as (next_run, copy):
         late = 'INSERT INTO "Jobs" DEFAULT VALUES; SELECT pg_sleep(60)'
@@ -93,7 +92,3 @@ def an_open_transaction_cannot_commit_in_the_next_run():
                 assert client.poll() is None
             next_run()
             assert b"terminating connection" in client.stderr.read()
-
-
-if __name__ == "__main__":
-    harness.main()

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Whatever the exporter and the set-up, other data in PostgreSQL and Redis stays as it is."""
 
 import contextlib
@@ -9,6 +8,7 @@ import json
 import re
 import shlex
 
+import pytest
 from database_suite import (  # type: ignore
     HERE,
     card_of,
@@ -28,8 +28,8 @@ from database_suite import (  # type: ignore
 # isort: split
 import redis_client  # type: ignore
 
-harness.CASES.clear()  # those of the imported suite
-case = harness.case
+pytestmark = pytest.mark.slow
+
 NAMES = (f"orders{number}" for number in itertools.count())
 SETTINGS = "SELECT name, setting FROM pg_settings UNION SELECT name, setting FROM pg_file_settings"
 RECORDS = """CREATE TABLE records (partition_id int, position bigint, body text, trace text,
@@ -85,8 +85,7 @@ def from_manual(start):
     return re.search(rf"```\w+\n({start}.*?)```", manual, re.S)[1]
 
 
-@case
-def postgres_statements_for_the_server_stop_the_run():
+def test_postgres_statements_for_the_server_stop_the_run():
     with unchanged(postgres_data):
         verified(run(exporter(postgres().url, first="ALTER DATABASE ${sink.database} SET jit=0")))
         for sql in (
@@ -97,8 +96,7 @@ def postgres_statements_for_the_server_stop_the_run():
             run(exporter(postgres().url, first=sql)).refuses(2, REACHES, "sink.proxy")
 
 
-@case
-def pgbouncer_keeps_no_settings_and_no_orphans():
+def test_pgbouncer_keeps_no_settings_and_no_orphans():
     pooler = sink_servers.pgbouncer(postgres().server)
     pooled = copy.copy(postgres())
     pooled.url = behind(pooler)
@@ -111,8 +109,7 @@ def pgbouncer_keeps_no_settings_and_no_orphans():
         assert pooled.created() == {living}
 
 
-@case
-def pgbouncer_that_leads_to_one_database_is_rejected():
+def test_pgbouncer_that_leads_to_one_database_is_rejected():
     pooler = sink_servers.pgbouncer(postgres().server, "dbname=shop")
     with unchanged(postgres_data, pooler):
         for mine in (
@@ -123,8 +120,7 @@ def pgbouncer_that_leads_to_one_database_is_rejected():
             run(mine).refuses(2, "arrives in `shop`")
 
 
-@case
-def objects_that_reach_other_data_are_left_out():
+def test_objects_that_reach_other_data_are_left_out():
     link = f"'host={sink_servers.HOST} port={postgres().server.port} user=postgres dbname=NAME'"
     definitions = f"""CREATE EXTENSION dblink; CREATE EXTENSION postgres_fdw;
         CREATE SERVER far FOREIGN DATA WRAPPER postgres_fdw;
@@ -143,8 +139,7 @@ def objects_that_reach_other_data_are_left_out():
             run(exporter(url, {"disposable": True})).refuses(2, "may reach other data")
 
 
-@case
-def objects_that_the_role_cannot_use_are_left_out():
+def test_objects_that_the_role_cannot_use_are_left_out():
     definitions = """CREATE ROLE guest LOGIN CREATEDB; CREATE EXTENSION pg_stat_statements;
         CREATE SCHEMA hidden; CREATE TABLE hidden.pay (id serial); CREATE TABLE private (id serial);
         CREATE SEQUENCE numbers; CREATE TABLE "Wage" ()"""
@@ -156,8 +151,7 @@ def objects_that_the_role_cannot_use_are_left_out():
         run(exporter(url, first='TABLE public."Wage"')).refuses(2, "needs what the copy lacks")
 
 
-@case
-def sequences_and_large_objects_keep_their_values():
+def test_sequences_and_large_objects_keep_their_values():
     definitions = """CREATE SEQUENCE restarted; ALTER SEQUENCE restarted RESTART WITH 100000;
         CREATE SEQUENCE used; SELECT setval('used', 7); SELECT lo_from_bytea(50000, 'a')"""
     out = harness.new_folder() / "values"
@@ -168,8 +162,7 @@ def sequences_and_large_objects_keep_their_values():
     assert out.read_text() == "100000 8 \\x61\n"
 
 
-@case
-def consent_covers_only_the_schemas_and_the_database_of_the_url():
+def test_consent_covers_only_the_schemas_and_the_database_of_the_url():
     consent = {"disposable": True}
     with database("CREATE TABLE theirs AS SELECT 1") as (url, _):
         with unchanged(postgres_data):
@@ -181,8 +174,7 @@ def consent_covers_only_the_schemas_and_the_database_of_the_url():
         redis().server.query("-n", "3", "FLUSHDB")
 
 
-@case
-def only_a_clear_that_reaches_the_server_can_be_consent():
+def test_only_a_clear_that_reaches_the_server_can_be_consent():
     definitions = "CREATE ROLE plain LOGIN; ALTER DATABASE NAME OWNER TO plain; SET ROLE plain"
     with database(definitions, RECORDS) as (url, name):
         without_copy = url.replace("postgres@", "plain@")
@@ -199,23 +191,20 @@ def only_a_clear_that_reaches_the_server_can_be_consent():
         verified(run(exporter(url, related | {"contents": listing})))
 
 
-@case
-def a_script_that_clear_calls_always_has_the_variables_of_a_run():
+def test_a_script_that_clear_calls_always_has_the_variables_of_a_run():
     script = harness.new_folder() / "reset"
     script.write_text('test -d "$WAGGLE_RUN_FOLDER" -a -n "$WAGGLE_RUN_ID"; echo $? >> "$0.log"')
     verified(run(exporter(redis().url, {"clear": shlex.join(["sh", str(script)])})))
     assert set(script.with_suffix(".log").read_text().split()) == {"0"}
 
 
-@case
-def the_set_up_is_no_fault_of_the_exporter():
+def test_the_set_up_is_no_fault_of_the_exporter():
     drop = shlex.join([*postgres().server.client, "DROP DATABASE ${sink.database} WITH (FORCE)"])
     run(exporter(postgres().url, {"clear": drop})).refuses(2, "removed by another client")
     run(exporter(postgres().url, second="customers")).refuses(2, "uses a second database")
 
 
-@case
-def redis_commands_for_the_server_stop_the_run():
+def test_redis_commands_for_the_server_stop_the_run():
     library = "#!lua name=mine\nredis.register_function('f', function() end)"
     with unchanged(redis_data):
         for command in (
@@ -231,8 +220,7 @@ def redis_commands_for_the_server_stop_the_run():
             run(exporter(redis().url, first=command)).refuses(2, REACHES)
 
 
-@case
-def redis_runs_only_the_scripts_that_the_proxy_has_seen():
+def test_redis_runs_only_the_scripts_that_the_proxy_has_seen():
     harmless = "pcall(redis.call, 'TYPE', KEYS[1]) return redis.call('GET', KEYS[1])"
     harmful = "redis.call('FLUSHALL')"
     known, cached = (redis().server.query("SCRIPT", "LOAD", x).strip() for x in (harmless, harmful))
@@ -243,8 +231,7 @@ def redis_runs_only_the_scripts_that_the_proxy_has_seen():
         assert "NOSCRIPT" in json.dumps(done.result), done
 
 
-@case
-def redis_subscribers_get_no_simulated_records():
+def test_redis_subscribers_get_no_simulated_records():
     address = (sink_servers.HOST, redis().server.port)
     with contextlib.closing(redis_client.Connection(address)) as subscriber:
         for channel in ("zeebe", "waggle:zeebe"):
@@ -253,16 +240,14 @@ def redis_subscribers_get_no_simulated_records():
         assert subscriber.read() == ["message", "waggle:zeebe", "record"]
 
 
-@case
-def the_restricted_accounts_of_the_manual_work():
+def test_the_restricted_accounts_of_the_manual_work():
     postgres().sql(from_manual("CREATE ROLE"))
     redis().server.query(*from_manual("ACL SETUSER").split())
     verified(run(exporter(postgres().url.replace("postgres@", "waggle@"))))
     verified(run(exporter(redis().url.replace("//", "//waggle:PASSWORD@"))))
 
 
-@case
-def a_write_through_a_function_meets_the_faults_of_writes():
+def test_a_write_through_a_function_meets_the_faults_of_writes():
     put = """CREATE FUNCTION put(sql text) RETURNS void LANGUAGE plpgsql
         AS 'BEGIN EXECUTE sql; END'"""
     deadlock = {"at": "2s", "fault": "db.error", "error": "deadlock", "times": 1}
@@ -273,7 +258,3 @@ def a_write_through_a_function_meets_the_faults_of_writes():
         options = ["--require-complete", "--only", "db-failover"]
         card = card_of(scenario(exporter(url, through="put")), *options)
         assert card.returncode == 0 and re.search(r"passed +db-failover", card.stdout), card.stdout
-
-
-if __name__ == "__main__":
-    harness.main()

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """What Waggle follows in a schema and in Flyway's settings, and that it names the rest."""
 
 import socket
@@ -7,11 +6,12 @@ import sys
 from contextlib import contextmanager
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "programs"))
-sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
-import private_servers  # type: ignore
-import sink_servers  # type: ignore
-from harness import ONE_BROKER, WAGGLE, Run, case, main, must, new_folder, scenario  # type: ignore
+import private_servers
+import pytest
+import sink_servers
+from harness import ONE_BROKER, WAGGLE, Run, must, new_folder, scenario
+
+pytestmark = pytest.mark.slow
 
 HERE = Path(__file__).resolve().parent
 JOBS = "CREATE TABLE jobs (id bigint PRIMARY KEY, state text);\n"
@@ -73,8 +73,7 @@ def warnings_of(done):
     return [each["message"] for each in done.result.get("warnings", []) if each["kind"] == "schema"]
 
 
-@case
-def an_ordinary_dump_has_no_warning():
+def test_an_ordinary_dump_has_no_warning():
     dump = f"""SET future_timeout = 0; DROP TABLE zeebe.jobs; CREATE SCHEMA zeebe; {IN_ZEEBE}
         ALTER TABLE zeebe.jobs OWNER TO exporter; GRANT SELECT ON zeebe.jobs TO analyst;
         CREATE INDEX ON zeebe.jobs (state) TABLESPACE fast;
@@ -86,8 +85,7 @@ def an_ordinary_dump_has_no_warning():
         assert server.query("SHOW statement_timeout") == "9s"
 
 
-@case
-def the_path_with_the_tables_comes_first_and_all_else_is_named():
+def test_the_path_with_the_tables_comes_first_and_all_else_is_named():
     sql = f"""CREATE SCHEMA zeebe; CREATE SCHEMA reports; {IN_ZEEBE}
         CREATE VIEW reports.jobs AS SELECT count(*) FROM zeebe.jobs;
         ALTER ROLE exporter SET search_path = zeebe; ALTER ROLE analyst SET search_path = reports;
@@ -110,15 +108,13 @@ def the_path_with_the_tables_comes_first_and_all_else_is_named():
         )
 
 
-@case
-def a_path_that_the_database_overrides_is_a_warning_of_the_run():
+def test_a_path_that_the_database_overrides_is_a_warning_of_the_run():
     sql = f"{JOBS} ALTER DATABASE waggle SET search_path = public; ALTER ROLE a SET search_path = b"
     (warning,) = warnings_of(run(private_servers.named("postgresql"), script(sql)))
     assert "the role a sets search_path" in warning, warning
 
 
-@case
-def flyways_schemas_are_followed_and_a_callback_changes_no_path():
+def test_flyways_schemas_are_followed_and_a_callback_changes_no_path():
     files = {
         "flyway.conf": "flyway.schemas=zeebe, other\nflyway.user=me\nflyway.encoding=UTF-8",
         "beforeMigrate.sql": "SET search_path = other;",
@@ -133,8 +129,7 @@ def flyways_schemas_are_followed_and_a_callback_changes_no_path():
         assert server.query(PLACES) == "public.jobs public.more other.rest"
 
 
-@case
-def flyways_other_settings_are_warnings_of_the_run():
+def test_flyways_other_settings_are_warnings_of_the_run():
     harmless = "# flyway.target=1\nflyway.url=jdbc:sqlite:a.db\nflyway.locations=filesystem:.\n"
     files = {"V1__jobs.sql": JOBS, "flyway.conf": harmless + "flyway.placeholderPrefix=${"}
     assert not warnings_of(run("sqlite", folder_with(files), FLYWAY_USER="me").passes())
@@ -148,8 +143,7 @@ def flyways_other_settings_are_warnings_of_the_run():
     assert all(name in str(warnings_of(done)) and name in done.errors for name in named), done
 
 
-@case
-def an_error_in_a_migration_shows_no_password():
+def test_an_error_in_a_migration_shows_no_password():
     files = {"V1__jobs.sql": JOBS + "CREATE ROLE app LOGIN '${db_password}';"}
     inherited = {"FLYWAY_PLACEHOLDERS_DB_PASSWORD": "hidden-word"}
     done = run(private_servers.named("postgresql"), folder_with(files), **inherited)
@@ -159,13 +153,9 @@ def an_error_in_a_migration_shows_no_password():
     run("sqlite", folder_with(files)).refuses(2, "no such table: ******")
 
 
-@case
-def mariadb_follows_flyways_schema_and_names_what_it_skips():
+def test_mariadb_follows_flyways_schema_and_names_what_it_skips():
     sql = f"SET future = 1; SET GLOBAL future = 1; GRANT ALL ON jobs TO app; {JOBS}"
     files = {"flyway.conf": "flyway.defaultSchema=shop", "V1__jobs.sql": sql}
     with prepared(folder_with(files), "mariadb") as server:
         assert server.url.endswith("/shop") and "privileges" in server.notes, server.notes
         server.warns_once_of_each("this SET GLOBAL is skipped")
-
-
-main()

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Foreign keys, keys that are cut to 32 bits, and the limits of error messages and variables."""
 
 import json
@@ -6,20 +5,13 @@ import re
 import sys
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "programs"))
-from harness import (  # type: ignore
-    ONE_BROKER,
-    WAGGLE,
-    Run,
-    case,
-    execute,
-    main,
-    new_folder,
-    scenario,
-)
+import pytest
+from harness import ONE_BROKER, WAGGLE, Run, execute, new_folder, scenario
 
 # isort: split
-import private_servers  # type: ignore
+import private_servers
+
+pytestmark = pytest.mark.slow
 
 EXPORTER = Path(__file__).resolve().parent / "each_event.py"
 KILL = {"at": "4s", "fault": "broker.kill", "target": "all", "for": "1s"}
@@ -98,18 +90,15 @@ def compares_the_grandparent(server):
     run(steps(server, "element = {elementId}")).finds("sink-state", "step_id->instance->zeebe_key")
 
 
-@case
-def a_grandparent_counts_in_sqlite():
+def test_a_grandparent_counts_in_sqlite():
     compares_the_grandparent("sqlite")
 
 
-@case
-def a_grandparent_counts_in_postgresql():
+def test_a_grandparent_counts_in_postgresql():
     compares_the_grandparent("postgresql")
 
 
-@case
-def a_grandparent_counts_in_mariadb():
+def test_a_grandparent_counts_in_mariadb():
     compares_the_grandparent("mariadb")
 
 
@@ -128,14 +117,12 @@ def numbered_steps(condition):
     return design(schema, {"JOB.CREATED": created}, faults=[KILL])
 
 
-@case
-def an_integer_in_a_parents_key_counts_in_sqlite():
+def test_an_integer_in_a_parents_key_counts_in_sqlite():
     run(numbered_steps(OWN_NUMBER)).passes()
     run(numbered_steps("element = {elementId}")).finds("sink-state", "step_id->number")
 
 
-@case
-def an_id_that_the_exporter_chooses_is_no_part_of_a_parents_key_in_sqlite():
+def test_an_id_that_the_exporter_chooses_is_no_part_of_a_parents_key_in_sqlite():
     """All runs without faults choose the same numbers, but a record that comes again gets more."""
     schema = """CREATE TABLE models (ID, zeebe_key bigint UNIQUE, number INTEGER UNIQUE);
         CREATE TABLE jobs (job bigint PRIMARY KEY, model_id bigint REFERENCES models (id))"""
@@ -149,8 +136,7 @@ def an_id_that_the_exporter_chooses_is_no_part_of_a_parents_key_in_sqlite():
     run(design(schema, on, faults=[KILL])).passes()
 
 
-@case
-def an_approved_state_may_lack_the_new_parts_of_a_key_in_sqlite():
+def test_an_approved_state_may_lack_the_new_parts_of_a_key_in_sqlite():
     for path, column in (
         (steps("sqlite", OWN_STEP), "step_id->instance->zeebe_key"),
         (numbered_steps(OWN_NUMBER), "step_id->number"),
@@ -185,37 +171,32 @@ REPLACE = "REPLACE INTO instances (zeebe_key) VALUES ({processInstanceKey})"
 DELETE = ["DELETE FROM instances WHERE zeebe_key = {processInstanceKey}"]
 
 
-@case
-def a_replaced_parent_is_missing_in_sqlite():
+def test_a_replaced_parent_is_missing_in_sqlite():
     run(jobs("sqlite", ADD_INSTANCE)).passes()
     lacks_parent(jobs("sqlite", REPLACE))
     lacks_parent(jobs("sqlite", REPLACE, sink={"stateIgnore": ["685"]}))
     assert "a foreign key without its parent" in card(1, jobs("sqlite", REPLACE), "steady")
 
 
-@case
-def delete_actions_pass_only_if_sqlite_enforces_them():
+def test_delete_actions_pass_only_if_sqlite_enforces_them():
     for action in "CASCADE", "SET NULL":
         link = f"ON DELETE {action}"
         run(jobs("sqlite", ADD_INSTANCE, link, DELETE, pragma="PRAGMA foreign_keys = ON")).passes()
     lacks_parent(jobs("sqlite", ADD_INSTANCE, "ON DELETE CASCADE", DELETE))
 
 
-@case
-def disabled_checks_leave_missing_parents_in_postgresql():
+def test_disabled_checks_leave_missing_parents_in_postgresql():
     run(jobs("postgresql", ADD_INSTANCE, "ON DELETE SET NULL", DELETE)).passes()
     first = ["SET session_replication_role = replica"]
     lacks_parent(jobs("postgresql", ADD_INSTANCE, "ON DELETE SET NULL", DELETE, first=first))
 
 
-@case
-def disabled_checks_leave_missing_parents_in_mariadb():
+def test_disabled_checks_leave_missing_parents_in_mariadb():
     run(jobs("mariadb", ADD_INSTANCE, "ON DELETE SET NULL", DELETE)).passes()
     lacks_parent(jobs("mariadb", REPLACE, first=["SET foreign_key_checks = 0"]))
 
 
-@case
-def texts_partitions_and_deferred_keys_pass_in_postgresql():
+def test_texts_partitions_and_deferred_keys_pass_in_postgresql():
     schema = """CREATE TABLE processes (name text COLLATE "C" PRIMARY KEY);
         CREATE TABLE elements (ID, process text REFERENCES processes, name text,
             inside bigint REFERENCES elements, UNIQUE (process, name), UNIQUE (inside, name));
@@ -247,15 +228,13 @@ def late_parents(element, **more):
     return design(schema, on, **more)
 
 
-@case
-def sqlite_keys_of_two_columns_may_be_null_or_get_their_parent_later():
+def test_sqlite_keys_of_two_columns_may_be_null_or_get_their_parent_later():
     run(late_parents("upper({elementId})")).passes()
     run(late_parents("NULL")).passes()
     lacks_parent(late_parents("{type}"), "instance, element")
 
 
-@case
-def skipped_records_excuse_a_missing_parent_in_sqlite():
+def test_skipped_records_excuse_a_missing_parent_in_sqlite():
     run(late_parents("{type}", cluster={"skipRecords": [1]})).passes()
 
 
@@ -269,14 +248,12 @@ def events(key):
     return design(schema, dict.fromkeys(["PROCESS", "PROCESS_INSTANCE", "JOB"], insert))
 
 
-@case
-def a_key_that_is_cut_to_32_bits_fails():
+def test_a_key_that_is_cut_to_32_bits_fails():
     for cut in "{key} << 32 >> 32", "{key} & 4294967295":
         assert "`record_key` keeps only the low 32 bits" in card(1, events(cut), "sample-log")
 
 
-@case
-def a_whole_key_or_its_whole_counter_passes():
+def test_a_whole_key_or_its_whole_counter_passes():
     assert re.search(r"record_key <- key\b", card(0, events("{key}"), "sample-log"))
     card(0, events(f"{{key}} & {2**51 - 1}"), "sample-log")
 
@@ -292,8 +269,7 @@ def errors(most, kind="JOB", **args):
     return design(schema, {kind: [insert]}, **args)
 
 
-@case
-def only_commands_have_error_messages_above_10000_characters():
+def test_only_commands_have_error_messages_above_10000_characters():
     impatient = "--run-timeout", "5s"
     card(0, errors(10000), "long-texts", "--require-complete")
     assert "CHECK constraint" in card(1, errors(9999), "long-texts", *impatient)
@@ -306,8 +282,7 @@ def variables(check=""):
     return design(schema, {"VARIABLE": ["REPLACE INTO variables VALUES ({key}, {value})"]})
 
 
-@case
-def deep_variables_are_generated():
+def test_deep_variables_are_generated():
     card(0, variables(), "deep-variables", "--require-complete")
     levels = "length(value) - length(replace(replace(value, '[', ''), '{', ''))"
     limited = variables(f"CHECK ({levels} <= 1000)")
@@ -329,12 +304,8 @@ def history(levels):
     return path
 
 
-@case
-def deep_variables_are_imported():
+def test_deep_variables_are_imported():
     for levels in 120, 1990:
         card(0, variables(), "history", "--history", history(levels), "--require-complete")
     for levels in 2010, 100000:
         card(2, variables(), "history", "--history", history(levels))
-
-
-main()

@@ -1,12 +1,11 @@
-#!/usr/bin/env python3
 """What the storage checks doubt, or cannot finish, reaches the verdict of the card."""
 
 import json
-import sys
-from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "programs"))
-from harness import WAGGLE, case, execute, main, must, new_folder  # type: ignore
+import pytest
+from harness import WAGGLE, execute, must, new_folder
+
+pytestmark = pytest.mark.slow
 
 # Only the last event of each job in a batch is counted.
 COUNT = """
@@ -50,8 +49,7 @@ def counting(is_correct):
     return project_with(COUNT.format(is_correct=is_correct), "state, events INTEGER, position")
 
 
-@case
-def a_lost_count_fails_with_fail_on_warning_until_it_is_declared():
+def test_a_lost_count_fails_with_fail_on_warning_until_it_is_declared():
     folder = counting(is_correct=False)
     code, result = card(folder, "sample-log,batch-ends", "--fail-on-warning")
     assert result["failed"] == 0 and "there is 1 warning" in result["headline"], result["headline"]
@@ -63,14 +61,12 @@ def a_lost_count_fails_with_fail_on_warning_until_it_is_declared():
     assert code == 0, result["summary"]
 
 
-@case
-def a_correct_count_has_no_warning():
+def test_a_correct_count_has_no_warning():
     code, result = card(counting(is_correct=True), "sample-log,batch-ends", "--fail-on-warning")
     assert code == 0, result["summary"]
 
 
-@case
-def a_case_whose_budget_is_spent_is_not_tested():
+def test_a_case_whose_budget_is_spent_is_not_tested():
     columns = "type, element, process, queue, retries"
     folder = project_with(MARKED.format(marked=4), columns)
     code, result = card(folder, "steady,odd-numbers", "--require-complete")
@@ -78,6 +74,3 @@ def a_case_whose_budget_is_spent_is_not_tested():
     assert code == 1 and odd["verdict"] == "skipped" and "experiments" in odd["happened"], odd
     code, result = card(project_with(MARKED.format(marked=3), columns), "odd-numbers")
     assert code == 1 and "retries" in result["situations"][-1]["happened"], result["summary"]
-
-
-main()

@@ -1,24 +1,12 @@
-#!/usr/bin/env python3
 """`database: sqlite`, with the exporter of `waggle init` and variations of it."""
 
 import json
 import sqlite3
 import sys
 from contextlib import closing
-from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "programs"))
-from harness import (  # type: ignore
-    ONE_BROKER,
-    WAGGLE,
-    Run,
-    case,
-    execute,
-    main,
-    must,
-    new_folder,
-    scenario,
-)
+import pytest
+from harness import ONE_BROKER, WAGGLE, Run, execute, must, new_folder, scenario
 
 KILL = {"at": "3s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "1s"}
 POWER_LOSS = {"at": "3s", "fault": "cluster.powerLoss", "for": "1s"}
@@ -113,8 +101,7 @@ def model(run):
     return json.dumps(run.result["sink_model"])
 
 
-@case
-def file_faults_hit_the_database_and_the_model_reads_it():
+def test_file_faults_hit_the_database_and_the_model_reads_it():
     temporary = new_folder()
     run = Project().run(FULL_DISK, POWER_LOSS, variables={"TMPDIR": str(temporary)}).passes()
     assert "one row for each JOB key" in model(run) and "state <- intent" in model(run), model(run)
@@ -123,37 +110,37 @@ def file_faults_hit_the_database_and_the_model_reads_it():
     assert select(run, "SELECT 1 FROM jobs") and not list(temporary.iterdir())
 
 
-@case
-def the_template_passes_its_scenario_and_the_quick_card():
+@pytest.mark.slow
+def test_the_template_passes_its_scenario_and_the_quick_card():
     project = Project()
     Run(project.folder / "scenario.yaml").passes()
     done = project.waggle("test", "--quick", "--require-complete")
     assert done.returncode == 0, done
 
 
-@case
-def a_dropped_batch_fails():
+@pytest.mark.slow
+def test_a_dropped_batch_fails():
     project = Project().replace('call.do("log"', 'self.pending.clear(); call.do("log"')
     project.run(FULL_DISK).finds("sink-state", "jobs")
 
 
-@case
-def the_journal_mode_of_the_schema_lasts_and_an_unsynced_log_loses_rows():
+@pytest.mark.slow
+def test_the_journal_mode_of_the_schema_lasts_and_an_unsynced_log_loses_rows():
     project = Project(WAL, powerLoss="drop").with_one_connection("cache_size = 10")
     assert select(project.run(POWER_LOSS).passes(), "PRAGMA journal_mode") == [("wal",)]
     project.replace("EXTRA", "NORMAL").run(POWER_LOSS).finds("sink-state", "no row for JOB")
     assert "only with synchronous = EXTRA" in project.summary(POWER_LOSS)
 
 
-@case
-def reading_neither_waits_for_a_lock_nor_sees_an_unfinished_commit():
+@pytest.mark.slow
+def test_reading_neither_waits_for_a_lock_nor_sees_an_unfinished_commit():
     project = Project().with_one_connection("locking_mode = EXCLUSIVE")
     kill = kill_at("file.sync", 8)
     assert project.run(kill).passes().result["counters"]["sink.statesCompared"] == 1
 
 
-@case
-def a_corrupt_file_is_a_failure_of_the_exporter():
+@pytest.mark.slow
+def test_a_corrupt_file_is_a_failure_of_the_exporter():
     project = Project(**{"assert": f"{sys.executable} check.py ${{sink.database}}"})
     (project.folder / "check.py").write_text(CHECK)
     project.replace("EXTRA", "OFF").also(
@@ -165,28 +152,28 @@ def a_corrupt_file_is_a_failure_of_the_exporter():
     project.run(POWER_LOSS).finds("sink-state", "the database is corrupt")
 
 
-@case
-def an_index_that_lacks_rows_fails_although_its_table_is_whole():
+@pytest.mark.slow
+def test_an_index_that_lacks_rows_fails_although_its_table_is_whole():
     project = Project("CREATE INDEX of_instance ON jobs (instance_key);")
     project.run(kill_at("file.write", 3)).passes()
     project.replace("synchronous = EXTRA", "journal_mode = MEMORY")
     project.run(kill_at("file.write", 3)).finds("sink-state", "corrupt", "index of_instance")
 
 
-@case
-def a_clear_command_may_remove_the_file():
+@pytest.mark.slow
+def test_a_clear_command_may_remove_the_file():
     assert select(Project(clear="rm ${sink.database}").run().passes(), "SELECT 1 FROM jobs")
 
 
-@case
-def a_missing_table_points_to_the_schema():
+@pytest.mark.slow
+def test_a_missing_table_points_to_the_schema():
     project = Project()
     del project.sink["schema"]
     assert "pass it with --schema" in project.summary()
 
 
-@case
-def ids_times_parents_and_full_text_indexes_need_no_declaration():
+@pytest.mark.slow
+def test_ids_times_parents_and_full_text_indexes_need_no_declaration():
     project = Project("""
         CREATE TABLE instances (id INTEGER PRIMARY KEY AUTOINCREMENT, zeebe_key INTEGER UNIQUE);
         CREATE TABLE "the ""tasks" (job INTEGER UNIQUE, instance REFERENCES instances, body BLOB,
@@ -213,8 +200,8 @@ def ids_times_parents_and_full_text_indexes_need_no_declaration():
     assert "as_real <- key" in said and "search_data" not in said and "minute" not in said, said
 
 
-@case
-def a_counter_from_the_schema_shows_repeated_records():
+@pytest.mark.slow
+def test_a_counter_from_the_schema_shows_repeated_records():
     project = Project(
         "CREATE TABLE totals (part INTEGER PRIMARY KEY, events INTEGER);"
         "INSERT INTO totals VALUES (1, 0), (2, 0), (3, 0);"
@@ -224,8 +211,8 @@ def a_counter_from_the_schema_shows_repeated_records():
     project.run(KILL).finds("sink-state", "totals, key 1")
 
 
-@case
-def an_exporter_may_create_its_file_and_records_are_counted():
+@pytest.mark.slow
+def test_an_exporter_may_create_its_file_and_records_are_counted():
     project = Project("CREATE TABLE log (part, position, body);", database="${env.KIND}")
     del project.sink["schema"]
     script = project.schema.read_text().replace("TABLE", "TABLE IF NOT EXISTS")
@@ -242,8 +229,8 @@ def an_exporter_may_create_its_file_and_records_are_counted():
     )
 
 
-@case
-def assertions_get_the_file():
+@pytest.mark.slow
+def test_assertions_get_the_file():
     project = Project(**{"assert": f"{sys.executable} check.py ${{sink.database}}"})
     (project.folder / "check.py").write_text(CHECK)
     assert project.run().passes().result["counters"]["sink.assertionsRun"] == 1
@@ -251,8 +238,8 @@ def assertions_get_the_file():
     project.run().finds("sink-state", "wrong state completed")
 
 
-@case
-def an_approved_state_shows_a_change():
+@pytest.mark.slow
+def test_an_approved_state_shows_a_change():
     project, test = Project(), ["test", "--approved", "kept", "--only", "approved-state"]
     project.scenario()
     assert project.waggle("approve", "--approved", "kept").returncode == 0
@@ -262,8 +249,8 @@ def an_approved_state_shows_a_change():
     assert done.returncode == 1 and "approved" in done.stdout, done
 
 
-@case
-def migrations_and_dumps_load_and_an_earlier_export_is_removed():
+@pytest.mark.slow
+def test_migrations_and_dumps_load_and_an_earlier_export_is_removed():
     project = Project(schema="migrations")
     folder = project.folder / "migrations"
     folder.mkdir()
@@ -280,8 +267,7 @@ def migrations_and_dumps_load_and_an_earlier_export_is_removed():
     assert not select(run, "SELECT * FROM jobs WHERE state = 'OLD'")
 
 
-@case
-def mistakes_in_the_set_up_are_not_blamed_on_the_exporter():
+def test_mistakes_in_the_set_up_are_not_blamed_on_the_exporter():
     theirs = new_folder() / "theirs.db"
     for statement, remedy in {
         "CREATE SEQUENCE ids;": "SQL for SQLite",
@@ -308,8 +294,8 @@ def mistakes_in_the_set_up_are_not_blamed_on_the_exporter():
     assert done.returncode == 2 and not list(theirs.parent.iterdir()), done
 
 
-@case
-def a_rows_command_reads_a_copy_of_a_locked_file():
+@pytest.mark.slow
+def test_a_rows_command_reads_a_copy_of_a_locked_file():
     project = Project().with_one_connection("locking_mode = EXCLUSIVE")
     script = project.schema.read_text().replace("TABLE", "TABLE IF NOT EXISTS")
     project.replace("yield database", f"database.executescript({script!r}); yield database")
@@ -319,6 +305,3 @@ def a_rows_command_reads_a_copy_of_a_locked_file():
     for folder in "${run.folder}", '"${WAGGLE_RUN_FOLDER:?}"':
         project.sink = {"rows": f"sqlite3 {folder}/own.db < schema.sql"}
         assert "one row for each JOB key" in model(project.run().passes())
-
-
-main()

@@ -1,15 +1,17 @@
-#!/usr/bin/env python3
 """Each correct design survives fuzzing. `script/search designs` runs this, and sets
 WAGGLE_FUZZ_TIME and WAGGLE_FUZZ_SEED."""
 
 import json
 import os
 
+import pytest
 from designs import harness, scenario
-from designs_suite import add_cases, run_timeout
+from designs_suite import DESIGNS, run_timeout
 
 
-def survives_fuzzing(name):
+@pytest.mark.campaign
+@pytest.mark.parametrize("name", DESIGNS)
+def test_survives_fuzzing(name):
     words = ["--time", os.environ.get("WAGGLE_FUZZ_TIME", "2m"), "--quiet", "--format", "json"]
     words += ["--out", harness.new_folder() / "out", *run_timeout(name)]
     words += ["--seed", os.environ.get("WAGGLE_FUZZ_SEED", "1")]
@@ -17,8 +19,3 @@ def survives_fuzzing(name):
     assert done.returncode == 0, done.stdout + done.stderr
     result = json.loads(done.stdout)
     assert result["sink_seen"] and result["unfit_runs"] == 0, result
-
-
-if __name__ == "__main__":
-    add_cases(survives_fuzzing)
-    harness.main()

@@ -1,13 +1,13 @@
-#!/usr/bin/env python3
 """The findings for defective exporters with real clients and servers show their causes."""
 
 import json
 import re
 
 import benchmark_exporters as exporters
+import pytest
 from designs import harness
 
-case = harness.case
+pytestmark = pytest.mark.slow
 
 
 def finding(name, defect, cases):
@@ -25,53 +25,41 @@ def expect(found, **patterns):
     assert all(re.search(text, found.get(key, "")) for key, text in patterns.items()), found
 
 
-@case
-def a_rejected_date():
+def test_a_rejected_date():
     found = finding("audit", "zoned-date", "content,every-element,rejections")
     expect(found, headline="MariaDB rejects REPLACE INTO audit", response="^1292 .*`due`")
     expect(found, place=r"^audit.py:\d+, in flush", record="^USER_TASK", field="^dueDate")
 
 
-@case
-def a_control_character():
+def test_a_control_character():
     found = finding("audit", "control-characters", "odd-texts")
     expect(found, response="details", field="^errorMessage", value=r"\\u00[01]")
 
 
-@case
-def a_timer_that_is_not_renewed():
+def test_a_timer_that_is_not_renewed():
     found = finding("tally", "timer-not-renewed", "each-db-error")
     expect(found, stall="no-task", tasks="the one that failed", inputs="^db.error[^;]*$")
 
 
-@case
-def ignored_records():
+def test_ignored_records():
     found = finding("tally", "ignored-not-acknowledged", "steady")
     expect(found, stall="ignores-records", unacknowledged="JOB_BATCH ACTIVATED")
 
 
-@case
-def a_position_in_its_own_transaction():
+def test_a_position_in_its_own_transaction():
     found = finding("tally", "position-apart", "each-db-error")
     expect(found, operations=r"INTO tally[^>]*> COMMIT > UPDATE progress (> COMMIT )?> \[db.error")
     expect(found, advice="one transaction")
 
 
-@case
-def a_gap_that_ends_the_paging():
+def test_a_gap_that_ends_the_paging():
     expect(finding("tally", "gap-ends-paging", "gaps"), operations=r"a gap of at least \d\d+")
 
 
-@case
-def a_conflict_that_is_retried():
+def test_a_conflict_that_is_retried():
     expect(finding("creates", "conflict-retried", "short-logs"), response="^409 .*version_conflict")
 
 
-@case
-def a_thread_that_blocks_its_scheduler():
+def test_a_thread_that_blocks_its_scheduler():
     found = finding("creates", "shared-scheduler", "sink-down")
     expect(found, stall="thread-waits", thread="Semaphore.acquire.*Creates.cut")
-
-
-if __name__ == "__main__":
-    harness.main()

@@ -1,12 +1,13 @@
-#!/usr/bin/env python3
 """How much work cards need for Java exporters with real clients, by the counts in their JSON."""
 
 import json
 
 import benchmark_exporters as exporters
+import pytest
 from designs import HERE, class_path, harness
 
-case = harness.case
+pytestmark = pytest.mark.slow
+
 RECONNECT_LIMIT_MS = 10_000  # what a single wait for a stuck client costs without clock jumps
 
 
@@ -42,29 +43,25 @@ def waiting(**args):
     return exporters.scenario(entry, "8.8")
 
 
-@case
-def a_smoke_test_needs_two_jvms_and_few_runs():
+def test_a_smoke_test_needs_two_jvms_and_few_runs():
     for name in "jpa", "lettuce", "thread", "http":
         result = passes(exporters.with_client(name), "--smoke", "-j", 1)
         expect_work(result, runs=25, process_starts=2)
 
 
-@case
-def a_leaked_thread_of_a_library_is_still_reported():
+def test_a_leaked_thread_of_a_library_is_still_reported():
     result = card(exporters.with_client("lettuce"), "--only", "leaks", code=1)
     assert "lettuce" in result["situations"][0]["happened"], result["situations"]
 
 
-@case
-def the_quick_card_with_hibernate_stays_within_its_budget():
+def test_the_quick_card_with_hibernate_stays_within_its_budget():
     result = card(exporters.with_client("jpa"), "--quick", "-j", 1)
     assert verdicts(result)["frozen-leader"] == "passed"
     expect_work(result, "cases", runs=105)
     expect_work(result, runs=260, process_starts=10, opens=510, records=215_000)
 
 
-@case
-def the_counts_equal_the_exporters_own():
+def test_the_counts_equal_the_exporters_own():
     file = harness.new_folder() / "opens"
     file.touch()
     work = passes(waiting(opens=str(file)), "--only", "restart", "-j", 1)["work"]
@@ -74,43 +71,33 @@ def the_counts_equal_the_exporters_own():
     assert total["process_starts"] - work["setup"]["process_starts"] == len(set(processes)), work
 
 
-@case
-def a_filter_and_a_column_with_the_process_id_are_learned_once():
+def test_a_filter_and_a_column_with_the_process_id_are_learned_once():
     work = passes(waiting(), "--only", "steady,kill,sink-down,burst,pause", "-j", 1)["work"]
     assert work["references"]["runs"] == work["cases"]["runs"], work
 
 
-@case
-def a_stuck_exporter_is_not_waited_for_in_real_time():
+def test_a_stuck_exporter_is_not_waited_for_in_real_time():
     path = exporters.with_defect("tally", "ignored-not-acknowledged")
     expect_work(card(path, "--only", "steady", code=1), "cases", waiting_ms=RECONNECT_LIMIT_MS)
 
 
-@case
-def a_flush_every_five_minutes_is_not_waited_for_in_real_time():
+def test_a_flush_every_five_minutes_is_not_waited_for_in_real_time():
     result = passes(waiting(flushSeconds=300), "--only", "steady")
     expect_work(result, waiting_ms=3 * RECONNECT_LIMIT_MS)  # it waits for about 100 flushes
 
 
-@case
-def a_slow_thread_passes():
+def test_a_slow_thread_passes():
     passes(waiting(lingerMillis=3000), "--only", "steady,sink-down")
 
 
-@case
-def waiting_for_the_lease_of_a_killed_instance_passes():
+def test_waiting_for_the_lease_of_a_killed_instance_passes():
     passes(waiting(leaseSeconds=8), "--only", "kill")
 
 
-@case
-def verdicts_do_not_depend_on_workers_or_shards():
+def test_verdicts_do_not_depend_on_workers_or_shards():
     path, folder = waiting(), harness.new_folder()
     serial = verdicts(card(path, "--quick", "-j", 1))
     for shard in 1, 2:
         card(path, "--quick", "-j", 2, "--shard", f"{shard}/2", out=folder / f"shards/{shard}")
     merge = [harness.WAGGLE, "merge", "shards", "--out", "card", "--format", "json"]
     assert serial == verdicts(json.loads(harness.execute(*merge, cwd=folder).stdout))
-
-
-if __name__ == "__main__":
-    harness.main()

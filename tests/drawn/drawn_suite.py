@@ -1,27 +1,23 @@
 """Waggle gives the right verdict for a few drawn exporters, and a wrong one would be noticed."""
 
 import json
-import os
-import sys
 import tempfile
 import unittest
 from pathlib import Path
 
+import built
 import drawn_batch
 import drawn_expectations
 import drawn_settings
+import pytest
+import searches  # type: ignore
 from drawn_batch import FALSE_ALARM, FALSE_PASS, NO_VERDICT, NOT_PROVOKED, RIGHT
 from drawn_defects import DEFECTS
 from drawn_delivery import DELIVERY_DEFECTS
 from drawn_description import draw
 from drawn_shapes import SOURCES
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
-import cases  # type: ignore
-import searches  # type: ignore
-
-WAGGLE = sys.argv[1]
-full_tier = unittest.skipUnless(os.environ.get("WAGGLE_TEST_FULL"), cases.ONLY_FULL)
+WAGGLE = str(built.WAGGLE)
 
 
 def defect_of(description):
@@ -51,13 +47,15 @@ class FixedDraws(unittest.TestCase):
         self.assertEqual(outcome.kind, RIGHT, outcome.reason + (folder / "log").read_text())
         self.assertRegex(outcome.reason, reason)
 
+    @pytest.mark.slow
     def test_a_correct_exporter_passes(self):
         self.check(3, "sqlite", None, "^passed")
 
+    @pytest.mark.slow
     def test_counting_twice_fails(self):
         self.check(1, "redis", "twice/re-delivery", "^re-delivery: ")
 
-    @full_tier
+    @pytest.mark.slow
     def test_listed_rows_get_the_model_without_a_server(self):
         embedded = {"server": "sqlite", "read_by": "rows", "schema_by": "exporter"}
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
@@ -67,7 +65,7 @@ class FixedDraws(unittest.TestCase):
         correct = drawn_batch.run_draw(WAGGLE, jobs_in_columns() | embedded, folder / "correct")
         self.assertEqual(correct, (RIGHT, "passed"))
 
-    @full_tier
+    @pytest.mark.slow
     def test_an_unguarded_table_fails_as_its_description_predicts(self):
         folder = Path(self.enterContext(tempfile.TemporaryDirectory())) / "draw"
         description = chosen(108) | {"cases": ["steady", "frozen-leader"]}
@@ -75,64 +73,65 @@ class FixedDraws(unittest.TestCase):
         card = json.loads((folder / "card.json").read_text())
         self.assertEqual(card["known_failures"][0]["status"], "occurred")
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_random_field_of_a_hash_does_not_hide_the_counter_beside_it(self):
         self.check(10611, "redis", "drop/end-of-batch", "offset: value is|sum of `value`")
 
-    @full_tier
+    @pytest.mark.slow
     def test_variables_under_the_key_of_their_instance_show_an_early_acknowledgement(self):
         self.check(10556, "redis", "early/one-table", r"no row for instance \d+ of VARIABLE")
 
-    @full_tier
+    @pytest.mark.slow
     def test_the_order_of_members_is_no_sign_of_an_early_acknowledgement(self):
         self.check(9024, "postgresql", None, "^passed")
 
-    @full_tier
+    @pytest.mark.slow
     def test_an_ignored_ending_is_found_if_batches_merge_their_changes(self):
         self.check(9091, "mariadb", "always/ignores-cancellation", "misses the end")
 
-    @full_tier
+    @pytest.mark.slow
     def test_an_empty_time_of_update_does_not_excuse_an_ignored_ending(self):
         folder = Path(self.enterContext(tempfile.TemporaryDirectory())) / "draw"
         outcome = drawn_batch.run_draw(WAGGLE, jobs_in_columns(), folder)
         self.assertEqual(outcome.kind, RIGHT, outcome.reason)
         self.assertIn("misses the end", outcome.reason)
 
-    @full_tier
+    @pytest.mark.slow
     def test_random_bytes_in_an_open_row_are_no_state(self):
         self.check(20191, "postgresql", "always/ignores-cancellation", "misses the end")
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_variable_is_expected_under_a_key_with_its_name(self):
         self.check(9139, "redis", "always/drops-long-variables", "no row for VARIABLE")
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_variable_is_expected_among_the_fields_of_its_scope(self):
         self.check(9266, "redis", "always/drops-long-variables", "no row for VARIABLE")
         folder = Path(self.enterContext(tempfile.TemporaryDirectory())) / "draw"
         correct = drawn_batch.run_draw(WAGGLE, chosen(9266) | {"defect": None}, folder)
         self.assertEqual(correct.kind, RIGHT, correct.reason)
 
-    @full_tier
+    @pytest.mark.slow
     def test_escapes_before_a_key_in_a_line_do_not_hide_its_row(self):
         self.check(7029, "sqlite", None, "^passed")
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_batch_needs_a_limit_in_bytes(self):
         self.check(737, "mariadb", "size/no-byte-limit", "^large-burst: ")
         self.check(1610, "mariadb", None, "^passed")
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_setting_takes_the_text_with_which_it_is_compared(self):
         self.check(292, "files", drawn_settings.DEFECT, "^arguments: ")
         self.check(209, "files", None, "^passed")
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_wrong_time_in_seconds_does_not_pass_for_a_rounded_one(self):
         self.check(321, "postgresql", "always/twelve-hour-clock", "copies timestamp")
 
 
 class Generator(unittest.TestCase):
+    @pytest.mark.slow
     def test_each_defect_is_drawn(self):
         drawn = {defect_of(draw(seed)) for seed in range(600)}
         self.assertEqual(drawn, {None, *DEFECTS, *DELIVERY_DEFECTS, drawn_settings.DEFECT})
@@ -191,6 +190,7 @@ class Generator(unittest.TestCase):
             description = draw(3) | {"tables": [table], "positions": positions, "whole_card": True}
             self.assertEqual(len(drawn_expectations.known_failures(description)), expected, table)
 
+    @pytest.mark.slow
     def test_binary_encodings_and_afternoons_are_drawn(self):
         draws = [draw(seed) for seed in range(1500)]
         self.assertTrue(any(each["today"][11:] > "12" for each in draws if "today" in each))
@@ -220,6 +220,3 @@ class Generator(unittest.TestCase):
             searches.add_batch(findings, len(seeds), log)
             actual = (findings.tried, passes, findings.is_acceptable())
             self.assertEqual(actual, (tried, expected, expected), kind)
-
-
-cases.main(sys.argv[2:])

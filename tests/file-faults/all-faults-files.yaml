@@ -1,4 +1,4 @@
-# Each file fault once, for tests/integration/reach_everything.py.
+# Each file fault once, for tests/cluster/reach_everything_suite.py.
 apiVersion: waggle/v1alpha1
 name: all-faults-files
 cluster: { brokers: 1, replicationFactor: 1 }

@@ -1,16 +1,15 @@
-#!/usr/bin/env python3
 """File faults reach static Go programs, Node's thread pool and JARs."""
 
 import os
 import shutil
 import subprocess
-import sys
 import unittest
 
-from file_runs import CAT, HERE, LATE_POWER_LOSS, Case, Run, main, new_folder, program
-
-sys.path.append(str(HERE.parent / "programs"))
+import pytest
+from file_runs import CAT, HERE, LATE_POWER_LOSS, Case, Run, new_folder, program
 from java_tools import host, jdk  # type: ignore
+
+pytestmark = pytest.mark.slow
 
 DROP = {"powerLoss": "drop"}
 
@@ -42,7 +41,3 @@ class Languages(Case):
         subprocess.run([tools / "jar", "cf", "append.jar", "probe"], cwd=folder, check=True)
         keys = {"id": "it", "jarPath": str(folder / "append.jar"), "className": "probe.Append"}
         self.check(lambda **args: {**keys, "args": args, "sink": {"contents": CAT}}, step=4)
-
-
-if __name__ == "__main__":
-    main()

@@ -1,6 +1,4 @@
-"""What the suites of this folder share.
-
-Their arguments: WAGGLE WITHOUT_PTRACE SQLITE_EXPORTER [UNITTEST ARGUMENTS...]."""
+"""What the suites of this folder share."""
 
 import json
 import shutil
@@ -10,11 +8,12 @@ import tempfile
 import unittest
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
-import cases  # type: ignore
+import built
 
 HERE = Path(__file__).resolve().parent
-WAGGLE, WITHOUT_PTRACE, SQLITE_EXPORTER = (str(Path(word).resolve()) for word in sys.argv[1:4])
+WAGGLE = str(built.WAGGLE)
+WITHOUT_PTRACE = str(built.file("tests/file-faults/without_ptrace"))
+SQLITE_EXPORTER = str(built.file("exporters/sqlite/libsqlite-exporter.so"))
 SCRATCH = tempfile.TemporaryDirectory()
 CAT = 'cat "${run.folder}"/*.txt'
 SELECT = 'sqlite3 -separator " " "${run.folder}/sink.db" "SELECT * FROM seen"'
@@ -148,7 +147,3 @@ class Case(unittest.TestCase):
                 self.assertTrue(run.has_lost_records(), run)
                 return run
         return self.fail(f"no {kind} made it lose a record")
-
-
-def main():
-    cases.main(sys.argv[4:])

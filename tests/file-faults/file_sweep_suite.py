@@ -1,7 +1,9 @@
-#!/usr/bin/env python3
 """Correct exporters survive every file fault at every operation."""
 
-from file_runs import WAL_FULL, Case, main, needs_sqlite, python, sqlite_example
+import pytest
+from file_runs import WAL_FULL, Case, needs_sqlite, python, sqlite_example
+
+pytestmark = pytest.mark.slow
 
 
 class Correct(Case):
@@ -37,6 +39,3 @@ class Correct(Case):
 
 
 MAPPED = """cat "${run.folder}"/*.txt | tr -d '\\000'"""
-
-if __name__ == "__main__":
-    main()

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Neither the commands under `sink` nor a full disk get a correct exporter blamed."""
 
 import os
@@ -6,33 +5,24 @@ import shutil
 import subprocess
 import sys
 import tempfile
-import unittest
 
-from file_runs import (
-    LATE_POWER_LOSS,
-    SCRATCH,
-    WAGGLE,
-    Case,
-    Run,
-    cases,
-    main,
-    new_folder,
-    python,
-    scenario,
-)
+import built
+import pytest
+from file_runs import LATE_POWER_LOSS, SCRATCH, WAGGLE, Case, Run, new_folder, python, scenario
 
 QUIETLY = " 2>/dev/null; true"
 
 
 class Commands(Case):
+    @pytest.mark.slow
     def test_the_folder_is_expanded_between_any_quotes(self):
         with tempfile.TemporaryDirectory() as ordinary:
-            unusual = f"{SCRATCH.name}/it's \"$odd\""
+            unusual = f'{SCRATCH.name}/it\'s "$odd"'
             for command in (
                 "cat '${run.folder}'/*.txt",
                 "cat ${run.folder}/*.txt",
                 'sh -c "cat \\"\\${run.folder}\\"/*.txt"',
-                "# it's a list\necho \"$(cat '${run.folder}/1.txt' \"${run.folder}/2.txt\")\"",
+                '# it\'s a list\necho "$(cat \'${run.folder}/1.txt\' "${run.folder}/2.txt")"',
             ):
                 for out in (ordinary, unusual):
                     with self.subTest(command=command, out=out):
@@ -53,6 +43,7 @@ class Commands(Case):
         self.assertEqual(run.code, 0, run)
         self.assertIn("No such file", " ".join(run.untested))
 
+    @pytest.mark.slow
     def test_a_sink_that_was_never_created_differs_from_a_mistyped_script(self):
         no_table = """echo 'ERROR: %s "jobs" does not exist' >&2; false"""
         for code, sink in (
@@ -69,6 +60,7 @@ class Commands(Case):
                 self.assertEqual(run.code, code, run)
                 self.assertIn("reference run failed" if code == 0 else "must succeed", str(run))
 
+    @pytest.mark.slow
     def test_state_that_misses_a_lost_file_is_quoted(self):
         exporter = python("Append", defect="no-sync")
         exporter["sink"] = {"state": 'cat "${run.folder}/1.txt"', "powerLoss": "drop"}
@@ -77,7 +69,7 @@ class Commands(Case):
         self.assertEqual(run.code, 1, run)
         self.assertRegex(run.violations[0]["message"], "sink.state failed: .*No such file")
 
-    @unittest.skipUnless(os.environ.get("WAGGLE_TEST_FULL"), cases.ONLY_FULL)
+    @pytest.mark.slow
     def test_the_time_limit_outlasts_the_output(self):
         run = Run(python("Append", sink={"clear": "exec >/dev/null 2>&1; sleep 28"}))
         self.assertEqual(run.code, 2, run)
@@ -99,6 +91,7 @@ class FullDisk(Case):
         self.assertRegex(said, f"the disk with {folder}[^ ]* is full")
         self.assertNotRegex(said, "blame.*plugin|not deterministic")
 
+    @pytest.mark.slow
     def test_a_run(self):
         folder, wrapper = self.small_disk()
         for tracing in ("on", "off"):
@@ -107,7 +100,7 @@ class FullDisk(Case):
             self.is_named(run.code, str(run), folder)
 
     def test_a_shared_object_that_crashes(self):
-        library = os.environ["WAGGLE_BAD_WRITE"]
+        library = str(built.file("tests/file-faults/libfixture_bad_write.so"))
         folder, wrapper = self.small_disk()
         exporter = {"id": "it", "path": library, "args": {"file": "${run.folder}/data"}}
         run = Run(exporter, (), "--out", folder / "out", wrapper=wrapper)
@@ -122,7 +115,3 @@ class FullDisk(Case):
         variables = {**os.environ, "TMPDIR": str(folder)}
         done = subprocess.run(command, env=variables, capture_output=True, text=True, check=False)
         self.is_named(done.returncode, done.stdout + done.stderr, folder)
-
-
-if __name__ == "__main__":
-    main()

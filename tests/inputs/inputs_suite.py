@@ -1,6 +1,6 @@
 """Scenarios, records and dumps as people bring them.
 
-usage: PYTHONPATH=tests/suites inputs_suite.py WAGGLE [CASE...]"""
+usage: PYTHONPATH=tests/scenarios inputs_suite.py WAGGLE [CASE...]"""
 
 import base64
 import gzip
@@ -10,7 +10,9 @@ import subprocess
 from pathlib import Path
 from unittest import SkipTest
 
-from wire_suite import ENTRY, RECORD, cases, real_dump, run_cases  # type: ignore
+import cases
+import pytest
+from wire_suite import ENTRY, RECORD, real_dump
 
 SCENARIO = """apiVersion: waggle/v1alpha1
 name: typed
@@ -30,7 +32,7 @@ def scenario(bench, old="", new="", encoding="utf-8"):
     return bench.write("typed.yaml", SCENARIO.replace(old, new).encode(encoding))
 
 
-def one_scenario_in_many_spellings(bench):
+def test_one_scenario_in_many_spellings(bench):
     def trace(path):
         out, _ = bench.run("replay", path, "--seed", "1", "--trace", "--run-timeout", "1m30s")
         return [line for line in out.splitlines() if line.startswith(b"[")]
@@ -44,7 +46,8 @@ def one_scenario_in_many_spellings(bench):
     assert "in UTF-8" in refusal(bench, "check", scenario(bench, encoding="cp1252"))
 
 
-def flags_and_exporter_arguments_have_the_syntax_of_scenarios(bench):
+@pytest.mark.slow
+def test_flags_and_exporter_arguments_have_the_syntax_of_scenarios(bench):
     def trace(delay, limit):
         bulk = f"{{ size: 1000, delay: {delay}, memoryLimit: {limit} }}"
         path = scenario(bench, "type: recorder", f"type: recorder, args: {{ bulk: {bulk} }}")
@@ -56,7 +59,7 @@ def flags_and_exporter_arguments_have_the_syntax_of_scenarios(bench):
     assert trace("1s", "1536KiB") != plain
 
 
-def lookalikes_are_named_in_their_place(bench):
+def test_lookalikes_are_named_in_their_place(bench):
     for old, new, place, name in (
         ("name: ", "name:\u00a0", ":2:6:", "no-break space"),
         ("  - {", "  \u2013 {", ":7:3:", "U+2013"),
@@ -72,19 +75,19 @@ def lookalikes_are_named_in_their_place(bench):
     assert "no-break" not in told, told
 
 
-def bytes_as_windows_saves_them(bench):
-    dump = "".join(f"{at:08x}: {ENTRY[at:at + 16].hex()}\r\n" for at in range(0, len(ENTRY), 16))
+def test_bytes_as_windows_saves_them(bench):
+    dump = "".join(f"{at:08x}: {ENTRY[at : at + 16].hex()}\r\n" for at in range(0, len(ENTRY), 16))
     for text in ENTRY.hex(), base64.b64encode(ENTRY).decode(), dump:
         for encoding in "utf-8-sig", "utf-16", "utf-16-be":
             saved = f"{text}\r\n".encode(encoding)
             assert bench.records("record", "decode", stdin=saved) == [RECORD], encoding
 
 
-def no_file_is_left_out(bench):
+def test_no_file_is_left_out(bench):
     assert len(bench.records("record", "decode", *[bench.write("one", ENTRY)] * 300)) == 300
 
 
-def the_wrong_kind_of_file_is_named(bench):
+def test_the_wrong_kind_of_file_is_named(bench):
     def line(**changes):
         return json.dumps(dict(RECORD, **changes)).encode()
 
@@ -102,7 +105,7 @@ def the_wrong_kind_of_file_is_named(bench):
         assert told in refusal(bench, *command, stdin=given), told
 
 
-def files_that_users_brought(bench):
+def test_files_that_users_brought(bench):
     folder = cases.OWN_DATA / "saved-files"
     three = bench.records("record", "decode", folder / "records-three.b64")
     assert [record["position"] for record in three] == [5, 6, 7]
@@ -142,15 +145,14 @@ def feed_a_gigabyte(bench, arguments, piece):
     assert run.returncode == 0 and peak_kib <= 64 << 10
 
 
-def needs_full_tier_without_sanitizers(bench):
-    if os.environ.get("WAGGLE_TEST_FULL") != "1":
-        raise SkipTest(cases.ONLY_FULL)
+def skip_with_sanitizers(bench):
     if b"__asan_report" in Path(bench.binary).read_bytes():  # every build mentions __asan_init
-        raise SkipTest("tier: too slow with sanitizers")
+        raise SkipTest("platform: too slow with sanitizers")
 
 
-def a_gigabyte_streams(bench):
-    needs_full_tier_without_sanitizers(bench)
+@pytest.mark.slow
+def test_a_gigabyte_streams(bench):
+    skip_with_sanitizers(bench)
     (entries,) = json.loads(Path(real_dump()).read_text()).values()
     batches = [entry["entries"] for entry in entries if "entries" in entry]
     lines = "".join(json.dumps(r, separators=",:") + "\n" for b in batches for r in b).encode()
@@ -166,8 +168,9 @@ def a_gigabyte_streams(bench):
     feed_a_gigabyte(bench, command, lambda n: str(n).encode().join(forms[n % len(forms)]))
 
 
-def an_endless_value_is_rejected(bench):
-    needs_full_tier_without_sanitizers(bench)
+@pytest.mark.slow
+def test_an_endless_value_is_rejected(bench):
+    skip_with_sanitizers(bench)
     limits = "ulimit -v 3500000; ulimit -t 120"
     feed = f"""{limits}; (printf %s "$1"; tr '\\0' 1 </dev/zero) | "$0" record encode"""
     # In the first record, a triple-quoted string reaches the limit for input without records.
@@ -183,19 +186,3 @@ def an_endless_value_is_rejected(bench):
         command = ["sh", "-c", feed, bench.binary, beginning]
         done = subprocess.run(command, capture_output=True, check=False)
         assert (done.returncode, done.stderr) == (2, b"waggle: -:" + error + b"\n"), done
-
-
-CASES = [
-    one_scenario_in_many_spellings,
-    flags_and_exporter_arguments_have_the_syntax_of_scenarios,
-    lookalikes_are_named_in_their_place,
-    bytes_as_windows_saves_them,
-    no_file_is_left_out,
-    the_wrong_kind_of_file_is_named,
-    files_that_users_brought,
-    a_gigabyte_streams,
-    an_endless_value_is_rejected,
-]
-
-if __name__ == "__main__":
-    run_cases(CASES)

@@ -1,18 +1,19 @@
-#!/usr/bin/env python3
 """`anyOrder()` and `strictOrder()`. The library is compiled with the test, and not installed."""
 
 import shutil
 from xml.etree import ElementTree
 
+import pytest
 from junit_projects import HERE, outcome
 
 # isort: split
 import harness  # type: ignore
 from java_tools import fetch, host, java, javac  # type: ignore
 
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("shrinks_and_repeats")]
 
-@harness.case
-def the_declared_order_changes_the_verdict() -> None:
+
+def test_the_declared_order_changes_the_verdict() -> None:
     folder = harness.new_folder()
     shutil.copy(HERE / "order/topic.yaml", folder)
     libraries = ":".join([host(), *map(str, fetch("junit-console").glob("*.jar"))])
@@ -35,7 +36,3 @@ def the_declared_order_changes_the_verdict() -> None:
         else:
             assert set(map(outcome, own)) == {"passed"}, done.stdout
     assert "sink-down sink-state/out-of-order" in done.stdout, done.stdout
-
-
-if __name__ == "__main__":
-    harness.main()

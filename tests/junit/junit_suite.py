@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """waggle-junit with Maven and Gradle. The suite installs it into the local Maven repository."""
 
 import json
@@ -11,6 +10,7 @@ import time
 from pathlib import Path
 from unittest import SkipTest
 
+import pytest
 from junit_projects import (
     HERE,
     LIBRARY,
@@ -31,10 +31,11 @@ from junit_projects import (
 # isort: split
 import harness  # type: ignore
 import manual_pages  # type: ignore
-import sink_servers  # type: ignore
+import sink_servers
 from java_tools import jdk  # type: ignore
 
-case = harness.case
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("shrinks_and_repeats")]
+
 STORE = "src/main/java/example/Store.java"
 
 
@@ -44,8 +45,7 @@ def without_sync():
     return folder
 
 
-@case
-def the_template_passes_the_quick_card():
+def test_the_template_passes_the_quick_card():
     folder = template()
     run = Maven(folder, "package")
     assert run.code == 0 and set(run.tests.values()) == {"passed"}, run.printed[-3000:]
@@ -55,8 +55,7 @@ def the_template_passes_the_quick_card():
     assert waggle("run", "scenario.yaml", cwd=folder).returncode == 0
 
 
-@case
-def a_failure_has_its_name_and_verbose_prints_its_details_at_once():
+def test_a_failure_has_its_name_and_verbose_prints_its_details_at_once():
     folder = without_sync()
     run = Maven(folder, "test", "-Dwaggle.options=--only restart,power-loss --shrink off")
     assert run.code == 1 and re.search("(?s)failure:.*tested with Zeebe", run.printed), run.printed
@@ -66,8 +65,7 @@ def a_failure_has_its_name_and_verbose_prints_its_details_at_once():
     assert run.tests == {"summary": "failure"} and "exit code 2" in run.printed
 
 
-@case
-def one_bug_is_printed_once_and_its_command_repeats_it():
+def test_one_bug_is_printed_once_and_its_command_repeats_it():
     folder = template()
     replace(folder / STORE, "records.values()", "records.headMap(records.lastKey()).values()")
     shutil.copy(HERE / "cards/CardsTest.java", folder / "src/test/java/example")
@@ -85,8 +83,7 @@ def one_bug_is_printed_once_and_its_command_repeats_it():
     assert "CardsTest" not in printed and "\n0 passed, 1 failed" in printed, printed
 
 
-@case
-def a_finding_of_the_fuzzer_is_printed_once_and_its_command_replays_it():
+def test_a_finding_of_the_fuzzer_is_printed_once_and_its_command_replays_it():
     folder = template()
     replace(folder / "src/test/java/example/ReportCardTest.java", ".tests()", ".fuzz()")
     write = "    batch.put(record.getPosition(), "
@@ -104,8 +101,7 @@ def a_finding_of_the_fuzzer_is_printed_once_and_its_command_replays_it():
     assert row(printed, "fails") == f"2 cases: steady, scenario-{saved.stem}", printed
 
 
-@case
-def a_case_that_was_not_tested_is_skipped():
+def test_a_case_that_was_not_tested_is_skipped():
     folder = template()
     scenario = folder / "scenario.yaml"
     scenario.write_text(re.sub(r"(?s)    sink:.*?\nfaults:", "faults:", scenario.read_text()))
@@ -113,8 +109,7 @@ def a_case_that_was_not_tested_is_skipped():
     assert run.tests["kill"] == "skipped" and "the sink is not visible" in run.printed, run.tests
 
 
-@case
-def the_tutorial_works_with_only_the_maven_repository_in_the_home_folder():
+def test_the_tutorial_works_with_only_the_maven_repository_in_the_home_folder():
     home, commands = harness.new_folder(), harness.new_folder()
     (home / ".m2").mkdir()
     (home / ".m2/repository").symlink_to(REPOSITORY)
@@ -132,8 +127,7 @@ def the_tutorial_works_with_only_the_maven_repository_in_the_home_folder():
     assert covered_files(card) == ["MyExporter", "Store"]
 
 
-@case
-def a_build_under_timeout_leaves_the_card_of_the_finished_cases():
+def test_a_build_under_timeout_leaves_the_card_of_the_finished_cases():
     folder = template()
     command = ["timeout", "20m", "mvn", "-B", "test", "-Dwaggle.whole=true"]
     options = {"cwd": folder, "env": os.environ | install(), "stdout": subprocess.PIPE}
@@ -149,8 +143,7 @@ def a_build_under_timeout_leaves_the_card_of_the_finished_cases():
     assert "steady" in (card / "card.html").read_text()
 
 
-@case
-def a_sink_that_was_not_checked_fails_the_build_also_with_one_test():
+def test_a_sink_that_was_not_checked_fails_the_build_also_with_one_test():
     cards, only = Cards(), "--only steady,close-without-open"
     url = f"postgresql://{sink_servers.postgres().address}/postgres"
     cards.run("passwords", only, URL=url)
@@ -167,8 +160,7 @@ def wrapped_program(script):
     return str(path)
 
 
-@case
-def verdicts_come_from_the_fields_of_the_stream():
+def test_verdicts_come_from_the_fields_of_the_stream():
     text = 'passed     kill "caf\x01e" \\u0041 $1 {[:,' + "\\" * 20000 + "\n"
     failed = {"type": "case", "name": "kill", "verdict": "failed", "happened": "a loss"}
     events = [{"type": "new"}, failed | {"hits": [{"verdict": "passed"}], "text": text}]
@@ -184,8 +176,7 @@ def printing_program(variable):
     return wrapped_program(f'printf "  next  %s\\n" "$WAGGLE_JUNIT_{variable}"')
 
 
-@case
-def commands_keep_the_settings_but_no_password_and_suit_the_project():
+def test_commands_keep_the_settings_but_no_password_and_suit_the_project():
     cards, program = Cards(), printing_program("OPTIONS")
     options = "--only=kill --database redis://me:secret@host --seed 7"
 
@@ -209,8 +200,7 @@ PARENT = """<project><modelVersion>4.0.0</modelVersion><groupId>example</groupId
 <modules><module>other</module><module>exporter</module></modules></project>"""
 
 
-@case
-def the_command_of_an_inherited_test_works_in_the_root_of_several_modules():
+def test_the_command_of_an_inherited_test_works_in_the_root_of_several_modules():
     root, program = harness.new_folder(), printing_program("WHOLE")
     (root / "pom.xml").write_text(PARENT)
     tests = shutil.copytree(template(), root / "exporter") / "src/test/java/example"
@@ -226,8 +216,7 @@ def the_command_of_an_inherited_test_works_in_the_root_of_several_modules():
     assert code == 0 and row(printed, "next") == command, printed
 
 
-@case
-def each_class_that_inherits_a_test_has_its_own_folder_and_finds_the_shared_one():
+def test_each_class_that_inherits_a_test_has_its_own_folder_and_finds_the_shared_one():
     cards, log = Cards(), harness.new_folder() / "arguments"
     program = wrapped_program(f'echo "$@" >>{shlex.quote(str(log))}')
     resources = cards.folder / "src/test/resources/waggle"
@@ -256,8 +245,7 @@ def each_class_that_inherits_a_test_has_its_own_folder_and_finds_the_shared_one(
     assert folders("fuzz", WAGGLE_FUZZ="1s") == ["First", "Second"]
 
 
-@case
-def the_first_case_alone_still_prints_its_finding():
+def test_the_first_case_alone_still_prints_its_finding():
     failed = {"type": "case", "verdict": "failed", "headline": "It lost a row."}
     events = [failed | {"name": name, "story": f"story of {name}\n"} for name in ("a", "b")]
     stream = harness.new_folder() / "stream"
@@ -269,13 +257,11 @@ def the_first_case_alone_still_prints_its_finding():
     cards.run("scenario", "", number=1, **variables).expect(1, "failure", "story of a")
 
 
-@case
-def listed_arguments_are_tried_unless_they_are_rejected():
+def test_listed_arguments_are_tried_unless_they_are_rejected():
     Cards().run("varied", "--only arguments").expect(0, "passed passed", "3 drawn plans")
 
 
-@case
-def an_ide_can_run_one_case_alone():
+def test_an_ide_can_run_one_case_alone():
     cards, only = Cards(), "--only steady,restart,kill"
     cards.run("scenario", only).expect(0, "passed " * 4)
     kill = cards.number_of("scenario", "kill")
@@ -289,8 +275,7 @@ def an_ide_can_run_one_case_alone():
     cards.expect(1, "failure", "Waggle did not run the case kill")
 
 
-@case
-def no_selection_of_tests_hides_the_exit_code():
+def test_no_selection_of_tests_hides_the_exit_code():
     cards, breaks = Cards(), wrapped_program('"$real" "$@"; exit 3')
     cards.run("scenario", "--only steady", number=1, WAGGLE_PROGRAM=breaks)
     cards.expect(1, "failure", "(exit code 3)")
@@ -304,8 +289,7 @@ def no_selection_of_tests_hides_the_exit_code():
     cards.expect(1, "failure", "(exit code 3)")
 
 
-@case
-def the_version_is_that_of_the_scenario_or_else_of_the_api():
+def test_the_version_is_that_of_the_scenario_or_else_of_the_api():
     cards = Cards()
     replace(cards.folder / "scenario.yaml", '"8.10"', '"8.8"')
     cards.run("scenario", "--only steady").expect(0, "passed passed", "tested with Zeebe 8.8\n")
@@ -313,8 +297,7 @@ def the_version_is_that_of_the_scenario_or_else_of_the_api():
     cards.run("scenario", "--only steady").expect(0, "passed passed", "tested with Zeebe 8.10\n")
 
 
-@case
-def a_password_is_on_no_command_line_and_in_no_file():
+def test_a_password_is_on_no_command_line_and_in_no_file():
     cards, log = Cards(), harness.new_folder() / "arguments"
     logs = wrapped_program(f'echo "$@" >{shlex.quote(str(log))}; exec "$real" "$@"')
     url = f"postgresql://nobody:old-secret@{sink_servers.postgres().address}/postgres?user=nobody"
@@ -330,16 +313,14 @@ def a_password_is_on_no_command_line_and_in_no_file():
     assert re.search("(?s)set WAGGLE_SECRET_MINE_PASSWORD.*WAGGLE_DATABASE", done.stderr), done
 
 
-@case
-def fail_on_warning_reaches_the_program():
+def test_fail_on_warning_reaches_the_program():
     cards, log = Cards(), harness.new_folder() / "arguments"
     logs = wrapped_program(f'echo "$@" >{shlex.quote(str(log))}; exec "$real" "$@"')
     cards.run("strict", "--only close-without-open", WAGGLE_PROGRAM=logs).expect(0, "passed passed")
     assert "--fail-on-warning" in log.read_text()
 
 
-@case
-def each_card_has_its_own_folder():
+def test_each_card_has_its_own_folder():
     cards = Cards()
     parallel = "--config=junit.jupiter.execution.parallel."
     settings = [f"{parallel}enabled=true", f"{parallel}mode.default=concurrent"]
@@ -350,8 +331,7 @@ def each_card_has_its_own_folder():
         assert "test-classes" not in re.findall("<title>.*", (folder / "card.html").read_text())[0]
 
 
-@case
-def a_debugger_stops_in_the_exporter_and_meanwhile_another_jvm_uses_another_folder():
+def test_a_debugger_stops_in_the_exporter_and_meanwhile_another_jvm_uses_another_folder():
     cards = Cards()
     variables = os.environ | install() | {"WAGGLE_OPTIONS": "--only steady --debug"}
     pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "text": True}
@@ -378,8 +358,7 @@ def covered_files(folder):
     return sorted(re.findall(r"(?m)^SF:.*?(\w+)\.java$", (folder / "lcov.info").read_text()))
 
 
-@case
-def test_classes_are_on_the_class_path_but_do_not_count_as_unreached():
+def test_test_classes_are_on_the_class_path_but_do_not_count_as_unreached():
     cards = Cards().run("scenario", "--only steady").expect(0, "passed passed")
     assert covered_files(cards.out / "example.CardsTest.scenario") == ["MyExporter", "Store"]
     replace(cards.folder / "scenario.yaml", "example.MyExporter", "example.CardsTest$Wrapper")
@@ -391,8 +370,7 @@ def test_classes_are_on_the_class_path_but_do_not_count_as_unreached():
     assert "ReportCardTest" not in covered_files(cards.out / "example.CardsTest.scenario")
 
 
-@case
-def the_released_template_keeps_working():
+def test_the_released_template_keeps_working():
     folder = without_sync()
     (folder / "src/test/java/example/ReportCardTest.java").unlink()
     shutil.copy(HERE / "released/ReportCardIT.java", folder / "src/test/java/example")
@@ -410,8 +388,7 @@ def gradle():
     return found
 
 
-@case
-def gradle_with_junit_6_and_an_address_that_is_known_only_at_run_time():
+def test_gradle_with_junit_6_and_an_address_that_is_known_only_at_run_time():
     folder, server = harness.new_folder(), sink_servers.postgres()
     shutil.copytree(HERE / "gradle", folder, dirs_exist_ok=True)
     (folder / "src/main/java/example").mkdir(parents=True)
@@ -430,8 +407,7 @@ def gradle_with_junit_6_and_an_address_that_is_known_only_at_run_time():
     assert server.query("SELECT count(*) FROM records") == "0\n"
 
 
-@case
-def gradle_runs_a_test_that_has_passed_again_if_the_advice_is_followed():
+def test_gradle_runs_a_test_that_has_passed_again_if_the_advice_is_followed():
     root, log = harness.new_folder(), harness.new_folder() / "arguments"
     module = shutil.copytree(template(), root / "exporter")
     (root / "settings.gradle").write_text("include 'exporter'\n")
@@ -480,8 +456,7 @@ def gradle_runs_a_test_that_has_passed_again_if_the_advice_is_followed():
         build("gradle --stop")
 
 
-@case
-def jdk_17_gets_one_line_that_asks_for_21():
+def test_jdk_17_gets_one_line_that_asks_for_21():
     java = next(Path("/usr/lib/jvm").glob("*-17-*/bin/java"), None)
     if java is None:
         raise SkipTest("tool: Java 17 is missing")
@@ -490,11 +465,6 @@ def jdk_17_gets_one_line_that_asks_for_21():
     assert re.fullmatch("Waggle needs JDK 21 or later, but .* is version 17\n", done.stderr), done
 
 
-@case
-def other_systems_are_told_what_to_do():
+def test_other_systems_are_told_what_to_do():
     done = waggle("version", java_options=["-Dos.name=Mac OS X"])
     assert done.returncode == 2 and "docker run" in done.stderr and "WSL" in done.stderr, done
-
-
-if __name__ == "__main__":
-    harness.main()

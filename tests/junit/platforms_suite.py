@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """The artifacts of waggle-junit on AArch64 under QEMU and in a minimal Debian; the packages."""
 
 import os
@@ -10,14 +9,16 @@ import tempfile
 from pathlib import Path
 from unittest import SkipTest
 
+import pytest
 from junit_projects import LIBRARY, REPOSITORY, Maven, install, replace, template
 
 # isort: split
 import harness  # type: ignore
 import manual_pages  # type: ignore
-import sink_servers  # type: ignore
+import sink_servers
 
-case = harness.case
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("shrinks_and_repeats")]
+
 WORK = harness.ROOT / "build/junit"
 SCENARIOS = """quickstart leader-killed-during-export follower-gets-snapshot fsync-errors
     torn-write-and-power-loss clock-jumps soft-pause-restart-resume nemesis-elections
@@ -45,8 +46,7 @@ def hashes(*program):
     return found
 
 
-@case
-def aarch64_has_the_hashes_of_x86_64():
+def test_aarch64_has_the_hashes_of_x86_64():
     if platform.machine() != "x86_64":
         raise SkipTest("tool: an x86-64 machine is missing")
     need("qemu-aarch64", "aarch64-linux-gnu-gcc")
@@ -96,8 +96,7 @@ def commands_inside(root):
     return folder
 
 
-@case
-def the_java_tutorial_works_in_a_minimal_debian():
+def test_the_java_tutorial_works_in_a_minimal_debian():
     Maven(template(), "test", "-Dwaggle.options=--only steady")  # these fill the Maven repository
     get = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:get"
     harness.must("mvn", "-B", get, "-Dartifact=org.postgresql:postgresql:42.7.8")
@@ -133,8 +132,7 @@ JEDIS = """<dependencies><dependency>
     </dependency>"""
 
 
-@case
-def redis_works_in_a_minimal_debian_and_a_missing_library_is_named():
+def test_redis_works_in_a_minimal_debian_and_a_missing_library_is_named():
     folder, url = template(), f"-Durl=redis://{sink_servers.redis().address}"
     replace(folder / "pom.xml", "<dependencies>", JEDIS)
     source = harness.ROOT / "tests/tcp/java/JedisExporter.java"
@@ -149,8 +147,7 @@ def redis_works_in_a_minimal_debian_and_a_missing_library_is_named():
     assert done.returncode == 1 and "libmariadb3" in done.stdout, done.stdout
 
 
-@case
-def everything_that_is_bundled_has_its_licence():
+def test_everything_that_is_bundled_has_its_licence():
     install()
     runtime = WORK / platform.machine() / "runtime"
     for library in (runtime / "lib").iterdir():
@@ -163,8 +160,7 @@ def everything_that_is_bundled_has_its_licence():
     assert len(names) > 5 and not [name for name in names if name not in listed], names
 
 
-@case
-def the_package_and_the_archive_run_a_jar_without_maven():
+def test_the_package_and_the_archive_run_a_jar_without_maven():
     need("cpack", "dpkg-deb")
     project, folder = template(), harness.new_folder()
     harness.must("mvn", "-B", "package", "-DskipTests", cwd=project, variables=install())
@@ -181,7 +177,3 @@ def the_package_and_the_archive_run_a_jar_without_maven():
         assert "\n1 passed" in harness.must(*card, cwd=project, variables=variables)
         assert (cache / "waggle/java-host/host.jar").exists()
         assert (prefix / "share/waggle/java-host/LICENSES.txt").exists()
-
-
-if __name__ == "__main__":
-    harness.main()

@@ -1,18 +1,19 @@
-#!/usr/bin/env python3
 """What a team can test with waggle-junit, from a Maven project outside the checkout."""
 
 import functools
 import re
 import shutil
 
+import pytest
 from junit_projects import HERE, REPOSITORY, Maven, replace, template
 
 # isort: split
 import harness  # type: ignore
-import sink_servers  # type: ignore
+import sink_servers
 from java_tools import java, jdk  # type: ignore
 
-case = harness.case
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("shrinks_and_repeats")]
+
 # Only run, never shipped. H2 and the client of RabbitMQ are under MPL-2.0.
 LIBRARIES = [
     ("com.h2database", "h2", "2.3.232"),
@@ -65,24 +66,21 @@ def resources(method):
     return project() / f"src/test/resources/waggle/example.TasksTest.{method}"
 
 
-@case
-def an_assertion_finds_jobs_that_keep_their_first_state():
+def test_an_assertion_finds_jobs_that_keep_their_first_state():
     task = functools.partial(Task, "assertion", sink_servers.redis())
     texts = "but was: <CREATED> (TasksTest.java:", "-shrunk", 'options="--only steady"'
     task("first", only="steady", shrinks=True).fails("steady", *texts)
     task("latest", only="steady,kill,sink-down,chaos").passes("chaos")
 
 
-@case
-def another_exception_is_an_error_of_the_test():
+def test_another_exception_is_an_error_of_the_test():
     task = Task("brokenTest", sink_servers.postgres(), "correct", only="steady")
     task.has(1, "steady", "error", "the test threw org.postgresql", "exit code 2")
     task.has(1, "summary", "error")
     assert "blame" not in task.printed, task.printed
 
 
-@case
-def a_changed_column_fails_until_it_is_approved():
+def test_a_changed_column_fails_until_it_is_approved():
     task = functools.partial(Task, "approved", sink_servers.postgres())
     task("correct").fails("approved-state", "-Dwaggle.approve")
     assert not resources("approved").exists()
@@ -95,22 +93,19 @@ def a_changed_column_fails_until_it_is_approved():
     real.passes("history", "production data")
 
 
-@case
-def a_varied_setting_reveals_its_defect():
+def test_a_varied_setting_reveals_its_defect():
     task = Task("settings", sink_servers.redis(), "latest", only="arguments")
     task.fails("arguments", "with swallow=true")
 
 
-@case
-def an_upgrade_to_a_build_that_stores_nothing_fails():
+def test_an_upgrade_to_a_build_that_stores_nothing_fails():
     task = functools.partial(Task, "upgradeScenario", sink_servers.redis(), "latest")
     task().fails("scenario-upgrade", "sink-state")
     replace(project() / "upgrade.yaml", "mode: nothing", "mode: latest, swallow: false")
     task().passes("scenario-upgrade")
 
 
-@case
-def the_card_upgrades_from_the_previous_jar():
+def test_the_card_upgrades_from_the_previous_jar():
     pack = [jdk() / "bin/jar", "cf", "previous.jar", "-C", "target/classes", "example"]
     harness.must(*pack, cwd=project())
     task = functools.partial(Task, "previousRelease", sink_servers.postgres(), only="upgrade")
@@ -118,14 +113,12 @@ def the_card_upgrades_from_the_previous_jar():
     task("correct").passes("upgrade")
 
 
-@case
-def a_known_failure_is_skipped_with_its_reason():
+def test_a_known_failure_is_skipped_with_its_reason():
     task = Task("known", sink_servers.redis(), "latest", only="steady,sink-down")
     task.has(0, "sink-down", "skipped", "ticket 12")
 
 
-@case
-def a_finding_of_the_fuzzer_becomes_a_regression_test():
+def test_a_finding_of_the_fuzzer_becomes_a_regression_test():
     task = functools.partial(Task, "fuzz", sink_servers.redis(), "latest")
     task("swallow").has(0, "fuzz", "skipped")
     # As on a machine that has no time to shrink: the plan has a fault that never begins.
@@ -137,14 +130,12 @@ def a_finding_of_the_fuzzer_becomes_a_regression_test():
     task().passes(f"scenario-{saved.stem}")
 
 
-@case
-def a_bpmn_file_is_combined_with_args_and_a_database():
+def test_a_bpmn_file_is_combined_with_args_and_a_database():
     task = Task("ownProcess", sink_servers.postgres(), "correct", only="steady,kill")
     assert "a-secret" not in task.passes("kill").printed
 
 
-@case
-def rabbitmq_loses_messages_unless_the_exporter_waits_for_confirms():
+def test_rabbitmq_loses_messages_unless_the_exporter_waits_for_confirms():
     task = functools.partial(Task, "rabbit", sink_servers.rabbitmq())
     task("unconfirmed", only="steady,sink-down").fails("sink-down", "blame: plugin")
     cases = "steady,kill,sink-down,each-reset"
@@ -156,20 +147,17 @@ def h2_task(mode, tables, only):
     return Task("h2", sink_servers.h2(*map(str, java(H2))), mode, f"tables={tables}", only=only)
 
 
-@case
-def h2_gets_the_model_and_tcp_faults_but_no_protocol_errors():
+def test_h2_gets_the_model_and_tcp_faults_but_no_protocol_errors():
     task = h2_task("correct", "jobs", "steady,kill,sink-down,each-db-error")
     task.has(0, "sink-down", "passed", "jobs: one row for each JOB key", "STATE <- intent")
     task.has(0, "each-db-error", "skipped", "does not know the server's protocol")
 
 
-@case
-def h2_shows_the_loss_after_a_swallowed_error():
+def test_h2_shows_the_loss_after_a_swallowed_error():
     h2_task("swallows", "jobs", "steady,sink-down").fails("sink-down")
 
 
-@case
-def h2_keeps_the_tables_that_were_not_named():
+def test_h2_keeps_the_tables_that_were_not_named():
     project()
     server = sink_servers.h2(*map(str, java(H2)))
     server.query(
@@ -183,7 +171,3 @@ def h2_keeps_the_tables_that_were_not_named():
     task.fails("summary", "never found the table misspelt").has(1, "steady", "passed")
     left = server.query("SELECT *, (SELECT count(*) FROM a_b) FROM axb, dependent")
     assert re.search(r"kept *\| 4711 *\| 0", left), left
-
-
-if __name__ == "__main__":
-    harness.main()

@@ -10,7 +10,9 @@ import shutil
 import sys
 from pathlib import Path
 
-from bench import DATA, WAGGLE, Bench, cases, full_tier
+import cases
+import pytest
+from bench import DATA, WAGGLE, Bench
 
 HERE = Path(__file__).resolve().parent
 JOBS = HERE / "baselines/jobs.py"
@@ -58,11 +60,13 @@ class Jobs(Bench):
 
 
 class Assertions(Jobs):
+    @pytest.mark.slow
     def test_only_an_assertion_finds_jobs_that_stay_created(self):
         self.run_once(0, "first")
         self.run_once(0, "", assert_=CHECK)
         self.assertIn("is CREATED, not COMPLETED", self.run_once(1, "first", assert_=CHECK))
 
+    @pytest.mark.slow
     def test_the_command_gets_each_record_once_and_the_last_events(self):
         copy = 'cp "$WAGGLE_RECORDS" all; cp "$WAGGLE_LAST_EVENTS" last'
         kill = "faults: [{ at: 5s, fault: broker.kill, target: all, for: 1s }]"
@@ -75,6 +79,7 @@ class Assertions(Jobs):
         last = {(event["valueType"], event["key"]): event for event in events}
         self.assertCountEqual(records_in(self.folder / "last"), last.values())
 
+    @pytest.mark.slow
     def test_a_broken_command_blames_no_exporter(self):
         for command in ("echo debug; exit 1", "no-such-program", "echo FAIL; kill -9 $$"):
             output = self.run_once(2, "", assert_=command)
@@ -85,7 +90,7 @@ class Assertions(Jobs):
         output = self.run_once(1, "", assert_="printf ok; echo FAIL: logged >&2")
         self.assertIn("fails an assertion: logged", output)
 
-    @full_tier
+    @pytest.mark.slow
     def test_an_error_is_no_finding_of_the_card_or_the_fuzzer(self):
         words = ["--assert", "echo 'FAILED (errors=1)' >&2; exit 1"]
         mark = self.card(2, "", "kill", *words)["steady"]
@@ -94,19 +99,20 @@ class Assertions(Jobs):
         done = self.plugin(2, "fuzz", "", "--runs", 3, *words)
         self.assertIn("the test's assertions have an error", done.stdout + done.stderr)
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_failure_that_does_not_repeat_is_flaky(self):
         once = "test -e seen || { touch seen; echo FAIL: once; }"
         mark = self.card(1, "", "steady", "--assert", once)["steady"]
         self.assertIn("flaky: failed 1 of 4 runs", mark["headline"])
 
-    @full_tier
+    @pytest.mark.slow
     def test_shrinking_keeps_to_the_assertion_that_failed(self):
         command = 'test $(wc -l < "$WAGGLE_RECORDS") -gt 150 && echo FAIL: long || echo FAIL: short'
         mark = self.card(1, "", "steady", "--assert", command)["steady"]
         self.assertIn("fails an assertion: long", mark["happened"])
         self.assertIn("assertion: long", self.shell(1, mark["repeat"] + " --shrink off").stdout)
 
+    @pytest.mark.slow
     def test_the_command_may_write_to_the_sink(self):
         self.run_once(0, "", assert_=SQLITE + "'DELETE FROM jobs'")
 
@@ -118,7 +124,7 @@ class Assertions(Jobs):
         done = self.waggle(2, "plugin", "test", "--assert", "true", "--", *COMMAND)
         self.assertIn("`assert` needs an empty sink for each run", done.stderr)
 
-    @full_tier
+    @pytest.mark.slow
     def test_the_card_and_the_fuzzer_shrink_a_failure(self):
         mark = self.card(1, "first", "kill", "--assert", CHECK)["kill"]
         self.assertEqual(mark["failure"], "kill sink-state/assertion is CREATED, not COMPLETED")
@@ -133,6 +139,7 @@ class Assertions(Jobs):
 
 
 class Approved(Jobs):
+    @pytest.mark.slow
     def test_a_changed_column_fails_until_it_is_approved(self):
         self.assertIn("has no approved state", self.run_once(1, "", approved="approved"))
         self.assertFalse((self.folder / "approved").exists())
@@ -148,6 +155,7 @@ class Approved(Jobs):
         self.assertEqual((self.folder / "approved/records.ndjson").read_text(), records)
         self.run_once(0, "lower-case", approved="approved")
 
+    @pytest.mark.slow
     def test_files_of_format_1_stay_valid(self):
         folder = self.folder / "approved"
         shutil.copytree(HERE / "baselines/format-1", folder)
@@ -156,7 +164,7 @@ class Approved(Jobs):
         self.run_once(0, "stamps", approved="approved")
         self.assertIn("row(s) missing", self.run_once(1, "nothing", approved="approved"))
 
-    @full_tier
+    @pytest.mark.slow
     def test_the_case_on_the_card(self):
         words = ["approved-state", "--approved", HERE / "baselines/format-1"]
         self.assertEqual(self.card(0, "", *words)["approved-state"]["verdict"], "passed")
@@ -164,7 +172,7 @@ class Approved(Jobs):
         differences = (self.folder / happened.split("; see ")[1]).read_text()
         self.assertIn("#3 is CREATED, but COMPLETED in the approved state", differences)
 
-    @full_tier
+    @pytest.mark.slow
     def test_damaged_files_are_errors(self):
         for name, old, new, message in (
             ("state.txt", "approved/1", "approved/3", "state.txt:1: this format needs a newer"),
@@ -178,7 +186,7 @@ class Approved(Jobs):
             path.write_text(path.read_text().replace(old, new, 1))
             self.assertIn(message, self.run_once(2, "", approved="approved"))
 
-    @full_tier
+    @pytest.mark.slow
     def test_neither_an_empty_state_nor_another_file_is_written(self):
         self.assertIn("there is no state to approve", self.approve(2, "nothing").stderr)
         (self.folder / "approved").mkdir()
@@ -186,20 +194,20 @@ class Approved(Jobs):
         self.assertIn("is not replaced", self.approve(2).stderr)
         self.assertEqual((self.folder / "approved/state.txt").read_text(), "mine")
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_state_without_any_stable_value_is_not_approved(self):
         query = SQLITE + "'SELECT key || hex(trace) FROM jobs'"
         self.assertIn("column is generated", self.approve(2, "stamps", "--state", query).stderr)
         self.assertFalse((self.folder / "approved").exists())
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_key_is_not_left_out_with_a_generated_value(self):
         state = SQLITE + "\"SELECT 'jobs', key || '/' || hex(randomblob(6)), state FROM jobs\""
         self.assertIn("jobs.#2 has a record's key", self.approve(2, "", "--state", state).stderr)
         self.approve(0, "", "--state", state, "--state-ignore", "/[0-9A-F]*")
         self.assertIn("22517998136", (self.folder / "approved/state.txt").read_text())
 
-    @full_tier
+    @pytest.mark.slow
     def test_redacted_records_are_not_replaced(self):
         words = ["--history", HERE / "baselines/format-1/records.ndjson"]
         self.approve(0, "", *words)
@@ -254,10 +262,10 @@ class RealRecords(Jobs):
         (self.folder / "dump").write_text("")
         self.assertIn("dump: it contains no records", self.imported(2, "dump"))
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_dump_needs_less_memory_than_its_size(self):
         if b"__asan_report" in WAGGLE.read_bytes():
-            self.skipTest("tier: sanitizers keep freed memory")
+            self.skipTest("platform: sanitizers keep freed memory")
         record = records_in(HERE / "baselines/format-1/records.ndjson")[0]
         record["value"]["errorMessage"] = "x" * 30_000
         with (self.folder / "dump").open("w") as dump:
@@ -275,7 +283,7 @@ class RealRecords(Jobs):
         words = ["plugin", "test", "recorder", "--only", "history", "--history", "dump"]
         self.assertIn("dump:1: a value is too large", self.waggle(2, *words).stderr)
 
-    @full_tier
+    @pytest.mark.slow
     def test_each_real_journal_agrees_with_its_dump(self):
         fields = ("partitionId", "position", "key", "valueType", "intent", "value")
         for version in (f"v8.{minor}" for minor in range(1, 9)):
@@ -285,7 +293,7 @@ class RealRecords(Jobs):
             for one, other in zip(journal, dump, strict=True):
                 self.assertEqual([one[f] for f in fields], [other[f] for f in fields], version)
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_real_journal_can_be_approved(self):
         done = self.approve(0, "", "--history", self.real("v8.6", "."))
         self.assertIn("approved gets production data", done.stderr)
@@ -293,7 +301,7 @@ class RealRecords(Jobs):
         output = self.run_once(1, "no-incidents", approved="approved")
         self.assertIn("row(s) missing: `incidents: ", output)
 
-    @full_tier
+    @pytest.mark.slow
     def test_the_blocking_record_is_found_inside_its_batch(self):
         mark = self.card(1, "small-messages", "history", "--history", self.real("v8.8"))["history"]
         (record,) = self.blocking()
@@ -301,13 +309,13 @@ class RealRecords(Jobs):
         self.assertIn(f"at position {record['position']} of partition 1 (MESSAGE", mark["happened"])
         self.assertIn("the message is too large", mark["happened"])
 
-    @full_tier
+    @pytest.mark.slow
     def test_the_record_of_a_crash_is_found(self):
         self.approve(1, "crashes", "--history", self.real("v8.3"))
         self.assertEqual([r["recordType"] for r in self.blocking()], ["COMMAND_REJECTION"])
         self.assertFalse((self.folder / "approved").exists())
 
-    @full_tier
+    @pytest.mark.slow
     def test_an_earlier_record_that_the_failure_needs_is_kept(self):
         self.approve(1, "inserts-once")
         kinds = [(record["valueType"], record["intent"]) for record in self.blocking()]
@@ -319,11 +327,12 @@ class Upgrades(Jobs):
         step = f"{{ at: 3s, do: upgrade, exporter: mine, build: {{ args: {args(mode)} }} }}"
         return self.run_once(code, "", f"steps: [{{ at: 2500ms, do: takeSnapshot }}, {step}]")
 
+    @pytest.mark.slow
     def test_a_build_that_stores_nothing_fails(self):
         self.assertIn("the new build stores nothing", self.upgrade(1, "nothing"))
         self.assertIn("only keys and the rows on which both", self.upgrade(0, "lower-case"))
 
-    @full_tier
+    @pytest.mark.slow
     def test_each_kind_of_loss_fails(self):
         self.assertNotIn("upgraded-state", self.upgrade(0, "unchanged"))
         for mode, message in (
@@ -334,7 +343,7 @@ class Upgrades(Jobs):
         ):
             self.assertIn(message, self.upgrade(1, mode))
 
-    @full_tier
+    @pytest.mark.slow
     def test_the_case_starts_with_the_previous_release(self):
         old = JOBS.read_text().replace("list[str] = []", "list[str] = ['lower-case']")
         (self.folder / "old.py").write_text(old)
@@ -347,6 +356,7 @@ class Upgrades(Jobs):
         mark = self.card(1, "rejects-metadata", *words)["upgrade"]
         self.assertEqual(mark["invariant"], "exporter-upgrade")
 
+    @pytest.mark.slow
     def test_a_new_build_that_gets_no_record_is_not_tested(self):
         shutil.copy(JOBS, self.folder / "old.py")
         words = ["--only", "upgrade", "--previous", "old.py", "--previous-args", args("")]
@@ -364,7 +374,7 @@ class KnownFailures(Jobs):
         words = ["--known-failure", f"{entry} because of T-1", "--shrink", "off", *words]
         return self.card(code, mode, only, *words)
 
-    @full_tier
+    @pytest.mark.slow
     def test_it_stays_visible_and_is_reported_when_it_is_gone(self):
         entry = self.card(1, "counts-again", "kill", "--shrink", "off")["kill"]["failure"]
         card = self.known(0, "counts-again", "kill", entry, "--require-complete")
@@ -376,7 +386,7 @@ class KnownFailures(Jobs):
         card = self.known(1, "counts-again", "re-delivery", entry)
         self.assertEqual(card["known_failures"][0]["status"], "not-tested")
 
-    @full_tier
+    @pytest.mark.slow
     def test_other_failures_of_the_case_still_count(self):
         entry = "* sink-state/assertion is CREATED"
         card = self.known(1, "first counts-again", "steady,kill", entry, "--assert", CHECK)
@@ -385,13 +395,13 @@ class KnownFailures(Jobs):
         card = self.known(1, "first", "steady", entry, "--assert", f"{CHECK}; echo FAIL: another")
         self.assertIn("fails an assertion: another", card["steady"]["happened"])
 
-    @full_tier
+    @pytest.mark.slow
     def test_the_fuzzer_searches_past_it(self):
         words = ["--assert", CHECK, "--known-failure", "chaos sink-state/assertion because T-1"]
         done = self.plugin(0, "fuzz", "first", "--runs", 3, *words)
         self.assertIn("`chaos sink-state/assertion` still occurs: T-1", done.stdout)
 
-    @full_tier
+    @pytest.mark.slow
     def test_the_fuzzer_shrinks_the_other_failure(self):
         other = 'grep -q \'"valueType":"JOB"\' "$WAGGLE_RECORDS" && echo FAIL: another'
         words = ["--assert", f"echo FAIL: known; {other}", "--runs", 5, "--format", "json"]
@@ -410,7 +420,3 @@ class KnownFailures(Jobs):
         ):
             done = self.waggle(2, "plugin", "test", "recorder", "--known-failure", entry)
             self.assertRegex(done.stderr, "--known-failure takes 'CASE|unknown test case 'kil'")
-
-
-if __name__ == "__main__":
-    cases.main()

@@ -1,4 +1,4 @@
-"""What the kit's suites share. WAGGLE in the environment names the program."""
+"""What the suites of the report card share."""
 
 import atexit
 import functools
@@ -6,25 +6,20 @@ import json
 import os
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
-import cases  # type: ignore
+import cases
+import commands
+from built import ROOT, WAGGLE
 
-ROOT = Path(__file__).resolve().parents[2]
-WAGGLE = Path(os.environ["WAGGLE"]).resolve()
 DATA = cases.DATA
-FULL = bool(os.environ.get("WAGGLE_TEST_FULL"))
 BUGGY = ROOT / "tests/kit/buggy.c"
 # Options for a card whose test reads neither a shrunk scenario nor the code coverage.
 VERDICT_ONLY = ("--shrink", "off", "--no-code-coverage")
 SCRATCH = Path(tempfile.mkdtemp())
 atexit.register(shutil.rmtree, SCRATCH)
-
-full_tier = unittest.skipUnless(FULL, cases.ONLY_FULL)
 
 
 @functools.cache
@@ -44,20 +39,11 @@ class Bench(unittest.TestCase):
 
     def setUp(self):
         self.folder = Path(tempfile.mkdtemp(prefix="it is ", dir=SCRATCH))
+        self.addCleanup(shutil.rmtree, self.folder, ignore_errors=True)
         self.environment = dict(os.environ)
 
     def command(self, code, *words):
-        done = subprocess.run(
-            [str(word) for word in words],
-            cwd=self.folder,
-            env=self.environment,
-            capture_output=True,
-            errors="replace",
-            check=False,
-        )
-        if code is not None:
-            self.assertEqual(done.returncode, code, done.stdout[-4000:] + done.stderr[-4000:])
-        return done
+        return commands.execute(*words, code=code, cwd=self.folder, env=self.environment)
 
     def shell(self, code, line):
         return self.command(code, "sh", "-c", line)

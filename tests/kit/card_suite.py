@@ -4,7 +4,9 @@ import json
 import sys
 from xml.etree import ElementTree
 
-from bench import BUGGY, FULL, ROOT, Bench, buggy, built, cases, full_tier
+import cases
+import pytest
+from bench import BUGGY, ROOT, Bench, buggy, built
 
 MISTAKES = {
     "global": ("two-partitions", "ack-soundness"),
@@ -80,6 +82,7 @@ class Card(Bench):
     def marks(self, code, *words):
         return {one["name"]: one for one in self.json(code, "plugin", "test", *words)["situations"]}
 
+    @pytest.mark.slow
     def test_a_right_exporter_meets_every_situation_and_passes(self):
         marks = self.marks(0, *buggy("none"), "--leaks", "ignore")
         self.assertGreaterEqual(len(marks), 25)
@@ -88,14 +91,16 @@ class Card(Bench):
         for name in ("re-delivery", "kill-in-mid-flush", "kill-at-acknowledge"):
             self.assertRegex(marks[name]["happened"], r", [1-9]\d* delivered again")
 
+    @pytest.mark.slow
     def test_each_mistake_fails_its_situation_and_not_the_steady_one(self):
-        for bug, (name, invariant) in list(MISTAKES.items())[:: 1 if FULL else 3]:
+        for bug, (name, invariant) in list(MISTAKES.items())[:: 1 if cases.CAMPAIGN else 3]:
             with self.subTest(bug):
-                if FULL:
+                if cases.CAMPAIGN:
                     self.marks(0, *buggy(bug), "--only", "steady")
                 marks = self.marks(1, *buggy(bug), "--only", name, "--leaks", "ignore")
                 self.assertEqual(marks[name]["invariant"], invariant)
 
+    @pytest.mark.slow
     def test_a_leak_on_the_path_of_an_error_is_traced_to_its_line(self):
         self.need_leak_sanitizer()
         self.marks(0, *buggy("none"), "--only", "leaks")
@@ -103,16 +108,19 @@ class Card(Bench):
         self.assertEqual(mark["invariant"], "plugin-memory")
         self.assertRegex(self.shell(1, mark["repeat"]).stderr, r"in store .*buggy\.c:\d+")
 
+    @pytest.mark.slow
     def test_a_leak_is_found_with_the_plugins_own_sanitizer(self):
         self.need_leak_sanitizer()
         words = [built(BUGGY, "-fsanitize=address"), "--only", "leaks", "--args"]
         self.marks(0, *words, "bug: none")
         self.assertEqual(self.marks(1, *words, "bug: leak")["leaks"]["invariant"], "plugin-memory")
 
+    @pytest.mark.slow
     def test_a_value_that_is_damaged_on_its_way_to_sink_put_is_shown(self):
         mark = self.marks(1, *buggy("charset"), "--only", "content", "--leaks", "ignore")["content"]
         self.assertRegex(mark["happened"], r'^sink-content .* expected ".*", stored ".*\?')
 
+    @pytest.mark.slow
     def test_a_program_is_a_target(self):
         program = ROOT / "exporters/template/python/exporter.py"
         marks = self.marks(0, "--only", "restart", "--", "python3", program)
@@ -131,6 +139,7 @@ class Card(Bench):
         exporter += ', args: { url: "${sink.url}" }, sink: { service: events }'
         return self.scenario(exporter, "services: [{ id: events, type: topic }]")
 
+    @pytest.mark.slow
     def test_mappings_that_the_data_of_users_breaks(self):
         for name, field, wrong, right in (
             ("long-texts", "value", {"type": "keyword"}, {"type": "text"}),
@@ -144,17 +153,19 @@ class Card(Bench):
                 mark = self.marks(code, target, "--only", name)[name]
                 self.assertEqual("responded: 400" in mark["happened"], code == 1, mark)
 
+    @pytest.mark.slow
     def test_only_an_exporter_that_splits_passes_a_lasting_size_limit(self):
         # With batches of 6, the first ones fit and a later one does not.
         for code, bulk, batch in ((0, "splits", 20), (4, "whole", 20), (4, "whole", 6)):
             marks = self.marks(code, self.poster(bulk, batch), "--only", "service-size-limit")
             self.assertTrue(marks["service-size-limit"].get("applies", True))
 
+    @pytest.mark.slow
     def test_a_case_in_which_nothing_is_stored_does_not_hide_the_service(self):
         words = [self.poster("whole", 20), "--only", "steady,long-outage", "--max-backlog", "100"]
         self.assertTrue(self.json(0, "plugin", "test", *words)["sink_seen"])
 
-    @full_tier
+    @pytest.mark.slow
     def test_an_exporter_that_blocks_is_given_up(self):
         marks = self.marks(1, "faulty", "--args", "mode: blocks", "--run-timeout", "2s", "-j1")
         self.assertEqual([one.get("unconfirmed") for one in marks.values()].count(False), 3)
@@ -168,6 +179,7 @@ class Usage(Bench):
         self.assertEqual(told, ["buggy", "1.2", ["EVENT"], ["JOB"], "seeds"])
         self.assertEqual(list(self.folder.iterdir()), [])
 
+    @pytest.mark.slow
     def test_a_failure_says_what_to_do_and_its_line_can_be_pasted(self):
         words = ["--only", "gaps", "--out", "it's out", "--junit", "j.xml"]
         card = self.waggle(1, "plugin", "test", *buggy("gap"), *words).stdout
@@ -199,7 +211,3 @@ class Usage(Bench):
         ):
             with self.subTest(words):
                 self.assertIn(complaint, self.waggle(code, "plugin", *words).stderr)
-
-
-if __name__ == "__main__":
-    cases.main()

@@ -6,9 +6,9 @@ import re
 import sys
 from xml.etree import ElementTree
 
+import pytest
 import python_targets
-
-from bench import ROOT, WAGGLE, Bench, buggy, cases, full_tier
+from bench import ROOT, WAGGLE, Bench, buggy
 
 COLUMNS, PASS_LINES, FAILURE_LINES = 100, 16, 24
 PROGRESS = r"\d+/\d+ runs, |waggle: (still |\d+ seeded runs so far)"
@@ -99,6 +99,7 @@ class Summary(Bench):
 
 
 class Findings(Summary):
+    @pytest.mark.slow
     def test_one_bug_is_one_finding_in_every_format(self):
         words = [*EARLY, "--only", "steady,kill,restart", "--junit", "j.xml"]
         text = self.screen(1, "test", *words)
@@ -124,6 +125,7 @@ class Findings(Summary):
             self.assertIn(flat(row["text"]), flat(text))
             self.assertTrue(row["kind"] == "page" or row["text"] in re.sub("<.*?>", "", page), row)
 
+    @pytest.mark.slow
     def test_the_story_has_the_fault_the_acknowledgement_and_the_lost_rows(self):
         self.need_leak_sanitizer()  # file faults need ptrace too
         (self.folder / "careless.py").write_text(CARELESS)
@@ -141,12 +143,14 @@ class Findings(Summary):
         (difference,) = self.folder.glob("out/runs/sink-down/*/state-*.diff")
         self.assertIn(f"missing: `jobs: position={position}`\n", difference.read_text())
 
+    @pytest.mark.slow
     def test_it_does_not_matter_which_fault_causes_a_redelivery(self):
         words = ["faulty", "--args", "mode: changes-content", "--only", "kill,restart,power-loss"]
         text = self.screen(1, "test", *words, "--shrink", "off")
         self.assertRegex(text, r"(?s)Broker 0 was killed.*receives record .* again\n")
         self.assertRegex(self.row(text, "fails"), "^3 cases: ")
 
+    @pytest.mark.slow
     def test_a_story_says_first_that_it_does_not_need_the_faults_of_its_case(self):
         lines = self.screen(1, "test", *EARLY, "--only", "sink-down").splitlines()
         lost = re.search(r"; (\d+) records were lost", lines[0])[1]
@@ -154,7 +158,7 @@ class Findings(Summary):
         self.assertRegex(lines[3], "acknowledges position 1, but record 1 is not durable")
         self.assertRegex(lines[4], f"^  lost +at the end .* lacks {lost} acknowledged records$")
 
-    @full_tier
+    @pytest.mark.slow
     def test_errors_that_follow_from_a_leak_belong_to_its_finding(self):
         """Which runs end in an error depends on the allocation that fails first."""
         self.environment["WAGGLE_MEMORY"] = "512MiB"
@@ -165,7 +169,7 @@ class Findings(Summary):
         shown = re.search(r"(\d+) cases? ended in an error", text)
         self.assertEqual(int(shown[1]) if shown else 0, errors)
 
-    @full_tier
+    @pytest.mark.slow
     def test_extra_rows_of_different_tables_are_two_findings(self):
         (self.folder / "forgetful.py").write_text(FORGETFUL)
         words = ["--args", '{ path: "${run.folder}/rows" }', "--only", "kill,restart"]
@@ -175,6 +179,7 @@ class Findings(Summary):
         self.assertRegex(self.row(text, "finding 1"), "^kill: .* rows of killed")
         self.assertRegex(self.row(text, "finding 2"), "^restart: .* rows of closed")
 
+    @pytest.mark.slow
     def test_two_bugs_are_two_findings(self):
         defects = {"defects": ["resumption", "error"]}
         target = python_targets.write(self.folder, "picky_program.py", defects, {})
@@ -257,6 +262,7 @@ class Limits(Summary):
         self.assertIn("sink not seen", self.row(text, "not checked"))
         self.assertRegex(self.row(text, "not tested"), "^steady: .*--contents COMMAND")
 
+    @pytest.mark.slow
     def test_junit_gets_methods_and_the_commands_of_its_build_tool(self):
         self.environment |= {"WAGGLE_JUNIT": "1", "WAGGLE_JUNIT_OPTIONS": "build -Pw='{}'"}
         text = self.unseen()
@@ -291,6 +297,7 @@ class Fuzzer(Summary):
 
 
 class Approval(Summary):
+    @pytest.mark.slow
     def test_a_failure_is_a_finding(self):
         target = [*buggy("last_words"), "--leaks", "ignore", "--clear", "true"]
         text = self.screen(1, "approve", *target, "--approved", "kept", "--state", "echo a")
@@ -310,7 +317,7 @@ class Mistakes(Summary):
             self.assertIn(f"`-- {interpreter} {name}`", said)
 
 
-@full_tier
+@pytest.mark.slow
 class Gallery(Summary):
     def test_the_quick_card_of_each_faulty_mode_fits(self):
         self.assertGreater(len(MODES), 30)
@@ -326,7 +333,3 @@ class Gallery(Summary):
             with self.subTest(kind):
                 target = self.scenario(f"type: {kind}, sink: {{ service: search }}", search)
                 self.screen(0, "test", target, "--quick")
-
-
-if __name__ == "__main__":
-    cases.main()

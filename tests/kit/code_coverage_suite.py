@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """The card's code coverage, compared with what each language's own tool measures."""
 
 import functools
@@ -8,13 +7,15 @@ import struct
 import sys
 from pathlib import Path
 
+import pytest
+
 HERE = Path(__file__).resolve().parent / "code-coverage"
-sys.path += [str(HERE.parents[1] / "programs"), str(HERE.parents[1] / "lib")]
 import harness  # type: ignore  # noqa: E402
 import python_packages  # type: ignore  # noqa: E402
 from java_tools import fetch, host, java, javac  # type: ignore  # noqa: E402
 
-case = harness.case
+pytestmark = pytest.mark.slow
+
 FILE = "${run.folder}/positions"
 SINK = {"args": {"file": FILE}, "sink": {"contents": f'cat "{FILE}"', "fileTracing": "off"}}
 CLANG = ["-fprofile-instr-generate", "-fcoverage-mapping", "-mllvm", "-runtime-counter-relocation"]
@@ -69,8 +70,7 @@ def probes_of_work(exec_file):
     return data[at - 8 : count_at + 1 + (data[count_at] + 7) // 8]
 
 
-@case
-def java_has_the_probes_of_jacocos_own_agent():
+def test_java_has_the_probes_of_jacocos_own_agent():
     card, expected = Card(java_exporter()), Path(harness.SCRATCH.name, "agent.exec")
     program, *options = java(classes())
     harness.must(program, agent(expected), *options, "example.Work")
@@ -87,15 +87,13 @@ def java_has_the_probes_of_jacocos_own_agent():
     assert without.coverage is None and without.marks() == card.marks()
 
 
-@case
-def java_fills_the_file_of_the_users_agent():
+def test_java_fills_the_file_of_the_users_agent():
     file = Path(harness.SCRATCH.name, "own.exec")
     card = Card(java_exporter(environment={"JAVA_TOOL_OPTIONS": agent(file)}))
     assert card.code == 0 and probes_of_work(file) == probes_of_work(card.out / "jacoco.exec")
 
 
-@case
-def java_handlers_can_be_required():
+def test_java_handlers_can_be_required():
     card = Card(java_exporter(), "--require-handlers", only="steady", form="human")
     assert card.code == 1 and "\n3 of 4 error handlers never ran\n" in card.text, card.text
     assert "example/Work.java:20 catches IOException\n" in card.text, card.text
@@ -112,8 +110,7 @@ def python_exporter(*options):
     return {"type": "stdio", "command": command, "environment": coverage_py(), **SINK}
 
 
-@case
-def python_has_the_lines_of_coverage_py():
+def test_python_has_the_lines_of_coverage_py():
     card, source = Card(python_exporter(), "--code-coverage"), HERE / "varied_statements.py"
     tool = [sys.executable, "-B", "-m", "coverage"]
     where = {"variables": coverage_py(), "cwd": harness.new_folder()}
@@ -130,8 +127,7 @@ def python_has_the_lines_of_coverage_py():
     assert without.coverage is None and without.marks() == card.marks()
 
 
-@case
-def python_counts_only_the_named_code():
+def test_python_counts_only_the_named_code():
     own = ["--own-code", HERE / "working_exporter.py", "--require-handlers"]
     card = Card(python_exporter(), *own, only="steady")
     assert card.code == 0 and len(card.coverage["files"]) == 1, card.text
@@ -139,8 +135,7 @@ def python_counts_only_the_named_code():
     assert card.code == 2 and "--own-code: " in card.text, card.text
 
 
-@case
-def python_can_still_spawn_processes():
+def test_python_can_still_spawn_processes():
     script = harness.new_folder() / "spawning.py"
     script.write_text(f"""import multiprocessing, os, runpy, sys
 def work(): pass
@@ -157,14 +152,12 @@ if __name__ == "__main__":
     assert card.code == 0 and card.file("spawning.py"), card.text
 
 
-@case
-def python_without_the_hook_is_not_measured():
+def test_python_without_the_hook_is_not_measured():
     card = Card(python_exporter("-S"), "--require-handlers", only="steady")
     assert card.code == 1 and "without -S" in card.coverage["problem"], card.text
 
 
-@case
-def c_is_measured_in_and_outside_the_simulator():
+def test_c_is_measured_in_and_outside_the_simulator():
     source, library = harness.ROOT / "exporters/template/exporter.c", harness.new_folder() / "a.so"
     include = f"-I{harness.ROOT}/engine/include"
     harness.must("clang", "-shared", "-fPIC", include, *CLANG, source, "-o", library)
@@ -174,7 +167,3 @@ def c_is_measured_in_and_outside_the_simulator():
         assert card.code == 0 and card.coverage["handlers"] is None, card.text
         found.append(card.file("exporter.c"))
     assert found[0] == found[1] and 0 < len(found[0]["unreached"]) < found[0]["lines"] / 2, found
-
-
-if __name__ == "__main__":
-    harness.main()

@@ -3,9 +3,9 @@
 import json
 import os
 
+import pytest
+from bench import WAGGLE, Bench
 from concurrency_targets import LIST_LINES, in_files, in_search_engine, in_service
-
-from bench import WAGGLE, Bench, cases, full_tier
 
 DOCUMENTS = {"contents": LIST_LINES}
 
@@ -26,55 +26,56 @@ class Concurrency(Bench):
             self.assertIn(text, mark["happened"])
         return mark
 
+    @pytest.mark.slow
     def test_a_shared_formatter_fails(self):
         mark = self.check(in_files("shared-formatter"), "failed", "sink-state (blame: plugin)")
         self.assertIn("does not replay from a seed", mark["expected"])
         self.assertIn("SimpleDateFormat", mark["advice"])
 
-    @full_tier
+    @pytest.mark.slow
     def test_an_exporter_that_flushes_from_its_own_thread_passes(self):
         self.check(in_files("none", ownThread=True), "passed")
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_shared_formatter_with_a_lock_passes(self):
         self.check(in_files("shared-formatter-with-lock"), "passed")
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_failure_that_a_new_process_does_not_repeat_is_flaky(self):
         keys = in_files("races-once", marker=str(self.folder / "processes"))
         mark = self.check(keys, "failed", "row(s) extra: `version 1`")
         self.assertIn("flaky: failed 1 of 4 runs", mark["headline"])
         self.assertEqual(len(set((self.folder / "processes").read_text().split())), 4)
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_failure_that_needs_no_threads_gets_no_advice_on_races(self):
         mark = self.check(in_files("shared-position"), "failed", "(blame: plugin)")
         self.assertNotIn("SimpleDateFormat", mark["advice"])
         self.assertRegex(mark["repeat"], r"concurrency-without-threads(-shrunk)?\.yaml")
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_formatter_of_days_and_one_that_only_flushes_use_fail(self):
         self.check(in_files("shared-formatter", pattern="yyyy-MM-dd"), "failed", "sink-state")
         self.check(in_files("shared-formatter-in-flush"), "failed", "sink-state")
 
-    @full_tier
+    @pytest.mark.slow
     def test_documents_are_compared_without_a_state_command(self):
         self.check(in_files("none", DOCUMENTS), "passed")
         self.check(in_files("shared-formatter", DOCUMENTS), "failed", "sink-state")
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_shared_buffer_fails_although_the_commands_cannot_read_its_output(self):
         self.check(in_files("shared-buffer"), "failed", "(blame: plugin)")
         strict = {"state": f"{LIST_LINES} | python3 -m json.tool --json-lines --compact"}
         self.check(in_files("shared-buffer", strict), "failed", "sink.state failed")
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_race_to_create_the_schema_fails(self):
         self.check(in_files("schema-race"), "failed", "row(s) extra: `version 1`")
         mark = self.check(in_files("schema-race-blocks-open"), "failed", "liveness (blame: plugin)")
         self.assertIn("the schema has several versions", " ".join(mark["logged"]))
 
-    @full_tier
+    @pytest.mark.slow
     def test_calls_that_succeed_when_they_are_retried_pass(self):
         for defect, handler in [("open-collides", "open"), ("export-collides", "export")]:
             self.check(in_files(defect), "passed")
@@ -82,12 +83,12 @@ class Concurrency(Bench):
             run = self.json(0, "run", scenario, "--seed", 1)["runs"][0]
             self.assertIn(f"{handler} failed in partition", json.dumps(run["logs"]))
 
-    @full_tier
+    @pytest.mark.slow
     def test_code_coverage_includes_the_threads(self):
         handlers = self.card(in_files("open-collides"))["code_coverage"]["handlers"]
         self.assertEqual([one["caught"] for one in handlers], [["java.io.IOException"], [], []])
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_simulated_service(self):
         self.check(in_service("none"), "passed")
         self.check(in_service("shared-formatter"), "skipped", "this may be a race", "time")
@@ -97,7 +98,7 @@ class Concurrency(Bench):
         self.check(in_search_engine("shared-formatter"), "failed", "sink-content (blame: plugin)")
         self.check(in_service("none", partitionKey="part"), "skipped", "has no partitionId")
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_sink_that_cannot_be_compared_is_not_tested(self):
         positions = {"contents": LIST_LINES + " | tr ':' , | cut -d, -f2,4 | tr , ' '"}
         self.check(in_files("shared-formatter", positions), "skipped", "only stored positions")
@@ -110,7 +111,7 @@ class Concurrency(Bench):
         varying = {"state": f'{LIST_LINES} | sed "s/$/ $$/"'}
         self.check(in_files("none", varying), "skipped", "two fault-free runs")
 
-    @full_tier
+    @pytest.mark.slow
     def test_one_processor_is_enough(self):
         before = ("taskset", "-c", min(os.sched_getaffinity(0)))
         for defect in ("schema-race", "shared-formatter", "shared-buffer"):
@@ -121,7 +122,3 @@ class Concurrency(Bench):
         self.assertFalse(self.check(keys, "skipped", "not a JAR")["applies"])
         scenario = self.scenario("type: recorder", "contract: concurrency")
         self.assertIn("only the instances of a JAR", self.waggle(0, "run", scenario).stdout)
-
-
-if __name__ == "__main__":
-    cases.main()

@@ -4,7 +4,8 @@ import json
 import shlex
 import sys
 
-from bench import ROOT, Bench, built, cases
+import pytest
+from bench import ROOT, Bench, built
 
 SEGMENTS = ROOT / "tests/kit/table/segments.c"
 TOPIC = "services: [{ id: it, type: topic }]\nverify: brief\n"
@@ -83,6 +84,7 @@ class CloseLimit(Runs):
         run = self.run_of(0, self.closing(segments(), slow, frozen))
         self.assertIn("close", [hit["call"] for hit in run["fault_hits"]])
 
+    @pytest.mark.slow
     def test_an_overdue_close_ends_the_run_and_is_replayed(self):
         """The second partition's close waits behind the first, and must not prolong the outage."""
         scenario = self.in_outage(self.program(), cluster=ONE_BROKER + ", partitions: 2")
@@ -121,7 +123,3 @@ class WorkersUntil(Runs):
         ):
             said = self.waggle(2, "check", self.write(*words)).stderr
             self.assertIn("`workers.until` requires a single workload of `one-task`", said)
-
-
-if __name__ == "__main__":
-    cases.main()

@@ -4,9 +4,9 @@ import json
 import sys
 from xml.etree import ElementTree
 
+import pytest
 import python_targets
-
-from bench import ROOT, Bench, cases, full_tier
+from bench import ROOT, Bench
 
 PROGRAM = ["--", sys.executable, "-BS", ROOT / "tests/kit/unsteady_program.py"]
 FILE = "${run.folder}/records"
@@ -27,6 +27,7 @@ class Unsteady(Bench):
 
 
 class Flaky(Unsteady):
+    @pytest.mark.slow
     def test_a_loss_that_does_not_recur_fails_with_its_rate_and_recording(self):
         mark = self.marks(1, "loses-once", "restart", "--junit", "card.xml")["restart"]
         self.assertEqual((mark["flaky"]["failed"], mark["flaky"]["runs"]), (1, 4))
@@ -37,6 +38,7 @@ class Flaky(Unsteady):
         self.assertIn(rate, failure.get("message"))
         self.assertIn(mark["invariant"], self.shell(1, mark["flaky"]["replay"]).stdout)
 
+    @pytest.mark.slow
     def test_the_fuzzer_reports_it_too(self):
         finding = self.plugin(1, "fuzz", "loses-once", "--runs", 9, "--records", "log")["finding"]
         self.assertEqual(finding["flaky"]["failed"], 1)
@@ -52,10 +54,12 @@ class Flaky(Unsteady):
         self.assertIn("flaky", mark["headline"])
         self.assertNotIn("keeps something", self.messages)
 
+    @pytest.mark.slow
     def test_new_processes_decide_if_reuse_is_the_cause(self):
         self.assertEqual(self.marks(0, "keeps-state", "restart")["restart"]["verdict"], "passed")
         self.assertIn("keeps something from one run to the next", self.messages)
 
+    @pytest.mark.slow
     def test_a_failure_that_recurs_is_not_flaky_and_a_correct_exporter_leaves_no_recording(self):
         self.assertNotIn("flaky", self.marks(1, "drops", "sink-down")["sink-down"])
         self.marks(0, "", "sink-down")
@@ -70,11 +74,12 @@ class Evidence(Unsteady):
         mark = self.marks(4, "slow", "steady", *limit)["steady"]
         self.assertIn("stopped at the limit", mark["happened"])
 
-    @full_tier
+    @pytest.mark.slow
     def test_an_exception_that_is_only_logged_as_a_warning_stops_the_run(self):
         mark = self.marks(1, "too-large slow", "steady", "--case-timeout", "60s")["steady"]
         self.assertRegex(mark["happened"], "keeps failing.*the message is too large")
 
+    @pytest.mark.slow
     def test_fault_points_show_a_new_failure_beside_that_of_steady(self):
         words = "steady,each-file-error", "--quick", "--assert", "echo FAIL: a wrong value"
         marks = self.marks(1, "drops", *words)
@@ -83,6 +88,7 @@ class Evidence(Unsteady):
         marks = self.marks(1, "", *words)
         self.assertIn("no further failure was found", marks["each-file-error"]["happened"])
 
+    @pytest.mark.slow
     def test_an_exporter_that_is_slow_because_it_retries_rejected_items_is_blamed(self):
         args = {"file": "", "bugs": ["retries-rejected"], "url": "${sink.url}", "attempts": 10}
         keys = {"services": [{"id": "es", "type": "search", "latency": "4s"}], "verify": "brief"}
@@ -93,7 +99,3 @@ class Evidence(Unsteady):
         violation = self.json(1, "run", target, "--seed", 1)["runs"][0]["violations"][0]
         self.assertEqual(violation["blame"], "plugin", violation)
         self.assertIn("document_missing_exception", violation["message"])
-
-
-if __name__ == "__main__":
-    cases.main()

@@ -3,7 +3,8 @@
 import json
 import sys
 
-from bench import BUGGY, ROOT, Bench, built, cases
+import pytest
+from bench import BUGGY, ROOT, Bench, built
 
 LOAN = ROOT / "scenarios/processes/loan.bpmn"
 SOURCE = ROOT / "tests/kit/contract.c"
@@ -41,11 +42,13 @@ class Contract(Bench):
         path = self.scenario(f'path: "{built(SOURCE)}", args: {{ {args} }}{keys}', more, cluster)
         return self.json(code, "run", path, "--seed", 1)["runs"][0]
 
+    @pytest.mark.slow
     def test_a_correct_plugin_passes_in_process_and_isolated(self):
         self.assertEqual(self.verdicts(built(SOURCE)), {"passed"})
         isolated = self.scenario(f'path: "{built(SOURCE)}", isolate: process')
         self.assertEqual(self.verdicts(isolated), {"passed"})
 
+    @pytest.mark.slow
     def test_a_plugin_of_abi_0_4_runs_with_8_10_in_process_and_isolated(self):
         old = built(BUGGY, "-include", ROOT / "tests/abi/0.4/include/waggle/exporter.h")
         for more in "", ", isolate: process":
@@ -63,12 +66,14 @@ class Contract(Bench):
             run = self.run_once(0, "8.10", "", records, keys)
             self.assertEqual(run["counters"]["metric.mine.annotated"], 1)
 
+    @pytest.mark.slow
     def test_the_templates_purge(self):
         template = ROOT / "exporters/template"
         python = ("--", sys.executable, template / "python/exporter.py")
         for target in (built(template / "exporter.c"),), python:
             self.assertEqual(self.marks(0, "8.8", "purge", *target)["purge"]["verdict"], "passed")
 
+    @pytest.mark.slow
     def test_each_planted_bug_fails_its_case(self):
         for bug, (name, invariant) in BUGS.items():
             with self.subTest(bug):
@@ -76,6 +81,7 @@ class Contract(Bench):
                 self.assertEqual(mark["invariant"], invariant)
                 self.assertIn("blame: plugin", mark["happened"])
 
+    @pytest.mark.slow
     def test_a_correct_program_passes_and_its_purge_is_checked_in_its_storage(self):
         contents = ("--contents", 'cat "${run.folder}/records"')
         self.assertEqual(self.verdicts(*contents, *program()), {"passed"})
@@ -92,6 +98,7 @@ class Contract(Bench):
         self.assertIn("--zeebe-version 8.8 tests it", marks["purge"]["happened"])
         self.assertIn("--zeebe-version 8.10 tests it", marks["reopen"]["happened"])
 
+    @pytest.mark.slow
     def test_an_older_version_ignores_capabilities_and_says_so(self):
         outage = "faults: [{ at: 3s, fault: sink.down, for: 3s }]"
         newer = {"acceptRecord", "requestReplay", "reopen", "strictConfiguration", "context"}
@@ -123,6 +130,7 @@ class Contract(Bench):
         run = self.json(0, "run", path, "--seed", 1)["runs"][0]
         self.assertEqual(run["duplicates"][0]["count"], 0)
 
+    @pytest.mark.slow
     def test_a_replay_has_its_own_cause_and_is_refused_after_compaction(self):
         restart = "faults: [{ at: 5s, fault: broker.stop, target: all, for: 1s }]\n"
         snapshot = "steps: [{ at: 4s, do: takeSnapshot }]"
@@ -191,6 +199,7 @@ class PurgeOfSinks(Bench):
                 self.assertGreater(run["counters"]["service.db.records"], 0)
                 self.assertEqual(run["counters"]["service.db.lost"], 0)
 
+    @pytest.mark.slow
     def test_a_purge_over_http_must_delete_the_records_of_all_partitions(self):
         (self.folder / "search.py").write_text(SEARCH_PROGRAM)
         for code, query in (0, {"match_all": {}}), (1, {"term": {"partitionId": 1}}):
@@ -231,6 +240,7 @@ class VersionOption(Bench):
         self.assertEqual(self.card_version(scenario, *default), ("8.6", True))
         self.assertEqual(self.card_version(scenario, *default, *option), ("8.7", True))
 
+    @pytest.mark.slow
     def test_a_bpmn_file_runs_and_replays_with_the_version(self):
         words = ("--bpmn", LOAN, "--seed", 1, "--out", "out", "--zeebe-version", "8.10")
         run = self.json(0, "run", *words)["runs"][0]
@@ -244,7 +254,3 @@ class VersionOption(Bench):
         self.assertIn("8.6|8.7|8.8|8.9|8.10", done.stderr)
         done = self.waggle(2, "run", self.scenario("type: recorder"), "--zeebe-version", "8.8")
         self.assertIn("cluster.version", done.stderr)
-
-
-if __name__ == "__main__":
-    cases.main()

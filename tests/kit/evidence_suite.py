@@ -3,9 +3,9 @@
 import json
 import re
 
+import pytest
 import python_targets
-
-from bench import Bench, cases, full_tier
+from bench import Bench
 
 ROWS = 'cat "${run.folder}"/*.rows'
 LOG = 'cat "${run.folder}"/*.log'
@@ -32,7 +32,7 @@ class Card(Bench):
 
 
 class BrokenResponses(Card):
-    @full_tier
+    @pytest.mark.slow
     def test_a_real_client_notices_a_truncated_body(self):
         case = self.case(1, "response-truncated", python_targets.http(self.folder, "worker-dies"))
         self.assertIn("body truncated", case["fault_hits"][-1]["operation"])
@@ -64,11 +64,13 @@ class InternalErrors(Card):
 
 
 class Losses(Card):
+    @pytest.mark.slow
     def test_the_response_that_led_to_the_loss_is_shown(self):
         case = self.case(1, "service-errors", python_targets.http(self.folder, "500-permanent"))
         self.assertRegex(case["fault_hits"][-1]["operation"], "-> 500$")
         self.assertEqual(case["logged"], ["post failed: 500"])  # it needs no 503
 
+    @pytest.mark.slow
     def test_the_card_names_the_call_and_leaves_out_empty_figures(self):
         target = python_targets.http(self.folder, "500-permanent")
         words = ["plugin", "test", "--only", "service-errors", "--out", "out", target]
@@ -78,7 +80,7 @@ class Losses(Card):
         page = (self.folder / "out/card.html").read_text()
         self.assertEqual(re.findall("<div><dt>(.*?)<", page), ["Failed"])
 
-    @full_tier
+    @pytest.mark.slow
     def test_records_that_a_full_queue_drops_are_lost(self):
         target = python_targets.http(self.folder, "queue-full-drops")
         case = self.case(1, "long-outage", target, "--max-backlog", "1500")
@@ -86,6 +88,7 @@ class Losses(Card):
         self.assertIn("the queue is full; dropping a record", case["logged"])
         self.assertIn("ack-soundness", self.shell(1, case["repeat"] + " --shrink off").stdout)
 
+    @pytest.mark.slow
     def test_stored_records_that_are_deleted_later(self):
         case = self.case(1, "kill", python_targets.redis(self.folder, "trim-on-open"))
         self.assertRegex(case["happened"], r"disappeared between 10\.300s and \d")
@@ -94,21 +97,24 @@ class Losses(Card):
 
 
 class CorrectExporters(Card):
+    @pytest.mark.slow
     def test_an_outage_does_not_keep_records_from_the_exporter(self):
         target = python_targets.redis(self.folder)
         case = self.case(0, "long-outage", target, "--max-backlog", "500")
         self.assertRegex(case["happened"], r"^accepted [1-4]\d records")
 
+    @pytest.mark.slow
     def test_listed_documents_stand_in_for_the_state(self):
         words = ["plugin", "test", python_targets.redis(self.folder), "--require-complete"]
         said = self.waggle(0, *words, "--only", "re-delivery").stdout
         self.assertIn("state besides the listed documents", said)
 
-    @full_tier
+    @pytest.mark.slow
     def test_listed_documents_suffice_for_enumerated_cases(self):
         words = ["plugin", "test", python_targets.redis(self.folder), "--require-complete"]
         self.waggle(0, *words, "--only", "each-late-flush,each-late-request")
 
+    @pytest.mark.slow
     def test_slowly_splitting_batches_gets_through_a_size_limit(self):
         args, sink = {"url": "${sink.url}"}, {"service": "events"}
         services = [{"id": "events", "type": "topic"}]
@@ -123,18 +129,21 @@ class Duplicates(Card):
             self.assertRegex(case["happened"], r"^\d+ records were stored twice")
             self.assertIn("sink.stateMatch: atLeast", case["option"])
 
+    @pytest.mark.slow
     def test_a_queue_may_have_them(self):
         target = self.rows("appends", contents=LOG, state=ROWS, stateMatch="atLeast")
         self.assertEqual(self.case(0, "re-delivery", target)["verdict"], "passed")
 
 
 class Advice(Card):
+    @pytest.mark.slow
     def test_entities_that_depend_on_batches_are_not_to_be_ignored(self):
         said = self.everything_said(1, "steady", self.rows("merges", state=ROWS))
         self.assertRegex(said, "depends on where its batches end.*ELEMENT_")
         self.assertNotRegex(said, "stateIgnore|state-ignore")
         self.case(0, "steady", self.rows("correct", state=ROWS))
 
+    @pytest.mark.slow
     def test_generated_ids_may_be_ignored_with_the_key_of_a_scenario(self):
         self.case(0, "re-delivery", self.rows("stamped", state=ROWS))
         said = self.everything_said(4, "re-delivery", self.rows("numbered", state=ROWS))
@@ -142,19 +151,16 @@ class Advice(Card):
         self.assertNotIn("sink not seen", said)
         self.assertNotRegex(said, REJECTED_OPTIONS)
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_scenario_is_never_advised_an_option_that_it_rejects(self):
         names = "steady,content,re-delivery,kill-at-acknowledge,each-restart"
         said = self.everything_said(4, names, self.rows("correct"))
         self.assertIn("use sink.database, or sink.contents or sink.state", said)
         self.assertNotRegex(said, REJECTED_OPTIONS)
 
+    @pytest.mark.slow
     def test_a_failure_without_faults_gets_no_advice_about_them(self):
         case = self.case(1, "kill", self.rows("crashes"))
         self.assertIn("Stop: no more", case["happened"])
         self.assertRegex(case["evidence"]["place"], "^batched_store.py:")
         self.assertNotIn("kill", case["advice"])
-
-
-if __name__ == "__main__":
-    cases.main()

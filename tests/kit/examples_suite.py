@@ -6,12 +6,15 @@ import shutil
 import subprocess
 import sys
 
-from bench import DATA, ROOT, SCRATCH, VERDICT_ONLY, Bench, cases
+import cases
+import pytest
+from bench import DATA, SCRATCH, VERDICT_ONLY, Bench
 
 # isort: split
-sys.path.append(str(ROOT / "tests/programs"))
-import sink_servers  # type: ignore
+import sink_servers
 from java_tools import fetch, host, jdk  # type: ignore
+
+pytestmark = pytest.mark.slow
 
 COUNTS = 'sqlite3 "${run.folder}/sink.db" "SELECT * FROM counts"'
 DEFECTS = {
@@ -182,7 +185,3 @@ class Java(Examples):
 
     def test_a_client_without_a_timeout_fails(self):
         self.assertIn("no timeout seen", self.mark(1, "each-half-open", *jdbc("NONE"))["happened"])
-
-
-if __name__ == "__main__":
-    cases.main()

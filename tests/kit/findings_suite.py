@@ -3,9 +3,9 @@
 import json
 import re
 
+import pytest
 import python_targets
-
-from bench import Bench, cases
+from bench import Bench
 
 
 class Findings(Bench):
@@ -15,6 +15,7 @@ class Findings(Bench):
         card = json.loads(self.waggle(1, "plugin", "test", target, *options).stdout)
         return {one["name"]: one for one in card["situations"] if one["verdict"] == "failed"}
 
+    @pytest.mark.slow
     def test_only_the_needed_faults_remain_and_decide_the_group(self):
         found = self.failures(["resumption", "nul"], "kill,metadata-round-trip,odd-texts")
         self.assertRegex(found["kill"]["inputs"], r"^broker.kill at [^;]+; takeSnapshot at [^;]+$")
@@ -32,6 +33,7 @@ class Findings(Bench):
         links = re.findall('href="(runs/.*?)"', page)
         self.assertEqual([(self.folder / "out" / link).exists() for link in links], [True, True])
 
+    @pytest.mark.slow
     def test_advice_on_values_is_left_out_if_they_do_not_matter(self):
         case = self.failures(["error"], "odd-texts")["odd-texts"]
         self.assertRegex(case["inputs"], '^no fault; the record [^;]*"ERROR"[^;]*$')
@@ -42,7 +44,3 @@ class Findings(Bench):
         case = self.failures(["error"], "odd-texts", "off")["odd-texts"]
         self.assertFalse(case["needs_all_inputs"])
         self.assertIn("odd-texts.yaml", case["repeat"])
-
-
-if __name__ == "__main__":
-    cases.main()

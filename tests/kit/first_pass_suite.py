@@ -5,9 +5,9 @@ import re
 import signal
 import subprocess
 
+import pytest
 import table_targets
-
-from bench import WAGGLE, Bench, buggy, cases, full_tier
+from bench import WAGGLE, Bench, buggy
 
 ACKS_EARLY = ["faulty", "--args", "{ mode: acks-early }"]
 MIXED = [f"mixed-{of}" for of in ("sink-faults", "restarts", "values", "histories", "operations")]
@@ -39,11 +39,13 @@ class Smoke(Cards):
         done = self.waggle(2, "plugin", "test", "recorder", "--smoke", "--exhaustive")
         self.assertIn("contradicts --exhaustive", done.stderr)
 
+    @pytest.mark.slow
     def test_a_skipped_case_is_left_out_of_the_mixed_ones(self):
         card = self.card(1, *buggy("gap"), "--smoke")
         self.assertEqual(verdicts(card)["mixed-operations"], "failed")
         self.card(0, *buggy("gap"), "--smoke", "--skip", "gaps")
 
+    @pytest.mark.slow
     def test_the_known_failure_of_a_case_is_accepted_in_a_mixed_one(self):
         (mark,) = self.card(1, *buggy("gap"), "--only", "gaps")["situations"]
         entry = mark["failure"] + " because it is known"
@@ -51,6 +53,7 @@ class Smoke(Cards):
         self.assertEqual(self.card(0, *words, entry)["known"], 1)
         self.card(1, *words, entry.replace("gaps", "purge"))
 
+    @pytest.mark.slow
     def test_skipping_all_restarts_leaves_a_complete_card(self):
         skip = "kill,restart,power-loss"
         card = self.card(0, "recorder", "--smoke", "--skip", skip, "--require-complete")
@@ -60,6 +63,7 @@ class Smoke(Cards):
         card = self.card(0, "recorder", "--smoke", "--args", "filter: {valueTypes: [DEPLOYMENT]}")
         self.assertRegex(json.dumps(card["summary"]), "some faults or records of .*mixed-values")
 
+    @pytest.mark.slow
     def test_only_a_passing_mixed_case_replaces_its_parts(self):
         found = verdicts(self.card(1, *buggy("gap"), "--quick"))
         self.assertEqual((found["mixed-operations"], found["pause"]), ("failed", "passed"))
@@ -67,6 +71,7 @@ class Smoke(Cards):
 
 
 class Failures(Cards):
+    @pytest.mark.slow
     def test_a_finding_is_announced_and_confirmed_once(self):
         target = self.target("topic", "drops-on-500")
         command = ["plugin", "test", target, "--shrink", "off", "--format", "json", "--only"]
@@ -78,6 +83,7 @@ class Failures(Cards):
         self.assertGreater(alone["work"]["confirmation"]["runs"], 0)
         self.assertEqual(*(each["work"]["confirmation"]["runs"] for each in (card, alone)))
 
+    @pytest.mark.slow
     def test_a_failure_is_printed_before_the_card_ends_and_survives_an_interruption(self):
         command = [WAGGLE, "plugin", "test", self.target("topic", "drops-on-500")]
         pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
@@ -100,14 +106,10 @@ class Workers(Cards):
         self.assertEqual(one, two)
         self.assertEqual(one, verdicts(self.json(code, "merge", "shards", "--out", "merged")))
 
-    @full_tier
+    @pytest.mark.slow
     def test_same_verdicts_for_a_built_in_exporter(self):
         self.check(1, *ACKS_EARLY)
 
-    @full_tier
+    @pytest.mark.slow
     def test_same_verdicts_for_a_program_with_a_service(self):
         self.check(1, self.target("topic", "drops-on-500"))
-
-
-if __name__ == "__main__":
-    cases.main()

@@ -4,9 +4,9 @@ import json
 import shlex
 import sys
 
+import pytest
+from bench import ROOT, Bench
 from python_targets import sink_servers
-
-from bench import ROOT, Bench, cases, full_tier
 
 # isort: split
 import python_packages  # type: ignore
@@ -82,6 +82,7 @@ class Card(Bench):
 
 
 class RareFlushes(Card):
+    @pytest.mark.slow
     def test_a_run_waits_for_a_timer_of_up_to_an_hour(self):
         self.passes("steady", in_files(seconds=3600))
 
@@ -89,26 +90,26 @@ class RareFlushes(Card):
         counters = self.counters(in_files(seconds=300, housekeeping=23))
         self.assertEqual(counters["exporter.flushIntervalSeconds"], 300)
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_flood_meets_a_flush(self):
         self.passes("long-outage", in_redis(sums=True, seconds=300), *SMALL_FLOOD)
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_run_waits_for_a_batch_to_become_old_enough(self):
         self.passes("steady,sink-down", in_files(seconds=5, age=180))
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_longer_timer_or_back_off_is_a_stall(self):
         self.fails("steady", in_files(seconds=7200), "never acknowledges")
         self.fails("sink-down-for-long", in_files(defect="endless-back-off"), "did not converge")
 
-    @full_tier
+    @pytest.mark.slow
     def test_faults_meet_the_flushes(self):
         names = "sink-down,power-loss,close-with-sink-down,sink-down-for-long,each-file-error"
         self.passes(names, in_files(seconds=300))
         self.fails("power-loss", in_files(seconds=300, defect="unsynced"), "ack-soundness")
 
-    @full_tier
+    @pytest.mark.slow
     def test_the_headline_says_if_no_fault_hit_a_write(self):
         for types, has_missed in ((["PROCESS"], True), (["JOB"], False)):
             done = self.waggle(0, *self.words("steady,sink-down", in_files(types=types)))
@@ -116,9 +117,11 @@ class RareFlushes(Card):
 
 
 class Filters(Card):
+    @pytest.mark.slow
     def test_a_task_list_gets_user_tasks(self):
         self.passes("steady,sink-down", in_files(types=["USER_TASK"]))
 
+    @pytest.mark.slow
     def test_a_list_of_incidents_gets_some_after_each_fault(self):
         self.passes("steady,kill,clock-jumps", in_files(types=["INCIDENT"]))
 
@@ -126,7 +129,7 @@ class Filters(Card):
         path = self.words("steady", in_files(types=["USER_TASK"]))[2]
         self.assertGreater(self.json(0, "plugin", "fuzz", path, "--runs", 1)["records"], 0)
 
-    @full_tier
+    @pytest.mark.slow
     def test_other_records_that_the_usual_load_lacks(self):
         for types in (["PROCESS", "USER_TASK"], ["MESSAGE"], ["SIGNAL"]):
             with self.subTest(types):
@@ -134,7 +137,7 @@ class Filters(Card):
         self.fails("power-loss", in_files(types=["USER_TASK"], defect="unsynced"), "ack-soundness")
 
 
-@full_tier
+@pytest.mark.slow
 class Outages(Card):
     def test_a_library_sees_ten_minutes(self):
         for sink in (in_redis, in_service):
@@ -203,7 +206,3 @@ class Outages(Card):
 
     def test_the_quick_card_tells_sums_from_dropped_records(self):
         self.fails("long-outage", in_redis(sums=True, defect="drops"), "sink-state", *SMALL_FLOOD)
-
-
-if __name__ == "__main__":
-    cases.main()

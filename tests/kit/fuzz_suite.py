@@ -3,7 +3,9 @@
 import json
 import re
 
-from bench import BUGGY, FULL, ROOT, WAGGLE, Bench, buggy, built, cases, full_tier
+import cases
+import pytest
+from bench import BUGGY, ROOT, WAGGLE, Bench, buggy, built
 
 FIRST_TIER = ("acks-early", "changes-content", "crashes-in-close", "hangs", "loses", "never-acks")
 
@@ -16,23 +18,29 @@ class Fuzz(Bench):
         searched = 0
         for path in sorted((ROOT / "scenarios/gallery").glob("*.yaml")):
             wanted = re.findall(r"that: violation, invariant: ([\w-]+)", path.read_text())
-            if wanted and "type: faulty" in path.read_text() and (FULL or path.stem in FIRST_TIER):
+            if (
+                wanted
+                and "type: faulty" in path.read_text()
+                and (cases.CAMPAIGN or path.stem in FIRST_TIER)
+            ):
                 with self.subTest(path.stem):
                     found = self.fuzz(1, path, "--exporter", "bad", "--shrink", "off", "-j1")
                     self.assertIn(found["finding"]["invariant"], wanted)
                     self.assertEqual(found["finding"]["blame"], "plugin")
                     searched += 1
-        self.assertGreaterEqual(searched, 26 if FULL else len(FIRST_TIER))
+        self.assertGreaterEqual(searched, 26 if cases.CAMPAIGN else len(FIRST_TIER))
 
     def test_a_right_exporter_raises_nothing(self):
         result = self.fuzz(0, *buggy("none"), "--runs", "4")
         self.assertEqual([result[key] for key in ("seeded_runs", "unfit_runs")], [4, 0])
 
+    @pytest.mark.slow
     def test_made_up_records_can_be_left_out(self):
         words = [*buggy("nul"), "--shrink", "off", "--leaks", "ignore"]
         runs = self.fuzz(1, *words)["seeded_runs"]
         self.fuzz(0, *words, "--records", "log", "--runs", runs)
 
+    @pytest.mark.slow
     def test_a_finding_is_shrunk_to_the_one_value_that_it_takes(self):
         found = self.fuzz(1, *buggy("long_worker"), "--shrink", "10m", "--leaks", "ignore")
         text = (self.folder / found["finding"]["scenario"]).read_text()
@@ -43,27 +51,23 @@ class Fuzz(Bench):
         self.assertIn(len(worker.encode()), range(100, 104))  # a character has up to four bytes
         self.assertIn("cannot store that", self.shell(1, found["finding"]["repeat"]).stdout)
 
-    @full_tier
+    @pytest.mark.slow
     def test_the_finding_is_the_same_with_any_number_of_workers(self):
         words = [*buggy("put_unchecked"), "--shrink", "off", "--out", "o", "--leaks", "ignore"]
         self.assertEqual(self.fuzz(1, *words, "-j1"), self.fuzz(1, *words, "-j3"))
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_small_leak_is_found(self):
         self.need_leak_sanitizer()
         found = self.fuzz(1, *buggy("leak"), "--shrink", "off")
         self.assertEqual(found["finding"]["invariant"], "plugin-memory")
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_plugin_with_the_sanitizer_of_gcc_is_traced_to_its_line(self):
         words = [built(BUGGY, "-fsanitize=address"), "--args", "bug: overflow", "--time", "20m"]
         said = self.waggle(1, "plugin", "fuzz", *words, "--runs", "200").stdout
         self.assertRegex(said, r"(?s)heap-buffer-overflow.*in copy_worker .*buggy\.c:\d+")
 
-    @full_tier
+    @pytest.mark.slow
     def test_ten_honest_exporters_raise_nothing(self):
         self.command(0, ROOT / "script/fuzz-honest", "--waggle", WAGGLE, "--minutes", "1")
-
-
-if __name__ == "__main__":
-    cases.main()

@@ -5,9 +5,9 @@ import json
 import shlex
 import threading
 
+import pytest
 import python_targets
-
-from bench import Bench, cases, full_tier
+from bench import Bench
 
 CASES = ["service-redirects", "gateway-errors", "response-malformed"]
 TOPIC = [{"id": "events", "type": "topic"}]
@@ -89,6 +89,7 @@ class Gateway(Bench):
 
 
 class Clients(Gateway):
+    @pytest.mark.slow
     def test_a_client_receives_each_status_and_header(self):
         faults = in_turn(
             ("redirect", {}),
@@ -110,6 +111,7 @@ class Clients(Gateway):
         self.assert_logged(run, patterns)
         self.assertEqual(run["counters"]["service.events.storedTwice"], 0)
 
+    @pytest.mark.slow
     def test_a_client_notices_each_violation_and_the_run_can_be_replayed(self):
         damages = ("lastChunk", "chunkSize", "garbage")
         faults = in_turn(*(("malformed", {"damage": each, **CERTAIN}) for each in damages))
@@ -137,25 +139,22 @@ class Clients(Gateway):
 
 
 class Card(Gateway):
+    @pytest.mark.slow
     def test_a_redirect_that_counts_as_a_success_is_found_with_a_real_sink(self):
         args = {"batch": 50, "url": "${sink.url}", "backoffMs": 2, "defect": "redirect-as-success"}
         target = python_targets.write(self.folder, "to_http.py", args, self.real_sink())
         self.assertEqual(self.verdicts(1, target, CASES[:1]), {CASES[0]: "failed"})
 
-    @full_tier
+    @pytest.mark.slow
     def test_correct_clients_pass(self):
         passed = dict.fromkeys(CASES, "passed")
         self.assertEqual(self.verdicts(0, self.client("http.client", self.real_sink())), passed)
         for seed in range(1, 4):
             self.assertEqual(self.verdicts(0, self.client("urllib"), seed=seed), passed)
 
-    @full_tier
+    @pytest.mark.slow
     def test_the_fuzzer_finds_a_redirect_that_counts_as_a_success(self):
         target = python_targets.http(self.folder, "redirect-as-success")
         limits = ["--runs", 300, "--time", "20m", "--shrink", "off"]
         said = self.waggle(1, "plugin", "fuzz", target, *limits).stdout
         self.assertRegex(said, r"(?s)FOUND ack-soundness.*injected: service\.redirect")
-
-
-if __name__ == "__main__":
-    cases.main()

@@ -5,9 +5,8 @@ import json
 import shlex
 import sys
 
-from bench import ROOT, SCRATCH, Bench, buggy, cases, full_tier
-
-sys.path.append(str(ROOT / "tests/programs"))
+import pytest
+from bench import ROOT, SCRATCH, Bench, buggy
 from java_tools import host, javac  # type: ignore
 
 TEMPLATE = ROOT / "exporters/template/python/exporter.py"
@@ -88,6 +87,7 @@ class Card(Bench):
         card = self.json(code, "plugin", "test", "--leaks", "ignore", "--only", name, *words)
         return card["situations"][-1]
 
+    @pytest.mark.slow
     def test_the_fuzzer_runs_the_plans_of_the_card(self):
         self.case(1, "chaos", *buggy("long_worker"), "--out", "card", "-j3")
         words = [*buggy("long_worker"), "--leaks", "ignore", "--shrink", "off", "--time", "20m"]
@@ -96,11 +96,12 @@ class Card(Bench):
         one, other = ((self.folder / path).read_text().split("\ncluster:")[1] for path in paths)
         self.assertEqual(one, other)
 
-    @full_tier
+    @pytest.mark.slow
     def test_the_input_of_a_skipped_case_is_not_drawn(self):
         mark = self.case(0, "chaos", *buggy("long_worker"), "--skip", "long-texts")
         self.assertIn("100 drawn plans", mark["happened"])
 
+    @pytest.mark.slow
     def test_an_exporter_that_selects_may_store_nothing_of_a_plan(self):
         def target(kind):
             args = json.dumps({"folder": "${run.folder}", "valueType": kind})
@@ -143,7 +144,7 @@ def picky(defect, folder="${run.folder}"):
     return classes(), "--class", "example.Picky", "--args", json.dumps(args)
 
 
-@full_tier
+@pytest.mark.slow
 class Java(Bench):
     def fuzz(self, code, defect, *words):
         limits = ["--runs", 100, "--time", "20m", "--shrink", "off", "--out", "out", "-j1"]
@@ -190,7 +191,3 @@ class Java(Bench):
         self.assertIn("neither a setting", done.stderr)
         done = self.waggle(2, "plugin", "fuzz", *picky("none", "shared"), "--vary-settings")
         self.assertIn("a sink for each run", done.stderr)
-
-
-if __name__ == "__main__":
-    cases.main()

@@ -16,7 +16,10 @@ import time
 from pathlib import Path
 from xml.etree import ElementTree
 
-from bench import ROOT, SCRATCH, WAGGLE, Bench, built, cases, full_tier
+import pytest
+from bench import ROOT, SCRATCH, WAGGLE, Bench, built
+
+pytestmark = pytest.mark.slow
 
 NATIVE = ROOT / "tests/native"
 SQLITE = ("--database", "sqlite", "--args", 'path: "${sink.database}"')
@@ -361,7 +364,6 @@ class WithLibraries(Guided):
         self.passes(150, instrumented("with_thread.cpp"), *FILES)
         self.finds(300, "with_thread.cpp", "open_file", "file descriptor", *FILES)
 
-    @full_tier
     def test_further_bugs(self):
         self.finds(300, "with_libpq.c", "stale_message", "heap-use-after-free", *POSTGRESQL)
         self.finds(300, "with_thread.cpp", "stale_view", "heap-use-after-free", *FILES)
@@ -369,7 +371,3 @@ class WithLibraries(Guided):
         self.finds(300, "with_libpq.c", "lost_result", "memory leak", *POSTGRESQL)
         result = self.fuzz(1, 300, self.webhook("lost_headers"))
         self.expect_line(result, "with_libcurl.c", "lost_headers", "memory leak")
-
-
-if __name__ == "__main__":
-    cases.main()

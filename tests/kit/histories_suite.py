@@ -3,7 +3,9 @@
 import json
 import sys
 
-from bench import FULL, ROOT, Bench, cases, full_tier
+import cases
+import pytest
+from bench import ROOT, Bench
 
 TABLES = ("definitions", "elements", "changes", "variables", "messages")
 QUERIES = " ".join(f"'SELECT * FROM {table}'" for table in TABLES)
@@ -23,14 +25,16 @@ class Histories(Bench):
         self.assertEqual(mark["verdict"], verdict)
         self.assertRegex(mark["happened"], text)
 
+    @pytest.mark.slow
     def test_a_late_partition_brings_a_deleted_definition_back(self):
         self.check("partition-order", "reappears", "failed", "order in which partitions export")
 
+    @pytest.mark.slow
     def test_entities_that_depend_on_batches(self):
         self.check("batch-ends", "first-wins", "failed", "where its batches end.*ELEMENT_")
 
     def test_the_log_has_its_history_with_every_seed(self):
-        for seed in range(1, 21 if FULL else 2):
+        for seed in range(1, 21 if cases.CAMPAIGN else 2):
             log = self.folder / f"{seed}.ndjson"
             args = json.dumps({"log": str(log)})
             words = ["--only", "partition-order", "--seed", seed, "--args", args]
@@ -40,44 +44,40 @@ class Histories(Bench):
             self.assertEqual(events.count("PROCESS DELETED 2"), 2, "one in each partition")
             self.assertNotIn("PROCESS_INSTANCE ELEMENT_ACTIVATED 2", events)
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_flag_that_a_late_partition_resets(self):
         self.check("partition-order", "flag-reset", "failed", "order in which partitions export")
 
-    @full_tier
+    @pytest.mark.slow
     def test_rows_that_large_batches_lack(self):
         self.check("batch-ends", "drops-history", "failed", "where its batches end")
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_variable_that_changes_within_a_batch(self):
         self.check("batch-ends", "first-value", "failed", "where its batches end.*UPDATED")
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_slow_timer_ends_batches_too(self):
         slow = {"flushSeconds": 90, "batch": 50}
         self.check("batch-ends", "first-wins", "failed", "where its batches end", **slow)
 
-    @full_tier
+    @pytest.mark.slow
     def test_an_exporter_may_wait_for_a_lagging_partition(self):
         self.check("partition-order", "waits", "passed", "records")
         self.check("partition-order", "looks-up", "failed", "order in which.*unknown process")
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_correct_exporter_passes(self):
         for case in ("batch-ends", "partition-order"):
             self.check(case, "correct", "passed", "records")
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_last_writer_column_is_no_failure_and_can_be_excluded(self):
         self.check("partition-order", "last-writer", "skipped", "last writer")
         ignore = ["--state-ignore", "[|][12]$"]
         self.check("partition-order", "last-writer", "passed", "records", *ignore)
 
-    @full_tier
+    @pytest.mark.slow
     def test_grouping_and_generated_ids_are_no_failure(self):
         self.check("batch-ends", "messages", "skipped", "such as files or messages")
         self.check("batch-ends", "random-ids", "skipped", "generated ID")
-
-
-if __name__ == "__main__":
-    cases.main()

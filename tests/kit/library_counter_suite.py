@@ -1,17 +1,17 @@
-#!/usr/bin/env python3
 """The quick card really kills a JVM: an imitated kill leaves the static fields of libraries."""
 
 import json
 import shutil
-import sys
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "programs"))
-from harness import WAGGLE, case, execute, main, new_folder, scenario  # type: ignore
+import pytest
+from harness import WAGGLE, execute, new_folder, scenario
 from java_tools import host, javac  # type: ignore
 
 # isort: split
-import private_servers  # type: ignore
+import private_servers
+
+pytestmark = pytest.mark.slow
 
 SOURCES = Path(__file__).resolve().parent / "library-counter"
 
@@ -41,16 +41,11 @@ def kill_on_the_quick_card(counts):
     return {mark["name"]: mark for mark in json.loads(done.stdout)["situations"]}["kill"]
 
 
-@case
-def ids_from_a_counter_in_a_library_fail():
+def test_ids_from_a_counter_in_a_library_fail():
     mark = kill_on_the_quick_card(counts=True)
     assert mark["verdict"] == "failed" and "(blame: plugin)" in mark["happened"], mark
 
 
-@case
-def ids_from_the_position_pass():
+def test_ids_from_the_position_pass():
     mark = kill_on_the_quick_card(counts=False)
     assert mark["verdict"] == "passed", mark
-
-
-main()

@@ -5,7 +5,8 @@ import pty
 import re
 import subprocess
 
-from bench import WAGGLE, Bench, buggy, cases
+import pytest
+from bench import WAGGLE, Bench, buggy
 
 ACKS_EARLY = ["faulty", "--args", "{ mode: acks-early }"]
 
@@ -14,6 +15,7 @@ class Order(Bench):
     def card(self, code, *words):
         return self.json(code, "plugin", "test", *words)
 
+    @pytest.mark.slow
     def test_the_quick_cases_are_the_first_of_the_whole_card(self):
         quick = self.card(0, "recorder", "--quick")
         names = [mark["name"] for mark in quick["situations"]]
@@ -39,6 +41,7 @@ class Order(Bench):
         card = self.card(code, *buggy(bug), "--quick", "--shrink", "off", *words)
         return [mark["name"] for mark in card["situations"]][:2]
 
+    @pytest.mark.slow
     def test_the_case_that_failed_last_time_runs_first_until_it_passes(self) -> None:
         usual, both = ["sink-down", "gaps"], ("--only", "gaps,sink-down")
         self.assertEqual(self.first_two(1, "gap", *both, "--fail-fast"), usual)
@@ -47,11 +50,13 @@ class Order(Bench):
         self.assertEqual(self.first_two(0, "none", *both, "--fail-fast"), usual[::-1])
         self.assertEqual(self.first_two(0, "none", *both, "--fail-fast"), usual)
 
+    @pytest.mark.slow
     def test_an_enumerated_case_that_failed_follows_its_logs(self) -> None:
         self.first_two(1, "put_unchecked", "--out", "card", "--only", "each-outage")
         words = ("--out", "card", "--only", "sink-down,each-outage", "--fail-fast")
         self.assertEqual(self.first_two(1, "put_unchecked", *words), ["short-logs", "each-outage"])
 
+    @pytest.mark.slow
     def test_the_total_on_a_terminal_stays_the_same(self):
         ours, theirs = pty.openpty()
         command = [WAGGLE, "plugin", "test", "recorder", "--quick", "-j", "1"]
@@ -66,7 +71,3 @@ class Order(Bench):
         counts = [tuple(map(int, pair)) for pair in re.findall(rb"(\d+)/(\d+) runs", shown)]
         self.assertEqual(len({total for _, total in counts}), 1, shown)
         self.assertEqual(counts, sorted(counts))
-
-
-if __name__ == "__main__":
-    cases.main()

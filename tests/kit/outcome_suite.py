@@ -4,9 +4,9 @@ import json
 import subprocess
 from xml.etree import ElementTree
 
+import pytest
+from bench import WAGGLE
 from storage_card_suite import CONTENTS, PROGRAM, QUERY, Card, planted
-
-from bench import WAGGLE, cases
 
 BLIND = [*planted(), "--state", "echo always the same"]
 TEST = ["plugin", "test", "--out", "out"]
@@ -24,6 +24,7 @@ def listing_that(action):
 
 
 class UncheckedSink(Card):
+    @pytest.mark.slow
     def test_every_format_says_so_first(self):
         words = [*TEST, *BLIND, "--only", "steady,close-without-open", "--junit", "j.xml"]
         text = self.waggle(4, *words, *PROGRAM).stdout
@@ -38,6 +39,7 @@ class UncheckedSink(Card):
         self.assertEqual([x["type"] for x in lines], ["unchecked_sink", "case", "case", "summary"])
         self.assertEqual("".join(line["text"] for line in lines), text)
 
+    @pytest.mark.slow
     def test_leaving_steady_out_does_not_help(self):
         only = ["--only", "close-without-open"]
         for words in (
@@ -51,17 +53,20 @@ class UncheckedSink(Card):
         for sink in (CONTENTS, []):
             self.assertIsNone(self.card(0, *planted(), *sink, *only)[0]["unchecked_sink"])
 
+    @pytest.mark.slow
     def test_a_failure_of_steady_counts_although_it_is_not_selected(self):
         late_damage = QUERY % "iif(position > 500, json_set(json, '$.key', 7), json) FROM seen"
         words = [*planted(), "--contents", late_damage, "--only", "close-without-open"]
         self.assertIn("not selected but fails", self.card(4, *words)[0]["unchecked_sink"])
 
+    @pytest.mark.slow
     def test_a_failed_case_decides_the_exit_code(self):
         words = [*planted("close-needs-open"), *BLIND[2:], "--only", "close-without-open"]
         self.assertIsNotNone(self.card(1, *words)[0]["unchecked_sink"])
 
 
 class Errors(Card):
+    @pytest.mark.slow
     def test_a_listing_that_always_fails(self):
         for names in ("steady,kill,each-restart", "kill,each-restart"):
             words = [*TEST, *planted(), "--contents", "exit 1", "--only", names]
@@ -70,6 +75,7 @@ class Errors(Card):
             self.assertRegex(text, "not tested +short-logs, kill, each-restart: not run")
             self.assertIn("ERROR", (self.folder / "out/card.html").read_text())
 
+    @pytest.mark.slow
     def test_a_listing_that_fails_in_later_cases(self):
         names = "steady,two-partitions,gaps,each-restart"
         marks = self.card(2, *planted(), *listing_that("exit 1"), "--only", names)[1]
@@ -77,17 +83,20 @@ class Errors(Card):
         expected |= dict.fromkeys(["short-logs", "two-partitions"], "error")
         self.assertEqual(verdicts(marks), expected)
 
+    @pytest.mark.slow
     def test_a_card_that_ends_early_lists_the_enumerated_cases_of_its_sink(self):
         marks = self.card(2, *planted(), "--contents", "exit 1")[1]
         self.assertLessEqual({"each-restart", "each-file-error"}, set(marks))
         self.assertNotIn("each-db-error", marks)
 
+    @pytest.mark.slow
     def test_the_enumerated_cases_run_after_one_slow_start(self):
         words = [*planted("starts-slowly", once=str(self.folder / "once")), *CONTENTS, "--quick"]
         marks = self.card(1, *words, "--only", "each-acknowledgement", "--run-timeout", "5s")[1]
         self.assertIn("flaky: failed 1 of 4 runs", marks["short-logs"]["headline"])
         self.assertEqual(marks["each-acknowledgement"]["verdict"], "passed")
 
+    @pytest.mark.slow
     def test_they_also_run_after_an_unconfirmed_failure_of_steady(self):
         words = [*planted("dies-in-first-open", once=str(self.folder / "once")), *CONTENTS]
         card, marks = self.card(4, *words, "--quick", "--only", "each-acknowledgement")
@@ -122,6 +131,7 @@ class Hints(Card):
 
 
 class Stream(Card):
+    @pytest.mark.slow
     def test_a_failure_arrives_with_its_details_while_the_next_case_runs(self):
         waits = listing_that(f'until [ -e "{self.folder}/read" ]; do sleep 0.1; done')
         words = [*TEST, *planted("no-sync"), *waits, "--only", "power-loss,many-partitions", "-j1"]
@@ -138,7 +148,3 @@ class Stream(Card):
     def test_info_is_not_streamed(self):
         done = self.waggle(2, "plugin", "info", "recorder", "--format", "ndjson")
         self.assertIn("takes human|json", done.stderr)
-
-
-if __name__ == "__main__":
-    cases.main()

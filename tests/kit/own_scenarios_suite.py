@@ -2,7 +2,8 @@
 
 import json
 
-from bench import ROOT, Bench, cases
+import pytest
+from bench import ROOT, Bench
 
 MAILING = ROOT / "scenarios/processes/mailing.bpmn"
 TEMPLATE = ROOT / "exporters/template/python/exporter.py"
@@ -34,6 +35,7 @@ class Overlay(WithScenario):
         calls = map(json.loads, (self.folder / "calls").read_text().splitlines())
         return {json.dumps(call["args"]) for call in calls if "args" in call}
 
+    @pytest.mark.slow
     def test_args_are_merged_and_their_secrets_stay_out_of_files(self):
         args = {"a": {"b": 1, "c": 2}}
         mine = {"id": "own", "type": "stdio", "command": LOGS_CALLS, "args": args}
@@ -101,6 +103,7 @@ class Overlay(WithScenario):
 
 
 class Cases(WithScenario):
+    @pytest.mark.slow
     def test_the_target_replaces_the_exporter_of_a_scenario(self):
         outage = {"at": "1s", "fault": "sink.down", "exporter": "old", "for": "1s"}
         path = self.write(exporters=[{"id": "old", "path": "gone.so"}], faults=[outage])
@@ -127,17 +130,15 @@ class Cases(WithScenario):
         (file,) = (self.folder / "found").glob("*.yaml")
         return f"scenario-{file.stem}"
 
+    @pytest.mark.slow
     def test_a_saved_finding_fails_until_the_exporter_is_fixed(self):
         name = self.saved(*WRONG, "--workload", MAILING)
         self.assertEqual(self.verdicts(1, *WRONG, "--scenario", "found")[name], "failed")
         self.assertEqual(self.verdicts(0, *CORRECT, "--scenario", "found")[name], "passed")
 
+    @pytest.mark.slow
     def test_a_saved_finding_keeps_its_varied_argument(self):
         usual = ["faulty", "--args", "mode: none"]
         name = self.saved(*usual, "--vary", "mode=acks-early")
         verdicts = self.verdicts(1, *usual, "--scenario", "found")
         self.assertEqual(verdicts, {"steady": "passed", name: "failed"})
-
-
-if __name__ == "__main__":
-    cases.main()

@@ -3,7 +3,10 @@
 import json
 import sys
 
-from bench import ROOT, Bench, cases
+import pytest
+from bench import ROOT, Bench
+
+pytestmark = pytest.mark.slow
 
 PROGRAM = [sys.executable, "-BS", str(ROOT / "tests/kit/limits_program.py")]
 FILE = "${run.folder}/records"
@@ -35,7 +38,3 @@ class Pace(Bench):
     def test_a_quick_exporter_keeps_the_full_load(self):
         self.assertFalse(self.card(0, "--case-timeout", "5m")["reduced_load"])
         self.assertIn("rate: 2/s,", (self.folder / "out/steady.yaml").read_text())
-
-
-if __name__ == "__main__":
-    cases.main()

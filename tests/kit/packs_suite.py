@@ -4,7 +4,8 @@ import json
 import sys
 from pathlib import Path
 
-from bench import Bench, cases
+import pytest
+from bench import Bench
 
 PROGRAM = Path(__file__).parent / "packed_program.py"
 FAMILY = "each-failed-request"
@@ -36,6 +37,7 @@ class Packs(Bench):
         words = ("--seed", 1, "--shrink", "off", "--repeat", 0, "--verbose", *words)
         return self.waggle(code, "run", self.target(defect, **keys), *words).stdout
 
+    @pytest.mark.slow
     def test_a_fault_that_waits_for_the_recovery_cannot_free_a_stuck_exporter(self):
         self.run_two_faults(0, "stuck-until-reset", "start")
         self.assertIn("liveness", self.run_two_faults(1, "stuck-until-reset", "recovery"))
@@ -47,6 +49,7 @@ class Packs(Bench):
         blamed = [each["blame"] for each in violations if each["invariant"] == "liveness"]
         self.assertEqual(blamed, ["plugin"])
 
+    @pytest.mark.slow
     def test_a_correct_exporter_passes_with_far_fewer_runs_than_points(self):
         mark = self.marks(0, "none")[FAMILY]
         opens = len((self.folder / "opens").read_text().splitlines())
@@ -55,6 +58,7 @@ class Packs(Bench):
         self.assertGreater(tried, 40)
         self.assertLess(opens, 2 * tried)  # a run of each point would open two partitions
 
+    @pytest.mark.slow
     def test_points_that_a_pack_does_not_reach_get_their_own_runs(self):
         mark = self.marks(0, "none-but-backs-off")[FAMILY]  # the load ends before it has recovered
         opens = len((self.folder / "opens").read_text().splitlines())
@@ -62,6 +66,7 @@ class Packs(Bench):
         self.assertGreater(mark["fault_points"]["tried"], 40)
         self.assertGreater(opens, 2 * mark["fault_points"]["tried"])
 
+    @pytest.mark.slow
     def test_a_failed_pack_is_shrunk_to_its_cause(self):
         marks = self.marks(1, "drops-on-500", "--fail-fast", only=f"kill,{FAMILY},each-restart")
         self.assertEqual(list(marks), ["short-logs", "kill", FAMILY, "each-restart"])
@@ -71,6 +76,7 @@ class Packs(Bench):
         self.assertRegex(marks[FAMILY]["inputs"], r"^service\.error at http\.sent [^;]*$")
         self.shell(1, marks[FAMILY]["repeat"])
 
+    @pytest.mark.slow
     def test_a_failure_that_needs_several_faults_counts_and_can_be_accepted(self):
         mark = self.marks(1, "budget-never-resets", "--shrink", "off")[FAMILY]
         self.assertIn("ack-soundness (blame: plugin)", mark["happened"])
@@ -79,7 +85,3 @@ class Packs(Bench):
         entry = mark["failure"] + " because it is known"
         mark = self.marks(None, "budget-never-resets", "--known-failure", entry)[FAMILY]
         self.assertEqual(mark.get("known_failure"), "it is known", mark["happened"])
-
-
-if __name__ == "__main__":
-    cases.main()

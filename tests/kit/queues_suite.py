@@ -2,9 +2,9 @@
 
 import json
 
+import pytest
 import table_targets as targets
-
-from bench import Bench, cases, full_tier
+from bench import Bench
 
 LOAD = {
     "cluster": {"brokers": 1, "replicationFactor": 1, "partitions": 2},
@@ -50,11 +50,13 @@ class Runs(Bench):
 
 
 class SimulatedTopic(Runs):
+    @pytest.mark.slow
     def test_a_reversed_batch_fails_unless_order_does_not_matter(self):
         self.assertEqual(self.passes(topic("none")), 0)
         self.fails(topic("sends-newest-first"), "out-of-order", r"in `it`, position \d+ of")
         self.assertGreater(self.passes(topic("sends-newest-first", order="any")), 50)
 
+    @pytest.mark.slow
     def test_after_a_fault_the_order_is_a_figure_with_a_limit(self):
         keys = topic("sends-newest-first") | {"faults": ERRORS}
         self.assertGreater(self.passes(keys), 50)
@@ -69,13 +71,14 @@ class SimulatedTopic(Runs):
         self.assertRegex(done.stdout, r"order +up to \d+ records out of order in one run")
         self.waggle(2, *words, "--order", "sometimes")
 
+    @pytest.mark.slow
     def test_a_retry_must_not_grow(self):
         self.assertEqual(self.passes(topic("none") | {"faults": ERRORS}), 0)
         keys = topic("keeps-body-after-failure") | {"faults": ERRORS}
         self.fails(keys, "retry-grows", "grew in 6 retries")
 
 
-@full_tier
+@pytest.mark.slow
 class Redis(Runs):
     def test_streams_and_both_ends_of_a_list_have_an_order(self):
         for command in ("XADD", "RPUSH", "LPUSH"):
@@ -103,7 +106,7 @@ class Redis(Runs):
         self.fails(keys, "retry-grows", r"has \d+ copies of position")
 
 
-@full_tier
+@pytest.mark.slow
 class LastCommits(Runs):
     def mark(self, code, defect):
         words = ["--quick", "--only", "each-lost-response", "--shrink", "off", "--format", "json"]
@@ -129,7 +132,3 @@ class LastCommits(Runs):
     def test_an_instance_must_acknowledge_what_its_predecessor_stored_in_close(self):
         mark = self.mark(1, "ignores-stored-records")
         self.assertIn("liveness (blame: plugin)", mark["happened"])
-
-
-if __name__ == "__main__":
-    cases.main()

@@ -9,11 +9,10 @@ import sys
 import time
 from pathlib import Path
 
+import pytest
 import python_targets
-
-from bench import ROOT, WAGGLE, Bench, cases, full_tier
-
-import sink_servers  # type: ignore  # isort: skip
+import sink_servers
+from bench import ROOT, WAGGLE, Bench
 
 PROGRAM = [sys.executable, "-B", str(ROOT / "tests/kit/limits_program.py")]
 CONTENTS = 'cat "${run.folder}/records" 2>/dev/null || true'
@@ -62,12 +61,13 @@ class Backlog(Card):
             *("--contents", client + "smembers records", "--clear", client + "del records"),
         )["each-stall"]
 
+    @pytest.mark.slow
     def test_the_first_request_after_a_backlog_is_stalled(self):
         mark = self.stall(1, "reads-ahead")
         self.assertIn("records missing: 1)", mark["happened"])
         self.assertEqual(mark["fault_points"]["tried"], 1)
 
-    @full_tier
+    @pytest.mark.slow
     def test_an_exporter_that_keeps_its_backlog_passes(self):
         mark = self.stall(0, "")
         self.assertEqual((mark["verdict"], mark["fault_points"]["tried"]), ("passed", 6))
@@ -82,11 +82,13 @@ class FailedReference(Card):
         scenario = self.scenario(exporter + f"sink: {{ contents: {json.dumps(CONTENTS)} }}")
         return self.waggle(code, "run", scenario, "--seed", 1).stdout
 
+    @pytest.mark.slow
     def test_omitted_records_are_not_called_lost(self):
         report = self.run_with(1, "events-only small-messages")
         self.assertRegex(report, "without faults, but kept failing: .*ValueError: a message of")
         self.assertNotRegex(report, r"lost: mine \d")
 
+    @pytest.mark.slow
     def test_the_card_does_not_pass_the_case_and_shows_the_exception(self):
         words = [*in_files("events-only small-messages"), "--only", "steady"]
         mark = self.marks(None, *words)["steady"]
@@ -94,6 +96,7 @@ class FailedReference(Card):
         self.assertRegex(mark["happened"], "faults, but kept failing: .*ValueError: a message of")
         self.assertRegex(mark["evidence"]["place"], r"^limits_program.py:\d+, in ")
 
+    @pytest.mark.slow
     def test_a_loss_that_no_rule_could_explain_is_still_reported(self):
         self.assertIn("missing: 1)", self.run_with(1, "events-only small-messages loses-one"))
 
@@ -113,7 +116,7 @@ class OwnWorkload(Bench):
         case = (self.folder / "out/two-partitions.yaml").read_text()
         self.assertIn("redeploy: 10s, deleteAfter: 5s", case)
 
-    @full_tier
+    @pytest.mark.slow
     def test_versions_fit_fault_points_and_fuzzing(self):
         versions = ("deployments: distributed", "redeploy: 10m, deleteAfter: 5m")
         self.card(*versions, "test", "--only", "each-restart", "--require-complete")
@@ -140,7 +143,7 @@ class OwnWorkload(Bench):
 
 
 class RealTime(Card):
-    @full_tier
+    @pytest.mark.slow
     def test_a_stuck_exporter_violates_liveness_and_ends_the_card(self):
         words = ["--only", "steady,kill", "--case-timeout", "40s"]
         marks = self.marks(1, *in_files("stuck", seconds=0.25), *words)
@@ -153,14 +156,14 @@ class RealTime(Card):
         words += ["--require-complete"]  # keeps the full load
         return self.waggle(None, *words, *in_files("slow", seconds=0.25), "--", *PROGRAM)
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_slow_exporter_is_not_blamed_and_progress_is_shown(self):
         done = self.slow_card()
         self.assertRegex(done.stdout, "not tested steady +stopped at the limit.*--case-timeout")
         self.assertIn("0 passed, 0 failed", done.stdout)
         self.assertIn("waggle: still running steady, at ", done.stderr)
 
-    @full_tier
+    @pytest.mark.slow
     def test_quiet_shows_no_progress(self):
         done = self.slow_card("--quiet")
         self.assertIn("stopped at the limit", done.stdout)
@@ -180,15 +183,16 @@ class Progress(Card):
         words = ["--seed", 1, "--shrink", "off", "--repeat", 0, "--run-timeout", "10s"]
         return self.json(code, "run", scenario, *words)["runs"][0]
 
+    @pytest.mark.slow
     def test_a_run_waits_while_acknowledgements_arrive(self):
         self.assertGreater(self.run_of(0, mode="one-by-one")["sim_ns"], 400 * 10**9)
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_run_stops_an_exporter_whose_flush_keeps_failing(self):
         (violation,) = self.run_of(1, mode="stuck warns", seconds=0.2)["violations"]
         self.assertIn('without any fault: "parameter 6 is not bound"', violation["message"])
 
-    @full_tier
+    @pytest.mark.slow
     def test_errors_between_acknowledgements_stop_nothing(self):
         self.run_of(0, mode="slow warns", seconds=1)
 
@@ -286,6 +290,7 @@ class Interruption(Card):
 
 
 class Silence(Bench):
+    @pytest.mark.slow
     def test_waiting_calls_count_towards_the_stall_limit(self):
         """The exporter has no timeout, and each of its idle calls waits three real seconds."""
         command = json.dumps([sys.executable, "-B", str(ROOT / "tests/kit/to_http.py")])
@@ -313,13 +318,13 @@ class Blocking(Bench):
         words = ["--seed", 1, "--shrink", "off", "--out", f"out-{kind}"]
         return self.json(code, "run", scenario, *words)["runs"][0]
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_long_outage_ends_within_forty_attempts(self):
         for kind in SINKS:
             with self.subTest(kind):
                 self.run_of(0, kind, 40)
 
-    @full_tier
+    @pytest.mark.slow
     def test_giving_up_is_a_loss_and_is_replayed(self):
         for kind in SINKS:
             with self.subTest(kind):
@@ -328,7 +333,7 @@ class Blocking(Bench):
                 self.assertIn(run["hash"], self.waggle(1, *shlex.split(run["replay"])[1:]).stdout)
 
 
-@full_tier
+@pytest.mark.slow
 class OwnClocksAndDefects(Bench):
     def mark(self, code, name, target):
         return self.json(code, "plugin", "test", target, "--only", name)["situations"][0]
@@ -347,7 +352,3 @@ class OwnClocksAndDefects(Bench):
         for defect, name in rows.items():
             with self.subTest(defect):
                 self.mark(1, name, python_targets.redis(self.folder, defect))
-
-
-if __name__ == "__main__":
-    cases.main()

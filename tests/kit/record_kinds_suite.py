@@ -6,7 +6,9 @@ import json
 import re
 import sys
 
-from bench import FULL, ROOT, Bench, cases, full_tier
+import cases
+import pytest
+from bench import ROOT, Bench
 
 LOGGER = ["--", sys.executable, "-BS", ROOT / "tests/kit/logs_records.py"]
 CASES = "every-element,rejections,new-year,partition-order"
@@ -106,7 +108,7 @@ class Protocol(Bench):
 
     def test_the_newest_version_has_everything_that_is_not_listed(self):
         patterns = exceptions()
-        for seed in range(1, 6 if FULL else 2):
+        for seed in range(1, 6 if cases.CAMPAIGN else 2):
             records = self.records("8.10", seed)
             seen = kinds_in(records)
             covered = {kind: kind in seen for kind in protocol_kinds()} | properties_in(records)
@@ -117,7 +119,7 @@ class Protocol(Bench):
             unused = [p.pattern for p in patterns if not any(map(p.fullmatch, covered))]
             self.assertEqual(unused, [])
 
-    @full_tier
+    @pytest.mark.slow
     def test_earlier_versions_lack_only_what_came_later(self):
         newest = kinds_in(self.records("8.10")) & protocol_kinds()
         since_8_10 = "BEFORE_ALL|LISTENER.CANCEL$|LISTENER_NO_RETRIES.MULTI"
@@ -131,12 +133,12 @@ class Protocol(Bench):
             missing = newest - kinds_in(self.records(version))
             self.assertEqual([k for k in missing if not re.search(pattern, k)], [], version)
 
-    @full_tier
+    @pytest.mark.slow
     def test_three_quarters_of_the_properties_vary_in_8_8(self):
         properties = properties_in(self.records("8.8"))
         self.assertGreaterEqual(sum(properties.values()), 0.75 * len(properties))
 
-    @full_tier
+    @pytest.mark.slow
     def test_values_have_all_magnitudes(self):
         records = self.records("8.6")
         variables = [r["value"] for r in records if r["valueType"] == "VARIABLE"]
@@ -151,18 +153,15 @@ class Protocol(Bench):
 class Findings(Bench):
     ARGS = ("--args", "{ log: /dev/null, encoding: ascii }")
 
+    @pytest.mark.slow
     def test_a_finding_keeps_only_the_history_that_it_needs(self):
         words = ["--only", "every-element", "--zeebe-version", "8.8", "--out", "out", *self.ARGS]
         (mark,) = self.json(1, "plugin", "test", *words, *LOGGER)["situations"]
         self.assertEqual(mark["inputs"], "no fault; the process `events`")
 
-    @full_tier
+    @pytest.mark.slow
     def test_the_fuzzer_finds_an_error_message_that_is_not_ascii(self):
         for seed in (1, 2, 3):
             words = ["--records", "log", "--seed", seed, "--runs", 100, "--shrink", "off"]
             found = self.json(1, "plugin", "fuzz", *words, *self.ARGS, *LOGGER)
             self.assertIn("UnicodeEncodeError", json.dumps(found))
-
-
-if __name__ == "__main__":
-    cases.main()

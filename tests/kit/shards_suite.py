@@ -7,7 +7,8 @@ import sys
 from pathlib import Path
 from typing import Any
 
-from bench import BUGGY, Bench, buggy, built, cases, full_tier
+import pytest
+from bench import BUGGY, Bench, buggy, built
 
 # isort: split
 import python_packages  # type: ignore
@@ -62,7 +63,7 @@ class Shards(Bench):
     def rejects(self, message: str, *words: str) -> None:
         self.assertRegex(self.waggle(2, "merge", *words).stderr, message)
 
-    @full_tier
+    @pytest.mark.slow
     def test_each_case_of_the_quick_card_runs_in_one_shard(self) -> None:
         card = self.merged(0, 3, *buggy("none"), "--quick", "--leaks", "ignore")
         parts = [[case["name"] for case in self.stored(number)["cases"]] for number in (1, 2, 3)]
@@ -73,6 +74,7 @@ class Shards(Bench):
             self.assertLess(len(part) - shared, 0.6 * (len(names) - shared))
         self.assertCountEqual([name for part in parts for name in part[shared:]], names[shared:])
 
+    @pytest.mark.slow
     def test_one_bug_in_several_shards_is_one_finding(self) -> None:
         only = f"{OUTAGES},sink-down-for-long"  # it follows sink-down, so it is in the other shard
         card = self.merged(1, 2, *buggy("put_unchecked"), "--quick", "--only", only)
@@ -87,6 +89,7 @@ class Shards(Bench):
             if case["verdict"] == "failed":
                 self.assertIn(case["invariant"], self.shell(1, case["repeat"]).stdout)
 
+    @pytest.mark.slow
     def test_known_failures_are_reviewed_over_all_shards(self) -> None:
         gap = "gaps liveness,export-at-least-once because later"
         entries = (gap, "kill,sink-down liveness because fixed")
@@ -99,6 +102,7 @@ class Shards(Bench):
         self.merged(4, 2, *words)
         self.assertEqual(self.shard("1/2", *words), 0)
 
+    @pytest.mark.slow
     def test_scenarios_of_the_user_are_divided(self) -> None:
         text = (self.folder / self.scenario("args: {}")).read_text()
         (self.folder / "t.yaml").write_text(text.replace("name: s", "name: t"))
@@ -111,7 +115,7 @@ class Shards(Bench):
             self.shard(part, built(BUGGY), "--args", "bug: '${env.BUG}'", "--only", "steady")
         self.assertEqual(self.json(1, "merge", "shards")["failed"], 1)
 
-    @full_tier
+    @pytest.mark.slow
     def test_code_coverage_is_added_up(self) -> None:
         (self.folder / "mine.py").write_text(CATCHING)
         self.environment["PYTHONPATH"] = str(python_packages.install("coverage==7.18.0"))
@@ -122,6 +126,7 @@ class Shards(Bench):
             handlers = self.stored(number)["coverage"]["handlers"]
             self.assertFalse(all(one["caught"] for one in handlers))
 
+    @pytest.mark.slow
     def test_a_wrong_set_of_shards_is_rejected(self) -> None:
         words = (*buggy("none"), "--only", "steady")
         self.shard("1/2", *words)
@@ -153,7 +158,3 @@ class Shards(Bench):
         ):
             (self.folder / "shards/1/card-shard.json").write_text(json.dumps(good | change))
             self.rejects(f"shards/1/card-shard.json: .*{message}", "shards")
-
-
-if __name__ == "__main__":
-    cases.main()

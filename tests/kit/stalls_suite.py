@@ -6,9 +6,9 @@ import re
 import shlex
 from xml.etree import ElementTree
 
+import pytest
 import python_targets
-
-from bench import Bench, buggy, cases, full_tier
+from bench import Bench, buggy
 
 PROGRAM = python_targets.HERE / "stalling_program.py"
 PASSWORD = "hunter22"
@@ -39,6 +39,7 @@ class Scenarios(Stalls):
         (run,) = self.json(code, "run", target, "--seed", "1", "--shrink", "off")["runs"]
         return run
 
+    @pytest.mark.slow
     def test_a_correct_exporter_has_no_evidence(self):
         self.assertNotIn("evidence", self.run_of(0, "none", faults=OUTAGE))
 
@@ -48,18 +49,20 @@ class Scenarios(Stalls):
         self.assertIn("since the one that failed", seen["tasks"])
         self.assertEqual(seen["place"], place_of("urlopen") + ", in flush")
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_loop_that_never_ends(self):
         options = ["--seed", "1", "--shrink", "off", "--run-timeout", "15s"]
         (run,) = self.json(1, "run", self.target("spins"), *options)["runs"]
         self.assertIn(f"export({place_of('self.spin()')})", run["violations"][0]["message"])
 
+    @pytest.mark.slow
     def test_a_thread_that_has_died(self):
         seen = self.run_of(1, "thread-dies")["evidence"]
         self.assertEqual((seen["stall"], seen["thread"]), ("thread-died", 'the thread "confirmer"'))
         self.assertEqual(seen["place"], place_of("raise KeyError") + ", in confirm")
         self.assertIn("Traceback", seen["stacks"])
 
+    @pytest.mark.slow
     def test_a_thread_that_waits_is_shown_by_the_replay_too(self):
         run = self.run_of(1, "thread-waits")
         where = f"at confirm({place_of('lock.acquire')})"
@@ -72,6 +75,7 @@ class Scenarios(Stalls):
         self.assertEqual(run["violations"][0]["blame"], "plugin")
         self.assertEqual(run["evidence"]["error"], "ValueError: too large")
 
+    @pytest.mark.slow
     def test_a_loss_shows_the_operations_around_its_fault(self):
         seen = self.run_of(1, "drops", faults=OUTAGE)["evidence"]
         self.assertRegex(seen["operations"], r"POST > \[service.error\] > response 5\d\d > ackn")
@@ -84,12 +88,13 @@ class Cards(Stalls):
         card = self.json(1, "test", *target, *options)
         return [one for one in card["situations"] if one["verdict"] == "failed"]
 
+    @pytest.mark.slow
     def test_a_failure_in_c_names_the_field(self):
         (case,) = self.failures("odd-texts", *buggy("nul"))
         self.assertIn("\\u0000", case["evidence"]["value"])
         self.assertTrue(case["evidence"]["passes_without_value"])
 
-    @full_tier
+    @pytest.mark.slow
     def test_every_output_has_the_error_the_line_and_the_field_but_no_secret(self):
         (case,) = self.failures("odd-texts", self.target("nul"))
         self.assertIn("odd-texts-shrunk.yaml", case["repeat"])
@@ -102,20 +107,16 @@ class Cards(Stalls):
                 self.assertIn(fact, output)
             self.assertNotIn(PASSWORD, output)
 
-    @full_tier
+    @pytest.mark.slow
     def test_the_record_is_found_in_an_ordinary_log_and_its_cases_are_one_finding(self):
         first, second = self.failures("every-element,rejections", self.target("due-date"))
         self.assertEqual(first["evidence"]["record"], "USER_TASK CREATING")
         self.assertEqual(first["evidence"]["field"], "dueDate")
         self.assertEqual(second["same_cause_as"], first["name"])
 
-    @full_tier
+    @pytest.mark.slow
     def test_the_record_that_fills_a_batch_is_not_blamed(self):
         (case,) = self.failures("steady", self.target("large-batch"))
         self.assertEqual(case["evidence"]["error"], "ValueError: too many parameters")
         self.assertNotIn("record", case["evidence"])
         self.assertEqual(case["advice"], "")
-
-
-if __name__ == "__main__":
-    cases.main()

@@ -6,7 +6,10 @@ import sys
 import time
 from xml.etree import ElementTree
 
-from bench import ROOT, VERDICT_ONLY, WAGGLE, Bench, cases, full_tier
+import pytest
+from bench import ROOT, VERDICT_ONLY, WAGGLE, Bench
+
+pytestmark = pytest.mark.slow
 
 PROGRAM = ["--", sys.executable, "-BS", ROOT / "tests/kit/planted_store.py"]
 QUERY = 'sqlite3 "${run.folder}/sink.db" "SELECT %s" 2>/dev/null || true'
@@ -54,7 +57,6 @@ class Findings(Card):
         mark = self.finds("unbounded", "long-outage", *CONTENTS, "--max-backlog", "500")
         self.assertIn("more than 500 records", mark["happened"])
 
-    @full_tier
     def test_a_high_limit_of_the_backlog_is_reached(self):
         words = [*CONTENTS, "--only", "long-outage", "--max-backlog", "9000"]
         marks = self.card(1, *planted("unbounded", keeps="SEQUENCE_FLOW_TAKEN"), *words)[1]
@@ -65,7 +67,6 @@ class Findings(Card):
         for code, bug in ((0, "none"), (1, "unbounded")):
             self.card(code, *planted(bug, keeps="SEQUENCE_FLOW_TAKEN"), *words)
 
-    @full_tier
     def test_the_sample_includes_a_rare_operation(self):
         words = ["--only", "each-file-error,each-power-loss,each-file-kill,each-restart"]
         marks = self.card(1, *planted("rotation-fails"), *CONTENTS, *words)[1]
@@ -77,11 +78,9 @@ class Findings(Card):
             self.finds("leaks-on-error", "leaks", *CONTENTS)["happened"],
         )
 
-    @full_tier
     def test_a_leak_that_some_instances_do_not_have(self):
         self.assertIn("descriptor", self.finds("leaks-at-times", "leaks", *CONTENTS)["happened"])
 
-    @full_tier
     def test_a_thread_that_outlives_close(self):
         self.assertIn("thread `python", self.finds("leaks-thread", "leaks")["happened"])
 
@@ -96,12 +95,10 @@ class Findings(Card):
         self.assertEqual([one["verdict"] for one in marks.values()], ["passed"] * 7)
         self.assertTrue(card["complete"])
 
-    @full_tier
     def test_the_correct_exporter_passes_the_whole_card(self):
         card, _ = self.card(0, *planted(), *CONTENTS, *STATE, "--require-complete")
         self.assertGreaterEqual(card["fault_points"]["tried"], 250)
 
-    @full_tier
     def test_exhaustive_tries_every_point(self):
         card, _ = self.card(
             0, *planted(), *CONTENTS, "--only", "each-acknowledgement", "--exhaustive"
@@ -180,7 +177,6 @@ class Honesty(Card):
         card = self.json(4, "plugin", "test", target, "--only", "power-loss")
         self.assertIn("sink.fileTracing is off", card["situations"][0]["happened"])
 
-    @full_tier
     def test_acknowledgements_are_not_durable_without_a_rollback(self):
         command = [str(word) for word in PROGRAM[1:]]
         for key, value, reason in (
@@ -195,7 +191,6 @@ class Honesty(Card):
             self.assertIn(reason, card["situations"][-1]["happened"])
             self.assertNotIn("--proxy", json.dumps(card["situations"][-1]))
 
-    @full_tier
     def test_an_acknowledgement_before_the_first_write_is_checked(self):
         words = [*planted(keeps="ELEMENT_COMPLETED"), *CONTENTS, "--require-complete"]
         self.card(0, *words, "--only", "each-acknowledgement")
@@ -248,7 +243,6 @@ class Honesty(Card):
             starts[bug] = len(tally.read_text())
         self.assertGreater(starts["remembers"], starts["none"])
 
-    @full_tier
     def test_globals_that_affect_a_run_and_its_reference_run_alike_are_noticed(self):
         words = [*planted("caches-before-commit"), *STATE, "--only", "gaps,pause", "-j1"]
         done = self.waggle(0, "plugin", "test", "--out", "out", *words, *PROGRAM)
@@ -309,7 +303,3 @@ class Honesty(Card):
         words = ["s.yaml", "--workload", "own", "--shrink", "off"]
         path = self.json(1, "plugin", "fuzz", *words)["finding"]["scenario"]
         self.assertRegex((self.folder / path).read_text(), "process: .shipping")
-
-
-if __name__ == "__main__":
-    cases.main()

@@ -1,7 +1,7 @@
 """Exporters with storage of their own: under the kit, in every report, and over many seeds."""
 
-
-from bench import ROOT, Bench, built, cases, full_tier
+import pytest
+from bench import ROOT, Bench, built
 
 ROWS = (
     'for db in "${run.folder}"/*.db; do '
@@ -33,6 +33,7 @@ class Storage(Bench):
     def failover(self, keys, args=ARGS):
         return self.scenario(f"path: {sqlite()}, args: {{ {args} }}, {keys}", KILL, "brokers: 3")
 
+    @pytest.mark.slow
     def test_the_card_finds_an_early_acknowledgement_only_where_it_can_see(self):
         words = ["plugin", "test", sqlite(), "--only", "kill-at-acknowledge", "--args"]
         early = f"{{ {ARGS}, acks: early }}"
@@ -59,7 +60,7 @@ class Storage(Bench):
         self.waggle(0, "run", scenario, "--seed", "1", "--out", "o", "--keep-storage")
         self.assertEqual([path.read_text() for path in storage.iterdir()], [""] * 4)
 
-    @full_tier
+    @pytest.mark.slow
     def test_a_correct_one_passes_a_hundred_seeds_with_and_without_a_listing(self):
         for keys in (f"sink: {{ contents: '{ROWS}' }}", "isolate: none"):
             said = self.waggle(0, "run", self.failover(keys), "--seeds", "100").stdout
@@ -69,7 +70,3 @@ class Storage(Bench):
         scenario = self.failover(f"sink: {{ contents: '{ROWS}' }}", ARGS + ", acks: early")
         said = self.waggle(1, "run", scenario, "--seeds", "20", "--max-fail", "1", "-j1").stdout
         self.assertIn("ack-soundness (blame: plugin)", said)
-
-
-if __name__ == "__main__":
-    cases.main()

@@ -5,13 +5,12 @@ Select rows with `-k CASE`. WAGGLE_TABLE_SEED varies the seed."""
 import json
 import os
 import re
-import sys
 from pathlib import Path
 from typing import NamedTuple
 
+import pytest
 import table_targets as targets
-
-from bench import FULL, VERDICT_ONLY, Bench, cases, full_tier
+from bench import VERDICT_ONLY, Bench
 
 
 class Row(NamedTuple):
@@ -24,8 +23,6 @@ class Row(NamedTuple):
 
 LINES = (Path(__file__).parent / "table/cases.tsv").read_text().splitlines()
 ROWS = [Row(*line.split("\t")) for line in LINES if not line.startswith("#")]
-# The rows that the default tier runs too.
-QUICK = {"quiet-log", "close-with-sink-down", "items-busy"}
 SEED = os.environ.get("WAGGLE_TABLE_SEED", "1")
 # `script/search card-table` sets the seed, and also shrinks each failure.
 OPTIONS = () if "WAGGLE_TABLE_SEED" in os.environ else VERDICT_ONLY
@@ -43,6 +40,7 @@ class Completeness(Bench):
         self.assertEqual({row.target for row in ROWS}, set(targets.TARGETS))
 
 
+@pytest.mark.slow
 class Table(Bench):
     def marks(self, row, defect, *others):
         (self.folder / "target.yaml").write_text(json.dumps(targets.scenario(row.target, defect)))
@@ -67,7 +65,6 @@ class Table(Bench):
             with self.subTest(row.case):
                 self.assertEqual(marks[row.case]["verdict"], "passed", marks[row.case]["happened"])
 
-    @full_tier
     def test_a_definition_that_a_new_partition_lacks_is_a_note(self):
         row = Row("new-partition", "sqlite-8-8", "needs-own-definition", "")
         for defect in ("none", row.defect):
@@ -75,7 +72,6 @@ class Table(Bench):
             self.assertEqual(mark["verdict"], "passed", mark["happened"])
             self.assertEqual("note: " in mark["happened"], defect != "none", mark["happened"])
 
-    @full_tier
     def test_a_document_for_each_batch_cannot_be_compared(self):
         row = Row("batch-ends", "search", "updates-earlier-document", "")
         self.passes(row)
@@ -83,7 +79,6 @@ class Table(Bench):
         self.assertEqual(mark["verdict"], "skipped", mark["happened"])
         self.assertIn("the same keys in different rows", mark["happened"])
 
-    @full_tier
     def test_records_that_are_dropped_for_their_timestamp_are_lost(self):
         without_keys = "sqlite3 \"${run.folder}/sink.db\" 'SELECT * FROM counts'"
         for defect, code in (("none", 0), ("deduplicates-by-time", 1)):
@@ -94,7 +89,6 @@ class Table(Bench):
             done = self.waggle(code, "plugin", "test", "target.yaml", "--only", "clock-jumps")
         self.assertIn("ack-soundness (blame: plugin)", done.stdout)
 
-    @full_tier
     def test_a_state_alone_shows_what_is_dropped_for_its_timestamp(self):
         for defect, code in (("none", 0), ("deduplicates-by-time", 1)):
             target = targets.scenario("sqlite", defect)
@@ -103,13 +97,11 @@ class Table(Bench):
             done = self.waggle(code, "plugin", "test", "target.yaml", "--only", "clock-jumps")
         self.assertIn("are stored only if timestamps rise", done.stdout)
 
-    @full_tier
     def test_redis_loses_its_scripts_in_a_shutdown(self):
         row = Row("each-db-shutdown", "redis", "loads-script-once", "liveness")
         self.fails(row)
         self.passes(row)
 
-    @full_tier
     def test_a_rare_statement_meets_an_error_even_with_few_fault_points(self):
         target = targets.scenario("postgres", "ignores-error-of-rare-statement")
         (self.folder / "target.yaml").write_text(json.dumps(target))
@@ -119,20 +111,10 @@ class Table(Bench):
 
 
 def add_test(name, check, *rows):
-    def test(self):
-        check(self, *rows)
-
-    setattr(Table, f"test_{name}_{check.__name__}", test if name in QUICK else full_tier(test))
+    setattr(Table, f"test_{name}_{check.__name__}", lambda self: check(self, *rows))
 
 
 for each in ROWS:
     add_test(each.case, Table.fails, each)
-if FULL and "-k" not in sys.argv:  # the cases of one card share their fault-free runs
-    for name in targets.TARGETS:
-        add_test(name, Table.passes, *(row for row in ROWS if row.target == name))
-else:
-    for each in ROWS:
-        add_test(each.case, Table.passes, each)
-
-if __name__ == "__main__":
-    cases.main()
+for name in targets.TARGETS:  # the cases of one card share their fault-free runs
+    add_test(name, Table.passes, *(row for row in ROWS if row.target == name))

@@ -6,13 +6,12 @@ import shlex
 import shutil
 import sys
 
+import pytest
 import python_targets
+from bench import ROOT, SCRATCH, VERDICT_ONLY, Bench
 from python_targets import sink_servers
 
-from bench import ROOT, SCRATCH, VERDICT_ONLY, Bench, cases, full_tier
-
 # isort: split
-sys.path.append(str(ROOT / "tests/programs"))
 from java_tools import host, javac  # type: ignore
 
 HERE = ROOT / "tests/kit/time"
@@ -69,7 +68,7 @@ class PythonClocks(Bench):
     def test_only_its_own_clocks_follow_virtual_time(self):
         self.assertEqual(self.advances(str(HERE / "reads_clocks.py")), [{2}, {0}])
 
-    @full_tier
+    @pytest.mark.slow
     def test_an_installed_package_is_its_own_with_m(self):
         package = self.folder / "site-packages/mine"
         package.mkdir(parents=True)
@@ -77,7 +76,7 @@ class PythonClocks(Bench):
         (package / "__main__.py").write_text("from .reads_clocks import main\nmain()\n")
         self.assertEqual(self.advances("-m", "mine", PYTHONPATH=str(package.parent)), [{2}, {0}])
 
-    @full_tier
+    @pytest.mark.slow
     def test_they_can_stay_real_and_another_sitecustomize_runs(self):
         (self.folder / "sitecustomize.py").write_text("open('customized', 'w').close()\n")
         variables = {"WAGGLE_OWN_PACKAGES": "", "PYTHONPATH": str(self.folder)}
@@ -85,7 +84,7 @@ class PythonClocks(Bench):
         self.assertTrue((self.folder / "customized").exists())
 
 
-@full_tier
+@pytest.mark.slow
 class LateOutages(Card):
     def test_real_clocks_are_not_tested(self):
         unhooked = python("-BS")
@@ -105,7 +104,7 @@ class LateOutages(Card):
         self.mark(0, "late-outages", python_targets.redis(self.folder))
 
 
-@full_tier
+@pytest.mark.slow
 class Blocking(Card):
     def test_java(self):
         for sink in (in_files, in_redis):
@@ -128,7 +127,7 @@ class Blocking(Card):
         self.loses_records("sink-down-for-long", python() | in_redis(attempts=1000))
 
 
-@full_tier
+@pytest.mark.slow
 class Memory(Card):
     def growth(self, code, target):
         return self.mark(code, "memory-growth", target, "--max-backlog", 3000)
@@ -179,7 +178,3 @@ class Memory(Card):
         line = "func (c *call) act(action object) {"
         leak = f"var all []object\n{line} all = append(all, action);"
         self.template("go", "exporter.go", line, leak)
-
-
-if __name__ == "__main__":
-    cases.main()

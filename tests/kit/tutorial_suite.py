@@ -7,7 +7,9 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from bench import BUGGY, FULL, ROOT, SCRATCH, WAGGLE, Bench, cases, full_tier
+import cases
+import pytest
+from bench import BUGGY, ROOT, SCRATCH, WAGGLE, Bench
 
 # isort: split
 import manual_pages  # type: ignore
@@ -56,6 +58,7 @@ class Guides(Installed):
             if "```console" in page.read_text():
                 self.assertIn(f'"docs/guides/{page.name}"', tests)
 
+    @pytest.mark.slow
     def test_readme(self):
         """In a clone, where the program is built but not installed."""
         (self.folder / "build").mkdir()
@@ -68,23 +71,27 @@ class Guides(Installed):
         for name in "junit.xml", "outage.html":
             self.assertIn("outage", (self.folder / "waggle-out" / name).read_text())
 
+    @pytest.mark.slow
     def test_first_run(self):
         self.follow("docs/getting-started/first-run.md", 4)
 
+    @pytest.mark.slow
     def test_report_card(self):
         def wanted(line):  # the whole card of a program takes a minute
-            return FULL or "--require-complete" not in line
+            return cases.CAMPAIGN or "--require-complete" not in line
 
         self.follow("docs/guides/test-an-exporter.md", 4, wanted=wanted)
 
+    @pytest.mark.slow
     def test_python(self):
         self.follow("docs/guides/python-exporter.md", 6)
 
+    @pytest.mark.slow
     def test_c(self):
         self.need_leak_sanitizer()  # as gdb does, it needs ptrace
         self.follow("docs/guides/c-exporter.md", 13)
 
-    @full_tier
+    @pytest.mark.slow
     def test_external_storage(self):
         self.need_leak_sanitizer()  # file faults need ptrace too
         self.follow("docs/guides/external-storage.md", 8)
@@ -92,6 +99,7 @@ class Guides(Installed):
     def test_scenario(self):
         self.follow("docs/guides/write-a-scenario.md", 7)
 
+    @pytest.mark.slow
     def test_ci(self):
         self.follow("docs/guides/ci.md", 10)
 
@@ -101,18 +109,22 @@ class Guides(Installed):
             lines = (ROOT / "packaging/sweeps" / name).read_text().splitlines(keepends=True)
             self.assertIn("".join(one for one in lines if not one.lstrip().startswith("#")), page)
 
+    @pytest.mark.slow
     def test_debugging(self):
         self.follow("docs/guides/debugging.md", 6)
 
+    @pytest.mark.slow
     def test_duplicates(self):
         self.follow("docs/guides/duplicates.md", 7)
 
     def test_two_regions(self):
         self.follow("docs/guides/two-regions.md", 2)
 
+    @pytest.mark.slow
     def test_disk_size(self):
         self.follow("docs/guides/disk-size.md", 7, wanted=lambda line: "run planned" not in line)
 
+    @pytest.mark.slow
     def test_disk_size_is_confirmed_at_a_small_size(self):
         page = (ROOT / "docs/guides/disk-size.md").read_text().split("## Camunda 8.9")[0]
         segments = "    - { name: ZEEBE_BROKER_DATA_LOGSEGMENTSIZE, value: 256KB }\n"
@@ -145,23 +157,25 @@ class LibFuzzer(Installed):
         self.shell(0, f"clang -fPIC -shared '{BUGGY}' {flags} -o libmine.so")
         return "libmine.so"
 
+    @pytest.mark.slow
     def test_libfuzzer_finds_a_lost_record(self):
         self.assertIn("ack-soundness", self.finding(self.by_pkg_config(), "put_unchecked"))
 
+    @pytest.mark.slow
     def test_inputs_without_faults_are_counted(self):
         words = ["--runs", "60", "--time", "25m"]
         result = self.json(0, "plugin", "fuzz", self.by_pkg_config(), *words)
         self.assertGreater(result["screened_runs"], result["libfuzzer_runs"] / 2)
         self.assertLessEqual(result["screened_runs"], result["libfuzzer_runs"])
 
-    @full_tier
+    @pytest.mark.slow
     def test_inputs_that_reach_more_of_the_plugin_join_the_corpus(self):
         words = ["--runs", "400", "--time", "25m", "--corpus", "kept"]
         result = self.json(0, "plugin", "fuzz", self.by_pkg_config(), *words)
         self.assertGreaterEqual(result["libfuzzer_runs"], 90)
         self.assertTrue([path for path in self.folder.glob("kept/*") if "seed" not in path.name])
 
-    @full_tier
+    @pytest.mark.slow
     def test_the_cmake_function_builds_one_in_which_overflow_and_leak_are_found(self):
         (self.folder / "CMakeLists.txt").write_text(
             "cmake_minimum_required(VERSION 3.16)\nproject(mine C)\n"
@@ -171,7 +185,3 @@ class LibFuzzer(Installed):
         self.assertIn("heap-buffer-overflow", self.finding("build/libmine.so", "overflow"))
         self.need_leak_sanitizer()
         self.assertIn("plugin-memory", self.finding("build/libmine.so", "leak"))
-
-
-if __name__ == "__main__":
-    cases.main()

@@ -5,7 +5,9 @@ import json
 import re
 import shutil
 
-from bench import BUGGY, Bench, built, cases
+import cases
+import pytest
+from bench import BUGGY, Bench, built
 
 
 class Words(Bench):
@@ -106,6 +108,7 @@ class Reports(Bench):
         shutil.copyfile(folder / "scenario.yaml", self.folder / "s.yaml")
         return self.waggle(code, "replay", "s.yaml", "--seed", "1", *words).stdout
 
+    @pytest.mark.slow
     def test_own_skip_is_green_with_the_call_and_red_in_silence(self):
         self.replay(0, "own-skip", skips=True)
         self.assertIn("record 1 was not", self.replay(1, "own-skip", "--until", "violation"))
@@ -118,7 +121,3 @@ class Reports(Bench):
     def test_close_unopened_crashes_at_the_start_of_a_broker(self):
         said = self.replay(1, "close-unopened")
         self.assertRegex(said, "plugin-crash.*close call, at the start of a broker.*never opened")
-
-
-if __name__ == "__main__":
-    cases.main()

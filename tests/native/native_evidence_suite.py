@@ -5,12 +5,14 @@ import json
 import re
 import shutil
 import subprocess
-import sys
 import tempfile
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "kit"))
-from bench import FULL, ROOT, SCRATCH, WAGGLE, Bench, cases  # type: ignore
+import cases
+import pytest
+from bench import ROOT, SCRATCH, WAGGLE, Bench
+
+pytestmark = pytest.mark.slow
 
 HERE = Path(__file__).resolve().parent
 ASAN, UBSAN, TSAN = "-fsanitize=address", "-fsanitize=undefined", "-fsanitize=thread"
@@ -225,7 +227,7 @@ class Leaks(Native):
             self.fails((plugin, "leak", keys, "leaks: check"), "memory leak", line("allocation"))
 
     def test_the_card_finds_a_leak_on_an_error_path_with_a_database(self):
-        for flags in ((), (ASAN,)) if FULL else ((),):
+        for flags in ((), (ASAN,)) if cases.CAMPAIGN else ((),):
             marks = self.json(0, "test", ledger("none", *flags), *SQLITE, "--only", "leaks", *BRIEF)
             self.assertIn("checked memory, threads", json.dumps(marks))
             said = self.rows(1, "test", ledger("leak", *flags), *SQLITE, "--only", "leaks")
@@ -276,7 +278,3 @@ class Debugger(Native):
         command = re.search(r" debug (\S+ run .*? --debug)", self.rows(1, *words))[1]
         said = self.debug(1, command, "backtrace; quit")
         self.assertRegex(said, r"#\d+ +0x\w+ in drop_rows \(l=.*\)\s+at .*ledger.c")
-
-
-if __name__ == "__main__":
-    cases.main()

@@ -1,18 +1,14 @@
-"""The man page, the completion and the CLI reference cover everything that `waggle help` shows.
-
-usage: cli_pages_suite.py WAGGLE"""
+"""The man page, the completion and the CLI reference cover everything that `waggle help` shows."""
 
 import re
 import subprocess
-import sys
 import tempfile
 import unittest
-from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
-import cases  # type: ignore
+import built
+import cases
 
-WAGGLE = str(Path(sys.argv[1]).resolve())
+WAGGLE = str(built.WAGGLE)
 
 
 def run(*arguments):
@@ -126,6 +122,3 @@ class Pages(unittest.TestCase):
             done = run("completion", *arguments)
             self.assertEqual((done.returncode, done.stdout), (2, ""))
             self.assertIn("bash or zsh", done.stderr)
-
-
-cases.main(sys.argv[2:])

@@ -1,13 +1,13 @@
-#!/usr/bin/env python3
 """The CMake projects of `waggle init`, and waggle_add_test. The C guide covers the fuzz target."""
 
 import json
 import os
-import sys
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "programs"))
-from harness import ROOT, WAGGLE, case, execute, main, must, new_folder  # type: ignore
+import pytest
+from harness import ROOT, WAGGLE, execute, must, new_folder
+
+pytestmark = pytest.mark.slow
 
 ON_PATH = {"PATH": f"{Path(WAGGLE).parent}:{os.environ['PATH']}"}
 FETCH = f"""include(FetchContent)
@@ -52,8 +52,7 @@ def append(folder, lines):
         file.write(lines + "\n")
 
 
-@case
-def the_printed_command_passes_and_each_kind_of_test_finds_a_bug():
+def test_the_printed_command_passes_and_each_kind_of_test_finds_a_bug():
     folder, command = project()
     (folder / "outage.yaml").write_text(OUTAGE)
     append(folder, "waggle_add_test(own mine SCENARIOS outage.yaml OPTIONS --shrink off)")
@@ -70,24 +69,21 @@ def the_printed_command_passes_and_each_kind_of_test_finds_a_bug():
     assert "4 tests failed out of 4" in done.stdout, done
 
 
-@case
-def the_fuzz_target_works_without_clang():
+def test_the_fuzz_target_works_without_clang():
     folder, _ = project()
     change(folder / "CMakeLists.txt", '"batch: 10"', '"batch: 10" --runs 2')
     done = shell("CC=gcc cmake -B build && cmake --build build --target fuzz", folder)
     assert done.returncode == 0 and "not guided" in done.stdout, done
 
 
-@case
-def make_test_still_runs_the_card():
+def test_make_test_still_runs_the_card():
     for options in ([], ["--sink", "sqlite"]):
         folder, _ = project(*options)
         change(folder / "Makefile", "test scenario.yaml", "test scenario.yaml --only steady")
         assert "1 passed, 0 failed" in shell("make test", folder).stdout
 
 
-@case
-def a_mistake_in_a_test_stops_cmake():
+def test_a_mistake_in_a_test_stops_cmake():
     folder, _ = project()
     original = (folder / "CMakeLists.txt").read_text()
     for arguments, message in (
@@ -108,8 +104,7 @@ def builds_the_program(folder):
     return "sim/cli/main.c" in done.stdout
 
 
-@case
-def a_project_that_fetches_waggle_builds_it_if_it_has_tests():
+def test_a_project_that_fetches_waggle_builds_it_if_it_has_tests():
     folder, _ = project()
     listing = folder / "CMakeLists.txt"
     change(listing, "find_package(waggle REQUIRED)\n", FETCH)
@@ -121,8 +116,7 @@ def a_project_that_fetches_waggle_builds_it_if_it_has_tests():
     assert builds_the_program(folder)
 
 
-@case
-def an_own_http_client_gets_a_working_url():
+def test_an_own_http_client_gets_a_working_url():
     folder = new_folder()
     source, header = ROOT / "tests/native/with_libcurl.c", ROOT / "engine/include"
     flags = must("pkg-config", "--cflags", "--libs", "libcurl", "jansson").split()
@@ -132,14 +126,10 @@ def an_own_http_client_gets_a_working_url():
     assert result["runs"][0]["counters"]["service.hook.requests"] > 0, result["runs"][0]["counters"]
 
 
-@case
-def a_saved_scenario_keeps_isolate_none():
+def test_a_saved_scenario_keeps_isolate_none():
     folder, _ = project()
     must("make", cwd=folder)
     text = CLIENT.replace("./client.so", "./libmine.so, isolate: none")
     (folder / "s.yaml").write_text(text)
     must(WAGGLE, "run", "s.yaml", "--seed", 1, "--out", "out", cwd=folder)
     assert "isolate: none" in (folder / "out/scenarios/client.yaml").read_text()
-
-
-main()

@@ -1,10 +1,6 @@
-#!/usr/bin/env python3
 """Waggle on another machine: packs it, unpacks both packages into empty folders, and there does
 what somebody does who writes an exporter: builds the template by CMake and by pkg-config, runs it,
 reads the manual, looks for a bug.
-
-usage: installed_suite.py CMAKE BUILD_DIR
-       installed_suite.py CMAKE BUILD_DIR --fetch [--program]
 
 --fetch: a project that fetches Waggle by git instead; with the program, a minute of CPU."""
 
@@ -14,11 +10,14 @@ import os
 import re
 import shutil
 import subprocess
-import sys
-import tempfile
 from pathlib import Path
 
-from package_suite import Suite, cases, run
+import built
+import cases
+import pytest
+from package_suite import Suite, run
+
+pytestmark = pytest.mark.slow
 
 SOURCE = Path(__file__).resolve().parents[2]
 # Strict with itself; that is not for Waggle.
@@ -236,18 +235,14 @@ def fetched(suite: Suite, cmake: str, scratch: Path, with_program: bool) -> None
         suite.check("the template's own test passes", done.returncode == 0, output(done))
 
 
-def main() -> None:
-    cmake, build = sys.argv[1], Path(sys.argv[2]).resolve()
+def test_an_installation_runs_the_main_job(folder):
     suite = Suite()
-    with tempfile.TemporaryDirectory() as name:
-        scratch = Path(name).resolve()
-        if "--fetch" in sys.argv:
-            (scratch / "repository").mkdir()
-            fetched(suite, cmake, scratch, "--program" in sys.argv)
-        else:
-            installed(suite, cmake, build, scratch)
+    installed(suite, "cmake", built.BUILD, folder)
     assert suite.checks >= 3
 
 
-if __name__ == "__main__":
-    cases.run_functions([main])
+def test_a_project_fetches_waggle_from_a_git_url(folder):
+    suite = Suite()
+    (folder / "repository").mkdir()
+    fetched(suite, "cmake", folder, True)
+    assert suite.checks >= 3

@@ -7,8 +7,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
-import cases  # type: ignore
+import cases
+import pytest
 from searches import Findings  # type: ignore
 
 BASIC_TOOLS = "dirname readlink uname awk sed cut tr env cat grep mkdir tail rm mktemp sleep"
@@ -80,6 +80,7 @@ class Scripts(unittest.TestCase):
             self.assertIn(name, packages)
         self.assertNotRegex(" ".join(packages), r"-\d\d\b")
 
+    @pytest.mark.slow
     def test_a_jdk_comes_from_apt_or_else_from_micromamba_or_else_is_asked_for(self):
         (self.root / "exporters/java-host").mkdir(parents=True)
         self.fake("exporters/java-host/build", "[ -e jdk ]")
@@ -128,6 +129,7 @@ class Scripts(unittest.TestCase):
         self.fake("script/build", f"until grep -qs xxx {ticks}; do :; done; echo broken; exit 3")
         self.assertRegex(self.script(3, "run"), r"\Abuilding .*\.{5} failed\nbroken\n\Z")
 
+    @pytest.mark.slow
     def test_either_version_of_libmongoc_is_enough(self):
         self.lacks("libmongoc-1.0")
         self.assertNotIn("libmongoc-dev", self.installed_by())
@@ -165,6 +167,3 @@ class Scripts(unittest.TestCase):
     def test_a_known_failure_rate_is_accepted_but_not_a_higher_one(self):
         rates = [Findings(30, 0, [""] * failed, expected_rate=0.2) for failed in (0, 6, 11, 12)]
         self.assertEqual([each.is_acceptable() for each in rates], [True, True, True, False])
-
-
-cases.main()

@@ -1,21 +1,46 @@
-#!/usr/bin/env python3
 """The community's Kafka and Hazelcast exporters as published, with real servers. Once they are
 fetched, all of it runs in a network namespace that has loopback and nothing else."""
 
+import functools
 import os
 import shutil
 import socket
-import subprocess
 import sys
 from unittest import SkipTest
 
-from harness import KILL, WAGGLE, Run, case, execute, main, must, new_folder, scenario
+import pytest
+from harness import KILL, WAGGLE, Run, execute, must, new_folder, scenario
 from java_tools import fetch, host, server
+
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("shrinks_and_repeats")]
 
 INSIDE = "WAGGLE_TEST_IN_NAMESPACE"
 UNSHARE = ["unshare", "--map-root-user", "--net"]
 KAFKA = "io.zeebe.exporters.kafka.KafkaExporter"
 HAZELCAST = "io.zeebe.hazelcast.exporter.HazelcastExporter"
+
+
+def in_namespace(test):
+    """Runs the test in a second pytest, inside the namespace."""
+
+    @functools.wraps(test)
+    def enter():
+        host()
+        fetch("exporters")
+        fetch("kafka")
+        if INSIDE in os.environ:
+            assert [name for _, name in socket.if_nameindex()] == ["lo"]
+            must("ip", "link", "set", "lo", "up")
+            test()
+        elif shutil.which("ip") is None:
+            raise SkipTest("tool: ip is missing")
+        elif execute(*UNSHARE, "ip", "link").returncode != 0:
+            raise SkipTest("platform: network namespaces are not permitted")
+        else:
+            command = [sys.executable, "-m", "pytest", "-m", "", f"{__file__}::{test.__name__}"]
+            must(*UNSHARE, *command, variables={INSIDE: "1"})
+
+    return enter
 
 
 def jar(name):
@@ -37,14 +62,14 @@ def survives_a_failover(exporter):
     assert row["sink"] == "contents" and row["stored"] >= row["accepted"] > 5000, row
 
 
-@case
-def kafka_has_every_record_after_a_failover():
+@in_namespace
+def test_kafka_has_every_record_after_a_failover():
     args = {"producer": {"servers": "127.0.0.1:9092", "config": "batch.size=32768"}}
     survives_a_failover(kafka(args=args, sink=contents(8092, "zeebe")))
 
 
-@case
-def plugin_test_says_that_kafka_with_its_defaults_never_acknowledges():
+@in_namespace
+def test_plugin_test_says_that_kafka_with_its_defaults_never_acknowledges():
     test = [WAGGLE, "plugin", "test", kafka()["jarPath"], "--class", KAFKA, "--only", "steady"]
     test += ["--run-timeout", "5m"]
     done = execute(*test, "--out", new_folder() / "out")
@@ -56,34 +81,11 @@ def plugin_test_says_that_kafka_with_its_defaults_never_acknowledges():
     assert "the sink is not visible" in done.stdout and "0 failed, 1 skipped" in done.stdout, done
 
 
-@case
-def hazelcast_has_every_record_after_a_failover():
+@in_namespace
+def test_hazelcast_has_every_record_after_a_failover():
     server("HazelcastServer", jar("hazelcast"))
     # Without remoteAddress it would start a member of its own, which looks for others.
     args = {"remoteAddress": "127.0.0.1:5701", "name": "ring"}
     exporter = {"id": "hazelcast", "jarPath": jar("hazelcast"), "className": HAZELCAST}
     exporter |= {"args": args, "environment": {"HZ_PHONE_HOME_ENABLED": "false"}}
     survives_a_failover({**exporter, "sink": contents(8701, "ring")})
-
-
-def enter_namespace():
-    host()
-    fetch("exporters")
-    fetch("kafka")
-    if INSIDE not in os.environ:
-        if shutil.which("ip") is None:
-            raise SkipTest("tool: ip is missing")
-        if execute(*UNSHARE, "ip", "link").returncode != 0:
-            raise SkipTest("platform: network namespaces are not permitted")
-        command = [*UNSHARE, sys.executable, *sys.argv]
-        sys.exit(subprocess.call(command, env={**os.environ, INSIDE: "1"}))
-    assert [name for _, name in socket.if_nameindex()] == ["lo"]
-    must("ip", "link", "set", "lo", "up")
-
-
-try:
-    enter_namespace()
-except SkipTest as reason:
-    main(skip=str(reason))
-else:
-    main()

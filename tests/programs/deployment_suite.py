@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """`waggle init --from` and `exportersFrom` with Helm values, manifests and Compose files."""
 
 import calendar
@@ -11,21 +10,11 @@ import select
 import socket
 import sys
 
+import cases
+import pytest
 import yaml
 from deployment_tools import BRIEF, Made, attempt, written
-from harness import (
-    HERE,
-    WAGGLE,
-    Run,
-    case,
-    cases,
-    execute,
-    main,
-    must,
-    new_folder,
-    scenario,
-    stand_in_for_java,
-)
+from harness import HERE, WAGGLE, Run, execute, must, new_folder, scenario, stand_in_for_java
 
 FILES = HERE / "deployments"
 SEARCH = "io.camunda.zeebe.exporter.ElasticsearchExporter"
@@ -37,8 +26,7 @@ def refused(*words, told):
     assert "sesame" not in done.stderr and not list(path.parent.iterdir())
 
 
-@case
-def values_of_an_old_chart_get_its_defaults_and_its_exporter():
+def test_values_of_an_old_chart_get_its_defaults_and_its_exporter():
     made = Made(FILES / "values-8.6.yaml").runs()
     assert (made.cluster["version"], made.shape) == ("8.6", [4, 2, 3])
     free = {"processing": "3GiB", "replication": "2GiB"}
@@ -49,8 +37,7 @@ def values_of_an_old_chart_get_its_defaults_and_its_exporter():
     assert "replicationFactor 3" in made.path.read_text()
 
 
-@case
-def values_of_a_new_chart_give_both_exporters():
+def test_values_of_a_new_chart_give_both_exporters():
     made = Made(FILES / "values-8.10.yaml").runs()
     assert (made.cluster["version"], made.shape) == ("8.10", [3, 2, 3])
     assert made.types == {"opensearch": "elasticsearch", "camundaexporter": "camunda"}
@@ -76,8 +63,7 @@ def values_of_a_new_chart_give_both_exporters():
     )
 
 
-@case
-def later_values_override_earlier_ones_as_in_helm():
+def test_later_values_override_earlier_ones_as_in_helm():
     variable = "ZEEBE_BROKER_EXPORTERS_ELASTICSEARCH_ARGS_BULK_"
     first = written({"zeebe": {"env": [{"name": variable + "SIZE", "value": "5"}]}})
     env = [{"name": variable + "DELAY", "value": "9"}]
@@ -87,8 +73,7 @@ def later_values_override_earlier_ones_as_in_helm():
     assert made.args["elasticsearch"] == {"index": {"prefix": "shop"}, "bulk": {"delay": 9}}
 
 
-@case
-def configuration_replaces_the_charts_file():
+def test_configuration_replaces_the_charts_file():
     text = """camunda.cluster.size: {{ .Values.orchestration.clusterSize | quote }}
 {{- include "more" . }}
 camunda.data.secondary-storage.type: none
@@ -100,8 +85,7 @@ zeebe.broker.cluster.partitionsCount: 8
     assert (made.shape, made.types, made.cluster["snapshotPeriod"]) == ([5, 8, 1], {}, "2m")
 
 
-@case
-def manifests_are_followed_from_the_stateful_set():
+def test_manifests_are_followed_from_the_stateful_set():
     made = Made("--from=-", input=(FILES / "manifests.yaml").read_text()).runs()
     assert (made.cluster["version"], made.shape) == ("8.7", [3, 2, 3])
     free = {"processing": "25%", "replication": "1GiB"}
@@ -112,8 +96,7 @@ def manifests_are_followed_from_the_stateful_set():
     made.says("Secret, Deployment zeebe-gateway")
 
 
-@case
-def a_compose_file_brings_its_anchors_and_configs():
+def test_a_compose_file_brings_its_anchors_and_configs():
     made = Made(FILES / "compose.yaml").runs()
     assert (made.cluster["version"], made.shape) == ("8.8", [2, 2, 2])
     assert made.types == {"CamundaExporter": "camunda", "kafka": "recorder"}
@@ -121,8 +104,7 @@ def a_compose_file_brings_its_anchors_and_configs():
     made.says("services other than first", "createSchema", "stands in for the exporter kafka")
 
 
-@case
-def compose_reads_the_files_beside_it():
+def test_compose_reads_the_files_beside_it():
     folder = new_folder()
     broker = {"image": "camunda/zeebe:${RELEASE}", "env_file": "broker.env"}
     broker["volumes"] = ["data:/data", "./settings/:/usr/local/zeebe/config/:ro", "./b.yml:/b.yml"]
@@ -152,8 +134,7 @@ def random_word(rng, depth=0):
     return "".join(rng.choices(forms, k=rng.randint(1, 2)))
 
 
-@case
-def random_interpolation_agrees_with_the_shell():
+def test_random_interpolation_agrees_with_the_shell():
     rng, variables = random.Random(1), {"SET": "set", "EMPTY": ""}
     for _ in range(5):
         words, environment = [f"p{random_word(rng)}" for _ in range(16)], {}
@@ -185,8 +166,8 @@ def forms_of(settings, rng):
         yield {"services": {"a": {"image": "camunda/zeebe", "environment": environment}}}
 
 
-@case
-def random_clusters_are_the_same_in_every_form_and_encoding():
+@pytest.mark.slow
+def test_random_clusters_are_the_same_in_every_form_and_encoding():
     rng = random.Random(2)
     for _ in range(8):
         brokers, minutes, bulk = rng.randint(1, 9), rng.randint(1, 59), rng.randint(1, 5000)
@@ -211,8 +192,8 @@ def random_clusters_are_the_same_in_every_form_and_encoding():
             assert made.args == {"elasticsearch": {"bulk": {"size": bulk}}}, form
 
 
-@case
-def damaged_files_give_a_valid_scenario_or_none():
+@pytest.mark.slow
+def test_damaged_files_give_a_valid_scenario_or_none():
     rng, made = random.Random(3), []
     words = ["0", "-1", "999999", "1Mi", "PT1S", "$X", "[]", "{}", "null", "é", '""']
     for source in sorted(FILES.iterdir()) * 30:
@@ -228,8 +209,7 @@ def damaged_files_give_a_valid_scenario_or_none():
     must(WAGGLE, "check", *map(written, made))
 
 
-@case
-def settings_that_cannot_be_simulated_are_adjusted_with_a_note():
+def test_settings_that_cannot_be_simulated_are_adjusted_with_a_note():
     section = {"clusterSize": "1", "pvcSize": "3Gi", "data": {"snapshotPeriod": "10s"}}
     section |= {"partitionCount": "$COUNT", "exporters": {"rdbms": {"enabled": True}}}
     made = Made(written({"orchestration": section}), "--rate=86400/d", "--variables=2KB").runs()
@@ -238,8 +218,7 @@ def settings_that_cannot_be_simulated_are_adjusted_with_a_note():
     assert made.types == {"rdbms": "rdbms"} and made.keys["workload"][0]["rate"] == "86400/d"
 
 
-@case
-def mistakes_are_named_and_nothing_is_written():
+def test_mistakes_are_named_and_nothing_is_written():
     values = FILES / "values-8.6.yaml"
     refused(new_folder() / "nowhere.yaml", told="nowhere.yaml: No such file")
     refused(written("a: 1\n\tb: 2"), told="input.yaml, line 2")
@@ -256,8 +235,7 @@ def mistakes_are_named_and_nothing_is_written():
     refused("--rate=5/s", told="need --from")
 
 
-@case
-def no_file_is_overwritten_or_left_in_part():
+def test_no_file_is_overwritten_or_left_in_part():
     values = written((FILES / "values-8.6.yaml").read_text())
     link = values.with_name("link.yaml")
     link.symlink_to("nowhere.yaml")
@@ -276,8 +254,8 @@ def flushed(run, exporter):
     return [counters[f"metric.{exporter}.{name}"] for name in ("flushes", "flushedItems")]
 
 
-@case
-def built_in_exporters_never_reach_the_address_in_the_file():
+@pytest.mark.slow
+def test_built_in_exporters_never_reach_the_address_in_the_file():
     with socket.create_server(("127.0.0.1", 0)) as listener:
         url = f"http://127.0.0.1:{listener.getsockname()[1]}"
         args = {"url": url, "bulk": {"size": "1"}, "authentication": {"password": "sesame"}}
@@ -296,8 +274,8 @@ def built_in_exporters_never_reach_the_address_in_the_file():
         assert not select.select([listener], [], [], 0)[0]
 
 
-@case
-def an_entry_adds_to_a_built_in_exporter():
+@pytest.mark.slow
+def test_an_entry_adds_to_a_built_in_exporter():
     keys = {"exportersFrom": str(FILES / "manifests.yaml"), **BRIEF}
     for entry in ({}, {"type": "elasticsearch"}):
         run = Run(scenario({"id": "east", "args": {"bulk": {"Size": 2}}, **entry}, **keys)).passes()
@@ -311,8 +289,8 @@ def an_entry_adds_to_a_built_in_exporter():
     assert done.returncode == 2 and "becomes the built-in `elasticsearch`" in done.stderr
 
 
-@case
-def a_config_map_may_have_nothing_but_exporters():
+@pytest.mark.slow
+def test_a_config_map_may_have_nothing_but_exporters():
     exporters = {"exporters": {"east": {"className": SEARCH}}}
     for settings in (
         {"camunda": {"data": exporters}},
@@ -327,16 +305,15 @@ def a_config_map_may_have_nothing_but_exporters():
     refused(written({"kind": "ConfigMap", "data": other}), told="nor a ConfigMap")
 
 
-@case
-def other_keys_do_not_change_the_form_of_an_application_yaml():
+def test_other_keys_do_not_change_the_form_of_an_application_yaml():
     start = f"camunda.data.exporters.east.class-name: {SEARCH}\n"
     for other in ("services: {a: {b: 1}}", "kind: test", "---\nzeebe: {log: {level: info}}"):
         made = Made(written(start + other))
         assert made.shape == [1, 1, 1] and made.types == {"east": "elasticsearch"}, other
 
 
-@case
-def a_jar_is_found_through_its_mount_and_keeps_its_arguments():
+@pytest.mark.slow
+def test_a_jar_is_found_through_its_mount_and_keeps_its_arguments():
     folder = new_folder()
     text = (FILES / "compose.yaml").read_text()
     written(
@@ -355,8 +332,8 @@ def a_jar_is_found_through_its_mount_and_keeps_its_arguments():
     assert not [one for one in ours if b"sesame" in one.read_bytes()]
 
 
-@case
-def the_operators_examples_give_their_results():
+@pytest.mark.slow
+def test_the_operators_examples_give_their_results():
     config = cases.OWN_DATA / "deployments"
     made = Made(config / "values.yaml").runs()
     assert made.shape == [6, 6, 3] and made.cluster["disk"]["size"] == "64GiB"
@@ -389,8 +366,8 @@ def with_backups(tag="8.9.1", **more):
     return with_variables("CAMUNDA_DATA_PRIMARYSTORAGE_BACKUP_", variables, tag)
 
 
-@case
-def backups_keep_their_schedule():
+@pytest.mark.slow
+def test_backups_keep_their_schedule():
     made = Made(with_backups(SCHEDULE="PT12H", RETENTION_WINDOW="P7D")).runs()
     backup = {"store": "simulated", "continuous": True}
     assert made.cluster["backup"] == {**backup, "every": "12h", "keep": "7d"}
@@ -410,15 +387,14 @@ def backups_keep_their_schedule():
         refused(with_backups(SCHEDULE=wrong), told=f"cron expression or none, but found `{wrong}`")
 
 
-@case
-def only_real_backup_stores_are_accepted():
+def test_only_real_backup_stores_are_accepted():
     for store in ("gcs", "Azure", "FILESYSTEM", "file-system"):
         assert Made(with_backups(STORE=store)).cluster["backup"]["store"] == "simulated"
     refused(with_backups(STORE="minio"), told="FILESYSTEM or NONE, but found `minio`")
 
 
-@case
-def random_cron_schedules_agree_with_the_calendar():
+@pytest.mark.slow
+def test_random_cron_schedules_agree_with_the_calendar():
     rng = random.Random(4)
     dates = [datetime.date(2001, 1, 1) + datetime.timedelta(n) for n in range(30 * 365)]
     left = {day: calendar.monthrange(day.year, day.month)[1] - day.day for day in dates}
@@ -439,8 +415,8 @@ def random_cron_schedules_agree_with_the_calendar():
         assert made.cluster["backup"]["every"] == (f"{gap}h" if gap % 24 else f"{gap // 24}d")
 
 
-@case
-def a_small_volume_keeps_its_free_space_and_gets_a_warning():
+@pytest.mark.slow
+def test_a_small_volume_keeps_its_free_space_and_gets_a_warning():
     for size, rejects in (("1Gi", True), ("2700Mi", True), ("2900Mi", False), ("3e9", False)):
         made = Made(written({"orchestration": {"pvcSize": size}}))
         assert made.cluster["disk"]["freeSpace"] == {"processing": "2GiB", "replication": "1GiB"}
@@ -455,8 +431,8 @@ def a_small_volume_keeps_its_free_space_and_gets_a_warning():
     assert "reject every command" in attempt(crowded)[1].stderr
 
 
-@case
-def a_relational_database_keeps_its_settings():
+@pytest.mark.slow
+def test_a_relational_database_keeps_its_settings():
     history = {"defaultHistoryTTL": "P7D", "historyCleanupBatchSize": 50}
     replication = {"enabled": True, "type": "DELAY", "delay": "PT3S"}
     args = {"flushInterval": "250ms", "history": history, "asyncReplication": replication}
@@ -485,8 +461,7 @@ def a_relational_database_keeps_its_settings():
     assert made.caveat("replicationLag")["disk"] == "higher"
 
 
-@case
-def filters_and_archiver_settings_reach_the_scenario():
+def test_filters_and_archiver_settings_reach_the_scenario():
     index = "EXPORTERS_ELASTICSEARCH_ARGS_INDEX_"
     variables = {
         index + "VARIABLENAMEINCLUSIONSTARTWITH_0": "customer",
@@ -501,16 +476,14 @@ def filters_and_archiver_settings_reach_the_scenario():
     assert made.args["camundaexporter"] == {"history": history}
 
 
-@case
-def durations_may_be_given_in_weeks():
+def test_durations_may_be_given_in_weeks():
     for window, keep in ("P1W", "7d"), ("p2w1dT24h", "16d"):
         backup = {"store": "S3", "schedule": "PT1H", "retention": {"window": window}}
         made = Made(written({"camunda.data.primary-storage.backup": backup}))
         assert made.cluster["backup"]["keep"] == keep, made.cluster
 
 
-@case
-def broker_settings_beside_keys_of_the_chart_are_not_lost():
+def test_broker_settings_beside_keys_of_the_chart_are_not_lost():
     settings = {"zeebe": {"broker": {"cluster": {"clusterSize": 5, "partitionsCount": 7}}}}
     made = Made(written({**settings, "operate": {"enabled": True}}))
     assert made.shape == [5, 7, 1]
@@ -545,8 +518,8 @@ def carriers_of(values):
     yield [{"tasks": [{"kubernetes.core.helm": {"values": values}}]}]
 
 
-@case
-def values_are_found_in_whatever_carries_them():
+@pytest.mark.slow
+def test_values_are_found_in_whatever_carries_them():
     values = {"zeebe": {"clusterSize": 5, "partitionCount": 2, "pvcSize": "6Gi"}}
     plain = Made(written(values))
     assert plain.shape == [5, 2, 3]
@@ -563,8 +536,7 @@ def values_are_found_in_whatever_carries_them():
     assert Made(written({"c8": values}), later).args["elasticsearch"]["retention"]["enabled"]
 
 
-@case
-def a_file_that_is_read_in_part_says_so_first():
+def test_a_file_that_is_read_in_part_says_so_first():
     values = {"zeebe": {"clusterSize": 5}}
     source = {"chart": "camunda-platform", "helm": {"valueFiles": ["big.yaml"]}}
     config_map = {"kind": "ConfigMap", "data": {"a": "global: { image: { tag: 8.7.1 } }"}}
@@ -586,8 +558,7 @@ def a_file_that_is_read_in_part_says_so_first():
         assert made.caveat(phrase)["outage"] == "unknown"
 
 
-@case
-def caveats_give_the_direction_and_stay_in_copies():
+def test_caveats_give_the_direction_and_stay_in_copies():
     variables = {"SNAPSHOTPERIOD": "10s", "PRIMARYSTORAGE_RUNTIMEDIRECTORY": "/a", "NOVELTY": "1"}
     variables |= {"SECONDARYSTORAGE_RETENTION_MINIMUMAGE": "${AGE}", "BACKUP_S3_REGION": "a"}
     made = Made(with_variables("CAMUNDA_DATA_", variables)).says("S3_REGION")
@@ -602,8 +573,7 @@ def caveats_give_the_direction_and_stay_in_copies():
     assert copy["caveats"] == made.keys["caveats"]
 
 
-@case
-def the_charts_of_8_6_and_8_7_differ():
+def test_the_charts_of_8_6_and_8_7_differ():
     data = {"data": {"snapshotPeriod": "20m"}}
     configuration = {"configuration": json.dumps({"zeebe.broker": data}), "partitionCount": 6}
     for section in (data, configuration):
@@ -614,16 +584,14 @@ def the_charts_of_8_6_and_8_7_differ():
     assert made.shape == [3, 1, 1] and made.caveat("partitions 1")["disk"] == "unknown"
 
 
-@case
-def an_alias_refers_to_the_latest_anchor():
+def test_an_alias_refers_to_the_latest_anchor():
     text = "a: &n 1\nzeebe:\n  replicationFactor: *n\n  clusterSize: &n 4\n  partitionCount: *n\n"
     assert Made(written(text)).shape == [4, 4, 1]
     refused(written(text + "---\nb: *n"), told="line 7: found undefined alias")
     refused(written("zeebe: &z { env: *z }"), told="too deeply nested")
 
 
-@case
-def an_invalid_value_is_shown_with_its_line():
+def test_an_invalid_value_is_shown_with_its_line():
     told = "input.yaml, line 2: zeebe.clusterSize: expected a whole number, but found `<N>`"
     text = "zeebe:\n  clusterSize: <N>\n  # clusterSize: <N>\n  partitionCount: <N>"
     refused(written(text), written("zeebe: { pvcSize: 9Gi }", "later.yaml"), told=told)
@@ -634,8 +602,7 @@ def an_invalid_value_is_shown_with_its_line():
     refused(written(broken), told="values at spec.valuesContent, line 2")
 
 
-@case
-def compose_follows_profiles_tags_and_env_files():
+def test_compose_follows_profiles_tags_and_env_files():
     folder, prefix = new_folder(), "ZEEBE_BROKER_CLUSTER_"
     environment = {prefix + "CLUSTERSIZE": 5, "SPRING_CONFIG_IMPORT": "/a/application.yml"}
     broker = {"image": "zeebe:8.7.1", "env_file": "a.env", "environment": environment}
@@ -661,8 +628,7 @@ def compose_follows_profiles_tags_and_env_files():
         assert made.cluster["version"] == version
 
 
-@case
-def characters_from_a_web_page_are_named():
+def test_characters_from_a_web_page_are_named():
     for text, told in (
         ("global: {}\nzeebe:\n\u00a0 clusterSize: 1", "line 3: found a no-break space"),
         ("zeebe:\n  pvcSize:\u00a09Gi\n  clusterSize: 1", "line 2: found a no-break space"),
@@ -672,8 +638,7 @@ def characters_from_a_web_page_are_named():
         refused(written(text), told=told)
 
 
-@case
-def a_release_says_what_else_changes_its_brokers():
+def test_a_release_says_what_else_changes_its_brokers():
     for phrase, more in (
         ("further values", {"values": ["env/{{ .Environment.Name }}.yaml"]}),
         ("further values", {"set": [{"name": "zeebe.pvcSize", "valueFrom": {}}]}),
@@ -684,8 +649,8 @@ def a_release_says_what_else_changes_its_brokers():
     assert Made(written(umbrella)).shape == [5, 3, 3]
 
 
-@case
-def no_helm_value_that_matters_is_dropped_without_a_caveat():
+@pytest.mark.slow
+def test_no_helm_value_that_matters_is_dropped_without_a_caveat():
     backups = {"camunda.data.primary-storage.backup.continuous": True}
     extra = {"extraConfiguration": [{"file": "b.yaml", "content": json.dumps(backups)}]}
     for phrase, section in (
@@ -711,8 +676,7 @@ def no_helm_value_that_matters_is_dropped_without_a_caveat():
     assert Made(written({**old, "orchestration": {"enabled": False}})).shape == [5, 3, 3]
 
 
-@case
-def a_relational_database_is_recognised_in_any_spelling():
+def test_a_relational_database_is_recognised_in_any_spelling():
     storage = {"type": "RDBMS", "rdbms": {"queueSize": 5}}
     for keys in (
         {"camunda.data.secondary-storage": storage},
@@ -722,8 +686,7 @@ def a_relational_database_is_recognised_in_any_spelling():
         assert (made.cluster["version"], made.args) == ("8.9", {"rdbms": {"queueSize": 5}})
 
 
-@case
-def values_that_the_chart_does_not_pass_on_get_a_warning():
+def test_values_that_the_chart_does_not_pass_on_get_a_warning():
     database = {"url": "jdbc:h2:mem", "queueSize": 5, "history": {"defaultHistoryTTL": "P7D"}}
     data = {
         "backup": {"continuous": True},
@@ -735,8 +698,7 @@ def values_that_the_chart_does_not_pass_on_get_a_warning():
     assert "rdbms.url" not in made.said
 
 
-@case
-def only_the_chart_for_8_10_leaves_the_camunda_exporter_to_the_broker():
+def test_only_the_chart_for_8_10_leaves_the_camunda_exporter_to_the_broker():
     for tag, automatic, ids in (
         ("8.9.1", "false", {"camundaexporter", "west"}),
         ("8.10.0", "false", {"west"}),
@@ -749,8 +711,7 @@ def only_the_chart_for_8_10_leaves_the_camunda_exporter_to_the_broker():
         assert set(Made(with_variables("CAMUNDA_DATA_", variables, tag)).types) == ids
 
 
-@case
-def optimize_gets_an_exporter_in_8_10_only_with_a_search_engine():
+def test_optimize_gets_an_exporter_in_8_10_only_with_a_search_engine():
     section = {"image": {"tag": "8.10.0"}, "exporters": {"rdbms": {"enabled": True}}}
     for is_on in (False, True):
         optimize = {"enabled": True, "database": {"elasticsearch": {"enabled": is_on}}}
@@ -758,20 +719,15 @@ def optimize_gets_an_exporter_in_8_10_only_with_a_search_engine():
         assert ("elasticsearch" in made.types) == is_on
 
 
-@case
-def continuous_backups_with_a_search_engine_get_a_warning():
+def test_continuous_backups_with_a_search_engine_get_a_warning():
     for storage in ("elasticsearch", "opensearch", "rdbms", "none"):
         variables = {"SECONDARYSTORAGE_TYPE": storage, "PRIMARYSTORAGE_BACKUP_CONTINUOUS": "true"}
         made = Made(with_variables("CAMUNDA_DATA_", variables))
         assert ("warning: continuous backups" in made.said) == ("search" in storage)
 
 
-@case
-def a_template_for_envsubst_gets_a_note():
+def test_a_template_for_envsubst_gets_a_note():
     for name, matters in (("EXPORTERS_CAMUNDAEXPORTER_ARGS_CONNECT_URL", 0), ("SNAPSHOTPERIOD", 1)):
         made = Made(with_variables("CAMUNDA_DATA_", {name: f"${{CAMUNDA_DATA_{name}}}"}))
         made.says(f"CAMUNDA_DATA_{name}, which refers to itself")
         assert ("read only in part" in made.said) == matters
-
-
-main()

@@ -1,11 +1,11 @@
-#!/usr/bin/env python3
 """What `init` and `capacity` say about ignored settings, the chart's rules, and two regions."""
 
 import json
 
+import pytest
 import yaml
 from deployment_tools import Made, attempt, written
-from harness import WAGGLE, case, execute, main, new_folder
+from harness import WAGGLE, execute, new_folder
 
 CAMUNDA = "io.camunda.exporter.CamundaExporter"
 SEARCH = "io.camunda.zeebe.exporter.ElasticsearchExporter"
@@ -72,8 +72,7 @@ def capacity(made, *options):
     return done.stdout, (folder / "page.html").read_text(), answer
 
 
-@case
-def settings_that_keep_more_data_are_marked_as_ignored():
+def test_settings_that_keep_more_data_are_marked_as_ignored():
     exporter_flag = "ZEEBE_BROKER_EXPORTERS_CAMUNDAEXPORTER_ARGS_HISTORY_RETENTION_ENABLED"
     debug = {"ZEEBE_BROKER_EXPORTERS_D_CLASSNAME": DEBUG}
     for file, phrase in (
@@ -101,8 +100,7 @@ def settings_that_keep_more_data_are_marked_as_ignored():
         assert phrase in ignored(Made(file)), phrase
 
 
-@case
-def their_correct_forms_are_not():
+def test_their_correct_forms_are_not():
     for words in (
         [compose(environment=["ZEEBE_DEBUG=false"], tmpfs="/tmp")],
         [values(persistenceType="disk", history={"retention": RETENTION})],
@@ -118,16 +116,15 @@ def their_correct_forms_are_not():
     Made(compose(environment=["ZEEBE_UNHEARD_OF=1"])).says("ZEEBE_UNHEARD_*")
 
 
-@case
-def the_disk_has_the_size_of_the_claim_around_the_data_folder():
+def test_the_disk_has_the_size_of_the_claim_around_the_data_folder():
     mounts = {"data": HOME, "other": "/mnt"}
     moved = [{"name": "ZEEBE_BROKER_DATA_DIRECTORY", "value": "/mnt/zeebe"}]
     for file, size in ((mounted(mounts), "10GiB"), (mounted(mounts, env=moved), "20GiB")):
         assert Made(file).cluster["disk"]["size"] == size
 
 
-@case
-def an_ignored_setting_withholds_the_verdict_until_its_caveat_is_deleted():
+@pytest.mark.slow
+def test_an_ignored_setting_withholds_the_verdict_until_its_caveat_is_deleted():
     made = Made(compose(environment=["ZEEBE_DEBUG=true"]), "--rate=1/s")
     text, page, answer = capacity(made)
     assert "large enough" not in text + page and "ZEEBE_DEBUG" in text.splitlines()[3], text
@@ -139,8 +136,8 @@ def an_ignored_setting_withholds_the_verdict_until_its_caveat_is_deleted():
     assert "large enough" in text and "large enough" in page and answer["steady_bytes"] > 0
 
 
-@case
-def brokers_without_a_volume_get_a_steady_size_but_no_verdict():
+@pytest.mark.slow
+def test_brokers_without_a_volume_get_a_steady_size_but_no_verdict():
     made = Made(values("8.8.9", persistenceType="memory"), "--rate=2/s", "--variables=64KiB")
     text, page, answer = capacity(made, "--outage", "48h")
     assert "It is unknown whether the disks suffice" in text and answer["steady_bytes"] > 0
@@ -150,8 +147,8 @@ def brokers_without_a_volume_get_a_steady_size_but_no_verdict():
     assert answer["outage"]["fills_disk"] is None and answer["longest_outage_ns"] is None
 
 
-@case
-def half_of_the_retention_gives_no_steady_size_of_the_sink():
+@pytest.mark.slow
+def test_half_of_the_retention_gives_no_steady_size_of_the_sink():
     for exporter, size in ((None, "unknown (see note 1)"), (RETENTION, "after 7 days")):
         made = Made(application(RETENTION, exporter), "--rate=1/s")
         text, page, answer = capacity(made)
@@ -159,8 +156,7 @@ def half_of_the_retention_gives_no_steady_size_of_the_sink():
         assert (answer["sinks"][0].get("steady_bytes") is None) == (exporter is None), answer
 
 
-@case
-def the_chart_for_8_8_reads_the_old_key_only_if_it_is_enabled():
+def test_the_chart_for_8_8_reads_the_old_key_only_if_it_is_enabled():
     old = {"clusterSize": "5", "partitionCount": "5", "pvcSize": "50Gi"}
     enabled = {"zeebe": {**old, "enabled": True}}
     tag = {"image": {"tag": "8.8.9"}}
@@ -174,8 +170,7 @@ def the_chart_for_8_8_reads_the_old_key_only_if_it_is_enabled():
         assert (made.shape, list(made.types)) == ([3, 3, 3], ["camundaexporter"])
 
 
-@case
-def the_chart_for_8_9_needs_a_global_engine_for_the_record_exporter():
+def test_the_chart_for_8_9_needs_a_global_engine_for_the_record_exporter():
     wanted = {"exporters": {"zeebe": {"enabled": True}}}
     made = Made(values("8.9.3", **wanted)).says("has no effect without global.elasticsearch")
     assert list(made.types) == ["camundaexporter"]
@@ -184,8 +179,7 @@ def the_chart_for_8_9_needs_a_global_engine_for_the_record_exporter():
         assert set(Made(file).types) == {"camundaexporter", "elasticsearch"}
 
 
-@case
-def the_election_timeout_is_read_under_both_names():
+def test_the_election_timeout_is_read_under_both_names():
     old, new = "ZEEBE_BROKER_CLUSTER_ELECTIONTIMEOUT", "CAMUNDA_CLUSTER_RAFT_ELECTIONTIMEOUT"
     for variables, expected in (
         ({}, None),
@@ -214,8 +208,7 @@ def failover_of(path):
     return path.with_name("made-failover.yaml")
 
 
-@case
-def two_regions_get_their_failover_and_failback():
+def test_two_regions_get_their_failover_and_failback():
     made = Made(two_regions(1, (CAMUNDA, SEARCH)), "--rate=10/m")
     assert "steps" not in made.keys and "is twice" not in made.said
     keys = yaml.safe_load(failover_of(made.path).read_text())
@@ -235,8 +228,7 @@ def two_regions_get_their_failover_and_failback():
     assert run["cluster_changes"][-1]["sinks_equal"] and "warnings" not in run
 
 
-@case
-def unsafe_or_impossible_regions_cause_a_warning():
+def test_unsafe_or_impossible_regions_cause_a_warning():
     path, done = attempt(two_regions(replicationFactor="3", partitionCount="2"))
     assert "can lose committed records" in done.stderr and failover_of(path).exists()
     path, done = attempt(two_regions(clusterSize="5"))
@@ -247,12 +239,8 @@ def unsafe_or_impossible_regions_cause_a_warning():
     assert "two regions" in made.said.split("Assumed:")[1] and failover_of(made.path).exists()
 
 
-@case
-def an_existing_failover_is_not_replaced():
+def test_an_existing_failover_is_not_replaced():
     existing = written("mine", "made-failover.yaml")
     done = execute(WAGGLE, "init", f"--from={two_regions()}", existing.with_name("made.yaml"))
     assert done.returncode == 2 and "nothing was written" in done.stderr
     assert list(existing.parent.iterdir()) == [existing] and existing.read_text() == "mine"
-
-
-main()

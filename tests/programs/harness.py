@@ -1,55 +1,28 @@
-"""What the suites of this folder share. Their arguments: WAGGLE [PART OF A CASE'S NAME...]."""
+"""What the suites of this folder share."""
 
 import json
 import os
 import shlex
-import subprocess
 import sys
 import tempfile
-from collections.abc import Callable
 from pathlib import Path
-from unittest import SkipTest
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
-import cases  # type: ignore
+import built  # type: ignore
+from commands import execute, must  # type: ignore  # noqa: F401
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
-WAGGLE = str(Path("".join(sys.argv[1:2])).resolve())  # scripts that only build a JAR have none
+WAGGLE = str(built.WAGGLE)
 SCRATCH = tempfile.TemporaryDirectory()
 KILL = {"at": "10s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"}
 ONE_BROKER = {"brokers": 1, "replicationFactor": 1}
 # For the database cases, after the whole card has run with one seed. Each takes a minute or more.
 FURTHER_SEEDS = range(2, 2 + int(os.environ.get("WAGGLE_CARD_SEEDS", "0")))
-CASES: list[Callable[[], None]] = []
-
-
-def case(function):
-    CASES.append(function)
-    return function
 
 
 def new_folder():
     return Path(tempfile.mkdtemp(prefix="a folder é", dir=SCRATCH.name))
-
-
-def execute(*command, variables=None, **options):
-    return subprocess.run(
-        [str(word) for word in command],
-        env={**os.environ, **(variables or {})},
-        capture_output=True,
-        text=True,
-        errors="replace",
-        timeout=3600,
-        check=False,
-        **options,
-    )
-
-
-def must(*command, **options):
-    done = execute(*command, **options)
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stdout
 
 
 def scenario(*exporters, folder=None, **keys):
@@ -102,18 +75,3 @@ class Run:
 
     def stored(self, name):
         return (self.left / "storage" / name).read_text().split("\n")[:-1]
-
-
-def main(skip=""):
-    def call(function):
-        if skip:
-            raise SkipTest(skip)
-        function()
-
-    def is_selected(name):
-        """A part that starts with a hyphen excludes cases."""
-        wanted = [part for part in sys.argv[2:] if not part.startswith("-")] or [""]
-        excluded = [part[1:] for part in sys.argv[2:] if part.startswith("-")]
-        return any(part in name for part in wanted) and not any(part in name for part in excluded)
-
-    cases.run_functions([c for c in CASES if is_selected(c.__name__)], call)

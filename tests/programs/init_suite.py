@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """`waggle init --language`: each project builds and passes with the command that init prints.
 
 The project in Java is tested in tests/junit."""
@@ -8,7 +7,10 @@ import shutil
 from pathlib import Path
 from unittest import SkipTest
 
-from harness import WAGGLE, case, execute, main, must, new_folder
+import pytest
+from harness import WAGGLE, execute, must, new_folder
+
+pytestmark = pytest.mark.usefixtures("shrinks_and_repeats")
 
 ON_PATH = {"PATH": f"{Path(WAGGLE).parent}:{os.environ['PATH']}"}
 
@@ -28,31 +30,30 @@ def passes(language, tool):
     must(WAGGLE, "run", "scenario.yaml", "--seeds", "1", cwd=folder)
 
 
-@case
-def c():
+@pytest.mark.slow
+def test_c():
     """tests/package/cmake_suite.py runs the command that init prints."""
     for sink in ([], ["--sink", "sqlite"]):
         folder, _ = created("c", "make", *sink)
         assert ", 0 failed" in must("make", "test", cwd=folder, variables=ON_PATH)
 
 
-@case
-def python():
+@pytest.mark.slow
+def test_python():
     passes("python", "python3")
 
 
-@case
-def javascript():
+@pytest.mark.slow
+def test_javascript():
     passes("javascript", "node")
 
 
-@case
-def go():
+@pytest.mark.slow
+def test_go():
     passes("go", "go")
 
 
-@case
-def nothing_is_overwritten_or_half_written():
+def test_nothing_is_overwritten_or_half_written():
     folder = new_folder()
     (folder / "scenario.yaml").write_text("mine")
     done = execute(WAGGLE, "init", "--language", "java", cwd=folder)
@@ -64,6 +65,3 @@ def nothing_is_overwritten_or_half_written():
         assert execute(WAGGLE, "init", *wrong, cwd=folder).returncode == 2
     must(WAGGLE, "init", "--language", "python", "--zeebe-version", "8.8", cwd=folder)
     assert 'version: "8.8"' in (folder / "scenario.yaml").read_text()
-
-
-main()

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Java exporters and the versions of Zeebe: the API, the class path, the contract, the debugger."""
 
 import functools
@@ -12,20 +11,11 @@ import zipfile
 from concurrent.futures import ThreadPoolExecutor
 from unittest import SkipTest
 
-from harness import (
-    HERE,
-    KILL,
-    ONE_BROKER,
-    WAGGLE,
-    Run,
-    case,
-    execute,
-    main,
-    must,
-    new_folder,
-    scenario,
-)
+import pytest
+from harness import HERE, KILL, ONE_BROKER, WAGGLE, Run, execute, must, new_folder, scenario
 from java_tools import SOURCE, fetch, host, host_jars, javac, jdk
+
+pytestmark = pytest.mark.usefixtures("shrinks_and_repeats")
 
 LISTING = 'cd "${run.folder}" && touch records && cat records'
 SHORT = [{"process": "one-task", "rate": "2/s", "until": "3s"}]
@@ -88,8 +78,7 @@ def card(code, *words):
     return {one["name"]: one for one in json.loads(done.stdout)["situations"]}
 
 
-@case
-def a_jar_runs_through_a_failover_with_the_api_of_its_version():
+def test_a_jar_runs_through_a_failover_with_the_api_of_its_version():
     try:
         jdk()
     except SkipTest as reason:
@@ -101,8 +90,8 @@ def a_jar_runs_through_a_failover_with_the_api_of_its_version():
     blames_configuration(Run(under("8.6", modern("getter"))), lack, "Modern.java", "has it")
 
 
-@case
-def a_linkage_error_blames_the_configuration_wherever_it_happens():
+@pytest.mark.slow
+def test_a_linkage_error_blames_the_configuration_wherever_it_happens():
     Run(under("8.6", modern("constant"))).refuses(
         2, "configuration", "exporter API 8.6 has no ValueType.RESOURCE", "has it"
     )
@@ -114,20 +103,20 @@ def a_linkage_error_blames_the_configuration_wherever_it_happens():
     blames_configuration(Run(under("8.8", modern("reopen"))), *words)
 
 
-@case
-def a_constant_of_a_late_patch_is_known():
+@pytest.mark.slow
+def test_a_constant_of_a_late_patch_is_known():
     for version in "8.6", "8.7", "8.8":
         assert "MULTI_INSTANCE" in Run(under(version, modern("patch"))).passes().stored("notes")[0]
 
 
-@case
-def an_exporter_may_try_out_a_newer_api():
+@pytest.mark.slow
+def test_an_exporter_may_try_out_a_newer_api():
     logs = Run(under("8.8", modern("tries"))).passes().result["logs"]
     assert "API 8.8 has no Context.getClusterId()" in logs[0]["text"], logs
 
 
-@case
-def an_upgrade_brings_the_next_api():
+@pytest.mark.slow
+def test_an_upgrade_brings_the_next_api():
     upgrade = {"at": "5s", "do": "upgrade", "version": "8.10"}
     path = scenario(modern("tries"), cluster={"version": "8.9"}, steps=[upgrade])
     run = Run(path).passes()
@@ -144,8 +133,8 @@ def jar_with_format(name):
     return pack(folder)
 
 
-@case
-def a_new_jar_must_read_the_metadata_of_its_predecessor():
+@pytest.mark.slow
+def test_a_new_jar_must_read_the_metadata_of_its_predecessor():
     exporter = {"id": "mine", "className": "api.Format", "jarPath": jar_with_format("one")}
     new = jar_with_format("two")
 
@@ -162,8 +151,8 @@ def a_new_jar_must_read_the_metadata_of_its_predecessor():
     upgraded().finds("exporter-upgrade", "the metadata that its predecessor stored (`one`)")
 
 
-@case
-def a_class_for_a_newer_java_is_named():
+@pytest.mark.slow
+def test_a_class_for_a_newer_java_is_named():
     folder = shutil.copytree(classes()[0], new_folder() / "classes")
     code = bytearray((folder / "api/Modern.class").read_bytes())
     code[7] = 99  # the major version
@@ -171,8 +160,8 @@ def a_class_for_a_newer_java_is_named():
     Run(under("8.6", modern(jarPath=pack(folder)))).refuses(2, "api.Modern needs a newer Java")
 
 
-@case
-def a_jar_of_the_oldest_api_runs_under_each_version():
+@pytest.mark.slow
+def test_a_jar_of_the_oldest_api_runs_under_each_version():
     folder = new_folder() / "classes"
     javac(f"{fetch('api-8.0')}/*:{host()}", folder, HERE / "java/old/Early.java")
     exporter = {"id": "mine", "className": "old.Early", "jarPath": pack(folder)}
@@ -181,15 +170,15 @@ def a_jar_of_the_oldest_api_runs_under_each_version():
         assert "job with 3 retries" in str(run.result["logs"]), run
 
 
-@case
-def a_jar_that_bundles_an_api_gets_the_brokers():
+@pytest.mark.slow
+def test_a_jar_that_bundles_an_api_gets_the_brokers():
     for built, version in (("8.10", "8.6"), ("8.6", "8.10")):
         bundle = pack(classes()[0], *(one for one in host_jars(built) if "jackson" not in one.name))
         Run(under(version, modern("jackson", jarPath=bundle))).passes()
 
 
-@case
-def the_class_path_adds_libraries_or_holds_all_code():
+@pytest.mark.slow
+def test_the_class_path_adds_libraries_or_holds_all_code():
     own, library = classes()
     Run(under("8.6", modern("library"))).refuses(2, "library.Greeting", "classPath")
     packed = pack(library)
@@ -210,8 +199,8 @@ def the_class_path_adds_libraries_or_holds_all_code():
     card(0, "--class-path", f"{own}:{packed}", *usual)
 
 
-@case
-def the_scenario_of_a_run_directory_finds_a_relative_class_path():
+@pytest.mark.slow
+def test_the_scenario_of_a_run_directory_finds_a_relative_class_path():
     folder = new_folder()
     shutil.copytree(classes()[0], folder / "target/classes")
     exporter = modern(jarPath=None, classPath=["target/classes"])
@@ -219,8 +208,8 @@ def the_scenario_of_a_run_directory_finds_a_relative_class_path():
     Run(next(run.out.rglob("*.yaml"))).passes()
 
 
-@case
-def a_moved_run_directory_finds_the_build_of_an_upgrade():
+@pytest.mark.slow
+def test_a_moved_run_directory_finds_the_build_of_an_upgrade():
     folder = new_folder()
     shutil.copy(jar(), folder / "next.jar")
     step = {"at": "2s", "do": "upgrade", "exporter": "mine", "build": {"jarPath": "next.jar"}}
@@ -230,8 +219,8 @@ def a_moved_run_directory_finds_the_build_of_an_upgrade():
     must(WAGGLE, "run", next(moved.rglob("*.yaml")), "--seed", 1, cwd=folder)
 
 
-@case
-def intents_are_filtered_from_the_version_that_asks():
+@pytest.mark.slow
+def test_intents_are_filtered_from_the_version_that_asks():
     kinds = {(r["valueType"], r["intent"]) for r in stored(Run(under("8.8", modern("intent"))))}
     assert kinds == {("JOB", "CREATED")}, kinds
     patched = stored(Run(under("8.7", modern("intent"))).passes())
@@ -241,8 +230,8 @@ def intents_are_filtered_from_the_version_that_asks():
     assert "acceptIntent" in json.dumps(old.result) + old.errors, old
 
 
-@case
-def a_bundled_exporter_api_is_a_warning():
+@pytest.mark.slow
+def test_a_bundled_exporter_api_is_a_warning():
     api = [path for path in host_jars("8.10") if "exporter-api" in path.name]
     relocated = pack(classes()[0])
     with zipfile.ZipFile(relocated, "a") as shaded:
@@ -253,8 +242,8 @@ def a_bundled_exporter_api_is_a_warning():
         assert errors.count("a real broker can fail with ClassCastException") == warnings, errors
 
 
-@case
-def records_are_filtered_from_the_version_that_asks():
+@pytest.mark.slow
+def test_records_are_filtered_from_the_version_that_asks():
     records = stored(Run(under("8.10", modern("record"))).passes())
     assert {record["value"]["bpmnElementType"] for record in records} == {"PROCESS"}
     old = Run(under("8.8", modern("record"))).passes()
@@ -262,8 +251,8 @@ def records_are_filtered_from_the_version_that_asks():
     assert "acceptRecord" in json.dumps(old.result) + old.errors, old
 
 
-@case
-def an_exception_reopens_the_exporter_which_may_request_a_replay():
+@pytest.mark.slow
+def test_an_exception_reopens_the_exporter_which_may_request_a_replay():
     run = Run(under("8.10", modern("reopen"))).passes()
     positions = [record["position"] for record in stored(run)]
     notes = run.stored("notes")
@@ -274,8 +263,8 @@ def an_exception_reopens_the_exporter_which_may_request_a_replay():
     assert [record["position"] for record in stored(run)] == positions[:19] + positions
 
 
-@case
-def strict_configuration_rejects_unknown_arguments():
+@pytest.mark.slow
+def test_strict_configuration_rejects_unknown_arguments():
     Run(under("8.10", modern("strict"))).passes()
     typo = modern("strict", {"inner": {"usse": {"a": 1}}})
     Run(under("8.10", typo)).refuses(2, "inner.usse")
@@ -283,22 +272,22 @@ def strict_configuration_rejects_unknown_arguments():
     Run(under("8.10", modern("", {"usse": 1}))).passes()
 
 
-@case
-def the_context_names_the_cluster():
+@pytest.mark.slow
+def test_the_context_names_the_cluster():
     tenant, cluster, _ = Run(under("8.10", modern("context"))).passes().stored("notes")[0].split()
     assert tenant == "default" and cluster != "null"
 
 
-@case
-def purge_must_empty_the_sink():
+@pytest.mark.slow
+def test_purge_must_empty_the_sink():
     target = [jar(), "--class", "api.Modern", "--contents", LISTING, "--zeebe-version", "8.8"]
     assert card(0, *target, "--only", "purge")["purge"]["verdict"] == "passed"
     marks = card(1, *target, "--only", "purge", "--args", "{ use: keeps-data }")
     assert marks["purge"]["verdict"] == "failed"
 
 
-@case
-def the_card_checks_each_part_of_the_contract():
+@pytest.mark.slow
+def test_the_card_checks_each_part_of_the_contract():
     target = [jar(), "--class", "api.Modern", "--contents", LISTING, "--zeebe-version", "8.10"]
     names = {"intent": "accept-intent", "record": "accept-record", "strict": "strict-configuration"}
     for use, name in {**names, "replay": "replay", "reopen": "reopen"}.items():
@@ -339,23 +328,23 @@ def debugged(*words):
     return waits
 
 
-@case
-def only_the_jvms_that_export_wait_for_the_debugger():
+@pytest.mark.slow
+def test_only_the_jvms_that_export_wait_for_the_debugger():
     assert debugged("run", scenario(modern(), faults=[KILL]), "--seed", 1) == 2
     target = [jar(), "--class", "api.Modern", "--contents", LISTING]
     assert debugged("plugin", "test", *target, "--only", "steady") == 1
     Run(scenario({"id": "other", "type": "recorder"}), "--debug").refuses(2, "a Java exporter")
 
 
-@case
-def a_debug_agent_in_the_environment_gets_a_hint():
+@pytest.mark.slow
+def test_a_debug_agent_in_the_environment_gets_a_hint():
     agent = "-agentlib:jdwp=transport=dt_socket,address=127.0.0.1:0,server=y,suspend=n"
     exporter = modern(environment={"JAVA_TOOL_OPTIONS": agent})
     Run(under("8.6", exporter)).refuses(5, "use --debug instead")
 
 
-@case
-def an_installed_host_builds_itself_once_and_again_when_it_is_stale():
+@pytest.mark.slow
+def test_an_installed_host_builds_itself_once_and_again_when_it_is_stale():
     path, prefix = under("8.8", modern()), new_folder()
     source = shutil.copytree(SOURCE, prefix / "share/waggle/java-host")
     (prefix / "bin").mkdir()
@@ -377,8 +366,8 @@ def an_installed_host_builds_itself_once_and_again_when_it_is_stale():
     assert (builds(), builds()) == (1, 0)
 
 
-@case
-def the_build_of_the_host_names_what_is_wrong_with_its_folder():
+@pytest.mark.slow
+def test_the_build_of_the_host_names_what_is_wrong_with_its_folder():
     build = shutil.copytree(SOURCE, new_folder() / "share/waggle/java-host") / "build"
     folder, variables = new_folder(), {"WAGGLE_JAVA_HOME": str(jdk())}
     (folder / "lib").mkdir()
@@ -393,12 +382,9 @@ def the_build_of_the_host_names_what_is_wrong_with_its_folder():
     assert [one.name for one in folder.rglob("*")] == ["lib", "mine.jar"]
 
 
-@case
-def a_host_of_an_earlier_release_is_named():
+@pytest.mark.slow
+def test_a_host_of_an_earlier_release_is_named():
     path, old = under("8.6", modern(classPath=[jar()])), new_folder() / "waggle-java-host.jar"
     old.touch()
     done = execute(WAGGLE, "run", path, cwd=new_folder(), variables={"WAGGLE_JAVA_HOST": str(old)})
     assert done.returncode == 5 and "is from an earlier Waggle" in done.stderr, done
-
-
-main()

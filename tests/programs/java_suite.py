@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """The Java host, with the exporters of java/probe; and Spring itself on the files of spring/."""
 
 import functools
@@ -11,21 +10,12 @@ import zipfile
 from pathlib import Path
 from unittest import SkipTest
 
-from harness import (
-    HERE,
-    KILL,
-    ONE_BROKER,
-    WAGGLE,
-    Run,
-    case,
-    cases,
-    execute,
-    main,
-    must,
-    new_folder,
-    scenario,
-)
+import cases
+import pytest
+from harness import HERE, KILL, ONE_BROKER, WAGGLE, Run, execute, must, new_folder, scenario
 from java_tools import fetch, host, host_jars, java, javac, jdk
+
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("shrinks_and_repeats")]
 
 
 def add_class(jar, library, name):
@@ -54,8 +44,7 @@ def looking(**keys):
     return {"id": "looking", "jarPath": probe_jar(), "className": "probe.Looking", **keys}
 
 
-@case
-def timers_of_every_kind_run_in_virtual_time():
+def test_timers_of_every_kind_run_in_virtual_time():
     means = ["controller", "executor", "pool", "timer", "thread", "narrowing"]
     faults = [{**KILL, "at": "50s"}, {**KILL, "at": "100s", "fault": "broker.stop"}]
     run = Run(scenario(*map(batching, means), faults=faults)).passes()
@@ -65,8 +54,7 @@ def timers_of_every_kind_run_in_virtual_time():
         assert f"1 {run.stored(f'{name}.metadata')[0]}" in run.stored(name)
 
 
-@case
-def a_scheduled_task_that_throws_fails_the_run():
+def test_a_scheduled_task_that_throws_fails_the_run():
     run = Run(scenario(batching("throwing"), cluster=ONE_BROKER))
     run.finds("plugin-contract", "timer call", "NoSuchFileException")
 
@@ -76,27 +64,23 @@ def steady(name, *options):
     return execute(WAGGLE, "plugin", "test", probe_jar(), *words)
 
 
-@case
-def an_exporter_that_keeps_printing_an_exception_fails_the_card_with_it():
+def test_an_exporter_that_keeps_printing_an_exception_fails_the_card_with_it():
     done = steady("Poisoned", "--case-timeout", "60s")
     cause = "IOException: The first record of the batch is too large (Poisoned.java:"
     assert done.returncode == 1 and f'without any fault: "{cause}' in done.stdout, done
 
 
-@case
-def a_slow_start_is_explained_in_terms_of_a_jvm():
+def test_a_slow_start_is_explained_in_terms_of_a_jvm():
     done = steady("NeverStarting", "--run-timeout", "2s")
     assert "the JVM has not finished starting" in done.stdout + done.stderr, done
 
 
-@case
-def executors_give_the_same_run_twice():
+def test_executors_give_the_same_run_twice():
     path = scenario(batching("executor"), batching("timer"), cluster=ONE_BROKER)
     assert Run(path).passes().result["hash"] == Run(path).passes().result["hash"]
 
 
-@case
-def threads_in_real_time_are_waited_for():
+def test_threads_in_real_time_are_waited_for():
     Run(scenario(batching("library"), cluster=ONE_BROKER)).passes()
 
 
@@ -104,14 +88,12 @@ def virtual(mode):
     return batching("virtual") | {"className": "probe.Virtual", "args": {"mode": mode}}
 
 
-@case
-def virtual_threads_are_waited_for():
+def test_virtual_threads_are_waited_for():
     workload = [{"process": "one-task", "rate": "1/s", "until": "3s"}]
     Run(scenario(virtual("slow"), cluster=ONE_BROKER, workload=workload)).passes()
 
 
-@case
-def a_virtual_thread_that_outlives_close_is_a_leak():
+def test_a_virtual_thread_that_outlives_close_is_a_leak():
     def leaks(mode):
         words = ["--only", "leaks", "--no-code-coverage", "--shrink", "off", "--out", new_folder()]
         return execute(WAGGLE, "plugin", "test", scenario(virtual(mode)), *words)
@@ -122,13 +104,11 @@ def a_virtual_thread_that_outlives_close_is_a_leak():
     assert done.returncode == 0, done
 
 
-@case
-def a_kill_kills():
+def test_a_kill_kills():
     Run(scenario(batching("hasty"), cluster=ONE_BROKER, faults=[KILL])).finds("ack-soundness")
 
 
-@case
-def a_simulated_service_is_reached_and_its_outage_logged():
+def test_a_simulated_service_is_reached_and_its_outage_logged():
     exporter = {"id": "mine", "jarPath": probe_jar(), "className": "probe.Posting"}
     exporter |= {"args": {"url": "${sink.url}/records"}, "sink": {"service": "topic"}}
     outage = {"at": "2s", "fault": "sink.down", "exporter": "mine", "for": "5s"}
@@ -138,8 +118,7 @@ def a_simulated_service_is_reached_and_its_outage_logged():
     assert "not posted up to" in str(run.result["logs"]), run
 
 
-@case
-def the_jdks_client_gets_past_a_failing_gateway():
+def test_the_jdks_client_gets_past_a_failing_gateway():
     exporter = {"id": "mine", "jarPath": probe_jar(), "className": "probe.Posting"}
     exporter |= {"args": {"url": "${sink.url}/records"}, "sink": {"service": "topic"}}
     kinds = [{"fault": "service.redirect"}]
@@ -191,8 +170,7 @@ def check_getters(lines, api="8.6"):
     return kinds
 
 
-@case
-def an_exporter_of_a_brokers_file_sees_what_a_broker_shows():
+def test_an_exporter_of_a_brokers_file_sees_what_a_broker_shows():
     folder = new_folder()
     (folder / "config").mkdir()
     shutil.copy(probe_jar(), folder)
@@ -218,8 +196,7 @@ def an_exporter_of_a_brokers_file_sees_what_a_broker_shows():
     check_getters(run.stored("records"))
 
 
-@case
-def the_odd_records_of_the_kit_reach_every_getter():
+def test_the_odd_records_of_the_kit_reach_every_getter():
     out = new_folder() / "out"
     options = ["--only", "every-type,unknown-type,odd-texts,odd-numbers,huge-record", "--out", out]
     must(WAGGLE, "plugin", "test", probe_jar(), "--class", "probe.Looking", *options)
@@ -249,15 +226,13 @@ def real_records(versions):
     return records
 
 
-@case
-def records_of_real_brokers_are_read():
+def test_records_of_real_brokers_are_read():
     for versions, suffix in (("8.[1-7]", ""), ("8.8", "-8.8"), ("8.[1-8]", "-8.10")):
         folder = converse({}, real_records(versions), suffix)
         check_getters((folder / "records").read_text().splitlines(), suffix[1:] or "8.6")
 
 
-@case
-def every_value_type_of_the_new_versions_has_typed_values():
+def test_every_value_type_of_the_new_versions_has_typed_values():
     for version, types in (("8.8", 55), ("8.10", 73)):
         out = new_folder() / "out"
         options = ["--zeebe-version", version, "--only", "every-type", "--seed", 7, "--out", out]
@@ -267,13 +242,11 @@ def every_value_type_of_the_new_versions_has_typed_values():
         assert len(kinds) == types, (version, len(kinds), sorted(kinds))
 
 
-@case
-def a_call_that_waits_for_a_virtual_timer_returns():
+def test_a_call_that_waits_for_a_virtual_timer_returns():
     assert (converse({"blocks": True}, []) / "configured").exists()
 
 
-@case
-def what_a_broker_would_not_load_is_named():
+def test_what_a_broker_would_not_load_is_named():
     Run(scenario(looking(className="probe.Nobody"))).refuses(2, "ClassNotFound", "probe.Nobody")
     Run(scenario(looking(className="java.lang.String"))).refuses(2, "does not implement")
     Run(scenario(looking(args={"unit": "weeks"}))).refuses(2, "weeks", "Looking.java")
@@ -282,13 +255,9 @@ def what_a_broker_would_not_load_is_named():
     Run(scenario(looking(jarPath=other))).refuses(2, "ZipException")
 
 
-@case
-def spring_binds_what_the_unit_test_expects():
+def test_spring_binds_what_the_unit_test_expects():
     bind = [*java(host(), fetch("spring") / "*"), HERE / "java" / "spring" / "Bind.java"]
     for folder in (HERE / "spring").iterdir():
         lines = (folder / "variables").read_text().splitlines()
         bound = must(*bind, cwd=folder, variables=dict(line.split("=", 1) for line in lines))
         assert json.loads(bound) == json.loads((folder / "bound.json").read_text()), folder
-
-
-main()

@@ -35,9 +35,13 @@ def is_fresh(made, *sources):
 
 
 @functools.cache
-def build_host():
+def host_jar():
     jdk()
-    os.environ["WAGGLE_JAVA_HOST"] = must(SOURCE / "build").strip()
+    return must(SOURCE / "build").strip()
+
+
+def build_host():
+    os.environ["WAGGLE_JAVA_HOST"] = host_jar()
 
 
 def host_jars(api="8.6"):

@@ -1,20 +1,9 @@
-#!/usr/bin/env python3
 """What a scenario may say of programs and JARs, and what `exportersFrom` makes of a broker's file.
 A program stands in for Java here."""
 
 import json
 
-from harness import (
-    ONE_BROKER,
-    WAGGLE,
-    Run,
-    case,
-    execute,
-    main,
-    new_folder,
-    scenario,
-    stand_in_for_java,
-)
+from harness import ONE_BROKER, WAGGLE, Run, execute, new_folder, scenario, stand_in_for_java
 
 BROKER = """zeebe.broker.exporters:
   mine: { className: A, jarPath: a.jar, args: { password: "${SECRET}", maxSize: 1 } }
@@ -38,8 +27,7 @@ def with_broker(text, *exporters, encoding="utf-8"):
     return scenario(*exporters, folder=folder, **keys)
 
 
-@case
-def mistakes_in_an_entry_are_named():
+def test_mistakes_in_an_entry_are_named():
     program = {"type": "stdio", "command": ["x"]}
     mistakes = {
         "`command` is missing": {"type": "stdio"},
@@ -56,8 +44,7 @@ def mistakes_in_an_entry_are_named():
     refused(scenario(*({"id": "mine", **keys} for keys in mistakes.values())), *mistakes)
 
 
-@case
-def mistakes_in_a_brokers_file_are_named():
+def test_mistakes_in_a_brokers_file_are_named():
     refused(scenario(exportersFrom="nowhere.yaml"), "No such file")
     refused(with_broker(""), "no exporters under zeebe.broker.exporters")
     refused(with_broker("a: 1\n\tb: 2"), "broker.yaml, line 2")
@@ -67,8 +54,7 @@ def mistakes_in_a_brokers_file_are_named():
     refused(with_broker(BROKER + many, SEARCH), "more than 16 exporters")
 
 
-@case
-def a_scenario_adds_to_a_brokers_file_whose_secrets_stay_out_of_the_run_directory():
+def test_a_scenario_adds_to_a_brokers_file_whose_secrets_stay_out_of_the_run_directory():
     mine = {"id": "mine", "args": {"maxSize": 2, "a.b": [3]}}
     path = with_broker(BROKER, mine, SEARCH, encoding="utf-16")
     jar = path.parent / "a.jar"
@@ -85,8 +71,7 @@ def a_scenario_adds_to_a_brokers_file_whose_secrets_stay_out_of_the_run_director
         path = next(run.out.rglob("*.yaml"))
 
 
-@case
-def exporters_under_the_keys_of_8_8_join_the_old_ones():
+def test_exporters_under_the_keys_of_8_8_join_the_old_ones():
     new = "camunda.data.exporters.third: { class-name: C, jar-path: a.jar, args: { a: 1 } }\n"
     path = with_broker(BROKER + new + "camunda.data.secondary-storage.type: rdbms", SEARCH)
     (path.parent / "a.jar").touch()
@@ -102,11 +87,7 @@ def exporters_under_the_keys_of_8_8_join_the_old_ones():
     assert "`configserver:` is not read" in checked.stdout + checked.stderr, checked
 
 
-@case
-def features_out_of_scope_are_named():
+def test_features_out_of_scope_are_named():
     path = with_broker(BROKER + "camunda.physical-tenants.a.cluster.partition-count: 3\n", SEARCH)
     checked = execute(WAGGLE, "check", path, variables=stand_in_for_java())
     assert checked.returncode == 0 and "physical tenants are not simulated" in checked.stderr
-
-
-main()

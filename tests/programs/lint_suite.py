@@ -1,17 +1,18 @@
-#!/usr/bin/env python3
 """The usual linters of Java, JavaScript and Go."""
 
 import shutil
 from unittest import SkipTest
 
-from harness import HERE, ROOT, case, main, must
+import pytest
+from harness import HERE, ROOT, must
 from java_tools import SOURCE, fetch, java
+
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("shrinks_and_repeats")]
 
 TEMPLATES = ROOT / "exporters" / "template"
 
 
-@case
-def checkstyle():
+def test_checkstyle():
     program = [*java(fetch("checkstyle") / "*"), "com.puppycrawl.tools.checkstyle.Main"]
     folders = [SOURCE / "src", HERE / "java", TEMPLATES / "java" / "src"]
     folders += [TEMPLATES / "java-postgresql" / "src", HERE.parent / "junit" / "order"]
@@ -23,19 +24,14 @@ def checkstyle():
     assert "[WARN]" not in told, told
 
 
-@case
-def oxlint():
+def test_oxlint():
     if shutil.which("npx") is None:
         raise SkipTest("tool: npx is missing")
     must("npx", "--yes", "oxlint@1.16.0", "--deny-warnings", TEMPLATES / "javascript")
 
 
-@case
-def go_vet_and_gofmt():
+def test_go_vet_and_gofmt():
     if shutil.which("go") is None:
         raise SkipTest("tool: go is missing")
     must("go", "vet", cwd=TEMPLATES / "go")
     assert must("gofmt", "-l", TEMPLATES / "go") == ""
-
-
-main()

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Programs as exporters: each part of the line protocol, and each way to break it."""
 
 import base64
@@ -9,7 +8,8 @@ import sys
 import time
 from pathlib import Path
 
-from harness import HERE, KILL, ONE_BROKER, WAGGLE, Run, case, execute, main, scenario
+import pytest
+from harness import HERE, KILL, ONE_BROKER, WAGGLE, Run, execute, scenario
 
 PROBE = [sys.executable, "-IS", str(HERE / "probe.py")]
 SINK_DOWN = {"at": "3s", "fault": "sink.down", "exporter": "mine", "for": "3s"}
@@ -34,15 +34,15 @@ def replayed(run):
     return json.loads(done.stdout)["runs"][0]
 
 
-@case
-def a_program_without_features_has_one_instance_and_needs_no_results():
+@pytest.mark.slow
+def test_a_program_without_features_has_one_instance_and_needs_no_results():
     run = Run(scenario(program(*PROBE, "plain"), faults=[SINK_DOWN, LATE_KILL])).passes()
     assert {call["call"] for call in notes(run, "configure")} == {1}
     assert [call["metadata"] for call in notes(run, "open")][:2] == [None, "é\0"]
 
 
-@case
-def instances_share_the_process_of_their_broker_and_metadata_is_bytes():
+@pytest.mark.slow
+def test_instances_share_the_process_of_their_broker_and_metadata_is_bytes():
     path = scenario(program(*PROBE, "bytes"), cluster={"partitions": 2}, faults=[LATE_KILL])
     run = Run(path).passes()
     configured = notes(run, "configure")
@@ -54,42 +54,40 @@ def instances_share_the_process_of_their_broker_and_metadata_is_bytes():
     assert base64.b64decode(opened["metadataBase64"]) == bytes(range(256))
 
 
-@case
-def results_of_the_sink_are_told():
+def test_results_of_the_sink_are_told():
     run = alone("asks", faults=[SINK_DOWN]).passes()
     results = notes(run, "results")
     assert {tuple(each[1:]) for each in results} == {("ok", "ok"), ("retry", "retry")}
     assert {each[0] for each in results} == set(range(6))
 
 
-@case
-def who_ignores_them_is_found_and_replayed_without_being_called():
+@pytest.mark.slow
+def test_who_ignores_them_is_found_and_replayed_without_being_called():
     run = alone("deaf", faults=[SINK_DOWN]).finds("ack-soundness")
     before = run.stored("results")
     assert replayed(run)["hash"] == run.result["hash"]
     assert run.stored("results") == before
 
 
-@case
-def acknowledgements_between_calls_come_with_idle():
+@pytest.mark.slow
+def test_acknowledgements_between_calls_come_with_idle():
     alone("idle").passes()
     alone("never-idle").finds("liveness")
 
 
-@case
-def what_is_skipped_is_not_lost():
+@pytest.mark.slow
+def test_what_is_skipped_is_not_lost():
     alone("skips").passes()
     alone("drops").finds("ack-soundness")
 
 
-@case
-def lines_of_other_systems_and_records_larger_than_a_pipe_pass():
+def test_lines_of_other_systems_and_records_larger_than_a_pipe_pass():
     large = [{"process": "one-task", "rate": "1/s", "until": "2s", "variables": "100KiB"}]
     alone("windows", workload=large).passes()
 
 
-@case
-def the_scenario_of_a_run_directory_starts_the_same_program():
+@pytest.mark.slow
+def test_the_scenario_of_a_run_directory_starts_the_same_program():
     exporter = program(*PROBE, "skips", "", environment={"PROBE": "${run.folder}/${env.X}"})
     path = scenario(exporter, cluster=ONE_BROKER)
     Run(path).refuses(5, "the variable X is not set")
@@ -100,16 +98,15 @@ def the_scenario_of_a_run_directory_starts_the_same_program():
     assert (call["in"], call["variable"]) == (str(path.parent), f"{second.left}/storage/x")
 
 
-@case
-def a_broken_protocol_is_named():
+@pytest.mark.slow
+def test_a_broken_protocol_is_named():
     alone("says", "got é!").finds("plugin-contract", "standard error", "got ??!", "export call")
     alone("says", '{"call":1,"result":"ok"}').finds("plugin-contract", "responded to call 1")
     alone("says", '{"call":1,"reslut":"ok"}').finds("plugin-contract", "unknown field `reslut`")
     alone("floods").finds("plugin-contract", "stdio-line-too-long")
 
 
-@case
-def a_death_is_told_in_the_programs_words():
+def test_a_death_is_told_in_the_programs_words():
     run = alone("raises").finds("plugin-crash", "code 1", "for position", "KeyError: 'tenant'")
     assert "Traceback" in (run.left / "exporters.txt").read_text()
     assert replayed(run)["violations"][0]["message"] == run.violations[0]["message"]
@@ -130,8 +127,7 @@ def is_gone(pid):
         return True
 
 
-@case
-def a_hanging_program_behind_a_shell_dies_with_waggle():
+def test_a_hanging_program_behind_a_shell_dies_with_waggle():
     path = scenario(program("sh", "-c", shlex.join(PROBE) + " hangs; true"), cluster=ONE_BROKER)
     pid = path.parent / "out/runs/test/7/storage/pid"
     command = [WAGGLE, "run", path, "--seed", "7", "--out", path.parent / "out"]
@@ -141,8 +137,7 @@ def a_hanging_program_behind_a_shell_dies_with_waggle():
     wait_until(lambda: is_gone(int(pid.read_text())))
 
 
-@case
-def what_cannot_start_is_refused_before_any_run():
+def test_what_cannot_start_is_refused_before_any_run():
     Run(scenario(program("./nowhere"))).refuses(5, "cannot start `./nowhere`", "No such file")
     Run(scenario(program("false"))).refuses(5, "ended with code 1", "exporter mine")
     Run(scenario(program("cat"))).refuses(5, "unknown field `do`")
@@ -153,12 +148,8 @@ def what_cannot_start_is_refused_before_any_run():
     Run(path, variables={"WAGGLE_JAVA_HOME": str(path.parent)}).refuses(5, "Java 21 or later")
 
 
-@case
-def a_program_is_foreign_code():
+def test_a_program_is_foreign_code():
     path = scenario(program("touch", "started"))
     assert execute(WAGGLE, "check", path).returncode == 0
     Run(path, "--no-foreign-code").refuses(5, "it runs user-supplied code: touch started")
     assert not (path.parent / "started").exists()
-
-
-main()

@@ -1,12 +1,12 @@
-#!/usr/bin/env python3
-"""The official Java clients against the simulated search engine, through an exporter's port.
-
-usage: search_clients_suite.py WAGGLE"""
+"""The official Java clients against the simulated search engine, through an exporter's port."""
 
 import sys
 
-from harness import HERE, ONE_BROKER, Run, case, main, must, new_folder, scenario
+import pytest
+from harness import HERE, ONE_BROKER, Run, must, new_folder, scenario
 from java_tools import fetch, java, jdk
+
+pytestmark = pytest.mark.slow
 
 SOURCE = HERE / "java" / "SearchCalls.java.in"
 LIFECYCLE = """
@@ -53,8 +53,7 @@ def check(flavor, **names):
     assert len(lines) == source.count('expect("'), lines
 
 
-@case
-def the_client_of_elasticsearch():
+def test_the_client_of_elasticsearch():
     check(
         "elasticsearch",
         ROOT="co.elastic.clients",
@@ -66,8 +65,7 @@ def the_client_of_elasticsearch():
     )
 
 
-@case
-def the_client_of_opensearch():
+def test_the_client_of_opensearch():
     check(
         "opensearch",
         ROOT="org.opensearch.client",
@@ -77,6 +75,3 @@ def the_client_of_opensearch():
         REST="org.opensearch.client",
         MORE="",
     )
-
-
-main()

@@ -1,10 +1,12 @@
-#!/usr/bin/env python3
 """Each template passes its own scenario, refuses wrong args, and is caught without its flush."""
 
 import shutil
 from unittest import SkipTest
 
-from harness import ONE_BROKER, ROOT, Run, case, main, must, new_folder, scenario
+import pytest
+from harness import ONE_BROKER, ROOT, Run, must, new_folder, scenario
+
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("shrinks_and_repeats")]
 
 
 def check(language, tool, source, command, no_flush):
@@ -26,21 +28,15 @@ def check(language, tool, source, command, no_flush):
     with_batch(100).finds("ack-soundness")
 
 
-@case
-def python():
+def test_python():
     command = ["python3", "exporter.py"]
     check("python", "python3", "exporter.py", command, '"spend", ns=1')
 
 
-@case
-def javascript():
+def test_javascript():
     command = ["node", "exporter.mjs"]
     check("javascript", "node", "exporter.mjs", command, '"spend", { ns: 1 }')
 
 
-@case
-def go():
+def test_go():
     check("go", "go", "exporter.go", ["./exporter"], '"spend", "ns": 1')
-
-
-main()

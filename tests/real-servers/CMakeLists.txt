@@ -5,7 +5,3 @@ add_executable(s3_checks EXCLUDE_FROM_ALL s3_checks.c ${PROJECT_SOURCE_DIR}/test
 target_link_libraries(s3_checks PRIVATE sim_store)
 target_compile_definitions(s3_checks PRIVATE _GNU_SOURCE)
 wg_link_as_is(s3_checks)
-foreach(server s3rver versitygw opensearch)
-  wg_suite(real_${server} ${python_in_root} script/real-servers ${server} PART services ONLY full LOCK installation
-           TIMEOUT 2400)
-endforeach()

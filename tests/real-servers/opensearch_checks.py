@@ -15,7 +15,6 @@ from collections import Counter
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
-import cases  # type: ignore
 
 HERE = Path(__file__).resolve().parent
 BUILD, URL = Path(sys.argv[1]).resolve(), sys.argv[2]
@@ -150,4 +149,4 @@ class Chaos(unittest.TestCase):
 
 if __name__ == "__main__":
     ask("GET /_cluster/health?wait_for_status=yellow&timeout=100s")
-    cases.main([])
+    unittest.main(argv=sys.argv[:1], verbosity=2)

@@ -4,7 +4,9 @@ import json
 import sys
 from typing import Any
 
-from report_case import FULL, HERE, ROOT, Case, main, words
+import cases
+import pytest
+from report_case import HERE, ROOT, Case, words
 
 Json = dict[str, Any]
 ARCHIVE = {"id": "archive", "type": "ndjson"}
@@ -74,11 +76,12 @@ class Runs(Case):
 
 
 class Accounting(Runs):
+    @pytest.mark.slow
     def test_the_parts_add_up_in_random_scenarios(self) -> None:
-        self.waggle("swarm", "--seeds", 400 if FULL else 12, "--out", "out", "-j", 1)
+        self.waggle("swarm", "--seeds", 400 if cases.CAMPAIGN else 12, "--out", "out", "-j", 1)
         accounts = [one for run in self.checked_runs() for one in run["accounting"]["exporters"]]
         seen = {fate for one in accounts for fate, count in one["records"].items() if count}
-        rare = {"missed", "discarded", "purged", "expired"} if FULL else set()
+        rare = {"missed", "discarded", "purged", "expired"} if cases.CAMPAIGN else set()
         self.assertLessEqual({"in_sink", "filtered", "skipped"} | rare, seen)
 
     def test_a_restore_discards_what_the_file_shows(self) -> None:
@@ -114,6 +117,7 @@ class Accounting(Runs):
         self.simulate(cluster=STORE, steps=steps, exporters=[RECORDER, search("30d")])
         self.assertIn("no sink had these records afterwards", self.said)
 
+    @pytest.mark.slow
     def test_a_restore_with_external_storage(self) -> None:
         command = [sys.executable, "-S", str(HERE / "drawn_exporter.py"), "file", "1"]
         mine = {"id": "mine", "type": "stdio", "command": command}
@@ -175,6 +179,7 @@ class Expiry(Runs):
         self.simulate(workload=load("40s"), exporters=exporters, faults=[KILL], expect=expect)
         self.assertIn("nothing lost", self.said)
 
+    @pytest.mark.slow
     def test_settings_that_will_expire_documents_early(self) -> None:
         for exporter, warning in (
             (search("7d", "yyyy-MM"), "current index is deleted 7 days .* to yyyy-MM-dd "),
@@ -187,6 +192,7 @@ class Expiry(Runs):
             self.simulate(workload=load("2s"), exporters=[exporter])
             self.assertRegex(self.said, f"warning es: .*{warning}" if warning else "^(?!.*warning)")
 
+    @pytest.mark.slow
     def test_capacity_reads_weeks_and_warns(self) -> None:
         history = {"rolloverInterval": "1w", "retention": {"enabled": True, "minimumAge": "7d"}}
         values = {"orchestration": {"image": {"tag": "8.8.5"}, "history": history}}
@@ -216,6 +222,7 @@ class Causes(Runs):
         self.assertNotIn("bug in Waggle", self.said)
         self.assertEqual(run["violations"][0]["blame"], "engine")
 
+    @pytest.mark.slow
     def test_an_exporter_waits_for_another(self) -> None:
         other = {"id": "other", "type": "recorder"}
         down = {"at": "5s", "fault": "sink.down", "exporter": "other", "for": "60s"}
@@ -232,6 +239,7 @@ class Causes(Runs):
 
 
 class Formats(Runs):
+    @pytest.mark.slow
     def test_a_range_appears_once_and_its_charts_are_open(self) -> None:
         expect = [limit("storedTwice", max=9000)]
         self.simulate(seeds=20, question="How many?", faults=[KILL], expect=expect)
@@ -244,6 +252,3 @@ class Formats(Runs):
     def test_markdown_sets_commands_as_code(self) -> None:
         self.simulate(faults=[KILL])
         self.assertIn(" `waggle capacity s.yaml`\n", (self.folder / "r.md").read_text())
-
-
-main()

@@ -8,10 +8,11 @@ import random
 import re
 from collections import Counter
 
+import cases
 from dumps import STREAMS, address, hit, kafka, kafka_key, lines, record, search, zdb
-from report_case import DATA, FULL, WAGGLE, Case, cases, main, words
+from report_case import DATA, WAGGLE, Case, words
 
-SEEDS = range(360 if FULL else 18)
+SEEDS = range(360 if cases.CAMPAIGN else 18)
 CLEAN = [record(position) for position in range(1, 31)]
 
 
@@ -282,7 +283,7 @@ class Audit(Case):
     def test_real_journals_agree_with_what_zdb_prints(self):
         folders = sorted(DATA.glob("zeebe-real/v8.*"))
         self.assertTrue(folders)
-        for folder in folders if FULL else folders[:1]:
+        for folder in folders if cases.CAMPAIGN else folders[:1]:
             self.assertEqual(self.audit(folder), {})
             read = {file["shape"]: file["read"] for file in self.report["files"]}
             self.assertEqual(
@@ -299,6 +300,3 @@ class Audit(Case):
         segment = next(self.folder.glob("j/*-2.log"))
         segment.write_bytes(segment.read_bytes()[:500] + b"damage" + segment.read_bytes()[506:])
         self.assertEqual(set(self.audit("j")), {"broken", "log_holes"})
-
-
-main()

@@ -5,7 +5,8 @@ import json
 import math
 import re
 
-from report_case import Case, main, words
+import pytest
+from report_case import Case, words
 
 S = 10**9
 LOAD = """verify: brief
@@ -61,6 +62,7 @@ class Availability(Case):
     def main_element(self):
         return self.page((self.folder / "page.html").read_text())
 
+    @pytest.mark.slow
     def test_the_figures_agree_with_the_request_history(self):
         for faults, loses_leader in (
             ([KILL], True),
@@ -132,6 +134,7 @@ class Availability(Case):
         )
         self.assertIn("broker.kill on broker 2", words(self.main_element()))
 
+    @pytest.mark.slow
     def test_a_sweep_has_a_distribution_for_each_scenario(self):
         short = LOAD.replace("70s", "12s")
         other = f"apiVersion: waggle/v1alpha1\nname: t\n{short}{entries('faults', *QUORUM)}"
@@ -189,6 +192,7 @@ class Availability(Case):
             [n for n, _ in listed if re.search(pattern, n)],
         )
 
+    @pytest.mark.slow
     def test_roles_in_between(self):
         def cut(between, cluster=THREE, code=0):
             fault = f"at: 10s, fault: network.partition, between: {between}, for: 20s"
@@ -219,6 +223,3 @@ class Availability(Case):
         ):
             self.run_scenario(LOAD + text, code=2)
             self.assertRegex(self.stderr, rf"(?s)s.yaml:7:.*{message}")
-
-
-main()

@@ -2,9 +2,12 @@
 
 import shutil
 
+import pytest
 from browser import Browser
 from dumps import lines, record
-from report_case import FULL, ROOT, STORED, Case, cases, main
+from report_case import ROOT, STORED, Case
+
+pytestmark = pytest.mark.slow
 
 CHROMIUM = shutil.which("chromium")
 LOOK = """(() => {
@@ -34,6 +37,7 @@ def contrast(*colours):
     return light / dark
 
 
+@pytest.mark.skipif(not CHROMIUM, reason="tool: Chromium is missing")
 class InChromium(Case):
     def look_at(self, browser, name, charts):
         browser.open(self.folder / name)
@@ -87,6 +91,3 @@ class InChromium(Case):
             browser.call("Emulation.setScriptExecutionDisabled", value=True)
             self.look_at(browser, "sweep.html", 15)
             self.assertEqual(browser.value("document.querySelectorAll('.ruler').length"), 0)
-
-
-main(cases.ONLY_FULL if not FULL else "" if CHROMIUM else "tool: Chromium is missing")

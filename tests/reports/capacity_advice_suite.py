@@ -2,7 +2,10 @@
 
 import json
 
-from report_case import Case, main
+import pytest
+from report_case import Case
+
+pytestmark = pytest.mark.slow
 
 HISTORY = "camunda.data.secondary-storage.rdbms.history."
 ROWS = HISTORY + "history-cleanup-batch-size"
@@ -85,6 +88,3 @@ class Advice(Case):
         self.assertEqual(self.holds(RDBMS, {INTERVAL}, rate=10), {INTERVAL: "PT5S"})
         advised = self.holds(RDBMS | {INTERVAL: "PT1M"}, {INSTANCES}, rate=10)
         self.assertEqual(advised, {INSTANCES: "1000"})
-
-
-main()

@@ -10,9 +10,9 @@ import os
 import re
 import statistics
 
+import cases
 from capacity_case import CapacityCase, peak
 from capacity_draws import Deployment
-from report_case import FULL, main
 
 SECOND = 10**9
 RETRY = 10 * SECOND
@@ -257,10 +257,8 @@ def seeds():
     first, _, last = os.environ.get("WAGGLE_CAPACITY_SEEDS", "").partition("-")
     if first:
         return range(int(first), int(last or first) + 1)
-    return FULL_SEEDS if FULL else DEFAULT_SEEDS
+    return FULL_SEEDS if cases.CAMPAIGN else DEFAULT_SEEDS
 
 
 for number in seeds():
     setattr(Property, f"test_seed_{number}", lambda self, seed=number: self.check(seed))
-
-main()

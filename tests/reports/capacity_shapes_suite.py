@@ -3,8 +3,10 @@
 Disks are small, so that the exact runs are cheap. Export rates are low enough for catching up to
 take much longer than the 10 s between two attempts to export."""
 
+import pytest
 from capacity_case import WAIT, CapacityCase
-from report_case import main
+
+pytestmark = pytest.mark.slow
 
 
 class Shapes(CapacityCase):
@@ -82,6 +84,3 @@ class Shapes(CapacityCase):
             "exporters: [{ id: mine, type: recorder, args: { bulk: { size: 500 } } }]\n",
             "15m",
         )
-
-
-main()

@@ -3,8 +3,10 @@
 import re
 import socket
 
+import cases
+import pytest
 from capacity_case import HEAD, CapacityCase
-from report_case import FULL, main, words
+from report_case import words
 
 LOAD = "workload: [{ process: one-task, rate: 2/s, variables: 1KiB, until: 1h }]\n"
 SEARCH = "exporters: [{ id: es, type: elasticsearch, args: { bulk: { size: 100 } } }]\n"
@@ -12,6 +14,7 @@ SLOW = "cluster: { exportRate: 150/s }\n"
 
 
 class Capacity(CapacityCase):
+    @pytest.mark.slow
     def test_a_small_cluster_is_within_a_tenth(self):
         self.assert_within_a_tenth(
             "cluster: { partitions: 2, logSegmentSize: 128KiB, disk: { size: 36MiB },\n"
@@ -19,6 +22,7 @@ class Capacity(CapacityCase):
             "10m",
         )
 
+    @pytest.mark.slow
     def test_failovers_cause_duplicates_in_the_range(self):
         text = "cluster: { exportRate: 1000/s }\nverify: brief\n" + SEARCH
         text += "workload: [{ process: one-task, rate: 8/s, until: 35s }]\n"
@@ -34,6 +38,7 @@ class Capacity(CapacityCase):
         self.assertGreater(max(counts), expected["max"] / 2)
         self.assertAlmostEqual(sum(counts) / len(counts) / expected["typical"], 1, delta=0.3)
 
+    @pytest.mark.slow
     def test_it_says_how_it_got_there(self):
         outage = "faults: [{ at: 1m, fault: service.refused, for: 3h },\n"
         outage += "         { at: 4h, fault: service.slow, for: 5h }]\n"
@@ -46,16 +51,19 @@ class Capacity(CapacityCase):
         self.assertIn("    for: 3h\n", exact)
         self.assertEqual(self.capacity(SLOW + LOAD + SEARCH + outage), said)
 
+    @pytest.mark.slow
     def test_only_a_fault_of_all_requests_is_an_outage(self):
         faults = "faults: [{ at: 1m, fault: service.busy, probability: 100%, for: 3h },\n"
         faults += "         { at: 4h, fault: service.error, probability: 5%, for: 5h }]\n"
         self.assertIn("after an outage of 3 h", self.capacity(SLOW + LOAD + SEARCH + faults))
 
+    @pytest.mark.slow
     def test_recovery_without_reserved_space_is_uncertain(self):
         disk = "disk: { size: 64MiB, freeSpace: { processing: 0B, replication: 0B } }"
         text = f"cluster: {{ exportRate: 150/s, {disk} }}\n" + LOAD + SEARCH
         self.assertRegex(self.capacity(text, "--outage", "3h"), r"catch-up +possibly never after")
 
+    @pytest.mark.slow
     def test_an_exporter_that_is_slower_than_the_load(self):
         text = "cluster: { exportRate: 40/s, logSegmentSize: 128KiB, disk: { size: 16MiB } }\n"
         answer = self.answer(text + LOAD + SEARCH)
@@ -65,6 +73,7 @@ class Capacity(CapacityCase):
         full = self.read_json("out/results.json")["runs"][0]["usage"]["full"]
         self.assertAlmostEqual(answer["full_without_outage_ns"] / full["from_ns"], 1, delta=0.2)
 
+    @pytest.mark.slow
     def test_what_it_cannot_extrapolate_is_unknown(self):
         write = "write: { enabled: true, throttling: { enabled: true } }"
         cluster = f"cluster: {{ exportRate: 150/s, flowControl: {{ {write} }} }}\n"
@@ -91,6 +100,7 @@ class Capacity(CapacityCase):
         said = self.capacity(LOAD + SEARCH, "--time-budget", "1us", codes=(4,))
         self.assertIn("--time-budget allows more", said)
 
+    @pytest.mark.slow
     def test_a_load_with_hardly_any_instances(self):
         low, high = (self.answer(SLOW + LOAD.replace("2/s", r) + SEARCH) for r in ("1/h", "1/s"))
         self.assertNotIn("invalid", str(low["notes"]))
@@ -99,6 +109,7 @@ class Capacity(CapacityCase):
         ratio = high["sinks"][0]["bytes_per_day"] / low["sinks"][0]["bytes_per_day"]
         self.assertAlmostEqual(ratio / 3600, 1, delta=0.15)
 
+    @pytest.mark.slow
     def test_the_first_sentence_says_what_is_unknown(self):
         one = 'cluster: { version: "8.9", brokers: 1, replicationFactor: 1, exportRate: '
         backup = "backup: { store: simulated, continuous: true, every: 5m, bandwidth: 16KiB }"
@@ -109,7 +120,7 @@ class Capacity(CapacityCase):
             (f"150/s, {backup}", SEARCH, "backup"),
             (f"150/s, {write}", SEARCH, "write throttling"),
             (f"50/s, {write}", SEARCH, "write throttling"),
-        )[: None if FULL else 2]:
+        )[: None if cases.CAMPAIGN else 2]:
             with self.subTest(cluster):
                 text = f"{one}{cluster} }}\n{LOAD}{exporter}"
                 said = self.capacity(text, "--outage", "1m", "--reporter", "html=p.html")
@@ -118,6 +129,7 @@ class Capacity(CapacityCase):
                 self.assertIn("Page: p.html", said)
                 self.assertNotIn("None, under", (self.folder / "p.html").read_text())
 
+    @pytest.mark.slow
     def test_the_safe_outage_is_rounded_down(self):
         for size in (1300, 1330):
             cluster = f"cluster: {{ exportRate: 150/s, disk: {{ size: {size}MiB }} }}\n"
@@ -137,6 +149,7 @@ class Capacity(CapacityCase):
             server.setblocking(False)
             self.assertRaises(BlockingIOError, server.accept)
 
+    @pytest.mark.slow
     def test_continuous_backups_and_the_advised_changes(self):
         text = LOAD + 'cluster: { version: "8.9", brokers: 1, replicationFactor: 1,\n'
         text += (
@@ -149,6 +162,7 @@ class Capacity(CapacityCase):
         for change in answer["changes"]:
             self.assertIn("large enough", self.capacity(text.replace(change["from"], change["to"])))
 
+    @pytest.mark.slow
     def test_the_text_and_the_page_name_what_is_left_out_and_what_it_affects(self):
         text = "cluster: { exportRate: 150/s, brokers: 1, replicationFactor: 1 }\n" + LOAD
         text += "exporters: [{ id: db, type: rdbms }]\nsteps: [{ at: 1m, do: takeSnapshot }]\n"
@@ -208,6 +222,3 @@ class Capacity(CapacityCase):
                 self.assertIn(message, self.stderr)
                 self.assertEqual((self.folder / "s.yaml").read_text(), HEAD + text)
         self.assertEqual((self.folder / "s-exact.yaml").read_text(), "mine")
-
-
-main()

@@ -2,15 +2,17 @@
 
 import csv
 import json
-import os
 import random
 import shlex
 import statistics
 from typing import Any
 
-from report_case import FULL, ROOT, Case, main, words
+import cases
+import pytest
+from report_case import ROOT, Case, words
 
-os.environ["WAGGLE_VERBOSE"] = "0"
+pytestmark = pytest.mark.usefixtures("only_the_summary")
+
 SCENARIO = """apiVersion: waggle/v1alpha1
 name: s
 workload: [{ process: one-task, rate: 2/s, until: 18s }]
@@ -44,6 +46,7 @@ class Comparing(Case):
 
 
 class Vary(Comparing):
+    @pytest.mark.slow
     def test_a_row_equals_a_separate_run_in_every_format(self) -> None:
         reporters = "--reporter md=v.md --reporter csv=v.csv"
         said = self.command(f"run limit.yaml {VARY} --seeds 5 --out v {reporters}", 1)
@@ -113,6 +116,7 @@ class Vary(Comparing):
         self.assertIn(runs[2]["hash"], self.command(runs[2]["replay"].removeprefix("waggle")))
         self.assertIn(runs[2]["hash"], self.command("replay v/scenarios/s_50_1-s.yaml --seed 1"))
 
+    @pytest.mark.slow
     def test_shards_merge_and_resume(self) -> None:
         run = f"run s.yaml {VARY} --seeds 4"
         self.assertIn("all 2 values pass", self.command(f"{run} --out whole"))
@@ -128,6 +132,7 @@ class Vary(Comparing):
         self.command(f"{run} --out whole --resume --set faults.for=1s", 2)
         self.assertIn("another --set or --vary", self.stderr)
 
+    @pytest.mark.slow
     def test_a_secret_from_an_option_is_not_stored(self) -> None:
         self.command("init --language python mine")
         self.write(
@@ -168,6 +173,7 @@ class Vary(Comparing):
                 self.assertIn(message, self.stderr)
                 self.assertFalse((self.folder / "v").exists())
 
+    @pytest.mark.slow
     def test_any_values_survive_and_stay_text(self) -> None:
         draw = random.Random(1)
         parts = ["=1+1", "@a", "-", "+", ",", '"', "<script>", "|", " b", "ü", "/..", "x" * 40]
@@ -181,6 +187,7 @@ class Vary(Comparing):
 
 
 class Diff(Comparing):
+    @pytest.mark.slow
     def test_settings_verdicts_and_figures(self) -> None:
         self.command("run limit.yaml --seeds 10 --shrink off --out a", 1)
         changes = "--set cluster.distributionInterval=1s --set cluster.electionTimeout=10s"
@@ -196,6 +203,7 @@ class Diff(Comparing):
             self.assertRegex(shown, r"failed runs\W+10 of 10\W+0 of 10\W+better")
             self.assertRegex(shown, r"time without leader\W+(4.9|5) s.* 20 s.*worse")
 
+    @pytest.mark.slow
     def test_gates(self) -> None:
         for seeds in 2, 10:
             self.command(f"run s.yaml --seeds {seeds} --out a")
@@ -223,11 +231,12 @@ class Diff(Comparing):
             said = self.command(f"diff {longer} 8s --fail-if-worse shortestRetention=1s", 1)
             self.assertRegex(" ".join(said.split()), f"shortestRetention=1s: .*{reason}")
 
+    @pytest.mark.slow
     def test_other_seeds_are_not_a_change(self) -> None:
-        self.command(f"run s.yaml --seeds {1600 if FULL else 80} --out all")
+        self.command(f"run s.yaml --seeds {1600 if cases.CAMPAIGN else 80} --out all")
         runs, draw, changes = self.runs("all"), random.Random(1), 0
         for i in range(40):
-            sample = runs[40 * i :][:40] if FULL else draw.sample(runs, 40)
+            sample = runs[40 * i :][:40] if cases.CAMPAIGN else draw.sample(runs, 40)
             self.write_runs("a", sample[:20])
             self.write_runs("b", sample[20:])
             changes += not self.command("diff a b", 1).startswith("UNCHANGED")
@@ -245,6 +254,7 @@ class Diff(Comparing):
             changed = [one["figure"] for one in scenario["figures"] if one["change"] != "none"]
             self.assertEqual(changed, expected)
 
+    @pytest.mark.slow
     def test_run_directories_of_earlier_releases(self) -> None:
         plans = sorted(ROOT.glob("tests/sweeps/stored-*/**/waggle-run.json"))
         self.assertGreater(len(plans), 1)
@@ -252,6 +262,3 @@ class Diff(Comparing):
         for plan in plans:
             self.assertIn("version: 0.", self.command(f"diff '{plan.parent}' new", 1))
             self.page(self.command(f"report '{plan.parent}' new --out -"))
-
-
-main()

@@ -5,7 +5,8 @@ import re
 import sys
 import xml.etree.ElementTree as ET
 
-from report_case import RENDER, Case, main, words
+import pytest
+from report_case import RENDER, Case, words
 
 SMALL = (
     "duration: 20s\ncluster: {brokers: 1, partitions: 1, replicationFactor: 1}\n"
@@ -41,6 +42,7 @@ class Grouping(Case):
     def render(self, results):
         return self.call(RENDER, self.write("edited.json", json.dumps(results)), "human")
 
+    @pytest.mark.slow
     def test_equal_failures_are_shown_once_with_their_seeds(self):
         out = self.sweep(*REPORTERS)
         seeds = ", ".join(str(run["seed"]) for run in self.read_json("out/results.json")["runs"])
@@ -62,6 +64,7 @@ class Grouping(Case):
         self.assertIn(advice, markdown)
         self.assertIn(advice, words(self.page((self.folder / "out/report.html").read_text())))
 
+    @pytest.mark.slow
     def test_grouping_hides_no_other_failure(self):
         self.sweep()
         results = self.read_json("out/results.json")
@@ -85,6 +88,7 @@ class Grouping(Case):
             ET.parse(self.folder / "r.xml").find(".//failure").text, f"^.*: {sentence}"
         )
 
+    @pytest.mark.slow
     def test_unreached_names_are_listed_on_request(self):
         self.assertNotIn("reached", self.run_scenario(faulty("mode: none")))
         out = self.run_scenario(faulty("mode: none"), "--seed", 1, "--coverage")
@@ -121,6 +125,7 @@ class Causes(Case):
         texts += [(self.folder / name).read_text() for name in ("r.xml", "r.md")]
         return [*texts, words(self.page((self.folder / "out/report.html").read_text()))]
 
+    @pytest.mark.slow
     def test_a_fault_that_shrinking_removes_is_not_the_cause(self):
         texts = self.reports(faulty("mode: fails, position: 200") + KILL, "10m")
         for text in texts:
@@ -136,6 +141,7 @@ class Causes(Case):
         self.assertIn("find out whether the failure depends on a fault", page)
         self.assertNotIn("Not the root cause", page)
 
+    @pytest.mark.slow
     def test_a_fault_that_is_needed_is_not_cleared(self):
         exporter = "exporters: [{id: mine, type: recorder}]\n"
         expect = "expect: [{that: duplicates.ratio, max: 0%}]\n"
@@ -171,6 +177,7 @@ class MissingRecords(Case):
         self.assertIn("mine never completed its export call", messages["export-at-least-once"])
         self.assertIn("its export call for record 50:", messages["plugin-hang"])
 
+    @pytest.mark.slow
     def test_a_record_that_is_acknowledged_after_its_call_failed_is_not_lost(self):
         self.write("late.py", ACKNOWLEDGES_IN_TIMER)
         command = json.dumps([sys.executable, "late.py"])
@@ -184,6 +191,3 @@ class MissingRecords(Case):
         messages = self.messages("mode: hangs, in: open")
         self.assertIn("has acknowledged nothing", messages["liveness"])
         self.assertNotRegex("\n".join(messages.values()), "-1|faults ended")
-
-
-main()

@@ -3,7 +3,8 @@
 import json
 import re
 
-from report_case import Case, main, words
+import pytest
+from report_case import Case, words
 
 LOAD = "workload: [{ process: one-task, rate: 2/s, until: 40s }]\n"
 KILL = "faults: [{ at: 20s, fault: broker.kill, target: { leaderOf: 1 }, for: 5s }]\n"
@@ -32,6 +33,7 @@ class Figures(Case):
                 committed |= dict.fromkeys(entries[done], float(at) - start)
         return committed, stored
 
+    @pytest.mark.slow
     def test_delays_and_duplicates(self):
         mine = exporter("bulk: { size: 70, delay: 2 }", "{ latency: { base: 200ms, jitter: 0s } }")
         said = self.run_scenario(LOAD + KILL + mine)
@@ -61,6 +63,7 @@ class Figures(Case):
         medians = sorted(one["median_ns"] for one in latencies)
         self.assertTrue(medians[0] <= total["latency"]["median_ns"] <= medians[-1])
 
+    @pytest.mark.slow
     def test_a_loss_and_its_last_moments(self):
         said = self.run_scenario(
             LOAD + KILL + exporter("mode: acks-early, bulk: { size: 5000, delay: 12 }"), code=1
@@ -75,9 +78,7 @@ class Figures(Case):
         steps = (
             f"wrote record {lost[0]:,}.*committed.*received the record.*acknowledged.*learned from"
         )
-        self.assertRegex(
-            text, rf"(?s){steps}.*0:20.000 \* Broker 0 was killed.*not delivered.* ! "
-        )
+        self.assertRegex(text, rf"(?s){steps}.*0:20.000 \* Broker 0 was killed.*not delivered.* ! ")
         self.assertLess(text.count("\n"), 60)
         commit = next(moment for moment in story["moments"] if "committed" in moment["text"])
         self.assertAlmostEqual(commit["at_ns"] / 1e9, committed[lost[0]], delta=1e-5)
@@ -105,6 +106,7 @@ class Figures(Case):
         page = words(self.page((out / "report.html").read_text()))
         self.assertRegex(page, "Exporter mine crashed.*This is new.*Broker 0 was killed")
 
+    @pytest.mark.slow
     def test_who_holds_the_log(self):
         two = "exporters: [{ id: a, type: recorder }, { id: b, type: recorder }]\n"
         for fault, holder in (
@@ -126,6 +128,7 @@ class Figures(Case):
         logs = self.read_json("out/results.json")["runs"][0]["retention"]
         return [(log["log_bytes"]["peak"], log["peak"].get("held_by")) for log in logs]
 
+    @pytest.mark.slow
     def test_an_exporter_that_changes_no_peak_holds_no_log(self):
         load = LOAD.replace("2/s, until: 40s", "5/s, until: 100s")
         for fault in (
@@ -138,6 +141,7 @@ class Figures(Case):
             self.assertEqual(peaks[0], self.peaks()[0])  # followers learn positions late
             self.assertEqual({holder for _, holder in peaks}, {None})
 
+    @pytest.mark.slow
     def test_outdated_positions_name_no_exporter(self):
         load = "cluster: { distributionInterval: 1h }\n" + LOAD.replace("40s", "100s")
         self.run_scenario(load + exporter(""))
@@ -153,6 +157,7 @@ class Figures(Case):
         self.run_scenario(LOAD.replace("40s", "150s") + exporter("") + faults)
         self.assertEqual({holder for _, holder in self.peaks()}, {"mine"})
 
+    @pytest.mark.slow
     def test_the_peak_is_that_of_the_segment_files(self):
         load = LOAD.replace("2/s, until: 40s", "20/s, until: 62s")
         self.run_scenario(f"cluster: {{ logSegmentSize: 64KiB }}\n{load}")
@@ -167,6 +172,7 @@ class Figures(Case):
         shown = re.search(r"The log grew to ([\d.]+).*Largest log([\d.]+)", page)
         self.assertEqual(shown[1], shown[2])
 
+    @pytest.mark.slow
     def test_causes_name_the_event_that_lost_the_position(self):
         load = LOAD.replace("40s", "60s")
         cut = "{ at: 45s, fault: cluster.powerLoss, for: 5s }"
@@ -179,6 +185,7 @@ class Figures(Case):
             self.assertEqual(set(causes[1]), {"failover", "power_loss"})
             self.assertEqual(causes[1]["failover"], causes[0]["failover"])
 
+    @pytest.mark.slow
     def test_used_bytes_show_in_large_segments(self):
         said = self.run_scenario(f"cluster: {{ preset: zeebe }}\n{LOAD}{exporter('')}")
         self.assertRegex(said, r"largest log: 256.0 MiB \(\d\d?\.\d MiB used")
@@ -218,6 +225,7 @@ class Figures(Case):
         page = self.waggle("report", "out", "--out", "-")
         self.assertIn("restore rejected at 0:10: no backup is complete", page)
 
+    @pytest.mark.slow
     def test_an_audit_of_what_a_run_exported_agrees_with_its_judges(self):
         self.run_scenario(
             f"cluster: {{ partitions: 2 }}\n{LOAD}{KILL}exporters: [{{ id: file, type: ndjson }}]\n"
@@ -226,6 +234,3 @@ class Figures(Case):
         said = self.waggle("audit", "--unfiltered", *self.folder.glob("out/**/partition-*.ndjson"))
         self.assertIn(f"\n{records['committed']:,} records: no defect found", said)
         self.assertIn(f"\n{records['duplicates']:,} records delivered again", said)
-
-
-main()

@@ -1,11 +1,12 @@
 """Real runs in which something fails to happen: an idle nemesis, a rejected restore."""
 
 import json
-import os
 
-from report_case import Case, main
+import pytest
+from report_case import Case
 
-os.environ.pop("WAGGLE_VERBOSE", None)  # the first screen must have them
+pytestmark = pytest.mark.usefixtures("only_the_summary")
+
 LOAD = """verify: brief
 workload: [{ process: one-task, rate: 1/s, until: 10s }]
 exporters: [{ id: a, type: recorder }]
@@ -172,7 +173,3 @@ class Warnings(Case):
         self.assertEqual(unmet["warnings"], 1)
         self.waggle("report", "out", "--out", "page.html")
         self.assertIn("FAILED", (self.folder / "page.html").read_text())
-
-
-if __name__ == "__main__":
-    main()

@@ -3,7 +3,8 @@
 import json
 import shutil
 
-from report_case import ROOT, Case, main, words
+import pytest
+from report_case import ROOT, Case, words
 
 DAY = 86400
 SINGLE = {"version": "8.9", "brokers": 1, "replicationFactor": 1}
@@ -76,6 +77,7 @@ class Growth(Case):
         self.assertIs(sinks["apps"]["task"]["keeps_up"], True)
         self.assertRegex(self.output, r"sink growth: es \S+ GiB per day .* GiB after 7 days\n")
 
+    @pytest.mark.slow
     def test_what_is_not_known_is_not_a_number(self):
         sinks = self.simulate(
             {"topic": ("recorder", {}, "topic"), "off": ("recorder", {}, "table")},
@@ -96,6 +98,7 @@ class Growth(Case):
         self.assertRegex(self.output, "apps at least .* outlasted the load.* steady size at least")
         self.assertIn("may not keep up: at least", self.waggle("report", "out", "--out", "-"))
 
+    @pytest.mark.slow
     def test_archived_instances_that_are_exported_again_count_once(self):
         apps = {"apps": ("camunda", {"history": {"waitPeriodBeforeArchiving": "1s"}})}
         calm = self.simulate(apps)["apps"]
@@ -118,6 +121,7 @@ class Growth(Case):
             del due[: min(batch, waiting)]
         return backlog, delay
 
+    @pytest.mark.slow
     def test_an_archiver_that_falls_behind(self):
         history = {"waitPeriodBeforeArchiving": "5s", "rolloverBatchSize": 2}
         history |= {"retention": {"enabled": True}}
@@ -240,6 +244,3 @@ class Growth(Case):
             )
             self.waggle("check", "s.yaml", codes=(code,))
             self.assertIn(message, self.stderr)
-
-
-main()

@@ -3,7 +3,8 @@
 import json
 import re
 
-from report_case import Case, main, words
+import pytest
+from report_case import Case, words
 
 SMALL = """verify: brief
 workload: [{ process: one-task, rate: 1/s, until: 40s }]
@@ -80,6 +81,7 @@ expect: [{ that: answer, step: 5, status: 404 }]
             self.assertEqual(list(self.issues(f"{steps}faults: [{fault}]\n")), [2])
             self.assertIn(f"(pauseExporting at 0:10) failed: a replica {reason}", self.output)
 
+    @pytest.mark.slow
     def test_steps_that_are_accepted_and_then_wait_for_a_broker(self):
         for action in ("disableExporter, exporter: b", 'upgrade, version: "8.9"', "purge"):
             steps = f"{VERSION}steps: [{{ at: 10s, do: {action} }}]\n"
@@ -148,6 +150,7 @@ faults: [{ at: 10m, fault: sink.down, for: 55m }]
         leader = [event["broker"] for event in events if event.get("role") == "leader"][-1]
         self.assertIn(f"At the end, broker {leader} led partition 1.", words(page))
 
+    @pytest.mark.slow
     def test_a_page_that_passed_begins_with_the_answer_and_the_limits(self):
         question = "question: How many duplicates, and how much disk?\n"
         expect = "expect: [{ that: figure, name: deliveredAgain, exporter: a, max: 5000 }]\n"
@@ -169,6 +172,3 @@ faults: [{ at: 10m, fault: sink.down, for: 55m }]
     def test_the_liveness_phase_is_drawn(self):
         self.run_scenario(f"{SMALL}{kill(2)}heal: coreFirst\n", "--seed", 1, *PAGE)
         self.assertRegex(words(self.page(self.text("page.html"))), "From 0:40 to .*Liveness phase")
-
-
-main()

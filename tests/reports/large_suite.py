@@ -3,8 +3,11 @@
 import json
 import resource
 
+import pytest
 from dumps import STREAMS, hit, lines
-from report_case import FULL, Case, cases, main, words
+from report_case import Case, words
+
+pytestmark = pytest.mark.slow
 
 MEMORY = 48 << 20
 TIMES = 200
@@ -53,6 +56,3 @@ class Large(Case):
             said = self.waggle("audit", "dump", preexec_fn=limit_memory)
             print(f"{name}: {size / 1e6:.0f} MB, {size / 1e6 / (cpu_seconds() - before):.0f} MB/s")
             self.assertIn(f"\n{TIMES * len(records):,} records: no defect found", said)
-
-
-main("" if FULL else cases.ONLY_FULL)

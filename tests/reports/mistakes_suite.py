@@ -2,7 +2,8 @@
 
 import json
 
-from report_case import Case, main, words
+import pytest
+from report_case import Case, words
 
 BACKUPS = {"version": "8.9", "partitions": 2, "backup": {"store": "simulated"}}
 
@@ -53,6 +54,7 @@ class Restores(Mistakes):
         step(40, "restoreBackup", backup=1, sinks="dump"),
     )
 
+    @pytest.mark.slow
     def test_records_between_a_dump_and_a_later_backup_are_lost(self):
         services = [{"id": "s", "type": "search"}]
         for kind in ("camunda", "elasticsearch"):
@@ -72,6 +74,7 @@ class Restores(Mistakes):
         after = {v["blame"] for v in run["violations"] if v["at_ns"] > 45e9}
         self.assertEqual(after, {"plugin"})
 
+    @pytest.mark.slow
     def test_a_dump_after_the_backup_holds_records_that_never_happened(self):
         steps = [step(10, "takeBackup", backup=1), step(25, "dumpSinks"), self.LATE_BACKUP[-1]]
         for kind in ("recorder", "camunda", "rdbms"):
@@ -79,6 +82,7 @@ class Restores(Mistakes):
             self.assertRegex(self.output, r"kept [\d,]+ records of the discarded log")
             self.assertEqual(run["figures"]["lost"] > 0, kind == "rdbms")
 
+    @pytest.mark.slow
     def test_a_database_that_is_ahead_drops_new_records(self):
         steps = [step(10, "takeBackup", backup=1), step(25, "restoreBackup", backup=1)]
         run = self.finding("sink-ahead-of-log", steps=steps, exporters=one("rdbms"))
@@ -105,6 +109,7 @@ class Restores(Mistakes):
 
 
 class Volumes(Mistakes):
+    @pytest.mark.slow
     def test_all_volumes_are_deleted(self):
         single = {"version": "8.9", "brokers": 1, "replicationFactor": 1}
         for kind, more in (
@@ -117,6 +122,7 @@ class Volumes(Mistakes):
             self.finding("all-replicas-deleted", **keys)
             self.assertEqual(" lacks " in self.output, kind == "rdbms")
 
+    @pytest.mark.slow
     def test_only_a_dump_from_before_the_mistake_removes_stale_records(self):
         restore = [
             step(40, "takeBackup", backup=1),
@@ -157,6 +163,7 @@ class Failback(Mistakes):
             "exporters": [{"id": name, "type": kind, "sink": {"service": name}} for name in "ab"],
         }
 
+    @pytest.mark.slow
     def test_missed_records_are_those_that_the_sink_lacks(self):
         compacting = {"version": "8.9", "logSegmentSize": "64KiB"}
         early_copy = {**self.COPY, "at": "20s"}
@@ -168,6 +175,7 @@ class Failback(Mistakes):
             self.assertIn(f"missed while disabled: a 0, b {missed:,}\n", self.output)
             self.assertIn(f"{missed:,} records missed", self.headline())
 
+    @pytest.mark.slow
     def test_a_copy_during_the_pause_completes_the_sink(self):
         expect = [{"that": "figure", "name": "missed", "max": 0}]
         for kind, service, measure in (
@@ -186,6 +194,7 @@ class Failback(Mistakes):
                 self.assertEqual(sizes[0], sizes[1])
         self.waggle("replay", "out/scenarios/s.yaml", "--seed", 1)
 
+    @pytest.mark.slow
     def test_a_copy_in_the_wrong_direction(self):
         steps = [*self.WITHOUT_COPY, step(36, "copySink", exporter="a", source="b")]
         self.finding("sink-overwritten", steps=steps, **self.regions("camunda", "search"))
@@ -207,6 +216,3 @@ class Failback(Mistakes):
         ):
             self.play(code=2, **{**keys, "steps": [self.COPY], **change})
             self.assertRegex(self.stderr, rf"s.yaml:\d+.*{message}")
-
-
-main()

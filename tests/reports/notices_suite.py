@@ -7,7 +7,6 @@ import csv
 import html
 import io
 import json
-import os
 import re
 import shutil
 import subprocess
@@ -15,10 +14,13 @@ import tempfile
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from report_case import WAGGLE, Case, main
+import built
+import pytest
+from report_case import WAGGLE, Case
 
-os.environ.pop("WAGGLE_VERBOSE", None)  # the first screen must have them
-SEARCH = os.environ["SUMMARISE_SEARCH"]
+pytestmark = pytest.mark.usefixtures("only_the_summary")
+
+SEARCH = str(built.file("tests/reports/summarise_search"))
 SCENARIO = """apiVersion: waggle/v1alpha1
 name: s
 verify: brief
@@ -307,7 +309,3 @@ class Matrix(Case):
                 self.assertRegex(headline_of(text), example.headline)
 
         self.for_each_kind(check)
-
-
-if __name__ == "__main__":
-    main()

@@ -11,7 +11,11 @@ import subprocess
 import time
 from xml.etree import ElementTree
 
-from report_case import FIRST_SEED, FULL, RENDER, STORED, WAGGLE, Case, main, words
+import cases
+import pytest
+from report_case import FIRST_SEED, RENDER, STORED, WAGGLE, Case, words
+
+pytestmark = pytest.mark.sanitized
 
 RESULTS = json.loads((STORED / "results.json").read_text())
 RUN = next(run for run in RESULTS["runs"] if run["seed"] == FIRST_SEED)
@@ -132,7 +136,7 @@ class Pages(Case):
     def test_damaged_files(self):
         story = json.loads((STORED / FOLDER / "story.json").read_text())
         lines = (STORED / FOLDER / "timeline.ndjson").read_text().splitlines()
-        for number in range(80 if FULL else 8):
+        for number in range(80 if cases.CAMPAIGN else 8):
             rng = random.Random(number)
             self.write(f"r/{FOLDER}/story.json", json.dumps(damage(story, rng)))
             events = [json.dumps(damage(json.loads(line), rng) or {}) for line in lines]
@@ -206,6 +210,3 @@ class Pages(Case):
             self.waggle("report", *args, codes=(code,))
             self.assertIn(said, self.stderr)
         self.assertIn("Not tested", words(self.page(self.report(self.results("empty", [])))))
-
-
-main()

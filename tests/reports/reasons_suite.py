@@ -5,7 +5,8 @@ import re
 import unittest
 from pathlib import Path
 
-from report_case import RENDER, ROOT, STORED, Case, main
+import pytest
+from report_case import RENDER, ROOT, STORED, Case
 
 DECIDE = Path(RENDER).with_name("print_decisions")
 FIELDS = ("reason", "position", "index", "record_type", "line", "location", "count")
@@ -54,6 +55,7 @@ class Reasons(Case):
     def decide(self, results):
         return json.loads(self.call(DECIDE, self.write("r.json", json.dumps(results))))
 
+    @pytest.mark.slow
     def test_runs_set_the_fields(self):
         results = self.fresh()
         first = {run["scenario"]: run["violations"][0] for run in results["runs"]}
@@ -70,6 +72,7 @@ class Reasons(Case):
         for violation in each_violation(results):
             self.assertRegex(violation["reason"], KEBAB)
 
+    @pytest.mark.slow
     def test_failures_are_grouped_by_reason(self):
         decisions = self.decide(self.fresh())
         self.assertEqual(decisions["rejects-150"]["group"], ["rejects-150", "rejects-160"])
@@ -132,6 +135,3 @@ class Sources(unittest.TestCase):
             for reason in reasons:
                 self.assertRegex(reason, KEBAB, path)
         self.assertGreater(found, 100)
-
-
-main()

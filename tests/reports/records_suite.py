@@ -11,7 +11,9 @@ import threading
 from collections import Counter
 from xml.etree import ElementTree
 
-from report_case import FULL, HERE, ROOT, STORED, Case, main, words
+import cases
+import pytest
+from report_case import HERE, ROOT, STORED, Case, words
 
 LABELS = ("delivered again", "stored twice", "skipped", "lost")
 KEYS = tuple(label.replace(" ", "_") for label in LABELS)
@@ -170,15 +172,17 @@ class Records(Case):
             self.assertRegex(self.headline(), f" {wanted[3]:,} records? (was |were )?lost")
         return wanted
 
+    @pytest.mark.slow
     def test_drawn_exporters(self):
         seen = set()
-        for seed in range(1, len(SINKS) * (12 if FULL else 1) + 1):
+        for seed in range(1, len(SINKS) * (12 if cases.CAMPAIGN else 1) + 1):
             with self.subTest(seed=seed, sink=SINKS[seed % len(SINKS)]):
                 shutil.rmtree(self.folder / "out", ignore_errors=True)
                 figures = self.check_drawn(SINKS[seed % len(SINKS)], seed)
                 seen |= {(label, bool(n)) for label, n in zip(LABELS, figures, strict=True)}
         self.assertEqual(len(seen), 2 * len(LABELS), "each figure was 0 once, and once above it")
 
+    @pytest.mark.slow
     def test_sweeps_shards_and_diffs_agree(self):
         keys = scenario("contents", "1s201", faults=[KILL])
         terminal = self.play(keys, "--seeds", 3, "--out", "all")
@@ -196,6 +200,7 @@ class Records(Case):
         for label, before in zip(LABELS[2:], in_json(runs[0])[2:], strict=True):
             self.assertIn(f"  {label}: {before} -> 0\n", changes)
 
+    @pytest.mark.slow
     def test_an_expectation_about_an_unknown_figure_fails(self):
         expect = [{"that": "records", "figure": "lost", "max": 0}]
         self.play(scenario("contents", "1", expect=expect), codes=(0,))
@@ -224,6 +229,7 @@ class Records(Case):
         self.assert_every_format(said, figures)
         self.assertIn("the number of lost records is unknown", self.headline())
 
+    @pytest.mark.slow
     def test_a_crashed_or_stopped_run_has_no_figures(self):
         mine = {"id": "mine", "type": "faulty", "args": {"mode": "crashes", "position": 50}}
         said = self.play({"workload": LOAD, "exporters": [mine]}, codes=(1,))
@@ -242,6 +248,7 @@ class Records(Case):
         stopped = self.waggle("replay", "s.yaml", "--seed", 1, "--until", "record:50")
         self.assertEqual(in_lines(stopped), [None] * 4)
 
+    @pytest.mark.slow
     def test_reused_positions_in_external_storage(self):
         steps = [
             {"at": "2s", "do": "takeBackup", "backup": 1},
@@ -258,6 +265,7 @@ class Records(Case):
             self.assertEqual(in_json(row), [again, again if way == "file" else 0, 0, lost])
             self.assertEqual("nothing else lost" in self.headline(), lost == 0)
 
+    @pytest.mark.slow
     def test_alerts_that_never_came_are_lost(self):
         shutil.copy(ROOT / "scenarios/services/webhook-once.yaml", self.folder)
         reporters = ("--reporter", "html=r.html", "--reporter", "md=r.md")
@@ -271,6 +279,7 @@ class Records(Case):
             for headline in (self.headline(), self.text("r.md").splitlines()[0]):
                 self.assertRegex(headline, rf"(?i)passed.* {worst} records (were )?lost")
 
+    @pytest.mark.slow
     def test_what_a_service_drops_or_gets_twice(self):
         for name, figure, key in (
             ("ring-buffer", "lost", "lost"),
@@ -303,6 +312,7 @@ class Records(Case):
         said = self.play(keys | {"expect": [bound]}, codes=(1,))
         self.assertIn(f"{row['per_record']} per record; `per: delivery` gives {row['ratio']}", said)
 
+    @pytest.mark.slow
     def test_checks_that_were_not_made_qualify_a_pass(self):
         self.play(scenario("default", "1"), codes=(0,))
         results = self.read_json("r.json")
@@ -318,6 +328,7 @@ class Records(Case):
             line = f"record-sequence for exporter mine, {3 * seeds} times in {seeds} run"
             self.assertIn(line, words(self.page(self.text("r.html"))))
 
+    @pytest.mark.slow
     def test_excused_failures_are_counted_and_leave_the_headline(self):
         self.play(scenario("default", "1"), codes=(0,))
         results = self.read_json("r.json")
@@ -405,6 +416,3 @@ class Records(Case):
             row["figures"] = dict.fromkeys(KEYS, 0) | {"delivered_again": row["count"]}
         self.write("new/results.json", json.dumps(results | {"runs": [newer]}))
         self.assertNotIn("->", self.waggle("diff", "old", "new"))
-
-
-main()

@@ -1,4 +1,4 @@
-"""What the suites about reports share. usage: SUITE WAGGLE RENDER_RESULTS [TEST...]
+"""What the suites about reports share.
 
 WAGGLE_UPDATE=1 writes golden files anew: read the diff."""
 
@@ -6,21 +6,18 @@ import json
 import os
 import re
 import subprocess
-import sys
 import tempfile
 import unittest
 from pathlib import Path
 
+import built
+import cases
 import html5lib  # type: ignore
-
-sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
-import cases  # type: ignore
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 DATA = cases.DATA
-WAGGLE, RENDER = (os.path.abspath(path) for path in sys.argv[1:3])
-FULL = bool(os.environ.get("WAGGLE_TEST_FULL"))
+WAGGLE, RENDER = str(built.WAGGLE), str(built.file("tests/reports/render_results"))
 STORED = HERE / "stored"  # a sweep of search-exporter.yaml, with the folder of its first seed
 FIRST_SEED = 2179308137307410
 
@@ -77,7 +74,3 @@ class Case(unittest.TestCase):
         if os.environ.get("WAGGLE_UPDATE"):
             (HERE / "golden" / name).write_text(text)
         self.assertEqual(text.splitlines(), (HERE / "golden" / name).read_text().splitlines())
-
-
-def main(skipped=""):
-    cases.main(sys.argv[3:], skipped)

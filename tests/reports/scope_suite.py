@@ -3,7 +3,8 @@
 import json
 import re
 
-from report_case import ROOT, Case, main
+import pytest
+from report_case import ROOT, Case
 
 ZEROS = {"number": "0", "duration": "0s", "size": "0B", "percentage": "0%"}
 # The first four count what a sink holds at the end of the run.
@@ -88,6 +89,7 @@ class Scope(Case):
         values = {(v["name"], v["exporter"], v["line"]): v["value"] for v in run["limits"]}
         return run, {key: value for key, value in values.items() if key[0] not in OF_THE_END}
 
+    @pytest.mark.slow
     def test_no_figure_or_limit_depends_on_verify(self):
         seen = set()
         for name, text in SCENARIOS.items():
@@ -118,6 +120,3 @@ class Scope(Case):
     def test_the_liveness_phase_is_a_stated_exception(self):
         self.play(load() + RECORDER + "heal: coreFirst\nverify: brief\n", codes=(0,))
         self.assertRegex(self.output, "caveat +with `heal: coreFirst`, figures include")
-
-
-main()

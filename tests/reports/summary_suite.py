@@ -8,12 +8,14 @@ import shlex
 import subprocess
 from xml.etree import ElementTree
 
-from report_case import RENDER, STORED, WAGGLE, Case, main
+import pytest
+from report_case import RENDER, STORED, WAGGLE, Case
 
 # isort: split
-from screens import FAILURE, PASS, REPLAY, screen_lines  # type: ignore
+from screens import FAILURE, PASS, REPLAY, screen_lines
 
-os.environ["WAGGLE_VERBOSE"] = "0"
+pytestmark = pytest.mark.usefixtures("only_the_summary")
+
 LOAD = "workload: [{process: one-task, rate: 1/s, until: 12s}]\nverify: brief\n"
 KILL = "faults: [{at: 8s, fault: broker.kill, target: {leaderOf: 1}, for: 5s}]\n"
 GOOD = LOAD + "exporters: [{id: es, type: recorder}]\n" + KILL
@@ -129,6 +131,7 @@ class Summary(Case):
         text = self.fits(self.run_scenario(tolerated_loss()), PASS)
         self.assertRegex(text, "1 record lost.* its scenario tolerates the loss: a known bug")
 
+    @pytest.mark.slow
     def test_a_swarm_explains_a_tolerated_loss_and_names_its_seed(self):
         self.write("s.yaml", f"apiVersion: waggle/v1alpha1\nname: s\n{tolerated_loss()}")
         # Some drawn runs have more violations than a scenario may tolerate.
@@ -188,6 +191,7 @@ class Summary(Case):
         self.assertIn("cannot write r.json", self.stderr)
         self.assertEqual([*self.folder.glob("r.json"), *self.folder.glob("all/*.part")], [])
 
+    @pytest.mark.slow
     def test_shrinking_adds_no_lines_of_progress(self):
         self.write("s.yaml", f"apiVersion: waggle/v1alpha1\nname: s\n{LOSSY}")
         line = f"{shlex.quote(WAGGLE)} run s.yaml --seed 1 2>&1"
@@ -245,6 +249,3 @@ class Summary(Case):
     def test_details_come_before_the_summary_on_request(self):
         out = self.run_scenario(GOOD, *SEEDS, "--verbose")
         self.assertRegex(out, r"(?s)^scenario .*sums over 3 runs.*\nPASSED .*\n3 passed, ")
-
-
-main()

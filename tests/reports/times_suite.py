@@ -4,7 +4,8 @@ the event trace and the timeline."""
 import json
 import re
 
-from report_case import Case, main
+import pytest
+from report_case import Case
 
 S = 10**9
 RECORDER = "verify: brief\nexporters: [{ id: a, type: recorder }]\n"
@@ -95,6 +96,7 @@ steps:
         self.assertAlmostEqual(restore["duration_ns"], max(starts) - 50 * S, delta=S)
         self.assertRegex(self.output, r"duration upgrade \(step 1\) took .* real brokers need to")
 
+    @pytest.mark.slow
     def test_a_change_has_its_leaders_and_a_caveat(self):
         kill = "{ at: 30s, fault: broker.kill, target: { broker: 3 }, for: 15s }"
         run = self.play(LOAD + GROW % "" + f"faults: [{kill}]")
@@ -109,6 +111,7 @@ steps:
         self.assertIn(" ".join(map(str, rebalance["leaders"])) + " after step 2", self.output)
         self.assertRegex(self.output, r"to 6 brokers took \d+ s \(real scaling takes 2 to 50")
 
+    @pytest.mark.slow
     def test_a_pasted_path_is_the_same_request(self):
         expected = self.play(LOAD + GROW % "")["hash"]
         for prefix in ("/actuator", "http://localhost:9600/orchestration/actuator"):
@@ -136,6 +139,3 @@ workload: [{{ process: one-task, rate: 1/s, until: 5s }}]
 services: [{{ id: db, type: database, latency: {latency} }}]
 exporters: [{{ id: a, type: rdbms, sink: {{ service: db }} }}]""")
             self.assertEqual("caveat a exports too fast" in self.output, is_remote)
-
-
-main()

@@ -8,12 +8,15 @@ import json
 import random
 import re
 import sys
-import unittest
 
+import cases
+import pytest
 from dumps import STREAMS, address, hit, lines, record, search, zdb
-from report_case import DATA, FULL, Case, cases, main
+from report_case import DATA, Case
 
-SEEDS = range(40 if FULL else 3)
+pytestmark = pytest.mark.slow
+
+SEEDS = range(40 if cases.CAMPAIGN else 3)
 CLEAN = [record(position) for position in range(1, 31)]
 SQL_COLUMNS = ["id", "partition_id", "position", "record_key", "value_type", "intent", "value"]
 ACKNOWLEDGES_ALL = """import json, shutil, sys
@@ -334,7 +337,6 @@ class ToolDumps(Case):
             self.waggle("record", "encode", input=write(CLEAN).encode(), codes=(2,))
             self.assertIn("only some fields", self.stderr)
 
-    @unittest.skipUnless(FULL, cases.ONLY_FULL)
     def test_a_history_can_have_any_format_with_whole_records(self):
         def imported(text, code=0):
             words = ["--history", self.write("dump", text), "--only", "history", "--out", "out"]
@@ -410,6 +412,3 @@ class ToolDumps(Case):
         ):
             self.assertEqual(self.audit(*(folder / name for name in names)), wanted, names)
             self.assertEqual(self.report["records"], 6)
-
-
-main()

@@ -4,8 +4,9 @@ import json
 import re
 from collections import Counter, defaultdict
 
+import pytest
 from capacity_case import WAIT
-from report_case import STORED, Case, main, words
+from report_case import STORED, Case, words
 
 FULL_DISK = """cluster:
   { partitions: 2, logSegmentSize: 64KiB, disk: { size: 3MiB }, exportRate: 150/s }
@@ -90,6 +91,7 @@ class Usage(Case):
     def trace(self):
         return Trace(self.waggle("replay", "s.yaml", "--seed", 1, "--trace"))
 
+    @pytest.mark.slow
     def test_full_disks_against_the_trace(self):
         said, usage = self.run_once(FULL_DISK)
         trace = self.trace()
@@ -143,6 +145,7 @@ class Usage(Case):
         self.assertEqual(sum(event["count"] for event in events["requests.rejected"]), rejected)
         self.assertEqual(events["exporter.caughtUp"][0]["catch_up_ns"], seconds * 10**9)
 
+    @pytest.mark.slow
     def test_routine_snapshots_do_not_displace_a_full_disk(self):
         _, usage = self.run_once(
             "cluster: { brokers: 1, replicationFactor: 1, partitions: 12, snapshotPeriod: 1m,\n"
@@ -213,6 +216,7 @@ class Usage(Case):
         self.assertIn("catch-up: mine had not caught up when the run ended at 0:50", said)
         self.assertNotIn("optimistic", said)
 
+    @pytest.mark.slow
     def test_several_seeds(self):
         said = self.run_scenario(FULL_DISK, "--seeds", 3, "--out", "out")
         results = self.read_json("out/results.json")
@@ -233,6 +237,3 @@ class Usage(Case):
         self.assertNotIn('"usage"', (STORED / "results.json").read_text())
         page = words(self.page(self.waggle("report", STORED, "--out", "-")))
         self.assertNotIn("Brokers used", page)
-
-
-main()

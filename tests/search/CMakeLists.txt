@@ -8,10 +8,3 @@ wg_test(search_paging SOURCES test_paging.c DEPS search_small_world)
 wg_test(search_summaries SOURCES test_summaries.c DEPS search_small_world)
 wg_test(search_exporters SOURCES test_exporters.c DEPS search_small_world)
 wg_test(search_value_types SOURCES every_value_type.c ../lib/test_env.c DEPS search_small_world)
-
-wg_suite(search_suite search_suite.py ${waggle} ${PROJECT_SOURCE_DIR} PART services
-         SAMPLE extended Search.test_retention_is_no_loss)
-wg_suite(paged_history paged_history_suite.py ${waggle} PART services)
-if(MICROHTTPD_FOUND)
-  wg_suite(search_clients ../programs/search_clients_suite.py ${waggle} PART services ONLY full)
-endif()

@@ -1,19 +1,15 @@
-#!/usr/bin/env python3
-"""Results do not depend on whether the checkers' history and search documents are paged out.
-
-usage: paged_history_suite.py WAGGLE [TEST...]"""
+"""Results do not depend on whether the checkers' history and search documents are paged out."""
 
 import json
 import subprocess
-import sys
 import tempfile
 import unittest
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
-import cases  # type: ignore
+import built
+import pytest
 
-WAGGLE = str(Path(sys.argv[1]).resolve())
+WAGGLE = str(built.WAGGLE)
 SCENARIOS = Path(__file__).resolve().parents[2] / "scenarios"
 
 
@@ -46,9 +42,11 @@ class PagedHistory(unittest.TestCase):
         self.assertEqual(paged, in_memory)
         return {violation["invariant"] for violation in paged["violations"]}
 
+    @pytest.mark.slow
     def test_disk_faults(self):
         self.assertEqual(self.finds(shipped("power-loss-during-snapshot")), set())
 
+    @pytest.mark.slow
     def test_restores(self):
         self.assertEqual(self.finds(shipped("nemesis-restore")), set())
 
@@ -57,27 +55,28 @@ class PagedHistory(unittest.TestCase):
         text = text.replace("snapshotChunkSize: 16KiB", "snapshotChunkSize: 1KiB")
         self.assertEqual(self.finds(text, baseline="off"), set())
 
+    @pytest.mark.slow
     def test_search_faults(self):
         self.assertEqual(self.finds(shipped("search/nemesis-search")), set())
 
+    @pytest.mark.slow
     def test_restored_search_engine(self):
         self.assertEqual(self.finds(shipped("search/nemesis-search-restore")), set())
 
+    @pytest.mark.slow
     def test_a_lost_record_is_found(self):
         self.assertIn("export-at-least-once", self.finds(shipped("gallery/loses")))
 
     def test_changed_content_is_found(self):
         self.assertIn("export-committed", self.finds(shipped("gallery/changes-content")))
 
+    @pytest.mark.slow
     def test_lost_documents_are_found(self):
         self.assertIn("sink-loss", self.finds(shipped("search/search-engine-from-an-old-copy")))
 
     def test_a_repeated_sequence_is_found(self):
         self.assertIn("record-sequence", self.finds(shipped("search/sequence-used-twice")))
 
+    @pytest.mark.slow
     def test_a_wrong_document_is_found(self):
         self.assertIn("operator-view", self.finds(shipped("search/process-reappears")))
-
-
-if __name__ == "__main__":
-    cases.main(sys.argv[2:])

@@ -1,21 +1,17 @@
-#!/usr/bin/env python3
 """Whole runs with the simulated search engine: what judges say of each defect, and that they are
-silent without it.
-
-usage: search_suite.py WAGGLE SOURCE_DIR [TEST...]"""
+silent without it."""
 
 import json
 import re
 import subprocess
-import sys
 import tempfile
 import unittest
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
-import cases  # type: ignore
+import built
+import pytest
 
-WAGGLE, SOURCE = sys.argv[1], Path(sys.argv[2])
+WAGGLE, SOURCE = str(built.WAGGLE), built.ROOT
 LOAD = {"process": "one-task", "rate": "2/s", "until": "20s", "trickle": "4s"}
 STALE_MARK = "operator-view plugin: .*incident is true, but false"
 KILL = {"at": "12s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"}
@@ -120,11 +116,13 @@ class Search(unittest.TestCase):
             for key in ("memoryLimit", "optimizeModeEnabled"):
                 self.assertEqual(copy.count(key), 2, copy)
 
+    @pytest.mark.slow
     def test_both_exporters_store_the_records_of_later_versions(self):
         for version in ("8.8", "8.10"):
             for kind in ("elasticsearch", "camunda"):
                 self.clean(scenario(kind, cluster={"version": version}, faults=[KILL]))
 
+    @pytest.mark.slow
     def test_arguments_that_are_not_simulated(self):
         newest = {"cluster": {"version": "8.10"}}
         for kind, args, keys, code, said in (
@@ -143,13 +141,16 @@ class Search(unittest.TestCase):
             self.assertEqual(done.returncode, code, done.stderr)
             self.assertRegex(done.stderr, said)
 
+    @pytest.mark.slow
     def test_process_reappears(self):
         pattern = r"operator-view plugin: .* partition (\d), .* partition (?!\1)"
         self.quirk_shows(shipped("process-reappears"), pattern)
 
+    @pytest.mark.slow
     def test_sequence_used_twice(self):
         self.quirk_shows(shipped("sequence-used-twice"), "record-sequence plugin: .* skip it")
 
+    @pytest.mark.slow
     def test_bulk_too_large(self):
         services = [{"id": "es", "type": "search", "maxRequestSize": "4KiB"}]
         for kind in "elasticsearch", "camunda":
@@ -157,13 +158,16 @@ class Search(unittest.TestCase):
             counters = self.quirk_shows(text, "liveness .*413")
             self.assertGreater(counters["metric.mine.splitBulks"], 0)
 
+    @pytest.mark.slow
     def test_reads_that_miss_late_writes(self):
         self.quirk_shows(with_incidents("reads-without-refresh"), STALE_MARK)
 
+    @pytest.mark.slow
     def test_incident_updates_that_see_ten_hits(self):
         counters = self.quirk_shows(with_incidents("default-search-size"), STALE_MARK)
         self.assertGreater(counters["metric.mine.incidentUpdates"], 10)
 
+    @pytest.mark.slow
     def test_index_prefix(self):
         args = {"index": {"prefix": "ours"}}
         self.finds(
@@ -189,6 +193,7 @@ class Search(unittest.TestCase):
             checks = {entry["check"] for entry in result.get("excused", [])}
             self.assertEqual("search-layout" in checks, is_excused)
 
+    @pytest.mark.slow
     def test_its_checkers_count_as_reached_only_where_they_ran(self):
         checkers = {"operator-view", "record-sequence", "search-layout"}
         for text, wanted in (
@@ -222,6 +227,7 @@ class Search(unittest.TestCase):
             self.assertGreater(result["counters"]["metric.mine.failedOpens"], 1)
             self.assertIn("exporter-upgrade", json.dumps(result["not_checked"]))
 
+    @pytest.mark.slow
     def test_a_full_disk_is_not_blamed_on_the_exporter(self):
         for kind in ("elasticsearch", "camunda"):
             services = [{"id": "es", "type": "search", "diskSize": "100KiB"}]
@@ -235,6 +241,7 @@ class Search(unittest.TestCase):
         counters = self.clean(shipped("search-engine-not-ready"))
         self.assertGreater(counters["metric.webapps.failedOpens"], 1)
 
+    @pytest.mark.slow
     def test_retention_is_no_loss(self):
         retention = {"retention": {"enabled": True, "minimumAge": "90s"}}
         history = {"waitPeriodBeforeArchiving": "5s", "rolloverInterval": "1m", **retention}
@@ -242,6 +249,7 @@ class Search(unittest.TestCase):
             counters = self.clean(scenario(kind, args, duration="4m"))
             self.assertGreater(counters["service.es.expiredIndices"], 0)
 
+    @pytest.mark.slow
     def test_retention_hides_no_damage(self):
         args = {"retention": {"enabled": True, "minimumAge": "90s"}, "bulk": {"size": 5}}
         faults = [{"at": "11s", "fault": "service.rollover"}, KILL]
@@ -250,6 +258,7 @@ class Search(unittest.TestCase):
         faults = [{"at": "2s", "fault": "service.busy", "probability": "20%", "for": "18s"}]
         self.finds(scenario("elasticsearch", args, faults=faults), "record-sequence plugin")
 
+    @pytest.mark.slow
     def test_restart_forgets(self):
         faults = [{"at": "15s", "fault": "service.restart", "for": "2s"}]
         services = [{"id": "es", "type": "search", "syncEvery": "1m"}]
@@ -257,17 +266,20 @@ class Search(unittest.TestCase):
             self.clean(scenario(kind, faults=faults))
             self.finds(scenario(kind, faults=faults, services=services), "sink-loss sink")
 
+    @pytest.mark.slow
     def test_index_deleted_while_needed(self):
         faults = [{"at": "15s", "fault": "service.expire"}]
         self.finds(scenario("elasticsearch", faults=faults), "sink-loss sink")
         self.finds(scenario("camunda", faults=faults), "operator-view sink: .* is missing from")
 
+    @pytest.mark.slow
     def test_records_that_come_again(self):
         counters = self.clean(scenario("elasticsearch", faults=[KILL]))
         self.assertGreater(counters["service.es.overwrittenEqual"], 0)
         faults = [{"at": "11s", "fault": "service.rollover"}, KILL]
         self.finds(scenario("elasticsearch", faults=faults), "sink-duplicates")
 
+    @pytest.mark.slow
     def test_a_restored_search_engine_is_compared_with_the_log(self):
         def restored(sinks, kind="camunda", args=None, faults=()):
             steps = [
@@ -290,6 +302,7 @@ class Search(unittest.TestCase):
         for sinks in "dump", "keep":
             self.finds(restored(sinks, "elasticsearch", args, [errors]), "record-sequence plugin")
 
+    @pytest.mark.slow
     def test_export_grows_with_partitions(self):
         one = exported_per_second(1)
         for partitions in 3, 6:
@@ -325,7 +338,3 @@ def exported_per_second(partitions):
     before = {partition: int(position) for at, partition, position in acks if float(at) < start}
     after = {partition: int(position) for at, partition, position in acks if float(at) < start + 6}
     return (sum(after.values()) - sum(before.values())) / 6
-
-
-if __name__ == "__main__":
-    cases.main(sys.argv[3:])

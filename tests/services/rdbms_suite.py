@@ -1,18 +1,15 @@
-"""The rdbms exporter, history cleanup and restores from a range of backups.
-
-usage: rdbms_suite.py WAGGLE [GROUP...]"""
+"""The rdbms exporter, history cleanup and restores from a range of backups."""
 
 import json
 import subprocess
-import sys
 import tempfile
 import unittest
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
-import cases  # type: ignore
+import built
+import pytest
 
-WAGGLE = str(Path(sys.argv[1]).resolve())
+WAGGLE = str(built.WAGGLE)
 SMALL = {"brokers": 1, "partitions": 1, "replicationFactor": 1, "logSegmentSize": "64KiB"}
 CONTINUOUS = {"backup": {"store": "simulated", "continuous": True, "every": "10s"}}
 POLLED = {"asyncReplication": {"enabled": True}}
@@ -86,6 +83,7 @@ class Flushes(unittest.TestCase):
         longer = passes({"flushInterval": "2s"}, workload=load("10/s", "40s"))
         self.assertAlmostEqual(figure(longer, "commits") - figure(run, "commits"), 10, delta=1)
 
+    @pytest.mark.slow
     def test_the_memory_limits_a_transaction(self):
         args = {"flushInterval": "4m", "queueSize": 100000}
         large = {"workload": load(variables="64KiB"), "cluster": {"logSegmentSize": "1MiB"}}
@@ -106,13 +104,16 @@ class Replicas(unittest.TestCase):
         run = play(args, version, lag="20s", faults=faults, steps=steps, workload=load("8/s"))
         return violations(run)
 
+    @pytest.mark.slow
     def test_waiting_for_replicas_prevents_a_loss(self):
         for args, version in (POLLED, "8.9"), (POLLED, "8.10"), (delayed("21s"), "8.9"):
             self.assertEqual(self.fail_over(args, version), set())
 
+    @pytest.mark.slow
     def test_a_short_delay_does_not(self):
         self.assertEqual(self.fail_over(delayed("2s"), "8.10"), {("sink-loss", "sink")})
 
+    @pytest.mark.slow
     def test_a_replay_needs_the_log(self):
         for version in "8.9", "8.10":
             self.assertEqual(self.fail_over({}, version, compacts=False), set())
@@ -138,6 +139,7 @@ class Cleanup(unittest.TestCase):
             burst = {"process": "one-task", "burst": {"size": 2, "every": "10s"}, "until": "250s"}
             self.assertEqual(figure(passes(args, workload=[burst]), "cleanups"), cleanups)
 
+    @pytest.mark.slow
     def test_instances_stay_while_a_table_reaches_its_limit(self):
         """Ten instances have 30 elements, 20 sequence flows and 10 jobs."""
         for rows, deleted in ((15, 15 + 15 + 10), (30, 60), (31, 70)):
@@ -162,6 +164,7 @@ class Cleanup(unittest.TestCase):
             figure(late, "deletedRows"), rows * late["counters"]["client.instancesCreated"]
         )
 
+    @pytest.mark.slow
     def test_the_verdict_says_where_the_sources_disagree(self):
         for history, words in (
             ({}, r"may not keep up: .* 8.33/s by Camunda's documentation, but 200/s by"),
@@ -201,12 +204,14 @@ class Ranges(unittest.TestCase):
         self.says("from backups 2 to 5")
         self.says("from backups 3 to 5", dump=35)
 
+    @pytest.mark.slow
     def test_times_choose_the_range(self):
         self.says("from backups 2 to 3", to="34s")
         self.says("from backups 2 to 4", to="36s")
         self.says("from backups 1 to 4", to="40s", **{"from": "15s"})
         self.says("from backups 1 to 5", exporter="recorder", **{"from": "15s"})
 
+    @pytest.mark.slow
     def test_a_restore_to_another_time_than_requested_is_reported(self):
         for to, words in (
             ("34s", r"0:34 is backup 3, .* (4|3\.9).* s earlier"),
@@ -222,6 +227,7 @@ class Ranges(unittest.TestCase):
         self.assertEqual(issue["outcome"], "approximated")
         self.assertRegex(issue["message"], "also delayed by")
 
+    @pytest.mark.slow
     def test_rejections(self):
         self.says("is ahead of backup 2", to="21s")
         self.says("is ahead of backup 5", sinks="keep")
@@ -264,7 +270,3 @@ class Mistakes(unittest.TestCase):
             self.rejected(words, cluster=CONTINUOUS, steps=[wrong])
         plain = {"backup": {"store": "simulated"}}
         self.rejected("continuous", cluster=plain, steps=[step(9, "restoreBackup", to="5s")])
-
-
-if __name__ == "__main__":
-    cases.main(sys.argv[2:])

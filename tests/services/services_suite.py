@@ -1,6 +1,4 @@
-"""HTTP exchanges, simulated services, real sinks and the webhook, through the command.
-
-usage: services_suite.py WAGGLE POSTER_LIBRARY [GROUP...]"""
+"""HTTP exchanges, simulated services, real sinks and the webhook, through the command."""
 
 import base64
 import http.server
@@ -15,10 +13,13 @@ import threading
 import unittest
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
-import cases  # type: ignore
+import built
+import cases
+import pytest
 
-WAGGLE, POSTER = (str(Path(path).resolve()) for path in sys.argv[1:3])
+pytestmark = pytest.mark.sanitized
+
+WAGGLE, POSTER = str(built.WAGGLE), str(built.file("tests/services/libservices_poster.so"))
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 REPORTS = cases.OWN_DATA / "reported-exporters"
@@ -167,6 +168,7 @@ class Receiver(http.server.HTTPServer):
 
 
 class Exchanges(Case):
+    @pytest.mark.slow
     def test_a_request_outlives_the_broker_that_sent_it(self):
         for event, exporter in (
             ("http.sent", poster()),
@@ -183,6 +185,7 @@ class Exchanges(Case):
                     counters["reached.http.answered"], counters["reached.http.served"] - 1
                 )
 
+    @pytest.mark.slow
     def test_the_moment_of_a_fault_decides_about_the_duplicate(self):
         cut = {"between": [[0], ["clients"]]}
         for fault, twice in (
@@ -198,6 +201,7 @@ class Exchanges(Case):
                 self.assertEqual(figure(run, "failedRequests"), 1)
                 self.assertEqual(figure(run, "storedTwice"), twice)
 
+    @pytest.mark.slow
     def test_calls_of_several_partitions_wait_side_by_side(self):
         for isolate in ("none", "process"):
             run = self.passes(
@@ -216,6 +220,7 @@ class Services(Case):
         run = self.play(poster(habit="careless"), after("http.sent", "service.error", nth=3))
         self.violates(run, "ack-soundness", "plugin", "not durable in its sink")
 
+    @pytest.mark.slow
     def test_a_full_service_excuses_waiting_but_not_a_loss(self):
         full = {"type": "search", "diskSize": "1B"}
         run = self.play(poster(url="/jobs/_doc/1", habit="careless"), service=full)
@@ -229,12 +234,14 @@ class Services(Case):
     def test_requests_need_a_sink(self):
         self.assertIn("set `sink:", self.play({**poster(), "sink": {}})["error"])
 
+    @pytest.mark.slow
     def test_a_restart_takes_only_what_was_not_synced(self):
         restart = {"at": "5s", "fault": "service.restart", "for": "1s"}
         self.passes(poster(), restart, service={"type": "table"})
         run = self.play(poster(), restart, service={"type": "table", "syncEvery": "1m"})
         self.violates(run, "sink-loss", "sink", f"lost {figure(run, 'lost')} record.*had confirmed")
 
+    @pytest.mark.slow
     def test_what_is_exported_again_is_not_lost(self):
         restore = {"at": "1s", "fault": "service.restore", "for": "3s"}
         self.violates(self.play(poster(), restore), "sink-loss", "sink", "had confirmed")
@@ -257,12 +264,14 @@ class Services(Case):
         run = self.restored(same_id, {"type": "search"}, "1s", disable, workload=load)
         self.violates(run, "sink-loss", "plugin", r"overwrote \d+ acknowledged record")
 
+    @pytest.mark.slow
     def test_stored_twice(self):
         once = {"duplicates": "forbidden"}
         self.passes(built_in("recorder"), after("http.sent", "service.refused"), service=once)
         run = self.play(built_in("faulty", mode="doubles"), service=once)
         self.violates(run, "sink-duplicates", "plugin", "more than once")
 
+    @pytest.mark.slow
     def test_other_content(self):
         self.assertEqual(figure(self.passes(built_in("recorder"), KILL), "reordered"), 0)
         run = self.play(built_in("faulty", mode="changes-content"), KILL)
@@ -293,11 +302,13 @@ class Reports(Case):
             self.report("insert-only"), "liveness", "plugin", r"record \d+ was in the sink already"
         )
 
+    @pytest.mark.slow
     def test_big_bulk(self):
         self.violates(
             self.report("big-bulk"), "liveness", "plugin", r"413.*record \d+.*\d+ attempts"
         )
 
+    @pytest.mark.slow
     def test_ring_buffer(self):
         self.violates(
             self.report("ring-buffer"), "sink-loss", "sink", r"lost \d+ record.*: \d+-\d+"
@@ -309,6 +320,7 @@ class Reports(Case):
             workload=[{"process": "one-task", "rate": "1/s", "until": "1m"}],
         )
 
+    @pytest.mark.slow
     def test_the_exporter_of_the_report_on_a_table(self):
         library = self.folder / "libmine.so"
         source = REPORTS / "insert-only" / "exporter.c"
@@ -323,6 +335,7 @@ class Reports(Case):
 
 
 class Webhook(Case):
+    @pytest.mark.slow
     def test_the_scenarios_hold(self):
         for path in sorted((ROOT / "scenarios" / "services").glob("[dnw]*.yaml")):
             (run,) = self.runs(path)
@@ -361,6 +374,7 @@ def hook(address, **args):
 
 
 class RealSinks(Case):
+    @pytest.mark.slow
     def test_each_incident_arrives_with_the_content_of_the_log(self):
         server = self.server(status=lambda n, _: {2: 503, 4: 0}.get(n, 200))
         self.env["HOOK_URL"] = server.url + "/hooks/a/../secret-path?x=1"
@@ -388,6 +402,7 @@ class RealSinks(Case):
         self.replays(run)
         self.assertEqual(len(server.asked), run["counters"]["reached.http.served"])
 
+    @pytest.mark.slow
     def test_a_password_comes_from_the_environment(self):
         server = self.server(status=lambda n, _: 401 if n == 1 else 200)
         exporter = {
@@ -401,6 +416,7 @@ class RealSinks(Case):
         del self.env["HOOK_TOKEN"]
         self.assertIn("HOOK_TOKEN is not set", self.play(exporter)["error"])
 
+    @pytest.mark.slow
     def test_a_redirect_is_followed_on_request_only(self):
         server = self.server(status=lambda _, path: 200 if path == "/moved" else 307)
         self.passes(hook(server.url))
@@ -420,6 +436,7 @@ class RealSinks(Case):
         self.passes(hook(sink.url + "/hook"))
         self.assertEqual((sink.asked, proxy.asked[0][0]), ([], sink.url + "/hook"))
 
+    @pytest.mark.slow
     @unittest.skipUnless(shutil.which("openssl"), "tool: openssl is missing")
     def test_a_certificate_must_be_trusted(self):
         make = "req -x509 -newkey ed25519 -nodes -keyout key -out cert -subj /CN=test -addext"
@@ -457,6 +474,7 @@ def hits(run):
 
 
 class Hits(Case):
+    @pytest.mark.slow
     def test_each_fault_hits_once_and_says_what_the_exporter_got(self):
         certain = {"probability": "100%"}
         faults = [
@@ -485,6 +503,7 @@ class Hits(Case):
                 self.assertEqual(name, fault["fault"])
                 self.assertRegex(operation, rf"^POST /\S* \(\d+ (record|bytes)\) -> {response}$")
 
+    @pytest.mark.slow
     def test_only_what_a_gateway_has_forwarded_takes_effect(self):
         certain = {"probability": "100%"}
         faults = [
@@ -504,6 +523,7 @@ class Hits(Case):
             ((_, operation),) = hits(self.passes(exporter, once("redirect", nth=1)))
             self.assertRegex(operation, f"-> {status}$")
 
+    @pytest.mark.slow
     def test_the_request_of_the_event_is_hit_although_others_overtake_it(self):
         given = {
             "service": {"latency": {"base": "300ms", "jitter": "300ms"}},
@@ -530,12 +550,14 @@ class Silence(Case):
     def printed(self):
         return next((self.folder / "out").rglob("exporters.txt")).read_text()
 
+    @pytest.mark.slow
     def test_the_clients_timeout_ends_the_first_silence_only(self):
         lost = once("answerLoss", 4, probability="100%", noticed="timeout")
         for habits in ("", "background"):
             self.recorded(own_client(HABITS=habits), once("blackHole"), lost, duration="1m")
             self.assertEqual(self.printed().split(), ["TimeoutError", "RemoteDisconnected"])
 
+    @pytest.mark.slow
     def test_a_client_without_a_timeout_fails_and_is_no_hang(self):
         for habits in ("", "background"):
             sink = {"service": "s", "stallLimit": "1500ms"}
@@ -545,10 +567,12 @@ class Silence(Case):
             self.assertEqual([v["reason"] for v in run["violations"]], ["no-timeout"])
             self.replays(run)
 
+    @pytest.mark.slow
     def test_clock_jumps_allow_a_production_timeout(self):
         for habits in ("", "background"):
             self.passes(own_client(TIMEOUT="120", HABITS=habits), once("blackHole"))
 
+    @pytest.mark.slow
     def test_the_limit_can_be_raised_for_a_long_timeout(self):
         sink = {"service": "s", "stallLimit": "1m"}
         client = own_client(sink, TIMEOUT="34", WAGGLE_CLOCK_JUMPS="off")
@@ -559,6 +583,7 @@ class Loopback(Case):
     def program(self, **sink):
         return own_client(sink)
 
+    @pytest.mark.slow
     def test_a_secret_in_the_path_is_masked(self):
         for folder in ("hooks", "x" * 45):  # the second puts it where a long path is cut off
             path = f"/{folder}/${{env.HOOK_TOKEN}}"
@@ -571,6 +596,7 @@ class Loopback(Case):
         run = self.play(own_client(BODY=body, HABITS="careless"), once("error"), service=service)
         self.violates(run, "ack-soundness", "plugin", "acknowledge")
 
+    @pytest.mark.slow
     def test_records_inside_an_envelope_are_checked(self):
         self.assertGreater(
             figure(self.passes(own_client(BODY='{"events":[RECORD]}')), "records"), 20
@@ -578,10 +604,12 @@ class Loopback(Case):
         self.loses_records('{"events":[RECORD]}')
         self.loses_records('{"new":{"a":RECORD},"old":RECORD}', records="new.a")
 
+    @pytest.mark.slow
     def test_compressed_and_chunked_bodies_are_read(self):
         for habits in ("gzip chunked", "deflate"):
             self.assertGreater(figure(self.passes(own_client(HABITS=habits)), "records"), 20)
 
+    @pytest.mark.slow
     def test_what_is_not_simulated_is_not_blamed_on_the_exporter(self):
         run = self.play(own_client(HABITS="br"))
         self.violates(run, "liveness", "configuration", r"not to blame.*\[br\] is not simulated")
@@ -589,12 +617,14 @@ class Loopback(Case):
         self.violates(run, "plugin-crash", "configuration", "status 415.*not to blame")
         self.violates(self.play(own_client(HABITS="dies")), "plugin-crash", "plugin", "200$")
 
+    @pytest.mark.slow
     def test_an_oversized_request_is_repeated_less_and_less_often(self):
         exporter = own_client(BODY="[RECORD,PADDING]")
         run = self.play(exporter, service={"maxRequestSize": "1MiB"})
         self.violates(run, "liveness", "plugin", "413")
         self.assertLess(figure(run, "requests"), run["sim_ns"] / 15e9)
 
+    @pytest.mark.slow
     def test_a_scenario_sets_the_response(self):
         body = "${count} up to ${partitionId}/${position}"
         receipt = {"response": {"status": 202, "body": body, "contentType": "text/plain"}}
@@ -607,6 +637,7 @@ class Loopback(Case):
             own_client(HABITS="no-content"), service={"response": {"status": 204, "body": ""}}
         )
 
+    @pytest.mark.slow
     def test_a_program_with_its_own_client_is_part_of_the_world(self):
         faults = (
             after("http.served", "broker.kill"),
@@ -623,6 +654,7 @@ class Loopback(Case):
             self.passes(self.program(service="s"), *faults, **given)["hash"], run["hash"]
         )
 
+    @pytest.mark.slow
     def test_the_port_leads_on_to_a_real_sink(self):
         server = self.server()
         run = self.recorded(self.program(url=server.url + "/hook"))
@@ -665,7 +697,3 @@ class Scenarios(Case):
             poster(), expect=[{"that": "service", "service": "s", "figure": "x", "max": 0}]
         )
         self.violates(run, "expectation", "configuration", "no metric x, only .*storedTwice")
-
-
-if __name__ == "__main__":
-    cases.main(sys.argv[3:])

@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""Reference runs, `sink.clear` and content checks find planted bugs and pass the fixed exporters.
-
-usage: storage_checks_suite.py WAGGLE [unittest arguments]
-"""
+"""Reference runs, `sink.clear` and content checks find bugs and pass the fixed exporters."""
 
 import http.server
 import json
@@ -17,11 +13,12 @@ import unittest
 from contextlib import closing
 from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-sys.path.append(str(HERE.parent / "lib"))
-import cases  # type: ignore  # noqa: E402
+import built
+import pytest
 
-WAGGLE = str(Path(sys.argv[1]).resolve())
+HERE = Path(__file__).resolve().parent
+
+WAGGLE = str(built.WAGGLE)
 OWN = "${run.folder}/sink.db"
 RESTART = [{"at": "5s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "2s"}]
 ZURICH = {"json": '{"valueType": "JOB", "intent": "CREATED", "value": {"worker": "Z\\u00fcrich"}}'}
@@ -106,6 +103,7 @@ class Case(unittest.TestCase):
 
 
 class State(Case):
+    @pytest.mark.slow
     def test_counter(self):
         self.passes({"design": "counter"}, {"state": ROWS}, "sink.statesCompared")
         message = self.fails(
@@ -113,6 +111,7 @@ class State(Case):
         )
         self.assertRegex(message, r"JOB: #2 is \d+, but \d+ without faults")
 
+    @pytest.mark.slow
     def test_run_keeps_its_storage_and_replays_without_the_exporter(self):
         message = self.fails(
             {"design": "counter", "bug": True}, {"state": ROWS}, "sink-state", "lines-missing"
@@ -127,12 +126,14 @@ class State(Case):
         )
         self.assertIn(message, self.said)
 
+    @pytest.mark.slow
     def test_projection(self):
         self.passes({"design": "projection"}, {"state": ROWS}, "sink.statesCompared", partitions=2)
         self.fails(
             {"design": "projection", "bug": True}, {"state": ROWS}, "sink-state", "lines-missing"
         )
 
+    @pytest.mark.slow
     def test_queue(self):
         state = query("SELECT * FROM queue")
         self.fails({"design": "queue"}, {"state": state}, "sink-state", "lines-extra")
@@ -154,6 +155,7 @@ class State(Case):
             {"design": "queue", "bug": True}, at_least, "sink-state", "lines-missing", **more
         )
 
+    @pytest.mark.slow
     def test_generated_values_blame_nobody(self):
         for is_random, pattern in ((False, r"at=\d+"), (True, "id=[0-9a-f]{32}")):
             args = {"design": "stamped", "bug": is_random}
@@ -161,6 +163,7 @@ class State(Case):
             self.assertIn("left out: lines of two cells.#2", str(result["not_checked"]))
             self.passes(args, {"state": ROWS, "stateIgnore": [pattern]}, "sink.statesCompared")
 
+    @pytest.mark.slow
     def test_a_generated_column_does_not_hide_another(self):
         state = f"{query('SELECT *, random() FROM rows')}"
         self.passes({"design": "counter"}, {"state": state}, "sink.statesCompared")
@@ -168,6 +171,7 @@ class State(Case):
         message = self.fails(args, {"state": state}, "sink-state", "lines-missing")
         self.assertIn("JOB: #2 is", message)
 
+    @pytest.mark.slow
     def test_a_state_that_is_all_generated_is_not_a_check(self):
         state = query("SELECT id || random() FROM rows")
         self.assertIn("stateIgnore", self.not_checked({"design": "counter"}, {"state": state}))
@@ -180,10 +184,12 @@ class State(Case):
         self.assertEqual(seen["error"], "ValueError: the batch is too large")
         self.assertRegex(seen["place"], r"^planted_exporter.py:\d+, in flush")
 
+    @pytest.mark.slow
     def test_rows_that_one_of_two_equal_deliveries_lacks_are_a_finding(self):
         args = {"design": "projection", "losesInRun": 2, "counter": str(self.folder / "runs")}
         self.fails(args, {"state": ROWS}, "sink-state", "not-repeatable", faults=[])
 
+    @pytest.mark.slow
     def test_summary_documents_in_the_search_engine(self):
         more = {"services": [{"id": "s", "type": "search"}]}
         args, sink = {"url": "${sink.url}/_bulk", "summary": "last"}, {"service": "s"}
@@ -193,11 +199,13 @@ class State(Case):
         message = self.fails(args, sink, "sink-state", "batch-ends", contract="batchEnds", **more)
         self.assertRegex(message, r"summaries, key \d+: doc.state is \w+, but \w+ in the other")
 
+    @pytest.mark.slow
     def test_summary_documents_do_not_excuse_lost_records(self):
         args = {"url": "${sink.url}/_bulk", "summary": "last", "losesFirst": True}
         result = self.play(args, {"service": "s"}, code=1, services=[{"id": "s", "type": "search"}])
         self.assertEqual(result["violations"][0]["invariant"], "ack-soundness")
 
+    @pytest.mark.slow
     def test_collision_between_partitions(self):
         sink = {"state": ROWS}
         self.passes({"design": "by_position"}, sink, "sink.statesCompared", partitions=2)
@@ -216,10 +224,12 @@ class State(Case):
             self.not_checked({"design": "counter"}, {"state": "echo total 0"}),
         )
 
+    @pytest.mark.slow
     def test_command_that_prints_without_end(self):
         self.play({"design": "counter"}, {"state": f'test -f "{OWN}" && yes'}, code=2)
         self.assertIn("printed more than 1000 MiB", self.said)
 
+    @pytest.mark.slow
     def test_command_that_fails(self):
         absent = {"state": query("SELECT * FROM later")}
         self.assertIn("no such table: later", self.not_checked({"design": "counter"}, absent))
@@ -229,6 +239,7 @@ class State(Case):
             self.assertNotIn("blame", self.said)
         self.play({"design": "counter"}, {"state": "./missing-script"}, code=2)
 
+    @pytest.mark.slow
     def test_unreadable_storage_does_not_hide_records_that_disappeared(self):
         selective = {"design": "select", "keep": "jobs"}
         cases = (({"design": "counter"}, "cannot read"), (selective, "cannot read"))
@@ -249,6 +260,7 @@ class State(Case):
             {"design": "counter"}, {"state": ROWS}, "sink.statesCompared", faults=[], steps=steps
         )
 
+    @pytest.mark.slow
     def test_secrets_are_masked(self):
         self.write(
             {"design": "counter", "bug": True},
@@ -263,6 +275,7 @@ class State(Case):
 
 
 class Selection(Case):
+    @pytest.mark.slow
     def test_selection_by_a_rule_passes_and_is_named(self):
         for keep, kind in (
             ("jobs", "every PROCESS_INSTANCE record"),
@@ -272,6 +285,7 @@ class Selection(Case):
                 kind, self.not_checked({"design": "select", "keep": keep}, {"contents": SEEN})
             )
 
+    @pytest.mark.slow
     def test_a_rule_holds_with_an_unusual_process_id(self):
         rewrite = [{"change": "text", "name": "one-task", "json": '"Z\\u00fcrich"'}]
         args, sink = {"design": "select", "keep": "processes"}, {"contents": SEEN}
@@ -279,6 +293,7 @@ class Selection(Case):
         args["keep"] = "ascii"
         self.fails(args, sink, "ack-soundness", "acked-record-lost", rewrite=rewrite)
 
+    @pytest.mark.slow
     def test_loss_without_a_rule_fails(self):
         for keep in ("nothing", "most", "ascii"):
             args = {"design": "select", "keep": keep}
@@ -286,6 +301,7 @@ class Selection(Case):
                 args, {"contents": SEEN}, "ack-soundness", "acked-record-lost", records=[ZURICH]
             )
 
+    @pytest.mark.slow
     def test_selected_records_can_still_be_lost(self):
         args = {"design": "select", "keep": "jobs", "bug": True}
         self.fails(args, {"contents": SEEN}, "ack-soundness", "acked-record-lost")
@@ -295,6 +311,7 @@ class Selection(Case):
         self.play({"design": "select", "keep": "jobs"}, sink, code=2)
         self.assertNotIn("blame", self.said)
 
+    @pytest.mark.slow
     def test_state_needs_no_rule(self):
         self.passes(
             {"design": "select", "keep": "most"},
@@ -304,11 +321,13 @@ class Selection(Case):
 
 
 class SharedSink(Case):
+    @pytest.mark.slow
     def test_cleared_runs_do_not_overlap(self):
         sink = {"state": SHARED_ROWS, "clear": "rm -f shared.db"}
         self.passes(SHARED, sink, "sink.statesCompared", options=("--seeds", "3", "-j", "3"))
         self.fails({**SHARED, "bug": True}, sink, "sink-state", "lines-missing")
 
+    @pytest.mark.slow
     def test_without_clear(self):
         self.assertIn("sink.clear", self.not_checked(SHARED, {"state": SHARED_ROWS}))
         for sink in (
@@ -324,6 +343,7 @@ class SharedSink(Case):
         self.play(SHARED, {"state": SHARED_ROWS, "clear": "true"}, code=2)
         self.assertIn("not empty after sink.clear", self.said)
 
+    @pytest.mark.slow
     def test_http_server_behind_sink_url(self):
         received = self.folder / "received"
 
@@ -351,6 +371,7 @@ class SharedSink(Case):
         )
         self.fails({"url": "${sink.url}"}, sink, "sink-state", "lines-extra")
 
+    @pytest.mark.slow
     def test_run_id(self):
         state = "test $WAGGLE_RUN_ID = '${run.id}' && " + query(
             "SELECT * FROM rows", "${run.id}.db"
@@ -378,9 +399,11 @@ class Content(Case):
             message = self.fails(args, LISTED, "sink-content", "value-differs", records=[ZURICH])
             self.assertIn(f'value.worker: expected "Z\u00fcrich", stored "{stored}"', message)
 
+    @pytest.mark.slow
     def test_simulated_service(self):
         self.check_service("topic", "${sink.url}")
 
+    @pytest.mark.slow
     def test_search_engine(self):
         self.check_service("search", "${sink.url}/_bulk")
 
@@ -399,17 +422,15 @@ class Content(Case):
         message = self.fails(args, LISTED, "sink-content", "value-differs", records=[BIG_KEY])
         self.assertIn("key: expected 9007199254740993, stored 9007199254740992", message)
 
+    @pytest.mark.slow
     def test_listing_with_a_byte_order_mark(self):
         sink = {"contents": r"printf '\357\273\277'; " + DOCUMENTS}
         self.passes({"design": "keys"}, sink, "sink.documentsCompared")
 
+    @pytest.mark.slow
     def test_deliberate_change(self):
         self.fails(
             {"design": "redacted"}, LISTED, "sink-content", "value-differs", records=[ZURICH]
         )
         sink = {**LISTED, "contentIgnore": [r"\.worker$"]}
         self.passes({"design": "redacted"}, sink, "sink.documentsCompared", records=[ZURICH])
-
-
-if __name__ == "__main__":
-    cases.main(sys.argv[2:])

@@ -3,7 +3,8 @@
 import re
 import shutil
 
-from sweep_case import ROOT, Case, main
+import pytest
+from sweep_case import ROOT, Case
 
 
 class Demo(Case):
@@ -18,6 +19,7 @@ class Demo(Case):
             (self.folder / name).symlink_to(ROOT / name)
         (self.folder / "build/release").mkdir(parents=True)
 
+    @pytest.mark.slow
     def test_three_examples_fit_on_one_screen(self):
         (self.folder / "build/release/waggle").symlink_to(self.program)
         said = self.shell("cd /; " + str(self.folder / "script/run"))
@@ -34,6 +36,3 @@ class Demo(Case):
             self.write("build/release/waggle", f"#!/bin/sh\n{program}\n").chmod(0o755)
             said = self.shell("script/run", 1, f"{failures} of 3 examples")
             self.assertNotIn("All three", said)
-
-
-main()

@@ -8,13 +8,11 @@ here, and of those within sentences, the name and the options must exist."""
 
 import json
 import re
-import sys
 
-from sweep_case import REAL, RED, ROOT, SMALL, Case, main
-
-sys.path.insert(0, str(ROOT / "tests" / "suites"))
-from backup_suite import make_backup  # type: ignore
-from wire_suite import ENTRY, RECORD, Bench, zdb_entries  # type: ignore
+import pytest
+from backup_suite import make_backup
+from sweep_case import REAL, RED, ROOT, SMALL, Case
+from wire_suite import ENTRY, RECORD, Bench, zdb_entries
 
 PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *sorted(ROOT.glob("docs/**/*.md"))]
 TUTORIALS = {ROOT / "README.md", ROOT / "docs/getting-started/first-run.md"}
@@ -24,7 +22,7 @@ IDLE = SMALL + "duration: 1s\nseeds: { demo: 1, ci: 2, nightly: 16 }\n"
 RED_ON_PURPOSE = r"^waggle (run|replay|swarm) my-exporter"
 # A pattern for "PAGE: COMMAND", and the test that runs such commands with all that it needs.
 ELSEWHERE = {
-    r"waggle live-api": "tests/integration/live_api.py",
+    r"waggle live-api": "tests/cluster/live_api_suite.py",
     r"waggle plugin test \S+.jar": "tests/programs/java_suite.py",
     r"waggle plugin (info|test) libmine": "tests/kit/card_suite.py",
     r"waggle plugin fuzz libmine": "tests/kit/fuzz_suite.py",
@@ -100,6 +98,7 @@ class Docs(Case):
             count += 1
         return count
 
+    @pytest.mark.slow
     def test_commands_run(self):
         count = 0
         for page in (page for page in PAGES if page not in TUTORIALS):
@@ -133,6 +132,3 @@ class Docs(Case):
         names = re.findall(r"[a-z-]+", listing.partition("The cases are:")[2])
         self.assertIn("each-restart", names)
         self.assertEqual([name for name in names if f"`{name}`" not in page], [])
-
-
-main()

@@ -2,11 +2,12 @@
 
 import json
 import re
-import unittest
 
+import cases
 import jsonschema  # type: ignore
+import pytest
 import yaml
-from sweep_case import FULL, GREEN, LOAD, ROOT, SMALL, Case, cases, main
+from sweep_case import GREEN, LOAD, ROOT, SMALL, Case
 
 VALUES = """global: { image: { tag: 8.7.2 } }
 zeebe: { clusterSize: "1", partitionCount: "1", replicationFactor: "1", pvcSize: 20Gi }
@@ -96,6 +97,7 @@ class Mistakes(Case):
 
 
 class Capacity(Case):
+    @pytest.mark.slow
     def test_helm_values_give_the_answer_of_their_scenario(self):
         self.write("in/values.yaml", VALUES)
         self.write("in/larger.yaml", "zeebe: { pvcSize: 50Gi }\n")
@@ -113,7 +115,7 @@ class Capacity(Case):
         self.assertEqual(said.count("a process with one task"), 1)
         self.assertIn("add --out FILE", said)
         self.assertIn("--out FILE", self.read("page.html"))
-        if not FULL:
+        if not cases.CAMPAIGN:
             return
         self.waggle(f"init --from in/values.yaml --from in/larger.yaml {load} values.yaml")
         figures = re.compile(r"(?ms)^load .*^To confirm")
@@ -121,14 +123,14 @@ class Capacity(Case):
             figures.search(self.waggle("capacity values.yaml"))[0], figures.search(said)[0]
         )
 
-    @unittest.skipUnless(FULL, cases.ONLY_FULL)
+    @pytest.mark.slow
     def test_a_deployment_from_a_pipe_and_its_exact_run(self):
         self.write("application.yaml", DEPLOYMENTS["an application.yaml"])
         said = self.shell("cat application.yaml | waggle capacity - --rate 1/m --out exact.yaml")
         self.assertIn("run exact.yaml", said)
         self.waggle("check exact.yaml")
 
-    @unittest.skipUnless(FULL, cases.ONLY_FULL)
+    @pytest.mark.slow
     def test_each_exporter_is_measured_for_second_copies(self):
         exporters = "exporters: [{ id: log, type: ndjson }, { id: es, type: elasticsearch }]\n"
         path = self.scenario("s", "cluster: { exportRate: 150/s }\n" + LOAD + exporters)
@@ -151,6 +153,7 @@ class Explain(Case):
         text = (ROOT / "docs/reference" / page).read_text()
         return re.findall(r"(?m)^\| `([A-Za-z0-9-]+)` \|", text)
 
+    @pytest.mark.slow
     def test_every_case_and_figure_is_known(self):
         for page, kind in ("test-cases.md", "test case"), ("figures.md", "figure"):
             names = self.names(page)
@@ -245,6 +248,3 @@ class Numbers(Case):
     def test_options(self):
         line = f"run {self.scenario('s')} --seeds 1,000..1,001 --time-budget '1.5 min' -j 1"
         self.assertIn("2 passed", self.waggle(line))
-
-
-main()

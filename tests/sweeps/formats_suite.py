@@ -8,7 +8,7 @@ import re
 import jsonschema  # type: ignore
 import junitparser  # type: ignore
 import yaml
-from sweep_case import FAKE, GREEN, HERE, RED, Case, main
+from sweep_case import FAKE, GREEN, HERE, RED, Case
 
 
 class Faked(Case):
@@ -85,6 +85,3 @@ class Real(Case):
         wanted, options = "::error file=scenarios/red.yaml,line=6,", "--seed 1 --reporter github"
         self.shell(f"waggle run {path} {options}", 1, wanted, GITHUB_WORKSPACE=str(self.folder))
         self.shell(f"mkdir .git b; cd b; waggle run ../scenarios {options}", 1, wanted)
-
-
-main()

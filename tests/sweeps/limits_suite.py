@@ -4,7 +4,8 @@ import json
 import resource
 import shutil
 
-from sweep_case import FAKE, GREEN, LOAD, RED, ROOT, SMALL, Case, main
+import pytest
+from sweep_case import FAKE, GREEN, LOAD, RED, ROOT, SMALL, Case
 
 SCRIPT = """import json, sys
 import helper
@@ -38,6 +39,7 @@ class EarlyEnd(Case):
         ends = {self.waggle(f"run scenarios --seed 1 --shard {i}/2")[-30:] for i in (1, 2)}
         self.assertEqual(ends, {f"{n} passed, 0 failed, 0 skipped\n" for n in (0, 1)})
 
+    @pytest.mark.slow
     def test_a_million_skipped_runs_are_counted(self):
         self.scenario("fails")
         line = "run scenarios --seeds 1000000 -j 1 --out o --reporter junit=j.xml --max-fail 1"
@@ -81,11 +83,13 @@ class Real(Case):
             self.assertEqual(self.waggle(f"replay scenarios/{line} 2> err", 2), "")
             self.assertEqual(self.read("err"), f"waggle: {error}\n")
 
+    @pytest.mark.slow
     def test_failover_without_any_choices(self):
         self.write("none", "")
         line = f"waggle replay {ROOT}/scenarios/quickstart.yaml --seed 1 --choices none"
         self.shell(f"ulimit -v 2000000; {line}", 0, "ran out")
 
+    @pytest.mark.slow
     def test_resume_notices_a_changed_module(self):
         self.scenario("mine", PROGRAM)
         self.write("scenarios/mine.py", SCRIPT)
@@ -109,6 +113,7 @@ class Real(Case):
         self.waggle("run scenarios --seed 1", TMPDIR=missing)
         self.assertEqual(list((self.folder / "missing").iterdir()), [])
 
+    @pytest.mark.slow
     def test_the_work_for_keys_is_linear(self):
         def instructions(count):
             keys = "".join(f"      key{i:06}: 1\n" for i in range(count))
@@ -121,6 +126,7 @@ class Real(Case):
         self.shell(f"objcopy --strip-debug '{self.program}' stripped")
         self.assertLess(instructions(8000), 5 * instructions(2000))
 
+    @pytest.mark.slow
     def test_script_run_passes_every_command_on(self):
         self.write("script/bootstrap", "#!/bin/sh\n").chmod(0o755)
         self.write("script/build", "#!/bin/sh\n").chmod(0o755)
@@ -136,6 +142,3 @@ class Real(Case):
                 self.shell(f"script/run {command} --help"), self.waggle(f"help {command}")
             )
         self.assertIn("1 passed", self.shell(f"script/run {self.scenario('mine')} --seed 1"))
-
-
-main()

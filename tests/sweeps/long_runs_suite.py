@@ -2,7 +2,8 @@
 
 import re
 
-from sweep_case import GREEN, Case, main
+import pytest
+from sweep_case import GREEN, Case
 
 CLUSTER = "cluster: { preset: zeebe, brokers: 1, replicationFactor: 1 }\nverify: brief\n"
 
@@ -25,6 +26,7 @@ class LongRuns(Case):
         self.scenario("s", load("24h").replace("50/s", "10000/s, variables: 1MiB"))
         self.assertIn("WAGGLE_SCRATCH selects", self.waggle("check scenarios"))
 
+    @pytest.mark.slow
     def test_a_long_run_has_charts_without_being_repeated(self):
         self.scenario("s", load("11m", "expect: [{ that: reached, event: partition.failed }]\n"))
         estimate = re.search(r"about ([\d,]+) records", self.waggle("check scenarios"))[1]
@@ -39,6 +41,3 @@ class LongRuns(Case):
         self.shell("rm -r o/runs")
         self.waggle("report o --out bare.html")
         self.assertLess(len(self.read("bare.html")), len(self.read("page.html")))
-
-
-main()

@@ -3,10 +3,12 @@
 import json
 import shutil
 
-from sweep_case import FAKE, GREEN, RED, Case, main
+import pytest
+from sweep_case import FAKE, GREEN, RED, Case
 
 
 class RealRuns(Case):
+    @pytest.mark.slow
     def test_every_split_gives_the_same_bytes(self):
         self.scenario("green")
         self.scenario("red", RED)
@@ -104,6 +106,3 @@ class Strictness(Case):
         self.waggle("merge s --out s/all --require-complete")
         self.waggle("merge s/* --out s/all", 0, "ignoring s/all")
         self.assertEqual([run["verdict"] for run in self.runs("s/all")], ["passed"] * 10)
-
-
-main()

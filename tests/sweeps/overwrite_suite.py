@@ -2,7 +2,7 @@
 
 import os
 
-from sweep_case import GREEN, LOAD, RED, SMALL, Case, main
+from sweep_case import GREEN, LOAD, RED, SMALL, Case
 
 PROGRAM = SMALL + LOAD + "exporters: [{ id: mine, type: stdio, command: [python3, mine.py] }]\n"
 MODEL = """<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL">
@@ -174,6 +174,3 @@ class Inputs(Case):
             self.waggle("test recorder --only steady --out o")
             self.waggle("fuzz recorder --runs 1 --out o")
         self.assertFalse((self.folder / "o/.waggle-files").exists())
-
-
-main()

@@ -2,7 +2,8 @@
 
 import json
 
-from sweep_case import ROOT, Case, main
+import pytest
+from sweep_case import ROOT, Case
 
 SECOND = 10**9
 LOAD = """verify: brief
@@ -30,6 +31,7 @@ class Timelines(Case):
 
 
 class LivenessPhase(Timelines):
+    @pytest.mark.slow
     def test_the_engine_recovers_without_the_lost_broker(self):
         self.waggle(f"run '{ROOT}/scenarios/stable-core' --seeds 2")
 
@@ -59,6 +61,7 @@ steps: [{{ at: 2s, do: pauseProcessing }}, {{ at: 2s, do: pauseExporting }}]""")
         self.assertEqual(times(timeline, kind="fault.end", fault="sink.down"), [begin])
         self.assertEqual(times(timeline, kind="fault.end", fault="network.clog"), [end])
 
+    @pytest.mark.slow
     def test_a_leader_outside_is_healed_only_if_raft_keeps_it(self):
         for thread, expected in (("processor", {"core", "later"}), ("raft", {"core", "last"})):
             fault = f"at: 19s, fault: broker.threadStall, target: {{ broker: 0 }}, thread: {thread}"
@@ -94,6 +97,7 @@ faults:
         self.timelines(body, 8)
         self.assertIn("began after the stable core was chosen", str(self.runs("o")))
 
+    @pytest.mark.slow
     def test_a_transfer_that_outlasts_the_snapshot_period_blames_the_configuration(self):
         body = """heal: coreFirst
 verify: brief
@@ -111,6 +115,7 @@ cluster:
         self.assertEqual({each["blame"] for each in violations}, {"configuration"})
         self.assertIn("raise snapshotChunkSize", violations[0]["message"])
 
+    @pytest.mark.slow
     def test_a_slow_exporter_gets_the_time_for_its_backlog(self):
         exporter = "{ id: slow, type: recorder, sink: { latency: 15ms } }"
         load = "{ process: one-task, rate: 100/s, until: 12s, trickle: 4s }"
@@ -118,6 +123,7 @@ cluster:
         begin, end = liveness_phase(self.timelines(body)[0])
         self.assertGreater(end - begin, 500 * SECOND)
 
+    @pytest.mark.slow
     def test_a_stuck_core_is_reported_with_its_cause(self):
         exporter = "{ id: bad, type: faulty, args: { mode: fails, position: 100 } }"
         self.timelines(f"{LOAD}heal: coreFirst\nexporters: [{exporter}]", code=1)
@@ -164,7 +170,3 @@ steps:
         step = "at: 1s, waitFor: role.leader, do: request, request: GET /exporters"
         self.scenario("s", f"{BASE}steps: [{{ {step} }}]")
         self.waggle("run scenarios/s.yaml", 2, says="`request` cannot wait for an event")
-
-
-if __name__ == "__main__":
-    main()

@@ -5,7 +5,7 @@ import json
 import subprocess
 import time
 
-from sweep_case import FAKE, GREEN, RED, Case, main
+from sweep_case import FAKE, GREEN, RED, Case
 
 
 class Resume(Case):
@@ -99,6 +99,3 @@ class Faked(Case):
         said = self.waggle(f"run {red} --seed 1 --retries 2 --shrink 1m", 1)
         self.assertNotRegex(said, "retries|shrunk")
         self.waggle(f"shrink {red} --seed 1", 4, "real sink")
-
-
-main()

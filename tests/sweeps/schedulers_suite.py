@@ -4,7 +4,7 @@ import json
 import shlex
 
 import yaml
-from sweep_case import FAKE, GREEN, ROOT, Case, main
+from sweep_case import FAKE, GREEN, ROOT, Case
 
 
 def ready(name):
@@ -76,6 +76,3 @@ class Schedulers(Case):
             own = line(job).replace("$(JOB_COMPLETION_INDEX)", i)
             self.shell(own, (0, 1), JOB_COMPLETION_INDEX=i)
         self.merge(line(ready("kubernetes-merge.yaml")))
-
-
-main()

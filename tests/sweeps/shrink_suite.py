@@ -3,8 +3,9 @@
 import json
 import re
 
+import pytest
 import yaml
-from sweep_case import GREEN, LOAD, RED, ROOT, SMALL, Case, main
+from sweep_case import GREEN, LOAD, RED, ROOT, SMALL, Case
 
 NOISY = """cluster: { brokers: 3, partitions: 2, logSegmentSize: 64KiB }
 workload: [{ process: one-task, rate: 20/m, until: 30s, failures: 5%, trickle: 4s }]
@@ -52,6 +53,7 @@ expect:
         self.assertEqual(small["workload"], yaml.safe_load(LOAD)["workload"])
         self.assertEqual(set(self.tree("o")), {"s.yaml", "big-shrunk.1.bpmn"})
 
+    @pytest.mark.slow
     def test_under_a_limit_the_leading_cause_stays(self):
         """A kill of one second breaks the limit too, but through a restart of the same leader."""
         body = """cluster: { logSegmentSize: 64KiB }
@@ -75,6 +77,7 @@ verify: brief
         self.waggle(f"run {self.scenario('a', GREEN + wipe % ', budget: keep')} --seed 1 --out o")
         self.assertEqual(self.runs("o")[0]["counters"]["fault.skipped.broker.wipe"], 1)
 
+    @pytest.mark.slow
     def test_a_sweep_shrinks_the_first_of_each_kind(self):
         self.scenario("red", RED)
         self.waggle("run scenarios --seeds 2 --out off --shrink off", 1, WAGGLE_SHRINK="")
@@ -100,6 +103,7 @@ verify: brief
         self.write("shrunk.yaml", "mine")
         self.waggle(f"shrink {green} --seed 1", 2, "already exists")
 
+    @pytest.mark.slow
     def test_what_does_not_repeat_gives_3(self):
         odd = (
             SMALL
@@ -111,6 +115,3 @@ verify: brief
         red = self.scenario("odd", odd + "expect: [{ that: logBytes, max: 1B }]")
         self.waggle(f"shrink {red} --seed 1", 3, "two replays")
         self.assertFalse((self.folder / "shrunk.yaml").exists())
-
-
-main()

@@ -8,7 +8,8 @@ import socket
 import subprocess
 import time
 
-from sweep_case import FULL, HERE, RED, ROOT, Case, cases, main
+import pytest
+from sweep_case import HERE, RED, ROOT, Case
 
 # isort: split
 from sink_servers import free_port  # type: ignore
@@ -65,8 +66,6 @@ class Slurm(Case):
 
 
 def obstacle():
-    if not FULL:
-        return cases.ONLY_FULL
     if not shutil.which("slurmctld", path=DAEMONS):
         return "tool: Slurm is missing"
     # Its daemons listen where the name of the host leads.
@@ -75,4 +74,4 @@ def obstacle():
     return ""
 
 
-main(obstacle())
+pytestmark = [pytest.mark.campaign, pytest.mark.skipif(bool(obstacle()), reason=obstacle())]

@@ -3,7 +3,8 @@
 import re
 import shutil
 
-from sweep_case import GREEN, LOAD, RED, ROOT, SMALL, Case, main
+import pytest
+from sweep_case import GREEN, LOAD, RED, ROOT, SMALL, Case
 
 # Each must occur in some scenario.
 FEATURES = [
@@ -31,6 +32,7 @@ class Swarm(Case):
         self.assertEqual(words, [], "never drawn")
         return texts
 
+    @pytest.mark.slow
     def test_it_needs_no_scenario_and_keeps_nothing_of_passed_runs(self):
         said = self.waggle("swarm --seeds 40 --out o")
         self.assertTrue(said.endswith("40 passed, 0 failed, 0 skipped\n"))
@@ -49,6 +51,7 @@ class Swarm(Case):
         self.shell(f"{run['replay']} --out again")
         self.assertEqual(self.runs("again")[0]["hash"], run["hash"])
 
+    @pytest.mark.slow
     def test_limits_on_own_exporters_stay_in_the_summary(self):
         self.scenario("mine", GREEN.replace("recorder", "camunda"))
         said = self.waggle("swarm scenarios/mine.yaml --seeds 6 --out o")
@@ -66,6 +69,7 @@ class Swarm(Case):
         self.waggle("swarm scenarios/mine.yaml --seed 3 --out again --shortcuts off", 1)
         self.assertEqual(self.runs("again")[0]["hash"], run["hash"])
 
+    @pytest.mark.slow
     def test_the_printed_scenario_is_the_one_that_runs(self):
         texts = self.print_until(FEATURES)
         seed = next(seed for seed, text in texts.items() if "bpmn: " in text)
@@ -76,6 +80,7 @@ class Swarm(Case):
         self.assertEqual(self.runs("printed")[0]["hash"], self.runs("drawn")[0]["hash"])
         self.assertEqual(self.read(f"drawn/runs/swarm/{seed}/scenario.yaml"), texts[seed])
 
+    @pytest.mark.slow
     def test_a_failure_replays_and_shrinks(self):
         self.scenario("mine", RED)
         line = "swarm scenarios/mine.yaml --seeds 20 --max-fail 1 -j 1 --out 'o o' --shrink 20s"
@@ -92,6 +97,7 @@ class Swarm(Case):
         self.waggle("shrink 'o o'")
         self.assertIn("acks-early", shrunk.read_text())
 
+    @pytest.mark.slow
     def test_shards_merge_into_the_whole_sweep(self):
         self.scenario("mine", RED)
         line = "swarm scenarios/mine.yaml --seeds 6"
@@ -119,6 +125,7 @@ class Swarm(Case):
             self.fail("in no run did the process run and the program get records")
         self.waggle("swarm scenarios/mine.yaml --no-foreign-code", 5)
 
+    @pytest.mark.slow
     def test_log_segments_have_room_for_a_large_bpmn_file(self):
         model = (ROOT / "scenarios/processes/assistant.bpmn").read_text()
         (self.folder / "large.bpmn").write_text(model + "<!--" + "x" * 200_000 + "-->")
@@ -163,7 +170,3 @@ class Swarm(Case):
         self.waggle("swarm missing.yaml", 2, "missing.yaml")
         self.waggle("swarm --resume", 2, "--out")
         self.waggle("run scenarios --print", 2, "no option --print")
-
-
-if __name__ == "__main__":
-    main()

@@ -1,24 +1,19 @@
 """What the suites of this folder share.
 
-usage: NAME_suite.py WAGGLE FAKE [arguments of unittest]
-
 FAKE is the command over a simulator that does what a scenario's name asks for (fake_run.c)."""
 
 import json
 import os
-import subprocess
-import sys
 import tempfile
 import unittest
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
-import cases  # type: ignore
+import built
+import commands
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
-REAL, FAKE = (Path(word).resolve() for word in sys.argv[1:3])
-FULL = bool(os.environ.get("WAGGLE_TEST_FULL"))
+REAL, FAKE = built.WAGGLE, built.file("tests/waggle_fake")
 SMALL = "cluster: { brokers: 1, replicationFactor: 1, logSegmentSize: 64KiB }\n"
 LOAD = "workload: [{ process: one-task, rate: 1/s, until: 2s, trickle: 4s }]\n"
 GREEN = SMALL + LOAD + "exporters: [{ id: mine, type: recorder }]\n"
@@ -52,18 +47,8 @@ class Case(unittest.TestCase):
 
     def shell(self, line, code=0, says="", **variables):
         """Its stdout; `code` may be several."""
-        done = subprocess.run(
-            ["bash", "-ec", line],
-            cwd=self.folder,
-            env=self.env | variables,
-            text=True,
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            errors="replace",
-            timeout=600,
-        )
-        codes = code if isinstance(code, tuple) else (code,)
-        self.assertIn(done.returncode, codes, f"{line}\n{done.stdout[-2000:]}\n{done.stderr}")
+        options = {"cwd": self.folder, "env": self.env, "variables": variables}
+        done = commands.execute("bash", "-ec", line, code=code, **options)
         self.assertIn(says, done.stderr)
         return done.stdout
 
@@ -76,7 +61,3 @@ class Case(unittest.TestCase):
     def tree(self, name):
         top = self.folder / name
         return {str(p.relative_to(top)): p.read_bytes() for p in top.rglob("*") if p.is_file()}
-
-
-def main(skip=""):
-    cases.main(sys.argv[3:], skip)

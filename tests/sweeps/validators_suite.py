@@ -5,7 +5,10 @@ import subprocess
 import sys
 import tarfile
 
-from sweep_case import FULL, HERE, RED, ROOT, Case, cases, main
+import pytest
+from sweep_case import HERE, RED, ROOT, Case
+
+pytestmark = pytest.mark.slow
 
 TOOLS = ROOT / "build" / "validators"
 PACKAGES = ["check-jsonschema==0.39.0", "kubernetes-validate==1.37.0", "xmlschema==3.4.3"]
@@ -47,6 +50,3 @@ class Validators(Case):
     def test_kubernetes(self):
         for name in ("kubernetes-shards.yaml", "kubernetes-merge.yaml"):
             self.check("kubernetes-validate --strict", READY / name, "restartPolicy", "restart")
-
-
-main("" if FULL else cases.ONLY_FULL)

@@ -5,7 +5,8 @@ import json
 import shutil
 import sys
 
-from sweep_case import HERE, RED, Case, main
+import pytest
+from sweep_case import HERE, RED, Case
 
 ACKNOWLEDGES_TOO_MUCH_LATE = """import json, sys
 for call in map(json.loads, sys.stdin):
@@ -77,6 +78,7 @@ class Versions(Case):
         self.write("edited", text.replace(" build ", " build 1", 1))
         self.waggle("replay o/scenarios/mine.yaml --choices edited", 1, "by another build")
 
+    @pytest.mark.slow
     def test_a_recording_is_replayed_with_the_load_that_it_had_after_healing(self):
         self.write("late.py", ACKNOWLEDGES_TOO_MUCH_LATE)
         text = (
@@ -107,6 +109,7 @@ class Versions(Case):
         said = self.waggle("replay mine.yaml --seed 3 --answers answers.bin", 1)
         self.assertIn("4374151ff1511639", said)  # the hash that 0.5.0 gave
 
+    @pytest.mark.slow
     def test_a_run_and_a_finding_of_0_6_0_still_fail_for_their_reason(self):
         shutil.copytree(HERE / "stored-0.6.0", self.folder / "old")
         self.waggle("report old/run")
@@ -116,6 +119,7 @@ class Versions(Case):
         self.assertIn("ack-before-durable", said)
         self.waggle(f"test recorder {finding}")
 
+    @pytest.mark.slow
     def test_an_approved_state_of_0_6_0_is_compared(self):
         shutil.copytree(HERE / "stored-0.6.0/approved", self.folder / "approved")
         self.waggle("init --language python --sink sqlite")
@@ -141,6 +145,3 @@ class Versions(Case):
         self.assertIn(f"build: {plan['build']} -> 1\n", said)
         self.assertIn("scenario mine: its file has changed\n", said)
         self.assertNotRegex(self.waggle("diff a a"), "build|scenario mine")
-
-
-main()

@@ -1,4 +1,4 @@
-# Each database fault once, for tests/integration/reach_everything.py, which starts PostgreSQL.
+# Each database fault once, for tests/cluster/reach_everything_suite.py, which starts PostgreSQL.
 apiVersion: waggle/v1alpha1
 name: all-faults-database
 cluster: { brokers: 1, replicationFactor: 1 }

@@ -1,4 +1,4 @@
-# Each TCP fault once, for tests/integration/reach_everything.py, which starts Redis.
+# Each TCP fault once, for tests/cluster/reach_everything_suite.py, which starts Redis.
 apiVersion: waggle/v1alpha1
 name: all-faults-tcp
 cluster: { brokers: 1, replicationFactor: 1 }

@@ -1,11 +1,11 @@
-#!/usr/bin/env python3
 """The report card on exporters that use the usual client libraries of PostgreSQL and Redis."""
 
 import functools
-import os
 import sys
 from unittest import SkipTest
 
+import built
+import pytest
 from cards import WITHOUT_CLOCK_JUMPS, passes_client_cases, passes_whole_card, run_card
 from tcp_runs import HERE, harness, sink_servers
 
@@ -13,7 +13,8 @@ from tcp_runs import HERE, harness, sink_servers
 import python_packages  # type: ignore
 from java_tools import fetch, host, javac  # type: ignore
 
-case = harness.case
+pytestmark = pytest.mark.slow
+
 ADDRESS = {"host": "${sink.host}", "port": "${sink.port}"}
 
 
@@ -57,28 +58,24 @@ def card(exporter, *options, only=()):
     return run_card(path, *options, only=only)
 
 
-@case
-def libpq_passes():
-    if "WAGGLE_POSTGRES_EXPORTER" not in os.environ:
+def test_libpq_passes():
+    if not built.file("tests/tcp/libpostgres_exporter.so").exists():
         raise SkipTest("tool: libpq is missing")
     args = {"connect": "${sink.url}", "run": "", "timeout": "1", "bug": "none"}
-    library = os.environ["WAGGLE_POSTGRES_EXPORTER"]
+    library = str(built.file("tests/tcp/libpostgres_exporter.so"))
     exporter = {"path": library, "isolate": "process", "args": args, "sink": postgres()}
     passes_client_cases(card, exporter, WITHOUT_CLOCK_JUMPS)
 
 
-@case
-def jdbc_without_a_pool_passes():
+def test_jdbc_without_a_pool_passes():
     passes_whole_card(card, position_table())
 
 
-@case
-def jdbc_with_a_pool_passes():
+def test_jdbc_with_a_pool_passes():
     passes_client_cases(card, position_table(pool=True))
 
 
-@case
-def redis_py_passes():
+def test_redis_py_passes():
     modules = f"{python_packages.install('redis==8.2.1')}:{HERE.parent / 'kit'}"
     command = [sys.executable, "-B", str(HERE / "to_redis_py.py")]
     environment = {"PYTHONPATH": modules}
@@ -86,13 +83,11 @@ def redis_py_passes():
     passes_whole_card(card, exporter)
 
 
-@case
-def redis_with_jedis_passes():
+def test_redis_with_jedis_passes():
     passes_client_cases(card, compiled("JedisExporter", "jedis") | redis())
 
 
-@case
-def java_exporters_pass_on_parallel_threads():
+def test_java_exporters_pass_on_parallel_threads():
     jdbc = compiled("JdbcExporter", "jdbc") | {"args": {"url": position_table()["args"]["url"]}}
     template = harness.ROOT / "exporters/template/java/src/main/java/example"
     classes, listing = harness.new_folder(), 'cat "${run.folder}"/*.ndjson'
@@ -110,8 +105,7 @@ def java_exporters_pass_on_parallel_threads():
             assert mark["verdict"] == "passed", (exporter["className"], seed, mark)
 
 
-@case
-def only_a_schema_race_with_lasting_damage_fails():
+def test_only_a_schema_race_with_lasting_damage_fails():
     server = sink_servers.postgres("cluster_name=bodies")
     exporter = compiled("MigratingExporter", "jdbc", "JdbcExporter")
     exporter = exporter | {"sink": postgres_with_bodies()}
@@ -124,7 +118,3 @@ def only_a_schema_race_with_lasting_damage_fails():
     exporter["args"] = {"url": url}
     mark = card(exporter, "--only", "concurrency")["concurrency"]
     assert mark["verdict"] == "failed" and "versions" in mark["happened"], mark
-
-
-if __name__ == "__main__":
-    harness.main()

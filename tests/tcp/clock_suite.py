@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Clock jumps. Without them, each long timeout here would exceed `stallLimit` or --run-timeout."""
 
 import functools
@@ -6,12 +5,12 @@ import json
 import shlex
 import sys
 
+import pytest
 from tcp_runs import HERE, NAMES, Run, harness, once, scenario, sink_servers
 
 # isort: split
 from java_tools import host, javac  # type: ignore
 
-case = harness.case
 ONCE = {"options": ["--repeat", 0]}
 SILENCES = ("tcp.stall", "tcp.halfOpen")
 STOP = {"at": "3s", "fault": "broker.stop", "target": "all", "for": "1s"}
@@ -57,14 +56,13 @@ def skipped_in(waits, **keys):
     return found
 
 
-@case
-def each_kind_of_sleep_is_skipped():
+def test_each_kind_of_sleep_is_skipped():
     found = skipped_in(["sleep", "event", "select", "asyncio"])
     assert all(0 < seconds < 103 for seconds in found.values()), found
 
 
-@case
-def nothing_is_skipped_where_that_is_unsafe():
+@pytest.mark.slow
+def test_nothing_is_skipped_where_that_is_unsafe():
     hazards = ["slow query", "rest of a pipeline", "other server", "busy thread", "child"]
     found = skipped_in([*hazards, "unknown wait", "sleep", "alarm"])
     assert found.pop("sleep") > 1
@@ -72,8 +70,8 @@ def nothing_is_skipped_where_that_is_unsafe():
     assert all(abs(seconds) < 0.1 for seconds in found.values()), found
 
 
-@case
-def a_long_timeout_passes_unless_the_limit_is_lower():
+@pytest.mark.slow
+def test_a_long_timeout_passes_unless_the_limit_is_lower():
     for fault in SILENCES:
         Run(python(timeout=300), once(fault, 3), **ONCE).survives(fault, 1).replays()
     strict = python(timeout=60)
@@ -83,22 +81,22 @@ def a_long_timeout_passes_unless_the_limit_is_lower():
     Run(strict, once("tcp.stall", 3), **ONCE).finds("liveness", "for 10 s by its own clock")
 
 
-@case
-def a_missing_timeout_is_reported_with_the_stack():
+@pytest.mark.slow
+def test_a_missing_timeout_is_reported_with_the_stack():
     run = Run(python(), once("tcp.halfOpen", 3), **ONCE)
     run.finds("liveness", "600 s", "readinto(socket.py:", "< store(waiting_exporter.py:").replays()
     assert "in store" in (run.left / "exporters.txt").read_text()
 
 
-@case
-def keep_alive_ends_only_a_dead_connection():
+@pytest.mark.slow
+def test_keep_alive_ends_only_a_dead_connection():
     Run(python(keep_alive=1), once("tcp.halfOpen", 3), **ONCE).survives("tcp.halfOpen", 1)
     run = Run(python(keep_alive=1), once("tcp.stall", 3), **ONCE).finds("liveness").replays()
     assert "keep-alive" in str(run.result["not_checked"]), run.result["not_checked"]
 
 
-@case
-def close_may_be_slow_but_must_not_hang():
+@pytest.mark.slow
+def test_close_may_be_slow_but_must_not_hang():
     Run(python(close_takes=120), STOP, close="check", **ONCE).passes()
     Run(python(close_takes=700), STOP, close="check", **ONCE).finds(
         "plugin-contract", "had not returned from close", "wait(threading.py:"
@@ -106,8 +104,8 @@ def close_may_be_slow_but_must_not_hang():
     Run(python(close_takes=None), STOP, **ONCE).finds("plugin-hang", "waiting_exporter.py:")
 
 
-@case
-def java_cards():
+@pytest.mark.slow
+def test_java_cards():
     for args, verdicts in [
         ({"timeoutSeconds": 60}, ["passed", "passed"]),
         ({"keepAlive": True}, ["skipped", "passed"]),
@@ -120,25 +118,21 @@ def java_cards():
     assert "WaitingExporter.store(WaitingExporter.java:" in marks["each-stall"]["happened"], marks
 
 
-@case
-def the_stack_is_that_of_the_virtual_thread_that_waits():
+@pytest.mark.slow
+def test_the_stack_is_that_of_the_virtual_thread_that_waits():
     run = Run(java(inBackground=True, isVirtual=True), once("tcp.halfOpen", 3), **ONCE)
     run.finds("liveness", "WaitingExporter.store(WaitingExporter.java:")
 
 
-@case
-def java_in_a_background_thread():
+@pytest.mark.slow
+def test_java_in_a_background_thread():
     stall = {"at": "2s", "fault": "tcp.stall", "times": 1}
     Run(java(inBackground=True, timeoutSeconds=120), stall, **ONCE).survives("tcp.stall", 1)
     Run(java(inBackground=True), stall, **ONCE).finds("liveness", "WaitingExporter.store").replays()
 
 
-@case
-def java_close_that_never_returns():
+@pytest.mark.slow
+def test_java_close_that_never_returns():
     for close in ("HANGS", "RETRIES"):
         mark = card(java(timeoutSeconds=60, close=close), "close-with-sink-down").popitem()[1]
         assert mark["verdict"] == "failed" and "WaitingExporter.close" in mark["happened"], mark
-
-
-if __name__ == "__main__":
-    harness.main()

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """The TCP proxy between PostgreSQL and a JAR that uses its JDBC driver."""
 
 import functools
@@ -7,12 +6,13 @@ import shlex
 import shutil
 import zipfile
 
+import pytest
 from tcp_runs import FAULTS, HERE, NAMES, Run, database, harness, once, postgres_sink, scenario
 
 # isort: split
 from java_tools import fetch, host, jdk  # type: ignore
 
-case = harness.case
+pytestmark = pytest.mark.slow
 
 
 @functools.cache
@@ -42,28 +42,24 @@ def at_first_batch_after(seconds, fault):
     return {"at": f"{seconds}s", "fault": fault, "times": 1}
 
 
-@case
-def the_correct_exporter_survives_each_fault():
+def test_the_correct_exporter_survives_each_fault():
     for fault in FAULTS:
         Run(jdbc(), at_first_batch_after(2, fault)).survives(fault, 1).replays()
     Run(jdbc(), once("tcp.refuse", 1)).survives("tcp.refuse", 1)
     Run(jdbc(), {"at": "2s", "fault": "sink.down", "for": "3s"}).survives("sink.down")
 
 
-@case
-def a_dropped_batch_is_found():
+def test_a_dropped_batch_is_found():
     Run(jdbc("DROPS_FAILED_BATCH")).passes()
     Run(jdbc("DROPS_FAILED_BATCH"), at_first_batch_after(2, "tcp.reset")).finds("ack-soundness")
 
 
-@case
-def a_connection_that_is_never_replaced_is_found():
+def test_a_connection_that_is_never_replaced_is_found():
     exporter = jdbc("NEVER_RECONNECTS", reconnectLimit="1s")
     Run(exporter, at_first_batch_after(2, "tcp.reset")).finds("liveness", "Cannot write the batch")
 
 
-@case
-def the_driver_has_no_timeout_by_default():
+def test_the_driver_has_no_timeout_by_default():
     exporter = jdbc(options="")
     Run(exporter, at_first_batch_after(2, "tcp.stall")).finds("liveness", "JdbcExporter.java:")
 
@@ -77,8 +73,7 @@ def card(bug, names):
     return {mark["name"]: mark for mark in json.loads(done.stdout)["situations"]}
 
 
-@case
-def the_card_finds_mistakes_in_handling_sql_errors():
+def test_the_card_finds_mistakes_in_handling_sql_errors():
     for bug, name, invariant in [
         ("SKIPS_FAILED_ROW", "each-db-error", "ack-soundness"),
         ("DROPS_BAD_DATA", "each-db-error", "ack-soundness"),
@@ -88,7 +83,3 @@ def the_card_finds_mistakes_in_handling_sql_errors():
         marks = card(bug, f"sink-down,{name}")
         assert marks["sink-down"]["verdict"] == "passed", marks["sink-down"]
         assert marks[name]["happened"].startswith(f"{invariant} (blame: plugin)"), marks[name]
-
-
-if __name__ == "__main__":
-    harness.main()

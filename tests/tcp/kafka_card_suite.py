@@ -1,15 +1,16 @@
-#!/usr/bin/env python3
 """The report card for exporters that write to a real Kafka. Each run leaves a topic, and the
 broker's memory holds those of about 20 cards."""
 
 import shlex
 
 import cards
+import pytest
 from cards import DATABASE_CASES, expect_passes, run_card
 from kafka_runs import broker, exporter
 from tcp_runs import harness
 
-case = harness.case
+pytestmark = pytest.mark.slow
+
 # A topic holds duplicates, so its state cannot be compared, and it cannot be rewound.
 SKIPS = ("re-delivery", "each-late-flush", "each-late-request", "db-rewind")
 LARGEST = 8 << 20  # for the case huge-record
@@ -34,51 +35,40 @@ def loses_records(program):
     assert found["verdict"] == "failed" and found["invariant"] == "ack-soundness", found
 
 
-@case
-def librdkafka_passes():
+def test_librdkafka_passes():
     program = with_own_topic("librdkafka", settings=AT_LEAST_ONCE)
     cards.passes_whole_card(card, program, SKIPS)
 
 
-@case
-def kafka_python_passes():
+def test_kafka_python_passes():
     cards.passes_client_cases(card, with_own_topic("kafka-python"), SKIPS)
     long_timeouts = {"request.timeout.ms": 20_000, "delivery.timeout.ms": 30_000}
     huge = card(with_own_topic("kafka-python", settings=long_timeouts), "--only", "huge-record")
     assert huge["huge-record"]["verdict"] == "passed", huge
 
 
-@case
-def a_streaming_exporter_passes():
+def test_a_streaming_exporter_passes():
     program = with_own_topic("librdkafka", design=["streaming"], settings=AT_LEAST_ONCE)
     expect_passes(card(program, only=DATABASE_CASES), DATABASE_CASES)
 
 
-@case
-def skipping_rejected_records_is_found():
+def test_skipping_rejected_records_is_found():
     loses_records(with_own_topic("kafka-python", defect="skips-rejected", settings=FEW_RETRIES))
 
 
-@case
-def checking_only_the_last_result_is_found():
+def test_checking_only_the_last_result_is_found():
     keys = {"defect": "checks-last-result", "settings": {"linger.ms": 20}}
     loses_records(with_own_topic("kafka-python", **keys))
 
 
-@case
-def acknowledging_the_highest_delivered_record_is_found():
+def test_acknowledging_the_highest_delivered_record_is_found():
     keys = {"design": ["streaming"], "defect": "acks-highest-delivered", "settings": AT_LEAST_ONCE}
     loses_records(with_own_topic("librdkafka", **keys))
 
 
-@case
-def errors_that_the_producer_hides_are_not_tested():
+def test_errors_that_the_producer_hides_are_not_tested():
     settings = AT_LEAST_ONCE | {"delivery.timeout.ms": 300_000}
     program = with_own_topic("librdkafka", {"reconnectLimit": "2s"}, settings=settings)
     program["environment"] = program.get("environment", {}) | {"WAGGLE_CLOCK_JUMPS": "off"}
     found = card(program, "--only", "each-db-error")["each-db-error"]
     assert found["verdict"] == "skipped" and "delivery.timeout.ms" in found["happened"], found
-
-
-if __name__ == "__main__":
-    harness.main()

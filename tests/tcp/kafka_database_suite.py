@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """`sink.database` with a real Kafka that holds other topics."""
 
 import functools
@@ -6,6 +5,7 @@ import socket
 import sys
 
 import kafka_runs
+import pytest
 from kafka_producers import Librdkafka
 from kafka_runs import PASSWORD, PATIENT, PROXY, exporter, libraries
 from tcp_runs import HERE, NAMES, Run, harness, sink_servers
@@ -14,7 +14,8 @@ from tcp_runs import HERE, NAMES, Run, harness, sink_servers
 import java_tools  # type: ignore
 from relay import relay  # type: ignore
 
-case = harness.case
+pytestmark = pytest.mark.slow
+
 AUTHORIZER = (
     "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
     "super.users=User:ANONYMOUS",
@@ -50,8 +51,7 @@ def rejects(done, word):
     assert done.code == 2 and word in repr(done), done
 
 
-@case
-def only_the_listed_topics_are_emptied_and_only_with_consent():
+def test_only_the_listed_topics_are_emptied_and_only_with_consent():
     own = broker().new_topic(name="zeebe-records")
     others = [broker().new_topic(name=name) for name in ("zeebe", "orders")]
     for topic in (own, *others):
@@ -66,8 +66,7 @@ def only_the_listed_topics_are_emptied_and_only_with_consent():
     assert not broker().partitions("missing")
 
 
-@case
-def each_partition_of_a_topic_has_its_own_order():
+def test_each_partition_of_a_topic_has_its_own_order():
     done = run(broker().new_topic()).passes()
     assert done.count("queue.mine.records") > 50 and done.count("queue.mine.outOfOrder") == 0, done
     assert done.count("queue.mine.splitInstances") > 1, done
@@ -75,8 +74,7 @@ def each_partition_of_a_topic_has_its_own_order():
     assert first["reason"] == "split-instance", first
 
 
-@case
-def committed_records_are_read_behind_an_open_transaction():
+def test_committed_records_are_read_behind_an_open_transaction():
     topic = broker().new_topic()
     unfinished = b'{"partitionId": 1, "position": 1000000}'
     stranger = write(topic, unfinished, **{"transactional.id": next(NAMES)})
@@ -88,21 +86,18 @@ def committed_records_are_read_behind_an_open_transaction():
     stranger.transact("commit")  # Waggle has left it alone
 
 
-@case
-def the_requests_of_another_library_pass_too():
+def test_the_requests_of_another_library_pass_too():
     topic = broker().new_topic()
     stores_each_record_once(run(topic, library="kafka-python"))
 
 
-@case
-def copies_after_a_restart_fail_only_on_request():
+def test_copies_after_a_restart_fail_only_on_request():
     topic = broker().new_topic()
     assert run(topic, KILL).passes().result["duplicates"][0]["stored_again"] > 0
     run(topic, KILL, stateMatch="equal").finds("sink-state")
 
 
-@case
-def a_login_works_with_sasl_and_the_permissions_in_the_manual():
+def test_a_login_works_with_sasl_and_the_permissions_in_the_manual():
     topic = broker().new_topic(name="restricted-records")
     from confluent_kafka.admin import AclBinding  # type: ignore  # noqa: PLC0415
 
@@ -132,8 +127,7 @@ def run_command(*command):
     return Run(program, options=["--repeat", 0, "--run-timeout", "5m"])
 
 
-@case
-def the_requests_of_the_java_client_pass():
+def test_the_requests_of_the_java_client_pass():
     jars, folder = java_tools.fetch("kafka"), harness.new_folder()
     java_tools.javac(jars / "*", folder, HERE / "KafkaClients.java")
     done = run_command(*java_tools.java(jars / "*", folder), "KafkaClients", PROXY, "own-java")
@@ -153,8 +147,7 @@ def everything_else(topic):
     )
 
 
-@case
-def an_exporter_changes_only_the_listed_topics():
+def test_an_exporter_changes_only_the_listed_topics():
     theirs = broker().new_topic()
     write(theirs, b"earlier")
     before = everything_else(theirs)
@@ -168,8 +161,7 @@ def an_exporter_changes_only_the_listed_topics():
     assert everything_else(theirs) == before
 
 
-@case
-def nothing_is_deleted_if_the_advertised_address_belongs_to_another_cluster():
+def test_nothing_is_deleted_if_the_advertised_address_belongs_to_another_cluster():
     topic = broker().new_topic()
     write(topic, b"earlier")
     cluster = broker().admin.list_topics().cluster_id.encode()
@@ -179,8 +171,7 @@ def nothing_is_deleted_if_the_advertised_address_belongs_to_another_cluster():
     stores_each_record_once(run(topic, url=f"kafka://localhost:{broker().port}/{topic}"))
 
 
-@case
-def mistakes_are_explained():
+def test_mistakes_are_explained():
     compacted = broker().new_topic(cleanup_policy="compact")
     producer = write(broker().new_topic(), b"").producer
     producer.produce(compacted, b"earlier", b"key")
@@ -191,7 +182,3 @@ def mistakes_are_explained():
     with socket.socket() as closed:  # it never listens
         closed.bind((sink_servers.HOST, 0))
         rejects(run("any", url="kafka://{}:{}/any".format(*closed.getsockname())), "refused")
-
-
-if __name__ == "__main__":
-    harness.main()

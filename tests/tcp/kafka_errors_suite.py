@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Each error that the proxy injects into Kafka, next to the real one: the client must report the
 same, and the topic must end up with the same records. The real errors need a cluster of two
 brokers, of which the second is paused."""
@@ -12,11 +11,13 @@ import signal
 import sys
 from pathlib import Path
 
+import pytest
 from kafka_attempts import Commit, Login, Write
 from kafka_runs import PASSWORD, PATIENT, PROXY, broker, exporter, libraries, wait_until
 from tcp_runs import HERE, Run, harness, once, sink_servers
 
-case = harness.case
+pytestmark = pytest.mark.slow
+
 BOTH = ("librdkafka", "kafka-python")
 SECOND_WRITE = {"after": {"event": "db.write", "nth": 2}, "times": 1}
 COMMIT = {"after": {"event": "db.commit"}, "times": 1}
@@ -83,8 +84,7 @@ def replicated(replicas=([1, 2],)):
     return cluster()[0].new_topic(replicas, min_insync_replicas=2)
 
 
-@case
-def a_replica_is_slow_and_then_missing():
+def test_a_replica_is_slow_and_then_missing():
     first = cluster()[0]
     late = RealWrite(replicated(), "librdkafka", settings={"request.timeout.ms": 2000})
     before = [RealWrite(replicated(), library) for library in BOTH]
@@ -105,8 +105,7 @@ def a_replica_is_slow_and_then_missing():
     assert injected("FailedCommit", [broker().new_topic()], fault) == error == 15
 
 
-@case
-def an_unconfirmed_write_is_stored():
+def test_an_unconfirmed_write_is_stored():
     """This version of the broker sends the real error only after a race."""
     topic, fault = broker().new_topic(), {"fault": "db.error", "error": "unconfirmed"}
     got = injected("Write", [topic, "librdkafka", 1, {}], SECOND_WRITE | fault)
@@ -114,8 +113,7 @@ def an_unconfirmed_write_is_stored():
     assert broker().values(topic) == ["first", "second"]
 
 
-@case
-def a_partition_has_moved():
+def test_a_partition_has_moved():
     first = cluster()[0]
     from confluent_kafka import ElectionType, TopicPartition  # type: ignore  # noqa: PLC0415
 
@@ -136,8 +134,7 @@ def a_partition_has_moved():
     part.equals(first.values(part.topic), fault="db.error", error="partialBatch")
 
 
-@case
-def the_coordinator_has_moved():
+def test_the_coordinator_has_moved():
     first, second = cluster()
     commit = Commit(first.address, first.new_topic())
     own, commit.socket = commit.socket, Login(second.address).socket
@@ -159,14 +156,12 @@ def not_checked(run):
     return {entry["check"]: entry["reason"] for entry in run.result.get("not_checked", [])}
 
 
-@case
-def several_brokers_are_reported():
+def test_several_brokers_are_reported():
     run = Run(through_proxy(cluster()[0], "librdkafka"), options=["--repeat", 0]).passes()
     assert "several servers" in not_checked(run)["tcp-faults"]
 
 
-@case
-def a_disk_fails():
+def test_a_disk_fails():
     """The broker cannot start a new segment. That also ends the use of the whole folder."""
     first = cluster()[0]
     write = RealWrite(first.new_topic([[1]], segment_ms=1), "kafka-python")
@@ -178,8 +173,7 @@ def a_disk_fails():
     write.equals(stored, fault="db.error", error="diskFull")
 
 
-@case
-def too_many_connections_and_a_shutdown():
+def test_too_many_connections_and_a_shutdown():
     limited = broker("max.connections.per.ip=2")
     logins = [Login(limited.address)]
     while (outcome := logins[-1].attempt()) == "open":
@@ -193,8 +187,7 @@ def too_many_connections_and_a_shutdown():
     assert injected("Commit", [broker().new_topic()], fault) == logins[0].attempt() == "closed"
 
 
-@case
-def an_idempotent_producer_stores_each_record_once_after_a_hidden_error():
+def test_an_idempotent_producer_stores_each_record_once_after_a_hidden_error():
     for library in BOTH:
         fault = SECOND_WRITE | {"fault": "db.readOnly", "times": 3}
         run = Run(through_proxy(broker(), library), fault, options=["--repeat", 0])
@@ -202,8 +195,7 @@ def an_idempotent_producer_stores_each_record_once_after_a_hidden_error():
         assert row["stored"] == row["accepted"] and not run.result.get("logs"), run.result
 
 
-@case
-def a_producer_that_keeps_retrying_is_reported():
+def test_a_producer_that_keeps_retrying_is_reported():
     keys = {"settings": {"delivery.timeout.ms": 120_000}, "sink": {"reconnectLimit": "1s"}}
     fault = SECOND_WRITE | {"fault": "db.error", "error": "noReplicas"}
     program = through_proxy(broker(), "kafka-python", **keys)
@@ -212,8 +204,7 @@ def a_producer_that_keeps_retrying_is_reported():
     assert "delivery.timeout.ms" in not_checked(run)["db-faults"]
 
 
-@case
-def clock_jumps_outlast_a_production_timeout():
+def test_clock_jumps_outlast_a_production_timeout():
     keys = {"settings": {"delivery.timeout.ms": 120_000}, "sink": {"reconnectLimit": "3m"}}
     fault = SECOND_WRITE | {"fault": "db.error", "error": "noReplicas"}
     for library in ("kafka-python", "librdkafka"):
@@ -221,8 +212,7 @@ def clock_jumps_outlast_a_production_timeout():
         Run(program, fault, options=["--repeat", 0]).survives("db.error")
 
 
-@case
-def sasl_passes_and_stays_out_of_reports():
+def test_sasl_passes_and_stays_out_of_reports():
     login = {"security.protocol": "SASL_PLAINTEXT", "sasl.mechanism": "PLAIN"}
     login |= {"sasl.username": "me", "sasl.password": PASSWORD}
     program = through_proxy(broker(), "librdkafka", broker().sasl_port, settings=login)
@@ -231,8 +221,7 @@ def sasl_passes_and_stays_out_of_reports():
     assert run.count("fault.effect.tcp.reset") == 1 and PASSWORD[:8] not in str(run.hits), run.hits
 
 
-@case
-def a_broker_that_advertises_proxy_port_still_works():
+def test_a_broker_that_advertises_proxy_port_still_works():
     port = sink_servers.free_port()
     server = broker(f"advertised.listeners=PLAINTEXT://localhost:{port}", "num.partitions=2")
     sink = {"proxy": server.address, "proxyPort": port}
@@ -240,7 +229,3 @@ def a_broker_that_advertises_proxy_port_still_works():
     fault = SECOND_WRITE | {"fault": "db.error", "error": "timeout"}
     run = Run(program, fault, options=["--repeat", 0]).passes()
     assert run.count("fault.effect.db.error") == 1 and "tcp-faults" not in not_checked(run)
-
-
-if __name__ == "__main__":
-    harness.main()

@@ -1,22 +1,23 @@
-#!/usr/bin/env python3
 """The report card against a real MongoDB: correct exporters with PyMongo and with libmongoc pass,
 and defects that need an error from the server are found by it, and by nothing else."""
 
-import os
 import sys
 from unittest import SkipTest
 
+import built
 import cards
+import pytest
 from cards import BROKEN_CONNECTIONS, DATABASE_CASES, expect_passes
-from tcp_runs import HERE, harness, scenario
+from tcp_runs import HERE, scenario
 
 # isort: split
-import cases  # type: ignore
+import cases
 import mongodb_server  # type: ignore
 
-case = harness.case
+pytestmark = pytest.mark.slow
+
 # `script/search clients` tries all fault points, and the broken connections with every defect.
-SAMPLE = () if cases.IS_SEARCH else ("--quick",)
+SAMPLE = () if cases.CAMPAIGN else ("--quick",)
 DEFECTS = {
     "bulk-errors-are-duplicates": "inserts",
     "ignores-write-errors": "upserts",
@@ -42,9 +43,9 @@ def with_pymongo(design, **args):
 
 def with_libmongoc():
     keys = {"sink": sink(), "args": {"url": "${sink.url}"}}
-    if "WAGGLE_MONGOC_EXPORTER" not in os.environ:
+    if not built.file("tests/tcp/libmongoc_exporter.so").exists():
         raise SkipTest("tool: libmongoc is missing")
-    return {"path": os.environ["WAGGLE_MONGOC_EXPORTER"], **keys}
+    return {"path": str(built.file("tests/tcp/libmongoc_exporter.so")), **keys}
 
 
 def card(exporter, *options, only=()):
@@ -52,28 +53,21 @@ def card(exporter, *options, only=()):
     return cards.run_card(scenario(exporter), "-j", 6, *options, only=only)
 
 
-@case
-def libmongoc_passes():
+def test_libmongoc_passes():
     skips = ["content", *cards.WITHOUT_CLOCK_JUMPS]  # it stores no documents
     cards.passes_whole_card(card, with_libmongoc(), skips)
 
 
-@case
-def pymongo_passes():
+def test_pymongo_passes():
     cards.passes_client_cases(card, with_pymongo("transaction"))
     for seed, design in enumerate(("inserts", "upserts"), 3):
         results = card(with_pymongo(design), "--seed", seed, *SAMPLE, only=DATABASE_CASES)
         expect_passes(results, DATABASE_CASES, skips=["each-db-overload"])
 
 
-@case
-def only_errors_from_the_server_reveal_these_defects():
+def test_only_errors_from_the_server_reveal_these_defects():
     for bug, design in DEFECTS.items():
         exporter = with_pymongo(design, bug=bug)
         assert card(exporter, only=["each-db-error"])["each-db-error"]["verdict"] == "failed", bug
-        if cases.IS_SEARCH or design == "transaction":
+        if cases.CAMPAIGN or design == "transaction":
             expect_passes(card(exporter, "--quick", only=BROKEN_CONNECTIONS), BROKEN_CONNECTIONS)
-
-
-if __name__ == "__main__":
-    harness.main()

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Each error that the proxy injects into MongoDB, next to the real one: PyMongo must raise the same
 exception, with the same code and labels, and the server must end up with the same documents."""
 
@@ -10,12 +9,15 @@ import sys
 import threading
 import time
 
+import pytest
 from tcp_runs import HERE, Run, harness, once, sink_servers
 
 # isort: split
 import mongodb_server  # type: ignore
 
-case, server = harness.case, mongodb_server.replica_set
+pytestmark = pytest.mark.slow
+
+server = mongodb_server.replica_set
 WRITES = ("insert", "update", "delete", "bulkWrite", "findAndModify")
 NOT_PRIMARY, SHUTDOWN, TIME_LIMIT, UNAVAILABLE = 10107, 11600, 50, 365
 
@@ -141,8 +143,7 @@ def absent_replica():
         configure(members)
 
 
-@case
-def a_former_primary_rejects_writes():
+def test_a_former_primary_rejects_writes():
     """The driver tries a write twice, and then uses the same connection for the next one."""
     for name in WRITES:
         times = 1 if name in ("delete", "bulkWrite") else 2  # `DeleteMany` is not retried
@@ -152,8 +153,7 @@ def a_former_primary_rejects_writes():
     compare("single insert", fail_command("insert", NOT_PRIMARY), fault, NOT_PRIMARY, options)
 
 
-@case
-def a_real_step_down_aborts_a_transaction():
+def test_a_real_step_down_aborts_a_transaction():
     options = "directConnection=true"
     for script, fault in (
         ("transaction update", at("db.write", "db.readOnly", nth=2)),
@@ -167,19 +167,16 @@ def a_real_step_down_aborts_a_transaction():
         assert {"_id": 4} not in got[1][0] + expected[1][0] and got[1][1] == expected[1][1]
 
 
-@case
-def a_conflict_aborts_its_transaction():
+def test_a_conflict_aborts_its_transaction():
     compare("transaction update", other_transaction, at("db.write", "conflict", 2), "WriteConflict")
 
 
-@case
-def a_lock_timeout_aborts_its_transaction():
+def test_a_lock_timeout_aborts_its_transaction():
     fault = at("db.write", "lockTimeout", 2)
     compare("transaction update", waiting_schema_change, fault, "LockTimeout")
 
 
-@case
-def a_time_limit():
+def test_a_time_limit():
     def condition():
         return fail_point("maxTimeAlwaysTimeOut", "alwaysOn")
 
@@ -188,13 +185,11 @@ def a_time_limit():
         compare(f"single {name}", condition, fault, TIME_LIMIT, "timeoutMS=60000")
 
 
-@case
-def a_time_limit_aborts_its_transaction():
+def test_a_time_limit_aborts_its_transaction():
     compare("transaction slow", contextlib.nullcontext, at("db.write", "timeout", 2), TIME_LIMIT)
 
 
-@case
-def a_batch_succeeds_in_part():
+def test_a_batch_succeeds_in_part():
     """The server can be made unavailable only for a `DeleteMany`, which is the second item."""
 
     def condition():
@@ -211,8 +206,7 @@ def a_batch_succeeds_in_part():
             assert got == expected, f"{script}\n{got}\n{expected}"
 
 
-@case
-def inserts_and_updates_succeed_in_part():
+def test_inserts_and_updates_succeed_in_part():
     """Next to a validator that rejects the second item: only the code may differ."""
 
     @contextlib.contextmanager
@@ -230,8 +224,7 @@ def inserts_and_updates_succeed_in_part():
         assert got == (outcomes, documents), (got, outcomes, documents)
 
 
-@case
-def an_unconfirmed_write_takes_effect():
+def test_an_unconfirmed_write_takes_effect():
     faults = {f"last {name}": at("db.write", "unconfirmed") for name in WRITES}
     for script, fault in (faults | {"transaction commit": at("db.commit", "unconfirmed")}).items():
         expected = real(script, absent_replica, "w=2&wtimeoutMS=20")
@@ -239,8 +232,7 @@ def an_unconfirmed_write_takes_effect():
         assert got == expected and "64" in str(got[0]), f"{script}\n{got}\n{expected}"
 
 
-@case
-def shutdown():
+def test_shutdown():
     """A real shutdown would hide the documents, so the reference is the fail point."""
     for name, event in (("insert", "db.write"), ("find", "db.read")):
         fault, options = at(event, "db.shutdown"), "retryWrites=false&retryReads=false"
@@ -251,8 +243,7 @@ def shutdown():
     assert outcomes[2]["code"][1] == "NoSuchTransaction" and {"_id": 4} not in documents[0]
 
 
-@case
-def too_many_connections():
+def test_too_many_connections():
     def small():
         return mongodb_server.standalone("--maxConns", "20")
 
@@ -270,16 +261,14 @@ def too_many_connections():
     assert got == expected and got[0][0]["class"] == "AutoReconnect", (got, expected)
 
 
-@case
-def a_transaction_does_not_outlive_its_connection():
+def test_a_transaction_does_not_outlive_its_connection():
     for fault in (once("tcp.reset", 2), once("tcp.responseLoss", 2)):
         outcomes, documents = injected("abandoned", fault)
         assert outcomes[0] == outcomes[2] == outcomes[3] == "ok" != outcomes[1], outcomes
         assert {"_id": 4} in documents[0] and {"_id": 5} not in documents[0], documents
 
 
-@case
-def heartbeats_are_no_operations():
+def test_heartbeats_are_no_operations():
     """The driver discovers the set, and would compress. The second request is the second write."""
     hashes = set()
     for mode in ("stream", "poll"):
@@ -290,7 +279,3 @@ def heartbeats_are_no_operations():
         assert run.count("db.protocol.mongodb") and {"_id": 5} not in stored(server().admin)[0]
         hashes.add(run.result["hash"])
     assert len(hashes) == 1, hashes
-
-
-if __name__ == "__main__":
-    harness.main()

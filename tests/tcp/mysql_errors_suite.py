@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Each error that the proxy injects into MariaDB or MySQL, next to the real one: the client must
 get the same responses, and the table must end up with the same rows."""
 
@@ -6,14 +5,16 @@ import contextlib
 import functools
 import time
 
-from tcp_runs import converse, harness, sink_servers
+import pytest
+from tcp_runs import converse, sink_servers
 
 # isort: split
 import mysql_client as client  # type: ignore
 from mysql_client import bulk, execute, long_data, prepare, query
 from mysql_servers import MYSQLD, mariadb  # type: ignore
 
-case = harness.case
+pytestmark = pytest.mark.slow
+
 MAX_CONNECTIONS = 10
 COUNT = query("SELECT count(*) FROM t WHERE id < 9")
 PREPARE = prepare("INSERT INTO t (id) VALUES (?)")
@@ -153,18 +154,15 @@ def deadlocked(_, other):
     other.responses()
 
 
-@case
-def a_deadlock_rolls_back_the_transaction():
+def test_a_deadlock_rolls_back_the_transaction():
     compare(1213, SECOND_WRITE, deadlocked, SCRIPTS, error="deadlock")
 
 
-@case
-def a_lock_timeout_rolls_back_the_statement():
+def test_a_lock_timeout_rolls_back_the_statement():
     compare(1205, SECOND_WRITE, LOCKED, SCRIPTS, error="lockTimeout")
 
 
-@case
-def a_query_that_writes_through_a_function_gets_the_errors_of_writes():
+def test_a_query_that_writes_through_a_function_gets_the_errors_of_writes():
     with session(server()) as root:
         root.run(f"CREATE FUNCTION put(n int) RETURNS int BEGIN {insert('n')}; RETURN n; END")
     scripts = [script(query("SELECT put(2)")), script(execute(2, has_type=True))]
@@ -173,34 +171,29 @@ def a_query_that_writes_through_a_function_gets_the_errors_of_writes():
     compare(1205, SECOND_WRITE, LOCKED, scripts[:1], error="lockTimeout")
 
 
-@case
-def a_request_of_two_packets():
+def test_a_request_of_two_packets():
     long = script(query(insert(" " * client.FULL_PACKET + "2")))
     compare(1205, SECOND_WRITE, LOCKED, [long], error="lockTimeout")
 
 
-@case
-def a_lock_timeout_at_the_commit_rolls_back_the_transaction():
+def test_a_lock_timeout_at_the_commit_rolls_back_the_transaction():
     backup = blocked_with("lock_wait_timeout = 1", "FLUSH TABLES WITH READ LOCK")
     compare(1205, AT_COMMIT, backup, SCRIPTS[:2], error="lockTimeout")
 
 
-@case
-def a_failed_change_of_the_schema_has_committed():
+def test_a_failed_change_of_the_schema_has_committed():
     requests = script(query("TRUNCATE t"), query("ROLLBACK"))
     reader = blocked_with("lock_wait_timeout = 1", "BEGIN; SELECT id FROM t")
     compare(1205, SECOND_WRITE, reader, [requests], error="lockTimeout")
 
 
-@case
-def timeouts():
+def test_timeouts():
     for step, lock in ((SECOND_WRITE, LOCK_ROW), (READ, "LOCK TABLES t WRITE")):
         provoke = killed_behind(lock) if MYSQLD else blocked_with("max_statement_time = 1", lock)
         compare(1317 if MYSQLD else 1969, step, provoke, error="timeout")
 
 
-@case
-def a_demoted_primary_stays_read_only():
+def test_a_demoted_primary_stays_read_only():
     def provoke(_, other):
         other.run("SET GLOBAL read_only = 1")
         yield
@@ -211,8 +204,7 @@ def a_demoted_primary_stays_read_only():
     compare(1290, SECOND_WRITE, provoke, SCRIPTS[4:5], fault="db.readOnly")
 
 
-@case
-def a_full_table():
+def test_a_full_table():
     """InnoDB can crash when its tablespace is full, so the limit is that of a table in memory."""
     columns = "(a char(255)) ENGINE = MEMORY"
     server().query(f"SET max_heap_table_size = 16384; CREATE TABLE d.small {columns}")
@@ -222,8 +214,7 @@ def a_full_table():
     assert repr(got).replace("waggle-injected-error", "small") == repr(expected), (got, expected)
 
 
-@case
-def errors_that_cannot_be_provoked_act_like_their_relatives():
+def test_errors_that_cannot_be_provoked_act_like_their_relatives():
     backup = blocked_with("lock_wait_timeout = 1", "FLUSH TABLES WITH READ LOCK")
     for error, code, step, provoke in [
         ("outOfMemory", 1041, SECOND_WRITE, LOCKED),
@@ -244,8 +235,7 @@ def rejected_login(fault):
     return converse(server(), "mysql", [EAGER_LOGIN], at_login)[0]
 
 
-@case
-def too_many_connections():
+def test_too_many_connections():
     with contextlib.ExitStack() as stack:
         for _ in range(MAX_CONNECTIONS):
             stack.enter_context(session(server(), "app"))
@@ -253,8 +243,7 @@ def too_many_connections():
     assert expected[0][1] == 1040 and rejected_login("db.overloaded") == expected, expected
 
 
-@case
-def shutdown():
+def test_shutdown():
     doomed = server("report-host=doomed")
     with session(doomed, "app") as own, session(doomed) as other, connect(doomed) as late:
         expected = [own.exchange(request) for request in SIMPLE[:SECOND_WRITE]]
@@ -266,7 +255,3 @@ def shutdown():
     got = injected(SIMPLE, SECOND_WRITE, fault="db.shutdown")
     assert got == (expected, []), (got, expected)
     assert rejected_login("db.shutdown") == at_login, at_login
-
-
-if __name__ == "__main__":
-    harness.main()

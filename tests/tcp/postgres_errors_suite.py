@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Each error that the proxy injects into PostgreSQL, next to the real one: the client must get the
 same messages, and the table must end up with the same rows."""
 
@@ -9,12 +8,12 @@ import signal
 import time
 from pathlib import Path
 
-from tcp_runs import converse, harness, sink_servers
+import pytest
+from tcp_runs import converse, sink_servers
 
 # isort: split
 from postgres_client import LOGIN, SYNC, Connection, execute, query  # type: ignore
 
-case = harness.case
 MAX_CONNECTIONS = 8
 COUNT = "SELECT count(*) FROM t WHERE id < 9"
 # The requests after the login. The fourth holds the second write, and the sixth the commit.
@@ -123,8 +122,8 @@ def write_skew(_, other):
     yield
 
 
-@case
-def timeouts():
+@pytest.mark.slow
+def test_timeouts():
     limit = "statement_timeout = 300"
     compare("57014", SECOND_WRITE, blocked_with(limit), fault="db.error", error="timeout")
     reading = blocked_with(limit, "LOCK t")
@@ -133,8 +132,8 @@ def timeouts():
     compare("55P03", SECOND_WRITE, locked, fault="db.error", error="lockTimeout")
 
 
-@case
-def deadlock():
+@pytest.mark.slow
+def test_deadlock():
     def provoke(own, other):
         other.run("SET deadlock_timeout = '1h'; BEGIN; INSERT INTO t VALUES (2)")
         other.socket.sendall(query("INSERT INTO t VALUES (1); ROLLBACK"))
@@ -145,22 +144,21 @@ def deadlock():
     compare("40P01", SECOND_WRITE, provoke, fault="db.error", error="deadlock")
 
 
-@case
-def conflicts():
+@pytest.mark.slow
+def test_conflicts():
     compare("40001", SECOND_WRITE, write_skew, fault="db.error", error="conflict")
     compare("40001", COMMIT, write_skew, fault="db.error", error="conflict")
 
 
-@case
-def a_savepoint_keeps_the_earlier_rows():
+@pytest.mark.slow
+def test_a_savepoint_keeps_the_earlier_rows():
     script = [*TRANSACTION[:3], ["SAVEPOINT s", "INSERT INTO t VALUES (2)"]]
     script += [["ROLLBACK TO s", "INSERT INTO t VALUES (4)"], ["COMMIT"], [COUNT]]
     locked = blocked_with("lock_timeout = 10")
     compare("55P03", SECOND_WRITE, locked, script=script, fault="db.error", error="lockTimeout")
 
 
-@case
-def a_demoted_primary_stays_read_only():
+def test_a_demoted_primary_stays_read_only():
     def provoke(own, _):
         own.run("SET default_transaction_read_only = on")
         yield
@@ -171,8 +169,8 @@ def a_demoted_primary_stays_read_only():
     compare("25006", SECOND_WRITE, provoke, script=script, fault="db.readOnly")
 
 
-@case
-def shutdown():
+@pytest.mark.slow
+def test_shutdown():
     def provoke(_, other):
         other.run("BEGIN; INSERT INTO t VALUES (2)")
         yield
@@ -183,8 +181,7 @@ def shutdown():
     compare("57P01", SECOND_WRITE, provoke, [simple], script, fault="db.shutdown")
 
 
-@case
-def errors_that_cannot_be_provoked_differ_only_in_their_message():
+def test_errors_that_cannot_be_provoked_differ_only_in_their_message():
     expected, rows = real(extended, SECOND_WRITE, blocked_with("lock_timeout = 10"))
     for error, code in (("outOfMemory", "53200"), ("diskFull", "53100")):
         got, got_rows = injected(extended, SECOND_WRITE, fault="db.error", error=error)
@@ -198,15 +195,14 @@ def rejected_login(fault):
     return converse(server(), "postgresql", [LOGIN], at_login)[0]
 
 
-@case
-def too_many_clients():
+def test_too_many_clients():
     with contextlib.ExitStack() as stack:
         logins = [stack.enter_context(connect()).login() for _ in range(MAX_CONNECTIONS + 1)]
     assert rejected_login("db.overloaded") == logins[-1], logins[-1]
 
 
-@case
-def a_login_during_a_shutdown():
+@pytest.mark.slow
+def test_a_login_during_a_shutdown():
     doomed = sink_servers.postgres("cluster_name=doomed")
     with session(doomed) as keeper:  # the server waits for it
         pid_file = Path(keeper.run("SHOW data_directory")[0], "postmaster.pid")
@@ -215,7 +211,3 @@ def a_login_during_a_shutdown():
         with connect(doomed) as late:
             expected = late.login()
     assert rejected_login("db.shutdown") == expected, expected
-
-
-if __name__ == "__main__":
-    harness.main()

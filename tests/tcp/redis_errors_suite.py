@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Each error that the proxy injects into Redis, next to the real one: the client must get the same
 replies, and the server must end up with the same keys."""
 
@@ -7,12 +6,11 @@ import socket
 import time
 from pathlib import Path
 
-from tcp_runs import converse, harness, sink_servers
+import pytest
+from tcp_runs import converse, sink_servers
 
 # isort: split
 from redis_client import Connection, pipeline  # type: ignore
-
-case = harness.case
 
 
 def connect():
@@ -92,28 +90,26 @@ def compare(code, before, during, after, *, at, times=1):
     assert (got, take_keys()) == (expected, stored), (got, expected, stored)
 
 
-@case
-def a_pipeline_succeeds_in_part():
+def test_a_pipeline_succeeds_in_part():
     during, after = ["SET c 1", "DEL a", "GET b", "XADD d 1-0 f v"], ["SET e 1"]
     for code in ERRORS:
         rejected = 2 if code == "OOM" else 3  # a full server still deletes
         compare(code, ["SET a 1", "SET b 1"], during, after, at=("db.write", 3), times=rejected)
 
 
-@case
-def a_rejected_command_aborts_its_transaction():
+@pytest.mark.slow
+def test_a_rejected_command_aborts_its_transaction():
     for code in ERRORS:
         compare(code, ["MULTI", "SET a 1"], ["SET b 1"], ["EXEC", "SET d 1"], at=("db.write", 2))
 
 
-@case
-def a_rejected_exec_ends_its_transaction():
+@pytest.mark.slow
+def test_a_rejected_exec_ends_its_transaction():
     for code in ERRORS:
         compare(code, ["MULTI", "SET a 1"], ["EXEC"], ["GET a", "SET b 1"], at=("db.commit", 1))
 
 
-@case
-def too_many_clients():
+def test_too_many_clients():
     with connect() as admin, setting(admin, "maxclients", 1), connect() as late:
         expected = [late.read(), late.read()]
     fault = {"after": {"event": "db.connect"}, "fault": "db.overloaded", "times": 1}
@@ -121,8 +117,7 @@ def too_many_clients():
     assert (got, take_keys()) == ([expected], []), (got, expected)
 
 
-@case
-def shutdown():
+def test_shutdown():
     requests = [pipeline("SET a 1", "MULTI", "SET b 1"), pipeline("EXEC")]
     with connect() as own, connect() as admin:
         expected = [own.exchange(requests[0])]
@@ -132,7 +127,3 @@ def shutdown():
     fault = {"after": {"event": "db.commit"}, "fault": "db.shutdown", "times": 1}
     got = converse(sink_servers.redis(), "redis", requests, fault)
     assert (got, take_keys()) == (expected, stored) and stored == ["a"], (got, expected)
-
-
-if __name__ == "__main__":
-    harness.main()

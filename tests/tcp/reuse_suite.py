@@ -1,17 +1,17 @@
-#!/usr/bin/env python3
 """Warm JVMs and a reverted database hide no defect, and invent none."""
 
-import functools
 import os
 from unittest import mock
 
+import pytest
 from client_libraries_suite import card, compiled, position_table, postgres_with_bodies
 from tcp_runs import harness
 
 # isort: split
-import cases  # type: ignore
+import cases
 
-harness.CASES.clear()  # those of the imported suite
+pytestmark = pytest.mark.slow
+
 DEFECTS = {
     "DROPS_FAILED_BATCH": "sink-down",
     "NEVER_RECONNECTS": "sink-down",
@@ -57,22 +57,19 @@ def fails_alike(exporter, name, compares=True, passing=("steady",)):
     assert [each for each, _ in verdicts[0]] == ["passed"] * len(passing) + ["failed"], verdicts
 
 
-@harness.case
-def an_imitated_kill_loses_what_is_in_memory():
+def test_an_imitated_kill_loses_what_is_in_memory():
     # If its thread is slow, `steady` too ends with acknowledged records that are not stored.
     fails_alike(hasty(True)[0], "failover", passing=())
 
 
-@harness.case
-def one_jvm_serves_all_lives_and_its_close_has_no_effect():
+def test_one_jvm_serves_all_lives_and_its_close_has_no_effect():
     exporter, journal = hasty(False)
     assert card(exporter, "-j", 1, only=["crash-loop"])["crash-loop"]["verdict"] == "passed"
     lines = journal.read_text().splitlines()
     assert lines.count(lines[-1]) >= 5 and "close" not in lines, lines
 
 
-@harness.case
-def one_handler_is_one_finding_with_its_sequence():
+def test_one_handler_is_one_finding_with_its_sequence():
     exporter, out = with_bodies("JdbcExporter", bug="DROPS_FAILED_BATCH"), harness.new_folder()
     options = ["--html", out / "card.html", "--shrink", "10m"]
     first, second = card(exporter, *options, only=["sink-down", "sink-flaps"]).values()
@@ -86,18 +83,7 @@ def one_handler_is_one_finding_with_its_sequence():
         at = page.index(step, at)
 
 
-def has_same_verdict(bug, name):
+@pytest.mark.parametrize("bug, name", (DEFECTS | DEFECTS_WITH_POSITIONS).items())
+def test_has_same_verdict(bug, name):
     exporter = with_bodies("JdbcExporter", bug=bug) if bug in DEFECTS else position_table(bug)
-    fails_alike(exporter, name, compares=bug in ALWAYS_COMPARED or cases.IS_SEARCH)
-
-
-def add_defects():
-    for defect, case_name in (DEFECTS | DEFECTS_WITH_POSITIONS).items():
-        case = functools.partial(has_same_verdict, defect, case_name)
-        case.__name__ = f"{defect.lower()}_has_the_same_verdict"
-        harness.case(case)
-
-
-if __name__ == "__main__":
-    add_defects()
-    harness.main()
+    fails_alike(exporter, name, compares=bug in ALWAYS_COMPARED or cases.CAMPAIGN)

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """The TCP proxy between real servers and two exporters: a shared object that uses libpq, whose path
 is in WAGGLE_POSTGRES_EXPORTER, and a program that writes to Redis."""
 
@@ -9,6 +8,9 @@ import socket
 import sys
 from unittest import SkipTest
 
+import built
+import pytest
+import python_targets  # type: ignore
 from tcp_runs import (
     FAULTS,
     HERE,
@@ -22,10 +24,6 @@ from tcp_runs import (
     sink_servers,
 )
 
-sys.path.append(str(HERE.parent / "kit"))
-import python_targets  # type: ignore
-
-case = harness.case
 # The clients' timeouts, in seconds. On a loaded machine a short one can expire without any fault,
 # so it is only for runs that must wait for it, and SHORT only where an extra retry does no harm.
 LONG, MEDIUM, SHORT = 20, 2, 0.3
@@ -36,12 +34,12 @@ def timeout_for(fault, if_silent):
 
 
 def postgres(bug="none", timeout=LONG, **sink):
-    if "WAGGLE_POSTGRES_EXPORTER" not in os.environ:
+    if not built.file("tests/tcp/libpostgres_exporter.so").exists():
         raise SkipTest("tool: libpq is not installed")
     name = next(NAMES)
     connect = "host=${sink.host} port=${sink.port} user=postgres sslmode=disable gssencmode=disable"
     return {
-        "path": os.environ["WAGGLE_POSTGRES_EXPORTER"],
+        "path": str(built.file("tests/tcp/libpostgres_exporter.so")),
         "args": {"connect": connect, "run": name, "timeout": str(timeout), "bug": bug},
         "sink": postgres_sink(database(), name, **sink),
     }
@@ -65,16 +63,16 @@ def positions(exporter):
     return [int(line.split()[1]) for line in lines if line]
 
 
-@case
-def postgres_runs_repeat_whatever_the_port():
+@pytest.mark.slow
+def test_postgres_runs_repeat_whatever_the_port():
     first, second = Run(postgres()).passes(), Run(postgres(proxyPort=sink_servers.free_port()))
     assert first.count("reached.tcp.connect") == 1
     assert first.count("reached.tcp.request") == first.count("reached.tcp.response") > 8
     assert first.result["hash"] == second.passes().result["hash"]
 
 
-@case
-def postgres_reference_runs_use_a_proxy_too():
+@pytest.mark.slow
+def test_postgres_reference_runs_use_a_proxy_too():
     rows = "FROM records WHERE run = 'cleared'"
     commands = {"state": f"SELECT part, pos, md5(body) {rows}", "clear": f"DELETE {rows}"}
     for sink in ({}, {"proxyPort": sink_servers.free_port()}):
@@ -86,8 +84,8 @@ def postgres_reference_runs_use_a_proxy_too():
         assert run.count("sink.statesCompared") == 1, run.result["counters"]
 
 
-@case
-def postgres_over_tls():
+@pytest.mark.slow
+def test_postgres_over_tls():
     server = database(*sink_servers.postgres_tls())
     exporter = postgres()
     exporter["args"]["connect"] += " sslmode=require"
@@ -99,8 +97,8 @@ def postgres_over_tls():
 DEADLOCK = {"at": "2s", "fault": "db.error", "error": "deadlock", "times": 1}
 
 
-@case
-def postgres_survives_database_faults():
+@pytest.mark.slow
+def test_postgres_survives_database_faults():
     for keys in ({"fault": "db.error"}, {"fault": "db.readOnly"}, {"fault": "db.shutdown"}):
         run = Run(postgres(), {"at": "2s", "for": "3s", **keys}).survives(keys["fault"]).replays()
         assert run.hits[0]["operation"] == "INSERT on connection 1", run.hits
@@ -111,8 +109,8 @@ def postgres_survives_database_faults():
     Run(postgres("drops-failed-batch"), DEADLOCK).finds("ack-soundness").replays()
 
 
-@case
-def postgres_optional_tls_is_declined_only_for_database_faults():
+@pytest.mark.slow
+def test_postgres_optional_tls_is_declined_only_for_database_faults():
     def run(mode, fault):
         exporter = postgres()
         exporter["args"]["connect"] += f" sslmode={mode}"
@@ -126,14 +124,8 @@ def postgres_optional_tls_is_declined_only_for_database_faults():
     assert "uses TLS" in entry["reason"], entry
 
 
-def skip_unless_full():
-    if not os.environ.get("WAGGLE_TEST_FULL"):
-        raise SkipTest(harness.cases.ONLY_FULL)
-
-
-@case
-def postgres_card_tests_a_database_unless_tls_is_required():
-    skip_unless_full()
+@pytest.mark.slow
+def test_postgres_card_tests_a_database_unless_tls_is_required():
     server = database(*sink_servers.postgres_tls())
     for mode, words in [("prefer", "passed +each-db-overload"), ("require", "overload .*uses TLS")]:
         exporter = postgres()
@@ -146,8 +138,8 @@ def postgres_card_tests_a_database_unless_tls_is_required():
         assert re.search(words, said), said
 
 
-@case
-def postgres_survives_each_fault_once():
+@pytest.mark.slow
+def test_postgres_survives_each_fault_once():
     for fault, event in FAULTS.items():
         # The second request inserts, and the third one commits.
         for nth in [1] if event == "tcp.connect" else [2, 3]:
@@ -160,15 +152,15 @@ def postgres_survives_each_fault_once():
     Run(postgres(), once("tcp.reset", 2, point="inside")).survives("tcp.reset", 1).replays()
 
 
-@case
-def postgres_survives_each_fault_for_a_while():
+@pytest.mark.slow
+def test_postgres_survives_each_fault_for_a_while():
     for fault in [*FAULTS, "sink.down", "sink.slow"]:
         exporter = postgres(timeout=timeout_for(fault, SHORT))
         Run(exporter, {"at": "2s", "fault": fault, "for": "3s"}).survives(fault).replays()
 
 
-@case
-def postgres_loses_the_locks_of_a_killed_broker():
+@pytest.mark.slow
+def test_postgres_loses_the_locks_of_a_killed_broker():
     """Killed before COMMIT. Without a timeout, its successor would wait for the rows forever."""
     kill = {"after": {"event": "tcp.request", "nth": 5}, "fault": "broker.kill", "for": "20s"}
     kill["target"] = {"leaderOf": 1}
@@ -177,16 +169,16 @@ def postgres_loses_the_locks_of_a_killed_broker():
         assert run.count("reached.tcp.connect") == 2
 
 
-@case
-def postgres_workers_share_a_fixed_port():
+@pytest.mark.slow
+def test_postgres_workers_share_a_fixed_port():
     exporter = postgres(proxyPort=sink_servers.free_port())
     del exporter["sink"]["contents"]
     options = ["--seeds", "1..4", "-j", 2, "--out", harness.new_folder() / "out"]
     harness.must(harness.WAGGLE, "run", scenario(exporter, once("tcp.reset", 3)), *options)
 
 
-@case
-def postgres_survives_a_nemesis():
+@pytest.mark.slow
+def test_postgres_survives_a_nemesis():
     weights = dict.fromkeys([*FAULTS, "sink.down", "sink.slow", "broker.kill", "broker.pause"], 1)
     keys = {
         "cluster": {"brokers": 3, "replicationFactor": 3, "partitions": 2},
@@ -197,20 +189,19 @@ def postgres_survives_a_nemesis():
     assert sum(run.count(f"fault.effect.{fault}") > 0 for fault in FAULTS) >= 2, run.hits
 
 
-@case
-def postgres_bug_drops_a_failed_batch():
+@pytest.mark.slow
+def test_postgres_bug_drops_a_failed_batch():
     Run(postgres("drops-failed-batch")).passes()
     Run(postgres("drops-failed-batch"), once("tcp.reset", 4)).finds("ack-soundness").replays()
 
 
-@case
-def postgres_bug_never_reconnects():
+def test_postgres_bug_never_reconnects():
     exporter = postgres("never-reconnects", reconnectLimit="200ms")
     Run(exporter, once("tcp.reset", 4)).finds("liveness").replays()
 
 
-@case
-def postgres_bug_no_timeout_is_no_hang():
+@pytest.mark.slow
+def test_postgres_bug_no_timeout_is_no_hang():
     for fault in ("tcp.stall", "tcp.halfOpen"):
         exporter = postgres("no-timeout", stallLimit="3s" if fault == "tcp.stall" else "300ms")
         run = Run(exporter, once(fault, 4), options=["--run-timeout", "2s"])
@@ -218,8 +209,8 @@ def postgres_bug_no_timeout_is_no_hang():
         assert [one["reason"] for one in run.violations] == ["no-timeout"], run
 
 
-@case
-def redis_gets_what_each_fault_lets_through():
+@pytest.mark.slow
+def test_redis_gets_what_each_fault_lets_through():
     clean = redis()
     Run(clean).passes()
     log = positions(clean)
@@ -230,24 +221,23 @@ def redis_gets_what_each_fault_lets_through():
         assert (len(positions(exporter)) > len(log)) == bool(repeats), fault
 
 
-@case
-def redis_survives_database_faults():
+@pytest.mark.slow
+def test_redis_survives_database_faults():
     for design, fault in [("sync", "db.readOnly"), ("retrying", "db.error")]:
         during = {"at": "2s", "fault": fault, "for": "9s"}
         Run(redis(design=design), during).survives(fault).replays()
 
 
-@case
-def redis_fuzzing_draws_database_faults():
-    skip_unless_full()
+@pytest.mark.slow
+def test_redis_fuzzing_draws_database_faults():
     folder = harness.new_folder()
     target = python_targets.redis(folder, "oom-ignored")
     done = harness.execute(harness.WAGGLE, "plugin", "fuzz", target, "--runs", 200, cwd=folder)
     assert done.returncode == 1 and "db." in done.stdout, done.stdout + done.stderr
 
 
-@case
-def redis_is_purged_through_the_proxy():
+@pytest.mark.slow
+def test_redis_is_purged_through_the_proxy():
     cluster = {"version": "8.8", "brokers": 1, "replicationFactor": 1}
     keys = {"contract": "purge", "cluster": cluster}
     exporter = redis()
@@ -256,8 +246,7 @@ def redis_is_purged_through_the_proxy():
     Run(redis(bug="purges-nothing"), **keys).finds("exporter-purge", "still holds").replays()
 
 
-@case
-def redis_gets_a_late_request_after_newer_ones():
+def test_redis_gets_a_late_request_after_newer_ones():
     exporter = redis()
     Run(exporter, once("tcp.lateRequest", 2)).survives("tcp.lateRequest", 1)
     stored = positions(exporter)
@@ -266,29 +255,28 @@ def redis_gets_a_late_request_after_newer_ones():
     assert late[-1] < stored[start - 1] < stored[-1], stored
 
 
-@case
-def redis_outage_ends_for_a_client_that_retries_inside_its_call():
+@pytest.mark.slow
+def test_redis_outage_ends_for_a_client_that_retries_inside_its_call():
     outage = {"at": "2s", "fault": "tcp.refuse", "for": "30s"}
     Run(redis(design="retrying"), outage).survives("tcp.refuse").replays()
 
 
-@case
-def redis_client_gets_real_time_to_reconnect():
+@pytest.mark.slow
+def test_redis_client_gets_real_time_to_reconnect():
     Run(redis(pause=1), once("tcp.reset", 2)).survives("tcp.reset", 1).replays()
     impatient = redis({"reconnectLimit": "0s"}, pause=60)
     Run(impatient, once("tcp.reset", 2)).finds("liveness")
 
 
-@case
-def redis_client_may_keep_failing_during_a_fault():
+def test_redis_client_may_keep_failing_during_a_fault():
     """For longer than a run without faults would allow."""
     exporter = redis({"reconnectLimit": "3s"}, slow_failure=0.3)
     outage = {"at": "2s", "fault": "sink.down", "for": "30s"}
     Run(exporter, outage, options=["--run-timeout", "5s"]).survives("sink.down")
 
 
-@case
-def redis_thread_gets_real_time_while_it_makes_progress():
+@pytest.mark.slow
+def test_redis_thread_gets_real_time_while_it_makes_progress():
     """In the reference runs too, which `state` needs."""
     exporter = redis({"reconnectLimit": "1s"}, design="threaded", linger=0.2)
     exporter["args"]["key"] = "${run.id}"
@@ -300,27 +288,25 @@ def redis_thread_gets_real_time_while_it_makes_progress():
     assert not result.get("not_checked"), result["not_checked"]
 
 
-@case
-def redis_slow_thread_holds_virtual_time_back() -> None:
-    skip_unless_full()
+@pytest.mark.slow
+def test_redis_slow_thread_holds_virtual_time_back() -> None:
     exporter = redis(design="threaded", linger=0.03, batch=1)
     load = [{"process": "one-task", "rate": "2/s", "until": "6s"}]
     result = Run(exporter, workload=load, options=["--repeat", 0]).passes().replays().result
     assert result["sim_ns"] < 2 * 3600 * 10**9, result["sim_ns"]  # unpaced, it is over 7 hours
 
 
-@case
-def redis_lingering_thread_has_its_memory_measured() -> None:
+@pytest.mark.slow
+def test_redis_lingering_thread_has_its_memory_measured() -> None:
     """Its waits exceed the limit of a run long before the log ends."""
-    skip_unless_full()
     exporter = redis(design="threaded", linger=0.1, batch=10000)
     load = [{"process": "one-task", "rate": "20/m", "until": "8m"}]
     run = Run(exporter, workload=load, leaks="check", options=["--repeat", 0]).passes()
     assert run.count("exporter.memoryGrowthBelow") > 0, run.result["counters"]
 
 
-@case
-def redis_threads_survive_a_stall_and_a_failover():
+@pytest.mark.slow
+def test_redis_threads_survive_a_stall_and_a_failover():
     kill = {"at": "4s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"}
     exporter = redis(design="threaded", timeout=SHORT)
     Run(exporter, once("tcp.stall", 1), kill, brokers=3).passes().replays()
@@ -335,8 +321,8 @@ def thread_meets(*faults):
     return run
 
 
-@case
-def redis_threads_reach_fault_points():
+@pytest.mark.slow
+def test_redis_threads_reach_fault_points():
     for nth in (1, 3):
         thread_meets(once("tcp.reset", nth)).survives("tcp.reset", 1).replays()
     outage = {"at": "2s", "fault": "sink.down", "for": "4s"}
@@ -347,35 +333,34 @@ LONG_LOG = {"workload": [{"process": "one-task", "rate": "4/s", "until": "30s"}]
 STALL = {"at": "0s", "fault": "tcp.stall", "times": 1}
 
 
-@case
-def redis_bug_loses_a_record_on_timeout_with_a_backlog():
+@pytest.mark.slow
+def test_redis_bug_loses_a_record_on_timeout_with_a_backlog():
     Run(redis(design="threaded", timeout=SHORT), STALL, **LONG_LOG).survives("tcp.stall", 1)
     exporter = redis(design="threaded", timeout=SHORT, bug="loses-next-on-timeout")
     Run(exporter, STALL, **LONG_LOG).finds("ack-soundness")
 
 
-@case
-def redis_bug_no_timeout_in_a_thread():
+@pytest.mark.slow
+def test_redis_bug_no_timeout_in_a_thread():
     for limit in ("2s", "300ms"):  # the short one expires before the run counts as stuck
         exporter = redis({"stallLimit": limit}, design="threaded", bug="no-timeout")
         Run(exporter, STALL, **LONG_LOG).finds("liveness", "no timeout seen").replays()
 
 
-@case
-def redis_bug_acknowledges_without_a_response():
+@pytest.mark.slow
+def test_redis_bug_acknowledges_without_a_response():
     Run(redis(bug="acks-without-response")).passes()
     Run(redis(bug="acks-without-response"), once("tcp.reset", 2)).finds("ack-soundness")
 
 
-@case
-def redis_secrets_are_masked_in_operations():
+def test_redis_secrets_are_masked_in_operations():
     run = Run(redis(password="hunter2-of-redis"), once("tcp.reset", 1)).survives("tcp.reset", 1)
     assert "ECHO $16 " + "*" * 16 in run.hits[0]["operation"], run.hits
     assert not any(b"hunter2" in one.read_bytes() for one in run.out.rglob("*") if one.is_file())
 
 
-@case
-def redis_by_name_and_from_the_environment():
+@pytest.mark.slow
+def test_redis_by_name_and_from_the_environment():
     port = sink_servers.redis().port
     exporter = redis({"proxy": "localhost:${env.REDIS_PORT}"})
     run = Run(exporter, variables={"REDIS_PORT": str(port)}).passes()
@@ -384,8 +369,7 @@ def redis_by_name_and_from_the_environment():
     Run(exporter, variables={"REDIS_PORT": "x"}).refuses(2, "the port must be a number")
 
 
-@case
-def redis_over_ipv6():
+def test_redis_over_ipv6():
     port = sink_servers.redis().port
     try:
         socket.create_connection(("::1", port)).close()
@@ -394,8 +378,8 @@ def redis_over_ipv6():
     Run(redis({"proxy": f"[::1]:{port}"}), once("tcp.reset", 2)).survives("tcp.reset", 1)
 
 
-@case
-def redis_without_the_proxy_is_not_checked():
+@pytest.mark.slow
+def test_redis_without_the_proxy_is_not_checked():
     def reasons(*exporters):
         path = harness.scenario(*exporters, cluster=harness.ONE_BROKER, verify="brief")
         return [one["reason"] for one in harness.Run(path).passes().result["not_checked"]]
@@ -405,16 +389,16 @@ def redis_without_the_proxy_is_not_checked():
     assert "bypasses" in reasons({"id": "a", **redis(opens_directly=sink_servers.redis().port)})[0]
 
 
-@case
-def redis_records_stored_during_an_outage_show_a_bypass():
+@pytest.mark.slow
+def test_redis_records_stored_during_an_outage_show_a_bypass():
     for fault in ("sink.down", "tcp.refuse"):
         exporter = redis(writes_directly=sink_servers.redis().port)
         run = Run(exporter, {"at": "2s", "fault": fault, "for": "3s"}).passes()
         assert "stored records during an outage" in run.result["not_checked"][0]["reason"]
 
 
-@case
-def redis_card_does_not_pass_a_bypass():
+@pytest.mark.slow
+def test_redis_card_does_not_pass_a_bypass():
     exporter = redis(writes_directly=sink_servers.redis().port, timeout=SHORT)
     clear = [*sink_servers.redis().client, "DEL", exporter["args"]["key"]]
     exporter["sink"]["clear"] = shlex.join(clear)
@@ -427,8 +411,8 @@ def redis_card_does_not_pass_a_bypass():
         assert re.search(f"not tested +{name}.*\\s.*bypasses the proxy", said), said
 
 
-@case
-def redis_card_tries_an_earlier_point_if_a_run_has_fewer_requests():
+@pytest.mark.slow
+def test_redis_card_tries_an_earlier_point_if_a_run_has_fewer_requests():
     for bug, expected in (("none", "passed"), ("drops-batch-on-timeout", "FAILED")):
         exporter = redis(remembers=str(harness.new_folder()), timeout=MEDIUM, bug=bug)
         clear = [*sink_servers.redis().client, "DEL", exporter["args"]["key"]]
@@ -441,8 +425,8 @@ def redis_card_tries_an_earlier_point_if_a_run_has_fewer_requests():
     assert repeated and os.path.exists(repeated[1]), done.stdout
 
 
-@case
-def redis_requests_from_before_an_outage_are_no_bypass():
+@pytest.mark.slow
+def test_redis_requests_from_before_an_outage_are_no_bypass():
     down = {"after": {"event": "tcp.response", "nth": 3}, "fault": "sink.down", "for": "3s"}
     for design in ("sync", "retrying"):
         Run(redis(design=design), once("tcp.responseLoss", 3), down).survives("sink.down")
@@ -450,8 +434,7 @@ def redis_requests_from_before_an_outage_are_no_bypass():
     Run(redis(), once("tcp.lateRequest", 2, calls=1), down, brokers=3).survives("sink.down")
 
 
-@case
-def configuration_errors():
+def test_configuration_errors():
     def with_sink(**sink):
         return {**redis(), "sink": sink}
 
@@ -467,7 +450,3 @@ def configuration_errors():
     Run({"type": "recorder", "sink": {"proxyPort": 1}}).refuses(2, "`proxyPort` needs `proxy`")
     Run({"type": "recorder", "sink": {"proxy": "localhost:1"}}).refuses(2, "`sink.proxy`")
     Run({"type": "recorder"}, once("tcp.reset", 1)).refuses(2, "needs an exporter with `proxy`")
-
-
-if __name__ == "__main__":
-    harness.main()

@@ -1,14 +1,12 @@
 """Our FEEL against FEEL-Scala 1.21.0, on cases.txt, all time zones and seeded expressions.
 
-usage: peer_suite.py ANSWERS [SEED [ROUNDS]]
-
 Every subexpression is compared on its own, and a difference is attributed to the innermost one. It
 must be one of DIFFERENCES, which docs/reference/feel.md lists too."""
 
 import math
+import os
 import re
 import subprocess
-import sys
 from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -16,11 +14,15 @@ from decimal import Decimal
 from pathlib import Path
 from unittest import SkipTest
 
+import built
+import cases
+import java_tools
+import pytest
+
 HERE = Path(__file__).resolve().parent
-sys.path += [str(HERE.parents[1] / "lib"), str(HERE.parents[1] / "programs")]
-import cases  # type: ignore  # noqa: E402
-import java_tools  # type: ignore  # noqa: E402
 from expressions import FORMS, Expression, Generator, generate  # noqa: E402
+
+pytestmark = pytest.mark.slow
 
 ARROW = "  ==>  "
 ZONE_TABLE = HERE.parents[2] / "engine" / "feel" / "zone_table.h"
@@ -220,8 +222,8 @@ def classify(
     return counts
 
 
-def agrees_with_feel_scala() -> None:
-    seed, rounds = map(int, [*sys.argv[2:], *["1", "25"][len(sys.argv) - 2 :]])
+def test_agrees_with_feel_scala() -> None:
+    seed, rounds = int(os.environ.get("WAGGLE_CAMPAIGN", "1")), 25
     lines = (HERE / "cases.txt").read_text(encoding="utf-8").splitlines()
     recorded = dict(line.split(ARROW)[:2] for line in lines if ARROW in line)
     expressions, zones = generate(seed, rounds), zone_expressions(Generator(seed))
@@ -229,7 +231,7 @@ def agrees_with_feel_scala() -> None:
     tzdata, functions, *results = output_of(peer(), texts)
     theirs, ours = (
         {text: line.split(ARROW)[1:] for text, line in zip(texts, output, strict=True)}
-        for output in (results, output_of(sys.argv[1:2], texts))
+        for output in (results, output_of([built.file("tests/unit/feel/feel_answers")], texts))
     )
     with cases.part("every function is generated"):
         forms = ";".join(FORMS.values())
@@ -244,7 +246,3 @@ def agrees_with_feel_scala() -> None:
     print(f"{len(expressions)} expressions:", *(f"{n:7} {k}" for k, n in counts.items()), sep="\n")
     assert counts["unexplained"] == 0
     assert counts["equal"] > len(expressions) / 2
-
-
-if __name__ == "__main__":
-    cases.run_functions([agrees_with_feel_scala])

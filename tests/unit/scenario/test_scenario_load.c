@@ -1,4 +1,4 @@
-/* The scenario reader: what good files become. Bad files are in tests/suites/scenario_errors. */
+/* The scenario reader: what good files become. Bad files are in tests/scenarios/scenario_errors. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,0 +1,92 @@
+"""Runs every scenario once. Each must pass, and its summary must fit on a screen.
+
+Together they must reach every fault, coverage point and checker."""
+
+import functools
+import json
+import os
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+from unittest import SkipTest
+
+import built
+import cases
+import pytest
+import sink_servers
+from screens import PASS, screen_lines
+
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.usefixtures("only_the_summary"),
+    pytest.mark.usefixtures("shrinks_and_repeats"),
+]
+
+TESTS = built.ROOT / "tests"
+WAGGLE, RENDER = built.WAGGLE, built.file("tests/reports/render_results")
+SCRATCH = tempfile.TemporaryDirectory()
+OUT = Path(SCRATCH.name)
+WITH_OWN_SINKS = [*TESTS.glob("*/all-faults*.yaml"), TESTS / "storage-checks/reference-run.yaml"]
+FURTHER_SEEDS = "2..4"
+BATCH = 20
+
+
+def output_of(*command):
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout
+
+
+def sweep(name, seeds, *paths):
+    """Returns the summary and the results."""
+    options = ["--seeds", seeds, "--repeat", "0", "--quiet", "--out", OUT / name]
+    summary = output_of(WAGGLE, "run", *paths, *options)
+    return summary, json.loads((OUT / name / "results.json").read_text())
+
+
+@functools.cache
+def examples():
+    return sweep("examples", "1", TESTS.parent / "scenarios")
+
+
+def unreached(results):
+    kinds = results["reached"].items()
+    return {(kind, name) for kind, rows in kinds for name in rows if not rows[name]["count"]}
+
+
+def start_servers():
+    try:
+        redis, postgres = sink_servers.redis(), sink_servers.postgres()
+    except SkipTest:
+        sys.exit("the proxy's faults need Redis and PostgreSQL, which script/bootstrap installs")
+    postgres.query("CREATE TABLE records (run text, part int, pos bigint)")
+    os.environ.update(REDIS_PORT=str(redis.port), POSTGRES_PORT=str(postgres.port))
+
+
+def fits(summary):
+    return screen_lines(summary) <= PASS and summary.startswith(("PASSED  ", "NOT TESTED  "))
+
+
+def test_every_example_passes_and_its_summary_fits():
+    summary, results = examples()
+    assert len(results["runs"]) > 300 and fits(summary), summary
+    one = OUT / "results.json"
+    for run in results["runs"]:
+        one.write_text(json.dumps(results | {"runs": [run]}))
+        summary = output_of(RENDER, one, "human", "waggle-out/20260101T000000Z-1")
+        cases.expect(run["scenario"], fits(summary), summary)
+
+
+def test_everything_is_reached():
+    start_servers()
+    results = examples()[1]
+    missing = unreached(results)
+    assert missing, "only the scenarios with their own sinks have file and TCP faults"
+    missing &= unreached(sweep("sinks", "4", *sorted(WITH_OWN_SINKS))[1])
+    paths = [run["path"] for run in sorted(results["runs"], key=lambda run: run["events"])]
+    while missing and paths:
+        print(f"not reached yet: {sorted(missing)}", flush=True)
+        batch, paths = paths[:BATCH], paths[BATCH:]
+        missing &= unreached(sweep(f"further-{len(paths)}", FURTHER_SEEDS, *batch)[1])
+    assert not missing, f"never reached: {sorted(missing)}"

@@ -1,0 +1,106 @@
+"""Settings and fixtures for all Python tests; see docs/contributing/testing.md."""
+
+import contextlib
+import os
+import shutil
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+from unittest import mock
+
+import built
+import cases
+import commands
+import pytest
+import skips
+import wire_suite
+
+pytest_plugins = ["cpu_times"]
+
+# CTest runs the files that predate the linters.
+OLD_FILES = (built.ROOT / "tests/tidy/old_files.txt").read_text().splitlines()
+collect_ignore = [str(built.ROOT / name) for name in OLD_FILES if name.endswith("_suite.py")]
+MEMORY_FOLDER = "/dev/shm"
+MEMORY_NEEDED = 8 << 30
+
+
+def prefer_memory_for_temporary_files():
+    if (
+        os.access(MEMORY_FOLDER, os.W_OK)
+        and not os.statvfs(MEMORY_FOLDER).f_flag & os.ST_NOEXEC
+        and shutil.disk_usage(MEMORY_FOLDER).free >= MEMORY_NEEDED
+    ):
+        os.environ.setdefault("TMPDIR", MEMORY_FOLDER)
+        tempfile.tempdir = None
+
+
+def put_this_python_first(config):
+    """Tests start `python3` thousands of times, and a version manager's wrapper is slow."""
+    folder = tempfile.TemporaryDirectory()
+    config.add_cleanup(folder.cleanup)
+    os.chmod(folder.name, 0o755)
+    Path(folder.name, "python3").symlink_to(sys.executable)
+    os.environ["PATH"] = f"{folder.name}{os.pathsep}{os.environ['PATH']}"
+
+
+def pytest_configure(config):
+    if not built.WAGGLE.exists() and not config.option.help:
+        raise pytest.UsageError(f"{built.WAGGLE} is missing; run script/build {built.PRESET}")
+    # Without this, pytest does not say which subtest failed, and a skipped one ends its test.
+    unittest.TestCase.subTest = lambda _, name="", **values: cases.part(f"{name}{values or ''}")
+    if not hasattr(config, "workerinput"):  # workers inherit the environment
+        prefer_memory_for_temporary_files()
+        put_this_python_first(config)
+    # A failure that a test provokes is not shrunk, and a pass is not repeated, unless its command
+    # asks for that. Most tests read the details that precede the summary.
+    os.environ.update(WAGGLE_SHRINK="off", WAGGLE_REPEAT="off", WAGGLE_VERBOSE="1")
+    os.environ["PYTHONDONTWRITEBYTECODE"] = "1"
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item):
+    report = (yield).get_result()
+    if report.skipped and isinstance(report.longrepr, tuple):
+        skips.record_reason(report.longrepr[2].removeprefix("Skipped: "), item.nodeid)
+
+
+@pytest.fixture(autouse=True)
+def folder():
+    """Each test starts in an empty folder, and its changes to the environment end with it."""
+    with (
+        tempfile.TemporaryDirectory() as name,
+        contextlib.chdir(name),
+        mock.patch.dict(os.environ),
+    ):
+        yield Path(name).resolve()
+
+
+@pytest.fixture
+def waggle():
+    """`waggle(*words, code=0)` runs the program, and returns the CompletedProcess."""
+    return commands.waggle
+
+
+@pytest.fixture
+def card():
+    """`card(target, *words)` runs a report card, and returns its cases by their names."""
+    return commands.card
+
+
+@pytest.fixture
+def only_the_summary(folder):
+    """Waggle prints what users see by default."""
+    os.environ["WAGGLE_VERBOSE"] = "0"
+
+
+@pytest.fixture
+def shrinks_and_repeats(folder):
+    """Waggle shrinks failures and repeats passing runs, as it does by default."""
+    del os.environ["WAGGLE_SHRINK"], os.environ["WAGGLE_REPEAT"]
+
+
+@pytest.fixture
+def bench(folder):
+    """For tests of the commands that read and write records, journals and backups."""
+    return wire_suite.Bench(str(built.WAGGLE), str(folder))

@@ -1,0 +1,42 @@
+"""Runs commands for tests."""
+
+import json
+import os
+import shlex
+import subprocess
+
+import built
+
+
+def execute(*command, code=None, variables=None, **options):
+    """Returns the CompletedProcess, with its output as text.
+
+    `code` is the expected exit code, or a tuple of them; None accepts any. `variables` are added to
+    the environment. The other options are those of subprocess.run."""
+    words = [str(word) for word in command]
+    options["env"] = {**options.get("env", os.environ), **(variables or {})}
+    if "input" not in options:
+        options.setdefault("stdin", subprocess.DEVNULL)
+    done = subprocess.run(words, capture_output=True, errors="replace", check=False, **options)
+    codes = code if isinstance(code, tuple) else (code,)
+    assert code is None or done.returncode in codes, (
+        f"{shlex.join(words)}: exit code {done.returncode}, not {code}\n"
+        f"{done.stdout[-4000:]}{done.stderr[-4000:]}"
+    )
+    return done
+
+
+def must(*command, **options):
+    """The output of a command that must succeed."""
+    return execute(*command, code=0, **options).stdout
+
+
+def waggle(*words, code=0, **options):
+    return execute(built.WAGGLE, *words, code=code, **options)
+
+
+def card(target, *words, code=(0, 1, 4), **options):
+    """The cases of a report card by their names. It neither shrinks nor measures code coverage."""
+    usual = ["--format", "json", "--shrink", "off", "--no-code-coverage"]
+    done = waggle("test", target, *usual, *words, code=code, **options)
+    return {case["name"]: case for case in json.loads(done.stdout)["situations"]}

@@ -57,6 +57,7 @@ nav:
       - guides/ci.md
       - reference/sweeps.md
       - reference/comparing.md
+      - reference/moments.md
       - reference/swarm.md
       - reference/large-runs.md
       - guides/debugging.md

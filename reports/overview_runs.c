@@ -2,6 +2,7 @@
 #include "reports/overview_parts.h"
 
 #include "reports/cluster_changes.h"
+#include "reports/compare/worst_moment.h"
 #include "reports/failure.h"
 #include "reports/figures.h"
 #include "reports/not_checked.h"
@@ -246,6 +247,9 @@ static uint32_t describe_scenario(struct wg_overview *overview, const struct wg_
         wg_overview_set_answer(overview, "%s", answer_of_pass(part).text);
     }
     wg_add_held_limits(overview, part);
+    if (stories == 0) {
+        wg_add_worst_moments(overview, part);
+    }
     wg_add_removals(overview, part);
     uint32_t first_notice = overview->row_count;
     wg_add_rejected_load(overview, part);

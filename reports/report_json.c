@@ -1,5 +1,6 @@
 /* The JSON writers: one object, its timing apart, one line per run. */
 #include "reports/compare/variation.h"
+#include "reports/compare/worst_moment.h"
 #include "reports/not_checked.h"
 #include "reports/report.h"
 #include "reports/report_table.h"
@@ -74,6 +75,7 @@ static json_t *summaries(const struct wg_report *report) {
         }
         struct wg_report part = wg_report_part(report, i);
         add_notices(object, &part);
+        wg_set_worst_moments(object, &part);
         json_array_append_new(list, object);
         wg_summary_done(&summary);
     }

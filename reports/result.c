@@ -5,6 +5,7 @@
 #include "reports/availability.h"
 #include "reports/evidence.h"
 #include "reports/limits.h"
+#include "reports/moment.h"
 #include "reports/step_times.h"
 #include "reports/steps.h"
 #include "reports/usage.h"
@@ -127,6 +128,7 @@ void wg_run_result_done(struct wg_run_result *result) {
     free(result->scenario);
     free(result->scenario_path);
     free(result->question);
+    wg_moments_free(result);
     free(result->error);
     free(result->sink_model);
     free(result->replay);

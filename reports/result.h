@@ -180,6 +180,7 @@ struct wg_availability; /* availability.h */
 struct wg_change_cost;  /* cluster_changes.h */
 struct wg_evidence;     /* evidence.h */
 struct wg_limit;        /* limits.h */
+struct wg_moment;       /* moment.h */
 struct wg_step_issue;   /* steps.h */
 struct wg_step_time;    /* step_times.h */
 struct wg_usage;        /* usage.h */
@@ -188,6 +189,8 @@ struct wg_run_result {
     char *scenario, *scenario_path;
     char *question; /* of the scenario, or NULL */
     uint64_t seed;
+    struct wg_moment *moments; /* that the seed chose for faults and steps */
+    uint32_t moment_count;
     enum wg_verdict verdict;
     char *error;         /* ERROR: what happened (crash, hang, internal) or NULL */
     uint64_t hash, claim_hash;

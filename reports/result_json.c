@@ -4,6 +4,7 @@
 #include "reports/availability.h"
 #include "reports/cluster_changes.h"
 #include "reports/evidence.h"
+#include "reports/moment.h"
 #include "reports/result_json.h"
 #include "reports/figures.h"
 #include "reports/limits.h"
@@ -482,6 +483,9 @@ json_t *wg_run_result_to_json(const struct wg_run_result *result) {
     set_steps(object, result);
     if (result->question != NULL) {
         set(object, "question", wg_json_text(result->question));
+    }
+    if (result->moment_count > 0) {
+        set(object, "moments", wg_moments_to_json(result));
     }
     if (result->drawn) {
         set(object, "drawn", json_true());

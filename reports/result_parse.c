@@ -3,6 +3,7 @@
 #include "reports/availability.h"
 #include "reports/cluster_changes.h"
 #include "reports/evidence.h"
+#include "reports/moment.h"
 #include "reports/result_json.h"
 #include "reports/figures.h"
 #include "reports/limits.h"
@@ -106,6 +107,7 @@ static uint64_t part_of(uint64_t whole, const json_t *object, const char *key) {
 
 static void parse_scope(const json_t *object, struct wg_run_result *result) {
     const json_t *caveats = json_object_get(object, "caveats");
+    wg_moments_from_json(json_object_get(object, "moments"), result);
     result->scenario_end_ns = (int64_t)number_of(object, "scenario_end_ns");
     result->added_records = part_of(result->committed, json_object_get(object, "records"), "added");
     result->caveats = elements(caveats, sizeof *result->caveats, &result->caveat_count);

@@ -1,6 +1,7 @@
 /* A comparison as a table of settings, verdicts and figures before and after, and as JSON. */
 #include "reports/compare/comparison.h"
 
+#include "reports/compare/variation_moments.h"
 #include "reports/fields.h"
 #include "reports/result_json.h"
 #include "reports/verdict.h"
@@ -145,6 +146,7 @@ static void set_headline(struct table *table) {
     notices.rows_per_kind = section_size(table);
     wg_conclude(notes, &notices, comparison->unmet, 0);
     wg_notices_done(&notices);
+    wg_qualify_comparison(notes, comparison);
     bool has_failed =
         notes->verdict != WG_OVERVIEW_PASSED || comparison->gates.verdict == WG_OVERVIEW_FAILED;
     notes->verdict = has_failed               ? WG_OVERVIEW_FAILED

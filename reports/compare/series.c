@@ -48,7 +48,7 @@ uint32_t wg_group_completed(const struct wg_report *group) {
 
 /* --- samples ---------------------------------------------------------------------------------- */
 
-static bool is_limit_of(const struct wg_limit *limit, const struct wg_series *series) {
+bool wg_is_limit_of(const struct wg_limit *limit, const struct wg_series *series) {
     return strcmp(limit->name, series->limit_name.text) == 0 &&
            strcmp(limit->exporter != NULL ? limit->exporter : "",
                   series->exporter != NULL ? series->exporter : "") == 0;
@@ -67,7 +67,7 @@ static void add_run(struct wg_series *series, struct wg_sample *sample,
     const struct wg_limit *worst = NULL;
     for (uint32_t i = 0; i < run->limit_count; i++) {
         const struct wg_limit *limit = &run->limits[i];
-        if (is_limit_of(limit, series)) {
+        if (wg_is_limit_of(limit, series)) {
             worst = worst == NULL || wg_limit_is_worse(limit, worst) ? limit : worst;
             sample->limit_min = limit->min > sample->limit_min ? limit->min : sample->limit_min;
             sample->limit_max = limit->max < sample->limit_max ? limit->max : sample->limit_max;
@@ -164,7 +164,7 @@ static void add_other_limits(struct wg_series_set *set, const struct wg_report *
         const struct wg_limit *limit = &run->limits[i];
         bool is_wanted = !limit->counts_events || !wg_limit_held(limit);
         for (uint32_t k = 0; k < set->count && is_wanted; k++) {
-            is_wanted = !is_limit_of(limit, &set->all[k]);
+            is_wanted = !wg_is_limit_of(limit, &set->all[k]);
         }
         struct wg_series series = {.name = limit->name,
                                    .exporter = limit->exporter,

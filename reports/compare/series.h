@@ -55,6 +55,7 @@ struct wg_series_set wg_series_of(const struct wg_report *groups, uint32_t group
 void wg_series_done(struct wg_series_set *set);
 struct wg_shift wg_shift_of(const struct wg_sample *from, const struct wg_sample *to);
 
+bool wg_is_limit_of(const struct wg_limit *limit, const struct wg_series *series);
 struct wg_phrase wg_series_amount(const struct wg_series *series, uint64_t value);
 /* "1,652", "unknown" or "unbounded" */
 struct wg_phrase wg_median_phrase(const struct wg_series *series, const struct wg_sample *sample);

@@ -1,6 +1,7 @@
 /* Groups runs by their values, and selects the figures that depend on them. */
 #include "reports/compare/variation.h"
 
+#include "reports/compare/variation_moments.h"
 #include "reports/fields.h"
 #include "reports/report_table.h"
 #include "reports/result_json.h"
@@ -73,10 +74,12 @@ static double weight_of(const struct wg_series *series, uint32_t rows) {
 static void select_columns(struct wg_variation *variation) {
     struct wg_column *columns = sim_must_zeros(variation->series.count * sizeof *columns);
     uint32_t count = 0, rows = variation->row_count;
+    const struct wg_series *timed = wg_variation_timed_figure(variation);
     for (uint32_t i = 0; i < variation->series.count; i++) {
         const struct wg_series *series = &variation->series.all[i];
         double weight = weight_of(series, rows);
         variation->limit_count += series->has_limit;
+        weight += series == timed && !series->has_limit ? LIMIT_WEIGHT / 2 : 0;
         if (weight > 0) {
             columns[count++] = (struct wg_column){series, weight};
         }
@@ -125,6 +128,11 @@ void wg_variation_done(struct wg_variation *variation) {
 
 const char *wg_variation_key(const struct wg_variation *variation, uint32_t key) {
     return wg_text_field(json_array_get(variation->keys, key), "key");
+}
+
+const char *wg_variation_short_key(const struct wg_variation *variation, uint32_t key) {
+    const char *name = wg_variation_key(variation, key);
+    return name + (strncmp(name, "cluster.", strlen("cluster.")) == 0 ? strlen("cluster.") : 0);
 }
 
 const char *wg_variation_value(const struct wg_variation *variation, uint32_t row, uint32_t key) {

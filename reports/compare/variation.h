@@ -1,7 +1,7 @@
 /* The result of --vary: a row for each combination of values.
  *
  * Its plan is stored in the run directory, and may be damaged:
- *   { scenario, seeds, keys: [{ key, camunda_setting, not_modelled, caveat }],
+ *   { scenario, seeds, caveat, keys: [{ key, camunda_setting, not_modelled, caveat }],
  *     rows: [{ scenario, values }] }
  * A report without a plan has a row for each scenario, and no keys. */
 #ifndef WG_REPORTS_COMPARE_VARIATION_H
@@ -32,6 +32,8 @@ struct wg_variation {
 struct wg_variation wg_variation_of(const struct wg_report *report);
 void wg_variation_done(struct wg_variation *variation);
 const char *wg_variation_key(const struct wg_variation *variation, uint32_t key);
+/* Without `cluster.` */
+const char *wg_variation_short_key(const struct wg_variation *variation, uint32_t key);
 const char *wg_variation_value(const struct wg_variation *variation, uint32_t row, uint32_t key);
 /* "5s", or "(5s, 3)" with several keys. */
 struct wg_phrase wg_variation_label(const struct wg_variation *variation, uint32_t row);

@@ -1,6 +1,7 @@
 /* The answer of --vary for programs. The CSV is the JSON, flattened to one line per figure. */
 #include "reports/compare/variation.h"
 
+#include "reports/compare/worst_moment.h"
 #include "reports/fields.h"
 #include "reports/text.h"
 #include "sim/base/text.h"
@@ -32,6 +33,7 @@ json_t *wg_variation_json(const struct wg_report *report) {
     struct wg_variation variation = wg_variation_of(report);
     for (uint32_t row = 0; row < variation.row_count; row++) {
         json_object_update_new(json_array_get(variation.rows, row), results_of(&variation, row));
+        wg_set_worst_moments(json_array_get(variation.rows, row), &variation.groups[row]);
     }
     json_t *object = json_incref(variation.plan);
     wg_variation_done(&variation);

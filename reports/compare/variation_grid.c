@@ -1,6 +1,9 @@
 /* The answer of --vary for people: which values pass, the table, and what to bear in mind. */
 #include "reports/compare/variation.h"
 
+#include "reports/compare/folded.h"
+#include "reports/compare/variation_moments.h"
+#include "reports/compare/worst_moment.h"
 #include "reports/fields.h"
 #include "reports/overview_parts.h"
 #include "reports/run_notices.h"
@@ -20,11 +23,6 @@ static uint32_t count_rows(const struct wg_variation *variation, enum wg_row_res
 }
 
 /* --- the table -------------------------------------------------------------------------------- */
-
-static const char *short_key(const struct wg_variation *variation, uint32_t index) {
-    const char *key = wg_variation_key(variation, index);
-    return key + (strncmp(key, "cluster.", strlen("cluster.")) == 0 ? strlen("cluster.") : 0);
-}
 
 /* The notes below the table have the details. */
 static struct wg_phrase notice_in_cell(const struct wg_notices *notices) {
@@ -59,15 +57,21 @@ static void add_result(struct wg_grid *grid, const struct wg_variation *variatio
 
 static struct wg_grid table_with(const struct wg_variation *variation, uint32_t figures) {
     uint32_t keys = variation->key_count;
-    struct wg_grid grid = {.columns = keys + 1 + figures, .key_columns = keys};
+    const struct wg_series *timed = wg_variation_timed_figure(variation);
+    struct wg_grid grid = {.key_columns = keys};
     for (uint32_t key = 0; key <= keys; key++) {
-        wg_grid_add(&grid, key < keys ? short_key(variation, key) : "runs", "", WG_TONE_PLAIN);
+        wg_grid_add(&grid, key < keys ? wg_variation_short_key(variation, key) : "runs", "",
+                    WG_TONE_PLAIN);
     }
     for (uint32_t i = 0; i < figures; i++) {
         const struct wg_series *series = variation->columns[i].series;
         wg_grid_add(&grid, series->label.text, wg_bounds_phrase(series, variation->row_count).text,
                     WG_TONE_PLAIN);
+        if (series == timed) {
+            wg_grid_add(&grid, "worst moment", "", WG_TONE_PLAIN);
+        }
     }
+    grid.columns = grid.cell_count;
     for (uint32_t row = 0; row < variation->row_count; row++) {
         for (uint32_t key = 0; key < keys; key++) {
             wg_grid_add(&grid, wg_variation_value(variation, row, key), "", WG_TONE_PLAIN);
@@ -76,6 +80,9 @@ static struct wg_grid table_with(const struct wg_variation *variation, uint32_t 
         for (uint32_t i = 0; i < figures; i++) {
             const struct wg_series *series = variation->columns[i].series;
             wg_grid_add_sample(&grid, series, &series->samples[row]);
+            if (series == timed) {
+                wg_add_worst_moment_cell(&grid, variation, row);
+            }
         }
     }
     return grid;
@@ -97,6 +104,9 @@ static uint32_t figures_that_fit(const struct wg_variation *variation, size_t wi
 static struct wg_phrase main_change(const struct wg_variation *variation) {
     if (variation->limit_count > 0 || variation->column_count == 0) {
         return (struct wg_phrase){""};
+    }
+    if (wg_variation_timed_figure(variation) != NULL) {
+        return wg_worst_change(variation);
     }
     const struct wg_series *series = variation->columns->series;
     const struct wg_sample *all = series->samples;
@@ -165,7 +175,8 @@ static void add_figure_notes(struct wg_overview *notes, const struct wg_variatio
     uint32_t hidden = variation->column_count - shown;
     if (shown > 0) {
         bool has_marks = variation->limit_count > 0 && count_rows(variation, WG_VALUE_FAILED) > 0;
-        wg_overview_add(notes, WG_ROW_FIGURE, "figures", "median and range over the seeds%s",
+        wg_overview_add(notes, WG_ROW_FIGURE, "figures", "median and range over the %s%s",
+                        wg_count_field(variation->plan, "moments") > 0 ? "runs" : "seeds",
                         has_marks                     ? "; ! marks a limit that a run did not meet"
                         : variation->limit_count == 0 ? "; `expect` sets no limits"
                                                       : "");
@@ -199,18 +210,20 @@ static bool are_rows_identical(const struct wg_variation *variation) {
 static void add_key_notes(struct wg_overview *notes, const struct wg_variation *variation) {
     for (uint32_t i = 0; i < variation->key_count; i++) {
         const json_t *key = json_array_get(variation->keys, i);
-        if (!wg_field_is(key, "camunda_setting", "")) {
+        if (!wg_field_is(key, "camunda_setting", "") &&
+            !wg_field_is(key, "camunda_setting", wg_variation_key(variation, i))) {
             wg_overview_add(notes, WG_ROW_ADVICE, "in Camunda", "`%s`",
                             wg_text_field(key, "camunda_setting"));
         }
         if (!wg_field_is(key, "not_modelled", "")) {
             wg_overview_add(notes, WG_ROW_NOT_CHECKED, "not modelled",
                             "%s; change %s no more than you need",
-                            wg_text_field(key, "not_modelled"), short_key(variation, i));
+                            wg_text_field(key, "not_modelled"),
+                            wg_variation_short_key(variation, i));
         }
-        if (!wg_field_is(key, "caveat", "")) {
-            wg_overview_add(notes, WG_ROW_NOT_CHECKED, "caveat", "%s: %s", short_key(variation, i),
-                            wg_text_field(key, "caveat"));
+        if (!wg_field_is(key, "caveat", "") && wg_field_is(variation->plan, "caveat", "")) {
+            wg_overview_add(notes, WG_ROW_NOT_CHECKED, "caveat", "%s: %s", /* of an older sweep */
+                            wg_variation_short_key(variation, i), wg_text_field(key, "caveat"));
         }
     }
     if (are_rows_identical(variation)) {
@@ -292,15 +305,17 @@ struct wg_grid wg_variation_grid(const struct wg_variation *variation, size_t wi
     struct wg_grid grid = table_with(variation, shown);
     struct wg_overview *notes = &grid.notes;
     struct wg_notices notices = notices_of_rows(variation);
-    wg_overview_set_subject(notes, "%s, %s each", wg_text_field(variation->plan, "scenario"),
-                            wg_counted(wg_count_field(variation->plan, "seeds"), "seed").text);
+    wg_overview_set_subject(notes, "%s, %s", wg_text_field(variation->plan, "scenario"),
+                            wg_variation_size(variation).text);
     wg_overview_set_answer(notes, "%s", answer_of(variation).text);
     add_figure_notes(notes, variation, shown, hint);
+    wg_add_moment_ranges(notes, variation->report);
     add_key_notes(notes, variation);
     add_examples(notes, variation);
     uint32_t first_notice = notes->row_count;
     wg_add_accepting_scenarios(notes, variation->report);
     wg_conclude_runs(notes, variation->report, &notices, first_notice);
+    wg_qualify_variation(notes, variation);
     grid.label = wg_overview_verdict_label(notes->verdict);
     wg_notices_done(&notices);
     return grid;
@@ -308,11 +323,13 @@ struct wg_grid wg_variation_grid(const struct wg_variation *variation, size_t wi
 
 static void render(const struct wg_report *report, size_t width,
                    void (*write)(const struct wg_grid *grid, FILE *out), FILE *out) {
-    struct wg_variation variation = wg_variation_of(report);
+    struct wg_report folded = sim_is_verbose() ? *report : wg_fold_times(report);
+    struct wg_variation variation = wg_variation_of(&folded);
     struct wg_grid grid = wg_variation_grid(&variation, width, "see the page, or add --verbose");
     write(&grid, out);
     wg_grid_done(&grid);
     wg_variation_done(&variation);
+    wg_folded_done(&folded, report);
 }
 
 void wg_variation_print(const struct wg_report *report, FILE *out) {

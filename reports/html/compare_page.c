@@ -2,8 +2,11 @@
 #include "reports/html/compare_page.h"
 
 #include "reports/compare/comparison.h"
+#include "reports/compare/folded.h"
 #include "reports/compare/variation.h"
+#include "reports/compare/variation_moments.h"
 #include "reports/html/html.h"
+#include "reports/html/moment_plot.h"
 #include "reports/html/overview.h"
 #include "reports/html/series_plot.h"
 #include "reports/overview_parts.h"
@@ -66,18 +69,22 @@ static void put_plots(const struct wg_variation *variation, uint32_t first, uint
 }
 
 void wg_variation_page(const struct wg_page *page, FILE *out) {
-    struct wg_report report = {.runs = page->runs.all,
-                               .run_count = page->runs.count,
-                               .unmet = page->unmet,
-                               .variation = page->variation};
+    struct wg_report all = {.runs = page->runs.all,
+                            .run_count = page->runs.count,
+                            .unmet = page->unmet,
+                            .variation = page->variation};
+    struct wg_report report = wg_fold_times(&all);
     struct wg_variation variation = wg_variation_of(&report);
     struct wg_grid grid = wg_variation_grid(&variation, TABLE_WIDTH, "see the plots");
     const struct wg_run_result *example = wg_first_completed(&report);
     wg_html_begin(out, wg_phrase("%s %s", grid.label, grid.notes.subject).text);
     put_answer(&grid, example->question, out);
+    wg_put_variation_moment_plots(&variation, out);
     uint32_t open = variation.limit_count > OPEN_PLOTS ? variation.limit_count : OPEN_PLOTS;
     open = open < variation.column_count ? open : variation.column_count;
     if (open > 0) {
+        fputs(wg_variation_timed_figure(&variation) != NULL ? "<h2>Over all moments</h2>\n" : "",
+              out);
         wg_series_plot_key(out);
         put_plots(&variation, 0, open, out);
     }
@@ -93,7 +100,10 @@ void wg_variation_page(const struct wg_page *page, FILE *out) {
     }
     wg_grid_done(&grid);
     wg_variation_done(&variation);
+    wg_folded_done(&report, &all);
 }
+
+void wg_put_grid(const struct wg_grid *grid, FILE *out) { put_answer(grid, NULL, out); }
 
 void wg_put_comparison(const struct wg_comparison *comparison, FILE *out) {
     static const struct wg_phrase labels[] = {{"before"}, {"after"}};

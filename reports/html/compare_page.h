@@ -7,5 +7,8 @@
 void wg_variation_page(const struct wg_page *page, FILE *out);
 /* The top of a page, with its main heading. */
 void wg_put_comparison(const struct wg_comparison *comparison, FILE *out);
+/* Its headline and table. */
+struct wg_grid;
+void wg_put_grid(const struct wg_grid *grid, FILE *out);
 
 #endif

@@ -5,6 +5,7 @@
 #include "reports/evidence.h"
 #include "reports/html/head.h"
 #include "reports/html/kinds.h"
+#include "reports/html/moment_plot.h"
 #include "reports/html/run_page.h"
 #include "reports/html/tables.h"
 #include "reports/html/usage.h"
@@ -238,6 +239,9 @@ void wg_sweep_page(const struct wg_page *page, FILE *out) {
     wg_kinds_news(page, &sweep.kinds, out);
     if (!is_uniform && sweep.scenarios > 0) {
         put_scenarios(&sweep);
+    }
+    if (is_uniform) {
+        wg_put_moment_plots(page->runs, out);
     }
     put_runs(&sweep);
     if (sweep.red > 0) {

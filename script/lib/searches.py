@@ -16,9 +16,12 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import NamedTuple
 
+from moment_grid import QUESTIONS as MOMENT_QUESTIONS
+
 ROOT = Path(__file__).resolve().parents[2]
 PYTHON = shutil.which("/usr/bin/python3") or sys.executable  # the suites need Debian's packages
 CAPACITY_FAILURE_RATE = 0.2  # the accuracy that the manual states for `waggle capacity`
+MOMENT_FAILURE_RATE = 0.1  # and for `--any-moment`
 SIGNIFICANCE = 0.01
 SKIPPED = 77  # the exit code
 SWARM_BATCH = 100
@@ -213,6 +216,14 @@ def capacity(context: Context) -> Findings:
     return findings
 
 
+def moments(context: Context) -> Findings:
+    figures = list(MOMENT_QUESTIONS)
+    script = [PYTHON, "script/lib/moment_grid.py", context.waggle]
+    findings = trials(context, lambda seed: [*script, figures[seed % len(figures)], str(seed)])
+    findings.expected_rate = MOMENT_FAILURE_RATE
+    return findings
+
+
 def designs(context: Context) -> Findings:
     time_limit = f"WAGGLE_FUZZ_TIME={min(DESIGN_FUZZ_SECONDS, context.seconds)}s"
     tests = tests_in(context, "tests/designs/designs_fuzz_suite.py")
@@ -299,6 +310,7 @@ SEARCHES = {
     "false-alarms": false_alarms,
     "card-table": card_table,
     "capacity": capacity,
+    "moments": moments,
     "designs": designs,
     "exporters": exporters,
     "clients": clients,

@@ -1,4 +1,5 @@
 /* `waggle capacity`: disk sizes and outage times, extrapolated from short runs. */
+#include "reports/fields.h"
 #include "sim/base/memory.h"
 #include "sim/base/version.h"
 #include "sim/cli/cli.h"
@@ -8,9 +9,11 @@
 #include "sim/os/output_files.h"
 #include "sim/sweep/capacity/answer.h"
 #include "sim/sweep/capacity/edits.h"
+#include "sim/sweep/capacity/table.h"
 #include "sim/sweep/capacity/variant.h"
 #include "sim/sweep/outcome.h"
 #include "sim/sweep/selection.h"
+#include "sim/sweep/variants.h"
 #include "sim/world/spec/cluster_request.h"
 #include "sim/zeebe/spring/spring_yaml.h"
 
@@ -31,6 +34,7 @@ struct arguments {
     const char *path; /* of the first file */
     const char *out, *page;
     const char *deployment; /* the summary of the deployment; NULL for a scenario */
+    struct cli_variants variants;
     int64_t outage; /* 0 = not given */
     int64_t budget;
     bool json, no_foreign_code;
@@ -46,9 +50,11 @@ static const struct cli_option options[] = {
     {"zeebe-version", 0, CLI_ZEEBE_VERSIONS,
      "For a deployment: version of Zeebe (default: that of its files)"},
     {"from", 0, "FILE", "Read FILE as a deployment, even if it is a pipe; - is standard input"},
+    {"set", 0, "KEY=VALUE", "Change a key or setting, such as pvcSize=64Gi; repeatable"},
+    {"vary", 0, "KEY=A,B,...", "Estimate each value, and print one table; repeat it for a grid"},
     {"out", 0, "FILE",
      "File for the scenario of the exact run (default: NAME-exact.yaml, or none for a deployment)"},
-    {"time-budget", 0, "D", "Wall time for the short runs (default: 28s)"},
+    {"time-budget", 0, "D", "Wall time for the short runs of each estimate (default: 28s)"},
     {"format", 0, "human|json", "Output format (default: human)"},
     {"reporter", 0, "html=F", "Also write a page with the estimates to file F"},
     {"no-foreign-code", 0, NULL, "Reject scenarios that load user-supplied code"},
@@ -63,6 +69,12 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
     if (cli_is_deployment_option(option)) {
         arguments->has_from |= strcmp(option->name, "from") == 0;
         return cli_take_deployment_option(&arguments->given, option, value);
+    }
+    if (strcmp(option->name, "set") == 0) {
+        return cli_take_set(&arguments->variants.overrides, value);
+    }
+    if (strcmp(option->name, "vary") == 0) {
+        return cli_take_vary(&arguments->variants, value);
     }
     if (strcmp(option->name, "out") == 0) {
         arguments->out = value;
@@ -141,11 +153,16 @@ static int write_exact_run(const struct capacity_answer *answer, wg_time outage)
     return status;
 }
 
-static int write_page(const struct capacity_answer *answer, const char *path) {
+/* Without a plan, the table has a single answer. */
+static int write_page(const struct capacity_table *table, const char *path) {
     char *text = NULL;
     size_t len = 0;
     FILE *out = sim_must(open_memstream(&text, &len));
-    capacity_write_page(answer, CLI_VERSION, out);
+    if (table->plan != NULL) {
+        capacity_write_table_page(table, CLI_VERSION, out);
+    } else {
+        capacity_write_page(table->answers, CLI_VERSION, out);
+    }
     fclose(out);
     int status = cli_replace_file(path, text, len)
                      ? CLI_OK
@@ -154,7 +171,7 @@ static int write_page(const struct capacity_answer *answer, const char *path) {
     return status;
 }
 
-static int give_answer(const struct arguments *arguments, struct capacity_answer *answer) {
+static int estimate(const struct arguments *arguments, struct capacity_answer *answer) {
     wg_time outage = capacity_outage_of(answer->scenario);
     outage = outage >= WG_SECOND ? outage : DEFAULT_OUTAGE;
     outage = arguments->outage > 0 ? arguments->outage : outage;
@@ -167,29 +184,57 @@ static int give_answer(const struct arguments *arguments, struct capacity_answer
         capacity_add_notes(answer);
         status = answer->exact_path != NULL ? write_exact_run(answer, outage) : CLI_OK;
     }
-    if (status == CLI_OK && arguments->page != NULL) {
-        status = write_page(answer, arguments->page);
-    }
-    if (status == CLI_OK) {
-        (arguments->json ? capacity_print_json : capacity_print)(answer, stdout);
-        if (!arguments->json && arguments->page != NULL) {
-            printf("Page: %s\n", arguments->page);
-        }
-        status = answer->rates.known ? CLI_OK : CLI_NOTHING;
-    }
-    free(answer->notes);
-    capacity_rates_done(&answer->rates);
     return status;
 }
 
-static int size_scenario(const struct cli *cli, const struct arguments *arguments,
-                         const struct cli_selection *selection) {
-    struct sim_scenario *scenario = selection->scenarios[0];
-    scenario->cluster = sim_initial_cluster(&scenario->cluster); /* its steps are left out */
-    if (selection->count > 1) {
-        return cli_usage_error("capacity takes one scenario, but %s has %u", arguments->path,
-                               selection->count);
+static int present(const struct arguments *arguments, const struct capacity_table *table) {
+    int status = arguments->page != NULL ? write_page(table, arguments->page) : CLI_OK;
+    if (status != CLI_OK) {
+        return status;
     }
+    if (table->plan != NULL) {
+        (arguments->json ? capacity_print_table_json : capacity_print_table)(table, stdout);
+    } else if (arguments->json) {
+        capacity_dump_json(capacity_json(table->answers), stdout);
+    } else {
+        capacity_print(table->answers, stdout);
+    }
+    if (!arguments->json && arguments->page != NULL) {
+        printf("Page: %s\n", arguments->page);
+    }
+    for (uint32_t i = 0; i < table->count; i++) {
+        status = table->answers[i].rates.known ? status : CLI_NOTHING;
+    }
+    return status;
+}
+
+/* `common` has what all answers share. */
+static int give_answers(const struct arguments *arguments, const struct cli_selection *selection,
+                        struct capacity_answer common) {
+    struct capacity_answer *answers = sim_must_zeros(selection->count * sizeof *answers);
+    struct capacity_table table = {.plan = selection->variation, .answers = answers};
+    int status = CLI_OK;
+    while (status == CLI_OK && table.count < selection->count) {
+        struct sim_scenario *scenario = selection->scenarios[table.count];
+        struct capacity_answer *answer = &answers[table.count++];
+        if (table.plan != NULL) { /* the name decides the seeds, which must be those of --set */
+            free(scenario->name);
+            scenario->name = sim_must_copy(wg_text_field(table.plan, "scenario"));
+        }
+        *answer = common;
+        answer->scenario = scenario;
+        status = cli_start_private_servers(scenario) ? estimate(arguments, answer) : CLI_USAGE;
+    }
+    status = status == CLI_OK ? present(arguments, &table) : status;
+    for (uint32_t i = 0; i < table.count; i++) {
+        free(answers[i].notes);
+        capacity_rates_done(&answers[i].rates);
+    }
+    free(answers);
+    return status;
+}
+
+static int check_scenario(const struct arguments *arguments, const struct sim_scenario *scenario) {
     if (scenario->workload_count == 0) {
         return cli_usage_error("%s has no `workload`, so there is no load to size the cluster for",
                                arguments->path);
@@ -199,13 +244,28 @@ static int size_scenario(const struct cli *cli, const struct arguments *argument
                                "records to that server; remove it to use a simulated service",
                                arguments->path);
     }
-    char *path = arguments->out != NULL          ? cli_text("%s", arguments->out)
-                 : arguments->deployment == NULL ? cli_text("%s-exact.yaml", scenario->name)
-                                                 : NULL;
-    struct capacity_answer answer = {.scenario = scenario,
-                                     .exact_path = path,
-                                     .program = cli->program,
-                                     .deployment = arguments->deployment};
+    return CLI_OK;
+}
+
+static int size_scenarios(const struct cli *cli, const struct arguments *arguments,
+                          const struct cli_selection *selection) {
+    bool is_varied = selection->variation != NULL;
+    if (selection->count > 1 && !is_varied) {
+        return cli_usage_error("capacity takes one scenario, but %s has %u", arguments->path,
+                               selection->count);
+    }
+    for (uint32_t i = 0; i < selection->count; i++) {
+        struct sim_scenario *scenario = selection->scenarios[i];
+        scenario->cluster = sim_initial_cluster(&scenario->cluster); /* its steps are left out */
+        capacity_drop_resolved_caveats(scenario);
+        if (check_scenario(arguments, scenario) != CLI_OK) {
+            return CLI_USAGE;
+        }
+    }
+    char *path = arguments->out != NULL ? cli_text("%s", arguments->out)
+                 : arguments->deployment == NULL && !is_varied
+                     ? cli_text("%s-exact.yaml", selection->scenarios[0]->name)
+                     : NULL;
     int status =
         path != NULL ? check_out(path, SIM_OUTPUT_SCENARIO, arguments->out != NULL) : CLI_OK;
     if (status == CLI_OK && arguments->page != NULL) {
@@ -219,17 +279,20 @@ static int size_scenario(const struct cli *cli, const struct arguments *argument
         status = cli_validate_exporters(selection, 1, 20 * WG_SECOND, true);
     }
     if (status == CLI_OK) {
-        status = cli_start_private_servers(scenario) ? give_answer(arguments, &answer) : CLI_USAGE;
+        status = give_answers(arguments, selection,
+                              (struct capacity_answer){.exact_path = path,
+                                                       .program = cli->program,
+                                                       .deployment = arguments->deployment});
     }
     free(path);
     return status;
 }
 
 static int size_file(const struct cli *cli, const struct arguments *arguments, const char *path) {
-    struct cli_selection selection;
-    int status = cli_select(&path, 1, &selection);
+    struct cli_selection selection = {0};
+    int status = cli_select_variants(&path, 1, &arguments->variants, &selection);
     if (status == CLI_OK) {
-        status = size_scenario(cli, arguments, &selection);
+        status = size_scenarios(cli, arguments, &selection);
     }
     cli_selection_done(&selection);
     return status;
@@ -260,8 +323,12 @@ static int size_deployment(const struct cli *cli, struct arguments *arguments) {
         if (sim_deployment_is_partial(&made.deployment)) {
             fputs("waggle: warning: the deployment was read only in part; see the notes\n", stderr);
         }
-        arguments->deployment = made.summary;
+        bool is_changed =
+            arguments->variants.overrides.len > 0 || arguments->variants.values != NULL;
+        char *summary = cli_text("%s%s", made.summary, is_changed ? ", before your changes" : "");
+        arguments->deployment = summary;
         status = size_text(cli, arguments, made.text);
+        free(summary);
     }
     cli_deployment_scenario_done(&made);
     return status;
@@ -280,32 +347,40 @@ static bool is_deployment_file(const char *path) {
     return is_deployment;
 }
 
-static int run(const struct cli *cli, int argc, char **argv) {
-    struct arguments arguments = {.budget = DEFAULT_BUDGET};
-    const struct cli_deployment_options *given = &arguments.given;
-    int status;
-    if (!cli_parse(&cli_command_capacity, argc, argv, take, &arguments, &status)) {
-        return status;
-    }
+static int size_given(const struct cli *cli, struct arguments *arguments) {
+    const struct cli_deployment_options *given = &arguments->given;
     if (given->file_count == 0) {
         return cli_usage_error("capacity needs a scenario file, or Helm values");
     }
-    arguments.path = given->files[0].path;
-    if (arguments.has_from || is_deployment_file(arguments.path)) {
-        return size_deployment(cli, &arguments);
+    if (arguments->out != NULL && arguments->variants.values != NULL) {
+        return cli_usage_error("--out writes the exact run of one estimate; use --set, not --vary");
+    }
+    arguments->path = given->files[0].path;
+    if (arguments->has_from || is_deployment_file(arguments->path)) {
+        return size_deployment(cli, arguments);
     }
     if (given->file_count > 1) {
         return cli_usage_error("capacity takes one scenario file, but %s is a second one",
                                given->files[1].path);
     }
     bool has_load = given->wishes.rate != NULL || given->wishes.variables != NULL;
-    if ((has_load || given->version != NULL) && access(arguments.path, R_OK) == 0) {
+    if ((has_load || given->version != NULL) && access(arguments->path, R_OK) == 0) {
         return cli_usage_error("--rate, --variables and --zeebe-version apply to a deployment, but "
                                "%s was not recognised as one; a scenario sets them in `workload` "
                                "and `cluster`",
-                               arguments.path);
+                               arguments->path);
     }
-    return size_file(cli, &arguments, arguments.path);
+    return size_file(cli, arguments, arguments->path);
+}
+
+static int run(const struct cli *cli, int argc, char **argv) {
+    struct arguments arguments = {.budget = DEFAULT_BUDGET};
+    int status;
+    if (cli_parse(&cli_command_capacity, argc, argv, take, &arguments, &status)) {
+        status = size_given(cli, &arguments);
+    }
+    cli_variants_done(&arguments.variants);
+    return status;
 }
 
 const struct cli_command cli_command_capacity = {

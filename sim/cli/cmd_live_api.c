@@ -157,6 +157,10 @@ static int run(const struct cli *cli, int argc, char **argv) {
             status = cli_usage_error("live-api takes one scenario, %s has %u", run->paths[0],
                                      selection.count);
         }
+        if (status == CLI_OK && selection.scenarios[0]->any_moment > 0) {
+            status = cli_usage_error("live-api cannot use `anyMoment`, which would also move the "
+                                     "recorded requests; use ranges in `at`");
+        }
         if (status == CLI_OK) {
             status = serve(cli, arguments, &selection);
         }

@@ -5,6 +5,7 @@
 #include "sim/os/files.h"
 #include "sim/run/cluster/run_folder.h"
 #include "sim/run/cluster/until.h"
+#include "sim/run/faults/timing.h"
 #include "sim/scenario/load_date.h"
 #include "sim/sweep/outcome.h"
 #include "sim/sweep/progress.h"
@@ -285,6 +286,10 @@ static int run(const struct cli *cli, int argc, char **argv) {
     if (status == CLI_OK && selection.count != 1) {
         status = cli_usage_error("replay takes one scenario, %s has %u", arguments.scenario,
                                  selection.count);
+    }
+    if (status == CLI_OK && !arguments.has_seed && sim_has_moments(selection.scenarios[0])) {
+        status = cli_usage_error("--choices also needs --seed here, because the seed chooses the "
+                                 "moments of this scenario");
     }
     if (status == CLI_OK) {
         warn_about_origin(&arguments, selection.scenarios[0]);

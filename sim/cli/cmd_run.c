@@ -22,6 +22,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#define SEEDS_FOR_ANY_MOMENT 20
+
 static struct cli_sweep make_sweep(const struct cli_run_arguments *arguments,
                                    const char *run_dir) {
     struct cli_sweep sweep = {.workers = arguments->jobs,
@@ -221,6 +223,10 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
     if (option != NULL && strcmp(option->name, "vary") == 0) {
         return cli_take_vary(&line->variants, value);
     }
+    if (option != NULL && strcmp(option->name, "any-moment") == 0) {
+        line->variants.any_moment = true;
+        return true;
+    }
     if (option == NULL || option->subject != CLI_ON_EXPORTER) {
         return cli_run_take(line->arguments, option, value);
     }
@@ -259,6 +265,16 @@ static int select_scenarios(const struct command_line *line, struct cli_selectio
     return status;
 }
 
+/* The few seeds of a demo would miss the worst moment. */
+static void choose_enough_seeds(const struct command_line *line) {
+    struct cli_run_arguments *arguments = line->arguments;
+    if (line->variants.any_moment && arguments->seed_source == CLI_SEEDS_OF_PROFILE &&
+        arguments->profile == CLI_DEMO) {
+        arguments->seed_source = CLI_SEEDS_BY_INDEX;
+        arguments->last_index = SEEDS_FOR_ANY_MOMENT - 1;
+    }
+}
+
 static int run(const struct cli *cli, int argc, char **argv) {
     struct cli_run_arguments *arguments = sim_must_alloc(sizeof *arguments);
     struct cli_selection selection = {0};
@@ -270,6 +286,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
         status = arguments->path_count == 0 ? cli_usage_error("run needs scenario files or folders")
                                             : cli_run_check_resume(arguments);
         if (status == CLI_OK) {
+            choose_enough_seeds(&line);
             status = select_scenarios(&line, &selection);
         }
         if (selection.variation != NULL && !arguments->shrink_asked) {

@@ -13,6 +13,7 @@
 #include "sim/exporter_host/isolation/side_channel.h"
 #include "sim/exporter_host/sequence.h"
 #include "sim/run/cluster/run_folder.h"
+#include "sim/run/faults/timing.h"
 #include "sim/run/run.h"
 #include "sim/run/sanitizer.h"
 #include "sim/scenario/scenario_load.h"
@@ -286,6 +287,7 @@ static int run_live(const struct worker *worker, struct sim_run_options *run,
                                 .scenario = worker->scenario,
                                 .file = file,
                                 .box = worker->box};
+    sim_fix_moments(worker->scenario, run->seed); /* the run must see the session's new steps */
     run->session = live_session_new(&live);
     if (run->session == NULL) {
         set_error(result, "there is no HTTP server");

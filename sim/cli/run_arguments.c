@@ -31,6 +31,10 @@ const struct cli_option cli_run_options[] = {
      "Run the scenario with each value, and compare the figures; repeat it for a grid of up to 4 "
      "keys and 256 combinations",
      CLI_ON_SELECTION},
+    {"any-moment", 0, NULL,
+     "Let each seed delay all faults and steps, by up to the longest period of snapshots, backups "
+     "and flushes; the demo profile then runs 20 seeds",
+     CLI_ON_SELECTION},
     {"args", 0, "YAML", "Change these args of the scenario's exporter", CLI_ON_EXPORTER},
     {"database", 0, "NAME|URL", "Set sink.database of the scenario's exporter", CLI_ON_EXPORTER},
     {"schema", 0, "PATH", "Set sink.schema of the scenario's exporter", CLI_ON_EXPORTER},

@@ -10,6 +10,7 @@
 #include "sim/run/cluster/plugins.h"
 #include "sim/run/cluster/run_folder.h"
 #include "sim/run/evidence.h"
+#include "sim/run/faults/timing.h"
 #include "sim/run/phases.h"
 #include "sim/run/result.h"
 #include "sim/run/story/story.h"
@@ -152,7 +153,7 @@ static const struct sim_offered *records_of_sample(const struct sim_scenario *sc
     return &records;
 }
 
-int sim_run(const struct sim_run_options *options, struct wg_run_result *ret_result) {
+static int run_fixed(const struct sim_run_options *options, struct wg_run_result *ret_result) {
     struct sim_run_folder folder;
     struct sim_run_options own = *options;
     char message[512] = "";
@@ -176,5 +177,18 @@ int sim_run(const struct sim_run_options *options, struct wg_run_result *ret_res
     }
     sim_run_folder_close(&folder);
     sim_scratch_reset(SIM_SPILL_AUTO);
+    return status;
+}
+
+int sim_run(const struct sim_run_options *options, struct wg_run_result *ret_result) {
+    if (!sim_has_moments(options->scenario)) {
+        return run_fixed(options, ret_result);
+    }
+    struct sim_scenario fixed = sim_fixed_copy(options->scenario, options->seed);
+    struct sim_run_options own = *options;
+    own.scenario = &fixed;
+    int status = run_fixed(&own, ret_result);
+    sim_moments_report(options->scenario, options->seed, ret_result);
+    sim_fixed_copy_done(&fixed);
     return status;
 }

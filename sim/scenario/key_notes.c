@@ -1,17 +1,13 @@
 /* See key_notes.h. */
 #include "sim/scenario/key_notes.h"
 
-#include "sim/base/units.h"
 #include "sim/zeebe/deployment/cluster_settings.h"
 
 #include <fnmatch.h>
-#include <jansson.h>
 #include <string.h>
 
 #define CLUSTER "cluster."
 #define EXPORTERS "exporters"
-#define BEFORE_TICK (200 * WG_MS) /* the first leader starts its timer shortly before time 0 */
-#define TICKS_TRIED 10000
 
 /* The first match applies. */
 static const struct {
@@ -73,56 +69,4 @@ struct wg_phrase sim_camunda_setting(const struct sim_scenario *scenario, const 
                                                          scenario->cluster.version)
                            : NULL;
     return wg_phrase("%s", name != NULL ? name : "");
-}
-
-/* The first time from `from` to `until` at which timers of all these periods tick, or 0. */
-static wg_time common_tick(const json_t *periods, wg_time from, wg_time until) {
-    wg_time tick = from;
-    size_t count = json_array_size(periods), agreed = 0;
-    for (size_t i = 0; agreed < count; i++) {
-        const char *text = json_string_value(json_array_get(periods, i % count));
-        wg_time period = sim_quantity_value(&sim_durations, text);
-        if (period <= BEFORE_TICK || period > until || tick > until || i == TICKS_TRIED) {
-            return 0;
-        }
-        agreed = tick % period == 0 ? agreed + 1 : 0;
-        tick += (period - tick % period) % period;
-    }
-    return tick;
-}
-
-/* When the only fault causes most duplicates with each distribution interval; 0 if unknown. */
-static wg_time worst_fault_time(const struct sim_scenario *scenario, const json_t *intervals) {
-    if (scenario->fault_count != 1 || scenario->faults->trigger != SIM_AT ||
-        scenario->workload_count == 0 || scenario->step_count > 0) {
-        return 0;
-    }
-    wg_time tick = common_tick(intervals, scenario->faults->at, scenario->workloads->until);
-    return tick > 0 ? tick - BEFORE_TICK : 0;
-}
-
-struct wg_phrase sim_timing_caveat(const struct sim_scenario *scenario, const char *key,
-                                   const json_t *values) {
-    wg_time worst =
-        strcmp(key, CLUSTER "distributionInterval") == 0 ? worst_fault_time(scenario, values) : 0;
-    if (worst > 0) {
-        return worst == scenario->faults->at
-                   ? (struct wg_phrase){""}
-                   : wg_phrase("a fault just before a tick of this timer can cause many more "
-                               "duplicates; to see that, use `--set faults.at=%lldms`",
-                               (long long)(worst / WG_MS));
-    }
-    static const char *const periods[] = {"*Interval", "*Period", "*.backup.every", "*.bulk.delay"};
-    bool is_period = false;
-    for (size_t i = 0; i < sizeof periods / sizeof *periods; i++) {
-        is_period |= fnmatch(periods[i], key, 0) == 0;
-    }
-    for (uint32_t i = 0; is_period && i < scenario->fault_count; i++) {
-        if (scenario->faults[i].trigger == SIM_AT) {
-            return wg_phrase("a fault at a fixed time may just follow a tick of this timer, which "
-                             "is the best case; also vary `faults.%u.at`",
-                             i);
-        }
-    }
-    return (struct wg_phrase){""};
 }

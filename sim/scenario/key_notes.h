@@ -6,16 +6,10 @@
 #include "reports/phrase.h"
 #include "sim/world/spec/scenario.h"
 
-struct json_t;
-
 /* The matching setting in the scenario's version of Camunda; empty if none is known. */
 struct wg_phrase sim_camunda_setting(const struct sim_scenario *scenario, const char *key);
 /* The cost of the setting that the simulation leaves out. NULL for keys that describe the load or
  * the environment. */
 const char *sim_unmodelled_cost(const char *key);
-/* A warning if the key is a timer's period and a fault has a fixed time; otherwise empty.
- * `values` is the list of the key's values, as strings. */
-struct wg_phrase sim_timing_caveat(const struct sim_scenario *scenario, const char *key,
-                                   const struct json_t *values);
 
 #endif

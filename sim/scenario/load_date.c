@@ -85,16 +85,16 @@ static wg_time planned_length(const struct sim_scenario *scenario) {
         end = later(end, scenario->workloads[i].until);
     }
     for (uint32_t i = 0; i < scenario->step_count; i++) {
-        end = later(end, scenario->steps[i].at);
+        end = later(end, scenario->steps[i].at + scenario->steps[i].at_range);
     }
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         const struct sim_fault_options *fault = &scenario->faults[i];
-        end = later(end, fault->at + fault->delay + fault->duration);
+        end = later(end, fault->at + fault->at_range + fault->delay + fault->duration);
         if (fault->kind == (uint32_t)sim_fault_find("clock.jump")) {
             jump = later(jump, (wg_time)fault->params[0]);
         }
     }
-    return end + jump;
+    return end + scenario->any_moment + jump;
 }
 
 /* The simulated clocks stay behind the server's. Otherwise an exporter that expires entries by its

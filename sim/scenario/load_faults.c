@@ -5,6 +5,7 @@
 #include "sim/scenario/load_proxy.h"
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
+#include "sim/scenario/time_range.h"
 #include "sim/world/spec/trigger_table.h"
 
 #include <string.h>
@@ -339,8 +340,9 @@ static const struct sim_words budgets = {budget_names, SIM_COUNT_OF(budget_names
 static const struct sim_field fault_rows[] = {
     {"fault", sim_read_nothing, 0, 0, 0, true, NULL, "The fault to inject.", NULL, NULL,
      0}, /* read first, it decides the rest */
-    {"at", sim_read_duration, FAULT(at), 0, NS(MONTH), false, NULL,
-     "Start time, counted from the end of warm-up.", NULL, NULL, 0},
+    {"at", sim_read_time_range, FAULT(at), 0, NS(MONTH), false, NULL,
+     "Start time, counted from the end of warm-up. In a range, the seed chooses it.", NULL, NULL,
+     SIM_SHAPE_TIME_RANGE},
     {"after", read_after, 0, 0, 0, false, NULL, "Start after an event instead of at a fixed time.",
      NULL, &after_keys, 0},
     {"target", sim_read_target, 0, 0, 0, false, NULL,

@@ -1,6 +1,7 @@
 /* `steps:` what an operator asks of the brokers at given times. */
 #include "sim/scenario/load_upgrades.h"
 #include "sim/scenario/loader.h"
+#include "sim/scenario/time_range.h"
 #include "sim/world/spec/step_table.h"
 #include "sim/world/spec/unsimulated.h"
 
@@ -27,8 +28,9 @@ static const struct sim_words sinks = {sinks_names, SIM_COUNT_OF(sinks_names)};
 static const struct sim_words versions = {wg_zeebe_version_names, WG_ZEEBE_VERSION_COUNT};
 
 static const struct sim_field rows[] = {
-    {"at", sim_read_duration, STEP(at), 0, NS(MONTH), true, NULL,
-     "Time of the request, counted from the end of warm-up.", NULL, NULL, 0},
+    {"at", sim_read_time_range, STEP(at), 0, NS(MONTH), true, NULL,
+     "Time of the request, counted from the end of warm-up. In a range, the seed chooses it.", NULL,
+     NULL, SIM_SHAPE_TIME_RANGE},
     {"waitFor", sim_read_event, STEP(event), 0, 0, false, NULL,
      "Postpones the step until this event next occurs, but at most for 20 s or until the next step "
      "is due. Not for `request` and `upgrade`.",

@@ -140,6 +140,11 @@ static void check_version(struct sim_loader *loader, const struct sim_yaml_node 
     }
 }
 
+static wg_time latest_time(const struct sim_scenario *scenario, uint32_t upgrade) {
+    const struct sim_step_options *step = &scenario->steps[sim_upgrade_step(scenario, upgrade)];
+    return step->at + step->at_range;
+}
+
 /* `before`: how many upgrades precede this one. */
 static void load_upgrade(struct sim_loader *loader, const struct sim_yaml_node *list,
                          uint32_t index, uint32_t before) {
@@ -149,9 +154,12 @@ static void load_upgrade(struct sim_loader *loader, const struct sim_yaml_node *
     if (before == SIM_UPGRADES_MAX) {
         sim_load_error(loader, node, SIM_WG_RANGE, "a scenario can have at most %u upgrades",
                        SIM_UPGRADES_MAX);
-    } else if (before > 0 && scenario->steps[sim_upgrade_step(scenario, before)].at > step->at) {
+    } else if (before > 0 && latest_time(scenario, before) > step->at) {
         sim_load_error(loader, node, SIM_WG_CONFLICT,
-                       "upgrades must be listed in the order of their times");
+                       "upgrades must be listed in the order of their times%s",
+                       scenario->steps[sim_upgrade_step(scenario, before)].at > step->at
+                           ? ""
+                           : ", and their ranges must not overlap");
     }
     if (sim_find_key(node, "version") != NULL) {
         size_t length = sim_path_push_key(loader, "version");
@@ -174,7 +182,7 @@ static void check_available(struct sim_loader *loader, const struct sim_yaml_nod
         return;
     }
     uint32_t upgrades = sim_upgrade_count(scenario);
-    while (upgrades > 0 && scenario->steps[sim_upgrade_step(scenario, upgrades)].at >= step->at) {
+    while (upgrades > 0 && latest_time(scenario, upgrades) >= step->at) {
         upgrades--;
     }
     uint32_t version = sim_version_after(scenario, upgrades);

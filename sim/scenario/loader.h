@@ -58,6 +58,7 @@ enum sim_shape {
     SIM_SHAPE_PROCESS,      /* the id of a process */
     SIM_SHAPE_RATE,         /* a rate, or a mapping by the table */
     SIM_SHAPE_DISK_PART,    /* a size, or a percentage */
+    SIM_SHAPE_TIME_RANGE,   /* a duration, or two with `..` between them */
     SIM_SHAPE_NESTED        /* list that the reader checks: steps of processes hold steps */
 };
 

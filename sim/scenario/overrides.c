@@ -7,6 +7,7 @@
 #include "reports/text.h"
 #include "sim/base/units.h"
 #include "sim/scenario/schema_fields.h"
+#include "sim/scenario/setting_names.h"
 
 #include <stdlib.h>
 
@@ -232,6 +233,11 @@ static bool check_section(const struct edit *edit) {
     struct wg_phrase section = wg_phrase("%.*s", (int)strcspn(edit->key, ".["), edit->key);
     const struct sim_field *field = cli_field_find(section.text);
     struct search search = {.key = edit->key};
+    if (sim_is_deployment_name(edit->key)) {
+        sim_diagnostic_help(reject(edit, SIM_WG_UNKNOWN_KEY, "no scenario key has this name"),
+                            "`waggle explain cluster` lists the settings that Waggle simulates");
+        return false;
+    }
     if (field == NULL) {
         cli_fields_walk(match_ending, &search);
         if (search.found.text[0] != '\0') {
@@ -279,7 +285,8 @@ bool sim_overrides_apply(const char *list, struct sim_yaml_tree *tree,
     }
     for (text_view rest = text_of(list); rest.len > 0;) {
         text_view value = text_cut(&rest, '\t'), path = text_cut(&value, '=');
-        struct wg_phrase key = wg_phrase("%.*s", TEXT_ARG(path));
+        struct wg_phrase name = wg_phrase("%.*s", TEXT_ARG(path));
+        struct wg_phrase key = sim_scenario_key_for(name.text, tree->root);
         struct edit edit = {tree, diagnostics, key.text, value};
         if (!check_section(&edit) || !apply(&edit)) {
             return false;

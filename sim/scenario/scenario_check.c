@@ -207,12 +207,14 @@ static void check_times(struct sim_loader *loader, const struct sim_yaml_node *r
     const struct sim_scenario *scenario = loader->scenario;
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         if (scenario->faults[i].trigger == SIM_AT) {
-            warn_late(loader, root, "faults", i, scenario->faults[i].at);
+            warn_late(loader, root, "faults", i,
+                      scenario->faults[i].at + scenario->faults[i].at_range);
         }
     }
     for (uint32_t i = 0; i < scenario->step_count; i++) {
         if (scenario->steps[i].action != SIM_STEP_REQUEST) { /* whoever made it took his time */
-            warn_late(loader, root, "steps", i, scenario->steps[i].at);
+            warn_late(loader, root, "steps", i,
+                      scenario->steps[i].at + scenario->steps[i].at_range);
         }
     }
 }

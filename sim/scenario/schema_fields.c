@@ -58,6 +58,8 @@ static const char *shape_text(enum sim_shape shape) {
         return "a rate, or `{ from: ..., to: ..., over: ... }`";
     case SIM_SHAPE_DISK_PART:
         return "a size, or a percentage of the disk";
+    case SIM_SHAPE_TIME_RANGE:
+        return "a duration up to 30d, or a range such as `30s..90s`";
     case SIM_SHAPE_NESTED:
         return "a list";
     case SIM_SHAPE_BY_READER:

@@ -1,13 +1,16 @@
 /* See setting_changes.h. Walks both documents together. */
 #include "sim/scenario/setting_changes.h"
 
+#include "reports/fields.h"
 #include "reports/phrase.h"
 #include "reports/result_json.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/scenario/origin.h"
+#include "sim/scenario/periods.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/schema_fields.h"
+#include "sim/scenario/time_range.h"
 #include "sim/scenario/writer.h"
 
 #include <jansson.h>
@@ -135,6 +138,43 @@ static bool parse(const char *path, struct sim_yaml_tree *tree) {
     return good && tree->root->kind == SIM_YAML_MAPPING;
 }
 
+/* As sim_least_free_entry, for a file that may no longer load. */
+static struct sim_timed_entry least_free_entry(const node *root) {
+    static const char *const lists[][2] = {{"faults", "fault"}, {"steps", "do"}};
+    struct sim_timed_entry least = {0};
+    for (size_t k = 0; k < SIM_COUNT_OF(lists); k++) {
+        const node *list = member(root, lists[k][0]);
+        for (uint32_t i = 0; i < count_of(list, SIM_YAML_SEQUENCE); i++) {
+            const node *at = member(list->items[i], "at");
+            const node *name = member(list->items[i], lists[k][1]);
+            struct sim_timed_entry entry = {.name = name != NULL ? name->text : NULL};
+            if (at != NULL && at->text != NULL &&
+                sim_parse_time_range(at->text, &entry.at, &entry.range)) {
+                least = sim_less_free_entry(least, entry);
+            }
+        }
+    }
+    return least;
+}
+
+/* `root` is the scenario of the side, which is "before" or "after". */
+static void add_caveats(json_t *changes, const char *side, const node *root) {
+    const node *window = member(root, "anyMoment");
+    wg_time any_moment = window != NULL && window->text != NULL
+                             ? sim_quantity_value(&sim_durations, window->text)
+                             : 0;
+    json_t *change;
+    size_t i;
+    json_array_foreach(changes, i, change) {
+        wg_time period = sim_period_of(wg_text_field(change, "key"), wg_text_field(change, side));
+        struct wg_phrase caveat =
+            sim_moment_caveat(least_free_entry(root), any_moment > 0 ? any_moment : 0, period);
+        if (caveat.text[0] != '\0') {
+            json_object_set_new(change, "caveat", wg_json_text(caveat.text));
+        }
+    }
+}
+
 json_t *sim_setting_changes(const char *before_path, const char *after_path) {
     struct sim_yaml_tree before = {0}, after = {0};
     struct walk walk = {0};
@@ -143,6 +183,8 @@ json_t *sim_setting_changes(const char *before_path, const char *after_path) {
             sim_must(json_array()),
             {sim_working_directory_of(before.root), sim_working_directory_of(after.root)}};
         compare(&walk, &(struct path){{""}, {""}}, before.root, after.root);
+        add_caveats(walk.changes, "before", before.root);
+        add_caveats(walk.changes, "after", after.root);
     }
     sim_yaml_free(&before);
     sim_yaml_free(&after);

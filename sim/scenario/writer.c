@@ -7,6 +7,7 @@
 #include "sim/scenario/load_proxy.h"
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/load_storage.h"
+#include "sim/scenario/time_range.h"
 #include "sim/scenario/yaml_write.h"
 #include "sim/world/spec/trigger_table.h"
 
@@ -52,7 +53,7 @@ FILE *sim_write_key(struct sim_writer *writer, const char *key) {
 }
 
 enum form { COUNT, DURATION, SIZE, RATE, PERCENT, WORD, EVENT, EXPORTER, SERVICE, LATENCY, TEXT,
-            SECRET_TEXT, PATTERNS };
+            SECRET_TEXT, PATTERNS, TIME_RANGE };
 
 /* What each reader stores, and in which form it is written. */
 static const struct type {
@@ -63,6 +64,7 @@ static const struct type {
     {sim_read_count, sizeof(uint32_t), COUNT},
     {sim_read_count64, sizeof(uint64_t), COUNT},
     {sim_read_duration, sizeof(wg_time), DURATION},
+    {sim_read_time_range, 2 * sizeof(wg_time), TIME_RANGE},
     {sim_read_size, sizeof(uint64_t), SIZE},
     {sim_read_size32, sizeof(uint32_t), SIZE},
     {sim_read_rate, sizeof(uint64_t), RATE},
@@ -152,6 +154,9 @@ static void put_value(const struct sim_scenario *scenario, const struct sim_fiel
         break;
     case DURATION:
         sim_write_duration(*(const wg_time *)value, out);
+        break;
+    case TIME_RANGE:
+        sim_write_time_range(value, out);
         break;
     case SIZE:
         sim_write_size(number_at(type, value), out);

@@ -65,6 +65,10 @@ static void add_loads(struct wg_phrase *text, const struct sim_scenario *scenari
     for (uint32_t i = 0; i < count && count <= LOADS_NAMED; i++) {
         wg_phrase_add(text, "%s%s", i == 0 ? ", at " : " and ",
                       load_phrase(&scenario->workloads[i]).text);
+        if (scenario->any_moment > 0 && scenario->workloads[i].from == 0) {
+            wg_phrase_add(text, " to %s",
+                          wg_span(scenario->workloads[i].until + scenario->any_moment).text);
+        }
     }
 }
 

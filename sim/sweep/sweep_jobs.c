@@ -9,6 +9,7 @@
 #include <string.h>
 
 #define JOBS_MAX 10000000U
+#define SEED_LIMIT (UINT64_C(1) << 53)
 /* With so many seeds, one run more is hardly felt, and a share alone would often draw none. */
 #define SEEDS_FOR_A_REPEAT 10
 
@@ -16,6 +17,7 @@
 struct seeds {
     uint64_t first, count; /* by number */
     bool literal;          /* or `first` is the one seed itself */
+    bool consecutive;
 };
 
 struct entry {
@@ -51,14 +53,15 @@ bool cli_in_shard(struct cli_shard shard, const char *name, uint64_t seed) {
 }
 
 static struct seeds seeds_of(const json_t *plan, uint32_t scenario) {
-    const json_t *seeds =
-        json_object_get(json_array_get(json_object_get(plan, "scenarios"), scenario), "seeds");
+    const json_t *entry = json_array_get(json_object_get(plan, "scenarios"), scenario);
+    const json_t *seeds = json_object_get(entry, "seeds");
     if (json_is_integer(seeds)) {
-        return (struct seeds){(uint64_t)json_integer_value(seeds), 1, true};
+        return (struct seeds){(uint64_t)json_integer_value(seeds), 1, true, false};
     }
     uint64_t first = (uint64_t)json_integer_value(json_array_get(seeds, 0));
     uint64_t last = (uint64_t)json_integer_value(json_array_get(seeds, 1));
-    return (struct seeds){first, last - first + 1, false};
+    return (struct seeds){first, last - first + 1, false,
+                          json_is_true(json_object_get(entry, "consecutive_seeds"))};
 }
 
 static bool is_repeated(const json_t *plan, const struct entry *entry) {
@@ -67,6 +70,13 @@ static bool is_repeated(const json_t *plan, const struct entry *entry) {
     return sim_scenario_seed("repeat", entry->seed) % 100 < percent ||
            (percent > 0 && entry->round == 0 &&
             seeds_of(plan, entry->scenario).count >= SEEDS_FOR_A_REPEAT);
+}
+
+static uint64_t seed_at(struct seeds seeds, const char *name, uint32_t round) {
+    uint64_t index = seeds.first + round;
+    return seeds.literal       ? seeds.first
+           : seeds.consecutive ? (sim_scenario_seed(name, 0) + index) % SEED_LIMIT
+                               : sim_scenario_seed(name, index);
 }
 
 /* Only counts them while there are no entries; not far beyond JOBS_MAX. */
@@ -80,8 +90,7 @@ static uint32_t list_entries(struct cli_planned *planned, struct cli_shard shard
         struct seeds seeds = seeds_of(planned->plan, i);
         planned->ranges[i].first = planned->ranges[i].next = count;
         for (uint32_t round = 0; round < seeds.count && count <= JOBS_MAX; round++) {
-            uint64_t seed =
-                seeds.literal ? seeds.first : sim_scenario_seed(seed_name, seeds.first + round);
+            uint64_t seed = seed_at(seeds, seed_name, round);
             if (!cli_in_shard(shard, name, seed)) {
                 continue;
             }

@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/version.h"
 #include "sim/os/files.h"
+#include "sim/run/faults/timing.h"
 #include "sim/sweep/fingerprint.h"
 #include "sim/sweep/run_dir.h"
 
@@ -39,6 +40,16 @@ static json_t *options_of(const struct cli_run_arguments *arguments) {
                      (int)arguments->repeat_percent);
 }
 
+/* Consecutive seeds spread their moments evenly (sim/run/faults/timing.c). Variants share theirs.
+ */
+static bool needs_consecutive_seeds(const struct cli_selection *selection, uint32_t index) {
+    bool found = sim_has_moments(selection->scenarios[index]);
+    for (uint32_t i = 0; selection->variation != NULL && !found && i < selection->count; i++) {
+        found = sim_has_moments(selection->scenarios[i]);
+    }
+    return found;
+}
+
 json_t *cli_plan_new(const struct cli_run_arguments *arguments,
                      const struct cli_selection *selection) {
     json_t *scenarios = json_array();
@@ -49,6 +60,9 @@ json_t *cli_plan_new(const struct cli_run_arguments *arguments,
                                         hex(cli_fingerprint_file(scenario->path)), "inputs",
                                         hex(cli_fingerprint_inputs(scenario)), "seeds",
                                         seeds_of(arguments, scenario)));
+        if (needs_consecutive_seeds(selection, i)) {
+            json_object_set_new(json_array_get(scenarios, i), "consecutive_seeds", json_true());
+        }
         if (scenario->overrides != NULL) {
             json_object_set_new(json_array_get(scenarios, i), "overrides",
                                 hex(cli_fingerprint_text(scenario->secrets, scenario->overrides)));

@@ -7,10 +7,11 @@
 #include "sim/scenario/key_notes.h"
 #include "sim/scenario/overrides.h"
 #include "sim/scenario/scenario_load.h"
+#include "sim/scenario/setting_names.h"
+#include "sim/sweep/any_moment.h"
 #include "sim/sweep/exporter_files.h"
 
 #include <ctype.h>
-#include <fnmatch.h>
 #include <jansson.h>
 #include <stdlib.h>
 #include <strings.h>
@@ -158,18 +159,14 @@ static void rename_variant(struct sim_scenario *scenario, const char *name) {
 static json_t *new_plan(const struct sim_scenario *scenario, json_t *values) {
     json_t *keys = json_array(), *list;
     const char *key;
-    bool varies_timing = false;
     json_object_foreach(values, key, list) {
-        varies_timing |= fnmatch("faults*.at", key, 0) == 0;
-    }
-    json_object_foreach(values, key, list) {
-        struct wg_phrase setting = sim_camunda_setting(scenario, key);
-        struct wg_phrase caveat = sim_timing_caveat(scenario, key, list);
-        json_array_append_new(
-            keys, json_pack("{s:s, s:s?, s:s?, s:s?}", "key", key, "camunda_setting",
-                            setting.text[0] != '\0' ? setting.text : NULL, "not_modelled",
-                            sim_unmodelled_cost(key), "caveat",
-                            caveat.text[0] != '\0' && !varies_timing ? caveat.text : NULL));
+        struct wg_phrase own = sim_scenario_key_for(key, NULL);
+        struct wg_phrase setting = sim_camunda_setting(scenario, own.text);
+        json_array_append_new(keys, json_pack("{s:s, s:s?, s:s?, s:n}", "key", key,
+                                              "camunda_setting",
+                                              setting.text[0] != '\0' ? setting.text : NULL,
+                                              "not_modelled", sim_unmodelled_cost(own.text),
+                                              "caveat"));
     }
     return sim_must(
         json_pack("{s:s, s:o, s:[]}", "scenario", scenario->name, "keys", keys, "rows"));
@@ -225,8 +222,8 @@ static bool add_variant(const char *path, const struct cli_variants *variants, j
     return good;
 }
 
-int cli_select_variants(const char *const *paths, uint32_t path_count,
-                        const struct cli_variants *variants, struct cli_selection *ret_selection) {
+static int select_all(const char *const *paths, uint32_t path_count,
+                      const struct cli_variants *variants, struct cli_selection *ret_selection) {
     struct stat info;
     if (variants->values == NULL) {
         return cli_select_overridden(paths, path_count, variants->overrides.ptr, ret_selection);
@@ -251,4 +248,16 @@ int cli_select_variants(const char *const *paths, uint32_t path_count,
     }
     json_decref(warnings);
     return good ? CLI_OK : CLI_USAGE;
+}
+
+int cli_select_variants(const char *const *paths, uint32_t path_count,
+                        const struct cli_variants *variants, struct cli_selection *ret_selection) {
+    int status = select_all(paths, path_count, variants, ret_selection);
+    if (status == CLI_OK && variants->any_moment) {
+        cli_allow_any_moment(ret_selection);
+    }
+    if (status == CLI_OK && ret_selection->variation != NULL) {
+        cli_add_moment_caveats(ret_selection);
+    }
+    return status;
 }

@@ -13,6 +13,7 @@
 struct cli_variants {
     struct text overrides; /* of --set */
     struct json_t *values; /* of --vary: an object with a list of strings for each key */
+    bool any_moment;
 };
 
 /* Both take the option's argument, and return false after a message. */

@@ -50,9 +50,8 @@ class Vary(Comparing):
     def test_a_row_equals_a_separate_run_in_every_format(self) -> None:
         reporters = "--reporter md=v.md --reporter csv=v.csv"
         said = self.command(f"run limit.yaml {VARY} --seeds 5 --out v {reporters}", 1)
-        self.assertIn("1 of 2 values meets every limit, namely 1s\n", said)
+        self.assertIn("1 of 2 values meets every limit, namely 1s; this holds only", said)
         self.assertRegex(said, r"exporting.distribution-interval`\n +not modelled")
-        self.assertIn("use `--set faults.at=14800ms`", " ".join(said.split()))
         self.assertLessEqual(len(said.splitlines()), 24)
         self.assertEqual(self.text("limit.yaml"), SCENARIO + LIMIT)
         rows = self.read_json("v/results.json")["variation"]["rows"]
@@ -77,20 +76,6 @@ class Vary(Comparing):
         good, bad = (float(dot.get("cx")[:-1]) for dot in plot.findall(".//{*}circle"))
         limit = float(plot.find(".//{*}line[@class='ink dashed']").get("x1")[:-1])
         self.assertTrue(good < limit < bad)
-
-    def test_the_advised_fault_time_shows_the_worst_case(self) -> None:
-        def said(options: str) -> str:
-            vary = "--vary cluster.distributionInterval"
-            return " ".join(self.command(f"run s.yaml --seed 1 --out v {vary}={options}").split())
-
-        self.assertIn("also vary `faults.0.at`", said("5s,7s"))
-        self.assertIn("`--set faults.at=13800ms`", said("1s,7s"))
-        best = self.runs("v")[1]["figures"]["stored_twice"]
-        worst = said("1s,7s --set faults.at=13800ms")
-        low, high = (run["figures"]["stored_twice"] for run in self.runs("v"))
-        self.assertGreater(high, best + 200)
-        self.assertIn(f"stored twice goes from {low} with 1s to {high} with 7s", worst)
-        self.assertNotIn("caveat", worst)
 
     def test_values_with_which_indices_expire_early(self) -> None:
         self.write("e.yaml", EXPIRING)

@@ -20,8 +20,8 @@
     "[Pp](" DECIMAL "[Ww])?(" DECIMAL "[Dd])?"                                                     \
     "([Tt](" DECIMAL "[Hh])?(" DECIMAL "[Mm])?(" DECIMAL "[Ss])?)?"
 #define CLOCK "[0-9]+(:[0-5][0-9]){1,2}(\\.[0-9]+)?"
-#define DURATION_PATTERN                                                                           \
-    "((" NUMBER "(ns|us|ms|s|min|m|h|days?|d|years?) ?)+|" CLOCK "|" ISO_DURATION ")$"
+#define DURATION "((" NUMBER "(ns|us|ms|s|min|m|h|days?|d|years?) ?)+|" CLOCK "|" ISO_DURATION ")"
+#define DURATION_PATTERN DURATION "$"
 #define ARG_SIZE_PATTERN "^([0-9]+|" NUMBER "(B|[KMGT](iB|i|B)|[kMGT]))$"
 
 static void set(json_t *object, const char *key, json_t *value) {
@@ -423,6 +423,8 @@ static json_t *value_by_shape(const struct sim_field *field) {
         struct sim_field share = {.read = sim_read_percent, .min = 1, .max = 999999};
         return sim_must(json_pack("{s:[o, o]}", "anyOf", value_of(&size), value_of(&share)));
     }
+    case SIM_SHAPE_TIME_RANGE:
+        return text_like("^(" DURATION " ?\\.\\. ?)?" DURATION_PATTERN);
     case SIM_SHAPE_NESTED:
         return of_type("array");
     case SIM_SHAPE_TEXT:

@@ -16,7 +16,11 @@
 #define GIB (1024 * MIB)
 
 static struct capacity_verdict bad(struct wg_phrase text) {
-    return (struct capacity_verdict){true, text};
+    return (struct capacity_verdict){.is_bad = true, .text = text};
+}
+
+static struct capacity_verdict unknown(struct wg_phrase text) {
+    return (struct capacity_verdict){.is_bad = true, .text = text, .is_unknown = true};
 }
 
 /* Why the disks cannot be called large enough; NULL if they can. */
@@ -48,14 +52,14 @@ struct capacity_verdict capacity_verdict_of(const struct capacity_answer *answer
     struct wg_phrase disks = wg_phrase("The %s disks", wg_size(cluster->disk_bytes).text);
     struct wg_phrase outage = wg_phrase("an outage of %s", capacity_time(f->outage).text);
     if (!answer->rates.known) {
-        return bad(wg_phrase("Nothing could be measured"));
+        return unknown(wg_phrase("Nothing could be measured"));
     }
     const char *purpose = f->outage > 0 ? outage.text : "normal operation";
     if (capacity_note_against_size(answer) != 0) {
-        return bad(f->steady == CAPACITY_NEVER
-                       ? wg_phrase("The log grows without limit, even without an outage")
-                       : wg_phrase("It is unknown whether the disks suffice for %s, because their "
-                                   "size is unknown", purpose));
+        return f->steady == CAPACITY_NEVER
+                   ? bad(wg_phrase("The log grows without limit, even without an outage"))
+                   : unknown(wg_phrase("It is unknown whether the disks suffice for %s, because "
+                                       "their size is unknown", purpose));
     }
     if (f->rejects_from_start) {
         return bad(wg_phrase("These brokers reject every command from the start, because their %s "
@@ -77,15 +81,15 @@ struct capacity_verdict capacity_verdict_of(const struct capacity_answer *answer
     }
     const char *doubt = doubt_of(answer);
     if (capacity_note_against_disks(answer) != 0) {
-        return bad(wg_phrase("It is unknown whether the disks suffice for %s, because the "
-                             "estimate ignores a setting", purpose));
+        return unknown(wg_phrase("It is unknown whether the disks suffice for %s, because the "
+                                 "estimate ignores a setting", purpose));
     }
     if (doubt != NULL) {
-        return bad(wg_phrase("It is unknown whether the %s disks suffice for %s, because %s",
-                             wg_size(cluster->disk_bytes).text, purpose, doubt));
+        return unknown(wg_phrase("It is unknown whether the %s disks suffice for %s, because %s",
+                                 wg_size(cluster->disk_bytes).text, purpose, doubt));
     }
     return (struct capacity_verdict){
-        false, wg_phrase("%s are large enough for %s", disks.text, purpose)};
+        .text = wg_phrase("%s are large enough for %s", disks.text, purpose)};
 }
 
 /* These two use notations that both deployments and scenarios accept. */

@@ -105,16 +105,17 @@ static void print_changes(const struct capacity_answer *answer, FILE *out) {
     }
 }
 
-/* A deployment's files do not describe a load, so the scenario has one simple workload. */
-static void print_deployment(const struct capacity_answer *answer, FILE *out) {
+struct wg_phrase capacity_assumed_load(const struct capacity_answer *answer) {
     const struct sim_workload_options *load = &answer->scenario->workloads[0];
     char rate[SIM_QUANTITY_BYTES];
     sim_quantity_format(&sim_rates, load->rate_per_hour, rate);
+    return wg_phrase("%s new instances (--rate), each with %s of variables (--variables)", rate,
+                     wg_size(load->variable_bytes).text);
+}
+
+static void print_deployment(const struct capacity_answer *answer, FILE *out) {
     print_row("cluster", wg_phrase("%s", answer->deployment), out);
-    print_row("assumed load",
-              wg_phrase("%s new instances (--rate), each with %s of variables (--variables)", rate,
-                        wg_size(load->variable_bytes).text),
-              out);
+    print_row("assumed load", capacity_assumed_load(answer), out);
 }
 
 static void print_notes(const struct capacity_answer *answer, bool decisive, FILE *out) {

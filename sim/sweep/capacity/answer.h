@@ -55,6 +55,7 @@ struct capacity_changes capacity_changes_of(const struct capacity_answer *answer
 struct capacity_verdict {
     bool is_bad;
     struct wg_phrase text;
+    bool is_unknown; /* it is bad only because the disks are not known to suffice */
 };
 struct capacity_verdict capacity_verdict_of(const struct capacity_answer *answer);
 
@@ -81,7 +82,11 @@ struct wg_phrase capacity_failure_phrase(const struct capacity_answer *answer);
 /* `prefix` stands before each line. */
 void capacity_print_figures(const struct capacity_answer *answer, const char *prefix, FILE *out);
 void capacity_print(const struct capacity_answer *answer, FILE *out);
-void capacity_print_json(const struct capacity_answer *answer, FILE *out);
+/* A deployment's files do not describe a load, so the scenario has one simple workload. */
+struct wg_phrase capacity_assumed_load(const struct capacity_answer *answer);
+struct json_t *capacity_json(const struct capacity_answer *answer);
+/* Takes over the reference. */
+void capacity_dump_json(struct json_t *object, FILE *out);
 void capacity_write_page(const struct capacity_answer *answer, const char *version, FILE *out);
 
 #endif

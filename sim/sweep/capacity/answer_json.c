@@ -160,7 +160,7 @@ static json_t *ignored_json(const struct capacity_answer *answer) {
     return list;
 }
 
-void capacity_print_json(const struct capacity_answer *answer, FILE *out) {
+json_t *capacity_json(const struct capacity_answer *answer) {
     const struct capacity_forecast stated = capacity_stated_forecast(answer), *f = &stated;
     json_t *texts = sim_must(json_array());
     for (uint32_t i = 0; i < answer->note_count; i++) {
@@ -205,6 +205,10 @@ void capacity_print_json(const struct capacity_answer *answer, FILE *out) {
     for (size_t i = 0; i < sizeof fields / sizeof fields[0]; i++) {
         json_object_set_new(object, fields[i].key, sim_must(fields[i].value));
     }
+    return object;
+}
+
+void capacity_dump_json(json_t *object, FILE *out) {
     json_dumpf(object, out, JSON_INDENT(2) | JSON_REAL_PRECISION(6));
     fputc('\n', out);
     json_decref(object);

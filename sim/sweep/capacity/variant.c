@@ -2,10 +2,12 @@
 #include "sim/sweep/capacity/variant.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/os/files.h"
 #include "sim/run/faults/fault.h"
 #include "sim/scenario/paths.h"
 #include "sim/scenario/scenario_dump.h"
+#include "sim/scenario/setting_names.h"
 #include "sim/sweep/run_dir.h"
 
 #include <stdlib.h>
@@ -74,7 +76,7 @@ void capacity_variant_init(struct capacity_variant *variant, const struct sim_sc
     scenario->fault_count = scenario->step_count = 0;
     scenario->expect_count = scenario->tolerate_count = 0;
     scenario->nemesis.on = false;
-    scenario->duration = 0;
+    scenario->duration = scenario->any_moment = 0;
     scenario->max_work = 0;
     scenario->verify = SIM_VERIFY_BRIEF;
     scenario->seeds_demo = scenario->seeds_ci = scenario->seeds_nightly = 1;
@@ -187,4 +189,38 @@ wg_time capacity_load_end(const struct sim_scenario *scenario) {
         end = scenario->workloads[i].until > end ? scenario->workloads[i].until : end;
     }
     return end;
+}
+
+static bool sets_disk_size(const char *overrides) {
+    bool found = false;
+    for (text_view rest = text_of(overrides != NULL ? overrides : ""); rest.len > 0;) {
+        text_view assignment = text_cut(&rest, '\t'), name = text_cut(&assignment, '=');
+        struct wg_phrase key = sim_scenario_key_for(wg_phrase("%.*s", TEXT_ARG(name)).text, NULL);
+        found |= strcmp(key.text, "cluster.disk.size") == 0;
+    }
+    return found;
+}
+
+/* Only the size of the volume affects the longest outage and nothing else. */
+static bool is_about_volume(const struct sim_caveat *caveat) {
+    bool matches = true;
+    for (uint32_t i = 0; i < SIM_CAVEAT_FIGURES; i++) {
+        matches &= (caveat->effects[i] != SIM_EFFECT_NONE) == (i == SIM_CAVEAT_OUTAGE);
+    }
+    return matches;
+}
+
+void capacity_drop_resolved_caveats(struct sim_scenario *scenario) {
+    if (!sets_disk_size(scenario->overrides)) {
+        return;
+    }
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < scenario->caveat_count; i++) {
+        if (is_about_volume(&scenario->caveats[i])) {
+            free(scenario->caveats[i].text);
+        } else {
+            scenario->caveats[kept++] = scenario->caveats[i];
+        }
+    }
+    scenario->caveat_count = kept;
 }

@@ -40,5 +40,7 @@ bool capacity_is_outage(const struct sim_fault_options *fault);
 wg_time capacity_outage_of(const struct sim_scenario *scenario);
 /* When its last workload ends. */
 wg_time capacity_load_end(const struct sim_scenario *scenario);
+/* Removes the doubts about the size of the volume if an option has set it. */
+void capacity_drop_resolved_caveats(struct sim_scenario *scenario);
 
 #endif

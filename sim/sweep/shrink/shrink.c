@@ -6,6 +6,7 @@
 #include "sim/base/memory.h"
 #include "sim/run/faults/fault.h"
 #include "reports/failure.h"
+#include "sim/run/faults/timing.h"
 #include "sim/sweep/shrink/search.h"
 #include "sim/world/spec/upgrades.h"
 
@@ -68,12 +69,13 @@ static void choose_expectations(struct sim_scenario *scenario,
 
 static bool begin_without_nemesis(struct shrink_search *search, struct sim_scenario scenario,
                                   const struct shrink_input *input) {
+    const struct sim_fault_options *own_faults = scenario.faults;
     uint32_t own = scenario.fault_count;
     scenario.fault_count += input->drawn_count;
     scenario.faults = sim_must(calloc(scenario.fault_count + 1, sizeof *scenario.faults));
     for (uint32_t i = 0; i < scenario.fault_count; i++) {
         struct sim_fault_options *fault = &scenario.faults[i];
-        *fault = i < own ? input->scenario->faults[i] : input->drawn[i - own];
+        *fault = i < own ? own_faults[i] : input->drawn[i - own];
         const struct sim_fault_row *row = sim_fault_row(fault->kind);
         fault->duration = row->is_momentary ? 0 : fault->duration;
         /* Otherwise, shrinking could turn drawn damage into a loss that no system survives. */
@@ -89,11 +91,12 @@ static bool begin_without_nemesis(struct shrink_search *search, struct sim_scena
 }
 
 static bool begin(struct shrink_search *search, const struct shrink_input *input) {
-    struct sim_scenario scenario = *input->scenario;
+    struct sim_scenario scenario = sim_fixed_copy(input->scenario, input->failed->seed);
     choose_expectations(&scenario, wg_failure_cause(input->failed));
     bool good = (scenario.nemesis.on && begin_without_nemesis(search, scenario, input)) ||
                 shrink_begin(search, &scenario);
     free(scenario.expects);
+    sim_fixed_copy_done(&scenario);
     return good;
 }
 

@@ -303,7 +303,7 @@ struct sim_group_role {
 struct sim_fault_options {
     uint32_t kind;    /* which fault: sim_fault_row (sim/run/faults/fault.h) */
     uint32_t trigger; /* enum sim_trigger_kind */
-    wg_time at;
+    wg_time at, at_range; /* the seed chooses a time from `at` to `at + at_range` */
     uint32_t event, nth;  /* AFTER_EVENT: the nth (from 1) such event at or after t = 0 */
     wg_time delay;        /* AFTER_EVENT: so long after it */
     uint32_t counts_from; /* AFTER_EVENT: enum sim_count_start */
@@ -384,7 +384,7 @@ struct sim_tolerate_options {
 #define SIM_STEP_WAIT_LIMIT (20 * WG_SECOND)
 
 struct sim_step_options {
-    wg_time at;
+    wg_time at, at_range; /* as for a fault */
     bool waits;         /* from `at` on, for `event` */
     uint32_t event;     /* enum sim_trigger_event */
     uint32_t action;    /* enum wg_admin_kind, or enum sim_step_action (step_table.h) */
@@ -446,6 +446,7 @@ struct sim_scenario {
     uint32_t verify;       /* enum sim_verify */
     bool budget_exceed; /* budget: exceed */
     wg_time duration;   /* least end of chaos; 0 = from the rest */
+    wg_time any_moment; /* the seed delays all faults and steps by up to this time */
     uint32_t seeds_demo, seeds_ci, seeds_nightly;
     uint64_t finding_seed;
 };

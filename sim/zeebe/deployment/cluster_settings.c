@@ -587,3 +587,20 @@ const char *sim_deployment_setting_name(const char *key, uint32_t version) {
     }
     return strcmp(key, disk_row.name) == 0 ? "pvcSize" : NULL;
 }
+
+static bool is_name_of(const char *name, const char *setting) {
+    const char *rest = sim_spring_property_below(name, setting);
+    rest = rest != NULL ? rest : sim_spring_variable_below(name, setting);
+    return rest != NULL && rest[0] == '\0';
+}
+
+const char *sim_deployment_setting_key(const char *name) {
+    for (const struct row *row = rows; row < rows + ROW_COUNT; row++) {
+        for (size_t i = 0; row != &rows[MONITORING] && row->keys[i] != NULL; i++) {
+            if (is_name_of(name, row->keys[i])) {
+                return row->name;
+            }
+        }
+    }
+    return NULL;
+}

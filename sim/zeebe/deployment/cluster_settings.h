@@ -13,5 +13,7 @@ json_t *sim_deployment_cluster(struct sim_deployment *deployment, uint32_t versi
 uint64_t sim_deployment_count(struct sim_deployment *deployment, const char *key);
 /* The setting that a key of `cluster` stands for in that version, or NULL. */
 const char *sim_deployment_setting_name(const char *key, uint32_t version);
+/* The reverse, for any version and spelling, also that of an environment variable. */
+const char *sim_deployment_setting_key(const char *name);
 
 #endif

@@ -1,0 +1,97 @@
+/* See variation_moments.h. */
+#include "reports/compare/variation_moments.h"
+
+#include "reports/compare/worst_moment.h"
+#include "reports/fields.h"
+#include "reports/moment.h"
+
+#define FEWEST_MOMENTS 10u /* that leave no wide gap */
+
+const struct wg_series *wg_variation_timed_figure(const struct wg_variation *variation) {
+    return wg_run_with_moments(variation->report) != NULL ? wg_main_by_moment(&variation->series)
+                                                          : NULL;
+}
+
+void wg_add_worst_moment_cell(struct wg_grid *grid, const struct wg_variation *variation,
+                              uint32_t row) {
+    const struct wg_series *series = wg_variation_timed_figure(variation);
+    const struct wg_sample *sample = &series->samples[row];
+    const struct wg_run_result *run = wg_worst_point(series, &variation->groups[row]).run;
+    struct wg_phrase text = {""};
+    if (run == NULL) {
+        text = wg_phrase("-");
+    } else if (sample->count + sample->unknown > 1 &&
+               (sample->count == 0 || (sample->min == sample->max && sample->unknown == 0))) {
+        text = wg_phrase("all alike");
+    } else {
+        for (uint32_t i = 0; i < run->moment_count && i < 2; i++) {
+            wg_phrase_add(&text, "%s%s", i > 0 ? ", " : "",
+                          wg_moment_time(run->moments[i].at_ns).text);
+        }
+    }
+    wg_grid_add(grid, text.text, "", WG_TONE_PLAIN);
+}
+
+struct wg_phrase wg_variation_size(const struct wg_variation *variation) {
+    uint64_t moments = wg_count_field(variation->plan, "moments");
+    uint64_t runs = wg_count_field(variation->plan, "seeds");
+    return moments == 0 ? wg_phrase("%s each", wg_counted(runs, "seed").text)
+                        : wg_phrase("%s and %s each", wg_counted(moments, "moment").text,
+                                    wg_counted(runs / moments, "seed").text);
+}
+
+struct wg_phrase wg_worst_change(const struct wg_variation *variation) {
+    const struct wg_series *series = wg_variation_timed_figure(variation);
+    uint32_t low = 0, high = 0;
+    for (uint32_t row = 0; series != NULL && row < variation->row_count; row++) {
+        const struct wg_sample *all = series->samples;
+        if (all[row].count == 0 || all[row].unknown > 0) {
+            return (struct wg_phrase){""};
+        }
+        low = all[row].max < all[low].max ? row : low;
+        high = all[row].max > all[high].max ? row : high;
+    }
+    if (low == high) {
+        return (struct wg_phrase){""};
+    }
+    return wg_phrase("; at the worst moment, %s goes from %s with %s to %s with %s",
+                     series->label.text, wg_series_amount(series, series->samples[low].max).text,
+                     wg_variation_label(variation, low).text,
+                     wg_series_amount(series, series->samples[high].max).text,
+                     wg_variation_label(variation, high).text);
+}
+
+static void extend_answer(struct wg_overview *notes, const char *clause) {
+    const char *answer = notes->answer != NULL ? notes->answer : "";
+    wg_overview_set_answer(notes, "%s%s%s", answer, answer[0] != '\0' ? "; " : "", clause);
+}
+
+void wg_qualify_variation(struct wg_overview *notes, const struct wg_variation *variation) {
+    const struct wg_run_result *run = wg_run_with_moments(variation->report);
+    uint64_t given = wg_count_field(variation->plan, "moments");
+    uint64_t tried = given > 0 ? given : wg_count_field(variation->plan, "seeds");
+    if (!wg_field_is(variation->plan, "caveat", "")) {
+        extend_answer(notes, wg_text_field(variation->plan, "caveat"));
+    } else if (run != NULL && tried < FEWEST_MOMENTS) {
+        extend_answer(notes, wg_phrase("%s may miss the worst, so use %s",
+                                       wg_counted(tried, "moment").text,
+                                       given > 0 ? "more" : "`--seeds 20`")
+                                 .text);
+    }
+}
+
+void wg_qualify_comparison(struct wg_overview *notes, const struct wg_comparison *comparison) {
+    for (uint32_t i = 0; i < comparison->pair_count; i++) {
+        const json_t *settings = comparison->pairs[i].settings;
+        for (size_t k = 0; k < json_array_size(settings); k++) {
+            const char *caveat = wg_text_field(json_array_get(settings, k), "caveat");
+            if (caveat[0] != '\0') {
+                extend_answer(
+                    notes, comparison->pair_count == 1
+                               ? caveat
+                               : wg_phrase("for %s, %s", comparison->pairs[i].name, caveat).text);
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,85 @@
+/* See moment.h. */
+#include "reports/moment.h"
+
+#include "reports/fields.h"
+#include "reports/result_json.h"
+#include "sim/base/memory.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#define MOMENTS_NAMED 3u
+#define TENTH_NS 100000000
+
+void wg_moment_add(struct wg_run_result *run, const char *name, int64_t at_ns, int64_t earliest_ns,
+                   int64_t latest_ns) {
+    run->moments = sim_must_realloc(run->moments, (run->moment_count + 1) * sizeof *run->moments);
+    run->moments[run->moment_count++] =
+        (struct wg_moment){sim_must_copy(name), at_ns, earliest_ns, latest_ns};
+}
+
+void wg_moments_free(struct wg_run_result *run) {
+    for (uint32_t i = 0; i < run->moment_count; i++) {
+        free(run->moments[i].name);
+    }
+    free(run->moments);
+}
+
+json_t *wg_moments_to_json(const struct wg_run_result *run) {
+    json_t *list = run->moment_count > 0 ? sim_must(json_array()) : NULL;
+    for (uint32_t i = 0; i < run->moment_count; i++) {
+        const struct wg_moment *moment = &run->moments[i];
+        json_array_append_new(list,
+                              json_pack("{s:o, s:I, s:I, s:I}", "name", wg_json_text(moment->name),
+                                        "at_ns", (json_int_t)moment->at_ns, "earliest_ns",
+                                        (json_int_t)moment->earliest_ns, "latest_ns",
+                                        (json_int_t)moment->latest_ns));
+    }
+    return list;
+}
+
+void wg_moments_from_json(const json_t *list, struct wg_run_result *run) {
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *entry = json_array_get(list, i);
+        wg_moment_add(run, wg_text_field(entry, "name"), (int64_t)wg_count_field(entry, "at_ns"),
+                      (int64_t)wg_count_field(entry, "earliest_ns"),
+                      (int64_t)wg_count_field(entry, "latest_ns"));
+    }
+}
+
+/* Rounds down, so that a moment just before a timer's tick does not look like the tick. */
+struct wg_phrase wg_moment_time(int64_t ns) {
+    int64_t tenths = ns / TENTH_NS;
+    if (ns > 0 && tenths < 10) {
+        return wg_span(ns);
+    }
+    return tenths % 10 == 0 ? wg_phrase("%" PRId64 " s", tenths / 10)
+                            : wg_phrase("%" PRId64 ".%" PRId64 " s", tenths / 10, tenths % 10);
+}
+
+static struct wg_phrase list_of(const struct wg_run_result *run, bool of_ranges) {
+    struct wg_phrase text = {""};
+    uint32_t count = run->moment_count;
+    for (uint32_t i = 0; i < count && i < MOMENTS_NAMED; i++) {
+        const struct wg_moment *moment = &run->moments[i];
+        wg_phrase_add(&text, "%s%.40s ", wg_joint(i, count), moment->name);
+        if (of_ranges) {
+            wg_phrase_add(&text, "between %s and %s", wg_moment_time(moment->earliest_ns).text,
+                          wg_moment_time(moment->latest_ns).text);
+        } else {
+            wg_phrase_add(&text, "at %s", wg_moment_time(moment->at_ns).text);
+        }
+    }
+    if (count > MOMENTS_NAMED) {
+        wg_phrase_add(&text, " and %u more", count - MOMENTS_NAMED);
+    }
+    return text;
+}
+
+struct wg_phrase wg_moments_phrase(const struct wg_run_result *run) {
+    return list_of(run, false);
+}
+
+struct wg_phrase wg_moment_ranges_phrase(const struct wg_run_result *run) {
+    return list_of(run, true);
+}

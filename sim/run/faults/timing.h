@@ -1,0 +1,34 @@
+/* The moments of faults and steps that the seed chooses: ranges in `at`, and `anyMoment`
+ * (docs/reference/moments.md).
+ *
+ * They depend only on the seed and use no random stream, so a run equals that of the scenario with
+ * these fixed times. */
+#ifndef SIM_RUN_FAULTS_TIMING_H
+#define SIM_RUN_FAULTS_TIMING_H
+
+#include "reports/result.h"
+#include "sim/world/spec/scenario.h"
+
+/* A fault or step that has an `at`. */
+struct sim_timed_entry {
+    const char *name; /* "broker.kill"; NULL = there is none */
+    wg_time at, range;
+};
+
+/* The one with the shorter range, or else the earlier one; and the same among all. */
+struct sim_timed_entry sim_less_free_entry(struct sim_timed_entry a, struct sim_timed_entry b);
+struct sim_timed_entry sim_least_free_entry(const struct sim_scenario *scenario);
+/* Whether the seed chooses any time. */
+bool sim_has_moments(const struct sim_scenario *scenario);
+
+/* Replaces all ranges with the times of this seed. */
+void sim_fix_moments(struct sim_scenario *scenario, uint64_t seed);
+/* The same for a copy, which shares everything but its workloads, faults and steps. */
+struct sim_scenario sim_fixed_copy(const struct sim_scenario *scenario, uint64_t seed);
+void sim_fixed_copy_done(struct sim_scenario *copy);
+
+/* Adds the times that the seed chooses to the result. */
+void sim_moments_report(const struct sim_scenario *scenario, uint64_t seed,
+                        struct wg_run_result *result);
+
+#endif

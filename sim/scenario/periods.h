@@ -1,0 +1,18 @@
+/* The timers of a scenario, whose phase at a fault or step decides many figures
+ * (docs/reference/moments.md). `key` is written as for --set. */
+#ifndef SIM_SCENARIO_PERIODS_H
+#define SIM_SCENARIO_PERIODS_H
+
+#include "reports/phrase.h"
+#include "sim/run/faults/timing.h"
+
+/* The window of --any-moment. */
+wg_time sim_longest_period(const struct sim_scenario *scenario);
+
+/* The period that this value of the key sets: 0 if the key sets none, and 1 if it is unknown. */
+wg_time sim_period_of(const char *key, const char *value);
+/* For a headline, if the entry moves by less than the period; otherwise empty. */
+struct wg_phrase sim_moment_caveat(struct sim_timed_entry entry, wg_time any_moment,
+                                   wg_time period);
+
+#endif

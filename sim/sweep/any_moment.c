@@ -1,0 +1,75 @@
+/* See any_moment.h. */
+#include "sim/sweep/any_moment.h"
+
+#include "reports/compare/folded.h"
+#include "reports/fields.h"
+#include "sim/base/units.h"
+#include "sim/scenario/overrides.h"
+#include "sim/scenario/periods.h"
+#include "sim/scenario/setting_names.h"
+
+#include <stdlib.h>
+
+/* Workers and replays load the file again, so the window must be among the overrides. */
+static void set_window(struct sim_scenario *scenario, wg_time window) {
+    struct text overrides = {0};
+    char value[SIM_QUANTITY_BYTES];
+    sim_quantity_format(&sim_durations, (uint64_t)window, value);
+    text_add(&overrides, scenario->overrides != NULL ? scenario->overrides : "");
+    sim_overrides_add(&overrides, wg_phrase("anyMoment=%s", value).text);
+    free(scenario->overrides);
+    scenario->overrides = overrides.ptr;
+    scenario->any_moment = window;
+}
+
+void cli_allow_any_moment(struct cli_selection *selection) {
+    wg_time common = 0;
+    uint32_t timed = 0;
+    for (uint32_t i = 0; selection->variation != NULL && i < selection->count; i++) {
+        wg_time period = sim_longest_period(selection->scenarios[i]);
+        common = period > common ? period : common;
+    }
+    for (uint32_t i = 0; i < selection->count; i++) {
+        struct sim_scenario *scenario = selection->scenarios[i];
+        bool is_timed = sim_least_free_entry(scenario).name != NULL;
+        if (is_timed && scenario->any_moment == 0) {
+            set_window(scenario, common > 0 ? common : sim_longest_period(scenario));
+        }
+        timed += is_timed;
+    }
+    if (timed == 0) {
+        fputs("waggle: warning: --any-moment moves nothing, because no fault or step has `at`\n",
+              stderr);
+    }
+}
+
+static wg_time longest_value(const json_t *plan, size_t index, const char *key) {
+    const json_t *rows = json_object_get(plan, "rows");
+    wg_time longest = 0;
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *values = json_object_get(json_array_get(rows, i), "values");
+        wg_time period = sim_period_of(key, json_string_value(json_array_get(values, index)));
+        longest = period > longest ? period : longest;
+    }
+    return longest;
+}
+
+void cli_add_moment_caveats(const struct cli_selection *selection) {
+    const struct sim_scenario *scenario = selection->scenarios[0];
+    json_t *plan = selection->variation, *keys = json_object_get(plan, "keys"), *entry;
+    size_t i;
+    json_array_foreach(keys, i, entry) {
+        if (wg_is_time_key(wg_text_field(entry, "key"))) {
+            return;
+        }
+    }
+    json_array_foreach(keys, i, entry) {
+        struct wg_phrase key = sim_scenario_key_for(wg_text_field(entry, "key"), NULL);
+        struct wg_phrase caveat = sim_moment_caveat(
+            sim_least_free_entry(scenario), scenario->any_moment, longest_value(plan, i, key.text));
+        if (caveat.text[0] != '\0') {
+            json_object_set_new(entry, "caveat", json_string(caveat.text));
+            json_object_set_new(plan, "caveat", json_string(caveat.text));
+        }
+    }
+}

@@ -192,6 +192,11 @@ static const struct row {
      true},
     {"sink-content", ANY, ANY,
      "Store each value as it is in the record, also when the record is delivered again.", true},
+    {"sink-duplicates", ANY, "configuration",
+     "An ID is unique only within one index, and a repeated record can reach a successor, or the "
+     "indices of two versions after an upgrade. Readers must deduplicate by partition and "
+     "position. Once they do, set `duplicates: allowed` for the service.",
+     true},
     {"sink-duplicates", ANY, ANY,
      "Give each document an ID made of partition and position, so that a repeated write replaces "
      "the first.",

@@ -131,6 +131,7 @@ void wg_availability_free(struct wg_availability *availability) {
     for (uint32_t i = 0; i < availability->recovery_count; i++) {
         free(availability->recoveries[i].fault);
     }
+    free(availability->leader_loss);
     free(availability->restarts);
     free(availability->recoveries);
     free(availability->leaderless_ns);

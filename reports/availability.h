@@ -36,6 +36,9 @@ struct wg_availability {
     uint64_t unlisted; /* further faults, none of which had a slower recovery */
     struct wg_restart *restarts;
     uint32_t restart_count;
+    /* These two explain a broken limit, and are stored only with that. */
+    char *leader_loss; /* a sentence about the longest time without a leader, or NULL */
+    bool lacked_majority;
 };
 
 struct wg_figure wg_time_figure(int64_t ns);

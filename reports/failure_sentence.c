@@ -130,6 +130,12 @@ static struct wg_phrase blame_other(const struct wg_result_violation *violation)
         return wg_phrase("A known defect of %s was reproduced (%s): %s", violation->defect_of,
                          violation->cause, what.text);
     }
+    if (is(violation->reason, "indices-of-two-versions")) {
+        return wg_phrase("After the upgrade, repeated records are in the indices of two versions");
+    }
+    if (is(violation->reason, "index-rolled-over")) {
+        return wg_phrase("After a rollover, repeated records are in two indices");
+    }
     if (is(violation->reason, "work-limit")) {
         return wg_phrase("The run did not finish within its limit on work");
     }

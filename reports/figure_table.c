@@ -167,6 +167,19 @@ static struct wg_figure read_brokers(const struct wg_run_result *run, const char
 
 enum { PER_DAY, STEADY_SIZE, TASK_BACKLOG, TASK_DELAY, EXPIRED_EARLY, SHORTEST_RETENTION };
 
+/* If nothing expired, it is at least the age of the oldest document; unless the settings will
+ * delete the newest documents of an index sooner than that. */
+static struct wg_figure shortest_retention(const struct wg_expiry *expiry) {
+    if (expiry->documents > 0) {
+        return (struct wg_figure){(uint64_t)expiry->shortest_ns, true};
+    }
+    int64_t ms = expiry->oldest_ns / MILLION;
+    if (expiry->minimum_age_ms > 0 && expiry->minimum_age_ms - expiry->index_period_ms < ms) {
+        ms = expiry->minimum_age_ms - expiry->index_period_ms;
+    }
+    return (struct wg_figure){ms > 0 ? (uint64_t)ms * MILLION : 0, false};
+}
+
 static struct wg_figure figure_of_sink(const struct wg_growth *sink, uint32_t which) {
     bool is_exact = sink->state == WG_GROWTH_MEASURED && !sink->is_lower_bound;
     bool has_task = sink->task.kind != WG_TASK_NONE && sink->task.largest_backlog > 0;
@@ -180,7 +193,7 @@ static struct wg_figure figure_of_sink(const struct wg_growth *sink, uint32_t wh
     case EXPIRED_EARLY:
         return (struct wg_figure){sink->expiry.early, sink->state != WG_GROWTH_NOT_SEEN};
     case SHORTEST_RETENTION:
-        return (struct wg_figure){(uint64_t)sink->expiry.shortest_ns, sink->expiry.documents > 0};
+        return shortest_retention(&sink->expiry);
     case TASK_BACKLOG:
         return (struct wg_figure){sink->task.largest_backlog, has_task};
     default:

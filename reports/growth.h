@@ -51,6 +51,9 @@ struct wg_expiry {
     uint64_t documents;      /* or rows, that were deleted in the run */
     uint64_t early;          /* of these, those that were younger than the minimum age */
     int64_t shortest_ns, longest_ns; /* for which they were kept */
+    /* These two only serve to fill in a result, and are not stored. */
+    int64_t oldest_ns;       /* the age of the first document when the run ended; 0 = unknown */
+    uint64_t merged_records; /* that were merged into the deleted documents */
 };
 
 struct wg_growth {

@@ -2,6 +2,7 @@
 #include "reports/leading_cause.h"
 
 #include "reports/availability.h"
+#include "reports/figure_table.h"
 #include "reports/summary.h"
 #include "reports/usage.h"
 
@@ -59,6 +60,16 @@ static const char *of_recovery(const struct query *query) {
     return fault;
 }
 
+/* A large bulk can delay records for longer than any fault. */
+static const char *of_storing(const struct query *query) {
+    uint64_t delay =
+        query->exporter == NULL
+            ? 0
+            : wg_figure_read(wg_figure_named("timeUntilStored"), query->run, query->exporter).value;
+    uint64_t outage = wg_figure_read(wg_figure_named("exportingRecovery"), query->run, NULL).value;
+    return outage >= delay / 2 ? of_recovery(query) : NULL;
+}
+
 static const char *of_rejections(const struct query *query) {
     const struct wg_usage *usage = query->run->usage;
     uint32_t kind = usage == NULL ? WG_REJECTION_KINDS
@@ -107,6 +118,8 @@ static const struct {
     {"processingRecoveryAfterEnd", of_recovery, WG_OF_PROCESSING, true},
     {"exportingRecovery", of_recovery, WG_OF_EXPORTING, false},
     {"exportingRecoveryAfterEnd", of_recovery, WG_OF_EXPORTING, true},
+    {"longestDisruption", of_recovery, WG_OF_PROCESSING, false},
+    {"timeUntilStored", of_storing, WG_OF_EXPORTING, false},
     {.figure = "rejectedRequests", .find = of_rejections},
     {.figure = "rejectedCreations", .find = of_rejections},
     {.figure = "failedRequests", .find = of_failed_requests},
@@ -114,7 +127,19 @@ static const struct {
     {.figure = "logPeak", .find = of_largest_log},
     {.figure = "brokerLogPeak", .find = of_largest_log},
     {.figure = "diskPeak", .find = of_largest_log},
+    {.figure = "diskFullTime", .find = of_largest_log},
 };
+
+bool wg_figure_needs_leader(const char *figure) {
+    static const char *const names[] = {"longestDisruption",  "processingRecovery",
+                                        "exportingRecovery",  "failedRequests",
+                                        "failedRequestShare", "timedOutRequests"};
+    bool found = false;
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        found |= strcmp(names[i], figure) == 0;
+    }
+    return found;
+}
 
 const char *wg_leading_cause(const char *figure, const struct wg_run_result *run,
                              const char *exporter) {

@@ -12,7 +12,9 @@
  * NULL if the run does not record a cause for the figure. The result is borrowed from the run. */
 const char *wg_leading_cause(const char *figure, const struct wg_run_result *run,
                              const char *exporter);
-/* The same for one replica's log at its peak. */
+/* Whether that figure grows while a partition has no leader. */
+bool wg_figure_needs_leader(const char *figure);
+/* The leading cause of one replica's log at its peak. */
 const char *wg_leading_cause_of_peak(const struct wg_result_peak *peak);
 /* A cause as it follows "due to": "power loss", "an exporter that fell behind". */
 struct wg_phrase wg_leading_cause_phrase(const char *cause);

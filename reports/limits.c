@@ -9,8 +9,8 @@
 #include <stdlib.h>
 
 bool wg_limit_held(const struct wg_limit *limit) {
-    return limit->value.known && limit->value.value >= limit->min &&
-           limit->value.value <= limit->max;
+    bool is_decided = limit->value.known || (limit->min > 0 && limit->max == WG_NO_MAXIMUM);
+    return is_decided && limit->value.value >= limit->min && limit->value.value <= limit->max;
 }
 
 bool wg_limit_is_worse(const struct wg_limit *a, const struct wg_limit *b) {
@@ -18,7 +18,7 @@ bool wg_limit_is_worse(const struct wg_limit *a, const struct wg_limit *b) {
         return !wg_limit_held(a);
     }
     if (a->value.known != b->value.known) {
-        return !a->value.known;
+        return a->value.known == wg_limit_held(a);
     }
     bool lower_is_worse = a->max == WG_NO_MAXIMUM || a->value.value < a->min;
     return lower_is_worse ? a->value.value < b->value.value : a->value.value > b->value.value;
@@ -72,6 +72,10 @@ json_t *wg_limits_to_json(const struct wg_run_result *run) {
                             number(limit->min, true), "max",
                             number(limit->max, limit->max != WG_NO_MAXIMUM), "held",
                             wg_limit_held(limit)));
+        if (!limit->value.known && wg_limit_held(limit)) {
+            json_object_set_new(json_array_get(list, i), "at_least",
+                                number(limit->value.value, true));
+        }
         if (limit->detail != NULL) {
             json_object_set_new(json_array_get(list, i), "detail", wg_json_text(limit->detail));
         }
@@ -111,19 +115,19 @@ void wg_limits_from_json(const json_t *list, struct wg_run_result *run) {
         struct wg_phrase name = wg_phrase("%s", wg_text_field(object, "name"));
         struct wg_phrase exporter = wg_phrase("%s", wg_text_field(object, "exporter"));
         struct wg_phrase detail = wg_phrase("%s", wg_text_field(object, "detail"));
+        bool is_known = json_is_integer(json_object_get(object, "value"));
         bool has_max = json_is_integer(json_object_get(object, "max"));
-        wg_limit_add(run, (struct wg_limit){
-                              .name = name.text,
-                              .exporter = exporter.text[0] == '\0' ? NULL : exporter.text,
-                              .detail = detail.text[0] == '\0' ? NULL : detail.text,
-                              .line = (uint32_t)wg_count_field(object, "line"),
-                              .unit = unit_with_key(wg_text_field(object, "unit")),
-                              .counts_events =
-                                  json_is_true(json_object_get(object, "counts_events")),
-                              .value = {wg_count_field(object, "value"),
-                                        json_is_integer(json_object_get(object, "value"))},
-                              .min = wg_count_field(object, "min"),
-                              .max = has_max ? wg_count_field(object, "max") : WG_NO_MAXIMUM});
+        wg_limit_add(
+            run, (struct wg_limit){
+                     .name = name.text,
+                     .exporter = exporter.text[0] == '\0' ? NULL : exporter.text,
+                     .detail = detail.text[0] == '\0' ? NULL : detail.text,
+                     .line = (uint32_t)wg_count_field(object, "line"),
+                     .unit = unit_with_key(wg_text_field(object, "unit")),
+                     .counts_events = json_is_true(json_object_get(object, "counts_events")),
+                     .value = {wg_count_field(object, is_known ? "value" : "at_least"), is_known},
+                     .min = wg_count_field(object, "min"),
+                     .max = has_max ? wg_count_field(object, "max") : WG_NO_MAXIMUM});
     }
 }
 

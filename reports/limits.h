@@ -16,10 +16,10 @@ struct wg_limit {
     bool counts_events; /* it checks that something happened, and is not a figure of the run */
     struct wg_figure value;
     uint64_t min, max;
-    char *detail; /* why it was not met, if the value does not tell; or NULL */
+    char *detail; /* why it was not met, or NULL */
 };
 
-/* An unknown value is outside of all bounds. */
+/* An unknown value is outside of all bounds, unless its lower bound reaches a mere minimum. */
 bool wg_limit_held(const struct wg_limit *limit);
 /* Whether `a` is further outside of its bounds than `b`, or closer to them. */
 bool wg_limit_is_worse(const struct wg_limit *a, const struct wg_limit *b);

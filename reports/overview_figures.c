@@ -314,8 +314,8 @@ void wg_add_figures(struct wg_overview *overview, const struct wg_report *part) 
     add_changes(overview, part);
     wg_add_times(overview, part);
     add_instances(overview, part, &summary);
-    add_duplicates(overview, part, &summary);
     add_disk(overview, part, &summary);
+    add_duplicates(overview, part, &summary);
     add_capacity_hint(overview, part);
     if (wg_usage_backlog_stands_out(&summary.usage)) {
         add(overview, summary.usage.backlog->caught_up ? MINOR : WARNING, "backlog",

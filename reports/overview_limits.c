@@ -120,7 +120,9 @@ static struct wg_phrase amount(const struct wg_limit *limit, uint64_t value) {
 static struct wg_phrase value_phrase(const struct outcome *outcome, bool shows_range) {
     const struct wg_limit *limit = outcome->worst;
     if (!limit->value.known) {
-        return wg_phrase("unknown");
+        return wg_limit_held(limit)
+                   ? wg_phrase("at least %s", amount(limit, limit->value.value).text)
+                   : wg_phrase("unknown");
     }
     if (shows_range && wg_limit_held(limit) && limit->unit == WG_UNIT_COUNT) {
         return wg_phrase("%s%s", wg_range_phrase(outcome->range).text, wg_per_run(outcome->range));
@@ -177,7 +179,7 @@ static void add_row(struct wg_overview *overview, const struct outcome *outcome)
         row->priority = WG_ROW_PRIORITY(row->kind);
     }
     if (violation != NULL && violation->message != NULL &&
-        (!limit->value.known || limit->counts_events)) {
+        (!limit->value.known || limit->counts_events || limit->detail != NULL)) {
         wg_overview_add(overview, WG_ROW_STEP, "", "%s",
                         limit->detail != NULL ? limit->detail : violation->message);
     } else if (violation != NULL && limit->unit != WG_UNIT_COUNT) { /* a count's name is clear */

@@ -5,6 +5,7 @@
 #include "reports/compare/worst_moment.h"
 #include "reports/failure.h"
 #include "reports/figures.h"
+#include "reports/headline.h"
 #include "reports/not_checked.h"
 #include "reports/report_table.h"
 #include "reports/run_notices.h"
@@ -46,7 +47,7 @@ static void add_count(struct wg_phrase *text, const struct wg_report *part,
 }
 
 static bool is_same_range(struct wg_range a, struct wg_range b) {
-    return a.least < a.most && strcmp(wg_range_phrase(a).text, wg_range_phrase(b).text) == 0;
+    return a.most > 0 && strcmp(wg_range_phrase(a).text, wg_range_phrase(b).text) == 0;
 }
 
 static const char *no_loss_phrase(bool is_certain, bool has_removals) {
@@ -56,40 +57,67 @@ static const char *no_loss_phrase(bool is_certain, bool has_removals) {
     return is_certain ? "nothing lost" : "no loss found";
 }
 
-/* A scenario with a question also gets the figures that such questions ask about. */
-static struct wg_phrase records_answer(const struct wg_report *part, bool has_question,
-                                       bool has_removals) {
-    struct wg_range lost = wg_records_range(part, WG_FIGURE_LOST, NULL);
-    bool is_certain = wg_not_checked_phrase(part->runs, part->run_count).text[0] == '\0' &&
-                      wg_records_range(part, WG_FIGURE_SKIPPED, NULL).most == 0 &&
-                      wg_records_range(part, WG_FIGURE_MISSED, NULL).most == 0;
-    struct wg_phrase text = {""};
-    if (lost.worst == NULL || (lost.worst->export_count == 0 && lost.unknown_runs == 0)) {
-        return text;
-    }
-    struct wg_range twice = wg_records_range(part, WG_FIGURE_STORED_TWICE, NULL);
-    struct wg_range again = wg_records_range(part, WG_FIGURE_DELIVERED_AGAIN, NULL);
-    if (has_question && is_certain && !has_removals && lost.most + twice.most + again.most == 0 &&
-        lost.unknown_runs + twice.unknown_runs == 0) {
-        return wg_phrase("nothing lost, delivered again or stored twice");
-    }
-    bool is_joined = has_question && is_same_range(again, twice);
-    if (is_joined) {
-        text = wg_phrase("%s records delivered again and stored twice per run",
-                         wg_range_phrase(again).text);
-    } else if (has_question) {
-        add_count(&text, part, WG_FIGURE_DELIVERED_AGAIN, "nothing delivered again");
-    }
-    add_count(&text, part, WG_FIGURE_LOST, no_loss_phrase(is_certain, has_removals));
-    if (!is_joined) {
-        add_count(&text, part, WG_FIGURE_STORED_TWICE, "nothing stored twice");
-    }
-    add_count(&text, part, WG_FIGURE_MISSED, "");
-    add_count(&text, part, WG_FIGURE_SKIPPED, "");
-    if (wg_has_several_exporters(lost.worst) && strpbrk(text.text, "0123456789") != NULL) {
+static struct wg_phrase of_all_exporters(const struct wg_report *part, struct wg_phrase text) {
+    if (wg_has_several_exporters(wg_first_completed(part)) &&
+        strpbrk(text.text, "0123456789") != NULL) {
         wg_phrase_add(&text, " (all exporters together)");
     }
     return text;
+}
+
+static void add_losses(struct wg_phrase *text, const struct wg_report *part, bool has_removals) {
+    bool is_certain = wg_not_checked_phrase(part->runs, part->run_count).text[0] == '\0' &&
+                      wg_records_range(part, WG_FIGURE_SKIPPED, NULL).most == 0 &&
+                      wg_records_range(part, WG_FIGURE_MISSED, NULL).most == 0;
+    add_count(text, part, WG_FIGURE_LOST, no_loss_phrase(is_certain, has_removals));
+    add_count(text, part, WG_FIGURE_MISSED, "");
+    add_count(text, part, WG_FIGURE_SKIPPED, "");
+}
+
+/* A scenario with a question also gets the figures that such questions ask about. */
+static struct wg_phrase duplicates_answer(const struct wg_report *part, bool has_question) {
+    struct wg_range twice = wg_records_range(part, WG_FIGURE_STORED_TWICE, NULL);
+    struct wg_range again = wg_records_range(part, WG_FIGURE_DELIVERED_AGAIN, NULL);
+    struct wg_phrase text = {""};
+    if (has_question && is_same_range(again, twice)) {
+        return wg_phrase("%s %s delivered again and stored twice%s", wg_range_phrase(again).text,
+                         again.most == 1 ? "record" : "records", wg_per_run(again));
+    }
+    add_count(&text, part, WG_FIGURE_STORED_TWICE, "nothing stored twice");
+    if (has_question) {
+        add_count(&text, part, WG_FIGURE_DELIVERED_AGAIN, "nothing delivered again");
+    }
+    return text;
+}
+
+/* The figures of a headline, by what they cost an operator. Outages belong between the two. */
+struct answer {
+    struct wg_phrase first, rest;
+};
+
+static bool has_outage(const struct wg_report *part) {
+    return wg_leaderless_clause(part->runs, part->run_count).text[0] != '\0' ||
+           wg_failed_requests_clause(part->runs, part->run_count).text[0] != '\0' ||
+           wg_named_range(part, "diskFullTime").most > 0;
+}
+
+static void add_records(struct answer *answer, const struct wg_report *part, bool has_question,
+                        bool has_removals) {
+    struct wg_range lost = wg_records_range(part, WG_FIGURE_LOST, NULL);
+    if (lost.worst == NULL || (lost.worst->export_count == 0 && lost.unknown_runs == 0)) {
+        return;
+    }
+    struct wg_phrase losses = {""}, duplicates = duplicates_answer(part, has_question);
+    add_losses(&losses, part, has_removals);
+    if (strpbrk(duplicates.text, "0123456789") != NULL && (has_question || has_outage(part))) {
+        add_clause(&answer->rest, "; ", of_all_exporters(part, duplicates).text);
+    } else if (strcmp(losses.text, "nothing lost") == 0 &&
+               strcmp(duplicates.text, "nothing stored twice, nothing delivered again") == 0) {
+        losses = wg_phrase("nothing lost, delivered again or stored twice");
+    } else {
+        add_clause(&losses, ", ", duplicates.text);
+    }
+    add_clause(&answer->first, "; ", of_all_exporters(part, losses).text);
 }
 
 static bool sinks_are_equal(const struct wg_report *part) {
@@ -117,39 +145,43 @@ static struct wg_phrase change_answer(const struct wg_report *part) {
                      wg_span((int64_t)cost.of[WG_COST_DURATION]).text, wg_change_caveat(&cost));
 }
 
-static struct wg_phrase figures_answer(const struct wg_report *part) {
-    struct wg_phrase text = {""};
+static struct answer figures_answer(const struct wg_report *part) {
+    struct answer answer = {{""}, {""}};
     if (wg_scenarios_vary(part)) {
-        return text;
+        return answer;
     }
-    add_clause(&text, "", change_answer(part).text);
-    add_clause(&text, "; ", sinks_are_equal(part) ? "both sinks hold the same documents" : "");
+    add_clause(&answer.first, "", change_answer(part).text);
+    add_clause(&answer.first, "; ",
+               sinks_are_equal(part) ? "both sinks hold the same documents" : "");
     /* A scenario that changes the cluster asks about that change, which has its own row. */
-    bool has_question = wg_first_completed(part)->question != NULL && text.text[0] == '\0';
-    struct wg_phrase removals = wg_removals_answer(part);
-    add_clause(&text, "; ", removals.text);
-    add_clause(&text, "; ", records_answer(part, has_question, removals.text[0] != '\0').text);
+    bool has_question = wg_first_completed(part)->question != NULL && answer.first.text[0] == '\0';
     struct wg_range disk = wg_named_range(part, "diskPeak");
     if (has_question && disk.most > 0) {
         struct wg_figure peak = {disk.most, disk.unknown_runs == 0};
-        add_clause(&text, "; ",
-                   wg_phrase("disk peak %s", wg_short_amount(WG_UNIT_BYTES, peak).text).text);
+        answer.rest = wg_phrase("disk peak %s", wg_short_amount(WG_UNIT_BYTES, peak).text);
     }
-    return text;
+    struct wg_phrase removals = wg_removals_answer(part);
+    add_clause(&answer.first, "; ", removals.text);
+    add_records(&answer, part, has_question, removals.text[0] != '\0');
+    if (!has_outage(part)) {
+        add_clause(&answer.first, "; ", answer.rest.text);
+        answer.rest.text[0] = '\0';
+    }
+    return answer;
 }
 
-static struct wg_phrase answer_of_pass(const struct wg_report *part) {
+static struct answer answer_of_pass(const struct wg_report *part) {
     bool is_stopped = wg_first_completed(part)->stopped != NULL, has_violations = false;
-    struct wg_phrase text = is_stopped ? (struct wg_phrase){""} : figures_answer(part);
+    struct answer answer = is_stopped ? (struct answer){{""}, {""}} : figures_answer(part);
     for (uint32_t i = 0; i < part->run_count; i++) {
         has_violations = has_violations || part->runs[i].violation_count > 0;
     }
-    if (text.text[0] == '\0') {
-        text = wg_phrase("%s%s", is_stopped ? "stopped early; until then, " : "",
-                         has_violations ? "no violation, except those that were allowed"
-                                        : "no invariant was violated");
+    if (answer.first.text[0] == '\0') {
+        answer.first = wg_phrase("%s%s", is_stopped ? "stopped early; until then, " : "",
+                                 has_violations ? "no violation, except those that were allowed"
+                                                : "no invariant was violated");
     }
-    return text;
+    return answer;
 }
 
 /* "prod, seed 7", "prod, 3 seeds", or "prod, 2 of 3 seeds" if the subject is about `some`. */
@@ -178,7 +210,9 @@ static bool only_breaks_limits(const struct wg_report *part, const struct wg_fai
 
 static struct wg_phrase answer_of_limits(const struct wg_report *part) {
     struct wg_phrase text = wg_phrase("limits were not met");
-    add_clause(&text, "; ", figures_answer(part).text);
+    struct answer figures = figures_answer(part);
+    add_clause(&text, "; ", figures.first.text);
+    add_clause(&text, "; ", figures.rest.text);
     return text;
 }
 
@@ -244,7 +278,7 @@ static uint32_t describe_scenario(struct wg_overview *overview, const struct wg_
     if (failed > 0) {
         add_failures(overview, part, true, &stories);
     } else {
-        wg_overview_set_answer(overview, "%s", answer_of_pass(part).text);
+        wg_overview_set_answer(overview, "%s", answer_of_pass(part).first.text);
     }
     wg_add_held_limits(overview, part);
     if (stories == 0) {
@@ -266,10 +300,11 @@ static uint32_t describe_scenario(struct wg_overview *overview, const struct wg_
 
 static void add_passed_scenario(struct wg_overview *overview, const struct wg_report *part) {
     struct wg_notices notices = wg_notices_of_scenario(part);
-    struct wg_phrase answer = answer_of_pass(part);
-    add_clause(&answer, "; ", wg_notices_clauses(&notices, NULL).text);
+    struct answer answer = answer_of_pass(part);
+    add_clause(&answer.first, "; ", wg_notices_clauses(&notices, NULL).text);
+    add_clause(&answer.first, "; ", answer.rest.text);
     wg_overview_add(overview, WG_ROW_LIMIT_HELD, "passed", "%s: %s", subject_of(part, 0).text,
-                    answer.text)
+                    answer.first.text)
         ->priority++;
     wg_notices_done(&notices);
     wg_add_held_limits(overview, part);
@@ -341,15 +376,22 @@ struct wg_overview wg_overview_of_runs(const struct wg_report *report) {
     struct wg_overview overview = {0};
     struct wg_notices notices = wg_notices_of_report(report);
     uint32_t first_notice = 0;
+    struct wg_phrase rest = {""};
     if (completed_runs(report) == 0) {
         wg_overview_set_answer(&overview, "%s", report->run_count > 0 ? "no run was completed"
                                                                       : "there was nothing to run");
     } else if (wg_table_part(report, 0) == report->run_count) {
         first_notice = describe_scenario(&overview, report);
+        if (wg_report_count(report).passed == completed_runs(report)) {
+            rest = answer_of_pass(report).rest;
+        }
     } else {
         first_notice = describe_scenarios(&overview, report);
     }
     wg_conclude_runs(&overview, report, &notices, first_notice);
+    if (rest.text[0] != '\0') {
+        wg_overview_set_answer(&overview, "%s; %s", overview.answer, rest.text);
+    }
     wg_notices_done(&notices);
     return overview;
 }

@@ -462,7 +462,7 @@ static void add_unknown(struct reading *reading, struct wg_phrase figure) {
 static void add_unknown_figures(struct reading *reading) {
     for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
         for (uint32_t i = 0; i < run->limit_count; i++) {
-            if (!run->limits[i].value.known) {
+            if (!run->limits[i].value.known && !wg_limit_held(&run->limits[i])) {
                 add_unknown(reading, wg_phrase("the %s", run->limits[i].name));
             }
         }

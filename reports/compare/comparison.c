@@ -14,6 +14,8 @@
 
 #define LEAST_CHANGE 0.01
 #define LEAST_UNCONFIRMED_CHANGE 0.1
+#define LARGE_CHANGE 0.25 /* never hidden if every common seed has moved that way */
+#define FEWEST_DAMAGED_SEEDS 4u
 
 static void count_verdicts(struct wg_scenario_pair *pair) {
     const struct wg_report *before = &pair->sides[0], *after = &pair->sides[1];
@@ -83,17 +85,41 @@ static enum wg_change_kind kind_of(const struct wg_figure_change *change, double
          frequency_p(change->pair, before->unknown, after->unknown) <= threshold)) {
         return WG_CHANGE_SIGNIFICANT;
     }
-    bool is_untestable = shift->least_p > threshold;
-    return is_untestable && shift->is_consistent && shift->size >= LEAST_UNCONFIRMED_CHANGE
-               ? WG_CHANGE_UNCONFIRMED
-               : WG_CHANGE_NONE;
+    double least = change->lacks_seeds ? LEAST_UNCONFIRMED_CHANGE : LARGE_CHANGE;
+    return shift->is_consistent && shift->size >= least ? WG_CHANGE_UNCONFIRMED : WG_CHANGE_NONE;
+}
+
+/* Damage that the median hides: a new loss, or several seeds that exceed twice the earlier worst.
+ */
+static void note_damaged_seeds(struct wg_figure_change *change) {
+    const struct wg_series *series = change->series;
+    const struct wg_sample *before = &series->samples[0], *after = before + 1;
+    if (before->count == 0 || after->count == 0 || series->worse <= 0 ||
+        after->max / 2 < before->max) {
+        return;
+    }
+    struct wg_allowance allowance = wg_allowance_for(series, (double)before->max);
+    struct wg_regression found = wg_regression_of(before, after, allowance);
+    if (found.kind == WG_NEW_LOSS) {
+        change->kind = WG_CHANGE_SIGNIFICANT;
+        change->regression = found;
+    } else if (found.kind > WG_UNDECIDED && found.worse_seeds >= FEWEST_DAMAGED_SEEDS &&
+               (double)(after->max - before->max) > allowance.glitch) {
+        change->kind = change->kind == WG_CHANGE_NONE ? WG_CHANGE_UNCONFIRMED : change->kind;
+        change->regression = found;
+    }
 }
 
 static double weight_of(const struct wg_figure_change *change) {
     const struct wg_series *series = change->series;
-    double size = series->samples[1].count == 0 ? 1 : change->shift.size;
-    int rank = 4 * (int)change->kind + 2 * series->has_limit;
-    return change->kind == WG_CHANGE_NONE ? 0 : rank + size;
+    struct wg_shift shift = change->shift;
+    if (series->samples[1].count == 0 || wg_is_change_of_some_seeds(change)) {
+        shift = (struct wg_shift){.amount = INFINITY, .size = 1};
+    }
+    if (series->has_limit) { /* then no change is slight */
+        shift = (struct wg_shift){.amount = INFINITY, .size = 0.5 + shift.size / 2};
+    }
+    return change->kind == WG_CHANGE_NONE ? -1 : wg_shift_importance(series, &shift);
 }
 
 static bool is_more_important(const void *a, const void *b) { return weight_of(a) > weight_of(b); }
@@ -130,10 +156,12 @@ struct wg_comparison wg_comparison_of(const struct wg_report *before,
     }
     for (uint32_t i = 0; i < comparison.figure_count; i++) {
         struct wg_figure_change *change = &comparison.figures[i];
+        change->lacks_seeds = change->shift.least_p > threshold;
         change->kind = kind_of(change, threshold);
+        note_damaged_seeds(change);
         const struct wg_sample *samples = change->series->samples;
         comparison.has_too_few_seeds |= samples[0].unknown + samples[1].unknown == 0 &&
-                                        change->shift.size > 0 && change->shift.least_p > threshold;
+                                        change->shift.size > 0 && change->lacks_seeds;
     }
     sim_sort(comparison.figures, comparison.figure_count, sizeof *comparison.figures,
              is_more_important);
@@ -153,9 +181,32 @@ void wg_comparison_done(struct wg_comparison *comparison) {
     wg_overview_done(&comparison->gates);
 }
 
+bool wg_is_change_of_some_seeds(const struct wg_figure_change *change) {
+    const struct wg_regression *found = &change->regression;
+    return found->kind > WG_UNDECIDED && found->kind != WG_WORSE_TYPICALLY &&
+           found->worse_seeds < found->seeds;
+}
+
+int wg_figure_change_direction(const struct wg_figure_change *change) {
+    double worsening = change->shift.amount * change->series->worse;
+    return change->fails_gate || wg_is_change_of_some_seeds(change)
+               ? 1
+               : (worsening > 0) - (worsening < 0);
+}
+
 struct wg_phrase wg_figure_change_phrase(const struct wg_figure_change *change) {
     const struct wg_shift *shift = &change->shift;
-    double worsening = shift->amount * change->series->worse;
+    int worsening = wg_figure_change_direction(change);
+    if (!wg_group_has_exporter(&change->pair->sides[0], change->series->exporter)) {
+        return wg_phrase("new exporter");
+    }
+    if (wg_is_change_of_some_seeds(change)) {
+        return wg_phrase("worse in %u of %u seeds", change->regression.worse_seeds,
+                         change->regression.seeds);
+    }
+    if (change->is_undecided && change->kind == WG_CHANGE_NONE) {
+        return wg_phrase("undecided");
+    }
     if (shift->amount == 0) {
         return wg_phrase("unknown");
     }
@@ -173,5 +224,7 @@ struct wg_phrase wg_figure_change_phrase(const struct wg_figure_change *change) 
                      worsening > 0   ? ", worse"
                      : worsening < 0 ? ", better"
                                      : "",
-                     change->kind == WG_CHANGE_UNCONFIRMED ? "?" : "");
+                     change->kind != WG_CHANGE_UNCONFIRMED || change->fails_gate ? ""
+                     : change->lacks_seeds                                       ? "?"
+                                           : " in every seed");
 }

@@ -3,11 +3,12 @@
 #define WG_REPORTS_COMPARE_COMPARISON_H
 
 #include "reports/compare/grid.h"
+#include "reports/compare/regression.h"
 #include "reports/notices.h"
 
 enum wg_change_kind {
     WG_CHANGE_NONE,
-    WG_CHANGE_UNCONFIRMED, /* the same seeds all moved one way, but they are too few for a test */
+    WG_CHANGE_UNCONFIRMED, /* too few seeds have changed for a test, but they did so clearly */
     WG_CHANGE_SIGNIFICANT
 };
 
@@ -27,7 +28,9 @@ struct wg_figure_change {
     const struct wg_series *series;
     struct wg_shift shift;
     enum wg_change_kind kind;
-    bool fails_gate;
+    struct wg_regression regression; /* by a gate, or else if only some seeds got far worse */
+    bool fails_gate, is_undecided;
+    bool lacks_seeds; /* for any test to confirm it */
 };
 
 /* --fail-if-worse */
@@ -56,7 +59,11 @@ void wg_comparison_done(struct wg_comparison *comparison);
 /* Whether a step failed in the second sweep, or it has another gap, so that its figures may be
  * better only because something did not happen. */
 bool wg_pair_has_gap(const struct wg_scenario_pair *pair);
-/* "+310%, worse" */
+/* Above 0 if it got worse, and below 0 if it got better. */
+int wg_figure_change_direction(const struct wg_figure_change *change);
+/* Whether the worst seeds show the change, and the median may not. */
+bool wg_is_change_of_some_seeds(const struct wg_figure_change *change);
+/* "+310%, worse", or "worse in 6 of 20 seeds" */
 struct wg_phrase wg_figure_change_phrase(const struct wg_figure_change *change);
 
 /* comparison_notices.c: those of both sweeps, each with the side that has it. */
@@ -68,9 +75,9 @@ struct wg_phrase wg_new_notice_phrase(const struct wg_notice *notice);
 /* false if the second sweep does not meet them. */
 bool wg_comparison_require(struct wg_comparison *comparison, struct wg_requirements requirements);
 
-/* gates.c: false if any of them fails. */
+/* gates.c: false if any of them fails, or is undecided although it `must_decide`. */
 bool wg_comparison_check(struct wg_comparison *comparison, const struct wg_gate *gates,
-                         uint32_t count);
+                         uint32_t count, bool must_decide);
 
 /* comparison_output.c. The brief form fits on one screen. */
 struct wg_grid wg_comparison_grid(const struct wg_comparison *comparison, bool is_brief);

@@ -85,13 +85,16 @@ static void add_verdicts(struct table *table, const struct wg_scenario_pair *pai
 
 static void add_figure(struct table *table, const struct wg_figure_change *change) {
     const struct wg_series *series = change->series;
-    double worsening = change->shift.amount * series->worse;
+    int worsening = wg_figure_change_direction(change);
     bool fits = table->is_brief ? table->rows < BRIEF_ROWS : table->figures < LONG_SECTION;
-    if (table->figures++ == 0 || (worsening > 0 && table->worse == 0)) {
+    if (change->kind == WG_CHANGE_NONE && !change->fails_gate) { /* only shown as undecided */
+        worsening = 0;
+    } else if (table->figures++ == 0 || (worsening > 0 && table->worse == 0)) {
         table->main = change;
     }
     table->worse += worsening > 0;
-    table->unconfirmed += change->kind == WG_CHANGE_UNCONFIRMED;
+    table->unconfirmed += change->kind == WG_CHANGE_UNCONFIRMED && !change->fails_gate &&
+                          change->lacks_seeds && !wg_is_change_of_some_seeds(change);
     if (begin_row(table, fits, change->pair, series->label.text)) {
         wg_grid_add_sample(&table->grid, series, &series->samples[0]);
         wg_grid_add_sample(&table->grid, series, &series->samples[1]);
@@ -106,7 +109,12 @@ static struct wg_phrase describe_changes(const struct table *table) {
     const struct wg_series *series = table->main->series;
     struct wg_phrase before = wg_median_phrase(series, &series->samples[0]);
     struct wg_phrase after = wg_median_phrase(series, &series->samples[1]), text = {""};
-    if (strcmp(before.text, after.text) != 0) {
+    const struct wg_regression *found = &table->main->regression;
+    if (wg_is_change_of_some_seeds(table->main)) {
+        text = wg_phrase("%s went from %s to %s in the worst seed; ", series->label.text,
+                         wg_series_amount(series, found->earlier_worst).text,
+                         wg_series_amount(series, found->worst.value).text);
+    } else if (strcmp(before.text, after.text) != 0) {
         text = wg_phrase("%s went from %s to %s; ", series->label.text, before.text, after.text);
     }
     wg_phrase_add(&text, "%s %s", wg_counted(table->figures, "figure").text,
@@ -116,6 +124,14 @@ static struct wg_phrase describe_changes(const struct table *table) {
                       table->worse == 0 ? "none" : wg_count(table->worse).text);
     }
     return text;
+}
+
+static bool has_undecided_gate(const struct wg_comparison *comparison) {
+    bool found = false;
+    for (uint32_t i = 0; i < comparison->figure_count; i++) {
+        found |= comparison->figures[i].is_undecided;
+    }
+    return found;
 }
 
 static void set_headline(struct table *table) {
@@ -130,7 +146,8 @@ static void set_headline(struct table *table) {
                                 ? comparison->pairs->name
                                 : wg_counted(comparison->pair_count, "scenario").text,
                             wg_counted(runs[0], "run").text, wg_count(runs[1]).text);
-    bool is_open = comparison->has_too_few_seeds || comparison->figure_count == 0;
+    bool is_undecided = has_undecided_gate(comparison);
+    bool is_open = comparison->has_too_few_seeds || comparison->figure_count == 0 || is_undecided;
     struct wg_phrase figures =
         table->figures > 0 ? describe_changes(table)
         : is_open          ? wg_phrase("too little data to compare the figures")
@@ -152,10 +169,10 @@ static void set_headline(struct table *table) {
     notes->verdict = has_failed               ? WG_OVERVIEW_FAILED
                      : has_changes || is_open ? WG_OVERVIEW_NOT_TESTED
                                               : WG_OVERVIEW_PASSED;
-    table->grid.label = has_failed    ? "FAILED"
-                        : has_changes ? "CHANGED"
-                        : is_open     ? "INCONCLUSIVE"
-                                      : "UNCHANGED";
+    table->grid.label = has_failed                     ? "FAILED"
+                        : has_changes && !is_undecided ? "CHANGED"
+                        : is_open                      ? "INCONCLUSIVE"
+                                                       : "UNCHANGED";
 }
 
 /* What was not compared, or NULL. */
@@ -179,7 +196,8 @@ static void add_notes(struct table *table) {
     uint32_t count = 0;
     for (uint32_t i = 0; i < comparison->gates.row_count; i++) {
         const struct wg_overview_row *row = &comparison->gates.rows[i];
-        wg_overview_add(notes, row->kind, row->label, "--fail-if-worse %s", row->text);
+        wg_overview_add(notes, row->kind, row->label, "%s%s",
+                        row->kind == WG_ROW_COMMAND ? "" : "--fail-if-worse ", row->text);
     }
     if (table->figures > 0) {
         wg_overview_add(notes, WG_ROW_FIGURE, "figures", "median and range over the seeds");
@@ -211,6 +229,10 @@ static void add_notes(struct table *table) {
     }
 }
 
+static bool concerns_gate(const struct wg_figure_change *change) {
+    return change->fails_gate || change->is_undecided;
+}
+
 struct wg_grid wg_comparison_grid(const struct wg_comparison *comparison, bool is_brief) {
     struct table table = {
         .comparison = comparison, .grid = {.columns = 4, .key_columns = 3}, .is_brief = is_brief};
@@ -223,12 +245,13 @@ struct wg_grid wg_comparison_grid(const struct wg_comparison *comparison, bool i
         add_verdicts(&table, &comparison->pairs[i]);
     }
     for (uint32_t i = 0; i < comparison->figure_count; i++) {
-        if (comparison->figures[i].fails_gate) {
+        if (concerns_gate(&comparison->figures[i])) {
             add_figure(&table, &comparison->figures[i]);
         }
     }
     for (uint32_t i = 0; i < comparison->figure_count; i++) {
-        if (!comparison->figures[i].fails_gate && comparison->figures[i].kind != WG_CHANGE_NONE) {
+        if (!concerns_gate(&comparison->figures[i]) &&
+            comparison->figures[i].kind != WG_CHANGE_NONE) {
             add_figure(&table, &comparison->figures[i]);
         }
     }
@@ -254,6 +277,14 @@ static json_t *figure_json(const struct wg_figure_change *change) {
                           wg_sample_json(&change->series->samples[1]), "change",
                           kinds[change->kind], "p", change->shift.p, "exceeds_tolerance",
                           change->fails_gate));
+    if (change->regression.worse_seeds > 0) {
+        json_object_update_new(object, json_pack("{s:i, s:I}", "worse_seeds",
+                                                 (int)change->regression.worse_seeds, "worst_seed",
+                                                 (json_int_t)change->regression.worst.seed));
+    }
+    if (change->is_undecided) {
+        json_object_set_new(object, "seeds_needed", json_integer(change->regression.seeds_needed));
+    }
     return object;
 }
 
@@ -273,8 +304,9 @@ json_t *wg_comparison_json(const struct wg_comparison *comparison) {
         json_t *scenario = json_array_get(scenarios, (size_t)(change->pair - comparison->pairs));
         json_array_append_new(json_object_get(scenario, "figures"), figure_json(change));
     }
-    return sim_must(json_pack("{s:s, s:b, s:b, s:o*, s:o}", "schema", "waggle.diff/1",
+    return sim_must(json_pack("{s:s, s:b, s:b, s:b, s:o*, s:o}", "schema", "waggle.diff/1",
                               "too_few_seeds", comparison->has_too_few_seeds, "within_tolerances",
-                              comparison->gates.verdict == WG_OVERVIEW_PASSED, WG_UNMET_KEY,
+                              comparison->gates.verdict == WG_OVERVIEW_PASSED, "undecided",
+                              has_undecided_gate(comparison), WG_UNMET_KEY,
                               wg_unmet_to_json(comparison->unmet), "scenarios", scenarios));
 }

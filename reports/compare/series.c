@@ -2,6 +2,7 @@
 #include "reports/compare/series.h"
 
 #include "reports/compare/significance.h"
+#include "reports/figure_costs.h"
 #include "reports/overview_parts.h"
 #include "reports/result_json.h"
 #include "sim/base/memory.h"
@@ -13,6 +14,7 @@
 #include <string.h>
 
 #define EXPORTERS_MAX 64u
+#define SLIGHT_CHANGE 0.1
 
 /* For all other figures, higher is worse. */
 static const struct {
@@ -62,6 +64,14 @@ static bool has_exporter(const struct wg_run_result *run, const char *id) {
     return found;
 }
 
+bool wg_group_has_exporter(const struct wg_report *group, const char *id) {
+    bool found = false;
+    for (uint32_t i = 0; i < group->run_count && !found; i++) {
+        found = has_exporter(&group->runs[i], id);
+    }
+    return found;
+}
+
 static void add_run(struct wg_series *series, struct wg_sample *sample,
                     const struct wg_run_result *run) {
     const struct wg_limit *worst = NULL;
@@ -84,7 +94,11 @@ static void add_run(struct wg_series *series, struct wg_sample *sample,
         sample->by_seed[sample->count] = (struct wg_seed_value){run->seed, value.value};
         sample->values[sample->count++] = value.value;
     }
-    sample->unknown += !value.known;
+    bool has_bound = worst != NULL && !worst->value.known && wg_limit_held(worst);
+    uint64_t bound = has_bound ? worst->value.value : 0;
+    if (!value.known && (sample->unknown++ == 0 || bound < sample->at_least)) {
+        sample->at_least = bound;
+    }
 }
 
 /* Also orders a wg_seed_value, by its first member. */
@@ -250,19 +264,35 @@ struct wg_shift wg_shift_of(const struct wg_sample *from, const struct wg_sample
     return shift;
 }
 
+static bool is_slight_amount(enum wg_unit unit, double amount) {
+    return fabs(amount) < (unit == WG_UNIT_NS ? 1e8 : unit == WG_UNIT_BYTES ? 1 << 20 : 0);
+}
+
+double wg_shift_importance(const struct wg_series *series, const struct wg_shift *shift) {
+    bool is_slight = shift->size < SLIGHT_CHANGE || is_slight_amount(series->unit, shift->amount);
+    return is_slight && !wg_figure_is_loss(series->name)
+               ? shift->size
+               : 1 + 2.0 * wg_figure_cost(series->name) + shift->size;
+}
+
 /* --- output ----------------------------------------------------------------------------------- */
 
 struct wg_phrase wg_series_amount(const struct wg_series *series, uint64_t value) {
     return wg_short_amount(series->unit, (struct wg_figure){value, true});
 }
 
-static const char *word_for_unknown(const struct wg_sample *sample) {
-    return sample->unbounded > 0 && sample->unbounded == sample->unknown ? "unbounded" : "unknown";
+static struct wg_phrase unknown_phrase(const struct wg_series *series,
+                                       const struct wg_sample *sample) {
+    if (sample->at_least > 0) {
+        return wg_phrase("at least %s", wg_series_amount(series, sample->at_least).text);
+    }
+    bool is_unbounded = sample->unbounded > 0 && sample->unbounded == sample->unknown;
+    return wg_phrase("%s", is_unbounded ? "unbounded" : "unknown");
 }
 
 struct wg_phrase wg_median_phrase(const struct wg_series *series, const struct wg_sample *sample) {
     return sample->count > 0 ? wg_series_amount(series, sample->median)
-                             : wg_phrase("%s", word_for_unknown(sample));
+                             : unknown_phrase(series, sample);
 }
 
 struct wg_phrase wg_spread_phrase(const struct wg_series *series, const struct wg_sample *sample) {
@@ -277,7 +307,7 @@ struct wg_phrase wg_spread_phrase(const struct wg_series *series, const struct w
     }
     if (sample->count > 0 && sample->unknown > 0) {
         wg_phrase_add(&text, "%s%u %s", text.text[0] == '\0' ? "" : "; ", sample->unknown,
-                      word_for_unknown(sample));
+                      unknown_phrase(series, sample).text);
     }
     return text;
 }

@@ -16,6 +16,7 @@ struct wg_sample {
     } *by_seed;
     uint32_t count, unknown;
     uint32_t unbounded;        /* of the unknown ones */
+    uint64_t at_least;         /* their least lower bound, if that meets a limit; or 0 */
     uint64_t min, median, max; /* 0 without values */
     double mean;
     uint64_t limit_min, limit_max; /* of all its limits together; 0 and WG_NO_MAXIMUM if none */
@@ -50,10 +51,14 @@ struct wg_shift {
 struct wg_report wg_group_named(const struct wg_report *report, const char *scenario);
 uint32_t wg_group_completed(const struct wg_report *group);
 uint32_t wg_group_failed(const struct wg_report *group);
+/* True for NULL. */
+bool wg_group_has_exporter(const struct wg_report *group, const char *id);
 
 struct wg_series_set wg_series_of(const struct wg_report *groups, uint32_t group_count);
 void wg_series_done(struct wg_series_set *set);
 struct wg_shift wg_shift_of(const struct wg_sample *from, const struct wg_sample *to);
+/* Orders changes: by what the figure costs an operator, then by size. Slight changes come last. */
+double wg_shift_importance(const struct wg_series *series, const struct wg_shift *shift);
 
 bool wg_is_limit_of(const struct wg_limit *limit, const struct wg_series *series);
 struct wg_phrase wg_series_amount(const struct wg_series *series, uint64_t value);

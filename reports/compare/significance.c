@@ -49,7 +49,7 @@ static double exact_p(const struct ranking *ranking, size_t chosen, size_t count
     double *ways = sim_must_zeros((chosen + 1) * sums * sizeof *ways);
     ways[0] = 1;
     for (size_t i = 0; i < count; reached += ranking->ranks[i++]) {
-        for (size_t k = chosen; k > 0; k--) {
+        for (size_t k = chosen <= i ? chosen : i + 1; k > 0 && k + count - i > chosen; k--) {
             for (size_t sum = 0; sum <= reached; sum++) {
                 ways[k * sums + sum + ranking->ranks[i]] += ways[(k - 1) * sums + sum];
             }

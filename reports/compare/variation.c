@@ -3,6 +3,7 @@
 
 #include "reports/compare/variation_moments.h"
 #include "reports/fields.h"
+#include "reports/figure_costs.h"
 #include "reports/report_table.h"
 #include "reports/result_json.h"
 #include "reports/run_notices.h"
@@ -10,11 +11,11 @@
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
 
+#include <math.h>
 #include <stdlib.h>
 
 #define LEAST_CHANGE 0.05
-#define LIMIT_WEIGHT 2.0
-#define HEADLINE_FACTOR 1.5
+#define LIMIT_WEIGHT 1000.0
 #define REPEAT_WEIGHT 0.01 /* of a figure that only repeats an earlier column */
 
 static json_t *plan_of(const struct wg_report *report) {
@@ -30,7 +31,7 @@ static json_t *plan_of(const struct wg_report *report) {
 }
 
 /* Between the lowest and the highest row; 0 if the seeds can explain the difference. */
-static double size_of_change(const struct wg_series *series, uint32_t rows) {
+static double importance_of_change(const struct wg_series *series, uint32_t rows) {
     const struct wg_sample *low = NULL, *high = NULL;
     bool is_ever_unknown = false, is_ever_unbounded = false;
     for (const struct wg_sample *one = series->samples; one < series->samples + rows; one++) {
@@ -42,12 +43,16 @@ static double size_of_change(const struct wg_series *series, uint32_t rows) {
         }
     }
     if (low == NULL || is_ever_unbounded) {
-        return low == NULL ? 0 : 1;
+        struct wg_shift endless = {.amount = INFINITY, .size = 1};
+        return low == NULL ? 0 : wg_shift_importance(series, &endless);
     }
     struct wg_shift shift = wg_shift_of(low, high);
     double threshold = WG_FALSE_CHANGE_RATE / rows;
     bool is_clear = shift.p <= threshold || (shift.least_p > threshold && shift.is_consistent);
-    return is_clear && shift.size >= LEAST_CHANGE ? shift.size : is_ever_unknown ? LEAST_CHANGE : 0;
+    is_clear |= wg_figure_is_loss(series->name) && low->max == 0;
+    return is_clear && shift.size >= LEAST_CHANGE ? wg_shift_importance(series, &shift)
+           : is_ever_unknown                      ? LEAST_CHANGE
+                                                  : 0;
 }
 
 static bool is_heavier(const void *a, const void *b) {
@@ -63,12 +68,7 @@ static bool has_same_values(const struct wg_series *a, const struct wg_series *b
 }
 
 static double weight_of(const struct wg_series *series, uint32_t rows) {
-    static const char *const in_headlines[] = {"lost", "storedTwice", "discardedRecords"};
-    double size = size_of_change(series, rows);
-    for (size_t i = 0; i < sizeof in_headlines / sizeof *in_headlines; i++) {
-        size *= strcmp(series->name, in_headlines[i]) == 0 ? HEADLINE_FACTOR : 1;
-    }
-    return size + (series->has_limit ? LIMIT_WEIGHT : 0);
+    return importance_of_change(series, rows) + (series->has_limit ? LIMIT_WEIGHT : 0);
 }
 
 static void select_columns(struct wg_variation *variation) {

@@ -21,7 +21,7 @@ struct wg_variation {
     struct wg_report *groups;   /* the runs of each row */
     struct wg_notices *notices; /* of each row */
     struct wg_series_set series;
-    /* The figures with limits, then those that changed, by the size of the change. */
+    /* The figures with limits, then those that changed, by wg_shift_importance. */
     struct wg_column {
         const struct wg_series *series;
         double weight;

@@ -20,6 +20,10 @@ static struct wg_phrase part_phrase(const struct wg_run_result *run, uint32_t ex
     struct wg_phrase text = wg_phrase("%s %s", wg_count(count).text, wg_fate_label(fate));
     if (fate == SIM_FATE_EXPIRED && run->usage != NULL && exporter < run->usage->sink_count &&
         run->usage->sinks[exporter].expiry.documents > 0) {
+        uint64_t documents = run->usage->sinks[exporter].expiry.documents;
+        if (documents != count) {
+            wg_phrase_add(&text, " in %s", wg_counted(documents, "document").text);
+        }
         wg_phrase_add(&text, ", the youngest after %s",
                       wg_span(run->usage->sinks[exporter].expiry.shortest_ns).text);
     }

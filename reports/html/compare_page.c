@@ -9,6 +9,7 @@
 #include "reports/html/moment_plot.h"
 #include "reports/html/overview.h"
 #include "reports/html/series_plot.h"
+#include "reports/html/setup.h"
 #include "reports/overview_parts.h"
 #include "sim/base/memory.h"
 
@@ -36,12 +37,18 @@ static void put_table(const struct wg_grid *grid, FILE *out) {
     wg_html_table_end(&(struct wg_html_table){out, ""}, (grid->cell_count - i) / grid->columns);
 }
 
-static void put_answer(const struct wg_grid *grid, const char *question, FILE *out) {
+static void put_headline(const struct wg_grid *grid, const char *question, FILE *out) {
     wg_html(out, "<p class=\"meta\">%s</p>\n", grid->notes.subject);
     if (question != NULL) {
         wg_html(out, "<p class=\"question\">%-s</p>\n", question);
     }
     wg_html(out, "<h1>%s.</h1>\n", wg_sentence(grid->notes.answer).text);
+}
+
+static void put_answer(const struct wg_page *page, const struct wg_grid *grid, const char *question,
+                       FILE *out) {
+    put_headline(grid, question, out);
+    wg_put_setup(page, page->comparison != NULL ? "The later sweep" : "", out);
     put_table(grid, out);
 }
 
@@ -78,7 +85,7 @@ void wg_variation_page(const struct wg_page *page, FILE *out) {
     struct wg_grid grid = wg_variation_grid(&variation, TABLE_WIDTH, "see the plots");
     const struct wg_run_result *example = wg_first_completed(&report);
     wg_html_begin(out, wg_phrase("%s %s", grid.label, grid.notes.subject).text);
-    put_answer(&grid, example->question, out);
+    put_answer(page, &grid, example->question, out);
     wg_put_variation_moment_plots(&variation, out);
     uint32_t open = variation.limit_count > OPEN_PLOTS ? variation.limit_count : OPEN_PLOTS;
     open = open < variation.column_count ? open : variation.column_count;
@@ -103,13 +110,18 @@ void wg_variation_page(const struct wg_page *page, FILE *out) {
     wg_folded_done(&report, &all);
 }
 
-void wg_put_grid(const struct wg_grid *grid, FILE *out) { put_answer(grid, NULL, out); }
+void wg_put_grid(const struct wg_grid *grid, const char *setup, FILE *out) {
+    put_headline(grid, NULL, out);
+    wg_html(out, "<p class=\"setup\">%s</p>\n", setup);
+    put_table(grid, out);
+}
 
-void wg_put_comparison(const struct wg_comparison *comparison, FILE *out) {
+void wg_put_comparison(const struct wg_page *page, FILE *out) {
+    const struct wg_comparison *comparison = page->comparison;
     static const struct wg_phrase labels[] = {{"before"}, {"after"}};
     struct wg_grid grid = wg_comparison_grid(comparison, false);
     uint32_t shown = 0;
-    put_answer(&grid, NULL, out);
+    put_answer(page, &grid, NULL, out);
     while (shown < comparison->figure_count && shown < OPEN_PLOTS &&
            comparison->figures[shown].kind != WG_CHANGE_NONE) {
         const struct wg_figure_change *change = &comparison->figures[shown];

@@ -6,9 +6,9 @@
 
 void wg_variation_page(const struct wg_page *page, FILE *out);
 /* The top of a page, with its main heading. */
-void wg_put_comparison(const struct wg_comparison *comparison, FILE *out);
-/* Its headline and table. */
+void wg_put_comparison(const struct wg_page *page, FILE *out);
+/* Its headline, the sentence on what was simulated, and its table. */
 struct wg_grid;
-void wg_put_grid(const struct wg_grid *grid, FILE *out);
+void wg_put_grid(const struct wg_grid *grid, const char *setup, FILE *out);
 
 #endif

@@ -4,6 +4,7 @@
 #include "reports/html/compare_page.h"
 #include "reports/html/html.h"
 #include "reports/html/overview.h"
+#include "reports/html/setup.h"
 #include "reports/overview_runs.h"
 #include "reports/replay_line.h"
 
@@ -60,16 +61,15 @@ void wg_put_head(const struct wg_page *page, const struct wg_overview *overview,
                                  subject == NULL ? "" : " ", subject == NULL ? "" : subject)
                            .text);
     if (page->comparison != NULL) {
-        wg_put_comparison(page->comparison, out);
+        wg_put_comparison(page, out);
     }
     put_subject(overview, page->runs, out);
     if (run != NULL && run->question != NULL) {
         wg_html(out, "<p class=\"question\">%-s</p>\n", run->question);
     }
     wg_html_overview_headline(overview, page->comparison != NULL ? "h2" : "h1", out);
-    struct wg_phrase setup = run == NULL ? (struct wg_phrase){""} : page->setup_of(page->ctx, run);
-    if (setup.text[0] != '\0') {
-        wg_html(out, "<p class=\"setup\">%-s</p>\n", wg_html_glued(setup.text).text);
+    if (page->comparison == NULL) {
+        wg_put_setup(page, "", out);
     }
     wg_html_overview_rows(overview, out);
     if (mentions(overview, WG_ANSWERS_OPTION WG_STORED_ANSWERS)) {

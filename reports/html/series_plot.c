@@ -3,7 +3,10 @@
 
 #include "reports/html/chart.h"
 
-#define ROW_HEIGHT 26
+#include <string.h>
+
+#define ROW_HEIGHT 32
+#define POINT_Y 22
 #define FAR 20 /* times the largest value */
 
 static uint64_t end_of_axis(const struct wg_series *series, uint32_t count) {
@@ -17,6 +20,14 @@ static uint64_t end_of_axis(const struct wg_series *series, uint32_t count) {
         end = limit > end && (most == 0 || limit / FAR <= most) ? limit : end;
     }
     return end > 0 ? end : 1;
+}
+
+/* Above its point. Near an end of the axis, it extends only to the other side. */
+static void put_label(const char *colour, double x, const char *text, FILE *out) {
+    double half = (double)strlen(text) * WG_CHART_LETTER / 2;
+    const char *anchor = x < half ? "start" : x > 100 - half ? "end" : "middle";
+    wg_html(out, "<text class=\"%s halo\" x=\"%f%%\" y=\"%f\" text-anchor=\"%s\">%s</text>", colour,
+            x, POINT_Y - 9.0, anchor, text);
 }
 
 static void put_sample(const struct wg_series *series, const struct wg_sample *sample,
@@ -36,13 +47,12 @@ static void put_sample(const struct wg_series *series, const struct wg_sample *s
         wg_chart_upright(out, "ink dashed", (double)sample->limit_max * scale);
     }
     if (sample->count > 0) {
-        wg_chart_bar(out, wg_phrase("%s pale", colour).text, from, to, 4, 10,
+        wg_chart_bar(out, wg_phrase("%s pale", colour).text, from, to, POINT_Y - 5, 10,
                      spread.text[0] != '\0' ? spread.text : NULL);
-        wg_html(out, "<circle class=\"%s\" cx=\"%f%%\" cy=\"9\" r=\"4\"/>", colour,
-                (double)sample->median * scale);
+        wg_html(out, "<circle class=\"%s\" cx=\"%f%%\" cy=\"%f\" r=\"4\"/>", colour,
+                (double)sample->median * scale, (double)POINT_Y);
     }
-    wg_chart_text(out, sample->broken > 0 ? "bad halo" : "ink halo", from, to,
-                  wg_chart_fits_beside(from, to, median.text) ? 13 : ROW_HEIGHT - 1, median.text);
+    put_label(sample->broken > 0 ? "bad" : "ink", (double)sample->median * scale, median.text, out);
     wg_chart_row_end(out);
 }
 

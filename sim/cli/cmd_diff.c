@@ -22,11 +22,12 @@ struct arguments {
 
 static const struct cli_option options[] = {
     {"fail-if-worse", 0, "FIGURE=AMOUNT",
-     "Exit with code 1 if the figure got worse by more than this, such as storedTwice=10% or "
-     "timeWithoutLeader=2s; repeatable",
+     "Exit with code 1 if the figure got worse by more than this in typical or in the worst seeds, "
+     "such as storedTwice=10% or timeWithoutLeader=2s; repeatable",
      CLI_ON_VERDICT},
     {"require-complete", 0, NULL,
-     "Fail if the second sweep skipped a run, failed a step, or had an idle fault or exporter",
+     "Fail if the second sweep skipped a run, failed a step, or had an idle fault or exporter, or "
+     "if --fail-if-worse is undecided",
      CLI_ON_VERDICT},
     {"fail-on-warning", 0, NULL, "Fail if the second sweep has a warning", CLI_ON_VERDICT},
     {"format", 0, "human|json|md", "Format of the standard output (default: human)", CLI_ON_OUTPUT},
@@ -163,7 +164,8 @@ static int compare(const struct arguments *arguments, const struct wg_result_fil
     struct wg_result_diff diff = wg_result_diff(&files[0], &files[1], out);
     fclose(out);
     struct wg_comparison comparison = cli_compare_sweeps(arguments->paths, files, NULL);
-    bool is_tolerated = wg_comparison_check(&comparison, arguments->gates, arguments->gate_count);
+    bool is_tolerated = wg_comparison_check(&comparison, arguments->gates, arguments->gate_count,
+                                            arguments->requirements.is_complete);
     is_tolerated &= wg_comparison_require(&comparison, arguments->requirements);
     if (arguments->is_json) {
         print_json(&comparison, diff);

@@ -448,6 +448,10 @@ static int32_t file_append(struct wg_exporter_ctx *ctx, struct wg_exporter_str n
     }
     struct sim_plugin_file *file =
         sim_plugin_file_get(&ctx->files, name.ptr, (size_t)name.len, &ctx->session);
+    if (!file->is_claimed && ctx->port->options.output_dir != NULL) {
+        sim_plugin_file_claim(&ctx->port->file_names, ctx->port->options.output_dir, file->name);
+        file->is_claimed = true;
+    }
     bool taken = sim_plugin_file_append(file, ctx->port->options.output_dir, ctx->now, position,
                                         bytes.ptr, (size_t)bytes.len);
     return sink_result(taken ? WG_EXPORTER_OK : WG_EXPORTER_RETRY);

@@ -75,6 +75,7 @@ struct sim_plugin_port {
     struct sim_contract_counters contract;
     struct wg_env json_env; /* memory of `json` */
     struct wg_text json;    /* answer of record_json, reused */
+    struct text file_names; /* that exporters have appended to, each with its 0 byte */
     struct sim_call_stack *spare_stacks[SIM_SPARE_STACKS];
     uint32_t spare_count;
     struct sim_plugin_metric *metrics;

@@ -96,6 +96,7 @@ void sim_plugin_port_free(struct sim_plugin_port *port) {
     free(port->exporters);
     free(port->metrics);
     sim_jumps_done(&port->jumps);
+    text_free(&port->file_names);
     free(port);
 }
 

@@ -16,6 +16,11 @@ static void put_summary(const struct kit_card *card, FILE *out) {
     wg_html(out, "<p class=\"meta\">Report card · %s · Zeebe %s · %s · %s</p>\n", card->naming.name,
             card->zeebe_version, card->extent, wg_phrase("seed %" PRIu64, card->seed).text);
     wg_html_overview_headline(&summary, "h1", out);
+    wg_html(
+        out,
+        "<p class=\"setup\">Each test case ran the exporter in a simulation of Camunda %s, with "
+        "its own load and faults.</p>\n",
+        card->zeebe_version);
     wg_html_overview_rows(&summary, out);
     wg_overview_done(&summary);
 }

@@ -5,6 +5,8 @@
 
 #include "reports/figure_table.h"
 #include "reports/figures.h"
+#include "reports/availability.h"
+#include "reports/fields.h"
 #include "reports/leading_cause.h"
 #include "reports/limits.h"
 #include "reports/text.h"
@@ -313,6 +315,18 @@ static void expect_coverage(const struct sim_cluster *c, struct wg_run_result *r
     }
 }
 
+/* For the limit that was added last. A lost majority also explains other outages. */
+static void explain_outage(struct wg_run_result *r, const struct wg_named_figure *figure,
+                           bool is_exceeded) {
+    struct wg_limit *limit = &r->limits[r->limit_count - 1];
+    const struct wg_availability *all = r->availability;
+    bool is_explained = strcmp(figure->name, "timeWithoutLeader") == 0 ||
+                        (all->lacked_majority && wg_figure_needs_leader(figure->name));
+    if (is_exceeded && is_explained && all->leader_loss != NULL && limit->detail == NULL) {
+        limit->detail = copy_text(all->leader_loss);
+    }
+}
+
 static void limit_figure(struct wg_run_result *r, const struct sim_expect_options *e,
                          const struct wg_named_figure *figure, const char *exporter) {
     struct wg_figure amount = wg_figure_read(figure, r, exporter);
@@ -321,6 +335,9 @@ static void limit_figure(struct wg_run_result *r, const struct sim_expect_option
         wg_phrase_add(&subject, " (%s)", exporter);
     }
     add_limit(r, e, wg_limit_name(figure->name), exporter, figure->unit, amount);
+    if (!amount.known && e->min > 0 && e->max >= WG_FIELD_MAX && amount.value >= e->min) {
+        return; /* the lower bound suffices */
+    }
     if (!amount.known) {
         const char *cause = r->availability == NULL ? NULL : figure->source->unknown_if;
         add_expectation(r, "figure-unknown", e->line, figure->name, "%s is unknown, because %s",
@@ -330,6 +347,7 @@ static void limit_figure(struct wg_run_result *r, const struct sim_expect_option
                         wg_amount_phrase(figure->unit, amount).text);
         set_bound(r, e, amount.value, wg_unit_key(figure->unit), subject);
         set_leading_cause(r, wg_leading_cause(figure->name, r, exporter));
+        explain_outage(r, figure, amount.value > e->max);
     }
 }
 

@@ -635,6 +635,17 @@ static void add_work_limit(const struct sim_cluster *c, struct wg_run_result *r)
                                      .message = copy_text(message.text)};
 }
 
+/* The checkers follow only those records that have documents of their own. */
+static void expire_merged_records(struct wg_run_result *r) {
+    for (uint32_t e = 0; e < r->accounting->count && e < r->usage->sink_count; e++) {
+        uint64_t *fates = r->accounting->accounts[e].of;
+        uint64_t merged = r->usage->sinks[e].expiry.merged_records;
+        merged = merged < fates[SIM_FATE_IN_SINK] ? merged : fates[SIM_FATE_IN_SINK];
+        fates[SIM_FATE_IN_SINK] -= merged;
+        fates[SIM_FATE_EXPIRED] += merged;
+    }
+}
+
 static void fill_measurements(struct sim_cluster *c, struct wg_run_result *r) {
     sim_end_scenario(c); /* of a run that ended early */
     struct sim_scenario_end *end = c->scenario_end;
@@ -648,6 +659,7 @@ static void fill_measurements(struct sim_cluster *c, struct wg_run_result *r) {
     sim_usage_finish(c->usage, end->usage);
     r->usage = end->usage;
     end->usage = NULL;
+    expire_merged_records(r);
     if (c->phase == SIM_PHASE_END) {
         r->availability = end->availability;
         end->availability = NULL;

@@ -4,6 +4,7 @@
 #include "sim/judges/gauges.h"
 #include "sim/run/operator/operator.h"
 #include "sim/run/story/availability.h"
+#include "sim/run/story/delays.h"
 #include "sim/run/story/log_sizes.h"
 #include "sim/run/story/usage.h"
 #include "sim/sinks/services/services.h"
@@ -43,6 +44,7 @@ void sim_end_scenario(struct sim_cluster *c) {
     if (c->services != NULL && c->phase == SIM_PHASE_VERIFY) { /* else they are unknown */
         sim_services_end_scenario(c->services);
     }
+    sim_delays_end_scenario(c->delays);
     sim_log_sizes_measure(c->log_sizes);
     end->usage = sim_usage_take(c->usage);
     if (c->t0 > 0) {

@@ -10,3 +10,4 @@ wg_link_as_is(summarise_search)
 
 wg_test(reports_overview SOURCES test_overview.c DEPS wg_reports)
 wg_test(compare_properties SOURCES test_compare.c DEPS wg_reports sim_scenario)
+wg_test(compare_regression SOURCES test_regression.c DEPS wg_reports)

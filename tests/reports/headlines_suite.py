@@ -110,7 +110,7 @@ faults: [{ at: 10m, fault: sink.down, for: 55m }]
         self.run_scenario(text, "--seed", 1, *PAGE)
         minutes = self.read_json("out/results.json")["runs"][0]["usage"]["full"]["total_ns"] / 6e10
         page = self.page(self.text("page.html"))
-        headline = f"^Passed: .*; a disk was full for {round(minutes)} min.$"
+        headline = f"^Passed: .*; a disk was full for {round(minutes)} min; disk peak"
         self.assertRegex(words(page.find("h1")), headline)
         self.assertEqual(words(page.find("p[@class='question']")), "Do the <disks> last?")
         ticks = re.findall(r">(\d+:[\d:]+)</text>", self.text("page.html"))
@@ -162,7 +162,7 @@ faults: [{ at: 10m, fault: sink.down, for: 55m }]
         parts = [element.get("class", element.tag) for element in page]
         self.assertEqual(parts[:5], ["meta", "question", "h1", "setup", "overview"])
         answer = words(page[2]).removeprefix("Passed: ").removesuffix(".")
-        self.assertRegex(answer, "records delivered again and stored twice per run.*disk peak")
+        self.assertRegex(answer, "disk peak.*records delivered again and stored twice per run")
         self.assertIn(f"PASSED s, 10 seeds: {answer}", " ".join(said.split()))
         setup = "at 1 process instance per second for 8 s, with the exporters a (recorder) and b"
         self.assertIn(setup, words(page[3]))

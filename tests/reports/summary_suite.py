@@ -78,8 +78,8 @@ class Summary(Case):
         out = self.run_scenario(f"question: How much?\n{GOOD}")
         self.assertRegex(
             self.fits(out, PASS),
-            rf"^PASSED s, seed 1: {self.duplicates()[0]:,} records delivered again, nothing lost, "
-            r".*disk peak (\d+ MiB) .* disk \1 of 64 MiB used at most.* capacity s.yaml",
+            rf"^PASSED s, seed 1: nothing lost; disk peak (\d+ MiB); "
+            rf"{self.duplicates()[0]:,} records delivered again.* disk \1 of 64 MiB used at most.* capacity s.yaml",
         )
 
     def test_each_command_reproduces_the_values_above_it(self):

@@ -139,7 +139,8 @@ static void put_figures(const char *heading, FILE *out) {
           "  - { that: figure, name: missed, exporter: region1, max: 0 }\n"
           "```\n\n"
           "A limit on a figure of exporters applies to each of them, unless it names one. An "
-          "unknown value fails the run,\nand all values are unknown if the run ends early.\n\n"
+          "unknown value fails the run,\nunless a lower bound meets its `min`. All values are "
+          "unknown if the run ends early.\n\n"
           "Figures do not depend on `verify`, except for those that describe the "
           "[end of the run](reports.md#what-figures-cover).\n\n"
           "| name | value | of | meaning | unknown if |\n|---|---|---|---|---|\n",

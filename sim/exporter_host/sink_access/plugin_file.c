@@ -3,7 +3,7 @@
  * Invariants
  *  1. Facts, results and times do not depend on whether there is an output folder, so neither do
  *     hashes. A real write that fails is told on stderr and changes nothing in the run.
- *  2. A file holds synced bytes only, whole appends, in the order of the syncs. */
+ *  2. A file holds synced bytes only, whole appends of one run, in the order of the syncs. */
 #include "sim/exporter_host/sink_access/plugin_file.h"
 
 #include <errno.h>
@@ -55,6 +55,24 @@ struct sim_plugin_file *sim_plugin_file_get(struct sim_plugin_file **list, const
     file->next = *list;
     *list = file;
     return file;
+}
+
+static void delete_file(const char *dir, const char *name) {
+    char *path = cli_text("%s/%s", dir, name);
+    if (unlink(path) != 0 && errno != ENOENT) {
+        fprintf(stderr, "cannot delete %s: %s\n", path, strerror(errno));
+    }
+    free(path);
+}
+
+void sim_plugin_file_claim(struct text *used, const char *dir, const char *name) {
+    for (size_t at = 0; at < used->len; at += strlen(used->ptr + at) + 1) {
+        if (strcmp(used->ptr + at, name) == 0) {
+            return;
+        }
+    }
+    text_put(used, (text_view){name, strlen(name) + 1});
+    delete_file(dir, name);
 }
 
 bool sim_plugin_file_append(struct sim_plugin_file *file, const char *dir, wg_time now,
@@ -134,11 +152,7 @@ void sim_plugin_files_free(struct sim_plugin_file **list) {
 
 void sim_plugin_files_delete(struct text *names, const char *dir) {
     for (size_t at = 0; at < names->len; at += strlen(names->ptr + at) + 1) {
-        char *path = cli_text("%s/%s", dir, names->ptr + at);
-        if (unlink(path) != 0 && errno != ENOENT) {
-            fprintf(stderr, "cannot delete %s: %s\n", path, strerror(errno));
-        }
-        free(path);
+        delete_file(dir, names->ptr + at);
     }
     names->len = 0;
 }

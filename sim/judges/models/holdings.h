@@ -29,6 +29,8 @@ struct judge_holdings {
     bool forbids_duplicates;
     bool has_deleted;              /* the exporter has deleted a copy, so it may move documents */
     struct judge_damage doubled;   /* it stored a second copy */
+    uint64_t in_two_indices;       /* of those, with the same ID in a newer index, ... */
+    uint64_t in_two_versions;      /* ... which is that of another version */
     struct judge_damage destroyed; /* it removed the last copy of an acknowledged record, ... */
     wg_time destroyed_at;          /* ... most recently then */
 };

@@ -6,7 +6,7 @@
 #include "sim/run/faults/active.h"
 #include "sim/run/story/backlogs.h"
 #include "sim/run/story/disruptions.h"
-#include "sim/run/story/leaders.h"
+#include "sim/run/story/lost_leaders.h"
 
 #include <stdlib.h>
 
@@ -15,12 +15,6 @@
 #define SETTLING (100 * WG_MS) /* in which work that was under way can still succeed */
 #define AFTERMATH (30 * WG_SECOND) /* of a fault, in which delays are not the usual ones */
 #define LONGEST_USUAL_DELAY ((SIM_LATE_SECONDS + SIM_BACKLOG_SECONDS) * WG_SECOND)
-
-struct fault {
-    struct sim_period span;
-    uint32_t kind, line;
-    wg_node_id node;
-};
 
 struct sim_availability {
     const struct sim_cluster *c;
@@ -39,7 +33,7 @@ struct sim_availability *sim_availability_new(const struct sim_cluster *c) {
     all->c = c;
     all->leaders = sim_leaders_new(c);
     all->disruptions = sim_disruptions_new(c->partition_count);
-    all->faults.elem = sizeof(struct fault);
+    all->faults.elem = sizeof(struct sim_timed_fault);
     all->stream_count = c->scenario->exporter_count * c->partition_count;
     all->delays = sim_must_zeros((all->stream_count + 1) * sizeof *all->delays);
     all->usual_delays = sim_must_zeros((c->scenario->exporter_count + 1) * sizeof(wg_time));
@@ -61,7 +55,7 @@ void sim_availability_free(struct sim_availability *all) {
 /* --- during the run --------------------------------------------------------------------------- */
 
 static void end_fault(struct sim_availability *all, uint32_t number) {
-    struct fault *fault = judge_deque_at(&all->faults, number - 1);
+    struct sim_timed_fault *fault = judge_deque_at(&all->faults, number - 1);
     if (fault->span.until == WG_TIME_NEVER) {
         fault->span.until = all->c->now;
         all->calm_from = all->c->now + AFTERMATH;
@@ -72,9 +66,11 @@ static void end_fault(struct sim_availability *all, uint32_t number) {
 void sim_availability_fault(struct sim_availability *all, const struct sim_fault_action *action) {
     if (action->number > all->faults.count) {
         SIM_ASSERT(action->number == all->faults.count + 1);
-        *(struct fault *)judge_deque_push_blank(&all->faults) = (struct fault){
-            {.from = action->begin, .until = WG_TIME_NEVER}, action->kind, action->line,
-            action->node};
+        *(struct sim_timed_fault *)judge_deque_push_blank(&all->faults) =
+            (struct sim_timed_fault){{.from = action->begin, .until = WG_TIME_NEVER},
+                                     action->kind,
+                                     action->line,
+                                     action->node};
         all->lasting_faults++;
     }
     if (sim_fault_row(action->kind)->is_momentary) {
@@ -153,14 +149,15 @@ static bool fault_starts_within(const struct sim_availability *all, wg_time from
     uint32_t low = 0, high = all->faults.count;
     while (low < high) {
         uint32_t middle = low + (high - low) / 2;
-        if (((const struct fault *)judge_deque_at(&all->faults, middle))->span.from < from) {
+        if (((const struct sim_timed_fault *)judge_deque_at(&all->faults, middle))->span.from <
+            from) {
             low = middle + 1;
         } else {
             high = middle;
         }
     }
     return low < all->faults.count &&
-           ((const struct fault *)judge_deque_at(&all->faults, low))->span.from <= until;
+           ((const struct sim_timed_fault *)judge_deque_at(&all->faults, low))->span.from <= until;
 }
 
 /* An outage counts from the start of the fault, unless the cluster still worked under that fault.
@@ -190,7 +187,8 @@ static void set_times(struct wg_recovery *recovery, enum wg_activity activity, s
     recovery->after_end_ns[activity] = time_until(fault_end, later(sum.end, fault_end));
 }
 
-static struct wg_recovery recovery_from(const struct sim_availability *all, struct fault fault) {
+static struct wg_recovery recovery_from(const struct sim_availability *all,
+                                        struct sim_timed_fault fault) {
     const struct sim_cluster *c = all->c;
     struct sim_period span = fault.span;
     wg_time lasted = (span.until < c->now ? span.until : c->now) - span.from;
@@ -223,10 +221,11 @@ static struct wg_recovery recovery_from(const struct sim_availability *all, stru
 }
 
 /* A fault on several brokers has an action for each. Advances *next past them. */
-static struct fault take_fault(const struct sim_availability *all, uint32_t *next) {
-    struct fault fault = *(struct fault *)judge_deque_at(&all->faults, (*next)++);
+static struct sim_timed_fault take_fault(const struct sim_availability *all, uint32_t *next) {
+    struct sim_timed_fault fault =
+        *(struct sim_timed_fault *)judge_deque_at(&all->faults, (*next)++);
     for (; *next < all->faults.count; ++*next) {
-        const struct fault *other = judge_deque_at(&all->faults, *next);
+        const struct sim_timed_fault *other = judge_deque_at(&all->faults, *next);
         if (other->kind != fault.kind || other->line != fault.line ||
             other->span.from != fault.span.from || other->span.until != fault.span.until) {
             break;
@@ -252,7 +251,7 @@ static void fill_recoveries(const struct sim_availability *all, struct wg_availa
     struct wg_figure slowest[2 * WG_ACTIVITIES] = {{0, true}, {0, true}, {0, true}, {0, true}};
     result->recoveries = sim_must_alloc((all->faults.count + 1) * sizeof *result->recoveries);
     for (uint32_t next = 0, random = 0; next < all->faults.count;) {
-        struct fault fault = take_fault(all, &next);
+        struct sim_timed_fault fault = take_fault(all, &next);
         struct wg_recovery recovery = recovery_from(all, fault);
         bool is_listed = fault.line != 0 || random++ < RANDOM_FAULTS_LISTED;
         if (raise_slowest(slowest, &recovery) || is_listed) {
@@ -287,5 +286,8 @@ struct wg_availability *sim_availability_finish(struct sim_availability *all) {
     }
     result->longest_disruption_ns = time_until(0, sim_disruptions_finish(all->disruptions));
     fill_recoveries(all, result);
+    struct sim_leader_loss loss = sim_longest_leader_loss(c, all->leaders, &all->faults);
+    result->leader_loss = loss.sentence.text[0] == '\0' ? NULL : sim_must_copy(loss.sentence.text);
+    result->lacked_majority = loss.lacked_majority;
     return result;
 }

@@ -30,6 +30,7 @@ struct stream {
 
 struct exporter {
     struct wg_latency stored, acknowledged;
+    bool sends_alerts; /* which may arrive long after their records were acknowledged */
 };
 
 struct arrival {
@@ -41,6 +42,7 @@ struct arrival {
 
 struct sim_delays {
     wg_time unfinished_at; /* when the scenario ended with work left; otherwise 0 */
+    wg_time ended_at;      /* when the scenario ended */
     const struct sim_cluster *c;
     uint32_t exporter_count;
     struct partition *partitions;
@@ -58,6 +60,11 @@ struct sim_delays *sim_delays_new(const struct sim_cluster *c) {
     delays->streams = sim_must_zeros((c->partition_count * exporters + 1) * sizeof(struct stream));
     delays->exporters = sim_must_zeros((exporters + 1) * sizeof *delays->exporters);
     delays->arrivals.elem = sizeof(struct arrival);
+    for (uint32_t e = 0; e < exporters; e++) {
+        uint32_t service = c->scenario->exporters[e].service;
+        delays->exporters[e].sends_alerts =
+            service != 0 && c->scenario->services[service - 1].kind == SIM_SERVICE_RECEIVER;
+    }
     for (uint32_t i = 0; i < c->partition_count; i++) {
         delays->partitions[i].commits.elem = sizeof(struct commit);
     }
@@ -168,19 +175,25 @@ void sim_delays_call(struct sim_delays *delays, wg_partition_id p, uint32_t expo
     }
 }
 
+void sim_delays_end_scenario(struct sim_delays *delays) {
+    delays->ended_at = delays->c->now;
+}
+
 void sim_delays_await_rest(struct sim_delays *delays) { delays->unfinished_at = delays->c->now; }
 
-static inline bool is_measured(const struct sim_delays *delays, wg_partition_id p,
+static inline bool is_measured(const struct sim_delays *delays, wg_partition_id p, uint32_t e,
                                wg_position position) {
-    return delays->c->scenario_end == NULL ||
-           (delays->unfinished_at > 0 &&
-            sim_delays_committed_at(delays, p, position) <= delays->unfinished_at);
+    if (delays->c->scenario_end == NULL) {
+        return true;
+    }
+    wg_time until = delays->exporters[e].sends_alerts ? delays->ended_at : delays->unfinished_at;
+    return until > 0 && sim_delays_committed_at(delays, p, position) <= until;
 }
 
 static inline void arrive(struct sim_delays *delays, wg_partition_id p, uint32_t e,
                           wg_position position, struct wg_latency *latency) {
     struct stream *stream = stream_of(delays, p, e);
-    if (!is_measured(delays, p, position) || !find_commit(delays, p, stream, position)) {
+    if (!is_measured(delays, p, e, position) || !find_commit(delays, p, stream, position)) {
         return;
     }
     uint32_t count = delays->arrivals.count;
@@ -225,6 +238,9 @@ static wg_position done_with(const struct sim_delays *delays, wg_partition_id p,
     struct sim_export_gauge gauge = sim_gauge_export(judges, p, e);
     if (!sim_judges_owes(judges, p, e)) {
         return WG_POSITION_MAX;
+    }
+    if (delays->exporters[e].sends_alerts) {
+        return 0;
     }
     return sim_gauge_is_unseen(judges, p, e) ? gauge.position : gauge.complete;
 }

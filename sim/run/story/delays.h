@@ -29,6 +29,7 @@ void sim_delays_tick(struct sim_delays *delays);
 /* Time that the exporter's calls have taken lately; only good for comparing exporters. */
 wg_time sim_delays_busy(const struct sim_delays *delays, wg_partition_id p, uint32_t exporter);
 void sim_delays_fill(struct sim_delays *delays, struct wg_run_result *result);
+void sim_delays_end_scenario(struct sim_delays *delays);
 /* The scenario has ended with work left, so its records are measured until they arrive. */
 void sim_delays_await_rest(struct sim_delays *delays);
 

@@ -19,5 +19,9 @@ void sim_leaders_broker_ended(struct sim_leaders *leaders, wg_node_id node);
 void sim_leaders_review(struct sim_leaders *leaders);
 /* Since the end of warm-up. */
 const struct sim_periods *sim_leaderless(const struct sim_leaders *leaders, wg_partition_id p);
+/* Those parts of them in which no replica could reach a majority, so that no election could help.
+ */
+const struct sim_periods *sim_without_majority(const struct sim_leaders *leaders,
+                                               wg_partition_id p);
 
 #endif

@@ -194,6 +194,9 @@ void sim_sink_growth_fill(struct sim_sink_growth *growth, struct wg_usage *usage
             sink->retention = WG_STEADY_UNKNOWN;
             sink->kept_ms = sink->expiry.index_period_ms = 0;
         }
+        if (c->scenario->exporters[e].service == 0 || sink->state == WG_GROWTH_INTERRUPTED) {
+            sink->expiry.oldest_ns = 0; /* it has no retention, or that document may be gone */
+        }
         sink->task.largest_backlog = growth->tasks[e].largest_backlog;
         sink->task.longest_delay_ns = growth->tasks[e].longest_delay_ns;
     }

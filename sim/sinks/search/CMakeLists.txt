@@ -5,5 +5,5 @@ add_library(sim_search_engine OBJECT
             id_table.c cluster_api.c date_formats.c dynamic_fields.c request_body.c
             settings.c shards.c source_filter.c summary.c)
 target_link_libraries(sim_search_engine PUBLIC wg_exporter_common)
-target_sources(sim_services PRIVATE compare.c copy.c growth.c search.c)
+target_sources(sim_services PRIVATE compare.c copy.c growth.c search.c second_copy.c)
 target_link_libraries(sim_services PUBLIC sim_search_engine)

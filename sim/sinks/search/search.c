@@ -2,6 +2,7 @@
  * around it to its checkers (hooks.h). */
 #include "sim/base/counter_names.h"
 #include "sim/sinks/search/growth.h"
+#include "sim/sinks/search/second_copy.h"
 #include "sim/sinks/search/hooks.h"
 
 #include <stdlib.h>
@@ -38,9 +39,17 @@ const struct sim_service_type sim_unchecked_search_service = {.create = create_u
                                                               .serve = serve_unchecked,
                                                               .list = list};
 
+static void observe_write(const struct search_call *call, const struct search_write *write,
+                          const struct search_version *before, text_view source) {
+    search_growth_write(call, write, before, source);
+    if (source.len > 0 && !search_is_alive(before)) {
+        search_explain_second_copy(call, write);
+    }
+}
+
 static void *create(struct sim_service *service, const struct sim_service_options *options) {
     struct search *search = create_unchecked(service, options);
-    search->engine.measures = search_growth_write;
+    search->engine.measures = observe_write;
     search->engine.measure_expiry = search_growth_expire;
     search->hooks = sim_service_search_hooks(service);
     search->checks = search->hooks->create(&search->engine);

@@ -10,6 +10,7 @@
 #include "sim/sinks/search/query.h"
 #include "sim/sinks/search_checks/view.h"
 #include "sim/world/spec/upgrades.h"
+#include "sim/sinks/services/meter.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -47,7 +48,10 @@ static void on_expiry(void *ctx, const struct search_index *index) {
         uint32_t whole = source.len == 0 ? SEARCH_NO_ID
                                          : truth_find(&view->truth, TRUTH_CASE,
                                                       walk_get(source, "processInstanceKey"));
-        if (whole != SEARCH_NO_ID && truth_at(&view->truth, whole)->has_ended) {
+        if (whole != SEARCH_NO_ID && truth_at(&view->truth, whole)->has_ended &&
+            !truth_at(&view->truth, whole)->has_expired) {
+            sim_meter_expire_merged(sim_service_meter(view->engine->service, view->exporter),
+                                    truth_at(&view->truth, whole)->records);
             truth_edit(&view->truth, whole)->has_expired = true;
         }
     }

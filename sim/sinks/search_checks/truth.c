@@ -487,6 +487,7 @@ static uint32_t hear_json(struct truth *truth, wg_partition_id partition,
     whole->partition = partition;
     whole->first_position = whole->first_position == 0 ? record->position : whole->first_position;
     whole->last_position = record->position;
+    whole->records++;
     whole->is_awaited = false; /* it has moved on since it was to be compared */
     listen(&hearing);
     store_open(truth);

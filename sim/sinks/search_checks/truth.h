@@ -45,6 +45,7 @@ struct truth_entity {
     wg_partition_id partition;
     wg_position first_position, last_position;
     int64_t ended_ms;
+    uint32_t records;
     bool has_start; /* the start of its instance was heard */
     /* For who compares. */
     bool is_awaited, is_wrong, is_reported, has_expired;

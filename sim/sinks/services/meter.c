@@ -25,6 +25,7 @@ struct sim_meter {
     struct partition *partitions;
     uint32_t partition_count;
     bool saw_documents;
+    wg_time first_document_at;
     int64_t bytes; /* this and the next three: within the window */
     uint64_t documents, items, instances;
     enum wg_steady retention;
@@ -93,6 +94,7 @@ void sim_meter_add(struct sim_meter *meter, wg_partition_id partition, wg_positi
     if (own == NULL) {
         return;
     }
+    meter->first_document_at = meter->saw_documents ? meter->first_document_at : *meter->now;
     meter->saw_documents = true;
     if (is_in_window(own, position)) {
         meter->documents += documents;
@@ -120,6 +122,12 @@ void sim_meter_expire(struct sim_meter *meter, wg_time kept, int64_t minimum_age
     }
     expiry->longest_ns = kept > expiry->longest_ns ? kept : expiry->longest_ns;
     expiry->early += kept / WG_MS < minimum_age_ms;
+}
+
+void sim_meter_expire_merged(struct sim_meter *meter, uint64_t records) {
+    if (meter != NULL) {
+        meter->expiry.merged_records += records;
+    }
 }
 
 void sim_meter_set_retention(struct sim_meter *meter, enum wg_steady retention, int64_t kept_ms) {
@@ -224,6 +232,7 @@ void sim_meter_read(struct sim_meter *meter, wg_time window, struct wg_growth *g
     growth->retention = meter->retention;
     growth->kept_ms = meter->kept_ms;
     growth->expiry = meter->expiry;
+    growth->expiry.oldest_ns = meter->saw_documents ? *meter->now - meter->first_document_at : 0;
     growth->task = meter->task;
     growth->task.demand_per_day = sim_per_day(meter->items, window);
     growth->task.instances.demand_per_day = sim_per_day(meter->instances, window);

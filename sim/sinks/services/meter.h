@@ -33,6 +33,8 @@ void sim_meter_set_retention(struct sim_meter *meter, enum wg_steady retention, 
 void sim_meter_set_indices(struct sim_meter *meter, int64_t period_ms, int64_t minimum_age_ms);
 /* Retention has deleted a document, `kept` after it was written. */
 void sim_meter_expire(struct sim_meter *meter, wg_time kept, int64_t minimum_age_ms);
+/* Retention has deleted the documents into which so many records were merged. */
+void sim_meter_expire_merged(struct sim_meter *meter, uint64_t records);
 
 /* At its fastest, the task removes `batch` items of each partition in every `period`. */
 void sim_meter_set_task(struct sim_meter *meter, enum wg_sink_task_kind kind, uint64_t batch,

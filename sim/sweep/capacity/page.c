@@ -30,8 +30,10 @@ static void put_head(const struct capacity_answer *answer, FILE *out) {
                     answer->notes[i].sentence.text);
         }
     }
-    wg_html(out, "<p class=\"lead\">%s, at %s process instances per second.%s</p>\n"
-                 "<dl class=\"figures\">\n",
+    wg_html(out,
+            "<p class=\"lead\">Estimated from a short simulation of %s, at %s process "
+            "instances per second.%s</p>\n"
+            "<dl class=\"figures\">\n",
             sim_cluster_phrase(scenario).text, capacity_count(answer->rates.instances).text,
             scenario->exporter_count > 0 ? " In an outage, nothing can be exported." : "");
     for (uint32_t i = 0, count = capacity_figures_of(answer, figures); i < count; i++) {

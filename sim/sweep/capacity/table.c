@@ -7,6 +7,7 @@
 #include "reports/html/html.h"
 #include "reports/html/overview.h"
 #include "sim/base/memory.h"
+#include "sim/sweep/setup_sentence.h"
 
 #define VALUES_NAMED 6u
 
@@ -167,7 +168,10 @@ void capacity_print_table(const struct capacity_table *table, FILE *out) {
 void capacity_write_table_page(const struct capacity_table *table, const char *version, FILE *out) {
     struct wg_grid grid = grid_of(table);
     wg_html_begin(out, wg_phrase("Capacity estimates for %s", grid.notes.subject).text);
-    wg_put_grid(&grid, out);
+    struct wg_phrase setup =
+        wg_phrase("Each row is estimated from a short simulation; the first is of %s.",
+                  sim_cluster_phrase(table->answers->scenario).text);
+    wg_put_grid(&grid, setup.text, out);
     wg_html_overview_rows(&grid.notes, out);
     wg_html_end(out, wg_phrase("Waggle %s", version).text);
     wg_grid_done(&grid);

@@ -5,6 +5,28 @@
  * Evidence: facts SINK_HOLDS. Memory: that of the holdings. */
 #include "sim/judges/rule.h"
 
+/* The exporter is not to blame if it gave every second copy the ID of the first. */
+static bool blames_indices(struct sim_judges *b, wg_partition_id p, uint32_t exporter,
+                           bool are_gone) {
+    const struct judge_holdings *holdings = &judge_ledger(b, p, exporter)->holdings;
+    if (holdings->in_two_indices == 0 || holdings->in_two_indices < holdings->doubled.count) {
+        return false;
+    }
+    bool by_upgrade = holdings->in_two_versions > 0;
+    judge_violate(
+        b, RULE_SINK_DUPLICATES,
+        sim_reason_position(by_upgrade ? "indices-of-two-versions" : "index-rolled-over",
+                            holdings->doubled.first),
+        SIM_BLAME_CONFIGURATION, p, (int32_t)exporter,
+        "exporter %s stored %llu record(s) again with the same ID, first record %lld, but "
+        "the copies went to %s%s",
+        judge_exporter_id(b, exporter), (unsigned long long)holdings->doubled.count,
+        (long long)holdings->doubled.first,
+        by_upgrade ? "the indices of two versions" : "an index and its successor",
+        are_gone ? ", until retention, a fault or a restore removed them" : "");
+    return true;
+}
+
 static void look_at(struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
     const struct judge_holdings *holdings = &judge_ledger(b, p, exporter)->holdings;
     struct judge_position_list twice = {0};
@@ -18,12 +40,16 @@ static void look_at(struct sim_judges *b, wg_partition_id p, uint32_t exporter) 
             judge_position_list_add(&twice, (wg_position)i + 1);
         }
     }
+    if (twice.count > 0 && blames_indices(b, p, exporter, false)) {
+        return;
+    }
     if (twice.count > 0) {
         judge_violate(b, RULE_SINK_DUPLICATES, sim_reason_position("stored-twice", twice.first),
                       SIM_BLAME_PLUGIN, p, (int32_t)exporter,
                       "the sink of exporter %s contains %llu record(s) more than once: %s",
                       judge_exporter_id(b, exporter), (unsigned long long)twice.count, twice.text);
-    } else if (holdings->doubled.count > 0 && !holdings->has_deleted) {
+    } else if (holdings->doubled.count > 0 && !holdings->has_deleted &&
+               !blames_indices(b, p, exporter, true)) {
         judge_violate(b, RULE_SINK_DUPLICATES,
                       sim_reason_position("was-stored-twice", holdings->doubled.first),
                       SIM_BLAME_PLUGIN, p, (int32_t)exporter,
@@ -48,6 +74,7 @@ const struct judge_rule judge_sink_duplicates_rule = {
     .scope = "Simulated services with `duplicates: forbidden`; other services only count "
              "duplicates. An exporter that deletes documents may be moving them, so only the end "
              "of its run is checked.",
-    .blame = "plugin",
+    .blame = "plugin; configuration if the copies have the same ID, and an upgrade or a rollover "
+             "put them into different indices",
     .on = {.finish = on_finish},
 };

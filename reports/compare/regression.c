@@ -1,0 +1,218 @@
+/* See regression.h. A harmless change draws every value again from the same distribution, so a
+ * single worse seed proves nothing unless it lies far outside of that distribution. The constants
+ * balance power against false alarms; tests/reports/test_regression.c measures both. */
+#include "reports/compare/regression.h"
+
+#include "reports/compare/significance.h"
+#include "reports/figure_costs.h"
+#include "sim/base/memory.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+#define SIGNIFICANT 0.02 /* two-sided */
+#define FEWEST_SEEDS 4u  /* that say anything about the spread */
+#define MUCH 0.25        /* of a seed's earlier value */
+#define ENOUGH_OUTLIERS 3u
+#define WIDEST_SPREAD 1.4 /* times the allowed amount, for that to count as above the spread */
+#define FAR 5.0           /* times the spread */
+
+/* One seed. Signs are chosen so that higher is worse. */
+struct pair {
+    struct wg_seed_value run; /* of the later sweep */
+    double before, after;
+};
+
+struct pairs {
+    struct pair *all;
+    uint32_t count;
+    bool has_common_seeds; /* otherwise `before` is the earlier median */
+    double earlier_best, earlier_worst, allowed;
+    double usual_spread; /* the earlier range, without its worst tenth */
+};
+
+/* A few seeds of most scenarios have one slow request, such as during a change of leader. */
+struct wg_allowance wg_allowance_for(const struct wg_series *series, double amount) {
+    return (struct wg_allowance){amount, series->worse, wg_figure_is_loss(series->name),
+                                 series->unit == WG_UNIT_NS ? 1e9 : 0};
+}
+
+double wg_typical_value(const struct wg_sample *sample) {
+    return sample->median > 0 ? (double)sample->median : sample->mean;
+}
+
+static struct pair pair_of(uint64_t before, struct wg_seed_value after, int sign) {
+    return (struct pair){after, sign * (double)before, sign * (double)after.value};
+}
+
+static struct pairs pairs_of(const struct wg_sample *before, const struct wg_sample *after,
+                             double allowed, int sign) {
+    struct pairs pairs = {.all = sim_must_zeros(after->count * sizeof *pairs.all),
+                          .earlier_best = sign * (double)(sign > 0 ? before->min : before->max),
+                          .earlier_worst = sign * (double)(sign > 0 ? before->max : before->min),
+                          .allowed = allowed};
+    uint32_t common = 0, tenth = before->count / 10;
+    pairs.usual_spread = (double)(sign > 0 ? before->values[before->count - 1 - tenth] - before->min
+                                           : before->max - before->values[tenth]);
+    for (uint32_t i = 0, k = 0; i < after->count; i++) {
+        while (k + 1 < before->count && before->by_seed[k].seed < after->by_seed[i].seed) {
+            k++;
+        }
+        bool is_common = before->by_seed[k].seed == after->by_seed[i].seed;
+        common += is_common;
+        pairs.all[pairs.count++] =
+            pair_of(is_common ? before->by_seed[k].value : before->median, after->by_seed[i], sign);
+    }
+    pairs.has_common_seeds = common == pairs.count;
+    return pairs;
+}
+
+static bool is_worse(const struct pairs *pairs, const struct pair *pair) {
+    return pair->after - pair->before > pairs->allowed;
+}
+
+/* --- the worst seeds -------------------------------------------------------------------------- */
+
+/* Seeds that are worse by more than is allowed, and worse than every earlier run. */
+struct outliers {
+    uint32_t count;
+    double spread;         /* the range of all other values in both sweeps */
+    double largest, total; /* of their distances from the earlier worst */
+};
+
+static struct outliers outliers_beyond(const struct pairs *pairs, double threshold) {
+    struct outliers found = {0};
+    double low = pairs->earlier_best, high = pairs->earlier_worst, worst = high;
+    for (const struct pair *pair = pairs->all; pair < pairs->all + pairs->count; pair++) {
+        if (is_worse(pairs, pair) && pair->after > threshold) {
+            found.count++;
+            found.total += pair->after;
+            worst = fmax(worst, pair->after);
+        } else {
+            low = fmin(low, pair->after);
+            high = fmax(high, pair->after);
+        }
+    }
+    found.spread = high - low;
+    found.largest = worst - pairs->earlier_worst;
+    found.total -= found.count * pairs->earlier_worst;
+    return found;
+}
+
+static bool has_damaged_seeds(const struct pairs *pairs, double glitch) {
+    uint32_t quarter = pairs->count < FEWEST_SEEDS ? 1 : pairs->count / 4;
+    uint32_t needed = quarter < ENOUGH_OUTLIERS ? quarter : ENOUGH_OUTLIERS;
+    struct outliers near = outliers_beyond(pairs, pairs->earlier_worst);
+    double spread = near.count >= ENOUGH_OUTLIERS ? pairs->usual_spread : near.spread;
+    if (near.count >= needed && spread <= WIDEST_SPREAD * pairs->allowed &&
+        near.total > fmax(spread, pairs->allowed)) {
+        return true;
+    }
+    /* Far outside of the spread, the allowed amount may be small, and one seed can be enough. */
+    double middle = pairs->earlier_worst + near.largest / FAR;
+    struct outliers far = outliers_beyond(pairs, middle);
+    bool is_extreme =
+        far.largest > fmax(fmax(pairs->allowed, glitch), (FAR - 1) * fabs(pairs->earlier_worst));
+    return far.largest > FAR * far.spread && (far.count >= needed || is_extreme);
+}
+
+/* --- typical seeds ---------------------------------------------------------------------------- */
+
+static bool is_much_worse_in_every_seed(const struct pairs *pairs) {
+    bool found = pairs->has_common_seeds || pairs->count < FEWEST_SEEDS;
+    for (const struct pair *pair = pairs->all; pair < pairs->all + pairs->count; pair++) {
+        bool is_much = pair->after - pair->before > MUCH * fabs(pair->before);
+        found = found && is_worse(pairs, pair) && (is_much || pairs->count < FEWEST_SEEDS);
+    }
+    return found;
+}
+
+/* Whether the seeds that moved at all are significantly more often beyond the allowed amount than
+ * not. This finds damage within the spread, if the change leaves the other seeds as they were. */
+static bool are_most_changes_worse(const struct pairs *pairs, uint32_t worse) {
+    uint32_t moved = 0;
+    for (uint32_t i = 0; i < pairs->count; i++) {
+        moved += pairs->all[i].after != pairs->all[i].before;
+    }
+    return pairs->has_common_seeds && 2 * worse > moved &&
+           wg_sign_p(worse, moved - worse) <= SIGNIFICANT;
+}
+
+/* --- too little data -------------------------------------------------------------------------- */
+
+/* For the mean change to be clearly below or above the allowed amount. 0 if it is clearly below. */
+static double seeds_for_mean(const struct pairs *pairs) {
+    double n = pairs->count, sum = 0, squares = 0;
+    for (uint32_t i = 0; i < pairs->count; i++) {
+        double change = pairs->all[i].after - pairs->all[i].before;
+        sum += change;
+        squares += change * change;
+    }
+    double mean = sum / n, variance = fmax(0, squares - sum * mean) / fmax(1, n - 1);
+    variance *= pairs->has_common_seeds ? 1 : 2; /* the earlier median is uncertain too */
+    if (mean + 2 * sqrt(variance / n) <= pairs->allowed) {
+        return 0;
+    }
+    double distance = fmax(fabs(pairs->allowed - mean), pairs->allowed / 2);
+    return fmax(2 * n, distance > 0 ? 9 * variance / (distance * distance) : INFINITY);
+}
+
+/* For a rare deterioration to occur often enough. 0 if there is no sign of one. */
+static double seeds_for_worst(const struct pairs *pairs, uint32_t worse) {
+    uint32_t better = 0, higher = 0;
+    for (const struct pair *pair = pairs->all; pair < pairs->all + pairs->count; pair++) {
+        better += pair->before - pair->after > pairs->allowed;
+        higher += pair->after > pair->before;
+    }
+    double margin = outliers_beyond(pairs, pairs->earlier_worst).largest;
+    if (worse > 0 && (better == 0 || margin > pairs->allowed)) {
+        return pairs->count * fmax(2, 2.0 * ENOUGH_OUTLIERS / worse);
+    }
+    return pairs->count < FEWEST_SEEDS && higher > 0 ? FEWEST_SEEDS : 0;
+}
+
+/* --- the decision ----------------------------------------------------------------------------- */
+
+static struct wg_regression regression_towards(const struct wg_sample *before,
+                                               const struct wg_sample *after,
+                                               struct wg_allowance allowance, int sign) {
+    struct pairs pairs = pairs_of(before, after, allowance.amount, sign);
+    struct wg_regression result = {.seeds = pairs.count,
+                                   .earlier_worst = sign > 0 ? before->max : before->min};
+    double worst = -INFINITY;
+    for (const struct pair *pair = pairs.all; pair < pairs.all + pairs.count; pair++) {
+        result.worse_seeds += is_worse(&pairs, pair);
+        if (is_worse(&pairs, pair) && pair->after > worst) {
+            worst = pair->after;
+            result.worst = pair->run;
+        }
+    }
+    bool has_median_moved = sign * ((double)after->median - (double)before->median) > pairs.allowed;
+    if (result.worse_seeds > 0 && allowance.is_loss && before->max == 0) {
+        result.kind = WG_NEW_LOSS;
+    } else if (is_much_worse_in_every_seed(&pairs) ||
+               (result.worse_seeds > 0 && has_median_moved &&
+                wg_shift_of(before, after).p <= SIGNIFICANT)) {
+        result.kind = WG_WORSE_TYPICALLY;
+    } else if (has_damaged_seeds(&pairs, allowance.glitch) ||
+               are_most_changes_worse(&pairs, result.worse_seeds)) {
+        result.kind = WG_WORSE_IN_SOME_SEEDS;
+    } else {
+        double needed = fmax(result.worse_seeds > 0 ? seeds_for_mean(&pairs) : 0,
+                             seeds_for_worst(&pairs, result.worse_seeds));
+        result.kind = needed > 0 ? WG_UNDECIDED : WG_WITHIN_ALLOWANCE;
+        result.seeds_needed = (uint32_t)fmin(ceil(needed), WG_MOST_SEEDS_ADVISED);
+    }
+    free(pairs.all);
+    return result;
+}
+
+struct wg_regression wg_regression_of(const struct wg_sample *before, const struct wg_sample *after,
+                                      struct wg_allowance allowance) {
+    if (allowance.worse != 0) {
+        return regression_towards(before, after, allowance, allowance.worse);
+    }
+    struct wg_regression up = regression_towards(before, after, allowance, 1);
+    struct wg_regression down = regression_towards(before, after, allowance, -1);
+    return up.kind >= down.kind ? up : down;
+}

@@ -1,0 +1,25 @@
+/* Says which faults left a partition without a leader for longest. */
+#ifndef SIM_STORY_LOST_LEADERS_H
+#define SIM_STORY_LOST_LEADERS_H
+
+#include "reports/phrase.h"
+#include "sim/run/story/leaders.h"
+
+/* One action of a fault. */
+struct sim_timed_fault {
+    struct sim_period span;
+    uint32_t kind, line;
+    wg_node_id node;
+};
+
+struct sim_leader_loss {
+    struct wg_phrase sentence; /* empty if every partition always had a leader */
+    bool lacked_majority;
+};
+
+/* `faults` has a struct sim_timed_fault for each action, in the order of their starts. */
+struct sim_leader_loss sim_longest_leader_loss(const struct sim_cluster *c,
+                                               const struct sim_leaders *leaders,
+                                               const struct judge_deque *faults);
+
+#endif

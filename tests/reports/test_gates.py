@@ -1,0 +1,125 @@
+"""`waggle diff --fail-if-worse` on simulated sweeps. test_regression.c measures its error rates."""
+
+import json
+import re
+from pathlib import Path
+
+import pytest
+
+pytestmark = pytest.mark.usefixtures("only_the_summary")
+KILL = {"at": "5s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "15s"}
+RECORDER = {"id": "archive", "type": "recorder"}
+ALERTS = {
+    "workload": [{"process": "one-task", "rate": "1/s", "failures": "5%", "until": "40s"}],
+    "faults": [{"at": "20s", "fault": "service.refused", "for": "10s"}],
+}
+
+
+def webhook(strategy):
+    return {"id": "alerts", "type": "webhook", "args": {"strategy": strategy}}
+
+
+@pytest.fixture
+def sweep(waggle):
+    def run(out, seeds, **keys):
+        scenario = {
+            "apiVersion": "waggle/v1alpha1",
+            "name": "s",
+            "workload": [{"process": "one-task", "rate": "1/s", "until": "25s"}],
+            "exporters": [RECORDER],
+            "faults": [KILL],
+            "verify": "brief",
+            **keys,
+        }
+        Path(f"{out}.yaml").write_text(json.dumps(scenario))
+        waggle("run", f"{out}.yaml", "--seeds", f"1..{seeds}", "--out", out)
+        return json.loads(Path(out, "results.json").read_text())["runs"]
+
+    return run
+
+
+@pytest.fixture
+def diff(waggle):
+    def run(gate, *words, code, sides=("a", "b")):
+        done = waggle("diff", *sides, "--fail-if-worse", gate, *words, code=code)
+        return " ".join(done.stdout.split())
+
+    return run
+
+
+def test_a_new_loss_fails_with_its_seed(waggle, sweep, diff):
+    sweep("a", 10, **ALERTS, exporters=[webhook("until-delivered")])
+    runs = sweep("b", 10, **ALERTS, exporters=[webhook("once")])
+    lost = {run["seed"]: run["figures"]["lost"] for run in runs}
+    damaged = sum(count > 0 for count in lost.values())
+    assert 0 < damaged < 8
+    said = diff("lost=0", code=1)
+    assert f"worse in {damaged} of 10 seeds" in said
+    assert lost[int(re.search(r"replay b.yaml --seed (\d+)", said)[1])] == max(lost.values())
+    assert waggle("diff", "a", "b").stdout.startswith("CHANGED")
+    assert "ok --fail-if-worse lost=0" in diff("lost=0", code=0, sides=("b", "a"))
+
+
+def test_a_new_exporter_counts(sweep, diff):
+    safe = {**webhook("until-delivered"), "id": "old"}
+    sweep("a", 6, **ALERTS, exporters=[safe])
+    sweep("b", 6, **ALERTS, exporters=[safe, webhook("once")])
+    assert "lost of alerts in s is worse" in diff("lost=0", code=1)
+    sweep("b", 6, **ALERTS, exporters=[webhook("until-delivered")])
+    for gate in "lost=0", "timeUntilStored=20%":
+        assert f"ok --fail-if-worse {gate}" in diff(gate, code=0)
+
+
+def test_an_outage_in_some_seeds_fails_and_a_harmless_change_passes(sweep, diff):
+    faults = [{**KILL, "target": "random", "for": "40s"}]
+    sweep("a", 12, faults=faults, cluster={"brokers": 6, "replicationFactor": 3})
+    runs = sweep("b", 12, faults=faults, cluster={"brokers": 6, "replicationFactor": 2})
+    damaged = sum(run["availability"]["without_leader_ns"][0] > 30e9 for run in runs)
+    assert 0 < damaged < 6
+    said = diff("timeWithoutLeader=15s", code=1)
+    assert re.search(r"time without leader went from [\d.]+ s to 4\d s in the worst seed", said)
+    assert f"worse in {damaged} of 12 seeds" in said
+    harmless = {"brokers": 6, "replicationFactor": 3, "electionTimeout": "2400ms"}
+    sweep("b", 12, faults=faults, cluster=harmless)
+    assert " ok --fail-if-worse" in diff("timeWithoutLeader=15s", code=0)
+
+
+def test_much_worse_in_each_of_eight_seeds(waggle, sweep, diff):
+    keys = {
+        "workload": [{"process": "one-task", "rate": "2/s", "until": "90s"}],
+        "nemesis": {"until": "90s", "every": {"mean": "15s"}, "weights": {"broker.kill": 1}},
+        "faults": [],
+        "name": "kills",
+    }
+    sweep("a", 8, **keys)
+    sweep("b", 8, **keys, cluster={"electionTimeout": "4s"})
+    assert "worse in 8 of 8 seeds" in diff("timeWithoutLeader=20%", code=1)
+    assert re.search(r"\n +time without leader .*worse", waggle("diff", "a", "b").stdout)
+
+
+def test_too_little_data_is_not_ok(sweep, diff):
+    run = sweep("a", 1)[0]
+    for name, seconds in ("a.json", [5, 9, 7, 12]), ("b.json", [11, 8, 9, 11]):
+        lines = []
+        for seed, value in enumerate(seconds, 1):
+            run["availability"]["without_leader_ns"] = [value * 10**9]
+            lines.append(json.dumps({**run, "seed": seed}) + "\n")
+        Path(name).write_text("".join(lines))
+    gate, sides = "timeWithoutLeader=1s", ("a.json", "b.json")
+    said = diff(gate, code=0, sides=sides)
+    assert re.match(r"INCONCLUSIVE .* undecided --fail-if-worse .* about \d+ seeds", said)
+    assert " ok " not in said
+    diff(gate, "--require-complete", code=1, sides=sides)
+    data = json.loads(diff(gate, "--format", "json", code=0, sides=sides))
+    assert data["undecided"]
+    assert max(one.get("seeds_needed", 0) for one in data["scenarios"][0]["figures"]) > 4
+
+
+def test_figures_are_ordered_by_their_cost(waggle, sweep):
+    sweep("a", 10)
+    sweep("b", 10, cluster={"electionTimeout": "6s"})
+    said = waggle("diff", "a", "b").stdout
+    assert "after: time without leader went from" in said
+    assert re.search(r"setting\n +time without leader ", said)
+    page = waggle("report", "a", "b", "--out", "-").stdout
+    assert page.index("The later sweep: A simulation of Camunda") < page.index("<table")

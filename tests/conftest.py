@@ -84,7 +84,7 @@ def waggle():
 
 @pytest.fixture
 def card():
-    """`card(target, *words)` runs a report card, and returns its cases by their names."""
+    """`card(*words)` runs a report card, and returns its cases by their names."""
     return commands.card
 
 

@@ -11,10 +11,11 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import correct_exporters
+import suite_modules
 from bench_cards import OPTIONS, Card, fuzz_rate, prepare, run_card
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / "tests/designs"))
-import benchmark_exporters  # type: ignore
+suite_modules.add_to_path()
+import benchmark_exporters  # type: ignore  # noqa: E402
 
 PLAIN = {
     "c": correct_exporters.c_sqlite,

@@ -16,10 +16,11 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
+import suite_modules
 from bench_cards import OPTIONS, prepare, run_card
 
 TESTS = Path(__file__).resolve().parents[2] / "tests"
-sys.path += [str(TESTS / "designs"), str(TESTS / "kit")]
+suite_modules.add_to_path()
 import benchmark_exporters  # type: ignore  # noqa: E402
 
 # Each card contains the previous one.

@@ -6,14 +6,15 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable
-from pathlib import Path
+
+import suite_modules
 
 DOWN = {"at": "1s", "fault": "sink.down", "for": "10s"}
 STALL = {"at": "2s", "fault": "tcp.stall", "times": 1}
 
 
 def measure(waggle: str, row: Callable[..., None]) -> None:
-    sys.path.append(str(Path(__file__).resolve().parents[2] / "tests/tcp"))
+    suite_modules.add_to_path()
     from clock_suite import STOP, java, scenario  # type: ignore  # noqa: PLC0415
 
     for name, path, code, sign in (

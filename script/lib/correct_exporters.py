@@ -13,6 +13,8 @@ import zipfile
 from collections.abc import Callable
 from pathlib import Path
 
+import suite_modules
+
 ROOT = Path(__file__).resolve().parents[2]
 FOLDER = ["--args", '{ folder: "${run.folder}" }']
 
@@ -53,7 +55,7 @@ def go_files(out: Path) -> list[str]:
 
 
 def java_postgres(out: Path) -> list[str]:
-    sys.path += [str(ROOT / "tests/programs"), str(ROOT / "tests/lib")]
+    suite_modules.add_to_path()
     import sink_servers  # type: ignore  # noqa: PLC0415
     from java_tools import fetch, host, jdk  # type: ignore  # noqa: PLC0415
 

@@ -59,8 +59,8 @@ def parse_arguments() -> argparse.Namespace:
 
 
 def selection(names: list[str]) -> list[str]:
-    """pytest's arguments. Folders are turned into keywords, so that the two kinds add up."""
-    words = [Path(ALIASES.get(name, name)).name for name in names]
+    """pytest's arguments. A name such as kit_card means both of its words."""
+    words = [Path(ALIASES.get(name, name)).name.replace("_", " and ") for name in names]
     return ["-k", " or ".join(words)] if words else []
 
 

@@ -123,7 +123,8 @@ def sweep(exporter, clean, kind, step=1):
     assert clean.code == 0 and clean.count(f"reached.{event}") > 0, clean
     then = [LATE_POWER_LOSS] if kind == "sync error" else []
     count = clean.count(f"reached.{event}")
-    for nth in range(min(1 + step // 3, count), count + 1, step):
+    step = min(step, count)
+    for nth in range(1 + step // 3, count + 1, step):
         run = Run(exporter, [at(event, nth, **fault), *then])
         if [each["invariant"] for each in run.violations] == ["fault-target"]:
             assert nth > step, run

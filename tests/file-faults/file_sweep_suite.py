@@ -1,12 +1,16 @@
-"""Correct exporters survive every file fault at every operation."""
+"""Correct exporters survive every file fault: in a campaign, at every operation."""
 
+import cases
 import pytest
-from file_runs import WAL_FULL, Case, needs_sqlite, python, sqlite_example
+from file_runs import FAULTS, WAL_FULL, Case, needs_sqlite, python, sqlite_example
 
 pytestmark = pytest.mark.slow
 
 
 class Correct(Case):
+    def survives(self, exporter, kinds=tuple(FAULTS)):
+        super().survives(exporter, kinds, step=1 if cases.CAMPAIGN else 10**6)
+
     def test_append_and_sync(self):
         self.survives(python("Append"))
 

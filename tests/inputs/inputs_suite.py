@@ -129,11 +129,11 @@ def test_files_that_users_brought(bench):
         assert told in refusal(bench, "check", folder / f"{name}.yaml"), name
 
 
-def feed_a_gigabyte(bench, arguments, piece):
+def feed_more_than_the_limit(bench, arguments, piece):
     command = [bench.binary, *arguments]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL) as run:
         size = number = 0
-        while size < 10**9:
+        while size < (10**9 if cases.CAMPAIGN else 10**8):
             number += 1
             size += run.stdin.write(piece(number))
         # The peak that wait4 tells would include this program's, from before the exec.
@@ -151,12 +151,12 @@ def skip_with_sanitizers(bench):
 
 
 @pytest.mark.slow
-def test_a_gigabyte_streams(bench):
+def test_a_large_input_streams(bench):
     skip_with_sanitizers(bench)
     (entries,) = json.loads(Path(real_dump()).read_text()).values()
     batches = [entry["entries"] for entry in entries if "entries" in entry]
     lines = "".join(json.dumps(r, separators=",:") + "\n" for b in batches for r in b).encode()
-    feed_a_gigabyte(bench, ["record", "encode"], lambda _: lines)
+    feed_more_than_the_limit(bench, ["record", "encode"], lambda _: lines)
 
     def with_open_numbers(batch):
         records = [dict(record, position=f"<N>{i:03}<>") for i, record in enumerate(batch)]
@@ -165,7 +165,7 @@ def test_a_gigabyte_streams(bench):
 
     forms = [with_open_numbers(batch) for batch in batches]
     command = ["journal", "import", "-", bench.path("journal")]
-    feed_a_gigabyte(bench, command, lambda n: str(n).encode().join(forms[n % len(forms)]))
+    feed_more_than_the_limit(bench, command, lambda n: str(n).encode().join(forms[n % len(forms)]))
 
 
 @pytest.mark.slow

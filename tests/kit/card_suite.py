@@ -5,6 +5,7 @@ import sys
 from xml.etree import ElementTree
 
 import cases
+import commands
 import pytest
 from bench import BUGGY, ROOT, Bench, buggy, built
 
@@ -80,7 +81,7 @@ for call in map(json.loads, sys.stdin):
 
 class Card(Bench):
     def marks(self, code, *words):
-        return {one["name"]: one for one in self.json(code, "plugin", "test", *words)["situations"]}
+        return commands.card(*words, code=code, cwd=self.folder, env=self.environment)
 
     @pytest.mark.slow
     def test_a_right_exporter_meets_every_situation_and_passes(self):

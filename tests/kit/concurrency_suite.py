@@ -4,18 +4,18 @@ import json
 import os
 
 import pytest
-from bench import WAGGLE, Bench
+from bench import VERDICT_ONLY, WAGGLE, Bench
 from concurrency_targets import LIST_LINES, in_files, in_search_engine, in_service
 
 DOCUMENTS = {"contents": LIST_LINES}
 
 
 class Concurrency(Bench):
-    def card(self, keys, *before):
+    def card(self, keys, *before, options=VERDICT_ONLY):
         head = {"apiVersion": "waggle/v1alpha1", "name": "sharing", "duration": "1s"}
         (self.folder / "target.yaml").write_text(json.dumps(head | keys))
         words = ["plugin", "test", "target.yaml", "--only", "concurrency", "--format", "json"]
-        done = self.command(None, *before, WAGGLE, *words)
+        done = self.command(None, *before, WAGGLE, *words, *options)
         self.assertIn(done.returncode, (0, 1, 4), done.stderr)
         return json.loads(done.stdout)
 
@@ -53,12 +53,12 @@ class Concurrency(Bench):
         self.assertNotIn("SimpleDateFormat", mark["advice"])
         self.assertRegex(mark["repeat"], r"concurrency-without-threads(-shrunk)?\.yaml")
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # more defects, sinks or platforms
     def test_a_formatter_of_days_and_one_that_only_flushes_use_fail(self):
         self.check(in_files("shared-formatter", pattern="yyyy-MM-dd"), "failed", "sink-state")
         self.check(in_files("shared-formatter-in-flush"), "failed", "sink-state")
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # more defects, sinks or platforms
     def test_documents_are_compared_without_a_state_command(self):
         self.check(in_files("none", DOCUMENTS), "passed")
         self.check(in_files("shared-formatter", DOCUMENTS), "failed", "sink-state")
@@ -85,10 +85,10 @@ class Concurrency(Bench):
 
     @pytest.mark.slow
     def test_code_coverage_includes_the_threads(self):
-        handlers = self.card(in_files("open-collides"))["code_coverage"]["handlers"]
+        handlers = self.card(in_files("open-collides"), options=())["code_coverage"]["handlers"]
         self.assertEqual([one["caught"] for one in handlers], [["java.io.IOException"], [], []])
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # more defects, sinks or platforms
     def test_a_simulated_service(self):
         self.check(in_service("none"), "passed")
         self.check(in_service("shared-formatter"), "skipped", "this may be a race", "time")
@@ -111,7 +111,7 @@ class Concurrency(Bench):
         varying = {"state": f'{LIST_LINES} | sed "s/$/ $$/"'}
         self.check(in_files("none", varying), "skipped", "two fault-free runs")
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # more defects, sinks or platforms
     def test_one_processor_is_enough(self):
         before = ("taskset", "-c", min(os.sched_getaffinity(0)))
         for defect in ("schema-race", "shared-formatter", "shared-buffer"):

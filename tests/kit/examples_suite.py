@@ -1,4 +1,6 @@
-"""The exporters of shared/data/exporter-bugs and shared/data/java get their right results."""
+"""The exporters of shared/data/exporter-bugs and shared/data/java get their right results.
+
+They repeat rows of table/cases.tsv with other exporters and clients."""
 
 import functools
 import json
@@ -14,7 +16,7 @@ from bench import DATA, SCRATCH, VERDICT_ONLY, Bench
 import sink_servers
 from java_tools import fetch, host, jdk  # type: ignore
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.campaign
 
 COUNTS = 'sqlite3 "${run.folder}/sink.db" "SELECT * FROM counts"'
 DEFECTS = {

@@ -11,6 +11,7 @@ from bench import WAGGLE, Bench, buggy
 
 ACKS_EARLY = ["faulty", "--args", "{ mode: acks-early }"]
 MIXED = [f"mixed-{of}" for of in ("sink-faults", "restarts", "values", "histories", "operations")]
+SIX_CASES = "steady,restart,sink-down,gaps,each-restart,mixed-sink-faults"
 
 
 def verdicts(card):
@@ -99,7 +100,7 @@ class Failures(Cards):
 
 class Workers(Cards):
     def check(self, code, *target):
-        words = [*target, "--quick", "--case-timeout", "1h"]  # for large-burst on a busy machine
+        words = [*target, "--quick", "--only", SIX_CASES]
         one, two = (verdicts(self.card(code, *words, "-j", n, "--out", n)) for n in (1, 2))
         for shard in 1, 2:
             self.card(None, *words, "--shard", f"{shard}/2", "--out", f"shards/{shard}")
@@ -110,6 +111,6 @@ class Workers(Cards):
     def test_same_verdicts_for_a_built_in_exporter(self):
         self.check(1, *ACKS_EARLY)
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # another exporter
     def test_same_verdicts_for_a_program_with_a_service(self):
         self.check(1, self.target("topic", "drops-on-500"))

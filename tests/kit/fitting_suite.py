@@ -4,6 +4,7 @@ import json
 import shlex
 import sys
 
+import cases
 import pytest
 from bench import ROOT, Bench
 from python_targets import sink_servers
@@ -46,6 +47,9 @@ def in_postgres(**args):
 
 def in_service(**args):
     return {"command": HOOKED, "args": {"url": "${sink.url}", **args}, "sink": {"service": "it"}}
+
+
+SINKS = (in_redis, in_service) if cases.CAMPAIGN else (in_service,)
 
 
 class Card(Bench):
@@ -140,7 +144,7 @@ class Filters(Card):
 @pytest.mark.slow
 class Outages(Card):
     def test_a_library_sees_ten_minutes(self):
-        for sink in (in_redis, in_service):
+        for sink in SINKS:
             with self.subTest(sink.__name__):
                 self.passes("sink-down-for-long", sink(patience=700))
                 self.fails("sink-down-for-long", sink(patience=500), "did not converge")
@@ -172,7 +176,7 @@ class Outages(Card):
         self.waggle(0, *self.words("steady,many-retries", in_redis(hex=True)), "--require-complete")
 
     def test_retries_may_loop_but_not_recurse(self):
-        for sink in (in_redis, in_service):
+        for sink in SINKS:
             with self.subTest(sink.__name__):
                 self.passes("sink-down-for-long", sink(pause=1))
                 self.fails("sink-down-for-long", sink(pause=1, defect="recursive"), "recursively")

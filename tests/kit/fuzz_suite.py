@@ -7,7 +7,7 @@ import cases
 import pytest
 from bench import BUGGY, ROOT, WAGGLE, Bench, buggy, built
 
-FIRST_TIER = ("acks-early", "changes-content", "crashes-in-close", "hangs", "loses", "never-acks")
+SAMPLE = ("acks-early", "changes-content", "crashes-in-close", "hangs", "loses", "never-acks")
 
 
 class Fuzz(Bench):
@@ -21,14 +21,14 @@ class Fuzz(Bench):
             if (
                 wanted
                 and "type: faulty" in path.read_text()
-                and (cases.CAMPAIGN or path.stem in FIRST_TIER)
+                and (cases.CAMPAIGN or path.stem in SAMPLE)
             ):
                 with self.subTest(path.stem):
                     found = self.fuzz(1, path, "--exporter", "bad", "--shrink", "off", "-j1")
                     self.assertIn(found["finding"]["invariant"], wanted)
                     self.assertEqual(found["finding"]["blame"], "plugin")
                     searched += 1
-        self.assertGreaterEqual(searched, 26 if cases.CAMPAIGN else len(FIRST_TIER))
+        self.assertGreaterEqual(searched, 26 if cases.CAMPAIGN else len(SAMPLE))
 
     def test_a_right_exporter_raises_nothing(self):
         result = self.fuzz(0, *buggy("none"), "--runs", "4")
@@ -65,9 +65,10 @@ class Fuzz(Bench):
     @pytest.mark.slow
     def test_a_plugin_with_the_sanitizer_of_gcc_is_traced_to_its_line(self):
         words = [built(BUGGY, "-fsanitize=address"), "--args", "bug: overflow", "--time", "20m"]
+        words += ["--shrink", "off"]
         said = self.waggle(1, "plugin", "fuzz", *words, "--runs", "200").stdout
         self.assertRegex(said, r"(?s)heap-buffer-overflow.*in copy_worker .*buggy\.c:\d+")
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # more exporters and seeds
     def test_ten_honest_exporters_raise_nothing(self):
         self.command(0, ROOT / "script/fuzz-honest", "--waggle", WAGGLE, "--minutes", "1")

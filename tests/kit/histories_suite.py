@@ -5,7 +5,7 @@ import sys
 
 import cases
 import pytest
-from bench import ROOT, Bench
+from bench import ROOT, VERDICT_ONLY, Bench
 
 TABLES = ("definitions", "elements", "changes", "variables", "messages")
 QUERIES = " ".join(f"'SELECT * FROM {table}'" for table in TABLES)
@@ -20,7 +20,7 @@ class Histories(Bench):
     def check(self, case, design, verdict, text, *words, **more):
         args = json.dumps({"folder": "${run.folder}", "design": design, **more})
         code = {"passed": 0, "failed": 1, "skipped": 4}[verdict]
-        words = ["--only", case, "--args", args, "--state", STATE, *words, *PROGRAM]
+        words = ["--only", case, "--args", args, "--state", STATE, *VERDICT_ONLY, *words, *PROGRAM]
         (mark,) = self.json(code, "plugin", "test", *words)["situations"]
         self.assertEqual(mark["verdict"], verdict)
         self.assertRegex(mark["happened"], text)

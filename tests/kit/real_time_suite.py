@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 import python_targets
 import sink_servers
-from bench import ROOT, WAGGLE, Bench
+from bench import ROOT, VERDICT_ONLY, WAGGLE, Bench
 
 PROGRAM = [sys.executable, "-B", str(ROOT / "tests/kit/limits_program.py")]
 CONTENTS = 'cat "${run.folder}/records" 2>/dev/null || true'
@@ -57,7 +57,16 @@ class Backlog(Card):
         args = {"host": "${sink.host}", "port": "${sink.port}", "mode": mode}
         return self.marks(
             code,
-            *("--args", json.dumps(args), "--proxy", server.address, "--only", "each-stall"),
+            *(
+                "--args",
+                json.dumps(args),
+                "--proxy",
+                server.address,
+                "--only",
+                "each-stall",
+                "--shrink",
+                "off",
+            ),
             *("--contents", client + "smembers records", "--clear", client + "del records"),
         )["each-stall"]
 
@@ -336,7 +345,9 @@ class Blocking(Bench):
 @pytest.mark.slow
 class OwnClocksAndDefects(Bench):
     def mark(self, code, name, target):
-        return self.json(code, "plugin", "test", target, "--only", name)["situations"][0]
+        return self.json(code, "plugin", "test", target, "--only", name, *VERDICT_ONLY)[
+            "situations"
+        ][0]
 
     def test_a_budget_on_pythons_own_clock_runs_out_in_virtual_time(self):
         outage = {"at": "90s", "fault": "service.refused", "for": "10s"}

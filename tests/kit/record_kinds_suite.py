@@ -161,7 +161,7 @@ class Findings(Bench):
 
     @pytest.mark.slow
     def test_the_fuzzer_finds_an_error_message_that_is_not_ascii(self):
-        for seed in (1, 2, 3):
+        for seed in (1, 2, 3) if cases.CAMPAIGN else (1,):
             words = ["--records", "log", "--seed", seed, "--runs", 100, "--shrink", "off"]
             found = self.json(1, "plugin", "fuzz", *words, *self.ARGS, *LOGGER)
             self.assertIn("UnicodeEncodeError", json.dumps(found))

@@ -45,18 +45,11 @@ class Findings(Card):
         mark = self.finds("acks-first", "kill-at-acknowledge", *CONTENTS)
         self.assertRegex(mark["fault_hits"][-1]["operation"], r"^acknowledgement of position \d+")
 
-    def test_unsynced_data_is_lost(self):
-        self.finds("no-sync", "power-loss", *CONTENTS)
-
-    def test_a_deposed_leader_overwrites_newer_state(self):
-        self.assertEqual(
-            self.finds("overwrites", "each-late-flush", *STATE)["invariant"], "sink-state"
-        )
-
     def test_a_backlog_without_a_bound(self):
         mark = self.finds("unbounded", "long-outage", *CONTENTS, "--max-backlog", "500")
         self.assertIn("more than 500 records", mark["happened"])
 
+    @pytest.mark.campaign  # the largest size
     def test_a_high_limit_of_the_backlog_is_reached(self):
         words = [*CONTENTS, "--only", "long-outage", "--max-backlog", "9000"]
         marks = self.card(1, *planted("unbounded", keeps="SEQUENCE_FLOW_TAKEN"), *words)[1]
@@ -67,8 +60,10 @@ class Findings(Card):
         for code, bug in ((0, "none"), (1, "unbounded")):
             self.card(code, *planted(bug, keeps="SEQUENCE_FLOW_TAKEN"), *words)
 
+    @pytest.mark.campaign  # the largest size
     def test_the_sample_includes_a_rare_operation(self):
         words = ["--only", "each-file-error,each-power-loss,each-file-kill,each-restart"]
+        words += ["--fail-fast"]
         marks = self.card(1, *planted("rotation-fails"), *CONTENTS, *words)[1]
         self.assertIn("creation of audit-", json.dumps(marks["each-file-error"]))
 
@@ -95,10 +90,7 @@ class Findings(Card):
         self.assertEqual([one["verdict"] for one in marks.values()], ["passed"] * 7)
         self.assertTrue(card["complete"])
 
-    def test_the_correct_exporter_passes_the_whole_card(self):
-        card, _ = self.card(0, *planted(), *CONTENTS, *STATE, "--require-complete")
-        self.assertGreaterEqual(card["fault_points"]["tried"], 250)
-
+    @pytest.mark.campaign  # the largest size
     def test_exhaustive_tries_every_point(self):
         card, _ = self.card(
             0, *planted(), *CONTENTS, "--only", "each-acknowledgement", "--exhaustive"

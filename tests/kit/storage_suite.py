@@ -1,5 +1,6 @@
 """Exporters with storage of their own: under the kit, in every report, and over many seeds."""
 
+import cases
 import pytest
 from bench import ROOT, Bench, built
 
@@ -61,10 +62,11 @@ class Storage(Bench):
         self.assertEqual([path.read_text() for path in storage.iterdir()], [""] * 4)
 
     @pytest.mark.slow
-    def test_a_correct_one_passes_a_hundred_seeds_with_and_without_a_listing(self):
+    def test_a_correct_one_passes_many_seeds_with_and_without_a_listing(self):
+        seeds = 100 if cases.CAMPAIGN else 3
         for keys in (f"sink: {{ contents: '{ROWS}' }}", "isolate: none"):
-            said = self.waggle(0, "run", self.failover(keys), "--seeds", "100").stdout
-            self.assertIn("100 passed, 0 failed", said)
+            said = self.waggle(0, "run", self.failover(keys), "--seeds", seeds).stdout
+            self.assertIn(f"{seeds} passed, 0 failed", said)
 
     def test_one_that_acknowledges_first_is_red_within_twenty(self):
         scenario = self.failover(f"sink: {{ contents: '{ROWS}' }}", ARGS + ", acks: early")

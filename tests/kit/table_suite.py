@@ -8,6 +8,7 @@ import re
 from pathlib import Path
 from typing import NamedTuple
 
+import cases
 import pytest
 import table_targets as targets
 from bench import VERDICT_ONLY, Bench
@@ -24,8 +25,11 @@ class Row(NamedTuple):
 LINES = (Path(__file__).parent / "table/cases.tsv").read_text().splitlines()
 ROWS = [Row(*line.split("\t")) for line in LINES if not line.startswith("#")]
 SEED = os.environ.get("WAGGLE_TABLE_SEED", "1")
-# `script/search card-table` sets the seed, and also shrinks each failure.
-OPTIONS = () if "WAGGLE_TABLE_SEED" in os.environ else VERDICT_ONLY
+# `script/search card-table` also shrinks each failure, tries more fault points, and checks that
+# `steady` does not find the defect.
+OPTIONS = () if cases.CAMPAIGN else VERDICT_ONLY
+STEADY = ["steady"] if cases.CAMPAIGN else []
+SAMPLED = [] if cases.CAMPAIGN else ["--quick"]
 
 
 class Completeness(Bench):
@@ -42,9 +46,9 @@ class Completeness(Bench):
 
 @pytest.mark.slow
 class Table(Bench):
-    def marks(self, row, defect, *others):
+    def marks(self, row, defect, *others, options=()):
         (self.folder / "target.yaml").write_text(json.dumps(targets.scenario(row.target, defect)))
-        words = ["--only", ",".join(["steady", row.case, *others]), "--seed", SEED]
+        words = ["--only", ",".join([*STEADY, row.case, *others]), "--seed", SEED, *options]
         words += ["--max-backlog", 2000, "--format", "json", *OPTIONS]
         done = self.waggle(None, "plugin", "test", "target.yaml", *words)
         self.assertIn(done.returncode, (0, 1, 4), done.stderr)
@@ -55,12 +59,12 @@ class Table(Bench):
         mark = marks[row.case]
         self.assertEqual(mark["verdict"], "failed", mark["happened"])
         self.assertIn(f"{row.invariant} (blame: plugin)", mark["happened"])
-        steady, expected = marks["steady"], "failed" if row.always else "passed"
-        self.assertEqual(steady["verdict"], expected, steady["happened"])
+        if steady := marks.get("steady"):
+            self.assertEqual(steady["verdict"], "failed" if row.always else "passed", steady)
 
     def passes(self, *rows):
         """The rows have the same exporter."""
-        marks = self.marks(rows[0], "none", *(row.case for row in rows[1:]))
+        marks = self.marks(rows[0], "none", *(row.case for row in rows[1:]), options=SAMPLED)
         for row in rows:
             with self.subTest(row.case):
                 self.assertEqual(marks[row.case]["verdict"], "passed", marks[row.case]["happened"])

@@ -6,6 +6,7 @@ import shlex
 import shutil
 import sys
 
+import cases
 import pytest
 import python_targets
 from bench import ROOT, SCRATCH, VERDICT_ONLY, Bench
@@ -94,12 +95,13 @@ class LateOutages(Card):
             self.assertIn("do not follow virtual time", mark["happened"])
 
     def test_java(self):
-        for sink in (in_files, in_redis):
+        for sink in (in_files, in_redis) if cases.CAMPAIGN else (in_files,):
             with self.subTest(sink.__name__):
                 self.mark(0, "late-outages", java() | sink())
                 for defect in ("BUDGET_FROM_OPEN", "BUDGET_NEVER_RESETS"):
                     self.loses_records("late-outages", java() | sink(defect=defect))
 
+    @pytest.mark.campaign  # another client
     def test_a_client_with_timeouts_behind_the_proxy(self):
         self.mark(0, "late-outages", python_targets.redis(self.folder))
 
@@ -107,7 +109,7 @@ class LateOutages(Card):
 @pytest.mark.slow
 class Blocking(Card):
     def test_java(self):
-        for sink in (in_files, in_redis):
+        for sink in (in_files, in_redis) if cases.CAMPAIGN else (in_files,):
             with self.subTest(sink.__name__):
                 self.mark(0, "sink-down-for-long", java() | sink())
                 self.loses_records("sink-down-for-long", java() | sink(defect="FEW_ATTEMPTS"))

@@ -35,8 +35,8 @@ def waggle(*words, code=0, **options):
     return execute(built.WAGGLE, *words, code=code, **options)
 
 
-def card(target, *words, code=(0, 1, 4), **options):
+def card(*words, code=(0, 1, 4), **options):
     """The cases of a report card by their names. It neither shrinks nor measures code coverage."""
     usual = ["--format", "json", "--shrink", "off", "--no-code-coverage"]
-    done = waggle("test", target, *usual, *words, code=code, **options)
+    done = waggle("test", *usual, *words, code=code, **options)
     return {case["name"]: case for case in json.loads(done.stdout)["situations"]}

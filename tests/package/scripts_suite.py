@@ -8,6 +8,7 @@ import unittest
 from pathlib import Path
 
 import cases
+import commands
 import pytest
 from searches import Findings  # type: ignore
 
@@ -167,3 +168,9 @@ class Scripts(unittest.TestCase):
     def test_a_known_failure_rate_is_accepted_but_not_a_higher_one(self):
         rates = [Findings(30, 0, [""] * failed, expected_rate=0.2) for failed in (0, 6, 11, 12)]
         self.assertEqual([each.is_acceptable() for each in rates], [True, True, True, False])
+
+
+@pytest.mark.parametrize("module", ["bench_clients", "bench_defects", "bench_waits"])
+def test_the_benchmarks_find_the_modules_of_the_tests(module):
+    source = f"import {module}, suite_modules; suite_modules.add_to_path(); import clock_suite"
+    commands.must(sys.executable, "-c", source, cwd=cases.ROOT / "script/lib")

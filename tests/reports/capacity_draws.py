@@ -51,7 +51,7 @@ class Deployment:
             self.use_watermarks()
 
     def kinds(self):
-        """Whether it is of each kind that the full tier must cover."""
+        """Whether it is of each kind that the campaign must cover."""
         keys, exports = " ".join(self.settings), bool(self.exporters)
         continuous = BACKUP + "continuous" in self.settings
         overload = exports and 0 < self.export_rate < 20 * self.rate / self.partitions

@@ -11,6 +11,7 @@ import re
 import statistics
 
 import cases
+import pytest
 from capacity_case import CapacityCase, peak
 from capacity_draws import Deployment
 
@@ -30,6 +31,7 @@ def catch_up(usage):
     return None if None in times else max(times, default=0)
 
 
+@pytest.mark.slow
 class Property(CapacityCase):
     def close(self, name, estimate, exact, unit=0):
         print(f"  {name}: estimate {estimate}, run {exact}")
@@ -236,7 +238,7 @@ class Property(CapacityCase):
             unit = min(in_retry, 0.15 * one["max"])
             self.close("typical duplicates", one["typical"], statistics.mean(counts), unit)
 
-    def test_the_full_tier_covers_every_kind(self):
+    def test_the_campaign_covers_every_kind(self):
         drawn = [Deployment(seed).kinds() for seed in FULL_SEEDS]
         self.assertEqual([kind for kind in drawn[0] if not any(one[kind] for one in drawn)], [])
 

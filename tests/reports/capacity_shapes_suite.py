@@ -10,6 +10,7 @@ pytestmark = pytest.mark.slow
 
 
 class Shapes(CapacityCase):
+    @pytest.mark.campaign
     def test_three_brokers_with_production_costs(self):
         self.assert_within_a_tenth(
             "cluster: { partitions: 3, logSegmentSize: 8MiB, disk: { size: 900MiB } }\n"
@@ -18,6 +19,7 @@ class Shapes(CapacityCase):
             "14m",
         )
 
+    @pytest.mark.campaign
     def test_one_broker_whose_partitions_share_threads(self):
         self.assert_within_a_tenth(
             "cluster: { brokers: 1, replicationFactor: 1, partitions: 4, snapshotPeriod: 2m,\n"
@@ -27,6 +29,7 @@ class Shapes(CapacityCase):
             "15m",
         )
 
+    @pytest.mark.campaign
     def test_six_brokers_with_large_payloads(self):
         self.assert_within_a_tenth(
             "cluster: { brokers: 6, partitions: 6, snapshotPeriod: 3m, logSegmentSize: 1MiB,\n"
@@ -36,6 +39,7 @@ class Shapes(CapacityCase):
             "25m",
         )
 
+    @pytest.mark.campaign
     def test_uneven_replicas_and_a_long_snapshot_period(self):
         self.assert_within_a_tenth(
             "cluster: { brokers: 4, partitions: 5, replicationFactor: 3, snapshotPeriod: 5m,\n"
@@ -46,6 +50,7 @@ class Shapes(CapacityCase):
             "45m",
         )
 
+    @pytest.mark.campaign
     def test_uneven_replicas_under_backpressure(self):
         self.assert_within_a_tenth(
             "cluster: { brokers: 5, partitions: 3, snapshotPeriod: 3m, exportRate: 100/s,\n"
@@ -65,6 +70,7 @@ class Shapes(CapacityCase):
             "30m",
         )
 
+    @pytest.mark.campaign
     def test_five_brokers_and_a_snapshot_period_of_four_minutes(self):
         self.assert_within_a_tenth(
             "cluster: { brokers: 5, partitions: 5, replicationFactor: 2, snapshotPeriod: 4m,\n"
@@ -74,6 +80,7 @@ class Shapes(CapacityCase):
             "45m",
         )
 
+    @pytest.mark.campaign
     def test_two_replicas_with_waiting_instances(self):
         self.write("wait.bpmn", WAIT)
         self.assert_within_a_tenth(

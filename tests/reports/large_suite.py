@@ -3,6 +3,7 @@
 import json
 import resource
 
+import cases
 import pytest
 from dumps import STREAMS, hit, lines
 from report_case import Case, words
@@ -10,7 +11,7 @@ from report_case import Case, words
 pytestmark = pytest.mark.slow
 
 MEMORY = 48 << 20
-TIMES = 200
+TIMES = 200 if cases.CAMPAIGN else 40
 
 
 def cpu_seconds():
@@ -36,7 +37,7 @@ class Large(Case):
         print(f"{len(page.encode()):,} bytes")
         self.assertRegex(words(self.page(page)), "were not recorded.* of 4 partitions are shown")
 
-    def test_audit_of_a_gigabyte(self):
+    def test_audit_of_a_large_dump(self):
         self.run_scenario(
             "workload: [{ process: one-task, rate: 2/s, until: 10s }]\n"
             "exporters: [{ id: file, type: ndjson }]\n"

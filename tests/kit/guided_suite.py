@@ -121,9 +121,11 @@ class WithSqlite(Guided):
     def test_closed(self):
         self.finds(300, "ledger.c", "closed", "heap-use-after-free", *SQLITE)
 
+    @pytest.mark.campaign  # CI finds it with the default sink
     def test_overflow(self):
         self.finds(20000, "ledger.c", "overflow", "stack-buffer-overflow", *SQLITE)
 
+    @pytest.mark.campaign  # CI finds it with the default sink
     def test_magic(self):
         self.finds(20000, "ledger.c", "magic", "stack-buffer-overflow", *SQLITE)
 
@@ -364,6 +366,7 @@ class WithLibraries(Guided):
         self.passes(150, instrumented("with_thread.cpp"), *FILES)
         self.finds(300, "with_thread.cpp", "open_file", "file descriptor", *FILES)
 
+    @pytest.mark.campaign  # the same kinds with more libraries
     def test_further_bugs(self):
         self.finds(300, "with_libpq.c", "stale_message", "heap-use-after-free", *POSTGRESQL)
         self.finds(300, "with_thread.cpp", "stale_view", "heap-use-after-free", *FILES)

@@ -179,6 +179,18 @@ def curl(url: str) -> Any:
     return json.loads(done.stdout)
 
 
+def test_a_session_with_a_range_replays(folder: Path, waggle: Any) -> None:
+    faults = "faults: [{ at: 1s..8s, fault: sink.down, for: 1s }]\nverify: brief"
+    scenario = SCENARIO.format(behaviour="zeebe-8.6", store="", faults=faults)
+    live = Session(folder, "range", scenario.replace("20/s", "1/s"), "--step", "1s")
+    assert live.ask("GET", "/partitions")[0] == 200
+    run = live.end()
+    again = json.loads(waggle(*run["replay"].split()[1:], "--format", "json").stdout)["runs"][0]
+    assert again["hash"] == run["hash"] and again["answers"] == run["answers"] != []
+    (folder / "shifted.yaml").write_text(f"{scenario}anyMoment: 1m\n")
+    assert "use ranges" in waggle("live-api", folder / "shifted.yaml", code=2).stderr
+
+
 def test_trouble(folder: Path) -> None:
     """What a script meets while brokers are away, and without a store."""
     scenario = SCENARIO.format(behaviour="documented", store="", faults=KILL.format(at=2, broker=2))

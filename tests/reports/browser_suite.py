@@ -60,9 +60,11 @@ class InChromium(Case):
         self.waggle(*run, "a", "--set", "cluster.distributionInterval=1s")
         self.waggle(*run, "b", "--set", "cluster.distributionInterval=3s")
         self.waggle("report", "a", "b", "--out", "diff.html")
+        self.waggle("report", "b", "--out", "moments.html")
         with Browser(CHROMIUM) as browser:
             self.look_at(browser, "v/report.html", 4)
             self.look_at(browser, "diff.html", 4)
+            self.look_at(browser, "moments.html", 2)
 
     def test_pages(self):
         self.waggle("report", STORED, "--out", "sweep.html")

@@ -66,6 +66,7 @@ def test_wrong_names_are_rejected(waggle):
     assert "two options set this key" in done.stderr
 
 
+@pytest.mark.slow
 def test_capacity_has_a_row_for_each_estimate(waggle):
     """Two instances a second write about 115 MiB an hour, so a day needs between 2 and 4 GiB."""
     Path("s.yaml").write_text(SCENARIO)
@@ -83,6 +84,7 @@ def test_capacity_has_a_row_for_each_estimate(waggle):
     assert "use --set" in waggle(*vary, "--out", "exact.yaml", code=2).stderr
 
 
+@pytest.mark.slow
 def test_a_given_size_replaces_an_unknown_one(waggle):
     Path("values.yaml").write_text('zeebe:\n  clusterSize: "3"\n  pvcSize: ${SIZE}\n')
     capacity = "capacity", "values.yaml", "--rate", "1/s"

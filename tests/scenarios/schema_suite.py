@@ -62,7 +62,7 @@ def load(path):
 
 def good_scenarios():
     patterns = ["scenarios/**/*.yaml", "bench/**/*.yaml", "tests/golden/traces/*.yaml", "tests/cluster/*.yaml",
-                "tests/scenarios/scenario_warnings/*/input.yaml"]
+                "tests/scenarios/scenario_warnings/*/input.yaml", "docs/examples/*.yaml"]
     for pattern in patterns:
         yield from sorted(glob.glob(os.path.join(ROOT, pattern), recursive=True))
 

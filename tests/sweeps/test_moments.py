@@ -280,6 +280,7 @@ def test_the_recommendation_is_the_arithmetic_answer(said, question):
     assert re.search(rf"1 of 2 values meets every limit, namely {right} \w", text)
 
 
+@pytest.mark.slow
 def test_twenty_seeds_come_close_to_a_grid_of_64_moments():
     script = built.ROOT / "script/lib/moment_grid.py"
     subprocess.run([sys.executable, script, built.WAGGLE, "discardedTime", "1"], check=True)

@@ -133,6 +133,20 @@ static void add_doubts(struct wg_overview *notes, const struct capacity_answer *
     }
 }
 
+static void add_setup(struct wg_overview *notes, const struct capacity_table *table) {
+    const struct capacity_answer *first = table->answers;
+    struct wg_variation variation = variation_of(table);
+    struct wg_phrase load = {""};
+    if (first->deployment != NULL) {
+        load = wg_phrase("; assumed are %s", capacity_assumed_load(first).text);
+    } else if (first->rates.known) {
+        load = wg_phrase("; %s instances/s", capacity_count(first->rates.instances).text);
+    }
+    wg_overview_add(notes, WG_ROW_FIGURE, "simulated", "with %s: %s%s",
+                    wg_variation_label(&variation, 0).text,
+                    sim_cluster_phrase(first->scenario).text, load.text);
+}
+
 static struct wg_grid grid_of(const struct capacity_table *table) {
     struct wg_grid grid = {.label = "ESTIMATE", .notes.verdict = WG_OVERVIEW_NOT_TESTED};
     struct wg_overview *notes = &grid.notes;
@@ -144,11 +158,7 @@ static struct wg_grid grid_of(const struct capacity_table *table) {
         "extrapolated from short simulated runs with `costs: production`; sizes are per "
         "broker%s",
         has_exporters(table) ? ", and duplicates per failure of a broker" : "");
-    if (table->answers->deployment != NULL) {
-        wg_overview_add(notes, WG_ROW_FIGURE, "cluster", "%s", table->answers->deployment);
-        wg_overview_add(notes, WG_ROW_FIGURE, "assumed load", "%s",
-                        capacity_assumed_load(table->answers).text);
-    }
+    add_setup(notes, table);
     for (uint32_t row = 0; row < table->count; row++) {
         add_row(&grid, table, row);
         add_doubts(notes, &table->answers[row]);

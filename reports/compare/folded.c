@@ -111,6 +111,15 @@ static json_t *fold_rows(struct folding *folding) {
     return folded;
 }
 
+static bool has_runs(const struct folding *folding) {
+    bool found = false;
+    for (size_t i = 0; i < json_array_size(folding->rows) && !found; i++) {
+        const char *name = wg_text_field(json_array_get(folding->rows, i), "scenario");
+        found = wg_group_named(folding->report, name).run_count > 0;
+    }
+    return found;
+}
+
 struct wg_report wg_fold_times(const struct wg_report *report) {
     struct folding folding = {.report = report,
                               .keys = json_object_get(report->variation, "keys"),
@@ -120,7 +129,7 @@ struct wg_report wg_fold_times(const struct wg_report *report) {
         folding.of_key[key] = times_of(&folding, key);
         times += folding.of_key[key].is_folded;
     }
-    if (times == 0 || times == keys || report->run_count == 0) {
+    if (times == 0 || times == keys || !has_runs(&folding)) {
         return *report;
     }
     folding.runs = sim_must_zeros(report->run_count * sizeof *folding.runs);

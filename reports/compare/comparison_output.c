@@ -159,6 +159,7 @@ static void set_headline(struct table *table) {
                                figures.text);
     }
     bool has_changes = table->figures + table->verdicts > 0 || table->has_new_gap;
+    has_changes |= wg_compare_worst_moments(notes, comparison, !has_changes && !is_open);
     struct wg_notices notices = wg_comparison_notices(comparison);
     notices.rows_per_kind = section_size(table);
     wg_conclude(notes, &notices, comparison->unmet, 0);

@@ -6,6 +6,7 @@
 #include "reports/moment.h"
 
 #define FEWEST_MOMENTS 10u /* that leave no wide gap */
+#define CLEAR_FACTOR 1.5   /* more than the load's randomness explains */
 
 const struct wg_series *wg_variation_timed_figure(const struct wg_variation *variation) {
     return wg_run_with_moments(variation->report) != NULL ? wg_main_by_moment(&variation->series)
@@ -78,6 +79,39 @@ void wg_qualify_variation(struct wg_overview *notes, const struct wg_variation *
                                        given > 0 ? "more" : "`--seeds 20`")
                                  .text);
     }
+}
+
+/* Whether both sides have enough moments, and their worst values are far apart. */
+static bool have_different_worst(const struct wg_sample sides[static 2]) {
+    double before = (double)sides[0].max, after = (double)sides[1].max;
+    return sides[0].count >= FEWEST_MOMENTS && sides[1].count >= FEWEST_MOMENTS &&
+           (before > CLEAR_FACTOR * after || after > CLEAR_FACTOR * before);
+}
+
+bool wg_compare_worst_moments(struct wg_overview *notes, const struct wg_comparison *comparison,
+                              bool may_lead) {
+    const struct wg_scenario_pair *pair = comparison->pairs;
+    const struct wg_series *series =
+        comparison->pair_count == 1 ? wg_main_by_moment(&pair->series) : NULL;
+    struct wg_phrase values[2], moments[2];
+    for (uint32_t i = 0; i < 2; i++) {
+        struct wg_moment_point worst =
+            series != NULL ? wg_worst_point(series, &pair->sides[i]) : (struct wg_moment_point){0};
+        if (worst.run == NULL || !worst.value.known) {
+            return false;
+        }
+        values[i] = wg_series_amount(series, worst.value.value);
+        moments[i] = wg_moments_phrase(worst.run);
+    }
+    wg_overview_add(notes, WG_ROW_FIGURE, "worst", "%s: before, %s with %s; after, %s with %s",
+                    series->label.text, values[0].text, moments[0].text, values[1].text,
+                    moments[1].text);
+    if (!may_lead || series->worse <= 0 || !have_different_worst(series->samples)) {
+        return false;
+    }
+    wg_overview_set_answer(notes, "at the worst moment, %s went from %s to %s", series->label.text,
+                           values[0].text, values[1].text);
+    return true;
 }
 
 void wg_qualify_comparison(struct wg_overview *notes, const struct wg_comparison *comparison) {

@@ -15,6 +15,11 @@ struct wg_phrase wg_variation_size(const struct wg_variation *variation);
 /* "; at the worst moment, stored twice goes from 485 with 8s to 994 with 15s", or nothing. */
 struct wg_phrase wg_worst_change(const struct wg_variation *variation);
 
+/* For two sweeps of one scenario with moments, adds a row with the worst of each. With `may_lead`,
+ * a large difference becomes the headline; then it returns true. */
+bool wg_compare_worst_moments(struct wg_overview *notes, const struct wg_comparison *comparison,
+                              bool may_lead);
+
 /* Both extend the headline if the answer depends on the few moments that were tried. */
 void wg_qualify_variation(struct wg_overview *notes, const struct wg_variation *variation);
 void wg_qualify_comparison(struct wg_overview *notes, const struct wg_comparison *comparison);

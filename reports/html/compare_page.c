@@ -42,7 +42,7 @@ static void put_headline(const struct wg_grid *grid, const char *question, FILE 
     if (question != NULL) {
         wg_html(out, "<p class=\"question\">%-s</p>\n", question);
     }
-    wg_html(out, "<h1>%s.</h1>\n", wg_sentence(grid->notes.answer).text);
+    wg_html(out, "<h1>%-s.</h1>\n", wg_sentence(grid->notes.answer).text);
 }
 
 static void put_answer(const struct wg_page *page, const struct wg_grid *grid, const char *question,

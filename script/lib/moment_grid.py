@@ -37,7 +37,12 @@ QUESTIONS = {
         "faults", "fault: broker.kill, target: { leaderOf: 1 }, for: 5s", at=16, until=17, rate=10
     ),
     "logPeak": Question(
-        "faults", "fault: sink.down, exporter: archive, for: 30s", at=10, until=110, rate=3
+        "faults",
+        "fault: sink.down, exporter: archive, for: 30s",
+        at=10,
+        until=110,
+        rate=3,
+        cluster="{ logSegmentSize: 256KiB }",  # the log grows by whole segments
     ),
     "discardedTime": Question(
         "steps",

@@ -217,6 +217,20 @@ def test_a_comparison_of_periods_names_its_fixed_moment(said):
     assert "holds only" not in compared("cluster.electionTimeout=2s")
 
 
+def test_a_comparison_over_all_moments_shows_that_a_shorter_interval_helps(said):
+    scenario(f"faults: [{{ at: 1s..16s, {KILL} }}]", until=16)
+    said("run s.yaml --seeds 10 --out a")
+    said(f"run s.yaml --seeds 10 --out b --set {INTERVAL}=7s")
+    before, after = (
+        max(run["figures"]["stored_twice"] for run in results(name)["runs"]) for name in "ab"
+    )
+    text = said("diff a b --fail-if-worse storedTwice=10%")
+    assert text.startswith("CHANGED") and f"stored twice went from {before} to {after}" in text
+    assert re.search(rf"before, {before} with broker.kill at [\d.]+ s; after, {after} with", text)
+    said("run s.yaml --seeds 10 --out b --set cluster.snapshotPeriod=2m")
+    assert "at the worst moment" not in said("diff a b")
+
+
 def test_a_grid_of_times_gives_the_worst_moment_of_each_interval(said):
     scenario(f"faults: [{{ at: 1s, {KILL} }}]", rate=2)
     grid = f"--vary faults.at=5s,7s,9s,14s,16s --vary {INTERVAL}=8s,15s"

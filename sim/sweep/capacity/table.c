@@ -133,18 +133,18 @@ static void add_doubts(struct wg_overview *notes, const struct capacity_answer *
     }
 }
 
-static void add_setup(struct wg_overview *notes, const struct capacity_table *table) {
+static struct wg_phrase setup_of(const struct capacity_table *table) {
     const struct capacity_answer *first = table->answers;
-    struct wg_variation variation = variation_of(table);
-    struct wg_phrase load = {""};
+    struct wg_phrase text =
+        wg_phrase("Each row is estimated from a short simulation; the first is of %s",
+                  sim_cluster_phrase(first->scenario).text);
     if (first->deployment != NULL) {
-        load = wg_phrase("; assumed are %s", capacity_assumed_load(first).text);
+        wg_phrase_add(&text, ", assuming %s", capacity_assumed_load(first).text);
     } else if (first->rates.known) {
-        load = wg_phrase("; %s instances/s", capacity_count(first->rates.instances).text);
+        wg_phrase_add(&text, ", at %s instances/s", capacity_count(first->rates.instances).text);
     }
-    wg_overview_add(notes, WG_ROW_FIGURE, "simulated", "with %s: %s%s",
-                    wg_variation_label(&variation, 0).text,
-                    sim_cluster_phrase(first->scenario).text, load.text);
+    wg_phrase_add(&text, ".");
+    return text;
 }
 
 static struct wg_grid grid_of(const struct capacity_table *table) {
@@ -153,12 +153,10 @@ static struct wg_grid grid_of(const struct capacity_table *table) {
     wg_overview_set_subject(notes, "%s", wg_text_field(table->plan, "scenario"));
     wg_overview_set_answer(notes, "%s", answer_of(table).text);
     add_headings(&grid, table);
-    wg_overview_add(
-        notes, WG_ROW_FIGURE, "figures",
-        "extrapolated from short simulated runs with `costs: production`; sizes are per "
-        "broker%s",
-        has_exporters(table) ? ", and duplicates per failure of a broker" : "");
-    add_setup(notes, table);
+    wg_overview_add(notes, WG_ROW_FIGURE, "figures",
+                    "extrapolated with `costs: production`; sizes are per "
+                    "broker%s",
+                    has_exporters(table) ? ", and duplicates per failure of a broker" : "");
     for (uint32_t row = 0; row < table->count; row++) {
         add_row(&grid, table, row);
         add_doubts(notes, &table->answers[row]);
@@ -171,6 +169,7 @@ static struct wg_grid grid_of(const struct capacity_table *table) {
 
 void capacity_print_table(const struct capacity_table *table, FILE *out) {
     struct wg_grid grid = grid_of(table);
+    wg_overview_add(&grid.notes, WG_ROW_FIGURE, "simulated", "%s", setup_of(table).text);
     wg_grid_print(&grid, out);
     wg_grid_done(&grid);
 }
@@ -178,10 +177,7 @@ void capacity_print_table(const struct capacity_table *table, FILE *out) {
 void capacity_write_table_page(const struct capacity_table *table, const char *version, FILE *out) {
     struct wg_grid grid = grid_of(table);
     wg_html_begin(out, wg_phrase("Capacity estimates for %s", grid.notes.subject).text);
-    struct wg_phrase setup =
-        wg_phrase("Each row is estimated from a short simulation; the first is of %s.",
-                  sim_cluster_phrase(table->answers->scenario).text);
-    wg_put_grid(&grid, setup.text, out);
+    wg_put_grid(&grid, setup_of(table).text, out);
     wg_html_overview_rows(&grid.notes, out);
     wg_html_end(out, wg_phrase("Waggle %s", version).text);
     wg_grid_done(&grid);

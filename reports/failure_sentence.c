@@ -1,9 +1,11 @@
 /* Describes a violation without the names of invariants (failure_sentence.h). */
 #include "reports/failure_sentence.h"
 
+#include "reports/availability.h"
 #include "reports/evidence.h"
 #include "reports/figures.h"
 #include "reports/state_difference.h"
+#include "reports/step_times.h"
 #include "reports/wording.h"
 
 #include <string.h>
@@ -93,7 +95,9 @@ struct wg_phrase wg_violation_phrase(const struct wg_result_violation *violation
     }
     bool is_above = bound->value > bound->limit;
     return wg_phrase("%s was %s%s, but should be at %s %s", bound->subject,
-                     !is_worst ? "" : is_above ? "up to " : "as low as ",
+                     !is_worst  ? ""
+                     : is_above ? "up to "
+                                : "as low as ",
                      wg_bound_amount(bound, bound->value).text, is_above ? "most" : "least",
                      wg_bound_amount(bound, bound->limit).text);
 }
@@ -120,7 +124,23 @@ static struct wg_phrase blame_exporter(const struct wg_result_violation *violati
     return wg_phrase("%s is at fault: %s", who.text, wg_rule_phrase(violation->invariant).text);
 }
 
-static struct wg_phrase blame_other(const struct wg_result_violation *violation) {
+/* service.rollover is how a scenario gives an upgraded broker the indices of its version. */
+static bool has_rolled_over_in_upgrade(const struct wg_run_result *run) {
+    bool found = false;
+    for (uint32_t f = 0; run->availability != NULL && f < run->availability->recovery_count; f++) {
+        const struct wg_recovery *fault = &run->availability->recoveries[f];
+        for (uint32_t s = 0; is(fault->fault, "service.rollover") && s < run->step_time_count;
+             s++) {
+            const struct wg_step_time *step = &run->step_times[s];
+            found |= strncmp(step->label, "upgrade", strlen("upgrade")) == 0 &&
+                     fault->at_ns >= step->at_ns && fault->at_ns - step->at_ns <= step->duration_ns;
+        }
+    }
+    return found;
+}
+
+static struct wg_phrase blame_other(const struct wg_run_result *run,
+                                    const struct wg_result_violation *violation) {
     struct wg_phrase what = wg_rule_phrase(violation->invariant);
     const char *who = is(violation->blame, "engine")    ? "Waggle's simulated broker"
                       : is(violation->blame, "harness") ? "Waggle itself"
@@ -130,7 +150,8 @@ static struct wg_phrase blame_other(const struct wg_result_violation *violation)
         return wg_phrase("A known defect of %s was reproduced (%s): %s", violation->defect_of,
                          violation->cause, what.text);
     }
-    if (is(violation->reason, "indices-of-two-versions")) {
+    if (is(violation->reason, "indices-of-two-versions") ||
+        (is(violation->reason, "index-rolled-over") && has_rolled_over_in_upgrade(run))) {
         return wg_phrase("After the upgrade, repeated records are in the indices of two versions");
     }
     if (is(violation->reason, "index-rolled-over")) {
@@ -156,7 +177,7 @@ struct wg_phrase wg_failure_sentence(const struct wg_run_result *run,
     bool is_exporter = is(violation->blame, "plugin") && !is(violation->invariant, "expectation");
     struct wg_phrase sentence = is_exporter
                                     ? blame_exporter(violation, wg_evidence_of(run, violation))
-                                    : blame_other(violation);
+                                    : blame_other(run, violation);
     struct wg_figure lost = violation->exporter == NULL
                                 ? (struct wg_figure){0}
                                 : wg_run_figures(run, violation->exporter).of[WG_FIGURE_LOST];

@@ -64,8 +64,7 @@ static void add_pairs(struct wg_comparison *comparison, const struct wg_report *
     }
 }
 
-/* Tests whether some property of runs has become more or less frequent. */
-static double frequency_p(const struct wg_scenario_pair *pair, uint32_t before, uint32_t after) {
+double wg_frequency_p(const struct wg_scenario_pair *pair, uint32_t before, uint32_t after) {
     uint32_t a = wg_group_completed(&pair->sides[0]), b = wg_group_completed(&pair->sides[1]);
     uint64_t *flags = sim_must_zeros((a + b) * sizeof *flags);
     for (uint32_t i = 0; i < a + b; i++) {
@@ -82,15 +81,14 @@ static enum wg_change_kind kind_of(const struct wg_figure_change *change, double
     /* A figure that was never known before may be one that the earlier version lacked. */
     if ((shift->p <= threshold && shift->size >= LEAST_CHANGE) ||
         (before->count > 0 && change->series->figure != NULL &&
-         frequency_p(change->pair, before->unknown, after->unknown) <= threshold)) {
+         wg_frequency_p(change->pair, before->unknown, after->unknown) <= threshold)) {
         return WG_CHANGE_SIGNIFICANT;
     }
     double least = change->lacks_seeds ? LEAST_UNCONFIRMED_CHANGE : LARGE_CHANGE;
     return shift->is_consistent && shift->size >= least ? WG_CHANGE_UNCONFIRMED : WG_CHANGE_NONE;
 }
 
-/* Damage that the median hides: a new loss, or several seeds that exceed twice the earlier worst.
- */
+/* Damage that the median hides: a new loss, or several seeds at twice the earlier worst. */
 static void note_damaged_seeds(struct wg_figure_change *change) {
     const struct wg_series *series = change->series;
     const struct wg_sample *before = &series->samples[0], *after = before + 1;
@@ -122,7 +120,9 @@ static double weight_of(const struct wg_figure_change *change) {
     return change->kind == WG_CHANGE_NONE ? -1 : wg_shift_importance(series, &shift);
 }
 
-static bool is_more_important(const void *a, const void *b) { return weight_of(a) > weight_of(b); }
+static bool is_more_important(const void *a, const void *b) {
+    return weight_of(a) > weight_of(b);
+}
 
 /* Returns how many of them vary at all, and so could show a change by chance. */
 static uint32_t add_figures(struct wg_comparison *comparison, const struct wg_scenario_pair *pair) {
@@ -151,8 +151,8 @@ struct wg_comparison wg_comparison_of(const struct wg_report *before,
     for (uint32_t i = 0; i < comparison.pair_count; i++) {
         struct wg_scenario_pair *pair = &comparison.pairs[i];
         pair->has_changed_verdicts = pair->newly_failed + pair->newly_passed > 0 ||
-                                     frequency_p(pair, wg_group_failed(&pair->sides[0]),
-                                                 wg_group_failed(&pair->sides[1])) <= threshold;
+                                     wg_frequency_p(pair, wg_group_failed(&pair->sides[0]),
+                                                    wg_group_failed(&pair->sides[1])) <= threshold;
     }
     for (uint32_t i = 0; i < comparison.figure_count; i++) {
         struct wg_figure_change *change = &comparison.figures[i];
@@ -187,6 +187,12 @@ bool wg_is_change_of_some_seeds(const struct wg_figure_change *change) {
            found->worse_seeds < found->seeds;
 }
 
+bool wg_is_change_of_unknown_runs(const struct wg_figure_change *change) {
+    const struct wg_sample *before = &change->series->samples[0], *after = before + 1;
+    return (change->fails_gate || change->is_undecided) && change->regression.seeds == 0 &&
+           before->count > 0 && after->count > 0 && after->unknown > 0;
+}
+
 int wg_figure_change_direction(const struct wg_figure_change *change) {
     double worsening = change->shift.amount * change->series->worse;
     return change->fails_gate || wg_is_change_of_some_seeds(change)
@@ -204,6 +210,9 @@ struct wg_phrase wg_figure_change_phrase(const struct wg_figure_change *change) 
         return wg_phrase("worse in %u of %u seeds", change->regression.worse_seeds,
                          change->regression.seeds);
     }
+    if (wg_is_change_of_unknown_runs(change)) {
+        return wg_phrase("more often unknown");
+    }
     if (change->is_undecided && change->kind == WG_CHANGE_NONE) {
         return wg_phrase("undecided");
     }
@@ -214,8 +223,8 @@ struct wg_phrase wg_figure_change_phrase(const struct wg_figure_change *change) 
     struct wg_phrase amount = wg_phrase("%+.*f%%", fabs(percent) < 10, percent);
     if (shift->base == 0) {
         struct wg_phrase whole = wg_series_amount(change->series, (uint64_t)shift->amount);
-        amount = shift->amount < 1 ? wg_phrase("%+.2g", shift->amount)
-                                   : wg_phrase("+%s", whole.text);
+        amount =
+            shift->amount < 1 ? wg_phrase("%+.2g", shift->amount) : wg_phrase("+%s", whole.text);
     }
     if (worsening < 0 && wg_pair_has_gap(change->pair)) {
         return wg_phrase("not comparable");

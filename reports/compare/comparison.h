@@ -46,7 +46,7 @@ struct wg_comparison {
     struct wg_scenario_pair *pairs;
     struct wg_figure_change *figures; /* all of them, the most important change first */
     uint32_t pair_count, figure_count;
-    bool has_too_few_seeds;
+    bool has_too_few_seeds, has_undecided_gate;
     struct wg_overview gates; /* a row for each, and their verdict */
     struct wg_unmet unmet;    /* by the second sweep; set by wg_comparison_require */
     char *provenance;         /* lines on versions and files, set by the caller; may be NULL */
@@ -59,10 +59,14 @@ void wg_comparison_done(struct wg_comparison *comparison);
 /* Whether a step failed in the second sweep, or it has another gap, so that its figures may be
  * better only because something did not happen. */
 bool wg_pair_has_gap(const struct wg_scenario_pair *pair);
+/* Tests whether a property of so many runs has become more or less frequent. */
+double wg_frequency_p(const struct wg_scenario_pair *pair, uint32_t before, uint32_t after);
 /* Above 0 if it got worse, and below 0 if it got better. */
 int wg_figure_change_direction(const struct wg_figure_change *change);
 /* Whether the worst seeds show the change, and the median may not. */
 bool wg_is_change_of_some_seeds(const struct wg_figure_change *change);
+/* Whether a gate objects to the runs without a value, so that the median misleads. */
+bool wg_is_change_of_unknown_runs(const struct wg_figure_change *change);
 /* "+310%, worse", or "worse in 6 of 20 seeds" */
 struct wg_phrase wg_figure_change_phrase(const struct wg_figure_change *change);
 
@@ -74,6 +78,20 @@ const struct wg_notice *wg_pair_new_gap(const struct wg_scenario_pair *pair);
 struct wg_phrase wg_new_notice_phrase(const struct wg_notice *notice);
 /* false if the second sweep does not meet them. */
 bool wg_comparison_require(struct wg_comparison *comparison, struct wg_requirements requirements);
+
+/* The scenarios and exporters for which a gate has nothing to compare. */
+struct wg_omissions {
+    uint32_t count;
+    struct wg_phrase first; /* "alerts in outage" */
+    struct wg_phrase doubt; /* why one of them may hide a regression; or empty */
+};
+/* gate_omissions.c */
+struct wg_omissions wg_gate_omissions(const struct wg_comparison *comparison,
+                                      const struct wg_named_figure *figure);
+/* shortestRetention has no value if nothing expired, which is the best case. */
+bool wg_is_unlimited_if_unknown(const struct wg_scenario_pair *pair,
+                                const struct wg_named_figure *figure, const char *exporter,
+                                uint32_t side);
 
 /* gates.c: false if any of them fails, or is undecided although it `must_decide`. */
 bool wg_comparison_check(struct wg_comparison *comparison, const struct wg_gate *gates,

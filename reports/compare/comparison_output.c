@@ -114,6 +114,9 @@ static struct wg_phrase describe_changes(const struct table *table) {
         text = wg_phrase("%s went from %s to %s in the worst seed; ", series->label.text,
                          wg_series_amount(series, found->earlier_worst).text,
                          wg_series_amount(series, found->worst.value).text);
+    } else if (wg_is_change_of_unknown_runs(table->main)) {
+        text = wg_phrase("%s is unknown in %s; ", series->label.text,
+                         wg_counted(series->samples[1].unknown, "run").text);
     } else if (strcmp(before.text, after.text) != 0) {
         text = wg_phrase("%s went from %s to %s; ", series->label.text, before.text, after.text);
     }
@@ -124,14 +127,6 @@ static struct wg_phrase describe_changes(const struct table *table) {
                       table->worse == 0 ? "none" : wg_count(table->worse).text);
     }
     return text;
-}
-
-static bool has_undecided_gate(const struct wg_comparison *comparison) {
-    bool found = false;
-    for (uint32_t i = 0; i < comparison->figure_count; i++) {
-        found |= comparison->figures[i].is_undecided;
-    }
-    return found;
 }
 
 static void set_headline(struct table *table) {
@@ -146,12 +141,11 @@ static void set_headline(struct table *table) {
                                 ? comparison->pairs->name
                                 : wg_counted(comparison->pair_count, "scenario").text,
                             wg_counted(runs[0], "run").text, wg_count(runs[1]).text);
-    bool is_undecided = has_undecided_gate(comparison);
+    bool is_undecided = comparison->has_undecided_gate;
     bool is_open = comparison->has_too_few_seeds || comparison->figure_count == 0 || is_undecided;
-    struct wg_phrase figures =
-        table->figures > 0 ? describe_changes(table)
-        : is_open          ? wg_phrase("too little data to compare the figures")
-                           : wg_phrase("no figure changed significantly");
+    struct wg_phrase figures = table->figures > 0 ? describe_changes(table)
+                               : is_open ? wg_phrase("too little data to compare the figures")
+                                         : wg_phrase("no figure changed significantly");
     if (table->has_new_gap) { /* the figures then describe something else than before */
         wg_overview_set_answer(notes, "%s", table->verdicts > 0 ? "verdicts differ" : "");
     } else {
@@ -272,18 +266,17 @@ static json_t *side_json(const struct wg_scenario_pair *pair, uint32_t index) {
 static json_t *figure_json(const struct wg_figure_change *change) {
     static const char *const kinds[] = {"none", "unconfirmed", "significant"};
     json_t *object = wg_series_json(change->series);
-    json_object_update_new(
-        object, json_pack("{s:o, s:o, s:s, s:f, s:b}", "before",
-                          wg_sample_json(&change->series->samples[0]), "after",
-                          wg_sample_json(&change->series->samples[1]), "change",
-                          kinds[change->kind], "p", change->shift.p, "exceeds_tolerance",
-                          change->fails_gate));
+    json_object_update_new(object, json_pack("{s:o, s:o, s:s, s:f, s:b}", "before",
+                                             wg_sample_json(&change->series->samples[0]), "after",
+                                             wg_sample_json(&change->series->samples[1]), "change",
+                                             kinds[change->kind], "p", change->shift.p,
+                                             "exceeds_tolerance", change->fails_gate));
     if (change->regression.worse_seeds > 0) {
         json_object_update_new(object, json_pack("{s:i, s:I}", "worse_seeds",
                                                  (int)change->regression.worse_seeds, "worst_seed",
                                                  (json_int_t)change->regression.worst.seed));
     }
-    if (change->is_undecided) {
+    if (change->is_undecided && change->regression.seeds_needed > 0) {
         json_object_set_new(object, "seeds_needed", json_integer(change->regression.seeds_needed));
     }
     return object;
@@ -293,12 +286,12 @@ json_t *wg_comparison_json(const struct wg_comparison *comparison) {
     json_t *scenarios = json_array();
     for (uint32_t i = 0; i < comparison->pair_count; i++) {
         const struct wg_scenario_pair *pair = &comparison->pairs[i];
-        json_array_append_new(
-            scenarios,
-            json_pack("{s:o, s:O?, s:o, s:o, s:i, s:i, s:[]}", "scenario", wg_json_text(pair->name),
-                      "settings", pair->settings, "before", side_json(pair, 0), "after",
-                      side_json(pair, 1), "newly_failed", (int)pair->newly_failed,
-                      "newly_passed", (int)pair->newly_passed, "figures"));
+        json_array_append_new(scenarios,
+                              json_pack("{s:o, s:O?, s:o, s:o, s:i, s:i, s:[]}", "scenario",
+                                        wg_json_text(pair->name), "settings", pair->settings,
+                                        "before", side_json(pair, 0), "after", side_json(pair, 1),
+                                        "newly_failed", (int)pair->newly_failed, "newly_passed",
+                                        (int)pair->newly_passed, "figures"));
     }
     for (uint32_t i = 0; i < comparison->figure_count; i++) {
         const struct wg_figure_change *change = &comparison->figures[i];
@@ -308,6 +301,6 @@ json_t *wg_comparison_json(const struct wg_comparison *comparison) {
     return sim_must(json_pack("{s:s, s:b, s:b, s:b, s:o*, s:o}", "schema", "waggle.diff/1",
                               "too_few_seeds", comparison->has_too_few_seeds, "within_tolerances",
                               comparison->gates.verdict == WG_OVERVIEW_PASSED, "undecided",
-                              has_undecided_gate(comparison), WG_UNMET_KEY,
+                              comparison->has_undecided_gate, WG_UNMET_KEY,
                               wg_unmet_to_json(comparison->unmet), "scenarios", scenarios));
 }

@@ -14,27 +14,9 @@ struct outcome {
     struct wg_regression regression;
 };
 
-/* Such as the time to catch up, if the exporter no longer does. */
-static bool has_become_unknown(const struct wg_figure_change *change) {
-    const struct wg_sample *before = &change->series->samples[0], *after = before + 1;
-    bool is_more_often =
-        (uint64_t)after->unknown * before->count > (uint64_t)before->unknown * after->count;
-    return is_more_often &&
-           (after->count == 0 || before->unknown == 0 || change->kind == WG_CHANGE_SIGNIFICANT);
-}
-
-/* shortestRetention has no value if nothing expired, which is the best case. expiredEarly tells
- * that from a run in which expiry was not measured. */
 static bool is_unlimited_if_unknown(const struct wg_figure_change *change, uint32_t side) {
-    const struct wg_series_set *set = &change->pair->series;
-    bool is_retention = change->series->figure == wg_figure_named("shortestRetention");
-    for (uint32_t i = 0; is_retention && i < set->count; i++) {
-        if (set->all[i].figure == wg_figure_named("expiredEarly") &&
-            strcmp(set->all[i].exporter, change->series->exporter) == 0) {
-            return set->all[i].samples[side].unknown == 0;
-        }
-    }
-    return false;
+    const struct wg_series *series = change->series;
+    return wg_is_unlimited_if_unknown(change->pair, series->figure, series->exporter, side);
 }
 
 /* --- one figure ------------------------------------------------------------------------------- */
@@ -115,6 +97,38 @@ static struct outcome compare_with_zero(const struct wg_series *series,
     return outcome;
 }
 
+/* Runs without a value may be the worst ones, such as those in which an exporter never catches up.
+ * `known` is the outcome of the other runs. */
+static struct outcome with_unknown_runs(const struct wg_figure_change *change,
+                                        const struct wg_sample *before, struct outcome known) {
+    const struct wg_sample *after = &change->series->samples[1];
+    bool is_more_often =
+        after->unknown > 0 && (before == NULL || (uint64_t)after->unknown * before->count >
+                                                     (uint64_t)before->unknown * after->count);
+    if (known.kind == FAILS || !is_more_often || is_unlimited_if_unknown(change, 1)) {
+        return known;
+    }
+    uint32_t runs = after->count + after->unknown;
+    struct wg_phrase share = wg_phrase("%u of %s", after->unknown, wg_counted(runs, "run").text);
+    if (before != NULL &&
+        (after->count == 0 || before->unknown == 0 ||
+         wg_frequency_p(change->pair, before->unknown, after->unknown) <= WG_GATE_SIGNIFICANCE)) {
+        return (struct outcome){.kind = FAILS,
+                                .reason = wg_phrase("became unknown in %s", share.text)};
+    }
+    if (known.kind == UNDECIDED) {
+        return known;
+    }
+    struct outcome doubt = {.kind = UNDECIDED, .reason = wg_phrase("is unknown in %s", share.text)};
+    if (before != NULL) {
+        uint32_t needed = 2 * runs < WG_MOST_SEEDS_ADVISED ? 2 * runs : WG_MOST_SEEDS_ADVISED;
+        doubt.regression.seeds_needed = needed;
+        wg_phrase_add(&doubt.reason, ", and was in %u before; at least %u seeds are needed",
+                      before->unknown, needed);
+    }
+    return doubt;
+}
+
 static struct outcome outcome_of_new_exporter(const struct wg_figure_change *change,
                                               const struct wg_gate *gate) {
     const struct wg_series *series = change->series;
@@ -122,7 +136,9 @@ static struct outcome outcome_of_new_exporter(const struct wg_figure_change *cha
     if (series->samples[1].count == 0) {
         return (struct outcome){.kind = NOT_COMPARED};
     }
-    return before != NULL ? compare_with(before, series, gate) : compare_with_zero(series, gate);
+    return with_unknown_runs(change, before,
+                             before != NULL ? compare_with(before, series, gate)
+                                            : compare_with_zero(series, gate));
 }
 
 static struct outcome outcome_of(const struct wg_figure_change *change,
@@ -141,11 +157,9 @@ static struct outcome outcome_of(const struct wg_figure_change *change,
                                 .reason = wg_phrase("fell to %s; nothing expired before",
                                                     wg_median_phrase(series, after).text)};
     }
-    if (has_become_unknown(change) && !is_unlimited_if_unknown(change, 1)) {
-        return (struct outcome){.kind = FAILS, .reason = wg_phrase("became unknown")};
-    }
-    return after->count == 0 ? (struct outcome){.kind = PASSES}
-                             : compare_with(before, series, gate);
+    return with_unknown_runs(change, before,
+                             after->count == 0 ? (struct outcome){.kind = PASSES}
+                                               : compare_with(before, series, gate));
 }
 
 /* --- one gate --------------------------------------------------------------------------------- */
@@ -203,18 +217,35 @@ static struct outcome gravest_outcome(struct wg_comparison *comparison, const st
     return gravest;
 }
 
+static struct wg_phrase exceptions_phrase(const struct wg_omissions *omissions) {
+    struct wg_phrase text = {""};
+    if (omissions->count > 0) {
+        text = wg_phrase("; not compared: %s", omissions->first.text);
+    }
+    if (omissions->count > 1) {
+        wg_phrase_add(&text, " and %u more", omissions->count - 1);
+    }
+    return text;
+}
+
 static void check(struct wg_comparison *comparison, const struct wg_gate *gate, bool must_decide) {
     struct wg_overview *rows = &comparison->gates;
     const struct wg_figure_change *change = NULL;
     struct outcome outcome = gravest_outcome(comparison, gate, &change);
     struct wg_phrase gap = gap_phrase(comparison);
+    struct wg_omissions omissions = wg_gate_omissions(comparison, gate->figure);
+    if (outcome.kind == PASSES && omissions.doubt.text[0] != '\0') {
+        outcome = (struct outcome){.kind = UNDECIDED, .reason = omissions.doubt};
+    }
+    comparison->has_undecided_gate |= outcome.kind == UNDECIDED;
     if (outcome.kind != FAILS && (gap.text[0] != '\0' || outcome.kind == NOT_COMPARED)) {
         rows->verdict = WG_OVERVIEW_FAILED;
         wg_overview_add(rows, WG_ROW_FINDING, "FAIL", "%s: %s", gate->text,
                         gap.text[0] != '\0' ? gap.text
                                             : "no scenario has this figure in both sweeps");
     } else if (outcome.kind == PASSES) {
-        wg_overview_add(rows, WG_ROW_LIMIT_HELD, "ok", "%s", gate->text);
+        wg_overview_add(rows, WG_ROW_LIMIT_HELD, "ok", "%s%s", gate->text,
+                        exceptions_phrase(&omissions).text);
     } else if (outcome.kind == UNDECIDED && !must_decide) {
         wg_overview_add(rows, WG_ROW_NOT_CHECKED, "undecided", "%s: %s", gate->text,
                         outcome.reason.text);

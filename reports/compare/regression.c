@@ -10,9 +10,8 @@
 #include <math.h>
 #include <stdlib.h>
 
-#define SIGNIFICANT 0.02 /* two-sided */
-#define FEWEST_SEEDS 4u  /* that say anything about the spread */
-#define MUCH 0.25        /* of a seed's earlier value */
+#define FEWEST_SEEDS 4u /* that say anything about the spread */
+#define MUCH 0.25       /* of a seed's earlier value */
 #define ENOUGH_OUTLIERS 3u
 #define WIDEST_SPREAD 1.4 /* times the allowed amount, for that to count as above the spread */
 #define FAR 5.0           /* times the spread */
@@ -21,12 +20,13 @@
 struct pair {
     struct wg_seed_value run; /* of the later sweep */
     double before, after;
+    bool is_common; /* otherwise `before` is the earlier median */
 };
 
 struct pairs {
     struct pair *all;
-    uint32_t count;
-    bool has_common_seeds; /* otherwise `before` is the earlier median */
+    uint32_t count, earlier_count, common;
+    bool has_common_seeds; /* all of them */
     double earlier_best, earlier_worst, allowed;
     double usual_spread; /* the earlier range, without its worst tenth */
 };
@@ -41,17 +41,14 @@ double wg_typical_value(const struct wg_sample *sample) {
     return sample->median > 0 ? (double)sample->median : sample->mean;
 }
 
-static struct pair pair_of(uint64_t before, struct wg_seed_value after, int sign) {
-    return (struct pair){after, sign * (double)before, sign * (double)after.value};
-}
-
 static struct pairs pairs_of(const struct wg_sample *before, const struct wg_sample *after,
                              double allowed, int sign) {
     struct pairs pairs = {.all = sim_must_zeros(after->count * sizeof *pairs.all),
+                          .earlier_count = before->count,
                           .earlier_best = sign * (double)(sign > 0 ? before->min : before->max),
                           .earlier_worst = sign * (double)(sign > 0 ? before->max : before->min),
                           .allowed = allowed};
-    uint32_t common = 0, tenth = before->count / 10;
+    uint32_t tenth = before->count / 10;
     pairs.usual_spread = (double)(sign > 0 ? before->values[before->count - 1 - tenth] - before->min
                                            : before->max - before->values[tenth]);
     for (uint32_t i = 0, k = 0; i < after->count; i++) {
@@ -59,11 +56,12 @@ static struct pairs pairs_of(const struct wg_sample *before, const struct wg_sam
             k++;
         }
         bool is_common = before->by_seed[k].seed == after->by_seed[i].seed;
-        common += is_common;
-        pairs.all[pairs.count++] =
-            pair_of(is_common ? before->by_seed[k].value : before->median, after->by_seed[i], sign);
+        uint64_t earlier = is_common ? before->by_seed[k].value : before->median;
+        pairs.common += is_common;
+        pairs.all[pairs.count++] = (struct pair){after->by_seed[i], sign * (double)earlier,
+                                                 sign * (double)after->by_seed[i].value, is_common};
     }
-    pairs.has_common_seeds = common == pairs.count;
+    pairs.has_common_seeds = pairs.common == pairs.count;
     return pairs;
 }
 
@@ -118,11 +116,15 @@ static bool has_damaged_seeds(const struct pairs *pairs, double glitch) {
 
 /* --- typical seeds ---------------------------------------------------------------------------- */
 
+/* Other seeds do not count, if the common ones are several or make up the earlier sweep. */
 static bool is_much_worse_in_every_seed(const struct pairs *pairs) {
-    bool found = pairs->has_common_seeds || pairs->count < FEWEST_SEEDS;
+    bool only_common = pairs->common >= FEWEST_SEEDS || pairs->common == pairs->earlier_count;
+    bool found = only_common || pairs->count < FEWEST_SEEDS;
     for (const struct pair *pair = pairs->all; pair < pairs->all + pairs->count; pair++) {
         bool is_much = pair->after - pair->before > MUCH * fabs(pair->before);
-        found = found && is_worse(pairs, pair) && (is_much || pairs->count < FEWEST_SEEDS);
+        if (pair->is_common || !only_common) {
+            found = found && is_worse(pairs, pair) && (is_much || pairs->count < FEWEST_SEEDS);
+        }
     }
     return found;
 }
@@ -135,7 +137,7 @@ static bool are_most_changes_worse(const struct pairs *pairs, uint32_t worse) {
         moved += pairs->all[i].after != pairs->all[i].before;
     }
     return pairs->has_common_seeds && 2 * worse > moved &&
-           wg_sign_p(worse, moved - worse) <= SIGNIFICANT;
+           wg_sign_p(worse, moved - worse) <= WG_GATE_SIGNIFICANCE;
 }
 
 /* --- too little data -------------------------------------------------------------------------- */
@@ -168,7 +170,9 @@ static double seeds_for_worst(const struct pairs *pairs, uint32_t worse) {
     if (worse > 0 && (better == 0 || margin > pairs->allowed)) {
         return pairs->count * fmax(2, 2.0 * ENOUGH_OUTLIERS / worse);
     }
-    return pairs->count < FEWEST_SEEDS && higher > 0 ? FEWEST_SEEDS : 0;
+    /* With other seeds, a lower value may be luck too. */
+    bool has_moved = higher > 0 || (!pairs->has_common_seeds && pairs->earlier_worst != 0);
+    return pairs->count < FEWEST_SEEDS && has_moved ? FEWEST_SEEDS : 0;
 }
 
 /* --- the decision ----------------------------------------------------------------------------- */
@@ -192,7 +196,7 @@ static struct wg_regression regression_towards(const struct wg_sample *before,
         result.kind = WG_NEW_LOSS;
     } else if (is_much_worse_in_every_seed(&pairs) ||
                (result.worse_seeds > 0 && has_median_moved &&
-                wg_shift_of(before, after).p <= SIGNIFICANT)) {
+                wg_shift_of(before, after).p <= WG_GATE_SIGNIFICANCE)) {
         result.kind = WG_WORSE_TYPICALLY;
     } else if (has_damaged_seeds(&pairs, allowance.glitch) ||
                are_most_changes_worse(&pairs, result.worse_seeds)) {

@@ -6,6 +6,7 @@
 #include "reports/compare/series.h"
 
 #define WG_MOST_SEEDS_ADVISED 1000u
+#define WG_GATE_SIGNIFICANCE 0.02 /* two-sided */
 
 /* In ascending order of gravity. */
 enum wg_regression_kind {

@@ -97,6 +97,12 @@ static bool is_within(const struct sim_expect_options *e, uint64_t value) {
     return value >= e->min && value <= e->max;
 }
 
+/* An unknown figure can meet a minimum by its lower bound. */
+static bool is_met(const struct sim_expect_options *e, struct wg_figure figure) {
+    uint64_t max = e->max >= WG_FIELD_MAX ? WG_NO_MAXIMUM : e->max;
+    return wg_limit_held(&(struct wg_limit){.value = figure, .min = e->min, .max = max});
+}
+
 static void expect_ratio(struct wg_run_result *r, const struct sim_expect_options *e,
                          const char *id) {
     struct wg_duplicate_ratios ratios = {0};
@@ -113,7 +119,8 @@ static void expect_ratio(struct wg_run_result *r, const struct sim_expect_option
     add_limit(r, e, wg_phrase("duplicates per %s", e->per_delivery != 0 ? "delivery" : "record"),
               id, WG_UNIT_PER_MILLION,
               e->per_delivery != 0 ? (struct wg_figure){per_delivery, true}
-                                   : (struct wg_figure){per_record, !ratios.per_record_unknown});
+                                   : (struct wg_figure){ratios.per_record_unknown ? 0 : per_record,
+                                                        !ratios.per_record_unknown});
     if (e->per_delivery != 0) {
         if (!is_within(e, per_delivery)) {
             add_expectation(r, "duplicates-per-delivery", e->line, "duplicates.ratio",
@@ -143,7 +150,8 @@ static void expect_ratio(struct wg_run_result *r, const struct sim_expect_option
 static void expect_records(struct wg_run_result *r, const struct sim_expect_options *e,
                            const char *id) {
     struct wg_figure figure = wg_run_figures(r, id).of[e->record_figure];
-    add_limit(r, e, wg_phrase("%s", wg_figure_label(e->record_figure)), id, WG_UNIT_COUNT, figure);
+    add_limit(r, e, wg_phrase("%s", wg_figure_label(e->record_figure)), id, WG_UNIT_COUNT,
+              figure.known ? figure : (struct wg_figure){0}); /* no lower bound meets it */
     if (!figure.known || !is_within(e, figure.value)) {
         add_expectation(r, figure.known ? "record-count" : "record-count-unknown", e->line,
                         "records", "%s by exporter \"%s\": %s%s", wg_figure_label(e->record_figure),
@@ -335,14 +343,14 @@ static void limit_figure(struct wg_run_result *r, const struct sim_expect_option
         wg_phrase_add(&subject, " (%s)", exporter);
     }
     add_limit(r, e, wg_limit_name(figure->name), exporter, figure->unit, amount);
-    if (!amount.known && e->min > 0 && e->max >= WG_FIELD_MAX && amount.value >= e->min) {
-        return; /* the lower bound suffices */
+    if (is_met(e, amount)) {
+        return;
     }
     if (!amount.known) {
         const char *cause = r->availability == NULL ? NULL : figure->source->unknown_if;
         add_expectation(r, "figure-unknown", e->line, figure->name, "%s is unknown, because %s",
                         subject.text, cause == NULL ? "the run ended early" : cause);
-    } else if (!is_within(e, amount.value)) {
+    } else {
         add_expectation(r, "figure-limit", e->line, figure->name, "%s was %s", subject.text,
                         wg_amount_phrase(figure->unit, amount).text);
         set_bound(r, e, amount.value, wg_unit_key(figure->unit), subject);

@@ -115,6 +115,7 @@ class Findings(Summary):
         self.assertEqual(flat(output), flat(text.rsplit("\n", 2)[0]))
         page = html.unescape((self.folder / "out/card.html").read_text())
         self.assertRegex(page, f"<h1>.*{answer}")
+        self.assertRegex(page, r"ran the exporter in a simulation of Camunda 8\.\d")
         self.assertLess(page.index('class="sequence"'), page.index("<dt>Expected"))
         self.assertEqual(re.findall(r"<dt>(Passed|Failed|Not tested)</dt>", page), ["Failed"])
 

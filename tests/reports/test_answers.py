@@ -98,6 +98,19 @@ def test_documents_that_never_expired_meet_a_minimum_that_they_outlived(run):
     assert "no document expired" in run(code=1, exporters=search("yyyy-MM-dd"), expect=expect)
 
 
+def test_a_limit_and_its_verdict_agree_on_a_lower_bound(run):
+    keys = {
+        "exporters": [{"id": "alerts", "type": "webhook", "args": {"strategy": "once"}}],
+        "workload": load("25s", failures="90%"),
+        "faults": [{"at": "5s", "fault": "service.refused", "for": "10s"}],
+        "budget": "exceed",
+    }
+    assert "ok lost at least " in run(expect=[limit("lost", min=1)], **keys)
+    said = run(code=1, expect=[{"that": "records", "figure": "lost", "min": 1}], **keys)
+    assert "FAIL lost unknown" in said
+    assert not first_run()["limits"][0]["held"]
+
+
 def test_copies_in_two_indices_are_not_the_exporters_fault(run):
     said = run(
         code=1,
@@ -108,8 +121,15 @@ def test_copies_in_two_indices_are_not_the_exporters_fault(run):
         workload=load("40s", "3/s"),
     )
     assert {one["blame"] for one in first_run()["violations"]} == {"configuration"}
-    assert re.search("two indices .* indices of two versions .* Readers must deduplicate", said)
+    assert re.match("FAILED [^:]*: After the upgrade, .* indices of two versions", said)
+    assert "Readers must deduplicate" in said
     assert "Give each document an ID" not in said
+
+
+def test_a_rollover_without_an_upgrade_is_not_called_one(run):
+    faults = [KILL, {"at": "11s", "fault": "service.rollover"}]
+    said = run(code=1, exporters=[{"id": "es", "type": "elasticsearch"}], faults=faults)
+    assert re.match("FAILED [^:]*: After a rollover", said)
 
 
 def test_copies_in_indices_that_are_named_after_two_versions(run):
@@ -136,6 +156,34 @@ def test_a_missed_limit_names_the_faults_that_took_the_majority(run):
     assert re.search(r"waited for a new leader .* from 0:10, with broker \d killed at 0:10", said)
     assert re.search(r"longest disruption [\d.]+ s, due to broker.kill", said)
     assert "majority" not in said
+
+
+PAUSE = [{"at": "5s", "do": "pauseExporting"}, {"at": "22s", "do": "resumeExporting"}]
+UPGRADE = [{"at": "5s", "do": "upgrade", "version": "8.7"}]
+
+
+@pytest.mark.parametrize(
+    "figures, keys, cause",
+    [
+        (
+            ["backlog", "catchUp", "timeUntilStoredP99"],
+            {"faults": [{"at": "5s", "fault": "sink.down", "for": "17s"}]},
+            "sink.down",
+        ),
+        (["backlog"], {"steps": PAUSE}, "exporting_pause"),
+        (["diskFullTime"], {"faults": [{**KILL, "fault": "disk.full"}]}, "disk.full"),
+        (
+            ["timeWithoutLeader", "longestDisruption"],
+            {"steps": UPGRADE, "cluster": {"version": "8.6"}, "workload": load("60s")},
+            "upgrade",
+        ),
+    ],
+)
+def test_other_missed_limits_name_their_cause(run, figures, keys, cause):
+    expect = [limit(name, max=1 if name == "backlog" else "1ms") for name in figures]
+    said = run(code=1, expect=expect, **keys)
+    assert [one.get("leading_cause") for one in first_run()["violations"]] == [cause] * len(figures)
+    assert ", due to " in said
 
 
 def test_a_headline_begins_with_the_highest_cost(run):

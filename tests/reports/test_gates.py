@@ -97,14 +97,9 @@ def test_much_worse_in_each_of_eight_seeds(waggle, sweep, diff):
     assert re.search(r"\n +time without leader .*worse", waggle("diff", "a", "b").stdout)
 
 
-def test_too_little_data_is_not_ok(sweep, diff):
-    run = sweep("a", 1)[0]
-    for name, seconds in ("a.json", [5, 9, 7, 12]), ("b.json", [11, 8, 9, 11]):
-        lines = []
-        for seed, value in enumerate(seconds, 1):
-            run["availability"]["without_leader_ns"] = [value * 10**9]
-            lines.append(json.dumps({**run, "seed": seed}) + "\n")
-        Path(name).write_text("".join(lines))
+def test_too_little_data_is_not_ok(store, diff):
+    store("a.json", s=by_seed(5, 9, 7, 12))
+    store("b.json", s=by_seed(11, 8, 9, 11))
     gate, sides = "timeWithoutLeader=1s", ("a.json", "b.json")
     said = diff(gate, code=0, sides=sides)
     assert re.match(r"INCONCLUSIVE .* undecided --fail-if-worse .* about \d+ seeds", said)
@@ -113,6 +108,87 @@ def test_too_little_data_is_not_ok(sweep, diff):
     data = json.loads(diff(gate, "--format", "json", code=0, sides=sides))
     assert data["undecided"]
     assert max(one.get("seeds_needed", 0) for one in data["scenarios"][0]["figures"]) > 4
+
+
+@pytest.fixture
+def store(sweep):
+    """Stores copies of a run with these seconds without a leader, by seed. None is unknown."""
+    run = sweep("a", 1)[0]
+
+    def write(name, **scenarios):
+        lines = []
+        for scenario, values in scenarios.items():
+            for seed, value in values.items():
+                copy = {**run, "scenario": scenario, "seed": seed}
+                if value is None:
+                    del copy["availability"]
+                else:
+                    copy["availability"]["without_leader_ns"] = [value * 10**9]
+                lines.append(json.dumps(copy) + "\n")
+        Path(name).write_text("".join(lines))
+
+    return write
+
+
+def by_seed(*values, first=1):
+    return dict(enumerate(values, first))
+
+
+FOUR = by_seed(5, 5, 5, 5)
+
+
+@pytest.mark.parametrize(
+    "case",
+    [
+        # More runs without a value, by chance and significantly.
+        (
+            {"s": by_seed(None, *[5] * 19)},
+            {"s": by_seed(*[None] * 4, *[5] * 16)},
+            0,
+            "undecided .* unknown in 4 of 20 runs, and was in 1 before; at least 40 seeds",
+        ),
+        (
+            {"s": by_seed(None, *[5] * 19)},
+            {"s": by_seed(*[None] * 9, *[5] * 11)},
+            1,
+            "leader is unknown in 9 runs; .* more often unknown .* became unknown in 9 of 20 runs",
+        ),
+        # One of two scenarios cannot be compared.
+        ({"s": FOUR}, {"s": FOUR, "t": FOUR}, 0, r" ok \S+ \S+; not compared: t"),
+        (
+            {"s": FOUR, "t": by_seed(None, None)},
+            {"s": FOUR, "t": by_seed(60, 60)},
+            0,
+            "undecided .* of t is unknown in the first sweep",
+        ),
+        # The second sweep has more seeds, or others.
+        (
+            {"s": by_seed(10, 20, 30)},
+            {"s": by_seed(16, 32, 48, 8, 12, 16, 20, 24)},
+            1,
+            "worse in .* seed 3 has 48 s",
+        ),
+        ({"s": by_seed(9)}, {"s": by_seed(5, first=2)}, 1, "undecided .* 4 seeds .* lacks 1 run"),
+        ({"s": by_seed(9)}, {"s": by_seed(5)}, 0, r" ok \S+ \S+=1s "),
+    ],
+)
+def test_what_was_not_compared_is_not_ok(store, diff, case):
+    before, after, code, text = case
+    store("a.json", **before)
+    store("b.json", **after)
+    assert re.search(text, diff("timeWithoutLeader=1s", code=code, sides=("a.json", "b.json")))
+
+
+def test_a_new_exporter_without_the_figure_is_undecided(sweep, diff):
+    args = {"retention": {"enabled": True, "minimumAge": "30d"}}
+    search = {"id": "es", "type": "elasticsearch", "args": args}
+    sweep("a", 1, exporters=[search])
+    sweep("b", 1, exporters=[search, RECORDER])
+    said = diff("sinkSteadySize=10%", code=0)
+    assert re.match("INCONCLUSIVE .* undecided .* archive in s is unknown", said)
+    diff("sinkSteadySize=10%", "--require-complete", code=1)
+    said = diff("sinkSteadySize=10%", code=0, sides=("b", "b"))
+    assert "=10%; not compared: archive in s" in said
 
 
 def test_figures_are_ordered_by_their_cost(waggle, sweep):

@@ -2,6 +2,7 @@
 #include "reports/compare/folded.h"
 
 #include "reports/compare/series.h"
+#include "reports/compare/worst_moment.h"
 #include "reports/fields.h"
 #include "reports/moment.h"
 #include "sim/base/memory.h"
@@ -23,7 +24,7 @@ struct folding {
     uint32_t run_count;
 };
 
-bool wg_is_time_key(const char *key) {
+static bool is_time_key(const char *key) {
     return fnmatch("faults*.at", key, 0) == 0 || fnmatch("steps*.at", key, 0) == 0;
 }
 
@@ -48,8 +49,8 @@ static struct times times_of(const struct folding *folding, size_t key) {
         times.earliest = at < times.earliest ? at : times.earliest;
         times.latest = at > times.latest ? at : times.latest;
     }
-    times.is_folded = wg_is_time_key(name_of(folding, key)) && times.earliest >= 0 &&
-                      times.earliest < times.latest;
+    times.is_folded =
+        is_time_key(name_of(folding, key)) && times.earliest >= 0 && times.earliest < times.latest;
     return times;
 }
 
@@ -129,7 +130,8 @@ struct wg_report wg_fold_times(const struct wg_report *report) {
         folding.of_key[key] = times_of(&folding, key);
         times += folding.of_key[key].is_folded;
     }
-    if (times == 0 || times == keys || !has_runs(&folding)) {
+    /* If the seed chooses times too, those of the rows do not say when a fault struck. */
+    if (times == 0 || times == keys || !has_runs(&folding) || wg_run_with_moments(report) != NULL) {
         return *report;
     }
     folding.runs = sim_must_zeros(report->run_count * sizeof *folding.runs);

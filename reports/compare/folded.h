@@ -5,9 +5,6 @@
 
 #include "reports/report.h"
 
-/* Whether the key, as written for --vary, is the `at` of a fault or step. */
-bool wg_is_time_key(const char *key);
-
 /* Borrows from the report, and equals it if there is nothing to fold. In the new plan, `moments`
  * is the number of times, and `seeds` the number of runs in a row. */
 struct wg_report wg_fold_times(const struct wg_report *report);

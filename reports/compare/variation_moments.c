@@ -5,8 +5,7 @@
 #include "reports/fields.h"
 #include "reports/moment.h"
 
-#define FEWEST_MOMENTS 10u /* that leave no wide gap */
-#define CLEAR_FACTOR 1.5   /* more than the load's randomness explains */
+#define CLEAR_FACTOR 1.5 /* more than the load's randomness explains */
 
 const struct wg_series *wg_variation_timed_figure(const struct wg_variation *variation) {
     return wg_run_with_moments(variation->report) != NULL ? wg_main_by_moment(&variation->series)
@@ -73,7 +72,7 @@ void wg_qualify_variation(struct wg_overview *notes, const struct wg_variation *
     uint64_t tried = given > 0 ? given : wg_count_field(variation->plan, "seeds");
     if (!wg_field_is(variation->plan, "caveat", "")) {
         extend_answer(notes, wg_text_field(variation->plan, "caveat"));
-    } else if (run != NULL && tried < FEWEST_MOMENTS) {
+    } else if (run != NULL && tried < WG_FEWEST_MOMENTS) {
         extend_answer(notes, wg_phrase("%s may miss the worst, so use %s",
                                        wg_counted(tried, "moment").text,
                                        given > 0 ? "more" : "`--seeds 20`")
@@ -84,7 +83,7 @@ void wg_qualify_variation(struct wg_overview *notes, const struct wg_variation *
 /* Whether both sides have enough moments, and their worst values are far apart. */
 static bool have_different_worst(const struct wg_sample sides[static 2]) {
     double before = (double)sides[0].max, after = (double)sides[1].max;
-    return sides[0].count >= FEWEST_MOMENTS && sides[1].count >= FEWEST_MOMENTS &&
+    return sides[0].count >= WG_FEWEST_MOMENTS && sides[1].count >= WG_FEWEST_MOMENTS &&
            (before > CLEAR_FACTOR * after || after > CLEAR_FACTOR * before);
 }
 
@@ -114,18 +113,29 @@ bool wg_compare_worst_moments(struct wg_overview *notes, const struct wg_compari
     return true;
 }
 
+static struct wg_phrase caveat_of(const struct wg_scenario_pair *pair) {
+    bool before = wg_run_with_moments(&pair->sides[0]) != NULL;
+    bool after = wg_run_with_moments(&pair->sides[1]) != NULL;
+    if (before != after && wg_group_completed(&pair->sides[before]) > 0) {
+        return wg_phrase("only the %s sweep lets the seed choose the moments, so repeat the %s "
+                         "with the same ranges",
+                         before ? "first" : "second", before ? "second" : "first");
+    }
+    const char *caveat = "";
+    for (size_t k = 0; k < json_array_size(pair->settings) && caveat[0] == '\0'; k++) {
+        caveat = wg_text_field(json_array_get(pair->settings, k), "caveat");
+    }
+    return wg_phrase("%s", caveat);
+}
+
 void wg_qualify_comparison(struct wg_overview *notes, const struct wg_comparison *comparison) {
     for (uint32_t i = 0; i < comparison->pair_count; i++) {
-        const json_t *settings = comparison->pairs[i].settings;
-        for (size_t k = 0; k < json_array_size(settings); k++) {
-            const char *caveat = wg_text_field(json_array_get(settings, k), "caveat");
-            if (caveat[0] != '\0') {
-                extend_answer(
-                    notes, comparison->pair_count == 1
-                               ? caveat
-                               : wg_phrase("for %s, %s", comparison->pairs[i].name, caveat).text);
-                return;
-            }
+        struct wg_phrase caveat = caveat_of(&comparison->pairs[i]);
+        if (caveat.text[0] != '\0') {
+            struct wg_phrase named =
+                wg_phrase("for %s, %s", comparison->pairs[i].name, caveat.text);
+            extend_answer(notes, comparison->pair_count == 1 ? caveat.text : named.text);
+            return;
         }
     }
 }

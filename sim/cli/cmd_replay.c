@@ -7,6 +7,7 @@
 #include "sim/run/cluster/until.h"
 #include "sim/run/faults/timing.h"
 #include "sim/scenario/load_date.h"
+#include "sim/sweep/any_moment.h"
 #include "sim/sweep/outcome.h"
 #include "sim/sweep/progress.h"
 #include "sim/sweep/provenance.h"
@@ -30,7 +31,7 @@ struct arguments {
     const char *scenario, *choices, *answers, *until;
     struct text overrides;
     uint64_t seed;
-    bool has_seed, trace, json, no_foreign_code, perturb;
+    bool has_seed, trace, json, no_foreign_code, perturb, any_moment;
     uint32_t shortcuts_off;
     bool assertions_report;
     int64_t run_timeout_ns;
@@ -39,6 +40,8 @@ struct arguments {
 static const struct cli_option options[] = {
     {"seed", 0, "S", "Seed of the run", CLI_ON_SELECTION},
     {"set", 0, "KEY=VALUE", "Change a key of the scenario; repeatable", CLI_ON_SELECTION},
+    {"any-moment", 0, NULL, "Let the seed delay all faults and steps, as in `waggle run`",
+     CLI_ON_SELECTION},
     {"choices", 0, "FILE", "Follow recorded random choices instead of the seed", CLI_ON_SELECTION},
     {"answers", 0, "FILE",
      "Use the recorded responses of isolated exporters instead of calling them", CLI_ON_SELECTION},
@@ -130,6 +133,7 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
     arguments->no_foreign_code =
         arguments->no_foreign_code || strcmp(option->name, "no-foreign-code") == 0;
     arguments->perturb = arguments->perturb || strcmp(option->name, "perturb") == 0;
+    arguments->any_moment = arguments->any_moment || strcmp(option->name, "any-moment") == 0;
     return true;
 }
 
@@ -286,6 +290,9 @@ static int run(const struct cli *cli, int argc, char **argv) {
     if (status == CLI_OK && selection.count != 1) {
         status = cli_usage_error("replay takes one scenario, %s has %u", arguments.scenario,
                                  selection.count);
+    }
+    if (status == CLI_OK && arguments.any_moment) {
+        cli_allow_any_moment(&selection);
     }
     if (status == CLI_OK && !arguments.has_seed && sim_has_moments(selection.scenarios[0])) {
         status = cli_usage_error("--choices also needs --seed here, because the seed chooses the "

@@ -96,6 +96,10 @@ wg_time sim_longest_period(const struct sim_scenario *scenario) {
 
 struct wg_phrase sim_moment_caveat(struct sim_timed_entry entry, wg_time any_moment,
                                    wg_time period) {
+    if (entry.name != NULL && entry.follows_event && period > 0) {
+        return wg_phrase("this holds only with %s after its event, so use a range in `at`",
+                         entry.name);
+    }
     wg_time range = entry.range + any_moment;
     if (entry.name == NULL || range >= period) {
         return (struct wg_phrase){""};

@@ -147,9 +147,10 @@ static struct sim_timed_entry least_free_entry(const node *root) {
         for (uint32_t i = 0; i < count_of(list, SIM_YAML_SEQUENCE); i++) {
             const node *at = member(list->items[i], "at");
             const node *name = member(list->items[i], lists[k][1]);
-            struct sim_timed_entry entry = {.name = name != NULL ? name->text : NULL};
-            if (at != NULL && at->text != NULL &&
-                sim_parse_time_range(at->text, &entry.at, &entry.range)) {
+            struct sim_timed_entry entry = {.name = name != NULL ? name->text : NULL,
+                                            .follows_event = at == NULL};
+            if (at == NULL ||
+                (at->text != NULL && sim_parse_time_range(at->text, &entry.at, &entry.range))) {
                 least = sim_less_free_entry(least, entry);
             }
         }

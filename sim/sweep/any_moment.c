@@ -1,7 +1,6 @@
 /* See any_moment.h. */
 #include "sim/sweep/any_moment.h"
 
-#include "reports/compare/folded.h"
 #include "reports/fields.h"
 #include "sim/base/units.h"
 #include "sim/scenario/overrides.h"
@@ -31,7 +30,7 @@ void cli_allow_any_moment(struct cli_selection *selection) {
     }
     for (uint32_t i = 0; i < selection->count; i++) {
         struct sim_scenario *scenario = selection->scenarios[i];
-        bool is_timed = sim_least_free_entry(scenario).name != NULL;
+        bool is_timed = sim_has_timed_entry(scenario);
         if (is_timed && scenario->any_moment == 0) {
             set_window(scenario, common > 0 ? common : sim_longest_period(scenario));
         }
@@ -54,21 +53,29 @@ static wg_time longest_value(const json_t *plan, size_t index, const char *key) 
     return longest;
 }
 
+static wg_time shortest_window(const struct cli_selection *selection) {
+    wg_time shortest = selection->scenarios[0]->any_moment;
+    for (uint32_t i = 1; i < selection->count; i++) {
+        wg_time window = selection->scenarios[i]->any_moment;
+        shortest = window < shortest ? window : shortest;
+    }
+    return shortest;
+}
+
 void cli_add_moment_caveats(const struct cli_selection *selection) {
-    const struct sim_scenario *scenario = selection->scenarios[0];
+    struct sim_timed_entry least = sim_least_free_entry(selection->scenarios, selection->count);
     json_t *plan = selection->variation, *keys = json_object_get(plan, "keys"), *entry;
     size_t i;
-    json_array_foreach(keys, i, entry) {
-        if (wg_is_time_key(wg_text_field(entry, "key"))) {
-            return;
-        }
-    }
+    wg_time longest = 0;
     json_array_foreach(keys, i, entry) {
         struct wg_phrase key = sim_scenario_key_for(wg_text_field(entry, "key"), NULL);
-        struct wg_phrase caveat = sim_moment_caveat(
-            sim_least_free_entry(scenario), scenario->any_moment, longest_value(plan, i, key.text));
+        wg_time period = longest_value(plan, i, key.text);
+        struct wg_phrase caveat = sim_moment_caveat(least, shortest_window(selection), period);
         if (caveat.text[0] != '\0') {
             json_object_set_new(entry, "caveat", json_string(caveat.text));
+        }
+        if (caveat.text[0] != '\0' && period > longest) { /* its window suits the other keys too */
+            longest = period;
             json_object_set_new(plan, "caveat", json_string(caveat.text));
         }
     }

@@ -89,6 +89,7 @@ def test_a_given_size_replaces_an_unknown_one(waggle):
     Path("values.yaml").write_text('zeebe:\n  clusterSize: "3"\n  pvcSize: ${SIZE}\n')
     capacity = "capacity", "values.yaml", "--rate", "1/s"
     assert "their size is unknown" in waggle(*capacity).stdout
-    assert (
-        "The 64.0 GiB disks are large enough" in waggle(*capacity, "--set", "pvcSize=64Gi").stdout
+    varied = waggle(*capacity, "--outage", "24h", "--vary", "pvcSize=32Gi,64Gi").stdout
+    assert "the disks are large enough for an outage of 24 h with 2 of 2" in " ".join(
+        varied.split()
     )

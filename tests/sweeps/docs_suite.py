@@ -28,6 +28,7 @@ ELSEWHERE = {
     r"waggle plugin fuzz libmine": "tests/kit/fuzz_suite.py",
     r"^plugin.md: .* own.yaml": "tests/database/any_sink_suite.py",
     r"^plugin.md: waggle merge": "tests/kit/shards_suite.py",
+    r"^capacity.md: .* values.yaml .*--vary": "tests/reports/test_setting_names.py",
     r"^exporter-api.md: ": "tests/package/installed_suite.py",
 }
 

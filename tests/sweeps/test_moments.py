@@ -38,6 +38,11 @@ def times(run):
     return [moment["at_ns"] for moment in run["moments"]]
 
 
+def widest_gap(moments, period):
+    phases = sorted(moment % period for moment in moments)
+    return max(b - a for a, b in zip(phases, [*phases[1:], phases[0] + period], strict=True))
+
+
 @pytest.fixture
 def said(waggle):
     """Runs a command line, and returns its output on one line."""
@@ -72,13 +77,25 @@ def test_seeds_cover_the_range_evenly_and_shards_agree(said):
     scenario("faults: [{ at: 0s..10s, fault: sink.down, for: 1s }]", until=1)
     said("run s.yaml --seeds 20 --out whole")
     runs = results("whole")["runs"]
-    moments = sorted(times(run)[0] for run in runs)
-    gaps = [b - a for a, b in zip(moments, [*moments[1:], moments[0] + 10 * SECOND], strict=True)]
-    assert max(gaps) < SECOND
+    assert widest_gap([times(run)[0] for run in runs], 10 * SECOND) < SECOND
     for shard in 1, 2:
         said(f"run s.yaml --seeds 20 --shard {shard}/2 --out shards/{shard}")
     said("merge shards --out merged")
     assert results("merged")["summary"] == results("whole")["summary"]
+
+
+@pytest.mark.parametrize("minutes", [4, 6])
+def test_a_long_range_meets_a_short_period_in_many_phases(said, minutes):
+    """Even steps alone would have three phases in 4 minutes, and two in 6."""
+    Path("s.yaml").write_text(
+        "apiVersion: waggle/v1alpha1\nname: s\nverify: brief\n"
+        "cluster: { brokers: 1, replicationFactor: 1 }\nduration: 1s\n"
+        f"steps: [{{ at: 0s..{minutes}m, do: takeSnapshot }}]\n"
+    )
+    said("run s.yaml --seeds 20 --out a")
+    moments = [times(run)[0] for run in results("a")["runs"]]
+    assert widest_gap(moments, 5 * SECOND) < 1.25 * SECOND
+    assert widest_gap(moments, minutes * 60 * SECOND) < minutes * 6 * SECOND
 
 
 def test_any_moment_moves_everything_together_and_extends_the_load(said):
@@ -98,6 +115,7 @@ def test_any_moment_moves_everything_together_and_extends_the_load(said):
     [moment] = run["moments"]
     assert (moment["name"], moment["latest_ns"]) == ("takeSnapshot", 63 * SECOND)
     assert moment["at_ns"] > 10 * SECOND
+    assert run["hash"] in said("replay s.yaml --any-moment --seed 2 --verbose")
     write(moment["at_ns"] // 10**6 - 3000)
     said("run s.yaml --seed 2 --out b")
     assert results("b")["runs"][0]["hash"] == run["hash"]
@@ -202,6 +220,49 @@ def test_a_lucky_backup_interval_is_not_recommended_without_a_caveat(said):
     )
     assert "3 moments may miss the worst" in said(f"{vary} --seeds 3 --set steps.at=26s..50s", 1)
     assert "holds only" not in said("run s.yaml --seed 1 --vary workload.rate=1/s,2/s")
+
+
+def test_varied_times_must_span_the_period(said):
+    scenario(f"faults: [{{ at: 1s, {KILL} }}]", until=3)
+    vary = f"run s.yaml --seed 1 --vary {INTERVAL}=2s,4s --vary"
+    assert "holds only with broker.kill at 2 s" in said(f"{vary} faults.at=2s")
+    assert "holds only with broker.kill between 1 s and 2 s" in said(f"{vary} faults.at=2s,1s")
+    assert "holds only" not in said(f"{vary} faults.at=5s,1s")
+    assert "between 1 s and 2 s, so run with `--set anyMoment=4s`" in said(
+        f"{vary} anyMoment=9s,1s"
+    )
+    assert "`--set anyMoment=4s`" in said(f"{vary} exporters.args.bulk.delay=3s --set anyMoment=1s")
+
+
+def test_varied_times_are_not_taken_for_the_moments_that_the_seed_chose(said):
+    scenario(f"faults: [{{ at: 1s, {KILL} }}]", "anyMoment: 9s", until=3)
+    text = said(f"run s.yaml --seed 1 --vary {INTERVAL}=2s,4s --vary faults.at=1s,2s")
+    assert "all 4 combinations" in text and "moments broker.kill between" in text
+
+
+def test_a_fault_after_an_event_has_a_fixed_moment(said):
+    scenario(f"faults: [{{ after: {{ event: exporter.flush, nth: 2 }}, {KILL} }}]", until=3)
+    caveat = "this holds only with broker.kill after its event"
+    text = said(f"run s.yaml --seed 1 --any-moment --vary {INTERVAL}=2s,4s")
+    assert caveat in text and "moves nothing" in text
+    said("run s.yaml --seed 1 --out a")
+    said(f"run s.yaml --seed 1 --out b --set {INTERVAL}=4s")
+    assert caveat in said("diff a b")
+    assert "holds only" not in said("run s.yaml --seed 1 --vary cluster.electionTimeout=1s,2s")
+
+
+def test_limits_that_hold_at_few_moments_say_so(said):
+    scenario("steps: [{ at: 0s..2s, do: takeSnapshot }]", limit("storedTwice", 0), until=2)
+    assert "3 moments may miss the worst" in said("run s.yaml --seeds 3")
+    assert "may miss" not in said("run s.yaml --seeds 10")
+
+
+def test_a_comparison_of_fixed_times_with_ranges_says_which_sweep_to_repeat(said):
+    scenario("steps: [{ at: 1s, do: takeSnapshot }]", until=2)
+    said("run s.yaml --seeds 2 --out a")
+    said("run s.yaml --seeds 2 --out b --set steps.at=0s..2s")
+    assert "only the second sweep lets the seed choose the moments" in said("diff a b", 1)
+    assert "so repeat the second with the same ranges" in said("diff b a", 1)
 
 
 def test_a_comparison_of_periods_names_its_fixed_moment(said):

@@ -9,15 +9,19 @@
 #include "reports/result.h"
 #include "sim/world/spec/scenario.h"
 
-/* A fault or step that has an `at`. */
+/* A fault or step. */
 struct sim_timed_entry {
     const char *name; /* "broker.kill"; NULL = there is none */
     wg_time at, range;
+    bool follows_event; /* it then has no `at` */
 };
 
-/* The one with the shorter range, or else the earlier one; and the same among all. */
+/* The one that has an `at`, or else the shorter range, or else the earlier one. */
 struct sim_timed_entry sim_less_free_entry(struct sim_timed_entry a, struct sim_timed_entry b);
-struct sim_timed_entry sim_least_free_entry(const struct sim_scenario *scenario);
+/* The same among all entries. The range of each spans its times in these variants of a scenario. */
+struct sim_timed_entry sim_least_free_entry(struct sim_scenario *const *variants, uint32_t count);
+/* Whether any fault or step has an `at`. */
+bool sim_has_timed_entry(const struct sim_scenario *scenario);
 /* Whether the seed chooses any time. */
 bool sim_has_moments(const struct sim_scenario *scenario);
 

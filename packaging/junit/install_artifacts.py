@@ -1,6 +1,8 @@
 """Installs waggle-junit and, for each architecture, waggle-linux-ARCHITECTURE.
 
-The latter is a JAR with one ZIP file and its hash, which `waggle.junit.Program` unpacks."""
+The latter is a JAR with one ZIP file and its hash, which `waggle.junit.Program` unpacks.
+
+usage: install_artifacts.py PROGRAM [ARCHITECTURE...]    PROGRAM is the build for this machine"""
 
 import hashlib
 import io
@@ -30,9 +32,9 @@ def zipped(folder: Path) -> bytes:
     return data.getvalue()
 
 
-def runtime_jar(architecture: str) -> Path:
+def runtime_jar(architecture: str, native_program: Path) -> Path:
     name, work = f"linux-{architecture}", WORK / architecture
-    runtime_folder.make(DebianRoot(architecture, work), work / "runtime")
+    runtime_folder.make(DebianRoot(architecture, work), work / "runtime", native_program)
     data = zipped(work / "runtime")
     with zipfile.ZipFile(work / "runtime.jar", "w") as jar:
         jar.writestr(f"waggle/{name}.zip", data)
@@ -64,8 +66,8 @@ def main() -> None:
     os.environ["JAVA_HOME"] = output_of(ROOT / "exporters/java-host/build", "--jdk").strip()
     version = re.findall(r"<version>(.*?)</version>", SOURCE_POM.read_text())[0]
     runtimes = {
-        f"waggle-linux-{architecture}": runtime_jar(architecture)
-        for architecture in sys.argv[1:] or [platform.machine()]
+        f"waggle-linux-{architecture}": runtime_jar(architecture, Path(sys.argv[1]))
+        for architecture in sys.argv[2:] or [platform.machine()]
     }
     maven("--file", str(SOURCE_POM), "package")
     for artifact, jar in runtimes.items():

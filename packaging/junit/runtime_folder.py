@@ -68,8 +68,8 @@ def add_libraries(root: DebianRoot, folder: Path) -> None:
             shutil.copyfile(root.copyright_of(package), folder / "licenses" / f"{package}.txt")
 
 
-def make(root: DebianRoot, folder: Path) -> None:
-    program = ROOT / "build/release/waggle" if root.is_native else cross_build(root)
+def make(root: DebianRoot, folder: Path, native_program: Path) -> None:
+    program = native_program if root.is_native else cross_build(root)
     strip = "strip" if root.is_native else f"{root.architecture}-linux-gnu-strip"
     shutil.rmtree(folder, ignore_errors=True)
     (folder / "bin").mkdir(parents=True)

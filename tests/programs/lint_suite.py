@@ -3,25 +3,19 @@
 import shutil
 from unittest import SkipTest
 
+import checkstyle
 import pytest
-from harness import HERE, ROOT, must
-from java_tools import SOURCE, fetch, java
+from harness import ROOT, must
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("shrinks_and_repeats")]
+pytestmark = pytest.mark.slow
 
 TEMPLATES = ROOT / "exporters" / "template"
 
 
-def test_checkstyle():
-    program = [*java(fetch("checkstyle") / "*"), "com.puppycrawl.tools.checkstyle.Main"]
-    folders = [SOURCE / "src", HERE / "java", TEMPLATES / "java" / "src"]
-    folders += [TEMPLATES / "java-postgresql" / "src", HERE.parent / "junit" / "order"]
-    folders += [SOURCE.parent / "junit" / "src", HERE.parent / "kit" / "code-coverage"]
-    folders += [HERE.parent / "junit" / "cards", HERE.parent / "junit" / "gradle"]
-    folders += [HERE.parent / "designs" / "java", HERE.parent / "junit" / "tasks"]
-    folders += [HERE.parent / "designs" / "lettuce"]
-    told = must(*program, "-c", "/google_checks.xml", *folders)
-    assert "[WARN]" not in told, told
+def test_checkstyle_reports_a_mistake(folder):
+    """`script/lint` applies it to the host, the JUnit library and the templates."""
+    (folder / "Wrong.java").write_text("class Wrong {\n\tint indented;\n}\n")
+    assert "[FileTabCharacter]" in str(checkstyle.findings([str(folder / "Wrong.java")]))
 
 
 def test_oxlint():

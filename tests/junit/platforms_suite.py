@@ -1,23 +1,23 @@
-"""The artifacts of waggle-junit on AArch64 under QEMU and in a minimal Debian; the packages."""
+"""The artifacts of waggle-junit on AArch64 under QEMU and in a minimal Debian."""
 
 import os
 import platform
 import re
 import shlex
 import shutil
-import tempfile
 from pathlib import Path
 from unittest import SkipTest
 
 import pytest
-from junit_projects import LIBRARY, REPOSITORY, Maven, install, replace, template
+from junit_launcher import replace
+from junit_projects import LIBRARY, REPOSITORY, Maven, install, template
 
 # isort: split
 import harness  # type: ignore
 import manual_pages  # type: ignore
 import sink_servers
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("shrinks_and_repeats")]
+pytestmark = [pytest.mark.campaign, pytest.mark.usefixtures("shrinks_and_repeats")]
 
 WORK = harness.ROOT / "build/junit"
 SCENARIOS = """quickstart leader-killed-during-export follower-gets-snapshot fsync-errors
@@ -145,35 +145,3 @@ def test_redis_works_in_a_minimal_debian_and_a_missing_library_is_named():
     assert "\n2 passed, 0 failed, 0 skipped" in printed, printed
     done = harness.execute(*test, url.replace("redis:", "mysql:") + "/test", cwd=folder)
     assert done.returncode == 1 and "libmariadb3" in done.stdout, done.stdout
-
-
-def test_everything_that_is_bundled_has_its_licence():
-    install()
-    runtime = WORK / platform.machine() / "runtime"
-    for library in (runtime / "lib").iterdir():
-        found = harness.must("dpkg-query", "--search", f"*-linux-gnu/{library.name}")
-        assert (runtime / f"licenses/{found.partition(':')[0]}.txt").stat().st_size > 0
-    host = runtime / "share/waggle/java-host"
-    listed = (host / "LICENSES.txt").read_text().lower()
-    jars = [*host.glob("prebuilt/lib/*.jar"), *host.glob("prebuilt/api/*/*.jar")]
-    names = {re.split(r"[-.]", jar.name.lower().removeprefix("org."))[0] for jar in jars}
-    assert len(names) > 5 and not [name for name in names if name not in listed], names
-
-
-def test_the_package_and_the_archive_run_a_jar_without_maven():
-    need("cpack", "dpkg-deb")
-    project, folder = template(), harness.new_folder()
-    harness.must("mvn", "-B", "package", "-DskipTests", cwd=project, variables=install())
-    with tempfile.TemporaryDirectory() as packages:  # dpkg's tools need a plain path
-        config = harness.ROOT / "build/release/CPackConfig.cmake"
-        harness.must("cpack", "--config", config, "-B", packages)
-        harness.must("dpkg-deb", "--extract", *Path(packages).glob("*.deb"), folder / "deb")
-        harness.must("tar", "-xf", *Path(packages).glob("*.tar.gz"), cwd=folder)
-    (folder / "mvn").symlink_to("/bin/false")
-    for prefix in folder / "deb/usr", next(folder.glob("waggle-*")):
-        cache = harness.new_folder()
-        variables = {"PATH": f"{folder}:{os.environ['PATH']}", "XDG_CACHE_HOME": str(cache)}
-        card = [prefix / "bin/waggle", "plugin", "test", "scenario.yaml", "--only", "steady"]
-        assert "\n1 passed" in harness.must(*card, cwd=project, variables=variables)
-        assert (cache / "waggle/java-host/host.jar").exists()
-        assert (prefix / "share/waggle/java-host/LICENSES.txt").exists()

@@ -37,12 +37,17 @@ final class CardsTest {
   @TestFactory
   DynamicNode passwords() {
     return shared().arg("url", "${sink.url}").arg("password", "args-secret")
-        .database(System.getenv("URL"), "postgres", "new-secret").tests();
+        .database(System.getProperty("url"), "postgres", "new-secret").tests();
   }
 
   @TestFactory
   DynamicNode varied() {
     return Waggle.card(Path.of("scenario.yaml")).vary("batch", 7, "a, b").tests();
+  }
+
+  @TestFactory
+  DynamicNode search() {
+    return Waggle.card(Path.of("scenario.yaml")).fuzz();
   }
 
   private static Card shared() {

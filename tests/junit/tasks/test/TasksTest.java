@@ -22,18 +22,18 @@ import waggle.junit.Waggle;
 
 /** A team's tests. The suite chooses the server, and whether the exporter is correct. */
 final class TasksTest {
-  private static final String SERVER = System.getProperty("server");
-  private static final String MODE = System.getProperty("mode");
+  private final String server = System.getProperty("server");
+  private final String mode = System.getProperty("mode");
 
-  private static Card redis() {
-    return Waggle.card(SmallExporter.class).arg("port", "${sink.port}").arg("mode", MODE)
-        .database("redis://" + SERVER);
+  private Card redis() {
+    return Waggle.card(SmallExporter.class).arg("port", "${sink.port}").arg("mode", mode)
+        .database("redis://" + server);
   }
 
-  private static Card postgres() {
-    return Waggle.card(SqlExporter.class).arg("mode", MODE).arg("user", "${sink.user}")
+  private Card postgres() {
+    return Waggle.card(SqlExporter.class).arg("mode", mode).arg("user", "${sink.user}")
         .arg("url", "jdbc:postgresql://${sink.host}:${sink.port}/${sink.database}")
-        .database("jdbc:postgresql://" + SERVER + "/postgres", "postgres", "a-secret");
+        .database("jdbc:postgresql://" + server + "/postgres", "postgres", "a-secret");
   }
 
   @TestFactory
@@ -65,12 +65,12 @@ final class TasksTest {
   @TestFactory
   DynamicNode rabbit() throws Exception {
     var factory = new ConnectionFactory();
-    factory.setUri("amqp://" + SERVER);
+    factory.setUri("amqp://" + server);
     Channel channel = factory.newConnection().createChannel();
     channel.queueDeclare("jobs", true, false, false, null);
-    return Waggle.card(RabbitExporter.class).arg("mode", MODE)
+    return Waggle.card(RabbitExporter.class).arg("mode", mode)
         .arg("uri", "amqp://${sink.host}:${sink.port}")
-        .sink(Sink.of(SERVER, rows -> {
+        .sink(Sink.of(server, rows -> {
           for (GetResponse next; (next = channel.basicGet("jobs", true)) != null; ) {
             rows.consumed("jobs", next.getBody());
           }
@@ -81,9 +81,9 @@ final class TasksTest {
   DynamicNode h2() {
     String url = "jdbc:h2:tcp://%s/mem:test;DB_CLOSE_DELAY=-1;NETWORK_TIMEOUT=10000";
     String[] tables = System.getProperty("tables").split(",");
-    return Waggle.card(SqlExporter.class).arg("mode", MODE).arg("user", "sa")
+    return Waggle.card(SqlExporter.class).arg("mode", mode).arg("user", "sa")
         .arg("url", url.formatted("${sink.host}:${sink.port}"))
-        .sink(Sink.jdbc(url.formatted(SERVER), "sa", "", tables))
+        .sink(Sink.jdbc(url.formatted(server), "sa", "", tables))
         .check(TasksTest::jobsHaveTheirType).tests();
   }
 

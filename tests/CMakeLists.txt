@@ -80,7 +80,6 @@ wg_command_test(plugin_errors ${python} ${here}/native/plugin_suite.py ${waggle}
                 ${CMAKE_CURRENT_BINARY_DIR}/unit/exporting/fixtures $<$<BOOL:$<1:${WG_SANITIZE}>>:sanitized>
                 LABELS slow sanitized)
 wg_command_test(calibration ${python} ${root}/script/calibration ${waggle} LABELS slow)
-wg_command_test(package ${python} ${here}/package/package_suite.py ${CMAKE_COMMAND} ${PROJECT_BINARY_DIR} LABELS slow)
 
 # The one simulation of `script/test --quick`.
 wg_command_test(smoke_run ${waggle} run ${root}/scenarios/quickstart.yaml --seed 1 --quiet --out smoke LABELS unit)

@@ -2,55 +2,69 @@
 
 The project in Java is tested in tests/junit."""
 
+import json
 import os
+import shlex
 import shutil
 from pathlib import Path
-from unittest import SkipTest
 
 import pytest
 from harness import WAGGLE, execute, must, new_folder
 
-pytestmark = pytest.mark.usefixtures("shrinks_and_repeats")
+PROJECTS = {
+    "c": ("make", ["--language", "c"]),
+    "c-sqlite": ("make", ["--language", "c", "--sink", "sqlite"]),
+    "python": ("python3", ["--language", "python"]),
+    "javascript": ("node", ["--language", "javascript"]),
+    "go": ("go", ["--language", "go"]),
+}
 
-ON_PATH = {"PATH": f"{Path(WAGGLE).parent}:{os.environ['PATH']}"}
 
-
-def created(language, tool, *options):
+def created(name):
+    """Returns the folder, and the command that tests the project."""
+    tool, options = PROJECTS[name]
     if shutil.which(tool) is None:
-        raise SkipTest(f"tool: {tool} is missing")
+        pytest.skip(f"tool: {tool} is missing")
     folder = new_folder() / "my project"
-    said = must(WAGGLE, "init", "--language", language, *options, folder)
+    said = must(WAGGLE, "init", *options, folder)
     assert 'version: "8.10"' in (folder / "scenario.yaml").read_text()
-    return folder, said.splitlines()[-1].split(": ")[-1]
+    # tests/package/cmake_suite.py runs the command that init prints for C.
+    return folder, "make test" if tool == "make" else said.splitlines()[-1].split(": ")[-1]
 
 
-def passes(language, tool):
-    folder, command = created(language, tool)
-    assert ", 0 failed" in must("sh", "-c", command, cwd=folder, variables=ON_PATH)
-    must(WAGGLE, "run", "scenario.yaml", "--seeds", "1", cwd=folder)
-
-
-@pytest.mark.slow
-def test_c():
-    """tests/package/cmake_suite.py runs the command that init prints."""
-    for sink in ([], ["--sink", "sqlite"]):
-        folder, _ = created("c", "make", *sink)
-        assert ", 0 failed" in must("make", "test", cwd=folder, variables=ON_PATH)
-
-
-@pytest.mark.slow
-def test_python():
-    passes("python", "python3")
-
-
-@pytest.mark.slow
-def test_javascript():
-    passes("javascript", "node")
+def verdicts(folder, command, options):
+    """Of the cases that apply. The command finds a `waggle` that adds the options."""
+    wrapper = new_folder() / "waggle"
+    wrapper.write_text(
+        f'#!/bin/sh\nexec {shlex.quote(WAGGLE)} "$@" {options} --format json >card\n'
+    )
+    wrapper.chmod(0o755)
+    must(
+        "sh",
+        "-c",
+        command,
+        cwd=folder,
+        variables={"PATH": f"{wrapper.parent}:{os.environ['PATH']}"},
+    )
+    cases = json.loads(Path(folder, "card").read_text())["situations"]
+    return {case["name"]: case["verdict"] for case in cases if case.get("applies", True)}
 
 
 @pytest.mark.slow
-def test_go():
-    passes("go", "go")
+@pytest.mark.parametrize("name", PROJECTS)
+def test_each_case_of_the_smoke_test_passes(name):
+    found = verdicts(*created(name), "--smoke -j 1")
+    assert {"steady", "mixed-restarts", "mixed-sink-faults"} < set(found), found
+    assert set(found.values()) == {"passed"}, found
+
+
+@pytest.mark.campaign
+@pytest.mark.usefixtures("shrinks_and_repeats")
+@pytest.mark.parametrize("name", PROJECTS)
+def test_each_case_of_the_whole_card_passes(name):
+    folder, command = created(name)
+    assert set(verdicts(folder, command, "--require-complete").values()) == {"passed"}
+    must(WAGGLE, "run", "scenario.yaml", "--seeds", 1, cwd=folder)
 
 
 def test_nothing_is_overwritten_or_half_written():

@@ -12,7 +12,7 @@ import pytest
 from harness import KILL, WAGGLE, Run, execute, must, new_folder, scenario
 from java_tools import fetch, host, server
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("shrinks_and_repeats")]
+pytestmark = [pytest.mark.campaign, pytest.mark.usefixtures("shrinks_and_repeats")]
 
 INSIDE = "WAGGLE_TEST_IN_NAMESPACE"
 UNSHARE = ["unshare", "--map-root-user", "--net"]

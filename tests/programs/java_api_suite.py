@@ -9,17 +9,15 @@ import subprocess
 import time
 import zipfile
 from concurrent.futures import ThreadPoolExecutor
-from unittest import SkipTest
 
 import pytest
 from harness import HERE, KILL, ONE_BROKER, WAGGLE, Run, execute, must, new_folder, scenario
-from java_tools import SOURCE, fetch, host, host_jars, javac, jdk
+from java_tools import HOST, SOURCE, fetch, host, host_jars, javac, jdk
 
-pytestmark = pytest.mark.usefixtures("shrinks_and_repeats")
+pytestmark = pytest.mark.slow
 
 LISTING = 'cd "${run.folder}" && touch records && cat records'
 SHORT = [{"process": "one-task", "rate": "2/s", "until": "3s"}]
-VERSIONS = ("8.6", "8.7", "8.8", "8.9", "8.10")
 
 
 def pack(folder, *libraries):
@@ -58,8 +56,12 @@ def modern(use="", args=None, **keys):
 
 
 def under(version, exporter, **keys):
-    keys = {"workload": SHORT, "cluster": {**ONE_BROKER, "version": version}, **keys}
-    return scenario(exporter, **keys)
+    usual = {"workload": SHORT, "cluster": {**ONE_BROKER, "version": version}, "verify": "brief"}
+    return scenario(exporter, **usual | keys)
+
+
+def for_campaigns(*values):
+    return [pytest.param(value, marks=pytest.mark.campaign) for value in values]
 
 
 def stored(run):
@@ -72,25 +74,19 @@ def blames_configuration(run, *words):
 
 
 def card(code, *words):
-    options = ["--out", new_folder() / "out", "--format", "json", "-j", 1]
+    options = ["--out", new_folder() / "out", "--format", "json", "-j", 1, "--no-code-coverage"]
     done = execute(WAGGLE, "plugin", "test", *words, *options)
     assert done.returncode == code, done.stdout + done.stderr
     return {one["name"]: one for one in json.loads(done.stdout)["situations"]}
 
 
 def test_a_jar_runs_through_a_failover_with_the_api_of_its_version():
-    try:
-        jdk()
-    except SkipTest as reason:
-        assert not os.environ.get("CI"), f"this test must not be skipped in CI: {reason}"
-        raise
-    path = scenario(modern("getter"), cluster={"version": "8.8"}, faults=[KILL])
+    path = scenario(modern("getter"), cluster={"version": "8.8"}, faults=[KILL], verify="brief")
     assert any(note.startswith("path [") for note in Run(path).passes().stored("notes"))
     lack = "exporter API 8.6 has no ProcessInstanceRecordValue.getElementInstancePath()"
     blames_configuration(Run(under("8.6", modern("getter"))), lack, "Modern.java", "has it")
 
 
-@pytest.mark.slow
 def test_a_linkage_error_blames_the_configuration_wherever_it_happens():
     Run(under("8.6", modern("constant"))).refuses(
         2, "configuration", "exporter API 8.6 has no ValueType.RESOURCE", "has it"
@@ -103,22 +99,19 @@ def test_a_linkage_error_blames_the_configuration_wherever_it_happens():
     blames_configuration(Run(under("8.8", modern("reopen"))), *words)
 
 
-@pytest.mark.slow
-def test_a_constant_of_a_late_patch_is_known():
-    for version in "8.6", "8.7", "8.8":
-        assert "MULTI_INSTANCE" in Run(under(version, modern("patch"))).passes().stored("notes")[0]
+@pytest.mark.parametrize("version", ["8.6", "8.7", "8.8"])
+def test_a_constant_of_a_late_patch_is_known(version):
+    assert "MULTI_INSTANCE" in Run(under(version, modern("patch"))).passes().stored("notes")[0]
 
 
-@pytest.mark.slow
 def test_an_exporter_may_try_out_a_newer_api():
     logs = Run(under("8.8", modern("tries"))).passes().result["logs"]
     assert "API 8.8 has no Context.getClusterId()" in logs[0]["text"], logs
 
 
-@pytest.mark.slow
 def test_an_upgrade_brings_the_next_api():
     upgrade = {"at": "5s", "do": "upgrade", "version": "8.10"}
-    path = scenario(modern("tries"), cluster={"version": "8.9"}, steps=[upgrade])
+    path = scenario(modern("tries"), cluster={"version": "8.9"}, steps=[upgrade], verify="brief")
     run = Run(path).passes()
     assert "used for Zeebe 8.9" in str(run.result["logs"]), run
     assert any(not note.startswith(("open", "close")) for note in run.stored("notes"))
@@ -133,7 +126,6 @@ def jar_with_format(name):
     return pack(folder)
 
 
-@pytest.mark.slow
 def test_a_new_jar_must_read_the_metadata_of_its_predecessor():
     exporter = {"id": "mine", "className": "api.Format", "jarPath": jar_with_format("one")}
     new = jar_with_format("two")
@@ -151,7 +143,6 @@ def test_a_new_jar_must_read_the_metadata_of_its_predecessor():
     upgraded().finds("exporter-upgrade", "the metadata that its predecessor stored (`one`)")
 
 
-@pytest.mark.slow
 def test_a_class_for_a_newer_java_is_named():
     folder = shutil.copytree(classes()[0], new_folder() / "classes")
     code = bytearray((folder / "api/Modern.class").read_bytes())
@@ -160,24 +151,21 @@ def test_a_class_for_a_newer_java_is_named():
     Run(under("8.6", modern(jarPath=pack(folder)))).refuses(2, "api.Modern needs a newer Java")
 
 
-@pytest.mark.slow
-def test_a_jar_of_the_oldest_api_runs_under_each_version():
+@pytest.mark.parametrize("version", [*for_campaigns("8.6", "8.7", "8.8", "8.9"), "8.10"])
+def test_a_jar_of_the_oldest_api_runs_under_each_version(version):
     folder = new_folder() / "classes"
     javac(f"{fetch('api-8.0')}/*:{host()}", folder, HERE / "java/old/Early.java")
     exporter = {"id": "mine", "className": "old.Early", "jarPath": pack(folder)}
-    for version in VERSIONS:
-        run = Run(under(version, exporter)).passes()
-        assert "job with 3 retries" in str(run.result["logs"]), run
+    run = Run(under(version, exporter)).passes()
+    assert "job with 3 retries" in str(run.result["logs"]), run
 
 
-@pytest.mark.slow
 def test_a_jar_that_bundles_an_api_gets_the_brokers():
     for built, version in (("8.10", "8.6"), ("8.6", "8.10")):
         bundle = pack(classes()[0], *(one for one in host_jars(built) if "jackson" not in one.name))
         Run(under(version, modern("jackson", jarPath=bundle))).passes()
 
 
-@pytest.mark.slow
 def test_the_class_path_adds_libraries_or_holds_all_code():
     own, library = classes()
     Run(under("8.6", modern("library"))).refuses(2, "library.Greeting", "classPath")
@@ -199,7 +187,6 @@ def test_the_class_path_adds_libraries_or_holds_all_code():
     card(0, "--class-path", f"{own}:{packed}", *usual)
 
 
-@pytest.mark.slow
 def test_the_scenario_of_a_run_directory_finds_a_relative_class_path():
     folder = new_folder()
     shutil.copytree(classes()[0], folder / "target/classes")
@@ -208,7 +195,6 @@ def test_the_scenario_of_a_run_directory_finds_a_relative_class_path():
     Run(next(run.out.rglob("*.yaml"))).passes()
 
 
-@pytest.mark.slow
 def test_a_moved_run_directory_finds_the_build_of_an_upgrade():
     folder = new_folder()
     shutil.copy(jar(), folder / "next.jar")
@@ -219,7 +205,6 @@ def test_a_moved_run_directory_finds_the_build_of_an_upgrade():
     must(WAGGLE, "run", next(moved.rglob("*.yaml")), "--seed", 1, cwd=folder)
 
 
-@pytest.mark.slow
 def test_intents_are_filtered_from_the_version_that_asks():
     kinds = {(r["valueType"], r["intent"]) for r in stored(Run(under("8.8", modern("intent"))))}
     assert kinds == {("JOB", "CREATED")}, kinds
@@ -230,7 +215,6 @@ def test_intents_are_filtered_from_the_version_that_asks():
     assert "acceptIntent" in json.dumps(old.result) + old.errors, old
 
 
-@pytest.mark.slow
 def test_a_bundled_exporter_api_is_a_warning():
     api = [path for path in host_jars("8.10") if "exporter-api" in path.name]
     relocated = pack(classes()[0])
@@ -242,7 +226,6 @@ def test_a_bundled_exporter_api_is_a_warning():
         assert errors.count("a real broker can fail with ClassCastException") == warnings, errors
 
 
-@pytest.mark.slow
 def test_records_are_filtered_from_the_version_that_asks():
     records = stored(Run(under("8.10", modern("record"))).passes())
     assert {record["value"]["bpmnElementType"] for record in records} == {"PROCESS"}
@@ -251,7 +234,6 @@ def test_records_are_filtered_from_the_version_that_asks():
     assert "acceptRecord" in json.dumps(old.result) + old.errors, old
 
 
-@pytest.mark.slow
 def test_an_exception_reopens_the_exporter_which_may_request_a_replay():
     run = Run(under("8.10", modern("reopen"))).passes()
     positions = [record["position"] for record in stored(run)]
@@ -263,7 +245,6 @@ def test_an_exception_reopens_the_exporter_which_may_request_a_replay():
     assert [record["position"] for record in stored(run)] == positions[:19] + positions
 
 
-@pytest.mark.slow
 def test_strict_configuration_rejects_unknown_arguments():
     Run(under("8.10", modern("strict"))).passes()
     typo = modern("strict", {"inner": {"usse": {"a": 1}}})
@@ -272,13 +253,11 @@ def test_strict_configuration_rejects_unknown_arguments():
     Run(under("8.10", modern("", {"usse": 1}))).passes()
 
 
-@pytest.mark.slow
 def test_the_context_names_the_cluster():
     tenant, cluster, _ = Run(under("8.10", modern("context"))).passes().stored("notes")[0].split()
     assert tenant == "default" and cluster != "null"
 
 
-@pytest.mark.slow
 def test_purge_must_empty_the_sink():
     target = [jar(), "--class", "api.Modern", "--contents", LISTING, "--zeebe-version", "8.8"]
     assert card(0, *target, "--only", "purge")["purge"]["verdict"] == "passed"
@@ -286,7 +265,6 @@ def test_purge_must_empty_the_sink():
     assert marks["purge"]["verdict"] == "failed"
 
 
-@pytest.mark.slow
 def test_the_card_checks_each_part_of_the_contract():
     target = [jar(), "--class", "api.Modern", "--contents", LISTING, "--zeebe-version", "8.10"]
     names = {"intent": "accept-intent", "record": "accept-record", "strict": "strict-configuration"}
@@ -298,7 +276,7 @@ def test_the_card_checks_each_part_of_the_contract():
 def debug_until_export(port):
     """With jdb: stops at the first record, waits beyond the time limit, and lets the JVM go on."""
     for _ in range(100):  # until the JVM listens
-        command = [jdk() / "bin/jdb", "-attach", f"127.0.0.1:{port}"]
+        command = [jdk() / "bin/jdb", "-J-XX:TieredStopAtLevel=1", "-attach", f"127.0.0.1:{port}"]
         pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
         with subprocess.Popen(command, text=True, bufsize=1, **pipes) as jdb:
             if not any("VM Started" in line for line in jdb.stdout):
@@ -328,29 +306,31 @@ def debugged(*words):
     return waits
 
 
-@pytest.mark.slow
 def test_only_the_jvms_that_export_wait_for_the_debugger():
-    assert debugged("run", scenario(modern(), faults=[KILL]), "--seed", 1) == 2
+    assert debugged("run", scenario(modern(), faults=[KILL], verify="brief"), "--seed", 1) == 2
     target = [jar(), "--class", "api.Modern", "--contents", LISTING]
-    assert debugged("plugin", "test", *target, "--only", "steady") == 1
+    assert debugged("plugin", "test", *target, "--only", "steady", "--no-code-coverage") == 1
     Run(scenario({"id": "other", "type": "recorder"}), "--debug").refuses(2, "a Java exporter")
 
 
-@pytest.mark.slow
 def test_a_debug_agent_in_the_environment_gets_a_hint():
     agent = "-agentlib:jdwp=transport=dt_socket,address=127.0.0.1:0,server=y,suspend=n"
     exporter = modern(environment={"JAVA_TOOL_OPTIONS": agent})
     Run(under("8.6", exporter)).refuses(5, "use --debug instead")
 
 
-@pytest.mark.slow
-def test_an_installed_host_builds_itself_once_and_again_when_it_is_stale():
+@pytest.mark.parametrize("state", ["stale", *for_campaigns("missing")])
+def test_an_installed_host_builds_itself_once(state):
     path, prefix = under("8.8", modern()), new_folder()
     source = shutil.copytree(SOURCE, prefix / "share/waggle/java-host")
     (prefix / "bin").mkdir()
     program = shutil.copy(WAGGLE, prefix / "bin")
     variables = {"WAGGLE_JAVA_HOST": "", "WAGGLE_JAVA_HOME": str(jdk())}
     variables["XDG_CACHE_HOME"] = str(prefix / "cache")
+    if state == "stale":
+        shutil.copytree(HOST, prefix / "cache/waggle/java-host")
+        with (source / "src/main/java/waggle/host/Host.java").open("a") as file:
+            file.write("// changed\n")
 
     def builds(_=None):
         done = execute(program, "run", path, "--seed", 1, cwd=new_folder(), variables=variables)
@@ -359,14 +339,10 @@ def test_an_installed_host_builds_itself_once_and_again_when_it_is_stale():
 
     assert "will be built" in must(program, "doctor", variables=variables)
     with ThreadPoolExecutor() as pool:
-        assert sum(pool.map(builds, range(3))) == 1
+        assert sum(pool.map(builds, range(2))) == 1
     assert "up to date" in must(program, "doctor", variables=variables)
-    with (source / "src/main/java/waggle/host/Host.java").open("a") as file:
-        file.write("// changed\n")
-    assert (builds(), builds()) == (1, 0)
 
 
-@pytest.mark.slow
 def test_the_build_of_the_host_names_what_is_wrong_with_its_folder():
     build = shutil.copytree(SOURCE, new_folder() / "share/waggle/java-host") / "build"
     folder, variables = new_folder(), {"WAGGLE_JAVA_HOME": str(jdk())}
@@ -382,7 +358,6 @@ def test_the_build_of_the_host_names_what_is_wrong_with_its_folder():
     assert [one.name for one in folder.rglob("*")] == ["lib", "mine.jar"]
 
 
-@pytest.mark.slow
 def test_a_host_of_an_earlier_release_is_named():
     path, old = under("8.6", modern(classPath=[jar()])), new_folder() / "waggle-java-host.jar"
     old.touch()

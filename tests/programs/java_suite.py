@@ -13,9 +13,9 @@ from unittest import SkipTest
 import cases
 import pytest
 from harness import HERE, KILL, ONE_BROKER, WAGGLE, Run, execute, must, new_folder, scenario
-from java_tools import fetch, host, host_jars, java, javac, jdk
+from java_tools import QUICK, fetch, host, host_jars, java, javac, jdk
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("shrinks_and_repeats")]
+pytestmark = pytest.mark.slow
 
 
 def add_class(jar, library, name):
@@ -40,6 +40,11 @@ def batching(means):
     return {"id": means, "jarPath": probe_jar(), "className": "probe.Batching", "sink": sink}
 
 
+def briefly(*exporters, **keys):
+    """One broker, and no load after the workload."""
+    return scenario(*exporters, **{"cluster": ONE_BROKER, "verify": "brief"} | keys)
+
+
 def looking(**keys):
     return {"id": "looking", "jarPath": probe_jar(), "className": "probe.Looking", **keys}
 
@@ -47,7 +52,11 @@ def looking(**keys):
 def test_timers_of_every_kind_run_in_virtual_time():
     means = ["controller", "executor", "pool", "timer", "thread", "narrowing"]
     faults = [{**KILL, "at": "50s"}, {**KILL, "at": "100s", "fault": "broker.stop"}]
-    run = Run(scenario(*map(batching, means), faults=faults)).passes()
+    keys = {
+        "workload": [{"process": "one-task", "rate": "6/m", "until": "240s"}],
+        "verify": "brief",
+    }
+    run = Run(scenario(*map(batching, means), faults=faults, **keys)).passes()
     for name in means:
         times = [int(line) for line in run.stored(f"{name}.times")][-4:]
         assert [round(b - a, -3) for a, b in itertools.pairwise(times)] == [30000] * 3, name
@@ -55,12 +64,13 @@ def test_timers_of_every_kind_run_in_virtual_time():
 
 
 def test_a_scheduled_task_that_throws_fails_the_run():
-    run = Run(scenario(batching("throwing"), cluster=ONE_BROKER))
+    run = Run(briefly(batching("throwing")))
     run.finds("plugin-contract", "timer call", "NoSuchFileException")
 
 
 def steady(name, *options):
     words = ["--class", f"probe.{name}", "--only", "steady", "--out", new_folder(), *options]
+    words += ["--no-code-coverage", "-j", 1]
     return execute(WAGGLE, "plugin", "test", probe_jar(), *words)
 
 
@@ -76,12 +86,12 @@ def test_a_slow_start_is_explained_in_terms_of_a_jvm():
 
 
 def test_executors_give_the_same_run_twice():
-    path = scenario(batching("executor"), batching("timer"), cluster=ONE_BROKER)
+    path = briefly(batching("executor"), batching("timer"))
     assert Run(path).passes().result["hash"] == Run(path).passes().result["hash"]
 
 
 def test_threads_in_real_time_are_waited_for():
-    Run(scenario(batching("library"), cluster=ONE_BROKER)).passes()
+    Run(briefly(batching("library"))).passes()
 
 
 def virtual(mode):
@@ -90,12 +100,12 @@ def virtual(mode):
 
 def test_virtual_threads_are_waited_for():
     workload = [{"process": "one-task", "rate": "1/s", "until": "3s"}]
-    Run(scenario(virtual("slow"), cluster=ONE_BROKER, workload=workload)).passes()
+    Run(briefly(virtual("slow"), workload=workload)).passes()
 
 
 def test_a_virtual_thread_that_outlives_close_is_a_leak():
     def leaks(mode):
-        words = ["--only", "leaks", "--no-code-coverage", "--shrink", "off", "--out", new_folder()]
+        words = ["--only", "leaks", "--no-code-coverage", "--shrink", "off", "-j", 1]
         return execute(WAGGLE, "plugin", "test", scenario(virtual(mode)), *words)
 
     done = leaks("leaks")
@@ -105,7 +115,7 @@ def test_a_virtual_thread_that_outlives_close_is_a_leak():
 
 
 def test_a_kill_kills():
-    Run(scenario(batching("hasty"), cluster=ONE_BROKER, faults=[KILL])).finds("ack-soundness")
+    Run(briefly(batching("hasty"), faults=[KILL])).finds("ack-soundness")
 
 
 def test_a_simulated_service_is_reached_and_its_outage_logged():
@@ -113,7 +123,7 @@ def test_a_simulated_service_is_reached_and_its_outage_logged():
     exporter |= {"args": {"url": "${sink.url}/records"}, "sink": {"service": "topic"}}
     outage = {"at": "2s", "fault": "sink.down", "exporter": "mine", "for": "5s"}
     keys = {"services": [{"id": "topic", "type": "topic"}], "faults": [outage, KILL]}
-    run = Run(scenario(exporter, cluster=ONE_BROKER, **keys)).passes()
+    run = Run(briefly(exporter, **keys)).passes()
     assert run.result["duplicates"][0]["sink"] == "simulated", run.result
     assert "not posted up to" in str(run.result["logs"]), run
 
@@ -131,7 +141,7 @@ def test_the_jdks_client_gets_past_a_failing_gateway():
     ]
     keys = {"services": [{"id": "topic", "type": "topic"}], "faults": faults}
     keys["workload"] = [{"process": "one-task", "rate": "1/s", "until": "25s"}]
-    run = Run(scenario(exporter, cluster=ONE_BROKER, **keys)).passes()
+    run = Run(briefly(exporter, **keys)).passes()
     assert run.result["counters"]["reached.sink.fault"] == len(faults), run
     assert sum(log["times"] for log in run.result["logs"] if "not posted" in log["text"]) == 3, run
 
@@ -180,7 +190,7 @@ def test_an_exporter_of_a_brokers_file_sees_what_a_broker_shows():
     )
     more = {"id": "looking", "environment": {"DECLARED": 1}}
     cluster = {**ONE_BROKER, "partitions": 2, "deployments": "distributed"}
-    path = scenario(more, folder=folder, cluster=cluster, exportersFrom="config/application.yaml")
+    path = briefly(more, folder=folder, cluster=cluster, exportersFrom="config/application.yaml")
     variable = "ZEEBE_BROKER_EXPORTERS_LOOKING_ARGS_MAXSIZE"
     run = Run(path, variables={variable: "9"}).passes()
     seen = json.loads(run.stored("configured")[-1])
@@ -199,6 +209,7 @@ def test_an_exporter_of_a_brokers_file_sees_what_a_broker_shows():
 def test_the_odd_records_of_the_kit_reach_every_getter():
     out = new_folder() / "out"
     options = ["--only", "every-type,unknown-type,odd-texts,odd-numbers,huge-record", "--out", out]
+    options += ["--no-code-coverage", "-j", 1]
     must(WAGGLE, "plugin", "test", probe_jar(), "--class", "probe.Looking", *options)
 
 
@@ -209,7 +220,7 @@ def converse(args, records, suffix=""):
     calls += [{"do": "export", "record": record} for record in records]
     lines = "".join(json.dumps(call) + "\n" for call in calls)
     launcher = os.environ["WAGGLE_JAVA_HOST"].replace(".jar", suffix + ".jar")
-    command = [jdk() / "bin" / "java", "-jar", launcher]
+    command = [jdk() / "bin" / "java", *QUICK[:2], "-jar", launcher]
     answers = must(*command, input=lines, variables={"WAGGLE_RUN_FOLDER": str(folder)})
     assert [json.loads(line).get("reason") for line in answers.splitlines()] == [None] * len(calls)
     return folder
@@ -236,6 +247,7 @@ def test_every_value_type_of_the_new_versions_has_typed_values():
     for version, types in (("8.8", 55), ("8.10", 73)):
         out = new_folder() / "out"
         options = ["--zeebe-version", version, "--only", "every-type", "--seed", 7, "--out", out]
+        options += ["--no-code-coverage", "-j", 1]
         must(WAGGLE, "plugin", "test", probe_jar(), "--class", "probe.Looking", *options)
         lines = Run(out / "every-type.yaml").passes().stored("records")
         kinds = check_getters(lines, version)

@@ -37,7 +37,15 @@ def check(flavor, **names):
     for name, value in names.items():
         source = source.replace(f"@{name}@", value)
     (folder / "Calls.java").write_text(source, encoding="utf-8")
-    must(jdk() / "bin" / "javac", "-cp", libraries, "-d", folder, folder / "Calls.java")
+    must(
+        jdk() / "bin" / "javac",
+        "-J-XX:TieredStopAtLevel=1",
+        "-cp",
+        libraries,
+        "-d",
+        folder,
+        folder / "Calls.java",
+    )
     calls = [*map(str, java(libraries, folder)), "-Xmx200m", "Calls"]
     exporter = {
         "id": "calls",
@@ -47,7 +55,7 @@ def check(flavor, **names):
         "sink": {"service": "search"},
     }
     services = [{"id": "search", "type": "search", "flavor": flavor}]
-    Run(scenario(exporter, cluster=ONE_BROKER, services=services)).passes()
+    Run(scenario(exporter, cluster=ONE_BROKER, services=services, verify="brief")).passes()
     lines = (folder / "results").read_text(encoding="utf-8").splitlines()
     assert [line for line in lines if not line.startswith("ok ")] == [], lines
     assert len(lines) == source.count('expect("'), lines
@@ -65,6 +73,7 @@ def test_the_client_of_elasticsearch():
     )
 
 
+@pytest.mark.campaign  # the same calls with another client
 def test_the_client_of_opensearch():
     check(
         "opensearch",

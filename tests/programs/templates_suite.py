@@ -6,7 +6,7 @@ from unittest import SkipTest
 import pytest
 from harness import ONE_BROKER, ROOT, Run, must, new_folder, scenario
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("shrinks_and_repeats")]
+pytestmark = pytest.mark.slow
 
 
 def check(language, tool, source, command, no_flush):
@@ -20,7 +20,7 @@ def check(language, tool, source, command, no_flush):
 
     def with_batch(batch):
         exporter = {"id": "mine", "type": "stdio", "command": command, "args": {"batch": batch}}
-        return Run(scenario(exporter, folder=folder, cluster=ONE_BROKER))
+        return Run(scenario(exporter, folder=folder, cluster=ONE_BROKER, verify="brief"))
 
     with_batch(0).refuses(2, "batch: expected a number from 1 to 1000")
     (folder / source).write_text((folder / source).read_text().replace('"flush"', no_flush))

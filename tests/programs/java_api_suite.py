@@ -258,6 +258,7 @@ def test_the_context_names_the_cluster():
     assert tenant == "default" and cluster != "null"
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_purge_must_empty_the_sink():
     target = [jar(), "--class", "api.Modern", "--contents", LISTING, "--zeebe-version", "8.8"]
     assert card(0, *target, "--only", "purge")["purge"]["verdict"] == "passed"
@@ -265,6 +266,7 @@ def test_purge_must_empty_the_sink():
     assert marks["purge"]["verdict"] == "failed"
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_the_card_checks_each_part_of_the_contract():
     target = [jar(), "--class", "api.Modern", "--contents", LISTING, "--zeebe-version", "8.10"]
     names = {"intent": "accept-intent", "record": "accept-record", "strict": "strict-configuration"}

@@ -74,6 +74,7 @@ def steady(name, *options):
     return execute(WAGGLE, "plugin", "test", probe_jar(), *words)
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_an_exporter_that_keeps_printing_an_exception_fails_the_card_with_it():
     done = steady("Poisoned", "--case-timeout", "60s")
     cause = "IOException: The first record of the batch is too large (Poisoned.java:"
@@ -103,6 +104,7 @@ def test_virtual_threads_are_waited_for():
     Run(briefly(virtual("slow"), workload=workload)).passes()
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_a_virtual_thread_that_outlives_close_is_a_leak():
     def leaks(mode):
         words = ["--only", "leaks", "--no-code-coverage", "--shrink", "off", "-j", 1]
@@ -206,6 +208,7 @@ def test_an_exporter_of_a_brokers_file_sees_what_a_broker_shows():
     check_getters(run.stored("records"))
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_the_odd_records_of_the_kit_reach_every_getter():
     out = new_folder() / "out"
     options = ["--only", "every-type,unknown-type,odd-texts,odd-numbers,huge-record", "--out", out]
@@ -243,6 +246,7 @@ def test_records_of_real_brokers_are_read():
         check_getters((folder / "records").read_text().splitlines(), suffix[1:] or "8.6")
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_every_value_type_of_the_new_versions_has_typed_values():
     for version, types in (("8.8", 55), ("8.10", 73)):
         out = new_folder() / "out"

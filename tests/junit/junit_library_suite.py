@@ -130,7 +130,7 @@ def test_fail_on_warning_reaches_the_program(cards):
 
 
 def test_passwords_reach_the_program_only_in_variables(cards):
-    program = StandIn(case("steady"), first='echo "$WAGGLE_ARGS $WAGGLE_DATABASE"')
+    program = StandIn(case("steady"), first='echo "variables: $WAGGLE_ARGS $WAGGLE_DATABASE"')
     url = "postgresql://nobody:old-secret@db.invalid/postgres"
     run = cards.run("passwords", f"-Durl={url}", program=program)
     run.shows('"args-secret"', f"{url}?user=postgres&password=new-secret")

@@ -10,7 +10,6 @@ import time
 from pathlib import Path
 from unittest import SkipTest
 
-import cases
 import harness
 import manual_pages
 import pytest
@@ -40,12 +39,10 @@ def without_sync():
     return folder
 
 
+@pytest.mark.campaign  # too slow for CI; the tutorial runs the smoke test of the other template
 @pytest.mark.parametrize(
     ("option", "case"),
-    [
-        ("-Dwaggle.smoke=true", "mixed-restarts"),
-        pytest.param("-Dwaggle.smoke=false", "each-power-loss", marks=pytest.mark.campaign),
-    ],
+    [("-Dwaggle.smoke=true", "mixed-restarts"), ("-Dwaggle.smoke=false", "each-power-loss")],
 )
 def test_the_template_passes_and_is_packaged(option, case):
     folder = template()
@@ -54,8 +51,7 @@ def test_the_template_passes_and_is_packaged(option, case):
     assert {"steady", case, "summary"} < set(run.tests), run.tests
     assert "tested with Zeebe 8.10" in run.printed
     assert (folder / "target/waggle/example.ReportCardTest.card/card.html").exists()
-    with_jar = ["run"] if cases.CAMPAIGN else ["plugin", "info"]
-    assert waggle_in_jar(*with_jar, "scenario.yaml", cwd=folder).returncode == 0
+    assert waggle_in_jar("run", "scenario.yaml", cwd=folder).returncode == 0
 
 
 @pytest.mark.parametrize("size", ["smoke", pytest.param("quick", marks=pytest.mark.campaign)])
@@ -79,6 +75,7 @@ def test_the_tutorial_works_with_only_the_maven_repository_in_the_home_folder(si
     assert covered_files(card) == ["MyExporter", "Store"]
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_a_build_under_timeout_leaves_the_card_of_the_finished_cases():
     folder = template()
     command = ["timeout", "20m", "mvn", "-B", "test", "-Dwaggle.whole=true"]
@@ -121,6 +118,7 @@ def covered_files(folder):
     return sorted(re.findall(r"(?m)^SF:.*?(\w+)\.java$", (folder / "lcov.info").read_text()))
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_the_released_template_keeps_working():
     folder = without_sync()
     (folder / "src/test/java/example/ReportCardTest.java").unlink()

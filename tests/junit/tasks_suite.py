@@ -11,7 +11,7 @@ import sink_servers
 from java_tools import fetch, java, jdk
 from junit_launcher import HERE, Project, replace
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.campaign  # too slow for CI
 
 
 @pytest.fixture(scope="module")
@@ -115,7 +115,6 @@ def test_a_bpmn_file_is_combined_with_args_and_a_database(project):
     assert files and [path for path in files if b"a-secret" in path.read_bytes()] == []
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_rabbitmq_loses_messages_unless_the_exporter_waits_for_confirms(project):
     task = functools.partial(run, project, "rabbit", sink_servers.rabbitmq())
     task("unconfirmed", only="steady,sink-down").fails("sink-down", "blame: plugin")

@@ -4,7 +4,6 @@ import functools
 import gzip
 import itertools
 import json
-import os
 import shutil
 import zipfile
 from pathlib import Path
@@ -13,7 +12,7 @@ from unittest import SkipTest
 import cases
 import pytest
 from harness import HERE, KILL, ONE_BROKER, WAGGLE, Run, execute, must, new_folder, scenario
-from java_tools import QUICK, fetch, host, host_jars, java, javac, jdk
+from java_tools import QUICK, fetch, host, host_jar, host_jars, java, javac, jdk
 
 pytestmark = pytest.mark.slow
 
@@ -222,7 +221,7 @@ def converse(args, records, suffix=""):
     calls = [{"do": "configure", **looking(args=args)}, {"do": "open", "position": -1}]
     calls += [{"do": "export", "record": record} for record in records]
     lines = "".join(json.dumps(call) + "\n" for call in calls)
-    launcher = os.environ["WAGGLE_JAVA_HOST"].replace(".jar", suffix + ".jar")
+    launcher = host_jar().replace(".jar", suffix + ".jar")
     command = [jdk() / "bin" / "java", *QUICK[:2], "-jar", launcher]
     answers = must(*command, input=lines, variables={"WAGGLE_RUN_FOLDER": str(folder)})
     assert [json.loads(line).get("reason") for line in answers.splitlines()] == [None] * len(calls)
@@ -271,6 +270,7 @@ def test_what_a_broker_would_not_load_is_named():
     Run(scenario(looking(jarPath=other))).refuses(2, "ZipException")
 
 
+@pytest.mark.campaign  # too slow for CI; it checks the fixtures of test_spring.c
 def test_spring_binds_what_the_unit_test_expects():
     bind = [*java(host(), fetch("spring") / "*"), HERE / "java" / "spring" / "Bind.java"]
     for folder in (HERE / "spring").iterdir():

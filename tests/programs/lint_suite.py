@@ -3,7 +3,7 @@
 import shutil
 from unittest import SkipTest
 
-import checkstyle
+import checkstyle  # type: ignore
 import pytest
 from harness import ROOT, must
 

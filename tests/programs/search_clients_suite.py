@@ -6,7 +6,7 @@ import pytest
 from harness import HERE, ONE_BROKER, Run, must, new_folder, scenario
 from java_tools import fetch, java, jdk
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.campaign  # too slow for CI
 
 SOURCE = HERE / "java" / "SearchCalls.java.in"
 LIFECYCLE = """
@@ -73,7 +73,6 @@ def test_the_client_of_elasticsearch():
     )
 
 
-@pytest.mark.campaign  # the same calls with another client
 def test_the_client_of_opensearch():
     check(
         "opensearch",

@@ -1,7 +1,6 @@
 """`sink.database` against a PostgreSQL and a Redis that hold other data."""
 
 import contextlib
-import functools
 import json
 import os
 import shlex
@@ -13,11 +12,13 @@ import time
 from pathlib import Path
 
 import built
+import cases
 import pytest
 
 HERE = Path(__file__).resolve().parent
-from tcp_runs import Run, harness, scenario, sink_servers  # type: ignore  # noqa: E402
+from tcp_runs import Run, harness, held_run, scenario, sink_servers  # type: ignore  # noqa: E402
 
+pytestmark = pytest.mark.usefixtures("own_servers")
 COMMAND = [sys.executable, "-BS", str(HERE / "to_database.py")]
 KILL = {"at": "3s", "fault": "broker.kill", "target": "all", "for": "1s"}
 NEW = {"cluster": {"brokers": 1, "replicationFactor": 1, "version": "8.10"}}
@@ -115,10 +116,17 @@ class Redis:
         return self.data() == self.original
 
 
-postgres, redis = functools.cache(Postgres), functools.cache(Redis)
+postgres, redis = sink_servers.once(Postgres), sink_servers.once(Redis)
+on_both = pytest.mark.parametrize("start", [postgres, redis], ids=["postgresql", "redis"])
+# For what does not depend on the driver. A run costs three times as much with PostgreSQL.
+on_either = pytest.mark.parametrize(
+    "start",
+    [pytest.param(postgres, marks=pytest.mark.campaign), redis],
+    ids=["postgresql", "redis"],
+)
 
 
-@pytest.mark.slow
+@pytest.mark.sanitized
 def test_postgres_gets_a_copy_while_others_are_connected():
     with postgres().visitor():
         done = verified(Run(exporter(postgres().url), KILL, contract="purge", **NEW))
@@ -148,7 +156,7 @@ def test_the_copy_lacks_only_the_earlier_export():
     assert statements(out.read_text()) == [x for x in postgres().original if x not in exported]
 
 
-@pytest.mark.slow
+@pytest.mark.sanitized
 def test_redis_gets_an_unused_database_whatever_the_exporter_selects():
     mine = exporter(redis().url, first=["SELECT", "15"])
     done = verified(run(mine, KILL, contract="purge", **NEW))  # the purge is a FLUSHALL
@@ -166,27 +174,29 @@ def test_redis_a_forgotten_select_fails_after_a_fault():
 
 
 @pytest.mark.slow
-def test_fuzzing_leaves_other_data_alone():
-    path = scenario(exporter(postgres().url))
-    for words in (("plugin", "fuzz", path, "--runs", 3), ("swarm", path, "--seeds", 2)):
-        harness.must(harness.WAGGLE, *words, "--out", harness.new_folder() / "out")
-        assert postgres().is_as_before()
+@on_either
+def test_fuzzing_leaves_other_data_alone(start):
+    path = scenario(exporter(start().url))
+    runs, seeds = (3, 2) if cases.CAMPAIGN else (1, 1)
+    for words in (("plugin", "fuzz", path, "--runs", runs), ("swarm", path, "--seeds", seeds)):
+        harness.must(harness.WAGGLE, *words, "-j", 1, "--out", harness.new_folder() / "out")
+        assert start().is_as_before()
 
 
 @pytest.mark.slow
-def test_records_from_while_it_was_disabled_are_not_required_after_later_ones():
-    """The power loss undoes the disabling, and the position table drops them as duplicates."""
+@on_either
+def test_records_from_while_it_was_disabled_are_not_required_after_later_ones(start):
+    """The power loss undoes the disabling, and the stored position drops them as duplicates."""
     disable = {"at": "2s", "fault": "exporter.disable", "exporter": "mine", "for": "2s"}
     power = {"at": "8s", "fault": "cluster.powerLoss", "for": "1s"}
-    run(exporter(postgres().url, replays=False), disable, power).passes()
+    run(exporter(start().url, replays=False), disable, power).passes()
 
 
 @pytest.mark.slow
-def test_a_lost_record_is_found_and_replayed_without_the_server():
-    for server in (postgres(), redis()):
-        mine = exporter("${env.DATABASE}", defect="loses-one")
-        done = run(mine, KILL, variables={"DATABASE": server.url})
-        done.finds("ack-soundness").replays()
+@on_both
+def test_a_lost_record_is_found_and_replayed_without_the_server(start):
+    mine = exporter("${env.DATABASE}", defect="loses-one")
+    run(mine, KILL, variables={"DATABASE": start().url}).finds("ack-soundness").replays()
 
 
 @pytest.mark.slow
@@ -198,12 +208,18 @@ def test_records_that_are_shed_from_a_backlog_are_no_filter():
 
 
 @pytest.mark.slow
-def test_projections_are_compared_but_not_taken_for_records():
-    for layout in ("latest", "counts"):
-        done = verified(run(exporter(postgres().url, layout=layout), KILL))
-        assert f"{layout}: " in done.errors and "each record" not in done.errors, done.errors
-    target = scenario(exporter(postgres().url, layout="counts"))
-    card = card_of(target, "--only", "kill-at-acknowledge")
+@pytest.mark.parametrize("layout", ["latest", pytest.param("counts", marks=pytest.mark.campaign)])
+def test_projections_are_compared_but_not_taken_for_records(layout):
+    done = verified(run(exporter(postgres().url, layout=layout), KILL))
+    assert f"{layout}: " in done.errors and "each record" not in done.errors, done.errors
+
+
+@pytest.mark.slow
+@on_either
+def test_a_case_that_needs_records_says_that_counts_have_none(start):
+    card = card_of(
+        scenario(exporter(start().url, layout="counts")), "--only", "kill-at-acknowledge"
+    )
     assert "no table has a row for each" in card.stdout, card.stdout + card.stderr
 
 
@@ -249,26 +265,45 @@ def test_a_redis_user_who_may_not_select_writes_nothing():
 
 @pytest.mark.slow
 def test_the_proxy_replaces_the_database_that_the_exporter_names():
-    mine = exporter(postgres().url)
-    mine["args"] = {"url": "postgresql://${sink.user}@${sink.host}:${sink.port}/shop"}
+    mine = exporter(postgres().url, layout="counts")
+    mine["args"]["url"] = "postgresql://${sink.user}@${sink.host}:${sink.port}/shop"
     verified(run(mine))
     assert postgres().is_as_before()
 
 
 @pytest.mark.slow
-def test_only_an_exporter_that_requests_replays_must_repair_a_rewind():
-    options = ["--only", "db-rewind", "--shrink", "off"]
-    for server in (postgres(), redis()):
-        plain = {"replays": False}
-        selective, defective = plain | {"ignores": "COMMAND"}, {"defect": "ignores-rewind"}
-        for args, code in (({}, 0), (plain, 0), (selective, 0), (defective, 1)):
-            card = card_of(scenario(exporter(server.url, **args), **NEW), *options)
-            assert card.returncode == code, (args, card.stdout + card.stderr)
-            assert ("ack-soundness (blame" in card.stdout) == (code == 1), card.stdout
-            assert ("db.rewind removed data" in card.stdout) == ("replays" in args), card.stdout
+@on_both
+def test_a_rewind_restores_earlier_rows_and_a_replay_repairs_it(start):
+    rewind = {"at": "2s", "fault": "db.rewind", "for": "2s"}
+    run(exporter(start().url), rewind, **NEW).survives("db.rewind")
+    assert start().is_as_before()
+
+
+@pytest.mark.slow
+def test_a_rewind_without_a_replay_is_blamed_on_the_sink():
     rewind = {"at": "2s", "fault": "db.rewind", "for": "2s"}
     done = run(exporter(redis().url, replays=False), rewind).replays()
     assert [(one["invariant"], one["blame"]) for one in done.violations] == [("sink-loss", "sink")]
+
+
+@pytest.mark.slow
+@on_either
+@pytest.mark.parametrize(
+    ("args", "code"),
+    [
+        ({"replays": False, "ignores": "COMMAND"}, 0),
+        pytest.param({"replays": False}, 0, marks=pytest.mark.campaign),
+        # The row db-rewind of tests/kit/table/cases.tsv has this pair, with another exporter.
+        pytest.param({}, 0, marks=pytest.mark.campaign),
+        pytest.param({"defect": "ignores-rewind"}, 1, marks=pytest.mark.campaign),
+    ],
+    ids=["selective", "plain", "replaying", "defective"],
+)
+def test_only_an_exporter_that_requests_replays_must_repair_a_rewind(start, args, code):
+    card = card_of(scenario(exporter(start().url, **args), **NEW), "--only", "db-rewind")
+    assert card.returncode == code, card.stdout + card.stderr
+    assert ("ack-soundness (blame" in card.stdout) == (code == 1), card.stdout
+    assert ("db.rewind removed data" in card.stdout) == ("replays" in args), card.stdout
 
 
 @pytest.mark.slow
@@ -302,7 +337,7 @@ def test_an_object_that_cannot_be_recreated_needs_the_template():
     postgres().sql("CREATE AGGREGATE total (int) (sfunc = int4pl, stype = int)", "exotic")
     check = shlex.join([*postgres().psql("NAME"), "SELECT total(1)"])
     sink = {"clear": check.replace("NAME", "${sink.database}")}
-    mine = exporter(postgres().url.replace("shop", "exotic"), sink)
+    mine = exporter(postgres().url.replace("shop", "exotic"), sink, layout="counts")
     verified(run(mine))
     with postgres().visitor("exotic"):
         run(mine).refuses(2, "cannot recreate the function public.total", "other users")
@@ -330,18 +365,10 @@ def test_credentials_appear_nowhere():
 @contextlib.contextmanager
 def stuck_waggle(server):
     """A command whose run has its database, and waits. Gives the process and that name."""
-    before, flag = server.created(), harness.new_folder() / "waits"
-    wait = f": ${{sink.database}}; touch {shlex.quote(str(flag))}; sleep 19"
-    target = scenario(exporter(server.url, {"clear": wait}))
-    options = ["--seed", "7", "-j", "1", "--out", harness.new_folder()]
-    command = [harness.WAGGLE, "run", target, *options]
-    with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
-        try:
-            wait_until(flag.exists)
-            (name,) = server.created() - before
-            yield process, name
-        finally:
-            process.terminate()
+    before = server.created()
+    with held_run(exporter(server.url)) as (process, _):
+        (name,) = server.created() - before
+        yield process, name
 
 
 @pytest.mark.slow
@@ -351,11 +378,11 @@ def test_orphans_are_removed_and_the_databases_of_others_stay():
             os.kill(victim.pid, signal.SIGKILL)
             victim.wait()
             assert server.created() == {living, orphan}
-            verified(run(exporter(server.url)))
+            verified(run(exporter(server.url, layout="counts")))
             assert server.created() == {living}
         assert server.is_as_before()  # a command that is terminated cleans up itself
 
 
 def card_of(*arguments):
-    command = [harness.WAGGLE, "plugin", "test", "--quiet", *arguments]
+    command = [harness.WAGGLE, "plugin", "test", "--quiet", "-j", 1, "--shrink", "off", *arguments]
     return harness.execute(*command, cwd=harness.new_folder())

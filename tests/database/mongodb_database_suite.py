@@ -1,24 +1,19 @@
 """`sink.database` against a MongoDB that holds other data."""
 
-import contextlib
-import functools
 import re
-import shlex
-import subprocess
 import sys
-import time
 from pathlib import Path
 
 import pytest
 
 TCP = Path(__file__).resolve().parents[1] / "tcp"
-from tcp_runs import Run, harness, scenario  # type: ignore  # noqa: E402
+from tcp_runs import Run, held_run, sink_servers  # type: ignore  # noqa: E402
 
 # isort: split
 import mongodb_server  # type: ignore  # noqa: E402
 from relay import relay  # type: ignore  # noqa: E402
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
 KILL = {"at": "3s", "fault": "broker.kill", "target": "all", "for": "1s"}
 NEW = {"cluster": {"brokers": 1, "replicationFactor": 1, "version": "8.10"}}
@@ -75,7 +70,7 @@ class Shop:
         return self.data() == self.original and not self.created()
 
 
-shop = functools.cache(Shop)
+shop = sink_servers.once(Shop)
 
 
 def exporter(database=None, sink=None, **args):
@@ -100,22 +95,8 @@ def verified(done):
     return done
 
 
-@contextlib.contextmanager
 def waiting_waggle(url=None, **sink):
-    """A command whose run has its database, and waits. Gives the process and that name."""
-    flag = harness.new_folder() / "waits"
-    wait = f"echo ${{sink.database}} >{shlex.quote(str(flag))}; sleep 19"
-    target = scenario(exporter(url, sink={"clear": wait, **sink}))
-    command = [harness.WAGGLE, "run", target, "--seed", "7", "-j", "1"]
-    command += ["--out", harness.new_folder()]
-    with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
-        try:
-            while not flag.exists() or not flag.read_text():
-                assert process.poll() is None
-                time.sleep(0.05)
-            yield process, flag.read_text().strip()
-        finally:
-            process.terminate()
+    return held_run(exporter(url, sink))
 
 
 def test_records_are_compared_without_their_object_ids():
@@ -132,6 +113,7 @@ def test_records_are_compared_without_their_object_ids():
     assert shop().is_as_before()
 
 
+@pytest.mark.sanitized
 def test_the_copy_lacks_only_the_rows_of_emptied_collections():
     with waiting_waggle(emptyTables=["records", "positions"]) as (_, name):
         copy = describe(shop().client[name])

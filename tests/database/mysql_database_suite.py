@@ -2,7 +2,6 @@
 
 import ast
 import contextlib
-import functools
 import json
 import os
 import re
@@ -24,7 +23,7 @@ from mysql_exporters import PASSWORD, pymysql  # type: ignore  # noqa: E402
 from mysql_servers import MYSQLD, mariadb  # type: ignore  # noqa: E402
 from relay import relay  # type: ignore  # noqa: E402
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
 SCHEMA = r"""
 CREATE USER app IDENTIFIED BY '{password}'; CREATE USER plain;
@@ -55,7 +54,7 @@ ZONES = """SELECT md5(group_concat(concat_ws(' ', id, hex(name), share + 0e0, fl
     at, hex(place), twice))) FROM zones"""
 
 
-@functools.cache
+@sink_servers.once
 def server():
     started = mariadb()
     routines = "SHOW_ROUTINE ON *.*" if MYSQLD else "SELECT ON mysql.proc"
@@ -120,6 +119,7 @@ def rows_of(*requests, **options):
     return [one[1] for one in responses if one[0] == "row"]
 
 
+@pytest.mark.sanitized
 def test_the_copy_has_the_schema_and_the_reference_rows():
     questions = [ZONES, "SELECT version FROM schema_migrations", "SELECT count(*) FROM a_view"]
     questions += ["SELECT @@collation_database"]
@@ -128,6 +128,7 @@ def test_the_copy_has_the_schema_and_the_reference_rows():
     assert rows_of(*map(client.query, questions), emptyTables=["records"]) == [*expected, "0"]
 
 
+@pytest.mark.sanitized
 def test_every_way_to_the_users_database_leads_to_the_copy():
     write = client.query("INSERT INTO audit VALUES (1)")
     change_user = client.packets(b"\x11plain\0\0shop\0\x2d\0mysql_native_password\0")
@@ -207,19 +208,20 @@ def test_objects_that_reach_further_are_left_out_until_they_are_needed():
     converse(database=database, disposable=True)[0].refuses(2, "could reach other data")
 
 
-def test_jdbc_drivers_work_with_a_pool_flyway_and_hibernate():
+@pytest.mark.campaign  # further clients
+@pytest.mark.parametrize("scheme", ["mysql", "mariadb"])
+def test_jdbc_drivers_work_with_a_pool_flyway_and_hibernate(scheme):
     jars, folder = java_tools.fetch("mysql-clients"), harness.new_folder()
     libraries = ":".join(map(str, jars.glob("*.jar")))
     java_tools.javac(libraries, folder, HERE / "MysqlClients.java")
     command = [sys.executable, "-BS", HERE.parent / "tcp" / "command_exporter.py"]
     command += [*java_tools.java(jars / "*", folder), "MysqlClients", folder]
-    sink = {"database": new_database("fresh", "")}
-    for scheme in ("mysql", "mariadb"):
-        jdbc = f"jdbc:{scheme}://${{sink.host}}:${{sink.port}}/${{sink.database}}?user=plain"
-        exporter = {"type": "stdio", "command": [*map(str, command), jdbc], "sink": sink}
-        with nothing_changes():
-            run = Run(exporter, options=["--repeat", 0, "--run-timeout", "10m"])
-        assert "database: migrated: " in run.passes().errors, run
+    sink = {"database": new_database(f"fresh_{scheme}", "")}
+    jdbc = f"jdbc:{scheme}://${{sink.host}}:${{sink.port}}/${{sink.database}}?user=plain"
+    exporter = {"type": "stdio", "command": [*map(str, command), jdbc], "sink": sink}
+    with nothing_changes():
+        run = Run(exporter, options=["--repeat", 0, "--run-timeout", "10m"])
+    assert "database: migrated: " in run.passes().errors, run
 
 
 def test_counters_keep_their_values():

@@ -98,6 +98,7 @@ def test_no_command_changes_an_existing_database():
         assert project.is_unchanged(), words
 
 
+@pytest.mark.sanitized
 def test_nor_can_the_exporter_replace_it():
     for code in (
         "import os; os.remove(args['usual'])",

@@ -8,7 +8,7 @@ import built
 import pytest
 from tcp_runs import NAMES, harness, sink_servers  # type: ignore
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
 SCHEMA = """
 CREATE TYPE state AS ENUM ('open');
@@ -63,6 +63,7 @@ def identity(name):
     return sink_servers.postgres().query(f"SELECT oid FROM pg_database WHERE datname = '{name}'")
 
 
+@pytest.mark.sanitized
 def test_changes_are_reverted_or_lead_to_a_new_copy():
     with runs() as (next_run, copy):
         clean = dump(copy)

@@ -2,17 +2,18 @@
 
 import contextlib
 import copy
+import functools
 import hashlib
 import itertools
 import json
 import re
 import shlex
 
+import database_suite
 import pytest
 from database_suite import (  # type: ignore
     HERE,
     card_of,
-    exporter,
     harness,
     postgres,
     redis,
@@ -28,13 +29,18 @@ from database_suite import (  # type: ignore
 # isort: split
 import redis_client  # type: ignore
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
 NAMES = (f"orders{number}" for number in itertools.count())
 SETTINGS = "SELECT name, setting FROM pg_settings UNION SELECT name, setting FROM pg_file_settings"
 RECORDS = """CREATE TABLE records (partition_id int, position bigint, body text, trace text,
     PRIMARY KEY (partition_id, position))"""
 REACHES = "may reach other databases"
+
+
+def exporter(url, sink=None, **args):
+    """What it stores does not matter to a safeguard, and a few counts are the cheapest to check."""
+    return database_suite.exporter(url, sink, **{"layout": "counts", "batch": 1000, **args})
 
 
 def postgres_data(*poolers):
@@ -85,6 +91,7 @@ def from_manual(start):
     return re.search(rf"```\w+\n({start}.*?)```", manual, re.S)[1]
 
 
+@pytest.mark.sanitized
 def test_postgres_statements_for_the_server_stop_the_run():
     with unchanged(postgres_data):
         verified(run(exporter(postgres().url, first="ALTER DATABASE ${sink.database} SET jit=0")))
@@ -182,13 +189,14 @@ def test_only_a_clear_that_reaches_the_server_can_be_consent():
         emptying = "TRUNCATE records; DROP TABLE IF EXISTS exporter_position"
         related = {"clear": shlex.join([*postgres().psql(name), emptying])}
         unrelated = {"clear": "rm -f spool.txt"}
+        lists = functools.partial(exporter, url, layout="records")
         with unchanged(postgres_data):
             verified(run(exporter(url, unrelated)))
             verified(run(exporter(url, related)))
             run(exporter(without_copy, unrelated)).refuses(2, "sink.disposable")
-            run(exporter(url, unrelated | {"contents": listing})).refuses(2, "sink.disposable")
-        verified(run(exporter(without_copy, related)))
-        verified(run(exporter(url, related | {"contents": listing})))
+            run(lists(unrelated | {"contents": listing})).refuses(2, "sink.disposable")
+        verified(run(exporter(without_copy, related, layout="records")))
+        verified(run(lists(related | {"contents": listing})))
 
 
 def test_a_script_that_clear_calls_always_has_the_variables_of_a_run():
@@ -204,6 +212,7 @@ def test_the_set_up_is_no_fault_of_the_exporter():
     run(exporter(postgres().url, second="customers")).refuses(2, "uses a second database")
 
 
+@pytest.mark.sanitized
 def test_redis_commands_for_the_server_stop_the_run():
     library = "#!lua name=mine\nredis.register_function('f', function() end)"
     with unchanged(redis_data):
@@ -220,6 +229,7 @@ def test_redis_commands_for_the_server_stop_the_run():
             run(exporter(redis().url, first=command)).refuses(2, REACHES)
 
 
+@pytest.mark.sanitized
 def test_redis_runs_only_the_scripts_that_the_proxy_has_seen():
     harmless = "pcall(redis.call, 'TYPE', KEYS[1]) return redis.call('GET', KEYS[1])"
     harmful = "redis.call('FLUSHALL')"
@@ -227,7 +237,8 @@ def test_redis_runs_only_the_scripts_that_the_proxy_has_seen():
     load = ["SCRIPT", "LOAD", harmless]
     with unchanged(redis_data):
         verified(run(exporter(redis().url, first=load, second=["EVALSHA", known, "1", "k"])))
-        done = run(exporter(redis().url, first=load, second=["EVALSHA", cached, "0"]))
+        impatient = {"reconnectLimit": "100ms"}  # the exporter never stops failing
+        done = run(exporter(redis().url, impatient, first=load, second=["EVALSHA", cached, "0"]))
         assert "NOSCRIPT" in json.dumps(done.result), done
 
 
@@ -247,14 +258,22 @@ def test_the_restricted_accounts_of_the_manual_work():
     verified(run(exporter(redis().url.replace("//", "//waggle:PASSWORD@"))))
 
 
+PUT = "CREATE FUNCTION put(sql text) RETURNS void LANGUAGE plpgsql AS 'BEGIN EXECUTE sql; END'"
+
+
 def test_a_write_through_a_function_meets_the_faults_of_writes():
-    put = """CREATE FUNCTION put(sql text) RETURNS void LANGUAGE plpgsql
-        AS 'BEGIN EXECUTE sql; END'"""
     deadlock = {"at": "2s", "fault": "db.error", "error": "deadlock", "times": 1}
-    with database(put) as (url, _):
-        run(exporter(url, through="put"), deadlock).survives("db.error", 1)
-        faulty = exporter(url, through="put", replays=False, defect="swallows-deadlocks")
-        run(faulty, deadlock).finds("ack-soundness")
-        options = ["--require-complete", "--only", "db-failover"]
-        card = card_of(scenario(exporter(url, through="put")), *options)
+    failover = {"at": "4s", "fault": "db.readOnly", "times": 1}
+    with database(PUT) as (url, _):
+        done = run(database_suite.exporter(url, through="put"), deadlock, failover)
+        done.survives("db.error", 1).survives("db.readOnly", 1)
+        defect = {"through": "put", "replays": False, "defect": "swallows-deadlocks"}
+        run(database_suite.exporter(url, **defect), deadlock).finds("ack-soundness")
+
+
+@pytest.mark.campaign
+def test_a_write_through_a_function_meets_a_failover_at_each_point():
+    with database(PUT) as (url, _):
+        target = scenario(database_suite.exporter(url, through="put"))
+        card = card_of(target, "--require-complete", "--only", "db-failover")
         assert card.returncode == 0 and re.search(r"passed +db-failover", card.stdout), card.stdout

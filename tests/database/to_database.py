@@ -226,7 +226,7 @@ class Exporter:
                 del records[1:2]
             if self.args.get("defect") == "sheds-variables" and len(records) > 60:
                 records = [one for one in records if one["valueType"] != "VARIABLE"]
-            self.connect().store(records, self.partition, max(self.pending))
+            self.connect().store(records, self.partition, max(found, *self.pending))
             self.stored = self.flushed = max(self.pending)
             self.pending.clear()
 

@@ -50,6 +50,12 @@ def environment() -> dict[str, str]:
     return {"PYTHONPATH": str(python_packages.install(PYMONGO))}
 
 
+def _client(port: int, **options: Any) -> Any:
+    client = pymongo().MongoClient(sink_servers.HOST, port, **options)
+    sink_servers.at_end(client.close)
+    return client
+
+
 def _start(*options: str) -> Server:
     program = [_program(), "--dbpath", ".", "--bind_ip", sink_servers.HOST, "--nounixsocket"]
     program += [*SMALL, "--setParameter=enableTestCommands=1", *options]
@@ -59,15 +65,15 @@ def _start(*options: str) -> Server:
         "Waiting for connections",
         as_caller=True,
     )
-    return Server(port, pymongo().MongoClient(sink_servers.HOST, port, directConnection=True))
+    return Server(port, _client(port, directConnection=True))
 
 
-@functools.cache
+@sink_servers.once
 def standalone(*options: str) -> Server:
     return _start(*options)
 
 
-@functools.cache
+@sink_servers.once
 def replica_set() -> Server:
     """The only member of the set `rs`. It advertises its own address."""
     server = _start("--replSet", "rs", "--setParameter=shutdownTimeoutMillisForSignaledShutdown=0")
@@ -75,10 +81,10 @@ def replica_set() -> Server:
     server.admin.admin.command("replSetInitiate", {"_id": "rs", "members": members})
     await_primary(server)
     server.admin.close()  # it has noted that a server without a set has no sessions
-    return Server(server.port, pymongo().MongoClient(server.address, directConnection=True))
+    return Server(server.port, _client(server.port, directConnection=True))
 
 
-@functools.cache
+@sink_servers.once
 def router() -> Server:
     """A mongos, whose only shard is also its configuration server."""
     mongos = Path(_program()).with_name("mongos")
@@ -97,7 +103,7 @@ def router() -> Server:
         "Waiting for connections",
         as_caller=True,
     )
-    client = pymongo().MongoClient(sink_servers.HOST, port)
+    client = _client(port)
     client.admin.command("transitionFromDedicatedConfigServer")
     return Server(port, client)
 

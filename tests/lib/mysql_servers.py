@@ -2,9 +2,7 @@
 
 If WAGGLE_TEST_MYSQLD names the program of a MySQL server, that one is started instead."""
 
-import atexit
 import contextlib
-import functools
 import os
 import shutil
 import signal
@@ -12,7 +10,7 @@ import subprocess
 from pathlib import Path
 from unittest import SkipTest
 
-from sink_servers import HOST, Server, _account, _new_folder, _start
+from sink_servers import HOST, Server, _account, _new_folder, _start, at_end, once
 
 MYSQLD = os.environ.get("WAGGLE_TEST_MYSQLD")
 USUAL = (
@@ -39,7 +37,7 @@ def _kill(pid_file: Path) -> None:
         os.kill(int(pid_file.read_text()), signal.SIGKILL)
 
 
-@functools.cache
+@once
 def mariadb(*settings: str) -> Server:
     """The user `root` has no password. `settings` are NAME=VALUE.
 
@@ -57,6 +55,6 @@ def mariadb(*settings: str) -> Server:
     # The server ignores the SIGINT that ends the other ones.
     program = ["setpriv", "--pdeathsig", "KILL", MYSQLD or _program("mariadbd"), *options]
     port = _start(folder, lambda port: [*program, f"--port={port}"], "ready for connections")
-    atexit.register(_kill, folder / "pid")
+    at_end(_kill, folder / "pid")
     login = ("--no-defaults", "-h", HOST, "-P", str(port), "-u", "root")
     return Server(port, (_program("mariadb"), *login, "-NBe"))

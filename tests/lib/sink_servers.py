@@ -1,6 +1,7 @@
 """Servers for tests: private instances on free loopback ports, started on first use.
 
-They end with the test process. If the server is not installed, the test is skipped."""
+They end with the current `scope`, or else with the process.
+If the server is not installed, the test is skipped."""
 
 import atexit
 import contextlib
@@ -14,10 +15,10 @@ import socket
 import subprocess
 import tempfile
 import time
-from collections.abc import Callable
-from dataclasses import dataclass
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any
+from typing import Any, ParamSpec, TypeVar
 from unittest import SkipTest
 
 HOST = "127.0.0.1"
@@ -43,6 +44,47 @@ class Server:
         return done.stdout
 
 
+@dataclass
+class _Scope:
+    results: dict[Any, Any] = field(default_factory=dict)
+    cleanup: contextlib.ExitStack = field(default_factory=contextlib.ExitStack)
+
+
+_scopes = [_Scope()]
+atexit.register(_scopes[0].cleanup.close)
+_Arguments = ParamSpec("_Arguments")
+_Result = TypeVar("_Result")
+
+
+@contextlib.contextmanager
+def scope() -> Iterator[None]:
+    """Servers that are started inside it are new, and end with it."""
+    _scopes.append(_Scope())
+    try:
+        yield
+    finally:
+        _scopes.pop().cleanup.close()
+
+
+def once(function: Callable[_Arguments, _Result]) -> Callable[_Arguments, _Result]:
+    """Like functools.cache, for a function that starts or prepares a server of the scope."""
+
+    @functools.wraps(function)
+    def cached(*arguments: _Arguments.args, **options: _Arguments.kwargs) -> _Result:
+        results, key = _scopes[-1].results, (function, arguments, *options.items())
+        if key not in results:
+            results[key] = function(*arguments, **options)
+        result: _Result = results[key]
+        return result
+
+    return cached
+
+
+def at_end(function: Callable[..., object], *arguments: object) -> None:
+    """Calls it when the scope ends. Later ones are called first."""
+    _scopes[-1].cleanup.callback(function, *arguments)
+
+
 # Below Linux's ephemeral ports, which any connection could take before a slow server listens.
 _UNTRIED_PORTS = iter(random.Random().sample(range(10000, 32768), 2000))
 
@@ -65,7 +107,7 @@ def _account() -> dict[str, Any]:
 
 def _new_folder() -> Path:
     folder = Path(tempfile.mkdtemp(prefix="waggle-server-"))
-    atexit.register(shutil.rmtree, folder, ignore_errors=True)
+    at_end(functools.partial(shutil.rmtree, folder, ignore_errors=True))
     if _account():
         os.chown(folder, _account()["user"], _account()["group"])
     return folder
@@ -90,7 +132,7 @@ def _start(
         words = ["setpriv", "--pdeathsig", "INT", *command(port)]
         with log.open("wb") as out:
             process = subprocess.Popen(words, cwd=folder, stdout=out, stderr=out, **account)
-        atexit.register(_stop, process)
+        at_end(_stop, process)
         deadline = time.monotonic() + START_SECONDS
         while process.poll() is None and time.monotonic() < deadline:
             if ready in log.read_text(errors="replace"):
@@ -107,7 +149,7 @@ def postgres_program(name: str) -> str:
     return found
 
 
-@functools.cache
+@once
 def postgres(*settings: str) -> Server:
     """User and database are `postgres`, without a password. `settings` are NAME=VALUE.
 
@@ -124,7 +166,7 @@ def postgres(*settings: str) -> Server:
     return Server(port, (postgres_program("psql"), *login, "-XAtq", "-F", " ", "-c"))
 
 
-@functools.cache
+@once
 def postgres_tls() -> tuple[str, ...]:
     """Settings for `postgres` that turn on TLS with a self-signed certificate."""
     folder = _new_folder()
@@ -134,7 +176,7 @@ def postgres_tls() -> tuple[str, ...]:
     return ("ssl=on", f"ssl_key_file={folder}/key", f"ssl_cert_file={folder}/certificate")
 
 
-@functools.cache
+@once
 def pgbouncer(server: Server, target: str = "") -> Server:
     """It pools transactions for all databases. `target` may add settings such as `dbname=NAME`."""
     program = shutil.which("pgbouncer") or shutil.which("/usr/sbin/pgbouncer")
@@ -154,7 +196,7 @@ def pgbouncer(server: Server, target: str = "") -> Server:
     return Server(port, tuple(str(port) if x == str(server.port) else x for x in server.client))
 
 
-@functools.cache
+@once
 def redis() -> Server:
     """It also listens on ::1 if the machine has IPv6. Example: `redis().query("GET", "key")`."""
     if shutil.which("redis-server") is None or shutil.which("redis-cli") is None:
@@ -164,7 +206,7 @@ def redis() -> Server:
     return Server(port, ("redis-cli", "-h", HOST, "-p", str(port), "--raw"))
 
 
-@functools.cache
+@once
 def h2(*java: str) -> Server:
     """`java` has H2 on its class path. The database is `mem:test`, and the user `sa`."""
     program = [*java, f"-Dh2.bindAddress={HOST}", "org.h2.tools.Server", "-tcp", "-ifNotExists"]
@@ -178,7 +220,7 @@ def h2(*java: str) -> Server:
     return Server(port, (*java, "org.h2.tools.Shell", *login, "-sql"))
 
 
-@functools.cache
+@once
 def rabbitmq() -> Server:
     """User and password are `guest`. It has its own port mapper, and no command for queries."""
     program = Path("/usr/lib/rabbitmq/bin/rabbitmq-server")

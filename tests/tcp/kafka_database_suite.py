@@ -7,14 +7,14 @@ import sys
 import kafka_runs
 import pytest
 from kafka_producers import Librdkafka
-from kafka_runs import PASSWORD, PATIENT, PROXY, exporter, libraries
+from kafka_runs import PASSWORD, PATIENT, PROXY, UNHURRIED, exporter, libraries
 from tcp_runs import HERE, NAMES, Run, harness, sink_servers
 
 # isort: split
 import java_tools  # type: ignore
 from relay import relay  # type: ignore
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
 AUTHORIZER = (
     "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
@@ -38,7 +38,7 @@ def write(topic, value, **settings):
 
 def run(topic, *faults, url=None, settings=None, library="librdkafka", **sink):
     sink = {"database": url or f"kafka://{broker().address}/{topic}", "disposable": True, **sink}
-    program = exporter(library, sink, topic, settings=PATIENT | (settings or {}))
+    program = exporter(library, sink, topic, settings=UNHURRIED | (settings or {}))
     return Run(program, *faults, options=["--repeat", 0])
 
 
@@ -51,6 +51,7 @@ def rejects(done, word):
     assert done.code == 2 and word in repr(done), done
 
 
+@pytest.mark.sanitized
 def test_only_the_listed_topics_are_emptied_and_only_with_consent():
     own = broker().new_topic(name="zeebe-records")
     others = [broker().new_topic(name=name) for name in ("zeebe", "orders")]
@@ -80,12 +81,13 @@ def test_committed_records_are_read_behind_an_open_transaction():
     stranger = write(topic, unfinished, **{"transactional.id": next(NAMES)})
     appended_and_aborted = {"after": {"event": "db.write", "nth": 3}, "fault": "db.error"}
     appended_and_aborted |= {"error": "timeout", "times": 1}
-    done = run(topic, appended_and_aborted, settings={"transactional.id": "any"})
+    done = run(topic, appended_and_aborted, settings=PATIENT | {"transactional.id": "any"})
     stores_each_record_once(done.survives("db.error", 1))
     assert "flush failed" in str(done.result["logs"]), done
     stranger.transact("commit")  # Waggle has left it alone
 
 
+@pytest.mark.campaign
 def test_the_requests_of_another_library_pass_too():
     topic = broker().new_topic()
     stores_each_record_once(run(topic, library="kafka-python"))
@@ -127,6 +129,7 @@ def run_command(*command):
     return Run(program, options=["--repeat", 0, "--run-timeout", "5m"])
 
 
+@pytest.mark.campaign
 def test_the_requests_of_the_java_client_pass():
     jars, folder = java_tools.fetch("kafka"), harness.new_folder()
     java_tools.javac(jars / "*", folder, HERE / "KafkaClients.java")

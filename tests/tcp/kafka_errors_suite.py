@@ -4,7 +4,6 @@ brokers, of which the second is paused."""
 
 import ast
 import contextlib
-import functools
 import os
 import shlex
 import signal
@@ -13,17 +12,17 @@ from pathlib import Path
 
 import pytest
 from kafka_attempts import Commit, Login, Write
-from kafka_runs import PASSWORD, PATIENT, PROXY, broker, exporter, libraries, wait_until
+from kafka_runs import PASSWORD, PATIENT, PROXY, UNHURRIED, broker, exporter, libraries, wait_until
 from tcp_runs import HERE, Run, harness, once, sink_servers
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
 BOTH = ("librdkafka", "kafka-python")
 SECOND_WRITE = {"after": {"event": "db.write", "nth": 2}, "times": 1}
 COMMIT = {"after": {"event": "db.commit"}, "times": 1}
 
 
-@functools.cache
+@sink_servers.once
 def cluster():
     libraries()
     settings = ("auto.leader.rebalance.enable=false", "log.dirs=a,b", "metadata.log.dir=metadata")
@@ -84,6 +83,7 @@ def replicated(replicas=([1, 2],)):
     return cluster()[0].new_topic(replicas, min_insync_replicas=2)
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_a_replica_is_slow_and_then_missing():
     first = cluster()[0]
     late = RealWrite(replicated(), "librdkafka", settings={"request.timeout.ms": 2000})
@@ -113,6 +113,7 @@ def test_an_unconfirmed_write_is_stored():
     assert broker().values(topic) == ["first", "second"]
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_a_partition_has_moved():
     first = cluster()[0]
     from confluent_kafka import ElectionType, TopicPartition  # type: ignore  # noqa: PLC0415
@@ -134,6 +135,7 @@ def test_a_partition_has_moved():
     part.equals(first.values(part.topic), fault="db.error", error="partialBatch")
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_the_coordinator_has_moved():
     first, second = cluster()
     commit = Commit(first.address, first.new_topic())
@@ -156,11 +158,13 @@ def not_checked(run):
     return {entry["check"]: entry["reason"] for entry in run.result.get("not_checked", [])}
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_several_brokers_are_reported():
     run = Run(through_proxy(cluster()[0], "librdkafka"), options=["--repeat", 0]).passes()
     assert "several servers" in not_checked(run)["tcp-faults"]
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_a_disk_fails():
     """The broker cannot start a new segment. That also ends the use of the whole folder."""
     first = cluster()[0]
@@ -173,6 +177,7 @@ def test_a_disk_fails():
     write.equals(stored, fault="db.error", error="diskFull")
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_too_many_connections_and_a_shutdown():
     limited = broker("max.connections.per.ip=2")
     logins = [Login(limited.address)]
@@ -190,7 +195,8 @@ def test_too_many_connections_and_a_shutdown():
 def test_an_idempotent_producer_stores_each_record_once_after_a_hidden_error():
     for library in BOTH:
         fault = SECOND_WRITE | {"fault": "db.readOnly", "times": 3}
-        run = Run(through_proxy(broker(), library), fault, options=["--repeat", 0])
+        program = through_proxy(broker(), library, settings=UNHURRIED)
+        run = Run(program, fault, options=["--repeat", 0])
         row = run.survives("db.readOnly", 3).result["duplicates"][0]
         assert row["stored"] == row["accepted"] and not run.result.get("logs"), run.result
 
@@ -204,12 +210,14 @@ def test_a_producer_that_keeps_retrying_is_reported():
     assert "delivery.timeout.ms" in not_checked(run)["db-faults"]
 
 
-def test_clock_jumps_outlast_a_production_timeout():
+@pytest.mark.parametrize(
+    "library", ["librdkafka", pytest.param("kafka-python", marks=pytest.mark.campaign)]
+)
+def test_clock_jumps_outlast_a_production_timeout(library):
     keys = {"settings": {"delivery.timeout.ms": 120_000}, "sink": {"reconnectLimit": "3m"}}
     fault = SECOND_WRITE | {"fault": "db.error", "error": "noReplicas"}
-    for library in ("kafka-python", "librdkafka"):
-        program = through_proxy(broker(), library, **keys)
-        Run(program, fault, options=["--repeat", 0]).survives("db.error")
+    program = through_proxy(broker(), library, **keys)
+    Run(program, fault, options=["--repeat", 0]).survives("db.error")
 
 
 def test_sasl_passes_and_stays_out_of_reports():
@@ -221,6 +229,7 @@ def test_sasl_passes_and_stays_out_of_reports():
     assert run.count("fault.effect.tcp.reset") == 1 and PASSWORD[:8] not in str(run.hits), run.hits
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_a_broker_that_advertises_proxy_port_still_works():
     port = sink_servers.free_port()
     server = broker(f"advertised.listeners=PLAINTEXT://localhost:{port}", "num.partitions=2")

@@ -26,6 +26,8 @@ SHORT_DELAYS = {
 }
 # An idempotent producer of librdkafka may wait for 500 ms before its first batch.
 PATIENT = {"request.timeout.ms": 1000, "delivery.timeout.ms": 1500}
+# For tests that count copies or failures. These do not expire on a busy machine.
+UNHURRIED = {"request.timeout.ms": 30_000, "delivery.timeout.ms": 60_000}
 
 
 @functools.cache
@@ -99,7 +101,7 @@ class Broker:
         return ["curl", "-sSf", "--noproxy", "*", url]
 
 
-@functools.cache
+@sink_servers.once
 def broker(*settings, joins=None):
     """It has a second listener for SASL, with the user `me`. `joins`: the first broker."""
     ports = [sink_servers.free_port() for _ in range(4)]
@@ -116,6 +118,8 @@ def broker(*settings, joins=None):
     ]
     jars = java_tools.fetch("kafka") / "*"
     process = java_tools.server("KafkaServer", jars, ports[0], *ports[2:], *usual, *settings)
+    sink_servers.at_end(process.wait)
+    sink_servers.at_end(process.kill)
     return Broker(process.pid, *ports)
 
 

@@ -15,7 +15,7 @@ from tcp_runs import HERE, Run, harness, once, sink_servers
 # isort: split
 import mongodb_server  # type: ignore
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
 server = mongodb_server.replica_set
 WRITES = ("insert", "update", "delete", "bulkWrite", "findAndModify")
@@ -167,6 +167,7 @@ def test_a_real_step_down_aborts_a_transaction():
         assert {"_id": 4} not in got[1][0] + expected[1][0] and got[1][1] == expected[1][1]
 
 
+@pytest.mark.sanitized
 def test_a_conflict_aborts_its_transaction():
     compare("transaction update", other_transaction, at("db.write", "conflict", 2), "WriteConflict")
 

@@ -2,7 +2,6 @@
 get the same responses, and the table must end up with the same rows."""
 
 import contextlib
-import functools
 import time
 
 import pytest
@@ -13,7 +12,7 @@ import mysql_client as client  # type: ignore
 from mysql_client import bulk, execute, long_data, prepare, query
 from mysql_servers import MYSQLD, mariadb  # type: ignore
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
 MAX_CONNECTIONS = 10
 COUNT = query("SELECT count(*) FROM t WHERE id < 9")
@@ -47,7 +46,7 @@ SCRIPTS = [
 ]
 
 
-@functools.cache
+@sink_servers.once
 def server(*settings):
     started = mariadb(f"max-connections={MAX_CONNECTIONS}", *settings)
     started.query("CREATE DATABASE d; CREATE USER app; GRANT ALL ON d.* TO app")
@@ -154,6 +153,7 @@ def deadlocked(_, other):
     other.responses()
 
 
+@pytest.mark.sanitized
 def test_a_deadlock_rolls_back_the_transaction():
     compare(1213, SECOND_WRITE, deadlocked, SCRIPTS, error="deadlock")
 

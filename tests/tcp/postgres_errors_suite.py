@@ -2,7 +2,6 @@
 same messages, and the table must end up with the same rows."""
 
 import contextlib
-import functools
 import os
 import signal
 import time
@@ -14,6 +13,7 @@ from tcp_runs import converse, sink_servers
 # isort: split
 from postgres_client import LOGIN, SYNC, Connection, execute, query  # type: ignore
 
+pytestmark = pytest.mark.usefixtures("own_servers")
 MAX_CONNECTIONS = 8
 COUNT = "SELECT count(*) FROM t WHERE id < 9"
 # The requests after the login. The fourth holds the second write, and the sixth the commit.
@@ -38,7 +38,7 @@ def extended(statements):
     return b"".join(map(execute, statements)) + SYNC
 
 
-@functools.cache
+@sink_servers.once
 def server():
     started = sink_servers.postgres(f"max_connections={MAX_CONNECTIONS}")
     started.query("CREATE TABLE t (id int PRIMARY KEY)")
@@ -132,7 +132,7 @@ def test_timeouts():
     compare("55P03", SECOND_WRITE, locked, fault="db.error", error="lockTimeout")
 
 
-@pytest.mark.slow
+@pytest.mark.sanitized
 def test_deadlock():
     def provoke(own, other):
         other.run("SET deadlock_timeout = '1h'; BEGIN; INSERT INTO t VALUES (2)")

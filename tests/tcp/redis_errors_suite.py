@@ -12,6 +12,8 @@ from tcp_runs import converse, sink_servers
 # isort: split
 from redis_client import Connection, pipeline  # type: ignore
 
+pytestmark = pytest.mark.usefixtures("own_servers")
+
 
 def connect():
     return contextlib.closing(Connection((sink_servers.HOST, sink_servers.redis().port)))
@@ -103,7 +105,7 @@ def test_a_rejected_command_aborts_its_transaction():
         compare(code, ["MULTI", "SET a 1"], ["SET b 1"], ["EXEC", "SET d 1"], at=("db.write", 2))
 
 
-@pytest.mark.slow
+@pytest.mark.sanitized
 def test_a_rejected_exec_ends_its_transaction():
     for code in ERRORS:
         compare(code, ["MULTI", "SET a 1"], ["EXEC"], ["GET a", "SET b 1"], at=("db.commit", 1))

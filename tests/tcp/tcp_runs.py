@@ -1,11 +1,15 @@
-"""What the suites of the TCP proxy share. Their arguments: WAGGLE [PART OF A CASE'S NAME...]."""
+"""What the suites of the TCP proxy share."""
 
 import ast
-import functools
+import contextlib
 import itertools
 import json
+import os
 import shlex
+import signal
+import subprocess
 import sys
+import time
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
@@ -28,7 +32,7 @@ def once(fault, nth, **keys):
     return {"after": {"event": FAULTS[fault], "nth": nth}, "fault": fault, "times": 1, **keys}
 
 
-@functools.cache
+@sink_servers.once
 def database(*settings):
     server = sink_servers.postgres(*settings)
     columns = "run text, part int, pos bigint, body text, PRIMARY KEY (run, part, pos)"
@@ -94,3 +98,27 @@ def converse(server, protocol, requests, fault):
     run = Run(exporter, fault, options=["--repeat", 0]).passes()
     assert run.count(f"fault.effect.{fault['fault']}") == fault["times"], run.result["counters"]
     return ast.literal_eval(out.read_text())
+
+
+@contextlib.contextmanager
+def held_run(exporter):
+    """A command whose run has its database, and waits. Gives the process and `${sink.database}`.
+
+    `clear` stops the process that runs it, because it would be killed after 20 s."""
+    note = harness.new_folder() / "held"
+    hold = f"kill -STOP $PPID; echo $PPID ${{sink.database}} >{shlex.quote(str(note))}; sleep 19"
+    target = scenario(exporter | {"sink": exporter["sink"] | {"clear": hold}})
+    command = [harness.WAGGLE, "run", target, "--seed", "7", "-j", "1", "--out", f"{target}.out"]
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
+        while not note.exists() or not note.read_text():
+            assert process.poll() is None
+            time.sleep(0.05)
+        pid, name = note.read_text().split()
+        worker = os.pidfd_open(int(pid))
+        try:
+            yield process, name
+        finally:
+            process.terminate()
+            with contextlib.suppress(ProcessLookupError):
+                signal.pidfd_send_signal(worker, signal.SIGCONT)
+            os.close(worker)

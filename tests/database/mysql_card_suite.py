@@ -1,19 +1,18 @@
 """The report card for exporters that write to MariaDB, with PyMySQL and with libmariadb."""
 
-import functools
-
 import pytest
 from cards import passes_client_cases, passes_whole_card, run_card  # type: ignore
-from tcp_runs import scenario  # type: ignore
+from tcp_runs import scenario, sink_servers  # type: ignore
 
 # isort: split
 from mysql_exporters import PASSWORD, libmariadb, pymysql  # type: ignore
 from mysql_servers import mariadb  # type: ignore
 
-pytestmark = pytest.mark.slow
+# CI has one client and one defect for each server, in tests/database/test_servers.py.
+pytestmark = [pytest.mark.campaign, pytest.mark.usefixtures("own_servers")]
 
 
-@functools.cache
+@sink_servers.once
 def url():
     columns = "partition_id int, position bigint, value_type text"
     mariadb().query(

@@ -12,11 +12,12 @@ ARGS = {key: f"${{sink.{key}}}" for key in ("host", "port", "user", "password", 
 
 
 def pymysql(url, sink=None, **args):
-    path = f"PYTHONPATH={python_packages.install('PyMySQL==1.1.2')}"
+    """The command starts with Python, or else Waggle could not move its clocks."""
     program = Path(__file__).with_name("mysql_exporter.py").resolve()
     return {
         "type": "stdio",
-        "command": ["env", path, sys.executable, "-BS", str(program)],
+        "command": [sys.executable, "-BS", str(program)],
+        "environment": {"PYTHONPATH": str(python_packages.install("PyMySQL==1.1.2"))},
         "args": ARGS | args,
         "sink": {"database": url, **(sink or {})},
     }

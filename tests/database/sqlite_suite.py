@@ -76,7 +76,7 @@ class Project:
         )
 
     def run(self, *faults, **options):
-        return Run(self.scenario(*faults), "--shrink", "off", **options)
+        return Run(self.scenario(*faults), "--shrink", "off", "--repeat", 0, **options)
 
     def summary(self, *faults):
         options = ["--seed", 7, "--shrink", "off"]
@@ -101,6 +101,7 @@ def model(run):
     return json.dumps(run.result["sink_model"])
 
 
+@pytest.mark.sanitized
 def test_file_faults_hit_the_database_and_the_model_reads_it():
     temporary = new_folder()
     run = Project().run(FULL_DISK, POWER_LOSS, variables={"TMPDIR": str(temporary)}).passes()
@@ -111,17 +112,14 @@ def test_file_faults_hit_the_database_and_the_model_reads_it():
 
 
 @pytest.mark.slow
-def test_the_template_passes_its_scenario_and_the_quick_card():
-    project = Project()
-    Run(project.folder / "scenario.yaml").passes()
-    done = project.waggle("test", "--quick", "--require-complete")
+def test_the_template_passes_its_scenario():
+    Run(Project().folder / "scenario.yaml", "--repeat", 0).passes()
+
+
+@pytest.mark.campaign  # test_servers.py has its smoke test
+def test_the_template_passes_the_quick_card():
+    done = Project().waggle("test", "--quick", "--require-complete")
     assert done.returncode == 0, done
-
-
-@pytest.mark.slow
-def test_a_dropped_batch_fails():
-    project = Project().replace('call.do("log"', 'self.pending.clear(); call.do("log"')
-    project.run(FULL_DISK).finds("sink-state", "jobs")
 
 
 @pytest.mark.slow

@@ -13,7 +13,8 @@ from tcp_runs import HERE, harness, sink_servers
 import python_packages  # type: ignore
 from java_tools import fetch, host, javac  # type: ignore
 
-pytestmark = pytest.mark.slow
+# CI has one client and one defect for each server, in tests/database/test_servers.py.
+pytestmark = [pytest.mark.campaign, pytest.mark.usefixtures("own_servers")]
 
 ADDRESS = {"host": "${sink.host}", "port": "${sink.port}"}
 
@@ -26,7 +27,7 @@ def compiled(name, profile, *others):
     return {"className": f"example.{name}", "classPath": [str(folder), *libraries]}
 
 
-@functools.cache
+@sink_servers.once
 def postgres():
     server = sink_servers.postgres()
     server.query("CREATE TABLE events (part int, pos bigint, body text, PRIMARY KEY (part, pos))")
@@ -35,7 +36,7 @@ def postgres():
     return {"database": f"postgresql://postgres@{server.address}/postgres"}
 
 
-@functools.cache
+@sink_servers.once
 def postgres_with_bodies():
     server = sink_servers.postgres("cluster_name=bodies")  # the usual one has another `records`
     columns = "run text, part int, pos bigint, body text, PRIMARY KEY (run, part, pos)"

@@ -1,4 +1,6 @@
-"""The TCP proxy between PostgreSQL and a JAR that uses its JDBC driver."""
+"""The TCP proxy between PostgreSQL and a JAR that uses its JDBC driver.
+
+The campaigns repeat what tcp_suite.py tests with libpq."""
 
 import functools
 import json
@@ -12,7 +14,7 @@ from tcp_runs import FAULTS, HERE, NAMES, Run, database, harness, once, postgres
 # isort: split
 from java_tools import fetch, host, jdk  # type: ignore
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
 
 @functools.cache
@@ -42,6 +44,7 @@ def at_first_batch_after(seconds, fault):
     return {"at": f"{seconds}s", "fault": fault, "times": 1}
 
 
+@pytest.mark.campaign
 def test_the_correct_exporter_survives_each_fault():
     for fault in FAULTS:
         Run(jdbc(), at_first_batch_after(2, fault)).survives(fault, 1).replays()
@@ -49,11 +52,13 @@ def test_the_correct_exporter_survives_each_fault():
     Run(jdbc(), {"at": "2s", "fault": "sink.down", "for": "3s"}).survives("sink.down")
 
 
+@pytest.mark.campaign
 def test_a_dropped_batch_is_found():
     Run(jdbc("DROPS_FAILED_BATCH")).passes()
     Run(jdbc("DROPS_FAILED_BATCH"), at_first_batch_after(2, "tcp.reset")).finds("ack-soundness")
 
 
+@pytest.mark.campaign
 def test_a_connection_that_is_never_replaced_is_found():
     exporter = jdbc("NEVER_RECONNECTS", reconnectLimit="1s")
     Run(exporter, at_first_batch_after(2, "tcp.reset")).finds("liveness", "Cannot write the batch")
@@ -73,6 +78,7 @@ def card(bug, names):
     return {mark["name"]: mark for mark in json.loads(done.stdout)["situations"]}
 
 
+@pytest.mark.campaign
 def test_the_card_finds_mistakes_in_handling_sql_errors():
     for bug, name, invariant in [
         ("SKIPS_FAILED_ROW", "each-db-error", "ack-soundness"),

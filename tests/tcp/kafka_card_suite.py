@@ -9,7 +9,8 @@ from cards import DATABASE_CASES, expect_passes, run_card
 from kafka_runs import broker, exporter
 from tcp_runs import harness
 
-pytestmark = pytest.mark.slow
+# CI has one client and one defect for each server, in tests/database/test_servers.py.
+pytestmark = [pytest.mark.campaign, pytest.mark.usefixtures("own_servers")]
 
 # A topic holds duplicates, so its state cannot be compared, and it cannot be rewound.
 SKIPS = ("re-delivery", "each-late-flush", "each-late-request", "db-rewind")

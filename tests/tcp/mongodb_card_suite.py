@@ -11,13 +11,11 @@ from cards import BROKEN_CONNECTIONS, DATABASE_CASES, expect_passes
 from tcp_runs import HERE, scenario
 
 # isort: split
-import cases
 import mongodb_server  # type: ignore
 
-pytestmark = pytest.mark.slow
+# CI has one client and one defect for each server, in tests/database/test_servers.py.
+pytestmark = [pytest.mark.campaign, pytest.mark.usefixtures("own_servers")]
 
-# `script/search clients` tries all fault points, and the broken connections with every defect.
-SAMPLE = () if cases.CAMPAIGN else ("--quick",)
 DEFECTS = {
     "bulk-errors-are-duplicates": "inserts",
     "ignores-write-errors": "upserts",
@@ -61,7 +59,7 @@ def test_libmongoc_passes():
 def test_pymongo_passes():
     cards.passes_client_cases(card, with_pymongo("transaction"))
     for seed, design in enumerate(("inserts", "upserts"), 3):
-        results = card(with_pymongo(design), "--seed", seed, *SAMPLE, only=DATABASE_CASES)
+        results = card(with_pymongo(design), "--seed", seed, only=DATABASE_CASES)
         expect_passes(results, DATABASE_CASES, skips=["each-db-overload"])
 
 
@@ -69,5 +67,4 @@ def test_only_errors_from_the_server_reveal_these_defects():
     for bug, design in DEFECTS.items():
         exporter = with_pymongo(design, bug=bug)
         assert card(exporter, only=["each-db-error"])["each-db-error"]["verdict"] == "failed", bug
-        if cases.CAMPAIGN or design == "transaction":
-            expect_passes(card(exporter, "--quick", only=BROKEN_CONNECTIONS), BROKEN_CONNECTIONS)
+        expect_passes(card(exporter, "--quick", only=BROKEN_CONNECTIONS), BROKEN_CONNECTIONS)

@@ -11,7 +11,7 @@ import pytest
 HERE = Path(__file__).resolve().parent
 from tcp_runs import NAMES, Run, harness, scenario, sink_servers  # type: ignore  # noqa: E402
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
 TABLES = """CREATE TABLE exporter_position (partition_id int PRIMARY KEY, position bigint);
 CREATE TABLE jobs (key bigint PRIMARY KEY, process_instance_key bigint,
@@ -44,19 +44,24 @@ def test_listed_rows_get_the_model():
     wrong.replays()
 
 
-def test_a_database_option_gives_a_scenario_its_sink():
+@pytest.mark.parametrize(
+    "words",
+    [["run", "--seed", 1], pytest.param(["test", "--only", "steady"], marks=pytest.mark.campaign)],
+    ids=["run", "test"],
+)
+def test_a_database_option_gives_a_scenario_its_sink(words):
     entry = exporter()
     url = entry["args"]["url"].replace("${sink.host}:${sink.port}", entry.pop("sink")["proxy"])
     path = scenario(entry)
-    for words in ["run", path, "--seed", 1], ["plugin", "test", path, "--only", "steady"]:
-        options = ["--database", url, "--args", "defect: swaps-columns", "--shrink", "off"]
-        done = harness.execute(harness.WAGGLE, *words, *options, cwd=path.parent)
-        assert done.returncode == 1 and "sink-state" in done.stdout, done
-        repeat = re.search(r"waggle ((run|replay) .*)", done.stdout)[1]
-        again = harness.execute(harness.WAGGLE, *shlex.split(repeat), cwd=path.parent)
-        assert again.returncode == 1 and "sink-state" in again.stdout, again
+    options = ["--database", url, "--args", "defect: swaps-columns", "--shrink", "off"]
+    done = harness.execute(harness.WAGGLE, *words, path, *options, cwd=path.parent)
+    assert done.returncode == 1 and "sink-state" in done.stdout, done
+    repeat = re.search(r"waggle ((run|replay) .*)", done.stdout)[1]
+    again = harness.execute(harness.WAGGLE, *shlex.split(repeat), cwd=path.parent)
+    assert again.returncode == 1 and "sink-state" in again.stdout, again
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_a_scenario_says_if_its_assertions_did_not_run():
     target = scenario(exporter({"assert": "true"}))
     cluster = harness.ONE_BROKER | {"skipRecords": [1]}

@@ -3,10 +3,11 @@
 import datetime
 import re
 
+import observed
 import pytest
 from model_suite import Run, card, exporter, harness, private_servers, scenario, violates
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
 HOUR_MS = 3_600_000
 FIXED = {**harness.ONE_BROKER, "date": "fixed"}
@@ -42,6 +43,7 @@ def partitioned(today):
     return exporter(schema=schema, also=INSERT)
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_partitions_for_the_present_suffice():
     today = datetime.datetime.now(datetime.UTC).date()
     done, out = card(partitioned(today), "steady,neighbour-open-fails")
@@ -50,6 +52,7 @@ def test_partitions_for_the_present_suffice():
     assert written and abs((datetime.date.fromisoformat(written[1]) - today).days) <= 1, written
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_two_cases_can_be_skipped_to_avoid_distant_dates():
     mine = partitioned(datetime.datetime.now(datetime.UTC).date())
     done, _ = card(mine, "new-year", "--shrink", "off")
@@ -62,15 +65,18 @@ def test_two_cases_can_be_skipped_to_avoid_distant_dates():
 def test_a_correct_exporter_passes_around_midnight_of_31_december():
     kill = {"at": "3s", "fault": "broker.kill", "target": "all", "for": "1s"}
     for date in ("2025-12-31T23:59:00Z", "2026-01-01T00:29:57Z"):  # the second log spans it
-        mine, cluster = exporter(program="predicted.py"), {**harness.ONE_BROKER, "date": date}
-        done = run(mine, kill, cluster=cluster, contract="sampleLog").passes()
+        mine, cluster = (
+            observed.exporter(program="predicted.py"),
+            {**harness.ONE_BROKER, "date": date},
+        )
+        done = observed.Run(mine, kill, cluster=cluster, contract="sampleLog").passes()
         assert re.search("day [^;]*timestamp", done.result["sink_model"]), done.result
 
 
 def test_old_records_may_expire_at_once():
     also = "DELETE FROM jobs WHERE {timestamp} < {now} - 7776000000"
     old = [{"change": "date", "json": "1709164800000"}]
-    run(exporter(also=also), rewrite=old).passes()
+    observed.Run(observed.exporter(also=also), rewrite=old).passes()
 
 
 def test_a_second_delivery_may_note_the_day_or_the_local_time():
@@ -160,8 +166,20 @@ def test_simulated_runs_and_approved_states_do_not_depend_on_the_day():
 
 def test_a_saved_finding_has_no_date():
     saved = harness.new_folder()
-    words = ["--runs", 3, "--shrink", "off", "--save", saved, "--out", harness.new_folder()]
-    target = scenario(exporter(defect="acks-early"))
+    words = [
+        "--runs",
+        3,
+        "-j",
+        1,
+        "--shrink",
+        "off",
+        "--save",
+        saved,
+        "--out",
+        harness.new_folder(),
+    ]
+    sink = {"database": private_servers.named("redis")}
+    target = scenario(exporter(sink, program="to_database.py", defect="loses-one"))
     done = harness.execute(harness.WAGGLE, "plugin", "fuzz", target, *words)
     texts = [path.read_text() for path in saved.glob("*.yaml")]
     assert done.returncode == 1 and texts and "date:" not in texts[0], (done, texts)

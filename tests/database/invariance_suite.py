@@ -6,13 +6,14 @@ import os
 import random
 import shlex
 
+import cases
 import pytest
 from cause_suite import TIME, job_with, orm, tables
 from model_suite import Run, exporter, harness, scenario, sink_servers
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
-DRAWS = int(os.environ.get("WAGGLE_INVARIANCE_DRAWS", "3"))
+DRAWS = int(os.environ.get("WAGGLE_INVARIANCE_DRAWS", "3" if cases.CAMPAIGN else "1"))
 DAYS = ["2025-12-31", "2026-01-01", "2026-06-01", "2026-03-29", "2028-02-29", "2026-10-14"]
 HOURS = ["00:05", "00:37", "09:00", "12:37", "15:00", "23:59"]
 # Each is also a part of some row, table or message.
@@ -52,11 +53,13 @@ def always_gives(reason, design, **keys):
         assert (done.code, found) == (bool(reason), reason), (today, mine["sink"], done)
 
 
+@pytest.mark.campaign
 def test_the_start_of_a_period_always_passes():
     for period in ("month", "week"):
         always_gives(None, job_with(f"date_trunc('{period}', {TIME})::date"), contract="sampleLog")
 
 
+@pytest.mark.campaign
 def test_a_wrong_format_always_fails():
     for pattern in ("IYYY-MM-DD", "YYYY-MM-DD HH:MI:SS.MS"):
         always_gives("wrong-copy", job_with(f"to_char({TIME}, '{pattern}')"), contract="sampleLog")
@@ -77,6 +80,7 @@ def test_a_state_command_always_shows_dropped_rows():
     )
 
 
+@pytest.mark.campaign
 def test_an_approved_state_always_passes_until_the_exporter_changes():
     for number in range(DRAWS):
         draw, folder = random.Random(number), harness.new_folder()

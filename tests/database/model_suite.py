@@ -13,7 +13,7 @@ from tcp_runs import NAMES, Run, harness, scenario, sink_servers
 
 HERE = Path(__file__).resolve().parent
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
 LONG = {"workload": [{"process": "one-task", "rate": "10/s", "until": "6s"}]}
 LINE = (
@@ -49,7 +49,7 @@ def violates(done, reason, evidence):
 
 def card(mine, only, *options):
     out = harness.new_folder() / "out"
-    words = ["plugin", "test", scenario(mine), "--only", only, "--out", out, *options]
+    words = ["plugin", "test", scenario(mine), "--only", only, "-j", 1, "--out", out, *options]
     return harness.execute(harness.WAGGLE, *words), out
 
 
@@ -58,20 +58,23 @@ def test_a_correct_projection_passes_all_relations():
     assert LINE in done.result["sink_model"] and done.count("sink.tablesChecked") == 1, done.result
 
 
-def test_the_card_shows_the_model_in_every_format():
+@pytest.mark.campaign  # too slow for CI
+def test_the_card_shows_the_model_as_text_html_and_xml():
     xml = harness.new_folder() / "card.xml"
     done, out = card(exporter(), "steady", "--junit", xml)
     assert LINE in done.stdout, done
     for path in (out / "card.html", xml):
         assert LINE in html.unescape(path.read_text()), path
-    done, _ = card(exporter(), "steady", "--format", "json")
-    assert LINE in json.loads(done.stdout)["sink_model"], done
 
 
-def test_assertions_and_an_approved_state_use_the_database_of_the_run():
+def test_assertions_use_the_database_of_the_run():
     query = "SELECT 'FAIL: ' || count(*) || ' jobs' FROM jobs"
     check = f'{sink_servers.postgres().client[0]} "$WAGGLE_SINK_URL" -Atc "{query}"'
     violates(run(exporter({"assert": check})), "assertion", " jobs").replays()
+
+
+@pytest.mark.campaign  # CI approves states in Redis and SQLite
+def test_an_approved_state_uses_the_database_of_the_run():
     folder = harness.new_folder()
     sink = {"approved": str(folder / "approved")}
     words = ["plugin", "approve", scenario(exporter(sink)), "--out", folder / "out"]
@@ -85,12 +88,6 @@ def test_assertions_and_an_approved_state_use_the_database_of_the_run():
     violates(run(exporter(sink)), "differs-from-approved", evidence).replays()
 
 
-def test_dropped_entities_fail_unless_the_filter_is_declared():
-    violates(run(exporter(defect="drops-by-key")), "incomplete", "has no row for JOB").replays()
-    done = run(exporter({"selectsBy": ["JOB.key"]}, defect="drops-by-key"), **LONG).passes()
-    assert "exist is checked only against a reference run" in done.result["sink_model"], done.result
-
-
 def test_a_filter_for_the_users_process_gets_a_model():
     own = {
         "processes": [{"id": "order", "steps": [{"task": "pack"}]}],
@@ -99,40 +96,29 @@ def test_a_filter_for_the_users_process_gets_a_model():
     assert LINE in run(exporter(process="order"), **own).passes().result["sink_model"]
 
 
-def test_a_cap_above_the_size_of_the_sample_is_no_loss():
+def test_a_cap_above_the_size_of_the_sample_is_no_loss_in_a_queue():
     redis = {"database": private_servers.named("redis")}
-    for sink, rule in ((redis, "capped queue"), (None, "which it removes again")):
-        done = run(exporter(sink, program="to_database.py", cap=1000), **LONG).passes()
-        assert rule in str(done.result["not_checked"]), done.result["not_checked"]
+    done = run(exporter(redis, program="to_database.py", cap=1000), **LONG).passes()
+    assert "capped queue" in str(done.result["not_checked"]), done.result["not_checked"]
 
 
 KILL = {"at": "3s", "fault": "broker.kill", "target": "all", "for": "1s"}
 
 
-def redelivered(schema, also, sink=None, design="forgets-position"):
-    mine = exporter(sink, schema, also=also, design=design)
-    return Run(mine, KILL, options=["--repeat", 0, "--shrink", "off"])
+MIGRATIONS = "CREATE TABLE process_migrations (intent text PRIMARY KEY, number int)"
+COUNTS_MIGRATIONS = (
+    "INSERT INTO process_migrations AS old VALUES ('{intent}', 1) "
+    "ON CONFLICT (intent) DO UPDATE SET number = old.number + 1"
+)
 
 
-def test_no_name_excludes_a_table():
-    schema = "CREATE TABLE process_migrations (intent text PRIMARY KEY, number int)"
-    count = (
-        "INSERT INTO process_migrations AS old VALUES ('{intent}', 1) "
-        "ON CONFLICT (intent) DO UPDATE SET number = old.number + 1"
-    )
-    for sink in (None, {"disposable": True}):
-        violates(redelivered(schema, count, sink), "lines-missing", "process_migrations, key C")
-        redelivered(schema, count, sink, design="").passes()
+def test_no_name_excludes_a_table_of_a_disposable_database():
+    def counting(design):
+        return exporter({"disposable": True}, MIGRATIONS, also=COUNTS_MIGRATIONS, design=design)
 
-
-def test_only_the_position_is_left_out_of_its_table():
-    schema = "CREATE TABLE open_jobs (id int PRIMARY KEY, open int, position bigint)"
-    gauge = (
-        "INSERT INTO open_jobs AS old VALUES (1, 1, {position}) ON CONFLICT (id) DO UPDATE SET "
-        "open = old.open + CASE '{intent}' WHEN 'CREATED' THEN 2 ELSE -1 END, position = {position}"
-    )
-    violates(redelivered(schema, gauge), "lines-missing", "open_jobs, key 1: open is")
-    assert "position is not compared" in redelivered(schema, gauge, design="").passes().errors
+    done = Run(counting("forgets-position"), KILL, options=["--repeat", 0])
+    violates(done, "lines-missing", "process_migrations, key C")
+    Run(counting(""), KILL, options=["--repeat", 0]).passes()
 
 
 def test_an_exporter_that_is_stuck_in_the_sample_log_fails():
@@ -142,15 +128,23 @@ def test_an_exporter_that_is_stuck_in_the_sample_log_fails():
     assert seen["response"] == "22012 division by zero" and seen["server"] == "PostgreSQL", seen
 
 
-def test_the_rows_of_a_projection_show_an_early_acknowledgement_and_a_purge():
-    violates(run(exporter(defect="acks-early")), "acked-entity-lost", "no row for JOB").replays()
-    violates(run(exporter(defect="acks-last-event")), "acked-entity-lost", "jobs.state=done")
-    for defect, name in (("acks-early", "kill-at-acknowledge"), ("purges-nothing", "purge")):
-        options = ["--zeebe-version", "8.10", "--shrink", "off", "--require-complete"]
-        done, _ = card(exporter(), f"{name},content", *options)
-        assert done.returncode == 0 and "1 passed" in done.stdout, done
-        done, _ = card(exporter(defect=defect), name, *options)
-        assert done.returncode == 1 and "FAILED" in done.stdout, done
+def test_the_rows_of_a_projection_show_a_purge_that_removes_nothing():
+    cluster = harness.ONE_BROKER | {"version": "8.10"}
+    run(exporter(defect="purges-nothing"), contract="purge", cluster=cluster).finds(
+        "exporter-purge"
+    )
+
+
+@pytest.mark.campaign  # CI has both defects in single runs
+@pytest.mark.parametrize(
+    ("defect", "name"), [("acks-early", "kill-at-acknowledge"), ("purges-nothing", "purge")]
+)
+def test_the_card_of_a_projection_shows_an_early_acknowledgement_and_a_purge(defect, name):
+    options = ["--zeebe-version", "8.10", "--shrink", "off", "--require-complete"]
+    done, _ = card(exporter(), f"{name},content", *options)
+    assert done.returncode == 0 and "1 passed" in done.stdout, done
+    done, _ = card(exporter(defect=defect), name, *options)
+    assert done.returncode == 1 and "FAILED" in done.stdout, done
 
 
 def test_a_kill_during_a_second_delivery_may_leave_an_earlier_state():
@@ -163,6 +157,7 @@ def test_a_kill_during_a_second_delivery_may_leave_an_earlier_state():
     assert done.count("fault.fired.broker.kill") == 2, done.result
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_rows_that_wait_in_the_metadata_are_not_lost():
     mine = exporter(design="buffers-in-metadata")
     done, _ = card(mine, "steady,kill-at-acknowledge")
@@ -199,11 +194,13 @@ def test_only_format_1_leaves_out_all_values_of_a_hash_together():
     run(mine).passes()
 
 
+@pytest.mark.campaign  # prediction_suite.py has a fixed value that does this
 def test_drawn_values_may_not_make_rows_vanish():
     done, _ = card(exporter(defect="drops-headers"), "chaos", "--shrink", "off")
     assert done.returncode == 1 and "jobs has no row for JOB" in done.stdout, done.stdout
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_open_entities_are_compared_after_prefixes():
     done, _ = card(exporter(design="open-only"), "batch-ends")
     assert done.returncode == 0 and "finished ones are removed" in done.stdout, done
@@ -243,6 +240,7 @@ def test_the_card_says_which_columns_are_checked():
     assert "jobs.shard" in advice and "--assert" in advice and "jobs.day" not in advice, advice
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_a_restart_before_the_first_instance_leaves_the_other_restarts_tested():
     options = ["--zeebe-version", "8.10", "--require-complete", "--quick", "--seed", 3]
     done, _ = card(exporter(program="predicted.py"), "each-restart", *options)

@@ -1,7 +1,6 @@
 """Private servers, and the other ways in which an exporter reaches its database without set-up."""
 
 import contextlib
-import functools
 import json
 import os
 import re
@@ -29,6 +28,7 @@ import mysql_servers  # type: ignore
 import private_servers
 import sink_servers
 
+pytestmark = pytest.mark.usefixtures("own_servers")
 Json = dict[str, Any]
 private = private_servers.named
 OUTAGE = {"at": "2s", "fault": "sink.down", "for": "2s"}
@@ -52,7 +52,7 @@ def waggle(*words: Any, **options: Any) -> Any:
 def card(mine: Json, *options: Any) -> Any:
     """Its target has no load."""
     target = scenario(mine, workload=[])
-    return waggle("test", target, "--quiet", "--shrink", "off", *options)
+    return waggle("test", target, "--quiet", "--shrink", "off", "-j", 1, *options)
 
 
 @contextlib.contextmanager
@@ -103,7 +103,7 @@ def query_postgresql(path: str, sql: str) -> str:
         return str(harness.must(sink_servers.postgres_program("psql"), "-XAtc", sql, url)).strip()
 
 
-@functools.cache
+@sink_servers.once
 def team_postgresql() -> str:
     url = f"postgresql://postgres@{sink_servers.postgres().address}"
     psql = [sink_servers.postgres_program("psql"), "-Xv", "ON_ERROR_STOP=1", url]
@@ -124,7 +124,7 @@ def test_postgresql_starts_by_name_with_a_dump_as_its_schema_and_without_tls() -
     sql = schema(foreign_dump("--create", "--clean"), "utf-16", "\r\n")
     needs_row = "SELECT 1 / count(*) FROM kind_names WHERE name = 'é'"
     sink = {"schema": sql, "assert": 'test -z "$PGSSLMODE" || echo FAIL'}
-    mine = exporter(private("postgresql"), sink, first=needs_row)
+    mine = exporter(private("postgresql"), sink, first=needs_row, layout="counts")
     done = passes_and_leaves_nothing(mine, PGSSLMODE="require", PGCHANNELBINDING="require")
     assert "the locale C" in done.errors and "ignores PGSSLMODE" in done.errors, done
 
@@ -170,7 +170,7 @@ def test_mariadb_stands_in_for_mysql_and_says_so() -> None:
     printed = run_with_dump_for_mysql("utf8mb4_0900_ai_ci", *options, WAGGLE_SERVER_PATH=folders)
     assert "MariaDB stands in" in printed and "in a private MariaDB" in printed, printed
     target = scenario(in_mariadb({"database": "mysql"}), workload=[])
-    words = ["test", target, "--only", "restart", "--quiet", "--shrink", "off"]
+    words = ["test", target, "--only", "close-without-open", "--quiet", "--shrink", "off"]
     summary = waggle(*words, variables={"WAGGLE_SERVER_PATH": folders}).stdout
     assert re.search(r"caveat +MySQL is not installed", summary), summary
 
@@ -288,7 +288,7 @@ def test_a_temporary_folder_may_be_closed_to_other_users() -> None:
     run(in_redis(), variables={"TMPDIR": str(harness.new_folder())}).passes()
 
 
-@pytest.mark.slow
+@pytest.mark.sanitized
 def test_a_wrong_password_is_rejected() -> None:
     for name, words in ("redis", "WRONGPASS"), ("postgresql", "password authentication failed"):
         mine = exporter(private(name), eager=True)
@@ -375,7 +375,7 @@ def test_a_failure_is_repeated_without_its_server_and_no_file_has_the_password()
     assert not any(password in text for password in passwords for text in texts)
 
 
-@pytest.mark.slow
+@pytest.mark.campaign  # too slow for CI
 def test_the_options_reach_the_command_that_repeats_a_case() -> None:
     folder = harness.new_folder()
     shutil.copytree(HERE / "schemas/migration", folder / "migration")
@@ -390,7 +390,7 @@ def test_the_options_reach_the_command_that_repeats_a_case() -> None:
         assert each.returncode == 1 and "ack-soundness" in each.stdout, each
 
 
-@pytest.mark.slow
+@pytest.mark.campaign  # too slow for CI
 def test_a_saved_finding_gets_a_new_server() -> None:
     saved, faulty = harness.new_folder(), in_redis(design="colliding")
     done = waggle("fuzz", scenario(faulty), "--save", saved, "--shrink", "off", "--time", "10m")
@@ -428,7 +428,7 @@ def test_a_fixed_port_has_an_option() -> None:
     assert done.returncode == 0, done
 
 
-@pytest.mark.slow
+@pytest.mark.campaign  # too slow for CI
 def test_colliding_partitions_are_one_finding() -> None:
     target = scenario(in_redis(design="colliding"))
     only = ["--only", "quiet-log,two-partitions", "--shrink", "off"]

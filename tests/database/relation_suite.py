@@ -1,12 +1,12 @@
 """On recorded observations, each relation finds its defect and passes the correct designs."""
 
 import pytest
-from model_suite import KILL, LONG
+from model_suite import COUNTS_MIGRATIONS, KILL, LONG, MIGRATIONS
 from observed import Run, exporter, violates
 
 
-def redelivered(schema, also):
-    return Run(exporter(None, schema, also=also, design="forgets-position"), KILL)
+def redelivered(schema, also, design="forgets-position"):
+    return Run(exporter(None, schema, also=also, design=design), KILL)
 
 
 @pytest.mark.slow
@@ -92,3 +92,36 @@ def test_a_copy_stays_a_copy_with_rewritten_values():
 def test_an_acknowledged_entity_must_have_its_row():
     violates(Run(exporter(defect="acks-early")), "acked-entity-lost", "no row for JOB")
     assert Run(exporter()).passes().result["outcome"] == "held"
+
+
+def test_an_acknowledged_entity_must_have_its_last_state():
+    violates(Run(exporter(defect="acks-last-event")), "acked-entity-lost", "jobs.state=done")
+
+
+def test_dropped_entities_fail_unless_the_filter_is_declared():
+    violates(Run(exporter(defect="drops-by-key")), "incomplete", "has no row for JOB")
+    done = Run(exporter({"selectsBy": ["JOB.key"]}, defect="drops-by-key"), **LONG).passes()
+    assert "exist is checked only against a reference run" in done.result["sink_model"], done.result
+
+
+@pytest.mark.slow
+def test_a_cap_above_the_size_of_the_sample_is_no_loss_in_a_table():
+    done = Run(exporter(program="to_database.py", cap=1000), **LONG).passes()
+    assert "which it removes again" in str(done.result["not_checked"]), done.result["not_checked"]
+
+
+def test_no_name_excludes_a_table():
+    done = redelivered(MIGRATIONS, COUNTS_MIGRATIONS)
+    violates(done, "lines-missing", "process_migrations, key C")
+    redelivered(MIGRATIONS, COUNTS_MIGRATIONS, design="").passes()
+
+
+def test_only_the_position_is_left_out_of_its_table():
+    schema = "CREATE TABLE open_jobs (id int PRIMARY KEY, open int, position bigint)"
+    gauge = (
+        "INSERT INTO open_jobs AS old VALUES (1, 1, {position}) ON CONFLICT (id) DO UPDATE SET "
+        "open = old.open + CASE '{intent}' WHEN 'CREATED' THEN 2 ELSE -1 END, position = {position}"
+    )
+    violates(redelivered(schema, gauge), "lines-missing", "open_jobs, key 1: open is")
+    done = redelivered(schema, gauge, design="").passes()
+    assert "position is not compared" in done.result["sink_model"], done.result

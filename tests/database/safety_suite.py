@@ -237,8 +237,10 @@ def test_redis_runs_only_the_scripts_that_the_proxy_has_seen():
     load = ["SCRIPT", "LOAD", harmless]
     with unchanged(redis_data):
         verified(run(exporter(redis().url, first=load, second=["EVALSHA", known, "1", "k"])))
-        impatient = {"reconnectLimit": "100ms"}  # the exporter never stops failing
-        done = run(exporter(redis().url, impatient, first=load, second=["EVALSHA", cached, "0"]))
+        sink = {"reconnectLimit": "100ms"}  # the exporter never stops failing
+        done = run(
+            exporter(redis().url, sink, batch=1, first=load, second=["EVALSHA", cached, "0"])
+        )
         assert "NOSCRIPT" in json.dumps(done.result), done
 
 

@@ -248,9 +248,11 @@ def events(key):
     return design(schema, dict.fromkeys(["PROCESS", "PROCESS_INSTANCE", "JOB"], insert))
 
 
-def test_a_key_that_is_cut_to_32_bits_fails():
-    for cut in "{key} << 32 >> 32", "{key} & 4294967295":
-        assert "`record_key` keeps only the low 32 bits" in card(1, events(cut), "sample-log")
+@pytest.mark.parametrize(
+    "cut", ["{key} << 32 >> 32", pytest.param("{key} & 4294967295", marks=pytest.mark.campaign)]
+)
+def test_a_key_that_is_cut_to_32_bits_fails(cut):
+    assert "`record_key` keeps only the low 32 bits" in card(1, events(cut), "sample-log")
 
 
 def test_a_whole_key_or_its_whole_counter_passes():
@@ -269,6 +271,7 @@ def errors(most, kind="JOB", **args):
     return design(schema, {kind: [insert]}, **args)
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_only_commands_have_error_messages_above_10000_characters():
     impatient = "--run-timeout", "5s"
     card(0, errors(10000), "long-texts", "--require-complete")

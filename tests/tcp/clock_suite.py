@@ -11,6 +11,7 @@ from tcp_runs import HERE, NAMES, Run, harness, once, scenario, sink_servers
 # isort: split
 from java_tools import host, javac  # type: ignore
 
+pytestmark = pytest.mark.usefixtures("own_servers")
 ONCE = {"options": ["--repeat", 0]}
 SILENCES = ("tcp.stall", "tcp.halfOpen")
 STOP = {"at": "3s", "fault": "broker.stop", "target": "all", "for": "1s"}
@@ -43,6 +44,7 @@ def java(**args):
 def card(exporter, names):
     path = scenario(exporter)
     options = ["--only", names, "--quick", "--format", "json", "--out", f"{path}.card"]
+    options += ["-j", 1, "--no-code-coverage"]
     done = harness.execute(harness.WAGGLE, "plugin", "test", path, *options)
     return {mark["name"]: mark for mark in json.loads(done.stdout)["situations"]}
 
@@ -104,7 +106,7 @@ def test_close_may_be_slow_but_must_not_hang():
     Run(python(close_takes=None), STOP, **ONCE).finds("plugin-hang", "waiting_exporter.py:")
 
 
-@pytest.mark.slow
+@pytest.mark.campaign  # CI has the same verdicts for Python
 def test_java_cards():
     for args, verdicts in [
         ({"timeoutSeconds": 60}, ["passed", "passed"]),
@@ -132,7 +134,7 @@ def test_java_in_a_background_thread():
 
 
 @pytest.mark.slow
-def test_java_close_that_never_returns():
-    for close in ("HANGS", "RETRIES"):
-        mark = card(java(timeoutSeconds=60, close=close), "close-with-sink-down").popitem()[1]
-        assert mark["verdict"] == "failed" and "WaitingExporter.close" in mark["happened"], mark
+@pytest.mark.parametrize("close", ["HANGS", pytest.param("RETRIES", marks=pytest.mark.campaign)])
+def test_java_close_that_never_returns(close):
+    mark = card(java(timeoutSeconds=60, close=close), "close-with-sink-down").popitem()[1]
+    assert mark["verdict"] == "failed" and "WaitingExporter.close" in mark["happened"], mark

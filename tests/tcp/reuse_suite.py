@@ -8,9 +8,8 @@ from client_libraries_suite import card, compiled, position_table, postgres_with
 from tcp_runs import harness
 
 # isort: split
-import cases
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
 DEFECTS = {
     "DROPS_FAILED_BATCH": "sink-down",
@@ -28,10 +27,6 @@ DEFECTS_WITH_POSITIONS = {
 }
 
 
-# Without reuse, each run starts a JVM. `script/search clients` compares the other defects.
-ALWAYS_COMPARED = ("DROPS_FAILED_BATCH", "KEEPS_CONNECTION", "IGNORES_REWIND")
-
-
 def with_bodies(name, **args):
     args["url"] = position_table()["args"]["url"]
     return compiled(name, "jdbc") | {"args": args, "sink": postgres_with_bodies()}
@@ -43,10 +38,10 @@ def hasty(is_hasty):
     return with_bodies("HastyExporter", hasty=is_hasty, journal=str(journal)), journal
 
 
-def fails_alike(exporter, name, compares=True, passing=("steady",)):
+def fails_alike(exporter, name, passing=("steady",)):
     exporter["sink"] = exporter["sink"] | {"reconnectLimit": "1s"}
     names, verdicts, seen = [*passing, name], [], []
-    for reuse in "10" if compares else "1":
+    for reuse in "10":
         with mock.patch.dict(os.environ, WAGGLE_REUSE=reuse):
             options = ["--no-code-coverage", "-j", 1]
             marks = card(exporter, *options, only=names)
@@ -69,6 +64,7 @@ def test_one_jvm_serves_all_lives_and_its_close_has_no_effect():
     assert lines.count(lines[-1]) >= 5 and "close" not in lines, lines
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_one_handler_is_one_finding_with_its_sequence():
     exporter, out = with_bodies("JdbcExporter", bug="DROPS_FAILED_BATCH"), harness.new_folder()
     options = ["--html", out / "card.html", "--shrink", "10m"]
@@ -83,7 +79,8 @@ def test_one_handler_is_one_finding_with_its_sequence():
         at = page.index(step, at)
 
 
+@pytest.mark.campaign
 @pytest.mark.parametrize("bug, name", (DEFECTS | DEFECTS_WITH_POSITIONS).items())
 def test_has_same_verdict(bug, name):
     exporter = with_bodies("JdbcExporter", bug=bug) if bug in DEFECTS else position_table(bug)
-    fails_alike(exporter, name, compares=bug in ALWAYS_COMPARED or cases.CAMPAIGN)
+    fails_alike(exporter, name)

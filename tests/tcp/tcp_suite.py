@@ -24,6 +24,7 @@ from tcp_runs import (
     sink_servers,
 )
 
+pytestmark = pytest.mark.usefixtures("own_servers")
 # The clients' timeouts, in seconds. On a loaded machine a short one can expire without any fault,
 # so it is only for runs that must wait for it, and SHORT only where an extra retry does no harm.
 LONG, MEDIUM, SHORT = 20, 2, 0.3
@@ -97,7 +98,7 @@ def test_postgres_over_tls():
 DEADLOCK = {"at": "2s", "fault": "db.error", "error": "deadlock", "times": 1}
 
 
-@pytest.mark.slow
+@pytest.mark.sanitized
 def test_postgres_survives_database_faults():
     for keys in ({"fault": "db.error"}, {"fault": "db.readOnly"}, {"fault": "db.shutdown"}):
         run = Run(postgres(), {"at": "2s", "for": "3s", **keys}).survives(keys["fault"]).replays()
@@ -209,7 +210,7 @@ def test_postgres_bug_no_timeout_is_no_hang():
         assert [one["reason"] for one in run.violations] == ["no-timeout"], run
 
 
-@pytest.mark.slow
+@pytest.mark.sanitized
 def test_redis_gets_what_each_fault_lets_through():
     clean = redis()
     Run(clean).passes()
@@ -228,7 +229,7 @@ def test_redis_survives_database_faults():
         Run(redis(design=design), during).survives(fault).replays()
 
 
-@pytest.mark.slow
+@pytest.mark.campaign  # it searches with up to 200 seeds
 def test_redis_fuzzing_draws_database_faults():
     folder = harness.new_folder()
     target = python_targets.redis(folder, "oom-ignored")
@@ -313,19 +314,15 @@ def test_redis_threads_survive_a_stall_and_a_failover():
 
 
 def thread_meets(*faults):
-    """A run in which the last fault hit. On a busy machine, a thread can sleep through it."""
-    for _ in range(4):
-        run = Run(redis(design="threaded"), *faults).passes()
-        if run.count(f"fault.effect.{faults[-1]['fault']}") > 0:
-            break
-    return run
+    """Small batches, so that a thread that wakes late still sends enough requests."""
+    return Run(redis(design="threaded", batch=10), *faults).passes()
 
 
 @pytest.mark.slow
 def test_redis_threads_reach_fault_points():
     for nth in (1, 3):
         thread_meets(once("tcp.reset", nth)).survives("tcp.reset", 1).replays()
-    outage = {"at": "2s", "fault": "sink.down", "for": "4s"}
+    outage = {"after": {"event": "tcp.request", "nth": 2}, "fault": "sink.down", "for": "4s"}
     thread_meets(outage).survives("sink.down")
 
 

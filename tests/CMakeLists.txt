@@ -76,9 +76,11 @@ wg_command_test(gallery ${python} ${here}/scenarios/gallery_suite.py ${waggle} $
 foreach(suite coverage behaviour)
   wg_command_test(${suite} ${python} ${here}/scenarios/${suite}_suite.py ${waggle} ${root} LABELS slow PROCESSORS 2)
 endforeach()
-wg_command_test(plugin_errors ${python} ${here}/native/plugin_suite.py ${waggle}
-                ${CMAKE_CURRENT_BINARY_DIR}/unit/exporting/fixtures $<$<BOOL:$<1:${WG_SANITIZE}>>:sanitized>
-                LABELS slow sanitized)
+set(plugin_errors ${python} ${here}/native/plugin_suite.py ${waggle})
+set(fixtures tests/unit/exporting/fixtures)
+wg_command_test(plugin_errors ${plugin_errors} ${root}/build/check/${fixtures} LABELS slow)
+wg_command_test(plugin_errors_sanitized ${plugin_errors} ${PROJECT_BINARY_DIR}/${fixtures} sanitized LABELS slow sanitized)
+wg_command_test(rare_sanitized ${waggle} run ${root}/scenarios/rare --seeds 1 --quiet --out rare LABELS slow sanitized)
 wg_command_test(calibration ${python} ${root}/script/calibration ${waggle} LABELS slow)
 
 # The one simulation of `script/test --quick`.

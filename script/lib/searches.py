@@ -266,9 +266,12 @@ def repetitions(context: Context) -> Findings:
 
 
 def sizes(context: Context) -> Findings:
-    files = [str(path) for path in Path("tests").rglob("*.py") if "CAMPAIGN" in path.read_text()]
-    suites = [name for name in files if name.endswith("_suite.py")]
-    return each_of(context, random.sample(suites, len(suites)))
+    files = [*Path("tests").rglob("*_suite.py"), *Path("tests").rglob("test_*.py")]
+    suites = [str(path) for path in files if "CAMPAIGN" in path.read_text()]
+    findings = each_of(context, random.sample(suites, len(suites)))
+    c_tests = ["env", "WAGGLE_CAMPAIGN=1", "ctest", "--preset", "check", "-R", "raft_random"]
+    add_trial(findings, c_tests, context.out / "ctest.log")
+    return findings
 
 
 def real_servers(context: Context) -> Findings:

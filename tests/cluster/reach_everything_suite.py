@@ -5,7 +5,6 @@ Together they must reach every fault, coverage point and checker."""
 import functools
 import json
 import os
-import subprocess
 import sys
 import tempfile
 from pathlib import Path
@@ -13,6 +12,7 @@ from unittest import SkipTest
 
 import built
 import cases
+import commands
 import pytest
 import sink_servers
 from screens import PASS, screen_lines
@@ -33,9 +33,8 @@ BATCH = 20
 
 
 def output_of(*command):
-    done = subprocess.run(command, capture_output=True, text=True, check=False)
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stdout
+    """Some scenarios of scenarios/regressions show their bug only if freed memory is changed."""
+    return commands.must(*command, variables={"MALLOC_PERTURB_": "85"})
 
 
 def sweep(name, seeds, *paths):

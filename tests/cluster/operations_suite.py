@@ -11,7 +11,7 @@ import built
 import pytest
 
 WAGGLE = str(built.WAGGLE)
-FIXTURES = Path(WAGGLE).parent / "tests/conformance/fixtures"
+FIXTURES = built.file("tests/conformance/fixtures")
 STORE = {"store": "simulated"}
 
 # Stores its metadata in the format that its first argument names, and reads those that follow.

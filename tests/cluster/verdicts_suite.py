@@ -264,7 +264,7 @@ class ExternalStorage(Case):
         self.assertEqual(failures(self.restored("purge")), set())
 
     def card(self, mode, *contents):
-        only = ("--only", "power-loss,re-delivery")
+        only = ("--only", "power-loss,re-delivery", "--shrink", "off")
         text = self.waggle("plugin", "test", *only, *contents, "--", "python3", "store.py", mode)
         return {line[11:].split()[0]: line for line in text.splitlines() if line[11:].strip()}
 

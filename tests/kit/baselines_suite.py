@@ -11,6 +11,7 @@ import sys
 from pathlib import Path
 
 import cases
+import commands
 import pytest
 from bench import DATA, WAGGLE, Bench
 
@@ -22,10 +23,6 @@ STATE = SQLITE + " ".join(f"\"SELECT '{t}', * FROM {t}\"" for t in ("jobs", "inc
 COMMAND = [sys.executable, "-BS", str(JOBS), str(HERE)]
 REAL = Path(DATA) / "zeebe-real"
 SEGMENT = "raft-partition-partition-1-1.log.gz"
-PEAK_KIB = """import resource, subprocess, sys
-subprocess.run(sys.argv[1:], check=True)
-print(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss)
-"""
 
 
 def args(mode):
@@ -272,9 +269,9 @@ class RealRecords(Jobs):
             for position in range(2000, 0, -1):
                 print(json.dumps(record | {"position": position}), file=dump)
         words = ["plugin", "test", "recorder", "--only", "history", "--history", "dump"]
-        output = self.command(0, sys.executable, "-Sc", PEAK_KIB, WAGGLE, *words).stdout
+        output = self.command(0, *shlex.split(commands.WITH_PEAK), WAGGLE, *words).stdout
         self.assertIn("(2000 records)", output)
-        self.assertLess(int(output.split()[-1]), 45_000)
+        self.assertLess(int((self.folder / "peak-kib").read_text()), 45_000)
 
     def test_a_huge_value_is_refused_before_its_end(self):
         with (self.folder / "dump").open("w") as dump:

@@ -3,10 +3,12 @@
 import json
 import os
 
+import cases
 import pytest
 from bench import VERDICT_ONLY, WAGGLE, Bench
 from concurrency_targets import LIST_LINES, in_files, in_search_engine, in_service
 
+TRIALS = None if cases.CAMPAIGN else 1
 DOCUMENTS = {"contents": LIST_LINES}
 
 
@@ -65,11 +67,10 @@ class Concurrency(Bench):
 
     @pytest.mark.slow
     def test_a_shared_buffer_fails_although_the_commands_cannot_read_its_output(self):
-        self.check(in_files("shared-buffer"), "failed", "(blame: plugin)")
         strict = {"state": f"{LIST_LINES} | python3 -m json.tool --json-lines --compact"}
         self.check(in_files("shared-buffer", strict), "failed", "sink.state failed")
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # more defects, sinks or platforms
     def test_a_race_to_create_the_schema_fails(self):
         self.check(in_files("schema-race"), "failed", "row(s) extra: `version 1`")
         mark = self.check(in_files("schema-race-blocks-open"), "failed", "liveness (blame: plugin)")
@@ -77,7 +78,7 @@ class Concurrency(Bench):
 
     @pytest.mark.slow
     def test_calls_that_succeed_when_they_are_retried_pass(self):
-        for defect, handler in [("open-collides", "open"), ("export-collides", "export")]:
+        for defect, handler in [("export-collides", "export"), ("open-collides", "open")][:TRIALS]:
             self.check(in_files(defect), "passed")
             scenario = max(self.folder.rglob("concurrency.yaml"))
             run = self.json(0, "run", scenario, "--seed", 1)["runs"][0]

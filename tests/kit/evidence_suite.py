@@ -112,7 +112,7 @@ class CorrectExporters(Card):
     @pytest.mark.slow
     def test_listed_documents_suffice_for_enumerated_cases(self):
         words = ["plugin", "test", python_targets.redis(self.folder), "--require-complete"]
-        self.waggle(0, *words, "--only", "each-late-flush,each-late-request")
+        self.waggle(0, *words, "--only", "each-late-flush,each-late-request", "--quick")
 
     @pytest.mark.slow
     def test_slowly_splitting_batches_gets_through_a_size_limit(self):

@@ -188,6 +188,7 @@ class Outages(Card):
         self.fails("many-retries", in_redis(batch=100, defect="adds-again"), "a copy of a record")
         self.replays("many-retries", 1)
 
+    @pytest.mark.campaign  # another client
     def test_copies_are_found_in_sql(self):
         self.passes("many-retries", in_postgres(batch=100))
         self.fails("many-retries", in_postgres(batch=100, defect="adds-again"), "a copy of a")

@@ -2,6 +2,7 @@
 
 import json
 
+import cases
 import pytest
 import table_targets as targets
 from bench import Bench
@@ -81,7 +82,7 @@ class SimulatedTopic(Runs):
 @pytest.mark.slow
 class Redis(Runs):
     def test_streams_and_both_ends_of_a_list_have_an_order(self):
-        for command in ("XADD", "RPUSH", "LPUSH"):
+        for command in ("XADD", "RPUSH", "LPUSH") if cases.CAMPAIGN else ("LPUSH",):
             with self.subTest(command):
                 self.assertEqual(self.passes(redis("none", command)), 0)
                 self.fails(redis("sends-newest-first", command), "out-of-order", "in `events`")

@@ -4,8 +4,17 @@ import json
 import os
 import shlex
 import subprocess
+import sys
 
 import built
+
+_PEAK = """import resource, subprocess, sys
+code = subprocess.call(sys.argv[1:])
+print(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss, file=open("peak-kib", "w"))
+sys.exit(code)
+"""
+# Before a shell command, it writes that command's peak memory to the file peak-kib.
+WITH_PEAK = shlex.join([sys.executable, "-Sc", _PEAK])
 
 
 def execute(*command, code=None, variables=None, **options):

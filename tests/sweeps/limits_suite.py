@@ -1,9 +1,9 @@
 """Sweeps and replays that run out of time or of choices, large files, and TMPDIR."""
 
 import json
-import resource
 import shutil
 
+import commands
 import pytest
 from sweep_case import FAKE, GREEN, LOAD, RED, ROOT, SMALL, Case
 
@@ -43,8 +43,10 @@ class EarlyEnd(Case):
     def test_a_million_skipped_runs_are_counted(self):
         self.scenario("fails")
         line = "run scenarios --seeds 1000000 -j 1 --out o --reporter junit=j.xml --max-fail 1"
-        said = self.waggle(line, 1, "because of --max-fail")
-        self.assertLess(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss, 400 << 10)
+        said = self.shell(
+            f"{commands.WITH_PEAK} '{self.program}' {line}", 1, "because of --max-fail"
+        )
+        self.assertLess(int(self.read("peak-kib")), 400 << 10)
         failed = sum(run["verdict"] == "failed" for run in self.runs("o"))
         passed = sum(run["verdict"] == "passed" for run in self.runs("o"))
         skipped = 1000000 - failed - passed

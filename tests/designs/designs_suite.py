@@ -1,16 +1,17 @@
 """The report card passes each correct design, and fails it when it drops every tenth record."""
 
 import pytest
-from designs import DESIGNS, scenario
-
-# isort: split
+import recordings
 from cards import expect_passes, run_card  # type: ignore
+from designs import DESIGNS, HERE, scenario
 
 pytestmark = pytest.mark.slow
 
 WHOLE_CARD = ("variable_filter", "hashed_values", "capped_feed")  # they start no JVM
 NEED_VARIABLES = ("variable_filter", "hashed_values")
 SEND_AT_ONCE = ("redis_protobuf", "kafka_protobuf")  # their threads decide where a batch begins
+RECORDED = sorted(path.name.partition(".")[0] for path in HERE.glob("observations/*.xz"))
+RECORDED_CASES = ("steady", "re-delivery")
 
 
 def run_timeout(name):
@@ -18,21 +19,46 @@ def run_timeout(name):
     return ["--run-timeout", "2m"] if name == "hibernate" else []
 
 
-def card(name, *options, drop_every=0):
+def card(name, *options, drop_every=0, only=()):
     workload = ["--workload", "own"] if name in NEED_VARIABLES else []
     usual = ["--no-code-coverage", *workload, *run_timeout(name)]
-    return run_card(scenario(name, drop_every), *usual, *options)
+    return run_card(scenario(name, drop_every), *usual, *options, only=only)
 
 
+def observations(name):
+    return HERE / f"observations/{name}.ndjson.xz"
+
+
+def test_hibernate_passes_the_smoke_test():
+    expect_passes(card("hibernate", "--smoke", "-j", 1), ["steady", "sample-log", "mixed-restarts"])
+
+
+@pytest.mark.parametrize("name", RECORDED)
+def test_the_recorded_rows_get_their_verdict(name):
+    """With WAGGLE_RECORD=1, the next two tests add or renew the recordings."""
+    check = recordings.first_violation if name.endswith("-drops") else recordings.expect_pass
+    check(observations(name))
+
+
+@pytest.mark.campaign
 @pytest.mark.parametrize("name", DESIGNS)
-def test_passes(name):
+def test_the_recorded_cases_pass(name):
+    with recordings.recorded(observations(name), fails=False):
+        expect_passes(card(name, "-j", 1, only=RECORDED_CASES), RECORDED_CASES)
+
+
+@pytest.mark.campaign
+@pytest.mark.parametrize("name", DESIGNS)
+def test_the_recorded_case_fails_if_records_are_dropped(name):
+    with recordings.recorded(observations(f"{name}-drops"), fails=True):
+        steady = card(name, "-j", 1, only=["steady"], drop_every=10)["steady"]
+    assert steady["verdict"] == "failed" and "(blame: plugin)" in steady["happened"], steady
+
+
+@pytest.mark.campaign
+@pytest.mark.parametrize("name", DESIGNS)
+def test_the_card_passes(name):
     results = card(name, *([] if name in WHOLE_CARD else ["--quick"]))
     skips = ["long-outage"] if name in NEED_VARIABLES else []
     skips = [*skips, "late-overwrite"] if name in SEND_AT_ONCE else skips
     expect_passes(results, ["steady", "sample-log", "sink-down", "mixed-restarts"], skips)
-
-
-@pytest.mark.parametrize("name", DESIGNS)
-def test_fails_if_it_drops_records(name):
-    steady = card(name, "--only", "steady", drop_every=10)["steady"]
-    assert steady["verdict"] == "failed" and "(blame: plugin)" in steady["happened"], steady

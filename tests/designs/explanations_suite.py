@@ -7,7 +7,7 @@ import benchmark_exporters as exporters
 import pytest
 from designs import harness
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.campaign  # too slow for CI
 
 
 def finding(name, defect, cases):

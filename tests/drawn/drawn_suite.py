@@ -1,11 +1,9 @@
-"""Waggle gives the right verdict for a few drawn exporters, and a wrong one would be noticed."""
+"""The generator of exporters, and how a wrong verdict for one of them would be noticed."""
 
-import json
 import tempfile
 import unittest
 from pathlib import Path
 
-import built
 import drawn_batch
 import drawn_expectations
 import drawn_settings
@@ -15,119 +13,10 @@ from drawn_batch import FALSE_ALARM, FALSE_PASS, NO_VERDICT, NOT_PROVOKED, RIGHT
 from drawn_defects import DEFECTS
 from drawn_delivery import DELIVERY_DEFECTS
 from drawn_description import draw
-from drawn_shapes import SOURCES
-
-WAGGLE = str(built.WAGGLE)
 
 
 def defect_of(description):
     return description["defect"] and description["defect"]["name"]
-
-
-def chosen(seed):
-    return draw(seed) | {"whole_card": False}
-
-
-def jobs_in_columns():
-    """Draw 9111, which ignores cancellations, with columns in place of its binary encoding."""
-    description = chosen(9111)
-    table = description["tables"][0]
-    del table["columns"]["payload"]
-    table["columns"] |= {role: f"job_{role}" for role in SOURCES["jobs"][2]}
-    table["encoding"] = "columns"
-    return description
-
-
-class FixedDraws(unittest.TestCase):
-    def check(self, seed, server, defect, reason):
-        description = chosen(seed)
-        self.assertEqual((description["server"], defect_of(description)), (server, defect))
-        folder = Path(self.enterContext(tempfile.TemporaryDirectory())) / "draw"
-        outcome = drawn_batch.run_draw(WAGGLE, description, folder)
-        self.assertEqual(outcome.kind, RIGHT, outcome.reason + (folder / "log").read_text())
-        self.assertRegex(outcome.reason, reason)
-
-    @pytest.mark.slow
-    def test_a_correct_exporter_passes(self):
-        self.check(3, "sqlite", None, "^passed")
-
-    @pytest.mark.slow
-    def test_counting_twice_fails(self):
-        self.check(1, "redis", "twice/re-delivery", "^re-delivery: ")
-
-    @pytest.mark.slow
-    def test_listed_rows_get_the_model_without_a_server(self):
-        embedded = {"server": "sqlite", "read_by": "rows", "schema_by": "exporter"}
-        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        wrong = drawn_batch.run_draw(WAGGLE, jobs_in_columns() | embedded, folder / "wrong")
-        self.assertRegex(wrong.reason, "^sample-log: .*misses the end")
-        embedded |= {"defect": None, "cases": ["steady", "sample-log", "power-loss"]}
-        correct = drawn_batch.run_draw(WAGGLE, jobs_in_columns() | embedded, folder / "correct")
-        self.assertEqual(correct, (RIGHT, "passed"))
-
-    @pytest.mark.slow
-    def test_an_unguarded_table_fails_as_its_description_predicts(self):
-        folder = Path(self.enterContext(tempfile.TemporaryDirectory())) / "draw"
-        description = chosen(108) | {"cases": ["steady", "frozen-leader"]}
-        self.assertEqual(drawn_batch.run_draw(WAGGLE, description, folder), (RIGHT, "passed"))
-        card = json.loads((folder / "card.json").read_text())
-        self.assertEqual(card["known_failures"][0]["status"], "occurred")
-
-    @pytest.mark.slow
-    def test_a_random_field_of_a_hash_does_not_hide_the_counter_beside_it(self):
-        self.check(10611, "redis", "drop/end-of-batch", "offset: value is|sum of `value`")
-
-    @pytest.mark.slow
-    def test_variables_under_the_key_of_their_instance_show_an_early_acknowledgement(self):
-        self.check(10556, "redis", "early/one-table", r"no row for instance \d+ of VARIABLE")
-
-    @pytest.mark.slow
-    def test_the_order_of_members_is_no_sign_of_an_early_acknowledgement(self):
-        self.check(9024, "postgresql", None, "^passed")
-
-    @pytest.mark.slow
-    def test_an_ignored_ending_is_found_if_batches_merge_their_changes(self):
-        self.check(9091, "mariadb", "always/ignores-cancellation", "misses the end")
-
-    @pytest.mark.slow
-    def test_an_empty_time_of_update_does_not_excuse_an_ignored_ending(self):
-        folder = Path(self.enterContext(tempfile.TemporaryDirectory())) / "draw"
-        outcome = drawn_batch.run_draw(WAGGLE, jobs_in_columns(), folder)
-        self.assertEqual(outcome.kind, RIGHT, outcome.reason)
-        self.assertIn("misses the end", outcome.reason)
-
-    @pytest.mark.slow
-    def test_random_bytes_in_an_open_row_are_no_state(self):
-        self.check(20191, "postgresql", "always/ignores-cancellation", "misses the end")
-
-    @pytest.mark.slow
-    def test_a_variable_is_expected_under_a_key_with_its_name(self):
-        self.check(9139, "redis", "always/drops-long-variables", "no row for VARIABLE")
-
-    @pytest.mark.slow
-    def test_a_variable_is_expected_among_the_fields_of_its_scope(self):
-        self.check(9266, "redis", "always/drops-long-variables", "no row for VARIABLE")
-        folder = Path(self.enterContext(tempfile.TemporaryDirectory())) / "draw"
-        correct = drawn_batch.run_draw(WAGGLE, chosen(9266) | {"defect": None}, folder)
-        self.assertEqual(correct.kind, RIGHT, correct.reason)
-
-    @pytest.mark.slow
-    def test_escapes_before_a_key_in_a_line_do_not_hide_its_row(self):
-        self.check(7029, "sqlite", None, "^passed")
-
-    @pytest.mark.slow
-    def test_a_batch_needs_a_limit_in_bytes(self):
-        self.check(737, "mariadb", "size/no-byte-limit", "^large-burst: ")
-        self.check(1610, "mariadb", None, "^passed")
-
-    @pytest.mark.slow
-    def test_a_setting_takes_the_text_with_which_it_is_compared(self):
-        self.check(292, "files", drawn_settings.DEFECT, "^arguments: ")
-        self.check(209, "files", None, "^passed")
-
-    @pytest.mark.slow
-    def test_a_wrong_time_in_seconds_does_not_pass_for_a_rounded_one(self):
-        self.check(321, "postgresql", "always/twelve-hour-clock", "copies timestamp")
 
 
 class Generator(unittest.TestCase):

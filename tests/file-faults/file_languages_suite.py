@@ -9,7 +9,7 @@ import pytest
 from file_runs import CAT, HERE, LATE_POWER_LOSS, Case, Run, new_folder, program
 from java_tools import host, jdk  # type: ignore
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.campaign  # too slow for CI
 
 DROP = {"powerLoss": "drop"}
 

@@ -14,7 +14,7 @@ import harness  # type: ignore  # noqa: E402
 import python_packages  # type: ignore  # noqa: E402
 from java_tools import fetch, host, java, javac  # type: ignore  # noqa: E402
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.campaign  # too slow for CI
 
 FILE = "${run.folder}/positions"
 SINK = {"args": {"file": FILE}, "sink": {"contents": f'cat "{FILE}"', "fileTracing": "off"}}
@@ -25,7 +25,7 @@ class Card:
     def __init__(self, exporter, *options, only="steady,kill", form="json"):
         self.out = harness.new_folder()
         path = harness.scenario({"id": "mine", **exporter})
-        usual = ["--only", only, "--out", self.out, "--format", form]
+        usual = ["--only", only, "--out", self.out, "--format", form, "-j", 1]
         done = harness.execute(harness.WAGGLE, "plugin", "test", path, *usual, *options)
         self.code, self.text = done.returncode, done.stdout + done.stderr
         self.json = json.loads(done.stdout) if form == "json" and done.stdout else {}

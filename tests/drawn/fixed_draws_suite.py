@@ -1,0 +1,132 @@
+"""Waggle gives the right verdict for a few drawn exporters, most of which once got a wrong one."""
+
+import json
+import re
+from pathlib import Path
+
+import built
+import drawn_batch
+import drawn_settings
+import pytest
+from drawn_description import draw
+from drawn_shapes import SOURCES
+
+pytestmark = pytest.mark.slow
+
+
+def chosen(seed, server, defect):
+    """The server and the defect show that the generator still draws what the test is about."""
+    description = draw(seed) | {"whole_card": False}
+    drawn = description["defect"] and description["defect"]["name"]
+    assert (description["server"], drawn) == (server, defect)
+    return description
+
+
+def jobs_in_columns():
+    """Draw 9111, which ignores cancellations, with columns in place of its binary encoding."""
+    description = draw(9111) | {"whole_card": False}
+    table = description["tables"][0]
+    del table["columns"]["payload"]
+    table["columns"] |= {role: f"job_{role}" for role in SOURCES["jobs"][2]}
+    table["encoding"] = "columns"
+    return description
+
+
+def expect(description, reason):
+    folder = Path(f"draw-{len(list(Path().iterdir()))}").resolve()
+    outcome = drawn_batch.run_draw(str(built.WAGGLE), description, folder)
+    assert outcome.kind == drawn_batch.RIGHT, outcome.reason + (folder / "log").read_text()
+    assert re.search(reason, outcome.reason), outcome.reason
+    return json.loads((folder / "card.json").read_text())
+
+
+IGNORES = "always/ignores-cancellation"
+DROPS = "always/drops-long-variables"
+# The storage checks alone decide these. Each has a draw, and the expected finding or None.
+DECIDED_BY_ROWS = {
+    "a_random_field_of_a_hash_does_not_hide_the_counter_beside_it": (
+        lambda: chosen(10611, "redis", "drop/end-of-batch"),
+        "offset: value is|sum of `value`",
+    ),
+    "variables_under_the_key_of_their_instance_show_an_early_acknowledgement": (
+        lambda: chosen(10556, "redis", "early/one-table"),
+        r"no row for instance \d+ of VARIABLE",
+    ),
+    "the_order_of_members_is_no_sign_of_an_early_acknowledgement": (
+        lambda: chosen(9024, "postgresql", None),
+        None,
+    ),
+    "an_ignored_ending_is_found_if_batches_merge_their_changes": (
+        lambda: chosen(9091, "mariadb", IGNORES),
+        "misses the end",
+    ),
+    "an_empty_time_of_update_does_not_excuse_an_ignored_ending": (
+        jobs_in_columns,
+        "misses the end",
+    ),
+    "random_bytes_in_an_open_row_are_no_state": (
+        lambda: chosen(20191, "postgresql", IGNORES),
+        "misses the end",
+    ),
+    "a_variable_is_expected_under_a_key_with_its_name": (
+        lambda: chosen(9139, "redis", DROPS),
+        "no row for VARIABLE",
+    ),
+    "a_variable_is_expected_among_the_fields_of_its_scope": (
+        lambda: chosen(9266, "redis", DROPS),
+        "no row for VARIABLE",
+    ),
+    "a_variable_is_found_among_the_fields_of_its_scope": (
+        lambda: chosen(9266, "redis", DROPS) | {"defect": None},
+        None,
+    ),
+    "escapes_before_a_key_in_a_line_do_not_hide_its_row": (
+        lambda: chosen(7029, "sqlite", None),
+        None,
+    ),
+    "a_wrong_time_in_seconds_does_not_pass_for_a_rounded_one": (
+        lambda: chosen(321, "postgresql", "always/twelve-hour-clock"),
+        "copies timestamp",
+    ),
+}
+
+
+@pytest.mark.campaign  # too slow for CI
+@pytest.mark.parametrize("name", DECIDED_BY_ROWS)
+def test_the_rows_decide(name):
+    description, finding = DECIDED_BY_ROWS[name]
+    expect(description(), finding or "^passed")
+
+
+def test_a_correct_exporter_passes():
+    expect(chosen(3, "sqlite", None), "^passed")
+
+
+def test_counting_twice_fails():
+    expect(chosen(1, "redis", "twice/re-delivery"), "^re-delivery: ")
+
+
+@pytest.mark.campaign  # too slow for CI
+def test_listed_rows_get_the_model_without_a_server():
+    embedded = {"server": "sqlite", "read_by": "rows", "schema_by": "exporter"}
+    expect(jobs_in_columns() | embedded, "^sample-log: .*misses the end")
+    correct = {"defect": None, "cases": ["steady", "sample-log", "power-loss"]}
+    expect(jobs_in_columns() | embedded | correct, "^passed$")
+
+
+@pytest.mark.campaign  # too slow for CI
+def test_an_unguarded_table_fails_as_its_description_predicts():
+    description = draw(108) | {"whole_card": False, "cases": ["steady", "frozen-leader"]}
+    assert expect(description, "^passed$")["known_failures"][0]["status"] == "occurred"
+
+
+@pytest.mark.campaign  # too slow for CI
+def test_a_batch_needs_a_limit_in_bytes():
+    expect(chosen(737, "mariadb", "size/no-byte-limit"), "^large-burst: ")
+    expect(chosen(1610, "mariadb", None), "^passed")
+
+
+@pytest.mark.campaign  # too slow for CI
+def test_a_setting_takes_the_text_with_which_it_is_compared():
+    expect(chosen(292, "files", drawn_settings.DEFECT), "^arguments: ")
+    expect(chosen(209, "files", None), "^passed")

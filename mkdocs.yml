@@ -86,6 +86,9 @@ nav:
       - reference/scenarios.md
       - reference/fault-types.md
       - reference/events.md
+      - reference/own-checks.md
+      - reference/trace.md
+      - reference/trace-events.md
       - reference/built-in-exporters.md
       - reference/errors.md
       - reference/invariants.md

@@ -76,6 +76,9 @@ json_t *wg_limits_to_json(const struct wg_run_result *run) {
             json_object_set_new(json_array_get(list, i), "at_least",
                                 number(limit->value.value, true));
         }
+        if (limit->in_some_seed) {
+            json_object_set_new(json_array_get(list, i), "in_some_seed", json_true());
+        }
         if (limit->detail != NULL) {
             json_object_set_new(json_array_get(list, i), "detail", wg_json_text(limit->detail));
         }
@@ -125,6 +128,7 @@ void wg_limits_from_json(const json_t *list, struct wg_run_result *run) {
                      .line = (uint32_t)wg_count_field(object, "line"),
                      .unit = unit_with_key(wg_text_field(object, "unit")),
                      .counts_events = json_is_true(json_object_get(object, "counts_events")),
+                     .in_some_seed = json_is_true(json_object_get(object, "in_some_seed")),
                      .value = {wg_count_field(object, is_known ? "value" : "at_least"), is_known},
                      .min = wg_count_field(object, "min"),
                      .max = has_max ? wg_count_field(object, "max") : WG_NO_MAXIMUM});

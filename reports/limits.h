@@ -14,6 +14,7 @@ struct wg_limit {
     uint32_t line;  /* in the scenario file */
     enum wg_unit unit;
     bool counts_events; /* it checks that something happened, and is not a figure of the run */
+    bool in_some_seed;  /* one run of the sweep must meet it, so a single run cannot fail it */
     struct wg_figure value;
     uint64_t min, max;
     char *detail; /* why it was not met, or NULL */

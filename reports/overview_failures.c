@@ -7,6 +7,7 @@
 #include "reports/failure.h"
 #include "reports/failure_sentence.h"
 #include "reports/figures.h"
+#include "reports/follow_row.h"
 #include "reports/logs.h"
 #include "sim/base/text.h"
 
@@ -188,28 +189,42 @@ struct wg_phrase wg_group_finding(const struct wg_failure_group *group) {
     return text;
 }
 
-void wg_add_repeat(struct wg_overview *overview, const struct wg_report *part,
-                   const struct wg_run_result *run) {
+/* To be freed; NULL if the run has none. */
+static char *repeat_command(const struct wg_report *part, const struct wg_run_result *run) {
     if (run->replay == NULL) {
-        return;
+        return NULL;
     }
     bool is_renamed = part->program != NULL && strncmp(run->replay, "waggle ", 7) == 0;
     struct text command = {0};
     text_format(&command, "%s%s", is_renamed ? part->program : "",
                 run->replay + (is_renamed ? strlen("waggle") : 0));
-    text_terminate(&command);
+    return text_terminate(&command);
+}
+
+void wg_add_repeat(struct wg_overview *overview, const struct wg_report *part,
+                   const struct wg_run_result *run) {
+    char *command = repeat_command(part, run);
+    if (command == NULL) {
+        return;
+    }
     for (uint32_t i = overview->row_count; i-- > 0;) {
-        if (overview->rows[i].kind == WG_ROW_COMMAND) {
-            if (strcmp(overview->rows[i].text, command.ptr) == 0) {
+        const struct wg_overview_row *row = &overview->rows[i];
+        if (row->kind == WG_ROW_COMMAND) {
+            if (strcmp(row->label, WG_FOLLOW_LABEL) == 0 && i > 0 &&
+                strcmp(row[-1].text, command) == 0) { /* the two stay together */
+                free(command);
+                return;
+            }
+            if (strcmp(row->text, command) == 0) {
                 wg_overview_remove(overview, i);
             }
             break;
         }
     }
-    wg_overview_add(overview, WG_ROW_COMMAND, "repeat", "%s", command.ptr);
-    wg_add_debug_command(overview, wg_evidence_of(run, wg_failure_cause(run)), command.ptr,
+    wg_overview_add(overview, WG_ROW_COMMAND, "repeat", "%s", command);
+    wg_add_debug_command(overview, wg_evidence_of(run, wg_failure_cause(run)), command,
                          WG_ROW_PRIORITY(WG_ROW_ADVICE));
-    text_free(&command);
+    free(command);
 }
 
 void wg_add_extra_runs(struct wg_overview *overview, const struct wg_report *part,
@@ -252,4 +267,7 @@ void wg_add_story(struct wg_overview *overview, const struct wg_report *part,
         }
     }
     wg_add_repeat(overview, part, run);
+    char *command = repeat_command(part, run);
+    wg_add_follow_command(overview, wg_failure_cause(run), command, WG_ROW_PRIORITY(WG_ROW_ADVICE));
+    free(command);
 }

@@ -3,6 +3,7 @@
 
 #include "reports/failure_sentence.h"
 #include "reports/leading_cause.h"
+#include "reports/sometimes.h"
 #include "sim/base/memory.h"
 
 #include <stdlib.h>
@@ -219,12 +220,23 @@ void wg_add_broken_limits(struct wg_overview *overview, const struct wg_report *
     free(outcomes.all);
 }
 
+static void add_sometimes(struct wg_overview *overview, const struct wg_report *part,
+                          const struct wg_limit *limit) {
+    uint32_t runs = wg_runs_meeting(part, limit);
+    if (runs > 0) { /* otherwise there is a notice */
+        wg_overview_add(overview, WG_ROW_LIMIT_HELD, "ok", "%s was met in %s", limit->name,
+                        wg_counted(runs, "run").text);
+    }
+}
+
 void wg_add_held_limits(struct wg_overview *overview, const struct wg_report *part) {
     struct outcomes outcomes = outcomes_of(part);
     uint32_t events = 0;
     for (uint32_t i = 0; i < outcomes.count; i++) {
         const struct wg_limit *limit = outcomes.all[i].worst;
-        if (wg_limit_held(limit) && limit->counts_events) {
+        if (limit->in_some_seed) {
+            add_sometimes(overview, part, limit);
+        } else if (wg_limit_held(limit) && limit->counts_events) {
             events++;
         } else if (violation_of(&outcomes.all[i]) == NULL) {
             add_row(overview, &outcomes.all[i]);

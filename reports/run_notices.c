@@ -7,6 +7,7 @@
 #include "reports/not_checked.h"
 #include "reports/overview_parts.h"
 #include "reports/report_table.h"
+#include "reports/sometimes.h"
 #include "reports/steps.h"
 #include "reports/summary.h"
 #include "reports/warnings.h"
@@ -491,6 +492,7 @@ static void add_details(struct reading *reading) {
         add_expiry(reading);
         add_caveats(reading);
         add_unknown_figures(reading);
+        wg_notices_add_never_met(&reading->notices, part);
     }
     add_all_checks(reading);
     wg_notices_weigh_idle_faults(&reading->notices, runs_made(reading));

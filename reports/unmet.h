@@ -5,7 +5,7 @@
 #include "reports/notices.h"
 
 #define WG_UNMET_KEY "unmet_requirements" /* in results.json */
-#define WG_REQUIREMENTS 3
+#define WG_REQUIREMENTS 4
 
 struct wg_requirements {
     bool is_complete;    /* --require-complete */
@@ -18,6 +18,7 @@ struct wg_unmet {
     uint32_t other_gaps;      /* likewise: failed steps, idle faults and so on */
     uint32_t warnings;        /* --fail-on-warning */
     uint32_t unreached_items; /* --require-reached, which is not about notices */
+    uint32_t never_met;       /* expectations with `seeds: some`; it needs no option */
 };
 
 struct wg_unmet_list {

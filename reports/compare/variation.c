@@ -7,6 +7,7 @@
 #include "reports/report_table.h"
 #include "reports/result_json.h"
 #include "reports/run_notices.h"
+#include "reports/sometimes.h"
 #include "reports/verdict.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
@@ -158,7 +159,11 @@ bool wg_variation_lacks_runs(const struct wg_variation *variation, uint32_t row)
 enum wg_row_result wg_variation_result(const struct wg_variation *variation, uint32_t row) {
     const struct wg_notices *notices = &variation->notices[row];
     struct wg_requirements requirements = {.has_no_warning = variation->report->unmet.warnings > 0};
-    if (wg_verdict_of(notices, wg_unmet_of(notices, requirements)) != WG_OVERVIEW_PASSED) {
+    struct wg_unmet unmet = wg_unmet_of(notices, requirements);
+    for (uint32_t i = 0; variation->report->unmet.never_met > 0 && i < notices->count; i++) {
+        unmet.never_met += wg_notice_is_never_met(&notices->all[i]);
+    }
+    if (wg_verdict_of(notices, unmet) != WG_OVERVIEW_PASSED) {
         return WG_VALUE_FAILED;
     }
     return wg_variation_lacks_runs(variation, row) || wg_notices_first_gap(notices) != NULL

@@ -6,6 +6,7 @@
 #include "sim/run/cluster/run_folder.h"
 #include "sim/run/cluster/until.h"
 #include "sim/run/faults/timing.h"
+#include "sim/run/observers/trace_filter.h"
 #include "sim/scenario/load_date.h"
 #include "sim/sweep/any_moment.h"
 #include "sim/sweep/outcome.h"
@@ -30,6 +31,8 @@
 struct arguments {
     const char *scenario, *choices, *answers, *until;
     struct text overrides;
+    struct text filter; /* for sim_trace_filter_parse; empty = the trace has numbers */
+    bool is_ndjson;
     uint64_t seed;
     bool has_seed, trace, json, no_foreign_code, perturb, any_moment;
     uint32_t shortcuts_off;
@@ -46,7 +49,13 @@ static const struct cli_option options[] = {
     {"answers", 0, "FILE",
      "Use the recorded responses of isolated exporters instead of calling them", CLI_ON_SELECTION},
     {"until", 0, "WHERE", "Stop at " SIM_UNTIL_FORMS, CLI_ON_SELECTION},
-    {"trace", 0, NULL, "Print the trace to stdout before the result", CLI_ON_OUTPUT},
+    {"trace-format", 0, "text|ndjson", "Print the events of the run, with named fields",
+     CLI_ON_OUTPUT},
+    {"filter", 0, "KEY=VALUE",
+     "Print only these events; the keys are from, to, partition, exporter and kind; repeatable",
+     CLI_ON_OUTPUT},
+    {"follow", 0, "PARTITION:POSITION", "Print what happened to one record", CLI_ON_OUTPUT},
+    {"trace", 0, NULL, "Print the events as plain numbers", CLI_ON_OUTPUT},
     {"format", 0, "human|json", "Format of the standard output (default: human)", CLI_ON_OUTPUT},
     CLI_VERBOSE_OPTION,
     {"run-timeout", 0, "D",
@@ -78,6 +87,17 @@ static bool take_until(struct arguments *arguments, const char *value) {
     return false;
 }
 
+static bool take_trace_option(struct arguments *arguments, const struct cli_option *option,
+                              const char *value) {
+    const char *key = strcmp(option->name, "follow") == 0   ? "follow="
+                      : strcmp(option->name, "filter") == 0 ? ""
+                                                            : "format=";
+    text_format(&arguments->filter, "%s%s%s", arguments->filter.len > 0 ? "," : "", key, value);
+    text_terminate(&arguments->filter);
+    arguments->trace = true;
+    return value[0] != '\0' || complain(option, "an empty value");
+}
+
 static bool take_value(struct arguments *arguments, const struct cli_option *option,
                        const char *value) {
     if (strcmp(option->name, "seed") == 0) {
@@ -104,6 +124,10 @@ static bool take_value(struct arguments *arguments, const struct cli_option *opt
     }
     if (strcmp(option->name, "zeebe-version") == 0) {
         return cli_take_bpmn_version(value);
+    }
+    if (strcmp(option->name, "trace-format") == 0 || strcmp(option->name, "filter") == 0 ||
+        strcmp(option->name, "follow") == 0) {
+        return take_trace_option(arguments, option, value);
     }
     if (strcmp(option->name, "until") == 0) {
         return take_until(arguments, value);
@@ -151,11 +175,23 @@ static int check_arguments(const struct arguments *arguments) {
 }
 
 static void print(const struct arguments *arguments, const struct wg_report *report) {
+    FILE *out = arguments->is_ndjson ? stderr : stdout;
     if (arguments->json) {
-        wg_report_json(report, true, stdout);
+        wg_report_json(report, true, out);
     } else {
-        wg_report_replay(report, stdout);
+        wg_report_replay(report, out);
     }
+}
+
+static int check_filter(struct arguments *arguments, const struct sim_scenario *scenario) {
+    struct sim_trace_filter filter = {0};
+    char why[300];
+    if (arguments->filter.len > 0 &&
+        !sim_trace_filter_parse(arguments->filter.ptr, scenario, &filter, why, sizeof why)) {
+        return cli_usage_error("%s", why);
+    }
+    arguments->is_ndjson = filter.is_ndjson;
+    return CLI_OK;
 }
 
 static int replay(const struct cli *cli, const struct arguments *arguments,
@@ -177,7 +213,8 @@ static int replay(const struct cli *cli, const struct arguments *arguments,
                                          .shortcuts_off = arguments->shortcuts_off,
                                          .assertions_report = arguments->assertions_report,
                                          .perturb = arguments->perturb,
-                                         .trace = arguments->trace}};
+                                         .trace = arguments->trace,
+                                         .trace_filter = arguments->filter.ptr}};
     cli_reached_init(&sweep.reached);
     if (cli_is_debugged()) {
         cli_run_here(&sweep);
@@ -274,6 +311,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
     int status;
     if (!cli_parse(&cli_command_replay, argc, argv, take, &arguments, &status)) {
         text_free(&arguments.overrides);
+        text_free(&arguments.filter);
         return status;
     }
     glob_t found = {0};
@@ -290,6 +328,9 @@ static int run(const struct cli *cli, int argc, char **argv) {
     if (status == CLI_OK && selection.count != 1) {
         status = cli_usage_error("replay takes one scenario, %s has %u", arguments.scenario,
                                  selection.count);
+    }
+    if (status == CLI_OK) {
+        status = check_filter(&arguments, selection.scenarios[0]);
     }
     if (status == CLI_OK && arguments.any_moment) {
         cli_allow_any_moment(&selection);
@@ -314,6 +355,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
     }
     cli_selection_done(&selection);
     text_free(&arguments.overrides);
+    text_free(&arguments.filter);
     globfree(&found);
     return status;
 }

@@ -8,7 +8,7 @@
 #include <string.h>
 
 static const struct cli_option options[] = {
-    {"format", 0, "json|md|keys|faults|events|figures|exporters|errors|invariants|cases|cli",
+    {"format", 0, "json|md|keys|faults|events|figures|exporters|errors|invariants|trace|cases|cli",
      "JSON Schema for editors (default), the whole scenario reference (md), or one page of the "
      "manual"},
 };
@@ -25,6 +25,7 @@ static const struct {
                {"exporters", NULL},
                {"errors", NULL},
                {"invariants", cli_invariants_page},
+               {"trace", cli_trace_page},
                {"cases", kit_cases_page},
                {"cli", cli_reference_page}};
 

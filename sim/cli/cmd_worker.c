@@ -58,7 +58,7 @@ struct worker {
     int64_t last_position; /* see struct cli_job */
     bool writes_sequence, records;
     bool reuses; /* programs and databases */
-    const char *run_dir, *choices_path, *answers_path, *until;
+    const char *run_dir, *choices_path, *answers_path, *until, *trace_filter;
     uint32_t env_flags;
     bool perturb, twice, trace;
     bool timelines; /* of every run, not only of failed ones */
@@ -82,7 +82,7 @@ static const struct cli_option options[] = {
     {"validated", 0, NULL, NULL}, {"reuse-programs", 0, NULL, NULL}, {"sequence", 0, NULL, NULL},
     {"answers", 0, "FILE", NULL}, {"keep-storage", 0, NULL, NULL}, {"until", 0, "WHERE", NULL},
     {"drawn", 0, "FILE", NULL}, {"scratch-tag", 0, "TAG", NULL}, {"record", 0, NULL, NULL},
-    {"exceptions", 0, NULL, NULL},
+    {"exceptions", 0, NULL, NULL}, {"trace-filter", 0, "TEXT", NULL},
 };
 
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
@@ -102,6 +102,8 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
         worker->answers_path = value;
     } else if (strcmp(option->name, "until") == 0) {
         worker->until = value;
+    } else if (strcmp(option->name, "trace-filter") == 0) {
+        worker->trace_filter = value;
     } else if (strcmp(option->name, "drawn") == 0) {
         worker->drawn = fopen(value, "wbe");
         return worker->drawn != NULL;
@@ -394,8 +396,7 @@ static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const 
     bool files = folder[0] != '\0' &&
                  (timeline || worker->histories || wants_folder(worker->scenario)) &&
                  cli_make_folders(folder);
-    struct sim_run_options run = {.scenario = worker->scenario,
-                                  .seed = seed,
+    struct sim_run_options run = {.scenario = worker->scenario, .seed = seed,
                                   .choices_header = worker->choices_header,
                                   .output_dir = files ? folder : NULL,
                                   .timeline = files && timeline,
@@ -406,6 +407,7 @@ static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const 
                                   .until = worker->until,
                                   .env_flags = worker->env_flags,
                                   .trace = worker->trace ? stdout : NULL,
+                                  .trace_filter = worker->trace_filter,
                                   .drawn = worker->drawn,
                                   .black_box = worker->box,
                                   .is_validated = worker->is_validated,

@@ -1,7 +1,9 @@
 /* Readings of the export ledger, the committed log and the mirrors of disks. */
 #include "sim/judges/gauges.h"
 
+#include "sim/judges/committed_record.h"
 #include "sim/judges/models/models.h"
+#include "sim/judges/stored.h"
 
 #include <string.h>
 
@@ -167,4 +169,31 @@ bool sim_gauge_has_overtaken_backup(const struct sim_judges *b) {
 
 wg_position sim_gauge_backed_up(const struct sim_judges *b, wg_partition_id p) {
     return b->finished_logs[p - 1].backed_up;
+}
+
+bool sim_committed_record(const struct sim_judges *b, wg_partition_id p, wg_position position,
+                          struct wg_record *ret_record) {
+    const struct judge_canon_record *kept = judge_canon_record(&b->canons[p - 1], position);
+    if (kept != NULL) {
+        *ret_record = (struct wg_record){.position = position,
+                                         .key = kept->key,
+                                         .record_type = kept->record_type,
+                                         .value_type = kept->value_type,
+                                         .intent = kept->intent};
+    }
+    return kept != NULL;
+}
+
+uint32_t sim_stored_copies(const struct sim_judges *b, uint32_t exporter, wg_partition_id p,
+                           wg_position position, bool in_service) {
+    const struct sim_paged_deque *held = &judge_ledger(b, p, exporter)->holdings.records;
+    if (!in_service) {
+        return sim_gauge_is_stored(b, p, exporter, position) &&
+               !sim_judges_is_lost(b, exporter, p, position);
+    }
+    const struct judge_holding *holding =
+        position < 1 || (uint64_t)position > held->count
+            ? NULL
+            : sim_paged_at_sized(held, (uint64_t)position - 1, sizeof *holding);
+    return holding == NULL ? 0 : holding->copies;
 }

@@ -64,6 +64,10 @@ static bool load_file(void *ctx, const char *path) {
     all->items = sim_must_realloc(all->items, (all->count + 1) * sizeof own);
     all->items[all->count++] = own;
     all->fingerprint = wg_hash_mix(all->fingerprint, cli_fingerprint_file(path));
+    for (uint32_t i = 0; i < own.scenario->base_files.count; i++) {
+        all->fingerprint =
+            wg_hash_mix(all->fingerprint, cli_fingerprint_file(own.scenario->base_files.items[i]));
+    }
     return is_new && cli_start_private_servers(own.scenario);
 }
 

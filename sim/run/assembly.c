@@ -3,6 +3,8 @@
 
 #include "sim/run/faults/active.h"
 #include "sim/run/faults/delay_points.h"
+#include "sim/run/faults/fault.h"
+#include "sim/run/observers/named_trace.h"
 #include "sim/run/operator/operator.h"
 #include "sim/run/scenario_end.h"
 #include "sim/run/story/availability.h"
@@ -16,7 +18,13 @@
 
 #include <stdlib.h>
 
+static const char *fault_name(uint32_t kind) { return sim_fault_row(kind)->name; }
+
 static void open_parts(struct sim_cluster *c) {
+    if (c->run->trace != NULL && c->run->trace_filter != NULL) {
+        c->named_trace =
+            sim_named_trace_new(c->run->trace, c->run->trace_filter, c->scenario, fault_name);
+    }
     c->timeline = c->run->timeline ? sim_timeline_new() : NULL;
     c->delays = sim_delays_new(c);
     c->log_sizes = sim_log_sizes_new(c);
@@ -37,6 +45,7 @@ static void close_parts(struct sim_cluster *c) {
     free(c->active);
     sim_fault_plan_free(c->faults);
     free(c->fault_ports);
+    sim_named_trace_free(c->named_trace);
     sim_timeline_free(c->timeline);
     sim_story_free(c->story);
     sim_delays_free(c->delays);
@@ -73,8 +82,7 @@ static bool wants_trigger(const struct sim_cluster *c, uint32_t event) {
 
 static void trigger_strikes(struct sim_cluster *c, const struct sim_item *item) {
     struct sim_trigger_hit *hit = item->ptr;
-    sim_fault_plan_on_trigger(c->faults, hit->event, hit->exporter, hit->node, hit->partition,
-                              c->now);
+    sim_fault_plan_on_trigger(c->faults, hit, c->now);
     if (sim_operator_awaits(c, hit->event)) {
         sim_operator_stop_waiting(c);
     }

@@ -10,6 +10,7 @@
 #include "reports/leading_cause.h"
 #include "reports/limits.h"
 #include "reports/text.h"
+#include "sim/exporter_host/plugin_metrics.h"
 #include "sim/run/operator/operator.h"
 #include "sim/run/operator/response_match.h"
 #include "sim/sinks/services/services.h"
@@ -323,6 +324,40 @@ static void expect_coverage(const struct sim_cluster *c, struct wg_run_result *r
     }
 }
 
+static void limit_metric(struct wg_run_result *r, const struct sim_expect_options *e,
+                         const char *id, uint64_t value) {
+    add_limit(r, e, wg_phrase("%.64s", e->figure), id, WG_UNIT_COUNT,
+              (struct wg_figure){value, true});
+    if (!is_within(e, value)) {
+        add_expectation(r, "metric-limit", e->line, "metric", "%s of exporter \"%s\" is %llu",
+                        e->figure, id, (unsigned long long)value);
+        set_bound(r, e, value, "count", wg_phrase("the metric %s (%s)", e->figure, id));
+    }
+}
+
+static void expect_metric(const struct sim_cluster *c, struct wg_run_result *r,
+                          const struct sim_expect_options *e) {
+    const struct sim_plugin_metric *metric;
+    struct wg_phrase others = {""};
+    bool is_found = false;
+    for (uint32_t i = 0; c->port != NULL && (metric = sim_plugin_metric(c->port, i)) != NULL; i++) {
+        if (e->exporter >= 0 && (uint32_t)e->exporter != metric->exporter) {
+            continue;
+        }
+        wg_phrase_add(&others, "%s%s", others.text[0] == '\0' ? ", only " : ", ", metric->name);
+        if (strcmp(metric->name, e->figure) == 0) {
+            is_found = true;
+            limit_metric(r, e, c->exporters[metric->exporter].id, metric->value);
+        }
+    }
+    if (!is_found) { /* a misspelt name must not meet `max: 0` */
+        add_limit(r, e, wg_phrase("%.64s", e->figure), NULL, WG_UNIT_COUNT, (struct wg_figure){0});
+        add_expectation(r, "metric-unknown", e->line, "metric",
+                        "%.64s was never reported%.160s; an exporter declares a counter by "
+                        "adding 0 to it", e->figure, others.text);
+    }
+}
+
 /* For the limit that was added last. A lost majority also explains other outages. */
 static void explain_outage(struct wg_run_result *r, const struct wg_named_figure *figure,
                            bool is_exceeded) {
@@ -373,36 +408,68 @@ static void expect_figure(const struct sim_cluster *c, struct wg_run_result *r,
     }
 }
 
+static void check(const struct sim_cluster *c, struct wg_run_result *r, uint32_t i) {
+    const struct sim_expect_options *e = &c->scenario->expects[i];
+    switch ((enum sim_expect_kind)e->kind) {
+    case SIM_EXPECT_DUPLICATES_RATIO:
+    case SIM_EXPECT_RECORDS:
+        expect_of_exporters(c, r, e);
+        break;
+    case SIM_EXPECT_LOG_BYTES:
+        expect_log_bytes(r, e);
+        break;
+    case SIM_EXPECT_VIOLATION:
+        expect_violation(c, r, e);
+        break;
+    case SIM_EXPECT_REACHED:
+        expect_reached(c, r, e);
+        break;
+    case SIM_EXPECT_SERVICE:
+        expect_service(c, r, e);
+        break;
+    case SIM_EXPECT_FIGURE:
+        expect_figure(c, r, e);
+        break;
+    case SIM_EXPECT_METRIC:
+        expect_metric(c, r, e);
+        break;
+    case SIM_EXPECT_COVERAGE:
+        expect_coverage(c, r, e);
+        break;
+    case SIM_EXPECT_ANSWER:
+        expect_answer(c, r, i);
+        break;
+    }
+}
+
+/* Only notes whether it was met, in a limit that cannot fail (reports/sometimes.h). */
+static void check_sometimes(const struct sim_cluster *c, struct wg_run_result *r, uint32_t i) {
+    struct wg_run_result trial = *r;
+    trial.violations = NULL;
+    trial.limits = NULL;
+    trial.violation_count = trial.limit_count = 0;
+    check(c, &trial, i);
+    struct wg_run_result added = {.violations = trial.violations,
+                                  .violation_count = trial.violation_count,
+                                  .limits = trial.limits,
+                                  .limit_count = trial.limit_count};
+    bool is_met_here = added.violation_count == 0 && added.limit_count > 0;
+    const struct sim_expect_options *e = &c->scenario->expects[i];
+    struct wg_phrase name =
+        wg_phrase("expectation %u (%s)", i + 1,
+                  added.limit_count > 0 ? added.limits[0].name : "without a value");
+    wg_limit_add(r, (struct wg_limit){.name = name.text,
+                                      .line = e->line,
+                                      .counts_events = true,
+                                      .in_some_seed = true,
+                                      .value = {is_met_here, true},
+                                      .max = WG_NO_MAXIMUM});
+    wg_run_result_done(&added);
+}
+
 void sim_expectations_check(const struct sim_cluster *c, struct wg_run_result *r) {
     for (uint32_t i = 0; i < c->scenario->expect_count; i++) {
-        const struct sim_expect_options *e = &c->scenario->expects[i];
-        switch ((enum sim_expect_kind)e->kind) {
-        case SIM_EXPECT_DUPLICATES_RATIO:
-        case SIM_EXPECT_RECORDS:
-            expect_of_exporters(c, r, e);
-            break;
-        case SIM_EXPECT_LOG_BYTES:
-            expect_log_bytes(r, e);
-            break;
-        case SIM_EXPECT_VIOLATION:
-            expect_violation(c, r, e);
-            break;
-        case SIM_EXPECT_REACHED:
-            expect_reached(c, r, e);
-            break;
-        case SIM_EXPECT_SERVICE:
-            expect_service(c, r, e);
-            break;
-        case SIM_EXPECT_FIGURE:
-            expect_figure(c, r, e);
-            break;
-        case SIM_EXPECT_COVERAGE:
-            expect_coverage(c, r, e);
-            break;
-        case SIM_EXPECT_ANSWER:
-            expect_answer(c, r, i);
-            break;
-        }
+        (c->scenario->expects[i].in_some_seed != 0 ? check_sometimes : check)(c, r, i);
     }
 }
 

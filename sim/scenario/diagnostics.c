@@ -14,6 +14,11 @@
 #define WARNINGS_SHOWN (SIM_DIAGNOSTICS_SHOWN - 4) /* so that warnings never hide all errors */
 
 void sim_diagnostics_done(struct sim_diagnostics *diagnostics) {
+    if (diagnostics->base != NULL) {
+        sim_diagnostics_done(diagnostics->base);
+    }
+    free(diagnostics->base);
+    free(diagnostics->inherited);
     free(diagnostics->file);
     free(diagnostics->source);
     memset(diagnostics, 0, sizeof *diagnostics);
@@ -141,13 +146,12 @@ static void print_source(const struct sim_diagnostics *diagnostics,
 }
 
 /* Messages and the quoted lines may hold a password. */
-static void mask_secrets(struct sim_diagnostics *diagnostics) {
-    if (diagnostics->count == 0 || diagnostics->source == NULL) {
+static void mask_secrets(struct sim_diagnostics *diagnostics, struct sim_diagnostics *file) {
+    if (diagnostics->count == 0 || file->source == NULL) {
         return;
     }
-    struct sim_secrets *secrets =
-        sim_secrets_of_source(diagnostics->source, diagnostics->source_len);
-    sim_secrets_mask(secrets, diagnostics->source, diagnostics->source_len);
+    struct sim_secrets *secrets = sim_secrets_of_source(file->source, file->source_len);
+    sim_secrets_mask(secrets, file->source, file->source_len);
     for (uint32_t i = 0; i < diagnostics->count; i++) {
         sim_secrets_mask_text(secrets, diagnostics->entries[i].message);
         sim_secrets_mask_text(secrets, diagnostics->entries[i].help);
@@ -155,13 +159,29 @@ static void mask_secrets(struct sim_diagnostics *diagnostics) {
     sim_secrets_free(secrets);
 }
 
+/* Returns the file that the entry is about, and gives the entry its place in that file. */
+static const struct sim_diagnostics *locate(const struct sim_diagnostics *file,
+                                            struct sim_diagnostic *entry) {
+    while (entry->column >= SIM_COLUMN_OF_BASE &&
+           entry->column - SIM_COLUMN_OF_BASE < file->inherited_count) {
+        struct sim_file_place place = file->inherited[entry->column - SIM_COLUMN_OF_BASE];
+        entry->line = place.line;
+        entry->column = place.column;
+        file = file->base;
+    }
+    return file;
+}
+
 void sim_diagnostics_print(struct sim_diagnostics *diagnostics, FILE *out) {
     sim_yaml_explain_characters(diagnostics);
-    mask_secrets(diagnostics);
+    for (struct sim_diagnostics *file = diagnostics; file != NULL; file = file->base) {
+        mask_secrets(diagnostics, file);
+    }
     sort_by_place(diagnostics);
     for (uint32_t i = 0; i < diagnostics->count; i++) {
-        const struct sim_diagnostic *entry = &diagnostics->entries[i];
-        print_escaped(diagnostics->file, strlen(diagnostics->file), out);
+        struct sim_diagnostic located = diagnostics->entries[i], *entry = &located;
+        const struct sim_diagnostics *file = locate(diagnostics, entry);
+        print_escaped(file->file, strlen(file->file), out);
         if (entry->column >= SIM_COLUMN_OF_OPTION) {
             fputs(" (command line)", out);
         } else {
@@ -172,7 +192,7 @@ void sim_diagnostics_print(struct sim_diagnostics *diagnostics, FILE *out) {
         fputs(entry->path[0] == '\0' ? "" : ": ", out);
         print_escaped(entry->message, strlen(entry->message), out);
         fputc('\n', out);
-        print_source(diagnostics, entry, out);
+        print_source(file, entry, out);
         if (entry->help[0] != '\0') {
             fputs("help: ", out);
             print_escaped(entry->help, strlen(entry->help), out);

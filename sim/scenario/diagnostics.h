@@ -12,6 +12,12 @@
 #define SIM_DIAGNOSTICS_SHOWN 20
 /* The column of a key or value that comes from the command line. No file is that long. */
 #define SIM_COLUMN_OF_OPTION (1u << 30)
+/* The same for one from the file that is extended. The lower bits are an index of `inherited`. */
+#define SIM_COLUMN_OF_BASE (1u << 29)
+
+struct sim_file_place {
+    uint32_t line, column;
+};
 
 struct sim_diagnostic {
     uint32_t line, column; /* from 1; column counts characters */
@@ -31,6 +37,9 @@ struct sim_diagnostics {
     uint32_t dropped; /* errors found beyond those */
     uint32_t dropped_warnings;
     uint32_t errors;  /* entries that are no warnings, kept or not */
+    struct sim_diagnostics *base;     /* of the file that `extends` names, or NULL */
+    struct sim_file_place *inherited; /* places in that file */
+    uint32_t inherited_count;
 };
 
 /* Zero-initialise with {0} before loading; done frees and leaves it ready for the next file. */

@@ -16,7 +16,8 @@
 #define EXPECT(member) offsetof(struct sim_expect_options, member)
 
 static const char *const kind_names[] = {"duplicates.ratio", "logBytes", "violation", "reached",
-                                         "answer", "service", "records", "coverage", "figure"};
+                                         "answer", "service", "records", "coverage", "figure",
+                                         "metric"};
 const struct sim_words sim_expect_kinds = {kind_names, SIM_COUNT_OF(kind_names)};
 static const char *const figure_names[] = {"deliveredAgain", "storedTwice", "skipped", "lost",
                                            "missed"};
@@ -27,6 +28,8 @@ static const char *const at_names[] = {"end", "peak"};
 static const struct sim_words ats = {at_names, SIM_COUNT_OF(at_names)};
 static const char *const per_names[] = {"replica"};
 static const struct sim_words pers = {per_names, SIM_COUNT_OF(per_names)};
+static const char *const seed_names[] = {"all", "some"};
+static const struct sim_words seed_words = {seed_names, SIM_COUNT_OF(seed_names)};
 
 static void read_at(struct sim_loader *loader, const struct sim_yaml_node *node,
                     const struct sim_field *field, void *target) {
@@ -122,6 +125,9 @@ static SIM_READER(read_members) {
 #define EXPORTER                                                                                   \
     {"exporter", sim_read_exporter, EXPECT(exporter), 0, 0, false, NULL,                           \
      "Restrict to this exporter; by default any exporter.", NULL, NULL, SIM_SHAPE_EXPORTER_ID}
+#define SEEDS                                                                                      \
+    {"seeds", sim_read_word, EXPECT(in_some_seed), 0, 0, false, &seed_words,                       \
+     "`some`: one run of a sweep must meet it (docs/reference/own-checks.md).", "all", NULL, 0}
 #define BECAUSE(required)                                                                          \
     {"because", sim_read_text, EXPECT(because), 0, 0, required, NULL,                              \
      "Why this is expected; for documentation only.", NULL, NULL, 0}
@@ -136,6 +142,7 @@ static const struct sim_field ratio_rows[] = {
      "Minimum duplicate ratio.", NULL, NULL, 0},
     {"max", sim_read_percent64, EXPECT(max), 0, 1000000, false, NULL,
      "Maximum duplicate ratio.", NULL, NULL, 0},
+    SEEDS,
     BECAUSE(false),
 };
 static const struct sim_field records_rows[] = {
@@ -148,6 +155,7 @@ static const struct sim_field records_rows[] = {
      "Minimum value, for each exporter.", NULL, NULL, 0},
     {"max", sim_read_count64, EXPECT(max), 0, COUNT_MAX, false, NULL,
      "Maximum value, for each exporter.", NULL, NULL, 0},
+    SEEDS,
     BECAUSE(false),
 };
 static const struct sim_field log_rows[] = {
@@ -160,6 +168,7 @@ static const struct sim_field log_rows[] = {
      0},
     {"max", sim_read_size, EXPECT(max), 0, TIB, false, NULL, "Maximum size of the log.", NULL, NULL,
      0},
+    SEEDS,
     BECAUSE(false),
 };
 static const struct sim_field violation_rows[] = {
@@ -180,6 +189,7 @@ static const struct sim_field reached_rows[] = {
      "Minimum number of occurrences; 0 if only `max` is given.", "1", NULL, 0},
     {"max", sim_read_count64, EXPECT(max), 0, COUNT_MAX, false, NULL,
      "Maximum number of occurrences.", NULL, NULL, 0},
+    SEEDS,
     BECAUSE(false),
 };
 static const struct sim_field answer_rows[] = {
@@ -199,6 +209,7 @@ static const struct sim_field answer_rows[] = {
      "Minimum number of matching responses; 0 if only `max` is given.", "1", NULL, 0},
     {"max", sim_read_count64, EXPECT(max), 0, COUNT_MAX, false, NULL,
      "Maximum number of matching responses.", NULL, NULL, 0},
+    SEEDS,
     BECAUSE(false),
 };
 static const struct sim_field service_rows[] = {
@@ -212,6 +223,7 @@ static const struct sim_field service_rows[] = {
      0},
     {"max", sim_read_count64, EXPECT(max), 0, COUNT_MAX, false, NULL, "Maximum value.", NULL, NULL,
      0},
+    SEEDS,
     BECAUSE(false),
 };
 /* No upper bound: a misspelled name would meet it, and a record may be exported twice. */
@@ -223,6 +235,7 @@ static const struct sim_field coverage_rows[] = {
      NULL, NULL, 0},
     {"min", sim_read_count64, EXPECT(min), 1, COUNT_MAX, false, NULL, "Minimum count.", "1", NULL,
      0},
+    SEEDS,
     BECAUSE(false),
 };
 static const struct sim_field figure_rows[] = {
@@ -237,6 +250,23 @@ static const struct sim_field figure_rows[] = {
      SIM_SHAPE_AMOUNT},
     {"max", read_amount, EXPECT(max), 0, 0, false, NULL, "Maximum value.", NULL, NULL,
      SIM_SHAPE_AMOUNT},
+    SEEDS,
+    BECAUSE(false),
+};
+static const struct sim_field metric_rows[] = {
+    THAT,
+    {"name", sim_read_text, EXPECT(figure), 0, 0, true, NULL,
+     "A counter of the exporter (`host->metric`), summed over all instances and the whole run. "
+     "The run fails if the exporter never reports it, so add 0 to it in `open`.",
+     NULL, NULL, 0},
+    {"exporter", sim_read_exporter, EXPECT(exporter), 0, 0, false, NULL,
+     "Limit only this exporter; by default each that reports the counter.", NULL, NULL,
+     SIM_SHAPE_EXPORTER_ID},
+    {"min", sim_read_count64, EXPECT(min), 0, COUNT_MAX, false, NULL, "Minimum value.", NULL, NULL,
+     0},
+    {"max", sim_read_count64, EXPECT(max), 0, COUNT_MAX, false, NULL, "Maximum value.", NULL, NULL,
+     0},
+    SEEDS,
     BECAUSE(false),
 };
 static const struct sim_table tables[] = {
@@ -249,6 +279,7 @@ static const struct sim_table tables[] = {
     [SIM_EXPECT_RECORDS] = {records_rows, SIM_COUNT_OF(records_rows)},
     [SIM_EXPECT_COVERAGE] = {coverage_rows, SIM_COUNT_OF(coverage_rows)},
     [SIM_EXPECT_FIGURE] = {figure_rows, SIM_COUNT_OF(figure_rows)},
+    [SIM_EXPECT_METRIC] = {metric_rows, SIM_COUNT_OF(metric_rows)},
 };
 
 const struct sim_table *sim_expect_keys(uint32_t kind) {
@@ -261,7 +292,7 @@ static void check_bounds(struct sim_loader *loader, const struct sim_yaml_node *
     bool needs_bound =
         expect->kind == SIM_EXPECT_DUPLICATES_RATIO || expect->kind == SIM_EXPECT_LOG_BYTES ||
         expect->kind == SIM_EXPECT_SERVICE || expect->kind == SIM_EXPECT_RECORDS ||
-        expect->kind == SIM_EXPECT_FIGURE;
+        expect->kind == SIM_EXPECT_FIGURE || expect->kind == SIM_EXPECT_METRIC;
     if (needs_bound && !has_bound) {
         sim_load_error(loader, node, SIM_WG_MISSING, "the key `min` or `max` is missing");
     } else if (expect->min > expect->max) {

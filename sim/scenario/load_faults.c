@@ -3,6 +3,7 @@
 #include "sim/run/faults/fault.h"
 #include "sim/scenario/fault_synonyms.h"
 #include "sim/scenario/load_proxy.h"
+#include "sim/scenario/load_record_kind.h"
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/time_range.h"
@@ -46,12 +47,18 @@ static int find_fault(struct sim_loader *loader, const struct sim_yaml_node *nod
 static const char *const count_start_names[] = {"start", "recovery"};
 static const struct sim_words count_starts = {count_start_names, SIM_COUNT_OF(count_start_names)};
 static const struct sim_field after_rows[] = {
-    {"event", sim_read_event, FAULT(event), 0, 0, true, NULL, "The event to wait for.", NULL, NULL,
-     0},
+    {"event", sim_read_event, FAULT(event), 0, 0, false, NULL,
+     "The event to wait for. Either this key or `record` is required.", NULL, NULL, 0},
+    {"record", sim_read_record_kind, FAULT(record), 0, 0, false, NULL,
+     "Wait until a record with this value type and intent is committed, such as `JOB.COMPLETED`. "
+     "For a rejection, write `COMMAND_REJECTION.JOB.COMPLETE`.",
+     NULL, NULL, SIM_SHAPE_TEXT},
+    {"partition", sim_read_count, FAULT(partition), 1, 1000, false, NULL,
+     "Count only the events or records of this partition.", NULL, NULL, 0},
     {"exporter", sim_read_exporter, FAULT(exporter), 0, 0, false, NULL,
      "Count only the events of this exporter.", NULL, NULL, SIM_SHAPE_EXPORTER_ID},
     {"nth", sim_read_count, FAULT(nth), 1, 1000000000, false, NULL,
-     "Which occurrence of the event.", "1", NULL, 0},
+     "Which occurrence of the event or record.", "1", NULL, 0},
     {"since", sim_read_word, FAULT(counts_from), 0, 0, false, &count_starts,
      "`start`: count from the end of warm-up. `recovery`: count only once the faults above this "
      "one have begun, none is active, and the exporters have acknowledged the log up to the end of "
@@ -62,6 +69,18 @@ static const struct sim_field after_rows[] = {
 };
 static SIM_TABLE(after_keys, after_rows);
 
+static void check_after_partition(struct sim_loader *loader, const struct sim_yaml_node *node,
+                                  const struct sim_fault_options *fault) {
+    uint32_t count = loader->scenario->cluster.partitions;
+    if (!sim_trigger_has_partition(fault->event)) {
+        sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` does not apply to partitions",
+                       sim_trigger_row(fault->event)->name);
+    } else if (fault->partition > count) {
+        sim_load_error(loader, node, SIM_WG_RANGE, "there is no partition %u; the last one is %u",
+                       fault->partition, count);
+    }
+}
+
 static void read_after(struct sim_loader *loader, const struct sim_yaml_node *node,
                        const struct sim_field *field, void *target) {
     (void)field;
@@ -70,6 +89,17 @@ static void read_after(struct sim_loader *loader, const struct sim_yaml_node *no
     fault->nth = 1;
     if (!sim_load_fields(loader, node, after_rows, SIM_COUNT_OF(after_rows), fault)) {
         return;
+    }
+    bool has_record = sim_find_key(node, "record") != NULL;
+    if (has_record == (sim_find_key(node, "event") != NULL)) {
+        sim_load_error(loader, node, has_record ? SIM_WG_CONFLICT : SIM_WG_MISSING,
+                       has_record ? "`event` and `record` are mutually exclusive"
+                                  : "the key `event` or `record` is missing");
+        return;
+    }
+    fault->event = has_record ? SIM_TRIGGER_RECORD : fault->event;
+    if (fault->partition != 0) {
+        check_after_partition(loader, sim_find_key(node, "partition"), fault);
     }
     const struct sim_yaml_node *exporter = sim_find_key(node, "exporter");
     if (exporter != NULL && !sim_trigger_row(fault->event)->of_exporter) {

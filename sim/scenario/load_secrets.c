@@ -6,6 +6,7 @@
 #include "sim/base/references.h"
 #include "sim/os/secrets/detect.h"
 #include "sim/os/secrets/environment.h"
+#include "sim/scenario/extends.h"
 #include "sim/scenario/scenario_errors.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/yaml_write.h"
@@ -175,7 +176,8 @@ static const char *find_original(struct resolver *resolver, const char *name) {
         struct sim_diagnostics document = {0};
         struct sim_yaml_tree tree = {0};
         resolver->original = sim_secrets_new();
-        if (sim_scenario_read(origin, &document) == 0 && sim_yaml_parse(&document, &tree)) {
+        if (sim_scenario_read(origin, &document) == 0 &&
+            sim_yaml_parse_extended(&document, &tree)) {
             collect_document(resolver->original, tree.root);
         }
         sim_yaml_free(&tree);

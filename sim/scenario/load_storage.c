@@ -113,12 +113,14 @@ void sim_check_user_checks(struct sim_loader *loader, const struct sim_yaml_node
     const char *reader = exporter->assertion != NULL  ? "assert"
                          : exporter->approved != NULL ? "approved"
                                                       : NULL;
-    if (exporter->service != 0 && (reader != NULL || exporter->history != NULL)) {
+    bool may_be_simulated = !exporter->sink.is_readable && !exporter->sink.is_remote;
+    if (exporter->service != 0 && (exporter->approved != NULL || exporter->history != NULL)) {
         sim_load_error(loader, sink, SIM_WG_CONFLICT, "`service` and `%s` are mutually exclusive",
-                       reader != NULL ? reader : "history");
+                       exporter->approved != NULL ? "approved" : "history");
     } else if (exporter->approved != NULL && !exporter->sink.has_state) {
         sim_load_error(loader, sink, SIM_WG_MISSING, "`approved` needs `database` or `state`");
-    } else if (reader != NULL && exporter->sink.storage == SIM_STORAGE_SHARED) {
+    } else if (reader != NULL && exporter->sink.storage == SIM_STORAGE_SHARED &&
+               !may_be_simulated) {
         struct sim_diagnostic *entry = sim_load_error(
             loader, sink, SIM_WG_MISSING, "`%s` needs an empty sink for each run", reader);
         sim_diagnostic_help(entry, "give `database` or `clear`, or name the storage after %s or %s",

@@ -5,6 +5,7 @@
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/writer.h"
+#include "sim/scenario/yaml_merge.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -71,6 +72,14 @@ static node *merged(struct sim_yaml_tree *tree, node *lower, node *upper) {
         }
     }
     return result;
+}
+
+node *sim_yaml_merged(struct sim_yaml_tree *tree, node *lower, node *upper) {
+    return merged(tree, lower, upper);
+}
+
+node *sim_yaml_without(struct sim_yaml_tree *tree, const node *mapping, const char *keys) {
+    return subset(tree, mapping, keys, false);
 }
 
 static void replace(node *mapping, const char *key, node *value) {

@@ -442,7 +442,12 @@ static bool fault_key(struct sim_writer *writer, const struct sim_field *field,
     const struct sim_fault_options *fault = source;
     const struct sim_fault_row *row = sim_fault_row(fault->kind);
     if (writer->nested) { /* in `after` */
-        return (is(field, "exporter") && !sim_trigger_row(fault->event)->of_exporter) ||
+        bool has_record = fault->event == SIM_TRIGGER_RECORD;
+        if (is(field, "record") && has_record) {
+            fputs(fault->record.name, sim_write_key(writer, field->key));
+        }
+        return is(field, "record") || (is(field, "event") && has_record) ||
+               (is(field, "exporter") && !sim_trigger_row(fault->event)->of_exporter) ||
                (is(field, "since") && fault->counts_from == SIM_FROM_START) ||
                (is(field, "delay") && fault->delay == 0);
     }
@@ -594,7 +599,7 @@ static bool top_key(struct sim_writer *writer, const struct sim_field *field, co
         return is(field, "finding") && scenario->finding_seed == 0;
     }
     writer->first = "\n";
-    return sim_is_listed(SECTIONS, field->key) ||
+    return sim_is_listed(SECTIONS, field->key) || is(field, "extends") ||
            (is(field, "verify") && scenario->verify == sim_default_verify(scenario) &&
             scenario->verify != SIM_VERIFY_SPARSE);
 }

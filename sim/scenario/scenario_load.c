@@ -10,6 +10,7 @@
 #include "sim/scenario/bpmn_loading.h"
 #include "sim/scenario/caveats.h"
 #include "sim/scenario/deployment_scenario.h"
+#include "sim/scenario/extends.h"
 #include "sim/scenario/load_date.h"
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/load_secrets.h"
@@ -84,6 +85,10 @@ static const struct sim_field top_fields[] = {
      "The scenario's name; seeds and folder names are derived from it.", NULL, NULL, 0},
     {"question", sim_read_text, SCENARIO(description), 0, 0, false, NULL,
      "The question that the scenario answers.", NULL, NULL, 0},
+    {"extends", sim_read_extends, 0, 0, 0, false, NULL,
+     "A file, relative to this one, whose keys apply unless this file has them. Mappings are "
+     "merged, and lists are replaced (docs/reference/own-checks.md).",
+     NULL, NULL, SIM_SHAPE_TEXT},
     {"cluster", sim_read_cluster, 0, 0, 0, false, NULL,
      "The brokers, their disks and their network.", NULL, &sim_cluster_keys, 0},
     {"processes", sim_read_processes, 0, 0, 0, false, NULL,
@@ -256,6 +261,10 @@ void sim_scenario_free(struct sim_scenario *scenario) {
         free(scenario->broker_files[i]);
     }
     free(scenario->broker_files);
+    for (uint32_t i = 0; i < scenario->base_files.count; i++) {
+        free(scenario->base_files.items[i]);
+    }
+    free(scenario->base_files.items);
     free(scenario->origin);
     free(scenario->project);
     sim_secrets_free(scenario->secrets);
@@ -281,8 +290,10 @@ static int parse_source(const char *path, const uint32_t *args_version, struct s
     struct sim_scenario *scenario = new_scenario(path);
     struct sim_loader loader = {
         .diagnostics = diagnostics, .scenario = scenario, .args_version = args_version};
-    if (sim_yaml_parse(diagnostics, &tree) && sim_overlay_apply(overlay, &tree, diagnostics) &&
+    if (sim_yaml_parse_extended(diagnostics, &tree) &&
+        sim_overlay_apply(overlay, &tree, diagnostics) &&
         sim_overrides_apply(overlay->overrides, &tree, diagnostics)) {
+        scenario->base_files = sim_base_files(diagnostics);
         scenario->overrides = overlay->overrides == NULL ? NULL : sim_must_copy(overlay->overrides);
         loader.root = tree.root;
         loader.is_target = overlay->is_target;

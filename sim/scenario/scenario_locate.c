@@ -1,7 +1,7 @@
 /* Finds a place in a scenario by its path. */
 #include "sim/scenario/scenario_locate.h"
 
-#include "sim/scenario/loader.h"
+#include "sim/scenario/extends.h"
 #include "sim/scenario/overrides.h"
 
 #include <stdlib.h>
@@ -54,7 +54,8 @@ void sim_scenario_complain_with(const char *path, const char *overrides,
     struct sim_yaml_tree tree = {0};
     uint32_t line = 1;
     uint32_t column = 1;
-    if (sim_scenario_read(path, &diagnostics) == 0 && sim_yaml_parse(&diagnostics, &tree) &&
+    if (sim_scenario_read(path, &diagnostics) == 0 &&
+        sim_yaml_parse_extended(&diagnostics, &tree) &&
         sim_overrides_apply(overrides, &tree, &diagnostics)) {
         struct place place = find(tree.root, complaint->where);
         const struct sim_yaml_node *node =

@@ -234,6 +234,9 @@ void cli_exporter_files(const struct sim_scenario *scenario,
     for (uint32_t i = 0; i < scenario->broker_file_count; i++) {
         visit(ctx, scenario->broker_files[i]);
     }
+    for (uint32_t i = 0; i < scenario->base_files.count; i++) {
+        visit(ctx, scenario->base_files.items[i]);
+    }
     json_decref(search.seen);
 }
 

@@ -37,6 +37,7 @@ void cli_run_here(struct cli_sweep *sweep) {
         .answers_path = asked->answers_path,
         .env_flags = flags | (asked->assertions_report ? WG_ENV_ASSERTIONS_REPORT : 0),
         .trace = asked->trace ? stdout : NULL,
+        .trace_filter = asked->trace_filter,
         .black_box = &box,
         .until = asked->until,
         .until_traps = true,

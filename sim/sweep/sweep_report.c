@@ -3,6 +3,7 @@
 
 #include "reports/replay_line.h"
 #include "reports/run_notices.h"
+#include "reports/sometimes.h"
 #include "sim/base/memory.h"
 #include "sim/base/verbose.h"
 #include "sim/judges/invariants.h"
@@ -130,6 +131,10 @@ static struct wg_unmet unmet_of(const struct cli_run_arguments *arguments,
     struct wg_unmet unmet =
         wg_unmet_of(&notices, (struct wg_requirements){arguments->require_complete,
                                                        arguments->fail_on_warning});
+    bool is_whole = arguments->shards <= 1 && arguments->seed_source != CLI_SEED_LITERAL;
+    for (uint32_t i = 0; is_whole && i < notices.count; i++) {
+        unmet.never_met += wg_notice_is_never_met(&notices.all[i]);
+    }
     wg_notices_done(&notices);
     for (uint32_t kind = 0; arguments->require_reached && kind < WG_REACHED_KINDS; kind++) {
         unmet.unreached_items += wg_reached_zeros(&sweep->reached, kind);

@@ -19,7 +19,7 @@
 #include <unistd.h>
 
 #define ANSWER_MAX ((size_t)64 << 20)
-#define ARGUMENTS_MAX 32
+#define ARGUMENTS_MAX 40
 #define MARK "WAGGLE_WORKER_OF"
 
 /* Descriptors of the child that are part of the agreement with cmd_worker.c. */
@@ -94,6 +94,10 @@ static void list_arguments(const struct cli_worker_options *options, char **argu
     if (options->until != NULL) {
         add_argument(arguments, &count, "--until");
         add_argument(arguments, &count, options->until);
+    }
+    if (options->trace_filter != NULL) {
+        add_argument(arguments, &count, "--trace-filter");
+        add_argument(arguments, &count, options->trace_filter);
     }
     if (options->drawn_path != NULL) {
         add_argument(arguments, &count, "--drawn");

@@ -32,6 +32,7 @@ struct cli_worker_options {
     bool keep_storage;        /* of exporters, also of runs that passed */
     uint32_t shortcuts_off; /* flags, see sim/world/shortcuts.h */
     bool perturb, twice, trace;
+    const char *trace_filter; /* as in struct sim_run_options */
     bool timelines, histories; /* of every run */
     bool coverage;
     bool assertions_report; /* engine assertions are only reported */

@@ -360,7 +360,7 @@ def test_a_failure_is_repeated_without_its_server_and_no_file_has_the_password()
     mine["command"][:0] = ["sh", "-c", note, "sh"]
     mine["environment"] = {"WORD": "${sink.password}"}
     first = waggle("run", scenario(mine, OUTAGE), "--seed", 1, "--shrink", "off", cwd=folder)
-    (repeat,) = set(re.findall(r"waggle (replay .*--answers.*)", first.stdout))
+    (repeat,) = set(re.findall(r"waggle (replay (?!.*--follow).*--answers.*)", first.stdout))
     no_server = {"WAGGLE_SERVER_PATH": str(folder)}
     replayed = waggle(*shlex.split(repeat), cwd=folder, variables=no_server)
     copy = next(folder.rglob("*.yaml"))

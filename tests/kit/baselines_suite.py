@@ -118,7 +118,7 @@ class Assertions(Jobs):
         self.assertIn("has missed records", self.run_once(0, "", disable, assert_="echo FAIL"))
 
     def test_a_sink_that_is_never_emptied_is_rejected(self):
-        done = self.waggle(2, "plugin", "test", "--assert", "true", "--", *COMMAND)
+        done = self.waggle(2, "test", "--assert", "true", "--state", "true", "--", *COMMAND)
         self.assertIn("`assert` needs an empty sink for each run", done.stderr)
 
     @pytest.mark.slow

@@ -15,5 +15,7 @@ void cli_schema_page(FILE *out);
 void cli_schema_chapter(const char *format, FILE *out);
 /* docs/reference/invariants.md */
 void cli_invariants_page(FILE *out);
+/* docs/reference/trace-events.md */
+void cli_trace_page(FILE *out);
 
 #endif

@@ -236,6 +236,8 @@ static json_t *fault_variant(const struct sim_fault_row *row) {
     fix_word(variant, "fault", row->name);
     set(variant, "description", json_string(row->effect));
     set(variant, "oneOf", json_pack("[{s:[s]}, {s:[s]}]", "required", "at", "required", "after"));
+    set(json_object_get(json_object_get(variant, "properties"), "after"), "oneOf",
+        json_pack("[{s:[s]}, {s:[s]}]", "required", "event", "required", "record"));
     return variant;
 }
 
@@ -253,7 +255,7 @@ static json_t *expects(void) {
         json_t *variant = mapping_of(sim_expect_keys(kind));
         fix_word(variant, "that", sim_expect_kinds.names[kind]);
         if (kind == SIM_EXPECT_DUPLICATES_RATIO || kind == SIM_EXPECT_LOG_BYTES ||
-            kind == SIM_EXPECT_RECORDS || kind == SIM_EXPECT_FIGURE) {
+            kind == SIM_EXPECT_RECORDS || kind == SIM_EXPECT_FIGURE || kind == SIM_EXPECT_METRIC) {
             set(variant, "anyOf",
                 json_pack("[{s:[s]}, {s:[s]}]", "required", "min", "required", "max"));
         }

@@ -170,9 +170,8 @@ static int run(const struct sim_sink_command *options, char *const *variables, s
         int status = sim_child_wait(pid);
         describe_end(status, &err, why, size);
         code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
-        if (code == 0 && options->adds_errors) {
-            text_add(out, "\n");
-            text_put(out, text_all(&err));
+        if (options->errors != NULL) {
+            text_put(options->errors, text_all(&err));
         }
     }
     close(life[1]);

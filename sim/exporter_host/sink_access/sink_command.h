@@ -15,7 +15,7 @@ struct sim_sink_command {
     const char *run_id;
     const struct sim_secrets *secrets; /* masked in messages; may be NULL */
     struct sim_database *database;     /* may be NULL */
-    bool adds_errors;                  /* after a success, its standard error follows its output */
+    struct text *errors;               /* gets its standard error; may be NULL */
 };
 
 /* Appends the standard output, unmasked, and terminates it with a NUL. false: the command failed,

@@ -2,6 +2,8 @@
 #include "sim/exporter_host/storage_checks/assertions.h"
 
 #include "sim/exporter_host/storage_checks/history_file.h"
+#include "sim/exporter_host/storage_checks/stored_documents.h"
+#include "sim/exporter_host/storage_checks/test_output.h"
 #include "sim/judges/stored.h"
 #include "sim/os/files.h"
 #include "sim/os/secrets/environment.h"
@@ -14,6 +16,7 @@
 
 #define FAIL "FAIL"
 enum { KEY_BITS = 51, MESSAGE_WIDTH = 330, FAILURES_MAX = 100, NAME_BYTES = 32 };
+enum { FIRST_CODE_OF_SHELL = 126 };
 
 /* --- input ------------------------------------------------------------------------------------ */
 
@@ -70,6 +73,16 @@ static bool provide(struct sim_db_names *variables, const char *name, const char
     text_free(&json);
     free(path);
     return out != NULL && fclose(out) == 0 && good;
+}
+
+static bool provide_documents(struct sim_db_names *variables, const char *folder,
+                              const struct sim_subject *subject) {
+    char *path = cli_text("%s/DOCUMENTS.ndjson", folder);
+    const struct text *documents = &subject->documents;
+    set(variables, "DOCUMENTS", path);
+    bool good = cli_replace_file(path, documents->len == 0 ? "" : documents->ptr, documents->len);
+    free(path);
+    return good;
 }
 
 static void set_address(struct sim_db_names *variables, const struct sim_tcp_address *address) {
@@ -179,12 +192,22 @@ static bool run(const struct sim_subject *subject, struct sim_db_names *variable
                 size_t size) {
     struct sim_sink_command command =
         sim_subject_command(subject, subject->options->assertion, subject->run);
-    struct text output = {0};
+    struct text output = {0}, errors = {0}, lines = {0};
     char why[420];
-    command.adds_errors = true; /* a failure that is logged there must not pass */
+    command.errors = &errors;
     int code = sim_sink_command_exit(&command, environment_of(variables), &output, why, sizeof why);
     sim_secrets_mask(command.secrets, output.ptr, output.len);
-    bool has_failures = (code == 0 || code == 1) && report_failures(subject, text_all(&output));
+    text_terminate(&errors);
+    text_put(&lines, code == 0 || code == 1 ? text_all(&output) : text_of(""));
+    text_add(&lines, "\n");
+    text_put(&lines, code == 0 ? text_all(&errors) : text_of("")); /* it must not pass */
+    if (code >= 0 && code < FIRST_CODE_OF_SHELL) { /* cmocka returns the number of failures */
+        sim_failed_tests(text_all(&output), text_all(&errors), &lines);
+    }
+    text_terminate(&lines);
+    bool has_failures = report_failures(subject, text_all(&lines));
+    text_free(&lines);
+    text_free(&errors);
     text_free(&output);
     if (code != 0 && !has_failures) {
         snprintf(message, size, "the test's assertions have an error%s: %s",
@@ -204,7 +227,8 @@ bool sim_run_assertions(const struct sim_subject *subject, const struct sim_feed
     struct sim_feed events = last_events_of(records);
     char *folder = cli_scratch_folder();
     bool good = folder != NULL && provide(&variables, "RECORDS", folder, records) &&
-                provide(&variables, "LAST_EVENTS", folder, &events);
+                provide(&variables, "LAST_EVENTS", folder, &events) &&
+                (!sim_asserts_documents(subject) || provide_documents(&variables, folder, subject));
     if (good) {
         set_sink(&variables, subject);
         good = run(subject, &variables, message, size);

@@ -14,6 +14,8 @@
 #include "sim/exporter_host/storage_checks/moments.h"
 #include "sim/exporter_host/storage_checks/queues.h"
 #include "sim/exporter_host/storage_checks/state_check.h"
+#include "sim/exporter_host/storage_checks/stored_documents.h"
+#include "sim/judges/gauges.h"
 #include "sim/judges/stored.h"
 #include "sim/os/scratch.h"
 #include "sim/sinks/database/database.h"
@@ -96,6 +98,7 @@ void sim_storage_checks_free(struct sim_storage_checks *checks) {
         json_decref(checks->subjects[i].model);
         sim_sink_moments_done(&checks->subjects[i]);
         free(checks->subjects[i].spent);
+        text_free(&checks->subjects[i].documents);
         sim_offered_done(&checks->subjects[i].offered);
         sim_matchers_done(&checks->subjects[i].state_ignore);
         sim_matchers_done(&checks->subjects[i].content_ignore);
@@ -202,10 +205,10 @@ void sim_storage_checks_document(struct sim_storage_checks *checks,
     if (offered == NULL || document->text.len == 0) {
         return;
     }
-    if (document->is_in_service) {
-        if (document->replaced.len == 0) {
-            note_change(checks, document, (text_view){offered->document, offered->document_bytes});
-        }
+    if (document->is_in_service && document->replaced.len == 0) {
+        note_change(checks, document, (text_view){offered->document, offered->document_bytes});
+    }
+    if (document->is_in_service || sim_asserts_documents(subject)) {
         offered->document = sim_must_realloc(offered->document, document->text.len);
         offered->document_bytes = document->text.len;
         memcpy(offered->document, document->text.ptr, document->text.len);
@@ -321,7 +324,9 @@ static bool check_with_reference(struct sim_state_check check, struct sim_subjec
     /* After a gap, a reference run still shows which records the exporter omits on purpose. */
     const char *why_not = subject->has_gap ? SIM_REWOUND : hindrance;
     why_not = why_not == NULL && check.old_build != NULL && !is_settled ? UNSETTLED : why_not;
-    bool has_state = subject->sink.source != SIM_SOURCE_NONE;
+    bool only_asserts = subject->sink.source == SIM_SOURCE_SERVICE &&
+                        sim_asserts_documents(subject) && subject->run.documents.len == 0;
+    bool has_state = subject->sink.source != SIM_SOURCE_NONE && !only_asserts;
     bool has_contract = sim_requested_variant(subject) != SIM_REFERENCE_PLAIN;
     if (why_not != NULL && (has_state || has_contract)) {
         find(subject, SIM_FOUND_STATE_NOT_CHECKED, subject->has_gap ? SIM_UNCHECKED_REWOUND : 0,
@@ -385,12 +390,34 @@ static void list_documents(struct sim_subject *subject, struct sim_services *ser
     subject->run.documents = text_all(documents);
 }
 
+/* Storage that Waggle can neither see nor empty would hold the records of other runs. */
+static bool has_unknown_storage(const struct sim_subject *subject,
+                                const struct sim_judges *judges) {
+    bool is_unknown = subject->options->service == 0 &&
+                      subject->options->sink.storage == SIM_STORAGE_SHARED, has_records = false;
+    for (wg_partition_id p = 1; p <= subject->offered.partition_count; p++) {
+        has_records |= subject->offered.partitions[p - 1].count > 0;
+        is_unknown &= sim_gauge_is_unseen(judges, p, subject->index);
+    }
+    return is_unknown && has_records;
+}
+
 /* A race can damage values that the exporter adds to a document, such as a formatted date. Only a
  * reference run knows them, so the listed documents serve as the state if there is no other. */
 static bool check_storage(const struct sim_storage_checks *checks, struct sim_subject *subject,
                           const struct sim_judges *judges, char *message, size_t size) {
     const struct sim_exporter_options *given = subject->options;
     struct text documents = {0};
+    if (sim_asserts_documents(subject) && has_unknown_storage(subject, judges)) {
+        snprintf(message, size,
+                 "exporter \"%s\" did not use the default sink, and `assert` needs an empty sink "
+                 "for each run: give `database` or `clear`, or name the storage after %s or %s",
+                 given->id, SIM_RUN_ID, SIM_RUN_FOLDER);
+        return false;
+    }
+    if (sim_asserts_documents(subject)) {
+        sim_list_stored_documents(subject, judges, checks->services);
+    }
     if (subject->sink.source == SIM_SOURCE_SERVICE) {
         list_documents(subject, checks->services, &documents);
     } else if (sim_subject_is_concurrent(subject) && subject->sink.source == SIM_SOURCE_NONE &&

@@ -35,6 +35,7 @@ struct sim_subject {
     struct sim_matchers state_ignore, content_ignore;
     uint64_t documents_compared, large_keys_compared, documents_differing;
     const struct sim_offered *fixed_log; /* for its profile (profile.h), or NULL */
+    struct text documents; /* for `sink.assert` (stored_documents.h) */
     json_t *model; /* of its sink (learning.h), or NULL */
     bool lacks_partition_ids; /* in some document that a service got from concurrent instances */
     bool has_gap; /* see sim_storage_checks_note_gap */
@@ -84,7 +85,7 @@ static inline struct sim_sink_command sim_subject_command(const struct sim_subje
                                                           const char *command,
                                                           struct sim_run_names names) {
     return (struct sim_sink_command){command, subject->options->place, names.folder, names.id,
-                                     subject->scenario->secrets, subject->hosted->database, false};
+                                     subject->scenario->secrets, subject->hosted->database, NULL};
 }
 
 #endif

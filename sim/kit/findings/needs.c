@@ -31,7 +31,10 @@ static struct wg_phrase describe_fault(const struct sim_fault_options *fault, bo
                                        bool with_details) {
     struct wg_phrase item = wg_phrase("%s", sim_fault_row(fault->kind)->name);
     if (with_details && fault->trigger == SIM_AFTER_EVENT) {
-        wg_phrase_add(&item, " at %s number %u", sim_trigger_row(fault->event)->name, fault->nth);
+        wg_phrase_add(&item, " at %s number %u",
+                      fault->event == SIM_TRIGGER_RECORD ? fault->record.name
+                                                         : sim_trigger_row(fault->event)->name,
+                      fault->nth);
         bool follows_another = !is_first && fault->counts_from == SIM_FROM_RECOVERY;
         wg_phrase_add(&item, "%s", follows_another ? " since the recovery" : "");
     } else if (with_details) {

@@ -3,6 +3,7 @@
 
 #include "reports/failure_sentence.h"
 #include "reports/figures.h"
+#include "reports/follow_row.h"
 #include "reports/logs.h"
 #include "reports/state_difference.h"
 #include "sim/base/verbose.h"
@@ -328,4 +329,6 @@ void kit_story_add(struct wg_overview *overview, const struct kit_naming *naming
         wg_overview_add(overview, WG_ROW_COMMAND, "replay", "%s", mark->replay)->priority =
             story.essential;
     }
+    wg_add_follow_command(overview, story.violation, mark->replay != NULL ? mark->replay : repeat,
+                          story.supporting - 1);
 }

@@ -139,7 +139,7 @@ static void make_stories(struct sim_cluster *c) {
         c->exposure =
             sim_exposure_new(c->scenario->cluster.brokers, c->scenario->cluster.partitions);
     }
-    sim_triggers_init(&c->triggers, c->scenario->exporter_count);
+    sim_triggers_init(&c->triggers, c->scenario->exporter_count, c->partition_count);
 }
 
 static void make_kernel(struct sim_cluster *c) {

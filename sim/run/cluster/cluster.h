@@ -89,6 +89,7 @@ struct sim_cluster {
     struct sim_history *history;   /* same */
     struct sim_coverage *coverage; /* same */
     struct sim_exposure *exposure; /* same */
+    struct sim_named_trace *named_trace; /* same */
     struct sim_situations *situations;
     uint64_t quirks_reached[WG_ZEEBE_VERSION_COUNT]; /* by brokers of each version */
     struct sim_delays *delays;

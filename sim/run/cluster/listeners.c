@@ -7,6 +7,7 @@
 #include "sim/run/cluster/second_process.h"
 #include "sim/run/cluster/service_line.h"
 #include "sim/run/cluster/triggers.h"
+#include "sim/run/observers/named_trace.h"
 #include "sim/run/observers/trace_text.h"
 #include "sim/world/fact_hash.h"
 #include "sim/world/shortcuts.h"
@@ -71,7 +72,9 @@ static void measure(struct sim_cluster *c, const struct sim_fact *fact) {
 }
 
 static void __attribute__((noinline)) tell_all(struct sim_cluster *c, const struct sim_fact *fact) {
-    if (c->run->trace != NULL) {
+    if (c->named_trace != NULL) {
+        sim_named_trace_fact(c->named_trace, fact);
+    } else if (c->run->trace != NULL) {
         sim_trace_fact(c->run->trace, fact);
     }
     if (!sim_duplicate_hides_fact(c, fact) && !(c->restoring && is_of_new_disk(fact))) {
@@ -197,18 +200,19 @@ void sim_cluster_writes(void *ctx, const struct sim_writes *writes) {
     }
 }
 
-static void note_commit(struct sim_cluster *c, const struct wg_claim *claim) {
+static void note_commit(struct sim_cluster *c, wg_node_id node, const struct wg_claim *claim) {
     SIM_ASSERT(claim->partition > 0);
     wg_index *committed = &c->committed[claim->partition - 1];
     *committed = claim->a > *committed ? claim->a : *committed;
     c->hooks->delays_commit(c->delays, claim->partition);
+    sim_triggers_commit(c, node, claim->partition);
 }
 
 static void __attribute__((noinline))
 tell_all_of_claim(struct sim_cluster *c, const struct sim_broker *from,
                   const struct wg_claim *claim) {
     wg_node_id node = from->id;
-    if (c->run->trace != NULL) {
+    if (c->run->trace != NULL && c->named_trace == NULL) {
         sim_trace_claim(c->run->trace, c->now, node, claim);
     }
     c->assertions += claim->kind == WG_CLAIM_ASSERTION;
@@ -224,8 +228,11 @@ tell_all_of_claim(struct sim_cluster *c, const struct sim_broker *from,
     } else {
         sim_judges_old_claim(c->judges, c->now, node, claim);
     }
+    if (c->named_trace != NULL) {
+        sim_named_trace_claim(c->named_trace, c->judges, c->now, node, claim);
+    }
     if (claim->kind == WG_CLAIM_COMMIT) {
-        note_commit(c, claim);
+        note_commit(c, node, claim);
     } else if ((SIM_BOXED_CLAIMS >> claim->kind & 1) != 0) {
         c->hooks->box_claim(c, node, claim);
     }
@@ -247,7 +254,7 @@ static inline bool tell_everyday_claim(struct sim_cluster *c, wg_node_id node,
         sim_situations_claim(c->situations, c->now, node, claim);
     }
     if (kind == WG_CLAIM_COMMIT) {
-        note_commit(c, claim);
+        note_commit(c, node, claim);
     }
     return true;
 }

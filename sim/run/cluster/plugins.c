@@ -16,6 +16,7 @@
 #include "sim/run/cluster/run_folder.h"
 #include "sim/run/cluster/service_line.h"
 #include "sim/run/cluster/sink_hooks.h"
+#include "sim/run/observers/named_trace.h"
 #include "sim/run/observers/trace_text.h"
 #include "sim/world/shortcuts.h"
 #include "sim/world/spec/storage.h"
@@ -195,7 +196,9 @@ static void take_log(void *ctx, wg_node_id node, wg_partition_id partition, uint
     sim_exporter_log_add(&c->run->black_box->log, &line);
     sim_refusals_log(c->plugins.refusals, &line);
     sim_error_streak_add(c, &line);
-    if (c->run->trace != NULL) {
+    if (c->named_trace != NULL) {
+        sim_named_trace_log(c->named_trace, &line, text, len);
+    } else if (c->run->trace != NULL) {
         sim_trace_log(c->run->trace, &line, c->exporters[exporter].id, text, len);
     }
 }

@@ -45,6 +45,7 @@ struct sim_run_options {
     struct sim_offered *exported;        /* gets the records that exporters get, NULL = nobody */
     uint32_t env_flags;       /* enum wg_env_flag */
     FILE *trace;              /* the trace as text, NULL = none */
+    const char *trace_filter; /* selects its readable form (trace_filter.h), NULL = numbers */
     FILE *drawn;              /* gets the sim_fault_options that the nemesis draws, NULL = none */
     struct sim_black_box *black_box; /* never NULL */
     const struct sim_session *session; /* NULL = nobody */

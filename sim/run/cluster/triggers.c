@@ -2,17 +2,22 @@
  * happened. */
 #include "sim/run/cluster/triggers.h"
 
+#include "sim/judges/committed_record.h"
 #include "sim/run/cluster/cluster.h"
 
 #include <stdlib.h>
 
-void sim_triggers_init(struct sim_triggers *triggers, uint32_t exporters) {
+void sim_triggers_init(struct sim_triggers *triggers, uint32_t exporters, uint32_t partitions) {
     size_t by_exporter = (size_t)(exporters + 1) * SIM_TRIGGER_COUNT;
     *triggers = (struct sim_triggers){.last_flush_at = -1};
     triggers->reached_by = sim_must_zeros(by_exporter * sizeof *triggers->reached_by);
+    triggers->announced = sim_must_zeros(partitions * sizeof *triggers->announced);
 }
 
-void sim_triggers_done(struct sim_triggers *triggers) { free(triggers->reached_by); }
+void sim_triggers_done(struct sim_triggers *triggers) {
+    free(triggers->reached_by);
+    free(triggers->announced);
+}
 
 uint64_t sim_triggers_reached(const struct sim_triggers *triggers, uint32_t event,
                               int32_t exporter) {
@@ -43,8 +48,29 @@ void sim_cluster_trigger(struct sim_cluster *c, uint32_t event, int32_t exporter
         sim_exposure_event(c->exposure, event, c->triggers.reached[event], ms, node, partition);
     }
     if (c->hooks->wants_trigger(c, event)) {
-        queue_hit(c, (struct sim_trigger_hit){event, exporter, node, partition});
+        queue_hit(c, (struct sim_trigger_hit){event, exporter, node, partition, 0, 0, 0});
     }
+}
+
+static void __attribute__((cold, noinline))
+queue_records(struct sim_cluster *c, wg_node_id node, wg_partition_id partition, wg_position last) {
+    struct wg_record record;
+    for (wg_position at = c->triggers.announced[partition - 1] + 1; at <= last; at++) {
+        if (sim_committed_record(c->judges, partition, at, &record)) {
+            queue_hit(c, (struct sim_trigger_hit){SIM_TRIGGER_RECORD, -1, node, partition,
+                                                  record.record_type, record.value_type,
+                                                  record.intent});
+        }
+    }
+}
+
+void sim_triggers_commit(struct sim_cluster *c, wg_node_id node, wg_partition_id partition) {
+    wg_position last = sim_judges_last_position(c->judges, partition);
+    if (last > c->triggers.announced[partition - 1] && c->phase != SIM_PHASE_WARMUP &&
+        c->hooks->wants_trigger(c, SIM_TRIGGER_RECORD)) {
+        queue_records(c, node, partition, last);
+    }
+    c->triggers.announced[partition - 1] = last; /* lower after a restore */
 }
 
 static void trigger_from_return(struct sim_cluster *c, const struct sim_fact *fact) {

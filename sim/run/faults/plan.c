@@ -37,10 +37,10 @@
 /* Not forever: a step of a slow broker is planned with the end of its fault. */
 #define PROLONGATION (10 * WG_SECOND)
 
-_Static_assert(SIM_TRIGGER_COUNT <= 64, "a bit for each event");
+_Static_assert(SIM_TRIGGER_RECORD < 64, "a bit for each event");
 
 static uint64_t event_bit(uint32_t event) {
-    SIM_ASSERT(event < SIM_TRIGGER_COUNT);
+    SIM_ASSERT(event <= SIM_TRIGGER_RECORD);
     return (uint64_t)1 << event;
 }
 
@@ -270,20 +270,17 @@ void sim_fault_plan_on_timer(struct sim_fault_plan *plan, uint32_t id, wg_time n
     }
 }
 
-static bool matches(const struct sim_fault_options *fault, uint32_t event, int32_t exporter) {
-    return fault->event == event && (fault->exporter < 0 || exporter < 0 ||
-                                     fault->exporter == exporter);
-}
-
-void sim_fault_plan_on_trigger(struct sim_fault_plan *plan, uint32_t event, int32_t exporter,
-                               wg_node_id node, wg_partition_id partition, wg_time now) {
+void sim_fault_plan_on_trigger(struct sim_fault_plan *plan, const struct sim_trigger_hit *hit,
+                               wg_time now) {
+    uint32_t event = hit->event;
+    wg_node_id node = hit->node;
     SIM_ASSERT(node == WG_NODE_NONE || node < plan->scenario->cluster.brokers);
-    SIM_ASSERT(partition <= plan->scenario->cluster.partitions);
+    SIM_ASSERT(hit->partition <= plan->scenario->cluster.partitions);
     if (!sim_fault_plan_wants(plan, event)) {
         return;
     }
     for (uint32_t i = 0; i < plan->scenario->fault_count; i++) {
-        if (!is_waiting(plan, i) || !matches(fault_at(plan, i), event, exporter) ||
+        if (!is_waiting(plan, i) || !sim_trigger_matches(fault_at(plan, i), hit) ||
             !recovery_allows(plan, i)) {
             continue;
         }

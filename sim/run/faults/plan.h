@@ -6,7 +6,7 @@
 
 #include "sim/world/kernel/choice.h"
 #include "sim/world/kernel/node_set.h"
-#include "sim/world/spec/scenario.h"
+#include "sim/world/spec/trigger_hit.h"
 
 /* Directed links: from every node of one set to every node of the other. */
 struct sim_fault_links {
@@ -76,10 +76,9 @@ void sim_fault_plan_free(struct sim_fault_plan *plan);
 /* t = 0 of the scenario is now. Events and times before do not count. */
 void sim_fault_plan_on_start(struct sim_fault_plan *plan, wg_time t0);
 void sim_fault_plan_on_timer(struct sim_fault_plan *plan, uint32_t id, wg_time now);
-/* Event `event` (trigger table) happened; exporter -1 and partition 0 = does not apply. `node` and
- * `partition` are where: a fault without a target of its own hits that node. */
-void sim_fault_plan_on_trigger(struct sim_fault_plan *plan, uint32_t event, int32_t exporter,
-                               wg_node_id node, wg_partition_id partition, wg_time now);
+/* A fault without a target of its own hits the node on which the event happened. */
+void sim_fault_plan_on_trigger(struct sim_fault_plan *plan, const struct sim_trigger_hit *hit,
+                               wg_time now);
 /* Whether any fault waits for this event: spares the driver the call. */
 bool sim_fault_plan_wants(const struct sim_fault_plan *plan, uint32_t event);
 /* Lets nothing begin any more, and ends all faults except those of other brokers and their links.

@@ -25,6 +25,9 @@ static struct sim_expect_options *exceeded_bound(const struct sim_scenario *scen
     struct sim_expect_options *found = NULL;
     for (uint32_t i = 0; i < scenario->expect_count; i++) {
         struct sim_expect_options *expect = &scenario->expects[i];
+        if (expect->in_some_seed != 0) {
+            continue;
+        }
         if (expect->line == line && (expect->min > 0 || expect->kind == SIM_EXPECT_VIOLATION)) {
             return NULL;
         }

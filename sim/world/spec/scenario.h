@@ -297,6 +297,14 @@ struct sim_group_role {
     uint16_t partition;
 };
 
+/* The records that `after.record` names. */
+struct sim_record_kind {
+    uint8_t record_type; /* SIM_RECORD_TYPE_ANY: an event or a command, but no rejection */
+    uint8_t value_type, intent;
+    char name[101]; /* as written */
+};
+#define SIM_RECORD_TYPE_ANY 255
+
 /* Events a fault can wait for, e.g. exporter.export, exporter.ack, snapshot.taken, role.leader,
  * snapshot.received: names and numbers in sim/world/spec/trigger_table.h (owned by sim/scenario).
  */
@@ -305,6 +313,8 @@ struct sim_fault_options {
     uint32_t trigger; /* enum sim_trigger_kind */
     wg_time at, at_range; /* the seed chooses a time from `at` to `at + at_range` */
     uint32_t event, nth;  /* AFTER_EVENT: the nth (from 1) such event at or after t = 0 */
+    uint32_t partition;   /* AFTER_EVENT: count only its events; 0 = of all */
+    struct sim_record_kind record; /* if the event is SIM_TRIGGER_RECORD */
     wg_time delay;        /* AFTER_EVENT: so long after it */
     uint32_t counts_from; /* AFTER_EVENT: enum sim_count_start */
     int32_t exporter;     /* index or -1: of the event and of exporter faults */
@@ -346,7 +356,8 @@ enum sim_expect_kind {
     SIM_EXPECT_SERVICE,
     SIM_EXPECT_RECORDS,
     SIM_EXPECT_COVERAGE,
-    SIM_EXPECT_FIGURE
+    SIM_EXPECT_FIGURE,
+    SIM_EXPECT_METRIC
 };
 struct sim_expect_options {
     uint32_t kind;     /* enum sim_expect_kind */
@@ -361,11 +372,12 @@ struct sim_expect_options {
     char *body;        /* ANSWER: what the body holds, NULL = anything */
     char *json;        /* ANSWER: an object with the values at paths in the body, or NULL */
     uint32_t service;  /* SERVICE: index + 1 */
-    char *figure;      /* SERVICE, COVERAGE, FIGURE: its name */
+    char *figure;      /* SERVICE, COVERAGE, FIGURE, METRIC: its name */
     char *because;
     uint32_t line;
     uint32_t record_figure; /* RECORDS: enum wg_figure_kind */
     uint32_t per_delivery;  /* DUPLICATES_RATIO: 0 = per distinct record */
+    uint32_t in_some_seed;  /* not 0: one run of a sweep must meet it, instead of each */
 };
 
 /* A known violation that does not fail the run, within bounds (`tolerate:`). */
@@ -413,6 +425,7 @@ struct sim_scenario {
     struct sim_exporter_options *exporters;
     uint32_t exporter_count;
     char *exporters_from; /* configuration of a broker, absolute, or NULL */
+    struct sim_patterns base_files; /* those that it extends, directly or not; absolute */
     char **broker_files;  /* that file, its imports and its files for profiles */
     uint32_t broker_file_count;
     char *origin;  /* the file that the user wrote, absolute (origin.h); NULL if there is none */

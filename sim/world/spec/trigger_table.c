@@ -3,10 +3,11 @@
 
 #include <string.h>
 
-static const struct sim_trigger_row rows[SIM_TRIGGER_COUNT] = {
+static const struct sim_trigger_row rows[SIM_TRIGGER_RECORD + 1] = {
 #define SIM_TRIGGER_ROW(name, text, exporter, what) {text, exporter, what},
     SIM_TRIGGER_MAP(SIM_TRIGGER_ROW)
 #undef SIM_TRIGGER_ROW
+    {"record", false, "a record was committed"},
 };
 
 const struct sim_trigger_row *sim_trigger_row(uint32_t event) {

@@ -83,11 +83,21 @@ enum sim_trigger_event {
     SIM_TRIGGER_COUNT
 };
 
+/* A record was committed. Only `after.record` waits for this, so it is not listed or counted. */
+#define SIM_TRIGGER_RECORD SIM_TRIGGER_COUNT
+
 struct sim_trigger_row {
     const char *name;
     bool of_exporter; /* `exporter:` may narrow it */
     const char *what;
 };
+
+static inline bool sim_trigger_has_partition(uint32_t event) {
+    return event != SIM_TRIGGER_FAULT_BEGIN && event != SIM_TRIGGER_BROKER_RESTART &&
+           event != SIM_TRIGGER_DISK_SYNC_LOST && event != SIM_TRIGGER_BROKER_REFUSED &&
+           event != SIM_TRIGGER_BACKUP_RESTORING && event != SIM_TRIGGER_BACKUP_RESTORED &&
+           event != SIM_TRIGGER_THREAD_STALLED;
+}
 
 static inline bool sim_trigger_is_of_database(uint32_t event) {
     return event >= SIM_TRIGGER_DB_CONNECT && event <= SIM_TRIGGER_DB_NEW_KIND;
@@ -101,7 +111,7 @@ static inline bool sim_trigger_holds_exporter(uint32_t event) {
            sim_trigger_is_of_database(event);
 }
 
-/* Row `event`; valid for event < SIM_TRIGGER_COUNT. */
+/* Row `event`; valid for event <= SIM_TRIGGER_RECORD. */
 const struct sim_trigger_row *sim_trigger_row(uint32_t event);
 /* Number of the event called `name`, or -1. */
 int sim_trigger_find(const char *name);

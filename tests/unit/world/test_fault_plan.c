@@ -37,6 +37,13 @@ struct driver {
     bool echo; /* apply reports event 10 to the plan */
 };
 
+static void trigger(struct sim_fault_plan *plan, uint32_t event, int32_t exporter, wg_node_id node,
+                    wg_partition_id partition, wg_time now) {
+    struct sim_trigger_hit hit = {
+        .event = event, .exporter = exporter, .node = node, .partition = partition};
+    sim_fault_plan_on_trigger(plan, &hit, now);
+}
+
 static bool takes_down(const struct sim_fault_action *action) {
     return sim_fault_takes_down(action->kind, action->params);
 }
@@ -72,7 +79,7 @@ static void port_apply(void *ctx, const struct sim_fault_action *action, wg_time
     uint32_t intact = count_intact(d);
     d->least_intact = intact < d->least_intact ? intact : d->least_intact;
     if (d->echo) {
-        sim_fault_plan_on_trigger(d->plan, 10, -1, 0, 0, now);
+        trigger(d->plan, 10, -1, 0, 0, now);
     }
 }
 
@@ -261,21 +268,21 @@ static void test_nth_event(void **state) {
     struct driver d;
     open_driver(&d, &scenario, 1);
     assert_false(sim_fault_plan_wants(d.plan, 5)); /* t = 0 has not come */
-    sim_fault_plan_on_trigger(d.plan, 5, 1, 3, 1, 1);
+    trigger(d.plan, 5, 1, 3, 1, 1);
     sim_fault_plan_on_start(d.plan, 10);
     assert_true(sim_fault_plan_wants(d.plan, 5));
     assert_false(sim_fault_plan_wants(d.plan, 6));
     assert_int_equal(sim_fault_plan_waiting(d.plan), 1);
-    sim_fault_plan_on_trigger(d.plan, 5, 1, 3, 1, 11);
-    sim_fault_plan_on_trigger(d.plan, 5, 0, 3, 1, 12); /* another exporter's */
-    sim_fault_plan_on_trigger(d.plan, 6, 1, 3, 1, 12);
-    sim_fault_plan_on_trigger(d.plan, 5, 1, 3, 1, 13);
+    trigger(d.plan, 5, 1, 3, 1, 11);
+    trigger(d.plan, 5, 0, 3, 1, 12); /* another exporter's */
+    trigger(d.plan, 6, 1, 3, 1, 12);
+    trigger(d.plan, 5, 1, 3, 1, 13);
     assert_int_equal(d.log_count, 0);
-    sim_fault_plan_on_trigger(d.plan, 5, 1, 3, 1, 14);
+    trigger(d.plan, 5, 1, 3, 1, 14);
     assert_int_equal(d.log_count, 1);
     assert_int_equal(d.log[0].action.node, 3); /* no target: where it happened */
     assert_int_equal(d.log[0].now, 14);
-    sim_fault_plan_on_trigger(d.plan, 5, 1, 3, 1, 15);
+    trigger(d.plan, 5, 1, 3, 1, 15);
     assert_int_equal(d.log_count, 1); /* once */
     assert_false(sim_fault_plan_wants(d.plan, 5));
     assert_int_equal(sim_fault_plan_waiting(d.plan), 0);
@@ -302,16 +309,16 @@ static void test_events_count_since_the_recovery(void **state) {
     for (wg_time now = 0; now <= 3 * WG_SECOND; now += WG_SECOND / 4) { /* before, during, after */
         d.committed = now < 2 * WG_SECOND ? 0 : 40;
         run_until(&d, now);
-        sim_fault_plan_on_trigger(d.plan, 5, 0, 3, 1, now);
+        trigger(d.plan, 5, 0, 3, 1, now);
     }
     d.committed = 90;
     d.acknowledged[0] = d.acknowledged[1] = 40;
     d.acknowledged[2] = 39;
-    sim_fault_plan_on_trigger(d.plan, 5, 0, 3, 1, 4 * WG_SECOND);
+    trigger(d.plan, 5, 0, 3, 1, 4 * WG_SECOND);
     d.acknowledged[2] = 40;
-    sim_fault_plan_on_trigger(d.plan, 5, 0, 3, 1, 5 * WG_SECOND);
+    trigger(d.plan, 5, 0, 3, 1, 5 * WG_SECOND);
     assert_int_equal(d.log_count, 2);
-    sim_fault_plan_on_trigger(d.plan, 5, 0, 3, 1, 6 * WG_SECOND);
+    trigger(d.plan, 5, 0, 3, 1, 6 * WG_SECOND);
     assert_int_equal(d.log_count, 3);
     assert_int_equal(d.log[2].now, 6 * WG_SECOND);
     close_driver(&d);
@@ -336,14 +343,14 @@ static void test_delay_after_an_event(void **state) {
     struct driver d;
     open_driver(&d, &scenario, 1);
     sim_fault_plan_on_start(d.plan, 0);
-    sim_fault_plan_on_trigger(d.plan, 5, -1, 1, 1, WG_SECOND);
-    sim_fault_plan_on_trigger(d.plan, 5, -1, 3, 1, 2 * WG_SECOND);
+    trigger(d.plan, 5, -1, 1, 1, WG_SECOND);
+    trigger(d.plan, 5, -1, 3, 1, 2 * WG_SECOND);
     assert_int_equal(d.log_count, 1); /* the one without a delay */
     assert_int_equal(d.log[0].action.kind, SIM_FAULT_BROKER_KILL);
     assert_int_equal(sim_fault_plan_waiting(d.plan), 0);
     assert_false(sim_fault_plan_wants(d.plan, 5));
     assert_int_equal(sim_fault_plan_busy_until(d.plan), 6 * WG_SECOND);
-    sim_fault_plan_on_trigger(d.plan, 5, -1, 4, 1, 3 * WG_SECOND); /* not for it any more */
+    trigger(d.plan, 5, -1, 4, 1, 3 * WG_SECOND); /* not for it any more */
     run_until(&d, 5 * WG_SECOND - 1);
     assert_int_equal(d.log_count, 1);
     run_until(&d, 5 * WG_SECOND);
@@ -353,8 +360,8 @@ static void test_delay_after_an_event(void **state) {
     close_driver(&d);
     open_driver(&d, &scenario, 1);
     sim_fault_plan_on_start(d.plan, 0);
-    sim_fault_plan_on_trigger(d.plan, 5, -1, 1, 1, WG_SECOND);
-    sim_fault_plan_on_trigger(d.plan, 5, -1, 1, 1, WG_SECOND);
+    trigger(d.plan, 5, -1, 1, 1, WG_SECOND);
+    trigger(d.plan, 5, -1, 1, 1, WG_SECOND);
     sim_fault_plan_heal_all(d.plan, 2 * WG_SECOND);
     uint32_t count = d.log_count;
     run_until(&d, WG_MINUTE);

@@ -1,0 +1,120 @@
+/* See test_output.h. */
+#define _GNU_SOURCE /* memmem, memrchr */
+#include "sim/exporter_host/storage_checks/test_output.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#define CMOCKA_FAILED "[  FAILED  ] "
+#define CMOCKA_ERROR "[  ERROR   ] --- "
+#define CMOCKA_LINE "[   LINE   ] --- "
+#define AFTER_PLACE ": error: Failure!"
+enum { MESSAGE_BYTES = 200, NAME_BYTES = 60 }; /* so that the place is never cut off */
+
+static const char *find(text_view text, const char *word) {
+    return text.len == 0 ? NULL : memmem(text.ptr, text.len, word, strlen(word));
+}
+
+static bool take(text_view *text, const char *start) {
+    size_t len = strlen(start);
+    bool has_it = text->len >= len && memcmp(text->ptr, start, len) == 0;
+    *text = has_it ? (text_view){text->ptr + len, text->len - len} : *text;
+    return has_it;
+}
+
+static text_view take_line(text_view *text) {
+    text_view line = text_cut(text, '\n');
+    while (line.len > 0 && isspace((unsigned char)line.ptr[line.len - 1])) {
+        line.len--;
+    }
+    while (take(&line, " ")) {
+    }
+    return line;
+}
+
+static text_view at_most(text_view text, size_t bytes) {
+    return (text_view){text.ptr, text.len < bytes ? text.len : bytes};
+}
+
+/* "check.c:16" of "src/check.c:16: error: Failure!"; empty for any other line. */
+static text_view place_in(text_view line) {
+    const char *end = find(line, AFTER_PLACE);
+    const char *slash = end == NULL ? NULL : memrchr(line.ptr, '/', (size_t)(end - line.ptr));
+    return end == NULL ? text_of("") : text_between(slash != NULL ? slash + 1 : line.ptr, end);
+}
+
+static void add_failure(struct text *lines, text_view name, text_view message, text_view place) {
+    text_add(lines, "\nFAIL: ");
+    text_put(lines, name.len > 0 ? at_most(name, NAME_BYTES) : text_of("a test"));
+    text_add(lines, message.len > 0 ? ": " : "");
+    text_put(lines, at_most(message, MESSAGE_BYTES));
+    if (place.len > 0) {
+        text_format(lines, " (%.*s)", TEXT_ARG(place));
+    }
+}
+
+static text_view next_failed_name(text_view *output) {
+    while (output->len > 0) {
+        text_view line = take_line(output);
+        if (take(&line, CMOCKA_FAILED)) {
+            return line;
+        }
+    }
+    return text_of("");
+}
+
+/* The names are in `output`, and the messages in `errors`, in the same order. */
+static void read_cmocka(text_view output, text_view errors, struct text *lines) {
+    text_view name = text_of(""), message = name, said = name;
+    bool is_open = false;
+    while (errors.len > 0) {
+        text_view line = take_line(&errors);
+        if (take(&line, CMOCKA_ERROR)) {
+            name = next_failed_name(&output);
+            message = find(line, CMOCKA_LINE) == line.ptr ? said : line;
+            said = text_of("");
+            is_open = true;
+        } else if (take(&line, "ERROR: ")) { /* of fail_msg */
+            said = line;
+        }
+        if (is_open && take(&line, CMOCKA_LINE)) {
+            add_failure(lines, name, message, place_in(line));
+            is_open = false;
+        }
+    }
+}
+
+static bool is_failed_point(text_view *line) {
+    if (!take(line, "not ok") || (line->len > 0 && line->ptr[0] != ' ')) {
+        return false;
+    }
+    while (line->len > 0 && strchr(" -0123456789", line->ptr[0]) != NULL) {
+        *line = (text_view){line->ptr + 1, line->len - 1};
+    }
+    return find(*line, "# TODO") == NULL && find(*line, "# todo") == NULL;
+}
+
+/* The comments after a failed test explain it. */
+static void read_tap(text_view output, struct text *lines) {
+    while (output.len > 0) {
+        text_view name = take_line(&output), message = text_of(""), place = message;
+        if (!is_failed_point(&name)) {
+            continue;
+        }
+        text_view rest = output;
+        for (text_view line = take_line(&rest); take(&line, "# "); line = take_line(&rest)) {
+            if (place_in(line).len > 0) {
+                place = place_in(line);
+                break;
+            }
+            message = message.len > 0 ? message : line;
+        }
+        add_failure(lines, name, message, place);
+    }
+}
+
+void sim_failed_tests(text_view output, text_view errors, struct text *lines) {
+    read_cmocka(output, errors, lines);
+    read_cmocka(output, output, lines); /* after 2>&1 */
+    read_tap(output, lines);
+}

@@ -1,0 +1,10 @@
+/* Finds the failed tests in what a cmocka or TAP program has printed. */
+#ifndef SIM_STORAGE_CHECKS_TEST_OUTPUT_H
+#define SIM_STORAGE_CHECKS_TEST_OUTPUT_H
+
+#include "sim/base/text.h"
+
+/* Appends a line "FAIL: TEST: MESSAGE" for each. A cmocka test that crashed is left out. */
+void sim_failed_tests(text_view output, text_view errors, struct text *lines);
+
+#endif

@@ -1,0 +1,57 @@
+/* Stores each record, and counts the writes that fail. */
+#include <waggle/exporter.h>
+
+#include <stdlib.h>
+
+struct mine {
+    const struct wg_exporter_host *host;
+    struct wg_exporter_ctx *ctx;
+};
+
+static const struct wg_exporter_str RETRIES = {"retries", 7}, NO_METADATA = {NULL, 0};
+
+static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx *ctx) {
+    struct mine *mine = malloc(sizeof *mine);
+    if (mine != NULL) {
+        *mine = (struct mine){host, ctx};
+    }
+    return mine;
+}
+
+static int32_t do_nothing(void *instance) {
+    (void)instance;
+    return WG_EXPORTER_OK;
+}
+
+static int32_t open_it(void *instance) {
+    const struct mine *mine = instance;
+    mine->host->metric(mine->ctx, RETRIES, 0);
+    return WG_EXPORTER_OK;
+}
+
+static int32_t export_record(void *instance, const struct wg_exporter_record *record) {
+    const struct mine *mine = instance;
+    struct wg_exporter_str json = mine->host->record_json(mine->ctx, record);
+    if (mine->host->sink_put(mine->ctx, record->position, json) != WG_EXPORTER_OK ||
+        mine->host->sink_flush(mine->ctx) != WG_EXPORTER_OK) {
+        mine->host->metric(mine->ctx, RETRIES, 1);
+        return WG_EXPORTER_RETRY;
+    }
+    return mine->host->acknowledge(mine->ctx, record->position, NO_METADATA);
+}
+
+const struct wg_exporter_plugin *waggle_exporter(uint32_t major, uint32_t minor) {
+    static const struct wg_exporter_plugin plugin = {.struct_size = sizeof plugin,
+                                                     .abi_major = WG_EXPORTER_ABI_MAJOR,
+                                                     .abi_minor = WG_EXPORTER_ABI_MINOR,
+                                                     .name = "counting",
+                                                     .version = "1.0.0",
+                                                     .create = create,
+                                                     .destroy = free,
+                                                     .configure = do_nothing,
+                                                     .open = open_it,
+                                                     .close = do_nothing,
+                                                     .export_record = export_record};
+    (void)minor;
+    return major == WG_EXPORTER_ABI_MAJOR ? &plugin : NULL;
+}

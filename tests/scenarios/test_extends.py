@@ -1,0 +1,115 @@
+"""`extends`: merging, paths, errors and saved copies."""
+
+import json
+import os
+import random
+from pathlib import Path
+
+import cases
+import pytest
+import yaml
+
+HEAD = {"apiVersion": "waggle/v1alpha1", "name": "child"}
+BASE = {
+    "workload": [{"process": "one-task", "rate": "2/s", "until": "3s"}],
+    "exporters": [{"id": "a", "type": "recorder"}],
+    "verify": "brief",
+}
+
+
+def write(path, document):
+    Path(path).parent.mkdir(parents=True, exist_ok=True)
+    text = document if isinstance(document, str) else yaml.safe_dump(document, sort_keys=False)
+    Path(path).write_text(text, encoding="utf-8")
+
+
+def merged(lower, upper):
+    if not isinstance(lower, dict) or not isinstance(upper, dict):
+        return upper
+    return {**lower, **{key: merged(lower.get(key), value) for key, value in upper.items()}}
+
+
+def some_keys(rng, choices):
+    return {key: value for key, value in choices.items() if rng.random() < 0.5}
+
+
+def drawn_layer(rng):
+    cluster = {"partitions": rng.randint(1, 3), "brokers": rng.randint(3, 4)}
+    fault = {"at": f"{rng.randint(1, 2)}s", "fault": "broker.kill", "target": "random", "for": "1s"}
+    return some_keys(
+        rng,
+        {
+            "cluster": some_keys(rng, cluster),
+            "seeds": some_keys(rng, {"demo": rng.randint(1, 9), "ci": rng.randint(1, 9)}),
+            "faults": [dict(fault) for _ in range(rng.randint(0, 2))],
+            "exporters": [{"id": rng.choice("abc"), "type": "recorder"}],
+            "duration": f"{rng.randint(1, 4)}s",
+        },
+    )
+
+
+@pytest.mark.parametrize("seed", range(100 if cases.CAMPAIGN else 8))
+def test_a_chain_of_files_is_saved_like_their_merge(waggle, seed):
+    rng = random.Random(seed)
+    whole, last = BASE, "base.yaml"
+    write(last, {**BASE, "name": "other", "question": "Not inherited?"})
+    count = rng.randint(1, 8)
+    for number in range(1, count + 1):
+        path = os.path.join(rng.choice([".", "x", "x/y", "z"]), f"{number}.yaml")
+        layer = {**(HEAD if number == count else {}), **drawn_layer(rng)}
+        write(path, {**layer, "extends": os.path.relpath(last, os.path.dirname(path))})
+        whole, last = merged(whole, layer), path
+    write("whole.yaml", whole)
+    waggle("run", last, "--seed", 1, "--out", "a")
+    waggle("run", "whole.yaml", "--seed", 1, "--out", "b")
+    first, second = (Path(out, "scenarios/child.yaml").read_text("utf-8") for out in "ab")
+    assert yaml.safe_load(first) == yaml.safe_load(second)
+
+
+@pytest.mark.parametrize(
+    ("base", "place", "message"),
+    [
+        ("verify: brief\ncluster: { brokerz: 3 }\n", "team/base.yaml:2:12", "brokerz: 3 }"),
+        ("verify: brief\nverify: full\n", "team/base.yaml:2:1", "verify"),
+        ("- 1\n", "team/base.yaml:1:1", "expected a mapping"),
+        ("apiVersion: waggle/v9\n", "team/base.yaml:1:13", "unsupported format version"),
+        ("\nextends: ../child.yaml\n", "team/base.yaml:2:10", "a cycle"),
+        ("extends: none.yaml\n", "team/base.yaml:1:10", "team/none.yaml: the file cannot be read"),
+        ("extends: [a.yaml]\n", "team/base.yaml:1:10", "expected the path of one file"),
+    ],
+)
+def test_an_error_names_the_file_and_line_that_have_it(waggle, base, place, message):
+    write("team/base.yaml", base)
+    write("team/middle.yaml", "extends: base.yaml\ncluster: { partitions: 2 }\n")
+    write("child.yaml", {**HEAD, "extends": "team/middle.yaml", **BASE})
+    errors = waggle("check", "child.yaml", code=2).stderr
+    assert errors.startswith(f"{place}: error")
+    assert message in errors
+
+
+def test_a_chain_of_nine_base_files_is_rejected(waggle):
+    for number in range(9):
+        write(f"{number}.yaml", {**HEAD, "extends": f"{number + 1}.yaml"})
+    write("9.yaml", BASE)
+    waggle("check", "1.yaml")
+    assert "at most 8 base files" in waggle("check", "0.yaml", code=2).stderr
+    assert "only be written" in waggle("run", "1.yaml", "--set", "extends=9.yaml", code=2).stderr
+
+
+def test_a_shrunk_copy_needs_no_base_file(waggle):
+    limit = {"that": "reached", "event": "exporter.export", "max": 1}
+    write("team/base.yaml", {**BASE, "expect": [limit]})
+    write("child.yaml", {**HEAD, "extends": "team/base.yaml"})
+    waggle("run", "child.yaml", "--seed", 1, "--out", "out", "--shrink", "20s", "-j", 1, code=1)
+    Path("team/base.yaml").unlink()
+    for copy in ("out/scenarios/child.yaml", "out/runs/child/1/shrunk.yaml"):
+        done = waggle("replay", copy, "--seed", 1, "--format", "json", code=1)
+        assert json.loads(done.stdout)["runs"][0]["violations"][0]["reason"] == "event-count"
+
+
+def test_shards_with_different_base_files_are_not_merged(waggle):
+    write("child.yaml", {**HEAD, "extends": "base.yaml"})
+    for shard in (1, 2):
+        write("base.yaml", {**BASE, "duration": f"{shard}s"})
+        waggle("run", "child.yaml", "--seeds", 2, "--shard", f"{shard}/2", "--out", f"s/{shard}")
+    waggle("merge", "s", "--out", "merged", code=2)

@@ -1,0 +1,109 @@
+"""Limits on an exporter's counters, `seeds: some`, and `assert` on simulated sinks."""
+
+import json
+from pathlib import Path
+
+import built
+import commands
+import pytest
+import yaml
+
+HERE = Path(__file__).parent
+OUTAGE = {"at": "1s", "fault": "sink.down", "for": "1s"}
+
+
+@pytest.fixture(scope="module")
+def programs(tmp_path_factory):
+    place = tmp_path_factory.mktemp("programs")
+    include = f"-I{built.ROOT / 'engine/include'}"
+    commands.must("cc", "-shared", "-fPIC", include, HERE / "counting.c", "-o", place / "mine.so")
+    commands.must("cc", HERE / "check_documents.c", "-lcmocka", "-o", place / "check")
+    return place
+
+
+def write(programs, sink=None, path="own.yaml", **keys):
+    exporter = {"id": "mine", "path": str(programs / "mine.so"), **({"sink": sink} if sink else {})}
+    scenario = {
+        "apiVersion": "waggle/v1alpha1",
+        "name": "own",
+        "workload": [{"process": "one-task", "rate": "2/s", "until": "3s"}],
+        "exporters": [exporter],
+        "verify": "brief",
+        **keys,
+    }
+    Path(path).write_text(yaml.safe_dump(scenario), encoding="utf-8")
+
+
+def messages(waggle, code):
+    done = waggle("run", "own.yaml", "--seed", 1, "--format", "json", code=code)
+    return [each["message"] for each in json.loads(done.stdout)["runs"][0]["violations"]]
+
+
+def test_a_counter_that_must_stay_zero(waggle, programs):
+    never = [{"that": "metric", "name": "retries", "max": 0}]
+    write(programs, expect=never)
+    assert not messages(waggle, 0)
+    write(programs, expect=never, faults=[OUTAGE])
+    assert 'retries of exporter "mine" is' in messages(waggle, 1)[0]
+    write(programs, expect=[{"that": "metric", "name": "retrys", "max": 0}])
+    assert "retrys was never reported, only retries" in messages(waggle, 1)[0]
+
+
+def test_something_that_no_run_meets_fails_only_the_whole_sweep(waggle, programs, only_the_summary):
+    write(programs, expect=[{"that": "metric", "name": "retries", "min": 1, "seeds": "some"}])
+    said = waggle("run", "own.yaml", "--seeds", 2, "--junit", "junit.xml", code=1).stdout
+    assert "FAILED" in said
+    assert "no run met expectation 1 (retries)" in said
+    assert "<failure" in Path("junit.xml").read_text("utf-8")
+    assert "not met" in waggle("replay", "own.yaml", "--seed", 1).stdout
+    for shard in (1, 2):
+        waggle("run", "own.yaml", "--seeds", 4, "--shard", f"{shard}/2", "--out", f"s/{shard}")
+    assert "no run met" in waggle("merge", "s", "--out", "merged", code=1).stdout
+
+
+def test_one_run_in_one_shard_is_enough(waggle, programs):
+    write(
+        programs,
+        faults=[{"at": "1s", "fault": "broker.kill", "target": "random", "for": "1s"}],
+        expect=[{"that": "reached", "event": "role.leader", "seeds": "some"}],
+    )
+    for shard in (1, 2):
+        waggle("run", "own.yaml", "--seeds", 12, "--shard", f"{shard}/2", "--out", f"s/{shard}")
+    runs = json.loads(waggle("merge", "s", "--out", "m", "--format", "json").stdout)["runs"]
+    assert {run["limits"][0]["value"] for run in runs} == {0, 1}
+    assert "seeds: some" in Path("m/scenarios/own.yaml").read_text("utf-8")
+
+
+@pytest.mark.parametrize("service", [None, "table"])
+def test_an_assertion_reads_a_simulated_sink(waggle, programs, service):
+    """The command is inherited, and so it runs beside its own file."""
+    sink = {"assert": 'cp "$WAGGLE_DOCUMENTS" documents; cp "$WAGGLE_RECORDS" records'}
+    keys = {"services": [{"id": "db", "type": service}]} if service else {}
+    Path("team").mkdir()
+    write(programs, {**sink, **({"service": "db"} if service else {})}, "team/base.yaml", **keys)
+    Path("own.yaml").write_text(
+        "{ apiVersion: waggle/v1alpha1, name: own, extends: team/base.yaml }", encoding="utf-8"
+    )
+    assert not messages(waggle, 0)
+    documents, records = (
+        [json.loads(line) for line in Path("team", name).read_text("utf-8").splitlines()]
+        for name in ("documents", "records")
+    )
+    assert len(records) > 20
+    assert [each["document"] for each in documents] == records
+
+
+@pytest.mark.parametrize("prefix", ["", "CMOCKA_MESSAGE_OUTPUT=TAP "])
+def test_each_failed_cmocka_test_is_a_finding(waggle, programs, prefix):
+    write(programs, {"assert": f"{prefix}{programs / 'check'}"})
+    first, second = messages(waggle, 1)
+    assert "is_empty: first_byte() == EOF (check_documents.c:" in first
+    assert "has_a_message" in second
+    assert prefix or "the sink has documents" in second
+
+
+def test_tap_fails_whatever_the_exit_code_but_not_for_todo(waggle, programs):
+    write(programs, {"assert": "echo 'not ok 1 - later # TODO'; echo 'ok 2'"})
+    assert not messages(waggle, 0)
+    write(programs, {"assert": "echo 'not ok 1 - totals'; echo '# 3 is not 4'"})
+    assert "totals: 3 is not 4" in messages(waggle, 1)[0]

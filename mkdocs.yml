@@ -28,6 +28,7 @@ nav:
       - reference/java.md
       - guides/python-exporter.md
       - guides/c-exporter.md
+      - guides/drive-a-cluster.md
       - reference/programs.md
       - reference/exporter-api.md
       - guides/external-storage.md

@@ -5,6 +5,17 @@ add_library(waggle_exporter INTERFACE)
 target_include_directories(waggle_exporter INTERFACE $<BUILD_INTERFACE:${CMAKE_CURRENT_BINARY_DIR}/include>)
 add_library(waggle::exporter ALIAS waggle_exporter)
 add_executable(waggle::waggle ALIAS waggle)
+# Users link this library with their own compiler, so it must be plain object code.
+add_library(waggle_harness STATIC harness/harness.c)
+set_target_properties(waggle_harness PROPERTIES OUTPUT_NAME waggle-harness EXPORT_NAME harness
+                                                INTERPROCEDURAL_OPTIMIZATION OFF)
+get_target_property(options waggle_harness COMPILE_OPTIONS)
+list(FILTER options EXCLUDE REGEX "sanitize|coverage|profile")
+set_target_properties(waggle_harness PROPERTIES COMPILE_OPTIONS "${options};-fexceptions")
+target_include_directories(waggle_harness PUBLIC $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/harness>)
+target_compile_definitions(waggle_harness INTERFACE "WG_HARNESS_PROGRAM=\"$<TARGET_FILE:$<TARGET_NAME:waggle>>\"")
+add_library(waggle::harness ALIAS waggle_harness)
+add_dependencies(waggle waggle_harness) # the package needs both
 include(waggle-add-exporter.cmake)
 include(waggle-add-test.cmake)
 if(NOT PROJECT_IS_TOP_LEVEL)
@@ -28,6 +39,7 @@ install(FILES ${PROJECT_BINARY_DIR}/waggle.bash RENAME waggle
 # For CMake and for pkg-config. From lib/pkgconfig up to the prefix, so that the installed tree may be moved.
 file(RELATIVE_PATH WG_PC_UP /${CMAKE_INSTALL_LIBDIR}/pkgconfig /)
 configure_file(waggle-exporter.pc.in waggle-exporter.pc @ONLY)
+configure_file(waggle-harness.pc.in waggle-harness.pc @ONLY)
 include(clang-runtimes.cmake)
 wg_clang_runtimes(WG_CLANG_RUNTIMES)
 configure_file(waggle-fuzz.pc.in waggle-fuzz.pc @ONLY)
@@ -36,7 +48,7 @@ configure_package_config_file(waggle-config.cmake.in waggle-config.cmake INSTALL
                               NO_SET_AND_CHECK_MACRO NO_CHECK_REQUIRED_COMPONENTS_MACRO)
 write_basic_package_version_file(waggle-config-version.cmake COMPATIBILITY SameMajorVersion)
 set_target_properties(waggle_exporter PROPERTIES EXPORT_NAME exporter)
-install(TARGETS waggle waggle_exporter EXPORT waggle-targets
+install(TARGETS waggle waggle_exporter waggle_harness EXPORT waggle-targets ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR}
         RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR} INCLUDES DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
 install(EXPORT waggle-targets NAMESPACE waggle:: DESTINATION ${config})
 set(package_files waggle-add-exporter.cmake waggle-add-test.cmake ${CMAKE_CURRENT_BINARY_DIR}/waggle-config.cmake
@@ -48,10 +60,11 @@ foreach(file ${package_files})
   configure_file(${file} ${PROJECT_BINARY_DIR} COPYONLY)
 endforeach()
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/waggle-exporter.pc ${CMAKE_CURRENT_BINARY_DIR}/waggle-fuzz.pc
-        DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig)
+              ${CMAKE_CURRENT_BINARY_DIR}/waggle-harness.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig)
 
 set(top ${PROJECT_SOURCE_DIR})
-install(FILES ${top}/engine/include/waggle/exporter.h DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/waggle)
+install(FILES ${top}/engine/include/waggle/exporter.h harness/waggle/harness.h
+        DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/waggle)
 # Each language beside the template in C, so that `cp FOLDER/* .` copies one.
 install(DIRECTORY ${top}/exporters/template DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle
         REGEX "/template/(python|python-sqlite|javascript|go|java|java-postgresql|c|c-sqlite)$" EXCLUDE)

@@ -5,6 +5,7 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <netinet/in.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,6 +19,9 @@ static const struct cli_option options[] = {
     {"seed", 0, "S", "Seed of the run (default: the scenario's first seed)", CLI_ON_SELECTION},
     {"port", 0, "P", "Port to serve the API on, up to 65535 (default: a free port)", CLI_ON_SERVER},
     {"host", 0, "ADDRESS", "Address to listen on (default: 127.0.0.1)", CLI_ON_SERVER},
+    {"socket", 0, "FD",
+     "Serve this inherited socket instead of HTTP; the library of waggle/harness.h uses it",
+     CLI_ON_SERVER},
     {"step", 0, "D|real",
      "Virtual time between a response and the next request (default: 1s); real: the elapsed wall "
      "time", CLI_ON_SERVER},
@@ -32,7 +36,7 @@ static const struct cli_option options[] = {
 
 struct arguments {
     struct cli_run_arguments run;
-    uint64_t port;
+    uint64_t port, socket; /* socket 0 = none */
     const char *host;
     char step[24];
 };
@@ -48,6 +52,11 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
     int64_t step = 0;
     if (option != NULL && strcmp(option->name, "port") == 0) {
         return cli_parse_u64(value, UINT16_MAX, &arguments->port) || complain(option, value);
+    }
+    if (option != NULL && strcmp(option->name, "socket") == 0) {
+        return (cli_parse_u64(value, INT16_MAX, &arguments->socket) &&
+                arguments->socket > STDERR_FILENO) ||
+               complain(option, value);
     }
     if (option != NULL && strcmp(option->name, "host") == 0) {
         arguments->host = value;
@@ -130,6 +139,20 @@ static int serve(const struct cli *cli, struct arguments *arguments,
     return cli_run_selection(cli, &arguments->run, selection);
 }
 
+static int serve_socket(const struct cli *cli, struct arguments *arguments,
+                        const struct cli_selection *selection) {
+    struct sockaddr_storage address = {0};
+    socklen_t size = sizeof address;
+    int fd = (int)arguments->socket;
+    if (getpeername(fd, (struct sockaddr *)&address, &size) != 0 || address.ss_family != AF_UNIX ||
+        fcntl(fd, F_SETFD, FD_CLOEXEC) != 0) {
+        return cli_usage_error("--socket takes the descriptor of a connected Unix socket");
+    }
+    arguments->run.live_socket = fd;
+    arguments->run.shrink_ns = 0; /* the next test is waiting */
+    return cli_run_selection(cli, &arguments->run, selection);
+}
+
 static int run(const struct cli *cli, int argc, char **argv) {
     struct arguments *arguments = calloc(1, sizeof *arguments);
     struct cli_selection selection = {0};
@@ -150,7 +173,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
             run->seed_source = CLI_SEEDS_BY_INDEX; /* number 0 alone */
         }
         status = run->path_count != 1 ? cli_usage_error("live-api takes one scenario")
-                 : http_door_is_there(&why)
+                 : arguments->socket != 0 || http_door_is_there(&why)
                      ? cli_select(run->paths, 1, &selection)
                      : cli_usage_error("%s", why);
         if (status == CLI_OK && selection.count != 1) {
@@ -162,7 +185,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
                                      "recorded requests; use ranges in `at`");
         }
         if (status == CLI_OK) {
-            status = serve(cli, arguments, &selection);
+            status = (arguments->socket != 0 ? serve_socket : serve)(cli, arguments, &selection);
         }
     }
     cli_selection_done(&selection);

@@ -296,7 +296,7 @@ static int run_live(const struct worker *worker, struct sim_run_options *run,
         return SIM_RUN_INTERNAL;
     }
     int status = sim_run(run, result);
-    live_session_free(run->session);
+    live_session_end(run->session, result);
     run->session = NULL;
     return status;
 }

@@ -58,7 +58,7 @@ def test_the_printed_command_passes_and_each_kind_of_test_finds_a_bug():
     append(folder, "waggle_add_test(own mine SCENARIOS outage.yaml OPTIONS --shrink off)")
     append(folder, "waggle_add_test(search mine-fuzz FUZZ 1m OPTIONS --runs 20 --shrink off)")
     done = shell(command, folder)
-    assert done.returncode == 0 and "0 tests failed out of 4" in done.stdout, done
+    assert done.returncode == 0 and "0 tests failed out of 5" in done.stdout, done
     assert 'failures="0"' in (folder / "build/waggle-out/smoke.xml").read_text()
     change(folder / "CMakeLists.txt", '"batch: 10"', '"batch: 10" --shrink off')
     change(
@@ -66,7 +66,7 @@ def test_the_printed_command_passes_and_each_kind_of_test_finds_a_bug():
     )
     change(folder / "exporter.c", "mine->ctx, mine->last_position, keep);", "int)keep.len;")
     done = shell(command, folder)
-    assert "4 tests failed out of 4" in done.stdout, done
+    assert "5 tests failed out of 5" in done.stdout, done
 
 
 def test_the_fuzz_target_works_without_clang():

@@ -19,3 +19,13 @@ enable_testing()
 waggle_add_test(smoke mine-fuzz SMOKE OPTIONS ${options}) # QUICK or CARD runs more cases
 waggle_add_test(corpus mine-fuzz REPLAY corpus OPTIONS ${options})
 waggle_add_fuzz_target(fuzz mine-fuzz CORPUS corpus OPTIONS ${options})
+
+find_library(CMOCKA cmocka)
+if(CMOCKA)
+  add_executable(cluster_test cluster_test.c)
+  target_link_libraries(cluster_test PRIVATE waggle::harness ${CMOCKA})
+  add_dependencies(cluster_test mine)
+  add_test(NAME cluster COMMAND cluster_test WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+else()
+  message(STATUS "cluster_test.c is left out, because cmocka is not installed")
+endif()

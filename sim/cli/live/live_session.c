@@ -1,15 +1,11 @@
-/* A run as its HTTP clients see it. Takes requests from the HTTP door, makes steps of the scenario
+/* A run as its clients see it. Takes requests from the channel, makes steps of the scenario
  * of them, and gives back what these are answered.
  *
  * Always: a request is a step in the scenario's file before it is carried out, so that a run that
  * dies of it can be repeated. What is carried out is what the file says, not what came in. */
-#include "sim/cli/live/live_session.h"
-
-#include "reports/phrase.h"
 #include "sim/base/memory.h"
-#include "sim/os/http_door.h"
+#include "sim/cli/live/live.h"
 #include "sim/scenario/scenario_dump.h"
-#include "sim/scenario/yaml_tree.h"
 #include "sim/world/spec/cluster_request.h"
 #include "sim/world/spec/step_table.h"
 #include "sim/world/spec/unsimulated.h"
@@ -20,16 +16,6 @@
 
 #define LOOK_EVERY_MS 100
 #define PREFIX "/actuator"
-/* What still loads, with the largest request on top. */
-#define FILE_MAX ((long)(SIM_YAML_MAX_BYTES - 8 * HTTP_BODY_MAX))
-
-struct live {
-    struct sim_session session; /* first */
-    struct live_options options;
-    struct http_door *door;
-    FILE *file;
-    int64_t answered_ns; /* real time of the last answer */
-};
 
 static int64_t real_ns(void) {
     struct timespec now;
@@ -109,6 +95,8 @@ static void record(struct live *live, char *request, const char *body, wg_time n
     step->body = body[0] == '\0' ? NULL : plain(body);
     sim_scenario_dump_step(scenario, scenario->step_count - 1, live->file);
     fflush(live->file);
+    live->driver.wait = (struct sim_wait){
+        .kind = SIM_WAIT_RESPONSE, .until = WG_TIME_NEVER, .step = scenario->step_count - 1};
 }
 
 static bool is_shutdown(const struct http_request *request) {
@@ -126,23 +114,24 @@ static bool rejects_change(struct live *live, char *request, const char *body) {
     free(step.body);
     if (reason != NULL) {
         fprintf(stderr, "waggle: warning: %s was not simulated. %s\n", request, reason);
-        http_door_answer(live->door, 501, wg_phrase("{\"message\":\"%s\"}", reason).text);
+        live_channel_say(&live->channel, 501, reason);
     }
     return reason != NULL;
 }
 
 /* Whether it goes on to the cluster; else it has been answered here. */
 static bool take(struct live *live, const struct http_request *request, wg_time now) {
+    if (strncmp(request->uri, LIVE_PREFIX, strlen(LIVE_PREFIX)) == 0) {
+        return live_drive(live, request);
+    }
     char *name = name_request(request);
     if (name == NULL) {
-        http_door_answer(live->door, 404, "");
+        live_channel_answer(&live->channel, 404, "");
         return false;
     }
-    bool full = live->options.scenario->step_count >= SIM_STEPS_MAX || ftell(live->file) > FILE_MAX;
-    if (full) {
+    if (live_is_full(live)) {
         free(name);
-        http_door_answer(live->door, 503,
-                         "{\"message\":\"the run has reached its limit of requests\"}");
+        live_channel_say(&live->channel, 503, "the run has reached its limit of requests");
         return false;
     }
     if (rejects_change(live, name, request->body)) {
@@ -153,23 +142,18 @@ static bool take(struct live *live, const struct http_request *request, wg_time 
     return true;
 }
 
-static void hang_up(struct live *live) {
-    if (live->door != NULL) {
-        http_door_close(live->door);
-        live->door = NULL;
-    }
-}
-
 static bool next(void *ctx, wg_time now) {
     struct live *live = ctx;
-    bool found = false;
-    bool over = live->door == NULL;
+    bool (*resume)(struct live *) = live->resume;
+    live->resume = NULL;
+    bool found = resume != NULL && resume(live);
+    bool over = false;
     live->options.box->waits = 1;
-    while (!found && !over) {
-        const struct http_request *request = http_door_next(live->door, LOOK_EVERY_MS);
+    while (!found && !over && live->channel.is_open && !live->owes_figures) {
+        const struct http_request *request = live_channel_next(&live->channel, LOOK_EVERY_MS);
         over = __atomic_load_n(&live->options.box->stop, __ATOMIC_RELAXED) != 0;
         if (request != NULL && is_shutdown(request)) {
-            http_door_answer(live->door, 200, "{\"message\":\"the run will continue to its end\"}");
+            live_channel_say(&live->channel, 200, "the run will continue to its end");
             over = true;
         } else if (request != NULL && !over) {
             found = take(live, request, now);
@@ -177,14 +161,17 @@ static bool next(void *ctx, wg_time now) {
     }
     live->options.box->waits = 0;
     if (!found) {
-        hang_up(live);
+        live_extend(live, now);
+    }
+    if (!found && !live->owes_figures) {
+        live_channel_close(&live->channel);
     }
     return found;
 }
 
 static void answer(void *ctx, uint32_t status, const char *body) {
     struct live *live = ctx;
-    http_door_answer(live->door, status, body);
+    live_channel_answer(&live->channel, status, body);
     live->answered_ns = real_ns();
 }
 
@@ -192,23 +179,30 @@ static void answer(void *ctx, uint32_t status, const char *body) {
 
 const struct sim_session *live_session_new(const struct live_options *options) {
     struct live *live = sim_must_zeros(sizeof *live);
-    const char *why = "cannot start the HTTP server";
+    const char *why = live_channel_open(&live->channel, options->socket);
     live->options = *options;
-    live->session = (struct sim_session){.ctx = live, .next = next, .answer = answer};
-    live->file = fopen(options->file, "a");
-    live->door = http_door_is_there(&why) ? http_door_open(options->socket) : NULL;
+    live->driver.session = (struct sim_session){.ctx = live, .next = next, .answer = answer};
+    live->driver.follows_requests = live->channel.door != NULL;
+    live->own_duration = options->scenario->duration;
+    live->file = fopen(options->file, "ae");
     live->answered_ns = real_ns();
-    if (live->file == NULL || live->door == NULL) {
+    if (live->file == NULL || why != NULL) {
         fprintf(stderr, "waggle: %s\n", live->file == NULL ? "cannot record the requests" : why);
-        live_session_free(&live->session);
+        live_session_end(&live->driver.session, NULL);
         return NULL;
     }
-    return &live->session;
+    return &live->driver.session;
 }
 
-void live_session_free(const struct sim_session *session) {
+void live_session_end(const struct sim_session *session, const struct wg_run_result *result) {
     struct live *live = session->ctx;
-    hang_up(live);
+    if (live->owes_figures) {
+        struct text figures = {0};
+        live_write_figures(live->options.scenario, result, &figures);
+        live_channel_answer(&live->channel, 200, text_terminate(&figures));
+        text_free(&figures);
+    }
+    live_channel_close(&live->channel);
     if (live->file != NULL) {
         fclose(live->file);
     }

@@ -1,4 +1,4 @@
-/* People and scripts who call the management API of a run over HTTP (`waggle live-api`). */
+/* Scripts and tests that drive a run or call its management API (`waggle live-api`). */
 #ifndef SIM_LIVE_LIVE_SESSION_H
 #define SIM_LIVE_LIVE_SESSION_H
 
@@ -6,7 +6,7 @@
 #include "sim/run/run.h"
 
 struct live_options {
-    int socket;                   /* it listens; closed in the end */
+    int socket;                   /* see channel.h; closed in the end */
     wg_time step; /* virtual time between an answer and the next request; 0 = as much
                      as the client took */
     struct sim_scenario *scenario; /* gets each request as a step */
@@ -16,7 +16,7 @@ struct live_options {
 
 /* What sim_run is given as its session. NULL after a message. */
 const struct sim_session *live_session_new(const struct live_options *options);
-/* Nobody is served any more; call it when the run is over at the latest. */
-void live_session_free(const struct sim_session *session);
+/* Call it when the run is over. Frees the session. */
+void live_session_end(const struct sim_session *session, const struct wg_run_result *result);
 
 #endif

@@ -2,6 +2,7 @@
 #include "sim/judges/models/sink_tally.h"
 
 #include "sim/judges/gauges.h"
+#include "sim/judges/held_records.h"
 #include "sim/judges/models/models.h"
 #include "sim/judges/write_offs.h"
 
@@ -273,6 +274,11 @@ struct sim_sink_count sim_gauge_sink(const struct sim_judges *b, wg_partition_id
 bool judge_tally_holds(const struct judge_ledger *ledger, wg_position at) {
     const struct judge_holding *holding = holding_of(ledger, at);
     return holding != NULL ? holding->copies > 0 : has(&ledger->tally.stored, at);
+}
+
+bool sim_sink_holds(const struct sim_judges *b, wg_partition_id p, uint32_t exporter,
+                    wg_position position) {
+    return judge_tally_holds(judge_ledger(b, p, exporter), position);
 }
 
 static bool is_filtered(const struct stream *stream, wg_position at) {

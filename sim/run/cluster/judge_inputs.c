@@ -89,11 +89,10 @@ static bool poisons(const struct sim_scenario *scenario) {
     return any;
 }
 
-/* To the checkers, a purge is a restore of an empty log. A live client may ask for one. They need
+/* To the checkers, a purge is a restore of an empty log. A session may ask for either. They need
  * the same history for a copy of a sink. */
 static bool restores(const struct sim_scenario *scenario, bool visited) {
-    uint32_t version = sim_version_after(scenario, sim_upgrade_count(scenario));
-    bool any = visited && wg_zeebe_traits[version].purge;
+    bool any = visited;
     for (uint32_t i = 0; i < scenario->step_count; i++) {
         const struct sim_step_options *step = &scenario->steps[i];
         any = any || step->action == SIM_STEP_RESTORE_BACKUP || step->action == SIM_STEP_PURGE ||

@@ -4,6 +4,7 @@
 
 #include "sim/judges/committed_record.h"
 #include "sim/run/cluster/cluster.h"
+#include "sim/run/cluster/session.h"
 
 #include <stdlib.h>
 
@@ -47,8 +48,12 @@ void sim_cluster_trigger(struct sim_cluster *c, uint32_t event, int32_t exporter
         uint64_t ms = (uint64_t)((c->now - c->t0) / WG_MS) + 1;
         sim_exposure_event(c->exposure, event, c->triggers.reached[event], ms, node, partition);
     }
+    struct sim_trigger_hit hit = {event, exporter, node, partition, 0, 0, 0};
+    if (c->visited) {
+        sim_driver_observe(c->run, &hit);
+    }
     if (c->hooks->wants_trigger(c, event)) {
-        queue_hit(c, (struct sim_trigger_hit){event, exporter, node, partition, 0, 0, 0});
+        queue_hit(c, hit);
     }
 }
 
@@ -57,9 +62,12 @@ queue_records(struct sim_cluster *c, wg_node_id node, wg_partition_id partition,
     struct wg_record record;
     for (wg_position at = c->triggers.announced[partition - 1] + 1; at <= last; at++) {
         if (sim_committed_record(c->judges, partition, at, &record)) {
-            queue_hit(c, (struct sim_trigger_hit){SIM_TRIGGER_RECORD, -1, node, partition,
-                                                  record.record_type, record.value_type,
-                                                  record.intent});
+            struct sim_trigger_hit hit = {SIM_TRIGGER_RECORD, -1, node, partition,
+                                          record.record_type, record.value_type, record.intent};
+            sim_driver_observe(c->run, &hit);
+            if (c->hooks->wants_trigger(c, SIM_TRIGGER_RECORD)) {
+                queue_hit(c, hit);
+            }
         }
     }
 }
@@ -67,7 +75,7 @@ queue_records(struct sim_cluster *c, wg_node_id node, wg_partition_id partition,
 void sim_triggers_commit(struct sim_cluster *c, wg_node_id node, wg_partition_id partition) {
     wg_position last = sim_judges_last_position(c->judges, partition);
     if (last > c->triggers.announced[partition - 1] && c->phase != SIM_PHASE_WARMUP &&
-        c->hooks->wants_trigger(c, SIM_TRIGGER_RECORD)) {
+        (c->hooks->wants_trigger(c, SIM_TRIGGER_RECORD) || sim_driver_awaits_record(c->run))) {
         queue_records(c, node, partition, last);
     }
     c->triggers.announced[partition - 1] = last; /* lower after a restore */

@@ -52,7 +52,10 @@ static const struct sim_nemesis_options *options_of(const struct sim_fault_plan 
     return &plan->scenario->nemesis;
 }
 
-uint32_t nemesis_timer(const struct sim_fault_plan *plan) { return plan->scenario->fault_count; }
+uint32_t nemesis_timer(const struct sim_fault_plan *plan) {
+    uint32_t count = plan->scenario->fault_count;
+    return count > SIM_SESSION_FAULTS_MAX ? count : SIM_SESSION_FAULTS_MAX;
+}
 
 static void schedule(struct sim_fault_plan *plan, wg_time after) {
     const struct sim_nemesis_options *options = options_of(plan);

@@ -22,8 +22,8 @@
  * 5. After heal_all or heal_brokers nothing begins, and nothing ends by itself.
  *
  * Ports may come back into the plan (an applied fault is itself an event), so no pointer into the
- * books is held over a call of a port. Timers: number i < fault_count begins fault i, fault_count
- * is the nemesis, fault_count + n ends action n. */
+ * books is held over a call of a port. Timers: number i < fault_count begins fault i, and
+ * nemesis_timer + n ends action n. */
 #include "sim/run/faults/plan.h"
 
 #include "sim/base/memory.h"
@@ -68,7 +68,7 @@ struct sim_fault_plan *sim_fault_plan_new(const struct sim_scenario *scenario,
     struct sim_fault_plan *plan = sim_must(calloc(1, sizeof *plan));
     plan->scenario = scenario;
     plan->ports = ports;
-    plan->faults = sim_must(calloc(scenario->fault_count + 1, sizeof *plan->faults));
+    plan->faults = sim_must(calloc(nemesis_timer(plan), sizeof *plan->faults));
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         SIM_ASSERT(scenario->faults[i].kind < sim_fault_count());
         sim_stream_init(&plan->faults[i].stream, choices, SIM_CONCERN_FAULT, i);
@@ -250,6 +250,14 @@ void sim_fault_plan_on_start(struct sim_fault_plan *plan, wg_time t0) {
         }
     }
     nemesis_start(plan);
+}
+
+void sim_fault_plan_add(struct sim_fault_plan *plan, struct sim_choices *choices) {
+    uint32_t i = plan->scenario->fault_count - 1;
+    SIM_ASSERT(plan->started && i < SIM_SESSION_FAULTS_MAX && fault_at(plan, i)->trigger == SIM_AT);
+    sim_stream_init(&plan->faults[i].stream, choices, SIM_CONCERN_FAULT, i);
+    plan->faults[i].event_node = WG_NODE_NONE;
+    plan->ports->set_timer(plan->ports->ctx, i, plan->t0 + fault_at(plan, i)->at);
 }
 
 void sim_fault_plan_on_timer(struct sim_fault_plan *plan, uint32_t id, wg_time now) {

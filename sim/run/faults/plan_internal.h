@@ -3,6 +3,7 @@
 #ifndef SIM_FAULTS_PLAN_INTERNAL_H
 #define SIM_FAULTS_PLAN_INTERNAL_H
 
+#include "sim/run/faults/added.h"
 #include "sim/run/faults/delay_points.h"
 #include "sim/run/faults/fault.h"
 #include "sim/run/faults/plan.h"

@@ -1,0 +1,8 @@
+# The cluster and the load for cluster_test.c, which adds the faults.
+apiVersion: waggle/v1alpha1
+name: orders
+cluster: { brokers: 3, partitions: 2, replicationFactor: 3, backup: { store: simulated } }
+workload:
+  - { process: one-task, rate: 10/s, until: 1m }
+exporters:
+  - { id: mine, path: ./libmine.so, args: { batch: 10 } }

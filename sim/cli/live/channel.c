@@ -1,0 +1,122 @@
+/* See channel.h. */
+#include "sim/cli/live/channel.h"
+
+#include "sim/base/text.h"
+#include "sim/base/units.h"
+
+#include <errno.h>
+#include <netinet/in.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+const char *live_channel_open(struct live_channel *channel, int socket) {
+    union {
+        struct sockaddr any;
+        struct sockaddr_in v4;
+        struct sockaddr_in6 v6;
+    } address = {0};
+    socklen_t size = sizeof address;
+    const char *why = "cannot start the HTTP server";
+    *channel = (struct live_channel){.socket = socket};
+    if (getsockname(socket, &address.any, &size) != 0) {
+        return "the session has no socket";
+    }
+    if (address.any.sa_family == AF_UNIX) {
+        channel->is_open = channel->is_local = true;
+        return NULL;
+    }
+    channel->is_local = address.any.sa_family == AF_INET
+                            ? ntohl(address.v4.sin_addr.s_addr) >> 24 == 127
+                            : IN6_IS_ADDR_LOOPBACK(&address.v6.sin6_addr) != 0;
+    channel->door = http_door_is_there(&why) ? http_door_open(socket) : NULL;
+    channel->is_open = channel->door != NULL;
+    return channel->is_open ? NULL : why;
+}
+
+static bool receive(int socket, char *bytes, size_t size) {
+    for (size_t done = 0; done < size;) {
+        ssize_t n = read(socket, bytes + done, size - done);
+        if (n == 0 || (n < 0 && errno != EINTR)) {
+            return false;
+        }
+        done += n > 0 ? (size_t)n : 0;
+    }
+    return true;
+}
+
+static bool receive_word(int socket, char end, char *word, size_t size) {
+    for (size_t i = 0; i < size && receive(socket, &word[i], 1); i++) {
+        if (word[i] == end) {
+            word[i] = '\0';
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool receive_request(struct live_channel *channel) {
+    char length[24];
+    uint64_t bytes = 0;
+    if (!receive_word(channel->socket, ' ', channel->method, sizeof channel->method) ||
+        !receive_word(channel->socket, ' ', channel->uri, sizeof channel->uri) ||
+        !receive_word(channel->socket, '\n', length, sizeof length) ||
+        !cli_parse_u64(length, HTTP_BODY_MAX, &bytes) ||
+        !receive(channel->socket, channel->body, bytes)) {
+        return false;
+    }
+    channel->body[bytes] = '\0';
+    channel->request = (struct http_request){
+        .method = channel->method, .uri = channel->uri, .body = channel->body, .body_bytes = bytes};
+    return true;
+}
+
+const struct http_request *live_channel_next(struct live_channel *channel, int32_t wait_ms) {
+    if (channel->door != NULL) {
+        return http_door_next(channel->door, wait_ms);
+    }
+    if (poll(&(struct pollfd){.fd = channel->socket, .events = POLLIN}, 1, wait_ms) <= 0) {
+        return NULL;
+    }
+    if (!receive_request(channel)) {
+        live_channel_close(channel);
+        return NULL;
+    }
+    return &channel->request;
+}
+
+void live_channel_answer(struct live_channel *channel, uint32_t status, const char *body) {
+    if (channel->door != NULL) {
+        http_door_answer(channel->door, status, body);
+        return;
+    }
+    struct text all = {0};
+    text_format(&all, "%u %zu\n%s", status, strlen(body), body);
+    for (size_t done = 0; channel->is_open && done < all.len;) {
+        ssize_t n = send(channel->socket, all.ptr + done, all.len - done, MSG_NOSIGNAL);
+        if (n < 0 && errno != EINTR) {
+            live_channel_close(channel);
+        }
+        done += n > 0 ? (size_t)n : 0;
+    }
+    text_free(&all);
+}
+
+void live_channel_say(struct live_channel *channel, uint32_t status, const char *text) {
+    struct text json = {0};
+    text_add(&json, "{\"message\":");
+    text_quoted(&json, text_of(text));
+    text_add(&json, "}");
+    live_channel_answer(channel, status, channel->door != NULL ? text_terminate(&json) : text);
+    text_free(&json);
+}
+
+void live_channel_close(struct live_channel *channel) {
+    if (channel->door != NULL) {
+        http_door_close(channel->door);
+    } else if (channel->is_open) {
+        close(channel->socket);
+    }
+    channel->door = NULL;
+    channel->is_open = false;
+}

@@ -1,0 +1,248 @@
+/* The routes that drive a run: let time pass, inject a fault, take a step.
+ *
+ * A fault or step is in the scenario's file before it is carried out. It gets a moment at which
+ * nothing else is due, so its place in the queue is the same when that file is replayed. */
+#include "reports/phrase.h"
+#include "sim/base/units.h"
+#include "sim/cli/live/live.h"
+#include "sim/run/cluster/cluster.h"
+#include "sim/run/faults/added.h"
+#include "sim/scenario/fragment.h"
+#include "sim/scenario/scenario_dump.h"
+#include "sim/scenario/yaml_tree.h"
+#include "sim/world/spec/step_table.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#define MICROSECOND (WG_MS / 1000)
+#define WAIT_LIMIT (10 * WG_MINUTE)
+#define LONGEST_RUN (30 * 24 * 60 * WG_MINUTE) /* as for `duration` */
+/* What still loads, with the largest request on top. */
+#define FILE_MAX ((long)(SIM_YAML_MAX_BYTES - 8 * HTTP_BODY_MAX))
+
+/* --- the file --------------------------------------------------------------------------------- */
+
+/* To be freed. */
+static char *scenario_text(const struct live *live) {
+    char *folder = sim_must_copy(live->options.file);
+    *strrchr(folder, '/') = '\0';
+    char *text = sim_scenario_text(live->options.scenario, folder);
+    free(folder);
+    return text;
+}
+
+static void save(struct live *live) {
+    char *text = scenario_text(live);
+    if (ftruncate(fileno(live->file), 0) != 0 || fputs(text, live->file) < 0 ||
+        fflush(live->file) != 0) {
+        struct sim_cluster *c = live->driver.cluster;
+        snprintf(c->error, sizeof c->error, "cannot write %.300s: %s", live->options.file,
+                 strerror(errno));
+        c->failed_start = c->bad_input = true;
+    }
+    free(text);
+}
+
+void live_extend(struct live *live, wg_time until) {
+    wg_time duration = (until / WG_SECOND + 1) * WG_SECOND; /* the next check of the phase */
+    if (live->is_driven) {
+        live->options.scenario->duration =
+            duration > live->own_duration ? duration : live->own_duration;
+        save(live);
+    }
+}
+
+bool live_is_full(const struct live *live) {
+    return live->options.scenario->step_count >= SIM_STEPS_MAX || ftell(live->file) > FILE_MAX;
+}
+
+/* The file has one line for each fault. */
+static uint32_t line_of_last_fault(const struct live *live) {
+    char *text = scenario_text(live);
+    const char *list = strstr(text, "\nfaults:\n");
+    uint32_t line = 2 + live->options.scenario->fault_count;
+    for (const char *at = text; list != NULL && at < list; at++) {
+        line += *at == '\n';
+    }
+    free(text);
+    return line;
+}
+
+/* --- waiting ---------------------------------------------------------------------------------- */
+
+static bool reject(struct live *live, const char *reason) {
+    live_channel_say(&live->channel, LIVE_REJECTED, reason);
+    return false;
+}
+
+static bool reject_fragment(struct live *live, char *errors) {
+    reject(live, errors);
+    free(errors);
+    return false;
+}
+
+static bool wait_for(struct live *live, struct sim_wait wait, bool (*resume)(struct live *)) {
+    if (wait.until >= LONGEST_RUN) {
+        return reject(live, "a run cannot last longer than 30 days");
+    }
+    if (wait.until >= live->options.scenario->duration) { /* the run may not survive the wait */
+        live_extend(live, wait.until);
+    }
+    live->driver.wait = wait;
+    live->resume = resume;
+    return true;
+}
+
+static bool tell_time(struct live *live) {
+    live_channel_answer(&live->channel, 200, wg_phrase("%lld", (long long)live->driver.now).text);
+    return false;
+}
+
+static bool pass_time(struct live *live, wg_time duration) {
+    return wait_for(live, (struct sim_wait){.until = live->driver.now + duration}, tell_time);
+}
+
+static bool run_for(struct live *live, const char *text) {
+    int64_t duration = 0;
+    if (!cli_parse_duration(text, &duration)) {
+        return reject(live,
+                      wg_phrase("expected a duration, such as 30s, found `%.60s`", text).text);
+    }
+    return pass_time(live, duration < LONGEST_RUN ? duration : LONGEST_RUN);
+}
+
+static bool end_condition(struct live *live) {
+    const struct sim_wait *wait = &live->driver.wait;
+    if (!wait->is_met) {
+        return reject(live, wg_phrase("the condition was not met within 10 virtual minutes: it "
+                                      "occurred %u times, and needs %u",
+                                      wait->seen, wait->condition.nth)
+                                .text);
+    }
+    return wait->condition.delay > 0 ? pass_time(live, wait->condition.delay) : tell_time(live);
+}
+
+static bool run_until(struct live *live, const char *yaml) {
+    struct sim_wait wait = {.kind = SIM_WAIT_CONDITION, .until = live->driver.now + WAIT_LIMIT};
+    char *errors = sim_fragment_condition(live->options.scenario, yaml, &wait.condition);
+    return errors != NULL ? reject_fragment(live, errors) : wait_for(live, wait, end_condition);
+}
+
+static bool find_moment(struct live *live, bool (*resume)(struct live *)) {
+    wg_time next = (live->driver.now / MICROSECOND + 1) * MICROSECOND;
+    return wait_for(live, (struct sim_wait){.kind = SIM_WAIT_FREE_MOMENT, .until = next}, resume);
+}
+
+/* --- faults and steps ------------------------------------------------------------------------- */
+
+static bool begin_fault(struct live *live) {
+    struct sim_scenario *scenario = live->options.scenario;
+    struct sim_cluster *c = live->driver.cluster;
+    scenario->faults =
+        sim_must_realloc(scenario->faults, (scenario->fault_count + 1) * sizeof *scenario->faults);
+    struct sim_fault_options *fault = &scenario->faults[scenario->fault_count++];
+    *fault = live->fault;
+    fault->at = live->driver.now;
+    fault->line = line_of_last_fault(live);
+    save(live);
+    sim_fault_plan_add(c->faults, c->choices);
+    return pass_time(live, 0);
+}
+
+static bool inject(struct live *live, const char *yaml) {
+    if (live->options.scenario->fault_count >= SIM_SESSION_FAULTS_MAX || live_is_full(live)) {
+        return reject(live, "the run has reached its limit of faults");
+    }
+    char *errors = sim_fragment_fault(live->options.scenario, yaml, &live->fault);
+    return errors != NULL ? reject_fragment(live, errors) : find_moment(live, begin_fault);
+}
+
+/* A response has been passed on when it came. */
+static bool end_step(struct live *live) {
+    return !live->driver.wait.is_met &&
+           reject(live, "the step had no response within 10 virtual minutes; its target may have "
+                        "been down");
+}
+
+static bool end_silent_step(struct live *live) {
+    live_channel_answer(&live->channel, 204, "");
+    return false;
+}
+
+static bool begin_step(struct live *live) {
+    struct sim_scenario *scenario = live->options.scenario;
+    struct sim_cluster *c = live->driver.cluster;
+    uint32_t index = scenario->step_count++;
+    wg_time now = live->driver.now;
+    scenario->steps = sim_must_realloc(scenario->steps, (index + 1) * sizeof *scenario->steps);
+    scenario->steps[index] = live->step;
+    scenario->steps[index].at = now;
+    scenario->steps[index].line = 0;
+    save(live);
+    if (live->step.action != SIM_STEP_REQUEST) { /* requests take turns */
+        sim_cluster_push(c, c->t0 + now, SIM_ITEM_STEP, index, 0, NULL);
+    }
+    struct sim_wait response = {
+        .kind = SIM_WAIT_RESPONSE, .until = now + WAIT_LIMIT, .step = index};
+    return sim_step_has_answer(&live->step)
+               ? wait_for(live, response, end_step)
+               : wait_for(live, (struct sim_wait){.until = now}, end_silent_step);
+}
+
+static bool take_step(struct live *live, const char *yaml) {
+    if (live_is_full(live)) {
+        return reject(live, "the run has reached its limit of steps");
+    }
+    char *errors = sim_fragment_step(live->options.scenario, yaml, &live->step);
+    return errors != NULL ? reject_fragment(live, errors) : find_moment(live, begin_step);
+}
+
+static bool finish(struct live *live, const char *body) {
+    (void)body;
+    live->owes_figures = true;
+    return false;
+}
+
+/* --- routes ----------------------------------------------------------------------------------- */
+
+static const struct {
+    const char *name;
+    bool (*begin)(struct live *live, const char *body);
+} routes[] = {{"run-for", run_for},
+              {"run-until", run_until},
+              {"inject", inject},
+              {"step", take_step},
+              {"finish", finish}};
+
+static bool read_run(struct live *live, const char *route) {
+    struct text out = {0};
+    if (!live_read(live, route, &out)) {
+        reject(live, text_terminate(&out));
+    } else if (strcmp(route, "replay") == 0) {
+        live_channel_say(&live->channel, 200, text_terminate(&out));
+    } else {
+        live_channel_answer(&live->channel, 200, text_terminate(&out));
+    }
+    text_free(&out);
+    return false;
+}
+
+bool live_drive(struct live *live, const struct http_request *request) {
+    const char *route = request->uri + strlen(LIVE_PREFIX);
+    if (!live->channel.is_local) {
+        live_channel_say(&live->channel, 403, "this route is only served on a loopback address");
+        return false;
+    }
+    if (strcmp(request->method, "GET") == 0) {
+        return read_run(live, route);
+    }
+    for (size_t i = 0; i < sizeof routes / sizeof routes[0]; i++) {
+        if (strcmp(request->method, "POST") == 0 && strcmp(route, routes[i].name) == 0) {
+            live->is_driven = true;
+            return routes[i].begin(live, request->body);
+        }
+    }
+    return reject(live, "there is no such route");
+}

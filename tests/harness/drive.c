@@ -1,0 +1,51 @@
+/* Drives a run by its arguments: SCENARIO SEED, then pairs of an operation and its argument. Prints
+ * what it reads, and the replay command first. Exits with 3 if the run fails. */
+#include "waggle/harness.h"
+
+#include <inttypes.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static void read_all(struct wg_harness *h, const char *exporter) {
+    const int64_t *positions;
+    size_t count = wg_harness_stored(h, exporter, 1, &positions);
+    printf("read %" PRId64 " %d %" PRId64, wg_harness_time(h), wg_harness_leader(h, 1),
+           wg_harness_committed(h, 1));
+    printf(" %" PRId64 " %zu %" PRId64 " %" PRId64 "\n", wg_harness_acknowledged(h, exporter, 1),
+           count, count == 0 ? 0 : positions[count - 1],
+           wg_harness_figure(h, "storedTwice", exporter));
+}
+
+static void perform(struct wg_harness *h, const char *operation, const char *argument) {
+    if (strcmp(operation, "for") == 0) {
+        wg_harness_run_for(h, argument);
+    } else if (strcmp(operation, "until") == 0) {
+        wg_harness_run_until(h, argument);
+    } else if (strcmp(operation, "inject") == 0) {
+        wg_harness_inject(h, argument);
+    } else if (strcmp(operation, "step") == 0) {
+        printf("step %d\n", wg_harness_step(h, argument));
+    } else if (strcmp(operation, "read") == 0) {
+        read_all(h, argument);
+    } else if (strcmp(operation, "leader") == 0) {
+        wg_harness_leader(h, (int)strtol(argument, NULL, 10));
+    } else if (strcmp(operation, "figure") == 0) {
+        printf("figure %" PRId64 "\n", wg_harness_figure(h, argument, "mine"));
+    } else if (strcmp(operation, "finish") == 0 && !wg_harness_finish(h)) {
+        exit(3);
+    } else if (strcmp(operation, "kill") == 0) {
+        fflush(stdout);
+        raise(SIGKILL);
+    }
+}
+
+int main(int argc, char **argv) {
+    struct wg_harness *h = wg_harness_start(argv[1], strtoull(argv[2], NULL, 10));
+    puts(wg_harness_replay_command(h));
+    for (int i = 3; i + 1 < argc; i += 2) {
+        perform(h, argv[i], argv[i + 1]);
+    }
+    return 0;
+}

@@ -1,0 +1,277 @@
+"""waggle/harness.h, and the routes of `waggle live-api` that drive a run."""
+
+import json
+import os
+import random
+import shlex
+import subprocess
+import time
+import urllib.error
+import urllib.request
+from pathlib import Path
+
+import built
+import cases
+import manual_pages
+import pytest
+from commands import execute, must
+
+HEADERS = built.ROOT / "packaging/harness"
+TEMPLATE = built.ROOT / "exporters/template"
+SCENARIO = """apiVersion: waggle/v1alpha1
+name: orders
+cluster: { brokers: 3, partitions: 2, replicationFactor: 3, backup: { store: simulated } }
+workload: [{ process: one-task, rate: 5/s, until: 40s }]
+verify: brief
+"""
+RECORDER = "exporters: [{ id: mine, type: recorder }]\n"
+KILL = "{ fault: broker.kill, target: { leaderOf: 1 }, for: 10s }"
+FINISH = ("finish", "")
+
+
+@pytest.fixture(scope="module")
+def program(tmp_path_factory):
+    path = tmp_path_factory.mktemp("harness") / "drive"
+    library = built.BUILD / "packaging/libwaggle-harness.a"
+    must("cc", f"-I{HEADERS}", Path(__file__).with_name("drive.c"), library, "-o", path)
+    return path
+
+
+@pytest.fixture
+def drive(program):
+    def run(*operations, code=0, seed=1, rest=RECORDER):
+        Path("orders.yaml").write_text(SCENARIO + rest)
+        variables = {"WAGGLE": str(built.WAGGLE)}
+        return execute(program, "orders.yaml", seed, *operations, code=code, variables=variables)
+
+    return run
+
+
+def saved_by(done):
+    return Path(shlex.split(done.stdout.splitlines()[0])[2])
+
+
+def run_of(saved):
+    return json.loads((saved.parents[1] / "results.json").read_text())["runs"][0]
+
+
+def assert_replays(waggle, saved):
+    driven = run_of(saved)
+    done = waggle("run", saved, "--seed", driven["seed"], "--format", "json", code=(0, 1))
+    replayed = json.loads(done.stdout)["runs"][0]
+    for key in ("hash", "sim_ns", "verdict", "records"):
+        assert replayed[key] == driven[key], saved.read_text()
+
+
+def readings(done):
+    lines = [line.split()[1:] for line in done.stdout.splitlines() if line.startswith("read ")]
+    return [[int(word) for word in line] for line in lines]
+
+
+def processes_in(folder):
+    found = []
+    for link in Path("/proc").glob("[0-9]*/cwd"):
+        try:
+            if link.readlink() == folder and link.parent.name != str(os.getpid()):
+                found.append(link.parent.name)
+        except OSError:
+            continue
+    return found
+
+
+def draw_operation(draw):
+    lasts = f"for: {draw.randint(1, 8000)}ms"
+    faults = [
+        f"broker.kill, target: random, budget: keep, {lasts}",
+        f"broker.powerLoss, target: {{ broker: 1 }}, {lasts}",
+        f"network.partition, target: random, {lasts}",
+        f"sink.down, {lasts}",
+        f"exporter.error, {lasts}",
+        "store.slow",
+    ]
+    steps = [
+        "do: takeSnapshot",
+        "do: pauseExporting, partition: 1",
+        "do: resumeExporting",
+        f"do: takeBackup, backup: {draw.randint(1, 9)}",
+        "do: restoreBackup",
+        "do: request, request: GET /partitions",
+    ]
+    return draw.choice(
+        [
+            ("for", draw.choice(["1ns", "1ms", "1s", f"{draw.randint(1, 4000)}ms"])),
+            ("inject", f"{{ fault: {draw.choice(faults)} }}"),
+            ("step", f"{{ {draw.choice(steps)} }}"),
+        ]
+    )
+
+
+@pytest.mark.parametrize("seed", range(1, 301 if cases.CAMPAIGN else 13))
+def test_a_random_driven_run_equals_its_saved_scenario(drive, waggle, seed):
+    draw = random.Random(seed)
+    own = [
+        "",
+        "nemesis: { from: 5s, until: 20s, every: { mean: 4s }, weights: { sink.down: 1 } }\n",
+        "faults: [{ fault: sink.down, after: { record: JOB.CREATED, nth: 30 }, for: 2s }]\n",
+        "steps: [{ at: 3s, do: request, request: GET /health }, { at: 4s, do: takeSnapshot }]\n",
+    ]
+    first = draw.choice(["record: JOB.COMPLETED, partition: 2", "event: exporter.export"])
+    operations = ["until", f"{{ {first}, nth: {draw.randint(1, 9)} }}"]
+    for _ in range(draw.randint(0, 12)):
+        operations += [*draw_operation(draw), *(["read", "mine"] * draw.randint(0, 1))]
+    operations += ["for", "45s"] * draw.randint(0, 1)
+    done = drive(*operations, *FINISH, code=(0, 1, 3), seed=seed, rest=RECORDER + own[seed % 4])
+    assert done.returncode != 1 or "had no response" in done.stderr, done.stderr
+    assert_replays(waggle, saved_by(done))
+
+
+def test_readings_follow_the_run_and_do_not_change_it(drive):
+    kill = KILL.replace("10s", "30s")
+    operations = ["for", "10s", "inject", kill, "for", "25s", "step", "{ do: takeSnapshot }"]
+    plain = drive(*operations, *FINISH)
+    pairs = zip(operations[::2], operations[1::2], strict=True)
+    with_reads = [word for pair in pairs for word in (*pair, "read", "mine")]
+    done = drive(*with_reads, *FINISH, "figure", "lost")
+    assert run_of(saved_by(done))["hash"] == run_of(saved_by(plain))["hash"]
+    before, killed, after, _ = readings(done)
+    now, leader, committed, acknowledged, stored, last_stored, twice = before
+    assert (now, twice) == (10 * 10**9, 0)
+    assert 0 < acknowledged <= last_stored <= committed and 0 < stored <= last_stored
+    assert 0 < killed[0] - now < 10**6 and killed[1] == -1
+    assert after[1] not in (-1, leader) and after[2] > committed and after[6] > 0
+    assert done.stdout.endswith("figure 0\n")
+
+
+def test_a_condition_ends_where_a_fault_would_begin(drive):
+    after = "{ record: JOB.COMPLETED, nth: 20, partition: 1 }"
+    fault = f"faults: [{{ fault: broker.kill, after: {after}, for: 5s }}]\n"
+    times = [
+        readings(drive("until", condition, "read", "mine", *FINISH, rest=RECORDER + fault))[0][0]
+        for condition in (after, "{ event: fault.begin }")
+    ]
+    assert times[0] == times[1] > 0
+
+
+@pytest.mark.parametrize(
+    ("operation", "argument", "message"),
+    [
+        ("for", "30", "expected a duration"),
+        ("until", "{ event: backup.completed }", "not met within 10 virtual minutes"),
+        ("until", "{ record: JOB.DONE }", "JOB"),
+        ("inject", "{ fault: broker.kill, target: { leaderOf: 3 } }", "leaderOf"),
+        ("inject", "{ fault: sink.down, at: 5s }", "`at` cannot be added"),
+        ("inject", "", "error["),
+        ("step", "{ do: takeBackup }", "`takeBackup` needs a `backup`"),
+        ("step", "{ do: upgrade, exporter: mine, build: { command: [id] } }", "cannot be added"),
+        ("read", "other", "found `other`"),
+        ("leader", "0", "there is no partition `0`"),
+        ("figure", "storedTwise", "did you mean `storedTwice`?"),
+        ("figure", "lost", "only after the run has finished"),
+    ],
+)
+def test_a_wrong_argument_ends_the_test(drive, folder, operation, argument, message):
+    done = drive(operation, argument, *FINISH, code=1)
+    assert message in done.stderr and "to repeat this run: waggle replay" in done.stderr
+    assert not processes_in(folder)
+
+
+def test_a_wrong_scenario_or_final_figure_ends_the_test(drive):
+    assert "orders.yaml:6" in drive(code=1, rest="exporter: []\n").stderr
+    assert "no value for the figure" in drive(*FINISH, "figure", "lots", code=1).stderr
+
+
+def test_an_unfinished_run_fails_and_leaves_no_process(drive, waggle, folder):
+    done = drive("inject", KILL, code=1)
+    assert "before it called wg_harness_finish" in done.stderr and not processes_in(folder)
+    assert_replays(waggle, saved_by(done))
+    drive("kill", "", code=-9)
+    deadline = time.monotonic() + 60
+    while processes_in(folder):
+        assert time.monotonic() < deadline
+        time.sleep(0.05)
+
+
+def build_exporter(old, new):
+    source = (TEMPLATE / "exporter.c").read_text()
+    assert old in source
+    Path("exporter.c").write_text(source.replace(old, new))
+    include = built.ROOT / "engine/include"
+    must("cc", "-shared", "-fPIC", f"-I{include}", "exporter.c", "-o", "libmine.so")
+    return "exporters: [{ id: mine, path: ./libmine.so, args: { batch: 10 } }]\n"
+
+
+def test_a_violation_replays_shrinks_and_has_a_page(drive, waggle):
+    flush = "mine->host->sink_flush(mine->ctx);"
+    exporter = build_exporter(flush, f"0; {flush}")  # it ignores a failed flush
+    operations = ["for", "5s", "step", "{ do: takeSnapshot }", "inject", "{ fault: sink.down }"]
+    operations += ["for", "3s", "inject", KILL]
+    done = drive(*operations, *FINISH, code=3, rest=exporter)
+    saved = saved_by(done)
+    assert f"waggle replay {saved} --seed 1" in done.stderr
+    assert list(saved.parents[1].rglob("*.html"))
+    assert_replays(waggle, saved)
+    waggle("shrink", saved, "--seed", 1, "--out", "small.yaml")
+    small = Path("small.yaml").read_text()
+    assert "sink.down" in small and "takeSnapshot" not in small
+
+
+def test_a_crash_fails_the_test_and_replays(drive, waggle):
+    flush = "mine->host->sink_flush(mine->ctx);"
+    exporter = build_exporter(flush, f"{flush} if (result != 0) *(volatile int *)8 = 1;")
+    done = drive("for", "5s", "inject", "{ fault: sink.down }", "for", "9s", code=1, rest=exporter)
+    assert "the run ended early" in done.stderr and "SIGSEGV" in done.stderr
+    assert "SIGSEGV" in waggle("replay", saved_by(done), "--seed", 1, code=1).stdout
+
+
+def call(address, route, body=None):
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+    try:
+        with opener.open(address + route, body and body.encode()) as response:
+            return response.status, json.loads(response.read() or "null")
+    except urllib.error.HTTPError as error:
+        return error.code, json.loads(error.read())
+
+
+def test_the_routes_over_http(waggle):
+    Path("orders.yaml").write_text(SCENARIO + RECORDER)
+    words = [built.WAGGLE, "live-api", "orders.yaml", "--seed", "1", "--out", "out"]
+    with subprocess.Popen(words, stdout=subprocess.PIPE, text=True) as server:
+        try:
+            address = server.stdout.readline().strip().removesuffix("actuator")
+            assert call(address, "waggle/run-for", "5s") == (200, 5 * 10**9)
+            assert call(address, "actuator/partitions")[0] == 200
+            assert call(address, "waggle/inject", KILL)[0] == 200
+            assert call(address, "waggle/leader/1") == (200, -1)
+            assert call(address, "waggle/stored/mine/1")[1][0] > 0
+            status, error = call(address, "waggle/inject", "{ fault: none }")
+            assert status == 422 and "unknown fault `none`" in error["message"]
+            assert call(address, "waggle/finish", " ")[1]["lost/mine"] == 0
+        except BaseException:
+            server.terminate()
+            raise
+        server.stdout.read()
+    assert server.returncode == 0
+    assert_replays(waggle, Path("out/scenarios/orders.yaml"))
+
+
+@pytest.mark.slow
+def test_the_guide_with_an_installed_package(folder):
+    prefix = folder / "installed"
+    must("cmake", "--install", built.BUILD, "--prefix", prefix)
+    environment = {**os.environ, "PATH": f"{prefix}/bin:{os.environ['PATH']}"}
+    environment.pop("WAGGLE", None)
+    Path("project").mkdir()
+    page = (built.ROOT / "docs/guides/drive-a-cluster.md").read_text()
+    assert manual_pages.follow(page, folder / "project", environment) == 3
+    assert str(prefix) in Path("project/build/CMakeCache.txt").read_text()
+
+    environment["PKG_CONFIG_PATH"] = str(next(prefix.rglob("pkgconfig")))
+    flags = must("pkg-config", "--cflags", "--libs", "waggle-harness", env=environment).split()
+    Path("test.cpp").write_text(
+        "#include <waggle/harness.h>\n"
+        'int main() { try { wg_harness_open("none.yaml", 1, "waggle", [] { throw 1; }); }\n'
+        'catch (int) { return !wg_harness_finish(wg_harness_start("project/orders.yaml", 1)); }\n'
+        "return 2; }\n"
+    )
+    must("c++", "-Wall", "-Wextra", "-Werror", "test.cpp", *flags, "-o", "test")
+    must("./test", env=environment)

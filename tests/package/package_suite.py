@@ -47,7 +47,7 @@ def run_scenario(prefix, text, seeds, code):
 
 def test_the_files_are_installed(prefix):
     assert [name for name in FILES.split() if not (prefix / name).is_file()] == []
-    assert os.listdir(prefix / "include/waggle") == ["exporter.h", "harness.h"]
+    assert sorted(os.listdir(prefix / "include/waggle")) == ["exporter.h", "harness.h"]
 
 
 def test_pkg_config_names_the_installed_header(prefix):

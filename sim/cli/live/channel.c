@@ -34,19 +34,24 @@ const char *live_channel_open(struct live_channel *channel, int socket) {
     return channel->is_open ? NULL : why;
 }
 
-static bool receive(int socket, char *bytes, size_t size) {
+static bool receive(struct live_channel *channel, char *bytes, size_t size) {
     for (size_t done = 0; done < size;) {
-        ssize_t n = read(socket, bytes + done, size - done);
+        if (channel->taken < channel->received) {
+            bytes[done++] = channel->buffer[channel->taken++];
+            continue;
+        }
+        ssize_t n = read(channel->socket, channel->buffer, sizeof channel->buffer);
         if (n == 0 || (n < 0 && errno != EINTR)) {
             return false;
         }
-        done += n > 0 ? (size_t)n : 0;
+        channel->taken = 0;
+        channel->received = n > 0 ? (size_t)n : 0;
     }
     return true;
 }
 
-static bool receive_word(int socket, char end, char *word, size_t size) {
-    for (size_t i = 0; i < size && receive(socket, &word[i], 1); i++) {
+static bool receive_word(struct live_channel *channel, char end, char *word, size_t size) {
+    for (size_t i = 0; i < size && receive(channel, &word[i], 1); i++) {
         if (word[i] == end) {
             word[i] = '\0';
             return true;
@@ -58,11 +63,10 @@ static bool receive_word(int socket, char end, char *word, size_t size) {
 static bool receive_request(struct live_channel *channel) {
     char length[24];
     uint64_t bytes = 0;
-    if (!receive_word(channel->socket, ' ', channel->method, sizeof channel->method) ||
-        !receive_word(channel->socket, ' ', channel->uri, sizeof channel->uri) ||
-        !receive_word(channel->socket, '\n', length, sizeof length) ||
-        !cli_parse_u64(length, HTTP_BODY_MAX, &bytes) ||
-        !receive(channel->socket, channel->body, bytes)) {
+    if (!receive_word(channel, ' ', channel->method, sizeof channel->method) ||
+        !receive_word(channel, ' ', channel->uri, sizeof channel->uri) ||
+        !receive_word(channel, '\n', length, sizeof length) ||
+        !cli_parse_u64(length, HTTP_BODY_MAX, &bytes) || !receive(channel, channel->body, bytes)) {
         return false;
     }
     channel->body[bytes] = '\0';
@@ -75,7 +79,8 @@ const struct http_request *live_channel_next(struct live_channel *channel, int32
     if (channel->door != NULL) {
         return http_door_next(channel->door, wait_ms);
     }
-    if (poll(&(struct pollfd){.fd = channel->socket, .events = POLLIN}, 1, wait_ms) <= 0) {
+    if (channel->taken == channel->received &&
+        poll(&(struct pollfd){.fd = channel->socket, .events = POLLIN}, 1, wait_ms) <= 0) {
         return NULL;
     }
     if (!receive_request(channel)) {

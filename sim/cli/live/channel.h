@@ -18,6 +18,8 @@ struct live_channel {
     bool is_open, is_local;
     struct http_request request;
     char method[8], uri[1024], body[HTTP_BODY_MAX + 1];
+    char buffer[1024];
+    size_t received, taken; /* bytes of the buffer */
 };
 
 /* Takes over the socket, which listens or is connected. Returns NULL, or why it cannot. */

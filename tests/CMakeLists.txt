@@ -100,4 +100,5 @@ wg_command_test(tidy_self_test ${python} ${here}/tidy/tidy.py --self-test)
 wg_command_test(planted_bugs ${python_in_root} script/mutants --patches)
 wg_command_test(manual env -C ${root} build/lint/bin/mkdocs build --strict)
 wg_command_test(linters_changed ${python_in_root} script/lint --changed PROCESSORS 2)
-wg_command_test(linters ${python_in_root} script/lint LABELS slow PROCESSORS 2)
+# All files passed at this commit. Move it forward at each release, after `script/lint`.
+wg_command_test(linters env WAGGLE_CHANGED_SINCE=57ec971c ${python_in_root} script/lint --changed LABELS slow PROCESSORS 2)

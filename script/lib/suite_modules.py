@@ -7,8 +7,12 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 
 
-def add_to_path() -> None:
+def folders() -> list[str]:
     settings = configparser.ConfigParser()
     settings.read(ROOT / "pytest.ini")
-    folders = [*settings["pytest"]["pythonpath"].split(), "tests/designs"]
-    sys.path += [str(ROOT / folder) for folder in folders if str(ROOT / folder) not in sys.path]
+    names = [*settings["pytest"]["pythonpath"].split(), "tests/designs"]
+    return [str(ROOT / name) for name in names]
+
+
+def add_to_path() -> None:
+    sys.path += [folder for folder in folders() if folder not in sys.path]

@@ -77,6 +77,7 @@ def test_every_example_passes_and_its_summary_fits():
         cases.expect(run["scenario"], fits(summary), summary)
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_everything_is_reached():
     start_servers()
     results = examples()[1]

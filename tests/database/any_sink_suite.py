@@ -35,6 +35,7 @@ def exporter(sink=None, **args):
     }
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_listed_rows_get_the_model():
     done = Run(exporter(), options=["--repeat", 0]).passes()
     for part in "jobs: one row for each JOB key", "assignee always null; trace generated":
@@ -70,6 +71,7 @@ def test_a_scenario_says_if_its_assertions_did_not_run():
     assert "1 of 1 seeds checked, without assertions" in card, card
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_a_wrong_listing_is_an_error_and_blames_no_exporter():
     row = {"table": "jobs", "row": {"id": "x"}}
     lines = [
@@ -86,6 +88,7 @@ def test_a_wrong_listing_is_an_error_and_blames_no_exporter():
         assert not done.violations, done
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_rows_of_a_server_need_its_address_and_a_way_to_empty_them():
     for sink, why in [
         ({"clear": None}, "`rows` needs `clear`"),

@@ -144,7 +144,7 @@ def test_postgres_gets_a_copy_while_others_are_connected():
     assert postgres().is_as_before()
 
 
-@pytest.mark.slow
+@pytest.mark.campaign  # too slow for CI
 def test_the_copy_lacks_only_the_earlier_export():
     out = harness.new_folder() / "dump"
     dump = f"{shlex.join(postgres().dump_command('NAME'))} > {shlex.quote(str(out))}"
@@ -164,7 +164,7 @@ def test_redis_gets_an_unused_database_whatever_the_exporter_selects():
     assert redis().is_as_before()
 
 
-@pytest.mark.slow
+@pytest.mark.campaign  # too slow for CI
 def test_redis_a_forgotten_select_fails_after_a_fault():
     reset = {"after": {"event": "db.commit", "nth": 2}, "fault": "db.shutdown", "times": 1}
     verified(run(exporter(redis().url, first=["SELECT", "3"]), reset))
@@ -199,7 +199,7 @@ def test_a_lost_record_is_found_and_replayed_without_the_server(start):
     run(mine, KILL, variables={"DATABASE": start().url}).finds("ack-soundness").replays()
 
 
-@pytest.mark.slow
+@pytest.mark.campaign  # too slow for CI
 def test_records_that_are_shed_from_a_backlog_are_no_filter():
     mine = exporter(postgres().url, defect="sheds-variables", batch=1000)
     outage = {"after": {"event": "exporter.export", "nth": 1}, "fault": "sink.down", "for": "8s"}
@@ -344,7 +344,7 @@ def test_an_object_that_cannot_be_recreated_needs_the_template():
     assert not postgres().created()
 
 
-@pytest.mark.slow
+@pytest.mark.campaign  # too slow for CI
 def test_credentials_appear_nowhere():
     server = redis().server
     server.query("ACL", "SETUSER", "default", f">{PASSWORD}")
@@ -371,7 +371,7 @@ def stuck_waggle(server):
         yield process, name
 
 
-@pytest.mark.slow
+@pytest.mark.campaign  # too slow for CI
 def test_orphans_are_removed_and_the_databases_of_others_stay():
     for server in (postgres(), redis()):
         with stuck_waggle(server) as (_, living), stuck_waggle(server) as (victim, orphan):

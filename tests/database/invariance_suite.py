@@ -65,12 +65,14 @@ def test_a_wrong_format_always_fails():
         always_gives("wrong-copy", job_with(f"to_char({TIME}, '{pattern}')"), contract="sampleLog")
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_a_key_without_the_partition_always_fails():
     on = {"PROCESS_INSTANCE": "INSERT INTO job VALUES ({position}) ON CONFLICT DO NOTHING"}
     design = tables("CREATE TABLE job (position bigint PRIMARY KEY)", on)
     always_gives("partitions-collide", design, cluster=harness.ONE_BROKER | {"partitions": 2})
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_a_state_command_always_shows_dropped_rows():
     query = shlex.join([*sink_servers.postgres().client, "SELECT key, 'job' FROM job"])
     sink = {"state": query + " -d ${sink.database}"}

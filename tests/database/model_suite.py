@@ -96,6 +96,7 @@ def test_a_filter_for_the_users_process_gets_a_model():
     assert LINE in run(exporter(process="order"), **own).passes().result["sink_model"]
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_a_cap_above_the_size_of_the_sample_is_no_loss_in_a_queue():
     redis = {"database": private_servers.named("redis")}
     done = run(exporter(redis, program="to_database.py", cap=1000), **LONG).passes()
@@ -112,6 +113,7 @@ COUNTS_MIGRATIONS = (
 )
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_no_name_excludes_a_table_of_a_disposable_database():
     def counting(design):
         return exporter({"disposable": True}, MIGRATIONS, also=COUNTS_MIGRATIONS, design=design)
@@ -128,6 +130,7 @@ def test_an_exporter_that_is_stuck_in_the_sample_log_fails():
     assert seen["response"] == "22012 division by zero" and seen["server"] == "PostgreSQL", seen
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_the_rows_of_a_projection_show_a_purge_that_removes_nothing():
     cluster = harness.ONE_BROKER | {"version": "8.10"}
     run(exporter(defect="purges-nothing"), contract="purge", cluster=cluster).finds(
@@ -176,6 +179,7 @@ def approved_in_redis(layout, generated):
     return mine, state, re.sub("generated: .*\n", "", state.read_text()).replace("/2\n", "/1\n", 1)
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_format_1_leaves_out_a_generated_field_together_with_its_namesake():
     mine, state, text = approved_in_redis("latest", "job:*.field#key")
     old = re.sub(r"key=\S* \| ", "", text)
@@ -185,6 +189,7 @@ def test_format_1_leaves_out_a_generated_field_together_with_its_namesake():
     violates(run(mine), "differs-from-approved", "CREATED")
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_only_format_1_leaves_out_all_values_of_a_hash_together():
     mine, state, text = approved_in_redis("counts", "counts.value.trace")
     state.write_text(state.read_text().replace("=CREATED | value=", "=CREATED | value=9"))
@@ -229,6 +234,7 @@ JOBS = (
 )
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_the_card_says_which_columns_are_checked():
     mine = exporter(program="predicted.py", designs=["orders"])
     done, _ = card(mine, "steady,sample-log", "--format", "json")

@@ -119,7 +119,7 @@ def foreign_dump(*options: str) -> str:
     return "SET future_timeout = 0;\n" + str(dump).replace("C.utf8", "xx_XX.utf8")
 
 
-@pytest.mark.slow
+@pytest.mark.campaign  # too slow for CI
 def test_postgresql_starts_by_name_with_a_dump_as_its_schema_and_without_tls() -> None:
     sql = schema(foreign_dump("--create", "--clean"), "utf-16", "\r\n")
     needs_row = "SELECT 1 / count(*) FROM kind_names WHERE name = 'é'"
@@ -162,7 +162,7 @@ def run_with_dump_for_mysql(collation: str, *options: str, **variables: str) -> 
     return str(passes_and_leaves_nothing(mine, **variables).errors)
 
 
-@pytest.mark.slow
+@pytest.mark.campaign  # too slow for CI
 def test_mariadb_stands_in_for_mysql_and_says_so() -> None:
     programs = map(mysql_servers._program, ("mariadbd", "mariadb-install-db"))
     folders = ":".join(str(Path(program).parent) for program in programs)
@@ -184,7 +184,7 @@ def test_mysql_starts_if_it_is_installed() -> None:
     assert "MariaDB" not in printed and "in a private MySQL" in printed, printed
 
 
-@pytest.mark.slow
+@pytest.mark.campaign  # too slow for CI
 def test_mongodb_starts_by_name_and_has_transactions() -> None:
     mine = exporter(private("mongodb"), design="transaction")
     mine["args"]["url"] += "?socketTimeoutMS=60000"
@@ -249,7 +249,7 @@ def test_a_server_that_only_root_can_reach_has_a_remedy() -> None:
     done.refuses(2, "a folder that all users can reach")
 
 
-@pytest.mark.slow
+@pytest.mark.campaign  # too slow for CI
 def test_without_ptrace_there_is_a_verdict_and_its_limit() -> None:
     for mine, faults, code, words in (
         (in_redis(), [OUTAGE], 0, "ptrace was not permitted, so a connection"),
@@ -297,7 +297,7 @@ def test_a_wrong_password_is_rejected() -> None:
         assert done.code != 0 and words in done.errors, done
 
 
-@pytest.mark.slow
+@pytest.mark.campaign  # too slow for CI
 def test_a_swallowed_error_of_redis_is_quoted() -> None:
     program = [sys.executable, "-BS", str(HERE.parent / "kit/limits_program.py")]
     mine = exporter(private("redis"), host="${sink.host}", port="${sink.port}")
@@ -305,7 +305,7 @@ def test_a_swallowed_error_of_redis_is_quoted() -> None:
     assert done.returncode == 1 and re.search("responded: .*(NOAUTH|unauth)", done.stdout), done
 
 
-@pytest.mark.slow
+@pytest.mark.campaign  # too slow for CI
 def test_mariadb_has_no_account_without_a_password() -> None:
     client = "mariadb --no-defaults -h $WAGGLE_SINK_HOST -P $WAGGLE_SINK_PORT -e 'SELECT 1'"
     check = f"for u in root tester any; do {client} -u $u 2>&1 | grep -q denied || echo FAIL; done"
@@ -324,7 +324,7 @@ def test_a_missing_package_is_named_and_a_failing_server_is_quoted() -> None:
         run(exporter("redis"), variables=only).refuses(2, "cannot use\n  requirepass ****")
 
 
-@pytest.mark.slow
+@pytest.mark.campaign  # too slow for CI
 def test_a_port_that_was_taken_is_replaced() -> None:
     with open_folder() as folder:
         once = "mkdir tried && echo Address already in use && exit 1"
@@ -333,7 +333,7 @@ def test_a_port_that_was_taken_is_replaced() -> None:
         run(in_redis(), variables={"WAGGLE_SERVER_PATH": str(folder)}).passes()
 
 
-@pytest.mark.slow
+@pytest.mark.campaign  # too slow for CI
 def test_mistakes_in_names_and_schemas_are_explained() -> None:
     run(exporter("postgress")).refuses(2, "or be just sqlite, postgresql")
     for database in "redis", "postgresql://127.0.0.1:1/mine", "${env.OWN}":
@@ -352,7 +352,7 @@ def test_mistakes_in_names_and_schemas_are_explained() -> None:
         run(exporter(private(name), {"schema": wrong})).refuses(2, f"{wrong}:3: ", words)
 
 
-@pytest.mark.slow
+@pytest.mark.campaign  # too slow for CI
 def test_a_failure_is_repeated_without_its_server_and_no_file_has_the_password() -> None:
     folder, noted = harness.new_folder(), harness.new_folder() / "passwords"
     mine = in_redis(swallows=True)
@@ -400,7 +400,7 @@ def test_a_saved_finding_gets_a_new_server() -> None:
         assert done.returncode == code, done
 
 
-@pytest.mark.slow
+@pytest.mark.campaign  # too slow for CI
 def test_an_advertised_address_meets_the_same_faults() -> None:
     verified(run(in_redis(advertised="127.0.0.1"), OUTAGE))
     direct: Json = {"advertised": "127.0.0.1", "always": True}
@@ -408,7 +408,7 @@ def test_an_advertised_address_meets_the_same_faults() -> None:
     run(in_redis(**direct, swallows=True), OUTAGE).finds("ack-soundness")
 
 
-@pytest.mark.slow
+@pytest.mark.campaign  # too slow for CI
 def test_an_advertised_address_may_be_ipv6() -> None:
     try:
         socket.socket(socket.AF_INET6).close()
@@ -417,7 +417,7 @@ def test_an_advertised_address_may_be_ipv6() -> None:
     assert verified(run(in_redis(advertised="::ffff:127.0.0.1", always=True), OUTAGE)).hits
 
 
-@pytest.mark.slow
+@pytest.mark.campaign  # too slow for CI
 def test_a_fixed_port_has_an_option() -> None:
     port, mine = sink_servers.free_port(), in_redis()
     mine["args"]["url"] = f"redis://:${{sink.password}}@127.0.0.1:{port}"

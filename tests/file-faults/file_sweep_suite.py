@@ -17,12 +17,15 @@ class Correct(Case):
     def test_synchronous_writes(self):
         self.survives(python("Synchronous"), ["EIO", "short write", "kill", "power loss"])
 
+    @pytest.mark.campaign  # too slow for CI
     def test_write_sync_rename_sync(self):
         self.survives(python("Rename"))
 
+    @pytest.mark.campaign  # too slow for CI
     def test_recovery_in_open(self):
         self.survives(python("Journal"))
 
+    @pytest.mark.campaign  # too slow for CI
     def test_child_processes(self):
         self.survives(python("Shell"))
 
@@ -30,6 +33,7 @@ class Correct(Case):
         self.survives(python("Mapped", contents=MAPPED), ["kill", "power loss"])
 
     @needs_sqlite
+    @pytest.mark.campaign  # too slow for CI
     def test_sqlite_with_its_defaults(self):
         self.survives(python("Sqlite"))
 

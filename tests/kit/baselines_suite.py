@@ -96,13 +96,13 @@ class Assertions(Jobs):
         done = self.plugin(2, "fuzz", "", "--runs", 3, *words)
         self.assertIn("the test's assertions have an error", done.stdout + done.stderr)
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_a_failure_that_does_not_repeat_is_flaky(self):
         once = "test -e seen || { touch seen; echo FAIL: once; }"
         mark = self.card(1, "", "steady", "--assert", once)["steady"]
         self.assertIn("flaky: failed 1 of 4 runs", mark["headline"])
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_shrinking_keeps_to_the_assertion_that_failed(self):
         command = 'test $(wc -l < "$WAGGLE_RECORDS") -gt 150 && echo FAIL: long || echo FAIL: short'
         mark = self.card(1, "", "steady", "--assert", command)["steady"]
@@ -121,7 +121,7 @@ class Assertions(Jobs):
         done = self.waggle(2, "test", "--assert", "true", "--state", "true", "--", *COMMAND)
         self.assertIn("`assert` needs an empty sink for each run", done.stderr)
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_the_card_and_the_fuzzer_shrink_a_failure(self):
         mark = self.card(1, "first", "kill", "--assert", CHECK)["kill"]
         self.assertEqual(mark["failure"], "kill sink-state/assertion is CREATED, not COMPLETED")
@@ -161,7 +161,7 @@ class Approved(Jobs):
         self.run_once(0, "stamps", approved="approved")
         self.assertIn("row(s) missing", self.run_once(1, "nothing", approved="approved"))
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_the_case_on_the_card(self):
         words = ["approved-state", "--approved", HERE / "baselines/format-1"]
         self.assertEqual(self.card(0, "", *words)["approved-state"]["verdict"], "passed")
@@ -197,7 +197,7 @@ class Approved(Jobs):
         self.assertIn("column is generated", self.approve(2, "stamps", "--state", query).stderr)
         self.assertFalse((self.folder / "approved").exists())
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_a_key_is_not_left_out_with_a_generated_value(self):
         state = SQLITE + "\"SELECT 'jobs', key || '/' || hex(randomblob(6)), state FROM jobs\""
         self.assertIn("jobs.#2 has a record's key", self.approve(2, "", "--state", state).stderr)
@@ -259,7 +259,7 @@ class RealRecords(Jobs):
         (self.folder / "dump").write_text("")
         self.assertIn("dump: it contains no records", self.imported(2, "dump"))
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_a_dump_needs_less_memory_than_its_size(self):
         if b"__asan_report" in WAGGLE.read_bytes():
             self.skipTest("platform: sanitizers keep freed memory")
@@ -280,7 +280,7 @@ class RealRecords(Jobs):
         words = ["plugin", "test", "recorder", "--only", "history", "--history", "dump"]
         self.assertIn("dump:1: a value is too large", self.waggle(2, *words).stderr)
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_each_real_journal_agrees_with_its_dump(self):
         fields = ("partitionId", "position", "key", "valueType", "intent", "value")
         for version in (f"v8.{minor}" for minor in range(1, 9)):
@@ -298,7 +298,7 @@ class RealRecords(Jobs):
         output = self.run_once(1, "no-incidents", approved="approved")
         self.assertIn("row(s) missing: `incidents: ", output)
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_the_blocking_record_is_found_inside_its_batch(self):
         mark = self.card(1, "small-messages", "history", "--history", self.real("v8.8"))["history"]
         (record,) = self.blocking()
@@ -312,7 +312,7 @@ class RealRecords(Jobs):
         self.assertEqual([r["recordType"] for r in self.blocking()], ["COMMAND_REJECTION"])
         self.assertFalse((self.folder / "approved").exists())
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_an_earlier_record_that_the_failure_needs_is_kept(self):
         self.approve(1, "inserts-once")
         kinds = [(record["valueType"], record["intent"]) for record in self.blocking()]
@@ -329,7 +329,7 @@ class Upgrades(Jobs):
         self.assertIn("the new build stores nothing", self.upgrade(1, "nothing"))
         self.assertIn("only keys and the rows on which both", self.upgrade(0, "lower-case"))
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_each_kind_of_loss_fails(self):
         self.assertNotIn("upgraded-state", self.upgrade(0, "unchanged"))
         for mode, message in (
@@ -340,7 +340,7 @@ class Upgrades(Jobs):
         ):
             self.assertIn(message, self.upgrade(1, mode))
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_the_case_starts_with_the_previous_release(self):
         old = JOBS.read_text().replace("list[str] = []", "list[str] = ['lower-case']")
         (self.folder / "old.py").write_text(old)
@@ -371,7 +371,7 @@ class KnownFailures(Jobs):
         words = ["--known-failure", f"{entry} because of T-1", "--shrink", "off", *words]
         return self.card(code, mode, only, *words)
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_it_stays_visible_and_is_reported_when_it_is_gone(self):
         entry = self.card(1, "counts-again", "kill", "--shrink", "off")["kill"]["failure"]
         card = self.known(0, "counts-again", "kill", entry, "--require-complete")
@@ -383,7 +383,7 @@ class KnownFailures(Jobs):
         card = self.known(1, "counts-again", "re-delivery", entry)
         self.assertEqual(card["known_failures"][0]["status"], "not-tested")
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_other_failures_of_the_case_still_count(self):
         entry = "* sink-state/assertion is CREATED"
         card = self.known(1, "first counts-again", "steady,kill", entry, "--assert", CHECK)

@@ -34,22 +34,22 @@ class Concurrency(Bench):
         self.assertIn("does not replay from a seed", mark["expected"])
         self.assertIn("SimpleDateFormat", mark["advice"])
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_an_exporter_that_flushes_from_its_own_thread_passes(self):
         self.check(in_files("none", ownThread=True), "passed")
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_a_shared_formatter_with_a_lock_passes(self):
         self.check(in_files("shared-formatter-with-lock"), "passed")
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_a_failure_that_a_new_process_does_not_repeat_is_flaky(self):
         keys = in_files("races-once", marker=str(self.folder / "processes"))
         mark = self.check(keys, "failed", "row(s) extra: `version 1`")
         self.assertIn("flaky: failed 1 of 4 runs", mark["headline"])
         self.assertEqual(len(set((self.folder / "processes").read_text().split())), 4)
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_a_failure_that_needs_no_threads_gets_no_advice_on_races(self):
         mark = self.check(in_files("shared-position"), "failed", "(blame: plugin)")
         self.assertNotIn("SimpleDateFormat", mark["advice"])
@@ -65,7 +65,7 @@ class Concurrency(Bench):
         self.check(in_files("none", DOCUMENTS), "passed")
         self.check(in_files("shared-formatter", DOCUMENTS), "failed", "sink-state")
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_a_shared_buffer_fails_although_the_commands_cannot_read_its_output(self):
         strict = {"state": f"{LIST_LINES} | python3 -m json.tool --json-lines --compact"}
         self.check(in_files("shared-buffer", strict), "failed", "sink.state failed")
@@ -76,7 +76,7 @@ class Concurrency(Bench):
         mark = self.check(in_files("schema-race-blocks-open"), "failed", "liveness (blame: plugin)")
         self.assertIn("the schema has several versions", " ".join(mark["logged"]))
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_calls_that_succeed_when_they_are_retried_pass(self):
         for defect, handler in [("export-collides", "export"), ("open-collides", "open")][:TRIALS]:
             self.check(in_files(defect), "passed")
@@ -84,7 +84,7 @@ class Concurrency(Bench):
             run = self.json(0, "run", scenario, "--seed", 1)["runs"][0]
             self.assertIn(f"{handler} failed in partition", json.dumps(run["logs"]))
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_code_coverage_includes_the_threads(self):
         handlers = self.card(in_files("open-collides"), options=())["code_coverage"]["handlers"]
         self.assertEqual([one["caught"] for one in handlers], [["java.io.IOException"], [], []])
@@ -99,7 +99,7 @@ class Concurrency(Bench):
         self.check(in_search_engine("shared-formatter"), "failed", "sink-content (blame: plugin)")
         self.check(in_service("none", partitionKey="part"), "skipped", "has no partitionId")
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_a_sink_that_cannot_be_compared_is_not_tested(self):
         positions = {"contents": LIST_LINES + " | tr ':' , | cut -d, -f2,4 | tr , ' '"}
         self.check(in_files("shared-formatter", positions), "skipped", "only stored positions")

@@ -32,7 +32,7 @@ class Card(Bench):
 
 
 class BrokenResponses(Card):
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_a_real_client_notices_a_truncated_body(self):
         case = self.case(1, "response-truncated", python_targets.http(self.folder, "worker-dies"))
         self.assertIn("body truncated", case["fault_hits"][-1]["operation"])
@@ -80,7 +80,7 @@ class Losses(Card):
         page = (self.folder / "out/card.html").read_text()
         self.assertEqual(re.findall("<div><dt>(.*?)<", page), ["Failed"])
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_records_that_a_full_queue_drops_are_lost(self):
         target = python_targets.http(self.folder, "queue-full-drops")
         case = self.case(1, "long-outage", target, "--max-backlog", "1500")
@@ -109,7 +109,7 @@ class CorrectExporters(Card):
         said = self.waggle(0, *words, "--only", "re-delivery").stdout
         self.assertIn("state besides the listed documents", said)
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_listed_documents_suffice_for_enumerated_cases(self):
         words = ["plugin", "test", python_targets.redis(self.folder), "--require-complete"]
         self.waggle(0, *words, "--only", "each-late-flush,each-late-request", "--quick")
@@ -151,7 +151,7 @@ class Advice(Card):
         self.assertNotIn("sink not seen", said)
         self.assertNotRegex(said, REJECTED_OPTIONS)
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_a_scenario_is_never_advised_an_option_that_it_rejects(self):
         names = "steady,content,re-delivery,kill-at-acknowledge,each-restart"
         said = self.everything_said(4, names, self.rows("correct"))

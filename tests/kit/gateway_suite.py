@@ -145,14 +145,14 @@ class Card(Gateway):
         target = python_targets.write(self.folder, "to_http.py", args, self.real_sink())
         self.assertEqual(self.verdicts(1, target, CASES[:1]), {CASES[0]: "failed"})
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_correct_clients_pass(self):
         passed = dict.fromkeys(CASES, "passed")
         self.assertEqual(self.verdicts(0, self.client("http.client", self.real_sink())), passed)
         for seed in range(1, 4):
             self.assertEqual(self.verdicts(0, self.client("urllib"), seed=seed), passed)
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_the_fuzzer_finds_a_redirect_that_counts_as_a_success(self):
         target = python_targets.http(self.folder, "redirect-as-success")
         limits = ["--runs", 300, "--time", "20m", "--shrink", "off"]

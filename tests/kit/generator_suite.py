@@ -151,6 +151,7 @@ class Java(Bench):
         limits = ["--runs", 100, "--time", "20m", "--shrink", "off", "--out", "out", "-j1"]
         return self.json(code, "plugin", "fuzz", *picky(defect), *limits, *words)
 
+    @pytest.mark.campaign  # too slow for CI
     def test_compared_values_reach_the_records(self):
         wanted = {"nested": "fax", "switch": "escalate", "set": "acme", "length": "a" * 777}
         for defect, value in [("member", "90210"), *(wanted.items() if cases.CAMPAIGN else ())]:
@@ -158,12 +159,15 @@ class Java(Bench):
                 found = self.fuzz(1, defect)["finding"]
                 self.assertIn(value, (self.folder / found["scenario"]).read_text())
 
+    @pytest.mark.campaign  # too slow for CI
     def test_feedback_does_not_depend_on_the_number_of_workers(self):
         self.assertEqual(self.fuzz(1, "nested"), self.fuzz(1, "nested", "-j3"))
 
+    @pytest.mark.campaign  # too slow for CI
     def test_invalid_values_and_secrets_are_not_fed_back(self):
         self.fuzz(0, "impossible", "--runs", 12)
 
+    @pytest.mark.campaign  # too slow for CI
     def test_settings_are_varied_but_addresses_are_not(self):
         words = ["--only", "arguments", "--quick", "--no-code-coverage", "--format", "json"]
         words += ["--vary-settings", "--vary", "batch-size=1", "--vary", "defect="]
@@ -174,6 +178,7 @@ class Java(Bench):
         unvaried = ["defect", "folder", "password", "peers", "useTls"]
         self.assertEqual(card["unvaried_settings"], unvaried)
 
+    @pytest.mark.campaign  # too slow for CI
     def test_settings_take_the_texts_with_which_they_are_compared(self):
         words = [classes(), "--class", "example.Modes", "--only", "arguments", "--quick"]
         words += ["--vary-settings", "--no-code-coverage", "--shrink", "off", "--format", "json"]

@@ -48,7 +48,7 @@ class Histories(Bench):
     def test_a_flag_that_a_late_partition_resets(self):
         self.check("partition-order", "flag-reset", "failed", "order in which partitions export")
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_rows_that_large_batches_lack(self):
         self.check("batch-ends", "drops-history", "failed", "where its batches end")
 
@@ -56,7 +56,7 @@ class Histories(Bench):
     def test_a_variable_that_changes_within_a_batch(self):
         self.check("batch-ends", "first-value", "failed", "where its batches end.*UPDATED")
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_a_slow_timer_ends_batches_too(self):
         slow = {"flushSeconds": 90, "batch": 50}
         self.check("batch-ends", "first-wins", "failed", "where its batches end", **slow)
@@ -77,7 +77,7 @@ class Histories(Bench):
         ignore = ["--state-ignore", "[|][12]$"]
         self.check("partition-order", "last-writer", "passed", "records", *ignore)
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_grouping_and_generated_ids_are_no_failure(self):
         self.check("batch-ends", "messages", "skipped", "such as files or messages")
         self.check("batch-ends", "random-ids", "skipped", "generated ID")

@@ -63,7 +63,7 @@ class Shards(Bench):
     def rejects(self, message: str, *words: str) -> None:
         self.assertRegex(self.waggle(2, "merge", *words).stderr, message)
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_each_case_of_the_quick_card_runs_in_one_shard(self) -> None:
         card = self.merged(0, 3, *buggy("none"), "--quick", "--leaks", "ignore")
         parts = [[case["name"] for case in self.stored(number)["cases"]] for number in (1, 2, 3)]
@@ -115,7 +115,7 @@ class Shards(Bench):
             self.shard(part, built(BUGGY), "--args", "bug: '${env.BUG}'", "--only", "steady")
         self.assertEqual(self.json(1, "merge", "shards")["failed"], 1)
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_code_coverage_is_added_up(self) -> None:
         (self.folder / "mine.py").write_text(CATCHING)
         self.environment["PYTHONPATH"] = str(python_packages.install("coverage==7.18.0"))

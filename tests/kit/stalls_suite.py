@@ -94,7 +94,7 @@ class Cards(Stalls):
         self.assertIn("\\u0000", case["evidence"]["value"])
         self.assertTrue(case["evidence"]["passes_without_value"])
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_every_output_has_the_error_the_line_and_the_field_but_no_secret(self):
         (case,) = self.failures("odd-texts", self.target("nul"))
         self.assertIn("odd-texts-shrunk.yaml", case["repeat"])
@@ -107,14 +107,14 @@ class Cards(Stalls):
                 self.assertIn(fact, output)
             self.assertNotIn(PASSWORD, output)
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_the_record_is_found_in_an_ordinary_log_and_its_cases_are_one_finding(self):
         first, second = self.failures("every-element,rejections", self.target("due-date"))
         self.assertEqual(first["evidence"]["record"], "USER_TASK CREATING")
         self.assertEqual(first["evidence"]["field"], "dueDate")
         self.assertEqual(second["same_cause_as"], first["name"])
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_the_record_that_fills_a_batch_is_not_blamed(self):
         (case,) = self.failures("steady", self.target("large-batch"))
         self.assertEqual(case["evidence"]["error"], "ValueError: too many parameters")

@@ -55,6 +55,7 @@ class Findings(Card):
         marks = self.card(1, *planted("unbounded", keeps="SEQUENCE_FLOW_TAKEN"), *words)[1]
         self.assertIn("still accepts more", marks["long-outage"]["happened"])
 
+    @pytest.mark.campaign  # too slow for CI
     def test_ignored_records_are_no_backlog(self):
         words = [*CONTENTS, "--only", "long-outage", "--max-backlog", "60"]
         for code, bug in ((0, "none"), (1, "unbounded")):
@@ -73,6 +74,7 @@ class Findings(Card):
             self.finds("leaks-on-error", "leaks", *CONTENTS)["happened"],
         )
 
+    @pytest.mark.campaign  # too slow for CI
     def test_a_leak_that_some_instances_do_not_have(self):
         self.assertIn("descriptor", self.finds("leaks-at-times", "leaks", *CONTENTS)["happened"])
 
@@ -83,6 +85,7 @@ class Findings(Card):
         mark = self.finds("close-needs-open", "close-without-open")
         self.assertIn("there is no connection", mark["happened"])
 
+    @pytest.mark.campaign  # too slow for CI
     def test_the_correct_exporter_passes_the_same_cases(self):
         names = "kill-at-acknowledge,power-loss,long-outage,leaks,close-without-open,re-delivery"
         words = ["--only", names + ",content", "--max-backlog", "500", "--require-complete"]
@@ -144,6 +147,7 @@ class Honesty(Card):
             "sen", self.waggle(2, "plugin", "test", *planted(), *mistyped, *PROGRAM).stderr
         )
 
+    @pytest.mark.campaign  # too slow for CI
     def test_a_state_command_with_a_mistyped_table_passes_nothing(self):
         words = [*planted(), "--state", 'sqlite3 "${run.folder}/sink.db" "SELECT * FROM lates"']
         mark = self.card(4, *words, "--only", "restart")[1]["restart"]
@@ -169,6 +173,7 @@ class Honesty(Card):
         card = self.json(4, "plugin", "test", target, "--only", "power-loss")
         self.assertIn("sink.fileTracing is off", card["situations"][0]["happened"])
 
+    @pytest.mark.campaign  # too slow for CI
     def test_acknowledgements_are_not_durable_without_a_rollback(self):
         command = [str(word) for word in PROGRAM[1:]]
         for key, value, reason in (
@@ -183,6 +188,7 @@ class Honesty(Card):
             self.assertIn(reason, card["situations"][-1]["happened"])
             self.assertNotIn("--proxy", json.dumps(card["situations"][-1]))
 
+    @pytest.mark.campaign  # too slow for CI
     def test_an_acknowledgement_before_the_first_write_is_checked(self):
         words = [*planted(keeps="ELEMENT_COMPLETED"), *CONTENTS, "--require-complete"]
         self.card(0, *words, "--only", "each-acknowledgement")
@@ -220,10 +226,12 @@ class Honesty(Card):
         self.assertIn("not empty", said)
         self.assertIn("not empty", (self.folder / "out/card.html").read_text())
 
+    @pytest.mark.campaign  # too slow for CI
     def test_a_failure_that_only_a_reused_process_has_is_no_finding(self):
         words = [*planted(folder=""), *CONTENTS, "--only", "gaps,pause,restart", "-j1"]
         self.assertEqual({one["verdict"] for one in self.card(0, *words)[1].values()}, {"passed"})
 
+    @pytest.mark.campaign  # too slow for CI
     def test_a_reference_run_reuses_the_process_unless_that_changes_its_result(self):
         starts = {}
         for bug in ("none", "remembers"):
@@ -235,6 +243,7 @@ class Honesty(Card):
             starts[bug] = len(tally.read_text())
         self.assertGreater(starts["remembers"], starts["none"])
 
+    @pytest.mark.campaign  # too slow for CI
     def test_globals_that_affect_a_run_and_its_reference_run_alike_are_noticed(self):
         words = [*planted("caches-before-commit"), *STATE, "--only", "gaps,pause", "-j1"]
         done = self.waggle(0, "plugin", "test", "--out", "out", *words, *PROGRAM)
@@ -245,13 +254,16 @@ class Honesty(Card):
         mark = self.card(1, *words, "--only", "two-partitions")[1]["two-partitions"]
         self.assertEqual((mark["invariant"], mark["flaky"]["failed"]), ("plugin-crash", 1))
 
+    @pytest.mark.campaign  # too slow for CI
     def test_a_failure_that_does_not_repeat_is_not_passed(self):
         self.crash_is_unconfirmed()
 
+    @pytest.mark.campaign  # too slow for CI
     def test_one_more_failure_in_a_reused_process_does_not_blame_the_reuse(self):
         self.crash_is_unconfirmed("crashes-twice")
         self.assertTrue((self.folder / "once-reused").exists())
 
+    @pytest.mark.campaign  # too slow for CI
     def test_a_problem_with_reuse_does_not_excuse_another_failure(self):
         self.crash_is_unconfirmed("remembers")
 
@@ -269,9 +281,11 @@ class Honesty(Card):
         complaint = 'printf "%s/sink.db: broken%0174d" "${run.folder}$$" 0'
         self.listing_fails_with_reuse(0, complaint, "/sink.db: broken")
 
+    @pytest.mark.campaign  # too slow for CI
     def test_an_error_from_reuse_does_not_excuse_another_error(self):
         self.listing_fails_with_reuse(2, 'echo "broken:${run.folder},reason=$$"')
 
+    @pytest.mark.campaign  # too slow for CI
     def test_a_scenario_offers_its_own_workload(self):
         (self.folder / "s.yaml").write_text(
             "apiVersion: waggle/v1alpha1\nname: s\nexporters: [{ id: mine, type: recorder }]\n"

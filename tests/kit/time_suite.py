@@ -87,6 +87,7 @@ class PythonClocks(Bench):
 
 @pytest.mark.slow
 class LateOutages(Card):
+    @pytest.mark.campaign  # too slow for CI
     def test_real_clocks_are_not_tested(self):
         unhooked = python("-BS")
         after_a_helper = f"{shlex.quote(sys.executable)} -c pass; {shlex.join(unhooked['command'])}"
@@ -94,6 +95,7 @@ class LateOutages(Card):
             mark = self.mark(4, "late-outages", keys | {"args": {"attempts": 1000}})
             self.assertIn("do not follow virtual time", mark["happened"])
 
+    @pytest.mark.campaign  # too slow for CI
     def test_java(self):
         for sink in (in_files, in_redis) if cases.CAMPAIGN else (in_files,):
             with self.subTest(sink.__name__):
@@ -108,12 +110,14 @@ class LateOutages(Card):
 
 @pytest.mark.slow
 class Blocking(Card):
+    @pytest.mark.campaign  # too slow for CI
     def test_java(self):
         for sink in (in_files, in_redis) if cases.CAMPAIGN else (in_files,):
             with self.subTest(sink.__name__):
                 self.mark(0, "sink-down-for-long", java() | sink())
                 self.loses_records("sink-down-for-long", java() | sink(defect="FEW_ATTEMPTS"))
 
+    @pytest.mark.campaign  # too slow for CI
     def test_only_close_must_return_during_an_outage(self):
         names = "sink-flaps,open-fails,close-with-sink-down"
         for target in (java() | in_files(), python() | in_redis(attempts=10**6)):
@@ -124,6 +128,7 @@ class Blocking(Card):
         mark = self.mark(1, "close-with-sink-down", target)
         self.assertIn("had not returned from close", mark["happened"])
 
+    @pytest.mark.campaign  # too slow for CI
     def test_a_program_behind_the_proxy(self):
         self.mark(0, "sink-down-for-long", python() | in_redis(attempts=1300))
         self.loses_records("sink-down-for-long", python() | in_redis(attempts=1000))
@@ -134,11 +139,13 @@ class Memory(Card):
     def growth(self, code, target):
         return self.mark(code, "memory-growth", target, "--max-backlog", 3000)
 
+    @pytest.mark.campaign  # too slow for CI
     def test_java(self):
         self.assertIn("live heap", self.growth(0, java() | in_files(keeps=3000))["happened"])
         leak = self.growth(1, java() | in_redis(keeps=10**9))
         self.assertRegex(leak["happened"], r"keeps about \d\d bytes for each record")
 
+    @pytest.mark.campaign  # too slow for CI
     def test_a_leak_in_python_is_replayed(self):
         keys = python() | {"args": {"attempts": 1, "keeps": 10**9}}
         path = self.folder / self.scenario(json.dumps(keys)[1:-1], "leaks: check\nmaxBacklog: 1000")
@@ -147,12 +154,14 @@ class Memory(Card):
         self.assertEqual(run["violations"][0]["reason"], "memory-grows")
         self.assertIn(run["hash"], self.waggle(1, *shlex.split(run["replay"])[1:]).stdout)
 
+    @pytest.mark.campaign  # too slow for CI
     def test_a_short_run_says_that_it_could_not_check(self):
         keys = python() | {"args": {"attempts": 1}}
         path = self.scenario(json.dumps(keys)[1:-1], "leaks: check\nverify: brief")
         run = self.json(0, "run", path, "--seed", 1)["runs"][0]
         self.assertIn("not measured over enough records", json.dumps(run["not_checked"]))
 
+    @pytest.mark.campaign  # too slow for CI
     def test_resident_memory_can_pass_but_proves_no_leak(self):
         for code, keeps in ((0, 0), (4, 10**9)):
             mark = self.growth(code, python("-BS") | {"args": {"attempts": 1, "keeps": keeps}})
@@ -171,11 +180,13 @@ class Memory(Card):
             mark = self.growth(code, {"type": "stdio", "command": command})
             self.assertIn("live heap", mark["happened"])
 
+    @pytest.mark.campaign  # too slow for CI
     def test_the_javascript_template_measures_its_heap(self):
         line = "this.line = line;"
         leak = f"{line} (globalThis.all ??= []).push(JSON.parse(line));"
         self.template("javascript", "exporter.mjs", line, leak)
 
+    @pytest.mark.campaign  # too slow for CI
     def test_the_go_template_measures_its_heap(self):
         line = "func (c *call) act(action object) {"
         leak = f"var all []object\n{line} all = append(all, action);"

@@ -168,14 +168,14 @@ class LibFuzzer(Installed):
         self.assertGreater(result["screened_runs"], result["libfuzzer_runs"] / 2)
         self.assertLessEqual(result["screened_runs"], result["libfuzzer_runs"])
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_inputs_that_reach_more_of_the_plugin_join_the_corpus(self):
         words = ["--runs", "400", "--time", "25m", "--corpus", "kept"]
         result = self.json(0, "plugin", "fuzz", self.by_pkg_config(), *words)
         self.assertGreaterEqual(result["libfuzzer_runs"], 90)
         self.assertTrue([path for path in self.folder.glob("kept/*") if "seed" not in path.name])
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_the_cmake_function_builds_one_in_which_overflow_and_leak_are_found(self):
         (self.folder / "CMakeLists.txt").write_text(
             "cmake_minimum_required(VERSION 3.16)\nproject(mine C)\n"

@@ -56,6 +56,7 @@ class Advice(Case):
                 self.assertIs(task["keeps_up"], True)
         return advised
 
+    @pytest.mark.campaign  # too slow for CI
     def test_a_volume_with_watermarks(self):
         shares = {"Command": 0.6, "Replication": 0.9}
         marks = {f"zeebe.broker.data.diskUsage{key}Watermark": shares[key] for key in shares}
@@ -77,6 +78,7 @@ class Advice(Case):
     def test_more_partitions_and_brokers(self):
         self.holds(RDBMS, {"partitionCount", "clusterSize"}, rate=6, export_rate=80)
 
+    @pytest.mark.campaign  # too slow for CI
     def test_the_archiver(self):
         key = "history.rolloverBatchSize"
         self.holds(SINGLE | {key: 1}, {key}, tag="8.10.0")
@@ -84,6 +86,7 @@ class Advice(Case):
     def test_the_rows_of_history_cleanup(self):
         self.holds(RDBMS | {INTERVAL: "PT1M", ROWS: 100}, {ROWS})
 
+    @pytest.mark.campaign  # too slow for CI
     def test_disputed_defaults_are_settled_and_never_lowered(self):
         self.assertEqual(self.holds(RDBMS, {INTERVAL}, rate=10), {INTERVAL: "PT5S"})
         advised = self.holds(RDBMS | {INTERVAL: "PT1M"}, {INSTANCES}, rate=10)

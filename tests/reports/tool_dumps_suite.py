@@ -228,6 +228,7 @@ class ToolDumps(Case):
             self.assertEqual(self.of(log(swapped), "--order", "arrival"), {"out_of_order": 1})
         self.assertEqual(self.of(WHOLE["psql -At"](swapped + CLEAN[-2:])), {"stored_twice": 2})
 
+    @pytest.mark.campaign  # too slow for CI
     def test_reading_stops_if_no_record_comes(self):
         too_much = 65 << 20
         for command, filler in (

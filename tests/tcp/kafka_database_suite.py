@@ -67,6 +67,7 @@ def test_only_the_listed_topics_are_emptied_and_only_with_consent():
     assert not broker().partitions("missing")
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_each_partition_of_a_topic_has_its_own_order():
     done = run(broker().new_topic()).passes()
     assert done.count("queue.mine.records") > 50 and done.count("queue.mine.outOfOrder") == 0, done
@@ -93,12 +94,14 @@ def test_the_requests_of_another_library_pass_too():
     stores_each_record_once(run(topic, library="kafka-python"))
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_copies_after_a_restart_fail_only_on_request():
     topic = broker().new_topic()
     assert run(topic, KILL).passes().result["duplicates"][0]["stored_again"] > 0
     run(topic, KILL, stateMatch="equal").finds("sink-state")
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_a_login_works_with_sasl_and_the_permissions_in_the_manual():
     topic = broker().new_topic(name="restricted-records")
     from confluent_kafka.admin import AclBinding  # type: ignore  # noqa: PLC0415
@@ -150,6 +153,7 @@ def everything_else(topic):
     )
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_an_exporter_changes_only_the_listed_topics():
     theirs = broker().new_topic()
     write(theirs, b"earlier")
@@ -164,6 +168,7 @@ def test_an_exporter_changes_only_the_listed_topics():
     assert everything_else(theirs) == before
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_nothing_is_deleted_if_the_advertised_address_belongs_to_another_cluster():
     topic = broker().new_topic()
     write(topic, b"earlier")
@@ -174,6 +179,7 @@ def test_nothing_is_deleted_if_the_advertised_address_belongs_to_another_cluster
     stores_each_record_once(run(topic, url=f"kafka://localhost:{broker().port}/{topic}"))
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_mistakes_are_explained():
     compacted = broker().new_topic(cleanup_policy="compact")
     producer = write(broker().new_topic(), b"").producer

@@ -52,11 +52,13 @@ def fails_alike(exporter, name, passing=("steady",)):
     assert [each for each, _ in verdicts[0]] == ["passed"] * len(passing) + ["failed"], verdicts
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_an_imitated_kill_loses_what_is_in_memory():
     # If its thread is slow, `steady` too ends with acknowledged records that are not stored.
     fails_alike(hasty(True)[0], "failover", passing=())
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_one_jvm_serves_all_lives_and_its_close_has_no_effect():
     exporter, journal = hasty(False)
     assert card(exporter, "-j", 1, only=["crash-loop"])["crash-loop"]["verdict"] == "passed"

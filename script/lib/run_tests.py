@@ -17,8 +17,9 @@ ROOT = Path(__file__).resolve().parents[2]
 RESULTS = ROOT / "build/test-results"
 CORES = len(os.sched_getaffinity(0))
 # The presets with their targets, and pytest's markers for each.
-FAST = {"check": ([], "not slow and not campaign")}
-SLOW = {
+Presets = dict[str, tuple[list[str], str]]
+FAST: Presets = {"check": ([], "not slow and not campaign")}
+SLOW: Presets = {
     "release": (["waggle"], "slow and not sanitized and not campaign"),
     "asan-ubsan": ([], "sanitized and not campaign"),
 }
@@ -100,7 +101,7 @@ def step(title: str, command: list[str], preset: str, codes: tuple[int, ...] = (
     return passed
 
 
-def run(presets: dict[str, tuple[list[str], str]], options: argparse.Namespace) -> bool:
+def run(presets: Presets, options: argparse.Namespace) -> bool:
     # The tests of every build use programs of the build `check`.
     builds = {} if options.list else {name: each[0] for name, each in (FAST | presets).items()}
     for preset, targets in builds.items():

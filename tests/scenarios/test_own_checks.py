@@ -1,6 +1,7 @@
 """Limits on an exporter's counters, `seeds: some`, and `assert` on simulated sinks."""
 
 import json
+import random
 from pathlib import Path
 
 import built
@@ -107,3 +108,18 @@ def test_tap_fails_whatever_the_exit_code_but_not_for_todo(waggle, programs):
     assert not messages(waggle, 0)
     write(programs, {"assert": "echo 'not ok 1 - totals'; echo '# 3 is not 4'"})
     assert "totals: 3 is not 4" in messages(waggle, 1)[0]
+
+
+@pytest.mark.parametrize("seed", range(3))
+def test_exactly_the_failed_points_of_drawn_tap_are_findings(waggle, programs, seed):
+    rng = random.Random(seed)
+    lines, failed = ["1..12"], []
+    for number, letter in enumerate("abcdefghijkl", 1):
+        result, directive = rng.choice(["ok", "not ok"]), rng.choice(["", "", " # TODO"])
+        lines.append(f"{result} {number}{rng.choice([' ', ' - '])}test_{letter}{directive}")
+        lines += rng.choice([[], ["# not ok - a comment"], ["", "not okay"]])
+        failed += [f"test_{letter}"] if result == "not ok" and not directive else []
+    Path("tap").write_text(rng.choice(["\n", "\r\n"]).join(lines), encoding="utf-8")
+    write(programs, {"assert": "cat tap"})
+    found = [message.split(": ")[1] for message in messages(waggle, 1 if failed else 0)]
+    assert found == failed

@@ -7,7 +7,7 @@ variable WAGGLE_SKIP_LOG names. The kinds are:
   data      a file or folder of ../shared is missing
   tool      a program or library is missing
   platform  the kernel or the permissions do not allow the test
-  optional  a program is missing that nobody has to install, because it is not open source"""
+  optional  a program is missing that nobody has to install, because Debian has no usable package"""
 
 import argparse
 import os

@@ -78,7 +78,7 @@ def test_every_example_passes_and_its_summary_fits():
 
 
 @pytest.mark.campaign  # too slow for CI
-def test_everything_is_reached():
+def test_everything_is_reached(own_servers):
     start_servers()
     results = examples()[1]
     missing = unreached(results)

@@ -2,12 +2,14 @@
 
 import contextlib
 import functools
+import os
 import re
 import shlex
 import shutil
 import subprocess
 import zipfile
 from pathlib import Path
+from unittest import mock
 from xml.etree import ElementTree
 
 from harness import ROOT, WAGGLE, must, new_folder
@@ -156,4 +158,5 @@ def template_with_cards():
     shutil.copytree(HERE / "cards", folder / "src/test/java/example", dirs_exist_ok=True)
     shutil.copy(HERE / "order/OrderTest.java", folder / "src/test/java/example")
     shutil.copy(HERE / "order/topic.yaml", folder)
-    return contextlib.closing(Project(folder, "example.CardsTest"))
+    with mock.patch.dict(os.environ):  # or later files would inherit WAGGLE_JAVA_HOST
+        return contextlib.closing(Project(folder, "example.CardsTest"))

@@ -133,12 +133,13 @@ def gradle():
     cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
     found = shutil.which("gradle", path=f"{cache}/waggle/gradle/bin")
     if found is None:
-        raise SkipTest("tool: Gradle is missing")
+        kind = "tool" if shutil.which("micromamba") else "optional"  # see script/bootstrap
+        raise SkipTest(f"{kind}: Gradle is missing")
     return found
 
 
-def test_gradle_with_junit_6_and_an_address_that_is_known_only_at_run_time():
-    folder, server = harness.new_folder(), sink_servers.postgres()
+def test_gradle_with_junit_6_and_an_address_that_is_known_only_at_run_time(postgresql):
+    folder, server = harness.new_folder(), postgresql
     shutil.copytree(HERE / "gradle", folder, dirs_exist_ok=True)
     (folder / "src/main/java/example").mkdir(parents=True)
     shutil.copy(HERE.parent / "tcp/java/JdbcExporter.java", folder / "src/main/java/example")

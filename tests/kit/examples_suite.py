@@ -86,7 +86,7 @@ def jar():
 
 @functools.cache
 def database():
-    server = sink_servers.postgres()
+    server = sink_servers.postgres("cluster_name=examples")  # the usual one has another `records`
     server.query(
         "CREATE TABLE records (run text, part int, pos bigint, body text, "
         "PRIMARY KEY (run, part, pos))"

@@ -33,7 +33,7 @@ def in_redis(**args):
 
 
 def in_postgres(**args):
-    server = sink_servers.postgres()
+    server = sink_servers.postgres("cluster_name=fitting")  # the usual one has another `records`
     server.query("CREATE TABLE IF NOT EXISTS records (part int, pos bigint PRIMARY KEY)")
     commands = {"contents": "TABLE records", "clear": "TRUNCATE records"}
     sink = {key: shlex.join([*server.client, query]) for key, query in commands.items()}

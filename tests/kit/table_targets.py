@@ -1,6 +1,5 @@
 """The exporters of table/cases.tsv, as scenarios."""
 
-import functools
 import shlex
 import sys
 from pathlib import Path
@@ -66,7 +65,7 @@ def redis(path, defect, **commands):
     return program(path, sink=sink, defect=defect, batch=50, **address)
 
 
-@functools.cache
+@sink_servers.once
 def database():
     server = sink_servers.postgres()
     server.query("CREATE TABLE records (run text, part int, pos bigint, UNIQUE (run, part, pos))")

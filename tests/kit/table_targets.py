@@ -5,9 +5,8 @@ import sys
 from pathlib import Path
 
 import concurrency_targets
-from python_targets import LIST_STREAMS, sink_servers
-
 from bench import BUGGY, ROOT, built
+from python_targets import LIST_STREAMS, sink_servers
 
 HERE = Path(__file__).resolve().parent / "table"
 FOLDER = "${run.folder}"

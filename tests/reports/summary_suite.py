@@ -79,7 +79,8 @@ class Summary(Case):
         self.assertRegex(
             self.fits(out, PASS),
             rf"^PASSED s, seed 1: nothing lost; disk peak (\d+ MiB); "
-            rf"{self.duplicates()[0]:,} records delivered again.* disk \1 of 64 MiB used at most.* capacity s.yaml",
+            rf"{self.duplicates()[0]:,} records delivered again.*"
+            rf" disk \1 of 64 MiB used at most.* capacity s.yaml",
         )
 
     def test_each_command_reproduces_the_values_above_it(self):

@@ -144,7 +144,7 @@ def test_postgres_gets_a_copy_while_others_are_connected():
     assert postgres().is_as_before()
 
 
-@pytest.mark.campaign  # too slow for CI
+@pytest.mark.slow
 def test_the_copy_lacks_only_the_earlier_export():
     out = harness.new_folder() / "dump"
     dump = f"{shlex.join(postgres().dump_command('NAME'))} > {shlex.quote(str(out))}"
@@ -344,7 +344,7 @@ def test_an_object_that_cannot_be_recreated_needs_the_template():
     assert not postgres().created()
 
 
-@pytest.mark.campaign  # too slow for CI
+@pytest.mark.slow
 def test_credentials_appear_nowhere():
     server = redis().server
     server.query("ACL", "SETUSER", "default", f">{PASSWORD}")
@@ -371,7 +371,7 @@ def stuck_waggle(server):
         yield process, name
 
 
-@pytest.mark.campaign  # too slow for CI
+@pytest.mark.slow
 def test_orphans_are_removed_and_the_databases_of_others_stay():
     for server in (postgres(), redis()):
         with stuck_waggle(server) as (_, living), stuck_waggle(server) as (victim, orphan):

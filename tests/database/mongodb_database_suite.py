@@ -124,7 +124,6 @@ def test_the_copy_lacks_only_the_rows_of_emptied_collections():
     assert shop().is_as_before()
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_no_command_reaches_another_database():
     """Each is a list of pairs, because its first key is its name. All work without the proxy."""
     target = {"db": "other", "coll": "records"}
@@ -161,7 +160,6 @@ def test_an_exporter_that_misses_the_proxy_exports_nothing():
     assert shop().is_as_before()
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_orphans_are_removed_and_the_databases_of_others_stay():
     with waiting_waggle() as (_, living), waiting_waggle() as (victim, orphan):
         victim.kill()
@@ -179,7 +177,6 @@ def test_the_client_library_has_no_file_that_a_kill_would_leave():
     assert "libmongoc" in maps and "/dev/shm/mongoc" not in maps, maps
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_behind_mongos_a_run_leaves_the_database_of_another_one():
     router = mongodb_server.router()
     router.admin.shop.statuses.insert_one({"name": "open"})
@@ -189,7 +186,6 @@ def test_behind_mongos_a_run_leaves_the_database_of_another_one():
         assert set(router.admin.list_database_names()) - THEIRS == {living}
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_a_gateway_that_changes_names_causes_no_deletion():
     def hide_application(data):
         return data.replace(b"waggle", b"pooler") if b"application" in data else data
@@ -210,7 +206,6 @@ def test_a_gateway_that_changes_names_causes_no_deletion():
     assert shop().is_as_before()
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_a_user_logs_in_to_its_own_database_and_needs_consent():
     server = mongodb_server.standalone("--auth")
     server.admin.admin.command("createUser", "root", pwd="root", roles=["root"])

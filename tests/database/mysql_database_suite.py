@@ -152,7 +152,6 @@ def test_every_way_to_the_users_database_leads_to_the_copy():
         assert rows_of(write, count, login=client.login("plain", database), **kept) == ["1"]
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_sql_that_could_reach_other_data_is_refused():
     for sql, words in [
         ("DELETE FROM bank.accounts", "names a database other than"),
@@ -185,7 +184,6 @@ def new_database(name, definitions):
     return url(name)
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_objects_that_reach_further_are_left_out_until_they_are_needed():
     database = new_database(
         "reports",
@@ -236,7 +234,6 @@ def test_counters_keep_their_values():
     assert MYSQLD or rows_of(client.query("SELECT nextval(s)"), database=database) == ["5001"]
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_the_restricted_account_of_the_manual_works_and_a_missing_grant_is_named():
     manual = (harness.ROOT / "docs" / "reference" / "sinks.md").read_text()
     sql = manual.split("\n### MySQL")[1].split("```sql\n")[1].split("```")[0]
@@ -250,7 +247,6 @@ def test_the_restricted_account_of_the_manual_works_and_a_missing_grant_is_named
         assert "the copy lacks" not in Run(exporter).passes().errors
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_nothing_is_written_through_a_pooler_or_to_a_wrong_database():
     sent = []
 
@@ -292,7 +288,6 @@ def test_generated_values_are_left_out():
     assert PASSWORD not in run.errors + json.dumps(run.result), run
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_a_killed_run_is_cleaned_up_but_a_living_one_is_not():
     before = databases()
     path = scenario(conversation(client.query("DO sleep(600)"))[0])
@@ -320,7 +315,6 @@ def test_a_killed_run_is_cleaned_up_but_a_living_one_is_not():
         Run(pymysql(url())).passes()
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_a_disposable_database_is_emptied_except_for_its_migrations():
     tables = "CREATE TABLE records LIKE shop.records; CREATE TABLE schema_migrations SELECT 7 AS v"
     server().query(f"CREATE DATABASE scratch; GRANT ALL ON scratch.* TO app; USE scratch; {tables}")

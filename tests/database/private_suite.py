@@ -305,7 +305,7 @@ def test_a_swallowed_error_of_redis_is_quoted() -> None:
     assert done.returncode == 1 and re.search("responded: .*(NOAUTH|unauth)", done.stdout), done
 
 
-@pytest.mark.campaign  # too slow for CI
+@pytest.mark.slow
 def test_mariadb_has_no_account_without_a_password() -> None:
     client = "mariadb --no-defaults -h $WAGGLE_SINK_HOST -P $WAGGLE_SINK_PORT -e 'SELECT 1'"
     check = f"for u in root tester any; do {client} -u $u 2>&1 | grep -q denied || echo FAIL; done"
@@ -352,7 +352,7 @@ def test_mistakes_in_names_and_schemas_are_explained() -> None:
         run(exporter(private(name), {"schema": wrong})).refuses(2, f"{wrong}:3: ", words)
 
 
-@pytest.mark.campaign  # too slow for CI
+@pytest.mark.slow
 def test_a_failure_is_repeated_without_its_server_and_no_file_has_the_password() -> None:
     folder, noted = harness.new_folder(), harness.new_folder() / "passwords"
     mine = in_redis(swallows=True)

@@ -153,7 +153,6 @@ def everything_else(topic):
     )
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_an_exporter_changes_only_the_listed_topics():
     theirs = broker().new_topic()
     write(theirs, b"earlier")
@@ -168,7 +167,6 @@ def test_an_exporter_changes_only_the_listed_topics():
     assert everything_else(theirs) == before
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_nothing_is_deleted_if_the_advertised_address_belongs_to_another_cluster():
     topic = broker().new_topic()
     write(topic, b"earlier")

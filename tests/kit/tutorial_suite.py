@@ -44,7 +44,7 @@ class Installed(Bench):
 
 
 class Guides(Installed):
-    """tests/tcp/jdbc_suite.py follows the Java tutorial, which needs a database."""
+    """tests/junit and tests/harness follow the Java tutorial and the guide to the C harness."""
 
     def follow(self, name, at_least, **options):
         self.environment.pop("WAGGLE_SHRINK", None)
@@ -53,7 +53,7 @@ class Guides(Installed):
         self.assertGreaterEqual(count, at_least)
 
     def test_every_guide_with_commands_is_followed(self):
-        tests = Path(__file__).read_text() + (ROOT / "tests/tcp/jdbc_suite.py").read_text()
+        tests = Path(__file__).read_text() + (ROOT / "tests/harness/test_harness.py").read_text()
         for page in ROOT.glob("docs/guides/*.md"):
             if "```console" in page.read_text():
                 self.assertIn(f'"docs/guides/{page.name}"', tests)

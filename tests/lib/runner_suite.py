@@ -10,6 +10,7 @@ import commands
 import pytest
 import run_tests
 import searches
+import suite_modules
 
 LIB = cases.ROOT / "tests/lib"
 SAMPLE = """
@@ -34,7 +35,7 @@ def log(folder):
 
 
 def python(log, code, *words):
-    paths = f"{LIB}:{LIB.parent}:{LIB.parent}/codec"
+    paths = ":".join([str(LIB.parent), *suite_modules.folders()])
     variables = {"WAGGLE_SKIP_LOG": str(log), "WAGGLE_REAL_DATA": "absent", "PYTHONPATH": paths}
     return commands.execute(sys.executable, *words, code=code, variables=variables)
 

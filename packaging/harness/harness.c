@@ -29,7 +29,7 @@ struct wg_harness {
     pid_t owner, child; /* child 0 = the run has ended */
     FILE *socket;       /* read through stdio, written with send */
     int output;         /* all that the child prints */
-    char *replay, *body, *response, *figures;
+    char *replay, *body, *response, *document, *figures;
     int64_t *positions;
 };
 
@@ -159,7 +159,7 @@ static int exchange(struct wg_harness *h, const char *method, const char *route,
 /* A GET has no body. */
 static int request(struct wg_harness *h, const char *method, const char *route, const char *body) {
     if (h->child == 0) {
-        fail(h, "%s: the run has already ended", route);
+        fail(h, "%s: the run has already ended; after that, only figures can be read", route);
     }
     if (body == NULL || strlen(body) > BODY_MAX) {
         fail(h, "%s: the argument is NULL, or longer than %d bytes", route, BODY_MAX);
@@ -312,6 +312,14 @@ size_t wg_harness_stored(struct wg_harness *h, const char *exporter, int partiti
         *ret_positions = h->positions;
     }
     return count;
+}
+
+const char *wg_harness_document(struct wg_harness *h, const char *exporter, int partition,
+                                int64_t position) {
+    get(h, "document/%s/%d/%" PRId64, checked(h, exporter), partition, position);
+    free(h->document);
+    h->document = must(strdup(h->body));
+    return h->document;
 }
 
 int64_t wg_harness_figure(struct wg_harness *h, const char *name, const char *exporter) {

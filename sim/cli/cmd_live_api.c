@@ -1,6 +1,7 @@
 /* `waggle live-api`: one run whose management API answers over HTTP. The socket is opened here, so
  * that clients may come at once; who serves it is the worker that runs the scenario. */
 #include "sim/cli/cmd_run.h"
+#include "sim/cli/live/channel.h"
 #include "sim/os/http_door.h"
 
 #include <arpa/inet.h>
@@ -89,11 +90,6 @@ static bool read_host(const char *host, uint16_t port, union address *ret_addres
     return inet_pton(AF_INET6, host, &ret_address->v6.sin6_addr) == 1;
 }
 
-static bool is_loopback(const union address *address) {
-    return address->any.sa_family == AF_INET ? ntohl(address->v4.sin_addr.s_addr) >> 24 == 127
-                                             : IN6_IS_ADDR_LOOPBACK(&address->v6.sin6_addr) != 0;
-}
-
 /* A socket that listens, or -1 after a message. */
 static int listen_on(const char *host, uint16_t port, union address *address) {
     int yes = 1;
@@ -119,7 +115,7 @@ static int serve(const struct cli *cli, struct arguments *arguments,
     if (!read_host(arguments->host, (uint16_t)arguments->port, &address)) {
         return cli_usage_error("--host takes an address, not %s", arguments->host);
     }
-    if (!is_loopback(&address)) {
+    if (!live_is_loopback(&address.any)) {
         fprintf(stderr,
                 "waggle: warning: anyone who can reach %s can control this run; there is no "
                 "authentication\n",

@@ -31,6 +31,8 @@ static void perform(struct wg_harness *h, const char *operation, const char *arg
         read_all(h, argument);
     } else if (strcmp(operation, "leader") == 0) {
         wg_harness_leader(h, (int)strtol(argument, NULL, 10));
+    } else if (strcmp(operation, "document") == 0) {
+        puts(wg_harness_document(h, "mine", 1, strtoll(argument, NULL, 10)));
     } else if (strcmp(operation, "figure") == 0) {
         printf("figure %" PRId64 "\n", wg_harness_figure(h, argument, "mine"));
     } else if (strcmp(operation, "finish") == 0 && !wg_harness_finish(h)) {

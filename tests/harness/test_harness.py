@@ -39,8 +39,8 @@ def program(tmp_path_factory):
 
 @pytest.fixture
 def drive(program):
-    def run(*operations, code=0, seed=1, rest=RECORDER):
-        Path("orders.yaml").write_text(SCENARIO + rest)
+    def run(*operations, code=0, seed=1, rest=RECORDER, scenario=SCENARIO):
+        Path("orders.yaml").write_text(scenario + rest)
         variables = {"WAGGLE": str(built.WAGGLE)}
         return execute(program, "orders.yaml", seed, *operations, code=code, variables=variables)
 
@@ -51,8 +51,12 @@ def saved_by(done):
     return Path(shlex.split(done.stdout.splitlines()[0])[2])
 
 
+def results_of(saved):
+    return json.loads((saved.parents[1] / "results.json").read_text())
+
+
 def run_of(saved):
-    return json.loads((saved.parents[1] / "results.json").read_text())["runs"][0]
+    return results_of(saved)["runs"][0]
 
 
 def assert_replays(waggle, saved):
@@ -61,6 +65,8 @@ def assert_replays(waggle, saved):
     replayed = json.loads(done.stdout)["runs"][0]
     for key in ("hash", "sim_ns", "verdict", "records"):
         assert replayed[key] == driven[key], saved.read_text()
+    checks = json.loads(done.stdout)["reached"]["judges"]
+    assert results_of(saved)["reached"]["judges"] == checks, saved.read_text()
 
 
 def readings(done):
@@ -152,6 +158,26 @@ def test_a_condition_ends_where_a_fault_would_begin(drive):
     assert times[0] == times[1] > 0
 
 
+def test_the_position_follows_an_acknowledgement_after_a_delay(drive):
+    condition = "{ event: exporter.ack, partition: 1, delay: 10ms }"
+    done = drive("for", "3s", "read", "mine", "until", condition, "read", "mine", *FINISH)
+    before, after = readings(done)
+    assert after[3] > before[3]
+
+
+def test_the_retention_of_backups_is_checked_until_the_test_deletes_one(drive, waggle):
+    scenario = SCENARIO.replace("store: simulated", "store: simulated, every: 5s, keep: 6s")
+    saved = saved_by(drive("for", "25s", *FINISH, scenario=scenario))
+    assert results_of(saved)["reached"]["judges"]["backup-kept"]["count"] > 0
+    assert_replays(waggle, saved)
+
+    scenario = SCENARIO.replace("store: simulated", "store: simulated, every: 1h, keep: 2h")
+    take, delete = (f"{{ do: {verb}Backup, backup: 9999999999999 }}" for verb in ("take", "delete"))
+    done = drive("step", take, "for", "9s", "step", delete, *FINISH, scenario=scenario)
+    assert done.stdout.endswith("step 202\nstep 204\n")
+    assert_replays(waggle, saved_by(done))
+
+
 @pytest.mark.parametrize(
     ("operation", "argument", "message"),
     [
@@ -163,6 +189,9 @@ def test_a_condition_ends_where_a_fault_would_begin(drive):
         ("inject", "", "error["),
         ("step", "{ do: takeBackup }", "`takeBackup` needs a `backup`"),
         ("step", "{ do: upgrade, exporter: mine, build: { command: [id] } }", "cannot be added"),
+        ("step", "{ do: takeSnapshot, exporter: mine, build: { path: a.so } }", "`build` cannot"),
+        ("document", "-1", "no record at position `-1`"),
+        ("document", "9999", "no record at position `9999`"),
         ("read", "other", "found `other`"),
         ("leader", "0", "there is no partition `0`"),
         ("figure", "storedTwise", "did you mean `storedTwice`?"),
@@ -178,6 +207,7 @@ def test_a_wrong_argument_ends_the_test(drive, folder, operation, argument, mess
 def test_a_wrong_scenario_or_final_figure_ends_the_test(drive):
     assert "orders.yaml:6" in drive(code=1, rest="exporter: []\n").stderr
     assert "no value for the figure" in drive(*FINISH, "figure", "lots", code=1).stderr
+    assert "only figures can be read" in drive(*FINISH, "read", "mine", code=1).stderr
 
 
 def test_an_unfinished_run_fails_and_leaves_no_process(drive, waggle, folder):
@@ -198,6 +228,20 @@ def build_exporter(old, new):
     include = built.ROOT / "engine/include"
     must("cc", "-shared", "-fPIC", f"-I{include}", "exporter.c", "-o", "libmine.so")
     return "exporters: [{ id: mine, path: ./libmine.so, args: { batch: 10 } }]\n"
+
+
+@pytest.mark.parametrize("isolate", ["none", "process"])
+def test_the_documents_of_an_exporter_can_be_read(drive, waggle, isolate):
+    exporter = build_exporter("", "").replace("args:", f"isolate: {isolate}, args:")
+    operations = ["until", "{ record: JOB.COMPLETED, nth: 9 }", "inject", KILL, "for", "9s"]
+    done = drive(*operations, "document", "16", *FINISH, rest=exporter)
+    document = json.loads(done.stdout.splitlines()[-1])
+    assert (document["partitionId"], document["position"]) == (1, 16)
+    assert_replays(waggle, saved_by(done))
+
+
+def test_a_built_in_exporter_has_no_documents(drive):
+    assert "those of your own exporters" in drive("for", "3s", "document", "16", code=1).stderr
 
 
 def test_a_violation_replays_shrinks_and_has_a_page(drive, waggle):

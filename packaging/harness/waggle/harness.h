@@ -55,8 +55,10 @@ void wg_harness_inject(struct wg_harness *h, const char *fault);
  * response. */
 int wg_harness_step(struct wg_harness *h, const char *step);
 
-/* --- Reading, which changes nothing in the run. Partitions count from 1, brokers from 0. -------
- */
+/* --- Reading ---------------------------------------------------------------------------------- */
+
+/* Reading changes nothing in the run. Partitions count from 1, brokers from 0. After
+ * wg_harness_finish, only figures and the last response can be read. */
 
 /* The body of the last step's response; valid until the next step. */
 const char *wg_harness_response(const struct wg_harness *h);
@@ -70,13 +72,19 @@ int wg_harness_leader(struct wg_harness *h, int partition);
 /* The position of the last committed record. */
 int64_t wg_harness_committed(struct wg_harness *h, int partition);
 
-/* The position that the exporter with this ID has acknowledged. */
+/* The position that the broker has recorded for the exporter with this ID. It follows the event
+ * `exporter.ack` after a short delay, and does not advance in a soft pause. */
 int64_t wg_harness_acknowledged(struct wg_harness *h, const char *exporter, int partition);
 
 /* The positions of the records in the exporter's simulated sink, in ascending order. Returns their
  * number. `*ret_positions` is valid until the next call; `ret_positions` may be NULL. */
 size_t wg_harness_stored(struct wg_harness *h, const char *exporter, int partition,
                          const int64_t **ret_positions);
+
+/* The last document that your exporter wrote for one of those records; valid until the next call.
+ * Waggle keeps only the documents of the latest few MiB of records. */
+const char *wg_harness_document(struct wg_harness *h, const char *exporter, int partition,
+                                int64_t position);
 
 /* A figure of `waggle list --figures`, in nanoseconds, bytes, parts per million or as a count.
  * `exporter` is NULL for a figure of the cluster. Until the run is finished, there are only

@@ -10,6 +10,14 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+bool live_is_loopback(const struct sockaddr *address) {
+    const struct sockaddr_in *v4 = (const void *)address;
+    const struct sockaddr_in6 *v6 = (const void *)address;
+    return address->sa_family == AF_INET
+               ? ntohl(v4->sin_addr.s_addr) >> 24 == IN_LOOPBACKNET
+               : address->sa_family == AF_INET6 && IN6_IS_ADDR_LOOPBACK(&v6->sin6_addr);
+}
+
 const char *live_channel_open(struct live_channel *channel, int socket) {
     union {
         struct sockaddr any;
@@ -26,9 +34,7 @@ const char *live_channel_open(struct live_channel *channel, int socket) {
         channel->is_open = channel->is_local = true;
         return NULL;
     }
-    channel->is_local = address.any.sa_family == AF_INET
-                            ? ntohl(address.v4.sin_addr.s_addr) >> 24 == 127
-                            : IN6_IS_ADDR_LOOPBACK(&address.v6.sin6_addr) != 0;
+    channel->is_local = live_is_loopback(&address.any);
     channel->door = http_door_is_there(&why) ? http_door_open(socket) : NULL;
     channel->is_open = channel->door != NULL;
     return channel->is_open ? NULL : why;

@@ -22,6 +22,9 @@ struct live_channel {
     size_t received, taken; /* bytes of the buffer */
 };
 
+struct sockaddr;
+
+bool live_is_loopback(const struct sockaddr *address);
 /* Takes over the socket, which listens or is connected. Returns NULL, or why it cannot. */
 const char *live_channel_open(struct live_channel *channel, int socket);
 /* NULL if none came in that time. If the client has left, the channel is closed. */

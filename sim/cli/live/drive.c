@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #define MICROSECOND (WG_MS / 1000)
+#define DOCUMENT "document/"
 #define WAIT_LIMIT (10 * WG_MINUTE)
 #define LONGEST_RUN (30 * 24 * 60 * WG_MINUTE) /* as for `duration` */
 /* What still loads, with the largest request on top. */
@@ -220,7 +221,7 @@ static bool read_run(struct live *live, const char *route) {
     struct text out = {0};
     if (!live_read(live, route, &out)) {
         reject(live, text_terminate(&out));
-    } else if (strcmp(route, "replay") == 0) {
+    } else if (strcmp(route, "replay") == 0 || strncmp(route, DOCUMENT, strlen(DOCUMENT)) == 0) {
         live_channel_say(&live->channel, 200, text_terminate(&out));
     } else {
         live_channel_answer(&live->channel, 200, text_terminate(&out));

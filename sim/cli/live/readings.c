@@ -3,6 +3,7 @@
 #include "reports/text.h"
 #include "sim/base/units.h"
 #include "sim/cli/live/live.h"
+#include "sim/exporter_host/storage_checks/storage_checks.h"
 #include "sim/judges/gauges.h"
 #include "sim/judges/held_records.h"
 #include "sim/run/cluster/cluster.h"
@@ -111,6 +112,42 @@ static bool read_stored(struct reading *r) {
     return true;
 }
 
+static bool take_stored(struct reading *r, wg_partition_id p, uint32_t e, wg_position *ret_at) {
+    struct wg_phrase word = take_word(r);
+    wg_position last = sim_judges_last_position(r->c->judges, p);
+    uint64_t number = 0;
+    if (last < 1 || !cli_parse_u64(word.text, (uint64_t)last, &number) || number == 0 ||
+        !sim_sink_holds(r->c->judges, p, e, (wg_position)number)) {
+        text_format(r->out, "the sink has no record at position `%s` of partition %u", word.text,
+                    p);
+        return false;
+    }
+    *ret_at = (wg_position)number;
+    return true;
+}
+
+static bool read_document(struct reading *r) {
+    wg_partition_id p;
+    wg_position at;
+    uint32_t e;
+    if (!take_exporter(r, &e) || !take_partition(r, &p) || !sees_sink(r, p, e) ||
+        !take_stored(r, p, e, &at)) {
+        return false;
+    }
+    text_view document = sim_storage_checks_last_document(r->c->plugins.storage_checks, e, p, at);
+    if (document.len == 0) {
+        text_add(r->out, "Waggle has no document for this record; it keeps those of your own "
+                         "exporters, for the latest few MiB of records");
+        return false;
+    }
+    if (memchr(document.ptr, '\0', document.len) != NULL) {
+        text_add(r->out, "the document is not text: it contains a zero byte");
+        return false;
+    }
+    text_put(r->out, document);
+    return true;
+}
+
 /* --- figures ---------------------------------------------------------------------------------- */
 
 static bool read_exported(struct reading *r) {
@@ -205,7 +242,7 @@ static const struct {
 } routes[] = {{"time", read_time},           {"leader", read_leader},
               {"committed", read_committed}, {"acknowledged", read_acknowledged},
               {"stored", read_stored},       {"figure", read_figure},
-              {"replay", read_replay}};
+              {"document", read_document},   {"replay", read_replay}};
 
 bool live_read(const struct live *live, const char *route, struct text *out) {
     struct reading r = {live, live->driver.cluster, text_of(route), out};

@@ -2,6 +2,7 @@
 #include "sim/run/cluster/judge_inputs.h"
 
 #include "sim/run/cluster/cluster.h"
+#include "sim/run/cluster/session.h"
 #include "sim/run/cluster/general_processes.h"
 #include "sim/run/cluster/model_timers.h"
 #include "sim/world/sim_store.h"
@@ -102,14 +103,19 @@ static bool restores(const struct sim_scenario *scenario, bool visited) {
     return any;
 }
 
-static bool keeps_backups(const struct sim_scenario *scenario, bool visited) {
-    bool deleted = visited;
+static bool keeps_backups(const struct sim_scenario *scenario) {
+    bool deleted = false;
     for (uint32_t i = 0; i < scenario->step_count; i++) {
         const struct sim_step_options *step = &scenario->steps[i];
         deleted = deleted || step->action == WG_ADMIN_DELETE_BACKUP ||
                   (step->request != NULL && strncmp(step->request, "DELETE ", 7) == 0);
     }
     return scenario->cluster.store.keep > 0 && !deleted;
+}
+
+void sim_driver_note_steps(struct sim_cluster *c) {
+    struct sim_judge_setup *setup = &c->judge_inputs.setup;
+    setup->keeps_backups = setup->keeps_backups && keeps_backups(c->scenario);
 }
 
 static uint32_t make_multis(const struct sim_scenario *scenario, struct sim_judge_inputs *inputs) {
@@ -200,7 +206,7 @@ struct sim_judges *sim_judge_inputs_init(struct sim_cluster *c) {
         .distributes = c->scenario->cluster.distribute_deployments,
         .continuous_backups = c->scenario->cluster.store.continuous != 0,
         .restores = inputs->setup.restores || restores(c->scenario, c->run->session != NULL),
-        .keeps_backups = keeps_backups(c->scenario, c->run->session != NULL),
+        .keeps_backups = keeps_backups(c->scenario),
         .probe = {c, probe_free_bytes, probe_list, probe_is_stopping, probe_is_overloaded,
                   probe_waits_for_exporter, probe_state_file, probe_unnamed_bytes},
         .store = {c, c->scenario->cluster.store.on != 0 ? store_look : NULL, store_read,

@@ -280,7 +280,8 @@ static void init_storage_checks(struct sim_cluster *c, struct sim_plugin_port_op
                                                  .run_id = port->run_id,
                                                  .output_dir = c->run->output_dir,
                                                  .tape = port->tape,
-                                                 .sample = c->run->sample};
+                                                 .sample = c->run->sample,
+                                                 .keeps_documents = c->run->session != NULL};
     c->plugins.storage_checks = sim_storage_checks_new(&options);
     for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
         c->plugins.callees[i].keeps_records =

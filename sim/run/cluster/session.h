@@ -38,6 +38,9 @@ struct sim_driver {
     struct sim_wait wait;
 };
 
+/* Tells the checkers about steps that the session has added, before these are carried out. */
+void sim_driver_note_steps(struct sim_cluster *c);
+
 /* NULL if nobody drives the run, or no longer. */
 static inline struct sim_driver *sim_driver_of(const struct sim_run_options *run) {
     struct sim_driver *driver = run->session == NULL ? NULL : run->session->ctx;

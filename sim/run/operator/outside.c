@@ -102,6 +102,7 @@ void sim_operator_let_in(struct sim_cluster *c) {
     struct sim_driver *driver = sim_driver_of(c->run);
     while (driver != NULL && !driver->has_ended && wait_has_ended(c, driver)) {
         driver->has_ended = !driver->session.next(driver, driver->now);
+        sim_driver_note_steps(c);
         outside->step = outside->open ? outside->step : find_next(c);
     }
     c->visited = outside->step != NO_STEP || sim_driver_of(c->run) != NULL;

@@ -10,6 +10,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     text_view output = text_cut(&errors, '\f');
     struct text lines = {0};
     sim_failed_tests(output, errors, &lines);
+    const char *problem = sim_unfinished_tests(output, errors);
+    FUZZ_CHECK(problem == NULL || size > 0);
     text_view rest = text_all(&lines);
     FUZZ_CHECK(rest.len == 0 || text_cut(&rest, '\n').len == 0);
     while (rest.len > 0) {

@@ -3,6 +3,7 @@
 
 #include "reports/fields.h"
 #include "reports/result_json.h"
+#include "reports/scenario_line.h"
 #include "sim/base/memory.h"
 
 #include <stdlib.h>
@@ -35,6 +36,7 @@ static json_t *recovery_to_json(const struct wg_recovery *recovery) {
         (json_int_t)recovery->at_ns, "for_ns", (json_int_t)recovery->for_ns, "processing_ns",
         null_if_negative(recovery->after_ns[WG_OF_PROCESSING]), "exporting_ns",
         null_if_negative(recovery->after_ns[WG_OF_EXPORTING])));
+    wg_line_to_json(recovery->line, object);
     for (uint32_t i = 0; i < WG_ACTIVITIES; i++) {
         json_object_set_new(object, after_end_keys[i], null_if_negative(recovery->after_end_ns[i]));
     }
@@ -73,7 +75,7 @@ static int64_t negative_if_null(const json_t *object, const char *key) {
 
 static struct wg_recovery recovery_of(const json_t *object) {
     struct wg_recovery recovery = {.fault = sim_must_copy(wg_text_field(object, "fault")),
-                                   .line = (uint32_t)wg_count_field(object, "line"),
+                                   .line = wg_line_from_json(object),
                                    .broker = (int32_t)negative_if_null(object, "broker"),
                                    .at_ns = wg_int_field(object, "at_ns"),
                                    .for_ns = wg_int_field(object, "for_ns"),

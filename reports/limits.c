@@ -3,6 +3,7 @@
 
 #include "reports/fields.h"
 #include "reports/result_json.h"
+#include "reports/scenario_line.h"
 #include "sim/base/memory.h"
 
 #include <ctype.h>
@@ -72,6 +73,7 @@ json_t *wg_limits_to_json(const struct wg_run_result *run) {
                             number(limit->min, true), "max",
                             number(limit->max, limit->max != WG_NO_MAXIMUM), "held",
                             wg_limit_held(limit)));
+        wg_line_to_json(limit->line, json_array_get(list, i));
         if (!limit->value.known && wg_limit_held(limit)) {
             json_object_set_new(json_array_get(list, i), "at_least",
                                 number(limit->value.value, true));
@@ -125,7 +127,7 @@ void wg_limits_from_json(const json_t *list, struct wg_run_result *run) {
                      .name = name.text,
                      .exporter = exporter.text[0] == '\0' ? NULL : exporter.text,
                      .detail = detail.text[0] == '\0' ? NULL : detail.text,
-                     .line = (uint32_t)wg_count_field(object, "line"),
+                     .line = wg_line_from_json(object),
                      .unit = unit_with_key(wg_text_field(object, "unit")),
                      .counts_events = json_is_true(json_object_get(object, "counts_events")),
                      .in_some_seed = json_is_true(json_object_get(object, "in_some_seed")),

@@ -9,6 +9,7 @@
 #include "reports/figures.h"
 #include "reports/follow_row.h"
 #include "reports/logs.h"
+#include "reports/scenario_line.h"
 #include "sim/base/text.h"
 
 #include <inttypes.h>
@@ -155,7 +156,7 @@ static void add_others(struct wg_overview *overview, const struct wg_report *par
         if (!same_exporter) {
             wg_phrase_add(&text, " for exporter %s", other->exporter);
         } else if (other->line > 0) {
-            wg_phrase_add(&text, " in line %u", other->line);
+            wg_phrase_add(&text, " in %s", wg_line_phrase(other->line).text);
         }
     }
     if (text.text[0] != '\0') {

@@ -3,6 +3,7 @@
 
 #include "reports/failure_sentence.h"
 #include "reports/leading_cause.h"
+#include "reports/scenario_line.h"
 #include "reports/sometimes.h"
 #include "sim/base/memory.h"
 
@@ -140,7 +141,9 @@ static struct wg_phrase value_phrase(const struct outcome *outcome, bool shows_r
 
 static struct wg_phrase bound_phrase(const struct outcome *outcome) {
     const struct wg_limit *limit = outcome->worst;
-    const char *path = outcome->run->scenario_path, *slash = path ? strrchr(path, '/') : NULL;
+    const char *base = wg_line_base_file(limit->line);
+    const char *path = base != NULL ? base : outcome->run->scenario_path;
+    const char *slash = path != NULL ? strrchr(path, '/') : NULL;
     struct wg_phrase min = amount(limit, limit->min);
     struct wg_phrase text =
         limit->max == WG_NO_MAXIMUM ? wg_phrase("at least %s", min.text)
@@ -149,7 +152,7 @@ static struct wg_phrase bound_phrase(const struct outcome *outcome) {
                                     : wg_phrase("from %s to %s", min.text,
                                                 amount(limit, limit->max).text);
     wg_phrase_add(&text, " (%s:%u)", slash != NULL ? slash + 1 : path != NULL ? path : "line",
-                  limit->line);
+                  wg_line_number(limit->line));
     return text;
 }
 

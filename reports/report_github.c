@@ -5,7 +5,9 @@
 #include "reports/overview_runs.h"
 #include "reports/report.h"
 #include "reports/run_notices.h"
+#include "reports/scenario_line.h"
 #include "reports/text.h"
+#include "sim/base/text.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -31,16 +33,28 @@ static void put_escaped(const char *text, bool property, FILE *out) {
     }
 }
 
+/* The scenario, or the base file that has the line. */
+static char *file_with(const char *scenario, uint32_t line) {
+    const char *base = wg_line_base_file(line), *slash = strrchr(scenario, '/');
+    struct text file = {0};
+    text_put(&file, base == NULL ? text_of(scenario)
+                                 : text_between(scenario, slash == NULL ? scenario : slash + 1));
+    text_add(&file, base == NULL ? "" : base);
+    return text_terminate(&file);
+}
+
 /* The summary of the worst seed. */
 static void annotate(const struct wg_report *report, const struct wg_failure_group *group,
                      FILE *out) {
     const struct wg_run_result *run = wg_group_worst(group);
     const struct wg_result_violation *cause = wg_failure_cause(run);
-    char *path = report->locate == NULL ? NULL : report->locate(run->scenario_path);
+    uint32_t line = cause == NULL || cause->line == 0 ? 1 : cause->line;
+    char *file = run->scenario_path == NULL ? NULL : file_with(run->scenario_path, line);
+    char *path = report->locate == NULL ? NULL : report->locate(file);
     char *overview = wg_overview_text_of_run(run);
     fputs("::error file=", out);
-    put_escaped(path != NULL ? path : run->scenario_path, true, out);
-    fprintf(out, ",line=%u,title=", cause == NULL || cause->line == 0 ? 1 : cause->line);
+    put_escaped(path != NULL ? path : file, true, out);
+    fprintf(out, ",line=%u,title=", wg_line_number(line));
     put_escaped(run->scenario, true, out);
     fputs("%3A ", out);
     put_escaped(cause != NULL ? cause->invariant : wg_verdict_name(run->verdict), true, out);
@@ -49,6 +63,7 @@ static void annotate(const struct wg_report *report, const struct wg_failure_gro
     fprintf(out, "%s failed in this way\n", wg_counted(group->run_count, "run").text);
     free(overview);
     free(path);
+    free(file);
 }
 
 static void put_command(const char *level, const char *label, const char *text, FILE *out) {

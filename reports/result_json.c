@@ -8,6 +8,7 @@
 #include "reports/result_json.h"
 #include "reports/figures.h"
 #include "reports/limits.h"
+#include "reports/scenario_line.h"
 #include "reports/step_times.h"
 #include "reports/steps.h"
 #include "reports/text.h"
@@ -72,9 +73,7 @@ static void set_reason(json_t *object, const struct wg_result_violation *violati
     if (violation->record_type != NULL) {
         set(object, "record_type", wg_json_text(violation->record_type));
     }
-    if (violation->line > 0) {
-        set(object, "line", number(violation->line));
-    }
+    wg_line_to_json(violation->line, object);
     const char *const texts[][2] = {
         {"cause", violation->cause},       {"defect_of", violation->defect_of},
         {"location", violation->location}, {"table", violation->table},

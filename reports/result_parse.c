@@ -7,6 +7,7 @@
 #include "reports/result_json.h"
 #include "reports/figures.h"
 #include "reports/limits.h"
+#include "reports/scenario_line.h"
 #include "reports/step_times.h"
 #include "reports/steps.h"
 #include "reports/stored_violation.h"
@@ -49,7 +50,7 @@ static void parse_reason(const json_t *object, struct wg_result_violation *viola
     violation->position = (int64_t)number_of(object, "position");
     violation->index = (int64_t)number_of(object, "index");
     violation->record_type = text_of(object, "record_type");
-    violation->line = (uint32_t)number_of(object, "line");
+    violation->line = wg_line_from_json(object);
     violation->cause = text_of(object, "cause");
     violation->defect_of = violation->cause == NULL ? NULL : text_of(object, "defect_of");
     violation->location = text_of(object, "location");

@@ -1,4 +1,5 @@
 /* See sometimes.h. */
+#include "reports/scenario_line.h"
 #include "reports/sometimes.h"
 
 #include <string.h>
@@ -23,8 +24,8 @@ void wg_notices_add_never_met(struct wg_notices *notices, const struct wg_report
         if (limit->in_some_seed && wg_runs_meeting(part, limit) == 0) {
             struct wg_phrase brief = wg_phrase("no run met %s", limit->name);
             struct wg_phrase text =
-                wg_phrase("%s in line %u, which one run of a whole sweep must meet", limit->name,
-                          limit->line);
+                wg_phrase("%s in %s, which one run of a whole sweep must meet", limit->name,
+                          wg_line_phrase(limit->line).text);
             wg_notices_add(notices, (struct wg_notice){.kind = WG_NOTICE_REMARK,
                                                        .label = WG_SOMETIMES_LABEL,
                                                        .text = text.text,

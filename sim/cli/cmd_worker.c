@@ -222,7 +222,8 @@ static bool load(struct worker *worker, const char *path) {
 static bool wants_folder(const struct sim_scenario *scenario) {
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
         const char *type = scenario->exporters[i].type;
-        if (type == NULL || strcmp(type, "ndjson") == 0 || scenario->exporters[i].url != NULL) {
+        if (type == NULL || strcmp(type, "ndjson") == 0 || scenario->exporters[i].url != NULL ||
+            scenario->exporters[i].assertion != NULL) {
             return true;
         }
     }

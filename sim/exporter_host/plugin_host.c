@@ -411,7 +411,9 @@ static int32_t put(struct wg_exporter_ctx *ctx, int64_t position,
                               (size_t)document.len);
     observe_default_sink(ctx, "put", taken);
     const struct sim_plugin_port_options *options = &ctx->port->options;
-    if (taken && options->document != NULL && options->exporters[ctx->exporter].path != NULL) {
+    const struct sim_plugin_exporter *exporter = &options->exporters[ctx->exporter];
+    bool is_checked = exporter->path != NULL || exporter->place != NULL; /* the latter: `assert` */
+    if (taken && options->document != NULL && is_checked) {
         options->document(options->ctx, ctx->exporter, ctx->partition, position, document);
     }
     return sink_result(taken ? WG_EXPORTER_OK : WG_EXPORTER_RETRY);

@@ -9,10 +9,12 @@
 #include "reports/fields.h"
 #include "reports/leading_cause.h"
 #include "reports/limits.h"
+#include "reports/scenario_line.h"
 #include "reports/text.h"
 #include "sim/exporter_host/plugin_metrics.h"
 #include "sim/run/operator/operator.h"
 #include "sim/run/operator/response_match.h"
+#include "sim/run/scenario_end.h"
 #include "sim/sinks/services/services.h"
 #include "sim/world/spec/step_table.h"
 #include "sim/world/spec/verdict_rules.h"
@@ -41,7 +43,8 @@ static void add_expectation(struct wg_run_result *r, const char *reason, uint32_
 static void add_expectation(struct wg_run_result *r, const char *reason, uint32_t line,
                             const char *what, const char *format, ...) {
     char text[400];
-    int start = snprintf(text, sizeof text, "expectation in line %u not met: ", line);
+    int start =
+        snprintf(text, sizeof text, "expectation in %.130s not met: ", wg_line_phrase(line).text);
     int used = start + snprintf(text + start, sizeof text - (size_t)start, "%s: ", what);
     va_list args;
     va_start(args, format);
@@ -335,6 +338,15 @@ static void limit_metric(struct wg_run_result *r, const struct sim_expect_option
     }
 }
 
+/* What must never happen must not happen under the load of `verify` either. */
+static uint64_t measured_count(const struct sim_cluster *c, const struct sim_expect_options *e,
+                               uint32_t metric) {
+    const struct sim_scenario_end *end = c->scenario_end;
+    return e->max == 0                  ? sim_plugin_metric(c->port, metric)->value
+           : metric < end->metric_count ? end->metrics[metric]
+                                        : 0;
+}
+
 static void expect_metric(const struct sim_cluster *c, struct wg_run_result *r,
                           const struct sim_expect_options *e) {
     const struct sim_plugin_metric *metric;
@@ -347,7 +359,7 @@ static void expect_metric(const struct sim_cluster *c, struct wg_run_result *r,
         wg_phrase_add(&others, "%s%s", others.text[0] == '\0' ? ", only " : ", ", metric->name);
         if (strcmp(metric->name, e->figure) == 0) {
             is_found = true;
-            limit_metric(r, e, c->exporters[metric->exporter].id, metric->value);
+            limit_metric(r, e, c->exporters[metric->exporter].id, measured_count(c, e, i));
         }
     }
     if (!is_found) { /* a misspelt name must not meet `max: 0` */

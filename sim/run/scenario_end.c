@@ -1,6 +1,7 @@
 /* Takes the figures of a run (scenario_end.h). */
 #include "sim/run/scenario_end.h"
 
+#include "sim/exporter_host/plugin_metrics.h"
 #include "sim/judges/gauges.h"
 #include "sim/run/operator/operator.h"
 #include "sim/run/story/availability.h"
@@ -27,6 +28,14 @@ static struct sim_deliveries *deliveries_of(const struct sim_cluster *c) {
     return all;
 }
 
+static void take_metrics(const struct sim_cluster *c, struct sim_scenario_end *end) {
+    const struct sim_plugin_metric *metric;
+    while (c->port != NULL && (metric = sim_plugin_metric(c->port, end->metric_count)) != NULL) {
+        end->metrics = sim_must_realloc(end->metrics, (end->metric_count + 1) * sizeof(uint64_t));
+        end->metrics[end->metric_count++] = metric->value;
+    }
+}
+
 void sim_end_scenario(struct sim_cluster *c) {
     if (c->scenario_end != NULL) {
         return;
@@ -35,6 +44,7 @@ void sim_end_scenario(struct sim_cluster *c) {
     end->at = c->now;
     end->committed = sim_judges_committed(c->judges, 0);
     end->deliveries = deliveries_of(c);
+    take_metrics(c, end);
     end->has_instances = sim_workload_instances(c->workload, &end->instances);
     if (end->has_instances) {
         end->incident_causes = sim_must_alloc((end->instances.open_incidents + 1) * sizeof(char *));
@@ -63,6 +73,7 @@ void sim_scenario_end_free(struct sim_scenario_end *end) {
     }
     free(end->incident_causes);
     free(end->deliveries);
+    free(end->metrics);
     wg_usage_free(end->usage);
     wg_availability_free(end->availability);
     free(end);

@@ -18,6 +18,8 @@ struct sim_scenario_end {
     struct sim_instance_counts instances;
     char **incident_causes; /* one for each open incident */
     uint32_t incident_count;
+    uint64_t *metrics; /* the values of sim_plugin_metric */
+    uint32_t metric_count;
     struct wg_usage *usage; /* the result takes over this and the next */
     struct wg_availability *availability;
 };

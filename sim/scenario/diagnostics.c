@@ -2,6 +2,7 @@
 #include "sim/scenario/diagnostics.h"
 
 #include "sim/os/secrets/secrets.h"
+#include "sim/scenario/extends.h"
 #include "sim/scenario/load_secrets.h"
 #include "sim/scenario/yaml_characters.h"
 
@@ -159,19 +160,6 @@ static void mask_secrets(struct sim_diagnostics *diagnostics, struct sim_diagnos
     sim_secrets_free(secrets);
 }
 
-/* Returns the file that the entry is about, and gives the entry its place in that file. */
-static const struct sim_diagnostics *locate(const struct sim_diagnostics *file,
-                                            struct sim_diagnostic *entry) {
-    while (entry->column >= SIM_COLUMN_OF_BASE &&
-           entry->column - SIM_COLUMN_OF_BASE < file->inherited_count) {
-        struct sim_file_place place = file->inherited[entry->column - SIM_COLUMN_OF_BASE];
-        entry->line = place.line;
-        entry->column = place.column;
-        file = file->base;
-    }
-    return file;
-}
-
 void sim_diagnostics_print(struct sim_diagnostics *diagnostics, FILE *out) {
     sim_yaml_explain_characters(diagnostics);
     for (struct sim_diagnostics *file = diagnostics; file != NULL; file = file->base) {
@@ -180,7 +168,8 @@ void sim_diagnostics_print(struct sim_diagnostics *diagnostics, FILE *out) {
     sort_by_place(diagnostics);
     for (uint32_t i = 0; i < diagnostics->count; i++) {
         struct sim_diagnostic located = diagnostics->entries[i], *entry = &located;
-        const struct sim_diagnostics *file = locate(diagnostics, entry);
+        const struct sim_diagnostics *file =
+            sim_file_with(diagnostics, &entry->line, &entry->column);
         print_escaped(file->file, strlen(file->file), out);
         if (entry->column >= SIM_COLUMN_OF_OPTION) {
             fputs(" (command line)", out);

@@ -1,6 +1,7 @@
 /* See extends.h. */
 #include "sim/scenario/extends.h"
 
+#include "reports/scenario_line.h"
 #include "sim/base/memory.h"
 #include "sim/scenario/origin.h"
 #include "sim/scenario/paths.h"
@@ -11,6 +12,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#define PROGRAM_KEYS "command jarPath classPath"
 #define NOT_INHERITED "apiVersion name question origin"
 enum { BASES_MAX = 8 };
 
@@ -86,12 +88,12 @@ static void move_paths(struct sim_yaml_tree *tree, const char *from_file, const 
         const node *exporters = get(tree->root, "exporters"), *steps = get(tree->root, "steps");
         const node *processes = get(tree->root, "processes");
         for (uint32_t i = 0; exporters != NULL && i < exporters->item_count; i++) {
-            name_directory(tree, exporters->items[i], "command jarPath");
+            name_directory(tree, exporters->items[i], PROGRAM_KEYS);
             name_directory(tree, get(exporters->items[i], "sink"),
                            "contents state rows clear assert");
         }
         for (uint32_t i = 0; steps != NULL && i < steps->item_count; i++) {
-            name_directory(tree, get(steps->items[i], "build"), "command jarPath");
+            name_directory(tree, get(steps->items[i], "build"), PROGRAM_KEYS);
         }
         for (uint32_t i = 0; processes != NULL && i < processes->item_count; i++) {
             move_path(&move, get(processes->items[i], "bpmn"));
@@ -112,6 +114,36 @@ static uint32_t inherited_column(struct sim_diagnostics *file, uint32_t line, ui
     }
     file->inherited[count] = (struct sim_file_place){line, column};
     return SIM_COLUMN_OF_BASE | count;
+}
+
+const struct sim_diagnostics *sim_file_with(const struct sim_diagnostics *file, uint32_t *line,
+                                            uint32_t *column) {
+    while (*column >= SIM_COLUMN_OF_BASE && *column - SIM_COLUMN_OF_BASE < file->inherited_count) {
+        struct sim_file_place place = file->inherited[*column - SIM_COLUMN_OF_BASE];
+        *line = place.line;
+        *column = place.column;
+        file = file->base;
+    }
+    return file;
+}
+
+uint32_t sim_line_of(const struct sim_loader *loader, const node *entry) {
+    uint32_t line = entry->line, column = entry->column;
+    const struct sim_diagnostics *file = sim_file_with(loader->diagnostics, &line, &column);
+    if (file == loader->diagnostics) {
+        return line;
+    }
+    char *folder = sim_path_folder_of(loader->diagnostics->file);
+    char *base = sim_path_folder_of(file->file);
+    const char *slash = strrchr(file->file, '/');
+    char *absolute = sim_path_join(base, slash != NULL ? slash + 1 : file->file);
+    char *relative = sim_path_relative(absolute, folder);
+    line = wg_line_in(relative, line);
+    free(relative);
+    free(absolute);
+    free(base);
+    free(folder);
+    return line;
 }
 
 static void inherit_errors(struct sim_diagnostics *file, const node *key) {

@@ -732,12 +732,19 @@ void sim_read_exporter_entry(struct sim_loader *loader, const struct sim_yaml_no
     if (sim_find_key(node, "isolate") == NULL && sim_may_have_http_client(exporter)) {
         exporter->isolated = 1;
     }
+    bool only_asserts = has_type && exporter->assertion != NULL && exporter->clear == NULL &&
+                        !exporter->sink.is_readable && !exporter->sink.is_remote &&
+                        sim_find_key(node, "isolate") == NULL;
     if (has_type && has_path) {
         sim_load_error(loader, node, SIM_WG_CONFLICT, "`type` and `path` are mutually exclusive");
     } else if (!has_type && !has_path) {
         struct sim_diagnostic *entry =
             sim_load_error(loader, node, SIM_WG_MISSING, "the key `type` or `path` is missing");
         sim_diagnostic_help(entry, "`type` names a built-in exporter, `path` a shared object");
+    } else if (only_asserts && exporter->type != NULL && strcmp(exporter->type, "ndjson") == 0) {
+        sim_load_error(loader, node, SIM_WG_CONFLICT, "`assert` cannot read the files of `ndjson`");
+    } else if (only_asserts) {
+        exporter->isolated = 0;
     } else if (has_type && exporter->isolated != 0) {
         sim_load_error(loader, node, SIM_WG_CONFLICT,
                        "built-in exporters do not support `sink.%s` or `isolate`",

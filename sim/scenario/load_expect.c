@@ -2,6 +2,7 @@
 #include "reports/figure_table.h"
 #include "sim/base/memory.h"
 #include "sim/judges/invariants.h"
+#include "sim/scenario/extends.h"
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
 #include "sim/world/spec/trigger_table.h"
@@ -256,8 +257,8 @@ static const struct sim_field figure_rows[] = {
 static const struct sim_field metric_rows[] = {
     THAT,
     {"name", sim_read_text, EXPECT(figure), 0, 0, true, NULL,
-     "A counter of the exporter (`host->metric`), summed over all instances and the whole run. "
-     "The run fails if the exporter never reports it, so add 0 to it in `open`.",
+     "A counter of the exporter (`host->metric`), summed over all instances "
+     "(docs/reference/own-checks.md).",
      NULL, NULL, 0},
     {"exporter", sim_read_exporter, EXPECT(exporter), 0, 0, false, NULL,
      "Limit only this exporter; by default each that reports the counter.", NULL, NULL,
@@ -320,7 +321,7 @@ static void read_one_expect(struct sim_loader *loader, const struct sim_yaml_nod
     struct sim_expect_options *expect = target;
     *expect = (struct sim_expect_options){
         .exporter = -1, .max = UINT64_MAX, .blame = UINT32_MAX, .status = UINT32_MAX,
-        .line = node->line};
+        .line = sim_line_of(loader, node)};
     if (!sim_need_kind(loader, node, SIM_YAML_MAPPING)) {
         return;
     }

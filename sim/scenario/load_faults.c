@@ -1,6 +1,7 @@
 /* Faults and the nemesis. Names, targets and parameters come from the rows of sim/run/faults. */
 #include "sim/run/faults/delay_points.h"
 #include "sim/run/faults/fault.h"
+#include "sim/scenario/extends.h"
 #include "sim/scenario/fault_synonyms.h"
 #include "sim/scenario/load_proxy.h"
 #include "sim/scenario/load_record_kind.h"
@@ -409,7 +410,7 @@ static void read_one_fault(struct sim_loader *loader, const struct sim_yaml_node
     (void)field;
     struct sim_fault_options *fault = target;
     fault->exporter = -1;
-    fault->line = node->line;
+    fault->line = sim_line_of(loader, node);
     if (!sim_need_kind(loader, node, SIM_YAML_MAPPING)) {
         return;
     }

@@ -1,4 +1,5 @@
 /* `steps:` what an operator asks of the brokers at given times. */
+#include "sim/scenario/extends.h"
 #include "sim/scenario/load_upgrades.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/time_range.h"
@@ -247,7 +248,7 @@ static void read_one(struct sim_loader *loader, const struct sim_yaml_node *node
                      const struct sim_field *field, void *target) {
     struct sim_step_options *step = target;
     (void)field;
-    step->line = node->line;
+    step->line = sim_line_of(loader, node);
     step->target_kind = SIM_TARGET_ALL;
     step->exporter = step->source = -1;
     if (!sim_load_fields(loader, node, rows, SIM_COUNT_OF(rows), step)) {

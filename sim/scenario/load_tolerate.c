@@ -1,4 +1,5 @@
 /* `tolerate:` known violations, each within a scope and a bound, with the reason. */
+#include "sim/scenario/extends.h"
 #include "sim/scenario/loader.h"
 
 #include <string.h>
@@ -44,7 +45,7 @@ static void read_one(struct sim_loader *loader, const struct sim_yaml_node *node
     struct sim_tolerate_options *tolerate = target;
     (void)field;
     *tolerate = (struct sim_tolerate_options){
-        .exporter = -1, .blame = UINT32_MAX, .line = node->line};
+        .exporter = -1, .blame = UINT32_MAX, .line = sim_line_of(loader, node)};
     if (!sim_load_fields(loader, node, rows, SIM_COUNT_OF(rows), tolerate)) {
         return;
     }

@@ -6,6 +6,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/utf16.h"
 #include "sim/os/files.h"
+#include "sim/scenario/extends.h"
 
 #include <stdlib.h>
 
@@ -40,9 +41,10 @@ void sim_yaml_blame_character(const struct sim_diagnostics *diagnostics,
     }
 }
 
-static void explain(const char *text, struct sim_diagnostic *error) {
-    uint32_t column = error->column;
-    const struct sim_lookalike *found = sim_lookalike_in_word(text, error->line, &column);
+static void explain(const struct sim_diagnostics *diagnostics, struct sim_diagnostic *error) {
+    uint32_t line = error->line, column = error->column;
+    const char *text = sim_file_with(diagnostics, &line, &column)->source;
+    const struct sim_lookalike *found = sim_lookalike_in_word(text, line, &column);
     if (found != NULL) {
         sim_diagnostic_help(error, "column %u has %s; replace it with %s", column, found->name,
                             found->remedy);
@@ -53,7 +55,7 @@ void sim_yaml_explain_characters(struct sim_diagnostics *diagnostics) {
     for (uint32_t i = 0; i < diagnostics->count && diagnostics->source != NULL; i++) {
         struct sim_diagnostic *entry = &diagnostics->entries[i];
         if (entry->code != SIM_WG_SYNTAX && !entry->warning) {
-            explain(diagnostics->source, entry);
+            explain(diagnostics, entry);
         }
     }
 }

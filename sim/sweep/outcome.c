@@ -79,10 +79,10 @@ int cli_announce_foreign(const struct cli_selection *selection, bool refuse) {
         const struct sim_scenario *scenario = selection->scenarios[i];
         for (uint32_t j = 0; sim_build_at(scenario, j) != NULL; j++) {
             const struct sim_exporter_options *exporter = sim_build_at(scenario, j);
-            if (exporter->path == NULL) {
+            if (exporter->path == NULL && exporter->assertion == NULL) {
                 continue;
             }
-            if (announces_code()) {
+            if (exporter->path != NULL && announces_code()) {
                 announce(scenario, cli_text(
                     "waggle: %s: exporter %s %s user-supplied code: %s\n", scenario->path,
                     exporter->id, refuse ? "is rejected because it runs" : "runs", exporter->path));

@@ -1,4 +1,5 @@
-/* Stores each record, and counts the writes that fail. */
+/* Stores each record, and counts the records and the writes that fail.
+ * With -DELSEWHERE, it does not use the default sink. */
 #include <waggle/exporter.h>
 
 #include <stdlib.h>
@@ -9,6 +10,7 @@ struct mine {
 };
 
 static const struct wg_exporter_str RETRIES = {"retries", 7}, NO_METADATA = {NULL, 0};
+static const struct wg_exporter_str RECORDS = {"records", 7};
 
 static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx *ctx) {
     struct mine *mine = malloc(sizeof *mine);
@@ -31,12 +33,15 @@ static int32_t open_it(void *instance) {
 
 static int32_t export_record(void *instance, const struct wg_exporter_record *record) {
     const struct mine *mine = instance;
+    mine->host->metric(mine->ctx, RECORDS, 1);
+#ifndef ELSEWHERE
     struct wg_exporter_str json = mine->host->record_json(mine->ctx, record);
     if (mine->host->sink_put(mine->ctx, record->position, json) != WG_EXPORTER_OK ||
         mine->host->sink_flush(mine->ctx) != WG_EXPORTER_OK) {
         mine->host->metric(mine->ctx, RETRIES, 1);
         return WG_EXPORTER_RETRY;
     }
+#endif
     return mine->host->acknowledge(mine->ctx, record->position, NO_METADATA);
 }
 

@@ -3,6 +3,7 @@
 import json
 import os
 import random
+import re
 from pathlib import Path
 
 import cases
@@ -113,3 +114,38 @@ def test_shards_with_different_base_files_are_not_merged(waggle):
         write("base.yaml", {**BASE, "duration": f"{shard}s"})
         waggle("run", "child.yaml", "--seeds", 2, "--shard", f"{shard}/2", "--out", f"s/{shard}")
     waggle("merge", "s", "--out", "merged", code=2)
+
+
+def test_a_run_names_the_lines_of_inherited_entries(waggle, only_the_summary):
+    write(
+        "team/base.yaml",
+        "expect:\n"
+        "  - { that: reached, event: exporter.export, min: 1 }\n"
+        "  - { that: reached, event: exporter.export, max: 1 }\n"
+        "faults: [{ at: 1s, fault: broker.kill, target: { leaderOf: 1 }, for: 1s }]\n",
+    )
+    write("team/middle.yaml", "extends: base.yaml\n")
+    write("own/child.yaml", {**HEAD, "extends": "../team/middle.yaml", **BASE})
+    words = ["own/child.yaml", "--seed", 1, "--out", "out", "--shrink", "20s", "-j", 1]
+    done = waggle("run", *words, "--reporter", "github", code=1)
+    assert "(base.yaml:3)" in done.stdout
+    assert re.search(r"::error file=\S*team/base.yaml,line=3,", done.stderr)
+    run = json.loads(Path("out/results.json").read_text("utf-8"))["runs"][0]
+    entries = [*run["violations"], *run["limits"], *run["availability"]["recoveries"]]
+    assert [each["line"] for each in entries] == [3, 2, 3, 4]
+    assert {each["base_file"] for each in entries} == {"../team/base.yaml"}
+    assert "in line 3 of ../team/base.yaml" in run["violations"][0]["message"]
+    assert "(base.yaml:3)" in Path("out/report.html").read_text("utf-8")
+    # The minimum in the other line must not prevent shrinking.
+    assert Path("out/runs/child/1/shrunk.yaml").exists()
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
+def test_a_base_file_as_an_editor_saves_it(waggle, encoding):
+    write("child.yaml", {**HEAD, "extends": "base.yaml", **BASE})
+    Path("base.yaml").write_bytes("cluster:\r\n  brokers: 3\r\n".encode(encoding))
+    waggle("check", "child.yaml")
+    Path("base.yaml").write_bytes("cluster:\r\n  brokers: 3\u200b\r\n".encode(encoding))
+    errors = waggle("check", "child.yaml", code=2).stderr
+    assert errors.startswith("base.yaml:2:12: error")
+    assert "column 13 has" in errors

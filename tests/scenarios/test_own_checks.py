@@ -17,7 +17,9 @@ OUTAGE = {"at": "1s", "fault": "sink.down", "for": "1s"}
 def programs(tmp_path_factory):
     place = tmp_path_factory.mktemp("programs")
     include = f"-I{built.ROOT / 'engine/include'}"
-    commands.must("cc", "-shared", "-fPIC", include, HERE / "counting.c", "-o", place / "mine.so")
+    build = ["cc", "-shared", "-fPIC", include, HERE / "counting.c", "-o"]
+    commands.must(*build, place / "mine.so")
+    commands.must(*build, place / "elsewhere.so", "-DELSEWHERE")
     commands.must("cc", HERE / "check_documents.c", "-lcmocka", "-o", place / "check")
     return place
 
@@ -123,3 +125,96 @@ def test_exactly_the_failed_points_of_drawn_tap_are_findings(waggle, programs, s
     write(programs, {"assert": "cat tap"})
     found = [message.split(": ")[1] for message in messages(waggle, 1 if failed else 0)]
     assert found == failed
+
+
+@pytest.mark.parametrize(
+    ("output", "problem"),
+    [
+        ("1..3\nok 1\nok 2\n", "fewer tests than its plan"),
+        ("ok 1\nBail out! no table\n", "Bail out!"),
+        ("[ RUN      ] a\n[  FAILED  ] a\n", "it may have crashed"),
+        ("[ RUN      ] a\n[       OK ] a\n[ RUN      ] b\n", "has not finished"),
+        ("1..3\nok 1\nnot ok 2 # SKIP b\nnot ok 3 - c # ToDo\n", None),
+        ("[ RUN      ] a\n[       OK ] a\n[ RUN      ] b\n[  SKIPPED ] b\n", None),
+    ],
+)
+def test_unfinished_tests_do_not_pass_with_exit_code_zero(waggle, programs, output, problem):
+    Path("output").write_text(output, encoding="utf-8")
+    write(programs, {"assert": "cat output"})
+    done = waggle("run", "own.yaml", "--seed", 1, code=2 if problem else 0)
+    assert not problem or problem in done.stdout + done.stderr
+
+
+def test_only_never_counts_the_load_after_healing(waggle, programs):
+    limits = [{"that": "metric", "name": "records", **bound} for bound in ({"min": 1}, {"max": 0})]
+    write(programs, expect=limits, verify="full")
+    done = waggle("run", "own.yaml", "--seed", 1, "--format", "json", code=1)
+    run = json.loads(done.stdout)["runs"][0]
+    measured, whole = (limit["value"] for limit in run["limits"])
+    assert 20 < measured < whole == run["counters"]["metric.mine.records"]
+
+
+COPY = {"assert": 'cp "$WAGGLE_DOCUMENTS" documents'}
+
+
+def documents():
+    return [json.loads(line) for line in Path("documents").read_text("utf-8").splitlines()]
+
+
+def test_an_assertion_checks_a_built_in_exporter(waggle, programs):
+    sink = {"assert": f"{COPY['assert']}; echo FAIL: on purpose"}
+    write(programs, exporters=[{"id": "a", "type": "recorder", "sink": sink}])
+    refused = waggle("run", "own.yaml", "--seed", 1, "--no-foreign-code", code=5)
+    assert "`sink.assert` is rejected" in refused.stderr
+    assert not Path("documents").exists()
+    waggle("run", "own.yaml", "--seed", 1, "--out", "out", code=1)
+    assert [each["position"] for each in documents()][:20] == list(range(1, 21))
+    replay = ["out/scenarios/own.yaml", "--seed", 1, "--answers", "out/runs/own/1/answers.bin"]
+    assert "on purpose" in waggle("replay", *replay, code=1).stdout
+
+
+def test_an_assertion_reads_the_other_documents_of_a_search_engine(waggle, programs):
+    exporter = {"id": "a", "type": "camunda", "sink": {"service": "es", **COPY}}
+    write(programs, exporters=[exporter], services=[{"id": "es", "type": "search"}])
+    assert not messages(waggle, 0)
+    instances = [
+        each
+        for each in documents()
+        if "list-view" in each.get("index", "") and each["document"].get("state") == "COMPLETED"
+    ]
+    assert len(instances) >= 5
+    assert all(each["id"] == str(each["document"]["key"]) for each in instances)
+
+
+def test_no_assertion_runs_against_storage_that_was_not_emptied(waggle, programs):
+    exporter = {"id": "a", "path": str(programs / "elsewhere.so")}
+    write(programs, exporters=[{**exporter, "sink": {"assert": "touch ran; echo FAIL"}}])
+    done = waggle("run", "own.yaml", "--seed", 1, code=2)
+    assert "`assert` needs an empty sink" in done.stdout + done.stderr
+    assert not Path("ran").exists()
+    own_storage = 'echo "${run.id} ${WAGGLE_DOCUMENTS-unset}" > ran'
+    write(programs, exporters=[{**exporter, "sink": {"assert": own_storage}}])
+    assert not messages(waggle, 0)
+    assert Path("ran").read_text("utf-8").endswith(" unset\n")
+
+
+def test_each_value_of_a_variation_must_meet_it_in_some_run(waggle, programs):
+    sometimes = {"that": "metric", "name": "retries", "min": 1, "seeds": "some"}
+    write(programs, expect=[sometimes], faults=[OUTAGE])
+    waggle("run", "own.yaml", "--seeds", 1, "--vary", "expect[0].min=1,1000000", code=1)
+    waggle("run", "own.yaml", "--seeds", 1, "--vary", "expect[0].min=0,1")
+
+
+def test_the_default_sink_lists_each_copy_of_a_record(waggle, programs):
+    kill = {"at": "2s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "1s"}
+    twice = {"that": "records", "figure": "storedTwice", "min": 1}
+    write(programs, COPY, faults=[kill], expect=[twice])
+    done = waggle("run", "own.yaml", "--seed", 1, "--format", "json")
+    positions = [each["position"] for each in documents()]
+    repeated = json.loads(done.stdout)["runs"][0]["limits"][0]["value"]
+    assert len(positions) - len(set(positions)) == repeated
+
+
+def test_the_files_of_the_ndjson_exporter_are_not_asserted(waggle, programs):
+    write(programs, exporters=[{"id": "a", "type": "ndjson", "sink": COPY}])
+    assert "cannot read the files" in waggle("check", "own.yaml", code=2).stderr

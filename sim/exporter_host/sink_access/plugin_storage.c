@@ -48,7 +48,7 @@ static bool read_contents(struct sim_plugin_port *port, uint32_t index, bool is_
     struct sim_contents_flaws flaws = {false, false};
     const struct sim_contents_options options = {
         .command = {exporter->contents, exporter->place, port->options.folder, port->options.run_id,
-                    port->options.secrets, exporter->database, false},
+                    port->options.secrets, exporter->database, NULL},
         .partitions = port->options.partition_count,
         /* A race can garble records, which then count as lost. */
         .flaws = port->options.is_concurrent ? &flaws : NULL,

@@ -51,7 +51,7 @@ static bool lists_unforwarded(const struct sim_plugin_proxy *proxy) {
     struct sim_contents_flaws flaws = {false, false};
     const struct sim_contents_options options = {
         .command = {exporter->contents, exporter->place, run->folder, run->run_id, run->secrets,
-                    exporter->database, false},
+                    exporter->database, NULL},
         .partitions = run->partition_count,
         .flaws = &flaws};
     struct sim_stored *list = NULL;

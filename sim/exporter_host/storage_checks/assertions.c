@@ -2,7 +2,6 @@
 #include "sim/exporter_host/storage_checks/assertions.h"
 
 #include "sim/exporter_host/storage_checks/history_file.h"
-#include "sim/exporter_host/storage_checks/stored_documents.h"
 #include "sim/exporter_host/storage_checks/test_output.h"
 #include "sim/judges/stored.h"
 #include "sim/os/files.h"
@@ -80,7 +79,7 @@ static bool provide_documents(struct sim_db_names *variables, const char *folder
     char *path = cli_text("%s/DOCUMENTS.ndjson", folder);
     const struct text *documents = &subject->documents;
     set(variables, "DOCUMENTS", path);
-    bool good = cli_replace_file(path, documents->len == 0 ? "" : documents->ptr, documents->len);
+    bool good = cli_replace_file(path, documents->ptr, documents->len);
     free(path);
     return good;
 }
@@ -206,9 +205,14 @@ static bool run(const struct sim_subject *subject, struct sim_db_names *variable
     }
     text_terminate(&lines);
     bool has_failures = report_failures(subject, text_all(&lines));
+    const char *problem = sim_unfinished_tests(text_all(&output), text_all(&errors));
     text_free(&lines);
     text_free(&errors);
     text_free(&output);
+    if (code == 0 && !has_failures && problem != NULL) {
+        snprintf(message, size, "the test's assertions have an error: %s", problem);
+        return false;
+    }
     if (code != 0 && !has_failures) {
         snprintf(message, size, "the test's assertions have an error%s: %s",
                  code == 1 ? " (a failed one prints a line that begins with " FAIL ")" : "", why);
@@ -228,7 +232,7 @@ bool sim_run_assertions(const struct sim_subject *subject, const struct sim_feed
     char *folder = cli_scratch_folder();
     bool good = folder != NULL && provide(&variables, "RECORDS", folder, records) &&
                 provide(&variables, "LAST_EVENTS", folder, &events) &&
-                (!sim_asserts_documents(subject) || provide_documents(&variables, folder, subject));
+                (subject->documents.ptr == NULL || provide_documents(&variables, folder, subject));
     if (good) {
         set_sink(&variables, subject);
         good = run(subject, &variables, message, size);

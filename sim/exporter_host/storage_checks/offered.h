@@ -8,7 +8,8 @@
 struct sim_offered_record {
     struct wg_record record; /* its bytes follow in the same allocation */
     wg_partition_id partition;
-    char *document; /* the last one that a simulated service got for it, or NULL */
+    uint32_t copies; /* in the default sink; counted only for `sink.assert` */
+    char *document;  /* the last one that a simulated sink got for it, or NULL */
     size_t document_bytes;
 };
 

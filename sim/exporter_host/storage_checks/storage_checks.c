@@ -83,7 +83,8 @@ sim_storage_checks_new(const struct sim_storage_checks_options *options) {
                                         .state_ignore = sim_matchers_compile(&e->state_ignore),
                                         .content_ignore = sim_matchers_compile(&e->content_ignore)};
         /* Correct built-in exporters are on the hot path, and have their own tests. */
-        if (e->path != NULL || (e->service != 0 && strcmp(e->type, "faulty") == 0)) {
+        if (e->path != NULL || e->assertion != NULL ||
+            (e->service != 0 && strcmp(e->type, "faulty") == 0)) {
             sim_offered_init(&subject->offered, scenario->cluster.partitions,
                              e->sink.is_readable || e->assertion != NULL);
         }
@@ -225,6 +226,14 @@ text_view sim_storage_checks_last_document(const struct sim_storage_checks *chec
     const struct sim_offered_record *offered =
         sim_offered_find(&checks->subjects[exporter].offered, partition, position);
     return offered == NULL ? text_of("") : (text_view){offered->document, offered->document_bytes};
+}
+
+void sim_storage_checks_count_copy(struct sim_storage_checks *checks, const struct sim_fact *fact) {
+    struct sim_offered_record *offered =
+        sim_offered_find(&checks->subjects[fact->a].offered, fact->partition, (wg_position)fact->b);
+    if (offered != NULL) {
+        offered->copies++;
+    }
 }
 
 void sim_storage_checks_note_kill(struct sim_storage_checks *checks, uint32_t exporter,
@@ -399,11 +408,10 @@ static void list_documents(struct sim_subject *subject, struct sim_services *ser
     subject->run.documents = text_all(documents);
 }
 
-/* Storage that Waggle can neither see nor empty would hold the records of other runs. */
+/* Whether it has received records, and has used neither a service nor the default sink. */
 static bool has_unknown_storage(const struct sim_subject *subject,
                                 const struct sim_judges *judges) {
-    bool is_unknown = subject->options->service == 0 &&
-                      subject->options->sink.storage == SIM_STORAGE_SHARED, has_records = false;
+    bool is_unknown = subject->options->service == 0, has_records = false;
     for (wg_partition_id p = 1; p <= subject->offered.partition_count; p++) {
         has_records |= subject->offered.partitions[p - 1].count > 0;
         is_unknown &= sim_gauge_is_unseen(judges, p, subject->index);
@@ -417,14 +425,15 @@ static bool check_storage(const struct sim_storage_checks *checks, struct sim_su
                           const struct sim_judges *judges, char *message, size_t size) {
     const struct sim_exporter_options *given = subject->options;
     struct text documents = {0};
-    if (sim_asserts_documents(subject) && has_unknown_storage(subject, judges)) {
+    bool is_unknown = sim_asserts_documents(subject) && has_unknown_storage(subject, judges);
+    if (is_unknown && given->sink.storage == SIM_STORAGE_SHARED) { /* it has other runs' records */
         snprintf(message, size,
                  "exporter \"%s\" did not use the default sink, and `assert` needs an empty sink "
                  "for each run: give `database` or `clear`, or name the storage after %s or %s",
                  given->id, SIM_RUN_ID, SIM_RUN_FOLDER);
         return false;
     }
-    if (sim_asserts_documents(subject)) {
+    if (sim_asserts_documents(subject) && !is_unknown) {
         sim_list_stored_documents(subject, judges, checks->services);
     }
     if (subject->sink.source == SIM_SOURCE_SERVICE) {

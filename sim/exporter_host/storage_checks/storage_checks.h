@@ -49,6 +49,9 @@ text_view sim_storage_checks_last_document(const struct sim_storage_checks *chec
                                            uint32_t exporter, wg_partition_id partition,
                                            wg_position position);
 
+/* Takes a SIM_FACT_SINK_DURABLE. */
+void sim_storage_checks_count_copy(struct sim_storage_checks *checks, const struct sim_fact *fact);
+
 /* A process of an exporter whose database lists no records has died. */
 void sim_storage_checks_note_kill(struct sim_storage_checks *checks, uint32_t exporter,
                                   const struct sim_judges *judges);

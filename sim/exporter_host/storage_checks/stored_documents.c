@@ -56,11 +56,12 @@ void sim_list_stored_documents(struct sim_subject *subject, const struct sim_jud
                                const struct sim_services *services) {
     uint32_t service = subject->options->service;
     struct sim_feed all = sim_feed_of(&subject->offered);
+    text_terminate(&subject->documents);
     for (size_t i = 0; i < all.count; i++) {
         const struct sim_offered_record *each = all.records[i];
         uint32_t copies = sim_stored_copies(judges, subject->index, each->partition,
                                             each->record.position, service != 0);
-        for (; copies > 0 && (service != 0 || each->document != NULL); copies--) {
+        for (copies *= service != 0 ? 1 : each->copies; copies > 0; copies--) {
             put_line(&subject->documents,
                      sim_must(json_pack("{s:I, s:I}", "partitionId", (json_int_t)each->partition,
                                         "position", (json_int_t)each->record.position)),

@@ -6,7 +6,7 @@
 
 /* Whether Waggle keeps its documents for that command. */
 bool sim_asserts_documents(const struct sim_subject *subject);
-/* Writes a line of JSON for each document into `subject->documents`. */
+/* Adds a line of JSON for each document to `subject->documents`, and allocates it in any case. */
 void sim_list_stored_documents(struct sim_subject *subject, const struct sim_judges *judges,
                                const struct sim_services *services);
 

@@ -4,7 +4,11 @@
 
 #include <ctype.h>
 #include <string.h>
+#include <strings.h>
 
+#define CMOCKA_RUN "[ RUN      ] "
+#define CMOCKA_OK "[       OK ] "
+#define CMOCKA_SKIPPED "[  SKIPPED ] "
 #define CMOCKA_FAILED "[  FAILED  ] "
 #define CMOCKA_ERROR "[  ERROR   ] --- "
 #define CMOCKA_LINE "[   LINE   ] --- "
@@ -84,14 +88,31 @@ static void read_cmocka(text_view output, text_view errors, struct text *lines) 
     }
 }
 
+static bool take_word(text_view *line, const char *word) {
+    return take(line, word) && (line->len == 0 || line->ptr[0] == ' ');
+}
+
+/* cmocka reports a skipped test as "not ok 1 # SKIP". */
+static bool is_excused(text_view line) {
+    for (size_t i = 0; i < line.len; i++) {
+        if (line.ptr[i] == '#' && (i == 0 || line.ptr[i - 1] == ' ')) {
+            text_view rest = {line.ptr + i + 1, line.len - i - 1};
+            rest = take_line(&rest);
+            return rest.len >= 4 &&
+                   (strncasecmp(rest.ptr, "TODO", 4) == 0 || strncasecmp(rest.ptr, "SKIP", 4) == 0);
+        }
+    }
+    return false;
+}
+
 static bool is_failed_point(text_view *line) {
-    if (!take(line, "not ok") || (line->len > 0 && line->ptr[0] != ' ')) {
+    if (!take_word(line, "not ok")) {
         return false;
     }
     while (line->len > 0 && strchr(" -0123456789", line->ptr[0]) != NULL) {
         *line = (text_view){line->ptr + 1, line->len - 1};
     }
-    return find(*line, "# TODO") == NULL && find(*line, "# todo") == NULL;
+    return !is_excused(*line);
 }
 
 /* The comments after a failed test explain it. */
@@ -117,4 +138,40 @@ void sim_failed_tests(text_view output, text_view errors, struct text *lines) {
     read_cmocka(output, errors, lines);
     read_cmocka(output, output, lines); /* after 2>&1 */
     read_tap(output, lines);
+}
+
+/* The N of a line "1..N", or 0. */
+static uint64_t planned_by(text_view line) {
+    uint64_t count = 0;
+    size_t i = 0;
+    if (!take(&line, "1..")) {
+        return 0;
+    }
+    for (; i < line.len && isdigit((unsigned char)line.ptr[i]); i++) {
+        count = count * 10 + (uint64_t)(line.ptr[i] - '0');
+    }
+    return i == line.len || find(line, " #") == line.ptr + i ? count : 0;
+}
+
+const char *sim_unfinished_tests(text_view output, text_view errors) {
+    uint64_t planned = 0, points = 0;
+    if (find(output, CMOCKA_FAILED) != NULL || find(errors, CMOCKA_FAILED) != NULL ||
+        find(output, CMOCKA_ERROR) != NULL || find(errors, CMOCKA_ERROR) != NULL) {
+        return "a cmocka test has failed without the message of an assertion; it may have crashed";
+    }
+    bool is_running = false;
+    while (output.len > 0) {
+        text_view line = take_line(&output), copy = line;
+        if (take(&line, "Bail out!")) {
+            return "the TAP output has the line `Bail out!`";
+        }
+        planned += planned_by(line);
+        is_running = find(line, CMOCKA_RUN) != NULL ||
+                     (is_running && find(line, CMOCKA_OK) == NULL &&
+                      find(line, CMOCKA_SKIPPED) == NULL);
+        points += take_word(&line, "ok") || take_word(&copy, "not ok");
+    }
+    return points < planned ? "the TAP output has fewer tests than its plan"
+           : is_running     ? "a cmocka test has not finished"
+                            : NULL;
 }

@@ -6,5 +6,7 @@
 
 /* Appends a line "FAIL: TEST: MESSAGE" for each. A cmocka test that crashed is left out. */
 void sim_failed_tests(text_view output, text_view errors, struct text *lines);
+/* Without a failed test: why the output shows that not all tests have passed, or else NULL. */
+const char *sim_unfinished_tests(text_view output, text_view errors);
 
 #endif

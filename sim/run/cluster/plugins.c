@@ -127,6 +127,9 @@ static void __attribute__((noinline)) take_any(void *ctx, const struct sim_fact 
     if (fact->len > 0) {
         c->plugins.opened_with_metadata += fact->kind == SIM_FACT_PLUGIN_CALL;
     }
+    if (fact->kind == SIM_FACT_SINK_DURABLE && c->plugins.storage_checks != NULL) {
+        sim_storage_checks_count_copy(c->plugins.storage_checks, fact);
+    }
     if (c->plugins.stand_ins == NULL) {
         sim_cluster_fact(c, fact);
     } else {
@@ -156,7 +159,15 @@ TAKE_EVERYDAY(take_ack, SIM_FACT_PLUGIN_ACK)
 TAKE_EVERYDAY(take_put, SIM_FACT_SINK_PUT)
 TAKE_EVERYDAY(take_durable, SIM_FACT_SINK_DURABLE)
 
-/* Where no record has a stand-in and nobody waits for a moment to stop at. */
+/* No record has a stand-in, nobody waits for a moment to stop at, and no `assert` needs copies. */
+static bool is_everyday(const struct sim_cluster *c) {
+    bool asserts = false;
+    for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
+        asserts |= c->scenario->exporters[i].assertion != NULL;
+    }
+    return c->plugins.stand_ins == NULL && c->run->until == NULL && !asserts;
+}
+
 static void take_fact(void *ctx, const struct sim_fact *fact) {
     if (fact->kind == SIM_FACT_PLUGIN_CALL && fact->len == 0) {
         take_call(ctx, fact);
@@ -451,7 +462,7 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     options.exporter_count = count;
     options.counts_work = sim_run_counts_work(c->run);
     options.choices = c->choices;
-    options.fact = c->plugins.stand_ins == NULL && c->run->until == NULL ? take_fact : take_any;
+    options.fact = is_everyday(c) ? take_fact : take_any;
     options.fact = sim_sequence_begin(&c->now, &c->t0) ? take_any : options.fact;
     options.before = before_call;
     options.after = after_call;

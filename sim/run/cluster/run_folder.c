@@ -21,7 +21,8 @@
 bool sim_scenario_is_isolated(const struct sim_scenario *scenario) {
     bool any = false;
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
-        any = any || scenario->exporters[i].isolated != 0 || scenario->exporters[i].url != NULL;
+        const struct sim_exporter_options *each = &scenario->exporters[i];
+        any = any || each->isolated != 0 || each->url != NULL || each->assertion != NULL;
     }
     return any;
 }
@@ -29,7 +30,8 @@ bool sim_scenario_is_isolated(const struct sim_scenario *scenario) {
 static bool is_foreign(const struct sim_scenario *scenario) {
     bool any = false;
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
-        any = any || scenario->exporters[i].path != NULL || scenario->exporters[i].url != NULL;
+        const struct sim_exporter_options *each = &scenario->exporters[i];
+        any = any || each->path != NULL || each->url != NULL || each->assertion != NULL;
     }
     return any;
 }

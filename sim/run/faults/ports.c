@@ -1,4 +1,5 @@
 /* What the fault plan wants to know of the cluster and asks of it. */
+#include "reports/scenario_line.h"
 #include "sim/judges/gauges.h"
 #include "sim/run/cluster/cluster.h"
 #include "sim/run/faults/active.h"
@@ -63,7 +64,8 @@ static void selector_failed(void *ctx, uint32_t line, wg_time now) {
                                       .at = now,
                                       .exporter = -1};
     snprintf(violation.message, sizeof violation.message,
-             "the fault in line %u of the scenario found no target at its moment%s", line,
+             "the fault in %.130s%s found no target at its moment%s", wg_line_phrase(line).text,
+             wg_line_base_file(line) == NULL ? " of the scenario" : "",
              has_roles(c->scenario, line)
                  ? ": no broker had one of its roles, or the same broker was in both groups"
                  : "");

@@ -5,6 +5,7 @@
  * checkers have no log left to compare with, so the run ends with that one finding. */
 #include "sim/run/operator/parts.h"
 
+#include "reports/scenario_line.h"
 #include "sim/run/faults/active.h"
 
 static uint32_t members_in(const struct wg_partition_options *partition, struct sim_node_set set) {
@@ -34,7 +35,7 @@ static bool has_all_replicas(const struct sim_cluster *c, struct sim_node_set se
 
 static struct wg_phrase fault_phrase(uint32_t line) {
     return line == 0 ? wg_phrase("the nemesis's broker.wipe")
-                     : wg_phrase("the broker.wipe in line %u", line);
+                     : wg_phrase("the broker.wipe in %s", wg_line_phrase(line).text);
 }
 
 static void note_total_loss(struct sim_cluster *c, uint32_t line) {

@@ -1,6 +1,7 @@
 /* See lost_leaders.h. */
 #include "sim/run/story/lost_leaders.h"
 
+#include "reports/scenario_line.h"
 #include "reports/wording.h"
 #include "sim/run/cluster/cluster.h"
 #include "sim/run/faults/active.h"
@@ -75,7 +76,7 @@ static struct wg_phrase fault_phrase(const struct sim_cluster *c,
                         fault->node == WG_NODE_NONE ? -1 : (int64_t)fault->node, NULL);
     wg_phrase_add(&text, " at %s", wg_clock(fault->span.from - c->t0).text);
     if (fault->line > 0) {
-        wg_phrase_add(&text, " (line %u%s)", fault->line,
+        wg_phrase_add(&text, " (%s%s)", wg_line_phrase(fault->line).text,
                       lacks_end(c->scenario, fault) ? ", without `for`" : "");
     }
     return text;

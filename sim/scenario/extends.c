@@ -16,7 +16,7 @@
 #define NOT_INHERITED "apiVersion name question origin"
 enum { BASES_MAX = 8 };
 
-typedef struct sim_yaml_node node;
+typedef struct sim_yaml_node yaml_node;
 
 /* A file that is being read, and those that extend it. */
 struct chain {
@@ -25,9 +25,9 @@ struct chain {
     uint32_t depth;
 };
 
-static node *get(const node *mapping, const char *key) {
+static yaml_node *get(const yaml_node *mapping, const char *key) {
     bool is_mapping = mapping != NULL && mapping->kind == SIM_YAML_MAPPING;
-    return is_mapping ? (node *)(uintptr_t)sim_find_key(mapping, key) : NULL;
+    return is_mapping ? (yaml_node *)(uintptr_t)sim_find_key(mapping, key) : NULL;
 }
 
 /* --- paths: those in a base file are relative to that file ------------------------------------ */
@@ -46,7 +46,7 @@ struct move {
 };
 
 /* An alias can lead to a node twice. The parser has set `finished` in all, and needs it no more. */
-static void move_path(void *ctx, node *path) {
+static void move_path(void *ctx, yaml_node *path) {
     const struct move *move = ctx;
     if (path == NULL || path->len == 0 || path->text[0] == '/' || !path->finished) {
         return;
@@ -59,22 +59,22 @@ static void move_path(void *ctx, node *path) {
     free(absolute);
 }
 
-static void append_text(struct sim_yaml_tree *tree, node *mapping, const char *text) {
-    node *made = sim_must_alloc(sizeof *made);
-    *made = (node){.kind = SIM_YAML_SCALAR,
-                   .line = mapping->line,
-                   .column = mapping->column,
-                   .text = sim_must_copy(text),
-                   .len = strlen(text),
-                   .finished = true,
-                   .next = tree->all};
-    mapping->items = (node **)sim_must_realloc((void *)mapping->items,
-                                               (mapping->item_count + 1) * sizeof(node *));
+static void append_text(struct sim_yaml_tree *tree, yaml_node *mapping, const char *text) {
+    yaml_node *made = sim_must_alloc(sizeof *made);
+    *made = (yaml_node){.kind = SIM_YAML_SCALAR,
+                        .line = mapping->line,
+                        .column = mapping->column,
+                        .text = sim_must_copy(text),
+                        .len = strlen(text),
+                        .finished = true,
+                        .next = tree->all};
+    mapping->items = (yaml_node **)sim_must_realloc(
+        (void *)mapping->items, (mapping->item_count + 1) * sizeof(yaml_node *));
     mapping->items[mapping->item_count++] = tree->all = made;
 }
 
 /* Commands run in the folder of their file by default. */
-static void name_directory(struct sim_yaml_tree *tree, node *mapping, const char *commands) {
+static void name_directory(struct sim_yaml_tree *tree, yaml_node *mapping, const char *commands) {
     if (mapping != NULL && mapping->kind == SIM_YAML_MAPPING && get(mapping, "directory") == NULL &&
         sim_yaml_without(tree, mapping, commands)->item_count < mapping->item_count) {
         append_text(tree, mapping, "directory");
@@ -85,8 +85,9 @@ static void name_directory(struct sim_yaml_tree *tree, node *mapping, const char
 static void move_paths(struct sim_yaml_tree *tree, const char *from_file, const char *to_file) {
     struct move move = {sim_path_folder_of(from_file), sim_path_folder_of(to_file)};
     if (strcmp(move.from, move.to) != 0) {
-        const node *exporters = get(tree->root, "exporters"), *steps = get(tree->root, "steps");
-        const node *processes = get(tree->root, "processes");
+        const yaml_node *exporters = get(tree->root, "exporters"),
+                        *steps = get(tree->root, "steps");
+        const yaml_node *processes = get(tree->root, "processes");
         for (uint32_t i = 0; exporters != NULL && i < exporters->item_count; i++) {
             name_directory(tree, exporters->items[i], PROGRAM_KEYS);
             name_directory(tree, get(exporters->items[i], "sink"),
@@ -127,7 +128,7 @@ const struct sim_diagnostics *sim_file_with(const struct sim_diagnostics *file, 
     return file;
 }
 
-uint32_t sim_line_of(const struct sim_loader *loader, const node *entry) {
+uint32_t sim_line_of(const struct sim_loader *loader, const yaml_node *entry) {
     uint32_t line = entry->line, column = entry->column;
     const struct sim_diagnostics *file = sim_file_with(loader->diagnostics, &line, &column);
     if (file == loader->diagnostics) {
@@ -146,7 +147,7 @@ uint32_t sim_line_of(const struct sim_loader *loader, const node *entry) {
     return line;
 }
 
-static void inherit_errors(struct sim_diagnostics *file, const node *key) {
+static void inherit_errors(struct sim_diagnostics *file, const yaml_node *key) {
     for (uint32_t i = 0; i < file->base->count; i++) {
         struct sim_diagnostic error = file->base->entries[i];
         error.column = inherited_column(file, error.line, error.column);
@@ -155,17 +156,17 @@ static void inherit_errors(struct sim_diagnostics *file, const node *key) {
     }
 }
 
-static void inherit_nodes(struct sim_diagnostics *file, const node *key, struct sim_yaml_tree *tree,
-                          struct sim_yaml_tree *base) {
+static void inherit_nodes(struct sim_diagnostics *file, const yaml_node *key,
+                          struct sim_yaml_tree *tree, struct sim_yaml_tree *base) {
     while (base->all != NULL) {
-        node *moved = base->all;
+        yaml_node *moved = base->all;
         base->all = moved->next;
         moved->column = inherited_column(file, moved->line, moved->column);
         moved->line = key->line;
         moved->next = tree->all;
         tree->all = moved;
     }
-    const node *own = tree->root;
+    const yaml_node *own = tree->root;
     tree->root = sim_yaml_merged(tree, sim_yaml_without(tree, base->root, NOT_INHERITED),
                                  sim_yaml_without(tree, own, "extends"));
     tree->root->line = own->line;
@@ -189,7 +190,8 @@ static bool is_in_chain(const struct chain *chain, const char *path) {
     sim_diagnostics_add(file, code, (at)->line, (at)->column, "extends", __VA_ARGS__)
 
 /* Into `file->base`. */
-static bool read_base(struct sim_diagnostics *file, const node *key, const struct chain *chain) {
+static bool read_base(struct sim_diagnostics *file, const yaml_node *key,
+                      const struct chain *chain) {
     if (key->kind != SIM_YAML_SCALAR || key->len == 0) {
         COMPLAIN(file, key, SIM_WG_WRONG_KIND, "expected the path of one file");
         return false;
@@ -207,8 +209,8 @@ static bool read_base(struct sim_diagnostics *file, const node *key, const struc
     return file->errors == 0;
 }
 
-static bool check_base(struct sim_diagnostics *base, const node *root) {
-    const node *version = get(root, "apiVersion");
+static bool check_base(struct sim_diagnostics *base, const yaml_node *root) {
+    const yaml_node *version = get(root, "apiVersion");
     if (root->kind != SIM_YAML_MAPPING) {
         sim_diagnostics_add(base, SIM_WG_WRONG_KIND, root->line, root->column, "",
                             "expected a mapping with keys of a scenario");
@@ -225,7 +227,7 @@ static bool parse(struct sim_diagnostics *file, const struct chain *outer,
     if (!sim_yaml_parse(file, tree)) {
         return false;
     }
-    const node *key = get(tree->root, "extends");
+    const yaml_node *key = get(tree->root, "extends");
     struct chain chain = {file->file, outer, outer == NULL ? 0 : outer->depth + 1};
     if ((outer != NULL && !check_base(file, tree->root)) ||
         (key != NULL && !read_base(file, key, &chain))) {
@@ -240,7 +242,7 @@ static bool parse(struct sim_diagnostics *file, const struct chain *outer,
         inherit_nodes(file, key, tree, &base);
     }
     sim_yaml_free(&base);
-    for (node *each = tree->all; key != NULL && each != NULL; each = each->next) {
+    for (yaml_node *each = tree->all; key != NULL && each != NULL; each = each->next) {
         each->finished = true; /* for move_path, if this is a base file too */
     }
     return good;

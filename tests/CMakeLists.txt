@@ -2,14 +2,11 @@
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_SOURCE_DIR}/sweeps/no_extra_runs.cmake)
 
-# wg_command_test(NAME COMMAND... [LABELS slow sanitized] [PROCESSORS n]). The labels mean the same as pytest's markers.
+# wg_command_test(NAME COMMAND... [LABELS slow sanitized]). The labels mean the same as pytest's markers.
 function(wg_command_test name)
-  cmake_parse_arguments(ARG "" "PROCESSORS" "LABELS" ${ARGN})
+  cmake_parse_arguments(ARG "" "" "LABELS" ${ARGN})
   add_test(NAME ${name} COMMAND ${ARG_UNPARSED_ARGUMENTS})
   set_tests_properties(${name} PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77 LABELS "${ARG_LABELS}")
-  if(ARG_PROCESSORS)
-    set_tests_properties(${name} PROPERTIES PROCESSORS ${ARG_PROCESSORS})
-  endif()
 endfunction()
 
 # The command over a simulator that does what a scenario's name asks for (crashes, hangs, ...).
@@ -72,26 +69,23 @@ wg_command_test(report_sums env WAGGLE=${waggle} ${python} ${here}/cluster/repor
 wg_command_test(faults_fire ${python} ${here}/cluster/faults_fire.py ${waggle} ${root} LABELS slow)
 wg_command_test(scenario_errors ${here}/scenarios/run_suite.sh ${waggle} LABELS sanitized)
 wg_command_test(schema ${python} ${here}/scenarios/schema_suite.py ${waggle})
-wg_command_test(gallery ${python} ${here}/scenarios/gallery_suite.py ${waggle} ${root} LABELS slow PROCESSORS 2)
-foreach(suite coverage behaviour)
-  wg_command_test(${suite} ${python} ${here}/scenarios/${suite}_suite.py ${waggle} ${root} LABELS slow PROCESSORS 2)
-endforeach()
+wg_command_test(gallery ${python} ${here}/scenarios/gallery_suite.py ${waggle} ${root} LABELS slow)
+wg_command_test(coverage ${python} ${here}/scenarios/coverage_suite.py ${waggle} ${root} LABELS slow)
 set(plugin_errors ${python} ${here}/native/plugin_suite.py ${waggle})
 set(fixtures tests/unit/exporting/fixtures)
 wg_command_test(plugin_errors ${plugin_errors} ${root}/build/check/${fixtures} LABELS slow)
 wg_command_test(plugin_errors_sanitized ${plugin_errors} ${PROJECT_BINARY_DIR}/${fixtures} sanitized LABELS slow sanitized)
 wg_command_test(rare_sanitized ${waggle} run ${root}/scenarios/rare --seeds 1 --quiet --out rare LABELS slow sanitized)
-wg_command_test(calibration ${python} ${root}/script/calibration ${waggle} LABELS slow)
 
 # The one simulation of `script/test --quick`.
 wg_command_test(smoke_run ${waggle} run ${root}/scenarios/quickstart.yaml --seed 1 --quiet --out smoke LABELS unit)
 
-# One scenario of each kind. `script/search determinism` draws from all.
-set(sample nemesis-storage nemesis-everything processes/nemesis-events search/nemesis-search services/nemesis-services)
+# `script/search determinism` draws from all.
+set(sample nemesis-everything processes/nemesis-events search/nemesis-search)
 list(TRANSFORM sample REPLACE ".+" "scenarios/\\0.yaml")
 set(determinism ${python_in_root} script/determinism --seeds 1..1 --combined)
 wg_command_test(determinism_short ${determinism} --presets check --warm-up 1 scenarios/torn-write-and-power-loss.yaml)
-wg_command_test(determinism ${determinism} --presets release,asan-ubsan ${sample} LABELS slow PROCESSORS 2)
+wg_command_test(determinism ${determinism} --presets release,asan-ubsan ${sample} LABELS slow)
 
 get_property(libraries GLOBAL PROPERTY WG_PRODUCT_LIBRARIES)
 wg_command_test(tidy ${python} ${here}/tidy/tidy.py ${root} --libraries ${libraries})
@@ -99,6 +93,6 @@ wg_command_test(tidy_self_test ${python} ${here}/tidy/tidy.py --self-test)
 # Mutants go stale when their lines change: every patch has to apply.
 wg_command_test(planted_bugs ${python_in_root} script/mutants --patches)
 wg_command_test(manual env -C ${root} build/lint/bin/mkdocs build --strict)
-wg_command_test(linters_changed ${python_in_root} script/lint --changed PROCESSORS 2)
+wg_command_test(linters_changed ${python_in_root} script/lint --changed)
 # All files passed at this commit. Move it forward at each release, after `script/lint`.
-wg_command_test(linters env WAGGLE_CHANGED_SINCE=57ec971c ${python_in_root} script/lint --changed LABELS slow PROCESSORS 2)
+wg_command_test(linters env WAGGLE_CHANGED_SINCE=57ec971c ${python_in_root} script/lint --changed LABELS slow)

@@ -67,6 +67,7 @@ def fits(summary):
     return screen_lines(summary) <= PASS and summary.startswith(("PASSED  ", "NOT TESTED  "))
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_every_example_passes_and_its_summary_fits():
     summary, results = examples()
     assert len(results["runs"]) > 300 and fits(summary), summary

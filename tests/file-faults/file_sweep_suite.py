@@ -11,6 +11,7 @@ class Correct(Case):
     def survives(self, exporter, kinds=tuple(FAULTS)):
         super().survives(exporter, kinds, step=1 if cases.CAMPAIGN else 10**6)
 
+    @pytest.mark.campaign  # too slow for CI
     def test_append_and_sync(self):
         self.survives(python("Append"))
 
@@ -38,6 +39,7 @@ class Correct(Case):
         self.survives(python("Sqlite"))
 
     @needs_sqlite
+    @pytest.mark.campaign  # too slow for CI
     def test_sqlite_with_a_synced_log(self):
         self.survives(python("Sqlite", pragmas=WAL_FULL))
 

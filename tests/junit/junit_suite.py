@@ -138,6 +138,7 @@ def gradle():
     return found
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_gradle_with_junit_6_and_an_address_that_is_known_only_at_run_time(postgresql):
     folder, server = harness.new_folder(), postgresql
     shutil.copytree(HERE / "gradle", folder, dirs_exist_ok=True)

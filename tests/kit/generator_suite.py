@@ -97,7 +97,7 @@ class Card(Bench):
         one, other = ((self.folder / path).read_text().split("\ncluster:")[1] for path in paths)
         self.assertEqual(one, other)
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_the_input_of_a_skipped_case_is_not_drawn(self):
         mark = self.case(0, "chaos", *buggy("long_worker"), "--skip", "long-texts")
         self.assertIn("100 drawn plans", mark["happened"])
@@ -192,6 +192,7 @@ class Java(Bench):
         done = self.waggle(1, "plugin", "test", *words, "--args", json.dumps(args))
         self.assertIn('with target="alias": ', json.loads(done.stdout)["situations"][0]["happened"])
 
+    @pytest.mark.campaign  # too slow for CI
     def test_misspelt_settings_and_shared_sinks_are_rejected(self):
         done = self.waggle(2, "plugin", "fuzz", *picky("none"), "--vary", "batchSise=1")
         self.assertIn("neither a setting", done.stderr)

@@ -61,17 +61,17 @@ class Histories(Bench):
         slow = {"flushSeconds": 90, "batch": 50}
         self.check("batch-ends", "first-wins", "failed", "where its batches end", **slow)
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_an_exporter_may_wait_for_a_lagging_partition(self):
         self.check("partition-order", "waits", "passed", "records")
         self.check("partition-order", "looks-up", "failed", "order in which.*unknown process")
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_a_correct_exporter_passes(self):
         for case in ("batch-ends", "partition-order"):
             self.check(case, "correct", "passed", "records")
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # too slow for CI
     def test_a_last_writer_column_is_no_failure_and_can_be_excluded(self):
         self.check("partition-order", "last-writer", "skipped", "last writer")
         ignore = ["--state-ignore", "[|][12]$"]

@@ -101,6 +101,7 @@ class Redis(Runs):
                 self.fails(redis(defect), "empty-messages", f"{example}.* of the type VARIABLE")
         self.fails(redis("all-empty", "RPUSH"), "empty-messages", "such as")
 
+    @pytest.mark.campaign  # too slow for CI
     def test_an_empty_signal_for_each_batch_passes_beside_a_filter(self):
         self.passes(redis("none", "RPUSH", signals=True))
 

@@ -34,6 +34,7 @@ class Card(Bench):
 
 
 class Findings(Card):
+    @pytest.mark.campaign  # too slow for CI
     def test_a_failed_commit_is_found_at_its_operation(self):
         mark = self.finds("forgets-first", "each-file-error", *CONTENTS)
         self.assertEqual(mark["invariant"], "ack-soundness")
@@ -45,6 +46,7 @@ class Findings(Card):
         mark = self.finds("acks-first", "kill-at-acknowledge", *CONTENTS)
         self.assertRegex(mark["fault_hits"][-1]["operation"], r"^acknowledgement of position \d+")
 
+    @pytest.mark.campaign  # too slow for CI
     def test_a_backlog_without_a_bound(self):
         mark = self.finds("unbounded", "long-outage", *CONTENTS, "--max-backlog", "500")
         self.assertIn("more than 500 records", mark["happened"])
@@ -68,6 +70,7 @@ class Findings(Card):
         marks = self.card(1, *planted("rotation-fails"), *CONTENTS, *words)[1]
         self.assertIn("creation of audit-", json.dumps(marks["each-file-error"]))
 
+    @pytest.mark.campaign  # too slow for CI
     def test_what_outlives_close_is_named(self):
         self.assertIn(
             "descriptor `planted_store.py`",
@@ -78,6 +81,7 @@ class Findings(Card):
     def test_a_leak_that_some_instances_do_not_have(self):
         self.assertIn("descriptor", self.finds("leaks-at-times", "leaks", *CONTENTS)["happened"])
 
+    @pytest.mark.campaign  # too slow for CI
     def test_a_thread_that_outlives_close(self):
         self.assertIn("thread `python", self.finds("leaks-thread", "leaks")["happened"])
 
@@ -193,6 +197,7 @@ class Honesty(Card):
         words = [*planted(keeps="ELEMENT_COMPLETED"), *CONTENTS, "--require-complete"]
         self.card(0, *words, "--only", "each-acknowledgement")
 
+    @pytest.mark.campaign  # too slow for CI
     def test_content_needs_one_of_the_generated_records(self):
         self.card(0, *planted(), *CONTENTS, "--only", "content")
         marks = self.card(4, *planted(keeps="ELEMENT_COMPLETED"), *CONTENTS, "--only", "content")[1]
@@ -274,9 +279,11 @@ class Honesty(Card):
         done = self.waggle(code, "plugin", "test", *words, *PROGRAM)
         self.assertRegex(done.stderr, f"keeps something from one run to the next.*code 5: {shown}")
 
+    @pytest.mark.campaign  # too slow for CI
     def test_an_error_that_only_a_reused_process_causes_is_no_finding(self):
         self.listing_fails_with_reuse(0, 'echo "broken: ${run.folder}/$$ is empty"')
 
+    @pytest.mark.campaign  # too slow for CI
     def test_an_error_that_is_truncated_inside_a_path_is_still_recognized(self):
         complaint = 'printf "%s/sink.db: broken%0174d" "${run.folder}$$" 0'
         self.listing_fails_with_reuse(0, complaint, "/sink.db: broken")

@@ -69,6 +69,7 @@ class Table(Bench):
             with self.subTest(row.case):
                 self.assertEqual(marks[row.case]["verdict"], "passed", marks[row.case]["happened"])
 
+    @pytest.mark.campaign  # too slow for CI
     def test_a_definition_that_a_new_partition_lacks_is_a_note(self):
         row = Row("new-partition", "sqlite-8-8", "needs-own-definition", "")
         for defect in ("none", row.defect):
@@ -76,6 +77,7 @@ class Table(Bench):
             self.assertEqual(mark["verdict"], "passed", mark["happened"])
             self.assertEqual("note: " in mark["happened"], defect != "none", mark["happened"])
 
+    @pytest.mark.campaign  # too slow for CI
     def test_a_document_for_each_batch_cannot_be_compared(self):
         row = Row("batch-ends", "search", "updates-earlier-document", "")
         self.passes(row)
@@ -93,6 +95,7 @@ class Table(Bench):
             done = self.waggle(code, "plugin", "test", "target.yaml", "--only", "clock-jumps")
         self.assertIn("ack-soundness (blame: plugin)", done.stdout)
 
+    @pytest.mark.campaign  # too slow for CI
     def test_a_state_alone_shows_what_is_dropped_for_its_timestamp(self):
         for defect, code in (("none", 0), ("deduplicates-by-time", 1)):
             target = targets.scenario("sqlite", defect)
@@ -106,6 +109,7 @@ class Table(Bench):
         self.fails(row)
         self.passes(row)
 
+    @pytest.mark.campaign  # too slow for CI
     def test_a_rare_statement_meets_an_error_even_with_few_fault_points(self):
         target = targets.scenario("postgres", "ignores-error-of-rare-statement")
         (self.folder / "target.yaml").write_text(json.dumps(target))

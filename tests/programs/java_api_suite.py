@@ -87,6 +87,7 @@ def test_a_jar_runs_through_a_failover_with_the_api_of_its_version():
     blames_configuration(Run(under("8.6", modern("getter"))), lack, "Modern.java", "has it")
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_a_linkage_error_blames_the_configuration_wherever_it_happens():
     Run(under("8.6", modern("constant"))).refuses(
         2, "configuration", "exporter API 8.6 has no ValueType.RESOURCE", "has it"
@@ -109,6 +110,7 @@ def test_an_exporter_may_try_out_a_newer_api():
     assert "API 8.8 has no Context.getClusterId()" in logs[0]["text"], logs
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_an_upgrade_brings_the_next_api():
     upgrade = {"at": "5s", "do": "upgrade", "version": "8.10"}
     path = scenario(modern("tries"), cluster={"version": "8.9"}, steps=[upgrade], verify="brief")
@@ -160,12 +162,14 @@ def test_a_jar_of_the_oldest_api_runs_under_each_version(version):
     assert "job with 3 retries" in str(run.result["logs"]), run
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_a_jar_that_bundles_an_api_gets_the_brokers():
     for built, version in (("8.10", "8.6"), ("8.6", "8.10")):
         bundle = pack(classes()[0], *(one for one in host_jars(built) if "jackson" not in one.name))
         Run(under(version, modern("jackson", jarPath=bundle))).passes()
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_the_class_path_adds_libraries_or_holds_all_code():
     own, library = classes()
     Run(under("8.6", modern("library"))).refuses(2, "library.Greeting", "classPath")
@@ -195,6 +199,7 @@ def test_the_scenario_of_a_run_directory_finds_a_relative_class_path():
     Run(next(run.out.rglob("*.yaml"))).passes()
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_a_moved_run_directory_finds_the_build_of_an_upgrade():
     folder = new_folder()
     shutil.copy(jar(), folder / "next.jar")
@@ -205,6 +210,7 @@ def test_a_moved_run_directory_finds_the_build_of_an_upgrade():
     must(WAGGLE, "run", next(moved.rglob("*.yaml")), "--seed", 1, cwd=folder)
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_intents_are_filtered_from_the_version_that_asks():
     kinds = {(r["valueType"], r["intent"]) for r in stored(Run(under("8.8", modern("intent"))))}
     assert kinds == {("JOB", "CREATED")}, kinds
@@ -245,6 +251,7 @@ def test_an_exception_reopens_the_exporter_which_may_request_a_replay():
     assert [record["position"] for record in stored(run)] == positions[:19] + positions
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_strict_configuration_rejects_unknown_arguments():
     Run(under("8.10", modern("strict"))).passes()
     typo = modern("strict", {"inner": {"usse": {"a": 1}}})
@@ -308,6 +315,7 @@ def debugged(*words):
     return waits
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_only_the_jvms_that_export_wait_for_the_debugger():
     assert debugged("run", scenario(modern(), faults=[KILL], verify="brief"), "--seed", 1) == 2
     target = [jar(), "--class", "api.Modern", "--contents", LISTING]

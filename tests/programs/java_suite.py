@@ -48,6 +48,7 @@ def looking(**keys):
     return {"id": "looking", "jarPath": probe_jar(), "className": "probe.Looking", **keys}
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_timers_of_every_kind_run_in_virtual_time():
     means = ["controller", "executor", "pool", "timer", "thread", "narrowing"]
     faults = [{**KILL, "at": "50s"}, {**KILL, "at": "100s", "fault": "broker.stop"}]
@@ -239,6 +240,7 @@ def real_records(versions):
     return records
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_records_of_real_brokers_are_read():
     for versions, suffix in (("8.[1-7]", ""), ("8.8", "-8.8"), ("8.[1-8]", "-8.10")):
         folder = converse({}, real_records(versions), suffix)

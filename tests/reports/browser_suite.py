@@ -54,6 +54,7 @@ class InChromium(Case):
         self.assertEqual(browser.heard(*console), [])
         self.assertEqual(len(browser.heard("Network.requestWillBeSent")), 1)
 
+    @pytest.mark.campaign  # too slow for CI
     def test_variation_and_comparison(self):
         run = "run", ROOT / "docs/examples/failover.yaml", "--out"
         self.waggle(*run, "v", "--vary", "cluster.distributionInterval=1s,60s", codes=(1,))

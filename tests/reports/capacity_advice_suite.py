@@ -69,6 +69,7 @@ class Advice(Case):
     def test_a_volume_that_is_too_small_to_start(self):
         self.holds(RDBMS | {"pvcSize": "1Gi"}, {"pvcSize"})
 
+    @pytest.mark.campaign  # too slow for CI
     def test_a_larger_volume_or_more_backups(self):
         self.holds(CONTINUOUS | {BACKUP + "schedule": "P1D"}, {"pvcSize"}, {BACKUP + "schedule"})
 

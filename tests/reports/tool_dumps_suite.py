@@ -323,6 +323,7 @@ class ToolDumps(Case):
         self.assertEqual(self.of(lines(topics), "--order", "none"), {})
         self.waggle("audit", "dump", "--order", "any", codes=(2,))
 
+    @pytest.mark.campaign  # too slow for CI
     def test_record_encode_reads_the_same_formats(self):
         value = {"name": "v", "value": json.dumps('a "b" | c, ' * 9000)}
         records = [record(i, valueType="VARIABLE", value=value) for i in (1, 2, 3)]
@@ -385,6 +386,7 @@ class ToolDumps(Case):
         self.assertEqual(run["verdict"], verdict, (run.get("error"), run["violations"]))
         return run
 
+    @pytest.mark.campaign  # too slow for CI
     def test_sink_contents_reads_the_same_formats(self):
         self.run_with_listing("", "failed")
         offered = map(json.loads, (self.folder / "offered").read_text().splitlines())

@@ -33,7 +33,7 @@ def judges_of(page: str) -> set[str]:
 
 def tests_in(source: Path) -> set[str]:
     """Functions of unit tests, tests of CTest, and Python suites."""
-    names = {path.name for path in source.glob("tests/*/*_suite.py")}
+    names = {path.name for path in source.glob("tests/*/*.py")}
     for path in source.glob("tests/**/*.c"):
         names |= set(
             re.findall(r"cmocka_unit_test\w*\(([a-z0-9_]+)", path.read_text(encoding="utf-8"))

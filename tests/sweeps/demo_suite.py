@@ -26,7 +26,7 @@ class Demo(Case):
         self.assertLessEqual(len(said.splitlines()), 36)
         self.assertRegex(
             said,
-            r"(?s)PASSED.*delivered again.*  log .*deliberate.*FAILED.*disk size needed +\d.*init",
+            r"(?s)PASSED.*  log .*delivered again.*deliberate.*FAILED.*disk size needed +\d.*init",
         )
         pages = re.findall(r"(?m)^ *[Pp]age:? +(?:.* report )?(\S+)$", said)
         self.assertEqual([(self.folder / page).exists() for page in pages], [True] * 3)

@@ -10,16 +10,19 @@ import glob
 import gzip
 import json
 import os
+import shlex
 import shutil
 import subprocess
 import zlib
 from collections.abc import Callable
+from pathlib import Path
 from unittest import SkipTest
 
 import cases
+import commands
 import fake_s3
 import pytest
-from wire_suite import DATA, RECORD, Bench, crc32c, peak_kib
+from wire_suite import DATA, RECORD, Bench, crc32c
 
 CUT = 30  # where the checkpoint is in all journals here
 SNAPSHOT = "12-1-11-10"
@@ -433,7 +436,10 @@ def test_reads_a_large_backup_with_little_memory(bench: Bench) -> None:
     for file in [*glob.glob(f"{folder}/segments/*.log"), f"{folder}/snapshot/000001.sst"]:
         if file.endswith(".log"):
             os.truncate(file, 128 << 20)
-    assert peak_kib(bench, "backup", "verify", "7", "--store", bench.path("store")) < 65536
+    verify = [bench.binary, "backup", "verify", "7", "--store", bench.path("store")]
+    keep_nothing_freed = {"ASAN_OPTIONS": "quarantine_size_mb=1:detect_leaks=0"}
+    commands.must(*shlex.split(commands.WITH_PEAK), *verify, variables=keep_nothing_freed)
+    assert int(Path("peak-kib").read_text()) < 65536
 
 
 def test_reads_what_a_real_broker_wrote(bench: Bench) -> None:

@@ -25,15 +25,15 @@ static void save(struct sim_history_run *run, char *path, const struct text *tex
 
 struct conversion {
     const struct sim_approved *approved;
-    const json_t *model;
+    const struct sim_model *model;
     const struct sim_secrets *secrets; /* that are masked; may be NULL */
     json_t *masks;                     /* for each table or kind, a set of columns */
     bool lacks_parents;                /* as files of 0.6.0 and earlier do */
     json_t *approved_columns;          /* see has_column */
 };
 
-static json_t *left_out_by_model(const json_t *model, const char *kind) {
-    return json_object_get(json_object_get(json_object_get(model, "tables"), kind), "leftOut");
+static json_t *left_out_by_model(const struct sim_model *model, const char *kind) {
+    return sim_model_find(model, kind)->left_out;
 }
 
 /* Format 1 does not list the columns that the model had left out. It gives a field and the server's
@@ -86,7 +86,7 @@ static json_t *mask_of(struct conversion *c, const char *table) {
 }
 
 /* Reading the sink omits such a row, but format 1 has it if the hash also holds a time. */
-static bool is_field_of_position(const json_t *model, const struct sim_row *row) {
+static bool is_field_of_position(const struct sim_model *model, const struct sim_row *row) {
     return is_field_without_value(row) && row->cells[0].value.ptr != NULL &&
            sim_model_table(model, row->cells[0].value.ptr, NULL, 0).has_progress;
 }
@@ -190,11 +190,7 @@ static struct conversion conversion_for(const struct sim_history_run *run,
 
 /* --- a state to approve ----------------------------------------------------------------------- */
 
-static json_t *roles_in(const json_t *model, const char *kind) {
-    return json_object_get(json_object_get(json_object_get(model, "tables"), kind), "bookkeeping");
-}
-
-static json_t *find_generated(const json_t *model, const struct sim_rowset *first,
+static json_t *find_generated(const struct sim_model *model, const struct sim_rowset *first,
                               const struct sim_rowset *second) {
     struct sim_mask mask = sim_mask_new(model);
     struct sim_difference rest = sim_mask_learn(&mask, first, second, SIM_VARY_CLOCK);
@@ -203,7 +199,8 @@ static json_t *find_generated(const json_t *model, const struct sim_rowset *firs
         json_t *learned = left_out_by_model(model, kind);
         if (learned != NULL && (first->items[i]->head.flags & SIM_ROW_LINE) == 0) {
             json_object_update(sim_member(mask.columns, kind), learned);
-            json_object_update(sim_member(mask.columns, kind), roles_in(model, kind));
+            json_object_update(sim_member(mask.columns, kind),
+                               sim_model_find(model, kind)->bookkeeping);
         }
     }
     json_t *names = sim_mask_names(&mask);

@@ -13,7 +13,7 @@ enum { MANY = 10 };       /* rows */
 #define HUGE_NUMBER (INT64_C(1) << 51)
 #define ALL_LINES ""      /* a kind: a line changes its table with the number of its cells */
 
-struct sim_mask sim_mask_new(const json_t *model) {
+struct sim_mask sim_mask_new(const struct sim_model *model) {
     return (struct sim_mask){model, sim_must(json_object()), sim_must(json_object()), false};
 }
 
@@ -228,14 +228,13 @@ static bool varies_in_every_line(const json_t *counts, json_int_t table_rows) {
            count_of(counts, "bare keys") == 0;
 }
 
-static bool is_harmless(const json_t *counts, const json_t *table_model, const char *column,
-                        json_int_t table_rows, enum sim_variation variation) {
+static bool is_harmless(const json_t *counts, const struct sim_table_model *table_model,
+                        const char *column, json_int_t table_rows, enum sim_variation variation) {
     json_int_t rows = count_of(counts, "rows");
     bool has_texts = count_of(counts, "texts") > 0 || count_of(counts, "flags") == rows;
     bool has_keys = count_of(counts, "keys") > 0;
-    const json_t *counter = json_object_get(json_object_get(table_model, "counters"), column);
-    bool is_number =
-        !has_keys && !has_texts && !sim_set_has(json_object_get(table_model, "copies"), column);
+    const json_t *counter = json_object_get(table_model->counters, column);
+    bool is_number = !has_keys && !has_texts;
     bool is_of_batch = counter == NULL && /* its size, or a place in it */
                        (count_of(counts, "ones") == rows ||
                         (rows >= MANY && count_of(counts, "zeros") == rows));
@@ -266,7 +265,7 @@ static void add_harmless(struct sim_mask *mask, json_t *tallies, const json_t *s
     const char *kind, *column;
     json_t *columns, *counts;
     json_object_foreach(tallies, kind, columns) {
-        const json_t *table_model = json_object_get(json_object_get(mask->model, "tables"), kind);
+        const struct sim_table_model *table_model = sim_model_find(mask->model, kind);
         json_object_foreach(columns, column, counts) {
             if (is_harmless(counts, table_model, column, count_of(sizes, kind), variation)) {
                 json_int_t lines = count_of(counts, "lines");

@@ -3,11 +3,12 @@
 #define SIM_STORAGE_CHECKS_MASK_H
 
 #include "sim/exporter_host/storage_checks/difference.h"
+#include "sim/sinks/model/model.h"
 
 /* How two fault-free runs differ. That decides which of their differences are harmless. */
 enum sim_variation {
     SIM_VARY_CLOCK,   /* numbers except keys and counters; anything that differs in most rows */
-    SIM_VARY_PAUSES,  /* numbers except keys, copies of fields and counters */
+    SIM_VARY_PAUSES,  /* numbers except keys and counters */
     SIM_VARY_TIMING,  /* counters too, if no run can show what they count */
     SIM_VARY_BATCHES, /* numbers that follow flushes; the second run has single records */
     SIM_VARY_FLUSHES, /* the same runs: only a counter of flushes */
@@ -17,13 +18,13 @@ enum sim_variation {
 };
 
 struct sim_mask {
-    const json_t *model; /* may be NULL */
+    const struct sim_model *model; /* may be NULL */
     json_t *columns;     /* a set for each kind of table */
     json_t *regrouped;   /* the kinds of tables whose rows stand for batches, such as files */
     bool hides_more;     /* than what has varied, so that equal states prove nothing */
 };
 
-struct sim_mask sim_mask_new(const json_t *model);
+struct sim_mask sim_mask_new(const struct sim_model *model);
 void sim_mask_done(struct sim_mask *mask);
 /* `left_out`: a set for each kind of table, or NULL. */
 void sim_mask_add_columns(struct sim_mask *mask, json_t *left_out);

@@ -27,8 +27,8 @@ static bool note_moment(struct sim_subject *subject, const struct sim_judges *ju
                         bool is_kill) {
     struct sim_rowset rows;
     char why[400];
-    if (subject->sink.source != SIM_SOURCE_DATABASE ||
-        json_integer_value(json_object_get(subject->model, "entities")) == 0 ||
+    if (subject->sink.source != SIM_SOURCE_DATABASE || subject->model == NULL ||
+        subject->model->entities == 0 ||
         !sim_sink_read(subject, subject->run, &rows, why, sizeof why)) {
         return false;
     }

@@ -21,7 +21,6 @@ static void describe_unknown(const struct sim_subject *subject, const char *tabl
 
 static void report_tables(const struct sim_subject *subject, const struct sim_rowset *state) {
     const struct sim_database *database = subject->hosted->database;
-    const json_t *known = json_object_get(subject->model, "tables");
     json_t *capped = json_object(), *unknown = json_object(), *stale = json_object();
     json_t *unread = json_object();
     for (size_t i = 0; i < state->count; i++) {
@@ -29,7 +28,8 @@ static void report_tables(const struct sim_subject *subject, const struct sim_ro
         if ((head->flags & SIM_ROW_CAPPED) != 0 && !sim_database_is_capped(database)) {
             sim_set_add(capped, head->table); /* otherwise its records are listed */
         }
-        if (!sim_set_has(known, head->kind) && !sim_set_has(unknown, head->table)) {
+        if (!sim_model_find(subject->model, head->kind)->is_known &&
+            !sim_set_has(unknown, head->table)) {
             sim_set_add(unknown, head->table);
             if (json_object_size(unknown) <= UNKNOWN_NAMED) {
                 describe_unknown(subject, head->table);

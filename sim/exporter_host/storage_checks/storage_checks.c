@@ -96,7 +96,7 @@ void sim_storage_checks_free(struct sim_storage_checks *checks) {
     for (uint32_t i = 0; i < checks->options.scenario->exporter_count; i++) {
         free((char *)(uintptr_t)checks->subjects[i].first_build.args_json);
         free((char *)(uintptr_t)checks->subjects[i].first_build.program_json);
-        json_decref(checks->subjects[i].model);
+        sim_model_free(checks->subjects[i].model);
         sim_sink_moments_done(&checks->subjects[i]);
         free(checks->subjects[i].spent);
         text_free(&checks->subjects[i].documents);

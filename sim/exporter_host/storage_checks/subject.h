@@ -8,6 +8,7 @@
 #include "sim/exporter_host/storage_checks/findings.h"
 #include "sim/exporter_host/storage_checks/patterns.h"
 #include "sim/judges/stored.h"
+#include "sim/sinks/model/model.h"
 
 #include <jansson.h>
 #include <stdio.h>
@@ -36,7 +37,7 @@ struct sim_subject {
     uint64_t documents_compared, large_keys_compared, documents_differing;
     const struct sim_offered *fixed_log; /* for its profile (profile.h), or NULL */
     struct text documents; /* for `sink.assert` (stored_documents.h) */
-    json_t *model; /* of its sink (learning.h), or NULL */
+    struct sim_model *model;  /* of its sink (learning.h), or NULL */
     bool lacks_partition_ids; /* in some document that a service got from concurrent instances */
     bool has_gap; /* see sim_storage_checks_note_gap */
     struct sim_sink_moment *moments; /* see moments.h */

@@ -1,6 +1,7 @@
 /* Which tables of the user's database keep their rows in a copy (database.h). */
 #include "sim/os/shared_values.h"
 #include "sim/sinks/database/database_internal.h"
+#include "sim/sinks/model/learned.h"
 
 #include <stdlib.h>
 
@@ -135,8 +136,8 @@ void sim_database_share_emptied(struct sim_database *database, bool is_certain) 
     }
 }
 
-bool sim_database_use_model(struct sim_database *database, const json_t *model) {
-    const json_t *lines = json_object_get(model, "lines");
+bool sim_database_use_model(struct sim_database *database, const struct sim_model *model) {
+    const json_t *lines = model->lines;
     struct sim_db_names before = {0};
     database->model = model;
     for (size_t i = 0; i < json_array_size(lines); i++) {

@@ -270,7 +270,8 @@ static void forget_run(struct sim_database *database) {
     sim_db_new_rows_clear(&database->rows);
     json_decref(database->caps);
     database->survey = (struct sim_db_survey){0};
-    database->model = database->caps = NULL;
+    database->model = NULL;
+    database->caps = NULL;
     database->has_listed = false;
 }
 

@@ -19,6 +19,7 @@
     "the run's database was removed by another client, or the server no longer responds"
 
 struct sim_database;
+struct sim_model;
 
 /* Everything is borrowed. */
 struct sim_database_options {
@@ -96,7 +97,7 @@ void sim_database_set_emptied(struct sim_database *database, const struct sim_db
  * Only a certain choice replaces an earlier one. */
 void sim_database_share_emptied(struct sim_database *database, bool is_certain);
 /* Borrows the model for the listings. Returns whether the shared choice calls for a reset. */
-bool sim_database_use_model(struct sim_database *database, const json_t *model);
+bool sim_database_use_model(struct sim_database *database, const struct sim_model *model);
 
 /* --- listings.c --- */
 

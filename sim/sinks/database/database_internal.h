@@ -23,7 +23,7 @@ struct sim_database {
     struct sim_db_names emptied; /* its tables whose rows are not copied */
     struct sim_db_names unread;  /* large ones that are copied, but not written */
 
-    const json_t *model; /* NULL while it is learned */
+    const struct sim_model *model; /* NULL while it is learned */
     struct sim_db_new_rows rows;
     uint64_t entity_rows;
     json_t *caps;

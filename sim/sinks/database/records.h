@@ -3,10 +3,11 @@
 #define SIM_DATABASE_RECORDS_H
 
 #include "sim/sinks/database/caps.h"
+#include "sim/sinks/model/learned.h"
 
 /* The caller sets the first two members, and zeroes the rest. */
 struct sim_db_records {
-    const json_t *model;
+    const struct sim_model *model;
     json_t *caps; /* see caps.h */
     struct sim_db_record *items;
     size_t count, capacity;

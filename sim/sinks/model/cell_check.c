@@ -9,7 +9,7 @@ enum verdict { NO_CLAIM, WRONG, ALLOWED };
 struct check {
     const struct sim_prediction *prediction;
     struct sim_miss *miss;
-    const json_t *rule;
+    const struct sim_column_rule *rule;
     text_view cell; /* `ptr` is NULL unless it has one value */
     bool is_wrong, is_allowed;
     bool has_source; /* in some event, whether the rule names it or not */
@@ -58,9 +58,8 @@ static bool is_elsewhere(json_t *row, text_view value) {
 
 /* The sample log is of a single day, which may also be that of the server's clock. */
 static bool is_day_of_sample(const struct check *check, uint32_t functions) {
-    json_t *time = json_object_get(check->prediction->table, "time");
     return (functions & SIM_FUNCTION_DATE) != 0 &&
-           sim_functions_between(sim_view(time), check->cell) != 0;
+           sim_functions_between(text_of(check->prediction->table->time), check->cell) != 0;
 }
 
 static enum verdict compare(struct check *check, const char *field, uint32_t functions,
@@ -82,7 +81,7 @@ static enum verdict compare(struct check *check, const char *field, uint32_t fun
         return changed_integer(row, check->miss->column, value).ptr != NULL ? WRONG : ALLOWED;
     }
     bool is_allowed = (cell.ptr == NULL && !is_null) ||
-                      (sim_is_unset(cell) && sim_set_has(check->rule, "optional")) ||
+                      (sim_is_unset(cell) && check->rule->is_optional) ||
                       (sim_is_variable(field) && is_elsewhere(row, value)) ||
                       is_day_of_sample(check, functions) ||
                       sim_may_alter(field, value, cell, check->prediction->is_sample);
@@ -115,14 +114,13 @@ static bool is_selected(const struct check *check, json_t *at, const json_t *sub
 }
 
 /* From the last event backwards, so that the latest wrong one is reported. */
-static void check_field(struct check *check, json_t *subject, const char *field,
-                        const json_t *rule) {
-    json_t *at = json_object_get(rule, "at");
+static void check_field(struct check *check, json_t *subject, const struct sim_field_rule *rule) {
+    const char *field = rule->name;
     for (size_t i = json_array_size(subject); !check->is_allowed && i-- > 0;) {
         size_t event = sim_subject_event(subject, i);
         text_view value = sim_log_value(check->prediction->log, event, field);
-        enum verdict verdict = compare(check, field, sim_rule_functions(rule), value);
-        bool counts = verdict != NO_CLAIM && is_selected(check, at, subject, event);
+        enum verdict verdict = compare(check, field, rule->functions, value);
+        bool counts = verdict != NO_CLAIM && is_selected(check, rule->at, subject, event);
         if (counts && verdict == WRONG && !check->is_wrong) {
             suspect(check, subject, event, field);
             check->is_wrong = true;
@@ -135,10 +133,8 @@ static void check_field(struct check *check, json_t *subject, const char *field,
 /* The sample log cannot tell the first event from the last if the field never changes there. */
 static bool ignores_last_event(const struct check *check, const json_t *subjects) {
     const struct sim_miss *miss = check->miss;
-    const json_t *fields = json_object_get(check->rule, "fields");
-    const json_t *at = json_object_get(json_object_get(fields, miss->field), "at");
-    return json_array_size(subjects) == 1 && json_object_size(fields) == 1 &&
-           sim_set_has(at, "last") && !sim_is_unset(check->cell) &&
+    return json_array_size(subjects) == 1 && check->rule->field_count == 1 &&
+           sim_set_has(check->rule->fields->at, "last") && !sim_is_unset(check->cell) &&
            miss->event == sim_subject_event(miss->subject, json_array_size(miss->subject) - 1);
 }
 
@@ -146,7 +142,7 @@ static bool ignores_last_event(const struct check *check, const json_t *subjects
 static bool rests_on_new_intent(const struct check *check) {
     const struct sim_miss *miss = check->miss;
     return miss->event != sim_subject_event(miss->subject, 0) &&
-           !sim_set_has(json_object_get(miss->source, "observed"),
+           !sim_set_has(miss->source->observed,
                         sim_log_intent(check->prediction->log, miss->event));
 }
 
@@ -165,19 +161,16 @@ static bool is_wrong_word(const struct sim_prediction *prediction, const json_t 
 
 bool sim_cell_is_wrong(const struct sim_prediction *prediction, const json_t *subjects,
                        struct sim_miss *miss) {
-    const json_t *rule = json_object_get(json_object_get(miss->source, "columns"), miss->column);
+    const struct sim_column_rule *rule = sim_rule_of_column(miss->source, miss->column);
     struct check check = {prediction, miss, rule, .cell = sim_only_value(miss->row, miss->column)};
-    const char *field;
-    json_t *field_rule;
-    if (sim_set_has(rule, "words")) {
-        return is_wrong_word(prediction, json_object_get(rule, "words"),
-                             json_array_get(subjects, 0), miss);
+    if (rule->words != NULL) {
+        return is_wrong_word(prediction, rule->words, json_array_get(subjects, 0), miss);
     }
     for (size_t i = 0; !check.is_allowed && i < json_array_size(subjects); i++) {
         json_t *subject = json_array_get(subjects, i);
         if (sim_row_names(prediction->log, miss->source, miss->row, subject, miss->column)) {
-            json_object_foreach(json_object_get(rule, "fields"), field, field_rule) {
-                check_field(&check, subject, field, field_rule);
+            SIM_FOR_FIELDS(field, rule) {
+                check_field(&check, subject, field);
             }
         }
     }

@@ -23,7 +23,7 @@ static enum status status_of(const struct sim_table *table, const char *column) 
     return sim_set_has(table->generated, column)                    ? GENERATED
            : sim_set_has(table->bookkeeping, column)                ? BOOKKEEPING
            : is_constant(table->runs[0].table, column)              ? CONSTANT
-           : sim_column_rule(table, column, NULL) != NULL           ? PREDICTED
+           : sim_column_rule(table, column) != NULL                 ? PREDICTED
            : is_source(table->identity, column)                     ? IDENTITY
            : json_is_true(json_object_get(table->counters, column)) ? COUNTER
                                                                     : UNKNOWN;
@@ -32,20 +32,21 @@ static enum status status_of(const struct sim_table *table, const char *column) 
 /* --- one column ------------------------------------------------------------------------------- */
 
 /* The rule for the field, whose name may have a value type in front. */
-static const json_t *rule_of(const struct sim_table *table, const char *column, const char *field) {
-    const json_t *fields = json_object_get(sim_column_rule(table, column, NULL), "fields");
-    return json_object_get(fields, field + strspn(field, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_."));
+static const struct sim_field_rule *rule_of(const struct sim_table *table, const char *column,
+                                            const char *field) {
+    return sim_rule_of_field(sim_column_rule(table, column),
+                             field + strspn(field, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_."));
 }
 
 static void put_copy(const struct sim_table *table, const char *column, const char *field,
                      struct text *out) {
     static const char *const notations[] = {"", " in lower case", " in upper case", "",
                                             "", " as a date"};
-    const json_t *rule = rule_of(table, column, field);
-    json_t *at = json_object_get(rule, "at");
+    const struct sim_field_rule *rule = rule_of(table, column, field);
+    json_t *at = rule != NULL ? rule->at : NULL;
     bool is_first = sim_set_has(at, "first"), is_last = sim_set_has(at, "last");
     text_format(out, " <- %s%s", field,
-                rule != NULL ? notations[__builtin_ctz(sim_rule_functions(rule))] : "");
+                rule != NULL ? notations[__builtin_ctz(rule->functions)] : "");
     if (is_first != is_last) {
         text_add(out, is_last ? " (last)" : " (first)");
     } else if (!is_first && json_object_size(at) > 0) {
@@ -87,11 +88,11 @@ static void put_column(const struct sim_table *table, const char *column, struct
         text_format(out, " generated%s%s", *reason != '\0' ? " as " : "", reason);
         break;
     case BOOKKEEPING:
-        text_format(out, " is %s", sim_text_member(table->bookkeeping, column));
+        text_format(out, " is %s", json_string_value(json_object_get(table->bookkeeping, column)));
         break;
     case CONSTANT:
         put_constant(table, column, out);
-        if (field != NULL && sim_column_rule(table, column, NULL) != NULL) {
+        if (field != NULL && sim_column_rule(table, column) != NULL) {
             text_format(out, ", like %s", field);
         }
         break;
@@ -206,7 +207,7 @@ void sim_describe_columns(const struct sim_table *table, struct text *out) {
 /* A date is the same in the whole usual sample. */
 static bool varies_with_values(const struct sim_table *table, const struct sim_seen_table *unusual,
                                const char *column) {
-    return unusual != NULL && unusual->count > 0 && sim_column_rule(table, column, NULL) != NULL &&
+    return unusual != NULL && unusual->count > 0 && sim_column_rule(table, column) != NULL &&
            !json_equal(json_object_get(unusual->rows[0].values, column),
                        json_object_get(table->runs[0].table->rows[0].values, column));
 }

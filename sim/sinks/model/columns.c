@@ -1,4 +1,4 @@
-/* Learns what each column is, as the `sources` of rules.h (table.h). */
+/* Learns what each column is, as the `sources` of learned.h (table.h). */
 #include "sim/sinks/model/rules.h"
 #include "sim/sinks/model/table.h"
 
@@ -56,17 +56,20 @@ static void collect_sightings(struct study *study) {
                  (sighting)->end;                                                                  \
              e_++)
 
-static json_t *propose_fields(const struct study *study, const struct sighting *sighting,
-                              text_view cell) {
-    json_t *fields = sim_must(json_object()), *unused;
+static void propose_fields(const struct study *study, const struct sighting *sighting,
+                           text_view cell, struct sim_column_rule *rule) {
     const char *field;
+    json_t *unused;
     FOR_EVENTS(event, sighting) {
         json_object_foreach(sim_log_fields(study->log, event), field, unused) {
             if (sim_functions_between(sim_log_value(study->log, event, field), cell) == 0) {
                 continue;
             }
-            json_t *rule = sim_member(fields, field), *at = sim_member(rule, "at");
-            json_object_set_new(rule, "functions", json_integer(UINT8_MAX));
+            if (sim_rule_of_field(rule, field) == NULL) {
+                struct sim_field_rule added = {sim_must_copy(field), UINT8_MAX, json_object()};
+                SIM_APPEND(rule->fields, rule->field_count, added);
+            }
+            json_t *at = sim_rule_of_field(rule, field)->at;
             if (sighting->trace->kind == SIM_TRACE_KEY) {
                 sim_set_add(at, "first");
                 sim_set_add(at, "last");
@@ -74,7 +77,18 @@ static json_t *propose_fields(const struct study *study, const struct sighting *
             }
         }
     }
-    return fields;
+}
+
+static void drop_fields_without_function(struct sim_column_rule *rule) {
+    size_t kept = 0;
+    SIM_FOR_FIELDS(field, rule) {
+        if (field->functions != 0) {
+            rule->fields[kept++] = *field;
+        } else {
+            sim_field_rule_done(field);
+        }
+    }
+    rule->field_count = kept;
 }
 
 static bool holds_at(const struct study *study, const struct sighting *sighting, const char *field,
@@ -92,45 +106,43 @@ static bool holds_at(const struct study *study, const struct sighting *sighting,
 
 /* Keeps the fields, functions and events that also explain this cell. */
 static void narrow(const struct study *study, const struct sighting *sighting, text_view cell,
-                   json_t *fields) {
-    const char *field, *at;
-    json_t *rule, *unused;
-    void *next, *next_at;
-    json_object_foreach_safe(fields, next, field, rule) {
+                   struct sim_column_rule *rule) {
+    const char *at;
+    json_t *unused;
+    void *next;
+    SIM_FOR_FIELDS(field, rule) {
         uint32_t functions = 0;
         FOR_EVENTS(event, sighting) {
-            functions |= sim_functions_between(sim_log_value(study->log, event, field), cell);
+            functions |= sim_functions_between(sim_log_value(study->log, event, field->name), cell);
         }
-        functions &= sim_rule_functions(rule);
-        json_integer_set(json_object_get(rule, "functions"), functions);
-        json_object_foreach_safe(json_object_get(rule, "at"), next_at, at, unused) {
-            if (!holds_at(study, sighting, field, at, cell)) {
-                json_object_del(json_object_get(rule, "at"), at);
+        field->functions &= functions;
+        json_object_foreach_safe(field->at, next, at, unused) {
+            if (!holds_at(study, sighting, field->name, at, cell)) {
+                json_object_del(field->at, at);
             }
         }
-        if (functions == 0) {
-            json_object_del(fields, field);
-        }
     }
+    drop_fields_without_function(rule);
 }
 
 /* If the event that seemed to set the cell has happened, and the cell is still unset, another event
  * counts. So it is in a table with a row for each event. */
 static void narrow_by_unset(const struct study *study, const struct sighting *sighting,
-                            json_t *fields) {
+                            const struct sim_column_rule *rule) {
     const json_t *subject = json_array_get(sighting->subjects, 0);
-    const char *field, *at;
-    json_t *rule, *unused;
+    const char *at;
+    json_t *unused;
     void *next;
     if (json_array_size(sighting->subjects) != 1) {
         return;
     }
-    json_object_foreach(fields, field, rule) {
-        json_object_foreach_safe(json_object_get(rule, "at"), next, at, unused) {
+    SIM_FOR_FIELDS(field, rule) {
+        json_object_foreach_safe(field->at, next, at, unused) {
             size_t event =
                 sim_event_at(study->log, subject, sim_subject_count(subject, sighting->end), at);
-            if (event != SIM_NO_EVENT && !sim_is_unset(sim_log_value(study->log, event, field))) {
-                json_object_del(json_object_get(rule, "at"), at);
+            if (event != SIM_NO_EVENT &&
+                !sim_is_unset(sim_log_value(study->log, event, field->name))) {
+                json_object_del(field->at, at);
             }
         }
     }
@@ -138,14 +150,12 @@ static void narrow_by_unset(const struct study *study, const struct sighting *si
 
 /* Whether the cell is unset, and not because an event is. */
 static bool is_withheld(const struct study *study, const struct sighting *sighting,
-                        const char *column, json_t *fields) {
-    text_view cell = sim_only_value(sighting->row, column);
+                        const struct sim_column_rule *rule) {
+    text_view cell = sim_only_value(sighting->row, rule->name);
     bool has_value = false, has_cell = !sim_is_unset(cell);
-    const char *field;
-    json_t *unused;
-    json_object_foreach(fields, field, unused) {
+    SIM_FOR_FIELDS(field, rule) {
         FOR_EVENTS(event, sighting) {
-            text_view value = sim_log_value(study->log, event, field);
+            text_view value = sim_log_value(study->log, event, field->name);
             has_value |= !sim_is_unset(value);
             has_cell |= cell.len > 0 && text_equal(value, cell);
         }
@@ -155,47 +165,43 @@ static bool is_withheld(const struct study *study, const struct sighting *sighti
 
 /* A constant, such as a flag of 1, equals some field by chance. Among the many events of related
  * entities, so does a small number. */
-static void drop_coincidences(const struct study *study, const char *column, json_t *fields) {
-    size_t values = sim_count_values(study->table->runs[0].table, column, MANY_VALUES);
-    const char *field;
-    json_t *rule;
-    void *next;
-    json_object_foreach_safe(fields, next, field, rule) {
-        bool is_time = (sim_rule_functions(rule) & (SIM_FUNCTION_TIME | SIM_FUNCTION_DATE)) != 0;
-        bool is_named = sim_resembles(column, field);
+static void drop_coincidences(const struct study *study, struct sim_column_rule *rule) {
+    size_t values = sim_count_values(study->table->runs[0].table, rule->name, MANY_VALUES);
+    SIM_FOR_FIELDS(field, rule) {
+        bool is_time = (field->functions & (SIM_FUNCTION_TIME | SIM_FUNCTION_DATE)) != 0;
+        bool is_named = sim_resembles(rule->name, field->name);
         if (study->is_related ? values < (is_named ? 2 : MANY_VALUES)
                               : values < 2 && !is_named && !is_time) {
-            json_object_del(fields, field);
+            field->functions = 0;
         }
     }
+    drop_fields_without_function(rule);
 }
 
-static json_t *learn_copy(const struct study *study, const char *column) {
-    json_t *fields = NULL;
+static void learn_copy(const struct study *study, struct sim_column_rule *rule) {
+    bool has_proposed = false;
     FOR_SIGHTINGS(each, study) {
-        text_view cell = sim_only_value(each->row, column);
-        if (!sim_is_unset(cell) && (fields == NULL || json_object_size(fields) > 0)) {
-            fields = fields != NULL ? fields : propose_fields(study, each, cell);
-            narrow(study, each, cell, fields);
+        text_view cell = sim_only_value(each->row, rule->name);
+        if (!sim_is_unset(cell) && !has_proposed) {
+            propose_fields(study, each, cell, rule);
+            has_proposed = true;
+        }
+        if (!sim_is_unset(cell)) {
+            narrow(study, each, cell, rule);
         }
     }
-    if (json_object_size(fields) > 0) {
-        drop_coincidences(study, column, fields);
+    if (rule->field_count == 0) {
+        return;
     }
-    if (json_object_size(fields) == 0) {
-        json_decref(fields);
-        return NULL;
-    }
-    json_t *rule = sim_must(json_pack("{so}", "fields", fields));
+    drop_coincidences(study, rule);
     FOR_SIGHTINGS(each, study) {
-        text_view cell = sim_only_value(each->row, column);
-        if (sim_is_unset(cell) && is_withheld(study, each, column, fields)) {
-            sim_set_add(rule, "optional");
+        text_view cell = sim_only_value(each->row, rule->name);
+        if (sim_is_unset(cell) && is_withheld(study, each, rule)) {
+            rule->is_optional = true;
         } else if (sim_is_unset(cell) && cell.len > 0) {
-            narrow_by_unset(study, each, fields);
+            narrow_by_unset(study, each, rule);
         }
     }
-    return rule;
 }
 
 /* --- words for intents ------------------------------------------------------------------------ */
@@ -221,18 +227,20 @@ static json_t *learn_words(const struct study *study, const char *column) {
         }
         first = first != NULL ? first : word;
         varies |= strcmp(first, word) != 0;
-        is_function &= strcmp(sim_text_member(words, intent), word) == 0 &&
+        is_function &= text_is(sim_view(json_object_get(words, intent)), word) &&
                        strcmp(word, SIM_CLASS_OF_DATA) != 0;
     }
-    json_t *rule = is_function && varies ? sim_must(json_pack("{sO}", "words", words)) : NULL;
-    json_decref(words);
-    return rule;
+    if (!is_function || !varies) {
+        json_decref(words);
+        return NULL;
+    }
+    return words;
 }
 
 /* --- sources ---------------------------------------------------------------------------------- */
 
 static bool is_explained(const struct sim_table *table, const char *column) {
-    return sim_column_rule(table, column, NULL) != NULL;
+    return sim_column_rule(table, column) != NULL;
 }
 
 static json_t *observed_intents(const struct study *study) {
@@ -264,26 +272,31 @@ static struct study study_of_source(const struct study *all, const char *type, c
 static void add_source(const struct study *all, const char *type, const char *link) {
     struct study own = study_of_source(all, type, link), *study = &own;
     struct sim_table *table = study->table;
-    json_t *columns = sim_must(json_object()), *unused;
+    struct sim_rules source = {.type = sim_must_copy(type), .link = sim_must_copy(link)};
     const char *column;
+    json_t *unused;
     json_object_foreach(table->runs[0].table->columns, column, unused) {
         if (sim_set_has(table->generated, column) || sim_set_has(table->bookkeeping, column) ||
             (study->is_related && is_explained(table, column))) {
             continue;
         }
-        json_t *rule = learn_copy(study, column);
-        bool is_count = sim_set_has(table->counters, column);
-        rule = rule != NULL || study->is_related || is_count ? rule : learn_words(study, column);
-        if (rule != NULL) {
-            json_object_set_new(columns, column, rule);
+        struct sim_column_rule rule = {.name = sim_must_copy(column)};
+        learn_copy(study, &rule);
+        if (rule.field_count == 0 && !study->is_related && !sim_set_has(table->counters, column)) {
+            rule.words = learn_words(study, column);
+        }
+        if (rule.field_count > 0 || rule.words != NULL) {
+            SIM_APPEND(source.columns, source.column_count, rule);
+        } else {
+            sim_column_rule_done(&rule);
         }
     }
-    if (!study->is_related || json_object_size(columns) > 0) {
-        json_array_append_new(table->sources,
-                              json_pack("{ss ss sO so}", "type", type, "link", link, "columns",
-                                        columns, "observed", observed_intents(study)));
+    if (!study->is_related || source.column_count > 0) {
+        source.observed = observed_intents(study);
+        SIM_APPEND(table->sources, table->source_count, source);
+    } else {
+        sim_rules_done(&source);
     }
-    json_decref(columns);
     free(own.sightings);
 }
 
@@ -326,7 +339,6 @@ void sim_find_columns(struct sim_table *table, struct sim_log *log) {
     struct study study = {.table = table, .log = log};
     json_t *types = sim_must(json_object()), *unused;
     const char *type;
-    table->sources = sim_must(json_array());
     if (!table->has_batches) {
         collect_sightings(&study);
     }
@@ -343,17 +355,20 @@ void sim_find_columns(struct sim_table *table, struct sim_log *log) {
     free(study.sightings);
 }
 
-const json_t *sim_column_rule(const struct sim_table *table, const char *column,
-                              const json_t **ret_source) {
-    for (size_t i = 0; i < json_array_size(table->sources); i++) {
-        const json_t *source = json_array_get(table->sources, i);
-        const json_t *rule = json_object_get(json_object_get(source, "columns"), column);
-        if (rule != NULL && ret_source != NULL) {
-            *ret_source = source;
-        }
-        if (rule != NULL) {
-            return rule;
+const struct sim_column_rule *sim_column_rule(const struct sim_table *table, const char *column) {
+    SIM_FOR_SOURCES(source, table) {
+        if (sim_rule_of_column(source, column) != NULL) {
+            return sim_rule_of_column(source, column);
         }
     }
     return NULL;
+}
+
+void sim_forget_columns(struct sim_table *table) {
+    SIM_FOR_SOURCES(source, table) {
+        sim_rules_done(source);
+    }
+    free(table->sources);
+    table->sources = NULL;
+    table->source_count = 0;
 }

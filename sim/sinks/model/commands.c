@@ -61,7 +61,7 @@ static const char *changed_column(const struct sim_table *table, const struct si
 }
 
 static void check_row(const struct sim_table *table, struct sim_table_run run,
-                      const struct sim_seen_row *row, json_t *found) {
+                      const struct sim_seen_row *row, struct sim_found *found) {
     const struct sim_trace *key = sim_row_identity(run, row, table->key);
     if (key == NULL || shows_rejection(row)) {
         return;
@@ -89,7 +89,8 @@ static void check_row(const struct sim_table *table, struct sim_table_run run,
     text_free(&name);
 }
 
-void sim_check_commands(const struct sim_table *table, struct sim_table_run run, json_t *found) {
+void sim_check_commands(const struct sim_table *table, struct sim_table_run run,
+                        struct sim_found *found) {
     uint64_t before = run.seen->previous[SIM_SAMPLE_STEPS - 1];
     if (table->kind != SIM_TABLE_ENTITIES || table->has_parts || table->is_queue ||
         (run.seen->settled & before) == 0) {

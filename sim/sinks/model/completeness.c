@@ -122,7 +122,7 @@ static const struct sim_trace *counterpart(const struct sim_sample *sample,
 }
 
 static void report(struct census *census, const struct fact *fact, uint32_t step, int repetitions,
-                   json_t *found) {
+                   struct sim_found *found) {
     const struct sim_sample *sample = census->run.seen->sample;
     struct text evidence = {0};
     text_format(&evidence, "after position %lld, it ",
@@ -144,7 +144,7 @@ static void report(struct census *census, const struct fact *fact, uint32_t step
 }
 
 static void report_leftover(struct census *census, const struct fact *fact, int repetitions,
-                            json_t *found) {
+                            struct sim_found *found) {
     struct text evidence = {0};
     text_format(&evidence, "unlike %d of %d equal instances, it still has the row ",
                 repetitions - __builtin_popcountll(fact->steps), repetitions);
@@ -166,7 +166,7 @@ static bool is_full(const struct census *census, const struct fact *fact, uint32
 
 /* The first repetition may have more, such as a minimum, and less, such as a predecessor. */
 static void check_fact(struct census *census, const struct fact *fact, bool is_of_majority,
-                       json_t *found) {
+                       struct sim_found *found) {
     const struct sim_sample_step *steps = census->run.seen->sample->steps;
     uint64_t all = 0, first = 0;
     for (uint32_t i = 0; i < SIM_SAMPLE_STEPS; i++) {
@@ -193,7 +193,7 @@ static void check_fact(struct census *census, const struct fact *fact, bool is_o
 }
 
 static void check_facts(struct census *census, enum fact_kind kind, bool is_of_majority,
-                        json_t *found) {
+                        struct sim_found *found) {
     for (size_t i = 0; i < census->count; i++) {
         const struct fact *fact = &census->facts[i];
         bool is_copy = fact->word == NULL && sim_set_has(census->table->copies, fact->column);
@@ -205,7 +205,7 @@ static void check_facts(struct census *census, enum fact_kind kind, bool is_of_m
 
 /* The clearest evidence comes first. */
 void sim_check_completeness(const struct sim_table *table, struct sim_table_run run,
-                            json_t *found) {
+                            struct sim_found *found) {
     struct census census = {.table = table, .run = run, .indexes = sim_must(json_object())};
     SIM_FOR_ROWS(row, run.table) {
         add_row(&census, row);
@@ -255,7 +255,8 @@ static void mark_mentioned(const struct sim_table *table, struct sim_table_run r
     }
 }
 
-void sim_check_same_rows(const struct sim_table *table, struct sim_table_run run, json_t *found) {
+void sim_check_same_rows(const struct sim_table *table, struct sim_table_run run,
+                         struct sim_found *found) {
     enum { FIRST = 1, SECOND = 2, UNUSUAL = 4 };
     const struct sim_sample *sample = run.seen->sample;
     uint8_t *marks = sim_must_zeros(sample->count);

@@ -2,23 +2,23 @@
 #include "sim/sinks/model/rules.h"
 #include "sim/sinks/model/table.h"
 
+#include <stdlib.h>
+
 enum { VALUE_WIDTH = 60 };
 
 /* A field of another entity than the row's own has its value type in front. */
-static void add_copies(struct sim_table *table, const json_t *source) {
+static void add_copies(struct sim_table *table, const struct sim_rules *source) {
     bool is_related = sim_is_related(source);
-    const char *column, *field;
-    json_t *rule, *unused;
     struct text name = {0};
-    json_object_foreach(json_object_get(source, "columns"), column, rule) {
-        json_object_foreach(json_object_get(rule, "fields"), field, unused) {
+    SIM_FOR_COLUMNS(rule, source) {
+        SIM_FOR_FIELDS(field, rule) {
             name.len = 0;
-            text_format(&name, "%s%s%s", is_related ? sim_text_member(source, "type") : "",
-                        is_related ? "." : "", field);
-            json_t *fields = sim_member(table->copies, column);
+            text_format(&name, "%s%s%s", is_related ? source->type : "", is_related ? "." : "",
+                        field->name);
+            json_t *fields = sim_member(table->copies, rule->name);
             json_int_t sources = json_integer_value(json_object_get(fields, text_terminate(&name)));
             json_object_set_new_nocheck(fields, text_terminate(&name), json_integer(sources + 1));
-            json_object_del(table->highest, column); /* a copy is no version */
+            json_object_del(table->highest, rule->name); /* a copy is no version */
         }
     }
     text_free(&name);
@@ -26,8 +26,8 @@ static void add_copies(struct sim_table *table, const json_t *source) {
 
 void sim_find_copies(struct sim_table *table) {
     table->copies = sim_must(json_object());
-    for (size_t i = 0; i < json_array_size(table->sources); i++) {
-        add_copies(table, json_array_get(table->sources, i));
+    SIM_FOR_SOURCES(source, table) {
+        add_copies(table, source);
     }
 }
 
@@ -172,7 +172,7 @@ const char *sim_misnamed_after(const struct sim_table *table, const char *column
 }
 
 static void report_swap(const struct sim_table *table, const char *one, const char *other,
-                        json_t *found) {
+                        struct sim_found *found) {
     const struct sim_seen_row *row = example_of(table, one);
     struct text evidence = {0};
     text_format(&evidence, "`%s` holds %s, and `%s` holds %s; for example, `%s` is ", one,
@@ -183,7 +183,8 @@ static void report_swap(const struct sim_table *table, const char *one, const ch
     sim_add_violation(found, named_field(table, one), &evidence, 0, one);
 }
 
-void sim_check_swaps(const struct sim_table *table, struct sim_table_run run, json_t *found) {
+void sim_check_swaps(const struct sim_table *table, struct sim_table_run run,
+                     struct sim_found *found) {
     const char *one, *other;
     json_t *in_one, *in_other;
     json_object_foreach(table->copies, one, in_one) {
@@ -202,7 +203,7 @@ void sim_check_swaps(const struct sim_table *table, struct sim_table_run run, js
 
 struct unusual {
     const struct sim_prediction *prediction;
-    json_t *found;
+    struct sim_found *found;
 };
 
 static void put_value(const void *ctx, text_view value, struct text *out) {
@@ -223,10 +224,17 @@ static bool report_wrong_copy(void *ctx, const struct sim_miss *miss) {
 }
 
 /* The usual sample is the experiment: it has the same history, and there the rules hold. */
-void sim_check_copies(const struct sim_table *table, struct sim_table_run run, json_t *found) {
-    json_t *entry = sim_table_pack(table, false), *rows = sim_must(json_array());
+void sim_check_copies(const struct sim_table *table, struct sim_table_run run,
+                      struct sim_found *found) {
+    struct sim_table_model model = {.position = table->position,
+                                    .partition = table->partition,
+                                    .key = table->key,
+                                    .sources = table->sources,
+                                    .source_count = table->source_count,
+                                    .time = sim_sample_time(table->runs[0].seen->sample)};
+    json_t *rows = sim_must(json_array());
     struct sim_log log = {0};
-    struct sim_prediction prediction = {entry, &log, rows, true};
+    struct sim_prediction prediction = {&model, &log, rows, true};
     sim_log_of_sample(run.seen->sample, &log);
     SIM_FOR_ROWS(row, run.table) {
         json_array_append(rows, row->values);
@@ -234,5 +242,5 @@ void sim_check_copies(const struct sim_table *table, struct sim_table_run run, j
     sim_predict(&prediction, report_wrong_copy, &(struct unusual){&prediction, found});
     sim_log_done(&log);
     json_decref(rows);
-    json_decref(entry);
+    free(model.time);
 }

@@ -92,7 +92,7 @@ static void put_positions(const struct sim_sample *sample, uint32_t step, struct
 }
 
 static void check_step(struct sim_table_run run, const char *column, const int64_t *growth,
-                       uint32_t step, json_t *found) {
+                       uint32_t step, struct sim_found *found) {
     const struct sim_sample *sample = run.seen->sample;
     uint32_t larger = 0, example = 0;
     for (uint32_t i = 0; growth[step] != UNKNOWN && i < SIM_SAMPLE_STEPS; i++) {
@@ -116,7 +116,8 @@ static void check_step(struct sim_table_run run, const char *column, const int64
 }
 
 /* What counts timers or the flushes of a thread ends at another value in the second run. */
-void sim_check_counters(const struct sim_table *table, struct sim_table_run run, json_t *found) {
+void sim_check_counters(const struct sim_table *table, struct sim_table_run run,
+                        struct sim_found *found) {
     const char *column;
     json_t *only_rises;
     json_object_foreach(table->counters, column, only_rises) {

@@ -55,7 +55,8 @@ bool sim_may_cut_keys(const struct sim_table *table) {
     return false;
 }
 
-void sim_check_cut_keys(const struct sim_table *table, struct sim_table_run run, json_t *found) {
+void sim_check_cut_keys(const struct sim_table *table, struct sim_table_run run,
+                        struct sim_found *found) {
     const char *column;
     json_t *unused;
     json_object_foreach(table->runs[0].table->columns, column, unused) {

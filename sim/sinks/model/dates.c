@@ -5,11 +5,10 @@
 #include "sim/sinks/model/table.h"
 
 static bool needs_date(const struct sim_table *table, const char *column) {
-    json_t *fields = json_object_get(sim_column_rule(table, column, NULL), "fields"), *rule;
-    const char *field;
+    const struct sim_column_rule *rule = sim_column_rule(table, column);
     bool has_time = false;
-    json_object_foreach(fields, field, rule) {
-        if ((sim_rule_functions(rule) & SIM_FUNCTION_PARSED) != 0) {
+    for (size_t i = 0; rule != NULL && i < rule->field_count; i++) {
+        if ((rule->fields[i].functions & SIM_FUNCTION_PARSED) != 0) {
             return false; /* it is exact to the millisecond */
         }
     }
@@ -31,16 +30,16 @@ static bool is_other_day(const struct sim_table *dated, const char *column) {
     return is_other;
 }
 
-static json_t *rule_in(const struct sim_table *dated, const json_t *like, const char *column) {
-    for (size_t i = 0; i < json_array_size(dated->sources); i++) {
-        const json_t *source = json_array_get(dated->sources, i);
-        if (json_equal(json_object_get(source, "type"), json_object_get(like, "type")) &&
-            json_equal(json_object_get(source, "link"), json_object_get(like, "link")) &&
-            !is_other_day(dated, column)) {
-            return json_object_get(json_object_get(source, "columns"), column);
+static void move_rule(const struct sim_table *dated, struct sim_rules *into, const char *column) {
+    SIM_FOR_SOURCES(source, dated) {
+        struct sim_column_rule *rule = sim_rule_of_column(source, column);
+        if (rule != NULL && strcmp(source->type, into->type) == 0 &&
+            strcmp(source->link, into->link) == 0 && !is_other_day(dated, column)) {
+            SIM_APPEND(into->columns, into->column_count, *rule);
+            *rule = source->columns[--source->column_count];
+            return;
         }
     }
-    return NULL;
 }
 
 static void replace_rules(struct sim_table *table, struct sim_table_run run, json_t *columns) {
@@ -49,17 +48,17 @@ static void replace_rules(struct sim_table *table, struct sim_table_run run, jso
     const char *column;
     json_t *unused;
     dated.runs[0] = run;
+    dated.sources = NULL;
+    dated.source_count = 0;
     sim_log_of_sample(run.seen->sample, &log);
     sim_find_columns(&dated, &log);
-    for (size_t i = 0; i < json_array_size(table->sources); i++) {
-        json_t *source = json_array_get(table->sources, i);
+    SIM_FOR_SOURCES(source, table) {
         json_object_foreach(columns, column, unused) {
-            json_t *rules = json_object_get(source, "columns");
-            json_object_del(rules, column);
-            json_object_set(rules, column, rule_in(&dated, source, column));
+            sim_remove_column_rule(source, column);
+            move_rule(&dated, source, column);
         }
     }
-    json_decref(dated.sources);
+    sim_forget_columns(&dated);
     sim_log_done(&log);
 }
 
@@ -67,7 +66,7 @@ void sim_find_dates(struct sim_table *table, struct sim_table_run dated) {
     json_t *columns = sim_must(json_object()), *unused;
     const char *column;
     json_object_foreach(table->runs[0].table->columns, column, unused) {
-        if (json_array_size(table->sources) > 0 && needs_date(table, column)) {
+        if (table->source_count > 0 && needs_date(table, column)) {
             sim_set_add(columns, column);
         }
     }

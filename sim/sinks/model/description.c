@@ -114,10 +114,9 @@ static void put_omissions(const struct selection *selection, struct text *out) {
 
 /* The value type of the entities that the rows of one key stand for, or NULL. */
 static const char *type_of_children(const struct sim_table *table) {
-    for (size_t i = 0; table->has_parts && i < json_array_size(table->sources); i++) {
-        const json_t *source = json_array_get(table->sources, i);
-        if (sim_is_related(source)) {
-            return sim_text_member(source, "type");
+    SIM_FOR_SOURCES(source, table) {
+        if (table->has_parts && sim_is_related(source)) {
+            return source->type;
         }
     }
     return NULL;

@@ -7,7 +7,7 @@
 struct study {
     const struct sim_table *table;
     struct sim_log *log;
-    json_t *source;
+    struct sim_rules *source;
     const struct sim_trace **identities; /* by row */
     json_t *classes; /* for each column and original event, the set of those in open rows */
 };
@@ -52,9 +52,7 @@ static void visit_subject(const struct study *study, const struct sim_trace *key
 }
 
 static void visit_moments(const struct study *study, moment_visitor *visit) {
-    json_t *all = sim_log_subjects(study->log, sim_text_member(study->source, "type"),
-                                   sim_text_member(study->source, "link")),
-           *subjects;
+    json_t *all = sim_log_subjects(study->log, study->source->type, study->source->link), *subjects;
     const char *number;
     json_object_foreach(all, number, subjects) {
         const struct sim_trace *key =
@@ -71,7 +69,7 @@ static void note_kind(json_t *stored, const char *kind, const struct moment *mom
 }
 
 static void note_existence(const struct study *study, const struct moment *moment) {
-    json_t *stored = sim_member(study->source, "stored");
+    json_t *stored = sim_table_at(&study->source->stored);
     struct text kind = {0};
     note_kind(stored, sim_subject_kind(study->log, moment->subject, moment->count, &kind), moment);
     sim_note_member(study->log, study->source, moment->row, moment->subject);
@@ -103,7 +101,7 @@ static void note_open_row(const struct study *study, const struct moment *moment
     if (moment->row == NULL || has_ended(study, moment)) {
         return;
     }
-    json_t *open = sim_member(study->source, "open");
+    json_t *open = sim_table_at(&study->source->open);
     struct text original = {0};
     text_int(&original, table->runs[0].seen->sample->records[moment->last].original);
     text_terminate(&original);
@@ -126,7 +124,7 @@ static void drop_other_columns(const struct study *study) {
     json_object_foreach(study->classes, column, originals) {
         json_object_foreach(originals, original, classes) {
             if (json_object_size(classes) > 1) {
-                json_object_del(json_object_get(study->source, "open"), column);
+                json_object_del(study->source->open, column);
             }
         }
     }
@@ -139,12 +137,12 @@ static void note_ending(const struct study *study, const struct moment *moment) 
     }
     const char *intent = sim_log_intent(study->log, moment->last);
     if (moment->row != NULL && sim_row_is_open(study->source, moment->row)) {
-        sim_set_add(sim_member(study->source, "doubtful"), intent);
+        sim_set_add(sim_table_at(&study->source->doubtful), intent);
         return;
     }
-    sim_set_add(sim_member(study->source, "closing"), intent);
+    sim_set_add(sim_table_at(&study->source->closing), intent);
     if (moment->row == NULL) {
-        sim_set_add(study->source, "deletes");
+        study->source->deletes = true;
     }
 }
 
@@ -158,14 +156,14 @@ void sim_find_lifetimes(const struct sim_table *table, struct sim_log *log) {
     for (size_t i = 0; i < run.table->count; i++) {
         study.identities[i] = sim_row_identity(run, &run.table->rows[i], table->key);
     }
-    for (size_t i = 0; i < json_array_size(table->sources); i++) {
-        study.source = json_array_get(table->sources, i);
+    SIM_FOR_SOURCES(source, table) {
+        study.source = source;
         visit_moments(&study, note_existence);
-        if (!table->has_parts && strcmp(sim_text_member(study.source, "link"), "key") == 0) {
+        if (!table->has_parts && strcmp(source->link, "key") == 0) {
             visit_moments(&study, note_open_row);
             drop_other_columns(&study);
         }
-        if (sim_set_has(study.source, "open")) {
+        if (source->open != NULL) {
             visit_moments(&study, note_ending);
         }
     }

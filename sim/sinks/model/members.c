@@ -19,16 +19,14 @@ static bool has_member(json_t *row, const char *name) {
     return false;
 }
 
-void sim_note_member(struct sim_log *log, json_t *source, json_t *row, const json_t *subject) {
+void sim_note_member(struct sim_log *log, struct sim_rules *source, json_t *row,
+                     const json_t *subject) {
     const char *name = name_of(log, subject);
     if (row == NULL || name == NULL || !sim_is_related(source)) {
         return;
     }
-    if (!has_member(row, name)) {
-        json_object_set_new(source, "members", json_false());
-    } else if (!json_is_false(json_object_get(source, "members"))) {
-        sim_set_add(sim_member(source, "members"), name);
-    }
+    source->lacks_members |= !has_member(row, name);
+    sim_set_add(sim_table_at(&source->members), name);
 }
 
 /* Null, an empty text, a list or an object may leave no value in the row. */
@@ -38,12 +36,12 @@ static bool has_plain_value(struct sim_log *log, const json_t *subject) {
     return value.len > 0 && strchr("n[{", value.ptr[0]) == NULL && !text_is(value, "\"\"");
 }
 
-bool sim_is_member(struct sim_log *log, const json_t *source, const json_t *subject) {
-    return sim_set_has(json_object_get(source, "members"), name_of(log, subject)) &&
+bool sim_is_member(struct sim_log *log, const struct sim_rules *source, const json_t *subject) {
+    return !source->lacks_members && sim_set_has(source->members, name_of(log, subject)) &&
            has_plain_value(log, subject);
 }
 
-bool sim_row_lacks_member(struct sim_log *log, const json_t *source, json_t *row,
+bool sim_row_lacks_member(struct sim_log *log, const struct sim_rules *source, json_t *row,
                           const json_t *subject) {
     return sim_is_member(log, source, subject) && !has_member(row, name_of(log, subject));
 }

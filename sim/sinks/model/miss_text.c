@@ -41,7 +41,7 @@ static void put_open_row(const struct writer *writer) {
     json_t *classes;
     put_event(writer);
     text_add(writer->out, " has ended, but its row is still that of an open one");
-    json_object_foreach(json_object_get(miss->source, "open"), column, classes) {
+    json_object_foreach(miss->source->open, column, classes) {
         text_view cell = sim_only_value(miss->row, column);
         if (cell.len > 0 && !sim_set_has(classes, SIM_CLASS_OF_DATA)) {
             text_format(writer->out, "%s`%s` = ", separator, column);

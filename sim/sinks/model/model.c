@@ -1,4 +1,4 @@
-/* Learns each table, applies the relations to it, and packs the result (model.h). */
+/* Learns each table, applies the relations to it, and collects the results (model.h). */
 #include "sim/sinks/model/table.h"
 
 #include <ctype.h>
@@ -25,19 +25,29 @@ enum { DEFINITIONS = 4 }; /* in the sample log */
 
 struct learner {
     const struct sim_model_input *input;
-    json_t *tables, *lines, *violations, *unchecked;
-    json_int_t checked, entities, filled, listed, queues;
-    bool removes, has_dates, has_low_bits;
+    struct sim_model *model;
+    uint32_t listed, queues; /* tables of records, and the queues among them */
 };
 
-void sim_add_violation(json_t *found, const char *name, struct text *evidence, wg_key key,
+void sim_add_violation(struct sim_found *found, const char *name, struct text *evidence, wg_key key,
                        const char *column) {
-    if (!sim_set_has(found, name)) {
-        json_object_set_new_nocheck(found, name,
-                                    json_pack("{ss sI ss?}", "evidence", text_terminate(evidence),
-                                              "key", (json_int_t)key, "column", column));
+    if (!sim_set_has(found->names, name)) {
+        struct sim_contradiction added = {.evidence = sim_must_copy(text_terminate(evidence)),
+                                          .column = sim_copy_or_null(column),
+                                          .key = key};
+        sim_set_add(sim_table_at(&found->names), name);
+        SIM_APPEND(found->items, found->count, added);
     }
     text_free(evidence);
+}
+
+static void found_done(struct sim_found *found) {
+    for (size_t i = 0; i < found->count; i++) {
+        free(found->items[i].evidence);
+        free(found->items[i].column);
+    }
+    free(found->items);
+    json_decref(found->names);
 }
 
 void sim_log_of_sample(const struct sim_sample *sample, struct sim_log *log) {
@@ -114,29 +124,35 @@ static bool apply(struct learner *learner, const struct relation *relation,
                   const struct sim_table *table) {
     const struct sim_model_input *input = learner->input;
     const char *table_name = table->runs[0].table->name, *name;
-    json_t *found = sim_must(json_object()), *again = sim_must(json_object()), *evidence;
+    struct sim_found found = {0}, again = {0};
+    json_t *unused;
+    size_t index = 0;
     const struct sim_observation *seen[] = {input->first, input->unusual, input->large};
     bool is_usual = relation->values == USUAL;
     if (seen[relation->values] != NULL) {
-        relation->check(table, run_of(seen[relation->values], table_name), found);
+        relation->check(table, run_of(seen[relation->values], table_name), &found);
     }
-    if (is_usual && json_object_size(found) > 0) {
-        relation->check(table, table->runs[1], again);
+    if (is_usual && found.count > 0) {
+        relation->check(table, table->runs[1], &again);
     }
-    json_object_foreach(found, name, evidence) {
+    json_object_foreach(found.names, name, unused) {
+        const struct sim_contradiction *each = &found.items[index++];
         bool is_field = !is_usual || relation->kind == SIM_MODEL_SWAPPED;
-        if ((!is_usual || sim_set_has(again, name)) &&
+        if ((!is_usual || sim_set_has(again.names, name)) &&
             !(is_field && input->may_change(input->ctx, name))) {
-            json_object_set_new(evidence, "kind", json_integer(relation->kind));
-            json_object_set_new(evidence, "table", json_string(table_name));
-            json_object_set_new(evidence, "field", is_field ? json_string(name) : NULL);
-            json_array_append(learner->violations, evidence);
+            struct sim_contradiction kept = {relation->kind,
+                                             sim_must_copy(each->evidence),
+                                             sim_must_copy(table_name),
+                                             sim_copy_or_null(each->column),
+                                             is_field ? sim_must_copy(name) : NULL,
+                                             each->key};
+            SIM_APPEND(learner->model->violations, learner->model->violation_count, kept);
             break;
         }
     }
     bool is_violated = name != NULL;
-    json_decref(found);
-    json_decref(again);
+    found_done(&found);
+    found_done(&again);
     return is_violated;
 }
 
@@ -167,17 +183,18 @@ static void check(struct learner *learner, const struct sim_table *table, bool m
 
 /* --- the result ------------------------------------------------------------------------------- */
 
-static void add_table(struct learner *learner, const struct sim_table *table, bool is_checked) {
-    json_object_set_new(learner->tables, table->runs[0].table->name,
-                        sim_table_pack(table, is_checked));
-    learner->checked += is_checked;
-    learner->entities += is_checked && sim_keeps_entities(table);
-    learner->filled += is_checked || (table->kind != SIM_TABLE_POSITIONS &&
-                                      table->runs[0].table->count > DEFINITIONS);
+static void add_table(struct learner *learner, struct sim_table *table) {
+    struct sim_model *model = learner->model;
+    struct sim_table_model added = sim_table_model_of(table);
+    SIM_APPEND(model->tables, model->table_count, added);
+    model->checked += table->is_checked;
+    model->entities += added.keeps_entities;
+    model->filled += table->is_checked || (table->kind != SIM_TABLE_POSITIONS &&
+                                           table->runs[0].table->count > DEFINITIONS);
+    model->needs_dated |= table->has_dates;
+    model->removes_rows |= table->removes_rows;
     learner->listed += table->lists_records;
     learner->queues += table->lists_records && table->is_queue;
-    learner->has_dates |= table->has_dates;
-    learner->removes |= table->removes_rows;
 }
 
 /* The exporter's data comes first, then its position, then what a migration tool has written. */
@@ -193,7 +210,7 @@ static void add_lines(struct learner *learner, const struct sim_table *all, size
         for (size_t i = 0; i < count; i++, line.len = 0) {
             if (!all[i].has_earlier_alike && rank_of(&all[i]) == rank) {
                 sim_table_describe(&all[i], &line);
-                json_array_append_new(learner->lines, json_string(text_terminate(&line)));
+                json_array_append_new(learner->model->lines, json_string(text_terminate(&line)));
             }
         }
     }
@@ -225,16 +242,15 @@ static void finish_table(struct learner *learner, struct sim_table *table,
     table->lists_records &= !sim_is_archived(table, all, input->first->count);
     if (!is_exempt) {
         check(learner, table, may_omit);
-        learner->has_low_bits |= input->unusual != NULL && sim_may_cut_keys(table);
+        learner->model->needs_large |= input->unusual != NULL && sim_may_cut_keys(table);
         const char *name = table->runs[0].table->name;
         sim_list_unchecked_columns(
             table, input->unusual != NULL ? run_of(input->unusual, name).table : NULL,
-            learner->unchecked);
+            learner->model->unchecked);
     } else {
-        json_array_clear(table->sources);
+        sim_forget_columns(table);
     }
     table->is_checked = !is_exempt && !may_omit && has_repetitions(table);
-    add_table(learner, table, table->is_checked);
 }
 
 static void free_table(struct sim_table *table) {
@@ -242,16 +258,14 @@ static void free_table(struct sim_table *table) {
     json_decref(table->counters);
     json_decref(table->bookkeeping);
     json_decref(table->highest);
-    json_decref(table->sources);
     json_decref(table->copies);
 }
 
-json_t *sim_model_learn(const struct sim_model_input *input) {
-    struct learner learner = {.input = input,
-                              .tables = json_object(),
-                              .lines = json_array(),
-                              .violations = json_array(),
-                              .unchecked = json_array()};
+struct sim_model *sim_model_learn(const struct sim_model_input *input) {
+    struct sim_model *model = sim_must_alloc(sizeof *model);
+    struct learner learner = {.input = input, .model = model};
+    *model =
+        (struct sim_model){.is_learned = true, .lines = json_array(), .unchecked = json_array()};
     struct sim_log log = {0};
     sim_log_of_sample(input->first->sample, &log);
     struct sim_table *all = sim_must_zeros(input->first->count * sizeof *all);
@@ -264,14 +278,11 @@ json_t *sim_model_learn(const struct sim_model_input *input) {
     sim_group_queues(all, input->first->count);
     add_lines(&learner, all, input->first->count);
     for (size_t i = 0; i < input->first->count; i++) {
+        add_table(&learner, &all[i]);
         free_table(&all[i]);
     }
     free(all);
     sim_log_done(&log);
-    return sim_must(json_pack(
-        "{so so so so sI sI sI sb sb sb sb}", "tables", learner.tables, "lines", learner.lines,
-        "violations", learner.violations, "unchecked", learner.unchecked, "checked",
-        learner.checked, "entities", learner.entities, "filled", learner.filled, "removes",
-        learner.removes, "queues", learner.listed > 0 && learner.queues == learner.listed,
-        "dates", learner.has_dates, "lowBits", learner.has_low_bits));
+    model->has_only_queues = learner.listed > 0 && learner.queues == learner.listed;
+    return model;
 }

@@ -16,41 +16,38 @@ static void report(struct walk *walk, const struct sim_miss *miss) {
     walk->is_over = walk->is_over || !walk->visit(walk->ctx, miss);
 }
 
-/* `name` is that of a source in the table's entry, as in table_model.c. 0 = the row has none. */
-static int64_t number_in(const json_t *table, const char *name, const json_t *row) {
-    const json_t *pair = json_object_get(table, name);
-    const char *column = json_string_value(json_array_get(pair, 0));
-    return column == NULL ? 0
-                          : sim_nth_number(sim_only_value(row, column),
-                                           (size_t)json_integer_value(json_array_get(pair, 1)));
+/* 0 = the row has none. */
+static int64_t number_in(struct sim_source source, const json_t *row) {
+    return source.column == NULL ? 0
+                                 : sim_nth_number(sim_only_value(row, source.column), source.index);
 }
 
-static bool is_by_position(const json_t *source) {
-    return strcmp(sim_text_member(source, "link"), "position") == 0;
+static bool is_by_position(const struct sim_rules *source) {
+    return strcmp(source->link, "position") == 0;
 }
 
-static json_t *linked(const struct sim_prediction *prediction, const json_t *source,
+static json_t *linked(const struct sim_prediction *prediction, const struct sim_rules *source,
                       const json_t *row) {
-    int64_t number = number_in(prediction->table, is_by_position(source) ? "position" : "key", row);
-    return sim_log_linked(prediction->log, sim_text_member(source, "type"),
-                          sim_text_member(source, "link"), number);
+    const struct sim_table_model *table = prediction->table;
+    int64_t number = number_in(is_by_position(source) ? table->position : table->key, row);
+    return sim_log_linked(prediction->log, source->type, source->link, number);
 }
 
 /* Several partitions use the same positions. */
 static bool may_be_record(const struct sim_prediction *prediction, const json_t *row,
                           size_t index) {
     const struct sim_log *log = prediction->log;
-    int64_t partition = number_in(prediction->table, "partition", row);
+    int64_t partition = number_in(prediction->table->partition, row);
     if (partition != 0) {
         return partition == log->records[index].partition;
     }
     return prediction->is_sample ||
            log->records[0].partition == log->records[log->count - 1].partition ||
-           number_in(prediction->table, "key", row) == log->records[index].record->key;
+           number_in(prediction->table->key, row) == log->records[index].record->key;
 }
 
 /* The subjects for which the row may stand. The caller frees the array, which may be NULL. */
-static json_t *subjects_of(const struct sim_prediction *prediction, const json_t *source,
+static json_t *subjects_of(const struct sim_prediction *prediction, const struct sim_rules *source,
                            const json_t *row) {
     json_t *all = linked(prediction, source, row);
     if (all == NULL || !is_by_position(source)) {
@@ -77,17 +74,17 @@ static bool has_ended(struct sim_log *log, const json_t *subject) {
     return instance == NULL || sim_ends_entity(log->records[sim_last(instance)].record);
 }
 
-static void check_row(struct walk *walk, json_t *source, json_t *row, const json_t *subjects) {
+static void check_row(struct walk *walk, const struct sim_rules *source, json_t *row,
+                      const json_t *subjects) {
     const struct sim_prediction *prediction = walk->prediction;
-    json_t *subject = json_array_get(subjects, 0), *unused;
-    const char *column;
-    if (!prediction->is_sample && json_object_size(json_object_get(source, "closing")) > 0 &&
+    json_t *subject = json_array_get(subjects, 0);
+    if (!prediction->is_sample && json_object_size(source->closing) > 0 &&
         sim_row_is_open(source, row) && has_ended(prediction->log, subject)) {
         report(walk, &(struct sim_miss){SIM_MISS_OPEN, source, subject, row, sim_last(subject),
                                         .column = ""});
     }
-    json_object_foreach(json_object_get(source, "columns"), column, unused) {
-        struct sim_miss miss = {.source = source, .row = row, .column = column};
+    SIM_FOR_COLUMNS(rule, source) {
+        struct sim_miss miss = {.source = source, .row = row, .column = rule->name};
         if (sim_cell_is_wrong(prediction, subjects, &miss)) {
             report(walk, &miss);
         }
@@ -95,8 +92,8 @@ static void check_row(struct walk *walk, json_t *source, json_t *row, const json
 }
 
 /* `has_row` is indexed by the first event of each subject. */
-static void mark_stored(const struct sim_prediction *prediction, const json_t *source, json_t *row,
-                        const json_t *subjects, bool *has_row) {
+static void mark_stored(const struct sim_prediction *prediction, const struct sim_rules *source,
+                        json_t *row, const json_t *subjects, bool *has_row) {
     for (size_t i = 0; i < json_array_size(subjects); i++) {
         const json_t *subject = json_array_get(subjects, i);
         bool *is_stored = &has_row[sim_subject_event(subject, 0)];
@@ -114,12 +111,11 @@ static bool needs_row(struct sim_log *log, const json_t *stored, const json_t *s
     return json_is_true(all) || json_is_true(named);
 }
 
-static void check_existence(struct walk *walk, json_t *source, const bool *has_row) {
+static void check_existence(struct walk *walk, const struct sim_rules *source,
+                            const bool *has_row) {
     struct sim_log *log = walk->prediction->log;
-    const json_t *stored = json_object_get(source, "stored");
-    json_t *all = sim_log_subjects(log, sim_text_member(source, "type"),
-                                   sim_text_member(source, "link")),
-           *subjects;
+    const json_t *stored = source->stored;
+    json_t *all = sim_log_subjects(log, source->type, source->link), *subjects;
     const char *number;
     json_object_foreach(all, number, subjects) {
         for (size_t i = 0; stored != NULL && i < json_array_size(subjects); i++) {
@@ -133,7 +129,7 @@ static void check_existence(struct walk *walk, json_t *source, const bool *has_r
     }
 }
 
-static void check_source(struct walk *walk, json_t *source) {
+static void check_source(struct walk *walk, const struct sim_rules *source) {
     const struct sim_prediction *prediction = walk->prediction;
     bool *has_row = sim_must_zeros(prediction->log->count * sizeof *has_row);
     for (size_t i = 0; !walk->is_over && i < json_array_size(prediction->rows); i++) {
@@ -152,10 +148,9 @@ static void check_source(struct walk *walk, json_t *source) {
 }
 
 void sim_predict(const struct sim_prediction *prediction, sim_miss_visitor *visit, void *ctx) {
-    const json_t *sources = json_object_get(prediction->table, "sources");
     struct walk walk = {prediction, visit, ctx, false};
-    for (size_t i = 0; !walk.is_over && i < json_array_size(sources); i++) {
-        check_source(&walk, json_array_get(sources, i));
+    for (size_t i = 0; !walk.is_over && i < prediction->table->source_count; i++) {
+        check_source(&walk, &prediction->table->sources[i]);
     }
 }
 
@@ -232,5 +227,5 @@ bool sim_miss_is_repaired(const struct sim_prediction *before, const struct sim_
             has_row = true;
         }
     }
-    return miss->kind == SIM_MISS_OPEN && !has_row && sim_set_has(miss->source, "deletes");
+    return miss->kind == SIM_MISS_OPEN && !has_row && miss->source->deletes;
 }

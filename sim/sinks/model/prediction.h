@@ -2,10 +2,11 @@
 #ifndef SIM_MODEL_PREDICTION_H
 #define SIM_MODEL_PREDICTION_H
 
+#include "sim/sinks/model/learned.h"
 #include "sim/sinks/model/log.h"
 
 struct sim_prediction {
-    const json_t *table; /* its entry in the model */
+    const struct sim_table_model *table;
     struct sim_log *log;
     const json_t *rows; /* an array; see values.h */
     bool is_sample;     /* rows are from any time, and values no longer than when it was learned */
@@ -23,7 +24,7 @@ enum sim_miss_kind {
 /* A wrong prediction. It points into the model, the log and the rows. */
 struct sim_miss {
     enum sim_miss_kind kind;
-    json_t *source; /* the rules */
+    const struct sim_rules *source;
     json_t *subject, *row;
     size_t event; /* the index of the one on which the prediction rests */
     const char *column, *field;
@@ -48,6 +49,6 @@ void sim_miss_describe(const struct sim_prediction *prediction, const struct sim
                        void (*put)(const void *ctx, text_view value, struct text *out),
                        const void *ctx, struct text *out);
 /* Whether the subject is expected as a part of its scope's row, instead of a row of its own. */
-bool sim_is_member(struct sim_log *log, const json_t *source, const json_t *subject);
+bool sim_is_member(struct sim_log *log, const struct sim_rules *source, const json_t *subject);
 
 #endif

@@ -3,6 +3,34 @@
 
 enum { LONGEST_WORD = 32, LONGEST_NUMBER = 2 };
 
+struct sim_column_rule *sim_rule_of_column(const struct sim_rules *source, const char *column) {
+    SIM_FOR_COLUMNS(each, source) {
+        if (strcmp(each->name, column) == 0) {
+            return each;
+        }
+    }
+    return NULL;
+}
+
+struct sim_field_rule *sim_rule_of_field(const struct sim_column_rule *rule, const char *field) {
+    for (size_t i = 0; rule != NULL && i < rule->field_count; i++) {
+        if (strcmp(rule->fields[i].name, field) == 0) {
+            return &rule->fields[i];
+        }
+    }
+    return NULL;
+}
+
+void sim_remove_column_rule(struct sim_rules *source, const char *column) {
+    struct sim_column_rule *rule = sim_rule_of_column(source, column);
+    if (rule != NULL) {
+        sim_column_rule_done(rule);
+        source->column_count--;
+        memmove(rule, rule + 1,
+                (size_t)(source->columns + source->column_count - rule) * sizeof *rule);
+    }
+}
+
 size_t sim_event_at(const struct sim_log *log, const json_t *subject, size_t count,
                     const char *at) {
     bool is_last = strcmp(at, "last") == 0;
@@ -46,19 +74,17 @@ static bool may_have(struct sim_log *log, const json_t *subject, const char *fie
 
 const char *const sim_name_fields[] = {"value.name", "value.elementId", "value.type", NULL};
 
-bool sim_row_names(struct sim_log *log, const json_t *source, const json_t *row,
+bool sim_row_names(struct sim_log *log, const struct sim_rules *source, const json_t *row,
                    const json_t *subject, const char *except) {
     const char *const *names = sim_name_fields;
-    const char *column;
-    json_t *rule;
     if (!sim_is_related(source)) {
         return true;
     }
-    json_object_foreach(json_object_get(source, "columns"), column, rule) {
-        text_view cell = sim_only_value(row, column);
-        bool is_name = false, is_own = cell.ptr == NULL || strcmp(column, except) == 0;
+    SIM_FOR_COLUMNS(rule, source) {
+        text_view cell = sim_only_value(row, rule->name);
+        bool is_name = false, is_own = cell.ptr == NULL || strcmp(rule->name, except) == 0;
         for (size_t i = 0; !is_own && names[i] != NULL; i++) {
-            if (sim_set_has(json_object_get(rule, "fields"), names[i])) {
+            if (sim_rule_of_field(rule, names[i]) != NULL) {
                 is_name = true;
                 is_own = may_have(log, subject, names[i], cell);
             }
@@ -82,10 +108,10 @@ const char *sim_cell_class(const json_t *row, const char *column) {
                                          : SIM_CLASS_OF_DATA;
 }
 
-bool sim_row_is_open(const json_t *source, const json_t *row) {
+bool sim_row_is_open(const struct sim_rules *source, const json_t *row) {
     const char *column;
     json_t *classes;
-    json_object_foreach(json_object_get(source, "open"), column, classes) {
+    json_object_foreach(source->open, column, classes) {
         const char *class = sim_cell_class(row, column);
         bool is_number = sim_has_digit(text_of(class)); /* such as one of the first positions */
         if (!sim_set_has(classes, class) &&
@@ -93,5 +119,5 @@ bool sim_row_is_open(const json_t *source, const json_t *row) {
             return false;
         }
     }
-    return sim_set_has(source, "open");
+    return source->open != NULL;
 }

@@ -30,8 +30,9 @@ struct sim_table {
     json_t *counters;    /* for each such column, whether it only rises */
     json_t *bookkeeping; /* for each ID, foreign key and version, which of these it is */
     json_t *highest;     /* for the other small numbers of entities */
-    json_t *sources;     /* see rules.h */
     json_t *copies;      /* for each such column and field that it may copy, how many sources do */
+    struct sim_rules *sources;
+    size_t source_count;
     const struct sim_table *next_alike; /* the next queue that has the same line for users */
     bool has_earlier_alike;
 };
@@ -68,9 +69,9 @@ void sim_find_columns(struct sim_table *table, struct sim_log *log);
 void sim_find_bookkeeping(struct sim_table *table);
 /* `dated.seen` may be NULL. */
 void sim_find_dates(struct sim_table *table, struct sim_table_run dated);
-/* The first rule for the column, or NULL. `ret_source` may be NULL. */
-const json_t *sim_column_rule(const struct sim_table *table, const char *column,
-                              const json_t **ret_source);
+/* The first rule for the column, or NULL. */
+const struct sim_column_rule *sim_column_rule(const struct sim_table *table, const char *column);
+void sim_forget_columns(struct sim_table *table);
 void sim_find_copies(struct sim_table *table);
 void sim_find_lifetimes(const struct sim_table *table, struct sim_log *log);
 /* How many different values the column has, up to `limit`. Unset ones do not count. */
@@ -96,7 +97,14 @@ void sim_group_queues(struct sim_table *all, size_t count);
 /* --- The relations. Each adds its violations in that run to `found`: a sentence with the evidence,
  * under a name that is the same in both runs. --- */
 
-typedef void sim_relation(const struct sim_table *table, struct sim_table_run run, json_t *found);
+struct sim_found {
+    json_t *names; /* a set, in the order of the items */
+    struct sim_contradiction *items;
+    size_t count;
+};
+
+typedef void sim_relation(const struct sim_table *table, struct sim_table_run run,
+                          struct sim_found *found);
 sim_relation sim_check_completeness, sim_check_counters, sim_check_swaps, sim_check_commands;
 /* For the run with unusual values. The names are those of fields, or empty. */
 sim_relation sim_check_copies, sim_check_same_rows;
@@ -106,7 +114,7 @@ bool sim_may_cut_keys(const struct sim_table *table);
 /* Appends a sample's records. */
 void sim_log_of_sample(const struct sim_sample *sample, struct sim_log *log);
 /* Takes `evidence` over. `key` may be 0, and `column` NULL. */
-void sim_add_violation(json_t *found, const char *name, struct text *evidence, wg_key key,
+void sim_add_violation(struct sim_found *found, const char *name, struct text *evidence, wg_key key,
                        const char *column);
 
 /* --- description.c, column_text.c and table_model.c --- */
@@ -119,6 +127,9 @@ void sim_list_unchecked_columns(const struct sim_table *table, const struct sim_
                                 json_t *names);
 /* Together with the tables that follow it through `next_alike`. */
 void sim_table_describe(const struct sim_table *table, struct text *out);
-json_t *sim_table_pack(const struct sim_table *table, bool is_checked);
+/* That of its first record. To be freed. */
+char *sim_sample_time(const struct sim_sample *sample);
+/* The result takes the table's `sources` over. */
+struct sim_table_model sim_table_model_of(struct sim_table *table);
 
 #endif

@@ -138,6 +138,11 @@ json_t *sim_member(json_t *object, const char *name) {
     return sim_must(json_object_get(object, name));
 }
 
+json_t *sim_table_at(json_t **place) {
+    *place = *place != NULL ? *place : sim_must(json_object());
+    return *place;
+}
+
 void sim_set_add(json_t *set, const char *name) {
     json_object_set_new_nocheck(set, name, json_true());
 }

@@ -38,6 +38,8 @@ json_t *sim_normal_value(text_view text);
 
 /* The member with that name, which is first added as an empty object if it is missing. */
 json_t *sim_member(json_t *object, const char *name);
+/* The object there, which is first created if it is NULL. */
+json_t *sim_table_at(json_t **place);
 /* For objects that serve as sets. */
 void sim_set_add(json_t *set, const char *name);
 static inline bool sim_set_has(const json_t *set, const char *name) {

@@ -86,7 +86,8 @@ enum sim_outcome sim_check_rising_result(const struct sim_subject *subject,
                                          const struct sim_reference *run);
 /* For each table that should hold all entities of its kinds, the set of their keys.
  * With `may_omit`, tables that have only some entities of a kind count too. */
-json_t *sim_entity_keys(const json_t *model, const struct sim_rowset *state, bool may_omit);
+json_t *sim_entity_keys(const struct sim_model *model, const struct sim_rowset *state,
+                        bool may_omit);
 
 /* The sink during the run, for sim_check_early_acks. */
 struct sim_sink_moment {

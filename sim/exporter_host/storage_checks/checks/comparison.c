@@ -137,8 +137,8 @@ static enum sim_outcome compare_unsettled(struct sim_study *study) {
 static bool shows_export(const struct sim_study *study) {
     enum sim_sink_source source = study->subject->sink.source;
     return study->plain->state_changed || source == SIM_SOURCE_SERVICE ||
-           (source == SIM_SOURCE_DATABASE &&
-            json_is_true(json_object_get(study->subject->model, "removes")));
+           (source == SIM_SOURCE_DATABASE && study->subject->model != NULL &&
+            study->subject->model->removes_rows);
 }
 
 static enum sim_outcome compare_settled(struct sim_study *study, bool is_match) {

@@ -202,7 +202,8 @@ static void add_key(void *keys, struct sim_row_record found) {
     text_free(&key);
 }
 
-json_t *sim_entity_keys(const json_t *model, const struct sim_rowset *state, bool may_omit) {
+json_t *sim_entity_keys(const struct sim_model *model, const struct sim_rowset *state,
+                        bool may_omit) {
     json_t *keys = sim_must(json_object());
     for (size_t i = 0; i < state->count; i++) {
         const struct sim_row *row = state->items[i];

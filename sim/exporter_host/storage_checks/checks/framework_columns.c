@@ -6,9 +6,9 @@
 #include "sim/exporter_host/storage_checks/experiments/profile.h"
 #include "sim/sinks/model/model.h"
 
-static const json_t *highest_in_sample(const json_t *model, const char *table, const char *column) {
-    const json_t *entry = json_object_get(json_object_get(model, "tables"), table);
-    return json_object_get(json_object_get(entry, "highest"), column);
+static const json_t *highest_in_sample(const struct sim_model *model, const char *table,
+                                       const char *column) {
+    return json_object_get(sim_model_find(model, table)->highest, column);
 }
 
 /* Negative if it is no count. */
@@ -53,8 +53,8 @@ static void mask_keys(struct sim_mask *mask, const struct sim_rowset *rows) {
 
 /* With more writes, a version never falls. Unlike a flag or the number of a state, it also exceeds
  * what the sample log has shown. */
-static void note_growth(const json_t *model, json_t *versions, const struct sim_row *before,
-                        const struct sim_row *after) {
+static void note_growth(const struct sim_model *model, json_t *versions,
+                        const struct sim_row *before, const struct sim_row *after) {
     json_t *changes = sim_row_changes(before, after), *values;
     json_t *own = sim_member(versions, before->head.kind);
     const char *column;
@@ -146,12 +146,10 @@ void sim_warn_of_masked_counts(const struct sim_study *study) {
 }
 
 void sim_warn_of_count(const struct sim_subject *subject, const char *table, const char *column) {
-    const json_t *model = subject->model;
-    const json_t *entry = json_object_get(json_object_get(model, "tables"), table);
-    if ((sim_set_has(json_object_get(entry, "counters"), column) ||
-         highest_in_sample(model, table, column) != NULL) &&
-        !sim_set_has(entry, "progress") &&
-        !sim_column_has_role(model, table, column, SIM_A_FOREIGN_KEY) &&
+    const struct sim_model *model = subject->model;
+    const struct sim_table_model *entry = sim_model_find(model, table);
+    if ((sim_set_has(entry->counters, column) || highest_in_sample(model, table, column) != NULL) &&
+        !entry->has_progress && !sim_column_has_role(model, table, column, SIM_A_FOREIGN_KEY) &&
         !sim_column_has_role(model, table, column, SIM_A_VERSION)) {
         sim_note(subject, SIM_FOUND_UNCONFIRMED_MISS,
                  "%s: `%s` differs between fault-free runs, so it was not compared; this is a bug "

@@ -86,7 +86,7 @@ static bool replace_in_entity(struct sim_change *change, replacer *replace) {
 /* --- the value of a cell ---------------------------------------------------------------------- */
 
 static int64_t sample_time(const struct sim_change *change) {
-    return scan_int_or(sim_view(json_object_get(change->prediction->table, "time")), 0);
+    return scan_int_or(text_of(change->prediction->table->time), 0);
 }
 
 static int64_t ordinary_time(const struct sim_change *change) {
@@ -312,7 +312,7 @@ static bool with_values_of_twin(struct sim_change *change) {
 /* The entity ends in a way that is known to close its row. */
 static bool with_other_ending(struct sim_change *change) {
     struct wg_record ending = original(change, change->miss->event)->record;
-    const json_t *closing = json_object_get(change->miss->source, "closing");
+    const json_t *closing = change->miss->source->closing;
     uint8_t own = ending.intent;
     for (ending.intent = 0; ending.intent < UINT8_MAX; ending.intent++) {
         const char *intent = wg_intent_name(ending.value_type, ending.intent);

@@ -39,7 +39,7 @@ struct sim_source_rows {
     const struct sim_study *study;
     const char *table;
     struct sim_prediction prediction;
-    json_t *source;
+    const struct sim_rules *source;
 };
 enum sim_outcome sim_check_lost_values(const struct sim_source_rows *rows);
 enum sim_outcome sim_check_shared_rows(const struct sim_source_rows *rows);

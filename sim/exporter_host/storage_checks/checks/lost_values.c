@@ -105,9 +105,8 @@ static enum sim_outcome check_erased(const struct check *check, const json_t *su
 
 /* Those whose last event lacks the field's value, or is an update of it. */
 static json_t *find_candidates(const struct check *check) {
-    const json_t *source = check->of->source;
-    json_t *all = sim_log_subjects(check->log, sim_text_member(source, "type"),
-                                   sim_text_member(source, "link"));
+    const struct sim_rules *source = check->of->source;
+    json_t *all = sim_log_subjects(check->log, source->type, source->link);
     json_t *found = sim_must(json_array()), *subjects;
     size_t counts[2] = {0};
     const char *key;
@@ -155,12 +154,14 @@ static enum sim_outcome check_field(const struct check *check) {
 enum sim_outcome sim_check_lost_values(const struct sim_source_rows *rows) {
     struct check check = {rows, .log = rows->prediction.log};
     enum sim_outcome outcome = SIM_HELD;
-    if (strcmp(sim_text_member(rows->source, "link"), "position") == 0) {
+    if (strcmp(rows->source->link, "position") == 0) {
         return outcome;
     }
-    json_t *done = sim_must(json_object()), *rule, *unused;
-    json_object_foreach(json_object_get(rows->source, "columns"), check.column, rule) {
-        json_object_foreach(json_object_get(rule, "fields"), check.field, unused) {
+    json_t *done = sim_must(json_object());
+    SIM_FOR_COLUMNS(rule, rows->source) {
+        SIM_FOR_FIELDS(field, rule) {
+            check.column = rule->name;
+            check.field = field->name;
             if (outcome != SIM_VIOLATED && strchr(check.field, '.') != NULL &&
                 !sim_set_has(done, check.field) &&
                 !sim_matchers_find(&rows->study->subject->content_ignore, check.field)) {

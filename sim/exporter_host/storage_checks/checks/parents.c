@@ -68,19 +68,17 @@ static enum sim_outcome examine(struct check *check, const struct sim_row *row,
 }
 
 /* A parent that many instances share may mention the first or the last of them. */
-static bool identifies_rows(const json_t *model, const char *cell) {
-    const char *table, *column = sim_parent_column(cell);
-    json_t *unused;
+static bool identifies_rows(const struct sim_model *model, const char *cell) {
+    const char *column = sim_parent_column(cell);
     bool is_found = false;
-    json_object_foreach(json_object_get(model, "tables"), table, unused) {
-        struct sim_table_model parent = sim_model_table(model, table, NULL, 0);
-        is_found |= parent.key.column != NULL && strcmp(column, parent.key.column) == 0;
+    SIM_FOR_TABLES(parent, model) {
+        is_found |= parent->key.column != NULL && strcmp(column, parent->key.column) == 0;
     }
     return is_found;
 }
 
 static enum sim_outcome check_row(struct check *check, const struct sim_row *row) {
-    const json_t *model = check->study->subject->model;
+    const struct sim_model *model = check->study->subject->model;
     const char *key_column = sim_model_table(model, row->head.kind, NULL, 0).key.column;
     json_t *tried = sim_member(check->tried, row->head.kind);
     wg_key own = root_of(check, cell_of(row, key_column));

@@ -136,7 +136,7 @@ static bool is_confirmed(struct check *check, const struct sim_miss *miss, struc
         return try_change(check, miss, SIM_WITH_ONE_INSTANCE, words);
     case SIM_MISS_OPEN:
         return try_change(check, miss, SIM_WITH_OTHER_ENDING, words) ||
-               (!sim_set_has(miss->source, "deletes") &&
+               (!miss->source->deletes &&
                 try_change(check, miss, SIM_WITH_ORDINARY_ENTITY, words)) ||
                try_change(check, miss, SIM_WITH_ONE_INSTANCE, words);
     case SIM_MISS_ROW:
@@ -208,7 +208,7 @@ static bool is_first_of_kind(struct check *check, const struct sim_miss *miss) {
 /* Cells that are left out of a run's rows might show that the entity has ended, unless the sample
  * log has shown that they do not. */
 static bool is_excused(const struct check *check, const struct sim_miss *miss) {
-    const json_t *generated = json_object_get(check->prediction.table, "leftOut");
+    const json_t *generated = check->prediction.table->left_out;
     const json_t *left_out = json_object_get(check->state->left_out, check->table);
     bool is_hidden = false;
     const char *column;
@@ -217,12 +217,12 @@ static bool is_excused(const struct check *check, const struct sim_miss *miss) {
         return miss->field != NULL &&
                sim_matchers_find(&check->subject->content_ignore, miss->field);
     }
-    json_object_foreach(json_object_get(miss->source, "open"), column, unused) {
+    json_object_foreach(miss->source->open, column, unused) {
         is_hidden |= sim_set_has(generated, column) || sim_set_has(left_out, column);
     }
     const char *intent = sim_log_intent(check->prediction.log, miss->event);
-    return is_hidden && (!sim_set_has(json_object_get(miss->source, "doubtful"), intent) ||
-                         sim_set_has(json_object_get(miss->source, "closing"), intent));
+    return is_hidden && (!sim_set_has(miss->source->doubtful, intent) ||
+                         sim_set_has(miss->source->closing, intent));
 }
 
 static bool examine(void *ctx, const struct sim_miss *miss) {
@@ -250,18 +250,14 @@ static bool examine(void *ctx, const struct sim_miss *miss) {
 
 /* Generated records form no history. */
 static void check_silent_losses(struct check *check) {
-    const json_t *sources = json_object_get(check->prediction.table, "sources");
-    size_t count = check->subject->scenario->stand_in_count == 0 ? json_array_size(sources) : 0;
+    const struct sim_table_model *table = check->prediction.table;
+    size_t count = check->subject->scenario->stand_in_count == 0 ? table->source_count : 0;
     for (size_t i = 0; i < count && check->outcome != SIM_VIOLATED; i++) {
         struct sim_source_rows rows = {check->study, check->table, check->prediction,
-                                       json_array_get(sources, i)};
+                                       &table->sources[i]};
         check->outcome = sim_worse(check->outcome, sim_check_lost_values(&rows));
         check->outcome = sim_worse(check->outcome, sim_check_shared_rows(&rows));
     }
-}
-
-static bool predicts(const json_t *table) {
-    return json_array_size(json_object_get(table, "sources")) > 0 && !sim_set_has(table, "capped");
 }
 
 enum sim_outcome sim_check_predictions(struct sim_study *study) {
@@ -272,9 +268,9 @@ enum sim_outcome sim_check_predictions(struct sim_study *study) {
     struct sim_log log = sim_log_of_feed(study->feed);
     struct check check = {subject, study, &study->plain->state, .prediction.log = &log,
                           .tried = sim_must(json_object())};
-    json_t *table;
-    json_object_foreach(json_object_get(subject->model, "tables"), check.table, table) {
-        if (check.outcome != SIM_VIOLATED && predicts(table)) {
+    SIM_FOR_TABLES(table, subject->model) {
+        if (check.outcome != SIM_VIOLATED && table->source_count > 0 && !table->is_capped) {
+            check.table = table->name;
             json_t *rows = sim_table_values(check.state, check.table);
             check.prediction.table = table;
             check.prediction.rows = rows;

@@ -194,7 +194,7 @@ static bool can_be_rule(const struct census *census, size_t index, const char *g
         return true;
     }
     return (count_of(census, group, ORDINARY) > 0 || may_be_all_unusual(census, group)) &&
-           (index < BY_PROPERTY + PROPERTIES || sim_set_has(census->subject->model, "tables"));
+           (index < BY_PROPERTY + PROPERTIES || sim_model_is_learned(census->subject->model));
 }
 
 /* Returns whether the rule has enough records to be more than chance. */
@@ -219,7 +219,7 @@ static bool find_rule(const struct census *census, struct candidate *candidate, 
 }
 
 static bool is_systematic(struct census *census, bool has_state) {
-    bool is_proven = sim_set_has(census->subject->model, "tables");
+    bool is_proven = sim_model_is_learned(census->subject->model);
     for (size_t i = 0; i < census->count; i++) {
         struct candidate *candidate = &census->candidates[i];
         if (candidate->is_dropped) {
@@ -334,7 +334,7 @@ static bool has_later_record(const struct census *census, const struct candidate
 static void excuse_expired(struct sim_subject *subject, const struct sim_feed *feed,
                            struct census *census) {
     bool is_old = false, is_proven = false;
-    for (size_t i = 0; sim_set_has(subject->model, "tables") && i < census->count; i++) {
+    for (size_t i = 0; sim_model_is_learned(subject->model) && i < census->count; i++) {
         struct candidate *each = &census->candidates[i];
         is_old = (each->is_first ? has_later_record(census, each) : is_old) && each->is_dropped;
         if (is_old && each->rule == NULL) {

@@ -20,14 +20,13 @@ static bool differ_in(struct sim_log *log, const json_t *one, const json_t *othe
 
 /* For each of the names that tell the children of one parent apart, an array of subjects. */
 static json_t *group_by_name(const struct sim_source_rows *of, const json_t *subjects) {
-    json_t *groups = sim_must(json_object()), *rule;
+    json_t *groups = sim_must(json_object());
     struct text name = {0};
-    const char *column;
     for (size_t i = 0; i < json_array_size(subjects); i++, name.len = 0) {
         json_t *subject = json_array_get(subjects, i);
-        json_object_foreach(json_object_get(of->source, "columns"), column, rule) {
+        SIM_FOR_COLUMNS(rule, of->source) {
             for (const char *const *field = sim_name_fields; *field != NULL; field++) {
-                if (sim_set_has(json_object_get(rule, "fields"), *field)) {
+                if (sim_rule_of_field(rule, *field) != NULL) {
                     text_put(&name, sim_log_value(of->prediction.log, sim_last(subject), *field));
                 }
             }
@@ -45,12 +44,11 @@ static json_t *group_by_name(const struct sim_source_rows *of, const json_t *sub
 static bool choose_other(struct pair *pair) {
     const json_t *first = json_array_get(pair->namesakes, 0);
     for (size_t i = 1; i < json_array_size(pair->namesakes); i++) {
-        json_t *rule;
         pair->other = json_array_get(pair->namesakes, i);
-        json_object_foreach(json_object_get(pair->of->source, "columns"), pair->column, rule) {
-            json_t *fields = json_object_get(rule, "fields");
-            const char *field = sim_set_has(fields, "key") ? "key" : "value.value";
-            if (sim_set_has(fields, field) &&
+        SIM_FOR_COLUMNS(rule, pair->of->source) {
+            const char *field = sim_rule_of_field(rule, "key") != NULL ? "key" : "value.value";
+            pair->column = rule->name;
+            if (sim_rule_of_field(rule, field) != NULL &&
                 differ_in(pair->of->prediction.log, first, pair->other, field)) {
                 return true;
             }
@@ -90,7 +88,7 @@ static bool is_same_cell(const json_t *one, const json_t *other, const char *col
 
 static bool overwrite_each_other(const struct pair *pair) {
     const json_t *first = json_array_get(pair->namesakes, 0);
-    const json_t *bookkeeping = json_object_get(pair->of->prediction.table, "bookkeeping");
+    const json_t *bookkeeping = pair->of->prediction.table->bookkeeping;
     json_t *other = row_with(pair, pair->other, NULL), *unused;
     json_t *one = other != NULL ? row_with(pair, first, NULL) : NULL;
     bool differ = one != NULL && !is_same_cell(one, other, pair->column);
@@ -116,7 +114,7 @@ static enum sim_outcome examine(const struct pair *pair) {
         return SIM_HELD;
     }
     struct sim_place place = sim_place_of(subject, pair->of->table, one->record->key, pair->column);
-    snprintf(place.field, sizeof place.field, "%s.key", sim_text_member(pair->of->source, "type"));
+    snprintf(place.field, sizeof place.field, "%s.key", pair->of->source->type);
     struct text names = {0};
     sim_describe_event(one->record, one->partition, &names);
     text_format(&names, " and %lld", (long long)other->record->key);
@@ -132,8 +130,7 @@ static bool is_declared(const struct sim_source_rows *of) {
     const struct sim_patterns *declared = &of->study->subject->options->selects_by;
     bool is_found = false;
     for (uint32_t i = 0; i < declared->count; i++) {
-        const char *field =
-            sim_declared_field(declared->items[i], sim_text_member(of->source, "type"));
+        const char *field = sim_declared_field(declared->items[i], of->source->type);
         is_found |= field != NULL && (strcmp(field, "key") == 0 || strcmp(field, "scopeKey") == 0);
     }
     return is_found;
@@ -154,12 +151,10 @@ static bool find_pair(struct pair *pair, json_t *groups) {
 
 /* The key of a table is the same for all its rows, so one pair decides. */
 enum sim_outcome sim_check_shared_rows(const struct sim_source_rows *rows) {
-    if (!sim_is_related(rows->source) || !sim_set_has(rows->prediction.table, "parts") ||
-        is_declared(rows)) {
+    if (!sim_is_related(rows->source) || !rows->prediction.table->has_parts || is_declared(rows)) {
         return SIM_HELD;
     }
-    json_t *all = sim_log_subjects(rows->prediction.log, sim_text_member(rows->source, "type"),
-                                   sim_text_member(rows->source, "link")),
+    json_t *all = sim_log_subjects(rows->prediction.log, rows->source->type, rows->source->link),
            *subjects;
     const char *parent;
     json_object_foreach(all, parent, subjects) {

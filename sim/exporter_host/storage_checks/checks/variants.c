@@ -205,11 +205,12 @@ static bool varies_on_fixed_log(struct sim_subject *subject, struct variation va
 static void keep_counters_of_records(struct sim_study *study) {
     static const struct variation timing = {"timing", learn_from_timing};
     static const struct variation flushes = {"flushes", learn_from_single_records};
-    const char *kind, *column;
-    json_t *table, *only_rises;
-    json_object_foreach(json_object_get(study->subject->model, "tables"), kind, table) {
+    const char *column;
+    json_t *only_rises;
+    SIM_FOR_TABLES(table, study->subject->model) {
+        const char *kind = table->name;
         json_t *left_out = json_object_get(study->mask.columns, kind);
-        json_object_foreach(json_object_get(table, "counters"), column, only_rises) {
+        json_object_foreach(table->counters, column, only_rises) {
             if (json_is_true(only_rises) && sim_set_has(left_out, column) &&
                 !varies_on_fixed_log(study->subject, timing, kind, column) &&
                 !varies_on_fixed_log(study->subject, flushes, kind, column)) {

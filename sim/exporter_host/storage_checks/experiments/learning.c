@@ -1,6 +1,4 @@
-/* See learning.h. Besides the members of model.h, a model may have a `problem`, because of which
- * it is incomplete, a `failure` of the exporter, or an `error` in the scenario.
- * `ignored` says that no instance was stored. */
+/* See learning.h. */
 #include "sim/exporter_host/storage_checks/experiments/learning.h"
 
 #include "reports/evidence.h"
@@ -136,11 +134,11 @@ static bool is_exempt(const void *ctx, const char *table) {
            (subject->sink.source != SIM_SOURCE_DATABASE && !wants_all_relations(subject));
 }
 
-static void set_text(json_t *model, const char *name, text_view text) {
+static void set_text(char **place, text_view text) {
     struct text valid = {0};
     sim_put_printable(&valid, text, SIZE_MAX);
-    json_object_set_new(model, name, json_string(text_terminate(&valid)));
-    text_free(&valid);
+    free(*place);
+    *place = text_terminate(&valid);
 }
 
 /* A run of the sample log that only some sinks need. All-zero if it was not made. */
@@ -169,33 +167,36 @@ static void further_run_done(struct further_run *further) {
     sim_sample_done(&further->sample);
 }
 
-static void note_failure(json_t *model, const struct sim_reference *outcome) {
-    set_text(model, outcome->is_misconfigured ? "error" : "problem", text_of(outcome->problem));
-    json_object_set_new(model, "failure", json_boolean(outcome->is_blamed));
+static void note_failure(struct sim_model *model, const struct sim_reference *outcome) {
+    set_text(outcome->is_misconfigured ? &model->error : &model->problem,
+             text_of(outcome->problem));
+    model->is_blamed = outcome->is_blamed;
     if (outcome->evidence[0] != '\0') {
-        json_object_set_new(model, "evidence", json_string(outcome->evidence));
+        free(model->evidence);
+        model->evidence = sim_must_copy(outcome->evidence);
     }
 }
 
 /* If the run on a distant date fails, as with tables that have partitions only for today, no date
  * has a rule. */
-static json_t *learn_with_further_runs(const struct learning *l, struct sim_model_input input) {
-    json_t *model = sim_model_learn(&input);
+static struct sim_model *learn_with_further_runs(const struct learning *l,
+                                                 struct sim_model_input input) {
+    struct sim_model *model = sim_model_learn(&input);
     struct further_run dated = {0}, large = {0};
-    if (json_is_true(json_object_get(model, "dates")) && !l->rejects_distant_dates) {
+    if (model->needs_dated && !l->rejects_distant_dates) {
         struct sim_sample_options options = l->options;
         options.date = SIM_SAMPLE_DISTANT;
         input.dated = run_further(l, options, &dated);
     }
-    if (json_is_true(json_object_get(model, "lowBits"))) {
+    if (model->needs_large) {
         struct sim_sample_options options = l->options;
         options.has_large_counters = true;
         input.large = run_further(l, options, &large);
     }
     if (input.dated != NULL || input.large != NULL) {
-        json_decref(model);
+        sim_model_free(model);
         model = sim_model_learn(&input);
-        json_object_set_new(model, "undated", json_boolean(dated.has_failed));
+        model->is_undated = dated.has_failed;
     }
     if (large.has_failed) {
         note_failure(model, &large.run.outcome);
@@ -205,7 +206,7 @@ static json_t *learn_with_further_runs(const struct learning *l, struct sim_mode
     return model;
 }
 
-static json_t *conclude(const struct learning *l, const struct sim_sample_run *failed) {
+static struct sim_model *conclude(const struct learning *l, const struct sim_sample_run *failed) {
     const struct sim_subject *subject = l->subject;
     struct sim_model_input input = {
         .first = &l->first.seen,
@@ -216,26 +217,27 @@ static json_t *conclude(const struct learning *l, const struct sim_sample_run *f
         .may_change = may_change,
         .is_exempt = is_exempt,
         .ctx = subject};
-    json_t *model = failed == NULL || failed == &l->unusual ? learn_with_further_runs(l, input)
-                                                            : sim_must(json_object());
+    struct sim_model *model = failed == NULL || failed == &l->unusual
+                                  ? learn_with_further_runs(l, input)
+                                  : sim_must_zeros(sizeof *model);
     struct text error = {0};
     if (failed != NULL) {
         note_failure(model, &failed->outcome);
     }
-    if (sim_set_has(model, "tables") && !sim_has_no_earlier_export(subject, model, &error)) {
-        set_text(model, "error", text_all(&error));
+    if (model->is_learned && !sim_has_no_earlier_export(subject, model, &error)) {
+        set_text(&model->error, text_all(&error));
     }
     text_free(&error);
     return model;
 }
 
-static bool has_instances(const json_t *model, const struct learning *l) {
-    return json_integer_value(json_object_get(model, "filled")) > 0 ||
+static bool has_instances(const struct sim_model *model, const struct learning *l) {
+    return model->filled > 0 ||
            l->first.seen.current != SIM_LAST_STEP; /* unknown, because the run has failed */
 }
 
-static json_t *learn(const struct sim_subject *subject, const struct sim_feed *log,
-                     const char *process_id) {
+static struct sim_model *learn(const struct sim_subject *subject, const struct sim_feed *log,
+                               const char *process_id) {
     const struct wg_record **records = sim_must_zeros(log->count * sizeof(void *));
     int64_t present_ms = subject->scenario->cluster.present_ms;
     struct learning l = {.subject = subject,
@@ -248,13 +250,13 @@ static json_t *learn(const struct sim_subject *subject, const struct sim_feed *l
         (struct sim_sample_run){.subject = subject, .seen.sample = &l.sample};
     l.second.is_varied = true;
     l.unusual.seen.sample = &l.unusual_sample;
-    json_t *model = conclude(&l, run_all(&l));
-    json_object_set_new(model, "ignored", json_boolean(!has_instances(model, &l)));
-    json_object_set_new(model, "onlyPresent", json_boolean(l.rejects_distant_dates));
-    json_object_set_new(model, "unserved", json_integer(l.unserved));
+    struct sim_model *model = conclude(&l, run_all(&l));
+    model->has_no_instances = !has_instances(model, &l);
+    model->rejects_distant_dates = l.rejects_distant_dates;
+    model->unserved = l.unserved;
     if (subject->hosted->database != NULL) {
         sim_database_share_emptied(subject->hosted->database,
-                                   sim_set_has(model, "tables") && has_instances(model, &l));
+                                   model->is_learned && has_instances(model, &l));
     }
     sim_observation_done(&l.first.seen);
     sim_observation_done(&l.second.seen);
@@ -273,36 +275,39 @@ struct request {
 /* A library's static state may have spoiled the runs in a reused process. */
 static json_t *learn_part(struct sim_subject *subject, const struct sim_feed *log, void *ctx) {
     struct request *request = ctx;
-    json_t *model = learn(subject, log, request->process_id);
-    bool blames = json_is_true(json_object_get(model, "failure")) ||
-                  json_array_size(json_object_get(model, "violations")) > 0;
-    if (!blames && (sim_set_has(model, "problem") || sim_set_has(model, "error")) &&
+    struct sim_model *model = learn(subject, log, request->process_id);
+    bool blames = model->is_blamed || model->violation_count > 0;
+    if (!blames && (model->problem != NULL || model->error != NULL) &&
         sim_program_pool_can_reset(subject->hosted) && !subject->needs_new_processes) {
-        json_decref(model);
+        sim_model_free(model);
         subject->needs_new_processes = true;
         return learn_part(subject, log, ctx);
     }
-    json_object_set_new(model, SIM_PROFILE_BLAMES, json_boolean(blames));
+    json_t *part = sim_model_to_json(model);
+    json_object_set_new(part, SIM_PROFILE_BLAMES, json_boolean(blames));
+    sim_model_free(model);
     request->was_learned = true;
-    return model;
+    return part;
 }
 
 static void get_model(struct sim_subject *subject, const char *variant, struct request *request) {
     char *name =
         cli_text("%s%s of %s", variant, wants_all_relations(subject) ? "relations" : "model",
                  request->process_id != NULL ? request->process_id : "");
-    json_decref(subject->model);
+    sim_model_free(subject->model);
     subject->model = NULL;
-    subject->model = sim_profile_get(subject, (struct sim_profile_part){name, learn_part, request});
+    json_t *part = sim_profile_get(subject, (struct sim_profile_part){name, learn_part, request});
+    subject->model = sim_model_from_json(part);
+    json_decref(part);
     free(name);
 }
 
-static bool has_error_without_place(const json_t *model) {
-    const char *text = json_string_value(json_object_get(model, "evidence"));
+static bool has_error_without_place(const struct sim_model *model) {
+    const char *text = model->evidence;
     struct wg_evidence *evidence = text != NULL ? wg_evidence_from_text(text, strlen(text)) : NULL;
     bool lacks_place = evidence != NULL && evidence->error != NULL && evidence->place == NULL;
     wg_evidence_free(evidence);
-    return lacks_place && json_is_true(json_object_get(model, "failure"));
+    return lacks_place && model->is_blamed;
 }
 
 /* Returns whether this run has learned it, and so has used its sink. A run that traces exceptions
@@ -312,13 +317,12 @@ static bool obtain(struct sim_subject *subject, const char *process_id) {
     get_model(subject, "", &request);
     if (!request.was_learned && sim_side_channel_traces_exceptions() &&
         has_error_without_place(subject->model)) {
-        json_t *original = json_incref(subject->model);
+        struct sim_model *original = subject->model;
+        subject->model = NULL;
         get_model(subject, "traced ", &request);
-        if (!json_is_true(json_object_get(subject->model, "failure"))) {
-            json_decref(subject->model);
-            subject->model = json_incref(original);
-        }
-        json_decref(original);
+        bool has_recurred = subject->model->is_blamed;
+        sim_model_free(has_recurred ? original : subject->model);
+        subject->model = has_recurred ? subject->model : original;
     }
     return request.was_learned;
 }
@@ -356,23 +360,17 @@ static void add_violations(const struct sim_subject *subject) {
         [SIM_MODEL_SWAPPED] = SIM_CONTRADICTS_NAMES,
         [SIM_MODEL_CHANGED_BY_COMMAND] = SIM_CONTRADICTS_EVENTS,
         [SIM_MODEL_WRONG_COPY] = SIM_CONTRADICTS_VALUES};
-    const json_t *violations = json_object_get(subject->model, "violations");
-    for (size_t i = 0; i < json_array_size(violations); i++) {
-        const json_t *each = json_array_get(violations, i);
-        struct sim_place place =
-            sim_place_of(subject, json_string_value(json_object_get(each, "table")),
-                         json_integer_value(json_object_get(each, "key")),
-                         json_string_value(json_object_get(each, "column")));
-        sim_place_set(place.field, json_string_value(json_object_get(each, "field")),
-                      subject->scenario->secrets);
-        sim_violated(subject, contradictions[json_integer_value(json_object_get(each, "kind"))],
-                     &place, "%s: %s", place.table,
-                     json_string_value(json_object_get(each, "evidence")));
+    SIM_FOR_EACH(const struct sim_contradiction, each, subject->model->violations,
+                 subject->model->violation_count) {
+        struct sim_place place = sim_place_of(subject, each->table, each->key, each->column);
+        sim_place_set(place.field, each->field, subject->scenario->secrets);
+        sim_violated(subject, contradictions[each->kind], &place, "%s: %s", place.table,
+                     each->evidence);
     }
 }
 
 static void report_unserved(const struct sim_subject *subject) {
-    json_int_t partition = json_integer_value(json_object_get(subject->model, "unserved"));
+    uint32_t partition = subject->model->unserved;
     if (partition > 0 &&
         (wants_all_relations(subject) || subject->scenario->cluster.partitions >= partition)) {
         sim_unknown(subject, SIM_UNCHECKED_CELLS,
@@ -384,7 +382,7 @@ static void report_unserved(const struct sim_subject *subject) {
 }
 
 static void report_unchecked_columns(const struct sim_subject *subject) {
-    const json_t *names = json_object_get(subject->model, "unchecked");
+    const json_t *names = subject->model->unchecked;
     size_t count = json_array_size(names);
     struct text text = {0};
     if (count == 0 || !wants_all_relations(subject) || subject->options->assertion != NULL) {
@@ -402,33 +400,33 @@ static void report_unchecked_columns(const struct sim_subject *subject) {
 }
 
 static void add_findings(const struct sim_subject *subject) {
-    const json_t *model = subject->model, *lines = json_object_get(model, "lines");
-    const char *problem = json_string_value(json_object_get(model, "problem"));
+    const struct sim_model *model = subject->model;
+    const json_t *lines = model->lines;
+    const char *problem = model->problem;
     for (size_t i = 0; i < json_array_size(lines); i++) {
         sim_subject_find(subject, SIM_FOUND_TABLE, 0, json_string_value(json_array_get(lines, i)));
     }
     add_violations(subject);
     report_unserved(subject);
     report_unchecked_columns(subject);
-    if (json_is_true(json_object_get(model, "onlyPresent"))) {
+    if (model->rejects_distant_dates) {
         sim_unknown(subject, SIM_UNCHECKED_CELLS,
                     "the exporter fails for all distant dates, so the sample log had no turn "
                     "of a year");
     }
-    if (json_is_true(json_object_get(model, "undated"))) {
+    if (model->is_undated) {
         sim_unknown(subject, SIM_UNCHECKED_CELLS,
                     "dates were not checked against the log, because the sample log could not be "
                     "exported and read on a distant date");
     }
-    if (json_is_true(json_object_get(model, "queues")) && subject->options->finds_queues) {
+    if (model->has_only_queues && subject->options->finds_queues) {
         sim_subject_find(subject, SIM_FOUND_QUEUE, 1, "");
     }
-    if (json_integer_value(json_object_get(model, "entities")) > 0) {
-        sim_subject_find(subject, SIM_FOUND_ENTITY_TABLES,
-                         json_integer_value(json_object_get(model, "entities")), "");
+    if (model->entities > 0) {
+        sim_subject_find(subject, SIM_FOUND_ENTITY_TABLES, model->entities, "");
     }
-    if (json_is_true(json_object_get(model, "failure"))) {
-        const char *evidence = json_string_value(json_object_get(model, "evidence"));
+    if (model->is_blamed) {
+        const char *evidence = model->evidence;
         if (evidence != NULL) {
             sim_subject_find(subject, SIM_FOUND_EVIDENCE, 0, evidence);
         }
@@ -436,8 +434,7 @@ static void add_findings(const struct sim_subject *subject) {
         return;
     }
     if (problem == NULL) {
-        sim_subject_find(subject, SIM_FOUND_TABLES_CHECKED,
-                         json_integer_value(json_object_get(model, "checked")), "");
+        sim_subject_find(subject, SIM_FOUND_TABLES_CHECKED, model->checked, "");
         return;
     }
     sim_unknown(subject, SIM_UNCHECKED_NO_MODEL,
@@ -457,13 +454,12 @@ bool sim_provide_model(struct sim_subject *subject, const struct sim_offered *or
     subject->fixed_log = originals;
     bool was_used = obtain(subject, NULL);
     const char *process = "";
-    for (int i = 0; i < MOST_PROCESSES &&
-                    json_is_true(json_object_get(subject->model, "ignored")) &&
+    for (int i = 0; i < MOST_PROCESSES && subject->model->has_no_instances &&
                     (process = own_process_after(subject->scenario, process)) != NULL;
          i++) {
         was_used |= obtain(subject, process);
     }
-    const char *error = json_string_value(json_object_get(subject->model, "error"));
+    const char *error = subject->model->error;
     if (error != NULL) {
         snprintf(message, size, "%s", error);
         return false;

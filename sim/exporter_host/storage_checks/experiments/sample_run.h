@@ -24,7 +24,7 @@ bool sim_run_sample(struct sim_sample_run *experiment);
  * writes and can do without, and of large ones. The results are those of the last run. */
 bool sim_find_written_tables(struct sim_sample_run *experiment);
 /* false: a table that keeps its rows has a position, and `error` says so. */
-bool sim_has_no_earlier_export(const struct sim_subject *subject, const json_t *model,
+bool sim_has_no_earlier_export(const struct sim_subject *subject, const struct sim_model *model,
                                struct text *error);
 
 #endif

@@ -130,7 +130,7 @@ bool sim_find_written_tables(struct sim_sample_run *experiment) {
 /* --- earlier exports -------------------------------------------------------------------------- */
 
 struct inspection {
-    const json_t *model;
+    const struct sim_model *model;
     const char *table;
     struct text *error;
 };
@@ -155,7 +155,7 @@ static void inspect(void *ctx, const char *table, const struct sim_db_cell *cell
     }
 }
 
-bool sim_has_no_earlier_export(const struct sim_subject *subject, const json_t *model,
+bool sim_has_no_earlier_export(const struct sim_subject *subject, const struct sim_model *model,
                                struct text *error) {
     struct inspection inspection = {.model = model, .error = error};
     struct sim_db_reader reader = {.ctx = &inspection, .row = inspect};

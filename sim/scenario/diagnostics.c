@@ -231,18 +231,18 @@ static size_t distance(const char *a, const char *b) {
     return row[b_len];
 }
 
-/* The one candidate that begins with `word`; NULL when there is none or more than one. */
+/* The candidate that begins with `word`; NULL if there is none, or if another contains it too. */
 static const char *only_beginning(const char *word, const char *const *candidates, size_t count) {
     const char *found = NULL;
     for (size_t i = 0; i < count; i++) {
-        if (strncmp(candidates[i], word, strlen(word)) == 0) {
+        if (strcasestr(candidates[i], word) != NULL) {
             if (found != NULL) {
                 return NULL;
             }
             found = candidates[i];
         }
     }
-    return found;
+    return found != NULL && strncmp(found, word, strlen(word)) == 0 ? found : NULL;
 }
 
 const char *sim_nearest(const char *word, const char *const *candidates, size_t count) {

@@ -125,14 +125,17 @@ static void check_trigger(struct sim_loader *loader, const struct sim_yaml_node 
 
 static void read_target_word(struct sim_loader *loader, const struct sim_yaml_node *node,
                              struct sim_fault_options *fault) {
-    static const char *const names[] = {"all", "random"};
-    static const struct sim_words words = {names, SIM_COUNT_OF(names)};
-    static const struct sim_field field = {"target", sim_read_word, 0, 0, 0, false, &words};
-    uint32_t word = UINT32_MAX;
-    sim_read_word(loader, node, &field, &word);
-    if (word != UINT32_MAX) {
-        fault->target_kind = word == 0 ? SIM_TARGET_ALL : SIM_TARGET_RANDOM;
+    const char *text = sim_scalar_text(loader, node);
+    if (text == NULL) {
+        return;
     }
+    if (strcmp(text, "all") == 0 || strcmp(text, "random") == 0) {
+        fault->target_kind = strcmp(text, "all") == 0 ? SIM_TARGET_ALL : SIM_TARGET_RANDOM;
+        return;
+    }
+    sim_diagnostic_help(
+        sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE, "unknown value `%.60s`", text),
+        "one of `{ leaderOf: 1 }`, `{ followerOf: 1 }`, `{ broker: 0 }`, `all` and `random`");
 }
 
 static const struct sim_field target_rows[] = {

@@ -39,10 +39,23 @@ void sim_path_pop(struct sim_loader *loader, size_t length) {
     loader->path[length] = '\0';
 }
 
-static void help_all(struct sim_diagnostic *entry, const char *const *candidates, size_t count) {
+static size_t count_containing(const char *part, const char *const *candidates, size_t count) {
+    size_t found = 0;
+    for (size_t i = 0; i < count; i++) {
+        found += strcasestr(candidates[i], part) != NULL;
+    }
+    return found;
+}
+
+/* Lists the candidates that contain `part`. */
+static void help_with_list(struct sim_diagnostic *entry, const char *part,
+                           const char *const *candidates, size_t count) {
     char list[sizeof entry->help] = "one of";
     size_t used = strlen(list);
     for (size_t i = 0; i < count; i++) {
+        if (strcasestr(candidates[i], part) == NULL) {
+            continue;
+        }
         int n = snprintf(list + used, sizeof list - used, " %s", candidates[i]);
         if (n < 0 || used + (size_t)n >= sizeof list) {
             return;
@@ -58,7 +71,8 @@ void sim_help_nearest(struct sim_diagnostic *entry, const char *word,
     if (nearest != NULL) {
         sim_diagnostic_help(entry, "did you mean `%s`?", nearest);
     } else {
-        help_all(entry, candidates, count);
+        bool is_part = strlen(word) >= 4 && count_containing(word, candidates, count) > 1;
+        help_with_list(entry, is_part ? word : "", candidates, count);
     }
 }
 
@@ -122,7 +136,7 @@ static void report_missing(struct sim_loader *loader, const struct sim_yaml_node
     if (field->shape == SIM_SHAPE_VERSION) {
         sim_diagnostic_help(entry, "write `%s: %s`", field->key, SIM_SCENARIO_API);
     } else if (field->words != NULL) {
-        help_all(entry, field->words->names, field->words->count);
+        help_with_list(entry, "", field->words->names, field->words->count);
     }
 }
 

@@ -11,7 +11,7 @@ function(waggle_add_exporter name)
 endfunction()
 
 # waggle_add_fuzzer(mine-fuzz exporter.c ...): the same with libFuzzer and the sanitizers for addresses and
-# undefined behaviour in it, for `waggle plugin fuzz libmine-fuzz.so`. libFuzzer is clang's: another compiler
+# undefined behaviour in it, for `waggle fuzz libmine-fuzz.so`. libFuzzer is clang's: another compiler
 # gives the sanitizers alone, and such a plugin is fuzzed by seeds.
 function(waggle_add_fuzzer name)
   waggle_add_exporter(${name} ${ARGN})

@@ -1,6 +1,7 @@
 /* The table of commands. */
 #include "sim/cli/cli.h"
 #include "sim/cli/help.h"
+#include "sim/cli/overview.h"
 #include "sim/cli/pages.h"
 #include "sim/scenario/diagnostics.h"
 #include "sim/base/limit.h"
@@ -16,13 +17,13 @@ static const struct {
     const struct cli_command *command;
     const char *heading;
 } commands[] = {
+    {&cli_command_plugin, "Test an exporter"},
     {&cli_command_init, "Simulate a cluster"},
     {&cli_command_check, NULL},
     {&cli_command_run, NULL},
     {&cli_command_swarm, NULL},
     {&cli_command_capacity, NULL},
     {&cli_command_live_api, NULL},
-    {&cli_command_plugin, "Test an exporter"},
     {&cli_command_replay, "Examine results"},
     {&cli_command_shrink, NULL},
     {&cli_command_report, NULL},
@@ -98,25 +99,6 @@ static const struct cli_command *find(const char *name) {
     return NULL;
 }
 
-static void print_overview(FILE *out) {
-    const struct cli_command *command;
-    fputs(cli_about, out);
-    for (size_t i = 0; (command = cli_command_shown(i)) != NULL; i++) {
-        if (cli_command_heading(command) != NULL) {
-            fprintf(out, "\n%s:\n", cli_command_heading(command));
-        }
-        fprintf(out, "  waggle %-10s %s\n", command->name, command->summary);
-        const struct cli_subcommand *sub;
-        for (size_t k = 0; (sub = cli_subcommand(command, k)) != NULL; k++) {
-            if (sub->has_short_form) {
-                fprintf(out, "%20s`waggle %s` is short for `waggle %s %s`\n", "", sub->name,
-                        command->name, sub->name);
-            }
-        }
-    }
-    fprintf(out, "\n`waggle help COMMAND` shows a command's options.\n%s", cli_exit_codes);
-}
-
 /* False if no command has a subcommand of that name. */
 static bool suggest_subcommands(const char *name) {
     struct text found = {0};
@@ -156,8 +138,9 @@ static int refuse(const char *name) {
 }
 
 static int help(int argc, char **argv) {
-    if (argc < 2) {
-        print_overview(stdout);
+    bool is_short = strcmp(argv[0], "-h") == 0;
+    if (argc < 2 || strcmp(argv[1], "help") == 0 || argv[1][0] == '-') {
+        (is_short ? cli_print_short_overview : cli_print_overview)(stdout);
         return CLI_OK;
     }
     const struct cli_command *command = find(argv[1]);
@@ -165,7 +148,7 @@ static int help(int argc, char **argv) {
         return refuse(argv[1]);
     }
     int word = find_short_form(argv[1]) != NULL ? 1 : 2;
-    cli_print_help(command, argc > word ? argv[word] : NULL, stdout);
+    cli_print_help(command, argc > word ? argv[word] : NULL, is_short, stdout);
     return CLI_OK;
 }
 
@@ -181,7 +164,7 @@ static void keep_lines_whole(void) {
 int cli_main(int argc, char **argv) {
     struct cli cli = {.program = argc > 0 ? argv[0] : "waggle"};
     if (argc < 2) {
-        print_overview(stderr);
+        cli_print_short_overview(stderr);
         return CLI_USAGE;
     }
     const char *name = argv[1];

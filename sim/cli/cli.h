@@ -3,6 +3,7 @@
 #define SIM_CLI_CLI_H
 
 #include "sim/base/exit_codes.h"
+#include "sim/base/text.h"
 #include "sim/base/units.h"
 
 #include <stdbool.h>
@@ -61,6 +62,9 @@ extern const char cli_about[], cli_exit_codes[];
 /* Runs what the arguments say; the process's exit code. */
 int cli_main(int argc, char **argv);
 
+/* By its name without dashes, or by an older spelling. NULL if the command has no such option. */
+const struct cli_option *cli_find_option(const struct cli_command *command, text_view name);
+
 /* Reads argv by the table. `take` gets each option with its value (NULL for a flag) and each other
  * argument with option NULL; it returns false after it has complained. `--help` prints the
  * command's help. *ret_exit is set when this returns false. */
@@ -72,6 +76,9 @@ bool cli_parse(const struct cli_command *command, int argc, char **argv, cli_tak
 #define CLI_VERBOSE_OPTION                                                                         \
     {"verbose", 'v', NULL, "Print all details before the summary (or set WAGGLE_VERBOSE=1)",       \
      CLI_ON_OUTPUT}
+
+/* The argument of an option that takes test cases of the report card. */
+#define CLI_CASE_NAMES "CASE,..."
 
 /* --zeebe-version, for commands that take a BPMN file in place of a scenario. */
 #define CLI_ZEEBE_VERSIONS "8.6|8.7|8.8|8.9|8.10"

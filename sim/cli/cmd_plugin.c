@@ -75,6 +75,7 @@ enum option {
     REQUIRE_HANDLERS,
     MAX_BACKLOG,
     DEBUG,
+    REPORTER,
     HTML,
     JUNIT,
     TIME,
@@ -197,8 +198,8 @@ static const struct cli_option options[] = {
                   "Run this scenario, BPMN file or folder of scenarios in place of the usual "
                   "cases; repeatable",
                   CLI_ON_SELECTION, "test"},
-    [ONLY] = {"only", 0, "NAME,...", "Run only these test cases", CLI_ON_SELECTION, "test"},
-    [SKIP] = {"skip", 0, "NAME,...", "Leave out these test cases, and do not draw their inputs",
+    [ONLY] = {"only", 0, CLI_CASE_NAMES, "Run only these test cases", CLI_ON_SELECTION, "test"},
+    [SKIP] = {"skip", 0, CLI_CASE_NAMES, "Leave out these test cases, and do not draw their inputs",
               CLI_ON_SELECTION, "test, fuzz, approve"},
     [SMOKE] = {"smoke", 0, NULL, "Run only the first pass: a few runs with many faults each",
                CLI_ON_SELECTION, "test"},
@@ -231,10 +232,13 @@ static const struct cli_option options[] = {
                "Stop a shared object in gdb, or make JVMs wait for a debugger (port 5005); no time "
                "limits",
                CLI_ON_EXECUTION, "test, fuzz"},
-    [HTML] = {"html", 0, "FILE", "File for the HTML report (default: card.html in --out)",
+    [REPORTER] = {"reporter", 0, "junit=F|html=F",
+                  "Write JUnit XML, or the card's page, to file F; repeatable", CLI_ON_OUTPUT,
+                  "test, fuzz"},
+    [HTML] = {"html", 0, "F", "Short for --reporter html=F (default: card.html in --out)",
               CLI_ON_OUTPUT, "test"},
-    [JUNIT] = {"junit", 0, "FILE", "Also write JUnit XML", CLI_ON_OUTPUT, "test, fuzz"},
-    [TIME] = {"time", 0, "D", "How long to search (default: 1m)", CLI_ON_SELECTION, "fuzz"},
+    [JUNIT] = {"junit", 0, "F", "Short for --reporter junit=F", CLI_ON_OUTPUT, "test, fuzz"},
+    [TIME] = {"time-budget", 0, "D", "How long to search (default: 1m)", CLI_ON_SELECTION, "fuzz"},
     [RUNS] = {"runs", 0, "N", "Stop after this many runs", CLI_ON_SELECTION, "fuzz"},
     [SAVE] = {"save", 0, "DIR",
               "Save a finding there, as a regression test for --scenario or --replay",
@@ -374,6 +378,8 @@ static bool take_value(struct cli_bench *bench, enum option option, const char *
         return take_order(&bench->given, value);
     case WORKLOAD:
         return take_workload(&bench->given, value);
+    case REPORTER:
+        return false;
     case VARY_SETTINGS:
         return bench->varies_settings = true;
     case DEBUG:
@@ -460,11 +466,22 @@ static void note_if_deciding(json_t *deciding, enum option option, const char *v
     }
 }
 
+/* `--reporter NAME=F` is `--NAME F`. Any other value stays with --reporter, which rejects it. */
+static const struct cli_option *resolve_reporter(const char **value) {
+    text_view path = text_of(*value), kind = text_cut(&path, '=');
+    if (path.len == 0 || (!text_is(kind, "junit") && !text_is(kind, "html"))) {
+        return &options[REPORTER];
+    }
+    *value = path.ptr;
+    return cli_find_option(&cli_command_plugin, kind);
+}
+
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
     struct arguments *arguments = ctx;
     if (option == NULL) {
         return take_word(arguments, value);
     }
+    option = option == &options[REPORTER] ? resolve_reporter(&value) : option;
     arguments->has[option - options] = true;
     if (option == &options[SHARD]) {
         struct cli_shard *shard = &arguments->bench.shard;
@@ -527,13 +544,16 @@ static int run_verb(struct arguments *arguments) {
         given->words[given->count++] = given->class_path;
     }
     if (verb == NULL || given->count == 0) {
-        return cli_usage_error("plugin needs info, test, fuzz or approve, and an exporter: a .so, "
-                               "a .jar, a scenario, a built-in type, or -- and a command");
+        return cli_usage_error("%s an exporter: a .so, a .jar, a scenario, a built-in type, or -- "
+                               "and a command",
+                               verb == NULL ? "plugin needs info, test, fuzz or approve, and"
+                                            : wg_phrase("%s needs", verb->name).text);
     }
     for (uint32_t i = 0; i < KIT_COUNT(options); i++) {
         if (arguments->has[i] && !cli_option_applies(&options[i], verb->name)) {
-            return cli_usage_error("plugin %s has no option %s%s", verb->name, dashes(&options[i]),
-                                   options[i].name);
+            cli_reject_option(&cli_command_plugin, verb->name,
+                              wg_phrase("%s%s", dashes(&options[i]), options[i].name).text);
+            return CLI_USAGE;
         }
     }
     if (arguments->bench.ndjson && verb->run == cli_plugin_info) {
@@ -580,7 +600,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
 const struct cli_command cli_command_plugin = {
     "plugin",
     "info|test|fuzz|approve TARGET",
-    "Inspect, test or fuzz one exporter: a .so, a .jar, a scenario's exporter, or -- COMMAND",
+    "Inspect an exporter, or approve what it stores; also the long form of test and fuzz",
     options,
     KIT_COUNT(options),
     run};

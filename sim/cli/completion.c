@@ -1,6 +1,7 @@
 /* Completion for bash, from the tables of commands and options: commands, their first words,
  * options, their values where the table lists them, and the words that `waggle explain` knows. */
 #include "sim/cli/cli.h"
+#include "sim/cli/explain_results.h"
 #include "sim/cli/help.h"
 #include "sim/cli/pages.h"
 #include "sim/cli/words.h"
@@ -42,6 +43,10 @@ static void put_options(const struct cli_command *command, FILE *out) {
     fputs("--help", out);
 }
 
+static void put_word(void *ctx, const char *word) {
+    fprintf(ctx, "%s ", word);
+}
+
 /* What may follow an option that takes an argument: values, or any file. */
 static void put_arguments(const struct cli_command *command, FILE *out) {
     for (size_t i = 0; i < command->option_count; i++) {
@@ -53,13 +58,11 @@ static void put_arguments(const struct cli_command *command, FILE *out) {
                 strlen(option->name) == 1 ? "-" : "--", option->name);
         if (lists_values(option->argument)) {
             put_values(option->argument, out);
+        } else if (strcmp(option->argument, CLI_CASE_NAMES) == 0) {
+            cli_case_names_walk(put_word, out);
         }
         fputs("' ;;\n", out);
     }
-}
-
-static void put_word(void *ctx, const char *word) {
-    fprintf(ctx, "%s ", word);
 }
 
 static void put_command(const struct cli_command *command, FILE *out) {
@@ -109,7 +112,8 @@ void cli_bash_completion(FILE *out) {
         put_command(command, out);
     }
     fputs("    esac ;;\n    esac\n  fi\n"
-          "  COMPREPLY=($(compgen -W \"$choices\" -- \"$word\"))\n"
+          "  local last=${word##*,}\n"
+          "  COMPREPLY=($(compgen -P \"${word%\"$last\"}\" -W \"$choices\" -- \"$last\"))\n"
           "}\n"
           "complete -o bashdefault -o default -F _waggle waggle\n",
           out);

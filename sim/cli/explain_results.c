@@ -117,11 +117,15 @@ bool cli_explain_case(const char *word, FILE *out) {
     return true;
 }
 
+void cli_case_names_walk(void (*each)(void *ctx, const char *word), void *ctx) {
+    for (uint32_t i = 0; case_at(i).name != NULL; i++) {
+        each(ctx, case_at(i).name);
+    }
+}
+
 void cli_result_words_walk(void (*each)(void *ctx, const char *word), void *ctx) {
     for (uint32_t i = 0; i < wg_named_figure_count; i++) {
         each(ctx, wg_named_figures[i].name);
     }
-    for (uint32_t i = 0; case_at(i).name != NULL; i++) {
-        each(ctx, case_at(i).name);
-    }
+    cli_case_names_walk(each, ctx);
 }

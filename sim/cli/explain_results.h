@@ -11,5 +11,6 @@ bool cli_explain_figure(const char *word, FILE *out);
 bool cli_explain_case(const char *word, FILE *out);
 /* Calls `each` with the name of every figure and test case. */
 void cli_result_words_walk(void (*each)(void *ctx, const char *word), void *ctx);
+void cli_case_names_walk(void (*each)(void *ctx, const char *word), void *ctx);
 
 #endif

@@ -14,7 +14,9 @@ const char *cli_option_heading(const struct cli_option *option);
 bool cli_option_applies(const struct cli_option *option, const char *subcommand);
 
 /* Prints the help of the subcommand `word`, or of the whole command if `word` is NULL or names
- * none. */
-void cli_print_help(const struct cli_command *command, const char *word, FILE *out);
+ * none. The short form fits one screen, and has only the common options. */
+void cli_print_help(const struct cli_command *command, const char *word, bool is_short, FILE *out);
+/* Says that the command, or its subcommand `word`, has no such option. */
+void cli_reject_option(const struct cli_command *command, const char *word, const char *option);
 
 #endif

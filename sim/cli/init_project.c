@@ -12,7 +12,7 @@
 #include <sys/stat.h>
 
 #define CLUSTER_LINE "\ncluster: { "
-#define CARD "waggle plugin test scenario.yaml"
+#define CARD "waggle test scenario.yaml --smoke"
 #define CMAKE "cmake -B build && cmake --build build && ctest --test-dir build"
 
 static const char *next_command(const char *language) {

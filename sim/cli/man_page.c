@@ -1,6 +1,7 @@
 /* waggle(1), from the tables that `waggle help` prints. */
 #include "sim/base/version.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/examples.h"
 #include "sim/cli/help.h"
 #include "sim/cli/pages.h"
 
@@ -46,10 +47,10 @@ static void put_option(const struct cli_option *option, FILE *out) {
 static void put_subcommands(const struct cli_command *command, FILE *out) {
     const struct cli_subcommand *sub;
     for (size_t i = 0; (sub = cli_subcommand(command, i)) != NULL; i++) {
-        fprintf(out, ".TP\n\\fBwaggle %s %s\\fR %s\n", command->name, sub->name, sub->arguments);
+        fprintf(out, ".TP\n\\fBwaggle %s\\fR %s\n", cli_subcommand_name(sub).text, sub->arguments);
         put(sub->summary, out);
         if (sub->has_short_form) {
-            fprintf(out, "; short form: \\fBwaggle %s\\fR", sub->name);
+            fprintf(out, "; long form: \\fBwaggle %s %s\\fR", command->name, sub->name);
         }
         fputc('\n', out);
     }
@@ -83,6 +84,15 @@ static void put_command(const struct cli_command *command, FILE *out) {
     }
 }
 
+static void put_examples(const struct cli_examples *examples, FILE *out) {
+    fputs(".SH EXAMPLES\n", out);
+    for (const struct cli_example *each = examples->items; each->arguments != NULL; each++) {
+        fputs(".TP\n.B waggle ", out);
+        put(each->arguments, out);
+        fprintf(out, "\n%s\n", each->purpose);
+    }
+}
+
 void cli_man_page(FILE *out) {
     const struct cli_command *command;
     fputs(".TH WAGGLE 1 \"\" \"Waggle " CLI_VERSION "\" \"User Commands\"\n"
@@ -97,6 +107,7 @@ void cli_man_page(FILE *out) {
     for (size_t i = 0; (command = cli_command_documented(i)) != NULL; i++) {
         put_command(command, out);
     }
+    put_examples(cli_examples_of("", NULL), out);
     fputs(".SH EXIT STATUS\n", out);
     put_exit_codes(out);
     fputs(".SH FILES\nExporter templates and example scenarios are in share/waggle, and the\n"

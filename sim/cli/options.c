@@ -9,15 +9,28 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const struct cli_option *find_long(const struct cli_command *command, const char *name,
-                                          size_t length) {
+/* Help does not show these. They apply where a command has no option of that name. */
+static const struct {
+    const char *old, *current;
+} old_spellings[] = {{"time", "time-budget"}, {"history", "save-requests"}};
+
+static const struct cli_option *find_long(const struct cli_command *command, text_view name) {
     for (size_t i = 0; i < command->option_count; i++) {
-        const char *candidate = command->options[i].name;
-        if (strlen(candidate) == length && memcmp(candidate, name, length) == 0) {
+        if (text_is(name, command->options[i].name)) {
             return &command->options[i];
         }
     }
     return NULL;
+}
+
+const struct cli_option *cli_find_option(const struct cli_command *command, text_view name) {
+    const struct cli_option *option = find_long(command, name);
+    for (size_t i = 0; option == NULL && i < sizeof old_spellings / sizeof old_spellings[0]; i++) {
+        if (text_is(name, old_spellings[i].old)) {
+            option = find_long(command, text_of(old_spellings[i].current));
+        }
+    }
+    return option;
 }
 
 static const struct cli_option *find_short(const struct cli_command *command, char letter) {
@@ -40,17 +53,16 @@ static const struct cli_option *match(const struct cli_command *command, const c
     const char *equals = strchr(text, '=');
     size_t length = equals == NULL ? strlen(text + 2) : (size_t)(equals - text) - 2;
     *ret_value = equals == NULL ? NULL : equals + 1;
-    return find_long(command, text + 2, length);
+    return cli_find_option(command, text_between(text + 2, text + 2 + length));
 }
 
-static bool parse_one(const struct cli_command *command, int argc, char **argv, int *i,
-                      cli_take take, void *ctx) {
+static bool parse_one(const struct cli_command *command, const char *first_word, int argc,
+                      char **argv, int *i, cli_take take, void *ctx) {
     const char *text = argv[*i];
     const char *value;
     const struct cli_option *option = match(command, text, &value);
     if (option == NULL) {
-        cli_usage_error("%s has no option %s; see `waggle help %s`", command->name, text,
-                        command->name);
+        cli_reject_option(command, first_word, text);
         return false;
     }
     if (option->argument == NULL && value != NULL) {
@@ -88,11 +100,11 @@ bool cli_parse(const struct cli_command *command, int argc, char **argv, cli_tak
         if (!only_arguments && strcmp(text, "--") == 0) {
             only_arguments = true;
         } else if (!only_arguments && (strcmp(text, "--help") == 0 || strcmp(text, "-h") == 0)) {
-            cli_print_help(command, first_word, stdout);
+            cli_print_help(command, first_word, text[1] == 'h', stdout);
             *ret_exit = CLI_OK;
             return false;
         } else if (!only_arguments && text[0] == '-' && text[1] != '\0') {
-            if (!parse_one(command, argc, argv, &i, take, ctx)) {
+            if (!parse_one(command, first_word, argc, argv, &i, take, ctx)) {
                 return false;
             }
         } else if (!take(ctx, NULL, text)) {

@@ -7,21 +7,21 @@ static const char target_note[] =
     "TARGET is a .so, a .jar, a scenario with the exporter, a built-in type, or -- COMMAND.\n";
 
 static const struct cli_subcommand subcommands[] = {
-    {"plugin", "info", "TARGET", "loads an exporter and prints what it declares", target_note},
-    {"plugin", "test", "TARGET", "runs the test cases against an exporter and reports each result",
+    {"plugin", "info", "TARGET", "Load an exporter and print what it declares", target_note},
+    {"plugin", "test", "TARGET", "Run the report card: test an exporter with faults and edge cases",
      target_note, true},
-    {"plugin", "fuzz", "TARGET", "searches for faults and records that make an exporter fail",
+    {"plugin", "fuzz", "TARGET", "Search for faults and records that make an exporter fail",
      target_note, true},
-    {"plugin", "approve", "TARGET", "stores a history and what an exporter makes of it, for review",
+    {"plugin", "approve", "TARGET", "Store a history and what an exporter makes of it, for review",
      target_note},
-    {"record", "decode", "[FILES...]", "converts binary records to the JSON that exporters see"},
-    {"record", "encode", "[FILES...]", "converts that JSON to binary records"},
-    {"journal", "dump", "DIR", "prints the records in a journal's segment files"},
-    {"journal", "verify", "DIR", "checks a journal's segment files for damage"},
-    {"journal", "import", "DUMP DIR", "creates segment files from a zdb dump"},
-    {"backup", "list", "", "lists the backups in a store"},
-    {"backup", "status", "ID", "shows the state of one backup"},
-    {"backup", "verify", "[ID]", "checks whether a restore could read the backups"},
+    {"record", "decode", "[FILES...]", "Convert binary records to the JSON that exporters see"},
+    {"record", "encode", "[FILES...]", "Convert that JSON to binary records"},
+    {"journal", "dump", "DIR", "Print the records in a journal's segment files"},
+    {"journal", "verify", "DIR", "Check a journal's segment files for damage"},
+    {"journal", "import", "DUMP DIR", "Create segment files from a zdb dump"},
+    {"backup", "list", "", "List the backups in a store"},
+    {"backup", "status", "ID", "Show the state of one backup"},
+    {"backup", "verify", "[ID]", "Check whether a restore could read the backups"},
 };
 
 static const struct cli_exit_meaning exit_meanings[] = {
@@ -65,6 +65,11 @@ const struct cli_subcommand *cli_short_form(size_t index) {
         }
     }
     return NULL;
+}
+
+struct wg_phrase cli_subcommand_name(const struct cli_subcommand *sub) {
+    return sub->has_short_form ? wg_phrase("%s", sub->name)
+                               : wg_phrase("%s %s", sub->command, sub->name);
 }
 
 const struct cli_exit_meaning *cli_exit_meaning(size_t index) {

@@ -2,6 +2,7 @@
 #ifndef SIM_CLI_PAGES_H
 #define SIM_CLI_PAGES_H
 
+#include "reports/phrase.h"
 #include "sim/cli/cli.h"
 
 #include <stdio.h>
@@ -25,6 +26,9 @@ const struct cli_command *cli_command_documented(size_t index);
 const struct cli_subcommand *cli_subcommand(const struct cli_command *command, size_t index);
 const struct cli_subcommand *cli_short_form(size_t index);
 const struct cli_exit_meaning *cli_exit_meaning(size_t index);
+
+/* As it is typed after `waggle`: its short form, or the command and its own name. */
+struct wg_phrase cli_subcommand_name(const struct cli_subcommand *sub);
 
 /* docs/reference/cli.md */
 void cli_reference_page(FILE *out);

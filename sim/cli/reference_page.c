@@ -10,7 +10,8 @@ static const char introduction[] =
     "`waggle schema --format cli` generates this page, and a test keeps it up to date.\n"
     "`waggle help COMMAND` and `man waggle` show the same options.\n\n"
     "An option's value follows a space or `=`. Everything after `--` is an argument, even if it\n"
-    "starts with a dash. Every command accepts `--help`.\n";
+    "starts with a dash. `-h` shows a command's examples and common options, and `--help` all of\n"
+    "them. The older spellings `fuzz --time` and `run --history` also work.\n";
 
 /* Text for a paragraph or a table cell. What stands between backquotes is already code. */
 static void put_text(const char *text, FILE *out) {
@@ -66,11 +67,11 @@ static void put_options(const struct cli_command *command, FILE *out) {
 static void put_subcommands(const struct cli_command *command, FILE *out) {
     const struct cli_subcommand *sub;
     for (size_t i = 0; (sub = cli_subcommand(command, i)) != NULL; i++) {
-        fprintf(out, "%s- `waggle %s %s%s%s` ", i == 0 ? "\n" : "", command->name, sub->name,
+        fprintf(out, "%s- `waggle %s%s%s`: ", i == 0 ? "\n" : "", cli_subcommand_name(sub).text,
                 sub->arguments[0] == '\0' ? "" : " ", sub->arguments);
         put_text(sub->summary, out);
         if (sub->has_short_form) {
-            fprintf(out, ". Its short form is `waggle %s`", sub->name);
+            fprintf(out, ". Its long form is `waggle %s %s`", command->name, sub->name);
         }
         fputs(".\n", out);
     }
@@ -85,6 +86,20 @@ static void put_command(const struct cli_command *command, FILE *out) {
     put_options(command, out);
 }
 
+static void put_index_rows(const struct cli_command *command, FILE *out) {
+    const struct cli_subcommand *sub;
+    for (size_t i = 0; (sub = cli_subcommand(command, i)) != NULL; i++) {
+        if (sub->has_short_form) {
+            fprintf(out, "| [`%s`](#waggle-%s) | ", sub->name, command->name);
+            put_sentence(sub->summary, out);
+            fputs(" |\n", out);
+        }
+    }
+    fprintf(out, "| [`%s`](#waggle-%s) | ", command->name, command->name);
+    put_sentence(command->summary, out);
+    fputs(" |\n", out);
+}
+
 void cli_reference_page(FILE *out) {
     const struct cli_command *command;
     const struct cli_exit_meaning *status;
@@ -94,9 +109,7 @@ void cli_reference_page(FILE *out) {
             fprintf(out, "\n**%s**\n\n| Command | Description |\n|---|---|\n",
                     cli_command_heading(command));
         }
-        fprintf(out, "| [`%s`](#waggle-%s) | ", command->name, command->name);
-        put_sentence(command->summary, out);
-        fputs(" |\n", out);
+        put_index_rows(command, out);
     }
     fputs("\n## Exit codes\n\n| Code | Meaning |\n|---|---|\n", out);
     for (size_t i = 0; (status = cli_exit_meaning(i)) != NULL; i++) {

@@ -56,6 +56,7 @@ const struct cli_option cli_run_options[] = {
     {"shrink", 0, "D|off",
      "Wall time limit for shrinking the first failure of each kind (default: 20s)", CLI_ON_VERDICT},
     {"max-fail", 0, "N", "Start no more runs after N have failed", CLI_ON_EXECUTION},
+    {"fail-fast", 0, NULL, "Short for --max-fail 1", CLI_ON_EXECUTION},
     {"time-budget", 0, "D",
      "Start no run after this wall time, and stop running ones 8s later (default: no limit)",
      CLI_ON_EXECUTION},
@@ -74,7 +75,7 @@ const struct cli_option cli_run_options[] = {
     {"no-foreign-code", 0, NULL, "Reject scenarios that load user-supplied code", CLI_ON_EXECUTION},
     {"out", 0, "DIR", "Run directory (default: waggle-out/<time>-<process>)", CLI_ON_OUTPUT},
     {"timelines", 0, "failed|all", "Which runs save a timeline (default: failed)", CLI_ON_OUTPUT},
-    {"history", 0, NULL,
+    {"save-requests", 0, NULL,
      "Save client requests (requests.ndjson) for every run, not only for failed ones",
      CLI_ON_OUTPUT},
     {"keep-storage", 0, NULL,
@@ -325,7 +326,8 @@ static bool take_flag(struct cli_run_arguments *arguments, const struct cli_opti
     }
     arguments->perturb = arguments->perturb || is(option, "perturb");
     arguments->twice = arguments->twice || is(option, "twice");
-    arguments->history = arguments->history || is(option, "history");
+    arguments->history = arguments->history || is(option, "save-requests");
+    arguments->max_fail = is(option, "fail-fast") ? 1 : arguments->max_fail;
     arguments->coverage = arguments->coverage || is(option, "coverage");
     arguments->keep_storage = arguments->keep_storage || is(option, "keep-storage");
     arguments->require_reached = arguments->require_reached || is(option, "require-reached");

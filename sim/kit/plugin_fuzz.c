@@ -301,7 +301,7 @@ static int exit_of(const struct kit_fuzz *fuzz) {
     uint64_t wasted = fuzz->unfit_runs + fuzz->unchecked_runs;
     if (fuzz->bench->replay != NULL) {
         if (fuzz->has_unchecked_saved) {
-            fputs("waggle: a saved scenario could not check the exporter; `waggle plugin test "
+            fputs("waggle: a saved scenario could not check the exporter; `waggle test "
                   "--scenario` shows why\n",
                   stderr);
         }
@@ -310,7 +310,7 @@ static int exit_of(const struct kit_fuzz *fuzz) {
     bool tried = fuzz->records > 0 && wasted < kit_fuzz_cluster_runs(fuzz);
     tried &= fuzz->asserted_runs > 0 || fuzz->bench->target.exporter->assertion == NULL;
     if (!tried && fuzz->bench->stopped == 0) {
-        fputs("waggle: no run could check the exporter; `waggle plugin test` shows why\n", stderr);
+        fputs("waggle: no run could check the exporter; `waggle test` shows why\n", stderr);
     }
     return tried ? CLI_OK : CLI_NOTHING;
 }

@@ -68,7 +68,7 @@ static void print_row(const char *key, const json_t *value) {
 int cli_plugin_info(struct cli_bench *bench) {
     if (!bench->was_probed) {
         fputs("waggle: the exporter crashes or hangs when it is configured for a partition; "
-              "`waggle plugin test` shows details\n",
+              "`waggle test` shows details\n",
               stderr);
         return CLI_FOREIGN;
     }

@@ -72,7 +72,7 @@ static const struct sim_field seed_rows[] = {
     {"nightly", sim_read_count, SCENARIO(seeds_nightly), 1, 1000000, false, NULL,
      "Number of seeds for `--profile nightly`.", "5000", NULL, 0},
     {"finding", sim_read_count64, SCENARIO(finding_seed), 1, (UINT64_C(1) << 53) - 1, false, NULL,
-     "The seed of a saved finding, with which `waggle plugin test --scenario` begins.", NULL, NULL,
+     "The seed of a saved finding, with which `waggle test --scenario` begins.", NULL, NULL,
      0},
 };
 static SIM_TABLE(seed_keys, seed_rows);

@@ -293,7 +293,7 @@ class Fuzzer(Summary):
     def test_a_search_without_a_finding_recommends_the_card(self):
         text = self.screen(0, "fuzz", "recorder", "--runs", 1)
         self.assertIn("unusual records", self.row(text, "not tried"))
-        self.assertIn("waggle plugin test", self.row(text, "next"))
+        self.assertIn("waggle test", self.row(text, "next"))
         words = ["plugin", "fuzz", "recorder", "--runs", 1, "--format", "ndjson"]
         self.assertEqual(json.loads(self.waggle(0, *words).stdout)["text"], text)
 

@@ -1,9 +1,11 @@
 """The man page, the completion and the CLI reference cover everything that `waggle help` shows."""
 
 import re
+import shlex
 import subprocess
 import tempfile
 import unittest
+from pathlib import Path
 
 import built
 import cases
@@ -23,7 +25,9 @@ def waggle(*arguments):
     return done.stdout
 
 
-COMMANDS = re.findall(r"(?m)^  waggle (\S+)", waggle("help"))
+SHORT_FORMS = ["test", "fuzz"]
+LISTED = re.findall(r"(?m)^  waggle (\S+)", waggle("help"))
+COMMANDS = [name for name in LISTED if name not in SHORT_FORMS]
 HELP = {command: waggle("help", command) for command in COMMANDS}
 SCRIPT = waggle("completion")
 
@@ -56,7 +60,8 @@ class Pages(unittest.TestCase):
         self.assertEqual(list(found), [*COMMANDS, "help"])
         for command in COMMANDS:
             self.assertEqual(re.findall(option_form, found[command]), options(command))
-            self.assertEqual(re.findall(subcommand_form, found[command]), subcommands(command))
+            form = subcommand_form.replace("COMMAND", command)
+            self.assertEqual(re.findall(form, found[command]), subcommands(command))
         header = (cases.ROOT / "sim/base/exit_codes.h").read_text()
         self.assertEqual(re.findall(code_form, page), re.findall(r"CLI_\w+ = (\d+)", header))
 
@@ -65,7 +70,7 @@ class Pages(unittest.TestCase):
         self.assertLessEqual({"list", "status", "verify"}, set(subcommands("backup")))
 
     def test_commands_are_grouped_by_task(self):
-        self.assertIn("\nTest an exporter:\n  waggle plugin ", waggle("help"))
+        self.assertIn("\nTest an exporter:\n  waggle test ", waggle("help"))
 
     def test_options_for_testing_waggle_come_last(self):
         for command in "run", "swarm", "replay", "shrink", "merge":
@@ -77,7 +82,8 @@ class Pages(unittest.TestCase):
         for word in subcommands("plugin"):
             text = waggle("plugin", word, "--help")
             self.assertEqual(text, waggle("help", "plugin", word))
-            self.assertTrue(text.startswith(f"waggle plugin {word} TARGET\n"))
+            name = word if word in SHORT_FORMS else f"plugin {word}"
+            self.assertTrue(text.startswith(f"waggle {name} TARGET\n"))
             for option, owners in (
                 ("--args={}", "info test fuzz approve"),
                 ("--seed=1", "test fuzz approve"),
@@ -90,11 +96,12 @@ class Pages(unittest.TestCase):
 
     def test_the_man_page_is_complete(self):
         page = waggle("__pages", "man").replace("\\-", "-")
-        forms = (r"\.TP\n\\fB(-[\w-]+)", r"\.TP\n\\fBwaggle \S+ ([\w-]+)", r"\.TP\n\.B (\d+)")
-        self.check_page(page, r"\.SS", *forms)
+        subcommand = r"\.TP\n\\fBwaggle (?:COMMAND )?([\w-]+)"
+        self.check_page(page, r"\.SS", r"\.TP\n\\fB(-[\w-]+)", subcommand, r"\.TP\n\.B (\d+)")
 
     def test_the_reference_is_complete(self):
-        forms = (r"(?m)^\| `(-[\w-]+)`", r"(?m)^- `waggle \S+ ([\w-]+)", r"(?m)^\| (\d+) \|")
+        subcommand = r"(?m)^- `waggle (?:COMMAND )?([\w-]+)"
+        forms = (r"(?m)^\| `(-[\w-]+)`", subcommand, r"(?m)^\| (\d+) \|")
         self.check_page(waggle("schema", "--format", "cli"), "##", *forms)
 
     def test_the_reference_in_the_manual_is_current(self):
@@ -115,6 +122,10 @@ class Pages(unittest.TestCase):
         self.assertEqual(complete("completion", ""), ["bash", "zsh"])
         self.assertEqual(complete("schema", ""), [])
 
+    def test_completion_offers_test_cases(self):
+        self.assertEqual(complete("test", "--only", "stea"), ["steady"])
+        self.assertEqual(complete("fuzz", "--skip", "kill,stea"), ["kill,steady"])
+
     def test_completion_knows_two_shells(self):
         self.assertEqual(waggle("completion", "bash"), SCRIPT)
         self.assertRegex(waggle("completion", "zsh").removesuffix(SCRIPT), "bashcompinit\n$")
@@ -122,3 +133,82 @@ class Pages(unittest.TestCase):
             done = run("completion", *arguments)
             self.assertEqual((done.returncode, done.stdout), (2, ""))
             self.assertIn("bash or zsh", done.stderr)
+
+
+TOPICS = [
+    [],
+    *([name] for name in LISTED),
+    *([command, word] for command in COMMANDS for word in subcommands(command)),
+]
+
+
+class Screens(unittest.TestCase):
+    def test_short_help_fits_one_screen(self):
+        for topic in TOPICS:
+            lines = waggle(*topic, "-h").splitlines()
+            self.assertLessEqual(len(lines), 24, topic)
+
+    def test_no_line_is_wider_than_100_columns(self):
+        for topic in TOPICS:
+            for line in (waggle(*topic, "-h") + waggle(*topic, "--help")).splitlines():
+                self.assertLessEqual(len(line), 100, topic)
+
+    def test_each_command_has_examples_whose_options_exist(self):
+        for topic in TOPICS:
+            examples = re.findall(r"(?m)^  waggle (.*?) +# ", waggle(*topic, "-h"))
+            self.assertIn(len(examples), (2, 3), topic)
+            for example in examples:
+                words = shlex.split(example.split(" -- ")[0].split(" >")[0])
+                self.assertEqual(run(*words, "--help").stderr, "", example)
+
+    def test_the_smoke_test_comes_first(self):
+        self.assertEqual(re.findall(r"--[a-z]+", waggle("test", "-h"))[0], "--smoke")
+
+
+class Spellings(unittest.TestCase):
+    def test_one_name_is_accepted_by_all_commands(self):
+        for option, commands in (
+            ("--time-budget=1s", "run swarm capacity shrink fuzz"),
+            ("--reporter=html=page.html", "run swarm capacity merge audit test"),
+            ("--reporter=junit=tests.xml", "run swarm merge test fuzz"),
+            ("--fail-fast", "run swarm test"),
+        ):
+            for command in commands.split():
+                self.assertIn(f"  {option.split('=')[0]} ", waggle(command, option, "--help"))
+
+    def test_reporters_of_the_card_write_their_files(self):
+        with tempfile.TemporaryDirectory() as folder:
+            reporters = (f"--reporter=html={folder}/a.html", f"--reporter=junit={folder}/a.xml")
+            waggle("test", "recorder", "--only", "steady", *reporters)
+            self.assertIn("steady", Path(folder, "a.html").read_text())
+            self.assertIn("<testcase", Path(folder, "a.xml").read_text())
+
+    def test_a_reporter_that_the_command_lacks_is_rejected(self):
+        for command, value, message in (
+            ("test", "csv=a.csv", "--reporter takes junit=F|html=F"),
+            ("test", "junit=", "--reporter takes junit=F|html=F"),
+            ("fuzz", "html=a.html", "fuzz has no option --html"),
+        ):
+            done = run(command, "recorder", "--reporter", value)
+            self.assertEqual(done.returncode, 2)
+            self.assertIn(message, done.stderr)
+
+    def test_old_spellings_keep_working(self):
+        self.assertIn("--time-budget takes", run("fuzz", "recorder", "--time", "soon").stderr)
+        waggle("fuzz", "recorder", "--time", "1m", "--runs", "1")
+        for option in "--history", "--save-requests":
+            with tempfile.TemporaryDirectory() as folder:
+                scenario = cases.ROOT / "scenarios/quickstart.yaml"
+                waggle("run", scenario, "--seed", "1", "--out", folder, option)
+                self.assertEqual(len(list(Path(folder).rglob("requests.ndjson"))), 1)
+
+    def test_fail_fast_starts_no_run_after_a_failure(self):
+        with tempfile.TemporaryDirectory() as folder:
+            scenario = Path(folder, "lossy.yaml")
+            scenario.write_text(
+                "apiVersion: waggle/v1alpha1\nname: lossy\n"
+                "workload: [{ process: one-task, rate: 1/s, until: 5s }]\n"
+                "exporters: [{ id: mine, type: faulty, args: { mode: acks-early } }]\n"
+            )
+            done = run("run", scenario, "--seeds", "5", "-j1", "--shrink", "off", "--fail-fast")
+        self.assertIn("0 passed, 1 failed, 4 skipped", done.stdout)

@@ -29,7 +29,7 @@ class Mistakes(Case):
     def test_short_forms_are_the_plugin_commands(self):
         self.assertIn("1 passed", self.waggle("test recorder --only steady -j 1"))
         for name in "test", "fuzz":
-            self.assertIn(f"`waggle {name}` is short for", self.waggle("help"))
+            self.assertIn(f"\n  waggle {name} ", self.waggle("help"))
             self.assertEqual(self.waggle(f"help {name}"), self.waggle(f"plugin {name} --help"))
             self.assertEqual(self.errors(name), self.errors(f"plugin {name}"))
 

@@ -1,4 +1,4 @@
-# The report card:  waggle plugin test scenario.yaml
+# The report card:  waggle test scenario.yaml
 # Only this run:    waggle run scenario.yaml
 apiVersion: waggle/v1alpha1
 name: my-exporter

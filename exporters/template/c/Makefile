@@ -5,6 +5,6 @@ libmine.so: exporter.c
 	$(CC) $(CFLAGS) -std=c11 -shared -fPIC -Iinclude exporter.c -o $@
 
 test: libmine.so
-	waggle plugin test scenario.yaml
+	waggle test scenario.yaml
 
 .PHONY: test

@@ -135,7 +135,7 @@ struct wg_overview kit_fuzz_summary(const struct cli_bench *bench,
     if (outcome->finding == NULL && bench->replay == NULL) {
         wg_overview_add(&summary, WG_ROW_ADVICE, "next", "run the report card too: %s",
                         sim_caller_is_junit() ? "a test that returns tests() in place of fuzz()"
-                                              : "`waggle plugin test` with the same exporter");
+                                              : "`waggle test` with the same exporter");
     }
     return summary;
 }

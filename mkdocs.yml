@@ -59,8 +59,6 @@ nav:
       - reference/sweeps.md
       - reference/comparing.md
       - reference/moments.md
-      - reference/swarm.md
-      - reference/large-runs.md
       - guides/debugging.md
       - guides/duplicates.md
       - reference/reports.md
@@ -82,6 +80,7 @@ nav:
   - Reference:
       - reference/cli.md
       - reference/results.md
+      - reference/environment.md
       - reference/secrets.md
       - reference/stability.md
       - reference/scenarios.md

@@ -20,8 +20,8 @@ from moment_grid import QUESTIONS as MOMENT_QUESTIONS
 
 ROOT = Path(__file__).resolve().parents[2]
 PYTHON = shutil.which("/usr/bin/python3") or sys.executable  # the suites need Debian's packages
-CAPACITY_FAILURE_RATE = 0.2  # the accuracy that the manual states for `waggle capacity`
-MOMENT_FAILURE_RATE = 0.1  # and for `--any-moment`
+CAPACITY_FAILURE_RATE = 0.2  # the 95% upper bound of the measured 2 in 30
+MOMENT_FAILURE_RATE = 0.1  # the accuracy that the manual states for `--any-moment`
 SIGNIFICANCE = 0.01
 SKIPPED = 77  # the exit code
 SWARM_BATCH = 100

@@ -65,7 +65,11 @@ class Guides(Installed):
         (self.folder / "build" / "release").symlink_to(WAGGLE.parent)
         self.environment["PATH"] = "/usr/bin:/bin"
         (self.folder / "docs").symlink_to(ROOT / "docs")
+        self.need_leak_sanitizer()
         self.follow("README.md", 5)
+        (test,) = re.findall(r"(?s)```c\n(.*?)```", (ROOT / "README.md").read_text())
+        for line in test.splitlines():
+            self.assertIn(line, (ROOT / "exporters/template/c/cluster_test.c").read_text())
         scenario = (ROOT / "docs/examples/outage.yaml").read_text()
         self.assertIn(f"```yaml\n{scenario}```", (ROOT / "README.md").read_text())
         for name in "junit.xml", "outage.html":

@@ -1,4 +1,4 @@
-/* Swarm testing: a whole scenario drawn from a seed (docs/reference/swarm.md). */
+/* Swarm testing: a whole scenario drawn from a seed (docs/reference/sweeps.md). */
 #ifndef SIM_SWARM_SWARM_H
 #define SIM_SWARM_SWARM_H
 

@@ -32,9 +32,13 @@ static bool dismiss(struct kit_mark *mark, const char *reason) {
     return false;
 }
 
+static bool shows_tables(const struct kit_target *target) {
+    return target->exporter->sink.has_rows || target->exporter->sink.has_indices;
+}
+
 /* Waggle reads all its rows, and they are not one for each record. */
 static bool is_projection(const struct kit_target *target, const struct wg_run_result *run) {
-    return target->exporter->sink.has_rows && target->exporter->state == NULL &&
+    return shows_tables(target) && target->exporter->state == NULL &&
            !kit_totals_of(run, target).is_listed &&
            kit_excuse(run, SIM_UNCHECKED_NO_MODEL) == NULL;
 }
@@ -107,7 +111,7 @@ static bool can_check_power_loss(struct kit_mark *mark, const struct kit_target 
     const char *excuse = target->exporter->sink.has_proxy
                              ? kit_excuse(run, SIM_UNCHECKED_PROXY_BYPASSED)
                              : file_excuse(run);
-    if (kit_counter(run, "file.powerLosses") > 0 ||
+    if (kit_counter(run, "file.powerLosses") > 0 || target->exporter->sink.has_indices ||
         (target->exporter->sink.has_proxy && kit_counter(run, "reached.tcp.connect") > 0)) {
         return true;
     }
@@ -128,7 +132,7 @@ static bool can_check_acknowledgements(struct kit_mark *mark, const struct kit_t
         return reject(mark, excuse, NULL);
     }
     if (is_projection(target, run)) {
-        return kit_counter(run, "sink.entityTables") > 0
+        return kit_counter(run, "sink.entityTables") > 0 || target->exporter->sink.has_indices
                    ? can_check_state(mark, target, run, NULL)
                    : dismiss(mark, "no table has a row for each record or entity");
     }
@@ -146,7 +150,7 @@ bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,
                         const struct kit_target *target, const struct wg_run_result *run) {
     bool lists_records = kit_totals_of(run, target).is_listed;
     if (claim == KIT_CLAIM_CONTENT && kit_counter(run, "sink.documentsCompared") == 0) {
-        if (target->exporter->sink.has_rows && target->exporter->contents == NULL &&
+        if (shows_tables(target) && target->exporter->contents == NULL &&
             kit_excuse(run, SIM_UNCHECKED_NO_MODEL) == NULL) {
             return dismiss(mark, "it stores no record as JSON; sample-log checks its copies");
         }
@@ -190,6 +194,10 @@ bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,
     }
 }
 
+static bool is_reached_over_network(const struct kit_target *target) {
+    return target->exporter->sink.is_remote || target->exporter->sink.has_indices;
+}
+
 static void mark_unmet(struct kit_mark *mark, const struct kit_condition *condition,
                        const struct kit_target *target, bool is_external) {
     const struct wg_run_result *run = &mark->job.result;
@@ -205,7 +213,7 @@ static void mark_unmet(struct kit_mark *mark, const struct kit_condition *condit
         kit_mark_not_applicable(mark, condition->otherwise);
     } else if (condition->otherwise != NULL) {
         kit_mark_not_tested(mark, condition->otherwise, NULL);
-    } else if (!is_external || target->exporter->sink.is_remote) {
+    } else if (!is_external || is_reached_over_network(target)) {
         kit_mark_not_tested(
             mark, bypass != NULL ? bypass : "the fault hit no operation of the exporter", NULL);
     } else if (is_untraced(run)) {
@@ -220,7 +228,7 @@ static void mark_unmet(struct kit_mark *mark, const struct kit_condition *condit
 void kit_mark_no_points(struct kit_mark *mark, const struct kit_target *target,
                         const struct wg_run_result *run) {
     const char *bypass = kit_excuse(run, SIM_UNCHECKED_PROXY_BYPASSED);
-    bool is_reached = target->writes_files || target->exporter->sink.is_remote;
+    bool is_reached = target->writes_files || is_reached_over_network(target);
     if (bypass != NULL) {
         kit_mark_not_tested(mark, bypass, NULL);
     } else if (!target->has_external_storage || is_reached) {

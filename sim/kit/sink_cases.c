@@ -68,7 +68,7 @@ static struct kit_fit if_service_is_simulated(const struct kit_target *target) {
 }
 
 static struct kit_fit if_run_has_own_database(const struct kit_target *target) {
-    if (target->exporter->database == NULL || target->exporter->sink.is_embedded) {
+    if (!target->exporter->sink.has_server) {
         return (struct kit_fit){.kind = KIT_UNRELATED, .reason = "it needs --database URL"};
     }
     return kit_require(target->exporter->sink.storage == SIM_STORAGE_PER_RUN, KIT_UNRELATED,
@@ -146,7 +146,7 @@ static uint64_t projection_factor(const struct kit_target *target) {
 
 static bool is_projection(const struct kit_target *target) {
     return target->steady != NULL && target->exporter->sink.has_state &&
-           !kit_totals_of(target->steady, target).is_listed;
+           target->has_external_storage && !kit_totals_of(target->steady, target).is_listed;
 }
 
 /* Offers a quarter more than the exporter may buffer, unless that would take too many instances. */

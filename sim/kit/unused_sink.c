@@ -18,7 +18,7 @@ static bool reads_run_files(const char *command) {
 /* Any other sink is one that the user has chosen. */
 static bool was_given_sink(const struct sim_exporter_options *exporter) {
     return exporter->isolated != 0 &&
-           (exporter->sink.is_embedded || exporter->sink.has_proxy || exporter->service != 0 ||
+           (exporter->database != NULL || exporter->sink.has_proxy || exporter->service != 0 ||
             reads_run_files(exporter->contents) || reads_run_files(exporter->state) ||
             reads_run_files(exporter->rows));
 }

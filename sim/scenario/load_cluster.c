@@ -717,9 +717,9 @@ void sim_read_exporter_entry(struct sim_loader *loader, const struct sim_yaml_no
         return;
     }
     sim_load_sink(loader, node, exporter);
-    sim_check_sink_commands(loader, sim_find_key(node, "sink"), exporter);
     sim_check_run_names(loader, sim_find_key(node, "args"), exporter->args_json);
     bool is_program = sim_load_program(loader, node, exporter);
+    sim_check_sink_commands(loader, sim_find_key(node, "sink"), exporter);
     sim_complete_database(loader, node, exporter);
     sim_check_proxy(loader, node, exporter);
     sim_check_user_checks(loader, sim_find_key(node, "sink"), exporter);

@@ -114,7 +114,7 @@ void sim_complete_database(struct sim_loader *loader, const struct sim_yaml_node
         sim_load_error(loader, sink, SIM_WG_CONFLICT,
                        "`keepTables` and `emptyTables` need `database` without `disposable`");
     }
-    if (exporter->schema != NULL && !exporter->sink.is_embedded) {
+    if (exporter->schema != NULL && exporter->database_file == NULL) {
         check_schema(loader, sink, exporter->database != NULL ? exporter->database : "");
     }
     if (exporter->rows != NULL) {

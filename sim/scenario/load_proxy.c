@@ -54,7 +54,7 @@ void sim_check_proxy(struct sim_loader *loader, const struct sim_yaml_node *node
     static const char *const keys[] = {"proxyPort", "reconnectLimit"};
     const struct sim_yaml_node *sink = sim_find_key(node, "sink");
     if (!exporter->sink.has_proxy) {
-        bool is_embedded = exporter->sink.is_embedded;
+        bool is_embedded = exporter->database_file != NULL;
         reject_references(loader, sim_find_key(node, "args"), exporter->args_json, is_embedded);
         reject_references(loader, node, exporter->program_json, is_embedded);
         for (size_t i = 0; i < SIM_COUNT_OF(keys); i++) {

@@ -89,6 +89,12 @@ SIM_READER(sim_read_patterns) {
                                     read_pattern, &patterns->count);
 }
 
+static bool uses_search_engine(const struct sim_loader *loader,
+                               const struct sim_exporter_options *exporter) {
+    return exporter->service != 0 && exporter->path != NULL &&
+           loader->scenario->services[exporter->service - 1].kind == SIM_SERVICE_SEARCH;
+}
+
 void sim_check_sink_commands(struct sim_loader *loader, const struct sim_yaml_node *sink,
                              const struct sim_exporter_options *exporter) {
     static const char *const need_state[] = {"stateMatch", "stateIgnore"};
@@ -98,6 +104,7 @@ void sim_check_sink_commands(struct sim_loader *loader, const struct sim_yaml_no
     for (size_t i = 0; i < SIM_COUNT_OF(need_state); i++) {
         const struct sim_yaml_node *node = sim_find_key(sink, need_state[i]);
         if (node != NULL && sim_find_key(sink, "state") == NULL &&
+            !uses_search_engine(loader, exporter) &&
             sim_find_key(sink, "database") == NULL && sim_find_key(sink, "rows") == NULL) {
             sim_load_error(loader, node, SIM_WG_MISSING, "`%s` needs `state`", need_state[i]);
         }
@@ -114,8 +121,11 @@ void sim_check_user_checks(struct sim_loader *loader, const struct sim_yaml_node
                          : exporter->approved != NULL ? "approved"
                                                       : NULL;
     bool may_be_simulated = !exporter->sink.is_readable && !exporter->sink.is_remote;
+    if (uses_search_engine(loader, exporter)) {
+        return; /* see sim_complete_sinks */
+    }
     if (exporter->service != 0 && (exporter->approved != NULL || exporter->history != NULL)) {
-        sim_load_error(loader, sink, SIM_WG_CONFLICT, "`service` and `%s` are mutually exclusive",
+        sim_load_error(loader, sink, SIM_WG_CONFLICT, "`%s` needs a `service` of type `search`",
                        exporter->approved != NULL ? "approved" : "history");
     } else if (exporter->approved != NULL && !exporter->sink.has_state) {
         sim_load_error(loader, sink, SIM_WG_MISSING, "`approved` needs `database` or `state`");
@@ -125,6 +135,25 @@ void sim_check_user_checks(struct sim_loader *loader, const struct sim_yaml_node
             loader, sink, SIM_WG_MISSING, "`%s` needs an empty sink for each run", reader);
         sim_diagnostic_help(entry, "give `database` or `clear`, or name the storage after %s or %s",
                             SIM_RUN_ID, SIM_RUN_FOLDER);
+    }
+}
+
+void sim_complete_sinks(struct sim_loader *loader, const struct sim_yaml_node *root) {
+    struct sim_scenario *scenario = loader->scenario;
+    for (uint32_t i = 0; i < scenario->step_count; i++) {
+        if (scenario->steps[i].build != NULL) {
+            sim_sink_resolve_service(scenario, scenario->steps[i].build);
+        }
+    }
+    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
+        struct sim_exporter_options *exporter = &scenario->exporters[i];
+        sim_sink_resolve_service(scenario, exporter);
+        if (exporter->service != 0 && !exporter->sink.has_indices &&
+            (exporter->approved != NULL || exporter->history != NULL)) {
+            sim_load_error(loader, root, SIM_WG_CONFLICT,
+                           "`%s` needs a search engine that only exporter `%s` uses",
+                           exporter->approved != NULL ? "approved" : "history", exporter->id);
+        }
     }
 }
 

@@ -19,6 +19,8 @@ void sim_check_run_names(struct sim_loader *loader, const struct sim_yaml_node *
 /* What `assert`, `approved` and `history` need, once the exporter's other keys are known. */
 void sim_check_user_checks(struct sim_loader *loader, const struct sim_yaml_node *sink,
                            const struct sim_exporter_options *exporter);
+/* Once the whole scenario has been read without errors. */
+void sim_complete_sinks(struct sim_loader *loader, const struct sim_yaml_node *root);
 void sim_storage_options_done(struct sim_exporter_options *exporter);
 
 #endif

@@ -307,6 +307,7 @@ static int parse_source(const char *path, const uint32_t *args_version, struct s
             scenario->verify = sim_default_verify(scenario);
         }
         if (diagnostics->errors == 0) {
+            sim_complete_sinks(&loader, tree.root);
             sim_resolve_date(&loader);
             sim_check_scenario(&loader, tree.root);
         }

@@ -30,8 +30,8 @@ static bool needs_tracer(const struct sim_scenario *scenario) {
     }
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
         const struct sim_exporter_options *exporter = &scenario->exporters[i];
-        is_needed |= exporter->database != NULL && !exporter->sink.is_embedded &&
-                     sim_private_server_recipe(exporter->database) == NULL;
+        is_needed |=
+            exporter->sink.has_server && sim_private_server_recipe(exporter->database) == NULL;
     }
     return is_needed;
 }

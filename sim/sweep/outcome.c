@@ -11,7 +11,7 @@
 #include "sim/os/secrets/environment.h"
 #include "sim/sinks/database/cleanup.h"
 #include "sim/sinks/database/private/private_servers.h"
-#include "sim/sinks/database/schema_notes.h"
+#include "sim/sinks/database/database.h"
 #include "sim/world/spec/upgrades.h"
 #include "sim/sweep/java_host.h"
 #include "sim/sweep/native_failure.h"
@@ -105,7 +105,7 @@ int cli_announce_foreign(const struct cli_selection *selection, bool refuse) {
             announce_command(scenario, exporter,
                              refuse ? "`sink.rows` is rejected" : "command that lists the rows",
                              exporter->rows);
-            if (!refuse && exporter->database != NULL && !exporter->sink.is_embedded &&
+            if (!refuse && exporter->sink.has_server &&
                 sim_private_server_recipe(exporter->database) == NULL) {
                 sim_database_clean_up_at_exit(exporter->database);
             }
@@ -148,12 +148,8 @@ bool cli_start_private_servers(const struct sim_scenario *scenario) {
     bool good = true;
     for (uint32_t i = 0; good && i < scenario->exporter_count; i++) {
         const struct sim_exporter_options *exporter = &scenario->exporters[i];
-        if (exporter->sink.is_embedded && exporter->schema != NULL) {
-            sim_schema_notes_publish_files(exporter->database, exporter->schema, scenario->secrets);
-        }
-        good = exporter->sink.is_embedded ||
-               sim_private_server_start(exporter->database, exporter->schema, scenario->secrets,
-                                        &error);
+        good =
+            sim_database_prepare(exporter->database, exporter->schema, scenario->secrets, &error);
         if (!good) {
             fprintf(stderr, "waggle: exporter %s: %s\n", exporter->id, text_terminate(&error));
         }

@@ -117,7 +117,7 @@ static bool list_rows(const struct sim_database_options *options, struct text *o
     }
     free(copy);
     if (!good) {
-        text_format(error, SIM_ROWS_FAILED "%s", why);
+        text_format(error, "sink.rows failed: %s", why);
     }
     return good;
 }
@@ -165,7 +165,7 @@ struct sim_database *sim_database_open_for(const struct sim_exporter_options *ex
         options.list_rows = list_rows;
         options.ctx = exporter;
     }
-    if (exporter->sink.is_embedded) {
+    if (exporter->sink.guards_files) {
         return can_find_file(exporter, error) ? sim_database_open(&options, error) : NULL;
     }
     if (options.is_shared || exporter->sink.storage == SIM_STORAGE_PER_RUN) {

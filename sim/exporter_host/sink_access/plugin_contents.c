@@ -4,6 +4,7 @@
 
 #include "reports/dumps/dump_reader.h"
 #include "sim/base/sort.h"
+#include "sim/sinks/database/database.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -125,17 +126,32 @@ static bool is_before(const void *left, const void *right) {
     return sim_stored_compare(left, right) < 0;
 }
 
+static enum sim_read_status ask_database(const struct sim_sink_command *options, struct text *out,
+                                         char *message, size_t size) {
+    struct text error = {0};
+    sim_database_set_run(options->database, options->folder, options->run_id);
+    bool good = sim_database_contents(options->database, out, &error);
+    text_terminate(out);
+    if (!good) {
+        snprintf(message, size, "cannot read the sink: %s", text_terminate(&error));
+        sim_secrets_mask_text(options->secrets, message);
+    }
+    text_free(&error);
+    return good ? SIM_READ_OK : SIM_READ_FAILED;
+}
+
 __attribute__((noinline))
 bool sim_contents_read(const struct sim_contents_options *options, struct sim_stored **ret_list,
                        size_t *ret_count, char *message, size_t size) {
     struct text out = {0};
     struct listing listing = {.options = options};
     listing.records = sim_must_grow(NULL, &listing.capacity, 1, sizeof *listing.records);
-    bool is_command = options->command.command != NULL;
-    int code = is_command ? sim_sink_command_exit(&options->command, NULL, &out, message, size) : 0;
-    bool good =
-        is_command ? code == 0 : sim_sink_command_run(&options->command, &out, message, size);
-    if (code > 0 && options->flaws != NULL) {
+    enum sim_read_status status =
+        options->command.command != NULL
+            ? sim_sink_command_read(&options->command, options->hints, &out, message, size)
+            : ask_database(&options->command, &out, message, size);
+    bool good = status == SIM_READ_OK;
+    if (!good && status != SIM_READ_FAILED && options->flaws != NULL) {
         good = options->flaws->has_failed = true;
     }
     if (good) {
@@ -144,6 +160,10 @@ bool sim_contents_read(const struct sim_contents_options *options, struct sim_st
     if (listing.problem != NULL) {
         complain(&listing, &out, message, size);
         good = false;
+        status = SIM_READ_FAILED;
+    }
+    if (options->status != NULL) {
+        *options->status = good ? SIM_READ_OK : status;
     }
     text_free(&out);
     if (good) {

@@ -4,7 +4,7 @@
 #define SIM_WORLD_PLUGIN_CONTENTS_H
 
 #include "sim/base/facts.h"
-#include "sim/exporter_host/sink_access/sink_command.h"
+#include "sim/exporter_host/sink_access/sink_reading.h"
 
 struct sim_contents_flaws {
     bool has_failed;     /* its exit code is not 0; the list has what it printed until then */
@@ -12,7 +12,9 @@ struct sim_contents_flaws {
 };
 
 struct sim_contents_options {
-    struct sim_sink_command command;
+    struct sim_sink_command command; /* without a command, the records in its `database` */
+    struct sim_reading_hints hints;
+    enum sim_read_status *status; /* may be NULL */
     uint32_t partitions;
     struct sim_contents_flaws *flaws; /* if not NULL, they are noted here and are no errors */
     /* Gets each record that is listed as a JSON document; may be NULL. */

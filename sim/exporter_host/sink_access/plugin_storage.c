@@ -46,9 +46,11 @@ static bool read_contents(struct sim_plugin_port *port, uint32_t index, bool is_
     const struct sim_plugin_exporter *exporter = &port->options.exporters[index];
     struct listing listing = {&port->options, index};
     struct sim_contents_flaws flaws = {false, false};
+    enum sim_read_status status = SIM_READ_FAILED;
     const struct sim_contents_options options = {
         .command = {exporter->contents, exporter->place, port->options.folder, port->options.run_id,
                     port->options.secrets, exporter->database, NULL},
+        .status = &status,
         .partitions = port->options.partition_count,
         /* A race can garble records, which then count as lost. */
         .flaws = port->options.is_concurrent ? &flaws : NULL,
@@ -61,7 +63,7 @@ static bool read_contents(struct sim_plugin_port *port, uint32_t index, bool is_
         bool good = sim_crash_contents_read(port->options.files, &options, is_last, ret_list,
                                             ret_count, message, size);
         /* At the end, a missing table after an acknowledgement is more likely a wrong command. */
-        if (!good && sim_sink_is_absent(message) &&
+        if (!good && sim_read_may_be_empty(status) &&
             (!is_last || !port->exporters[index].has_acknowledged)) {
             *ret_list = sim_must_alloc(1);
             *ret_count = 0;
@@ -142,6 +144,10 @@ void sim_plugin_look_at_storage(struct sim_plugin_port *port, wg_node_id node) {
         /* Before its first record there may be no storage to look at. */
         bool has_begun = port->exporters[i].has_accepted || (port->exporters[i].has_acknowledged &&
                                                              !port->exporters[i].rewind.is_done);
+        if (exporter->sink == SIM_SINK_SERVICE && has_begun && !port->over &&
+            node != WG_NODE_NONE && port->options.died_unlisted != NULL) {
+            port->options.died_unlisted(port->options.ctx, i);
+        }
         if (!exporter->lists_records || !has_begun || port->over ||
             !sim_crash_contents_are_due(port->options.files, i, node == WG_NODE_NONE)) {
             continue;

@@ -189,25 +189,8 @@ void sim_sink_command_complain(const struct sim_sink_command *options, const cha
     free(command);
 }
 
-static bool ask_database(const struct sim_sink_command *options, struct text *out, char *message,
-                         size_t size) {
-    struct text error = {0};
-    sim_database_set_run(options->database, options->folder, options->run_id);
-    bool good = sim_database_contents(options->database, out, &error);
-    text_terminate(out);
-    if (!good) {
-        snprintf(message, size, "cannot read the sink: %s", text_terminate(&error));
-        sim_secrets_mask_text(options->secrets, message);
-    }
-    text_free(&error);
-    return good;
-}
-
 bool sim_sink_command_run(const struct sim_sink_command *options, struct text *ret_output,
                           char *message, size_t size) {
-    if (options->command == NULL) {
-        return ask_database(options, ret_output, message, size);
-    }
     return sim_sink_command_exit(options, NULL, ret_output, message, size) == 0;
 }
 
@@ -220,18 +203,4 @@ int sim_sink_command_exit(const struct sim_sink_command *options, char *const *v
         sim_sink_command_complain(options, why, message, size);
     }
     return code;
-}
-
-const char *sim_sink_command_error(const char *message) {
-    const char *end = strstr(message, "` ended with code ");
-    return end == NULL ? NULL : end + 1;
-}
-
-/* Code 127 is the shell's for a command that is missing. */
-bool sim_sink_is_absent(const char *message) {
-    const char *end = sim_sink_command_error(message);
-    return end != NULL && strstr(end, "code 127") == NULL &&
-           strstr(message, SIM_ROWS_FAILED) == NULL &&
-           (strcasestr(end, "no such file") != NULL || strcasestr(end, "no such table") != NULL ||
-            strcasestr(end, "does not exist") != NULL || strcasestr(end, "doesn't exist") != NULL);
 }

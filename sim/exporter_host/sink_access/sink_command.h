@@ -9,7 +9,7 @@
 #define SIM_SINK_OUTPUT_LIMIT_MIB 1000 /* more would exhaust the memory of a worker */
 
 struct sim_sink_command {
-    const char *command; /* for the shell; NULL = list the records in `database` */
+    const char *command; /* for the shell */
     const char *place;   /* where it is run; NULL = here */
     const char *folder;  /* of the run; NULL = none */
     const char *run_id;
@@ -26,13 +26,6 @@ bool sim_sink_command_run(const struct sim_sink_command *options, struct text *r
  * -1 if it has none. */
 int sim_sink_command_exit(const struct sim_sink_command *options, char *const *variables,
                           struct text *ret_output, char *message, size_t size);
-/* Whether such a message says that the file or table is missing: an exporter may create it only
- * when it has something to store. */
-bool sim_sink_is_absent(const char *message);
-/* Precedes an error of `sink.rows`, which never means that: it lists a missing table as empty. */
-#define SIM_ROWS_FAILED "sink.rows failed: "
-/* The part of that message behind the command; NULL unless it ended with an exit code. */
-const char *sim_sink_command_error(const char *message);
 /* Writes the masked command, followed by `why`. */
 void sim_sink_command_complain(const struct sim_sink_command *options, const char *why,
                                char *message, size_t size);

@@ -91,25 +91,19 @@ static void set_address(struct sim_db_names *variables, const struct sim_tcp_add
     set(variables, "SINK_PORT", port);
 }
 
-static void set_database(struct sim_db_names *variables, const struct sim_database *database) {
-    const struct sim_db_url *url = sim_database_url(database);
-    struct text text = {0};
-    sim_db_url_write(url, &url->address, sim_database_name(database), &text);
-    set(variables, "SINK_URL", text_terminate(&text));
-    set(variables, "SINK_DATABASE", sim_database_name(database));
-    set(variables, "SINK_USER", url->user);
-    set(variables, "SINK_PASSWORD", url->password);
-    set_address(variables, &url->address);
-    text_free(&text);
-}
-
-static void set_file(struct sim_db_names *variables, const struct sim_subject *subject,
-                     const char *name, const char *reference) {
-    char *located = sim_expand_embedded(subject->options, reference);
-    char *value = sim_replace_all(located, SIM_RUN_FOLDER, subject->run.folder);
-    set(variables, name, value);
-    free(value);
-    free(located);
+static void set_database(struct sim_db_names *variables, const struct sim_subject *subject) {
+    struct text name = {0}, url = {0};
+    const struct sim_db_url *server =
+        sim_database_locate(subject->hosted->database, subject->run.folder, &name, &url);
+    set(variables, "SINK_URL", text_terminate(&url));
+    set(variables, "SINK_DATABASE", text_terminate(&name));
+    if (server != NULL) {
+        set(variables, "SINK_USER", server->user);
+        set(variables, "SINK_PASSWORD", server->password);
+        set_address(variables, &server->address);
+    }
+    text_free(&name);
+    text_free(&url);
 }
 
 static void set_sink(struct sim_db_names *variables, const struct sim_subject *subject) {
@@ -117,11 +111,8 @@ static void set_sink(struct sim_db_names *variables, const struct sim_subject *s
     const char *written = options->url != NULL ? options->url : options->proxy;
     char *expanded = sim_env_expand(written != NULL ? written : "", SIM_ENV_PLAIN);
     struct sim_tcp_address address;
-    if (options->sink.is_embedded) {
-        set_file(variables, subject, "SINK_DATABASE", SIM_SINK_DATABASE);
-        set_file(variables, subject, "SINK_URL", SIM_DATABASE_URL);
-    } else if (subject->hosted->database != NULL && options->rows == NULL) {
-        set_database(variables, subject->hosted->database);
+    if (subject->hosted->database != NULL && options->rows == NULL) {
+        set_database(variables, subject);
     } else if (options->url != NULL) {
         set(variables, "SINK_URL", expanded);
     } else if (sim_tcp_address_parse(expanded, &address) == NULL) {

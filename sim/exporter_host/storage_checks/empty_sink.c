@@ -53,7 +53,7 @@ static bool lacks_file(const struct sim_subject *subject, const char *folder) {
 }
 
 bool sim_sink_prepares_folder(const struct sim_subject *subject) {
-    return subject->options->clear != NULL || subject->options->sink.is_embedded;
+    return subject->options->clear != NULL || sim_database_uses_folder(subject->hosted->database);
 }
 
 bool sim_sink_clear(const struct sim_subject *subject, struct sim_run_names names, char *message,
@@ -103,6 +103,7 @@ static bool lists_nothing(const struct sim_subject *subject, struct sim_run_name
                           char *message, size_t size) {
     struct sim_contents_options options = {
         .command = sim_subject_command(subject, subject->options->contents, names),
+        .hints.is_empty = names.is_empty,
         .partitions = subject->scenario->cluster.partitions};
     struct sim_stored *list = NULL;
     size_t count = 0;
@@ -150,7 +151,7 @@ size_t sim_data_rows(const struct sim_rowset *rows, struct sim_rowset *ret_data)
 static bool shows_nothing(const struct sim_subject *subject, struct sim_run_names names,
                           const struct sim_rowset *after_run, struct sim_rowset *ret_state,
                           char *message, size_t size) {
-    if (!sim_sink_read(subject, names, ret_state, message, size)) {
+    if (sim_sink_read(subject, names, ret_state, message, size) != SIM_READ_OK) {
         return true;
     }
     bool is_suspect = subject->options->sink.storage == SIM_STORAGE_SHARED ||
@@ -182,20 +183,48 @@ static bool may_have_leftovers(const struct sim_subject *subject, const char *co
     return strstr(command, SIM_RUN_ID) == NULL && !sim_names_file_in_run(command);
 }
 
-bool sim_sink_is_empty_for_run(const struct sim_subject *subject, char *message, size_t size) {
+/* Shows how the command responds to an empty sink, where a new folder or id cannot. */
+static void learn_empty_response(const struct sim_subject *subject, const char *text) {
+    const struct sim_exporter_options *options = subject->options;
+    if (text == NULL || may_have_leftovers(subject, text) || sim_names_file_in_run(text) ||
+        sim_database_uses_folder(subject->hosted->database) ||
+        (options->clear == NULL && !options->sink.has_server)) {
+        return;
+    }
+    struct sim_sink_command command = sim_subject_command(subject, text, subject->run);
+    struct text output = {0};
+    char ignored[1];
+    sim_sink_command_read(&command, (struct sim_reading_hints){.is_empty = true}, &output, ignored,
+                          sizeof ignored);
+    text_free(&output);
+}
+
+bool sim_external_open(const struct sim_subject *subject, char *message, size_t size) {
+    struct sim_run_names names = subject->run;
     struct sim_rowset state = {0};
-    bool is_empty = (!may_have_leftovers(subject, subject->options->contents) ||
-                     lists_nothing(subject, subject->run, message, size)) &&
+    names.is_empty = true;
+    bool is_empty = (!sim_database_is_shared(subject->hosted->database) ||
+                     sim_sink_reset_database(subject, message, size)) &&
+                    sim_sink_clear(subject, names, message, size) &&
+                    (!may_have_leftovers(subject, subject->options->contents) ||
+                     lists_nothing(subject, names, message, size)) &&
                     (!may_have_leftovers(subject, subject->options->state) ||
-                     shows_nothing(subject, subject->run, NULL, &state, message, size));
+                     shows_nothing(subject, names, NULL, &state, message, size));
+    if (is_empty) {
+        learn_empty_response(subject, subject->options->contents);
+        learn_empty_response(subject, subject->options->state);
+    }
     sim_rows_free(&state);
     return is_empty;
 }
 
-bool sim_sink_is_empty_for_reference(const struct sim_subject *subject, struct sim_run_names names,
-                                     const struct sim_rowset *after_run,
-                                     struct sim_rowset *ret_state, char *message, size_t size) {
-    *ret_state = (struct sim_rowset){0};
+bool sim_external_empty(const struct sim_subject *subject, struct sim_run_names names,
+                        const struct sim_rowset *after_run, struct sim_rowset *ret_state,
+                        char *message, size_t size) {
+    if (!sim_sink_reset_database(subject, message, size) ||
+        !sim_sink_clear(subject, names, message, size)) {
+        return false;
+    }
     if (subject->sink.source == SIM_SOURCE_DATABASE &&
         !sim_database_is_shared(subject->hosted->database)) {
         return true; /* a copy has no new rows yet */
@@ -203,39 +232,15 @@ bool sim_sink_is_empty_for_reference(const struct sim_subject *subject, struct s
     /* A state that stays as it was is no sign of leftovers in a new folder or under a new id. */
     const struct sim_rowset *earlier =
         may_have_leftovers(subject, subject->options->state) ? after_run : NULL;
+    names.is_empty = true;
     return (!may_have_leftovers(subject, subject->options->contents) ||
             lists_nothing(subject, names, message, size)) &&
            (!subject->options->sink.has_state ||
             shows_nothing(subject, names, earlier, ret_state, message, size));
 }
 
-/* Whether the error names a file whose last component also occurs in `command`. */
-static bool names_file_of(const char *error, const char *command) {
-    bool found = false;
-    for (size_t len = 0; *error != '\0' && !found; error += len + (error[len] != '\0')) {
-        len = strcspn(error, " \t\n'\"`:/");
-        bool is_file = (error[-1] == '/' || memchr(error, '.', len) != NULL) && error[len] != '/';
-        found = is_file && len > 1 && memmem(command, strlen(command), error, len) != NULL;
-    }
-    return found;
-}
-
-static bool names_table(const char *error) {
-    return strcasestr(error, "relation ") != NULL || strcasestr(error, "table") != NULL;
-}
-
-static bool is_empty_folder(const char *folder) {
-    struct sim_listing files = sim_list_folder(folder, SIM_BY_BYTES);
+bool sim_state_reads_empty_folder(const struct sim_subject *subject, struct sim_run_names names) {
+    struct sim_listing files = sim_list_folder(names.folder, SIM_BY_BYTES);
     free(files.names);
-    return files.count == 0;
-}
-
-bool sim_state_misses_sink(const struct sim_subject *subject, struct sim_run_names names,
-                           const char *why) {
-    const struct sim_exporter_options *e = subject->options;
-    const char *error = sim_sink_command_error(why);
-    return names_table(error) || strstr(error, names.folder) != NULL ||
-           strstr(error, names.id) != NULL ||
-           (e->clear != NULL && names_file_of(error, e->clear)) ||
-           (sim_names_run_folder(e->state) && is_empty_folder(names.folder));
+    return files.count == 0 && sim_names_run_folder(subject->options->state);
 }

@@ -87,6 +87,8 @@ struct sim_reference {
     char evidence[SIM_FEED_EVIDENCE_BYTES]; /* for that blame, as JSON; "" = none */
     bool is_misconfigured; /* the problem is an error in the scenario */
     bool is_over_budget;   /* it was not run, and the runner has reported that */
+    bool is_absent;        /* the problem is that the sink has no table or file */
+    bool omits_a_kind;     /* a search engine got no record of a kind that was exported twice */
     struct sim_rowset state;
     bool state_changed;        /* it is not that of the empty sink */
     struct sim_stored *stored; /* what `contents` listed, sorted */

@@ -64,6 +64,7 @@ static struct attempt export_part(const struct sim_history_run *run, struct part
     undated.cluster.present_ms = undated.cluster.epoch_offset_ms = 0;
     subject.scenario = &undated;
     subject.needs_listings = false;
+    subject.indices.has_no_archive = true; /* no checker follows these records, so they are rows */
     attempt.result = *sim_experiment(
         &subject, variant, (struct sim_trial){&(struct sim_feed){0}, .stream = &attempt.stream});
     sim_history_close(&reading.file);
@@ -74,7 +75,7 @@ static struct attempt export_part(const struct sim_history_run *run, struct part
 static bool is_blocked(const struct attempt *attempt) {
     enum sim_feed_end end = attempt->stream.end;
     return end != SIM_FEED_ACKNOWLEDGED && end != SIM_FEED_NOT_STARTED && end != SIM_FEED_STOPPED &&
-           attempt->stream.counts.taken > 0;
+           end != SIM_FEED_NOT_SIMULATED && attempt->stream.counts.taken > 0;
 }
 
 /* --- shrinking -------------------------------------------------------------------------------- */
@@ -220,8 +221,7 @@ bool sim_history_export(struct sim_history_run *run, enum sim_experiment variant
         report_block(run, &all);
         return false;
     }
-    if (all.stream.counts.taken < run->count ||
-        (problem[0] != '\0' && !sim_sink_is_absent(problem))) {
+    if (all.stream.counts.taken < run->count || (problem[0] != '\0' && !all.result.is_absent)) {
         snprintf(run->error, sizeof run->error, "cannot export the stored history: %.450s",
                  problem[0] != '\0' ? problem : "its file has changed");
     } else if (ret_state != NULL && all.result.state_changed) {

@@ -27,9 +27,9 @@ static bool note_moment(struct sim_subject *subject, const struct sim_judges *ju
                         bool is_kill) {
     struct sim_rowset rows;
     char why[400];
-    if (subject->sink.source != SIM_SOURCE_DATABASE || subject->model == NULL ||
+    if (!sim_sink_has_tables(&subject->sink) || subject->model == NULL ||
         subject->model->entities == 0 ||
-        !sim_sink_read(subject, subject->run, &rows, why, sizeof why)) {
+        sim_sink_read(subject, subject->run, &rows, why, sizeof why) != SIM_READ_OK) {
         return false;
     }
     struct sim_sink_moment moment = {NULL, acknowledged_feed(subject, judges),

@@ -1,8 +1,10 @@
-/* See sink.h. Each source has an adapter that turns what it holds into rows. */
+/* See sink.h. The table of operations is at the end. */
 #include "sim/exporter_host/storage_checks/sink.h"
 
 #include "sim/base/epoch.h"
-#include "sim/exporter_host/storage_checks/subject.h"
+#include "sim/exporter_host/storage_checks/empty_sink.h"
+#include "sim/exporter_host/storage_checks/search_sink.h"
+#include "sim/sinks/database/database.h"
 #include "sim/sinks/model/decode.h"
 #include "sim/sinks/model/row_records.h"
 #include "sim/world/spec/storage.h"
@@ -17,26 +19,16 @@ struct reading {
     const struct sim_db_reader *observer; /* may be NULL */
 };
 
-/* The documents of several exporters could not be told apart. */
-static bool has_own_search_engine(const struct sim_scenario *scenario, uint32_t exporter) {
-    uint32_t service = scenario->exporters[exporter].service, users = 0;
-    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
-        users += scenario->exporters[i].service == service;
-    }
-    return service != 0 && users == 1 && scenario->exporters[exporter].path != NULL &&
-           scenario->services[service - 1].kind == SIM_SERVICE_SEARCH;
-}
-
 struct sim_sink sim_sink_of(const struct sim_scenario *scenario, uint32_t exporter) {
     const struct sim_exporter_options *e = &scenario->exporters[exporter];
     struct sim_sink sink = {.match = e->state_match == SIM_STATE_AT_LEAST ? SIM_MATCH_AT_LEAST
                                      : e->finds_queues                    ? SIM_MATCH_QUEUES
                                                                           : SIM_MATCH_EQUAL};
-    if (e->sink.has_state) {
+    if (e->sink.has_indices) {
+        sink.source = SIM_SOURCE_SERVICE;
+    } else if (e->sink.has_state) {
         sink.source = e->state != NULL ? SIM_SOURCE_COMMAND : SIM_SOURCE_DATABASE;
         sink.command = e->state;
-    } else if (has_own_search_engine(scenario, exporter)) {
-        sink.source = SIM_SOURCE_SERVICE;
     }
     return sink;
 }
@@ -76,11 +68,13 @@ static void mask_long_secrets(const struct sim_secrets *secrets, struct text *ou
     free(matches);
 }
 
-static bool read_lines(const struct reading *r, bool for_model, char *message, size_t size) {
+static enum sim_read_status read_lines(const struct reading *r, bool for_model, char *message,
+                                       size_t size) {
     const struct sim_subject *subject = r->subject;
     struct sim_sink_command command = sim_subject_command(subject, subject->sink.command, r->names);
     struct text output = {0}, line = {0};
-    bool good = sim_sink_command_run(&command, &output, message, size);
+    struct sim_reading_hints hints = {r->names.is_empty, subject->options->clear};
+    enum sim_read_status status = sim_sink_command_read(&command, hints, &output, message, size);
     if (for_model) {
         mask_long_secrets(command.secrets, &output);
     }
@@ -90,7 +84,7 @@ static bool read_lines(const struct reading *r, bool for_model, char *message, s
         }
     }
     char *text = with_references(text_terminate(&output), r->names);
-    for (text_view rest = text_of(text); good && rest.len > 0; line.len = 0) {
+    for (text_view rest = text_of(text); status == SIM_READ_OK && rest.len > 0; line.len = 0) {
         text_view next = text_cut(&rest, '\n');
         next.len -= next.len > 0 && next.ptr[next.len - 1] == '\r';
         text_put(&line, next);
@@ -100,7 +94,7 @@ static bool read_lines(const struct reading *r, bool for_model, char *message, s
     }
     free(text);
     text_free(&line);
-    return good;
+    return status;
 }
 
 /* --- rows with cells -------------------------------------------------------------------------- */
@@ -227,64 +221,153 @@ static void take_row(void *ctx, const char *table, const struct sim_db_cell *cel
     }
 }
 
-/* The date in the name of an index may be that of the exporter's clock. */
-static void read_documents(struct reading *r) {
-    for (text_view rest = r->names.documents; rest.len > 0;) {
-        const char *index = text_cut(&rest, '\0').ptr;
-        struct sim_db_cell cells[] = {{.name = "_id", .is_key = true}, {.name = "doc"}};
-        cells[0].value = text_cut(&rest, '\0');
-        cells[1].value = text_cut(&rest, '\0');
-        r->head.table = r->head.kind = sim_row_table(index, NULL, 0, &r->kind);
-        add_row(r, cells, 2, NULL);
+/* --- the operations of each source ------------------------------------------------------------ */
+
+static enum sim_read_status scan_database(const struct reading *r,
+                                          const struct sim_db_reader *reader, char *message,
+                                          size_t size) {
+    const struct sim_subject *subject = r->subject;
+    return subject->lab->scan(subject, r->names, reader, message, size) ? SIM_READ_OK
+           : sim_database_is_corrupt(subject->hosted->database)         ? SIM_READ_CORRUPT
+                                                                        : SIM_READ_FAILED;
+}
+
+static enum sim_read_status read_database(struct reading *r, char *message, size_t size) {
+    struct sim_db_reader reader = {.ctx = r, .row = take_row};
+    reader.topic_partition = r->observer != NULL ? r->observer->topic_partition : NULL;
+    return scan_database(r, r->rows != NULL ? &reader : r->observer, message, size);
+}
+
+static enum sim_read_status scan_lines(struct reading r, char *message, size_t size) {
+    struct sim_rowset rows = {0};
+    r.rows = &rows;
+    enum sim_read_status status = read_lines(&r, true, message, size);
+    for (size_t i = 0; i < rows.count; i++) {
+        const struct sim_row *row = rows.items[i];
+        r.observer->row(r.observer->ctx, row->head.table, row->cells, row->count);
     }
+    sim_rows_free(&rows);
+    return status;
+}
+
+/* With `database` too, the model and the observer get its rows. */
+static enum sim_read_status read_command(struct reading *r, char *message, size_t size) {
+    bool has_rows = r->subject->options->sink.has_rows;
+    if (r->rows == NULL && !has_rows) {
+        return scan_lines(*r, message, size);
+    }
+    enum sim_read_status status =
+        r->rows != NULL ? read_lines(r, false, message, size) : SIM_READ_OK;
+    return status == SIM_READ_OK && has_rows && r->observer != NULL
+               ? scan_database(r, r->observer, message, size)
+               : status;
+}
+
+static enum sim_read_status read_indices(struct reading *r, char *message, size_t size) {
+    struct sim_db_reader reader = {.ctx = r, .row = take_row};
+    memset(message, 0, size);
+    sim_search_sink_read(r->subject, r->names, r->rows == NULL,
+                         r->rows != NULL ? &reader : r->observer);
+    return SIM_READ_OK;
+}
+
+static void describe_database(const struct sim_subject *subject,
+                              struct sim_sink_description *description) {
+    const struct sim_database *database = subject->hosted->database;
+    description->emptiness = "the exporter stores none of these records in ${sink.database}";
+    if (database != NULL) { /* recorded observations have none */
+        description->lists_capped_records = sim_database_is_capped(database);
+        sim_db_names_add_all(&description->unread, sim_database_unread(database), NULL);
+        sim_database_add_stale(database, &description->stale);
+    }
+}
+
+static void describe_command(const struct sim_subject *subject,
+                             struct sim_sink_description *description) {
+    (void)subject;
+    description->emptiness = "sink.state prints the same output after the reference run as for an "
+                             "empty sink: the exporter stores none of these records, the command "
+                             "does not show them, or the sink was not emptied completely";
+}
+
+static void describe_indices(const struct sim_subject *subject,
+                             struct sim_sink_description *description) {
+    (void)subject;
+    description->emptiness = "the exporter stores none of these records in the search engine";
 }
 
 /* --- any source ------------------------------------------------------------------------------- */
 
-bool sim_sink_read(const struct sim_subject *subject, struct sim_run_names names,
-                   struct sim_rowset *ret_rows, char *message, size_t size) {
+/* `open` and `empty` are NULL if each run has a new sink, and `read` if it shows no rows. */
+static const struct operations {
+    bool (*open)(const struct sim_subject *subject, char *message, size_t size);
+    bool (*empty)(const struct sim_subject *subject, struct sim_run_names names,
+                  const struct sim_rowset *after_run, struct sim_rowset *ret_state, char *message,
+                  size_t size);
+    /* Without `rows`, only the observer gets them. */
+    enum sim_read_status (*read)(struct reading *r, char *message, size_t size);
+    void (*describe)(const struct sim_subject *subject, struct sim_sink_description *description);
+} operations[] = {
+    [SIM_SOURCE_NONE] = {sim_external_open, sim_external_empty, NULL, describe_command},
+    [SIM_SOURCE_DATABASE] = {sim_external_open, sim_external_empty, read_database,
+                             describe_database},
+    [SIM_SOURCE_COMMAND] = {sim_external_open, sim_external_empty, read_command, describe_command},
+    [SIM_SOURCE_SERVICE] = {NULL, NULL, read_indices, describe_indices}};
+
+bool sim_sink_open(const struct sim_subject *subject, char *message, size_t size) {
+    const struct operations *sink = &operations[subject->sink.source];
+    return sink->open == NULL || sink->open(subject, message, size);
+}
+
+bool sim_sink_empty(const struct sim_subject *subject, struct sim_run_names names,
+                    const struct sim_rowset *after_run, struct sim_rowset *ret_state, char *message,
+                    size_t size) {
+    const struct operations *sink = &operations[subject->sink.source];
+    *ret_state = (struct sim_rowset){0};
+    return sink->empty == NULL || sink->empty(subject, names, after_run, ret_state, message, size);
+}
+
+static enum sim_read_status read_source(struct reading *r, char *message, size_t size) {
+    const struct operations *sink = &operations[r->subject->sink.source];
+    return sink->read == NULL ? SIM_READ_OK : sink->read(r, message, size);
+}
+
+enum sim_read_status sim_sink_read(const struct sim_subject *subject, struct sim_run_names names,
+                                   struct sim_rowset *ret_rows, char *message, size_t size) {
     return sim_sink_read_observed(subject, names, NULL, ret_rows, message, size);
 }
 
-bool sim_sink_read_observed(const struct sim_subject *subject, struct sim_run_names names,
-                            const struct sim_db_reader *observer, struct sim_rowset *ret_rows,
-                            char *message, size_t size) {
+enum sim_read_status sim_sink_read_observed(const struct sim_subject *subject,
+                                            struct sim_run_names names,
+                                            const struct sim_db_reader *observer,
+                                            struct sim_rowset *ret_rows, char *message,
+                                            size_t size) {
     struct reading r = {subject, names, ret_rows, .capped = sim_must(json_object()),
                         .observer = observer};
-    bool good = true;
     *ret_rows = (struct sim_rowset){.left_out = sim_must(json_object())};
-    if (subject->sink.source == SIM_SOURCE_DATABASE) {
-        struct sim_db_reader reader = {.ctx = &r, .row = take_row};
-        reader.topic_partition = observer != NULL ? observer->topic_partition : NULL;
-        good = subject->lab->scan(subject, names, &reader, message, size);
-    } else if (subject->sink.source == SIM_SOURCE_COMMAND) {
-        good = read_lines(&r, false, message, size) &&
-               (observer == NULL || subject->hosted->database == NULL ||
-                subject->lab->scan(subject, names, observer, message, size));
-    } else {
-        read_documents(&r);
-    }
-    if (!good) {
+    enum sim_read_status status = read_source(&r, message, size);
+    if (status != SIM_READ_OK) {
         sim_rows_free(ret_rows);
     }
     sim_rows_sort(ret_rows);
     json_decref(r.capped);
     text_free(&r.kind);
-    return good;
+    return status;
 }
 
 bool sim_sink_scan(const struct sim_subject *subject, struct sim_run_names names,
                    const struct sim_db_reader *reader, char *message, size_t size) {
-    if (subject->options->sink.has_rows) {
-        return subject->lab->scan(subject, names, reader, message, size);
-    }
-    struct sim_rowset rows = {0};
-    bool good =
-        read_lines(&(struct reading){subject, names, &rows, .capped = NULL}, true, message, size);
-    for (size_t i = 0; i < rows.count; i++) {
-        const struct sim_row *row = rows.items[i];
-        reader->row(reader->ctx, row->head.table, row->cells, row->count);
-    }
-    sim_rows_free(&rows);
-    return good;
+    struct reading r = {subject, names, .observer = reader};
+    return read_source(&r, message, size) == SIM_READ_OK;
+}
+
+struct sim_sink_description sim_sink_describe(const struct sim_subject *subject) {
+    struct sim_sink_description description = {0};
+    operations[subject->sink.source].describe(subject, &description);
+    return description;
+}
+
+void sim_sink_description_done(struct sim_sink_description *description) {
+    sim_db_names_free(&description->unread);
+    sim_db_names_free(&description->stale);
 }

@@ -20,12 +20,12 @@ static void describe_unknown(const struct sim_subject *subject, const char *tabl
 }
 
 static void report_tables(const struct sim_subject *subject, const struct sim_rowset *state) {
-    const struct sim_database *database = subject->hosted->database;
+    struct sim_sink_description sink = sim_sink_describe(subject);
     json_t *capped = json_object(), *unknown = json_object(), *stale = json_object();
     json_t *unread = json_object();
     for (size_t i = 0; i < state->count; i++) {
         const struct sim_row_head *head = &state->items[i]->head;
-        if ((head->flags & SIM_ROW_CAPPED) != 0 && !sim_database_is_capped(database)) {
+        if ((head->flags & SIM_ROW_CAPPED) != 0 && !sink.lists_capped_records) {
             sim_set_add(capped, head->table); /* otherwise its records are listed */
         }
         if (!sim_model_find(subject->model, head->kind)->is_known &&
@@ -34,13 +34,13 @@ static void report_tables(const struct sim_subject *subject, const struct sim_ro
             if (json_object_size(unknown) <= UNKNOWN_NAMED) {
                 describe_unknown(subject, head->table);
             }
-            if (sim_database_may_be_stale(database, head->table)) {
+            if (sim_db_names_have(&sink.stale, head->table)) {
                 sim_set_add(stale, head->table);
             }
         }
     }
-    for (size_t i = 0; i < sim_database_unread(database)->count; i++) {
-        sim_set_add(unread, sim_database_unread(database)->items[i]);
+    for (size_t i = 0; i < sink.unread.count; i++) {
+        sim_set_add(unread, sink.unread.items[i]);
     }
     bool has_others = state->count > json_object_size(capped);
     sim_report_names(subject, has_others ? SIM_UNCHECKED_CELLS : SIM_UNCHECKED_STATE_NOT_COMPARED,
@@ -52,6 +52,7 @@ static void report_tables(const struct sim_subject *subject, const struct sim_ro
                      "(--empty-table) or sink.keepTables (--keep-table): ",
                      stale);
     json_decref(unknown);
+    sim_sink_description_done(&sink);
 }
 
 /* Records that the exporter omits or removes without any fault are no sign of damage. */
@@ -72,10 +73,10 @@ static bool has_lost_records(struct sim_study *study, const struct sim_judges *j
 
 /* Sets `error` if `state` or `assert` has failed, unless a missing table, a race, corruption or a
  * loss of records explains that. The assertions come first: a reference run may empty the sink. */
-static void run_assertions(struct sim_study *study, const struct sim_state_check *check, char *why,
-                           size_t size) {
-    bool is_corrupt = study->absence != NULL && strstr(study->absence, SIM_DB_CORRUPT) != NULL;
-    bool is_unexplained = study->absence != NULL && !sim_sink_is_absent(study->absence) &&
+static void run_assertions(struct sim_study *study, const struct sim_state_check *check,
+                           enum sim_read_status status, char *why, size_t size) {
+    bool is_corrupt = status == SIM_READ_CORRUPT;
+    bool is_unexplained = status != SIM_READ_OK && !sim_read_may_be_empty(status) &&
                           !sim_subject_is_concurrent(study->subject);
     bool has_asserted = sim_run_assertions(study->subject, check->asserted, why, size);
     if (has_asserted && !is_unexplained) {
@@ -110,16 +111,16 @@ bool sim_check_state(struct sim_subject *subject, const struct sim_state_check *
                               .has_whole_history = check->has_whole_history};
     struct sim_queues *queues = sim_queues_new(subject);
     struct sim_db_reader observer = sim_queues_reader(queues);
-    if (!sim_sink_read_observed(subject, subject->run, &observer, &study.state, message, size)) {
-        study.absence = message;
-    }
+    enum sim_read_status status =
+        sim_sink_read_observed(subject, subject->run, &observer, &study.state, message, size);
+    study.absence = status != SIM_READ_OK ? message : NULL;
     sim_record_log("acknowledged", study.feed);
     sim_record_log("end", study.offered);
-    if (subject->sink.source == SIM_SOURCE_DATABASE) {
+    if (sim_sink_has_tables(&subject->sink)) {
         report_tables(subject, &study.state);
     }
     char why[1024];
-    run_assertions(&study, check, why, sizeof why);
+    run_assertions(&study, check, status, why, sizeof why);
     if (study.error == NULL && check->old_build != NULL) {
         sim_check_upgrade(&study, check->old_build);
     } else if (study.error == NULL) {

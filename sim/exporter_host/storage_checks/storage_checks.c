@@ -13,6 +13,7 @@
 #include "sim/exporter_host/storage_checks/experiments/recorder.h"
 #include "sim/exporter_host/storage_checks/moments.h"
 #include "sim/exporter_host/storage_checks/queues.h"
+#include "sim/exporter_host/storage_checks/search_sink.h"
 #include "sim/exporter_host/storage_checks/state_check.h"
 #include "sim/exporter_host/storage_checks/stored_documents.h"
 #include "sim/judges/gauges.h"
@@ -27,6 +28,7 @@
 
 #define NO_RECORDS "the exporter received no records"
 #define UNSETTLED "the exporter received records that it never acknowledged"
+#define DAMAGED "a fault of the search engine has removed documents, or has rolled an index over"
 #define RESTORED "the sink may contain records that a restore discarded"
 
 enum { WRONG_DOCUMENTS_SHOWN = 5, CHANGES_KEPT = 200 };
@@ -77,7 +79,7 @@ sim_storage_checks_new(const struct sim_storage_checks_options *options) {
                                         .options = e,
                                         .hosted = &options->exporters[i],
                                         .first_build = copy_build(options->exporters[i]),
-                                        .run = {.folder = options->folder, .id = options->run_id},
+                                        .run = {options->folder, options->run_id, options->services},
                                         .sink = sim_sink_of(scenario, i),
                                         .findings = &checks->findings,
                                         .state_ignore = sim_matchers_compile(&e->state_ignore),
@@ -100,6 +102,7 @@ void sim_storage_checks_free(struct sim_storage_checks *checks) {
         sim_sink_moments_done(&checks->subjects[i]);
         free(checks->subjects[i].spent);
         text_free(&checks->subjects[i].documents);
+        text_free(&checks->subjects[i].indices.others);
         sim_offered_done(&checks->subjects[i].offered);
         sim_matchers_done(&checks->subjects[i].state_ignore);
         sim_matchers_done(&checks->subjects[i].content_ignore);
@@ -121,16 +124,21 @@ bool sim_storage_checks_begin(struct sim_storage_checks *checks, char *message, 
     uint32_t count = checks->options.scenario->exporter_count;
     bool has_commands = false, is_prepared = false;
     if (sim_plugin_tape_replays(checks->options.tape)) {
+        for (uint32_t i = 0; i < count; i++) {
+            if (checks->subjects[i].sink.source == SIM_SOURCE_SERVICE) {
+                sim_search_sink_replay(&checks->subjects[i], checks->options.tape);
+            }
+        }
         return true;
     }
     for (struct sim_subject *s = checks->subjects; s < checks->subjects + count; s++) {
         sim_recording_begin(s);
         if (!sim_provide_model(s, checks->options.sample, message, size) ||
-            (sim_database_is_shared(s->hosted->database) &&
-             !sim_sink_reset_database(s, message, size)) ||
-            !sim_sink_clear(s, s->run, message, size) ||
-            !sim_sink_is_empty_for_run(s, message, size)) {
+            !sim_sink_open(s, message, size)) {
             return false;
+        }
+        if (s->sink.source == SIM_SOURCE_SERVICE) {
+            sim_search_sink_learn(s, checks->options.tape);
         }
         has_commands = has_commands || s->options->place != NULL;
         is_prepared = is_prepared || sim_sink_prepares_folder(s);
@@ -154,6 +162,11 @@ void sim_storage_checks_offer(struct sim_storage_checks *checks,
         sim_note_export(&checks->subjects[call->exporter], judges, call);
     }
     sim_offered_add(&checks->subjects[call->exporter].offered, call->partition, call->record);
+}
+
+bool sim_storage_checks_holds_records(const struct sim_storage_checks *checks, uint32_t exporter,
+                                      text_view index) {
+    return sim_indices_hold_records(&checks->subjects[exporter].indices, index);
 }
 
 static struct sim_finding finding_about(const struct sim_stored_document *document) {
@@ -246,7 +259,7 @@ void sim_storage_checks_note_kill(struct sim_storage_checks *checks, uint32_t ex
 /* --- at its end ------------------------------------------------------------------------------- */
 
 void sim_storage_checks_note_gap(struct sim_storage_checks *checks, uint32_t exporter) {
-    checks->subjects[exporter].has_gap = true;
+    checks->subjects[exporter].gap = SIM_REWOUND;
 }
 
 static void find(struct sim_subject *subject, enum sim_finding_kind kind, uint64_t number,
@@ -282,8 +295,8 @@ struct sim_feed sim_settled_feed(const struct sim_subject *subject,
 static const char *why_incomplete(const struct sim_subject *subject,
                                   const struct sim_judges *judges) {
     const struct sim_scenario *scenario = subject->scenario;
-    if (subject->has_gap) {
-        return SIM_REWOUND;
+    if (subject->gap != NULL) {
+        return subject->gap;
     }
     if (subject->offered.position_reused || sim_judges_was_restored(judges)) {
         return RESTORED;
@@ -340,15 +353,14 @@ static bool check_with_reference(struct sim_state_check check, struct sim_subjec
     check.asserted = can_assert(subject, judges, &accepted, is_settled) ? &accepted : NULL;
     const char *hindrance = obstacle(subject, judges, &offered);
     /* After a gap, a reference run still shows which records the exporter omits on purpose. */
-    const char *why_not = subject->has_gap ? SIM_REWOUND : hindrance;
+    const char *why_not = subject->gap != NULL ? subject->gap : hindrance;
     why_not = why_not == NULL && check.old_build != NULL && !is_settled ? UNSETTLED : why_not;
-    bool only_asserts = subject->sink.source == SIM_SOURCE_SERVICE &&
-                        sim_asserts_documents(subject) && subject->run.documents.len == 0;
-    bool has_state = subject->sink.source != SIM_SOURCE_NONE && !only_asserts;
-    bool has_contract = sim_requested_variant(subject) != SIM_REFERENCE_PLAIN;
+    bool has_state = subject->sink.source != SIM_SOURCE_NONE && !subject->skips_rows;
+    bool has_contract =
+        sim_requested_variant(subject) != SIM_REFERENCE_PLAIN && !subject->skips_rows;
     if (why_not != NULL && (has_state || has_contract)) {
-        find(subject, SIM_FOUND_STATE_NOT_CHECKED, subject->has_gap ? SIM_UNCHECKED_REWOUND : 0,
-             why_not);
+        find(subject, SIM_FOUND_STATE_NOT_CHECKED,
+             subject->gap != NULL ? SIM_UNCHECKED_REWOUND : 0, why_not);
     }
     bool good = has_state && why_not == NULL
                     ? sim_check_state(subject, &check, message, size)
@@ -388,24 +400,33 @@ static bool check_builds(const struct sim_storage_checks *checks, struct sim_sub
         subject->scenario = &upgraded;
         subject->options = last;
     }
-    bool good = ((!subject->offered.keeps_all && subject->run.documents.len == 0) ||
+    bool has_documents = subject->sink.source == SIM_SOURCE_SERVICE && !subject->skips_rows;
+    bool good = ((!subject->offered.keeps_all && !has_documents) ||
                  check_with_reference(check, subject, judges, message, size)) &&
                 sim_check_stored_histories(subject, check.output_dir, message, size);
     subject->scenario = old_build.scenario;
     return good;
 }
 
-/* Without documents that are no records, a service needs no reference run. */
-static void list_documents(struct sim_subject *subject, struct sim_services *services,
-                           struct text *documents) {
-    bool is_whole = sim_services_list(services, subject->index, documents);
-    if (documents->len > 0 && (!is_whole || subject->offered.has_dropped)) {
-        sim_unknown(subject, SIM_UNCHECKED_STATE_NOT_COMPARED,
-                    "documents that are not records were not compared: the run is too long, "
-                    "or the service has removed some or chosen their IDs");
-        documents->len = 0;
+/* An archive without other documents needs no reference run. */
+static void survey_documents(struct sim_subject *subject) {
+    struct text documents = {0};
+    enum sim_listing_state state =
+        sim_services_list(subject->run.services, subject->index, false, &documents);
+    subject->skips_rows = documents.len == 0 && !sim_indices_have_rows(&subject->indices);
+    text_free(&documents);
+    if (subject->skips_rows) {
+        return;
     }
-    subject->run.documents = text_all(documents);
+    if (state == SIM_LISTING_DAMAGED) {
+        subject->gap = DAMAGED;
+    } else if (state == SIM_LISTING_EXPIRED || subject->offered.has_dropped) {
+        sim_unknown(subject, SIM_UNCHECKED_STATE_NOT_COMPARED,
+                    "documents that are not records were not compared: %s",
+                    state == SIM_LISTING_EXPIRED ? "a retention policy has deleted an index"
+                                                 : "the run is too long");
+        subject->skips_rows = true;
+    }
 }
 
 /* Whether it has received records, and has used neither a service nor the default sink. */
@@ -424,7 +445,6 @@ static bool has_unknown_storage(const struct sim_subject *subject,
 static bool check_storage(const struct sim_storage_checks *checks, struct sim_subject *subject,
                           const struct sim_judges *judges, char *message, size_t size) {
     const struct sim_exporter_options *given = subject->options;
-    struct text documents = {0};
     bool is_unknown = sim_asserts_documents(subject) && has_unknown_storage(subject, judges);
     if (is_unknown && given->sink.storage == SIM_STORAGE_SHARED) { /* it has other runs' records */
         snprintf(message, size,
@@ -437,15 +457,13 @@ static bool check_storage(const struct sim_storage_checks *checks, struct sim_su
         sim_list_stored_documents(subject, judges, checks->services);
     }
     if (subject->sink.source == SIM_SOURCE_SERVICE) {
-        list_documents(subject, checks->services, &documents);
+        survey_documents(subject);
     } else if (sim_subject_is_concurrent(subject) && subject->sink.source == SIM_SOURCE_NONE &&
                given->contents != NULL && subject->documents_compared > 0) {
         subject->sink = (struct sim_sink){SIM_SOURCE_COMMAND, given->contents, SIM_MATCH_AT_LEAST};
     }
     bool good = check_builds(checks, subject, judges, message, size);
     subject->options = given;
-    subject->run.documents = TEXT_NONE;
-    text_free(&documents);
     return good;
 }
 

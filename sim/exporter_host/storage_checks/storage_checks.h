@@ -14,6 +14,7 @@ struct sim_storage_checks_options {
     const struct sim_scenario *scenario;
     const struct sim_plugin_exporter *exporters;
     const char *folder, *run_id;
+    const struct sim_services *services; /* may be NULL */
     const char *output_dir;       /* NULL = none */
     struct sim_plugin_tape *tape; /* to write or to replay; NULL = neither */
     const struct sim_offered *sample; /* the records of the scenario's `sample`, or NULL */
@@ -32,6 +33,10 @@ bool sim_storage_checks_begin(struct sim_storage_checks *checks, char *message, 
 bool sim_storage_checks_wants_records(const struct sim_storage_checks *checks, uint32_t exporter);
 void sim_storage_checks_offer(struct sim_storage_checks *checks, const struct wg_plugin_call *call,
                               const struct sim_judges *judges);
+
+/* As sim_service_index_holds_records. */
+bool sim_storage_checks_holds_records(const struct sim_storage_checks *checks, uint32_t exporter,
+                                      text_view index);
 
 struct sim_stored_document {
     uint32_t exporter;

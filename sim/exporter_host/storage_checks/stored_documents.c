@@ -39,15 +39,13 @@ static void put_line(struct text *out, json_t *head, text_view document) {
 
 static void list_others(struct sim_subject *subject, const struct sim_services *services) {
     struct text list = {0};
-    sim_services_list(services, subject->index, &list);
-    for (size_t at = 0; at < list.len;) {
-        const char *index = list.ptr + at, *id = index + strlen(index) + 1;
-        const char *source = id + strlen(id) + 1;
+    struct sim_listed_document each;
+    sim_services_list(services, subject->index, false, &list);
+    for (text_view rest = text_all(&list); sim_listed_next(&rest, &each);) {
         json_t *head = sim_must(json_object());
-        json_object_set_new(head, "index", json_string(index));
-        json_object_set_new(head, "id", json_string(id));
-        put_line(&subject->documents, head, text_of(source));
-        at = (size_t)(source - list.ptr) + strlen(source) + 1;
+        json_object_set_new(head, "index", json_string(each.index.ptr));
+        json_object_set_new(head, "id", json_string(each.id.ptr));
+        put_line(&subject->documents, head, each.source);
     }
     text_free(&list);
 }

@@ -19,6 +19,12 @@ struct sim_spending {
     uint32_t of[SIM_EXPERIMENT_COUNT], reference_runs;
 };
 
+/* Of a simulated search engine (search_sink.h). All-zero: any index may hold records. */
+struct sim_indices {
+    bool has_no_archive; /* of all records, so no document is followed as a record */
+    struct text others;  /* a line for each table of the model that holds no records */
+};
+
 struct sim_subject {
     const struct sim_lab *lab;
     struct sim_spending *spent;
@@ -31,6 +37,7 @@ struct sim_subject {
     struct sim_plugin_exporter first_build; /* a copy of `hosted`, which upgrades change */
     struct sim_run_names run;
     struct sim_sink sink;
+    struct sim_indices indices;
     struct sim_findings *findings;
     struct sim_offered offered; /* without partitions if records are not kept */
     struct sim_matchers state_ignore, content_ignore;
@@ -39,7 +46,8 @@ struct sim_subject {
     struct text documents; /* for `sink.assert` (stored_documents.h) */
     struct sim_model *model;  /* of its sink (learning.h), or NULL */
     bool lacks_partition_ids; /* in some document that a service got from concurrent instances */
-    bool has_gap; /* see sim_storage_checks_note_gap */
+    bool skips_rows; /* of its search engine: it has none, or they cannot be compared */
+    const char *gap; /* why the sink has lost data for good, or NULL */
     struct sim_sink_moment *moments; /* see moments.h */
     size_t moment_count;
     uint32_t kills, readings; /* the reasons for them */

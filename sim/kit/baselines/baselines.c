@@ -47,8 +47,9 @@ static int check_sink(const struct cli_bench *bench, bool has_history) {
     if (bench->target.approved != NULL && !exporter->sink.has_state) {
         return cli_usage_error("--approved needs --database URL or --state COMMAND");
     }
-    if (has_history && exporter->service != 0) {
-        return cli_usage_error("--history cannot be exported to a simulated service");
+    if (has_history && exporter->service != 0 && !exporter->sink.has_indices) {
+        return cli_usage_error("--history needs a search engine that only this exporter uses, or "
+                               "a sink that is not simulated");
     }
     if ((bench->target.approved != NULL || has_history) && !kit_target_can_repeat(&bench->target)) {
         return cli_usage_error("--approved and --history need an empty sink for each run: give "

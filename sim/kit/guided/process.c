@@ -202,7 +202,7 @@ static void connect_hook(void) {
         hook->edge_count < KIT_MOST_EDGES ? (uint32_t)hook->edge_count : KIT_MOST_EDGES;
     hook->outage = &worker->outage;
     hook->folder = worker->folder;
-    hook->guards_databases = fuzzer.target.exporter->sink.is_embedded;
+    hook->guards_databases = fuzzer.target.exporter->sink.guards_files;
     hook->server_port = worker->server_port;
     hook->proxy_port = worker->proxy_port;
     for (size_t i = 0; hook->edges != NULL && i < count; i++) {

@@ -289,6 +289,7 @@ static void init_storage_checks(struct sim_cluster *c, struct sim_plugin_port_op
                                                  .exporters = c->plugins.exporters,
                                                  .folder = port->folder,
                                                  .run_id = port->run_id,
+                                                 .services = c->services,
                                                  .output_dir = c->run->output_dir,
                                                  .tape = port->tape,
                                                  .sample = c->run->sample,

@@ -133,6 +133,11 @@ static void report_hit(void *ctx, const char *fault, const struct sim_exchange_c
     sim_cluster_note_hit(ctx, fault, &operation);
 }
 
+static bool holds_records(void *ctx, uint32_t exporter, text_view index) {
+    const struct sim_cluster *c = ctx;
+    return sim_storage_checks_holds_records(c->plugins.storage_checks, exporter, index);
+}
+
 /* For the case that the exporter dies of the rejection. */
 static void keep_not_simulated(void *ctx, uint32_t exporter, const char *what) {
     const struct sim_cluster *c = ctx;
@@ -153,6 +158,7 @@ void sim_service_line_open(struct sim_cluster *c) {
                                        .wall_ms = wall_ms,
                                        .fact = sim_cluster_fact,
                                        .document = take_document,
+                                       .holds_records = holds_records,
                                        .set_timer = set_timer,
                                        .is_cut = is_cut,
                                        .injected_errors = injected_errors,

@@ -7,6 +7,8 @@
 #include "sim/sinks/database/database_internal.h"
 #include "sim/sinks/database/listed_rows.h"
 #include "sim/sinks/database/private/private_servers.h"
+#include "sim/sinks/database/schema_notes.h"
+#include "sim/sinks/database/servers.h"
 #include "waggle/base/hash.h"
 
 #include <inttypes.h>
@@ -53,6 +55,17 @@ static bool is_made_up(const char *name) {
 }
 
 /* --- opening and closing ---------------------------------------------------------------------- */
+
+bool sim_database_prepare(const char *url, const char *schema, const struct sim_secrets *secrets,
+                          struct text *error) {
+    if (url == NULL || sim_db_embedded_named(url) == NULL) {
+        return sim_private_server_start(url, schema, secrets, error);
+    }
+    if (schema != NULL) {
+        sim_schema_notes_publish_files(url, schema, secrets);
+    }
+    return true;
+}
 
 static char *expanded_url(const struct sim_database_options *options) {
     char *url = sim_private_server_recipe(options->url) != NULL
@@ -307,6 +320,20 @@ const struct sim_db_url *sim_database_url(const struct sim_database *database) {
 
 const char *sim_database_name(const struct sim_database *database) {
     return database->options.is_shared ? database->url.database : database->address;
+}
+
+const struct sim_db_url *sim_database_locate(const struct sim_database *database,
+                                             const char *folder, struct text *ret_name,
+                                             struct text *ret_url) {
+    const struct sim_db_url *url = &database->url;
+    if (database->options.file != NULL) {
+        text_format(ret_name, "%s/%s", folder, database->options.file);
+        text_format(ret_url, "%s:///%s", database->options.url, text_terminate(ret_name));
+        return NULL;
+    }
+    text_add(ret_name, sim_database_name(database));
+    sim_db_url_write(url, &url->address, sim_database_name(database), ret_url);
+    return url;
 }
 
 bool sim_database_is_private(const struct sim_database *database) {

@@ -39,6 +39,10 @@ struct sim_database_options {
     const char *folder, *run_id; /* from sim_database_set_run */
 };
 
+/* Once for each command, before its runs: starts a private server, or prints the notes on the
+ * schema of an embedded database. `url` may be NULL. */
+bool sim_database_prepare(const char *url, const char *schema, const struct sim_secrets *secrets,
+                          struct text *error);
 /* Expands and parses the URL, which the caller frees in any case. */
 bool sim_database_resolve(const struct sim_database_options *options, struct sim_db_url *ret_url,
                           struct text *error);
@@ -56,6 +60,11 @@ bool sim_database_remove_orphans(const char *url);
 const struct sim_db_url *sim_database_url(const struct sim_database *database);
 /* The name by which clients address it. */
 const char *sim_database_name(const struct sim_database *database);
+/* Appends the name and the URL by which a command reaches it in the run with that folder. Returns
+ * its server's address and login, or NULL if it has no server. */
+const struct sim_db_url *sim_database_locate(const struct sim_database *database,
+                                             const char *folder, struct text *ret_name,
+                                             struct text *ret_url);
 bool sim_database_is_shared(const struct sim_database *database); /* NULL is allowed */
 /* Whether Waggle has started its server, which then has none of the user's data. */
 bool sim_database_is_private(const struct sim_database *database); /* NULL is allowed */
@@ -78,10 +87,12 @@ void sim_database_advance_sequences(struct sim_database *database);
 bool sim_database_save(struct sim_database *database, struct text *error);
 bool sim_database_restore(struct sim_database *database, struct text *error);
 
-/* --- embedded.c: both functions accept any database, and NULL --- */
+/* --- embedded.c: these accept any database, and NULL --- */
 
 /* The name of its file in a run's folder. NULL if it is not embedded. */
 const char *sim_database_file(const struct sim_database *database);
+/* Whether it lives in the run's folder, so that a new folder has an empty one. */
+bool sim_database_uses_folder(const struct sim_database *database);
 /* Takes the place of a reset. Without a schema, the exporter creates the file itself. */
 bool sim_database_create_file(struct sim_database *database, const char *folder,
                               struct text *error);
@@ -115,8 +126,10 @@ bool sim_database_read_new(struct sim_database *database, const struct sim_db_re
 bool sim_database_contents(struct sim_database *database, struct text *out, struct text *error);
 /* How many rows of entities that reading has found. */
 uint64_t sim_database_entity_rows(const struct sim_database *database);
-/* Whether the table keeps rows about which the user has not decided. */
-bool sim_database_may_be_stale(const struct sim_database *database, const char *table);
+/* Adds the tables that keep rows about which the user has not decided. */
+void sim_database_add_stale(const struct sim_database *database, struct sim_db_names *tables);
+/* Whether the latest reading has failed because the exporter has damaged it. NULL is allowed. */
+bool sim_database_is_corrupt(const struct sim_database *database);
 /* Whether `contents` has ever recognised a record. Until then, its empty output means nothing. */
 bool sim_database_has_listed(const struct sim_database *database);
 /* According to the latest `contents`: whether a cap may have removed records; and see caps.h. */

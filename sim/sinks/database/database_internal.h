@@ -27,6 +27,7 @@ struct sim_database {
     struct sim_db_new_rows rows;
     uint64_t entity_rows;
     json_t *caps;
+    bool is_corrupt;
     bool has_listed;
 };
 
@@ -37,7 +38,7 @@ bool sim_database_choose_tables(struct sim_database *database, struct text *erro
 
 bool sim_embedded_open(struct sim_database *database, struct text *error);
 void sim_embedded_close(struct sim_database *database);
-bool sim_embedded_read(const struct sim_database *database, const struct sim_db_reader *reader,
+bool sim_embedded_read(struct sim_database *database, const struct sim_db_reader *reader,
                        struct text *error);
 
 #endif

@@ -22,8 +22,6 @@
 #define SIM_DB_TIMEOUT_S 20
 #define SIM_DB_NAME_BYTES 32 /* with the NUL */
 #define SIM_DB_MOST_FILES 3
-/* Begins an error of `read` that the exporter has caused. The remaining rows count as lost. */
-#define SIM_DB_CORRUPT "the database is corrupt: "
 /* Ends an error of `create` that consent would avoid. */
 #define SIM_DB_ASK_FOR_CONSENT                                                                     \
     "If Waggle may delete all data that the URL names, set sink.disposable (--disposable)"
@@ -88,6 +86,9 @@ struct sim_db_driver {
 
     /* Creates a database with the `schema` (schema_files.h). */
     bool (*create_file)(const char *path, const char *schema, struct text *error);
+    /* Whether the latest `read` has failed because of damage to the file. The exporter has caused
+     * that, so the remaining rows count as lost. */
+    bool (*found_corruption)(void);
     /* Appended to the path, they name all files that recovery after a crash needs. */
     const char *file_suffixes[SIM_DB_MOST_FILES];
 

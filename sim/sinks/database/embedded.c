@@ -110,11 +110,12 @@ void sim_embedded_close(struct sim_database *database) {
     free(database->scratch);
 }
 
-bool sim_embedded_read(const struct sim_database *database, const struct sim_db_reader *reader,
+bool sim_embedded_read(struct sim_database *database, const struct sim_db_reader *reader,
                        struct text *error) {
     char *path = path_in_run(database), *copy = cli_text("%s/copy", database->scratch);
-    bool good = copy_files(database->driver, path, copy, error) &&
-                database->driver->read(NULL, copy, reader, error);
+    bool is_copied = copy_files(database->driver, path, copy, error);
+    bool good = is_copied && database->driver->read(NULL, copy, reader, error);
+    database->is_corrupt = is_copied && !good && database->driver->found_corruption();
     free(copy);
     free(path);
     return good;
@@ -122,6 +123,10 @@ bool sim_embedded_read(const struct sim_database *database, const struct sim_db_
 
 const char *sim_database_file(const struct sim_database *database) {
     return database != NULL ? database->options.file : NULL;
+}
+
+bool sim_database_uses_folder(const struct sim_database *database) {
+    return sim_database_file(database) != NULL;
 }
 
 bool sim_database_create_file(struct sim_database *database, const char *folder,

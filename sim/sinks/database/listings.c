@@ -51,9 +51,12 @@ bool sim_database_read_new(struct sim_database *database, const struct sim_db_re
     return good;
 }
 
-bool sim_database_may_be_stale(const struct sim_database *database, const char *table) {
-    return sim_db_names_have(&database->rows.kept, table) &&
-           !sim_db_names_have(&database->options.keep, table);
+void sim_database_add_stale(const struct sim_database *database, struct sim_db_names *tables) {
+    sim_db_names_add_all(tables, &database->rows.kept, &database->options.keep);
+}
+
+bool sim_database_is_corrupt(const struct sim_database *database) {
+    return database != NULL && database->is_corrupt;
 }
 
 uint64_t sim_database_entity_rows(const struct sim_database *database) {
@@ -65,8 +68,7 @@ bool sim_database_contents(struct sim_database *database, struct text *out, stru
     struct sim_db_reader reader = {.ctx = &records, .row = sim_db_records_add};
     json_decref(database->caps);
     database->caps = records.caps;
-    bool good = sim_database_read_new(database, &reader, error) ||
-                strstr(text_terminate(error), SIM_DB_CORRUPT) != NULL;
+    bool good = sim_database_read_new(database, &reader, error) || database->is_corrupt;
     database->has_listed |= good && sim_db_records_print(&records, out);
     database->entity_rows = records.entity_rows;
     sim_db_records_done(&records);

@@ -82,26 +82,28 @@ bool search_engine_compare(const struct search_engine *one, const struct search_
     return true;
 }
 
-static void put_field(struct text *out, text_view field) {
-    text_put(out, field);
-    text_put(out, (text_view){"", 1});
+static bool is_generated(text_view id) {
+    size_t len = strlen(SEARCH_GENERATED_ID);
+    return id.len > len && memcmp(id.ptr, SEARCH_GENERATED_ID, len) == 0;
 }
 
-bool search_engine_list(const struct search_engine *engine, struct text *out) {
+enum sim_listing_state search_engine_list(const struct search_engine *engine, bool with_records,
+                                          struct text *out) {
     struct search_hit hit = {.index = NULL};
-    bool has_rolled_over = false;
+    bool is_damaged = engine->has_lost;
     for (struct search_index *index = engine->indices; index != NULL; index = index->next) {
-        has_rolled_over |= index->rolled_over;
+        is_damaged |= index->rolled_over;
         for (uint32_t i = 0; i < search_index_count(index); i++) {
             struct search_version version = search_index_newest(index, i);
-            if (search_is_alive(&version) && version.record.position == 0) {
+            if (search_is_alive(&version) && (with_records || version.record.position == 0)) {
                 search_index_load(index, i, version.serial, &hit);
-                put_field(out, text_all(&index->name));
-                put_field(out, hit.id);
-                put_field(out, hit.source);
+                sim_listed_add(out, &(struct sim_listed_document){
+                                        text_all(&index->name), hit.id, hit.source,
+                                        version.record.position != 0, is_generated(hit.id)});
             }
         }
     }
     text_free(&hit.buffer);
-    return is_comparable(engine) && !has_rolled_over;
+    bool has_expired = engine->has_expired_records || engine->expired_indices > 0;
+    return is_damaged ? SIM_LISTING_DAMAGED : has_expired ? SIM_LISTING_EXPIRED : SIM_LISTING_WHOLE;
 }

@@ -5,6 +5,8 @@
 
 #include "sim/sinks/search/index.h"
 
+#define SEARCH_GENERATED_ID "made-" /* begins an ID that the engine has chosen */
+
 enum search_entry_kind { SEARCH_COMPONENT, SEARCH_TEMPLATE, SEARCH_ILM_POLICY, SEARCH_ISM_POLICY };
 
 /* One version of a template or a policy. */
@@ -122,7 +124,8 @@ bool search_engine_compare(const struct search_engine *one, const struct search_
                            uint64_t *ret_different);
 
 /* As sim_services_list. */
-bool search_engine_list(const struct search_engine *engine, struct text *out);
+enum sim_listing_state search_engine_list(const struct search_engine *engine, bool with_records,
+                                          struct text *out);
 
 /* --- copy.c --- */
 /* As the service type's `copy`. `to` has been advanced. */
@@ -196,8 +199,8 @@ void search_put_source(struct text *out, text_view source, text_view fields);
 
 /* --- holdings.c: what the judges are told --- */
 /* Fills in which record a document with those marks is. */
-void search_identify(const struct search_call *call, const text_view *marks, text_view source,
-                     struct search_version *version);
+void search_identify(const struct search_call *call, const struct search_index *index,
+                     const text_view *marks, text_view source, struct search_version *version);
 /* A document changes; either may be NULL. `gone`: what is told of a record that leaves it. */
 void search_tell_change(struct search_engine *engine, const struct search_version *before,
                         const struct search_version *after, enum sim_holding gone);

@@ -28,14 +28,16 @@ static uint64_t content_hash(text_view source) {
     return wg_hash_bytes(at, left, wg_hash_mix(even, odd)) | 1;
 }
 
-void search_identify(const struct search_call *call, const text_view *marks, text_view source,
-                     struct search_version *version) {
+void search_identify(const struct search_call *call, const struct search_index *index,
+                     const text_view *marks, text_view source, struct search_version *version) {
     const struct search_stream *stream = stream_of(call);
     text_view type = marks[SEARCH_MARK_VALUE_TYPE];
     int64_t partition = scan_int_or(marks[SEARCH_MARK_PARTITION], 0);
     int64_t position = scan_int_or(marks[SEARCH_MARK_POSITION], 0);
     bool is_entity = type.len == 0 && (call->request->position_count > 0 ||
                                        (stream != NULL && stream->names_positions));
+    is_entity |= !sim_service_index_holds_records(call->engine->service, call->request->exporter,
+                                                  text_all(&index->name));
     if (is_entity) { /* it is no record, but a purge must delete it */
         version->record =
             (struct sim_held_record){call->request->exporter, call->request->partition, 0, 0};

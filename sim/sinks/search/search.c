@@ -30,8 +30,8 @@ static void serve_unchecked(void *self, const struct sim_service_request *reques
     search_engine_serve(&((struct search *)self)->engine, request, answer);
 }
 
-static bool list(void *self, struct text *out) {
-    return search_engine_list(&((struct search *)self)->engine, out);
+static enum sim_listing_state list(void *self, bool with_records, struct text *out) {
+    return search_engine_list(&((struct search *)self)->engine, with_records, out);
 }
 
 const struct sim_service_type sim_unchecked_search_service = {.create = create_unchecked,

@@ -187,7 +187,7 @@ static bool admit(struct search_call *call, struct search_write *write, text_vie
         return false;
     }
     if (write->copy_of == NULL) {
-        search_identify(call, marks, source, version);
+        search_identify(call, write->target, marks, source, version);
     }
     write->is_record = version->record.position != 0;
     write->position = write->is_record ? version->record.position
@@ -244,7 +244,8 @@ bool search_write(struct search_call *call, struct search_write *write) {
     write->target = target_of(call, write);
     if (write->id.len == 0) {
         engine->scratch.len = 0;
-        text_format(&engine->scratch, "made-%015llu", (unsigned long long)++engine->made_ids);
+        text_format(&engine->scratch, SEARCH_GENERATED_ID "%015llu",
+                    (unsigned long long)++engine->made_ids);
         write->id = text_all(&engine->scratch);
     }
     if (write->target == NULL || !search_check_routing(call, write->target, write->routing) ||

@@ -220,9 +220,11 @@ void sim_services_clear(struct sim_services *services, uint32_t exporter) {
     services->is_purging = false;
 }
 
-bool sim_services_list(const struct sim_services *services, uint32_t exporter, struct text *out) {
+enum sim_listing_state sim_services_list(const struct sim_services *services, uint32_t exporter,
+                                         bool with_records, struct text *out) {
     const struct sim_service *service = sim_service_of(services, exporter);
-    return service->type->list(service->self, out);
+    enum sim_listing_state state = service->type->list(service->self, with_records, out);
+    return state == SIM_LISTING_EXPIRED && service->is_damaged ? SIM_LISTING_DAMAGED : state;
 }
 
 bool sim_services_are_busy(const struct sim_services *services) {
@@ -349,6 +351,12 @@ void sim_service_show_document(struct sim_service *service, const struct sim_hel
     if (ports->document != NULL && !service->all->is_purging) {
         ports->document(ports->ctx, record, text, replaced);
     }
+}
+
+bool sim_service_index_holds_records(const struct sim_service *service, uint32_t exporter,
+                                     text_view index) {
+    const struct sim_services_ports *ports = &service->all->ports;
+    return ports->holds_records == NULL || ports->holds_records(ports->ctx, exporter, index);
 }
 
 void sim_service_missed_alert(struct sim_service *service, const struct sim_held_record *record) {

@@ -10,6 +10,7 @@
 #include "sim/base/facts.h"
 #include "sim/base/text.h"
 #include "sim/judges/judge.h"
+#include "sim/sinks/services/listed_documents.h"
 #include "sim/world/spec/scenario.h"
 
 #include <stddef.h>
@@ -162,7 +163,7 @@ struct sim_service_type {
     /* For sim_services_compare; may be NULL. */
     bool (*compare)(const void *self, const void *other, uint64_t *ret_different);
     /* For sim_services_list; may be NULL. */
-    bool (*list)(void *self, struct text *out);
+    enum sim_listing_state (*list)(void *self, bool with_records, struct text *out);
     /* The cluster was restored or purged: each log continues after sim_service_last_position.
      * `from_dump`: the service went back too, and has no record of the discarded log. */
     void (*restored)(void *self, bool from_dump);
@@ -245,6 +246,10 @@ struct sim_held_record {
  * that it overwrites, if the service has kept that; else empty. */
 void sim_service_show_document(struct sim_service *service, const struct sim_held_record *record,
                                struct wg_exporter_str text, struct wg_exporter_str replaced);
+/* Whether a document in that index stands for the record whose partition and position it has. If
+ * not, it is a row that later records may change, and only the storage checks look at it. */
+bool sim_service_index_holds_records(const struct sim_service *service, uint32_t exporter,
+                                     text_view index);
 /* What is known about the writer of a document. */
 struct sim_origin {
     uint32_t numbering; /* equal if the writers' counters continue each other */

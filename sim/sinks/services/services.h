@@ -50,6 +50,8 @@ struct sim_services_ports {
     /* See sim_service_show_document. May be NULL. */
     void (*document)(void *ctx, const struct sim_held_record *record, struct wg_exporter_str text,
                      struct wg_exporter_str replaced);
+    /* See sim_service_index_holds_records. May be NULL. */
+    bool (*holds_records)(void *ctx, uint32_t exporter, text_view index);
     /* Call sim_services_due with the same numbers then. */
     void (*set_timer)(void *ctx, wg_time at, uint32_t what, uint64_t which);
     bool (*is_cut)(void *ctx, wg_node_id node, bool outwards);
@@ -153,10 +155,9 @@ void sim_services_copy(struct sim_services *services, uint32_t exporter, uint32_
 bool sim_services_compare(struct sim_services *services, uint32_t exporter, uint32_t other,
                           uint64_t *ret_different);
 
-/* Appends the documents of the exporter's search engine that are no records: for each its index,
- * ID and source, each followed by a NUL. False if another run cannot be expected to have the same.
- */
-bool sim_services_list(const struct sim_services *services, uint32_t exporter, struct text *out);
+/* Appends the documents of the exporter's search engine, for sim_listed_next. */
+enum sim_listing_state sim_services_list(const struct sim_services *services, uint32_t exporter,
+                                         bool with_records, struct text *out);
 /* If the exporter's service is a topic, passes on its records there, from the oldest. */
 void sim_services_read_topic(const struct sim_services *services, uint32_t exporter,
                              void (*take)(void *ctx, wg_partition_id partition,

@@ -225,14 +225,16 @@ enum sim_storage_kind {
     SIM_STORAGE_CLEARED  /* all runs use the same sink, and `sink.clear` empties it */
 };
 
-/* What Waggle can do with a sink that is not simulated, whichever keys name it (storage.h). */
+/* What Waggle can do with a sink, whichever keys name it (storage.h). */
 struct sim_sink_capabilities {
     bool has_rows;      /* a driver reads its rows, which stand in for `contents` and `state` */
     bool lists_records; /* by `contents`, or else from the rows */
-    bool has_state;     /* by `state`, or else from the rows */
-    bool is_readable;   /* in one of these ways */
+    bool has_state;     /* by `state`, or else from the rows or indices */
+    bool is_readable;   /* in one of these ways, and it is not simulated */
     bool has_proxy;     /* to the address in `proxy`, or else to the server of `database` */
-    bool is_embedded;   /* its `database` is a file in the run's folder */
+    bool has_server;    /* that `database` names */
+    bool guards_files;  /* the exporter must be kept away from the user's other database files */
+    bool has_indices;   /* it is a simulated search engine that only this exporter uses */
     bool is_remote;     /* it has a proxy or a URL */
     enum sim_storage_kind storage;
 };

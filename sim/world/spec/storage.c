@@ -57,15 +57,35 @@ struct sim_sink_capabilities sim_sink_resolve(const struct sim_exporter_options 
     sink.lists_records = sink.has_rows || exporter->contents != NULL;
     sink.has_state = sink.has_rows || exporter->state != NULL;
     sink.is_readable = sink.lists_records || sink.has_state;
-    sink.is_embedded = exporter->database_file != NULL;
-    sink.has_proxy = (exporter->database != NULL && !sink.is_embedded) || exporter->proxy != NULL;
+    sink.guards_files = exporter->database_file != NULL;
+    sink.has_server = exporter->database != NULL && exporter->database_file == NULL;
+    sink.has_proxy = sink.has_server || exporter->proxy != NULL;
     sink.is_remote = sink.has_proxy || exporter->url != NULL;
     return sink;
 }
 
+/* The documents of several exporters could not be told apart. */
+static bool has_own_search_engine(const struct sim_scenario *scenario,
+                                  const struct sim_exporter_options *exporter) {
+    uint32_t users = 0;
+    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
+        users += scenario->exporters[i].service == exporter->service;
+    }
+    return exporter->service != 0 && users == 1 && exporter->path != NULL &&
+           scenario->services[exporter->service - 1].kind == SIM_SERVICE_SEARCH;
+}
+
+void sim_sink_resolve_service(const struct sim_scenario *scenario,
+                              struct sim_exporter_options *exporter) {
+    if (has_own_search_engine(scenario, exporter)) {
+        exporter->sink.has_indices = exporter->sink.has_state = true;
+        exporter->sink.storage = SIM_STORAGE_PER_RUN;
+    }
+}
+
 char *sim_expand_embedded(const struct sim_exporter_options *exporter, const char *text) {
     char *expanded = sim_must_copy(text);
-    if (!exporter->sink.is_embedded) {
+    if (exporter->database_file == NULL) {
         return expanded;
     }
     struct text path = {0}, url = {0}, jdbc = {0};
@@ -90,7 +110,7 @@ char *sim_expand_embedded(const struct sim_exporter_options *exporter, const cha
 
 bool sim_exporter_has_model(const struct sim_scenario *scenario,
                             const struct sim_exporter_options *exporter) {
-    return exporter->sink.has_rows ||
+    return exporter->sink.has_rows || exporter->sink.has_indices ||
            (scenario->contract_check == SIM_CHECK_SAMPLE_LOG && exporter->sink.has_state &&
             exporter->sink.storage != SIM_STORAGE_SHARED);
 }

@@ -24,6 +24,9 @@
 
 /* Called by the loader, which stores the result in `exporter->sink`. */
 struct sim_sink_capabilities sim_sink_resolve(const struct sim_exporter_options *exporter);
+/* Completes that, once all exporters are loaded. */
+void sim_sink_resolve_service(const struct sim_scenario *scenario,
+                              struct sim_exporter_options *exporter);
 
 /* Replaces the references to an embedded database with paths in ${run.folder}. To be freed. */
 char *sim_expand_embedded(const struct sim_exporter_options *exporter, const char *text);

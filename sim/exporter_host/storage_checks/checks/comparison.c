@@ -135,10 +135,11 @@ static enum sim_outcome compare_unsettled(struct sim_study *study) {
 /* The last rows of a table of open entities are rightly gone at the end. A service's records have
  * their own checkers. */
 static bool shows_export(const struct sim_study *study) {
-    enum sim_sink_source source = study->subject->sink.source;
-    return study->plain->state_changed || source == SIM_SOURCE_SERVICE ||
-           (source == SIM_SOURCE_DATABASE && study->subject->model != NULL &&
-            study->subject->model->removes_rows);
+    const struct sim_subject *subject = study->subject;
+    return study->plain->state_changed ||
+           (subject->sink.source == SIM_SOURCE_SERVICE && !subject->indices.has_no_archive) ||
+           (sim_sink_has_tables(&subject->sink) && subject->model != NULL &&
+            subject->model->removes_rows);
 }
 
 static enum sim_outcome compare_settled(struct sim_study *study, bool is_match) {
@@ -178,12 +179,9 @@ enum sim_outcome sim_compare_state(struct sim_study *study) {
     }
     SIM_REQUIRE(sim_check_expiry(study));
     sim_subject_find(study->subject, SIM_FOUND_EMPTY_STATE, is_match, "");
-    if (study->subject->options->sink.is_embedded && study->subject->options->state == NULL) {
-        return sim_unknown(study->subject, SIM_UNCHECKED_STATE_NOT_COMPARED,
-                           "the exporter stores none of these records in ${sink.database}");
-    }
-    return sim_unknown(study->subject, SIM_UNCHECKED_STATE_NOT_COMPARED,
-                       "sink.state prints the same output after the reference run as for an "
-                       "empty sink: the exporter stores none of these records, the command does "
-                       "not show them, or the sink was not emptied completely");
+    struct sim_sink_description sink = sim_sink_describe(study->subject);
+    enum sim_outcome outcome =
+        sim_unknown(study->subject, SIM_UNCHECKED_STATE_NOT_COMPARED, "%s", sink.emptiness);
+    sim_sink_description_done(&sink);
+    return outcome;
 }

@@ -54,9 +54,9 @@ static size_t choose_ends(const struct sim_feed *feed, size_t *ends) {
 static void read_state(void *ctx, struct sim_run_names names, size_t index, bool is_settled) {
     struct prefixes *prefixes = ctx;
     char why[400];
-    bool is_read =
+    enum sim_read_status status =
         sim_sink_read(prefixes->subject, names, &prefixes->states[index], why, sizeof why);
-    prefixes->is_unsettled |= !is_settled || (!is_read && !sim_sink_is_absent(why));
+    prefixes->is_unsettled |= !is_settled || (status != SIM_READ_OK && !sim_read_may_be_empty(status));
 }
 
 static enum sim_outcome read_prefixes(const struct sim_study *study, enum sim_experiment experiment,

@@ -2,6 +2,7 @@
  * wrong prediction fails only if it becomes right once the suspected cause is gone. */
 #include "exporters/common/json_scan.h"
 #include "sim/exporter_host/storage_checks/checks/interventions.h"
+#include "sim/exporter_host/storage_checks/search_sink.h"
 #include "sim/sinks/model/functions.h"
 
 enum { VALUE_WIDTH = 60, SMALL_NUMBER = 1000 };
@@ -260,16 +261,23 @@ static void check_silent_losses(struct check *check) {
     }
 }
 
+/* The records in a search engine have their own checkers, and are not part of the state. */
+static bool has_rows(const struct sim_subject *subject, const char *table) {
+    return subject->sink.source != SIM_SOURCE_SERVICE ||
+           !sim_indices_hold_records(&subject->indices, text_of(table));
+}
+
 enum sim_outcome sim_check_predictions(struct sim_study *study) {
     struct sim_subject *subject = study->subject;
-    if (subject->sink.source != SIM_SOURCE_DATABASE || study->plain->problem[0] != '\0') {
+    if (!sim_sink_has_tables(&subject->sink) || study->plain->problem[0] != '\0') {
         return SIM_HELD;
     }
     struct sim_log log = sim_log_of_feed(study->feed);
     struct check check = {subject, study, &study->plain->state, .prediction.log = &log,
                           .tried = sim_must(json_object())};
     SIM_FOR_TABLES(table, subject->model) {
-        if (check.outcome != SIM_VIOLATED && table->source_count > 0 && !table->is_capped) {
+        if (check.outcome != SIM_VIOLATED && table->source_count > 0 && !table->is_capped &&
+            has_rows(subject, table->name)) {
             check.table = table->name;
             json_t *rows = sim_table_values(check.state, check.table);
             check.prediction.table = table;

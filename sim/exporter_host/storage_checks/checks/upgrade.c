@@ -140,7 +140,7 @@ static void conclude(struct upgrade *u, bool is_checked) {
 
 /* A build that stores nothing may not even create its table. */
 static bool has_state(struct upgrade *u, const struct sim_reference *run, const char *build) {
-    if (run->problem[0] == '\0' || sim_sink_is_absent(run->problem)) {
+    if (run->problem[0] == '\0' || run->is_absent) {
         return true;
     }
     if (run->is_blamed) {

@@ -84,7 +84,7 @@ static bool export_all(const struct sim_subject *subject, struct sim_run_names n
     /* No fault will hit its files, but only tracing keeps it away from the user's database. A
      * reused process was traced in its earlier runs. */
     hosted.has_files &= hosted.has_proxy ? hosted.database != NULL || request->reuses_program
-                                         : sim_database_file(hosted.database) != NULL;
+                                         : subject->options->sink.guards_files;
     struct sim_feed_options options = {.scenario = subject->scenario,
                                        .exporter = subject->index,
                                        .hosted = &hosted,
@@ -95,6 +95,8 @@ static bool export_all(const struct sim_subject *subject, struct sim_run_names n
                                        .steps = request->steps,
                                        .stream = request->stream,
                                        .documents = request->documents,
+                                       .indices = &subject->indices,
+                                       .omits_a_kind = &reference->omits_a_kind,
                                        .evidence = reference->evidence,
                                        .reuses_program = request->reuses_program};
     char error[SIM_FEED_ERROR_BYTES];
@@ -129,29 +131,34 @@ static bool lists_no_record(const struct sim_subject *subject, struct sim_run_na
     struct sim_stored *stored = NULL;
     size_t count = 0;
     char why[400];
+    enum sim_read_status status;
+    contents.status = &status;
     bool is_empty = sim_contents_read(&contents, &stored, &count, why, sizeof why)
                         ? count == 0
-                        : sim_sink_is_absent(why);
+                        : sim_read_may_be_empty(status);
     free(stored);
     return is_empty;
 }
 
 /* An exporter that stores none of the records may never create its table or file. */
 static bool may_have_stored_nothing(const struct sim_subject *subject, struct sim_run_names names,
-                                    const char *why) {
-    return sim_sink_is_absent(why) &&
-           (subject->options->sink.lists_records ? lists_no_record(subject, names)
-                                               : sim_state_misses_sink(subject, names, why));
+                                    enum sim_read_status status) {
+    return sim_read_may_be_empty(status) &&
+           (subject->options->sink.lists_records
+                ? lists_no_record(subject, names)
+                : status == SIM_READ_ABSENT || sim_state_reads_empty_folder(subject, names));
 }
 
 /* `must_exist`: without a sign that the sink is empty, a failure of `state` is an error in it. */
 static bool read_state(const struct sim_subject *subject, struct sim_run_names names,
                        bool must_exist, struct sim_reference *reference) {
     char why[400];
-    if (sim_sink_read(subject, names, &reference->state, why, sizeof why)) {
+    enum sim_read_status status = sim_sink_read(subject, names, &reference->state, why, sizeof why);
+    if (status == SIM_READ_OK) {
         return true;
     }
-    reference->is_misconfigured = must_exist && !may_have_stored_nothing(subject, names, why);
+    reference->is_absent = sim_read_may_be_empty(status);
+    reference->is_misconfigured = must_exist && !may_have_stored_nothing(subject, names, status);
     reference->has_failed = !reference->is_misconfigured;
     snprintf(reference->problem, sizeof reference->problem, "%s%s",
              reference->is_misconfigured ? "sink.state must succeed after a fault-free run, but "
@@ -164,10 +171,13 @@ static void read_contents(const struct sim_subject *subject, struct sim_run_name
                           struct sim_reference *reference) {
     struct sim_contents_options contents = contents_of(subject, names);
     char why[400];
+    enum sim_read_status status;
+    contents.status = &status;
     if (subject->options->sink.lists_records &&
         !sim_contents_read(&contents, &reference->stored, &reference->stored_count, why,
                            sizeof why)) {
         reference->has_failed = true;
+        reference->is_absent = sim_read_may_be_empty(status);
         snprintf(reference->problem, sizeof reference->problem, SIM_REFERENCE_FAILED "%s", why);
     }
 }
@@ -178,9 +188,7 @@ static void perform(const struct sim_subject *subject, struct sim_run_names name
     struct sim_rowset empty = {0};
     char why[sizeof reference->problem];
     bool is_emptied = subject->options->clear != NULL || subject->options->sink.has_rows;
-    if (!sim_sink_reset_database(subject, why, sizeof why) ||
-        !sim_sink_clear(subject, names, why, sizeof why) ||
-        !sim_sink_is_empty_for_reference(subject, names, after_run, &empty, why, sizeof why)) {
+    if (!sim_sink_empty(subject, names, after_run, &empty, why, sizeof why)) {
         reference->is_misconfigured = is_emptied;
         snprintf(reference->problem, sizeof reference->problem, "%s",
                  is_emptied ? why : SIM_NEEDS_EMPTY_SINK);

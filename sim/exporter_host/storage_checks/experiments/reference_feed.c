@@ -10,9 +10,11 @@
 #include "sim/exporter_host/director.h"
 #include "sim/exporter_host/exporter_log.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
+#include "sim/exporter_host/storage_checks/experiments/omitted_kinds.h"
 #include "sim/exporter_host/storage_checks/experiments/recorder.h"
 #include "sim/exporter_host/storage_checks/experiments/reference_evidence.h"
 #include "sim/exporter_host/storage_checks/run_id.h"
+#include "sim/exporter_host/storage_checks/search_sink.h"
 #include "sim/os/files.h"
 #include "sim/os/real_time.h"
 #include "sim/sinks/real_sink/real_sink.h"
@@ -46,7 +48,7 @@ struct shared {
     uint32_t list_limit;
     size_t steps_read;
     struct sim_feed_counts counts;
-    bool is_stopped, has_stalled;
+    bool is_stopped, has_stalled, omits_a_kind, is_not_simulated;
     int documents; /* a file in memory */
 };
 
@@ -62,6 +64,7 @@ struct feeder {
     wg_position acknowledged;
     int64_t first_error_at;
     uint32_t server_errors;
+    struct sim_omitted_kinds kinds;
 };
 
 /* Of one partition. */
@@ -121,6 +124,9 @@ static bool feed_until(struct feeder *feeder, wg_partition_id p, struct progress
             return false;
         }
         at->last = result == WG_PLUGIN_FILTERED ? at->last : record.position;
+        if (result != WG_PLUGIN_FILTERED && feeder->options->hosted->sink == SIM_SINK_SERVICE) {
+            sim_kinds_note_exported(&feeder->kinds, p, &record);
+        }
         if (has(feeder, SIM_SINGLE_RECORDS) && result != WG_PLUGIN_FILTERED) {
             at->has_ended_batch |= end_batch(&feeder->director, p, at->last);
         }
@@ -200,7 +206,7 @@ static void save_documents(const struct feeder *feeder) {
     struct text list = {0};
     int file = feeder->shared->documents;
     if (feeder->options->hosted->sink == SIM_SINK_SERVICE) {
-        sim_services_list(feeder->director.services, 0, &list);
+        sim_services_list(feeder->director.services, 0, feeder->options->steps != NULL, &list);
     }
     if (ftruncate(file, 0) != 0 || pwrite(file, list.ptr, list.len, 0) != (ssize_t)list.len) {
         sim_fatal("cannot keep the documents of a reference run");
@@ -219,7 +225,7 @@ static text_view load_documents(const struct sim_feed_options *options,
 
 static void read_step(const struct sim_feed_options *options, struct shared *shared) {
     struct sim_run_names names = {options->folder, options->run_id,
-                                  load_documents(options, shared)};
+                                  .documents = load_documents(options, shared)};
     options->steps->after(options->steps->ctx, names, shared->steps_read++, shared->is_settled);
     sim_record_step(shared->is_settled);
     shared->is_waiting = false;
@@ -345,6 +351,18 @@ static void drop_fact(void *ctx, const struct sim_fact *fact) {
     (void)fact;
 }
 
+static void take_service_fact(void *ctx, const struct sim_fact *fact) {
+    if (fact->kind == SIM_FACT_SINK_DURABLE) {
+        sim_kinds_note_stored(&((struct feeder *)ctx)->kinds, fact->partition,
+                              (wg_position)fact->b);
+    }
+}
+
+static bool holds_records(void *ctx, uint32_t exporter, text_view index) {
+    (void)exporter;
+    return sim_indices_hold_records(((struct feeder *)ctx)->options->indices, index);
+}
+
 /* A timer that keeps logging its failure ends the run like one that fails, unless it may be waiting
  * for an earlier partition. */
 static void count_error(struct feeder *feeder) {
@@ -448,8 +466,8 @@ static void drop_not_checked(void *ctx, enum sim_unchecked code, uint32_t export
     (void)reason;
 }
 
-static void drop_not_simulated(void *ctx, uint32_t exporter, const char *what) {
-    (void)ctx;
+static void note_not_simulated(void *ctx, uint32_t exporter, const char *what) {
+    ((struct feeder *)ctx)->shared->is_not_simulated = true;
     (void)exporter;
     (void)what;
 }
@@ -494,10 +512,11 @@ static struct sim_services *new_services(const struct sim_scenario *scenario,
                                                          .now = &feeder->director.now,
                                                          .ctx = feeder,
                                                          .wall_ms = wall_ms,
-                                                         .fact = drop_fact,
+                                                         .fact = take_service_fact,
+                                                         .holds_records = holds_records,
                                                          .set_timer = set_service_timer,
                                                          .is_cut = is_never_cut,
-                                                         .not_simulated = drop_not_simulated,
+                                                         .not_simulated = note_not_simulated,
                                                          .ask_real = ask_real});
 }
 
@@ -522,6 +541,7 @@ static enum sim_feed_end feed_and_finish(struct feeder *feeder) {
     }
     sim_plugin_port_finish(feeder->director.port);
     save_documents(feeder);
+    feeder->shared->omits_a_kind = sim_kinds_has_omitted(&feeder->kinds);
     return end;
 }
 
@@ -585,6 +605,7 @@ static enum sim_feed_end direct(const struct sim_feed_options *options, struct s
         sim_services_free(port.services);
         real_sink_free(feeder.real_sink);
     }
+    sim_kinds_done(&feeder.kinds);
     sim_choices_free(port.choices);
     sim_observer_free(port.reference_observer);
     close(port.printed);
@@ -639,6 +660,10 @@ enum sim_feed_end sim_reference_feed(const struct sim_feed_options *options,
     enum sim_feed_end end =
         options->reuses_program ? direct(options, shared) : direct_in_child(options, shared);
     end = shared->is_stopped ? SIM_FEED_STOPPED : end;
+    end = shared->is_not_simulated && (end == SIM_FEED_REJECTED || end == SIM_FEED_CRASHED)
+              ? SIM_FEED_NOT_SIMULATED
+              : end;
+    *options->omits_a_kind = shared->omits_a_kind;
     load_documents(options, shared);
     close(shared->documents);
     snprintf(ret_error, SIM_FEED_ERROR_BYTES, "%.*s", SIM_FEED_ERROR_BYTES - 1, shared->error.text);
@@ -664,6 +689,7 @@ const char *sim_feed_problem(enum sim_feed_end end) {
         [SIM_FEED_TIMED_OUT] = "hung or was ended",
         [SIM_FEED_STOPPED] = "was stopped",
         [SIM_FEED_NOT_STARTED] = "did not start",
+        [SIM_FEED_NOT_SIMULATED] = "needs a request that is not simulated",
         [SIM_FEED_REJECTED] = "kept failing",
         [SIM_FEED_UNACKNOWLEDGED] = "did not acknowledge every record"};
     return problems[end];

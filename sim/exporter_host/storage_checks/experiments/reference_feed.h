@@ -12,6 +12,7 @@ enum sim_feed_end {
     SIM_FEED_TIMED_OUT, /* a call took too much real time, or a signal ended the process */
     SIM_FEED_STOPPED,   /* by a safeguard or a setting; the error says which */
     SIM_FEED_NOT_STARTED,
+    SIM_FEED_NOT_SIMULATED, /* it failed after a request that a simulated service cannot handle */
     SIM_FEED_REJECTED,
     SIM_FEED_UNACKNOWLEDGED
 };
@@ -45,6 +46,8 @@ struct sim_feed_options {
     struct sim_feed_steps *steps;       /* may be NULL */
     struct sim_feed_stream *stream;     /* may be NULL */
     struct text *documents; /* gets those of a simulated service, also before each step is read */
+    const struct sim_indices *indices;
+    bool *omits_a_kind;     /* gets that of struct sim_reference */
     char *evidence;         /* gets that of struct sim_reference */
     bool reuses_program; /* takes a process from the pool (program_pool.h) */
 };

@@ -2,13 +2,18 @@
 #include "sim/sinks/database/drivers/sqlite.h"
 
 struct sim_sqlite_functions sim_sqlite;
+bool sim_sqlite_found_corruption;
 static const char *const names[] = {SIM_SQLITE_FUNCTIONS(SIM_DB_LIBRARY_NAME) NULL};
 static const struct sim_db_library library = {"libsqlite3.so.0", "libsqlite3-0", names,
                                               &sim_sqlite};
 
+static bool found_corruption(void) { return sim_sqlite_found_corruption; }
+
 bool sim_sqlite_fail(sqlite3 *db, struct text *error) {
     int code = sim_sqlite.sqlite3_errcode(db);
-    text_add(error, code == SQLITE_CORRUPT || code == SQLITE_NOTADB ? SIM_DB_CORRUPT : "");
+    bool is_corrupt = code == SQLITE_CORRUPT || code == SQLITE_NOTADB;
+    sim_sqlite_found_corruption |= is_corrupt;
+    text_add(error, is_corrupt ? SIM_SQLITE_CORRUPT : "");
     text_add(error, sim_sqlite.sqlite3_errmsg(db));
     return false;
 }
@@ -34,6 +39,7 @@ bool sim_sqlite_finish(sqlite3 *db, sqlite3_stmt *statement, struct text *error)
 /* The caller closes the connection in any case. */
 static bool open_file(const char *path, sqlite3 **ret_db, struct text *error) {
     const char *settings = "PRAGMA synchronous = OFF; PRAGMA foreign_keys = OFF";
+    sim_sqlite_found_corruption = false;
     return (sim_sqlite.sqlite3_open(path, ret_db) == SQLITE_OK &&
             sim_sqlite.sqlite3_exec(*ret_db, settings, NULL, NULL, NULL) == SQLITE_OK) ||
            sim_sqlite_fail(*ret_db, error);
@@ -77,4 +83,5 @@ const struct sim_db_driver sim_db_sqlite = {.library = &library,
                                             .read = read_file,
                                             .empty = empty_tables,
                                             .create_file = create_file,
+                                            .found_corruption = found_corruption,
                                             .file_suffixes = {"", "-wal", "-journal"}};

@@ -17,6 +17,9 @@ extern struct sim_sqlite_functions {
     SIM_SQLITE_FUNCTIONS(SIM_DB_LIBRARY_MEMBER)
 } sim_sqlite;
 
+#define SIM_SQLITE_CORRUPT "the database is corrupt: "
+extern bool sim_sqlite_found_corruption; /* in the file that was opened last */
+
 /* Appends the connection's latest error, and returns false. */
 bool sim_sqlite_fail(sqlite3 *db, struct text *error);
 /* Prepares a statement; NULL after an error. In `format`, %Q is a string and "%w" a name. */

@@ -238,8 +238,9 @@ static bool read_table(sqlite3 *db, const char *table, const struct sim_db_reade
     bool good = describe(db, table, &s, error) && pass_rows(db, table, &s, reader, error);
     if (!good) {
         text_format(error, " (table %s)", table);
-        bool is_corrupt = strstr(text_terminate(error), SIM_DB_CORRUPT) != NULL;
-        text_add(error, is_corrupt ? "" : ". List the rows yourself, with sink.rows (--rows)");
+        if (!sim_sqlite_found_corruption) {
+            text_add(error, ". List the rows yourself, with sink.rows (--rows)");
+        }
     }
     text_free(&s.expressions);
     sim_db_names_free(&s.names);
@@ -257,7 +258,8 @@ static bool has_intact_indexes(sqlite3 *db, struct text *error) {
         "WHERE (flaw LIKE '% index %' OR flaw LIKE '%page %') AND flaw NOT GLOB '* FTS[345] *'");
     bool has_flaw = has_row(flaw);
     if (has_flaw) {
-        text_format(error, SIM_DB_CORRUPT "%.100s", text_at(flaw, 0));
+        sim_sqlite_found_corruption = true;
+        text_format(error, SIM_SQLITE_CORRUPT "%.100s", text_at(flaw, 0));
     } else if (sim_sqlite.sqlite3_errcode(db) == SQLITE_CORRUPT) {
         has_flaw = !sim_sqlite_fail(db, error);
     }

@@ -1,0 +1,160 @@
+/* See search_sink.h. */
+#include "sim/exporter_host/storage_checks/search_sink.h"
+
+#include "exporters/common/json_scan.h"
+#include "sim/exporter_host/storage_checks/experiments/profile.h"
+#include "sim/sinks/model/model.h"
+#include "sim/sinks/services/services.h"
+
+/* --- which indices hold records --------------------------------------------------------------- */
+
+bool sim_indices_hold_records(const struct sim_indices *indices, text_view index) {
+    if (indices->has_no_archive || indices->others.len == 0) {
+        return !indices->has_no_archive;
+    }
+    struct text name = {0}, kind = {0};
+    bool is_other = false;
+    text_put(&name, index);
+    const char *table = sim_row_table(text_terminate(&name), NULL, 0, &kind);
+    for (text_view rest = text_all(&indices->others); rest.len > 0 && !is_other;) {
+        is_other = text_is(text_cut(&rest, '\n'), table);
+    }
+    text_free(&name);
+    text_free(&kind);
+    return !is_other;
+}
+
+static json_t *learn_omission(struct sim_subject *subject, const struct sim_feed *log, void *ctx) {
+    const struct sim_reference *run = sim_reference_run(subject, log, SIM_REFERENCE_PLAIN, NULL);
+    (void)ctx;
+    return sim_must(json_pack("{sb}", "omits", run->problem[0] == '\0' && run->omits_a_kind));
+}
+
+/* The checkers of records would report every record that a filter in the exporter's code omits. */
+static bool omits_records(const struct sim_subject *subject) {
+    if (subject->options->selects_by.count > 0) {
+        return true;
+    }
+    json_t *part =
+        sim_profile_get(subject, (struct sim_profile_part){"archive", learn_omission, NULL});
+    bool omits = json_is_true(json_object_get(part, "omits"));
+    json_decref(part);
+    return omits;
+}
+
+/* An entry has the exporter's index, `has_no_archive` and `others`. */
+static void record(const struct sim_subject *subject, struct sim_plugin_tape *tape) {
+    const char head[] = {(char)subject->index, (char)subject->indices.has_no_archive};
+    struct text entry = {0};
+    text_put(&entry, (text_view){head, sizeof head});
+    text_put(&entry, text_all(&subject->indices.others));
+    sim_plugin_tape_put(tape, SIM_TAPE_INDICES, entry.ptr, entry.len);
+    text_free(&entry);
+}
+
+void sim_search_sink_learn(struct sim_subject *subject, struct sim_plugin_tape *tape) {
+    struct sim_indices *indices = &subject->indices;
+    bool has_tables = false, has_archive = false;
+    SIM_FOR_TABLES(table, subject->model) {
+        has_tables = true;
+        if (table->lists_records) {
+            has_archive = true;
+        } else {
+            text_format(&indices->others, "%s\n", table->name);
+        }
+    }
+    indices->has_no_archive = has_tables && (!has_archive || omits_records(subject));
+    subject->offered.keeps_all |= sim_indices_have_rows(indices);
+    record(subject, tape);
+}
+
+void sim_search_sink_replay(struct sim_subject *subject, struct sim_plugin_tape *tape) {
+    enum sim_tape_kind kind;
+    const uint8_t *bytes;
+    size_t len;
+    if (sim_plugin_tape_next_is(tape, SIM_TAPE_INDICES) &&
+        sim_plugin_tape_take(tape, &kind, &bytes, &len) && len >= 2 && bytes[0] == subject->index) {
+        subject->indices.has_no_archive = bytes[1] != 0;
+        text_put(&subject->indices.others, (text_view){(const char *)bytes + 2, len - 2});
+    }
+}
+
+/* --- documents as rows ------------------------------------------------------------------------ */
+
+struct row {
+    struct sim_db_cell *cells;
+    size_t count, capacity;
+    json_t *strings; /* owns the names and the decoded values */
+};
+
+/* `escaped` is what stands between the quotes of a string. */
+static text_view decoded(struct row *row, text_view escaped) {
+    struct text quoted = {0};
+    text_format(&quoted, "\"%.*s\"", TEXT_ARG(escaped));
+    json_t *string = json_loadb(quoted.ptr, quoted.len, JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL);
+    string = string != NULL ? string : sim_must(json_stringn_nocheck(quoted.ptr + 1, escaped.len));
+    json_array_append_new(row->strings, string);
+    text_free(&quoted);
+    return (text_view){json_string_value(string), json_string_length(string)};
+}
+
+static void add_cell(struct row *row, struct sim_db_cell cell) {
+    row->cells = sim_must_grow(row->cells, &row->capacity, row->count + 1, sizeof cell);
+    row->cells[row->count++] = cell;
+}
+
+static text_view value_of(struct row *row, text_view json) {
+    return scan_begins(json, '"') ? decoded(row, scan_text(json))
+           : text_is(json, "null") ? TEXT_NONE
+                                   : json;
+}
+
+static int by_name(const void *left, const void *right) {
+    const struct sim_db_cell *one = left, *other = right;
+    return strcmp(one->name, other->name);
+}
+
+static bool is_whole_record(text_view source) {
+    return scan_get(source, "position").len > 0 && scan_get(source, "valueType").len > 0 &&
+           scan_begins(scan_get(source, "value"), '{');
+}
+
+/* The fields are sorted, because their order depends on the order of partial updates. */
+static void pass_document(const struct sim_listed_document *document, const char *table,
+                          const struct sim_db_reader *reader) {
+    struct row row = {.strings = sim_must(json_array())};
+    text_view source = scan_whole(document->source);
+    add_cell(&row, (struct sim_db_cell){"_id", decoded(&row, document->id), true,
+                                        document->has_generated_id ? "a random ID" : NULL, 0});
+    for (struct scan field = scan_members(source); scan_next(&field);) {
+        const char *name = decoded(&row, field.name).ptr;
+        add_cell(&row, (struct sim_db_cell){.name = name, .value = value_of(&row, field.value)});
+    }
+    qsort(row.cells + 1, row.count - 1, sizeof *row.cells, by_name);
+    if (is_whole_record(source)) {
+        add_cell(&row, (struct sim_db_cell){"$document", source, .flags = SIM_CELL_WHOLE_ROW});
+    }
+    reader->row(reader->ctx, table, row.cells, row.count);
+    json_decref(row.strings);
+    free(row.cells);
+}
+
+/* The date in the name of an index may be that of the exporter's clock, so it is not compared. */
+void sim_search_sink_read(const struct sim_subject *subject, struct sim_run_names names,
+                          bool for_model, const struct sim_db_reader *reader) {
+    struct text listing = {0}, kind = {0};
+    struct sim_listed_document document;
+    if (names.services != NULL) {
+        sim_services_list(names.services, subject->index, for_model, &listing);
+    }
+    text_view rest = names.services != NULL ? text_all(&listing) : names.documents;
+    while (sim_listed_next(&rest, &document)) {
+        const char *index = document.index.ptr;
+        if (for_model || !document.is_record) {
+            pass_document(&document, for_model ? index : sim_row_table(index, NULL, 0, &kind),
+                          reader);
+        }
+    }
+    text_free(&listing);
+    text_free(&kind);
+}

@@ -96,6 +96,36 @@ static void it_answers_as_a_real_one(void **unused) {
     assert_int_equal(alike, asked);
 }
 
+static bool response_has(const char *request, const char *body, const char *part) {
+    return ask(request, body) == 200 &&
+           memmem(world.answer.body.ptr, world.answer.body.len, part, strlen(part)) != NULL;
+}
+
+static void reads_can_ask_for_parts_of_documents(void **unused) {
+    (void)unused;
+    const char *only_a = "\"_source\":{\"a\":1}";
+    ask("PUT /p/_doc/1?require_alias=false", "{\"a\":1,\"b\":2}");
+    assert_int_equal(ask("POST /p/_update/1?refresh", "{\"doc\":{\"b\":3},\"_source\":false}"), 200);
+    assert_true(response_has("GET /p/_doc/1?_source_includes=a,c", "", only_a));
+    assert_true(response_has("GET /p/_doc/1?_source=false", "", "\"found\":true}"));
+    assert_true(response_has("GET /p/_source/1?_source=b", "", "{\"b\":3}"));
+    assert_true(response_has("GET /p/_search?_source_excludes=b", "", only_a));
+    assert_true(response_has("GET /p/_search", "{\"version\":true}", "\"_version\":2"));
+    assert_true(
+        response_has("POST /p/_mget", "{\"docs\":[{\"_id\":1,\"_source\":[\"a\"]}]}", only_a));
+}
+
+static void a_clean_up_can_round_dates_and_limit_its_work(void **unused) {
+    (void)unused;
+    ask("PUT /p/_doc/1", "{\"at\":\"1960-01-01T00:00:00Z\"}");
+    ask("PUT /p/_doc/2?refresh", "{\"at\":\"1960-01-02T00:00:00Z\"}");
+    assert_true(response_has("POST /p/_delete_by_query",
+                             "{\"max_docs\":1,\"query\":{\"range\":{\"at\":{\"lt\":\"now-9d/d\"}}}}",
+                             "\"deleted\":1,"));
+    assert_int_equal(ask("GET /p/_count", "{\"query\":{\"range\":{\"at\":{\"lt\":\"now/M\"}}}}"),
+                     400);
+}
+
 static void what_is_not_simulated_is_refused(void **unused) {
     (void)unused;
     put_record(1, 1);
@@ -354,6 +384,8 @@ static void each_trouble_refuses_a_write(void **unused) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(it_answers_as_a_real_one, begin, end),
+        cmocka_unit_test_setup_teardown(reads_can_ask_for_parts_of_documents, begin, end),
+        cmocka_unit_test_setup_teardown(a_clean_up_can_round_dates_and_limit_its_work, begin, end),
         cmocka_unit_test_setup_teardown(what_is_not_simulated_is_refused, begin, end),
         cmocka_unit_test_setup_teardown(what_is_not_simulated_is_named_and_told_from_mistakes,
                                         begin, end),

@@ -130,10 +130,13 @@ static void check_field(struct check *check, json_t *subject, const struct sim_f
     }
 }
 
-/* The sample log cannot tell the first event from the last if the field never changes there. */
+/* The sample log cannot tell the first event from the last if the field never changes there.
+ * Each event has its own timestamp, so a cell that keeps an earlier one is the time of that event,
+ * such as a creation time, and says nothing about later events. */
 static bool ignores_last_event(const struct check *check, const json_t *subjects) {
     const struct sim_miss *miss = check->miss;
     return json_array_size(subjects) == 1 && check->rule->field_count == 1 &&
+           strcmp(check->rule->fields->name, "timestamp") != 0 &&
            sim_set_has(check->rule->fields->at, "last") && !sim_is_unset(check->cell) &&
            miss->event == sim_subject_event(miss->subject, json_array_size(miss->subject) - 1);
 }

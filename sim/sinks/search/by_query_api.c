@@ -55,6 +55,9 @@ static bool work_on_all(struct search_call *call, text_view indices, text_view q
     text_add(out, "{\"took\":1,\"timed_out\":false,\"failures\":[");
     search_put_shard_failures(call, indices);
     size_t count = search_hit_count(&hits);
+    int64_t limit = scan_int_or(scan_get(call->body, "max_docs"),
+                                scan_int_or(search_parameter(call, "max_docs"), INT64_MAX));
+    count = limit >= 0 && (uint64_t)limit < count ? (size_t)limit : count;
     for (uint32_t i = 0; found && i < count; i++) {
         search_hit_load(&hits, i, &hit);
         work_on(call, write, &hit, proceeds, &tally);
@@ -98,6 +101,6 @@ bool search_serve_delete_by_query(struct search_call *call) {
         return search_refuse(&call->refusal, 400, "action_request_validation_exception",
                              "the query is missing");
     }
-    return search_knows_all(call->body, "query,conflicts", &call->refusal) &&
+    return search_knows_all(call->body, "query,conflicts,max_docs", &call->refusal) &&
            work_on_all(call, call->names[0], query, (struct search_write){.action = SEARCH_DELETE});
 }

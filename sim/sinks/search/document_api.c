@@ -252,7 +252,7 @@ bool search_serve_write(struct search_call *call) {
 }
 
 struct lookup {
-    text_view indices, id, routing;
+    text_view indices, id, routing, fields;
     const struct search_index *index; /* where it was found, or NULL */
     struct search_version version;
     text_view source; /* valid until the next lookup */
@@ -290,13 +290,19 @@ static void put_lookup(struct text *out, const struct lookup *lookup) {
     if (lookup->routing.len > 0) {
         text_format(out, ",\"_routing\":\"%.*s\"", TEXT_ARG(lookup->routing));
     }
-    text_format(out, ",\"found\":true,\"_source\":%.*s}", TEXT_ARG(lookup->source));
+    text_add(out, ",\"found\":true");
+    if (!text_is(lookup->fields, "false")) {
+        text_add(out, ",\"_source\":");
+        search_put_source(out, lookup->source, lookup->fields);
+    }
+    text_add(out, "}");
 }
 
 static struct lookup lookup_of(const struct search_call *call) {
     return (struct lookup){.indices = call->names[0],
                            .id = call->names[1],
-                           .routing = search_parameter(call, "routing")};
+                           .routing = search_parameter(call, "routing"),
+                           .fields = search_source_parameters(call)};
 }
 
 bool search_serve_get(struct search_call *call) {
@@ -316,7 +322,7 @@ bool search_serve_source(struct search_call *call) {
         return search_refuse(&call->refusal, 404, "resource_not_found_exception",
                              "there is no document [%.*s]", TEXT_ARG(lookup.id));
     }
-    text_put(&call->engine->out, lookup.source);
+    search_put_source(&call->engine->out, lookup.source, lookup.fields);
     return true;
 }
 
@@ -337,7 +343,9 @@ bool search_serve_multi_get(struct search_call *call) {
         lookup.indices = string_or(item.value, "_index", lookup.indices);
         lookup.routing = string_or(item.value, "routing", lookup.routing);
         lookup.id = scan_begins(id, '{') || scan_begins(id, '[') ? TEXT_NONE : scan_text(id);
-        if (!search_knows_all(item.value, "_index,_id,routing", &call->refusal)) {
+        text_view fields = scan_get(item.value, "_source");
+        lookup.fields = fields.len > 0 ? fields : lookup.fields;
+        if (!search_knows_all(item.value, "_index,_id,routing,_source", &call->refusal)) {
             return false;
         }
         if (lookup.indices.len == 0 || lookup.id.len == 0) {

@@ -196,6 +196,8 @@ text_view search_normalize_escapes(text_view body, struct text *buffer);
 /* --- source_filter.c --- */
 /* `fields`: the value of `_source` in a search. */
 void search_put_source(struct text *out, text_view source, text_view fields);
+/* That value, as the parameters of the URL give it; it replaces the content of engine->scratch. */
+text_view search_source_parameters(const struct search_call *call);
 
 /* --- holdings.c: what the judges are told --- */
 /* Fills in which record a document with those marks is. */

@@ -108,12 +108,19 @@ static void free_parts(struct clause *whole) {
     }
 }
 
-/* "now" or "now-1h". */
-static bool is_date_math(const struct compiler *compiler, text_view text, int64_t *ret_ms) {
-    int64_t age = 0;
-    bool is =
-        text_is(text_cut(&text, '-'), "now") && (text.ptr == NULL || date_parse_age(text, &age));
-    *ret_ms = compiler->now_ms - age;
+/* "now", "now-1h" or "now-30d/d". A rounded time stands for its whole unit, so `gt` and `lte`
+ * compare with the end of that. */
+static bool is_date_math(const struct compiler *compiler, enum test test, text_view text,
+                         int64_t *ret_ms) {
+    int64_t age = 0, unit = 1;
+    text_view time = text_cut(&text, '/');
+    const char one_unit[] = {'1', text.len == 1 ? text.ptr[0] : '?'};
+    bool is = text_is(text_cut(&time, '-'), "now") &&
+              (time.ptr == NULL || date_parse_age(time, &age)) &&
+              (text.ptr == NULL ||
+               (test != EQUALS && date_parse_age((text_view){one_unit, 2}, &unit)));
+    int64_t ms = compiler->now_ms - age;
+    *ret_ms = ms - (ms % unit + unit) % unit + (test == ABOVE || test == AT_MOST ? unit - 1 : 0);
     return is;
 }
 
@@ -141,7 +148,7 @@ static bool add_test(const struct compiler *compiler, struct clause *whole, enum
         text_view text = scan_text(item.value);
         *term = (struct search_term){.number = 0};
         bool is_date = given.type == SEARCH_DATE;
-        if (is_date && is_date_math(compiler, text, &term->number)) {
+        if (is_date && is_date_math(compiler, test, text, &term->number)) {
             continue;
         }
         if (scan_begins(item.value, '{') ||

@@ -10,10 +10,12 @@
 
 /* Parameters that are simulated or change nothing here; `filter_path` may be answered with more. */
 #define COMMON "pretty,human,error_trace,filter_path"
+#define DEFAULTS "require_alias=false,refresh=false"
 #define TIMEOUTS "timeout,master_timeout,cluster_manager_timeout,wait_for_active_shards"
 #define INDICES "ignore_unavailable,allow_no_indices,expand_wildcards"
 #define WRITING TIMEOUTS ",refresh,routing"
 #define READING "routing,preference"
+#define SOURCE "_source,_source_includes,_source_excludes"
 
 static const struct {
     bool (*serve)(struct search_call *call);
@@ -22,17 +24,17 @@ static const struct {
     {search_serve_bulk, WRITING},
     {search_serve_write,
      WRITING ",op_type,version,version_type,if_seq_no,if_primary_term,retry_on_conflict"},
-    {search_serve_get, READING ",realtime"},
-    {search_serve_source, READING ",realtime"},
-    {search_serve_multi_get, READING ",realtime"},
+    {search_serve_get, READING "," SOURCE ",realtime"},
+    {search_serve_source, READING "," SOURCE ",realtime"},
+    {search_serve_multi_get, READING "," SOURCE ",realtime"},
     {search_serve_search, READING "," INDICES ",from,size,typed_keys,timeout,request_cache,"
                                   "search_type,allow_partial_search_results,batched_reduce_size,"
                                   "max_concurrent_shard_requests,ccs_minimize_roundtrips,"
-                                  "ignore_throttled"},
+                                  "ignore_throttled," SOURCE},
     {search_serve_count, READING "," INDICES},
     {search_serve_reindex, TIMEOUTS ",refresh,slices,requests_per_second,wait_for_completion"},
     {search_serve_delete_by_query, WRITING "," INDICES ",conflicts,slices,scroll_size,"
-                                           "requests_per_second,wait_for_completion"},
+                                           "requests_per_second,wait_for_completion,max_docs"},
     {search_serve_put_entry, TIMEOUTS ",create,cause,if_seq_no,if_primary_term"},
     {search_serve_health, TIMEOUTS ",local,wait_for_*"},
     {search_serve_change, TIMEOUTS "," INDICES ",force,wait_if_ongoing"},
@@ -173,6 +175,7 @@ static bool knows_parameters(const struct route *route, struct search_call *call
         text_view pair = text_cut(&rest, '\n'), value = pair;
         text_view name = text_cut(&value, '=');
         bool is_known = name.len == 0 || search_name_fits(text_of(COMMON), name) ||
+                        search_name_fits(text_of(DEFAULTS), pair) ||
                         search_name_fits(text_of(parameters[row].names), name);
         if (!is_known || text_is(pair, "wait_for_completion=false")) {
             return search_not_simulated(&call->refusal, ILLEGAL,

@@ -12,7 +12,7 @@ enum { USUAL_SIZE = 10, WINDOW = 10000, MOST_KEYS = 3, SAMPLE_MARGIN = 100 };
 struct page {
     int64_t from, size;
     text_view after, fields;
-    bool with_seq_no;
+    bool with_seq_no, with_version;
     size_t key_count;
     text_view keys[MOST_KEYS];
     bool descends[MOST_KEYS];
@@ -69,7 +69,9 @@ static bool read_page(struct search_call *call, struct page *page) {
                             scan_int_or(search_parameter(call, "size"), USUAL_SIZE)),
         .after = scan_get(body, "search_after"),
         .fields = scan_get(body, "_source"),
+        .with_version = text_is(scan_get(body, "version"), "true"),
         .with_seq_no = text_is(scan_get(body, "seq_no_primary_term"), "true")};
+    page->fields = page->fields.len > 0 ? page->fields : search_source_parameters(call);
     int64_t window = window_of(call);
     if (page->from < 0 || page->size < 0 || page->from > window - page->size) {
         return search_refuse(&call->refusal, 400, ILLEGAL, "from + size must be at most [%lld]",
@@ -93,7 +95,7 @@ static bool read_page(struct search_call *call, struct page *page) {
     return search_knows_all(page->fields, "includes,excludes", &call->refusal) &&
            search_knows_all(body,
                             "query,from,size,sort,search_after,_source,seq_no_primary_term,track_"
-                            "total_hits,timeout",
+                            "total_hits,timeout,version",
                             &call->refusal);
 }
 
@@ -141,6 +143,9 @@ static void put_hit(struct text *out, const struct page *page, const struct rank
                 TEXT_ARG(hit->index->name), TEXT_ARG(hit->id));
     if (hit->routing.len > 0) {
         text_format(out, ",\"_routing\":\"%.*s\"", TEXT_ARG(hit->routing));
+    }
+    if (page->with_version) {
+        text_format(out, ",\"_version\":%lld", (long long)hit->version.number);
     }
     if (page->with_seq_no) {
         text_format(out, ",\"_seq_no\":%lld,\"_primary_term\":1",

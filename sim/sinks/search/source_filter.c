@@ -1,4 +1,4 @@
-/* `_source` of a search: which members of a document a hit shows. */
+/* `_source`: which members of a document a response shows. */
 #include "exporters/common/json_scan.h"
 #include "sim/sinks/search/engine.h"
 
@@ -58,4 +58,32 @@ void search_put_source(struct text *out, text_view source, text_view fields) {
     struct scan first = scan_items(filter.includes);
     put_value(&filter, source, !scan_next(&first));
     text_free(&filter.path);
+}
+
+static void put_names(struct text *out, text_view names) {
+    text_add(out, "[");
+    while (names.len > 0) {
+        text_view name = text_cut(&names, ',');
+        text_comma(out);
+        text_format(out, "\"%.*s\"", TEXT_ARG(name));
+    }
+    text_add(out, "]");
+}
+
+text_view search_source_parameters(const struct search_call *call) {
+    text_view source = search_parameter(call, "_source");
+    text_view includes = search_parameter(call, "_source_includes");
+    text_view excludes = search_parameter(call, "_source_excludes");
+    includes = includes.len > 0 || text_is(source, "true") ? includes : source;
+    if (text_is(source, "false") || includes.len + excludes.len == 0) {
+        return source;
+    }
+    struct text *json = &call->engine->scratch;
+    json->len = 0;
+    text_add(json, "{\"includes\":");
+    put_names(json, includes);
+    text_add(json, ",\"excludes\":");
+    put_names(json, excludes);
+    text_add(json, "}");
+    return text_all(json);
 }

@@ -130,7 +130,7 @@ static bool read_update(text_view body, struct update *update, struct search_ref
             update->doc_as_upsert = text_is(member.value, "true");
         } else if (text_is(member.name, "detect_noop")) {
             update->writes_always = text_is(member.value, "false");
-        } else {
+        } else if (!text_is(member.name, "_source") || !text_is(member.value, "false")) {
             return search_knows_all(body, "doc,upsert,doc_as_upsert,detect_noop", refusal);
         }
     }

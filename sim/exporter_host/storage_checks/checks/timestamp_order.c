@@ -2,6 +2,8 @@
  * count of rows may differ: they show times, durations and periods. */
 #include "sim/exporter_host/storage_checks/checks/checks.h"
 
+#include "exporters/common/json_scan.h"
+
 #define MAY_DEPEND "the state may depend on the order of timestamps: "
 
 static bool goes_backwards(const struct sim_feed *feed) {
@@ -32,7 +34,33 @@ static enum sim_outcome check_keys(const struct sim_study *study, const struct s
     return lacks ? SIM_VIOLATED : SIM_HELD;
 }
 
-static bool entities_differ(const struct sim_study *study, const struct sim_rowset *rising) {
+static bool is_timestamp_of(const struct sim_feed *feed, wg_key key, int64_t number) {
+    bool is_found = false;
+    for (size_t i = 0; i < feed->count && !is_found; i++) {
+        const struct wg_record *record = &feed->records[i]->record;
+        is_found = record->key == key && record->timestamp_ms == number;
+    }
+    return is_found;
+}
+
+/* A copy of the timestamp 0 becomes 1, which would otherwise be taken for a flag. */
+static bool only_timestamps_rise(const struct sim_feed *feed, const struct sim_row *before,
+                                 const struct sim_row *after) {
+    json_t *changes = sim_row_changes(before, after), *values;
+    wg_key key = scan_int_or(sim_row_entity(before), 0);
+    const char *column;
+    bool all_rise = true;
+    json_object_foreach(changes, column, values) {
+        int64_t old = scan_int_or(sim_view(json_array_get(values, 0)), INT64_MAX);
+        all_rise &= is_timestamp_of(feed, key, old) &&
+                    scan_int_or(sim_view(json_array_get(values, 1)), INT64_MIN) > old;
+    }
+    json_decref(changes);
+    return all_rise;
+}
+
+static enum sim_outcome check_entities(const struct sim_study *study,
+                                       const struct sim_rowset *rising) {
     struct sim_mask mask = sim_mask_new(NULL);
     json_decref(mask.columns);
     mask.columns = sim_must(json_deep_copy(study->mask.columns));
@@ -40,11 +68,22 @@ static bool entities_differ(const struct sim_study *study, const struct sim_rows
         sim_mask_learn(&mask, &study->plain->state, rising, SIM_VARY_ORDER);
     bool differ = false;
     for (size_t i = 0; i < rest.before.count; i++) {
-        differ |= sim_row_entity(rest.before.items[i]).len > 0;
+        differ |= sim_row_entity(rest.before.items[i]).len > 0 &&
+                  !only_timestamps_rise(study->feed, rest.before.items[i], rest.after.items[i]);
     }
+    struct text example = {0};
+    if (differ) {
+        sim_difference_describe(&rest, sim_wording_of(study->subject, "if they do not rise"),
+                                &example);
+        sim_unknown(study->subject, SIM_UNCHECKED_TIMESTAMP_ORDER,
+                    MAY_DEPEND "%.200s; this is a bug unless that describes a time, which "
+                               "sink.stateIgnore can exclude",
+                    text_terminate(&example));
+    }
+    text_free(&example);
     sim_difference_done(&rest);
     sim_mask_done(&mask);
-    return differ;
+    return differ ? SIM_UNKNOWN : SIM_HELD;
 }
 
 enum sim_outcome sim_check_rising_result(const struct sim_subject *subject,
@@ -62,10 +101,5 @@ enum sim_outcome sim_check_timestamp_order(struct sim_study *study) {
         sim_reference_run(study->subject, study->feed, SIM_REFERENCE_RISING_TIMES, NULL);
     SIM_REQUIRE(sim_check_rising_result(study->subject, rising));
     SIM_REQUIRE(check_keys(study, &rising->state));
-    return !entities_differ(study, &rising->state)
-               ? SIM_HELD
-               : sim_unknown(study->subject, SIM_UNCHECKED_TIMESTAMP_ORDER,
-                             MAY_DEPEND "texts in its entities change if timestamps rise; this is "
-                             "a bug unless they describe a time, which sink.stateIgnore can "
-                             "exclude");
+    return check_entities(study, &rising->state);
 }

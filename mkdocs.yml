@@ -32,6 +32,7 @@ nav:
       - reference/programs.md
       - reference/exporter-api.md
       - guides/external-storage.md
+      - guides/elasticsearch.md
       - reference/sinks.md
       - reference/services.md
       - reference/search.md

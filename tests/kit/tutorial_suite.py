@@ -100,6 +100,10 @@ class Guides(Installed):
         self.need_leak_sanitizer()  # file faults need ptrace too
         self.follow("docs/guides/external-storage.md", 8)
 
+    @pytest.mark.slow
+    def test_elasticsearch(self):
+        self.follow("docs/guides/elasticsearch.md", 4)
+
     def test_scenario(self):
         self.follow("docs/guides/write-a-scenario.md", 7)
 

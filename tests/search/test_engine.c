@@ -97,8 +97,7 @@ static void it_answers_as_a_real_one(void **unused) {
 }
 
 static bool response_has(const char *request, const char *body, const char *part) {
-    return ask(request, body) == 200 &&
-           memmem(world.answer.body.ptr, world.answer.body.len, part, strlen(part)) != NULL;
+    return ask(request, body) == 200 && strstr(text_terminate(&world.answer.body), part) != NULL;
 }
 
 static void reads_can_ask_for_parts_of_documents(void **unused) {

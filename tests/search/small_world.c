@@ -68,6 +68,14 @@ void sim_service_show_document(struct sim_service *service, const struct sim_hel
     (void)replaced;
 }
 
+bool sim_service_index_holds_records(const struct sim_service *service, uint32_t exporter,
+                                     text_view index) {
+    (void)service;
+    (void)exporter;
+    (void)index;
+    return true;
+}
+
 void sim_service_refuses(struct sim_service *service, const char *format, ...) {
     (void)service;
     (void)format;

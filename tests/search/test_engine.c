@@ -104,7 +104,8 @@ static void reads_can_ask_for_parts_of_documents(void **unused) {
     (void)unused;
     const char *only_a = "\"_source\":{\"a\":1}";
     ask("PUT /p/_doc/1?require_alias=false", "{\"a\":1,\"b\":2}");
-    assert_int_equal(ask("POST /p/_update/1?refresh", "{\"doc\":{\"b\":3},\"_source\":false}"), 200);
+    assert_int_equal(ask("POST /p/_update/1?refresh", "{\"doc\":{\"b\":3},\"_source\":false}"),
+                     200);
     assert_true(response_has("GET /p/_doc/1?_source_includes=a,c", "", only_a));
     assert_true(response_has("GET /p/_doc/1?_source=false", "", "\"found\":true}"));
     assert_true(response_has("GET /p/_source/1?_source=b", "", "{\"b\":3}"));
@@ -118,9 +119,9 @@ static void a_clean_up_can_round_dates_and_limit_its_work(void **unused) {
     (void)unused;
     ask("PUT /p/_doc/1", "{\"at\":\"1960-01-01T00:00:00Z\"}");
     ask("PUT /p/_doc/2?refresh", "{\"at\":\"1960-01-02T00:00:00Z\"}");
-    assert_true(response_has("POST /p/_delete_by_query",
-                             "{\"max_docs\":1,\"query\":{\"range\":{\"at\":{\"lt\":\"now-9d/d\"}}}}",
-                             "\"deleted\":1,"));
+    assert_true(response_has(
+        "POST /p/_delete_by_query",
+        "{\"max_docs\":1,\"query\":{\"range\":{\"at\":{\"lt\":\"now-9d/d\"}}}}", "\"deleted\":1,"));
     assert_int_equal(ask("GET /p/_count", "{\"query\":{\"range\":{\"at\":{\"lt\":\"now/M\"}}}}"),
                      400);
 }

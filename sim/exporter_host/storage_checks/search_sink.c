@@ -2,6 +2,7 @@
 #include "sim/exporter_host/storage_checks/search_sink.h"
 
 #include "exporters/common/json_scan.h"
+#include "sim/base/sort.h"
 #include "sim/exporter_host/storage_checks/experiments/profile.h"
 #include "sim/sinks/model/model.h"
 #include "sim/sinks/services/services.h"
@@ -109,9 +110,9 @@ static text_view value_of(struct row *row, text_view json) {
                                    : json;
 }
 
-static int by_name(const void *left, const void *right) {
+static bool is_before(const void *left, const void *right) {
     const struct sim_db_cell *one = left, *other = right;
-    return strcmp(one->name, other->name);
+    return strcmp(one->name, other->name) < 0;
 }
 
 static bool is_whole_record(text_view source) {
@@ -130,7 +131,7 @@ static void pass_document(const struct sim_listed_document *document, const char
         const char *name = decoded(&row, field.name).ptr;
         add_cell(&row, (struct sim_db_cell){.name = name, .value = value_of(&row, field.value)});
     }
-    qsort(row.cells + 1, row.count - 1, sizeof *row.cells, by_name);
+    sim_sort(row.cells + 1, row.count - 1, sizeof *row.cells, is_before);
     if (is_whole_record(source)) {
         add_cell(&row, (struct sim_db_cell){"$document", source, .flags = SIM_CELL_WHOLE_ROW});
     }

@@ -56,7 +56,8 @@ static void read_state(void *ctx, struct sim_run_names names, size_t index, bool
     char why[400];
     enum sim_read_status status =
         sim_sink_read(prefixes->subject, names, &prefixes->states[index], why, sizeof why);
-    prefixes->is_unsettled |= !is_settled || (status != SIM_READ_OK && !sim_read_may_be_empty(status));
+    prefixes->is_unsettled |=
+        !is_settled || (status != SIM_READ_OK && !sim_read_may_be_empty(status));
 }
 
 static enum sim_outcome read_prefixes(const struct sim_study *study, enum sim_experiment experiment,

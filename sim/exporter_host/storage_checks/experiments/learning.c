@@ -130,7 +130,8 @@ static bool is_exempt(const void *ctx, const char *table) {
     text_format(&line, "%s: ", table);
     bool is_ignored = sim_matchers_find(&subject->state_ignore, text_terminate(&line));
     text_free(&line);
-    return (is_ignored && (subject->options->sink.has_rows || subject->options->sink.has_indices)) ||
+    return (is_ignored &&
+            (subject->options->sink.has_rows || subject->options->sink.has_indices)) ||
            (!sim_sink_has_tables(&subject->sink) && !wants_all_relations(subject));
 }
 

@@ -13,7 +13,7 @@ HERE = Path(__file__).parent
 SET = HERE / "sixth_set"
 pytestmark = pytest.mark.slow
 
-# An archive that stores only some of the records that it accepts, beside a projection.
+# An archive of all records or only some, beside the last record of each job.
 PARTIAL = """
 import json
 from urllib.request import Request, urlopen
@@ -26,7 +26,7 @@ def store(args, events, now):
         if each["intent"] == "CREATED" or args["mode"] == "all":
             lines += [{"index": {"_index": "events", "_id": name}}, each]
         job = {"_index": "jobs", "_id": str(each["key"])}
-        lines += [{"index": job}, {key: each[key] for key in ("intent", "partitionId", "position")}]
+        lines += [{"index": job}, each]
     body = "".join(json.dumps(line) + "\\n" for line in lines).encode()
     urlopen(Request(args["url"] + "/_bulk", body, {"Content-Type": "application/x-ndjson"})).read()
 

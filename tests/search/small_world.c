@@ -69,10 +69,11 @@ void sim_service_show_document(struct sim_service *service, const struct sim_hel
 }
 
 bool sim_service_index_holds_records(const struct sim_service *service, uint32_t exporter,
-                                     text_view index) {
+                                     text_view index, bool is_whole) {
     (void)service;
     (void)exporter;
     (void)index;
+    (void)is_whole;
     return true;
 }
 

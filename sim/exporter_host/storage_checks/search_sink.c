@@ -7,9 +7,16 @@
 #include "sim/sinks/model/model.h"
 #include "sim/sinks/services/services.h"
 
+#define ID "_id"
+
 /* --- which indices hold records --------------------------------------------------------------- */
 
-bool sim_indices_hold_records(const struct sim_indices *indices, text_view index) {
+/* These begin a line of `others`. If the rows of a table stand for neither records nor entities,
+ * whole records that get there overwrite each other, which is a loss. */
+#define OF_ENTITIES "E"
+#define OF_NOTHING "N"
+
+bool sim_indices_hold_records(const struct sim_indices *indices, text_view index, bool is_whole) {
     if (indices->has_no_archive || indices->others.len == 0) {
         return !indices->has_no_archive;
     }
@@ -18,7 +25,9 @@ bool sim_indices_hold_records(const struct sim_indices *indices, text_view index
     text_put(&name, index);
     const char *table = sim_row_table(text_terminate(&name), NULL, 0, &kind);
     for (text_view rest = text_all(&indices->others); rest.len > 0 && !is_other;) {
-        is_other = text_is(text_cut(&rest, '\n'), table);
+        text_view line = text_cut(&rest, '\n');
+        bool is_of_entities = text_is(text_cut(&line, ' '), OF_ENTITIES);
+        is_other = text_is(line, table) && (is_of_entities || !is_whole);
     }
     text_free(&name);
     text_free(&kind);
@@ -53,18 +62,24 @@ static void record(const struct sim_subject *subject, struct sim_plugin_tape *ta
     text_free(&entry);
 }
 
+/* Each under an ID of its own, be that the entity's key or chosen by the engine. */
+static bool has_entities(const struct sim_table_model *table) {
+    return table->keeps_entities ||
+           (table->is_traced && table->key.column != NULL && strcmp(table->key.column, ID) == 0);
+}
+
 void sim_search_sink_learn(struct sim_subject *subject, struct sim_plugin_tape *tape) {
     struct sim_indices *indices = &subject->indices;
-    bool has_tables = false, has_archive = false;
+    bool has_tables = false, may_have_archive = false;
     SIM_FOR_TABLES(table, subject->model) {
         has_tables = true;
-        if (table->lists_records) {
-            has_archive = true;
-        } else {
-            text_format(&indices->others, "%s\n", table->name);
+        may_have_archive |= table->lists_records || !has_entities(table);
+        if (!table->lists_records) {
+            text_format(&indices->others, "%s %s\n", has_entities(table) ? OF_ENTITIES : OF_NOTHING,
+                        table->name);
         }
     }
-    indices->has_no_archive = has_tables && (!has_archive || omits_records(subject));
+    indices->has_no_archive = has_tables && (!may_have_archive || omits_records(subject));
     subject->offered.keeps_all |= sim_indices_have_rows(indices);
     record(subject, tape);
 }
@@ -125,7 +140,7 @@ static void pass_document(const struct sim_listed_document *document, const char
                           const struct sim_db_reader *reader) {
     struct row row = {.strings = sim_must(json_array())};
     text_view source = scan_whole(document->source);
-    add_cell(&row, (struct sim_db_cell){"_id", decoded(&row, document->id), true,
+    add_cell(&row, (struct sim_db_cell){ID, decoded(&row, document->id), true,
                                         document->has_generated_id ? "a random ID" : NULL, 0});
     for (struct scan field = scan_members(source); scan_next(&field);) {
         const char *name = decoded(&row, field.name).ptr;

@@ -14,7 +14,7 @@ void sim_search_sink_learn(struct sim_subject *subject, struct sim_plugin_tape *
 void sim_search_sink_replay(struct sim_subject *subject, struct sim_plugin_tape *tape);
 
 /* As sim_service_index_holds_records. */
-bool sim_indices_hold_records(const struct sim_indices *indices, text_view index);
+bool sim_indices_hold_records(const struct sim_indices *indices, text_view index, bool is_whole);
 /* Whether the exporter is known to write documents that are not records. */
 static inline bool sim_indices_have_rows(const struct sim_indices *indices) {
     return indices->has_no_archive || indices->others.len > 0;

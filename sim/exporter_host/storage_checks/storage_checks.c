@@ -166,8 +166,8 @@ void sim_storage_checks_offer(struct sim_storage_checks *checks,
 }
 
 bool sim_storage_checks_holds_records(const struct sim_storage_checks *checks, uint32_t exporter,
-                                      text_view index) {
-    return sim_indices_hold_records(&checks->subjects[exporter].indices, index);
+                                      text_view index, bool is_whole) {
+    return sim_indices_hold_records(&checks->subjects[exporter].indices, index, is_whole);
 }
 
 static struct sim_finding finding_about(const struct sim_stored_document *document) {

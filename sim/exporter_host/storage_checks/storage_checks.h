@@ -36,7 +36,7 @@ void sim_storage_checks_offer(struct sim_storage_checks *checks, const struct wg
 
 /* As sim_service_index_holds_records. */
 bool sim_storage_checks_holds_records(const struct sim_storage_checks *checks, uint32_t exporter,
-                                      text_view index);
+                                      text_view index, bool is_whole);
 
 struct sim_stored_document {
     uint32_t exporter;

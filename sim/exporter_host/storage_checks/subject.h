@@ -22,7 +22,7 @@ struct sim_spending {
 /* Of a simulated search engine (search_sink.h). All-zero: any index may hold records. */
 struct sim_indices {
     bool has_no_archive; /* of all records, so no document is followed as a record */
-    struct text others;  /* a line for each table of the model that holds no records */
+    struct text others;  /* a line for each table of the model that does not list records */
 };
 
 struct sim_subject {

@@ -133,9 +133,9 @@ static void report_hit(void *ctx, const char *fault, const struct sim_exchange_c
     sim_cluster_note_hit(ctx, fault, &operation);
 }
 
-static bool holds_records(void *ctx, uint32_t exporter, text_view index) {
+static bool holds_records(void *ctx, uint32_t exporter, text_view index, bool is_whole) {
     const struct sim_cluster *c = ctx;
-    return sim_storage_checks_holds_records(c->plugins.storage_checks, exporter, index);
+    return sim_storage_checks_holds_records(c->plugins.storage_checks, exporter, index, is_whole);
 }
 
 /* For the case that the exporter dies of the rejection. */

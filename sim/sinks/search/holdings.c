@@ -37,7 +37,7 @@ void search_identify(const struct search_call *call, const struct search_index *
     bool is_entity = type.len == 0 && (call->request->position_count > 0 ||
                                        (stream != NULL && stream->names_positions));
     is_entity |= !sim_service_index_holds_records(call->engine->service, call->request->exporter,
-                                                  text_all(&index->name));
+                                                  text_all(&index->name), type.len > 0);
     if (is_entity) { /* it is no record, but a purge must delete it */
         version->record =
             (struct sim_held_record){call->request->exporter, call->request->partition, 0, 0};

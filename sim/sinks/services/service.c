@@ -354,9 +354,10 @@ void sim_service_show_document(struct sim_service *service, const struct sim_hel
 }
 
 bool sim_service_index_holds_records(const struct sim_service *service, uint32_t exporter,
-                                     text_view index) {
+                                     text_view index, bool is_whole) {
     const struct sim_services_ports *ports = &service->all->ports;
-    return ports->holds_records == NULL || ports->holds_records(ports->ctx, exporter, index);
+    return ports->holds_records == NULL ||
+           ports->holds_records(ports->ctx, exporter, index, is_whole);
 }
 
 void sim_service_missed_alert(struct sim_service *service, const struct sim_held_record *record) {

@@ -247,9 +247,10 @@ struct sim_held_record {
 void sim_service_show_document(struct sim_service *service, const struct sim_held_record *record,
                                struct wg_exporter_str text, struct wg_exporter_str replaced);
 /* Whether a document in that index stands for the record whose partition and position it has. If
- * not, it is a row that later records may change, and only the storage checks look at it. */
+ * not, it is a row that later records may change, and only the storage checks look at it.
+ * `is_whole`: the document also has a `valueType`. */
 bool sim_service_index_holds_records(const struct sim_service *service, uint32_t exporter,
-                                     text_view index);
+                                     text_view index, bool is_whole);
 /* What is known about the writer of a document. */
 struct sim_origin {
     uint32_t numbering; /* equal if the writers' counters continue each other */

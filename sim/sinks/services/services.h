@@ -51,7 +51,7 @@ struct sim_services_ports {
     void (*document)(void *ctx, const struct sim_held_record *record, struct wg_exporter_str text,
                      struct wg_exporter_str replaced);
     /* See sim_service_index_holds_records. May be NULL. */
-    bool (*holds_records)(void *ctx, uint32_t exporter, text_view index);
+    bool (*holds_records)(void *ctx, uint32_t exporter, text_view index, bool is_whole);
     /* Call sim_services_due with the same numbers then. */
     void (*set_timer)(void *ctx, wg_time at, uint32_t what, uint64_t which);
     bool (*is_cut)(void *ctx, wg_node_id node, bool outwards);

@@ -264,7 +264,7 @@ static void check_silent_losses(struct check *check) {
 /* The records in a search engine have their own checkers, and are not part of the state. */
 static bool has_rows(const struct sim_subject *subject, const char *table) {
     return subject->sink.source != SIM_SOURCE_SERVICE ||
-           !sim_indices_hold_records(&subject->indices, text_of(table));
+           !sim_indices_hold_records(&subject->indices, text_of(table), false);
 }
 
 enum sim_outcome sim_check_predictions(struct sim_study *study) {

@@ -358,9 +358,9 @@ static void take_service_fact(void *ctx, const struct sim_fact *fact) {
     }
 }
 
-static bool holds_records(void *ctx, uint32_t exporter, text_view index) {
+static bool holds_records(void *ctx, uint32_t exporter, text_view index, bool is_whole) {
     (void)exporter;
-    return sim_indices_hold_records(((struct feeder *)ctx)->options->indices, index);
+    return sim_indices_hold_records(((struct feeder *)ctx)->options->indices, index, is_whole);
 }
 
 /* A timer that keeps logging its failure ends the run like one that fails, unless it may be waiting

@@ -16,6 +16,10 @@ enum wg_option_style { WG_AS_KEY, WG_AS_OPTION, WG_AS_JUNIT_CALL };
 /* A sentence with the exact setting that declares the finding as intended; empty if none does. */
 struct wg_phrase wg_declaration(const struct wg_result_violation *violation,
                                 enum wg_option_style style);
+/* The same, but empty if the evidence shows that the setting would not suffice. */
+struct wg_phrase wg_finding_declaration(const struct wg_run_result *run,
+                                        const struct wg_result_violation *violation,
+                                        enum wg_option_style style);
 /* Whether the defect is unrelated to the faults of the run that found it. */
 bool wg_advice_stands_alone(const struct wg_result_violation *violation);
 /* Whether it only lists the usual reasons for such a violation. */

@@ -11,7 +11,8 @@
 
 enum type { STRING, NUMBER, FLAG };
 
-#define FIELD(name, type) {#name, offsetof(struct wg_evidence, name), type}
+#define FIELD(name, type)                                                                          \
+    { #name, offsetof(struct wg_evidence, name), type }
 static const struct field {
     const char *key;
     size_t offset;
@@ -39,6 +40,13 @@ static const struct field {
     FIELD(field, STRING),
     FIELD(value, STRING),
     FIELD(passes_without_value, FLAG),
+    FIELD(usual_errors, STRING),
+    FIELD(observed, STRING),
+    FIELD(partition, NUMBER),
+    FIELD(position, NUMBER),
+    FIELD(began_at_ns, NUMBER),
+    FIELD(is_one_of_several, FLAG),
+    FIELD(uses_sqlite, FLAG),
     FIELD(acknowledged_after_failure, FLAG),
     FIELD(repeated_committed_write, FLAG),
     FIELD(first_suspect, NUMBER),
@@ -51,6 +59,20 @@ static const struct field {
 static const char *const stall_names[WG_STALL_KINDS] = {
     NULL,      "request-rejected", "keeps-failing", "thread-died", "thread-waits",
     "no-task", "ignores-records",  "keeps-sending", "partial-ack", "idle"};
+
+static const char *const fate_names[WG_FATES] = {NULL,
+                                                 "not-sent",
+                                                 "left-out",
+                                                 "ignored-by-sink",
+                                                 "acknowledged-early",
+                                                 "not-repeated",
+                                                 "skipped-after-restart",
+                                                 "repeated",
+                                                 "former-leader",
+                                                 "file-replaced",
+                                                 "demoted-primary",
+                                                 "after-gap",
+                                                 "lost-in-large-batch"};
 
 void wg_evidence_edit(struct wg_evidence *evidence, void (*edit)(const void *ctx, char *text),
                       const void *ctx) {
@@ -76,7 +98,8 @@ json_t *wg_evidence_to_json(const struct wg_evidence *evidence) {
     if (evidence == NULL || evidence->exporter == NULL) {
         return NULL;
     }
-    json_t *object = sim_must(json_pack("{ss*}", "stall", stall_names[evidence->stall]));
+    json_t *object = sim_must(json_pack("{ss*ss*}", "stall", stall_names[evidence->stall], "fate",
+                                        fate_names[evidence->fate]));
     for (const struct field *each = fields; each < FIELDS_END; each++) {
         const void *member = (const char *)evidence + each->offset;
         if (each->type == STRING && *(char *const *)member != NULL) {
@@ -102,6 +125,11 @@ struct wg_evidence *wg_evidence_from_json(const json_t *object) {
     for (enum wg_stall stall = WG_STALL_NONE; stall < WG_STALL_KINDS; stall++) {
         if (is_same(stall_names[stall], json_string_value(json_object_get(object, "stall")))) {
             evidence->stall = stall;
+        }
+    }
+    for (enum wg_fate fate = WG_FATE_UNKNOWN; fate < WG_FATES; fate++) {
+        if (is_same(fate_names[fate], json_string_value(json_object_get(object, "fate")))) {
+            evidence->fate = fate;
         }
     }
     for (const struct field *each = fields; each < FIELDS_END; each++) {
@@ -139,6 +167,12 @@ bool wg_is_stall(const struct wg_result_violation *violation) {
            is_same(violation->blame, "plugin") && violation->exporter != NULL &&
            !is_same(violation->reason, WG_REASON_NO_TIMEOUT) &&
            !is_same(violation->reason, WG_REASON_RECORD_PENDING);
+}
+
+bool wg_is_loss(const struct wg_result_violation *violation) {
+    return is_same(violation->invariant, "ack-soundness") ||
+           is_same(violation->invariant, "export-at-least-once") ||
+           is_same(violation->invariant, "sink-loss");
 }
 
 const struct wg_evidence *wg_evidence_of(const struct wg_run_result *run,
@@ -186,6 +220,35 @@ struct wg_phrase wg_error_signature(const char *error) {
         at = end > at ? end : at + 1;
     }
     return words;
+}
+
+/* A line of the log may have words around the error. */
+bool wg_is_usual_error(const struct wg_evidence *evidence, const char *line) {
+    struct wg_phrase words = wg_error_signature(line);
+    text_view rest = text_of(evidence->usual_errors != NULL ? evidence->usual_errors : "");
+    bool is_usual = false;
+    while (rest.len > 0 && !is_usual) {
+        text_view error = text_cut(&rest, '\n');
+        struct wg_phrase usual = wg_error_signature(wg_phrase("%.*s", TEXT_ARG(error)).text);
+        is_usual = usual.text[0] != '\0' && strstr(words.text, usual.text) != NULL;
+    }
+    return is_usual;
+}
+
+void wg_evidence_add_usual(struct wg_evidence *evidence, const char *error) {
+    if (!wg_is_usual_error(evidence, error)) {
+        struct text lines = {0};
+        text_format(&lines, "%s%s%s", evidence->usual_errors != NULL ? evidence->usual_errors : "",
+                    evidence->usual_errors != NULL ? "\n" : "", error);
+        free(evidence->usual_errors);
+        evidence->usual_errors = text_terminate(&lines);
+    }
+    if (evidence->signature == NULL && !evidence->is_native && evidence->error != NULL &&
+        is_same(wg_error_signature(evidence->error).text, wg_error_signature(error).text)) {
+        free(evidence->error);
+        free(evidence->place);
+        evidence->error = evidence->place = NULL;
+    }
 }
 
 bool wg_same_symptom(const struct wg_run_result *a, const struct wg_run_result *b) {

@@ -26,6 +26,24 @@ enum wg_stall {
     WG_STALL_KINDS
 };
 
+/* Where the way of a damaged record, or of a batch, differs from that of the others. */
+enum wg_fate {
+    WG_FATE_UNKNOWN,
+    WG_FATE_NOT_SENT,
+    WG_FATE_LEFT_OUT, /* of a batch that succeeded; its requests cannot be read */
+    WG_FATE_IGNORED_BY_SINK,
+    WG_FATE_ACKNOWLEDGED_EARLY,
+    WG_FATE_NOT_REPEATED,
+    WG_FATE_SKIPPED_AFTER_RESTART,
+    WG_FATE_REPEATED,
+    WG_FATE_FORMER_LEADER,
+    WG_FATE_FILE_REPLACED,
+    WG_FATE_DEMOTED_PRIMARY,
+    WG_FATE_AFTER_GAP,
+    WG_FATE_LOST_IN_LARGE_BATCH,
+    WG_FATES
+};
+
 /* How `error` begins for a leak. */
 #define WG_LEAK_ERROR "memory leak of "
 /* As `released`, for memory that a call has borrowed. */
@@ -47,12 +65,19 @@ struct wg_evidence {
     char *thread;                      /* that has died, or those that wait, and where */
     char *tasks;                       /* the state of its timers */
     char *unacknowledged;              /* the records that it has accepted */
-    char *operations;                  /* a line for each fault, with the operations around it */
+    char *operations;                  /* lines with those around the record or the fault */
     char *stacks;
     bool is_native;               /* it is from the report of a sanitizer, or of a fatal signal */
     char *record, *field, *value; /* that cause the failure; the value is JSON */
     bool passes_without_value;    /* shown by a run; otherwise the error only quotes the value */
-    /* What the operations around the fault show. */
+    char *usual_errors; /* lines that the passing part of the run, or a passing run, has too */
+    /* What the operations around the record or the fault show. */
+    enum wg_fate fate;
+    char *observed;              /* the same in words */
+    int64_t partition, position; /* of the record that was followed */
+    int64_t began_at_ns;         /* the fault or the error that has led to it */
+    bool is_one_of_several;      /* faults, and nothing singles it out */
+    bool uses_sqlite;
     bool acknowledged_after_failure; /* without sending anything again */
     bool repeated_committed_write;
     /* For the search for that record. */
@@ -73,11 +98,17 @@ void wg_evidence_edit(struct wg_evidence *evidence, void (*edit)(const void *ctx
 
 /* Whether the violation says that an exporter has stopped making progress. Accepts NULL. */
 bool wg_is_stall(const struct wg_result_violation *violation);
+/* Whether it says that acknowledged records are not in the sink. */
+bool wg_is_loss(const struct wg_result_violation *violation);
 /* The run's evidence if it is about that violation, or else an empty one. Never NULL. */
 const struct wg_evidence *wg_evidence_of(const struct wg_run_result *run,
                                          const struct wg_result_violation *violation);
 /* An error without the numbers and quoted values that differ from record to record. */
 struct wg_phrase wg_error_signature(const char *error);
+/* Whether this line of the exporter's log or output is one of the usual errors. */
+bool wg_is_usual_error(const struct wg_evidence *evidence, const char *line);
+/* Adds an error of a passing run to those, and withdraws it unless a stall keeps repeating it. */
+void wg_evidence_add_usual(struct wg_evidence *evidence, const char *error);
 /* Like wg_fail_alike, but stalls are compared by their evidence. Their reasons depend on the load,
  * for example on whether it fills the exporter's buffer. */
 bool wg_same_symptom(const struct wg_run_result *a, const struct wg_run_result *b);

@@ -57,9 +57,9 @@ static void add_errors(struct wg_overview *overview, const struct wg_evidence *e
                        int priority) {
     bool is_in_headline = evidence->stall == WG_STALL_REQUEST_REJECTED;
     if (evidence->response != NULL) {
-        struct wg_phrase origin = wg_phrase(" (the response of %s to %s)",
-                                            or_else(evidence->server, "its sink"),
-                                            or_else(evidence->request, "a request"));
+        struct wg_phrase origin =
+            wg_phrase(" (the response of %s to %s)", or_else(evidence->server, "its sink"),
+                      or_else(evidence->request, "a request"));
         wg_overview_add(overview, WG_ROW_STEP, "error", "%s%s", evidence->response,
                         is_in_headline ? "" : origin.text)
             ->priority = priority;
@@ -78,6 +78,7 @@ void wg_add_evidence(struct wg_overview *overview, const struct wg_evidence *evi
     if (evidence->stall != WG_STALL_THREAD_DIED) {
         add(overview, "waiting", evidence->thread, priority);
     }
+    add(overview, "observed", evidence->observed, priority);
     add_errors(overview, evidence, priority);
     if (evidence->record != NULL) {
         struct wg_phrase text = wg_phrase("%s", evidence->record);
@@ -94,6 +95,9 @@ void wg_add_evidence(struct wg_overview *overview, const struct wg_evidence *evi
 void wg_add_operations(struct wg_overview *overview, const struct wg_evidence *evidence,
                        int priority) {
     add(overview, "sequence", evidence->operations, priority);
+    if (evidence->is_one_of_several) {
+        add(overview, "note", "this fault is only one of several, and may be harmless", priority);
+    }
 }
 
 void wg_add_debug_command(struct wg_overview *overview, const struct wg_evidence *evidence,
@@ -114,5 +118,6 @@ void wg_add_debug_command(struct wg_overview *overview, const struct wg_evidence
 
 bool wg_evidence_covers(const struct wg_evidence *evidence, const char *line) {
     return quotes(line, evidence->error) || quotes(line, evidence->response) ||
+           wg_is_usual_error(evidence, line) ||
            (evidence->stall != WG_STALL_NONE && evidence->error != NULL);
 }

@@ -75,6 +75,38 @@ static const char *advice_on_stall(const struct wg_evidence *evidence) {
     }
 }
 
+static const char *const advice_on_fate[WG_FATES] = {
+    [WG_FATE_NOT_SENT] = "The exporter dropped this record itself. Check how it fills, splits and "
+                         "clears its batch, and which conditions skip a record.",
+    [WG_FATE_LEFT_OUT] = "Look for a condition or a statement that skips a part of a batch, or "
+                         "that overwrites or deletes the row.",
+    [WG_FATE_IGNORED_BY_SINK] =
+        "Check the request's condition and the row's ID, and look for a later write that "
+        "overwrites or deletes it. A stored position must not get ahead of the stored rows.",
+    [WG_FATE_ACKNOWLEDGED_EARLY] = "Acknowledge a position only after the sink has confirmed every "
+                                   "record up to it.",
+    [WG_FATE_NOT_REPEATED] =
+        "The retry left records out. Keep the whole batch until the sink has confirmed it, and "
+        "advance caches and stored positions only with it.",
+    [WG_FATE_SKIPPED_AFTER_RESTART] =
+        "Check what open takes as already stored. A stored position must be committed with its "
+        "rows, or after them.",
+    [WG_FATE_REPEATED] = "A write may have succeeded although it was not acknowledged. Make it "
+                         "idempotent, or read and update the stored position in its transaction.",
+    [WG_FATE_FORMER_LEADER] =
+        "A former leader can still write its last batch. Let the sink reject older writes: compare "
+        "the stored position in the same transaction or statement.",
+    [WG_FATE_FILE_REPLACED] = "Never reuse the name of a file with acknowledged records, and do "
+                              "not empty or remove it: append, or choose a new name.",
+    [WG_FATE_DEMOTED_PRIMARY] = "Reconnect after this error: close the connection, and those in "
+                                "its pool. Only a new one reaches the new primary.",
+    [WG_FATE_AFTER_GAP] = "Positions are not consecutive. Look for code that expects the next "
+                          "record within some distance of the last one.",
+    [WG_FATE_LOST_IN_LARGE_BATCH] =
+        "Look for what skips a part of a batch: a limit, paging that ends at a gap in the "
+        "positions, a choice made once for all its records, or changes in the wrong order.",
+};
+
 /* --- declarations ----------------------------------------------------------------------------- */
 
 static struct wg_phrase field_name(const struct wg_result_violation *violation) {
@@ -152,6 +184,14 @@ struct wg_phrase wg_declaration(const struct wg_result_violation *violation,
     return (struct wg_phrase){""};
 }
 
+struct wg_phrase wg_finding_declaration(const struct wg_run_result *run,
+                                        const struct wg_result_violation *violation,
+                                        enum wg_option_style style) {
+    return wg_evidence_of(run, violation)->fate == WG_FATE_LOST_IN_LARGE_BATCH
+               ? (struct wg_phrase){""}
+               : wg_declaration(violation, style);
+}
+
 /* --- the whole -------------------------------------------------------------------------------- */
 
 static bool has_counter(const struct wg_run_result *run, const char *prefix) {
@@ -173,16 +213,10 @@ static bool differs_without_faults(const struct wg_run_result *run,
            !has_counter(run, "fault.fired.");
 }
 
-static bool has_sqlite_lost_power(const struct wg_run_result *run, const char *operations) {
-    return has_counter(run, "file.powerLosses") && operations != NULL &&
-           (strstr(operations, ".db-wal") != NULL || strstr(operations, ".db-journal") != NULL);
-}
-
 const char *wg_finding_advice(const struct wg_run_result *run,
                               const struct wg_result_violation *violation) {
     const struct wg_evidence *evidence = wg_evidence_of(run, violation);
-    bool is_loss = strcmp(violation->invariant, "ack-soundness") == 0 ||
-                   strcmp(violation->invariant, "export-at-least-once") == 0;
+    bool is_loss = wg_is_loss(violation);
     if (evidence->released != NULL && strcmp(evidence->released, WG_RELEASED_BY_HOST) == 0) {
         return "Copy what you keep: a record, and whatever a host function returns, is valid only "
                "until the call returns.";
@@ -190,24 +224,31 @@ const char *wg_finding_advice(const struct wg_run_result *run,
     if (evidence->is_native && evidence->place != NULL) {
         return "";
     }
-    if (evidence->stall != WG_STALL_NONE) {
+    if (evidence->stall != WG_STALL_NONE && evidence->fate == WG_FATE_UNKNOWN) {
         return advice_on_stall(evidence);
     }
-    if (wg_declaration(violation, WG_AS_KEY).text[0] != '\0') {
+    if (wg_finding_declaration(run, violation, WG_AS_KEY).text[0] != '\0') {
         return "";
     }
-    if (evidence->repeated_committed_write && !is_loss && !wg_advice_stands_alone(violation)) {
+    if (evidence->repeated_committed_write && !is_loss && !wg_advice_stands_alone(violation) &&
+        (evidence->fate == WG_FATE_REPEATED || evidence->fate == WG_FATE_UNKNOWN)) {
         return "A part of the batch was committed before the fault, and the retry wrote it again. "
                "Commit the whole batch in one transaction, or make that write idempotent.";
     }
-    if (evidence->acknowledged_after_failure && !wg_advice_stands_alone(violation)) {
+    if (evidence->acknowledged_after_failure && !has_reason(violation, "assertion")) {
         return "After the error, the exporter acknowledged without writing again. Keep a batch "
                "until the sink has confirmed it.";
     }
     bool lacks_rows = is_loss || has_reason(violation, "acked-entity-lost") ||
                       (has_reason(violation, "lines-missing") && violation->column == NULL);
-    if (lacks_rows && has_sqlite_lost_power(run, evidence->operations)) {
+    bool may_lack_sync = evidence->fate == WG_FATE_UNKNOWN && evidence->uses_sqlite;
+    if (lacks_rows && may_lack_sync && has_counter(run, "file.powerLosses")) {
         return UNSAFE_SQLITE;
+    }
+    if (evidence->fate != WG_FATE_UNKNOWN && !has_reason(violation, "assertion") &&
+        strcmp(violation->invariant, "sink-duplicates") != 0 &&
+        strcmp(violation->invariant, "export-committed") != 0) {
+        return advice_on_fate[evidence->fate];
     }
     if (evidence->exporter != NULL && differs_without_faults(run, violation)) {
         return "This run had no fault either, but other timing and batches. Check how a batch is "

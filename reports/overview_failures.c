@@ -260,7 +260,7 @@ void wg_add_story(struct wg_overview *overview, const struct wg_report *part,
         wg_add_operations(overview, wg_evidence_of(run, cause), ESSENTIAL - 1);
         add_damage(overview, run, cause->exporter);
         add_others(overview, part, group, cause);
-        struct wg_phrase declaration = wg_declaration(cause, WG_AS_KEY);
+        struct wg_phrase declaration = wg_finding_declaration(run, cause, WG_AS_KEY);
         const char *advice =
             declaration.text[0] != '\0' ? declaration.text : wg_finding_advice(run, cause);
         if (advice[0] != '\0') {

@@ -265,6 +265,7 @@ void sim_plugin_port_resume(struct sim_plugin_port *port, wg_node_id node, uint3
     ctx->now = now;
     ctx->wall_ms = wall_ms;
     ctx->spent = ctx->waited = 0;
+    sim_observe_resumption(sim_plugin_observer(port, ctx->exporter), ctx->node, ctx->call);
     sim_plugin_before(port, ctx->node, ctx->call, now);
     leave_plugin(ctx, sim_wait_resume(ctx), ret_outcome);
     if (!ret_outcome->waits && ctx->process != NULL) {
@@ -304,7 +305,7 @@ void sim_plugin_port_call(struct sim_plugin_port *port, wg_node_id node,
     }
     port->jumps.opens += call->kind == WG_PLUGIN_OPEN;
     if (sim_plugin_observer(port, call->exporter) != NULL) {
-        sim_observe_call(sim_plugin_observer(port, call->exporter), call);
+        sim_observe_call(sim_plugin_observer(port, call->exporter), ctx->node, call);
     }
     begin_call(ctx, call, now, wall_ms);
     leave_plugin(ctx, run_call(port, ctx, call), ret_outcome);

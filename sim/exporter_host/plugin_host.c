@@ -409,6 +409,12 @@ static int32_t put(struct wg_exporter_ctx *ctx, int64_t position,
     bool taken = allowed(ctx, SIM_IN_RUNNING, "sink_put") &&
                  sim_sink_put(&ctx->session, ctx->now, position, document.ptr,
                               (size_t)document.len);
+    struct sim_observer *observer = sim_plugin_observer(ctx->port, ctx->exporter);
+    if (observer != NULL) {
+        char digits[24];
+        snprintf(digits, sizeof digits, "%lld", (long long)position);
+        sim_observe_payload(observer, text_of(digits));
+    }
     observe_default_sink(ctx, "put", taken);
     const struct sim_plugin_port_options *options = &ctx->port->options;
     const struct sim_plugin_exporter *exporter = &options->exporters[ctx->exporter];

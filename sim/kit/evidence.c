@@ -85,7 +85,7 @@ static char *advice_for(const struct kit_mark *mark, const struct kit_card *card
                                  : sim_caller_is_junit() ? WG_AS_JUNIT_CALL
                                                          : WG_AS_OPTION;
     return cli_text("%s%s", wg_finding_advice(&mark->job.result, violation),
-                    wg_declaration(violation, style).text);
+                    wg_finding_declaration(&mark->job.result, violation, style).text);
 }
 
 static void reword(char **text, const struct kit_card *card) {

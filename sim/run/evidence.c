@@ -9,6 +9,7 @@
 #include "sim/exporter_host/evidence/printed.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/exporter_host/storage_checks/storage_checks.h"
+#include "sim/judges/stored.h"
 #include "sim/os/real_time.h"
 #include "sim/run/cluster/run_folder.h"
 #include "sim/run/convergence.h"
@@ -91,15 +92,42 @@ static struct wg_evidence *take_recorded(struct sim_plugin_tape *tape) {
     return wg_evidence_from_text((const char *)bytes, len);
 }
 
+/* A checker of records names the first damaged one, and knows the other lost ones. */
+static void report_damage(const struct sim_cluster *c, uint32_t exporter,
+                          const struct wg_result_violation *cause) {
+    enum { FOLLOWING = 20000 };
+    struct sim_observer *observer = c->plugins.exporters[exporter].observer;
+    struct sim_damage damage = {SIM_MISSING, cause->partition, cause->position, 0};
+    if (strcmp(cause->invariant, "sink-state") == 0) {
+        sim_storage_checks_damage(c->plugins.storage_checks, exporter, observer);
+    } else if (strcmp(cause->invariant, "sink-duplicates") == 0) {
+        damage.kind = SIM_STORED_TWICE;
+        sim_observe_damage(observer, damage);
+    } else if (strcmp(cause->invariant, "export-committed") == 0) {
+        damage.kind = SIM_CHANGED;
+        sim_observe_damage(observer, damage);
+    } else if (wg_is_loss(cause) && cause->partition > 0 && cause->position > 0) {
+        for (; damage.position < cause->position + FOLLOWING; damage.position++) {
+            if (damage.position == cause->position ||
+                sim_judges_is_lost(c->judges, exporter, damage.partition, damage.position)) {
+                sim_observe_damage(observer, damage);
+            }
+        }
+    }
+}
+
 void sim_evidence_fill(const struct sim_cluster *c, struct wg_run_result *result) {
     const struct wg_result_violation *cause = wg_failure_cause(result);
     const struct sim_run_folder *folder = c->run->folder;
-    const struct sim_observer *observer = NULL;
+    struct sim_observer *observer = NULL;
     const char *of_reference = "", *path = NULL;
     for (uint32_t i = 0; cause != NULL && i < c->scenario->exporter_count; i++) {
         if (cause->exporter != NULL && strcmp(cause->exporter, c->plugins.exporters[i].id) == 0) {
             observer = c->plugins.exporters[i].observer;
             path = c->plugins.exporters[i].path;
+            if (observer != NULL) {
+                report_damage(c, i, cause);
+            }
             of_reference = sim_storage_checks_evidence(c->plugins.storage_checks, i);
         }
     }

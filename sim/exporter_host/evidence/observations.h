@@ -17,23 +17,47 @@ enum sim_event_kind {
     SIM_SAW_ERROR = 128,        /* it reported an error or a warning */
     SIM_SAW_EXPORT_ERROR = 256, /* an error in export, which may only mean that a buffer is full */
     SIM_SAW_THREAD_DEATH = 512,
-    SIM_SAW_ANY_REQUEST = SIM_SAW_REQUEST | SIM_SAW_WRITE | SIM_SAW_COMMIT,
+    SIM_SAW_REPLACEMENT = 1024,   /* of a file, or its removal */
+    SIM_SAW_FORMER_LEADER = 2048, /* it begins to write after its successor has written */
+    SIM_SAW_DEMOTION = 4096,      /* a write is rejected on a connection to a former primary */
+    SIM_SAW_ANY_REQUEST = SIM_SAW_REQUEST | SIM_SAW_WRITE | SIM_SAW_COMMIT | SIM_SAW_REPLACEMENT,
     SIM_SAW_ANY_ERROR = SIM_SAW_CAUGHT | SIM_SAW_ERROR | SIM_SAW_EXPORT_ERROR | SIM_SAW_THREAD_DEATH
 };
-#define SIM_RESTART "restart" /* the text of such a fault */
+/* The texts of such faults. */
+#define SIM_RESTART "restart"
+#define SIM_NEW_LEADER "new leader"
+#define SIM_USUAL_ERRORS 16
 
 struct sim_observed_event {
     enum sim_event_kind kind;
     uint32_t times; /* in a row; errors are listed one by one */
     wg_time at;
+    uint64_t tick;             /* orders events, deliveries and payloads */
+    bool is_usual;             /* the passing part of the run has this error too */
+    bool follows_omission;     /* events before it were dropped */
     uint64_t call;             /* the number of the latest call, ... */
     uint8_t call_kind;         /* ... its kind, ... */
     wg_partition_id partition; /* ... and its partition */
     wg_position position;      /* that was acknowledged, or else offered last */
     uint64_t signature;
     char *text;
-    char *place;   /* of an error, or NULL */
-    char *subject; /* the rejected request or the dead thread, or NULL */
+    char *place;   /* of an error, or the former name of a file, or NULL */
+    char *subject; /* the rejected request, the dead thread or the file, or NULL */
+};
+
+struct sim_trail_record {
+    wg_position position;
+    wg_key key;
+    uint64_t received, acknowledged, received_again; /* ticks; 0 = never */
+    uint8_t record_type, value_type, intent;
+    uint8_t damage;    /* enum sim_damage_kind */
+    bool is_of_entity; /* that is damaged, possibly by another of its events */
+};
+
+/* A number in a request that may be a position or a key. */
+struct sim_mention {
+    int64_t number;
+    uint64_t tick, call;
 };
 
 struct sim_pending_record {
@@ -61,6 +85,13 @@ struct sim_observed_stream {
     struct sim_pending_timer *timers;
     size_t timer_count, timer_capacity;
     wg_time last_timer_at; /* 0 = none has run since open */
+    uint64_t opened_tick;
+    wg_node_id leader; /* the broker that has opened it last */
+    bool has_leader_written, is_former_leader_writing;
+    struct sim_trail_record *trail; /* all records, by position */
+    size_t trail_count, trail_capacity, trail_acknowledged;
+    struct sim_mention *mentions;
+    size_t mention_count, mention_capacity;
 };
 
 struct sim_observer {
@@ -71,11 +102,15 @@ struct sim_observer {
     size_t kept;      /* the events before this index stay */
     bool has_trouble; /* since the last acknowledgement */
     uint64_t writes;
-    uint64_t calls;
+    uint64_t calls, ticks;
     uint8_t call_kind;
+    wg_node_id caller;                          /* the broker */
+    uint64_t last_fault_tick, transaction_tick; /* the latter: when SQLite began its last one */
+    char sqlite_file[64];                       /* empty if none was seen */
     struct sim_observed_stream *current;
     wg_time last_fault_at, last_write_at, longest_delay;
     bool knows_protocol;
+    enum sim_damage_kind damage_of_totals;
     const char *server;
     char *waiting, *stacks;
     uint64_t acknowledged_intents[UINT8_MAX + 1]; /* by value type */
@@ -89,8 +124,9 @@ static inline uint64_t sim_intent_bit(const struct wg_record *record) {
 /* events.c */
 struct sim_observed_event *sim_events_add(struct sim_observer *observer, enum sim_event_kind kind,
                                           text_view text);
+void sim_events_note_write(struct sim_observer *observer);
 void sim_events_remove(struct sim_observer *observer, size_t from, size_t end);
-/* The first or the last event of these kinds from that time on, or NULL. */
+/* The first or the last unusual event of these kinds from that time on, or NULL. */
 const struct sim_observed_event *sim_events_first(const struct sim_observer *observer,
                                                   uint32_t kinds, wg_time since);
 const struct sim_observed_event *sim_events_last(const struct sim_observer *observer,
@@ -100,11 +136,73 @@ void sim_events_quote(const struct sim_observer *observer, const struct sim_obse
                       struct wg_evidence *evidence);
 
 /* operations.c */
-void sim_explain_damage(const struct sim_observer *observer,
-                        const struct wg_result_violation *violation, struct wg_evidence *evidence);
+
+/* The unusual events of one partition between two indexes. */
+struct sim_episode {
+    const struct sim_observer *observer;
+    wg_partition_id partition;
+    size_t start, end; /* `end` is the index after the last one */
+};
+/* To the next acknowledgement; the second also reaches back to the previous one. */
+struct sim_episode sim_episode_from(const struct sim_observer *observer,
+                                    const struct sim_observed_event *first);
+struct sim_episode sim_episode_around(const struct sim_observer *observer,
+                                      const struct sim_observed_event *event);
+bool sim_episode_has(struct sim_episode episode, size_t index, uint32_t kinds);
+const struct sim_observed_event *sim_episode_first(struct sim_episode episode, uint32_t kinds);
+const struct sim_observed_event *sim_episode_last(struct sim_episode episode, uint32_t kinds);
+/* Continues the line with the operations near `focus`, and the last ones. */
+void sim_episode_put(struct sim_episode episode, const struct sim_observed_event *focus,
+                     struct text *out);
 /* The operations with which a stall began. To be freed; may be NULL. */
 char *sim_operations_before_stall(const struct sim_observer *observer,
                                   const struct sim_observed_stream *stream);
+
+/* trail.c */
+void sim_trail_add(struct sim_observer *observer, const struct wg_record *record);
+void sim_trail_acknowledge(struct sim_observed_stream *stream, wg_position position, uint64_t tick);
+struct sim_trail_record *sim_trail_find(const struct sim_observed_stream *stream,
+                                        wg_position position);
+/* The record's position or key, if the requests show the undamaged records of its kind by that.
+ * Otherwise 0: they may be compressed or encrypted, or only update a total. */
+int64_t sim_trail_number(const struct sim_observed_stream *stream,
+                         const struct sim_trail_record *record);
+/* The last one between two ticks, or NULL. */
+const struct sim_mention *sim_trail_mention(const struct sim_observed_stream *stream,
+                                            int64_t number, uint64_t from, uint64_t end);
+
+/* files.c: the event that has discarded a file which the batch wrote to, or NULL. */
+const struct sim_observed_event *sim_files_replacement(struct sim_episode batch);
+
+/* contrast.c */
+enum sim_passing_part {
+    SIM_ONLY_OPEN_PASSED, /* any batch may have done the damage */
+    SIM_UNDAMAGED_PASSED,
+    SIM_PASSED_UNTIL_STALL
+};
+/* Sets `is_usual` of the events until the second is called, and lists those errors. */
+void sim_contrast_mark(struct sim_observer *observer, enum sim_passing_part part,
+                       struct wg_evidence *evidence);
+void sim_contrast_clear(struct sim_observer *observer);
+
+/* fate.c */
+struct sim_fate {
+    enum wg_fate kind;
+    const struct sim_observed_event *event; /* that has led to it, or NULL */
+    struct wg_phrase words;                 /* may be empty */
+    bool is_given_up;                       /* nothing was written after the error */
+};
+struct sim_fate sim_fate_of(const struct sim_observer *observer,
+                            const struct sim_observed_stream *stream,
+                            const struct sim_trail_record *record);
+/* From the record's delivery to its acknowledgement. */
+struct sim_episode sim_batch_of(const struct sim_observer *observer,
+                                const struct sim_observed_stream *stream,
+                                const struct sim_trail_record *record);
+
+/* damage.c */
+void sim_explain_damage(struct sim_observer *observer, const struct wg_result_violation *violation,
+                        struct wg_evidence *evidence);
 
 /* pending_records.c */
 void sim_pending_add(struct sim_observed_stream *stream, const struct wg_record *record,

@@ -36,6 +36,8 @@ void sim_observer_free(struct sim_observer *observer) {
         sim_pending_remove(&observer->streams[i], 0, observer->streams[i].record_count);
         free(observer->streams[i].records);
         free(observer->streams[i].timers);
+        free(observer->streams[i].trail);
+        free(observer->streams[i].mentions);
     }
     sim_events_remove(observer, 0, observer->event_count);
     sim_observe_threads(observer, NULL, NULL);
@@ -65,18 +67,31 @@ static void note_open(struct sim_observer *observer, const struct wg_plugin_call
     struct sim_observed_stream *stream = observer->current;
     if (!stream->fails_to_open) {
         if (stream->opened_at != 0 && !stream->rejects_record) { /* else it has asked to reopen */
-            sim_observe_fault(observer, SIM_RESTART);
+            sim_observe_fault(observer,
+                              observer->caller == stream->leader ? SIM_RESTART : SIM_NEW_LEADER);
         }
+        stream->opened_tick = ++observer->ticks;
         stream->opened_at = *observer->options.now;
         stream->since = stream->rejects_record ? stream->since : stream->opened_at;
     }
     sim_pending_remove(stream, 0, stream->record_count);
     stream->offered = stream->acknowledged = MAX(call->last_position, 0);
+    stream->leader = observer->caller;
+    stream->has_leader_written = false;
     stream->timer_count = 0;
     stream->last_timer_at = 0;
 }
 
-void sim_observe_call(struct sim_observer *observer, const struct wg_plugin_call *call) {
+void sim_observe_resumption(struct sim_observer *observer, wg_node_id broker,
+                            const struct wg_plugin_call *call) {
+    if (enter(observer, call->partition) != NULL) {
+        observer->caller = broker;
+        observer->call_kind = call->kind;
+    }
+}
+
+void sim_observe_call(struct sim_observer *observer, wg_node_id broker,
+                      const struct wg_plugin_call *call) {
     struct sim_observed_stream *stream = enter(observer, call->partition);
     if (stream == NULL) {
         return;
@@ -84,7 +99,11 @@ void sim_observe_call(struct sim_observer *observer, const struct wg_plugin_call
     wg_time now = *observer->options.now;
     observer->calls++;
     observer->call_kind = call->kind;
+    observer->caller = broker;
     stream->is_in_call = true;
+    if (call->kind == WG_PLUGIN_EXPORT) {
+        sim_trail_add(observer, call->record);
+    }
     if (call->kind == WG_PLUGIN_OPEN) {
         note_open(observer, call);
     } else if (call->kind == WG_PLUGIN_EXPORT && call->record->position > stream->offered) {
@@ -170,6 +189,7 @@ void sim_observe_acknowledgement(struct sim_observer *observer, wg_partition_id 
     stream->has_acknowledged = true;
     stream->since = *observer->options.now;
     sim_events_add(observer, SIM_SAW_ACKNOWLEDGEMENT, text_of(""))->position = position;
+    sim_trail_acknowledge(stream, position, observer->ticks);
 }
 
 /* --- errors ----------------------------------------------------------------------------------- */
@@ -228,15 +248,14 @@ static void forget_rejected_handshake(struct sim_observer *observer) {
 
 void sim_observe_request(struct sim_observer *observer, enum sim_request_kind kind,
                          const char *request) {
-    if (observer == NULL || (kind == SIM_REQUEST_BYTES && (observer->knows_protocol ||
-                                                           observer->options.database != NULL))) {
+    if (observer == NULL || (kind == SIM_REQUEST_BYTES &&
+                             (observer->knows_protocol || observer->options.database != NULL))) {
         return;
     }
     observer->knows_protocol |= kind != SIM_REQUEST_BYTES;
     if (kind != SIM_REQUEST_OTHER) {
-        observer->last_write_at = *observer->options.now;
-        observer->writes++;
         forget_rejected_handshake(observer);
+        sim_events_note_write(observer);
     }
     sim_events_add(observer,
                    kind == SIM_REQUEST_OTHER    ? SIM_SAW_REQUEST
@@ -267,6 +286,16 @@ void sim_observe_rejection(struct sim_observer *observer, const char *protocol, 
         event->subject = request != NULL ? sim_must_copy(request) : NULL;
         sim_sequence_note(SIM_SEQUENCE_REJECTION, observer->options.index, event->partition, "%s",
                           event->text);
+    }
+}
+
+void sim_observe_demotion(struct sim_observer *observer, const char *protocol, const char *request,
+                          text_view response) {
+    const struct sim_observed_event *last =
+        sim_events_last(observer, SIM_SAW_DEMOTION, *observer->options.now);
+    if (last == NULL || last->call != observer->calls) { /* one for each pipeline */
+        observer->server = server_of(protocol, observer->options.database);
+        sim_events_add(observer, SIM_SAW_DEMOTION, response)->subject = sim_must_copy(request);
     }
 }
 
@@ -306,5 +335,6 @@ void sim_observe_fault(struct sim_observer *observer, const char *fault) {
     if (observer != NULL) {
         observer->last_fault_at = *observer->options.now;
         sim_events_add(observer, SIM_SAW_FAULT, text_of(fault));
+        observer->last_fault_tick = ++observer->ticks;
     }
 }

@@ -6,6 +6,7 @@
 #include "sim/base/text.h"
 #include "waggle/node.h"
 
+struct sim_file_operation;
 struct sim_observer;
 struct sim_secrets;
 struct wg_evidence;
@@ -25,7 +26,11 @@ struct sim_observer_options {
 struct sim_observer *sim_observer_new(struct sim_observer_options options);
 void sim_observer_free(struct sim_observer *observer);
 
-void sim_observe_call(struct sim_observer *observer, const struct wg_plugin_call *call);
+void sim_observe_call(struct sim_observer *observer, wg_node_id broker,
+                      const struct wg_plugin_call *call);
+/* A call that has waited continues. */
+void sim_observe_resumption(struct sim_observer *observer, wg_node_id broker,
+                            const struct wg_plugin_call *call);
 void sim_observe_return(struct sim_observer *observer, const struct wg_plugin_call *call,
                         const struct wg_plugin_return *returned);
 void sim_observe_acknowledgement(struct sim_observer *observer, wg_partition_id partition,
@@ -41,15 +46,34 @@ enum sim_request_kind {
 };
 void sim_observe_request(struct sim_observer *observer, enum sim_request_kind kind,
                          const char *request);
+/* Bytes that are on their way to the sink, before the requests in them are reported. */
+void sim_observe_payload(struct sim_observer *observer, text_view bytes);
+/* `folder` is that of the run. */
+void sim_observe_file(struct sim_observer *observer, const struct sim_file_operation *operation,
+                      const char *folder, const char *description);
 /* `protocol`: the name of a wire protocol, or NULL. `request` is NULL if it is unknown. */
 void sim_observe_rejection(struct sim_observer *observer, const char *protocol, const char *request,
                            text_view response);
+/* The same for a write on a connection whose server is no longer the primary. */
+void sim_observe_demotion(struct sim_observer *observer, const char *protocol, const char *request,
+                          text_view response);
 /* A failure of the latest request is a rejection, also that of one item in a bulk response. */
 void sim_observe_http_response(struct sim_observer *observer, const char *request, uint32_t status,
                                text_view body);
 void sim_observe_fault(struct sim_observer *observer, const char *fault);
 /* Takes over both, which may be NULL: a line for each waiting thread, and the whole stacks. */
 void sim_observe_threads(struct sim_observer *observer, char *waiting, char *stacks);
+
+/* In the order in which they explain each other. Recordings hold these numbers. */
+enum sim_damage_kind { SIM_UNDAMAGED, SIM_MISSING, SIM_STORED_TWICE, SIM_CHANGED };
+struct sim_damage {
+    enum sim_damage_kind kind;
+    wg_partition_id partition;
+    wg_position position; /* 0 without a key: it is about totals, which no record stands for */
+    wg_key key;           /* if not 0, it is about the entity with this key instead */
+};
+/* What the checks have found in the sink. */
+void sim_observe_damage(struct sim_observer *observer, struct sim_damage damage);
 
 /* --- conclusions ------------------------------------------------------------------------------ */
 
@@ -64,7 +88,7 @@ struct sim_standstill {
 };
 struct sim_standstill sim_observer_standstill(const struct sim_observer *observer);
 /* `violation`: NULL for a stall that is still going on. */
-struct wg_evidence *sim_observer_evidence(const struct sim_observer *observer,
+struct wg_evidence *sim_observer_evidence(struct sim_observer *observer,
                                           const struct wg_result_violation *violation);
 /* For a reference run, which gives up after a few attempts: only the error and its record. */
 struct wg_evidence *sim_observer_last_failure(const struct sim_observer *observer);

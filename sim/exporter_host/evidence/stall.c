@@ -46,9 +46,10 @@ static struct repetition repetition_of(const struct stall *stall, uint32_t kind)
     struct repetition found = {.last = last};
     uint64_t counted_call = 0;
     wg_time counted_at = 0;
-    for (size_t i = last != NULL ? (size_t)(last - events) + 1 : 0; i-- > 0;) {
+    for (size_t i = last != NULL ? (size_t)(last - events) + 1 : 0;
+         i-- > 0 && events[i].at >= stall->calm_since;) {
         const struct sim_observed_event *each = &events[i];
-        if (each->kind != kind || each->at < stall->calm_since) {
+        if (each->kind != kind || each->is_usual) {
             continue;
         }
         found.last = each->call == last->call && each->at == last->at ? each : found.last;
@@ -133,7 +134,7 @@ static const struct sim_observed_event *error_after(const struct sim_observer *o
                                                     const struct sim_observed_event *rejection) {
     const struct sim_observed_event *end = observer->events + observer->event_count;
     for (const struct sim_observed_event *each = rejection; each < end; each++) {
-        if ((each->kind & SIM_SAW_ANY_ERROR) != 0) {
+        if ((each->kind & SIM_SAW_ANY_ERROR) != 0 && !each->is_usual) {
             return each;
         }
     }
@@ -146,6 +147,13 @@ static bool explain_by_error(const struct stall *stall, struct wg_evidence *evid
     struct repetition error = own_error_of(stall);
     const struct sim_observed_event *death =
         sim_events_last(observer, SIM_SAW_THREAD_DEATH, stall->stream->opened_at);
+    struct repetition demotion = repetition_of(stall, SIM_SAW_DEMOTION);
+    if (demotion.count > 0) {
+        rejection = demotion;
+        evidence->fate = WG_FATE_DEMOTED_PRIMARY;
+        evidence->observed = sim_must_copy("the fault has ended, but this connection stays with "
+                                           "the former primary, which is read-only");
+    }
     if (rejection.count > 0) {
         sim_events_quote(observer, error_after(observer, rejection.first), evidence);
         blame_error(stall, WG_STALL_REQUEST_REJECTED, rejection, evidence);
@@ -245,7 +253,8 @@ static void add_last_error(const struct stall *stall, struct wg_evidence *eviden
     for (size_t i = 0; error == NULL && i < observer->event_count; i++) { /* a swallowed one */
         const struct sim_observed_event *each = &observer->events[i];
         bool fails_export = i + 1 < observer->event_count && each[1].kind == SIM_SAW_EXPORT_ERROR;
-        error = each->kind == SIM_SAW_CAUGHT && each->at >= since && !fails_export ? each : NULL;
+        bool is_swallowed = each->kind == SIM_SAW_CAUGHT && !each->is_usual && !fails_export;
+        error = is_swallowed && each->at >= since ? each : NULL;
     }
     sim_events_quote(observer, error, evidence);
     sim_events_quote(observer, sim_events_last(observer, SIM_SAW_REJECTION, since), evidence);
@@ -298,17 +307,21 @@ static void explain_stall(const struct stall *stall, struct wg_evidence *evidenc
     evidence->last_record = observer->options.is_probe ? sim_pending_last_json(stream) : NULL;
 }
 
-static void mask(const void *secrets, char *text) { sim_secrets_mask_text(secrets, text); }
+static void mask(const void *secrets, char *text) {
+    sim_secrets_mask_text(secrets, text);
+}
 
-struct wg_evidence *sim_observer_evidence(const struct sim_observer *observer,
+struct wg_evidence *sim_observer_evidence(struct sim_observer *observer,
                                           const struct wg_result_violation *violation) {
     struct wg_evidence *evidence = sim_must_zeros(sizeof *evidence);
     struct stall stall = stall_of(observer, violation != NULL ? violation->partition : 0);
     if (violation != NULL && !wg_is_stall(violation)) {
         sim_explain_damage(observer, violation, evidence);
     } else if (stall.stream != NULL) {
+        sim_contrast_mark(observer, SIM_PASSED_UNTIL_STALL, evidence);
         explain_stall(&stall, evidence);
     }
+    sim_contrast_clear(observer);
     wg_evidence_edit(evidence, mask, observer->options.secrets);
     evidence->exporter = sim_must_copy(observer->options.exporter);
     return evidence;

@@ -164,6 +164,8 @@ static void observe_request(struct errand *errand, const struct sim_http_request
     int len = endpoint != NULL ? 1 + (int)strspn(endpoint + 1, "_abcdefghijklmnopqrstuvwxyz") : 0;
     snprintf(errand->request, sizeof errand->request, "%s%s%.*s", request->method,
              len > 0 ? " " : "", len, len > 0 ? endpoint : "");
+    sim_observe_payload(observer, text_of(request->url));
+    sim_observe_payload(observer, (text_view){request->body, request->body_bytes});
     sim_observe_request(observer, request->body_bytes > 0 ? SIM_REQUEST_WRITE : SIM_REQUEST_OTHER,
                         errand->request);
 }

@@ -78,10 +78,21 @@ static void observe_error(void *observer, const char *protocol, const char *requ
     sim_observe_rejection(observer, protocol, request, error);
 }
 
+static void observe_demotion(void *observer, const char *protocol, const char *request,
+                             text_view error) {
+    sim_observe_demotion(observer, protocol, request, error);
+}
+
+static void observe_payload(void *observer, text_view bytes) {
+    sim_observe_payload(observer, bytes);
+}
+
 void sim_proxy_observe(struct sim_plugin_proxy *proxy) {
     proxy->listener.ctx = sim_plugin_observer(proxy->port, proxy->exporter);
     proxy->listener.request = observe_request;
     proxy->listener.error = observe_error;
+    proxy->listener.demotion = observe_demotion;
+    proxy->listener.payload = observe_payload;
     if (proxy->listener.ctx != NULL) {
         sim_tcp_proxy_set_listener(proxy->tcp, &proxy->listener);
     }

@@ -95,18 +95,6 @@ static bool is_new_file_kind(struct wg_exporter_ctx *ctx) {
                                    wg_hash_mix(wg_hash_mix(0, previous), ctx->last_file_kind));
 }
 
-/* The statements of a database reach the observer from the proxy, with their tables. */
-static void observe(const struct wg_exporter_ctx *ctx, uint32_t event) {
-    struct sim_observer *observer = sim_plugin_observer(ctx->port, ctx->exporter);
-    if (event == SIM_TRIGGER_TCP_REQUEST) {
-        sim_observe_request(observer, SIM_REQUEST_BYTES, ctx->operation);
-    } else if (event == SIM_TRIGGER_FILE_WRITE || event == SIM_TRIGGER_FILE_SYNC) {
-        sim_observe_request(observer, SIM_REQUEST_WRITE, ctx->operation);
-    } else if (event == SIM_TRIGGER_FILE_OPERATION) {
-        sim_observe_request(observer, SIM_REQUEST_OTHER, ctx->operation);
-    }
-}
-
 bool sim_sink_operation(struct wg_exporter_ctx *ctx, uint32_t event, const char *description) {
     ctx->flush_timer.has_used_sink = true;
     if (!is_at_work(ctx)) {
@@ -115,7 +103,10 @@ bool sim_sink_operation(struct wg_exporter_ctx *ctx, uint32_t event, const char 
     snprintf(ctx->operation, sizeof ctx->operation, "%s", description);
     sim_secrets_mask_text(ctx->port->options.secrets, ctx->operation);
     record(ctx, SIM_TAPE_OPERATION, event, ctx->operation);
-    observe(ctx, event);
+    if (event == SIM_TRIGGER_TCP_REQUEST) { /* the proxy and the tracer report all others */
+        sim_observe_request(sim_plugin_observer(ctx->port, ctx->exporter), SIM_REQUEST_BYTES,
+                            ctx->operation);
+    }
     if (event != SIM_TRIGGER_DB_NEW_KIND) { /* its own event follows */
         sim_sequence_note(SIM_SEQUENCE_REQUEST, ctx->exporter, ctx->call->partition, "%s",
                           ctx->operation);

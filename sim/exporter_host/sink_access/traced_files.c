@@ -105,6 +105,10 @@ static bool announce(struct sim_traced_files *files, struct wg_exporter_ctx *cal
     char description[SIM_OPERATION_TEXT];
     struct sim_held_stop held = {.next = files->held, .stop = stop}, **link = &files->held;
     sim_file_describe(&stop->operation, files->tracer.folder, description, sizeof description);
+    if (caller->call != NULL && caller->partition != INT32_MIN) {
+        sim_observe_file(sim_plugin_observer(caller->port, caller->exporter), &stop->operation,
+                         files->tracer.folder, description);
+    }
     files->held = &held;
     bool is_alive = sim_sink_operation(caller, event, description);
     while (*link != &held) {

@@ -40,7 +40,8 @@ enum sim_finding_kind {
     SIM_FOUND_EMPTY_STATE,      /* neither the run nor its reference run has stored anything */
     SIM_FOUND_BUDGET_SPENT,
     SIM_FOUND_PLACE, /* of the next mismatch: `number` rows, and a line for each of its texts */
-    SIM_FOUND_EVIDENCE /* of a failure without faults, as JSON */
+    SIM_FOUND_EVIDENCE, /* of a failure without faults, as JSON */
+    SIM_FOUND_DAMAGE    /* see damaged_records.h */
 };
 
 struct sim_finding {

@@ -3,6 +3,7 @@
 
 #include "sim/exporter_host/storage_checks/assertions.h"
 #include "sim/exporter_host/storage_checks/checks/checks.h"
+#include "sim/exporter_host/storage_checks/damaged_records.h"
 #include "sim/exporter_host/storage_checks/experiments/recorder.h"
 #include "sim/exporter_host/storage_checks/queues.h"
 #include "sim/judges/stored.h"
@@ -128,6 +129,9 @@ bool sim_check_state(struct sim_subject *subject, const struct sim_state_check *
     }
     if (sim_difference_count(&study.difference) > 0 && check->output_dir != NULL) {
         save_difference(&study, check->output_dir);
+    }
+    if (sim_difference_count(&study.difference) > 0 && study.plain != NULL) {
+        sim_report_damaged_rows(subject, &study.difference, &study.plain->state);
     }
     sim_queues_check(queues, check->judges);
     sim_queues_free(queues);

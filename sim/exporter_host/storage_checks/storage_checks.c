@@ -6,6 +6,7 @@
 #include "sim/exporter_host/sink_access/database_rewind.h"
 #include "sim/exporter_host/storage_checks/approved_check.h"
 #include "sim/exporter_host/storage_checks/assertions.h"
+#include "sim/exporter_host/storage_checks/damaged_records.h"
 #include "sim/exporter_host/storage_checks/document_compare.h"
 #include "sim/exporter_host/storage_checks/checks/checks.h"
 #include "sim/exporter_host/storage_checks/empty_sink.h"
@@ -625,6 +626,11 @@ const char *sim_storage_checks_evidence(const struct sim_storage_checks *checks,
         }
     }
     return "";
+}
+
+void sim_storage_checks_damage(const struct sim_storage_checks *checks, uint32_t exporter,
+                               struct sim_observer *observer) {
+    sim_forward_damage(&checks->findings, exporter, observer);
 }
 
 /* Recordings of runs without findings, and older ones, have no such entry. */

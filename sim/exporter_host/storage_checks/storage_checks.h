@@ -69,6 +69,11 @@ void sim_storage_checks_note_gap(struct sim_storage_checks *checks, uint32_t exp
 bool sim_storage_checks_finish(struct sim_storage_checks *checks, struct sim_judges *judges,
                                struct sim_services *services, char *message, size_t size);
 
+struct sim_observer;
+/* Then tells the exporter's observer which records and entities are damaged. */
+void sim_storage_checks_damage(const struct sim_storage_checks *checks, uint32_t exporter,
+                               struct sim_observer *observer);
+
 struct sim_storage_counters {
     uint64_t documents_compared, large_keys_compared, reference_runs, states_compared;
     uint64_t tables_checked, entity_tables, queues, assertions_run, history_records, approved_rows;

@@ -64,15 +64,6 @@ static uint64_t error_of(const struct wg_run_result *run) {
     return hash;
 }
 
-/* Then it does not matter which fault made the broker deliver the records again. */
-static bool fails_on_redelivery(const struct kit_mark *mark) {
-    const struct wg_result_violation *violation = kit_mark_violation(mark);
-    return mark->job.result.duplicates > 0 && mark->job.result.hit_count == 0 &&
-           (is_equal(violation->invariant, "export-committed") ||
-            is_equal(violation->invariant, "sink-duplicates") ||
-            is_equal(violation->reason, "lines-extra"));
-}
-
 /* Most reasons describe damage, which many bugs can do. These describe the bug. */
 static bool names_its_cause(const struct wg_result_violation *violation) {
     return is_equal(violation->reason, "partitions-collide") ||
@@ -145,6 +136,27 @@ static bool explains_damage(const struct kit_mark *earlier, const struct kit_mar
            (is_equal(known->reason, "incomplete") && is_equal(damage->reason, "acked-entity-lost"));
 }
 
+/* The fault that has provoked it does not matter, nor the checker that has noticed it. Without a
+ * fault, another table usually means another statement. */
+static bool has_same_fate(const struct kit_mark *mark, const struct kit_mark *earlier) {
+    const struct wg_evidence *seen = kit_mark_evidence(mark), *before = kit_mark_evidence(earlier);
+    const struct kit_steps *own = &mark->cause.steps, *other = &earlier->cause.steps;
+    const struct wg_result_violation *damage = kit_mark_violation(mark);
+    const struct wg_result_violation *known = kit_mark_violation(earlier);
+    if (seen->fate != before->fate) {
+        return false;
+    }
+    if (seen->fate == WG_FATE_UNKNOWN) { /* then the same cells must be wrong */
+        return seen->began_at_ns != 0 && before->began_at_ns != 0 && damage->column != NULL &&
+               is_equal(damage->column, known->column) && wg_violations_alike(damage, known);
+    }
+    if (seen->fate == WG_FATE_NOT_REPEATED) {
+        return own->handler == NULL || other->handler == NULL ||
+               kit_steps_share_handler(own, other);
+    }
+    return seen->began_at_ns != 0 || agree(damage->table, known->table);
+}
+
 static bool has_same_cause(const struct kit_mark *mark, struct kit_inputs inputs,
                            const struct kit_mark *earlier) {
     const struct kit_steps *own = &mark->cause.steps, *other = &earlier->cause.steps;
@@ -152,7 +164,7 @@ static bool has_same_cause(const struct kit_mark *mark, struct kit_inputs inputs
     if (stall_names_cause(seen) && stall_names_cause(before)) {
         return is_same_stall(seen, before);
     }
-    if (explains_damage(earlier, mark, inputs)) {
+    if (explains_damage(earlier, mark, inputs) || has_same_fate(mark, earlier)) {
         return true;
     }
     if (!wg_same_symptom(&mark->job.result, &earlier->job.result) || inputs.has_history) {
@@ -160,9 +172,6 @@ static bool has_same_cause(const struct kit_mark *mark, struct kit_inputs inputs
     }
     if (earlier->name == kit_case_at(0)->name || names_its_cause(kit_mark_violation(mark)) ||
         kit_mixes_any(mark->name, earlier->name)) {
-        return true;
-    }
-    if (fails_on_redelivery(mark) && fails_on_redelivery(earlier)) {
         return true;
     }
     struct kit_inputs known = earlier->cause.inputs;
@@ -244,7 +253,8 @@ void kit_read_steps(const char *card_folder, struct kit_mark *mark) {
     kit_steps_done(&mark->cause.steps);
     /* Otherwise the file would be that of an earlier card, or about other records. */
     if (mark->job.has_sequence && !mark->cause.inputs.has_history) {
-        mark->cause.steps = kit_steps_read(folder, kit_mark_violation(mark));
+        mark->cause.steps =
+            kit_steps_read(folder, kit_mark_violation(mark), kit_mark_evidence(mark));
     }
     free(folder);
 }
@@ -321,12 +331,26 @@ static void shrink(struct kit_test *test, struct kit_mark *mark) {
     cli_bench_job_done(&small, false);
 }
 
+/* The failed run may have no passing part, for example if its first batch is damaged. */
+static void contrast_with(const struct cli_job *steady, struct wg_run_result *failed) {
+    if (steady == NULL || steady->result.verdict != WG_PASSED || failed->evidence == NULL) {
+        return;
+    }
+    for (uint32_t i = 0; i < steady->result.log_count; i++) {
+        const struct wg_result_log *line = &steady->result.logs[i];
+        if (strcmp(line->level, "error") == 0 || strcmp(line->level, "warn") == 0) {
+            wg_evidence_add_usual(failed->evidence, line->text);
+        }
+    }
+}
+
 void kit_find_cause(struct kit_test *test, struct kit_mark *mark) {
     kit_describe_cause(test->bench, mark);
     if (!kit_join_group(&test->card, mark, mark->cause.inputs) && !mark->is_unconfirmed &&
         can_shrink(test, &mark->job)) {
         shrink(test, mark);
     }
+    contrast_with(test->steady, &mark->job.result);
     mark->cause.inputs.needs_partitions =
         mark->job.scenario->cluster.partitions > 1 &&
         (mark->cause.is_minimal || !mark->cause.inputs.has_faults);

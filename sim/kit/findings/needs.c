@@ -46,13 +46,16 @@ static struct wg_phrase describe_fault(const struct sim_fault_options *fault, bo
     return item;
 }
 
-static void put_records(const struct sim_scenario *scenario, struct text *out) {
+/* Any one of many records would be taken for the cause. */
+static void put_records(const struct sim_scenario *scenario, bool with_details, struct text *out) {
     uint32_t count = scenario->stand_in_count;
+    if (count > RECORDS_SHOWN && with_details) {
+        put(out, wg_phrase("%u generated records", count));
+        return;
+    }
     for (uint32_t i = 0; i < (count <= RECORDS_SHOWN ? count : 1); i++) {
         const char *json = scenario->stand_ins[i].json;
-        struct wg_phrase which = count <= RECORDS_SHOWN ? wg_phrase("the record")
-                                                        : wg_phrase("%u records such as", count);
-        put(out, wg_phrase("%s %.*s%s", which.text, RECORD_WIDTH, json,
+        put(out, wg_phrase("the record %.*s%s", RECORD_WIDTH, json,
                            strlen(json) > RECORD_WIDTH ? "..." : ""));
     }
 }
@@ -118,7 +121,7 @@ char *kit_needs_of(const struct sim_scenario *scenario, bool with_details) {
     if (with_details) {
         put_scripted_processes(scenario, &out);
     }
-    put_records(scenario, &out);
+    put_records(scenario, with_details, &out);
     put_rewrites(scenario->rewrites, &out);
     if (scenario->contract_check != 0) {
         put(&out, with_details ? wg_phrase("the case's `contract` check")

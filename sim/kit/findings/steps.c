@@ -68,11 +68,30 @@ static bool has_handler(const char *list, const char *handler) {
     return memmem(list, strlen(list), handler, strcspn(handler, " ") + 1) != NULL;
 }
 
+/* Before the first fault and the damaged record, the run has passed. */
+static bool is_usual(const struct kit_steps *steps, const struct kit_step *handler, size_t from) {
+    size_t end = find(steps, 0, SIM_SEQUENCE_HIT, 0);
+    bool is_found = false;
+    for (size_t i = 0; i < from && i < end && !is_found; i++) {
+        const struct kit_step *each = &steps->items[i];
+        is_found = each->kind == SIM_SEQUENCE_HANDLER && strcmp(each->text, handler->text) == 0;
+    }
+    return is_found;
+}
+
+size_t kit_steps_new_handler(const struct kit_steps *steps, size_t from, size_t end) {
+    size_t at = find(steps, from, SIM_SEQUENCE_HANDLER, 0);
+    while (at < end && is_usual(steps, &steps->items[at], from)) {
+        at = find(steps, at + 1, SIM_SEQUENCE_HANDLER, 0);
+    }
+    return at < end ? at : steps->count;
+}
+
 static void choose_handlers(struct kit_steps *steps, size_t from, size_t end) {
     struct text list = {0};
     for (size_t i = from, count = 0; i < end && count < MOST_HANDLERS; i++) {
         const struct kit_step *step = &steps->items[i];
-        if (step->kind == SIM_SEQUENCE_HANDLER &&
+        if (step->kind == SIM_SEQUENCE_HANDLER && !is_usual(steps, step, from) &&
             (count == 0 || !has_handler(text_terminate(&list), step->text))) {
             text_format(&list, "%s%s", count++ == 0 ? "" : "; ", step->text);
             show(steps, i, BEFORE, 1);
@@ -107,7 +126,13 @@ static void choose(struct kit_steps *steps, int64_t position) {
     show_cluster(steps);
 }
 
-struct kit_steps kit_steps_read(const char *folder, const struct wg_result_violation *violation) {
+struct kit_steps kit_steps_read(const char *folder, const struct wg_result_violation *given,
+                                const struct wg_evidence *evidence) {
+    struct wg_result_violation located = *given, *violation = &located;
+    if (given->position == 0 && evidence->position > 0) {
+        located.position = evidence->position;
+        located.partition = (uint32_t)evidence->partition;
+    }
     char *path = cli_text("%s/" SIM_SEQUENCE_FILE, folder), *rest;
     size_t len = 0;
     char *bytes = cli_file_bytes(path, &len);
@@ -122,7 +147,7 @@ struct kit_steps kit_steps_read(const char *folder, const struct wg_result_viola
         }
     }
     choose(&steps, violation->position);
-    kit_steps_choose_story(&steps, violation);
+    kit_steps_choose_story(&steps, violation, evidence);
     free(bytes);
     free(path);
     return steps;

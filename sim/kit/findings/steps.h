@@ -2,7 +2,7 @@
 #ifndef SIM_KIT_FINDINGS_STEPS_H
 #define SIM_KIT_FINDINGS_STEPS_H
 
-#include "reports/result.h"
+#include "reports/evidence.h"
 
 #include <stdio.h>
 
@@ -28,11 +28,15 @@ struct kit_steps {
 };
 
 /* `folder` is that of the run. Without the file, they are empty. */
-struct kit_steps kit_steps_read(const char *folder, const struct wg_result_violation *violation);
+struct kit_steps kit_steps_read(const char *folder, const struct wg_result_violation *violation,
+                                const struct wg_evidence *evidence);
 bool kit_steps_share_handler(const struct kit_steps *one, const struct kit_steps *other);
 void kit_steps_done(struct kit_steps *steps);
 /* story_steps.c: sets `is_in_story`. */
-void kit_steps_choose_story(struct kit_steps *steps, const struct wg_result_violation *violation);
+void kit_steps_choose_story(struct kit_steps *steps, const struct wg_result_violation *violation,
+                            const struct wg_evidence *evidence);
+/* The first handler from `from` to `end` that has not also run before; `count` if there is none. */
+size_t kit_steps_new_handler(const struct kit_steps *steps, size_t from, size_t end);
 /* steps_html.c: a sequence diagram that ends with `outcome`. */
 void kit_steps_html(const struct kit_steps *steps, const struct kit_naming *naming,
                     const char *outcome, FILE *out);

@@ -58,27 +58,18 @@ static bool is_loss(const struct wg_result_violation *violation) {
            is(violation->reason, "lines-missing");
 }
 
-/* If the lost record is unknown: the first hit after which the exporter acknowledged without
- * another request to its sink, or else the first hit. */
-static size_t find_ignored_hit(const struct kit_steps *steps) {
-    size_t end = steps->count, first = first_of(steps, SIM_SEQUENCE_HIT, 0, end);
-    for (size_t hit = first; hit < end; hit = first_of(steps, SIM_SEQUENCE_HIT, hit + 1, end)) {
-        size_t request = first_of(steps, SIM_SEQUENCE_REQUEST, hit, end);
-        if (first_of(steps, SIM_SEQUENCE_ACKNOWLEDGEMENT, hit, request) < end) {
-            return hit;
-        }
+/* The one that the evidence blames. Without evidence, the first since the record's delivery. */
+static size_t find_hit(const struct kit_steps *steps, size_t record,
+                       const struct wg_evidence *evidence) {
+    size_t none = steps->count;
+    size_t hit = first_of(steps, SIM_SEQUENCE_HIT, record < none ? record : 0, none);
+    while (hit < none && steps->items[hit].at_ns < evidence->began_at_ns) {
+        hit = first_of(steps, SIM_SEQUENCE_HIT, hit + 1, none);
     }
-    return first;
-}
-
-static size_t find_hit(const struct kit_steps *steps, size_t record, size_t acknowledgement,
-                       bool of_loss) {
-    if (record == steps->count) {
-        return of_loss ? find_ignored_hit(steps) : first_of(steps, SIM_SEQUENCE_HIT, 0, record);
-    }
-    size_t hit = first_of(steps, SIM_SEQUENCE_HIT, record, acknowledgement);
-    hit = hit < steps->count ? hit : last_of(steps, SIM_SEQUENCE_HIT, record);
-    return hit < steps->count ? hit : first_of(steps, SIM_SEQUENCE_HIT, record, steps->count);
+    bool is_blamed = hit < none && steps->items[hit].at_ns == evidence->began_at_ns;
+    return is_blamed || evidence->fate == WG_FATE_UNKNOWN || evidence->stall != WG_STALL_NONE
+               ? hit
+               : none;
 }
 
 static bool is_fault(const char *event) { return begins_with(event, FAULT_BEGINS); }
@@ -134,12 +125,13 @@ static bool precedes(const struct kit_step *one, const struct kit_step *other) {
     return other->at_ns - one->at_ns >= WG_SECOND / 1000;
 }
 
-void kit_steps_choose_story(struct kit_steps *steps, const struct wg_result_violation *violation) {
+void kit_steps_choose_story(struct kit_steps *steps, const struct wg_result_violation *violation,
+                            const struct wg_evidence *evidence) {
     size_t none = steps->count;
     int64_t position = violation->position;
     size_t record = position > 0 ? first_reaching(steps, SIM_SEQUENCE_RECORD, 0, position) : none;
     size_t acknowledgement = first_reaching(steps, SIM_SEQUENCE_ACKNOWLEDGEMENT, record, position);
-    size_t hit = find_hit(steps, record, acknowledgement, is_loss(violation));
+    size_t hit = find_hit(steps, record, evidence);
     size_t start = hit < none ? hit : record < none ? record : 0;
     if (record == none) {
         acknowledgement = first_of(steps, SIM_SEQUENCE_ACKNOWLEDGEMENT, hit, none);
@@ -153,8 +145,9 @@ void kit_steps_choose_story(struct kit_steps *steps, const struct wg_result_viol
     include(steps, hit);
     include(steps, hit < none ? none : record);
     include(steps, disruption);
-    include(steps, first_of(steps, SIM_SEQUENCE_HANDLER, start, acknowledgement));
-    if (is_loss(violation)) {
+    include(steps, kit_steps_new_handler(steps, start, acknowledgement));
+    if (is_loss(violation) && evidence->fate != WG_FATE_FORMER_LEADER &&
+        evidence->fate != WG_FATE_REPEATED) {
         include(steps, acknowledgement);
     } else if (is(violation->invariant, "plugin-crash") ||
                is(violation->invariant, "plugin-hang")) {

@@ -169,7 +169,7 @@ static bool add_steps(const struct story *story) {
             has_fault |= step->kind == SIM_SEQUENCE_HIT || step->kind == SIM_SEQUENCE_CLUSTER;
         }
     }
-    if (steps->count == 0 && run->hit_count > 0 &&
+    if (steps->count == 0 && run->hit_count > 0 && story->evidence->operations == NULL &&
         (story->violation == NULL || run->hits->at_ns <= story->violation->at_ns)) {
         add_step(story, run->hits->at_ns,
                  describe_hit(run->hits->fault, strlen(run->hits->fault), run->hits->operation));
@@ -216,9 +216,15 @@ static void add_damage(const struct story *story) {
     }
 }
 
-/* The exception, or else the most relevant line of the exporter's log. */
+/* The exception, or else the most relevant line of the exporter's log. Their times are unknown, so
+ * they add something only if the exporter's reaction to one error is in question. */
 static void add_output(const struct story *story) {
     const struct wg_run_result *run = &story->mark->job.result;
+    enum wg_fate fate = story->evidence->fate;
+    if (story->evidence->is_one_of_several ||
+        (fate != WG_FATE_UNKNOWN && fate != WG_FATE_NOT_REPEATED)) {
+        return;
+    }
     if (story->mark->printed != NULL) {
         if (!wg_evidence_covers(story->evidence, story->mark->printed)) {
             add_quote(story, "printed", story->mark->printed, LOG_WIDTH, story->supporting);
@@ -293,6 +299,19 @@ static void add_inputs(const struct story *story, bool steps_show_fault) {
     }
 }
 
+static void suggest_shrinking(const struct story *story) {
+    const struct kit_mark *mark = story->mark;
+    const struct sim_scenario *scenario = mark->job.scenario;
+    bool has_many_records = scenario != NULL && scenario->stand_in_count > 1;
+    if (!mark->cause.is_minimal && !wg_is_flaky(&mark->job.result) &&
+        ((has_many_records && story->evidence->field == NULL) ||
+         story->evidence->is_one_of_several)) {
+        add_quote(story, "shrink",
+                  "run again with a longer --shrink to find the input that causes this", LOG_WIDTH,
+                  story->sequence);
+    }
+}
+
 void kit_story_add(struct wg_overview *overview, const struct kit_naming *naming,
                    const struct kit_mark *mark, const char *repeat, bool is_first) {
     struct story story = {.overview = overview,
@@ -314,6 +333,7 @@ void kit_story_add(struct wg_overview *overview, const struct kit_naming *naming
     }
     add_output(&story);
     add_inputs(&story, shows_fault);
+    suggest_shrinking(&story);
     add_checker(&story);
     if (mark->remedy != NULL && mark->remedy[0] != '\0') {
         wg_overview_add(overview, WG_ROW_ADVICE, "advice", "%s", mark->remedy)->priority =

@@ -197,6 +197,7 @@ static void respond(struct sim_wire_session *session, text_view message) {
 
 const struct sim_wire_protocol sim_wire_kafka = {
     .name = "kafka",
+    .read_only_error = "NOT_LEADER_OR_FOLLOWER",
     .faults = {[SIM_WIRE_CONNECT] = BIT(SHUTDOWN) | BIT(OVERLOADED),
                [SIM_WIRE_WRITE] = OF_PRODUCE,
                [SIM_WIRE_COMMIT] = OF_COMMIT},

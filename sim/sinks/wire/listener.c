@@ -68,6 +68,11 @@ void sim_wire_report_operation(struct sim_wire_session *session) {
     }
     session->has_responded = false;
     listener->request(listener->ctx, operation->request, request);
+    if (session->is_read_only && operation->is_doomed) {
+        const struct sim_wire_protocol *protocol = sim_wire_protocols[session->protocol];
+        listener->demotion(listener->ctx, protocol->name, request,
+                           text_of(protocol->read_only_error));
+    }
 }
 
 void sim_wire_report_error(struct sim_wire_session *session, text_view code, text_view message) {

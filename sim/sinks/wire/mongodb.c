@@ -469,6 +469,7 @@ static void respond(struct sim_wire_session *session, text_view message) {
 
 const struct sim_wire_protocol sim_wire_mongodb = {
     .name = "mongodb",
+    .read_only_error = "NotWritablePrimary not primary",
     .clients_take_turns = true,
     .faults = {[SIM_WIRE_CONNECT] = BIT(SHUTDOWN) | BIT(OVERLOADED),
                [SIM_WIRE_READ] = BIT(TIMEOUT) | BIT(SHUTDOWN),

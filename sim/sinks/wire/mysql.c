@@ -254,6 +254,7 @@ static bool owes_response(const struct sim_wire_session *session) {
 
 const struct sim_wire_protocol sim_wire_mysql = {
     .name = "mysql",
+    .read_only_error = "1290 The server is running with the --read-only option",
     .faults = {[SIM_WIRE_CONNECT] = BIT(SHUTDOWN) | BIT(OVERLOADED),
                [SIM_WIRE_READ] = BIT(OUT_OF_MEMORY) | BIT(TIMEOUT) | BIT(SHUTDOWN),
                [SIM_WIRE_WRITE] = BIT(OUT_OF_MEMORY) | BIT(DISK_FULL) | BIT(DEADLOCK) |

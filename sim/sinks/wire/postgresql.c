@@ -372,6 +372,7 @@ static bool owes_response(const struct sim_wire_session *session) {
 
 const struct sim_wire_protocol sim_wire_postgresql = {
     .name = "postgresql",
+    .read_only_error = "25006 cannot execute it in a read-only transaction",
     .clients_take_turns = true,
     .faults = {[SIM_WIRE_CONNECT] = BIT(SHUTDOWN) | BIT(OVERLOADED),
                [SIM_WIRE_READ] = BIT(OUT_OF_MEMORY) | BIT(TIMEOUT) | BIT(SHUTDOWN),

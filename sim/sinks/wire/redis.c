@@ -299,6 +299,7 @@ static void respond(struct sim_wire_session *session, text_view message) {
 
 const struct sim_wire_protocol sim_wire_redis = {
     .name = "redis",
+    .read_only_error = "READONLY You can't write against a read only replica.",
     .faults = {[SIM_WIRE_CONNECT] = BIT(SHUTDOWN) | BIT(OVERLOADED),
                [SIM_WIRE_WRITE] = OF_GROWTH | BIT(SHUTDOWN),
                [SIM_WIRE_COMMIT] = OF_GROWTH | BIT(SHUTDOWN)},

@@ -92,6 +92,9 @@ void sim_wire_from_client(struct sim_wire_session *session, text_view bytes) {
     if (session->view == SIM_WIRE_UNDECIDED && bytes.len > 0) {
         recognise(session, bytes, false);
     }
+    if (session->listener != NULL && bytes.len > 0) {
+        session->listener->payload(session->listener->ctx, bytes);
+    }
     text_put(&session->from_client, bytes);
     if (!session->has_operation) {
         advance(session);

@@ -67,6 +67,7 @@ struct sim_wire_session;
 
 struct sim_wire_protocol {
     const char *name;
+    const char *read_only_error; /* how reports quote the response to SIM_WIRE_READ_ONLY */
     uint32_t faults[SIM_WIRE_REQUEST_COUNT]; /* bits of those that each request can meet */
     size_t state_size;                       /* the state starts as zeros, and owns no memory */
     bool server_speaks_first;
@@ -134,6 +135,9 @@ struct sim_wire_listener {
     void (*request)(void *ctx, enum sim_wire_request kind, const char *request);
     /* One of the server's own. `request` may be NULL. */
     void (*error)(void *ctx, const char *protocol, const char *request, text_view error);
+    /* The error for a write on a connection that a fault has left read-only. */
+    void (*demotion)(void *ctx, const char *protocol, const char *request, text_view error);
+    void (*payload)(void *ctx, text_view bytes); /* of the client, before their requests */
     struct {
         uint64_t shape;
         char name[SIM_WIRE_TABLE_BYTES];

@@ -6,6 +6,7 @@
 #include "sim/exporter_host/isolation/stack_trace.h"
 #include "sim/exporter_host/storage_checks/patterns.h"
 #include "sim/os/secrets/secrets.h"
+#include "sim/sinks/file_faults/file_operation.h"
 #include "waggle/base/bytes.h"
 
 #include <jansson.h>
@@ -17,7 +18,11 @@
 
 enum { ERROR, WARNING, DEBUG = 3 };
 #define NO_VALUE "\x80"
-#define BAD_DATE "\x81\xa7" "dueDate" "\xa8" "tomorrow"
+#define BAD_DATE                                                                                   \
+    "\x81\xa7"                                                                                     \
+    "dueDate"                                                                                      \
+    "\xa8"                                                                                         \
+    "tomorrow"
 
 static wg_time now, start = WG_SECOND;
 static struct sim_secrets *secrets;
@@ -28,7 +33,7 @@ static struct wg_plugin_call call;
 static void begin(uint8_t kind, const struct wg_record *record) {
     now += WG_SECOND;
     call = (struct wg_plugin_call){.kind = kind, .partition = 1, .record = record};
-    sim_observe_call(observer, &call);
+    sim_observe_call(observer, 0, &call);
 }
 
 static void end(uint8_t result, bool schedules) {
@@ -242,6 +247,136 @@ static void a_swallowed_exception_may_be_reported_after_the_acknowledgement(void
     assert_string_equal(seen->place, "A.java:7, in flush");
 }
 
+/* --- following a record ----------------------------------------------------------------------- */
+
+static void send_record(wg_position position) {
+    sim_observe_payload(observer, text_of(wg_phrase("{\"at\":%d}", (int)position).text));
+    send_write("POST");
+}
+
+/* Each of these batches has one record, and gets a harmless error first. */
+static void store(wg_position from, wg_position end) {
+    for (wg_position position = from; position < end; position++) {
+        offer(position, WG_VT_JOB, NO_VALUE, NULL);
+        sim_observe_rejection(observer, NULL, "PUT", text_of("400 exists already"));
+        send_record(position);
+        sim_observe_acknowledgement(observer, 1, position);
+    }
+}
+
+/* `position` is 0 for totals. Returns the advice. */
+static const char *conclude_damage(enum sim_damage_kind kind, wg_position position,
+                                   const char *reason) {
+    char invariant[] = "sink-state", blame[] = "plugin", exporter[] = "mine", column[] = "n";
+    struct wg_phrase own = wg_phrase("%s", reason);
+    struct wg_result_violation violation = {
+        invariant,         blame,           .at_ns = now, .exporter = exporter, .reason = own.text,
+        .table = exporter, .column = column};
+    sim_observe_damage(observer, (struct sim_damage){kind, 1, position, 0});
+    conclude(&violation);
+    return wg_finding_advice(&(struct wg_run_result){.evidence = seen}, &violation);
+}
+
+static void only_the_error_that_passing_batches_lack_is_shown(void **state) {
+    (void)state;
+    store(100, 105);
+    offer(105, WG_VT_JOB, NO_VALUE, NULL);
+    sim_observe_rejection(observer, NULL, "PUT", text_of("400 exists already"));
+    send_record(105);
+    sim_observe_rejection(observer, NULL, "POST", text_of("429 for an item"));
+    sim_observe_acknowledgement(observer, 1, 105);
+    conclude_damage(SIM_MISSING, 105, "lines-missing");
+    assert_int_equal(seen->fate, WG_FATE_NOT_REPEATED);
+    assert_string_equal(seen->response, "429 for an item");
+    assert_string_equal(seen->operations, "receives 105 > POST > response 429 > acknowledges 105");
+}
+
+static void a_harmless_fault_in_an_earlier_batch_is_not_shown(void **state) {
+    (void)state;
+    store(100, 105);
+    sim_observe_fault(observer, "service.error");
+    store(105, 107);
+    offer(107, WG_VT_JOB, NO_VALUE, NULL);
+    store(108, 109);
+    conclude_damage(SIM_MISSING, 107, "lines-missing");
+    assert_int_equal(seen->fate, WG_FATE_NOT_SENT);
+    assert_null(strstr(seen->operations, "service.error"));
+}
+
+static void a_record_is_not_called_unsent_if_requests_show_none(void **state) {
+    (void)state;
+    for (wg_position position = 100; position < 110; position++) {
+        offer(position, WG_VT_JOB, NO_VALUE, NULL);
+        sim_observe_payload(observer, text_of("compressed"));
+        send_write("POST");
+        sim_observe_acknowledgement(observer, 1, position);
+    }
+    conclude_damage(SIM_MISSING, 107, "lines-missing");
+    assert_int_equal(seen->fate, WG_FATE_LEFT_OUT);
+}
+
+static void touch(enum sim_file_kind kind, const char *from, const char *path) {
+    static struct sim_file_operation operation;
+    char description[200];
+    operation.kind = kind;
+    strcpy(operation.from, from);
+    strcpy(operation.path, path);
+    sim_file_describe(&operation, "/run", description, sizeof description);
+    sim_observe_file(observer, &operation, "/run", description);
+}
+
+static void a_replaced_file_is_found_under_its_later_name(void **state) {
+    (void)state;
+    static const char *const names[] = {"/run/a", "/run/b", "/run/c", "/run/b", "/run/d"};
+    for (wg_position i = 0; i < 5; i++) {
+        offer(100 + i, WG_VT_JOB, NO_VALUE, NULL);
+        touch(SIM_FILE_WRITE, "", "/run/position.new");
+        touch(SIM_FILE_RENAME, "/run/position.new", "/run/position");
+        touch(SIM_FILE_WRITE, "", "/run/new");
+        touch(SIM_FILE_RENAME, "/run/new", names[i]);
+        sim_observe_acknowledgement(observer, 1, 100 + i);
+    }
+    conclude_damage(SIM_MISSING, 101, "lines-missing");
+    assert_int_equal(seen->fate, WG_FATE_FILE_REPLACED);
+    assert_non_null(strstr(seen->observed, "rename of new to b"));
+}
+
+static void a_total_that_is_too_high_points_to_the_lost_response(void **state) {
+    (void)state;
+    static const char *const faults[] = {"db.error", "tcp.responseLoss", "db.shutdown"};
+    for (wg_position i = 0; i < 3; i++) {
+        offer(100 + i, WG_VT_JOB, NO_VALUE, NULL);
+        send_write("UPDATE");
+        sim_observe_request(observer, SIM_REQUEST_COMMIT, "COMMIT");
+        sim_observe_fault(observer, faults[i]);
+        sim_observe_log(observer, WARNING, text_of(faults[i]));
+        send_write("UPDATE");
+        sim_observe_acknowledgement(observer, 1, 100 + i);
+    }
+    assert_non_null(strstr(conclude_damage(SIM_STORED_TWICE, 0, "lines-missing"), "idempotent"));
+    assert_non_null(strstr(seen->operations, "COMMIT > [tcp.responseLoss] > UPDATE"));
+    assert_true(seen->is_one_of_several);
+    assert_null(seen->error);
+}
+
+static void a_column_is_not_to_be_ignored_if_large_batches_lose_rows(void **state) {
+    (void)state;
+    assert_string_equal(conclude_damage(SIM_UNDAMAGED, 0, "batch-ends"), ""); /* a declaration */
+    assert_non_null(strstr(conclude_damage(SIM_MISSING, 0, "batch-ends"), "a gap in the"));
+}
+
+static void an_error_of_a_passing_run_is_withdrawn(void **state) {
+    (void)state;
+    offer(2, WG_VT_JOB, NO_VALUE, NULL);
+    sim_observe_log(observer, WARNING, text_of("slow: 12 ms"));
+    sim_observe_acknowledgement(observer, 1, 2);
+    conclude_damage(SIM_MISSING, 2, "lines-missing");
+    assert_non_null(seen->error);
+    wg_evidence_add_usual(seen, "slow: 15 ms");
+    assert_null(seen->error);
+    assert_true(wg_evidence_covers(seen, "slow: 99 ms"));
+}
+
 static void signatures_leave_out_values_but_keep_names(void **state) {
     (void)state;
     assert_string_equal(wg_error_signature("1292 Bad: 'it's' for `db_3f`.`due` at row 2").text,
@@ -327,6 +462,13 @@ int main(void) {
         OBSERVED(only_kinds_that_it_never_acknowledged_count_as_ignored),
         OBSERVED(a_commit_inside_a_batch_shows_after_many_other_operations),
         OBSERVED(a_swallowed_exception_may_be_reported_after_the_acknowledgement),
+        OBSERVED(only_the_error_that_passing_batches_lack_is_shown),
+        OBSERVED(a_harmless_fault_in_an_earlier_batch_is_not_shown),
+        OBSERVED(a_record_is_not_called_unsent_if_requests_show_none),
+        OBSERVED(a_replaced_file_is_found_under_its_later_name),
+        OBSERVED(a_total_that_is_too_high_points_to_the_lost_response),
+        OBSERVED(a_column_is_not_to_be_ignored_if_large_batches_lose_rows),
+        OBSERVED(an_error_of_a_passing_run_is_withdrawn),
         cmocka_unit_test(a_filter_is_declared_only_if_its_field_is_known),
         cmocka_unit_test(the_suggested_pattern_hides_only_its_column),
         cmocka_unit_test(signatures_leave_out_values_but_keep_names),

@@ -5,6 +5,7 @@
 #include "sim/exporter_host/storage_checks/checks/checks.h"
 
 #include "exporters/common/json_scan.h"
+#include "sim/exporter_host/storage_checks/damaged_records.h"
 #include "sim/sinks/model/leaves.h"
 #include "sim/sinks/model/log.h"
 #include "sim/sinks/model/protobuf.h"
@@ -188,6 +189,8 @@ static void report(const struct sim_subject *subject, const struct sim_offered_r
     } else {
         struct sim_place place = sim_place_of(subject, NULL, event->record.key, NULL);
         sim_violated(subject, SIM_MISMATCH_EARLY_ACK, &place, "%s", text_terminate(&text));
+        sim_report_damage(subject, (struct sim_damage){SIM_MISSING, event->partition,
+                                                       event->record.position, 0});
     }
     text_free(&text);
 }

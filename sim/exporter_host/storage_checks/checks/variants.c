@@ -4,6 +4,7 @@
 #include "sim/base/calendar.h"
 #include "sim/base/epoch.h"
 #include "sim/exporter_host/isolation/program_pool.h"
+#include "sim/exporter_host/storage_checks/damaged_records.h"
 #include "sim/exporter_host/storage_checks/experiments/profile.h"
 
 /* Outside `contract: partitionOrder`, rows may depend on the order, as under one cap for all. */
@@ -28,6 +29,9 @@ enum sim_outcome sim_check_pair(struct sim_study *study, const struct sim_rowset
                                                               : SIM_DEPENDS_ON_BATCHES;
         sim_subject_find(subject, SIM_FOUND_STATE_COMPARED, 0, "");
         outcome = sim_violated(subject, how, &place, "for example: %s", text_terminate(&text));
+        if (how == SIM_DEPENDS_ON_BATCHES && rest.extra.count > 0 && rest.missing.count == 0) {
+            sim_report_damage(subject, (struct sim_damage){.kind = SIM_MISSING}); /* in `one` */
+        }
     }
     sim_difference_done(&rest);
     text_free(&text);

@@ -72,7 +72,7 @@ static struct kit_fit if_threads_can_run(const struct kit_target *target) {
     return fit;
 }
 
-/* A service has no reference run, but compares the documents that it gets again. */
+/* Records in a service have no reference run, but it compares those that it gets again. */
 static json_t *concurrency_keys(const struct kit_case *test, const struct kit_target *target) {
     json_t *keys = kit_case_keys(test, target);
     if (target->exporter->service != 0) {

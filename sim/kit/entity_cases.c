@@ -7,7 +7,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#define NEEDS_STATE .needs = "`database` or `state`", .applies = if_state_is_visible
+#define NEEDS_STATE                                                                                \
+    .needs = "`database`, `state` or a search engine", .applies = if_state_is_visible
 
 static struct kit_fit if_state_is_visible(const struct kit_target *target) {
     return kit_require(target->exporter->sink.has_state, KIT_UNRELATED,

@@ -236,8 +236,12 @@ const char *wg_finding_advice(const struct wg_run_result *run,
                "Commit the whole batch in one transaction, or make that write idempotent.";
     }
     if (evidence->acknowledged_after_failure && !has_reason(violation, "assertion")) {
-        return "After the error, the exporter acknowledged without writing again. Keep a batch "
-               "until the sink has confirmed it.";
+        return evidence->error != NULL
+                   ? "After the error, the exporter acknowledged without writing again. Keep a "
+                     "batch until the sink has confirmed it."
+                   : "After the error, the exporter acknowledged without writing again, and "
+                     "reported nothing. Check every result, also of each item in a bulk request or "
+                     "a pipeline.";
     }
     bool lacks_rows = is_loss || has_reason(violation, "acked-entity-lost") ||
                       (has_reason(violation, "lines-missing") && violation->column == NULL);

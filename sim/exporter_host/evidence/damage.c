@@ -259,6 +259,9 @@ static void explain_by_episode(struct explanation *all, uint64_t since) {
     if (choice.event == NULL) {
         return;
     }
+    if (is(all->violation->reason, "stored-record-disappeared")) {
+        choice.pattern = WG_FATE_UNKNOWN; /* how it was written does not matter */
+    }
     evidence->fate = choice.pattern;
     evidence->repeated_committed_write = choice.pattern == WG_FATE_REPEATED;
     evidence->acknowledged_after_failure = choice.pattern == WG_FATE_NOT_REPEATED;

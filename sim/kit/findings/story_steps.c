@@ -153,7 +153,8 @@ void kit_steps_choose_story(struct kit_steps *steps, const struct wg_result_viol
                is(violation->invariant, "plugin-hang")) {
         include_last_call(steps);
     } else {
-        include(steps, first_of(steps, SIM_SEQUENCE_FAILED_CALL, start, none));
+        size_t last = evidence->fate != WG_FATE_UNKNOWN ? acknowledgement : none;
+        include(steps, first_of(steps, SIM_SEQUENCE_FAILED_CALL, start, last));
         include_redelivery(steps, disruption == none ? 0 : disruption);
     }
 }

@@ -221,8 +221,10 @@ static void add_damage(const struct story *story) {
 static void add_output(const struct story *story) {
     const struct wg_run_result *run = &story->mark->job.result;
     enum wg_fate fate = story->evidence->fate;
-    if (story->evidence->is_one_of_several ||
-        (fate != WG_FATE_UNKNOWN && fate != WG_FATE_NOT_REPEATED)) {
+    const struct sim_scenario *scenario = story->mark->job.scenario;
+    bool has_one_error = fate == WG_FATE_NOT_REPEATED && story->evidence->error != NULL &&
+                         scenario != NULL && scenario->fault_count <= 1;
+    if (story->evidence->is_one_of_several || (fate != WG_FATE_UNKNOWN && !has_one_error)) {
         return;
     }
     if (story->mark->printed != NULL) {

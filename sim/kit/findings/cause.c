@@ -64,6 +64,16 @@ static uint64_t error_of(const struct wg_run_result *run) {
     return hash;
 }
 
+/* Then it does not matter which fault made the broker deliver the records again. Built-in
+ * exporters have no evidence that would say so. */
+static bool fails_on_redelivery(const struct kit_mark *mark) {
+    const struct wg_result_violation *violation = kit_mark_violation(mark);
+    return mark->job.result.duplicates > 0 && mark->job.result.hit_count == 0 &&
+           (is_equal(violation->invariant, "export-committed") ||
+            is_equal(violation->invariant, "sink-duplicates") ||
+            is_equal(violation->reason, "lines-extra"));
+}
+
 /* Most reasons describe damage, which many bugs can do. These describe the bug. */
 static bool names_its_cause(const struct wg_result_violation *violation) {
     return is_equal(violation->reason, "partitions-collide") ||
@@ -172,6 +182,9 @@ static bool has_same_cause(const struct kit_mark *mark, struct kit_inputs inputs
     }
     if (earlier->name == kit_case_at(0)->name || names_its_cause(kit_mark_violation(mark)) ||
         kit_mixes_any(mark->name, earlier->name)) {
+        return true;
+    }
+    if (fails_on_redelivery(mark) && fails_on_redelivery(earlier)) {
         return true;
     }
     struct kit_inputs known = earlier->cause.inputs;

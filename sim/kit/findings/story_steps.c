@@ -58,18 +58,23 @@ static bool is_loss(const struct wg_result_violation *violation) {
            is(violation->reason, "lines-missing");
 }
 
-/* The one that the evidence blames. Without evidence, the first since the record's delivery. */
-static size_t find_hit(const struct kit_steps *steps, size_t record,
+/* The one that the evidence blames. If it explains nothing, the nearest one to the record. */
+static size_t find_hit(const struct kit_steps *steps, size_t record, size_t acknowledgement,
                        const struct wg_evidence *evidence) {
-    size_t none = steps->count;
-    size_t hit = first_of(steps, SIM_SEQUENCE_HIT, record < none ? record : 0, none);
-    while (hit < none && steps->items[hit].at_ns < evidence->began_at_ns) {
-        hit = first_of(steps, SIM_SEQUENCE_HIT, hit + 1, none);
+    size_t none = steps->count, hit = first_of(steps, SIM_SEQUENCE_HIT, 0, none);
+    if (evidence->began_at_ns != 0 ||
+        (evidence->fate != WG_FATE_UNKNOWN && evidence->stall == WG_STALL_NONE)) {
+        while (hit < none && steps->items[hit].at_ns != evidence->began_at_ns) {
+            hit = first_of(steps, SIM_SEQUENCE_HIT, hit + 1, none);
+        }
+        return hit;
     }
-    bool is_blamed = hit < none && steps->items[hit].at_ns == evidence->began_at_ns;
-    return is_blamed || evidence->fate == WG_FATE_UNKNOWN || evidence->stall != WG_STALL_NONE
-               ? hit
-               : none;
+    if (record == none) {
+        return hit;
+    }
+    hit = first_of(steps, SIM_SEQUENCE_HIT, record, acknowledgement);
+    hit = hit < none ? hit : last_of(steps, SIM_SEQUENCE_HIT, record);
+    return hit < none ? hit : first_of(steps, SIM_SEQUENCE_HIT, record, none);
 }
 
 static bool is_fault(const char *event) { return begins_with(event, FAULT_BEGINS); }
@@ -131,7 +136,7 @@ void kit_steps_choose_story(struct kit_steps *steps, const struct wg_result_viol
     int64_t position = violation->position;
     size_t record = position > 0 ? first_reaching(steps, SIM_SEQUENCE_RECORD, 0, position) : none;
     size_t acknowledgement = first_reaching(steps, SIM_SEQUENCE_ACKNOWLEDGEMENT, record, position);
-    size_t hit = find_hit(steps, record, evidence);
+    size_t hit = find_hit(steps, record, acknowledgement, evidence);
     size_t start = hit < none ? hit : record < none ? record : 0;
     if (record == none) {
         acknowledgement = first_of(steps, SIM_SEQUENCE_ACKNOWLEDGEMENT, hit, none);

@@ -67,6 +67,11 @@ static struct kit_fit if_service_is_simulated(const struct kit_target *target) {
     return kit_require(target->exporter->service != 0, KIT_UNRELATED, KIT_NO_SUCH_SERVICE);
 }
 
+static struct kit_fit if_service_has_records(const struct kit_target *target) {
+    return kit_require(!target->has_external_storage, KIT_NOT_APPLICABLE,
+                       "only the indices of an archive of all records are rolled over");
+}
+
 static struct kit_fit if_run_has_own_database(const struct kit_target *target) {
     if (!target->exporter->sink.has_server) {
         return (struct kit_fit){.kind = KIT_UNRELATED, .reason = "it needs --database URL"};
@@ -580,6 +585,8 @@ static const struct kit_case rows[] = {
      DESTROYS("service.expire", "at: 8s", LOSSES, WROTE_AFTERWARDS)},
     {.name = "index-rollover",
      .expected = "continues when its writes go to new indices",
+     .needs = "an archive in a simulated search engine",
+     .applies = if_service_has_records,
      DESTROYS("service.rollover", "at: 8s", DUPLICATES, WROTE_AFTERWARDS)},
 };
 const struct kit_case_table kit_sink_cases = {"Failing sinks", rows, KIT_COUNT(rows)};

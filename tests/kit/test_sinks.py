@@ -57,8 +57,14 @@ def verdicts(cases):
 
 
 def test_a_projection_in_the_search_engine_passes(card):
-    cases = card(entities(), "--only", "steady,sink-down")
-    assert verdicts(cases) == {"steady": "passed", "sink-down": "passed"}
+    cases = card(
+        entities(), "--only", "steady,sink-down,index-rollover", "--require-complete", code=0
+    )
+    assert verdicts(cases) == {
+        "steady": "passed",
+        "sink-down": "passed",
+        "index-rollover": "skipped",
+    }
 
 
 def test_a_projection_that_drops_a_failed_batch_fails(card):

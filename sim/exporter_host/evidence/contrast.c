@@ -1,69 +1,72 @@
-/* Finds the part of a failed run that has passed: the batches without a fault and without a damaged
- * record. An error that occurs there too is usual, and explains nothing (observations.h). */
+/* Finds the part of a failed run that has passed: the batches before the first fault, without a
+ * damaged record. An error that occurs there too is usual, and explains nothing (observations.h).
+ */
 #include "sim/exporter_host/evidence/observations.h"
 
+enum { MOST_ERRORS = 16 };
 #define MAY_BE_USUAL (SIM_SAW_REJECTION | SIM_SAW_CAUGHT | SIM_SAW_ERROR)
 
-/* The events of one partition since its last acknowledgement. */
-struct batch {
-    const struct sim_observed_event *errors[SIM_USUAL_ERRORS];
-    size_t error_count;
-    size_t next_record; /* in the trail */
-    bool has_fault;
+/* With different signatures. */
+struct errors {
+    const struct sim_observed_event *items[MOST_ERRORS];
+    size_t count;
 };
 
-static bool is_listed(const struct sim_observed_event *const *errors, size_t count,
-                      const struct sim_observed_event *error) {
+static bool is_listed(const struct errors *errors, const struct sim_observed_event *error) {
     bool is_found = false;
-    for (size_t i = 0; i < count; i++) {
-        is_found |= errors[i]->signature == error->signature;
+    for (size_t i = 0; i < errors->count; i++) {
+        is_found |= errors->items[i]->signature == error->signature;
     }
     return is_found;
 }
 
-static void add(const struct sim_observed_event **errors, size_t *count,
-                const struct sim_observed_event *error) {
-    if (*count < SIM_USUAL_ERRORS && !is_listed(errors, *count, error)) {
-        errors[(*count)++] = error;
+static void add(struct errors *errors, const struct sim_observed_event *error) {
+    if (errors->count < MOST_ERRORS && !is_listed(errors, error)) {
+        errors->items[errors->count++] = error;
     }
 }
 
-static bool has_damage(const struct sim_observed_stream *stream, struct batch *batch,
-                       wg_position last) {
+/* Among the records of the trail from index *next up to that position, which it moves past. */
+static bool has_damage(const struct sim_observed_stream *stream, size_t *next, wg_position last) {
     bool is_damaged = false;
-    for (; batch->next_record < stream->trail_count &&
-           stream->trail[batch->next_record].position <= last;
-         batch->next_record++) {
-        is_damaged |= stream->trail[batch->next_record].damage != SIM_UNDAMAGED;
+    for (; *next < stream->trail_count && stream->trail[*next].position <= last; ++*next) {
+        is_damaged |= stream->trail[*next].damage != SIM_UNDAMAGED;
     }
     return is_damaged;
 }
 
-/* A program may report the errors of a call after its acknowledgement. They count for no batch. */
+static void add_all(struct errors *usual, const struct errors *of_batch) {
+    for (size_t i = 0; i < of_batch->count; i++) {
+        add(usual, of_batch->items[i]);
+    }
+}
+
+/* Up to its first fault, a run is like one without faults. A program may report the errors of a
+ * call after its acknowledgement, so those of a damaged batch's last call count for no batch. */
 static void collect(const struct sim_observer *observer, const struct sim_observed_stream *stream,
-                    bool trusts_batches, struct batch *usual) {
-    struct batch batch = {0};
+                    bool trusts_batches, struct errors *usual) {
+    struct errors of_batch = {0};
+    size_t next_record = 0;
     uint64_t failed_call = 0;
     for (size_t i = 0; i < observer->event_count; i++) {
         const struct sim_observed_event *each = &observer->events[i];
-        usual->has_fault |= each->kind == SIM_SAW_FAULT;
+        if (each->kind == SIM_SAW_FAULT) {
+            add_all(usual, &of_batch);
+            return;
+        }
         if (each->partition != stream->partition) {
             continue;
         }
-        batch.has_fault |= each->kind == SIM_SAW_FAULT;
-        if ((each->kind & MAY_BE_USUAL) != 0 && each->call_kind <= WG_PLUGIN_OPEN &&
-            !usual->has_fault && stream->has_acknowledged) {
-            add(usual->errors, &usual->error_count, each);
-        } else if ((each->kind & MAY_BE_USUAL) != 0 && each->call != failed_call &&
-                   !usual->has_fault) {
-            add(batch.errors, &batch.error_count, each);
+        if ((each->kind & MAY_BE_USUAL) != 0 && each->call != failed_call) {
+            bool has_opened = each->call_kind <= WG_PLUGIN_OPEN && stream->has_acknowledged;
+            add(has_opened ? usual : &of_batch, each);
         } else if (each->kind == SIM_SAW_ACKNOWLEDGEMENT) {
-            bool has_passed = !has_damage(stream, &batch, each->position) && !batch.has_fault;
-            for (size_t k = 0; has_passed && trusts_batches && k < batch.error_count; k++) {
-                add(usual->errors, &usual->error_count, batch.errors[k]);
+            if (has_damage(stream, &next_record, each->position)) {
+                failed_call = each->call;
+            } else if (trusts_batches) {
+                add_all(usual, &of_batch);
             }
-            failed_call = has_passed ? failed_call : each->call;
-            batch = (struct batch){.next_record = batch.next_record};
+            of_batch.count = 0;
         }
     }
 }
@@ -73,7 +76,7 @@ static bool ends_attempt(const struct sim_observer *observer, size_t index) {
     const struct sim_observed_event *events = observer->events;
     for (size_t i = index + 1; i < observer->event_count && events[i].call == events[index].call;
          i++) {
-        if ((events[i].kind & SIM_SAW_ANY_REQUEST) != 0) {
+        if ((events[i].kind & (SIM_SAW_WRITE | SIM_SAW_COMMIT)) != 0) {
             return false;
         }
     }
@@ -83,21 +86,19 @@ static bool ends_attempt(const struct sim_observer *observer, size_t index) {
 
 void sim_contrast_mark(struct sim_observer *observer, enum sim_passing_part part,
                        struct wg_evidence *evidence) {
-    struct batch usual = {0};
+    struct errors usual = {0};
     struct text lines = {0};
     for (uint32_t i = 0; i < observer->options.partitions; i++) {
-        usual.has_fault = false;
         collect(observer, &observer->streams[i], part != SIM_ONLY_OPEN_PASSED, &usual);
     }
     for (size_t i = 0; i < observer->event_count; i++) {
         struct sim_observed_event *each = &observer->events[i];
-        each->is_usual = (each->kind & MAY_BE_USUAL) != 0 &&
-                         is_listed(usual.errors, usual.error_count, each) &&
+        each->is_usual = (each->kind & MAY_BE_USUAL) != 0 && is_listed(&usual, each) &&
                          !(part == SIM_PASSED_UNTIL_STALL && each->kind != SIM_SAW_CAUGHT &&
                            ends_attempt(observer, i));
     }
-    for (size_t i = 0; i < usual.error_count; i++) {
-        text_format(&lines, "%s%s", i > 0 ? "\n" : "", usual.errors[i]->text);
+    for (size_t i = 0; i < usual.count; i++) {
+        text_format(&lines, "%s%s", i > 0 ? "\n" : "", usual.items[i]->text);
     }
     evidence->usual_errors = lines.len > 0 ? text_terminate(&lines) : NULL;
 }

@@ -26,7 +26,6 @@ enum sim_event_kind {
 /* The texts of such faults. */
 #define SIM_RESTART "restart"
 #define SIM_NEW_LEADER "new leader"
-#define SIM_USUAL_ERRORS 16
 
 struct sim_observed_event {
     enum sim_event_kind kind;

@@ -291,6 +291,20 @@ static void only_the_error_that_passing_batches_lack_is_shown(void **state) {
     assert_string_equal(seen->operations, "receives 105 > POST > response 429 > acknowledges 105");
 }
 
+static void an_error_before_the_first_fault_is_not_its_result(void **state) {
+    (void)state;
+    offer(2, WG_VT_JOB, NO_VALUE, NULL);
+    for (int attempt = 0; attempt < 2; attempt++) {
+        sim_observe_rejection(observer, "redis", "CLIENT", text_of("ERR unknown subcommand"));
+        send_write("HSET");
+        sim_observe_fault(observer, "tcp.reset");
+    }
+    sim_observe_acknowledgement(observer, 1, 2);
+    conclude_damage(SIM_MISSING, 2, "lines-missing");
+    assert_int_equal(seen->fate, WG_FATE_NOT_REPEATED);
+    assert_null(seen->response);
+}
+
 static void a_harmless_fault_in_an_earlier_batch_is_not_shown(void **state) {
     (void)state;
     store(100, 105);
@@ -463,6 +477,7 @@ int main(void) {
         OBSERVED(a_commit_inside_a_batch_shows_after_many_other_operations),
         OBSERVED(a_swallowed_exception_may_be_reported_after_the_acknowledgement),
         OBSERVED(only_the_error_that_passing_batches_lack_is_shown),
+        OBSERVED(an_error_before_the_first_fault_is_not_its_result),
         OBSERVED(a_harmless_fault_in_an_earlier_batch_is_not_shown),
         OBSERVED(a_record_is_not_called_unsent_if_requests_show_none),
         OBSERVED(a_replaced_file_is_found_under_its_later_name),

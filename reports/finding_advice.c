@@ -107,6 +107,29 @@ static const char *const advice_on_fate[WG_FATES] = {
         "positions, a choice made once for all its records, or changes in the wrong order.",
 };
 
+/* NULL if nothing follows from the operations. */
+static const char *advice_on_way(const struct wg_evidence *evidence, bool is_loss) {
+    enum wg_fate fate = evidence->fate;
+    if (evidence->repeated_committed_write && !is_loss &&
+        (fate == WG_FATE_REPEATED || fate == WG_FATE_UNKNOWN)) {
+        return "A part of the batch was committed before the fault, and the retry wrote it again. "
+               "Commit the whole batch in one transaction, or make that write idempotent.";
+    }
+    if (evidence->acknowledged_after_failure && evidence->error != NULL) {
+        return "After the error, the exporter acknowledged without writing again. Keep a batch "
+               "until the sink has confirmed it.";
+    }
+    if (evidence->acknowledged_after_failure) {
+        return "After the error, the exporter acknowledged without writing again, and reported "
+               "nothing. Check every result, also of each item in a bulk request or a pipeline.";
+    }
+    if (fate == WG_FATE_IGNORED_BY_SINK && evidence->began_at_ns != 0) {
+        return "The second attempt did not do what the first would have. Check what the error "
+               "path changes: a cache, a stored position, or where the record is sent.";
+    }
+    return advice_on_fate[fate];
+}
+
 /* --- declarations ----------------------------------------------------------------------------- */
 
 static struct wg_phrase field_name(const struct wg_result_violation *violation) {
@@ -213,6 +236,13 @@ static bool differs_without_faults(const struct wg_run_result *run,
            !has_counter(run, "fault.fired.");
 }
 
+/* These say more about the cause than the way of a record does. */
+static bool has_own_advice(const struct wg_result_violation *violation) {
+    return has_reason(violation, "assertion") || has_reason(violation, "needless-dead-letter") ||
+           strcmp(violation->invariant, "sink-duplicates") == 0 ||
+           strcmp(violation->invariant, "export-committed") == 0;
+}
+
 const char *wg_finding_advice(const struct wg_run_result *run,
                               const struct wg_result_violation *violation) {
     const struct wg_evidence *evidence = wg_evidence_of(run, violation);
@@ -230,29 +260,14 @@ const char *wg_finding_advice(const struct wg_run_result *run,
     if (wg_finding_declaration(run, violation, WG_AS_KEY).text[0] != '\0') {
         return "";
     }
-    if (evidence->repeated_committed_write && !is_loss && !wg_advice_stands_alone(violation) &&
-        (evidence->fate == WG_FATE_REPEATED || evidence->fate == WG_FATE_UNKNOWN)) {
-        return "A part of the batch was committed before the fault, and the retry wrote it again. "
-               "Commit the whole batch in one transaction, or make that write idempotent.";
-    }
-    if (evidence->acknowledged_after_failure && !has_reason(violation, "assertion")) {
-        return evidence->error != NULL
-                   ? "After the error, the exporter acknowledged without writing again. Keep a "
-                     "batch until the sink has confirmed it."
-                   : "After the error, the exporter acknowledged without writing again, and "
-                     "reported nothing. Check every result, also of each item in a bulk request or "
-                     "a pipeline.";
-    }
     bool lacks_rows = is_loss || has_reason(violation, "acked-entity-lost") ||
                       (has_reason(violation, "lines-missing") && violation->column == NULL);
     bool may_lack_sync = evidence->fate == WG_FATE_UNKNOWN && evidence->uses_sqlite;
     if (lacks_rows && may_lack_sync && has_counter(run, "file.powerLosses")) {
         return UNSAFE_SQLITE;
     }
-    if (evidence->fate != WG_FATE_UNKNOWN && !has_reason(violation, "assertion") &&
-        strcmp(violation->invariant, "sink-duplicates") != 0 &&
-        strcmp(violation->invariant, "export-committed") != 0) {
-        return advice_on_fate[evidence->fate];
+    if (!has_own_advice(violation) && advice_on_way(evidence, is_loss) != NULL) {
+        return advice_on_way(evidence, is_loss);
     }
     if (evidence->exporter != NULL && differs_without_faults(run, violation)) {
         return "This run had no fault either, but other timing and batches. Check how a batch is "

@@ -355,7 +355,9 @@ void sim_observe_damage(struct sim_observer *observer, struct sim_damage damage)
 /* Otherwise it was found in other runs, or has nothing to do with the order of events. */
 static bool may_follow_fault(const struct wg_result_violation *violation) {
     return !wg_advice_stands_alone(violation) || is(violation->reason, "assertion") ||
-           is(violation->reason, "acked-entity-lost") || is(violation->invariant, "ack-soundness");
+           is(violation->reason, "acked-entity-lost") ||
+           is(violation->reason, "needless-dead-letter") ||
+           is(violation->invariant, "ack-soundness");
 }
 
 void sim_explain_damage(struct sim_observer *observer, const struct wg_result_violation *violation,

@@ -77,6 +77,7 @@ static bool fails_on_redelivery(const struct kit_mark *mark) {
 /* Most reasons describe damage, which many bugs can do. These describe the bug. */
 static bool names_its_cause(const struct wg_result_violation *violation) {
     return is_equal(violation->reason, "partitions-collide") ||
+           is_equal(violation->reason, "needless-dead-letter") ||
            is_equal(violation->reason, "database-forgotten");
 }
 

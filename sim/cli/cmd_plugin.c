@@ -243,7 +243,8 @@ static const struct cli_option options[] = {
     [SAVE] = {"save", 0, "DIR",
               "Save a finding there, as a regression test for --scenario or --replay",
               CLI_ON_OUTPUT, "fuzz"},
-    [SHRINK] = {"shrink", 0, "D|off", "Time limit for shrinking a finding (default: 20s)",
+    [SHRINK] = {"shrink", 0, "D|off",
+                "Time limit for shrinking a finding (default: a fixed number of runs)",
                 CLI_ON_VERDICT, "test, fuzz, approve"},
     [CORPUS] = {"corpus", 0, "DIR", "Folder in which libFuzzer keeps its inputs", CLI_ON_SELECTION,
                 "fuzz"},
@@ -423,6 +424,7 @@ static bool take_value(struct cli_bench *bench, enum option option, const char *
         return cli_parse_duration(value, &bench->time_ns) && bench->time_ns > 0;
     case SHRINK:
         bench->shrink_ns = 0;
+        bench->counts_shrinking = false;
         return strcmp(value, "off") == 0 || cli_parse_duration(value, &bench->shrink_ns);
     default:
         return take_list_or_text(bench, option, value);
@@ -575,7 +577,11 @@ static int run_verb(struct arguments *arguments) {
 
 static int run(const struct cli *cli, int argc, char **argv) {
     struct arguments arguments = {
-        .bench = {.cli = cli, .seed = 1, .time_ns = WG_MINUTE, .shrink_ns = 20 * WG_SECOND}};
+        .bench = {.cli = cli,
+                  .seed = 1,
+                  .time_ns = WG_MINUTE,
+                  .shrink_ns = 10 * WG_MINUTE,
+                  .counts_shrinking = true}};
     const char **words = sim_must_zeros(9 * (size_t)argc * sizeof *words);
     int status;
     arguments.bench.given.words = words;

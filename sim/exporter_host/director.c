@@ -62,6 +62,10 @@ int64_t sim_director_wall_ms(const struct sim_director *d) {
     return SIM_EPOCH_MS + d->now / WG_MS + d->wall_offset_ms;
 }
 
+wg_time sim_director_longest_delay(const struct sim_director *d) {
+    return d->port->exporters[0].flushes.longest_delay;
+}
+
 wg_position sim_director_acknowledged(const struct sim_director *d, wg_partition_id partition) {
     return d->instances[partition].acknowledged;
 }
@@ -264,7 +268,7 @@ enum wg_plugin_result sim_director_export(struct sim_director *d, wg_partition_i
         }
         sim_proxies_grant_time(d->port);
         /* Perhaps only a slow timer empties its full buffer. */
-        wg_time flush = attempt == ATTEMPTS / 2 ? d->port->exporters[0].flushes.longest_delay : 0;
+        wg_time flush = attempt == ATTEMPTS / 2 ? sim_director_longest_delay(d) : 0;
         sim_director_pause(d, BACK_OFF + flush);
         attempt = has_advanced(d, partition, record->position, &seen) ? 0 : attempt;
     }

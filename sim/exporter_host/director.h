@@ -35,6 +35,8 @@ bool sim_director_start(struct sim_director *d);
 void sim_director_done(struct sim_director *d);
 
 int64_t sim_director_wall_ms(const struct sim_director *d);
+/* Of the exporter's slow timers (flush_timers.h), or 0. */
+wg_time sim_director_longest_delay(const struct sim_director *d);
 /* The highest acknowledged position, or WG_POSITION_NONE. */
 wg_position sim_director_acknowledged(const struct sim_director *d, wg_partition_id partition);
 /* Whether the instance's filter would let a broker pass the record on. */

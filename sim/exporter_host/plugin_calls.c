@@ -128,6 +128,9 @@ static void begin_call(struct wg_exporter_ctx *ctx, const struct wg_plugin_call 
     ctx->call = call;
     ctx->now = now;
     ctx->wall_ms = wall_ms;
+    if (wall_ms > ctx->port->latest_wall_ms) {
+        ctx->port->latest_wall_ms = wall_ms;
+    }
     ctx->spent = call->kind == WG_PLUGIN_EXPORT ? options->export_cost : options->call_cost;
     ctx->waited = 0;
     ctx->retries = (struct sim_retries){0};

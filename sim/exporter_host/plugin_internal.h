@@ -82,6 +82,7 @@ struct sim_plugin_port {
     uint32_t metric_count;
     struct sim_watchers watchers;
     struct sim_jumps jumps;
+    int64_t latest_wall_ms; /* of any call */
     struct sim_outage outage;
     struct sim_operation_kinds file_kinds, statement_kinds;
     struct sim_plugin_proxy *proxies; /* by exporter; NULL = none has a proxy */

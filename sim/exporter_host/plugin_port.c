@@ -133,6 +133,7 @@ struct sim_plugin_counters sim_plugin_port_counters(const struct sim_plugin_port
                                            .resources_checked = port->resources_checked,
                                            .has_real_clocks = port->has_real_clocks,
                                            .acknowledgements = port->acknowledgements,
+                                           .latest_clock_ms = port->latest_wall_ms,
                                            .outage = port->outage.counters,
                                            .contract = port->contract};
     for (uint32_t i = 0; i < port->options.exporter_count; i++) {

@@ -208,6 +208,7 @@ struct sim_plugin_counters {
     uint64_t first_refusals; /* its share of sink_refusals */
     bool has_real_clocks;    /* it is a program whose own clocks stay real */
     uint64_t acknowledgements; /* of new positions */
+    int64_t latest_clock_ms;   /* the highest wall clock in a call of any exporter */
     wg_time flush_interval;    /* if it is rare (flush_timers.h), else 0 */
     struct sim_outage_counters outage;
     struct sim_contract_counters contract;

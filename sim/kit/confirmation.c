@@ -232,8 +232,13 @@ bool kit_confirm(struct kit_confirmation *confirmation, struct cli_job *job) {
         again = repeat(confirmation, job, REPETITIONS_TO_PASS);
     }
     sim_work_set_phase(phase);
+    if (bench->stopped != 0 && kit_outcome_of(&again) != KIT_FAILED) { /* it has shown nothing */
+        cli_jobs_done(&again, 1);
+        job->result.retries = 0;
+        remove_recording(job);
+        return false;
+    }
     uint32_t passes = job->result.retries;
-    bool is_decided = again.done || bench->stopped == 0;
     if (is_ours && !again.done) {
         if (job->result.error != NULL) {
             fprintf(stderr, "waggle: %s: this error did not recur: ", job->scenario->name);
@@ -256,5 +261,5 @@ bool kit_confirm(struct kit_confirmation *confirmation, struct cli_job *job) {
     if (!wg_is_flaky(&job->result)) {
         remove_recording(job);
     }
-    return is_decided;
+    return true;
 }

@@ -2,6 +2,7 @@
 #include "sim/kit/first_pass.h"
 
 #include "sim/kit/advice.h"
+#include "sim/kit/fitting.h"
 #include "sim/kit/order.h"
 #include "sim/kit/packs.h"
 #include "sim/os/files.h"
@@ -12,6 +13,7 @@
 
 enum { MIN_EVENTS = 10 }; /* in `steady`; a fault at a rarer event would hold up the others */
 enum { LOAD_SECONDS = 20, MAX_INSTANCES = 400 };
+enum { ACTIVE_PERIODS = 3 }; /* of the load for faults in the sink, with quiet ones between them */
 
 static bool can_inject(const struct kit_injection *injection, const struct kit_target *target) {
     if (strcmp(injection->event, "exporter.export") == 0) {
@@ -75,9 +77,22 @@ static struct wg_phrase load_for(const struct kit_target *target, size_t generat
                      MIN(instances, MAX_INSTANCES) * 60 / LOAD_SECONDS, LOAD_SECONDS);
 }
 
+/* A single fault comes twice, so that it also follows a quiet period. */
+static json_t *keys_of_chain(struct kit_chain chain, const struct kit_injection *last,
+                             const struct kit_target *target) {
+    uint32_t active_ms = (uint32_t)(chain.length / WG_MS) / ACTIVE_PERIODS;
+    if (chain.count == 1 && kit_time_factor(target) == 1) {
+        KIT_ADD(chain.keys, "faults", "at: %ums, fault: %s", active_ms + KIT_QUIET_MS, last->fault);
+    }
+    json_t *keys = kit_chain_keys(chain, target, KIT_ONE_BROKER);
+    kit_add_quiet_periods(keys, target, ACTIVE_PERIODS, active_ms);
+    return keys;
+}
+
 json_t *kit_mixed_keys(const struct kit_case *mixed, const struct kit_target *target) {
     struct kit_case whole = *mixed;
     struct kit_chain chain = {.keys = sim_must(json_object())};
+    const struct kit_injection *last = NULL;
     for (const struct kit_part *part = mixed->parts; part->name != NULL; part++) {
         const struct kit_case *single = kit_case_named(part->name);
         if (!is_included(part, target)) {
@@ -87,10 +102,11 @@ json_t *kit_mixed_keys(const struct kit_case *mixed, const struct kit_target *ta
         kit_merge(chain.keys, part->yaml != NULL ? kit_parse(part->yaml) : NULL);
         if (part->injection.event != NULL && part->yaml == NULL) {
             kit_chain_add(&chain, &part->injection, 1 + chain.count % 2);
+            last = &part->injection;
         }
     }
     if (chain.count > 0) {
-        return kit_chain_keys(chain, target, KIT_ONE_BROKER);
+        return keys_of_chain(chain, last, target);
     }
     struct wg_phrase load = load_for(target, count_records(mixed, target));
     whole.workload = whole.workload != NULL ? whole.workload : load.text;

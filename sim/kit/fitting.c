@@ -131,3 +131,14 @@ void kit_fit_times(json_t *scenario, const struct kit_target *target) {
     /* Cases rely on there being no snapshot but their own. */
     KIT_SET(scenario, "cluster: { snapshotPeriod: %" PRIu64 "m }", factor);
 }
+
+void kit_add_quiet_periods(json_t *keys, const struct kit_target *target, uint32_t periods,
+                           uint32_t active_ms) {
+    uint32_t every_ms = KIT_QUIET_MS + active_ms;
+    for (size_t i = 0; kit_time_factor(target) == 1 && kit_entry(keys, "workload", i) != NULL;
+         i++) {
+        KIT_SET(kit_entry(keys, "workload", i),
+                "burst: { quiet: { for: %ums, every: %ums } }, until: %ums", KIT_QUIET_MS, every_ms,
+                periods * every_ms - KIT_QUIET_MS);
+    }
+}

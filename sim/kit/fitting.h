@@ -17,4 +17,12 @@ void kit_fit_load(json_t *scenario, const struct kit_target *target);
 uint64_t kit_time_factor(const struct kit_target *target);
 void kit_fit_times(json_t *scenario, const struct kit_target *target);
 
+
+#define KIT_QUIET_MS 120000u /* well over the usual minute of idle timeouts and deadlines */
+
+/* Divides the bursts of a plan's `keys` into so many periods of `active_ms`, with quiet ones
+ * between them. An exporter that flushes rarely has long pauses anyway, and gets none. */
+void kit_add_quiet_periods(json_t *keys, const struct kit_target *target, uint32_t periods,
+                           uint32_t active_ms);
+
 #endif

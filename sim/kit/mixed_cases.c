@@ -24,6 +24,8 @@ static const struct kit_part histories[] = {
 static const struct kit_part sink_faults[] = {
     {"each-db-error", IN_DATABASE("db.write", "db.error, error: deadlock" ONCE, WRITE, DEADLOCK)},
     {"each-db-error", IN_DATABASE("db.write", "db.error, error: timeout" ONCE, WRITE, TIMEOUT)},
+    {"each-db-error",
+     IN_DATABASE("db.write", "db.error, error: lockTimeout" ONCE, WRITE, LOCK_TIMEOUT)},
     {"each-db-error", IN_DATABASE("db.commit", "db.error, error: conflict" ONCE, COMMIT, CONFLICT)},
     {"each-db-error",
      IN_DATABASE("db.write", "db.error, error: outOfMemory" ONCE, WRITE, OUT_OF_MEMORY)},
@@ -37,6 +39,7 @@ static const struct kit_part sink_faults[] = {
     {"each-file-error", CHAINED("file.write", "file.error, errno: ENOSPC" ONCE)},
     {"each-file-error", CHAINED("file.sync", "file.syncError" ONCE)},
     {"each-file-error", CHAINED("file.sync", "file.error, errno: EIO" ONCE)},
+    {"each-file-error", CHAINED("file.lock", "file.locked, by: writer, for: 1200ms")},
     {"each-short-write", CHAINED("file.write", "file.shortWrite" ONCE)},
     {"service-errors", REQUEST("error, status: internal" ONCE)},
     {"service-busy", REQUEST("busy" CERTAIN ONCE)},
@@ -102,6 +105,8 @@ static const struct kit_case rows[] = {
     {.name = "mixed-sink-faults",
      MIXES(sink_faults),
      .expected = "loses nothing when its sink fails in one way after another",
+     .limits = "Two quiet periods of two minutes, in which only timers run, come between the "
+               "faults.",
      .conditions = {KIT_NEEDS("reached.exporter.export", KIT_NO_RECORDS),
                     KIT_EXPOSED("outagesThatHit", NULL)}},
     {.name = "mixed-restarts",

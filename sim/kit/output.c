@@ -3,9 +3,11 @@
 #include "sim/kit/output.h"
 
 #include "reports/result_json.h"
+#include "sim/base/junit_caller.h"
 #include "sim/base/text.h"
 #include "sim/base/verbose.h"
 #include "sim/kit/summary/card_summary.h"
+#include "sim/kit/summary/story.h"
 #include "sim/sweep/progress.h"
 
 /* Frees `fields` and `text`, which people get only with --verbose. */
@@ -54,6 +56,23 @@ void kit_output_case(const struct cli_bench *bench, const struct kit_card *card,
     }
     fclose(out);
     put_part(bench, "case", fields, text.ptr);
+}
+
+void kit_output_unconfirmed(const struct kit_naming *naming, const struct kit_mark *mark) {
+    struct wg_overview finding = {.verdict = WG_OVERVIEW_FAILED};
+    struct text text = {0};
+    char *headline = kit_story_headline(naming, mark);
+    wg_overview_set_subject(&finding, "%s", mark->name);
+    wg_overview_set_answer(&finding, "%s", headline);
+    kit_story_add(&finding, naming, mark, sim_caller_is_junit() ? NULL : mark->repeat, true);
+    FILE *out = sim_must(open_memstream(&text.ptr, &text.len));
+    wg_overview_print_headline(&finding, "UNCONFIRMED", out);
+    wg_overview_print_rows(&finding, out);
+    fclose(out);
+    cli_progress_line(text.ptr);
+    text_free(&text);
+    wg_overview_done(&finding);
+    free(headline);
 }
 
 void kit_output_early_finding(const struct kit_card *card, const struct kit_mark *mark) {

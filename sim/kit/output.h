@@ -19,6 +19,8 @@ void kit_output_end(const struct kit_card *card, const char *page, FILE *out);
  * its JSON. */
 void kit_output_overview(const struct cli_bench *bench, const struct wg_overview *summary,
                          json_t *fields, const char *details, const char *closing_line);
+/* Prints a failure that has just been seen, like progress. */
+void kit_output_unconfirmed(const struct kit_naming *naming, const struct kit_mark *mark);
 /* Prints a new finding to standard error, for a long card that is not over yet. */
 void kit_output_early_finding(const struct kit_card *card, const struct kit_mark *mark);
 

@@ -25,6 +25,7 @@ struct cli_bench {
     struct kit_known_failures known;
     uint64_t seed, runs, workers; /* runs 0 = as many as time allows */
     int64_t time_ns, shrink_ns, run_timeout_ns, case_timeout_ns;
+    bool counts_shrinking; /* no --shrink: `shrink_ns` only guards against very slow runs */
     bool json, ndjson; /* at most one */
     bool is_smoke;     /* implies `is_quick` */
     bool ignores_leaks, is_exhaustive, is_quick, fails_fast, requires_complete, debug;

@@ -1,12 +1,12 @@
 /* See unconfirmed.h. */
 #include "sim/kit/unconfirmed.h"
 
-#include "reports/text.h"
 #include "sim/exporter_host/contract.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/confirmation.h"
+#include "sim/kit/evidence.h"
 #include "sim/kit/findings/cause.h"
-#include "sim/kit/summary/story.h"
+#include "sim/kit/output.h"
 #include "sim/os/files.h"
 #include "sim/run/run.h"
 #include "sim/sweep/outcome.h"
@@ -15,24 +15,19 @@
 
 /* After this many, only a failure of a new kind is confirmed. */
 enum { CONFIRMATIONS_FOR_CARD = 8 };
-enum { MAX_ANNOUNCEMENTS = 3 }; /* they share the screen with the summary */
+enum { MAX_ANNOUNCEMENTS = 3 }; /* further kinds are often effects of the same bugs */
 
-static void print_headline(const struct kit_test *test, const struct cli_job *job) {
-    struct kit_naming naming = kit_naming_of(&test->bench->given, &test->bench->target);
-    char *headline =
-        kit_story_headline(&naming, &(struct kit_mark){.job = *job, .verdict = WG_FAILED});
-    struct text line = {0};
-    FILE *out = sim_must(open_memstream(&line.ptr, &line.len));
-    fprintf(out, "UNCONFIRMED %s: ", job->scenario->name);
-    wg_print_safe(headline, out);
-    fclose(out);
-    if (line.len > WG_OVERVIEW_COLUMNS) {
-        memcpy(memrchr(line.ptr, ' ', WG_OVERVIEW_COLUMNS - strlen("...")), " ...", sizeof " ...");
-    }
-    cli_progress_line(line.ptr);
-    cli_count_announced_line();
-    text_free(&line);
-    free(headline);
+static void print_finding(const struct kit_test *test, const struct cli_job *job) {
+    struct kit_card card = {.naming = kit_naming_of(&test->bench->given, &test->bench->target),
+                            .is_scenario = kit_target_is_scenario(&test->bench->given)};
+    struct kit_mark mark = {.name = job->scenario->name, .job = *job};
+    kit_mark_outcome(&mark);
+    kit_describe_first_sight(test->bench, &mark);
+    mark.repeat = cli_bench_repeat_line(test->bench, job);
+    kit_mark_explain(&mark, &card, test->bench);
+    kit_output_unconfirmed(&card.naming, &mark);
+    mark.job = (struct cli_job){0};
+    kit_mark_done(&mark);
 }
 
 void kit_announce_failure(struct kit_test *test, const struct cli_job *job) {
@@ -51,7 +46,7 @@ void kit_announce_failure(struct kit_test *test, const struct cli_job *job) {
     if (strstr(text_terminate(&test->announced), kind) == NULL) {
         text_add(&test->announced, kind);
         test->announcements++;
-        print_headline(test, job);
+        print_finding(test, job);
     }
     free(kind);
 }

@@ -4,7 +4,7 @@
 
 #include "sim/kit/trials.h"
 
-/* Prints a line if the run is the first that fails in this way. */
+/* Prints its finding if the run is the first that fails in this way. */
 void kit_announce_failure(struct kit_test *test, const struct cli_job *job);
 /* Whether it is a hang or an error, of which a few end the card. */
 bool kit_failure_may_end_card(const struct kit_test *test, const struct cli_job *job);

@@ -22,10 +22,7 @@ static uint32_t waiting_for_files(const struct sim_scenario *scenario) {
     uint32_t count = 0;
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         const struct sim_fault_options *fault = &scenario->faults[i];
-        count += fault->trigger == SIM_AFTER_EVENT &&
-                 (fault->event == SIM_TRIGGER_FILE_OPERATION ||
-                  fault->event == SIM_TRIGGER_FILE_NEW_KIND ||
-                  fault->event == SIM_TRIGGER_FILE_WRITE || fault->event == SIM_TRIGGER_FILE_SYNC);
+        count += fault->trigger == SIM_AFTER_EVENT && sim_trigger_is_of_files(fault->event);
     }
     return count;
 }
@@ -41,7 +38,8 @@ static void note_missed(struct sim_cluster *c) {
         const char *reason;
     } faults[] = {{SIM_KIND_FILE_ERROR, NOT_TESTED "file.error hit no operation"},
                   {SIM_KIND_FILE_SHORT_WRITE, NOT_TESTED "file.shortWrite hit no write"},
-                  {SIM_KIND_FILE_SYNC_ERROR, NOT_TESTED "file.syncError hit no sync"}};
+                  {SIM_KIND_FILE_SYNC_ERROR, NOT_TESTED "file.syncError hit no sync"},
+                  {SIM_KIND_FILE_LOCKED, NOT_TESTED "file.locked hit no lock of SQLite"}};
     const struct sim_fault_counters *counters = sim_fault_plan_counters(c->faults);
     for (size_t i = 0; i < sizeof faults / sizeof faults[0]; i++) {
         uint32_t kind = faults[i].kind;
@@ -88,7 +86,7 @@ void sim_file_checks_finish(struct sim_cluster *c) {
     const struct sim_files_report *report = sim_plugin_port_files(c->port);
     const uint64_t *fired = sim_fault_plan_counters(c->faults)->fired;
     uint64_t errors = fired[SIM_KIND_FILE_ERROR] + fired[SIM_KIND_FILE_SHORT_WRITE] +
-                      fired[SIM_KIND_FILE_SYNC_ERROR];
+                      fired[SIM_KIND_FILE_SYNC_ERROR] + fired[SIM_KIND_FILE_LOCKED];
     if (!is_untraced(report)) {
         note_missed(c);
     }

@@ -61,11 +61,23 @@ static void read_rate(struct sim_loader *loader, const struct sim_yaml_node *nod
     }
 }
 
+static const struct sim_field quiet_rows[] = {
+    {"for", sim_read_duration, WORKLOAD(quiet_for), NS(WG_MS), NS(30 * DAY), true, NULL,
+     "Length of each quiet period.", NULL, NULL, 0},
+    {"every", sim_read_duration, WORKLOAD(quiet_every), NS(WG_MS), NS(30 * DAY), true, NULL,
+     "Length of a cycle, counted from `from`. Each cycle ends with its quiet period.", NULL, NULL,
+     0},
+};
+static SIM_TABLE(quiet_keys, quiet_rows);
+
 static const struct sim_field burst_rows[] = {
     {"size", sim_read_count, WORKLOAD(burst_size), 1, 2000, true, NULL,
      "Number of instances created in each burst.", NULL, NULL, 0},
     {"every", sim_read_duration, WORKLOAD(burst_every), NS(10 * WG_MS), NS(30 * DAY), true, NULL,
      "Time between bursts, and between `from` and the first burst.", NULL, NULL, 0},
+    {"quiet", sim_read_mapping, 0, 0, 0, false, NULL,
+     "Periods without bursts. While every workload is quiet, workers do not poll.", NULL,
+     &quiet_keys, 0},
 };
 static SIM_TABLE(burst_keys, burst_rows);
 
@@ -200,6 +212,10 @@ static void check_workload(struct sim_loader *loader, const struct sim_yaml_node
             sim_load_error(loader, node, SIM_WG_MISSING,
                            "one of the keys `rate`, `burst` and `clients` is required");
         sim_diagnostic_help(entry, "`rate: 20/s` creates 20 instances per second");
+    }
+    if (workload->quiet_every != 0 && workload->quiet_for >= workload->quiet_every) {
+        sim_load_error(loader, node, SIM_WG_CONFLICT,
+                       "`quiet.for` must be shorter than `quiet.every`");
     }
     if (sim_find_key(node, "think") != NULL && sim_find_key(node, "clients") == NULL) {
         sim_load_error(loader, node, SIM_WG_CONFLICT, "`think` requires `clients`");

@@ -220,6 +220,7 @@ static bool workload_key(struct sim_writer *writer, const struct sim_field *fiel
     }
     return (is(field, "failures") && writer->nested) || /* `workers` repeats the workload's key */
            (is(field, "burst") && workload->burst_size == 0) ||
+           (is(field, "quiet") && workload->quiet_every == 0) ||
            (is(field, "think") && workload->clients == 0);
 }
 

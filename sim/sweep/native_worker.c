@@ -15,18 +15,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-static bool is_file_event(uint32_t event) {
-    return event == SIM_TRIGGER_FILE_OPERATION || event == SIM_TRIGGER_FILE_WRITE ||
-           event == SIM_TRIGGER_FILE_SYNC || event == SIM_TRIGGER_FILE_NEW_KIND;
-}
-
 /* The tracer injects faults into files, and keeps an exporter away from the user's database. */
 static bool needs_tracer(const struct sim_scenario *scenario) {
     bool is_needed = false;
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         const char *name = sim_fault_row(scenario->faults[i].kind)->name;
         is_needed |= strncmp(name, "file.", strlen("file.")) == 0 ||
-                     strstr(name, ".powerLoss") != NULL || is_file_event(scenario->faults[i].event);
+                     strstr(name, ".powerLoss") != NULL ||
+                     sim_trigger_is_of_files(scenario->faults[i].event);
     }
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
         const struct sim_exporter_options *exporter = &scenario->exporters[i];

@@ -41,8 +41,6 @@ static uint32_t announced_lines;
 
 uint32_t cli_announced_lines(void) { return announced_lines; }
 
-void cli_count_announced_line(void) { announced_lines++; }
-
 /* `length` includes the line's end. */
 static void count_announcement(int length) {
     announced_lines += length < 2 ? 0 : (uint32_t)(length - 2) / WG_OVERVIEW_COLUMNS + 1;

@@ -19,8 +19,6 @@ bool cli_start_private_servers(const struct sim_scenario *scenario);
 int cli_announce_foreign(const struct cli_selection *selection, bool refuse);
 /* The lines that those announcements have taken, at the width of a summary. */
 uint32_t cli_announced_lines(void);
-/* Another line stays on the screen above the summary. */
-void cli_count_announced_line(void);
 /* A report over the results of a sweep; `runs` is freed by the caller (not its elements, which
  * belong to the jobs). */
 struct wg_report cli_report_of(const struct cli *cli, const struct cli_sweep *sweep);

@@ -289,7 +289,9 @@ int main(void) {
     subject.content_ignore = sim_matchers_compile(&options.content_ignore);
     sim_offered_init(&subject.offered, subject.scenario->cluster.partitions, true);
     for (size_t i = 0; i < json_array_size(events); i++) {
-        if (is(json_array_get(events, i), "log")) {
+        if (is(json_array_get(events, i), "clock")) {
+            subject.latest_clock_ms = number_at(json_array_get(events, i), 1);
+        } else if (is(json_array_get(events, i), "log")) {
             replay_log(&subject, json_array_get(events, i), out);
         }
     }

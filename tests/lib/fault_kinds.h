@@ -98,7 +98,8 @@
     X(DB_READ_ONLY, "db.readOnly")                                                                 \
     X(DB_SHUTDOWN, "db.shutdown")                                                                  \
     X(DB_OVERLOADED, "db.overloaded")                                                              \
-    X(DB_REWIND, "db.rewind")
+    X(DB_REWIND, "db.rewind")                                                                      \
+    X(FILE_LOCKED, "file.locked")
 
 enum {
 #define FAULT_KIND(kind, name) SIM_FAULT_##kind,

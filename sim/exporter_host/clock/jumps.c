@@ -303,6 +303,10 @@ bool sim_jumps_can_force(const struct sim_plugin_port *port) {
     return can;
 }
 
+wg_time sim_jumps_allowance(const struct sim_jumps *jumps) {
+    return jumps->faults > 0 ? WG_TIME_NEVER : MAX(MAX_SKIPPED_WITHOUT_FAULT - jumps->skipped, 0);
+}
+
 void sim_jumps_force(struct sim_plugin_port *port, wg_time length) { advance(port, NULL, length); }
 
 void sim_jumps_hurry(struct sim_program_clock *clock) {

@@ -23,6 +23,7 @@ struct sim_jumps {
     uint32_t polls_left; /* sleeps after a response that may still be skipped */
     uint32_t idle_polls; /* such sleeps that were skipped since the last acknowledgement */
     int64_t first_poll;  /* the real time of the first of those */
+    uint32_t timer_rounds; /* of library_timers.h, since the last progress */
     uint64_t faults, responses, opens;
     bool had_response; /* since the last jump */
     bool is_granting;  /* Waggle waits only in case a thread of the exporter needs the time */
@@ -71,6 +72,8 @@ wg_time sim_jumps_time_asleep(const struct wg_exporter_ctx *ctx, bool *ret_is_ru
 bool sim_jumps_skip(struct wg_exporter_ctx *ctx, wg_time most);
 /* While the sink is down, no response can be overtaken, so the clocks may move at any moment. */
 bool sim_jumps_can_force(const struct sim_plugin_port *port);
+/* How much more may be skipped in this run. */
+wg_time sim_jumps_allowance(const struct sim_jumps *jumps);
 void sim_jumps_force(struct sim_plugin_port *port, wg_time length);
 /* Takes a process that is cut off from all servers out of its run, and skips its current sleep. */
 void sim_jumps_hurry(struct sim_program_clock *clock);

@@ -3,6 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/references.h"
+#include "sim/exporter_host/clock/library_timers.h"
 #include "sim/exporter_host/sink_access/database_guard.h"
 #include "sim/os/secrets/environment.h"
 #include "sim/sinks/database/database.h"
@@ -303,10 +304,11 @@ bool sim_proxies_grant_time(struct sim_plugin_port *port) {
         }
         is_granted = is_granted || (note.flags & SIM_PROXY_GRANTED) != 0;
     }
-    return is_granted;
+    return is_granted || sim_library_timers_run(port);
 }
 
 void sim_proxies_note_progress(struct sim_plugin_port *port) {
+    port->jumps.timer_rounds = 0;
     for (uint32_t i = 0; i < count_of(port); i++) {
         port->proxies[i].granted = 0;
     }

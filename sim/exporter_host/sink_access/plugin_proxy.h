@@ -88,8 +88,8 @@ bool sim_proxy_replay_next(struct wg_exporter_ctx *ctx);
 bool sim_proxies_are_idle(const struct sim_plugin_port *port);
 void sim_proxies_skip(struct sim_plugin_port *port, wg_time span);
 
-/* The exporters seem stuck. Gives their client libraries a slice of real time, unless the total has
- * been used up or there is no proxy: then the result is false. */
+/* The exporters seem stuck. Gives their client libraries a slice of real time, or runs their timers
+ * if there is no proxy. false: the total has been used up, or they have nothing to wait for. */
 bool sim_proxies_grant_time(struct sim_plugin_port *port);
 /* The exporters have come closer to what is awaited, so that total starts again. */
 void sim_proxies_note_progress(struct sim_plugin_port *port);

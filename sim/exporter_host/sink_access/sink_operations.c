@@ -96,7 +96,8 @@ static bool is_new_file_kind(struct wg_exporter_ctx *ctx) {
 }
 
 bool sim_sink_operation(struct wg_exporter_ctx *ctx, uint32_t event, const char *description) {
-    ctx->flush_timer.has_used_sink = true;
+    bool is_lock = event == SIM_TRIGGER_FILE_LOCK; /* it matters only if it is denied */
+    ctx->flush_timer.has_used_sink |= !is_lock;
     if (!is_at_work(ctx)) {
         return !ctx->wait.is_cut_off;
     }
@@ -107,7 +108,7 @@ bool sim_sink_operation(struct wg_exporter_ctx *ctx, uint32_t event, const char 
         sim_observe_request(sim_plugin_observer(ctx->port, ctx->exporter), SIM_REQUEST_BYTES,
                             ctx->operation);
     }
-    if (event != SIM_TRIGGER_DB_NEW_KIND) { /* its own event follows */
+    if (!is_lock && event != SIM_TRIGGER_DB_NEW_KIND) { /* its own event follows */
         sim_sequence_note(SIM_SEQUENCE_REQUEST, ctx->exporter, ctx->call->partition, "%s",
                           ctx->operation);
     }
@@ -139,7 +140,8 @@ const uint64_t *sim_sink_fault_hits(struct wg_exporter_ctx *ctx, uint32_t fault_
     const uint64_t *params = port->hooks->hits(port->ctx, fault_kind, &operation);
     ctx->flush_timer.has_failed |= params != NULL;
     uint32_t kind = SIM_HIT_KIND(fault_kind);
-    if (params != NULL && (kind == SIM_KIND_FILE_ERROR || kind == SIM_KIND_FILE_SYNC_ERROR)) {
+    if (params != NULL && (kind == SIM_KIND_FILE_ERROR || kind == SIM_KIND_FILE_SYNC_ERROR ||
+                           kind == SIM_KIND_FILE_LOCKED)) {
         sim_retry_note_failure(ctx);
     }
     return params;

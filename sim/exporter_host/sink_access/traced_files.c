@@ -83,6 +83,11 @@ static bool is_callers(const struct sim_file_owner *owner, const struct wg_expor
 
 static int injected_error(struct wg_exporter_ctx *caller,
                           const struct sim_file_operation *operation) {
+    if (operation->kind == SIM_FILE_LOCK) {
+        uint32_t other = operation->excludes_readers ? SIM_LOCKED_BY_WRITER : SIM_LOCKED_BY_READER;
+        uint32_t fault = SIM_KIND_FILE_LOCKED | SIM_HIT_EXCEPT(other);
+        return sim_sink_fault_hits(caller, fault) != NULL ? EAGAIN : 0;
+    }
     if (!operation->can_fail) {
         return 0;
     }
@@ -101,11 +106,12 @@ static bool announce(struct sim_traced_files *files, struct wg_exporter_ctx *cal
     enum sim_file_kind kind = stop->operation.kind;
     uint32_t event = kind == SIM_FILE_WRITE  ? SIM_TRIGGER_FILE_WRITE
                      : kind == SIM_FILE_SYNC ? SIM_TRIGGER_FILE_SYNC
+                     : kind == SIM_FILE_LOCK ? SIM_TRIGGER_FILE_LOCK
                                              : SIM_TRIGGER_FILE_OPERATION;
     char description[SIM_OPERATION_TEXT];
     struct sim_held_stop held = {.next = files->held, .stop = stop}, **link = &files->held;
     sim_file_describe(&stop->operation, files->tracer.folder, description, sizeof description);
-    if (caller->call != NULL && caller->partition != INT32_MIN) {
+    if (kind != SIM_FILE_LOCK && caller->call != NULL && caller->partition != INT32_MIN) {
         sim_observe_file(sim_plugin_observer(caller->port, caller->exporter), &stop->operation,
                          files->tracer.folder, description);
     }
@@ -125,7 +131,7 @@ static void release(struct sim_traced_files *files, struct wg_exporter_ctx *call
         int error = injected_error(caller, &stop->operation);
         bool is_short = error == 0 && stop->operation.can_be_short &&
                         sim_sink_fault_hits(caller, SIM_KIND_FILE_SHORT_WRITE) != NULL;
-        files->report.is_disturbed |= error != 0 || is_short;
+        files->report.is_disturbed |= (error != 0 && error != EAGAIN) || is_short;
         sim_tracer_release(&files->tracer, stop, error, is_short);
     }
 }

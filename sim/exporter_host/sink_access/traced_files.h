@@ -11,8 +11,10 @@
 
 /* The numbers of the faults in sim/run/faults/file.c. */
 enum { SIM_KIND_FILE_ERROR = 70, SIM_KIND_FILE_SHORT_WRITE, SIM_KIND_FILE_SYNC_ERROR };
-/* The parameter of file.error. */
+enum { SIM_KIND_FILE_LOCKED = 94 };
+/* The parameters of file.error and file.locked. */
 enum { SIM_FILE_EIO, SIM_FILE_ENOSPC };
+enum { SIM_LOCKED_BY_WRITER, SIM_LOCKED_BY_READER };
 
 /* Stands for all shared objects of a broker, which live in one process. */
 #define SIM_SHARED_OBJECTS UINT32_MAX

@@ -23,6 +23,8 @@ enum sim_experiment {
     SIM_REFERENCE_TWICE,
     SIM_REFERENCE_TWICE_LATER,
     SIM_REFERENCE_REOPENED,
+    SIM_REFERENCE_AGED,
+    SIM_REFERENCE_AGED_BEFORE_END,
     SIM_WITH_PREFIX_AT_ACK,
     SIM_WITH_PREFIX,
     SIM_WITH_STORED_RECORDS,
@@ -51,7 +53,9 @@ enum sim_delivery {
     SIM_OLD_CLOCK = 128, /* the exporter's clock has the fixed date */
     SIM_RESTART = 256,   /* then it starts again on the same sink, without its position */
     SIM_AGAIN = 512,     /* and gets the log again */
-    SIM_LATER = 1024     /* with the other clock */
+    SIM_LATER = 1024,    /* with the other clock */
+    SIM_AGED = 2048,     /* afterwards, timers run at `until_ms`; if that is 0, none do */
+    SIM_LATE_END = 4096  /* the last seconds of the log arrive only then */
 };
 
 /* Parts of a log, in its order and each of one partition, after which the sink is read. */
@@ -74,6 +78,7 @@ struct sim_trial {
     const struct sim_rowset *after_run; /* the state at the end of the run, or NULL */
     struct sim_feed_steps *steps;       /* if set, the result has no state */
     struct sim_feed_stream *stream;     /* if set, it replaces the feed (reference_feed.h) */
+    int64_t until_ms;                   /* for SIM_AGED, by the exporter's clock */
 };
 
 #define SIM_FEED_EVIDENCE_BYTES 4096

@@ -3,6 +3,7 @@
 #include "sim/exporter_host/storage_checks/mask.h"
 
 #include "exporters/common/json_scan.h"
+#include "sim/exporter_host/storage_checks/experiment.h"
 #include "sim/sinks/model/protobuf.h"
 
 #include <ctype.h>
@@ -14,7 +15,8 @@ enum { MANY = 10 };       /* rows */
 #define ALL_LINES ""      /* a kind: a line changes its table with the number of its cells */
 
 struct sim_mask sim_mask_new(const struct sim_model *model) {
-    return (struct sim_mask){model, sim_must(json_object()), sim_must(json_object()), false};
+    return (struct sim_mask){model, sim_must(json_object()), sim_must(json_object()),
+                             .hides_more = false};
 }
 
 void sim_mask_done(struct sim_mask *mask) {
@@ -127,12 +129,47 @@ void sim_mask_add_columns(struct sim_mask *mask, json_t *left_out) {
     }
 }
 
+/* In a table that has also gained rows, they may only have other generated keys. */
+static struct sim_rowset removed_rows(const struct sim_mask *mask, const struct sim_rowset *young,
+                                      const struct sim_rowset *aged) {
+    struct sim_rowset one = sim_rows_without(young, mask->columns);
+    struct sim_rowset other = sim_rows_without(aged, mask->columns), removed = {0};
+    struct sim_difference found = sim_rows_compare(&one, &other, SIM_MATCH_EQUAL);
+    json_t *grown = sim_must(json_object());
+    for (size_t i = 0; i < found.extra.count; i++) {
+        sim_set_add(grown, found.extra.items[i]->head.kind);
+    }
+    for (size_t i = 0; i < found.missing.count; i++) {
+        if (!sim_set_has(grown, found.missing.items[i]->head.kind)) {
+            sim_rows_share(&removed, found.missing.items[i]);
+        }
+    }
+    json_decref(grown);
+    sim_difference_done(&found);
+    sim_rows_free(&one);
+    sim_rows_free(&other);
+    return removed;
+}
+
+static void remove_rows(struct sim_rowset *rows, const struct sim_rowset *removed) {
+    struct sim_rowset rest = sim_rows_subtract(rows, removed);
+    sim_rows_free(rows);
+    *rows = rest;
+}
+
 struct sim_difference sim_mask_compare(struct sim_mask *mask, const struct sim_rowset *expected,
                                        const struct sim_rowset *actual, enum sim_match match) {
     sim_mask_add_columns(mask, expected->left_out);
     sim_mask_add_columns(mask, actual->left_out);
     struct sim_rowset one = sim_rows_without(expected, mask->columns);
     struct sim_rowset other = sim_rows_without(actual, mask->columns);
+    for (uint32_t i = 0; i < mask->ageing.count; i++) {
+        struct sim_rowset removed = removed_rows(mask, &mask->ageing.pairs[i].young->state,
+                                                 &mask->ageing.pairs[i].aged->state);
+        remove_rows(&one, &removed);
+        remove_rows(&other, &removed);
+        sim_rows_free(&removed);
+    }
     struct sim_difference difference = json_object_size(mask->regrouped) > 0
                                            ? compare_regrouped(mask, &one, &other, match)
                                            : sim_rows_compare(&one, &other, match);

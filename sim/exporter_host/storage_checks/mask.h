@@ -17,11 +17,20 @@ enum sim_variation {
     SIM_VARY_STARTS   /* a number beside the exporter's position that counts its starts */
 };
 
+/* Pairs of fault-free runs that differ only in how much time has passed. */
+struct sim_ageing {
+    struct {
+        const struct sim_reference *young, *aged;
+    } pairs[2];
+    uint32_t count, tried;
+};
+
 struct sim_mask {
     const struct sim_model *model; /* may be NULL */
     json_t *columns;     /* a set for each kind of table */
     json_t *regrouped;   /* the kinds of tables whose rows stand for batches, such as files */
     bool hides_more;     /* than what has varied, so that equal states prove nothing */
+    struct sim_ageing ageing; /* a row that only a young run has may be present or absent */
 };
 
 struct sim_mask sim_mask_new(const struct sim_model *model);

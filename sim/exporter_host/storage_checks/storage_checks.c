@@ -260,6 +260,13 @@ void sim_storage_checks_note_kill(struct sim_storage_checks *checks, uint32_t ex
 
 /* --- at its end ------------------------------------------------------------------------------- */
 
+void sim_storage_checks_note_clock(struct sim_storage_checks *checks, int64_t latest_ms) {
+    for (uint32_t i = 0; i < checks->options.scenario->exporter_count; i++) {
+        checks->subjects[i].latest_clock_ms = latest_ms;
+    }
+    sim_record_clock(latest_ms);
+}
+
 void sim_storage_checks_note_gap(struct sim_storage_checks *checks, uint32_t exporter) {
     checks->subjects[exporter].gap = SIM_REWOUND;
 }

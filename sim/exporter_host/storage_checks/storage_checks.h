@@ -29,6 +29,9 @@ void sim_storage_checks_free(struct sim_storage_checks *checks);
 /* Before the run: empties the sinks. false: `message` says what is wrong with the scenario. */
 bool sim_storage_checks_begin(struct sim_storage_checks *checks, char *message, size_t size);
 
+/* Before sim_storage_checks_finish: the latest time that an exporter has seen. */
+void sim_storage_checks_note_clock(struct sim_storage_checks *checks, int64_t latest_ms);
+
 /* Whether the exporter's export calls are to be passed to sim_storage_checks_offer. */
 bool sim_storage_checks_wants_records(const struct sim_storage_checks *checks, uint32_t exporter);
 void sim_storage_checks_offer(struct sim_storage_checks *checks, const struct wg_plugin_call *call,

@@ -48,6 +48,7 @@ struct sim_subject {
     bool lacks_partition_ids; /* in some document that a service got from concurrent instances */
     bool skips_rows; /* of its search engine: it has none, or they cannot be compared */
     const char *gap; /* why the sink has lost data for good, or NULL */
+    int64_t latest_clock_ms; /* that the exporter has seen in the run; 0 = unknown */
     struct sim_sink_moment *moments; /* see moments.h */
     size_t moment_count;
     uint32_t kills, readings; /* the reasons for them */

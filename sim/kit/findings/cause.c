@@ -11,6 +11,7 @@
 #include "sim/kit/first_pass.h"
 #include "sim/os/files.h"
 #include "sim/os/work.h"
+#include "sim/run/cluster/run_folder.h"
 #include "sim/run/faults/fault.h"
 #include "sim/sweep/fingerprint.h"
 #include "sim/sweep/report_page.h"
@@ -20,9 +21,11 @@
 #include <ctype.h>
 #include <stdlib.h>
 #include <sys/param.h>
+#include <unistd.h>
 
 enum { RUNS_FOR_CASE = 48, RUNS_FOR_CARD = 240, RUNS_FOR_FAULT = 3, LONGEST_LOG = 10000 };
-enum { FEWEST_USEFUL_RUNS = 3 };
+enum { FEWEST_USEFUL_RUNS = 3, RUNS_FOR_SEARCH = 1000, RUNS_FOR_ISOLATED_SEARCH = 150 };
+enum { RUNS_FOR_LATER_QUICK_CASE = 12 };
 
 /* --- grouping --------------------------------------------------------------------------------- */
 
@@ -248,12 +251,35 @@ static bool is_explained_stall(const struct cli_job *job) {
            wg_evidence_of(&job->result, kit_main_violation(&job->result))->stall != WG_STALL_NONE;
 }
 
+/* Only a run that has waited in real time is too slow for the default budget, so the load of the
+ * machine decides nothing. */
+static bool is_too_slow(const struct cli_bench *bench, const struct cli_job *job) {
+    const struct wg_result_violation *cause = wg_failure_cause(&job->result);
+    int64_t wall_ns = job->result.wall_ns;
+    if (!bench->counts_shrinking) {
+        return wall_ns >= MAX(bench->run_timeout_ns, bench->shrink_ns / FEWEST_USEFUL_RUNS);
+    }
+    return cause != NULL && wall_ns >= bench->run_timeout_ns &&
+           (is_equal(cause->invariant, "plugin-hang") || is_equal(cause->invariant, "liveness") ||
+            is_equal(cause->reason, WG_REASON_NO_TIMEOUT));
+}
+
+static uint32_t most_runs(const struct kit_test *test) {
+    const struct cli_bench *bench = test->bench;
+    if (!test->is_search) {
+        bool saves_runs = bench->counts_shrinking && bench->is_quick && test->shrink_runs > 0;
+        return saves_runs ? RUNS_FOR_LATER_QUICK_CASE : RUNS_FOR_CASE;
+    }
+    return !bench->counts_shrinking                ? UINT32_MAX
+           : bench->target.exporter->isolated != 0 ? RUNS_FOR_ISOLATED_SEARCH
+                                                   : RUNS_FOR_SEARCH;
+}
+
 /* A saved finding could never pass with a needless fault that waits for an event in vain. */
 static bool can_shrink(const struct kit_test *test, const struct cli_job *job) {
     const struct cli_bench *bench = test->bench;
-    int64_t longest_ns = MAX(bench->run_timeout_ns, bench->shrink_ns / FEWEST_USEFUL_RUNS);
-    bool is_quick = is_explained_stall(job) ||
-                    (job->time_verdict == CLI_IN_TIME && job->result.wall_ns < longest_ns);
+    bool is_quick =
+        is_explained_stall(job) || (job->time_verdict == CLI_IN_TIME && !is_too_slow(bench, job));
     bool suits_card = kit_target_can_repeat(&bench->target) && test->shrink_runs < RUNS_FOR_CARD &&
                       job->result.exported < LONGEST_LOG && !kit_has_history(job->scenario) &&
                       job->scenario->contract_check != SIM_CHECK_CONCURRENCY;
@@ -288,18 +314,37 @@ bool kit_belongs_to_finding(const struct kit_test *test, struct cli_job *job) {
     bool belongs = false;
     mark.job.has_sequence = cli_make_folders(folder) && rename(from, to) == 0;
     kit_describe_cause(test->bench, &mark);
-    for (uint32_t i = 0; mark.job.has_sequence && i < test->printed; i++) {
+    /* An exporter in Waggle's own process would only fail in exactly the same way again. */
+    bool is_described = mark.job.has_sequence || !sim_scenario_is_isolated(job->scenario);
+    for (uint32_t i = 0; is_described && i < test->printed; i++) {
         const struct kit_mark *earlier = &test->card.marks[i];
         belongs |=
             earlier->verdict == WG_FAILED && has_same_cause(&mark, mark.cause.inputs, earlier);
     }
-    job->has_sequence |= belongs;
+    job->has_sequence |= belongs && mark.job.has_sequence;
     mark.job = (struct cli_job){0};
     kit_mark_done(&mark);
     free(to);
     free(from);
     free(folder);
     return belongs;
+}
+
+/* The worker's file stays, because its case may still need it. */
+void kit_describe_first_sight(const struct cli_bench *bench, struct kit_mark *mark) {
+    char *folder = cli_run_dir_of_run(bench->folder, &mark->job.result);
+    char *from = cli_text("%s" CLI_WORKER_SEQUENCE, mark->job.scenario->path);
+    char *to = cli_text("%s/" SIM_SEQUENCE_FILE, folder);
+    bool is_linked = !mark->job.has_sequence && access(from, F_OK) == 0 &&
+                     cli_make_folders(folder) && link(from, to) == 0;
+    mark->job.has_sequence |= is_linked;
+    kit_describe_cause(bench, mark);
+    if (is_linked) {
+        unlink(to);
+    }
+    free(to);
+    free(from);
+    free(folder);
 }
 
 /* Later cases still need the figures of the whole run. */
@@ -318,7 +363,7 @@ static void shrink(struct kit_test *test, struct kit_mark *mark) {
         .least_runs =
             test->bench->save != NULL ? 1 + RUNS_FOR_FAULT * mark->job.scenario->fault_count : 0,
         .uses_probes = is_explained_stall(&mark->job),
-        .most_runs = test->is_search ? UINT32_MAX : RUNS_FOR_CASE};
+        .most_runs = most_runs(test)};
     struct cli_job small = {0};
     enum sim_purpose phase = sim_work_set_phase(SIM_FOR_SHRINKING);
     bool is_smaller = kit_shrink(&shrinking, &mark->job, &small);

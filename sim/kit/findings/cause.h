@@ -11,6 +11,9 @@ void kit_find_cause(struct kit_test *test, struct kit_mark *mark);
  * its sequence without a repetition. */
 bool kit_belongs_to_finding(const struct kit_test *test, struct cli_job *job);
 
+/* Describes a run that has just failed. Other runs may be under way. */
+void kit_describe_first_sight(const struct cli_bench *bench, struct kit_mark *mark);
+
 /* Its parts, for the shards of a card. */
 
 /* Describes the run as it is, without grouping or shrinking. */

@@ -79,6 +79,14 @@ static void put_scripted_processes(const struct sim_scenario *scenario, struct t
     }
 }
 
+static void put_quiet_periods(const struct sim_scenario *scenario, struct text *out) {
+    if (scenario->workload_count > 0 && scenario->workloads->quiet_for != 0) {
+        struct wg_phrase item = wg_phrase("quiet periods");
+        add_time(&item, "of", scenario->workloads->quiet_for);
+        put(out, item);
+    }
+}
+
 /* The widest one. */
 static void put_gap(const struct sim_cluster_options *cluster, bool with_details,
                     struct text *out) {
@@ -120,6 +128,7 @@ char *kit_needs_of(const struct sim_scenario *scenario, bool with_details) {
     }
     if (with_details) {
         put_scripted_processes(scenario, &out);
+        put_quiet_periods(scenario, &out);
     }
     put_records(scenario, with_details, &out);
     put_rewrites(scenario->rewrites, &out);

@@ -42,6 +42,7 @@ struct kit_history {
     uint32_t failures, errors, cancels, mistakes; /* per cent */
     uint32_t workers_until_ms;                    /* 0 = they stay */
     bool has_versions, deletes_versions, backs_off, has_slow_workers, has_quirks;
+    bool has_quiet_periods; /* one before each burst */
 };
 
 struct kit_history kit_draw_history(const struct kit_draw *draw, enum kit_history_kind kind,

@@ -112,6 +112,8 @@ struct kit_history kit_draw_history(const struct kit_draw *draw, enum kit_histor
     if (kit_one_in(input, 4) && h.processes == KIT_ONE_TASK) {
         h.workers_until_ms = 1 + kit_below(input, kit_history_length_ms(&h));
     }
+    h.has_quiet_periods = kit_one_in(input, 6) && h.bursts <= 2 && h.workers_until_ms == 0 &&
+                          kit_time_factor(draw->target) == 1 && kit_may_draw(draw, "pause");
     return h;
 }
 
@@ -136,6 +138,9 @@ void kit_history_make_pair(struct kit_history *history) {
 uint32_t kit_history_length_ms(const struct kit_history *history) {
     if (history->processes == KIT_BUILT_IN) {
         return history->length_ms;
+    }
+    if (history->has_quiet_periods) {
+        return history->bursts * (KIT_QUIET_MS + history->interval_ms) + history->interval_ms;
     }
     return (history->bursts + 1) * history->interval_ms - 10; /* just before a further burst */
 }
@@ -201,6 +206,9 @@ void kit_plan_history(const struct kit_target *target, const struct kit_history 
                             .histories =
                                 history->processes == KIT_BUILT_IN ? history->selection : 0};
     json_t *keys = plan->keys = kit_case_keys(&test, target);
+    if (history->has_quiet_periods) { /* the first period ends just before its burst */
+        kit_add_quiet_periods(keys, target, history->bursts + 1, history->interval_ms);
+    }
     if (history->has_quirks) {
         KIT_SET(keys, "cluster: { quirks: [unopened-exporters-are-closed, "
                       "failed-open-is-tried-again] }");

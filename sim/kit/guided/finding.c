@@ -129,14 +129,22 @@ struct shrinker {
     struct kit_life *life;
     struct ending *ending;
     int64_t deadline_ns;
+    uint32_t *runs_left;
 };
 
+enum { SHRINKING_RUNS = 1000, SHRINKING_HANGS = 4 }; /* without --shrink; a hang takes long */
+
 static bool has_time(const struct shrinker *s) {
-    return cli_monotonic_ns() < s->deadline_ns && s->keepers->bench->stopped == 0;
+    return *s->runs_left > 0 && cli_monotonic_ns() < s->deadline_ns &&
+           s->keepers->bench->stopped == 0;
 }
 
 static bool adopts(const struct shrinker *s, const struct kit_life *smaller) {
-    bool fails = has_time(s) && recurs(s->keepers, smaller, KIT_TRY, s->ending);
+    if (!has_time(s)) {
+        return false;
+    }
+    --*s->runs_left;
+    bool fails = recurs(s->keepers, smaller, KIT_TRY, s->ending);
     if (fails) {
         *s->life = *smaller;
     }
@@ -218,7 +226,12 @@ static char *reset_fields(const struct shrinker *s, uint32_t index) {
 static bool shrink(struct kit_keepers *keepers, struct kit_life_finding *finding,
                    struct ending *ending) {
     struct kit_life *life = &finding->life;
-    struct shrinker s = {keepers, life, ending, cli_monotonic_ns() + keepers->bench->shrink_ns};
+    const struct cli_bench *bench = keepers->bench;
+    uint32_t runs_left = bench->counts_shrinking ? SHRINKING_RUNS : UINT32_MAX;
+    if (bench->counts_shrinking && ending->kind == KIT_ENDED_BY_HANG) {
+        runs_left = SHRINKING_HANGS;
+    }
+    struct shrinker s = {keepers, life, ending, cli_monotonic_ns() + bench->shrink_ns, &runs_left};
     struct kit_life original = *life;
     if (!has_time(&s)) {
         return false;

@@ -334,6 +334,8 @@ void sim_plugins_check_sinks(struct sim_cluster *c) {
         }
     }
     sim_plugins_use_builds(c, sim_upgrade_count(c->scenario));
+    sim_storage_checks_note_clock(c->plugins.storage_checks,
+                                  sim_plugin_port_counters(c->port).latest_clock_ms);
     c->run->black_box->waits = 1;
     if (!sim_storage_checks_finish(c->plugins.storage_checks, c->judges, c->services, message,
                                    sizeof message)) {

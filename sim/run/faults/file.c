@@ -5,6 +5,8 @@
 #include "sim/run/faults/fault.h"
 
 static const char *const errors[] = {[SIM_FILE_EIO] = "EIO", [SIM_FILE_ENOSPC] = "ENOSPC"};
+static const char *const holders[] = {[SIM_LOCKED_BY_WRITER] = "writer",
+                                      [SIM_LOCKED_BY_READER] = "reader"};
 
 const struct sim_fault_row sim_faults_of_file[] = {
     {.kind = SIM_KIND_FILE_ERROR,
@@ -28,6 +30,16 @@ const struct sim_fault_row sim_faults_of_file[] = {
      .effect = "Syncs of the exporter's files fail with EIO, and the data stays unsynced.",
      .healing = "Syncs succeed again, but do not write the data of those that failed.",
      .targets = SIM_TARGETS_EXPORTER,
+     .by_name = true,
+     .hits_operations = true},
+    {.kind = SIM_KIND_FILE_LOCKED,
+     .name = "file.locked",
+     .effect = "Another client holds a lock on the exporter's SQLite file for longer than its busy "
+               "timeout. A `writer` blocks transactions, and a `reader` blocks commits without a "
+               "write-ahead log.",
+     .healing = "The other client releases its lock.",
+     .targets = SIM_TARGETS_EXPORTER,
+     .params = {SIM_PARAM_WORD("by", holders)},
      .by_name = true,
      .hits_operations = true},
     {.name = NULL}};

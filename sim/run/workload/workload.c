@@ -151,6 +151,14 @@ static bool have_workers_left(const struct sim_workload *w, wg_time now) {
     return until != 0 && now >= w->t0 + until;
 }
 
+static bool is_quiet_period(const struct sim_workload *w, wg_time now) {
+    bool is_quiet = true;
+    for (uint32_t i = 0; i < w->generator_count && is_quiet; i++) {
+        is_quiet = workload_is_quiet(w, i, now);
+    }
+    return is_quiet;
+}
+
 /* Nothing came for longer than a job's timeout: nothing can come any more. */
 static bool all_quiet(const struct sim_workload *w, wg_time now) {
     return w->quiesced && w->jobs_used == 0 && w->messages_used == 0 &&
@@ -171,7 +179,8 @@ static void on_poll_timer(struct sim_workload *w, uint32_t slot, wg_time now) {
         w->stopped = true;
         return;
     }
-    poller->polling = !have_workers_left(w, now) && workload_send_poll(w, worker, p, now);
+    poller->polling = !have_workers_left(w, now) && !is_quiet_period(w, now) &&
+                      workload_send_poll(w, worker, p, now);
     if (!poller->polling) {
         poll_at(w, worker, p, now + WG_SECOND);
     }

@@ -196,12 +196,20 @@ static void arm_burst(struct sim_workload *w, uint32_t i, wg_time now) {
     }
 }
 
+bool workload_is_quiet(const struct sim_workload *w, uint32_t i, wg_time now) {
+    const struct generator *g = &w->generators[i];
+    wg_time passed = now - w->t0 - g->options->from;
+    wg_time cycle = g->options->quiet_every;
+    return cycle != 0 && g->next_burst != 0 && passed >= 0 && !is_over(w, g, now) &&
+           passed % cycle >= cycle - g->options->quiet_for;
+}
+
 void workload_burst_timer(struct sim_workload *w, uint32_t i, wg_time now) {
     struct generator *g = &w->generators[i];
     if (g->next_burst != now || is_over(w, g, now)) {
         return;
     }
-    for (uint32_t j = 0; j < g->options->burst_size; j++) {
+    for (uint32_t j = 0; j < g->options->burst_size && !workload_is_quiet(w, i, now); j++) {
         want_instance(w, i, now);
     }
     arm_burst(w, i, now);

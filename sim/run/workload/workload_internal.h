@@ -345,6 +345,8 @@ void workload_clients_done(struct sim_workload *w);
 void workload_clients_start(struct sim_workload *w, wg_time now);
 void workload_clients_trickle(struct sim_workload *w, wg_time now);
 void workload_generator_timer(struct sim_workload *w, uint32_t i, wg_time now);
+/* Whether the generator is in one of its quiet periods. */
+bool workload_is_quiet(const struct sim_workload *w, uint32_t i, wg_time now);
 void workload_burst_timer(struct sim_workload *w, uint32_t i, wg_time now);
 void workload_client_timer(struct sim_workload *w, uint32_t client, wg_time now);
 void workload_order_timer(struct sim_workload *w, uint32_t slot, wg_time now);

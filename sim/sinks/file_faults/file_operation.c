@@ -1,6 +1,7 @@
 /* Decodes the arguments of a stopped system call, with the help of its row in syscall_table.c. */
 #include "sim/sinks/file_faults/file_operation.h"
 
+#include "sim/sinks/file_faults/sqlite_locks.h"
 #include "sim/sinks/file_faults/syscall_table.h"
 #include "sim/sinks/file_faults/unsynced_data.h"
 
@@ -239,6 +240,20 @@ static enum sim_file_kind decode_map(const struct decoding *d) {
     return suffix != NULL && strcmp(suffix, "-shm") == 0 ? SIM_FILE_NONE : SIM_FILE_MAP;
 }
 
+static enum sim_file_kind decode_lock(const struct decoding *d) {
+    struct sim_file_operation *operation = d->operation;
+    struct flock range;
+    if (!sim_tracee_read(d->tid, argument(d, d->row->offset), &range, sizeof range)) {
+        return SIM_FILE_NONE;
+    }
+    enum sim_sqlite_lock lock = sim_sqlite_lock_of(&range);
+    operation->excludes_readers = lock == SIM_SQLITE_COMMIT;
+    return lock != SIM_SQLITE_OTHER && find_by_descriptor(d) && !operation->is_outside &&
+                   (lock != SIM_SQLITE_LOG || sim_sqlite_has_log_index(operation->handle))
+               ? SIM_FILE_LOCK
+               : SIM_FILE_NONE;
+}
+
 static enum sim_file_kind decode(const struct decoding *d) {
     const char *path = d->operation->path;
     switch (d->row->form) {
@@ -266,6 +281,8 @@ static enum sim_file_kind decode(const struct decoding *d) {
         return decode_link(d);
     case SIM_SYS_MAP:
         return decode_map(d);
+    case SIM_SYS_LOCK:
+        return decode_lock(d);
     case SIM_SYS_REDIRECT:
         return decode_redirect(d);
     case SIM_SYS_SUBMIT:
@@ -300,7 +317,7 @@ void sim_file_describe(const struct sim_file_operation *operation, const char *f
         [SIM_FILE_CREATE] = "creation of",   [SIM_FILE_ALLOCATE] = "allocation of space for",
         [SIM_FILE_SYNC] = "sync of",         [SIM_FILE_RENAME] = "rename of a file to",
         [SIM_FILE_UNLINK] = "removal of",    [SIM_FILE_MKDIR] = "creation of the folder",
-        [SIM_FILE_LINK] = "creation of the link"};
+        [SIM_FILE_LINK] = "creation of the link", [SIM_FILE_LOCK] = "lock on"};
     const char *name = operation->path[0] == '\0' ? "all files" : name_of(operation->path, folder);
     const char *unit = operation->bytes == 1 ? "byte" : "bytes";
     if (operation->kind == SIM_FILE_WRITE) {

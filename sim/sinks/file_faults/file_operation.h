@@ -16,6 +16,7 @@ enum sim_file_kind {
     SIM_FILE_UNLINK,
     SIM_FILE_MKDIR,
     SIM_FILE_LINK,
+    SIM_FILE_LOCK, /* of SQLite (sqlite_locks.h); it changes nothing */
     /* The following are no operations that faults can hit, but the tracer takes note of them. */
     SIM_FILE_MAP,
     SIM_FILE_REDIRECT,
@@ -39,6 +40,7 @@ struct sim_file_operation {
     bool can_fail;         /* the call has a way to report an error */
     bool needs_space;      /* it can fail with ENOSPC */
     bool can_be_short;
+    bool excludes_readers; /* a lock for a commit; any other excludes only writers */
     struct sim_syscall shortened; /* if it can be short: a call that writes the first part only */
 };
 

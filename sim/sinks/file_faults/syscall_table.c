@@ -45,6 +45,7 @@ static const struct sim_syscall_row rows[] = {
     {SYS_linkat, SIM_SYS_LINK, .from_fd = 1, .from_path = 2, .fd = 3, .path = 4, .flags = 5},
     {SYS_symlinkat, SIM_SYS_LINK, .fd = 2, .path = 3},
     {SYS_mmap, SIM_SYS_MAP, .flags = 4, .fd = 5},
+    {SYS_fcntl, SIM_SYS_LOCK, .fd = 1, .flags = 2, .offset = 3},
     {SYS_dup3, SIM_SYS_REDIRECT, .fd = 1},
     {SYS_io_submit, SIM_SYS_SUBMIT, .fd = 0},
 #ifdef SYS_renameat
@@ -113,9 +114,9 @@ static void decide_by_stream(struct program *program, uint8_t place, uint32_t if
     decide(program, otherwise);
 }
 
-static void stop_if_set(struct program *program, uint8_t place, uint32_t bits) {
+static void stop_if(struct program *program, uint8_t place, uint16_t test, uint32_t value) {
     load_argument(program, place);
-    branch(program, BPF_JSET, bits, 0, 1);
+    branch(program, test, value, 0, 1);
     decide(program, SECCOMP_RET_TRACE);
     decide(program, SECCOMP_RET_ALLOW);
 }
@@ -128,9 +129,11 @@ static void add_row(struct program *program, const struct sim_syscall_row *row) 
     } else if (row->form == SIM_SYS_REDIRECT) {
         decide_by_stream(program, 2, SECCOMP_RET_TRACE, SECCOMP_RET_ALLOW);
     } else if (row->form == SIM_SYS_OPEN && row->flags != 0) {
-        stop_if_set(program, row->flags, O_CREAT | O_TRUNC);
+        stop_if(program, row->flags, BPF_JSET, O_CREAT | O_TRUNC);
     } else if (row->form == SIM_SYS_MAP) {
-        stop_if_set(program, row->flags, MAP_SHARED);
+        stop_if(program, row->flags, BPF_JSET, MAP_SHARED);
+    } else if (row->form == SIM_SYS_LOCK) {
+        stop_if(program, row->flags, BPF_JEQ, F_SETLK);
     } else {
         decide(program, SECCOMP_RET_TRACE);
     }

@@ -22,6 +22,7 @@ enum sim_syscall_form {
     SIM_SYS_MKDIR,
     SIM_SYS_LINK,
     SIM_SYS_MAP,
+    SIM_SYS_LOCK,     /* `flags` is the command of fcntl, and `offset` points to its range */
     SIM_SYS_REDIRECT, /* of standard output or error */
     SIM_SYS_SUBMIT    /* asynchronous I/O */
 };

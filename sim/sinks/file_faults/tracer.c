@@ -8,6 +8,7 @@
 #include "sim/base/memory.h"
 #include "sim/os/full_disk.h"
 #include "sim/sinks/file_faults/model_updates.h"
+#include "sim/sinks/file_faults/sqlite_locks.h"
 #include "sim/sinks/file_faults/syscall_table.h"
 
 #include <errno.h>
@@ -50,6 +51,7 @@ struct sim_task {
     uint64_t waits_at;    /* id of a stop, or 0 */
     struct sim_syscall call;
     struct running *running;
+    struct sim_busy_wait busy_wait;
 };
 
 /* ptrace ties threads to this process, not to one of its tracers. */
@@ -96,7 +98,8 @@ static void remove_task(struct sim_tracer *tracer, struct sim_task *task) {
 }
 
 static void resume(const struct sim_task *task, int signal) {
-    bool wants_result = task->stops_always || task->running != NULL;
+    bool wants_result =
+        task->stops_always || task->running != NULL || sim_busy_wait_is_on(&task->busy_wait);
     sim_ptrace(wants_result ? PTRACE_SYSCALL : PTRACE_CONT, task->tid, 0, (uintptr_t)signal);
 }
 
@@ -335,7 +338,11 @@ void sim_tracer_release(struct sim_tracer *tracer, const struct sim_file_stop *s
         return;
     }
     task->waits_at = 0;
-    if (error == 0) {
+    if (operation->kind == SIM_FILE_LOCK) {
+        if (error != 0) {
+            sim_busy_wait_begin(&task->busy_wait, operation->excludes_readers);
+        }
+    } else if (error == 0) {
         begin(tracer, task, operation, is_short);
     } else {
         sim_model_failed(&tracer->model, tracer->folder, operation);
@@ -369,6 +376,12 @@ static bool is_protected(const struct sim_tracer *tracer, const struct sim_task 
     return false;
 }
 
+static bool hold(struct sim_tracer *tracer, struct sim_task *task, struct sim_file_stop *stop) {
+    stop->id = task->waits_at = ++tracer->last_id;
+    stop->owner = task->owner;
+    return true;
+}
+
 /* Returns whether the thread waits at an operation. */
 static bool on_entry(struct sim_tracer *tracer, struct sim_task *task, struct sim_file_stop *stop) {
     const struct sim_file_operation *operation = &stop->operation;
@@ -392,6 +405,12 @@ static bool on_entry(struct sim_tracer *tracer, struct sim_task *task, struct si
         tracer->has_mapping = true;
         begin(tracer, task, operation, false);
         return false;
+    case SIM_FILE_LOCK:
+        if (sim_busy_wait_continues(&task->busy_wait, operation->excludes_readers)) {
+            sim_tracee_skip(task->tid, -EAGAIN);
+            return false;
+        }
+        return hold(tracer, task, stop);
     case SIM_FILE_REDIRECT:
         task->stops_always = true;
         return false;
@@ -404,9 +423,8 @@ static bool on_entry(struct sim_tracer *tracer, struct sim_task *task, struct si
         note_writer(task);
         tracer->swaps_outside |= operation->kind == SIM_FILE_RENAME && operation->exchanges &&
                                  operation->from[0] == '\0';
-        stop->id = task->waits_at = ++tracer->stops;
-        stop->owner = task->owner;
-        return true;
+        tracer->stops++;
+        return hold(tracer, task, stop);
     }
 }
 
@@ -463,11 +481,17 @@ static bool on_syscall(struct sim_tracer *tracer, struct sim_task *task,
     for (int i = 0; i < 6; i++) {
         task->call.args[i] = info.entry.args[i];
     }
+    if (info.op == PTRACE_SYSCALL_INFO_ENTRY && sim_busy_wait_is_on(&task->busy_wait) &&
+        sim_busy_wait_skips(&task->busy_wait, task->tid, &task->call)) {
+        sim_tracee_skip(task->tid, 0);
+        return false;
+    }
     if (info.op == PTRACE_SYSCALL_INFO_SECCOMP && task->call.number == SYS_connect) {
         on_connect(tracer, task);
         return false;
     }
-    return (info.op == PTRACE_SYSCALL_INFO_SECCOMP || is_unfiltered_write(&task->call)) &&
+    return (info.op == PTRACE_SYSCALL_INFO_SECCOMP ||
+            (task->stops_always && is_unfiltered_write(&task->call))) &&
            on_entry(tracer, task, stop);
 }
 

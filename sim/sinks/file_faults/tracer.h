@@ -24,7 +24,8 @@ struct sim_tracer {
     int fd;       /* readable when sim_tracer_next has work */
     struct sim_crash_model model;
     struct sim_fdinfo fdinfo;
-    uint64_t stops;      /* operations so far */
+    uint64_t stops;      /* operations so far, without locks */
+    uint64_t last_id;    /* of a stop */
     uint32_t processes;  /* started and not yet ended */
     bool is_refused;     /* the system does not allow tracing */
     bool has_mapping;    /* a file was mapped for writing */

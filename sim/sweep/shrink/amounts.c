@@ -71,6 +71,20 @@ void shrink_heavy_load(struct shrink_search *search) {
     shrink_decide(search);
 }
 
+void shrink_quiet_periods(struct shrink_search *search) {
+    SHRINK_EACH(workload, shrink_part(search, "workload")) {
+        struct shrink_node *quiet = shrink_child(shrink_child(workload, "burst"), "quiet");
+        if (quiet != NULL) {
+            wg_time until = shrink_value(workload, "until"), length = shrink_value(quiet, "for");
+            wg_time span = until - shrink_value(workload, "from");
+            int64_t periods = span / shrink_value(quiet, "every");
+            shrink_strike(search, quiet);
+            shrink_set(search, shrink_child(workload, "until"), until - periods * length);
+        }
+    }
+    shrink_decide(search);
+}
+
 void shrink_load(struct shrink_search *search) {
     SHRINK_EACH(workload, shrink_part(search, "workload")) {
         struct shrink_node *rate = shrink_child(workload, "rate");

@@ -65,6 +65,8 @@ void shrink_values(struct shrink_search *search);
 void shrink_aftermath(struct shrink_search *search);
 /* All workloads at once, to a small part. */
 void shrink_heavy_load(struct shrink_search *search);
+/* The load keeps about as many bursts. */
+void shrink_quiet_periods(struct shrink_search *search);
 void shrink_load(struct shrink_search *search);
 void shrink_waits(struct shrink_search *search);
 void shrink_ends(struct shrink_search *search);

@@ -181,6 +181,7 @@ static void search_smallest(struct shrink_search *search) {
 static void remove_inputs(struct shrink_search *search, struct shrink_output *output) {
     bool has_upgrade = sim_upgrade_count(search->scenario) > 0;
     struct shrink_node *exporters = shrink_part(search, "exporters");
+    shrink_quiet_periods(search);
     fewer_faults(search);
     output->ignores_values = shrink_to_default_values(search);
     shrink_strike(search, shrink_part(search, "contract"));

@@ -124,6 +124,7 @@ struct sim_workload_options {
     wg_time ramp;             /* the rate changes evenly over this time; 0 = it stays */
     uint32_t burst_size;      /* instances at once, ... */
     wg_time burst_every;      /* ... first that long after `from` */
+    wg_time quiet_for, quiet_every; /* the last part of each cycle has no burst; 0 = none */
     uint32_t clients;         /* closed loop: each waits for its answer, ... */
     wg_time think;            /* ... and that long until its next instance */
     wg_time timeout;          /* of a request for an instance; 0 = the clients' default */

@@ -74,7 +74,8 @@
       "the proxy is about to forward a kind of statement for the first time")                      \
     X(HTTP_NEW_KIND, "http.newKind", true,                                                         \
       "a kind of request has left an exporter's broker for the first time")                       \
-    X(THREAD_STALLED, "thread.stalled", false, "a thread stalled, for example at a delay point")
+    X(THREAD_STALLED, "thread.stalled", false, "a thread stalled, for example at a delay point")   \
+    X(FILE_LOCK, "file.lock", true, "an exporter is about to lock a SQLite file for writing")
 
 enum sim_trigger_event {
 #define SIM_TRIGGER_ENUM(name, text, exporter, what) SIM_TRIGGER_##name,
@@ -103,11 +104,16 @@ static inline bool sim_trigger_is_of_database(uint32_t event) {
     return event >= SIM_TRIGGER_DB_CONNECT && event <= SIM_TRIGGER_DB_NEW_KIND;
 }
 
+static inline bool sim_trigger_is_of_files(uint32_t event) {
+    return (event >= SIM_TRIGGER_FILE_OPERATION && event <= SIM_TRIGGER_FILE_SYNC) ||
+           event == SIM_TRIGGER_FILE_NEW_KIND || event == SIM_TRIGGER_FILE_LOCK;
+}
+
 /* Whether an isolated exporter stands still at the event until the faults that wait for it have
  * begun. */
 static inline bool sim_trigger_holds_exporter(uint32_t event) {
-    return event == SIM_TRIGGER_EXPORTER_ACK || event == SIM_TRIGGER_FILE_NEW_KIND ||
-           (event >= SIM_TRIGGER_FILE_OPERATION && event <= SIM_TRIGGER_TCP_RESPONSE) ||
+    return event == SIM_TRIGGER_EXPORTER_ACK || sim_trigger_is_of_files(event) ||
+           (event >= SIM_TRIGGER_TCP_CONNECT && event <= SIM_TRIGGER_TCP_RESPONSE) ||
            sim_trigger_is_of_database(event);
 }
 

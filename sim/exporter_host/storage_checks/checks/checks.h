@@ -19,6 +19,7 @@ struct sim_study {
     struct sim_difference difference; /* from that run, if it is a violation */
     const char *error;                /* in the scenario, or NULL */
     bool has_whole_history;           /* an input: the exporter has missed no record */
+    struct sim_ageing ageing; /* until the end of the run; that of `mask` covers all references */
 };
 
 typedef enum sim_outcome sim_check(struct sim_study *study);
@@ -48,6 +49,20 @@ bool sim_study_agrees(struct sim_study *study, const struct sim_rowset *one,
 /* Takes the set `names` over, and reports them as not checked if there are any. */
 void sim_report_names(const struct sim_subject *subject, enum sim_unchecked code,
                       const char *reason, json_t *names);
+
+/* --- ageing.c --- */
+
+enum sim_horizon { SIM_END_OF_RUN, SIM_END_OF_REFERENCES };
+
+/* Adds a pair of runs. false: there is no further one, or the exporter has no clean-up.
+ * `most_rows`: of the states that are being compared. */
+bool sim_learn_ageing(const struct sim_subject *subject, const struct sim_feed *feed,
+                      enum sim_horizon horizon, size_t most_rows, struct sim_ageing *ageing);
+/* As sim_compare_data, without the rows that a clean-up removes by then. */
+struct sim_difference sim_compare_at(struct sim_study *study, enum sim_horizon horizon,
+                                     const struct sim_rowset *expected,
+                                     const struct sim_rowset *actual, enum sim_match match);
+bool sim_has_aged_out(const struct sim_ageing *ageing, const struct sim_offered_record *record);
 
 /* --- framework_columns.c --- */
 

@@ -26,8 +26,8 @@ enum sim_outcome sim_check_result(const struct sim_subject *subject,
 }
 
 struct sim_difference sim_study_compare(struct sim_study *study) {
-    return sim_compare_data(study, &study->plain->state, &study->state,
-                            study->subject->sink.match);
+    return sim_compare_at(study, SIM_END_OF_RUN, &study->plain->state, &study->state,
+                          study->subject->sink.match);
 }
 
 bool sim_study_matches(struct sim_study *study) {
@@ -36,7 +36,8 @@ bool sim_study_matches(struct sim_study *study) {
 
 bool sim_study_agrees(struct sim_study *study, const struct sim_rowset *one,
                       const struct sim_rowset *other) {
-    return sim_difference_discard(sim_compare_data(study, one, other, SIM_MATCH_EQUAL));
+    return sim_difference_discard(
+        sim_compare_at(study, SIM_END_OF_REFERENCES, one, other, SIM_MATCH_EQUAL));
 }
 
 void sim_study_done(struct sim_study *study) {
@@ -123,6 +124,7 @@ static enum sim_outcome report_difference(const struct sim_study *study) {
 /* Any number of the unacknowledged records may have been stored, so only a match is evidence. */
 static enum sim_outcome compare_unsettled(struct sim_study *study) {
     study->feed = study->offered;
+    study->ageing = (struct sim_ageing){0};
     study->plain = sim_study_run(study, SIM_REFERENCE_PLAIN);
     SIM_REQUIRE(sim_check_result(study->subject, study->plain));
     return study->plain->state_changed && sim_study_matches(study)

@@ -17,6 +17,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 static const char *const properties[] = {"bpmnElementType", "bpmnEventType", "bpmnProcessId",
                                          "tenantId",        "elementId",     "type",
@@ -155,14 +156,20 @@ static void add_to_groups(struct census *census, struct candidate *candidate) {
     }
 }
 
-static bool drop_the_same(const struct sim_feed *feed, const struct sim_reference *one,
-                          const struct sim_reference *other) {
-    size_t i = 0;
-    while (i < feed->count && sim_reference_holds(one, feed->records[i]) ==
-                                  sim_reference_holds(other, feed->records[i])) {
-        i++;
+static bool drop_the_same(const struct sim_subject *subject, const struct sim_feed *feed,
+                          const struct sim_reference *one, const struct sim_reference *other) {
+    struct sim_ageing ageing = {0};
+    size_t most = MAX(one->stored_count, other->stored_count);
+    for (size_t i = 0; i < feed->count; i++) {
+        const struct sim_offered_record *each = feed->records[i];
+        while (sim_reference_holds(one, each) != sim_reference_holds(other, each) &&
+               !sim_has_aged_out(&ageing, each)) {
+            if (!sim_learn_ageing(subject, feed, SIM_END_OF_REFERENCES, most, &ageing)) {
+                return false;
+            }
+        }
     }
-    return i == feed->count;
+    return true;
 }
 
 static void take_census(struct census *census, const struct sim_feed *feed,
@@ -362,7 +369,7 @@ static json_t *learn_omissions(struct sim_subject *subject, const struct sim_fee
     struct census census = census_for(subject, log);
     json_t *omitted = sim_must(json_object());
     (void)ctx;
-    if (varied != NULL && drop_the_same(log, plain, varied)) {
+    if (varied != NULL && drop_the_same(subject, log, plain, varied)) {
         take_census(&census, log, plain);
     }
     for (size_t i = 0; i < census.count; i++) {
@@ -403,7 +410,7 @@ static const struct sim_reference *excuse_omissions(struct sim_subject *subject,
         is_explained_by_profile(&census)
             ? plain
             : sim_reference_run(subject, feed, SIM_REFERENCE_VARIED, NULL);
-    if (last->problem[0] == '\0' && drop_the_same(feed, plain, last) &&
+    if (last->problem[0] == '\0' && drop_the_same(subject, feed, plain, last) &&
         is_systematic(&census, plain->state_changed && has_own_state(subject))) {
         distrust_drops_by_time(subject, feed, &census);
         excuse_expired(subject, feed, &census);
@@ -442,9 +449,31 @@ static bool drops_some(const struct sim_subject *subject, const struct sim_refer
     return false;
 }
 
+static void excuse_cleaned_up(struct sim_subject *subject, const struct sim_feed *feed,
+                              const struct sim_reference *plain) {
+    struct sim_ageing ageing = {0};
+    while (plain->stored_count > 0 &&
+           sim_learn_ageing(subject, feed, SIM_END_OF_RUN, plain->stored_count, &ageing)) {
+    }
+    struct census census = census_for(subject, feed);
+    for (size_t i = 0; i < feed->count; i++) {
+        if (sim_has_aged_out(&ageing, feed->records[i])) {
+            census.candidates[census.count++] =
+                (struct candidate){feed->records[i], .rule = "cleaned up"};
+        }
+    }
+    if (census.count > 0) {
+        struct text text = {0};
+        text_add(&text, "by this time, the exporter removes these records in a fault-free run too");
+        report_records(&census, SIM_FOUND_UNSELECTED, &text);
+    }
+    census_done(&census);
+}
+
 const struct sim_reference *sim_find_omissions(struct sim_subject *subject,
                                                const struct sim_feed *feed) {
     const struct sim_reference *plain = sim_reference_run(subject, feed, SIM_REFERENCE_PLAIN, NULL);
+    excuse_cleaned_up(subject, feed, plain);
     bool omits = plain->problem[0] == '\0' && drops_some(subject, plain, feed);
     return omits ? excuse_omissions(subject, feed, plain) : plain;
 }

@@ -51,6 +51,9 @@ static enum sim_outcome learn_about_counters(struct sim_study *study,
                                              const struct sim_rowset *other,
                                              enum sim_variation variation) {
     const struct sim_rowset *plain = &study->plain->state;
+    if (plain->count != other->count && sim_study_agrees(study, plain, other)) {
+        return SIM_HELD; /* apart from a clean-up */
+    }
     struct sim_difference rest = sim_mask_learn(&study->mask, plain, other, variation);
     if (rest.after.count > 0 && study->subject->model != NULL) {
         const struct sim_rowset *single = state_after(study, SIM_REFERENCE_SINGLE_RECORDS);

@@ -93,6 +93,10 @@ struct sim_db_reader sim_record_scan(const struct sim_db_reader *reader) {
     return path != NULL ? recording : *reader;
 }
 
+void sim_record_clock(int64_t latest_ms) {
+    put(json_pack("[sI]", "clock", (json_int_t)latest_ms), false);
+}
+
 void sim_record_step(bool is_settled) { put(json_pack("[sb]", "step", is_settled), false); }
 
 void sim_record_log(const char *role, const struct sim_feed *feed) {

@@ -9,6 +9,7 @@ void sim_recording_begin(const struct sim_subject *subject);
 void sim_recording_end(void);
 bool sim_is_recording(void);
 
+void sim_record_clock(int64_t latest_ms);
 /* Starts a reading of the sink. The result passes the rows on to `reader`. */
 struct sim_db_reader sim_record_scan(const struct sim_db_reader *reader);
 /* These refer to the latest reading. */

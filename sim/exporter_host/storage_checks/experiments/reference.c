@@ -24,6 +24,7 @@
 struct request {
     const struct sim_feed *feed;
     uint32_t delivery;
+    int64_t until_ms;
     const struct sim_rowset *after_run;
     bool reuses_program;
     struct sim_feed_steps *steps;
@@ -92,6 +93,7 @@ static bool export_all(const struct sim_subject *subject, struct sim_run_names n
                                        .run_id = names.id,
                                        .feed = request->feed,
                                        .delivery = request->delivery,
+                                       .until_ms = request->until_ms,
                                        .steps = request->steps,
                                        .stream = request->stream,
                                        .documents = request->documents,
@@ -204,7 +206,8 @@ static void perform(const struct sim_subject *subject, struct sim_run_names name
             bool has_worked = after_run != NULL && after_run->count > 0;
             bool must_exist = request->delivery == 0 && request->feed->count > 0 && !has_worked;
             if (read_state(subject, names, must_exist, reference) &&
-                request->delivery < SIM_SHIFTED && subject->needs_listings) {
+                (request->delivery < SIM_SHIFTED || (request->delivery & SIM_AGED) != 0) &&
+                subject->needs_listings) {
                 read_contents(subject, names, reference);
             }
             reference->state_changed = !sim_rows_equal(&empty, &reference->state);
@@ -330,7 +333,7 @@ static void obtain(const struct sim_subject *subject, const struct request *requ
 
 static void run(const struct sim_subject *subject, const struct sim_trial *trial,
                 struct sim_reference *result) {
-    struct request request = {trial->feed, trial->delivery, trial->after_run,
+    struct request request = {trial->feed, trial->delivery, trial->until_ms, trial->after_run,
                               may_reuse(subject, trial), trial->steps, trial->stream, NULL};
     (trial->steps != NULL ? replace : obtain)(subject, &request, result);
 }

@@ -26,6 +26,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/param.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -38,6 +39,8 @@ enum { LOG_WARNING = 1 }; /* as in exporter.h */
 #define PAUSE (5 * WG_SECOND)
 #define LONGEST_BATCH WG_MINUTE
 #define VARIED_CLOCK_MS INT64_C(90061001) /* differs in every field from day to millisecond */
+#define LATE_END_MS 5000
+#define LONGEST_TICKING (10 * WG_MINUTE) /* for a clean-up that counts the calls of a timer */
 #define POSITION_STEP INT64_C(10000000)
 
 /* With the parent process. */
@@ -65,6 +68,7 @@ struct feeder {
     int64_t first_error_at;
     uint32_t server_errors;
     struct sim_omitted_kinds kinds;
+    int64_t stopped_ms; /* the exporter's clock stands still at this time; 0 = it runs */
 };
 
 /* Of one partition. */
@@ -187,6 +191,57 @@ static enum sim_feed_end feed_backwards(struct feeder *feeder, wg_partition_id p
                : feed_partition(feeder, p, &at);
 }
 
+/* Every timer gets its turn, but no row may become older than it is at `until_ms`. */
+static void let_age(struct feeder *feeder) {
+    struct sim_director *director = &feeder->director;
+    int64_t now_ms = sim_director_wall_ms(director);
+    if (feeder->options->until_ms != 0) {
+        feeder->stopped_ms = MAX(feeder->options->until_ms, now_ms);
+        wg_time passed = MIN(feeder->stopped_ms - now_ms, LONGEST_TICKING / WG_MS) * WG_MS;
+        sim_director_pause(director, MAX(passed, sim_director_longest_delay(director)) + LINGER);
+        director->wall_offset_ms += feeder->stopped_ms - sim_director_wall_ms(director);
+        feeder->stopped_ms = 0;
+    }
+}
+
+/* The index at which the partition's last seconds begin. Idle workers poll for much longer. */
+static size_t start_of_end(const struct sim_feed *feed, wg_partition_id p) {
+    size_t start = feed->count;
+    int64_t last_ms = 0;
+    for (size_t i = feed->count; i-- > 0;) {
+        const struct wg_record *record = &feed->records[i]->record;
+        if (feed->records[i]->partition == p && record->value_type != WG_VT_JOB_BATCH) {
+            last_ms = last_ms == 0 ? record->timestamp_ms : last_ms;
+            if (record->timestamp_ms < last_ms - LATE_END_MS) {
+                break;
+            }
+            start = i;
+        }
+    }
+    return start;
+}
+
+static enum sim_feed_end feed_aged(struct feeder *feeder, uint32_t count) {
+    const struct sim_feed *feed = feeder->options->feed;
+    struct progress *all = sim_must_zeros((count + 1) * sizeof *all);
+    bool is_good = true;
+    for (int parts = has(feeder, SIM_LATE_END) ? 2 : 1; parts > 0 && is_good; parts--) {
+        for (wg_partition_id p = 1; p <= count && is_good; p++) {
+            is_good =
+                feed_until(feeder, p, &all[p], parts > 1 ? start_of_end(feed, p) : feed->count) &&
+                (all[p].last == 0 || !await_fails(feeder, p, all[p].last));
+        }
+        let_age(feeder);
+    }
+    for (wg_partition_id p = 1; p <= count; p++) {
+        is_good &=
+            all[p].last == 0 || sim_director_acknowledged(&feeder->director, p) >= all[p].last;
+    }
+    free(all);
+    return is_good && !feeder->director.has_failed ? SIM_FEED_ACKNOWLEDGED
+                                                   : SIM_FEED_UNACKNOWLEDGED;
+}
+
 static enum sim_feed_end feed_all(struct feeder *feeder) {
     uint32_t count = feeder->options->scenario->cluster.partitions;
     bool is_open = sim_director_start(&feeder->director);
@@ -194,9 +249,10 @@ static enum sim_feed_end feed_all(struct feeder *feeder) {
         is_open = sim_director_open(&feeder->director, p);
     }
     bool is_reversed = has(feeder, SIM_REVERSED);
-    return !is_open      ? SIM_FEED_NOT_STARTED
-           : is_reversed ? feed_backwards(feeder, (wg_partition_id)count)
-                         : feed_forwards(feeder, count);
+    return !is_open                ? SIM_FEED_NOT_STARTED
+           : has(feeder, SIM_AGED) ? feed_aged(feeder, count)
+           : is_reversed           ? feed_backwards(feeder, (wg_partition_id)count)
+                                   : feed_forwards(feeder, count);
 }
 
 /* --- in steps --------------------------------------------------------------------------------- */
@@ -410,6 +466,9 @@ static void before_call(void *ctx) {
         free(text);
     }
     feeder->server_errors = route->errors;
+    if (feeder->stopped_ms != 0) {
+        feeder->director.wall_offset_ms += feeder->stopped_ms - wall_ms(feeder);
+    }
     alarm(CALL_LIMIT_S);
 }
 

@@ -43,6 +43,7 @@ struct sim_feed_options {
     const char *folder, *run_id;
     const struct sim_feed *feed;
     uint32_t delivery;                  /* enum sim_delivery */
+    int64_t until_ms;                   /* as in struct sim_trial */
     struct sim_feed_steps *steps;       /* may be NULL */
     struct sim_feed_stream *stream;     /* may be NULL */
     struct text *documents; /* gets those of a simulated service, also before each step is read */

@@ -19,6 +19,9 @@ static const struct experiment {
     [SIM_REFERENCE_TWICE] = {"a second delivery", SIM_RESTART | SIM_AGAIN, ANY},
     [SIM_REFERENCE_TWICE_LATER] = {"a later delivery", SIM_RESTART | SIM_AGAIN | SIM_LATER, ANY},
     [SIM_REFERENCE_REOPENED] = {"a second start", SIM_RESTART, ANY},
+    /* The same log, and then a later clock. It shows what a clean-up removes (checks/ageing.c). */
+    [SIM_REFERENCE_AGED] = {"a wait after the log", SIM_AGED, ANY},
+    [SIM_REFERENCE_AGED_BEFORE_END] = {"a wait before its end", SIM_AGED | SIM_LATE_END, ANY},
     /* Other positions or times. The exporter must not store more than in the plain run. */
     [SIM_REFERENCE_RISING_TIMES] = {"rising timestamps", SIM_RISING_TIMES, ANY},
     [SIM_REFERENCE_SHIFTED] = {"higher positions", SIM_SHIFTED, ANY},
@@ -49,7 +52,9 @@ static struct result {
 } *results;
 
 uint64_t sim_trial_hash(const struct sim_trial *trial) {
-    return wg_hash_mix(sim_feed_hash(trial->feed), 2 * trial->delivery + (trial->steps != NULL));
+    uint64_t hash =
+        wg_hash_mix(sim_feed_hash(trial->feed), 2 * trial->delivery + (trial->steps != NULL));
+    return trial->until_ms == 0 ? hash : wg_hash_mix(hash, (uint64_t)trial->until_ms);
 }
 
 static uint64_t key_of(const struct sim_subject *subject, const struct sim_trial *trial) {

@@ -1,0 +1,14 @@
+/* The timers of a client library follow real time, in which virtual minutes pass at once. So an
+ * exporter may only seem stuck, because its library's next flush or retry is not due yet. */
+#ifndef SIM_EXPORTER_HOST_LIBRARY_TIMERS_H
+#define SIM_EXPORTER_HOST_LIBRARY_TIMERS_H
+
+#include <stdbool.h>
+
+struct sim_plugin_port;
+
+/* Between calls, for exporters without a proxy: moves the clocks, further each time, and lets the
+ * threads work. If it returns true, the exporter needs more calls to show their results. */
+bool sim_library_timers_run(struct sim_plugin_port *port);
+
+#endif

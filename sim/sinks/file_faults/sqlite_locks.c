@@ -1,0 +1,67 @@
+/* See sqlite_locks.h. */
+#include "sim/sinks/file_faults/sqlite_locks.h"
+
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+
+enum { RESERVED_BYTE = 0x40000001, SHARED_FIRST = 0x40000002, SHARED_BYTES = 510 };
+enum { LOG_WRITER_BYTE = 120, LOG_INDEX_HEADER = 48, LOG_INDEX_IS_COMPLETE = 12 };
+enum { LONGEST_SLEEP_NS = 100000000 };
+enum { MOST_ATTEMPTS = 700 }; /* about 70 s; the lock is then released */
+enum { CALLS_BETWEEN_ATTEMPTS = 24 };
+
+enum sim_sqlite_lock sim_sqlite_lock_of(const struct flock *range) {
+    if (range->l_type != F_WRLCK || range->l_whence != SEEK_SET) {
+        return SIM_SQLITE_OTHER;
+    }
+    if (range->l_start == SHARED_FIRST && range->l_len == SHARED_BYTES) {
+        return SIM_SQLITE_COMMIT;
+    }
+    return range->l_len != 1                   ? SIM_SQLITE_OTHER
+           : range->l_start == RESERVED_BYTE   ? SIM_SQLITE_TRANSACTION
+           : range->l_start == LOG_WRITER_BYTE ? SIM_SQLITE_LOG
+                                               : SIM_SQLITE_OTHER;
+}
+
+bool sim_sqlite_has_log_index(const char *path) {
+    enum { VERSION = 3007000 };
+    union {
+        uint32_t version;
+        uint8_t bytes[LOG_INDEX_HEADER];
+    } header;
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0) {
+        return false;
+    }
+    bool is_read = pread(fd, &header, sizeof header, 0) == (ssize_t)sizeof header;
+    close(fd);
+    return is_read && header.version == VERSION && header.bytes[LOG_INDEX_IS_COMPLETE] == 1;
+}
+
+void sim_busy_wait_begin(struct sim_busy_wait *wait, bool is_for_commit) {
+    *wait = (struct sim_busy_wait){CALLS_BETWEEN_ATTEMPTS, .is_for_commit = is_for_commit};
+}
+
+static bool is_short_sleep(pid_t tid, const struct sim_syscall *call) {
+    bool has_clock = call->number == SYS_clock_nanosleep;
+    struct timespec span;
+    return (has_clock ? call->args[1] != TIMER_ABSTIME : call->number == SYS_nanosleep) &&
+           sim_tracee_read(tid, call->args[has_clock ? 2 : 0], &span, sizeof span) &&
+           span.tv_sec == 0 && span.tv_nsec <= LONGEST_SLEEP_NS;
+}
+
+bool sim_busy_wait_skips(struct sim_busy_wait *wait, pid_t tid, const struct sim_syscall *call) {
+    bool skips = !wait->has_slept && is_short_sleep(tid, call);
+    wait->has_slept |= skips;
+    wait->calls_left = skips ? CALLS_BETWEEN_ATTEMPTS : wait->calls_left - 1;
+    return skips;
+}
+
+bool sim_busy_wait_continues(struct sim_busy_wait *wait, bool is_for_commit) {
+    bool continues = sim_busy_wait_is_on(wait) && wait->has_slept &&
+                     wait->is_for_commit == is_for_commit && ++wait->attempts < MOST_ATTEMPTS;
+    wait->has_slept = false;
+    wait->calls_left = continues ? CALLS_BETWEEN_ATTEMPTS : 0;
+    return continues;
+}

@@ -1,0 +1,57 @@
+"""Hands records to a thread that sends them on its own timer, as bulk clients do."""
+
+import json
+import sys
+import threading
+import urllib.request
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+import host
+
+
+class Ingester:
+    def configure(self, call):
+        self.args, self.pending, self.stored = call.given["args"], [], 0
+        self.is_closed = threading.Event()
+        call.do("filter", recordTypes=["EVENT"], valueTypes=["JOB"])
+
+    def open(self, call):
+        threading.Thread(target=self.keep_sending, daemon=True).start()
+        call.do("schedule", timer=1, delayNs=host.SECOND)
+
+    def keep_sending(self):
+        while not self.is_closed.wait(self.args["interval"]):
+            if batch := self.pending[:]:
+                try:
+                    self.send(batch)
+                except OSError:
+                    continue
+                del self.pending[: len(batch)]
+                self.stored = batch[-1]["position"]
+
+    def send(self, batch):
+        lines = []
+        for record in batch:
+            place = {"_index": "records", "_id": f"{record['partitionId']}-{record['position']}"}
+            lines += [json.dumps({"index": place}), json.dumps(record), ""]
+        body = "\n".join(filter(None, lines)) + "\n"
+        headers = {"Content-Type": "application/x-ndjson"}
+        request = urllib.request.Request(self.args["url"] + "/_bulk", body.encode(), headers)
+        with urllib.request.urlopen(request, timeout=30) as response:
+            if json.load(response)["errors"]:
+                raise OSError("an item has failed")
+
+    def export(self, call):
+        self.pending.append(call.given["record"])
+
+    def timer(self, call):
+        call.do("schedule", timer=1, delayNs=host.SECOND)
+        if self.stored:
+            call.do("ack", position=self.stored)
+
+    def close(self, call):
+        self.is_closed.set()
+
+
+host.serve(Ingester)

@@ -1,0 +1,144 @@
+"""Clean-ups, timers of libraries, locks and quiet periods; and what a card costs."""
+
+import json
+import os
+import signal
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from bench import WAGGLE, built
+
+HERE = Path(__file__).resolve().parent
+PYTHON = [sys.executable, "-B"]
+pytestmark = pytest.mark.slow
+
+
+def bugs(*names):
+    return built(HERE / "clock/bugs.c"), "--args", json.dumps({"bugs": names})
+
+
+def target(program, sink, exporter_args, **keys):
+    exporter = {"id": "mine", "type": "stdio", "command": [*PYTHON, str(HERE / program)]}
+    exporter |= {"args": exporter_args, "sink": sink}
+    scenario = {"apiVersion": "waggle/v1alpha1", "name": "target", "exporters": [exporter]}
+    Path("target.yaml").write_text(json.dumps(scenario | keys))
+    return "target.yaml"
+
+
+def in_sqlite(program, keys=(), **args):
+    args |= dict.fromkeys(("file", "database"), "${sink.database}")
+    return target(program, {"database": "sqlite"}, args, **dict(keys))
+
+
+def verdicts(cases):
+    return {name: case["verdict"] for name, case in cases.items()}
+
+
+def short_run(until, *faults):
+    load = {"process": "one-task", "rate": "1/s", "until": until, "workers": {"timeout": "1s"}}
+    cluster = {"brokers": 1, "replicationFactor": 1}
+    return {"cluster": cluster, "workload": [load], "faults": faults, "verify": "brief"}
+
+
+def run(waggle, scenario, code):
+    return waggle("run", scenario, "--seed", 1, code=code).stdout
+
+
+def test_a_clean_up_in_each_flush_passes(card):
+    cases = card(in_sqlite("sixth_set/clean_up.py", keep=60), "--only", "steady")
+    assert verdicts(cases) == {"steady": "passed"}, cases
+
+
+@pytest.mark.parametrize("archive", [False, True])
+def test_a_clean_up_with_its_own_timer_passes(waggle, archive):
+    run(waggle, in_sqlite("clock/retention.py", short_run("50s"), keep=10, archive=archive), 0)
+
+
+def test_a_clean_up_excuses_only_the_rows_that_have_expired(waggle):
+    outage = {"at": "70s", "fault": "file.error", "for": "6s"}
+    keys = short_run("80s", outage)
+    said = run(waggle, in_sqlite("clock/retention.py", keys, keep=40, defect="retries-once"), 1)
+    assert "sink-state" in said
+
+
+def ingester():
+    keys = short_run("5s", {"at": "0s", "fault": "service.refused", "for": "10m"})
+    keys["services"] = [{"id": "it", "type": "search"}]
+    args = {"url": "${sink.url}", "interval": 3}
+    return target("clock/ingester.py", {"service": "it"}, args, **keys)
+
+
+def test_a_librarys_flush_timer_runs_before_the_exporter_counts_as_stuck(waggle):
+    run(waggle, ingester(), 0)
+
+
+def test_a_batch_that_is_dropped_for_a_lock_is_found_in_the_first_pass(card):
+    journal = in_sqlite("sixth_set/journal.py", defect="busy-dropped")
+    case = card(journal, "--quick", "--only", "mixed-sink-faults")["mixed-sink-faults"]
+    assert case["verdict"] == "failed"
+    assert "file.locked" in json.dumps(case["fault_hits"])
+
+
+@pytest.mark.parametrize(("journal", "holder"), [("DELETE", "reader"), ("WAL", "writer")])
+def test_one_hit_of_a_lock_outlasts_the_busy_timeout(waggle, journal, holder):
+    lock = {"at": "1s", "fault": "file.locked", "by": holder, "times": 1, "for": "3s"}
+    keys = short_run("4s", lock)
+    scenario = in_sqlite("clock/retention.py", keys, keep=10**6, journal=journal)
+    assert "database is locked" in waggle("run", scenario, "--seed", 1, "--format", "json").stdout
+
+
+@pytest.mark.parametrize(
+    ("bug", "invariant"), [("stops-timer", "liveness"), ("old-deadline", "ack-soundness")]
+)
+def test_bugs_that_need_a_quiet_period(waggle, bug, invariant):
+    done = waggle("test", *bugs(bug), "--only", "steady,sink-down,mixed-sink-faults", "--format",
+                  "json", code=1)  # fmt: skip
+    steady, outage, mixed = json.loads(done.stdout)["situations"]
+    assert (steady["verdict"], outage["verdict"]) == ("passed", "passed")
+    assert mixed["invariant"] == invariant
+    assert "quiet periods of 2m" in mixed["inputs"]
+
+
+def test_a_whole_finding_is_printed_before_its_confirmation(waggle):
+    done = waggle("test", *bugs("ignores-errors"), "--only", "sink-down", code=1)
+    announced = done.stderr[done.stderr.index("UNCONFIRMED") :]
+    for row in "  checker ", "  advice ", "  repeat ":
+        assert row in announced
+
+
+def test_an_interrupted_confirmation_is_not_flaky():
+    """The second process that is opened for the case waits for the signal."""
+    Path("gate.py").write_text(GATE)
+    os.mkfifo("gate")
+    command = [WAGGLE, "test", "--only", "steady", "--format", "json", "--", *PYTHON, "gate.py"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as child:
+        Path("gate").read_text()
+        child.send_signal(signal.SIGTERM)
+        (case,) = json.loads(child.communicate()[0])["situations"]
+    assert (case["verdict"], case["unconfirmed"], case.get("flaky")) == ("failed", True, None)
+
+
+GATE = """import json, os, signal, sys
+for call in map(json.loads, sys.stdin):
+    if call["do"] == "export":
+        if os.path.exists("has-failed"):
+            open("gate", "w").close()
+            signal.pause()
+        open("has-failed", "w").close()
+        sys.exit(1)
+    print(json.dumps({"call": call["call"], "result": "ok", "actions": []}), flush=True)
+"""
+
+
+def test_three_bugs_cost_at_most_half_a_quick_card_more(waggle):
+    def count_runs(code, *names):
+        words = ["--quick", "-j", 1, "--max-backlog", 2000, "--format", "json"]
+        card = json.loads(waggle("test", *bugs(*names), *words, code=code).stdout)
+        assert card["findings"] == len(names)
+        return card["work"]["total"]["runs"]
+
+    passing = count_runs(0)
+    assert passing <= 64
+    assert count_runs(1, "ignores-errors", "expects-no-gaps", "rejects-nul") <= 1.5 * passing

@@ -91,6 +91,7 @@ struct sim_observed_stream {
     size_t trail_count, trail_capacity, trail_acknowledged;
     struct sim_mention *mentions;
     size_t mention_count, mention_capacity;
+    uint64_t mentions_end; /* the tick at which they reached their limit, or 0 */
 };
 
 struct sim_observer {

@@ -5,6 +5,7 @@
 #include <ctype.h>
 #include <endian.h>
 
+/* The first two are for all partitions together. */
 enum { MOST_RECORDS = 1 << 16, MOST_MENTIONS = 1 << 18, LONGEST_NUMBER = 18 };
 enum { KEY_BITS = 51, RECENT_POSITIONS = 20000, SIBLINGS = 40, FEWEST_SIBLINGS = 2 };
 
@@ -33,7 +34,7 @@ void sim_trail_add(struct sim_observer *observer, const struct wg_record *record
         if (known != NULL && known->received < stream->opened_tick) {
             known->received_again = ++observer->ticks;
         }
-    } else if (count < MOST_RECORDS) {
+    } else if (count < MOST_RECORDS / observer->options.partitions) {
         stream->trail =
             sim_must_grow(stream->trail, &stream->trail_capacity, count + 1, sizeof *stream->trail);
         stream->trail[stream->trail_count++] =
@@ -64,7 +65,9 @@ static void mention(struct sim_observer *observer, uint64_t number) {
     uint64_t offered = (uint64_t)stream->offered;
     bool is_position = number > 0 && number <= offered + RECENT_POSITIONS / 100 &&
                        number + RECENT_POSITIONS > offered;
-    if ((is_position || is_key(number)) && stream->mention_count < MOST_MENTIONS) {
+    if (stream->mention_count == MOST_MENTIONS / observer->options.partitions) {
+        stream->mentions_end = observer->ticks;
+    } else if (is_position || is_key(number)) {
         stream->mentions = sim_must_grow(stream->mentions, &stream->mention_capacity,
                                          stream->mention_count + 1, sizeof *stream->mentions);
         stream->mentions[stream->mention_count++] =
@@ -107,7 +110,7 @@ static void scan_binary(struct sim_observer *observer, text_view bytes) {
 }
 
 void sim_observe_payload(struct sim_observer *observer, text_view bytes) {
-    if (observer != NULL && observer->current->mention_count < MOST_MENTIONS) {
+    if (observer != NULL && observer->current->mentions_end == 0) {
         observer->ticks++;
         scan_digits(observer, bytes);
         scan_binary(observer, bytes);
@@ -160,8 +163,7 @@ static bool shows_siblings(const struct sim_observed_stream *stream,
 
 int64_t sim_trail_number(const struct sim_observed_stream *stream,
                          const struct sim_trail_record *record) {
-    bool is_complete = stream->mention_count < MOST_MENTIONS ||
-                       stream->mentions[MOST_MENTIONS - 1].tick > record->acknowledged;
+    bool is_complete = stream->mentions_end == 0 || stream->mentions_end > record->acknowledged;
     for (int by_key = 0; is_complete && by_key <= 1; by_key++) {
         if (is_distinctive(stream, record, by_key) && shows_siblings(stream, record, by_key)) {
             return number_of(record, by_key);

@@ -47,8 +47,8 @@ def run(waggle, scenario, code):
 
 
 def test_a_clean_up_in_each_flush_passes(card):
-    cases = card(in_sqlite("sixth_set/clean_up.py", keep=60), "--only", "steady")
-    assert verdicts(cases) == {"steady": "passed"}, cases
+    cases = card(in_sqlite("sixth_set/clean_up.py", keep=60), "--only", "steady,clock-jumps")
+    assert verdicts(cases) == {"steady": "passed", "clock-jumps": "passed"}, cases
 
 
 @pytest.mark.parametrize("archive", [False, True])

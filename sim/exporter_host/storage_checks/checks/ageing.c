@@ -108,6 +108,24 @@ struct sim_difference sim_compare_at(struct sim_study *study, enum sim_horizon h
     }
 }
 
+const struct sim_rowset *sim_state_without_ageing(const struct sim_study *study, size_t most_rows) {
+    struct sim_scenario scenario = *study->subject->scenario;
+    struct sim_subject early = *study->subject;
+    int64_t first_ms = start_of(&early);
+    if (early.latest_clock_ms == 0 ||
+        !may_clean_up(&early, study->feed, SIM_END_OF_RUN, most_rows)) {
+        return NULL;
+    }
+    for (size_t i = 0; i < study->feed->count; i++) {
+        first_ms = MIN(first_ms, study->feed->records[i]->record.timestamp_ms);
+    }
+    first_ms = MAX(first_ms, 1);
+    scenario.cluster.epoch_offset_ms = first_ms - SIM_EPOCH_MS;
+    early.scenario = &scenario;
+    const struct sim_reference *run = run_until(&early, study->feed, SIM_REFERENCE_AGED, first_ms);
+    return run->problem[0] == '\0' ? &run->state : NULL;
+}
+
 bool sim_has_aged_out(const struct sim_ageing *ageing, const struct sim_offered_record *record) {
     bool has = false;
     for (uint32_t i = 0; i < ageing->count; i++) {

@@ -62,6 +62,9 @@ bool sim_learn_ageing(const struct sim_subject *subject, const struct sim_feed *
 struct sim_difference sim_compare_at(struct sim_study *study, enum sim_horizon horizon,
                                      const struct sim_rowset *expected,
                                      const struct sim_rowset *actual, enum sim_match match);
+/* The state if the exporter's clock is behind all records, so that a clean-up removes none. NULL if
+ * it has no clean-up, or the run has failed. */
+const struct sim_rowset *sim_state_without_ageing(const struct sim_study *study, size_t most_rows);
 bool sim_has_aged_out(const struct sim_ageing *ageing, const struct sim_offered_record *record);
 
 /* --- framework_columns.c --- */

@@ -17,19 +17,37 @@ static bool goes_backwards(const struct sim_feed *feed) {
     return false;
 }
 
-static enum sim_outcome check_keys(const struct sim_study *study, const struct sim_rowset *rising) {
-    json_t *few = sim_rows_keys(&study->plain->state), *lost = sim_rows_keys(rising), *unused;
+/* The keys that only `rising` has; none unless it has all others too. */
+static json_t *lost_keys(const struct sim_rowset *state, const struct sim_rowset *rising) {
+    json_t *few = sim_rows_keys(state), *lost = sim_rows_keys(rising), *unused;
     const char *key;
     bool lacks = json_object_size(lost) > json_object_size(few);
     json_object_foreach(few, key, unused) {
         lacks &= json_object_del(lost, key) == 0;
     }
+    if (!lacks) {
+        json_object_clear(lost);
+    }
+    json_decref(few);
+    return lost;
+}
+
+/* A clean-up rightly takes a record with an earlier timestamp for an older one. */
+static enum sim_outcome check_keys(const struct sim_study *study, const struct sim_rowset *rising) {
+    json_t *lost = lost_keys(&study->plain->state, rising);
+    const struct sim_rowset *young =
+        json_object_size(lost) > 0 ? sim_state_without_ageing(study, study->plain->state.count)
+                                   : NULL;
+    if (young != NULL) {
+        json_decref(lost);
+        lost = lost_keys(young, rising);
+    }
+    bool lacks = json_object_size(lost) > 0;
     if (lacks) {
         sim_violated(study->subject, SIM_DEPENDS_ON_TIMESTAMPS, NULL,
                      "because %zu key(s), such as %s, are stored only if timestamps rise",
                      json_object_size(lost), json_object_iter_key(json_object_iter(lost)));
     }
-    json_decref(few);
     json_decref(lost);
     return lacks ? SIM_VIOLATED : SIM_HELD;
 }

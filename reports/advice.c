@@ -257,6 +257,10 @@ static const struct row {
     {"sink-state", "split-instance", ANY,
      "Choose a message's partition by its process instance key, or by its Zeebe partition.", true},
     {"sink-state", "retry-grows", ANY, ADD_ONCE, true},
+    {"sink-state", "needless-dead-letter", ANY,
+     "Retry after an error that can pass, such as a lost connection. Give up on a record only if "
+     "the sink rejects that record itself.",
+     true},
     {"sink-state", "empty-messages", ANY,
      "Check that the converter knows this kind of record. To omit it, send nothing.", true},
     {"sink-state", "assertion", ANY,

@@ -45,6 +45,7 @@ struct wg_overview_row {
     /* Rows that do not fit on the screen are left out, lowest priority and last row first. Apart
      * from figures, the first row of each kind outranks all other rows. */
     int priority;
+    bool describes_table; /* a figure that is counted apart if it is left out */
 };
 
 /* All-zero is an empty summary of a pass. Owns its strings, except for `verbose_hint`. */

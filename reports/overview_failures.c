@@ -10,6 +10,7 @@
 #include "reports/follow_row.h"
 #include "reports/logs.h"
 #include "reports/scenario_line.h"
+#include "reports/table_row.h"
 #include "sim/base/text.h"
 
 #include <inttypes.h>
@@ -259,6 +260,7 @@ void wg_add_story(struct wg_overview *overview, const struct wg_report *part,
         add_steps(overview, run, cause);
         wg_add_operations(overview, wg_evidence_of(run, cause), ESSENTIAL - 1);
         add_damage(overview, run, cause->exporter);
+        wg_add_table_row(overview, cause, WG_AS_KEY, ESSENTIAL);
         add_others(overview, part, group, cause);
         struct wg_phrase declaration = wg_finding_declaration(run, cause, WG_AS_KEY);
         const char *advice =

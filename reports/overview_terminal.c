@@ -184,16 +184,21 @@ static void put_omissions(struct layout *layout) {
         {"broken limit", "broken limits"},
         {"finding", "findings"}};
     const struct wg_overview *overview = layout->overview;
-    uint32_t counts[WG_ROW_KINDS] = {0};
+    uint32_t counts[WG_ROW_KINDS] = {0}, tables = 0;
     struct wg_phrase text = {""};
     for (uint32_t i = 0; i < overview->row_count; i++) {
-        counts[overview->rows[i].kind] += layout->hidden[i];
+        const struct wg_overview_row *row = &overview->rows[i];
+        *(row->describes_table ? &tables : &counts[row->kind]) += layout->hidden[i];
     }
     for (uint32_t kind = WG_ROW_KINDS; kind-- > 0;) {
         if (counts[kind] > 0) {
             wg_phrase_add(&text, "%s%s %s", text.text[0] == '\0' ? "" : ", ",
                           wg_count(counts[kind]).text, nouns[kind][counts[kind] > 1]);
         }
+    }
+    if (tables > 0) {
+        wg_phrase_add(&text, "%sthe columns of %s", text.text[0] == '\0' ? "" : ", ",
+                      wg_counted(tables, "table").text);
     }
     if (text.text[0] != '\0' || layout->shortened) {
         wg_phrase_add(&text, "%s: %s", text.text[0] == '\0' ? "the full text" : "",

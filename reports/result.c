@@ -59,6 +59,7 @@ static void free_violations(struct wg_run_result *result) {
         free(result->violations[i].key);
         free(result->violations[i].column);
         free(result->violations[i].field);
+        free(result->violations[i].role);
         free(result->violations[i].row);
         free(result->violations[i].bound.subject);
         free(result->violations[i].bound.unit);
@@ -131,6 +132,7 @@ void wg_run_result_done(struct wg_run_result *result) {
     wg_moments_free(result);
     free(result->error);
     free(result->sink_model);
+    wg_sink_tables_done(&result->sink_tables);
     free(result->replay);
     memset(result, 0, sizeof *result);
 }

@@ -2,6 +2,7 @@
 #ifndef WG_REPORTS_RESULT_H
 #define WG_REPORTS_RESULT_H
 
+#include "reports/sink_tables.h"
 #include "sim/base/unchecked.h"
 
 #include <stdbool.h>
@@ -50,6 +51,7 @@ struct wg_result_violation {
     struct wg_result_bound bound;
     char *table, *key, *column; /* where the sink is wrong */
     char *field;                /* of the record, which that column should copy */
+    char *role;                 /* TABLE=ROLE, if that declaration would explain it */
     uint64_t rows;              /* if they are all missing or all extra */
     char *row;                  /* the first of them */
 };
@@ -208,6 +210,7 @@ struct wg_run_result {
     uint32_t limit_count;
     struct wg_warnings warnings;
     char *sink_model; /* a line for each table that exporters write, or NULL */
+    struct wg_sink_tables sink_tables;
     struct wg_result_not_checked *not_checked;
     uint32_t not_checked_count;
     struct wg_result_not_checked *excused; /* what faults and limits explain */

@@ -78,7 +78,8 @@ static void set_reason(json_t *object, const struct wg_result_violation *violati
         {"cause", violation->cause},       {"defect_of", violation->defect_of},
         {"location", violation->location}, {"table", violation->table},
         {"key", violation->key},           {"column", violation->column},
-        {"row", violation->row},           {"field", violation->field}};
+        {"row", violation->row},           {"field", violation->field},
+        {"role", violation->role}};
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         if (texts[i][1] != NULL) {
             set(object, texts[i][0], wg_json_text(texts[i][1]));
@@ -416,6 +417,9 @@ static void set_checks(json_t *object, const struct wg_run_result *result) {
     }
     if (result->sink_model != NULL) {
         set(object, "sink_model", wg_json_text(result->sink_model));
+    }
+    if (result->sink_tables.count > 0) {
+        set(object, "sink_tables", wg_sink_tables_to_json(&result->sink_tables));
     }
     if (result->not_checked_count > 0) {
         set(object, "not_checked", not_checked(result->not_checked, result->not_checked_count));

@@ -58,6 +58,7 @@ static void parse_reason(const json_t *object, struct wg_result_violation *viola
     violation->key = text_of(object, "key");
     violation->column = text_of(object, "column");
     violation->field = text_of(object, "field");
+    violation->role = text_of(object, "role");
     violation->row = text_of(object, "row");
     violation->rows = number_of(object, "rows");
     violation->count = number_of(object, "count");
@@ -351,6 +352,7 @@ bool wg_run_result_from_json(const json_t *object, struct wg_run_result *ret_res
         .verdict = (enum wg_verdict)number,
         .error = text_of(object, "error"),
         .sink_model = text_of(object, "sink_model"),
+        .sink_tables = wg_sink_tables_from_json(json_object_get(object, "sink_tables")),
         .hash = hex_of(object, "hash"),
         .claim_hash = hex_of(object, "claim_hash"),
         .sim_ns = (int64_t)number_of(object, "sim_ns"),

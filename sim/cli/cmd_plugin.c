@@ -28,6 +28,7 @@ enum option {
     STATE_IGNORE,
     CONTENT_IGNORE,
     SELECTS_BY,
+    ROLE,
     ORDER,
     KEEP_TABLE,
     EMPTY_TABLE,
@@ -116,6 +117,9 @@ static const struct cli_option options[] = {
     [SELECTS_BY] = {"selects-by", 0, "FIELD",
                     "A field by which the exporter selects what it stores; repeatable",
                     CLI_ON_SINK},
+    [ROLE] = {"role", 0, "TABLE=ROLE",
+              "Declare a table as archive, projection, dead-letters or housekeeping; repeatable",
+              CLI_ON_SINK},
     [ORDER] = {"order", 0, "any|without-faults|strict",
                "When the records in a stream, list or topic must be in order (default: "
                "without-faults)",
@@ -323,6 +327,8 @@ static bool take_list_or_text(struct cli_bench *bench, enum option option, const
         return append(bench->given.content_ignore, value);
     case SELECTS_BY:
         return append(bench->given.selects_by, value);
+    case ROLE:
+        return append(bench->given.roles, value);
     case KEEP_TABLE:
         return append(bench->given.keep_tables, value);
     case EMPTY_TABLE:
@@ -582,7 +588,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
                   .time_ns = WG_MINUTE,
                   .shrink_ns = 10 * WG_MINUTE,
                   .counts_shrinking = true}};
-    const char **words = sim_must_zeros(9 * (size_t)argc * sizeof *words);
+    const char **words = sim_must_zeros(10 * (size_t)argc * sizeof *words);
     int status;
     arguments.bench.given.words = words;
     arguments.bench.given.state_ignore = words + argc;
@@ -593,6 +599,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
     arguments.bench.vary = words + 6 * (size_t)argc;
     arguments.bench.history = words + 7 * (size_t)argc;
     arguments.bench.scenarios = words + 8 * (size_t)argc;
+    arguments.bench.given.roles = words + 9 * (size_t)argc;
     arguments.bench.deciding_options = sim_must(json_object());
     if (cli_parse(&cli_command_plugin, argc, argv, take, &arguments, &status)) {
         status = run_verb(&arguments);

@@ -14,6 +14,7 @@ struct sim_place {
     char table[SIM_PLACE_BYTES], key[SIM_PLACE_BYTES], column[SIM_PLACE_BYTES];
     char example[SIM_PLACE_BYTES]; /* the first of the `rows` */
     char field[SIM_PLACE_BYTES];   /* of the record, which the column should copy */
+    char role[SIM_PLACE_BYTES + 16]; /* TABLE=ROLE, if another role would explain the failure */
     uint32_t rows;                 /* if they are all missing or all extra */
 };
 

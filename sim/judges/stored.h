@@ -39,6 +39,7 @@ enum sim_mismatch {
     SIM_MISMATCH_SHARED_ROW,
     SIM_MISMATCH_ERASED_VALUE,
     SIM_MISMATCH_MISSING_PARENT,
+    SIM_MISMATCH_DEAD_LETTER,
     SIM_MISMATCH_COUNT
 };
 
@@ -86,5 +87,8 @@ void sim_judges_unselected(struct sim_judges *b, uint32_t exporter, wg_partition
 void sim_judges_doubt_loss(struct sim_judges *b, uint32_t exporter, wg_partition_id partition,
                            wg_position position);
 void sim_judges_review_losses(struct sim_judges *b, uint32_t exporter);
+/* Says where the records that are still reported as lost should have been. */
+void sim_judges_place_losses(struct sim_judges *b, uint32_t exporter,
+                             const struct sim_place *place);
 
 #endif

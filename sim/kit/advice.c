@@ -1,6 +1,7 @@
 /* Reads from a run what it says about the exporter under test. */
 #include "sim/kit/advice.h"
 
+#include "sim/base/junit_caller.h"
 #include "sim/base/text.h"
 #include "sim/kit/junit_wording.h"
 
@@ -106,6 +107,7 @@ static const struct wording {
     {" (--state-ignore)", ""},
     {" (--content-ignore)", ""},
     {" (--selects-by)", ""},
+    {" (--role)", ""},
     {" (--order any)", ""},
     {" (--keep-table)", ""},
     {" (--empty-table)", ""},
@@ -134,6 +136,10 @@ char *kit_word_options(const char *text, bool is_scenario) {
     char *worded = kit_word_for_junit(text_terminate(&out));
     text_free(&out);
     return worded;
+}
+
+enum wg_option_style kit_option_style(bool is_scenario) {
+    return is_scenario ? WG_AS_KEY : sim_caller_is_junit() ? WG_AS_JUNIT_CALL : WG_AS_OPTION;
 }
 
 char *kit_describe_unseen_sink(bool has_state, bool is_scenario) {

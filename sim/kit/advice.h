@@ -25,6 +25,7 @@ const char *kit_excuse_like(const struct wg_run_result *run, enum sim_unchecked 
 /* A copy of `text`, to be freed. If the target is a scenario, the options that cannot be combined
  * with one are replaced by their keys. Under JUnit, the others become the library's methods. */
 char *kit_word_options(const char *text, bool is_scenario);
+enum wg_option_style kit_option_style(bool is_scenario);
 /* The line about a sink that no run has seen; to be freed. */
 char *kit_describe_unseen_sink(bool has_state, bool is_scenario);
 

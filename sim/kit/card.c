@@ -21,6 +21,7 @@ void kit_card_done(struct kit_card *card) {
     }
     free(card->unchecked_sink);
     free(card->sink_model);
+    wg_sink_tables_done(&card->sink_tables);
     json_decref(card->unvaried);
     json_decref(card->work);
     free(card->marks);
@@ -111,6 +112,7 @@ void kit_card_note_steady(struct kit_card *card, const struct kit_mark *steady,
     card->steady_sees_sink = kit_sink_is_seen(&steady->job.result);
     snprintf(card->steady_invariant, sizeof card->steady_invariant, "%s",
              violation == NULL ? "" : violation->invariant);
+    wg_sink_tables_merge(&card->sink_tables, &steady->job.result.sink_tables);
     if (steady->job.result.sink_model != NULL) {
         card->sink_model = sim_must_copy(steady->job.result.sink_model);
     }
@@ -181,6 +183,15 @@ json_t *kit_card_model(const struct kit_card *card) {
         json_array_append_new(lines, json_stringn(line.ptr, line.len));
     }
     return lines;
+}
+
+struct wg_sink_tables kit_card_tables(const struct kit_card *card) {
+    struct wg_sink_tables tables = {0};
+    wg_sink_tables_merge(&tables, &card->sink_tables);
+    for (uint32_t i = 0; i < card->count; i++) {
+        wg_sink_tables_merge(&tables, &card->marks[i].job.result.sink_tables);
+    }
+    return tables;
 }
 
 const char *kit_mark_word(const struct kit_mark *mark) {
@@ -365,14 +376,16 @@ json_t *kit_card_json(const struct kit_card *card) {
                        card->unchecked_sink == NULL && card->shard.text[0] == '\0';
     json_t *listed = wg_notices_json(&notices);
     wg_notices_done(&notices);
-    return json_pack("{sssososssbsbso?soso*sosO*so*sbsO*}", "schema", "waggle.plugin-test/1",
-                     "notices", listed,
-                     "unchecked_sink", wg_json_text(card->unchecked_sink),
-                     "zeebe_version", card->zeebe_version,
-                     "sink_seen", kit_card_sees_sink(card), "complete", is_complete, "fault_points",
+    struct wg_sink_tables tables = kit_card_tables(card);
+    json_t *roles = wg_sink_tables_to_json(&tables);
+    wg_sink_tables_done(&tables);
+    return json_pack("{sssososssbsbso?soso*sososO*so*sbsO*}", "schema", "waggle.plugin-test/1",
+                     "notices", listed, "unchecked_sink", wg_json_text(card->unchecked_sink),
+                     "zeebe_version", card->zeebe_version, "sink_seen", kit_card_sees_sink(card),
+                     "complete", is_complete, "fault_points",
                      card->is_enumerated ? points_json(card->points, card->tried) : NULL,
                      "situations", list, "code_coverage", kit_coverage_json(card->coverage),
-                     "sink_model", kit_card_model(card), "unvaried_settings", card->unvaried,
-                     "known_failures", kit_known_json(card->known), "reduced_load",
+                     "sink_model", kit_card_model(card), "sink_tables", roles, "unvaried_settings",
+                     card->unvaried, "known_failures", kit_known_json(card->known), "reduced_load",
                      card->has_reduced_load, "work", card->work);
 }

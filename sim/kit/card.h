@@ -28,6 +28,7 @@ struct kit_card {
     bool steady_sees_sink;     /* these two are known even if `steady` is not on the card */
     char steady_invariant[64]; /* that it violates, or "" */
     char *unchecked_sink;      /* why `steady` did not confirm the sink that was named, or NULL */
+    struct wg_sink_tables sink_tables; /* those of `steady` */
     char *sink_model;          /* that of `steady`, or NULL */
     bool has_reduced_load;     /* because the target is slow */
     bool is_exhaustive, is_interrupted;
@@ -76,6 +77,8 @@ bool kit_mark_is_finding(const struct kit_card *card, const struct kit_mark *mar
 char *kit_mark_group(const struct kit_card *card, const struct kit_mark *mark, uint32_t *ret_count);
 /* The sink's model as an array with a line for each table. */
 json_t *kit_card_model(const struct kit_card *card);
+/* Those of all its runs. The caller frees them. */
+struct wg_sink_tables kit_card_tables(const struct kit_card *card);
 
 /* The details that --verbose prints before the summary. */
 void kit_card_print_unchecked_sink(const struct kit_card *card, FILE *out);

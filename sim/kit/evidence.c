@@ -81,9 +81,7 @@ static char *advice_for(const struct kit_mark *mark, const struct kit_card *card
         return sim_must_copy(ADVICE_ON_RACES);
     }
     const struct wg_result_violation *violation = kit_mark_violation(mark);
-    enum wg_option_style style = card->is_scenario       ? WG_AS_KEY
-                                 : sim_caller_is_junit() ? WG_AS_JUNIT_CALL
-                                                         : WG_AS_OPTION;
+    enum wg_option_style style = kit_option_style(card->is_scenario);
     return cli_text("%s%s", wg_finding_advice(&mark->job.result, violation),
                     wg_finding_declaration(&mark->job.result, violation, style).text);
 }

@@ -28,6 +28,7 @@ static const struct wording {
     {"--known-failure", "knownFailure(failure, reason)"},
     {"--fail-on-warning", "failOnWarning()"},
     {"--order any", "anyOrder()"},
+    {"--role", "role(table, role)"},
     {"--smoke", "smoke()"},
     {"--vary-settings", "varySettings()"},
     {"--vary NAME=VALUE,...", "vary(name, values)"},

@@ -66,6 +66,7 @@ static void fill_place(const struct sim_place *place, struct wg_result_violation
     v->column = place->column[0] == '\0' ? NULL : copy_text(place->column);
     v->row = place->example[0] == '\0' ? NULL : copy_text(place->example);
     v->field = place->field[0] == '\0' ? NULL : copy_text(place->field);
+    v->role = place->role[0] == '\0' ? NULL : copy_text(place->role);
     v->rows = place->rows;
 }
 
@@ -380,6 +381,7 @@ static void fill_storage_counters(const struct sim_cluster *c, struct wg_run_res
                                s.history_records, s.approved_rows, s.entity_tables, s.empty_states};
     const char *model = sim_storage_checks_model(c->plugins.storage_checks);
     r->sink_model = model == NULL ? NULL : copy_text(model);
+    wg_sink_tables_merge(&r->sink_tables, sim_storage_checks_tables(c->plugins.storage_checks));
     fill_order_counters(c, r);
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         if (values[i] > 0) {

@@ -624,6 +624,10 @@ static const struct sim_field sink_rows[] = {
      "Fields by which the exporter omits records on purpose, such as `VARIABLE.name` or "
      "`processInstanceKey` (docs/reference/sinks.md).",
      NULL, NULL, SIM_SHAPE_NESTED},
+    {"roles", sim_read_roles, EXPORTER(roles), 0, 0, false, NULL,
+     "Declarations such as `failed_events=dead-letters`, for tables whose role Waggle gets wrong. "
+     "The other roles are `archive`, `projection` and `housekeeping` (docs/reference/sinks.md).",
+     NULL, NULL, SIM_SHAPE_NESTED},
     {"keepTables", sim_read_patterns, EXPORTER(keep_tables), 0, 0, false, NULL,
      "Tables that keep their rows in a run's copy of `database`.", NULL, NULL, SIM_SHAPE_NESTED},
     {"emptyTables", sim_read_patterns, EXPORTER(empty_tables), 0, 0, false, NULL,
@@ -632,8 +636,8 @@ static const struct sim_field sink_rows[] = {
      "A command that empties the sink. It runs before each run and each reference run.", NULL, NULL,
      SIM_SHAPE_TEXT},
     {"assert", sim_read_sink_command, EXPORTER(assertion), 0, 0, false, NULL,
-     "A command that checks the sink against the run's records (docs/reference/sinks.md).",
-     NULL, NULL, SIM_SHAPE_TEXT},
+     "A command that checks the sink against the run's records (docs/reference/sinks.md).", NULL,
+     NULL, SIM_SHAPE_TEXT},
     {"approved", sim_read_sink_path, EXPORTER(approved), 0, 0, false, NULL,
      "A folder with a history and the state that it must give, relative to this file "
      "(docs/reference/sinks.md).",
@@ -643,15 +647,14 @@ static const struct sim_field sink_rows[] = {
      "partition and position.",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"directory", sim_read_sink_directory, 0, 0, 0, false, NULL,
-     "Working directory of these commands, relative to this file.", ".", NULL,
-     SIM_SHAPE_TEXT},
+     "Working directory of these commands, relative to this file.", ".", NULL, SIM_SHAPE_TEXT},
     {"powerLoss", sim_read_word, EXPORTER(power_loss), 0, 0, false, &power_losses,
      "What a power loss does to unsynced data under `${run.folder}`; `any` drops or tears it "
      "(docs/reference/file-faults.md).",
      "any", NULL, 0},
     {"fileTracing", sim_read_word, EXPORTER(untraced), 0, 0, false, &tracings,
-     "`\"off\"` lets a debugger attach to exporters. File faults are then not tested.", "on",
-     NULL, 0},
+     "`\"off\"` lets a debugger attach to exporters. File faults are then not tested.", "on", NULL,
+     0},
 };
 static SIM_TABLE(sink_keys, sink_rows);
 

@@ -4,6 +4,7 @@
 #include "sim/base/memory.h"
 #include "sim/scenario/paths.h"
 #include "sim/scenario/scenario_errors.h"
+#include "sim/world/spec/roles.h"
 #include "sim/world/spec/storage.h"
 
 #include <regex.h>
@@ -95,6 +96,25 @@ static bool uses_search_engine(const struct sim_loader *loader,
            loader->scenario->services[exporter->service - 1].kind == SIM_SERVICE_SEARCH;
 }
 
+static SIM_READER(read_role) {
+    const char *text = sim_scalar_text(loader, node);
+    (void)field;
+    if (text != NULL && sim_role_declared(text) == SIM_ROLE_NONE) {
+        struct sim_diagnostic *entry =
+            sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE, "`%.60s` declares no role", text);
+        sim_diagnostic_help(entry, "write TABLE=ROLE, with `archive`, `projection`, `dead-letters` "
+                                   "or `housekeeping`");
+    } else if (text != NULL) {
+        *(char **)target = sim_must_copy(text);
+    }
+}
+
+SIM_READER(sim_read_roles) {
+    struct sim_patterns *roles = (void *)((char *)target + field->offset);
+    roles->items =
+        sim_load_list(loader, node, sizeof *roles->items, PATTERNS_MAX, read_role, &roles->count);
+}
+
 void sim_check_sink_commands(struct sim_loader *loader, const struct sim_yaml_node *sink,
                              const struct sim_exporter_options *exporter) {
     static const char *const need_state[] = {"stateMatch", "stateIgnore"};
@@ -108,6 +128,12 @@ void sim_check_sink_commands(struct sim_loader *loader, const struct sim_yaml_no
             sim_find_key(sink, "database") == NULL && sim_find_key(sink, "rows") == NULL) {
             sim_load_error(loader, node, SIM_WG_MISSING, "`%s` needs `state`", need_state[i]);
         }
+    }
+    if (exporter->roles.count > 0 &&
+        (exporter->state != NULL ||
+         (exporter->service == 0 && exporter->database == NULL && exporter->rows == NULL))) {
+        sim_load_error(loader, sim_find_key(sink, "roles"), SIM_WG_MISSING,
+                       "`roles` needs `database`, `rows` or `service`, and no `state`");
     }
     if (exporter->service != 0 && (exporter->state != NULL || exporter->clear != NULL)) {
         sim_load_error(loader, sink, SIM_WG_CONFLICT, "`service` and `%s` are mutually exclusive",
@@ -179,6 +205,7 @@ void sim_storage_options_done(struct sim_exporter_options *exporter) {
     patterns_done(&exporter->state_ignore);
     patterns_done(&exporter->content_ignore);
     patterns_done(&exporter->selects_by);
+    patterns_done(&exporter->roles);
     patterns_done(&exporter->keep_tables);
     patterns_done(&exporter->empty_tables);
 }

@@ -9,6 +9,7 @@ SIM_READER(sim_read_sink_command); /* char * */
 SIM_READER(sim_read_sink_path);    /* char *, absolute */
 SIM_READER(sim_read_sink_directory);
 SIM_READER(sim_read_patterns); /* struct sim_patterns */
+SIM_READER(sim_read_roles);    /* likewise */
 
 /* Rejects keys of `sink` (which may be NULL) that do not go together. */
 void sim_check_sink_commands(struct sim_loader *loader, const struct sim_yaml_node *sink,

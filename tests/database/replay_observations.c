@@ -281,6 +281,7 @@ int main(void) {
     json_t *out = json_pack("{s[] s[] s[]}", "violations", "tables", "not_checked");
     read_events();
     options.selects_by = patterns_of("selectsBy");
+    options.roles = patterns_of("roles");
     options.state_ignore = patterns_of("stateIgnore");
     options.content_ignore = patterns_of("contentIgnore");
     subject.scenario = read_scenario();

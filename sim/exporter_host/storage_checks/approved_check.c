@@ -91,6 +91,17 @@ static bool is_field_of_position(const struct sim_model *model, const struct sim
            sim_model_table(model, row->cells[0].value.ptr, NULL, 0).has_progress;
 }
 
+/* A state may have been approved before the table's role was known. The name of a key in Redis is
+ * the row's first cell. */
+static bool is_housekeeping(const struct sim_model *model, const struct sim_row *row) {
+    struct sim_table_model table = sim_model_table(model, row->head.table, NULL, 0);
+    if (!table.is_known && !table.is_declared && row->count > 0 &&
+        strcmp(row->cells[0].name, "key") == 0 && row->cells[0].value.ptr != NULL) {
+        table = sim_model_table(model, row->cells[0].value.ptr, NULL, 0);
+    }
+    return table.is_ignored;
+}
+
 static void add_line(struct conversion *c, struct sim_rowset *rows, text_view line,
                      const struct sim_row *like) {
     struct sim_rowset one = {0};
@@ -99,7 +110,7 @@ static void add_line(struct conversion *c, struct sim_rowset *rows, text_view li
     struct sim_row_head head = row->head;
     head.flags &= ~(unsigned)SIM_ROW_CAPPED; /* a new cap is a change */
     sim_rows_add(&one, head, row->cells, row->count, mask_of(c, head.table));
-    if (!is_field_of_position(c->model, one.items[1])) {
+    if (!is_field_of_position(c->model, one.items[1]) && !is_housekeeping(c->model, row)) {
         sim_rows_share(rows, one.items[1]);
     }
     sim_rows_free(&one);

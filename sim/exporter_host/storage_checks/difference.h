@@ -51,6 +51,9 @@ void sim_rows_quote(const struct sim_rowset *rows, const struct sim_secrets *sec
 /* The difference is not empty. The place has a table only if all rows that differ are in one. */
 struct sim_place sim_difference_place(const struct sim_difference *difference,
                                       const struct sim_secrets *secrets);
+/* A place with the table of the first row that has this key, or of any first row for NULL. */
+struct sim_place sim_rows_place(const struct sim_rowset *rows, const char *key,
+                                const struct sim_secrets *secrets);
 /* Masks and shortens `text`, which may be NULL. */
 void sim_place_set(char part[static SIM_PLACE_BYTES], const char *text,
                    const struct sim_secrets *secrets);

@@ -197,6 +197,23 @@ static text_view table_of(const struct sim_row *row) {
     return (text_view){row->head.line, len > 0 && row->head.line[len - 1] == ':' ? len - 1 : 0};
 }
 
+struct sim_place sim_rows_place(const struct sim_rowset *rows, const char *key,
+                                const struct sim_secrets *secrets) {
+    struct sim_place place = {0};
+    for (size_t i = 0; i < rows->count; i++) {
+        SIM_FOR_CELLS(cell, rows->items[i]) {
+            if (key == NULL || (cell->value.ptr != NULL && strstr(cell->value.ptr, key) != NULL)) {
+                struct text table = {0};
+                text_put(&table, table_of(rows->items[i]));
+                sim_place_set(place.table, text_terminate(&table), secrets);
+                text_free(&table);
+                return place;
+            }
+        }
+    }
+    return place;
+}
+
 struct sim_place sim_difference_place(const struct sim_difference *d,
                                       const struct sim_secrets *secrets) {
     const struct sim_rowset *lists[] = {&d->after, &d->missing, &d->extra};

@@ -25,6 +25,7 @@ enum sim_experiment {
     SIM_REFERENCE_REOPENED,
     SIM_REFERENCE_AGED,
     SIM_REFERENCE_AGED_BEFORE_END,
+    SIM_REFERENCE_IDLE,
     SIM_WITH_PREFIX_AT_ACK,
     SIM_WITH_PREFIX,
     SIM_WITH_STORED_RECORDS,
@@ -55,7 +56,8 @@ enum sim_delivery {
     SIM_AGAIN = 512,     /* and gets the log again */
     SIM_LATER = 1024,    /* with the other clock */
     SIM_AGED = 2048,     /* afterwards, timers run at `until_ms`; if that is 0, none do */
-    SIM_LATE_END = 4096  /* the last seconds of the log arrive only then */
+    SIM_LATE_END = 4096, /* the last seconds of the log arrive only then */
+    SIM_IDLE = 8192      /* only timers run for a long time after the last record */
 };
 
 /* Parts of a log, in its order and each of one partition, after which the sink is read. */

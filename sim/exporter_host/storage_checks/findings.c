@@ -41,13 +41,17 @@ void sim_subject_find(const struct sim_subject *subject, enum sim_finding_kind k
     sim_subject_find(subject, kind, number, text_terminate(&text));                                \
     text_free(&text)
 
+void sim_find_place(const struct sim_subject *subject, const struct sim_place *place) {
+    char lines[sizeof *place];
+    snprintf(lines, sizeof lines, "%s\n%s\n%s\n%s\n%s\n%s", place->table, place->key, place->column,
+             place->example, place->field, place->role);
+    sim_subject_find(subject, SIM_FOUND_PLACE, place->rows, lines);
+}
+
 enum sim_outcome sim_violated(const struct sim_subject *subject, enum sim_mismatch how,
                               const struct sim_place *place, const char *format, ...) {
-    char lines[sizeof *place];
     if (place != NULL) {
-        snprintf(lines, sizeof lines, "%s\n%s\n%s\n%s%s%s", place->table, place->key,
-                 place->column, place->example, place->field[0] != '\0' ? "\n" : "", place->field);
-        sim_subject_find(subject, SIM_FOUND_PLACE, place->rows, lines);
+        sim_find_place(subject, place);
     }
     FIND_FORMATTED(subject, SIM_FOUND_MISMATCH, how, format);
     return SIM_VIOLATED;
@@ -82,5 +86,6 @@ struct sim_place sim_finding_place(const struct sim_finding *finding, const char
         text_view line = text_cut(&rest, '\n');
         snprintf(parts[i], SIM_PLACE_BYTES, "%.*s", TEXT_ARG(line));
     }
+    snprintf(place.role, sizeof place.role, "%.*s", TEXT_ARG(rest));
     return place;
 }

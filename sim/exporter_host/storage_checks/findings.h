@@ -14,20 +14,20 @@ enum sim_finding_kind {
     SIM_FOUND_WRONG_CONTENT,      /* at position `number` */
     SIM_FOUND_REFERENCE_RUNS,     /* `number` of them */
     SIM_FOUND_STATE_COMPARED,
-    SIM_FOUND_STATE_NOT_CHECKED,  /* `number` is an enum sim_unchecked, or 0 */
-    SIM_FOUND_LINES_MISSING,      /* these three occur only in old recordings */
+    SIM_FOUND_STATE_NOT_CHECKED, /* `number` is an enum sim_unchecked, or 0 */
+    SIM_FOUND_LINES_MISSING,     /* these three occur only in old recordings */
     SIM_FOUND_LINES_EXTRA,
     SIM_FOUND_COLLISION,
-    SIM_FOUND_UNSELECTED,         /* the exporter deliberately does not store position `number` */
-    SIM_FOUND_SELECTION,          /* ends these: `number` records of the kinds in the text */
+    SIM_FOUND_UNSELECTED,          /* the exporter deliberately does not store position `number` */
+    SIM_FOUND_SELECTION,           /* ends these: `number` records of the kinds in the text */
     SIM_FOUND_LARGE_KEYS_COMPARED, /* `number` of the compared documents have a key above 2^53 */
     SIM_FOUND_DOUBTFUL_LOSS, /* as UNSELECTED, but the reference run that would tell has failed */
     SIM_FOUND_DEPENDENCE,    /* these two occur only in old recordings */
     SIM_FOUND_CONTRADICTION,
-    SIM_FOUND_TABLE,         /* the text is its line in the sink's model */
+    SIM_FOUND_TABLE,          /* the text is its line in the sink's model */
     SIM_FOUND_TABLES_CHECKED, /* `number` of them, against the sample log */
-    SIM_FOUND_QUEUE,         /* the listed records may be stored twice */
-    SIM_FOUND_MISMATCH,      /* `number` is an enum sim_mismatch */
+    SIM_FOUND_QUEUE,          /* the listed records may be stored twice */
+    SIM_FOUND_MISMATCH,       /* `number` is an enum sim_mismatch */
     SIM_FOUND_ASSERTED,
     SIM_FOUND_HISTORY_RECORDS, /* `number` of a stored history were accepted and acknowledged */
     SIM_FOUND_APPROVED_ROWS,   /* `number` of them were compared */
@@ -39,9 +39,13 @@ enum sim_finding_kind {
     SIM_FOUND_UNCONFIRMED_MISS, /* a wrong prediction */
     SIM_FOUND_EMPTY_STATE,      /* neither the run nor its reference run has stored anything */
     SIM_FOUND_BUDGET_SPENT,
-    SIM_FOUND_PLACE, /* of the next mismatch: `number` rows, and a line for each of its texts */
+    SIM_FOUND_PLACE,    /* of the next mismatch: `number` rows, and a line for each of its texts */
     SIM_FOUND_EVIDENCE, /* of a failure without faults, as JSON */
-    SIM_FOUND_DAMAGE    /* see damaged_records.h */
+    SIM_FOUND_DAMAGE,   /* see damaged_records.h */
+    SIM_FOUND_ROLE,     /* the table in the text has the enum sim_role `number` */
+    SIM_FOUND_DECLARED_ROLE,
+    SIM_FOUND_DEAD_LETTERS, /* that table has `number` records; it ends UNSELECTED for lost ones */
+    SIM_FOUND_LOSS          /* the last place is that of the lost records */
 };
 
 struct sim_finding {

@@ -15,13 +15,14 @@ enum { MANY = 10 };       /* rows */
 #define ALL_LINES ""      /* a kind: a line changes its table with the number of its cells */
 
 struct sim_mask sim_mask_new(const struct sim_model *model) {
-    return (struct sim_mask){model, sim_must(json_object()), sim_must(json_object()),
-                             .hides_more = false};
+    return (struct sim_mask){model, sim_must(json_object()), .regrouped = sim_must(json_object())};
 }
 
 void sim_mask_done(struct sim_mask *mask) {
     json_decref(mask->columns);
     json_decref(mask->regrouped);
+    json_decref(mask->skipped);
+    json_decref(mask->repeating);
 }
 
 json_t *sim_mask_names(const struct sim_mask *mask) {
@@ -170,9 +171,12 @@ struct sim_difference sim_mask_compare(struct sim_mask *mask, const struct sim_r
         remove_rows(&other, &removed);
         sim_rows_free(&removed);
     }
+    sim_rows_drop(&one, mask->skipped);
+    sim_rows_drop(&other, mask->skipped);
     struct sim_difference difference = json_object_size(mask->regrouped) > 0
                                            ? compare_regrouped(mask, &one, &other, match)
                                            : sim_rows_compare(&one, &other, match);
+    sim_rows_drop(&difference.extra, mask->repeating);
     sim_rows_free(&one);
     sim_rows_free(&other);
     return difference;

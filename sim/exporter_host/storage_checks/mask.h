@@ -29,6 +29,8 @@ struct sim_mask {
     const struct sim_model *model; /* may be NULL */
     json_t *columns;     /* a set for each kind of table */
     json_t *regrouped;   /* the kinds of tables whose rows stand for batches, such as files */
+    json_t *skipped;     /* the kinds of tables that are not compared; may be NULL */
+    json_t *repeating;   /* those that may have extra rows; may be NULL */
     bool hides_more;     /* than what has varied, so that equal states prove nothing */
     struct sim_ageing ageing; /* a row that only a young run has may be present or absent */
 };

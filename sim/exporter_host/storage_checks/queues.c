@@ -157,6 +157,9 @@ static void take_row(void *ctx, const char *table, const struct sim_db_cell *cel
         return;
     }
     struct sim_table_model model = sim_model_table(all->subject->model, table, cells, count);
+    if (model.role == SIM_ROLE_DEAD_LETTERS) {
+        return;
+    }
     struct queue *queue = begin_message(all, name);
     queue->has_two_ends = is_list || sim_database_is_listed(all->subject->hosted->database);
     queue->is_capped = model.is_capped;

@@ -101,6 +101,37 @@ void sim_rows_free(struct sim_rowset *rows) {
     *rows = (struct sim_rowset){0};
 }
 
+const char *sim_row_name(const struct sim_row *row) {
+    text_view own = sim_row_own_name(row->head.table, row->cells, row->count);
+    return own.ptr != NULL ? own.ptr : row->head.kind;
+}
+
+bool sim_row_is_in(const struct sim_row *row, const char *name) {
+    return strcmp(row->head.kind, name) == 0 || strcmp(sim_row_name(row), name) == 0;
+}
+
+void sim_rows_drop(struct sim_rowset *rows, const json_t *kinds) {
+    size_t kept = 0;
+    for (size_t i = 0; i < rows->count; i++) {
+        struct sim_row *row = rows->items[i];
+        if (kinds == NULL ||
+            !(sim_set_has(kinds, row->head.kind) || sim_set_has(kinds, sim_row_name(row)))) {
+            rows->items[kept++] = row;
+        } else if (--row->references == 0) {
+            free(row);
+        }
+    }
+    rows->count = kept;
+}
+
+size_t sim_rows_count(const struct sim_rowset *rows, const char *kind) {
+    size_t count = 0;
+    for (size_t i = 0; i < rows->count; i++) {
+        count += sim_row_is_in(rows->items[i], kind);
+    }
+    return count;
+}
+
 struct sim_rowset sim_rows_without(const struct sim_rowset *rows, const json_t *columns) {
     struct sim_rowset rest = {0};
     for (size_t i = 0; i < rows->count; i++) {

@@ -44,6 +44,12 @@ void sim_rows_share(struct sim_rowset *rows, struct sim_row *row);
 /* By table. The functions below need and return sorted rows. */
 void sim_rows_sort(struct sim_rowset *rows);
 void sim_rows_free(struct sim_rowset *rows);
+/* Its sim_row_own_name, or else the kind of its table. The next functions accept both. */
+const char *sim_row_name(const struct sim_row *row);
+bool sim_row_is_in(const struct sim_row *row, const char *name);
+/* Removes the rows of a set of such names, which may be NULL. */
+void sim_rows_drop(struct sim_rowset *rows, const json_t *kinds);
+size_t sim_rows_count(const struct sim_rowset *rows, const char *kind);
 
 /* `columns` has a set for each kind of table. */
 struct sim_rowset sim_rows_without(const struct sim_rowset *rows, const json_t *columns);

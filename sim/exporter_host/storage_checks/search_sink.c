@@ -40,9 +40,18 @@ static json_t *learn_omission(struct sim_subject *subject, const struct sim_feed
     return sim_must(json_pack("{sb}", "omits", run->problem[0] == '\0' && run->omits_a_kind));
 }
 
-/* The checkers of records would report every record that a filter in the exporter's code omits. */
+static bool declares_dead_letters(const struct sim_patterns *roles) {
+    bool declares = false;
+    for (uint32_t i = 0; i < roles->count; i++) {
+        declares |= sim_role_declared(roles->items[i]) == SIM_ROLE_DEAD_LETTERS;
+    }
+    return declares;
+}
+
+/* The checkers of records would report every record that a filter in the exporter's code omits, or
+ * that it sets aside. */
 static bool omits_records(const struct sim_subject *subject) {
-    if (subject->options->selects_by.count > 0) {
+    if (subject->options->selects_by.count > 0 || declares_dead_letters(&subject->options->roles)) {
         return true;
     }
     json_t *part =

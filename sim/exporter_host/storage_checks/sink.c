@@ -201,10 +201,13 @@ static void add_batched(void *ctx, struct sim_row_record record) {
 
 static void take_row(void *ctx, const char *table, const struct sim_db_cell *cells, size_t count) {
     struct reading *r = ctx;
+    struct sim_table_model model = sim_model_table(r->subject->model, table, cells, count);
+    if (model.is_ignored) {
+        return;
+    }
     if (r->observer != NULL) {
         r->observer->row(r->observer->ctx, table, cells, count);
     }
-    struct sim_table_model model = sim_model_table(r->subject->model, table, cells, count);
     r->head = (struct sim_row_head){.table = table,
                                     .kind = sim_row_table(table, cells, count, &r->kind),
                                     .flags = (model.is_queue ? SIM_ROW_QUEUED : 0u) |

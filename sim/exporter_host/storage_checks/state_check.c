@@ -2,23 +2,13 @@
 #include "sim/exporter_host/storage_checks/state_check.h"
 
 #include "sim/exporter_host/storage_checks/assertions.h"
-#include "sim/exporter_host/storage_checks/checks/checks.h"
+#include "sim/exporter_host/storage_checks/checks/roles.h"
 #include "sim/exporter_host/storage_checks/damaged_records.h"
 #include "sim/exporter_host/storage_checks/experiments/recorder.h"
 #include "sim/exporter_host/storage_checks/queues.h"
 #include "sim/judges/stored.h"
 #include "sim/os/files.h"
 #include "sim/sinks/database/database.h"
-
-enum { NAME_WIDTH = 70, UNKNOWN_NAMED = 20 };
-
-static void describe_unknown(const struct sim_subject *subject, const char *table) {
-    struct text line = {0};
-    sim_put_printable(&line, text_of(table), NAME_WIDTH);
-    text_add(&line, ": not written for the sample log. Checked only against a reference run");
-    sim_subject_find(subject, SIM_FOUND_TABLE, 0, text_terminate(&line));
-    text_free(&line);
-}
 
 static void report_tables(const struct sim_subject *subject, const struct sim_rowset *state) {
     struct sim_sink_description sink = sim_sink_describe(subject);
@@ -32,9 +22,6 @@ static void report_tables(const struct sim_subject *subject, const struct sim_ro
         if (!sim_model_find(subject->model, head->kind)->is_known &&
             !sim_set_has(unknown, head->table)) {
             sim_set_add(unknown, head->table);
-            if (json_object_size(unknown) <= UNKNOWN_NAMED) {
-                describe_unknown(subject, head->table);
-            }
             if (sim_db_names_have(&sink.stale, head->table)) {
                 sim_set_add(stale, head->table);
             }
@@ -127,12 +114,18 @@ bool sim_check_state(struct sim_subject *subject, const struct sim_state_check *
     } else if (study.error == NULL) {
         sim_compare_state(&study);
     }
+    if (study.table_count == 0) { /* there was no reference run */
+        study.plain = NULL;
+        sim_find_roles(&study);
+    }
+    sim_report_roles(&study, check->judges);
     if (sim_difference_count(&study.difference) > 0 && check->output_dir != NULL) {
         save_difference(&study, check->output_dir);
     }
     if (sim_difference_count(&study.difference) > 0 && study.plain != NULL) {
         sim_report_damaged_rows(subject, &study.difference, &study.plain->state);
     }
+    sim_place_losses(&study, check->judges);
     sim_queues_check(queues, check->judges);
     sim_queues_free(queues);
     sim_study_done(&study);

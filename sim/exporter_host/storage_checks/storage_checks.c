@@ -2,6 +2,7 @@
 #include "sim/exporter_host/storage_checks/storage_checks.h"
 
 #include "exporters/common/json_scan.h"
+#include "reports/sink_tables.h"
 #include "sim/exporter_host/isolation/plugin_tape.h"
 #include "sim/exporter_host/sink_access/database_rewind.h"
 #include "sim/exporter_host/storage_checks/approved_check.h"
@@ -46,6 +47,8 @@ struct sim_storage_checks {
     struct sim_place place; /* of the next mismatch */
     bool has_doubt; /* about the omissions that the next SIM_FOUND_SELECTION ends */
     struct sim_storage_counters counters;
+    struct wg_sink_tables tables;
+    struct sim_place *loss_places; /* by exporter */
     struct text model;             /* one line for each table */
     struct text json, description; /* reused */
 };
@@ -70,6 +73,7 @@ sim_storage_checks_new(const struct sim_storage_checks_options *options) {
     checks->subjects = sim_must_zeros(scenario->exporter_count * sizeof *checks->subjects);
     checks->state_compared = sim_must_zeros(scenario->exporter_count * sizeof(bool));
     checks->order = sim_must_zeros(scenario->exporter_count * sizeof *checks->order);
+    checks->loss_places = sim_must_zeros(scenario->exporter_count * sizeof *checks->loss_places);
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
         const struct sim_exporter_options *e = &scenario->exporters[i];
         struct sim_subject *subject = &checks->subjects[i];
@@ -118,6 +122,8 @@ void sim_storage_checks_free(struct sim_storage_checks *checks) {
     text_free(&checks->description);
     free(checks->state_compared);
     free(checks->order);
+    free(checks->loss_places);
+    wg_sink_tables_done(&checks->tables);
     free(checks->subjects);
     free(checks);
 }
@@ -555,6 +561,23 @@ static uint64_t mismatch_of(const struct sim_finding *f) {
     return first[f->kind] + (uint64_t)f->number;
 }
 
+/* A recording may be damaged. */
+static void tell_role(struct sim_storage_checks *checks, struct sim_judges *judges,
+                      const struct sim_finding *f, const char *table) {
+    bool is_declared = f->kind == SIM_FOUND_DECLARED_ROLE;
+    if ((is_declared || f->kind == SIM_FOUND_ROLE) && f->number > 0 && f->number < SIM_ROLE_COUNT) {
+        wg_sink_tables_add(&checks->tables, table, sim_role_name((enum sim_role)f->number),
+                           is_declared, 0);
+    } else if (f->kind == SIM_FOUND_DEAD_LETTERS) {
+        wg_sink_tables_add(&checks->tables, table, sim_role_name(SIM_ROLE_DEAD_LETTERS), false,
+                           (uint64_t)f->number);
+        sim_judges_review_losses(judges, f->exporter);
+    } else if (f->kind == SIM_FOUND_LOSS) {
+        checks->loss_places[f->exporter] = checks->place;
+        checks->place = (struct sim_place){0};
+    }
+}
+
 static void tell(struct sim_storage_checks *checks, struct sim_judges *judges,
                  const struct sim_finding *f, const char *text) {
     switch (f->kind) {
@@ -618,6 +641,7 @@ static void tell(struct sim_storage_checks *checks, struct sim_judges *judges,
             (int32_t)f->exporter, text, 1);
         break;
     default:
+        tell_role(checks, judges, f, text);
         count(checks, f);
         break;
     }
@@ -674,6 +698,9 @@ bool sim_storage_checks_finish(struct sim_storage_checks *checks, struct sim_jud
             tell(checks, judges, &f, text);
         }
     }
+    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
+        sim_judges_place_losses(judges, i, &checks->loss_places[i]);
+    }
     return true;
 }
 
@@ -688,6 +715,10 @@ struct sim_order_counters sim_storage_checks_order(const struct sim_storage_chec
 
 bool sim_storage_checks_compared_state(const struct sim_storage_checks *checks, uint32_t exporter) {
     return checks->state_compared[exporter];
+}
+
+const struct wg_sink_tables *sim_storage_checks_tables(const struct sim_storage_checks *checks) {
+    return &checks->tables;
 }
 
 const char *sim_storage_checks_model(struct sim_storage_checks *checks) {

@@ -22,6 +22,7 @@ struct sim_storage_checks_options {
 };
 
 struct sim_storage_checks;
+struct wg_sink_tables;
 
 struct sim_storage_checks *sim_storage_checks_new(const struct sim_storage_checks_options *options);
 void sim_storage_checks_free(struct sim_storage_checks *checks);
@@ -92,6 +93,7 @@ struct sim_order_counters sim_storage_checks_order(const struct sim_storage_chec
 bool sim_storage_checks_compared_state(const struct sim_storage_checks *checks, uint32_t exporter);
 /* A line for each table of the sinks' models, or NULL. */
 const char *sim_storage_checks_model(struct sim_storage_checks *checks);
+const struct wg_sink_tables *sim_storage_checks_tables(const struct sim_storage_checks *checks);
 /* Of the exporter's first failure in a reference run or the sample log, as JSON; "" = none. */
 const char *sim_storage_checks_evidence(const struct sim_storage_checks *checks, uint32_t exporter);
 

@@ -73,6 +73,8 @@ enum sim_outcome sim_unknown(const struct sim_subject *subject, enum sim_uncheck
                              const char *format, ...) __attribute__((format(printf, 3, 4)));
 enum sim_outcome sim_note(const struct sim_subject *subject, enum sim_finding_kind kind,
                           const char *format, ...) __attribute__((format(printf, 3, 4)));
+/* For the next mismatch or SIM_FOUND_LOSS. */
+void sim_find_place(const struct sim_subject *subject, const struct sim_place *place);
 /* The names may be NULL, and the key 0. */
 struct sim_place sim_place_of(const struct sim_subject *subject, const char *table, wg_key key,
                               const char *column);

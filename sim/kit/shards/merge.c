@@ -41,7 +41,7 @@ static bool read_settings(struct merge *merge, json_t *settings) {
     snprintf(card->naming.name, sizeof card->naming.name, "%s", name);
     card->seed = (uint64_t)seed;
     card->skip = json_string_value(json_object_get(settings, "skip"));
-    card->is_scenario = flag(settings, "is_scenario");
+    card->is_scenario = card->naming.is_scenario = flag(settings, "is_scenario");
     card->has_state = flag(settings, "has_state");
     card->is_exhaustive = flag(settings, "is_exhaustive");
     bench->requires_complete |= flag(settings, "requires_complete");

@@ -146,11 +146,22 @@ static void describe_outcome(struct wg_overview *summary, const struct kit_card 
     wg_overview_set_answer(summary, "%s", answer.text);
 }
 
+static void add_roles(struct wg_overview *summary, const struct kit_card *card) {
+    struct wg_sink_tables tables = kit_card_tables(card);
+    char *text = wg_sink_tables_text(&tables);
+    if (tables.count > 0) {
+        wg_overview_add(summary, WG_ROW_FIGURE, "tables", "%s", text)->priority = ALWAYS;
+    }
+    free(text);
+    wg_sink_tables_done(&tables);
+}
+
 static void add_model(struct wg_overview *summary, const struct kit_card *card) {
     json_t *lines = kit_card_model(card);
     for (size_t i = 0; i < json_array_size(lines); i++) {
         wg_overview_add(summary, WG_ROW_FIGURE, "stores", "%s",
-                        json_string_value(json_array_get(lines, i)));
+                        json_string_value(json_array_get(lines, i)))
+            ->describes_table = true;
     }
     json_decref(lines);
 }
@@ -231,6 +242,7 @@ struct wg_overview kit_card_summary(const struct kit_card *card, const char *pag
         add_stored_twice(&summary, card);
         add_order(&summary, card, "outOfOrder", "record", "out of order in one run");
         add_order(&summary, card, "splitInstances", "instance", "in several partitions of a topic");
+        add_roles(&summary, card);
         add_model(&summary, card);
     }
     if (card->unchecked_sink != NULL) {

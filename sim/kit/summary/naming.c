@@ -32,7 +32,8 @@ static const char *main_word(const struct kit_target_words *given) {
 
 struct kit_naming kit_naming_of(const struct kit_target_words *given,
                                 const struct kit_target *target) {
-    struct kit_naming naming = {.id = target->exporter->id};
+    struct kit_naming naming = {.id = target->exporter->id,
+                                .is_scenario = kit_target_is_scenario(given)};
     json_t *program = json_loads(target->exporter->program_json, 0, NULL);
     const char *class_name = json_string_value(json_object_get(program, "className"));
     snprintf(naming.name, sizeof naming.name, "%s",

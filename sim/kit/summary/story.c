@@ -6,6 +6,7 @@
 #include "reports/follow_row.h"
 #include "reports/logs.h"
 #include "reports/state_difference.h"
+#include "reports/table_row.h"
 #include "sim/base/verbose.h"
 #include "sim/exporter_host/sequence.h"
 #include "sim/kit/advice.h"
@@ -333,6 +334,8 @@ void kit_story_add(struct wg_overview *overview, const struct kit_naming *naming
     if (story.evidence->stall == WG_STALL_NONE || !wg_is_stall(story.violation)) {
         add_damage(&story);
     }
+    wg_add_table_row(overview, story.violation, kit_option_style(naming->is_scenario),
+                     story.essential);
     add_output(&story);
     add_inputs(&story, shows_fault);
     suggest_shrinking(&story);

@@ -75,7 +75,9 @@ void sim_db_records_add(void *self, const char *table, const struct sim_db_cell 
     struct row row = {records, sim_model_table(records->model, table, cells, count), table, cells,
                       count};
     records->entity_rows += row.model.is_traced && !row.model.is_queue;
-    if (row.model.lists_records || !row.model.is_known) {
+    bool may_be_archive = row.model.is_declared ? row.model.role == SIM_ROLE_ARCHIVE
+                                                : sim_model_expects_archives(records->model);
+    if (row.model.lists_records || (!row.model.is_known && may_be_archive)) {
         sim_row_records(&row.model, cells, count, take_record, &row);
     }
 }

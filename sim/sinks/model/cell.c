@@ -122,6 +122,14 @@ const char *sim_row_table(const char *table, const struct sim_db_cell *cells, si
     return text_terminate(name);
 }
 
+text_view sim_row_own_name(const char *table, const struct sim_db_cell *cells, size_t count) {
+    size_t prefix = strcspn(table, "*");
+    bool is_member = count > 0 && cells->is_key && (cells->flags & SIM_CELL_NAMES_TABLE) == 0 &&
+                     strcmp(table + prefix, "*") == 0 && cells->value.len > prefix &&
+                     memcmp(cells->value.ptr, table, prefix) == 0 && !sim_has_digit(cells->value);
+    return is_member ? cells->value : TEXT_NONE;
+}
+
 text_view sim_next_digits(text_view *rest) {
     size_t from = 0;
     while (from < rest->len && !isdigit((unsigned char)rest->ptr[from])) {

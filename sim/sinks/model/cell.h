@@ -67,6 +67,9 @@ uint64_t sim_row_hash(const char *table, const struct sim_db_cell *cells, size_t
  * and daily tables are one table. */
 const char *sim_row_table(const char *table, const struct sim_db_cell *cells, size_t count,
                           struct text *name);
+/* Redis strings with one prefix are one table, although each may have its own purpose. Returns the
+ * key of such a row; `ptr` is NULL for other rows. */
+text_view sim_row_own_name(const char *table, const struct sim_db_cell *cells, size_t count);
 
 /* Removes the next run of digits, and what precedes it, from `rest`. Empty = there is none. */
 text_view sim_next_digits(text_view *rest);

@@ -4,7 +4,7 @@
 
 #include <stdlib.h>
 
-enum { MANY_VALUES = 4 };
+enum { MANY_VALUES = 4, FEW_RECORDS = 10 };
 
 /* A row at a moment at which it has changed, or should have. */
 struct sighting {
@@ -256,6 +256,22 @@ static json_t *observed_intents(const struct study *study) {
     return intents;
 }
 
+/* How many different values the column has, if all are small numbers; otherwise 0. */
+static size_t count_numbers(const struct study *study, const char *column) {
+    json_t *numbers = sim_must(json_object());
+    bool are_small = true;
+    FOR_SIGHTINGS(each, study) {
+        text_view cell = sim_only_value(each->row, column);
+        if (!sim_is_unset(cell)) {
+            are_small &= sim_is_integer(cell) && sim_nth_number(cell, 0) < SIM_FIRST_TEXT_NUMBER;
+            sim_set_add(numbers, cell.ptr);
+        }
+    }
+    size_t count = are_small ? json_object_size(numbers) : 0;
+    json_decref(numbers);
+    return count;
+}
+
 /* The sightings that say something about this source. To be freed. */
 static struct study study_of_source(const struct study *all, const char *type, const char *link) {
     struct study study = {all->table, all->log, .is_related = strchr(link, '.') != NULL};
@@ -335,10 +351,43 @@ static void add_related_sources(struct study *study) {
     json_decref(links);
 }
 
+static size_t count_numbers_of(const struct study *all, const struct sim_rules *source,
+                               const char *column) {
+    struct study own = study_of_source(all, source->type, source->link);
+    size_t count = count_numbers(&own, column);
+    free(own.sightings);
+    return count;
+}
+
+static bool is_named_copy(const struct sim_column_rule *rule) {
+    bool is_named = false;
+    SIM_FOR_FIELDS(field, rule) {
+        is_named |= sim_resembles(rule->name, field->name);
+    }
+    return is_named;
+}
+
+/* If no rule explains the many numbers of one value type, the few of a rare type have matched by
+ * chance. So it is with a running number. */
+static void drop_rare_coincidences(const struct study *all, const char *column) {
+    bool is_unexplained = false;
+    SIM_FOR_SOURCES(source, all->table) {
+        is_unexplained = is_unexplained || (sim_rule_of_column(source, column) == NULL &&
+                                            count_numbers_of(all, source, column) >= MANY_VALUES);
+    }
+    SIM_FOR_SOURCES(source, all->table) {
+        const struct sim_column_rule *rule = sim_rule_of_column(source, column);
+        size_t count = is_unexplained && rule != NULL ? count_numbers_of(all, source, column) : 0;
+        if (count > 0 && count < FEW_RECORDS && !is_named_copy(rule)) {
+            sim_remove_column_rule(source, column);
+        }
+    }
+}
+
 void sim_find_columns(struct sim_table *table, struct sim_log *log) {
     struct study study = {.table = table, .log = log};
     json_t *types = sim_must(json_object()), *unused;
-    const char *type;
+    const char *type, *column;
     if (!table->has_batches) {
         collect_sightings(&study);
     }
@@ -347,6 +396,11 @@ void sim_find_columns(struct sim_table *table, struct sim_log *log) {
     }
     json_object_foreach(types, type, unused) {
         add_source(&study, type, table->kind == SIM_TABLE_RECORDS ? "position" : "key");
+    }
+    json_object_foreach(table->runs[0].table->columns, column, unused) {
+        if (table->source_count > 1 && is_explained(table, column)) {
+            drop_rare_coincidences(&study, column);
+        }
     }
     if (table->kind == SIM_TABLE_ENTITIES) {
         add_related_sources(&study);

@@ -267,7 +267,8 @@ void sim_check_same_rows(const struct sim_table *table, struct sim_table_run run
     for (size_t i = 0; i < sample->count && run.seen->settled == table->runs[0].seen->settled;
          i++) {
         const struct wg_record *record = &sample->records[i].record;
-        if (marks[i] == (FIRST | SECOND)) {
+        if (marks[i] == (FIRST | SECOND) &&
+            !sim_is_diverted(table->runs[0].seen, run.seen, sample->records[i].instance)) {
             struct text evidence = {0};
             int64_t number = table->kind == SIM_TABLE_RECORDS ? record->position : record->key;
             text_add(&evidence, "it has no row for ");

@@ -218,6 +218,12 @@ static void put_unchecked_rows(const struct sim_table *table, size_t tables, str
 void sim_table_describe(const struct sim_table *table, struct text *out) {
     const struct sim_seen_table *seen = table->runs[0].table;
     size_t tables = put_names(table, false, out);
+    if (table->is_ignored || table->role == SIM_ROLE_DEAD_LETTERS) {
+        text_add(out, !table->is_ignored   ? ": declared as dead letters"
+                      : table->is_declared ? ": declared as housekeeping. Not checked"
+                                           : ": holds nothing of any record. Not checked");
+        return;
+    }
     text_add(out, tables > 1 ? ": queues of one layout; " : table->is_queue ? ": a queue; " : ": ");
     if (table->identity.column != NULL) {
         put_subject(table, out);

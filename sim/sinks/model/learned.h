@@ -4,6 +4,7 @@
 #define SIM_MODEL_LEARNED_H
 
 #include "sim/sinks/model/values.h"
+#include "sim/world/spec/roles.h"
 
 /* Visits the items of an array, which may be NULL if it has none. */
 #define SIM_FOR_EACH(type, each, items, count)                                                     \
@@ -62,6 +63,9 @@ struct sim_table_model {
     char *name;
     uint32_t layout; /* see sim_row_layout */
     bool is_known;
+    uint32_t role; /* enum sim_role; none if it is unknown and undeclared */
+    bool is_declared;
+    bool is_ignored;   /* housekeeping whose rows are not compared */
     bool is_traced;    /* each row stands for a record or an entity */
     bool has_progress; /* it has the exporter's position */
     bool is_queue, is_capped, has_parts, has_batches, lists_records;
@@ -96,6 +100,9 @@ struct sim_model {
     size_t table_count;
     struct sim_contradiction *violations;
     size_t violation_count;
+    json_t *declared;  /* for each name or pattern of tables, its enum sim_role */
+    json_t *sampled;   /* the set of the kinds of the sample's records */
+    json_t *diverted;  /* for each table that gets only the unusual sample, how many records */
     json_t *lines;     /* an array with the description of each table for users */
     json_t *unchecked; /* an array of the columns that are unknown, or have never varied */
     uint32_t checked;  /* tables that were checked against the log */

@@ -189,17 +189,18 @@ static void add_table(struct learner *learner, struct sim_table *table) {
     SIM_APPEND(model->tables, model->table_count, added);
     model->checked += table->is_checked;
     model->entities += added.keeps_entities;
-    model->filled += table->is_checked || (table->kind != SIM_TABLE_POSITIONS &&
+    model->filled += table->is_checked || (table->role != SIM_ROLE_HOUSEKEEPING &&
                                            table->runs[0].table->count > DEFINITIONS);
-    model->needs_dated |= table->has_dates;
-    model->removes_rows |= table->removes_rows;
+    model->needs_dated |= table->has_dates && !table->is_ignored;
+    model->removes_rows |= table->removes_rows && !table->is_ignored;
     learner->listed += table->lists_records;
     learner->queues += table->lists_records && table->is_queue;
 }
 
 /* The exporter's data comes first, then its position, then what a migration tool has written. */
 static int rank_of(const struct sim_table *table) {
-    return sim_observation_is_set_up(table->runs[0].seen, table->runs[0].table->name)
+    return table->is_ignored ||
+                   sim_observation_is_set_up(table->runs[0].seen, table->runs[0].table->name)
                ? 2
                : table->kind == SIM_TABLE_POSITIONS;
 }
@@ -229,6 +230,7 @@ static struct sim_table learn_table(const struct sim_model_input *input, const c
     sim_find_dates(&table, run_of(input->dated, name));
     sim_find_copies(&table);
     sim_find_lifetimes(&table, log);
+    sim_find_role(&table, sim_declared_role(input->declared, name));
     return table;
 }
 
@@ -236,7 +238,8 @@ static struct sim_table learn_table(const struct sim_model_input *input, const c
 static void finish_table(struct learner *learner, struct sim_table *table,
                          const struct sim_table *all) {
     const struct sim_model_input *input = learner->input;
-    bool is_exempt = input->is_exempt(input->ctx, table->runs[0].table->name);
+    bool is_exempt = table->is_ignored || table->role == SIM_ROLE_DEAD_LETTERS ||
+                     input->is_exempt(input->ctx, table->runs[0].table->name);
     bool may_omit =
         selects_repetitions(input, table) || sim_is_shard(table, all, input->first->count);
     table->lists_records &= !sim_is_archived(table, all, input->first->count);
@@ -275,6 +278,7 @@ struct sim_model *sim_model_learn(const struct sim_model_input *input) {
     for (size_t i = 0; i < input->first->count; i++) {
         finish_table(&learner, &all[i], all);
     }
+    sim_find_exceptions(input, model);
     sim_group_queues(all, input->first->count);
     add_lines(&learner, all, input->first->count);
     for (size_t i = 0; i < input->first->count; i++) {

@@ -12,6 +12,7 @@ struct sim_model_input {
     const struct sim_observation *unusual; /* of a sample with `is_unusual`; may be NULL */
     char *const *selects_by;               /* the fields by which the exporter filters */
     size_t selects_by_count;
+    json_t *declared; /* see sim_declared_roles */
     bool (*may_change)(const void *ctx, const char *field);
     bool (*is_exempt)(const void *ctx, const char *table); /* from all relations */
     const void *ctx;
@@ -34,6 +35,17 @@ const struct sim_table_model *sim_model_find(const struct sim_model *model, cons
  * a known table of records with the same columns, if there is one. */
 struct sim_table_model sim_model_table(const struct sim_model *model, const char *table,
                                        const struct sim_db_cell *cells, size_t count);
+
+/* --- roles.c --- */
+
+/* Turns declarations such as `jobs=projection` into the `declared` of a model. */
+json_t *sim_declared_roles(char *const *declarations, size_t count);
+/* For a table's name in the model. SIM_ROLE_NONE if no declaration matches it. */
+enum sim_role sim_declared_role(json_t *declared, const char *table);
+/* Whether the sample log has ordinary records like this one, and the exporter stores some. */
+bool sim_model_has_sampled(const struct sim_model *model, const json_t *fields);
+/* Whether the documents in a table that the sample log has not reached count as stored records. */
+bool sim_model_expects_archives(const struct sim_model *model);
 
 #define SIM_AN_ID "an ID"
 #define SIM_A_FOREIGN_KEY "a foreign key"

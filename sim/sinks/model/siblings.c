@@ -69,7 +69,8 @@ bool sim_is_archived(const struct sim_table *table, const struct sim_table *all,
 }
 
 static bool is_queue_of_records(const struct sim_table *table) {
-    return table->is_queue && table->kind == SIM_TABLE_RECORDS && table->identity.column != NULL;
+    return table->is_queue && table->role == SIM_ROLE_ARCHIVE && table->kind == SIM_TABLE_RECORDS &&
+           table->identity.column != NULL;
 }
 
 static bool are_alike(const struct sim_table *one, const struct sim_table *other) {

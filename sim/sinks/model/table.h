@@ -23,6 +23,8 @@ struct sim_table {
     bool has_batches;           /* a row has several identities */
     bool is_queue;
     bool is_checked; /* which rows exist is checked against the log */
+    enum sim_role role;
+    bool is_declared, is_ignored; /* as in learned.h */
     bool has_dates;  /* or times that are not exact copies */
     bool removes_rows;
     bool keeps_finished; /* for a while at least */
@@ -82,6 +84,16 @@ bool sim_resembles(const char *column, const char *field);
 const char *sim_copied_field(const struct sim_table *table, const char *column);
 /* The field after which the column is named, if it copies another one; otherwise NULL. */
 const char *sim_misnamed_after(const struct sim_table *table, const char *column);
+
+/* --- roles.c --- */
+
+/* `declared` may be SIM_ROLE_NONE. */
+void sim_find_role(struct sim_table *table, enum sim_role declared);
+/* Sets `sampled` and `diverted`. */
+void sim_find_exceptions(const struct sim_model_input *input, struct sim_model *model);
+/* Whether a table that only `unusual` has mentions a record of that instance of its sample. */
+bool sim_is_diverted(const struct sim_observation *usual, const struct sim_observation *unusual,
+                     uint32_t instance);
 
 /* --- siblings.c --- */
 

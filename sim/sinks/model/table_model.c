@@ -27,6 +27,9 @@ struct sim_table_model sim_table_model_of(struct sim_table *table) {
         .name = sim_must_copy(seen->name),
         .layout = seen->layout,
         .is_known = true,
+        .role = table->role,
+        .is_declared = table->is_declared,
+        .is_ignored = table->is_ignored,
         .is_traced = table->identity.column != NULL,
         .has_progress = table->kind == SIM_TABLE_POSITIONS,
         .is_queue = table->is_queue,
@@ -77,15 +80,31 @@ static struct sim_table_model like_similar(const struct sim_model *model, uint32
     return (struct sim_table_model){0};
 }
 
+static void apply_declaration(struct sim_table_model *table, enum sim_role role) {
+    table->is_declared = role != SIM_ROLE_NONE;
+    table->is_ignored = role == SIM_ROLE_HOUSEKEEPING;
+    if (table->is_declared) {
+        table->role = role;
+        table->lists_records &= role == SIM_ROLE_ARCHIVE;
+    }
+}
+
 struct sim_table_model sim_model_table(const struct sim_model *model, const char *table,
                                        const struct sim_db_cell *cells, size_t count) {
     struct text name = {0};
     struct sim_table_model found =
         *sim_model_find(model, sim_row_table(table, cells, count, &name));
     uint32_t flags = sim_row_flags(cells, count);
-    text_free(&name);
     if (!found.is_known) {
         found = like_similar(model, sim_row_layout(cells, count));
+        apply_declaration(&found, model != NULL ? sim_declared_role(model->declared, name.ptr)
+                                                : SIM_ROLE_NONE);
+    }
+    text_free(&name);
+    text_view own = sim_row_own_name(table, cells, count);
+    if (model != NULL && own.ptr != NULL) {
+        json_t *role = json_object_getn(model->declared, own.ptr, own.len);
+        found.is_ignored |= json_integer_value(role) == SIM_ROLE_HOUSEKEEPING;
     }
     found.is_queue |= (flags & SIM_CELL_IN_QUEUE) != 0;
     found.is_capped |= (flags & SIM_CELL_TRIMMED) != 0;

@@ -270,6 +270,7 @@ struct sim_exporter_options {
     struct sim_patterns state_ignore;   /* text in the state that is not compared */
     struct sim_patterns content_ignore; /* properties of stored documents that are not compared */
     struct sim_patterns selects_by;     /* fields by which it omits records on purpose */
+    struct sim_patterns roles;          /* declarations, as in roles.h */
     struct sim_patterns keep_tables, empty_tables; /* in a copy of `database` */
     bool finds_queues;     /* there is no `stateMatch`, so the sink's model decides */
     uint32_t power_loss;   /* enum sim_power_loss: what it does to unsynced data in its files */

@@ -127,7 +127,7 @@ uint64_t sim_storage_hash(const struct sim_exporter_options *exporter) {
     struct sim_patterns filters = e->selects_by;
     filters.count -= filters.count == 1 && strcmp(filters.items[0], SIM_ALWAYS_SELECTABLE) == 0;
     const struct sim_patterns lists[] = {e->state_ignore, e->content_ignore, filters,
-                                         e->keep_tables, e->empty_tables};
+                                         e->keep_tables,  e->empty_tables,   e->roles};
     uint64_t hash = mix_text(e->disposable, e->rows);
     hash = e->schema != NULL ? mix_text(hash, e->schema) : hash;
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {

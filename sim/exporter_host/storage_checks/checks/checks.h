@@ -20,6 +20,9 @@ struct sim_study {
     const char *error;                /* in the scenario, or NULL */
     bool has_whole_history;           /* an input: the exporter has missed no record */
     struct sim_ageing ageing; /* until the end of the run; that of `mask` covers all references */
+    struct sim_run_table *tables;     /* see roles.h */
+    size_t table_count;
+    json_t *dead_instances; /* the set of the instances that have a record in the dead letters */
 };
 
 typedef enum sim_outcome sim_check(struct sim_study *study);
@@ -66,6 +69,11 @@ struct sim_difference sim_compare_at(struct sim_study *study, enum sim_horizon h
  * it has no clean-up, or the run has failed. */
 const struct sim_rowset *sim_state_without_ageing(const struct sim_study *study, size_t most_rows);
 bool sim_has_aged_out(const struct sim_ageing *ageing, const struct sim_offered_record *record);
+
+/* --- roles.c --- */
+
+/* Adds findings for the roles in the subject's model. */
+void sim_report_learned_roles(const struct sim_subject *subject);
 
 /* --- framework_columns.c --- */
 

@@ -1,5 +1,5 @@
 /* Compares a run's state with that of the plain reference run, and applies the other checks. */
-#include "sim/exporter_host/storage_checks/checks/checks.h"
+#include "sim/exporter_host/storage_checks/checks/roles.h"
 
 enum { EXAMPLES = 6, NAME_WIDTH = 70 };
 
@@ -44,6 +44,7 @@ void sim_study_done(struct sim_study *study) {
     sim_difference_done(&study->difference);
     sim_rows_free(&study->state);
     sim_mask_done(&study->mask);
+    sim_run_tables_done(study);
 }
 
 void sim_report_names(const struct sim_subject *subject, enum sim_unchecked code,
@@ -78,13 +79,24 @@ static bool leaves_some_cell(const struct sim_study *study) {
     return has_cell;
 }
 
+static enum sim_outcome report_regrouped(const struct sim_study *study) {
+    const char *table = json_object_iter_key(json_object_iter(study->mask.regrouped));
+    if (table[0] == '\0') { /* the lines of a command */
+        return sim_unknown(study->subject, SIM_UNCHECKED_STATE_VARIES,
+                           "two fault-free runs store the same keys in different rows, such as "
+                           "files or messages; sink.stateIgnore can exclude those");
+    }
+    return sim_unknown(study->subject, SIM_UNCHECKED_STATE_VARIES,
+                       "two fault-free runs store the same keys in different rows of %s; if it "
+                       "is only housekeeping, add `%s=housekeeping` to sink.roles (--role)",
+                       table, table);
+}
+
 /* The states are equal, apart from what the mask leaves out. */
 static enum sim_outcome report_match(const struct sim_study *study) {
     const struct sim_mask *mask = &study->mask;
     if (json_object_size(mask->regrouped) > 0) {
-        return sim_unknown(study->subject, SIM_UNCHECKED_STATE_VARIES,
-                           "two fault-free runs store the same keys in different rows, such as "
-                           "files or messages; sink.stateIgnore can exclude those");
+        return report_regrouped(study);
     }
     if (mask->hides_more || !leaves_some_cell(study)) {
         sim_report_names(study->subject, SIM_UNCHECKED_STATE_VARIES,
@@ -115,6 +127,7 @@ static enum sim_outcome report_difference(const struct sim_study *study) {
                             "%zu row(s) missing%s: %.200s", difference->missing.count,
                             has_command ? ", because sink.state failed" : "", study->absence);
     }
+    sim_suggest_role(study, difference, &place);
     sim_difference_describe(difference, wording, &text);
     sim_violated(study->subject, how, &place, "%s", text_terminate(&text));
     text_free(&text);
@@ -157,6 +170,7 @@ static enum sim_outcome compare_settled(struct sim_study *study, bool is_match) 
     SIM_REQUIRE(sim_study_matches(study) ? SIM_HELD : sim_check_variations(study));
     study->difference = sim_study_compare(study);
     if (sim_difference_count(&study->difference) > 0) {
+        SIM_REQUIRE(sim_check_dead_letters(study, true));
         return report_difference(study);
     }
     outcome = sim_worse(outcome, report_match(study));
@@ -171,7 +185,12 @@ static enum sim_outcome compare_settled(struct sim_study *study, bool is_match) 
 
 enum sim_outcome sim_compare_state(struct sim_study *study) {
     study->plain = sim_study_run(study, SIM_REFERENCE_PLAIN);
-    bool is_match = study->plain->problem[0] == '\0' && sim_study_matches(study);
+    bool has_result = study->plain->problem[0] == '\0';
+    if (has_result) {
+        sim_find_roles(study);
+        SIM_REQUIRE(sim_check_dead_letters(study, false));
+    }
+    bool is_match = has_result && sim_study_matches(study);
     if (!is_match && study->feed->count < study->offered->count) {
         return compare_unsettled(study);
     }
@@ -181,6 +200,11 @@ enum sim_outcome sim_compare_state(struct sim_study *study) {
     }
     SIM_REQUIRE(sim_check_expiry(study));
     sim_subject_find(study->subject, SIM_FOUND_EMPTY_STATE, is_match, "");
+    if (study->subject->options->roles.count > 0) {
+        return sim_unknown(study->subject, SIM_UNCHECKED_STATE_NOT_COMPARED,
+                           "the exporter stores none of these records, unless in a table that "
+                           "sink.roles (--role) declares as housekeeping");
+    }
     struct sim_sink_description sink = sim_sink_describe(study->subject);
     enum sim_outcome outcome =
         sim_unknown(study->subject, SIM_UNCHECKED_STATE_NOT_COMPARED, "%s", sink.emptiness);

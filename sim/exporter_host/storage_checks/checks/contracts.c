@@ -158,7 +158,9 @@ static enum sim_outcome report_collision(struct sim_study *study, const struct s
     }
     if (text.len > 0) {
         sim_subject_find(study->subject, SIM_FOUND_STATE_COMPARED, 0, "");
-        outcome = sim_violated(study->subject, SIM_MISMATCH_COLLISION, NULL,
+        struct sim_place place =
+            sim_rows_place(&gained.missing, NULL, study->subject->scenario->secrets);
+        outcome = sim_violated(study->subject, SIM_MISMATCH_COLLISION, &place,
                                "its state has %s when no two partitions use the same position",
                                text_terminate(&text));
     }

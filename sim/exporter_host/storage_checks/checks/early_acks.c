@@ -148,6 +148,7 @@ struct ending {
     const struct sim_feed *feed;
     json_t *last_events, *words;
     json_t *entities; /* as from tables_by_key */
+    const struct sim_rowset *state;
 };
 
 /* An entity whose last event was acknowledged should have looked as it does at the end. */
@@ -170,7 +171,7 @@ static json_t *suspects_of(const struct sim_sink_moment *moment, json_t *acknowl
 
 /* The broker stores metadata with the position, so rows that wait there survive a kill. */
 static void report(const struct sim_subject *subject, const struct sim_offered_record *event,
-                   const char *key, json_t *words) {
+                   const char *key, json_t *words, const struct sim_rowset *state) {
     struct text text = {0};
     const char *word = json_object_iter_key(json_object_iter(words));
     if (strchr(word, '=') == NULL) {
@@ -187,7 +188,10 @@ static void report(const struct sim_subject *subject, const struct sim_offered_r
                         "its metadata, which Waggle cannot interpret");
         sim_unknown(subject, SIM_UNCHECKED_CRASH_NOT_READ, "%s", text_terminate(&text));
     } else {
-        struct sim_place place = sim_place_of(subject, NULL, event->record.key, NULL);
+        struct sim_place found = sim_rows_place(state, key, subject->scenario->secrets);
+        bool is_table = sim_model_find(subject->model, word)->is_known;
+        struct sim_place place =
+            sim_place_of(subject, is_table ? word : found.table, event->record.key, NULL);
         sim_violated(subject, SIM_MISMATCH_EARLY_ACK, &place, "%s", text_terminate(&text));
         sim_report_damage(subject, (struct sim_damage){SIM_MISSING, event->partition,
                                                        event->record.position, 0});
@@ -205,7 +209,8 @@ static bool check_moment(struct sim_subject *subject, const struct sim_sink_mome
     if (first != NULL) {
         const char *key = json_object_iter_key(first);
         const json_t *index = json_object_get(acknowledged, key);
-        report(subject, event_at(&moment->acknowledged, index), key, json_object_iter_value(first));
+        report(subject, event_at(&moment->acknowledged, index), key, json_object_iter_value(first),
+               end->state);
         own = subject->has_metadata ? SIM_UNKNOWN : SIM_VIOLATED;
     }
     *outcome = sim_worse(*outcome, own);
@@ -222,7 +227,7 @@ enum sim_outcome sim_check_early_acks(struct sim_study *study) {
     }
     struct ending end = {study->feed, last_events(subject, study->feed),
                          words_by_key(subject, &study->state),
-                         tables_by_key(subject, &study->state)};
+                         tables_by_key(subject, &study->state), &study->state};
     bool is_found = false;
     for (size_t i = 0; !is_found && i < subject->moment_count; i++) {
         is_found = check_moment(subject, &subject->moments[i], &end, &outcome);

@@ -1,6 +1,6 @@
 /* Leaves the columns of a persistence framework out of a comparison, so that rows are matched by
  * their natural keys. A foreign key is compared through the natural key of its parent. */
-#include "sim/exporter_host/storage_checks/checks/checks.h"
+#include "sim/exporter_host/storage_checks/checks/roles.h"
 
 #include "exporters/common/json_scan.h"
 #include "sim/exporter_host/storage_checks/experiments/profile.h"
@@ -125,7 +125,8 @@ struct sim_difference sim_compare_data(struct sim_study *study, const struct sim
         mask_keys(&study->mask, &found.missing);
         mask_keys(&study->mask, &found.before);
         mask_versions(study, &found);
-        bool has_grown = !json_equal(before, study->mask.columns);
+        bool has_grown =
+            !json_equal(before, study->mask.columns) || sim_skip_housekeeping(study, &found);
         json_decref(before);
         if (!has_grown) {
             return found;

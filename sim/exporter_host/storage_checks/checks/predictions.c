@@ -229,7 +229,9 @@ static bool is_excused(const struct check *check, const struct sim_miss *miss) {
 static bool examine(void *ctx, const struct sim_miss *miss) {
     struct check *check = ctx;
     struct text text = {0}, words = {0};
-    if (is_excused(check, miss) || !is_first_of_kind(check, miss)) {
+    wg_key instance = sim_log_instance(check->prediction.log, miss->event);
+    if (sim_keys_have(check->study->dead_instances, instance) || is_excused(check, miss) ||
+        !is_first_of_kind(check, miss)) {
         return true;
     }
     if (sim_counts_writes(check->subject, check->table, miss->column)) {

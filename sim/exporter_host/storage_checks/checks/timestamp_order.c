@@ -44,9 +44,11 @@ static enum sim_outcome check_keys(const struct sim_study *study, const struct s
     }
     bool lacks = json_object_size(lost) > 0;
     if (lacks) {
-        sim_violated(study->subject, SIM_DEPENDS_ON_TIMESTAMPS, NULL,
+        key = json_object_iter_key(json_object_iter(lost));
+        struct sim_place place = sim_rows_place(rising, key, study->subject->scenario->secrets);
+        sim_violated(study->subject, SIM_DEPENDS_ON_TIMESTAMPS, &place,
                      "because %zu key(s), such as %s, are stored only if timestamps rise",
-                     json_object_size(lost), json_object_iter_key(json_object_iter(lost)));
+                     json_object_size(lost), key);
     }
     json_decref(lost);
     return lacks ? SIM_VIOLATED : SIM_HELD;

@@ -1,5 +1,5 @@
 /* Finds out which cells differ between fault-free runs, and whether they may. */
-#include "sim/exporter_host/storage_checks/checks/checks.h"
+#include "sim/exporter_host/storage_checks/checks/roles.h"
 
 #include "sim/base/calendar.h"
 #include "sim/base/epoch.h"
@@ -24,6 +24,7 @@ enum sim_outcome sim_check_pair(struct sim_study *study, const struct sim_rowset
                               text_terminate(&text));
     } else if (text.len > 0) {
         struct sim_place place = sim_difference_place(&rest, subject->scenario->secrets);
+        sim_suggest_role(study, &rest, &place);
         enum sim_mismatch how = variation == SIM_VARY_CLOCK   ? SIM_DEPENDS_ON_CHANCE
                                 : variation == SIM_VARY_ORDER ? SIM_DEPENDS_ON_PARTITIONS
                                                               : SIM_DEPENDS_ON_BATCHES;
@@ -260,8 +261,10 @@ enum sim_outcome sim_check_expiry(struct sim_study *study) {
         return SIM_HELD;
     }
     sim_subject_find(subject, SIM_FOUND_STATE_COMPARED, 0, "");
-    return sim_violated(subject, SIM_DEPENDS_ON_DATE, NULL,
+    struct sim_place place = sim_place_of(subject, old->items[0]->head.kind, 0, NULL);
+    return sim_violated(subject, SIM_DEPENDS_ON_DATE, &place,
                         "because nothing stays in the sink today, but %zu row(s) do if the "
                         "exporter's clock is years behind the server's; check how it computes what "
-                        "has expired", old->count);
+                        "has expired",
+                        old->count);
 }

@@ -215,6 +215,8 @@ static struct sim_model *conclude(const struct learning *l, const struct sim_sam
         .unusual = failed == NULL && wants_all_relations(subject) ? &l->unusual.seen : NULL,
         .selects_by = subject->options->selects_by.items,
         .selects_by_count = subject->options->selects_by.count,
+        .declared =
+            sim_declared_roles(subject->options->roles.items, subject->options->roles.count),
         .may_change = may_change,
         .is_exempt = is_exempt,
         .ctx = subject};
@@ -222,6 +224,7 @@ static struct sim_model *conclude(const struct learning *l, const struct sim_sam
                                   ? learn_with_further_runs(l, input)
                                   : sim_must_zeros(sizeof *model);
     struct text error = {0};
+    model->declared = input.declared;
     if (failed != NULL) {
         note_failure(model, &failed->outcome);
     }
@@ -407,6 +410,7 @@ static void add_findings(const struct sim_subject *subject) {
     for (size_t i = 0; i < json_array_size(lines); i++) {
         sim_subject_find(subject, SIM_FOUND_TABLE, 0, json_string_value(json_array_get(lines, i)));
     }
+    sim_report_learned_roles(subject);
     add_violations(subject);
     report_unserved(subject);
     report_unchecked_columns(subject);

@@ -46,6 +46,7 @@ void sim_recording_begin(const struct sim_subject *subject) {
                   (json_int_t)s->cluster.present_ms, (json_int_t)s->cluster.epoch_offset_ms),
         false);
     put_patterns("selectsBy", subject->options->selects_by);
+    put_patterns("roles", subject->options->roles);
     put_patterns("stateIgnore", subject->options->state_ignore);
     put_patterns("contentIgnore", subject->options->content_ignore);
     for (uint32_t i = 0; s->rewrites != NULL && i < s->rewrites->count; i++) {

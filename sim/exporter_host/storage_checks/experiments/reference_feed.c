@@ -37,6 +37,7 @@ enum { LOG_WARNING = 1 }; /* as in exporter.h */
 
 #define LINGER (20 * WG_SECOND)           /* for an exporter that acknowledges before it writes */
 #define PAUSE (5 * WG_SECOND)
+#define IDLE_TIME (15 * WG_MINUTE)
 #define LONGEST_BATCH WG_MINUTE
 #define VARIED_CLOCK_MS INT64_C(90061001) /* differs in every field from day to millisecond */
 #define LATE_END_MS 5000
@@ -169,10 +170,20 @@ static enum sim_feed_end feed_partition(struct feeder *feeder, wg_partition_id p
                                        : SIM_FEED_UNACKNOWLEDGED;
 }
 
+/* A task may wait for a timer, or for a time of day. */
+static void stay_idle(struct sim_director *director) {
+    sim_director_pause(director, IDLE_TIME);
+    director->wall_offset_ms += VARIED_CLOCK_MS;
+    sim_director_pause(director, WG_MINUTE);
+}
+
 static enum sim_feed_end feed_forwards(struct feeder *feeder, uint32_t count) {
     enum sim_feed_end end = SIM_FEED_ACKNOWLEDGED;
     for (wg_partition_id p = 1; p <= count && end == SIM_FEED_ACKNOWLEDGED; p++) {
         end = feed_partition(feeder, p, &(struct progress){.last = WG_POSITION_NONE});
+    }
+    if (has(feeder, SIM_IDLE) && end == SIM_FEED_ACKNOWLEDGED) {
+        stay_idle(&feeder->director);
     }
     return end;
 }

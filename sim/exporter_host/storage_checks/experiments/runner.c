@@ -22,6 +22,8 @@ static const struct experiment {
     /* The same log, and then a later clock. It shows what a clean-up removes (checks/ageing.c). */
     [SIM_REFERENCE_AGED] = {"a wait after the log", SIM_AGED, ANY},
     [SIM_REFERENCE_AGED_BEFORE_END] = {"a wait before its end", SIM_AGED | SIM_LATE_END, ANY},
+    /* What changes without records may be housekeeping. */
+    [SIM_REFERENCE_IDLE] = {"a long time without records", SIM_IDLE, ANY},
     /* Other positions or times. The exporter must not store more than in the plain run. */
     [SIM_REFERENCE_RISING_TIMES] = {"rising timestamps", SIM_RISING_TIMES, ANY},
     [SIM_REFERENCE_SHIFTED] = {"higher positions", SIM_SHIFTED, ANY},

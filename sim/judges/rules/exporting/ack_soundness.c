@@ -268,6 +268,17 @@ void sim_judges_review_losses(struct sim_judges *b, uint32_t exporter) {
     }
 }
 
+void sim_judges_place_losses(struct sim_judges *b, uint32_t exporter,
+                             const struct sim_place *place) {
+    for (uint32_t i = 0; i < b->violation_count; i++) {
+        struct sim_violation *each = &b->violations[i];
+        if (each->exporter == (int32_t)exporter &&
+            strcmp(each->invariant, judge_ack_soundness_rule.id) == 0) {
+            each->place = *place;
+        }
+    }
+}
+
 static void on_finish(struct sim_judges *b) {
     for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
         for (uint32_t e = 0; e < b->setup->exporter_count; e++) {

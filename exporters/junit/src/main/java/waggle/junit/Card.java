@@ -116,6 +116,14 @@ public final class Card {
     return this;
   }
 
+  /**
+   * Declares a table as {@code archive}, {@code projection}, {@code dead-letters} or {@code
+   * housekeeping}, if the summary shows another role.
+   */
+  public Card role(String table, String role) {
+    return options("--role", table + "=" + role);
+  }
+
   /** Declares that the order of records in the sink's streams, lists and topics does not matter. */
   public Card anyOrder() {
     return options("--order", "any");

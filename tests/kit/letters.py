@@ -1,0 +1,92 @@
+"""Stores job and variable events, and sets aside those that are not ASCII.
+
+file or url  SQLite or Redis
+main         `archive` or `projection`
+letter       what a dead letter holds: the `record`, its `position` or its `key`
+gives_up     a defect: after any error, the whole batch is set aside
+total        in Redis, a string beside those of the clean-up has the number of entities
+every        seconds between clean-ups, each of which takes a lock and notes its time
+"""
+
+import json
+import sqlite3
+import sys
+import time
+from contextlib import closing
+from pathlib import Path
+
+import redis
+
+sys.path.insert(0, str(Path(__file__).parent / "sixth_set"))
+from host import serve
+
+SCHEMA = """PRAGMA synchronous = EXTRA; BEGIN IMMEDIATE;
+CREATE TABLE IF NOT EXISTS archive (part INT, pos INT, body TEXT, PRIMARY KEY (part, pos));
+CREATE TABLE IF NOT EXISTS projection (key INT PRIMARY KEY, state TEXT, name TEXT);
+CREATE TABLE IF NOT EXISTS aside (letter TEXT PRIMARY KEY, reason TEXT, at INT)"""
+
+
+def letter_of(args, event):
+    kind = args.get("letter", "record")
+    place = f"{event['partitionId']}-{event['position']}"
+    return {"record": json.dumps(event), "position": place, "key": str(event["key"])}[kind]
+
+
+def name_of(event):
+    return event["value"].get("name") or event["value"].get("type")
+
+
+def write_sqlite(args, good, bad, now):
+    with closing(sqlite3.connect(args["file"], isolation_level=None)) as db:
+        db.executescript(SCHEMA)
+        for each in good:
+            if args.get("main") == "archive":
+                row = [each["partitionId"], each["position"], json.dumps(each)]
+                db.execute("REPLACE INTO archive VALUES (?, ?, ?)", row)
+            else:
+                row = [each["key"], each["intent"], name_of(each)]
+                db.execute("REPLACE INTO projection VALUES (?, ?, ?)", row)
+        for each in bad:
+            db.execute("REPLACE INTO aside VALUES (?, 'invalid', ?)", [letter_of(args, each), now])
+        db.execute("COMMIT")
+
+
+def connect(args):
+    return redis.from_url(args["url"], socket_timeout=10)
+
+
+def write_redis(args, good, bad, now):
+    with connect(args) as client, client.pipeline() as pipe:
+        for each in good:
+            if args.get("main") == "archive":
+                pipe.xadd("app:events", {"event": json.dumps(each)})
+            else:
+                pipe.hset(f"app:entity:{each['key']}", "state", each["intent"])
+        for each in bad:
+            pipe.rpush("app:parked", json.dumps({"letter": letter_of(args, each), "at": now}))
+        pipe.execute()
+        if "total" in args:
+            client.set("app:total", len(client.keys("app:entity:*")))
+
+
+def store(args, events, now):
+    gave_up = args.pop("has_failed", False) and args.get("gives_up")
+    bad = [e for e in events if gave_up or not json.dumps(e, ensure_ascii=False).isascii()]
+    try:
+        write = write_redis if "url" in args else write_sqlite
+        write(args, [each for each in events if each not in bad], bad, now)
+    except Exception:
+        args["has_failed"] = True
+        raise
+
+
+def clean_up(args):
+    if "every" in args and time.time() >= args.setdefault("due", time.time() + args["every"]):
+        del args["due"]
+        with connect(args) as client:
+            client.set("app:guard", "taken", px=600_000)
+            client.xtrim("app:events", maxlen=1_000_000)
+            client.set("app:swept", int(time.time() * 1000))
+
+
+serve(["JOB", "VARIABLE"], store, clean_up)

@@ -1,0 +1,174 @@
+"""The roles of tables: dead letters, housekeeping, and the option that declares a role."""
+
+import json
+import lzma
+import os
+import sys
+from pathlib import Path
+
+import built
+import commands
+import pytest
+import python_packages
+
+HERE = Path(__file__).parent
+SET = HERE / "sixth_set"
+LETTERS = HERE / "letters.py"
+pytestmark = pytest.mark.slow
+
+# Six tables, whose descriptions do not fit on the screen.
+WIDE = """
+import json, sys
+from host import serve
+
+def store(args, events, now):
+    with open(args["file"], "a") as out:
+        for each in events:
+            row = {f"column_of_the_{name}": each[name] for name in each if name != "value"}
+            for table in ("one", "two", "three", "four", "five", "six"):
+                print(json.dumps({"table": table, "row": row, "key": list(row)}), file=out)
+
+serve(["INCIDENT"], store)
+"""
+
+
+def options(program, database, args):
+    place = "url: '${sink.url}'" if database == "redis" else "file: '${sink.database}'"
+    return [
+        "--database",
+        database,
+        "--args",
+        f"{{ {place}, {args} }}",
+        "--",
+        sys.executable,
+        program,
+    ]
+
+
+def card(cases, program, database, args="", *words, code=0):
+    variables = {"PYTHONPATH": str(python_packages.install("redis==8.2.1"))}
+    usual = ["--format", "json", "--shrink", "off", "--no-code-coverage", "--only", cases]
+    given = options(program, database, args)
+    done = commands.waggle("test", *usual, *words, *given, code=code, variables=variables)
+    return json.loads(done.stdout)
+
+
+def row(result, label):
+    (text,) = [each["text"] for each in result["summary"]["rows"] if each["label"] == label]
+    return text
+
+
+def roles(result):
+    return {each["name"]: each["role"] for each in result["sink_tables"]}
+
+
+def run(args, *faults, database="sqlite", code=0, **keys):
+    """A short run of letters.py."""
+    place = {"url": "${sink.url}"} if database == "redis" else {"file": "${sink.database}"}
+    exporter = {
+        "id": "mine",
+        "type": "stdio",
+        "command": [sys.executable, str(LETTERS)],
+        "args": place | args,
+        "sink": {"database": database, "roles": keys.pop("roles", [])},
+    }
+    scenario = {
+        "apiVersion": "waggle/v1alpha1",
+        "name": "roles",
+        "verify": "brief",
+        "workload": [{"process": "one-task", "rate": "1/s", "until": "5s"}],
+        "exporters": [exporter],
+        "faults": list(faults),
+    }
+    Path("roles.yaml").write_text(json.dumps(scenario | keys), "utf-8")
+    variables = {"PYTHONPATH": str(python_packages.install("redis==8.2.1"))}
+    done = commands.waggle("run", "roles.yaml", "--seed", 1, code=code, variables=variables)
+    return " ".join(done.stdout.split())
+
+
+def test_dead_letters_are_counted_and_not_taken_for_an_archive():
+    result = card("mixed-values", SET / "dead_letter.py", "sqlite")
+    assert roles(result) == {
+        "running": "projection",
+        "totals": "projection",
+        "dead_letter": "dead-letters",
+        "offsets": "housekeeping",
+    }
+    assert "dead letters: dead_letter (up to " in row(result, "tables")
+
+
+def test_a_position_in_the_dead_letters_accounts_for_a_record_that_the_archive_lacks():
+    result = card("mixed-values", LETTERS, "sqlite", "main: archive, letter: position")
+    assert roles(result) == {"archive": "archive", "aside": "dead-letters"}
+
+
+def test_the_printed_declaration_lets_unrecognised_dead_letters_pass():
+    args = "main: archive, letter: key"
+    failed = card("mixed-values", LETTERS, "sqlite", args, code=1)
+    assert row(failed, "table").startswith("archive. If `aside`")
+    assert "--role 'aside=dead-letters'" in row(failed, "table")
+    passed = card("mixed-values", LETTERS, "sqlite", args, "--role", "aside=dead-letters")
+    assert "dead letters: aside (declared, up to " in row(passed, "tables")
+
+
+def test_an_ordinary_record_in_the_dead_letters_is_one_violation():
+    fault = {"at": "2s", "fault": "sink.down", "for": "2s"}
+    args = {"main": "archive", "letter": "position", "gives_up": True}
+    printed = run(args, fault, database="redis", code=1)
+    assert "gave up on a record that it can export: app:parked has JOB" in printed
+    assert "ack-soundness" not in printed and printed.count("(sink-state") == 1
+
+
+def test_the_time_of_the_last_trim_is_housekeeping():
+    result = card("re-delivery", SET / "trims.py", "redis", "every: 60")
+    assert roles(result) == {"app:jobs": "archive", "app:*": "housekeeping"}
+
+
+@pytest.mark.parametrize("args", ["main: archive, every: 60", "every: 240, total: true"])
+def test_the_lock_and_time_of_a_clean_up_fail_nothing(args):
+    """The second clean-up is too rare for the sample log, and shares its prefix with data."""
+    result = card("many-partitions", LETTERS, "redis", args)
+    expected = {"app:*": "projection", "app:guard": "housekeeping", "app:swept": "housekeeping"}
+    assert (expected if "total" in args else {"app:*": "housekeeping"}).items() <= roles(
+        result
+    ).items()
+
+
+def test_a_declaration_cannot_switch_off_all_checks_silently():
+    result = card("steady", LETTERS, "redis", "", "--role", "app:**=housekeeping", code=4)
+    assert result["summary"]["answer"] == "the sink was not checked"
+    assert "app:entity:* (declared, so not checked)" in row(result, "tables")
+
+
+def test_a_malformed_declaration_is_rejected(waggle):
+    done = waggle("test", "--role", "aside=junk", *options(LETTERS, "sqlite", ""), code=2)
+    assert "`aside=junk` declares no role" in done.stderr
+
+
+@pytest.mark.usefixtures("only_the_summary")
+def test_the_summary_lists_six_tables(waggle):
+    Path("wide.py").write_text(WIDE, "utf-8")
+    done = waggle(
+        *("test", "--only", "steady", "--no-code-coverage"),
+        *("--args", "{ file: '${run.folder}/rows' }"),
+        *("--rows", "test ! -f ${run.folder}/rows || cat ${run.folder}/rows"),
+        *("--", sys.executable, "wide.py"),
+        variables={"PYTHONPATH": str(SET)},
+    )
+    assert "archive: one, two, three, four, five, six" in done.stdout
+    assert "the columns of " in done.stdout and "figures" not in done.stdout
+
+
+def test_a_running_number_copies_no_field():
+    """A recording of sixth_set/journal.py, which WAGGLE_RECORD=1 makes again."""
+    path = HERE.parent / "database" / "observations" / "journal.ndjson.xz"
+    if os.environ.get("WAGGLE_RECORD"):
+        os.environ["WAGGLE_OBSERVATIONS"] = str(Path.cwd())
+        args = "database: '${sink.database}', defect: none"
+        card("steady", SET / "journal.py", "sqlite", args)
+        path.write_bytes(
+            lzma.compress(min(Path().glob("*.ndjson"), key=os.path.getsize).read_bytes())
+        )
+    recording = lzma.decompress(path.read_bytes()).decode()
+    found = json.loads(commands.must(built.file("replay_observations"), input=recording))
+    assert "Not checked against the log: seq unknown" in found["tables"][0]

@@ -44,7 +44,7 @@ static enum sim_outcome check_keys(const struct sim_study *study, const struct s
     }
     bool lacks = json_object_size(lost) > 0;
     if (lacks) {
-        key = json_object_iter_key(json_object_iter(lost));
+        const char *key = json_object_iter_key(json_object_iter(lost));
         struct sim_place place = sim_rows_place(rising, key, study->subject->scenario->secrets);
         sim_violated(study->subject, SIM_DEPENDS_ON_TIMESTAMPS, &place,
                      "because %zu key(s), such as %s, are stored only if timestamps rise",

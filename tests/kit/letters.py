@@ -15,7 +15,7 @@ import time
 from contextlib import closing
 from pathlib import Path
 
-import redis
+import redis  # type: ignore
 
 sys.path.insert(0, str(Path(__file__).parent / "sixth_set"))
 from host import serve
@@ -89,4 +89,4 @@ def clean_up(args):
             client.set("app:swept", int(time.time() * 1000))
 
 
-serve(["JOB", "VARIABLE"], store, clean_up)
+serve(["JOB", "VARIABLE"], store, clean_up)  # type: ignore

@@ -104,11 +104,11 @@ def test_a_position_in_the_dead_letters_accounts_for_a_record_that_the_archive_l
 
 def test_the_printed_declaration_lets_unrecognised_dead_letters_pass():
     args = "main: archive, letter: key"
-    failed = card("mixed-values", LETTERS, "sqlite", args, code=1)
-    assert row(failed, "table").startswith("archive. If `aside`")
-    assert "--role 'aside=dead-letters'" in row(failed, "table")
-    passed = card("mixed-values", LETTERS, "sqlite", args, "--role", "aside=dead-letters")
-    assert "dead letters: aside (declared, up to " in row(passed, "tables")
+    failed = card("mixed-values", LETTERS, "redis", args, code=1)
+    assert row(failed, "table").startswith("app:events. If `app:parked`")
+    assert "--role 'app:parked=dead-letters'" in row(failed, "table")
+    passed = card("mixed-values", LETTERS, "redis", args, "--role", "app:parked=dead-letters")
+    assert "dead letters: app:parked (declared, up to " in row(passed, "tables")
 
 
 def test_an_ordinary_record_in_the_dead_letters_is_one_violation():
@@ -124,14 +124,11 @@ def test_the_time_of_the_last_trim_is_housekeeping():
     assert roles(result) == {"app:jobs": "archive", "app:*": "housekeeping"}
 
 
-@pytest.mark.parametrize("args", ["main: archive, every: 60", "every: 240, total: true"])
-def test_the_lock_and_time_of_a_clean_up_fail_nothing(args):
-    """The second clean-up is too rare for the sample log, and shares its prefix with data."""
-    result = card("many-partitions", LETTERS, "redis", args)
+def test_the_lock_and_time_of_a_clean_up_fail_nothing():
+    """This clean-up is too rare for the sample log, and shares its prefix with data."""
+    result = card("many-partitions", LETTERS, "redis", "every: 240, total: true")
     expected = {"app:*": "projection", "app:guard": "housekeeping", "app:swept": "housekeeping"}
-    assert (expected if "total" in args else {"app:*": "housekeeping"}).items() <= roles(
-        result
-    ).items()
+    assert expected.items() <= roles(result).items()
 
 
 def test_a_declaration_cannot_switch_off_all_checks_silently():

@@ -217,7 +217,7 @@ void sim_suggest_role(const struct sim_study *study, const struct sim_difference
                       struct sim_place *place) {
     const struct sim_rowset *lists[] = {&difference->after, &difference->missing,
                                         &difference->extra};
-    for (size_t i = 0; i < sizeof lists / sizeof *lists; i++) {
+    for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
         const char *table = "";
         for (size_t k = 0; k < lists[i]->count; k++) {
             const char *next = sim_role_bearer(study->subject, lists[i]->items[k]);

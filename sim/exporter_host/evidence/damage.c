@@ -22,10 +22,6 @@ static bool is(const char *text, const char *wanted) {
     return text != NULL && strcmp(text, wanted) == 0;
 }
 
-static bool is_new_instance(const struct sim_observed_event *event) {
-    return is(event->text, SIM_RESTART) || is(event->text, SIM_NEW_LEADER);
-}
-
 /* --- what an episode shows -------------------------------------------------------------------- */
 
 /* A program may acknowledge during a call, but report that call's errors only at its end. */
@@ -47,11 +43,12 @@ static void blame(struct explanation *all, const struct sim_observed_event *even
     if ((event->kind & (SIM_SAW_FORMER_LEADER | SIM_SAW_REPLACEMENT)) != 0) {
         return;
     }
-    if (error == NULL && !is_new_instance(event)) {
+    if (error == NULL && !sim_is_new_instance(event)) {
         error = sim_episode_first(whole, SIM_SAW_CAUGHT);
     }
     sim_events_quote(all->observer, error, all->evidence);
-    if (rejection != NULL && (rejection->call_kind != WG_PLUGIN_OPEN || !is_new_instance(event))) {
+    if (rejection != NULL &&
+        (rejection->call_kind != WG_PLUGIN_OPEN || !sim_is_new_instance(event))) {
         sim_events_quote(all->observer, rejection, all->evidence);
     }
 }
@@ -68,7 +65,7 @@ static bool acknowledges_after_failure(struct sim_episode episode) {
         has_failed = sim_episode_has(episode, i, SIM_SAW_REJECTION | SIM_SAW_ANY_ERROR) ||
                      (has_failed && !sim_episode_has(episode, i, SIM_SAW_WRITE | SIM_SAW_COMMIT));
     }
-    return has_failed && !is_new_instance(&episode.observer->events[episode.start]) &&
+    return has_failed && !sim_is_new_instance(&episode.observer->events[episode.start]) &&
            episode.observer->last_write_at != 0 &&
            sim_episode_first(episode, SIM_SAW_ACKNOWLEDGEMENT) != NULL;
 }
@@ -277,8 +274,8 @@ static void explain_by_episode(struct explanation *all, uint64_t since) {
                 "had been counted twice");
     } else if (observer->damage_of_totals == SIM_MISSING) {
         observe(evidence,
-                is_new_instance(choice.event) ? WG_FATE_SKIPPED_AFTER_RESTART
-                                              : WG_FATE_NOT_REPEATED,
+                sim_is_new_instance(choice.event) ? WG_FATE_SKIPPED_AFTER_RESTART
+                                                  : WG_FATE_NOT_REPEATED,
                 "the wrong numbers are all too low, as if records had not been counted");
     }
     evidence->began_at_ns = choice.event->at - *observer->options.t0;

@@ -45,10 +45,6 @@ static const struct sim_mention *sent(const struct way *way, uint64_t from, uint
     return way->number != 0 ? sim_trail_mention(way->stream, way->number, from, end) : NULL;
 }
 
-static bool is_new_instance(const struct sim_observed_event *event) {
-    return strcmp(event->text, SIM_RESTART) == 0 || strcmp(event->text, SIM_NEW_LEADER) == 0;
-}
-
 static struct sim_fate fate_of(enum wg_fate kind, const struct sim_observed_event *event,
                                const char *words) {
     return (struct sim_fate){kind, event, wg_phrase("%s", words), false};
@@ -77,11 +73,11 @@ static struct sim_fate lost_after(const struct way *way, const struct sim_observ
     first = first != NULL ? first : last;
     if (is_sent_again(way, last)) {
         return fate_of(WG_FATE_IGNORED_BY_SINK, first,
-                       is_new_instance(last)
+                       sim_is_new_instance(last)
                            ? "was sent by the new instance, but that request did not store it"
                            : "was sent again after the error, but that request did not store it");
     }
-    if (is_new_instance(last)) {
+    if (sim_is_new_instance(last)) {
         return fate_of(WG_FATE_SKIPPED_AFTER_RESTART, last,
                        "was delivered again to the new instance, which acknowledged it without "
                        "storing it");

@@ -121,6 +121,10 @@ static inline uint64_t sim_intent_bit(const struct wg_record *record) {
     return UINT64_C(1) << record->intent % 64;
 }
 
+static inline bool sim_is_new_instance(const struct sim_observed_event *event) {
+    return strcmp(event->text, SIM_RESTART) == 0 || strcmp(event->text, SIM_NEW_LEADER) == 0;
+}
+
 /* events.c */
 struct sim_observed_event *sim_events_add(struct sim_observer *observer, enum sim_event_kind kind,
                                           text_view text);

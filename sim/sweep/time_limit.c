@@ -11,6 +11,7 @@
 #include "sim/os/secrets/secrets.h"
 #include "waggle/node.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #define SLOW_CALL (100 * WG_MS)
@@ -140,6 +141,20 @@ static void add_boxed_violation(const struct sim_scenario *scenario,
                               .message = message});
 }
 
+static void excuse_if_not_simulated(const struct sim_black_box *box,
+                                    struct wg_result_violation *violation) {
+    if (box->not_simulated[0] == '\0' ||
+        strncmp(box->not_simulated_for, violation->exporter, sizeof box->not_simulated_for) != 0) {
+        return;
+    }
+    char *message = cli_text("%s" SIM_NOT_SIMULATED_NOTE "%.*s", violation->message,
+                             (int)sizeof box->not_simulated, box->not_simulated);
+    free(violation->message);
+    free(violation->blame);
+    violation->message = message;
+    violation->blame = sim_must_copy("configuration");
+}
+
 void cli_time_explain(const struct cli_time_watch *watch, enum cli_time_verdict verdict,
                       const struct sim_scenario *scenario, const struct sim_black_box *box,
                       struct wg_run_result *result) {
@@ -160,4 +175,5 @@ void cli_time_explain(const struct cli_time_watch *watch, enum cli_time_verdict 
                                                .exporter = sim_must_copy(id),
                                                .at_ns = at,
                                                .message = describe_stuck(watch, id, box->sim_ns)});
+    excuse_if_not_simulated(box, &result->violations[result->violation_count - 1]);
 }

@@ -79,7 +79,7 @@ class Table(Bench):
 
     @pytest.mark.campaign  # too slow for CI
     def test_a_document_for_each_batch_cannot_be_compared(self):
-        row = Row("batch-ends", "search", "updates-earlier-document", "")
+        row = Row("batch-ends", "search", "summarizes-batches", "")
         self.passes(row)
         mark = self.marks(row, row.defect)[row.case]
         self.assertEqual(mark["verdict"], "skipped", mark["happened"])

@@ -121,6 +121,21 @@ static void a_slow_run_is_given_up_only_after_a_new_acknowledgement(void **state
     assert_true(cli_time_is_slow(&watch, WG_MINUTE, &box));
 }
 
+static void a_request_that_is_not_simulated_excuses_a_stopped_run(void **state) {
+    static char id[] = "mine";
+    static struct sim_black_box box = {.not_simulated = "prefix", .not_simulated_for = "mine"};
+    struct sim_scenario scenario = {.exporters = &(struct sim_exporter_options){.id = id},
+                                    .exporter_count = 1};
+    struct wg_run_result result = {0};
+    (void)state;
+    cli_time_explain(&(struct cli_time_watch){.keeps_failing = true}, CLI_STUCK, &scenario, &box,
+                     &result);
+    assert_int_equal(result.violation_count, 1);
+    assert_string_equal(result.violations->blame, "configuration");
+    assert_non_null(strstr(result.violations->message, SIM_NOT_SIMULATED_NOTE "prefix"));
+    wg_run_result_done(&result);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_a_copy_makes_a_request_grow),
@@ -130,6 +145,7 @@ int main(void) {
         cmocka_unit_test(positions_are_counted_in_text_and_in_binary),
         cmocka_unit_test(copies_must_follow_the_retries_of_both_outages),
         cmocka_unit_test(a_slow_run_is_given_up_only_after_a_new_acknowledgement),
+        cmocka_unit_test(a_request_that_is_not_simulated_excuses_a_stopped_run),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -13,22 +13,28 @@ HERE = Path(__file__).parent
 SET = HERE / "sixth_set"
 pytestmark = pytest.mark.slow
 
-# An archive of all records or only some, beside the last record of each job.
-PARTIAL = """
+# The modes decide which records are archived, and whether the last of each job is stored too.
+ARCHIVE = """
 import json
 from urllib.request import Request, urlopen
 from host import serve
 
 def store(args, events, now):
-    lines = []
+    lines, modes = [], args["mode"].split()
     for each in events:
         name = f"{each['partitionId']}-{each['position']}"
-        if each["intent"] == "CREATED" or args["mode"] == "all":
+        if "unmappable" in modes:
+            each["attempt"] = "last" if each["intent"] == "COMPLETED" else 1
+        if "all" in modes or ("created" in modes and each["intent"] == "CREATED"):
             lines += [{"index": {"_index": "events", "_id": name}}, each]
-        job = {"_index": "jobs", "_id": str(each["key"])}
-        lines += [{"index": job}, each]
+        if "last" in modes:
+            lines += [{"index": {"_index": "jobs", "_id": str(each["key"])}}, each]
+    if "summary" in modes:
+        lines += [{"index": {"_index": "events", "_id": f"to-{name}"}}, {"size": len(events)}]
     body = "".join(json.dumps(line) + "\\n" for line in lines).encode()
-    urlopen(Request(args["url"] + "/_bulk", body, {"Content-Type": "application/x-ndjson"})).read()
+    headers = {"Content-Type": "application/x-ndjson"}
+    if lines:
+        urlopen(Request(args["url"] + "/_bulk", body, headers)).read()
 
 serve(["JOB"], store)
 """
@@ -85,12 +91,32 @@ def test_a_document_with_its_last_position_is_no_record(waggle):
     assert "ack-soundness" not in replay
 
 
-@pytest.mark.parametrize(("mode", "has_records"), [("all", True), ("created", False)])
-def test_an_archive_beside_a_projection(waggle, mode, has_records):
-    Path("partial.py").write_text(PARTIAL, "utf-8")
-    counters = run(waggle, entities(mode, "partial.py"))["counters"]
+def archive(mode, **sink):
+    Path("archive.py").write_text(ARCHIVE, "utf-8")
+    return entities(mode, "archive.py", **sink)
+
+
+@pytest.mark.parametrize(
+    ("mode", "roles", "has_records"),
+    [("all last", [], True), ("created last", ["jobs=projection"], False)],
+)
+def test_an_archive_beside_a_projection(waggle, mode, roles, has_records):
+    counters = run(waggle, archive(mode, roles=roles))["counters"]
     assert counters["sink.statesCompared"] == 1
     assert (counters.get("service.es.records", 0) > 0) == has_records
+
+
+@pytest.mark.parametrize(
+    ("mode", "reason"), [("last", "overwritten"), ("all unmappable", "ack-before-durable")]
+)
+def test_a_loss_without_a_fault_is_neither_a_projection_nor_a_filter(waggle, mode, reason):
+    result = run(waggle, archive(mode), "--shrink", "off", code=1)
+    assert reason in [each["reason"] for each in result["violations"]]
+
+
+def test_an_archive_may_have_a_document_for_each_batch(waggle):
+    reasons = [each["reason"] for each in run(waggle, archive("all summary"))["not_checked"]]
+    assert any("the same keys in different rows" in each for each in reasons)
 
 
 def test_an_approved_state_shows_a_change_in_the_documents(waggle, card):

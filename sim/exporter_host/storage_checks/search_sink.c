@@ -11,10 +11,9 @@
 
 /* --- which indices hold records --------------------------------------------------------------- */
 
-/* These begin a line of `others`. If the rows of a table stand for neither records nor entities,
- * whole records that get there overwrite each other, which is a loss. */
-#define OF_ENTITIES "E"
-#define OF_NOTHING "N"
+/* These begin a line of `others`. Whole records may replace each other only in a projection. */
+#define PROJECTION "E"
+#define NO_PROJECTION "N"
 
 bool sim_indices_hold_records(const struct sim_indices *indices, text_view index, bool is_whole) {
     if (indices->has_no_archive || indices->others.len == 0) {
@@ -26,18 +25,36 @@ bool sim_indices_hold_records(const struct sim_indices *indices, text_view index
     const char *table = sim_row_table(text_terminate(&name), NULL, 0, &kind);
     for (text_view rest = text_all(&indices->others); rest.len > 0 && !is_other;) {
         text_view line = text_cut(&rest, '\n');
-        bool is_of_entities = text_is(text_cut(&line, ' '), OF_ENTITIES);
-        is_other = text_is(line, table) && (is_of_entities || !is_whole);
+        bool is_projection = text_is(text_cut(&line, ' '), PROJECTION);
+        is_other = text_is(line, table) && (is_projection || !is_whole);
     }
     text_free(&name);
     text_free(&kind);
     return !is_other;
 }
 
-static json_t *learn_omission(struct sim_subject *subject, const struct sim_feed *log, void *ctx) {
+static bool is_row_of_whole_record(const struct sim_row *row) {
+    size_t found = 0;
+    SIM_FOR_CELLS(cell, row) {
+        found += strcmp(cell->name, "position") == 0 || strcmp(cell->name, "valueType") == 0 ||
+                 (strcmp(cell->name, "value") == 0 && scan_begins(cell->value, '{'));
+    }
+    return found == 3;
+}
+
+/* `omits`: the archive gets no record of some kind. `whole`: the other tables with whole records.
+ */
+static json_t *learn_archive(struct sim_subject *subject, const struct sim_feed *log, void *ctx) {
     const struct sim_reference *run = sim_reference_run(subject, log, SIM_REFERENCE_PLAIN, NULL);
+    json_t *whole = sim_must(json_object());
     (void)ctx;
-    return sim_must(json_pack("{sb}", "omits", run->problem[0] == '\0' && run->omits_a_kind));
+    for (size_t i = 0; i < run->state.count; i++) {
+        if (is_row_of_whole_record(run->state.items[i])) {
+            sim_set_add(whole, run->state.items[i]->head.kind);
+        }
+    }
+    return sim_must(json_pack("{sb so}", "omits", run->problem[0] == '\0' && run->omits_a_kind,
+                              "whole", whole));
 }
 
 static bool declares_dead_letters(const struct sim_patterns *roles) {
@@ -50,15 +67,10 @@ static bool declares_dead_letters(const struct sim_patterns *roles) {
 
 /* The checkers of records would report every record that a filter in the exporter's code omits, or
  * that it sets aside. */
-static bool omits_records(const struct sim_subject *subject) {
-    if (subject->options->selects_by.count > 0 || declares_dead_letters(&subject->options->roles)) {
-        return true;
-    }
-    json_t *part =
-        sim_profile_get(subject, (struct sim_profile_part){"archive", learn_omission, NULL});
-    bool omits = json_is_true(json_object_get(part, "omits"));
-    json_decref(part);
-    return omits;
+static bool omits_records(const struct sim_subject *subject, const json_t *learned) {
+    return subject->options->selects_by.count > 0 ||
+           declares_dead_letters(&subject->options->roles) ||
+           json_is_true(json_object_get(learned, "omits"));
 }
 
 /* An entry has the exporter's index, `has_no_archive` and `others`. */
@@ -77,19 +89,51 @@ static bool has_entities(const struct sim_table_model *table) {
            (table->is_traced && table->key.column != NULL && strcmp(table->key.column, ID) == 0);
 }
 
-void sim_search_sink_learn(struct sim_subject *subject, struct sim_plugin_tape *tape) {
-    struct sim_indices *indices = &subject->indices;
-    bool has_tables = false, may_have_archive = false;
+/* In this experiment, all documents outside the archive are rows. */
+static json_t *examine_archive(struct sim_subject *subject) {
+    struct text *others = &subject->indices.others;
     SIM_FOR_TABLES(table, subject->model) {
-        has_tables = true;
-        may_have_archive |= table->lists_records || !has_entities(table);
         if (!table->lists_records) {
-            text_format(&indices->others, "%s %s\n", has_entities(table) ? OF_ENTITIES : OF_NOTHING,
+            text_format(others, PROJECTION " %s\n", table->name);
+        }
+    }
+    json_t *learned =
+        sim_profile_get(subject, (struct sim_profile_part){"archive", learn_archive, NULL});
+    others->len = 0;
+    return learned;
+}
+
+/* Whole records under the keys of their entities may also be an archive with wrong IDs. They are a
+ * projection only if the user says so, or if an archive has all records too. */
+static void classify_tables(struct sim_subject *subject, const json_t *learned) {
+    struct sim_indices *indices = &subject->indices;
+    bool omits = omits_records(subject, learned), has_archive = false;
+    bool may_have_archive = false, may_overwrite_records = false;
+    SIM_FOR_TABLES(table, subject->model) {
+        has_archive |= table->lists_records;
+    }
+    SIM_FOR_TABLES(table, subject->model) {
+        bool is_whole = sim_set_has(json_object_get(learned, "whole"), table->name);
+        bool is_projection = table->is_declared
+                                 ? table->role != SIM_ROLE_ARCHIVE
+                                 : has_entities(table) && (!is_whole || (has_archive && !omits));
+        may_have_archive |= table->lists_records || !is_projection;
+        may_overwrite_records |= is_whole && !is_projection;
+        if (!table->lists_records) {
+            text_format(&indices->others, "%s %s\n", is_projection ? PROJECTION : NO_PROJECTION,
                         table->name);
         }
     }
-    indices->has_no_archive = has_tables && (!may_have_archive || omits_records(subject));
-    subject->offered.keeps_all |= sim_indices_have_rows(indices);
+    indices->has_no_archive = !may_overwrite_records && (!may_have_archive || omits);
+}
+
+void sim_search_sink_learn(struct sim_subject *subject, struct sim_plugin_tape *tape) {
+    if (subject->model != NULL && subject->model->table_count > 0) {
+        json_t *learned = examine_archive(subject);
+        classify_tables(subject, learned);
+        json_decref(learned);
+    }
+    subject->offered.keeps_all |= sim_indices_have_rows(&subject->indices);
     record(subject, tape);
 }
 

@@ -199,6 +199,13 @@ static void add_batched(void *ctx, struct sim_row_record record) {
     add_row(ctx, cells, 2, NULL);
 }
 
+/* The records of a search engine's archive are no rows, so a row there is something else. */
+static bool is_traced(const struct reading *r, const struct sim_table_model *model) {
+    const struct sim_subject *subject = r->subject;
+    return model->is_traced && !(model->lists_records && !subject->indices.has_no_archive &&
+                                 subject->sink.source == SIM_SOURCE_SERVICE);
+}
+
 static void take_row(void *ctx, const char *table, const struct sim_db_cell *cells, size_t count) {
     struct reading *r = ctx;
     struct sim_table_model model = sim_model_table(r->subject->model, table, cells, count);
@@ -212,7 +219,7 @@ static void take_row(void *ctx, const char *table, const struct sim_db_cell *cel
                                     .kind = sim_row_table(table, cells, count, &r->kind),
                                     .flags = (model.is_queue ? SIM_ROW_QUEUED : 0u) |
                                              (model.is_capped ? SIM_ROW_CAPPED : 0u) |
-                                             (model.is_traced ? SIM_ROW_TRACED : 0u) |
+                                             (is_traced(r, &model) ? SIM_ROW_TRACED : 0u) |
                                              (model.has_progress ? SIM_ROW_POSITION : 0u)};
     if (model.is_capped && !sim_set_has(r->capped, r->head.kind)) {
         sim_set_add(r->capped, r->head.kind);

@@ -189,11 +189,16 @@ static bool wants_little(const struct search_call *call) {
     return little;
 }
 
+static void note_if_invalid(const struct search_call *call, bool done) {
+    call->answer->has_invalid_document |= !done && call->refusal.status == 400;
+}
+
 bool search_serve_bulk(struct search_call *call) {
     struct text *out = &call->engine->out;
     size_t count = 0;
     bool errors = false, is_stored = true, has_records = false, briefly = wants_little(call);
     if (!read_bulk(call, &count)) {
+        note_if_invalid(call, false);
         return false;
     }
     call->answer->documents = (uint32_t)count;
@@ -205,6 +210,7 @@ bool search_serve_bulk(struct search_call *call) {
         bool done = !search_part_fails(call) && search_write(call, write);
         put_item(out, write, done ? NULL : &call->refusal, briefly);
         errors = errors || !done;
+        note_if_invalid(call, done);
         if (!done && call->answer->failed_items++ == 0) {
             call->answer->first_failed_item = (uint32_t)i + 1;
             call->answer->item_status = call->refusal.status;
@@ -240,6 +246,7 @@ bool search_serve_write(struct search_call *call) {
                                  .if_seq_no = search_parameter(call, "if_seq_no"),
                                  .body = call->variant == SEARCH_DELETE ? TEXT_NONE : call->body};
     bool done = is_valid(&write, &call->refusal) && search_write(call, &write);
+    note_if_invalid(call, done);
     if ((done || write.is_outdated) && !write.is_record) {
         search_tell_positions(call);
     }

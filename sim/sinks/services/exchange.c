@@ -316,7 +316,9 @@ static void ask_service(struct sim_exchange *x, struct sim_service_answer *answe
         x->service->type->serve(x->service->self, &request, answer);
     }
     text_free(&decoded);
-    sim_writer_of(x->service->all, x->caller.exporter, 1)->found_full = answer->is_full;
+    struct sim_writer *exporter = sim_writer_of(x->service->all, x->caller.exporter, 1);
+    exporter->found_full = answer->is_full;
+    exporter->has_sent_invalid_document |= answer->has_invalid_document;
     if (answer->not_simulated[0] != '\0') {
         sim_service_note_not_simulated(x->service, x->caller.exporter, answer->not_simulated);
     }

@@ -76,6 +76,7 @@ struct sim_writer {
     char refusal[SIM_REASON_MAX + 32];
     char not_simulated[SIM_REASON_MAX]; /* on partition 1, for the exporter as a whole */
     bool found_full;                    /* likewise */
+    bool has_sent_invalid_document;     /* likewise */
 };
 
 struct sim_services {

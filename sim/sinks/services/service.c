@@ -404,6 +404,10 @@ bool sim_services_found_full(const struct sim_services *services, uint32_t expor
     return sim_writer_of(services, exporter, 1)->found_full;
 }
 
+bool sim_services_rejected_document(const struct sim_services *services, uint32_t exporter) {
+    return sim_writer_of(services, exporter, 1)->has_sent_invalid_document;
+}
+
 bool sim_service_violate(struct sim_service *service, const char *invariant,
                          struct sim_reason reason, enum sim_blame blame, wg_partition_id partition,
                          int32_t exporter, const char *format, ...) {

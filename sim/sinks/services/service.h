@@ -68,6 +68,7 @@ struct sim_service_answer {
     /* The first part of the request that was rejected only because it is not simulated, or "". */
     char not_simulated[SIM_REASON_MAX];
     bool is_full;       /* the service has reached its `diskSize` */
+    bool has_invalid_document; /* a write got the status 400 */
     uint32_t documents; /* in the request, as far as the service has read it */
     /* Of a bulk: how many items failed; the number of the first, from 1, and its status. */
     uint32_t failed_items, first_failed_item, item_status;

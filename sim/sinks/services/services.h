@@ -208,6 +208,8 @@ bool sim_services_throttle(const struct sim_services *services, wg_partition_id 
 const char *sim_services_not_simulated(const struct sim_services *services, uint32_t exporter);
 /* Whether the last request of that exporter found the disk of its service full. */
 bool sim_services_found_full(const struct sim_services *services, uint32_t exporter);
+/* Whether its search engine has ever rejected one of its documents as invalid. */
+bool sim_services_rejected_document(const struct sim_services *services, uint32_t exporter);
 
 /* Takes the figures, before Waggle adds its own load. Only the first call has an effect. */
 void sim_services_end_scenario(struct sim_services *services);

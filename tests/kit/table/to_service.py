@@ -92,7 +92,7 @@ class Indexer(Poster):
     """Upserts each record into one index. With `searches`, open lists what the index has."""
 
     has_schema = False
-    summary = None  # the ID of a document about the previous batch
+    previous = None  # the ID of the last record of the previous batch
 
     def connect(self):
         try:
@@ -124,21 +124,23 @@ class Indexer(Poster):
             raise OSError("the schema has not been created")
         if self.defect == "verifies-template":
             self.request("GET", "/_index_template/records")
+        if self.defect == "updates-earlier-document" and self.previous:
+            self.request("POST", f"/records/_update/{self.previous}", [{"doc": {}}])
         lines = []
         for record in records:
             name = f"{self.partition}-{record['position']}"
             if self.defect == "deduplicates-by-search":
                 is_new = record["position"] not in self.stored
                 lines += [{"index": {"_index": "records"}}, record] * is_new
+            elif self.defect == "updates-earlier-document":  # a rollover moves no updates
+                lines += [{"index": {"_index": "records", "_id": name}}, record]
             else:
                 lines.append({"update": {"_index": "records", "_id": name}})
                 lines.append({"doc": record, "doc_as_upsert": True})
-        summary = f"batch-{self.partition}-{records[0]['position']}"
-        if self.defect == "updates-earlier-document":
-            lines += [{"index": {"_index": "records", "_id": summary}}, {"size": len(records)}]
-            if self.summary:
-                lines.append({"update": {"_index": "records", "_id": self.summary}})
-                lines.append({"doc": {"next": summary}})
+        newest = f"{self.partition}-{records[-1]['position']}"
+        if self.defect == "summarizes-batches":
+            summary = {"_index": "records", "_id": f"batch-{newest}"}
+            lines += [{"index": summary}, {"size": len(records)}]
         if not lines:
             return
         try:
@@ -151,7 +153,7 @@ class Indexer(Poster):
         for status in (result["status"] for item in items for result in item.values()):
             if status >= 300 and status not in ignored.get(self.defect, []):
                 raise OSError(f"an item failed with status {status}")
-        self.summary = summary
+        self.previous = newest
 
 
 host.serve(Indexer if sys.argv[1] == "search" else Poster)

@@ -611,7 +611,9 @@ static enum sim_feed_end feed_and_finish(struct feeder *feeder) {
     }
     sim_plugin_port_finish(feeder->director.port);
     save_documents(feeder);
-    feeder->shared->omits_a_kind = sim_kinds_has_omitted(&feeder->kinds);
+    /* If the engine has rejected a document, a missing kind is a loss and not a filter. */
+    feeder->shared->omits_a_kind = sim_kinds_has_omitted(&feeder->kinds) &&
+                                   !sim_services_rejected_document(feeder->director.services, 0);
     return end;
 }
 

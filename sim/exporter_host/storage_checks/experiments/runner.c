@@ -63,7 +63,10 @@ static uint64_t key_of(const struct sim_subject *subject, const struct sim_trial
     uint64_t hash = wg_hash_mix(sim_trial_hash(trial), subject->scenario->cluster.partitions);
     hash = wg_hash_mix(hash, 2 * (uint64_t)subject->sink.source + subject->needs_listings);
     hash = wg_hash_mix(hash, subject->needs_new_processes);
-    hash = wg_hash_mix(hash, 2 * subject->indices.others.len + subject->indices.has_no_archive);
+    hash = wg_hash_mix(hash, subject->indices.has_no_archive);
+    if (subject->indices.others.len > 0) {
+        hash = wg_hash_bytes(subject->indices.others.ptr, subject->indices.others.len, hash);
+    }
     return wg_hash_mix(hash, sim_storage_hash(subject->options)) | 1;
 }
 

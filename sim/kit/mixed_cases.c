@@ -40,6 +40,7 @@ static const struct kit_part sink_faults[] = {
     {"each-file-error", CHAINED("file.sync", "file.syncError" ONCE)},
     {"each-file-error", CHAINED("file.sync", "file.error, errno: EIO" ONCE)},
     {"each-file-error", CHAINED("file.lock", "file.locked, by: writer, for: 1200ms")},
+    {"each-file-error", CHAINED("file.lock", "file.locked, by: reader" ONCE)},
     {"each-short-write", CHAINED("file.write", "file.shortWrite" ONCE)},
     {"service-errors", REQUEST("error, status: internal" ONCE)},
     {"service-busy", REQUEST("busy" CERTAIN ONCE)},

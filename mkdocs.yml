@@ -21,80 +21,80 @@ nav:
       - getting-started/java-tutorial.md
       - getting-started/first-run.md
       - getting-started/concepts.md
-      - guides/troubleshooting.md
-  - Test an exporter:
+  - Guides:
       - guides/test-an-exporter.md
-      - reference/junit.md
-      - reference/java.md
       - guides/python-exporter.md
       - guides/c-exporter.md
       - guides/drive-a-cluster.md
-      - reference/programs.md
-      - reference/exporter-api.md
       - guides/external-storage.md
       - guides/elasticsearch.md
+      - guides/write-a-scenario.md
+      - guides/ci.md
+      - guides/debugging.md
+      - guides/duplicates.md
+      - guides/two-regions.md
+      - guides/disk-size.md
+      - guides/backups.md
+      - guides/troubleshooting.md
+  - "Reference: exporters":
+      - reference/plugin.md
+      - reference/limits.md
+      - reference/test-cases.md
+      - reference/junit.md
+      - reference/java.md
+      - reference/programs.md
+      - reference/exporter-api.md
+      - reference/native-code.md
       - reference/sinks.md
+      - reference/sink-checks.md
       - reference/services.md
       - reference/search.md
-      - reference/plugin.md
-      - reference/test-cases.md
       - reference/code-coverage.md
-      - reference/histories.md
       - reference/generator.md
       - reference/fuzzing.md
       - reference/database-faults.md
       - reference/tcp-faults.md
       - reference/file-faults.md
-      - reference/native-code.md
-      - reference/clock-jumps.md
       - reference/outages.md
-  - Simulate a cluster:
-      - guides/write-a-scenario.md
+  - "Reference: clusters":
+      - reference/scenarios.md
       - reference/faults.md
-      - reference/rdbms.md
+      - reference/fault-types.md
+      - reference/events.md
+      - reference/moments.md
       - reference/workload.md
       - reference/processes.md
       - reference/bpmn.md
       - reference/feel.md
-      - guides/ci.md
-      - reference/sweeps.md
-      - reference/comparing.md
-      - reference/moments.md
-      - guides/debugging.md
-      - guides/duplicates.md
-      - reference/reports.md
-      - reference/availability.md
-      - reference/figures.md
-      - guides/two-regions.md
+      - reference/built-in-exporters.md
+      - reference/rdbms.md
       - reference/cluster-changes.md
       - reference/management.md
       - reference/mistakes.md
-  - Check a real deployment:
-      - guides/disk-size.md
+      - reference/own-checks.md
+      - reference/sweeps.md
+      - reference/comparing.md
+      - reference/reports.md
+      - reference/availability.md
+      - reference/figures.md
+      - reference/trace.md
+      - reference/trace-events.md
+      - reference/invariants.md
+      - reference/fidelity.md
+  - "Reference: real deployments":
       - reference/capacity.md
       - reference/deployments.md
-      - guides/backups.md
       - reference/backups.md
       - reference/audit.md
       - reference/formats.md
       - reference/quirks.md
-  - Reference:
+  - "Reference: commands":
       - reference/cli.md
-      - reference/results.md
       - reference/environment.md
+      - reference/results.md
+      - reference/errors.md
       - reference/secrets.md
       - reference/stability.md
-      - reference/scenarios.md
-      - reference/fault-types.md
-      - reference/events.md
-      - reference/own-checks.md
-      - reference/trace.md
-      - reference/trace-events.md
-      - reference/built-in-exporters.md
-      - reference/errors.md
-      - reference/invariants.md
-      - reference/blind-spots.md
-      - reference/fidelity.md
   - Contributing:
       - contributing/architecture.md
       - contributing/extending.md

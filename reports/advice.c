@@ -188,7 +188,7 @@ static const struct row {
      "Compare the exporter's templates, policies and requests with its arguments.", false},
     {"sink-content", "value-differs", ANY,
      "Store each value as it is in the record. For exporters that change values by design, such "
-     "as by redacting them, see docs/reference/sinks.md.",
+     "as by redacting them, see docs/reference/sink-checks.md.",
      true},
     {"sink-content", ANY, ANY,
      "Store each value as it is in the record, also when the record is delivered again.", true},
@@ -209,6 +209,10 @@ static const struct row {
     {"sink-loss", ANY, "sink",
      "The service dropped records after confirming them. Check its durability and capacity "
      "settings, and that different records never share an ID.",
+     false},
+    {"sink-loss", "overwritten", ANY,
+     "Give each record its own ID, made of partition and position. If the index should keep only "
+     "the last record of each entity, declare that: `sink.roles: [INDEX=projection]`.",
      false},
     {"sink-loss", ANY, ANY,
      "Give each record its own ID, made of partition and position, and do not delete stored "

@@ -253,7 +253,7 @@ static const struct kit_case rows[] = {
                "every partition, a version that is created and deleted within about 100 ms, "
                "instances of two other versions, a resolved incident, an updated variable, a "
                "called and a cancelled instance. With external storage, it [compares two reference "
-               "runs](sinks.md#the-reference-run). So it does for "
+               "runs](sink-checks.md#the-reference-run). So it does for "
                "the documents of a simulated search engine that are not records.",
      HISTORY("1", "contract: batchEnds\n"),
      .conditions = {GOT_RECORDS}},
@@ -367,7 +367,7 @@ static const struct kit_case rows[] = {
      .rank = 300,
      .expected = "continues when the clock jumps back an hour and ahead a day",
      .limits = "The exporter must also [not rely on rising "
-               "timestamps](sinks.md#the-reference-run).",
+               "timestamps](sink-checks.md#the-reference-run).",
      .yaml = "faults:\n"
              "  - { at: 4s, fault: clock.jump, by: -1h, target: all, for: 5s }\n"
              "  - { at: 12s, fault: clock.jump, by: 25h, target: all, for: 9s }\n",

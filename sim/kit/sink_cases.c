@@ -335,7 +335,7 @@ static const struct kit_case rows[] = {
      .rank = 320,
      .expected = "keeps retrying for ten minutes, and then catches up",
      .workload = "rate: 1/s, until: 10s",
-     .limits = "The outage also lasts [ten minutes for client libraries](outages.md#clocks), "
+     .limits = "The outage also lasts [ten minutes for client libraries](outages.md#long-outages), "
                "and retries must not be recursive.",
      .yaml = "outage: clocks",
      .keeps_its_times = true,

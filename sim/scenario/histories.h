@@ -1,4 +1,4 @@
-/* The built-in histories (docs/reference/histories.md). Together they have every kind of record
+/* The built-in histories (docs/reference/generator.md). Together they have every kind of record
  * that the engine writes. Their clients follow a script, so every seed gives the same kinds. */
 #ifndef SIM_SCENARIO_HISTORIES_H
 #define SIM_SCENARIO_HISTORIES_H

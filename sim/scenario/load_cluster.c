@@ -600,7 +600,7 @@ static const struct sim_field sink_rows[] = {
      NULL, NULL, SIM_SHAPE_TEXT},
     {"state", sim_read_sink_command, EXPORTER(state), 0, 0, false, NULL,
      "A command that prints the state of the sink, in any line order. The output is compared with "
-     "that of a fault-free reference run (docs/reference/sinks.md).",
+     "that of a fault-free reference run (docs/reference/sink-checks.md).",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"rows", sim_read_sink_command, EXPORTER(rows), 0, 0, false, NULL,
      "A command that prints the sink's rows as JSON. It stands for `database` with any other "
@@ -611,7 +611,7 @@ static const struct sim_field sink_rows[] = {
      "equal, except in the queues of a database", NULL, 0},
     {"order", sim_read_word, EXPORTER(order), 0, 0, false, &orders,
      "When the records in a stream, list or topic must be in order. With `any`, order does not "
-     "matter; `strict` requires it after faults too (docs/reference/sinks.md).",
+     "matter; `strict` requires it after faults too (docs/reference/sink-checks.md).",
      "withoutFaults", NULL, 0},
     {"stateIgnore", sim_read_patterns, EXPORTER(state_ignore), 0, 0, false, NULL,
      "Regular expressions for generated values in the state; matching text is not compared.", NULL,
@@ -622,11 +622,12 @@ static const struct sim_field sink_rows[] = {
      NULL, NULL, SIM_SHAPE_NESTED},
     {"selectsBy", sim_read_patterns, EXPORTER(selects_by), 0, 0, false, NULL,
      "Fields by which the exporter omits records on purpose, such as `VARIABLE.name` or "
-     "`processInstanceKey` (docs/reference/sinks.md).",
+     "`processInstanceKey` (docs/reference/sink-checks.md).",
      NULL, NULL, SIM_SHAPE_NESTED},
     {"roles", sim_read_roles, EXPORTER(roles), 0, 0, false, NULL,
      "Declarations such as `failed_events=dead-letters`, for tables whose role Waggle gets wrong. "
-     "The other roles are `archive`, `projection` and `housekeeping` (docs/reference/sinks.md).",
+     "The other roles are `archive`, `projection` and `housekeeping` "
+     "(docs/reference/sink-checks.md).",
      NULL, NULL, SIM_SHAPE_NESTED},
     {"keepTables", sim_read_patterns, EXPORTER(keep_tables), 0, 0, false, NULL,
      "Tables that keep their rows in a run's copy of `database`.", NULL, NULL, SIM_SHAPE_NESTED},
@@ -636,11 +637,11 @@ static const struct sim_field sink_rows[] = {
      "A command that empties the sink. It runs before each run and each reference run.", NULL, NULL,
      SIM_SHAPE_TEXT},
     {"assert", sim_read_sink_command, EXPORTER(assertion), 0, 0, false, NULL,
-     "A command that checks the sink against the run's records (docs/reference/sinks.md).", NULL,
-     NULL, SIM_SHAPE_TEXT},
+     "A command that checks the sink against the run's records (docs/reference/sink-checks.md).",
+     NULL, NULL, SIM_SHAPE_TEXT},
     {"approved", sim_read_sink_path, EXPORTER(approved), 0, 0, false, NULL,
      "A folder with a history and the state that it must give, relative to this file "
-     "(docs/reference/sinks.md).",
+     "(docs/reference/sink-checks.md).",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"history", sim_read_sink_path, EXPORTER(history), 0, 0, false, NULL,
      "A file of records that must not block the exporter, relative to this file: NDJSON, sorted by "

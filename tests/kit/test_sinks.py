@@ -114,6 +114,10 @@ def test_a_loss_without_a_fault_is_neither_a_projection_nor_a_filter(waggle, mod
     assert reason in [each["reason"] for each in result["violations"]]
 
 
+def test_the_advice_on_overwritten_records_names_the_declaration(waggle):
+    assert "[INDEX=projection]" in waggle("run", archive("last"), "--seed", 1, code=1).stdout
+
+
 def test_an_archive_may_have_a_document_for_each_batch(waggle):
     reasons = [each["reason"] for each in run(waggle, archive("all summary"))["not_checked"]]
     assert any("the same keys in different rows" in each for each in reasons)

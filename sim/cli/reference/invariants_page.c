@@ -15,7 +15,7 @@ static const char opening[] =
     "only as a cross-check. Each checker's source file explains why a correct engine passes.\n\n"
     "If you test an exporter, the first section concerns you; its blame `plugin` means the "
     "exporter. The sections named Engine check Waggle's own model of Zeebe. See also the "
-    "[limits of the checkers](blind-spots.md).\n";
+    "[limits of the checkers](limits.md).\n";
 
 static const char full_disks[] =
     "\n"

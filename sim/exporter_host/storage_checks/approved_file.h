@@ -1,4 +1,4 @@
-/* The file with an approved state (docs/reference/sinks.md). */
+/* The file with an approved state (docs/reference/sink-checks.md). */
 #ifndef SIM_STORAGE_CHECKS_APPROVED_FILE_H
 #define SIM_STORAGE_CHECKS_APPROVED_FILE_H
 

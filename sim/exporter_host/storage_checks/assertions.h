@@ -1,4 +1,4 @@
-/* Runs `sink.assert` (docs/reference/sinks.md). */
+/* Runs `sink.assert` (docs/reference/sink-checks.md). */
 #ifndef SIM_STORAGE_CHECKS_ASSERTIONS_H
 #define SIM_STORAGE_CHECKS_ASSERTIONS_H
 

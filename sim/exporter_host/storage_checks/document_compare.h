@@ -13,7 +13,7 @@ enum sim_comparison {
     SIM_DOCUMENT_DIFFERS
 };
 
-/* Properties may be added, dropped or encoded differently (docs/reference/sinks.md). For
+/* Properties may be added, dropped or encoded differently (docs/reference/sink-checks.md). For
  * the first one that differs, appends "PROPERTY: expected VALUE, stored VALUE". */
 enum sim_comparison sim_document_compare(text_view record, text_view document,
                                          const struct sim_matchers *ignore,

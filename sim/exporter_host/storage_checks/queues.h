@@ -1,5 +1,5 @@
 /* Checks the order of the records in streams, lists and partitions of topics
- * (docs/reference/sinks.md). */
+ * (docs/reference/sink-checks.md). */
 #ifndef SIM_STORAGE_CHECKS_QUEUES_H
 #define SIM_STORAGE_CHECKS_QUEUES_H
 

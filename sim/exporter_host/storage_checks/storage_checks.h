@@ -1,5 +1,5 @@
 /* Checks what exporters have stored: the content of documents, and the state of a sink against a
- * reference run (docs/reference/sinks.md). This is the only header that a run needs. */
+ * reference run (docs/reference/sink-checks.md). This is the only header that a run needs. */
 #ifndef SIM_STORAGE_CHECKS_STORAGE_CHECKS_H
 #define SIM_STORAGE_CHECKS_STORAGE_CHECKS_H
 

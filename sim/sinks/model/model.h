@@ -1,5 +1,5 @@
 /* The model of a sink: what its rows stand for, and whether they agree with the sample log
- * (docs/reference/sinks.md). */
+ * (docs/reference/sink-checks.md). */
 #ifndef SIM_MODEL_MODEL_H
 #define SIM_MODEL_MODEL_H
 

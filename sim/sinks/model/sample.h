@@ -1,4 +1,4 @@
-/* The sample log, from which the model of a sink is learned (docs/reference/sinks.md).
+/* The sample log, from which the model of a sink is learned (docs/reference/sink-checks.md).
  *
  * It repeats a few process instances that the engine has written. Repetitions differ only in their
  * partition, keys, positions, times and free texts, so an exporter should store the same for each.

@@ -1,4 +1,4 @@
-/* The roles of a sink's tables (docs/reference/sinks.md). */
+/* The roles of a sink's tables (docs/reference/sink-checks.md). */
 #ifndef SIM_SPEC_ROLES_H
 #define SIM_SPEC_ROLES_H
 

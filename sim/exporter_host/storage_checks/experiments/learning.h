@@ -1,4 +1,4 @@
-/* Gives an exporter's sink its model (docs/reference/sinks.md). */
+/* Gives an exporter's sink its model (docs/reference/sink-checks.md). */
 #ifndef SIM_STORAGE_CHECKS_LEARNING_H
 #define SIM_STORAGE_CHECKS_LEARNING_H
 

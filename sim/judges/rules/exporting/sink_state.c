@@ -103,7 +103,7 @@ const struct judge_rule judge_sink_state_rule = {
     .demand = "After a run, the sink is in the same state as after exporting the same records once "
               "without faults. It does not depend on whether partitions use the same positions. "
               "The exporter does not fail in such a run, and its tables agree with a sample log "
-              "(docs/reference/sinks.md). It passes "
+              "(docs/reference/sink-checks.md). It passes "
               "`sink.assert`, `sink.approved` and `sink.history`, and loses nothing in an upgrade. "
               "Its queues have no empty messages, and are in the order that `sink.order` requires.",
     .scope =

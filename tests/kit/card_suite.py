@@ -199,7 +199,7 @@ class Usage(Bench):
         template = built(ROOT / "exporters/template/exporter.c")
         gallery = ROOT / "scenarios/gallery/loses.yaml"
         for code, words, complaint in (
-            (2, ["test"], "and an exporter"),
+            (2, ["test"], "test needs an exporter"),
             (2, ["try", "recorder"], 'unknown subcommand "try"'),
             (5, ["info", "missing.so"], "No such file"),
             (2, ["info", "mine.jar"], "--class"),

@@ -18,7 +18,7 @@ from pathlib import Path
 import redis  # type: ignore
 
 sys.path.insert(0, str(Path(__file__).parent / "sixth_set"))
-from host import serve
+from batch_host import serve  # type: ignore
 
 SCHEMA = """PRAGMA synchronous = EXTRA; BEGIN IMMEDIATE;
 CREATE TABLE IF NOT EXISTS archive (part INT, pos INT, body TEXT, PRIMARY KEY (part, pos));
@@ -89,4 +89,4 @@ def clean_up(args):
             client.set("app:swept", int(time.time() * 1000))
 
 
-serve(["JOB", "VARIABLE"], store, clean_up)  # type: ignore
+serve(["JOB", "VARIABLE"], store, clean_up)

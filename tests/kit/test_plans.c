@@ -168,7 +168,7 @@ static struct kit_points points_of(const struct sink *sink, const struct kit_tar
         "reached.db.read",         "reached.db.write",     "reached.db.commit",
         "db.protocol.postgresql",  "db.protocol.redis",    "db.protocol.mysql",
         "db.protocol.kafka",       "db.protocol.mongodb",  "reached.db.newKind",
-        "reached.http.newKind"};
+        "reached.http.newKind",    "reached.file.lock"};
     static const char *const calls[] = {"open", "export", "timer", "close"};
     static const char *const commits[] = {"db.commit", "db.write", "tcp.response", "http.sent"};
     static char last[KIT_COUNT(calls) * KIT_COUNT(commits)][SIM_COMMIT_NAME_BYTES];

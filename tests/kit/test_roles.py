@@ -19,7 +19,7 @@ pytestmark = pytest.mark.slow
 # Six tables, whose descriptions do not fit on the screen.
 WIDE = """
 import json, sys
-from host import serve
+from batch_host import serve
 
 def store(args, events, now):
     with open(args["file"], "a") as out:

@@ -17,7 +17,7 @@ pytestmark = pytest.mark.slow
 ARCHIVE = """
 import json
 from urllib.request import Request, urlopen
-from host import serve
+from batch_host import serve
 
 def store(args, events, now):
     lines, modes = [], args["mode"].split()
@@ -41,7 +41,7 @@ serve(["JOB"], store)
 
 
 def entities(mode="plain", program="entities.py", **sink):
-    for name in ("host.py", "entities.py"):
+    for name in ("batch_host.py", "entities.py"):
         shutil.copy(SET / name, name)
     scenario = yaml.safe_load((SET / "entities.yaml").read_text("utf-8"))
     scenario["workload"][0]["until"] = "4s"

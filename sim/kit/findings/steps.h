@@ -28,7 +28,7 @@ struct kit_steps {
 };
 
 /* `folder` is that of the run. Without the file, they are empty. */
-struct kit_steps kit_steps_read(const char *folder, const struct wg_result_violation *violation,
+struct kit_steps kit_steps_read(const char *folder, const struct wg_result_violation *given,
                                 const struct wg_evidence *evidence);
 bool kit_steps_share_handler(const struct kit_steps *one, const struct kit_steps *other);
 void kit_steps_done(struct kit_steps *steps);

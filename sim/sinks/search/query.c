@@ -114,7 +114,7 @@ static bool is_date_math(const struct compiler *compiler, enum test test, text_v
                          int64_t *ret_ms) {
     int64_t age = 0, unit = 1;
     text_view time = text_cut(&text, '/');
-    const char one_unit[] = {'1', text.len == 1 ? text.ptr[0] : '?'};
+    const char one_unit[] = {'1', (char)(text.len == 1 ? text.ptr[0] : '?')};
     bool is = text_is(text_cut(&time, '-'), "now") &&
               (time.ptr == NULL || date_parse_age(time, &age)) &&
               (text.ptr == NULL ||

@@ -4,6 +4,7 @@ file or url  SQLite or Redis
 main         `archive` or `projection`
 letter       what a dead letter holds: the `record`, its `position` or its `key`
 gives_up     a defect: after any error, the whole batch is set aside
+logs         after any error, the whole batch is set aside, and stored too
 total        in Redis, a string beside those of the clean-up has the number of entities
 every        seconds between clean-ups, each of which takes a lock and notes its time
 """
@@ -70,11 +71,13 @@ def write_redis(args, good, bad, now):
 
 
 def store(args, events, now):
-    gave_up = args.pop("has_failed", False) and args.get("gives_up")
+    has_failed = args.pop("has_failed", False)
+    gave_up = has_failed and args.get("gives_up")
     bad = [e for e in events if gave_up or not json.dumps(e, ensure_ascii=False).isascii()]
     try:
         write = write_redis if "url" in args else write_sqlite
-        write(args, [each for each in events if each not in bad], bad, now)
+        logged = events if has_failed and args.get("logs") else bad
+        write(args, [each for each in events if each not in bad], logged, now)
     except Exception:
         args["has_failed"] = True
         raise

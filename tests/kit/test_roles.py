@@ -117,6 +117,14 @@ def test_an_ordinary_record_in_the_dead_letters_is_one_violation():
     printed = run(args, fault, database="redis", code=1)
     assert "gave up on a record that it can export: app:parked has JOB" in printed
     assert "ack-soundness" not in printed and printed.count("(sink-state") == 1
+    assert "=housekeeping" not in printed
+
+
+def test_a_log_of_failed_attempts_passes_with_the_printed_declaration():
+    fault = {"at": "2s", "fault": "file.error", "errno": "ENOSPC", "for": "2s"}
+    args = {"letter": "record", "logs": True}
+    assert "['aside=housekeeping']" in run(args, fault, code=1)
+    run(args, fault, roles=["aside=housekeeping"])
 
 
 def test_the_time_of_the_last_trim_is_housekeeping():

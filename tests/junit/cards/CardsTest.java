@@ -26,7 +26,7 @@ final class CardsTest {
 
   @TestFactory
   DynamicNode strict() {
-    return shared().failOnWarning().tests();
+    return shared().failOnWarning().role("rejected", "dead-letters").tests();
   }
 
   @TestFactory

@@ -103,7 +103,7 @@ static struct surplus surplus_of(const struct sim_study *study, const struct sim
     return surplus;
 }
 
-static enum sim_outcome report(const struct sim_study *study, const struct sim_run_table *table,
+static enum sim_outcome report(struct sim_study *study, const struct sim_run_table *table,
                                struct surplus surplus, bool is_needless) {
     const struct sim_subject *subject = study->subject;
     struct sim_place place = sim_place_of(subject, table->name, surplus.first->record.key, NULL);
@@ -112,7 +112,8 @@ static enum sim_outcome report(const struct sim_study *study, const struct sim_r
     if (surplus.count > 1) {
         text_format(&records, " and %zu more", surplus.count - 1);
     }
-    if (!table->is_declared) {
+    /* A log of errors names records too, but the other tables then lack nothing. */
+    if (!table->is_declared && sim_study_matches(study)) {
         snprintf(place.role, sizeof place.role, "%s=%s", place.table,
                  sim_role_name(SIM_ROLE_HOUSEKEEPING));
     }

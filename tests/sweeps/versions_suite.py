@@ -134,6 +134,20 @@ class Versions(Case):
         self.write("exporter.py", self.read("exporter.py").replace('"intent"', '"valueType"'))
         self.assertIn("differs-from-approved", self.waggle(line, 1))
 
+    def test_a_variation_of_0_7_0_is_shown(self):
+        shutil.copytree(HERE / "stored-0.7.0/variation", self.folder / "old")
+        self.waggle("report old")
+        self.assertRegex(self.read("old/report.html"), "(?s)distributionInterval.*1s.*5s")
+
+    @pytest.mark.slow
+    def test_an_approved_state_of_0_7_0_is_compared(self):
+        shutil.copytree(HERE / "stored-0.7.0/approved", self.folder / "approved")
+        self.waggle("init --language python --sink sqlite")
+        line = "test scenario.yaml --approved approved --only approved-state --shrink off"
+        self.waggle(line)
+        self.write("approved/state.txt", self.read("approved/state.txt").replace("=CREATED", "=X"))
+        self.assertIn("differs-from-approved", self.waggle(line, 1))
+
     def test_diff_names_what_went_in_differently(self):
         self.scenario("mine")
         self.waggle("run scenarios --seed 1 --out a")

@@ -266,7 +266,8 @@ const char *wg_finding_advice(const struct wg_run_result *run,
     if (lacks_rows && may_lack_sync && has_counter(run, "file.powerLosses")) {
         return UNSAFE_SQLITE;
     }
-    if (!has_own_advice(violation) && advice_on_way(evidence, is_loss) != NULL) {
+    bool shares_ids = is_loss && has_reason(violation, "overwritten") && evidence->began_at_ns == 0;
+    if (!has_own_advice(violation) && !shares_ids && advice_on_way(evidence, is_loss) != NULL) {
         return advice_on_way(evidence, is_loss);
     }
     if (evidence->exporter != NULL && differs_without_faults(run, violation)) {

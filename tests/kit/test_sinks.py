@@ -115,7 +115,8 @@ def test_a_loss_without_a_fault_is_neither_a_projection_nor_a_filter(waggle, mod
 
 
 def test_the_advice_on_overwritten_records_names_the_declaration(waggle):
-    assert "[INDEX=projection]" in waggle("run", archive("last"), "--seed", 1, code=1).stdout
+    printed = waggle("run", archive("last"), "--seed", 1, code=1).stdout
+    assert "[INDEX=projection]" in printed, printed[-1500:]
 
 
 def test_an_archive_may_have_a_document_for_each_batch(waggle):

@@ -108,7 +108,11 @@ def test_the_man_page_has_all_commands_and_options(prefixes):
     commands = re.findall(r"(?m)^  waggle (\S+)", must(waggle, "help"))
     options = re.findall(r"(?m)^  (--\S+)", must(waggle, "help", "run"))
     manual = (prefixes["deb"] / "share/man/man1/waggle.1").read_text().replace("\\-", "-")
-    assert commands and [name for name in commands if f"\n.SS waggle {name} " not in manual] == []
+
+    def is_described(name):
+        return re.search(rf"\n(\.SS |\\fB)waggle {name}\b", manual)
+
+    assert commands and [name for name in commands if not is_described(name)] == []
     assert options and [name for name in options if f"\n\\fB{name}\\fR" not in manual] == []
 
 

@@ -118,6 +118,6 @@ void wg_add_debug_command(struct wg_overview *overview, const struct wg_evidence
 
 bool wg_evidence_covers(const struct wg_evidence *evidence, const char *line) {
     return quotes(line, evidence->error) || quotes(line, evidence->response) ||
-           wg_is_usual_error(evidence, line) ||
+           (line != NULL && wg_is_usual_error(evidence, line)) ||
            (evidence->stall != WG_STALL_NONE && evidence->error != NULL);
 }

@@ -167,7 +167,10 @@ class Records(Case):
         said = [re.search(f'records: {x} by exporter "mine": ([\\w,]+)', trace) for x in LABELS]
         self.assertEqual([number(match[1]) for match in said], wanted)
         self.drop_expectations()
-        self.assertEqual("nothing lost" in self.headline(), wanted[2:] == [0, 0])
+        # In a search engine, the sample log shows a dropped record even if this run has none.
+        is_incomplete = sink == "search" and "only some of several equal" in self.headline()
+        is_intact = wanted[2:] == [0, 0] and not is_incomplete
+        self.assertEqual("nothing lost" in self.headline(), is_intact)
         if wanted[3]:
             self.assertRegex(self.headline(), f" {wanted[3]:,} records? (was |were )?lost")
         return wanted

@@ -24,7 +24,7 @@ RED_ON_PURPOSE = r"^waggle (run|replay|swarm) my-exporter"
 ELSEWHERE = {
     r"waggle live-api": "tests/cluster/live_api_suite.py",
     r"waggle test \S+.jar": "tests/programs/java_suite.py",
-    r"waggle plugin (info|test) libmine": "tests/kit/card_suite.py",
+    r"waggle (plugin info|test) libmine": "tests/kit/card_suite.py",
     r"waggle fuzz libmine": "tests/kit/fuzz_suite.py",
     r"^plugin.md: .* own.yaml": "tests/database/any_sink_suite.py",
     r"^plugin.md: waggle merge": "tests/kit/shards_suite.py",

@@ -5,6 +5,7 @@ main         `archive` or `projection`
 letter       what a dead letter holds: the `record`, its `position` or its `key`
 gives_up     a defect: after any error, the whole batch is set aside
 logs         after any error, the whole batch is set aside, and stored too
+stamps       in SQLite, the projection has the time of each write
 total        in Redis, a string beside those of the clean-up has the number of entities
 every        seconds between clean-ups, each of which takes a lock and notes its time
 """
@@ -23,7 +24,7 @@ from batch_host import serve  # type: ignore
 
 SCHEMA = """PRAGMA synchronous = EXTRA; BEGIN IMMEDIATE;
 CREATE TABLE IF NOT EXISTS archive (part INT, pos INT, body TEXT, PRIMARY KEY (part, pos));
-CREATE TABLE IF NOT EXISTS projection (key INT PRIMARY KEY, state TEXT, name TEXT);
+CREATE TABLE IF NOT EXISTS projection (key INT PRIMARY KEY, state TEXT, name TEXT, at INT);
 CREATE TABLE IF NOT EXISTS aside (letter TEXT PRIMARY KEY, reason TEXT, at INT)"""
 
 
@@ -45,8 +46,8 @@ def write_sqlite(args, good, bad, now):
                 row = [each["partitionId"], each["position"], json.dumps(each)]
                 db.execute("REPLACE INTO archive VALUES (?, ?, ?)", row)
             else:
-                row = [each["key"], each["intent"], name_of(each)]
-                db.execute("REPLACE INTO projection VALUES (?, ?, ?)", row)
+                row = [each["key"], each["intent"], name_of(each), now * args.get("stamps", 0)]
+                db.execute("REPLACE INTO projection VALUES (?, ?, ?, ?)", row)
         for each in bad:
             db.execute("REPLACE INTO aside VALUES (?, 'invalid', ?)", [letter_of(args, each), now])
         db.execute("COMMIT")

@@ -122,7 +122,7 @@ def test_an_ordinary_record_in_the_dead_letters_is_one_violation():
 
 def test_a_log_of_failed_attempts_passes_with_the_printed_declaration():
     fault = {"at": "2s", "fault": "file.error", "errno": "ENOSPC", "for": "2s"}
-    args = {"letter": "record", "logs": True}
+    args = {"letter": "record", "stamps": True, "logs": True}
     assert "['aside=housekeeping']" in run(args, fault, code=1)
     run(args, fault, roles=["aside=housekeeping"])
 

@@ -103,6 +103,18 @@ static struct surplus surplus_of(const struct sim_study *study, const struct sim
     return surplus;
 }
 
+/* A log of errors names records too, but the other tables then lack nothing. */
+static bool other_tables_match(struct sim_study *study, const char *table) {
+    sim_set_add(sim_table_at(&study->mask.skipped), table);
+    struct sim_difference difference = sim_study_compare(study);
+    bool may_vary = difference.missing.count <= difference.extra.count;
+    bool is_match =
+        sim_difference_discard(difference) ||
+        (may_vary && sim_check_variations(study) == SIM_HELD && sim_study_matches(study));
+    json_object_del(study->mask.skipped, table);
+    return is_match;
+}
+
 static enum sim_outcome report(struct sim_study *study, const struct sim_run_table *table,
                                struct surplus surplus, bool is_needless) {
     const struct sim_subject *subject = study->subject;
@@ -112,8 +124,7 @@ static enum sim_outcome report(struct sim_study *study, const struct sim_run_tab
     if (surplus.count > 1) {
         text_format(&records, " and %zu more", surplus.count - 1);
     }
-    /* A log of errors names records too, but the other tables then lack nothing. */
-    if (!table->is_declared && sim_study_matches(study)) {
+    if (!table->is_declared && other_tables_match(study, table->name)) {
         snprintf(place.role, sizeof place.role, "%s=%s", place.table,
                  sim_role_name(SIM_ROLE_HOUSEKEEPING));
     }

@@ -165,7 +165,7 @@ static const struct cli_option options[] = {
                          "The version if neither --zeebe-version nor a target scenario names one",
                          CLI_ON_EXPORTER},
     [FORMAT] = {"format", 0, "human|json|ndjson",
-                "Format of the standard output; ndjson not for info (default: human)",
+                "Format of the standard output (default: human); `plugin info` has no ndjson",
                 CLI_ON_OUTPUT, "info, test, fuzz"},
     [RUN_TIMEOUT] =
         {"run-timeout", 0, "D",
@@ -237,8 +237,8 @@ static const struct cli_option options[] = {
                "limits",
                CLI_ON_EXECUTION, "test, fuzz"},
     [REPORTER] = {"reporter", 0, "junit=F|html=F",
-                  "Write JUnit XML, or the card's page, to file F; repeatable", CLI_ON_OUTPUT,
-                  "test, fuzz"},
+                  "Write JUnit XML to file F, or with `waggle test` the card's page; repeatable",
+                  CLI_ON_OUTPUT, "test, fuzz"},
     [HTML] = {"html", 0, "F", "Short for --reporter html=F (default: card.html in --out)",
               CLI_ON_OUTPUT, "test"},
     [JUNIT] = {"junit", 0, "F", "Short for --reporter junit=F", CLI_ON_OUTPUT, "test, fuzz"},
@@ -489,6 +489,7 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
     if (option == NULL) {
         return take_word(arguments, value);
     }
+    arguments->has[option - options] = true;
     option = option == &options[REPORTER] ? resolve_reporter(&value) : option;
     arguments->has[option - options] = true;
     if (option == &options[SHARD]) {
@@ -556,6 +557,9 @@ static int run_verb(struct arguments *arguments) {
                                "and a command",
                                verb == NULL ? "plugin needs info, test, fuzz or approve, and"
                                             : wg_phrase("%s needs", verb->name).text);
+    }
+    if (arguments->has[REPORTER] && arguments->has[HTML] && verb->run == cli_plugin_fuzz) {
+        return cli_usage_error("fuzz writes no page; its --reporter takes junit=F");
     }
     for (uint32_t i = 0; i < KIT_COUNT(options); i++) {
         if (arguments->has[i] && !cli_option_applies(&options[i], verb->name)) {

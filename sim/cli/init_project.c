@@ -16,7 +16,7 @@
 #define CMAKE "cmake -B build && cmake --build build && ctest --test-dir build"
 
 static const char *next_command(const char *language) {
-    static const char *const commands[][2] = {{"java", "mvn test"},
+    static const char *const commands[][2] = {{"java", "mvn test -Dwaggle.smoke=true"},
                                               {"python", CARD},
                                               {"go", "go build && " CARD},
                                               {"javascript", CARD},

@@ -35,7 +35,7 @@ def waggle_in_jar(*words, java_options=(), **options):
 def template():
     folder = new_folder()
     done = waggle_in_jar("init", "--language", "java", cwd=folder)
-    assert done.stdout.endswith(": mvn test\n"), done
+    assert done.stdout.endswith(": mvn test -Dwaggle.smoke=true\n"), done
     return folder
 
 

@@ -159,7 +159,20 @@ class Screens(unittest.TestCase):
             self.assertIn(len(examples), (2, 3), topic)
             for example in examples:
                 words = shlex.split(example.split(" -- ")[0].split(" >")[0])
-                self.assertEqual(run(*words, "--help").stderr, "", example)
+                described = run(*words, "--help")
+                self.assertEqual(described.stderr, "", example)
+                for option in re.findall(r" (--[\w-]+)", " ".join(words)):
+                    self.assertIn(f"  {option} ", described.stdout, example)
+
+    def test_the_options_of_the_card_are_grouped(self):
+        for command in SHORT_FORMS:
+            self.assertNotIn("\nOptions:", waggle(command, "--help"))
+
+    def test_the_manual_and_the_templates_teach_the_short_commands(self):
+        pages = [cases.ROOT / "README.md", *(cases.ROOT / "docs").rglob("*.md")]
+        for path in filter(Path.is_file, [*pages, *(cases.ROOT / "exporters/template").rglob("*")]):
+            if path.name != "cli.md":  # it lists the long ones too
+                self.assertNotRegex(path.read_bytes(), b"waggle plugin (test|fuzz)", path)
 
     def test_the_smoke_test_comes_first(self):
         self.assertEqual(re.findall(r"--[a-z]+", waggle("test", "-h"))[0], "--smoke")
@@ -187,7 +200,7 @@ class Spellings(unittest.TestCase):
         for command, value, message in (
             ("test", "csv=a.csv", "--reporter takes junit=F|html=F"),
             ("test", "junit=", "--reporter takes junit=F|html=F"),
-            ("fuzz", "html=a.html", "fuzz has no option --html"),
+            ("fuzz", "html=a.html", "its --reporter takes junit=F"),
         ):
             done = run(command, "recorder", "--reporter", value)
             self.assertEqual(done.returncode, 2)

@@ -53,7 +53,9 @@ def verdicts(folder, command, options):
 @pytest.mark.slow
 @pytest.mark.parametrize("name", PROJECTS)
 def test_each_case_of_the_smoke_test_passes(name):
-    found = verdicts(*created(name), "--smoke -j 1")
+    folder, command = created(name)
+    assert command == "make test" or command.endswith(" --smoke"), command
+    found = verdicts(folder, command, "--smoke -j 1")
     assert {"steady", "mixed-restarts", "mixed-sink-faults"} < set(found), found
     assert set(found.values()) == {"passed"}, found
 
@@ -63,7 +65,8 @@ def test_each_case_of_the_smoke_test_passes(name):
 @pytest.mark.parametrize("name", PROJECTS)
 def test_each_case_of_the_whole_card_passes(name):
     folder, command = created(name)
-    assert set(verdicts(folder, command, "--require-complete").values()) == {"passed"}
+    whole = command.removesuffix(" --smoke")
+    assert set(verdicts(folder, whole, "--require-complete").values()) == {"passed"}
     must(WAGGLE, "run", "scenario.yaml", "--seeds", 1, cwd=folder)
 
 

@@ -240,8 +240,9 @@ class WithDefaultSink(Guided):
     def test_no_folder_is_left_when_the_terminal_is_closed(self):
         temporary = self.folder / "tmp"
         temporary.mkdir()
+        as_in_a_terminal = ["env", "--default-signal=HUP"]  # also if the tests run under nohup
         process = subprocess.Popen(
-            [WAGGLE, "fuzz", self.ledger("none"), "-j", "1", "--out", "out"],
+            [*as_in_a_terminal, WAGGLE, "fuzz", self.ledger("none"), "-j", "1", "--out", "out"],
             cwd=self.folder,
             env={**self.environment, "TMPDIR": str(temporary)},
             stdout=subprocess.PIPE,

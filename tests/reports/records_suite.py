@@ -169,6 +169,7 @@ class Records(Case):
         self.drop_expectations()
         # In a search engine, the sample log shows a dropped record even if this run has none.
         is_incomplete = sink == "search" and "only some of several equal" in self.headline()
+        self.assertTrue(not is_incomplete or {"0", "s"} & set(plan), plan)
         is_intact = wanted[2:] == [0, 0] and not is_incomplete
         self.assertEqual("nothing lost" in self.headline(), is_intact)
         if wanted[3]:

@@ -435,6 +435,14 @@ static void the_place_comes_from_the_trace_of_the_reported_error(void **state) {
     free(evidence.place);
 }
 
+static void a_trace_gives_no_place_if_the_exporter_has_reported_no_error(void **state) {
+    (void)state;
+    char output[] = "Error: the buffer is full\n    at g (/x/a.js:9:1)\n";
+    struct wg_evidence evidence = {0};
+    sim_evidence_add_exception(&evidence, output, false);
+    assert_null(evidence.place);
+}
+
 static void a_filter_is_declared_only_if_its_field_is_known(void **state) {
     (void)state;
     char reason[] = "incomplete", field[] = "JOB.type";
@@ -484,6 +492,7 @@ int main(void) {
         OBSERVED(a_total_that_is_too_high_points_to_the_lost_response),
         OBSERVED(a_column_is_not_to_be_ignored_if_large_batches_lose_rows),
         OBSERVED(an_error_of_a_passing_run_is_withdrawn),
+        cmocka_unit_test(a_trace_gives_no_place_if_the_exporter_has_reported_no_error),
         cmocka_unit_test(a_filter_is_declared_only_if_its_field_is_known),
         cmocka_unit_test(the_suggested_pattern_hides_only_its_column),
         cmocka_unit_test(signatures_leave_out_values_but_keep_names),

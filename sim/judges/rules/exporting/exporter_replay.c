@@ -53,7 +53,7 @@ const struct judge_rule judge_exporter_replay_rule = {
     .id = "exporter-replay",
     .demand = "After a replay was granted, the exporter gets every record after the requested "
               "position that its filters accept. A replay of unacknowledged records is never "
-              "refused.",
+              "rejected.",
     .scope = "Exporters that call `requestReplay` (since Zeebe 8.10), until they are closed.",
     .on = {.fact[SIM_FACT_PLUGIN_CONTRACT] = on_contract,
            .delivery = on_delivery,

@@ -8,16 +8,30 @@ import shutil
 import built
 import pytest
 from commands import execute, must
-from java_tools import host, javac, jdk
+from java_tools import host, javac, jdk, jdk_without_archives
 
 pytestmark = pytest.mark.slow
+
+# CPack looks for programs by running `cmake -E env LC_ALL=C file PATH` on each of about a thousand
+# files. This stand-in for cmake passes only the ELF files on.
+QUICK_CMAKE = """#!/bin/sh
+case $4 in */file)
+    read -r start <"$5"
+    case $start in ?ELF*) ;; *) exit 0 ;; esac
+esac
+exec cmake "$@"
+"""
 
 
 @pytest.fixture(scope="module")
 def packages(tmp_path_factory):
     """The files, by their kind."""
     folder = tmp_path_factory.mktemp("packages")
-    must("cpack", "--config", built.BUILD / "CPackConfig.cmake", "-B", folder)
+    cmake = folder / "quick-cmake"
+    cmake.write_text(QUICK_CMAKE)
+    cmake.chmod(0o755)
+    settings = ["--config", built.BUILD / "CPackConfig.cmake", "-D", f"CMAKE_COMMAND={cmake}"]
+    must("cpack", *settings, "-B", folder)
     (deb,), (archive,) = folder.glob("*.deb"), folder.glob("*.tar.gz")
     return {"deb": deb, "archive": archive}
 
@@ -94,6 +108,8 @@ def test_a_java_exporter_runs_without_maven(prefixes, folder, kind):
     must(jdk() / "bin/jar", "cf", "target/exporter.jar", "-C", "classes", ".")
     (folder / "mvn").symlink_to("/bin/false")
     variables = {"PATH": f"{folder}:{os.environ['PATH']}", "XDG_CACHE_HOME": str(folder / "cache")}
+    if kind == "deb":
+        variables["WAGGLE_JAVA_HOME"] = str(jdk_without_archives())
     del os.environ["WAGGLE_JAVA_HOST"]  # that of the source tree
     card = [waggle, "plugin", "test", "scenario.yaml", "--only", "steady", "-j", 1]
     assert "\n1 passed" in must(*card, variables=variables)

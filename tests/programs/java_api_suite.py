@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from harness import HERE, KILL, ONE_BROKER, WAGGLE, Run, execute, must, new_folder, scenario
-from java_tools import HOST, SOURCE, fetch, host, host_jars, javac, jdk
+from java_tools import HOST, SOURCE, fetch, host, host_jars, javac, jdk, jdk_without_archives
 
 pytestmark = pytest.mark.slow
 
@@ -119,25 +119,25 @@ def test_an_upgrade_brings_the_next_api():
     assert any(not note.startswith(("open", "close")) for note in run.stored("notes"))
 
 
-def jar_with_format(name):
-    """A build of Format.java that stores this metadata."""
-    source, folder = new_folder() / "Format.java", new_folder() / "classes"
-    text = (HERE / "java/api/Format.java").read_text(encoding="utf-8")
-    source.write_text(text.replace('FORMAT = "one"', f'FORMAT = "{name}"'), encoding="utf-8")
-    javac(host("8.10"), folder, source)
-    return pack(folder)
+def jars_of_two_formats():
+    """Builds of Format.java that store the metadata "one" and "two"."""
+    folder = new_folder() / "classes"
+    javac(host("8.10"), folder, HERE / "java/api/Format.java")
+    first, code = pack(folder), folder / "api/Format.class"
+    code.write_bytes(code.read_bytes().replace(b"\0\3one", b"\0\3two"))  # the length comes first
+    return first, pack(folder)
 
 
 def test_a_new_jar_must_read_the_metadata_of_its_predecessor():
-    exporter = {"id": "mine", "className": "api.Format", "jarPath": jar_with_format("one")}
-    new = jar_with_format("two")
+    old, new = jars_of_two_formats()
+    exporter = {"id": "mine", "className": "api.Format", "jarPath": old}
 
     def upgraded(**args):
         build = {"jarPath": new, "args": args}
-        steps = [{"at": "15s", "do": "upgrade", "exporter": "mine", "build": build}]
-        workload = [{"process": "one-task", "rate": "10/m", "until": "70s"}]
-        keys = {"cluster": {"version": "8.8"}, "workload": workload, "verify": "brief"}
-        return Run(scenario(exporter, steps=steps, **keys), "--shrink", "off")
+        steps = [{"at": "5s", "do": "takeSnapshot"}]
+        steps.append({"at": "10s", "do": "upgrade", "exporter": "mine", "build": build})
+        workload = [{"process": "one-task", "rate": "10/m", "until": "40s"}]
+        return Run(under("8.8", exporter, steps=steps, workload=workload), "--shrink", "off")
 
     run = upgraded(readsAnyFormat=True).passes()
     assert "exporter-upgrade" not in str(run.result.get("not_checked")), run
@@ -338,6 +338,7 @@ def test_an_installed_host_builds_itself_once(state):
     variables = {"WAGGLE_JAVA_HOST": "", "WAGGLE_JAVA_HOME": str(jdk())}
     variables["XDG_CACHE_HOME"] = str(prefix / "cache")
     if state == "stale":
+        variables["WAGGLE_JAVA_HOME"] = str(jdk_without_archives())
         shutil.copytree(HOST, prefix / "cache/waggle/java-host")
         with (source / "src/main/java/waggle/host/Host.java").open("a") as file:
             file.write("// changed\n")

@@ -4,6 +4,7 @@ import atexit
 import fcntl
 import functools
 import os
+import shlex
 import shutil
 import subprocess
 from pathlib import Path
@@ -24,6 +25,20 @@ def jdk():
     if shutil.which("mvn") is None:
         raise SkipTest("tool: Maven is missing")
     return Path(found.stdout.strip())
+
+
+@functools.cache
+def jdk_without_archives():
+    """The JDK, unable to write class archives. They take most of the time of building a host."""
+    home = new_folder()
+    shutil.copy(jdk() / "release", home)
+    (home / "bin").mkdir()
+    reject = 'case "$*" in *ArchiveClassesAtExit*) exit 1 ;; esac'
+    for name in "java", "javac", "jar":
+        real = shlex.quote(str(jdk() / "bin" / name))
+        (home / "bin" / name).write_text(f'#!/bin/sh\n{reject}\nexec {real} "$@"\n')
+        (home / "bin" / name).chmod(0o755)
+    return home
 
 
 def java(*class_path):

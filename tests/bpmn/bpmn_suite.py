@@ -763,6 +763,5 @@ def test_public_files_run():
         if file.stem in rejected_by_zeebe_too:
             assert rejected_by_zeebe_too[file.stem] in waggle("check", file, status=2)
         else:  # `call` calls itself until that is an incident
-            assert Log("--bpmn", file, only='"PROCESS"').all_end("COMPLETED") == (
-                file.stem != "call"
-            ), file
+            log = Log("--bpmn", file, "--set", "verify=brief", only='"PROCESS"')
+            assert log.all_end("COMPLETED") == (file.stem != "call"), file

@@ -14,13 +14,16 @@ WAGGLE = built.WAGGLE
 ROOT = Path(__file__).resolve().parent.parent.parent
 
 # Appends "partition position" to a file and never syncs it. With `ignore` it drops a record whose
-# position is in the file; with `purge` it first deletes the rows from that position on.
+# position is in the file; with `purge` it first deletes the rows from that position on. Further
+# arguments are the value types that it accepts.
 EXPORTER = """
 import json, os, sys
 mode, path = sys.argv[1], os.environ["WAGGLE_RUN_FOLDER"] + "/rows"
 rows, first = [], True
 for line in sys.stdin:
     call, actions = json.loads(line), []
+    if call["do"] == "configure" and sys.argv[2:]:
+        actions = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": sys.argv[2:]}]
     if call["do"] == "open":
         rows, first = open(path).readlines() if os.path.exists(path) else [], True
     if call["do"] == "export":
@@ -263,9 +266,9 @@ class ExternalStorage(Case):
     def test_discarded_rows_may_be_deleted(self):
         self.assertEqual(failures(self.restored("purge")), set())
 
-    def card(self, mode, *contents):
-        only = ("--only", "power-loss,re-delivery", "--shrink", "off")
-        text = self.waggle("plugin", "test", *only, *contents, "--", "python3", "store.py", mode)
+    def card(self, mode, *options, only="power-loss,re-delivery"):
+        options += ("--only", only, "--shrink", "off", "-j", "1")
+        text = self.waggle("plugin", "test", *options, "--", "python3", "store.py", mode, "JOB")
         return {line[11:].split()[0]: line for line in text.splitlines() if line[11:].strip()}
 
     @pytest.mark.slow
@@ -276,8 +279,9 @@ class ExternalStorage(Case):
         card = self.card("append")
         self.assertRegex(card["power-loss"], "^not tested")
         self.assertRegex(card["re-delivery"], "^not tested")
-        self.assertRegex(self.card("append", "--state", CONTENTS)["re-delivery"], "^FAILED")
-        self.assertRegex(self.card("ignore", "--state", CONTENTS)["re-delivery"], "^passed")
+        for mode, verdict in ("append", "^FAILED"), ("ignore", "^passed"):
+            card = self.card(mode, "--state", CONTENTS, only="re-delivery")
+            self.assertRegex(card["re-delivery"], verdict)
 
 
 class Repeats(Case):

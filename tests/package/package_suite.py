@@ -93,4 +93,5 @@ def test_the_sqlite_example_passes_unless_it_acknowledges_early(prefix):
     compile_strictly(prefix, "cc", "c11", *words)
     text = (example / "scenario.yaml").read_text()
     run_scenario(prefix, text, 1, 0)
-    run_scenario(prefix, text.replace("bulk: 50", "bulk: 50, acks: early"), 2, 1)
+    early = text.replace("bulk: 50", "bulk: 50, acks: early").replace("10/s", "1/s")
+    assert "ack-soundness" in run_scenario(prefix, early + "verify: brief\n", 2, 1).stdout

@@ -138,8 +138,9 @@ def test_an_ignored_setting_withholds_the_verdict_until_its_caveat_is_deleted():
 
 @pytest.mark.slow
 def test_brokers_without_a_volume_get_a_steady_size_but_no_verdict():
-    made = Made(values("8.8.9", persistenceType="memory"), "--rate=2/s", "--variables=64KiB")
-    text, page, answer = capacity(made, "--outage", "48h")
+    single = {"clusterSize": "1", "partitionCount": "1", "replicationFactor": "1"}
+    made = Made(values(persistenceType="memory", **single), "--rate=2/s", "--variables=2KiB")
+    text, page, answer = capacity(made, "--outage", "14d")
     assert "It is unknown whether the disks suffice" in text and answer["steady_bytes"] > 0
     assert answer["needed_disk_bytes"] > answer["disk_bytes"], text
     for phrase in ("pvcSize", "32.0 GiB", "are full", "fills the disks"):

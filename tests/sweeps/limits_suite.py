@@ -120,7 +120,7 @@ class Real(Case):
         def instructions(count):
             keys = "".join(f"      key{i:06}: 1\n" for i in range(count))
             self.scenario("big", f"exporters:\n  - id: a\n    path: a.so\n    args:\n{keys}")
-            tool = "valgrind --tool=callgrind --callgrind-out-file=counted"
+            tool = "valgrind --tool=cachegrind --cache-sim=no --cachegrind-out-file=counted"
             self.shell(f"{tool} ./stripped list scenarios/big.yaml", (0, 2))
             return int(self.read("counted").split("\nsummary: ")[1].split()[0])
 

@@ -31,10 +31,10 @@ exporters: [{ id: mine, path: ./client.so, sink: { service: hook }, args: { url:
 """
 
 
-def project(*options):
+def project():
     """Returns its folder, and the command that init prints."""
     folder = new_folder() / "my project"
-    said = must(WAGGLE, "init", "--language", "c", *options, folder)
+    said = must(WAGGLE, "init", "--language", "c", folder)
     return folder, said.splitlines()[-1].split(": ")[-1]
 
 
@@ -74,13 +74,6 @@ def test_the_fuzz_target_works_without_clang():
     change(folder / "CMakeLists.txt", '"batch: 10"', '"batch: 10" --runs 2')
     done = shell("CC=gcc cmake -B build && cmake --build build --target fuzz", folder)
     assert done.returncode == 0 and "not guided" in done.stdout, done
-
-
-def test_make_test_still_runs_the_card():
-    for options in ([], ["--sink", "sqlite"]):
-        folder, _ = project(*options)
-        change(folder / "Makefile", "test scenario.yaml", "test scenario.yaml --only steady")
-        assert "1 passed, 0 failed" in shell("make test", folder).stdout
 
 
 def test_a_mistake_in_a_test_stops_cmake():

@@ -78,6 +78,7 @@ class Case(unittest.TestCase):
             "services": [{"id": "s", "type": "topic", **(service or {})}],
             "exporters": [exporter],
             "faults": faults,
+            "verify": "brief",
             **more,
         }
         (self.folder / "case.yaml").write_text(json.dumps(scenario, indent=1))
@@ -180,7 +181,7 @@ class Exchanges(Case):
             with self.subTest(event=event, exporter=exporter):
                 run = self.passes(exporter, after(event, "broker.kill"))
                 self.assertEqual(figure(run, "storedTwice"), 1)
-                counters = run["counters"]  # unlike the figures, these include the added load
+                counters = run["counters"]
                 self.assertEqual(
                     counters["reached.http.answered"], counters["reached.http.served"] - 1
                 )
@@ -211,6 +212,7 @@ class Exchanges(Case):
                 after("http.sent", "broker.kill", nth=50),
                 service={"latency": "300ms"},
                 cluster={**SMALL, "partitions": 3},
+                verify="full",
             )
             self.assertGreater(figure(run, "storedTwice"), 0)
 
@@ -251,7 +253,8 @@ class Services(Case):
         steps = [{"at": backup_at, "do": "takeBackup", "backup": 1}]
         steps += [{"at": "12s", "do": "restoreBackup"}, *later_steps]
         cluster = SMALL | {"backup": {"store": "simulated"}}
-        return self.play(exporter, service=service, cluster=cluster, steps=steps, **more)
+        more |= {"service": service, "cluster": cluster, "steps": steps, "verify": "full"}
+        return self.play(exporter, **more)
 
     def test_a_table_that_is_not_restored_drops_the_new_records(self):
         run = self.restored(built_in("recorder"), {"type": "table", "onConflict": "ignore"}, "3s")

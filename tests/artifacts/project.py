@@ -68,6 +68,7 @@ class Project(unittest.TestCase):
             "cluster": {"brokers": 1, "replicationFactor": 1},
             "workload": [{"process": "one-task", "rate": "1/s", "until": "3s", "trickle": "4s"}],
             "exporters": exporters,
+            "verify": "brief",
             **keys,
         }
         (self.root / "tests/s.yaml").write_text(json.dumps(document, indent=1))

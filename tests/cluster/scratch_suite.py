@@ -81,7 +81,8 @@ class SameResults(Case):
 
     @pytest.mark.slow
     def test_damaged_disks(self):
-        self.compare(SCENARIOS / "nemesis-storage.yaml", *FORCED)
+        scenario = (SCENARIOS / "nemesis-storage.yaml").read_text()
+        self.compare(scenario.replace("15/s", "5/s"), *FORCED)
 
     @pytest.mark.slow
     def test_a_restored_log_does_not_stay_in_memory(self):

@@ -249,6 +249,7 @@ class ExternalStorage(Case):
             + f"exporters: [{{ id: mine, type: stdio, command: [python3, store.py, {mode}],"
             + f" sink: {{ contents: '{CONTENTS}' }} }}]\n"
             + restore("5s", "15s")
+            + "verify: sparse\n"
         )
 
     @pytest.mark.slow

@@ -143,7 +143,7 @@ class Figures(Case):
 
     @pytest.mark.slow
     def test_outdated_positions_name_no_exporter(self):
-        load = "cluster: { distributionInterval: 1h }\n" + LOAD.replace("40s", "100s")
+        load = "cluster: { distributionInterval: 5m }\n" + LOAD.replace("40s", "100s")
         self.run_scenario(load + exporter(""))
         self.assertEqual({holder for _, holder in self.peaks()}, {None})
         logs = self.read_json("out/results.json")["runs"][0]["retention"]

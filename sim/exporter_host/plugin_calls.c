@@ -76,7 +76,7 @@ static void end_previous_life(struct wg_exporter_ctx *ctx) {
 }
 
 static int32_t call_timer(struct wg_exporter_ctx *ctx) {
-    if (ctx->plugin->on_timer == NULL) {
+    if (ctx->plugin->on_timer == NULL || (ctx->stale_timers & sim_timer_bit(ctx->call->timer))) {
         return WG_EXPORTER_OK;
     }
     ctx->phase = SIM_IN_TIMER;

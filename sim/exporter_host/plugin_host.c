@@ -207,6 +207,7 @@ static int32_t schedule(struct wg_exporter_ctx *ctx, uint32_t timer, int64_t del
     /* Timers have milliseconds, or a plugin could stop virtual time. */
     action->timer = timer;
     action->delay = delay_ns < WG_MS ? WG_MS : delay_ns;
+    ctx->stale_timers &= ~sim_timer_bit(timer);
     return WG_EXPORTER_OK;
 }
 

@@ -144,7 +144,10 @@ struct wg_exporter_ctx {
     uint64_t backlog;             /* records accepted since then, if the scenario limits them */
     char operation[SIM_OPERATION_TEXT]; /* the last one on its storage */
     uint64_t last_file_kind;            /* of its latest file operation */
+    uint64_t stale_timers; /* of exchanges from before a reopen; their calls may still be queued */
 };
+
+static inline uint64_t sim_timer_bit(uint32_t timer) { return UINT64_C(1) << timer % 64; }
 
 /* A reference run has no hooks, and its own observer. */
 static inline struct sim_observer *sim_plugin_observer(const struct sim_plugin_port *port,

@@ -142,6 +142,7 @@ static void has_ended(void *argument, struct sim_http_response response) {
     if (errand == &ctx->http->blocking) {
         sim_wait_wake(ctx);
     } else {
+        ctx->stale_timers &= ~sim_timer_bit(errand->timer);
         options->wake(options->ctx, ctx->node, ctx->broker, &ctx->wait.call, &errand->timer);
     }
 }
@@ -431,6 +432,7 @@ void sim_plugin_http_free(struct wg_exporter_ctx *ctx) {
         return;
     }
     while (http->started != NULL) {
+        ctx->stale_timers |= sim_timer_bit(http->started->timer);
         sim_plugin_http_cancel(ctx, http->started->timer);
     }
     give_up(&http->blocking);

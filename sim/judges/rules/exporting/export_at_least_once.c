@@ -123,7 +123,10 @@ static uint32_t blame_at_end(const struct sim_judges *b, wg_partition_id p, uint
                              wg_position missing) {
     const struct judge_ledger *ledger = judge_ledger(b, p, exporter);
     uint32_t blame = blame_for(b, ledger, exporter, missing);
-    if (blame == SIM_BLAME_ENGINE && b->backlog_excused[p - 1] != 0) {
+    /* Even a faulty exporter may drop what it has not acknowledged, because it gets that again. */
+    bool is_backlog = blame == SIM_BLAME_ENGINE ||
+                      (missing > ledger->max_ack && !judge_ledger_is_vouched(ledger, missing));
+    if (is_backlog && b->backlog_excused[p - 1] != 0) {
         return b->backlog_excused[p - 1] - 1u;
     }
     bool stopped = judge_ledger_refuser(b, p) >= 0;

@@ -156,9 +156,23 @@ static void a_given_scenario_keeps_its_exporters_and_processes(void **state) {
     assert_true(__builtin_popcount(sizes) >= 3);
 }
 
+static void a_slow_network_never_gets_the_smallest_chunks(void **state) {
+    uint32_t slow = 0;
+    for (uint64_t seed = 0; seed < 200; seed++) {
+        struct sim_scenario *drawn = draw(*state, &(struct swarm_source){.name = "drawn"}, seed);
+        if (drawn->cluster.network.jitter >= 200 * WG_MS) {
+            assert_true(drawn->cluster.snapshot_chunk_bytes >= 4096);
+            slow++;
+        }
+        sim_scenario_free(drawn);
+    }
+    assert_true(slow >= 15);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(every_action_can_occur_during_every_fault),
+        cmocka_unit_test(a_slow_network_never_gets_the_smallest_chunks),
         cmocka_unit_test(a_given_scenario_keeps_its_exporters_and_processes)};
     return cmocka_run_group_tests(tests, set_up, tear_down);
 }

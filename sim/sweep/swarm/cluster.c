@@ -156,6 +156,13 @@ static void draw_network(struct swarm_draw *d) {
     d->has_slow_transfers = d->has_slow_network || strstr(drawn, "jitter: 50ms") != NULL;
 }
 
+/* Each chunk takes a round trip, and a transfer restarts with every new snapshot. */
+static void put_chunk_size(struct swarm_draw *d, uint32_t kib) {
+    if (kib > 0) {
+        swarm_put(&d->w, "snapshotChunkSize", "%uKiB", d->has_slow_network && kib < 4 ? 4 : kib);
+    }
+}
+
 static void draw_store(struct swarm_draw *d) {
     struct swarm_writer *w = &d->w;
     if (d->needs.has_plain_store) {
@@ -191,15 +198,16 @@ void swarm_draw_cluster(struct swarm_draw *d) {
     draw_replicas(d);
     draw_version(d);
     draw_disk(d);
+    uint32_t chunk_kib = 0;
     if (d->needs.has_small_chunks || swarm_chance(w, 50)) {
-        swarm_pick(w, "snapshotChunkSize",
-                   d->needs.has_small_chunks ? "1KiB" : "1KiB|4KiB|16KiB|1MiB");
+        chunk_kib = swarm_number(w, d->needs.has_small_chunks ? "1" : "1|4|16|1024");
     }
     swarm_options(w, general);
     if (swarm_chance(w, d->draws_bpmn ? 50 : 15)) {
         swarm_pick(w, "maxCommandsInBatch", "1|1|2|3|5|10");
     }
     draw_network(d);
+    put_chunk_size(d, chunk_kib);
     if (swarm_favour(d, SWARM_LIMITS, 80, 12)) {
         swarm_mapping(w, "flowControl", limits);
     }

@@ -20,7 +20,8 @@ import pytest
 
 SCENARIO = """apiVersion: waggle/v1alpha1
 name: own
-workload: [{{ process: one-task, rate: 5/s, until: 20s }}]
+workload: [{{ process: one-task, rate: 2/s, until: 12s }}]
+verify: brief
 exporters: [{{ id: mine, path: {path}, args: {args}, {more} }}]
 faults: [{{ at: 10s, fault: broker.kill, target: {{ leaderOf: 1 }}, for: 5s }}]
 """

@@ -15,7 +15,7 @@ from pathlib import Path
 import built
 
 WAGGLE = built.WAGGLE
-PROGRAM = """import base64, json, os, sys, time, urllib.parse, urllib.request
+PROGRAM = """import json, os, sys, time
 for line in sys.stdin:
     call = json.loads(line)
     answer = dict(call=call["call"], result="ok", actions=[])
@@ -29,6 +29,7 @@ for line in sys.stdin:
         {on_export}
     print(json.dumps(answer), flush=True)
 """
+IMPORTED_IF_USED = ["base64", "urllib.parse", "urllib.request"]
 FAILS = [{"that": "reached", "event": "http.sent", "min": 1000000}]
 INCIDENTS = [{"process": "one-task", "rate": "1/s", "until": "3s", "failures": "80%"}]
 KILL = [{"at": "2s", "fault": "broker.kill", "target": {"broker": 0}, "for": "1s"}]
@@ -85,7 +86,8 @@ class Project(unittest.TestCase):
 
     def program(self, on_open="pass", on_export="pass", words=(), **keys):
         source = PROGRAM.format(on_open=on_open, on_export=on_export)
-        (self.root / "tests/exporter.py").write_text(source)
+        imports = [f"import {name}\n" for name in IMPORTED_IF_USED if f"{name}." in source]
+        (self.root / "tests/exporter.py").write_text("".join(imports) + source)
         command = [sys.executable, "-IS", "exporter.py", *words]
         return {"id": "x", "type": "stdio", "command": command, **keys}
 

@@ -30,4 +30,7 @@ for line in sys.stdin:
             put = {"do": "put", "position": position, "document": json.dumps(call["record"])}
             actions += [put, {"do": "flush"}] * int(fate)
         actions.append({"do": "ack", "position": position})
-    print(json.dumps({"call": call["call"], "result": "ok", "actions": actions}), flush=True)
+    response = {"call": call["call"], "result": "ok", "actions": actions}
+    if call["do"] == "configure":
+        response["features"] = ["instances"]
+    print(json.dumps(response), flush=True)

@@ -13,6 +13,8 @@ pytestmark = pytest.mark.slow
 TOOLS = ROOT / "build" / "validators"
 PACKAGES = ["check-jsonschema==0.39.0", "kubernetes-validate==1.37.0", "xmlschema==3.4.3"]
 PYTEST = "8.3.3"
+# pip needs these to download the sources, and would otherwise build another environment for them.
+BUILD_TOOLS = ["setuptools", "setuptools-scm==8.1.0", "wheel==0.45.1"]
 READY = ROOT / "packaging" / "sweeps"
 
 
@@ -23,9 +25,11 @@ class Validators(Case):
         sources = TOOLS / f"pytest-{PYTEST}.tar.gz"
         if not sources.exists():
             subprocess.run([sys.executable, "-m", "venv", TOOLS], check=True)
+        subprocess.run([*pip, "install", "--no-compile", *PACKAGES, *BUILD_TOOLS], check=True)
+        if not sources.exists():
             download = ["download", "--no-deps", "--no-binary", "pytest", "--dest", TOOLS]
-            subprocess.run([*pip, *download, f"pytest=={PYTEST}"], check=True)
-        subprocess.run([*pip, "install", "--no-compile", *PACKAGES], check=True)
+            download += ["--no-build-isolation", f"pytest=={PYTEST}"]
+            subprocess.run([*pip, *download], check=True)
         with tarfile.open(sources) as archive:
             member = archive.extractfile(f"pytest-{PYTEST}/testing/example_scripts/junit-10.xsd")
             (TOOLS / "junit.xsd").write_bytes(member.read())

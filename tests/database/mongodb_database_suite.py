@@ -20,6 +20,9 @@ NEW = {"cluster": {"brokers": 1, "replicationFactor": 1, "version": "8.10"}}
 LOOKS_LIKE_OURS = "waggle_0123456789abcdef01234567"
 THEIRS = {"admin", "config", "local", "shop", "other", LOOKS_LIKE_OURS}
 
+# With these, Waggle need not find out which collections the exporter writes.
+DECIDED = {"emptyTables": ["records", "positions"], "keepTables": ["statuses", "changelog"]}
+
 
 def describe(database):
     """Options, indexes and documents, by collection."""
@@ -83,6 +86,11 @@ def exporter(database=None, sink=None, **args):
     }
 
 
+def job_exporter(database=None, sink=None, **args):
+    """What it stores does not matter to a safeguard, and few records are cheaper to check."""
+    return exporter(database, sink, types=["JOB"], **args)
+
+
 def run(*arguments, **keys):
     done = Run(*arguments, options=["--repeat", 0], **keys)
     done.errors += done.result.get("error") or ""
@@ -139,7 +147,8 @@ def test_no_command_reaches_another_database():
     operations = {"ops": [{"insert": 0, "document": {"_id": 1}}], "nsInfo": [{"ns": "other.bulk"}]}
     commands.append(["admin", {"bulkWrite": 1, **operations}])
     first = [[database, list(command.items())] for database, command in commands]
-    done = verified(run(exporter(first=first, url="mongodb://${sink.host}:${sink.port}/other")))
+    url = "mongodb://${sink.host}:${sink.port}/other"
+    done = verified(run(job_exporter(first=first, url=url)))
     for name in ("mine", "bulk"):
         assert f"database: {name}: " in done.errors, done.errors
     for database, command, words in [
@@ -165,7 +174,7 @@ def test_orphans_are_removed_and_the_databases_of_others_stay():
         victim.kill()
         victim.wait()
         assert shop().created() == {living, orphan}
-        verified(run(exporter()))
+        verified(run(job_exporter(sink=DECIDED)))
         assert shop().created() == {living}
     assert shop().is_as_before()
 
@@ -182,7 +191,7 @@ def test_behind_mongos_a_run_leaves_the_database_of_another_one():
     router.admin.shop.statuses.insert_one({"name": "open"})
     url = f"mongodb://{router.address}/shop"
     with waiting_waggle(url) as (_, living):
-        verified(run(exporter(url)))
+        verified(run(job_exporter(url)))
         assert set(router.admin.list_database_names()) - THEIRS == {living}
 
 
@@ -200,7 +209,7 @@ def test_a_gateway_that_changes_names_causes_no_deletion():
     with relay(port, hide_application) as address:
         url = f"mongodb://{address}/shop"
         with waiting_waggle(url) as (_, living):
-            verified(run(exporter(url)))
+            verified(run(job_exporter(url, DECIDED)))
             assert shop().created() == {living}
     shop().client.drop_database(living)
     assert shop().is_as_before()
@@ -216,13 +225,13 @@ def test_a_user_logs_in_to_its_own_database_and_needs_consent():
             root.shop.command("createUser", user, **keys)
         root.shop.old.insert_one({})
         url = f"mongodb://USER:s3cr3t@{server.address}/shop"
-        verified(run(exporter(url.replace("USER", "wide")), KILL))
+        verified(run(job_exporter(url.replace("USER", "wide")), KILL))
         modest = url.replace("USER", "modest")
         run(exporter(modest)).refuses(2, "not authorized", "sink.disposable")
         wrong = run(exporter(modest.replace("s3cr3t", "s3cr3t2")))
         wrong.refuses(2, "cannot connect to MongoDB", "Authentication failed")
         assert "s3cr3t" not in wrong.errors and root.shop.list_collection_names() == ["old"]
         assert root.shop.old.count_documents({}) == 1
-        verified(run(exporter(modest, {"disposable": True})))
+        verified(run(job_exporter(modest, {"disposable": True})))
         assert root.shop.old.count_documents({}) == 0 < root.shop.records.count_documents({})
         assert set(root.list_database_names()) <= THEIRS

@@ -49,7 +49,7 @@ def start(script, fault, options, on=server):
     url = "mongodb://${sink.host}:${sink.port}/?" + options
     exporter = {
         "type": "stdio",
-        "command": [sys.executable, "-B", str(HERE / "mongodb_scripts.py")],
+        "command": [sys.executable, "-BS", str(HERE / "mongodb_script_exporter.py")],
         "environment": mongodb_server.environment(),
         "args": {"url": url, "script": script, "out": str(out)},
         "sink": {"proxy": on().address},

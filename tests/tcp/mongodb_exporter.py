@@ -5,6 +5,7 @@ Args:
   design  upserts (default); inserts: unordered, and duplicates are expected; transaction: without
           a unique key, but together with the partition's position
   whole   stores all of each record
+  types   the value types whose events it asks for; by default, it gets all records
   first   pairs of a database and a command that it runs when it opens; they may fail
   bug     bulk-errors-are-duplicates, drops-rejected-batch, error-means-not-written or
           ignores-write-errors"""
@@ -14,9 +15,6 @@ import gc
 import sys
 from pathlib import Path
 
-import pymongo  # type: ignore
-from pymongo import errors
-
 sys.path.append(str(Path(__file__).resolve().parents[1] / "kit"))
 import host  # type: ignore
 
@@ -24,12 +22,26 @@ BATCH = 25
 DUPLICATE_KEY = 11000
 
 
+def load_pymongo():
+    """On demand, because that takes long, and some processes only validate the arguments."""
+    global pymongo, errors  # noqa: PLW0603
+    gc.disable()
+    import pymongo  # type: ignore  # noqa: PLC0415
+    from pymongo import errors  # noqa: PLC0415
+
+    gc.freeze()  # otherwise each of a card's many processes scans all of PyMongo when it exits
+    gc.enable()
+
+
 class Exporter:
     def configure(self, call):
         self.args, self.partition = call.given["args"], call.given["partition"]
         self.bug, self.client = self.args.get("bug"), None
+        if self.args.get("types"):
+            call.do("filter", recordTypes=["EVENT"], valueTypes=self.args["types"])
 
     def open(self, call):
+        load_pymongo()
         self.batch, self.last_stored = [], None
         self.client = self.client or pymongo.MongoClient(self.args["url"])
         self.database = self.client.get_default_database()
@@ -99,6 +111,7 @@ class Exporter:
         call.do("schedule", timer=1, delayNs=host.SECOND)
 
     def purge(self, call):
+        load_pymongo()
         with pymongo.MongoClient(self.args["url"]) as client:
             client.get_default_database().records.delete_many({})
             client.get_default_database().positions.delete_many({})
@@ -112,5 +125,4 @@ class Exporter:
 
 
 if __name__ == "__main__":
-    gc.freeze()  # otherwise each of a card's many processes scans all of PyMongo when it exits
     host.serve(Exporter, features=["purge"])

@@ -1,18 +1,12 @@
-"""Conversations with MongoDB through PyMongo, and an exporter that holds one at its first record.
+"""Conversations with MongoDB through PyMongo.
 
-A script calls `step` with each action, and `hit` with the one that meets the error. Args of the
-exporter: `url`, `script` and `out`, a file for the outcomes."""
+A script calls `step` with each action, and `hit` with the one that meets the error."""
 
 import contextlib
-import sys
 import time
-from pathlib import Path
 
 import pymongo  # type: ignore
 from pymongo import DeleteMany, DeleteOne, InsertOne, UpdateOne
-
-sys.path.append(str(Path(__file__).resolve().parents[1] / "kit"))
-import host  # type: ignore
 
 CHANGE = {"$set": {"changed": True}}
 
@@ -114,25 +108,3 @@ class Script:
         self.step(lambda: self.c.insert_one({"_id": 4}))
         time.sleep(1.7)
         self.step(lambda: self.c.insert_one({"_id": 5}))
-
-
-class Exporter:
-    def configure(self, call):
-        self.args = call.given["args"]
-
-    def open(self, call):
-        self.is_done = False
-
-    def export(self, call):
-        if not self.is_done:
-            self.is_done = True
-            outcomes = Script(self.args["url"]).run(self.args["script"])
-            Path(self.args["out"]).write_text(repr(outcomes))
-        call.do("ack", position=call.given["record"]["position"])
-
-    def close(self, call):
-        pass
-
-
-if __name__ == "__main__":
-    host.serve(Exporter)

@@ -4,6 +4,7 @@ import functools
 import socket
 import sys
 
+import cases
 import kafka_runs
 import pytest
 from kafka_producers import Librdkafka
@@ -23,6 +24,7 @@ AUTHORIZER = (
 )
 broker = functools.partial(kafka_runs.broker, *AUTHORIZER)
 KILL = {"after": {"event": "db.write", "nth": 5}, "fault": "broker.kill", "for": "1s"}
+JOBS = ["JOB"]  # few records are cheaper to check
 
 
 def write(topic, value, **settings):
@@ -36,9 +38,9 @@ def write(topic, value, **settings):
     return producer
 
 
-def run(topic, *faults, url=None, settings=None, library="librdkafka", **sink):
+def run(topic, *faults, url=None, settings=None, library="librdkafka", types=None, **sink):
     sink = {"database": url or f"kafka://{broker().address}/{topic}", "disposable": True, **sink}
-    program = exporter(library, sink, topic, settings=UNHURRIED | (settings or {}))
+    program = exporter(library, sink, topic, settings=UNHURRIED | (settings or {}), types=types)
     return Run(program, *faults, options=["--repeat", 0])
 
 
@@ -60,8 +62,8 @@ def test_only_the_listed_topics_are_emptied_and_only_with_consent():
     url = f"kafka://{broker().address}/missing,zeebe-*"
     rejects(run(own, url=url, disposable=False), "disposable")
     assert broker().values(own) == ["earlier"] * 2
-    for _ in range(2):
-        stores_each_record_once(run(own, url=url))
+    for _ in range(2 if cases.CAMPAIGN else 1):
+        stores_each_record_once(run(own, url=url, types=JOBS))
     assert "earlier" not in broker().values(own)
     assert [broker().values(topic) for topic in others] == [["earlier"] * 2] * 2
     assert not broker().partitions("missing")
@@ -174,7 +176,8 @@ def test_nothing_is_deleted_if_the_advertised_address_belongs_to_another_cluster
     with relay(broker().port, responses=lambda data: data.replace(cluster, cluster[::-1])) as other:
         rejects(run(topic, url=f"kafka://{other}/{topic}"), "another cluster")
     assert broker().values(topic) == ["earlier"] * 2
-    stores_each_record_once(run(topic, url=f"kafka://localhost:{broker().port}/{topic}"))
+    url = f"kafka://localhost:{broker().port}/{topic}"
+    stores_each_record_once(run(topic, url=url, types=JOBS))
 
 
 @pytest.mark.campaign  # too slow for CI

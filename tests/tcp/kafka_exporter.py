@@ -4,6 +4,7 @@ usage: kafka_exporter.py [streaming]. It waits for each batch, unless it is stre
   library   see kafka_producers.py
   settings  of the producer
   topic
+  types     the value types whose events it asks for; by default, it gets all events
   defect    skips-rejected: takes an error from the broker to mean that the record is invalid
             checks-last-result: takes the result of the last record for that of the batch
             acks-highest-delivered: when streaming, although an earlier record has no result yet"""
@@ -22,6 +23,11 @@ BROKER_ERRORS = ("NotEnoughReplicas", "NotLeader", "KafkaStorage")
 
 class Flushing(Batching):
     producer = None
+
+    def configure(self, call):
+        super().configure(call)
+        if self.args.get("types"):
+            call.do("filter", recordTypes=["EVENT"], valueTypes=self.args["types"])
 
     def disconnect(self):
         producer, self.producer = self.producer, None

@@ -123,12 +123,12 @@ def broker(*settings, joins=None):
     return Broker(process.pid, *ports)
 
 
-def exporter(library, sink, topic, *, design=(), defect=None, settings=None):
+def exporter(library, sink, topic, *, design=(), settings=None, **args):
     settings = {"bootstrap.servers": PROXY, **SHORT_DELAYS, **(settings or {})}
     return {
         "type": "stdio",
         "command": [sys.executable, "-B", str(HERE / "kafka_exporter.py"), *design],
         "environment": libraries(),
-        "args": {"library": library, "topic": topic, "defect": defect, "settings": settings},
+        "args": {"library": library, "topic": topic, "settings": settings, **args},
         "sink": sink,
     }

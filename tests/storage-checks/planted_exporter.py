@@ -1,9 +1,9 @@
 """An exporter that writes to SQLite, in one of several designs, with or without a planted bug.
 
 args: `db` (a path), `design`, and `bug: true` for the design's bug. With `url` it posts the
-records instead, and with `summary` also a document for each element. It fails on a batch above
+records instead, and with `summary` also a document for each job. It fails on a batch above
 `mostPending`. The process with the number `losesInRun`, counted in the file `counter`,
-loses a row."""
+loses a row. `types` limits it to the events of those value types."""
 
 import json
 import sqlite3
@@ -135,7 +135,7 @@ class Exporter:
 
     def summaries(self):
         kind = self.args.get("summary")
-        events = [each for each in self.pending if kind and each["valueType"] == "PROCESS_INSTANCE"]
+        events = [each for each in self.pending if kind and each["valueType"] == "JOB"]
         for event in reversed(events) if kind == "first-of-batch" else events:
             yield json.dumps({"index": {"_index": "summaries", "_id": str(event["key"])}}) + "\n"
             yield json.dumps({"state": event["intent"]}) + "\n"
@@ -165,7 +165,8 @@ def serve():
         if call["do"] == "configure":
             instances[call["instance"]] = Exporter(call)
             answer["features"] = ["instances"]
-            answer["actions"] = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": None}]
+            types = call["args"].get("types")
+            answer["actions"] = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": types}]
         elif call["do"] == "open":
             instances[call["instance"]].open()
         elif call["do"] == "export":

@@ -36,6 +36,7 @@ SEEN = query("SELECT * FROM seen") + " 2>/dev/null || true"
 DOCUMENTS = query("SELECT data FROM rows") + " 2>/dev/null || true"
 FAILS_ONCE = "mkdir tried 2>/dev/null && { echo cannot read >&2; exit 1; }; "
 LISTED = {"contents": DOCUMENTS}
+SUMMARIES = {"url": "${sink.url}/_bulk", "summary": "last", "types": ["JOB"]}
 SHARED = {"design": "counter", "db": "shared.db"}
 SHARED_ROWS = query("SELECT * FROM rows", "shared.db")
 
@@ -192,7 +193,7 @@ class State(Case):
     @pytest.mark.slow
     def test_summary_documents_in_the_search_engine(self):
         more = {"services": [{"id": "s", "type": "search"}]}
-        args, sink = {"url": "${sink.url}/_bulk", "summary": "last"}, {"service": "s"}
+        args, sink = dict(SUMMARIES), {"service": "s"}
         self.passes(args, sink, "sink.statesCompared", **more)
         self.passes(args, sink, "sink.statesCompared", contract="batchEnds", **more)
         args["summary"] = "first-of-batch"
@@ -201,7 +202,7 @@ class State(Case):
 
     @pytest.mark.slow
     def test_summary_documents_do_not_excuse_lost_records(self):
-        args = {"url": "${sink.url}/_bulk", "summary": "last", "losesFirst": True}
+        args = {**SUMMARIES, "losesFirst": True}
         result = self.play(args, {"service": "s"}, code=1, services=[{"id": "s", "type": "search"}])
         self.assertEqual(result["violations"][0]["invariant"], "ack-soundness")
 
@@ -409,7 +410,7 @@ class Content(Case):
 
     def check_service(self, kind, url):
         more = {"records": [ZURICH], "services": [{"id": "s", "type": kind}]}
-        args, sink = {"url": url}, {"service": "s"}
+        args, sink = {"url": url, "types": ["JOB"]}, {"service": "s"}
         self.passes(args, sink, "sink.documentsCompared", **more)
         message = self.fails(
             {**args, "charset": "ascii"}, sink, "sink-content", "value-differs", **more

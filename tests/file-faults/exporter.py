@@ -1,22 +1,26 @@
 """Stores positions in files, in one of several ways. `design` names the class; `defect` plants a
 mistake. Without a defect, every design survives every file fault."""
 
-import ctypes
 import fcntl
+import importlib
 import json
 import mmap
 import os
-import shutil
-import sqlite3
-import subprocess
 import sys
-import tempfile
-import threading
 import time
 from contextlib import closing, suppress
 
 LATER = {"do": "schedule", "timer": 1, "delayNs": 10**9}
-FAILURES = (OSError, sqlite3.Error, subprocess.CalledProcessError)
+ERRORS = {"builtins": "OSError", "sqlite3": "Error", "subprocess": "CalledProcessError"}
+
+
+def module(name):
+    """For those that few designs need. Loading them all would double the cost of a start."""
+    return importlib.import_module(name)
+
+
+def failures():
+    return tuple(getattr(sys.modules[name], ERRORS[name]) for name in ERRORS if name in sys.modules)
 
 
 class Exporter:
@@ -42,7 +46,7 @@ class Exporter:
         try:
             if last is not None:
                 self.store()
-        except FAILURES:
+        except failures():
             return [LATER]
         self.pending = {}
         return [] if last is None else [{"do": "ack", "position": last}]
@@ -154,11 +158,12 @@ class Swapping(Batches):
 
     def publish(self, name):
         current_folder, exchange = -100, 2
-        with tempfile.NamedTemporaryFile(dir=self.args["stage"]) as file, open(name, "a"):
+        stage = self.args["stage"]
+        with module("tempfile").NamedTemporaryFile(dir=stage) as file, open(name, "a"):
             self.write(file.fileno(), self.lines())
             os.fsync(file.fileno())
             names = (current_folder, file.name.encode(), current_folder, name.encode())
-            if ctypes.CDLL(None).renameat2(*names, exchange) != 0:
+            if module("ctypes").CDLL(None).renameat2(*names, exchange) != 0:
                 raise OSError("cannot exchange the files")
 
 
@@ -166,7 +171,7 @@ class Staged(Batches):
     """Writes its file outside the folder. `way` names the method that brings it in."""
 
     def publish(self, name):
-        with tempfile.TemporaryDirectory(dir=self.args["stage"]) as stage:
+        with module("tempfile").TemporaryDirectory(dir=self.args["stage"]) as stage:
             os.mkdir(stage + "/batch")
             self.staged = stage + "/batch/lines"
             with open(self.staged, "wb+", buffering=0) as file:
@@ -184,7 +189,7 @@ class Staged(Batches):
         """Between file systems, this makes a copy, which the first sync does not cover."""
         self.write(fd, self.lines())
         os.fsync(fd)
-        shutil.move(self.staged, name + ".new")
+        module("shutil").move(self.staged, name + ".new")
         with open(name + ".new", "rb") as file:
             self.sync(file.fileno())
         os.rename(name + ".new", name)
@@ -247,7 +252,7 @@ class Staged(Batches):
         """Writes to the standard output are not traced outside the folder."""
         script = self.args["script"][bool(self.defect)] + ' && mv "$1" "$2"'
         command = ["sh", "-c", script, "sh", self.staged, name]
-        subprocess.run(command, input=self.lines(), check=True)
+        module("subprocess").run(command, input=self.lines(), check=True)
 
 
 class Ranges(Exporter):
@@ -306,7 +311,7 @@ class Sqlite(Exporter):
         return []
 
     def connect(self):
-        db = sqlite3.connect(self.folder + "/sink.db")
+        db = module("sqlite3").connect(self.folder + "/sink.db")
         db.executescript(self.args.get("pragmas", ""))
         return db
 
@@ -317,7 +322,7 @@ class Sqlite(Exporter):
             if self.defect == "cleared-before-commit":
                 self.pending = {}
             self.db.commit()
-        except sqlite3.Error:
+        except module("sqlite3").Error:
             self.db.rollback()
             raise
 
@@ -327,7 +332,8 @@ class Shell(Exporter):
 
     def store(self):
         script = 'set -e; echo >> "$1"; cat >> "$1"' + ("" if self.defect else '; sync "$1"')
-        subprocess.run(["sh", "-c", script, "sh", self.path], input=self.lines(), check=True)
+        command = ["sh", "-c", script, "sh", self.path]
+        module("subprocess").run(command, input=self.lines(), check=True)
 
 
 class Mapped(Exporter):
@@ -349,7 +355,7 @@ class Locking(Append):
     def configure(self, call):
         actions = super().configure(call)
         if Locking.thread is None:
-            Locking.thread = threading.Thread(target=self.beat, daemon=True)
+            Locking.thread = module("threading").Thread(target=self.beat, daemon=True)
             Locking.thread.start()
         return actions
 
@@ -391,7 +397,7 @@ def main():
         try:
             if call["do"] != "destroy":
                 answer["actions"] = getattr(instances[call["instance"]], call["do"])(call)
-        except FAILURES as error:
+        except failures() as error:
             answer.update(result="retry", reason=str(error))
         print(json.dumps(answer), flush=True)
 

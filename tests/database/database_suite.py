@@ -31,6 +31,11 @@ def exporter(url, sink=None, **args):
     return {"type": "stdio", "command": COMMAND, "args": args, "sink": sink}
 
 
+def job_exporter(url, sink=None, **args):
+    """For tests to which the kind of record does not matter. Few records are cheaper to check."""
+    return exporter(url, sink, types=["JOB"], **args)
+
+
 def run(*arguments, **keys):
     done = Run(*arguments, options=["--repeat", 0], **keys)
     done.errors += done.result.get("error") or ""
@@ -126,6 +131,7 @@ on_either = pytest.mark.parametrize(
 )
 
 
+@pytest.mark.slow
 @pytest.mark.sanitized
 def test_postgres_gets_a_copy_while_others_are_connected():
     with postgres().visitor():
@@ -149,7 +155,8 @@ def test_the_copy_lacks_only_the_earlier_export():
     out = harness.new_folder() / "dump"
     dump = f"{shlex.join(postgres().dump_command('NAME'))} > {shlex.quote(str(out))}"
     with postgres().visitor():
-        run(exporter(postgres().url, {"clear": dump.replace("NAME", "${sink.database}")})).passes()
+        sink = {"clear": dump.replace("NAME", "${sink.database}")}
+        run(job_exporter(postgres().url, sink)).passes()
     exported = [line for line in postgres().original if "100000" in line or "earlier" in line]
     exported.remove("2251799813685249\t1\t100000")  # this exporter does not write to `latest`
     assert len(exported) == 3
@@ -158,7 +165,7 @@ def test_the_copy_lacks_only_the_earlier_export():
 
 @pytest.mark.sanitized
 def test_redis_gets_an_unused_database_whatever_the_exporter_selects():
-    mine = exporter(redis().url, first=["SELECT", "15"])
+    mine = job_exporter(redis().url, first=["SELECT", "15"])
     done = verified(run(mine, KILL, contract="purge", **NEW))  # the purge is a FLUSHALL
     assert done.count("sink.documentsCompared") > 0 and done.count("exporter.purgesChecked") == 1
     assert redis().is_as_before()
@@ -176,7 +183,7 @@ def test_redis_a_forgotten_select_fails_after_a_fault():
 @pytest.mark.slow
 @on_either
 def test_fuzzing_leaves_other_data_alone(start):
-    path = scenario(exporter(start().url))
+    path = scenario(job_exporter(start().url))
     runs, seeds = (3, 2) if cases.CAMPAIGN else (1, 1)
     for words in (("plugin", "fuzz", path, "--runs", runs), ("swarm", path, "--seeds", seeds)):
         harness.must(harness.WAGGLE, *words, "-j", 1, "--out", harness.new_folder() / "out")
@@ -210,16 +217,15 @@ def test_records_that_are_shed_from_a_backlog_are_no_filter():
 @pytest.mark.slow
 @pytest.mark.parametrize("layout", ["latest", pytest.param("counts", marks=pytest.mark.campaign)])
 def test_projections_are_compared_but_not_taken_for_records(layout):
-    done = verified(run(exporter(postgres().url, layout=layout), KILL))
+    done = verified(run(job_exporter(postgres().url, layout=layout), KILL))
     assert f"{layout}: " in done.errors and "each record" not in done.errors, done.errors
 
 
 @pytest.mark.slow
 @on_either
 def test_a_case_that_needs_records_says_that_counts_have_none(start):
-    card = card_of(
-        scenario(exporter(start().url, layout="counts")), "--only", "kill-at-acknowledge"
-    )
+    path = scenario(job_exporter(start().url, layout="counts"))
+    card = card_of(path, "--only", "kill-at-acknowledge")
     assert "no table has a row for each" in card.stdout, card.stdout + card.stderr
 
 
@@ -265,7 +271,7 @@ def test_a_redis_user_who_may_not_select_writes_nothing():
 
 @pytest.mark.slow
 def test_the_proxy_replaces_the_database_that_the_exporter_names():
-    mine = exporter(postgres().url, layout="counts")
+    mine = job_exporter(postgres().url, layout="counts")
     mine["args"]["url"] = "postgresql://${sink.user}@${sink.host}:${sink.port}/shop"
     verified(run(mine))
     assert postgres().is_as_before()
@@ -275,14 +281,14 @@ def test_the_proxy_replaces_the_database_that_the_exporter_names():
 @on_both
 def test_a_rewind_restores_earlier_rows_and_a_replay_repairs_it(start):
     rewind = {"at": "2s", "fault": "db.rewind", "for": "2s"}
-    run(exporter(start().url), rewind, **NEW).survives("db.rewind")
+    run(job_exporter(start().url), rewind, **NEW).survives("db.rewind")
     assert start().is_as_before()
 
 
 @pytest.mark.slow
 def test_a_rewind_without_a_replay_is_blamed_on_the_sink():
     rewind = {"at": "2s", "fault": "db.rewind", "for": "2s"}
-    done = run(exporter(redis().url, replays=False), rewind).replays()
+    done = run(job_exporter(redis().url, replays=False), rewind).replays()
     assert [(one["invariant"], one["blame"]) for one in done.violations] == [("sink-loss", "sink")]
 
 
@@ -327,7 +333,7 @@ def test_without_a_database_of_its_own_a_run_needs_consent():
     run(exporter(url)).refuses(2, "CREATEDB", "sink.disposable")
     assert postgres().sql("TABLE schema_migrations; TABLE old", "scratch") == "1\n2\n"
     for _ in range(2):
-        verified(run(exporter(url, {"disposable": True}, layout="counts")))
+        verified(run(job_exporter(url, {"disposable": True}, layout="counts")))
     assert postgres().sql("TABLE schema_migrations; TABLE old", "scratch") == "1\n"
 
 
@@ -337,7 +343,7 @@ def test_an_object_that_cannot_be_recreated_needs_the_template():
     postgres().sql("CREATE AGGREGATE total (int) (sfunc = int4pl, stype = int)", "exotic")
     check = shlex.join([*postgres().psql("NAME"), "SELECT total(1)"])
     sink = {"clear": check.replace("NAME", "${sink.database}")}
-    mine = exporter(postgres().url.replace("shop", "exotic"), sink, layout="counts")
+    mine = job_exporter(postgres().url.replace("shop", "exotic"), sink, layout="counts")
     verified(run(mine))
     with postgres().visitor("exotic"):
         run(mine).refuses(2, "cannot recreate the function public.total", "other users")
@@ -349,7 +355,7 @@ def test_credentials_appear_nowhere():
     server = redis().server
     server.query("ACL", "SETUSER", "default", f">{PASSWORD}")
     try:
-        args = json.dumps({"url": "${sink.url}", "defect": "loses-one"})
+        args = json.dumps({"url": "${sink.url}", "defect": "loses-one", "types": ["JOB"], "batch": 2})
         for password, code in ((ENCODED, 1), (ENCODED + "x", 2)):
             out = harness.new_folder()
             options = ["--database", f"redis://:{password}@{server.address}", "--args", args]
@@ -378,7 +384,7 @@ def test_orphans_are_removed_and_the_databases_of_others_stay():
             os.kill(victim.pid, signal.SIGKILL)
             victim.wait()
             assert server.created() == {living, orphan}
-            verified(run(exporter(server.url, layout="counts")))
+            verified(run(job_exporter(server.url, layout="counts")))
             assert server.created() == {living}
         assert server.is_as_before()  # a command that is terminated cleans up itself
 

@@ -52,6 +52,7 @@ CREATE VIEW a_view AS SELECT what FROM shop.inner_view;
 """
 ZONES = """SELECT md5(group_concat(concat_ws(' ', id, hex(name), share + 0e0, flags + 0, hex(raw),
     at, hex(place), twice))) FROM zones"""
+RECONNECT = "reconnect"
 
 
 @sink_servers.once
@@ -89,11 +90,17 @@ def url(database="shop"):
     return f"mysql://app:{PASSWORD}@{server().address}/{database}"
 
 
+def job_exporter(database, sink=None):
+    """What it stores does not matter to a safeguard, and few records are cheaper to check."""
+    return pymysql(database, sink, types=["JOB"], rows=10)
+
+
 def conversation(*requests, login=None, **sink):
     folder = harness.new_folder()
     everything = [login or client.login("plain", "shop"), *requests]
-    (folder / "requests").write_text("\n".join(request.hex() for request in everything))
-    args = {"protocol": "mysql", "host": "${sink.host}", "port": "${sink.port}"}
+    lines = [each if each == RECONNECT else each.hex() for each in everything]
+    (folder / "requests").write_text("\n".join(lines))
+    args = {"protocol": "mysql", "host": "${sink.host}", "port": "${sink.port}", "types": ["JOB"]}
     exporter = {
         "type": "stdio",
         "command": [sys.executable, "-BS", str(HERE.parent / "tcp" / "conversation.py")],
@@ -147,9 +154,11 @@ def test_every_way_to_the_users_database_leads_to_the_copy():
     ]
     kept = {"keepTables": ["audit", "zones"]}
     count = client.query("SELECT count(*) - 1 FROM audit")
-    assert rows_of(*ways, count, **kept) == ["10"]
-    for database in ("bank", "", None):
-        assert rows_of(write, count, login=client.login("plain", database), **kept) == ["1"]
+    ways.append(count)
+    for database in ("", None):
+        ways += [RECONNECT, client.login("plain", database), write, count]
+    assert rows_of(*ways, **kept) == ["10", "11", "12"]
+    assert rows_of(write, count, login=client.login("plain", "bank"), **kept) == ["1"]
 
 
 def test_sql_that_could_reach_other_data_is_refused():
@@ -239,7 +248,7 @@ def test_the_restricted_account_of_the_manual_works_and_a_missing_grant_is_named
     sql = manual.split("\n### MySQL")[1].split("```sql\n")[1].split("```")[0]
     sql = sql.replace("SELECT ON mysql.proc", "SHOW_ROUTINE ON *.*") if MYSQLD else sql
     *reading, copying = sql.replace("orders", "shop").replace("PASSWORD", PASSWORD).splitlines()
-    exporter = pymysql(url().replace("app:", "waggle:"))
+    exporter = job_exporter(url().replace("app:", "waggle:"))
     server().query("".join(reading))
     Run(exporter).refuses(2, r"GRANT ALL ON `waggle\_%`.*", "disposable")
     server().query(copying)
@@ -265,7 +274,7 @@ def test_nothing_is_written_through_a_pooler_or_to_a_wrong_database():
     assert sent and b"SET " not in b"".join(sent), sent
     with nothing_changes(), relay(server().port, always_use_shop) as address:
         Run(pymysql(url().replace(server().address, address))).refuses(2, "arrives in `shop`")
-        Run(pymysql(url())).passes()  # it removes the empty database
+        Run(job_exporter(url())).passes()  # it removes the empty database
 
 
 def test_a_value_that_is_too_large_to_copy_is_an_error():
@@ -300,7 +309,7 @@ def test_a_killed_run_is_cleaned_up_but_a_living_one_is_not():
             while not (own := set(server().query(sleeper).split())):
                 assert living.poll() is None
                 time.sleep(0.05)
-            Run(pymysql(url())).passes()
+            Run(job_exporter(url())).passes()
             assert living.poll() is None and databases() - before == own
         finally:
             os.killpg(living.pid, signal.SIGKILL)
@@ -309,10 +318,10 @@ def test_a_killed_run_is_cleaned_up_but_a_living_one_is_not():
             time.sleep(0.05)
         if not MYSQLD:  # on a replica, the owner could be connected to the source
             server().query("SET GLOBAL gtid_slave_pos = '0-2-1'")
-            Run(pymysql(url())).passes()
+            Run(job_exporter(url())).passes()
             server().query("SET GLOBAL gtid_slave_pos = ''")
         assert databases() - before == own
-        Run(pymysql(url())).passes()
+        Run(job_exporter(url())).passes()
 
 
 def test_a_disposable_database_is_emptied_except_for_its_migrations():
@@ -320,6 +329,6 @@ def test_a_disposable_database_is_emptied_except_for_its_migrations():
     server().query(f"CREATE DATABASE scratch; GRANT ALL ON scratch.* TO app; USE scratch; {tables}")
     server().query("INSERT INTO scratch.records (partition_id, position) VALUES (1, 999999)")
     with nothing_changes():
-        Run(pymysql(url("scratch"), sink={"disposable": True})).passes()
+        Run(job_exporter(url("scratch"), sink={"disposable": True})).passes()
     left = "SELECT max(position) < 999999 FROM records; SELECT v FROM schema_migrations"
     assert server().query(f"USE scratch; {left}").split() == ["1", "7"]

@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
-"""An exporter for tests that stores records with PyMySQL, a statement per row and a transaction per
-batch. Args: `host`, `port`, `user`, `password`, `database`, and optionally `table` and `bug`:
+"""An exporter for tests that stores records with PyMySQL, a transaction per batch.
+
+Args: `host`, `port`, `user`, `password`, `database`, and optionally `table`, `rows` (in a
+statement; 1 by default), `types` (the value types whose events it asks for) and `bug`:
 
   repeats-statement   after a deadlock, as after a lock timeout, it repeats only the statement
   repeats-commit      it repeats a commit that failed, although the transaction was rolled back
@@ -29,6 +31,8 @@ class Exporter:
         self.table = self.args.get("table", "records")
         self.connection: Any = None
         self.batch: dict[int, str] = {}
+        if self.args.get("types"):
+            call.do("filter", recordTypes=["EVENT"], valueTypes=self.args["types"])
 
     def open(self, call: Any) -> None:
         call.do("schedule", timer=1, delayNs=host.SECOND)
@@ -55,9 +59,11 @@ class Exporter:
 
     def flush(self, call: Any) -> None:
         if self.batch:
-            columns = "partition_id, position, value_type"
-            insert = f"INSERT IGNORE INTO {self.table} ({columns}) VALUES (%s, %s, %s)"
-            self.transaction([(insert, [self.partition, *row]) for row in self.batch.items()])
+            insert = f"INSERT IGNORE INTO {self.table} (partition_id, position, value_type) VALUES "
+            rows = [(self.partition, *row) for row in self.batch.items()]
+            size = self.args.get("rows", 1)
+            parts = [rows[start : start + size] for start in range(0, len(rows), size)]
+            self.transaction([(insert + ", ".join(["%s"] * len(part)), part) for part in parts])
             call.do("ack", position=max(self.batch))
             self.batch.clear()
 

@@ -12,6 +12,7 @@ from tcp_runs import NAMES, Run, scenario
 pytestmark = pytest.mark.slow
 SMOKE_CASES = {"steady", "sample-log", "mixed-sink-faults", "mixed-restarts", "mixed-values"}
 SMOKE_CASES |= {"mixed-histories", "mixed-operations"}
+JOBS = ["JOB"]  # few records are cheaper to check
 
 
 @pytest.fixture
@@ -35,7 +36,7 @@ def in_mariadb(mariadb):
         f"CREATE TABLE {name}.records ({columns}, PRIMARY KEY (partition_id, position))"
     )
     url = f"mariadb://root@{mariadb.address}/{name}"
-    return lambda **args: mysql_exporters.pymysql(url, **args)
+    return lambda **args: mysql_exporters.pymysql(url, **{"rows": 10, **args})
 
 
 @pytest.fixture
@@ -75,20 +76,21 @@ def test_the_template_for_sqlite_passes_the_smoke_test():
 
 
 def test_a_swallowed_deadlock_loses_records_in_postgresql(in_postgresql):
-    loses_records(in_postgresql(defect="swallows-deadlocks", replays=False), "deadlock")
+    loses_records(in_postgresql(defect="swallows-deadlocks", replays=False, types=JOBS), "deadlock")
 
 
 def test_a_skipped_record_is_missing_in_redis(in_redis):
-    Run(in_redis(defect="loses-one"), options=["--repeat", 0]).finds("ack-soundness")
+    Run(in_redis(defect="loses-one", types=JOBS), options=["--repeat", 0]).finds("ack-soundness")
 
 
 def test_repeating_only_the_statement_after_a_deadlock_loses_records_in_mariadb(in_mariadb):
     second_write = {"event": "db.write", "nth": 2}
-    loses_records(in_mariadb(bug="repeats-statement"), "deadlock", after=second_write)
+    mine = in_mariadb(bug="repeats-statement", rows=1, types=JOBS)
+    loses_records(mine, "deadlock", after=second_write)
 
 
 def test_ignoring_the_errors_of_a_batch_loses_records_in_mongodb(in_mongodb):
-    loses_records(in_mongodb(bug="ignores-write-errors"), "partialBatch")
+    loses_records(in_mongodb(bug="ignores-write-errors", types=JOBS), "partialBatch")
 
 
 def test_skipping_rejected_records_loses_them_in_kafka(kafka):
@@ -96,7 +98,7 @@ def test_skipping_rejected_records_loses_them_in_kafka(kafka):
     sink = {"database": f"kafka://{kafka.address}/{topic}", "disposable": True}
     settings = {"retries": 0, "enable.idempotence": False, **kafka_runs.UNHURRIED}
     mine = kafka_runs.exporter(
-        "kafka-python", sink, topic, defect="skips-rejected", settings=settings
+        "kafka-python", sink, topic, defect="skips-rejected", settings=settings, types=JOBS
     )
     loses_records(mine, "noReplicas")
 
@@ -107,5 +109,5 @@ def test_a_dropped_batch_is_missing_in_sqlite():
 
 
 def test_a_long_outage_is_tested_with_pymysql(in_mariadb):
-    result = run_card(scenario(in_mariadb()), "-j", 1, only=["sink-down-for-long"])
+    result = run_card(scenario(in_mariadb(types=JOBS)), "-j", 1, only=["sink-down-for-long"])
     assert result["sink-down-for-long"]["verdict"] == "passed", result

@@ -12,6 +12,7 @@ If the database is behind, as after a failover, it requests a replay. Args:
   through   PostgreSQL: a function that executes its writes
   batch     the number of records in a full batch
   cap       it keeps only about that many records
+  types     the value types whose events it asks for; by default, it gets all records
   ignores   a record type that it does not store
   replays   false: it never requests a replay
   defect    ignores-rewind: it compares positions only in open; loses-one: it skips a record;
@@ -262,13 +263,15 @@ class Exporter:
 
     def answer(self, call: Json) -> Json:
         actions = [TIMER] if call["do"] in ("open", "timer") else []
+        if call["do"] == "configure" and self.args.get("types"):
+            actions = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": self.args["types"]}]
         if call["do"] == "open":
             return {"result": "ok", "actions": actions + self.open(call)}
         try:
             answer = self.handle(call)
         except OSError as error:
             self.disconnect()
-            answer = {"result": "ok" if actions else "retry", "reason": repr(error)}
+            answer = {"result": "ok" if TIMER in actions else "retry", "reason": repr(error)}
         if call["do"] in ("export", "timer") and self.flushed > self.acknowledged:
             self.acknowledged = self.flushed
             actions.append({"do": "ack", "position": self.flushed})

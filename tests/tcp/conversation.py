@@ -1,7 +1,8 @@
 """An exporter that holds a scripted conversation with a database at its first record.
 
 Args: `protocol`, `host`, `port`, `requests` (a file with one in hexadecimal on each line) and
-`out`, a file for the responses."""
+`out`, a file for the responses. A line `reconnect` begins another connection. With `types`, it asks
+only for the events of those value types."""
 
 import sys
 from pathlib import Path
@@ -32,6 +33,8 @@ def talk(connection, requests):
 class Conversation:
     def configure(self, call):
         self.args = call.given["args"]
+        if "types" in self.args:
+            call.do("filter", recordTypes=["EVENT"], valueTypes=self.args["types"])
 
     def open(self, call):
         self.is_done = False
@@ -40,10 +43,11 @@ class Conversation:
         if not self.is_done:
             self.is_done = True
             address = (self.args["host"], int(self.args["port"]))
-            connection = CLIENTS[self.args["protocol"]](address)
-            requests = Path(self.args["requests"]).read_text().split("\n")
-            responses = talk(connection, map(bytes.fromhex, requests))
-            connection.close()
+            responses = []
+            for requests in Path(self.args["requests"]).read_text().split("\nreconnect\n"):
+                connection = CLIENTS[self.args["protocol"]](address)
+                responses += talk(connection, map(bytes.fromhex, requests.split("\n")))
+                connection.close()
             Path(self.args["out"]).write_text(repr(responses))
         call.do("ack", position=call.given["record"]["position"])
 

@@ -3,9 +3,10 @@
 import datetime
 import re
 
+import model_suite
 import observed
 import pytest
-from model_suite import Run, card, exporter, harness, private_servers, scenario, violates
+from model_suite import Run, card, harness, private_servers, scenario, violates
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
@@ -17,13 +18,18 @@ SEEN = "CREATE TABLE seen (position bigint, at timestamptz, PRIMARY KEY (positio
 INSERT = f"INSERT INTO seen VALUES ({{position}}, {AT}) ON CONFLICT DO NOTHING"
 
 
+def exporter(*arguments, **args):
+    """A table of jobs needs no other records, and few records are cheaper to check."""
+    return model_suite.exporter(*arguments, **{"types": ["JOB"], **args})
+
+
 def run(mine, *faults, **keys):
     return Run(mine, *faults, options=["--repeat", 0, "--shrink", "off"], **keys)
 
 
-def expiring(keep_ms):
+def expiring(keep_ms, **args):
     sink = {"database": private_servers.named("redis")}
-    return exporter(sink, program="expiring.py", keepMs=keep_ms)
+    return exporter(sink, program="expiring.py", keepMs=keep_ms, **args)
 
 
 def test_retention_by_the_servers_clock_passes():
@@ -120,7 +126,8 @@ def test_a_long_timer_does_not_expire_new_entries():
     text = (harness.ROOT / "sim/scenario/histories/ban.bpmn").read_text()
     model.write_text(text.replace("PT0.1S", "P7D"))
     load = [{"process": "ban", "rate": "2/s", "until": "2s"}]
-    done = run(expiring(HOUR_MS), processes=[{"bpmn": str(model)}], workload=load).passes()
+    mine = expiring(HOUR_MS, types=["TIMER", "JOB"])
+    done = run(mine, processes=[{"bpmn": str(model)}], workload=load).passes()
     assert done.result["figures"]["lost"] == 0 and "skippedMs" in str(done.result), done
 
 

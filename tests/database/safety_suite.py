@@ -15,6 +15,7 @@ from database_suite import (  # type: ignore
     HERE,
     card_of,
     harness,
+    job_exporter,
     postgres,
     redis,
     run,
@@ -40,7 +41,7 @@ REACHES = "may reach other databases"
 
 def exporter(url, sink=None, **args):
     """What it stores does not matter to a safeguard, and a few counts are the cheapest to check."""
-    return database_suite.exporter(url, sink, **{"layout": "counts", "batch": 1000, **args})
+    return job_exporter(url, sink, **{"layout": "counts", "batch": 1000, **args})
 
 
 def postgres_data(*poolers):
@@ -270,7 +271,7 @@ def test_a_write_through_a_function_meets_the_faults_of_writes():
         done = run(database_suite.exporter(url, through="put"), deadlock, failover)
         done.survives("db.error", 1).survives("db.readOnly", 1)
         defect = {"through": "put", "replays": False, "defect": "swallows-deadlocks"}
-        run(database_suite.exporter(url, **defect), deadlock).finds("ack-soundness")
+        run(job_exporter(url, **defect), deadlock).finds("ack-soundness")
 
 
 @pytest.mark.campaign

@@ -416,6 +416,7 @@ def test_redis_card_tries_an_earlier_point_if_a_run_has_fewer_requests():
         exporter["sink"]["clear"] = shlex.join(clear)
         path = scenario(exporter)
         options = ["--quick", "--only", "steady,each-half-open", "--out", f"{path}.card"]
+        options += ["--shrink", "off"]
         done = harness.execute(harness.WAGGLE, "plugin", "test", path, *options)
         assert re.search(f"{expected} +each-half-open", done.stdout), done.stdout + done.stderr
     repeated = re.search(r"repeat: .* '(.*each-half-open-[2-9].*yaml)'", done.stdout)

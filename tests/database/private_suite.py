@@ -32,6 +32,7 @@ pytestmark = pytest.mark.usefixtures("own_servers")
 Json = dict[str, Any]
 private = private_servers.named
 OUTAGE = {"at": "2s", "fault": "sink.down", "for": "2s"}
+JOBS = ["JOB"]  # few records are cheaper to check
 
 
 def in_redis(sink: Json | None = None, **args: Any) -> Json:
@@ -83,7 +84,7 @@ def passes_and_leaves_nothing(mine: Json, **variables: str) -> Any:
 
 @pytest.mark.slow
 def test_redis_starts_by_name() -> None:
-    passes_and_leaves_nothing(exporter(private("redis")))
+    passes_and_leaves_nothing(exporter(private("redis"), types=JOBS))
 
 
 @contextlib.contextmanager
@@ -144,10 +145,10 @@ def test_a_script_may_use_commands_of_psql_but_not_change_the_password() -> None
     assert query_postgresql(sql, "TABLE kinds") == "7"
 
 
-def in_mariadb(sink: Json) -> Json:
+def in_mariadb(sink: Json, **args: Any) -> Json:
     columns = "partition_id int, position bigint, value_type text"
     sql = schema(f"CREATE TABLE records ({columns}, PRIMARY KEY (partition_id, position));")
-    return dict(mysql_exporters.pymysql(private("mariadb"), {"schema": sql, **sink}))
+    return dict(mysql_exporters.pymysql(private("mariadb"), {"schema": sql, **sink}, **args))
 
 
 def run_with_dump_for_mysql(collation: str, *options: str, **variables: str) -> str:
@@ -285,7 +286,7 @@ def test_a_server_dies_with_its_supervisor_and_the_next_one_removes_its_folder()
 
 @pytest.mark.slow
 def test_a_temporary_folder_may_be_closed_to_other_users() -> None:
-    run(in_redis(), variables={"TMPDIR": str(harness.new_folder())}).passes()
+    run(in_redis(types=JOBS), variables={"TMPDIR": str(harness.new_folder())}).passes()
 
 
 @pytest.mark.sanitized
@@ -309,7 +310,8 @@ def test_a_swallowed_error_of_redis_is_quoted() -> None:
 def test_mariadb_has_no_account_without_a_password() -> None:
     client = "mariadb --no-defaults -h $WAGGLE_SINK_HOST -P $WAGGLE_SINK_PORT -e 'SELECT 1'"
     check = f"for u in root tester any; do {client} -u $u 2>&1 | grep -q denied || echo FAIL; done"
-    assert run(in_mariadb({"assert": check})).passes().count("sink.assertionsRun") == 1
+    mine = in_mariadb({"assert": check}, types=JOBS, rows=10)
+    assert run(mine).passes().count("sink.assertionsRun") == 1
 
 
 def test_a_missing_package_is_named_and_a_failing_server_is_quoted() -> None:
@@ -355,7 +357,7 @@ def test_mistakes_in_names_and_schemas_are_explained() -> None:
 @pytest.mark.slow
 def test_a_failure_is_repeated_without_its_server_and_no_file_has_the_password() -> None:
     folder, noted = harness.new_folder(), harness.new_folder() / "passwords"
-    mine = in_redis(swallows=True)
+    mine = in_redis(swallows=True, types=JOBS)
     note = f'echo "$WORD" >>{shlex.quote(str(noted))}; exec "$@"'
     mine["command"][:0] = ["sh", "-c", note, "sh"]
     mine["environment"] = {"WORD": "${sink.password}"}

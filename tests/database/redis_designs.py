@@ -2,6 +2,7 @@
 """Stores each record in Redis at once. Args: `url`, and optionally:
 
 design      another layout, for events only: streams or colliding
+types       the value types whose events it asks for; by default, it gets all records
 advertised  a host; after a failure, it tries the port that the server advertises on that host
 always      it writes only to that address
 swallows    a defect: it ignores a failure of that attempt"""
@@ -51,6 +52,8 @@ class Exporter:
     def configure(self, call: Any) -> None:
         self.args = call.given["args"]
         print("connecting to", self.args["url"])
+        if "types" in self.args:
+            call.do("filter", recordTypes=["EVENT"], valueTypes=self.args["types"])
 
     def open(self, _: Any) -> None:
         url = urlparse(self.args["url"])

@@ -29,7 +29,7 @@ def store(call, args):
             if not server.recv(100).startswith(b":"):
                 raise OSError("the record was not stored")
         return
-    put = {"do": "put", "position": record["position"], "document": json.dumps(record)}
+    put = {"do": "put", "position": record["position"], "document": record["text"]}
     respond(call, actions=[put, {"do": "flush"}])
     if json.loads(sys.stdin.readline())["results"] != ["ok", "ok"]:
         raise OSError("the sink is down")
@@ -42,16 +42,27 @@ def export(call, args):
         except OSError:
             continue
         break
-    kept.append(json.dumps(call["record"]))
+    kept.append(call["record"]["text"])
     if len(kept) > args.get("keeps", 0):
         kept.popleft()
     return [{"do": "ack", "position": call["record"]["position"]}]
 
 
+def parse(line):
+    """Leaves the record as text, because each object is slow while Waggle measures the heap."""
+    head, _, rest = line.partition(',"record":')
+    if not rest:
+        return json.loads(line)
+    record = {"text": rest.rstrip()[:-1]}
+    for key in ("partitionId", "position"):
+        record[key] = int(rest.rpartition(f'"{key}":')[2].partition(",")[0].rstrip("}\n"))
+    return json.loads(head + "}") | {"record": record}
+
+
 def main():
     args = {}
     for line in iter(sys.stdin.readline, ""):
-        call = json.loads(line)
+        call = parse(line)
         args = call.get("args", args)
         respond(call, result="ok", actions=export(call, args) if call["do"] == "export" else [])
 

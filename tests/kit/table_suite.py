@@ -27,9 +27,39 @@ ROWS = [Row(*line.split("\t")) for line in LINES if not line.startswith("#")]
 SEED = os.environ.get("WAGGLE_TABLE_SEED", "1")
 # `script/search card-table` also shrinks each failure, tries more fault points, and checks that
 # `steady` does not find the defect.
-OPTIONS = () if cases.CAMPAIGN else VERDICT_ONLY
+OPTIONS = () if cases.CAMPAIGN else (*VERDICT_ONLY, "-j", 1)
 STEADY = ["steady"] if cases.CAMPAIGN else []
 SAMPLED = [] if cases.CAMPAIGN else ["--quick"]
+# The exporters of these targets take the argument `valueTypes`. Most cases need no particular
+# records, so outside a campaign they get only these types, which are an eighth of the log.
+FILTERED_TARGETS = {"sqlite", "sqlite-8-8", "topic", "small-topic", "table", "search", "searching"}
+FILTERED_TARGETS |= {"http", "gateway", "http-with-clock", "postgres", "redis", "redis-streams"}
+FEW_TYPES = ["JOB", "VARIABLE", "PROCESS"]
+# These cases or their defects need other types, or many records.
+NEED_ALL_TYPES = {"steady", "burst", "disable-and-enable", "every-element", "rejections"}
+NEED_ALL_TYPES |= {"every-type", "unknown-type", "mixed-histories", "many-partitions"}
+NEED_ALL_TYPES |= {"clock-jumps", "new-partition", "long-outage"}
+# The correct exporter must accept the generated values in every type.
+PASS_WITH_ALL_TYPES = NEED_ALL_TYPES | {"content", "odd-texts", "long-texts", "odd-keys"}
+PASS_WITH_ALL_TYPES |= {"odd-numbers", "mixed-values"}
+# The fault points of --quick miss their defects, or find another violation first.
+NEED_ALL_POINTS = {"each-request-kill", "each-short-write", "each-file-kill"}
+FAILED_CARDS: dict[tuple[Row, ...], dict] = {}
+
+
+def is_filtered(row, exceptions):
+    return not cases.CAMPAIGN and row.target in FILTERED_TARGETS and row.case not in exceptions
+
+
+def needs_few_points(row):
+    return row.case.startswith("each-") and row.case not in NEED_ALL_POINTS
+
+
+def rows_with_the_defect_of(row):
+    """They share a card, and with it the run of `steady`."""
+    if cases.CAMPAIGN or row not in ROWS:
+        return (row,)
+    return tuple(each for each in ROWS if (each.target, each.defect) == (row.target, row.defect))
 
 
 class Completeness(Bench):
@@ -46,8 +76,11 @@ class Completeness(Bench):
 
 @pytest.mark.slow
 class Table(Bench):
-    def marks(self, row, defect, *others, options=()):
-        (self.folder / "target.yaml").write_text(json.dumps(targets.scenario(row.target, defect)))
+    def marks(self, row, defect, *others, options=(), filtered=False):
+        target = targets.scenario(row.target, defect)
+        if filtered:
+            target["exporters"][0]["args"]["valueTypes"] = FEW_TYPES
+        (self.folder / "target.yaml").write_text(json.dumps(target))
         words = ["--only", ",".join([*STEADY, row.case, *others]), "--seed", SEED, *options]
         words += ["--max-backlog", 2000, "--format", "json", *OPTIONS]
         done = self.waggle(None, "plugin", "test", "target.yaml", *words)
@@ -55,7 +88,14 @@ class Table(Bench):
         return {mark["name"]: mark for mark in json.loads(done.stdout)["situations"]}
 
     def fails(self, row):
-        marks = self.marks(row, row.defect)
+        rows = rows_with_the_defect_of(row)
+        if rows not in FAILED_CARDS:
+            others = (each.case for each in rows if each != row)
+            filtered = all(is_filtered(each, NEED_ALL_TYPES) for each in rows)
+            options = SAMPLED if any(map(needs_few_points, rows)) else ()
+            card = self.marks(row, row.defect, *others, options=options, filtered=filtered)
+            FAILED_CARDS[rows] = card
+        marks = FAILED_CARDS[rows]
         mark = marks[row.case]
         self.assertEqual(mark["verdict"], "failed", mark["happened"])
         self.assertIn(f"{row.invariant} (blame: plugin)", mark["happened"])
@@ -64,7 +104,13 @@ class Table(Bench):
 
     def passes(self, *rows):
         """The rows have the same exporter."""
-        marks = self.marks(rows[0], "none", *(row.case for row in rows[1:]), options=SAMPLED)
+        marks = {}
+        for filtered in (True, False):
+            names = [row.case for row in rows if is_filtered(row, PASS_WITH_ALL_TYPES) == filtered]
+            if names:
+                first = rows[0]._replace(case=names[0])
+                card = self.marks(first, "none", *names[1:], options=SAMPLED, filtered=filtered)
+                marks |= {name: card[name] for name in names}
         for row in rows:
             with self.subTest(row.case):
                 self.assertEqual(marks[row.case]["verdict"], "passed", marks[row.case]["happened"])
@@ -91,8 +137,10 @@ class Table(Bench):
             target = targets.scenario("sqlite", defect)
             target["exporters"][0]["sink"]["state"] = without_keys
             target["exporters"][0]["args"]["selects"] = True  # it omits others on purpose
+            target["exporters"][0]["args"]["valueTypes"] = FEW_TYPES
             (self.folder / "target.yaml").write_text(json.dumps(target))
-            done = self.waggle(code, "plugin", "test", "target.yaml", "--only", "clock-jumps")
+            words = ["--only", "clock-jumps", *VERDICT_ONLY, "-j", 1]
+            done = self.waggle(code, "plugin", "test", "target.yaml", *words)
         self.assertIn("ack-soundness (blame: plugin)", done.stdout)
 
     @pytest.mark.campaign  # too slow for CI

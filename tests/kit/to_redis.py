@@ -76,7 +76,7 @@ class Streams:
         self.defects = self.args.get("defect", "").split("+")
         self.stream = f"zeebe:{call.given['partition']}"
         self.pending = {}
-        call.do("filter", recordTypes=["EVENT"], valueTypes=None)
+        call.do("filter", recordTypes=["EVENT"], valueTypes=self.args.get("valueTypes"))
 
     def open(self, call):
         self.client = Client((self.args["host"], int(self.args["port"])))

@@ -1,11 +1,11 @@
 """The life cycle that the exporters of this folder share. The argument `defect` switches on one
-mistake; without it, they are correct."""
+mistake; without it, they are correct. The argument `valueTypes` narrows their filter."""
 
 import json
+import os
 import sys
-from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1]))
+sys.path.append(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 import host  # type: ignore
 
 BATCH = 50
@@ -20,7 +20,7 @@ class Batching:
         self.pending = {}
         self.failures = 0
         if self.defect != "expects-no-gaps":
-            call.do("filter", recordTypes=["EVENT"], valueTypes=None)
+            call.do("filter", recordTypes=["EVENT"], valueTypes=self.args.get("valueTypes"))
 
     def open(self, call):
         self.flushed_at = self.record_at = call.given["now"]

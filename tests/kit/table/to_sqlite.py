@@ -1,11 +1,9 @@
 """Keeps each record, the latest position of each key, and a count for each intent in SQLite."""
 
-import copy
 import datetime
 import json
 import os
 import sqlite3
-from pathlib import Path
 
 from batching import Batching, host
 
@@ -20,28 +18,50 @@ CREATE TABLE IF NOT EXISTS definitions(key PRIMARY KEY, state);
 USUAL_TYPES = {"DEPLOYMENT", "PROCESS", "JOB", "JOB_BATCH", "INCIDENT", "VARIABLE", "PROCESS_EVENT"}
 USUAL_TYPES |= {"PROCESS_INSTANCE", "PROCESS_INSTANCE_CREATION", "COMMAND_DISTRIBUTION"}
 STATES = {"ELEMENT_ACTIVATED": "active", "ELEMENT_COMPLETED": "completed"}
+# They fail at the same record in each retry, so the batch is not written again.
+REJECTING = {"knows-few-types", "parses-enums", "knows-few-states", "root-instances-only"}
+REJECTING |= {"one-year", "needs-the-start", "parses-variables", "deadline-as-date", "size-limit"}
+REJECTING |= {"short-column", "column-for-each-header", "concatenates-sql"}
 
 
 def as_double(text):
     return int(float(text))
 
 
+def is_file_error(error):
+    code = getattr(error, "sqlite_errorcode", sqlite3.SQLITE_ERROR) & 0xFF
+    return code not in (sqlite3.SQLITE_ERROR, sqlite3.SQLITE_CONSTRAINT)
+
+
+def depth_of(value):
+    """Recursive in every Python, unlike the JSON parser."""
+    if isinstance(value, dict):
+        value = list(value.values())
+    return 1 + max([depth_of(each) for each in value], default=0) if isinstance(value, list) else 0
+
+
+def write(path, text="", mode="w"):
+    with open(path, mode) as file:
+        file.write(text)
+
+
 class Database(Batching):
-    db = None
+    db = rejection = None
 
     def configure(self, call):
         super().configure(call)
-        self.folder = Path(self.args["folder"])
-        self.lock = self.folder / f"{self.partition}.lock"
-        self.marker = self.folder / f"{self.partition}.seen"
+        self.folder = self.args["folder"]
+        self.lock = f"{self.folder}/{self.partition}.lock"
+        self.marker = f"{self.folder}/{self.partition}.seen"
 
     def connect(self):
         self.seen = self.newest = 0
-        if self.defect == "saves-position-first" and self.marker.exists():
-            self.seen = int(self.marker.read_text() or 0)
+        if self.defect == "saves-position-first" and os.path.exists(self.marker):
+            with open(self.marker) as file:
+                self.seen = int(file.read() or 0)
         if self.defect in ("lock-file", "close-removes-lease"):
-            self.lock.touch(exist_ok=self.defect != "lock-file")
-        db = sqlite3.connect(self.folder / "sink.db")
+            write(self.lock, mode="x" if self.defect == "lock-file" else "a")
+        db = sqlite3.connect(f"{self.folder}/sink.db")
         try:
             db.execute("PRAGMA synchronous=" + ("OFF" if self.defect == "no-sync" else "EXTRA"))
             db.executescript(SCHEMA.format(most=2**20 if self.defect == "size-limit" else 2**30))
@@ -58,26 +78,28 @@ class Database(Batching):
     def check_partition(self):
         """Only the partitions that opened before the first job are known."""
         if not self.db.execute("SELECT * FROM counts WHERE intent = 'COMPLETED'").fetchall():
-            self.marker.touch()
-        if not self.marker.exists():
+            write(self.marker)
+        if not os.path.exists(self.marker):
             raise IndexError(f"unknown partition {self.partition}")
 
     def disconnect(self):
         if self.db or self.defect == "close-needs-open":
             self.db.close()
         if self.defect in ("lock-file", "close-removes-lease") and self.db:
-            self.lock.unlink()
+            os.unlink(self.lock)
 
     def is_new(self, record):
         if record["position"] <= self.seen:
             return False
         if self.defect == "saves-position-first" and not self.pending:
-            self.marker.write_text(str(record["position"]))
+            write(self.marker, str(record["position"]))
         return True
 
     def store(self, records):
-        if self.defect == "close-removes-lease" and not self.lock.exists():
+        if self.defect == "close-removes-lease" and not os.path.exists(self.lock):
             raise PermissionError("this instance no longer holds the partition's lease")
+        if self.rejection:
+            raise self.rejection.with_traceback(None)
         try:
             with self.db:
                 for record in records:
@@ -85,9 +107,11 @@ class Database(Batching):
                 self.define([record for record in records if record["valueType"] == "PROCESS"])
                 if self.defect == "clears-before-commit":
                     self.pending = {max(self.pending): records[-1]}
-        except sqlite3.Error:
+        except Exception as error:
             if self.defect == "leaks-on-failure":
-                os.open(self.folder / "sink.db", os.O_RDONLY)
+                os.open(f"{self.folder}/sink.db", os.O_RDONLY)
+            if self.defect in REJECTING and not is_file_error(error):
+                self.rejection = error
             raise
 
     def define(self, records):
@@ -156,7 +180,7 @@ class Database(Batching):
             find = "SELECT position FROM latest WHERE part = ? AND key = ?"
             (_,) = self.db.execute(find, (self.partition, value["processDefinitionKey"])).fetchone()
         if self.defect == "parses-variables" and kind == "VARIABLE":
-            copy.deepcopy(json.loads(value["value"] or "null"))  # recursive in every Python
+            depth_of(json.loads(value["value"] or "null"))
         if kind == "JOB":
             self.interpret_job(value)
 

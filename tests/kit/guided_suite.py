@@ -87,6 +87,10 @@ class Guided(Bench):
 
 
 class WithSqlite(Guided):
+    def of_jobs(self, bug):
+        """For the tests that depend on no record's values."""
+        return instrumented("ledger.c", bug, "-DONLY_JOBS")
+
     def test_a_correct_plugin_is_guided_and_passes(self):
         plugin = instrumented("ledger.c")
         self.assertEqual(self.json(0, "plugin", "info", plugin, *SQLITE)["fuzzer"], "libFuzzer")
@@ -95,7 +99,7 @@ class WithSqlite(Guided):
 
     def test_a_plugin_that_misses_its_database_is_not_fuzzed(self):
         words = ("--database", "sqlite", "--args", 'misnamed: "${sink.database}"')
-        result = self.fuzz(None, 300, instrumented("ledger.c"), *words)
+        result = self.fuzz(None, 300, self.of_jobs("none"), *words)
         self.assertNotEqual(result["summary"]["verdict"], "passed")
         self.assertEqual((result["libfuzzer_runs"], result["seeded_runs"]), (0, 1))
 
@@ -116,10 +120,12 @@ class WithSqlite(Guided):
 
     def test_leak(self):
         self.need_leak_sanitizer()
-        self.finds(300, "ledger.c", "leak", "memory leak", *SQLITE)
+        result = self.fuzz(1, 300, self.of_jobs("leak"), *SQLITE)
+        self.expect_line(result, "ledger.c", "leak", "memory leak")
 
     def test_closed(self):
-        self.finds(300, "ledger.c", "closed", "heap-use-after-free", *SQLITE)
+        result = self.fuzz(1, 300, self.of_jobs("closed"), *SQLITE)
+        self.expect_line(result, "ledger.c", "closed", "heap-use-after-free")
 
     @pytest.mark.campaign  # CI finds it with the default sink
     def test_overflow(self):
@@ -130,7 +136,7 @@ class WithSqlite(Guided):
         self.finds(20000, "ledger.c", "magic", "stack-buffer-overflow", *SQLITE)
 
     def test_early(self):
-        finding = self.fuzz(1, 400, instrumented("ledger.c", "early"), *SQLITE)["finding"]
+        finding = self.fuzz(1, 400, self.of_jobs("early"), *SQLITE)["finding"]
         self.assertEqual(finding["invariant"], "ack-soundness")
 
 

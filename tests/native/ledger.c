@@ -1,5 +1,6 @@
 /* Stores each event in SQLite, in batches. -DBUG=NAME plants one bug; -DHOST_SINK uses the default
- * sink instead. Tests find the line of a bug by the comment with its name. */
+ * sink instead, and -DONLY_JOBS accepts fewer records. Tests find the line of a bug by the comment
+ * with its name. */
 #define _POSIX_C_SOURCE 200809L
 #include <waggle/exporter.h>
 
@@ -70,6 +71,9 @@ static int32_t configure(void *instance) {
     l->path = strdup(path ? path : ":memory:");
     json_decref(args);
     struct wg_exporter_filter events = {sizeof events, 0, 1, {~0ull, ~0ull, ~0ull, ~0ull}};
+#ifdef ONLY_JOBS
+    events.value_types[0] = 1; /* the bit of JOB */
+#endif
     return l->host->set_filter(l->ctx, &events);
 }
 

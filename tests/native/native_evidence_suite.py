@@ -32,7 +32,7 @@ def built(source, *flags, compiler="gcc"):
 
 
 def ledger(bug, *flags):
-    return built("ledger.c", f"-DBUG={bug}", *flags, "-ljansson", "-lsqlite3")
+    return built("ledger.c", f"-DBUG={bug}", "-DONLY_JOBS", *flags, "-ljansson", "-lsqlite3")
 
 
 def line(name, source="faults.c"):

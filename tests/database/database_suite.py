@@ -355,7 +355,9 @@ def test_credentials_appear_nowhere():
     server = redis().server
     server.query("ACL", "SETUSER", "default", f">{PASSWORD}")
     try:
-        args = json.dumps({"url": "${sink.url}", "defect": "loses-one", "types": ["JOB"], "batch": 2})
+        args = json.dumps(
+            {"url": "${sink.url}", "defect": "loses-one", "types": ["JOB"], "batch": 2}
+        )
         for password, code in ((ENCODED, 1), (ENCODED + "x", 2)):
             out = harness.new_folder()
             options = ["--database", f"redis://:{password}@{server.address}", "--args", args]

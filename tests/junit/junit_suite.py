@@ -226,8 +226,9 @@ def test_other_systems_are_told_what_to_do():
 def test_everything_that_is_bundled_has_its_licence():
     install()
     runtime = harness.ROOT / "build/junit" / platform.machine() / "runtime"
+    installed = harness.must("dpkg-query", "--search", "*-linux-gnu/*.so*").splitlines()
     for library in (runtime / "lib").iterdir():
-        found = harness.must("dpkg-query", "--search", f"*-linux-gnu/{library.name}")
+        found = next(line for line in installed if line.endswith(f"-linux-gnu/{library.name}"))
         assert (runtime / f"licenses/{found.partition(':')[0]}.txt").stat().st_size > 0
     host = runtime / "share/waggle/java-host"
     listed = (host / "LICENSES.txt").read_text().lower()

@@ -96,6 +96,7 @@ class Evidence(Unsteady):
         target = python_targets.write(
             self.folder, "unsteady_program.py", args, {"service": "es"}, **keys
         )
+        target.write_text(target.read_text().replace('"-B"', '"-BS"'))  # no exceptions are traced
         violation = self.json(1, "run", target, "--seed", 1)["runs"][0]["violations"][0]
         self.assertEqual(violation["blame"], "plugin", violation)
         self.assertIn("document_missing_exception", violation["message"])

@@ -96,8 +96,9 @@ class Contrast(Bench):
 
     def test_a_connection_that_stays_with_a_former_primary(self):
         fault = {"after": {"event": "db.write", "nth": 3}, "fault": "db.readOnly", "for": "2s"}
-        args, sink = {"url": "${sink.url}", "mode": "sticky"}, {"database": "redis"}
-        target = self.target("board.py", args, sink | {"reconnectLimit": "100ms"}, faults=[fault])
+        args = {"url": "${sink.url}", "mode": "sticky", "retry_seconds": 10}
+        sink = {"database": "redis", "reconnectLimit": "100ms"}
+        target = self.target("board.py", args, sink, faults=[fault])
         scenario = json.loads(target.read_text())
         packages = str(python_packages.install("redis==8.2.1"))
         scenario["exporters"][0]["environment"] = {"PYTHONPATH": packages}

@@ -5,7 +5,7 @@ import re
 
 import pytest
 import python_targets
-from bench import Bench
+from bench import VERDICT_ONLY, Bench
 
 ROWS = 'cat "${run.folder}"/*.rows'
 LOG = 'cat "${run.folder}"/*.log'
@@ -14,7 +14,7 @@ REJECTED_OPTIONS = r"--(contents|state|clear|proxy|content-ignore|class-path)\b"
 
 class Card(Bench):
     def case(self, code, name, *target):
-        card = self.json(code, "plugin", "test", "--only", name, *target)
+        card = self.json(code, "plugin", "test", "--only", name, "-j", 1, *target)
         return next(one for one in card["situations"] if one["name"] == name)
 
     def rows(self, design, **sink):
@@ -23,7 +23,8 @@ class Card(Bench):
 
     def everything_said(self, code, names, target):
         """The card as text, JSON and HTML."""
-        words = ["plugin", "test", "--only", names, "--out", "out", target]
+        words = ["plugin", "test", "--only", names, "-j", 1, "--out", "out", target]
+        words += VERDICT_ONLY
         text = self.waggle(code, *words).stdout + (self.folder / "out/card.html").read_text()
         return text + json.dumps(self.json(code, *words))
 
@@ -66,15 +67,16 @@ class InternalErrors(Card):
 class Losses(Card):
     @pytest.mark.slow
     def test_the_response_that_led_to_the_loss_is_shown(self):
-        case = self.case(1, "service-errors", python_targets.http(self.folder, "500-permanent"))
+        target = python_targets.http(self.folder, "500-permanent", ["JOB"])
+        case = self.case(1, "service-errors", target)
         self.assertRegex(case["fault_hits"][-1]["operation"], "-> 500$")
         self.assertEqual(case["logged"], ["post failed: 500"])  # it needs no 503
 
     @pytest.mark.slow
     def test_the_card_names_the_call_and_leaves_out_empty_figures(self):
-        target = python_targets.http(self.folder, "500-permanent")
+        target = python_targets.http(self.folder, "500-permanent", ["JOB"])
         words = ["plugin", "test", "--only", "service-errors", "--out", "out", target]
-        said = self.waggle(1, *words).stdout
+        said = self.waggle(1, *words, *VERDICT_ONLY, "-j", 1).stdout
         call = r"(\w+ call|export of record \d+)"
         self.assertRegex(said, rf"injected: \S+ at \S+ during the exporter's {call} in partition")
         page = (self.folder / "out/card.html").read_text()
@@ -90,7 +92,8 @@ class Losses(Card):
 
     @pytest.mark.slow
     def test_stored_records_that_are_deleted_later(self):
-        case = self.case(1, "kill", python_targets.redis(self.folder, "trim-on-open"))
+        target = python_targets.redis(self.folder, "trim-on-open", ["JOB"])
+        case = self.case(1, "kill", target, *VERDICT_ONLY)
         self.assertRegex(case["happened"], r"disappeared between 10\.300s and \d")
         self.assertIn("deletes", case["advice"])
         self.assertNotIn("memory", case["advice"])

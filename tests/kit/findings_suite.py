@@ -10,9 +10,10 @@ from bench import Bench
 
 class Findings(Bench):
     def failures(self, defects, names, shrink="10m"):
-        target = python_targets.write(self.folder, "picky_program.py", {"defects": defects}, {})
+        args = {"defects": defects, "valueTypes": ["JOB", "ERROR"]}
+        target = python_targets.write(self.folder, "picky_program.py", args, {})
         options = ["--only", names, "--shrink", shrink, "--format", "json", "--out", "out"]
-        card = json.loads(self.waggle(1, "plugin", "test", target, *options).stdout)
+        card = json.loads(self.waggle(1, "plugin", "test", target, *options, "-j", 1).stdout)
         return {one["name"]: one for one in card["situations"] if one["verdict"] == "failed"}
 
     @pytest.mark.slow

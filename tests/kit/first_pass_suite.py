@@ -66,7 +66,8 @@ class Smoke(Cards):
 
     @pytest.mark.slow
     def test_only_a_passing_mixed_case_replaces_its_parts(self):
-        found = verdicts(self.card(1, *buggy("gap"), "--quick"))
+        unrelated = "chaos,leaks,each-restart,each-acknowledgement,each-outage,long-outage"
+        found = verdicts(self.card(1, *buggy("gap"), "--quick", "--skip", unrelated))
         self.assertEqual((found["mixed-operations"], found["pause"]), ("failed", "passed"))
         self.assertNotIn("odd-texts", found)
 

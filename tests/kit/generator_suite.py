@@ -107,11 +107,12 @@ class Card(Bench):
         def target(kind):
             args = json.dumps({"folder": "${run.folder}", "valueType": kind})
             listing = 'cd "${run.folder}" && ls'
-            return "--args", args, "--contents", listing, "--", sys.executable, "-BS", SELECTIVE
+            program = "--", sys.executable, "-BS", SELECTIVE
+            return "-j1", "--shrink", "off", "--args", args, "--contents", listing, *program
 
         self.waggle(0, "plugin", "fuzz", "--runs", 4, *target("INCIDENT"))
         self.case(0, "ignored-records", *target("INCIDENT"))
-        self.waggle(1, "plugin", "fuzz", "--runs", 1, "--shrink", "off", *target("NONE"))
+        self.waggle(1, "plugin", "fuzz", "--runs", 1, *target("NONE"))
         mark = self.case(4, "arguments", "--quick", "--vary", "valueType=NONE", *target("JOB"))
         self.assertIn('no plan with valueType="NONE" was checked', mark["happened"])
 

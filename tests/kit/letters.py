@@ -17,8 +17,6 @@ import time
 from contextlib import closing
 from pathlib import Path
 
-import redis  # type: ignore
-
 sys.path.insert(0, str(Path(__file__).parent / "sixth_set"))
 from batch_host import serve  # type: ignore
 
@@ -54,6 +52,8 @@ def write_sqlite(args, good, bad, now):
 
 
 def connect(args):
+    import redis  # type: ignore  # noqa: PLC0415 - slow, and needless with SQLite
+
     return redis.from_url(args["url"], socket_timeout=10)
 
 

@@ -6,6 +6,8 @@ from host import serve
 class Picky:
     def configure(self, call):
         self.defects = call.given["args"]["defects"]
+        if types := call.given["args"].get("valueTypes"):
+            call.do("filter", recordTypes=None, valueTypes=types)
 
     def open(self, call):
         self.has_resumed = call.given["position"] > 0

@@ -35,16 +35,18 @@ def write(folder, program, args, sink, **keys):
     return path
 
 
-def http(folder, defect="none", **keys):
-    """Returns the path of the scenario. `keys` are added to it."""
+def http(folder, defect="none", types=None, **keys):
+    """Returns the path of the scenario. `keys` are added to it; `types` narrows the filter."""
     args = {"batch": 50, "url": "${sink.url}", "backoffMs": 2, "defect": defect}
+    args |= {"valueTypes": types} if types else {}
     services = [{"id": "events", "type": "topic"}]
     return write(folder, "to_http.py", args, {"service": "events"}, services=services, **keys)
 
 
-def redis(folder, defect="none", **keys):
+def redis(folder, defect="none", types=None, **keys):
     server = sink_servers.redis()
     args = {"batch": 50, "host": "${sink.host}", "port": "${sink.port}", "defect": defect}
+    args |= {"valueTypes": types} if types else {}
     sink = {
         "proxy": server.address,
         "contents": shlex.join([*server.client, "EVAL", LIST_STREAMS, "0"]),

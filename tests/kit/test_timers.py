@@ -29,6 +29,7 @@ def target(program, sink, exporter_args, **keys):
 
 def in_sqlite(program, keys=(), **args):
     args |= dict.fromkeys(("file", "database"), "${sink.database}")
+    args["valueTypes"] = ["JOB"]
     return target(program, {"database": "sqlite"}, args, **dict(keys))
 
 
@@ -76,7 +77,7 @@ def test_a_librarys_flush_timer_runs_before_the_exporter_counts_as_stuck(waggle)
 
 def test_a_batch_that_is_dropped_for_a_lock_is_found_in_the_first_pass(card):
     journal = in_sqlite("sixth_set/journal.py", defect="busy-dropped")
-    case = card(journal, "--quick", "--only", "mixed-sink-faults")["mixed-sink-faults"]
+    case = card(journal, "--quick", "--only", "mixed-sink-faults", "-j", 1)["mixed-sink-faults"]
     assert case["verdict"] == "failed"
     assert "file.locked" in json.dumps(case["fault_hits"])
 

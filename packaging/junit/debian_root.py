@@ -70,7 +70,16 @@ class DebianRoot:
 
     @functools.cached_property
     def owners(self) -> dict[str, str]:
-        """The downloaded package that has a file, by the file's name."""
+        """The package that has a file, by the file's name."""
+        if self.is_native:  # one query, because each reads the lists of all installed files
+            pattern = f"*/{self.architecture}-linux-gnu/*.so*"
+            lines = output_of("dpkg-query", "--search", pattern).splitlines()
+            folder = f"/{self.architecture}-linux-gnu"
+            return {
+                line.rpartition("/")[2]: line.partition(":")[0]
+                for line in reversed(lines)
+                if line.rpartition("/")[0].endswith(folder)
+            }
         return {
             line.rpartition("/")[2]: package.name.partition("_")[0]
             for package in self.packages()
@@ -79,10 +88,7 @@ class DebianRoot:
         }
 
     def package_of(self, library: Path) -> str:
-        if not self.is_native:
-            return self.owners[library.name]
-        pattern = f"*/{self.architecture}-linux-gnu/{library.name}"
-        return output_of("dpkg-query", "--search", pattern).partition(":")[0]
+        return self.owners[library.name]
 
     def copyright_of(self, package: str) -> Path:
         return self.path / "usr/share/doc" / package / "copyright"

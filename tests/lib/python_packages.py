@@ -9,20 +9,25 @@ from pathlib import Path
 FOLDER = Path(__file__).resolve().parents[2] / "build" / "python-tests"
 
 
-@functools.cache
-def install(requirement: str) -> Path:
-    """Returns a folder for PYTHONPATH. Example: `install("redis==8.2.1")`."""
-    target = FOLDER / f"{requirement}-{sys.implementation.cache_tag}"
+def _create_once(name: str, *command: str) -> Path:
+    """The command gets a new folder as its last argument."""
+    target = FOLDER / f"{name}-{sys.implementation.cache_tag}"
     if not target.exists():
         FOLDER.mkdir(parents=True, exist_ok=True)
         with tempfile.TemporaryDirectory(dir=FOLDER) as scratch:
-            packages, tools = Path(scratch, "packages"), Path(scratch, "tools")
-            subprocess.run([sys.executable, "-m", "venv", tools], check=True)
-            options = ["--quiet", "--disable-pip-version-check", "--target", str(packages)]
-            subprocess.run([tools / "bin" / "pip", "install", *options, requirement], check=True)
+            created = Path(scratch, "new")
+            subprocess.run([*command, created], check=True)
             try:
-                packages.rename(target)
+                created.rename(target)
             except OSError:
-                if not target.exists():  # else another suite has installed it meanwhile
+                if not target.exists():  # else another suite has created it meanwhile
                     raise
     return target
+
+
+@functools.cache
+def install(requirement: str) -> Path:
+    """Returns a folder for PYTHONPATH. Example: `install("redis==8.2.1")`."""
+    python = _create_once("tools", sys.executable, "-m", "venv") / "bin" / "python"
+    options = ["--quiet", "--disable-pip-version-check", requirement, "--target"]
+    return _create_once(requirement, str(python), "-m", "pip", "install", *options)

@@ -88,6 +88,8 @@ class Summary(Bench):
     def screen(self, code, verb, *words):
         done = self.waggle(code, "plugin", verb, "--out", "out", "-j", 1, *words)
         said = re.sub(r"(?ms)^UNCONFIRMED .*?\n\n", "", done.stderr)  # the summary replaces these
+        # A slow card prints a confirmed finding early too.
+        said = re.sub(r"(?m)^FAILED .*\n(  .*\n)*", "", said)
         notes = [line for line in said.splitlines() if not re.match(PROGRESS, line)]
         rows = sum(-(-len(line) // COLUMNS) for line in done.stdout.splitlines() + notes)
         limit = FAILURE_LINES if re.match("FAILED|ERROR", done.stdout) else PASS_LINES

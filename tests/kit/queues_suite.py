@@ -94,12 +94,13 @@ class Redis(Runs):
         self.assertEqual(self.passes(redis("none", "LPUSH", "strict") | {"faults": kill}), 0)
         self.assertGreater(self.passes(redis("retries-newest-first") | {"faults": OUTAGE}), 0)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_an_empty_message_is_no_filter(self):
         for defect, example in (("empty-message", "record= "), ("empty-envelope", '"data": {}')):
             with self.subTest(defect):
                 self.fails(redis(defect), "empty-messages", f"{example}.* of the type VARIABLE")
-        self.fails(redis("all-empty", "RPUSH"), "empty-messages", "such as")
+        for command in ("RPUSH", "XADD"):
+            self.fails(redis("all-empty", command), "empty-messages", "such as")
 
     @pytest.mark.campaign  # too slow for CI
     def test_an_empty_signal_for_each_batch_passes_beside_a_filter(self):

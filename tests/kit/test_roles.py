@@ -120,10 +120,12 @@ def test_an_ordinary_record_in_the_dead_letters_is_one_violation():
     assert "=housekeeping" not in printed
 
 
-def test_a_log_of_failed_attempts_passes_with_the_printed_declaration():
+@pytest.mark.parametrize("stamps", [False, True])
+def test_a_log_of_failed_attempts_passes_with_the_printed_declaration(stamps):
     fault = {"at": "2s", "fault": "file.error", "errno": "ENOSPC", "for": "2s"}
-    args = {"letter": "record", "stamps": True, "logs": True}
-    assert "['aside=housekeeping']" in run(args, fault, code=1)
+    args = {"letter": "record", "stamps": stamps, "logs": True}
+    printed = run(args, fault, code=1)
+    assert "['aside=housekeeping']" in printed and printed.count("(sink-state") == 1
     run(args, fault, roles=["aside=housekeeping"])
 
 

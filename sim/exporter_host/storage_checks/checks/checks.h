@@ -88,6 +88,8 @@ bool sim_counts_writes(const struct sim_subject *subject, const char *table, con
 
 /* Extends the mask for as long as the run differs from the plain one. */
 sim_check sim_check_variations;
+/* Whether the state matches without the columns that vary on a fixed log. It reports nothing. */
+bool sim_is_explained_by_profile(struct sim_study *study);
 sim_check sim_check_other_clock, sim_check_expiry;
 /* Two fault-free runs may differ only in cells that the mask can leave out. */
 enum sim_outcome sim_check_pair(struct sim_study *study, const struct sim_rowset *one,

@@ -106,11 +106,7 @@ static struct surplus surplus_of(const struct sim_study *study, const struct sim
 /* A log of errors names records too, but the other tables then lack nothing. */
 static bool other_tables_match(struct sim_study *study, const char *table) {
     sim_set_add(sim_table_at(&study->mask.skipped), table);
-    struct sim_difference difference = sim_study_compare(study);
-    bool may_vary = difference.missing.count <= difference.extra.count;
-    bool is_match =
-        sim_difference_discard(difference) ||
-        (may_vary && sim_check_variations(study) == SIM_HELD && sim_study_matches(study));
+    bool is_match = sim_study_matches(study) || sim_is_explained_by_profile(study);
     json_object_del(study->mask.skipped, table);
     return is_match;
 }

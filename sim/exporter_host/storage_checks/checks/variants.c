@@ -180,7 +180,7 @@ static bool matches_with_profile(struct sim_study *study, struct variation varia
 }
 
 /* No column explains rows that only one side has. */
-static bool is_explained_by_profile(struct sim_study *study) {
+bool sim_is_explained_by_profile(struct sim_study *study) {
     struct sim_difference rest = sim_study_compare(study);
     bool has_changes = rest.after.count > 0 || (rest.missing.count > 0 && rest.extra.count > 0);
     sim_difference_done(&rest);
@@ -229,7 +229,7 @@ static void keep_counters_of_records(struct sim_study *study) {
 }
 
 enum sim_outcome sim_check_variations(struct sim_study *study) {
-    if (is_explained_by_profile(study)) {
+    if (sim_is_explained_by_profile(study)) {
         return SIM_HELD;
     }
     SIM_REQUIRE(learn_from_timing(study));

@@ -14,5 +14,6 @@ exporters: [{ id: bad, type: faulty, args: { mode: drops-at-close, bulk: { size:
 workload: [{ process: one-task, rate: 3/s, until: 45s, variables: 15000B }]
 tolerate:
   - { invariant: liveness, blame: configuration, reasonId: disks-full, max: 20, reason: the disk is too small }
-  - { invariant: export-at-least-once, blame: configuration, reasonId: disks-full, max: 20, reason: the disk is too small }
+expect:
+  - { that: violation, invariant: export-at-least-once, blame: configuration, because: the disk is too small }
 seeds: { demo: 1, ci: 3, nightly: 100 }

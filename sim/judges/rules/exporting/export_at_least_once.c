@@ -14,7 +14,7 @@
  * had it and is declared to lie, or, at the end, if an instance that still runs accepted it and
  * holds it back, or if a plugin keeps the partition's exporting from going on; configuration if the
  * run driver gave up on a backlog of that partition that load, sinks or disks are to blame for;
- * else engine.
+ * else engine. Such a backlog excuses every record that the plugin has not acknowledged.
  * Evidence: facts SINK_DURABLE, PLUGIN_FILTER, PLUGIN_ACK, PLUGIN_RETURN, DISK_REMOVED, PHASE.
  * Memory: the export ledger's. */
 #include "sim/judges/rule.h"
@@ -237,9 +237,9 @@ const struct judge_rule judge_export_at_least_once_rule = {
         "`missed` counts the records that a disabled exporter did not store, and `safe-operations` "
         "reports those that an operator's mistake cost.",
     .blame =
-        "plugin if it acknowledged the missing record, is a deliberately faulty exporter, still "
-        "buffers the record or blocks exporting; configuration if the load, sinks or disks left a "
-        "backlog that could not be cleared; otherwise engine",
+        "plugin if it acknowledged the missing record; else configuration if the load, sinks or "
+        "disks left a backlog that could not be cleared; else plugin if it is a deliberately "
+        "faulty exporter, still buffers the record or blocks exporting; otherwise engine",
     .on = {.cut = on_cut,
            .finish = on_finish},
 };

@@ -54,8 +54,9 @@ def parse(line):
     if not rest:
         return json.loads(line)
     record = {"text": rest.rstrip()[:-1]}
-    for key in ("partitionId", "position"):
-        record[key] = int(rest.rpartition(f'"{key}":')[2].partition(",")[0].rstrip("}\n"))
+    # A record's value can have both keys too.
+    for key, split in (("partitionId", rest.partition), ("position", rest.rpartition)):
+        record[key] = int(split(f'"{key}":')[2].partition(",")[0].rstrip("}\n"))
     return json.loads(head + "}") | {"record": record}
 
 

@@ -104,16 +104,14 @@ class Table(Bench):
 
     def passes(self, *rows):
         """The rows have the same exporter."""
-        marks = {}
-        for filtered in (True, False):
-            names = [row.case for row in rows if is_filtered(row, PASS_WITH_ALL_TYPES) == filtered]
+        for filtered, exceptions in ((True, NEED_ALL_TYPES), (False, PASS_WITH_ALL_TYPES)):
+            names = [row.case for row in rows if is_filtered(row, exceptions) == filtered]
             if names:
                 first = rows[0]._replace(case=names[0])
                 card = self.marks(first, "none", *names[1:], options=SAMPLED, filtered=filtered)
-                marks |= {name: card[name] for name in names}
-        for row in rows:
-            with self.subTest(row.case):
-                self.assertEqual(marks[row.case]["verdict"], "passed", marks[row.case]["happened"])
+                for name in names:
+                    with self.subTest(name):
+                        self.assertEqual(card[name]["verdict"], "passed", card[name]["happened"])
 
     @pytest.mark.campaign  # too slow for CI
     def test_a_definition_that_a_new_partition_lacks_is_a_note(self):

@@ -1,4 +1,4 @@
-/* Stores each event in SQLite, in batches. -DBUG=NAME plants one bug; -DHOST_SINK uses the default
+/* Stores each event in SQLite, in batches. -DBUG=NAME injects one bug; -DHOST_SINK uses the default
  * sink instead, and -DONLY_JOBS accepts fewer records. Tests find the line of a bug by the comment
  * with its name. */
 #define _POSIX_C_SOURCE 200809L

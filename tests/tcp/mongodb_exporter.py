@@ -11,6 +11,7 @@ Args:
           ignores-write-errors"""
 
 import contextlib
+import functools
 import gc
 import sys
 from pathlib import Path
@@ -22,6 +23,7 @@ BATCH = 25
 DUPLICATE_KEY = 11000
 
 
+@functools.cache
 def load_pymongo():
     """On demand, because that takes long, and some processes only validate the arguments."""
     global pymongo, errors  # noqa: PLW0603

@@ -169,7 +169,7 @@ class Approved(Jobs):
         differences = (self.folder / happened.split("; see ")[1]).read_text()
         self.assertIn("#3 is CREATED, but COMPLETED in the approved state", differences)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_damaged_files_are_errors(self):
         for name, old, new, message in (
             ("state.txt", "approved/1", "approved/3", "state.txt:1: this format needs a newer"),
@@ -392,13 +392,13 @@ class KnownFailures(Jobs):
         card = self.known(1, "first", "steady", entry, "--assert", f"{CHECK}; echo FAIL: another")
         self.assertIn("fails an assertion: another", card["steady"]["happened"])
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_the_fuzzer_searches_past_it(self):
         words = ["--assert", CHECK, "--known-failure", "chaos sink-state/assertion because T-1"]
         done = self.plugin(0, "fuzz", "first", "--runs", 3, *words)
         self.assertIn("`chaos sink-state/assertion` still occurs: T-1", done.stdout)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_the_fuzzer_shrinks_the_other_failure(self):
         other = 'grep -q \'"valueType":"JOB"\' "$WAGGLE_RECORDS" && echo FAIL: another'
         words = ["--assert", f"echo FAIL: known; {other}", "--runs", 5, "--format", "json"]

@@ -324,7 +324,7 @@ class Mistakes(Summary):
 
 @pytest.mark.slow
 class Gallery(Summary):
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_the_quick_card_of_each_faulty_mode_fits(self):
         self.assertGreater(len(MODES), 30)
         for mode in MODES if cases.CAMPAIGN else MODES[:1]:

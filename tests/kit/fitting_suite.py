@@ -150,7 +150,7 @@ class Outages(Card):
                 self.passes("sink-down-for-long", sink(patience=700))
                 self.fails("sink-down-for-long", sink(patience=500), "did not converge")
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_without_clock_jumps_the_case_is_not_tested(self):
         self.environment["WAGGLE_CLOCK_JUMPS"] = "off"
         self.is_not_tested("sink-down-for-long", in_redis(), "cannot move the clocks.*--skip")
@@ -169,11 +169,11 @@ class Outages(Card):
             is_timed = "exposed.outagesByLibraryClocks" in self.counters(in_service(), more)
             self.assertEqual(is_timed, fault == faults[0], fault)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_a_bounded_recursion_passes(self):
         self.passes("sink-down-for-long", in_redis(pause=3, depth=50))
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_several_bulks_that_are_halved_do_not_grow(self):
         self.passes("service-too-large", in_service(bulks=True, seconds=5))
 

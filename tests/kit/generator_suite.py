@@ -193,7 +193,7 @@ class Java(Bench):
         done = self.waggle(1, "plugin", "test", *words, "--args", json.dumps(args))
         self.assertIn('with target="alias": ', json.loads(done.stdout)["situations"][0]["happened"])
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_misspelt_settings_and_shared_sinks_are_rejected(self):
         done = self.waggle(2, "plugin", "fuzz", *picky("none"), "--vary", "batchSise=1")
         self.assertIn("neither a setting", done.stderr)

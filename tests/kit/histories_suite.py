@@ -66,12 +66,12 @@ class Histories(Bench):
         self.check("partition-order", "waits", "passed", "records")
         self.check("partition-order", "looks-up", "failed", "order in which.*unknown process")
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_a_correct_exporter_passes(self):
         for case in ("batch-ends", "partition-order"):
             self.check(case, "correct", "passed", "records")
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_a_last_writer_column_is_no_failure_and_can_be_excluded(self):
         self.check("partition-order", "last-writer", "skipped", "last writer")
         ignore = ["--state-ignore", "[|][12]$"]

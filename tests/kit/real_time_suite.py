@@ -349,7 +349,7 @@ class OwnClocksAndDefects(Bench):
             "situations"
         ][0]
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_a_budget_on_pythons_own_clock_runs_out_in_virtual_time(self):
         outage = {"at": "90s", "fault": "service.refused", "for": "10s"}
         keys = {"faults": [outage], "verify": "brief"}

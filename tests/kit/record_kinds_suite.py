@@ -133,7 +133,7 @@ class Protocol(Bench):
             missing = newest - kinds_in(self.records(version))
             self.assertEqual([k for k in missing if not re.search(pattern, k)], [], version)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_three_quarters_of_the_properties_vary_in_8_8(self):
         properties = properties_in(self.records("8.8"))
         self.assertGreaterEqual(sum(properties.values()), 0.75 * len(properties))

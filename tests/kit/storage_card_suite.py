@@ -46,7 +46,6 @@ class Findings(Card):
         mark = self.finds("acks-first", "kill-at-acknowledge", *CONTENTS)
         self.assertRegex(mark["fault_hits"][-1]["operation"], r"^acknowledgement of position \d+")
 
-    @pytest.mark.campaign  # too slow for CI
     def test_a_backlog_without_a_bound(self):
         mark = self.finds("unbounded", "long-outage", *CONTENTS, "--max-backlog", "500")
         self.assertIn("more than 500 records", mark["happened"])
@@ -197,7 +196,6 @@ class Honesty(Card):
         words = [*planted(keeps="ELEMENT_COMPLETED"), *CONTENTS, "--require-complete"]
         self.card(0, *words, "--only", "each-acknowledgement")
 
-    @pytest.mark.campaign  # too slow for CI
     def test_content_needs_one_of_the_generated_records(self):
         self.card(0, *planted(), *CONTENTS, "--only", "content")
         marks = self.card(4, *planted(keeps="ELEMENT_COMPLETED"), *CONTENTS, "--only", "content")[1]
@@ -279,11 +277,9 @@ class Honesty(Card):
         done = self.waggle(code, "plugin", "test", *words, *PROGRAM)
         self.assertRegex(done.stderr, f"keeps something from one run to the next.*code 5: {shown}")
 
-    @pytest.mark.campaign  # too slow for CI
     def test_an_error_that_only_a_reused_process_causes_is_no_finding(self):
         self.listing_fails_with_reuse(0, 'echo "broken: ${run.folder}/$$ is empty"')
 
-    @pytest.mark.campaign  # too slow for CI
     def test_an_error_that_is_truncated_inside_a_path_is_still_recognized(self):
         complaint = 'printf "%s/sink.db: broken%0174d" "${run.folder}$$" 0'
         self.listing_fails_with_reuse(0, complaint, "/sink.db: broken")

@@ -154,7 +154,7 @@ class Memory(Card):
         self.assertEqual(run["violations"][0]["reason"], "memory-grows")
         self.assertIn(run["hash"], self.waggle(1, *shlex.split(run["replay"])[1:]).stdout)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_a_short_run_says_that_it_could_not_check(self):
         keys = python() | {"args": {"attempts": 1}}
         path = self.scenario(json.dumps(keys)[1:-1], "leaks: check\nverify: brief")

@@ -176,7 +176,7 @@ class LibFuzzer(Installed):
         self.assertGreater(result["screened_runs"], result["libfuzzer_runs"] / 2)
         self.assertLessEqual(result["screened_runs"], result["libfuzzer_runs"])
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_inputs_that_reach_more_of_the_plugin_join_the_corpus(self):
         words = ["--runs", "400", "--time", "25m", "--corpus", "kept"]
         result = self.json(0, "plugin", "fuzz", self.by_pkg_config(), *words)

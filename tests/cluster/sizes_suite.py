@@ -17,6 +17,6 @@ def test_hundred_brokers(waggle):
     waggle("run", HERE / "hundred-brokers.yaml", "--seed", 1)
 
 
-@pytest.mark.campaign
+@pytest.mark.campaign  # another size; CI has test_hundred_brokers
 def test_thousand_partitions(waggle):
     waggle("run", HERE / "thousand-partitions.yaml", "--seed", 1)

@@ -150,7 +150,7 @@ def skip_with_sanitizers(bench):
         raise SkipTest("platform: too slow with sanitizers")
 
 
-@pytest.mark.campaign  # too slow for CI
+@pytest.mark.slow
 def test_a_large_input_streams(bench):
     skip_with_sanitizers(bench)
     (entries,) = json.loads(Path(real_dump()).read_text()).values()
@@ -168,7 +168,7 @@ def test_a_large_input_streams(bench):
     feed_more_than_the_limit(bench, command, lambda n: str(n).encode().join(forms[n % len(forms)]))
 
 
-@pytest.mark.campaign  # too slow for CI
+@pytest.mark.slow
 def test_an_endless_value_is_rejected(bench):
     skip_with_sanitizers(bench)
     limits = "ulimit -v 3500000; ulimit -t 120"

@@ -2,6 +2,7 @@
 
 import shutil
 
+import cases
 import pytest
 from browser import Browser
 from dumps import lines, record
@@ -54,7 +55,6 @@ class InChromium(Case):
         self.assertEqual(browser.heard(*console), [])
         self.assertEqual(len(browser.heard("Network.requestWillBeSent")), 1)
 
-    @pytest.mark.campaign  # too slow for CI
     def test_variation_and_comparison(self):
         run = "run", ROOT / "docs/examples/failover.yaml", "--out"
         self.waggle(*run, "v", "--vary", "cluster.distributionInterval=1s,60s", codes=(1,))
@@ -67,7 +67,6 @@ class InChromium(Case):
             self.look_at(browser, "diff.html", 4)
             self.look_at(browser, "moments.html", 2)
 
-    @pytest.mark.campaign  # too slow for CI
     def test_pages(self):
         self.waggle("report", STORED, "--out", "sweep.html")
         dump = self.write("dump", lines(map(record, [*range(1, 50), *range(40, 90, 2)])))
@@ -78,7 +77,7 @@ class InChromium(Case):
             self.look_at(browser, "sweep.html", 15)
             self.assertEqual(browser.value("document.querySelectorAll('.ruler').length"), 1)
             self.look_at(browser, "audit.html", 3)
-            for scenario in sorted(ROOT.glob("scenarios/*.yaml"))[::5]:
+            for scenario in sorted(ROOT.glob("scenarios/*.yaml"))[:: 5 if cases.CAMPAIGN else 40]:
                 name = f"{scenario.stem}.html"
                 self.waggle(
                     "run",

@@ -56,7 +56,6 @@ class Advice(Case):
                 self.assertIs(task["keeps_up"], True)
         return advised
 
-    @pytest.mark.campaign  # too slow for CI
     def test_a_volume_with_watermarks(self):
         shares = {"Command": 0.6, "Replication": 0.9}
         marks = {f"zeebe.broker.data.diskUsage{key}Watermark": shares[key] for key in shares}
@@ -69,7 +68,6 @@ class Advice(Case):
     def test_a_volume_that_is_too_small_to_start(self):
         self.holds(RDBMS | {"pvcSize": "1Gi"}, {"pvcSize"})
 
-    @pytest.mark.campaign  # too slow for CI
     def test_a_larger_volume_or_more_backups(self):
         self.holds(CONTINUOUS | {BACKUP + "schedule": "P1D"}, {"pvcSize"}, {BACKUP + "schedule"})
 
@@ -79,7 +77,6 @@ class Advice(Case):
     def test_more_partitions_and_brokers(self):
         self.holds(RDBMS, {"partitionCount", "clusterSize"}, rate=6, export_rate=80)
 
-    @pytest.mark.campaign  # too slow for CI
     def test_the_archiver(self):
         key = "history.rolloverBatchSize"
         self.holds(SINGLE | {key: 1}, {key}, tag="8.10.0")
@@ -87,7 +84,6 @@ class Advice(Case):
     def test_the_rows_of_history_cleanup(self):
         self.holds(RDBMS | {INTERVAL: "PT1M", ROWS: 100}, {ROWS})
 
-    @pytest.mark.campaign  # too slow for CI
     def test_disputed_defaults_are_settled_and_never_lowered(self):
         self.assertEqual(self.holds(RDBMS, {INTERVAL}, rate=10), {INTERVAL: "PT5S"})
         advised = self.holds(RDBMS | {INTERVAL: "PT1M"}, {INSTANCES}, rate=10)

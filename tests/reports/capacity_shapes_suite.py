@@ -10,7 +10,7 @@ pytestmark = pytest.mark.slow
 
 
 class Shapes(CapacityCase):
-    @pytest.mark.campaign
+    @pytest.mark.campaign  # another shape; CI has test_unreplicated_partitions_on_uneven_brokers
     def test_three_brokers_with_production_costs(self):
         self.assert_within_a_tenth(
             "cluster: { partitions: 3, logSegmentSize: 8MiB, disk: { size: 900MiB } }\n"
@@ -19,7 +19,7 @@ class Shapes(CapacityCase):
             "14m",
         )
 
-    @pytest.mark.campaign
+    @pytest.mark.campaign  # another shape; CI has test_unreplicated_partitions_on_uneven_brokers
     def test_one_broker_whose_partitions_share_threads(self):
         self.assert_within_a_tenth(
             "cluster: { brokers: 1, replicationFactor: 1, partitions: 4, snapshotPeriod: 2m,\n"
@@ -29,7 +29,7 @@ class Shapes(CapacityCase):
             "15m",
         )
 
-    @pytest.mark.campaign
+    @pytest.mark.campaign  # another shape; CI has test_unreplicated_partitions_on_uneven_brokers
     def test_six_brokers_with_large_payloads(self):
         self.assert_within_a_tenth(
             "cluster: { brokers: 6, partitions: 6, snapshotPeriod: 3m, logSegmentSize: 1MiB,\n"
@@ -39,7 +39,7 @@ class Shapes(CapacityCase):
             "25m",
         )
 
-    @pytest.mark.campaign
+    @pytest.mark.campaign  # another shape; CI has test_unreplicated_partitions_on_uneven_brokers
     def test_uneven_replicas_and_a_long_snapshot_period(self):
         self.assert_within_a_tenth(
             "cluster: { brokers: 4, partitions: 5, replicationFactor: 3, snapshotPeriod: 5m,\n"
@@ -50,7 +50,7 @@ class Shapes(CapacityCase):
             "45m",
         )
 
-    @pytest.mark.campaign
+    @pytest.mark.campaign  # another shape; CI has test_unreplicated_partitions_on_uneven_brokers
     def test_uneven_replicas_under_backpressure(self):
         self.assert_within_a_tenth(
             "cluster: { brokers: 5, partitions: 3, snapshotPeriod: 3m, exportRate: 100/s,\n"
@@ -61,7 +61,6 @@ class Shapes(CapacityCase):
             "35m",
         )
 
-    @pytest.mark.campaign  # too slow for CI
     def test_unreplicated_partitions_on_uneven_brokers(self):
         self.assert_within_a_tenth(
             "cluster: { brokers: 2, partitions: 3, replicationFactor: 1, snapshotPeriod: 3m,\n"
@@ -71,7 +70,7 @@ class Shapes(CapacityCase):
             "30m",
         )
 
-    @pytest.mark.campaign
+    @pytest.mark.campaign  # another shape; CI has test_unreplicated_partitions_on_uneven_brokers
     def test_five_brokers_and_a_snapshot_period_of_four_minutes(self):
         self.assert_within_a_tenth(
             "cluster: { brokers: 5, partitions: 5, replicationFactor: 2, snapshotPeriod: 4m,\n"
@@ -81,7 +80,7 @@ class Shapes(CapacityCase):
             "45m",
         )
 
-    @pytest.mark.campaign
+    @pytest.mark.campaign  # another shape; CI has test_unreplicated_partitions_on_uneven_brokers
     def test_two_replicas_with_waiting_instances(self):
         self.write("wait.bpmn", WAIT)
         self.assert_within_a_tenth(

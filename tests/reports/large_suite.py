@@ -23,7 +23,6 @@ def limit_memory():
 
 
 class Large(Case):
-    @pytest.mark.campaign  # too slow for CI
     def test_page_of_a_long_run(self):
         exporters = ", ".join(f"{{ id: exporter-{i}, type: recorder }}" for i in range(9))
         self.run_scenario(
@@ -38,7 +37,6 @@ class Large(Case):
         print(f"{len(page.encode()):,} bytes")
         self.assertRegex(words(self.page(page)), "were not recorded.* of 4 partitions are shown")
 
-    @pytest.mark.campaign  # too slow for CI
     def test_audit_of_a_large_dump(self):
         self.run_scenario(
             "workload: [{ process: one-task, rate: 2/s, until: 10s }]\n"

@@ -9,6 +9,7 @@ import subprocess
 import sys
 import tempfile
 
+import cases
 import pytest
 from file_runs import (
     CAT,
@@ -173,16 +174,16 @@ class Unsynced(Case):
 
 
 class Correct(Case):
-    """A sample; file_sweep_suite.py tries every operation."""
+    """A campaign injects the faults at every operation. file_sweep_suite.py has more designs."""
 
     @pytest.mark.slow
     def test_append_and_sync(self):
-        self.survives(python("Append"), step=4)
+        self.survives(python("Append"), step=1 if cases.CAMPAIGN else 4)
 
     @pytest.mark.slow
     @needs_sqlite
     def test_the_example_in_c(self):
-        self.survives(sqlite_example(), step=67)
+        self.survives(sqlite_example(), step=1 if cases.CAMPAIGN else 67)
 
     def test_recovery_in_open(self):
         run = Run(python("Journal", sink={"powerLoss": "drop"}), [LATE_POWER_LOSS])

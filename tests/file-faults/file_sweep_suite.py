@@ -2,7 +2,7 @@
 
 import cases
 import pytest
-from file_runs import FAULTS, WAL_FULL, Case, needs_sqlite, python, sqlite_example
+from file_runs import FAULTS, WAL_FULL, Case, needs_sqlite, python
 
 pytestmark = pytest.mark.slow
 
@@ -11,22 +11,15 @@ class Correct(Case):
     def survives(self, exporter, kinds=tuple(FAULTS)):
         super().survives(exporter, kinds, step=1 if cases.CAMPAIGN else 10**6)
 
-    @pytest.mark.campaign  # too slow for CI
-    def test_append_and_sync(self):
-        self.survives(python("Append"))
-
     def test_synchronous_writes(self):
         self.survives(python("Synchronous"), ["EIO", "short write", "kill", "power loss"])
 
-    @pytest.mark.campaign  # too slow for CI
     def test_write_sync_rename_sync(self):
         self.survives(python("Rename"))
 
-    @pytest.mark.campaign  # too slow for CI
     def test_recovery_in_open(self):
         self.survives(python("Journal"))
 
-    @pytest.mark.campaign  # too slow for CI
     def test_child_processes(self):
         self.survives(python("Shell"))
 
@@ -34,18 +27,12 @@ class Correct(Case):
         self.survives(python("Mapped", contents=MAPPED), ["kill", "power loss"])
 
     @needs_sqlite
-    @pytest.mark.campaign  # too slow for CI
     def test_sqlite_with_its_defaults(self):
         self.survives(python("Sqlite"))
 
     @needs_sqlite
-    @pytest.mark.campaign  # too slow for CI
     def test_sqlite_with_a_synced_log(self):
         self.survives(python("Sqlite", pragmas=WAL_FULL))
-
-    @needs_sqlite
-    def test_the_example_in_c(self):
-        self.survives(sqlite_example())
 
 
 MAPPED = """cat "${run.folder}"/*.txt | tr -d '\\000'"""

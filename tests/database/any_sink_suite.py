@@ -30,12 +30,11 @@ def exporter(sink=None, **args):
     return {
         "type": "stdio",
         "command": [sys.executable, "-BS", str(HERE / "projection.py")],
-        "args": {"url": url, "replays": False, **args},
+        "args": {"url": url, "replays": False, "types": ["JOB"], **args},
         "sink": {key: value for key, value in keys.items() if value},
     }
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_listed_rows_get_the_model():
     done = Run(exporter(), options=["--repeat", 0]).passes()
     for part in "jobs: one row for each JOB key", "assignee always null; trace generated":
@@ -46,23 +45,23 @@ def test_listed_rows_get_the_model():
 
 
 @pytest.mark.parametrize(
-    "words",
-    [["run", "--seed", 1], pytest.param(["test", "--only", "steady"], marks=pytest.mark.campaign)],
+    ("words", "batch"),
+    [(["run", "--seed", 7], 20), (["test", "--only", "steady", "-j", 1], 2)],
     ids=["run", "test"],
 )
-def test_a_database_option_gives_a_scenario_its_sink(words):
-    entry = exporter()
-    url = entry["args"]["url"].replace("${sink.host}:${sink.port}", entry.pop("sink")["proxy"])
-    path = scenario(entry)
-    options = ["--database", url, "--args", "defect: swaps-columns", "--shrink", "off"]
+def test_a_database_option_gives_a_scenario_its_sink(words, batch):
+    command = [sys.executable, "-BS", str(HERE / "to_database.py")]
+    args = {"url": "${sink.url}", "types": ["JOB"], "batch": batch}
+    path = scenario({"type": "stdio", "command": command, "args": args})
+    url = f"redis://{sink_servers.redis().address}"
+    options = ["--database", url, "--args", "defect: loses-one", "--shrink", "off"]
     done = harness.execute(harness.WAGGLE, *words, path, *options, cwd=path.parent)
-    assert done.returncode == 1 and "sink-state" in done.stdout, done
+    assert done.returncode == 1 and "ack-soundness" in done.stdout, done
     repeat = re.search(r"waggle ((run|replay) .*)", done.stdout)[1]
     again = harness.execute(harness.WAGGLE, *shlex.split(repeat), cwd=path.parent)
-    assert again.returncode == 1 and "sink-state" in again.stdout, again
+    assert again.returncode == 1 and "ack-soundness" in again.stdout, again
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_a_scenario_says_if_its_assertions_did_not_run():
     target = scenario(exporter({"assert": "true"}))
     cluster = harness.ONE_BROKER | {"skipRecords": [1]}
@@ -71,7 +70,6 @@ def test_a_scenario_says_if_its_assertions_did_not_run():
     assert "1 of 1 seeds checked, without assertions" in card, card
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_a_wrong_listing_is_an_error_and_blames_no_exporter():
     row = {"table": "jobs", "row": {"id": "x"}}
     lines = [
@@ -88,7 +86,6 @@ def test_a_wrong_listing_is_an_error_and_blames_no_exporter():
         assert not done.violations, done
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_rows_of_a_server_need_its_address_and_a_way_to_empty_them():
     for sink, why in [
         ({"clear": None}, "`rows` needs `clear`"),

@@ -4,7 +4,7 @@
 If the database is behind, as after a failover, it requests a replay. Args:
   url       of the database
   port      replaces the port of the URL
-  later     { url, run, file }: all runs but the first, which it notes in the file, use that URL
+  later     { url, run, file }: all runs but the first, which it notes as a link, use that URL
   eager     it connects when it is configured
   layout    records (default); latest: only the last record of each key; counts: only numbers
   first     a statement or a command that it sends after each login
@@ -13,24 +13,29 @@ If the database is behind, as after a failover, it requests a replay. Args:
   batch     the number of records in a full batch
   cap       it keeps only about that many records
   types     the value types whose events it asks for; by default, it gets all records
-  ignores   a record type that it does not store
+  ignores   a record type that it asks for, but does not store
   replays   false: it never requests a replay
   defect    ignores-rewind: it compares positions only in open; loses-one: it skips a record;
             first-once: it sends `first` only on its first connection; swallows-deadlocks;
             sheds-variables: it leaves them out of a large backlog"""
 
+from __future__ import annotations
+
 import contextlib
 import json
+import os
 import socket
 import sys
-import uuid
-from pathlib import Path
-from typing import Any, BinaryIO
 from urllib.parse import ParseResult, unquote, urlparse
+
+TYPE_CHECKING = False  # each run starts this program several times, so it imports little
+if TYPE_CHECKING:
+    from typing import Any, BinaryIO
+
+    Json = dict[str, Any]
 
 BATCH = 20
 TIMER = {"do": "schedule", "timer": 1, "delayNs": 1_000_000_000}
-Json = dict[str, Any]
 SCHEMA = """
 SELECT pg_advisory_xact_lock(1);
 CREATE TABLE IF NOT EXISTS exporter_position (partition_id int PRIMARY KEY, position bigint);
@@ -44,10 +49,16 @@ def quote(text: str) -> str:
     return "'" + text.replace("'", "''") + "'"
 
 
+def new_uuid() -> str:
+    digits = os.urandom(16).hex()
+    return f"{digits[:8]}-{digits[8:12]}-4{digits[13:16]}-8{digits[17:20]}-{digits[20:]}"
+
+
 class Client:
     def __init__(self, url: ParseResult, args: Json) -> None:
         self.args = args
-        self.socket = socket.create_connection((url.hostname, args.get("port", url.port)), 2)
+        host = str(url.hostname).encode()  # a string would import the codec for IDNA
+        self.socket = socket.create_connection((host, args.get("port", url.port)), 2)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.input: BinaryIO = self.socket.makefile("rb")
 
@@ -116,7 +127,7 @@ class Postgres(Client):
             )
         return (
             "INSERT INTO records (partition_id, position, body, trace) VALUES "
-            f"({place}, {quote(json.dumps(record))}, '{uuid.uuid4()}') ON CONFLICT DO NOTHING"
+            f"({place}, {quote(json.dumps(record))}, '{new_uuid()}') ON CONFLICT DO NOTHING"
         )
 
     def store(self, records: list[Json], partition: int, position: int) -> None:
@@ -171,14 +182,14 @@ class Redis(Client):
                 ["HSET", f"job:{r['key']}", name, value]
                 for r in records
                 if (r["valueType"], r["recordType"]) == ("JOB", "EVENT")
-                for name, value in (r | {"key": uuid.uuid4()}).items()
+                for name, value in (r | {"key": new_uuid()}).items()
                 if name in ("key", "position", "intent")
             ]
         if self.args.get("layout") == "counts":
             writes = [["HINCRBY", "counts", r["intent"], 1] for r in records]
-            writes.append(["HSET", "counts", "trace", uuid.uuid4()])
+            writes.append(["HSET", "counts", "trace", new_uuid()])
             writes.append(["HSET", "progress", "position", position])
-            writes.append(["HSETNX", "progress", "trace", uuid.uuid4()])
+            writes.append(["HSETNX", "progress", "trace", new_uuid()])
         if "cap" in self.args:
             writes = [["RPUSH", "records", json.dumps(r)] for r in records]
             writes.append(["LTRIM", "records", -self.args["cap"], -1])
@@ -198,9 +209,9 @@ class Exporter:
 
     def url(self) -> Any:
         later = self.args.get("later", {})
-        if later and not Path(later["file"]).exists():
-            Path(later["file"]).write_text(later["run"])
-        is_later = later and Path(later["file"]).read_text() != later["run"]
+        if later and not os.path.lexists(later["file"]):
+            os.symlink(later["run"], later["file"])
+        is_later = later and os.readlink(later["file"]) != later["run"]
         return (later if is_later else self.args)["url"]
 
     def connect(self) -> Postgres | Redis:
@@ -264,7 +275,8 @@ class Exporter:
     def answer(self, call: Json) -> Json:
         actions = [TIMER] if call["do"] in ("open", "timer") else []
         if call["do"] == "configure" and self.args.get("types"):
-            actions = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": self.args["types"]}]
+            kinds = ["EVENT", *filter(None, [self.args.get("ignores")])]
+            actions = [{"do": "filter", "recordTypes": kinds, "valueTypes": self.args["types"]}]
         if call["do"] == "open":
             return {"result": "ok", "actions": actions + self.open(call)}
         try:

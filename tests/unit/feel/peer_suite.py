@@ -222,9 +222,8 @@ def classify(
     return counts
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_agrees_with_feel_scala() -> None:
-    seed, rounds = int(os.environ.get("WAGGLE_CAMPAIGN", "1")), 25
+    seed, rounds = int(os.environ.get("WAGGLE_CAMPAIGN", "1")), 25 if cases.CAMPAIGN else 2
     lines = (HERE / "cases.txt").read_text(encoding="utf-8").splitlines()
     recorded = dict(line.split(ARROW)[:2] for line in lines if ARROW in line)
     expressions, zones = generate(seed, rounds), zone_expressions(Generator(seed))
@@ -241,7 +240,7 @@ def test_agrees_with_feel_scala() -> None:
         assert [text for text, value in recorded.items() if theirs[text] != [value]] == []
     with cases.part("time zones"):
         if f"tzdata {tzdata}." not in ZONE_TABLE.read_text(encoding="ascii"):
-            raise SkipTest("tool: the JDK has another version of tzdata")
+            raise SkipTest("platform: the JDK has another version of tzdata")
         assert [text for text in zones if theirs[text] != ours[text]] == []
     counts = classify(expressions, theirs, ours)
     print(f"{len(expressions)} expressions:", *(f"{n:7} {k}" for k, n in counts.items()), sep="\n")

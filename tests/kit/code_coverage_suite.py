@@ -14,7 +14,7 @@ import harness  # type: ignore  # noqa: E402
 import python_packages  # type: ignore  # noqa: E402
 from java_tools import fetch, host, java, javac  # type: ignore  # noqa: E402
 
-pytestmark = pytest.mark.campaign  # too slow for CI
+pytestmark = pytest.mark.slow
 
 FILE = "${run.folder}/positions"
 SINK = {"args": {"file": FILE}, "sink": {"contents": f'cat "{FILE}"', "fileTracing": "off"}}

@@ -11,6 +11,7 @@ for line in sys.stdin:
     actions = []
     if call["do"] == "configure":
         file = os.open(call["args"]["file"], os.O_WRONLY | os.O_APPEND | os.O_CREAT)
+        actions.append({"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["JOB"]})
     elif call["do"] == "open":
         varied_statements.run()
     elif call["do"] == "export":

@@ -3,13 +3,12 @@
 import json
 import os
 
-import cases
 import pytest
 from bench import VERDICT_ONLY, WAGGLE, Bench
 from concurrency_targets import LIST_LINES, in_files, in_search_engine, in_service
 
-TRIALS = None if cases.CAMPAIGN else 1
 DOCUMENTS = {"contents": LIST_LINES}
+POSITIONS = {"contents": LIST_LINES + " | tr ':' , | cut -d, -f2,4 | tr , ' '"}
 
 
 class Concurrency(Bench):
@@ -17,7 +16,7 @@ class Concurrency(Bench):
         head = {"apiVersion": "waggle/v1alpha1", "name": "sharing", "duration": "1s"}
         (self.folder / "target.yaml").write_text(json.dumps(head | keys))
         words = ["plugin", "test", "target.yaml", "--only", "concurrency", "--format", "json"]
-        done = self.command(None, *before, WAGGLE, *words, *options)
+        done = self.command(None, *before, WAGGLE, *words, "-j1", *options)
         self.assertIn(done.returncode, (0, 1, 4), done.stderr)
         return json.loads(done.stdout)
 
@@ -28,91 +27,112 @@ class Concurrency(Bench):
             self.assertIn(text, mark["happened"])
         return mark
 
+    def run_with_threads(self, code, keys):
+        """The load of the test case, without the further runs of a card."""
+        head = {"apiVersion": "waggle/v1alpha1", "name": "sharing", "verify": "brief"}
+        head |= {
+            "cluster": {"brokers": 1, "replicationFactor": 1, "partitions": 4},
+            "workload": [{"process": "one-task", "rate": "8/s", "until": "3s", "trickle": "4s"}],
+            "contract": "concurrency",
+        }
+        (self.folder / "s.yaml").write_text(json.dumps(head | keys))
+        return self.json(code, "run", "s.yaml", "--seed", 1)["runs"][0]
+
     @pytest.mark.slow
-    def test_a_shared_formatter_fails(self):
-        mark = self.check(in_files("shared-formatter"), "failed", "sink-state (blame: plugin)")
+    def test_a_shared_formatter_fails_even_without_a_state_command(self):
+        keys = in_files("shared-formatter", DOCUMENTS)
+        mark = self.check(keys, "failed", "sink-state (blame: plugin)")
         self.assertIn("does not replay from a seed", mark["expected"])
         self.assertIn("SimpleDateFormat", mark["advice"])
 
-    @pytest.mark.campaign  # too slow for CI
-    def test_an_exporter_that_flushes_from_its_own_thread_passes(self):
-        self.check(in_files("none", ownThread=True), "passed")
+    @pytest.mark.slow
+    def test_a_lock_and_a_thread_of_its_own_pass_without_a_state_command(self):
+        self.check(in_files("shared-formatter-with-lock", DOCUMENTS, ownThread=True), "passed")
 
-    @pytest.mark.campaign  # too slow for CI
-    def test_a_shared_formatter_with_a_lock_passes(self):
-        self.check(in_files("shared-formatter-with-lock"), "passed")
-
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_a_failure_that_a_new_process_does_not_repeat_is_flaky(self):
-        keys = in_files("races-once", marker=str(self.folder / "processes"))
-        mark = self.check(keys, "failed", "row(s) extra: `version 1`")
+        once = 'test $(wc -l < "${run.folder}/schema") = 1 || echo FAIL: several versions'
+        args = {"marker": str(self.folder / "processes"), "onlyJobs": True}
+        keys = in_files("races-once", {"assert": once}, **args)
+        mark = self.check(keys, "failed", "several versions")
         self.assertIn("flaky: failed 1 of 4 runs", mark["headline"])
         self.assertEqual(len(set((self.folder / "processes").read_text().split())), 4)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_a_failure_that_needs_no_threads_gets_no_advice_on_races(self):
-        mark = self.check(in_files("shared-position"), "failed", "(blame: plugin)")
+        keys = in_files("shared-position", POSITIONS, onlyJobs=True)
+        mark = self.check(keys, "failed", "(blame: plugin)")
         self.assertNotIn("SimpleDateFormat", mark["advice"])
         self.assertRegex(mark["repeat"], r"concurrency-without-threads(-shrunk)?\.yaml")
 
-    @pytest.mark.campaign  # more defects, sinks or platforms
+    # CI has test_a_shared_formatter_fails_even_without_a_state_command.
+    @pytest.mark.campaign  # other formatters
     def test_a_formatter_of_days_and_one_that_only_flushes_use_fail(self):
         self.check(in_files("shared-formatter", pattern="yyyy-MM-dd"), "failed", "sink-state")
         self.check(in_files("shared-formatter-in-flush"), "failed", "sink-state")
 
-    @pytest.mark.campaign  # more defects, sinks or platforms
-    def test_documents_are_compared_without_a_state_command(self):
-        self.check(in_files("none", DOCUMENTS), "passed")
-        self.check(in_files("shared-formatter", DOCUMENTS), "failed", "sink-state")
-
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_a_shared_buffer_fails_although_the_commands_cannot_read_its_output(self):
-        strict = {"state": f"{LIST_LINES} | python3 -m json.tool --json-lines --compact"}
-        self.check(in_files("shared-buffer", strict), "failed", "sink.state failed")
+        strict = {"state": f"{LIST_LINES} | python3 -S -m json.tool --json-lines --compact"}
+        (violation, *_) = self.run_with_threads(1, in_files("shared-buffer", strict))["violations"]
+        self.assertIn("sink.state failed", violation["message"])
 
-    @pytest.mark.campaign  # more defects, sinks or platforms
+    # CI has test_a_failure_that_a_new_process_does_not_repeat_is_flaky.
+    @pytest.mark.campaign  # other checkers that notice this race
     def test_a_race_to_create_the_schema_fails(self):
         self.check(in_files("schema-race"), "failed", "row(s) extra: `version 1`")
         mark = self.check(in_files("schema-race-blocks-open"), "failed", "liveness (blame: plugin)")
         self.assertIn("the schema has several versions", " ".join(mark["logged"]))
 
-    @pytest.mark.campaign  # too slow for CI
-    def test_calls_that_succeed_when_they_are_retried_pass(self):
-        for defect, handler in [("export-collides", "export"), ("open-collides", "open")][:TRIALS]:
-            self.check(in_files(defect), "passed")
-            scenario = max(self.folder.rglob("concurrency.yaml"))
-            run = self.json(0, "run", scenario, "--seed", 1)["runs"][0]
-            self.assertIn(f"{handler} failed in partition", json.dumps(run["logs"]))
-
-    @pytest.mark.campaign  # too slow for CI
-    def test_code_coverage_includes_the_threads(self):
-        handlers = self.card(in_files("open-collides"), options=())["code_coverage"]["handlers"]
+    @pytest.mark.slow
+    def test_calls_that_succeed_when_they_are_retried_pass_and_count_as_code_coverage(self):
+        keys = in_files("calls-collide", onlyJobs=True)
+        card = self.card(keys, options=())
+        self.assertEqual([mark["verdict"] for mark in card["situations"]], ["passed"])
+        handlers = card["code_coverage"]["handlers"]
         self.assertEqual([one["caught"] for one in handlers], [["java.io.IOException"], [], []])
+        logs = json.dumps(self.run_with_threads(0, in_files("calls-collide", {}))["logs"])
+        for handler in ("open", "export"):
+            self.assertIn(f"{handler} failed in partition", logs)
 
-    @pytest.mark.campaign  # more defects, sinks or platforms
-    def test_a_simulated_service(self):
-        self.check(in_service("none"), "passed")
+    @pytest.mark.slow
+    def test_a_simulated_service_compares_the_documents_that_it_gets_again(self):
+        self.check(in_service("none", onlyJobs=True), "passed")
         self.check(in_service("shared-formatter"), "skipped", "this may be a race", "time")
+        keys = in_service("none", partitionKey="part", onlyJobs=True)
+        self.check(keys, "skipped", "has no partitionId")
+
+    # CI has the row `concurrency` of the table, and the tests of shared formatters.
+    @pytest.mark.campaign  # the same races with other sinks
+    def test_races_that_damage_a_simulated_service(self):
         mark = self.check(in_service("shared-buffer"), "failed", "the body is not JSON")
         self.assertIn("out of static fields", mark["advice"])
         self.check(in_search_engine("none"), "passed")
         self.check(in_search_engine("shared-formatter"), "failed", "sink-content (blame: plugin)")
-        self.check(in_service("none", partitionKey="part"), "skipped", "has no partitionId")
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_a_sink_that_cannot_be_compared_is_not_tested(self):
-        positions = {"contents": LIST_LINES + " | tr ':' , | cut -d, -f2,4 | tr , ' '"}
-        self.check(in_files("shared-formatter", positions), "skipped", "only stored positions")
-        self.check(in_files("shared-formatter", {}), "skipped", "the sink is not visible")
+        keys = in_files("shared-formatter", POSITIONS, onlyJobs=True)
+        self.check(keys, "skipped", "only stored positions")
         kept = self.folder / "kept"
         kept.mkdir()
-        shared = in_files("none", {"contents": f"cat '{kept}'/*.ndjson || true"})
+        shared = in_files("none", {"contents": f"cat '{kept}'/*.ndjson || true"}, onlyJobs=True)
         shared["exporters"][0]["args"]["folder"] = str(kept)
         self.check(shared, "skipped", "could not be confirmed on an empty sink")
-        varying = {"state": f'{LIST_LINES} | sed "s/$/ $$/"'}
-        self.check(in_files("none", varying), "skipped", "two fault-free runs")
 
-    @pytest.mark.campaign  # more defects, sinks or platforms
+    # CI has test_a_sink_that_cannot_be_compared_is_not_tested.
+    @pytest.mark.campaign  # other sinks
+    def test_an_invisible_sink_is_not_tested(self):
+        self.check(in_files("shared-formatter", {}), "skipped", "the sink is not visible")
+
+    @pytest.mark.slow
+    def test_a_state_that_always_varies_is_no_race(self):
+        varying = {"state": f'{LIST_LINES} | sed "s/$/ $$/"'}
+        run = self.run_with_threads(0, in_files("none", varying, onlyJobs=True))
+        self.assertIn("two fault-free runs", json.dumps(run["not_checked"]))
+
+    # CI has these races with all processors.
+    @pytest.mark.campaign  # another platform
     def test_one_processor_is_enough(self):
         before = ("taskset", "-c", min(os.sched_getaffinity(0)))
         for defect in ("schema-race", "shared-formatter", "shared-buffer"):

@@ -5,6 +5,8 @@ import io.camunda.zeebe.exporter.api.ExporterException;
 import io.camunda.zeebe.exporter.api.context.Context;
 import io.camunda.zeebe.exporter.api.context.Controller;
 import io.camunda.zeebe.protocol.record.Record;
+import io.camunda.zeebe.protocol.record.RecordType;
+import io.camunda.zeebe.protocol.record.ValueType;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -26,7 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Appends one JSON line per record to a file per partition, or posts the lines to `url`. Except for
  * `shared-position`, no defect does harm as long as the instances are called one after another.
  */
-public class SharingExporter implements Exporter {
+public class SharingExporter implements Exporter, Context.RecordFilter {
   private static final StringBuilder SHARED_BUFFER = new StringBuilder();
   private static final AtomicInteger OPENING = new AtomicInteger();
   private static final AtomicInteger EXPORTING = new AtomicInteger();
@@ -40,6 +42,7 @@ public class SharingExporter implements Exporter {
     public String marker;
     public boolean bulk;
     public boolean ownThread;
+    public boolean onlyJobs;
     public String defect = "none";
     public String pattern = "yyyy-MM-dd'T'HH:mm:ss.SSS";
     public String partitionKey = "partitionId";
@@ -58,12 +61,23 @@ public class SharingExporter implements Exporter {
   @Override
   public void configure(Context context) {
     config = context.getConfiguration().instantiate(Config.class);
+    context.setFilter(this);
     partition = context.getPartitionId();
     format = new SimpleDateFormat(config.pattern);
     if (config.defect.startsWith("shared-formatter")) {
       sharedFormat = sharedFormat == null ? format : sharedFormat;
       format = sharedFormat;
     }
+  }
+
+  @Override
+  public boolean acceptType(RecordType type) {
+    return !config.onlyJobs || type == RecordType.EVENT;
+  }
+
+  @Override
+  public boolean acceptValue(ValueType type) {
+    return !config.onlyJobs || type == ValueType.JOB;
   }
 
   @Override
@@ -74,7 +88,7 @@ public class SharingExporter implements Exporter {
       if (config.folder != null) {
         createSchema(Path.of(config.folder, "schema"));
       }
-      if (has("open-collides") && !isAlone) {
+      if (has("calls-collide") && !isAlone) {
         throw new IOException("another partition is creating the schema");
       }
     } catch (IOException failure) {
@@ -116,7 +130,7 @@ public class SharingExporter implements Exporter {
   @Override
   public synchronized void export(Record<?> record) {
     try {
-      if (EXPORTING.incrementAndGet() > 1 && has("export-collides")) {
+      if (EXPORTING.incrementAndGet() > 1 && has("calls-collide")) {
         throw new ExporterException("The sink is busy");
       }
       if (has("shared-position") && record.getPosition() <= sharedPosition) {

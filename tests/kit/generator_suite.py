@@ -7,7 +7,7 @@ import sys
 
 import cases
 import pytest
-from bench import ROOT, SCRATCH, Bench, buggy
+from bench import ROOT, SCRATCH, VERDICT_ONLY, Bench, buggy
 from java_tools import host, javac  # type: ignore
 
 TEMPLATE = ROOT / "exporters/template/python/exporter.py"
@@ -97,7 +97,7 @@ class Card(Bench):
         one, other = ((self.folder / path).read_text().split("\ncluster:")[1] for path in paths)
         self.assertEqual(one, other)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_the_input_of_a_skipped_case_is_not_drawn(self):
         mark = self.case(0, "chaos", *buggy("long_worker"), "--skip", "long-texts")
         self.assertIn("100 drawn plans", mark["happened"])
@@ -152,7 +152,6 @@ class Java(Bench):
         limits = ["--runs", 100, "--time", "20m", "--shrink", "off", "--out", "out", "-j1"]
         return self.json(code, "plugin", "fuzz", *picky(defect), *limits, *words)
 
-    @pytest.mark.campaign  # too slow for CI
     def test_compared_values_reach_the_records(self):
         wanted = {"nested": "fax", "switch": "escalate", "set": "acme", "length": "a" * 777}
         for defect, value in [("member", "90210"), *(wanted.items() if cases.CAMPAIGN else ())]:
@@ -160,18 +159,16 @@ class Java(Bench):
                 found = self.fuzz(1, defect)["finding"]
                 self.assertIn(value, (self.folder / found["scenario"]).read_text())
 
-    @pytest.mark.campaign  # too slow for CI
     def test_feedback_does_not_depend_on_the_number_of_workers(self):
         self.assertEqual(self.fuzz(1, "nested"), self.fuzz(1, "nested", "-j3"))
 
-    @pytest.mark.campaign  # too slow for CI
     def test_invalid_values_and_secrets_are_not_fed_back(self):
         self.fuzz(0, "impossible", "--runs", 12)
 
-    @pytest.mark.campaign  # too slow for CI
     def test_settings_are_varied_but_addresses_are_not(self):
         words = ["--only", "arguments", "--quick", "--no-code-coverage", "--format", "json"]
         words += ["--vary-settings", "--vary", "batch-size=1", "--vary", "defect="]
+        words += ["--shrink", "off", "-j1"]
         done = self.waggle(1, "plugin", "test", *picky("combination"), *words)
         self.assertRegex(done.stderr, 'output.format="PARQUET" is left out: .*not supported')
         card = json.loads(done.stdout)
@@ -179,10 +176,9 @@ class Java(Bench):
         unvaried = ["defect", "folder", "password", "peers", "useTls"]
         self.assertEqual(card["unvaried_settings"], unvaried)
 
-    @pytest.mark.campaign  # too slow for CI
     def test_settings_take_the_texts_with_which_they_are_compared(self):
         words = [classes(), "--class", "example.Modes", "--only", "arguments", "--quick"]
-        words += ["--vary-settings", "--no-code-coverage", "--shrink", "off", "--format", "json"]
+        words += ["--vary-settings", *VERDICT_ONLY, "--format", "json", "-j1"]
         args = {"folder": "${run.folder}"}
         # No run fails, but the case cannot pass either, because nothing is stored.
         done = self.waggle(4, "plugin", "test", *words, "--args", json.dumps(args))
@@ -193,7 +189,6 @@ class Java(Bench):
         done = self.waggle(1, "plugin", "test", *words, "--args", json.dumps(args))
         self.assertIn('with target="alias": ', json.loads(done.stdout)["situations"][0]["happened"])
 
-    @pytest.mark.slow
     def test_misspelt_settings_and_shared_sinks_are_rejected(self):
         done = self.waggle(2, "plugin", "fuzz", *picky("none"), "--vary", "batchSise=1")
         self.assertIn("neither a setting", done.stderr)

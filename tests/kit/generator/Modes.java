@@ -4,11 +4,13 @@ import io.camunda.zeebe.exporter.api.Exporter;
 import io.camunda.zeebe.exporter.api.context.Context;
 import io.camunda.zeebe.exporter.api.context.Controller;
 import io.camunda.zeebe.protocol.record.Record;
+import io.camunda.zeebe.protocol.record.RecordType;
+import io.camunda.zeebe.protocol.record.ValueType;
 import java.util.Locale;
 import java.util.Set;
 
 /** Stores nothing, but compares each of its settings in another way. */
-public class Modes implements Exporter {
+public class Modes implements Exporter, Context.RecordFilter {
   /** The values of the setting `level`. */
   public enum Level { BRIEF, FULL }
 
@@ -32,6 +34,7 @@ public class Modes implements Exporter {
   @Override
   public void configure(Context context) {
     settings = context.getConfiguration().instantiate(Settings.class);
+    context.setFilter(this);
     layout = settings.layout;
     if (!settings.defect.contains("unchecked") && index().isEmpty()) {
       throw new IllegalArgumentException("an alias needs a name");
@@ -39,6 +42,16 @@ public class Modes implements Exporter {
     if (!Set.of("text", "number").contains(settings.keys) || settings.protocol.equals("other")) {
       throw new IllegalArgumentException("unknown keys or protocol");
     }
+  }
+
+  @Override
+  public boolean acceptType(RecordType type) {
+    return type == RecordType.EVENT;
+  }
+
+  @Override
+  public boolean acceptValue(ValueType type) {
+    return type == ValueType.JOB;
   }
 
   @Override

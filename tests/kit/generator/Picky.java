@@ -5,6 +5,8 @@ import io.camunda.zeebe.exporter.api.Exporter;
 import io.camunda.zeebe.exporter.api.context.Context;
 import io.camunda.zeebe.exporter.api.context.Controller;
 import io.camunda.zeebe.protocol.record.Record;
+import io.camunda.zeebe.protocol.record.RecordType;
+import io.camunda.zeebe.protocol.record.ValueType;
 import io.camunda.zeebe.protocol.record.value.JobRecordValue;
 import io.camunda.zeebe.protocol.record.value.VariableRecordValue;
 import java.io.IOException;
@@ -13,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Stores nothing, but fails at values that only its own code names. */
-public class Picky implements Exporter {
+public class Picky implements Exporter, Context.RecordFilter {
   /** PARQUET is rejected. */
   public enum Format { JSON, CSV, PARQUET }
 
@@ -42,9 +44,20 @@ public class Picky implements Exporter {
   @Override
   public void configure(Context context) {
     settings = context.getConfiguration().instantiate(Settings.class);
+    context.setFilter(this);
     if (settings.output.format == Format.PARQUET) {
       throw new IllegalArgumentException("Parquet is not supported");
     }
+  }
+
+  @Override
+  public boolean acceptType(RecordType type) {
+    return type == RecordType.EVENT;
+  }
+
+  @Override
+  public boolean acceptValue(ValueType type) {
+    return type == ValueType.JOB || type == ValueType.VARIABLE;
   }
 
   @Override

@@ -1,5 +1,6 @@
 """An exporter with a row per record and one per key in SQLite. Its arg `bug` plants a defect.
-With `keeps`, it ignores the records that have another intent."""
+With `keeps`, it ignores the records that have another intent. `types` replaces its filter, and
+`seconds` the delay of its flushes. With `eager`, it acknowledges what precedes its first record."""
 
 import json
 import os
@@ -14,10 +15,12 @@ CREATE TABLE IF NOT EXISTS latest(part, key, position, PRIMARY KEY(part, key));
 """
 REMEMBERED: dict[tuple[int, int], object] = {}
 DEFINITIONS: set[int] = set()
-LATER = {"do": "schedule", "timer": 1, "delayNs": 10**9}
 
 
 def send(call, **keys):
+    if "TALLY" in os.environ:  # a file that gets one character for each acknowledgement
+        with open(os.environ["TALLY"], "a") as tally:
+            tally.writelines("." for action in keys.get("actions", []) if action["do"] == "ack")
     print(json.dumps({"call": call["call"], **keys}), flush=True)
 
 
@@ -26,7 +29,9 @@ class Exporter:
         self.bug, self.partition, self.pending = call["args"].get("bug"), call["partition"], {}
         self.folder = call["args"].get("folder") or os.environ["WAGGLE_RUN_FOLDER"]
         self.is_open, self.keeps, self.ignored = False, call["args"].get("keeps"), 0
-        self.flushes = 0
+        self.flushes, self.is_eager = 0, call["args"].get("eager")
+        delay = call["args"].get("seconds", 1) * 10**9
+        self.later = {"do": "schedule", "timer": 1, "delayNs": delay}
         self.marker = call["args"].get("once")
         for marker in call["args"].get("probes", []):
             if self.partition == 1 and not os.path.exists(marker):
@@ -34,7 +39,8 @@ class Exporter:
                 os._exit(3)
         if self.partition == 2:
             self.fail_once()
-        return [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["PROCESS_INSTANCE"]}]
+        types = call["args"].get("types", ["PROCESS_INSTANCE"])
+        return [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": types}]
 
     def fail_once(self):
         if self.marker and not os.path.exists(self.marker):
@@ -63,8 +69,11 @@ class Exporter:
             return self.ignore(call["record"]["position"])
         is_full = len(self.pending) >= 40 and self.bug != "unbounded"
         actions = self.flush(call) if is_full else []
+        if self.is_eager:
+            actions.append({"do": "ack", "position": call["record"]["position"] - 1})
+            self.is_eager = False
         if not self.pending:
-            actions.append(LATER)
+            actions.append(self.later)
         self.pending[call["record"]["position"]] = call["record"]
         return actions
 
@@ -81,9 +90,9 @@ class Exporter:
             return self.flush(call)
         except sqlite3.Error:
             is_chosen = call["instance"] % 3 != 0
-            if self.bug == "leaks-on-error" or (self.bug == "leaks-at-times" and is_chosen):
+            if self.bug == "leaks-at-times" and is_chosen:
                 os.open(__file__, os.O_RDONLY)
-            return [LATER]
+            return [self.later]
 
     def close(self, call):
         if self.bug == "close-needs-open" and not self.is_open:
@@ -136,9 +145,6 @@ class Exporter:
                 self.pending = {}
             db.commit()
         self.pending = {}
-        if "TALLY" in os.environ:  # a file that gets one character for each acknowledgement
-            with open(os.environ["TALLY"], "a") as tally:
-                tally.write(".")
         return acknowledge
 
 

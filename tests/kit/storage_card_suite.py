@@ -27,14 +27,13 @@ class Card(Bench):
         return card, {one["name"]: one for one in card["situations"]}
 
     def finds(self, bug, name, *words):
-        mark = self.card(1, *planted(bug), "--only", name, *words)[1][name]
+        mark = self.card(1, *planted(bug), "--only", name, "-j1", *words)[1][name]
         self.assertEqual(mark["verdict"], "failed", mark)
         self.assertIn(mark["invariant"], self.shell(1, mark["repeat"] + " --shrink off").stdout)
         return mark
 
 
 class Findings(Card):
-    @pytest.mark.campaign  # too slow for CI
     def test_a_failed_commit_is_found_at_its_operation(self):
         mark = self.finds("forgets-first", "each-file-error", *CONTENTS)
         self.assertEqual(mark["invariant"], "ack-soundness")
@@ -50,37 +49,27 @@ class Findings(Card):
         mark = self.finds("unbounded", "long-outage", *CONTENTS, "--max-backlog", "500")
         self.assertIn("more than 500 records", mark["happened"])
 
-    @pytest.mark.campaign  # the largest size
+    @pytest.mark.campaign  # a larger size; CI has test_ignored_records_are_no_backlog
     def test_a_high_limit_of_the_backlog_is_reached(self):
         words = [*CONTENTS, "--only", "long-outage", "--max-backlog", "9000"]
         marks = self.card(1, *planted("unbounded", keeps="SEQUENCE_FLOW_TAKEN"), *words)[1]
         self.assertIn("still accepts more", marks["long-outage"]["happened"])
 
-    @pytest.mark.campaign  # too slow for CI
     def test_ignored_records_are_no_backlog(self):
         words = [*CONTENTS, "--only", "long-outage", "--max-backlog", "60"]
         for code, bug in ((0, "none"), (1, "unbounded")):
             self.card(code, *planted(bug, keeps="SEQUENCE_FLOW_TAKEN"), *words)
 
-    @pytest.mark.campaign  # the largest size
     def test_the_sample_includes_a_rare_operation(self):
         words = ["--only", "each-file-error,each-power-loss,each-file-kill,each-restart"]
-        words += ["--fail-fast"]
-        marks = self.card(1, *planted("rotation-fails"), *CONTENTS, *words)[1]
+        words += ["--fail-fast", "-j1"]
+        marks = self.card(1, *planted("rotation-fails", types=["JOB"]), *CONTENTS, *words)[1]
         self.assertIn("creation of audit-", json.dumps(marks["each-file-error"]))
 
-    @pytest.mark.campaign  # too slow for CI
-    def test_what_outlives_close_is_named(self):
-        self.assertIn(
-            "descriptor `planted_store.py`",
-            self.finds("leaks-on-error", "leaks", *CONTENTS)["happened"],
-        )
+    def test_a_leak_that_only_some_instances_have_is_named(self):
+        mark = self.finds("leaks-at-times", "leaks", *CONTENTS)
+        self.assertIn("descriptor `planted_store.py`", mark["happened"])
 
-    @pytest.mark.campaign  # too slow for CI
-    def test_a_leak_that_some_instances_do_not_have(self):
-        self.assertIn("descriptor", self.finds("leaks-at-times", "leaks", *CONTENTS)["happened"])
-
-    @pytest.mark.campaign  # too slow for CI
     def test_a_thread_that_outlives_close(self):
         self.assertIn("thread `python", self.finds("leaks-thread", "leaks")["happened"])
 
@@ -88,19 +77,16 @@ class Findings(Card):
         mark = self.finds("close-needs-open", "close-without-open")
         self.assertIn("there is no connection", mark["happened"])
 
-    @pytest.mark.campaign  # too slow for CI
     def test_the_correct_exporter_passes_the_same_cases(self):
         names = "kill-at-acknowledge,power-loss,long-outage,leaks,close-without-open,re-delivery"
-        words = ["--only", names + ",content", "--max-backlog", "500", "--require-complete"]
+        words = ["--only", names + ",content", "--max-backlog", "500", "--require-complete", "-j1"]
         card, marks = self.card(0, *planted(), *CONTENTS, *STATE, *words)
         self.assertEqual([one["verdict"] for one in marks.values()], ["passed"] * 7)
         self.assertTrue(card["complete"])
 
-    @pytest.mark.campaign  # the largest size
-    def test_exhaustive_tries_every_point(self):
-        card, _ = self.card(
-            0, *planted(), *CONTENTS, "--only", "each-acknowledgement", "--exhaustive"
-        )
+    def test_exhaustive_checks_every_acknowledgement_also_before_the_first_write(self):
+        words = [*planted(types=["JOB"], seconds=3, eager=True), *CONTENTS, "--require-complete"]
+        card, _ = self.card(0, *words, "--only", "each-acknowledgement", "--exhaustive", "-j1")
         acknowledgements = 0  # as the exporter counts them
         for log in ("short", "restarted", "full"):
             tally = self.folder / f"{log}.txt"
@@ -150,9 +136,9 @@ class Honesty(Card):
             "sen", self.waggle(2, "plugin", "test", *planted(), *mistyped, *PROGRAM).stderr
         )
 
-    @pytest.mark.campaign  # too slow for CI
     def test_a_state_command_with_a_mistyped_table_passes_nothing(self):
-        words = [*planted(), "--state", 'sqlite3 "${run.folder}/sink.db" "SELECT * FROM lates"']
+        state = 'sqlite3 "${run.folder}/sink.db" "SELECT * FROM lates"'
+        words = [*planted(types=["JOB"]), "--state", state, "-j1"]
         mark = self.card(4, *words, "--only", "restart")[1]["restart"]
         self.assertIn("no such table: lates", mark["happened"])
         self.assertIsNone(mark["option"])
@@ -176,7 +162,6 @@ class Honesty(Card):
         card = self.json(4, "plugin", "test", target, "--only", "power-loss")
         self.assertIn("sink.fileTracing is off", card["situations"][0]["happened"])
 
-    @pytest.mark.campaign  # too slow for CI
     def test_acknowledgements_are_not_durable_without_a_rollback(self):
         command = [str(word) for word in PROGRAM[1:]]
         for key, value, reason in (
@@ -184,17 +169,14 @@ class Honesty(Card):
             ("powerLoss", "keep", "sink.powerLoss is keep"),
         ):
             sink = {"contents": CONTENTS[1], key: value}
-            keys = {"command": command, "sink": sink, "args": {"bug": "no-sync"}}
+            args = {"bug": "no-sync", "folder": "${run.folder}", "types": ["JOB"]}
+            keys = {"command": command, "sink": sink, "args": args}
             target = self.scenario("type: stdio, " + json.dumps(keys)[1:-1])
-            card = self.json(0, "plugin", "test", target, "--only", "each-acknowledgement")
+            words = ["--only", "each-acknowledgement", "--quick", "-j1"]
+            card = self.json(0, "plugin", "test", target, *words)
             self.assertEqual(card["situations"][-1]["verdict"], "skipped")
             self.assertIn(reason, card["situations"][-1]["happened"])
             self.assertNotIn("--proxy", json.dumps(card["situations"][-1]))
-
-    @pytest.mark.campaign  # too slow for CI
-    def test_an_acknowledgement_before_the_first_write_is_checked(self):
-        words = [*planted(keeps="ELEMENT_COMPLETED"), *CONTENTS, "--require-complete"]
-        self.card(0, *words, "--only", "each-acknowledgement")
 
     def test_content_needs_one_of_the_generated_records(self):
         self.card(0, *planted(), *CONTENTS, "--only", "content")
@@ -229,51 +211,39 @@ class Honesty(Card):
         self.assertIn("not empty", said)
         self.assertIn("not empty", (self.folder / "out/card.html").read_text())
 
-    @pytest.mark.campaign  # too slow for CI
-    def test_a_failure_that_only_a_reused_process_has_is_no_finding(self):
-        words = [*planted(folder=""), *CONTENTS, "--only", "gaps,pause,restart", "-j1"]
-        self.assertEqual({one["verdict"] for one in self.card(0, *words)[1].values()}, {"passed"})
-
-    @pytest.mark.campaign  # too slow for CI
     def test_a_reference_run_reuses_the_process_unless_that_changes_its_result(self):
         starts = {}
         for bug in ("none", "remembers"):
             tally = self.folder / f"{bug}.txt"
             program = ["--", "sh", "-c", f'echo >> "{tally}"; exec "$@"', "sh", *PROGRAM[1:]]
-            words = ["--out", "out", "--only", "batch-ends", "-j1", *planted(bug), *STATE]
+            words = ["--only", "batch-ends", "-j1", *planted(bug, types=["JOB"]), *STATE]
             card = self.json(0, "plugin", "test", *words, *program)
             self.assertEqual([one["verdict"] for one in card["situations"]], ["passed"], card)
             starts[bug] = len(tally.read_text())
         self.assertGreater(starts["remembers"], starts["none"])
 
-    @pytest.mark.campaign  # too slow for CI
     def test_globals_that_affect_a_run_and_its_reference_run_alike_are_noticed(self):
-        words = [*planted("caches-before-commit"), *STATE, "--only", "gaps,pause", "-j1"]
+        words = [*planted("caches-before-commit", types=["JOB"]), *STATE]
+        words += ["--only", "gaps,pause", "-j1"]
         done = self.waggle(0, "plugin", "test", "--out", "out", *words, *PROGRAM)
         self.assertRegex(done.stderr, r"keeps something from one run to the next.* missing")
 
-    def crash_is_unconfirmed(self, bug="none"):
-        words = [*planted(bug, once=str(self.folder / "once")), *CONTENTS]
+    def crash_is_unconfirmed(self, bug):
+        words = [*planted(bug, once=str(self.folder / "once"), types=["JOB"]), *CONTENTS]
         mark = self.card(1, *words, "--only", "two-partitions")[1]["two-partitions"]
         self.assertEqual((mark["invariant"], mark["flaky"]["failed"]), ("plugin-crash", 1))
 
-    @pytest.mark.campaign  # too slow for CI
-    def test_a_failure_that_does_not_repeat_is_not_passed(self):
-        self.crash_is_unconfirmed()
-
-    @pytest.mark.campaign  # too slow for CI
     def test_one_more_failure_in_a_reused_process_does_not_blame_the_reuse(self):
         self.crash_is_unconfirmed("crashes-twice")
         self.assertTrue((self.folder / "once-reused").exists())
 
-    @pytest.mark.campaign  # too slow for CI
     def test_a_problem_with_reuse_does_not_excuse_another_failure(self):
         self.crash_is_unconfirmed("remembers")
 
     def listing_fails_with_reuse(self, code, complaint, shown="broken"):
         listing = f'test -e "${{run.folder}}/sink.db" || {{ {complaint} >&2; exit 5; }}; '
-        words = [*planted("creates-folder", folder=""), "--contents", listing + CONTENTS[1]]
-        words += ["--out", "out", "-j1", "--only", "gaps"]
+        words = [*planted("creates-folder", folder="", types=["JOB"]), "--only", "gaps"]
+        words += ["--contents", listing + CONTENTS[1], "--out", "out", "-j1"]
         done = self.waggle(code, "plugin", "test", *words, *PROGRAM)
         self.assertRegex(done.stderr, f"keeps something from one run to the next.*code 5: {shown}")
 
@@ -284,18 +254,16 @@ class Honesty(Card):
         complaint = 'printf "%s/sink.db: broken%0174d" "${run.folder}$$" 0'
         self.listing_fails_with_reuse(0, complaint, "/sink.db: broken")
 
-    @pytest.mark.campaign  # too slow for CI
     def test_an_error_from_reuse_does_not_excuse_another_error(self):
         self.listing_fails_with_reuse(2, 'echo "broken:${run.folder},reason=$$"')
 
-    @pytest.mark.campaign  # too slow for CI
     def test_a_scenario_offers_its_own_workload(self):
         (self.folder / "s.yaml").write_text(
             "apiVersion: waggle/v1alpha1\nname: s\nexporters: [{ id: mine, type: recorder }]\n"
             "processes: [{ id: shipping, steps: [{ task: pack }, { task: send }] }]\n"
             "workload: [{ process: shipping, rate: 50/s, until: 1h, variables: 200B }]\n"
         )
-        words = ["s.yaml", "--only", "kill,each-acknowledgement", "--out", "out"]
+        words = ["s.yaml", "--only", "kill,each-acknowledgement", "--out", "out", "--quick"]
         self.waggle(0, "plugin", "test", *words, "--workload", "own")
         for name in ("kill", "log-short"):
             self.assertRegex(

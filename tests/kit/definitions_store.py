@@ -16,8 +16,8 @@ first-value      within a batch, the first value of a variable wins
 
 import contextlib
 import json
+import os
 import sqlite3
-import uuid
 
 import host
 
@@ -99,7 +99,7 @@ class Store:
 
     def store(self, db, rows):
         for row in reversed(rows) if self.design == "first-wins" else rows:
-            stamp = uuid.uuid4().hex if self.design == "random-ids" else None
+            stamp = os.urandom(16).hex() if self.design == "random-ids" else None
             db.execute("REPLACE INTO elements VALUES(?, ?, ?)", (*row, stamp))
         changes = dict(rows).items() if self.design == "drops-history" else rows
         db.executemany("REPLACE INTO changes VALUES(?, ?)", changes)

@@ -21,17 +21,15 @@ class Histories(Bench):
         args = json.dumps({"folder": "${run.folder}", "design": design, **more})
         code = {"passed": 0, "failed": 1, "skipped": 4}[verdict]
         words = ["--only", case, "--args", args, "--state", STATE, *VERDICT_ONLY, *words, *PROGRAM]
-        (mark,) = self.json(code, "plugin", "test", *words)["situations"]
-        self.assertEqual(mark["verdict"], verdict)
-        self.assertRegex(mark["happened"], text)
+        marks = self.json(code, "plugin", "test", "-j1", *words)["situations"]
+        self.assertCountEqual([mark["name"] for mark in marks], case.split(","))
+        for mark in marks:
+            self.assertEqual(mark["verdict"], verdict)
+            self.assertRegex(mark["happened"], text)
 
     @pytest.mark.slow
     def test_a_late_partition_brings_a_deleted_definition_back(self):
         self.check("partition-order", "reappears", "failed", "order in which partitions export")
-
-    @pytest.mark.slow
-    def test_entities_that_depend_on_batches(self):
-        self.check("batch-ends", "first-wins", "failed", "where its batches end.*ELEMENT_")
 
     def test_the_log_has_its_history_with_every_seed(self):
         for seed in range(1, 21 if cases.CAMPAIGN else 2):
@@ -48,7 +46,7 @@ class Histories(Bench):
     def test_a_flag_that_a_late_partition_resets(self):
         self.check("partition-order", "flag-reset", "failed", "order in which partitions export")
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_rows_that_large_batches_lack(self):
         self.check("batch-ends", "drops-history", "failed", "where its batches end")
 
@@ -56,20 +54,19 @@ class Histories(Bench):
     def test_a_variable_that_changes_within_a_batch(self):
         self.check("batch-ends", "first-value", "failed", "where its batches end.*UPDATED")
 
-    @pytest.mark.campaign  # too slow for CI
-    def test_a_slow_timer_ends_batches_too(self):
+    @pytest.mark.slow
+    def test_entities_that_depend_on_batches_are_found_despite_a_slow_timer(self):
         slow = {"flushSeconds": 90, "batch": 50}
-        self.check("batch-ends", "first-wins", "failed", "where its batches end", **slow)
+        self.check("batch-ends", "first-wins", "failed", "where its batches end.*ELEMENT_", **slow)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_an_exporter_may_wait_for_a_lagging_partition(self):
         self.check("partition-order", "waits", "passed", "records")
         self.check("partition-order", "looks-up", "failed", "order in which.*unknown process")
 
     @pytest.mark.slow
     def test_a_correct_exporter_passes(self):
-        for case in ("batch-ends", "partition-order"):
-            self.check(case, "correct", "passed", "records")
+        self.check("batch-ends,partition-order", "correct", "passed", "records")
 
     @pytest.mark.slow
     def test_a_last_writer_column_is_no_failure_and_can_be_excluded(self):
@@ -77,7 +74,7 @@ class Histories(Bench):
         ignore = ["--state-ignore", "[|][12]$"]
         self.check("partition-order", "last-writer", "passed", "records", *ignore)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_grouping_and_generated_ids_are_no_failure(self):
         self.check("batch-ends", "messages", "skipped", "such as files or messages")
         self.check("batch-ends", "random-ids", "skipped", "generated ID")

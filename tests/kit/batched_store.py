@@ -9,7 +9,7 @@ fragile    correct, but it rejects a record that contains a NUL
 crashes    its process ends with an exception at the first record"""
 
 import json
-import uuid
+import os
 from pathlib import Path
 
 import host
@@ -43,8 +43,9 @@ class Rows:
         lines = path.read_text().splitlines() if path.exists() else []
         rows = dict(line.split(" ", 1) for line in lines)
         for record in reversed(self.pending) if self.design == "merges" else self.pending:
-            stamp = f" id={uuid.uuid4().hex}" if self.design == "stamped" else ""
-            stamp += f" {uuid.uuid4().int % 1000}" if self.design == "numbered" else ""
+            stamp = f" id={os.urandom(16).hex()}" if self.design == "stamped" else ""
+            if self.design == "numbered":
+                stamp = f" {int(os.urandom(4).hex(), 16) % 1000}"
             rows[str(record["key"])] = record["intent"] + stamp
         path.write_text("".join(f"{key} {row}\n" for key, row in rows.items()))
         if self.design == "appends":

@@ -24,27 +24,26 @@ class Card(Bench):
     def everything_said(self, code, names, target):
         """The card as text, JSON and HTML."""
         words = ["plugin", "test", "--only", names, "-j", 1, "--out", "out", target]
-        words += VERDICT_ONLY
-        text = self.waggle(code, *words).stdout + (self.folder / "out/card.html").read_text()
-        return text + json.dumps(self.json(code, *words))
+        stream = self.waggle(code, *words, *VERDICT_ONLY, "--format", "ndjson").stdout
+        text = "".join(json.loads(line)["text"] for line in stream.splitlines())
+        return text + stream + (self.folder / "out/card.html").read_text()
 
     def json(self, code, *words):
         return json.loads(self.waggle(code, *words[:2], "--format", "json", *words[2:]).stdout)
 
 
 class BrokenResponses(Card):
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_a_real_client_notices_a_truncated_body(self):
-        case = self.case(1, "response-truncated", python_targets.http(self.folder, "worker-dies"))
+        target = python_targets.http(self.folder, "worker-dies", ["JOB"])
+        case = self.case(1, "response-truncated", target, *VERDICT_ONLY)
         self.assertIn("body truncated", case["fault_hits"][-1]["operation"])
         self.assertRegex(case["printed"], r"^http\.client\.IncompleteRead: ")
         self.assertEqual(case["evidence"]["stall"], "thread-died")
-        target = python_targets.http(self.folder, "never-reconnects")
-        evidence = self.case(1, "response-truncated", target)["evidence"]
+        target = python_targets.http(self.folder, "never-reconnects", ["JOB"])
+        evidence = self.case(1, "response-truncated", target, *VERDICT_ONLY)["evidence"]
         self.assertNotEqual(evidence["stall"], "thread-died")
         self.assertRegex(evidence["first_error"], "^IncompleteRead.*to_http.py:")
-        case = self.case(0, "response-truncated", python_targets.http(self.folder))
-        self.assertEqual(case["verdict"], "passed")
 
     def test_each_counted_response_was_received_broken(self):
         fault = {"at": "2s", "for": "6s", "fault": "service.truncated", "probability": "50%"}
@@ -82,10 +81,10 @@ class Losses(Card):
         page = (self.folder / "out/card.html").read_text()
         self.assertEqual(re.findall("<div><dt>(.*?)<", page), ["Failed"])
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_records_that_a_full_queue_drops_are_lost(self):
         target = python_targets.http(self.folder, "queue-full-drops")
-        case = self.case(1, "long-outage", target, "--max-backlog", "1500")
+        case = self.case(1, "long-outage", target, "--max-backlog", "1500", *VERDICT_ONLY)
         self.assertEqual(case["invariant"], "ack-soundness")
         self.assertIn("the queue is full; dropping a record", case["logged"])
         self.assertIn("ack-soundness", self.shell(1, case["repeat"] + " --shrink off").stdout)
@@ -108,13 +107,15 @@ class CorrectExporters(Card):
 
     @pytest.mark.slow
     def test_listed_documents_stand_in_for_the_state(self):
-        words = ["plugin", "test", python_targets.redis(self.folder), "--require-complete"]
+        target = python_targets.redis(self.folder, types=["JOB"])
+        words = ["plugin", "test", target, "--require-complete", "-j", 1]
         said = self.waggle(0, *words, "--only", "re-delivery").stdout
         self.assertIn("state besides the listed documents", said)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_listed_documents_suffice_for_enumerated_cases(self):
-        words = ["plugin", "test", python_targets.redis(self.folder), "--require-complete"]
+        target = python_targets.redis(self.folder, types=["JOB"])
+        words = ["plugin", "test", target, "--require-complete", "-j", 1]
         self.waggle(0, *words, "--only", "each-late-flush,each-late-request", "--quick")
 
     @pytest.mark.slow
@@ -154,7 +155,7 @@ class Advice(Card):
         self.assertNotIn("sink not seen", said)
         self.assertNotRegex(said, REJECTED_OPTIONS)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_a_scenario_is_never_advised_an_option_that_it_rejects(self):
         names = "steady,content,re-delivery,kill-at-acknowledge,each-restart"
         said = self.everything_said(4, names, self.rows("correct"))

@@ -5,9 +5,10 @@ import json
 import shlex
 import threading
 
+import cases
 import pytest
 import python_targets
-from bench import Bench
+from bench import VERDICT_ONLY, Bench
 
 CASES = ["service-redirects", "gateway-errors", "response-malformed"]
 TOPIC = [{"id": "events", "type": "topic"}]
@@ -50,8 +51,8 @@ class Gateway(Bench):
             if not name.lower().endswith("_proxy")
         }
 
-    def client(self, name, sink=None, **keys):
-        args = {"url": "${sink.url}", "client": name}
+    def client(self, name, sink=None, types=None, **keys):
+        args = {"url": "${sink.url}", "client": name, "valueTypes": types}
         keys |= {} if sink else {"services": TOPIC}
         sink = sink or {"service": "events"}
         return python_targets.write(self.folder, "table/to_gateway.py", args, sink, **keys)
@@ -74,6 +75,7 @@ class Gateway(Bench):
 
     def verdicts(self, code, target, names=CASES, seed=1):
         words = ["--only", ",".join(names), "--seed", seed, "--format", "json", target]
+        words += [*VERDICT_ONLY, "-j", 1]
         marks = json.loads(self.waggle(code, "plugin", "test", *words).stdout)["situations"]
         return {mark["name"]: mark["verdict"] for mark in marks if mark["name"] in names}
 
@@ -142,19 +144,22 @@ class Card(Gateway):
     @pytest.mark.slow
     def test_a_redirect_that_counts_as_a_success_is_found_with_a_real_sink(self):
         args = {"batch": 50, "url": "${sink.url}", "backoffMs": 2, "defect": "redirect-as-success"}
+        args["valueTypes"] = ["JOB"]
         target = python_targets.write(self.folder, "to_http.py", args, self.real_sink())
         self.assertEqual(self.verdicts(1, target, CASES[:1]), {CASES[0]: "failed"})
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_correct_clients_pass(self):
         passed = dict.fromkeys(CASES, "passed")
-        self.assertEqual(self.verdicts(0, self.client("http.client", self.real_sink())), passed)
-        for seed in range(1, 4):
-            self.assertEqual(self.verdicts(0, self.client("urllib"), seed=seed), passed)
+        target = self.client("http.client", self.real_sink(), ["JOB"])
+        self.assertEqual(self.verdicts(0, target), passed)
+        target = self.client("urllib", types=["JOB"])
+        for seed in range(1, 4 if cases.CAMPAIGN else 2):
+            self.assertEqual(self.verdicts(0, target, seed=seed), passed)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_the_fuzzer_finds_a_redirect_that_counts_as_a_success(self):
-        target = python_targets.http(self.folder, "redirect-as-success")
-        limits = ["--runs", 300, "--time", "20m", "--shrink", "off"]
+        target = python_targets.http(self.folder, "redirect-as-success", ["JOB"])
+        limits = ["--runs", 300, "--time", "20m", "--shrink", "off", "-j", 1]
         said = self.waggle(1, "plugin", "fuzz", target, *limits).stdout
         self.assertRegex(said, r"(?s)FOUND ack-soundness.*injected: service\.redirect")

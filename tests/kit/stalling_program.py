@@ -12,6 +12,8 @@ class Stalling:
     def configure(self, call):
         self.args = call.given["args"]
         self.defect = self.args["defect"]
+        if "types" in self.args:
+            call.do("filter", recordTypes=["EVENT"], valueTypes=self.args["types"])
 
     def open(self, call):
         self.batch, self.seen, self.stored = {}, 0, 0

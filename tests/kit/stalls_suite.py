@@ -21,9 +21,10 @@ def place_of(code):
 
 
 class Stalls(Bench):
-    def target(self, defect, **keys):
+    def target(self, defect, types=None, **keys):
         self.environment["WAGGLE_VERBOSE"] = "0"
         args = {"defect": defect, "url": "${sink.url}", "password": PASSWORD}
+        args |= {"types": types} if types else {}
         keys |= {
             "services": [{"id": "events", "type": "topic"}],
             "cluster": {"brokers": 1, "replicationFactor": 1},
@@ -84,7 +85,7 @@ class Scenarios(Stalls):
 
 class Cards(Stalls):
     def failures(self, names, *target):
-        options = ["--only", names, "--shrink", "10m", "--out", "out", "--junit", "j.xml"]
+        options = ["--only", names, "--shrink", "10m", "--out", "out", "--junit", "j.xml", "-j1"]
         card = self.json(1, "test", *target, *options)
         return [one for one in card["situations"] if one["verdict"] == "failed"]
 
@@ -94,9 +95,9 @@ class Cards(Stalls):
         self.assertIn("\\u0000", case["evidence"]["value"])
         self.assertTrue(case["evidence"]["passes_without_value"])
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_every_output_has_the_error_the_line_and_the_field_but_no_secret(self):
-        (case,) = self.failures("odd-texts", self.target("nul"))
+        (case,) = self.failures("odd-texts", self.target("nul", ["JOB"]))
         self.assertIn("odd-texts-shrunk.yaml", case["repeat"])
         summary = (self.folder / "out/card-summary.txt").read_text()
         self.assertEqual(re.findall(r"^  (\w+)", summary, re.M)[:3], ["error", "at", "record"])
@@ -107,14 +108,15 @@ class Cards(Stalls):
                 self.assertIn(fact, output)
             self.assertNotIn(PASSWORD, output)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_the_record_is_found_in_an_ordinary_log_and_its_cases_are_one_finding(self):
-        first, second = self.failures("every-element,rejections", self.target("due-date"))
+        target = self.target("due-date", ["JOB", "USER_TASK"])
+        first, second = self.failures("every-element,rejections", target)
         self.assertEqual(first["evidence"]["record"], "USER_TASK CREATING")
         self.assertEqual(first["evidence"]["field"], "dueDate")
         self.assertEqual(second["same_cause_as"], first["name"])
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_the_record_that_fills_a_batch_is_not_blamed(self):
         (case,) = self.failures("steady", self.target("large-batch"))
         self.assertEqual(case["evidence"]["error"], "ValueError: too many parameters")

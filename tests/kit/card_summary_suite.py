@@ -55,6 +55,7 @@ class Forgetful:
     def configure(self, call):
         self.path = call.given["args"]["path"]
         self.has_exported = False
+        call.do("filter", recordTypes=["EVENT"], valueTypes=["JOB"])
 
     def open(self, call):
         pass
@@ -163,7 +164,7 @@ class Findings(Summary):
         self.assertRegex(lines[3], "acknowledges position 1, but record 1 is not durable")
         self.assertRegex(lines[4], f"^  lost +at the end .* lacks {lost} acknowledged records$")
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_errors_that_follow_from_a_leak_belong_to_its_finding(self):
         """Which runs end in an error depends on the allocation that fails first."""
         self.environment["WAGGLE_MEMORY"] = "512MiB"
@@ -174,7 +175,7 @@ class Findings(Summary):
         shown = re.search(r"(\d+) cases? ended in an error", text)
         self.assertEqual(int(shown[1]) if shown else 0, errors)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_extra_rows_of_different_tables_are_two_findings(self):
         (self.folder / "forgetful.py").write_text(FORGETFUL)
         words = ["--args", '{ path: "${run.folder}/rows" }', "--only", "kill,restart"]
@@ -324,7 +325,6 @@ class Mistakes(Summary):
 
 @pytest.mark.slow
 class Gallery(Summary):
-    @pytest.mark.slow
     def test_the_quick_card_of_each_faulty_mode_fits(self):
         self.assertGreater(len(MODES), 30)
         for mode in MODES if cases.CAMPAIGN else MODES[:1]:

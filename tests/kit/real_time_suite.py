@@ -76,7 +76,7 @@ class Backlog(Card):
         self.assertIn("records missing: 1)", mark["happened"])
         self.assertEqual(mark["fault_points"]["tried"], 1)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_an_exporter_that_keeps_its_backlog_passes(self):
         mark = self.stall(0, "")
         self.assertEqual((mark["verdict"], mark["fault_points"]["tried"]), ("passed", 6))
@@ -125,7 +125,7 @@ class OwnWorkload(Bench):
         case = (self.folder / "out/two-partitions.yaml").read_text()
         self.assertIn("redeploy: 10s, deleteAfter: 5s", case)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_versions_fit_fault_points_and_fuzzing(self):
         versions = ("deployments: distributed", "redeploy: 10m, deleteAfter: 5m")
         self.card(*versions, "test", "--only", "each-restart", "--require-complete")
@@ -333,7 +333,7 @@ class Blocking(Bench):
             with self.subTest(kind):
                 self.run_of(0, kind, 40)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_giving_up_is_a_loss_and_is_replayed(self):
         for kind in SINKS:
             with self.subTest(kind):
@@ -349,7 +349,6 @@ class OwnClocksAndDefects(Bench):
             "situations"
         ][0]
 
-    @pytest.mark.slow
     def test_a_budget_on_pythons_own_clock_runs_out_in_virtual_time(self):
         outage = {"at": "90s", "fault": "service.refused", "for": "10s"}
         keys = {"faults": [outage], "verify": "brief"}
@@ -359,9 +358,8 @@ class OwnClocksAndDefects(Bench):
             target = python_targets.http(self.folder, defect, **keys)
             self.waggle(code, "run", target, "--seed", 1)
 
-    @pytest.mark.campaign  # too slow for CI
     def test_defects_that_have_no_row_in_the_table(self):
         rows = {"timestamp-id": "clock-jumps", "close-unopened": "close-without-open"}
         for defect, name in rows.items():
             with self.subTest(defect):
-                self.mark(1, name, python_targets.redis(self.folder, defect))
+                self.mark(1, name, python_targets.redis(self.folder, defect, ["JOB"]))

@@ -119,7 +119,7 @@ class Protocol(Bench):
             unused = [p.pattern for p in patterns if not any(map(p.fullmatch, covered))]
             self.assertEqual(unused, [])
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_earlier_versions_lack_only_what_came_later(self):
         newest = kinds_in(self.records("8.10")) & protocol_kinds()
         since_8_10 = "BEFORE_ALL|LISTENER.CANCEL$|LISTENER_NO_RETRIES.MULTI"

@@ -19,6 +19,8 @@ CATCHING = """
 import json, sys
 for call in map(json.loads, sys.stdin):
     actions = []
+    if call["do"] == "configure":
+        actions = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["VARIABLE"]}]
     if call["do"] == "export":
         actions = [{"do": "ack", "position": call["record"]["position"]}]
         try:
@@ -63,7 +65,7 @@ class Shards(Bench):
     def rejects(self, message: str, *words: str) -> None:
         self.assertRegex(self.waggle(2, "merge", *words).stderr, message)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_each_case_of_the_quick_card_runs_in_one_shard(self) -> None:
         card = self.merged(0, 3, *buggy("none"), "--quick", "--leaks", "ignore")
         parts = [[case["name"] for case in self.stored(number)["cases"]] for number in (1, 2, 3)]
@@ -115,7 +117,7 @@ class Shards(Bench):
             self.shard(part, built(BUGGY), "--args", "bug: '${env.BUG}'", "--only", "steady")
         self.assertEqual(self.json(1, "merge", "shards")["failed"], 1)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_code_coverage_is_added_up(self) -> None:
         (self.folder / "mine.py").write_text(CATCHING)
         self.environment["PYTHONPATH"] = str(python_packages.install("coverage==7.18.0"))

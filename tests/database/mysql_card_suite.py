@@ -8,7 +8,8 @@ from tcp_runs import scenario, sink_servers  # type: ignore
 from mysql_exporters import PASSWORD, libmariadb, pymysql  # type: ignore
 from mysql_servers import mariadb  # type: ignore
 
-# CI has one client and one defect for each server, in tests/database/test_servers.py.
+# The clients and defects vary; CI has one of each for each server in database/test_servers.py, and
+# a defect for each case of the card in kit/table/cases.tsv.
 pytestmark = [pytest.mark.campaign, pytest.mark.usefixtures("own_servers")]
 
 

@@ -13,7 +13,8 @@ from tcp_runs import HERE, harness, sink_servers
 import python_packages  # type: ignore
 from java_tools import fetch, host, javac  # type: ignore
 
-# CI has one client and one defect for each server, in tests/database/test_servers.py.
+# The clients and defects vary; CI has one of each for each server in database/test_servers.py, and
+# a defect for each case of the card in kit/table/cases.tsv.
 pytestmark = [pytest.mark.campaign, pytest.mark.usefixtures("own_servers")]
 
 ADDRESS = {"host": "${sink.host}", "port": "${sink.port}"}
@@ -88,6 +89,7 @@ def test_redis_with_jedis_passes():
     passes_client_cases(card, compiled("JedisExporter", "jedis") | redis())
 
 
+# The sink varies in the next two tests; CI has files in kit/concurrency_suite.py.
 def test_java_exporters_pass_on_parallel_threads():
     jdbc = compiled("JdbcExporter", "jdbc") | {"args": {"url": position_table()["args"]["url"]}}
     template = harness.ROOT / "exporters/template/java/src/main/java/example"

@@ -106,7 +106,7 @@ def test_close_may_be_slow_but_must_not_hang():
     Run(python(close_takes=None), STOP, **ONCE).finds("plugin-hang", "waiting_exporter.py:")
 
 
-@pytest.mark.campaign  # CI has the same verdicts for Python
+@pytest.mark.campaign  # the language varies; CI has the same verdicts for Python, above
 def test_java_cards():
     for args, verdicts in [
         ({"timeoutSeconds": 60}, ["passed", "passed"]),
@@ -134,7 +134,7 @@ def test_java_in_a_background_thread():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("close", ["HANGS", pytest.param("RETRIES", marks=pytest.mark.campaign)])
+@pytest.mark.parametrize("close", ["HANGS", "RETRIES"])
 def test_java_close_that_never_returns(close):
     mark = card(java(timeoutSeconds=60, close=close), "close-with-sink-down").popitem()[1]
     assert mark["verdict"] == "failed" and "WaitingExporter.close" in mark["happened"], mark

@@ -1,6 +1,4 @@
-"""The TCP proxy between PostgreSQL and a JAR that uses its JDBC driver.
-
-The campaigns repeat what tcp_suite.py tests with libpq."""
+"""The TCP proxy between PostgreSQL and a JAR that uses its JDBC driver."""
 
 import functools
 import json
@@ -12,7 +10,7 @@ import pytest
 from tcp_runs import FAULTS, HERE, NAMES, Run, database, harness, once, postgres_sink, scenario
 
 # isort: split
-from java_tools import fetch, host, jdk  # type: ignore
+from java_tools import fetch, host, javac  # type: ignore
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
@@ -22,7 +20,7 @@ def jar():
     folder = harness.new_folder()
     path = shutil.copy(next(fetch("jdbc").glob("postgresql-*.jar")), folder / "jdbc.jar")
     source = HERE / "java" / "JdbcExporter.java"
-    harness.must(jdk() / "bin" / "javac", "-cp", f"{host()}:{path}", "-d", folder, source)
+    javac(f"{host()}:{path}", folder, source)
     with zipfile.ZipFile(path, "a") as archive:
         for compiled in folder.rglob("*.class"):
             archive.write(compiled, compiled.relative_to(folder))
@@ -44,7 +42,7 @@ def at_first_batch_after(seconds, fault):
     return {"at": f"{seconds}s", "fault": fault, "times": 1}
 
 
-@pytest.mark.campaign
+@pytest.mark.campaign  # the client varies; CI has libpq in tcp_suite.py
 def test_the_correct_exporter_survives_each_fault():
     for fault in FAULTS:
         Run(jdbc(), at_first_batch_after(2, fault)).survives(fault, 1).replays()
@@ -52,19 +50,18 @@ def test_the_correct_exporter_survives_each_fault():
     Run(jdbc(), {"at": "2s", "fault": "sink.down", "for": "3s"}).survives("sink.down")
 
 
-@pytest.mark.campaign
+@pytest.mark.campaign  # the client varies; CI has libpq in tcp_suite.py
 def test_a_dropped_batch_is_found():
     Run(jdbc("DROPS_FAILED_BATCH")).passes()
     Run(jdbc("DROPS_FAILED_BATCH"), at_first_batch_after(2, "tcp.reset")).finds("ack-soundness")
 
 
-@pytest.mark.campaign
+@pytest.mark.campaign  # the client varies; CI has libpq in tcp_suite.py
 def test_a_connection_that_is_never_replaced_is_found():
     exporter = jdbc("NEVER_RECONNECTS", reconnectLimit="1s")
     Run(exporter, at_first_batch_after(2, "tcp.reset")).finds("liveness", "Cannot write the batch")
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_the_driver_has_no_timeout_by_default():
     exporter = jdbc(options="")
     Run(exporter, at_first_batch_after(2, "tcp.stall")).finds("liveness", "JdbcExporter.java:")
@@ -79,7 +76,7 @@ def card(bug, names):
     return {mark["name"]: mark for mark in json.loads(done.stdout)["situations"]}
 
 
-@pytest.mark.campaign
+@pytest.mark.campaign  # the client varies; CI has the rows each-db-error and db-failover
 def test_the_card_finds_mistakes_in_handling_sql_errors():
     for bug, name, invariant in [
         ("SKIPS_FAILED_ROW", "each-db-error", "ack-soundness"),

@@ -9,7 +9,8 @@ from cards import DATABASE_CASES, expect_passes, run_card
 from kafka_runs import broker, exporter
 from tcp_runs import harness
 
-# CI has one client and one defect for each server, in tests/database/test_servers.py.
+# The clients and defects vary; CI has one of each for each server in database/test_servers.py, and
+# a defect for each case of the card in kit/table/cases.tsv.
 pytestmark = [pytest.mark.campaign, pytest.mark.usefixtures("own_servers")]
 
 # A topic holds duplicates, so its state cannot be compared, and it cannot be rewound.

@@ -13,7 +13,8 @@ from tcp_runs import HERE, scenario
 # isort: split
 import mongodb_server  # type: ignore
 
-# CI has one client and one defect for each server, in tests/database/test_servers.py.
+# The clients and defects vary; CI has one of each for each server in database/test_servers.py, and
+# a defect for each case of the card in kit/table/cases.tsv.
 pytestmark = [pytest.mark.campaign, pytest.mark.usefixtures("own_servers")]
 
 DEFECTS = {

@@ -52,24 +52,23 @@ def fails_alike(exporter, name, passing=("steady",)):
     assert [each for each, _ in verdicts[0]] == ["passed"] * len(passing) + ["failed"], verdicts
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_an_imitated_kill_loses_what_is_in_memory():
     # If its thread is slow, `steady` too ends with acknowledged records that are not stored.
     fails_alike(hasty(True)[0], "failover", passing=())
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_one_jvm_serves_all_lives_and_its_close_has_no_effect():
     exporter, journal = hasty(False)
-    assert card(exporter, "-j", 1, only=["crash-loop"])["crash-loop"]["verdict"] == "passed"
+    marks = card(exporter, "--no-code-coverage", "-j", 1, only=["crash-loop"])
+    assert marks["crash-loop"]["verdict"] == "passed", marks
     lines = journal.read_text().splitlines()
     assert lines.count(lines[-1]) >= 5 and "close" not in lines, lines
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_one_handler_is_one_finding_with_its_sequence():
-    exporter, out = with_bodies("JdbcExporter", bug="DROPS_FAILED_BATCH"), harness.new_folder()
-    options = ["--html", out / "card.html", "--shrink", "10m"]
+    exporter = with_bodies("JdbcExporter", bug="DROPS_FAILED_BATCH", onlyJobs=True, batch=5)
+    out = harness.new_folder()
+    options = ["--html", out / "card.html", "--shrink", "10m", "-j", 1]
     first, second = card(exporter, *options, only=["sink-down", "sink-flaps"]).values()
     assert first["handler"].startswith("example/JdbcExporter.java:"), first
     assert second["same_cause_as"] == "sink-down", second
@@ -81,7 +80,7 @@ def test_one_handler_is_one_finding_with_its_sequence():
         at = page.index(step, at)
 
 
-@pytest.mark.campaign
+@pytest.mark.campaign  # the defect varies; CI has test_an_imitated_kill_loses_what_is_in_memory
 @pytest.mark.parametrize("bug, name", (DEFECTS | DEFECTS_WITH_POSITIONS).items())
 def test_has_same_verdict(bug, name):
     exporter = with_bodies("JdbcExporter", bug=bug) if bug in DEFECTS else position_table(bug)

@@ -229,11 +229,12 @@ def test_redis_survives_database_faults():
         Run(redis(design=design), during).survives(fault).replays()
 
 
-@pytest.mark.campaign  # it searches with up to 200 seeds
+@pytest.mark.slow
 def test_redis_fuzzing_draws_database_faults():
     folder = harness.new_folder()
-    target = python_targets.redis(folder, "oom-ignored")
-    done = harness.execute(harness.WAGGLE, "plugin", "fuzz", target, "--runs", 200, cwd=folder)
+    target = python_targets.redis(folder, "oom-ignored", types=["JOB"])
+    options = ["--runs", 200, "--seed", 1, "--shrink", "off", "-j", 1]
+    done = harness.execute(harness.WAGGLE, "plugin", "fuzz", target, *options, cwd=folder)
     assert done.returncode == 1 and "db." in done.stdout, done.stdout + done.stderr
 
 

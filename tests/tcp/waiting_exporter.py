@@ -1,6 +1,5 @@
 """Stores each record in Redis. Its args choose how it waits; see clock_suite.py."""
 
-import asyncio
 import json
 import select
 import signal
@@ -46,6 +45,12 @@ def compute():
         pass
 
 
+def sleep_in_asyncio():
+    import asyncio  # noqa: PLC0415
+
+    asyncio.run(asyncio.sleep(100))
+
+
 def with_alarm():
     signal.alarm(600)
     time.sleep(SHORT)
@@ -55,7 +60,7 @@ WAITS = {
     "sleep": lambda: time.sleep(100),
     "event": lambda: threading.Event().wait(100),
     "select": lambda: select.select([], [], [], 100),
-    "asyncio": lambda: asyncio.run(asyncio.sleep(100)),
+    "asyncio": sleep_in_asyncio,
     "slow query": slow_query,
     "rest of a pipeline": lambda: slow_query(["PING"]),
     "other server": lambda: slow_query(port=args["server"]),

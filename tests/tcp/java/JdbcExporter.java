@@ -5,6 +5,8 @@ import io.camunda.zeebe.exporter.api.ExporterException;
 import io.camunda.zeebe.exporter.api.context.Context;
 import io.camunda.zeebe.exporter.api.context.Controller;
 import io.camunda.zeebe.protocol.record.Record;
+import io.camunda.zeebe.protocol.record.RecordType;
+import io.camunda.zeebe.protocol.record.ValueType;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -23,6 +25,7 @@ public class JdbcExporter implements Exporter {
     public String url;
     public String run = ""; // only to keep the rows of test runs apart
     public int batch = 100;
+    public boolean onlyJobs; // few records are cheaper to check
     public Bug bug = Bug.NONE;
   }
 
@@ -36,6 +39,19 @@ public class JdbcExporter implements Exporter {
   public void configure(Context context) {
     this.context = context;
     config = context.getConfiguration().instantiate(Config.class);
+    if (config.onlyJobs) {
+      context.setFilter(new Context.RecordFilter() {
+        @Override
+        public boolean acceptType(RecordType type) {
+          return type == RecordType.EVENT;
+        }
+
+        @Override
+        public boolean acceptValue(ValueType type) {
+          return type == ValueType.JOB;
+        }
+      });
+    }
   }
 
   @Override

@@ -28,6 +28,7 @@ WAGGLE, RENDER = built.WAGGLE, built.file("tests/reports/render_results")
 SCRATCH = tempfile.TemporaryDirectory()
 OUT = Path(SCRATCH.name)
 WITH_OWN_SINKS = [*TESTS.glob("*/all-faults*.yaml"), TESTS / "storage-checks/reference-run.yaml"]
+SEEDS_WITH_OWN_SINKS = "4" if cases.CAMPAIGN else "1"
 FURTHER_SEEDS = "2..4"
 BATCH = 20
 
@@ -67,24 +68,22 @@ def fits(summary):
     return screen_lines(summary) <= PASS and summary.startswith(("PASSED  ", "NOT TESTED  "))
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_every_example_passes_and_its_summary_fits():
     summary, results = examples()
     assert len(results["runs"]) > 300 and fits(summary), summary
     one = OUT / "results.json"
-    for run in results["runs"]:
-        one.write_text(json.dumps(results | {"runs": [run]}))
+    for run in results["runs"]:  # the program computes the summary again
+        one.write_text(json.dumps(results | {"runs": [run], "summary": []}))
         summary = output_of(RENDER, one, "human", "waggle-out/20260101T000000Z-1")
         cases.expect(run["scenario"], fits(summary), summary)
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_everything_is_reached(own_servers):
     start_servers()
     results = examples()[1]
     missing = unreached(results)
     assert missing, "only the scenarios with their own sinks have file and TCP faults"
-    missing &= unreached(sweep("sinks", "4", *sorted(WITH_OWN_SINKS))[1])
+    missing &= unreached(sweep("sinks", SEEDS_WITH_OWN_SINKS, *sorted(WITH_OWN_SINKS))[1])
     paths = [run["path"] for run in sorted(results["runs"], key=lambda run: run["events"])]
     while missing and paths:
         print(f"not reached yet: {sorted(missing)}", flush=True)

@@ -3,7 +3,9 @@
 the quirk that is the cause. A violation that is not listed is new, one that is listed and does not come is gone;
 both fail. Scenarios with a nemesis are left out: what they meet depends on the seed.
 
-usage: behaviour_suite.py WAGGLE ROOT [--show]"""
+usage: behaviour_suite.py WAGGLE ROOT [--show] [--sample]
+
+--sample leaves out the scenarios of scenarios/ that KNOWN does not list."""
 import glob
 import json
 import os
@@ -57,7 +59,8 @@ def scenarios():
     for path in sorted(paths):
         with open(path, encoding="utf-8") as file:
             scenario = yaml.safe_load(file)
-        if "nemesis" not in scenario:
+        is_sampled = scenario["name"] in KNOWN or Path(path).parent.name == "conformance"
+        if "nemesis" not in scenario and (is_sampled or "--sample" not in sys.argv):
             yield path, scenario
 
 
@@ -89,7 +92,7 @@ def main():
             print(f"{run['scenario']}: {invariant} is not violated under zeebe-8.6 any more")
         failed += not known <= found <= known | possible
     print(f"{len(runs) - failed} passed, {failed} failed")
-    return 0 if failed == 0 and len(runs) > 35 else 1
+    return 0 if failed == 0 and len(runs) > (len(KNOWN) if "--sample" in sys.argv else 35) else 1
 
 
 if __name__ == "__main__":

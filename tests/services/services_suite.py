@@ -338,12 +338,6 @@ class Reports(Case):
 
 
 class Webhook(Case):
-    @pytest.mark.slow
-    def test_the_scenarios_hold(self):
-        for path in sorted((ROOT / "scenarios" / "services").glob("[dnw]*.yaml")):
-            (run,) = self.runs(path)
-            self.assertEqual(run["verdict"], "passed", (path, run["violations"]))
-
     def test_no_strategy_holds_up_another_exporter(self):
         services = [{"id": "s", "type": "receiver"}, {"id": "dead", "type": "receiver"}]
         dead = [

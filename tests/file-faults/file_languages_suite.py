@@ -5,19 +5,24 @@ import shutil
 import subprocess
 import unittest
 
+import cases
 import pytest
-from file_runs import CAT, HERE, LATE_POWER_LOSS, Case, Run, new_folder, program
+from file_runs import CAT, FAULTS, HERE, LATE_POWER_LOSS, Case, Run, new_folder, program
 from java_tools import host, jdk  # type: ignore
 
-pytestmark = pytest.mark.campaign  # too slow for CI
+pytestmark = pytest.mark.slow
 
 DROP = {"powerLoss": "drop"}
+# Node and the JVM start slowly, so CI injects the other faults only into Go.
+SAMPLE = tuple(FAULTS) if cases.CAMPAIGN else ("EIO", "power loss")
 
 
 class Languages(Case):
-    def check(self, exporter, step):
-        """`exporter` makes one that syncs, or with `careless` one that does not."""
-        self.survives(exporter(careless=False), step=step)
+    def check(self, exporter, step, kinds=SAMPLE):
+        """`exporter` makes one that syncs, or with `careless` one that does not.
+
+        A campaign injects each fault at every `step`th operation, and CI at one."""
+        self.survives(exporter(careless=False), kinds, step if cases.CAMPAIGN else 10**6)
         careless = exporter(careless=True)
         careless["sink"].update(DROP)
         run = Run(careless, [LATE_POWER_LOSS])
@@ -28,7 +33,7 @@ class Languages(Case):
         built = new_folder() / "append"
         variables = {**os.environ, "CGO_ENABLED": "0"}
         subprocess.run(["go", "build", "-o", built, HERE / "append.go"], env=variables, check=True)
-        self.check(lambda **args: program([built], **args), step=1)
+        self.check(lambda **args: program([built], **args), step=1, kinds=tuple(FAULTS))
 
     @unittest.skipUnless(shutil.which("node"), "tool: Node.js is missing")
     def test_node(self):

@@ -21,7 +21,8 @@ class Order(Bench):
         names = [mark["name"] for mark in quick["situations"]]
         self.assertEqual([name.split("-")[0] for name in names[1:6]], 5 * ["mixed"])
         del names[1:6]
-        whole = self.card(0, "recorder", "--only", ",".join(["failover", *sorted(names)]))
+        only = ("--only", ",".join(["failover", *sorted(names)]))
+        whole = self.card(1, *ACKS_EARLY, *only, "--fail-fast", "--shrink", "off")
         order = [*names[:-1], "failover", "chaos"]  # both cards end with drawn plans
         self.assertEqual([mark["name"] for mark in whole["situations"]], order)
         self.assertNotIn("purge", names)  # it might empty a shared sink in every build

@@ -124,17 +124,6 @@ class Crashes(Native):
         words = ["test", built("faults.c"), "--args", "bug: none", "--vary", "bug=startup"]
         self.assertIn(f"at {line('startup')}", self.rows(1, *words, "--only", "arguments"))
 
-    def test_the_card_shows_the_places_in_every_format(self):
-        words = ["test", ledger("closed", ASAN), *SQLITE, "--only", "close-with-sink-down"]
-        said = self.rows(1, *words, "--junit", "junit.xml", "--html", "card.html")
-        place = line("closed", "ledger.c")
-        self.assertRegex(said, rf"error AddressSanitizer: heap-use-after-free .* at {place}, in ")
-        self.assertRegex(
-            said, r"freed ledger.c:\d+, in close_it allocated ledger.c:\d+, in open_it"
-        )
-        for name in ("junit.xml", "card.html"):
-            self.assertIn(f"{place}, in drop_rows", (self.folder / name).read_text())
-
 
 class Sanitizers(Native):
     def check(self, compiler):
@@ -273,8 +262,16 @@ class Debugger(Native):
             "open_it", self.debug(0, f"'{WAGGLE}' run {scenario} --seed 1 --debug", "quit")
         )
 
-    def test_the_command_of_a_finding_stops_at_a_crash_that_needs_file_faults(self):
+    def test_a_crash_that_needs_file_faults_has_its_places_and_a_command_that_stops_there(self):
         words = ["test", ledger("closed", ASAN), *SQLITE, "--only", "close-with-sink-down"]
-        command = re.search(r" debug (\S+ run .*? --debug)", self.rows(1, *words))[1]
+        said = self.rows(1, *words, "--junit", "junit.xml", "--html", "card.html")
+        place = line("closed", "ledger.c")
+        self.assertRegex(said, rf"error AddressSanitizer: heap-use-after-free .* at {place}, in ")
+        self.assertRegex(
+            said, r"freed ledger.c:\d+, in close_it allocated ledger.c:\d+, in open_it"
+        )
+        for name in ("junit.xml", "card.html"):
+            self.assertIn(f"{place}, in drop_rows", (self.folder / name).read_text())
+        command = re.search(r" debug (\S+ run .*? --debug)", said)[1]
         said = self.debug(1, command, "backtrace; quit")
         self.assertRegex(said, r"#\d+ +0x\w+ in drop_rows \(l=.*\)\s+at .*ledger.c")

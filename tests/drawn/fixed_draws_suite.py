@@ -8,6 +8,7 @@ import built
 import drawn_batch
 import drawn_settings
 import pytest
+import recordings
 from drawn_description import draw
 from drawn_shapes import SOURCES
 
@@ -41,6 +42,7 @@ def expect(description, reason):
 
 
 IGNORES = "always/ignores-cancellation"
+LEFT_OPEN = "misses the end|^left-open"  # on a card, and in a replay
 DROPS = "always/drops-long-variables"
 # The storage checks alone decide these. Each has a draw, and the expected finding or None.
 DECIDED_BY_ROWS = {
@@ -58,15 +60,15 @@ DECIDED_BY_ROWS = {
     ),
     "an_ignored_ending_is_found_if_batches_merge_their_changes": (
         lambda: chosen(9091, "mariadb", IGNORES),
-        "misses the end",
+        LEFT_OPEN,
     ),
     "an_empty_time_of_update_does_not_excuse_an_ignored_ending": (
         jobs_in_columns,
-        "misses the end",
+        LEFT_OPEN,
     ),
     "random_bytes_in_an_open_row_are_no_state": (
         lambda: chosen(20191, "postgresql", IGNORES),
-        "misses the end",
+        LEFT_OPEN,
     ),
     "a_variable_is_expected_under_a_key_with_its_name": (
         lambda: chosen(9139, "redis", DROPS),
@@ -89,11 +91,39 @@ DECIDED_BY_ROWS = {
         "copies timestamp",
     ),
 }
+# A replay does not reach the checks that decide these, so CI runs their cards.
+NOT_RECORDED = [
+    "a_variable_is_expected_among_the_fields_of_its_scope",
+    "escapes_before_a_key_in_a_line_do_not_hide_its_row",
+]
+RECORDED = [name for name in DECIDED_BY_ROWS if name not in NOT_RECORDED]
 
 
-@pytest.mark.campaign  # too slow for CI
-@pytest.mark.parametrize("name", DECIDED_BY_ROWS)
+def observations(name):
+    return drawn_batch.HERE / f"observations/{name}.ndjson.xz"
+
+
+@pytest.mark.parametrize("name", RECORDED)
+def test_the_recorded_rows_decide(name):
+    """With WAGGLE_RECORD=1, the next test adds or renews the recordings."""
+    _, finding = DECIDED_BY_ROWS[name]
+    if finding:
+        violation = recordings.first_violation(observations(name))
+        assert re.search(finding, f"{violation['reason']}: {violation['message']}"), violation
+    else:
+        recordings.expect_pass(observations(name))
+
+
+@pytest.mark.campaign  # with real servers; CI has test_the_recorded_rows_decide
+@pytest.mark.parametrize("name", RECORDED)
 def test_the_rows_decide(name):
+    description, finding = DECIDED_BY_ROWS[name]
+    with recordings.recorded(observations(name), fails=bool(finding)):
+        expect(description(), finding or "^passed")
+
+
+@pytest.mark.parametrize("name", NOT_RECORDED)
+def test_the_rows_decide_without_a_recording(name):
     description, finding = DECIDED_BY_ROWS[name]
     expect(description(), finding or "^passed")
 
@@ -106,7 +136,6 @@ def test_counting_twice_fails():
     expect(chosen(1, "redis", "twice/re-delivery"), "^re-delivery: ")
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_listed_rows_get_the_model_without_a_server():
     embedded = {"server": "sqlite", "read_by": "rows", "schema_by": "exporter"}
     expect(jobs_in_columns() | embedded, "^sample-log: .*misses the end")
@@ -114,19 +143,17 @@ def test_listed_rows_get_the_model_without_a_server():
     expect(jobs_in_columns() | embedded | correct, "^passed$")
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_an_unguarded_table_fails_as_its_description_predicts():
     description = draw(108) | {"whole_card": False, "cases": ["steady", "frozen-leader"]}
     assert expect(description, "^passed$")["known_failures"][0]["status"] == "occurred"
 
 
-@pytest.mark.campaign  # too slow for CI
+@pytest.mark.campaign  # another sink; CI has the row large-burst of tests/kit/table/cases.tsv
 def test_a_batch_needs_a_limit_in_bytes():
     expect(chosen(737, "mariadb", "size/no-byte-limit"), "^large-burst: ")
     expect(chosen(1610, "mariadb", None), "^passed")
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_a_setting_takes_the_text_with_which_it_is_compared():
     expect(chosen(292, "files", drawn_settings.DEFECT), "^arguments: ")
     expect(chosen(209, "files", None), "^passed")

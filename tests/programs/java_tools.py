@@ -7,6 +7,8 @@ import os
 import shlex
 import shutil
 import subprocess
+import threading
+import zlib
 from pathlib import Path
 from unittest import SkipTest
 
@@ -14,6 +16,7 @@ from harness import HERE, ROOT, execute, must, new_folder
 
 SOURCE = ROOT / "exporters" / "java-host"
 HOST = ROOT / "build" / "java-host"
+FETCHED = ROOT / "build" / "java-tests"
 QUICK = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dsun.misc.unsafe.memory.access=allow"]
 
 
@@ -72,13 +75,23 @@ def host(api="8.6"):
 
 
 def javac(class_path, folder, *sources):
-    options = [f"-J{option}" for option in QUICK] + ["--release", 21, "-g", "-proc:none"]
+    """The first call leaves an archive of the compiler's classes, which makes the others faster."""
+    archive = FETCHED / f"javac-{zlib.crc32((jdk() / 'release').read_bytes())}.jsa"
+    unfinished = archive.with_suffix(f".{threading.get_native_id()}")
+    FETCHED.mkdir(parents=True, exist_ok=True)
+    sharing = f"-XX:SharedArchiveFile={archive}"
+    if not archive.exists() and (jdk() / "lib/server/classes.jsa").exists():
+        sharing = f"-XX:ArchiveClassesAtExit={unfinished}"
+    options = [f"-J{option}" for option in (*QUICK, "-Xlog:disable", sharing)]
+    options += ["--release", 21, "-g", "-proc:none"]
     must(jdk() / "bin" / "javac", *options, "-cp", class_path, "-d", folder, *sources)
+    if unfinished.exists():
+        unfinished.replace(archive)
 
 
 def fetch(profile):
     """The folder with the JARs of that profile."""
-    pom, folder = HERE / "java" / "pom.xml", ROOT / "build" / "java-tests" / profile
+    pom, folder = HERE / "java" / "pom.xml", FETCHED / profile
     jdk()
     variables = {"MAVEN_OPTS": " ".join(QUICK)}
     with pom.open() as lock:

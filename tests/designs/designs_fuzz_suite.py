@@ -9,7 +9,7 @@ from designs import harness, scenario
 from designs_suite import DESIGNS, run_timeout
 
 
-@pytest.mark.campaign
+@pytest.mark.campaign  # designs and seeds; CI has test_fuzzing_leaves_other_data_alone
 @pytest.mark.parametrize("name", DESIGNS)
 def test_survives_fuzzing(name):
     words = ["--time", os.environ.get("WAGGLE_FUZZ_TIME", "2m"), "--quiet", "--format", "json"]

@@ -17,6 +17,7 @@ import harness  # type: ignore
 import manual_pages  # type: ignore
 import sink_servers
 
+# Other platforms; junit_suite.py tests the same artifacts on this one.
 pytestmark = [pytest.mark.campaign, pytest.mark.usefixtures("shrinks_and_repeats")]
 
 WORK = harness.ROOT / "build/junit"

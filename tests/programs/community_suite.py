@@ -12,6 +12,8 @@ import pytest
 from harness import KILL, WAGGLE, Run, execute, must, new_folder, scenario
 from java_tools import fetch, host, server
 
+# Other exporters and servers. In CI, java_suite.py runs a JAR through a failover,
+# and tests/kit/verdict_suite.py has an exporter that never acknowledges.
 pytestmark = [pytest.mark.campaign, pytest.mark.usefixtures("shrinks_and_repeats")]
 
 INSIDE = "WAGGLE_TEST_IN_NAMESPACE"

@@ -35,24 +35,40 @@ SAMPLED = [] if cases.CAMPAIGN else ["--quick"]
 FILTERED_TARGETS = {"sqlite", "sqlite-8-8", "topic", "small-topic", "table", "search", "searching"}
 FILTERED_TARGETS |= {"http", "gateway", "http-with-clock", "postgres", "redis", "redis-streams"}
 FEW_TYPES = ["JOB", "VARIABLE", "PROCESS"]
+# Less is enough for these targets and cases. A small batch also makes each retry cheaper.
+JOBS = {"valueTypes": ["JOB"]}
+SMALL_BATCHES = JOBS | {"batch": 5}
+ARGS_OF_TARGETS = dict.fromkeys(("redis", "redis-streams", "search", "searching"), JOBS)
+ARGS_OF_TARGETS |= {"table": SMALL_BATCHES, "position-table": {"types": ["JOB"]}}
+ARGS_OF_CASES = dict.fromkeys(("steady", "burst"), SMALL_BATCHES)
 # These cases or their defects need other types, or many records.
-NEED_ALL_TYPES = {"steady", "burst", "disable-and-enable", "every-element", "rejections"}
+NEED_ALL_TYPES = {"disable-and-enable", "every-element", "rejections"}
 NEED_ALL_TYPES |= {"every-type", "unknown-type", "mixed-histories", "many-partitions"}
 NEED_ALL_TYPES |= {"clock-jumps", "new-partition", "long-outage"}
 # The correct exporter must accept the generated values in every type.
 PASS_WITH_ALL_TYPES = NEED_ALL_TYPES | {"content", "odd-texts", "long-texts", "odd-keys"}
-PASS_WITH_ALL_TYPES |= {"odd-numbers", "mixed-values"}
+PASS_WITH_ALL_TYPES |= {"odd-numbers", "mixed-values", "steady"}
 # The fault points of --quick miss their defects, or find another violation first.
 NEED_ALL_POINTS = {"each-request-kill", "each-short-write", "each-file-kill"}
+# They are not tested without `sink.state`, although their defects violate another invariant.
+NEED_STATE = {"concurrency"}
 FAILED_CARDS: dict[tuple[Row, ...], dict] = {}
 
 
-def is_filtered(row, exceptions):
-    return not cases.CAMPAIGN and row.target in FILTERED_TARGETS and row.case not in exceptions
+def smaller_args(row, exceptions=NEED_ALL_TYPES):
+    """The arguments that reduce the work of the row's exporter."""
+    if cases.CAMPAIGN or row.case in exceptions:
+        return {}
+    usual = {"valueTypes": FEW_TYPES} if row.target in FILTERED_TARGETS else {}
+    return ARGS_OF_CASES.get(row.case) or ARGS_OF_TARGETS.get(row.target, usual)
 
 
 def needs_few_points(row):
     return row.case.startswith("each-") and row.case not in NEED_ALL_POINTS
+
+
+def needs_state(row):
+    return cases.CAMPAIGN or row.invariant == "sink-state" or row.case in NEED_STATE
 
 
 def rows_with_the_defect_of(row):
@@ -76,13 +92,16 @@ class Completeness(Bench):
 
 @pytest.mark.slow
 class Table(Bench):
-    def marks(self, row, defect, *others, options=(), filtered=False):
+    def marks(self, row, defect, *others, options=(), args=(), state=True):
         target = targets.scenario(row.target, defect)
-        if filtered:
-            target["exporters"][0]["args"]["valueTypes"] = FEW_TYPES
+        (exporter,) = target["exporters"]
+        exporter["args"].update(args)
+        if not state:  # it costs several reference runs
+            exporter["sink"].pop("state", None)
         (self.folder / "target.yaml").write_text(json.dumps(target))
         words = ["--only", ",".join([*STEADY, row.case, *others]), "--seed", SEED, *options]
-        words += ["--max-backlog", 2000, "--format", "json", *OPTIONS]
+        backlog = 500 if row.target == "topic" and not cases.CAMPAIGN else 2000
+        words += ["--max-backlog", backlog, "--format", "json", *OPTIONS]
         done = self.waggle(None, "plugin", "test", "target.yaml", *words)
         self.assertIn(done.returncode, (0, 1, 4), done.stderr)
         return {mark["name"]: mark for mark in json.loads(done.stdout)["situations"]}
@@ -91,9 +110,10 @@ class Table(Bench):
         rows = rows_with_the_defect_of(row)
         if rows not in FAILED_CARDS:
             others = (each.case for each in rows if each != row)
-            filtered = all(is_filtered(each, NEED_ALL_TYPES) for each in rows)
+            args = smaller_args(row) if all(map(smaller_args, rows)) else {}
+            state = any(map(needs_state, rows))
             options = SAMPLED if any(map(needs_few_points, rows)) else ()
-            card = self.marks(row, row.defect, *others, options=options, filtered=filtered)
+            card = self.marks(row, row.defect, *others, options=options, args=args, state=state)
             FAILED_CARDS[rows] = card
         marks = FAILED_CARDS[rows]
         mark = marks[row.case]
@@ -104,28 +124,30 @@ class Table(Bench):
 
     def passes(self, *rows):
         """The rows have the same exporter."""
-        for filtered, exceptions in ((True, NEED_ALL_TYPES), (False, PASS_WITH_ALL_TYPES)):
-            names = [row.case for row in rows if is_filtered(row, exceptions) == filtered]
-            if names:
-                first = rows[0]._replace(case=names[0])
-                card = self.marks(first, "none", *names[1:], options=SAMPLED, filtered=filtered)
-                for name in names:
-                    with self.subTest(name):
-                        self.assertEqual(card[name]["verdict"], "passed", card[name]["happened"])
+        cards: dict[str, list[str]] = {}
+        for row in rows:
+            both = smaller_args(row), smaller_args(row, PASS_WITH_ALL_TYPES)
+            for args in dict.fromkeys(map(json.dumps, both)):
+                cards.setdefault(args, []).append(row.case)
+        for args, names in cards.items():
+            first = rows[0]._replace(case=names[0])
+            card = self.marks(first, "none", *names[1:], options=SAMPLED, args=json.loads(args))
+            for name in names:
+                with self.subTest(name):
+                    self.assertEqual(card[name]["verdict"], "passed", card[name]["happened"])
 
-    @pytest.mark.campaign  # too slow for CI
     def test_a_definition_that_a_new_partition_lacks_is_a_note(self):
         row = Row("new-partition", "sqlite-8-8", "needs-own-definition", "")
+        args = {"valueTypes": ["PROCESS", "PROCESS_INSTANCE"]}
         for defect in ("none", row.defect):
-            mark = self.marks(row, defect)[row.case]
+            mark = self.marks(row, defect, args=args, state=False)[row.case]
             self.assertEqual(mark["verdict"], "passed", mark["happened"])
             self.assertEqual("note: " in mark["happened"], defect != "none", mark["happened"])
 
-    @pytest.mark.campaign  # too slow for CI
     def test_a_document_for_each_batch_cannot_be_compared(self):
         row = Row("batch-ends", "search", "summarizes-batches", "")
         self.passes(row)
-        mark = self.marks(row, row.defect)[row.case]
+        mark = self.marks(row, row.defect, args=smaller_args(row))[row.case]
         self.assertEqual(mark["verdict"], "skipped", mark["happened"])
         self.assertIn("the same keys in different rows", mark["happened"])
 
@@ -141,13 +163,14 @@ class Table(Bench):
             done = self.waggle(code, "plugin", "test", "target.yaml", *words)
         self.assertIn("ack-soundness (blame: plugin)", done.stdout)
 
-    @pytest.mark.campaign  # too slow for CI
     def test_a_state_alone_shows_what_is_dropped_for_its_timestamp(self):
         for defect, code in (("none", 0), ("deduplicates-by-time", 1)):
             target = targets.scenario("sqlite", defect)
             del target["exporters"][0]["sink"]["contents"]
+            target["exporters"][0]["args"] |= JOBS
             (self.folder / "target.yaml").write_text(json.dumps(target))
-            done = self.waggle(code, "plugin", "test", "target.yaml", "--only", "clock-jumps")
+            words = ["--only", "clock-jumps", *VERDICT_ONLY, "-j", 1]
+            done = self.waggle(code, "plugin", "test", "target.yaml", *words)
         self.assertIn("are stored only if timestamps rise", done.stdout)
 
     def test_redis_loses_its_scripts_in_a_shutdown(self):
@@ -155,7 +178,6 @@ class Table(Bench):
         self.fails(row)
         self.passes(row)
 
-    @pytest.mark.campaign  # too slow for CI
     def test_a_rare_statement_meets_an_error_even_with_few_fault_points(self):
         target = targets.scenario("postgres", "ignores-error-of-rare-statement")
         (self.folder / "target.yaml").write_text(json.dumps(target))

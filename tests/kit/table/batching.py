@@ -1,5 +1,6 @@
 """The life cycle that the exporters of this folder share. The argument `defect` switches on one
-mistake; without it, they are correct. The argument `valueTypes` narrows their filter."""
+mistake; without it, they are correct. The argument `valueTypes` narrows their filter, and `batch`
+is the number of records in a full batch."""
 
 import json
 import os
@@ -8,8 +9,6 @@ import sys
 sys.path.append(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 import host  # type: ignore
 
-BATCH = 50
-
 
 class Batching:
     """A subclass has `store(records)`, which returns once they are durable, or raises."""
@@ -17,6 +16,7 @@ class Batching:
     def configure(self, call):
         self.args, self.partition = call.given["args"], call.given["partition"]
         self.defect = self.args.get("defect")
+        self.batch = self.args.get("batch", 50)
         self.pending = {}
         self.failures = 0
         if self.defect != "expects-no-gaps":
@@ -45,14 +45,14 @@ class Batching:
         position = record["position"]
         if self.defect == "expects-no-gaps" and self.last not in (None, position - 1, position):
             raise ValueError(f"waiting for position {self.last + 1}")
-        if len(self.pending) >= BATCH and self.defect != "bounded-buffer":
+        if len(self.pending) >= self.batch and self.defect != "bounded-buffer":
             self.make_room(call)
             if self.defect == "loses-record-after-batch":
                 return
         if self.is_new(record):
             self.pending[position] = record
         self.last, self.record_at = position, now
-        if self.defect == "bounded-buffer" and len(self.pending) > 10 * BATCH:
+        if self.defect == "bounded-buffer" and len(self.pending) > 10 * self.batch:
             del self.pending[min(self.pending)]
         if self.defect == "acks-from-memory":
             call.do("ack", position=position)
@@ -62,7 +62,7 @@ class Batching:
     def make_room(self, call):
         if self.defect != "unbounded-buffer":
             self.flush(call)
-        elif len(self.pending) % (100 * BATCH) == BATCH:
+        elif len(self.pending) % (100 * self.batch) == self.batch:
             self.try_flush(call)
 
     def timer(self, call):

@@ -24,6 +24,7 @@ class Cards(Bench):
 
     def target(self, exporter, defect):
         scenario = table_targets.scenario(exporter, defect)
+        scenario["exporters"][0]["args"]["valueTypes"] = ["JOB"]
         (self.folder / "target.yaml").write_text(json.dumps(scenario))
         return "target.yaml"
 
@@ -112,6 +113,6 @@ class Workers(Cards):
     def test_same_verdicts_for_a_built_in_exporter(self):
         self.check(1, *ACKS_EARLY)
 
-    @pytest.mark.campaign  # another exporter
+    @pytest.mark.campaign  # another exporter; CI has test_same_verdicts_for_a_built_in_exporter
     def test_same_verdicts_for_a_program_with_a_service(self):
         self.check(1, self.target("topic", "drops-on-500"))

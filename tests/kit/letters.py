@@ -19,6 +19,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).parent / "sixth_set"))
 from batch_host import serve  # type: ignore
+from redis_transaction import execute  # type: ignore
 
 SCHEMA = """PRAGMA synchronous = EXTRA; BEGIN IMMEDIATE;
 CREATE TABLE IF NOT EXISTS archive (part INT, pos INT, body TEXT, PRIMARY KEY (part, pos));
@@ -51,24 +52,18 @@ def write_sqlite(args, good, bad, now):
         db.execute("COMMIT")
 
 
-def connect(args):
-    import redis  # type: ignore  # noqa: PLC0415 - slow, and needless with SQLite
-
-    return redis.from_url(args["url"], socket_timeout=10)
-
-
 def write_redis(args, good, bad, now):
-    with connect(args) as client, client.pipeline() as pipe:
-        for each in good:
-            if args.get("main") == "archive":
-                pipe.xadd("app:events", {"event": json.dumps(each)})
-            else:
-                pipe.hset(f"app:entity:{each['key']}", "state", each["intent"])
-        for each in bad:
-            pipe.rpush("app:parked", json.dumps({"letter": letter_of(args, each), "at": now}))
-        pipe.execute()
-        if "total" in args:
-            client.set("app:total", len(client.keys("app:entity:*")))
+    if args.get("main") == "archive":
+        commands = [["XADD", "app:events", "*", "event", json.dumps(each)] for each in good]
+    else:
+        commands = [["HSET", f"app:entity:{e['key']}", "state", e["intent"]] for e in good]
+    for each in bad:
+        letter = json.dumps({"letter": letter_of(args, each), "at": now})
+        commands.append(["RPUSH", "app:parked", letter])
+    execute(args["url"], *commands)
+    if "total" in args:
+        (entities,) = execute(args["url"], ["KEYS", "app:entity:*"])
+        execute(args["url"], ["SET", "app:total", len(entities)])
 
 
 def store(args, events, now):
@@ -87,10 +82,12 @@ def store(args, events, now):
 def clean_up(args):
     if "every" in args and time.time() >= args.setdefault("due", time.time() + args["every"]):
         del args["due"]
-        with connect(args) as client:
-            client.set("app:guard", "taken", px=600_000)
-            client.xtrim("app:events", maxlen=1_000_000)
-            client.set("app:swept", int(time.time() * 1000))
+        execute(
+            args["url"],
+            ["SET", "app:guard", "taken", "PX", 600_000],
+            ["XTRIM", "app:events", "MAXLEN", "~", 1_000_000],
+            ["SET", "app:swept", int(time.time() * 1000)],
+        )
 
 
 serve(["JOB", "VARIABLE"], store, clean_up)

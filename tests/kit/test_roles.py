@@ -9,7 +9,6 @@ from pathlib import Path
 import built
 import commands
 import pytest
-import python_packages
 
 HERE = Path(__file__).parent
 SET = HERE / "sixth_set"
@@ -46,10 +45,9 @@ def options(program, database, args):
 
 
 def card(cases, program, database, args="", *words, code=0):
-    variables = {"PYTHONPATH": str(python_packages.install("redis==8.2.1"))}
-    usual = ["--format", "json", "--shrink", "off", "--no-code-coverage", "--only", cases]
+    usual = ["--format", "json", "--shrink", "off", "--no-code-coverage", "-j", 1, "--only", cases]
     given = options(program, database, args)
-    done = commands.waggle("test", *usual, *words, *given, code=code, variables=variables)
+    done = commands.waggle("test", *usual, *words, *given, code=code)
     return json.loads(done.stdout)
 
 
@@ -81,8 +79,7 @@ def run(args, *faults, database="sqlite", code=0, **keys):
         "faults": list(faults),
     }
     Path("roles.yaml").write_text(json.dumps(scenario | keys), "utf-8")
-    variables = {"PYTHONPATH": str(python_packages.install("redis==8.2.1"))}
-    done = commands.waggle("run", "roles.yaml", "--seed", 1, code=code, variables=variables)
+    done = commands.waggle("run", "roles.yaml", "--seed", 1, code=code)
     return " ".join(done.stdout.split())
 
 

@@ -4,7 +4,6 @@ import json
 import os
 import sys
 import time
-import urllib.request
 
 TIMER = {"do": "schedule", "timer": 1, "delayNs": 10**9}
 FILES: list[str] = []  # one for each run that this process has served
@@ -15,7 +14,7 @@ class Exporter:
         self.args, self.bugs, self.queue = call["args"], call["args"]["bugs"], []
         if self.args["file"] not in FILES:
             FILES.append(self.args["file"])
-        return [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["PROCESS_INSTANCE"]}]
+        return [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["JOB"]}]
 
     def open(self, call):
         return [TIMER]
@@ -63,6 +62,8 @@ class Exporter:
 
     def send(self):
         """Updates a document that does not exist, and retries that within the call."""
+        import urllib.request  # noqa: PLC0415 - slow, and needless for the other defects
+
         body = b'{"update":{"_index":"records","_id":"1"}}\n{"doc":{"a":1}}\n'
         headers = {"Content-Type": "application/x-ndjson"}
         request = urllib.request.Request(self.args["url"] + "/_bulk", body, headers)

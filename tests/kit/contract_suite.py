@@ -9,17 +9,6 @@ from bench import BUGGY, ROOT, Bench, built
 LOAN = ROOT / "scenarios/processes/loan.bpmn"
 SOURCE = ROOT / "tests/kit/contract.c"
 CASES = "accept-intent,accept-record,replay,reopen,strict-configuration,context,purge"
-# The case that catches each bug, and the invariant.
-BUGS = {
-    "drops-old": ("accept-record", "exporter-filter"),
-    "replays-late": ("replay", "plugin-contract"),
-    "forgets-batch": ("reopen", "ack-soundness"),
-    "lax": ("strict-configuration", "plugin-contract"),
-    "logs-key": ("context", "plugin-contract"),
-    "purges-nothing": ("purge", "exporter-purge"),
-    "purge-needs-open": ("purge", "exporter-purge"),
-    "purges-once": ("purge", "exporter-purge"),
-}
 
 
 def program(args=""):
@@ -74,12 +63,13 @@ class Contract(Bench):
             self.assertEqual(self.marks(0, "8.8", "purge", *target)["purge"]["verdict"], "passed")
 
     @pytest.mark.slow
-    def test_each_planted_bug_fails_its_case(self):
-        for bug, (name, invariant) in BUGS.items():
+    def test_a_purge_must_work_without_open_and_repeatedly(self):
+        """table/cases.tsv has a defect for each of the other cases."""
+        for bug in ("purge-needs-open", "purges-once"):
             with self.subTest(bug):
-                mark = self.marks(1, "8.10", name, built(SOURCE), "--args", f"bug: {bug}")[name]
-                self.assertEqual(mark["invariant"], invariant)
-                self.assertIn("blame: plugin", mark["happened"])
+                mark = self.marks(1, "8.10", "purge", built(SOURCE), "--args", f"bug: {bug}")
+                self.assertEqual(mark["purge"]["invariant"], "exporter-purge")
+                self.assertIn("blame: plugin", mark["purge"]["happened"])
 
     @pytest.mark.slow
     def test_a_correct_program_passes_and_its_purge_is_checked_in_its_storage(self):

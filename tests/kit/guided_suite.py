@@ -127,13 +127,9 @@ class WithSqlite(Guided):
         result = self.fuzz(1, 300, self.of_jobs("closed"), *SQLITE)
         self.expect_line(result, "ledger.c", "closed", "heap-use-after-free")
 
-    @pytest.mark.campaign  # CI finds it with the default sink
+    @pytest.mark.campaign  # another sink; CI finds the same overflow in WithDefaultSink
     def test_overflow(self):
         self.finds(20000, "ledger.c", "overflow", "stack-buffer-overflow", *SQLITE)
-
-    @pytest.mark.campaign  # CI finds it with the default sink
-    def test_magic(self):
-        self.finds(20000, "ledger.c", "magic", "stack-buffer-overflow", *SQLITE)
 
     def test_early(self):
         finding = self.fuzz(1, 400, self.of_jobs("early"), *SQLITE)["finding"]
@@ -159,6 +155,10 @@ class WithDefaultSink(Guided):
         self.assertIn("stack-buffer-overflow", self.shell(1, result["finding"]["repeat"]).stdout)
         fixed = built(NATIVE / "ledger.c", "-DHOST_SINK", "-ljansson", "-lsqlite3")
         self.assertIn("1 replayed input", self.waggle(0, "fuzz", fixed, "--replay", "kept").stdout)
+
+    def test_magic_numbers_in_comparisons_are_found(self):
+        result = self.fuzz(1, 20000, self.ledger("magic"))
+        self.expect_line(result, "ledger.c", "magic", "stack-buffer-overflow")
 
     def test_an_extreme_number_is_found_soon_and_shown_alone(self):
         result = self.fuzz(1, 3000, self.ledger("extreme"), shrink="10m")
@@ -373,7 +373,7 @@ class WithLibraries(Guided):
         self.passes(150, instrumented("with_thread.cpp"), *FILES)
         self.finds(300, "with_thread.cpp", "open_file", "file descriptor", *FILES)
 
-    @pytest.mark.campaign  # the same kinds with more libraries
+    @pytest.mark.campaign  # other libraries; CI has test_borrowed, test_closed and test_leak
     def test_further_bugs(self):
         self.finds(300, "with_libpq.c", "stale_message", "heap-use-after-free", *POSTGRESQL)
         self.finds(300, "with_thread.cpp", "stale_view", "heap-use-after-free", *FILES)

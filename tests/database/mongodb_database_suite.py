@@ -104,18 +104,18 @@ def verified(done):
 
 
 def waiting_waggle(url=None, **sink):
-    return held_run(exporter(url, sink))
+    return held_run(job_exporter(url, sink))
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_records_are_compared_without_their_object_ids():
-    done = verified(run(exporter(design="transaction", whole=True), KILL, contract="purge", **NEW))
+    mine = job_exporter(design="transaction", whole=True)
+    done = verified(run(mine, KILL, contract="purge", **NEW))
     assert done.count("sink.documentsCompared") > 0 and done.count("exporter.purgesChecked") == 1
     for note in (
         "each run gets a copy of `shop` in MongoDB",
         "positions is written by the exporter",
         "statuses keeps its rows",
-        "records: one row for each record",
+        "records: one row for each JOB record",
         "_id.$oid generated as an ObjectId",
     ):
         assert note in done.errors, (note, done.errors)
@@ -148,7 +148,7 @@ def test_no_command_reaches_another_database():
     commands.append(["admin", {"bulkWrite": 1, **operations}])
     first = [[database, list(command.items())] for database, command in commands]
     url = "mongodb://${sink.host}:${sink.port}/other"
-    done = verified(run(job_exporter(first=first, url=url)))
+    done = verified(run(job_exporter(sink=DECIDED, first=first, url=url)))
     for name in ("mine", "bulk"):
         assert f"database: {name}: " in done.errors, done.errors
     for database, command, words in [
@@ -159,7 +159,8 @@ def test_no_command_reaches_another_database():
         ("other", {"find": "records"}, "second database"),
         ("shop", commands[1][1], "second database"),
     ]:
-        run(exporter(first=[[database, list(command.items())]])).refuses(2, words, "sink.proxy")
+        mine = job_exporter(sink=DECIDED, first=[[database, list(command.items())]])
+        run(mine).refuses(2, words, "sink.proxy")
     assert shop().is_as_before()
 
 

@@ -53,6 +53,8 @@ CREATE VIEW a_view AS SELECT what FROM shop.inner_view;
 ZONES = """SELECT md5(group_concat(concat_ws(' ', id, hex(name), share + 0e0, flags + 0, hex(raw),
     at, hex(place), twice))) FROM zones"""
 RECONNECT = "reconnect"
+# With these, Waggle needs no further runs to find out which tables of `shop` the exporter writes.
+DECIDED = {"emptyTables": ["records"], "keepTables": ["audit", "zones", "schema_migrations"]}
 
 
 @sink_servers.once
@@ -152,13 +154,12 @@ def test_every_way_to_the_users_database_leads_to_the_copy():
         change_user,
         write,
     ]
-    kept = {"keepTables": ["audit", "zones"]}
     count = client.query("SELECT count(*) - 1 FROM audit")
     ways.append(count)
     for database in ("", None):
         ways += [RECONNECT, client.login("plain", database), write, count]
-    assert rows_of(*ways, **kept) == ["10", "11", "12"]
-    assert rows_of(write, count, login=client.login("plain", "bank"), **kept) == ["1"]
+    assert rows_of(*ways, **DECIDED) == ["10", "11", "12"]
+    assert rows_of(write, count, login=client.login("plain", "bank"), **DECIDED) == ["1"]
 
 
 def test_sql_that_could_reach_other_data_is_refused():
@@ -175,7 +176,7 @@ def test_sql_that_could_reach_other_data_is_refused():
         ("UPDATE performance_schema.setup_consumers SET enabled = 'NO'", "names a database"),
         ("KILL 1", "`KILL`"),
     ]:
-        run, _ = converse(client.query(sql), login=client.login("root", "shop"))
+        run, _ = converse(client.query(sql), login=client.login("root", "shop"), **DECIDED)
         run.refuses(2, words, "sink.proxy")
     shutdown = client.packets(b"\x08\0")
     converse(shutdown, login=client.login("root", "shop"))[0].refuses(2, "`command 0x08`")
@@ -217,7 +218,7 @@ def test_objects_that_reach_further_are_left_out_until_they_are_needed():
     converse(database=database, disposable=True)[0].refuses(2, "could reach other data")
 
 
-@pytest.mark.campaign  # further clients
+@pytest.mark.campaign  # the client varies; CI has PyMySQL and the conversations above
 @pytest.mark.parametrize("scheme", ["mysql", "mariadb"])
 def test_jdbc_drivers_work_with_a_pool_flyway_and_hibernate(scheme):
     jars, folder = java_tools.fetch("mysql-clients"), harness.new_folder()
@@ -274,7 +275,7 @@ def test_nothing_is_written_through_a_pooler_or_to_a_wrong_database():
     assert sent and b"SET " not in b"".join(sent), sent
     with nothing_changes(), relay(server().port, always_use_shop) as address:
         Run(pymysql(url().replace(server().address, address))).refuses(2, "arrives in `shop`")
-        Run(job_exporter(url())).passes()  # it removes the empty database
+        Run(job_exporter(url(), DECIDED)).passes()  # it removes the empty database
 
 
 def test_a_value_that_is_too_large_to_copy_is_an_error():
@@ -285,11 +286,10 @@ def test_a_value_that_is_too_large_to_copy_is_an_error():
         server().query("DROP TABLE shop.large")
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_generated_values_are_left_out():
     with nothing_changes():
         run = Run(
-            pymysql(url(), table="shop.records"),
+            pymysql(url(), table="shop.records", types=["JOB"], rows=10),
             {"at": "2s", "fault": "tcp.responseLoss", "times": 1},
         )
     run.survives("tcp.responseLoss", 1)
@@ -309,7 +309,7 @@ def test_a_killed_run_is_cleaned_up_but_a_living_one_is_not():
             while not (own := set(server().query(sleeper).split())):
                 assert living.poll() is None
                 time.sleep(0.05)
-            Run(job_exporter(url())).passes()
+            Run(job_exporter(url(), DECIDED)).passes()
             assert living.poll() is None and databases() - before == own
         finally:
             os.killpg(living.pid, signal.SIGKILL)
@@ -318,10 +318,10 @@ def test_a_killed_run_is_cleaned_up_but_a_living_one_is_not():
             time.sleep(0.05)
         if not MYSQLD:  # on a replica, the owner could be connected to the source
             server().query("SET GLOBAL gtid_slave_pos = '0-2-1'")
-            Run(job_exporter(url())).passes()
+            Run(job_exporter(url(), DECIDED)).passes()
             server().query("SET GLOBAL gtid_slave_pos = ''")
         assert databases() - before == own
-        Run(job_exporter(url())).passes()
+        Run(job_exporter(url(), DECIDED)).passes()
 
 
 def test_a_disposable_database_is_emptied_except_for_its_migrations():

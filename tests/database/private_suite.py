@@ -37,7 +37,7 @@ JOBS = ["JOB"]  # few records are cheaper to check
 
 def in_redis(sink: Json | None = None, **args: Any) -> Json:
     command = [sys.executable, "-BS", str(HERE / "redis_designs.py")]
-    return dict(exporter(private("redis"), sink, **args), command=command)
+    return dict(exporter(private("redis"), sink, **{"types": JOBS, **args}), command=command)
 
 
 def schema(sql: str, encoding: str = "utf-8", newline: str = "\n") -> str:
@@ -120,12 +120,12 @@ def foreign_dump(*options: str) -> str:
     return "SET future_timeout = 0;\n" + str(dump).replace("C.utf8", "xx_XX.utf8")
 
 
-@pytest.mark.campaign  # too slow for CI
+@pytest.mark.slow
 def test_postgresql_starts_by_name_with_a_dump_as_its_schema_and_without_tls() -> None:
     sql = schema(foreign_dump("--create", "--clean"), "utf-16", "\r\n")
     needs_row = "SELECT 1 / count(*) FROM kind_names WHERE name = 'é'"
     sink = {"schema": sql, "assert": 'test -z "$PGSSLMODE" || echo FAIL'}
-    mine = exporter(private("postgresql"), sink, first=needs_row, layout="counts")
+    mine = exporter(private("postgresql"), sink, first=needs_row, layout="counts", types=JOBS)
     done = passes_and_leaves_nothing(mine, PGSSLMODE="require", PGCHANNELBINDING="require")
     assert "the locale C" in done.errors and "ignores PGSSLMODE" in done.errors, done
 
@@ -159,19 +159,19 @@ def run_with_dump_for_mysql(collation: str, *options: str, **variables: str) -> 
         dump = harness.must("mariadb-dump", "--no-defaults", *login, *options, "shop")
     sql = dump.replace("utf8mb4_unicode_ci", collation).replace("`tester`", "`app`")
     sink = {"schema": schema("SET @@GLOBAL.GTID_PURGED=/*!80000 '+'*/ '';\n" + sql)}
-    mine = mysql_exporters.pymysql("mysql", sink)
+    mine = mysql_exporters.pymysql("mysql", sink, types=JOBS, rows=10)
     return str(passes_and_leaves_nothing(mine, **variables).errors)
 
 
-@pytest.mark.campaign  # too slow for CI
+@pytest.mark.slow
 def test_mariadb_stands_in_for_mysql_and_says_so() -> None:
     programs = map(mysql_servers._program, ("mariadbd", "mariadb-install-db"))
     folders = ":".join(str(Path(program).parent) for program in programs)
     options = ["--add-drop-database", "--databases"]
     printed = run_with_dump_for_mysql("utf8mb4_0900_ai_ci", *options, WAGGLE_SERVER_PATH=folders)
     assert "MariaDB stands in" in printed and "in a private MariaDB" in printed, printed
-    target = scenario(in_mariadb({"database": "mysql"}), workload=[])
-    words = ["test", target, "--only", "close-without-open", "--quiet", "--shrink", "off"]
+    target = scenario(in_mariadb({"database": "mysql"}, types=JOBS, rows=10), workload=[])
+    words = ["test", target, "--only", "close-without-open", "--quiet", "--shrink", "off", "-j", 1]
     summary = waggle(*words, variables={"WAGGLE_SERVER_PATH": folders}).stdout
     assert re.search(r"caveat +MySQL is not installed", summary), summary
 
@@ -185,9 +185,9 @@ def test_mysql_starts_if_it_is_installed() -> None:
     assert "MariaDB" not in printed and "in a private MySQL" in printed, printed
 
 
-@pytest.mark.campaign  # too slow for CI
+@pytest.mark.slow
 def test_mongodb_starts_by_name_and_has_transactions() -> None:
-    mine = exporter(private("mongodb"), design="transaction")
+    mine = exporter(private("mongodb"), design="transaction", types=JOBS)
     mine["args"]["url"] += "?socketTimeoutMS=60000"
     mine["command"] = [sys.executable, "-B", str(HERE.parent / "tcp/mongodb_exporter.py")]
     passes_and_leaves_nothing(mine | {"environment": mongodb_server.environment()})
@@ -250,7 +250,7 @@ def test_a_server_that_only_root_can_reach_has_a_remedy() -> None:
     done.refuses(2, "a folder that all users can reach")
 
 
-@pytest.mark.campaign  # too slow for CI
+@pytest.mark.slow
 def test_without_ptrace_there_is_a_verdict_and_its_limit() -> None:
     for mine, faults, code, words in (
         (in_redis(), [OUTAGE], 0, "ptrace was not permitted, so a connection"),
@@ -286,7 +286,7 @@ def test_a_server_dies_with_its_supervisor_and_the_next_one_removes_its_folder()
 
 @pytest.mark.slow
 def test_a_temporary_folder_may_be_closed_to_other_users() -> None:
-    run(in_redis(types=JOBS), variables={"TMPDIR": str(harness.new_folder())}).passes()
+    run(in_redis(), variables={"TMPDIR": str(harness.new_folder())}).passes()
 
 
 @pytest.mark.sanitized
@@ -298,7 +298,7 @@ def test_a_wrong_password_is_rejected() -> None:
         assert done.code != 0 and words in done.errors, done
 
 
-@pytest.mark.campaign  # too slow for CI
+@pytest.mark.slow
 def test_a_swallowed_error_of_redis_is_quoted() -> None:
     program = [sys.executable, "-BS", str(HERE.parent / "kit/limits_program.py")]
     mine = exporter(private("redis"), host="${sink.host}", port="${sink.port}")
@@ -326,7 +326,7 @@ def test_a_missing_package_is_named_and_a_failing_server_is_quoted() -> None:
         run(exporter("redis"), variables=only).refuses(2, "cannot use\n  requirepass ****")
 
 
-@pytest.mark.campaign  # too slow for CI
+@pytest.mark.slow
 def test_a_port_that_was_taken_is_replaced() -> None:
     with open_folder() as folder:
         once = "mkdir tried && echo Address already in use && exit 1"
@@ -335,7 +335,7 @@ def test_a_port_that_was_taken_is_replaced() -> None:
         run(in_redis(), variables={"WAGGLE_SERVER_PATH": str(folder)}).passes()
 
 
-@pytest.mark.campaign  # too slow for CI
+@pytest.mark.slow
 def test_mistakes_in_names_and_schemas_are_explained() -> None:
     run(exporter("postgress")).refuses(2, "or be just sqlite, postgresql")
     for database in "redis", "postgresql://127.0.0.1:1/mine", "${env.OWN}":
@@ -357,7 +357,7 @@ def test_mistakes_in_names_and_schemas_are_explained() -> None:
 @pytest.mark.slow
 def test_a_failure_is_repeated_without_its_server_and_no_file_has_the_password() -> None:
     folder, noted = harness.new_folder(), harness.new_folder() / "passwords"
-    mine = in_redis(swallows=True, types=JOBS)
+    mine = in_redis(swallows=True)
     note = f'echo "$WORD" >>{shlex.quote(str(noted))}; exec "$@"'
     mine["command"][:0] = ["sh", "-c", note, "sh"]
     mine["environment"] = {"WORD": "${sink.password}"}
@@ -377,32 +377,35 @@ def test_a_failure_is_repeated_without_its_server_and_no_file_has_the_password()
     assert not any(password in text for password in passwords for text in texts)
 
 
-@pytest.mark.campaign  # too slow for CI
+@pytest.mark.slow
 def test_the_options_reach_the_command_that_repeats_a_case() -> None:
     folder = harness.new_folder()
     shutil.copytree(HERE / "schemas/migration", folder / "migration")
-    mine = exporter(private("postgresql"), first="TABLE kind_names", defect="loses-one")
+    args = {"first": "TABLE kind_names", "defect": "loses-one", "types": JOBS, "batch": 2}
+    mine = exporter(private("postgresql"), **args)
     sink = ["--database", "postgresql", "--schema", "migration"]
     options = [*sink, "--args", json.dumps(mine["args"]), "--only", "steady", "--shrink", "off"]
     brief = {"WAGGLE_VERBOSE": "0"}
-    done = waggle("test", *options, "--", *mine["command"], cwd=folder, variables=brief)
+    done = waggle("test", "-j", 1, *options, "--", *mine["command"], cwd=folder, variables=brief)
     repeat = shlex.split(re.findall(r"waggle (run .*)", done.stdout)[0])
-    ran = ["run", scenario(mine | {"sink": {}}), *sink, "--seed", 1, "--shrink", "off"]
+    del mine["args"]["batch"]
+    ran = ["run", scenario(mine | {"sink": {}}), *sink, "--seed", 7, "--shrink", "off"]
     for each in done, waggle(*repeat, cwd=folder), waggle(*ran, "--repeat", 0, cwd=folder):
         assert each.returncode == 1 and "ack-soundness" in each.stdout, each
 
 
-@pytest.mark.campaign  # too slow for CI
+@pytest.mark.slow
 def test_a_saved_finding_gets_a_new_server() -> None:
     saved, faulty = harness.new_folder(), in_redis(design="colliding")
-    done = waggle("fuzz", scenario(faulty), "--save", saved, "--shrink", "off", "--time", "10m")
+    options = ["--save", saved, "--shrink", "off", "--time", "10m", "-j", 1]
+    done = waggle("fuzz", scenario(faulty), *options)
     assert done.returncode == 1 and list(saved.glob("*.yaml")), done
     for mine, code in (faulty, 1), (in_redis(), 0):
         done = card(mine, "--scenario", saved, "--quick")
         assert done.returncode == code, done
 
 
-@pytest.mark.campaign  # too slow for CI
+@pytest.mark.slow
 def test_an_advertised_address_meets_the_same_faults() -> None:
     verified(run(in_redis(advertised="127.0.0.1"), OUTAGE))
     direct: Json = {"advertised": "127.0.0.1", "always": True}
@@ -410,7 +413,7 @@ def test_an_advertised_address_meets_the_same_faults() -> None:
     run(in_redis(**direct, swallows=True), OUTAGE).finds("ack-soundness")
 
 
-@pytest.mark.campaign  # too slow for CI
+@pytest.mark.slow
 def test_an_advertised_address_may_be_ipv6() -> None:
     try:
         socket.socket(socket.AF_INET6).close()
@@ -419,7 +422,7 @@ def test_an_advertised_address_may_be_ipv6() -> None:
     assert verified(run(in_redis(advertised="::ffff:127.0.0.1", always=True), OUTAGE)).hits
 
 
-@pytest.mark.campaign  # too slow for CI
+@pytest.mark.slow
 def test_a_fixed_port_has_an_option() -> None:
     port, mine = sink_servers.free_port(), in_redis()
     mine["args"]["url"] = f"redis://:${{sink.password}}@127.0.0.1:{port}"
@@ -430,10 +433,10 @@ def test_a_fixed_port_has_an_option() -> None:
     assert done.returncode == 0, done
 
 
-@pytest.mark.campaign  # too slow for CI
+@pytest.mark.slow
 def test_colliding_partitions_are_one_finding() -> None:
     target = scenario(in_redis(design="colliding"))
-    only = ["--only", "quiet-log,two-partitions", "--shrink", "off"]
+    only = ["--only", "quiet-log,two-partitions", "--shrink", "off", "-j", 1]
     printed = waggle("test", target, *only, variables={"WAGGLE_VERBOSE": "0"}).stdout
     assert printed.count("partitions-collide") == 1 and " 2 failed" in printed, printed
     assert "quiet-log" in printed and "two-partitions" in printed, printed
@@ -441,7 +444,7 @@ def test_colliding_partitions_are_one_finding() -> None:
 
 @pytest.mark.slow
 def test_streams_of_one_layout_have_one_line() -> None:
-    model = run(in_redis(design="streams")).passes().result["sink_model"]
+    model = run(in_redis(design="streams", types=None)).passes().result["sink_model"]
     assert len(model.splitlines()) == 1, model
     assert " more: queues of one layout" in model and "pos <- position" in model, model
 

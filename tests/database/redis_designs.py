@@ -10,11 +10,10 @@ swallows    a defect: it ignores a failure of that attempt"""
 import json
 import re
 import sys
-from pathlib import Path
 from typing import Any
 from urllib.parse import urlparse
 
-sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("kit", "lib")]
+sys.path += [f"{sys.path[0]}/../{name}" for name in ("kit", "lib")]
 import host  # type: ignore
 from redis_client import Connection, command  # type: ignore
 

@@ -16,8 +16,13 @@ from java_tools import HOST, SOURCE, fetch, host, host_jars, javac, jdk, jdk_wit
 
 pytestmark = pytest.mark.slow
 
-LISTING = 'cd "${run.folder}" && touch records && cat records'
 SHORT = [{"process": "one-task", "rate": "2/s", "until": "3s"}]
+FAILOVER = {"faults": [KILL], "workload": [{"process": "one-task", "rate": "30/m", "until": "20s"}]}
+TYPO = {"inner": {"usse": {"a": 1}}}
+
+
+def listing(name="mine"):
+    return f'cd "${{run.folder}}" && touch {name}.records && cat {name}.records'
 
 
 def pack(folder, *libraries):
@@ -51,26 +56,56 @@ def jar():
 
 def modern(use="", args=None, **keys):
     exporter = {"id": "mine", "className": "api.Modern", "jarPath": jar(), **keys}
-    exporter |= {"args": {"use": use, **(args or {})}, "sink": {"contents": LISTING}}
+    exporter["args"] = {"use": use, **(args or {})}
+    exporter["sink"] = {"contents": listing(exporter["id"])}
     return {key: value for key, value in exporter.items() if value is not None}
 
 
-def under(version, exporter, **keys):
+def under(version, *exporters, **keys):
     usual = {"workload": SHORT, "cluster": {**ONE_BROKER, "version": version}, "verify": "brief"}
-    return scenario(exporter, **usual | keys)
+    return scenario(*exporters, **usual | keys)
 
 
 def for_campaigns(*values):
     return [pytest.param(value, marks=pytest.mark.campaign) for value in values]
 
 
-def stored(run):
-    return [json.loads(line) for line in run.stored("records")]
+@functools.cache
+def shared_run(version):
+    """A passing run with an exporter for each part of the API that is tested with that version."""
+    uses = {
+        "8.6": "patch intent",
+        "8.7": "patch intent",
+        "8.8": "patch intent constant getter tries record",
+        "8.10": "context record reopen replay strict",
+    }
+    exporters = [modern(use, id=use) for use in uses[version].split()]
+    if version == "8.8":
+        exporters.append(modern("strict", TYPO, id="strict-with-typo"))
+    if version == "8.10":
+        exporters.append(modern("", {"usse": 1}, id="lax-with-typo"))
+    return Run(under(version, *exporters)).passes()
+
+
+def stored(version, use):
+    return [json.loads(line) for line in shared_run(version).stored(f"{use}.records")]
+
+
+def notes(version, use):
+    return shared_run(version).stored(f"{use}.notes")
+
+
+def output_of(version):
+    return json.dumps(shared_run(version).result) + shared_run(version).errors
 
 
 def blames_configuration(run, *words):
     assert run.code == 1 and {one["blame"] for one in run.violations} == {"configuration"}, run
     assert all(word in run.violations[0]["message"] for word in words), run
+
+
+def card_args(use):
+    return ["--args", json.dumps({"use": use, "onlyJobs": True, "folder": "${run.folder}"})]
 
 
 def card(code, *words):
@@ -80,19 +115,17 @@ def card(code, *words):
     return {one["name"]: one for one in json.loads(done.stdout)["situations"]}
 
 
-def test_a_jar_runs_through_a_failover_with_the_api_of_its_version():
-    path = scenario(modern("getter"), cluster={"version": "8.8"}, faults=[KILL], verify="brief")
-    assert any(note.startswith("path [") for note in Run(path).passes().stored("notes"))
+def test_a_jar_runs_with_the_api_of_its_version():
+    assert any(note.startswith("path [") for note in notes("8.8", "getter"))
     lack = "exporter API 8.6 has no ProcessInstanceRecordValue.getElementInstancePath()"
     blames_configuration(Run(under("8.6", modern("getter"))), lack, "Modern.java", "has it")
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_a_linkage_error_blames_the_configuration_wherever_it_happens():
     Run(under("8.6", modern("constant"))).refuses(
         2, "configuration", "exporter API 8.6 has no ValueType.RESOURCE", "has it"
     )
-    Run(under("8.8", modern("constant"))).passes()
+    assert "constant RESOURCE" in notes("8.8", "constant")
     for use in ("timer", "executor"):
         words = ("API 8.8 (used for Zeebe 8.9) has no Context.getClusterId()", "8.10 has it")
         blames_configuration(Run(under("8.9", modern(use))), *words)
@@ -102,21 +135,19 @@ def test_a_linkage_error_blames_the_configuration_wherever_it_happens():
 
 @pytest.mark.parametrize("version", ["8.6", "8.7", "8.8"])
 def test_a_constant_of_a_late_patch_is_known(version):
-    assert "MULTI_INSTANCE" in Run(under(version, modern("patch"))).passes().stored("notes")[0]
+    assert "MULTI_INSTANCE" in notes(version, "patch")[0]
 
 
 def test_an_exporter_may_try_out_a_newer_api():
-    logs = Run(under("8.8", modern("tries"))).passes().result["logs"]
+    logs = [log for log in shared_run("8.8").result["logs"] if log["exporter"] == "tries"]
     assert "API 8.8 has no Context.getClusterId()" in logs[0]["text"], logs
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_an_upgrade_brings_the_next_api():
     upgrade = {"at": "5s", "do": "upgrade", "version": "8.10"}
-    path = scenario(modern("tries"), cluster={"version": "8.9"}, steps=[upgrade], verify="brief")
-    run = Run(path).passes()
+    run = Run(under("8.9", modern("tries"), steps=[upgrade])).passes()
     assert "used for Zeebe 8.9" in str(run.result["logs"]), run
-    assert any(not note.startswith(("open", "close")) for note in run.stored("notes"))
+    assert any(not note.startswith(("open", "close")) for note in run.stored("mine.notes"))
 
 
 def jars_of_two_formats():
@@ -153,6 +184,7 @@ def test_a_class_for_a_newer_java_is_named():
     Run(under("8.6", modern(jarPath=pack(folder)))).refuses(2, "api.Modern needs a newer Java")
 
 
+# A campaign varies the version; CI has the newest.
 @pytest.mark.parametrize("version", [*for_campaigns("8.6", "8.7", "8.8", "8.9"), "8.10"])
 def test_a_jar_of_the_oldest_api_runs_under_each_version(version):
     folder = new_folder() / "classes"
@@ -162,30 +194,28 @@ def test_a_jar_of_the_oldest_api_runs_under_each_version(version):
     assert "job with 3 retries" in str(run.result["logs"]), run
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_a_jar_that_bundles_an_api_gets_the_brokers():
     for built, version in (("8.10", "8.6"), ("8.6", "8.10")):
         bundle = pack(classes()[0], *(one for one in host_jars(built) if "jackson" not in one.name))
         Run(under(version, modern("jackson", jarPath=bundle))).passes()
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_the_class_path_adds_libraries_or_holds_all_code():
     own, library = classes()
     Run(under("8.6", modern("library"))).refuses(2, "library.Greeting", "classPath")
     packed = pack(library)
-    for keys in (
-        {"classPath": [packed]},
-        {"classPath": [os.path.dirname(packed) + "/*"]},
-        {"classPath": [str(own), str(library)], "jarPath": None},
-    ):
-        run = Run(under("8.6", modern("library", **keys))).passes()
-        assert "hello from the library" in run.stored("notes")
+    forms = {
+        "jar": {"classPath": [packed]},
+        "wildcard": {"classPath": [os.path.dirname(packed) + "/*"]},
+        "folders": {"classPath": [str(own), str(library)], "jarPath": None},
+    }
+    run = Run(under("8.6", *(modern("library", id=name, **forms[name]) for name in forms))).passes()
+    assert all("hello from the library" in run.stored(f"{name}.notes") for name in forms)
     Run(under("8.6", modern(classPath=["nowhere"]))).refuses(5, "nowhere: No such file")
     Run(under("8.6", modern(classPath=[__file__]))).refuses(2, "java_api_suite.py", "Zip")
     Run(under("8.6", modern(classPath="a.jar"))).refuses(2, "expected a list")
-    usual = ["--class", "api.Modern", "--args", "{ use: library }", "--only", "steady"]
-    usual += ["--contents", LISTING]
+    usual = ["--class", "api.Modern", *card_args("library"), "--only", "steady"]
+    usual += ["--contents", listing()]
     card(0, jar(), "--class-path", packed, *usual)
     card(0, own, "--class-path", library, *usual)
     card(0, "--class-path", f"{own}:{packed}", *usual)
@@ -199,7 +229,6 @@ def test_the_scenario_of_a_run_directory_finds_a_relative_class_path():
     Run(next(run.out.rglob("*.yaml"))).passes()
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_a_moved_run_directory_finds_the_build_of_an_upgrade():
     folder = new_folder()
     shutil.copy(jar(), folder / "next.jar")
@@ -210,15 +239,12 @@ def test_a_moved_run_directory_finds_the_build_of_an_upgrade():
     must(WAGGLE, "run", next(moved.rglob("*.yaml")), "--seed", 1, cwd=folder)
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_intents_are_filtered_from_the_version_that_asks():
-    kinds = {(r["valueType"], r["intent"]) for r in stored(Run(under("8.8", modern("intent"))))}
-    assert kinds == {("JOB", "CREATED")}, kinds
-    patched = stored(Run(under("8.7", modern("intent"))).passes())
-    assert {(r["valueType"], r["intent"]) for r in patched} == kinds, patched
-    old = Run(under("8.6", modern("intent"))).passes()
-    assert len({record["intent"] for record in stored(old)}) > 3
-    assert "acceptIntent" in json.dumps(old.result) + old.errors, old
+    for version in "8.7", "8.8":
+        kinds = {(record["valueType"], record["intent"]) for record in stored(version, "intent")}
+        assert kinds == {("JOB", "CREATED")}, (version, kinds)
+    assert len({record["intent"] for record in stored("8.6", "intent")}) > 3
+    assert "acceptIntent" in output_of("8.6")
 
 
 def test_a_bundled_exporter_api_is_a_warning():
@@ -233,53 +259,47 @@ def test_a_bundled_exporter_api_is_a_warning():
 
 
 def test_records_are_filtered_from_the_version_that_asks():
-    records = stored(Run(under("8.10", modern("record"))).passes())
-    assert {record["value"]["bpmnElementType"] for record in records} == {"PROCESS"}
-    old = Run(under("8.8", modern("record"))).passes()
-    assert "JOB" in {record["valueType"] for record in stored(old)}
-    assert "acceptRecord" in json.dumps(old.result) + old.errors, old
+    assert {one["value"]["bpmnElementType"] for one in stored("8.10", "record")} == {"PROCESS"}
+    assert "JOB" in {record["valueType"] for record in stored("8.8", "record")}
+    assert "acceptRecord" in output_of("8.8")
 
 
 def test_an_exception_reopens_the_exporter_which_may_request_a_replay():
-    run = Run(under("8.10", modern("reopen"))).passes()
-    positions = [record["position"] for record in stored(run)]
-    notes = run.stored("notes")
-    assert notes[notes.index(f"open 2 at {positions[18]}") - 1] == "close", notes
+    positions = [record["position"] for record in stored("8.10", "reopen")]
+    calls = notes("8.10", "reopen")
+    assert calls[calls.index(f"open 2 at {positions[18]}") - 1] == "close", calls
     assert positions == sorted(set(positions))
-    run = Run(under("8.10", modern("replay"))).passes()
-    assert "replay true" in run.stored("notes")
-    assert [record["position"] for record in stored(run)] == positions[:19] + positions
+    assert "replay true" in notes("8.10", "replay")
+    assert [record["position"] for record in stored("8.10", "replay")] == positions[:19] + positions
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_strict_configuration_rejects_unknown_arguments():
-    Run(under("8.10", modern("strict"))).passes()
-    typo = modern("strict", {"inner": {"usse": {"a": 1}}})
-    Run(under("8.10", typo)).refuses(2, "inner.usse")
-    Run(under("8.8", typo)).passes()
-    Run(under("8.10", modern("", {"usse": 1}))).passes()
+    Run(under("8.10", modern("strict", TYPO))).refuses(2, "inner.usse")
+    assert stored("8.10", "strict") and stored("8.10", "lax-with-typo")
+    assert stored("8.8", "strict-with-typo")
 
 
 def test_the_context_names_the_cluster():
-    tenant, cluster, _ = Run(under("8.10", modern("context"))).passes().stored("notes")[0].split()
+    tenant, cluster, _ = notes("8.10", "context")[0].split()
     assert tenant == "default" and cluster != "null"
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_purge_must_empty_the_sink():
-    target = [jar(), "--class", "api.Modern", "--contents", LISTING, "--zeebe-version", "8.8"]
-    assert card(0, *target, "--only", "purge")["purge"]["verdict"] == "passed"
-    marks = card(1, *target, "--only", "purge", "--args", "{ use: keeps-data }")
+    target = [jar(), "--class", "api.Modern", "--contents", listing(), "--zeebe-version", "8.8"]
+    assert card(0, *target, "--only", "purge", *card_args(""))["purge"]["verdict"] == "passed"
+    marks = card(1, *target, "--only", "purge", *card_args("keeps-data"))
     assert marks["purge"]["verdict"] == "failed"
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_the_card_checks_each_part_of_the_contract():
-    target = [jar(), "--class", "api.Modern", "--contents", LISTING, "--zeebe-version", "8.10"]
-    names = {"intent": "accept-intent", "record": "accept-record", "strict": "strict-configuration"}
-    for use, name in {**names, "replay": "replay", "reopen": "reopen"}.items():
-        mark = card(0, *target, "--only", name, "--args", f"{{ use: {use} }}")[name]
-        assert mark["verdict"] == "passed", mark
+    target = [jar(), "--class", "api.Modern", "--contents", listing(), "--zeebe-version", "8.10"]
+    for use, names in (
+        ("strict-intent", "accept-intent,strict-configuration"),
+        ("record", "accept-record"),
+        ("replay", "replay,reopen"),
+    ):
+        marks = card(0, *target, "--only", names, *card_args(use))
+        assert all(marks[name]["verdict"] == "passed" for name in names.split(",")), marks
 
 
 def debug_until_export(port):
@@ -315,10 +335,9 @@ def debugged(*words):
     return waits
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_only_the_jvms_that_export_wait_for_the_debugger():
-    assert debugged("run", scenario(modern(), faults=[KILL], verify="brief"), "--seed", 1) == 2
-    target = [jar(), "--class", "api.Modern", "--contents", LISTING]
+    assert debugged("run", scenario(modern(), verify="brief", **FAILOVER), "--seed", 1) == 2
+    target = [jar(), "--class", "api.Modern", "--contents", listing()]
     assert debugged("plugin", "test", *target, "--only", "steady", "--no-code-coverage") == 1
     Run(scenario({"id": "other", "type": "recorder"}), "--debug").refuses(2, "a Java exporter")
 
@@ -329,6 +348,7 @@ def test_a_debug_agent_in_the_environment_gets_a_hint():
     Run(under("8.6", exporter)).refuses(5, "use --debug instead")
 
 
+# A campaign also starts with an empty cache. In CI, the Java tutorial does that.
 @pytest.mark.parametrize("state", ["stale", *for_campaigns("missing")])
 def test_an_installed_host_builds_itself_once(state):
     path, prefix = under("8.8", modern()), new_folder()

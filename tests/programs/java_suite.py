@@ -48,7 +48,6 @@ def looking(**keys):
     return {"id": "looking", "jarPath": probe_jar(), "className": "probe.Looking", **keys}
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_timers_of_every_kind_run_in_virtual_time():
     means = ["controller", "executor", "pool", "timer", "thread", "narrowing"]
     faults = [{**KILL, "at": "50s"}, {**KILL, "at": "100s", "fault": "broker.stop"}]
@@ -74,7 +73,6 @@ def steady(name, *options):
     return execute(WAGGLE, "plugin", "test", probe_jar(), *words)
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_an_exporter_that_keeps_printing_an_exception_fails_the_card_with_it():
     done = steady("Poisoned", "--case-timeout", "60s")
     cause = "IOException: The first record of the batch is too large (Poisoned.java:"
@@ -104,7 +102,6 @@ def test_virtual_threads_are_waited_for():
     Run(briefly(virtual("slow"), workload=workload)).passes()
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_a_virtual_thread_that_outlives_close_is_a_leak():
     def leaks(mode):
         words = ["--only", "leaks", "--no-code-coverage", "--shrink", "off", "-j", 1]
@@ -208,12 +205,16 @@ def test_an_exporter_of_a_brokers_file_sees_what_a_broker_shows():
     check_getters(run.stored("records"))
 
 
-@pytest.mark.campaign  # too slow for CI
-def test_the_odd_records_of_the_kit_reach_every_getter():
-    out = new_folder() / "out"
-    options = ["--only", "every-type,unknown-type,odd-texts,odd-numbers,huge-record", "--out", out]
-    options += ["--no-code-coverage", "-j", 1]
+def card_of_looking(*options):
+    """It must pass. Returns the lines that the exporter has written in all its runs."""
+    folder = new_folder()
+    options += ("--args", json.dumps({"folder": str(folder)}), "--no-code-coverage", "-j", 1)
     must(WAGGLE, "plugin", "test", probe_jar(), "--class", "probe.Looking", *options)
+    return (folder / "records").read_text().split("\n")[:-1]
+
+
+def test_the_odd_records_of_the_kit_reach_every_getter():
+    card_of_looking("--only", "every-type,unknown-type,odd-texts,odd-numbers,huge-record")
 
 
 def converse(args, records, suffix=""):
@@ -240,21 +241,15 @@ def real_records(versions):
     return records
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_records_of_real_brokers_are_read():
     for versions, suffix in (("8.[1-7]", ""), ("8.8", "-8.8"), ("8.[1-8]", "-8.10")):
         folder = converse({}, real_records(versions), suffix)
         check_getters((folder / "records").read_text().splitlines(), suffix[1:] or "8.6")
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_every_value_type_of_the_new_versions_has_typed_values():
     for version, types in (("8.8", 55), ("8.10", 73)):
-        out = new_folder() / "out"
-        options = ["--zeebe-version", version, "--only", "every-type", "--seed", 7, "--out", out]
-        options += ["--no-code-coverage", "-j", 1]
-        must(WAGGLE, "plugin", "test", probe_jar(), "--class", "probe.Looking", *options)
-        lines = Run(out / "every-type.yaml").passes().stored("records")
+        lines = card_of_looking("--zeebe-version", version, "--only", "every-type", "--seed", 7)
         kinds = check_getters(lines, version)
         assert len(kinds) == types, (version, len(kinds), sorted(kinds))
 
@@ -272,9 +267,11 @@ def test_what_a_broker_would_not_load_is_named():
     Run(scenario(looking(jarPath=other))).refuses(2, "ZipException")
 
 
-@pytest.mark.campaign  # too slow for CI; it checks the fixtures of test_spring.c
 def test_spring_binds_what_the_unit_test_expects():
-    bind = [*java(host(), fetch("spring") / "*"), HERE / "java" / "spring" / "Bind.java"]
+    """It checks the fixtures of test_spring.c."""
+    libraries, classes = f"{host()}:{fetch('spring')}/*", new_folder()
+    javac(libraries, classes, HERE / "java" / "spring" / "Bind.java")
+    bind = [*java(libraries, classes), "Bind"]
     for folder in (HERE / "spring").iterdir():
         lines = (folder / "variables").read_text().splitlines()
         bound = must(*bind, cwd=folder, variables=dict(line.split("=", 1) for line in lines))

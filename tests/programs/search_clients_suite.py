@@ -3,10 +3,10 @@
 import sys
 
 import pytest
-from harness import HERE, ONE_BROKER, Run, must, new_folder, scenario
-from java_tools import fetch, java, jdk
+from harness import HERE, ONE_BROKER, Run, new_folder, scenario
+from java_tools import fetch, java, javac
 
-pytestmark = pytest.mark.campaign  # too slow for CI
+pytestmark = pytest.mark.slow
 
 SOURCE = HERE / "java" / "SearchCalls.java.in"
 LIFECYCLE = """
@@ -37,15 +37,7 @@ def check(flavor, **names):
     for name, value in names.items():
         source = source.replace(f"@{name}@", value)
     (folder / "Calls.java").write_text(source, encoding="utf-8")
-    must(
-        jdk() / "bin" / "javac",
-        "-J-XX:TieredStopAtLevel=1",
-        "-cp",
-        libraries,
-        "-d",
-        folder,
-        folder / "Calls.java",
-    )
+    javac(libraries, folder, folder / "Calls.java")
     calls = [*map(str, java(libraries, folder)), "-Xmx200m", "Calls"]
     exporter = {
         "id": "calls",
@@ -73,6 +65,7 @@ def test_the_client_of_elasticsearch():
     )
 
 
+@pytest.mark.campaign  # another client; CI has test_the_client_of_elasticsearch
 def test_the_client_of_opensearch():
     check(
         "opensearch",

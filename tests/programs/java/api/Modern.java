@@ -21,13 +21,14 @@ import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/** Is compiled against the newest API, and uses the one part of it that its args name. */
+/** Is compiled against the newest API, and uses the part of it that its args name. */
 public final class Modern implements Exporter {
   private static final long ODD_EVENT_AT = 20; // records
 
   private Context context;
   private Controller controller;
   private String use;
+  private String folder;
   private long records;
   private long lastPosition;
   private int opens;
@@ -36,6 +37,10 @@ public final class Modern implements Exporter {
   public static class Settings {
     public String use = "";
     public Settings inner;
+    public boolean onlyJobs;
+
+    /** A card must set it, because it uses a JVM for several runs. */
+    public String folder = System.getenv("WAGGLE_RUN_FOLDER");
   }
 
   /** The same, where unknown keys are errors. */
@@ -51,6 +56,13 @@ public final class Modern implements Exporter {
     @Override
     public boolean acceptValue(ValueType type) {
       return true;
+    }
+  }
+
+  private static final class JobFilter extends EventFilter {
+    @Override
+    public boolean acceptValue(ValueType type) {
+      return type == ValueType.JOB;
     }
   }
 
@@ -72,9 +84,18 @@ public final class Modern implements Exporter {
   @Override
   public void configure(Context given) {
     context = given;
-    use = context.getConfiguration().instantiate(Settings.class).use;
+    Settings settings = context.getConfiguration().instantiate(Settings.class);
+    use = settings.use;
+    folder = settings.folder;
+    if (settings.onlyJobs) {
+      context.setFilter(new JobFilter());
+    }
     switch (use) {
       case "intent" -> context.setFilter(new IntentFilter());
+      case "strict-intent" -> {
+        context.getConfiguration().instantiate(StrictSettings.class);
+        context.setFilter(new IntentFilter());
+      }
       case "record" -> context.setFilter(new ValueFilter());
       case "strict" -> context.getConfiguration().instantiate(StrictSettings.class);
       case "constant" -> note("constant " + ValueType.RESOURCE);
@@ -147,15 +168,15 @@ public final class Modern implements Exporter {
     }
   }
 
-  private static Path file(String name) {
-    return Path.of(System.getenv("WAGGLE_RUN_FOLDER"), name);
+  private Path file(String name) {
+    return Path.of(folder, context.getConfiguration().getId() + "." + name);
   }
 
-  private static void note(String line) {
+  private void note(String line) {
     append("notes", line + "\n");
   }
 
-  private static void append(String name, String text) {
+  private void append(String name, String text) {
     try {
       Files.writeString(file(name), text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     } catch (IOException failure) {

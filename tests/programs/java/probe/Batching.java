@@ -121,7 +121,7 @@ public final class Batching implements Exporter, Context.RecordFilter {
 
   static void append(String name, String text) {
     try {
-      Files.writeString(Path.of(System.getenv("WAGGLE_RUN_FOLDER"), name), text,
+      Files.writeString(Path.of(System.getenv("WAGGLE_RUN_FOLDER")).resolve(name), text,
           StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);

@@ -23,6 +23,7 @@ public final class Looking implements Exporter {
   private static int instances;
 
   private Controller controller;
+  private String folder;
 
   /** Its args. */
   public static final class Settings {
@@ -32,12 +33,14 @@ public final class Looking implements Exporter {
     public List<String> lone;
     public List<Settings> inner;
     public boolean blocks;
+    public String folder = "."; // relative to that of the run in which the JVM was started
   }
 
   @Override
   public void configure(Context context) throws Exception {
     System.out.println("not an answer");
     Settings settings = context.getConfiguration().instantiate(Settings.class);
+    folder = settings.folder;
     if (settings.blocks) {
       Executors.newScheduledThreadPool(1).schedule(() -> 0, 100, TimeUnit.MILLISECONDS).get();
     }
@@ -67,7 +70,7 @@ public final class Looking implements Exporter {
     controller.updateLastExportedRecordPosition(record.getPosition());
   }
 
-  private static void write(String name, Object value) {
-    Batching.append(name, MAPPER.valueToTree(value) + "\n");
+  private void write(String name, Object value) {
+    Batching.append(folder + "/" + name, MAPPER.valueToTree(value) + "\n");
   }
 }

@@ -14,6 +14,11 @@ RECORDED = sorted(path.name.partition(".")[0] for path in HERE.glob("observation
 RECORDED_CASES = ("steady", "re-delivery")
 
 
+def one_in_ci(trial, names):
+    """Parameters of which a campaign runs all but one."""
+    return [pytest.param(one, marks=() if one == trial else pytest.mark.campaign) for one in names]
+
+
 def run_timeout(name):
     """Flyway and Hibernate start within one call, which is slow on shared cores."""
     return ["--run-timeout", "2m"] if name == "hibernate" else []
@@ -40,22 +45,21 @@ def test_the_recorded_rows_get_their_verdict(name):
     check(observations(name))
 
 
-@pytest.mark.campaign
+@pytest.mark.campaign  # other designs; CI has test_hibernate_passes_the_smoke_test
 @pytest.mark.parametrize("name", DESIGNS)
 def test_the_recorded_cases_pass(name):
     with recordings.recorded(observations(name), fails=False):
         expect_passes(card(name, "-j", 1, only=RECORDED_CASES), RECORDED_CASES)
 
 
-@pytest.mark.campaign
-@pytest.mark.parametrize("name", DESIGNS)
+@pytest.mark.parametrize("name", one_in_ci("counters", DESIGNS))
 def test_the_recorded_case_fails_if_records_are_dropped(name):
     with recordings.recorded(observations(f"{name}-drops"), fails=True):
         steady = card(name, "-j", 1, only=["steady"], drop_every=10)["steady"]
     assert steady["verdict"] == "failed" and "(blame: plugin)" in steady["happened"], steady
 
 
-@pytest.mark.campaign
+@pytest.mark.campaign  # larger cards; CI has test_hibernate_passes_the_smoke_test
 @pytest.mark.parametrize("name", DESIGNS)
 def test_the_card_passes(name):
     results = card(name, *([] if name in WHOLE_CARD else ["--quick"]))

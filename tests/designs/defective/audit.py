@@ -59,8 +59,9 @@ for line in sys.stdin.buffer:
     try:
         if call["do"] == "configure":
             defect = call["args"].pop("defect", None)
+            types = call["args"].pop("valueTypes", None)
             login = {**call["args"], "port": int(call["args"]["port"])}
-            actions.append({"do": "filter", "recordTypes": ["EVENT"], "valueTypes": None})
+            actions.append({"do": "filter", "recordTypes": ["EVENT"], "valueTypes": types})
         elif call["do"] in ("open", "timer"):
             actions.append(TIMER)
             if rows:

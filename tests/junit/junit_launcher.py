@@ -102,20 +102,30 @@ class Project:
         self.out = folder / "target/waggle"
         self.class_path = [folder / "target/test-classes", folder / "target/classes"]
         self.class_path += [*libraries(), *jars]
-        self.compile("main")
-        self.compile("test")
-        self.original = shutil.copytree(folder, new_folder() / "original")
+        for classes in self.class_path[:2]:
+            classes.mkdir(parents=True)
         command = [*java(*self.class_path), "launcher.Launches"]
         pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
         self.jvm = subprocess.Popen(command, cwd=folder, encoding="utf-8", **pipes)
+        self.compile("main")
+        self.compile("test")
+        self.original = shutil.copytree(folder, new_folder() / "original")
 
     def close(self):
         self.jvm.communicate()
 
+    def call(self, output, tool, *words):
+        """Runs a tool in the JVM, and returns its exit code."""
+        print(output, tool, *words, sep="\0", file=self.jvm.stdin, flush=True)
+        return int(self.jvm.stdout.readline())
+
     def compile(self, kind):
         classes = self.class_path[0 if kind == "test" else 1]
         sources = self.folder.glob(f"src/{kind}/java/example/*.java")
-        javac(":".join(map(str, self.class_path)), classes, *sources)
+        options = ["--release", 21, "-g", "-proc:none", "-cp", ":".join(map(str, self.class_path))]
+        output = new_folder() / "output"
+        code = self.call(output, "javac", *options, "-d", classes, *sources)
+        assert code == 0, output.read_text()
 
     def change_exporter(self, name, old, new):
         replace(self.folder / f"src/main/java/example/{name}.java", old, new)
@@ -132,10 +142,9 @@ class Project:
         """`settings` are the library's system properties, without "waggle."."""
         folder = new_folder()
         settings = {"program": WAGGLE} | settings
-        request = [folder / "output", *(f"-Dwaggle.{key}={settings[key]}" for key in settings)]
+        request = [f"-Dwaggle.{key}={settings[key]}" for key in settings]
         request += ["execute", "--disable-ansi-colors", f"--reports-dir={folder}", *words]
-        print(*request, sep="\0", file=self.jvm.stdin, flush=True)
-        return Launch(int(self.jvm.stdout.readline()), folder)
+        return Launch(self.call(folder / "output", "junit", *request), folder)
 
     def selector(self, method, number=None):
         test = f"[engine:junit-jupiter]/[class:{self.test_class}]/[test-factory:{method}()]"

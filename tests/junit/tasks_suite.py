@@ -11,7 +11,7 @@ import sink_servers
 from java_tools import fetch, java, jdk
 from junit_launcher import HERE, Project, replace
 
-pytestmark = pytest.mark.campaign  # too slow for CI
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
 
 @pytest.fixture(scope="module")
@@ -56,16 +56,16 @@ def test_another_exception_is_an_error_of_the_test(project):
     assert "blame" not in task.printed, task.printed
 
 
-def test_a_changed_column_fails_until_it_is_approved(project):
-    task = functools.partial(run, project, "approved", sink_servers.postgres())
-    task("correct").fails("approved-state", "-Dwaggle.approve")
+def test_a_changed_value_fails_until_it_is_approved(project):
+    task = functools.partial(run, project, "approved", sink_servers.redis())
+    task("latest").fails("approved-state", "-Dwaggle.approve")
     assert not resources(project, "approved").exists()
-    task("correct", "waggle.approve=true", "waggle.options=").passes("approve")
-    task("changed").fails("approved-state", "jobs", "kind")
-    task("changed", "waggle.approve=true", "waggle.options=").passes("approve")
-    task("changed").passes("approved-state")
+    task("latest", "waggle.approve=true", "waggle.options=").passes("approve")
+    task("first").fails("approved-state", "jobs", "CREATED")
+    task("first", "waggle.approve=true", "waggle.options=").passes("approve")
+    task("first").passes("approved-state")
     shutil.copy(resources(project, "approved") / "records.ndjson", project.folder / "dump.ndjson")
-    real = run(project, "history", sink_servers.postgres(), "correct", only="history")
+    real = run(project, "history", sink_servers.redis(), "latest", only="history")
     real.passes("history", "production data")
 
 
@@ -84,11 +84,9 @@ def test_an_upgrade_to_a_build_that_stores_nothing_fails(project):
 def test_the_card_upgrades_from_the_previous_jar(project):
     pack = [jdk() / "bin/jar", "cf", "previous.jar", "-C", "target/classes", "example"]
     harness.must(*pack, cwd=project.folder)
-    task = functools.partial(
-        run, project, "previousRelease", sink_servers.postgres(), only="upgrade"
-    )
+    task = functools.partial(run, project, "previousRelease", sink_servers.redis(), only="upgrade")
     task("half").fails("upgrade")
-    task("correct").passes("upgrade")
+    task("latest").passes("upgrade")
 
 
 def test_a_known_failure_is_skipped_with_its_reason(project):
@@ -98,13 +96,13 @@ def test_a_known_failure_is_skipped_with_its_reason(project):
 
 def test_a_finding_of_the_fuzzer_becomes_a_regression_test(project):
     task = functools.partial(run, project, "fuzz", sink_servers.redis(), "latest")
-    task("swallow").has(0, "fuzz", "skipped")
+    task("swallow=true").has(0, "fuzz", "skipped")
     # As on a machine that has no time to shrink: the plan has a fault that never begins.
     options = "waggle.options=-j 1 --seed 1 --shrink off"
-    task("swallow", "waggle.fuzz=20m", options).fails("fuzz", "saved: ")
+    task("swallow=true", "waggle.fuzz=20m", options).fails("fuzz", "saved: ")
     (saved,) = resources(project, "fuzz").iterdir()
     assert not re.search("redis|classPath|swallow", saved.read_text()), saved.read_text()
-    task("swallow").fails(f"scenario-{saved.stem}")
+    task("swallow=true").fails(f"scenario-{saved.stem}")
     task().passes(f"scenario-{saved.stem}")
 
 
@@ -115,6 +113,13 @@ def test_a_bpmn_file_is_combined_with_args_and_a_database(project):
     assert files and [path for path in files if b"a-secret" in path.read_bytes()] == []
 
 
+def test_a_queue_that_the_test_reads_with_its_own_client_shows_a_loss(project):
+    task = functools.partial(run, project, "queue", sink_servers.redis(), "queue")
+    task("swallow=true", only="steady,sink-down").fails("sink-down", "blame: plugin")
+    task(only="steady,kill,sink-down,each-reset").passes("each-reset", "jobs: a queue")
+
+
+@pytest.mark.campaign  # another server; CI has the previous test
 def test_rabbitmq_loses_messages_unless_the_exporter_waits_for_confirms(project):
     task = functools.partial(run, project, "rabbit", sink_servers.rabbitmq())
     task("unconfirmed", only="steady,sink-down").fails("sink-down", "blame: plugin")

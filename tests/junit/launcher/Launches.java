@@ -13,10 +13,10 @@ import java.util.Properties;
 import java.util.spi.ToolProvider;
 
 /**
- * Runs JUnit's console launcher once for each line of its input, and prints the exit code.
+ * Runs `junit` or `javac` once for each line of its input, and prints the exit code.
  *
- * <p>A line has words that are separated by NUL: a file for the output, and then system properties
- * (-DNAME=VALUE) and the launcher's arguments.
+ * <p>A line has words that are separated by NUL: a file for the output, the tool, and then system
+ * properties (-DNAME=VALUE) and the tool's arguments.
  */
 public final class Launches {
   private Launches() {}
@@ -31,7 +31,7 @@ public final class Launches {
       try (var output = new PrintStream(words.get(0), UTF_8)) {
         System.setOut(output);
         System.setErr(output);
-        int exitCode = launch(words.subList(1, words.size()), output);
+        int exitCode = launch(words.get(1), words.subList(2, words.size()), output);
         releaseOutputFolders();
         responses.println(exitCode);
       }
@@ -40,7 +40,7 @@ public final class Launches {
     System.exit(0); // a test may have left threads of a client running
   }
 
-  private static int launch(List<String> words, PrintStream output) {
+  private static int launch(String tool, List<String> words, PrintStream output) {
     List<String> arguments = new ArrayList<>();
     for (String word : words) {
       if (word.startsWith("-D")) {
@@ -50,7 +50,7 @@ public final class Launches {
         arguments.add(word);
       }
     }
-    return ToolProvider.findFirst("junit").orElseThrow()
+    return ToolProvider.findFirst(tool).orElseThrow()
         .run(output, output, arguments.toArray(String[]::new));
   }
 

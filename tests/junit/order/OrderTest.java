@@ -4,6 +4,8 @@ import io.camunda.zeebe.exporter.api.Exporter;
 import io.camunda.zeebe.exporter.api.context.Context;
 import io.camunda.zeebe.exporter.api.context.Controller;
 import io.camunda.zeebe.protocol.record.Record;
+import io.camunda.zeebe.protocol.record.RecordType;
+import io.camunda.zeebe.protocol.record.ValueType;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -44,8 +46,8 @@ final class OrderTest {
         .options("--only", only, "--shrink", "off", "--no-code-coverage", "-j", "1");
   }
 
-  /** Posts a batch every second. */
-  public static final class Reversing implements Exporter {
+  /** Posts a batch of job records every second. */
+  public static final class Reversing implements Exporter, Context.RecordFilter {
     private final TreeMap<Long, String> batch = new TreeMap<>();
     private Map<String, Object> args;
     private Controller controller;
@@ -54,6 +56,17 @@ final class OrderTest {
     @Override
     public void configure(Context context) {
       args = context.getConfiguration().getArguments();
+      context.setFilter(this);
+    }
+
+    @Override
+    public boolean acceptType(RecordType type) {
+      return true;
+    }
+
+    @Override
+    public boolean acceptValue(ValueType type) {
+      return type == ValueType.JOB;
     }
 
     @Override

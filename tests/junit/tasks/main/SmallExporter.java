@@ -69,8 +69,14 @@ public final class SmallExporter implements Exporter {
     switch (settings.mode) {
       // A correct projection: the latest state of each job.
       case "latest" -> send("HSET", "jobs", key, record.getIntent().name());
-      // Wrong projections: every job stays CREATED; nothing is stored.
+      case "queue" -> send("RPUSH", "jobs", record.toJson());
+      // Wrong projections: every job stays CREATED; some jobs are missing; nothing is stored.
       case "first" -> send("HSETNX", "jobs", key, record.getIntent().name());
+      case "half" -> {
+        if (Long.bitCount(record.getKey()) % 2 == 1) {
+          send("HSET", "jobs", key, record.getIntent().name());
+        }
+      }
       case "nothing" -> send("PING");
       default -> throw new IllegalArgumentException(settings.mode);
     }

@@ -6,7 +6,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 
-/** A table of jobs. The mode `half` drops some, and `changed` fills a column differently. */
+/** A table of jobs. */
 public final class SqlExporter extends JobExporter {
   private static final String TABLE =
       "CREATE TABLE IF NOT EXISTS jobs (id bigint PRIMARY KEY, state varchar, kind varchar)";
@@ -25,14 +25,11 @@ public final class SqlExporter extends JobExporter {
       connection = DriverManager.getConnection(url, args.get("user").toString(), "");
       connection.createStatement().execute(TABLE);
     }
-    if (args.get("mode").equals("half") && Long.bitCount(event.getKey()) % 2 == 0) {
-      return;
-    }
     var job = (JobRecordValue) event.getValue();
     try (var merge = connection.prepareStatement(MERGE)) {
       merge.setLong(1, event.getKey());
       merge.setString(2, event.getIntent().name());
-      merge.setString(3, args.get("mode").equals("changed") ? job.getElementId() : job.getType());
+      merge.setString(3, job.getType());
       merge.executeUpdate();
     }
   }

@@ -1,5 +1,6 @@
 package example;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -49,7 +50,7 @@ final class TasksTest {
 
   @TestFactory
   DynamicNode approved() {
-    return postgres().approvedState();
+    return redis().approvedState();
   }
 
   @TestFactory
@@ -60,6 +61,18 @@ final class TasksTest {
   @TestFactory
   DynamicNode fuzz() {
     return redis().arg("swallow", Boolean.getBoolean("swallow")).fuzz();
+  }
+
+  @TestFactory
+  DynamicNode queue() {
+    var jedis = new Jedis(URI.create("redis://" + server));
+    return Waggle.card(SmallExporter.class).arg("port", "${sink.port}").arg("mode", mode)
+        .arg("swallow", Boolean.getBoolean("swallow"))
+        .sink(Sink.of(server, rows -> {
+          for (byte[] next; (next = jedis.lpop("jobs".getBytes(UTF_8))) != null; ) {
+            rows.consumed("jobs", next);
+          }
+        }, () -> jedis.del("jobs"))).tests();
   }
 
   @TestFactory
@@ -104,7 +117,7 @@ final class TasksTest {
 
   @TestFactory
   DynamicNode previousRelease() {
-    return postgres().previous(Path.of("previous.jar")).previousArg("mode", "correct").tests();
+    return redis().previous(Path.of("previous.jar")).previousArg("mode", "latest").tests();
   }
 
   @TestFactory
@@ -114,7 +127,7 @@ final class TasksTest {
 
   @TestFactory
   DynamicNode history() {
-    return postgres().history(Path.of("dump.ndjson")).tests();
+    return redis().history(Path.of("dump.ndjson")).tests();
   }
 
   @TestFactory

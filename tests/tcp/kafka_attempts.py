@@ -46,9 +46,9 @@ def string(text):
 class Login:
     """Client libraries hide the errors of this and the next class, so these use a socket."""
 
-    def __init__(self, address):
+    def __init__(self, address, source=""):
         name, port = address.split(":")
-        self.socket = socket.create_connection((name, int(port)), 60)
+        self.socket = socket.create_connection((name, int(port)), 60, (source, 0))
 
     def ask(self, api, body=b"", version=0):
         request = struct.pack(">hhih", api, version, 1, 0) + body

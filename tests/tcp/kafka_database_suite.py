@@ -25,6 +25,7 @@ AUTHORIZER = (
 broker = functools.partial(kafka_runs.broker, *AUTHORIZER)
 KILL = {"after": {"event": "db.write", "nth": 5}, "fault": "broker.kill", "for": "1s"}
 JOBS = ["JOB"]  # few records are cheaper to check
+INSTANCES = ["PROCESS_INSTANCE"]
 
 
 def write(topic, value, **settings):
@@ -38,7 +39,7 @@ def write(topic, value, **settings):
     return producer
 
 
-def run(topic, *faults, url=None, settings=None, library="librdkafka", types=None, **sink):
+def run(topic, *faults, url=None, settings=None, library="librdkafka", types=JOBS, **sink):
     sink = {"database": url or f"kafka://{broker().address}/{topic}", "disposable": True, **sink}
     program = exporter(library, sink, topic, settings=UNHURRIED | (settings or {}), types=types)
     return Run(program, *faults, options=["--repeat", 0])
@@ -63,19 +64,18 @@ def test_only_the_listed_topics_are_emptied_and_only_with_consent():
     rejects(run(own, url=url, disposable=False), "disposable")
     assert broker().values(own) == ["earlier"] * 2
     for _ in range(2 if cases.CAMPAIGN else 1):
-        stores_each_record_once(run(own, url=url, types=JOBS))
+        stores_each_record_once(run(own, url=url))
     assert "earlier" not in broker().values(own)
     assert [broker().values(topic) for topic in others] == [["earlier"] * 2] * 2
     assert not broker().partitions("missing")
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_each_partition_of_a_topic_has_its_own_order():
-    done = run(broker().new_topic()).passes()
+    done = run(broker().new_topic(), types=INSTANCES).passes()
     assert done.count("queue.mine.records") > 50 and done.count("queue.mine.outOfOrder") == 0, done
     assert done.count("queue.mine.splitInstances") > 1, done
-    first = run(broker().new_topic(), order="strict").finds("sink-state").violations[0]
-    assert first["reason"] == "split-instance", first
+    strict = run(broker().new_topic(), types=INSTANCES, order="strict").finds("sink-state")
+    assert strict.violations[0]["reason"] == "split-instance", strict
 
 
 def test_committed_records_are_read_behind_an_open_transaction():
@@ -84,26 +84,25 @@ def test_committed_records_are_read_behind_an_open_transaction():
     stranger = write(topic, unfinished, **{"transactional.id": next(NAMES)})
     appended_and_aborted = {"after": {"event": "db.write", "nth": 3}, "fault": "db.error"}
     appended_and_aborted |= {"error": "timeout", "times": 1}
-    done = run(topic, appended_and_aborted, settings=PATIENT | {"transactional.id": "any"})
+    settings = PATIENT | {"transactional.id": "any"}
+    done = run(topic, appended_and_aborted, settings=settings, types=None)
     stores_each_record_once(done.survives("db.error", 1))
     assert "flush failed" in str(done.result["logs"]), done
     stranger.transact("commit")  # Waggle has left it alone
 
 
-@pytest.mark.campaign
+@pytest.mark.campaign  # the client varies; CI has librdkafka
 def test_the_requests_of_another_library_pass_too():
     topic = broker().new_topic()
     stores_each_record_once(run(topic, library="kafka-python"))
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_copies_after_a_restart_fail_only_on_request():
     topic = broker().new_topic()
     assert run(topic, KILL).passes().result["duplicates"][0]["stored_again"] > 0
     run(topic, KILL, stateMatch="equal").finds("sink-state")
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_a_login_works_with_sasl_and_the_permissions_in_the_manual():
     topic = broker().new_topic(name="restricted-records")
     from confluent_kafka.admin import AclBinding  # type: ignore  # noqa: PLC0415
@@ -134,7 +133,7 @@ def run_command(*command):
     return Run(program, options=["--repeat", 0, "--run-timeout", "5m"])
 
 
-@pytest.mark.campaign
+@pytest.mark.campaign  # the client varies; CI has librdkafka in the next test
 def test_the_requests_of_the_java_client_pass():
     jars, folder = java_tools.fetch("kafka"), harness.new_folder()
     java_tools.javac(jars / "*", folder, HERE / "KafkaClients.java")
@@ -177,10 +176,9 @@ def test_nothing_is_deleted_if_the_advertised_address_belongs_to_another_cluster
         rejects(run(topic, url=f"kafka://{other}/{topic}"), "another cluster")
     assert broker().values(topic) == ["earlier"] * 2
     url = f"kafka://localhost:{broker().port}/{topic}"
-    stores_each_record_once(run(topic, url=url, types=JOBS))
+    stores_each_record_once(run(topic, url=url))
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_mistakes_are_explained():
     compacted = broker().new_topic(cleanup_policy="compact")
     producer = write(broker().new_topic(), b"").producer

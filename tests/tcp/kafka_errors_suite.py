@@ -10,9 +10,10 @@ import signal
 import sys
 from pathlib import Path
 
+import kafka_runs
 import pytest
 from kafka_attempts import Commit, Login, Write
-from kafka_runs import PASSWORD, PATIENT, PROXY, UNHURRIED, broker, exporter, libraries, wait_until
+from kafka_runs import PASSWORD, PATIENT, PROXY, UNHURRIED, exporter, libraries, wait_until
 from tcp_runs import HERE, Run, harness, once, sink_servers
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
@@ -20,14 +21,32 @@ pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 BOTH = ("librdkafka", "kafka-python")
 SECOND_WRITE = {"after": {"event": "db.write", "nth": 2}, "times": 1}
 COMMIT = {"after": {"event": "db.commit"}, "times": 1}
+LIMITED_CLIENT = "127.0.0.2"  # the second broker accepts two connections from this address
+
+
+@sink_servers.once
+def advertised_port():
+    return sink_servers.free_port()
+
+
+@sink_servers.once
+def advertising_listener():
+    return f"{sink_servers.HOST}:{sink_servers.free_port()}"
+
+
+def broker():
+    """One of its listeners advertises another port than its own."""
+    further = (advertising_listener(), f"localhost:{advertised_port()}")
+    return kafka_runs.broker("num.partitions=2", further=further)
 
 
 @sink_servers.once
 def cluster():
     libraries()
     settings = ("auto.leader.rebalance.enable=false", "log.dirs=a,b", "metadata.log.dir=metadata")
-    first = broker(*settings)
-    second = broker(*settings, joins=first)
+    first = kafka_runs.broker(*settings)
+    limit = f"max.connections.per.ip.overrides={LIMITED_CLIENT}:2"
+    second = kafka_runs.broker(*settings, limit, joins=first)
     wait_until(lambda: len(first.admin.list_topics(timeout=60).brokers) == 2)
     first.new_topic([[1, 2]], "__transaction_state", min_insync_replicas=2)
     return first, second
@@ -83,7 +102,6 @@ def replicated(replicas=([1, 2],)):
     return cluster()[0].new_topic(replicas, min_insync_replicas=2)
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_a_replica_is_slow_and_then_missing():
     first = cluster()[0]
     late = RealWrite(replicated(), "librdkafka", settings={"request.timeout.ms": 2000})
@@ -113,7 +131,6 @@ def test_an_unconfirmed_write_is_stored():
     assert broker().values(topic) == ["first", "second"]
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_a_partition_has_moved():
     first = cluster()[0]
     from confluent_kafka import ElectionType, TopicPartition  # type: ignore  # noqa: PLC0415
@@ -135,7 +152,6 @@ def test_a_partition_has_moved():
     part.equals(first.values(part.topic), fault="db.error", error="partialBatch")
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_the_coordinator_has_moved():
     first, second = cluster()
     commit = Commit(first.address, first.new_topic())
@@ -158,13 +174,11 @@ def not_checked(run):
     return {entry["check"]: entry["reason"] for entry in run.result.get("not_checked", [])}
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_several_brokers_are_reported():
     run = Run(through_proxy(cluster()[0], "librdkafka"), options=["--repeat", 0]).passes()
     assert "several servers" in not_checked(run)["tcp-faults"]
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_a_disk_fails():
     """The broker cannot start a new segment. That also ends the use of the whole folder."""
     first = cluster()[0]
@@ -177,13 +191,13 @@ def test_a_disk_fails():
     write.equals(stored, fault="db.error", error="diskFull")
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_too_many_connections_and_a_shutdown():
-    limited = broker("max.connections.per.ip=2")
-    logins = [Login(limited.address)]
+    """It ends the second broker, so no later test may use the cluster."""
+    limited = cluster()[1]
+    logins = [Login(limited.address, LIMITED_CLIENT)]
     while (outcome := logins[-1].attempt()) == "open":
         assert len(logins) <= 2
-        logins.append(Login(limited.address))
+        logins.append(Login(limited.address, LIMITED_CLIENT))
     fault = {"after": {"event": "db.connect"}, "fault": "db.overloaded", "times": 1}
     assert injected("Login", [], fault) == outcome
     os.kill(limited.pid, signal.SIGTERM)
@@ -210,6 +224,7 @@ def test_a_producer_that_keeps_retrying_is_reported():
     assert "delivery.timeout.ms" in not_checked(run)["db-faults"]
 
 
+# The campaign varies the client.
 @pytest.mark.parametrize(
     "library", ["librdkafka", pytest.param("kafka-python", marks=pytest.mark.campaign)]
 )
@@ -229,11 +244,9 @@ def test_sasl_passes_and_stays_out_of_reports():
     assert run.count("fault.effect.tcp.reset") == 1 and PASSWORD[:8] not in str(run.hits), run.hits
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_a_broker_that_advertises_proxy_port_still_works():
-    port = sink_servers.free_port()
-    server = broker(f"advertised.listeners=PLAINTEXT://localhost:{port}", "num.partitions=2")
-    sink = {"proxy": server.address, "proxyPort": port}
+    broker()
+    sink = {"proxy": advertising_listener(), "proxyPort": advertised_port()}
     program = exporter("kafka-python", sink, "created-on-demand", settings=PATIENT)
     fault = SECOND_WRITE | {"fault": "db.error", "error": "timeout"}
     run = Run(program, fault, options=["--repeat", 0]).passes()

@@ -102,8 +102,10 @@ class Broker:
 
 
 @sink_servers.once
-def broker(*settings, joins=None):
-    """It has a second listener for SASL, with the user `me`. `joins`: the first broker."""
+def broker(*settings, joins=None, further=None):
+    """It has a second listener for SASL, with the user `me`. `joins`: the first broker.
+
+    `further`: the address of another listener, and the address that this one advertises."""
     ports = [sink_servers.free_port() for _ in range(4)]
     ports[2] = joins.controller_port if joins else ports[2]
     names = ["PLAINTEXT", "SASL_PLAINTEXT", "CONTROLLER"][: 2 if joins else 3]
@@ -116,6 +118,11 @@ def broker(*settings, joins=None):
         f"listener.name.sasl_plaintext.plain.sasl.jaas.config={login};",
         *(["node.id=2", "process.roles=broker"] if joins else []),
     ]
+    if further:
+        advertised = [*listeners[:2], f"FURTHER://{further[1]}"]
+        usual[0] += f",FURTHER://{further[0]}"
+        usual[1] += ",FURTHER:PLAINTEXT"
+        usual.append("advertised.listeners=" + ",".join(advertised))
     jars = java_tools.fetch("kafka") / "*"
     process = java_tools.server("KafkaServer", jars, ports[0], *ports[2:], *usual, *settings)
     sink_servers.at_end(process.wait)

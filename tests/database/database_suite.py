@@ -23,6 +23,11 @@ COMMAND = [sys.executable, "-BS", str(HERE / "to_database.py")]
 KILL = {"at": "3s", "fault": "broker.kill", "target": "all", "for": "1s"}
 NEW = {"cluster": {"brokers": 1, "replicationFactor": 1, "version": "8.10"}}
 PASSWORD, ENCODED = "s3cr3t/p@ss", "s3cr3t%2Fp%40ss"
+# With these, Waggle needs no further runs to find out which tables of `shop` the exporter writes.
+DECIDED = {
+    "emptyTables": ["exporter_position", "latest", "records", "remarks"],
+    "keepTables": ["flyway_schema_history", "statuses", "Odd Schema.Things", "events"],
+}
 
 
 def exporter(url, sink=None, **args):
@@ -57,6 +62,8 @@ def wait_until(condition):
 
 
 class Postgres:
+    decided = DECIDED
+
     def __init__(self):
         self.server = sink_servers.postgres()
         self.url = f"postgresql://postgres@{self.server.address}/shop"
@@ -100,6 +107,8 @@ def statements(dump):
 
 
 class Redis:
+    decided = None
+
     def __init__(self):
         self.server = sink_servers.redis()
         self.url = f"redis://{self.server.address}"
@@ -123,7 +132,7 @@ class Redis:
 
 postgres, redis = sink_servers.once(Postgres), sink_servers.once(Redis)
 on_both = pytest.mark.parametrize("start", [postgres, redis], ids=["postgresql", "redis"])
-# For what does not depend on the driver. A run costs three times as much with PostgreSQL.
+# The campaign varies the database where the driver does not matter; CI has Redis, which is cheaper.
 on_either = pytest.mark.parametrize(
     "start",
     [pytest.param(postgres, marks=pytest.mark.campaign), redis],
@@ -171,11 +180,11 @@ def test_redis_gets_an_unused_database_whatever_the_exporter_selects():
     assert redis().is_as_before()
 
 
-@pytest.mark.campaign  # too slow for CI
+@pytest.mark.slow
 def test_redis_a_forgotten_select_fails_after_a_fault():
     reset = {"after": {"event": "db.commit", "nth": 2}, "fault": "db.shutdown", "times": 1}
-    verified(run(exporter(redis().url, first=["SELECT", "3"]), reset))
-    forgetful = exporter(redis().url, first=["SELECT", "3"], defect="first-once")
+    verified(run(job_exporter(redis().url, first=["SELECT", "3"]), reset))
+    forgetful = job_exporter(redis().url, first=["SELECT", "3"], defect="first-once")
     run(forgetful, reset).finds("plugin-contract", "to another Redis database")
     assert redis().is_as_before()
 
@@ -200,25 +209,24 @@ def test_records_from_while_it_was_disabled_are_not_required_after_later_ones(st
 
 
 @pytest.mark.slow
-@on_both
+@on_either
 def test_a_lost_record_is_found_and_replayed_without_the_server(start):
     mine = exporter("${env.DATABASE}", defect="loses-one")
     run(mine, KILL, variables={"DATABASE": start().url}).finds("ack-soundness").replays()
 
 
-@pytest.mark.campaign  # too slow for CI
+@pytest.mark.slow
 def test_records_that_are_shed_from_a_backlog_are_no_filter():
-    mine = exporter(postgres().url, defect="sheds-variables", batch=1000)
+    mine = exporter(redis().url, defect="sheds-variables", batch=1000)
     outage = {"after": {"event": "exporter.export", "nth": 1}, "fault": "sink.down", "for": "8s"}
     load = [{"process": "one-task", "rate": "2/s", "until": "4s", "variables": "9B"}]
     run(mine, outage, workload=load, verify="brief").finds("ack-soundness")
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("layout", ["latest", pytest.param("counts", marks=pytest.mark.campaign)])
-def test_projections_are_compared_but_not_taken_for_records(layout):
-    done = verified(run(job_exporter(postgres().url, layout=layout), KILL))
-    assert f"{layout}: " in done.errors and "each record" not in done.errors, done.errors
+def test_projections_are_compared_but_not_taken_for_records():
+    done = verified(run(job_exporter(postgres().url, DECIDED, layout="latest"), KILL))
+    assert "latest: " in done.errors and "JOB record" not in done.errors, done.errors
 
 
 @pytest.mark.slow
@@ -271,9 +279,10 @@ def test_a_redis_user_who_may_not_select_writes_nothing():
 
 @pytest.mark.slow
 def test_the_proxy_replaces_the_database_that_the_exporter_names():
-    mine = job_exporter(postgres().url, layout="counts")
+    mine = job_exporter(postgres().url, DECIDED, layout="counts")
     mine["args"]["url"] = "postgresql://${sink.user}@${sink.host}:${sink.port}/shop"
-    verified(run(mine))
+    done = verified(run(mine, KILL))
+    assert "counts: " in done.errors and "JOB record" not in done.errors, done.errors
     assert postgres().is_as_before()
 
 
@@ -281,7 +290,7 @@ def test_the_proxy_replaces_the_database_that_the_exporter_names():
 @on_both
 def test_a_rewind_restores_earlier_rows_and_a_replay_repairs_it(start):
     rewind = {"at": "2s", "fault": "db.rewind", "for": "2s"}
-    run(job_exporter(start().url), rewind, **NEW).survives("db.rewind")
+    run(job_exporter(start().url, start().decided), rewind, **NEW).survives("db.rewind")
     assert start().is_as_before()
 
 
@@ -298,15 +307,15 @@ def test_a_rewind_without_a_replay_is_blamed_on_the_sink():
     ("args", "code"),
     [
         ({"replays": False, "ignores": "COMMAND"}, 0),
+        # The exporter varies; CI has the first one, and the row db-rewind of kit/table/cases.tsv.
         pytest.param({"replays": False}, 0, marks=pytest.mark.campaign),
-        # The row db-rewind of tests/kit/table/cases.tsv has this pair, with another exporter.
         pytest.param({}, 0, marks=pytest.mark.campaign),
         pytest.param({"defect": "ignores-rewind"}, 1, marks=pytest.mark.campaign),
     ],
     ids=["selective", "plain", "replaying", "defective"],
 )
 def test_only_an_exporter_that_requests_replays_must_repair_a_rewind(start, args, code):
-    card = card_of(scenario(exporter(start().url, **args), **NEW), "--only", "db-rewind")
+    card = card_of(scenario(job_exporter(start().url, **args), **NEW), "--only", "db-rewind")
     assert card.returncode == code, card.stdout + card.stderr
     assert ("ack-soundness (blame" in card.stdout) == (code == 1), card.stdout
     assert ("db.rewind removed data" in card.stdout) == ("replays" in args), card.stdout
@@ -374,7 +383,7 @@ def test_credentials_appear_nowhere():
 def stuck_waggle(server):
     """A command whose run has its database, and waits. Gives the process and that name."""
     before = server.created()
-    with held_run(exporter(server.url)) as (process, _):
+    with held_run(job_exporter(server.url, server.decided)) as (process, _):
         (name,) = server.created() - before
         yield process, name
 
@@ -386,7 +395,7 @@ def test_orphans_are_removed_and_the_databases_of_others_stay():
             os.kill(victim.pid, signal.SIGKILL)
             victim.wait()
             assert server.created() == {living, orphan}
-            verified(run(job_exporter(server.url, layout="counts")))
+            verified(run(job_exporter(server.url, server.decided, layout="counts")))
             assert server.created() == {living}
         assert server.is_as_before()  # a command that is terminated cleans up itself
 

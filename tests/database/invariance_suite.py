@@ -53,36 +53,33 @@ def always_gives(reason, design, **keys):
         assert (done.code, found) == (bool(reason), reason), (today, mine["sink"], done)
 
 
-@pytest.mark.campaign
+@pytest.mark.campaign  # the day varies; CI has fixed days in cause_suite.py
 def test_the_start_of_a_period_always_passes():
     for period in ("month", "week"):
         always_gives(None, job_with(f"date_trunc('{period}', {TIME})::date"), contract="sampleLog")
 
 
-@pytest.mark.campaign
+@pytest.mark.campaign  # the day varies; CI has fixed days in cause_suite.py and prediction_suite.py
 def test_a_wrong_format_always_fails():
     for pattern in ("IYYY-MM-DD", "YYYY-MM-DD HH:MI:SS.MS"):
         always_gives("wrong-copy", job_with(f"to_char({TIME}, '{pattern}')"), contract="sampleLog")
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_a_key_without_the_partition_always_fails():
     on = {"PROCESS_INSTANCE": "INSERT INTO job VALUES ({position}) ON CONFLICT DO NOTHING"}
-    design = tables("CREATE TABLE job (position bigint PRIMARY KEY)", on)
+    design = tables("CREATE TABLE job (position bigint PRIMARY KEY)", on, types=list(on))
     always_gives("partitions-collide", design, cluster=harness.ONE_BROKER | {"partitions": 2})
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_a_state_command_always_shows_dropped_rows():
     query = shlex.join([*sink_servers.postgres().client, "SELECT key, 'job' FROM job"])
     sink = {"state": query + " -d ${sink.database}"}
     on = {"JOB.CREATED": "INSERT INTO job SELECT {key} WHERE {key} % 3 > 0"}
-    always_gives(
-        "incomplete", tables("CREATE TABLE job (key bigint)", on, sink), contract="sampleLog"
-    )
+    design = tables("CREATE TABLE job (key bigint)", on, sink)
+    always_gives("incomplete", design, contract="sampleLog")
 
 
-@pytest.mark.campaign
+@pytest.mark.campaign  # the day varies; CI has one other day in date_suite.py
 def test_an_approved_state_always_passes_until_the_exporter_changes():
     for number in range(DRAWS):
         draw, folder = random.Random(number), harness.new_folder()

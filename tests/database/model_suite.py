@@ -37,6 +37,11 @@ def exporter(sink=None, schema="SELECT", program="projection.py", **args):
     }
 
 
+def job_exporter(*arguments, **args):
+    """A table of jobs needs no other records, and few records are cheaper to check."""
+    return exporter(*arguments, **{"types": ["JOB"], **args})
+
+
 def run(mine, **keys):
     return Run(mine, options=["--repeat", 0], **keys)
 
@@ -58,22 +63,13 @@ def test_a_correct_projection_passes_all_relations():
     assert LINE in done.result["sink_model"] and done.count("sink.tablesChecked") == 1, done.result
 
 
-@pytest.mark.campaign  # too slow for CI
-def test_the_card_shows_the_model_as_text_html_and_xml():
-    xml = harness.new_folder() / "card.xml"
-    done, out = card(exporter(), "steady", "--junit", xml)
-    assert LINE in done.stdout, done
-    for path in (out / "card.html", xml):
-        assert LINE in html.unescape(path.read_text()), path
-
-
 def test_assertions_use_the_database_of_the_run():
     query = "SELECT 'FAIL: ' || count(*) || ' jobs' FROM jobs"
     check = f'{sink_servers.postgres().client[0]} "$WAGGLE_SINK_URL" -Atc "{query}"'
-    violates(run(exporter({"assert": check})), "assertion", " jobs").replays()
+    violates(run(job_exporter({"assert": check})), "assertion", " jobs").replays()
 
 
-@pytest.mark.campaign  # CI approves states in Redis and SQLite
+@pytest.mark.campaign  # the database varies; CI has the tests of format 1, in Redis
 def test_an_approved_state_uses_the_database_of_the_run():
     folder = harness.new_folder()
     sink = {"approved": str(folder / "approved")}
@@ -93,10 +89,9 @@ def test_a_filter_for_the_users_process_gets_a_model():
         "processes": [{"id": "order", "steps": [{"task": "pack"}]}],
         "workload": [{"process": "order", "rate": "2/s", "until": "4s"}],
     }
-    assert LINE in run(exporter(process="order"), **own).passes().result["sink_model"]
+    assert LINE in run(job_exporter(process="order"), **own).passes().result["sink_model"]
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_a_cap_above_the_size_of_the_sample_is_no_loss_in_a_queue():
     redis = {"database": private_servers.named("redis")}
     done = run(exporter(redis, program="to_database.py", cap=1000), **LONG).passes()
@@ -113,10 +108,9 @@ COUNTS_MIGRATIONS = (
 )
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_no_name_excludes_a_table_of_a_disposable_database():
     def counting(design):
-        return exporter({"disposable": True}, MIGRATIONS, also=COUNTS_MIGRATIONS, design=design)
+        return job_exporter({"disposable": True}, MIGRATIONS, also=COUNTS_MIGRATIONS, design=design)
 
     done = Run(counting("forgets-position"), KILL, options=["--repeat", 0])
     violates(done, "lines-missing", "process_migrations, key C")
@@ -124,21 +118,19 @@ def test_no_name_excludes_a_table_of_a_disposable_database():
 
 
 def test_an_exporter_that_is_stuck_in_the_sample_log_fails():
-    done = run(exporter(also="SELECT 1 / ({position} / 900000000 - 1)"))
+    done = run(job_exporter(also="SELECT 1 / ({position} / 900000000 - 1)"))
     violates(done, "fails-without-faults", "division by zero").replays()
     seen = done.result["evidence"]
     assert seen["response"] == "22012 division by zero" and seen["server"] == "PostgreSQL", seen
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_the_rows_of_a_projection_show_a_purge_that_removes_nothing():
     cluster = harness.ONE_BROKER | {"version": "8.10"}
-    run(exporter(defect="purges-nothing"), contract="purge", cluster=cluster).finds(
-        "exporter-purge"
-    )
+    done = run(job_exporter(defect="purges-nothing"), contract="purge", cluster=cluster)
+    done.finds("exporter-purge")
 
 
-@pytest.mark.campaign  # CI has both defects in single runs
+@pytest.mark.campaign  # fault points vary; CI has both defects in single runs
 @pytest.mark.parametrize(
     ("defect", "name"), [("acks-early", "kill-at-acknowledge"), ("purges-nothing", "purge")]
 )
@@ -160,26 +152,25 @@ def test_a_kill_during_a_second_delivery_may_leave_an_earlier_state():
     assert done.count("fault.fired.broker.kill") == 2, done.result
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_rows_that_wait_in_the_metadata_are_not_lost():
-    mine = exporter(design="buffers-in-metadata")
+    mine = job_exporter(design="buffers-in-metadata")
     done, _ = card(mine, "steady,kill-at-acknowledge")
     assert done.returncode == 0 and "1 passed, 0 failed, 1 skipped" in done.stdout, done
     assert "keeps it in its metadata" in " ".join(done.stdout.split()), done
+    assert LINE in done.stdout, done
 
 
 def approved_in_redis(layout, generated):
     """The exporter, its state file, and the file's text with the header of format 1."""
     folder = harness.new_folder()
     sink = {"database": private_servers.named("redis"), "approved": str(folder / "a")}
-    mine = exporter(sink, program="to_database.py", layout=layout)
+    mine = job_exporter(sink, program="to_database.py", layout=layout)
     done = harness.execute(harness.WAGGLE, "plugin", "approve", scenario(mine), "--out", folder)
     state = folder / "a/state.txt"
     assert done.returncode == 0 and f"generated: {generated}\n" in state.read_text(), done
     return mine, state, re.sub("generated: .*\n", "", state.read_text()).replace("/2\n", "/1\n", 1)
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_format_1_leaves_out_a_generated_field_together_with_its_namesake():
     mine, state, text = approved_in_redis("latest", "job:*.field#key")
     old = re.sub(r"key=\S* \| ", "", text)
@@ -189,7 +180,6 @@ def test_format_1_leaves_out_a_generated_field_together_with_its_namesake():
     violates(run(mine), "differs-from-approved", "CREATED")
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_only_format_1_leaves_out_all_values_of_a_hash_together():
     mine, state, text = approved_in_redis("counts", "counts.value.trace")
     state.write_text(state.read_text().replace("=CREATED | value=", "=CREATED | value=9"))
@@ -199,17 +189,16 @@ def test_only_format_1_leaves_out_all_values_of_a_hash_together():
     run(mine).passes()
 
 
-@pytest.mark.campaign  # prediction_suite.py has a fixed value that does this
+@pytest.mark.campaign  # the values vary; CI has a fixed one in prediction_suite.py
 def test_drawn_values_may_not_make_rows_vanish():
     done, _ = card(exporter(defect="drops-headers"), "chaos", "--shrink", "off")
     assert done.returncode == 1 and "jobs has no row for JOB" in done.stdout, done.stdout
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_open_entities_are_compared_after_prefixes():
-    done, _ = card(exporter(design="open-only"), "batch-ends")
+    done, _ = card(job_exporter(design="open-only"), "batch-ends")
     assert done.returncode == 0 and "finished ones are removed" in done.stdout, done
-    defective = exporter(design="open-only", defect="deletes-last")
+    defective = job_exporter(design="open-only", defect="deletes-last")
     done, _ = card(defective, "batch-ends", "--shrink", "off")
     assert done.returncode == 1 and "where its batches end" in done.stdout, done
 
@@ -223,7 +212,7 @@ def test_users_choose_the_tables_that_keep_their_rows():
         ({}, ["0", "1"], "large is large, so it starts empty"),
         ({"keepTables": ["large"], "emptyTables": ["small"]}, ["20000", "0"], "copying the large"),
     ):
-        done = run(exporter(clear | keys, schema)).passes()
+        done = run(job_exporter(clear | keys, schema)).passes()
         assert note in done.errors and out.read_text().split() == counts, (done, out.read_text())
 
 
@@ -234,19 +223,22 @@ JOBS = (
 )
 
 
-@pytest.mark.campaign  # too slow for CI
-def test_the_card_says_which_columns_are_checked():
-    mine = exporter(program="predicted.py", designs=["orders"])
-    done, _ = card(mine, "steady,sample-log", "--format", "json")
+def test_the_card_says_which_columns_are_checked_as_json_html_and_xml():
+    types = ["JOB", "VARIABLE", "PROCESS_INSTANCE"]
+    mine = exporter(program="predicted.py", designs=["orders"], types=types)
+    xml = harness.new_folder() / "card.xml"
+    done, out = card(mine, "steady,sample-log", "--junit", xml, "--format", "json")
     summary = json.loads(done.stdout)
     lines = "\n".join(summary["sink_model"])
     assert done.returncode == 0 and JOBS in lines and "shard unknown" in lines, done
     assert "name <- VARIABLE.value.name" in lines, lines
     advice = str(summary["summary"]["rows"])
     assert "jobs.shard" in advice and "--assert" in advice and "jobs.day" not in advice, advice
+    for path in (out / "card.html", xml):
+        text = html.unescape(path.read_text())
+        assert re.search(f"{re.escape(JOBS)}.*Not checked against the log: .*shard unknown", text)
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_a_restart_before_the_first_instance_leaves_the_other_restarts_tested():
     options = ["--zeebe-version", "8.10", "--require-complete", "--quick", "--seed", 3]
     done, _ = card(exporter(program="predicted.py"), "each-restart", *options)

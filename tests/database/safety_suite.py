@@ -12,6 +12,7 @@ import shlex
 import database_suite
 import pytest
 from database_suite import (  # type: ignore
+    DECIDED,
     HERE,
     card_of,
     harness,
@@ -95,13 +96,14 @@ def from_manual(start):
 @pytest.mark.sanitized
 def test_postgres_statements_for_the_server_stop_the_run():
     with unchanged(postgres_data):
-        verified(run(exporter(postgres().url, first="ALTER DATABASE ${sink.database} SET jit=0")))
+        own_setting = "ALTER DATABASE ${sink.database} SET jit=0"
+        verified(run(exporter(postgres().url, DECIDED, first=own_setting)))
         for sql in (
             "DROP DATABASE shop",
             "ALTER SYSTEM SET work_mem = '1MB'",
             "DO $$BEGIN EXECUTE 'CREATE ROLE intruder'; END$$",
         ):
-            run(exporter(postgres().url, first=sql)).refuses(2, REACHES, "sink.proxy")
+            run(exporter(postgres().url, DECIDED, first=sql)).refuses(2, REACHES, "sink.proxy")
 
 
 def test_pgbouncer_keeps_no_settings_and_no_orphans():
@@ -113,7 +115,7 @@ def test_pgbouncer_keeps_no_settings_and_no_orphans():
             victim.kill()
         claims = f"SELECT count(*) FROM pg_stat_activity WHERE application_name = '{orphan}'"
         wait_until(lambda: postgres().server.query(claims) == "0\n")
-        verified(run(exporter(pooled.url)))
+        verified(run(exporter(pooled.url, DECIDED)))
         assert pooled.created() == {living}
 
 
@@ -257,7 +259,7 @@ def test_redis_subscribers_get_no_simulated_records():
 def test_the_restricted_accounts_of_the_manual_work():
     postgres().sql(from_manual("CREATE ROLE"))
     redis().server.query(*from_manual("ACL SETUSER").split())
-    verified(run(exporter(postgres().url.replace("postgres@", "waggle@"))))
+    verified(run(exporter(postgres().url.replace("postgres@", "waggle@"), DECIDED)))
     verified(run(exporter(redis().url.replace("//", "//waggle:PASSWORD@"))))
 
 
@@ -274,7 +276,7 @@ def test_a_write_through_a_function_meets_the_faults_of_writes():
         run(job_exporter(url, **defect), deadlock).finds("ack-soundness")
 
 
-@pytest.mark.campaign
+@pytest.mark.campaign  # the fault point varies; CI has the previous test
 def test_a_write_through_a_function_meets_a_failover_at_each_point():
     with database(PUT) as (url, _):
         target = scenario(database_suite.exporter(url, through="put"))

@@ -34,12 +34,15 @@ def records_in(path):
 
 
 class Jobs(Bench):
-    def plugin(self, code, verb, mode, *words):
-        options = ["--args", args(mode), "--state", STATE, "--out", "out", *words]
+    def plugin(self, code, verb, mode, *words, state=STATE):
+        options = ["--args", args(mode), "--out", "out", *words]
+        options = ["--state", state, *options] if state else options
         return self.waggle(code, "plugin", verb, *options, "--", *COMMAND)
 
-    def card(self, code, mode, only, *words):
-        done = self.plugin(code, "test", mode, "--only", only, "--format", "json", *words)
+    def card(self, code, mode, only, *words, state=STATE):
+        mode += "" if only == "history" else " filters"
+        words = ["--only", only, "--format", "json", "-j1", *words]
+        done = self.plugin(code, "test", mode, *words, state=state)
         card = json.loads(done.stdout)
         return card | {mark["name"]: mark for mark in card["situations"]}
 
@@ -96,16 +99,16 @@ class Assertions(Jobs):
         done = self.plugin(2, "fuzz", "", "--runs", 3, *words)
         self.assertIn("the test's assertions have an error", done.stdout + done.stderr)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_a_failure_that_does_not_repeat_is_flaky(self):
         once = "test -e seen || { touch seen; echo FAIL: once; }"
-        mark = self.card(1, "", "steady", "--assert", once)["steady"]
+        mark = self.card(1, "", "steady", "--assert", once, state=None)["steady"]
         self.assertIn("flaky: failed 1 of 4 runs", mark["headline"])
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_shrinking_keeps_to_the_assertion_that_failed(self):
         command = 'test $(wc -l < "$WAGGLE_RECORDS") -gt 150 && echo FAIL: long || echo FAIL: short'
-        mark = self.card(1, "", "steady", "--assert", command)["steady"]
+        mark = self.card(1, "", "steady", "--assert", command, state=None)["steady"]
         self.assertIn("fails an assertion: long", mark["happened"])
         self.assertIn("assertion: long", self.shell(1, mark["repeat"] + " --shrink off").stdout)
 
@@ -121,18 +124,18 @@ class Assertions(Jobs):
         done = self.waggle(2, "test", "--assert", "true", "--state", "true", "--", *COMMAND)
         self.assertIn("`assert` needs an empty sink for each run", done.stderr)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_the_card_and_the_fuzzer_shrink_a_failure(self):
-        mark = self.card(1, "first", "kill", "--assert", CHECK)["kill"]
+        mark = self.card(1, "first", "kill", "--assert", CHECK, state=None)["kill"]
         self.assertEqual(mark["failure"], "kill sink-state/assertion is CREATED, not COMPLETED")
         self.assertEqual(mark["inputs"], "no fault")
         self.shell(1, mark["repeat"])
-        words = ["--assert", CHECK, "--runs", 12, "--shrink", "2s", "--format", "json"]
-        finding = json.loads(self.plugin(1, "fuzz", "first", *words).stdout)["finding"]
+        words = ["--assert", CHECK, "--runs", 12, "--shrink", "2s", "--format", "json", "-j1"]
+        done = self.plugin(1, "fuzz", "first filters", *words, state=None)
+        finding = json.loads(done.stdout)["finding"]
         self.assertIn("chaos sink-state/assertion is CREATED", finding["failure"])
-        self.assertGreater(
-            json.loads(self.plugin(0, "fuzz", "", *words).stdout)["asserted_runs"], 5
-        )
+        done = self.plugin(0, "fuzz", "filters", *words)
+        self.assertGreater(json.loads(done.stdout)["asserted_runs"], 5)
 
 
 class Approved(Jobs):
@@ -161,11 +164,11 @@ class Approved(Jobs):
         self.run_once(0, "stamps", approved="approved")
         self.assertIn("row(s) missing", self.run_once(1, "nothing", approved="approved"))
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_the_case_on_the_card(self):
         words = ["approved-state", "--approved", HERE / "baselines/format-1"]
         self.assertEqual(self.card(0, "", *words)["approved-state"]["verdict"], "passed")
-        happened = self.card(1, "first", *words)["approved-state"]["happened"]
+        happened = self.card(1, "first", *words, "--shrink", "off")["approved-state"]["happened"]
         differences = (self.folder / happened.split("; see ")[1]).read_text()
         self.assertIn("#3 is CREATED, but COMPLETED in the approved state", differences)
 
@@ -197,7 +200,7 @@ class Approved(Jobs):
         self.assertIn("column is generated", self.approve(2, "stamps", "--state", query).stderr)
         self.assertFalse((self.folder / "approved").exists())
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_a_key_is_not_left_out_with_a_generated_value(self):
         state = SQLITE + "\"SELECT 'jobs', key || '/' || hex(randomblob(6)), state FROM jobs\""
         self.assertIn("jobs.#2 has a record's key", self.approve(2, "", "--state", state).stderr)
@@ -259,7 +262,7 @@ class RealRecords(Jobs):
         (self.folder / "dump").write_text("")
         self.assertIn("dump: it contains no records", self.imported(2, "dump"))
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_a_dump_needs_less_memory_than_its_size(self):
         if b"__asan_report" in WAGGLE.read_bytes():
             self.skipTest("platform: sanitizers keep freed memory")
@@ -280,7 +283,7 @@ class RealRecords(Jobs):
         words = ["plugin", "test", "recorder", "--only", "history", "--history", "dump"]
         self.assertIn("dump:1: a value is too large", self.waggle(2, *words).stderr)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_each_real_journal_agrees_with_its_dump(self):
         fields = ("partitionId", "position", "key", "valueType", "intent", "value")
         for version in (f"v8.{minor}" for minor in range(1, 9)):
@@ -290,7 +293,7 @@ class RealRecords(Jobs):
             for one, other in zip(journal, dump, strict=True):
                 self.assertEqual([one[f] for f in fields], [other[f] for f in fields], version)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_a_real_journal_can_be_approved(self):
         done = self.approve(0, "", "--history", self.real("v8.6", "."))
         self.assertIn("approved gets production data", done.stderr)
@@ -298,7 +301,7 @@ class RealRecords(Jobs):
         output = self.run_once(1, "no-incidents", approved="approved")
         self.assertIn("row(s) missing: `incidents: ", output)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_the_blocking_record_is_found_inside_its_batch(self):
         mark = self.card(1, "small-messages", "history", "--history", self.real("v8.8"))["history"]
         (record,) = self.blocking()
@@ -312,9 +315,9 @@ class RealRecords(Jobs):
         self.assertEqual([r["recordType"] for r in self.blocking()], ["COMMAND_REJECTION"])
         self.assertFalse((self.folder / "approved").exists())
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_an_earlier_record_that_the_failure_needs_is_kept(self):
-        self.approve(1, "inserts-once")
+        self.approve(1, "inserts-once filters")
         kinds = [(record["valueType"], record["intent"]) for record in self.blocking()]
         self.assertEqual(kinds, [("INCIDENT", "CREATED"), ("INCIDENT", "RESOLVED")])
 
@@ -329,7 +332,7 @@ class Upgrades(Jobs):
         self.assertIn("the new build stores nothing", self.upgrade(1, "nothing"))
         self.assertIn("only keys and the rows on which both", self.upgrade(0, "lower-case"))
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_each_kind_of_loss_fails(self):
         self.assertNotIn("upgraded-state", self.upgrade(0, "unchanged"))
         for mode, message in (
@@ -340,17 +343,18 @@ class Upgrades(Jobs):
         ):
             self.assertIn(message, self.upgrade(1, mode))
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_the_case_starts_with_the_previous_release(self):
         old = JOBS.read_text().replace("list[str] = []", "list[str] = ['lower-case']")
         (self.folder / "old.py").write_text(old)
-        words = ["upgrade", "--previous", "old.py", "--previous-args", args(""), "--shrink", "3s"]
+        words = ["upgrade", "--previous", "old.py", "--previous-args", args("filters")]
         mark = self.card(0, "no-incidents", *words)["upgrade"]
         self.assertIn("opened with the old metadata", mark["happened"])
-        mark = self.card(1, "", *words, "--assert", CHECK)["upgrade"]  # old rows are not migrated
+        # The old rows are not migrated.
+        mark = self.card(1, "", *words, "--assert", CHECK, "--shrink", "3s", state=None)["upgrade"]
         self.assertIn("is completed, not COMPLETED", mark["happened"])
         self.assertIn("upgrade", mark["inputs"])
-        mark = self.card(1, "rejects-metadata", *words)["upgrade"]
+        mark = self.card(1, "rejects-metadata", *words, "--shrink", "off")["upgrade"]
         self.assertEqual(mark["invariant"], "exporter-upgrade")
 
     @pytest.mark.slow
@@ -371,31 +375,32 @@ class KnownFailures(Jobs):
         words = ["--known-failure", f"{entry} because of T-1", "--shrink", "off", *words]
         return self.card(code, mode, only, *words)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_it_stays_visible_and_is_reported_when_it_is_gone(self):
-        entry = self.card(1, "counts-again", "kill", "--shrink", "off")["kill"]["failure"]
-        card = self.known(0, "counts-again", "kill", entry, "--require-complete")
-        self.assertEqual(card["kill"]["verdict"], "skipped")
-        self.assertEqual(card["kill"]["known_failure"], "of T-1")
+        name = "re-delivery"
+        entry = self.card(1, "counts-again", name, "--shrink", "off")[name]["failure"]
+        card = self.known(0, "counts-again", name, entry, "--require-complete")
+        self.assertEqual(card[name]["verdict"], "skipped")
+        self.assertEqual(card[name]["known_failure"], "of T-1")
         self.assertEqual(card["known_failures"][0]["status"], "occurred")
         self.assertRegex((self.folder / "out/card.html").read_text(), "(?s)Known failures.*of T-1")
-        self.assertEqual(self.known(0, "", "kill", entry)["known_failures"][0]["status"], "gone")
-        card = self.known(1, "counts-again", "re-delivery", entry)
+        self.assertEqual(self.known(0, "", name, entry)["known_failures"][0]["status"], "gone")
+        card = self.known(1, "counts-again", "restart", entry)
         self.assertEqual(card["known_failures"][0]["status"], "not-tested")
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_other_failures_of_the_case_still_count(self):
         entry = "* sink-state/assertion is CREATED"
-        card = self.known(1, "first counts-again", "steady,kill", entry, "--assert", CHECK)
+        card = self.known(1, "first counts-again", "steady,re-delivery", entry, "--assert", CHECK)
         self.assertIn("known_failure", card["steady"])
-        self.assertEqual(card["kill"]["failure"], "kill sink-state/lines-missing")
+        self.assertEqual(card["re-delivery"]["failure"], "re-delivery sink-state/lines-missing")
         card = self.known(1, "first", "steady", entry, "--assert", f"{CHECK}; echo FAIL: another")
         self.assertIn("fails an assertion: another", card["steady"]["happened"])
 
     @pytest.mark.slow
     def test_the_fuzzer_searches_past_it(self):
         words = ["--assert", CHECK, "--known-failure", "chaos sink-state/assertion because T-1"]
-        done = self.plugin(0, "fuzz", "first", "--runs", 3, *words)
+        done = self.plugin(0, "fuzz", "first filters", "--runs", 3, *words)
         self.assertIn("`chaos sink-state/assertion` still occurs: T-1", done.stdout)
 
     @pytest.mark.slow

@@ -16,6 +16,13 @@ RELEASE: list[str] = []  # tests replace this line to get another release
 BATCH = 20
 
 
+def size_of(record):
+    """Each retry asks again, and encoding a large record is slow."""
+    if "size" not in record:
+        record["size"] = len(json.dumps(record))
+    return record["size"]
+
+
 class Jobs:
     db = None
 
@@ -25,6 +32,8 @@ class Jobs:
         self.pending = {}
         if "only-signals" in self.mode:
             call.do("filter", recordTypes=["EVENT"], valueTypes=["SIGNAL"])
+        elif "filters" in self.mode:
+            call.do("filter", recordTypes=["EVENT"], valueTypes=["JOB", "INCIDENT"])
 
     def open(self, call):
         if "rejects-metadata" in self.mode and call.given.get("metadata"):
@@ -62,7 +71,7 @@ class Jobs:
         self.pending = {}
 
     def store(self, record, kind, key):
-        if "small-messages" in self.mode and kind == "MESSAGE" and len(json.dumps(record)) > 1e5:
+        if "small-messages" in self.mode and kind == "MESSAGE" and size_of(record) > 1e5:
             raise ValueError("the message is too large")
         if kind == "INCIDENT" and "no-incidents" not in self.mode:
             conflict = "" if "inserts-once" in self.mode else "OR IGNORE"

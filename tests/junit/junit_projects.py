@@ -5,8 +5,8 @@ import os
 from pathlib import Path
 from xml.etree import ElementTree
 
-from harness import ROOT, WAGGLE, execute, must, new_folder
-from java_tools import QUICK, jdk
+from harness import ROOT, SCRATCH, WAGGLE, execute, must, new_folder
+from java_tools import QUICK, host_jar, jdk
 from junit_launcher import outcome
 
 VERSION = ElementTree.parse(ROOT / "exporters/junit/pom.xml").findtext("{*}version")
@@ -24,7 +24,10 @@ def for_maven():
 def install(*architectures):
     """Into the local Maven repository. Returns the variables for a build."""
     must(ROOT / "script/install-junit", "--program", WAGGLE, *architectures, variables=for_maven())
-    return for_maven() | {"XDG_CACHE_HOME": str(new_folder())}
+    variables = for_maven() | {"XDG_CACHE_HOME": str(new_folder()), "WAGGLE_JAVA_HOST": host_jar()}
+    # The first build leaves an archive of Maven's classes, which makes the others faster.
+    sharing = f"-Xlog:disable -XX:+AutoCreateSharedArchive -XX:SharedArchiveFile={SCRATCH.name}/jsa"
+    return variables | {"MAVEN_OPTS": f"{sharing} {variables['MAVEN_OPTS']}"}
 
 
 def waggle_in_jar(*words, java_options=(), **options):

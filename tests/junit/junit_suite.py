@@ -39,22 +39,26 @@ def without_sync():
     return folder
 
 
-@pytest.mark.campaign  # too slow for CI; the tutorial runs the smoke test of the other template
-@pytest.mark.parametrize(
-    ("option", "case"),
-    [("-Dwaggle.smoke=true", "mixed-restarts"), ("-Dwaggle.smoke=false", "each-power-loss")],
-)
-def test_the_template_passes_and_is_packaged(option, case):
-    folder = template()
+# A campaign repeats the smoke test with a larger card.
+SIZES = ["smoke", pytest.param("quick", marks=pytest.mark.campaign)]
+
+
+@pytest.mark.parametrize("size", SIZES)
+def test_the_template_passes_and_is_packaged(size):
+    folder, is_smoke = template(), size == "smoke"
+    option = f"-Dwaggle.smoke={str(is_smoke).lower()}"
+    case = "mixed-restarts" if is_smoke else "each-power-loss"
     run = Maven(folder, "package", option, "-Dwaggle.options=-j 1 --no-code-coverage")
     assert run.code == 0 and set(run.tests.values()) == {"passed"}, run.printed[-3000:]
     assert {"steady", case, "summary"} < set(run.tests), run.tests
     assert "tested with Zeebe 8.10" in run.printed
     assert (folder / "target/waggle/example.ReportCardTest.card/card.html").exists()
-    assert waggle_in_jar("run", "scenario.yaml", cwd=folder).returncode == 0
+    shorter = ["--set", "verify=brief"] if is_smoke else []
+    done = waggle_in_jar("run", "scenario.yaml", *shorter, cwd=folder)
+    assert done.returncode == 0, done
 
 
-@pytest.mark.parametrize("size", ["smoke", pytest.param("quick", marks=pytest.mark.campaign)])
+@pytest.mark.parametrize("size", SIZES)
 def test_the_tutorial_works_with_only_the_maven_repository_in_the_home_folder(size):
     home, commands = harness.new_folder(), harness.new_folder()
     (home / ".m2").mkdir()
@@ -75,10 +79,10 @@ def test_the_tutorial_works_with_only_the_maven_repository_in_the_home_folder(si
     assert covered_files(card) == ["MyExporter", "Store"]
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_a_build_under_timeout_leaves_the_card_of_the_finished_cases():
     folder = template()
     command = ["timeout", "20m", "mvn", "-B", "test", "-Dwaggle.whole=true"]
+    command.append("-Dwaggle.options=-j 1")
     options = {"cwd": folder, "env": os.environ | install(), "stdout": subprocess.PIPE}
     with subprocess.Popen(command, **options) as build:
         assert any(re.match(b"passed +steady", line) for line in build.stdout)
@@ -97,7 +101,6 @@ PARENT = """<project><modelVersion>4.0.0</modelVersion><groupId>example</groupId
 <modules><module>other</module><module>exporter</module></modules></project>"""
 
 
-@pytest.mark.campaign  # too slow for CI; junit_library_suite.py checks the command's text
 def test_the_command_of_an_inherited_test_works_in_the_root_of_several_modules():
     root, program = harness.new_folder(), shell_script('echo "  next  $WAGGLE_JUNIT_WHOLE"')
     (root / "pom.xml").write_text(PARENT)
@@ -118,7 +121,6 @@ def covered_files(folder):
     return sorted(re.findall(r"(?m)^SF:.*?(\w+)\.java$", (folder / "lcov.info").read_text()))
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_the_released_template_keeps_working():
     folder = without_sync()
     (folder / "src/test/java/example/ReportCardTest.java").unlink()
@@ -129,17 +131,28 @@ def test_the_released_template_keeps_working():
     assert run.tests == {"restart": "passed", "power-loss": "failure", "slow-sink": "skipped"}
 
 
+@pytest.fixture(scope="module")
 def gradle():
+    """Runs a command line, and returns its exit code and output. The builds share a daemon."""
     cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
-    found = shutil.which("gradle", path=f"{cache}/waggle/gradle/bin")
-    if found is None:
+    programs = cache / "waggle/gradle/bin"
+    if not (programs / "gradle").exists():
         kind = "tool" if shutil.which("micromamba") else "optional"  # see script/bootstrap
         raise SkipTest(f"{kind}: Gradle is missing")
-    return found
+    home = harness.new_folder()  # with its own, `--stop` ends no other daemon
+    options = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
+    (home / "gradle.properties").write_text(f"org.gradle.jvmargs={options} -Xmx1g\n")
+    usual = {"PATH": f"{programs}:{os.environ['PATH']}", "GRADLE_USER_HOME": home}
+    usual["JAVA_TOOL_OPTIONS"] = options
+
+    def run(line, folder, **variables):
+        return shell(line, folder, **usual | variables)
+
+    yield run
+    run("gradle --stop", home)
 
 
-@pytest.mark.campaign  # too slow for CI
-def test_gradle_with_junit_6_and_an_address_that_is_known_only_at_run_time(postgresql):
+def test_gradle_with_junit_6_and_an_address_that_is_known_only_at_run_time(gradle, postgresql):
     folder, server = harness.new_folder(), postgresql
     shutil.copytree(HERE / "gradle", folder, dirs_exist_ok=True)
     (folder / "src/main/java/example").mkdir(parents=True)
@@ -147,24 +160,20 @@ def test_gradle_with_junit_6_and_an_address_that_is_known_only_at_run_time(postg
     server.query("CREATE TABLE records (run text, part int, pos bigint, body text, "
                  "PRIMARY KEY (run, part, pos))")  # fmt: skip
     options = "--only steady,sink-down --shrink off --no-code-coverage -j 1"
-    variables = install() | {"PORT": str(server.port), "WAGGLE_OPTIONS": options}
-    variables["JAVA_TOOL_OPTIONS"] = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
-    command = [gradle(), "--no-daemon", f"-Pwaggle={VERSION}", "test"]
-    done = harness.execute(*command, cwd=folder, variables=variables)
+    variables = {"PORT": str(server.port), "WAGGLE_OPTIONS": options, "WAGGLE_VERBOSE": "1"}
+    code, printed = gradle(f"gradle -Pwaggle={VERSION} test", folder, **variables)
     reports = list(folder.glob("build/test-results/test/*.xml"))
-    assert done.returncode == 1 and len(reports) == 1, done.stdout + done.stderr
+    assert code == 1 and len(reports) == 1, printed
     expected = {"steady": "passed", "sink-down": "failure", "summary": "passed"}
     assert outcomes(reports[0]) == expected and "Zeebe 8.8" in reports[0].read_text()
     assert (folder / "build/waggle/example.DatabaseTest.card/card.html").exists()
     assert server.query("SELECT count(*) FROM records") == "0\n"
 
 
-@pytest.mark.campaign  # too slow for CI; junit_library_suite.py checks the commands' text
-def test_gradle_runs_a_test_that_has_passed_again_if_the_advice_is_followed():
+def test_gradle_runs_a_test_that_has_passed_again_if_the_advice_is_followed(gradle):
     root, log = harness.new_folder(), harness.new_folder() / "arguments"
     module = shutil.copytree(template(), root / "exporter")
     (root / "settings.gradle").write_text("include 'exporter'\n")
-    (root / "gradle.properties").write_text("org.gradle.jvmargs=-XX:TieredStopAtLevel=1\n")
     page = (harness.ROOT / "docs/reference/junit.md").read_text()
     (manual,) = re.findall(r"(?s)```groovy\n(.*?)```", page)
     script = (HERE / "gradle/build.gradle").read_text().partition("test {")[0]
@@ -176,37 +185,31 @@ def test_gradle_runs_a_test_that_has_passed_again_if_the_advice_is_followed():
             "@TestFactory DynamicNode card() {")  # fmt: skip
     prints = 'for each in OPTIONS WHOLE FUZZ APPROVE; do printenv "WAGGLE_JUNIT_$each"; done'
     program = shell_script(f'echo "$@" >>{shlex.quote(str(log))}; {prints}')
-    path = f"{Path(gradle()).parent}:{os.environ['PATH']}"
-    # With a home folder of its own, `--stop` ends no other daemon.
-    variables = {"PATH": path, "WAGGLE_PROGRAM": program, "GRADLE_USER_HOME": harness.new_folder()}
 
     def build(line):
         log.write_text("")
-        code, printed = shell(line, root, **variables)
+        code, printed = gradle(line, root, WAGGLE_PROGRAM=program)
         assert code == 0, printed[-4000:]
         return printed, log.read_text()
 
-    try:
-        advice = re.findall("WAGGLE_PROGRAM=.*", build("gradle test")[0].replace("{}", "-j1"))
-        assert build("WAGGLE_WHOLE=true gradle test")[1] == ""
+    advice = re.findall("WAGGLE_PROGRAM=.*", build("gradle test")[0].replace("{}", "-j1"))
+    assert build("WAGGLE_WHOLE=true gradle test")[1] == ""
 
-        def follow(variable, method):
-            line = next(one for one in advice if variable in one and one.endswith(method))
-            (arguments,) = build(line)[1].splitlines()
-            return arguments
+    def follow(variable, method):
+        line = next(one for one in advice if variable in one and one.endswith(method))
+        (arguments,) = build(line)[1].splitlines()
+        return arguments
 
-        assert re.match("plugin test .* -j1 .*--quick", follow("WAGGLE_OPTIONS", ".card"))
-        assert "--quick" not in follow("WAGGLE_WHOLE", ".card")
-        assert follow("WAGGLE_APPROVE", ".state").startswith("plugin approve")
-        (results,) = module.glob("build/test-results/test/*.xml")
-        assert outcomes(results) == {"approve": "passed"}
-        advice = [one.replace(".card", ".fuzz").replace("-j1", "5m") for one in advice]
-        assert re.match("plugin fuzz .* --time 5m", follow("WAGGLE_FUZZ", ".fuzz"))
-        (module / "build.gradle").write_text(script)
-        assert build("WAGGLE_OPTIONS=-j1 gradle test")[1] and build("gradle test")[1]
-        assert "plugin approve" in build("WAGGLE_APPROVE=true gradle test")[1]
-    finally:
-        build("gradle --stop")
+    assert re.match("plugin test .* -j1 .*--quick", follow("WAGGLE_OPTIONS", ".card"))
+    assert "--quick" not in follow("WAGGLE_WHOLE", ".card")
+    assert follow("WAGGLE_APPROVE", ".state").startswith("plugin approve")
+    (results,) = module.glob("build/test-results/test/*.xml")
+    assert outcomes(results) == {"approve": "passed"}
+    advice = [one.replace(".card", ".fuzz").replace("-j1", "5m") for one in advice]
+    assert re.match("plugin fuzz .* --time 5m", follow("WAGGLE_FUZZ", ".fuzz"))
+    (module / "build.gradle").write_text(script)
+    assert build("WAGGLE_OPTIONS=-j1 gradle test")[1] and build("gradle test")[1]
+    assert "plugin approve" in build("WAGGLE_APPROVE=true gradle test")[1]
 
 
 def test_jdk_17_gets_one_line_that_asks_for_21():

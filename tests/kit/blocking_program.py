@@ -1,4 +1,5 @@
-"""Retries within `export` until its sink takes the record. Remembers `keeps` records."""
+"""Retries within `export` until its sink takes the record. Remembers `keeps` records.
+With `types`, it accepts only those events."""
 
 import json
 import os
@@ -65,7 +66,10 @@ def main():
     for line in iter(sys.stdin.readline, ""):
         call = parse(line)
         args = call.get("args", args)
-        respond(call, result="ok", actions=export(call, args) if call["do"] == "export" else [])
+        actions = export(call, args) if call["do"] == "export" else []
+        if call["do"] == "configure" and "types" in args:
+            actions = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": args["types"]}]
+        respond(call, result="ok", actions=actions)
 
 
 main()

@@ -15,6 +15,7 @@ import python_packages  # type: ignore
 COMMAND = [sys.executable, "-BS", str(ROOT / "tests/kit/time/timed_program.py")]
 HOOKED = [sys.executable, "-B", COMMAND[-1]]
 FILE = "${run.folder}/records"
+JOBS = {"types": ["JOB"]}
 SMALL_FLOOD = ("--max-backlog", 7000)
 
 
@@ -56,7 +57,8 @@ class Card(Bench):
     def words(self, names, target):
         more = "services: [{ id: it, type: topic }]" if "service" in target["sink"] else ""
         path = self.scenario(json.dumps({"type": "stdio", **target})[1:-1], more)
-        return ["plugin", "test", path, "--only", names, "--quick", "--shrink", "off", "--out", "o"]
+        options = ["--only", names, "--quick", "--shrink", "off", "--out", "o", "-j1"]
+        return ["plugin", "test", path, *options]
 
     def passes(self, names, target, *more):
         for mark in self.json(0, *self.words(names, target), *more)["situations"]:
@@ -94,24 +96,25 @@ class RareFlushes(Card):
         counters = self.counters(in_files(seconds=300, housekeeping=23))
         self.assertEqual(counters["exporter.flushIntervalSeconds"], 300)
 
-    @pytest.mark.campaign  # too slow for CI
-    def test_a_flood_meets_a_flush(self):
+    @pytest.mark.slow
+    def test_sums_need_no_limit_and_their_flood_meets_a_flush(self):
         self.passes("long-outage", in_redis(sums=True, seconds=300), *SMALL_FLOOD)
 
     @pytest.mark.slow
     def test_a_run_waits_for_a_batch_to_become_old_enough(self):
         self.passes("steady,sink-down", in_files(seconds=5, age=180))
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_a_longer_timer_or_back_off_is_a_stall(self):
-        self.fails("steady", in_files(seconds=7200), "never acknowledges")
-        self.fails("sink-down-for-long", in_files(defect="endless-back-off"), "did not converge")
+        self.fails("steady", in_files(seconds=7200, **JOBS), "never acknowledges")
+        target = in_files(defect="endless-back-off", **JOBS)
+        self.fails("sink-down-for-long", target, "did not converge")
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_faults_meet_the_flushes(self):
         names = "sink-down,power-loss,close-with-sink-down,sink-down-for-long,each-file-error"
-        self.passes(names, in_files(seconds=300))
-        self.fails("power-loss", in_files(seconds=300, defect="unsynced"), "ack-soundness")
+        self.passes(names, in_files(seconds=300, **JOBS))
+        self.fails("power-loss", in_files(seconds=300, defect="unsynced", **JOBS), "ack-soundness")
 
     @pytest.mark.slow
     def test_the_headline_says_if_no_fault_hit_a_write(self):
@@ -133,7 +136,7 @@ class Filters(Card):
         path = self.words("steady", in_files(types=["USER_TASK"]))[2]
         self.assertGreater(self.json(0, "plugin", "fuzz", path, "--runs", 1)["records"], 0)
 
-    @pytest.mark.campaign  # too slow for CI
+    @pytest.mark.slow
     def test_other_records_that_the_usual_load_lacks(self):
         for types in (["PROCESS", "USER_TASK"], ["MESSAGE"], ["SIGNAL"]):
             with self.subTest(types):
@@ -143,84 +146,72 @@ class Filters(Card):
 
 @pytest.mark.slow
 class Outages(Card):
-    @pytest.mark.campaign  # too slow for CI
     def test_a_library_sees_ten_minutes(self):
         for sink in SINKS:
             with self.subTest(sink.__name__):
-                self.passes("sink-down-for-long", sink(patience=700))
-                self.fails("sink-down-for-long", sink(patience=500), "did not converge")
+                self.passes("sink-down-for-long", sink(patience=700, **JOBS))
+                self.fails("sink-down-for-long", sink(patience=500, **JOBS), "did not converge")
 
-    @pytest.mark.slow
     def test_without_clock_jumps_the_case_is_not_tested(self):
         self.environment["WAGGLE_CLOCK_JUMPS"] = "off"
-        self.is_not_tested("sink-down-for-long", in_redis(), "cannot move the clocks.*--skip")
+        target = in_redis(**JOBS)
+        self.is_not_tested("sink-down-for-long", target, "cannot move the clocks.*--skip")
 
-    @pytest.mark.campaign  # too slow for CI
     def test_too_few_attempts_are_not_tested(self):
-        target = in_redis(pause=0.5, cpu_seconds=0.02)
+        target = in_redis(pause=0.5, cpu_seconds=0.02, **JOBS)
         self.is_not_tested("sink-down-for-long", target, "too much real time")
 
-    @pytest.mark.campaign  # too slow for CI
     def test_only_a_full_outage_of_its_own_sink_moves_the_clocks(self):
         keys = "outage: clocks\nservices: [{ id: it, type: topic }, { id: other, type: topic }]"
+        keys += "\nverify: brief"
         faults = ["refused, service: it", "refused, service: other", "refused, times: 1", "slow"]
         for fault in faults:
             more = f"{keys}\nfaults: [{{ at: 2s, for: 4s, fault: service.{fault} }}]"
-            is_timed = "exposed.outagesByLibraryClocks" in self.counters(in_service(), more)
+            is_timed = "exposed.outagesByLibraryClocks" in self.counters(in_service(**JOBS), more)
             self.assertEqual(is_timed, fault == faults[0], fault)
 
-    @pytest.mark.slow
     def test_a_bounded_recursion_passes(self):
-        self.passes("sink-down-for-long", in_redis(pause=3, depth=50))
+        self.passes("sink-down-for-long", in_redis(pause=3, depth=50, **JOBS))
 
-    @pytest.mark.slow
     def test_several_bulks_that_are_halved_do_not_grow(self):
         self.passes("service-too-large", in_service(bulks=True, seconds=5))
 
-    @pytest.mark.campaign  # too slow for CI
     def test_unreadable_requests_matter_only_if_export_is_retried(self):
         self.is_not_tested("many-retries", in_redis(batch=100, hex=True), "cannot read")
         self.waggle(0, *self.words("steady,many-retries", in_redis(hex=True)), "--require-complete")
 
-    @pytest.mark.campaign  # too slow for CI
     def test_retries_may_loop_but_not_recurse(self):
         for sink in SINKS:
             with self.subTest(sink.__name__):
-                self.passes("sink-down-for-long", sink(pause=1))
-                self.fails("sink-down-for-long", sink(pause=1, defect="recursive"), "recursively")
+                self.passes("sink-down-for-long", sink(pause=1, **JOBS))
+                target = sink(pause=1, defect="recursive", **JOBS)
+                self.fails("sink-down-for-long", target, "recursively")
                 self.replays("sink-down-for-long", 1)
 
-    @pytest.mark.campaign  # too slow for CI
     def test_copies_are_found_although_the_server_merges_them(self):
-        self.passes("many-retries", in_redis(batch=100))
         self.passes("many-retries", in_redis(batch=100, stamps=True))
         self.fails("many-retries", in_redis(batch=100, defect="adds-again"), "a copy of a record")
         self.replays("many-retries", 1)
 
-    @pytest.mark.campaign  # another client
+    @pytest.mark.campaign  # another client; CI has the test with Redis above
     def test_copies_are_found_in_sql(self):
         self.passes("many-retries", in_postgres(batch=100))
         self.fails("many-retries", in_postgres(batch=100, defect="adds-again"), "a copy of a")
 
-    @pytest.mark.campaign  # too slow for CI
-    def test_sums_need_no_limit_but_buffers_do(self):
-        self.passes("long-outage", in_redis(sums=True), *SMALL_FLOOD)
+    def test_a_projection_that_keeps_its_records_needs_a_limit(self):
         keeps = in_redis(sums=True, defect="keeps-records")
         self.fails("long-outage", keeps, "still accepts more", "--max-backlog", 1200)
 
-    @pytest.mark.campaign  # too slow for CI
     def test_sums_without_a_measured_heap_are_not_tested(self):
-        for command in (HOOKED, COMMAND):
+        for command in (HOOKED, COMMAND) if cases.CAMPAIGN else (COMMAND,):
             target = in_redis(sums=True) | {"command": command}
             self.is_not_tested("long-outage", target, "live heap", "--max-backlog", 200)
 
-    @pytest.mark.campaign  # too slow for CI
     def test_a_projection_must_stop_accepting_to_pass_the_larger_flood(self):
         keeps = {"sums": True, "defect": "keeps-records"}
         self.passes("long-outage", in_redis(**keeps, batch=400), "--max-backlog", 200)
         self.passes("long-outage", in_redis(**keeps, pause=1), "--max-backlog", 200)
         self.is_not_tested("long-outage", in_redis(**keeps), "live heap", "--max-backlog", 100)
 
-    @pytest.mark.campaign  # too slow for CI
     def test_the_quick_card_tells_sums_from_dropped_records(self):
         self.fails("long-outage", in_redis(sums=True, defect="drops"), "sink-state", *SMALL_FLOOD)

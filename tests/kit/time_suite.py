@@ -18,6 +18,7 @@ from java_tools import host, javac  # type: ignore
 HERE = ROOT / "tests/kit/time"
 BLOCKING = str(ROOT / "tests/kit/blocking_program.py")
 FILE = "${run.folder}/records"
+JOBS = {"types": ["JOB"]}
 
 
 @functools.cache
@@ -46,11 +47,15 @@ class Card(Bench):
     def mark(self, code, name, target, *words):
         if isinstance(target, dict):
             target = self.scenario(json.dumps(target)[1:-1])
-        card = self.json(code, "plugin", "test", target, "--only", name, *VERDICT_ONLY, *words)
+        words = ["--only", name, "--out", "out", "-j1", *VERDICT_ONLY, *words]
+        card = self.json(code, "plugin", "test", target, *words)
         return next(one for one in card["situations"] if one["name"] == name)
 
-    def loses_records(self, name, target):
-        self.assertEqual(self.mark(1, name, target)["invariant"], "ack-soundness")
+    def loses_records(self, name, **args):
+        """Repeats a case of the last card with other args."""
+        words = [f"out/{name}.yaml", "--seed", 1, "--args", json.dumps(args)]
+        (violation, *_) = self.json(1, "run", *words)["runs"][0]["violations"]
+        self.assertEqual((violation["invariant"], violation["blame"]), ("ack-soundness", "plugin"))
 
 
 class PythonClocks(Bench):
@@ -87,65 +92,68 @@ class PythonClocks(Bench):
 
 @pytest.mark.slow
 class LateOutages(Card):
-    @pytest.mark.campaign  # too slow for CI
     def test_real_clocks_are_not_tested(self):
         unhooked = python("-BS")
         after_a_helper = f"{shlex.quote(sys.executable)} -c pass; {shlex.join(unhooked['command'])}"
         for keys in (unhooked, unhooked | {"command": ["sh", "-c", after_a_helper]}):
-            mark = self.mark(4, "late-outages", keys | {"args": {"attempts": 1000}})
+            mark = self.mark(4, "late-outages", keys | {"args": {"attempts": 1000, **JOBS}})
             self.assertIn("do not follow virtual time", mark["happened"])
 
-    @pytest.mark.campaign  # too slow for CI
     def test_java(self):
         for sink in (in_files, in_redis) if cases.CAMPAIGN else (in_files,):
             with self.subTest(sink.__name__):
-                self.mark(0, "late-outages", java() | sink())
+                self.mark(0, "late-outages", java() | sink(onlyJobs=True))
                 for defect in ("BUDGET_FROM_OPEN", "BUDGET_NEVER_RESETS"):
-                    self.loses_records("late-outages", java() | sink(defect=defect))
+                    self.loses_records("late-outages", defect=defect)
 
-    @pytest.mark.campaign  # another client
+    @pytest.mark.campaign  # another client; CI has the row `late-outages` of the table
     def test_a_client_with_timeouts_behind_the_proxy(self):
         self.mark(0, "late-outages", python_targets.redis(self.folder))
 
 
 @pytest.mark.slow
 class Blocking(Card):
-    @pytest.mark.campaign  # too slow for CI
     def test_java(self):
         for sink in (in_files, in_redis) if cases.CAMPAIGN else (in_files,):
             with self.subTest(sink.__name__):
-                self.mark(0, "sink-down-for-long", java() | sink())
-                self.loses_records("sink-down-for-long", java() | sink(defect="FEW_ATTEMPTS"))
+                self.mark(0, "sink-down-for-long", java() | sink(onlyJobs=True))
+                self.loses_records("sink-down-for-long", defect="FEW_ATTEMPTS")
 
-    @pytest.mark.campaign  # too slow for CI
     def test_only_close_must_return_during_an_outage(self):
-        names = "sink-flaps,open-fails,close-with-sink-down"
-        for target in (java() | in_files(), python() | in_redis(attempts=10**6)):
+        words = ["--only", "sink-flaps,open-fails,close-with-sink-down", "--require-complete"]
+        in_python = python() | in_redis(attempts=10**6, **JOBS)
+        for target in (java() | in_files(onlyJobs=True), in_python):
             path = self.scenario(json.dumps(target)[1:-1])
-            self.waggle(0, "plugin", "test", path, "--only", names, "--require-complete")
-        target = java() | in_redis(defect="CLOSE_BLOCKS")
+            self.waggle(0, "plugin", "test", path, *words, *VERDICT_ONLY, "-j1")
+        target = java() | in_redis(defect="CLOSE_BLOCKS", onlyJobs=True)
         target["sink"]["stallLimit"] = "2s"
         mark = self.mark(1, "close-with-sink-down", target)
         self.assertIn("had not returned from close", mark["happened"])
 
-    @pytest.mark.campaign  # too slow for CI
     def test_a_program_behind_the_proxy(self):
-        self.mark(0, "sink-down-for-long", python() | in_redis(attempts=1300))
-        self.loses_records("sink-down-for-long", python() | in_redis(attempts=1000))
+        self.mark(0, "sink-down-for-long", python() | in_redis(attempts=1300, **JOBS))
+        self.loses_records("sink-down-for-long", attempts=1000)
 
 
 @pytest.mark.slow
 class Memory(Card):
-    def growth(self, code, target):
-        return self.mark(code, "memory-growth", target, "--max-backlog", 3000)
+    def growth(self, code, target, backlog=3000):
+        return self.mark(code, "memory-growth", target, "--max-backlog", backlog)
 
-    @pytest.mark.campaign  # too slow for CI
+    def leak(self, target):
+        """One run with the load that a card needs to prove a leak."""
+        more = "leaks: check\nmaxBacklog: 3000\nverify: brief"
+        path = self.folder / self.scenario(json.dumps(target)[1:-1], more)
+        path.write_text(path.read_text().replace("rate: 2/s, until: 10s", "rate: 4/s, until: 2m"))
+        run = self.json(1, "run", path, "--seed", 1)["runs"][0]
+        self.assertEqual(run["violations"][0]["reason"], "memory-grows")
+        return run["violations"][0]["message"]
+
     def test_java(self):
         self.assertIn("live heap", self.growth(0, java() | in_files(keeps=3000))["happened"])
-        leak = self.growth(1, java() | in_redis(keeps=10**9))
-        self.assertRegex(leak["happened"], r"keeps about \d\d bytes for each record")
+        message = self.leak(java() | in_files(keeps=10**9))
+        self.assertRegex(message, r"keeps about \d\d bytes for each record")
 
-    @pytest.mark.campaign  # too slow for CI
     def test_a_leak_in_python_is_replayed(self):
         keys = python() | {"args": {"attempts": 1, "keeps": 10**9}}
         path = self.folder / self.scenario(json.dumps(keys)[1:-1], "leaks: check\nmaxBacklog: 1000")
@@ -154,17 +162,16 @@ class Memory(Card):
         self.assertEqual(run["violations"][0]["reason"], "memory-grows")
         self.assertIn(run["hash"], self.waggle(1, *shlex.split(run["replay"])[1:]).stdout)
 
-    @pytest.mark.slow
     def test_a_short_run_says_that_it_could_not_check(self):
         keys = python() | {"args": {"attempts": 1}}
         path = self.scenario(json.dumps(keys)[1:-1], "leaks: check\nverify: brief")
         run = self.json(0, "run", path, "--seed", 1)["runs"][0]
         self.assertIn("not measured over enough records", json.dumps(run["not_checked"]))
 
-    @pytest.mark.campaign  # too slow for CI
     def test_resident_memory_can_pass_but_proves_no_leak(self):
         for code, keeps in ((0, 0), (4, 10**9)):
-            mark = self.growth(code, python("-BS") | {"args": {"attempts": 1, "keeps": keeps}})
+            target = python("-BS") | {"args": {"attempts": 1, "keeps": keeps}}
+            mark = self.growth(code, target, 1500)
             self.assertIn("its resident memory", mark["happened"])
         self.assertRegex(mark["happened"], r"still grew by \d{3,4} bytes per record")
 
@@ -173,20 +180,19 @@ class Memory(Card):
         if shutil.which(tool) is None:
             self.skipTest(f"tool: {tool} is missing")
         shutil.copytree(ROOT / "exporters/template" / language, self.folder, dirs_exist_ok=True)
-        text = (self.folder / source).read_text()
-        for code, variant in ((0, text), (1, text.replace(line, leak))):
-            (self.folder / source).write_text(variant)
-            self.shell(0, "go build" if tool == "go" else "true")
-            mark = self.growth(code, {"type": "stdio", "command": command})
-            self.assertIn("live heap", mark["happened"])
+        build = "go build" if tool == "go" else "true"
+        self.shell(0, build)
+        target = {"type": "stdio", "command": command, "args": {"batch": 20}}
+        self.assertIn("live heap", self.growth(0, target)["happened"])
+        (self.folder / source).write_text((self.folder / source).read_text().replace(line, leak))
+        self.shell(0, build)
+        self.assertIn("live heap", self.leak(target))
 
-    @pytest.mark.campaign  # too slow for CI
     def test_the_javascript_template_measures_its_heap(self):
         line = "this.line = line;"
         leak = f"{line} (globalThis.all ??= []).push(JSON.parse(line));"
         self.template("javascript", "exporter.mjs", line, leak)
 
-    @pytest.mark.campaign  # too slow for CI
     def test_the_go_template_measures_its_heap(self):
         line = "func (c *call) act(action object) {"
         leak = f"var all []object\n{line} all = append(all, action);"

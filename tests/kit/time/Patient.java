@@ -4,6 +4,8 @@ import io.camunda.zeebe.exporter.api.Exporter;
 import io.camunda.zeebe.exporter.api.context.Context;
 import io.camunda.zeebe.exporter.api.context.Controller;
 import io.camunda.zeebe.protocol.record.Record;
+import io.camunda.zeebe.protocol.record.RecordType;
+import io.camunda.zeebe.protocol.record.ValueType;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +20,7 @@ import java.util.Deque;
 import java.util.List;
 
 /** Blocks and retries until a file or Redis has taken its batch. */
-public final class Patient implements Exporter {
+public final class Patient implements Exporter, Context.RecordFilter {
   private static final int BATCH = 50;
   private static final int TIMEOUT_MILLIS = 2000;
   private static final Duration BUDGET = Duration.ofHours(1);
@@ -31,6 +33,7 @@ public final class Patient implements Exporter {
     public String file;
     public String host;
     public int port;
+    public boolean onlyJobs;
     public int keeps; // how many stored records it remembers
     public Defect defect = Defect.NONE;
   }
@@ -46,6 +49,17 @@ public final class Patient implements Exporter {
   @Override
   public void configure(Context context) {
     config = context.getConfiguration().instantiate(Config.class);
+    context.setFilter(this);
+  }
+
+  @Override
+  public boolean acceptType(RecordType type) {
+    return !config.onlyJobs || type == RecordType.EVENT;
+  }
+
+  @Override
+  public boolean acceptValue(ValueType type) {
+    return !config.onlyJobs || type == ValueType.JOB;
   }
 
   @Override

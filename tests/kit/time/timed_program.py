@@ -5,14 +5,12 @@
 `housekeeping`: the seconds of a second timer. `depth`: it retries by a recursion of that depth.
 `hex`: positions are unreadable in its requests. `bulks`: it keeps several, and halves after 413."""
 
-import http.client
 import json
 import os
 import socket
 import sys
 import threading
 import time
-from urllib.parse import urlsplit
 
 args: dict = {}
 pending: list = []
@@ -56,6 +54,9 @@ def to_postgres(records):
 
 
 def to_http(records):
+    import http.client  # noqa: PLC0415
+    from urllib.parse import urlsplit  # noqa: PLC0415
+
     url = urlsplit(args["url"])
     client = http.client.HTTPConnection(url.netloc, timeout=5)
     try:
@@ -173,9 +174,21 @@ def handle(call, actions):
             flush(actions)
 
 
+def parse(line):
+    """Reads only two numbers of a record: each object is slow while Waggle measures the heap."""
+    head, _, text = line.partition(',"record":')
+    if not text:
+        return json.loads(line)
+    # A record's value can have both keys too.
+    partition = text.partition('"partitionId":')[2].partition(",")[0]
+    position = text.rpartition('"position":')[2].partition(",")[0].rstrip("}\n")
+    record = {"partitionId": int(partition), "position": int(position)}
+    return json.loads(head + "}") | {"record": record}
+
+
 def main():
     for line in sys.stdin:
-        call = json.loads(line)
+        call = parse(line)
         response = {"call": call["call"], "result": "ok", "actions": []}
         try:
             handle(call, response["actions"])

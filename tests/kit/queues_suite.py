@@ -25,9 +25,11 @@ def topic(defect, **sink):
 def redis(defect, command="XADD", order="withoutFaults", **args):
     sink = {"database": f"redis://{targets.sink_servers.redis().address}", "order": order}
     args |= {"host": "${sink.host}", "port": "${sink.port}", "command": command, "defect": defect}
+    args["valueTypes"] = ["JOB", "VARIABLE"]
     keys = targets.program(targets.HERE / "to_queue.py", sink=sink, **args)
     keys["exporters"][0]["id"] = "mine"
-    return {"apiVersion": "waggle/v1alpha1", "name": "queue", **keys, **LOAD}
+    load = LOAD | {"workload": [LOAD["workload"][0] | {"rate": "8/s"}]}
+    return {"apiVersion": "waggle/v1alpha1", "name": "queue", **keys, **load}
 
 
 class Runs(Bench):
@@ -81,20 +83,17 @@ class SimulatedTopic(Runs):
 
 @pytest.mark.slow
 class Redis(Runs):
-    @pytest.mark.campaign  # too slow for CI
     def test_streams_and_both_ends_of_a_list_have_an_order(self):
         for command in ("XADD", "RPUSH", "LPUSH") if cases.CAMPAIGN else ("LPUSH",):
             with self.subTest(command):
                 self.assertEqual(self.passes(redis("none", command)), 0)
                 self.fails(redis("sends-newest-first", command), "out-of-order", "in `events`")
 
-    @pytest.mark.campaign  # too slow for CI
     def test_copies_are_in_order_but_a_reversed_retry_is_not(self):
         kill = [{"at": "3s", "fault": "broker.kill", "target": "all", "for": "1s"}]
         self.assertEqual(self.passes(redis("none", "LPUSH", "strict") | {"faults": kill}), 0)
         self.assertGreater(self.passes(redis("retries-newest-first") | {"faults": OUTAGE}), 0)
 
-    @pytest.mark.slow
     def test_an_empty_message_is_no_filter(self):
         for defect, example in (("empty-message", "record= "), ("empty-envelope", '"data": {}')):
             with self.subTest(defect):
@@ -102,11 +101,9 @@ class Redis(Runs):
         for command in ("RPUSH", "XADD"):
             self.fails(redis("all-empty", command), "empty-messages", "such as")
 
-    @pytest.mark.campaign  # too slow for CI
     def test_an_empty_signal_for_each_batch_passes_beside_a_filter(self):
         self.passes(redis("none", "RPUSH", signals=True))
 
-    @pytest.mark.campaign  # too slow for CI
     def test_copies_must_not_pile_up_during_an_outage(self):
         self.passes(redis("none") | {"faults": OUTAGE})
         keys = redis("keeps-body-after-failure") | {"faults": OUTAGE}
@@ -115,30 +112,25 @@ class Redis(Runs):
 
 @pytest.mark.slow
 class LastCommits(Runs):
-    def mark(self, code, defect):
-        words = ["--quick", "--only", "each-lost-response", "--shrink", "off", "--format", "json"]
-        target = self.write(targets.scenario("redis", defect))
-        done = self.waggle(code, "plugin", "test", target, *words)
-        return json.loads(done.stdout)["situations"][-1]
+    def mark(self, code, defect, *words, **load):
+        keys = targets.scenario("redis", defect) | load
+        keys["exporters"][0]["args"]["valueTypes"] = ["JOB", "VARIABLE", "PROCESS"]
+        del keys["exporters"][0]["sink"]["state"]  # it would need a reference run for each point
+        words = ["--quick", "--only", "each-lost-response", "--shrink", "off", "-j1", *words]
+        return self.json(code, "test", self.write(keys), *words)["situations"][-1]
 
-    @pytest.mark.campaign  # too slow for CI
     def test_a_timer_must_recover_without_a_further_record(self):
-        self.assertEqual(self.mark(0, "none")["verdict"], "passed")
         mark = self.mark(1, "retry-waits-for-record")
         self.assertIn("liveness (blame: plugin)", mark["happened"])
         self.assertEqual([hit["call"] for hit in mark["fault_hits"]], ["timer"])
 
-    @pytest.mark.campaign  # too slow for CI
     def test_they_are_tried_with_the_users_own_processes(self):
         load = {
             "processes": [{"id": "order", "steps": [{"task": "pack"}]}],
             "workload": [{"process": "order", "rate": "1/s", "until": "5s"}],
         }
-        target = self.write(targets.scenario("redis", "none") | load)
-        words = ["--quick", "--only", "each-lost-response", "--workload", "own"]
-        self.waggle(0, "plugin", "test", target, *words, "--require-complete")
+        self.mark(0, "none", "--workload", "own", "--require-complete", **load)
 
-    @pytest.mark.campaign  # too slow for CI
     def test_an_instance_must_acknowledge_what_its_predecessor_stored_in_close(self):
         mark = self.mark(1, "ignores-stored-records")
         self.assertIn("liveness (blame: plugin)", mark["happened"])

@@ -60,7 +60,8 @@ class Concurrency(Bench):
 
     @pytest.mark.slow
     def test_a_failure_that_needs_no_threads_gets_no_advice_on_races(self):
-        keys = in_files("shared-position", POSITIONS, onlyJobs=True)
+        counts = f'test $({LIST_LINES} | wc -l) -ge $(wc -l < "$WAGGLE_RECORDS") || echo FAIL: few'
+        keys = in_files("shared-position", {"assert": counts}, onlyJobs=True)
         mark = self.check(keys, "failed", "(blame: plugin)")
         self.assertNotIn("SimpleDateFormat", mark["advice"])
         self.assertRegex(mark["repeat"], r"concurrency-without-threads(-shrunk)?\.yaml")

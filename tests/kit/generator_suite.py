@@ -5,7 +5,6 @@ import json
 import shlex
 import sys
 
-import cases
 import pytest
 from bench import ROOT, SCRATCH, VERDICT_ONLY, Bench, buggy
 from java_tools import host, javac  # type: ignore
@@ -152,15 +151,20 @@ class Java(Bench):
         limits = ["--runs", 100, "--time", "20m", "--shrink", "off", "--out", "out", "-j1"]
         return self.json(code, "plugin", "fuzz", *picky(defect), *limits, *words)
 
-    def test_compared_values_reach_the_records(self):
-        wanted = {"nested": "fax", "switch": "escalate", "set": "acme", "length": "a" * 777}
-        for defect, value in [("member", "90210"), *(wanted.items() if cases.CAMPAIGN else ())]:
-            with self.subTest(defect):
-                found = self.fuzz(1, defect)["finding"]
-                self.assertIn(value, (self.folder / found["scenario"]).read_text())
+    def finds(self, defect, value):
+        result = self.fuzz(1, defect)
+        self.assertIn(value, (self.folder / result["finding"]["scenario"]).read_text())
+        return result
 
-    def test_feedback_does_not_depend_on_the_number_of_workers(self):
-        self.assertEqual(self.fuzz(1, "nested"), self.fuzz(1, "nested", "-j3"))
+    def test_compared_values_reach_the_records_alike_with_any_number_of_workers(self):
+        self.assertEqual(self.finds("member", "90210"), self.fuzz(1, "member", "-j3"))
+
+    @pytest.mark.campaign  # other comparisons; CI has the test above
+    def test_values_of_other_comparisons_reach_the_records(self):
+        wanted = {"nested": "fax", "switch": "escalate", "set": "acme", "length": "a" * 777}
+        for defect, value in wanted.items():
+            with self.subTest(defect):
+                self.finds(defect, value)
 
     def test_invalid_values_and_secrets_are_not_fed_back(self):
         self.fuzz(0, "impossible", "--runs", 12)
@@ -186,6 +190,7 @@ class Java(Bench):
         unvaried = ["alias", "defect", "folder", "protocol", "target"]
         self.assertEqual(json.loads(done.stdout)["unvaried_settings"], unvaried)
         args["defect"] = "unchecked"
+        words += [f"--vary={name}=" for name in ("compression", "layout", "keys", "level")]
         done = self.waggle(1, "plugin", "test", *words, "--args", json.dumps(args))
         self.assertIn('with target="alias": ', json.loads(done.stdout)["situations"][0]["happened"])
 

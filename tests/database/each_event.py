@@ -1,13 +1,12 @@
 """Runs SQL for each event, in any relational database. `on` maps a value type, or `TYPE.INTENT`, to
 statements with members of the record and of its value in braces. `first` begins each batch.
-It stores 50 records in one transaction, and acknowledges them afterwards."""
+It stores 50 records in one transaction, and acknowledges them afterwards.
+It appends the results of queries to the file `notes`."""
 
-import ctypes
 import sqlite3
 import sys
-from pathlib import Path
 
-sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("kit", "drawn")]
+sys.path += [f"{sys.path[0]}/../{name}" for name in ("kit", "drawn")]
 import drawn_clients  # type: ignore
 import host  # type: ignore
 
@@ -19,28 +18,11 @@ class SQLite(drawn_clients.SQLite):
         self.database.executescript(f"PRAGMA synchronous = EXTRA; {args.get('pragma', '')}")
 
 
-class PostgreSQL:
-    """Through libpq, because a private server asks for a password."""
-
-    def __init__(self, args):
-        self.pq = ctypes.CDLL("libpq.so.5")
-        self.pq.PQconnectdb.restype = self.pq.PQexec.restype = ctypes.c_void_p
-        self.pq.PQerrorMessage.restype = ctypes.c_char_p
-        url = "postgresql://{user}:{password}@{host}:{port}/{database}".format_map(args)
-        self.link = ctypes.c_void_p(self.pq.PQconnectdb(url.encode()))
-
-    def run(self, statements):
-        result = ctypes.c_void_p(self.pq.PQexec(self.link, ";".join(statements).encode()))
-        has_failed = self.pq.PQresultStatus(result) > 2  # PGRES_TUPLES_OK
-        self.pq.PQclear(result)
-        if has_failed:
-            raise OSError(self.pq.PQerrorMessage(self.link).decode())
-
-    def close(self):
-        self.pq.PQfinish(self.link)
-
-
-CLIENTS = {"sqlite": SQLite, "postgresql": PostgreSQL, "mariadb": drawn_clients.MariaDB}
+CLIENTS = {
+    "sqlite": SQLite,
+    "postgresql": drawn_clients.PostgreSQL,
+    "mariadb": drawn_clients.MariaDB,
+}
 
 
 def literal(value):
@@ -68,10 +50,13 @@ class Exporter:
         statements = [sql for each in self.pending.values() for sql in self.statements(each)]
         try:
             self.client = self.client or CLIENTS[self.args["server"]](self.args)
-            self.client.run([*self.args.get("first", []), *statements])
+            results = self.client.run([*self.args.get("first", []), *statements])
         except OSError:
             self.disconnect()
             raise
+        if "notes" in self.args:
+            with open(self.args["notes"], "a") as notes:
+                notes.writelines(f"{each}\n" for each in results)
         call.do("ack", position=max(self.pending))
         self.pending.clear()
 

@@ -9,9 +9,12 @@ import pytest
 from harness import ONE_BROKER, WAGGLE, Run, execute, new_folder, scenario
 
 # isort: split
-import private_servers
+import mysql_servers
+import sink_servers
+from mysql_exporters import PASSWORD
+from tcp_runs import NAMES
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
 EXPORTER = Path(__file__).resolve().parent / "each_event.py"
 KILL = {"at": "4s", "fault": "broker.kill", "target": "all", "for": "1s"}
@@ -34,14 +37,34 @@ def in_dialect(server, sql):
     return f"INSERT INTO {sql[4:]} ON CONFLICT DO NOTHING"
 
 
+@sink_servers.once
+def mariadb():
+    server = mysql_servers.mariadb()
+    server.query(f"CREATE USER app IDENTIFIED BY '{PASSWORD}'; GRANT ALL ON *.* TO app")
+    return server
+
+
+def new_database(server, schema, folder):
+    """The keys of its `sink`. A private server for each run would cost more than the run."""
+    name = next(NAMES)
+    if server == "sqlite":
+        (folder / "schema.sql").write_text(schema)
+        return {"database": "sqlite", "schema": "schema.sql"}
+    if server == "mariadb":
+        mariadb().query(f"CREATE DATABASE {name}; USE {name}; {schema}")
+        return {"database": f"mariadb://app:{PASSWORD}@{mariadb().address}/{name}"}
+    sink_servers.postgres().query(f"CREATE DATABASE {name}")
+    sink_servers.postgres().query(schema, "-d", name)
+    return {"database": f"postgresql://postgres@{sink_servers.postgres().address}/{name}"}
+
+
 def design(schema, on, server="sqlite", *, faults=(), cluster=None, sink=None, **args):
     folder = new_folder()
-    (folder / "schema.sql").write_text(schema.replace("(ID,", f"({IDS[server]},"))
+    sink = new_database(server, schema.replace("(ID,", f"({IDS[server]},"), folder) | (sink or {})
     names = ["database"] if server == "sqlite" else ["host", "port", "user", "password", "database"]
     args |= {name: f"${{sink.{name}}}" for name in names} | {"server": server}
     args["on"] = {kind: [in_dialect(server, sql) for sql in each] for kind, each in on.items()}
     mine = {"id": "mine", "type": "stdio", "command": [sys.executable, "-BS", str(EXPORTER)]}
-    sink = {"database": private_servers.named(server), "schema": "schema.sql", **(sink or {})}
     return scenario(
         {**mine, "args": args, "sink": sink},
         folder=folder,
@@ -137,19 +160,30 @@ def test_an_id_that_the_exporter_chooses_is_no_part_of_a_parents_key_in_sqlite()
 
 
 def test_an_approved_state_may_lack_the_new_parts_of_a_key_in_sqlite():
-    for path, column in (
-        (steps("sqlite", OWN_STEP), "step_id->instance->zeebe_key"),
-        (numbered_steps(OWN_NUMBER), "step_id->number"),
-    ):
-        state = new_folder() / "kept/state.txt"
-        kept = "--approved", state.parent
-        done = execute(WAGGLE, "plugin", "approve", path, *kept, "--out", new_folder() / "out")
-        assert done.returncode == 0 and f"{column}=" in state.read_text(), done
-        approved = state.read_text()
+    schema = f"""{INSTANCES}
+        CREATE TABLE steps (ID, instance bigint REFERENCES instances (id), element TEXT,
+            UNIQUE (instance, element));
+        CREATE TABLE stages (ID, number INTEGER, element TEXT, UNIQUE (number, element));
+        CREATE TABLE jobs (job bigint PRIMARY KEY, step_id bigint REFERENCES steps (id),
+            stage_id bigint REFERENCES stages (id))"""
+    created = [
+        ADD_INSTANCE,
+        f"ADD steps (instance, element) VALUES ({INSTANCE}, {{elementId}})",
+        f"ADD stages (number, element) VALUES ({NUMBER}, {{elementId}})",
+        f"""REPLACE INTO jobs VALUES ({{key}}, (SELECT id FROM steps WHERE {OWN_STEP}),
+            (SELECT id FROM stages WHERE {OWN_NUMBER}))""",
+    ]
+    state = new_folder() / "kept/state.txt"
+    path = design(schema, {"JOB.CREATED": created}, sink={"approved": str(state.parent)})
+    done = execute(WAGGLE, "plugin", "approve", path, "--out", new_folder() / "out")
+    assert done.returncode == 0, done
+    approved, columns = state.read_text(), ("step_id->instance->zeebe_key", "stage_id->number")
+    for column in columns:
+        assert f"{column}=" in approved, approved
         state.write_text(approved.replace(f"{column}=", f"{column}=1", 1))
-        assert column in card(1, path, "approved-state", *kept)
-        state.write_text(re.sub(rf" \| {column}=\d+", "", approved))  # as in 0.7.0
-        card(0, path, "approved-state", *kept, "--require-complete")
+        run(path).finds("sink-state", column, "in the approved state")
+    state.write_text(re.sub(rf" \| ({'|'.join(columns)})=\d+", "", approved))  # as in 0.7.0
+    card(0, path, "approved-state", "--require-complete")
 
 
 # --- missing parents ---
@@ -245,9 +279,10 @@ def events(key):
     schema = """CREATE TABLE events (part INT, position INT, record_key INT,
         PRIMARY KEY (part, position))"""
     insert = [f"ADD events VALUES ({{partitionId}}, {{position}}, {key})"]
-    return design(schema, dict.fromkeys(["PROCESS", "PROCESS_INSTANCE", "JOB"], insert))
+    return design(schema, dict.fromkeys(["PROCESS", "JOB"], insert))
 
 
+# The campaign varies the sign of the remaining bits.
 @pytest.mark.parametrize(
     "cut", ["{key} << 32 >> 32", pytest.param("{key} & 4294967295", marks=pytest.mark.campaign)]
 )
@@ -263,33 +298,37 @@ def test_a_whole_key_or_its_whole_counter_passes():
 # --- field domains ---
 
 
-def errors(most, kind="JOB", **args):
-    check = f"CHECK (length(error) <= {most})"
-    schema = f"CREATE TABLE errors (position INTEGER, part INTEGER, error TEXT {check}, "
-    schema += "PRIMARY KEY (position, part))"
+def noted_in(case, build):
+    """The numbers that the exporter's queries give during the case, which must pass."""
+    notes = new_folder() / "notes"
+    card(0, build(notes=str(notes)), case, "--require-complete")
+    return [int(line) for line in notes.read_text().split()]
+
+
+def errors(**args):
+    """It notes the length of each message, which is negative for a command."""
+    schema = """CREATE TABLE errors (position INTEGER, part INTEGER, error TEXT,
+        PRIMARY KEY (position, part))"""
     insert = "ADD errors VALUES ({position}, {partitionId}, {errorMessage})"
-    return design(schema, {kind: [insert]}, **args)
+    length = "SELECT length({errorMessage}) * CASE {recordType} WHEN 'EVENT' THEN 1 ELSE -1 END"
+    return design(schema, {"JOB": [insert, length]}, recordTypes=["EVENT", "COMMAND"], **args)
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_only_commands_have_error_messages_above_10000_characters():
-    impatient = "--run-timeout", "5s"
-    card(0, errors(10000), "long-texts", "--require-complete")
-    assert "CHECK constraint" in card(1, errors(9999), "long-texts", *impatient)
-    commands = errors(65535, recordTypes=["EVENT", "COMMAND"])
-    assert "CHECK constraint" in card(1, commands, "long-texts", *impatient)
+    lengths = noted_in("long-texts", errors)
+    assert max(lengths) == 10000 and -min(lengths) > 65535, set(lengths)
 
 
-def variables(check=""):
-    schema = f"CREATE TABLE variables (id INTEGER PRIMARY KEY, value TEXT {check})"
-    return design(schema, {"VARIABLE": ["REPLACE INTO variables VALUES ({key}, {value})"]})
+def variables(**args):
+    """It notes the number of arrays and objects in each value."""
+    schema = "CREATE TABLE variables (id INTEGER PRIMARY KEY, value TEXT)"
+    levels = "SELECT length({value}) - length(replace(replace({value}, '[', ''), '{{', ''))"
+    on = {"VARIABLE": ["REPLACE INTO variables VALUES ({key}, {value})", levels]}
+    return design(schema, on, **args)
 
 
 def test_deep_variables_are_generated():
-    card(0, variables(), "deep-variables", "--require-complete")
-    levels = "length(value) - length(replace(replace(value, '[', ''), '{', ''))"
-    limited = variables(f"CHECK ({levels} <= 1000)")
-    assert "CHECK constraint" in card(1, limited, "deep-variables", "--run-timeout", "5s")
+    assert max(noted_in("deep-variables", variables)) > 1000
 
 
 def history(levels):

@@ -116,7 +116,7 @@ def test_the_template_passes_its_scenario():
     Run(Project().folder / "scenario.yaml", "--repeat", 0).passes()
 
 
-@pytest.mark.campaign  # test_servers.py has its smoke test
+@pytest.mark.campaign  # more fault points; CI has its smoke test in test_servers.py
 def test_the_template_passes_the_quick_card():
     done = Project().waggle("test", "--quick", "--require-complete")
     assert done.returncode == 0, done
@@ -234,17 +234,6 @@ def test_assertions_get_the_file():
     assert project.run().passes().result["counters"]["sink.assertionsRun"] == 1
     project.replace('event["intent"]', 'event["intent"].lower()')
     project.run().finds("sink-state", "wrong state completed")
-
-
-@pytest.mark.slow
-def test_an_approved_state_shows_a_change():
-    project, test = Project(), ["test", "--approved", "kept", "--only", "approved-state"]
-    project.scenario()
-    assert project.waggle("approve", "--approved", "kept").returncode == 0
-    assert "state=COMPLETED" in (project.folder / "kept/state.txt").read_text()
-    assert project.waggle(*test).returncode == 0
-    done = project.replace('event["intent"]', 'event["intent"].lower()').waggle(*test)
-    assert done.returncode == 1 and "approved" in done.stdout, done
 
 
 @pytest.mark.slow

@@ -3,10 +3,10 @@
 import datetime
 import re
 
-import model_suite
 import observed
 import pytest
 from model_suite import Run, card, harness, private_servers, scenario, violates
+from model_suite import job_exporter as exporter
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
@@ -18,13 +18,13 @@ SEEN = "CREATE TABLE seen (position bigint, at timestamptz, PRIMARY KEY (positio
 INSERT = f"INSERT INTO seen VALUES ({{position}}, {AT}) ON CONFLICT DO NOTHING"
 
 
-def exporter(*arguments, **args):
-    """A table of jobs needs no other records, and few records are cheaper to check."""
-    return model_suite.exporter(*arguments, **{"types": ["JOB"], **args})
-
-
 def run(mine, *faults, **keys):
     return Run(mine, *faults, options=["--repeat", 0, "--shrink", "off"], **keys)
+
+
+def archive(sink=None, **args):
+    sink = {"database": private_servers.named("redis"), **(sink or {})}
+    return exporter(sink, program="to_database.py", **args)
 
 
 def expiring(keep_ms, **args):
@@ -40,32 +40,25 @@ def test_retention_by_the_servers_clock_passes():
     violates(done, "lines-missing", "seen")
 
 
-def partitioned(today):
+def partitioned(today, **sink):
     days = [f"'{today + datetime.timedelta(days)}'" for days in (-2, 2)]
     schema = (
         f"{SEEN} PARTITION BY RANGE (at);"
         f"CREATE TABLE present PARTITION OF seen FOR VALUES FROM ({days[0]}) TO ({days[1]})"
     )
-    return exporter(schema=schema, also=INSERT)
+    return exporter(sink, schema, also=INSERT)
 
 
-@pytest.mark.campaign  # too slow for CI
-def test_partitions_for_the_present_suffice():
+def test_partitions_for_the_present_suffice_except_for_two_cases():
     today = datetime.datetime.now(datetime.UTC).date()
-    done, out = card(partitioned(today), "steady,neighbour-open-fails")
-    assert done.returncode == 0 and "2 passed" in done.stdout, done
-    written = re.search('date: "(.{10})T', (out / "steady.yaml").read_text())
-    assert written and abs((datetime.date.fromisoformat(written[1]) - today).days) <= 1, written
-
-
-@pytest.mark.campaign  # too slow for CI
-def test_two_cases_can_be_skipped_to_avoid_distant_dates():
-    mine = partitioned(datetime.datetime.now(datetime.UTC).date())
-    done, _ = card(mine, "new-year", "--shrink", "off")
+    done, _ = card(partitioned(today, reconnectLimit="1s"), "new-year", "--shrink", "off")
     assert done.returncode == 1 and "--skip new-year,odd-numbers" in done.stdout, done
     about_dates = "new-year,odd-numbers,sample-log,clock-jumps,every-type,chaos"
-    done, _ = card(mine, about_dates, "--skip", "new-year,odd-numbers", "--quick")
-    assert done.returncode == 0 and "4 passed" in done.stdout, done
+    only = f"steady,neighbour-open-fails,{about_dates}"
+    done, out = card(partitioned(today), only, "--skip", "new-year,odd-numbers", "--quick")
+    assert done.returncode == 0 and "6 passed" in done.stdout, done
+    written = re.search('date: "(.{10})T', (out / "steady.yaml").read_text())
+    assert written and abs((datetime.date.fromisoformat(written[1]) - today).days) <= 1, written
 
 
 def test_a_correct_exporter_passes_around_midnight_of_31_december():
@@ -154,8 +147,8 @@ def test_the_time_of_a_record_is_compared_but_the_real_one_is_not():
 
 
 def test_a_replay_has_the_recorded_date():
-    done = run(exporter(defect="acks-early"), variables=ANOTHER_DAY)
-    violates(done, "acked-entity-lost", "no row for JOB").replays()
+    done = run(archive(defect="loses-one"), variables=ANOTHER_DAY)
+    done.finds("ack-soundness").replays()
 
 
 def test_simulated_runs_and_approved_states_do_not_depend_on_the_day():
@@ -164,9 +157,9 @@ def test_simulated_runs_and_approved_states_do_not_depend_on_the_day():
     dated = run(built_in, cluster={**harness.ONE_BROKER, "date": "2031-05-06"}).passes()
     assert hashes[0] == hashes[1] != dated.result["hash"], hashes
     folder = harness.new_folder()
-    mine = exporter({"approved": str(folder / "approved")}, SEEN, also=INSERT)
+    mine = archive({"approved": str(folder / "approved")})
     harness.must(harness.WAGGLE, "plugin", "approve", scenario(mine), "--out", folder / "out")
-    assert "at=2023-11-14" in (folder / "approved/state.txt").read_text()
+    assert re.search(r"timestamp\W+1700000", (folder / "approved/state.txt").read_text())
     run(mine, variables=ANOTHER_DAY).passes()
     run(mine, cluster={**harness.ONE_BROKER, "date": "today"}).passes()
 
@@ -185,8 +178,7 @@ def test_a_saved_finding_has_no_date():
         "--out",
         harness.new_folder(),
     ]
-    sink = {"database": private_servers.named("redis")}
-    target = scenario(exporter(sink, program="to_database.py", defect="loses-one"))
+    target = scenario(archive(defect="loses-one"))
     done = harness.execute(harness.WAGGLE, "plugin", "fuzz", target, *words)
     texts = [path.read_text() for path in saved.glob("*.yaml")]
     assert done.returncode == 1 and texts and "date:" not in texts[0], (done, texts)

@@ -1,5 +1,6 @@
 """For each driver, with the real server: a correct exporter passes, and a defect fails."""
 
+import cases
 import database_suite
 import kafka_runs
 import mongodb_database_suite
@@ -13,6 +14,7 @@ pytestmark = pytest.mark.slow
 SMOKE_CASES = {"steady", "sample-log", "mixed-sink-faults", "mixed-restarts", "mixed-values"}
 SMOKE_CASES |= {"mixed-histories", "mixed-operations"}
 JOBS = ["JOB"]  # few records are cheaper to check
+SMOKE_TYPES = None if cases.CAMPAIGN else ["JOB", "VARIABLE"]
 
 
 @pytest.fixture
@@ -50,7 +52,7 @@ def in_kafka(kafka):
     topic = kafka.new_topic(max_message_bytes=8 << 20)
     sink = {"database": f"kafka://{kafka.address}/{topic}", "disposable": True}
     settings = {"enable.idempotence": False, "message.max.bytes": 8 << 20, **kafka_runs.PATIENT}
-    return lambda: kafka_runs.exporter("librdkafka", sink, topic, settings=settings)
+    return lambda **args: kafka_runs.exporter("librdkafka", sink, topic, settings=settings, **args)
 
 
 def assert_smoke_test_passes(path):
@@ -68,7 +70,10 @@ def loses_records(exporter, error, **trigger):
 
 @pytest.mark.parametrize("server", ["postgresql", "redis", "mariadb", "mongodb", "kafka"])
 def test_a_correct_exporter_passes_the_smoke_test(server, request):
-    assert_smoke_test_passes(scenario(request.getfixturevalue(f"in_{server}")()))
+    exporter = request.getfixturevalue(f"in_{server}")
+    # With a filter, a stored position is often behind, and this version of Zeebe has no replays.
+    args = {"replays": False} if server in ("postgresql", "redis") else {}
+    assert_smoke_test_passes(scenario(exporter(types=SMOKE_TYPES, **args)))
 
 
 def test_the_template_for_sqlite_passes_the_smoke_test():

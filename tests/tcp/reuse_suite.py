@@ -27,15 +27,17 @@ DEFECTS_WITH_POSITIONS = {
 }
 
 
-def with_bodies(name, **args):
+def with_bodies(*classes, **args):
     args["url"] = position_table()["args"]["url"]
-    return compiled(name, "jdbc") | {"args": args, "sink": postgres_with_bodies()}
+    code = compiled(classes[0], "jdbc", *classes[1:])
+    return code | {"args": args, "sink": postgres_with_bodies()}
 
 
 def hasty(is_hasty):
     journal = harness.new_folder() / "journal"
     journal.touch()
-    return with_bodies("HastyExporter", hasty=is_hasty, journal=str(journal)), journal
+    args = {"hasty": is_hasty, "journal": str(journal)}
+    return with_bodies("HastyExporter", "JdbcExporter", **args), journal
 
 
 def fails_alike(exporter, name, passing=("steady",)):
@@ -53,6 +55,15 @@ def fails_alike(exporter, name, passing=("steady",)):
 
 
 def test_an_imitated_kill_loses_what_is_in_memory():
+    exporter = hasty(True)[0]
+    exporter["sink"] = exporter["sink"] | {"reconnectLimit": "1s"}
+    mark = card(exporter, "--no-code-coverage", "-j", 1, only=["failover"])["failover"]
+    assert mark["verdict"] == "failed", mark
+    assert mark["happened"].startswith("ack-soundness (blame: plugin)"), mark
+
+
+@pytest.mark.campaign  # with and without reuse; CI has the previous test
+def test_a_real_kill_loses_the_same():
     # If its thread is slow, `steady` too ends with acknowledged records that are not stored.
     fails_alike(hasty(True)[0], "failover", passing=())
 
@@ -68,7 +79,7 @@ def test_one_jvm_serves_all_lives_and_its_close_has_no_effect():
 def test_one_handler_is_one_finding_with_its_sequence():
     exporter = with_bodies("JdbcExporter", bug="DROPS_FAILED_BATCH", onlyJobs=True, batch=5)
     out = harness.new_folder()
-    options = ["--html", out / "card.html", "--shrink", "10m", "-j", 1]
+    options = ["--html", out / "card.html", "-j", 1]
     first, second = card(exporter, *options, only=["sink-down", "sink-flaps"]).values()
     assert first["handler"].startswith("example/JdbcExporter.java:"), first
     assert second["same_cause_as"] == "sink-down", second

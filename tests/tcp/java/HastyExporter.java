@@ -42,6 +42,7 @@ public class HastyExporter implements Exporter {
   @Override
   public void configure(Context context) {
     config = context.getConfiguration().instantiate(Config.class);
+    context.setFilter(new JdbcExporter.OnlyJobs());
   }
 
   @Override

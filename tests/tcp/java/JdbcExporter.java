@@ -21,6 +21,18 @@ public class JdbcExporter implements Exporter {
     SKIPS_FAILED_ROW, DROPS_BAD_DATA, NO_ROLLBACK, KEEPS_CONNECTION
   }
 
+  static class OnlyJobs implements Context.RecordFilter {
+    @Override
+    public boolean acceptType(RecordType type) {
+      return type == RecordType.EVENT;
+    }
+
+    @Override
+    public boolean acceptValue(ValueType type) {
+      return type == ValueType.JOB;
+    }
+  }
+
   public static class Config {
     public String url;
     public String run = ""; // only to keep the rows of test runs apart
@@ -40,17 +52,7 @@ public class JdbcExporter implements Exporter {
     this.context = context;
     config = context.getConfiguration().instantiate(Config.class);
     if (config.onlyJobs) {
-      context.setFilter(new Context.RecordFilter() {
-        @Override
-        public boolean acceptType(RecordType type) {
-          return type == RecordType.EVENT;
-        }
-
-        @Override
-        public boolean acceptValue(ValueType type) {
-          return type == ValueType.JOB;
-        }
-      });
+      context.setFilter(new OnlyJobs());
     }
   }
 

@@ -6,7 +6,6 @@ import shlex
 import subprocess
 
 import pytest
-import sink_servers
 from harness import WAGGLE, execute, new_folder
 from java_tools import java, jdk
 from junit_launcher import HERE, only_match, replace, row, shell_script, template_with_cards
@@ -26,7 +25,12 @@ def cards(project):
 
 
 def only(names):
-    return f"-j 1 --no-code-coverage --only {names}"
+    return f"-j 1 --no-code-coverage --shrink off --only {names}"
+
+
+def confirmed(printed):
+    """Without the preview of a finding, which Waggle prints before it confirms the failure."""
+    return re.sub(r"(?m)^UNCONFIRMED .*\n(.+\n)*", "", printed)
 
 
 def follow(cards, command, **settings):
@@ -35,27 +39,18 @@ def follow(cards, command, **settings):
     return cards.launch(*properties, test.replace("-Dtest=", "-m=example."), **settings)
 
 
-@pytest.mark.campaign  # too slow for CI
-def test_a_failure_has_its_name_and_verbose_prints_its_details_at_once(cards):
-    cards.change_exporter("Store", "channel.force(true);", "channel.size();")
-    run = cards.run("scenario", options=only("restart,power-loss"), verbose="true")
-    assert re.search("(?s)failure:.*tested with Zeebe", run.printed), run.printed
-    run.fails("power-loss", "AssertionError: MyExporter ").has(1, "restart", "passed")
-
-
 def test_a_wrong_option_fails_the_summary(cards):
     run = cards.run("scenario", options=only("no-such-case"))
     assert run.shows("exit code 2").tests == {"summary": "failure"}
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_one_bug_is_printed_once_and_its_command_repeats_it(cards):
     all_but_one = "records.headMap(records.lastKey()).values()"
     cards.change_exporter("Store", "records.values()", all_but_one)
     run = cards.run("scenario", options=only("steady,restart"), verbose="false")
     finding = only_match("FAILED  steady: (MyExporter .*)", run.printed)
     run.fails("steady", f"AssertionError: {finding}").fails("restart", "Same cause as steady.\n")
-    assert row(run.printed, "checker"), run.printed
+    assert row(confirmed(run.printed), "checker"), run.printed
     assert not re.search(r"\bmine\b|expected:|WAGGLE_", run.printed), run.printed
     repeat = row(run.printed, "repeat")
     assert f'"{only("steady")}"' in repeat, repeat
@@ -63,7 +58,6 @@ def test_one_bug_is_printed_once_and_its_command_repeats_it(cards):
     run.expect(1, "failure passed", f"FAILED  steady: {finding}", "\n0 passed, 1 failed")
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_a_finding_of_the_fuzzer_is_printed_once_and_its_command_replays_it(cards):
     write = "    batch.put(record.getPosition(), "
     parse = "    Integer.parseInt(record.getValueType().name());\n"
@@ -71,7 +65,8 @@ def test_a_finding_of_the_fuzzer_is_printed_once_and_its_command_replays_it(card
     run = cards.run("search", fuzz="5m", options="-j 1 --seed 1 --shrink off", verbose="false")
     finding = only_match("FAILED  (MyExporter .*)", run.printed)
     run.fails("fuzz", f"AssertionError: {finding}")
-    assert run.printed.count("  checker  ") == 1 and "?at" not in run.printed, run.printed
+    assert confirmed(run.printed).count("  checker  ") == 1, run.printed
+    assert "?at" not in run.printed, run.printed
     saved = cards.folder / row(run.printed, "saved")
     run = follow(cards, row(run.printed, "repeat"), verbose="false")
     cause = finding.partition(" (")[0]  # the number of attempts depends on the scenario
@@ -88,11 +83,10 @@ def test_a_case_that_was_not_tested_is_skipped_also_alone(cards):
     assert "close-without-open" not in run.printed, run.printed
 
 
-@pytest.mark.campaign  # too slow for CI
-def test_a_password_is_on_no_command_line_and_in_no_file(cards):
+def test_a_password_is_on_no_command_line_and_in_no_file(cards, postgresql):
     log = new_folder() / "arguments"
     logs = shell_script(f'echo "$@" >{shlex.quote(str(log))}; exec "$real" "$@"')
-    url = f"postgresql://nobody:old-secret@{sink_servers.postgres().address}/postgres?user=nobody"
+    url = f"postgresql://nobody:old-secret@{postgresql.address}/postgres?user=nobody"
     options = only("steady,close-without-open")
     run = cards.run("passwords", f"-Durl={url}", options=options, program=logs)
     # The exporter writes to files. Waggle sees that only with the later login, of `postgres`.
@@ -161,8 +155,10 @@ def test_test_classes_are_on_the_class_path_but_do_not_count_as_unreached(cards)
     assert "Store.java" in covered and "ReportCardTest" not in covered
 
 
-def test_any_order_accepts_a_reversed_batch(cards):
-    cards.launch("-m=example.OrderTest#reversed").fails("steady", "sink-state/out-of-order")
+def test_any_order_accepts_a_reversed_batch_and_verbose_prints_a_failure_at_once(cards):
+    run = cards.launch("-m=example.OrderTest#reversed", verbose="true")
+    run.fails("steady", "sink-state/out-of-order")
+    assert re.search("(?s)failure:.*tested with Zeebe", run.printed), run.printed
     cards.launch("-m=example.OrderTest#reversedWithAnyOrder").passes("steady")
 
 

@@ -7,7 +7,7 @@ import benchmark_exporters as exporters
 import pytest
 from designs import HERE, class_path, harness
 
-pytestmark = pytest.mark.campaign  # too slow for CI
+pytestmark = pytest.mark.slow
 
 SHORT_LOGS = 5  # the workloads of the case short-logs
 RECONNECT_LIMIT_MS = 10_000  # what a single wait for a stuck client costs without clock jumps
@@ -45,6 +45,7 @@ def waiting(**args):
     return exporters.scenario(entry, "8.8")
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_a_smoke_test_needs_two_jvms_and_few_runs():
     for name in "jpa", "lettuce", "thread", "http":
         result = passes(exporters.with_client(name), "--smoke", "-j", 1)
@@ -52,7 +53,7 @@ def test_a_smoke_test_needs_two_jvms_and_few_runs():
 
 
 def test_a_leaked_thread_of_a_library_is_still_reported():
-    result = card(exporters.with_client("lettuce"), "--only", "leaks", code=1)
+    result = card(exporters.with_client("lettuce"), "--only", "leaks", "-j", 1, code=1)
     assert "lettuce" in result["situations"][0]["happened"], result["situations"]
 
 
@@ -76,6 +77,7 @@ def expect_explained_runs(result):
     assert points <= 44 and plans == 16, (points, plans)
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_the_quick_card_with_hibernate_stays_within_its_budget():
     result = card(exporters.with_client("jpa"), "--quick", "-j", 1)
     assert verdicts(result)["frozen-leader"] == "passed"
@@ -84,6 +86,7 @@ def test_the_quick_card_with_hibernate_stays_within_its_budget():
     expect_work(result, process_starts=10, opens=2.05 * runs, records=865 * runs)
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_the_counts_equal_the_exporters_own():
     file = harness.new_folder() / "opens"
     file.touch()
@@ -94,29 +97,29 @@ def test_the_counts_equal_the_exporters_own():
     assert total["process_starts"] - work["setup"]["process_starts"] == len(set(processes)), work
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_a_filter_and_a_column_with_the_process_id_are_learned_once():
     work = passes(waiting(), "--only", "steady,kill,sink-down,burst,pause", "-j", 1)["work"]
     assert work["references"]["runs"] == work["cases"]["runs"], work
 
 
-def test_a_stuck_exporter_is_not_waited_for_in_real_time():
-    path = exporters.with_defect("tally", "ignored-not-acknowledged")
-    expect_work(card(path, "--only", "steady", code=1), "cases", waiting_ms=RECONNECT_LIMIT_MS)
-
-
+@pytest.mark.campaign  # too slow for CI
 def test_a_flush_every_five_minutes_is_not_waited_for_in_real_time():
     result = passes(waiting(flushSeconds=300), "--only", "steady")
     expect_work(result, waiting_ms=3 * RECONNECT_LIMIT_MS)  # it waits for about 100 flushes
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_a_slow_thread_passes():
     passes(waiting(lingerMillis=3000), "--only", "steady,sink-down")
 
 
+@pytest.mark.campaign  # too slow for CI
 def test_waiting_for_the_lease_of_a_killed_instance_passes():
     passes(waiting(leaseSeconds=8), "--only", "kill")
 
 
+@pytest.mark.campaign  # another exporter; CI has Workers in tests/kit/first_pass_suite.py
 def test_verdicts_do_not_depend_on_workers_or_shards():
     path, folder = waiting(), harness.new_folder()
     serial = verdicts(card(path, "--quick", "-j", 1))

@@ -1,4 +1,4 @@
-"""Four shards and their merge by the ready script, on a real Slurm that is started for it."""
+"""Four shards and their merge by the ready script, with an imitated and a real Slurm."""
 
 import getpass
 import os
@@ -15,9 +15,63 @@ from sweep_case import HERE, RED, ROOT, Case
 from sink_servers import free_port  # type: ignore
 
 DAEMONS = "/usr/sbin"
+# Runs the job at once, and prints its exit code in place of its ID.
+SBATCH = """#!/bin/sh
+while [ "${1#--}" != "$1" ]; do
+    case $1 in
+    --array=1-*) export SLURM_ARRAY_TASK_MIN=1 SLURM_ARRAY_TASK_COUNT="${1#*=1-}" ;;
+    --output=*) output=${1#*=} ;;
+    esac
+    shift
+done
+for task in $(seq "${SLURM_ARRAY_TASK_COUNT:-1}"); do
+    SLURM_ARRAY_TASK_ID=$task "$@" >"$(echo "$output" | sed "s/%a/$task/")" 2>&1
+    code=$?
+done
+echo "$code"
+"""
 
 
-class Slurm(Case):
+def obstacle():
+    if not shutil.which("slurmctld", path=DAEMONS):
+        return "tool: Slurm is missing"
+    # Its daemons listen where the name of the host leads.
+    if not socket.gethostbyname(socket.gethostname()).startswith("127."):
+        return "platform: the host name does not resolve to loopback"
+    return ""
+
+
+class Sweep(Case):
+    """A subclass has `finish(job)`, which waits for the job and returns its exit code."""
+
+    def check_four_shards(self):
+        self.scenario("green")
+        self.scenario("red", RED)
+        job = self.shell(f"'{ROOT}/packaging/sweeps/slurm-sweep' 4 'my out' scenarios --seeds 12")
+        self.assertEqual(self.finish(job), 1)
+        self.assertIn("12 passed, 12 failed, 0 skipped", self.read("my out/logs/merge.txt"))
+        self.assertEqual(sum(len(self.runs(f"my out/shards/{i}")) for i in "1234"), 24)
+        self.waggle("run scenarios --seeds 12 --out whole", 1)
+        self.assertEqual(self.read("my out/merged/results.json"), self.read("whole/results.json"))
+        varied = "scenarios/green.yaml --seeds 4 --vary cluster.partitions=1,2"
+        self.finish(self.shell(f"'{ROOT}/packaging/sweeps/slurm-sweep' 2 grid {varied}"))
+        self.assertIn("all 2 values", self.read("grid/logs/merge.txt"))
+
+
+class ImitatedSlurm(Sweep):
+    def finish(self, job):
+        return int(job)
+
+    @pytest.mark.slow
+    def test_four_shards_give_what_one_machine_gives(self):
+        self.write("bin/sbatch", SBATCH).chmod(0o755)
+        self.env["PATH"] = f"{self.folder}/bin:{self.env['PATH']}"
+        self.check_four_shards()
+
+
+@pytest.mark.campaign  # the real scheduler; CI has ImitatedSlurm
+@pytest.mark.skipif(bool(obstacle()), reason=obstacle())
+class Slurm(Sweep):
     def start(self, name, *words):
         """The kernel ends it too if this test is killed outright."""
         command = ["setpriv", "--pdeathsig", "TERM", f"{DAEMONS}/{name}", *words]
@@ -49,29 +103,9 @@ class Slurm(Case):
         self.start("slurmd", "-D")
         self.wait_for("sinfo --noheader --format=%T", "^idle$")
 
-    def test_four_shards_give_what_one_machine_gives(self):
-        self.scenario("green")
-        self.scenario("red", RED)
-        job = self.shell(f"'{ROOT}/packaging/sweeps/slurm-sweep' 4 'my out' scenarios --seeds 12")
+    def finish(self, job):
         state = self.wait_for(f"scontrol show job {job}", "JobState=(COMPLETED|FAILED)")
-        self.assertIn("12 passed, 12 failed, 0 skipped", self.read("my out/logs/merge.txt"))
-        self.assertIn("ExitCode=1:0", state)
-        self.assertEqual(sum(len(self.runs(f"my out/shards/{i}")) for i in "1234"), 24)
-        self.waggle("run scenarios --seeds 12 --out whole", 1)
-        self.assertEqual(self.read("my out/merged/results.json"), self.read("whole/results.json"))
-        varied = "scenarios/green.yaml --seeds 4 --vary cluster.partitions=1,2"
-        job = self.shell(f"'{ROOT}/packaging/sweeps/slurm-sweep' 2 grid {varied}")
-        self.wait_for(f"scontrol show job {job}", "JobState=(COMPLETED|FAILED)")
-        self.assertIn("all 2 values", self.read("grid/logs/merge.txt"))
+        return int(re.search(r"ExitCode=(\d+):0", state)[1])
 
-
-def obstacle():
-    if not shutil.which("slurmctld", path=DAEMONS):
-        return "tool: Slurm is missing"
-    # Its daemons listen where the name of the host leads.
-    if not socket.gethostbyname(socket.gethostname()).startswith("127."):
-        return "platform: the host name does not resolve to loopback"
-    return ""
-
-
-pytestmark = [pytest.mark.campaign, pytest.mark.skipif(bool(obstacle()), reason=obstacle())]
+    def test_four_shards_give_what_one_machine_gives(self):
+        self.check_four_shards()

@@ -2,6 +2,7 @@
 
 tests/cluster/reach_everything_suite.py runs all scenarios as they are."""
 
+import runpy
 import sys
 
 import built
@@ -19,5 +20,11 @@ def test_the_behaviour_profiles():
     commands.must(sys.executable, script, built.WAGGLE, built.ROOT, *sample)
 
 
-def test_the_costs_agree_with_published_measurements():
-    commands.must(sys.executable, built.ROOT / "script/calibration", built.WAGGLE)
+def test_the_costs_agree_with_published_measurements(monkeypatch):
+    """The script also prints the figures of the default costs, which it does not check."""
+    script = built.ROOT / "script/calibration"
+    if cases.CAMPAIGN:
+        commands.must(sys.executable, script, built.WAGGLE)
+    monkeypatch.setattr(sys, "argv", [str(script), str(built.WAGGLE)])
+    for figure in runpy.run_path(str(script))["FIGURES"]:
+        assert figure.high / 2 <= figure.measure("production") <= figure.low * 2, figure.name

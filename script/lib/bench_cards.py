@@ -88,7 +88,7 @@ def prepare(waggle: str, target: Sequence[str]) -> None:
 
 def first_printed(case: str, output: Output) -> float:
     """A failure that is not announced as unconfirmed is printed when the card ends."""
-    announcement = re.compile(rf"UNCONFIRMED {re.escape(case)}(-\d\S*)?: ")
+    announcement = re.compile(rf"UNCONFIRMED +{re.escape(case)}(-\d\S*)?: ")
     times = (seconds for seconds, line in output.stderr if announcement.match(line))
     return next(times, output.times.wall)
 

@@ -37,6 +37,7 @@ option(WG_QUICK_BUILD "do not optimise the libraries in which tests spend little
 # With link-time optimisation, each test program would optimise the libraries again.
 include(CMakeDependentOption)
 cmake_dependent_option(WG_UNIT_TESTS "build the C unit tests and the fuzz replays" ON "NOT WG_LTO" OFF)
+cmake_dependent_option(WG_UNITY "compile several files at once, for a faster first build" OFF PROJECT_IS_TOP_LEVEL ON)
 set(WG_PROFILE "" CACHE STRING "generate or use: the two passes of `script/build tuned` (gcc)")
 
 if(PROJECT_IS_TOP_LEVEL)
@@ -114,7 +115,7 @@ function(wg_library name)
   add_library(${name} STATIC ${ARG_SOURCES})
   target_include_directories(${name} PUBLIC ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/engine/include)
   target_link_libraries(${name} PUBLIC ${ARG_DEPS})
-  set_property(GLOBAL APPEND PROPERTY WG_LIBRARIES $<TARGET_FILE:${name}>)
+  set_property(GLOBAL APPEND PROPERTY WG_LIBRARIES ${name})
 endfunction()
 
 # wg_folder_library(name [SUBFOLDERS f ...] [EXCEPT f.c ...] [DEPS target ...]): all sources of this folder.
@@ -220,6 +221,15 @@ if(WG_LTO AND CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT WG_PROFILE)
   endforeach()
 endif()
 get_property(libraries GLOBAL PROPERTY WG_LIBRARIES)
+if(WG_UNITY)
+  include(packaging/unity.cmake)
+  set(grouped ${libraries} sim_search_engine)
+  if(WG_UNIT_TESTS AND PROJECT_IS_TOP_LEVEL) # some link only a part of these, and replace the rest
+    list(REMOVE_ITEM grouped sim_run wg_backup wg_logstream wg_snapshot)
+  endif()
+  wg_unity(${grouped})
+endif()
+list(TRANSFORM libraries REPLACE ".+" "$<TARGET_FILE:\\0>")
 set_property(GLOBAL PROPERTY WG_PRODUCT_LIBRARIES ${libraries})
 add_subdirectory(packaging)
 if(PROJECT_IS_TOP_LEVEL AND NOT (CMOCKA_FOUND AND Python3_EXECUTABLE))

@@ -6,7 +6,7 @@
 #include "sim/base/text.h"
 
 /* In the order in which they run. Each but the first has one instance that a client creates. */
-enum sim_history {
+enum sim_history_kind {
     SIM_HISTORY_VERSIONS,
     SIM_HISTORY_CANCELLATION,
     SIM_HISTORY_CALLS,

@@ -43,7 +43,7 @@ enum sim_experiment {
 };
 
 /* How the delivery of the log differs from a plain one, as bits. */
-enum sim_delivery {
+enum sim_delivery_change {
     SIM_OTHER_CLOCK = 1, /* and another random stream */
     SIM_PAUSES = 2,
     SIM_REVERSED = 4, /* order of partitions */

@@ -288,8 +288,6 @@ wg_time workload_retry_delay(struct sim_workload *w, wg_partition_id partition,
 /* The compact form, at `out`. */
 struct wg_bytes workload_compile(const struct sim_process *process, uint8_t *out, uint32_t room);
 
-struct wg_bytes workload_encoded(struct sim_workload *w, uint8_t value_type, const void *value);
-
 /* workload_processes.c */
 static inline bool workload_is_general(const struct workload_process *p) {
     return p->source != NULL && p->source->general;

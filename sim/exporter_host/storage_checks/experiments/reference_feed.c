@@ -80,7 +80,7 @@ struct progress {
     bool has_ended_batch;
 };
 
-static bool has(const struct feeder *feeder, enum sim_delivery change) {
+static bool has(const struct feeder *feeder, enum sim_delivery_change change) {
     return (feeder->options->delivery & change) != 0;
 }
 

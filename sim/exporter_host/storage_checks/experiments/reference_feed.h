@@ -42,7 +42,7 @@ struct sim_feed_options {
     const struct sim_plugin_exporter *hosted; /* with the reference run's folder and id */
     const char *folder, *run_id;
     const struct sim_feed *feed;
-    uint32_t delivery;                  /* enum sim_delivery */
+    uint32_t delivery;                  /* enum sim_delivery_change */
     int64_t until_ms;                   /* as in struct sim_trial */
     struct sim_feed_steps *steps;       /* may be NULL */
     struct sim_feed_stream *stream;     /* may be NULL */

@@ -1,0 +1,131 @@
+# Compiles several files of a library as one, because starting the compiler and reading the headers
+# takes most of a file's time. CMake's UNITY_BUILD cannot be used: many files have private functions
+# or types of the same name, and must go to different groups.
+set(WG_UNITY_GROUP_SIZE 24)
+set(WG_UNITY_FOLDERS engine exporters reports sim)
+
+# The names that C code declares at file scope, in lines that begin with a match of `start`.
+function(wg_file_scope_names result start text)
+  set(name "[A-Za-z_][A-Za-z_0-9]*")
+  string(REGEX REPLACE "\\[[^]\n]*]|[][;]" "," text "\n${text}") # CMake's lists reserve these
+  string(REGEX REPLACE "/\\*[^*]*\\*/|__attribute__\\(\\([^\n]*\\)\\)[ \n]" "" text "${text}")
+  string(REGEX REPLACE "\\(\\*(${name})\\)" "\\1" text "${text}") # function pointers
+  string(REGEX REPLACE "(\nstatic[ *A-Za-z_0-9]*)\n" "\\1 " text "${text}")
+  string(REGEX REPLACE "\n *{" " {" text "${text}")
+  string(REGEX REPLACE "(struct|union|enum) (${name} {)" "\\1 tag_\\2" text "${text}") # a namespace of their own
+  string(REGEX MATCHALL "\n(struct|union|enum) ${name} {|\n(${start})[^\n(=]*[(=]?|\n +${name} = {"
+         lines "${text}")
+  string(REGEX MATCHALL "[\n ]enum (${name} )?{[^}]*}" enums "${text}")
+  string(REGEX REPLACE "=[^,}]*" "," enums "${enums}")
+  string(REGEX MATCHALL "${name}[ \n]?[,(={}]" names "${lines};${enums}")
+  list(TRANSFORM names REPLACE "[ \n,(={}]" "")
+  list(FILTER names EXCLUDE REGEX "^(struct|union|enum|__attribute__)$")
+  # A macro that makes declarations names them after its first argument.
+  string(REGEX MATCHALL "\n[A-Z_]+\\([A-Za-z_0-9]*" generated "${text}")
+  list(TRANSFORM generated REPLACE "[\n(]" "_")
+  set(${result} ${names} ${generated} PARENT_SCOPE)
+endfunction()
+
+# The names in our headers, and in the system's headers that the product includes.
+function(wg_header_names result)
+  list(TRANSFORM WG_UNITY_FOLDERS APPEND "/*.[ch]" OUTPUT_VARIABLE patterns)
+  file(GLOB_RECURSE files ${patterns})
+  foreach(path ${files})
+    file(READ ${path} text)
+    string(REGEX MATCHALL "#include <[^>]*>" lines "${text}")
+    list(APPEND includes ${lines})
+    if(path MATCHES "[.]h$")
+      string(APPEND headers "${text}")
+    endif()
+  endforeach()
+  list(REMOVE_DUPLICATES includes)
+  list(TRANSFORM includes REPLACE "#include (.*)" "#if __has_include(\\1)\n\\0\n#endif\n")
+  file(WRITE ${PROJECT_BINARY_DIR}/unity/system.c ${includes})
+  execute_process(COMMAND ${CMAKE_C_COMPILER} -E -P -D_GNU_SOURCE ${PROJECT_BINARY_DIR}/unity/system.c
+                  OUTPUT_VARIABLE system ERROR_QUIET)
+  wg_file_scope_names(names "[a-z}]" "${headers}${system}")
+  set(${result} ${names} PARENT_SCOPE)
+endfunction()
+
+# The lines that include a source, and then restore the macros that it defines.
+function(wg_unity_lines result path text)
+  string(REGEX MATCHALL "\n# *(define|undef) [A-Za-z_0-9]+" macros "\n${text}")
+  list(TRANSFORM macros REPLACE "^.* " "")
+  list(TRANSFORM macros REPLACE ".+" "#pragma push_macro(\"\\0\")\n" OUTPUT_VARIABLE before)
+  list(TRANSFORM macros REPLACE ".+" "#pragma pop_macro(\"\\0\")\n" OUTPUT_VARIABLE after)
+  string(CONCAT lines ${before} "#include \"${path}\"\n" ${after})
+  set(${result} "${lines}" PARENT_SCOPE)
+endfunction()
+
+# The first group that has room for a source, the same options and none of its names, or a new one.
+function(wg_unity_group result count options names)
+  list(JOIN names "|" any_name)
+  set(group 0)
+  while(group LESS count)
+    if(size_${group} LESS WG_UNITY_GROUP_SIZE AND options STREQUAL "${options_${group}}"
+       AND NOT (any_name AND "${names_${group}};" MATCHES ";(${any_name});"))
+      break()
+    endif()
+    math(EXPR group "${group} + 1")
+  endwhile()
+  set(${result} ${group} PARENT_SCOPE)
+endfunction()
+
+function(wg_group_sources target)
+  get_target_property(sources ${target} SOURCES)
+  get_target_property(source_folder ${target} SOURCE_DIR)
+  set(count 0)
+  set(units "")
+  foreach(source ${sources})
+    cmake_path(ABSOLUTE_PATH source BASE_DIRECTORY ${source_folder} NORMALIZE)
+    get_property(generated SOURCE ${source} TARGET_DIRECTORY ${target} PROPERTY GENERATED)
+    get_property(options SOURCE ${source} TARGET_DIRECTORY ${target} PROPERTY COMPILE_OPTIONS)
+    set(text "")
+    if(NOT generated)
+      file(READ ${source} text)
+    endif()
+    wg_file_scope_names(names "static|typedef|}" "${text}")
+    set(alone ${generated})
+    foreach(name ${names})
+      if(in_a_header_${name})
+        set(alone ON)
+      endif()
+    endforeach()
+    if(alone OR text MATCHES "# *(define|undef) _") # feature test macros must precede all headers
+      list(APPEND units ${source})
+      continue()
+    endif()
+    wg_unity_group(group ${count} "${options}" "${names}")
+    if(group EQUAL count)
+      math(EXPR count "${count} + 1")
+      set(options_${group} "${options}")
+      set(unit_${group} ${PROJECT_BINARY_DIR}/unity/${target}_${group}.c)
+      list(APPEND units ${unit_${group}})
+    endif()
+    math(EXPR size_${group} "${size_${group}} + 1")
+    string(APPEND names_${group} ";${names}")
+    wg_unity_lines(lines ${source} "${text}")
+    string(APPEND text_${group} "${lines}")
+  endforeach()
+  foreach(group RANGE ${count})
+    if(unit_${group})
+      file(CONFIGURE OUTPUT ${unit_${group}} CONTENT "${text_${group}}" @ONLY)
+      # A local variable may have the name of another file's function. Two definitions of a static
+      # variable without a value would silently become one.
+      set_property(SOURCE ${unit_${group}} TARGET_DIRECTORY ${target} PROPERTY COMPILE_OPTIONS
+                   ${options_${group}} -Wno-shadow $<$<C_COMPILER_ID:GNU>:-Wredundant-decls>)
+    endif()
+  endforeach()
+  set_property(TARGET ${target} PROPERTY SOURCES ${units})
+endfunction()
+
+# wg_unity(target...): replaces their sources with groups. Call it after their options are set.
+function(wg_unity)
+  wg_header_names(names)
+  foreach(name ${names})
+    set(in_a_header_${name} ON)
+  endforeach()
+  foreach(target ${ARGN})
+    wg_group_sources(${target})
+  endforeach()
+endfunction()

@@ -14,7 +14,7 @@
     X(PQexecParams) X(PQresultStatus) X(PQclear) X(PQntuples) X(PQnfields) X(PQgetvalue)           \
     X(PQgetisnull) X(PQgetResult) X(PQgetCopyData) X(PQputCopyData) X(PQputCopyEnd) X(PQfreemem) \
     X(PQsendQuery) X(PQisBusy) X(PQconsumeInput) X(PQsocket) X(PQdb) X(PQsetNoticeProcessor)   \
-    X(PQresultErrorField) X(PQtransactionStatus)
+    X(PQresultErrorField) X(PQtransactionStatus) X(PQbackendPID)
 SIM_DB_FUNCTIONS(pq, FUNCTIONS);
 const struct sim_db_library sim_pg_library = {"libpq.so.5", "libpq5", pq_names, &pq};
 
@@ -185,6 +185,30 @@ bool sim_pg_query(PGconn *connection, const char *sql, const char *parameter,
         }
     }
     return true;
+}
+
+bool sim_pg_query_prepared(PGconn *connection, const char *name, const char *sql,
+                           struct sim_pg_rows *ret_rows, struct text *error) {
+    struct text query = {0};
+    /* A pooler reports a process ID of its own. Then there is no row. */
+    text_format(&query,
+                "SELECT count(*) FROM pg_catalog.pg_prepared_statements WHERE name = $1"
+                " HAVING pg_catalog.pg_backend_pid() = %d",
+                pq.PQbackendPID(connection));
+    bool good = sim_pg_query(connection, text_terminate(&query), name, ret_rows, error);
+    bool is_direct = good && ret_rows->count > 0;
+    if (is_direct && ret_rows->values[0][0] == '0') {
+        good = sim_pg_run(connection, error, "PREPARE %s AS %s", name, sql);
+    }
+    if (good) {
+        sim_pg_rows_free(ret_rows);
+        query.len = 0;
+        text_format(&query, "EXECUTE %s", name);
+        good = sim_pg_query(connection, is_direct ? text_terminate(&query) : sql, NULL, ret_rows,
+                            error);
+    }
+    text_free(&query);
+    return good;
 }
 
 void sim_pg_rows_free(struct sim_pg_rows *rows) {

@@ -80,7 +80,7 @@ static bool read_table(PGconn *data, const struct sim_pg_rows *columns, size_t f
 
 bool sim_pg_read(PGconn *data, const struct sim_db_reader *reader, struct text *error) {
     struct sim_pg_rows columns;
-    bool good = sim_pg_query(data, sim_pg_columns, NULL, &columns, error);
+    bool good = sim_pg_query_prepared(data, "columns", sim_pg_columns, &columns, error);
     for (size_t first = 0, end = 0; good && first < columns.count; first = end) {
         const char *const *table = sim_pg_row(&columns, first);
         while (end < columns.count && strcmp(sim_pg_row(&columns, end)[NAME], table[NAME]) == 0) {

@@ -15,7 +15,8 @@ import skips
 
 ROOT = Path(__file__).resolve().parents[2]
 RESULTS = ROOT / "build/test-results"
-CORES = len(os.sched_getaffinity(0))
+# One more than the cores, because many tests wait for servers and timeouts.
+WORKERS = str(len(os.sched_getaffinity(0)) + 1)
 # The presets with their targets, and pytest's markers for each.
 Presets = dict[str, tuple[list[str], str]]
 FAST: Presets = {"check": ([], "not slow and not campaign")}
@@ -66,7 +67,7 @@ def selection(names: list[str]) -> list[str]:
 
 
 def ctest_command(preset: str, options: argparse.Namespace) -> list[str]:
-    command = ["ctest", "--preset", preset, "-j", str(CORES)]
+    command = ["ctest", "--preset", preset, "-j", WORKERS]
     command += ["--output-junit", str(RESULTS / f"ctest-{preset}.xml")]
     command += ["-L", "unit"] if options.quick else []
     command += ["--rerun-failed"] if options.retry else []
@@ -83,8 +84,7 @@ def pytest_command(preset: str, markers: str, options: argparse.Namespace) -> li
     command += ["--last-failed", "--last-failed-no-failures=none"] if options.retry else []
     if options.list:
         return [*command, "--collect-only"]
-    # One more worker than cores, because many tests wait for servers and timeouts.
-    command += ["-n", str(CORES + 1), "--dist", "loadscope"]
+    command += ["-n", WORKERS, "--dist", "loadscope"]
     return [*command, f"--junit-xml={RESULTS}/pytest-{preset}.xml"]
 
 

@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "lib/repetitions.h"
 #include "reports/phrase.h"
 #include "sim/exporter_host/storage_checks/offered.h"
 #include "sim/kit/cases.h"
@@ -227,7 +228,7 @@ static void ids_are_limited_from_8_9(void **state) {
 
 static void drawn_plans_stay_in_the_domains(void **state) {
     (void)state;
-    for (uint64_t seed = 0; seed < 24; seed++) {
+    for (uint64_t seed = 0; seed < test_repetitions(24); seed++) {
         struct kit_target target = recorder(versions[seed % KIT_COUNT(versions)]);
         uint8_t bytes[KIT_INPUT_MAX];
         struct kit_input input = kit_input_of_seed(seed, bytes, sizeof bytes);

@@ -1,4 +1,5 @@
 /* Drawn scenarios are valid, and can contain every fault and every operator action during it. */
+#include "lib/repetitions.h"
 #include "sim/os/files.h"
 #include "sim/run/faults/fault.h"
 #include "sim/scenario/scenario_load.h"
@@ -17,7 +18,7 @@
 #include <cmocka.h>
 
 #define SEEDS_MAX 200000
-#define SEEDS_LOADED 1000 /* later ones are loaded only if they have something new */
+#define SEEDS_LOADED test_repetitions(1000) /* later ones only if they have something new */
 
 /* File and TCP faults need a user's exporter. It is never started here. */
 static const char users_scenario[] =

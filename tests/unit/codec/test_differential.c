@@ -2,6 +2,7 @@
  * generated values and on damaged bytes; CRC32C against the definition, bit by bit; the mixing hash
  * against schoolbook arithmetic. */
 #include "golden.h"
+#include "lib/repetitions.h"
 
 #include "waggle/base/crc32c.h"
 #include "waggle/base/hash.h"
@@ -123,7 +124,7 @@ static void written_alike(void **state) {
     uint8_t *memory = malloc(ROOM);
     struct pair p;
     pair_new(&p, memory);
-    for (uint32_t i = 0; i < ROUNDS; i++) {
+    for (uint32_t i = 0; i < test_repetitions(ROUNDS); i++) {
         p.ours = wg_writer_on(memory, ROOM);
         p.buffer.size = 0;
         put_value(&p, 0);
@@ -199,7 +200,7 @@ static void damaged_alike(void **state) {
     struct pair p;
     uint64_t accepted = 0, values = 0;
     pair_new(&p, memory);
-    for (uint32_t i = 0; i < ROUNDS; i++) {
+    for (uint32_t i = 0; i < test_repetitions(ROUNDS); i++) {
         p.ours = wg_writer_on(memory, ROOM);
         p.buffer.size = 0;
         put_value(&p, 0);
@@ -224,8 +225,9 @@ static void damaged_alike(void **state) {
         msgpack_unpacked_destroy(&object);
         accepted++;
     }
-    print_message("%llu of %d damaged inputs accepted alike, %llu values\n",
-                  (unsigned long long)accepted, ROUNDS, (unsigned long long)values);
+    print_message("%llu of %u damaged inputs accepted alike, %llu values\n",
+                  (unsigned long long)accepted, test_repetitions(ROUNDS),
+                  (unsigned long long)values);
     msgpack_sbuffer_destroy(&p.buffer);
     free(memory);
 }

@@ -9,6 +9,7 @@
 #include "harness.h"
 
 #include "cmocka_all.h"
+#include "lib/repetitions.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -469,7 +470,7 @@ static uint32_t seed_count(uint32_t standard) {
 
 static void run_seeds(uint32_t nodes, uint32_t count, bool bad_disks) {
     uint32_t totals[7] = {0};
-    count /= getenv("WAGGLE_CAMPAIGN") == NULL ? 4 : 1;
+    count = test_repetitions(count);
     for (uint64_t seed = 1; seed <= seed_count(count); seed++) {
         run_seed(seed, nodes, 1000 + 500 * nodes, bad_disks, totals);
     }

@@ -1,5 +1,6 @@
 /* What was processed can be replayed: for random commands, commits, crashes and snapshots, a
  * follower's state equals the leader's at every position, and what a crash takes is done again. */
+#include "lib/repetitions.h"
 #include "unit/stream/harness.h"
 #include "unit/stream/models.h"
 #include "unit/stream/rng.h"
@@ -165,7 +166,7 @@ static void run_random(uint64_t seed) {
 
 static void replay_equals_processing_for_random_commands_and_crashes(void **unused) {
     (void)unused;
-    for (uint64_t seed = 1; seed <= 24; seed++) {
+    for (uint64_t seed = 1; seed <= test_repetitions(24); seed++) {
         run_random(seed * 1000003);
     }
 }

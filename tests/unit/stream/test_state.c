@@ -1,4 +1,5 @@
 /* The state store against a sorted array that does everything the slow and obvious way. */
+#include "lib/repetitions.h"
 #include "lib/test_env.h"
 #include "unit/stream/rng.h"
 
@@ -214,7 +215,7 @@ static void run_random(uint64_t seed) {
 
 static void state_equals_a_sorted_array_when_changed_at_random(void **unused) {
     (void)unused;
-    for (uint64_t seed = 1; seed <= 20; seed++) {
+    for (uint64_t seed = 1; seed <= test_repetitions(20); seed++) {
         run_random(seed * 7919);
     }
 }

@@ -3,7 +3,7 @@
 // It stores each event as a JSON document in Waggle's sink, a batch at a time, and acknowledges a
 // batch once that is durable.
 import { Console } from "node:console";
-import { setFlagsFromString } from "node:v8";
+import { getHeapCodeStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
 const FLUSH_TIMER = { timer: 1, delayNs: 1e9 };
@@ -129,7 +129,8 @@ function liveBytes() {
   collectGarbage();
   collectGarbage(); // waits until the first collection has freed its buffers in the background
   const { heapUsed, external } = process.memoryUsage();
-  return heapUsed + external;
+  const code = getHeapCodeStatistics(); // it grows while functions are optimised, which is no leak
+  return heapUsed + external - code.code_and_metadata_size - code.bytecode_and_metadata_size;
 }
 
 async function main() {

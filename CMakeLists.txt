@@ -37,7 +37,8 @@ option(WG_QUICK_BUILD "do not optimise the libraries in which tests spend little
 # With link-time optimisation, each test program would optimise the libraries again.
 include(CMakeDependentOption)
 cmake_dependent_option(WG_UNIT_TESTS "build the C unit tests and the fuzz replays" ON "NOT WG_LTO" OFF)
-cmake_dependent_option(WG_UNITY "compile several files at once, for a faster first build" OFF PROJECT_IS_TOP_LEVEL ON)
+string(COMPARE NOTEQUAL "${PROJECT_SOURCE_DIR}" "${CMAKE_SOURCE_DIR}" is_fetched)
+option(WG_UNITY "compile several files at once, for a faster first build" ${is_fetched})
 set(WG_PROFILE "" CACHE STRING "generate or use: the two passes of `script/build tuned` (gcc)")
 
 if(PROJECT_IS_TOP_LEVEL)

@@ -14,6 +14,11 @@ add_executable(waggle_fake ${PROJECT_SOURCE_DIR}/sim/cli/main.c cli/fake_run.c)
 target_compile_definitions(waggle_fake PRIVATE _GNU_SOURCE)
 target_link_libraries(waggle_fake PRIVATE sim_cli)
 wg_link_as_is(waggle_fake)
+set(fake $<TARGET_FILE:waggle_fake>)
+if(NOT WG_UNIT_TESTS) # like the other test programs, it comes from the build `check`
+  set_target_properties(waggle_fake PROPERTIES EXCLUDE_FROM_ALL ON)
+  set(fake ${PROJECT_SOURCE_DIR}/build/check/tests/waggle_fake)
+endif()
 
 # Tests that cannot even be built are skipped like others.
 foreach(library MICROHTTPD MSGPACK)
@@ -62,7 +67,7 @@ set(here ${CMAKE_CURRENT_SOURCE_DIR})
 set(python_in_root env -C ${root} -u WAGGLE_SHRINK -u WAGGLE_REPEAT ${python})
 
 wg_command_test(golden_traces ${python} ${here}/golden/golden_traces.py ${waggle} LABELS sanitized)
-wg_command_test(cli ${python} ${here}/cli/cli_suite.py ${root}/build/check/tests/waggle_fake ${waggle} LABELS slow)
+wg_command_test(cli ${python} ${here}/cli/cli_suite.py ${fake} ${waggle} LABELS slow)
 wg_command_test(wire ${python} ${here}/codec/wire_suite.py ${waggle})
 wg_command_test(exporter_metrics env WAGGLE=${waggle} ${python} ${here}/cluster/exporter_metrics.py)
 wg_command_test(report_sums env WAGGLE=${waggle} ${python} ${here}/cluster/report_sums.py)

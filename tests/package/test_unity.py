@@ -1,6 +1,7 @@
 """Sources that are compiled together mean the same as when each is compiled alone."""
 
 import built
+import pytest
 from commands import must
 
 PROJECT = f"""cmake_minimum_required(VERSION 3.25)
@@ -31,7 +32,8 @@ SINGLES = {
 }
 
 
-def test_private_names_and_macros_stay_private(folder):
+@pytest.mark.parametrize("compiler", ["cc", "env cc"])
+def test_private_names_and_macros_stay_private(folder, compiler):
     files = SINGLES | {f"{name}_{n}": twin for name, twin in TWINS.items() for n in (1, 2)}
     sources = folder / "sim"
     sources.mkdir()
@@ -45,7 +47,7 @@ def test_private_names_and_macros_stay_private(folder):
     main = f"#define _GNU_SOURCE\n#include <stdio.h>\n{declared}int main(void) {{\n{printed}}}\n"
     (sources / "main.c").write_text(main)
     (folder / "CMakeLists.txt").write_text(PROJECT)
-    must("cmake", "-S", folder, "-B", "build", "-G", "Ninja")
+    must("cmake", "-S", folder, "-B", "build", "-G", "Ninja", variables={"CC": compiler})
     must("cmake", "--build", "build")
     assert must(folder / "build/sample") == "1" * len(files)
     assert len(list(folder.rglob("*.c.o"))) <= 8

@@ -8,6 +8,8 @@ import pytest
 from harness import new_folder
 from junit_launcher import row, shell_script, template_with_cards
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(scope="module")
 def project():

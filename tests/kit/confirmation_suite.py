@@ -67,6 +67,7 @@ class Flaky(Unsteady):
 
 
 class Evidence(Unsteady):
+    @pytest.mark.slow
     def test_a_violation_outranks_the_limit_on_real_time(self):
         limit = ["--case-timeout", "3s"]
         mark = self.marks(1, "huge-metadata slow", "steady", *limit)["steady"]

@@ -214,4 +214,5 @@ class Outages(Card):
         self.is_not_tested("long-outage", in_redis(**keeps), "live heap", "--max-backlog", 100)
 
     def test_the_quick_card_tells_sums_from_dropped_records(self):
+        self.passes("long-outage", in_redis(sums=True), *SMALL_FLOOD)
         self.fails("long-outage", in_redis(sums=True, defect="drops"), "sink-state", *SMALL_FLOOD)

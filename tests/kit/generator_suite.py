@@ -159,7 +159,6 @@ class Java(Bench):
     def test_compared_values_reach_the_records_alike_with_any_number_of_workers(self):
         self.assertEqual(self.finds("member", "90210"), self.fuzz(1, "member", "-j3"))
 
-    @pytest.mark.campaign  # other comparisons; CI has the test above
     def test_values_of_other_comparisons_reach_the_records(self):
         wanted = {"nested": "fax", "switch": "escalate", "set": "acme", "length": "a" * 777}
         for defect, value in wanted.items():

@@ -101,6 +101,15 @@ class Redis(Runs):
         for command in ("RPUSH", "XADD"):
             self.fails(redis("all-empty", command), "empty-messages", "such as")
 
+    def test_random_ids_do_not_hide_that_all_messages_are_empty(self):
+        self.passes(redis("none", ids=True))
+        self.fails(redis("all-empty", ids=True), "empty-messages", "such as")
+
+    def test_empty_heartbeats_pass(self):
+        kill = [{"at": "3s", "fault": "broker.kill", "target": "all", "for": "1s"}]
+        for faults in ([], kill, OUTAGE):
+            self.passes(redis("none", heartbeats=True) | {"faults": faults})
+
     def test_an_empty_signal_for_each_batch_passes_beside_a_filter(self):
         self.passes(redis("none", "RPUSH", signals=True))
 

@@ -99,8 +99,9 @@ static bool is_written_late(struct sim_table_run run) {
     return false;
 }
 
-/* Messages that are all equal, and have an empty cell, have lost their records. */
-static bool has_only_empty_messages(const struct sim_seen_table *seen) {
+/* Messages with an empty cell that differ only in generated values have lost their records. */
+static bool has_only_empty_messages(const struct sim_table *table) {
+    const struct sim_seen_table *seen = table->runs[0].table;
     bool has_empty_cell = false;
     bool are_equal = (seen->flags & SIM_CELL_IN_QUEUE) != 0 && seen->count > MOST_KEYS;
     SIM_FOR_ROWS(row, seen) {
@@ -109,6 +110,7 @@ static bool has_only_empty_messages(const struct sim_seen_table *seen) {
         json_object_foreach(row->values, column, values) {
             has_empty_cell |= sim_view(json_array_get(values, 0)).len == 0;
             are_equal &= json_object_get(seen->defaults, column) != NULL || /* a stream's IDs */
+                         sim_set_has(table->generated, column) ||
                          json_equal(values, json_object_get(seen->rows[0].values, column));
         }
     }
@@ -116,7 +118,7 @@ static bool has_only_empty_messages(const struct sim_seen_table *seen) {
 }
 
 static bool follows_clock(const struct sim_table *table) {
-    return !follows_records(table) && !has_only_empty_messages(table->runs[0].table) &&
+    return !follows_records(table) && !has_only_empty_messages(table) &&
            (json_object_size(table->generated) > 0 || is_written_late(table->runs[0]) ||
             is_written_late(table->runs[1]));
 }

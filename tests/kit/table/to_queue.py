@@ -1,13 +1,21 @@
 """Appends records to a stream or a list of Redis, in one transaction for each batch."""
 
+import contextlib
 import json
+import os
 import socket
 
 from batching import Batching, host
 
 
+def random_id():
+    return os.urandom(16).hex()
+
+
 class Queue(Batching):
-    """`command` is XADD, RPUSH or LPUSH. With `signals`, each batch also adds an empty message."""
+    """`command` is XADD, RPUSH or LPUSH. With `signals`, each batch also adds an empty message.
+
+    With `ids`, each entry of a stream has a random ID. `heartbeats` are empty, and timed."""
 
     unsent = ()
 
@@ -28,7 +36,8 @@ class Queue(Batching):
         if self.defect == "sends-newest-first":
             records = records[::-1]
         for record in records:
-            yield [*head, self.message(record)]
+            ids = ["id", random_id()] if self.args.get("ids") else []
+            yield [*head, self.message(record), *ids]
 
     def store(self, records):
         commands = list(self.commands(records))
@@ -38,6 +47,12 @@ class Queue(Batching):
             commands.reverse()
         self.send([["MULTI"], *commands, ["EXEC"], ["QUIT"]])
         self.unsent = ()
+
+    def timer(self, call):
+        super().timer(call)
+        if self.args.get("heartbeats"):
+            with contextlib.suppress(OSError):
+                self.send([["XADD", "alive", "*", "note", "", "id", random_id()], ["QUIT"]])
 
     def send(self, commands):
         parts = []

@@ -7,4 +7,4 @@ import built
 def test_a_failure_counts_from_its_announcement():
     words = ["faulty", "--args", "mode: acks-early", "--only", "kill", "--shrink", "off"]
     card = bench_cards.run_card(str(built.WAGGLE), words)
-    assert card.failed["kill"] < card.times.wall
+    assert card.failed["kill"] != card.times.wall  # the time if nothing is announced

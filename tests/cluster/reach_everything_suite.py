@@ -71,6 +71,8 @@ def fits(summary):
 def test_every_example_passes_and_its_summary_fits():
     summary, results = examples()
     assert len(results["runs"]) > 300 and fits(summary), summary
+    with_services = [run for run in results["runs"] if Path(run["path"]).parent.name == "services"]
+    assert {run["verdict"] for run in with_services} == {"passed"}
     one = OUT / "results.json"
     for run in results["runs"]:  # the program computes the summary again
         one.write_text(json.dumps(results | {"runs": [run], "summary": []}))

@@ -69,7 +69,6 @@ def test_assertions_use_the_database_of_the_run():
     violates(run(job_exporter({"assert": check})), "assertion", " jobs").replays()
 
 
-@pytest.mark.campaign  # the database varies; CI has the tests of format 1, in Redis
 def test_an_approved_state_uses_the_database_of_the_run():
     folder = harness.new_folder()
     sink = {"approved": str(folder / "approved")}

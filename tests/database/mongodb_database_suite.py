@@ -159,7 +159,7 @@ def test_no_command_reaches_another_database():
         ("other", {"find": "records"}, "second database"),
         ("shop", commands[1][1], "second database"),
     ]:
-        mine = job_exporter(sink=DECIDED, first=[[database, list(command.items())]])
+        mine = job_exporter(first=[[database, list(command.items())]])
         run(mine).refuses(2, words, "sink.proxy")
     assert shop().is_as_before()
 

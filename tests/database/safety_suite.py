@@ -103,7 +103,7 @@ def test_postgres_statements_for_the_server_stop_the_run():
             "ALTER SYSTEM SET work_mem = '1MB'",
             "DO $$BEGIN EXECUTE 'CREATE ROLE intruder'; END$$",
         ):
-            run(exporter(postgres().url, DECIDED, first=sql)).refuses(2, REACHES, "sink.proxy")
+            run(exporter(postgres().url, first=sql)).refuses(2, REACHES, "sink.proxy")
 
 
 def test_pgbouncer_keeps_no_settings_and_no_orphans():
@@ -115,7 +115,7 @@ def test_pgbouncer_keeps_no_settings_and_no_orphans():
             victim.kill()
         claims = f"SELECT count(*) FROM pg_stat_activity WHERE application_name = '{orphan}'"
         wait_until(lambda: postgres().server.query(claims) == "0\n")
-        verified(run(exporter(pooled.url, DECIDED)))
+        verified(run(exporter(pooled.url)))
         assert pooled.created() == {living}
 
 
@@ -259,7 +259,7 @@ def test_redis_subscribers_get_no_simulated_records():
 def test_the_restricted_accounts_of_the_manual_work():
     postgres().sql(from_manual("CREATE ROLE"))
     redis().server.query(*from_manual("ACL SETUSER").split())
-    verified(run(exporter(postgres().url.replace("postgres@", "waggle@"), DECIDED)))
+    verified(run(exporter(postgres().url.replace("postgres@", "waggle@"))))
     verified(run(exporter(redis().url.replace("//", "//waggle:PASSWORD@"))))
 
 

@@ -24,4 +24,4 @@ def test_the_plan_is_reused_but_never_left_in_a_pooled_session(through_a_pooler)
     if through_a_pooler:
         assert calls > 0 and prepared == 0
     else:
-        assert 2 * plans < calls
+        assert 2 * plans < calls and prepared > 0

@@ -72,7 +72,7 @@ def loses_records(exporter, error, **trigger):
 def test_a_correct_exporter_passes_the_smoke_test(server, request):
     exporter = request.getfixturevalue(f"in_{server}")
     # With a filter, a stored position is often behind, and this version of Zeebe has no replays.
-    args = {"replays": False} if server in ("postgresql", "redis") else {}
+    args = {"replays": False} if SMOKE_TYPES and server in ("postgresql", "redis") else {}
     assert_smoke_test_passes(scenario(exporter(types=SMOKE_TYPES, **args)))
 
 

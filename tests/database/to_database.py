@@ -57,7 +57,7 @@ def new_uuid() -> str:
 class Client:
     def __init__(self, url: ParseResult, args: Json) -> None:
         self.args = args
-        host = str(url.hostname).encode()  # a string would import the codec for IDNA
+        host: Any = str(url.hostname).encode()  # a string would import the codec for IDNA
         self.socket = socket.create_connection((host, args.get("port", url.port)), 2)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.input: BinaryIO = self.socket.makefile("rb")

@@ -18,7 +18,7 @@ def exporter(name, defect, **args):
 
 
 def finding(name, defect, cases, shrink="off", **args):
-    """The card must have exactly one. Only shrinking finds a field, or the faults that matter."""
+    """Only shrinking finds a field, or the faults that matter."""
     options = ["--quick", "--only", cases, "--shrink", shrink, "--format", "json"]
     options += ["--no-code-coverage", "--fail-fast", "-j", 1]
     path = exporters.scenario(exporter(name, defect, **args), "8.8")

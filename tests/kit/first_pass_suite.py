@@ -22,9 +22,10 @@ class Cards(Bench):
     def card(self, code, *words):
         return self.json(code, "plugin", "test", "--shrink", "off", *words)
 
-    def target(self, exporter, defect):
+    def target(self, exporter, defect, only_jobs=True):
         scenario = table_targets.scenario(exporter, defect)
-        scenario["exporters"][0]["args"]["valueTypes"] = ["JOB"]
+        if only_jobs:
+            scenario["exporters"][0]["args"]["valueTypes"] = ["JOB"]
         (self.folder / "target.yaml").write_text(json.dumps(scenario))
         return "target.yaml"
 
@@ -88,7 +89,8 @@ class Failures(Cards):
 
     @pytest.mark.slow
     def test_a_failure_is_printed_before_the_card_ends_and_survives_an_interruption(self):
-        command = [WAGGLE, "plugin", "test", self.target("topic", "drops-on-500")]
+        # With all records, the signal has time to arrive before the failure is confirmed.
+        command = [WAGGLE, "plugin", "test", self.target("topic", "drops-on-500", only_jobs=False)]
         pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
         with subprocess.Popen([*command, "--format", "json"], cwd=self.folder, **pipes) as child:
             line = next(line for line in child.stderr if line.startswith(b"UNCONFIRMED"))

@@ -36,7 +36,7 @@ FILTERED_TARGETS = {"sqlite", "sqlite-8-8", "topic", "small-topic", "table", "se
 FILTERED_TARGETS |= {"http", "gateway", "http-with-clock", "postgres", "redis", "redis-streams"}
 FEW_TYPES = ["JOB", "VARIABLE", "PROCESS"]
 # Less is enough for these targets and cases. A small batch also makes each retry cheaper.
-JOBS = {"valueTypes": ["JOB"]}
+JOBS: dict[str, object] = {"valueTypes": ["JOB"]}
 SMALL_BATCHES = JOBS | {"batch": 5}
 ARGS_OF_TARGETS = dict.fromkeys(("redis", "redis-streams", "search", "searching"), JOBS)
 ARGS_OF_TARGETS |= {"table": SMALL_BATCHES, "position-table": {"types": ["JOB"]}}
@@ -110,7 +110,7 @@ class Table(Bench):
         rows = rows_with_the_defect_of(row)
         if rows not in FAILED_CARDS:
             others = (each.case for each in rows if each != row)
-            args = smaller_args(row) if all(map(smaller_args, rows)) else {}
+            args = smaller_args(rows[0]) if all(map(smaller_args, rows)) else {}
             state = any(map(needs_state, rows))
             options = SAMPLED if any(map(needs_few_points, rows)) else ()
             card = self.marks(row, row.defect, *others, options=options, args=args, state=state)
@@ -123,15 +123,18 @@ class Table(Bench):
             self.assertEqual(steady["verdict"], "failed" if row.always else "passed", steady)
 
     def passes(self, *rows):
-        """The rows have the same exporter."""
-        cards: dict[str, list[str]] = {}
+        """The rows have the same exporter. It also gets the settings of each row's defect."""
+        cards: dict[tuple[str, bool], list[str]] = {}
+        has_state = "state" in targets.scenario(rows[0].target, "none")["exporters"][0]["sink"]
         for row in rows:
-            both = smaller_args(row), smaller_args(row, PASS_WITH_ALL_TYPES)
-            for args in dict.fromkeys(map(json.dumps, both)):
-                cards.setdefault(args, []).append(row.case)
-        for args, names in cards.items():
+            usual = json.dumps(smaller_args(row, PASS_WITH_ALL_TYPES)), True
+            of_defect = json.dumps(smaller_args(row)), needs_state(row) or not has_state
+            for settings in dict.fromkeys((usual, of_defect)):
+                cards.setdefault(settings, []).append(row.case)
+        for (args, state), names in cards.items():
             first = rows[0]._replace(case=names[0])
-            card = self.marks(first, "none", *names[1:], options=SAMPLED, args=json.loads(args))
+            settings = {"options": SAMPLED, "args": json.loads(args), "state": state}
+            card = self.marks(first, "none", *names[1:], **settings)
             for name in names:
                 with self.subTest(name):
                     self.assertEqual(card[name]["verdict"], "passed", card[name]["happened"])

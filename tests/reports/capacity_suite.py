@@ -15,7 +15,6 @@ SLOW = "cluster: { exportRate: 150/s }\n"
 
 class Capacity(CapacityCase):
     @pytest.mark.slow
-    @pytest.mark.campaign  # another shape; CI has test_unreplicated_partitions_on_uneven_brokers
     def test_a_small_cluster_is_within_a_tenth(self):
         self.assert_within_a_tenth(
             "cluster: { partitions: 2, logSegmentSize: 128KiB, disk: { size: 36MiB },\n"

@@ -5,7 +5,7 @@ both fail. Scenarios with a nemesis are left out: what they meet depends on the 
 
 usage: behaviour_suite.py WAGGLE ROOT [--show] [--sample]
 
---sample leaves out the scenarios of scenarios/ that KNOWN does not list."""
+--sample runs only a sixth of the scenarios of scenarios/ that KNOWN does not list."""
 import glob
 import json
 import os
@@ -56,10 +56,10 @@ KNOWN = {
 def scenarios():
     paths = glob.glob(os.path.join(ROOT, "scenarios", "*.yaml"))
     paths += glob.glob(os.path.join(ROOT, "tests", "conformance", "*.yaml"))
-    for path in sorted(paths):
+    for number, path in enumerate(sorted(paths)):
         with open(path, encoding="utf-8") as file:
             scenario = yaml.safe_load(file)
-        is_sampled = scenario["name"] in KNOWN or Path(path).parent.name == "conformance"
+        is_sampled = scenario["name"] in KNOWN or Path(path).parent.name == "conformance" or number % 6 == 0
         if "nemesis" not in scenario and (is_sampled or "--sample" not in sys.argv):
             yield path, scenario
 

@@ -49,6 +49,7 @@ def partitioned(today, **sink):
     return exporter(sink, schema, also=INSERT)
 
 
+@pytest.mark.costly
 def test_partitions_for_the_present_suffice_except_for_two_cases():
     today = datetime.datetime.now(datetime.UTC).date()
     done, _ = card(partitioned(today, reconnectLimit="1s"), "new-year", "--shrink", "off")

@@ -5,9 +5,10 @@ import re
 
 import benchmark_exporters as exporters
 import pytest
-from designs import HERE, class_path, harness
+from designs import class_path, harness, postgres
+from designs_suite import one_in_ci
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.costly, pytest.mark.usefixtures("own_servers")]
 
 SHORT_LOGS = 5  # the workloads of the case short-logs
 RECONNECT_LIMIT_MS = 10_000  # what a single wait for a stuck client costs without clock jumps
@@ -37,19 +38,17 @@ def passes(path, *options):
 
 
 def waiting(**args):
-    schema = str(HERE / "schemas/waiting.sql")
-    sink = exporters.private_sink("postgresql", schema=schema, stateIgnore=["^leases.*"])
+    sink = postgres("waiting") | {"stateIgnore": ["^leases.*"]}
     classes = class_path("jdbc", "waiting/*.java")
     entry = exporters.java("WaitingExporter", classes, sink, "${sink.jdbcUrl}?socketTimeout=10")
     entry["args"] |= args
     return exporters.scenario(entry, "8.8")
 
 
-@pytest.mark.campaign  # too slow for CI
-def test_a_smoke_test_needs_two_jvms_and_few_runs():
-    for name in "jpa", "lettuce", "thread", "http":
-        result = passes(exporters.with_client(name), "--smoke", "-j", 1)
-        expect_work(result, runs=25, process_starts=2)
+@pytest.mark.parametrize("name", one_in_ci("lettuce", ["jpa", "lettuce", "thread", "http"]))
+def test_a_smoke_test_needs_two_jvms_and_few_runs(name):
+    result = passes(exporters.with_client(name), "--smoke", "-j", 1)
+    expect_work(result, runs=25, process_starts=2)
 
 
 def test_a_leaked_thread_of_a_library_is_still_reported():
@@ -77,46 +76,38 @@ def expect_explained_runs(result):
     assert points <= 44 and plans == 16, (points, plans)
 
 
-@pytest.mark.campaign  # too slow for CI
-def test_the_quick_card_with_hibernate_stays_within_its_budget():
-    result = card(exporters.with_client("jpa"), "--quick", "-j", 1)
+@pytest.mark.parametrize("name", one_in_ci("jdbc", ["jdbc", "jpa"]))
+def test_the_quick_card_stays_within_its_budget(name):
+    result = card(waiting() if name == "jdbc" else exporters.with_client(name), "--quick", "-j", 1)
     assert verdicts(result)["frozen-leader"] == "passed"
     expect_explained_runs(result)
     runs = result["work"]["total"]["runs"]
     expect_work(result, process_starts=10, opens=2.05 * runs, records=865 * runs)
 
 
-@pytest.mark.campaign  # too slow for CI
-def test_the_counts_equal_the_exporters_own():
+def test_the_counts_equal_the_exporters_own_and_a_filter_and_a_process_id_are_learned_once():
     file = harness.new_folder() / "opens"
     file.touch()
-    work = passes(waiting(opens=str(file)), "--only", "restart", "-j", 1)["work"]
+    cases = "steady,restart,kill,sink-down,burst,pause"
+    work = passes(waiting(opens=str(file)), "--only", cases, "-j", 1)["work"]
+    assert work["references"]["runs"] == work["cases"]["runs"], work
     processes = file.read_text().split()
     total = work.pop("total")
     assert total["opens"] == len(processes) == sum(each["opens"] for each in work.values()), work
     assert total["process_starts"] - work["setup"]["process_starts"] == len(set(processes)), work
 
 
-@pytest.mark.campaign  # too slow for CI
-def test_a_filter_and_a_column_with_the_process_id_are_learned_once():
-    work = passes(waiting(), "--only", "steady,kill,sink-down,burst,pause", "-j", 1)["work"]
-    assert work["references"]["runs"] == work["cases"]["runs"], work
-
-
-@pytest.mark.campaign  # too slow for CI
 def test_a_flush_every_five_minutes_is_not_waited_for_in_real_time():
-    result = passes(waiting(flushSeconds=300), "--only", "steady")
+    result = passes(waiting(flushSeconds=300), "--only", "steady", "-j", 1)
     expect_work(result, waiting_ms=3 * RECONNECT_LIMIT_MS)  # it waits for about 100 flushes
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_a_slow_thread_passes():
-    passes(waiting(lingerMillis=3000), "--only", "steady,sink-down")
+    passes(waiting(lingerMillis=3000), "--only", "steady,sink-down", "-j", 1)
 
 
-@pytest.mark.campaign  # too slow for CI
 def test_waiting_for_the_lease_of_a_killed_instance_passes():
-    passes(waiting(leaseSeconds=8), "--only", "kill")
+    passes(waiting(leaseSeconds=8), "--only", "kill", "-j", 1)
 
 
 @pytest.mark.campaign  # another exporter; CI has Workers in tests/kit/first_pass_suite.py

@@ -44,6 +44,7 @@ def test_a_wrong_option_fails_the_summary(cards):
     assert run.shows("exit code 2").tests == {"summary": "failure"}
 
 
+@pytest.mark.costly
 def test_one_bug_is_printed_once_and_its_command_repeats_it(cards):
     all_but_one = "records.headMap(records.lastKey()).values()"
     cards.change_exporter("Store", "records.values()", all_but_one)
@@ -58,6 +59,7 @@ def test_one_bug_is_printed_once_and_its_command_repeats_it(cards):
     run.expect(1, "failure passed", f"FAILED  steady: {finding}", "\n0 passed, 1 failed")
 
 
+@pytest.mark.costly
 def test_a_finding_of_the_fuzzer_is_printed_once_and_its_command_replays_it(cards):
     write = "    batch.put(record.getPosition(), "
     parse = "    Integer.parseInt(record.getValueType().name());\n"
@@ -83,6 +85,7 @@ def test_a_case_that_was_not_tested_is_skipped_also_alone(cards):
     assert "close-without-open" not in run.printed, run.printed
 
 
+@pytest.mark.costly
 def test_a_password_is_on_no_command_line_and_in_no_file(cards, postgresql):
     log = new_folder() / "arguments"
     logs = shell_script(f'echo "$@" >{shlex.quote(str(log))}; exec "$real" "$@"')

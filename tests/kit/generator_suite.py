@@ -156,18 +156,22 @@ class Java(Bench):
         self.assertIn(value, (self.folder / result["finding"]["scenario"]).read_text())
         return result
 
+    @pytest.mark.costly
     def test_compared_values_reach_the_records_alike_with_any_number_of_workers(self):
         self.assertEqual(self.finds("member", "90210"), self.fuzz(1, "member", "-j3"))
 
+    @pytest.mark.costly
     def test_values_of_other_comparisons_reach_the_records(self):
         wanted = {"nested": "fax", "switch": "escalate", "set": "acme", "length": "a" * 777}
         for defect, value in wanted.items():
             with self.subTest(defect):
                 self.finds(defect, value)
 
+    @pytest.mark.costly
     def test_invalid_values_and_secrets_are_not_fed_back(self):
         self.fuzz(0, "impossible", "--runs", 12)
 
+    @pytest.mark.costly
     def test_settings_are_varied_but_addresses_are_not(self):
         words = ["--only", "arguments", "--quick", "--no-code-coverage", "--format", "json"]
         words += ["--vary-settings", "--vary", "batch-size=1", "--vary", "defect="]
@@ -179,6 +183,7 @@ class Java(Bench):
         unvaried = ["defect", "folder", "password", "peers", "useTls"]
         self.assertEqual(card["unvaried_settings"], unvaried)
 
+    @pytest.mark.costly
     def test_settings_take_the_texts_with_which_they_are_compared(self):
         words = [classes(), "--class", "example.Modes", "--only", "arguments", "--quick"]
         words += ["--vary-settings", *VERDICT_ONLY, "--format", "json", "-j1"]

@@ -133,6 +133,7 @@ for call in map(json.loads, sys.stdin):
 """
 
 
+@pytest.mark.costly
 def test_three_bugs_cost_at_most_half_a_quick_card_more(waggle):
     def count_runs(code, *names):
         words = ["--quick", "-j", 1, "--max-backlog", 2000, "--format", "json"]

@@ -99,6 +99,7 @@ class LateOutages(Card):
             mark = self.mark(4, "late-outages", keys | {"args": {"attempts": 1000, **JOBS}})
             self.assertIn("do not follow virtual time", mark["happened"])
 
+    @pytest.mark.costly
     def test_java(self):
         for sink in (in_files, in_redis) if cases.CAMPAIGN else (in_files,):
             with self.subTest(sink.__name__):
@@ -113,12 +114,14 @@ class LateOutages(Card):
 
 @pytest.mark.slow
 class Blocking(Card):
+    @pytest.mark.costly
     def test_java(self):
         for sink in (in_files, in_redis) if cases.CAMPAIGN else (in_files,):
             with self.subTest(sink.__name__):
                 self.mark(0, "sink-down-for-long", java() | sink(onlyJobs=True))
                 self.loses_records("sink-down-for-long", defect="FEW_ATTEMPTS")
 
+    @pytest.mark.costly
     def test_only_close_must_return_during_an_outage(self):
         words = ["--only", "sink-flaps,open-fails,close-with-sink-down", "--require-complete"]
         in_python = python() | in_redis(attempts=10**6, **JOBS)
@@ -149,11 +152,13 @@ class Memory(Card):
         self.assertEqual(run["violations"][0]["reason"], "memory-grows")
         return run["violations"][0]["message"]
 
+    @pytest.mark.costly
     def test_java(self):
         self.assertIn("live heap", self.growth(0, java() | in_files(keeps=3000))["happened"])
         message = self.leak(java() | in_files(keeps=10**9))
         self.assertRegex(message, r"keeps about \d\d bytes for each record")
 
+    @pytest.mark.costly
     def test_a_leak_in_python_is_replayed(self):
         keys = python() | {"args": {"attempts": 1, "keeps": 10**9}}
         path = self.folder / self.scenario(json.dumps(keys)[1:-1], "leaks: check\nmaxBacklog: 1000")
@@ -168,6 +173,7 @@ class Memory(Card):
         run = self.json(0, "run", path, "--seed", 1)["runs"][0]
         self.assertIn("not measured over enough records", json.dumps(run["not_checked"]))
 
+    @pytest.mark.costly
     def test_resident_memory_can_pass_but_proves_no_leak(self):
         for code, keeps in ((0, 0), (4, 10**9)):
             target = python("-BS") | {"args": {"attempts": 1, "keeps": keeps}}
@@ -195,6 +201,7 @@ class Memory(Card):
         leak = f"{line} (globalThis.all ??= []).push(JSON.parse(line));"
         self.template("javascript", "exporter.mjs", line, leak)
 
+    @pytest.mark.costly
     def test_the_go_template_measures_its_heap(self):
         line = "func (c *call) act(action object) {"
         leak = f"var all []object\n{line} all = append(all, action);"

@@ -184,6 +184,7 @@ class LibFuzzer(Installed):
         self.assertTrue([path for path in self.folder.glob("kept/*") if "seed" not in path.name])
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_the_cmake_function_builds_one_in_which_overflow_and_leak_are_found(self):
         (self.folder / "CMakeLists.txt").write_text(
             "cmake_minimum_required(VERSION 3.16)\nproject(mine C)\n"

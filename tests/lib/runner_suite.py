@@ -11,6 +11,7 @@ import pytest
 import run_tests
 import searches
 import suite_modules
+from _pytest.mark.expression import Expression
 
 LIB = cases.ROOT / "tests/lib"
 SAMPLE = """
@@ -121,3 +122,14 @@ def test_a_campaign_counts_a_failure_beside_a_skip(folder):
         trial = ["sh", "-c", f'echo skipped >"$WAGGLE_SKIP_LOG"; exit {code}']
         searches.add_trial(findings, trial, folder / f"{code}.log")
     assert (findings.untested, findings.tried, len(findings.failures)) == (1, 1, 1)
+
+
+@pytest.mark.parametrize("markers", ["", "slow", "slow costly", "costly", "slow sanitized"])
+def test_ci_runs_each_regression_test_in_exactly_one_step_and_no_campaign(markers):
+    def steps(names, *presets):
+        expressions = (Expression.compile(each[1]) for one in presets for each in one.values())
+        return sum(expression.evaluate(lambda name: name in names) for expression in expressions)
+
+    for presets in (run_tests.FAST, run_tests.SLOW, run_tests.COSTLY), (run_tests.FULL,):
+        assert steps(markers.split(), *presets) == 1
+        assert steps([*markers.split(), "campaign"], *presets) == 0

@@ -76,6 +76,7 @@ def test_a_finding_of_the_fuzzer_is_printed_once_and_its_command_replays_it(card
     assert row(run.printed, "fails") == f"2 cases: steady, scenario-{saved.stem}", run.printed
 
 
+@pytest.mark.costly
 def test_a_case_that_was_not_tested_is_skipped_also_alone(cards):
     options = only("steady,kill,close-without-open")
     run = cards.run("unseenSink", options=options).expect(0, "skipped skipped passed passed")
@@ -107,6 +108,7 @@ def test_listed_arguments_are_tried_unless_they_are_rejected(cards):
     cards.run("varied", options=only("arguments")).expect(0, "passed passed", "3 drawn plans")
 
 
+@pytest.mark.costly
 def test_the_version_is_that_of_the_scenario_or_else_of_the_api(cards):
     for old, new, version in ('"8.10"', '"8.8"', "8.8"), ('version: "8.8",', "", "8.10"):
         replace(cards.folder / "scenario.yaml", old, new)
@@ -147,6 +149,7 @@ def test_a_debugger_stops_in_the_exporter_and_meanwhile_another_jvm_uses_another
     assert test.returncode == 0 and "\n1 passed, 0 failed" in printed, printed
 
 
+@pytest.mark.costly
 def test_test_classes_are_on_the_class_path_but_do_not_count_as_unreached(cards):
     """The tutorial's test shows that they do not count at all if the exporter is no test class."""
     replace(cards.folder / "scenario.yaml", "example.MyExporter", "example.CardsTest$Wrapper")

@@ -39,6 +39,7 @@ class Concurrency(Bench):
         return self.json(code, "run", "s.yaml", "--seed", 1)["runs"][0]
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_a_shared_formatter_fails_even_without_a_state_command(self):
         keys = in_files("shared-formatter", DOCUMENTS)
         mark = self.check(keys, "failed", "sink-state (blame: plugin)")

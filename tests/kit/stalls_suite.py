@@ -51,6 +51,7 @@ class Scenarios(Stalls):
         self.assertEqual(seen["place"], place_of("urlopen") + ", in flush")
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_a_loop_that_never_ends(self):
         options = ["--seed", "1", "--shrink", "off", "--run-timeout", "15s"]
         (run,) = self.json(1, "run", self.target("spins"), *options)["runs"]

@@ -133,6 +133,7 @@ class Guides(Installed):
         self.follow("docs/guides/disk-size.md", 7, wanted=lambda line: "run planned" not in line)
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_disk_size_is_confirmed_at_a_small_size(self):
         page = (ROOT / "docs/guides/disk-size.md").read_text().split("## Camunda 8.9")[0]
         segments = "    - { name: ZEEBE_BROKER_DATA_LOGSEGMENTSIZE, value: 256KB }\n"

@@ -291,6 +291,7 @@ def test_redis_thread_gets_real_time_while_it_makes_progress():
 
 
 @pytest.mark.slow
+@pytest.mark.costly  # it can fail on an overloaded machine
 def test_redis_slow_thread_holds_virtual_time_back() -> None:
     exporter = redis(design="threaded", linger=0.03, batch=1)
     load = [{"process": "one-task", "rate": "2/s", "until": "6s"}]

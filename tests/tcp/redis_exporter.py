@@ -8,6 +8,7 @@ usage: redis_exporter.py HOST, with the port in SINK_PORT. Args:
   pause       real seconds after a failure in which it does not reconnect
   slow_failure  real seconds that a failed batch takes
   linger      real seconds that the thread waits before each batch
+  locks       timer calls wait until the thread's current batch is stored
   batch       the most records in one request
   password    sent with ECHO first, so that tests can look for it in reports
   opens_directly  a port to which it opens a second connection, as to an advertised address
@@ -39,6 +40,7 @@ class Exporter:
         self.accepted = self.stored = self.acknowledged = -1
         self.is_open = False
         self.new_records = 0
+        self.sending = threading.Lock() if args.get("locks") else contextlib.nullcontext()
 
     def remember(self, record):
         name = f"{self.partition}-{record['position']}-{record['timestamp']}"
@@ -112,7 +114,8 @@ class Exporter:
             with contextlib.suppress(OSError):
                 while self.queue:
                     time.sleep(self.args.get("linger", 0))
-                    self.store_batch()
+                    with self.sending:
+                        self.store_batch()
             time.sleep(0.005)
 
     def flush(self):
@@ -137,7 +140,7 @@ class Exporter:
             if len(self.queue) >= BATCH:
                 self.flush()
         elif call["do"] == "timer":
-            with contextlib.suppress(OSError):
+            with self.sending, contextlib.suppress(OSError):
                 self.flush()
         elif call["do"] == "purge":
             self.connect()

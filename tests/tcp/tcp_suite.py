@@ -291,12 +291,12 @@ def test_redis_thread_gets_real_time_while_it_makes_progress():
 
 
 @pytest.mark.slow
-@pytest.mark.costly  # it can fail on an overloaded machine
 def test_redis_slow_thread_holds_virtual_time_back() -> None:
-    exporter = redis(design="threaded", linger=0.03, batch=1)
+    """With its lock, each response arrives in the call that acknowledges, as without a thread."""
+    exporter = redis(design="threaded", linger=0.03, batch=1, locks=True)
     load = [{"process": "one-task", "rate": "2/s", "until": "6s"}]
     result = Run(exporter, workload=load, options=["--repeat", 0]).passes().replays().result
-    assert result["sim_ns"] < 2 * 3600 * 10**9, result["sim_ns"]  # unpaced, it is over 7 hours
+    assert result["sim_ns"] < 1800 * 10**9, result["sim_ns"]  # unpaced, it takes hours
 
 
 @pytest.mark.slow

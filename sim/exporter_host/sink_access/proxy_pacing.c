@@ -3,8 +3,8 @@
  * briefly for them while it has records that it has not acknowledged.
  *
  * Until an exporter has shown such threads, the wait starts only after timers that did nothing. It
- * is left out for an exporter that stores and acknowledges within one call. A thread can look
- * like that by chance, so a timer that does not retry after a reset is followed by a wait too.
+ * is left out for an exporter that stores and acknowledges within one call, and keeps up. A thread
+ * can look like that, so a timer that does not retry after a reset is followed by a wait too.
  *
  * In a JVM or Python, the threads can be observed. The wait then continues while one is at work,
  * however busy the machine is, and ends as soon as none can act within it. */
@@ -152,11 +152,11 @@ void sim_proxy_pace(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
         return;
     }
     if (call->last_position > progress->acknowledged) {
-        proxy->pacing.is_synchronous = had_response;
         progress->acknowledged = call->last_position;
         progress->idle_timers = progress->records = 0;
         progress->is_behind = call->last_position < progress->offered_before;
         progress->offered_before = progress->offered;
+        proxy->pacing.is_synchronous = had_response && !progress->is_behind;
     }
     if (call->kind == WG_PLUGIN_EXPORT) {
         progress->offered = call->record->position;

@@ -9,7 +9,7 @@ cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [remembered-
 workload:
   - { process: one-task, rate: 5/s, until: 1m }
 exporters:
-  - { id: counts, type: faulty, args: { mode: metadata } }
+  - { id: counts, type: faulty, args: { mode: metadata, bytes: 16 } }
 steps:
   - { at: 10s, do: softPauseExporting }
   - { at: 40s, do: resumeExporting }

@@ -8,7 +8,7 @@ import pytest
 from designs import harness, postgres
 from work_suite import RECONNECT_LIMIT_MS, expect_work
 
-pytestmark = [pytest.mark.slow, pytest.mark.costly, pytest.mark.usefixtures("own_servers")]
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
 
 def exporter(name, defect, **args):
@@ -45,6 +45,7 @@ def test_a_control_character():
     expect(found, response="details", field="^errorMessage", value=r"\\u00[01]")
 
 
+@pytest.mark.campaign  # another language; CI has `no-task` in tests/kit/stalls_suite.py
 def test_a_timer_that_is_not_renewed():
     keys = {"cluster": harness.ONE_BROKER, "verify": "brief"}
     keys["workload"] = [{"process": "one-task", "rate": "1/s", "until": "5s"}]

@@ -12,9 +12,9 @@ looks-up         only partition 1 stores definitions; an element whose definitio
 waits            correct: the same, but it rejects such an element until the definition is there
 first-value      within a batch, the first value of a variable wins
 
-`flushSeconds` and `batch` say when it flushes."""
+`flushSeconds` and `batch` say when it flushes. `elements` is the value type that it treats as
+elements; jobs have far fewer records than the default."""
 
-import contextlib
 import json
 import os
 import sqlite3
@@ -31,10 +31,13 @@ CREATE TABLE IF NOT EXISTS messages(body PRIMARY KEY);
 
 
 class Store:
+    db = None
+
     def configure(self, call):
         self.args, self.partition = call.given["args"], call.given["partition"]
         self.design, self.pending = self.args["design"], []
-        types = ["PROCESS", "PROCESS_INSTANCE", "VARIABLE"]
+        self.element_type = self.args.get("elements", "PROCESS_INSTANCE")
+        types = ["PROCESS", self.element_type, "VARIABLE"]
         call.do("filter", recordTypes=["EVENT"], valueTypes=types)
 
     def open(self, call):
@@ -48,31 +51,38 @@ class Store:
             record["intent"] += " of an unknown process"
         self.pending.append(record)
         if len(self.pending) == self.args.get("batch"):
-            self.close(call)
+            self.flush(call)
 
     def connect(self):
-        db = sqlite3.connect(self.args["folder"] + "/sink.db")
-        db.executescript("PRAGMA synchronous=OFF;" + SCHEMA)
-        return contextlib.closing(db)
+        if not self.db:
+            self.db = sqlite3.connect(self.args["folder"] + "/sink.db")
+            self.db.executescript("PRAGMA synchronous=OFF; PRAGMA journal_mode=MEMORY;" + SCHEMA)
+        return self.db
 
     def lacks_definition(self, record):
         if self.partition == 1 or record["valueType"] != "PROCESS_INSTANCE":
             return False
-        with self.connect() as db:
-            key = record["value"]["processDefinitionKey"]
-            return not db.execute("SELECT 1 FROM definitions WHERE key = ?", (key,)).fetchone()
+        query = "SELECT 1 FROM definitions WHERE key = ?"
+        key = record["value"]["processDefinitionKey"]
+        return not self.connect().execute(query, (key,)).fetchall()
 
     def timer(self, call):
         self.open(call)
-        self.close(call)
+        self.flush(call)
 
     def close(self, call):
+        self.flush(call)
+        if self.db:
+            self.db.close()
+            self.db = None
+
+    def flush(self, call):
         if not self.pending:
             return
-        with self.connect() as db, db:
+        with self.connect() as db:
             for record in self.of_type("PROCESS"):
                 self.define(db, record["key"], record["intent"])
-            elements = self.of_type("PROCESS_INSTANCE")
+            elements = self.of_type(self.element_type)
             self.store(db, [(each["key"], each["intent"]) for each in elements])
             variables = self.of_type("VARIABLE")
             for one in reversed(variables) if self.design == "first-value" else variables:

@@ -14,6 +14,7 @@ LOGGER = ["--", sys.executable, "-BS", ROOT / "tests/kit/logs_records.py"]
 CASES = "every-element,rejections,new-year,partition-order"
 STATES = ("ACTIVATING", "ACTIVATED", "COMPLETING", "COMPLETED", "TERMINATING", "TERMINATED")
 EVENT_ELEMENTS = ("START", "END", "INTERMEDIATE_CATCH", "INTERMEDIATE_THROW", "BOUNDARY")
+LOGS: dict[tuple[str, int], str] = {}  # by version and seed
 
 
 def source(path):
@@ -101,10 +102,13 @@ def exceptions():
 
 class Protocol(Bench):
     def records(self, version, seed=1):
-        log = self.folder / f"{version}-{seed}.ndjson"
-        words = ["--only", CASES, "--zeebe-version", version, "--seed", seed, "--records", "log"]
-        self.waggle(0, "plugin", "test", *words, "-j1", "--args", f"log: {log}", *LOGGER)
-        return [json.loads(line) for line in log.read_text().splitlines()]
+        if (version, seed) not in LOGS:
+            log = self.folder / f"{version}-{seed}.ndjson"
+            words = ["--only", CASES, "--zeebe-version", version, "--seed", seed, "-j1"]
+            words += ["--records", "log", "--args", f"log: {log}"]
+            self.waggle(0, "plugin", "test", *words, *LOGGER)
+            LOGS[version, seed] = log.read_text()
+        return [json.loads(line) for line in LOGS[version, seed].splitlines()]
 
     def test_the_newest_version_has_everything_that_is_not_listed(self):
         patterns = exceptions()
@@ -120,7 +124,6 @@ class Protocol(Bench):
             self.assertEqual(unused, [])
 
     @pytest.mark.slow
-    @pytest.mark.costly
     def test_earlier_versions_lack_only_what_came_later(self):
         newest = kinds_in(self.records("8.10")) & protocol_kinds()
         since_8_10 = "BEFORE_ALL|LISTENER.CANCEL$|LISTENER_NO_RETRIES.MULTI"
@@ -156,7 +159,8 @@ class Findings(Bench):
 
     @pytest.mark.slow
     def test_a_finding_keeps_only_the_history_that_it_needs(self):
-        words = ["--only", "every-element", "--zeebe-version", "8.8", "--out", "out", *self.ARGS]
+        words = ["--only", "every-element", "--zeebe-version", "8.8", "--out", "out", "--args"]
+        words += ["{ log: /dev/null, encoding: ascii, types: [INCIDENT, JOB] }"]
         (mark,) = self.json(1, "plugin", "test", *words, *LOGGER)["situations"]
         self.assertEqual(mark["inputs"], "no fault; the process `events`")
 

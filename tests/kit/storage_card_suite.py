@@ -15,10 +15,13 @@ PROGRAM = ["--", sys.executable, "-BS", ROOT / "tests/kit/planted_store.py"]
 QUERY = 'sqlite3 "${run.folder}/sink.db" "SELECT %s" 2>/dev/null || true'
 CONTENTS = ["--contents", QUERY % "json FROM seen"]
 STATE = ["--state", QUERY % "* FROM latest"]
+# For the tests that need more records than the jobs have, or the argument `keeps`.
+ELEMENTS = {"types": ["PROCESS_INSTANCE"]}
 
 
 def planted(bug="none", **more):
-    return ["--args", json.dumps({"folder": "${run.folder}", "bug": bug, **more})]
+    args = {"folder": "${run.folder}", "bug": bug, "types": ["JOB"], **more}
+    return ["--args", json.dumps(args)]
 
 
 class Card(Bench):
@@ -26,8 +29,8 @@ class Card(Bench):
         card = self.json(code, "plugin", "test", "--out", "out", *VERDICT_ONLY, *words, *PROGRAM)
         return card, {one["name"]: one for one in card["situations"]}
 
-    def finds(self, bug, name, *words):
-        mark = self.card(1, *planted(bug), "--only", name, "-j1", *words)[1][name]
+    def finds(self, bug, name, *words, **args):
+        mark = self.card(1, *planted(bug, **args), "--only", name, "-j1", *words)[1][name]
         self.assertEqual(mark["verdict"], "failed", mark)
         self.assertIn(mark["invariant"], self.shell(1, mark["repeat"] + " --shrink off").stdout)
         return mark
@@ -35,7 +38,7 @@ class Card(Bench):
 
 class Findings(Card):
     def test_a_failed_commit_is_found_at_its_operation(self):
-        mark = self.finds("forgets-first", "each-file-error", *CONTENTS)
+        mark = self.finds("forgets-first", "each-file-error", *CONTENTS, **ELEMENTS)
         self.assertEqual(mark["invariant"], "ack-soundness")
         self.assertEqual(mark["fault_hits"][0]["fault"], "file.error")
         self.assertIn("sink.db", mark["fault_hits"][0]["operation"])
@@ -46,26 +49,25 @@ class Findings(Card):
         self.assertRegex(mark["fault_hits"][-1]["operation"], r"^acknowledgement of position \d+")
 
     def test_a_backlog_without_a_bound(self):
-        mark = self.finds("unbounded", "long-outage", *CONTENTS, "--max-backlog", "500")
+        mark = self.finds("unbounded", "long-outage", *CONTENTS, "--max-backlog", "500", **ELEMENTS)
         self.assertIn("more than 500 records", mark["happened"])
 
     @pytest.mark.campaign  # a larger size; CI has test_ignored_records_are_no_backlog
     def test_a_high_limit_of_the_backlog_is_reached(self):
         words = [*CONTENTS, "--only", "long-outage", "--max-backlog", "9000"]
-        marks = self.card(1, *planted("unbounded", keeps="SEQUENCE_FLOW_TAKEN"), *words)[1]
+        words += planted("unbounded", keeps="SEQUENCE_FLOW_TAKEN", **ELEMENTS)
+        marks = self.card(1, *words)[1]
         self.assertIn("still accepts more", marks["long-outage"]["happened"])
 
-    @pytest.mark.costly
     def test_ignored_records_are_no_backlog(self):
         words = [*CONTENTS, "--only", "long-outage", "--max-backlog", "60"]
         for code, bug in ((0, "none"), (1, "unbounded")):
-            self.card(code, *planted(bug, keeps="SEQUENCE_FLOW_TAKEN"), *words)
+            self.card(code, *planted(bug, keeps="SEQUENCE_FLOW_TAKEN", **ELEMENTS), *words)
 
-    @pytest.mark.costly
     def test_the_sample_includes_a_rare_operation(self):
         words = ["--only", "each-file-error,each-power-loss,each-file-kill,each-restart"]
         words += ["--fail-fast", "-j1"]
-        marks = self.card(1, *planted("rotation-fails", types=["JOB"]), *CONTENTS, *words)[1]
+        marks = self.card(1, *planted("rotation-fails"), *CONTENTS, *words)[1]
         self.assertIn("creation of audit-", json.dumps(marks["each-file-error"]))
 
     def test_a_leak_that_only_some_instances_have_is_named(self):
@@ -79,7 +81,6 @@ class Findings(Card):
         mark = self.finds("close-needs-open", "close-without-open")
         self.assertIn("there is no connection", mark["happened"])
 
-    @pytest.mark.costly
     def test_the_correct_exporter_passes_the_same_cases(self):
         names = "kill-at-acknowledge,power-loss,long-outage,leaks,close-without-open,re-delivery"
         words = ["--only", names + ",content", "--max-backlog", "500", "--require-complete", "-j1"]
@@ -87,9 +88,8 @@ class Findings(Card):
         self.assertEqual([one["verdict"] for one in marks.values()], ["passed"] * 7)
         self.assertTrue(card["complete"])
 
-    @pytest.mark.costly
     def test_exhaustive_checks_every_acknowledgement_also_before_the_first_write(self):
-        words = [*planted(types=["JOB"], seconds=3, eager=True), *CONTENTS, "--require-complete"]
+        words = [*planted(seconds=3, eager=True), *CONTENTS, "--require-complete"]
         card, _ = self.card(0, *words, "--only", "each-acknowledgement", "--exhaustive", "-j1")
         acknowledgements = 0  # as the exporter counts them
         for log in ("short", "restarted", "full"):
@@ -142,7 +142,7 @@ class Honesty(Card):
 
     def test_a_state_command_with_a_mistyped_table_passes_nothing(self):
         state = 'sqlite3 "${run.folder}/sink.db" "SELECT * FROM lates"'
-        words = [*planted(types=["JOB"]), "--state", state, "-j1"]
+        words = [*planted(), "--state", state, "-j1"]
         mark = self.card(4, *words, "--only", "restart")[1]["restart"]
         self.assertIn("no such table: lates", mark["happened"])
         self.assertIsNone(mark["option"])
@@ -166,7 +166,6 @@ class Honesty(Card):
         card = self.json(4, "plugin", "test", target, "--only", "power-loss")
         self.assertIn("sink.fileTracing is off", card["situations"][0]["happened"])
 
-    @pytest.mark.costly
     def test_acknowledgements_are_not_durable_without_a_rollback(self):
         command = [str(word) for word in PROGRAM[1:]]
         for key, value, reason in (
@@ -174,7 +173,7 @@ class Honesty(Card):
             ("powerLoss", "keep", "sink.powerLoss is keep"),
         ):
             sink = {"contents": CONTENTS[1], key: value}
-            args = {"bug": "no-sync", "folder": "${run.folder}", "types": ["JOB"]}
+            args = {"bug": "no-sync", "folder": "${run.folder}", "types": ["JOB"], "seconds": 5}
             keys = {"command": command, "sink": sink, "args": args}
             target = self.scenario("type: stdio, " + json.dumps(keys)[1:-1])
             words = ["--only", "each-acknowledgement", "--quick", "-j1"]
@@ -184,8 +183,9 @@ class Honesty(Card):
             self.assertNotIn("--proxy", json.dumps(card["situations"][-1]))
 
     def test_content_needs_one_of_the_generated_records(self):
-        self.card(0, *planted(), *CONTENTS, "--only", "content")
-        marks = self.card(4, *planted(keeps="ELEMENT_COMPLETED"), *CONTENTS, "--only", "content")[1]
+        self.card(0, *planted(**ELEMENTS), *CONTENTS, "--only", "content")
+        selective = planted(keeps="ELEMENT_COMPLETED", **ELEMENTS)
+        marks = self.card(4, *selective, *CONTENTS, "--only", "content")[1]
         self.assertIn("none of the generated records", marks["content"]["happened"])
 
     def test_a_neighbour_does_not_make_the_sink_visible(self):
@@ -221,36 +221,33 @@ class Honesty(Card):
         for bug in ("none", "remembers"):
             tally = self.folder / f"{bug}.txt"
             program = ["--", "sh", "-c", f'echo >> "{tally}"; exec "$@"', "sh", *PROGRAM[1:]]
-            words = ["--only", "batch-ends", "-j1", *planted(bug, types=["JOB"]), *STATE]
+            words = ["--only", "batch-ends", "-j1", *planted(bug), *STATE]
             card = self.json(0, "plugin", "test", *words, *program)
             self.assertEqual([one["verdict"] for one in card["situations"]], ["passed"], card)
             starts[bug] = len(tally.read_text())
         self.assertGreater(starts["remembers"], starts["none"])
 
-    @pytest.mark.costly
     def test_globals_that_affect_a_run_and_its_reference_run_alike_are_noticed(self):
-        words = [*planted("caches-before-commit", types=["JOB"]), *STATE]
+        words = [*planted("caches-before-commit"), *STATE]
         words += ["--only", "gaps,pause", "-j1"]
         done = self.waggle(0, "plugin", "test", "--out", "out", *words, *PROGRAM)
         self.assertRegex(done.stderr, r"keeps something from one run to the next.* missing")
 
     def crash_is_unconfirmed(self, bug):
-        words = [*planted(bug, once=str(self.folder / "once"), types=["JOB"]), *CONTENTS]
+        words = [*planted(bug, once=str(self.folder / "once")), *CONTENTS]
         mark = self.card(1, *words, "--only", "two-partitions")[1]["two-partitions"]
         self.assertEqual((mark["invariant"], mark["flaky"]["failed"]), ("plugin-crash", 1))
 
-    @pytest.mark.costly
     def test_one_more_failure_in_a_reused_process_does_not_blame_the_reuse(self):
         self.crash_is_unconfirmed("crashes-twice")
         self.assertTrue((self.folder / "once-reused").exists())
 
-    @pytest.mark.costly
     def test_a_problem_with_reuse_does_not_excuse_another_failure(self):
         self.crash_is_unconfirmed("remembers")
 
     def listing_fails_with_reuse(self, code, complaint, shown="broken"):
         listing = f'test -e "${{run.folder}}/sink.db" || {{ {complaint} >&2; exit 5; }}; '
-        words = [*planted("creates-folder", folder="", types=["JOB"]), "--only", "gaps"]
+        words = [*planted("creates-folder", folder=""), "--only", "gaps"]
         words += ["--contents", listing + CONTENTS[1], "--out", "out", "-j1"]
         done = self.waggle(code, "plugin", "test", *words, *PROGRAM)
         self.assertRegex(done.stderr, f"keeps something from one run to the next.*code 5: {shown}")

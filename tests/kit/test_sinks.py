@@ -153,7 +153,16 @@ def with_contents(waggle, command, *words, code):
     )
 
 
-@pytest.mark.parametrize("words", ["no such table: seen", "Unknown table seen", "Tabelle fehlt"])
+# The campaigns have other servers' wordings. CI has the unknown one, and SQLite's own in
+# storage_card_suite.py: test_a_table_that_an_outage_kept_from_being_created_is_empty.
+@pytest.mark.parametrize(
+    "words",
+    [
+        pytest.param("no such table: seen", marks=pytest.mark.campaign),
+        pytest.param("Unknown table seen", marks=pytest.mark.campaign),
+        "Tabelle fehlt",
+    ],
+)
 def test_the_wording_of_a_missing_table_decides_nothing(waggle, words):
     query = "sqlite3 \"${run.folder}/sink.db\" 'SELECT json FROM seen' 2>/dev/null"
     done = with_contents(waggle, f"{query} || {{ echo '{words}' >&2; exit 1; }}", code=0)

@@ -1,5 +1,6 @@
 """The quick card really kills a JVM: an imitated kill leaves the static fields of libraries."""
 
+import functools
 import json
 import shutil
 from pathlib import Path
@@ -16,12 +17,18 @@ pytestmark = pytest.mark.slow
 SOURCES = Path(__file__).resolve().parent / "library-counter"
 
 
-def kill_on_the_quick_card(counts):
+@functools.cache
+def compiled():
     folder = new_folder()
     javac(host(), folder / "classes", *SOURCES.glob("*.java"))
     library = shutil.make_archive(folder / "library", "zip", folder / "classes", "library")
     Path(library).rename(folder / "library.jar")
     shutil.rmtree(folder / "classes" / "library")
+    return folder
+
+
+def kill_on_the_quick_card(counts):
+    folder = shutil.copytree(compiled(), new_folder() / "exporter")
     args = {name: f"${{sink.{name}}}" for name in ("host", "port", "password", "database")}
     mine = {
         "id": "mine",

@@ -77,7 +77,6 @@ class Backlog(Card):
         self.assertEqual(mark["fault_points"]["tried"], 1)
 
     @pytest.mark.slow
-    @pytest.mark.costly
     def test_an_exporter_that_keeps_its_backlog_passes(self):
         mark = self.stall(0, "")
         self.assertEqual((mark["verdict"], mark["fault_points"]["tried"]), ("passed", 6))
@@ -127,10 +126,10 @@ class OwnWorkload(Bench):
         self.assertIn("redeploy: 10s, deleteAfter: 5s", case)
 
     @pytest.mark.slow
-    @pytest.mark.costly
     def test_versions_fit_fault_points_and_fuzzing(self):
         versions = ("deployments: distributed", "redeploy: 10m, deleteAfter: 5m")
-        self.card(*versions, "test", "--only", "each-restart", "--require-complete")
+        self.card(*versions, "test", "--only", "short-logs", "--require-complete")
+        self.card(*versions, "test", "--only", "each-restart", "--require-complete", "--quick")
         self.card(*versions, "fuzz", "--runs", 10)
 
     def test_large_variables_keep_the_segments_that_they_need(self):

@@ -6,7 +6,6 @@ import shlex
 import shutil
 import sys
 
-import cases
 import pytest
 import python_targets
 from bench import ROOT, SCRATCH, VERDICT_ONLY, Bench
@@ -19,6 +18,7 @@ HERE = ROOT / "tests/kit/time"
 BLOCKING = str(ROOT / "tests/kit/blocking_program.py")
 FILE = "${run.folder}/records"
 JOBS = {"types": ["JOB"]}
+SHORT_OUTAGES = ("sink-flaps", "open-fails", "close-with-sink-down")
 
 
 @functools.cache
@@ -99,14 +99,6 @@ class LateOutages(Card):
             mark = self.mark(4, "late-outages", keys | {"args": {"attempts": 1000, **JOBS}})
             self.assertIn("do not follow virtual time", mark["happened"])
 
-    @pytest.mark.costly
-    def test_java(self):
-        for sink in (in_files, in_redis) if cases.CAMPAIGN else (in_files,):
-            with self.subTest(sink.__name__):
-                self.mark(0, "late-outages", java() | sink(onlyJobs=True))
-                for defect in ("BUDGET_FROM_OPEN", "BUDGET_NEVER_RESETS"):
-                    self.loses_records("late-outages", defect=defect)
-
     @pytest.mark.campaign  # another client; CI has the row `late-outages` of the table
     def test_a_client_with_timeouts_behind_the_proxy(self):
         self.mark(0, "late-outages", python_targets.redis(self.folder))
@@ -114,20 +106,27 @@ class LateOutages(Card):
 
 @pytest.mark.slow
 class Blocking(Card):
-    @pytest.mark.costly
-    def test_java(self):
-        for sink in (in_files, in_redis) if cases.CAMPAIGN else (in_files,):
-            with self.subTest(sink.__name__):
-                self.mark(0, "sink-down-for-long", java() | sink(onlyJobs=True))
-                self.loses_records("sink-down-for-long", defect="FEW_ATTEMPTS")
+    def passes(self, target, *names):
+        words = ["--only", ",".join(names), "--require-complete", "--out", "out", "-j1"]
+        path = self.scenario(json.dumps(target)[1:-1])
+        card = self.json(0, "plugin", "test", path, *words, *VERDICT_ONLY)
+        self.assertEqual([one["verdict"] for one in card["situations"]], ["passed"] * len(names))
 
-    @pytest.mark.costly
+    def java_must_outlast_long_and_late_outages(self, sink, *others):
+        self.passes(java() | sink(onlyJobs=True), "sink-down-for-long", "late-outages", *others)
+        self.loses_records("sink-down-for-long", defect="FEW_ATTEMPTS")
+        for defect in ("BUDGET_FROM_OPEN", "BUDGET_NEVER_RESETS"):
+            self.loses_records("late-outages", defect=defect)
+
+    def test_java(self):
+        self.java_must_outlast_long_and_late_outages(in_files, *SHORT_OUTAGES)
+
+    @pytest.mark.campaign  # another sink; CI has test_java
+    def test_java_behind_the_proxy(self):
+        self.java_must_outlast_long_and_late_outages(in_redis)
+
     def test_only_close_must_return_during_an_outage(self):
-        words = ["--only", "sink-flaps,open-fails,close-with-sink-down", "--require-complete"]
-        in_python = python() | in_redis(attempts=10**6, **JOBS)
-        for target in (java() | in_files(onlyJobs=True), in_python):
-            path = self.scenario(json.dumps(target)[1:-1])
-            self.waggle(0, "plugin", "test", path, *words, *VERDICT_ONLY, "-j1")
+        self.passes(python() | in_redis(attempts=10**6, **JOBS), *SHORT_OUTAGES)
         target = java() | in_redis(defect="CLOSE_BLOCKS", onlyJobs=True)
         target["sink"]["stallLimit"] = "2s"
         mark = self.mark(1, "close-with-sink-down", target)
@@ -152,13 +151,11 @@ class Memory(Card):
         self.assertEqual(run["violations"][0]["reason"], "memory-grows")
         return run["violations"][0]["message"]
 
-    @pytest.mark.costly
     def test_java(self):
         self.assertIn("live heap", self.growth(0, java() | in_files(keeps=3000))["happened"])
         message = self.leak(java() | in_files(keeps=10**9))
         self.assertRegex(message, r"keeps about \d\d bytes for each record")
 
-    @pytest.mark.costly
     def test_a_leak_in_python_is_replayed(self):
         keys = python() | {"args": {"attempts": 1, "keeps": 10**9}}
         path = self.folder / self.scenario(json.dumps(keys)[1:-1], "leaks: check\nmaxBacklog: 1000")
@@ -173,7 +170,6 @@ class Memory(Card):
         run = self.json(0, "run", path, "--seed", 1)["runs"][0]
         self.assertIn("not measured over enough records", json.dumps(run["not_checked"]))
 
-    @pytest.mark.costly
     def test_resident_memory_can_pass_but_proves_no_leak(self):
         for code, keeps in ((0, 0), (4, 10**9)):
             target = python("-BS") | {"args": {"attempts": 1, "keeps": keeps}}
@@ -201,7 +197,6 @@ class Memory(Card):
         leak = f"{line} (globalThis.all ??= []).push(JSON.parse(line));"
         self.template("javascript", "exporter.mjs", line, leak)
 
-    @pytest.mark.costly
     def test_the_go_template_measures_its_heap(self):
         line = "func (c *call) act(action object) {"
         leak = f"var all []object\n{line} all = append(all, action);"

@@ -13,7 +13,7 @@ from unittest import mock
 from xml.etree import ElementTree
 
 from harness import ROOT, WAGGLE, must, new_folder
-from java_tools import fetch, host, java, javac
+from java_tools import fetch, host, java, javac, lighten_template
 
 HERE = Path(__file__).resolve().parent
 LIBRARY_SOURCE = ROOT / "exporters/junit/src/main"
@@ -164,6 +164,7 @@ def template_with_cards():
     """The exporter of `waggle init`, with the tests in `cards` and `order`."""
     folder = new_folder() / "exporter"
     must(WAGGLE, "init", "--language", "java", folder)
+    lighten_template(folder)
     shutil.copytree(HERE / "cards", folder / "src/test/java/example", dirs_exist_ok=True)
     shutil.copy(HERE / "order/OrderTest.java", folder / "src/test/java/example")
     shutil.copy(HERE / "order/topic.yaml", folder)

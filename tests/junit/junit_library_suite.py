@@ -172,6 +172,14 @@ def test_commands_keep_the_settings_but_no_password_and_suit_the_project(cards):
     assert command() == f"{variables} ./gradlew test --rerun --tests CardsTest.scenario"
 
 
+def test_the_commands_for_the_whole_card_and_a_search_make_gradle_run_again(cards):
+    (cards.folder / "pom.xml").rename(cards.folder / "build.gradle")
+    for variable, value in ("WHOLE", "true"), ("FUZZ", '"{}"'):
+        command = row(cards.run("scenario", program=printing_program(variable)).printed, "next")
+        gradle = "gradle test --rerun --tests CardsTest.scenario"
+        assert command.endswith(f" WAGGLE_{variable}={value} {gradle}"), command
+
+
 def test_commands_are_for_the_root_of_several_modules(cards):
     root = new_folder()
     (root / "module").mkdir()

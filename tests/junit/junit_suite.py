@@ -10,11 +10,12 @@ import time
 from pathlib import Path
 from unittest import SkipTest
 
+import cases
 import harness
 import manual_pages
 import pytest
 import sink_servers
-from java_tools import jdk
+from java_tools import jdk, lighten_template
 from junit_launcher import HERE, replace, row, shell_script
 from junit_projects import (
     LIBRARY,
@@ -34,7 +35,7 @@ STORE = "src/main/java/example/Store.java"
 
 
 def without_sync():
-    folder = template()
+    folder = lighten_template(template())
     replace(folder / STORE, "channel.force(true);", "channel.size();")
     return folder
 
@@ -44,7 +45,6 @@ SIZES = ["smoke", pytest.param("quick", marks=pytest.mark.campaign)]
 
 
 @pytest.mark.parametrize("size", SIZES)
-@pytest.mark.costly
 def test_the_template_passes_and_is_packaged(size):
     folder, is_smoke = template(), size == "smoke"
     option = f"-Dwaggle.smoke={str(is_smoke).lower()}"
@@ -80,9 +80,8 @@ def test_the_tutorial_works_with_only_the_maven_repository_in_the_home_folder(si
     assert covered_files(card) == ["MyExporter", "Store"]
 
 
-@pytest.mark.costly
 def test_a_build_under_timeout_leaves_the_card_of_the_finished_cases():
-    folder = template()
+    folder = lighten_template(template())
     command = ["timeout", "20m", "mvn", "-B", "test", "-Dwaggle.whole=true"]
     command.append("-Dwaggle.options=-j 1")
     options = {"cwd": folder, "env": os.environ | install(), "stdout": subprocess.PIPE}
@@ -103,7 +102,6 @@ PARENT = """<project><modelVersion>4.0.0</modelVersion><groupId>example</groupId
 <modules><module>other</module><module>exporter</module></modules></project>"""
 
 
-@pytest.mark.costly
 def test_the_command_of_an_inherited_test_works_in_the_root_of_several_modules():
     root, program = harness.new_folder(), shell_script('echo "  next  $WAGGLE_JUNIT_WHOLE"')
     (root / "pom.xml").write_text(PARENT)
@@ -124,14 +122,13 @@ def covered_files(folder):
     return sorted(re.findall(r"(?m)^SF:.*?(\w+)\.java$", (folder / "lcov.info").read_text()))
 
 
-@pytest.mark.costly
 def test_the_released_template_keeps_working():
     folder = without_sync()
     (folder / "src/test/java/example/ReportCardTest.java").unlink()
     shutil.copy(HERE / "released/ReportCardIT.java", folder / "src/test/java/example")
     shutil.copy(HERE / "released/pom.xml", folder)
-    options = "-Dwaggle.options=--only restart,power-loss,slow-sink --no-code-coverage -j 1"
-    run = Maven(folder, "verify", options)
+    options = "--only restart,power-loss,slow-sink --shrink off --no-code-coverage -j 1"
+    run = Maven(folder, "verify", f"-Dwaggle.options={options}")
     assert run.tests == {"restart": "passed", "power-loss": "failure", "slow-sink": "skipped"}
 
 
@@ -156,7 +153,6 @@ def gradle():
     run("gradle --stop", home)
 
 
-@pytest.mark.costly
 def test_gradle_with_junit_6_and_an_address_that_is_known_only_at_run_time(gradle, postgresql):
     folder, server = harness.new_folder(), postgresql
     shutil.copytree(HERE / "gradle", folder, dirs_exist_ok=True)
@@ -175,7 +171,6 @@ def test_gradle_with_junit_6_and_an_address_that_is_known_only_at_run_time(gradl
     assert server.query("SELECT count(*) FROM records") == "0\n"
 
 
-@pytest.mark.costly
 def test_gradle_runs_a_test_that_has_passed_again_if_the_advice_is_followed(gradle):
     root, log = harness.new_folder(), harness.new_folder() / "arguments"
     module = shutil.copytree(template(), root / "exporter")
@@ -207,12 +202,14 @@ def test_gradle_runs_a_test_that_has_passed_again_if_the_advice_is_followed(grad
         return arguments
 
     assert re.match("plugin test .* -j1 .*--quick", follow("WAGGLE_OPTIONS", ".card"))
-    assert "--quick" not in follow("WAGGLE_WHOLE", ".card")
     assert follow("WAGGLE_APPROVE", ".state").startswith("plugin approve")
     (results,) = module.glob("build/test-results/test/*.xml")
     assert outcomes(results) == {"approve": "passed"}
-    advice = [one.replace(".card", ".fuzz").replace("-j1", "5m") for one in advice]
-    assert re.match("plugin fuzz .* --time 5m", follow("WAGGLE_FUZZ", ".fuzz"))
+    # Further settings. CI has the two above, and their commands in junit_library_suite.py.
+    if cases.CAMPAIGN:
+        assert "--quick" not in follow("WAGGLE_WHOLE", ".card")
+        advice = [one.replace(".card", ".fuzz").replace("-j1", "5m") for one in advice]
+        assert re.match("plugin fuzz .* --time 5m", follow("WAGGLE_FUZZ", ".fuzz"))
     (module / "build.gradle").write_text(script)
     assert build("WAGGLE_OPTIONS=-j1 gradle test")[1] and build("gradle test")[1]
     assert "plugin approve" in build("WAGGLE_APPROVE=true gradle test")[1]

@@ -4,6 +4,7 @@ import atexit
 import fcntl
 import functools
 import os
+import re
 import shlex
 import shutil
 import subprocess
@@ -18,6 +19,11 @@ SOURCE = ROOT / "exporters" / "java-host"
 HOST = ROOT / "build" / "java-host"
 FETCHED = ROOT / "build" / "java-tests"
 QUICK = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dsun.misc.unsafe.memory.access=allow"]
+ONLY_JOBS = """context.setFilter(new Context.RecordFilter() {
+      public boolean acceptType(RecordType type) { return type == RecordType.EVENT; }
+      public boolean acceptValue(ValueType type) { return type == ValueType.JOB; }
+    });
+    """
 
 
 @functools.cache
@@ -87,6 +93,16 @@ def javac(class_path, folder, *sources):
     must(jdk() / "bin" / "javac", *options, "-cp", class_path, "-d", folder, *sources)
     if unfinished.exists():
         unfinished.replace(archive)
+
+
+def lighten_template(folder):
+    """The Java template exports only jobs, and loses `state`, whose reference runs need JVMs."""
+    exporter, scenario = folder / "src/main/java/example/MyExporter.java", folder / "scenario.yaml"
+    source = exporter.read_text().replace("log = context", f"{ONLY_JOBS}log = context")
+    imports = "import io.camunda.zeebe.protocol.record.*;\n"
+    exporter.write_text(source.replace("import org.", f"{imports}import org."))
+    scenario.write_text(re.sub(r"(?m)^ *state(Match)?: .*\n", "", scenario.read_text()))
+    return folder
 
 
 def fetch(profile):

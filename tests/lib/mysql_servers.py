@@ -10,7 +10,7 @@ import subprocess
 from pathlib import Path
 from unittest import SkipTest
 
-from sink_servers import HOST, Server, _account, _new_folder, _start, at_end, once
+from sink_servers import HOST, Server, _account, _folder_from, _start, at_end, once
 
 MYSQLD = os.environ.get("WAGGLE_TEST_MYSQLD")
 USUAL = (
@@ -37,21 +37,28 @@ def _kill(pid_file: Path) -> None:
         os.kill(int(pid_file.read_text()), signal.SIGKILL)
 
 
+def _options(folder: Path, *settings: str) -> list[str]:
+    options = ["--no-defaults", f"--datadir={folder}/data", f"--pid-file={folder}/pid"]
+    options += [f"--tmpdir={folder}"]  # a server that starts deletes temporary tables there
+    return options + [f"--{setting}" for setting in (*USUAL, *settings)]
+
+
+def _install(folder: Path) -> None:
+    if MYSQLD:
+        create = [MYSQLD, *_options(folder), "--initialize-insecure"]
+    else:
+        accounts = ["--auth-root-authentication-method=normal", "--skip-test-db"]
+        create = [_program("mariadb-install-db"), *_options(folder), *accounts]
+    subprocess.run(create, cwd=folder, capture_output=True, check=True, **_account())
+
+
 @once
 def mariadb(*settings: str) -> Server:
     """The user `root` has no password. `settings` are NAME=VALUE.
 
     Example: `mariadb().query("SELECT 1, 2")` returns a line with a tab between the numbers."""
-    folder = _new_folder()
-    options = ["--no-defaults", f"--datadir={folder}/data", f"--pid-file={folder}/pid"]
-    options += [f"--tmpdir={folder}"]  # a server that starts deletes temporary tables there
-    options += [f"--{setting}" for setting in (*USUAL, *settings)]
-    if MYSQLD:
-        create = [MYSQLD, *options, "--initialize-insecure"]
-    else:
-        accounts = ["--auth-root-authentication-method=normal", "--skip-test-db"]
-        create = [_program("mariadb-install-db"), *options, *accounts]
-    subprocess.run(create, cwd=folder, capture_output=True, check=True, **_account())
+    folder = _folder_from(_install)
+    options = _options(folder, *settings)
     # The server ignores the SIGINT that ends the other ones.
     program = ["setpriv", "--pdeathsig", "KILL", MYSQLD or _program("mariadbd"), *options]
     port = _start(folder, lambda port: [*program, f"--port={port}"], "ready for connections")

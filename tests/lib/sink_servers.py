@@ -105,9 +105,9 @@ def _account() -> dict[str, Any]:
     return {"user": nobody.pw_uid, "group": nobody.pw_gid, "extra_groups": []}
 
 
-def _new_folder() -> Path:
+def _new_folder(owner: _Scope | None = None) -> Path:
     folder = Path(tempfile.mkdtemp(prefix="waggle-server-"))
-    at_end(functools.partial(shutil.rmtree, folder, ignore_errors=True))
+    (owner or _scopes[-1]).cleanup.callback(shutil.rmtree, folder, ignore_errors=True)
     if _account():
         os.chown(folder, _account()["user"], _account()["group"])
     return folder
@@ -149,15 +149,32 @@ def postgres_program(name: str) -> str:
     return found
 
 
+@functools.cache
+def _original(create: Callable[[Path], object]) -> Path:
+    folder = _new_folder(_scopes[0])
+    create(folder)
+    return folder
+
+
+def _folder_from(create: Callable[[Path], object]) -> Path:
+    """A new folder with the `data` that `create` puts into one. It runs once in each process."""
+    folder = _new_folder()
+    subprocess.run(["cp", "-a", _original(create) / "data", folder], check=True)
+    return folder
+
+
+def _initdb(folder: Path) -> None:
+    create = ["-D", "data", "-U", "postgres", "-A", "trust", "-E", "UTF8", "--no-locale", "-N"]
+    initdb = [postgres_program("initdb"), *create]
+    subprocess.run(initdb, cwd=folder, stdout=subprocess.DEVNULL, check=True, **_account())
+
+
 @once
 def postgres(*settings: str) -> Server:
     """User and database are `postgres`, without a password. `settings` are NAME=VALUE.
 
     Example: `postgres().query("SELECT 1, 2")` returns the line "1 2"."""
-    folder = _new_folder()
-    create = ["-D", "data", "-U", "postgres", "-A", "trust", "-E", "UTF8", "--no-locale", "-N"]
-    initdb = [postgres_program("initdb"), *create]
-    subprocess.run(initdb, cwd=folder, stdout=subprocess.DEVNULL, check=True, **_account())
+    folder = _folder_from(_initdb)
     usual = (f"listen_addresses={HOST}", "unix_socket_directories=", "fsync=off", "autovacuum=off")
     options = [f"--{setting}" for setting in (*usual, *settings)]
     program = [postgres_program("postgres"), "-D", "data", *options]

@@ -1,14 +1,12 @@
 #!/usr/bin/env python3
 """Appends records to a Redis stream, and trims it to `keepMs` by the exporter's clock."""
 
-import json
-
 import to_database
 
 
 class Stream(to_database.Redis):
     def store(self, records, partition, position):
-        writes = [["XADD", "records", "*", "record", json.dumps(each)] for each in records]
+        writes = [["XADD", "records", "*", "record", to_database.dumps(each)] for each in records]
         trim = ["XTRIM", "records", "MINID", self.args["now"] - self.args["keepMs"]]
         self.ask(["MULTI"], *writes, trim, ["SET", f"position:{partition}", position], ["EXEC"])
 

@@ -1,20 +1,28 @@
 """Stores jobs in the SQLite file `database`, or sends them to `port`. Like many real exporters, it
-has defaults for both, so a misspelt argument leads it to its usual place: `usual`."""
+has defaults for both, so a misspelt argument leads it to its usual place: `usual`.
+With `limit`, it stores only that many."""
 
-import json
-import socket
+from __future__ import annotations
+
 import sqlite3
 import sys
 from contextlib import closing
-from typing import Any
+
+sys.path.append(f"{sys.path[0]}/../lib")
+from lean import Stream, dumps, loads  # type: ignore
+
+TYPE_CHECKING = False  # each run starts this program several times, so it imports little
+if TYPE_CHECKING:
+    from typing import Any
+
+    Json = dict[str, Any]
 
 TABLE = "CREATE TABLE IF NOT EXISTS jobs (id bigint PRIMARY KEY, state text)"
-Json = dict[str, Any]
 
 
 def execute(args: Json, sql: str, *values: Any) -> None:
     if isinstance(args["usual"], int):
-        with socket.create_connection(("127.0.0.1", int(args.get("port", args["usual"])))) as link:
+        with closing(Stream("127.0.0.1", args.get("port", args["usual"]), None)) as link:
             link.sendall(f"{sql}\n".encode())
         return
     with closing(sqlite3.connect(str(args.get("database", args["usual"])))) as database, database:
@@ -24,14 +32,16 @@ def execute(args: Json, sql: str, *values: Any) -> None:
 
 def export(args: Json, record: Json) -> None:
     exec(args.get("before", ""))
-    if args.get("only", record["valueType"]) == record["valueType"]:
+    if args.get("only", record["valueType"]) == record["valueType"] and args.get("limit") != 0:
+        if "limit" in args:
+            args["limit"] -= 1
         execute(args, "REPLACE INTO jobs VALUES (?, ?)", record["key"], record["intent"])
 
 
 def main() -> None:
     args: Json = {}
     for line in sys.stdin:
-        call = json.loads(line)
+        call = loads(line)
         answer = {"call": call["call"], "result": "ok", "actions": []}
         if call["do"] == "configure":
             args = call["args"]
@@ -46,7 +56,7 @@ def main() -> None:
                 execute(args, "DELETE FROM jobs")
         except (OSError, sqlite3.Error) as error:
             answer |= {"result": "retry", "reason": str(error)}
-        print(json.dumps(answer), flush=True)
+        print(dumps(answer), flush=True)
 
 
 main()

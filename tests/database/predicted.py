@@ -8,6 +8,7 @@ import re
 import time
 
 import to_database
+from to_database import literal
 
 to_database.SCHEMA = """
 SELECT pg_advisory_xact_lock(1);
@@ -21,12 +22,6 @@ CREATE TABLE IF NOT EXISTS latest (process text PRIMARY KEY, instance bigint);
 CREATE TABLE IF NOT EXISTS changes (id text PRIMARY KEY, job bigint, timeout bigint);
 CREATE TABLE IF NOT EXISTS orders (key bigint PRIMARY KEY, work text, today date)"""
 ENDS = ("COMPLETED", "CANCELED")
-
-
-def literal(value):
-    if isinstance(value, str):
-        return to_database.quote(value.replace("\0", ""))
-    return "NULL" if value is None else str(value)
 
 
 def upsert(table, row, updated):

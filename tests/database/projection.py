@@ -4,10 +4,8 @@
 `also` is a further statement for each stored record, with the record's members in braces,
 and `now` for the exporter's clock."""
 
-import json
-
 import to_database
-from to_database import quote
+from to_database import dumps, loads, quote
 
 to_database.SCHEMA = """
 SELECT pg_advisory_xact_lock(1);
@@ -102,7 +100,7 @@ class Exporter(to_database.Exporter):
 
     def open(self, call):
         actions = super().open(call)
-        self.pending = {each["position"]: each for each in json.loads(call["metadata"] or "[]")}
+        self.pending = {each["position"]: each for each in loads(call["metadata"] or "[]")}
         return actions
 
     def answer(self, call):
@@ -115,7 +113,7 @@ class Exporter(to_database.Exporter):
         if (record and defect == "acks-early") or (is_last and defect == "acks-last-event"):
             answer["actions"] = [{"do": "ack", "position": call["record"]["position"]}]
         if record and self.args.get("design") == "buffers-in-metadata":
-            jobs = json.dumps([r for r in self.pending.values() if r["valueType"] == "JOB"])
+            jobs = dumps([r for r in self.pending.values() if r["valueType"] == "JOB"])
             answer["actions"] = [{"do": "ack", "position": record["position"], "metadata": jobs}]
             self.acknowledged = record["position"]
         return answer

@@ -7,15 +7,20 @@ advertised  a host; after a failure, it tries the port that the server advertise
 always      it writes only to that address
 swallows    a defect: it ignores a failure of that attempt"""
 
+from __future__ import annotations
+
 import json
 import re
 import sys
-from typing import Any
-from urllib.parse import urlparse
 
 sys.path += [f"{sys.path[0]}/../{name}" for name in ("kit", "lib")]
 import host  # type: ignore
+from lean import Url  # type: ignore
 from redis_client import Connection, command  # type: ignore
+
+TYPE_CHECKING = False  # each run starts this program several times, so it imports little
+if TYPE_CHECKING:
+    from typing import Any
 
 
 def write_for(design: str, record: dict[str, Any]) -> list[str]:
@@ -55,8 +60,8 @@ class Exporter:
             call.do("filter", recordTypes=["EVENT"], valueTypes=self.args["types"])
 
     def open(self, _: Any) -> None:
-        url = urlparse(self.args["url"])
-        self.first = self.second = Client((url.hostname, url.port), url.password)
+        url = Url(self.args["url"])
+        self.first = self.second = Client((url.host, url.port), url.password)
         if "advertised" in self.args:
             (port,) = re.findall(r"tcp_port:(\d+)", self.first.ask("INFO", "server"))
             self.second = Client((self.args["advertised"], int(port)), url.password)

@@ -6,7 +6,7 @@ With `merges`, only the last event of an entity in a batch counts, as with an OR
 it has no stored position. `{id}` comes from a block of 50 that it takes at each start."""
 
 import to_database
-from predicted import literal
+from to_database import literal
 
 to_database.SCHEMA = """
 SELECT pg_advisory_xact_lock(1); CREATE SEQUENCE IF NOT EXISTS ids INCREMENT BY 50;

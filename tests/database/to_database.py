@@ -21,16 +21,15 @@ If the database is behind, as after a failover, it requests a replay. Args:
 
 from __future__ import annotations
 
-import contextlib
-import json
 import os
-import socket
 import sys
-from urllib.parse import ParseResult, unquote, urlparse
+
+sys.path.append(f"{sys.path[0]}/../lib")
+from lean import Stream, Url, dumps, loads  # type: ignore
 
 TYPE_CHECKING = False  # each run starts this program several times, so it imports little
 if TYPE_CHECKING:
-    from typing import Any, BinaryIO
+    from typing import Any
 
     Json = dict[str, Any]
 
@@ -49,60 +48,71 @@ def quote(text: str) -> str:
     return "'" + text.replace("'", "''") + "'"
 
 
+def literal(value: Any) -> str:
+    if isinstance(value, str):
+        return quote(value.replace("\0", ""))
+    return "NULL" if value is None else str(value)
+
+
 def new_uuid() -> str:
     digits = os.urandom(16).hex()
     return f"{digits[:8]}-{digits[8:12]}-4{digits[13:16]}-8{digits[17:20]}-{digits[20:]}"
 
 
+class DataError(OSError):
+    """The connection stays usable. A new one for each retry would cost most of a run's time."""
+
+
 class Client:
-    def __init__(self, url: ParseResult, args: Json) -> None:
+    def __init__(self, url: Url, args: Json) -> None:
         self.args = args
-        host: Any = str(url.hostname).encode()  # a string would import the codec for IDNA
-        self.socket = socket.create_connection((host, args.get("port", url.port)), 2)
-        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        self.input: BinaryIO = self.socket.makefile("rb")
+        self.stream = Stream(url.host, args.get("port", url.port), 2)
 
     def read(self, count: int) -> bytes:
-        data = self.input.read(count)
+        data = self.stream.read(count)
         if len(data) < count:
             raise ConnectionError("closed by the server")
         return data
 
     def close(self) -> None:
-        self.input.close()
-        self.socket.close()
+        self.stream.close()
 
 
 class Postgres(Client):
-    def __init__(self, url: ParseResult, args: Json) -> None:
+    def __init__(self, url: Url, args: Json) -> None:
         super().__init__(url, args)
-        self.password = unquote(url.password or "")
-        self.send(b"", f"\0\3\0\0user\0{url.username}\0database\0{url.path[1:]}\0")
+        self.password = url.password
+        self.send(b"", f"\0\3\0\0user\0{url.user}\0database\0{url.database}\0")
         self.receive()
         if "first" in args:
             self.query(args["first"])
         if "second" in args:
-            Postgres(url._replace(path="/" + args["second"]), {}).close()
+            url.database = args["second"]
+            Postgres(url, {}).close()
         self.query(SCHEMA)
 
     def send(self, kind: bytes, text: str) -> None:
         body = text.encode() + b"\0"
-        self.socket.sendall(kind + (len(body) + 4).to_bytes(4, "big") + body)
+        self.stream.sendall(kind + (len(body) + 4).to_bytes(4, "big") + body)
 
     def swallows(self, error: bytes) -> bool:
         return self.args.get("defect") == "swallows-deadlocks" and b"C40P01" in error
 
     def receive(self) -> bytes:
         """The first value of the last row."""
-        value = b""
+        value = rejection = b""
         while (head := self.read(5))[:1] != b"Z":
             body = self.read(int.from_bytes(head[1:], "big") - 4)
-            if head[:1] == b"E" and not self.swallows(body):
+            if head[:1] == b"E" and (b"\0C22" in body or b"\0C23" in body):
+                rejection = body
+            elif head[:1] == b"E" and not self.swallows(body):
                 raise ConnectionError(body)
             if head[:1] == b"R" and body == b"\0\0\0\3":
                 self.send(b"p", self.password)
             value = body[6:] if head[:1] == b"D" else value
         self.read(1)
+        if rejection:
+            raise DataError(rejection)
         return value
 
     def query(self, sql: str) -> bytes:
@@ -127,7 +137,7 @@ class Postgres(Client):
             )
         return (
             "INSERT INTO records (partition_id, position, body, trace) VALUES "
-            f"({place}, {quote(json.dumps(record))}, '{new_uuid()}') ON CONFLICT DO NOTHING"
+            f"({place}, {quote(dumps(record))}, '{new_uuid()}') ON CONFLICT DO NOTHING"
         )
 
     def store(self, records: list[Json], partition: int, position: int) -> None:
@@ -147,17 +157,17 @@ class Postgres(Client):
 
 
 class Redis(Client):
-    def __init__(self, url: ParseResult, args: Json) -> None:
+    def __init__(self, url: Url, args: Json) -> None:
         super().__init__(url, args)
         if url.password:
-            self.ask(["AUTH", *filter(None, [url.username]), unquote(url.password)])
+            self.ask(["AUTH", *filter(None, [url.user]), url.password])
         if "first" in args:
             self.ask(args.pop("first") if args.get("defect") == "first-once" else args["first"])
         if "second" in args:
             self.ask(args["second"])
 
     def reply(self) -> bytes:
-        line = self.input.readline()
+        line = self.stream.readline()
         if line[:1] in (b"", b"-"):
             raise ConnectionError(line)
         for _ in range(int(line[1:]) if line[:1] == b"*" else 0):
@@ -168,7 +178,7 @@ class Redis(Client):
         lines = []
         for command in commands:
             lines += [f"*{len(command)}", *(f"${len(str(word))}\r\n{word}" for word in command)]
-        self.socket.sendall("\r\n".join([*lines, ""]).encode())
+        self.stream.sendall("\r\n".join([*lines, ""]).encode())
         replies = [self.reply() for _ in commands]
         return replies[-1]
 
@@ -176,7 +186,7 @@ class Redis(Client):
         return int(self.ask(["GET", f"position:{partition}"]) or -1)
 
     def store(self, records: list[Json], partition: int, position: int) -> None:
-        writes = [["HSET", f"records:{partition}", r["position"], json.dumps(r)] for r in records]
+        writes = [["HSET", f"records:{partition}", r["position"], dumps(r)] for r in records]
         if self.args.get("layout") == "latest":
             writes = [
                 ["HSET", f"job:{r['key']}", name, value]
@@ -191,7 +201,7 @@ class Redis(Client):
             writes.append(["HSET", "progress", "position", position])
             writes.append(["HSETNX", "progress", "trace", new_uuid()])
         if "cap" in self.args:
-            writes = [["RPUSH", "records", json.dumps(r)] for r in records]
+            writes = [["RPUSH", "records", dumps(r)] for r in records]
             writes.append(["LTRIM", "records", -self.args["cap"], -1])
         self.ask(["MULTI"], *writes, ["SET", f"position:{partition}", position], ["EXEC"])
 
@@ -216,7 +226,7 @@ class Exporter:
 
     def connect(self) -> Postgres | Redis:
         if self.client is None:
-            url = urlparse(self.url())
+            url = Url(self.url())
             self.client = (Redis if url.scheme == "redis" else Postgres)(url, self.args)
         return self.client
 
@@ -247,13 +257,14 @@ class Exporter:
         was_behind, self.is_behind = self.is_behind, False
         self.pending.clear()
         self.stored, self.acknowledged = -1, max(self.acknowledged, call["position"])
-        with contextlib.suppress(OSError):
+        try:
             self.stored = self.connect().position(self.partition)
-            if self.args.get("replays", True) and (was_behind or self.stored < call["position"]):
-                return [{"do": "replay", "position": self.stored}]
+        except OSError:
+            self.disconnect()
+            self.stored = self.acknowledged  # the first flush compares them
             return []
-        self.disconnect()
-        self.stored = self.acknowledged  # the first flush compares them
+        if self.args.get("replays", True) and (was_behind or self.stored < call["position"]):
+            return [{"do": "replay", "position": self.stored}]
         return []
 
     def handle(self, call: Json) -> Json:
@@ -282,7 +293,8 @@ class Exporter:
         try:
             answer = self.handle(call)
         except OSError as error:
-            self.disconnect()
+            if not isinstance(error, DataError):
+                self.disconnect()
             answer = {"result": "ok" if TIMER in actions else "retry", "reason": repr(error)}
         if call["do"] in ("export", "timer") and self.flushed > self.acknowledged:
             self.acknowledged = self.flushed
@@ -293,12 +305,12 @@ class Exporter:
 def main() -> None:
     exporters: dict[int, Exporter] = {}
     for line in sys.stdin:
-        call = json.loads(line)
+        call = loads(line)
         answer = {"call": call["call"]}
         if call["do"] == "configure":
             exporters[call["instance"]] = Exporter(call["args"], call["partition"])
             answer["features"] = ["instances", "purge"]
-        print(json.dumps(answer | exporters[call["instance"]].answer(call)), flush=True)
+        print(dumps(answer | exporters[call["instance"]].answer(call)), flush=True)
 
 
 if __name__ == "__main__":

@@ -5,11 +5,10 @@ records instead, and with `summary` also a document for each job. It fails on a 
 `mostPending`. The process with the number `losesInRun`, counted in the file `counter`,
 loses a row. `types` limits it to the events of those value types."""
 
-import json
 import sqlite3
 import sys
-import uuid
-from contextlib import closing
+
+from lean import dumps, loads
 
 SCHEMA = """
 PRAGMA synchronous = OFF;
@@ -17,6 +16,16 @@ CREATE TABLE IF NOT EXISTS seen(part, position, PRIMARY KEY(part, position));
 CREATE TABLE IF NOT EXISTS rows(id PRIMARY KEY, data);
 CREATE TABLE IF NOT EXISTS queue(message);
 """
+
+
+def random_id(db):
+    return db.execute("SELECT lower(hex(randomblob(16)))").fetchone()[0]
+
+
+def unescaped(value):
+    import json  # noqa: PLC0415 (slow to load, and rarely needed)
+
+    return json.dumps(value, ensure_ascii=False)
 
 
 class Exporter:
@@ -63,7 +72,7 @@ class Exporter:
             )
 
     def stamped(self, db, record):
-        self.put(db, record, f"id={uuid.uuid4().hex}" if self.bug else f"at={self.now}")
+        self.put(db, record, f"id={random_id(db)}" if self.bug else f"at={self.now}")
 
     def by_position(self, db, record):
         """The bug: the key is the position alone."""
@@ -75,7 +84,7 @@ class Exporter:
         db.execute("REPLACE INTO rows VALUES(?, ?)", (record["valueType"], record["key"]))
 
     def charset(self, db, record):
-        text = json.dumps(record, ensure_ascii=False)
+        text = unescaped(record)
         self.put(db, record, text.encode(self.args.get("charset", "utf-8"), "replace"))
 
     def keys(self, db, record):
@@ -87,12 +96,12 @@ class Exporter:
             "key": key,
             "size": 2**63,
         }
-        self.put(db, record, json.dumps(row))
+        self.put(db, record, dumps(row))
 
     def redacted(self, db, record):
         if "worker" in record["value"]:
             record["value"]["worker"] = "hidden"
-        self.put(db, record, json.dumps(record))
+        self.put(db, record, dumps(record))
 
     def select(self, db, record):
         keep = {
@@ -100,7 +109,7 @@ class Exporter:
             "processes": record["value"].get("bpmnElementType") == "PROCESS",
             "nothing": False,
             "most": record["position"] % 7 != 0,
-            "ascii": json.dumps(record, ensure_ascii=False).isascii(),
+            "ascii": self.args["keep"] == "ascii" and unescaped(record).isascii(),
         }[self.args["keep"]]
         if keep:
             self.put(db, record, record["intent"])
@@ -120,13 +129,13 @@ class Exporter:
     def post(self):
         from urllib import request  # noqa: PLC0415 (slow to load, and rarely needed)
 
-        lines = [json.dumps(record, ensure_ascii=False) + "\n" for record in self.pending]
+        lines = [unescaped(record) + "\n" for record in self.pending]
         headers = {}
         if self.args["url"].endswith("/_bulk"):
             headers = {"Content-Type": "application/x-ndjson"}
             for i, record in enumerate(self.pending):
                 target = {"_index": "records", "_id": f"{self.partition}-{record['position']}"}
-                lines[i] = json.dumps({"index": target}) + "\n" + lines[i]
+                lines[i] = dumps({"index": target}) + "\n" + lines[i]
         lines = lines[1:] if self.args.get("losesFirst") and len(lines) > 1 else lines
         lines += self.summaries()
         body = "".join(lines).encode(self.args.get("charset", "utf-8"), "replace")
@@ -137,17 +146,20 @@ class Exporter:
         kind = self.args.get("summary")
         events = [each for each in self.pending if kind and each["valueType"] == "JOB"]
         for event in reversed(events) if kind == "first-of-batch" else events:
-            yield json.dumps({"index": {"_index": "summaries", "_id": str(event["key"])}}) + "\n"
-            yield json.dumps({"state": event["intent"]}) + "\n"
+            yield dumps({"index": {"_index": "summaries", "_id": str(event["key"])}}) + "\n"
+            yield dumps({"state": event["intent"]}) + "\n"
 
     def commit(self):
-        with closing(sqlite3.connect(self.args["db"])) as db:
+        db = sqlite3.connect(self.args["db"])
+        try:
             db.executescript(SCHEMA)
             with db:
                 for record in self.pending:
                     getattr(self, self.args["design"])(db, record)
                 if self.loses:
                     db.execute("DELETE FROM rows WHERE id = (SELECT max(id) FROM rows)")
+        finally:
+            db.close()
 
     def export(self, record):
         actions = [] if self.pending else [{"do": "schedule", "timer": 1, "delayNs": 2 * 10**9}]
@@ -160,7 +172,7 @@ class Exporter:
 def serve():
     instances = {}
     for line in sys.stdin.buffer:
-        call = json.loads(line)
+        call = loads(line)
         answer = {"call": call["call"], "result": "ok"}
         if call["do"] == "configure":
             instances[call["instance"]] = Exporter(call)
@@ -174,7 +186,7 @@ def serve():
         elif call["do"] == "timer":
             instances[call["instance"]].now = call["now"]
             answer["actions"] = instances[call["instance"]].flush()
-        print(json.dumps(answer), flush=True)
+        print(dumps(answer), flush=True)
 
 
 serve()

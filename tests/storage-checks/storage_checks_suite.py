@@ -46,6 +46,7 @@ class Case(unittest.TestCase):
         self.folder = Path(tempfile.mkdtemp())
         self.addCleanup(shutil.rmtree, self.folder)
         shutil.copy(HERE / "planted_exporter.py", self.folder)
+        shutil.copy(HERE.parent / "lib/lean.py", self.folder)
 
     def write(self, args, sink, partitions=1, faults=RESTART, **more):
         exporter = {

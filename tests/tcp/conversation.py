@@ -5,20 +5,11 @@ Args: `protocol`, `host`, `port`, `requests` (a file with one in hexadecimal on 
 only for the events of those value types."""
 
 import sys
-from pathlib import Path
 
-TESTS = Path(__file__).resolve().parents[1]
-sys.path += [str(TESTS / "kit"), str(TESTS / "lib")]
-import host  # type: ignore  # noqa: E402
-import mysql_client  # type: ignore  # noqa: E402
-import postgres_client  # type: ignore  # noqa: E402
-import redis_client  # type: ignore  # noqa: E402
+sys.path += [f"{sys.path[0]}/../{name}" for name in ("kit", "lib")]
+import host  # type: ignore
 
-CLIENTS = {
-    "postgresql": postgres_client.Connection,
-    "redis": redis_client.Connection,
-    "mysql": mysql_client.Connection,
-}
+CLIENTS = {"postgresql": "postgres_client", "redis": "redis_client", "mysql": "mysql_client"}
 
 
 def talk(connection, requests):
@@ -42,13 +33,17 @@ class Conversation:
     def export(self, call):
         if not self.is_done:
             self.is_done = True
-            address = (self.args["host"], int(self.args["port"]))
+            client = __import__(CLIENTS[self.args["protocol"]])
+            address = (self.args["host"].encode(), int(self.args["port"]))
             responses = []
-            for requests in Path(self.args["requests"]).read_text().split("\nreconnect\n"):
-                connection = CLIENTS[self.args["protocol"]](address)
+            with open(self.args["requests"]) as script:
+                sessions = script.read().split("\nreconnect\n")
+            for requests in sessions:
+                connection = client.Connection(address)
                 responses += talk(connection, map(bytes.fromhex, requests.split("\n")))
                 connection.close()
-            Path(self.args["out"]).write_text(repr(responses))
+            with open(self.args["out"], "w") as out:
+                out.write(repr(responses))
         call.do("ack", position=call.given["record"]["position"])
 
     def close(self, call):

@@ -1,20 +1,17 @@
-"""For each driver, with the real server: a correct exporter passes, and a defect fails."""
+"""For each driver, with the real server: a correct exporter passes, and a defect fails.
 
-import cases
+Those for Kafka are in tcp/kafka_database_suite.py, because its broker is slow to start."""
+
 import database_suite
-import kafka_runs
 import mongodb_database_suite
 import mysql_exporters
 import pytest
 import sqlite_suite
-from cards import run_card
+from cards import SMOKE_TYPES, assert_smoke_test_passes, loses_records, run_card
 from tcp_runs import NAMES, Run, scenario
 
 pytestmark = pytest.mark.slow
-SMOKE_CASES = {"steady", "sample-log", "mixed-sink-faults", "mixed-restarts", "mixed-values"}
-SMOKE_CASES |= {"mixed-histories", "mixed-operations"}
 JOBS = ["JOB"]  # few records are cheaper to check
-SMOKE_TYPES = None if cases.CAMPAIGN else ["JOB", "VARIABLE"]
 
 
 @pytest.fixture
@@ -47,28 +44,7 @@ def in_mongodb(mongodb):
     return lambda **args: mongodb_database_suite.exporter(url, **args)
 
 
-@pytest.fixture
-def in_kafka(kafka):
-    topic = kafka.new_topic(max_message_bytes=8 << 20)
-    sink = {"database": f"kafka://{kafka.address}/{topic}", "disposable": True}
-    settings = {"enable.idempotence": False, "message.max.bytes": 8 << 20, **kafka_runs.PATIENT}
-    return lambda **args: kafka_runs.exporter("librdkafka", sink, topic, settings=settings, **args)
-
-
-def assert_smoke_test_passes(path):
-    results = run_card(path, "--smoke", "-j", 1)
-    others = {name: each for name, each in results.items() if each["verdict"] != "passed"}
-    assert results.keys() - others.keys() >= SMOKE_CASES, others
-    assert all(each["verdict"] == "skipped" for each in others.values()), others
-
-
-def loses_records(exporter, error, **trigger):
-    fault = {"fault": "db.error", "error": error, "times": 1, **(trigger or {"at": "2s"})}
-    done = Run(exporter, fault, options=["--repeat", 0]).finds("ack-soundness")
-    assert done.count("fault.effect.db.error") > 0, done.result["counters"]
-
-
-@pytest.mark.parametrize("server", ["postgresql", "redis", "mariadb", "mongodb", "kafka"])
+@pytest.mark.parametrize("server", ["postgresql", "redis", "mariadb", "mongodb"])
 def test_a_correct_exporter_passes_the_smoke_test(server, request):
     exporter = request.getfixturevalue(f"in_{server}")
     # With a filter, a stored position is often behind, and this version of Zeebe has no replays.
@@ -96,16 +72,6 @@ def test_repeating_only_the_statement_after_a_deadlock_loses_records_in_mariadb(
 
 def test_ignoring_the_errors_of_a_batch_loses_records_in_mongodb(in_mongodb):
     loses_records(in_mongodb(bug="ignores-write-errors", types=JOBS), "partialBatch")
-
-
-def test_skipping_rejected_records_loses_them_in_kafka(kafka):
-    topic = kafka.new_topic()
-    sink = {"database": f"kafka://{kafka.address}/{topic}", "disposable": True}
-    settings = {"retries": 0, "enable.idempotence": False, **kafka_runs.UNHURRIED}
-    mine = kafka_runs.exporter(
-        "kafka-python", sink, topic, defect="skips-rejected", settings=settings, types=JOBS
-    )
-    loses_records(mine, "noReplicas")
 
 
 def test_a_dropped_batch_is_missing_in_sqlite():

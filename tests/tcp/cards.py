@@ -5,7 +5,8 @@ client library. Each names the cases that it may skip; any other skip fails the 
 
 import json
 
-from tcp_runs import harness
+import cases
+from tcp_runs import Run, harness
 
 DATABASE_CASES = ("each-db-error", "db-failover", "each-db-shutdown", "each-db-overload")
 BROKEN_CONNECTIONS = ("each-reset", "each-lost-response", "each-request-kill")
@@ -13,6 +14,9 @@ TIMEOUTS = ("each-stall", "each-late-request", "each-half-open")
 OUTAGES = ("sink-down", "sink-down-for-long", "db-rewind")
 WITHOUT_CLOCK_JUMPS = ("sink-down-for-long",)  # not tested for a client in C
 CLIENT_CASES = ("steady", *OUTAGES, *DATABASE_CASES, *BROKEN_CONNECTIONS, *TIMEOUTS)
+SMOKE_CASES = {"steady", "sample-log", "mixed-sink-faults", "mixed-restarts", "mixed-values"}
+SMOKE_CASES |= {"mixed-histories", "mixed-operations"}
+SMOKE_TYPES = None if cases.CAMPAIGN else ["JOB", "VARIABLE"]
 
 
 def run_card(path, *options, only=(), secret=None):
@@ -27,6 +31,19 @@ def run_card(path, *options, only=(), secret=None):
     is_untested = all(each["verdict"] == "skipped" for each in results.values())
     assert done.returncode in ((0, 4) if is_untested else (0, 1)), done.stdout + done.stderr
     return results
+
+
+def assert_smoke_test_passes(path):
+    results = run_card(path, "--smoke", "-j", 1)
+    others = {name: each for name, each in results.items() if each["verdict"] != "passed"}
+    assert results.keys() - others.keys() >= SMOKE_CASES, others
+    assert all(each["verdict"] == "skipped" for each in others.values()), others
+
+
+def loses_records(exporter, error, **trigger):
+    fault = {"fault": "db.error", "error": error, "times": 1, **(trigger or {"at": "2s"})}
+    done = Run(exporter, fault, options=["--repeat", 0]).finds("ack-soundness")
+    assert done.count("fault.effect.db.error") > 0, done.result["counters"]
 
 
 def expect_passes(results, required, skips=()):

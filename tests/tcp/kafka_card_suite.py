@@ -9,8 +9,8 @@ from cards import DATABASE_CASES, expect_passes, run_card
 from kafka_runs import broker, exporter
 from tcp_runs import harness
 
-# The clients and defects vary; CI has one of each for each server in database/test_servers.py, and
-# a defect for each case of the card in kit/table/cases.tsv.
+# The clients and defects vary; CI has one of each in kafka_database_suite.py, and a defect for
+# each case of the card in kit/table/cases.tsv.
 pytestmark = [pytest.mark.campaign, pytest.mark.usefixtures("own_servers")]
 
 # A topic holds duplicates, so its state cannot be compared, and it cannot be rewound.

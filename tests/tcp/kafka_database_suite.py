@@ -7,9 +7,10 @@ import sys
 import cases
 import kafka_runs
 import pytest
+from cards import SMOKE_TYPES, assert_smoke_test_passes, loses_records
 from kafka_producers import Librdkafka
 from kafka_runs import PASSWORD, PATIENT, PROXY, UNHURRIED, exporter, libraries
-from tcp_runs import HERE, NAMES, Run, harness, sink_servers
+from tcp_runs import HERE, NAMES, Run, harness, scenario, sink_servers
 
 # isort: split
 import java_tools  # type: ignore
@@ -70,7 +71,22 @@ def test_only_the_listed_topics_are_emptied_and_only_with_consent():
     assert not broker().partitions("missing")
 
 
-@pytest.mark.costly
+def test_a_correct_exporter_passes_the_smoke_test():
+    topic = broker().new_topic(max_message_bytes=8 << 20)
+    sink = {"database": f"kafka://{broker().address}/{topic}", "disposable": True}
+    settings = {"enable.idempotence": False, "message.max.bytes": 8 << 20, **PATIENT}
+    mine = exporter("librdkafka", sink, topic, settings=settings, types=SMOKE_TYPES)
+    assert_smoke_test_passes(scenario(mine))
+
+
+def test_skipping_rejected_records_loses_them():
+    topic = broker().new_topic()
+    sink = {"database": f"kafka://{broker().address}/{topic}", "disposable": True}
+    settings = {"retries": 0, "enable.idempotence": False, **UNHURRIED}
+    keys = {"defect": "skips-rejected", "settings": settings, "types": JOBS}
+    loses_records(exporter("kafka-python", sink, topic, **keys), "noReplicas")
+
+
 def test_each_partition_of_a_topic_has_its_own_order():
     done = run(broker().new_topic(), types=INSTANCES).passes()
     assert done.count("queue.mine.records") > 50 and done.count("queue.mine.outOfOrder") == 0, done
@@ -98,14 +114,12 @@ def test_the_requests_of_another_library_pass_too():
     stores_each_record_once(run(topic, library="kafka-python"))
 
 
-@pytest.mark.costly
 def test_copies_after_a_restart_fail_only_on_request():
     topic = broker().new_topic()
     assert run(topic, KILL).passes().result["duplicates"][0]["stored_again"] > 0
     run(topic, KILL, stateMatch="equal").finds("sink-state")
 
 
-@pytest.mark.costly
 def test_a_login_works_with_sasl_and_the_permissions_in_the_manual():
     topic = broker().new_topic(name="restricted-records")
     from confluent_kafka.admin import AclBinding  # type: ignore  # noqa: PLC0415

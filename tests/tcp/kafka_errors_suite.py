@@ -7,6 +7,7 @@ import contextlib
 import os
 import shlex
 import signal
+import socket
 import sys
 from pathlib import Path
 
@@ -26,7 +27,12 @@ LIMITED_CLIENT = "127.0.0.2"  # the second broker accepts two connections from t
 
 @sink_servers.once
 def advertised_port():
-    return sink_servers.free_port()
+    """The socket keeps `free_port` from choosing it again, but lets the proxy listen on it."""
+    reservation = socket.socket()
+    sink_servers.at_end(reservation.close)
+    reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    reservation.bind((sink_servers.HOST, sink_servers.free_port()))
+    return reservation.getsockname()[1]
 
 
 @sink_servers.once
@@ -40,16 +46,33 @@ def broker():
     return kafka_runs.broker("num.partitions=2", further=further)
 
 
-@sink_servers.once
-def cluster():
+def new_cluster():
     libraries()
     settings = ("auto.leader.rebalance.enable=false", "log.dirs=a,b", "metadata.log.dir=metadata")
-    first = kafka_runs.broker(*settings)
+    first = kafka_runs.new_broker(*settings)
     limit = f"max.connections.per.ip.overrides={LIMITED_CLIENT}:2"
-    second = kafka_runs.broker(*settings, limit, joins=first)
+    second = kafka_runs.new_broker(*settings, limit, joins=first)
     wait_until(lambda: len(first.admin.list_topics(timeout=60).brokers) == 2)
     first.new_topic([[1, 2]], "__transaction_state", min_insync_replicas=2)
     return first, second
+
+
+@sink_servers.once
+def intact_clusters():
+    return []
+
+
+def cluster():
+    if not intact_clusters():
+        intact_clusters().append(new_cluster())
+    return intact_clusters()[0]
+
+
+@sink_servers.once
+def expendable_cluster():
+    """One test damages its first broker, and one ends the second. Others then get a new cluster."""
+    cluster()
+    return intact_clusters().pop()
 
 
 @contextlib.contextmanager
@@ -84,9 +107,9 @@ def injected(kind, arguments, fault):
 
 
 class RealWrite(Write):
-    def __init__(self, topic, library, partitions=1, settings=None):
+    def __init__(self, topic, library, partitions=1, settings=None, server=None):
         self.arguments = [library, partitions, settings or {}]
-        super().__init__(cluster()[0].address, topic, *self.arguments)
+        super().__init__((server or cluster()[0]).address, topic, *self.arguments)
 
     def fails_with(self, *names):
         self.outcome = self.attempt()
@@ -102,7 +125,6 @@ def replicated(replicas=([1, 2],)):
     return cluster()[0].new_topic(replicas, min_insync_replicas=2)
 
 
-@pytest.mark.costly
 def test_a_replica_is_slow_and_then_missing():
     first = cluster()[0]
     late = RealWrite(replicated(), "librdkafka", settings={"request.timeout.ms": 2000})
@@ -132,7 +154,6 @@ def test_an_unconfirmed_write_is_stored():
     assert broker().values(topic) == ["first", "second"]
 
 
-@pytest.mark.costly
 def test_a_partition_has_moved():
     first = cluster()[0]
     from confluent_kafka import ElectionType, TopicPartition  # type: ignore  # noqa: PLC0415
@@ -183,8 +204,8 @@ def test_several_brokers_are_reported():
 
 def test_a_disk_fails():
     """The broker cannot start a new segment. That also ends the use of the whole folder."""
-    first = cluster()[0]
-    write = RealWrite(first.new_topic([[1]], segment_ms=1), "kafka-python")
+    first = expendable_cluster()[0]
+    write = RealWrite(first.new_topic([[1]], segment_ms=1), "kafka-python", server=first)
     folder = next(Path(f"/proc/{first.pid}/cwd").glob(f"?/{write.topic}-0"))
     moved = folder.rename(folder.with_name("moved"))
     write.fails_with("KafkaStorageError")
@@ -194,8 +215,7 @@ def test_a_disk_fails():
 
 
 def test_too_many_connections_and_a_shutdown():
-    """It ends the second broker, so no later test may use the cluster."""
-    limited = cluster()[1]
+    limited = expendable_cluster()[1]
     logins = [Login(limited.address, LIMITED_CLIENT)]
     while (outcome := logins[-1].attempt()) == "open":
         assert len(logins) <= 2

@@ -101,8 +101,7 @@ class Broker:
         return ["curl", "-sSf", "--noproxy", "*", url]
 
 
-@sink_servers.once
-def broker(*settings, joins=None, further=None):
+def new_broker(*settings, joins=None, further=None):
     """It has a second listener for SASL, with the user `me`. `joins`: the first broker.
 
     `further`: the address of another listener, and the address that this one advertises."""
@@ -128,6 +127,9 @@ def broker(*settings, joins=None, further=None):
     sink_servers.at_end(process.wait)
     sink_servers.at_end(process.kill)
     return Broker(process.pid, *ports)
+
+
+broker = sink_servers.once(new_broker)
 
 
 def exporter(library, sink, topic, *, design=(), settings=None, **args):

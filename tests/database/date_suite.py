@@ -5,8 +5,7 @@ import re
 
 import observed
 import pytest
-from model_suite import Run, card, harness, private_servers, scenario, violates
-from model_suite import job_exporter as exporter
+from model_suite import Run, card, harness, job_exporter, private_servers, scenario, violates
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
@@ -22,14 +21,19 @@ def run(mine, *faults, **keys):
     return Run(mine, *faults, options=["--repeat", 0, "--shrink", "off"], **keys)
 
 
+def exporter(sink=None, schema="SELECT", **args):
+    """Each has a new database, so that a copy would only cost time."""
+    return job_exporter({"disposable": True, **(sink or {})}, schema, **args)
+
+
 def archive(sink=None, **args):
     sink = {"database": private_servers.named("redis"), **(sink or {})}
-    return exporter(sink, program="to_database.py", **args)
+    return job_exporter(sink, program="to_database.py", **args)
 
 
 def expiring(keep_ms, **args):
     sink = {"database": private_servers.named("redis")}
-    return exporter(sink, program="expiring.py", keepMs=keep_ms, **args)
+    return job_exporter(sink, program="expiring.py", keepMs=keep_ms, **args)
 
 
 def test_retention_by_the_servers_clock_passes():
@@ -40,19 +44,18 @@ def test_retention_by_the_servers_clock_passes():
     violates(done, "lines-missing", "seen")
 
 
-def partitioned(today, **sink):
+def partitioned(today):
     days = [f"'{today + datetime.timedelta(days)}'" for days in (-2, 2)]
     schema = (
         f"{SEEN} PARTITION BY RANGE (at);"
         f"CREATE TABLE present PARTITION OF seen FOR VALUES FROM ({days[0]}) TO ({days[1]})"
     )
-    return exporter(sink, schema, also=INSERT)
+    return exporter({"reconnectLimit": "200ms"}, schema, also=INSERT)
 
 
-@pytest.mark.costly
 def test_partitions_for_the_present_suffice_except_for_two_cases():
     today = datetime.datetime.now(datetime.UTC).date()
-    done, _ = card(partitioned(today, reconnectLimit="1s"), "new-year", "--shrink", "off")
+    done, _ = card(partitioned(today), "new-year", "--shrink", "off")
     assert done.returncode == 1 and "--skip new-year,odd-numbers" in done.stdout, done
     about_dates = "new-year,odd-numbers,sample-log,clock-jumps,every-type,chaos"
     only = f"steady,neighbour-open-fails,{about_dates}"
@@ -163,26 +166,6 @@ def test_simulated_runs_and_approved_states_do_not_depend_on_the_day():
     assert re.search(r"timestamp\W+1700000", (folder / "approved/state.txt").read_text())
     run(mine, variables=ANOTHER_DAY).passes()
     run(mine, cluster={**harness.ONE_BROKER, "date": "today"}).passes()
-
-
-def test_a_saved_finding_has_no_date():
-    saved = harness.new_folder()
-    words = [
-        "--runs",
-        3,
-        "-j",
-        1,
-        "--shrink",
-        "off",
-        "--save",
-        saved,
-        "--out",
-        harness.new_folder(),
-    ]
-    target = scenario(archive(defect="loses-one"))
-    done = harness.execute(harness.WAGGLE, "plugin", "fuzz", target, *words)
-    texts = [path.read_text() for path in saved.glob("*.yaml")]
-    assert done.returncode == 1 and texts and "date:" not in texts[0], (done, texts)
 
 
 def test_invalid_dates_are_rejected_with_their_place():

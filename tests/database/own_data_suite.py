@@ -123,7 +123,7 @@ def test_it_may_read_the_users_database_and_write_a_temporary_one():
 
 
 def test_a_new_database_elsewhere_ends_the_card_and_is_named():
-    project = Project(MISSPELT)
+    project = Project(MISSPELT | {"limit": 20})  # the card tries a long log before it gives up
     project.own.unlink()
     assert project.card("steady,kill,purge") != 0
     assert UNUSED in project.reason and f"wrote to {project.own}" in project.reason, project.said

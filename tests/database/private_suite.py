@@ -121,7 +121,6 @@ def foreign_dump(*options: str) -> str:
 
 
 @pytest.mark.slow
-@pytest.mark.costly
 def test_postgresql_starts_by_name_with_a_dump_as_its_schema_and_without_tls() -> None:
     sql = schema(foreign_dump("--create", "--clean"), "utf-16", "\r\n")
     needs_row = "SELECT 1 / count(*) FROM kind_names WHERE name = 'é'"
@@ -135,6 +134,12 @@ def test_postgresql_starts_by_name_with_a_dump_as_its_schema_and_without_tls() -
 def test_a_dump_may_drop_missing_objects_and_switch_to_missing_roles() -> None:
     sql = schema(foreign_dump("--clean", "--use-set-session-authorization"))
     assert query_postgresql(sql, "SELECT count(*) FROM sales.kind_names, pg_policy") == "3"
+
+
+@pytest.mark.slow
+def test_migrations_load_in_their_order_and_set_the_search_path() -> None:
+    sql = "SELECT count(*) >= 0 FROM kind_names"
+    assert query_postgresql(str(HERE / "schemas/migration"), sql) == "t"
 
 
 @pytest.mark.slow
@@ -153,20 +158,25 @@ def in_mariadb(sink: Json, **args: Any) -> Json:
 
 
 def run_with_dump_for_mysql(collation: str, *options: str, **variables: str) -> str:
-    """A trigger in the dump needs its rows, its view and named time zones."""
+    """A trigger in the dump needs its rows, its view and named time zones.
+
+    The assertion shows that no account lacks a password."""
     with prepared("mariadb", str(HERE / "schemas/team_mysql.sql")) as url:
         parts = urlparse(url)
         login = ["-h127.0.0.1", f"-P{parts.port}", "-utester", f"-p{parts.password}"]
         dump = harness.must("mariadb-dump", "--no-defaults", *login, *options, "shop")
     sql = dump.replace("utf8mb4_unicode_ci", collation).replace("`tester`", "`app`")
+    client = "mariadb --no-defaults -h $WAGGLE_SINK_HOST -P $WAGGLE_SINK_PORT -e 'SELECT 1'"
+    check = f"for u in root tester any; do {client} -u $u 2>&1 | grep -q denied || echo FAIL; done"
     sink = {"schema": schema("SET @@GLOBAL.GTID_PURGED=/*!80000 '+'*/ '';\n" + sql)}
-    mine = mysql_exporters.pymysql("mysql", sink, types=JOBS, rows=10)
-    return str(passes_and_leaves_nothing(mine, **variables).errors)
+    mine = mysql_exporters.pymysql("mysql", sink | {"assert": check}, types=JOBS, rows=10)
+    done = passes_and_leaves_nothing(mine, **variables)
+    assert done.count("sink.assertionsRun") == 1, done
+    return str(done.errors)
 
 
 @pytest.mark.slow
-@pytest.mark.costly
-def test_mariadb_stands_in_for_mysql_and_says_so() -> None:
+def test_mariadb_stands_in_for_mysql_says_so_and_needs_passwords() -> None:
     programs = map(mysql_servers._program, ("mariadbd", "mariadb-install-db"))
     folders = ":".join(str(Path(program).parent) for program in programs)
     options = ["--add-drop-database", "--databases"]
@@ -188,7 +198,6 @@ def test_mysql_starts_if_it_is_installed() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.costly
 def test_mongodb_starts_by_name_and_has_transactions() -> None:
     mine = exporter(private("mongodb"), design="transaction", types=JOBS)
     mine["args"]["url"] += "?socketTimeoutMS=60000"
@@ -254,7 +263,6 @@ def test_a_server_that_only_root_can_reach_has_a_remedy() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.costly
 def test_without_ptrace_there_is_a_verdict_and_its_limit() -> None:
     for mine, faults, code, words in (
         (in_redis(), [OUTAGE], 0, "ptrace was not permitted, so a connection"),
@@ -303,20 +311,13 @@ def test_a_wrong_password_is_rejected() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.costly
 def test_a_swallowed_error_of_redis_is_quoted() -> None:
     program = [sys.executable, "-BS", str(HERE.parent / "kit/limits_program.py")]
-    mine = exporter(private("redis"), host="${sink.host}", port="${sink.port}")
+    mine = exporter(
+        private("redis"), {"reconnectLimit": "200ms"}, host="${sink.host}", port="${sink.port}"
+    )
     done = card(mine | {"command": program}, "--only", "steady")
     assert done.returncode == 1 and re.search("responded: .*(NOAUTH|unauth)", done.stdout), done
-
-
-@pytest.mark.slow
-def test_mariadb_has_no_account_without_a_password() -> None:
-    client = "mariadb --no-defaults -h $WAGGLE_SINK_HOST -P $WAGGLE_SINK_PORT -e 'SELECT 1'"
-    check = f"for u in root tester any; do {client} -u $u 2>&1 | grep -q denied || echo FAIL; done"
-    mine = in_mariadb({"assert": check}, types=JOBS, rows=10)
-    assert run(mine).passes().count("sink.assertionsRun") == 1
 
 
 def test_a_missing_package_is_named_and_a_failing_server_is_quoted() -> None:
@@ -341,7 +342,6 @@ def test_a_port_that_was_taken_is_replaced() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.costly
 def test_mistakes_in_names_and_schemas_are_explained() -> None:
     run(exporter("postgress")).refuses(2, "or be just sqlite, postgresql")
     for database in "redis", "postgresql://127.0.0.1:1/mine", "${env.OWN}":
@@ -384,37 +384,39 @@ def test_a_failure_is_repeated_without_its_server_and_no_file_has_the_password()
 
 
 @pytest.mark.slow
-@pytest.mark.costly
 def test_the_options_reach_the_command_that_repeats_a_case() -> None:
+    """The exporter crashes only if it finds the table of the schema."""
     folder = harness.new_folder()
-    shutil.copytree(HERE / "schemas/migration", folder / "migration")
-    args = {"first": "TABLE kind_names", "defect": "loses-one", "types": JOBS, "batch": 2}
-    mine = exporter(private("postgresql"), **args)
-    sink = ["--database", "postgresql", "--schema", "migration"]
-    options = [*sink, "--args", json.dumps(mine["args"]), "--only", "steady", "--shrink", "off"]
+    (folder / "migration").mkdir()
+    (folder / "migration/V1__kinds.sql").write_text("CREATE TABLE kinds (name text);")
+    crash = "execute(args, 'SELECT name FROM kinds'); 1 / 0"
+    args = {"usual": "", "database": "${sink.database}", "before": crash}
+    command = [sys.executable, "-BS", str(HERE / "fallback_exporter.py")]
+    sink = ["--database", "sqlite", "--schema", "migration"]
+    options = [*sink, "--args", json.dumps(args), "--only", "steady", "--shrink", "off"]
     brief = {"WAGGLE_VERBOSE": "0"}
-    done = waggle("test", "-j", 1, *options, "--", *mine["command"], cwd=folder, variables=brief)
+    done = waggle("test", "-j", 1, *options, "--", *command, cwd=folder, variables=brief)
     repeat = shlex.split(re.findall(r"waggle (run .*)", done.stdout)[0])
-    del mine["args"]["batch"]
-    ran = ["run", scenario(mine | {"sink": {}}), *sink, "--seed", 7, "--shrink", "off"]
+    target = scenario({"type": "stdio", "command": command, "args": args})
+    ran = ["run", target, *sink, "--seed", 7, "--shrink", "off"]
     for each in done, waggle(*repeat, cwd=folder), waggle(*ran, "--repeat", 0, cwd=folder):
-        assert each.returncode == 1 and "ack-soundness" in each.stdout, each
+        assert each.returncode == 1 and "ZeroDivisionError" in each.stdout, each
 
 
 @pytest.mark.slow
-@pytest.mark.costly
-def test_a_saved_finding_gets_a_new_server() -> None:
-    saved, faulty = harness.new_folder(), in_redis(design="colliding")
-    options = ["--save", saved, "--shrink", "off", "--time", "10m", "-j", 1]
+def test_a_saved_finding_has_no_date_and_gets_a_new_server() -> None:
+    saved = harness.new_folder()
+    faulty = exporter(private("redis"), defect="loses-one", types=JOBS, replays=False)
+    options = ["--save", saved, "--shrink", "off", "--runs", 3, "-j", 1]
     done = waggle("fuzz", scenario(faulty), *options)
-    assert done.returncode == 1 and list(saved.glob("*.yaml")), done
-    for mine, code in (faulty, 1), (in_redis(), 0):
+    texts = [path.read_text() for path in saved.glob("*.yaml")]
+    assert done.returncode == 1 and texts and "date:" not in texts[0], (done, texts)
+    for mine, code in (faulty, 1), (exporter(private("redis"), types=JOBS, replays=False), 0):
         done = card(mine, "--scenario", saved, "--quick")
         assert done.returncode == code, done
 
 
 @pytest.mark.slow
-@pytest.mark.costly
 def test_an_advertised_address_meets_the_same_faults() -> None:
     verified(run(in_redis(advertised="127.0.0.1"), OUTAGE))
     direct: Json = {"advertised": "127.0.0.1", "always": True}

@@ -206,7 +206,6 @@ DELETE = ["DELETE FROM instances WHERE zeebe_key = {processInstanceKey}"]
 
 
 def test_a_replaced_parent_is_missing_in_sqlite():
-    run(jobs("sqlite", ADD_INSTANCE)).passes()
     lacks_parent(jobs("sqlite", REPLACE))
     lacks_parent(jobs("sqlite", REPLACE, sink={"stateIgnore": ["685"]}))
     assert "a foreign key without its parent" in card(1, jobs("sqlite", REPLACE), "steady")

@@ -123,7 +123,6 @@ def test_the_rows_decide(name):
 
 
 @pytest.mark.parametrize("name", NOT_RECORDED)
-@pytest.mark.costly
 def test_the_rows_decide_without_a_recording(name):
     description, finding = DECIDED_BY_ROWS[name]
     expect(description(), finding or "^passed")
@@ -137,7 +136,6 @@ def test_counting_twice_fails():
     expect(chosen(1, "redis", "twice/re-delivery"), "^re-delivery: ")
 
 
-@pytest.mark.costly
 def test_listed_rows_get_the_model_without_a_server():
     embedded = {"server": "sqlite", "read_by": "rows", "schema_by": "exporter"}
     expect(jobs_in_columns() | embedded, "^sample-log: .*misses the end")
@@ -145,7 +143,7 @@ def test_listed_rows_get_the_model_without_a_server():
     expect(jobs_in_columns() | embedded | correct, "^passed$")
 
 
-@pytest.mark.costly
+@pytest.mark.campaign  # another sink; CI has the row frozen-leader of tests/kit/table/cases.tsv
 def test_an_unguarded_table_fails_as_its_description_predicts():
     description = draw(108) | {"whole_card": False, "cases": ["steady", "frozen-leader"]}
     assert expect(description, "^passed$")["known_failures"][0]["status"] == "occurred"
@@ -157,7 +155,9 @@ def test_a_batch_needs_a_limit_in_bytes():
     expect(chosen(1610, "mariadb", None), "^passed")
 
 
-@pytest.mark.costly
+# The exporter varies; CI has test_settings_take_the_texts_with_which_they_are_compared in
+# tests/kit/generator_suite.py.
+@pytest.mark.campaign
 def test_a_setting_takes_the_text_with_which_it_is_compared():
     expect(chosen(292, "files", drawn_settings.DEFECT), "^arguments: ")
     expect(chosen(209, "files", None), "^passed")

@@ -21,6 +21,7 @@ CHECK = shlex.join([sys.executable, "-BS", str(HERE / "baselines/check_jobs.py")
 SQLITE = 'sqlite3 "${run.folder}/db" '
 STATE = SQLITE + " ".join(f"\"SELECT '{t}', * FROM {t}\"" for t in ("jobs", "incidents", "totals"))
 COMMAND = [sys.executable, "-BS", str(JOBS), str(HERE)]
+FEW_RECORDS = ("--history", HERE / "baselines/format-1/records.ndjson")
 REAL = Path(DATA) / "zeebe-real"
 SEGMENT = "raft-partition-partition-1-1.log.gz"
 
@@ -46,9 +47,11 @@ class Jobs(Bench):
         card = json.loads(done.stdout)
         return card | {mark["name"]: mark for mark in card["situations"]}
 
-    def run_once(self, code, mode, more="", partitions=1, **sink):
+    def run_once(self, code, mode, more="", partitions=1, filters=True, **sink):
+        mode += " filters" * filters
+        usual = {"state": STATE, "fileTracing": "off"}
         entry = f"type: stdio, command: {json.dumps(COMMAND)}, args: {args(mode)}, sink: "
-        entry += json.dumps({"state": STATE} | {key.strip("_"): sink[key] for key in sink})
+        entry += json.dumps(usual | {key.strip("_"): sink[key] for key in sink})
         cluster = f"brokers: 1, replicationFactor: 1, partitions: {partitions}"
         scenario = self.scenario(entry, f"verify: brief\n{more}", cluster)
         words = ["--seed", 1, "--repeat", 0, "--shrink", "off", "--list-limits"]
@@ -56,7 +59,7 @@ class Jobs(Bench):
         return " ".join((done.stdout + done.stderr).split())
 
     def approve(self, code=0, mode="", *words):
-        return self.plugin(code, "approve", mode, "--approved", "approved", *words)
+        return self.plugin(code, "approve", mode, "--approved", "approved", "-j1", *words)
 
 
 class Assertions(Jobs):
@@ -70,7 +73,7 @@ class Assertions(Jobs):
     def test_the_command_gets_each_record_once_and_the_last_events(self):
         copy = 'cp "$WAGGLE_RECORDS" all; cp "$WAGGLE_LAST_EVENTS" last'
         kill = "faults: [{ at: 5s, fault: broker.kill, target: all, for: 1s }]"
-        self.run_once(0, "", kill, partitions=2, assert_=copy)
+        self.run_once(0, "", kill, partitions=2, filters=False, assert_=copy)
         records = records_in(self.folder / "all")
         for partition in (1, 2):
             positions = [r["position"] for r in records if r["partitionId"] == partition]
@@ -96,13 +99,14 @@ class Assertions(Jobs):
         mark = self.card(2, "", "kill", *words)["steady"]
         self.assertEqual(mark["verdict"], "error")
         self.assertIn("the test's assertions have an error", mark["happened"])
-        done = self.plugin(2, "fuzz", "", "--runs", 3, *words)
+        done = self.plugin(2, "fuzz", "", "--runs", 3, "-j1", *words)
         self.assertIn("the test's assertions have an error", done.stdout + done.stderr)
 
     @pytest.mark.slow
     def test_a_failure_that_does_not_repeat_is_flaky(self):
         once = "test -e seen || { touch seen; echo FAIL: once; }"
-        mark = self.card(1, "", "steady", "--assert", once, state=None)["steady"]
+        words = ["--assert", once, "--shrink", "off"]
+        mark = self.card(1, "", "steady", *words, state=None)["steady"]
         self.assertIn("flaky: failed 1 of 4 runs", mark["headline"])
 
     @pytest.mark.slow
@@ -125,7 +129,6 @@ class Assertions(Jobs):
         self.assertIn("`assert` needs an empty sink for each run", done.stderr)
 
     @pytest.mark.slow
-    @pytest.mark.costly
     def test_the_card_and_the_fuzzer_shrink_a_failure(self):
         mark = self.card(1, "first", "kill", "--assert", CHECK, state=None)["kill"]
         self.assertEqual(mark["failure"], "kill sink-state/assertion is CREATED, not COMPLETED")
@@ -144,7 +147,8 @@ class Approved(Jobs):
     def test_a_changed_column_fails_until_it_is_approved(self):
         self.assertIn("has no approved state", self.run_once(1, "", approved="approved"))
         self.assertFalse((self.folder / "approved").exists())
-        self.assertIn("generated, and left out: jobs.#6.at\n", self.approve(0, "stamps").stdout)
+        said = self.approve(0, "stamps filters").stdout
+        self.assertIn("generated, and left out: jobs.#6.at\n", said)
         state = (self.folder / "approved/state.txt").read_text()
         records = (self.folder / "approved/records.ndjson").read_text()
         for part in ("=CREATED", "=COMPLETED", "=CANCELED", '{"at": "<generated>", "by": "jobs"}'):
@@ -152,7 +156,8 @@ class Approved(Jobs):
         output = self.run_once(1, "lower-case", approved="approved")
         self.assertRegex(output, r"jobs, key \d+: #3 is c\w+, but C\w+ in the approved state")
         self.assertEqual((self.folder / "approved/state.txt").read_text(), state)
-        self.assertIn("changed: jobs, key", self.approve(0, "lower-case", "--seed", 2).stdout)
+        said = self.approve(0, "lower-case filters", "--seed", 2).stdout
+        self.assertIn("changed: jobs, key", said)
         self.assertEqual((self.folder / "approved/records.ndjson").read_text(), records)
         self.run_once(0, "lower-case", approved="approved")
 
@@ -189,35 +194,37 @@ class Approved(Jobs):
 
     @pytest.mark.slow
     def test_neither_an_empty_state_nor_another_file_is_written(self):
-        self.assertIn("there is no state to approve", self.approve(2, "nothing").stderr)
+        self.assertIn(
+            "there is no state to approve", self.approve(2, "nothing", *FEW_RECORDS).stderr
+        )
         (self.folder / "approved").mkdir()
         (self.folder / "approved/state.txt").write_text("mine")
-        self.assertIn("is not replaced", self.approve(2).stderr)
+        self.assertIn("is not replaced", self.approve(2, "", *FEW_RECORDS).stderr)
         self.assertEqual((self.folder / "approved/state.txt").read_text(), "mine")
 
     @pytest.mark.slow
     def test_a_state_without_any_stable_value_is_not_approved(self):
         query = SQLITE + "'SELECT key || hex(trace) FROM jobs'"
-        self.assertIn("column is generated", self.approve(2, "stamps", "--state", query).stderr)
+        done = self.approve(2, "stamps", "--state", query, *FEW_RECORDS)
+        self.assertIn("column is generated", done.stderr)
         self.assertFalse((self.folder / "approved").exists())
 
     @pytest.mark.slow
-    @pytest.mark.costly
     def test_a_key_is_not_left_out_with_a_generated_value(self):
         state = SQLITE + "\"SELECT 'jobs', key || '/' || hex(randomblob(6)), state FROM jobs\""
-        self.assertIn("jobs.#2 has a record's key", self.approve(2, "", "--state", state).stderr)
-        self.approve(0, "", "--state", state, "--state-ignore", "/[0-9A-F]*")
+        words = ["--state", state, *FEW_RECORDS]
+        self.assertIn("jobs.#2 has a record's key", self.approve(2, "", *words).stderr)
+        self.approve(0, "", *words, "--state-ignore", "/[0-9A-F]*")
         self.assertIn("22517998136", (self.folder / "approved/state.txt").read_text())
 
     @pytest.mark.slow
     def test_redacted_records_are_not_replaced(self):
-        words = ["--history", HERE / "baselines/format-1/records.ndjson"]
-        self.approve(0, "", *words)
-        self.assertIn("nothing has changed", self.approve(0, "", *words).stdout)
+        self.approve(0, "", *FEW_RECORDS)
+        self.assertIn("nothing has changed", self.approve(0, "", *FEW_RECORDS).stdout)
         path = self.folder / "approved/records.ndjson"
         redacted = re.sub('"type":"[^"]*"', '"type":"redacted"', path.read_text())
         path.write_text(redacted)
-        self.assertIn("differs from --history", self.approve(2, "", *words).stderr)
+        self.assertIn("differs from --history", self.approve(2, "", *FEW_RECORDS).stderr)
         self.assertIn("redacted", self.approve().stdout)
         self.assertEqual(path.read_text(), redacted)
 
@@ -265,7 +272,6 @@ class RealRecords(Jobs):
         self.assertIn("dump: it contains no records", self.imported(2, "dump"))
 
     @pytest.mark.slow
-    @pytest.mark.costly
     def test_a_dump_needs_less_memory_than_its_size(self):
         if b"__asan_report" in WAGGLE.read_bytes():
             self.skipTest("platform: sanitizers keep freed memory")
@@ -319,7 +325,6 @@ class RealRecords(Jobs):
         self.assertFalse((self.folder / "approved").exists())
 
     @pytest.mark.slow
-    @pytest.mark.costly
     def test_an_earlier_record_that_the_failure_needs_is_kept(self):
         self.approve(1, "inserts-once filters")
         kinds = [(record["valueType"], record["intent"]) for record in self.blocking()]
@@ -328,7 +333,8 @@ class RealRecords(Jobs):
 
 class Upgrades(Jobs):
     def upgrade(self, code, mode):
-        step = f"{{ at: 3s, do: upgrade, exporter: mine, build: {{ args: {args(mode)} }} }}"
+        build = f"{{ args: {args(mode + ' filters')} }}"
+        step = f"{{ at: 3s, do: upgrade, exporter: mine, build: {build} }}"
         return self.run_once(code, "", f"steps: [{{ at: 2500ms, do: takeSnapshot }}, {step}]")
 
     @pytest.mark.slow
@@ -337,7 +343,6 @@ class Upgrades(Jobs):
         self.assertIn("only keys and the rows on which both", self.upgrade(0, "lower-case"))
 
     @pytest.mark.slow
-    @pytest.mark.costly
     def test_each_kind_of_loss_fails(self):
         self.assertNotIn("upgraded-state", self.upgrade(0, "unchanged"))
         for mode, message in (
@@ -349,7 +354,6 @@ class Upgrades(Jobs):
             self.assertIn(message, self.upgrade(1, mode))
 
     @pytest.mark.slow
-    @pytest.mark.costly
     def test_the_case_starts_with_the_previous_release(self):
         old = JOBS.read_text().replace("list[str] = []", "list[str] = ['lower-case']")
         (self.folder / "old.py").write_text(old)
@@ -367,7 +371,7 @@ class Upgrades(Jobs):
     def test_a_new_build_that_gets_no_record_is_not_tested(self):
         shutil.copy(JOBS, self.folder / "old.py")
         words = ["--only", "upgrade", "--previous", "old.py", "--previous-args", args("")]
-        words += ["--args", args("only-signals"), "--", *COMMAND]
+        words += ["--args", args("only-signals"), "-j1", "--", *COMMAND]
         done = self.waggle(4, "plugin", "test", *words)
         self.assertIn("the new build got no record", " ".join(done.stdout.split()))
 
@@ -382,7 +386,6 @@ class KnownFailures(Jobs):
         return self.card(code, mode, only, *words)
 
     @pytest.mark.slow
-    @pytest.mark.costly
     def test_it_stays_visible_and_is_reported_when_it_is_gone(self):
         name = "re-delivery"
         entry = self.card(1, "counts-again", name, "--shrink", "off")[name]["failure"]
@@ -407,15 +410,15 @@ class KnownFailures(Jobs):
     @pytest.mark.slow
     def test_the_fuzzer_searches_past_it(self):
         words = ["--assert", CHECK, "--known-failure", "chaos sink-state/assertion because T-1"]
-        done = self.plugin(0, "fuzz", "first filters", "--runs", 3, *words)
+        done = self.plugin(0, "fuzz", "first filters", "--runs", 3, "-j1", *words)
         self.assertIn("`chaos sink-state/assertion` still occurs: T-1", done.stdout)
 
     @pytest.mark.slow
     def test_the_fuzzer_shrinks_the_other_failure(self):
         other = 'grep -q \'"valueType":"JOB"\' "$WAGGLE_RECORDS" && echo FAIL: another'
-        words = ["--assert", f"echo FAIL: known; {other}", "--runs", 5, "--format", "json"]
+        words = ["--assert", f"echo FAIL: known; {other}", "--runs", 5, "--format", "json", "-j1"]
         words += ["--known-failure", "* sink-state/assertion known because T-1"]
-        finding = json.loads(self.plugin(1, "fuzz", "", *words).stdout)["finding"]
+        finding = json.loads(self.plugin(1, "fuzz", "filters", *words).stdout)["finding"]
         self.assertEqual(finding["failure"], "chaos sink-state/assertion another")
         self.assertIn("-shrunk", finding["scenario"])
         self.assertIn("fails an assertion: another", finding["happened"])

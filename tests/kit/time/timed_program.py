@@ -3,18 +3,21 @@
 `seconds`: of its timer. `age`: in timer calls, at which it flushes. `batch`: its buffer's limit.
 `types`: its filter. `sums`: it stores only the number of its records, and so needs no limit.
 `housekeeping`: the seconds of a second timer. `depth`: it retries by a recursion of that depth.
-`hex`: positions are unreadable in its requests. `bulks`: it keeps several, and halves after 413."""
+`hex`: positions are unreadable in its requests. `bulks`: it keeps several, and halves after 413.
+`real_seconds`: the real time that a failed attempt takes."""
 
 import json
 import os
-import socket
+import signal
 import sys
-import threading
 import time
 
+INITIAL = {"last": 0, "ticks": 0, "count": 0, "down_since": None, "is_shut_down": False}
+instances: dict = {}
+# Those of the instance that is being called.
 args: dict = {}
 pending: list = []
-state = {"last": 0, "ticks": 0, "count": 0, "down_since": None, "is_shut_down": False}
+state: dict = {}
 
 
 def has(defect):
@@ -35,6 +38,8 @@ def to_file(lines):
 
 
 def to_redis(*commands):
+    import socket  # noqa: PLC0415
+
     with socket.create_connection((args["host"], args["port"]), 5) as server:
         server.sendall("".join(f"{command}\r\n" for command in commands).encode())
         responses = server.makefile("rb")
@@ -80,6 +85,9 @@ def to_http_in_bulks():
 
 
 def send():
+    if args.get("sums"):
+        to_redis(f"HSET sums records {state['count']}")
+        return
     lines = [f"{record['partitionId']} {record['position']}" for record in pending]
     if "file" in args:
         to_file(lines)
@@ -92,8 +100,6 @@ def send():
         to_redis(*(f'SADD records "{line}"' for line in escaped))
     elif "url" in args:
         to_http(pending)
-    elif args.get("sums"):
-        to_redis(f"HSET sums records {state['count']}")
     elif args.get("stamps"):  # each record is also listed under the last position of its batch
         stamps = [f'SADD batch:{state["last"]} "{line}"' for line in lines]
         to_redis(*stamps, *(f'SADD records "{line}"' for line in lines))
@@ -103,14 +109,15 @@ def send():
 
 def send_as_library():
     """The clock of `threading` is that of libraries, which does not follow virtual time."""
+    import threading  # noqa: PLC0415
+
     if state["is_shut_down"]:
         raise OSError("the client has shut down")
     try:
         send()
     except OSError:
-        busy_until = time.process_time() + args.get("cpu_seconds", 0)
-        while time.process_time() < busy_until:
-            pass
+        if "real_seconds" in args:  # unlike sleep and select, this does not wait in virtual time
+            signal.sigtimedwait([], args["real_seconds"])
         state["down_since"] = state["down_since"] or threading._time()
         state["is_shut_down"] = threading._time() - state["down_since"] > args.get("patience", 1e9)
         raise
@@ -161,7 +168,9 @@ def export(record, actions):
 def handle(call, actions):
     if "housekeeping" in args and (call["do"] == "open" or call.get("timer") == 2):
         actions.append({"do": "schedule", "timer": 2, "delayNs": args["housekeeping"] * 10**9})
-    if call["do"] == "configure":
+    if call["do"] == "destroy":
+        del instances[call["instance"]]
+    elif call["do"] == "configure":
         args.update(call["args"])
         actions.append({"do": "filter", "recordTypes": ["EVENT"], "valueTypes": args.get("types")})
     elif call["do"] == "export":
@@ -187,9 +196,14 @@ def parse(line):
 
 
 def main():
+    global args, pending, state
     for line in sys.stdin:
         call = parse(line)
         response = {"call": call["call"], "result": "ok", "actions": []}
+        if call["do"] == "configure":
+            instances[call["instance"]] = {}, [], dict(INITIAL)
+            response["features"] = ["instances"]
+        args, pending, state = instances[call["instance"]]
         try:
             handle(call, response["actions"])
         except OSError as error:

@@ -2,6 +2,7 @@
 
 import functools
 import json
+import os
 import shlex
 import sys
 
@@ -12,6 +13,9 @@ from java_tools import host, javac  # type: ignore
 TEMPLATE = ROOT / "exporters/template/python/exporter.py"
 SELECTIVE = ROOT / "tests/kit/generator/selective.py"
 NEW_YEAR = 1735689600000
+# The inputs of these cases cost further JVMs, and have no part in finding a compared value.
+MORE_JVMS = "power-loss,restart,failover,frozen-leader,leader-cut-off,leaks"
+MORE_JVMS += ",each-restart,each-acknowledgement,each-late-flush"
 
 
 class Rewrite(Bench):
@@ -89,7 +93,7 @@ class Card(Bench):
 
     @pytest.mark.slow
     def test_the_fuzzer_runs_the_plans_of_the_card(self):
-        self.case(1, "chaos", *buggy("long_worker"), "--out", "card", "-j3")
+        self.case(1, "chaos", *buggy("long_worker"), "--shrink", "off", "--out", "card", "-j3")
         words = [*buggy("long_worker"), "--leaks", "ignore", "--shrink", "off", "--time", "20m"]
         runs = self.json(1, "plugin", "fuzz", *words, "--out", "fuzz", "-j1")["seeded_runs"]
         paths = f"card/chaos-{runs}.yaml", f"fuzz/trial-{runs}.yaml"
@@ -147,31 +151,25 @@ def picky(defect, folder="${run.folder}"):
 
 @pytest.mark.slow
 class Java(Bench):
-    def fuzz(self, code, defect, *words):
+    def fuzz(self, code, defect, *words, folder="${run.folder}"):
         limits = ["--runs", 100, "--time", "20m", "--shrink", "off", "--out", "out", "-j1"]
-        return self.json(code, "plugin", "fuzz", *picky(defect), *limits, *words)
+        return self.json(code, "plugin", "fuzz", *picky(defect, folder), *limits, *words)
 
-    def finds(self, defect, value):
-        result = self.fuzz(1, defect)
-        self.assertIn(value, (self.folder / result["finding"]["scenario"]).read_text())
-        return result
-
-    @pytest.mark.costly
     def test_compared_values_reach_the_records_alike_with_any_number_of_workers(self):
-        self.assertEqual(self.finds("member", "90210"), self.fuzz(1, "member", "-j3"))
+        result = self.fuzz(1, "member", "--skip", MORE_JVMS)
+        self.assertIn("90210", (self.folder / result["finding"]["scenario"]).read_text())
+        self.assertEqual(result, self.fuzz(1, "member", "--skip", MORE_JVMS, "-j3"))
 
-    @pytest.mark.costly
     def test_values_of_other_comparisons_reach_the_records(self):
-        wanted = {"nested": "fax", "switch": "escalate", "set": "acme", "length": "a" * 777}
-        for defect, value in wanted.items():
-            with self.subTest(defect):
-                self.finds(defect, value)
+        met = self.folder / "met"
+        met.mkdir()
+        words = ["--runs", 150, "--skip", f"kill,{MORE_JVMS}"]
+        self.fuzz(1, "all-comparisons", *words, folder=str(met))
+        self.assertCountEqual(os.listdir(met), ["nested", "switch", "set", "length"])
 
-    @pytest.mark.costly
     def test_invalid_values_and_secrets_are_not_fed_back(self):
-        self.fuzz(0, "impossible", "--runs", 12)
+        self.fuzz(0, "impossible", "--runs", 12, "--skip", MORE_JVMS)
 
-    @pytest.mark.costly
     def test_settings_are_varied_but_addresses_are_not(self):
         words = ["--only", "arguments", "--quick", "--no-code-coverage", "--format", "json"]
         words += ["--vary-settings", "--vary", "batch-size=1", "--vary", "defect="]
@@ -183,7 +181,6 @@ class Java(Bench):
         unvaried = ["defect", "folder", "password", "peers", "useTls"]
         self.assertEqual(card["unvaried_settings"], unvaried)
 
-    @pytest.mark.costly
     def test_settings_take_the_texts_with_which_they_are_compared(self):
         words = [classes(), "--class", "example.Modes", "--only", "arguments", "--quick"]
         words += ["--vary-settings", *VERDICT_ONLY, "--format", "json", "-j1"]

@@ -9,6 +9,7 @@ import io.camunda.zeebe.protocol.record.RecordType;
 import io.camunda.zeebe.protocol.record.ValueType;
 import io.camunda.zeebe.protocol.record.value.JobRecordValue;
 import io.camunda.zeebe.protocol.record.value.VariableRecordValue;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -77,20 +78,33 @@ public class Picky implements Exporter, Context.RecordFilter {
 
   private boolean failsAtJob(JobRecordValue job) {
     return switch (settings.defect) {
-      case "nested" -> job.getType().startsWith("mail:")
-          && job.getCustomHeaders().getOrDefault("channel", "").equals("fax");
-      case "switch" -> switch (job.getElementId()) {
-        case "approve" -> false;
-        case "escalate" -> true;
-        default -> false;
-      };
-      case "set" -> Set.of("acme", "no tenant has spaces").contains(job.getTenantId());
-      case "length" -> job.getErrorMessage().length() == 777;
+      case "all-comparisons" -> completesAllComparisons(job);
       case "impossible" -> job.getBpmnProcessId().equals("no ID has spaces")
           || job.getWorker().equals(settings.password + "!");
       case "combination" -> settings.output.header && settings.output.format == Format.CSV;
       default -> false;
     };
+  }
+
+  /** Creates a folder for each comparison that a job has met, so that one search can meet all. */
+  private boolean completesAllComparisons(JobRecordValue job) {
+    boolean isMet = note("nested", job.getType().startsWith("mail:")
+        && job.getCustomHeaders().getOrDefault("channel", "").equals("fax"));
+    isMet |= note("switch", switch (job.getElementId()) {
+      case "approve" -> false;
+      case "escalate" -> true;
+      default -> false;
+    });
+    isMet |= note("set", Set.of("acme", "no tenant has spaces").contains(job.getTenantId()));
+    isMet |= note("length", job.getErrorMessage().length() == 777);
+    return isMet && new File(settings.folder).list().length == 4;
+  }
+
+  private boolean note(String comparison, boolean isMet) {
+    if (isMet) {
+      new File(settings.folder, comparison).mkdir();
+    }
+    return isMet;
   }
 
   private boolean failsAt(VariableRecordValue variable) {

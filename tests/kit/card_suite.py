@@ -29,6 +29,7 @@ MISTAKES = {
     "number": ("odd-numbers", "liveness"),
 }
 # Posts a batch at a time, or what has come by the next timer. With `splits` it halves after 413.
+# Further arguments are the value types of its filter.
 POSTER = """
 import json, sys, urllib.request
 def post(records):
@@ -42,6 +43,8 @@ pending, later = {}, {"do": "schedule", "timer": 1, "delayNs": 10**9}
 for call in map(json.loads, sys.stdin):
     result, actions = "ok", [later] if call["do"] in ("open", "timer") else []
     url = call["args"]["url"] if call["do"] == "configure" else url
+    if call["do"] == "configure" and sys.argv[3:]:
+        actions = [{"do": "filter", "recordTypes": None, "valueTypes": sys.argv[3:]}]
     try:
         if len(pending) >= int(sys.argv[2]) or (pending and call["do"] == "timer"):
             post(list(pending.values()))
@@ -54,18 +57,21 @@ for call in map(json.loads, sys.stdin):
 """
 # Indexes each record in a search engine, in which variable values and headers have this mapping.
 INDEXER = """
-import json, sys, urllib.request
+import http.client, json, sys
 def send(path, body):
-    headers = {"Content-Type": "application/json"}
-    request = urllib.request.Request(url + path, json.dumps(body).encode(), headers, method="PUT")
-    urllib.request.urlopen(request, timeout=5).close()
+    client = http.client.HTTPConnection(url, timeout=5)
+    client.request("PUT", path, json.dumps(body).encode(), {"Content-Type": "application/json"})
+    status = client.getresponse().status
+    client.close()
+    if status >= 300:
+        raise OSError(status)
 value = {"properties": json.loads(sys.argv[1])}
 template = {"mappings": {"dynamic": False, "properties": {"value": value}}}
 for call in map(json.loads, sys.stdin):
     result, actions = "ok", []
     try:
         if call["do"] == "configure":
-            url = call["args"]["url"].rstrip("/")
+            url = call["args"]["url"].split("/")[2]
             types = ["VARIABLE", "USER_TASK"]
             actions = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": types}]
         elif call["do"] == "open":
@@ -75,7 +81,8 @@ for call in map(json.loads, sys.stdin):
             actions = [{"do": "ack", "position": call["record"]["position"]}]
     except OSError:
         result = "retry"
-    print(json.dumps({"call": call["call"], "result": result, "actions": actions}), flush=True)
+    response = {"call": call["call"], "result": result, "actions": actions}
+    print(json.dumps(response | {"features": ["instances"]}), flush=True)
 """
 
 
@@ -134,39 +141,40 @@ class Card(Bench):
         self.assertEqual(marks["sink-down"]["verdict"], "passed")
         self.assertIn("in the sink already", marks["answer-lost"]["happened"])
 
-    def poster(self, bulk, batch):
-        command = json.dumps([sys.executable, "-c", POSTER, bulk, str(batch)])
+    def poster(self, bulk, batch, *types):
+        command = json.dumps([sys.executable, "-Sc", POSTER, bulk, str(batch), *types])
         exporter = f"type: stdio, command: {command}"
-        exporter += ', args: { url: "${sink.url}" }, sink: { service: events }'
+        exporter += ', args: { url: "${sink.url}" }, sink: { service: events, fileTracing: "off" }'
         return self.scenario(exporter, "services: [{ id: events, type: topic }]")
 
     @pytest.mark.slow
-    @pytest.mark.costly
     def test_mappings_that_the_data_of_users_breaks(self):
         for name, field, wrong, right in (
             ("long-texts", "value", {"type": "keyword"}, {"type": "text"}),
             ("odd-keys", "customHeaders", {"dynamic": True}, {"enabled": False}),
         ):
             for code, mapping in ((1, wrong), (0, right)):
-                command = json.dumps([sys.executable, "-c", INDEXER, json.dumps({field: mapping})])
+                command = json.dumps([sys.executable, "-Sc", INDEXER, json.dumps({field: mapping})])
                 exporter = f"type: stdio, command: {command}"
-                exporter += ', args: { url: "${sink.url}" }, sink: { service: es }'
+                exporter += ', args: { url: "${sink.url}" }'
+                exporter += ', sink: { service: es, fileTracing: "off" }'
                 target = self.scenario(exporter, "services: [{ id: es, type: search }]")
-                mark = self.marks(code, target, "--only", name)[name]
+                mark = self.marks(code, target, "--only", name, "-j1")[name]
                 self.assertEqual("responded: 400" in mark["happened"], code == 1, mark)
 
     @pytest.mark.slow
-    @pytest.mark.costly
     def test_only_an_exporter_that_splits_passes_a_lasting_size_limit(self):
         # With batches of 6, the first ones fit and a later one does not.
-        for code, bulk, batch in ((0, "splits", 20), (4, "whole", 20), (4, "whole", 6)):
-            marks = self.marks(code, self.poster(bulk, batch), "--only", "service-size-limit")
+        for code, *words in ((0, "splits", 20, "JOB"), (4, "whole", 20, "JOB"), (4, "whole", 6)):
+            target = self.poster(*words)
+            marks = self.marks(code, target, "--only", "service-size-limit", "-j1")
             self.assertTrue(marks["service-size-limit"].get("applies", True))
 
     @pytest.mark.slow
     def test_a_case_in_which_nothing_is_stored_does_not_hide_the_service(self):
-        words = [self.poster("whole", 20), "--only", "steady,long-outage", "--max-backlog", "100"]
-        self.assertTrue(self.json(0, "plugin", "test", *words)["sink_seen"])
+        target = self.poster("whole", 20, "JOB")
+        words = [target, "--only", "steady,long-outage", "--max-backlog", "100"]
+        self.assertTrue(self.json(0, "plugin", "test", *words, "-j1")["sink_seen"])
 
     @pytest.mark.slow
     def test_an_exporter_that_blocks_is_given_up(self):

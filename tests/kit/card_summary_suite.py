@@ -165,10 +165,9 @@ class Findings(Summary):
         self.assertRegex(lines[4], f"^  lost +at the end .* lacks {lost} acknowledged records$")
 
     @pytest.mark.slow
-    @pytest.mark.costly
     def test_errors_that_follow_from_a_leak_belong_to_its_finding(self):
         """Which runs end in an error depends on the allocation that fails first."""
-        self.environment["WAGGLE_MEMORY"] = "512MiB"
+        self.environment["WAGGLE_MEMORY"] = "256MiB"
         words = ["faulty", "--args", "mode: leaks", "--quick", "--junit", "j.xml"]
         text = self.screen(None, "test", *words, "--shrink", "off")
         self.assertRegex(text, r"\AFAILED  steady: faulty leaked ")
@@ -177,7 +176,6 @@ class Findings(Summary):
         self.assertEqual(int(shown[1]) if shown else 0, errors)
 
     @pytest.mark.slow
-    @pytest.mark.costly
     def test_extra_rows_of_different_tables_are_two_findings(self):
         (self.folder / "forgetful.py").write_text(FORGETFUL)
         words = ["--args", '{ path: "${run.folder}/rows" }', "--only", "kill,restart"]
@@ -189,7 +187,7 @@ class Findings(Summary):
 
     @pytest.mark.slow
     def test_two_bugs_are_two_findings(self):
-        defects = {"defects": ["resumption", "error"]}
+        defects = {"defects": ["resumption", "error"], "valueTypes": ["JOB", "ERROR"]}
         target = python_targets.write(self.folder, "picky_program.py", defects, {})
         text = self.screen(1, "test", target, "--only", "kill,odd-texts", "--shrink", "off")
         self.assertRegex(text, r"\AFAILED .*: 2 findings in 2 of 2 cases\n")

@@ -20,7 +20,8 @@ def program(args=""):
 
 class Contract(Bench):
     def marks(self, code, version, only, *words):
-        words = ("--zeebe-version", version, "--only", only, "--leaks", "ignore", *words)
+        usual = ("--leaks", "ignore", "--shrink", "off", "-j1")
+        words = ("--zeebe-version", version, "--only", only, *usual, *words)
         return {one["name"]: one for one in self.json(code, "plugin", "test", *words)["situations"]}
 
     def verdicts(self, *words):

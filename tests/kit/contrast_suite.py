@@ -110,7 +110,8 @@ class Contrast(Bench):
 
     def test_a_finding_that_is_not_shrunk_quotes_no_record(self):
         self.environment["WAGGLE_VERBOSE"] = "0"
-        target = python_targets.write(self.folder, "picky_program.py", {"defects": ["error"]}, {})
+        args = {"defects": ["error"], "valueTypes": ["JOB", "ERROR"]}
+        target = python_targets.write(self.folder, "picky_program.py", args, {})
         card = self.waggle(1, "test", target, "--only", "odd-texts", "--shrink", "off").stdout
         self.assertRegex(card, r"inputs +no fault; \d+ generated records\n")
         self.assertIn("a longer --shrink", card)

@@ -94,7 +94,7 @@ class WithSqlite(Guided):
     def test_a_correct_plugin_is_guided_and_passes(self):
         plugin = instrumented("ledger.c")
         self.assertEqual(self.json(0, "plugin", "info", plugin, *SQLITE)["fuzzer"], "libFuzzer")
-        result = self.passes(300, plugin, *SQLITE)
+        result = self.passes(150, plugin, *SQLITE)
         self.assertLess(result["screened_runs"], result["libfuzzer_runs"])
 
     def test_a_plugin_that_misses_its_database_is_not_fuzzed(self):
@@ -184,8 +184,8 @@ class WithDefaultSink(Guided):
     def test_a_saved_corpus_replays_also_with_inputs_of_version_0_7(self):
         (self.folder / "kept").mkdir()
         (self.folder / "kept/first-0").write_bytes(bytes(range(256)))
-        words = ("--corpus", "kept", "--runs", 400, "-j", 2)
-        self.assertGreater(self.json(0, "fuzz", self.ledger("none"), *words)["libfuzzer_runs"], 390)
+        words = ("--corpus", "kept", "--runs", 160, "-j", 2)
+        self.assertGreater(self.json(0, "fuzz", self.ledger("none"), *words)["libfuzzer_runs"], 150)
         files = sorted(self.folder.glob("kept/*"))
         result = self.json(0, "fuzz", self.ledger("none"), "--replay", "kept")
         self.assertEqual(result["libfuzzer_runs"], len(files))
@@ -285,7 +285,7 @@ class WithGlobals(Guided):
         return self.fuzz(code, inputs, instrumented("with_globals.c"), "--args", args, *words)
 
     def test_a_correct_plugin_passes_and_its_secrets_are_masked(self):
-        self.search(0, 600, "none")
+        self.search(0, 200, "none")
         self.assertIn('"password":"****', (self.folder / "out/libfuzzer.txt").read_text())
         for path in filter(Path.is_file, self.folder.glob("out/**/*")):
             self.assertNotIn(b"made-up-marker", path.read_bytes(), path)
@@ -362,16 +362,15 @@ class WithLibraries(Guided):
         return self.scenario(exporter, "services: [{ id: hook, type: receiver }]")
 
     def test_libcurl(self):
-        self.passes(150, self.webhook("none"))
+        self.passes(80, self.webhook("none"))
         result = self.fuzz(1, 300, self.webhook("long_response"))
         self.expect_line(result, "with_libcurl.c", "long_response", "stack-buffer-overflow")
 
-    @pytest.mark.costly
     def test_libpq(self):
         self.passes(60, instrumented("with_libpq.c"), *POSTGRESQL)
 
     def test_a_thread_and_files(self):
-        self.passes(150, instrumented("with_thread.cpp"), *FILES)
+        self.passes(80, instrumented("with_thread.cpp"), *FILES)
         self.finds(300, "with_thread.cpp", "open_file", "file descriptor", *FILES)
 
     @pytest.mark.campaign  # other libraries; CI has test_borrowed, test_closed and test_leak

@@ -52,6 +52,9 @@ PASS_WITH_ALL_TYPES |= {"odd-numbers", "mixed-values", "steady"}
 NEED_ALL_POINTS = {"each-request-kill", "each-short-write", "each-file-kill"}
 # They are not tested without `sink.state`, although their defects violate another invariant.
 NEED_STATE = {"concurrency"}
+# A pass with `sink.state` includes the checks of a card without it, so only these cases also have
+# a control without it. Together they have most kinds of fault.
+PASS_WITHOUT_STATE = {"mixed-sink-faults", "mixed-restarts", "mixed-operations", "each-reset"}
 FAILED_CARDS: dict[tuple[Row, ...], dict] = {}
 
 
@@ -100,6 +103,8 @@ class Table(Bench):
             exporter["sink"].pop("state", None)
         (self.folder / "target.yaml").write_text(json.dumps(target))
         words = ["--only", ",".join([*STEADY, row.case, *others]), "--seed", SEED, *options]
+        if "path" in exporter and defect != "none" and not cases.CAMPAIGN:
+            words += ["--leaks", "ignore"]  # no defect in C leaks, and LeakSanitizer is slow
         backlog = 500 if row.target == "topic" and not cases.CAMPAIGN else 2000
         words += ["--max-backlog", backlog, "--format", "json", *OPTIONS]
         done = self.waggle(None, "plugin", "test", "target.yaml", *words)
@@ -123,12 +128,14 @@ class Table(Bench):
             self.assertEqual(steady["verdict"], "failed" if row.always else "passed", steady)
 
     def passes(self, *rows):
-        """The rows have the same exporter. It also gets the settings of each row's defect."""
+        """The rows have the same exporter. It also gets the arguments of each row's defect."""
         cards: dict[tuple[str, bool], list[str]] = {}
         has_state = "state" in targets.scenario(rows[0].target, "none")["exporters"][0]["sink"]
         for row in rows:
             usual = json.dumps(smaller_args(row, PASS_WITH_ALL_TYPES)), True
             of_defect = json.dumps(smaller_args(row)), needs_state(row) or not has_state
+            if of_defect[0] == usual[0] and row.case not in PASS_WITHOUT_STATE:
+                of_defect = usual
             for settings in dict.fromkeys((usual, of_defect)):
                 cards.setdefault(settings, []).append(row.case)
         for (args, state), names in cards.items():
@@ -139,7 +146,6 @@ class Table(Bench):
                 with self.subTest(name):
                     self.assertEqual(card[name]["verdict"], "passed", card[name]["happened"])
 
-    @pytest.mark.costly
     def test_a_definition_that_a_new_partition_lacks_is_a_note(self):
         row = Row("new-partition", "sqlite-8-8", "needs-own-definition", "")
         args = {"valueTypes": ["PROCESS", "PROCESS_INSTANCE"]}
@@ -182,9 +188,9 @@ class Table(Bench):
         self.fails(row)
         self.passes(row)
 
-    @pytest.mark.costly
     def test_a_rare_statement_meets_an_error_even_with_few_fault_points(self):
         target = targets.scenario("postgres", "ignores-error-of-rare-statement")
+        target["exporters"][0]["args"]["valueTypes"] = FEW_TYPES
         (self.folder / "target.yaml").write_text(json.dumps(target))
         words = ["--only", "each-db-error", "--quick", "--fail-fast", "--seed", SEED, *OPTIONS]
         done = self.waggle(1, "plugin", "test", "target.yaml", *words)

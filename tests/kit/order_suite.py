@@ -39,7 +39,9 @@ class Order(Bench):
         self.assertIn("not run, because of --fail-fast", reasons)
 
     def first_two(self, code: int, bug: str, *words: str) -> list[str]:
-        card = self.card(code, *buggy(bug), "--quick", "--shrink", "off", *words)
+        card = self.card(
+            code, *buggy(bug), "--quick", "--shrink", "off", "--leaks", "ignore", *words
+        )
         return [mark["name"] for mark in card["situations"]][:2]
 
     @pytest.mark.slow

@@ -14,6 +14,7 @@ from bench import BUGGY, Bench, buggy, built
 import python_packages  # type: ignore
 
 OUTAGES = "steady,sink-down,sink-flaps,close-with-sink-down,gaps,kill,each-outage"
+NO_LEAK_CHECK = ("--leaks", "ignore")  # LeakSanitizer almost doubles the cost of a card
 # Has a handler for each of two cases that are in different shards.
 CATCHING = """
 import json, sys
@@ -66,9 +67,9 @@ class Shards(Bench):
         self.assertRegex(self.waggle(2, "merge", *words).stderr, message)
 
     @pytest.mark.slow
-    @pytest.mark.costly
     def test_each_case_of_the_quick_card_runs_in_one_shard(self) -> None:
-        card = self.merged(0, 3, *buggy("none"), "--quick", "--leaks", "ignore")
+        options = ("--quick", *NO_LEAK_CHECK, "--max-backlog", "500")
+        card = self.merged(0, 3, *buggy("none"), *options)
         parts = [[case["name"] for case in self.stored(number)["cases"]] for number in (1, 2, 3)]
         names = [case["name"] for case in card["situations"]]
         shared = names.index("short-logs") + 1
@@ -80,7 +81,7 @@ class Shards(Bench):
     @pytest.mark.slow
     def test_one_bug_in_several_shards_is_one_finding(self) -> None:
         only = f"{OUTAGES},sink-down-for-long"  # it follows sink-down, so it is in the other shard
-        card = self.merged(1, 2, *buggy("put_unchecked"), "--quick", "--only", only)
+        card = self.merged(1, 2, *buggy("put_unchecked"), "--quick", "--only", only, *NO_LEAK_CHECK)
         self.assertTrue(self.stored(1)["unshrunk"] and self.stored(2)["unshrunk"])
         self.assertLess(card["findings"], card["failed"])
         shutil.rmtree(self.folder / "shards")
@@ -97,7 +98,8 @@ class Shards(Bench):
         gap = "gaps liveness,export-at-least-once because later"
         entries = (gap, "kill,sink-down liveness because fixed")
         known = [word for entry in entries for word in ("--known-failure", entry)]
-        card = self.merged(0, 3, *buggy("gap"), "--only", "gaps,kill,sink-down", *known)
+        only = ("--only", "gaps,kill,sink-down")
+        card = self.merged(0, 3, *buggy("gap"), *only, *known, *NO_LEAK_CHECK)
         self.assertEqual([one["status"] for one in card["known_failures"]], ["occurred", "gone"])
 
     def test_only_the_merged_card_can_have_tested_nothing(self) -> None:
@@ -109,7 +111,8 @@ class Shards(Bench):
     def test_scenarios_of_the_user_are_divided(self) -> None:
         text = (self.folder / self.scenario("args: {}")).read_text()
         (self.folder / "t.yaml").write_text(text.replace("name: s", "name: t"))
-        self.merged(0, 2, *buggy("none"), "--scenario", "s.yaml", "--scenario", "t.yaml")
+        scenarios = ("--scenario", "s.yaml", "--scenario", "t.yaml")
+        self.merged(0, 2, *buggy("none"), *scenarios, *NO_LEAK_CHECK)
         self.assertEqual([one["name"] for one in self.stored(2)["cases"]], ["steady", "scenario-t"])
 
     def test_a_failure_of_steady_in_one_shard_fails_the_card(self) -> None:
@@ -119,7 +122,6 @@ class Shards(Bench):
         self.assertEqual(self.json(1, "merge", "shards")["failed"], 1)
 
     @pytest.mark.slow
-    @pytest.mark.costly
     def test_code_coverage_is_added_up(self) -> None:
         (self.folder / "mine.py").write_text(CATCHING)
         self.environment["PYTHONPATH"] = str(python_packages.install("coverage==7.18.0"))
@@ -132,7 +134,7 @@ class Shards(Bench):
 
     @pytest.mark.slow
     def test_a_wrong_set_of_shards_is_rejected(self) -> None:
-        words = (*buggy("none"), "--only", "steady")
+        words = (*buggy("none"), "--only", "steady", *NO_LEAK_CHECK)
         self.shard("1/2", *words)
         self.rejects("shard 2 of 2 is missing", "shards")
         self.rejects("do not apply to a card", "shards", "--allow-missing")

@@ -75,7 +75,6 @@ def test_a_librarys_flush_timer_runs_before_the_exporter_counts_as_stuck(waggle)
     run(waggle, ingester(), 0)
 
 
-@pytest.mark.costly
 def test_a_batch_that_is_dropped_for_a_lock_is_found_in_the_first_pass(card):
     journal = in_sqlite("sixth_set/journal.py", defect="busy-dropped")
     case = card(journal, "--quick", "--only", "mixed-sink-faults", "-j", 1)["mixed-sink-faults"]
@@ -104,7 +103,7 @@ def test_bugs_that_need_a_quiet_period(waggle, bug, invariant):
 
 
 def test_a_whole_finding_is_printed_before_its_confirmation(waggle):
-    done = waggle("test", *bugs("ignores-errors"), "--only", "sink-down", code=1)
+    done = waggle("test", *bugs("ignores-errors"), "--only", "sink-down", "--shrink", "off", code=1)
     announced = done.stderr[done.stderr.index("UNCONFIRMED") :]
     for row in "  checker ", "  advice ", "  repeat ":
         assert row in announced
@@ -134,14 +133,14 @@ for call in map(json.loads, sys.stdin):
 """
 
 
-@pytest.mark.costly
 def test_three_bugs_cost_at_most_half_a_quick_card_more(waggle):
     def count_runs(code, *names):
-        words = ["--quick", "-j", 1, "--max-backlog", 2000, "--format", "json"]
+        words = ["--quick", "-j", 1, "--max-backlog", 500, "--format", "json"]
+        words += ["--leaks", "ignore"]  # saves one run, and LeakSanitizer in all others
         card = json.loads(waggle("test", *bugs(*names), *words, code=code).stdout)
         assert card["findings"] == len(names)
         return card["work"]["total"]["runs"]
 
     passing = count_runs(0)
-    assert passing <= 64
+    assert passing <= 63
     assert count_runs(1, "ignores-errors", "expects-no-gaps", "rejects-nul") <= 1.5 * passing

@@ -144,15 +144,15 @@ class Memory(Card):
 
     def leak(self, target):
         """One run with the load that a card needs to prove a leak."""
-        more = "leaks: check\nmaxBacklog: 3000\nverify: brief"
+        more = "leaks: check\nmaxBacklog: 1000\nverify: brief"
         path = self.folder / self.scenario(json.dumps(target)[1:-1], more)
-        path.write_text(path.read_text().replace("rate: 2/s, until: 10s", "rate: 4/s, until: 2m"))
+        path.write_text(path.read_text().replace("rate: 2/s, until: 10s", "rate: 4/s, until: 1m"))
         run = self.json(1, "run", path, "--seed", 1)["runs"][0]
         self.assertEqual(run["violations"][0]["reason"], "memory-grows")
         return run["violations"][0]["message"]
 
     def test_java(self):
-        self.assertIn("live heap", self.growth(0, java() | in_files(keeps=3000))["happened"])
+        self.assertIn("live heap", self.growth(0, java() | in_files(keeps=1000), 1000)["happened"])
         message = self.leak(java() | in_files(keeps=10**9))
         self.assertRegex(message, r"keeps about \d\d bytes for each record")
 

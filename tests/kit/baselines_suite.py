@@ -326,7 +326,11 @@ class RealRecords(Jobs):
 
     @pytest.mark.slow
     def test_an_earlier_record_that_the_failure_needs_is_kept(self):
-        self.approve(1, "inserts-once filters")
+        records = records_in(HERE / "baselines/format-1/records.ndjson")
+        for index, intent in (2, "CREATED"), (10, "RESOLVED"):
+            records[index] |= {"valueType": "INCIDENT", "intent": intent, "key": 7, "value": {}}
+        (self.folder / "dump").write_text("".join(json.dumps(each) + "\n" for each in records))
+        self.approve(1, "inserts-once", "--history", "dump")
         kinds = [(record["valueType"], record["intent"]) for record in self.blocking()]
         self.assertEqual(kinds, [("INCIDENT", "CREATED"), ("INCIDENT", "RESOLVED")])
 

@@ -53,7 +53,6 @@ def check(flavor, **names):
     assert len(lines) == source.count('expect("'), lines
 
 
-@pytest.mark.costly
 def test_the_client_of_elasticsearch():
     check(
         "elasticsearch",

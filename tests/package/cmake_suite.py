@@ -91,8 +91,8 @@ def test_a_mistake_in_a_test_stops_cmake():
 
 
 def builds_the_program(folder):
-    """Without building it, which fetched_suite.py does."""
-    done = shell("cmake -B build -G Ninja && ninja -C build -t commands all", folder)
+    """Without grouping its sources or building it, which fetched_suite.py does."""
+    done = shell("cmake -B build -G Ninja -DWG_UNITY=OFF && ninja -C build -t commands all", folder)
     assert done.returncode == 0, done
     return "sim/cli/main.c" in done.stdout
 

@@ -30,16 +30,23 @@ def make_repository(folder):
     must(*git, "commit", "--quiet", "--message=now")
 
 
-def test_a_project_fetches_waggle_and_passes_its_smoke_test(folder):
+# A campaign repeats this with gcc, which takes much longer.
+@pytest.mark.parametrize("compiler", ["clang", pytest.param("gcc", marks=pytest.mark.campaign)])
+def test_a_project_fetches_waggle_and_passes_its_smoke_test(folder, compiler):
+    if shutil.which(compiler) is None:
+        pytest.skip(f"tool: {compiler} is missing")
     make_repository(folder / "repository")
     project = shutil.copytree(built.ROOT / "exporters/template", folder / "project")
     listing, build = project / "CMakeLists.txt", project / "build"
     fetch = FETCH.format(repository=folder / "repository")
     text = listing.read_text().replace("find_package(waggle REQUIRED)\n", fetch)
     listing.write_text(text + SMOKE_TEST)
+    # The program is not optimised. package_suite.py runs this scenario with its full load.
+    scenario = project / "scenario.yaml"
+    scenario.write_text(scenario.read_text().replace("10/s", "1/s").replace("demo: 3", "demo: 1"))
     # This build type has no optimisation, and Ninja starts no further process for each file.
     options = ["-G", "Ninja", "-DCMAKE_BUILD_TYPE=None", "-DCMAKE_C_FLAGS=-pipe"]
-    must("cmake", "-S", project, "-B", build, *options)
+    must("cmake", "-S", project, "-B", build, *options, variables={"CC": compiler})
     must("cmake", "--build", build, "--target", "mine")
     assert (project / "libmine.so").is_file()
     assert not list((build / "_deps").rglob("*.o")), "the exporter alone must not compile Waggle"

@@ -8,7 +8,7 @@ import shutil
 import built
 import pytest
 from commands import execute, must
-from java_tools import host, javac, jdk, jdk_without_archives
+from java_tools import host, javac, jdk, jdk_without_archives, lighten_template
 
 pytestmark = pytest.mark.slow
 
@@ -104,6 +104,7 @@ def test_the_template_in_cpp_builds_as_the_comment_in_its_project_says(prefixes,
 def test_a_java_exporter_runs_without_maven(prefixes, folder, kind):
     waggle = prefixes[kind] / "bin/waggle"
     must(waggle, "init", "--language", "java")
+    lighten_template(folder)
     javac(host("8.10"), "classes", *folder.glob("src/main/java/example/*.java"))
     must(jdk() / "bin/jar", "cf", "target/exporter.jar", "-C", "classes", ".")
     (folder / "mvn").symlink_to("/bin/false")

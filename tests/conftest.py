@@ -52,8 +52,8 @@ def pytest_configure(config):
     if not hasattr(config, "workerinput"):  # workers inherit the environment
         prefer_memory_for_temporary_files()
         put_this_python_first(config)
-    # A failure that a test provokes is not shrunk, and a pass is not repeated, unless its command
-    # asks for that. Most tests read the details that precede the summary.
+    # A sweep neither shrinks a failure nor repeats a pass, unless its command asks for that. Cards
+    # need `--shrink off`. Most tests read the details that precede the summary.
     os.environ.update(WAGGLE_SHRINK="off", WAGGLE_REPEAT="off", WAGGLE_VERBOSE="1")
     os.environ["PYTHONDONTWRITEBYTECODE"] = "1"
 

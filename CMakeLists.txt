@@ -193,12 +193,15 @@ add_subdirectory(sim/base) # exporters and reports use it too
 add_subdirectory(exporters)
 add_subdirectory(reports)
 add_subdirectory(sim)
+get_property(libraries GLOBAL PROPERTY WG_LIBRARIES)
 if(WG_QUICK_BUILD)
-  # Without optimisation, these compile twice as fast.
-  foreach(library sim_capacity sim_cli sim_cli_reference sim_database sim_deployment sim_file_faults sim_kit
-                  sim_real_sink sim_shrink sim_spring sim_storage_checks sim_store sim_swarm sim_sweep
-                  sim_tcp_proxy sim_tools_backup sim_tools_formats wg_audit wg_dumps wg_html wg_import wg_reports)
-    target_compile_options(${library} PRIVATE -O0)
+  # Tests spend their time in these. The others compile two to five times as fast without optimisation.
+  set(busy sim_base sim_cluster sim_judges sim_sink_model sim_story sim_world wg_base wg_codec wg_engine
+           wg_exporter_common wg_exporting wg_journal wg_logstream wg_processing wg_raft wg_state wg_stream)
+  foreach(library ${libraries} sim_search_engine)
+    if(NOT library IN_LIST busy)
+      target_compile_options(${library} PRIVATE -O0)
+    endif()
   endforeach()
   wg_link_as_is(waggle)
 endif()
@@ -221,7 +224,6 @@ if(WG_LTO AND CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT WG_PROFILE)
     set_target_properties(${library} PROPERTIES INTERPROCEDURAL_OPTIMIZATION OFF)
   endforeach()
 endif()
-get_property(libraries GLOBAL PROPERTY WG_LIBRARIES)
 if(WG_UNITY)
   include(packaging/unity.cmake)
   set(grouped ${libraries} sim_search_engine)

@@ -210,6 +210,21 @@ static bool is_at_triple_quote(struct wg_cursor *cursor) {
            memcmp(cursor->at, "\"\"\"", 3) == 0;
 }
 
+/* Passes one byte, or all that are in sight before one of `stops`. `text` may be NULL. */
+static bool copy_until(struct wg_cursor *cursor, struct text *text, const char *stops) {
+    size_t len = strcspn(cursor->at, stops);
+    len += len == 0;
+    if (text != NULL) {
+        if (!make_room(cursor, text, len)) {
+            return false;
+        }
+        text_put(text, (text_view){cursor->at, len});
+    }
+    cursor->line += *cursor->at == '\n';
+    cursor->at += len;
+    return true;
+}
+
 /* The string ends with the last three of a run of quotes. It is kept as an ordinary string. */
 static bool read_triple_quoted(struct wg_cursor *cursor, struct text *text) {
     wg_cursor_kept(cursor);
@@ -221,12 +236,7 @@ static bool read_triple_quoted(struct wg_cursor *cursor, struct text *text) {
     cursor->at += 3;
     while (good && (!is_at_triple_quote(cursor) || cursor->at[3] == '"')) {
         good = (cursor->at != cursor->end || wg_cursor_fail(cursor, "a string is not closed")) &&
-               (text == NULL || make_room(cursor, text, 1));
-        if (good && text != NULL) {
-            text->ptr[text->len++] = *cursor->at;
-        }
-        cursor->line += good && *cursor->at == '\n';
-        cursor->at += good;
+               copy_until(cursor, text, "\"\n");
     }
     cursor->at += good ? 3 : 0;
     if (good && keep != NULL) {
@@ -286,9 +296,12 @@ bool wg_cursor_straighten(struct wg_cursor *cursor, struct text *text) {
         if (c == '\n' || c == WG_CURSOR_END) {
             return true;
         }
-        bool curly = memcmp(cursor->at, "“", 3) == 0 || memcmp(cursor->at, "”", 3) == 0;
-        text->ptr[text->len++] = (char)(curly ? '"' : c);
-        cursor->at += curly ? 3 : 1;
+        if (memcmp(cursor->at, "“", 3) == 0 || memcmp(cursor->at, "”", 3) == 0) {
+            text->ptr[text->len++] = '"';
+            cursor->at += 3;
+        } else if (!copy_until(cursor, text, "\n\xe2")) { /* curly quotes begin with 0xe2 */
+            return false;
+        }
     }
     return false;
 }

@@ -49,7 +49,7 @@ SANITIZED = sys.argv[3:] == ["sanitized"]
 FINDINGS = [
     ("path: FIXTURES/libfixture_bad_memory.so", "plugin-memory",
      r"the process was killed: exporters had allocated \d+ MiB while exporter mine was in its export call for position \d+"),
-    ("type: faulty, args: { mode: leaks, bytes: 128MiB }", "plugin-memory",
+    ("type: faulty, args: { mode: leaks, bytes: 16MiB }", "plugin-memory",
      r"the process was killed: exporters had allocated \d+ MiB while exporter mine was in its export call for position \d+"),
     ("path: FIXTURES/libfixture_bad_static.so", "ack-soundness",
      r"exporter mine on broker \d acknowledged position \d+ while record \d+ was not durable in its sink"),
@@ -64,19 +64,19 @@ FINDINGS = [
 ]
 
 
-def run(waggle, folder, exporter, partitions=1, more=()):
+def run(waggle, folder, exporter, partitions=1, more=(), memory=""):
     path = os.path.join(folder, "plugin.yaml")
     with open(path, "w", encoding="utf-8") as out:
         out.write(SCENARIO % (partitions, exporter))
     return subprocess.run([waggle, "run", path, "--seeds", "1", "--quiet", *more], cwd=folder, capture_output=True,
-                          text=True, timeout=120, check=False)
+                          text=True, timeout=120, check=False, env={**os.environ, "WAGGLE_MEMORY": memory})
 
 
 def finding(waggle, folder, exporter, invariant, message):
     """Empty, or what is wrong."""
     # Four partitions on three brokers: two leaders are neighbours. Memory is taken in earnest, which lasts.
     patience = "60s" if invariant == "plugin-memory" else "2s"
-    done = run(waggle, folder, exporter, 4, ["--run-timeout", patience, "--format", "json"])
+    done = run(waggle, folder, exporter, 4, ["--run-timeout", patience, "--format", "json"], "512MiB")
     if done.returncode != 1:
         return f"exit {done.returncode}, not 1\n  {done.stderr[-400:]}"
     one = json.loads(done.stdout)["runs"][0]

@@ -52,7 +52,8 @@ def main():
     with tempfile.TemporaryDirectory() as folder:
         done = subprocess.run([waggle, "run", gallery, "--seeds", SEEDS, "--format", "json", "--quiet",
                                "--run-timeout", RUN_TIMEOUT, "--out", os.path.join(folder, "out")],
-                              capture_output=True, text=True, timeout=550, check=False)
+                              capture_output=True, text=True, timeout=550, check=False,
+                              env={**os.environ, "WAGGLE_MEMORY": "512MiB"})
     runs = json.loads(done.stdout)["runs"] if done.stdout else []
     for one in runs:
         name, found = one["scenario"], one["violations"]

@@ -90,15 +90,14 @@ static void note_pairs(struct search *search, const struct sim_scenario *scenari
     }
 }
 
-/* After this fault, most exporters' sinks can no longer be checked, so swarm does not draw it. */
-static bool is_never_drawn(uint32_t kind) { return (int)kind == sim_fault_find("db.rewind"); }
-
 static bool find_missing(const struct search *search, uint32_t *kind, uint32_t *action) {
-    for (*kind = 0; *kind < sim_fault_count(); (*kind)++) {
+    /* After this fault, most exporters' sinks can no longer be checked. */
+    const uint32_t never_drawn = (uint32_t)sim_fault_find("db.rewind"), kinds = sim_fault_count();
+    for (*kind = 0; *kind < kinds; (*kind)++) {
         for (*action = 0; *action < SIM_STEP_ACTION_COUNT; (*action)++) {
-            assert_false(search->seen[*kind][*action] && is_never_drawn(*kind));
+            assert_false(search->seen[*kind][*action] && *kind == never_drawn);
             /* A copy needs two equal sinks, which swarm does not draw. */
-            if (!search->seen[*kind][*action] && !is_never_drawn(*kind) &&
+            if (!search->seen[*kind][*action] && *kind != never_drawn &&
                 *action != SIM_STEP_COPY_SINK) {
                 return true;
             }

@@ -12,7 +12,6 @@ void sim_check_backlog(struct wg_exporter_ctx *ctx) {
     struct sim_outage *outage = &ctx->port->outage;
     bool needs_growth = ctx->exporter == 0 && ctx->port->options.outage_check == SIM_OUTAGE_MEMORY;
     bool is_excused = needs_growth && outage->counters.memory != SIM_BACKLOG_GROWS;
-    outage->accepted_at = needs_growth ? ctx->now : outage->accepted_at;
     if (++ctx->backlog == most + 1 && !is_excused) {
         sim_plugin_breach(ctx, SIM_BREACH_BACKLOG, ctx->call->record->position,
                           "has accepted more than %" PRIu64 " records since its last "

@@ -237,6 +237,14 @@ static enum wg_plugin_result report_return(struct sim_plugin_port *port,
     return result;
 }
 
+static void note_for_outage(struct wg_exporter_ctx *ctx, const struct sim_plugin_outcome *outcome) {
+    if (ctx->port->options.outage_check == SIM_OUTAGE_MEMORY) {
+        uint8_t result = outcome->returned.result;
+        sim_outage_note_call(ctx, outcome->waits,
+                             result != WG_PLUGIN_OK && result != WG_PLUGIN_FILTERED);
+    }
+}
+
 static void leave_plugin(struct wg_exporter_ctx *ctx, bool has_returned,
                          struct sim_plugin_outcome *outcome) {
     ctx->phase = SIM_IN_OFF;
@@ -246,6 +254,7 @@ static void leave_plugin(struct wg_exporter_ctx *ctx, bool has_returned,
         outcome->waits = true;
         outcome->waited = ctx->wait.until > ctx->now ? ctx->wait.until - ctx->now : 0;
         outcome->spent = outcome->waited;
+        note_for_outage(ctx, outcome);
         return;
     }
     outcome->returned.result = (uint8_t)report_return(ctx->port, ctx);
@@ -253,6 +262,7 @@ static void leave_plugin(struct wg_exporter_ctx *ctx, bool has_returned,
     outcome->returned.action_count = ctx->action_count;
     outcome->waited = ctx->waited;
     outcome->spent = ctx->hangs ? WG_TIME_NEVER : ctx->spent;
+    note_for_outage(ctx, outcome);
     struct sim_observer *observer = sim_plugin_observer(ctx->port, ctx->exporter);
     if (observer != NULL && !ctx->hangs) {
         sim_observe_return(observer, ctx->call, &outcome->returned);

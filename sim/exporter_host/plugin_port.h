@@ -197,7 +197,7 @@ struct sim_outage_counters {
     bool is_readable;     /* some request has shown a record's position or key */
     bool was_too_slow;    /* in real time, for a call to get all its attempts */
     enum sim_backlog_memory memory; /* while the backlog last doubled */
-    wg_time not_accepting;          /* from the last accepted record to the end of the outage */
+    wg_time not_accepting;          /* it blocked or rejected so long before the outage ended */
 };
 
 /* What the faults below achieved, over all exporters. */

@@ -209,6 +209,12 @@ class Outages(Card):
             target = in_redis(sums=True) | {"command": command}
             self.is_not_tested("long-outage", target, "live heap", "--max-backlog", 200)
 
+    def test_a_pause_in_the_load_does_not_pass_for_a_full_buffer(self):
+        """With this filter, the last record comes seconds before the end of the load."""
+        keeps = in_redis(sums=True, defect="keeps-records", types=["PROCESS_INSTANCE"])
+        target = keeps | {"command": COMMAND}
+        self.is_not_tested("long-outage", target, "live heap", "--max-backlog", 200)
+
     def test_a_projection_must_stop_accepting_to_pass_the_larger_flood(self):
         keeps = {"sums": True, "defect": "keeps-records"}
         self.passes("long-outage", in_redis(**keeps, batch=400), "--max-backlog", 200)
@@ -216,5 +222,5 @@ class Outages(Card):
         self.is_not_tested("long-outage", in_redis(**keeps), "live heap", "--max-backlog", 100)
 
     def test_the_quick_card_tells_sums_from_dropped_records(self):
-        """test_sums_need_no_limit_and_their_flood_meets_a_flush has the sums that pass."""
+        self.passes("long-outage", in_redis(sums=True), *SMALL_FLOOD)
         self.fails("long-outage", in_redis(sums=True, defect="drops"), "sink-state", *SMALL_FLOOD)

@@ -48,6 +48,27 @@ sim_backlog_memory_of(const struct sim_backlog_sample samples[static SIM_BACKLOG
                                                                           : SIM_BACKLOG_FLAT;
 }
 
+static bool is_stalled(const struct sim_outage_stall *stall) {
+    return stall->is_blocked || stall->is_rejecting;
+}
+
+void sim_outage_note_call(struct wg_exporter_ctx *ctx, bool waits, bool has_failed) {
+    struct sim_outage_stall *stall = &ctx->port->outage.stall;
+    uint32_t kind = ctx->call->kind;
+    if (ctx->exporter != 0 || kind == WG_PLUGIN_CLOSE) {
+        return;
+    }
+    stall->since = is_stalled(stall) ? stall->since : ctx->now;
+    stall->is_blocked = waits;
+    if (!waits && (kind == WG_PLUGIN_EXPORT || (kind == WG_PLUGIN_OPEN && has_failed))) {
+        stall->is_rejecting = has_failed;
+    }
+}
+
+wg_time sim_outage_time_not_accepting(const struct sim_outage *outage, wg_time now) {
+    return is_stalled(&outage->stall) && now > outage->stall.since ? now - outage->stall.since : 0;
+}
+
 /* At 4, 5, 6 and 7 times a power of two. */
 bool sim_outage_wants_memory(const struct wg_exporter_ctx *ctx) {
     uint64_t backlog = ctx->backlog;

@@ -46,7 +46,10 @@ struct sim_outage {
         struct sim_retry_copies current, suspected;
     } copies;
     struct sim_backlog_sample samples[SIM_BACKLOG_STEPS + 1]; /* the latest is last */
-    wg_time accepted_at;                                      /* its latest record */
+    struct sim_outage_stall {
+        bool is_blocked, is_rejecting;
+        wg_time since;
+    } stall;
 };
 
 /* --- notes.c: what a replay cannot observe again ---------------------------------------------- */
@@ -83,6 +86,10 @@ bool sim_copies_follow_retries(struct sim_retry_copies shorter, struct sim_retry
 
 /* --- backlog_memory.c ------------------------------------------------------------------------- */
 
+/* After a call has returned, or has begun to wait. */
+void sim_outage_note_call(struct wg_exporter_ctx *ctx, bool waits, bool has_failed);
+/* For how long the exporter has been blocking or rejecting records; 0 if it only gets none. */
+wg_time sim_outage_time_not_accepting(const struct sim_outage *outage, wg_time now);
 /* After an export call that accepted its record. */
 bool sim_outage_wants_memory(const struct wg_exporter_ctx *ctx);
 void sim_outage_note_memory(struct wg_exporter_ctx *ctx, int64_t bytes, bool is_heap);

@@ -48,7 +48,12 @@ class Concurrency(Bench):
 
     @pytest.mark.slow
     def test_a_lock_and_a_thread_of_its_own_pass_without_a_state_command(self):
-        self.check(in_files("shared-formatter-with-lock", DOCUMENTS, ownThread=True), "passed")
+        keys = in_files("shared-formatter-with-lock", DOCUMENTS, ownThread=True)
+        (mark,) = self.card(keys, options=(*VERDICT_ONLY, "--out", "card"))["situations"]
+        self.assertEqual(mark["verdict"], "passed", mark["happened"])
+        # The previous test shows that these jumps reveal a shared formatter.
+        scenario = (self.folder / "card/concurrency.yaml").read_text()
+        self.assertEqual(scenario.count("by: 25h"), 2, scenario)
 
     @pytest.mark.slow
     def test_a_failure_that_a_new_process_does_not_repeat_is_flaky(self):
@@ -81,10 +86,14 @@ class Concurrency(Bench):
         (violation, *_) = self.run_with_threads(1, in_files("shared-buffer", strict))["violations"]
         self.assertIn("sink.state failed", violation["message"])
 
-    # CI has test_a_failure_that_a_new_process_does_not_repeat_is_flaky.
-    @pytest.mark.campaign  # other checkers that notice this race
+    @pytest.mark.slow
     def test_a_race_to_create_the_schema_fails(self):
-        self.check(in_files("schema-race"), "failed", "row(s) extra: `version 1`")
+        (violation, *_) = self.run_with_threads(1, in_files("schema-race"))["violations"]
+        self.assertIn("row(s) extra: `version 1`", violation["message"])
+
+    # CI has the previous test.
+    @pytest.mark.campaign  # another checker that notices this race
+    def test_a_race_that_blocks_open_fails(self):
         mark = self.check(in_files("schema-race-blocks-open"), "failed", "liveness (blame: plugin)")
         self.assertIn("the schema has several versions", " ".join(mark["logged"]))
 
@@ -124,8 +133,7 @@ class Concurrency(Bench):
         shared["exporters"][0]["args"]["folder"] = str(kept)
         self.check(shared, "skipped", "could not be confirmed on an empty sink")
 
-    # CI has test_a_sink_that_cannot_be_compared_is_not_tested.
-    @pytest.mark.campaign  # other sinks
+    @pytest.mark.slow
     def test_an_invisible_sink_is_not_tested(self):
         self.check(in_files("shared-formatter", {}), "skipped", "the sink is not visible")
 

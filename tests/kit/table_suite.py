@@ -104,7 +104,7 @@ class Table(Bench):
         (self.folder / "target.yaml").write_text(json.dumps(target))
         words = ["--only", ",".join([*STEADY, row.case, *others]), "--seed", SEED, *options]
         if "path" in exporter and defect != "none" and not cases.CAMPAIGN:
-            words += ["--leaks", "ignore"]  # no defect in C leaks, and LeakSanitizer is slow
+            words += ["--leaks", "ignore"]  # LeakSanitizer is slow, and no C defect is a leak
         backlog = 500 if row.target == "topic" and not cases.CAMPAIGN else 2000
         words += ["--max-backlog", backlog, "--format", "json", *OPTIONS]
         done = self.waggle(None, "plugin", "test", "target.yaml", *words)

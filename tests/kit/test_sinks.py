@@ -153,7 +153,7 @@ def with_contents(waggle, command, *words, code):
     )
 
 
-# The campaigns have other servers' wordings. CI has the unknown one, and SQLite's own in
+# Campaigns also try the wordings of real servers. CI has the unknown one, and SQLite's own in
 # storage_card_suite.py: test_a_table_that_an_outage_kept_from_being_created_is_empty.
 @pytest.mark.parametrize(
     "words",

@@ -186,8 +186,7 @@ class Memory(Card):
         self.shell(0, build)
         target = {"type": "stdio", "command": command, "args": {"batch": 20}}
         # In so short a run, the growth of compiled code would look like a leak.
-        backlog = 1000 if tool == "node" else 3000
-        self.assertIn("live heap", self.growth(0, target, backlog)["happened"])
+        self.assertIn("live heap", self.growth(0, target, 1000)["happened"])
         (self.folder / source).write_text((self.folder / source).read_text().replace(line, leak))
         self.shell(0, build)
         self.assertIn("live heap", self.leak(target))

@@ -2,7 +2,6 @@
 
 Each server is new for the file that asks for it, and ends with that file."""
 
-import kafka_runs
 import mongodb_server
 import mysql_servers
 import pytest
@@ -34,8 +33,3 @@ def mariadb(own_servers):
 @pytest.fixture
 def mongodb(own_servers):
     return mongodb_server.replica_set()
-
-
-@pytest.fixture
-def kafka(own_servers):
-    return kafka_runs.broker()

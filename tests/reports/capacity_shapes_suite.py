@@ -50,7 +50,6 @@ class Shapes(CapacityCase):
             "45m",
         )
 
-    @pytest.mark.campaign  # another shape; CI has test_unreplicated_partitions_on_uneven_brokers
     def test_uneven_replicas_under_backpressure(self):
         self.assert_within_a_tenth(
             "cluster: { brokers: 5, partitions: 3, snapshotPeriod: 3m, exportRate: 100/s,\n"

@@ -120,7 +120,7 @@ class Capacity(CapacityCase):
             (f"150/s, {backup}", SEARCH, "backup"),
             (f"150/s, {write}", SEARCH, "write throttling"),
             (f"50/s, {write}", SEARCH, "write throttling"),
-        )[: None if cases.CAMPAIGN else 2]:
+        )[: None if cases.CAMPAIGN else 3]:
             with self.subTest(cluster):
                 text = f"{one}{cluster} }}\n{LOAD}{exporter}"
                 said = self.capacity(text, "--outage", "1m", "--reporter", "html=p.html")

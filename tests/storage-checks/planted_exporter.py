@@ -8,7 +8,8 @@ loses a row. `types` limits it to the events of those value types."""
 import sqlite3
 import sys
 
-from lean import dumps, loads
+sys.path.append(f"{sys.path[0]}/../lib")
+from lean import dumps, loads  # type: ignore
 
 SCHEMA = """
 PRAGMA synchronous = OFF;

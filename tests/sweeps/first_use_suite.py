@@ -3,7 +3,6 @@
 import json
 import re
 
-import cases
 import jsonschema  # type: ignore
 import pytest
 import yaml
@@ -115,8 +114,6 @@ class Capacity(Case):
         self.assertEqual(said.count("a process with one task"), 1)
         self.assertIn("add --out FILE", said)
         self.assertIn("--out FILE", self.read("page.html"))
-        if not cases.CAMPAIGN:
-            return
         self.waggle(f"init --from in/values.yaml --from in/larger.yaml {load} values.yaml")
         figures = re.compile(r"(?ms)^load .*^To confirm")
         self.assertEqual(

@@ -41,6 +41,7 @@ def hasty(is_hasty):
 
 
 def fails_alike(exporter, name, passing=("steady",)):
+    """With and without reuse. Returns the violated invariant."""
     exporter["sink"] = exporter["sink"] | {"reconnectLimit": "1s"}
     names, verdicts, seen = [*passing, name], [], []
     for reuse in "10":
@@ -52,20 +53,12 @@ def fails_alike(exporter, name, passing=("steady",)):
         seen.append([marks[key]["happened"] for key in passing])
     assert verdicts[0] == verdicts[-1], (verdicts, seen)
     assert [each for each, _ in verdicts[0]] == ["passed"] * len(passing) + ["failed"], verdicts
+    return marks[name]["invariant"]
 
 
-def test_an_imitated_kill_loses_what_is_in_memory():
-    exporter = hasty(True)[0]
-    exporter["sink"] = exporter["sink"] | {"reconnectLimit": "1s"}
-    mark = card(exporter, "--no-code-coverage", "-j", 1, only=["failover"])["failover"]
-    assert mark["verdict"] == "failed", mark
-    assert mark["happened"].startswith("ack-soundness (blame: plugin)"), mark
-
-
-@pytest.mark.campaign  # with and without reuse; CI has the previous test
-def test_a_real_kill_loses_the_same():
+def test_an_imitated_kill_loses_what_is_in_memory_as_a_real_one_does():
     # If its thread is slow, `steady` too ends with acknowledged records that are not stored.
-    fails_alike(hasty(True)[0], "failover", passing=())
+    assert fails_alike(hasty(True)[0], "failover", passing=()) == "ack-soundness"
 
 
 def test_one_jvm_serves_all_lives_and_its_close_has_no_effect():
@@ -91,7 +84,7 @@ def test_one_handler_is_one_finding_with_its_sequence():
         at = page.index(step, at)
 
 
-@pytest.mark.campaign  # the defect varies; CI has test_an_imitated_kill_loses_what_is_in_memory
+@pytest.mark.campaign  # the defect varies; CI has the test of an imitated kill
 @pytest.mark.parametrize("bug, name", (DEFECTS | DEFECTS_WITH_POSITIONS).items())
 def test_has_same_verdict(bug, name):
     exporter = with_bodies("JdbcExporter", bug=bug) if bug in DEFECTS else position_table(bug)

@@ -7,13 +7,13 @@
 #include <stdio.h>
 #include <string.h>
 
-void sim_check_backlog(struct wg_exporter_ctx *ctx) {
+void sim_check_backlog(struct wg_exporter_ctx *ctx, int64_t position) {
     uint64_t most = ctx->port->options.max_backlog;
     struct sim_outage *outage = &ctx->port->outage;
     bool needs_growth = ctx->exporter == 0 && ctx->port->options.outage_check == SIM_OUTAGE_MEMORY;
     bool is_excused = needs_growth && outage->counters.memory != SIM_BACKLOG_GROWS;
     if (++ctx->backlog == most + 1 && !is_excused) {
-        sim_plugin_breach(ctx, SIM_BREACH_BACKLOG, ctx->call->record->position,
+        sim_plugin_breach(ctx, SIM_BREACH_BACKLOG, position,
                           "has accepted more than %" PRIu64 " records since its last "
                           "acknowledgement, and still accepts more: it either buffers them "
                           "without a limit or drops them",

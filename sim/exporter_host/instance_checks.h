@@ -12,7 +12,7 @@ struct sim_closed_instances {
 };
 
 /* The instance has accepted another record. */
-void sim_check_backlog(struct wg_exporter_ctx *ctx);
+void sim_check_backlog(struct wg_exporter_ctx *ctx, int64_t position);
 /* `result`: of close on an instance that only validated the configuration. */
 void sim_check_unopened_close(struct wg_exporter_ctx *ctx, int32_t result);
 /* The plugin has destroyed the instance. */

@@ -226,7 +226,7 @@ static enum wg_plugin_result report_return(struct sim_plugin_port *port,
     bool accepted = call->kind == WG_PLUGIN_EXPORT && result == WG_PLUGIN_OK;
     port->exporters[ctx->exporter].has_accepted |= accepted;
     if (port->options.max_backlog != 0 && accepted) {
-        sim_check_backlog(ctx);
+        sim_check_backlog(ctx, call->record->position);
     }
     if (port->options.exporters[ctx->exporter].path != NULL) {
         sim_flush_note_return(ctx);
@@ -239,9 +239,7 @@ static enum wg_plugin_result report_return(struct sim_plugin_port *port,
 
 static void note_for_outage(struct wg_exporter_ctx *ctx, const struct sim_plugin_outcome *outcome) {
     if (ctx->port->options.outage_check == SIM_OUTAGE_MEMORY) {
-        uint8_t result = outcome->returned.result;
-        sim_outage_note_call(ctx, outcome->waits,
-                             result != WG_PLUGIN_OK && result != WG_PLUGIN_FILTERED);
+        sim_outage_note_call(ctx, outcome);
     }
 }
 

@@ -9,6 +9,7 @@
 #include <string.h>
 
 enum { BULK = 25, JOB = 0, FORM = 36, KNOWN_TYPES = 64, REJECTION = 2, WORKER_ROOM = 100 };
+enum { COMPLETION_TIMER = 2 };
 #define SECOND INT64_C(1000000000)
 
 /* clang-format off */
@@ -16,7 +17,7 @@ enum { BULK = 25, JOB = 0, FORM = 36, KNOWN_TYPES = 64, REJECTION = 2, WORKER_RO
     X(none) X(global) X(put_unchecked) X(flush_unchecked) X(close_unchecked) X(dated) \
     X(metadata) X(unopened) X(opened_twice) X(empty_close) X(gap) X(clock) X(rejection) X(form) \
     X(unknown) X(huge) X(nul) X(number) X(leak) X(overflow) X(long_worker) X(last_words) \
-    X(chatty) X(charset)
+    X(chatty) X(charset) X(none_pending) X(completes_all)
 /* clang-format on */
 #define AS_CONSTANT(name) BUG_##name,
 #define AS_TEXT(name) "\"" #name "\"",
@@ -27,7 +28,8 @@ struct buggy {
     struct wg_exporter_ctx *ctx;
     enum bug bug;
     int opens, pending;
-    int64_t last, last_ms;
+    int32_t result; /* of the record `completed`, which is pending */
+    int64_t last, last_ms, completed;
 };
 
 static int64_t last_of_all;
@@ -165,16 +167,30 @@ static int32_t store(struct buggy *b, const struct wg_exporter_record *r) {
     return WG_EXPORTER_OK;
 }
 
-static int32_t export_record(void *instance, const struct wg_exporter_record *r) {
-    struct buggy *b = instance;
+static int32_t export_now(struct buggy *b, const struct wg_exporter_record *r) {
     if (r->position > (b->bug == BUG_global ? last_of_all : b->last) && store(b, r) != 0) {
         return WG_EXPORTER_RETRY;
     }
     return b->pending >= BULK ? flush(b, true) : WG_EXPORTER_OK;
 }
 
+static int32_t export_record(void *instance, const struct wg_exporter_record *r) {
+    struct buggy *b = instance;
+    int32_t result = export_now(b, r);
+    if (b->bug != BUG_none_pending && b->bug != BUG_completes_all) {
+        return result;
+    }
+    b->result = b->bug == BUG_completes_all ? WG_EXPORTER_OK : result;
+    b->completed = r->position;
+    b->host->schedule(b->ctx, COMPLETION_TIMER, 1000);
+    return WG_EXPORTER_PENDING;
+}
+
 static int32_t on_timer(void *instance, uint32_t timer) {
     struct buggy *b = instance;
+    if (timer == COMPLETION_TIMER) {
+        return b->host->complete(b->ctx, b->completed, b->result);
+    }
     flush(b, b->bug != BUG_flush_unchecked);
     return b->host->schedule(b->ctx, timer, SECOND);
 }

@@ -177,6 +177,13 @@ class Card(Bench):
         self.assertTrue(self.json(0, "plugin", "test", *words, "-j1")["sink_seen"])
 
     @pytest.mark.slow
+    def test_pending_records_count_toward_the_backlog_once_they_are_completed(self):
+        words = ["--only", "long-outage", "--max-backlog", "100", "--quick", "-j1"]
+        self.marks(0, *buggy("none_pending"), *words)
+        mark = self.marks(1, *buggy("completes_all"), *words)["long-outage"]
+        self.assertIn("still accepts more", mark["happened"])
+
+    @pytest.mark.slow
     def test_an_exporter_that_blocks_is_given_up(self):
         marks = self.marks(1, "faulty", "--args", "mode: blocks", "--run-timeout", "2s", "-j1")
         self.assertEqual([one.get("unconfirmed") for one in marks.values()].count(False), 3)

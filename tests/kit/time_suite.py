@@ -185,7 +185,7 @@ class Memory(Card):
         build = "go build" if tool == "go" else "true"
         self.shell(0, build)
         target = {"type": "stdio", "command": command, "args": {"batch": 20}}
-        # In so short a run, the growth of compiled code would look like a leak.
+        # In so short a run, compiled code would look like a leak if the template counted it.
         self.assertIn("live heap", self.growth(0, target, 1000)["happened"])
         (self.folder / source).write_text((self.folder / source).read_text().replace(line, leak))
         self.shell(0, build)

@@ -48,25 +48,31 @@ sim_backlog_memory_of(const struct sim_backlog_sample samples[static SIM_BACKLOG
                                                                           : SIM_BACKLOG_FLAT;
 }
 
-static bool is_stalled(const struct sim_outage_stall *stall) {
-    return stall->is_blocked || stall->is_rejecting;
+static bool is_stalled(const struct sim_outage_stall *stall, wg_time now) {
+    return stall->is_rejecting || now < stall->busy_until;
 }
 
-void sim_outage_note_call(struct wg_exporter_ctx *ctx, bool waits, bool has_failed) {
+void sim_outage_note_call(struct wg_exporter_ctx *ctx, const struct sim_plugin_outcome *outcome) {
     struct sim_outage_stall *stall = &ctx->port->outage.stall;
-    uint32_t kind = ctx->call->kind;
+    uint32_t kind = ctx->call->kind, result = outcome->returned.result;
     if (ctx->exporter != 0 || kind == WG_PLUGIN_CLOSE) {
         return;
     }
-    stall->since = is_stalled(stall) ? stall->since : ctx->now;
-    stall->is_blocked = waits;
-    if (!waits && (kind == WG_PLUGIN_EXPORT || (kind == WG_PLUGIN_OPEN && has_failed))) {
+    stall->since = is_stalled(stall, ctx->now) ? stall->since : ctx->now;
+    stall->busy_until = outcome->waits || ctx->hangs ? WG_TIME_NEVER : ctx->now + outcome->spent;
+    bool has_failed = result != WG_PLUGIN_OK && result != WG_PLUGIN_FILTERED;
+    if (!outcome->waits && (kind == WG_PLUGIN_EXPORT || (kind == WG_PLUGIN_OPEN && has_failed))) {
         stall->is_rejecting = has_failed;
     }
 }
 
+void sim_outage_note_completion(struct wg_exporter_ctx *ctx) {
+    ctx->port->outage.stall.is_rejecting &= ctx->exporter != 0;
+}
+
 wg_time sim_outage_time_not_accepting(const struct sim_outage *outage, wg_time now) {
-    return is_stalled(&outage->stall) && now > outage->stall.since ? now - outage->stall.since : 0;
+    const struct sim_outage_stall *stall = &outage->stall;
+    return is_stalled(stall, now) && now > stall->since ? now - stall->since : 0;
 }
 
 /* At 4, 5, 6 and 7 times a power of two. */

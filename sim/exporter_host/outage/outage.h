@@ -47,8 +47,8 @@ struct sim_outage {
     } copies;
     struct sim_backlog_sample samples[SIM_BACKLOG_STEPS + 1]; /* the latest is last */
     struct sim_outage_stall {
-        bool is_blocked, is_rejecting;
-        wg_time since;
+        bool is_rejecting; /* or the latest record is pending */
+        wg_time since, busy_until;
     } stall;
 };
 
@@ -87,7 +87,9 @@ bool sim_copies_follow_retries(struct sim_retry_copies shorter, struct sim_retry
 /* --- backlog_memory.c ------------------------------------------------------------------------- */
 
 /* After a call has returned, or has begun to wait. */
-void sim_outage_note_call(struct wg_exporter_ctx *ctx, bool waits, bool has_failed);
+void sim_outage_note_call(struct wg_exporter_ctx *ctx, const struct sim_plugin_outcome *outcome);
+/* After a pending record was accepted. */
+void sim_outage_note_completion(struct wg_exporter_ctx *ctx);
 /* For how long the exporter has been blocking or rejecting records; 0 if it only gets none. */
 wg_time sim_outage_time_not_accepting(const struct sim_outage *outage, wg_time now);
 /* After an export call that accepted its record. */

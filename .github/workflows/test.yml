@@ -16,6 +16,10 @@ jobs:
     runs-on: ubuntu-latest
     container: debian:12
     timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        options: ["", "--costly"]
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v4
@@ -26,7 +30,7 @@ jobs:
           distribution: temurin
           java-version: 21
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.options }}
   search:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest

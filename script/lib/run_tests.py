@@ -19,11 +19,14 @@ RESULTS = ROOT / "build/test-results"
 WORKERS = str(len(os.sched_getaffinity(0)) + 1)
 # The presets with their targets, and pytest's markers for each.
 Presets = dict[str, tuple[list[str], str]]
-FAST: Presets = {"check": ([], "not slow and not campaign")}
+FAST: Presets = {"check": ([], "not slow and not costly and not campaign")}
 SLOW: Presets = {
-    "release": (["waggle"], "slow and not sanitized and not campaign"),
+    "release": (["waggle"], "slow and not sanitized and not costly and not campaign"),
     "asan-ubsan": ([], "sanitized and not campaign"),
 }
+COSTLY: Presets = {"release": (["waggle"], "costly and not campaign")}
+RELEASE = "(slow and not sanitized or costly) and not campaign"
+FULL: Presets = FAST | SLOW | {"release": (["waggle"], RELEASE)}
 # Other names for folders of tests/.
 ALIASES = {
     "builds": "golden",
@@ -41,7 +44,8 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("names", metavar="NAME", nargs="*", help="folders of tests/, or keywords")
     for flags, text in (
         (["--quick"], "only the C unit tests and one simulation"),
-        (["--slow", "--extended"], "only what is marked slow or sanitized"),
+        (["--slow", "--extended"], "only what is marked slow or sanitized, and not costly"),
+        (["--costly"], "only what is marked costly"),
         (["--full"], "every regression test"),
         (["--real"], "the same, and then `script/search real-servers`"),
         (
@@ -111,7 +115,8 @@ def run(presets: Presets, options: argparse.Namespace) -> bool:
     # pytest's exit code is 5 if it has selected nothing.
     codes = (0, 5) if options.names or options.retry else (0,)
     for preset, (_, markers) in presets.items():
-        passed &= step("ctest", ctest_command(preset, options), preset)
+        if presets is not COSTLY:
+            passed &= step("ctest", ctest_command(preset, options), preset)
         if not options.quick:
             passed &= step("pytest", pytest_command(preset, markers, options), preset, codes)
     return passed
@@ -148,9 +153,9 @@ def summarize(passed: bool, options: argparse.Namespace) -> bool:
 
 
 def chosen_presets(options: argparse.Namespace) -> Presets:
-    if options.full or options.real:
-        return FAST | SLOW
-    return SLOW if options.slow else FAST
+    if options.full or options.real or (options.slow and options.costly):
+        return FULL
+    return COSTLY if options.costly else SLOW if options.slow else FAST
 
 
 def main() -> bool:

@@ -124,12 +124,12 @@ def test_a_campaign_counts_a_failure_beside_a_skip(folder):
     assert (findings.untested, findings.tried, len(findings.failures)) == (1, 1, 1)
 
 
-@pytest.mark.parametrize("markers", ["", "slow", "slow sanitized"])
+@pytest.mark.parametrize("markers", ["", "slow", "slow costly", "costly", "slow sanitized"])
 def test_ci_runs_each_regression_test_in_exactly_one_step_and_no_campaign(markers):
-    def steps(*names):
-        presets = run_tests.FAST | run_tests.SLOW
-        expressions = (Expression.compile(selected) for _, selected in presets.values())
+    def steps(names, *presets):
+        expressions = (Expression.compile(each[1]) for one in presets for each in one.values())
         return sum(expression.evaluate(lambda name: name in names) for expression in expressions)
 
-    assert steps(*markers.split()) == 1
-    assert steps(*markers.split(), "campaign") == 0
+    for presets in (run_tests.FAST, run_tests.SLOW, run_tests.COSTLY), (run_tests.FULL,):
+        assert steps(markers.split(), *presets) == 1
+        assert steps([*markers.split(), "campaign"], *presets) == 0

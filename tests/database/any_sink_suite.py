@@ -35,6 +35,7 @@ def exporter(sink=None, **args):
     }
 
 
+@pytest.mark.costly
 def test_listed_rows_get_the_model():
     done = Run(exporter(), options=["--repeat", 0]).passes()
     for part in "jobs: one row for each JOB key", "assignee always null; trace generated":
@@ -62,6 +63,7 @@ def test_a_database_option_gives_a_scenario_its_sink(words, batch):
     assert again.returncode == 1 and "ack-soundness" in again.stdout, again
 
 
+@pytest.mark.costly
 def test_a_scenario_says_if_its_assertions_did_not_run():
     target = scenario(exporter({"assert": "true"}))
     cluster = harness.ONE_BROKER | {"skipRecords": [1]}
@@ -70,6 +72,7 @@ def test_a_scenario_says_if_its_assertions_did_not_run():
     assert "1 of 1 seeds checked, without assertions" in card, card
 
 
+@pytest.mark.costly
 def test_a_wrong_listing_is_an_error_and_blames_no_exporter():
     row = {"table": "jobs", "row": {"id": "x"}}
     lines = [

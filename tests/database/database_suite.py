@@ -216,6 +216,7 @@ def test_a_lost_record_is_found_and_replayed_without_the_server(start):
 
 
 @pytest.mark.slow
+@pytest.mark.costly
 def test_records_that_are_shed_from_a_backlog_are_no_filter():
     mine = exporter(redis().url, defect="sheds-variables", batch=1000)
     outage = {"after": {"event": "exporter.export", "nth": 1}, "fault": "sink.down", "for": "8s"}

@@ -53,6 +53,7 @@ def partitioned(today):
     return exporter({"reconnectLimit": "200ms"}, schema, also=INSERT)
 
 
+@pytest.mark.costly
 def test_partitions_for_the_present_suffice_except_for_two_cases():
     today = datetime.datetime.now(datetime.UTC).date()
     done, _ = card(partitioned(today), "new-year", "--shrink", "off")

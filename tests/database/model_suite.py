@@ -91,6 +91,7 @@ def test_a_filter_for_the_users_process_gets_a_model():
     assert LINE in run(job_exporter(process="order"), **own).passes().result["sink_model"]
 
 
+@pytest.mark.costly
 def test_a_cap_above_the_size_of_the_sample_is_no_loss_in_a_queue():
     redis = {"database": private_servers.named("redis")}
     done = run(exporter(redis, program="to_database.py", cap=1000), **LONG).passes()
@@ -153,6 +154,7 @@ def test_a_kill_during_a_second_delivery_may_leave_an_earlier_state():
     assert done.count("fault.fired.broker.kill") == 2, done.result
 
 
+@pytest.mark.costly
 def test_rows_that_wait_in_the_metadata_are_not_lost():
     mine = job_exporter(design="buffers-in-metadata")
     done, _ = card(mine, "steady,kill-at-acknowledge")
@@ -172,6 +174,7 @@ def approved_in_redis(layout, generated):
     return mine, state, re.sub("generated: .*\n", "", state.read_text()).replace("/2\n", "/1\n", 1)
 
 
+@pytest.mark.costly
 def test_format_1_leaves_out_a_generated_field_together_with_its_namesake():
     mine, state, text = approved_in_redis("latest", "job:*.field#key")
     old = re.sub(r"key=\S* \| ", "", text)
@@ -181,6 +184,7 @@ def test_format_1_leaves_out_a_generated_field_together_with_its_namesake():
     violates(run(mine), "differs-from-approved", "CREATED")
 
 
+@pytest.mark.costly
 def test_only_format_1_leaves_out_all_values_of_a_hash_together():
     mine, state, text = approved_in_redis("counts", "counts.value.trace")
     state.write_text(state.read_text().replace("=CREATED | value=", "=CREATED | value=9"))
@@ -196,6 +200,7 @@ def test_drawn_values_may_not_make_rows_vanish():
     assert done.returncode == 1 and "jobs has no row for JOB" in done.stdout, done.stdout
 
 
+@pytest.mark.costly
 def test_open_entities_are_compared_after_prefixes():
     done, _ = card(job_exporter(design="open-only"), "batch-ends")
     assert done.returncode == 0 and "finished ones are removed" in done.stdout, done
@@ -224,6 +229,7 @@ JOBS = (
 )
 
 
+@pytest.mark.costly
 def test_the_card_says_which_columns_are_checked_as_json_html_and_xml():
     types = ["JOB", "VARIABLE", "PROCESS_INSTANCE"]
     mine = exporter(program="predicted.py", designs=["orders"], types=types)
@@ -240,6 +246,7 @@ def test_the_card_says_which_columns_are_checked_as_json_html_and_xml():
         assert re.search(f"{re.escape(JOBS)}.*Not checked against the log: .*shard unknown", text)
 
 
+@pytest.mark.costly
 def test_a_restart_before_the_first_instance_leaves_the_other_restarts_tested():
     options = ["--zeebe-version", "8.10", "--require-complete", "--quick", "--seed", 3]
     done, _ = card(exporter(program="predicted.py"), "each-restart", *options)

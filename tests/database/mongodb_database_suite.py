@@ -107,6 +107,7 @@ def waiting_waggle(url=None, **sink):
     return held_run(job_exporter(url, sink))
 
 
+@pytest.mark.costly
 def test_records_are_compared_without_their_object_ids():
     mine = job_exporter(design="transaction", whole=True)
     done = verified(run(mine, KILL, contract="purge", **NEW))

@@ -286,6 +286,7 @@ def test_a_value_that_is_too_large_to_copy_is_an_error():
         server().query("DROP TABLE shop.large")
 
 
+@pytest.mark.costly
 def test_generated_values_are_left_out():
     with nothing_changes():
         run = Run(

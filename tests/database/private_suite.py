@@ -121,6 +121,7 @@ def foreign_dump(*options: str) -> str:
 
 
 @pytest.mark.slow
+@pytest.mark.costly
 def test_postgresql_starts_by_name_with_a_dump_as_its_schema_and_without_tls() -> None:
     sql = schema(foreign_dump("--create", "--clean"), "utf-16", "\r\n")
     needs_row = "SELECT 1 / count(*) FROM kind_names WHERE name = 'é'"
@@ -198,6 +199,7 @@ def test_mysql_starts_if_it_is_installed() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.costly
 def test_mongodb_starts_by_name_and_has_transactions() -> None:
     mine = exporter(private("mongodb"), design="transaction", types=JOBS)
     mine["args"]["url"] += "?socketTimeoutMS=60000"
@@ -263,6 +265,7 @@ def test_a_server_that_only_root_can_reach_has_a_remedy() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.costly
 def test_without_ptrace_there_is_a_verdict_and_its_limit() -> None:
     for mine, faults, code, words in (
         (in_redis(), [OUTAGE], 0, "ptrace was not permitted, so a connection"),
@@ -311,6 +314,7 @@ def test_a_wrong_password_is_rejected() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.costly
 def test_a_swallowed_error_of_redis_is_quoted() -> None:
     program = [sys.executable, "-BS", str(HERE.parent / "kit/limits_program.py")]
     mine = exporter(
@@ -342,6 +346,7 @@ def test_a_port_that_was_taken_is_replaced() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.costly
 def test_mistakes_in_names_and_schemas_are_explained() -> None:
     run(exporter("postgress")).refuses(2, "or be just sqlite, postgresql")
     for database in "redis", "postgresql://127.0.0.1:1/mine", "${env.OWN}":
@@ -384,6 +389,7 @@ def test_a_failure_is_repeated_without_its_server_and_no_file_has_the_password()
 
 
 @pytest.mark.slow
+@pytest.mark.costly
 def test_the_options_reach_the_command_that_repeats_a_case() -> None:
     """The exporter crashes only if it finds the table of the schema."""
     folder = harness.new_folder()
@@ -417,6 +423,7 @@ def test_a_saved_finding_has_no_date_and_gets_a_new_server() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.costly
 def test_an_advertised_address_meets_the_same_faults() -> None:
     verified(run(in_redis(advertised="127.0.0.1"), OUTAGE))
     direct: Json = {"advertised": "127.0.0.1", "always": True}

@@ -53,6 +53,7 @@ def test_the_recorded_cases_pass(name):
 
 
 @pytest.mark.parametrize("name", one_in_ci("counters", DESIGNS))
+@pytest.mark.costly
 def test_the_recorded_case_fails_if_records_are_dropped(name):
     with recordings.recorded(observations(f"{name}-drops"), fails=True):
         steady = card(name, "-j", 1, only=["steady"], drop_every=10)["steady"]

@@ -8,7 +8,7 @@ import pytest
 from designs import harness, postgres
 from work_suite import RECONNECT_LIMIT_MS, expect_work
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
+pytestmark = [pytest.mark.slow, pytest.mark.costly, pytest.mark.usefixtures("own_servers")]
 
 
 def exporter(name, defect, **args):

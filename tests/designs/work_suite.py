@@ -8,7 +8,7 @@ import pytest
 from designs import class_path, harness, postgres
 from designs_suite import one_in_ci
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
+pytestmark = [pytest.mark.slow, pytest.mark.costly, pytest.mark.usefixtures("own_servers")]
 
 SHORT_LOGS = 5  # the workloads of the case short-logs
 RECONNECT_LIMIT_MS = 10_000  # what a single wait for a stuck client costs without clock jumps

@@ -123,6 +123,7 @@ def test_the_rows_decide(name):
 
 
 @pytest.mark.parametrize("name", NOT_RECORDED)
+@pytest.mark.costly
 def test_the_rows_decide_without_a_recording(name):
     description, finding = DECIDED_BY_ROWS[name]
     expect(description(), finding or "^passed")
@@ -136,6 +137,7 @@ def test_counting_twice_fails():
     expect(chosen(1, "redis", "twice/re-delivery"), "^re-delivery: ")
 
 
+@pytest.mark.costly
 def test_listed_rows_get_the_model_without_a_server():
     embedded = {"server": "sqlite", "read_by": "rows", "schema_by": "exporter"}
     expect(jobs_in_columns() | embedded, "^sample-log: .*misses the end")
@@ -144,6 +146,7 @@ def test_listed_rows_get_the_model_without_a_server():
 
 
 @pytest.mark.campaign  # another sink; CI has the row frozen-leader of tests/kit/table/cases.tsv
+@pytest.mark.costly
 def test_an_unguarded_table_fails_as_its_description_predicts():
     description = draw(108) | {"whole_card": False, "cases": ["steady", "frozen-leader"]}
     assert expect(description, "^passed$")["known_failures"][0]["status"] == "occurred"
@@ -158,6 +161,7 @@ def test_a_batch_needs_a_limit_in_bytes():
 # The exporter varies; CI has test_settings_take_the_texts_with_which_they_are_compared in
 # tests/kit/generator_suite.py.
 @pytest.mark.campaign
+@pytest.mark.costly
 def test_a_setting_takes_the_text_with_which_it_is_compared():
     expect(chosen(292, "files", drawn_settings.DEFECT), "^arguments: ")
     expect(chosen(209, "files", None), "^passed")

@@ -36,9 +36,11 @@ class Languages(Case):
         self.check(lambda **args: program([built], **args), step=1, kinds=tuple(FAULTS))
 
     @unittest.skipUnless(shutil.which("node"), "tool: Node.js is missing")
+    @pytest.mark.costly
     def test_node(self):
         self.check(lambda **args: program(["node", HERE / "append.mjs"], **args), step=3)
 
+    @pytest.mark.costly
     def test_java(self):
         folder, tools = new_folder(), jdk() / "bin"
         compiler = [tools / "javac", "-nowarn", "-cp", host(), "-d", folder, HERE / "Append.java"]

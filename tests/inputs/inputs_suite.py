@@ -169,6 +169,7 @@ def test_a_large_input_streams(bench):
 
 
 @pytest.mark.slow
+@pytest.mark.costly
 def test_an_endless_value_is_rejected(bench):
     skip_with_sanitizers(bench)
     limits = "ulimit -v 3500000; ulimit -t 120"

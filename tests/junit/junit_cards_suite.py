@@ -44,6 +44,7 @@ def test_a_wrong_option_fails_the_summary(cards):
     assert run.shows("exit code 2").tests == {"summary": "failure"}
 
 
+@pytest.mark.costly
 def test_one_bug_is_printed_once_and_its_command_repeats_it(cards):
     timer = "void flushOnTimer() {"
     cards.change_exporter("MyExporter", timer, f"{timer} batch.lastKey();")  # it may be empty
@@ -58,6 +59,7 @@ def test_one_bug_is_printed_once_and_its_command_repeats_it(cards):
     run.expect(1, "failure passed", f"FAILED  steady: {finding}", "\n0 passed, 1 failed")
 
 
+@pytest.mark.costly
 def test_a_finding_of_the_fuzzer_is_printed_once_and_its_command_replays_it(cards):
     write = "    batch.put(record.getPosition(), "
     parse = "    Integer.parseInt(record.getValueType().name());\n"
@@ -74,6 +76,7 @@ def test_a_finding_of_the_fuzzer_is_printed_once_and_its_command_replays_it(card
     assert row(run.printed, "fails") == f"2 cases: steady, scenario-{saved.stem}", run.printed
 
 
+@pytest.mark.costly
 def test_a_case_that_was_not_tested_is_skipped_also_alone(cards):
     options = only("steady,kill,close-without-open")
     run = cards.run("unseenSink", options=options).expect(0, "skipped skipped passed passed")
@@ -83,6 +86,7 @@ def test_a_case_that_was_not_tested_is_skipped_also_alone(cards):
     assert "close-without-open" not in run.printed, run.printed
 
 
+@pytest.mark.costly
 def test_a_password_is_on_no_command_line_and_in_no_file(cards, postgresql):
     cards.change_exporter("MyExporter", "store.write(batch);", "")  # so that its JVM is reused
     log = new_folder() / "arguments"
@@ -105,6 +109,7 @@ def test_listed_arguments_are_tried_unless_they_are_rejected(cards):
     cards.run("varied", options=only("arguments")).expect(0, "passed passed", "3 drawn plans")
 
 
+@pytest.mark.costly
 def test_the_version_is_that_of_the_scenario_or_else_of_the_api(cards):
     for old, new, version in ('"8.10"', '"8.8"', "8.8"), ('version: "8.8",', "", "8.10"):
         replace(cards.folder / "scenario.yaml", old, new)
@@ -145,6 +150,7 @@ def test_a_debugger_stops_in_the_exporter_and_meanwhile_another_jvm_uses_another
     assert test.returncode == 0 and "\n1 passed, 0 failed" in printed, printed
 
 
+@pytest.mark.costly
 def test_test_classes_are_on_the_class_path_but_do_not_count_as_unreached(cards):
     """The tutorial's test shows that they do not count at all if the exporter is no test class."""
     replace(cards.folder / "scenario.yaml", "example.MyExporter", "example.CardsTest$Wrapper")

@@ -45,6 +45,7 @@ SIZES = ["smoke", pytest.param("quick", marks=pytest.mark.campaign)]
 
 
 @pytest.mark.parametrize("size", SIZES)
+@pytest.mark.costly
 def test_the_template_passes_and_is_packaged(size):
     folder, is_smoke = template(), size == "smoke"
     option = f"-Dwaggle.smoke={str(is_smoke).lower()}"
@@ -80,6 +81,7 @@ def test_the_tutorial_works_with_only_the_maven_repository_in_the_home_folder(si
     assert covered_files(card) == ["MyExporter", "Store"]
 
 
+@pytest.mark.costly
 def test_a_build_under_timeout_leaves_the_card_of_the_finished_cases():
     folder = lighten_template(template())
     command = ["timeout", "20m", "mvn", "-B", "test", "-Dwaggle.whole=true"]
@@ -102,6 +104,7 @@ PARENT = """<project><modelVersion>4.0.0</modelVersion><groupId>example</groupId
 <modules><module>other</module><module>exporter</module></modules></project>"""
 
 
+@pytest.mark.costly
 def test_the_command_of_an_inherited_test_works_in_the_root_of_several_modules():
     root, program = harness.new_folder(), shell_script('echo "  next  $WAGGLE_JUNIT_WHOLE"')
     (root / "pom.xml").write_text(PARENT)
@@ -122,6 +125,7 @@ def covered_files(folder):
     return sorted(re.findall(r"(?m)^SF:.*?(\w+)\.java$", (folder / "lcov.info").read_text()))
 
 
+@pytest.mark.costly
 def test_the_released_template_keeps_working():
     folder = without_sync()
     (folder / "src/test/java/example/ReportCardTest.java").unlink()
@@ -153,6 +157,7 @@ def gradle():
     run("gradle --stop", home)
 
 
+@pytest.mark.costly
 def test_gradle_with_junit_6_and_an_address_that_is_known_only_at_run_time(gradle, postgresql):
     folder, server = harness.new_folder(), postgresql
     shutil.copytree(HERE / "gradle", folder, dirs_exist_ok=True)
@@ -171,6 +176,7 @@ def test_gradle_with_junit_6_and_an_address_that_is_known_only_at_run_time(gradl
     assert server.query("SELECT count(*) FROM records") == "0\n"
 
 
+@pytest.mark.costly
 def test_gradle_runs_a_test_that_has_passed_again_if_the_advice_is_followed(gradle):
     root, log = harness.new_folder(), harness.new_folder() / "arguments"
     module = shutil.copytree(template(), root / "exporter")

@@ -43,6 +43,7 @@ def resources(project, method):
     return project.folder / f"src/test/resources/waggle/example.TasksTest.{method}"
 
 
+@pytest.mark.costly
 def test_an_assertion_finds_jobs_that_keep_their_first_state(project):
     task = functools.partial(run, project, "assertion", sink_servers.redis())
     texts = "but was: <CREATED> (TasksTest.java:", "-shrunk", '--only steady" -Dtest'
@@ -50,6 +51,7 @@ def test_an_assertion_finds_jobs_that_keep_their_first_state(project):
     task("latest", only="steady,kill,sink-down,chaos").passes("chaos")
 
 
+@pytest.mark.costly
 def test_another_exception_is_an_error_of_the_test(project):
     task = run(project, "brokenTest", sink_servers.postgres(), "correct", only="steady")
     task.has(1, "steady", "error", "the test threw org.postgresql", "exit code 2")
@@ -69,11 +71,13 @@ def test_a_value_that_differs_from_the_approved_state_fails(project):
     real.passes("history", "production data")
 
 
+@pytest.mark.costly
 def test_a_varied_setting_reveals_its_defect(project):
     task = run(project, "settings", sink_servers.redis(), "latest", only="arguments")
     task.fails("arguments", "with swallow=true")
 
 
+@pytest.mark.costly
 def test_an_upgrade_to_a_build_that_stores_nothing_fails(project):
     task = functools.partial(run, project, "upgradeScenario", sink_servers.redis(), "latest")
     task().fails("scenario-upgrade", "sink-state")
@@ -81,6 +85,7 @@ def test_an_upgrade_to_a_build_that_stores_nothing_fails(project):
     task().passes("scenario-upgrade")
 
 
+@pytest.mark.costly
 def test_the_card_upgrades_from_the_previous_jar(project):
     pack = [jdk() / "bin/jar", "cf", "previous.jar", "-C", "target/classes", "example"]
     harness.must(*pack, cwd=project.folder)
@@ -89,11 +94,13 @@ def test_the_card_upgrades_from_the_previous_jar(project):
     task("latest").passes("upgrade")
 
 
+@pytest.mark.costly
 def test_a_known_failure_is_skipped_with_its_reason(project):
     task = run(project, "known", sink_servers.redis(), "latest", only="steady,sink-down")
     task.has(0, "sink-down", "skipped", "ticket 12")
 
 
+@pytest.mark.costly
 def test_a_finding_of_the_fuzzer_becomes_a_regression_test(project):
     task = functools.partial(run, project, "fuzz", sink_servers.redis(), "latest")
     task("swallow=true").has(0, "fuzz", "skipped")
@@ -106,6 +113,7 @@ def test_a_finding_of_the_fuzzer_becomes_a_regression_test(project):
     task().passes(f"scenario-{saved.stem}")
 
 
+@pytest.mark.costly
 def test_a_bpmn_file_is_combined_with_args_and_a_database(project):
     task = run(project, "ownProcess", sink_servers.postgres(), "correct", only="steady,kill")
     assert "a-secret" not in task.passes("kill").printed
@@ -113,6 +121,7 @@ def test_a_bpmn_file_is_combined_with_args_and_a_database(project):
     assert files and [path for path in files if b"a-secret" in path.read_bytes()] == []
 
 
+@pytest.mark.costly
 def test_a_queue_that_the_test_reads_with_its_own_client_shows_a_loss(project):
     task = functools.partial(run, project, "queue", sink_servers.redis(), "queue")
     task("swallow=true", only="steady,sink-down").fails("sink-down", "blame: plugin")
@@ -137,12 +146,14 @@ def h2_task(project, mode, tables, only):
     return run(project, "h2", h2(), mode, f"tables={tables}", only=only)
 
 
+@pytest.mark.costly
 def test_h2_gets_the_model_and_tcp_faults_but_no_protocol_errors(project):
     task = h2_task(project, "correct", "jobs", "steady,kill,sink-down,each-db-error")
     task.has(0, "sink-down", "passed", "jobs: one row for each JOB key", "STATE <- intent")
     task.has(0, "each-db-error", "skipped", "does not know the server's protocol")
 
 
+@pytest.mark.costly
 def test_h2_shows_the_loss_after_a_swallowed_error(project):
     h2_task(project, "swallows", "jobs", "steady,sink-down").fails("sink-down")
 

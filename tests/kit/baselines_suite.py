@@ -129,6 +129,7 @@ class Assertions(Jobs):
         self.assertIn("`assert` needs an empty sink for each run", done.stderr)
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_the_card_and_the_fuzzer_shrink_a_failure(self):
         mark = self.card(1, "first", "kill", "--assert", CHECK, state=None)["kill"]
         self.assertEqual(mark["failure"], "kill sink-state/assertion is CREATED, not COMPLETED")
@@ -210,6 +211,7 @@ class Approved(Jobs):
         self.assertFalse((self.folder / "approved").exists())
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_a_key_is_not_left_out_with_a_generated_value(self):
         state = SQLITE + "\"SELECT 'jobs', key || '/' || hex(randomblob(6)), state FROM jobs\""
         words = ["--state", state, *FEW_RECORDS]
@@ -272,6 +274,7 @@ class RealRecords(Jobs):
         self.assertIn("dump: it contains no records", self.imported(2, "dump"))
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_a_dump_needs_less_memory_than_its_size(self):
         if b"__asan_report" in WAGGLE.read_bytes():
             self.skipTest("platform: sanitizers keep freed memory")
@@ -325,6 +328,7 @@ class RealRecords(Jobs):
         self.assertFalse((self.folder / "approved").exists())
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_an_earlier_record_that_the_failure_needs_is_kept(self):
         records = records_in(HERE / "baselines/format-1/records.ndjson")
         for index, intent in (2, "CREATED"), (10, "RESOLVED"):
@@ -347,6 +351,7 @@ class Upgrades(Jobs):
         self.assertIn("only keys and the rows on which both", self.upgrade(0, "lower-case"))
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_each_kind_of_loss_fails(self):
         self.assertNotIn("upgraded-state", self.upgrade(0, "unchanged"))
         for mode, message in (
@@ -358,6 +363,7 @@ class Upgrades(Jobs):
             self.assertIn(message, self.upgrade(1, mode))
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_the_case_starts_with_the_previous_release(self):
         old = JOBS.read_text().replace("list[str] = []", "list[str] = ['lower-case']")
         (self.folder / "old.py").write_text(old)
@@ -390,6 +396,7 @@ class KnownFailures(Jobs):
         return self.card(code, mode, only, *words)
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_it_stays_visible_and_is_reported_when_it_is_gone(self):
         name = "re-delivery"
         entry = self.card(1, "counts-again", name, "--shrink", "off")[name]["failure"]

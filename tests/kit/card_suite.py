@@ -148,6 +148,7 @@ class Card(Bench):
         return self.scenario(exporter, "services: [{ id: events, type: topic }]")
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_mappings_that_the_data_of_users_breaks(self):
         for name, field, wrong, right in (
             ("long-texts", "value", {"type": "keyword"}, {"type": "text"}),
@@ -163,6 +164,7 @@ class Card(Bench):
                 self.assertEqual("responded: 400" in mark["happened"], code == 1, mark)
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_only_an_exporter_that_splits_passes_a_lasting_size_limit(self):
         # With batches of 6, the first ones fit and a later one does not.
         for code, *words in ((0, "splits", 20, "JOB"), (4, "whole", 20, "JOB"), (4, "whole", 6)):

@@ -165,6 +165,7 @@ class Findings(Summary):
         self.assertRegex(lines[4], f"^  lost +at the end .* lacks {lost} acknowledged records$")
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_errors_that_follow_from_a_leak_belong_to_its_finding(self):
         """Which runs end in an error depends on the allocation that fails first."""
         self.environment["WAGGLE_MEMORY"] = "256MiB"
@@ -176,6 +177,7 @@ class Findings(Summary):
         self.assertEqual(int(shown[1]) if shown else 0, errors)
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_extra_rows_of_different_tables_are_two_findings(self):
         (self.folder / "forgetful.py").write_text(FORGETFUL)
         words = ["--args", '{ path: "${run.folder}/rows" }', "--only", "kill,restart"]

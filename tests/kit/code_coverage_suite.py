@@ -70,6 +70,7 @@ def probes_of_work(exec_file):
     return data[at - 8 : count_at + 1 + (data[count_at] + 7) // 8]
 
 
+@pytest.mark.costly
 def test_java_has_the_probes_of_jacocos_own_agent():
     card, expected = Card(java_exporter()), Path(harness.SCRATCH.name, "agent.exec")
     program, *options = java(classes())
@@ -87,12 +88,14 @@ def test_java_has_the_probes_of_jacocos_own_agent():
     assert without.coverage is None and without.marks() == card.marks()
 
 
+@pytest.mark.costly
 def test_java_fills_the_file_of_the_users_agent():
     file = Path(harness.SCRATCH.name, "own.exec")
     card = Card(java_exporter(environment={"JAVA_TOOL_OPTIONS": agent(file)}))
     assert card.code == 0 and probes_of_work(file) == probes_of_work(card.out / "jacoco.exec")
 
 
+@pytest.mark.costly
 def test_java_handlers_can_be_required():
     card = Card(java_exporter(), "--require-handlers", only="steady", form="human")
     assert card.code == 1 and "\n3 of 4 error handlers never ran\n" in card.text, card.text
@@ -110,6 +113,7 @@ def python_exporter(*options):
     return {"type": "stdio", "command": command, "environment": coverage_py(), **SINK}
 
 
+@pytest.mark.costly
 def test_python_has_the_lines_of_coverage_py():
     card, source = Card(python_exporter(), "--code-coverage"), HERE / "varied_statements.py"
     tool = [sys.executable, "-B", "-m", "coverage"]

@@ -39,6 +39,7 @@ class Concurrency(Bench):
         return self.json(code, "run", "s.yaml", "--seed", 1)["runs"][0]
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_a_shared_formatter_fails_even_without_a_state_command(self):
         keys = in_files("shared-formatter", DOCUMENTS)
         jump = {"fault": "clock.jump", "by": "25h", "target": "all", "for": "500ms"}
@@ -56,6 +57,7 @@ class Concurrency(Bench):
         self.assertEqual(scenario.count("by: 25h"), 2, scenario)
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_a_failure_that_a_new_process_does_not_repeat_is_flaky(self):
         once = 'test $(wc -l < "${run.folder}/schema") = 1 || echo FAIL: several versions'
         args = {"marker": str(self.folder / "processes"), "onlyJobs": True}
@@ -67,6 +69,7 @@ class Concurrency(Bench):
         self.assertEqual(len(set((self.folder / "processes").read_text().split())), 4)
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_a_failure_that_needs_no_threads_gets_no_advice_on_races(self):
         counts = f'test $({LIST_LINES} | wc -l) -ge $(wc -l < "$WAGGLE_RECORDS") || echo FAIL: few'
         keys = in_files("shared-position", {"assert": counts}, onlyJobs=True)
@@ -81,6 +84,7 @@ class Concurrency(Bench):
         self.check(in_files("shared-formatter-in-flush"), "failed", "sink-state")
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_a_shared_buffer_fails_although_the_commands_cannot_read_its_output(self):
         strict = {"state": f"{LIST_LINES} | python3 -S -m json.tool --json-lines --compact"}
         (violation, *_) = self.run_with_threads(1, in_files("shared-buffer", strict))["violations"]
@@ -98,6 +102,7 @@ class Concurrency(Bench):
         self.assertIn("the schema has several versions", " ".join(mark["logged"]))
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_calls_that_succeed_when_they_are_retried_pass_and_count_as_code_coverage(self):
         keys = in_files("calls-collide", onlyJobs=True)
         card = self.card(keys, options=())
@@ -109,6 +114,7 @@ class Concurrency(Bench):
             self.assertIn(f"{handler} failed in partition", logs)
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_a_simulated_service_compares_the_documents_that_it_gets_again(self):
         self.check(in_service("none", onlyJobs=True), "passed")
         self.check(in_service("shared-formatter"), "skipped", "this may be a race", "time")
@@ -124,6 +130,7 @@ class Concurrency(Bench):
         self.check(in_search_engine("shared-formatter"), "failed", "sink-content (blame: plugin)")
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_a_sink_that_cannot_be_compared_is_not_tested(self):
         keys = in_files("shared-formatter", POSITIONS, onlyJobs=True)
         self.check(keys, "skipped", "only stored positions")
@@ -138,6 +145,7 @@ class Concurrency(Bench):
         self.check(in_files("shared-formatter", {}), "skipped", "the sink is not visible")
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_a_state_that_always_varies_is_no_race(self):
         varying = {"state": f'{LIST_LINES} | sed "s/$/ $$/"'}
         run = self.run_with_threads(0, in_files("none", varying, onlyJobs=True))

@@ -34,6 +34,7 @@ class Card(Bench):
 
 class BrokenResponses(Card):
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_a_real_client_notices_a_truncated_body(self):
         target = python_targets.http(self.folder, "worker-dies", ["JOB"])
         case = self.case(1, "response-truncated", target, *VERDICT_ONLY)
@@ -82,6 +83,7 @@ class Losses(Card):
         self.assertEqual(re.findall("<div><dt>(.*?)<", page), ["Failed"])
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_records_that_a_full_queue_drops_are_lost(self):
         target = python_targets.http(self.folder, "queue-full-drops")
         case = self.case(1, "long-outage", target, "--max-backlog", "1500", *VERDICT_ONLY)

@@ -99,6 +99,7 @@ class RareFlushes(Card):
         self.assertEqual(counters["exporter.flushIntervalSeconds"], 300)
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_sums_need_no_limit_and_their_flood_meets_a_flush(self):
         self.passes("long-outage", in_redis(sums=True, seconds=300), *SMALL_FLOOD)
 
@@ -113,6 +114,7 @@ class RareFlushes(Card):
         self.fails("sink-down-for-long", target, "did not converge")
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_faults_meet_the_flushes(self):
         names = "sink-down,power-loss,close-with-sink-down,sink-down-for-long,each-file-error"
         self.passes(names, in_files(seconds=300, **JOBS))
@@ -139,6 +141,7 @@ class Filters(Card):
         self.assertGreater(self.json(0, "plugin", "fuzz", path, "--runs", 1)["records"], 0)
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_other_records_that_the_usual_load_lacks(self):
         for types in (["PROCESS", "USER_TASK"], ["MESSAGE"], ["SIGNAL"]):
             with self.subTest(types):
@@ -148,6 +151,7 @@ class Filters(Card):
 
 @pytest.mark.slow
 class Outages(Card):
+    @pytest.mark.costly
     def test_a_library_sees_ten_minutes(self):
         for sink in SINKS:
             with self.subTest(sink.__name__):
@@ -159,6 +163,7 @@ class Outages(Card):
         target = in_redis(**JOBS)
         self.is_not_tested("sink-down-for-long", target, "cannot move the clocks.*--skip")
 
+    @pytest.mark.costly
     def test_too_few_attempts_are_not_tested(self):
         target = in_redis(pause=0.5, real_seconds=0.1, **JOBS)
         self.is_not_tested("sink-down-for-long", target, "too much real time")
@@ -178,10 +183,12 @@ class Outages(Card):
     def test_several_bulks_that_are_halved_do_not_grow(self):
         self.passes("service-too-large", in_service(bulks=True, seconds=5))
 
+    @pytest.mark.costly
     def test_unreadable_requests_matter_only_if_export_is_retried(self):
         self.is_not_tested("many-retries", in_redis(batch=100, hex=True), "cannot read")
         self.waggle(0, *self.words("steady,many-retries", in_redis(hex=True)), "--require-complete")
 
+    @pytest.mark.costly
     def test_retries_may_loop_but_not_recurse(self):
         for sink in SINKS:
             with self.subTest(sink.__name__):
@@ -190,6 +197,7 @@ class Outages(Card):
                 self.fails("sink-down-for-long", target, "recursively")
                 self.replays("sink-down-for-long", 1)
 
+    @pytest.mark.costly
     def test_copies_are_found_although_the_server_merges_them(self):
         self.passes("many-retries", in_redis(batch=100, stamps=True))
         self.fails("many-retries", in_redis(batch=100, defect="adds-again"), "a copy of a record")
@@ -200,10 +208,12 @@ class Outages(Card):
         self.passes("many-retries", in_postgres(batch=100))
         self.fails("many-retries", in_postgres(batch=100, defect="adds-again"), "a copy of a")
 
+    @pytest.mark.costly
     def test_a_projection_that_keeps_its_records_needs_a_limit(self):
         keeps = in_redis(sums=True, defect="keeps-records")
         self.fails("long-outage", keeps, "still accepts more", "--max-backlog", 1200)
 
+    @pytest.mark.costly
     def test_sums_without_a_measured_heap_are_not_tested(self):
         for command in (HOOKED, COMMAND) if cases.CAMPAIGN else (COMMAND,):
             target = in_redis(sums=True) | {"command": command}
@@ -215,12 +225,14 @@ class Outages(Card):
         target = keeps | {"command": COMMAND}
         self.is_not_tested("long-outage", target, "live heap", "--max-backlog", 200)
 
+    @pytest.mark.costly
     def test_a_projection_must_stop_accepting_to_pass_the_larger_flood(self):
         keeps = {"sums": True, "defect": "keeps-records"}
         self.passes("long-outage", in_redis(**keeps, batch=400), "--max-backlog", 200)
         self.passes("long-outage", in_redis(**keeps, pause=1), "--max-backlog", 200)
         self.is_not_tested("long-outage", in_redis(**keeps), "live heap", "--max-backlog", 100)
 
+    @pytest.mark.costly
     def test_the_quick_card_tells_sums_from_dropped_records(self):
         self.passes("long-outage", in_redis(sums=True), *SMALL_FLOOD)
         self.fails("long-outage", in_redis(sums=True, defect="drops"), "sink-state", *SMALL_FLOOD)

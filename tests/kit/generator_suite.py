@@ -155,11 +155,13 @@ class Java(Bench):
         limits = ["--runs", 100, "--time", "20m", "--shrink", "off", "--out", "out", "-j1"]
         return self.json(code, "plugin", "fuzz", *picky(defect, folder), *limits, *words)
 
+    @pytest.mark.costly
     def test_compared_values_reach_the_records_alike_with_any_number_of_workers(self):
         result = self.fuzz(1, "member", "--skip", MORE_JVMS)
         self.assertIn("90210", (self.folder / result["finding"]["scenario"]).read_text())
         self.assertEqual(result, self.fuzz(1, "member", "--skip", MORE_JVMS, "-j3"))
 
+    @pytest.mark.costly
     def test_values_of_other_comparisons_reach_the_records(self):
         met = self.folder / "met"
         met.mkdir()
@@ -167,9 +169,11 @@ class Java(Bench):
         self.fuzz(1, "all-comparisons", *words, folder=str(met))
         self.assertCountEqual(os.listdir(met), ["nested", "switch", "set", "length"])
 
+    @pytest.mark.costly
     def test_invalid_values_and_secrets_are_not_fed_back(self):
         self.fuzz(0, "impossible", "--runs", 12, "--skip", MORE_JVMS)
 
+    @pytest.mark.costly
     def test_settings_are_varied_but_addresses_are_not(self):
         words = ["--only", "arguments", "--quick", "--no-code-coverage", "--format", "json"]
         words += ["--vary-settings", "--vary", "batch-size=1", "--vary", "defect="]
@@ -181,6 +185,7 @@ class Java(Bench):
         unvaried = ["defect", "folder", "password", "peers", "useTls"]
         self.assertEqual(card["unvaried_settings"], unvaried)
 
+    @pytest.mark.costly
     def test_settings_take_the_texts_with_which_they_are_compared(self):
         words = [classes(), "--class", "example.Modes", "--only", "arguments", "--quick"]
         words += ["--vary-settings", *VERDICT_ONLY, "--format", "json", "-j1"]

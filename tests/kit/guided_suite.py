@@ -366,6 +366,7 @@ class WithLibraries(Guided):
         result = self.fuzz(1, 300, self.webhook("long_response"))
         self.expect_line(result, "with_libcurl.c", "long_response", "stack-buffer-overflow")
 
+    @pytest.mark.costly
     def test_libpq(self):
         self.passes(60, instrumented("with_libpq.c"), *POSTGRESQL)
 

@@ -47,6 +47,7 @@ class Histories(Bench):
         self.check("partition-order", "flag-reset", "failed", "order in which partitions export")
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_rows_that_large_batches_lack(self):
         self.check("batch-ends", "drops-history", "failed", "where its batches end", elements="JOB")
 
@@ -60,6 +61,7 @@ class Histories(Bench):
         self.check("batch-ends", "first-wins", "failed", "where its batches end.*ELEMENT_", **slow)
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_an_exporter_may_wait_for_a_lagging_partition(self):
         self.check("partition-order", "waits", "passed", "records")
         self.check("partition-order", "looks-up", "failed", "order in which.*unknown process")
@@ -75,6 +77,7 @@ class Histories(Bench):
         self.check("partition-order", "last-writer", "passed", "records", *ignore)
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_grouping_and_generated_ids_are_no_failure(self):
         self.check("batch-ends", "messages", "skipped", "such as files or messages", elements="JOB")
         self.check("batch-ends", "random-ids", "skipped", "generated ID", elements="JOB")

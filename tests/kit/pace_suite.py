@@ -30,6 +30,7 @@ class Pace(Bench):
         self.waggle(1, "merge", "out", "--out", "all", "--require-complete", "--junit", "all.xml")
         self.assertIn("load was reduced", (self.folder / "all.xml").read_text())
 
+    @pytest.mark.costly
     def test_a_smaller_load_does_not_hide_a_stall(self):
         card = self.card(0.01, "--shrink", "off", code=1, stopsAfter=1000)
         self.assertFalse(card["reduced_load"])

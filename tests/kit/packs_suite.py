@@ -77,6 +77,7 @@ class Packs(Bench):
         self.shell(1, marks[FAMILY]["repeat"])
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_a_failure_that_needs_several_faults_counts_and_can_be_accepted(self):
         mark = self.marks(1, "budget-never-resets", "--shrink", "off")[FAMILY]
         self.assertIn("ack-soundness (blame: plugin)", mark["happened"])

@@ -128,11 +128,13 @@ class LastCommits(Runs):
         words = ["--quick", "--only", "each-lost-response", "--shrink", "off", "-j1", *words]
         return self.json(code, "test", self.write(keys), *words)["situations"][-1]
 
+    @pytest.mark.costly
     def test_a_timer_must_recover_without_a_further_record(self):
         mark = self.mark(1, "retry-waits-for-record")
         self.assertIn("liveness (blame: plugin)", mark["happened"])
         self.assertEqual([hit["call"] for hit in mark["fault_hits"]], ["timer"])
 
+    @pytest.mark.costly
     def test_they_are_tried_with_the_users_own_processes(self):
         load = {
             "processes": [{"id": "order", "steps": [{"task": "pack"}]}],
@@ -140,6 +142,7 @@ class LastCommits(Runs):
         }
         self.mark(0, "none", "--workload", "own", "--require-complete", **load)
 
+    @pytest.mark.costly
     def test_an_instance_must_acknowledge_what_its_predecessor_stored_in_close(self):
         mark = self.mark(1, "ignores-stored-records")
         self.assertIn("liveness (blame: plugin)", mark["happened"])

@@ -77,6 +77,7 @@ class Backlog(Card):
         self.assertEqual(mark["fault_points"]["tried"], 1)
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_an_exporter_that_keeps_its_backlog_passes(self):
         mark = self.stall(0, "")
         self.assertEqual((mark["verdict"], mark["fault_points"]["tried"]), ("passed", 6))
@@ -126,6 +127,7 @@ class OwnWorkload(Bench):
         self.assertIn("redeploy: 10s, deleteAfter: 5s", case)
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_versions_fit_fault_points_and_fuzzing(self):
         versions = ("deployments: distributed", "redeploy: 10m, deleteAfter: 5m")
         self.card(*versions, "test", "--only", "short-logs", "--require-complete")

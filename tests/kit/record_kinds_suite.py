@@ -124,6 +124,7 @@ class Protocol(Bench):
             self.assertEqual(unused, [])
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_earlier_versions_lack_only_what_came_later(self):
         newest = kinds_in(self.records("8.10")) & protocol_kinds()
         since_8_10 = "BEFORE_ALL|LISTENER.CANCEL$|LISTENER_NO_RETRIES.MULTI"

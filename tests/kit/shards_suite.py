@@ -67,6 +67,7 @@ class Shards(Bench):
         self.assertRegex(self.waggle(2, "merge", *words).stderr, message)
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_each_case_of_the_quick_card_runs_in_one_shard(self) -> None:
         options = ("--quick", *NO_LEAK_CHECK, "--max-backlog", "500")
         card = self.merged(0, 3, *buggy("none"), *options)
@@ -122,6 +123,7 @@ class Shards(Bench):
         self.assertEqual(self.json(1, "merge", "shards")["failed"], 1)
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_code_coverage_is_added_up(self) -> None:
         (self.folder / "mine.py").write_text(CATCHING)
         self.environment["PYTHONPATH"] = str(python_packages.install("coverage==7.18.0"))

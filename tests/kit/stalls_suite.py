@@ -51,6 +51,7 @@ class Scenarios(Stalls):
         self.assertEqual(seen["place"], place_of("urlopen") + ", in flush")
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_a_loop_that_never_ends(self):
         """Waggle asks for the stack only if the limit exceeds 10 s."""
         options = ["--seed", "1", "--shrink", "off", "--run-timeout", "11s"]
@@ -97,6 +98,7 @@ class Cards(Stalls):
         self.assertTrue(case["evidence"]["passes_without_value"])
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_every_output_has_the_error_the_line_and_the_field_but_no_secret(self):
         (case,) = self.failures("odd-texts", self.target("nul", ["JOB"]))
         self.assertIn("odd-texts-shrunk.yaml", case["repeat"])
@@ -110,6 +112,7 @@ class Cards(Stalls):
             self.assertNotIn(PASSWORD, output)
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_the_record_is_found_in_an_ordinary_log_and_its_cases_are_one_finding(self):
         target = self.target("due-date", ["JOB", "USER_TASK"])
         first, second = self.failures("every-element,rejections", target)
@@ -118,6 +121,7 @@ class Cards(Stalls):
         self.assertEqual(second["same_cause_as"], first["name"])
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_the_record_that_fills_a_batch_is_not_blamed(self):
         (case,) = self.failures("steady", self.target("large-batch"))
         self.assertEqual(case["evidence"]["error"], "ValueError: too many parameters")

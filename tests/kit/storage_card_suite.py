@@ -59,11 +59,13 @@ class Findings(Card):
         marks = self.card(1, *words)[1]
         self.assertIn("still accepts more", marks["long-outage"]["happened"])
 
+    @pytest.mark.costly
     def test_ignored_records_are_no_backlog(self):
         words = [*CONTENTS, "--only", "long-outage", "--max-backlog", "60"]
         for code, bug in ((0, "none"), (1, "unbounded")):
             self.card(code, *planted(bug, keeps="SEQUENCE_FLOW_TAKEN", **ELEMENTS), *words)
 
+    @pytest.mark.costly
     def test_the_sample_includes_a_rare_operation(self):
         words = ["--only", "each-file-error,each-power-loss,each-file-kill,each-restart"]
         words += ["--fail-fast", "-j1"]
@@ -81,6 +83,7 @@ class Findings(Card):
         mark = self.finds("close-needs-open", "close-without-open")
         self.assertIn("there is no connection", mark["happened"])
 
+    @pytest.mark.costly
     def test_the_correct_exporter_passes_the_same_cases(self):
         names = "kill-at-acknowledge,power-loss,long-outage,leaks,close-without-open,re-delivery"
         words = ["--only", names + ",content", "--max-backlog", "500", "--require-complete", "-j1"]
@@ -88,6 +91,7 @@ class Findings(Card):
         self.assertEqual([one["verdict"] for one in marks.values()], ["passed"] * 7)
         self.assertTrue(card["complete"])
 
+    @pytest.mark.costly
     def test_exhaustive_checks_every_acknowledgement_also_before_the_first_write(self):
         words = [*planted(seconds=3, eager=True), *CONTENTS, "--require-complete"]
         card, _ = self.card(0, *words, "--only", "each-acknowledgement", "--exhaustive", "-j1")
@@ -166,6 +170,7 @@ class Honesty(Card):
         card = self.json(4, "plugin", "test", target, "--only", "power-loss")
         self.assertIn("sink.fileTracing is off", card["situations"][0]["happened"])
 
+    @pytest.mark.costly
     def test_acknowledgements_are_not_durable_without_a_rollback(self):
         command = [str(word) for word in PROGRAM[1:]]
         for key, value, reason in (
@@ -227,6 +232,7 @@ class Honesty(Card):
             starts[bug] = len(tally.read_text())
         self.assertGreater(starts["remembers"], starts["none"])
 
+    @pytest.mark.costly
     def test_globals_that_affect_a_run_and_its_reference_run_alike_are_noticed(self):
         words = [*planted("caches-before-commit"), *STATE]
         words += ["--only", "gaps,pause", "-j1"]
@@ -238,10 +244,12 @@ class Honesty(Card):
         mark = self.card(1, *words, "--only", "two-partitions")[1]["two-partitions"]
         self.assertEqual((mark["invariant"], mark["flaky"]["failed"]), ("plugin-crash", 1))
 
+    @pytest.mark.costly
     def test_one_more_failure_in_a_reused_process_does_not_blame_the_reuse(self):
         self.crash_is_unconfirmed("crashes-twice")
         self.assertTrue((self.folder / "once-reused").exists())
 
+    @pytest.mark.costly
     def test_a_problem_with_reuse_does_not_excuse_another_failure(self):
         self.crash_is_unconfirmed("remembers")
 

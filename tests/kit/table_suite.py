@@ -146,6 +146,7 @@ class Table(Bench):
                 with self.subTest(name):
                     self.assertEqual(card[name]["verdict"], "passed", card[name]["happened"])
 
+    @pytest.mark.costly
     def test_a_definition_that_a_new_partition_lacks_is_a_note(self):
         row = Row("new-partition", "sqlite-8-8", "needs-own-definition", "")
         args = {"valueTypes": ["PROCESS", "PROCESS_INSTANCE"]}
@@ -188,6 +189,7 @@ class Table(Bench):
         self.fails(row)
         self.passes(row)
 
+    @pytest.mark.costly
     def test_a_rare_statement_meets_an_error_even_with_few_fault_points(self):
         target = targets.scenario("postgres", "ignores-error-of-rare-statement")
         target["exporters"][0]["args"]["valueTypes"] = FEW_TYPES

@@ -75,6 +75,7 @@ def test_a_librarys_flush_timer_runs_before_the_exporter_counts_as_stuck(waggle)
     run(waggle, ingester(), 0)
 
 
+@pytest.mark.costly
 def test_a_batch_that_is_dropped_for_a_lock_is_found_in_the_first_pass(card):
     journal = in_sqlite("sixth_set/journal.py", defect="busy-dropped")
     case = card(journal, "--quick", "--only", "mixed-sink-faults", "-j", 1)["mixed-sink-faults"]
@@ -133,6 +134,7 @@ for call in map(json.loads, sys.stdin):
 """
 
 
+@pytest.mark.costly
 def test_three_bugs_cost_at_most_half_a_quick_card_more(waggle):
     def count_runs(code, *names):
         words = ["--quick", "-j", 1, "--max-backlog", 500, "--format", "json"]

@@ -118,6 +118,7 @@ class Blocking(Card):
         for defect in ("BUDGET_FROM_OPEN", "BUDGET_NEVER_RESETS"):
             self.loses_records("late-outages", defect=defect)
 
+    @pytest.mark.costly
     def test_java(self):
         self.java_must_outlast_long_and_late_outages(in_files, *SHORT_OUTAGES)
 
@@ -125,6 +126,7 @@ class Blocking(Card):
     def test_java_behind_the_proxy(self):
         self.java_must_outlast_long_and_late_outages(in_redis)
 
+    @pytest.mark.costly
     def test_only_close_must_return_during_an_outage(self):
         self.passes(python() | in_redis(attempts=10**6, **JOBS), *SHORT_OUTAGES)
         target = java() | in_redis(defect="CLOSE_BLOCKS", onlyJobs=True)
@@ -151,11 +153,13 @@ class Memory(Card):
         self.assertEqual(run["violations"][0]["reason"], "memory-grows")
         return run["violations"][0]["message"]
 
+    @pytest.mark.costly
     def test_java(self):
         self.assertIn("live heap", self.growth(0, java() | in_files(keeps=1000), 1000)["happened"])
         message = self.leak(java() | in_files(keeps=10**9))
         self.assertRegex(message, r"keeps about \d\d bytes for each record")
 
+    @pytest.mark.costly
     def test_a_leak_in_python_is_replayed(self):
         keys = python() | {"args": {"attempts": 1, "keeps": 10**9}}
         path = self.folder / self.scenario(json.dumps(keys)[1:-1], "leaks: check\nmaxBacklog: 1000")
@@ -170,6 +174,7 @@ class Memory(Card):
         run = self.json(0, "run", path, "--seed", 1)["runs"][0]
         self.assertIn("not measured over enough records", json.dumps(run["not_checked"]))
 
+    @pytest.mark.costly
     def test_resident_memory_can_pass_but_proves_no_leak(self):
         for code, keeps in ((0, 0), (4, 10**9)):
             target = python("-BS") | {"args": {"attempts": 1, "keeps": keeps}}
@@ -196,6 +201,7 @@ class Memory(Card):
         leak = f"{line} (globalThis.all ??= []).push(JSON.parse(line));"
         self.template("javascript", "exporter.mjs", line, leak)
 
+    @pytest.mark.costly
     def test_the_go_template_measures_its_heap(self):
         line = "func (c *call) act(action object) {"
         leak = f"var all []object\n{line} all = append(all, action);"

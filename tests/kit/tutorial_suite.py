@@ -133,6 +133,7 @@ class Guides(Installed):
         self.follow("docs/guides/disk-size.md", 7, wanted=lambda line: "run planned" not in line)
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_disk_size_is_confirmed_at_a_small_size(self):
         page = (ROOT / "docs/guides/disk-size.md").read_text().split("## Camunda 8.9")[0]
         segments = "    - { name: ZEEBE_BROKER_DATA_LOGSEGMENTSIZE, value: 256KB }\n"
@@ -184,6 +185,7 @@ class LibFuzzer(Installed):
         self.assertTrue([path for path in self.folder.glob("kept/*") if "seed" not in path.name])
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_the_cmake_function_builds_one_in_which_overflow_and_leak_are_found(self):
         (self.folder / "CMakeLists.txt").write_text(
             "cmake_minimum_required(VERSION 3.16)\nproject(mine C)\n"

@@ -122,6 +122,7 @@ def test_a_jar_runs_with_the_api_of_its_version():
     blames_configuration(Run(under("8.6", modern("getter"))), lack, "Modern.java", "has it")
 
 
+@pytest.mark.costly
 def test_a_linkage_error_blames_the_configuration_wherever_it_happens():
     Run(under("8.6", modern("constant"))).refuses(
         2, "configuration", "exporter API 8.6 has no ValueType.RESOURCE", "has it"
@@ -144,6 +145,7 @@ def test_an_exporter_may_try_out_a_newer_api():
     assert "API 8.8 has no Context.getClusterId()" in logs[0]["text"], logs
 
 
+@pytest.mark.costly
 def test_an_upgrade_brings_the_next_api():
     upgrade = {"at": "5s", "do": "upgrade", "version": "8.10"}
     run = Run(under("8.9", modern("tries"), steps=[upgrade])).passes()
@@ -195,12 +197,14 @@ def test_a_jar_of_the_oldest_api_runs_under_each_version(version):
     assert "job with 3 retries" in str(run.result["logs"]), run
 
 
+@pytest.mark.costly
 def test_a_jar_that_bundles_an_api_gets_the_brokers():
     for built, version in (("8.10", "8.6"), ("8.6", "8.10")):
         bundle = pack(classes()[0], *(one for one in host_jars(built) if "jackson" not in one.name))
         Run(under(version, modern("jackson", jarPath=bundle))).passes()
 
 
+@pytest.mark.costly
 def test_the_class_path_adds_libraries_or_holds_all_code():
     own, library = classes()
     Run(under("8.6", modern("library"))).refuses(2, "library.Greeting", "classPath")
@@ -230,6 +234,7 @@ def test_the_scenario_of_a_run_directory_finds_a_relative_class_path():
     Run(next(run.out.rglob("*.yaml"))).passes()
 
 
+@pytest.mark.costly
 def test_a_moved_run_directory_finds_the_build_of_an_upgrade():
     folder = new_folder()
     shutil.copy(jar(), folder / "next.jar")
@@ -285,6 +290,7 @@ def test_the_context_names_the_cluster():
     assert tenant == "default" and cluster != "null"
 
 
+@pytest.mark.costly
 def test_purge_must_empty_the_sink():
     target = [jar(), "--class", "api.Modern", "--contents", listing(), "--zeebe-version", "8.8"]
     assert card(0, *target, "--only", "purge", *card_args(""))["purge"]["verdict"] == "passed"
@@ -292,6 +298,7 @@ def test_purge_must_empty_the_sink():
     assert marks["purge"]["verdict"] == "failed"
 
 
+@pytest.mark.costly
 def test_the_card_checks_each_part_of_the_contract():
     target = [jar(), "--class", "api.Modern", "--contents", listing(), "--zeebe-version", "8.10"]
     for use, names in (
@@ -336,6 +343,7 @@ def debugged(*words):
     return waits
 
 
+@pytest.mark.costly
 def test_only_the_jvms_that_export_wait_for_the_debugger():
     assert debugged("run", scenario(modern(), verify="brief", **FAILOVER), "--seed", 1) == 2
     target = [jar(), "--class", "api.Modern", "--contents", listing()]
@@ -351,6 +359,7 @@ def test_a_debug_agent_in_the_environment_gets_a_hint():
 
 # A campaign also starts with an empty cache. In CI, the Java tutorial does that.
 @pytest.mark.parametrize("state", ["stale", *for_campaigns("missing")])
+@pytest.mark.costly
 def test_an_installed_host_builds_itself_once(state):
     path, prefix = under("8.8", modern()), new_folder()
     source = shutil.copytree(SOURCE, prefix / "share/waggle/java-host")

@@ -48,6 +48,7 @@ def looking(**keys):
     return {"id": "looking", "jarPath": probe_jar(), "className": "probe.Looking", **keys}
 
 
+@pytest.mark.costly
 def test_timers_of_every_kind_run_in_virtual_time():
     means = ["controller", "executor", "pool", "timer", "thread", "narrowing"]
     faults = [{**KILL, "at": "50s"}, {**KILL, "at": "100s", "fault": "broker.stop"}]
@@ -73,6 +74,7 @@ def steady(name, *options):
     return execute(WAGGLE, "plugin", "test", probe_jar(), *words)
 
 
+@pytest.mark.costly
 def test_an_exporter_that_keeps_printing_an_exception_fails_the_card_with_it():
     done = steady("Poisoned", "--case-timeout", "60s")
     cause = "IOException: The first record of the batch is too large (Poisoned.java:"
@@ -102,6 +104,7 @@ def test_virtual_threads_are_waited_for():
     Run(briefly(virtual("slow"), workload=workload)).passes()
 
 
+@pytest.mark.costly
 def test_a_virtual_thread_that_outlives_close_is_a_leak():
     def leaks(mode):
         words = ["--only", "leaks", "--no-code-coverage", "--shrink", "off", "-j", 1]
@@ -213,6 +216,7 @@ def card_of_looking(*options):
     return (folder / "records").read_text().split("\n")[:-1]
 
 
+@pytest.mark.costly
 def test_the_odd_records_of_the_kit_reach_every_getter():
     card_of_looking("--only", "every-type,unknown-type,odd-texts,odd-numbers,huge-record")
 
@@ -241,12 +245,14 @@ def real_records(versions):
     return records
 
 
+@pytest.mark.costly
 def test_records_of_real_brokers_are_read():
     for versions, suffix in (("8.[1-7]", ""), ("8.8", "-8.8"), ("8.[1-8]", "-8.10")):
         folder = converse({}, real_records(versions), suffix)
         check_getters((folder / "records").read_text().splitlines(), suffix[1:] or "8.6")
 
 
+@pytest.mark.costly
 def test_every_value_type_of_the_new_versions_has_typed_values():
     for version, types in (("8.8", 55), ("8.10", 73)):
         lines = card_of_looking("--zeebe-version", version, "--only", "every-type", "--seed", 7)
@@ -267,6 +273,7 @@ def test_what_a_broker_would_not_load_is_named():
     Run(scenario(looking(jarPath=other))).refuses(2, "ZipException")
 
 
+@pytest.mark.costly
 def test_spring_binds_what_the_unit_test_expects():
     """It checks the fixtures of test_spring.c."""
     libraries, classes = f"{host()}:{fetch('spring')}/*", new_folder()

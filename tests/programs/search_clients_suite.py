@@ -53,6 +53,7 @@ def check(flavor, **names):
     assert len(lines) == source.count('expect("'), lines
 
 
+@pytest.mark.costly
 def test_the_client_of_elasticsearch():
     check(
         "elasticsearch",

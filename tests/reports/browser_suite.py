@@ -67,6 +67,7 @@ class InChromium(Case):
             self.look_at(browser, "diff.html", 4)
             self.look_at(browser, "moments.html", 2)
 
+    @pytest.mark.costly
     def test_pages(self):
         self.waggle("report", STORED, "--out", "sweep.html")
         dump = self.write("dump", lines(map(record, [*range(1, 50), *range(40, 90, 2)])))

@@ -56,6 +56,7 @@ class Advice(Case):
                 self.assertIs(task["keeps_up"], True)
         return advised
 
+    @pytest.mark.costly
     def test_a_volume_with_watermarks(self):
         shares = {"Command": 0.6, "Replication": 0.9}
         marks = {f"zeebe.broker.data.diskUsage{key}Watermark": shares[key] for key in shares}
@@ -77,6 +78,7 @@ class Advice(Case):
     def test_more_partitions_and_brokers(self):
         self.holds(RDBMS, {"partitionCount", "clusterSize"}, rate=6, export_rate=80)
 
+    @pytest.mark.costly
     def test_the_archiver(self):
         key = "history.rolloverBatchSize"
         self.holds(SINGLE | {key: 1}, {key}, tag="8.10.0")

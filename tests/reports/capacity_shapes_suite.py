@@ -60,6 +60,7 @@ class Shapes(CapacityCase):
             "35m",
         )
 
+    @pytest.mark.costly
     def test_unreplicated_partitions_on_uneven_brokers(self):
         self.assert_within_a_tenth(
             "cluster: { brokers: 2, partitions: 3, replicationFactor: 1, snapshotPeriod: 3m,\n"

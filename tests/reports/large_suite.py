@@ -37,6 +37,7 @@ class Large(Case):
         print(f"{len(page.encode()):,} bytes")
         self.assertRegex(words(self.page(page)), "were not recorded.* of 4 partitions are shown")
 
+    @pytest.mark.costly
     def test_audit_of_a_large_dump(self):
         self.run_scenario(
             "workload: [{ process: one-task, rate: 2/s, until: 10s }]\n"

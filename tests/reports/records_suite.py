@@ -177,6 +177,7 @@ class Records(Case):
         return wanted
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_drawn_exporters(self):
         seen = set()
         for seed in range(1, len(SINKS) * (12 if cases.CAMPAIGN else 1) + 1):

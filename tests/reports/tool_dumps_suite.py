@@ -228,6 +228,7 @@ class ToolDumps(Case):
             self.assertEqual(self.of(log(swapped), "--order", "arrival"), {"out_of_order": 1})
         self.assertEqual(self.of(WHOLE["psql -At"](swapped + CLEAN[-2:])), {"stored_twice": 2})
 
+    @pytest.mark.costly
     def test_reading_stops_if_no_record_comes(self):
         too_much = 65 << 20
         for command, filler in (
@@ -384,6 +385,7 @@ class ToolDumps(Case):
         self.assertEqual(run["verdict"], verdict, (run.get("error"), run["violations"]))
         return run
 
+    @pytest.mark.costly
     def test_sink_contents_reads_the_same_formats(self):
         self.run_with_listing("", "failed")
         offered = map(json.loads, (self.folder / "offered").read_text().splitlines())

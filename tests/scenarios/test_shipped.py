@@ -13,6 +13,7 @@ import pytest
 pytestmark = pytest.mark.slow
 
 
+@pytest.mark.costly
 def test_the_behaviour_profiles():
     """A campaign runs all scenarios under the profile, and CI a sample."""
     script = built.ROOT / "tests/scenarios/behaviour_suite.py"
@@ -20,6 +21,7 @@ def test_the_behaviour_profiles():
     commands.must(sys.executable, script, built.WAGGLE, built.ROOT, *sample)
 
 
+@pytest.mark.costly
 def test_the_costs_agree_with_published_measurements(monkeypatch):
     """The script also prints the figures of the default costs, which it does not check."""
     script = built.ROOT / "script/calibration"

@@ -40,6 +40,7 @@ class Validators(Case):
         self.write(f"wrong{path.suffix}", path.read_text().replace(right, wrong))
         self.shell(f"'{TOOLS}'/bin/{tool} wrong{path.suffix}", 1)
 
+    @pytest.mark.costly
     def test_jenkins(self):
         self.waggle(f"run {self.scenario('red', RED)} --reporter junit=j.xml", 1)
         tool = f"xmlschema-validate --schema '{TOOLS}/junit.xsd'"

@@ -62,6 +62,7 @@ def test_a_connection_that_is_never_replaced_is_found():
     Run(exporter, at_first_batch_after(2, "tcp.reset")).finds("liveness", "Cannot write the batch")
 
 
+@pytest.mark.costly
 def test_the_driver_has_no_timeout_by_default():
     exporter = jdbc(options="")
     Run(exporter, at_first_batch_after(2, "tcp.stall")).finds("liveness", "JdbcExporter.java:")

@@ -87,6 +87,7 @@ def test_skipping_rejected_records_loses_them():
     loses_records(exporter("kafka-python", sink, topic, **keys), "noReplicas")
 
 
+@pytest.mark.costly
 def test_each_partition_of_a_topic_has_its_own_order():
     done = run(broker().new_topic(), types=INSTANCES).passes()
     assert done.count("queue.mine.records") > 50 and done.count("queue.mine.outOfOrder") == 0, done
@@ -114,12 +115,14 @@ def test_the_requests_of_another_library_pass_too():
     stores_each_record_once(run(topic, library="kafka-python"))
 
 
+@pytest.mark.costly
 def test_copies_after_a_restart_fail_only_on_request():
     topic = broker().new_topic()
     assert run(topic, KILL).passes().result["duplicates"][0]["stored_again"] > 0
     run(topic, KILL, stateMatch="equal").finds("sink-state")
 
 
+@pytest.mark.costly
 def test_a_login_works_with_sasl_and_the_permissions_in_the_manual():
     topic = broker().new_topic(name="restricted-records")
     from confluent_kafka.admin import AclBinding  # type: ignore  # noqa: PLC0415

@@ -125,6 +125,7 @@ def replicated(replicas=([1, 2],)):
     return cluster()[0].new_topic(replicas, min_insync_replicas=2)
 
 
+@pytest.mark.costly
 def test_a_replica_is_slow_and_then_missing():
     first = cluster()[0]
     late = RealWrite(replicated(), "librdkafka", settings={"request.timeout.ms": 2000})
@@ -154,6 +155,7 @@ def test_an_unconfirmed_write_is_stored():
     assert broker().values(topic) == ["first", "second"]
 
 
+@pytest.mark.costly
 def test_a_partition_has_moved():
     first = cluster()[0]
     from confluent_kafka import ElectionType, TopicPartition  # type: ignore  # noqa: PLC0415

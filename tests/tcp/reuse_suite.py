@@ -9,7 +9,7 @@ from tcp_runs import harness
 
 # isort: split
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
+pytestmark = [pytest.mark.slow, pytest.mark.costly, pytest.mark.usefixtures("own_servers")]
 
 DEFECTS = {
     "DROPS_FAILED_BATCH": "sink-down",

@@ -222,6 +222,7 @@ def classify(
     return counts
 
 
+@pytest.mark.costly
 def test_agrees_with_feel_scala() -> None:
     seed, rounds = int(os.environ.get("WAGGLE_CAMPAIGN", "1")), 25 if cases.CAMPAIGN else 2
     lines = (HERE / "cases.txt").read_text(encoding="utf-8").splitlines()

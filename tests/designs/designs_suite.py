@@ -34,6 +34,7 @@ def observations(name):
     return HERE / f"observations/{name}.ndjson.xz"
 
 
+@pytest.mark.costly
 def test_hibernate_passes_the_smoke_test():
     expect_passes(card("hibernate", "--smoke", "-j", 1), ["steady", "sample-log", "mixed-restarts"])
 

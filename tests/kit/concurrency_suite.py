@@ -91,6 +91,7 @@ class Concurrency(Bench):
         self.assertIn("sink.state failed", violation["message"])
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_a_race_to_create_the_schema_fails(self):
         (violation, *_) = self.run_with_threads(1, in_files("schema-race"))["violations"]
         self.assertIn("row(s) extra: `version 1`", violation["message"])

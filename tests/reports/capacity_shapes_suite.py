@@ -50,6 +50,7 @@ class Shapes(CapacityCase):
             "45m",
         )
 
+    @pytest.mark.costly
     def test_uneven_replicas_under_backpressure(self):
         self.assert_within_a_tenth(
             "cluster: { brokers: 5, partitions: 3, snapshotPeriod: 3m, exportRate: 100/s,\n"

@@ -9,6 +9,8 @@ usage: redis_exporter.py HOST, with the port in SINK_PORT. Args:
   slow_failure  real seconds that a failed batch takes
   linger      real seconds that the thread waits before each batch
   locks       timer calls wait until the thread's current batch is stored
+  stalls      the numbers of the batches before which the thread stands still for a second
+  gaps        a file that gets, for each acknowledgement, the number of timer calls since the last
   batch       the most records in one request
   password    sent with ECHO first, so that tests can look for it in reports
   opens_directly  a port to which it opens a second connection, as to an advertised address
@@ -27,6 +29,7 @@ import threading
 import time
 
 BATCH = 20
+STALL = 1
 TIMER = {"do": "schedule", "timer": 1, "delayNs": 1_000_000_000}
 
 
@@ -39,7 +42,7 @@ class Exporter:
         self.reconnects_at = 0.0
         self.accepted = self.stored = self.acknowledged = -1
         self.is_open = False
-        self.new_records = 0
+        self.new_records = self.batches = self.timers = 0
         self.sending = threading.Lock() if args.get("locks") else contextlib.nullcontext()
 
     def remember(self, record):
@@ -113,7 +116,9 @@ class Exporter:
         while self.is_open:
             with contextlib.suppress(OSError):
                 while self.queue:
-                    time.sleep(self.args.get("linger", 0))
+                    self.batches += 1
+                    stalls = self.batches in self.args.get("stalls", ())
+                    time.sleep(STALL if stalls else self.args.get("linger", 0))
                     with self.sending:
                         self.store_batch()
             time.sleep(0.005)
@@ -140,6 +145,7 @@ class Exporter:
             if len(self.queue) >= BATCH:
                 self.flush()
         elif call["do"] == "timer":
+            self.timers += 1
             with self.sending, contextlib.suppress(OSError):
                 self.flush()
         elif call["do"] == "purge":
@@ -148,6 +154,12 @@ class Exporter:
             self.receive()
         elif call["do"] in ("close", "destroy"):
             self.is_open = False
+
+    def note_gap(self):
+        if "gaps" in self.args:
+            with open(self.args["gaps"], "a") as file:
+                print(self.timers, file=file)
+        self.timers = 0
 
     def answer(self, call):
         try:
@@ -158,6 +170,7 @@ class Exporter:
         if self.is_open and self.stored > self.acknowledged:
             self.acknowledged = self.stored
             actions.append({"do": "ack", "position": self.acknowledged})
+            self.note_gap()
         return {"result": "ok", "actions": actions}
 
 

@@ -291,12 +291,23 @@ def test_redis_thread_gets_real_time_while_it_makes_progress():
 
 
 @pytest.mark.slow
-def test_redis_slow_thread_holds_virtual_time_back() -> None:
-    """With its lock, each response arrives in the call that acknowledges, as without a thread."""
-    exporter = redis(design="threaded", linger=0.03, batch=1, locks=True)
-    load = [{"process": "one-task", "rate": "2/s", "until": "6s"}]
-    result = Run(exporter, workload=load, options=["--repeat", 0]).passes().replays().result
-    assert result["sim_ns"] < 1800 * 10**9, result["sim_ns"]  # unpaced, it takes hours
+@pytest.mark.parametrize(
+    ("stalls", "instances"),
+    [([3], 4), ([130, 131], 12)],
+    ids=["stalls early", "stalls in its backlog"],
+)
+def test_redis_slow_thread_holds_virtual_time_back(folder, stalls, instances) -> None:
+    """With its lock, each response arrives in the call that acknowledges, as without a thread.
+
+    Virtual time races during a stall, which a busy machine can also cause, but not after it."""
+    gaps = folder / "gaps"
+    exporter = redis(
+        design="threaded", linger=0.03, batch=1, locks=True, stalls=stalls, gaps=str(gaps)
+    )
+    load = [{"process": "one-task", "rate": "2/s", "until": f"{instances // 2}s"}]
+    Run(exporter, workload=load, options=["--repeat", 0]).passes().replays()
+    unpaced = [timers for timers in map(int, gaps.read_text().split()) if timers > 12]
+    assert len(unpaced) < len(positions(exporter)) / 3, unpaced
 
 
 @pytest.mark.slow

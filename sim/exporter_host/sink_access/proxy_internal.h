@@ -10,10 +10,11 @@ struct sim_proxy_pacing {
     bool sends_between_calls;
     uint32_t overruns;    /* waits in a row after which a thread was still at work */
     uint32_t vain_waits;  /* in a row, for an exporter that is behind */
+    uint32_t waits_to_skip; /* after those */
     bool is_synchronous;  /* it has caught up in the call that got the response */
     uint32_t retry_waits; /* timers that found the retry after a reset overdue */
     wg_time deferred;     /* the rest of a wait that ended because the threads seemed done */
-    wg_time total, unused; /* client time waited; the part since the last operation */
+    wg_time total, unused; /* client time waited; the part since a wait last saw an operation */
 };
 
 /* The positions that the exporter has been given of one partition. */

@@ -112,19 +112,34 @@ static void wait_for_threads(struct sim_plugin_proxy *proxy, struct wg_exporter_
     }
 }
 
-/* A slow thread needs this time for its backlog anyway. Virtual hours would pass meanwhile. */
+/* Each acknowledgement that lags behind is one occasion for a wait. */
+static bool takes_backlog_wait(struct sim_proxy_pacing *pacing,
+                               struct sim_proxy_progress *progress) {
+    bool is_due = progress->is_behind && pacing->waits_to_skip == 0;
+    pacing->waits_to_skip -= progress->is_behind && !is_due;
+    progress->is_behind = false;
+    return is_due;
+}
+
+/* A slow thread needs this time for its backlog anyway. Virtual hours would pass meanwhile. Waits
+ * that find no such thread become rarer, but go on, because the thread may only have stalled. */
 static void wait_for_backlog(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx) {
     struct wait wait = {.slice = WORK_LIMIT, .quiet = WORK_LIMIT};
-    ctx->proxy_progress.is_behind = false;
+    struct sim_proxy_pacing *pacing = &proxy->pacing;
     wait_for_threads(proxy, ctx, &wait);
-    bool has_kept_sending = wait.used_at > wait.began + WORK_LIMIT / 2;
-    proxy->pacing.vain_waits = has_kept_sending ? 0 : proxy->pacing.vain_waits + 1;
+    wg_time half_time = wait.began + WORK_LIMIT / 2;
+    bool was_in_vain = wait.used_at <= half_time && sim_jumps_time_of(ctx) > half_time;
+    pacing->vain_waits = was_in_vain ? MIN(pacing->vain_waits + 1, DOUBLINGS_MAX) : 0;
+    if (pacing->vain_waits >= ATTEMPTS_MAX) {
+        pacing->waits_to_skip = 1U << 2 * (pacing->vain_waits - 1);
+    }
 }
 
 static void pace_timer(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
                        uint32_t idle_timers) {
     struct sim_proxy_pacing *pacing = &proxy->pacing;
     struct wait wait = {.slice = slice_for(proxy, ctx, idle_timers)};
+    bool is_used_up = pacing->total >= TOTAL_LIMIT || pacing->unused >= UNUSED_LIMIT;
     if (wait.slice > 0) {
         wait.slice += idle_timers == 1 ? pacing->deferred : 0;
         wait.quiet = QUIET;
@@ -135,8 +150,7 @@ static void pace_timer(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *c
         pacing->uses_threads |= wait.used_at != 0;
         pacing->total += waited;
         pacing->unused = wait.used_at != 0 ? 0 : pacing->unused + waited;
-    } else if (pacing->total >= TOTAL_LIMIT && ctx->proxy_progress.is_behind &&
-               pacing->vain_waits < ATTEMPTS_MAX) {
+    } else if (is_used_up && takes_backlog_wait(pacing, &ctx->proxy_progress)) {
         wait_for_backlog(proxy, ctx);
     } else if ((pacing->uses_threads || pacing->sends_between_calls) && proxy->down_since == 0 &&
                idle_timers < IDLE_TIMERS_BEFORE) {

@@ -307,7 +307,8 @@ def test_redis_slow_thread_holds_virtual_time_back(folder, stalls, instances) ->
     load = [{"process": "one-task", "rate": "2/s", "until": f"{instances // 2}s"}]
     Run(exporter, workload=load, options=["--repeat", 0]).passes().replays()
     unpaced = [timers for timers in map(int, gaps.read_text().split()) if timers > 12]
-    assert len(unpaced) < len(positions(exporter)) / 3, unpaced
+    records = len(positions(exporter))
+    assert len(unpaced) < records / 3 < records - max(stalls), (records, unpaced)
 
 
 @pytest.mark.slow

@@ -127,6 +127,7 @@ static void wait_for_backlog(struct sim_plugin_proxy *proxy, struct wg_exporter_
     struct wait wait = {.slice = WORK_LIMIT, .quiet = WORK_LIMIT};
     struct sim_proxy_pacing *pacing = &proxy->pacing;
     wait_for_threads(proxy, ctx, &wait);
+    pacing->unused = wait.used_at != 0 ? 0 : pacing->unused;
     wg_time half_time = wait.began + WORK_LIMIT / 2;
     bool was_in_vain = wait.used_at <= half_time && sim_jumps_time_of(ctx) > half_time;
     pacing->vain_waits = was_in_vain ? MIN(pacing->vain_waits + 1, DOUBLINGS_MAX) : 0;
@@ -140,6 +141,7 @@ static void pace_timer(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *c
     struct sim_proxy_pacing *pacing = &proxy->pacing;
     struct wait wait = {.slice = slice_for(proxy, ctx, idle_timers)};
     bool is_used_up = pacing->total >= TOTAL_LIMIT || pacing->unused >= UNUSED_LIMIT;
+    bool has_threads = pacing->uses_threads || pacing->sends_between_calls;
     if (wait.slice > 0) {
         wait.slice += idle_timers == 1 ? pacing->deferred : 0;
         wait.quiet = QUIET;
@@ -150,10 +152,9 @@ static void pace_timer(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *c
         pacing->uses_threads |= wait.used_at != 0;
         pacing->total += waited;
         pacing->unused = wait.used_at != 0 ? 0 : pacing->unused + waited;
-    } else if (is_used_up && takes_backlog_wait(pacing, &ctx->proxy_progress)) {
+    } else if (is_used_up && has_threads && takes_backlog_wait(pacing, &ctx->proxy_progress)) {
         wait_for_backlog(proxy, ctx);
-    } else if ((pacing->uses_threads || pacing->sends_between_calls) && proxy->down_since == 0 &&
-               idle_timers < IDLE_TIMERS_BEFORE) {
+    } else if (has_threads && proxy->down_since == 0 && idle_timers < IDLE_TIMERS_BEFORE) {
         wait_for_threads(proxy, ctx, &wait); /* only while they are at work */
     }
 }

@@ -242,6 +242,7 @@ static int32_t complete(struct wg_exporter_ctx *ctx, int64_t position, int32_t r
     ctx->waits_for = WG_POSITION_NONE;
     action->position = position;
     action->result = result == WG_EXPORTER_OK ? WG_PLUGIN_OK : WG_PLUGIN_FAILED;
+    ctx->port->exporters[ctx->exporter].has_accepted |= result == WG_EXPORTER_OK;
     if (result == WG_EXPORTER_OK && ctx->port->options.max_backlog != 0) {
         sim_check_backlog(ctx, position);
         sim_outage_note_completion(ctx);

@@ -17,7 +17,7 @@ enum { COMPLETION_TIMER = 2 };
     X(none) X(global) X(put_unchecked) X(flush_unchecked) X(close_unchecked) X(dated) \
     X(metadata) X(unopened) X(opened_twice) X(empty_close) X(gap) X(clock) X(rejection) X(form) \
     X(unknown) X(huge) X(nul) X(number) X(leak) X(overflow) X(long_worker) X(last_words) \
-    X(chatty) X(charset) X(none_pending) X(completes_all)
+    X(chatty) X(charset) X(none_pending) X(completes_all) X(none_slow)
 /* clang-format on */
 #define AS_CONSTANT(name) BUG_##name,
 #define AS_TEXT(name) "\"" #name "\"",
@@ -177,6 +177,9 @@ static int32_t export_now(struct buggy *b, const struct wg_exporter_record *r) {
 static int32_t export_record(void *instance, const struct wg_exporter_record *r) {
     struct buggy *b = instance;
     int32_t result = export_now(b, r);
+    if (b->bug == BUG_none_slow && r->position == 1) {
+        b->host->spend(b->ctx, 30 * SECOND);
+    }
     if (b->bug != BUG_none_pending && b->bug != BUG_completes_all) {
         return result;
     }

@@ -86,7 +86,6 @@ def test_a_case_that_was_not_tested_is_skipped_also_alone(cards):
     assert "close-without-open" not in run.printed, run.printed
 
 
-@pytest.mark.costly
 def test_a_password_is_on_no_command_line_and_in_no_file(cards, postgresql):
     cards.change_exporter("MyExporter", "store.write(batch);", "")  # so that its JVM is reused
     log = new_folder() / "arguments"

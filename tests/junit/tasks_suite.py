@@ -153,7 +153,6 @@ def test_h2_gets_the_model_and_tcp_faults_but_no_protocol_errors(project):
     task.has(0, "each-db-error", "skipped", "does not know the server's protocol")
 
 
-@pytest.mark.costly
 def test_h2_shows_the_loss_after_a_swallowed_error(project):
     h2_task(project, "swallows", "jobs", "steady,sink-down").fails("sink-down")
 

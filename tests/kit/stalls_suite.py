@@ -98,7 +98,6 @@ class Cards(Stalls):
         self.assertTrue(case["evidence"]["passes_without_value"])
 
     @pytest.mark.slow
-    @pytest.mark.costly
     def test_every_output_has_the_error_the_line_and_the_field_but_no_secret(self):
         (case,) = self.failures("odd-texts", self.target("nul", ["JOB"]))
         self.assertIn("odd-texts-shrunk.yaml", case["repeat"])

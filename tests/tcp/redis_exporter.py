@@ -10,6 +10,8 @@ usage: redis_exporter.py HOST, with the port in SINK_PORT. Args:
   linger      real seconds that the thread waits before each batch
   locks       timer calls wait until the thread's current batch is stored
   stalls      the numbers of the batches before which the thread stands still for a second
+  resumes_at  after its first batch, the thread stands still until there were this many timer calls
+  stores_every  N: stores one batch in every Nth timer call, and none in other calls
   gaps        a file that gets, for each acknowledgement, the number of timer calls since the last
   batch       the most records in one request
   password    sent with ECHO first, so that tests can look for it in reports
@@ -42,7 +44,7 @@ class Exporter:
         self.reconnects_at = 0.0
         self.accepted = self.stored = self.acknowledged = -1
         self.is_open = False
-        self.new_records = self.batches = self.timers = 0
+        self.new_records = self.batches = self.timers = self.all_timers = 0
         self.sending = threading.Lock() if args.get("locks") else contextlib.nullcontext()
 
     def remember(self, record):
@@ -112,10 +114,18 @@ class Exporter:
         for _ in batch:
             self.stored = self.queue.popleft()
 
+    def is_held(self):
+        return self.batches > 0 and self.all_timers < self.args.get("resumes_at", 0)
+
+    def wait_if_resuming(self):
+        """The stall then ends at the same virtual time on a busy machine."""
+        while self.all_timers == self.args.get("resumes_at") and self.stored == self.acknowledged:
+            time.sleep(0.001)
+
     def send_in_background(self):
         while self.is_open:
             with contextlib.suppress(OSError):
-                while self.queue:
+                while self.queue and not self.is_held():
                     self.batches += 1
                     stalls = self.batches in self.args.get("stalls", ())
                     time.sleep(STALL if stalls else self.args.get("linger", 0))
@@ -124,6 +134,10 @@ class Exporter:
             time.sleep(0.005)
 
     def flush(self):
+        if "stores_every" in self.args:
+            if self.queue and self.timers >= self.args["stores_every"]:
+                self.store_batch()
+            return
         while self.queue and self.design != "threaded":
             try:
                 self.store_batch()
@@ -146,6 +160,8 @@ class Exporter:
                 self.flush()
         elif call["do"] == "timer":
             self.timers += 1
+            self.all_timers += 1
+            self.wait_if_resuming()
             with self.sending, contextlib.suppress(OSError):
                 self.flush()
         elif call["do"] == "purge":

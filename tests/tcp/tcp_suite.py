@@ -1,6 +1,7 @@
 """The TCP proxy between real servers and two exporters: a shared object that uses libpq, whose path
 is in WAGGLE_POSTGRES_EXPORTER, and a program that writes to Redis."""
 
+import json
 import os
 import re
 import shlex
@@ -309,6 +310,28 @@ def test_redis_slow_thread_holds_virtual_time_back(folder, stalls, instances) ->
     unpaced = [timers for timers in map(int, gaps.read_text().split()) if timers > 12]
     records = len(positions(exporter))
     assert len(unpaced) < records / 3 < records - max(stalls), (records, unpaced)
+
+
+@pytest.mark.slow
+def test_redis_thread_is_waited_for_again_after_a_stall(folder) -> None:
+    """The load then takes about 55 requests. Without waits it takes 15, and faults hit few."""
+    gaps = folder / "gaps"
+    exporter = redis(design="threaded", linger=0.015, batch=100, resumes_at=20, gaps=str(gaps))
+    load = [{"process": "one-task", "rate": "1/s", "until": "60s"}]
+    Run(exporter, workload=load, options=["--repeat", 0]).passes()
+    timers = list(map(int, gaps.read_text().split()))
+    assert sum(timers[:3]) >= 20 and len(timers) > 25, timers
+
+
+@pytest.mark.slow
+def test_redis_backlog_without_a_thread_is_not_waited_for() -> None:
+    """Half a second of waits shows that there is no thread; waits for the backlog would add 1.2."""
+    path = scenario(redis(stores_every=12))
+    options = ["--only", "steady", "--quick", "--format", "json", "--out", f"{path}.card"]
+    done = harness.execute(harness.WAGGLE, "plugin", "test", path, *options)
+    assert done.returncode == 0, done.stdout + done.stderr
+    work = json.loads(done.stdout)["work"]["total"]
+    assert work["runs"] == 1 and 0 < work["waiting_ms"] < 1000, work
 
 
 @pytest.mark.slow

@@ -77,7 +77,10 @@ static bool serve(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx, s
         return false;
     }
     sim_watchers_wait(&ctx->port->watchers, ctx, -1, 0, 0);
-    wait->used_at = proxy->operations != before ? sim_jumps_time_of(ctx) : wait->used_at;
+    if (proxy->operations != before) {
+        wait->used_at = sim_jumps_time_of(ctx);
+        proxy->pacing.unused = 0;
+    }
     return true;
 }
 
@@ -112,7 +115,7 @@ static void wait_for_threads(struct sim_plugin_proxy *proxy, struct wg_exporter_
     }
 }
 
-/* Each acknowledgement that lags behind is one occasion for a wait. */
+/* Each lagging acknowledgement allows at most one wait. */
 static bool takes_backlog_wait(struct sim_proxy_pacing *pacing,
                                struct sim_proxy_progress *progress) {
     bool is_due = progress->is_behind && pacing->waits_to_skip == 0;
@@ -127,7 +130,6 @@ static void wait_for_backlog(struct sim_plugin_proxy *proxy, struct wg_exporter_
     struct wait wait = {.slice = WORK_LIMIT, .quiet = WORK_LIMIT};
     struct sim_proxy_pacing *pacing = &proxy->pacing;
     wait_for_threads(proxy, ctx, &wait);
-    pacing->unused = wait.used_at != 0 ? 0 : pacing->unused;
     wg_time half_time = wait.began + WORK_LIMIT / 2;
     bool was_in_vain = wait.used_at <= half_time && sim_jumps_time_of(ctx) > half_time;
     pacing->vain_waits = was_in_vain ? MIN(pacing->vain_waits + 1, DOUBLINGS_MAX) : 0;
@@ -151,7 +153,7 @@ static void pace_timer(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *c
         pacing->deferred = wait.may_be_done && wait.used_at == 0 ? MAX(wait.slice - waited, 0) : 0;
         pacing->uses_threads |= wait.used_at != 0;
         pacing->total += waited;
-        pacing->unused = wait.used_at != 0 ? 0 : pacing->unused + waited;
+        pacing->unused += wait.used_at == 0 ? waited : 0;
     } else if (is_used_up && has_threads && takes_backlog_wait(pacing, &ctx->proxy_progress)) {
         wait_for_backlog(proxy, ctx);
     } else if (has_threads && proxy->down_since == 0 && idle_timers < IDLE_TIMERS_BEFORE) {

@@ -113,7 +113,6 @@ def test_a_finding_of_the_fuzzer_becomes_a_regression_test(project):
     task().passes(f"scenario-{saved.stem}")
 
 
-@pytest.mark.costly
 def test_a_bpmn_file_is_combined_with_args_and_a_database(project):
     task = run(project, "ownProcess", sink_servers.postgres(), "correct", only="steady,kill")
     assert "a-secret" not in task.passes("kill").printed

@@ -185,28 +185,28 @@ class Card(Bench):
         mark = self.marks(1, *buggy("completes_all"), *words)["long-outage"]
         self.assertIn("still accepts more", mark["happened"])
 
-    def run_buggy(self, bug, more, keys=""):
+    def run_buggy(self, code, bug, more, keys=""):
         path = self.scenario(f"path: {built(BUGGY)}, args: {{ bug: {bug} }}{keys}", more)
-        done = self.waggle((0, 1), "run", "--format", "json", "--seed", "1", "--repeat", "0", path)
+        done = self.waggle(code, "run", "--format", "json", "--seed", "1", "--repeat", "0", path)
         return json.loads(done.stdout)["runs"][0]
 
     def test_a_call_that_spends_the_time_of_an_outage_counts_as_blocking(self):
         outage = (
             "outage: memory\nmaxBacklog: 1000\nfaults: [{ at: 5s, fault: sink.down, for: 15s }]"
         )
-        counters = self.run_buggy("none_slow", outage)["counters"]
+        counters = self.run_buggy(0, "none_slow", outage)["counters"]
         self.assertIn(counters.get("exporter.secondsNotAccepting"), (18, 19, 20))
 
     def test_the_sink_is_read_after_a_kill_if_a_pending_record_was_completed(self):
-        """The kill comes before the first acknowledgement."""
+        """The kill precedes any acknowledgement. The runs fail, since `contents` lists nothing."""
         kill = (
-            "faults: [{ after: { event: exporter.export, nth: 3 }, fault: broker.kill, for: 1s }]"
+            "faults: [{ after: { event: exporter.export, nth: 2 }, fault: broker.kill, for: 1s }]"
         )
 
         def reads(bug, faults):
             log = self.folder / "reads"
             log.write_text("")
-            self.run_buggy(bug, faults, f", sink: {{ contents: 'echo >> \"{log}\"' }}")
+            self.run_buggy(1, bug, faults, f", sink: {{ contents: 'echo >> \"{log}\"' }}")
             return len(log.read_text())
 
         for bug in "none", "none_pending":

@@ -4,6 +4,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/exporter_host/sink_access/crash_contents.h"
+#include "sim/exporter_host/sink_access/database_rewind.h"
 #include "sim/exporter_host/sink_access/plugin_http.h"
 #include "sim/os/work.h"
 
@@ -30,6 +31,7 @@ static int32_t call_configure(struct wg_exporter_ctx *ctx) {
 
 static int32_t call_export(struct wg_exporter_ctx *ctx) {
     const struct wg_record *from = ctx->call->record;
+    ctx->rewinds_seen = ctx->port->exporters[ctx->exporter].rewind.count;
     struct wg_exporter_record record = {
         .struct_size = sizeof record,
         .partition_id = ctx->partition,
@@ -224,7 +226,7 @@ static enum wg_plugin_result report_return(struct sim_plugin_port *port,
         sim_plugin_http_free(ctx); /* void like its timers */
     }
     bool accepted = call->kind == WG_PLUGIN_EXPORT && result == WG_PLUGIN_OK;
-    port->exporters[ctx->exporter].has_accepted |= accepted;
+    port->exporters[ctx->exporter].has_accepted |= accepted && !sim_rewind_came_since_record(ctx);
     if (port->options.max_backlog != 0 && accepted) {
         sim_check_backlog(ctx, call->record->position);
     }

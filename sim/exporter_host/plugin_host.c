@@ -11,6 +11,7 @@
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/plugin_metrics.h"
 #include "sim/exporter_host/sink_access/crash_contents.h"
+#include "sim/exporter_host/sink_access/database_rewind.h"
 
 #include "sim/base/memory.h"
 #include "sim/exporter_host/sink_access/plugin_http.h"
@@ -242,7 +243,8 @@ static int32_t complete(struct wg_exporter_ctx *ctx, int64_t position, int32_t r
     ctx->waits_for = WG_POSITION_NONE;
     action->position = position;
     action->result = result == WG_EXPORTER_OK ? WG_PLUGIN_OK : WG_PLUGIN_FAILED;
-    ctx->port->exporters[ctx->exporter].has_accepted |= result == WG_EXPORTER_OK;
+    ctx->port->exporters[ctx->exporter].has_accepted |=
+        result == WG_EXPORTER_OK && !sim_rewind_came_since_record(ctx);
     if (result == WG_EXPORTER_OK && ctx->port->options.max_backlog != 0) {
         sim_check_backlog(ctx, position);
         sim_outage_note_completion(ctx);

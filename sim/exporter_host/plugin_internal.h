@@ -47,12 +47,13 @@ struct sim_hosted_exporter {
     bool is_absent;        /* from the configuration of processes that start now */
     bool injects_errors;   /* the fault exporter.error is active */
     uint64_t entity_rows;  /* in a database that lists no records, at its last reading */
-    bool has_accepted;     /* a record */
+    bool has_accepted;     /* a record that arrived after the last rewind */
     bool has_acknowledged; /* only set for an isolated one */
     bool is_timeout_known; /* silence.c has found out whether it has one */
     bool is_unlisted;      /* see sim_plugin_port_saw_no_records */
     struct {
-        bool has_copy, is_done;
+        bool has_copy;
+        uint32_t count; /* rewinds that changed the data */
     } rewind; /* of its database */
     struct {
         bool was_granted, was_rejected;
@@ -120,6 +121,7 @@ struct wg_exporter_ctx {
     bool hangs;
     bool called_outside;   /* a host function was called while no call went on; not told yet */
     wg_position waits_for; /* record whose export answered PENDING, or WG_POSITION_NONE */
+    uint32_t rewinds_seen; /* the exporter's `rewind.count` when its last record arrived */
     struct wg_plugin_action *actions; /* reused from call to call */
     uint32_t action_count, action_capacity;
     char error[256]; /* last text logged as error in this call */

@@ -22,6 +22,12 @@ pytestmark = pytest.mark.usefixtures("own_servers")
 COMMAND = [sys.executable, "-BS", str(HERE / "to_database.py")]
 KILL = {"at": "3s", "fault": "broker.kill", "target": "all", "for": "1s"}
 NEW = {"cluster": {"brokers": 1, "replicationFactor": 1, "version": "8.10"}}
+SLOW_SECOND_WRITE = {  # of run_pending
+    "after": {"event": "tcp.request", "nth": 3},
+    "fault": "sink.slow",
+    "latency": "3s",
+    "for": "7s",
+}
 PASSWORD, ENCODED = "s3cr3t/p@ss", "s3cr3t%2Fp%40ss"
 # With these, Waggle needs no further runs to find out which tables of `shop` the exporter writes.
 DECIDED = {
@@ -299,6 +305,30 @@ def test_a_rewind_restores_earlier_rows_and_a_replay_repairs_it(start):
 def test_a_rewind_without_a_replay_is_blamed_on_the_sink():
     rewind = {"at": "2s", "fault": "db.rewind", "for": "2s"}
     done = run(job_exporter(redis().url, replays=False), rewind).replays()
+    assert [(one["invariant"], one["blame"]) for one in done.violations] == [("sink-loss", "sink")]
+
+
+def run_pending(jobs, rewind_for, *faults):
+    """A job fails every three seconds, and each failure is pending for five."""
+    library = str(built.file("tests/database/libpending_exporter.so"))
+    mine = {"path": library, "isolate": "process", "args": {"port": "${sink.port}"}}
+    failing = {"process": "one-task", "burst": {"size": 1, "every": "3s"}, "failures": "100%"}
+    load = [failing | {"until": f"{3 * jobs + 1}s"}]
+    rewind = {"at": "0s", "fault": "db.rewind", "for": rewind_for}
+    return run(mine | {"sink": {"database": redis().url}}, rewind, *faults, workload=load, **NEW)
+
+
+def test_a_pending_record_that_arrives_after_a_rewind_starts_the_repair():
+    run_pending(2, "5s").survives("db.rewind", 1)
+
+
+@pytest.mark.parametrize(
+    "arguments",
+    [(1, "5s"), (2, "10s", SLOW_SECOND_WRITE)],
+    ids=["pending", "in its call"],
+)
+def test_a_rewind_during_the_last_record_is_blamed_on_the_sink(arguments):
+    done = run_pending(*arguments).replays()
     assert [(one["invariant"], one["blame"]) for one in done.violations] == [("sink-loss", "sink")]
 
 

@@ -62,13 +62,17 @@ bool sim_rewind_end(struct sim_plugin_port *port, uint32_t exporter) {
     if (!hosted->rewind.has_copy || !exchange(port, is_live && restore(port, exporter))) {
         return false;
     }
-    hosted->rewind.is_done = true;
+    hosted->rewind.count++;
     hosted->has_accepted = false; /* it can notice the gap only once it gets a record */
     return true;
+}
+
+bool sim_rewind_came_since_record(const struct wg_exporter_ctx *ctx) {
+    return ctx->rewinds_seen != ctx->port->exporters[ctx->exporter].rewind.count;
 }
 
 bool sim_rewind_left_gap(const struct sim_plugin_port *port, uint32_t exporter) {
     const struct sim_hosted_exporter *hosted = &port->exporters[exporter];
     bool can_repair = hosted->replay.was_granted && !hosted->replay.was_rejected;
-    return hosted->rewind.is_done && !(can_repair && hosted->has_accepted);
+    return hosted->rewind.count > 0 && !(can_repair && hosted->has_accepted);
 }

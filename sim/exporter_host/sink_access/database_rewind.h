@@ -1,5 +1,5 @@
 /* The fault `db.rewind`: a database of the run returns to an earlier copy. What it achieves is
- * recorded, so a replay needs no server. Both functions are for exporters with `sink.database`. */
+ * recorded, so a replay needs no server. The functions are for exporters with `sink.database`. */
 #ifndef SIM_EXPORTER_HOST_DATABASE_REWIND_H
 #define SIM_EXPORTER_HOST_DATABASE_REWIND_H
 
@@ -11,7 +11,9 @@
 void sim_rewind_begin(struct sim_plugin_port *port, uint32_t exporter);
 /* Returns whether the database has lost anything. */
 bool sim_rewind_end(struct sim_plugin_port *port, uint32_t exporter);
-/* Whether it has lost data that the exporter need not, or could not, write again. */
+/* Whether a rewind has ended since the instance got its last record. */
+bool sim_rewind_came_since_record(const struct wg_exporter_ctx *ctx);
+/* Whether the database has lost data that the exporter need not, or could not, write again. */
 bool sim_rewind_left_gap(const struct sim_plugin_port *port, uint32_t exporter);
 
 #endif

@@ -138,12 +138,13 @@ void sim_plugin_look_at_storage(struct sim_plugin_port *port, wg_node_id node) {
         struct sim_stored *list = NULL;
         size_t count = 0;
         /* After a rewind, records may be missing until the exporter has repaired the gap. */
-        if (port->exporters[i].rewind.is_done && node != WG_NODE_NONE) {
+        bool is_rewound = port->exporters[i].rewind.count > 0;
+        if (is_rewound && node != WG_NODE_NONE) {
             continue;
         }
         /* Before its first record there may be no storage to look at. */
-        bool has_begun = port->exporters[i].has_accepted || (port->exporters[i].has_acknowledged &&
-                                                             !port->exporters[i].rewind.is_done);
+        bool has_begun =
+            port->exporters[i].has_accepted || (port->exporters[i].has_acknowledged && !is_rewound);
         if (exporter->sink == SIM_SINK_SERVICE && has_begun && !port->over &&
             node != WG_NODE_NONE && port->options.died_unlisted != NULL) {
             port->options.died_unlisted(port->options.ctx, i);

@@ -11,7 +11,7 @@ usage: redis_exporter.py HOST, with the port in SINK_PORT. Args:
   locks       timer calls wait until the thread's current batch is stored
   stalls      the numbers of the batches before which the thread stands still for a second
   resumes_at  after its first batch, the thread stands still until there were this many timer calls
-  stores_every  N: stores one batch in every Nth timer call, and none in other calls
+  stores_every  N: stores one batch at a time, N timer calls after the last
   gaps        a file that gets, for each acknowledgement, the number of timer calls since the last
   batch       the most records in one request
   password    sent with ECHO first, so that tests can look for it in reports
@@ -119,7 +119,8 @@ class Exporter:
 
     def wait_if_resuming(self):
         """The stall then ends at the same virtual time on a busy machine."""
-        while self.all_timers == self.args.get("resumes_at") and self.stored == self.acknowledged:
+        is_resuming = self.all_timers == self.args.get("resumes_at")
+        while is_resuming and self.queue and self.stored == self.acknowledged:
             time.sleep(0.001)
 
     def send_in_background(self):

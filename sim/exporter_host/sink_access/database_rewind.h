@@ -1,5 +1,5 @@
 /* The fault `db.rewind`: a database of the run returns to an earlier copy. What it achieves is
- * recorded, so a replay needs no server. The functions are for exporters with `sink.database`. */
+ * recorded, so a replay needs no server. Only an exporter with `sink.database` is rewound. */
 #ifndef SIM_EXPORTER_HOST_DATABASE_REWIND_H
 #define SIM_EXPORTER_HOST_DATABASE_REWIND_H
 

@@ -1,10 +1,10 @@
 /* Bytes as an approved state, as a stored history, and as a known failure. */
 #include "fuzz/fuzz.h"
 
-#include "sim/exporter_host/storage_checks/approved_file.h"
-#include "sim/exporter_host/storage_checks/history_file.h"
-#include "sim/exporter_host/storage_checks/mask.h"
-#include "sim/kit/known_failures.h"
+#include "sim/storage_checks/approved_file.h"
+#include "sim/storage_checks/history_file.h"
+#include "sim/storage_checks/mask.h"
+#include "sim/kit/target/known_failures.h"
 
 #include <stdlib.h>
 

@@ -1,7 +1,7 @@
 /* Bytes as an LCOV tracefile: it has no more lines of code than records. */
 #include "fuzz/fuzz.h"
 
-#include "sim/kit/coverage/lcov.h"
+#include "sim/kit/target/coverage/lcov.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     struct kit_lcov lcov = {0};

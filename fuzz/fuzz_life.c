@@ -2,7 +2,7 @@
  */
 #include "fuzz/fuzz.h"
 
-#include "sim/kit/guided/life.h"
+#include "sim/kit/fuzzer/libfuzzer/life.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     static struct kit_life life, again;

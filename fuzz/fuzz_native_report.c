@@ -2,7 +2,7 @@
  * lines. */
 #include "fuzz/fuzz.h"
 
-#include "reports/evidence.h"
+#include "reports/findings/evidence.h"
 #include "sim/base/text.h"
 #include "sim/exporter_host/evidence/native_report.h"
 

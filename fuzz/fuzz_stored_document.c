@@ -2,7 +2,7 @@
  * itself, and a difference is described in valid UTF-8. */
 #include "fuzz/fuzz.h"
 #include "sim/exporter_host/isolation/lenient_json.h"
-#include "sim/exporter_host/storage_checks/document_compare.h"
+#include "sim/storage_checks/document_compare.h"
 
 static void check_description(struct text *description) {
     json_t *string = json_stringn(text_terminate(description), description->len);

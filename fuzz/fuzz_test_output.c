@@ -1,7 +1,7 @@
 /* What an assertion has printed; a form feed separates its output from its standard error. */
 #include "fuzz/fuzz.h"
 
-#include "sim/exporter_host/storage_checks/test_output.h"
+#include "sim/storage_checks/test_output.h"
 
 #include <string.h>
 

@@ -6,13 +6,13 @@ target_include_directories(waggle_exporter INTERFACE $<BUILD_INTERFACE:${CMAKE_C
 add_library(waggle::exporter ALIAS waggle_exporter)
 add_executable(waggle::waggle ALIAS waggle)
 # Users link this library with their own compiler, so it must be plain object code.
-add_library(waggle_harness STATIC harness/harness.c)
+add_library(waggle_harness STATIC ../exporters/harness/harness.c)
 set_target_properties(waggle_harness PROPERTIES OUTPUT_NAME waggle-harness EXPORT_NAME harness
                                                 INTERPROCEDURAL_OPTIMIZATION OFF)
 get_target_property(options waggle_harness COMPILE_OPTIONS)
 list(FILTER options EXCLUDE REGEX "sanitize|coverage|profile")
 set_target_properties(waggle_harness PROPERTIES COMPILE_OPTIONS "${options};-fexceptions")
-target_include_directories(waggle_harness PUBLIC $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/harness>)
+target_include_directories(waggle_harness PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/exporters/harness>)
 target_compile_definitions(waggle_harness INTERFACE "WG_HARNESS_PROGRAM=\"$<TARGET_FILE:$<TARGET_NAME:waggle>>\"")
 add_library(waggle::harness ALIAS waggle_harness)
 add_dependencies(waggle waggle_harness) # the package needs both
@@ -63,7 +63,7 @@ install(FILES ${CMAKE_CURRENT_BINARY_DIR}/waggle-exporter.pc ${CMAKE_CURRENT_BIN
               ${CMAKE_CURRENT_BINARY_DIR}/waggle-harness.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig)
 
 set(top ${PROJECT_SOURCE_DIR})
-install(FILES ${top}/engine/include/waggle/exporter.h harness/waggle/harness.h
+install(FILES ${top}/engine/include/waggle/exporter.h ${top}/exporters/harness/waggle/harness.h
         DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/waggle)
 # Each language beside the template in C, so that `cp FOLDER/* .` copies one.
 install(DIRECTORY ${top}/exporters/template DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle

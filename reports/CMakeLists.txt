@@ -1,4 +1,5 @@
-wg_folder_library(wg_reports SUBFOLDERS compare DEPS sim_base PkgConfig::JANSSON m)
+wg_folder_library(wg_reports SUBFOLDERS compare figures findings overview verdict
+                  DEPS sim_base PkgConfig::JANSSON m)
 add_subdirectory(import)
 add_subdirectory(html)
 add_subdirectory(dumps)

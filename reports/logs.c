@@ -1,7 +1,7 @@
 /* Lines of exporters as people read them. */
 #include "reports/logs.h"
 
-#include "reports/failure.h"
+#include "reports/findings/failure.h"
 #include "reports/text.h"
 
 #include <inttypes.h>

@@ -3,8 +3,8 @@
 #define WG_REPORTS_REPORT_H
 
 #include "reports/phrase.h"
-#include "reports/reached.h"
-#include "reports/unmet.h"
+#include "reports/verdict/reached.h"
+#include "reports/verdict/unmet.h"
 
 #include <stdio.h>
 

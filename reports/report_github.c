@@ -1,10 +1,10 @@
 /* GitHub's workflow commands. A step shows ten annotations of a kind, so failures are put together
  * by scenario and cause, and the last annotation says how many are left. */
-#include "reports/failure.h"
-#include "reports/failure_groups.h"
-#include "reports/overview_runs.h"
+#include "reports/findings/failure.h"
+#include "reports/findings/failure_groups.h"
+#include "reports/overview/overview_runs.h"
 #include "reports/report.h"
-#include "reports/run_notices.h"
+#include "reports/verdict/run_notices.h"
 #include "reports/scenario_line.h"
 #include "reports/text.h"
 #include "sim/base/text.h"

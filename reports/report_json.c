@@ -1,13 +1,13 @@
 /* The JSON writers: one object, its timing apart, one line per run. */
 #include "reports/compare/variation.h"
 #include "reports/compare/worst_moment.h"
-#include "reports/not_checked.h"
+#include "reports/verdict/not_checked.h"
 #include "reports/report.h"
 #include "reports/report_table.h"
 #include "reports/result_file.h"
 #include "reports/result_json.h"
-#include "reports/run_notices.h"
-#include "reports/summary.h"
+#include "reports/verdict/run_notices.h"
+#include "reports/figures/summary.h"
 #include "sim/base/memory.h"
 
 #include <jansson.h>

@@ -1,8 +1,8 @@
 /* Adds up runs, a row per scenario. */
 #include "reports/report_table.h"
 
-#include "reports/figures.h"
-#include "reports/steps.h"
+#include "reports/figures/figures.h"
+#include "reports/verdict/steps.h"
 #include "reports/text.h"
 
 #include <string.h>

@@ -1,15 +1,15 @@
 /* Frees results. */
 #include "reports/result.h"
 
-#include "reports/accounting.h"
-#include "reports/availability.h"
-#include "reports/evidence.h"
-#include "reports/limits.h"
+#include "reports/figures/accounting.h"
+#include "reports/figures/availability.h"
+#include "reports/findings/evidence.h"
+#include "reports/verdict/limits.h"
 #include "reports/moment.h"
-#include "reports/step_times.h"
-#include "reports/steps.h"
-#include "reports/usage.h"
-#include "reports/warnings.h"
+#include "reports/figures/step_times.h"
+#include "reports/verdict/steps.h"
+#include "reports/figures/usage.h"
+#include "reports/verdict/warnings.h"
 
 #include <stdlib.h>
 #include <string.h>

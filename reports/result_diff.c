@@ -1,7 +1,7 @@
 /* Compares results run by run. */
 #include "reports/result_diff.h"
 
-#include "reports/figures.h"
+#include "reports/figures/figures.h"
 #include "reports/text.h"
 
 #include <inttypes.h>

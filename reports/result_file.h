@@ -4,7 +4,7 @@
 #define WG_REPORTS_RESULT_FILE_H
 
 #include "reports/result.h"
-#include "reports/unmet.h"
+#include "reports/verdict/unmet.h"
 
 #include <stddef.h>
 

@@ -1,7 +1,7 @@
 /* Names steps by their effect, whether a scenario gives their action or an HTTP request. */
 #include "reports/step_label.h"
 
-#include "reports/cluster_changes.h"
+#include "reports/figures/cluster_changes.h"
 
 #include <ctype.h>
 #include <fnmatch.h>

@@ -2,7 +2,7 @@
 #include "reports/story_file.h"
 
 #include "reports/fields.h"
-#include "reports/finding.h"
+#include "reports/findings/finding.h"
 #include "reports/result_json.h"
 #include "reports/text.h"
 #include "reports/wording.h"

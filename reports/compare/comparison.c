@@ -2,9 +2,9 @@
 #include "reports/compare/comparison.h"
 
 #include "reports/compare/significance.h"
-#include "reports/finding.h"
+#include "reports/findings/finding.h"
 #include "reports/report_table.h"
-#include "reports/run_notices.h"
+#include "reports/verdict/run_notices.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
 

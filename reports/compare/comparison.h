@@ -4,7 +4,7 @@
 
 #include "reports/compare/grid.h"
 #include "reports/compare/regression.h"
-#include "reports/notices.h"
+#include "reports/verdict/notices.h"
 
 enum wg_change_kind {
     WG_CHANGE_NONE,

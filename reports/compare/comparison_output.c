@@ -4,7 +4,7 @@
 #include "reports/compare/variation_moments.h"
 #include "reports/fields.h"
 #include "reports/result_json.h"
-#include "reports/verdict.h"
+#include "reports/verdict/verdict.h"
 #include "sim/base/text.h"
 
 #define BRIEF_ROWS 13u    /* of the table */

@@ -1,8 +1,8 @@
 /* Finds what --fail-if-worse could not compare, so that a pass does not claim it. */
 #include "reports/compare/comparison.h"
 
-#include "reports/figure_table.h"
-#include "reports/overview_parts.h"
+#include "reports/figures/figure_table.h"
+#include "reports/overview/overview_parts.h"
 
 #include <string.h>
 

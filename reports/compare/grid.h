@@ -3,7 +3,7 @@
 #define WG_REPORTS_COMPARE_GRID_H
 
 #include "reports/compare/series.h"
-#include "reports/overview.h"
+#include "reports/overview/overview.h"
 
 enum wg_tone { WG_TONE_PLAIN, WG_TONE_GOOD, WG_TONE_BAD };
 

@@ -4,7 +4,7 @@
 #include "reports/compare/regression.h"
 
 #include "reports/compare/significance.h"
-#include "reports/figure_costs.h"
+#include "reports/figures/figure_costs.h"
 #include "sim/base/memory.h"
 
 #include <math.h>

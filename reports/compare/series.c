@@ -2,8 +2,8 @@
 #include "reports/compare/series.h"
 
 #include "reports/compare/significance.h"
-#include "reports/figure_costs.h"
-#include "reports/overview_parts.h"
+#include "reports/figures/figure_costs.h"
+#include "reports/overview/overview_parts.h"
 #include "reports/result_json.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"

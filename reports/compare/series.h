@@ -3,7 +3,7 @@
 #ifndef WG_REPORTS_COMPARE_SERIES_H
 #define WG_REPORTS_COMPARE_SERIES_H
 
-#include "reports/limits.h"
+#include "reports/verdict/limits.h"
 #include "reports/report.h"
 
 /* The probability that a report calls any difference a change although only the seeds differ. */

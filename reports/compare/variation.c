@@ -3,12 +3,12 @@
 
 #include "reports/compare/variation_moments.h"
 #include "reports/fields.h"
-#include "reports/figure_costs.h"
+#include "reports/figures/figure_costs.h"
 #include "reports/report_table.h"
 #include "reports/result_json.h"
-#include "reports/run_notices.h"
-#include "reports/sometimes.h"
-#include "reports/verdict.h"
+#include "reports/verdict/run_notices.h"
+#include "reports/verdict/sometimes.h"
+#include "reports/verdict/verdict.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
 

@@ -8,7 +8,7 @@
 #define WG_REPORTS_COMPARE_VARIATION_H
 
 #include "reports/compare/grid.h"
-#include "reports/notices.h"
+#include "reports/verdict/notices.h"
 
 /* Only a row that has passed is recommended. An incomplete one lacks runs, or has another gap
  * (notices.h). */

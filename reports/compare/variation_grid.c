@@ -5,8 +5,8 @@
 #include "reports/compare/variation_moments.h"
 #include "reports/compare/worst_moment.h"
 #include "reports/fields.h"
-#include "reports/overview_parts.h"
-#include "reports/run_notices.h"
+#include "reports/overview/overview_parts.h"
+#include "reports/verdict/run_notices.h"
 #include "sim/base/verbose.h"
 
 #define VALUES_NAMED 6u

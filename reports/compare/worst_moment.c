@@ -2,7 +2,7 @@
 #include "reports/compare/worst_moment.h"
 
 #include "reports/moment.h"
-#include "reports/overview_parts.h"
+#include "reports/overview/overview_parts.h"
 #include "reports/result_json.h"
 
 #include <jansson.h>

@@ -4,7 +4,7 @@
 #define WG_REPORTS_COMPARE_WORST_MOMENT_H
 
 #include "reports/compare/series.h"
-#include "reports/overview.h"
+#include "reports/overview/overview.h"
 
 #define WG_FEWEST_MOMENTS 10u /* that leave no wide gap */
 

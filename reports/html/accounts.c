@@ -1,9 +1,9 @@
 /* Draws one stacked bar for each exporter, with the counts in its key. */
 #include "reports/html/accounts.h"
 
-#include "reports/accounting.h"
+#include "reports/figures/accounting.h"
 #include "reports/html/chart.h"
-#include "reports/usage.h"
+#include "reports/figures/usage.h"
 
 #define EXPORTERS_SHOWN 32u
 #define HEIGHT 20

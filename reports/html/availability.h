@@ -2,7 +2,7 @@
 #ifndef WG_REPORTS_HTML_AVAILABILITY_H
 #define WG_REPORTS_HTML_AVAILABILITY_H
 
-#include "reports/availability_summary.h"
+#include "reports/figures/availability_summary.h"
 
 /* Within <dl class="figures">. */
 void wg_put_availability_figures(const struct wg_availability_summary *summary, FILE *out);

@@ -10,7 +10,7 @@
 #include "reports/html/overview.h"
 #include "reports/html/series_plot.h"
 #include "reports/html/setup.h"
-#include "reports/overview_parts.h"
+#include "reports/overview/overview_parts.h"
 #include "sim/base/memory.h"
 
 #include <stdlib.h>

@@ -5,8 +5,8 @@
 #include "reports/html/html.h"
 #include "reports/html/overview.h"
 #include "reports/html/setup.h"
-#include "reports/overview_runs.h"
-#include "reports/replay_line.h"
+#include "reports/overview/overview_runs.h"
+#include "reports/findings/replay_line.h"
 
 #include <string.h>
 

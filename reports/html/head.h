@@ -3,7 +3,7 @@
 #define WG_REPORTS_HTML_HEAD_H
 
 #include "reports/html/page.h"
-#include "reports/overview.h"
+#include "reports/overview/overview.h"
 
 struct wg_overview wg_page_overview(const struct wg_page *page);
 /* Begins the page with the summary of all its runs. */

@@ -1,9 +1,9 @@
 /* Counts seeds by kind of failure, and says what has changed. */
 #include "reports/html/kinds.h"
 
-#include "reports/failure.h"
-#include "reports/failure_sentence.h"
-#include "reports/finding.h"
+#include "reports/findings/failure.h"
+#include "reports/findings/failure_sentence.h"
+#include "reports/findings/finding.h"
 #include "reports/html/html.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"

@@ -4,7 +4,7 @@
 
 #include "reports/phrase.h"
 #include "reports/result.h"
-#include "reports/unmet.h"
+#include "reports/verdict/unmet.h"
 
 #include <stdio.h>
 

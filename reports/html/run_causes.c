@@ -1,7 +1,7 @@
 /* The upper rows of the time axis: faults, and brokers with their roles, snapshots and cuts. */
 #include "reports/html/run_page.h"
 
-#include "reports/failure.h"
+#include "reports/findings/failure.h"
 
 #include <inttypes.h>
 

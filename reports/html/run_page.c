@@ -1,7 +1,7 @@
 /* The order of the parts of a run's page, and which of them are folded away. */
 #include "reports/html/run_page.h"
 
-#include "reports/failure.h"
+#include "reports/findings/failure.h"
 #include "reports/html/accounts.h"
 #include "reports/html/availability.h"
 #include "reports/html/head.h"
@@ -9,7 +9,7 @@
 #include "reports/html/overview.h"
 #include "reports/html/tables.h"
 #include "reports/html/usage.h"
-#include "reports/replay_line.h"
+#include "reports/findings/replay_line.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -2,7 +2,7 @@
  * closes with minutes of calm, which would squeeze the rest. */
 #include "reports/html/run_view.h"
 
-#include "reports/failure.h"
+#include "reports/findings/failure.h"
 #include "reports/step_label.h"
 #include "reports/wording.h"
 #include "sim/base/memory.h"

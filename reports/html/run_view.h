@@ -3,10 +3,10 @@
 #define WG_REPORTS_HTML_RUN_VIEW_H
 
 #include "reports/fields.h"
-#include "reports/finding.h"
+#include "reports/findings/finding.h"
 #include "reports/html/chart.h"
 #include "reports/html/page.h"
-#include "reports/summary.h"
+#include "reports/figures/summary.h"
 
 #define WG_SECOND_NS INT64_C(1000000000)
 #define WG_FEW_FAULTS 8u /* each has its label, and a band through all rows */

@@ -1,8 +1,8 @@
 /* A sweep's page: its lists of failures and scenarios, and the choice of runs to show. */
 #include "reports/html/sweep_page.h"
 
-#include "reports/advice.h"
-#include "reports/evidence.h"
+#include "reports/findings/advice.h"
+#include "reports/findings/evidence.h"
 #include "reports/html/head.h"
 #include "reports/html/kinds.h"
 #include "reports/html/moment_plot.h"

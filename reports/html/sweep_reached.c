@@ -4,7 +4,7 @@
 
 #include "reports/fields.h"
 #include "reports/html/chart.h"
-#include "reports/reached.h"
+#include "reports/verdict/reached.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
 

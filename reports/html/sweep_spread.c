@@ -1,11 +1,11 @@
 /* Histograms over seeds, with those that failed at the foot of each bar. */
 #include "reports/html/sweep_page.h"
 
-#include "reports/figures.h"
-#include "reports/finding.h"
+#include "reports/figures/figures.h"
+#include "reports/findings/finding.h"
 #include "reports/html/availability.h"
 #include "reports/html/chart.h"
-#include "reports/overview_parts.h"
+#include "reports/overview/overview_parts.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
 

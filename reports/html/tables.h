@@ -3,7 +3,7 @@
 #ifndef WG_REPORTS_HTML_TABLES_H
 #define WG_REPORTS_HTML_TABLES_H
 
-#include "reports/summary.h"
+#include "reports/figures/summary.h"
 
 /* Folded lists of the steps, the checks that were not made, and what was excused. */
 void wg_put_not_checked(const struct wg_run_result *runs, uint32_t count, FILE *out);

@@ -1,5 +1,5 @@
 /* `waggle explain`: one word of waggle's vocabulary, whatever kind it is of. */
-#include "reports/advice.h"
+#include "reports/findings/advice.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/cli/cli.h"

@@ -1,5 +1,5 @@
 /* `waggle list`: what there is to choose from. */
-#include "reports/figure_table.h"
+#include "reports/figures/figure_table.h"
 #include "reports/text.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/reference/schema.h"

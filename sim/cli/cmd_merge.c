@@ -1,7 +1,7 @@
 /* `waggle merge`: the shards of a sweep to one run directory and its reports. Nothing of the split
  * shows in them, so they have no wall times. It runs nothing and loads no foreign code. */
 #include "sim/cli/cmd_run.h"
-#include "sim/kit/shards/merge.h"
+#include "sim/kit/card/shards/merge.h"
 #include "sim/os/files.h"
 #include "sim/scenario/move_copy.h"
 #include "sim/sweep/outcome.h"

@@ -1,11 +1,11 @@
 /* `waggle plugin`: its words and options. */
-#include "sim/kit/plugin.h"
+#include "sim/kit/target/plugin.h"
 
 #include "sim/base/junit_caller.h"
 #include "sim/base/memory.h"
 #include "sim/cli/cmd_run.h"
 #include "sim/cli/help.h"
-#include "sim/kit/known_cases.h"
+#include "sim/kit/card/known_cases.h"
 #include "sim/sweep/progress.h"
 
 #include <stdlib.h>

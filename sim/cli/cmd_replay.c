@@ -1,5 +1,5 @@
 /* `waggle replay`: one run again, with everything that is known about it. */
-#include "reports/replay_line.h"
+#include "reports/findings/replay_line.h"
 #include "sim/cli/cli.h"
 #include "sim/exporter_host/isolation/plugin_tape.h"
 #include "sim/os/files.h"

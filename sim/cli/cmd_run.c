@@ -2,7 +2,7 @@
 #include "sim/cli/cmd_run.h"
 #include "sim/base/memory.h"
 #include "sim/run/run.h"
-#include "sim/kit/target.h"
+#include "sim/kit/target/target.h"
 #include "sim/os/attached_overlay.h"
 #include "sim/os/secrets/environment.h"
 #include "sim/sweep/shrink/sweep_shrink.h"

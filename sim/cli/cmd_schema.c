@@ -3,7 +3,7 @@
 #include "sim/cli/cli.h"
 #include "sim/cli/pages.h"
 #include "sim/cli/reference/schema.h"
-#include "sim/kit/cases_page.h"
+#include "sim/kit/card/cases_page.h"
 
 #include <string.h>
 

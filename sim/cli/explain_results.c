@@ -1,10 +1,10 @@
 /* See explain_results.h. */
 #include "sim/cli/explain_results.h"
 
-#include "reports/figure_table.h"
-#include "reports/figures.h"
-#include "sim/kit/enumeration.h"
-#include "sim/kit/order.h"
+#include "reports/figures/figure_table.h"
+#include "reports/figures/figures.h"
+#include "sim/kit/card/enumeration.h"
+#include "sim/kit/cases/order.h"
 
 #include <ctype.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* See help_text.h. */
 #include "sim/cli/help_text.h"
 
-#include "reports/overview.h"
+#include "reports/overview/overview.h"
 
 #include <string.h>
 

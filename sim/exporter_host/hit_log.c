@@ -1,7 +1,7 @@
 /* Keeps the hits of faults, and selects those that a report shows. */
 #include "sim/exporter_host/hit_log.h"
 
-#include "reports/failure.h"
+#include "reports/findings/failure.h"
 #include "sim/base/memory.h"
 #include "sim/world/spec/scenario.h"
 

@@ -1,14 +1,14 @@
 /* See evidence.h. */
 #include "sim/run/evidence.h"
 
-#include "reports/evidence.h"
-#include "reports/failure.h"
+#include "reports/findings/evidence.h"
+#include "reports/findings/failure.h"
 #include "sim/exporter_host/clock/waiter.h"
 #include "sim/exporter_host/evidence/native_report.h"
 #include "sim/exporter_host/evidence/observer.h"
 #include "sim/exporter_host/evidence/printed.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
-#include "sim/exporter_host/storage_checks/storage_checks.h"
+#include "sim/storage_checks/storage_checks.h"
 #include "sim/judges/stored.h"
 #include "sim/os/real_time.h"
 #include "sim/run/cluster/run_folder.h"

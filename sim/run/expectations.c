@@ -3,12 +3,12 @@
  * that is unknown is not met. */
 #include "sim/run/expectations.h"
 
-#include "reports/figure_table.h"
-#include "reports/figures.h"
-#include "reports/availability.h"
+#include "reports/figures/figure_table.h"
+#include "reports/figures/figures.h"
+#include "reports/figures/availability.h"
 #include "reports/fields.h"
-#include "reports/leading_cause.h"
-#include "reports/limits.h"
+#include "reports/figures/leading_cause.h"
+#include "reports/verdict/limits.h"
 #include "reports/scenario_line.h"
 #include "reports/text.h"
 #include "sim/exporter_host/plugin_metrics.h"
@@ -454,7 +454,7 @@ static void check(const struct sim_cluster *c, struct wg_run_result *r, uint32_t
     }
 }
 
-/* Only notes whether it was met, in a limit that cannot fail (reports/sometimes.h). */
+/* Only notes whether it was met, in a limit that cannot fail (reports/verdict/sometimes.h). */
 static void check_sometimes(const struct sim_cluster *c, struct wg_run_result *r, uint32_t i) {
     struct wg_run_result trial = *r;
     trial.violations = NULL;

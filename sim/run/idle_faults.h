@@ -1,4 +1,4 @@
-/* Finds the faults of a scenario that have tested nothing (reports/run_notices.h). */
+/* Finds the faults of a scenario that have tested nothing (reports/verdict/run_notices.h). */
 #ifndef SIM_RUN_IDLE_FAULTS_H
 #define SIM_RUN_IDLE_FAULTS_H
 

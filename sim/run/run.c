@@ -2,7 +2,7 @@
 #include "sim/run/run.h"
 
 #include "sim/base/scratch.h"
-#include "sim/exporter_host/storage_checks/offered.h"
+#include "sim/storage_checks/offered.h"
 #include "sim/os/full_disk.h"
 #include "sim/os/whole_file.h"
 #include "sim/os/work.h"

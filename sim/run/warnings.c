@@ -1,7 +1,7 @@
 /* See warnings.h. */
 #include "sim/run/warnings.h"
 
-#include "reports/warnings.h"
+#include "reports/verdict/warnings.h"
 #include "sim/judges/gauges.h"
 #include "sim/run/idle_faults.h"
 #include "sim/run/operator/scaling.h"

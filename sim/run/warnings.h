@@ -1,4 +1,4 @@
-/* Finds what a run should warn about although it may have passed (reports/warnings.h). */
+/* Finds what a run should warn about although it may have passed (reports/verdict/warnings.h). */
 #ifndef SIM_RUN_WARNINGS_H
 #define SIM_RUN_WARNINGS_H
 

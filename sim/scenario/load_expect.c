@@ -1,5 +1,5 @@
 /* What a scenario expects besides what the judges always demand. */
-#include "reports/figure_table.h"
+#include "reports/figures/figure_table.h"
 #include "sim/base/memory.h"
 #include "sim/judges/invariants.h"
 #include "sim/scenario/extends.h"

@@ -3,7 +3,7 @@
 #include "sim/scenario/overrides.h"
 
 #include "reports/phrase.h"
-#include "reports/replay_line.h"
+#include "reports/findings/replay_line.h"
 #include "reports/text.h"
 #include "sim/base/units.h"
 #include "sim/scenario/schema_fields.h"

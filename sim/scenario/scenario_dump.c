@@ -3,7 +3,7 @@
  * depend on them. Invariant: loading the text and dumping again gives the same text. */
 #include "sim/scenario/scenario_dump.h"
 
-#include "reports/figure_table.h"
+#include "reports/figures/figure_table.h"
 #include "sim/base/memory.h"
 #include "sim/run/faults/delay_points.h"
 #include "sim/run/faults/fault.h"

@@ -3,7 +3,7 @@
  * imported, which is harmless, and misses installed packages and names that are computed. */
 #include "sim/sweep/exporter_files.h"
 
-#include "sim/exporter_host/storage_checks/approved_file.h"
+#include "sim/storage_checks/approved_file.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
 #include "sim/sinks/database/schema_files.h"

@@ -1,9 +1,9 @@
 /* See native_failure.h. */
 #include "sim/sweep/native_failure.h"
 
-#include "reports/evidence.h"
-#include "reports/failure.h"
-#include "reports/overview.h"
+#include "reports/findings/evidence.h"
+#include "reports/findings/failure.h"
+#include "reports/overview/overview.h"
 #include "sim/base/memory.h"
 #include "sim/exporter_host/evidence/native_report.h"
 #include "sim/exporter_host/evidence/printed.h"

@@ -1,6 +1,6 @@
 /* What `run` and `replay` share. */
 #include "sim/sweep/outcome.h"
-#include "reports/overview.h"
+#include "reports/overview/overview.h"
 #include "sim/base/junit_caller.h"
 #include "sim/base/memory.h"
 #include "sim/base/verbose.h"

@@ -1,8 +1,8 @@
 /* Loads results, finds those to compare them with, and writes the page as a whole. */
 #include "sim/sweep/report_page.h"
 
-#include "reports/finding.h"
-#include "reports/replay_line.h"
+#include "reports/findings/finding.h"
+#include "reports/findings/replay_line.h"
 #include "reports/report_table.h"
 #include "reports/result_file.h"
 #include "sim/base/exit_codes.h"

@@ -4,12 +4,12 @@
  * a virtual clock that stands still for run_timeout_ns means that it hangs. A death or a hang while
  * exporter code was running is the plugin's failure (the black box says whose and where); any
  * other is an error of ours. */
-#include "reports/evidence.h"
+#include "reports/findings/evidence.h"
 #include "sim/exporter_host/evidence/printed.h"
 #include "sim/sweep/idle_processors.h"
 #include "sim/sweep/sweep.h"
-#include "reports/failure.h"
-#include "reports/replay_line.h"
+#include "reports/findings/failure.h"
+#include "reports/findings/replay_line.h"
 #include "reports/report.h"
 #include "reports/result_json.h"
 #include "reports/text.h"

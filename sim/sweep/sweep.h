@@ -3,7 +3,7 @@
 #ifndef SIM_CLI_SWEEP_H
 #define SIM_CLI_SWEEP_H
 
-#include "reports/reached.h"
+#include "reports/verdict/reached.h"
 #include "sim/sweep/drawn.h"
 #include "sim/sweep/time_limit.h"
 #include "sim/sweep/worker_process.h"

@@ -1,9 +1,9 @@
 /* Writes the reports of a sweep and works out its exit code. */
 #include "sim/sweep/sweep_report.h"
 
-#include "reports/replay_line.h"
-#include "reports/run_notices.h"
-#include "reports/sometimes.h"
+#include "reports/findings/replay_line.h"
+#include "reports/verdict/run_notices.h"
+#include "reports/verdict/sometimes.h"
 #include "sim/base/memory.h"
 #include "sim/base/verbose.h"
 #include "sim/judges/invariants.h"

@@ -1,8 +1,8 @@
 /* Applies the model and the checks to a recording on standard input (experiments/recorder.h), and
  * prints the findings as JSON. Exit code 3: they need an experiment that was not recorded. */
-#include "sim/exporter_host/storage_checks/checks/checks.h"
-#include "sim/exporter_host/storage_checks/experiments/learning.h"
-#include "sim/exporter_host/storage_checks/history_file.h"
+#include "sim/storage_checks/checks/checks.h"
+#include "sim/storage_checks/experiments/learning.h"
+#include "sim/storage_checks/history_file.h"
 #include "sim/world/spec/rewrite.h"
 
 enum { EXIT_STALE = 3, MOST_PATTERNS = 20 };

@@ -16,7 +16,7 @@ import manual_pages
 import pytest
 from commands import execute, must
 
-HEADERS = built.ROOT / "packaging/harness"
+HEADERS = built.ROOT / "exporters/harness"
 TEMPLATE = built.ROOT / "exporters/template"
 SCENARIO = """apiVersion: waggle/v1alpha1
 name: orders

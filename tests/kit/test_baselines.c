@@ -1,10 +1,10 @@
 /* Properties of approved states, stored histories and known failures. */
 #define _GNU_SOURCE /* memmem */
-#include "sim/exporter_host/storage_checks/approved_file.h"
-#include "sim/exporter_host/storage_checks/difference.h"
-#include "sim/exporter_host/storage_checks/history_file.h"
-#include "sim/exporter_host/storage_checks/mask.h"
-#include "sim/kit/known_failures.h"
+#include "sim/storage_checks/approved_file.h"
+#include "sim/storage_checks/difference.h"
+#include "sim/storage_checks/history_file.h"
+#include "sim/storage_checks/mask.h"
+#include "sim/kit/target/known_failures.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

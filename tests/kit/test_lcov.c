@@ -1,5 +1,5 @@
 /* Reading LCOV tracefiles. */
-#include "sim/kit/coverage/lcov.h"
+#include "sim/kit/target/coverage/lcov.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

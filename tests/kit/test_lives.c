@@ -1,8 +1,8 @@
 /* The inputs of guided fuzzing: their format, and that mutations keep them legal. */
-#include "sim/kit/guided/cluster_plan.h"
-#include "sim/kit/guided/fields.h"
-#include "sim/kit/guided/mutator.h"
-#include "sim/kit/guided/records.h"
+#include "sim/kit/fuzzer/libfuzzer/cluster_plan.h"
+#include "sim/kit/fuzzer/libfuzzer/fields.h"
+#include "sim/kit/fuzzer/libfuzzer/mutator.h"
+#include "sim/kit/fuzzer/libfuzzer/records.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/world/spec/domain.h"
 

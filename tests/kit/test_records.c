@@ -8,10 +8,10 @@
 #include <cmocka.h>
 
 #include "sim/exporter_host/stand_ins.h"
-#include "sim/kit/cases.h"
-#include "sim/kit/generator/series.h"
-#include "sim/kit/guided/cluster_plan.h"
-#include "sim/kit/hostile.h"
+#include "sim/kit/cases/cases.h"
+#include "sim/kit/cases/generator/series.h"
+#include "sim/kit/fuzzer/libfuzzer/cluster_plan.h"
+#include "sim/kit/target/hostile.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/world/spec/stand_in.h"
 #include "waggle/codec/value_tables.h"

@@ -6,8 +6,8 @@
 #include <cmocka.h>
 
 #include "sim/exporter_host/outage/outage.h"
-#include "sim/kit/document.h"
-#include "sim/kit/fitting.h"
+#include "sim/kit/target/document.h"
+#include "sim/kit/cases/fitting.h"
 #include "sim/sinks/services/request_contents.h"
 #include "sim/sweep/time_limit.h"
 

@@ -1,8 +1,8 @@
 /* Prints, as JSON, everything that is decided from the violations of each run in a result file. */
-#include "reports/failure.h"
-#include "reports/finding.h"
+#include "reports/findings/failure.h"
+#include "reports/findings/finding.h"
 #include "reports/result_file.h"
-#include "sim/kit/advice.h"
+#include "sim/kit/target/advice.h"
 
 #include <jansson.h>
 #include <stdio.h>

@@ -3,9 +3,9 @@
  * usage: summarise_search RESULTS human|json|ndjson [--fail-on-warning]
  *        summarise_search --kinds      lists the kinds of notices */
 #include "reports/result_file.h"
-#include "sim/kit/card_notices.h"
-#include "sim/kit/output.h"
-#include "sim/kit/summary/fuzz_summary.h"
+#include "sim/kit/summary/card_notices.h"
+#include "sim/kit/summary/output.h"
+#include "sim/kit/fuzzer/fuzz_summary.h"
 
 #include <stdio.h>
 #include <string.h>

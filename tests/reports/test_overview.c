@@ -1,5 +1,5 @@
 /* The renderers of the summary. */
-#include "reports/overview.h"
+#include "reports/overview/overview.h"
 
 #include <jansson.h>
 #include <setjmp.h>

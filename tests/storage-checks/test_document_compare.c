@@ -1,6 +1,6 @@
 /* Damaged values in stored documents are found, and harmless encodings are not reported. */
 #include "sim/exporter_host/isolation/lenient_json.h"
-#include "sim/exporter_host/storage_checks/document_compare.h"
+#include "sim/storage_checks/document_compare.h"
 #include "sim/world/kernel/choice.h"
 
 #include <setjmp.h>

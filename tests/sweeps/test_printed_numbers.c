@@ -1,6 +1,6 @@
 /* Whatever a formatter prints, the parser reads back as the same value within its rounding. */
-#include "reports/figure_table.h"
-#include "reports/overview_parts.h"
+#include "reports/figures/figure_table.h"
+#include "reports/overview/overview_parts.h"
 #include "reports/text.h"
 #include "sim/base/units.h"
 #include "sim/sweep/capacity/answer.h"

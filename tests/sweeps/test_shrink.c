@@ -1,5 +1,5 @@
 /* The shrinker against made-up bugs, whose smallest scenario is known; no run is simulated. */
-#include "reports/failure.h"
+#include "reports/findings/failure.h"
 #include "sim/base/memory.h"
 #include "sim/run/faults/fault.h"
 #include "sim/scenario/scenario_load.h"

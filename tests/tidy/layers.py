@@ -41,6 +41,7 @@ LAYERS = {
     "exporters/stdio": EXPORTER,
     "exporters/clock-hook": [],
     "exporters/fuzz-hook": [],
+    "exporters/harness": [],
     "exporters/loader": None,
     "exporters/process": None,
     "reports": ["sim/base"],
@@ -74,7 +75,7 @@ LAYERS = {
         "sim/sinks/tcp_proxy", "sim/sinks/wire",
     ],
     "sim/exporter_host": None,
-    "sim/exporter_host/storage_checks": None,
+    "sim/storage_checks": None,
     "sim/run/workload": None,
     "sim/run/observers": None,
     "sim/run/cluster": None,
@@ -107,7 +108,10 @@ GROUPS = {
     "world": ["base/"],
     "sinks": ["base/", "os/", "judges/", "world/kernel", "world/spec"],
     "exporter_host": ["base/", "os/", "judges/", "world/kernel", "world/spec", "sinks/"],
-    "run": ["base/", "os/", "judges/", "world/", "sinks/", "exporter_host/"],
+    "storage_checks": [
+        "base/", "os/", "judges/", "world/kernel", "world/spec", "sinks/", "exporter_host/",
+    ],
+    "run": ["base/", "os/", "judges/", "world/", "sinks/", "exporter_host/", "storage_checks/"],
     "zeebe": ["base/", "os/", "world/spec"],  # real data: nothing of the simulated cluster
     "scenario": [
         "base/", "os/", "judges/", "world/spec", "sinks/tcp_proxy", "sinks/database",
@@ -115,12 +119,12 @@ GROUPS = {
     ],
     "sweep": [
         "base/", "os/", "judges/", "world/", "sinks/database", "exporter_host/", "run/",
-        "scenario/",
+        "scenario/", "storage_checks/",
     ],
     "kit": [
         "base/", "os/", "world/spec", "sinks/wire", "exporter_host/", "run/", "scenario/", "sweep/",
         "sinks/database", "sinks/services", "sinks/real_sink", "sinks/tcp_proxy", "world/kernel",
-        "zeebe/formats",
+        "zeebe/formats", "storage_checks/",
     ],
     "cli": [
         "base/", "os/", "judges/", "world/", "sinks/database", "exporter_host/", "run/", "zeebe/",

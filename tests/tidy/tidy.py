@@ -31,11 +31,11 @@ BAN_EXEMPT = ["sim/os/", "sim/sinks/real_sink/", "sim/zeebe/store/", "sim/zeebe/
               "exporters/loader/", "exporters/process/sanitizer_setup.c",
               "exporters/process/signal_stack.c", "bench/", "fuzz/", "tests/", "sim/sinks/tcp_proxy/sockets.c",
               "sim/sinks/database/", "exporters/clock-hook/", "sim/exporter_host/clock/",
-              "exporters/fuzz-hook/", "packaging/harness/",
+              "exporters/fuzz-hook/", "exporters/harness/",
               # these read where scratch files go and how much memory a worker gets
               "sim/base/scratch_file.c", "sim/base/limit.c",
               # this reads where observations for tests go
-              "sim/exporter_host/storage_checks/experiments/recorder.c",
+              "sim/storage_checks/experiments/recorder.c",
               # these read settings that change only the text for people
               "sim/base/verbose.c", "sim/base/junit_caller.c"]
 BAN_STILL = ("sim/sweep/swarm/", "sim/sweep/capacity/")  # they must be deterministic
@@ -149,7 +149,7 @@ def self_test():
         ("sim/run/x.c", '#include "../cli/cli.h"\n', "higher layer"),
         ("sim/zeebe/backup/x.c", '#include "sim/run/cluster/cluster.h"\n', "group zeebe may not"),
         ("sim/zeebe/formats/x.c", '#include "sim/world/sim_disk.h"\n', "group zeebe may not"),
-        ("sim/sweep/x.c", '#include "sim/kit/plan.h"\n', "higher layer"),
+        ("sim/sweep/x.c", '#include "sim/kit/target/plan.h"\n', "higher layer"),
         ("sim/sinks/search_checks/x.c", '#include "exporters/common/dates.h"\n', "independent of"),
         ("sim/sweep/swarm/x.c", "long f(void) {\n    return time(0);\n}\n", "banned call time"),
         ("sim/new/x.c", "", "in no layer"),

@@ -15,7 +15,7 @@ PRODUCT = ("engine/", "exporters/", "reports/", "sim/", "script/", "packaging/")
 C_LIKE = (".c", ".h", ".cpp", ".java", ".go", ".js", ".mjs")
 SUFFIXES = (*C_LIKE, ".py", ".md", ".yaml")
 # This file recognises the messages of results that earlier versions stored.
-EXEMPT = ("reports/stored_violation.c",)
+EXEMPT = ("reports/findings/stored_violation.c",)
 
 LITERAL = r'"(?:\\.|[^"\\\n])*"'
 CHARACTERS = r"'(?:\\.|[^'\\\n])*'"

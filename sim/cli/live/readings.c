@@ -1,9 +1,9 @@
 /* The routes that read a run which stands still. They see the cluster only as const. */
-#include "reports/figure_table.h"
+#include "reports/figures/figure_table.h"
 #include "reports/text.h"
 #include "sim/base/units.h"
 #include "sim/cli/live/live.h"
-#include "sim/exporter_host/storage_checks/storage_checks.h"
+#include "sim/storage_checks/storage_checks.h"
 #include "sim/judges/gauges.h"
 #include "sim/judges/held_records.h"
 #include "sim/run/cluster/cluster.h"

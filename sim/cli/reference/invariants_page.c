@@ -1,5 +1,5 @@
 /* Writes docs/reference/invariants.md from what the judges say of themselves. */
-#include "reports/advice.h"
+#include "reports/findings/advice.h"
 #include "sim/cli/reference/schema.h"
 #include "sim/judges/invariants.h"
 

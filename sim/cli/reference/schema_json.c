@@ -1,6 +1,6 @@
 /* The format as JSON Schema. What one table says is one object with closed keys; where keys depend
  * on a word (a fault's name, what is expected, an exporter's type) there is one variant per word. */
-#include "reports/figure_table.h"
+#include "reports/figures/figure_table.h"
 #include "sim/base/memory.h"
 #include "sim/cli/reference/schema.h"
 #include "sim/judges/invariants.h"

@@ -1,5 +1,5 @@
 /* The format for people: one page for each chapter in docs/reference, or all on one page. */
-#include "reports/figure_table.h"
+#include "reports/figures/figure_table.h"
 #include "sim/cli/reference/schema.h"
 #include "sim/judges/invariants.h"
 #include "sim/scenario/exporter_table.h"

@@ -2,7 +2,7 @@
  * that the passing part of the run does not have (observations.h). */
 #include "sim/exporter_host/evidence/observations.h"
 
-#include "reports/advice.h"
+#include "reports/findings/advice.h"
 #include "sim/os/files.h"
 
 #include <inttypes.h>

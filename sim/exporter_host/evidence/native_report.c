@@ -3,7 +3,7 @@
 #include "sim/exporter_host/evidence/native_report.h"
 
 #include "exporters/process/crash_report.h"
-#include "reports/evidence.h"
+#include "reports/findings/evidence.h"
 #include "sim/exporter_host/evidence/native_frames.h"
 #include "sim/os/files.h"
 

@@ -2,7 +2,7 @@
 #ifndef SIM_EXPORTER_HOST_OBSERVATIONS_H
 #define SIM_EXPORTER_HOST_OBSERVATIONS_H
 
-#include "reports/evidence.h"
+#include "reports/findings/evidence.h"
 #include "sim/exporter_host/evidence/observer.h"
 
 /* Bits, so that a search can name several. */

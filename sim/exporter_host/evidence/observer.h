@@ -1,4 +1,4 @@
-/* Follows what a user's exporter does in a run, to explain a failure (reports/evidence.h).
+/* Follows what a user's exporter does in a run, to explain a failure (reports/findings/evidence.h).
  * The functions that report something to it accept NULL, which stands for a built-in exporter. */
 #ifndef SIM_EXPORTER_HOST_OBSERVER_H
 #define SIM_EXPORTER_HOST_OBSERVER_H

@@ -1,8 +1,8 @@
 /* See printed.h. */
 #include "sim/exporter_host/evidence/printed.h"
 
-#include "reports/evidence.h"
-#include "reports/failure.h"
+#include "reports/findings/evidence.h"
+#include "reports/findings/failure.h"
 #include "sim/exporter_host/isolation/stack_trace.h"
 #include "sim/os/files.h"
 

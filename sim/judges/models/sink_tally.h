@@ -1,5 +1,5 @@
 /* Counts, for one exporter and partition, the records that were stored twice, skipped, lost or
- * missed (reports/figures.h defines these). Checkers read only what was written off.
+ * missed (reports/figures/figures.h defines these). Checkers read only what was written off.
  *
  * After a restore only the records of the restored log count.
  *

@@ -1,7 +1,7 @@
 /* See candidates.h. */
 #include "sim/kit/findings/candidates.h"
 
-#include "sim/kit/marks.h"
+#include "sim/kit/cases/case_result.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
 #include "sim/os/real_time.h"

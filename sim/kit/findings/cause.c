@@ -1,14 +1,14 @@
 /* See cause.h, and "Findings" in docs/reference/plugin.md. */
 #include "sim/kit/findings/cause.h"
 
-#include "reports/evidence.h"
+#include "reports/findings/evidence.h"
 #include "sim/exporter_host/contract.h"
 #include "sim/exporter_host/sequence.h"
-#include "sim/kit/advice.h"
-#include "sim/kit/confirmation.h"
+#include "sim/kit/target/advice.h"
+#include "sim/kit/findings/confirmation.h"
 #include "sim/kit/findings/candidates.h"
 #include "sim/kit/findings/needs.h"
-#include "sim/kit/first_pass.h"
+#include "sim/kit/cases/first_pass.h"
 #include "sim/os/files.h"
 #include "sim/os/work.h"
 #include "sim/run/cluster/run_folder.h"

@@ -2,8 +2,8 @@
  * a log without some of its records or values could also fail a correct exporter. */
 #include "sim/kit/findings/culprit.h"
 
-#include "reports/evidence.h"
-#include "reports/failure.h"
+#include "reports/findings/evidence.h"
+#include "reports/findings/failure.h"
 #include "sim/base/memory.h"
 #include "sim/exporter_host/evidence/record_text.h"
 #include "sim/scenario/load_records.h"

@@ -2,7 +2,7 @@
 #ifndef SIM_KIT_FINDINGS_STEPS_H
 #define SIM_KIT_FINDINGS_STEPS_H
 
-#include "reports/evidence.h"
+#include "reports/findings/evidence.h"
 
 #include <stdio.h>
 

@@ -2,7 +2,7 @@
 #include "sim/kit/summary/card_limits.h"
 
 #include "sim/base/junit_caller.h"
-#include "sim/kit/advice.h"
+#include "sim/kit/target/advice.h"
 #include "sim/os/files.h"
 
 #include <stdlib.h>

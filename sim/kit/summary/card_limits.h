@@ -2,8 +2,8 @@
 #ifndef SIM_KIT_SUMMARY_CARD_LIMITS_H
 #define SIM_KIT_SUMMARY_CARD_LIMITS_H
 
-#include "reports/overview.h"
-#include "sim/kit/card.h"
+#include "reports/overview/overview.h"
+#include "sim/kit/summary/card.h"
 
 void kit_add_untested_cases(struct wg_overview *overview, const struct kit_card *card);
 /* What the card has left out by design. */

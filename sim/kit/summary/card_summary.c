@@ -1,11 +1,11 @@
 /* Builds the summary of a report card: its verdict, each finding once, and its limits. */
 #include "sim/kit/summary/card_summary.h"
 
-#include "reports/figure_table.h"
-#include "reports/figures.h"
-#include "reports/verdict.h"
+#include "reports/figures/figure_table.h"
+#include "reports/figures/figures.h"
+#include "reports/verdict/verdict.h"
 #include "sim/base/junit_caller.h"
-#include "sim/kit/card_notices.h"
+#include "sim/kit/summary/card_notices.h"
 #include "sim/kit/summary/card_limits.h"
 #include "sim/kit/summary/story.h"
 #include "sim/os/files.h"

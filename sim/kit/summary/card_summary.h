@@ -2,8 +2,8 @@
 #ifndef SIM_KIT_SUMMARY_CARD_SUMMARY_H
 #define SIM_KIT_SUMMARY_CARD_SUMMARY_H
 
-#include "reports/overview.h"
-#include "sim/kit/card.h"
+#include "reports/overview/overview.h"
+#include "sim/kit/summary/card.h"
 
 /* `page`: the path of the card's page, or NULL on that page itself. */
 struct wg_overview kit_card_summary(const struct kit_card *card, const char *page);

@@ -2,8 +2,8 @@
 #ifndef SIM_KIT_SUMMARY_NAMING_H
 #define SIM_KIT_SUMMARY_NAMING_H
 
-#include "reports/overview.h"
-#include "sim/kit/target.h"
+#include "reports/overview/overview.h"
+#include "sim/kit/target/target.h"
 
 struct kit_naming {
     const char *id; /* in scenarios, and so in the messages of a run */

@@ -1,17 +1,17 @@
 /* Describes a finding in a few rows. findings/steps.c chooses the steps. */
 #include "sim/kit/summary/story.h"
 
-#include "reports/failure_sentence.h"
-#include "reports/figures.h"
-#include "reports/follow_row.h"
+#include "reports/findings/failure_sentence.h"
+#include "reports/figures/figures.h"
+#include "reports/findings/follow_row.h"
 #include "reports/logs.h"
-#include "reports/state_difference.h"
-#include "reports/table_row.h"
+#include "reports/findings/state_difference.h"
+#include "reports/findings/table_row.h"
 #include "sim/base/verbose.h"
 #include "sim/exporter_host/sequence.h"
-#include "sim/kit/advice.h"
+#include "sim/kit/target/advice.h"
 #include "sim/kit/findings/needs.h"
-#include "sim/kit/generator/variants.h"
+#include "sim/kit/cases/generator/variants.h"
 #include "sim/os/files.h"
 
 #include <inttypes.h>

@@ -3,7 +3,7 @@
 #ifndef SIM_KIT_SUMMARY_STORY_H
 #define SIM_KIT_SUMMARY_STORY_H
 
-#include "sim/kit/marks.h"
+#include "sim/kit/cases/case_result.h"
 #include "sim/kit/summary/naming.h"
 
 /* What the exporter did, as in "MyExporter lost 5 rows of jobs". The mark has failed or has ended

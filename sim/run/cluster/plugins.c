@@ -7,7 +7,7 @@
 #include "sim/exporter_host/refusals.h"
 #include "sim/exporter_host/sequence.h"
 #include "sim/exporter_host/sink_access/database_rewind.h"
-#include "sim/exporter_host/storage_checks/storage_checks.h"
+#include "sim/storage_checks/storage_checks.h"
 #include "sim/os/secrets/encodings.h"
 #include "sim/os/secrets/environment.h"
 #include "sim/run/cluster/cluster.h"

@@ -2,7 +2,7 @@
 #include "sim/run/cluster/run_folder.h"
 
 #include "sim/exporter_host/sink_access/database_consent.h"
-#include "sim/exporter_host/storage_checks/sink_lock.h"
+#include "sim/storage_checks/sink_lock.h"
 #include "sim/os/full_disk.h"
 #include "sim/os/scratch.h"
 #include "sim/run/cluster/run_options.h"

@@ -9,7 +9,7 @@
 #define SIM_RUN_RUN_FOLDER_H
 
 #include "sim/exporter_host/isolation/plugin_tape.h"
-#include "sim/exporter_host/storage_checks/run_id.h"
+#include "sim/storage_checks/run_id.h"
 #include "sim/os/secrets/masked_pipe.h"
 #include "sim/world/spec/scenario.h"
 

@@ -7,7 +7,7 @@
 
 #include "sim/base/text.h"
 #include "sim/exporter_host/isolation/plugin_tape.h"
-#include "sim/exporter_host/storage_checks/storage_checks.h"
+#include "sim/storage_checks/storage_checks.h"
 #include "sim/judges/controller.h"
 #include "sim/run/cluster/cluster.h"
 #include "sim/run/cluster/run_folder.h"

@@ -1,7 +1,7 @@
-/* Measures what each change of the cluster costs (reports/cluster_changes.h). It only listens. */
+/* Measures what each change of the cluster costs (reports/figures/cluster_changes.h). It only listens. */
 #include "sim/run/operator/scaling.h"
 
-#include "reports/cluster_changes.h"
+#include "reports/figures/cluster_changes.h"
 #include "sim/judges/gauges.h"
 
 #include <stdlib.h>

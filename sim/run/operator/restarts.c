@@ -1,6 +1,6 @@
 /* Measures the time from each restart of a broker until it has caught up. It only listens. A
  * process that ends before it has caught up does not count. */
-#include "reports/availability.h"
+#include "reports/figures/availability.h"
 #include "sim/run/operator/parts.h"
 
 struct sim_restart {

@@ -2,7 +2,7 @@
 #ifndef SIM_OPERATOR_SCALING_H
 #define SIM_OPERATOR_SCALING_H
 
-#include "reports/warnings.h"
+#include "reports/verdict/warnings.h"
 #include "sim/base/text.h"
 #include "sim/run/operator/parts.h"
 #include "waggle/cluster_change.h"

@@ -1,7 +1,7 @@
-/* Finds the steps that were not simulated, failed or were delayed (reports/steps.h), from their
+/* Finds the steps that were not simulated, failed or were delayed (reports/verdict/steps.h), from their
  * responses and from what the operator saw where there is no response. */
 #include "reports/fields.h"
-#include "reports/steps.h"
+#include "reports/verdict/steps.h"
 #include "sim/run/operator/parts.h"
 #include "sim/run/operator/response_match.h"
 #include "sim/world/spec/step_table.h"

@@ -1,9 +1,9 @@
-/* Measures how long each step takes (reports/step_times.h), and counts each broker's leaders after
+/* Measures how long each step takes (reports/figures/step_times.h), and counts each broker's leaders after
  * the steps that move them. It only listens. */
-#include "reports/availability.h"
+#include "reports/figures/availability.h"
 #include "reports/step_label.h"
-#include "reports/step_times.h"
-#include "reports/steps.h"
+#include "reports/figures/step_times.h"
+#include "reports/verdict/steps.h"
 #include "sim/run/operator/parts.h"
 #include "sim/world/spec/step_table.h"
 #include "sim/world/spec/unsimulated.h"

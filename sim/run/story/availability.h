@@ -1,8 +1,8 @@
-/* Measures a run's availability (reports/availability.h). It only listens. */
+/* Measures a run's availability (reports/figures/availability.h). It only listens. */
 #ifndef SIM_STORY_AVAILABILITY_H
 #define SIM_STORY_AVAILABILITY_H
 
-#include "reports/availability.h"
+#include "reports/figures/availability.h"
 #include "sim/base/facts.h"
 #include "waggle/trace.h"
 

@@ -6,7 +6,7 @@
 #ifndef SIM_STORY_BACKLOGS_H
 #define SIM_STORY_BACKLOGS_H
 
-#include "reports/usage.h"
+#include "reports/figures/usage.h"
 #include "sim/base/facts.h"
 
 struct sim_cluster;

@@ -2,7 +2,7 @@
  * at the beginning of its call, so arrivals wait here until the call's end is known. */
 #include "sim/run/story/delays.h"
 
-#include "reports/latency.h"
+#include "reports/figures/latency.h"
 #include "sim/base/grow.h"
 #include "sim/judges/gauges.h"
 #include "sim/run/cluster/cluster.h"

@@ -3,7 +3,7 @@
 #ifndef SIM_STORY_SINK_GROWTH_H
 #define SIM_STORY_SINK_GROWTH_H
 
-#include "reports/usage.h"
+#include "reports/figures/usage.h"
 
 struct sim_cluster;
 struct sim_sink_growth;

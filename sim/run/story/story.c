@@ -1,7 +1,7 @@
 /* Hands what happens to the parts of the story, and writes what they have gathered. */
 #include "sim/run/story/story.h"
 
-#include "reports/finding.h"
+#include "reports/findings/finding.h"
 #include "reports/story_file.h"
 #include "sim/run/cluster/cluster.h"
 #include "sim/run/story/bursts.h"

@@ -8,7 +8,7 @@
 #include "waggle/trace.h"
 
 #include "reports/result.h"
-#include "reports/usage.h"
+#include "reports/figures/usage.h"
 
 #include <stdio.h>
 

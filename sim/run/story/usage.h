@@ -1,9 +1,9 @@
-/* Measures a run's usage (reports/usage.h) in constant memory: once a second, as brokers check
+/* Measures a run's usage (reports/figures/usage.h) in constant memory: once a second, as brokers check
  * their free space, and whenever a log is about to shrink. It only listens. */
 #ifndef SIM_STORY_USAGE_H
 #define SIM_STORY_USAGE_H
 
-#include "reports/usage.h"
+#include "reports/figures/usage.h"
 #include "sim/base/facts.h"
 
 struct sim_cluster;

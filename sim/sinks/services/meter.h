@@ -1,4 +1,4 @@
-/* Measures how one exporter's sink grows (reports/growth.h). Sinks report what they store, with the
+/* Measures how one exporter's sink grows (reports/figures/growth.h). Sinks report what they store, with the
  * position of the record that caused it. Only the records that were committed under the load count,
  * whenever they arrive, so neither flush intervals nor outages distort the rates.
  *
@@ -6,7 +6,7 @@
 #ifndef SIM_SERVICES_METER_H
 #define SIM_SERVICES_METER_H
 
-#include "reports/growth.h"
+#include "reports/figures/growth.h"
 #include "sim/base/facts.h"
 
 struct sim_meter;

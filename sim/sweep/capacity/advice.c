@@ -2,7 +2,7 @@
 #include "sim/sweep/capacity/answer.h"
 
 #include "exporters/rdbms/options.h"
-#include "reports/expiry.h"
+#include "reports/figures/expiry.h"
 #include "reports/fields.h"
 #include "sim/run/cluster/actor.h"
 #include "sim/run/cluster/costs.h"

@@ -3,8 +3,8 @@
  * exporter position has been distributed or saved. */
 #include "sim/sweep/capacity/probe.h"
 
-#include "reports/failure.h"
-#include "reports/figures.h"
+#include "reports/findings/failure.h"
+#include "reports/figures/figures.h"
 #include "sim/run/faults/fault.h"
 
 #include <string.h>

@@ -1,7 +1,7 @@
 /* Runs a variant in a worker process, from a scratch folder and within the time limit. */
 #include "sim/sweep/capacity/probe.h"
 
-#include "reports/failure.h"
+#include "reports/findings/failure.h"
 #include "sim/base/exit_codes.h"
 #include "sim/base/memory.h"
 #include "sim/os/files.h"

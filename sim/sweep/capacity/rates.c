@@ -10,7 +10,7 @@
 #include "sim/sweep/capacity/rates.h"
 
 #include "exporters/rdbms/options.h"
-#include "reports/usage.h"
+#include "reports/figures/usage.h"
 #include "sim/base/exit_codes.h"
 #include "sim/base/memory.h"
 #include "sim/os/files.h"

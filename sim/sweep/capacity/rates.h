@@ -2,7 +2,7 @@
 #ifndef SIM_CAPACITY_RATES_H
 #define SIM_CAPACITY_RATES_H
 
-#include "reports/growth.h"
+#include "reports/figures/growth.h"
 #include "sim/world/spec/scenario.h"
 
 #define CAPACITY_NOTABLE_REJECTIONS 0.01

@@ -2,10 +2,10 @@
  * the best, or was run before, costs no run. */
 #include "sim/sweep/shrink/search.h"
 
-#include "reports/evidence.h"
+#include "reports/findings/evidence.h"
 #include "sim/base/memory.h"
 #include "sim/scenario/scenario_load.h"
-#include "reports/failure.h"
+#include "reports/findings/failure.h"
 
 #include <inttypes.h>
 #include <jansson.h>

@@ -5,7 +5,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/run/faults/fault.h"
-#include "reports/failure.h"
+#include "reports/findings/failure.h"
 #include "sim/run/faults/timing.h"
 #include "sim/sweep/shrink/search.h"
 #include "sim/world/spec/upgrades.h"

@@ -2,8 +2,8 @@
  * is a failure like any other. Nothing is written unless two more runs of the result agree. */
 #include "sim/sweep/shrink/shrinking.h"
 
-#include "reports/evidence.h"
-#include "reports/failure.h"
+#include "reports/findings/evidence.h"
+#include "reports/findings/failure.h"
 #include "reports/text.h"
 #include "sim/base/exit_codes.h"
 #include "sim/base/memory.h"

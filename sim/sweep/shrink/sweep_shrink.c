@@ -1,7 +1,7 @@
 /* Shrinking that nobody has asked for: within a time, and only where more runs can do no harm. */
 #include "sim/sweep/shrink/sweep_shrink.h"
 
-#include "reports/failure.h"
+#include "reports/findings/failure.h"
 #include "sim/base/exit_codes.h"
 #include "sim/base/verbose.h"
 #include "sim/os/files.h"

@@ -1,10 +1,10 @@
 /* What an observer concludes from literal histories of calls, requests and errors. */
-#include "reports/advice.h"
-#include "reports/evidence.h"
+#include "reports/findings/advice.h"
+#include "reports/findings/evidence.h"
 #include "sim/exporter_host/evidence/observer.h"
 #include "sim/exporter_host/evidence/printed.h"
 #include "sim/exporter_host/isolation/stack_trace.h"
-#include "sim/exporter_host/storage_checks/patterns.h"
+#include "sim/storage_checks/patterns.h"
 #include "sim/os/secrets/secrets.h"
 #include "sim/sinks/file_faults/file_operation.h"
 #include "waggle/base/bytes.h"

@@ -1,6 +1,6 @@
 /* The error and places in the reports of sanitizers and the C library. With seeds: other output
  * around a report changes nothing, and damaged reports satisfy the fuzz target. */
-#include "reports/evidence.h"
+#include "reports/findings/evidence.h"
 #include "sim/base/text.h"
 #include "sim/exporter_host/evidence/native_report.h"
 #include "tests/unit/world/seeded_damage.h"

@@ -2,7 +2,7 @@
  *
  * Sound: a committed record never changes, so a document that does depends on who exported it, as
  * with a counter that was not stored together with the position.
- * Evidence: facts SINK_HOLDS, and the documents that sim/exporter_host/storage_checks has compared
+ * Evidence: facts SINK_HOLDS, and the documents that sim/storage_checks has compared
  * with their records. Memory: that of the holdings. */
 #include "sim/judges/rule.h"
 #include "sim/judges/stored.h"

@@ -3,7 +3,7 @@
  * Sound: faults change how often and when an exporter gets a record, never which records there are.
  * A cell that depends on timing also differs between two fault-free runs, and is left out.
  * Evidence: the rows of the sink after the run and after reference runs
- * (sim/exporter_host/storage_checks). Memory: none. */
+ * (sim/storage_checks). Memory: none. */
 #include "sim/judges/rule.h"
 #include "sim/judges/stored.h"
 

@@ -1,0 +1,171 @@
+/* Gives the costs of cluster changes in words and as JSON. */
+#include "reports/figures/cluster_changes.h"
+
+#include "reports/fields.h"
+#include "reports/phrase.h"
+#include "sim/base/memory.h"
+
+static const char *const keys[WG_COST_KINDS] = {
+    "duration_ns",     "duplicates",         "without_leader_ns",
+    "failed_requests", "broker_extra_bytes", "cluster_extra_bytes"};
+
+uint32_t wg_next_change_cost(const struct wg_run_result *runs, uint32_t count, uint32_t after,
+                             struct wg_change_cost *worst) {
+    uint32_t found = 0;
+    for (uint32_t r = 0; r < count; r++) {
+        for (uint32_t i = 0; i < runs[r].cluster_change_count; i++) {
+            const struct wg_change_cost *cost = &runs[r].cluster_changes[i];
+            if (cost->step <= after || (found > 0 && cost->step > worst->step)) {
+                continue;
+            }
+            if (found == 0 || cost->step < worst->step) {
+                *worst = *cost;
+                found = 0;
+            }
+            found++;
+            worst->completed &= cost->completed;
+            worst->sinks_equal &= cost->sinks_equal;
+            worst->has_faults |= cost->has_faults;
+            for (uint32_t kind = 0; kind < WG_COST_KINDS; kind++) {
+                wg_change_cost_raise(worst, kind, cost->of[kind]);
+            }
+        }
+    }
+    return found;
+}
+
+struct wg_phrase wg_change_phrase(const struct wg_change_cost *cost) {
+    const struct {
+        uint32_t from, to;
+        const char *noun;
+    } sizes[] = {{cost->before.brokers, cost->planned.brokers, "broker"},
+                 {cost->before.partitions, cost->planned.partitions, "partition"},
+                 {cost->before.replication_factor, cost->planned.replication_factor, "replica"}};
+    struct wg_phrase text = {""};
+    for (size_t i = 0; i < sizeof sizes / sizeof *sizes; i++) {
+        if (sizes[i].from != sizes[i].to) {
+            wg_phrase_add(&text, "%s %u to %s", text.text[0] == '\0' ? "from" : ",", sizes[i].from,
+                          wg_counted(sizes[i].to, sizes[i].noun).text);
+        }
+    }
+    return text;
+}
+
+const char *wg_change_caveat(const struct wg_change_cost *cost) {
+    return cost->moves_replicas && cost->completed ? " (real scaling takes 2 to 50 times as long)"
+                                                   : "";
+}
+
+static struct wg_phrase line_of(const char *scenario, const struct wg_change_cost *cost,
+                                uint32_t runs) {
+    struct wg_phrase change = wg_change_phrase(cost);
+    if (change.text[0] == '\0') {
+        change = wg_phrase("a change with %s", wg_counted(cost->operations, "operation").text);
+    }
+    struct wg_phrase line = wg_phrase("step %u of %s (%s at %s)", cost->step, scenario,
+                                      change.text, wg_clock(cost->at_ns).text);
+    if (runs > 1) {
+        wg_phrase_add(&line, ", at worst in %s,", wg_counted(runs, "run").text);
+    }
+    wg_phrase_add(&line, " %s %s%s%s: %s, %s without a leader, %s",
+                  cost->completed ? "took" : "was incomplete after",
+                  wg_span((int64_t)cost->of[WG_COST_DURATION]).text,
+                  cost->has_faults ? " during faults" : "", wg_change_caveat(cost),
+                  wg_counted(cost->of[WG_COST_DUPLICATES], "duplicate").text,
+                  wg_span((int64_t)cost->of[WG_COST_WITHOUT_LEADER]).text,
+                  wg_counted(cost->of[WG_COST_FAILED_REQUESTS], "failed request").text);
+    wg_phrase_add(&line, "; extra disk space of %s on one broker and %s in total",
+                  wg_size(cost->of[WG_COST_BROKER_DISK]).text,
+                  wg_size(cost->of[WG_COST_CLUSTER_DISK]).text);
+    return line;
+}
+
+void wg_change_cost_lines(const struct wg_run_result *runs, uint32_t count,
+                          void (*put)(const char *line, FILE *out), FILE *out) {
+    if (!wg_any_change_cost(runs, count)) {
+        return;
+    }
+    for (uint32_t first = 0, end = 0; first < count; first = end) {
+        struct wg_change_cost worst = {0};
+        uint32_t found;
+        while (end < count && strcmp(runs[end].scenario, runs[first].scenario) == 0) {
+            end++;
+        }
+        while ((found = wg_next_change_cost(runs + first, end - first, worst.step, &worst)) > 0) {
+            put(line_of(runs[first].scenario, &worst, found).text, out);
+            if (worst.sinks_equal && found == end - first) {
+                put(wg_phrase("after the failback in %s, both sinks hold the same documents",
+                              runs[first].scenario).text, out);
+            }
+        }
+    }
+}
+
+bool wg_any_change_cost(const struct wg_run_result *runs, uint32_t count) {
+    for (uint32_t r = 0; r < count; r++) {
+        if (runs[r].cluster_change_count > 0 && (count == 1 || !runs[r].drawn)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static json_t *size_to_json(struct wg_cluster_size size) {
+    return json_pack("{s:I, s:I, s:I}", "brokers", (json_int_t)size.brokers, "partitions",
+                     (json_int_t)size.partitions, "replication_factor",
+                     (json_int_t)size.replication_factor);
+}
+
+static struct wg_cluster_size size_from_json(const json_t *object) {
+    return (struct wg_cluster_size){(uint32_t)wg_count_field(object, "brokers"),
+                                    (uint32_t)wg_count_field(object, "partitions"),
+                                    (uint32_t)wg_count_field(object, "replication_factor")};
+}
+
+json_t *wg_change_costs_to_json(const struct wg_run_result *run) {
+    json_t *list = sim_must(json_array());
+    for (uint32_t i = 0; i < run->cluster_change_count; i++) {
+        const struct wg_change_cost *cost = &run->cluster_changes[i];
+        json_t *object = sim_must(json_pack(
+            "{s:I, s:I, s:I, s:b, s:b}", "step", (json_int_t)cost->step, "at_ns",
+            (json_int_t)cost->at_ns, "operations", (json_int_t)cost->operations, "completed",
+            cost->completed, "during_faults", cost->has_faults));
+        for (uint32_t kind = 0; kind < WG_COST_KINDS; kind++) {
+            json_object_set_new(object, keys[kind], json_integer((json_int_t)cost->of[kind]));
+        }
+        if (cost->before.brokers > 0) {
+            json_object_set_new(object, "before", size_to_json(cost->before));
+            json_object_set_new(object, "planned", size_to_json(cost->planned));
+        }
+        if (cost->moves_replicas) {
+            json_object_set_new(object, "moves_replicas", json_true());
+        }
+        if (cost->sinks_equal) {
+            json_object_set_new(object, "sinks_equal", json_true());
+        }
+        json_array_append_new(list, object);
+    }
+    return list;
+}
+
+void wg_change_costs_from_json(const json_t *list, struct wg_run_result *run) {
+    uint32_t count = (uint32_t)json_array_size(list);
+    run->cluster_change_count = count;
+    run->cluster_changes = count == 0 ? NULL : sim_must_alloc(count * sizeof *run->cluster_changes);
+    for (uint32_t i = 0; i < count; i++) {
+        const json_t *object = json_array_get(list, i);
+        run->cluster_changes[i] = (struct wg_change_cost){
+            .step = (uint32_t)wg_count_field(object, "step"),
+            .operations = (uint32_t)wg_count_field(object, "operations"),
+            .before = size_from_json(json_object_get(object, "before")),
+            .planned = size_from_json(json_object_get(object, "planned")),
+            .at_ns = wg_int_field(object, "at_ns"),
+            .completed = json_is_true(json_object_get(object, "completed")),
+            .moves_replicas = json_is_true(json_object_get(object, "moves_replicas")),
+            .sinks_equal = json_is_true(json_object_get(object, "sinks_equal")),
+            .has_faults = json_is_true(json_object_get(object, "during_faults"))};
+        for (uint32_t kind = 0; kind < WG_COST_KINDS; kind++) {
+            run->cluster_changes[i].of[kind] = wg_count_field(object, keys[kind]);
+        }
+    }
+}

@@ -1,0 +1,428 @@
+/* The table of named figures, and how each is read from a result. */
+#include "reports/figures/figure_table.h"
+
+#include "reports/figures/accounting.h"
+#include "reports/figures/availability.h"
+#include "reports/figures/figures.h"
+#include "reports/figures/step_times.h"
+#include "reports/verdict/steps.h"
+#include "reports/figures/usage.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define MILLION 1000000u
+
+static const struct wg_figure unknown = {0, false}, zero = {0, true};
+
+static struct wg_figure read_leaders(const struct wg_run_result *run, const char *exporter,
+                                     uint32_t which) {
+    struct wg_figure most = zero;
+    (void)exporter, (void)which;
+    for (uint32_t i = 0; i < run->availability->partition_count; i++) {
+        most = wg_figure_max(most, wg_time_figure(run->availability->leaderless_ns[i]));
+    }
+    return most;
+}
+
+enum { FAILED, FAILED_SHARE, TIMED_OUT, REJECTED, REJECTED_CREATIONS };
+
+static struct wg_figure read_requests(const struct wg_run_result *run, const char *exporter,
+                                      uint32_t which) {
+    const struct wg_request_usage *all = &run->usage->requests;
+    (void)exporter;
+    if (all->sent == 0) {
+        return unknown;
+    }
+    uint64_t failed = all->timed_out + wg_rejected_total(all);
+    const uint64_t values[] = {[FAILED] = failed,
+                               [FAILED_SHARE] = (failed * MILLION + all->sent - 1) / all->sent,
+                               [TIMED_OUT] = all->timed_out,
+                               [REJECTED] = wg_rejected_total(all),
+                               [REJECTED_CREATIONS] = all->rejected_creations};
+    return (struct wg_figure){values[which], true};
+}
+
+static struct wg_figure read_disruption(const struct wg_run_result *run, const char *exporter,
+                                        uint32_t which) {
+    (void)exporter, (void)which;
+    return wg_time_figure(run->availability->longest_disruption_ns);
+}
+
+enum { FROM_START, FROM_END };
+
+static struct wg_figure slowest_recovery(const struct wg_availability *all,
+                                         enum wg_activity activity, bool from_end) {
+    struct wg_figure most = all->recovery_count > 0 ? zero : unknown;
+    for (uint32_t i = 0; i < all->recovery_count; i++) {
+        most = wg_figure_max(most, wg_recovery_time(&all->recoveries[i], activity, from_end));
+    }
+    return most;
+}
+
+static struct wg_figure read_processing(const struct wg_run_result *run, const char *exporter,
+                                        uint32_t which) {
+    (void)exporter;
+    return slowest_recovery(run->availability, WG_OF_PROCESSING, which == FROM_END);
+}
+
+static struct wg_figure read_exporting(const struct wg_run_result *run, const char *exporter,
+                                       uint32_t which) {
+    (void)exporter;
+    return slowest_recovery(run->availability, WG_OF_EXPORTING, which == FROM_END);
+}
+
+static struct wg_figure read_restarts(const struct wg_run_result *run, const char *exporter,
+                                      uint32_t which) {
+    struct wg_figure most = run->availability->restart_count > 0 ? zero : unknown;
+    (void)exporter, (void)which;
+    for (uint32_t i = 0; i < run->availability->restart_count; i++) {
+        most = wg_figure_max(most, wg_time_figure(run->availability->restarts[i].catch_up_ns));
+    }
+    return most;
+}
+
+static struct wg_figure read_steps(const struct wg_run_result *run, const char *exporter,
+                                   uint32_t which) {
+    struct wg_figure most = run->step_time_count > 0 && !wg_step_has_failed(run) ? zero : unknown;
+    (void)exporter, (void)which;
+    for (uint32_t i = 0; i < run->step_time_count; i++) {
+        most = wg_figure_max(most, wg_time_figure(run->step_times[i].duration_ns));
+    }
+    return most;
+}
+
+enum { COMMITTED, EXPORTED, FULL_TIME, LOG_PEAK, LOG_AT_END };
+
+static struct wg_figure read_total(const struct wg_run_result *run, const char *exporter,
+                                   uint32_t which) {
+    const uint64_t values[] = {[COMMITTED] = run->committed - run->added_records,
+                               [EXPORTED] = wg_run_deliveries(run),
+                               [FULL_TIME] = (uint64_t)run->usage->full.total_ns,
+                               [LOG_PEAK] = run->log_bytes_peak,
+                               [LOG_AT_END] = run->log_bytes_final};
+    (void)exporter;
+    return (struct wg_figure){values[which], true};
+}
+
+static struct wg_figure read_records(const struct wg_run_result *run, const char *exporter,
+                                     uint32_t which) {
+    return wg_run_figures(run, exporter).of[which];
+}
+
+enum { LONGEST, PERCENTILE_99, MEDIAN };
+
+static struct wg_figure read_latency(const struct wg_run_result *run, const char *exporter,
+                                     uint32_t which) {
+    for (uint32_t i = 0; i < run->latency_count; i++) {
+        const struct wg_result_latency *own = &run->latencies[i];
+        if (strcmp(own->exporter, exporter) == 0 && own->records > 0) {
+            const int64_t times[] = {own->max_ns, own->p99_ns, own->median_ns};
+            bool has_all = read_records(run, exporter, WG_FIGURE_LOST).value == 0;
+            return (struct wg_figure){(uint64_t)times[which], has_all};
+        }
+    }
+    return unknown;
+}
+
+static struct wg_figure read_incidents(const struct wg_run_result *run, const char *exporter,
+                                       uint32_t which) {
+    (void)which;
+    for (uint32_t i = 0; i < run->latency_count; i++) {
+        const struct wg_result_latency *own = &run->latencies[i];
+        if (strcmp(own->exporter, exporter) == 0 && own->incidents > 0) {
+            return (struct wg_figure){(uint64_t)own->incident_max_ns, own->unmarked_incidents == 0};
+        }
+    }
+    return unknown;
+}
+
+enum { CATCH_UP, RECORDS_BEHIND };
+
+static struct wg_figure read_backlog(const struct wg_run_result *run, const char *exporter,
+                                     uint32_t which) {
+    for (uint32_t i = 0; i < run->usage->backlog_count; i++) {
+        const struct wg_backlog *own = &run->usage->backlogs[i];
+        if (strcmp(own->exporter, exporter) == 0) {
+            uint64_t ns = wg_time_figure(own->until_ns - own->recovery_ns).value;
+            return (struct wg_figure){which == CATCH_UP ? ns : own->records, own->caught_up};
+        }
+    }
+    return zero;
+}
+
+enum { DISK, LOGS, SNAPSHOTS, STATE };
+
+static struct wg_figure read_brokers(const struct wg_run_result *run, const char *exporter,
+                                     uint32_t which) {
+    struct wg_figure most = zero;
+    (void)exporter;
+    for (uint32_t i = 0; i < run->usage->broker_count; i++) {
+        const struct wg_broker_usage *own = &run->usage->brokers[i];
+        const struct wg_bytes_used sizes[] = {own->disk, own->log, own->snapshots, own->state};
+        most = wg_figure_max(most, (struct wg_figure){sizes[which].peak, true});
+    }
+    return most;
+}
+
+enum { PER_DAY, STEADY_SIZE, TASK_BACKLOG, TASK_DELAY, EXPIRED_EARLY, SHORTEST_RETENTION };
+
+/* If nothing expired, it is at least the age of the oldest document; unless the settings will
+ * delete the newest documents of an index sooner than that. */
+static struct wg_figure shortest_retention(const struct wg_expiry *expiry) {
+    if (expiry->documents > 0) {
+        return (struct wg_figure){(uint64_t)expiry->shortest_ns, true};
+    }
+    int64_t ms = expiry->oldest_ns / MILLION;
+    if (expiry->minimum_age_ms > 0 && expiry->minimum_age_ms - expiry->index_period_ms < ms) {
+        ms = expiry->minimum_age_ms - expiry->index_period_ms;
+    }
+    return (struct wg_figure){ms > 0 ? (uint64_t)ms * MILLION : 0, false};
+}
+
+static struct wg_figure figure_of_sink(const struct wg_growth *sink, uint32_t which) {
+    bool is_exact = sink->state == WG_GROWTH_MEASURED && !sink->is_lower_bound;
+    bool has_task = sink->task.kind != WG_TASK_NONE && sink->task.largest_backlog > 0;
+    switch (which) {
+    case PER_DAY:
+        return (struct wg_figure){sink->bytes_per_day, is_exact};
+    case STEADY_SIZE:
+        return wg_growth_steady(sink) == WG_STEADY_BOUNDED
+                   ? (struct wg_figure){wg_growth_steady_bytes(sink), is_exact}
+                   : unknown;
+    case EXPIRED_EARLY:
+        return (struct wg_figure){sink->expiry.early, sink->state != WG_GROWTH_NOT_SEEN};
+    case SHORTEST_RETENTION:
+        return shortest_retention(&sink->expiry);
+    case TASK_BACKLOG:
+        return (struct wg_figure){sink->task.largest_backlog, has_task};
+    default:
+        return (struct wg_figure){(uint64_t)sink->task.longest_delay_ns, has_task};
+    }
+}
+
+static struct wg_figure read_sink(const struct wg_run_result *run, const char *exporter,
+                                  uint32_t which) {
+    for (uint32_t i = 0; i < run->usage->sink_count; i++) {
+        if (strcmp(run->usage->sinks[i].exporter, exporter) == 0) {
+            return figure_of_sink(&run->usage->sinks[i], which);
+        }
+    }
+    return unknown;
+}
+
+/* Results without accounting are from a version that did not measure expiry. */
+static struct wg_figure read_expiry(const struct wg_run_result *run, const char *exporter,
+                                    uint32_t which) {
+    return run->accounting == NULL ? unknown : read_sink(run, exporter, which);
+}
+
+static struct wg_figure read_fate(const struct wg_run_result *run, const char *exporter,
+                                  uint32_t which) {
+    const struct wg_account *own = wg_account_of(run, exporter);
+    return own == NULL ? unknown
+                       : (struct wg_figure){own->of[which], own->of[SIM_FATE_UNVERIFIED] == 0};
+}
+
+enum { DISCARDED_RECORDS, DISCARDED_INSTANCES, DISCARDED_TIME };
+
+static struct wg_figure read_discards(const struct wg_run_result *run, const char *exporter,
+                                      uint32_t which) {
+    (void)exporter;
+    if (run->accounting == NULL) {
+        return unknown;
+    }
+    const struct sim_discards *all = &run->accounting->discards;
+    const uint64_t values[] = {all->records, all->instances, (uint64_t)all->span_ns};
+    bool is_whole = which == DISCARDED_RECORDS || !all->is_partial;
+    return (struct wg_figure){values[which], is_whole && !wg_restore_has_failed(run)};
+}
+
+static struct wg_figure read_counter(const struct wg_run_result *run, const char *name) {
+    for (uint32_t i = 0; i < run->counter_count; i++) {
+        if (strcmp(run->counters[i].name, name) == 0) {
+            return (struct wg_figure){run->counters[i].value, true};
+        }
+    }
+    return unknown;
+}
+
+enum { OUT_OF_ORDER, SPLIT_INSTANCES };
+
+static struct wg_figure read_order(const struct wg_run_result *run, const char *exporter,
+                                   uint32_t which) {
+    char name[160];
+    snprintf(name, sizeof name, "queue.%s.%s", exporter,
+             which == OUT_OF_ORDER ? "outOfOrder" : "splitInstances");
+    return read_counter(run, name);
+}
+
+enum { COMPLETED, CANCELLED, OPEN, OPEN_INCIDENTS };
+
+static struct wg_figure read_instances(const struct wg_run_result *run, const char *exporter,
+                                       uint32_t which) {
+    static const char *const counters[] = {"bpmn.completed", "bpmn.terminated", "bpmn.open",
+                                           "bpmn.openIncidents"};
+    (void)exporter;
+    return read_counter(run, counters[which]);
+}
+
+static const struct wg_figure_source
+    leaders = {read_leaders, false, NULL},
+    requests = {read_requests, false, "no request was sent"},
+    disruptions = {read_disruption, false, "no request was sent, or the disruption did not end"},
+    processing = {read_processing, false, "there was no fault, or no request succeeded after one"},
+    exporting = {read_exporting, false,
+                 "there was no fault or nothing to export, or an exporter did not catch up"},
+    restarts = {read_restarts, false, "no broker restarted, or one did not catch up"},
+    steps = {read_steps, false, "no step was carried out, or one failed or did not finish"},
+    incidents = {read_incidents, true,
+                 "the exporter is not `camunda`, there was no incident, or one was not marked"},
+    totals = {read_total, false, NULL},
+    deliveries = {read_records, true, NULL},
+    contents = {read_records, true, "Waggle cannot count the sink's records"},
+    fates = {read_fate, true, "Waggle cannot count the sink's records"},
+    discards = {read_discards, false, "a restore failed, or the discarded records were not seen"},
+    expiries = {read_expiry, true, "no document reached a simulated sink"},
+    ages = {read_expiry, true, "no document expired"},
+    queues = {read_order, true, "no stream, list or topic shows the positions of records"},
+    latencies = {read_latency, true, "no record was stored, or some were lost"},
+    backlogs = {read_backlog, true, "the exporter did not catch up"},
+    brokers = {read_brokers, false, NULL},
+    growth = {read_sink, true, "the growth could not be measured"},
+    steady_sizes = {read_sink, true, "the size is unbounded, or could not be measured"},
+    tasks = {read_sink, true,
+             "the exporter has no such task, or nothing became due in the scenario"},
+    instances = {read_instances, false, "the workload has no general BPMN model"};
+
+const struct wg_named_figure wg_named_figures[] = {
+    {"timeWithoutLeader", WG_UNIT_NS, &leaders, 0, "time without a leader"},
+    {"failedRequests", WG_UNIT_COUNT, &requests, FAILED, "number of failed requests"},
+    {"failedRequestShare", WG_UNIT_PER_MILLION, &requests, FAILED_SHARE,
+     "share of failed requests"},
+    {"timedOutRequests", WG_UNIT_COUNT, &requests, TIMED_OUT, "number of requests that timed out"},
+    {"rejectedRequests", WG_UNIT_COUNT, &requests, REJECTED, "number of rejected requests"},
+    {"rejectedCreations", WG_UNIT_COUNT, &requests, REJECTED_CREATIONS,
+     "number of rejected requests to create an instance"},
+    {"longestDisruption", WG_UNIT_NS, &disruptions, 0, "longest disruption of processing"},
+    {"processingRecovery", WG_UNIT_NS, &processing, FROM_START,
+     "time from a fault until processing recovered"},
+    {"exportingRecovery", WG_UNIT_NS, &exporting, FROM_START,
+     "time from a fault until exporting recovered"},
+    {"processingRecoveryAfterEnd", WG_UNIT_NS, &processing, FROM_END,
+     "time from a fault's end until processing recovered"},
+    {"exportingRecoveryAfterEnd", WG_UNIT_NS, &exporting, FROM_END,
+     "time from a fault's end until exporting recovered"},
+    {"brokerCatchUp", WG_UNIT_NS, &restarts, 0,
+     "longest time from a broker's restart until it had caught up"},
+    {"longestStep", WG_UNIT_NS, &steps, 0, "longest duration of a step"},
+    {"committed", WG_UNIT_COUNT, &totals, COMMITTED, "number of committed records"},
+    {"exported", WG_UNIT_COUNT, &totals, EXPORTED, "number of deliveries to all exporters"},
+    {"deliveredAgain", WG_UNIT_COUNT, &deliveries, WG_FIGURE_DELIVERED_AGAIN,
+     "number of records delivered again"},
+    {"storedTwice", WG_UNIT_COUNT, &contents, WG_FIGURE_STORED_TWICE,
+     "number of records stored twice"},
+    {"skipped", WG_UNIT_COUNT, &deliveries, WG_FIGURE_SKIPPED, "number of records skipped"},
+    {"lost", WG_UNIT_COUNT, &contents, WG_FIGURE_LOST, "number of records lost"},
+    {"missed", WG_UNIT_COUNT, &deliveries, WG_FIGURE_MISSED,
+     "number of records missed while disabled"},
+    {"discardedRecords", WG_UNIT_COUNT, &discards, DISCARDED_RECORDS,
+     "number of committed records discarded from the log"},
+    {"discardedInstances", WG_UNIT_COUNT, &discards, DISCARDED_INSTANCES,
+     "number of instances discarded from the log"},
+    {"discardedTime", WG_UNIT_NS, &discards, DISCARDED_TIME,
+     "longest period of work that a restore discarded"},
+    {"expired", WG_UNIT_COUNT, &fates, SIM_FATE_EXPIRED, "number of records deleted by retention"},
+    {"expiredEarly", WG_UNIT_COUNT, &expiries, EXPIRED_EARLY,
+     "number of documents deleted before their minimum age"},
+    {"shortestRetention", WG_UNIT_NS, &ages, SHORTEST_RETENTION,
+     "shortest time for which an expired document was kept"},
+    {"outOfOrder", WG_UNIT_COUNT, &queues, OUT_OF_ORDER, "number of records stored out of order"},
+    {"splitInstances", WG_UNIT_COUNT, &queues, SPLIT_INSTANCES,
+     "number of instances in several partitions of a topic"},
+    {"timeUntilStored", WG_UNIT_NS, &latencies, LONGEST, "longest time until a record was stored"},
+    {"timeUntilStoredP99", WG_UNIT_NS, &latencies, PERCENTILE_99,
+     "99th percentile of the time until a record was stored"},
+    {"timeUntilStoredMedian", WG_UNIT_NS, &latencies, MEDIAN,
+     "median time until a record was stored"},
+    {"timeUntilIncidentVisible", WG_UNIT_NS, &incidents, 0,
+     "longest time until an incident was visible"},
+    {"catchUp", WG_UNIT_NS, &backlogs, CATCH_UP, "time to catch up with the longest backlog"},
+    {"backlog", WG_UNIT_COUNT, &backlogs, RECORDS_BEHIND,
+     "number of records in the longest backlog"},
+    {"diskFullTime", WG_UNIT_NS, &totals, FULL_TIME, "time for which a disk was full"},
+    {"diskPeak", WG_UNIT_BYTES, &brokers, DISK, "peak disk use of a broker"},
+    {"brokerLogPeak", WG_UNIT_BYTES, &brokers, LOGS, "peak size of all logs of a broker"},
+    {"snapshotPeak", WG_UNIT_BYTES, &brokers, SNAPSHOTS, "peak size of a broker's snapshots"},
+    {"statePeak", WG_UNIT_BYTES, &brokers, STATE, "peak size of a broker's state"},
+    {"logPeak", WG_UNIT_BYTES, &totals, LOG_PEAK, "peak size of a replica's log"},
+    {"logAtEnd", WG_UNIT_BYTES, &totals, LOG_AT_END, "final size of the largest replica's log"},
+    {"sinkGrowthPerDay", WG_UNIT_BYTES, &growth, PER_DAY, "daily growth of the sink"},
+    {"sinkSteadySize", WG_UNIT_BYTES, &steady_sizes, STEADY_SIZE, "steady size of the sink"},
+    {"cleanupBacklog", WG_UNIT_COUNT, &tasks, TASK_BACKLOG,
+     "largest backlog of the archiver or history cleanup"},
+    {"cleanupDelay", WG_UNIT_NS, &tasks, TASK_DELAY,
+     "longest delay of the archiver or history cleanup"},
+    {"completedInstances", WG_UNIT_COUNT, &instances, COMPLETED, "number of completed instances"},
+    {"cancelledInstances", WG_UNIT_COUNT, &instances, CANCELLED, "number of cancelled instances"},
+    {"openInstances", WG_UNIT_COUNT, &instances, OPEN, "number of open instances at the end"},
+    {"openIncidents", WG_UNIT_COUNT, &instances, OPEN_INCIDENTS,
+     "number of open incidents at the end"},
+};
+const uint32_t wg_named_figure_count = sizeof wg_named_figures / sizeof *wg_named_figures;
+
+const struct wg_named_figure *wg_figure_named(const char *name) {
+    for (uint32_t i = 0; i < wg_named_figure_count; i++) {
+        if (strcmp(wg_named_figures[i].name, name) == 0) {
+            return &wg_named_figures[i];
+        }
+    }
+    return NULL;
+}
+
+const char *wg_record_figure_name(enum wg_figure_kind kind) {
+    const struct wg_named_figure *figure = wg_named_figures;
+    while (figure->source->read != read_records || figure->which != kind) {
+        figure++;
+    }
+    return figure->name;
+}
+
+struct wg_figure wg_figure_read(const struct wg_named_figure *figure,
+                                const struct wg_run_result *run, const char *exporter) {
+    bool is_complete = run->availability != NULL && run->usage != NULL;
+    return is_complete ? figure->source->read(run, exporter, figure->which) : unknown;
+}
+
+bool wg_figure_is_unbounded(const struct wg_named_figure *figure, const struct wg_run_result *run,
+                            const char *exporter) {
+    bool is_size = figure->source == &steady_sizes && run->usage != NULL;
+    for (uint32_t i = 0; is_size && i < run->usage->sink_count; i++) {
+        if (strcmp(run->usage->sinks[i].exporter, exporter) == 0) {
+            return wg_growth_steady(&run->usage->sinks[i]) == WG_STEADY_UNBOUNDED;
+        }
+    }
+    return false;
+}
+
+static const struct {
+    const char *key, *name;
+} units[] = {[WG_UNIT_COUNT] = {"count", "number"},
+             [WG_UNIT_NS] = {"ns", "duration"},
+             [WG_UNIT_BYTES] = {"bytes", "size"},
+             [WG_UNIT_PER_MILLION] = {"per_million", "percentage"}};
+
+const char *wg_unit_key(enum wg_unit unit) { return units[unit].key; }
+
+const char *wg_unit_name(enum wg_unit unit) { return units[unit].name; }
+
+struct wg_phrase wg_amount_phrase(enum wg_unit unit, struct wg_figure amount) {
+    if (unit == WG_UNIT_COUNT || (!amount.known && amount.value == 0)) {
+        return wg_figure_phrase(amount);
+    }
+    struct wg_phrase value = unit == WG_UNIT_NS      ? wg_span((int64_t)amount.value)
+                             : unit == WG_UNIT_BYTES ? wg_size(amount.value)
+                                                     : wg_phrase("%.3g%%",
+                                                                 (double)amount.value / 1e4);
+    return wg_phrase("%s%s", amount.known ? "" : "at least ", value.text);
+}

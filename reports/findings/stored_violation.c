@@ -1,0 +1,69 @@
+/* The only code that parses the message of a violation. The phrases are those that older builds
+ * wrote: do not update them when messages are reworded. */
+#include "reports/findings/stored_violation.h"
+
+#include "sim/base/memory.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* The first positive number that follows `phrase`; 0 = none. */
+static int64_t number_after(const char *message, const char *phrase) {
+    int64_t number = 0;
+    for (const char *at = message; number <= 0 && (at = strstr(at, phrase)) != NULL;) {
+        at += strlen(phrase);
+        number = strtoll(at, NULL, 10);
+    }
+    return number > 0 ? number : 0;
+}
+
+static int64_t position_in(const char *message) {
+    static const char *const phrases[] = {"while record ", "has position ", "record ", "position "};
+    int64_t position = 0;
+    for (size_t i = 0; i < sizeof phrases / sizeof *phrases && position == 0; i++) {
+        position = number_after(message, phrases[i]);
+    }
+    return position;
+}
+
+static const char *liveness_reason(const char *message) {
+    static const char *const rows[][2] = {{"never acknowledges", WG_REASON_NEVER_ACKNOWLEDGES},
+                                          {"it refuses record", WG_REASON_RECORD_REJECTED},
+                                          {"has not completed", WG_REASON_RECORD_PENDING},
+                                          {"call fails", WG_REASON_CALL_FAILS}};
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        if (strstr(message, rows[i][0]) != NULL) {
+            return rows[i][1];
+        }
+    }
+    return "unknown";
+}
+
+/* "file:line" of "file:line: condition", or NULL. */
+static char *location_in(const char *message) {
+    const char *end = strstr(message, ": ");
+    return end == NULL ? NULL : sim_must(strndup(message, (size_t)(end - message)));
+}
+
+void wg_violation_derive_fields(struct wg_result_violation *violation) {
+    static const char unlisted[] = " further violations";
+    const char *message = violation->message == NULL ? "" : violation->message;
+    const char *invariant = violation->invariant == NULL ? "" : violation->invariant;
+    const char *reason = "unknown";
+    char *rest;
+    uint64_t count = strtoull(message, &rest, 10);
+    if (strncmp(rest, unlisted, sizeof unlisted - 1) == 0) {
+        reason = WG_REASON_UNLISTED;
+        violation->count = count;
+    } else if (strcmp(invariant, "liveness") == 0) {
+        reason = liveness_reason(message);
+    } else if (strcmp(invariant, "assertion") == 0) {
+        reason = WG_REASON_ASSERTION;
+        violation->location = location_in(message);
+    } else if (strcmp(invariant, "expectation") == 0 || strcmp(invariant, "fault-target") == 0) {
+        violation->line = (uint32_t)number_after(message, " in line ");
+    }
+    violation->reason = sim_must_copy(reason);
+    violation->position = position_in(message);
+    violation->index = number_after(message, "entry ");
+}

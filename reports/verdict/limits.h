@@ -1,0 +1,40 @@
+/* What a run measured for each entry of `expect` that has bounds. This is `limits` in results. */
+#ifndef WG_REPORTS_LIMITS_H
+#define WG_REPORTS_LIMITS_H
+
+#include "reports/figures/figure_table.h"
+
+struct json_t;
+
+#define WG_NO_MAXIMUM UINT64_MAX
+
+struct wg_limit {
+    char *name;     /* for people: "processing recovery" */
+    char *exporter; /* ID or NULL */
+    uint32_t line;  /* in the scenario file */
+    enum wg_unit unit;
+    bool counts_events; /* it checks that something happened, and is not a figure of the run */
+    bool in_some_seed;  /* one run of the sweep must meet it, so a single run cannot fail it */
+    struct wg_figure value;
+    uint64_t min, max;
+    char *detail; /* why it was not met, or NULL */
+};
+
+/* An unknown value is outside of all bounds, unless its lower bound reaches a mere minimum. */
+bool wg_limit_held(const struct wg_limit *limit);
+/* Whether `a` is further outside of its bounds than `b`, or closer to them. */
+bool wg_limit_is_worse(const struct wg_limit *a, const struct wg_limit *b);
+/* Whether both are about the same entry of `expect` and the same exporter. */
+bool wg_limit_is_same(const struct wg_limit *a, const struct wg_limit *b);
+/* The name of the limit on a figure: "processing recovery" for "processingRecovery". */
+struct wg_phrase wg_limit_name(const char *figure);
+/* Copies the strings. Of several values for the same limit, the run keeps the worst. */
+void wg_limit_add(struct wg_run_result *run, struct wg_limit limit);
+
+/* A new reference. */
+struct json_t *wg_limits_to_json(const struct wg_run_result *run);
+/* Results of earlier versions have no list; their broken limits are taken from their violations. */
+void wg_limits_from_json(const struct json_t *list, struct wg_run_result *run);
+void wg_limits_free(struct wg_run_result *run);
+
+#endif

@@ -1,0 +1,544 @@
+/* See run_notices.h. Everything that a result says beyond its figures passes through this file. */
+#include "reports/verdict/run_notices.h"
+
+#include "reports/figures/expiry.h"
+#include "reports/findings/failure.h"
+#include "reports/overview/headline.h"
+#include "reports/verdict/not_checked.h"
+#include "reports/overview/overview_parts.h"
+#include "reports/report_table.h"
+#include "reports/verdict/sometimes.h"
+#include "reports/verdict/steps.h"
+#include "reports/figures/summary.h"
+#include "reports/verdict/warnings.h"
+#include "sim/base/counter_names.h"
+#include "sim/base/text.h"
+#include "sim/base/verbose.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define SKIPPED_FAULTS "fault.skipped."
+#define FIRED_FAULTS "fault.fired."
+#define SCENARIOS_NAMED 2u
+#define ROWS_PER_KIND 3u
+
+struct reading {
+    struct wg_notices notices;
+    const struct wg_report *part;
+    const struct wg_run_result *end;
+    bool is_generated; /* the scenarios are Waggle's */
+    bool is_trial;     /* they test one exporter, which needs no name */
+};
+
+static void add(struct reading *reading, struct wg_notice notice) {
+    bool is_provoked = reading->is_generated && wg_notice_kind_is_gap(notice.kind) &&
+                       notice.effect == WG_EFFECT_ROW;
+    struct text text = {0};
+    if (is_provoked) {
+        text_format(&text, "%s (no action is needed)", notice.text);
+        notice.text = text_terminate(&text);
+    }
+    wg_notices_add(&reading->notices, notice);
+    text_free(&text);
+}
+
+/* Waggle's own scenarios provoke trouble on purpose, and the user cannot change them. */
+static enum wg_notice_effect effect_of_gap(const struct reading *reading) {
+    return reading->is_generated ? WG_EFFECT_ROW : WG_EFFECT_VERDICT;
+}
+
+/* --- verdicts --------------------------------------------------------------------------------- */
+
+static void add_verdicts(struct reading *reading) {
+    struct wg_report_totals totals = wg_report_count(reading->part);
+    const struct {
+        enum wg_notice_kind kind;
+        uint32_t runs;
+    } rows[] = {{WG_NOTICE_ERROR, totals.errors},
+                {WG_NOTICE_VIOLATION, totals.failed},
+                {WG_NOTICE_NOT_RUN, totals.skipped}};
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        if (rows[i].runs > 0) {
+            add(reading, (struct wg_notice){.kind = rows[i].kind, .runs = rows[i].runs});
+        }
+    }
+}
+
+/* --- steps and faults ------------------------------------------------------------------------- */
+
+static void add_step(void *ctx, const struct wg_step_issue *issue, const char *line) {
+    struct reading *reading = ctx;
+    const struct wg_report *part = reading->part;
+    struct wg_phrase topic = wg_phrase("step %u (%s)", issue->step, issue->name);
+    struct wg_phrase brief = wg_steps_phrase(part->runs, part->run_count, issue->outcome);
+    struct wg_notice notice = {.kind = issue->outcome == WG_STEP_FAILED ? WG_NOTICE_FAILED_STEP
+                                       : issue->outcome == WG_STEP_NOT_SIMULATED
+                                           ? WG_NOTICE_UNSIMULATED_STEP
+                                           : WG_NOTICE_REMARK,
+                               .topic = topic.text,
+                               .text = line};
+    if (reading->is_generated) {
+        notice.topic = "steps";
+        notice.effect = WG_EFFECT_ROW;
+    }
+    if (notice.kind == WG_NOTICE_REMARK) {
+        notice.label = "step";
+        notice.brief = brief.text;
+    }
+    if (notice.kind != WG_NOTICE_REMARK || !reading->is_generated) {
+        add(reading, notice);
+    }
+}
+
+static uint64_t counter_of(const struct wg_run_result *run, const char *prefix, const char *name) {
+    for (uint32_t i = 0; i < run->counter_count; i++) {
+        const char *own = run->counters[i].name;
+        if (strncmp(own, prefix, strlen(prefix)) == 0 && strcmp(own + strlen(prefix), name) == 0) {
+            return run->counters[i].value;
+        }
+    }
+    return 0;
+}
+
+static bool has_ever_fired(const struct reading *reading, const char *fault) {
+    const struct wg_run_result *run = reading->part->runs;
+    while (run < reading->end && counter_of(run, FIRED_FAULTS, fault) == 0) {
+        run++;
+    }
+    return run < reading->end;
+}
+
+/* The faults that the nemesis has drawn in this run, but that no run has injected. */
+static struct wg_phrase skipped_faults(const struct reading *reading,
+                                       const struct wg_run_result *run) {
+    struct wg_phrase names = {""};
+    for (uint32_t i = 0; i < run->counter_count; i++) {
+        const char *name = run->counters[i].name;
+        if (run->counters[i].value > 0 &&
+            strncmp(name, SKIPPED_FAULTS, strlen(SKIPPED_FAULTS)) == 0 &&
+            !has_ever_fired(reading, name + strlen(SKIPPED_FAULTS))) {
+            wg_phrase_add(&names, "%s%s", names.text[0] != '\0' ? ", " : "",
+                          name + strlen(SKIPPED_FAULTS));
+        }
+    }
+    return names;
+}
+
+static uint32_t runs_made(const struct reading *reading) {
+    struct wg_report_totals totals = wg_report_count(reading->part);
+    return totals.passed + totals.failed + totals.errors;
+}
+
+/* Empty for all runs. */
+static struct wg_phrase share_of(const struct reading *reading, uint32_t runs) {
+    uint32_t all = runs_made(reading);
+    return runs < all ? wg_phrase(" in %s of %s", wg_count(runs).text, wg_counted(all, "run").text)
+                      : (struct wg_phrase){""};
+}
+
+static uint32_t runs_with(const struct reading *reading, const char *counter) {
+    uint32_t runs = 0;
+    for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
+        runs += counter_of(run, "", counter) > 0;
+    }
+    return runs;
+}
+
+static void add_idle_nemesis(struct reading *reading, uint32_t idle, struct wg_phrase skipped) {
+    struct wg_phrase share = share_of(reading, idle);
+    struct wg_phrase brief = wg_phrase("the nemesis injected no fault%s", share.text);
+    struct wg_phrase text =
+        skipped.text[0] == '\0'
+            ? wg_phrase("the nemesis drew no fault that it could inject%s; raise its `until`, or "
+                        "lower `every`",
+                        share.text)
+            : wg_phrase("the nemesis skipped every %s%s, because it had no target or would have "
+                        "exceeded the fault budget; add replicas, or set `budget: exceed`",
+                        skipped.text, share.text);
+    add(reading, (struct wg_notice){.kind = WG_NOTICE_IDLE_FAULT,
+                                    .effect = effect_of_gap(reading),
+                                    .topic = "nemesis",
+                                    .text = text.text,
+                                    .brief = brief.text,
+                                    .runs = idle});
+}
+
+static void add_nemesis(struct reading *reading) {
+    struct wg_phrase skipped = {""};
+    uint32_t idle = runs_with(reading, WG_IDLE_NEMESIS_COUNTER);
+    for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
+        skipped = skipped.text[0] == '\0' ? skipped_faults(reading, run) : skipped;
+    }
+    if (idle > 0) {
+        add_idle_nemesis(reading, idle, skipped);
+    } else if (skipped.text[0] != '\0' && !reading->is_generated) {
+        struct wg_phrase text = wg_phrase(
+            "%s: drawn by the nemesis, but without a target or beyond the fault budget",
+            skipped.text);
+        add(reading, (struct wg_notice){.kind = WG_NOTICE_IDLE_FAULT,
+                                        .effect = WG_EFFECT_ROW,
+                                        .text = text.text});
+    }
+}
+
+static void add_idle_fault(struct reading *reading, const char *counter) {
+    uint32_t idle = runs_with(reading, counter);
+    const char *fault = counter + strlen(WG_IDLE_FAULT_COUNTERS);
+    struct wg_phrase brief = wg_phrase("%s had no effect%s", fault, share_of(reading, idle).text);
+    struct wg_phrase text =
+        wg_phrase("%s hit nothing%s; check its time and target%s", fault,
+                  share_of(reading, idle).text,
+                  strcmp(fault, "sink.down") == 0 ? ", and use file.error for local files" : "");
+    add(reading, (struct wg_notice){.kind = WG_NOTICE_IDLE_FAULT,
+                                    .topic = counter,
+                                    .label = "no effect",
+                                    .text = text.text,
+                                    .brief = brief.text,
+                                    .runs = idle});
+}
+
+static void add_idle_faults(struct reading *reading) {
+    for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
+        for (uint32_t i = 0; i < run->counter_count; i++) {
+            const char *name = run->counters[i].name;
+            if (strncmp(name, WG_IDLE_FAULT_COUNTERS, strlen(WG_IDLE_FAULT_COUNTERS)) == 0 &&
+                wg_notices_find(&reading->notices, WG_NOTICE_IDLE_FAULT, name) == NULL) {
+                add_idle_fault(reading, name);
+            }
+        }
+    }
+}
+
+void wg_notices_weigh_idle_faults(struct wg_notices *notices, uint32_t runs) {
+    for (uint32_t i = 0; i < notices->count; i++) {
+        struct wg_notice *notice = &notices->all[i];
+        if (notice->kind == WG_NOTICE_IDLE_FAULT && notice->effect == WG_EFFECT_VERDICT &&
+            2 * (uint64_t)notice->runs < runs) {
+            notice->effect = WG_EFFECT_HEADLINE;
+        }
+    }
+}
+
+/* A listed fault that never began fails a scenario, but not the exporter that it tests. */
+static void add_missed_faults(struct reading *reading, const struct wg_run_result *run) {
+    for (uint32_t i = 0; i < run->violation_count; i++) {
+        const struct wg_result_violation *own = &run->violations[i];
+        if (wg_violation_counts(own) && strcmp(own->invariant, "fault-target") == 0) {
+            add(reading, (struct wg_notice){.kind = WG_NOTICE_IDLE_FAULT,
+                                            .effect = effect_of_gap(reading),
+                                            .topic = own->invariant,
+                                            .text = own->message});
+            return;
+        }
+    }
+}
+
+/* --- exporters -------------------------------------------------------------------------------- */
+
+static bool was_always_idle(const struct reading *reading, const char *exporter) {
+    for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
+        for (uint32_t i = 0; i < run->export_count; i++) {
+            const struct wg_result_export *row = &run->exports[i];
+            if (strcmp(row->exporter, exporter) == 0 && row->delivered > row->added.delivered) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+static void add_idle_exporter(struct reading *reading, enum wg_notice_effect effect,
+                              struct wg_phrase brief, const char *advice) {
+    struct wg_phrase text = wg_phrase("%s; check %s", brief.text, advice);
+    add(reading, (struct wg_notice){.kind = WG_NOTICE_IDLE_EXPORTER,
+                                    .effect = reading->is_generated ? WG_EFFECT_ROW : effect,
+                                    .text = text.text,
+                                    .brief = brief.text});
+}
+
+/* Beside a busy exporter, an idle one may be the point of the scenario. */
+static void add_idle_exporters(struct reading *reading) {
+    const struct wg_run_result *run = wg_first_completed(reading->part);
+    if (run->verdict != WG_PASSED || run->violation_count > 0) { /* that may be the reason */
+        return;
+    }
+    uint32_t idle = 0;
+    for (uint32_t i = 0; i < run->export_count; i++) {
+        idle += was_always_idle(reading, run->exports[i].exporter);
+    }
+    for (uint32_t i = 0; idle > 0 && i < run->export_count; i++) {
+        const char *exporter = run->exports[i].exporter;
+        if (was_always_idle(reading, exporter)) {
+            add_idle_exporter(
+                reading, idle == run->export_count ? WG_EFFECT_VERDICT : WG_EFFECT_HEADLINE,
+                wg_phrase("%s received no record", exporter), "the workload and its filter");
+        }
+    }
+    if (idle == 0 && !reading->is_generated &&
+        runs_with(reading, sim_counter_empty_states) == runs_made(reading)) {
+        add_idle_exporter(reading, WG_EFFECT_VERDICT, wg_phrase("a sink stayed empty"),
+                          "that the exporter writes to the sink which the scenario names");
+    }
+}
+
+/* --- warnings --------------------------------------------------------------------------------- */
+
+static void add_warning(struct reading *reading, struct wg_phrase topic, struct wg_phrase text,
+                        const char *brief) {
+    add(reading, (struct wg_notice){.kind = WG_NOTICE_WARNING,
+                                    .topic = topic.text,
+                                    .text = text.text,
+                                    .brief = brief});
+}
+
+static void add_stored_warnings(struct reading *reading, const struct wg_run_result *run) {
+    for (uint32_t i = 0; i < run->warnings.count; i++) {
+        const struct wg_warning *own = &run->warnings.all[i];
+        if (!reading->is_generated || !wg_warning_is_about_cluster(own)) {
+            struct wg_phrase topic = wg_phrase("%s %s", own->kind, own->subject);
+            add(reading, (struct wg_notice){
+                             .kind = WG_NOTICE_WARNING, .topic = topic.text, .text = own->message});
+        }
+    }
+}
+
+/* What went wrong for an operator, although it violates no invariant. */
+static void add_troubles(struct reading *reading) {
+    const struct wg_report *part = reading->part;
+    struct wg_summary summary = wg_summary_of(part->runs, part->run_count);
+    const struct wg_growth *behind = wg_growth_first_behind(&summary.growth);
+    const struct wg_phrase outages[] = {wg_leaderless_clause(part->runs, part->run_count),
+                                        wg_failed_requests_clause(part->runs, part->run_count)};
+    if (summary.refusal != NULL) {
+        struct wg_phrase text = wg_refusal_phrase(&summary);
+        add(reading, (struct wg_notice){
+                         .kind = WG_NOTICE_FAILED_STEP, .topic = "a restore", .text = text.text});
+    }
+    for (size_t i = 0; i < sizeof outages / sizeof *outages; i++) {
+        if (outages[i].text[0] != '\0') {
+            add(reading, (struct wg_notice){.kind = WG_NOTICE_REMARK,
+                                            .topic = outages[i].text,
+                                            .brief = outages[i].text});
+        }
+    }
+    if (summary.usage.full_runs > 0) {
+        add_warning(reading, wg_phrase("full disk"), wg_usage_full_line(&summary.usage),
+                    wg_full_disk_clause(part->runs, part->run_count).text);
+    }
+    if (behind != NULL) {
+        add_warning(reading, wg_phrase("task of %s", behind->exporter), wg_task_pace_line(behind),
+                    wg_phrase("%s cannot keep up", wg_task_name(behind)).text);
+    }
+    wg_summary_done(&summary);
+}
+
+static void add_expiry(struct reading *reading) {
+    const struct wg_growth *sink;
+    for (uint32_t e = 0; (sink = wg_worst_expiry(reading->part, e)) != NULL; e++) {
+        struct wg_phrase warning = wg_expiry_warning(sink);
+        if (warning.text[0] == '\0' && wg_expiry_was_premature(&sink->expiry)) {
+            warning =
+                wg_phrase("an index's age counts from its creation; start new ones more often");
+        }
+        if (warning.text[0] != '\0') {
+            add_warning(reading, wg_phrase("expiry of %s", sink->exporter),
+                        wg_phrase("%s: %s", sink->exporter, warning.text), NULL);
+        }
+    }
+}
+
+/* --- checks and figures ----------------------------------------------------------------------- */
+
+/* Such a warning begins with its table and column, and continues with the details of one run. */
+static struct wg_phrase first_two_words(const char *text) {
+    size_t len = strcspn(text, ":");
+    len += strspn(text + len, ": ");
+    len += strcspn(text + len, " ");
+    return wg_phrase("%.*s", (int)len, text);
+}
+
+static void add_entry(struct reading *reading, const struct wg_result_not_checked *entry,
+                      bool is_excused) {
+    struct wg_phrase subject = entry->exporter == NULL || reading->is_trial
+                                   ? wg_phrase("%s", entry->check)
+                                   : wg_phrase("%s for %s", entry->check, entry->exporter);
+    struct wg_phrase topic = reading->is_trial ? subject
+                                               : wg_phrase("%s: %s", subject.text, entry->reason);
+    struct wg_notice notice = {.kind = WG_NOTICE_SKIPPED_CHECK,
+                               .topic = topic.text,
+                               .subject = subject.text,
+                               .text = entry->reason};
+    if (is_excused) {
+        notice.kind = WG_NOTICE_REMARK;
+        notice.label = "excused";
+    } else if (strcmp(entry->check, WG_CHECK_OF_BUDGET) == 0) {
+        notice.kind = WG_NOTICE_SPENT_BUDGET;
+    } else if (strcmp(entry->check, WG_CHECK_OF_WARNINGS) == 0) {
+        notice.kind = WG_NOTICE_WARNING;
+        notice.subject = reading->is_trial ? NULL : entry->exporter;
+        topic = wg_phrase("%s: %s", subject.text, first_two_words(entry->reason).text);
+    } else if (wg_check_is_capability(entry->check)) {
+        notice.effect = WG_EFFECT_ROW;
+    }
+    add(reading, notice);
+}
+
+static void add_unseen_sinks(struct reading *reading, const struct wg_run_result *run) {
+    bool is_named = counter_of(run, "", sim_counter_empty_states) > 0;
+    for (uint32_t i = 0; i < run->export_count; i++) {
+        if (run->exports[i].sink == WG_SINK_UNSEEN) {
+            struct wg_phrase text = wg_phrase(
+                "what %s stored: its sink was not seen%s", run->exports[i].exporter,
+                is_named ? "" : "; set `sink.database` or `sink.contents`");
+            add(reading, (struct wg_notice){.kind = WG_NOTICE_SKIPPED_CHECK, .text = text.text});
+        }
+    }
+}
+
+/* Drawn scenarios skip too many different checks for a row each, so only those of the user's
+ * exporters get one. Returns whether it has left any out. */
+static bool add_checks(struct reading *reading, const struct wg_run_result *run) {
+    bool vary = wg_scenarios_vary(reading->part), left_out = false;
+    bool are_own = !vary || !wg_has_drawn_exporters(run);
+    for (uint32_t i = 0; i < run->not_checked_count; i++) {
+        if (!vary || (are_own && run->not_checked[i].exporter != NULL)) {
+            add_entry(reading, &run->not_checked[i], false);
+        } else {
+            left_out = true;
+        }
+    }
+    if (are_own) {
+        add_stored_warnings(reading, run);
+    }
+    /* A card tells from all of its runs whether it sees the sink, and its faults are excuses. */
+    if (are_own && !reading->is_trial) {
+        for (uint32_t i = 0; i < run->excused_count; i++) {
+            if (run->excused[i].exporter != NULL) {
+                add_entry(reading, &run->excused[i], true);
+            }
+        }
+        add_unseen_sinks(reading, run);
+    }
+    return left_out;
+}
+
+static void add_all_checks(struct reading *reading) {
+    uint32_t incomplete = 0;
+    for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
+        incomplete += add_checks(reading, run);
+        if (run->stopped != NULL) {
+            struct wg_phrase text =
+                wg_phrase("the rest of the run, and `expect`: stopped %s", run->stopped);
+            add(reading, (struct wg_notice){.kind = WG_NOTICE_SKIPPED_CHECK,
+                                            .effect = WG_EFFECT_ROW, /* the answer begins with it */
+                                            .text = text.text});
+        }
+    }
+    if (incomplete > 0) {
+        struct wg_phrase brief = wg_phrase("some checks could not be made in %s",
+                                           wg_counted(incomplete, "run").text);
+        struct wg_phrase text = wg_phrase("%s; --list-limits lists them", brief.text);
+        add(reading, (struct wg_notice){
+                         .kind = WG_NOTICE_SKIPPED_CHECK, .text = text.text, .brief = brief.text});
+    }
+}
+
+static void add_caveats(struct reading *reading) {
+    const struct wg_run_result *run = wg_first_completed(reading->part);
+    for (uint32_t i = 0; i < run->caveat_count; i++) {
+        add(reading, (struct wg_notice){
+                         .kind = WG_NOTICE_REMARK, .label = "caveat", .text = run->caveats[i]});
+    }
+}
+
+static void add_unknown(struct reading *reading, struct wg_phrase figure) {
+    struct wg_phrase brief = wg_phrase("%s is unknown", figure.text);
+    add(reading, (struct wg_notice){.kind = WG_NOTICE_UNKNOWN_FIGURE,
+                                    .topic = figure.text,
+                                    .brief = brief.text});
+}
+
+/* Those that the scenario asks about: figures with a limit, or about its steps and exporters. */
+static void add_unknown_figures(struct reading *reading) {
+    for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
+        for (uint32_t i = 0; i < run->limit_count; i++) {
+            if (!run->limits[i].value.known && !wg_limit_held(&run->limits[i])) {
+                add_unknown(reading, wg_phrase("the %s", run->limits[i].name));
+            }
+        }
+        if (wg_restore_has_failed(run) && !reading->is_generated) {
+            add_unknown(reading, wg_phrase("the %s", wg_limit_name("discardedTime").text));
+        }
+    }
+    struct wg_range lost = wg_records_range(reading->part, WG_FIGURE_LOST, NULL);
+    if (lost.most == 0 && lost.unknown_runs > 0 && !reading->is_trial) {
+        add_unknown(reading, wg_phrase("the number of lost records"));
+    }
+}
+
+/* --- the whole -------------------------------------------------------------------------------- */
+
+static void add_details(struct reading *reading) {
+    const struct wg_report *part = reading->part;
+    wg_each_unexpected_step(part->runs, part->run_count, add_step, reading);
+    if (!reading->is_generated) {
+        add_troubles(reading);
+        add_idle_faults(reading);
+    }
+    if (!wg_scenarios_vary(part)) {
+        add_nemesis(reading);
+        add_idle_exporters(reading);
+        add_expiry(reading);
+        add_caveats(reading);
+        add_unknown_figures(reading);
+        wg_notices_add_never_met(&reading->notices, part);
+    }
+    add_all_checks(reading);
+    wg_notices_weigh_idle_faults(&reading->notices, runs_made(reading));
+}
+
+struct wg_notices wg_notices_of_scenario(const struct wg_report *part) {
+    if (part->run_count == 0) {
+        return (struct wg_notices){0};
+    }
+    struct reading reading = {
+        .part = part, .end = part->runs + part->run_count, .is_generated = wg_scenarios_vary(part)};
+    add_verdicts(&reading);
+    add_details(&reading);
+    return reading.notices;
+}
+
+struct wg_notices wg_notices_of_trial(const struct wg_run_result *run, enum wg_author author) {
+    struct wg_report part = {.runs = run, .run_count = 1};
+    struct reading reading = {
+        .part = &part, .end = run + 1, .is_generated = author == WG_BY_WAGGLE, .is_trial = true};
+    if (run->scenario != NULL) {
+        add_missed_faults(&reading, run);
+        add_details(&reading);
+    }
+    return reading.notices;
+}
+
+struct wg_notices wg_notices_of_report(const struct wg_report *report) {
+    if (report->run_count == 0 || wg_table_part(report, 0) == report->run_count) {
+        return wg_notices_of_scenario(report);
+    }
+    struct wg_notices notices = {.places_named = SCENARIOS_NAMED,
+                                 .rows_per_kind = sim_is_verbose() ? 0 : ROWS_PER_KIND};
+    for (uint32_t i = 0; i < report->run_count; i += wg_table_part(report, i)) {
+        struct wg_report part = wg_report_part(report, i);
+        wg_notices_merge(&notices, wg_notices_of_scenario(&part), part.runs->scenario);
+    }
+    return notices;
+}
+
+struct wg_unmet_list wg_unmet_of_report(const struct wg_report *report) {
+    if (!wg_is_any_unmet(report->unmet)) {
+        return (struct wg_unmet_list){0};
+    }
+    struct wg_notices notices = wg_notices_of_report(report);
+    struct wg_unmet_list list = wg_unmet_list_of(report->unmet, &notices);
+    wg_notices_done(&notices);
+    return list;
+}

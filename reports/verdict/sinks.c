@@ -1,0 +1,47 @@
+/* Finds the exporters that have storage of their own. Runs of a scenario stand together, so only
+ * the first of them with that exporter tells of it. */
+#include "reports/verdict/sinks.h"
+
+#include <string.h>
+
+static bool is_unseen(const struct wg_run_result *run, const char *exporter) {
+    for (uint32_t i = 0; i < run->export_count; i++) {
+        const struct wg_result_export *export = &run->exports[i];
+        if (export->sink == WG_SINK_UNSEEN && strcmp(export->exporter, exporter) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether an earlier run of the scenario has told of it. */
+static bool is_told(const struct wg_report *report, uint32_t run, const char *exporter) {
+    for (uint32_t i = run; i > 0; i--) {
+        const struct wg_run_result *earlier = &report->runs[i - 1];
+        if (earlier->scenario == NULL || report->runs[run].scenario == NULL ||
+            strcmp(earlier->scenario, report->runs[run].scenario) != 0) {
+            return false;
+        }
+        if (is_unseen(earlier, exporter)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void wg_unseen_sinks(const struct wg_report *report,
+                     void (*each)(const char *scenario, const char *exporter, FILE *out),
+                     FILE *out) {
+    for (uint32_t i = 0; i < report->run_count; i++) {
+        const struct wg_run_result *run = &report->runs[i];
+        const char *last = "";
+        for (uint32_t k = 0; k < run->export_count; k++) {
+            const struct wg_result_export *export = &run->exports[k];
+            if (export->sink == WG_SINK_UNSEEN && strcmp(last, export->exporter) != 0 &&
+                !is_told(report, i, export->exporter)) {
+                each(run->scenario, export->exporter, out);
+                last = export->exporter;
+            }
+        }
+    }
+}

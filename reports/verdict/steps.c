@@ -1,0 +1,188 @@
+/* Groups the issues of steps over runs, and gives them in words and as JSON. */
+#include "reports/verdict/steps.h"
+
+#include "reports/figures/cluster_changes.h"
+#include "reports/fields.h"
+#include "reports/result_json.h"
+#include "sim/base/memory.h"
+
+#include <stdlib.h>
+
+#define LINES_SHOWN 50u /* a script that polls can leave thousands of steps */
+
+static const struct {
+    const char *key, *of_one, *of_many;
+} outcomes[WG_STEP_OUTCOMES] = {{"not_simulated", "was not simulated", "were not simulated"},
+                                {"failed", "failed", "failed"},
+                                {"delayed", "was delayed", "were delayed"},
+                                {"approximated", "was approximated", "were approximated"}};
+
+/* One step of one scenario, with one outcome. */
+struct group {
+    const char *scenario;
+    const struct wg_step_issue *issue; /* the first, or the one with the longest delay */
+    uint32_t runs;
+};
+
+struct groups {
+    struct group *all;
+    uint32_t count;
+};
+
+static void add(struct groups *groups, const char *scenario, const struct wg_step_issue *issue) {
+    for (uint32_t i = 0; i < groups->count; i++) {
+        struct group *group = &groups->all[i];
+        if (group->issue->step == issue->step && group->issue->outcome == issue->outcome &&
+            group->issue->expected == issue->expected && strcmp(group->scenario, scenario) == 0) {
+            group->issue = issue->delay_ns > group->issue->delay_ns ? issue : group->issue;
+            group->runs++;
+            return;
+        }
+    }
+    groups->all = sim_must_realloc(groups->all, (groups->count + 1) * sizeof *groups->all);
+    groups->all[groups->count++] = (struct group){scenario, issue, 1};
+}
+
+static struct groups groups_of(const struct wg_run_result *runs, uint32_t count) {
+    struct groups groups = {0};
+    for (uint32_t r = 0; r < count; r++) {
+        for (uint32_t i = 0; i < runs[r].step_issue_count && (count == 1 || !runs[r].drawn); i++) {
+            add(&groups, runs[r].scenario, &runs[r].step_issues[i]);
+        }
+    }
+    return groups;
+}
+
+static struct wg_phrase line_of(const struct group *group, bool has_many_runs) {
+    const struct wg_step_issue *issue = group->issue;
+    struct wg_phrase line =
+        wg_phrase("step %u of %s (%s at %s) %s%s", issue->step, group->scenario, issue->name,
+                  wg_clock(issue->at_ns).text, outcomes[issue->outcome].of_one,
+                  issue->expected ? " as expected" : "");
+    if (issue->outcome == WG_STEP_DELAYED) {
+        wg_phrase_add(&line, " by %s%s", group->runs > 1 ? "up to " : "",
+                      wg_span(issue->delay_ns).text);
+    }
+    if (has_many_runs && issue->outcome != WG_STEP_NOT_SIMULATED) {
+        wg_phrase_add(&line, " in %s", wg_counted(group->runs, "run").text);
+    }
+    wg_phrase_add(&line, ": %s", issue->reason);
+    return line;
+}
+
+void wg_step_lines(const struct wg_run_result *runs, uint32_t count,
+                   void (*put)(const char *line, FILE *out), FILE *out) {
+    struct groups groups = groups_of(runs, count);
+    uint32_t shown = 0;
+    for (uint32_t outcome = 0; outcome < WG_STEP_OUTCOMES; outcome++) {
+        for (uint32_t i = 0; i < groups.count && shown < LINES_SHOWN; i++) {
+            if (groups.all[i].issue->outcome == outcome) {
+                put(line_of(&groups.all[i], count > 1).text, out);
+                shown++;
+            }
+        }
+    }
+    if (shown < groups.count) {
+        put(wg_phrase("`step_issues` in results.json lists %s",
+                      wg_counted(groups.count - shown, "more step").text).text, out);
+    }
+    free(groups.all);
+    wg_change_cost_lines(runs, count, put, out);
+}
+
+void wg_each_unexpected_step(const struct wg_run_result *runs, uint32_t count,
+                             void (*each)(void *ctx, const struct wg_step_issue *issue,
+                                          const char *line),
+                             void *ctx) {
+    struct groups groups = groups_of(runs, count);
+    for (uint32_t i = 0; i < groups.count; i++) {
+        if (!groups.all[i].issue->expected) {
+            each(ctx, groups.all[i].issue, line_of(&groups.all[i], count > 1).text);
+        }
+    }
+    free(groups.all);
+}
+
+/* `name` may be NULL. */
+static bool has_failed(const struct wg_run_result *run, const char *name) {
+    for (uint32_t i = 0; i < run->step_issue_count; i++) {
+        const struct wg_step_issue *issue = &run->step_issues[i];
+        if (issue->outcome == WG_STEP_FAILED && !issue->expected &&
+            (name == NULL || strcmp(issue->name, name) == 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool wg_step_has_failed(const struct wg_run_result *run) { return has_failed(run, NULL); }
+
+bool wg_restore_has_failed(const struct wg_run_result *run) {
+    return has_failed(run, "restoreBackup");
+}
+
+bool wg_any_step_issue(const struct wg_run_result *runs, uint32_t count) {
+    struct groups groups = groups_of(runs, count);
+    free(groups.all);
+    return groups.count > 0 || wg_any_change_cost(runs, count);
+}
+
+struct wg_phrase wg_steps_phrase(const struct wg_run_result *runs, uint32_t count,
+                                 enum wg_step_outcome outcome) {
+    struct groups groups = groups_of(runs, count);
+    uint32_t steps = 0;
+    for (uint32_t i = 0; i < groups.count; i++) {
+        steps += groups.all[i].issue->outcome == outcome && !groups.all[i].issue->expected;
+    }
+    free(groups.all);
+    if (steps == 0) {
+        return (struct wg_phrase){""};
+    }
+    return wg_phrase("%s %s", wg_counted(steps, "step").text,
+                     steps == 1 ? outcomes[outcome].of_one : outcomes[outcome].of_many);
+}
+
+/* --- JSON ------------------------------------------------------------------------------------- */
+
+json_t *wg_step_issues_to_json(const struct wg_run_result *run) {
+    json_t *list = sim_must(json_array());
+    for (uint32_t i = 0; i < run->step_issue_count; i++) {
+        const struct wg_step_issue *issue = &run->step_issues[i];
+        json_array_append_new(
+            list, json_pack("{s:I, s:o, s:I, s:s, s:I, s:b, s:o}", "step", (json_int_t)issue->step,
+                            "name", wg_json_text(issue->name), "at_ns", (json_int_t)issue->at_ns,
+                            "outcome", outcomes[issue->outcome].key, "delay_ns",
+                            (json_int_t)issue->delay_ns, "expected", issue->expected, "message",
+                            wg_json_text(issue->reason)));
+    }
+    return list;
+}
+
+void wg_step_issues_from_json(const json_t *list, struct wg_run_result *run) {
+    run->step_issue_count = (uint32_t)json_array_size(list);
+    run->step_issues = sim_must_zeros((run->step_issue_count + 1) * sizeof *run->step_issues);
+    for (uint32_t i = 0; i < run->step_issue_count; i++) {
+        const json_t *object = json_array_get(list, i);
+        run->step_issues[i] =
+            (struct wg_step_issue){.step = (uint32_t)wg_count_field(object, "step"),
+                                   .outcome = WG_STEP_FAILED,
+                                   .name = sim_must_copy(wg_text_field(object, "name")),
+                                   .reason = sim_must_copy(wg_text_field(object, "message")),
+                                   .at_ns = wg_int_field(object, "at_ns"),
+                                   .delay_ns = wg_int_field(object, "delay_ns"),
+                                   .expected = json_is_true(json_object_get(object, "expected"))};
+        for (uint32_t outcome = 0; outcome < WG_STEP_OUTCOMES; outcome++) {
+            if (wg_field_is(object, "outcome", outcomes[outcome].key)) {
+                run->step_issues[i].outcome = outcome;
+            }
+        }
+    }
+}
+
+void wg_step_issues_free(struct wg_run_result *run) {
+    for (uint32_t i = 0; i < run->step_issue_count; i++) {
+        free(run->step_issues[i].name);
+        free(run->step_issues[i].reason);
+    }
+    free(run->step_issues);
+}

@@ -1,0 +1,27 @@
+/* `plugin test --scenario`: the user's scenarios and saved findings as test cases, with the target
+ * as their exporter. */
+#ifndef SIM_KIT_OWN_SCENARIOS_H
+#define SIM_KIT_OWN_SCENARIOS_H
+
+#include "sim/kit/card/trials.h"
+
+struct kit_own_scenarios {
+    struct kit_own_scenario *items;
+    uint32_t count;
+    uint64_t fingerprint; /* of their files */
+};
+
+/* Also checks the names in --only and --skip. false after a message; to be done in both cases. */
+bool kit_own_scenarios_load(const struct cli_bench *bench, struct kit_own_scenarios *ret);
+/* The findings that `fuzz --save` has written as scenarios to this file or folder; there may be
+ * none. The same as above otherwise. */
+bool kit_saved_scenarios_load(const struct kit_target *target, const char *path,
+                              struct kit_own_scenarios *ret);
+/* The run of a finding's seed, or else the first one. */
+bool kit_own_scenario_job(struct cli_bench *bench, const struct kit_own_scenarios *scenarios,
+                          uint32_t index, struct cli_job *ret_job);
+/* Adds them to the card, which borrows their names, and runs them. */
+void kit_own_scenarios_run(struct kit_test *test, const struct kit_own_scenarios *scenarios);
+void kit_own_scenarios_done(struct kit_own_scenarios *scenarios);
+
+#endif

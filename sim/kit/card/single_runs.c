@@ -1,0 +1,241 @@
+/* See single_runs.h. */
+#include "sim/kit/card/single_runs.h"
+
+#include "sim/kit/target/advice.h"
+#include "sim/kit/card/bypass.h"
+#include "sim/kit/card/early_runs.h"
+#include "sim/kit/cases/fitting.h"
+#include "sim/kit/card/shards/shard.h"
+#include "sim/os/files.h"
+#include "sim/world/spec/outage_check.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+
+#define LEAST_PACE_LIMIT (10 * WG_SECOND) /* a program may need that long to start */
+#define PACE_PART 5                       /* of --case-timeout */
+
+/* The real time after which `steady` starts again with a reduced load; 0 = never. */
+static int64_t pace_limit(const struct cli_bench *bench) {
+    bool can_reduce = !bench->target.is_slow && !bench->requires_complete && !bench->debug &&
+                      kit_target_can_repeat(&bench->target) &&
+                      bench->case_timeout_ns > LEAST_PACE_LIMIT;
+    return can_reduce ? MAX(bench->case_timeout_ns / PACE_PART, LEAST_PACE_LIMIT) : 0;
+}
+
+static bool make_named(struct cli_bench *bench, const struct kit_case *single, const char *name,
+                       struct cli_job *ret_job) {
+    struct kit_plan plan = kit_case_plan(single, &bench->target);
+    plan.seed = bench->seed;
+    bool is_made = cli_bench_job(bench, &plan, name, true, ret_job);
+    ret_job->is_fresh = single->needs_new_processes || single->claim == KIT_CLAIM_RESOURCES;
+    /* Python can measure its heap only if it has done so from its start. */
+    ret_job->is_fresh |= is_made && ret_job->scenario->outage_check == SIM_OUTAGE_MEMORY &&
+                         !kit_target_is_jar(&bench->target);
+    ret_job->pace_limit_ns = single->name == kit_case_at(0)->name ? pace_limit(bench) : 0;
+    kit_plan_done(&plan);
+    return is_made;
+}
+
+/* --- a variant of a failed case --------------------------------------------------------------- */
+
+struct variant_run {
+    struct kit_variant variant;
+    struct kit_mark *mark;
+    bool is_kept;
+};
+
+static bool make_variant(struct kit_test *test, const struct kit_trials *trials,
+                         struct kit_trial *trial) {
+    const struct variant_run *run = trials->ctx;
+    struct kit_case changed = *(const struct kit_case *)trials->subject;
+    changed.yaml = run->variant.yaml;
+    char *name = cli_text("%s-%s", changed.name, run->variant.suffix);
+    bool is_made = make_named(test->bench, &changed, name, &trial->job);
+    free(name);
+    return is_made;
+}
+
+static bool take_variant(struct kit_test *test, const struct kit_trials *trials,
+                         struct kit_trial *trial) {
+    struct variant_run *run = trials->ctx;
+    const struct wg_result_violation *violation = kit_main_violation(&trial->job.result);
+    (void)test;
+    run->is_kept = violation != NULL && !wg_is_flaky(&trial->job.result) &&
+                   (run->variant.is_better == NULL || run->variant.is_better(violation));
+    if (run->is_kept) {
+        kit_mark_take(run->mark, &trial->job);
+    }
+    return true;
+}
+
+bool kit_try_variant(struct kit_test *test, const struct kit_case *failed,
+                     struct kit_variant variant, struct kit_mark *mark) {
+    struct variant_run run = {.variant = variant, .mark = mark};
+    struct kit_trials trials = {
+        .count = 1, .make = make_variant, .take = take_variant, .subject = failed, .ctx = &run};
+    kit_run_trials(test, &trials, 1);
+    return run.is_kept;
+}
+
+/* --- the case's own run ----------------------------------------------------------------------- */
+
+static bool make_case(struct kit_test *test, const struct kit_trials *trials,
+                      struct kit_trial *trial) {
+    const struct kit_case *single = trials->subject;
+    return kit_take_early_run(test, single->name, &trial->job) ||
+           make_named(test->bench, single, single->name, &trial->job);
+}
+
+static bool was_too_light(const struct kit_target *target, const struct kit_case *single,
+                          const struct cli_job *job) {
+    if (!kit_case_is_light(single, target) || job->time_verdict != CLI_IN_TIME) {
+        return false;
+    }
+    struct kit_mark probe = {.job = *job};
+    kit_mark_case(&probe, single, target);
+    free(probe.happened);
+    free(probe.message);
+    uint64_t placed = kit_counter(&job->result, KIT_GENERATED_RECORDS);
+    bool lacked_room = 4 * placed > 3 * job->result.exported;
+    bool is_decided =
+        probe.verdict == WG_PASSED ||
+        (probe.does_not_apply && kit_first_unmet(single->conditions, target, &job->result) == NULL);
+    return is_decided ? lacked_room : probe.verdict == WG_SKIPPED;
+}
+
+static bool was_too_heavy(const struct cli_job *job) {
+    return job->was_stopped_for_pace && kit_outcome_of(job) == KIT_TOO_SLOW;
+}
+
+static bool had_wrong_load(const struct kit_target *target, const struct kit_case *single,
+                           const struct cli_job *job) {
+    return single->name == kit_case_at(0)->name && kit_outcome_of(job) == KIT_NOTHING_SEEN &&
+           kit_needs_other_load(target, &job->result);
+}
+
+/* Whether the run leaves the case undecided, and a run of *ret_next may decide it. */
+static bool find_next_run(const struct kit_target *target, const struct kit_trials *trials,
+                          const struct cli_job *job, struct kit_case *ret_next) {
+    const struct kit_case *single = trials->subject;
+    *ret_next = *single;
+    ret_next->needs_full_load = true;
+    if (was_too_light(target, single, job) || was_too_heavy(job) ||
+        had_wrong_load(target, single, job)) {
+        return true;
+    }
+    ret_next->round++;
+    return single->next_run != NULL && single->next_run(ret_next, target, &job->result);
+}
+
+static bool has_next_run(const struct kit_test *test, const struct kit_trials *trials,
+                         const struct kit_trial *trial) {
+    struct kit_case next;
+    return find_next_run(&test->bench->target, trials, &trial->job, &next);
+}
+
+static bool take_case(struct kit_test *test, const struct kit_trials *trials,
+                      struct kit_trial *trial) {
+    const struct kit_case *single = trials->subject;
+    const struct kit_target *target = &test->bench->target;
+    struct kit_mark *mark = trials->ctx;
+    kit_mark_keep(mark, &trial->job);
+    mark->situation = single->conditions[0];
+    wg_run_result_done(&mark->repetition);
+    mark->repetition = trial->repetition;
+    trial->repetition = (struct wg_run_result){0};
+    kit_mark_case(mark, single, target);
+    kit_mark_bypassed_case(test, mark);
+    struct kit_case next;
+    bool changes_load = had_wrong_load(target, single, &mark->job);
+    if ((mark->verdict == WG_SKIPPED || changes_load ||
+         was_too_light(target, single, &mark->job)) &&
+        find_next_run(target, trials, &mark->job, &next)) {
+        kit_mark_not_tested(mark, "not run to its end", NULL);
+        mark->does_not_apply = false;
+        test->bench->target.is_slow |= was_too_heavy(&mark->job);
+        test->bench->target.load += changes_load;
+        struct kit_trials again = kit_single_trials(&next, mark);
+        again.mark = NULL; /* the end of the first run shows it */
+        kit_run_trials(test, &again, 1);
+    } else if (mark->verdict == WG_FAILED && single->diagnose != NULL &&
+               !wg_is_flaky(&mark->job.result) && !kit_fails_as_steady(&test->card, &mark->job)) {
+        single->diagnose(test, single, mark);
+    }
+    return true;
+}
+
+struct kit_trials kit_single_trials(const struct kit_case *single, struct kit_mark *mark) {
+    return (struct kit_trials){.mark = mark,
+                               .count = 1,
+                               .make = make_case,
+                               .take = take_case,
+                               .starts_more = has_next_run,
+                               .subject = single,
+                               .ctx = mark};
+}
+
+bool kit_single_beside_first(struct kit_test *test, struct kit_trials *ret_trials) {
+    const struct cli_bench *bench = test->bench;
+    for (uint32_t i = 1; i < kit_case_count() && bench->workers > 1; i++) {
+        const struct kit_case *single = kit_case_at(i);
+        if (single->runs_beside_first && kit_test_wants(test, single->name) &&
+            (bench->only == NULL || kit_shard_has(bench, i)) &&
+            kit_target_can_repeat(&bench->target) &&
+            kit_case_fit(single, &bench->target).kind == KIT_FITS) {
+            *ret_trials = kit_early_trials(kit_single_trials(single, NULL));
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool make_early(struct kit_test *test, const struct kit_trials *trials,
+                       struct kit_trial *trial) {
+    return !kit_early_runs_should_stop(test) && make_case(test, trials, trial);
+}
+
+void kit_start_first_pass(struct kit_test *test) {
+    struct kit_trials *list = sim_must_zeros(kit_case_count() * sizeof *list);
+    uint32_t count = 0;
+    for (uint32_t i = 1; i < kit_case_count(); i++) {
+        const struct kit_case *single = kit_case_at(i);
+        if (single->is_in_first_pass && kit_test_wants(test, single->name) &&
+            kit_card_mark(&test->card, single->name) == NULL &&
+            kit_case_fit(single, &test->bench->target).kind == KIT_FITS) {
+            list[count] = kit_early_trials(kit_single_trials(single, NULL));
+            list[count++].make = make_early;
+        }
+    }
+    kit_run_trials(test, list, count);
+    free(list);
+}
+
+bool kit_single_is_selected(struct kit_test *test, const struct kit_case *single) {
+    bool is_related = kit_case_fit(single, &test->bench->target).kind != KIT_UNRELATED;
+    return kit_test_wants(test, single->name) && (is_related || test->bench->only != NULL) &&
+           !kit_test_leaves_out(test, single->name, single->rank);
+}
+
+bool kit_single_add(struct kit_test *test, const struct kit_case *single,
+                    struct kit_trials *ret_trials) {
+    if (!kit_single_is_selected(test, single)) {
+        return false;
+    }
+    struct kit_fit fit = kit_case_fit(single, &test->bench->target);
+    struct kit_mark *mark = kit_test_add(test, single->name, single->expected);
+    if (fit.kind == KIT_UNTESTABLE) {
+        kit_mark_not_tested(mark, fit.reason, fit.option);
+    } else if (fit.kind == KIT_NOT_APPLICABLE && single->capability != 0 &&
+               !test->bench->was_probed) {
+        kit_mark_not_tested(mark, "the exporter failed when it was asked for its capabilities",
+                            NULL);
+    } else if (fit.kind != KIT_FITS) {
+        kit_mark_not_applicable(mark, fit.reason);
+    }
+    *ret_trials = kit_single_trials(single, mark);
+    if (fit.kind == KIT_FITS && single->plan_runs != NULL) {
+        single->plan_runs(test, ret_trials);
+    }
+    return fit.kind == KIT_FITS;
+}

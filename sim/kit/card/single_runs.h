@@ -1,0 +1,27 @@
+/* The test cases of a report card that consist of one run each. */
+#ifndef SIM_KIT_SINGLE_RUNS_H
+#define SIM_KIT_SINGLE_RUNS_H
+
+#include "sim/kit/card/trials.h"
+
+/* Adds the case to the card, unless it is left out. Returns whether it is to be run. */
+bool kit_single_add(struct kit_test *test, const struct kit_case *single,
+                    struct kit_trials *ret_trials);
+/* The run of a case, whose verdict goes to `mark`. */
+struct kit_trials kit_single_trials(const struct kit_case *single, struct kit_mark *mark);
+/* Runs a failed case again with other `yaml`, as NAME-SUFFIX. If that fails too and `is_better`
+ * (NULL = always), this run replaces that of the mark, and the result is true. */
+struct kit_variant {
+    const char *yaml, *suffix;
+    bool (*is_better)(const struct wg_result_violation *violation);
+};
+bool kit_try_variant(struct kit_test *test, const struct kit_case *failed,
+                     struct kit_variant variant, struct kit_mark *mark);
+/* An early run (early_runs.h) for a worker that would be idle during `steady`, if there is one. */
+bool kit_single_beside_first(struct kit_test *test, struct kit_trials *ret_trials);
+/* Makes the runs of the first pass, as early runs. */
+void kit_start_first_pass(struct kit_test *test);
+/* Whether the card has the case. If --quick leaves it out, the card notes that. */
+bool kit_single_is_selected(struct kit_test *test, const struct kit_case *single);
+
+#endif

@@ -1,0 +1,151 @@
+/* See unconfirmed.h. */
+#include "sim/kit/card/unconfirmed.h"
+
+#include "sim/exporter_host/contract.h"
+#include "sim/kit/target/advice.h"
+#include "sim/kit/findings/confirmation.h"
+#include "sim/kit/findings/evidence.h"
+#include "sim/kit/findings/cause.h"
+#include "sim/kit/summary/output.h"
+#include "sim/os/files.h"
+#include "sim/run/run.h"
+#include "sim/sweep/outcome.h"
+
+#include <stdlib.h>
+
+/* After this many, only a failure of a new kind is confirmed. */
+enum { CONFIRMATIONS_FOR_CARD = 8 };
+enum { MAX_ANNOUNCEMENTS = 3 }; /* further kinds are often effects of the same bugs */
+
+static void print_finding(const struct kit_test *test, const struct cli_job *job) {
+    struct kit_card card = {.naming = kit_naming_of(&test->bench->given, &test->bench->target),
+                            .is_scenario = kit_target_is_scenario(&test->bench->given)};
+    struct kit_mark mark = {.name = job->scenario->name, .job = *job};
+    kit_mark_outcome(&mark);
+    kit_describe_first_sight(test->bench, &mark);
+    mark.repeat = cli_bench_repeat_line(test->bench, job);
+    kit_mark_explain(&mark, &card, test->bench);
+    kit_output_unconfirmed(&card.naming, &mark);
+    mark.job = (struct cli_job){0};
+    kit_mark_done(&mark);
+}
+
+void kit_announce_failure(struct kit_test *test, const struct cli_job *job) {
+    const struct wg_result_violation *violation = kit_main_violation(&job->result);
+    if (violation == NULL || (test->is_search && strcmp(violation->blame, "configuration") == 0)) {
+        return;
+    }
+    const char *first = kit_case_at(0)->name; /* it runs even if it does not count */
+    if (test->announcements == MAX_ANNOUNCEMENTS ||
+        (strcmp(job->scenario->name, first) == 0 && !kit_test_wants(test, first))) {
+        return;
+    }
+    const char *signature = wg_evidence_of(&job->result, violation)->signature;
+    char *kind = cli_text(" %s/%s ", violation->invariant,
+                          signature != NULL ? signature : violation->reason);
+    if (strstr(text_terminate(&test->announced), kind) == NULL) {
+        text_add(&test->announced, kind);
+        test->announcements++;
+        print_finding(test, job);
+    }
+    free(kind);
+}
+
+static bool timed_out(const struct kit_test *test, const struct cli_job *job) {
+    const struct wg_result_violation *violation = kit_main_violation(&job->result);
+    return violation != NULL && strcmp(violation->invariant, "plugin-hang") == 0 &&
+           job->result.wall_ns >= test->bench->run_timeout_ns;
+}
+
+static bool hangs(const struct kit_test *test, const struct cli_job *job) {
+    return timed_out(test, job) || job->time_verdict == CLI_STUCK;
+}
+
+bool kit_failure_may_end_card(const struct kit_test *test, const struct cli_job *job) {
+    return hangs(test, job) || job->result.verdict == WG_ERROR;
+}
+
+/* Such a run never gets a reused process, but chance can decide its result. */
+static bool has_threads(const struct cli_job *job) {
+    return job->scenario->contract_check == SIM_CHECK_CONCURRENCY;
+}
+
+static bool is_like_confirmed(const struct kit_card *card, const struct cli_job *job) {
+    bool is_alike = false;
+    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
+        is_alike |= mark->verdict == WG_FAILED && !wg_is_flaky(&mark->job.result) &&
+                    wg_same_symptom(&mark->job.result, &job->result);
+    }
+    return is_alike;
+}
+
+static bool needs_confirmation(const struct kit_test *test, struct kit_trial *trial) {
+    const struct kit_target *target = &test->bench->target;
+    struct cli_job *job = &trial->job;
+    if (kit_fails_as_steady(&test->card, job)) {
+        return false;
+    }
+    if (has_threads(job)) {
+        return true;
+    }
+    if (is_like_confirmed(&test->card, job) &&
+        (kit_belongs_to_finding(test, job) ||
+         (trial->may_reuse && test->confirmations >= CONFIRMATIONS_FOR_CARD))) {
+        return false;
+    }
+    const struct wg_result_violation *violation = kit_main_violation(&job->result);
+    if (violation != NULL && strcmp(violation->reason, WG_REASON_NO_TIMEOUT) == 0 &&
+        job->result.wall_ns >= target->exporter->stall_limit) {
+        return false; /* it would take another half a minute to see the same */
+    }
+    if (job->time_verdict == CLI_STUCK) { /* only learning can have used a JVM before `steady` */
+        return trial->may_reuse && (strcmp(job->scenario->name, kit_case_at(0)->name) != 0 ||
+                                    (kit_target_is_jar(target) && job->scenario->sample != NULL));
+    }
+    return trial->may_reuse || (kit_target_can_repeat(target) && job->result.verdict != WG_ERROR &&
+                                !timed_out(test, job));
+}
+
+static bool confirm(struct kit_test *test, struct kit_trial *trial) {
+    struct kit_confirmation confirmation = {
+        .bench = test->bench,
+        .steady = test->steady,
+        .has_reused = trial->may_reuse && !has_threads(&trial->job)};
+    bool is_decided = kit_confirm(&confirmation, &trial->job);
+    trial->repetition = confirmation.passed;
+    test->confirmations++;
+    return is_decided;
+}
+
+bool kit_decide_failure(struct kit_test *test, struct kit_trial *trial) {
+    struct cli_job *job = &trial->job;
+    if (trial->may_reuse && !test->bench->reuses_programs && !has_threads(job) && !job->is_fresh) {
+        struct cli_job again = kit_repeat_job(test->bench, job); /* reuse has proved harmful */
+        if (!again.done) {
+            cli_jobs_done(&again, 1);
+            return false;
+        }
+        cli_jobs_done(job, 1);
+        *job = again;
+        trial->may_reuse = false;
+    }
+    bool is_needed = kit_outcome_of(job) >= KIT_ERROR && needs_confirmation(test, trial);
+    if (!job->done || (is_needed && !confirm(test, trial)) ||
+        test->bench->stopped == CLI_INTERNAL) {
+        return false;
+    }
+    if (job->status == SIM_RUN_BAD_INPUT) {
+        cli_usage_error("%s", job->result.error);
+    }
+    test->hangs += hangs(test, job);
+    return true;
+}
+
+/* With --fail-fast, the number of workers decides which later cases have run. */
+bool kit_take_unconfirmed(const struct kit_test *test, struct kit_mark *mark, struct cli_job *job) {
+    if (kit_outcome_of(job) != KIT_FAILED || (test->bench->fails_fast && test->has_failure)) {
+        return false;
+    }
+    mark->is_unconfirmed = true;
+    return kit_mark_take(mark, job);
+}

@@ -1,0 +1,127 @@
+/* One line of the report card: the verdict on a test case, and why. */
+#ifndef SIM_KIT_MARKS_H
+#define SIM_KIT_MARKS_H
+
+#include "reports/findings/evidence.h"
+#include "reports/findings/failure.h"
+#include "reports/verdict/notices.h"
+#include "sim/kit/cases/cases.h"
+#include "sim/kit/findings/steps.h"
+#include "sim/sweep/sweep.h"
+
+#define KIT_INSTANCES "client.instancesCreated" /* a counter */
+#define KIT_EMPTIES_SINK(target) KIT_DATABASE_OR(target, "--clear COMMAND")
+
+/* The properties of a failed scenario by which cases are grouped into findings. */
+struct kit_inputs {
+    uint64_t hash; /* of their kinds, and of the exporter's args */
+    bool has_faults, hits_broker, has_history;
+    bool needs_partitions; /* several remain after shrinking */
+};
+
+/* What is known about a failure (findings/cause.h). */
+struct kit_cause {
+    const struct kit_mark *first; /* an earlier case with the same cause, or NULL */
+    char *needs;                  /* the inputs of its scenario */
+    bool is_minimal;              /* it needs them all */
+    bool is_unrelated;            /* it does not need what its case is about */
+    struct kit_inputs inputs;
+    struct kit_steps steps;
+    char *page; /* the path of its run's page, or NULL */
+};
+
+struct kit_mark {
+    const char *name, *expected;
+    struct cli_job job;      /* the run that decided; owns its scenario and result */
+    /* The case's own run if a smaller one has replaced it, or a passing one if it is flaky. */
+    struct wg_run_result repetition;
+    struct kit_condition situation; /* the first of its case, if it has one */
+    struct kit_cause cause;
+    enum wg_verdict verdict; /* SKIPPED: the claim was not checked */
+    bool does_not_apply;     /* SKIPPED: this exporter cannot have the defect */
+    bool is_partial;         /* a mixed case ended before all its inputs were used */
+    bool is_unconfirmed;     /* FAILED: the card ended before the run could be repeated */
+    bool claims_no_storage;  /* so what its run could not check about the sink is no limit */
+    bool runs_own_scenario;  /* of the user */
+    bool saw_only_documents; /* in place of the sink's whole state */
+    const char *option;      /* SKIPPED: what would test it, or NULL */
+    const json_t *variant;   /* of the args in the run that failed, or NULL */
+    const char *known_failure; /* SKIPPED: why the user accepts that it fails, or NULL */
+    char *failure;             /* FAILED: its name for --known-failure */
+    struct wg_notices notices; /* of all its runs, if it has several (card_notices.h) */
+    char *happened;
+    char *message;          /* FAILED: the part of `happened` that describes the violation */
+    char *printed;          /* an exception, or the last words of a process; NULL = none */
+    char *remedy;           /* the advice or the option, as the card shows it; NULL = none */
+    char *repeat;           /* the command that reproduces the run, or NULL */
+    char *replay;           /* the command that replays a flaky run from its recording, or NULL */
+    uint64_t points, tried; /* fault points of an enumerated case */
+    uint64_t place;         /* orders the cases of different shards */
+};
+
+/* What a run means for the exporter, whatever it was made for. A later one outranks the others. */
+enum kit_outcome {
+    KIT_NOTHING_SEEN,
+    KIT_TOO_SLOW, /* it was stopped at the limit on real time, without other evidence */
+    KIT_ERROR,    /* of the user's set-up, or of Waggle */
+    KIT_FAILED    /* with kit_main_violation */
+};
+enum kit_outcome kit_outcome_of(const struct cli_job *job);
+/* Such as "flaky: failed 1 of 4 runs"; empty unless the mark has failed in that way. */
+struct wg_phrase kit_mark_flakiness(const struct kit_mark *mark);
+
+/* The violation that fails the exporter's test case, or NULL. */
+const struct wg_result_violation *kit_mark_violation(const struct kit_mark *mark);
+/* About that violation; never NULL. */
+const struct wg_evidence *kit_mark_evidence(const struct kit_mark *mark);
+/* Whether it exports a stored history, which the run itself shrinks. */
+bool kit_has_history(const struct sim_scenario *scenario);
+/* These set the verdict. `reason` is copied. */
+void kit_mark_not_tested(struct kit_mark *mark, const char *reason, const char *option);
+void kit_mark_not_applicable(struct kit_mark *mark, const char *reason);
+void kit_mark_passed(struct kit_mark *mark, char *happened); /* takes it over */
+/* For an enumerated case without fault points; `run` has no faults. */
+void kit_mark_no_points(struct kit_mark *mark, const struct kit_target *target,
+                        const struct wg_run_result *run);
+/* If the outcome of its job decides the case, sets the verdict and returns true. */
+bool kit_mark_outcome(struct kit_mark *mark);
+/* The same for another job, which then moves into the mark. */
+bool kit_mark_take(struct kit_mark *mark, struct cli_job *job);
+/* Moves the job into the mark. */
+void kit_mark_keep(struct kit_mark *mark, struct cli_job *job);
+void kit_mark_done(struct kit_mark *mark);
+/* If `run` could not check such a claim, marks the case as not tested and returns false. */
+bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,
+                        const struct kit_target *target, const struct wg_run_result *run);
+/* Sets the verdict from the result of the mark's job. */
+void kit_mark_case(struct kit_mark *mark, const struct kit_case *test,
+                   const struct kit_target *target);
+
+/* --- for a case's own `decide` ---------------------------------------------------------------- */
+
+/* Of the exporter under test, over all partitions. */
+struct kit_totals {
+    uint64_t delivered, duplicates, stored_twice;
+    uint64_t listed; /* by `contents`, at the end */
+    bool is_external; /* its storage */
+    bool is_listed;   /* `contents` has told what it holds */
+};
+struct kit_totals kit_totals_of(const struct wg_run_result *run, const struct kit_target *target);
+
+/* The usual decision, which consists of the next three steps. */
+void kit_decide(struct kit_mark *mark, const struct kit_case *test,
+                const struct kit_target *target);
+/* The same for a case with a load of its own, of which a filter may rightly accept nothing. */
+void kit_decide_by_conditions(struct kit_mark *mark, const struct kit_case *test,
+                              const struct kit_target *target);
+/* If these return false, they have set the verdict. */
+bool kit_mark_got_records(struct kit_mark *mark, const struct kit_target *target);
+bool kit_mark_meets_conditions(struct kit_mark *mark, const struct kit_case *test,
+                               const struct kit_target *target);
+/* Passes the case if the run has checked its claim. `summary`: NULL = the number of records. */
+void kit_mark_conclude(struct kit_mark *mark, const struct kit_case *test,
+                       const struct kit_target *target, const char *summary);
+/* If the case has passed, appends `more` to its line. Frees `more`. */
+void kit_mark_add_to_pass(struct kit_mark *mark, char *more);
+
+#endif

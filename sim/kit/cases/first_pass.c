@@ -1,0 +1,178 @@
+/* Builds the run of a mixed case from its parts (first_pass.h). */
+#include "sim/kit/cases/first_pass.h"
+
+#include "sim/kit/target/advice.h"
+#include "sim/kit/cases/fitting.h"
+#include "sim/kit/cases/order.h"
+#include "sim/kit/cases/packs.h"
+#include "sim/os/files.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <sys/param.h>
+
+enum { MIN_EVENTS = 10 }; /* in `steady`; a fault at a rarer event would hold up the others */
+enum { LOAD_SECONDS = 20, MAX_INSTANCES = 400 };
+enum { ACTIVE_PERIODS = 3 }; /* of the load for faults in the sink, with quiet ones between them */
+
+static bool can_inject(const struct kit_injection *injection, const struct kit_target *target) {
+    if (strcmp(injection->event, "exporter.export") == 0) {
+        return true;
+    }
+    return target->steady != NULL && kit_injection_may_apply(injection, target, target->steady) &&
+           kit_counter(target->steady, wg_phrase("reached.%s", injection->event).text) >=
+               MIN_EVENTS;
+}
+
+static bool is_of_any(const struct kit_part *part, const char *list) {
+    bool is_found = kit_is_listed(list, part->name);
+    for (text_view rest = text_of(part->also != NULL ? part->also : ""); rest.len > 0;) {
+        text_view name = text_cut(&rest, ',');
+        is_found |= kit_is_listed(list, wg_phrase("%.*s", TEXT_ARG(name)).text);
+    }
+    return is_found;
+}
+
+static bool is_included(const struct kit_part *part, const struct kit_target *target) {
+    const struct kit_case *single = kit_case_named(part->name);
+    return (target->skipped == NULL || !is_of_any(part, target->skipped)) &&
+           (single == NULL || kit_case_fit(single, target).kind == KIT_FITS) &&
+           (part->injection.event == NULL || can_inject(&part->injection, target));
+}
+
+struct kit_fit kit_mixed_fit(const struct kit_case *mixed, const struct kit_target *target) {
+    const struct kit_part *part = mixed->parts;
+    while (part->name != NULL && !is_included(part, target)) {
+        part++;
+    }
+    return kit_require(part->name != NULL, KIT_UNRELATED,
+                       "the cases that it mixes are skipped, or do not apply");
+}
+
+json_t *kit_mixed_records(const struct kit_case *mixed, const struct kit_target *target) {
+    json_t *all = sim_must(json_array());
+    for (const struct kit_part *part = mixed->parts; part->name != NULL; part++) {
+        const struct kit_case *single = kit_case_named(part->name);
+        if (single != NULL && single->records != NULL && is_included(part, target)) {
+            json_t *records = single->records(target);
+            json_array_extend(all, records);
+            json_decref(records);
+        }
+    }
+    return all;
+}
+
+static size_t count_records(const struct kit_case *mixed, const struct kit_target *target) {
+    json_t *all = kit_mixed_records(mixed, target);
+    size_t count = json_array_size(all);
+    json_decref(all);
+    return count;
+}
+
+/* Generated records replace the first ones of the log, and some of those must be left. */
+static struct wg_phrase load_for(const struct kit_target *target, size_t generated) {
+    uint64_t instances =
+        MAX(kit_enough_instances(target), kit_instances_for(target, generated * 5 / 4));
+    return wg_phrase("rate: %" PRIu64 "/m, until: %ds",
+                     MIN(instances, MAX_INSTANCES) * 60 / LOAD_SECONDS, LOAD_SECONDS);
+}
+
+/* A single fault comes twice, so that it also follows a quiet period. */
+static json_t *keys_of_chain(struct kit_chain chain, const struct kit_injection *last,
+                             const struct kit_target *target) {
+    uint32_t active_ms = (uint32_t)(chain.length / WG_MS) / ACTIVE_PERIODS;
+    if (chain.count == 1 && kit_time_factor(target) == 1) {
+        KIT_ADD(chain.keys, "faults", "at: %ums, fault: %s", active_ms + KIT_QUIET_MS, last->fault);
+    }
+    json_t *keys = kit_chain_keys(chain, target, KIT_ONE_BROKER);
+    kit_add_quiet_periods(keys, target, ACTIVE_PERIODS, active_ms);
+    return keys;
+}
+
+json_t *kit_mixed_keys(const struct kit_case *mixed, const struct kit_target *target) {
+    struct kit_case whole = *mixed;
+    struct kit_chain chain = {.keys = sim_must(json_object())};
+    const struct kit_injection *last = NULL;
+    for (const struct kit_part *part = mixed->parts; part->name != NULL; part++) {
+        const struct kit_case *single = kit_case_named(part->name);
+        if (!is_included(part, target)) {
+            continue;
+        }
+        whole.histories |= single != NULL ? single->histories : 0;
+        kit_merge(chain.keys, part->yaml != NULL ? kit_parse(part->yaml) : NULL);
+        if (part->injection.event != NULL && part->yaml == NULL) {
+            kit_chain_add(&chain, &part->injection, 1 + chain.count % 2);
+            last = &part->injection;
+        }
+    }
+    if (chain.count > 0) {
+        return keys_of_chain(chain, last, target);
+    }
+    struct wg_phrase load = load_for(target, count_records(mixed, target));
+    whole.workload = whole.workload != NULL ? whole.workload : load.text;
+    return kit_merge(kit_case_keys(&whole, target), chain.keys);
+}
+
+/* Ordinary records follow the generated ones, of which a filter may have dropped any number. */
+static bool has_placed_all_records(const struct wg_run_result *run) {
+    return 10 * kit_counter(run, KIT_GENERATED_RECORDS) < 9 * run->exported;
+}
+
+void kit_mixed_decide(struct kit_mark *mark, const struct kit_case *mixed,
+                      const struct kit_target *target) {
+    const struct wg_run_result *run = &mark->job.result;
+    const char *excuse = kit_excuse_like(run, SIM_UNCHECKED_LONGER_TIMEOUT);
+    if (target->skipped != NULL && kit_mixes_any(mixed->name, target->skipped) &&
+        mark->job.scenario->fault_count == 0 && run->exported > 0 &&
+        kit_first_unmet(mixed->conditions, target, run) != NULL) {
+        kit_mark_not_applicable(mark, "the cases that it needs are skipped");
+        return;
+    }
+    if (excuse != NULL) {
+        kit_mark_not_tested(mark, excuse, NULL);
+        return;
+    }
+    kit_decide_by_conditions(mark, mixed, target);
+    mark->is_partial =
+        kit_faults_begun(run) < mark->job.scenario->fault_count || !has_placed_all_records(run);
+    if (mark->job.scenario->fault_count > 0) {
+        kit_mark_add_to_pass(mark, cli_text("; %u of %u faults injected", kit_faults_begun(run),
+                                            mark->job.scenario->fault_count));
+    }
+}
+
+bool kit_mixes_any(const char *mixed, const char *list) {
+    const struct kit_case *row = kit_case_named(mixed);
+    const struct kit_part *part = row == NULL ? NULL : row->parts;
+    while (part != NULL && part->name != NULL && !is_of_any(part, list)) {
+        part++;
+    }
+    return part != NULL && part->name != NULL;
+}
+
+const struct kit_case *kit_replacement_of(const char *name) {
+    for (uint32_t i = 0; i < kit_mixed_cases.count; i++) {
+        const struct kit_case *mixed = &kit_mixed_cases.rows[i];
+        for (const struct kit_part *part = mixed->parts; part->name != NULL; part++) {
+            if (part->replaces && strcmp(part->name, name) == 0) {
+                return mixed;
+            }
+        }
+    }
+    return NULL;
+}
+
+bool kit_is_replaced(const struct kit_card *card, const struct kit_case *single,
+                     const struct kit_target *target) {
+    const struct kit_case *mixed = kit_replacement_of(single->name);
+    const struct kit_mark *mark = mixed == NULL ? NULL : kit_card_mark(card, mixed->name);
+    if (mark == NULL || mark->verdict != WG_PASSED || mark->is_partial) {
+        return false;
+    }
+    const struct wg_run_result *run = &mark->job.result;
+    struct kit_mark probe = {.job = mark->job};
+    kit_mark_case(&probe, single, target);
+    free(probe.happened);
+    return (probe.verdict == WG_PASSED || probe.does_not_apply) &&
+           (single->records != NULL || kit_excuse(run, SIM_UNCHECKED_ASSERTION) == NULL);
+}

@@ -1,0 +1,109 @@
+/* Collects what a failed run has printed, and gives only the advice that the run supports. */
+#include "sim/kit/findings/evidence.h"
+
+#include "sim/base/junit_caller.h"
+#include "sim/base/memory.h"
+#include "sim/exporter_host/contract.h"
+#include "sim/exporter_host/evidence/printed.h"
+#include "sim/exporter_host/isolation/stack_trace.h"
+#include "sim/kit/target/advice.h"
+#include "sim/os/files.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+
+#define ADVICE_ON_RACES                                                                            \
+    "This fails only if the instances of several partitions run at once, as in a broker. Keep "    \
+    "buffers and formatters such as SimpleDateFormat out of static fields, and create the schema " \
+    "atomically or under a lock. The repeat command may need several attempts to fail."
+
+enum { LINE_BYTES = 400 };
+
+/* --- what was printed ------------------------------------------------------------------------- */
+
+static text_view last_line_of(const char *text) {
+    text_view last = {"", 0};
+    for (const char *at = text; *at != '\0'; at += strspn(at, "\r\n")) {
+        last = (text_view){at, strcspn(at, "\r\n")};
+        at += last.len;
+    }
+    return last;
+}
+
+static char *find_line(const char *path, text_view (*find)(const char *text)) {
+    char *tail = sim_read_tail(path);
+    text_view line = find(tail);
+    size_t len = line.len < LINE_BYTES ? line.len : LINE_BYTES;
+    char *copy = len == 0 ? NULL : sim_must(strndup(line.ptr, len));
+    free(tail);
+    return copy;
+}
+
+/* An earlier card may have left files in the same folder. */
+static bool is_newer(const char *path, const char *other) {
+    struct stat a, b;
+    return stat(path, &a) == 0 && stat(other, &b) == 0 &&
+           (a.st_mtim.tv_sec != b.st_mtim.tv_sec ? a.st_mtim.tv_sec > b.st_mtim.tv_sec
+                                                 : a.st_mtim.tv_nsec >= b.st_mtim.tv_nsec);
+}
+
+/* In what the exporter printed in a run whose files were kept. To be freed; may be NULL. */
+static char *find_printed(const struct cli_job *job, const struct cli_bench *bench,
+                          text_view (*find)(const char *text)) {
+    char *path = cli_text("%s/runs/%s/%" PRIu64 "/exporters.txt", bench->folder,
+                          job->scenario->name, job->seed);
+    char *line = is_newer(path, job->scenario->path) ? find_line(path, find) : NULL;
+    free(path);
+    return line;
+}
+
+/* The C library and sanitizers explain on standard error why they end a process. All workers
+ * share that stream, so the line may belong to another case. */
+static char *last_words_of(const struct cli_job *job, const struct cli_bench *bench) {
+    static const char death[] = "the process ";
+    char path[PATH_MAX];
+    cli_bench_path(bench, CLI_BENCH_OUTPUT, path);
+    bool has_died =
+        job->result.error != NULL && strncmp(job->result.error, death, sizeof death - 1) == 0;
+    char *line = has_died ? find_line(path, last_line_of) : NULL;
+    char *words = line == NULL ? NULL : cli_text("%s (the last line of all cases' output)", line);
+    free(line);
+    return words;
+}
+
+/* --- advice ----------------------------------------------------------------------------------- */
+
+static char *advice_for(const struct kit_mark *mark, const struct kit_card *card) {
+    /* A failure that needs no threads has been replaced by its run without them. */
+    if (mark->job.scenario->contract_check == SIM_CHECK_CONCURRENCY &&
+        !kit_fails_as_steady(card, &mark->job)) {
+        return sim_must_copy(ADVICE_ON_RACES);
+    }
+    const struct wg_result_violation *violation = kit_mark_violation(mark);
+    enum wg_option_style style = kit_option_style(card->is_scenario);
+    return cli_text("%s%s", wg_finding_advice(&mark->job.result, violation),
+                    wg_finding_declaration(&mark->job.result, violation, style).text);
+}
+
+static void reword(char **text, const struct kit_card *card) {
+    char *old = *text;
+    *text = old == NULL ? NULL : kit_word_options(old, card->is_scenario);
+    free(old);
+}
+
+void kit_mark_explain(struct kit_mark *mark, const struct kit_card *card,
+                      const struct cli_bench *bench) {
+    if (mark->verdict == WG_FAILED) {
+        mark->printed = find_printed(&mark->job, bench, sim_exception_in);
+        mark->remedy = advice_for(mark, card);
+    } else if (mark->verdict == WG_ERROR) {
+        mark->printed = last_words_of(&mark->job, bench);
+    } else if (mark->option != NULL) {
+        mark->remedy = sim_must_copy(mark->option);
+    }
+    reword(&mark->happened, card);
+    reword(&mark->message, card);
+    reword(&mark->remedy, card);
+    mark->option = mark->option == NULL ? NULL : mark->remedy;
+}

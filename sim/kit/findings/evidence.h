@@ -1,0 +1,13 @@
+/* What a report card shows about a case besides its verdict. */
+#ifndef SIM_KIT_EVIDENCE_H
+#define SIM_KIT_EVIDENCE_H
+
+#include "sim/kit/summary/card.h"
+#include "sim/kit/target/plugin.h"
+
+/* Sets `printed` and `remedy` of a mark that has its verdict, and words its texts for the target.
+ * Call it once, before further runs overwrite what was printed. */
+void kit_mark_explain(struct kit_mark *mark, const struct kit_card *card,
+                      const struct cli_bench *bench);
+
+#endif

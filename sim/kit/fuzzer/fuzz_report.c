@@ -1,0 +1,321 @@
+/* See fuzz_report.h. */
+#include "sim/kit/fuzzer/fuzz_report.h"
+
+#include "reports/logs.h"
+#include "reports/result_json.h"
+#include "reports/text.h"
+#include "sim/base/memory.h"
+#include "sim/exporter_host/evidence/native_report.h"
+#include "sim/exporter_host/evidence/printed.h"
+#include "sim/kit/target/advice.h"
+#include "sim/kit/findings/confirmation.h"
+#include "sim/kit/findings/saved.h"
+#include "sim/kit/cases/generator/variants.h"
+#include "sim/kit/fuzzer/libfuzzer/corpus.h"
+#include "sim/kit/summary/output.h"
+#include "sim/kit/target/run_timeout.h"
+#include "sim/kit/fuzzer/fuzz_summary.h"
+#include "sim/os/files.h"
+#include "sim/os/whole_file.h"
+#include "sim/scenario/load_rewrite.h"
+#include "sim/scenario/writer.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+
+#define PRINTED_SHOWN 12u
+#define LOGS_SHOWN 3u
+
+/* --- the finding ------------------------------------------------------------------------------ */
+
+/* Keeps what the last runs have printed: from the beginning of a native report, if there is one;
+ * else the last lines. */
+static void keep_printed(struct kit_fuzz *fuzz) {
+    char path[PATH_MAX];
+    cli_bench_path(fuzz->bench, CLI_BENCH_OUTPUT, path);
+    char *output = sim_read_tail(path);
+    const char *report = sim_native_report_in(output);
+    text_view rest = text_of(report != NULL ? report : output);
+    uint64_t count = 0;
+    for (text_view each = rest; each.len > 0; text_cut(&each, '\n')) {
+        count++;
+    }
+    for (; report == NULL && count > PRINTED_SHOWN; count--) {
+        text_cut(&rest, '\n');
+    }
+    fuzz->printed.len = 0;
+    for (uint32_t i = 0; i < PRINTED_SHOWN && rest.len > 0; i++) {
+        text_view line = text_cut(&rest, '\n');
+        text_format(&fuzz->printed, "%.*s\n", TEXT_ARG(line));
+    }
+    free(output);
+}
+
+/* The shrinker leaves an exporter's args alone, because they may say where it writes. */
+static void try_without_variant(struct kit_fuzz *fuzz) {
+    struct kit_plan plain = fuzz->plan;
+    struct cli_job job;
+    plain.variant = NULL;
+    if (cli_bench_job(fuzz->bench, &plain, "trial-with-usual-args", false, &job)) {
+        job = kit_repeat_job(fuzz->bench, &job);
+    }
+    if (wg_fail_alike(&fuzz->finding.job.result, &job.result)) {
+        fuzz->finding.variant = NULL;
+        kit_mark_take(&fuzz->finding, &job);
+        keep_printed(fuzz);
+    }
+    cli_bench_job_done(&job, false);
+}
+
+static void put_word(const char *before, const char *text, FILE *out) {
+    char *word = wg_shell_word(text);
+    fprintf(out, "%s%s", before, word);
+    free(word);
+}
+
+/* Those that the target's file lacks, and that affect an input or the run that precedes it. */
+static void put_replay_options(const struct cli_bench *bench, FILE *out) {
+    static const char *const names[] = {"leaks", "known-failure", "records", "skip", "seed"};
+    if (bench->run_timeout_ns != kit_usual_run_timeout(bench->target.exporter)) {
+        fputs(" --run-timeout ", out);
+        sim_write_duration(bench->run_timeout_ns, out);
+    }
+    for (size_t i = 0; i < KIT_COUNT(names); i++) {
+        const json_t *values = json_object_get(bench->deciding_options, names[i]);
+        for (size_t k = 0; k < json_array_size(values); k++) {
+            fprintf(out, " --%s", names[i]);
+            put_word(" ", json_string_value(json_array_get(values, k)), out);
+        }
+    }
+}
+
+/* It has no scenario. The target's file has the exporter's args and sink. */
+static void explain_life_finding(struct kit_fuzz *fuzz) {
+    const struct cli_bench *bench = fuzz->bench;
+    struct kit_mark *mark = &fuzz->finding;
+    char target[PATH_MAX];
+    if (mark->verdict != WG_FAILED) {
+        mark->remedy = sim_must_copy("");
+        return;
+    }
+    cli_bench_path(bench, CLI_BENCH_TARGET ".yaml", target);
+    size_t len;
+    FILE *out = sim_must(open_memstream(&mark->repeat, &len));
+    put_word("", bench->cli->program, out);
+    put_word(" fuzz ", target, out);
+    put_word(" --replay ", fuzz->guided.finding.path, out);
+    put_replay_options(bench, out);
+    fclose(out);
+    mark->failure = kit_known_entry_for(mark->name, &mark->job.result);
+    mark->remedy = sim_must_copy("");
+}
+
+void kit_fuzz_explain(struct kit_fuzz *fuzz) {
+    struct kit_mark *mark = &fuzz->finding;
+    if (mark->job.scenario == NULL) {
+        explain_life_finding(fuzz);
+        return;
+    }
+    mark->variant = fuzz->plan.variant;
+    if (!wg_is_flaky(&mark->job.result)) { /* else the last run was one that passed */
+        keep_printed(fuzz);
+        if (mark->variant != NULL && mark->verdict == WG_FAILED && fuzz->bench->shrink_ns > 0) {
+            try_without_variant(fuzz);
+        }
+    }
+    kit_test_explain(&fuzz->test, mark);
+    if (mark->repetition.scenario != NULL) { /* a smaller scenario has replaced it */
+        keep_printed(fuzz);
+    }
+    if (mark->verdict == WG_ERROR) { /* it has no evidence */
+        const char *report = sim_native_report_in(text_terminate(&fuzz->printed));
+        if (report != NULL) {
+            free(mark->printed);
+            mark->printed = sim_must(strndup(report, strcspn(report, "\n")));
+        }
+        mark->remedy = sim_must_copy(
+            "The exporter may have corrupted memory: build it with AddressSanitizer.");
+    }
+}
+
+static char *save_finding(const struct kit_fuzz *fuzz, const char *invariant) {
+    const char *folder = fuzz->bench->save;
+    if (fuzz->finding.job.scenario != NULL) {
+        return kit_save_finding(fuzz->bench, &fuzz->finding.job, invariant);
+    }
+    char *path = kit_store_life(folder, invariant, &fuzz->guided.finding.life);
+    if (path == NULL) {
+        fprintf(stderr, "waggle: cannot save the finding in %s: %s\n", folder, strerror(errno));
+    }
+    return path;
+}
+
+/* --- the report ------------------------------------------------------------------------------- */
+
+static json_t *text_or_null(const char *text) {
+    return text != NULL ? wg_json_text(text) : json_null();
+}
+
+static json_t *describe_finding(const struct kit_fuzz *fuzz) {
+    const struct kit_mark *mark = &fuzz->finding;
+    const struct wg_result_violation *v = kit_mark_violation(mark);
+    const char *scenario = mark->job.scenario != NULL ? mark->job.scenario->path : NULL;
+    json_t *finding = json_pack(
+        "{sssssosssosIsoso*soso*}", "invariant", v == NULL ? "error" : v->invariant, "blame",
+        v == NULL ? "unknown" : v->blame, "happened",
+        wg_json_text(v == NULL ? mark->job.result.error : v->message), "advice", mark->remedy,
+        "scenario", text_or_null(scenario), "seed", (json_int_t)mark->job.seed, "repeat",
+        text_or_null(mark->repeat), "args", json_deep_copy(mark->variant), "failure",
+        wg_json_text(mark->failure), "flaky", kit_flaky_json(mark));
+    json_object_set_new(finding, "evidence", wg_evidence_to_json(kit_mark_evidence(mark)));
+    json_object_set_new(finding, "input", text_or_null(fuzz->guided.finding.path));
+    if (v != NULL && fuzz->bench->save != NULL) {
+        char *path = save_finding(fuzz, v->invariant);
+        json_object_set_new(finding, "saved", text_or_null(path));
+        free(path);
+    }
+    return finding;
+}
+
+static void print_line(const char *label, const char *text, FILE *out) {
+    fputs(label, out);
+    wg_print_safe(text, out);
+    fputc('\n', out);
+}
+
+static void print_changes(const struct kit_mark *mark, FILE *out) {
+    const struct sim_rewrites *rewrites =
+        mark->job.scenario != NULL ? mark->job.scenario->rewrites : NULL;
+    if (mark->variant != NULL) {
+        char *args = kit_variant_text(mark->variant);
+        print_line("  with: ", args, out);
+        free(args);
+    }
+    for (uint32_t i = 0; rewrites != NULL && i < rewrites->count; i++) {
+        char *change = sim_rewrite_describe(&rewrites->items[i]);
+        print_line("  with: ", change, out);
+        free(change);
+    }
+}
+
+/* The details for --verbose. */
+static void print_finding(const struct kit_fuzz *fuzz, const json_t *finding, FILE *out) {
+    const struct kit_mark *mark = &fuzz->finding;
+    fprintf(out, "FOUND %s (blame: %s)", kit_text_in(finding, "invariant"),
+            kit_text_in(finding, "blame"));
+    print_line(": ", kit_text_in(finding, "happened"), out);
+    print_changes(mark, out);
+    wg_hits_print(&mark->job.result, 2, out);
+    wg_logs_print(&mark->job.result, LOGS_SHOWN, 2, out);
+    for (text_view rest = text_all(&fuzz->printed); rest.len > 0;) {
+        text_view line = text_cut(&rest, '\n');
+        print_line("  | ", wg_phrase("%.*s", TEXT_ARG(line)).text, out);
+    }
+    if (mark->failure != NULL) {
+        fprintf(out, "  failure: %s\n", mark->failure);
+    }
+    if (mark->remedy[0] != '\0') {
+        fprintf(out, "  advice: %s\n", mark->remedy);
+    }
+    if (mark->repeat != NULL) {
+        fprintf(out, "  repeat: %s\n", mark->repeat);
+    }
+    if (json_is_string(json_object_get(finding, "saved"))) {
+        fprintf(out, "  saved: %s\n", kit_text_in(finding, "saved"));
+    }
+}
+
+static struct wg_phrase closing_line_of(const struct kit_fuzz *fuzz) {
+    const char *without = fuzz->bench->stopped != 0 ? "stopped after " : "nothing found in ";
+    struct wg_phrase line = wg_phrase("%s", fuzz->found ? "found after " : without);
+    if (fuzz->bench->has_libfuzzer || fuzz->bench->replay != NULL) {
+        wg_phrase_add(&line, "%" PRIu64 " %s and ", fuzz->guided.inputs,
+                      fuzz->bench->replay != NULL ? "replayed inputs" : "libFuzzer runs");
+    }
+    wg_phrase_add(&line, "%" PRIu64 " seeded runs", kit_fuzz_cluster_runs(fuzz));
+    if (fuzz->unfit_runs > 0) {
+        wg_phrase_add(&line, "; %" PRIu64 " of them failed with blame: configuration",
+                      fuzz->unfit_runs);
+    }
+    wg_phrase_add(&line, "%s",
+                  fuzz->bench->target.checks_leaks ? "" : "; small leaks were not checked");
+    return line;
+}
+
+static json_t *search_json(const struct kit_fuzz *fuzz, json_t *finding) {
+    const struct kit_guided *guided = &fuzz->guided;
+    json_t *coverage = json_pack("{sisi}", "reached_lines", (int)guided->lines.reached, "lines",
+                                 (int)guided->lines.count);
+    json_t *fields = json_pack(
+        "{sssIsIsIsIsIsIsbsbsO?sIso*}", "schema", "waggle.plugin-fuzz/1", "unchecked_runs",
+        (json_int_t)fuzz->unchecked_runs, "libfuzzer_runs", (json_int_t)guided->inputs,
+        "screened_runs", (json_int_t)(guided->inputs - guided->inputs_in_cluster), "seeded_runs",
+        (json_int_t)kit_fuzz_cluster_runs(fuzz), "unfit_runs", (json_int_t)fuzz->unfit_runs,
+        "records", (json_int_t)fuzz->records, "sink_seen", !fuzz->sink_unseen, "leaks_checked",
+        fuzz->bench->target.checks_leaks, "finding", finding, "asserted_runs",
+        (json_int_t)fuzz->asserted_runs, "known_failures", kit_known_json(&fuzz->bench->known));
+    json_object_set_new(fields, "inputs_with_failures",
+                        json_integer((json_int_t)guided->inputs_with_failures));
+    json_object_set_new(fields, "libfuzzer_records", json_integer((json_int_t)guided->exports));
+    json_object_set_new(fields, "coverage", coverage);
+    if (guided->inputs > 0) {
+        json_object_set_new(fields, "timing",
+                            json_pack("{sIsI}", "libfuzzer_cpu_ms",
+                                      (json_int_t)(guided->keepers.cpu_ns / WG_MS),
+                                      "libfuzzer_peak_bytes", (json_int_t)guided->peak_bytes));
+    }
+    return fields;
+}
+
+/* One test, which has the summary. false after a message. */
+static bool write_junit(const struct kit_fuzz *fuzz, const struct wg_overview *summary) {
+    const char *path = fuzz->bench->junit;
+    FILE *out = fopen(path, "w");
+    if (out != NULL) {
+        const struct wg_result_violation *violation = kit_mark_violation(&fuzz->finding);
+        kit_search_junit(summary, fuzz->bench->replay != NULL ? "replay" : "fuzz",
+                         fuzz->bench->seed, violation != NULL ? violation->invariant : NULL, out);
+    }
+    bool is_written = sim_close_or_remove(out, path);
+    if (!is_written) {
+        fprintf(stderr, "waggle: cannot write %s: %s\n", path, strerror(errno));
+    }
+    return is_written;
+}
+
+int kit_fuzz_report(const struct kit_fuzz *fuzz, int status) {
+    json_t *finding = fuzz->found ? describe_finding(fuzz) : NULL;
+    struct text details = {0};
+    FILE *out = sim_must(open_memstream(&details.ptr, &details.len));
+    if (fuzz->found) {
+        print_finding(fuzz, finding, out);
+    }
+    fclose(out);
+    struct kit_search_outcome outcome = {.finding = fuzz->found ? &fuzz->finding : NULL,
+                                         .saved =
+                                             json_string_value(json_object_get(finding, "saved")),
+                                         .has_checked = status == CLI_OK,
+                                         .is_sink_unseen = fuzz->sink_unseen,
+                                         .runs = fuzz->guided.inputs + kit_fuzz_cluster_runs(fuzz),
+                                         .guided = &fuzz->guided,
+                                         .why_unguided = fuzz->why_unguided,
+                                         .asserted_runs = fuzz->asserted_runs,
+                                         .unchecked_runs = fuzz->unchecked_runs,
+                                         .notices = &fuzz->test.notices,
+                                         .why_unchecked = fuzz->why_unchecked};
+    struct wg_overview summary = kit_fuzz_summary(fuzz->bench, &outcome);
+    struct wg_notices notices = kit_search_notices(fuzz->bench, &outcome);
+    json_t *fields = search_json(fuzz, finding);
+    json_object_set_new(fields, "notices", wg_notices_json(&notices));
+    kit_output_overview(fuzz->bench, &summary, fields, details.ptr, closing_line_of(fuzz).text);
+    status = status == CLI_OK && summary.verdict == WG_OVERVIEW_FAILED ? CLI_FAILED : status;
+    if (fuzz->bench->junit != NULL && !write_junit(fuzz, &summary)) {
+        status = CLI_INTERNAL;
+    }
+    wg_notices_done(&notices);
+    wg_overview_done(&summary);
+    text_free(&details);
+    json_decref(finding);
+    return status;
+}

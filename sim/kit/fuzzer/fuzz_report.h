@@ -1,0 +1,42 @@
+/* The state of `waggle plugin fuzz`, and what becomes of it when the search has ended. */
+#ifndef SIM_KIT_FUZZ_REPORT_H
+#define SIM_KIT_FUZZ_REPORT_H
+
+#include "sim/base/text.h"
+#include "sim/kit/fuzzer/libfuzzer/guided.h"
+#include "sim/kit/card/own_scenarios.h"
+#include "sim/kit/target/plugin.h"
+#include "sim/kit/card/trials.h"
+
+struct kit_fuzz {
+    struct cli_bench *bench;
+    struct kit_test test;
+    struct kit_guided guided;
+    const char *why_unguided;
+    uint64_t queued_runs;      /* of inputs with new coverage */
+    int64_t cluster_credit_ns; /* that the rounds of libFuzzer have earned it */
+    struct kit_series *series;
+    struct kit_own_scenarios saved; /* beside the inputs of --replay */
+    uint64_t started_runs, seeded_runs, unfit_runs, asserted_runs, records;
+    uint64_t unchecked_runs; /* see reason_if_unchecked */
+    char *why_unchecked;     /* of the first of them */
+    int64_t told_ns;
+    bool has_status_line; /* on a terminal */
+    bool found, sink_unseen, sink_seen;
+    bool is_sink_unused, has_unchecked_saved;
+    struct kit_plan plan;    /* if found */
+    struct kit_mark finding; /* likewise */
+    struct text printed;     /* by the finding's run */
+};
+
+static inline uint64_t kit_fuzz_cluster_runs(const struct kit_fuzz *fuzz) {
+    return fuzz->seeded_runs + fuzz->queued_runs;
+}
+
+/* Shrinks the finding, and adds advice and the command that repeats it. */
+void kit_fuzz_explain(struct kit_fuzz *fuzz);
+/* Prints the summary and writes the files. Returns the exit code, which a requirement may worsen.
+ */
+int kit_fuzz_report(const struct kit_fuzz *fuzz, int status);
+
+#endif

@@ -1,0 +1,27 @@
+/* The summary of `waggle plugin fuzz`. */
+#ifndef SIM_KIT_SUMMARY_FUZZ_SUMMARY_H
+#define SIM_KIT_SUMMARY_FUZZ_SUMMARY_H
+
+#include "reports/overview/overview.h"
+#include "sim/kit/fuzzer/libfuzzer/guided.h"
+#include "sim/kit/cases/case_result.h"
+#include "sim/kit/target/plugin.h"
+
+struct kit_search_outcome {
+    const struct kit_mark *finding; /* or NULL */
+    const char *saved;              /* the file of --save, or NULL */
+    const struct kit_guided *guided;
+    const char *why_unguided;       /* although it is instrumented; or NULL */
+    bool has_checked;               /* any run */
+    bool is_sink_unseen;
+    uint64_t runs, asserted_runs, unchecked_runs;
+    const struct wg_notices *notices; /* of its runs */
+    const char *why_unchecked; /* of the first such run */
+};
+
+struct wg_notices kit_search_notices(const struct cli_bench *bench,
+                                     const struct kit_search_outcome *outcome);
+struct wg_overview kit_fuzz_summary(const struct cli_bench *bench,
+                                    const struct kit_search_outcome *outcome);
+
+#endif

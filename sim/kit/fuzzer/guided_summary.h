@@ -1,0 +1,18 @@
+/* The rows that guided fuzzing adds to the summary of a search. */
+#ifndef SIM_KIT_SUMMARY_GUIDED_SUMMARY_H
+#define SIM_KIT_SUMMARY_GUIDED_SUMMARY_H
+
+#include "reports/overview/overview.h"
+#include "sim/kit/fuzzer/libfuzzer/guided.h"
+
+/* The steps of the input that has failed, its commands, and where its report is. */
+void kit_add_life_story(struct wg_overview *summary, const struct kit_life_finding *finding,
+                        const char *repeat);
+/* For a search in which libFuzzer has run. */
+void kit_add_guided_figures(struct wg_overview *summary, const struct cli_bench *bench,
+                            const struct kit_guided *guided);
+/* What libFuzzer has not tried. `why_not` may be NULL. */
+void kit_add_guidance_notices(struct wg_notices *notices, const struct cli_bench *bench,
+                              const struct kit_guided *guided, const char *why_not);
+
+#endif

@@ -1,0 +1,75 @@
+/* The memory that the processes of guided fuzzing share.
+ *
+ * The command forks a keeper for each worker (keeper.h). The keeper owns that worker's sink, and
+ * starts the process in which the plugin and libFuzzer run (process.c). So nothing is lost, and
+ * everything is cleaned up, when the plugin crashes. */
+#ifndef SIM_KIT_GUIDED_BOARD_H
+#define SIM_KIT_GUIDED_BOARD_H
+
+#include "exporters/fuzz-hook/outage.h"
+#include "sim/kit/fuzzer/libfuzzer/life.h"
+#include "waggle/node.h"
+
+#include <limits.h>
+
+enum { KIT_MOST_EDGES = 1 << 20, KIT_ARGS_BYTES = 1 << 20 };
+/* Below the output folder: the inputs with new coverage, named by their number. */
+#define KIT_QUEUE_FOLDER "new-coverage"
+
+enum kit_task {
+    KIT_FUZZ,   /* `path` is the corpus */
+    KIT_REPLAY, /* `path` is a file, or a folder of them */
+    KIT_TRY     /* a replay whose report need not have complete stacks */
+};
+
+enum kit_ending {
+    KIT_ENDED_OUTSIDE, /* before the first input, or between two */
+    KIT_ENDED_IN_INPUT,
+    KIT_ENDED_BY_LEAK,
+    KIT_ENDED_BY_MEMORY,
+    KIT_ENDED_BY_RESOURCES,
+    KIT_ENDED_BY_BREACH,
+    KIT_ENDED_BY_HANG,
+    KIT_ENDED_BY_SETUP, /* see `problem` */
+    KIT_ENDED_WELL
+};
+
+struct kit_worker {
+    /* From the command. */
+    enum kit_task task;
+    char path[PATH_MAX];
+    uint64_t seed, most_inputs;
+    atomic_bool must_stop;
+
+    /* From its keeper. */
+    char args_json[KIT_ARGS_BYTES], folder[PATH_MAX];
+    uint16_t server_port, proxy_port;
+    char door_url[32]; /* that ${sink.url} has become, or empty */
+    int reset_socket; /* a byte on it asks for an empty sink; -1 = it always is */
+    int wait_status;
+    uint64_t peak_bytes; /* of its process */
+
+    /* From its process. */
+    struct wg_outage outage;
+    _Atomic enum kit_ending ending;
+    atomic_bool is_mutating; /* it has run the corpus */
+    char problem[512];
+    atomic_uint_fast64_t calls, exports, inputs, inputs_with_failures;
+    uint32_t call_kind; /* enum wg_plugin_call_kind of the latest call */
+    uint32_t input_len;
+    char input[KIT_LIFE_BYTES], input_path[PATH_MAX]; /* the latest one; a path only in a replay */
+};
+
+struct kit_board {
+    struct wg_record_filter filter;
+    bool is_log_only, checks_leaks;
+    uint32_t worker_count;
+    char folder[PATH_MAX];
+    atomic_uint queued, edges_reached;
+    uint32_t edge_count;
+    atomic_bool is_reached[KIT_MOST_EDGES];
+    uint32_t edge_offsets[KIT_MOST_EDGES]; /* in the plugin's file */
+    struct kit_worker workers[];
+};
+
+#endif

@@ -1,0 +1,258 @@
+/* See corpus.h. */
+#include "sim/kit/fuzzer/libfuzzer/corpus.h"
+
+#include "exporters/fuzz-hook/outage.h"
+#include "sim/exporter_host/stand_ins.h"
+#include "sim/storage_checks/history_file.h"
+#include "sim/kit/cases/baselines/history.h"
+#include "sim/kit/fuzzer/libfuzzer/records.h"
+#include "sim/os/files.h"
+#include "waggle/codec/value_layout.h"
+
+#include <errno.h>
+#include <fnmatch.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+enum { FLUSH_MS = 5000, RECORDS_OF_SEED = 4, FIRST_RECORDS = 64, MOST_KINDS = 400 };
+enum { FULL_BATCH = 1100, MOST_SCANNED = 100000, LARGEST_RECORD = 64 << 10 };
+
+bool kit_is_scenario_file(const char *path) {
+    return fnmatch("*.yaml", path, 0) == 0 || fnmatch("*.yml", path, 0) == 0;
+}
+
+static bool is_input_name(const char *name) {
+    static const char *const others[] = {".*", "*.bpmn", "*.md", "*.txt"};
+    bool is_other = kit_is_scenario_file(name);
+    for (uint32_t i = 0; i < KIT_COUNT(others); i++) {
+        is_other |= fnmatch(others[i], name, 0) == 0;
+    }
+    return !is_other;
+}
+
+static bool visit_file(const char *path, bool (*visit)(void *, const char *, text_view),
+                       void *ctx) {
+    size_t len;
+    char *bytes = cli_file_bytes(path, &len);
+    bool continues = bytes == NULL || visit(ctx, path, (text_view){bytes, len});
+    free(bytes);
+    return continues;
+}
+
+bool kit_visit_inputs(const char *path, bool (*visit)(void *ctx, const char *path, text_view input),
+                      void *ctx) {
+    struct sim_listing files = sim_list_folder(path, SIM_BY_BYTES);
+    bool continues =
+        files.names != NULL || kit_is_scenario_file(path) || visit_file(path, visit, ctx);
+    for (size_t i = 0; files.names != NULL && i < files.count && continues; i++) {
+        char *file = cli_text("%s/%s", path, files.names[i]);
+        continues = !is_input_name(files.names[i]) || visit_file(file, visit, ctx);
+        free(file);
+    }
+    free(files.names);
+    return continues;
+}
+
+static bool check_input(void *target, const char *path, text_view input) {
+    struct kit_life life;
+    struct sim_stand_in record;
+    char why[KIT_LIFE_WHY_BYTES];
+    if (!kit_is_life(input)) {
+        return true;
+    }
+    if (!kit_life_parse(input, &life, why)) {
+        cli_usage_error("%s: %s", path, why);
+        return false;
+    }
+    for (uint32_t i = 0; i < life.count; i++) {
+        if (life.steps[i].verb != KIT_LIFE_RECORD) {
+            continue;
+        }
+        if (!kit_life_import(target, life.steps[i].json, &record, why)) {
+            cli_usage_error("%s: step %u is not a record: %s", path, i + 1, why);
+            return false;
+        }
+        free(record.memory);
+    }
+    return true;
+}
+
+bool kit_check_inputs(const struct kit_target *target, const char *path) {
+    if (access(path, R_OK) != 0) {
+        cli_usage_error("cannot read %s: %s", path, strerror(errno));
+        return false;
+    }
+    return kit_visit_inputs(path, check_input, (void *)(uintptr_t)target);
+}
+
+char *kit_store_life(const char *folder, const char *prefix, const struct kit_life *life) {
+    struct text text = {0};
+    kit_life_write(life, &text);
+    char *path = cli_text("%s/%s-%08" PRIx32 ".life", folder, prefix,
+                          (uint32_t)wg_hash_bytes(text.ptr, text.len, 0));
+    bool is_there = access(path, F_OK) == 0 ||
+                    (cli_make_folders(folder) && cli_create_file(path, text.ptr, text.len));
+    text_free(&text);
+    if (!is_there) {
+        free(path);
+    }
+    return is_there ? path : NULL;
+}
+
+/* --- seeds ------------------------------------------------------------------------------------ */
+
+struct seeder {
+    const struct kit_target *target;
+    const char *folder;
+    json_t *kinds;   /* the JSON of the first record of each */
+    json_t *opening; /* that of the first records of a history */
+    int error;
+};
+
+static void store(struct seeder *seeder, const struct kit_life *life) {
+    char *path = kit_store_life(seeder->folder, "seed", life);
+    seeder->error = path == NULL ? errno : seeder->error;
+    free(path);
+}
+
+static struct kit_life_step record_step(const json_t *line) {
+    return (struct kit_life_step){KIT_LIFE_RECORD, .json = text_of(json_string_value(line))};
+}
+
+/* Takes `record` over. */
+static json_t *line_of(json_t *record) {
+    char *text = kit_life_line_of(record);
+    json_t *line = text != NULL && strlen(text) <= LARGEST_RECORD ? json_string(text) : NULL;
+    free(text);
+    return line;
+}
+
+/* The user's variables and jobs are kinds of their own, as code looks for them by name. */
+static struct wg_phrase kind_of(const struct wg_record *record, bool is_users) {
+    static const char *const fields[] = {"bpmnElementType", "name", "type"};
+    struct wg_phrase kind =
+        wg_phrase("%u %u %u", record->record_type, record->value_type, record->intent);
+    struct wg_draft draft;
+    wg_draft_init(&draft, wg_traits_of_writer(record->broker_version)->protocol,
+                  record->value_type);
+    bool is_valid = wg_draft_take(&draft, record->value);
+    for (uint32_t i = 0; is_valid && i < (is_users ? KIT_COUNT(fields) : 1); i++) {
+        struct wg_bytes text = wg_draft_text(&draft, fields[i]);
+        wg_phrase_add(&kind, " %" PRIx64, wg_hash_bytes(text.ptr, text.len, 0));
+    }
+    return kind;
+}
+
+static void note_record(struct seeder *seeder, const struct wg_record *record, bool is_users) {
+    if (!sim_filter_takes(&seeder->target->traits.filter, record->record_type,
+                          record->value_type)) {
+        return;
+    }
+    struct wg_phrase kind = kind_of(record, is_users);
+    bool is_new = json_object_get(seeder->kinds, kind.text) == NULL &&
+                  json_object_size(seeder->kinds) < MOST_KINDS;
+    bool is_early = json_array_size(seeder->opening) < FIRST_RECORDS;
+    json_t *line = is_new || is_early ? line_of(kit_life_json_of(record)) : NULL;
+    json_object_set(seeder->kinds, kind.text, is_new ? line : NULL);
+    json_array_append(seeder->opening, is_early ? line : NULL);
+    json_decref(line);
+}
+
+static void note_simulated(void *ctx, const struct wg_record *record, wg_partition_id partition) {
+    struct seeder *seeder = ctx;
+    (void)partition;
+    note_record(seeder, record, seeder->target->workload != NULL);
+}
+
+static void read_history(struct seeder *seeder, const char *path) {
+    struct sim_history_file file = {.in = fopen(path, "r")};
+    while (file.in != NULL && file.count < MOST_SCANNED && sim_history_next_line(&file) &&
+           sim_history_parse_line(&file)) {
+        note_record(seeder, &file.current.record, true);
+    }
+    if (file.in != NULL) {
+        sim_history_close(&file);
+    }
+}
+
+static void add_scenario_records(struct seeder *seeder) {
+    const struct sim_scenario *source = seeder->target->source;
+    for (uint32_t i = 0; i < source->stand_in_count && i < MOST_KINDS; i++) {
+        const struct sim_stand_in *given = &source->stand_ins[i];
+        json_t *record = kit_life_json_of(&given->record);
+        kit_life_note_edit(record, NULL);
+        if (!given->has_timestamp) {
+            json_object_del(record, "timestamp");
+        }
+        json_object_set_new(seeder->kinds, wg_phrase("records[%u]", i).text, line_of(record));
+    }
+}
+
+static void store_kinds(struct seeder *seeder) {
+    struct kit_life life = {.count = 0};
+    size_t left = json_object_size(seeder->kinds);
+    const char *kind;
+    json_t *line;
+    json_object_foreach(seeder->kinds, kind, line) {
+        kit_life_add(&life, record_step(line));
+        if (--left == 0 || life.count == RECORDS_OF_SEED) {
+            kit_life_add(&life, (struct kit_life_step){KIT_LIFE_WAIT, .count = FLUSH_MS});
+            store(seeder, &life);
+            life.count = 0;
+        }
+    }
+}
+
+/* Each failure while it opens, flushes and closes; and a full batch. */
+static void store_failures(struct seeder *seeder) {
+    struct kit_life_step record = record_step(json_array_get(seeder->opening, 0));
+    struct kit_life_step wait = {KIT_LIFE_WAIT, .count = FLUSH_MS},
+                         again = {.verb = KIT_LIFE_REWIND};
+    for (uint32_t kind = 0; kind < WG_OUTAGE_KINDS; kind++) {
+        struct kit_life_step once = {KIT_LIFE_FAIL, kind, .count = 1};
+        struct kit_life_step lasting = {KIT_LIFE_FAIL, kind, .count = 12};
+        store(seeder, &(struct kit_life){{once, record, wait, again, wait}, 5});
+        store(seeder, &(struct kit_life){{wait, once, record, wait, wait}, 5});
+        store(seeder, &(struct kit_life){{wait, lasting, record}, 3});
+    }
+    struct kit_life_step batch = {KIT_LIFE_REPEAT, .count = FULL_BATCH};
+    struct kit_life_step outage = {KIT_LIFE_FAIL, WG_OUTAGE_DOWN, .count = 3};
+    if (!seeder->target->log_only) {
+        store(seeder, &(struct kit_life){{wait, outage, record, batch, wait, wait}, 6});
+    }
+}
+
+static void store_openings(struct seeder *seeder) {
+    struct kit_life life = {.count = 0};
+    for (size_t i = 0, count = json_array_size(seeder->opening); i < count; i++) {
+        kit_life_add(&life, record_step(json_array_get(seeder->opening, i)));
+        if (i + 1 == count || (seeder->target->log_only && (i & (i + 1)) == 0)) {
+            store(seeder, &life);
+        }
+    }
+}
+
+bool kit_seed_corpus(const struct cli_bench *bench, const char *folder) {
+    const struct kit_target *target = &bench->target;
+    struct seeder seeder = {target, folder, json_object(), json_array(), 0};
+    seeder.error = cli_make_folders(folder) ? 0 : errno;
+    add_scenario_records(&seeder);
+    if (target->history != NULL) {
+        read_history(&seeder, target->history);
+    }
+    bool has_history = kit_visit_simulated_history(bench, note_simulated, &seeder);
+    if (!target->log_only) {
+        store_kinds(&seeder);
+    }
+    if (json_array_size(seeder.opening) > 0) {
+        store_failures(&seeder);
+        store_openings(&seeder);
+    }
+    json_decref(seeder.kinds);
+    json_decref(seeder.opening);
+    if (seeder.error != 0) {
+        cli_usage_error("cannot write to %s: %s", folder, strerror(seeder.error));
+    }
+    return has_history && seeder.error == 0;
+}

@@ -1,0 +1,401 @@
+/* See finding.h. Whatever has ended the plugin's process is a failure, even if it does not recur.
+ */
+#include "sim/kit/fuzzer/libfuzzer/finding.h"
+
+#include "exporters/fuzz-hook/outage.h"
+#include "reports/findings/evidence.h"
+#include "sim/base/memory.h"
+#include "sim/exporter_host/evidence/native_report.h"
+#include "sim/exporter_host/plugin_port.h"
+#include "sim/kit/fuzzer/libfuzzer/fields.h"
+#include "sim/kit/fuzzer/libfuzzer/records.h"
+#include "sim/os/files.h"
+#include "sim/os/real_time.h"
+#include "sim/run/run.h"
+#include "sim/sweep/progress.h"
+
+#include <stdlib.h>
+#include <sys/wait.h>
+
+#define FINDING_FILE "finding.life"
+#define REPORT_FILE "finding.txt"
+enum { CONFIRMATIONS = 3, SHOWN_VALUE = 40, SHOWN_FIELDS = 3 };
+
+/* What one process has shown. */
+struct ending {
+    enum kit_ending kind;
+    struct wg_evidence *evidence;
+    struct wg_phrase message;
+    const char *call;
+    char *output;
+};
+
+static void ending_done(struct ending *ending) {
+    wg_evidence_free(ending->evidence);
+    free(ending->output);
+}
+
+static struct wg_phrase message_of(const struct kit_keepers *keepers,
+                                   const struct kit_worker *worker, const char *call) {
+    int status = worker->wait_status;
+    if (worker->ending == KIT_ENDED_BY_HANG) {
+        return wg_phrase("its %s call did not return within %s", call,
+                         wg_span(keepers->bench->run_timeout_ns).text);
+    }
+    if (worker->ending == KIT_ENDED_BY_MEMORY) {
+        return wg_phrase("its process grew beyond 2 GiB in its %s call", call);
+    }
+    if (worker->problem[0] != '\0') {
+        struct wg_phrase problem = wg_phrase("%s", worker->problem);
+        sim_secrets_mask_text(keepers->bench->target.source->secrets, problem.text);
+        return problem;
+    }
+    return WIFSIGNALED(status) ? wg_phrase("the process died of signal %d (%s) in its %s call",
+                                           WTERMSIG(status), strsignal(WTERMSIG(status)), call)
+                               : wg_phrase("the process ended with code %d in its %s call",
+                                           WEXITSTATUS(status), call);
+}
+
+static struct ending ending_of(const struct kit_keepers *keepers, const struct kit_worker *worker) {
+    const struct sim_exporter_options *exporter = keepers->bench->target.exporter;
+    struct ending ending = {worker->ending, sim_must_zeros(sizeof *ending.evidence),
+                            .call = sim_plugin_call_name(worker->call_kind)};
+    char *log = kit_keepers_log(keepers, worker);
+    size_t len;
+    ending.output = sim_read_file(log, SIZE_MAX, &len);
+    ending.output = ending.output != NULL ? ending.output : sim_must_copy("");
+    for (size_t i = 0; i < len; i++) {
+        ending.output[i] = (char)(ending.output[i] != '\0' ? ending.output[i] : ' ');
+    }
+    ending.message = message_of(keepers, worker, ending.call);
+    ending.evidence->exporter = sim_must_copy(exporter->id);
+    bool has_report = sim_evidence_add_native(ending.evidence, ending.output,
+                                              worker->task == KIT_TRY ? NULL : exporter->path);
+    if (has_report && ending.kind == KIT_ENDED_OUTSIDE && worker->inputs > 0) {
+        ending.kind = KIT_ENDED_IN_INPUT; /* a thread has outlived its instance */
+    }
+    if (ending.kind == KIT_ENDED_BY_HANG || ending.kind == KIT_ENDED_BY_MEMORY) {
+        free(ending.evidence->error); /* it is only about the keeper's signal */
+        ending.evidence->error = sim_must_copy(ending.message.text);
+    }
+    free(log);
+    return ending;
+}
+
+static bool is_failure(enum kit_ending kind) {
+    return kind != KIT_ENDED_OUTSIDE && kind < KIT_ENDED_BY_SETUP;
+}
+
+static struct wg_phrase signature_of(const struct ending *ending) {
+    const char *error = ending->evidence->error;
+    bool is_leak = ending->kind == KIT_ENDED_BY_LEAK; /* its size depends on the input */
+    return wg_phrase("%d %s", (int)ending->kind,
+                     is_leak || error == NULL ? "" : wg_error_signature(error).text);
+}
+
+/* Runs the life in a new process. If it fails in the same way, that replaces `*known`, unless it
+ * has only been tried. */
+static bool recurs(struct kit_keepers *keepers, const struct kit_life *life, enum kit_task task,
+                   struct ending *known) {
+    char path[PATH_MAX];
+    struct text text = {0};
+    cli_bench_path(keepers->bench, "candidate.life", path);
+    kit_life_write(life, &text);
+    cli_replace_file(path, text.ptr, text.len);
+    text_free(&text);
+    kit_keepers_assign(keepers, 0, task, path, 0, 1);
+    const struct kit_worker *failed =
+        keepers->bench->stopped == 0 ? kit_keepers_run(keepers, 1) : NULL;
+    remove(path);
+    if (failed == NULL) {
+        return false;
+    }
+    struct ending ending = ending_of(keepers, failed);
+    bool is_alike = strcmp(signature_of(&ending).text, signature_of(known).text) == 0;
+    if (task == KIT_REPLAY &&
+        is_failure(ending.kind)) { /* any failure confirms that there is one */
+        ending_done(known);
+        *known = ending;
+        return true;
+    }
+    ending_done(&ending);
+    return is_alike;
+}
+
+/* --- shrinking -------------------------------------------------------------------------------- */
+
+struct shrinker {
+    struct kit_keepers *keepers;
+    struct kit_life *life;
+    struct ending *ending;
+    int64_t deadline_ns;
+    uint32_t *runs_left;
+};
+
+enum { SHRINKING_RUNS = 1000, SHRINKING_HANGS = 4 }; /* without --shrink; a hang takes long */
+
+static bool has_time(const struct shrinker *s) {
+    return *s->runs_left > 0 && cli_monotonic_ns() < s->deadline_ns &&
+           s->keepers->bench->stopped == 0;
+}
+
+static bool adopts(const struct shrinker *s, const struct kit_life *smaller) {
+    if (!has_time(s)) {
+        return false;
+    }
+    --*s->runs_left;
+    bool fails = recurs(s->keepers, smaller, KIT_TRY, s->ending);
+    if (fails) {
+        *s->life = *smaller;
+    }
+    return fails;
+}
+
+/* A log of unchanged records must have no gaps. */
+static bool may_remove(const struct shrinker *s, uint32_t from, uint32_t end) {
+    bool has_record = false, leaves_gap = false;
+    for (uint32_t i = from; i < s->life->count; i++) {
+        bool is_record = s->life->steps[i].verb == KIT_LIFE_RECORD;
+        leaves_gap |= is_record && has_record && i >= end;
+        has_record |= is_record && i < end;
+    }
+    return !leaves_gap || !s->keepers->bench->target.log_only;
+}
+
+static void remove_steps(const struct shrinker *s) {
+    for (uint32_t size = (s->life->count + 1) / 2; size > 0; size /= 2) {
+        for (uint32_t end = s->life->count; end > 0;) {
+            uint32_t from = end > size ? end - size : 0;
+            struct kit_life smaller = *s->life;
+            kit_life_remove(&smaller, from, end - from);
+            if (may_remove(s, from, end)) {
+                adopts(s, &smaller);
+            }
+            end = from;
+        }
+    }
+}
+
+/* By bisection, so that a repeat shows the size of a batch. */
+static void lower_count(const struct shrinker *s, uint32_t index) {
+    for (uint32_t least = 1, next = 1; least < s->life->steps[index].count && has_time(s);) {
+        struct kit_life smaller = *s->life;
+        smaller.steps[index].count = next;
+        least = adopts(s, &smaller) ? least : next + 1;
+        next = (least + s->life->steps[index].count) / 2;
+    }
+}
+
+/* The step's text with that edited field reset, if the life still fails with it; else NULL. */
+static char *failing_reset(const struct shrinker *s, uint32_t index, size_t field, bool is_small) {
+    json_t *record = kit_life_json_in(&s->life->steps[index]);
+    uint32_t protocol = kit_protocol_of(&s->keepers->bench->target);
+    if (!has_time(s) || !kit_reset_edited_field(record, protocol, field, is_small)) {
+        json_decref(record);
+        return NULL;
+    }
+    char *line = kit_life_line_of(record);
+    struct kit_life changed = *s->life;
+    changed.steps[index].json = text_of(line != NULL ? line : "");
+    if (line != NULL && recurs(s->keepers, &changed, KIT_TRY, s->ending)) {
+        return line;
+    }
+    free(line);
+    return NULL;
+}
+
+/* One ordinary value may cause the failure too, so a field is irrelevant only if two do. Returns
+ * the step's new text, or NULL. */
+static char *reset_fields(const struct shrinker *s, uint32_t index) {
+    char *kept = NULL;
+    json_t *original = kit_life_json_in(&s->life->steps[index]);
+    for (size_t i = json_array_size(json_object_get(original, KIT_EDITED)); i-- > 0;) {
+        char *first = failing_reset(s, index, i, true);
+        char *second = first != NULL ? failing_reset(s, index, i, false) : NULL;
+        free(first);
+        if (second != NULL) {
+            s->life->steps[index].json = text_of(second);
+            free(kept);
+            kept = second;
+        }
+    }
+    json_decref(original);
+    return kept;
+}
+
+static bool shrink(struct kit_keepers *keepers, struct kit_life_finding *finding,
+                   struct ending *ending) {
+    struct kit_life *life = &finding->life;
+    const struct cli_bench *bench = keepers->bench;
+    uint32_t runs_left = bench->counts_shrinking ? SHRINKING_RUNS : UINT32_MAX;
+    if (bench->counts_shrinking && ending->kind == KIT_ENDED_BY_HANG) {
+        runs_left = SHRINKING_HANGS;
+    }
+    struct shrinker s = {keepers, life, ending, cli_monotonic_ns() + bench->shrink_ns, &runs_left};
+    struct kit_life original = *life;
+    if (!has_time(&s)) {
+        return false;
+    }
+    cli_progress_status("shrinking the input");
+    remove_steps(&s);
+    for (uint32_t i = 0; i < life->count; i++) {
+        if (life->steps[i].verb == KIT_LIFE_REPEAT || life->steps[i].verb == KIT_LIFE_FAIL) {
+            lower_count(&s, i);
+        } else if (life->steps[i].verb == KIT_LIFE_RECORD) {
+            finding->lines[i] = reset_fields(&s, i);
+        }
+    }
+    bool is_complete = has_time(&s), is_confirmed = recurs(keepers, life, KIT_REPLAY, ending);
+    *life = is_confirmed ? *life : original;
+    cli_progress_clear();
+    return is_complete && is_confirmed;
+}
+
+/* --- the result ------------------------------------------------------------------------------- */
+
+static void set_violation(struct wg_run_result *result, struct ending *ending) {
+    static const char *const names[KIT_ENDED_BY_SETUP][2] = {
+        [KIT_ENDED_IN_INPUT] = {"plugin-crash", "crash-in-"},
+        [KIT_ENDED_BY_LEAK] = {"plugin-memory", "leak"},
+        [KIT_ENDED_BY_MEMORY] = {"plugin-memory", "limit-exceeded"},
+        [KIT_ENDED_BY_RESOURCES] = {"plugin-contract", "resources-outlive-close"},
+        [KIT_ENDED_BY_BREACH] = {"plugin-contract", "host-misused"},
+        [KIT_ENDED_BY_HANG] = {"plugin-hang", "timeout-in-"}};
+    const char *reason = names[ending->kind][1];
+    result->verdict = WG_FAILED;
+    result->violation_count = 1;
+    result->violations = sim_must_alloc(sizeof *result->violations);
+    *result->violations = (struct wg_result_violation){
+        .invariant = sim_must_copy(names[ending->kind][0]),
+        .reason = cli_text("%s%s", reason, reason[strlen(reason) - 1] == '-' ? ending->call : ""),
+        .blame = sim_must_copy("plugin"),
+        .message = sim_must_copy(ending->message.text),
+        .exporter = sim_must_copy(ending->evidence->exporter)};
+    result->evidence = ending->evidence;
+    ending->evidence = NULL;
+}
+
+static void confirm_and_shrink(struct kit_keepers *keepers, struct kit_life_finding *finding,
+                               struct ending *ending) {
+    struct wg_run_result *result = &finding->job.result;
+    while (result->retries < CONFIRMATIONS && result->retries_alike == 0 &&
+           keepers->bench->stopped == 0) {
+        result->retries_alike += recurs(keepers, &finding->life, KIT_REPLAY, ending);
+        result->retries += keepers->bench->stopped == 0;
+    }
+    if (finding->path != NULL) {
+        return;
+    }
+    finding->is_minimal = result->retries == 1 && result->retries_alike == 1 &&
+                          shrink(keepers, finding, ending);
+    struct text text = {0};
+    kit_life_write(&finding->life, &text);
+    finding->path = cli_text("%s/" FINDING_FILE, keepers->bench->folder);
+    cli_replace_file(finding->path, text.ptr, text.len);
+    text_free(&text);
+}
+
+void kit_examine_ending(struct kit_keepers *keepers, const struct kit_worker *worker,
+                        struct kit_life_finding *ret_finding) {
+    struct ending ending = ending_of(keepers, worker);
+    struct wg_run_result *result = &ret_finding->job.result;
+    struct text converted = {0};
+    char why[KIT_LIFE_WHY_BYTES];
+    *ret_finding = (struct kit_life_finding){.job.done = true};
+    result->scenario = sim_must_copy("chaos");
+    if (!is_failure(ending.kind)) {
+        char *log = kit_keepers_log(keepers, worker);
+        result->verdict = WG_ERROR;
+        result->error = cli_text(
+            "the fuzzer could not run: %s; see %s",
+            ending.kind == KIT_ENDED_BY_SETUP ? ending.message.text : "its process has ended", log);
+        free(log);
+        ending_done(&ending);
+        return;
+    }
+    text_put(&ret_finding->text, (text_view){worker->input, worker->input_len});
+    kit_life_read(&keepers->bench->target, text_all(&ret_finding->text), &ret_finding->life,
+                  &converted, why);
+    if (converted.len > 0) {
+        text_free(&ret_finding->text);
+        ret_finding->text = converted;
+    }
+    ret_finding->path = worker->task != KIT_FUZZ ? sim_must_copy(worker->input_path) : NULL;
+    confirm_and_shrink(keepers, ret_finding, &ending);
+    const char *report = sim_native_report_in(ending.output);
+    report = report != NULL ? report : ending.output;
+    ret_finding->log = cli_text("%s/" REPORT_FILE, keepers->bench->folder);
+    cli_replace_file(ret_finding->log, report, strlen(report));
+    set_violation(result, &ending);
+    ending_done(&ending);
+}
+
+void kit_life_finding_done(struct kit_life_finding *finding) {
+    wg_run_result_done(&finding->job.result);
+    text_free(&finding->text);
+    for (size_t i = 0; i < KIT_LIFE_STEPS; i++) {
+        free(finding->lines[i]);
+    }
+    free(finding->path);
+    free(finding->log);
+    *finding = (struct kit_life_finding){0};
+}
+
+/* --- words ------------------------------------------------------------------------------------ */
+
+static void add_field(struct wg_phrase *phrase, const char *name, const json_t *value) {
+    char *json = json_dumps(value, JSON_ENCODE_ANY | JSON_COMPACT | JSON_ENSURE_ASCII);
+    if (json != NULL) {
+        wg_phrase_add(phrase, ", %s: %.*s", name, SHOWN_VALUE, json);
+    }
+    if (json != NULL && strlen(json) > SHOWN_VALUE) {
+        wg_phrase_add(phrase, "... (%zu bytes)",
+                      json_is_string(value) ? json_string_length(value) : strlen(json));
+    }
+    free(json);
+}
+
+static struct wg_phrase describe_record(const struct kit_life_step *step) {
+    json_t *record = kit_life_json_in(step), *edited = json_object_get(record, KIT_EDITED);
+    struct wg_phrase phrase =
+        wg_phrase("record %s %s", kit_text_in(record, "valueType"), kit_text_in(record, "intent"));
+    if (strcmp(kit_text_in(record, "recordType"), "COMMAND_REJECTION") == 0) {
+        wg_phrase_add(&phrase, " (a rejection)");
+    }
+    for (size_t i = 0; i < json_array_size(edited) && i < SHOWN_FIELDS; i++) {
+        const char *name =
+            json_string_value(json_array_get(edited, json_array_size(edited) - 1 - i));
+        const json_t *value = json_object_get(json_object_get(record, "value"), name);
+        add_field(&phrase, name, value != NULL ? value : json_object_get(record, name));
+    }
+    json_decref(record);
+    return phrase;
+}
+
+struct wg_phrase kit_describe_life_step(const struct kit_life_step *step) {
+    static const char *const failures[WG_OUTAGE_KINDS] = {
+        "is down",
+        "reports an error",
+        "is busy",
+        "is full",
+        "fails to confirm (no response, or a failed sync)",
+        "denies access",
+        "misbehaves (a long error page, a shutdown, or a failed write)"};
+    switch (step->verb) {
+    case KIT_LIFE_RECORD:
+        return describe_record(step);
+    case KIT_LIFE_REPEAT:
+        return wg_phrase("%s like the last", wg_counted(step->count, "more record").text);
+    case KIT_LIFE_WAIT:
+        return wg_phrase("timers run for %s", wg_span(step->count * WG_MS).text);
+    case KIT_LIFE_FAIL:
+        return wg_phrase("the sink %s for %s%s", failures[step->failure],
+                         wg_counted(step->count, "operation").text,
+                         step->spared > 0 ? wg_phrase(", after %u without error", step->spared).text
+                                          : "");
+    default:
+        return wg_phrase("the exporter is closed, and a new instance gets %s",
+                         step->verb == KIT_LIFE_RESTART ? "what was not acknowledged"
+                                                        : "all records again");
+    }
+}

@@ -1,0 +1,170 @@
+/* See guided.h. Each round has new processes, which begin by running the corpus. */
+#include "sim/kit/fuzzer/libfuzzer/guided.h"
+
+#include "sim/base/verbose.h"
+#include "sim/kit/cases/baselines/baselines.h"
+#include "sim/kit/fuzzer/libfuzzer/cluster_plan.h"
+#include "sim/kit/fuzzer/libfuzzer/corpus.h"
+#include "sim/os/files.h"
+#include "sim/os/real_time.h"
+#include "sim/sweep/progress.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+#include <unistd.h>
+
+#define STATUS_EVERY (250 * WG_MS)
+#define NEWS_EVERY (10 * WG_SECOND)
+enum { LIVES_OF_PLAN = 4 };
+enum { LEAST_OF_LOADING = 4 }; /* a round mutates so many times as long as its corpus took */
+
+bool kit_guided_open(struct kit_guided *guided, struct cli_bench *bench) {
+    char queue[PATH_MAX];
+    kit_keepers_init(&guided->keepers, bench);
+    guided->told_ns = cli_monotonic_ns();
+    if (bench->replay != NULL) {
+        return true;
+    }
+    cli_bench_path(bench, KIT_QUEUE_FOLDER, queue);
+    cli_bench_path(bench, "corpus", guided->corpus);
+    if (bench->corpus != NULL) {
+        snprintf(guided->corpus, sizeof guided->corpus, "%s", bench->corpus);
+    }
+    if (bench->corpus != NULL && bench->target.history != NULL) {
+        kit_warn_of_production_data(bench->corpus);
+    }
+    return cli_make_folders(queue) && kit_seed_corpus(bench, guided->corpus);
+}
+
+static void show_progress(struct kit_guided *guided, int64_t now) {
+    const struct kit_board *board = guided->keepers.board;
+    bool has_status_line = isatty(STDERR_FILENO) == 1 && !sim_is_verbose();
+    uint64_t inputs = guided->inputs;
+    if (now - guided->told_ns < (has_status_line ? STATUS_EVERY : NEWS_EVERY)) {
+        return;
+    }
+    for (uint32_t i = 0; i < board->worker_count; i++) {
+        inputs += board->workers[i].inputs;
+    }
+    struct wg_phrase line =
+        wg_phrase("%s so far, %s with new coverage, %s of the plugin reached",
+                  wg_counted(inputs, "input").text, wg_count(board->queued).text,
+                  wg_counted(board->edges_reached, "edge").text);
+    guided->told_ns = now;
+    if (has_status_line) {
+        cli_progress_status(line.text);
+    } else {
+        cli_progress_say("%s", line.text);
+    }
+}
+
+static void tick(void *ctx) {
+    struct kit_guided *guided = ctx;
+    struct kit_board *board = guided->keepers.board;
+    int64_t now = cli_monotonic_ns();
+    if (!board->workers[0].is_mutating) {
+        guided->mutating_since_ns = now;
+    }
+    int64_t loading_ns = guided->mutating_since_ns - guided->started_ns;
+    bool has_begun = guided->inputs + board->workers[0].inputs > 0;
+    if ((has_begun && now >= guided->deadline_ns) ||
+        now - guided->mutating_since_ns >= MAX(guided->round_ns, LEAST_OF_LOADING * loading_ns)) {
+        for (uint32_t i = 0; i < board->worker_count; i++) {
+            board->workers[i].must_stop = true;
+        }
+    }
+    show_progress(guided, now);
+}
+
+static bool run_workers(struct kit_guided *guided, uint32_t count) {
+    struct kit_keepers *keepers = &guided->keepers;
+    const struct kit_worker *failed = kit_keepers_run(keepers, count);
+    keepers->tick = NULL;
+    keepers->debugs = false;
+    cli_progress_clear();
+    for (uint32_t i = 0; i < count; i++) {
+        guided->inputs += keepers->board->workers[i].inputs;
+        guided->peak_bytes = MAX(guided->peak_bytes, keepers->board->workers[i].peak_bytes);
+        guided->exports += keepers->board->workers[i].exports;
+        guided->inputs_with_failures += keepers->board->workers[i].inputs_with_failures;
+    }
+    if (failed != NULL) {
+        kit_life_finding_done(&guided->finding);
+        kit_examine_ending(keepers, failed, &guided->finding);
+    }
+    return failed != NULL;
+}
+
+bool kit_guided_fuzz(struct kit_guided *guided, int64_t ns, int64_t deadline_ns,
+                     uint64_t most_inputs) {
+    struct kit_keepers *keepers = &guided->keepers;
+    uint32_t all = keepers->board->worker_count;
+    uint32_t count = most_inputs < all ? (uint32_t)most_inputs : all;
+    uint64_t seed = wg_hash_mix(keepers->bench->seed, guided->rounds++);
+    for (uint32_t i = 0; i < all; i++) {
+        kit_keepers_assign(keepers, i, KIT_FUZZ, guided->corpus, wg_hash_mix(seed, i),
+                           most_inputs / count + (i < most_inputs % count));
+    }
+    guided->round_ns = ns;
+    guided->deadline_ns = deadline_ns;
+    guided->started_ns = guided->mutating_since_ns = cli_monotonic_ns();
+    keepers->tick = tick;
+    keepers->ctx = guided;
+    return run_workers(guided, count);
+}
+
+bool kit_guided_replay(struct kit_guided *guided) {
+    struct kit_keepers *keepers = &guided->keepers;
+    if (keepers->bench->debugs_replay) { /* what happens in the debugger decides nothing */
+        kit_keepers_assign(keepers, 0, KIT_REPLAY, keepers->bench->replay, 0, UINT64_MAX);
+        keepers->debugs = true;
+        kit_keepers_run(keepers, 1);
+        keepers->debugs = false;
+    }
+    kit_keepers_assign(keepers, 0, KIT_TRY, keepers->bench->replay, 0, UINT64_MAX);
+    return keepers->bench->stopped == 0 && run_workers(guided, 1);
+}
+
+bool kit_guided_next_plan(struct kit_guided *guided, struct kit_plan *ret_plan) {
+    const struct cli_bench *bench = guided->keepers.bench;
+    uint32_t added = 0;
+    *ret_plan = kit_plan_for_lives(&bench->target, ++guided->plans);
+    while (added < LIVES_OF_PLAN && guided->dequeued < guided->keepers.board->queued) {
+        char *path = cli_text("%s/" KIT_QUEUE_FOLDER "/%u", bench->folder, guided->dequeued++);
+        char why[KIT_LIFE_WHY_BYTES];
+        struct kit_life life;
+        size_t len = 0;
+        char *text = cli_file_bytes(path, &len);
+        added += text != NULL && kit_life_parse((text_view){text, len}, &life, why) &&
+                 kit_plan_add_life(ret_plan, &bench->target, &life);
+        free(text);
+        free(path);
+    }
+    guided->inputs_in_cluster += added;
+    if (added == 0) {
+        kit_plan_done(ret_plan);
+    }
+    return added > 0;
+}
+
+void kit_guided_measure(struct kit_guided *guided) {
+    if (guided->inputs > 0) {
+        guided->lines =
+            kit_count_lines(guided->keepers.board, guided->keepers.bench->target.exporter->path);
+    }
+}
+
+void kit_guided_close(struct kit_guided *guided) {
+    char queue[PATH_MAX];
+    if (guided->keepers.board == NULL) {
+        return;
+    }
+    for (uint32_t i = 0; i < guided->keepers.board->queued; i++) {
+        cli_bench_path(guided->keepers.bench, wg_phrase(KIT_QUEUE_FOLDER "/%u", i).text, queue);
+        remove(queue);
+    }
+    cli_bench_path(guided->keepers.bench, KIT_QUEUE_FOLDER, queue);
+    rmdir(queue);
+    kit_life_finding_done(&guided->finding);
+    kit_keepers_done(&guided->keepers);
+}

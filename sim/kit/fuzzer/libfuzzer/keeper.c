@@ -1,0 +1,340 @@
+/* See keeper.h. A keeper serves its worker's sink, copies its masked output, and limits its time
+ * and memory. */
+#include "sim/kit/fuzzer/libfuzzer/keeper.h"
+
+#include "exporters/loader/private_copy.h"
+#include "exporters/process/sanitizer_setup.h"
+#include "sim/base/fatal.h"
+#include "sim/base/memory.h"
+#include "sim/kit/fuzzer/libfuzzer/sink_server.h"
+#include "sim/os/child_process.h"
+#include "sim/os/files.h"
+#include "sim/os/launcher.h"
+#include "sim/os/real_time.h"
+#include "sim/os/secrets/masked_pipe.h"
+#include "sim/run/sanitizer.h"
+#include "sim/sweep/preload.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#define LONGEST_OUTAGE                                                                             \
+    WG_SECOND /* within one call, which may wait in real time between attempts                     \
+               */
+#define TIME_TO_REPORT (30 * WG_SECOND)
+#define MEMORY_FOLDER "/dev/shm"
+enum { TICK_MS = 10, MOST_MIB = 2048, LONGEST_LOG = 8 << 20 };
+
+static volatile sig_atomic_t caught_signal;
+
+static void note_signal(int number) {
+    caught_signal = number;
+}
+
+/* --- the plugin's process --------------------------------------------------------------------- */
+
+/* Complete stacks are for the run that confirms a finding; in the search, they would take most of
+ * the time. */
+static void set_sanitizer_options(enum kit_task task, bool debugs) {
+    bool needs_stacks =
+        task == KIT_REPLAY || (task == KIT_TRY && sim_address_sanitizer_init == NULL);
+    const char *stacks = needs_stacks ? "malloc_context_size=30:fast_unwind_on_malloc=0"
+                                      : "malloc_context_size=4:fast_unwind_on_malloc=1";
+    char *common = cli_text("%s:symbolize=%d:abort_on_error=%d", stacks, task != KIT_TRY, debugs);
+    cli_prepend_variable("ASAN_OPTIONS", "handle_abort=1:handle_sigill=1:"
+                                         "detect_stack_use_after_return=1");
+    cli_append_variable("ASAN_OPTIONS", common);
+    cli_append_variable("LSAN_OPTIONS", common);
+    cli_append_variable("UBSAN_OPTIONS", common);
+    free(common);
+}
+
+/* The command itself has only the runtimes that an exporter in its own process would need. */
+static void preload_runtime(const struct kit_board *board) {
+    const char *thread_sanitizer = getenv(WG_THREAD_SANITIZER_VARIABLE);
+    if (thread_sanitizer != NULL) {
+        cli_prepend_variable("LD_PRELOAD", thread_sanitizer);
+    } else if (board->checks_leaks && !sim_sanitizer_is_loaded()) {
+        wg_sanitizer_preload(WG_LEAK_SANITIZER);
+    }
+}
+
+static char *path_of_descriptor(int fd) {
+    return cli_text("/proc/%d/fd/%d", (int)getppid(), fd);
+}
+
+static void become_process(const struct kit_keepers *keepers, uint32_t index, int plugin_file) {
+    const struct kit_worker *worker = &keepers->board->workers[index];
+    const char *plugin = keepers->bench->target.exporter->path;
+    char scenario[PATH_MAX], *self = sim_must(realpath("/proc/self/exe", NULL));
+    preload_runtime(keepers->board);
+    /* LD_PRELOAD has no way to write a space or a colon. */
+    cli_prepend_variable("LD_PRELOAD",
+                         strpbrk(plugin, " :") == NULL ? plugin : path_of_descriptor(plugin_file));
+    /* In a stack trace, a module that begins with /proc is taken for a copy of the plugin. */
+    cli_prepend_variable("LD_PRELOAD", cli_text("/.%s", path_of_descriptor(keepers->hook_file)));
+    setenv(WG_COPIES_VARIABLE, WG_COPIES_NONE, 1);
+    setenv(SIM_CHILD_FOLDER, worker->folder, 1);
+    set_sanitizer_options(worker->task, keepers->debugs);
+    cli_bench_path(keepers->bench, CLI_BENCH_TARGET ".yaml", scenario);
+    char *board = path_of_descriptor(keepers->board_file), *number = cli_text("%u", index);
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    if (keepers->debugs) {
+        char *wrapper = cli_text("set exec-wrapper env 'LD_PRELOAD=%s'", getenv("LD_PRELOAD"));
+        unsetenv("LD_PRELOAD");
+        signal(SIGINT, SIG_DFL);
+        execlp("gdb", "gdb", "-q", "-ex", wrapper, "-ex", "set breakpoint pending on", "-ex",
+               "handle SIGPIPE SIGXFSZ nostop noprint", "-ex", "run", "-ex", "backtrace", "--args",
+               self, CLI_LIBFUZZER_COMMAND, scenario, board, number, (char *)NULL);
+    } else {
+        execl(self, "waggle", CLI_LIBFUZZER_COMMAND, scenario, board, number, (char *)NULL);
+    }
+    fprintf(stderr, "waggle: cannot start %s: %s\n", keepers->debugs ? "gdb" : self,
+            strerror(errno));
+    _exit(CLI_INTERNAL);
+}
+
+/* --- a keeper --------------------------------------------------------------------------------- */
+
+struct keeper {
+    const struct kit_keepers *keepers;
+    struct kit_worker *worker;
+    struct kit_sink_server *server;
+    struct sim_masked_pipe *output;
+    int log, resets;
+    pid_t child;
+    uint64_t seen_calls;
+    int64_t progress_ns, checked_ns;
+};
+
+static bool exceeds_memory(pid_t pid) {
+    size_t len;
+    char *text = sim_read_file(wg_phrase("/proc/%d/statm", (int)pid).text, 100, &len);
+    const char *resident = text != NULL ? strchr(text, ' ') : NULL;
+    uint64_t pages = resident != NULL ? strtoull(resident, NULL, 10) : 0;
+    free(text);
+    return pages * (uint64_t)sysconf(_SC_PAGESIZE) >> 20 > MOST_MIB;
+}
+
+static void end_for(const struct keeper *k, enum kit_ending ending, int signal_number) {
+    k->worker->ending = ending;
+    syscall(SYS_tgkill, k->child, k->child, signal_number); /* a sanitizer prints its stack */
+}
+
+static void check_limits(struct keeper *k, int64_t now) {
+    struct kit_worker *worker = k->worker;
+    int64_t limit = k->keepers->bench->run_timeout_ns;
+    if (worker->calls != k->seen_calls || worker->ending == KIT_ENDED_OUTSIDE) {
+        k->seen_calls = worker->calls;
+        k->progress_ns = now;
+        if (lseek(k->log, 0, SEEK_END) > LONGEST_LOG && ftruncate(k->log, 0) != 0) {
+            perror("waggle: cannot shorten the log of libFuzzer");
+        }
+    } else if (now - k->progress_ns > limit + TIME_TO_REPORT) {
+        kill(k->child, SIGKILL);
+    } else if (now - k->progress_ns > limit && worker->ending == KIT_ENDED_IN_INPUT) {
+        end_for(k, KIT_ENDED_BY_HANG, SIGABRT);
+    } else if (now - k->progress_ns > LONGEST_OUTAGE) {
+        worker->outage.left = 0;
+    }
+    if (worker->ending == KIT_ENDED_IN_INPUT && exceeds_memory(k->child)) {
+        end_for(k, KIT_ENDED_BY_MEMORY, SIGABRT);
+    }
+}
+
+static void answer_reset(struct keeper *k) {
+    char byte;
+    if (read(k->resets, &byte, 1) != 1) {
+        k->resets = -1;
+        return;
+    }
+    if (!kit_sink_server_empty(k->server)) {
+        end_for(k, KIT_ENDED_BY_SETUP, SIGKILL);
+        return;
+    }
+    k->progress_ns = cli_monotonic_ns();
+    send(k->resets, &byte, 1, MSG_NOSIGNAL);
+}
+
+static void watch(struct keeper *k) {
+    struct rusage usage = {0};
+    for (bool has_ended = false; !has_ended;) {
+        struct pollfd ready[] = {{k->resets, POLLIN, 0},
+                                 {kit_sink_server_descriptor(k->server), POLLIN, 0}};
+        poll(ready, 2, TICK_MS);
+        kit_sink_server_serve(k->server);
+        if (ready[0].revents != 0) {
+            answer_reset(k);
+        }
+        int64_t now = cli_monotonic_ns();
+        if (now - k->checked_ns >= TICK_MS * WG_MS) {
+            k->checked_ns = now;
+            sim_masked_pipe_drain(k->output);
+            if (caught_signal != 0) {
+                kill(k->child, SIGKILL);
+            } else if (!k->keepers->debugs) {
+                check_limits(k, now);
+            }
+            has_ended = wait4(k->child, &k->worker->wait_status, WNOHANG, &usage) != 0;
+        }
+    }
+    k->worker->peak_bytes = (uint64_t)usage.ru_maxrss << 10;
+}
+
+static void start_and_watch(struct keeper *k, uint32_t index) {
+    const struct kit_target *target = &k->keepers->bench->target;
+    int ends[2] = {-1, -1}, plugin = open(target->exporter->path, O_RDONLY | O_CLOEXEC);
+    if (kit_sink_server_keeps_data(k->server) && socketpair(AF_UNIX, SOCK_STREAM, 0, ends) != 0) {
+        sim_fatal("no sockets for the process of the fuzzer");
+    }
+    k->resets = ends[0];
+    k->worker->reset_socket = ends[1];
+    k->output = sim_masked_pipe_new(target->source->secrets, k->log);
+    if ((k->child = fork()) == 0) {
+        if (!k->keepers->debugs) {
+            dup2(sim_masked_pipe_input(k->output, k->log), STDERR_FILENO);
+            dup2(STDERR_FILENO, STDOUT_FILENO);
+        }
+        become_process(k->keepers, index, plugin);
+    }
+    k->progress_ns = cli_monotonic_ns();
+    if (k->child > 0) {
+        watch(k);
+    }
+    sim_masked_pipe_free(k->output);
+}
+
+static void become_keeper(const struct kit_keepers *keepers, uint32_t index) {
+    struct keeper k = {.keepers = keepers, .worker = &keepers->board->workers[index]};
+    char *log = kit_keepers_log(keepers, k.worker);
+    signal(SIGINT, SIG_IGN);
+    signal(SIGHUP, SIG_IGN); /* it cleans up once the command has died of that */
+    signal(SIGPIPE, SIG_IGN);
+    prctl(PR_SET_PDEATHSIG, SIGTERM);
+    /* Each input creates and removes its files. A database server's copy needs no such folder. */
+    if (!keepers->bench->target.exporter->sink.has_proxy && access(MEMORY_FOLDER, W_OK) == 0) {
+        setenv("TMPDIR", MEMORY_FOLDER, 0);
+    }
+    k.log = open(log, O_WRONLY | O_CREAT | O_TRUNC | O_APPEND | O_CLOEXEC, 0666);
+    if (kit_sink_server_open(&keepers->bench->target, k.worker, &k.server)) {
+        start_and_watch(&k, index);
+    } else {
+        k.worker->ending = KIT_ENDED_BY_SETUP;
+    }
+    kit_sink_server_close(k.server);
+    _exit(0);
+}
+
+/* --- the command's side ----------------------------------------------------------------------- */
+
+void kit_keepers_init(struct kit_keepers *keepers, struct cli_bench *bench) {
+    const struct sim_exporter_options *exporter = bench->target.exporter;
+    bool shares_sink =
+        exporter->proxy_port != 0 || exporter->disposable != 0 ||
+        (exporter->sink.is_readable && exporter->sink.storage != SIM_STORAGE_PER_RUN);
+    uint32_t count = shares_sink ? 1 : (uint32_t)bench->workers;
+    *keepers = (struct kit_keepers){.bench = bench,
+                                    .board_bytes = sizeof(struct kit_board) +
+                                                   count * sizeof(struct kit_worker),
+                                    .board_file = memfd_create("waggle-fuzz-board", MFD_CLOEXEC),
+                                    .hook_file = memfd_create("waggle-fuzz-hook", MFD_CLOEXEC)};
+    if (ftruncate(keepers->board_file, (off_t)keepers->board_bytes) != 0 ||
+        write(keepers->hook_file, kit_fuzz_library, kit_fuzz_library_size) < 0) {
+        sim_out_of_memory();
+    }
+    void *memory = mmap(NULL, keepers->board_bytes, PROT_READ | PROT_WRITE, MAP_SHARED,
+                        keepers->board_file, 0);
+    struct kit_board *board = keepers->board = sim_must(memory == MAP_FAILED ? NULL : memory);
+    board->worker_count = count;
+    board->filter = bench->target.traits.filter;
+    board->is_log_only = bench->target.log_only;
+    board->checks_leaks = !bench->ignores_leaks;
+    snprintf(board->folder, sizeof board->folder, "%s", bench->folder);
+}
+
+void kit_keepers_done(struct kit_keepers *keepers) {
+    munmap(keepers->board, keepers->board_bytes);
+    close(keepers->board_file);
+    close(keepers->hook_file);
+}
+
+void kit_keepers_assign(const struct kit_keepers *keepers, uint32_t worker, enum kit_task task,
+                        const char *path, uint64_t seed, uint64_t most_inputs) {
+    struct kit_worker *w = &keepers->board->workers[worker];
+    w->task = task;
+    snprintf(w->path, sizeof w->path, "%s", path);
+    w->seed = seed;
+    w->most_inputs = most_inputs;
+    w->must_stop = w->is_mutating = false;
+    w->exports = w->inputs = w->inputs_with_failures = 0;
+    w->ending = KIT_ENDED_OUTSIDE;
+    w->problem[0] = w->input_path[0] = '\0';
+}
+
+char *kit_keepers_log(const struct kit_keepers *keepers, const struct kit_worker *worker) {
+    ptrdiff_t index = worker - keepers->board->workers;
+    return cli_text("%s/%s%s.txt", keepers->bench->folder,
+                    worker->task == KIT_FUZZ ? "libfuzzer" : "replay",
+                    index == 0 ? "" : wg_phrase("-%td", index + 1).text);
+}
+
+/* Returns how many keepers still run. Once one has ended badly, the others are told to stop. */
+static uint32_t reap(struct kit_keepers *keepers, pid_t *pids, uint32_t count,
+                     struct kit_worker **failed) {
+    uint32_t running = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        struct kit_worker *worker = &keepers->board->workers[i];
+        struct rusage usage = {0};
+        if (pids[i] != 0 && (pids[i] < 0 || wait4(pids[i], NULL, WNOHANG, &usage) != 0)) {
+            keepers->cpu_ns += (usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) * WG_SECOND +
+                               (usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) * WG_US;
+            pids[i] = 0;
+            *failed = *failed == NULL && worker->ending != KIT_ENDED_WELL ? worker : *failed;
+        }
+        if (pids[i] != 0 && (caught_signal != 0 || *failed != NULL)) {
+            kill(pids[i], SIGTERM);
+        }
+        running += pids[i] != 0;
+    }
+    return running;
+}
+
+struct kit_worker *kit_keepers_run(struct kit_keepers *keepers, uint32_t count) {
+    struct sigaction note = {.sa_handler = note_signal}, ignore = {.sa_handler = SIG_IGN};
+    struct sigaction on_int, on_term;
+    struct kit_worker *failed = NULL;
+    pid_t *pids = sim_must_zeros(count * sizeof *pids);
+    caught_signal = 0;
+    sigaction(SIGINT, keepers->debugs ? &ignore : &note, &on_int);
+    sigaction(SIGTERM, &note, &on_term);
+    fflush(NULL);
+    for (uint32_t i = 0; i < count; i++) {
+        if ((pids[i] = fork()) == 0) {
+            become_keeper(keepers, i);
+        }
+    }
+    while (reap(keepers, pids, count, &failed) > 0) {
+        poll(NULL, 0, TICK_MS);
+        sim_launcher_check();
+        if (keepers->tick != NULL) {
+            keepers->tick(keepers->ctx);
+        }
+    }
+    sigaction(SIGINT, &on_int, NULL);
+    sigaction(SIGTERM, &on_term, NULL);
+    free(pids);
+    if (caught_signal != 0) {
+        keepers->bench->stopped = caught_signal == SIGINT ? CLI_INTERRUPTED : CLI_TERMINATED;
+    }
+    return caught_signal != 0 ? NULL : failed;
+}

@@ -1,0 +1,133 @@
+/* Reads and writes lives (life.h). */
+#include "sim/kit/fuzzer/libfuzzer/life.h"
+
+#include "exporters/fuzz-hook/outage.h"
+
+#include <stdio.h>
+
+static const char *const verbs[KIT_LIFE_VERBS] = {"record", "repeat",  "wait",
+                                                  "fail",   "restart", "rewind"};
+static const char *const failures[WG_OUTAGE_KINDS] = {"down", "error",  "busy",   "full",
+                                                      "lost", "denied", "garbled"};
+
+/* Git may have changed the line breaks. */
+static text_view take_line(text_view *rest) {
+    text_view line = text_cut(rest, '\n');
+    line.len -= line.len > 0 && line.ptr[line.len - 1] == '\r';
+    return line;
+}
+
+/* `count` if the next word is none of them. */
+static uint32_t take_word(text_view *rest, const char *const *words, uint32_t count) {
+    text_view word = text_cut(rest, ' ');
+    uint32_t index = 0;
+    while (index < count && !text_is(word, words[index])) {
+        index++;
+    }
+    return index;
+}
+
+static bool take_number(text_view *rest, uint32_t most, uint32_t *ret_number) {
+    text_view word = text_cut(rest, ' ');
+    uint64_t number = 0;
+    for (size_t i = 0; i < word.len; i++) {
+        number = number * 10 + (uint64_t)(word.ptr[i] - '0');
+        if (word.ptr[i] < '0' || word.ptr[i] > '9' || number > most) {
+            return false;
+        }
+    }
+    *ret_number = (uint32_t)number;
+    return word.len > 0;
+}
+
+/* Returns NULL, or what is expected. */
+static const char *parse_step(text_view rest, struct kit_life_step *step) {
+    *step = (struct kit_life_step){.verb = take_word(&rest, verbs, KIT_LIFE_VERBS)};
+    switch (step->verb) {
+    case KIT_LIFE_RECORD:
+        step->json = rest;
+        return rest.len > 1 && rest.ptr[0] == '{' && rest.ptr[rest.len - 1] == '}'
+                   ? NULL
+                   : "`record` and a JSON object";
+    case KIT_LIFE_REPEAT:
+        return take_number(&rest, KIT_MOST_REPEATS, &step->count) && rest.len == 0
+                   ? NULL
+                   : "`repeat COUNT`, with at most 2000";
+    case KIT_LIFE_WAIT:
+        return take_number(&rest, KIT_LONGEST_WAIT_MS, &step->count) && rest.len == 0
+                   ? NULL
+                   : "`wait MILLISECONDS`, with at most a day";
+    case KIT_LIFE_FAIL:
+        step->failure = take_word(&rest, failures, WG_OUTAGE_KINDS);
+        return step->failure < WG_OUTAGE_KINDS &&
+                       take_number(&rest, KIT_MOST_OPERATIONS, &step->spared) &&
+                       take_number(&rest, KIT_MOST_OPERATIONS, &step->count) && rest.len == 0
+                   ? NULL
+                   : "`fail down|error|busy|full|lost|denied|garbled SPARED COUNT`, with at most "
+                     "1000 each";
+    case KIT_LIFE_RESTART:
+    case KIT_LIFE_REWIND:
+        return rest.len == 0 ? NULL : "nothing after `restart` or `rewind`";
+    default:
+        return "record, repeat, wait, fail, restart or rewind";
+    }
+}
+
+bool kit_is_life(text_view text) {
+    return text_is(text_cut(&text, ' '), "waggle-life");
+}
+
+bool kit_life_parse(text_view text, struct kit_life *ret_life,
+                    char why[static KIT_LIFE_WHY_BYTES]) {
+    const char *expected = text.len > KIT_LIFE_BYTES ? "a file of at most 512 KiB"
+                           : !text_is(take_line(&text), KIT_LIFE_HEADER) ? "`" KIT_LIFE_HEADER "`"
+                                                                         : NULL;
+    uint32_t number = 1;
+    ret_life->count = 0;
+    while (expected == NULL && text.len > 0) {
+        text_view line = take_line(&text);
+        number++;
+        if (line.len > 0 && line.ptr[0] != '#') {
+            expected = ret_life->count == KIT_LIFE_STEPS
+                           ? "at most 256 steps"
+                           : parse_step(line, &ret_life->steps[ret_life->count]);
+            ret_life->count += expected == NULL;
+        }
+    }
+    if (expected != NULL) {
+        snprintf(why, KIT_LIFE_WHY_BYTES, "line %u: expected %s", number, expected);
+    }
+    return expected == NULL;
+}
+
+void kit_life_write_step(const struct kit_life_step *step, struct text *out) {
+    text_add(out, verbs[step->verb]);
+    if (step->verb == KIT_LIFE_RECORD) {
+        text_add(out, " ");
+        text_put(out, step->json);
+    } else if (step->verb == KIT_LIFE_FAIL) {
+        text_format(out, " %s %u %u", failures[step->failure], step->spared, step->count);
+    } else if (step->verb == KIT_LIFE_REPEAT || step->verb == KIT_LIFE_WAIT) {
+        text_format(out, " %u", step->count);
+    }
+}
+
+void kit_life_write(const struct kit_life *life, struct text *out) {
+    text_add(out, KIT_LIFE_HEADER "\n");
+    for (uint32_t i = 0; i < life->count; i++) {
+        kit_life_write_step(&life->steps[i], out);
+        text_add(out, "\n");
+    }
+}
+
+void kit_life_insert(struct kit_life *life, uint32_t at, struct kit_life_step step) {
+    if (life->count < KIT_LIFE_STEPS) {
+        memmove(life->steps + at + 1, life->steps + at, (life->count++ - at) * sizeof step);
+        life->steps[at] = step;
+    }
+}
+
+void kit_life_remove(struct kit_life *life, uint32_t at, uint32_t count) {
+    life->count -= count;
+    memmove(life->steps + at, life->steps + at + count, (life->count - at) * sizeof *life->steps);
+}

@@ -1,0 +1,256 @@
+/* The internal command in whose process a plugin is fuzzed or replays inputs (board.h). libFuzzer
+ * is linked into the plugin by its author's compiler, so Waggle needs no build of its own for it:
+ * the hook and the plugin are preloaded, and only the plugin is instrumented. */
+#include "exporters/process/crash_report.h"
+#include "sim/base/memory.h"
+#include "sim/kit/fuzzer/libfuzzer/corpus.h"
+#include "sim/kit/fuzzer/libfuzzer/leaks.h"
+#include "sim/kit/fuzzer/libfuzzer/mutator.h"
+#include "sim/kit/fuzzer/libfuzzer/player.h"
+#include "sim/kit/fuzzer/libfuzzer/records.h"
+#include "sim/kit/target/plugin.h"
+#include "sim/os/files.h"
+#include "sim/run/sanitizer.h"
+
+#include <fcntl.h>
+#include <inttypes.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+enum { CACHE_SLOTS = 1024 };
+
+int cli_libfuzzer_drive(int *argc, char ***argv,
+                        int (*test)(const uint8_t *, size_t)) __asm__("LLVMFuzzerRunDriver")
+    __attribute__((weak, visibility("default")));
+
+/* libFuzzer's callbacks have no context. */
+static struct {
+    struct kit_board *board;
+    struct kit_worker *worker;
+    struct wg_fuzz_hook *hook;
+    struct kit_target target;
+    struct kit_mutator mutator;
+    struct kit_leak_watch leaks;
+    struct kit_life life;
+    struct text converted, mutated;
+    struct wg_record records[KIT_LIFE_STEPS];
+    const struct wg_record *valid_records[KIT_LIFE_STEPS];
+    /* A mutation changes few records, and importing one costs about as much as exporting it. */
+    struct cached {
+        uint64_t hash;
+        struct sim_stand_in imported;
+    } cache[CACHE_SLOTS];
+    void *evicted[KIT_LIFE_STEPS]; /* memory that the current life may still need */
+} fuzzer;
+
+/* --- one input -------------------------------------------------------------------------------- */
+
+static const struct wg_record *import_step(uint32_t index) {
+    text_view json = fuzzer.life.steps[index].json;
+    uint64_t hash = wg_digest_bytes(json.ptr, json.len, 0) | 1;
+    struct cached *slot = &fuzzer.cache[hash / 2 % CACHE_SLOTS];
+    struct sim_stand_in imported;
+    char why[KIT_LIFE_WHY_BYTES];
+    if (slot->hash != hash) {
+        if (!kit_life_import(&fuzzer.target, json, &imported, why)) {
+            return NULL;
+        }
+        fuzzer.evicted[index] = slot->imported.memory;
+        *slot = (struct cached){hash, imported};
+    }
+    fuzzer.records[index] = slot->imported.record;
+    return &fuzzer.records[index];
+}
+
+/* Another thread is writing a sanitizer's report, which is about the current input. */
+static void await_any_report(void) {
+    while (fuzzer.hook->is_reporting) {
+        pause();
+    }
+}
+
+static void play(void *ctx) {
+    struct kit_worker *worker = fuzzer.worker;
+    char byte = 0;
+    (void)ctx;
+    if (worker->reset_socket >= 0 &&
+        (write(worker->reset_socket, &byte, 1) != 1 || read(worker->reset_socket, &byte, 1) != 1)) {
+        kit_worker_end(worker, KIT_ENDED_BY_SETUP, "the sink cannot be emptied");
+    }
+    fuzzer.hook->is_active = true;
+    kit_play_life(&fuzzer.target, worker, &fuzzer.life, fuzzer.valid_records);
+    fuzzer.hook->is_active = false;
+    await_any_report();
+}
+
+static bool has_new_coverage(void) {
+    bool is_new = false;
+    for (uint32_t i = 0; i < fuzzer.board->edge_count; i++) {
+        if (fuzzer.hook->counters[i] != 0 && !fuzzer.board->is_reached[i] &&
+            !atomic_exchange(&fuzzer.board->is_reached[i], true)) {
+            fuzzer.board->edges_reached++;
+            is_new = true;
+        }
+    }
+    return is_new;
+}
+
+static void queue_for_cluster(void) {
+    struct text text = {0};
+    char *path =
+        cli_text("%s/" KIT_QUEUE_FOLDER "/%u", fuzzer.board->folder, fuzzer.board->queued++);
+    kit_life_write(&fuzzer.life, &text);
+    cli_replace_file(path, text.ptr, text.len);
+    text_free(&text);
+    free(path);
+}
+
+static int run_input(const uint8_t *bytes, size_t len) {
+    struct kit_worker *worker = fuzzer.worker;
+    char why[KIT_LIFE_WHY_BYTES];
+    await_any_report();
+    if (worker->must_stop || worker->inputs >= worker->most_inputs) {
+        kit_worker_end(worker, KIT_ENDED_WELL, "");
+    }
+    worker->input_len = (uint32_t)(len < KIT_LIFE_BYTES ? len : KIT_LIFE_BYTES);
+    text_view input = {memcpy(worker->input, bytes, worker->input_len), worker->input_len};
+    kit_life_read(&fuzzer.target, input, &fuzzer.life, &fuzzer.converted, why);
+    for (uint32_t i = 0; i < fuzzer.life.count; i++) {
+        fuzzer.evicted[i] = NULL;
+        fuzzer.valid_records[i] =
+            fuzzer.life.steps[i].verb == KIT_LIFE_RECORD ? import_step(i) : NULL;
+    }
+    uint32_t hits = worker->outage.hits;
+    worker->inputs++;
+    worker->ending = KIT_ENDED_IN_INPUT;
+    if (fuzzer.board->checks_leaks) {
+        kit_play_watched(&fuzzer.leaks);
+    } else {
+        play(NULL);
+    }
+    worker->ending = KIT_ENDED_OUTSIDE;
+    worker->inputs_with_failures += worker->outage.hits != hits;
+    if (has_new_coverage() && worker->task == KIT_FUZZ) {
+        queue_for_cluster();
+    }
+    for (uint32_t i = 0; i < fuzzer.life.count; i++) {
+        free(fuzzer.evicted[i]);
+    }
+    return 0;
+}
+
+/* --- tasks ------------------------------------------------------------------------------------ */
+
+static size_t mutate(uint8_t *bytes, size_t len, size_t room, unsigned seed) {
+    fuzzer.worker->is_mutating = true;
+    kit_mutate(&fuzzer.mutator, (text_view){(const char *)bytes, len}, seed, &fuzzer.mutated);
+    if (fuzzer.mutated.len > room) {
+        return len;
+    }
+    memcpy(bytes, fuzzer.mutated.ptr, fuzzer.mutated.len);
+    return fuzzer.mutated.len;
+}
+
+static bool learn(void *ctx, const char *path, text_view input) {
+    char why[KIT_LIFE_WHY_BYTES];
+    (void)ctx;
+    (void)path;
+    if (kit_life_parse(input, &fuzzer.life, why)) {
+        kit_mutator_learn(&fuzzer.mutator, &fuzzer.life);
+    }
+    return true;
+}
+
+static bool replay(void *ctx, const char *path, text_view input) {
+    (void)ctx;
+    snprintf(fuzzer.worker->input_path, sizeof fuzzer.worker->input_path, "%s", path);
+    return run_input((const uint8_t *)input.ptr, input.len) == 0;
+}
+
+/* The keeper watches time and memory, leaks.c watches leaks, and sanitizers report signals. */
+static void fuzz(void) {
+    static const char *const flags[] = {"waggle",          "-timeout=0",
+                                        "-rss_limit_mb=0", "-purge_allocator_interval=-1",
+                                        "-detect_leaks=0", "-print_funcs=0",
+                                        "-len_control=0",  "-report_slow_units=100000",
+                                        "-handle_int=0",   "-handle_term=0",
+                                        "-handle_xfsz=0",  "-handle_usr1=0",
+                                        "-handle_usr2=0",  "-exact_artifact_path=/dev/null"};
+    static char *words[KIT_COUNT(flags) + 5];
+    char **argv = words;
+    int argc = 0;
+    for (; argc < (int)KIT_COUNT(flags); argc++) {
+        words[argc] = sim_must_copy(flags[argc]);
+    }
+    words[argc++] = cli_text("-max_len=%d", KIT_LIFE_BYTES);
+    words[argc++] = cli_text("-seed=%" PRIu64, fuzzer.worker->seed % INT32_MAX + 1);
+    words[argc++] = cli_text("-reload=%d", fuzzer.board->worker_count > 1);
+    words[argc++] = fuzzer.worker->path;
+    fuzzer.mutator = (struct kit_mutator){&fuzzer.target, .comparisons = &fuzzer.hook->comparisons};
+    fuzzer.hook->mutate = mutate;
+    kit_visit_inputs(fuzzer.worker->path, learn, NULL);
+    cli_libfuzzer_drive(&argc, &argv, run_input);
+}
+
+static void connect_hook(void) {
+    struct wg_fuzz_hook *hook = fuzzer.hook = wg_fuzz_hook();
+    struct kit_worker *worker = fuzzer.worker;
+    uint32_t count =
+        hook->edge_count < KIT_MOST_EDGES ? (uint32_t)hook->edge_count : KIT_MOST_EDGES;
+    hook->outage = &worker->outage;
+    hook->folder = worker->folder;
+    hook->guards_databases = fuzzer.target.exporter->sink.guards_files;
+    hook->server_port = worker->server_port;
+    hook->proxy_port = worker->proxy_port;
+    for (size_t i = 0; hook->edges != NULL && i < count; i++) {
+        fuzzer.board->edge_offsets[i] = (uint32_t)(hook->edges[2 * i] - hook->start);
+    }
+    fuzzer.board->edge_count = count;
+}
+
+static struct kit_board *map_board(const char *path) {
+    struct stat info;
+    int fd = open(path, O_RDWR);
+    if (fd < 0) {
+        return NULL;
+    }
+    size_t size = fstat(fd, &info) == 0 ? (size_t)info.st_size : 0;
+    void *memory = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+    close(fd);
+    return memory != MAP_FAILED ? memory : NULL;
+}
+
+/* __libfuzzer SCENARIO BOARD WORKER */
+int cli_libfuzzer_main(const struct cli *cli, int argc, char **argv) {
+    (void)cli;
+    unsetenv("LD_PRELOAD"); /* not for the symbolizer */
+    if (argc != 4 || wg_fuzz_hook == NULL || (fuzzer.board = map_board(argv[2])) == NULL) {
+        return cli_usage_error(CLI_LIBFUZZER_COMMAND " is only for `waggle fuzz`");
+    }
+    const char *path = argv[1];
+    struct kit_worker *worker = fuzzer.worker = &fuzzer.board->workers[strtoul(argv[3], NULL, 10)];
+    if (!kit_target_load(&(struct kit_target_words){.words = &path, .count = 1}, &fuzzer.target) ||
+        (worker->task == KIT_FUZZ && cli_libfuzzer_drive == NULL)) {
+        kit_worker_end(worker, KIT_ENDED_BY_SETUP,
+                       "the plugin does not export LLVMFuzzerRunDriver");
+    }
+    fuzzer.target.traits.filter = fuzzer.board->filter;
+    fuzzer.target.log_only = fuzzer.board->is_log_only;
+    fuzzer.leaks = (struct kit_leak_watch){.worker = worker, .play = play};
+    if (sim_address_sanitizer_init == NULL) {
+        wg_crash_reports_enable();
+    }
+    signal(SIGXFSZ, SIG_IGN);
+    signal(SIGPIPE, SIG_IGN); /* as in a broker */
+    connect_hook();
+    if (worker->task == KIT_FUZZ) {
+        fuzz();
+    } else {
+        kit_visit_inputs(worker->path, replay, NULL);
+    }
+    await_any_report();
+    kit_worker_end(worker, KIT_ENDED_WELL, "");
+}

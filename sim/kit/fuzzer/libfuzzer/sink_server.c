@@ -1,0 +1,268 @@
+/* See sink_server.h. The storage is that of an ordinary run, and is emptied in the same way. */
+#include "sim/kit/fuzzer/libfuzzer/sink_server.h"
+
+#include "sim/base/memory.h"
+#include "sim/base/references.h"
+#include "sim/exporter_host/sink_access/database_guard.h"
+#include "sim/storage_checks/empty_sink.h"
+#include "sim/kit/fuzzer/libfuzzer/web.h"
+#include "sim/os/http_door.h"
+#include "sim/os/secrets/encodings.h"
+#include "sim/os/secrets/environment.h"
+#include "sim/run/cluster/run_folder.h"
+#include "sim/run/cluster/run_options.h"
+#include "sim/sinks/database/database.h"
+#include "sim/sinks/tcp_proxy/proxy.h"
+#include "sim/world/spec/storage.h"
+
+#include <errno.h>
+#include <stdlib.h>
+
+enum { OWNER = 0, LARGEST_BODY = 256 << 20 };
+
+struct kit_sink_server {
+    const struct kit_target *target;
+    struct kit_worker *worker;
+    struct sim_scenario alone;
+    struct sim_run_folder folder;
+    struct sim_plugin_exporter hosted;
+    struct sim_tcp_proxy *proxy;
+    struct sim_wire_route route;
+    struct http_door *door;
+    struct kit_web *web;
+    bool uses_folder;
+    uint64_t emptied_at; /* 1 + the bytes that the proxy had forwarded then; 0 = never */
+};
+
+/* --- opening ---------------------------------------------------------------------------------- */
+
+static void replace(char **text, const char *reference, const char *value) {
+    char *escaped = sim_encode(value, SIM_ENCODING_JSON);
+    char *replaced = wg_references_replace(*text, reference, escaped);
+    free(escaped);
+    free(*text);
+    *text = replaced;
+}
+
+static bool fail(const struct kit_sink_server *server, const char *what, const char *why) {
+    snprintf(server->worker->problem, sizeof server->worker->problem, "%s: %s", what, why);
+    return false;
+}
+
+static bool open_proxy(struct kit_sink_server *server, char **args) {
+    const struct sim_exporter_options *exporter = server->target->exporter;
+    struct sim_database *database = server->hosted.database;
+    struct sim_tcp_address address = {0};
+    char why[128];
+    if (exporter->proxy != NULL) { /* the fault-free run has checked it */
+        char *expanded = sim_env_expand(exporter->proxy, SIM_ENV_PLAIN);
+        sim_tcp_address_parse(expanded, &address);
+        free(expanded);
+    } else {
+        address = sim_database_url(database)->address;
+    }
+    if ((server->proxy = sim_tcp_proxy_new(&address, exporter->stall_limit, why, sizeof why)) ==
+        NULL) {
+        return fail(server, "cannot connect to the sink's server", why);
+    }
+    uint16_t port = sim_tcp_proxy_listen(server->proxy, OWNER, (uint16_t)exporter->proxy_port);
+    if (port == 0) {
+        return fail(server, "cannot open a port for the proxy", strerror(errno));
+    }
+    if (database != NULL && !sim_database_is_listed(database)) {
+        const struct sim_db_url *url = sim_database_url(database);
+        server->route = (struct sim_wire_route){.database = sim_database_name(database),
+                                                .original = url->database,
+                                                .user = url->user,
+                                                .omissions = sim_database_omissions(database)};
+        sim_tcp_proxy_set_route(server->proxy, &server->route);
+        if (!url->server->has_heartbeats) {
+            sim_tcp_proxy_expect_no_heartbeats(server->proxy);
+        }
+    }
+    sim_tcp_proxy_decline_tls(server->proxy, true);
+    server->worker->server_port = database != NULL ? address.port : 0;
+    server->worker->proxy_port = port;
+    sim_database_insert(&server->hosted, port, args);
+    replace(args, SIM_SINK_HOST, "127.0.0.1");
+    replace(args, SIM_SINK_PORT, wg_phrase("%u", port).text);
+    return true;
+}
+
+static bool open_door(struct kit_sink_server *server, char **args) {
+    const char *why = NULL;
+    uint16_t port = 0;
+    if (!http_door_is_there(&why) ||
+        (server->door = http_door_open_loopback(LARGEST_BODY, &port)) == NULL) {
+        return fail(server, "no port for ${sink.url}", why != NULL ? why : strerror(errno));
+    }
+    snprintf(server->worker->door_url, sizeof server->worker->door_url, "http://127.0.0.1:%u",
+             port);
+    replace(args, SIM_DATABASE_URL, server->worker->door_url);
+    return true;
+}
+
+static bool connect_args(struct kit_sink_server *server) {
+    const struct sim_exporter_options *exporter = server->target->exporter;
+    char *located = sim_expand_embedded(exporter, exporter->args_json);
+    server->uses_folder =
+        sim_names_run_folder(located) || (exporter->sink.is_readable && !exporter->sink.has_proxy);
+    replace(&located, SIM_RUN_ID, server->folder.id);
+    replace(&located, SIM_RUN_FOLDER, server->folder.storage);
+    char *args = sim_env_expand(located, SIM_ENV_JSON);
+    bool has_door = exporter->isolated && strstr(args, SIM_DATABASE_URL) != NULL &&
+                    (exporter->service != 0 || exporter->url != NULL);
+    bool is_open = exporter->sink.has_proxy ? open_proxy(server, &args)
+                                            : !has_door || open_door(server, &args);
+    is_open =
+        is_open && (strlen(args) < KIT_ARGS_BYTES || fail(server, "args", "they are too long"));
+    snprintf(server->worker->args_json, KIT_ARGS_BYTES, "%s", args);
+    free(args);
+    free(located);
+    return is_open;
+}
+
+bool kit_sink_server_open(const struct kit_target *target, struct kit_worker *worker,
+                          struct kit_sink_server **ret_server) {
+    struct kit_sink_server *server = *ret_server = sim_must_zeros(sizeof *server);
+    server->target = target;
+    server->worker = worker;
+    server->alone = *target->source;
+    server->alone.exporters += target->exporter - target->source->exporters;
+    server->alone.exporter_count = 1;
+    sim_database_enable_reuse();
+    if (!sim_run_folder_open(&server->folder, &(struct sim_run_options){.scenario = &server->alone},
+                             worker->problem, sizeof worker->problem)) {
+        return false;
+    }
+    server->hosted.database = server->folder.databases[0];
+    snprintf(worker->folder, sizeof worker->folder, "%s", server->folder.storage);
+    return connect_args(server);
+}
+
+bool kit_sink_server_keeps_data(const struct kit_sink_server *server) {
+    return server->uses_folder || server->proxy != NULL || server->door != NULL ||
+           server->target->exporter->clear != NULL;
+}
+
+bool kit_sink_server_empty(struct kit_sink_server *server) {
+    struct kit_worker *worker = server->worker;
+    struct sim_subject subject = {
+        .scenario = &server->alone, .options = server->alone.exporters, .hosted = &server->hosted};
+    struct sim_run_names names = {.folder = server->folder.storage, .id = server->folder.id};
+    if (server->proxy != NULL) {
+        uint64_t before = server->emptied_at;
+        sim_tcp_proxy_reset_all(server->proxy);
+        server->emptied_at = 1 + sim_tcp_proxy_forwarded(server->proxy);
+        if (server->emptied_at == before && !server->uses_folder) {
+            return true;
+        }
+    }
+    if (server->door != NULL) {
+        kit_web_free(server->web);
+        server->web = NULL;
+    }
+    if (server->uses_folder) {
+        sim_run_folder_clear(&server->folder);
+    }
+    return sim_sink_reset_database(&subject, worker->problem, sizeof worker->problem) &&
+           sim_sink_clear(&subject, names, worker->problem, sizeof worker->problem);
+}
+
+void kit_sink_server_close(struct kit_sink_server *server) {
+    if (server->proxy != NULL) {
+        sim_tcp_proxy_free(server->proxy);
+    }
+    if (server->door != NULL) {
+        http_door_close(server->door);
+    }
+    kit_web_free(server->web);
+    sim_run_folder_close(&server->folder);
+    free(server);
+}
+
+/* --- serving ---------------------------------------------------------------------------------- */
+
+int kit_sink_server_descriptor(const struct kit_sink_server *server) {
+    return server->proxy != NULL  ? sim_tcp_proxy_fd(server->proxy)
+           : server->door != NULL ? http_door_descriptor(server->door)
+                                  : -1;
+}
+
+/* The first that the server could produce here, beginning with the one that the outage names. */
+static enum sim_wire_fault database_fault(struct wg_outage *outage,
+                                          const struct sim_wire_operation *operation) {
+    static const enum sim_wire_fault first[WG_OUTAGE_KINDS] = {
+        [WG_OUTAGE_DOWN] = SIM_WIRE_NO_FAULT,   [WG_OUTAGE_ERROR] = SIM_WIRE_CONFLICT,
+        [WG_OUTAGE_BUSY] = SIM_WIRE_DEADLOCK,   [WG_OUTAGE_FULL] = SIM_WIRE_DISK_FULL,
+        [WG_OUTAGE_LOST] = SIM_WIRE_NO_FAULT,   [WG_OUTAGE_DENIED] = SIM_WIRE_READ_ONLY,
+        [WG_OUTAGE_GARBLED] = SIM_WIRE_SHUTDOWN};
+    enum sim_wire_fault fault = first[outage->kind];
+    if (operation->is_doomed) {
+        return SIM_WIRE_READ_ONLY;
+    }
+    while (fault < SIM_WIRE_NO_FAULT && (operation->faults & SIM_WIRE_BIT(fault)) == 0) {
+        fault++;
+    }
+    return fault != SIM_WIRE_NO_FAULT && wg_outage_strikes(outage) ? fault : SIM_WIRE_NO_FAULT;
+}
+
+/* With an unknown protocol, the connection is all that can fail. */
+static bool breaks_connection(const struct kit_sink_server *server,
+                              enum sim_tcp_operation_kind at) {
+    struct wg_outage *outage = &server->worker->outage;
+    bool is_followed = sim_tcp_proxy_sightings(server->proxy).protocols != 0;
+    bool applies = outage->kind == WG_OUTAGE_LOST
+                       ? at == SIM_TCP_RESPONSE
+                       : at != SIM_TCP_RESPONSE && (outage->kind == WG_OUTAGE_DOWN || !is_followed);
+    return applies && wg_outage_strikes(outage);
+}
+
+static void serve_proxy(struct kit_sink_server *server) {
+    struct sim_tcp_operation operation;
+    while (sim_tcp_proxy_next(server->proxy, OWNER, &operation)) {
+        if (operation.kind == SIM_TCP_DATABASE) {
+            sim_tcp_proxy_decide_database(
+                server->proxy, operation.id,
+                database_fault(&server->worker->outage, &operation.database));
+        } else {
+            bool breaks = breaks_connection(server, operation.kind);
+            sim_tcp_proxy_decide(server->proxy, operation.id,
+                                 breaks ? SIM_TCP_RESET : SIM_TCP_PASS);
+        }
+    }
+}
+
+static void serve_door(struct kit_sink_server *server) {
+    char none[] = "";
+    http_door_transfer(server->door);
+    for (const struct http_request *came; (came = http_door_next(server->door, 0)) != NULL;) {
+        struct sim_http_request request = {.method = came->method,
+                                           .url = strcmp(came->uri, "/") == 0 ? none : came->uri,
+                                           .headers = came->headers,
+                                           .user = none,
+                                           .password = none,
+                                           .body = came->body,
+                                           .body_bytes = came->body_bytes,
+                                           .timeout = SIM_HTTP_TIMEOUT};
+        if (server->web == NULL) {
+            server->web = kit_web_new(server->target, &server->worker->outage);
+        }
+        struct sim_http_response response = kit_web_respond(server->web, &request);
+        bool is_answered = response.outcome == WG_EXPORTER_HTTP_ANSWERED;
+        http_door_answer_with(server->door, is_answered ? response.status : 0,
+                              response.headers != NULL ? response.headers : "",
+                              response.body != NULL ? response.body : "",
+                              is_answered ? response.body_bytes : 0, 0);
+        sim_http_response_done(&response);
+    }
+    http_door_transfer(server->door);
+}
+
+void kit_sink_server_serve(struct kit_sink_server *server) {
+    if (server->proxy != NULL) {
+        serve_proxy(server);
+    } else if (server->door != NULL) {
+        serve_door(server);
+    }
+}

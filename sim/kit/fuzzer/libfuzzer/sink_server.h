@@ -1,0 +1,22 @@
+/* The sink of one worker, in its keeper: a folder, a database behind a proxy, or an HTTP server. */
+#ifndef SIM_KIT_GUIDED_SINK_SERVER_H
+#define SIM_KIT_GUIDED_SINK_SERVER_H
+
+#include "sim/kit/fuzzer/libfuzzer/board.h"
+#include "sim/kit/target/target.h"
+
+struct kit_sink_server;
+
+/* Sets the worker's args, folder and ports. These two leave the cause of a failure in its
+ * `problem`, and the server must be closed in any case. */
+bool kit_sink_server_open(const struct kit_target *target, struct kit_worker *worker,
+                          struct kit_sink_server **ret_server);
+bool kit_sink_server_empty(struct kit_sink_server *server);
+/* Whether a life can leave anything in it. */
+bool kit_sink_server_keeps_data(const struct kit_sink_server *server);
+/* It is readable when there is something to serve; -1 = never. */
+int kit_sink_server_descriptor(const struct kit_sink_server *server);
+void kit_sink_server_serve(struct kit_sink_server *server);
+void kit_sink_server_close(struct kit_sink_server *server);
+
+#endif

@@ -1,0 +1,385 @@
+/* `waggle plugin fuzz`: searches until the first finding, which fuzz_report.h then explains.
+ *
+ * Without libFuzzer, it runs the generator's plans. With it, these alternate with rounds of guided
+ * fuzzing (guided/guided.h), and with runs of the inputs that have reached new code. */
+#include "sim/kit/target/plugin.h"
+
+#include "reports/findings/failure.h"
+#include "reports/text.h"
+#include "sim/base/memory.h"
+#include "sim/base/text.h"
+#include "sim/base/verbose.h"
+#include "sim/kit/target/advice.h"
+#include "sim/kit/findings/confirmation.h"
+#include "sim/kit/findings/saved.h"
+#include "sim/kit/fuzzer/fuzz_report.h"
+#include "sim/kit/cases/generator/series.h"
+#include "sim/kit/cases/generator/variants.h"
+#include "sim/kit/fuzzer/libfuzzer/corpus.h"
+#include "sim/kit/card/own_scenarios.h"
+#include "sim/kit/card/trials.h"
+#include "sim/kit/card/unused_sink.h"
+#include "sim/os/files.h"
+#include "sim/os/real_time.h"
+#include "sim/run/run.h"
+#include "sim/sweep/preload.h"
+
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <sys/param.h>
+#include <unistd.h>
+
+#define RUNS_AHEAD 512u /* of the oldest one that has not ended */
+#define NEWS_EVERY (10 * WG_SECOND)
+#define FIRST_ROUND (4 * WG_SECOND)
+#define FIRST_ROUND_INPUTS UINT64_C(4000) /* in its place, with --runs */
+#define MOST_DOUBLINGS 3u
+#define INPUTS_OF_RUN 1000u /* with --runs: how many inputs earn the cluster one run */
+
+/* --- searching -------------------------------------------------------------------------------- */
+
+/* What a generated scenario is to blame for says nothing about the exporter. */
+static bool is_unfit(const struct cli_job *job) {
+    const struct wg_result_violation *violation = kit_main_violation(&job->result);
+    return violation != NULL && strcmp(violation->blame, "configuration") == 0;
+}
+
+/* Returns whether the search continues. */
+static bool take_finding(struct kit_fuzz *fuzz, struct cli_job *job) {
+    if (kit_outcome_of(job) == KIT_ERROR && job->status == SIM_RUN_BAD_INPUT) {
+        fuzz->bench->stopped = CLI_USAGE;
+    } else if (kit_outcome_of(job) >= KIT_ERROR && !is_unfit(job)) {
+        fuzz->found = kit_mark_take(&fuzz->finding, job);
+    }
+    return !fuzz->found && fuzz->bench->stopped == 0;
+}
+
+static const char *reason_if_unchecked(const struct kit_target *target, const struct cli_job *job) {
+    static const enum sim_unchecked codes[] = {
+        SIM_UNCHECKED_LOSS_WITHOUT_REFERENCE, SIM_UNCHECKED_STATE_WITHOUT_REFERENCE,
+        SIM_UNCHECKED_LONGER_TIMEOUT, SIM_UNCHECKED_KEEP_ALIVE};
+    const struct wg_result_not_checked *entry = NULL;
+    for (size_t i = 0; entry == NULL && i < KIT_COUNT(codes); i++) {
+        entry = kit_not_checked(&job->result, codes[i]);
+    }
+    if (entry != NULL || kit_outcome_of(job) == KIT_TOO_SLOW) {
+        return entry != NULL ? entry->reason : job->result.error;
+    }
+    struct kit_totals totals = kit_totals_of(&job->result, target);
+    return totals.is_listed && totals.listed == 0 ? "the exporter stored no record" : NULL;
+}
+
+static void note_if_unchecked(struct kit_fuzz *fuzz, const struct cli_job *job) {
+    const char *reason = reason_if_unchecked(&fuzz->bench->target, job);
+    if (fuzz->is_sink_unused) {
+        fuzz->unchecked_runs++;
+    } else if (reason != NULL && fuzz->unchecked_runs++ == 0) {
+        fuzz->why_unchecked = sim_must_copy(reason);
+    }
+}
+
+static void show_progress(struct kit_fuzz *fuzz) {
+    struct wg_phrase line =
+        wg_phrase("%" PRIu64 " seeded runs so far", fuzz->seeded_runs + fuzz->queued_runs);
+    if (fuzz->has_status_line) {
+        cli_progress_status(line.text);
+    } else if (cli_monotonic_ns() - fuzz->told_ns >= NEWS_EVERY) {
+        fuzz->told_ns = cli_monotonic_ns();
+        cli_progress_say("%s", line.text);
+    }
+}
+
+static bool must_wait(const struct kit_trials *trials) {
+    const struct kit_fuzz *fuzz = trials->ctx;
+    return kit_series_must_wait(fuzz->series) ||
+           fuzz->started_runs - fuzz->seeded_runs == RUNS_AHEAD;
+}
+
+static bool make_seeded(struct kit_test *test, const struct kit_trials *trials,
+                        struct kit_trial *trial) {
+    struct kit_fuzz *fuzz = trials->ctx;
+    (void)test;
+    fuzz->started_runs++;
+    return kit_series_next(fuzz->series, &trial->job);
+}
+
+/* Every run of the cluster passes through here. Returns whether the search continues. */
+static bool take_run(struct kit_fuzz *fuzz, struct cli_job *job) {
+    fuzz->asserted_runs += kit_counter(&job->result, "sink.assertionsRun");
+    fuzz->records += job->result.exported;
+    fuzz->sink_unseen = fuzz->sink_unseen || kit_sink_is_unseen(&job->result);
+    fuzz->sink_seen = fuzz->sink_seen || kit_sink_is_seen(&job->result);
+    fuzz->unfit_runs += is_unfit(job);
+    if (kit_outcome_of(job) < KIT_ERROR) {
+        note_if_unchecked(fuzz, job);
+    }
+    show_progress(fuzz);
+    return take_finding(fuzz, job);
+}
+
+/* The first plan has no faults, and gives the search a result to report. */
+static void stop_early_if_sink_is_unused(struct kit_fuzz *fuzz) {
+    char *why = kit_find_unused_sink(&fuzz->test, NULL);
+    if (why != NULL) {
+        free(fuzz->why_unchecked);
+        fuzz->why_unchecked = why;
+        fuzz->is_sink_unused = true;
+        fuzz->unchecked_runs = fuzz->seeded_runs;
+        fuzz->why_unguided = fuzz->seeded_runs > 0 ? "the exporter has not used its sink" : NULL;
+        fuzz->bench->runs = 1;
+    }
+}
+
+static bool take_seeded(struct kit_test *test, const struct kit_trials *trials,
+                        struct kit_trial *trial) {
+    struct kit_fuzz *fuzz = trials->ctx;
+    struct cli_bench *bench = test->bench;
+    struct cli_job *job = &trial->job;
+    kit_plan_done(&fuzz->plan);
+    fuzz->plan = kit_series_take(fuzz->series, &job->result);
+    if (fuzz->seeded_runs == 0 && (bench->has_libfuzzer || bench->replay != NULL) &&
+        kit_outcome_of(job) != KIT_NOTHING_SEEN) {
+        fuzz->why_unguided = "the first run, which has no faults, did not pass";
+    }
+    if (fuzz->seeded_runs++ == 0 && job->result.exported > 0) {
+        kit_target_note_sink(&bench->target, &job->result);
+    }
+    return take_run(fuzz, job);
+}
+
+static bool is_over(const struct kit_fuzz *fuzz) {
+    return fuzz->found || fuzz->bench->stopped != 0;
+}
+
+/* Returns how long they took. A deadline of 0 is none. */
+static int64_t run_cluster(struct kit_fuzz *fuzz, struct kit_trials trials, uint64_t count,
+                           int64_t deadline_ns) {
+    int64_t start = cli_monotonic_ns();
+    trials.count = is_over(fuzz) ? 0 : count;
+    trials.deadline_ns = deadline_ns;
+    trials.ctx = fuzz;
+    if (trials.count > 0 && (deadline_ns == 0 || start < deadline_ns)) {
+        kit_run_trials(&fuzz->test, &trials, 1);
+        cli_progress_clear();
+    }
+    return cli_monotonic_ns() - start;
+}
+
+static int64_t run_seeded(struct kit_fuzz *fuzz, uint64_t count, int64_t deadline_ns) {
+    struct kit_trials trials = {.must_wait = must_wait, .make = make_seeded, .take = take_seeded};
+    return run_cluster(fuzz, trials, count, deadline_ns);
+}
+
+static uint64_t runs_left(const struct kit_fuzz *fuzz) {
+    uint64_t done = kit_fuzz_cluster_runs(fuzz) + fuzz->guided.inputs, most = fuzz->bench->runs;
+    return most == 0 ? UINT64_MAX : most - MIN(done, most);
+}
+
+/* --- guided fuzzing --------------------------------------------------------------------------- */
+
+static bool make_queued(struct kit_test *test, const struct kit_trials *trials,
+                        struct kit_trial *trial) {
+    struct kit_fuzz *fuzz = trials->ctx;
+    struct kit_plan plan;
+    if (!kit_guided_next_plan(&fuzz->guided, &plan)) {
+        return false;
+    }
+    struct wg_phrase name = wg_phrase("new-coverage-%" PRIu64, plan.seed);
+    bool is_made = cli_bench_job(test->bench, &plan, name.text, false, &trial->job);
+    kit_plan_done(&plan);
+    return is_made;
+}
+
+static bool take_queued(struct kit_test *test, const struct kit_trials *trials,
+                        struct kit_trial *trial) {
+    struct kit_fuzz *fuzz = trials->ctx;
+    (void)test;
+    kit_plan_done(&fuzz->plan); /* it has no variant */
+    fuzz->queued_runs++;
+    return take_run(fuzz, &trial->job);
+}
+
+static bool make_saved(struct kit_test *test, const struct kit_trials *trials,
+                       struct kit_trial *trial) {
+    const struct kit_fuzz *fuzz = trials->ctx;
+    return kit_own_scenario_job(test->bench, &fuzz->saved, (uint32_t)trial->index, &trial->job);
+}
+
+static bool take_saved(struct kit_test *test, const struct kit_trials *trials,
+                       struct kit_trial *trial) {
+    struct kit_fuzz *fuzz = trials->ctx;
+    (void)test;
+    kit_plan_done(&fuzz->plan);
+    fuzz->guided.inputs++;
+    /* Such as a fault that never began. An unshrunk finding may not have needed it. */
+    const struct wg_result_violation *other = wg_failure_cause(&trial->job.result);
+    if (kit_outcome_of(&trial->job) == KIT_NOTHING_SEEN && other != NULL &&
+        reason_if_unchecked(&fuzz->bench->target, &trial->job) == NULL &&
+        fuzz->unchecked_runs++ == 0) {
+        fuzz->why_unchecked = sim_must_copy(other->message);
+    }
+    fuzz->has_unchecked_saved |=
+        is_unfit(&trial->job) || kit_outcome_of(&trial->job) == KIT_TOO_SLOW;
+    return take_run(fuzz, &trial->job);
+}
+
+/* libFuzzer cannot continue past an input that ends its process. */
+static void take_life_finding(struct kit_fuzz *fuzz) {
+    struct kit_life_finding *found = &fuzz->guided.finding;
+    kit_known_accept(&fuzz->bench->known, &found->job.result);
+    fuzz->found = kit_mark_take(&fuzz->finding, &found->job);
+    if (!fuzz->found) {
+        fuzz->why_unguided = "the remaining inputs, after a known failure had ended the process";
+        kit_life_finding_done(found);
+    }
+}
+
+/* The cluster gets a quarter of the time, and half while libFuzzer reaches nothing new. */
+static void run_round(struct kit_fuzz *fuzz, uint32_t doublings, int64_t deadline_ns) {
+    struct kit_guided *guided = &fuzz->guided;
+    bool is_counted = fuzz->bench->runs != 0;
+    uint64_t inputs =
+        MIN(runs_left(fuzz), is_counted ? FIRST_ROUND_INPUTS << doublings : UINT64_MAX);
+    uint64_t runs = !is_counted ? UINT64_MAX : inputs < 4 ? 0 : MAX(2, inputs / INPUTS_OF_RUN);
+    uint32_t queued = guided->keepers.board->queued;
+    int64_t start = cli_monotonic_ns(),
+            span = MIN(FIRST_ROUND << doublings, (deadline_ns - start) * 3 / 4);
+    if (kit_guided_fuzz(guided, is_counted ? INT64_MAX : span, deadline_ns,
+                        inputs - (is_counted ? runs : 0))) {
+        take_life_finding(fuzz);
+    }
+    int64_t now = cli_monotonic_ns();
+    fuzz->cluster_credit_ns += (now - start) / (guided->keepers.board->queued > queued ? 3 : 1);
+    int64_t credit =
+        is_counted ? deadline_ns - now : MIN(fuzz->cluster_credit_ns, deadline_ns - now);
+    uint64_t before = fuzz->queued_runs;
+    struct kit_trials trials = {.make = make_queued, .take = take_queued};
+    fuzz->cluster_credit_ns -=
+        run_cluster(fuzz, trials, MIN(runs / 2, guided->keepers.board->queued),
+                    now + (is_counted ? credit : credit * 2 / 3));
+    fuzz->cluster_credit_ns -= run_seeded(fuzz, runs - (fuzz->queued_runs - before), now + credit);
+}
+
+/* The first run has no faults. An exporter that misses its sink there may be writing to the user's
+ * own data, and gets no further input. The time counts from there; returns its deadline. */
+static int64_t search_guided(struct kit_fuzz *fuzz) {
+    struct cli_bench *bench = fuzz->bench;
+    /* A larger quarantine costs each short-lived worker more in page faults than it computes. */
+    cli_prepend_variable("ASAN_OPTIONS", "quarantine_size_mb=16");
+    run_seeded(fuzz, 1, 0);
+    stop_early_if_sink_is_unused(fuzz);
+    int64_t deadline_ns = cli_monotonic_ns() + bench->time_ns;
+    if (is_over(fuzz) || fuzz->why_unguided != NULL) {
+        return deadline_ns;
+    }
+    if (!kit_guided_open(&fuzz->guided, bench)) {
+        bench->stopped = CLI_USAGE;
+    } else if (bench->replay != NULL && kit_guided_replay(&fuzz->guided)) {
+        take_life_finding(fuzz);
+    }
+    run_cluster(fuzz, (struct kit_trials){.make = make_saved, .take = take_saved},
+                fuzz->saved.count, 0);
+    for (uint32_t round = 0;
+         bench->replay == NULL && !is_over(fuzz) && fuzz->why_unguided == NULL &&
+         runs_left(fuzz) > 0 && (round == 0 || cli_monotonic_ns() + WG_SECOND < deadline_ns);
+         round++) {
+        run_round(fuzz, MIN(round, MOST_DOUBLINGS), deadline_ns);
+    }
+    if (!fuzz->found) {
+        kit_guided_measure(&fuzz->guided);
+    }
+    return deadline_ns;
+}
+
+/* --- the command ------------------------------------------------------------------------------ */
+
+static int exit_of(const struct kit_fuzz *fuzz) {
+    if (fuzz->found) {
+        return fuzz->finding.verdict == WG_ERROR ? CLI_INTERNAL : CLI_FAILED;
+    }
+    uint64_t wasted = fuzz->unfit_runs + fuzz->unchecked_runs;
+    if (fuzz->bench->replay != NULL) {
+        if (fuzz->has_unchecked_saved) {
+            fputs("waggle: a saved scenario could not check the exporter; `waggle test "
+                  "--scenario` shows why\n",
+                  stderr);
+        }
+        return fuzz->guided.inputs > 0 && !fuzz->has_unchecked_saved ? CLI_OK : CLI_NOTHING;
+    }
+    bool tried = fuzz->records > 0 && wasted < kit_fuzz_cluster_runs(fuzz);
+    tried &= fuzz->asserted_runs > 0 || fuzz->bench->target.exporter->assertion == NULL;
+    if (!tried && fuzz->bench->stopped == 0) {
+        fputs("waggle: no run could check the exporter; `waggle test` shows why\n", stderr);
+    }
+    return tried ? CLI_OK : CLI_NOTHING;
+}
+
+static int check_options(const struct cli_bench *bench) {
+    if (bench->corpus != NULL && bench->replay != NULL) {
+        return cli_usage_error("--replay does not fuzz, so it contradicts --corpus");
+    }
+    if (bench->corpus != NULL && !bench->has_libfuzzer) {
+        return cli_usage_error("--corpus needs a shared object that is built with libFuzzer");
+    }
+    if (bench->replay != NULL && !kit_target_is_shared_object(&bench->target)) {
+        return cli_usage_error("--replay needs a shared object; use `waggle test --scenario`");
+    }
+    if (bench->debugs_replay && (bench->replay == NULL || kit_is_scenario_file(bench->replay))) {
+        return cli_usage_error("--debug needs --replay with the input of a finding");
+    }
+    const char *inputs = bench->replay != NULL ? bench->replay : bench->corpus;
+    bool must_exist = bench->replay != NULL || (inputs != NULL && access(inputs, F_OK) == 0);
+    return !must_exist || kit_check_inputs(&bench->target, inputs) ? CLI_OK : CLI_USAGE;
+}
+
+int cli_plugin_fuzz(struct cli_bench *bench) {
+    struct kit_fuzz fuzz = {.bench = bench, .finding.name = "chaos"};
+    if (check_options(bench) != CLI_OK || !kit_are_cases(bench->skip)) {
+        return CLI_USAGE;
+    }
+    if (bench->replay != NULL &&
+        !kit_saved_scenarios_load(&bench->target, bench->replay, &fuzz.saved)) {
+        kit_own_scenarios_done(&fuzz.saved);
+        return CLI_USAGE;
+    }
+    bench->known.only_case = fuzz.finding.name;
+    fuzz.test = (struct kit_test){
+        .bench = bench,
+        .card = {.marks = &fuzz.finding, .is_scenario = kit_target_is_scenario(&bench->given)},
+        .is_search = true,
+        .messages = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0)};
+    bool is_guided = bench->has_libfuzzer || bench->replay != NULL;
+    if (!is_guided) {
+        stop_early_if_sink_is_unused(&fuzz);
+    }
+    int64_t deadline_ns = cli_monotonic_ns() + bench->time_ns;
+    fuzz.series = kit_series_new(bench, "trial", KIT_VARY_SOME);
+    fuzz.has_status_line = isatty(STDERR_FILENO) == 1 && !sim_is_verbose();
+    fuzz.told_ns = cli_monotonic_ns();
+    if (is_guided) {
+        deadline_ns = search_guided(&fuzz);
+    }
+    if (bench->replay == NULL) {
+        run_seeded(&fuzz, runs_left(&fuzz), deadline_ns);
+    }
+    if (fuzz.found) {
+        kit_fuzz_explain(&fuzz);
+    }
+    if (fuzz.is_sink_unused && bench->stopped == 0) {
+        fprintf(stderr, "waggle: %s\n", fuzz.why_unchecked);
+    }
+    fuzz.sink_unseen &= !fuzz.sink_seen;
+    int status = kit_fuzz_report(&fuzz, exit_of(&fuzz));
+    wg_notices_done(&fuzz.test.notices);
+    kit_guided_close(&fuzz.guided);
+    kit_own_scenarios_done(&fuzz.saved);
+    kit_series_free(fuzz.series);
+    free(fuzz.why_unchecked);
+    kit_mark_done(&fuzz.finding);
+    text_free(&fuzz.printed);
+    kit_plan_done(&fuzz.plan);
+    text_free(&fuzz.test.announced);
+    close(fuzz.test.messages);
+    return status;
+}

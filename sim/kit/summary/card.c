@@ -1,0 +1,391 @@
+/* The report card as text and as JSON. */
+#include "sim/kit/summary/card.h"
+
+#include "reports/findings/failure_sentence.h"
+#include "reports/logs.h"
+#include "reports/result_json.h"
+#include "reports/text.h"
+#include "sim/kit/target/advice.h"
+#include "sim/kit/summary/card_notices.h"
+#include "sim/kit/cases/fault_points.h"
+#include "sim/kit/summary/story.h"
+#include "sim/os/files.h"
+
+#include <stdlib.h>
+
+#define INDENT 11
+
+void kit_card_done(struct kit_card *card) {
+    for (uint32_t i = 0; i < card->count; i++) {
+        kit_mark_done(&card->marks[i]);
+    }
+    free(card->unchecked_sink);
+    free(card->sink_model);
+    wg_sink_tables_done(&card->sink_tables);
+    json_decref(card->unvaried);
+    json_decref(card->work);
+    free(card->marks);
+    text_free(&card->left_out);
+}
+
+const struct kit_mark *kit_card_mark(const struct kit_card *card, const char *name) {
+    for (uint32_t i = 0; i < card->count; i++) {
+        if (strcmp(card->marks[i].name, name) == 0) {
+            return &card->marks[i];
+        }
+    }
+    return NULL;
+}
+
+bool kit_mark_is_not_tested(const struct kit_mark *mark) {
+    return mark->verdict == WG_SKIPPED && !mark->does_not_apply && mark->known_failure == NULL;
+}
+
+bool kit_marks_read_alike(const struct kit_mark *a, const struct kit_mark *b) {
+    for (const char *one = a->happened, *other = b->happened;; one++, other++) {
+        one += strspn(one, "0123456789");
+        other += strspn(other, "0123456789");
+        if (*one != *other || *one == '\0') {
+            return *one == *other;
+        }
+    }
+}
+
+/* After a leak in `steady`, other runs may reach the limit of the whole run first. */
+static bool is_effect_of_leak(const struct kit_mark *first, const struct kit_mark *later) {
+    return first->name == kit_case_at(0)->name && first->verdict == WG_FAILED &&
+           strcmp(kit_mark_violation(first)->invariant, "plugin-memory") == 0 &&
+           later->verdict == WG_ERROR && later->job.has_reached_limit;
+}
+
+static bool has_same_cause(const struct kit_mark *first, const struct kit_mark *later) {
+    return later->cause.first == first || is_effect_of_leak(first, later) ||
+           (first->verdict == WG_ERROR && later->verdict == WG_ERROR &&
+            kit_marks_read_alike(first, later));
+}
+
+bool kit_mark_is_finding(const struct kit_card *card, const struct kit_mark *mark) {
+    bool is_first = mark->verdict == WG_FAILED || mark->verdict == WG_ERROR;
+    for (const struct kit_mark *each = card->marks; is_first && each < mark; each++) {
+        is_first = !has_same_cause(each, mark);
+    }
+    return is_first;
+}
+
+struct kit_card_totals kit_card_totals(const struct kit_card *card) {
+    struct kit_card_totals totals = {0};
+    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
+        totals.passed += mark->verdict == WG_PASSED;
+        totals.failed += mark->verdict == WG_FAILED || mark->verdict == WG_ERROR;
+        totals.skipped += mark->verdict == WG_SKIPPED;
+        totals.not_tested += kit_mark_is_not_tested(mark);
+        totals.known += mark->known_failure != NULL;
+        totals.errors += mark->verdict == WG_ERROR;
+        totals.findings += kit_mark_is_finding(card, mark);
+    }
+    totals.not_applicable = totals.skipped - totals.not_tested - totals.known;
+    for (size_t i = 0; i < card->left_out.len; i++) {
+        totals.left_out += card->left_out.ptr[i] == ',';
+    }
+    return totals;
+}
+
+/* NULL if `steady` has passed, or the card shows its failure. */
+static char *describe_unchecked_sink(const struct kit_card *card, const struct kit_mark *steady) {
+    bool has_failed = steady->verdict == WG_FAILED;
+    if (steady->verdict == WG_PASSED || (has_failed && steady == card->marks)) {
+        return NULL;
+    }
+    char *line = cli_text("%s: %s%s%s",
+                          has_failed ? "`steady`, which checks the sink, is not selected but fails"
+                                     : "`steady` could not check the sink",
+                          steady->happened, steady->option == NULL ? "" : "; use ",
+                          steady->option == NULL ? "" : steady->option);
+    char *worded = kit_word_options(line, card->is_scenario);
+    free(line);
+    return worded;
+}
+
+void kit_card_note_steady(struct kit_card *card, const struct kit_mark *steady,
+                          const struct kit_target *target) {
+    const struct wg_result_violation *violation = kit_mark_violation(steady);
+    card->steady_sees_sink = kit_sink_is_seen(&steady->job.result);
+    snprintf(card->steady_invariant, sizeof card->steady_invariant, "%s",
+             violation == NULL ? "" : violation->invariant);
+    wg_sink_tables_merge(&card->sink_tables, &steady->job.result.sink_tables);
+    if (steady->job.result.sink_model != NULL) {
+        card->sink_model = sim_must_copy(steady->job.result.sink_model);
+    }
+    if (kit_target_names_sink(target)) {
+        card->unchecked_sink = describe_unchecked_sink(card, steady);
+    }
+}
+
+bool kit_fails_as_steady(const struct kit_card *card, const struct cli_job *job) {
+    const struct kit_mark *first = card->marks;
+    return card->count > 0 && first->name == kit_case_at(0)->name && first->verdict == WG_FAILED &&
+           job != &first->job && !kit_has_history(job->scenario) &&
+           wg_same_symptom(&first->job.result, &job->result);
+}
+
+static bool counts_sink_fault(const struct wg_run_result *run, const char *prefix) {
+    static const char *const groups[] = {"sink.", "service.", "file.", "tcp.", "db."};
+    bool counts = false;
+    for (size_t k = 0; k < KIT_COUNT(groups); k++) {
+        struct wg_phrase start = wg_phrase("%s%s", prefix, groups[k]);
+        for (uint32_t i = 0; i < run->counter_count; i++) {
+            counts |= run->counters[i].value > 0 &&
+                      strncmp(run->counters[i].name, start.text, strlen(start.text)) == 0;
+        }
+    }
+    return counts;
+}
+
+/* An enumerated case that passes keeps none of its runs. */
+static bool has_tried_sink_points(const struct kit_mark *mark) {
+    for (uint32_t i = 0; i < kit_family_count && mark->tried > 0; i++) {
+        if (strcmp(kit_families[i].name, mark->name) == 0) {
+            const char *fault = kit_injection_fault(kit_families[i].injections);
+            return strncmp(fault, "broker.", strlen("broker.")) != 0;
+        }
+    }
+    return false;
+}
+
+bool kit_card_missed_all_writes(const struct kit_card *card) {
+    bool has_missed = false, has_hit = false;
+    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
+        const struct wg_run_result *run = &mark->job.result;
+        has_missed |= kit_mark_is_not_tested(mark) && counts_sink_fault(run, "fault.fired.");
+        has_hit |= counts_sink_fault(run, KIT_EFFECT) || has_tried_sink_points(mark);
+    }
+    return has_missed && !has_hit;
+}
+
+bool kit_card_sees_sink(const struct kit_card *card) {
+    bool is_unseen = false, is_seen = card->steady_sees_sink;
+    for (uint32_t i = 0; i < card->count; i++) {
+        is_unseen = is_unseen || kit_sink_is_unseen(&card->marks[i].job.result);
+        is_seen = is_seen || kit_sink_is_seen(&card->marks[i].job.result);
+    }
+    return !is_unseen || is_seen;
+}
+
+/* The output of a `state` command gets its model in a later case. */
+json_t *kit_card_model(const struct kit_card *card) {
+    const char *model = card->sink_model;
+    json_t *lines = sim_must(json_array());
+    for (uint32_t i = 0; model == NULL && i < card->count; i++) {
+        model = card->marks[i].job.result.sink_model;
+    }
+    for (text_view rest = model != NULL ? text_of(model) : TEXT_NONE; rest.len > 0;) {
+        text_view line = text_cut(&rest, '\n');
+        json_array_append_new(lines, json_stringn(line.ptr, line.len));
+    }
+    return lines;
+}
+
+struct wg_sink_tables kit_card_tables(const struct kit_card *card) {
+    struct wg_sink_tables tables = {0};
+    wg_sink_tables_merge(&tables, &card->sink_tables);
+    for (uint32_t i = 0; i < card->count; i++) {
+        wg_sink_tables_merge(&tables, &card->marks[i].job.result.sink_tables);
+    }
+    return tables;
+}
+
+const char *kit_mark_word(const struct kit_mark *mark) {
+    static const char *const words[] = {"passed", "FAILED", "ERROR", "not tested"};
+    return mark->known_failure != NULL ? "known"
+           : mark->does_not_apply      ? "n/a"
+                                       : words[mark->verdict];
+}
+
+char *kit_mark_group(const struct kit_card *card, const struct kit_mark *mark,
+                     uint32_t *ret_count) {
+    struct text names = {0};
+    text_add(&names, mark->name);
+    *ret_count = 1;
+    for (const struct kit_mark *each = mark + 1; each < card->marks + card->count; each++) {
+        if (has_same_cause(mark, each)) {
+            text_format(&names, ", %s", each->name);
+            ++*ret_count;
+        }
+    }
+    return text_terminate(&names);
+}
+
+/* --- text ------------------------------------------------------------------------------------- */
+
+static void print_line(const char *line, FILE *out) {
+    wg_print_safe(line, out);
+    fputc('\n', out);
+}
+
+static void print_labelled(const char *label, const char *text, FILE *out) {
+    fprintf(out, "%*s%-10s", INDENT, "", label);
+    print_line(text, out);
+}
+
+static void print_failure(const struct kit_mark *mark, FILE *out) {
+    const struct wg_result_violation *violation = kit_mark_violation(mark);
+    fprintf(out, "%s\n%*s", mark->name, INDENT, "");
+    if (violation != NULL) {
+        print_line(wg_failure_sentence(&mark->job.result, violation).text, out);
+        fprintf(out, "%*s", INDENT, "");
+    }
+    fprintf(out, "expected: it %s\n", mark->expected);
+    if (mark->cause.needs != NULL) {
+        print_labelled(mark->cause.is_minimal ? "needs:" : "inputs:", mark->cause.needs, out);
+    }
+    wg_hits_print(&mark->job.result, INDENT, out);
+    if (mark->cause.steps.handler != NULL) {
+        print_labelled("handler:", mark->cause.steps.handler, out);
+    }
+    print_labelled("happened:", mark->happened, out);
+    if (kit_mark_flakiness(mark).text[0] != '\0') {
+        print_labelled("rate:", kit_mark_flakiness(mark).text, out);
+    }
+    if (mark->printed != NULL) {
+        print_labelled("printed:", mark->printed, out);
+    }
+    wg_logs_print(&mark->job.result, KIT_LOGS_SHOWN, INDENT, out);
+    if (mark->verdict == WG_FAILED) {
+        if (mark->remedy[0] != '\0') {
+            print_labelled("advice:", mark->remedy, out);
+        }
+        print_labelled("failure:", mark->failure, out);
+    }
+    print_labelled("repeat:", mark->repeat, out);
+    if (mark->replay != NULL) {
+        print_labelled("replay:", mark->replay, out);
+    }
+}
+
+void kit_card_print_unchecked_sink(const struct kit_card *card, FILE *out) {
+    if (card->unchecked_sink != NULL) {
+        fputs("This card cannot pass: ", out);
+        print_line(card->unchecked_sink, out);
+    }
+}
+
+void kit_card_print_mark(const struct kit_mark *mark, FILE *out) {
+    fprintf(out, "%-*s", INDENT, kit_mark_word(mark));
+    if (mark->verdict == WG_PASSED) {
+        fprintf(out, "%-21s %s (%s)\n", mark->name, mark->expected, mark->happened);
+    } else if (mark->verdict == WG_SKIPPED) {
+        fprintf(out, "%-21s ", mark->name);
+        wg_print_safe(mark->happened, out);
+        fprintf(out, "%s%s\n", mark->option == NULL ? "" : "; use ",
+                mark->option == NULL ? "" : mark->option);
+    } else if (mark->cause.first != NULL) {
+        fprintf(out, "%-21s %s, as in %s\n", mark->name, kit_mark_violation(mark)->invariant,
+                mark->cause.first->name);
+    } else {
+        print_failure(mark, out);
+    }
+}
+
+static void print_model(const struct kit_card *card, FILE *out) {
+    json_t *lines = kit_card_model(card);
+    for (size_t i = 0; i < json_array_size(lines); i++) {
+        fputs(i == 0 ? "what the exporter stores:\n  " : "  ", out);
+        print_line(json_string_value(json_array_get(lines, i)), out);
+    }
+    json_decref(lines);
+}
+
+void kit_card_print_end(const struct kit_card *card, FILE *out) {
+    fprintf(out, "\ntested with Zeebe %s\n", card->zeebe_version);
+    print_model(card, out);
+    kit_coverage_print(card->coverage, out);
+    fputc('\n', out);
+}
+
+/* --- JSON ------------------------------------------------------------------------------------- */
+
+static json_t *points_json(uint64_t points, uint64_t tried) {
+    return json_pack("{sIsI}", "total", (json_int_t)points, "tried", (json_int_t)tried);
+}
+
+static json_t *logged_json(const struct wg_run_result *run) {
+    json_t *lines = json_array();
+    for (uint32_t i = 0; i < run->log_count; i++) {
+        if (wg_log_is_shown(run, i, KIT_LOGS_SHOWN)) {
+            json_array_append_new(lines, wg_json_text(run->logs[i].text));
+        }
+    }
+    return lines;
+}
+
+static json_t *cause_json(const struct kit_cause *cause) {
+    return json_pack("{sosbsoss?}", "inputs", wg_json_text(cause->needs), "needs_all_inputs",
+                     cause->is_minimal, "handler", wg_json_text(cause->steps.handler),
+                     "same_cause_as", cause->first != NULL ? cause->first->name : NULL);
+}
+
+json_t *kit_flaky_json(const struct kit_mark *mark) {
+    const struct wg_run_result *run = &mark->job.result;
+    return mark->verdict != WG_FAILED || !wg_is_flaky(run)
+               ? NULL
+               : json_pack("{sisiso}", "failed", (int)run->retries_alike + 1, "runs",
+                           (int)run->retries + 1, "replay", wg_json_text(mark->replay));
+}
+
+json_t *kit_mark_json(const struct kit_card *card, const struct kit_mark *mark) {
+    const struct wg_run_result *run = &mark->job.result;
+    json_t *one = json_pack("{sssssssoso}", "name", mark->name, "verdict",
+                            wg_verdict_name(mark->verdict), "expected", mark->expected, "happened",
+                            wg_json_text(mark->happened), "repeat", wg_json_text(mark->repeat));
+    if (mark->verdict == WG_FAILED) {
+        json_object_update_new(one, json_pack("{sssssoso}", "invariant",
+                                              kit_mark_violation(mark)->invariant, "advice",
+                                              mark->remedy, "fault_hits", wg_hits_to_json(run),
+                                              "logged", logged_json(run)));
+        json_object_update_new(one, cause_json(&mark->cause));
+        json_object_set_new(one, "failure", wg_json_text(mark->failure));
+        json_object_set_new(one, "evidence", wg_evidence_to_json(kit_mark_evidence(mark)));
+        json_object_set_new(one, "unconfirmed", json_boolean(mark->is_unconfirmed));
+        json_object_set_new(one, "flaky", kit_flaky_json(mark));
+        char *headline = kit_story_headline(&card->naming, mark);
+        json_object_set_new(one, "headline", wg_json_text(wg_phrase("%s.", headline).text));
+        free(headline);
+    } else if (mark->verdict == WG_SKIPPED) {
+        json_object_update_new(
+            one, json_pack("{sbss?}", "applies", !mark->does_not_apply, "option", mark->option));
+    }
+    if (mark->printed != NULL) {
+        json_object_set_new(one, "printed", wg_json_text(mark->printed));
+    }
+    if (mark->known_failure != NULL) {
+        json_object_set_new(one, "known_failure", wg_json_text(mark->known_failure));
+    }
+    if (mark->points > 0) {
+        json_object_set_new(one, "fault_points", points_json(mark->points, mark->tried));
+    }
+    return one;
+}
+
+json_t *kit_card_json(const struct kit_card *card) {
+    json_t *list = json_array();
+    for (uint32_t i = 0; i < card->count; i++) {
+        json_array_append_new(list, kit_mark_json(card, &card->marks[i]));
+    }
+    struct wg_notices notices = kit_card_notices(card);
+    bool is_complete = wg_notices_first_gap(&notices) == NULL && card->left_out.len == 0 &&
+                       card->unchecked_sink == NULL && card->shard.text[0] == '\0';
+    json_t *listed = wg_notices_json(&notices);
+    wg_notices_done(&notices);
+    struct wg_sink_tables tables = kit_card_tables(card);
+    json_t *roles = wg_sink_tables_to_json(&tables);
+    wg_sink_tables_done(&tables);
+    return json_pack("{sssososssbsbso?soso*sososO*so*sbsO*}", "schema", "waggle.plugin-test/1",
+                     "notices", listed, "unchecked_sink", wg_json_text(card->unchecked_sink),
+                     "zeebe_version", card->zeebe_version, "sink_seen", kit_card_sees_sink(card),
+                     "complete", is_complete, "fault_points",
+                     card->is_enumerated ? points_json(card->points, card->tried) : NULL,
+                     "situations", list, "code_coverage", kit_coverage_json(card->coverage),
+                     "sink_model", kit_card_model(card), "sink_tables", roles, "unvaried_settings",
+                     card->unvaried, "known_failures", kit_known_json(card->known), "reduced_load",
+                     card->has_reduced_load, "work", card->work);
+}

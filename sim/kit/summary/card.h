@@ -1,0 +1,99 @@
+/* The report card of `waggle plugin test`, and its text, JSON and HTML forms. */
+#ifndef SIM_KIT_CARD_H
+#define SIM_KIT_CARD_H
+
+#include "reports/verdict/unmet.h"
+#include "sim/kit/target/coverage/coverage.h"
+#include "sim/kit/target/known_failures.h"
+#include "sim/kit/cases/case_result.h"
+#include "sim/kit/summary/naming.h"
+
+#define KIT_LOGS_SHOWN 3u
+#define KIT_WHOLE_EXTENT "whole card"
+#define KIT_SMOKE_EXTENT "smoke test"
+#define KIT_CARD_FILE "card.html"
+
+struct kit_card {
+    struct kit_naming naming;
+    const char *extent; /* such as "quick card" */
+    struct wg_phrase shard; /* such as ", shard 1 of 2", or empty */
+    const char *skip;   /* the value of --skip, or NULL */
+    const char *html;   /* the page's path, if it is not in the folder of the runs */
+    const char *zeebe_version;
+    uint64_t seed;
+    struct kit_mark *marks;
+    uint32_t count;
+    bool is_scenario;          /* the target */
+    bool has_state;            /* it has a `state` command */
+    bool steady_sees_sink;     /* these two are known even if `steady` is not on the card */
+    char steady_invariant[64]; /* that it violates, or "" */
+    char *unchecked_sink;      /* why `steady` did not confirm the sink that was named, or NULL */
+    struct wg_sink_tables sink_tables; /* those of `steady` */
+    char *sink_model;          /* that of `steady`, or NULL */
+    bool has_reduced_load;     /* because the target is slow */
+    bool is_exhaustive, is_interrupted;
+    struct wg_requirements requirements;
+    const char *unwritten;       /* the path of a report that could not be written, or NULL */
+    const char *missed_handlers; /* why --require-handlers fails the card, or NULL */
+    struct text left_out; /* by --quick: names, each after ", " */
+    bool is_enumerated;     /* `points` is known */
+    uint64_t points, tried; /* fault points */
+    json_t *work;           /* see work_json.h; NULL until the last case has ended */
+    size_t variants_tried;
+    json_t *unvaried; /* the names of settings; NULL until the last case has ended */
+    const struct kit_coverage *coverage;
+    const struct kit_known_failures *known;
+};
+
+void kit_card_done(struct kit_card *card);
+
+/* NULL if the card has no such case. */
+const struct kit_mark *kit_card_mark(const struct kit_card *card, const char *name);
+
+struct kit_card_totals {
+    uint32_t passed, failed, skipped;
+    uint32_t errors;   /* of the failed ones */
+    uint32_t findings; /* the distinct causes of the failed ones */
+    uint32_t left_out; /* by --quick; they are not among the skipped */
+    uint32_t not_tested, not_applicable, known; /* together, the skipped ones */
+};
+struct kit_card_totals kit_card_totals(const struct kit_card *card);
+void kit_card_note_steady(struct kit_card *card, const struct kit_mark *steady,
+                          const struct kit_target *target);
+/* Whether `steady` is on the card, and this other run fails in the same way. */
+bool kit_fails_as_steady(const struct kit_card *card, const struct cli_job *job);
+/* Whether cases have injected faults into the sink, but none has hit an operation. */
+bool kit_card_missed_all_writes(const struct kit_card *card);
+bool kit_card_sees_sink(const struct kit_card *card);
+/* "passed", "FAILED", "ERROR", "known", "not tested" or "n/a". */
+const char *kit_mark_word(const struct kit_mark *mark);
+/* Whether it is skipped although it applies, and has no known failure. */
+bool kit_mark_is_not_tested(const struct kit_mark *mark);
+/* Whether their `happened` differs at most in numbers. */
+bool kit_marks_read_alike(const struct kit_mark *a, const struct kit_mark *b);
+/* Whether it is the first case that fails, or ends in an error, for its cause. */
+bool kit_mark_is_finding(const struct kit_card *card, const struct kit_mark *mark);
+/* Its name, and those of the later cases with the same cause. To be freed. */
+char *kit_mark_group(const struct kit_card *card, const struct kit_mark *mark, uint32_t *ret_count);
+/* The sink's model as an array with a line for each table. */
+json_t *kit_card_model(const struct kit_card *card);
+/* Those of all its runs. The caller frees them. */
+struct wg_sink_tables kit_card_tables(const struct kit_card *card);
+
+/* The details that --verbose prints before the summary. */
+void kit_card_print_unchecked_sink(const struct kit_card *card, FILE *out);
+void kit_card_print_mark(const struct kit_mark *mark, FILE *out);
+void kit_card_print_end(const struct kit_card *card, FILE *out);
+
+/* NULL unless it has failed as flaky. */
+json_t *kit_flaky_json(const struct kit_mark *mark);
+json_t *kit_mark_json(const struct kit_card *card, const struct kit_mark *mark);
+json_t *kit_card_json(const struct kit_card *card);
+void kit_card_html(const struct kit_card *card, FILE *out);
+/* `page` is the path of the card's page. */
+void kit_card_junit(const struct kit_card *card, const char *page, FILE *out);
+/* The same for a search, as one test. `type` is that of its failure, or NULL. */
+void kit_search_junit(const struct wg_overview *summary, const char *name, uint64_t seed,
+                      const char *type, FILE *out);
+
+#endif

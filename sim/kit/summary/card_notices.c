@@ -1,0 +1,142 @@
+/* Collects the notices of a card's runs, and adds those of the card itself (card_notices.h). */
+#include "sim/kit/summary/card_notices.h"
+
+#include "reports/verdict/run_notices.h"
+#include "sim/kit/target/advice.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+void kit_notices_add_run(struct wg_notices *notices, const struct wg_run_result *run,
+                         bool is_own_scenario) {
+    struct wg_notices own = wg_notices_of_trial(run, is_own_scenario ? WG_BY_USER : WG_BY_WAGGLE);
+    wg_notices_merge(notices, own, NULL);
+}
+
+void kit_notices_add_unseen_sink(struct wg_notices *notices, bool has_state, bool is_scenario) {
+    char *text = kit_describe_unseen_sink(has_state, is_scenario);
+    wg_notices_add(notices, (struct wg_notice){.kind = WG_NOTICE_SKIPPED_CHECK,
+                                               .text = text,
+                                               .brief = "the sink was not seen"});
+    free(text);
+}
+
+static void add_worded(struct wg_notices *notices, struct wg_notice notice,
+                       const struct kit_naming *naming, bool is_scenario, const char *place) {
+    char *worded = kit_word_options(notice.text, is_scenario);
+    char *named = kit_with_name(naming, worded);
+    notice.text = named;
+    wg_notices_add_at(notices, notice, notice.kind == WG_NOTICE_REMARK ? NULL : place);
+    free(named);
+    free(worded);
+}
+
+void kit_notices_add_worded(struct wg_notices *notices, const struct wg_notices *from,
+                            const struct kit_naming *naming, bool is_scenario, const char *place) {
+    for (uint32_t i = 0; i < from->count; i++) {
+        add_worded(notices, from->all[i], naming, is_scenario, place);
+    }
+}
+
+/* --- cases ------------------------------------------------------------------------------------ */
+
+/* A case with a single run keeps that run. */
+static struct wg_notices notices_of_case(const struct kit_mark *mark) {
+    struct wg_notices notices = {0};
+    for (uint32_t i = 0; i < mark->notices.count; i++) {
+        wg_notices_add(&notices, mark->notices.all[i]);
+    }
+    if (notices.count == 0) {
+        kit_notices_add_run(&notices, &mark->job.result, mark->runs_own_scenario);
+    }
+    return notices;
+}
+
+void kit_mark_if_budget_spent(struct kit_mark *mark) {
+    struct wg_notices notices = notices_of_case(mark);
+    const struct wg_notice *spent =
+        wg_notices_find(&notices, WG_NOTICE_SPENT_BUDGET, WG_CHECK_OF_BUDGET);
+    if (spent != NULL && mark->verdict == WG_PASSED) {
+        kit_mark_not_tested(mark, spent->text,
+                            "--state-ignore REGEX for the columns that differ on purpose");
+    }
+    wg_notices_done(&notices);
+}
+
+static bool is_check_of_sink(const char *check) {
+    return strncmp(check, "sink-", strlen("sink-")) == 0 || strcmp(check, "ack-soundness") == 0;
+}
+
+/* A case that did not pass says itself what it lacks, and one that makes no claim about the sink
+ * needs no check of it. */
+static bool is_said_by_case(const struct kit_mark *mark, const struct wg_notice *notice) {
+    bool is_check = notice->kind == WG_NOTICE_SKIPPED_CHECK;
+    if (mark->verdict != WG_PASSED) {
+        return is_check || notice->kind == WG_NOTICE_SPENT_BUDGET ||
+               notice->effect == WG_EFFECT_ROW;
+    }
+    return is_check && mark->claims_no_storage && is_check_of_sink(notice->subject);
+}
+
+static void add_case(struct wg_notices *notices, const struct kit_card *card,
+                     const struct kit_mark *mark) {
+    struct wg_notices own = notices_of_case(mark);
+    for (uint32_t i = 0; i < own.count; i++) {
+        if (!is_said_by_case(mark, &own.all[i])) {
+            add_worded(notices, own.all[i], &card->naming, card->is_scenario, mark->name);
+        }
+    }
+    wg_notices_done(&own);
+    if (mark->verdict == WG_PASSED && mark->saw_only_documents) {
+        add_worded(notices,
+                   (struct wg_notice){.kind = WG_NOTICE_SKIPPED_CHECK,
+                                      .text = "counters or other state besides the listed "
+                                              "documents; use --state COMMAND"},
+                   &card->naming, card->is_scenario, NULL);
+    }
+}
+
+/* --- the card --------------------------------------------------------------------------------- */
+
+/* The summary has its own rows for these. */
+static void add_count(struct wg_notices *notices, enum wg_notice_kind kind, uint32_t cases,
+                      const char *words) {
+    if (cases > 0) {
+        struct wg_phrase brief = wg_phrase("%s %s", wg_counted(cases, "case").text, words);
+        wg_notices_add(notices,
+                       (struct wg_notice){.kind = kind, .brief = brief.text, .runs = cases});
+    }
+}
+
+struct wg_notices kit_card_notices(const struct kit_card *card) {
+    struct kit_card_totals totals = kit_card_totals(card);
+    struct wg_notices notices = {0};
+    add_count(&notices, WG_NOTICE_ERROR, totals.errors, "ended in an error");
+    add_count(&notices, WG_NOTICE_VIOLATION, totals.failed - totals.errors, "failed");
+    add_count(&notices, WG_NOTICE_NOT_RUN, totals.not_tested, "could not be tested");
+    if (card->has_reduced_load) { /* shards that ran without --require-complete may have that */
+        add_worded(&notices,
+                   (struct wg_notice){.kind = WG_NOTICE_NOT_RUN,
+                                      .label = "load",
+                                      .text = "reduced, because steady was slow, so it did not "
+                                              "check compaction; a higher --case-timeout D keeps "
+                                              "the full load",
+                                      .brief = "the load was reduced"},
+                   &card->naming, false, NULL);
+    }
+    if (!kit_card_sees_sink(card)) {
+        kit_notices_add_unseen_sink(&notices, card->has_state, card->is_scenario);
+    }
+    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
+        add_case(&notices, card, mark);
+    }
+    return notices;
+}
+
+struct wg_unmet_list kit_card_unmet(const struct kit_card *card) {
+    struct wg_notices notices = kit_card_notices(card);
+    struct wg_unmet_list list =
+        wg_unmet_list_of(wg_unmet_of(&notices, card->requirements), &notices);
+    wg_notices_done(&notices);
+    return list;
+}

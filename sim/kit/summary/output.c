@@ -1,0 +1,189 @@
+/* See output.h. A line of NDJSON includes the text of its part, so that a reader can show the card
+ * without formatting it again. */
+#include "sim/kit/summary/output.h"
+
+#include "reports/result_json.h"
+#include "sim/base/junit_caller.h"
+#include "sim/base/text.h"
+#include "sim/base/verbose.h"
+#include "sim/kit/summary/card_summary.h"
+#include "sim/kit/summary/story.h"
+#include "sim/sweep/progress.h"
+
+/* Frees `fields` and `text`, which people get only with --verbose. */
+static void put_part(const struct cli_bench *bench, const char *type, json_t *fields, char *text) {
+    if (bench->ndjson) {
+        json_t *line = sim_must(json_pack("{ss}", "type", type));
+        json_object_update(line, fields);
+        json_object_set_new(line, "text", wg_json_text(text));
+        json_dumpf(line, stdout, JSON_COMPACT);
+        fputc('\n', stdout);
+        json_decref(line);
+    } else if (!bench->json && sim_is_verbose()) {
+        fputs(text, stdout);
+    }
+    fflush(stdout);
+    json_decref(fields);
+    free(text);
+}
+
+void kit_output_unchecked_sink(const struct cli_bench *bench, const struct kit_card *card) {
+    if (card->unchecked_sink == NULL) {
+        return;
+    }
+    struct text text = {0};
+    FILE *out = sim_must(open_memstream(&text.ptr, &text.len));
+    kit_card_print_unchecked_sink(card, out);
+    fclose(out);
+    json_t *fields = json_pack("{so}", "reason", wg_json_text(card->unchecked_sink));
+    put_part(bench, "unchecked_sink", fields, text.ptr);
+}
+
+void kit_output_case(const struct cli_bench *bench, const struct kit_card *card,
+                     const struct kit_mark *mark, bool has_text) {
+    struct text text = {0};
+    json_t *fields = kit_mark_json(card, mark);
+    if (bench->ndjson && kit_mark_is_finding(card, mark)) {
+        struct wg_overview finding = kit_case_summary(card, mark);
+        char *story = wg_overview_plain(&finding);
+        json_object_set_new(fields, "story", wg_json_text(story));
+        free(story);
+        wg_overview_done(&finding);
+    }
+    FILE *out = sim_must(open_memstream(&text.ptr, &text.len));
+    if (has_text) {
+        kit_card_print_mark(mark, out);
+    }
+    fclose(out);
+    put_part(bench, "case", fields, text.ptr);
+}
+
+void kit_output_unconfirmed(const struct kit_naming *naming, const struct kit_mark *mark) {
+    struct wg_overview finding = {.verdict = WG_OVERVIEW_FAILED};
+    struct text text = {0};
+    char *headline = kit_story_headline(naming, mark);
+    wg_overview_set_subject(&finding, "%s", mark->name);
+    wg_overview_set_answer(&finding, "%s", headline);
+    kit_story_add(&finding, naming, mark, sim_caller_is_junit() ? NULL : mark->repeat, true);
+    FILE *out = sim_must(open_memstream(&text.ptr, &text.len));
+    wg_overview_print_headline(&finding, "UNCONFIRMED", out);
+    wg_overview_print_rows(&finding, out);
+    fclose(out);
+    cli_progress_line(text.ptr);
+    text_free(&text);
+    wg_overview_done(&finding);
+    free(headline);
+}
+
+void kit_output_early_finding(const struct kit_card *card, const struct kit_mark *mark) {
+    struct wg_overview finding = kit_case_summary(card, mark);
+    cli_progress_clear();
+    wg_overview_print(&finding, WG_LINES_PASS, stderr);
+    wg_overview_done(&finding);
+}
+
+static bool is_limit_of_card(const struct wg_overview_row *row) {
+    return row->kind == WG_ROW_NOT_CHECKED && strcmp(row->label, "cannot pass") != 0 &&
+           strcmp(row->label, "known") != 0;
+}
+
+/* Beside a finding, the notes on what was left out share one line. */
+static void print_summary(const struct wg_overview *summary, FILE *out) {
+    struct wg_overview brief = *summary;
+    struct wg_phrase labels = {""}, text;
+    char label[] = "not checked";
+    uint32_t notes = 0;
+    bool has_finding = false;
+    brief.rows = sim_must_alloc((summary->row_count + 1) * sizeof *brief.rows);
+    brief.row_count = 0;
+    for (uint32_t i = 0; i < summary->row_count; i++) {
+        struct wg_overview_row row = summary->rows[i];
+        bool is_note = is_limit_of_card(&row);
+        has_finding |= row.kind == WG_ROW_STEP && summary->verdict == WG_OVERVIEW_FAILED;
+        if (is_note && strstr(labels.text, row.label) == NULL && strcmp(row.label, label) != 0) {
+            wg_phrase_add(&labels, "%s%s", labels.text[0] != '\0' ? ", " : ": ", row.label);
+        }
+        row.label = is_note ? label : row.label;
+        row.text = is_note ? text.text : row.text;
+        if (!is_note || notes++ == 0) {
+            brief.rows[brief.row_count++] = row;
+        }
+    }
+    text = wg_phrase("%u notes%s; %s", notes, labels.text,
+                     summary->verbose_hint != NULL ? summary->verbose_hint : "add --verbose");
+    bool collapses = has_finding && notes > 1 && !sim_is_verbose();
+    wg_overview_print(collapses ? &brief : summary, kit_summary_lines(summary), out);
+    free(brief.rows);
+}
+
+static void print_end(const struct wg_overview *summary, const char *details,
+                      const char *closing_line, FILE *out) {
+    fputs(sim_is_verbose() ? details : "", out);
+    print_summary(summary, out);
+    fprintf(out, "%s\n", closing_line);
+}
+
+void kit_output_overview(const struct cli_bench *bench, const struct wg_overview *summary,
+                         json_t *fields, const char *details, const char *closing_line) {
+    char *headline = wg_overview_headline(summary);
+    json_object_set_new(fields, "headline", wg_json_text(headline));
+    json_object_set_new(fields, "summary", wg_overview_json(summary));
+    free(headline);
+    cli_progress_clear();
+    if (bench->json) {
+        cli_bench_print_json(fields);
+    } else if (bench->ndjson) {
+        struct text text = {0};
+        FILE *out = sim_must(open_memstream(&text.ptr, &text.len));
+        print_end(summary, details, closing_line, out);
+        fclose(out);
+        put_part(bench, "summary", fields, text.ptr);
+    } else {
+        print_end(summary, details, closing_line, stdout);
+        json_decref(fields);
+    }
+    fflush(stdout);
+}
+
+static struct wg_phrase closing_line_of(const struct kit_card *card) {
+    struct kit_card_totals totals = kit_card_totals(card);
+    return wg_phrase("%u passed, %u failed, %u skipped", totals.passed, totals.failed,
+                     totals.skipped);
+}
+
+/* To be freed. */
+static char *details_of(const struct kit_card *card) {
+    struct text text = {0};
+    FILE *out = sim_must(open_memstream(&text.ptr, &text.len));
+    kit_card_print_end(card, out);
+    fclose(out);
+    return text.ptr;
+}
+
+void kit_output_end(const struct kit_card *card, const char *page, FILE *out) {
+    struct wg_overview summary = kit_card_summary(card, page);
+    char *details = details_of(card);
+    print_end(&summary, details, closing_line_of(card).text, out);
+    free(details);
+    wg_overview_done(&summary);
+}
+
+void kit_output_summary(const struct cli_bench *bench, const struct kit_card *card,
+                        const char *page) {
+    struct kit_card_totals totals = kit_card_totals(card);
+    struct wg_overview summary = kit_card_summary(card, page);
+    json_t *fields = kit_card_json(card);
+    char *details = details_of(card);
+    if (bench->ndjson) {
+        json_object_del(fields, "situations");
+    }
+    json_object_update_new(
+        fields, json_pack("{sisisisisisisisi}", "passed", (int)totals.passed, "failed",
+                          (int)totals.failed, "skipped", (int)totals.skipped, "not_tested",
+                          (int)totals.not_tested, "not_applicable", (int)totals.not_applicable,
+                          "known", (int)totals.known, "left_out", (int)totals.left_out, "findings",
+                          (int)totals.findings));
+    kit_output_overview(bench, &summary, fields, details, closing_line_of(card).text);
+    free(details);
+    wg_overview_done(&summary);
+}

@@ -1,0 +1,233 @@
+/* See known_failures.h. Results are changed, not scenarios: `repeat` still shows the failure. */
+#include "sim/kit/target/known_failures.h"
+
+#include "reports/findings/assertion.h"
+#include "reports/findings/evidence.h"
+#include "reports/findings/failure.h"
+#include "reports/result_json.h"
+#include "sim/base/text.h"
+#include "sim/kit/target/advice.h"
+#include "sim/kit/card/enumeration.h"
+#include "sim/kit/cases/first_pass.h"
+#include "sim/os/files.h"
+
+#include <stdlib.h>
+
+#define BECAUSE " because "
+#define NAME "abcdefghijklmnopqrstuvwxyz0123456789-"
+
+static char *trimmed(const char *from, const char *to) {
+    while (from < to && *from == ' ') {
+        from++;
+    }
+    while (to > from && to[-1] == ' ') {
+        to--;
+    }
+    return sim_must(strndup(from, (size_t)(to - from)));
+}
+
+/* A space may follow a comma. */
+static char *take_list(const char **rest) {
+    struct text list = {0};
+    for (; **rest != '\0' && (**rest != ' ' || list.len == 0 || list.ptr[list.len - 1] == ',');
+         ++*rest) {
+        text_put(&list, (text_view){*rest, **rest != ' '});
+    }
+    return text_terminate(&list);
+}
+
+bool kit_known_add(struct kit_known_failures *known, const char *given) {
+    const char *because = strstr(given, BECAUSE);
+    if (because == NULL) {
+        return false;
+    }
+    struct kit_known_failure new = {.entry = trimmed(given, because)};
+    const char *rest = new.entry;
+    new.cases = take_list(&rest);
+    new.failures = take_list(&rest);
+    new.text = trimmed(rest, strchr(rest, '\0'));
+    new.reason = trimmed(because + strlen(BECAUSE), strchr(because, '\0'));
+    new.messages = sim_must(json_object());
+    known->items = sim_must_realloc(known->items, (known->count + 1) * sizeof new);
+    known->items[known->count++] = new;
+    return new.reason[0] != '\0' && new.failures[0] != '\0' &&
+           new.failures[strspn(new.failures, NAME "/,")] == '\0';
+}
+
+void kit_known_done(struct kit_known_failures *known) {
+    for (size_t i = 0; i < known->count; i++) {
+        struct kit_known_failure *each = &known->items[i];
+        free(each->entry);
+        free(each->cases);
+        free(each->failures);
+        free(each->text);
+        free(each->reason);
+        json_decref(each->messages);
+    }
+    free(known->items);
+}
+
+/* --- matching --------------------------------------------------------------------------------- */
+
+static bool has_item(const char *list, const char *item) {
+    bool is_found = false;
+    for (text_view rest = text_of(list); rest.len > 0 && !is_found;) {
+        is_found = text_is(text_cut(&rest, ','), item);
+    }
+    return is_found;
+}
+
+bool kit_known_covers(const struct kit_known_failure *entry, const char *case_name) {
+    return has_item(entry->cases, "*") || has_item(entry->cases, case_name);
+}
+
+/* A run is named after its case, perhaps with a suffix such as `-3` or `-3-shrunk`. */
+static char *case_of(const char *scenario) {
+    bool is_log = strncmp(scenario, "log-", strlen("log-")) == 0;
+    char *name = sim_must_copy(scenario);
+    for (char *dash; !kit_is_case(name) && (dash = strrchr(name, '-')) != NULL;) {
+        *dash = '\0';
+        if (!is_log && dash[1] >= '0' && dash[1] <= '9') {
+            break;
+        }
+    }
+    if (is_log && !kit_is_case(name)) {
+        free(name);
+        name = sim_must_copy(KIT_LOGS_CASE);
+    }
+    return name;
+}
+
+static bool is_summary(const struct wg_result_violation *violation) {
+    return strcmp(violation->reason, WG_REASON_UNLISTED) == 0;
+}
+
+static bool matches(const struct kit_known_failure *entry,
+                    const struct wg_result_violation *violation) {
+    char *name = cli_text("%s/%s", violation->invariant, violation->reason);
+    bool is_named =
+        has_item(entry->failures, violation->invariant) || has_item(entry->failures, name);
+    free(name);
+    return is_named && strstr(violation->message, entry->text) != NULL;
+}
+
+/* Violations beyond the listed ones have no message, so a text cannot select them. */
+static bool matches_unlisted(const struct kit_known_failure *entry, const struct wg_run_result *run,
+                             const struct wg_result_violation *summary) {
+    bool is_found = false;
+    for (uint32_t i = 0; is_summary(summary) && i < run->violation_count; i++) {
+        is_found |= strcmp(run->violations[i].invariant, summary->invariant) == 0 &&
+                    matches(entry, &run->violations[i]);
+    }
+    return is_found && entry->text[0] == '\0';
+}
+
+/* Two entries may match the same violation, and it has then occurred for both. A mixed case
+ * accepts the entries of its parts, and then replaces none of them. */
+static void accept(const struct kit_known_failures *known, const char *name,
+                   const struct wg_run_result *run, struct wg_result_violation *violation) {
+    for (size_t i = 0; i < known->count; i++) {
+        const struct kit_known_failure *entry = &known->items[i];
+        if ((kit_known_covers(entry, name) || kit_mixes_any(name, entry->cases)) &&
+            (matches(entry, violation) || matches_unlisted(entry, run, violation))) {
+            free(violation->tolerated);
+            violation->tolerated = sim_must_copy(entry->reason);
+            json_object_update_missing_new(
+                entry->messages, json_pack("{so}", name, wg_json_text(violation->message)));
+        }
+    }
+}
+
+static void pass_if_all_are_accepted(struct wg_run_result *run) {
+    bool fails = false;
+    for (uint32_t i = 0; i < run->violation_count; i++) {
+        fails |= wg_violation_counts(&run->violations[i]);
+    }
+    run->verdict = run->verdict == WG_FAILED && !fails ? WG_PASSED : run->verdict;
+}
+
+void kit_known_accept(const void *known_failures, struct wg_run_result *run) {
+    const struct kit_known_failures *known = known_failures;
+    if (known->count == 0 || run->violation_count == 0) {
+        return;
+    }
+    char *name = case_of(known->only_case != NULL ? known->only_case : run->scenario);
+    const struct wg_result_violation *cause = wg_failure_cause(run);
+    for (uint32_t i = 0; i < run->violation_count; i++) {
+        if (wg_violation_counts(&run->violations[i])) {
+            accept(known, name, run, &run->violations[i]);
+        }
+    }
+    if (cause != wg_failure_cause(run)) { /* the evidence is about the accepted failure */
+        wg_evidence_free(run->evidence);
+        run->evidence = NULL;
+    }
+    pass_if_all_are_accepted(run);
+    free(name);
+}
+
+void kit_known_accept_like(const struct wg_run_result *baseline, struct wg_run_result *run) {
+    for (uint32_t i = 0; i < run->violation_count; i++) {
+        struct wg_result_violation *own = &run->violations[i];
+        for (uint32_t k = 0; k < baseline->violation_count && wg_violation_counts(own); k++) {
+            const struct wg_result_violation *old = &baseline->violations[k];
+            if (wg_violations_alike(own, old) ||
+                (is_summary(own) && strcmp(own->invariant, old->invariant) == 0)) {
+                own->tolerated = sim_must_copy("it also occurs without faults");
+            }
+        }
+    }
+    pass_if_all_are_accepted(run);
+}
+
+/* An assertion has an entry of its own, because one without its label would accept them all. */
+char *kit_known_entry_for(const char *case_name, const struct wg_run_result *run) {
+    const struct wg_result_violation *cause = kit_main_violation(run);
+    struct text list = {0};
+    if (cause != NULL && wg_is_user_assertion(cause)) {
+        text_view label = wg_assertion_label(cause);
+        return cli_text("%s %s/%s %.*s", case_name, cause->invariant, cause->reason,
+                        TEXT_ARG(label));
+    }
+    for (uint32_t i = 0; i < run->violation_count; i++) {
+        const struct wg_result_violation *each = &run->violations[i];
+        char *name = cli_text("%s/%s", each->invariant, each->reason);
+        if (wg_violation_counts(each) && (!is_summary(each) || list.len == 0) &&
+            strcmp(each->invariant, "fault-target") != 0 && !wg_is_user_assertion(each) &&
+            !has_item(text_terminate(&list), name)) {
+            text_format(&list, "%s%s", list.len > 0 ? "," : "", name);
+        }
+        free(name);
+    }
+    char *entry = cli_text("%s %s", case_name, text_terminate(&list));
+    text_free(&list);
+    return entry;
+}
+
+/* --- reporting -------------------------------------------------------------------------------- */
+
+static const struct status {
+    const char *name, *words;
+} statuses[] = {{"occurred", "still occurs"},
+                {"gone", "no longer occurs, so remove its entry"},
+                {"not-tested", "did not occur, but not all of its cases were tested"}};
+
+static const struct status *status_of(const struct kit_known_failure *entry) {
+    return &statuses[json_object_size(entry->messages) > 0 ? 0 : entry->was_tested ? 1 : 2];
+}
+
+char *kit_known_describe(const struct kit_known_failure *entry) {
+    return cli_text("`%s` %s: %s", entry->entry, status_of(entry)->words,
+                    entry->reason);
+}
+
+json_t *kit_known_json(const struct kit_known_failures *known) {
+    json_t *list = known->count == 0 ? NULL : sim_must(json_array());
+    for (size_t i = 0; i < known->count; i++) {
+        const struct kit_known_failure *each = &known->items[i];
+        json_array_append_new(list, json_pack("{sososs}", "entry", wg_json_text(each->entry),
+                                              "reason", wg_json_text(each->reason), "status",
+                                              status_of(each)->name));
+    }
+    return list;
+}

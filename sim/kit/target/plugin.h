@@ -1,0 +1,92 @@
+/* What the parts of `waggle plugin` share: the bench on which one exporter is tried. */
+#ifndef SIM_CLI_CMD_PLUGIN_H
+#define SIM_CLI_CMD_PLUGIN_H
+
+#include "reports/verdict/unmet.h"
+#include "sim/base/exit_codes.h"
+#include "sim/kit/target/coverage/coverage.h"
+#include "sim/kit/target/known_failures.h"
+#include "sim/kit/target/plan.h"
+#include "sim/sweep/sweep.h"
+#include "sim/sweep/sweep_plan.h"
+
+#include <limits.h>
+
+#define CLI_BENCH_TARGET "target"      /* the scenario that only names the exporter */
+#define CLI_BENCH_OUTPUT "printed.txt" /* by the exporter and by sanitizers, in the last runs */
+
+struct cli_bench {
+    /* as asked for */
+    const struct cli *cli;
+    struct kit_target_words given;
+    const char *out, *only, *skip, *corpus, *junit, *html;
+    const char *approved, *previous, *previous_args, *previous_class;
+    const char **history; /* ends with NULL */
+    struct kit_known_failures known;
+    uint64_t seed, runs, workers; /* runs 0 = as many as time allows */
+    int64_t time_ns, shrink_ns, run_timeout_ns, case_timeout_ns;
+    bool counts_shrinking; /* no --shrink: `shrink_ns` only guards against very slow runs */
+    bool json, ndjson; /* at most one */
+    bool is_smoke;     /* implies `is_quick` */
+    bool ignores_leaks, is_exhaustive, is_quick, fails_fast, requires_complete, debug;
+    enum { CLI_COVERAGE_OFF, CLI_COVERAGE_OF_JAVA, CLI_COVERAGE_ON } measures;
+    const char *own_code;
+    const char **vary, **scenarios; /* each ends with NULL */
+    const char *save, *replay;
+    bool debugs_replay; /* --debug of `fuzz`, which leaves the runs of the cluster alone */
+    bool fails_on_warning, requires_handlers, varies_settings;
+    struct cli_shard shard;   /* all-zero without --shard */
+    json_t *deciding_options; /* the values, by option, that all shards must share */
+    bool is_scratch; /* its folder is a temporary one */
+    /* once it is open */
+    struct kit_target target;
+    struct kit_coverage coverage;
+    char folder[PATH_MAX - 128];
+    bool reuses_programs; /* until a failure turns out to depend on that */
+    bool default_workers; /* -j was not given */
+    bool has_libfuzzer, was_probed;
+    uint32_t rejected_variants;
+    int stopped; /* exit code after a signal, or when workers or files cannot be made; else 0 */
+};
+
+/* Loads and checks the target, and makes the folder. An exit code. */
+int cli_bench_open(struct cli_bench *bench);
+uint64_t cli_bench_processors(void);
+static inline struct wg_requirements cli_bench_requirements(const struct cli_bench *bench) {
+    return (struct wg_requirements){bench->requires_complete, bench->fails_on_warning};
+}
+void cli_bench_path(const struct cli_bench *bench, const char *name, char path[PATH_MAX]);
+/* Writes the plan as NAME.yaml and loads it. false: it is no valid scenario (said on stderr if
+ * `complain`), or the bench has stopped. */
+bool cli_bench_job(struct cli_bench *bench, const struct kit_plan *plan, const char *name,
+                   bool complain, struct cli_job *ret_job);
+/* The same for a copy of a scenario. The job has no seed yet. */
+bool cli_bench_job_of_copy(struct cli_bench *bench, struct sim_scenario scenario, const char *name,
+                           bool complain, struct cli_job *ret_job);
+/* Those that the runs of the scenario at `path` leave beside it. */
+void cli_bench_remove_files(const char *path, bool keep_scenario);
+void cli_bench_job_done(struct cli_job *job, bool keep_file);
+/* Runs the sweep's jobs with the bench's settings. */
+void cli_bench_run(struct cli_bench *bench, struct cli_sweep *sweep);
+/* From now on standard error goes to CLI_BENCH_OUTPUT, until `unmute` gets what `mute` gave. */
+int cli_bench_mute(const struct cli_bench *bench);
+void cli_bench_unmute(int saved);
+/* The command that does the job again with the exporter as it is then. To be freed. */
+char *cli_bench_repeat_line(const struct cli_bench *bench, const struct cli_job *job);
+/* To stdout; takes `object` over. */
+void cli_bench_print_json(json_t *object);
+
+/* Whether the list, which may be NULL, has only names of test cases. false after a message. */
+bool kit_are_cases(const char *list);
+bool kit_is_case(const char *name);
+
+int cli_plugin_info(struct cli_bench *bench);
+int cli_plugin_test(struct cli_bench *bench);
+int cli_plugin_fuzz(struct cli_bench *bench);
+int cli_plugin_approve(struct cli_bench *bench);
+
+/* The internal command in whose process libFuzzer runs. */
+#define CLI_LIBFUZZER_COMMAND "__libfuzzer"
+int cli_libfuzzer_main(const struct cli *cli, int argc, char **argv);
+
+#endif

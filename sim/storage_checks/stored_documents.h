@@ -1,0 +1,13 @@
+/* The contents of the default sink or of a simulated service, for `sink.assert`. */
+#ifndef SIM_STORAGE_CHECKS_STORED_DOCUMENTS_H
+#define SIM_STORAGE_CHECKS_STORED_DOCUMENTS_H
+
+#include "sim/storage_checks/subject.h"
+
+/* Whether Waggle keeps its documents for that command. */
+bool sim_asserts_documents(const struct sim_subject *subject);
+/* Adds a line of JSON for each document to `subject->documents`, and allocates it in any case. */
+void sim_list_stored_documents(struct sim_subject *subject, const struct sim_judges *judges,
+                               const struct sim_services *services);
+
+#endif

@@ -1,5 +1,5 @@
 /* `waggle plugin`: its words and options. */
-#include "sim/kit/target/plugin.h"
+#include "sim/kit/target/command.h"
 
 #include "sim/base/junit_caller.h"
 #include "sim/base/memory.h"

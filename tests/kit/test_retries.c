@@ -7,7 +7,7 @@
 
 #include "sim/exporter_host/outage/outage.h"
 #include "sim/kit/target/document.h"
-#include "sim/kit/cases/fitting.h"
+#include "sim/kit/target/fitting.h"
 #include "sim/sinks/services/request_contents.h"
 #include "sim/sweep/time_limit.h"
 

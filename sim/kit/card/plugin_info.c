@@ -1,6 +1,6 @@
 /* `waggle plugin info`: whether an exporter loads and takes its args, and what it says of itself.
  */
-#include "sim/kit/target/plugin.h"
+#include "sim/kit/target/command.h"
 
 #include "reports/result_json.h"
 #include "reports/text.h"

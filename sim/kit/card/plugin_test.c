@@ -1,5 +1,5 @@
 /* `waggle plugin test`: the fault-free runs first, then the other cases, then the report. */
-#include "sim/kit/target/plugin.h"
+#include "sim/kit/target/command.h"
 
 #include "reports/figures/figures.h"
 #include "sim/base/junit_caller.h"

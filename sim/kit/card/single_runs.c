@@ -4,7 +4,7 @@
 #include "sim/kit/target/advice.h"
 #include "sim/kit/card/bypass.h"
 #include "sim/kit/card/early_runs.h"
-#include "sim/kit/cases/fitting.h"
+#include "sim/kit/target/fitting.h"
 #include "sim/kit/card/shards/shard.h"
 #include "sim/os/files.h"
 #include "sim/world/spec/outage_check.h"

@@ -3,7 +3,7 @@
 #define SIM_KIT_TRIALS_H
 
 #include "sim/kit/summary/card.h"
-#include "sim/kit/target/plugin.h"
+#include "sim/kit/target/command.h"
 #include "sim/sweep/progress.h"
 
 /* One `waggle plugin test`, or one `waggle plugin fuzz`, whose card stays empty. */

@@ -5,7 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/kit/target/advice.h"
 #include "sim/kit/cases/generator/variants.h"
-#include "sim/kit/target/plugin.h"
+#include "sim/kit/target/command.h"
 #include "sim/os/files.h"
 
 #include <inttypes.h>

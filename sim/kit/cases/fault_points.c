@@ -2,7 +2,7 @@
 #include "sim/kit/cases/fault_points.h"
 
 #include "sim/base/units.h"
-#include "sim/kit/cases/fitting.h"
+#include "sim/kit/target/fitting.h"
 #include "sim/kit/cases/case_result.h"
 #include "sim/run/observers/commits.h"
 

@@ -2,7 +2,7 @@
 #include "sim/kit/cases/first_pass.h"
 
 #include "sim/kit/target/advice.h"
-#include "sim/kit/cases/fitting.h"
+#include "sim/kit/target/fitting.h"
 #include "sim/kit/cases/order.h"
 #include "sim/kit/cases/packs.h"
 #include "sim/os/files.h"

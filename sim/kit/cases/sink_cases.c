@@ -5,7 +5,7 @@
 #include "sim/base/counter_names.h"
 #include "sim/kit/target/advice.h"
 #include "sim/kit/cases/cases.h"
-#include "sim/kit/cases/fitting.h"
+#include "sim/kit/target/fitting.h"
 #include "sim/kit/card/single_runs.h"
 #include "sim/os/files.h"
 

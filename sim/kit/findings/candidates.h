@@ -3,7 +3,7 @@
 #define SIM_KIT_FINDINGS_CANDIDATES_H
 
 #include "sim/kit/findings/culprit.h"
-#include "sim/kit/target/plugin.h"
+#include "sim/kit/target/command.h"
 #include "sim/sweep/shrink/shrink.h"
 
 struct kit_shrinking {

@@ -3,7 +3,7 @@
 #ifndef SIM_KIT_CONFIRMATION_H
 #define SIM_KIT_CONFIRMATION_H
 
-#include "sim/kit/target/plugin.h"
+#include "sim/kit/target/command.h"
 
 struct kit_confirmation {
     struct cli_bench *bench;

@@ -3,7 +3,7 @@
 #define SIM_KIT_EVIDENCE_H
 
 #include "sim/kit/summary/card.h"
-#include "sim/kit/target/plugin.h"
+#include "sim/kit/target/command.h"
 
 /* Sets `printed` and `remedy` of a mark that has its verdict, and words its texts for the target.
  * Call it once, before further runs overwrite what was printed. */

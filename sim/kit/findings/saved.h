@@ -3,7 +3,7 @@
 #ifndef SIM_KIT_FINDINGS_SAVED_H
 #define SIM_KIT_FINDINGS_SAVED_H
 
-#include "sim/kit/target/plugin.h"
+#include "sim/kit/target/command.h"
 
 /* Returns the file's path, to be freed, or NULL after a message. It replaces no file. */
 char *kit_save_finding(const struct cli_bench *bench, const struct cli_job *job,

@@ -3,7 +3,7 @@
 #include "reports/text.h"
 #include "sim/exporter_host/sequence.h"
 #include "sim/kit/findings/steps.h"
-#include "sim/kit/summary/naming.h"
+#include "sim/kit/target/naming.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

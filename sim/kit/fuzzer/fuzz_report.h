@@ -5,7 +5,7 @@
 #include "sim/base/text.h"
 #include "sim/kit/fuzzer/libfuzzer/guided.h"
 #include "sim/kit/card/own_scenarios.h"
-#include "sim/kit/target/plugin.h"
+#include "sim/kit/target/command.h"
 #include "sim/kit/card/trials.h"
 
 struct kit_fuzz {

@@ -5,7 +5,7 @@
 #include "reports/overview/overview.h"
 #include "sim/kit/fuzzer/libfuzzer/guided.h"
 #include "sim/kit/cases/case_result.h"
-#include "sim/kit/target/plugin.h"
+#include "sim/kit/target/command.h"
 
 struct kit_search_outcome {
     const struct kit_mark *finding; /* or NULL */

@@ -2,7 +2,7 @@
  *
  * Without libFuzzer, it runs the generator's plans. With it, these alternate with rounds of guided
  * fuzzing (guided/guided.h), and with runs of the inputs that have reached new code. */
-#include "sim/kit/target/plugin.h"
+#include "sim/kit/target/command.h"
 
 #include "reports/findings/failure.h"
 #include "reports/text.h"

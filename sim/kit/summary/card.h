@@ -6,7 +6,7 @@
 #include "sim/kit/target/coverage/coverage.h"
 #include "sim/kit/target/known_failures.h"
 #include "sim/kit/cases/case_result.h"
-#include "sim/kit/summary/naming.h"
+#include "sim/kit/target/naming.h"
 
 #define KIT_LOGS_SHOWN 3u
 #define KIT_WHOLE_EXTENT "whole card"

@@ -3,7 +3,7 @@
 #define SIM_KIT_OUTPUT_H
 
 #include "sim/kit/summary/card.h"
-#include "sim/kit/target/plugin.h"
+#include "sim/kit/target/command.h"
 
 /* Writes nothing if the sink was checked. */
 void kit_output_unchecked_sink(const struct cli_bench *bench, const struct kit_card *card);

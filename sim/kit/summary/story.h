@@ -4,7 +4,7 @@
 #define SIM_KIT_SUMMARY_STORY_H
 
 #include "sim/kit/cases/case_result.h"
-#include "sim/kit/summary/naming.h"
+#include "sim/kit/target/naming.h"
 
 /* What the exporter did, as in "MyExporter lost 5 rows of jobs". The mark has failed or has ended
  * in an error. To be freed. */

@@ -1,12 +1,12 @@
 /* Runs plans for `waggle plugin`: as files in its folder, on the workers of an ordinary sweep. */
-#include "sim/kit/target/plugin.h"
+#include "sim/kit/target/command.h"
 
 #include "reports/text.h"
 #include "sim/kit/target/advice.h"
 #include "sim/kit/cases/baselines/baselines.h"
 #include "sim/kit/cases/generator/feedback.h"
 #include "sim/kit/cases/generator/variants.h"
-#include "sim/kit/target/out_folder.h"
+#include "sim/kit/card/out_folder.h"
 #include "sim/kit/target/own_load.h"
 #include "sim/kit/card/shards/shard.h"
 #include "sim/kit/target/run_timeout.h"

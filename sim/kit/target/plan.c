@@ -2,7 +2,7 @@
 #include "sim/kit/target/plan.h"
 
 #include "sim/base/text.h"
-#include "sim/kit/cases/fitting.h"
+#include "sim/kit/target/fitting.h"
 #include "sim/kit/cases/generator/variants.h"
 #include "sim/scenario/load_date.h"
 #include "sim/scenario/load_rewrite.h"

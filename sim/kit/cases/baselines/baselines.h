@@ -4,7 +4,7 @@
 #define SIM_KIT_BASELINES_BASELINES_H
 
 #include "sim/kit/cases/cases.h"
-#include "sim/kit/target/plugin.h"
+#include "sim/kit/target/command.h"
 
 /* After the bench's folder is made, and before the target's `setup` is. Returns an exit code. */
 int kit_baselines_load(struct cli_bench *bench);

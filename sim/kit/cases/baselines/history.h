@@ -2,7 +2,7 @@
 #ifndef SIM_KIT_BASELINES_HISTORY_H
 #define SIM_KIT_BASELINES_HISTORY_H
 
-#include "sim/kit/target/plugin.h"
+#include "sim/kit/target/command.h"
 
 /* From real journals and dumps. `inputs` ends with NULL. */
 int kit_import_history(const char *const *inputs, const char *path);

@@ -3,7 +3,7 @@
 #include "sim/kit/cases/generator/draw.h"
 
 #include "sim/kit/cases/cases.h"
-#include "sim/kit/cases/fitting.h"
+#include "sim/kit/target/fitting.h"
 #include "sim/kit/cases/order.h"
 #include "sim/sweep/swarm/drawn_processes.h"
 

@@ -5,7 +5,7 @@
 #ifndef SIM_KIT_GENERATOR_SERIES_H
 #define SIM_KIT_GENERATOR_SERIES_H
 
-#include "sim/kit/target/plugin.h"
+#include "sim/kit/target/command.h"
 
 #define KIT_CARD_PLANS 100u
 #define KIT_QUICK_PLANS 16u

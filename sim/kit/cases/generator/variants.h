@@ -3,7 +3,7 @@
 #ifndef SIM_KIT_GENERATOR_VARIANTS_H
 #define SIM_KIT_GENERATOR_VARIANTS_H
 
-#include "sim/kit/target/plugin.h"
+#include "sim/kit/target/command.h"
 
 /* Sets the target's `variants` from the options and its `settings`, without those that `configure`
  * rejects. `plan` is one without load. Returns an exit code. */

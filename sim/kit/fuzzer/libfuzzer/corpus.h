@@ -3,7 +3,7 @@
 #define SIM_KIT_GUIDED_CORPUS_H
 
 #include "sim/kit/fuzzer/libfuzzer/life.h"
-#include "sim/kit/target/plugin.h"
+#include "sim/kit/target/command.h"
 
 /* A corpus may also have findings of the cluster, which are scenarios. */
 bool kit_is_scenario_file(const char *path);

@@ -3,7 +3,7 @@
 #define SIM_KIT_GUIDED_KEEPER_H
 
 #include "sim/kit/fuzzer/libfuzzer/board.h"
-#include "sim/kit/target/plugin.h"
+#include "sim/kit/target/command.h"
 
 /* The hook (exporters/fuzz-hook), which the build embeds. */
 extern const unsigned char kit_fuzz_library[];

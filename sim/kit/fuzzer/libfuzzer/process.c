@@ -8,7 +8,7 @@
 #include "sim/kit/fuzzer/libfuzzer/mutator.h"
 #include "sim/kit/fuzzer/libfuzzer/player.h"
 #include "sim/kit/fuzzer/libfuzzer/records.h"
-#include "sim/kit/target/plugin.h"
+#include "sim/kit/target/command.h"
 #include "sim/os/files.h"
 #include "sim/run/sanitizer.h"
 

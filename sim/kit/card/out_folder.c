@@ -1,10 +1,10 @@
 /* Recognises the folder of an earlier command, and lists the files with fixed names. */
-#include "sim/kit/target/out_folder.h"
+#include "sim/kit/card/out_folder.h"
 
 #include "sim/kit/summary/card.h"
 #include "sim/kit/fuzzer/libfuzzer/corpus.h"
 #include "sim/kit/fuzzer/libfuzzer/lines.h"
-#include "sim/kit/target/plugin.h"
+#include "sim/kit/target/command.h"
 #include "sim/kit/card/shards/shard.h"
 #include "sim/os/files.h"
 #include "sim/sweep/run_dir_guard.h"

@@ -1,5 +1,5 @@
 /* See fitting.h. */
-#include "sim/kit/cases/fitting.h"
+#include "sim/kit/target/fitting.h"
 
 #include "sim/base/units.h"
 #include "sim/kit/cases/case_result.h"

@@ -1,5 +1,5 @@
 /* Names the exporter in a summary, and abridges lists of names. */
-#include "sim/kit/summary/naming.h"
+#include "sim/kit/target/naming.h"
 
 #include "reports/phrase.h"
 #include "sim/base/junit_caller.h"

@@ -216,7 +216,8 @@ if(WG_LTO AND CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT WG_PROFILE)
   file(GLOB inner_loops sim/judges/*.c sim/judges/models/*.c)
   set_source_files_properties(${inner_loops} TARGET_DIRECTORY sim_judges PROPERTIES COMPILE_OPTIONS -O3)
   # These work before and after a run, or mostly wait for other processes.
-  foreach(library sim_capacity sim_cli sim_cli_reference sim_database sim_deployment sim_file_faults sim_kit sim_live
+  foreach(library sim_capacity sim_cli sim_cli_reference sim_database sim_deployment sim_file_faults sim_live
+                  sim_kit_target sim_kit_cases sim_kit_findings sim_kit_summary sim_kit_card sim_kit_fuzzer
                   sim_os sim_real_sink sim_scenario sim_scenario_bpmn sim_secrets sim_shrink sim_spring sim_store
                   sim_swarm sim_sweep sim_tcp_proxy sim_tools_backup sim_wire wg_exporter_loader wg_exporter_process
                   wg_html wg_reports)

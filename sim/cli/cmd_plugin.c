@@ -7,6 +7,8 @@
 #include "sim/cli/help.h"
 #include "sim/kit/card/known_cases.h"
 #include "sim/sweep/progress.h"
+#include "sim/kit/cases/case_names.h"
+#include "sim/kit/card/open_command.h"
 
 #include <stdlib.h>
 #include <unistd.h>

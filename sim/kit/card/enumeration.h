@@ -4,9 +4,7 @@
 
 #include "sim/kit/cases/fault_points.h"
 #include "sim/kit/card/trials.h"
-
-#define KIT_LOGS_CASE "short-logs"
-#define KIT_LOGS_EXPECTED "stores, without faults, the logs that the each-... cases use"
+#include "sim/kit/cases/case_names.h"
 
 struct kit_enumeration;
 

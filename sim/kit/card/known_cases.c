@@ -2,6 +2,7 @@
 #include "sim/kit/card/known_cases.h"
 
 #include "sim/os/files.h"
+#include "sim/kit/cases/case_names.h"
 
 #include <stdlib.h>
 

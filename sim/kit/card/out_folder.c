@@ -2,8 +2,6 @@
 #include "sim/kit/card/out_folder.h"
 
 #include "sim/kit/summary/card.h"
-#include "sim/kit/fuzzer/libfuzzer/corpus.h"
-#include "sim/kit/fuzzer/libfuzzer/lines.h"
 #include "sim/kit/target/command.h"
 #include "sim/kit/card/shards/shard.h"
 #include "sim/os/files.h"

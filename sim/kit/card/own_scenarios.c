@@ -7,7 +7,6 @@
 #include "sim/kit/target/advice.h"
 #include "sim/kit/card/bypass.h"
 #include "sim/kit/target/counters.h"
-#include "sim/kit/fuzzer/libfuzzer/corpus.h"
 #include "sim/kit/card/shards/shard.h"
 #include "sim/os/files.h"
 #include "sim/scenario/scenario_load.h"
@@ -15,6 +14,7 @@
 #include "sim/sweep/outcome.h"
 #include "sim/sweep/selection.h"
 #include "waggle/base/hash.h"
+#include "sim/kit/cases/case_names.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

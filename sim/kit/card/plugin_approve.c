@@ -12,6 +12,7 @@
 #include "sim/kit/card/trials.h"
 #include "sim/os/files.h"
 #include "sim/sweep/run_dir.h"
+#include "sim/kit/card/single_runs.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -181,7 +182,8 @@ static int conclude(const struct approval *a, struct kit_mark *mark) {
         return cli_usage_error("nothing was approved: %s", mark->happened);
     }
     if (strcmp(violation->reason, "not-approved") != 0) {
-        kit_approved_case->diagnose(&(struct kit_test){.bench = bench}, kit_approved_case, mark);
+        kit_approved_case->diagnose(&(struct kit_test){.bench = bench}, kit_approved_case, mark,
+                                    &kit_reruns);
         print_failure(bench, mark);
         return CLI_FAILED;
     }

@@ -69,14 +69,23 @@ static bool take_variant(struct kit_test *test, const struct kit_trials *trials,
     return true;
 }
 
-bool kit_try_variant(struct kit_test *test, const struct kit_case *failed,
-                     struct kit_variant variant, struct kit_mark *mark) {
+static bool try_variant(struct kit_test *test, const struct kit_case *failed,
+                        struct kit_variant variant, struct kit_mark *mark) {
     struct variant_run run = {.variant = variant, .mark = mark};
     struct kit_trials trials = {
         .count = 1, .make = make_variant, .take = take_variant, .subject = failed, .ctx = &run};
     kit_run_trials(test, &trials, 1);
     return run.is_kept;
 }
+
+static void run_instead(struct kit_test *test, const struct kit_case *changed,
+                        struct kit_mark *mark) {
+    struct kit_trials again = kit_single_trials(changed, mark);
+    again.mark = NULL; /* the end of the first run shows it */
+    kit_run_trials(test, &again, 1);
+}
+
+const struct kit_reruns kit_reruns = {try_variant, run_instead};
 
 /* --- the case's own run ----------------------------------------------------------------------- */
 
@@ -155,12 +164,10 @@ static bool take_case(struct kit_test *test, const struct kit_trials *trials,
         mark->does_not_apply = false;
         test->bench->target.is_slow |= was_too_heavy(&mark->job);
         test->bench->target.load += changes_load;
-        struct kit_trials again = kit_single_trials(&next, mark);
-        again.mark = NULL; /* the end of the first run shows it */
-        kit_run_trials(test, &again, 1);
+        run_instead(test, &next, mark);
     } else if (mark->verdict == WG_FAILED && single->diagnose != NULL &&
                !wg_is_flaky(&mark->job.result) && !kit_fails_as_steady(&test->card, &mark->job)) {
-        single->diagnose(test, single, mark);
+        single->diagnose(test, single, mark, &kit_reruns);
     }
     return true;
 }

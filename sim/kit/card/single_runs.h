@@ -9,14 +9,8 @@ bool kit_single_add(struct kit_test *test, const struct kit_case *single,
                     struct kit_trials *ret_trials);
 /* The run of a case, whose verdict goes to `mark`. */
 struct kit_trials kit_single_trials(const struct kit_case *single, struct kit_mark *mark);
-/* Runs a failed case again with other `yaml`, as NAME-SUFFIX. If that fails too and `is_better`
- * (NULL = always), this run replaces that of the mark, and the result is true. */
-struct kit_variant {
-    const char *yaml, *suffix;
-    bool (*is_better)(const struct wg_result_violation *violation);
-};
-bool kit_try_variant(struct kit_test *test, const struct kit_case *failed,
-                     struct kit_variant variant, struct kit_mark *mark);
+/* For the `diagnose` of a case. */
+extern const struct kit_reruns kit_reruns;
 /* An early run (early_runs.h) for a worker that would be idle during `steady`, if there is one. */
 bool kit_single_beside_first(struct kit_test *test, struct kit_trials *ret_trials);
 /* Makes the runs of the first pass, as early runs. */

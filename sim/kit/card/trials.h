@@ -2,69 +2,9 @@
 #ifndef SIM_KIT_TRIALS_H
 #define SIM_KIT_TRIALS_H
 
+#include "sim/kit/cases/trial.h"
 #include "sim/kit/summary/card.h"
-#include "sim/kit/target/command.h"
-#include "sim/sweep/progress.h"
 
-/* One `waggle plugin test`, or one `waggle plugin fuzz`, whose card stays empty. */
-struct kit_test {
-    struct cli_bench *bench;
-    struct kit_card card;
-    const char *page;             /* the path of the card's page */
-    const struct cli_job *steady; /* while the other cases run, or NULL */
-    const struct kit_case *early_case; /* that has had its turn right after `steady`, or NULL */
-    struct kit_early_run *early_runs;  /* see early_runs.h */
-    bool is_search;               /* the fuzzer's, which has time to shrink its one finding */
-    struct wg_notices notices;    /* of the runs of that search */
-    uint32_t printed; /* marks so far */
-    uint32_t hangs;
-    uint32_t announcements, confirmations, shrink_runs;
-    struct text announced; /* the kinds of failure that were printed as unconfirmed */
-    uint32_t bad_inputs; /* consecutive runs that a user's command or setting has ended */
-    /* The first case that saw no timeout of a TCP client, or NULL. */
-    const struct kit_mark *saw_no_timeout;
-    char *bypass;        /* how the exporter bypasses its TCP proxy, or NULL */
-    bool has_failure;    /* among the marks that were shown */
-    struct cli_progress progress; /* its total is 0 until all runs are known */
-    uint64_t runs_done;           /* of that total */
-    json_t *shard; /* the contents of its file (shards/shard.h), or NULL */
-    int messages; /* standard error, which runs redirect */
-};
-
-/* One run. */
-struct kit_trial {
-    struct cli_job job;
-    uint64_t index;                  /* among the runs of its case */
-    bool may_reuse;                  /* processes, when it was made */
-    struct wg_run_result repetition; /* if it is flaky: one that passed */
-};
-
-/* The runs of one case. */
-struct kit_trials {
-    struct kit_mark *mark; /* is shown after the last run; NULL = it is no case */
-    uint64_t count;
-    uint64_t optional;   /* this many are usually left out */
-    bool is_early;       /* see early_runs.h */
-    int64_t deadline_ns; /* no further run starts after it; 0 = none */
-    /* Whether the next run depends on one that has not been taken. May be NULL. */
-    bool (*must_wait)(const struct kit_trials *trials);
-    /* Makes the job, or hands over one that is done. false: this run is left out. */
-    bool (*make)(struct kit_test *test, const struct kit_trials *trials, struct kit_trial *trial);
-    /* Told of each run in their order; may move its job away. Returns whether to continue. */
-    bool (*take)(struct kit_test *test, const struct kit_trials *trials, struct kit_trial *trial);
-    /* Whether taking it will start other runs although it has not failed. The workers must
-     * then stop first. May be NULL. */
-    bool (*starts_more)(const struct kit_test *test, const struct kit_trials *trials,
-                        const struct kit_trial *trial);
-    /* Called after the last `take`, unless the card was cut short before. May be NULL. */
-    void (*end)(struct kit_test *test, const struct kit_trials *trials);
-    void (*release)(void *ctx); /* at the end of the card; may be NULL */
-    const void *subject;
-    void *ctx;
-};
-static inline uint64_t kit_expected_runs(const struct kit_trials *trials) {
-    return trials->count - trials->optional;
-}
 /* Runs several cases on the same workers, so that programs are started only once. */
 void kit_run_trials(struct kit_test *test, const struct kit_trials *list, uint32_t count);
 

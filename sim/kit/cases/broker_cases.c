@@ -4,7 +4,7 @@
 #include "sim/kit/target/advice.h"
 #include "sim/kit/cases/cases.h"
 #include "sim/kit/target/hostile.h"
-#include "sim/kit/card/single_runs.h"
+#include "sim/kit/cases/trial.h"
 #include "sim/os/files.h"
 #include "sim/run/sanitizer.h"
 
@@ -90,9 +90,9 @@ static void decide_concurrency(struct kit_mark *mark, const struct kit_case *tes
 
 /* The partitions or the faults of the case may be the cause, and advice on races would mislead. */
 static void try_without_threads(struct kit_test *test, const struct kit_case *failed,
-                                struct kit_mark *mark) {
+                                struct kit_mark *mark, const struct kit_reruns *reruns) {
     struct kit_variant sequential = {.yaml = OTHER_DATES, .suffix = "without-threads"};
-    if (kit_try_variant(test, failed, sequential, mark)) {
+    if (reruns->try_variant(test, failed, sequential, mark)) {
         mark->expected = "stores the same with four partitions and a clock that jumps by a day";
     }
 }

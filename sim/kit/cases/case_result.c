@@ -124,23 +124,6 @@ void kit_mark_done(struct kit_mark *mark) {
     kit_steps_done(&mark->cause.steps);
 }
 
-struct kit_totals kit_totals_of(const struct wg_run_result *run, const struct kit_target *target) {
-    struct kit_totals totals = {.is_external = target->exporter->url != NULL};
-    for (uint32_t i = 0; i < run->export_count; i++) {
-        const struct wg_result_export *row = &run->exports[i];
-        if (strcmp(row->exporter, target->exporter->id) == 0) {
-            totals.delivered += row->delivered;
-            totals.duplicates += row->duplicates;
-            totals.listed += row->stored;
-            totals.is_external = totals.is_external || row->sink != WG_SINK_SIMULATED;
-            totals.is_listed = totals.is_listed || row->sink == WG_SINK_TOLD;
-        }
-    }
-    totals.stored_twice =
-        wg_run_figures(run, target->exporter->id).of[WG_FIGURE_STORED_TWICE].value;
-    return totals;
-}
-
 bool kit_mark_got_records(struct kit_mark *mark, const struct kit_target *target) {
     bool got_records = kit_totals_of(&mark->job.result, target).delivered > 0;
     if (!got_records) {

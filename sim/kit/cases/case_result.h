@@ -6,10 +6,9 @@
 #include "reports/findings/failure.h"
 #include "reports/verdict/notices.h"
 #include "sim/kit/cases/cases.h"
-#include "sim/kit/findings/steps.h"
+#include "sim/kit/cases/step_list.h"
 #include "sim/sweep/sweep.h"
 
-#define KIT_INSTANCES "client.instancesCreated" /* a counter */
 #define KIT_EMPTIES_SINK(target) KIT_DATABASE_OR(target, "--clear COMMAND")
 
 /* The properties of a failed scenario by which cases are grouped into findings. */
@@ -98,15 +97,6 @@ void kit_mark_case(struct kit_mark *mark, const struct kit_case *test,
                    const struct kit_target *target);
 
 /* --- for a case's own `decide` ---------------------------------------------------------------- */
-
-/* Of the exporter under test, over all partitions. */
-struct kit_totals {
-    uint64_t delivered, duplicates, stored_twice;
-    uint64_t listed; /* by `contents`, at the end */
-    bool is_external; /* its storage */
-    bool is_listed;   /* `contents` has told what it holds */
-};
-struct kit_totals kit_totals_of(const struct wg_run_result *run, const struct kit_target *target);
 
 /* The usual decision, which consists of the next three steps. */
 void kit_decide(struct kit_mark *mark, const struct kit_case *test,

@@ -37,6 +37,7 @@ struct kit_fit {
 
 struct kit_mark;
 struct kit_part;
+struct kit_reruns;
 struct kit_test;
 struct kit_trials;
 
@@ -87,8 +88,9 @@ struct kit_case {
                      const struct wg_run_result *run);
     uint32_t round; /* how many runs came before; 0 in the tables */
     uint32_t instances; /* that `next_run` has chosen, for `keys`; 0 in the tables */
-    /* After a failure: may find a better explanation with kit_try_variant. */
-    void (*diagnose)(struct kit_test *test, const struct kit_case *failed, struct kit_mark *mark);
+    /* After a failure: may find a better explanation with `reruns`. */
+    void (*diagnose)(struct kit_test *test, const struct kit_case *failed, struct kit_mark *mark,
+                     const struct kit_reruns *reruns);
 };
 
 /* The cases of one file, which are one section of the manual. */

@@ -1,7 +1,7 @@
 /* Test cases for the parts of the exporter contract that only newer versions of Zeebe have. */
 #include "sim/kit/cases/cases.h"
 
-#include "sim/kit/card/single_runs.h"
+#include "sim/kit/cases/trial.h"
 #include "sim/os/files.h"
 #include "waggle/exporter.h"
 
@@ -35,7 +35,7 @@ static struct kit_fit if_partitions_can_be_added(const struct kit_target *target
 
 /* That a new partition's log lacks the definitions is inferred, so it must not fail the case. */
 static void try_with_new_version(struct kit_test *test, const struct kit_case *failed,
-                                 struct kit_mark *mark) {
+                                 struct kit_mark *mark, const struct kit_reruns *reruns) {
     char *note = cli_text("; note: it fails unless the process is deployed again, because a new "
                           "partition's log has no earlier PROCESS CREATED (inferred, not seen on "
                           "a real cluster): %s",
@@ -44,9 +44,7 @@ static void try_with_new_version(struct kit_test *test, const struct kit_case *f
     redeployed.name = "new-partition-redeployed";
     redeployed.yaml = ADDS_PARTITIONS(", redeploy: 1500ms");
     redeployed.diagnose = NULL;
-    struct kit_trials again = kit_single_trials(&redeployed, mark);
-    again.mark = NULL; /* the end of the first run shows it */
-    kit_run_trials(test, &again, 1);
+    reruns->run_instead(test, &redeployed, mark);
     kit_mark_add_to_pass(mark, note);
 }
 

@@ -2,7 +2,7 @@
 #include "sim/kit/target/advice.h"
 #include "sim/kit/cases/generator/series.h"
 #include "sim/kit/cases/generator/variants.h"
-#include "sim/kit/card/trials.h"
+#include "sim/kit/cases/trial.h"
 #include "sim/os/files.h"
 
 #include <inttypes.h>

@@ -2,7 +2,7 @@
 #ifndef SIM_KIT_FIRST_PASS_H
 #define SIM_KIT_FIRST_PASS_H
 
-#include "sim/kit/summary/card.h"
+#include "sim/kit/cases/card_results.h"
 #include "sim/kit/cases/fault_points.h"
 
 /* What one case adds to a mixed one, besides its generated records and its histories. */

@@ -5,7 +5,7 @@
 #define SIM_KIT_PACKS_H
 
 #include "sim/kit/cases/fault_points.h"
-#include "sim/kit/card/trials.h"
+#include "sim/kit/cases/trial.h"
 
 #define KIT_PACK_POINTS 8u
 

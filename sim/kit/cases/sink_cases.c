@@ -6,7 +6,7 @@
 #include "sim/kit/target/advice.h"
 #include "sim/kit/cases/cases.h"
 #include "sim/kit/target/fitting.h"
-#include "sim/kit/card/single_runs.h"
+#include "sim/kit/cases/trial.h"
 #include "sim/os/files.h"
 
 #include <inttypes.h>
@@ -285,14 +285,14 @@ static bool shows_damage(const struct wg_result_violation *violation) {
 /* During an outage, dropping records looks like buffering them. Only letting the exporter catch up
  * tells them apart, which takes too long to do for every exporter. */
 static void try_with_recovery(struct kit_test *test, const struct kit_case *failed,
-                              struct kit_mark *mark) {
+                              struct kit_mark *mark, const struct kit_reruns *reruns) {
     struct kit_variant recovery = {WITH_RECOVERY, "and-recovery", shows_damage};
     const struct kit_target *target = &test->bench->target;
     if (kit_is_backlog(kit_mark_violation(mark)) && kit_target_can_repeat(target) &&
         !target->is_on_quick_card) {
         struct kit_case usual = *failed;
         usual.keys = flood_keys;
-        kit_try_variant(test, &usual, recovery, mark);
+        reruns->try_variant(test, &usual, recovery, mark);
     }
 }
 

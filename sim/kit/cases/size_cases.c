@@ -1,20 +1,15 @@
-/* See size_cases.h. */
-#include "sim/kit/cases/size_cases.h"
-
+/* The test cases in which an exporter's requests may become too large. */
 #include "reports/phrase.h"
 #include "sim/base/counter_names.h"
 #include "sim/kit/cases/case_result.h"
 #include "sim/os/files.h"
 #include "sim/run/observers/commits.h"
-#include "sim/sinks/database/private/private_servers.h"
-#include "sim/sinks/database/servers.h"
+#include "sim/kit/target/size_limit.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define MIB (UINT64_C(1) << 20)
-#define HIGHEST_LIMIT (128 * MIB) /* a higher one takes too much time and memory */
 #define RECORD_BYTES "exposed.recordBytes"
 
 enum { FIRST_INSTANCES = 5, RECORDS_IN_LIMIT = 8, EVERY_MS = 250 };
@@ -25,28 +20,6 @@ enum { LEAST_VARIABLE = 16 << 10, LARGEST_VARIABLE = 2000 << 10 };
 
 /* The simulated service or the real server enforces the limit, and the usual checkers notice an
  * exporter that is stuck or drops records. */
-
-/* Of two servers with one protocol, the second is assumed unless the URL names the first. */
-uint64_t kit_size_limit(const struct kit_target *target, const struct wg_run_result *run) {
-    const struct sim_exporter_options *exporter = target->exporter;
-    if (exporter->service != 0) {
-        uint64_t limit = target->source->services[exporter->service - 1].max_request_bytes;
-        return limit <= HIGHEST_LIMIT ? limit : 0;
-    }
-    const struct sim_recipe *recipe = sim_private_server_recipe(exporter->database);
-    for (size_t i = 0; i < sim_db_server_count; i++) {
-        const struct sim_db_server *server = &sim_db_servers[i];
-        struct wg_phrase counter = wg_phrase("db.protocol.%s", server->schemes[0]);
-        struct wg_phrase scheme = wg_phrase("%s:", server->schemes[0]);
-        bool is_named = recipe != NULL
-                            ? strcmp(recipe->names[0], server->schemes[0]) == 0
-                            : exporter->database != NULL && strstr(exporter->database, scheme.text);
-        if (server->request_mib[0] > 0 && kit_counter(run, counter.text) > 0) {
-            return server->request_mib[is_named || server->schemes[1] == NULL ? 0 : 1] * MIB;
-        }
-    }
-    return 0;
-}
 
 /* Each record fits into a request by itself. */
 static uint64_t variable_bytes(const struct kit_target *target) {

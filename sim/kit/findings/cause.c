@@ -17,6 +17,7 @@
 #include "sim/sweep/report_page.h"
 #include "sim/sweep/run_dir.h"
 #include "waggle/base/hash.h"
+#include "sim/kit/findings/steps.h"
 
 #include <ctype.h>
 #include <stdlib.h>

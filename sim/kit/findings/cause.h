@@ -2,7 +2,7 @@
 #ifndef SIM_KIT_FINDINGS_CAUSE_H
 #define SIM_KIT_FINDINGS_CAUSE_H
 
-#include "sim/kit/card/trials.h"
+#include "sim/kit/cases/trial.h"
 
 /* Sets the mark's `cause`, and may replace its run with a smaller one. No sweep may be running. */
 void kit_find_cause(struct kit_test *test, struct kit_mark *mark);

@@ -2,7 +2,7 @@
 #ifndef SIM_KIT_EVIDENCE_H
 #define SIM_KIT_EVIDENCE_H
 
-#include "sim/kit/summary/card.h"
+#include "sim/kit/cases/card_results.h"
 #include "sim/kit/target/command.h"
 
 /* Sets `printed` and `remedy` of a mark that has its verdict, and words its texts for the target.

@@ -152,10 +152,3 @@ struct kit_steps kit_steps_read(const char *folder, const struct wg_result_viola
     free(path);
     return steps;
 }
-
-void kit_steps_done(struct kit_steps *steps) {
-    free(steps->handler);
-    free(steps->file);
-    free(steps->items);
-    *steps = (struct kit_steps){0};
-}

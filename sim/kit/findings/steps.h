@@ -3,35 +3,16 @@
 #define SIM_KIT_FINDINGS_STEPS_H
 
 #include "reports/findings/evidence.h"
+#include "sim/kit/cases/step_list.h"
 
 #include <stdio.h>
 
 struct kit_naming;
 
-struct kit_step {
-    char kind; /* enum sim_sequence_kind */
-    bool is_shown;           /* in the diagram */
-    bool is_in_story;        /* one of the few that the summary has too */
-    bool is_delivered_again; /* of a record in the story */
-    uint32_t times; /* of equal steps, or records, in a row */
-    uint32_t partition;
-    int64_t at_ns, position, last_position;
-    const char *text;
-};
-
-/* All-zero is empty. */
-struct kit_steps {
-    char *file; /* holds the texts */
-    struct kit_step *items;
-    size_t count, capacity;
-    char *handler; /* the first `catch` blocks that ran on the way to the violation, or NULL */
-};
-
 /* `folder` is that of the run. Without the file, they are empty. */
 struct kit_steps kit_steps_read(const char *folder, const struct wg_result_violation *given,
                                 const struct wg_evidence *evidence);
 bool kit_steps_share_handler(const struct kit_steps *one, const struct kit_steps *other);
-void kit_steps_done(struct kit_steps *steps);
 /* story_steps.c: sets `is_in_story`. */
 void kit_steps_choose_story(struct kit_steps *steps, const struct wg_result_violation *violation,
                             const struct wg_evidence *evidence);

@@ -23,6 +23,8 @@
 #include "sim/os/real_time.h"
 #include "sim/run/run.h"
 #include "sim/sweep/preload.h"
+#include "sim/kit/cases/accept_known.h"
+#include "sim/kit/cases/case_names.h"
 
 #include <fcntl.h>
 #include <inttypes.h>

@@ -15,28 +15,6 @@
 
 #define INDENT 11
 
-void kit_card_done(struct kit_card *card) {
-    for (uint32_t i = 0; i < card->count; i++) {
-        kit_mark_done(&card->marks[i]);
-    }
-    free(card->unchecked_sink);
-    free(card->sink_model);
-    wg_sink_tables_done(&card->sink_tables);
-    json_decref(card->unvaried);
-    json_decref(card->work);
-    free(card->marks);
-    text_free(&card->left_out);
-}
-
-const struct kit_mark *kit_card_mark(const struct kit_card *card, const char *name) {
-    for (uint32_t i = 0; i < card->count; i++) {
-        if (strcmp(card->marks[i].name, name) == 0) {
-            return &card->marks[i];
-        }
-    }
-    return NULL;
-}
-
 bool kit_mark_is_not_tested(const struct kit_mark *mark) {
     return mark->verdict == WG_SKIPPED && !mark->does_not_apply && mark->known_failure == NULL;
 }
@@ -119,13 +97,6 @@ void kit_card_note_steady(struct kit_card *card, const struct kit_mark *steady,
     if (kit_target_names_sink(target)) {
         card->unchecked_sink = describe_unchecked_sink(card, steady);
     }
-}
-
-bool kit_fails_as_steady(const struct kit_card *card, const struct cli_job *job) {
-    const struct kit_mark *first = card->marks;
-    return card->count > 0 && first->name == kit_case_at(0)->name && first->verdict == WG_FAILED &&
-           job != &first->job && !kit_has_history(job->scenario) &&
-           wg_same_symptom(&first->job.result, &job->result);
 }
 
 static bool counts_sink_fault(const struct wg_run_result *run, const char *prefix) {

@@ -1,54 +1,13 @@
-/* The report card of `waggle plugin test`, and its text, JSON and HTML forms. */
+/* The totals of a report card, and its text, JSON and HTML forms. */
 #ifndef SIM_KIT_CARD_H
 #define SIM_KIT_CARD_H
 
-#include "reports/verdict/unmet.h"
-#include "sim/kit/target/coverage/coverage.h"
-#include "sim/kit/target/known_failures.h"
-#include "sim/kit/cases/case_result.h"
-#include "sim/kit/target/naming.h"
+#include "sim/kit/cases/card_results.h"
 
 #define KIT_LOGS_SHOWN 3u
 #define KIT_WHOLE_EXTENT "whole card"
 #define KIT_SMOKE_EXTENT "smoke test"
 #define KIT_CARD_FILE "card.html"
-
-struct kit_card {
-    struct kit_naming naming;
-    const char *extent; /* such as "quick card" */
-    struct wg_phrase shard; /* such as ", shard 1 of 2", or empty */
-    const char *skip;   /* the value of --skip, or NULL */
-    const char *html;   /* the page's path, if it is not in the folder of the runs */
-    const char *zeebe_version;
-    uint64_t seed;
-    struct kit_mark *marks;
-    uint32_t count;
-    bool is_scenario;          /* the target */
-    bool has_state;            /* it has a `state` command */
-    bool steady_sees_sink;     /* these two are known even if `steady` is not on the card */
-    char steady_invariant[64]; /* that it violates, or "" */
-    char *unchecked_sink;      /* why `steady` did not confirm the sink that was named, or NULL */
-    struct wg_sink_tables sink_tables; /* those of `steady` */
-    char *sink_model;          /* that of `steady`, or NULL */
-    bool has_reduced_load;     /* because the target is slow */
-    bool is_exhaustive, is_interrupted;
-    struct wg_requirements requirements;
-    const char *unwritten;       /* the path of a report that could not be written, or NULL */
-    const char *missed_handlers; /* why --require-handlers fails the card, or NULL */
-    struct text left_out; /* by --quick: names, each after ", " */
-    bool is_enumerated;     /* `points` is known */
-    uint64_t points, tried; /* fault points */
-    json_t *work;           /* see work_json.h; NULL until the last case has ended */
-    size_t variants_tried;
-    json_t *unvaried; /* the names of settings; NULL until the last case has ended */
-    const struct kit_coverage *coverage;
-    const struct kit_known_failures *known;
-};
-
-void kit_card_done(struct kit_card *card);
-
-/* NULL if the card has no such case. */
-const struct kit_mark *kit_card_mark(const struct kit_card *card, const char *name);
 
 struct kit_card_totals {
     uint32_t passed, failed, skipped;
@@ -60,8 +19,6 @@ struct kit_card_totals {
 struct kit_card_totals kit_card_totals(const struct kit_card *card);
 void kit_card_note_steady(struct kit_card *card, const struct kit_mark *steady,
                           const struct kit_target *target);
-/* Whether `steady` is on the card, and this other run fails in the same way. */
-bool kit_fails_as_steady(const struct kit_card *card, const struct cli_job *job);
 /* Whether cases have injected faults into the sink, but none has hit an operation. */
 bool kit_card_missed_all_writes(const struct kit_card *card);
 bool kit_card_sees_sink(const struct kit_card *card);

@@ -8,6 +8,7 @@
 #include "sim/kit/summary/card_summary.h"
 #include "sim/kit/summary/story.h"
 #include "sim/os/files.h"
+#include "sim/kit/findings/steps.h"
 
 #include <inttypes.h>
 

@@ -14,6 +14,7 @@
 
 #define CLI_BENCH_TARGET "target"      /* the scenario that only names the exporter */
 #define CLI_BENCH_OUTPUT "printed.txt" /* by the exporter and by sanitizers, in the last runs */
+#define KIT_UNREACHED_FILE "unreached.txt" /* the lines that fuzzing has not reached */
 
 struct cli_bench {
     /* as asked for */
@@ -41,6 +42,7 @@ struct cli_bench {
     /* once it is open */
     struct kit_target target;
     struct kit_coverage coverage;
+    void (*revise)(const void *known, struct cli_job *job); /* changes the result of each run */
     char folder[PATH_MAX - 128];
     bool reuses_programs; /* until a failure turns out to depend on that */
     bool default_workers; /* -j was not given */
@@ -49,8 +51,6 @@ struct cli_bench {
     int stopped; /* exit code after a signal, or when workers or files cannot be made; else 0 */
 };
 
-/* Loads and checks the target, and makes the folder. An exit code. */
-int cli_bench_open(struct cli_bench *bench);
 uint64_t cli_bench_processors(void);
 static inline struct wg_requirements cli_bench_requirements(const struct cli_bench *bench) {
     return (struct wg_requirements){bench->requires_complete, bench->fails_on_warning};
@@ -75,10 +75,6 @@ void cli_bench_unmute(int saved);
 char *cli_bench_repeat_line(const struct cli_bench *bench, const struct cli_job *job);
 /* To stdout; takes `object` over. */
 void cli_bench_print_json(json_t *object);
-
-/* Whether the list, which may be NULL, has only names of test cases. false after a message. */
-bool kit_are_cases(const char *list);
-bool kit_is_case(const char *name);
 
 int cli_plugin_info(struct cli_bench *bench);
 int cli_plugin_test(struct cli_bench *bench);

@@ -8,6 +8,7 @@
 #include "sim/run/observers/exposure.h"
 #include "sim/sinks/wire/wire.h"
 #include "sim/world/spec/trigger_table.h"
+#include "reports/figures/figures.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -82,4 +83,21 @@ void kit_keep_common_counts(struct wg_run_result *run, const struct wg_run_resul
         uint64_t value = sum_of(other, run->counters[i].name);
         run->counters[i].value = value < run->counters[i].value ? value : run->counters[i].value;
     }
+}
+
+struct kit_totals kit_totals_of(const struct wg_run_result *run, const struct kit_target *target) {
+    struct kit_totals totals = {.is_external = target->exporter->url != NULL};
+    for (uint32_t i = 0; i < run->export_count; i++) {
+        const struct wg_result_export *row = &run->exports[i];
+        if (strcmp(row->exporter, target->exporter->id) == 0) {
+            totals.delivered += row->delivered;
+            totals.duplicates += row->duplicates;
+            totals.listed += row->stored;
+            totals.is_external = totals.is_external || row->sink != WG_SINK_SIMULATED;
+            totals.is_listed = totals.is_listed || row->sink == WG_SINK_TOLD;
+        }
+    }
+    totals.stored_twice =
+        wg_run_figures(run, target->exporter->id).of[WG_FIGURE_STORED_TWICE].value;
+    return totals;
 }

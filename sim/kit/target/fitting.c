@@ -2,7 +2,8 @@
 #include "sim/kit/target/fitting.h"
 
 #include "sim/base/units.h"
-#include "sim/kit/cases/case_result.h"
+#include "sim/kit/target/counters.h"
+#include "sim/kit/target/input.h"
 
 #include <inttypes.h>
 #include <string.h>

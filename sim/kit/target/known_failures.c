@@ -1,4 +1,4 @@
-/* See known_failures.h. Results are changed, not scenarios: `repeat` still shows the failure. */
+/* See known_failures.h. */
 #include "sim/kit/target/known_failures.h"
 
 #include "reports/findings/assertion.h"
@@ -7,8 +7,6 @@
 #include "reports/result_json.h"
 #include "sim/base/text.h"
 #include "sim/kit/target/advice.h"
-#include "sim/kit/card/enumeration.h"
-#include "sim/kit/cases/first_pass.h"
 #include "sim/os/files.h"
 
 #include <stdlib.h>
@@ -69,7 +67,7 @@ void kit_known_done(struct kit_known_failures *known) {
 
 /* --- matching --------------------------------------------------------------------------------- */
 
-static bool has_item(const char *list, const char *item) {
+bool kit_has_item(const char *list, const char *item) {
     bool is_found = false;
     for (text_view rest = text_of(list); rest.len > 0 && !is_found;) {
         is_found = text_is(text_cut(&rest, ','), item);
@@ -78,106 +76,11 @@ static bool has_item(const char *list, const char *item) {
 }
 
 bool kit_known_covers(const struct kit_known_failure *entry, const char *case_name) {
-    return has_item(entry->cases, "*") || has_item(entry->cases, case_name);
+    return kit_has_item(entry->cases, "*") || kit_has_item(entry->cases, case_name);
 }
 
-/* A run is named after its case, perhaps with a suffix such as `-3` or `-3-shrunk`. */
-static char *case_of(const char *scenario) {
-    bool is_log = strncmp(scenario, "log-", strlen("log-")) == 0;
-    char *name = sim_must_copy(scenario);
-    for (char *dash; !kit_is_case(name) && (dash = strrchr(name, '-')) != NULL;) {
-        *dash = '\0';
-        if (!is_log && dash[1] >= '0' && dash[1] <= '9') {
-            break;
-        }
-    }
-    if (is_log && !kit_is_case(name)) {
-        free(name);
-        name = sim_must_copy(KIT_LOGS_CASE);
-    }
-    return name;
-}
-
-static bool is_summary(const struct wg_result_violation *violation) {
+bool kit_is_unlisted(const struct wg_result_violation *violation) {
     return strcmp(violation->reason, WG_REASON_UNLISTED) == 0;
-}
-
-static bool matches(const struct kit_known_failure *entry,
-                    const struct wg_result_violation *violation) {
-    char *name = cli_text("%s/%s", violation->invariant, violation->reason);
-    bool is_named =
-        has_item(entry->failures, violation->invariant) || has_item(entry->failures, name);
-    free(name);
-    return is_named && strstr(violation->message, entry->text) != NULL;
-}
-
-/* Violations beyond the listed ones have no message, so a text cannot select them. */
-static bool matches_unlisted(const struct kit_known_failure *entry, const struct wg_run_result *run,
-                             const struct wg_result_violation *summary) {
-    bool is_found = false;
-    for (uint32_t i = 0; is_summary(summary) && i < run->violation_count; i++) {
-        is_found |= strcmp(run->violations[i].invariant, summary->invariant) == 0 &&
-                    matches(entry, &run->violations[i]);
-    }
-    return is_found && entry->text[0] == '\0';
-}
-
-/* Two entries may match the same violation, and it has then occurred for both. A mixed case
- * accepts the entries of its parts, and then replaces none of them. */
-static void accept(const struct kit_known_failures *known, const char *name,
-                   const struct wg_run_result *run, struct wg_result_violation *violation) {
-    for (size_t i = 0; i < known->count; i++) {
-        const struct kit_known_failure *entry = &known->items[i];
-        if ((kit_known_covers(entry, name) || kit_mixes_any(name, entry->cases)) &&
-            (matches(entry, violation) || matches_unlisted(entry, run, violation))) {
-            free(violation->tolerated);
-            violation->tolerated = sim_must_copy(entry->reason);
-            json_object_update_missing_new(
-                entry->messages, json_pack("{so}", name, wg_json_text(violation->message)));
-        }
-    }
-}
-
-static void pass_if_all_are_accepted(struct wg_run_result *run) {
-    bool fails = false;
-    for (uint32_t i = 0; i < run->violation_count; i++) {
-        fails |= wg_violation_counts(&run->violations[i]);
-    }
-    run->verdict = run->verdict == WG_FAILED && !fails ? WG_PASSED : run->verdict;
-}
-
-void kit_known_accept(const void *known_failures, struct wg_run_result *run) {
-    const struct kit_known_failures *known = known_failures;
-    if (known->count == 0 || run->violation_count == 0) {
-        return;
-    }
-    char *name = case_of(known->only_case != NULL ? known->only_case : run->scenario);
-    const struct wg_result_violation *cause = wg_failure_cause(run);
-    for (uint32_t i = 0; i < run->violation_count; i++) {
-        if (wg_violation_counts(&run->violations[i])) {
-            accept(known, name, run, &run->violations[i]);
-        }
-    }
-    if (cause != wg_failure_cause(run)) { /* the evidence is about the accepted failure */
-        wg_evidence_free(run->evidence);
-        run->evidence = NULL;
-    }
-    pass_if_all_are_accepted(run);
-    free(name);
-}
-
-void kit_known_accept_like(const struct wg_run_result *baseline, struct wg_run_result *run) {
-    for (uint32_t i = 0; i < run->violation_count; i++) {
-        struct wg_result_violation *own = &run->violations[i];
-        for (uint32_t k = 0; k < baseline->violation_count && wg_violation_counts(own); k++) {
-            const struct wg_result_violation *old = &baseline->violations[k];
-            if (wg_violations_alike(own, old) ||
-                (is_summary(own) && strcmp(own->invariant, old->invariant) == 0)) {
-                own->tolerated = sim_must_copy("it also occurs without faults");
-            }
-        }
-    }
-    pass_if_all_are_accepted(run);
 }
 
 /* An assertion has an entry of its own, because one without its label would accept them all. */
@@ -192,9 +95,9 @@ char *kit_known_entry_for(const char *case_name, const struct wg_run_result *run
     for (uint32_t i = 0; i < run->violation_count; i++) {
         const struct wg_result_violation *each = &run->violations[i];
         char *name = cli_text("%s/%s", each->invariant, each->reason);
-        if (wg_violation_counts(each) && (!is_summary(each) || list.len == 0) &&
+        if (wg_violation_counts(each) && (!kit_is_unlisted(each) || list.len == 0) &&
             strcmp(each->invariant, "fault-target") != 0 && !wg_is_user_assertion(each) &&
-            !has_item(text_terminate(&list), name)) {
+            !kit_has_item(text_terminate(&list), name)) {
             text_format(&list, "%s%s", list.len > 0 ? "," : "", name);
         }
         free(name);

@@ -25,10 +25,10 @@ bool kit_known_add(struct kit_known_failures *known, const char *given);
 void kit_known_done(struct kit_known_failures *known);
 
 bool kit_known_covers(const struct kit_known_failure *entry, const char *case_name);
-/* Marks the accepted violations as tolerated, and passes the run if it has no others. */
-void kit_known_accept(const void *known_failures, struct wg_run_result *run);
-/* The same for the violations that `baseline` has too. */
-void kit_known_accept_like(const struct wg_run_result *baseline, struct wg_run_result *run);
+/* Whether a list with commas, such as `cases` or `failures`, has the item. */
+bool kit_has_item(const char *list, const char *item);
+/* Whether it stands for the violations beyond the listed ones. */
+bool kit_is_unlisted(const struct wg_result_violation *violation);
 /* The `CASES FAILURES [TEXT]` that would accept this run's failure. To be freed. */
 char *kit_known_entry_for(const char *case_name, const struct wg_run_result *run);
 

@@ -3,7 +3,7 @@
 
 #include "sim/base/text.h"
 #include "sim/kit/target/fitting.h"
-#include "sim/kit/cases/generator/variants.h"
+#include "sim/kit/target/variant_args.h"
 #include "sim/scenario/load_date.h"
 #include "sim/scenario/load_rewrite.h"
 #include "sim/scenario/scenario_load.h"

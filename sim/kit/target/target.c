@@ -7,7 +7,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/references.h"
 #include "sim/kit/target/counters.h"
-#include "sim/kit/cases/size_cases.h"
+#include "sim/kit/target/size_limit.h"
 #include "sim/os/bpmn_version.h"
 #include "sim/os/files.h"
 #include "sim/os/scratch.h"
@@ -21,6 +21,7 @@
 #include "sim/scenario/scenario_load.h"
 
 #include <limits.h>
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -572,4 +573,8 @@ uint64_t kit_instances_for(const struct kit_target *target, uint64_t records) {
         return records / USUAL_RECORDS / entries + 1;
     }
     return records * target->steady_instances / target->steady_records / entries + 1;
+}
+
+bool kit_is_scenario_file(const char *path) {
+    return fnmatch("*.yaml", path, 0) == 0 || fnmatch("*.yml", path, 0) == 0;
 }

@@ -114,4 +114,7 @@ bool kit_probe(const struct sim_scenario *scenario, unsigned seconds, struct kit
 bool kit_probe_quietly(const struct sim_scenario *scenario, unsigned seconds,
                        struct kit_traits *ret);
 
+/* By its extension. */
+bool kit_is_scenario_file(const char *path);
+
 #endif

@@ -2,7 +2,7 @@
 #include "sim/storage_checks/approved_check.h"
 #include "sim/storage_checks/history_run.h"
 #include "sim/kit/cases/baselines/baselines.h"
-#include "sim/kit/card/trials.h"
+#include "sim/kit/cases/trial.h"
 #include "sim/os/files.h"
 #include "sim/sweep/run_dir.h"
 
@@ -51,7 +51,9 @@ static void decide_history(struct kit_mark *mark, const struct kit_case *test,
     }
 }
 
-static void name_file(struct kit_test *test, const struct kit_case *failed, struct kit_mark *mark) {
+static void name_file(struct kit_test *test, const struct kit_case *failed, struct kit_mark *mark,
+                      const struct kit_reruns *reruns) {
+    (void)reruns;
     const char *reason = kit_mark_violation(mark)->reason, *id = test->bench->target.exporter->id;
     char *folder = cli_run_dir_of_run(test->bench->folder, &mark->job.result);
     char *path = strcmp(reason, "blocking-record") == 0 ? cli_text(SIM_BLOCKING_FILE, folder, id)

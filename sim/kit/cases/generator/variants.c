@@ -9,9 +9,8 @@
 #include "sim/os/files.h"
 #include "sim/run/run.h"
 #include "sim/scenario/loader.h"
-#include "sim/scenario/yaml_write.h"
+#include "sim/kit/target/variant_args.h"
 
-#include <ctype.h>
 #include <stdlib.h>
 
 #define SETTINGS_RUN "settings" /* Feedback.java knows this name */
@@ -19,68 +18,6 @@
 enum { COMBINATIONS = 3, TEXTS_MAX = 8 };
 
 /* --- names ------------------------------------------------------------------------------------ */
-
-/* A broker ignores case and hyphens in the names of a JAR's args. */
-static bool is_same_name(const struct kit_target *target, const char *one, const char *other) {
-    if (!kit_target_is_jar(target)) {
-        return strcmp(one, other) == 0;
-    }
-    for (;; one++, other++) {
-        one += strspn(one, "-_");
-        other += strspn(other, "-_");
-        if (*one == '\0' || tolower((unsigned char)*one) != tolower((unsigned char)*other)) {
-            return *one == *other;
-        }
-    }
-}
-
-/* How `object` spells the name, or NULL. */
-static const char *key_in(const struct kit_target *target, json_t *object, const char *name) {
-    const char *key;
-    json_t *unused;
-    json_object_foreach(object, key, unused) {
-        if (is_same_name(target, key, name)) {
-            return key;
-        }
-    }
-    return NULL;
-}
-
-static void set_path(const struct kit_target *target, json_t *args, const char *path,
-                     const json_t *value) {
-    size_t len = key_in(target, args, path) != NULL ? strlen(path) : strcspn(path, ".");
-    char *first = cli_text("%.*s", (int)len, path);
-    const char *key = key_in(target, args, first) != NULL ? key_in(target, args, first) : first;
-    if (path[len] == '\0') {
-        json_object_set_new(args, key, json_deep_copy(value));
-    } else {
-        if (!json_is_object(json_object_get(args, key))) {
-            json_object_set_new(args, key, json_object());
-        }
-        set_path(target, json_object_get(args, key), path + len + 1, value);
-    }
-    free(first);
-}
-
-/* One scalar, because the values are the user's, and only the scenario's loader may reject them. */
-json_t *kit_variant_args(const struct kit_target *target, const json_t *variant) {
-    const char *name;
-    json_t *value, *args = json_loads(target->exporter->args_json, JSON_ALLOW_NUL, NULL);
-    json_object_foreach((json_t *)(uintptr_t)variant, name, value) {
-        set_path(target, args, name, value);
-    }
-    char *json = json_dumps(args, JSON_COMPACT);
-    struct text yaml = {0};
-    FILE *out = sim_must(open_memstream(&yaml.ptr, &yaml.len));
-    sim_yaml_write_json(json != NULL ? json : target->exporter->args_json, target->source->secrets,
-                        out);
-    fclose(out);
-    json_t *scalar = json_string_nocheck(yaml.ptr);
-    text_free(&yaml);
-    free(json);
-    json_decref(args);
-    return scalar;
-}
 
 char *kit_variant_text(const json_t *variant) {
     struct text text = {0};
@@ -100,7 +37,7 @@ json_t *kit_unvaried_settings(const struct kit_target *target, size_t tried) {
     json_object_foreach(target->settings, name, unused) {
         bool is_varied = false;
         for (size_t i = 0; i < tried; i++) {
-            is_varied |= key_in(target, json_array_get(target->variants, i), name) != NULL;
+            is_varied |= kit_key_in(target, json_array_get(target->variants, i), name) != NULL;
         }
         if (!is_varied) {
             json_array_append_new(names, json_string(name));
@@ -135,11 +72,11 @@ static json_t *parse_values(const char *items) {
 /* Classes ignore unknown args, so a misspelt name would pass without testing anything. */
 static bool is_known(const struct kit_target *target, const char *name) {
     json_t *args = json_loads(target->exporter->args_json, JSON_ALLOW_NUL, NULL);
-    bool any = json_object_size(target->settings) == 0 || key_in(target, args, name) != NULL;
+    bool any = json_object_size(target->settings) == 0 || kit_key_in(target, args, name) != NULL;
     char *outer = sim_must_copy(name);
     for (char *end = strchr(outer, '\0'); end != NULL; end = strrchr(outer, '.')) {
         *end = '\0';
-        any |= key_in(target, target->settings, outer) != NULL;
+        any |= kit_key_in(target, target->settings, outer) != NULL;
     }
     free(outer);
     json_decref(args);
@@ -151,8 +88,8 @@ static int add_listed(const struct kit_target *target, const char *option, json_
     char *name = cli_text("%.*s", (int)len, option);
     json_t *values = len > 0 && option[len] == '=' ? parse_values(option + len + 1) : NULL;
     int status = CLI_OK;
-    if (values != NULL && key_in(target, choices, name) != NULL) {
-        json_array_extend(json_object_get(choices, key_in(target, choices, name)), values);
+    if (values != NULL && kit_key_in(target, choices, name) != NULL) {
+        json_array_extend(json_object_get(choices, kit_key_in(target, choices, name)), values);
     } else if (json_object_set(choices, name, values) != 0) {
         status = cli_usage_error("--vary takes NAME=VALUE,..., not '%s'", option);
     } else if (!is_known(target, name)) {
@@ -220,7 +157,7 @@ static int add_automatic(struct cli_bench *bench, json_t *choices) {
     }
     observe_settings(bench);
     json_object_foreach(target->settings, name, values) {
-        if (key_in(target, choices, name) == NULL) {
+        if (kit_key_in(target, choices, name) == NULL) {
             json_object_set(choices, name, values);
         }
     }

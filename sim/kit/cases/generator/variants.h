@@ -8,8 +8,6 @@
 /* Sets the target's `variants` from the options and its `settings`, without those that `configure`
  * rejects. `plan` is one without load. Returns an exit code. */
 int kit_variants_make(struct cli_bench *bench, struct kit_plan plan);
-/* The exporter's args with these changes, for its entry in a scenario. */
-json_t *kit_variant_args(const struct kit_target *target, const json_t *variant);
 /* Such as `batch=1 compress=true`; to be freed. */
 char *kit_variant_text(const json_t *variant);
 /* An array of the names of the settings that none of the first `tried` variants changes. */

@@ -8,6 +8,7 @@
 #include "sim/kit/fuzzer/libfuzzer/records.h"
 #include "sim/os/files.h"
 #include "waggle/codec/value_layout.h"
+#include "sim/kit/target/target.h"
 
 #include <errno.h>
 #include <fnmatch.h>
@@ -17,10 +18,6 @@
 
 enum { FLUSH_MS = 5000, RECORDS_OF_SEED = 4, FIRST_RECORDS = 64, MOST_KINDS = 400 };
 enum { FULL_BATCH = 1100, MOST_SCANNED = 100000, LARGEST_RECORD = 64 << 10 };
-
-bool kit_is_scenario_file(const char *path) {
-    return fnmatch("*.yaml", path, 0) == 0 || fnmatch("*.yml", path, 0) == 0;
-}
 
 static bool is_input_name(const char *name) {
     static const char *const others[] = {".*", "*.bpmn", "*.md", "*.txt"};

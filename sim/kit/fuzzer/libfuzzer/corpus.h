@@ -6,7 +6,6 @@
 #include "sim/kit/target/command.h"
 
 /* A corpus may also have findings of the cluster, which are scenarios. */
-bool kit_is_scenario_file(const char *path);
 /* Visits the file, or the inputs in the folder by their names; saved scenarios and notes may be
  * beside them. Stops at the first false, and returns whether there was none. */
 bool kit_visit_inputs(const char *path, bool (*visit)(void *ctx, const char *path, text_view input),

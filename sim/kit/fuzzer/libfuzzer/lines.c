@@ -5,6 +5,7 @@
 #include "sim/exporter_host/evidence/native_frames.h"
 #include "sim/os/child_process.h"
 #include "sim/os/files.h"
+#include "sim/kit/target/command.h"
 
 #include <jansson.h>
 #include <stdlib.h>

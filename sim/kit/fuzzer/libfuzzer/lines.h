@@ -5,8 +5,6 @@
 
 #include "sim/kit/fuzzer/libfuzzer/board.h"
 
-#define KIT_UNREACHED_FILE "unreached.txt"
-
 /* Only lines on which a branch or a function begins count. Both are 0 if none is known. */
 struct kit_lines {
     uint32_t reached, count;

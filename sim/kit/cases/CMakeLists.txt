@@ -1,0 +1,1 @@
+wg_folder_library(sim_kit_cases SUBFOLDERS baselines generator DEPS sim_kit_target)

@@ -1,0 +1,1 @@
+wg_folder_library(sim_kit_findings DEPS sim_kit_cases)

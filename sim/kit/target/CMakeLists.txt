@@ -1,0 +1,5 @@
+wg_folder_library(sim_kit_target SUBFOLDERS coverage DEPS sim_shrink sim_swarm sim_tools_formats)
+foreach(file sitecustomize.py waggle_probes.py waggle_report.py)
+  list(APPEND tools python:${file}:exporters/python-coverage/${file})
+endforeach()
+wg_embed_files(sim_kit_target kit_coverage_tool sim/kit/target/coverage/coverage.h ${tools})

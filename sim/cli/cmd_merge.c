@@ -230,12 +230,12 @@ static int merge_shards(const struct cli *cli, struct merge *merge) {
 
 static int merge_card(const struct cli *cli, struct merge *merge) {
     const struct cli_run_arguments *arguments = &merge->arguments;
-    struct cli_bench bench = {.cli = cli,
-                              .out = arguments->out,
-                              .json = arguments->format == CLI_JSON,
-                              .ndjson = arguments->format == CLI_NDJSON,
-                              .requires_complete = arguments->require_complete,
-                              .fails_on_warning = arguments->fail_on_warning};
+    struct kit_command command = {.cli = cli,
+                                  .out = arguments->out,
+                                  .json = arguments->format == CLI_JSON,
+                                  .ndjson = arguments->format == CLI_NDJSON,
+                                  .requires_complete = arguments->require_complete,
+                                  .fails_on_warning = arguments->fail_on_warning};
     if (cli_shards_exist(&cli_sweep_format, arguments->paths, arguments->path_count)) {
         return cli_usage_error("these are shards of a card and of a sweep; merge them separately");
     }
@@ -246,7 +246,7 @@ static int merge_card(const struct cli *cli, struct merge *merge) {
     }
     for (uint32_t i = 0; i < arguments->reporter_count; i++) {
         const struct cli_reporter *each = &arguments->reporters[i];
-        const char **path = each->kind == CLI_JUNIT ? &bench.junit : &bench.html;
+        const char **path = each->kind == CLI_JUNIT ? &command.junit : &command.html;
         if ((each->kind != CLI_JUNIT && each->kind != CLI_HTML) || *path != NULL) {
             return cli_usage_error("for a card, --reporter takes junit=F and html=F, once each");
         }
@@ -257,7 +257,7 @@ static int merge_card(const struct cli *cli, struct merge *merge) {
         cli_shards_tell_missing(&merge->shards)) {
         return CLI_USAGE;
     }
-    return kit_merge_card(&bench, &merge->shards);
+    return kit_merge_card(&command, &merge->shards);
 }
 
 static int run(const struct cli *cli, int argc, char **argv) {

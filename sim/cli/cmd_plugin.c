@@ -262,14 +262,14 @@ static const struct cli_option options[] = {
 
 static const struct verb {
     const char *name;
-    int (*run)(struct cli_bench *bench);
+    int (*run)(struct kit_command *command);
 } verbs[] = {{"info", cli_plugin_info}, {"test", cli_plugin_test}, {"fuzz", cli_plugin_fuzz},
              {"approve", cli_plugin_approve}};
 
 struct arguments {
     const struct verb *verb;
     bool has[KIT_COUNT(options)];
-    struct cli_bench bench;
+    struct kit_command command;
 };
 
 static bool take_either(const char *value, const char *no, const char *yes, bool *ret) {
@@ -286,61 +286,61 @@ static bool append(const char **list, const char *value) {
     return value[0] != '\0';
 }
 
-static bool take_text(struct cli_bench *bench, enum option option, const char *value) {
-    const char **texts[] = {[ARGS] = &bench->given.args,
-                            [DATABASE] = &bench->given.database,
-                            [SCHEMA] = &bench->given.schema,
-                            [PROXY_PORT] = &bench->given.proxy_port,
-                            [CONTENTS] = &bench->given.contents,
-                            [STATE] = &bench->given.state,
-                            [ROWS] = &bench->given.rows,
-                            [SAVE] = &bench->save,
-                            [CLEAR] = &bench->given.clear,
-                            [PROXY] = &bench->given.proxy,
-                            [ASSERT] = &bench->given.assertion,
-                            [APPROVED] = &bench->approved,
-                            [PREVIOUS] = &bench->previous,
-                            [PREVIOUS_ARGS] = &bench->previous_args,
-                            [PREVIOUS_CLASS] = &bench->previous_class,
-                            [SKIP] = &bench->skip,
-                            [HTML] = &bench->html,
-                            [OWN_CODE] = &bench->own_code,
-                            [CLASS] = &bench->given.class_name,
-                            [CLASS_PATH] = &bench->given.class_path,
-                            [EXPORTER] = &bench->given.exporter,
-                            [OUT] = &bench->out,
-                            [ONLY] = &bench->only,
-                            [JUNIT] = &bench->junit,
-                            [CORPUS] = &bench->corpus,
-                            [REPLAY] = &bench->replay};
+static bool take_text(struct kit_command *command, enum option option, const char *value) {
+    const char **texts[] = {[ARGS] = &command->given.args,
+                            [DATABASE] = &command->given.database,
+                            [SCHEMA] = &command->given.schema,
+                            [PROXY_PORT] = &command->given.proxy_port,
+                            [CONTENTS] = &command->given.contents,
+                            [STATE] = &command->given.state,
+                            [ROWS] = &command->given.rows,
+                            [SAVE] = &command->save,
+                            [CLEAR] = &command->given.clear,
+                            [PROXY] = &command->given.proxy,
+                            [ASSERT] = &command->given.assertion,
+                            [APPROVED] = &command->approved,
+                            [PREVIOUS] = &command->previous,
+                            [PREVIOUS_ARGS] = &command->previous_args,
+                            [PREVIOUS_CLASS] = &command->previous_class,
+                            [SKIP] = &command->skip,
+                            [HTML] = &command->html,
+                            [OWN_CODE] = &command->own_code,
+                            [CLASS] = &command->given.class_name,
+                            [CLASS_PATH] = &command->given.class_path,
+                            [EXPORTER] = &command->given.exporter,
+                            [OUT] = &command->out,
+                            [ONLY] = &command->only,
+                            [JUNIT] = &command->junit,
+                            [CORPUS] = &command->corpus,
+                            [REPLAY] = &command->replay};
     *texts[option] = value;
     return value[0] != '\0';
 }
 
-static bool take_list_or_text(struct cli_bench *bench, enum option option, const char *value) {
+static bool take_list_or_text(struct kit_command *command, enum option option, const char *value) {
     switch (option) {
     case HISTORY:
-        return append(bench->history, value);
+        return append(command->history, value);
     case KNOWN_FAILURE:
-        return kit_known_add(&bench->known, value);
+        return kit_known_add(&command->known, value);
     case STATE_IGNORE:
-        return append(bench->given.state_ignore, value);
+        return append(command->given.state_ignore, value);
     case CONTENT_IGNORE:
-        return append(bench->given.content_ignore, value);
+        return append(command->given.content_ignore, value);
     case SELECTS_BY:
-        return append(bench->given.selects_by, value);
+        return append(command->given.selects_by, value);
     case ROLE:
-        return append(bench->given.roles, value);
+        return append(command->given.roles, value);
     case KEEP_TABLE:
-        return append(bench->given.keep_tables, value);
+        return append(command->given.keep_tables, value);
     case EMPTY_TABLE:
-        return append(bench->given.empty_tables, value);
+        return append(command->given.empty_tables, value);
     case SCENARIO:
-        return append(bench->scenarios, value);
+        return append(command->scenarios, value);
     case VARY:
-        return append(bench->vary, value);
+        return append(command->vary, value);
     default:
-        return take_text(bench, option, value);
+        return take_text(command, option, value);
     }
 }
 
@@ -368,80 +368,80 @@ static bool take_order(struct kit_target_words *given, const char *value) {
     return is_default || strcmp(value, "any") == 0 || strcmp(value, "strict") == 0;
 }
 
-static bool take_value(struct cli_bench *bench, enum option option, const char *value) {
+static bool take_value(struct kit_command *command, enum option option, const char *value) {
     switch (option) {
     case ZEEBE_VERSION:
     case DEFAULT_VERSION:
-        return take_version(&bench->given, value, option == DEFAULT_VERSION);
+        return take_version(&command->given, value, option == DEFAULT_VERSION);
     case FORMAT:
-        bench->ndjson = strcmp(value, "ndjson") == 0;
-        return take_either(value, "human", "json", &bench->json) || bench->ndjson;
+        command->ndjson = strcmp(value, "ndjson") == 0;
+        return take_either(value, "human", "json", &command->json) || command->ndjson;
     case LEAKS:
-        return take_either(value, "check", "ignore", &bench->ignores_leaks);
+        return take_either(value, "check", "ignore", &command->ignores_leaks);
     case RECORDS:
-        return take_either(value, "hostile", "log", &bench->given.log_only);
+        return take_either(value, "hostile", "log", &command->given.log_only);
     case STATE_MATCH:
-        bench->given.has_state_match = true;
-        return take_either(value, "equal", "at-least", &bench->given.state_at_least);
+        command->given.has_state_match = true;
+        return take_either(value, "equal", "at-least", &command->given.state_at_least);
     case ORDER:
-        return take_order(&bench->given, value);
+        return take_order(&command->given, value);
     case WORKLOAD:
-        return take_workload(&bench->given, value);
+        return take_workload(&command->given, value);
     case REPORTER:
         return false;
     case VARY_SETTINGS:
-        return bench->varies_settings = true;
+        return command->varies_settings = true;
     case DEBUG:
-        return bench->debug = true;
+        return command->debug = true;
     case DISPOSABLE:
-        return bench->given.disposable = true;
+        return command->given.disposable = true;
     case SMOKE:
-        return bench->is_smoke = bench->is_quick = true;
+        return command->is_smoke = command->is_quick = true;
     case QUICK:
-        return bench->is_quick = true;
+        return command->is_quick = true;
     case EXHAUSTIVE:
-        return bench->is_exhaustive = true;
+        return command->is_exhaustive = true;
     case FAIL_FAST:
-        return bench->fails_fast = true;
+        return command->fails_fast = true;
     case REQUIRE_COMPLETE:
-        return bench->requires_complete = true;
+        return command->requires_complete = true;
     case FAIL_ON_WARNING:
-        return bench->fails_on_warning = true;
+        return command->fails_on_warning = true;
     case REQUIRE_HANDLERS:
-        return bench->requires_handlers = true;
+        return command->requires_handlers = true;
     case CODE_COVERAGE:
     case NO_CODE_COVERAGE:
         return true; /* see choose_coverage */
     case MAX_BACKLOG:
-        return cli_parse_count(value, BACKLOG_MAX, &bench->given.max_backlog) &&
-               bench->given.max_backlog > 0;
+        return cli_parse_count(value, BACKLOG_MAX, &command->given.max_backlog) &&
+               command->given.max_backlog > 0;
     case SEED:
-        return cli_parse_u64(value, SEED_MAX, &bench->seed);
+        return cli_parse_u64(value, SEED_MAX, &command->seed);
     case WORKERS:
-        return cli_parse_u64(value, WORKERS_MAX, &bench->workers) && bench->workers > 0;
+        return cli_parse_u64(value, WORKERS_MAX, &command->workers) && command->workers > 0;
     case RUNS:
-        return cli_parse_count(value, INT32_MAX, &bench->runs) && bench->runs > 0;
+        return cli_parse_count(value, INT32_MAX, &command->runs) && command->runs > 0;
     case RUN_TIMEOUT:
-        return cli_parse_duration(value, &bench->run_timeout_ns);
+        return cli_parse_duration(value, &command->run_timeout_ns);
     case CASE_TIMEOUT:
-        return cli_parse_duration(value, &bench->case_timeout_ns);
+        return cli_parse_duration(value, &command->case_timeout_ns);
     case QUIET:
         cli_progress_switch_off();
         return true;
     case TIME:
-        return cli_parse_duration(value, &bench->time_ns) && bench->time_ns > 0;
+        return cli_parse_duration(value, &command->time_ns) && command->time_ns > 0;
     case SHRINK:
-        bench->shrink_ns = 0;
-        bench->counts_shrinking = false;
-        return strcmp(value, "off") == 0 || cli_parse_duration(value, &bench->shrink_ns);
+        command->shrink_ns = 0;
+        command->counts_shrinking = false;
+        return strcmp(value, "off") == 0 || cli_parse_duration(value, &command->shrink_ns);
     default:
-        return take_list_or_text(bench, option, value);
+        return take_list_or_text(command, option, value);
     }
 }
 
 static bool take_word(struct arguments *arguments, const char *word) {
     if (arguments->verb != NULL) {
-        arguments->bench.given.words[arguments->bench.given.count++] = word;
+        arguments->command.given.words[arguments->command.given.count++] = word;
         return true;
     }
     for (uint32_t i = 0; i < KIT_COUNT(verbs); i++) {
@@ -495,11 +495,11 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
     option = option == &options[REPORTER] ? resolve_reporter(&value) : option;
     arguments->has[option - options] = true;
     if (option == &options[SHARD]) {
-        struct cli_shard *shard = &arguments->bench.shard;
+        struct cli_shard *shard = &arguments->command.shard;
         return cli_take_shard(option, value, &shard->number, &shard->count);
     }
-    note_if_deciding(arguments->bench.deciding_options, (enum option)(option - options), value);
-    if (take_value(&arguments->bench, (enum option)(option - options), value)) {
+    note_if_deciding(arguments->command.deciding_options, (enum option)(option - options), value);
+    if (take_value(&arguments->command, (enum option)(option - options), value)) {
         return true;
     }
     cli_usage_error("%s%s takes %s, not '%s'", dashes(option), option->name,
@@ -507,25 +507,25 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
     return false;
 }
 
-static int open_and_run(const struct verb *verb, struct cli_bench *bench) {
-    int status = cli_bench_open(bench);
-    status = status == CLI_OK ? verb->run(bench) : status;
+static int open_and_run(const struct verb *verb, struct kit_command *command) {
+    int status = kit_command_open(command);
+    status = status == CLI_OK ? verb->run(command) : status;
     cli_workers_end_kept();
-    kit_coverage_done(&bench->coverage);
-    kit_target_done(&bench->target);
-    return cli_worse(status, bench->stopped);
+    kit_coverage_done(&command->coverage);
+    kit_target_done(&command->target);
+    return cli_worse(status, command->stopped);
 }
 
 /* `info` leaves nothing behind, but workers read their scenario from a file. */
-static int run_in_scratch(const struct verb *verb, struct cli_bench *bench) {
+static int run_in_scratch(const struct verb *verb, struct kit_command *command) {
     char path[PATH_MAX];
-    bench->ignores_leaks = true;
-    bench->is_scratch = true;
-    int status = open_and_run(verb, bench);
-    if (bench->folder[0] != '\0') {
-        cli_bench_path(bench, CLI_BENCH_TARGET ".yaml", path);
+    command->ignores_leaks = true;
+    command->is_scratch = true;
+    int status = open_and_run(verb, command);
+    if (command->folder[0] != '\0') {
+        kit_command_path(command, KIT_COMMAND_TARGET ".yaml", path);
         remove(path);
-        rmdir(bench->folder);
+        rmdir(command->folder);
     }
     return status;
 }
@@ -543,14 +543,14 @@ static int choose_coverage(struct arguments *arguments) {
                                "--require-handlers");
     }
     if (arguments->verb->run == cli_plugin_test && !is_off) {
-        arguments->bench.measures = is_needed ? CLI_COVERAGE_ON : CLI_COVERAGE_OF_JAVA;
+        arguments->command.measures = is_needed ? CLI_COVERAGE_ON : CLI_COVERAGE_OF_JAVA;
     }
     return CLI_OK;
 }
 
 static int run_verb(struct arguments *arguments) {
     const struct verb *verb = arguments->verb;
-    struct kit_target_words *given = &arguments->bench.given;
+    struct kit_target_words *given = &arguments->command.given;
     if (given->count == 0 && given->class_path != NULL) {
         given->words[given->count++] = given->class_path;
     }
@@ -570,49 +570,48 @@ static int run_verb(struct arguments *arguments) {
             return CLI_USAGE;
         }
     }
-    if (arguments->bench.ndjson && verb->run == cli_plugin_info) {
+    if (arguments->command.ndjson && verb->run == cli_plugin_info) {
         return cli_usage_error("--format of plugin %s takes human|json, not 'ndjson'", verb->name);
     }
-    if (arguments->bench.is_smoke && arguments->bench.is_exhaustive) {
+    if (arguments->command.is_smoke && arguments->command.is_exhaustive) {
         return cli_usage_error("--smoke tries no fault points, so it contradicts --exhaustive");
     }
     if (verb->run == cli_plugin_fuzz) {
-        arguments->bench.debugs_replay = arguments->bench.debug;
-        arguments->bench.debug = false;
+        arguments->command.debugs_replay = arguments->command.debug;
+        arguments->command.debug = false;
     }
-    if (choose_coverage(arguments) != CLI_OK || !kit_known_are_cases(&arguments->bench.known)) {
+    if (choose_coverage(arguments) != CLI_OK || !kit_known_are_cases(&arguments->command.known)) {
         return CLI_USAGE;
     }
-    return verb->run == cli_plugin_info ? run_in_scratch(verb, &arguments->bench)
-                                        : open_and_run(verb, &arguments->bench);
+    return verb->run == cli_plugin_info ? run_in_scratch(verb, &arguments->command)
+                                        : open_and_run(verb, &arguments->command);
 }
 
 static int run(const struct cli *cli, int argc, char **argv) {
-    struct arguments arguments = {
-        .bench = {.cli = cli,
-                  .seed = 1,
-                  .time_ns = WG_MINUTE,
-                  .shrink_ns = 10 * WG_MINUTE,
-                  .counts_shrinking = true}};
+    struct arguments arguments = {.command = {.cli = cli,
+                                              .seed = 1,
+                                              .time_ns = WG_MINUTE,
+                                              .shrink_ns = 10 * WG_MINUTE,
+                                              .counts_shrinking = true}};
     const char **words = sim_must_zeros(10 * (size_t)argc * sizeof *words);
     int status;
-    arguments.bench.given.words = words;
-    arguments.bench.given.state_ignore = words + argc;
-    arguments.bench.given.content_ignore = words + 2 * (size_t)argc;
-    arguments.bench.given.selects_by = words + 3 * (size_t)argc;
-    arguments.bench.given.keep_tables = words + 4 * (size_t)argc;
-    arguments.bench.given.empty_tables = words + 5 * (size_t)argc;
-    arguments.bench.vary = words + 6 * (size_t)argc;
-    arguments.bench.history = words + 7 * (size_t)argc;
-    arguments.bench.scenarios = words + 8 * (size_t)argc;
-    arguments.bench.given.roles = words + 9 * (size_t)argc;
-    arguments.bench.deciding_options = sim_must(json_object());
+    arguments.command.given.words = words;
+    arguments.command.given.state_ignore = words + argc;
+    arguments.command.given.content_ignore = words + 2 * (size_t)argc;
+    arguments.command.given.selects_by = words + 3 * (size_t)argc;
+    arguments.command.given.keep_tables = words + 4 * (size_t)argc;
+    arguments.command.given.empty_tables = words + 5 * (size_t)argc;
+    arguments.command.vary = words + 6 * (size_t)argc;
+    arguments.command.history = words + 7 * (size_t)argc;
+    arguments.command.scenarios = words + 8 * (size_t)argc;
+    arguments.command.given.roles = words + 9 * (size_t)argc;
+    arguments.command.deciding_options = sim_must(json_object());
     if (cli_parse(&cli_command_plugin, argc, argv, take, &arguments, &status)) {
         status = run_verb(&arguments);
     }
-    json_decref(arguments.bench.deciding_options);
+    json_decref(arguments.command.deciding_options);
     free(words);
-    kit_known_done(&arguments.bench.known);
+    kit_known_done(&arguments.command.known);
     return status;
 }
 

@@ -109,16 +109,16 @@ static void the_code_of_a_reason_decides_whatever_its_wording(void **state) {
     struct wg_result_not_checked entry = {.check = words, .reason = words};
     struct wg_run_result run = {.not_checked = &entry, .not_checked_count = 1};
     struct kit_target target = target_of(&sinks[0]);
-    struct kit_mark mark = {0};
+    struct kit_case_result result = {0};
     (void)state;
-    assert_true(kit_mark_can_check(&mark, KIT_CLAIM_STATE, &target, &run));
+    assert_true(kit_result_can_check(&result, KIT_REQUIRES_STATE, &target, &run));
     entry.code = SIM_UNCHECKED_DOCUMENTS_VARY;
-    assert_false(kit_mark_can_check(&mark, KIT_CLAIM_STATE, &target, &run));
-    assert_string_equal(mark.happened, words);
+    assert_false(kit_result_can_check(&result, KIT_REQUIRES_STATE, &target, &run));
+    assert_string_equal(result.happened, words);
     for (enum sim_unchecked code = 0; code < SIM_UNCHECKED_COUNT; code++) {
         assert_int_equal(sim_unchecked_find(sim_unchecked_name(code)), code);
     }
-    free(mark.happened);
+    free(result.happened);
     kit_target_done(&target);
 }
 

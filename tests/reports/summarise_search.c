@@ -10,29 +10,29 @@
 #include <stdio.h>
 #include <string.h>
 
-static int summarise(struct cli_bench *bench, const struct wg_result_file *file) {
+static int summarise(struct kit_command *command, const struct wg_result_file *file) {
     struct wg_notices notices = {0};
-    struct kit_mark finding = {.name = "chaos"};
+    struct kit_case_result finding = {.name = "chaos"};
     static const struct kit_guided unguided;
     struct kit_search_outcome outcome = {
         .has_checked = true, .runs = file->run_count, .notices = &notices, .guided = &unguided};
     for (uint32_t i = 0; i < file->run_count && outcome.finding == NULL; i++) {
         kit_notices_add_run(&notices, &file->runs[i], false);
         finding.job.result = file->runs[i];
-        outcome.finding = kit_mark_outcome(&finding) ? &finding : NULL;
+        outcome.finding = kit_result_outcome(&finding) ? &finding : NULL;
         outcome.unchecked_runs += file->runs[i].verdict == WG_SKIPPED;
         outcome.why_unchecked = "it was skipped";
     }
     finding.job.result.replay = NULL;
     finding.remedy = sim_must_copy("");
     finding.repeat = sim_must_copy("waggle replay");
-    struct wg_overview summary = kit_fuzz_summary(bench, &outcome);
-    kit_output_overview(bench, &summary, json_object(), "", "");
+    struct wg_overview summary = kit_fuzz_summary(command, &outcome);
+    kit_output_overview(command, &summary, json_object(), "", "");
     int status = summary.verdict == WG_OVERVIEW_PASSED ? 0 : 1;
     wg_overview_done(&summary);
     wg_notices_done(&notices);
     finding.job = (struct cli_job){0};
-    kit_mark_done(&finding);
+    kit_result_done(&finding);
     return status;
 }
 
@@ -53,12 +53,12 @@ int main(int argc, char **argv) {
     static struct sim_exporter_options exporter = {.id = id};
     static struct sim_scenario scenario;
     static const char *words[] = {"recorder", NULL};
-    static struct cli_bench bench = {.given = {.words = words, .count = 1},
-                                     .target = {.source = &scenario, .exporter = &exporter}};
-    bench.json = strcmp(argv[2], "json") == 0;
-    bench.ndjson = strcmp(argv[2], "ndjson") == 0;
-    bench.fails_on_warning = argc > 3;
-    int status = summarise(&bench, &file);
+    static struct kit_command command = {.given = {.words = words, .count = 1},
+                                         .target = {.source = &scenario, .exporter = &exporter}};
+    command.json = strcmp(argv[2], "json") == 0;
+    command.ndjson = strcmp(argv[2], "ndjson") == 0;
+    command.fails_on_warning = argc > 3;
+    int status = summarise(&command, &file);
     wg_result_file_done(&file);
     return status;
 }

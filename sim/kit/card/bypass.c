@@ -20,17 +20,18 @@ static const struct wg_run_result *run_outage_case(struct kit_test *test) {
         return NULL;
     }
     kit_run_trials(test, &trials, 1);
-    const struct kit_mark *mark = trials.mark; /* a shrunk run may have lost its outage */
-    return bypass_in(&mark->repetition) != NULL ? &mark->repetition : &mark->job.result;
+    const struct kit_case_result *result =
+        trials.result; /* a shrunk run may have lost its outage */
+    return bypass_in(&result->repetition) != NULL ? &result->repetition : &result->job.result;
 }
 
-static void run_hidden_outage(struct cli_bench *bench, struct cli_job *ret_job) {
-    struct kit_plan plan = kit_case_plan(kit_case_named("sink-down"), &bench->target);
-    plan.seed = bench->seed;
-    if (cli_bench_job(bench, &plan, "proxy-check", true, ret_job)) {
+static void run_hidden_outage(struct kit_command *command, struct cli_job *ret_job) {
+    struct kit_plan plan = kit_case_plan(kit_case_named("sink-down"), &command->target);
+    plan.seed = command->seed;
+    if (kit_command_job(command, &plan, "proxy-check", true, ret_job)) {
         struct cli_sweep sweep = {.jobs = ret_job, .job_count = 1};
-        sweep.worker.reuses_programs = bench->reuses_programs;
-        cli_bench_run(bench, &sweep);
+        sweep.worker.reuses_programs = command->reuses_programs;
+        kit_command_run(command, &sweep);
     }
     if (ret_job->result.verdict == WG_FAILED && bypass_in(&ret_job->result) == NULL) {
         fputs("waggle: the exporter failed in an outage that checks its use of the proxy; "
@@ -41,22 +42,22 @@ static void run_hidden_outage(struct cli_bench *bench, struct cli_job *ret_job) 
 }
 
 void kit_find_bypass(struct kit_test *test, const struct wg_run_result *steady, bool has_cases) {
-    struct cli_bench *bench = test->bench;
-    const struct sim_exporter_options *exporter = bench->target.exporter;
+    struct kit_command *command = test->command;
+    const struct sim_exporter_options *exporter = command->target.exporter;
     struct cli_job job = {0};
     const char *reason = bypass_in(steady);
     bool is_guarded = exporter->database != NULL && exporter->disposable == 0; /* by the tracer */
     if (reason == NULL && exporter->sink.has_proxy && exporter->sink.lists_records && !is_guarded &&
-        steady->verdict == WG_PASSED && kit_target_can_repeat(&bench->target) &&
+        steady->verdict == WG_PASSED && kit_target_can_repeat(&command->target) &&
         !kit_test_is_over(test)) {
         const struct wg_run_result *run = has_cases ? run_outage_case(test) : NULL;
         if (run == NULL) {
-            run_hidden_outage(bench, &job);
+            run_hidden_outage(command, &job);
         }
         reason = bypass_in(run != NULL ? run : &job.result);
     }
     test->bypass = reason == NULL ? NULL : sim_must_copy(reason);
-    cli_bench_job_done(&job, reason != NULL);
+    kit_command_job_done(&job, reason != NULL);
 }
 
 static bool begins_with(const char *text, const char *prefix) {
@@ -73,22 +74,22 @@ static bool had_proxy_fault(const struct wg_run_result *run) {
     return any;
 }
 
-void kit_mark_bypassed_case(const struct kit_test *test, struct kit_mark *mark) {
-    const struct wg_run_result *run = &mark->job.result;
+void kit_result_bypassed_case(const struct kit_test *test, struct kit_case_result *result) {
+    const struct wg_run_result *run = &result->job.result;
     const char *reason = test->bypass != NULL ? test->bypass : bypass_in(run);
     if (test->bypass == NULL && reason != NULL && kit_counter(run, "reached.tcp.connect") == 0) {
         reason = "the exporter sent nothing to its sink in this case";
     }
-    if (reason != NULL && run->verdict == WG_PASSED && mark->verdict != WG_FAILED &&
+    if (reason != NULL && run->verdict == WG_PASSED && result->verdict != WG_FAILED &&
         had_proxy_fault(run)) {
-        kit_mark_not_tested(mark, reason, NULL);
+        kit_result_not_tested(result, reason, NULL);
     }
 }
 
-void kit_mark_bypassed_family(const struct kit_test *test, struct kit_mark *mark,
-                              const struct kit_family *family) {
-    if (test->bypass != NULL && mark->verdict == WG_PASSED &&
+void kit_result_bypassed_family(const struct kit_test *test, struct kit_case_result *result,
+                                const struct kit_family *family) {
+    if (test->bypass != NULL && result->verdict == WG_PASSED &&
         (begins_with(family->injections[0].event, "tcp.") || kit_family_needs_database(family))) {
-        kit_mark_not_tested(mark, test->bypass, NULL);
+        kit_result_not_tested(result, test->bypass, NULL);
     }
 }

@@ -8,9 +8,9 @@
 /* Sets `test->bypass`. Only an outage reveals some bypasses, so this runs one, whichever cases are
  * selected. `steady`: the fault-free run. `has_cases`: the card runs the built-in ones. */
 void kit_find_bypass(struct kit_test *test, const struct wg_run_result *steady, bool has_cases);
-/* These two change the final mark to "not tested" if that is due. A failure stands. */
-void kit_mark_bypassed_case(const struct kit_test *test, struct kit_mark *mark);
-void kit_mark_bypassed_family(const struct kit_test *test, struct kit_mark *mark,
-                              const struct kit_family *family);
+/* These two change the final result to "not tested" if that is due. A failure stands. */
+void kit_result_bypassed_case(const struct kit_test *test, struct kit_case_result *result);
+void kit_result_bypassed_family(const struct kit_test *test, struct kit_case_result *result,
+                                const struct kit_family *family);
 
 #endif

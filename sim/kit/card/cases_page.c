@@ -26,16 +26,19 @@ static const char about_needs[] =
 
 static const struct {
     const char *name, *needs;
-} claims[] = {
-    [KIT_CLAIM_STORED] = {"Losses", "`--database`, `--contents` or `--state`"},
-    [KIT_CLAIM_CALLS] = {"Calls", "Nothing"},
-    [KIT_CLAIM_ACKNOWLEDGED] = {"Records", "A `--database` or `--contents` that shows positions"},
-    [KIT_CLAIM_STATE] = {"State", "`--database`, `--state`, or `--contents` that lists documents. "
-                                  "If records are stored twice, also `--state-match at-least`"},
-    [KIT_CLAIM_CONTENT] = {"Values", "A `--database` or `--contents` that shows JSON documents"},
-    [KIT_CLAIM_SYNCED] = {"Durability", "`--database`; or as for losses, with `--proxy` or files "
-                                        "in `${run.folder}`"},
-    [KIT_CLAIM_RESOURCES] = {"Resources", "Nothing"},
+} requirements[] = {
+    [KIT_REQUIRES_STORED] = {"Losses", "`--database`, `--contents` or `--state`"},
+    [KIT_REQUIRES_CALLS] = {"Calls", "Nothing"},
+    [KIT_REQUIRES_ACKNOWLEDGED] = {"Records",
+                                   "A `--database` or `--contents` that shows positions"},
+    [KIT_REQUIRES_STATE] = {"State",
+                            "`--database`, `--state`, or `--contents` that lists documents. "
+                            "If records are stored twice, also `--state-match at-least`"},
+    [KIT_REQUIRES_CONTENT] = {"Values", "A `--database` or `--contents` that shows JSON documents"},
+    [KIT_REQUIRES_SYNCED] = {"Durability",
+                             "`--database`; or as for losses, with `--proxy` or files "
+                             "in `${run.folder}`"},
+    [KIT_REQUIRES_RESOURCES] = {"Resources", "Nothing"},
 };
 
 /* By the first part of an event's name. */
@@ -53,8 +56,8 @@ static void put_head(const char *title, FILE *out) {
 
 /* Up to the content of the last column. */
 static void begin_row(const char *name, const char *expected, const char *quick,
-                      enum kit_claim claim, FILE *out) {
-    fprintf(out, "| `%s` | %s | %s | %s |", name, expected, quick, claims[claim].name);
+                      enum kit_requirement requirement, FILE *out) {
+    fprintf(out, "| `%s` | %s | %s | %s |", name, expected, quick, requirements[requirement].name);
 }
 
 static void put_limits(const char *name, const char *limits, FILE *out) {
@@ -80,7 +83,8 @@ static void put_case(const struct kit_case *test, FILE *out) {
     if (test->capability == 0 && test->records == NULL && test->conditions[0].is_optional) {
         text_format(&needs, "; `n/a` if %s", test->conditions[0].otherwise);
     }
-    begin_row(test->name, test->expected, kit_quick_text(test, test->rank).text, test->claim, out);
+    begin_row(test->name, test->expected, kit_quick_text(test, test->rank).text, test->requirement,
+              out);
     fprintf(out, "%s |\n", needs.len == 0 ? "" : text_terminate(&needs) + 1);
     text_free(&needs);
 }
@@ -124,7 +128,7 @@ static bool has_event(const struct kit_family *family, const char *prefix) {
 static void put_family(const struct kit_family *family, FILE *out) {
     const char *separator = "";
     begin_row(family->name, family->expected, kit_quick_text(NULL, family->rank).text,
-              family->claim, out);
+              family->requirement, out);
     for (size_t i = 0; i < KIT_COUNT(sources); i++) {
         if (has_event(family, sources[i].prefix)) {
             fprintf(out, "%s %s", separator, sources[i].needs);
@@ -136,7 +140,7 @@ static void put_family(const struct kit_family *family, FILE *out) {
 
 static void put_families(FILE *out) {
     put_head("Enumerated cases", out);
-    begin_row(KIT_LOGS_CASE, KIT_LOGS_EXPECTED, "Yes", KIT_CLAIM_STORED, out);
+    begin_row(KIT_LOGS_CASE, KIT_LOGS_EXPECTED, "Yes", KIT_REQUIRES_STORED, out);
     fputs(" an empty sink for each run |\n", out);
     for (uint32_t i = 0; i < kit_family_count; i++) {
         put_family(&kit_families[i], out);
@@ -149,8 +153,8 @@ static void put_families(FILE *out) {
 
 void kit_cases_page(FILE *out) {
     fputs(introduction, out);
-    for (size_t i = 0; i < KIT_COUNT(claims); i++) {
-        fprintf(out, "| %s | %s |\n", claims[i].name, claims[i].needs);
+    for (size_t i = 0; i < KIT_COUNT(requirements); i++) {
+        fprintf(out, "| %s | %s |\n", requirements[i].name, requirements[i].needs);
     }
     fputs(about_needs, out);
     for (const struct kit_case_table *const *table = kit_case_tables; *table != NULL; table++) {

@@ -31,12 +31,12 @@ static const char *obstacle_in(const struct wg_run_result *run) {
                  "tests";
 }
 
-static const char *run_log(struct cli_bench *bench, enum kit_log log, struct cli_job *job) {
-    struct kit_plan plan = kit_database_log_plan(&bench->target, log);
+static const char *run_log(struct kit_command *command, enum kit_log log, struct cli_job *job) {
+    struct kit_plan plan = kit_database_log_plan(&command->target, log);
     char *name = cli_text("log-database-%d", (int)log + 1);
-    plan.seed = bench->seed;
-    if (cli_bench_job(bench, &plan, name, true, job)) {
-        cli_bench_run(bench, &(struct cli_sweep){.jobs = job, .job_count = 1});
+    plan.seed = command->seed;
+    if (kit_command_job(command, &plan, name, true, job)) {
+        kit_command_run(command, &(struct cli_sweep){.jobs = job, .job_count = 1});
     }
     kit_plan_done(&plan);
     free(name);
@@ -58,7 +58,7 @@ char *kit_find_database_points(struct kit_test *test, const struct wg_run_result
     for (uint32_t i = 0; i < KIT_LOG_COUNT; i++) {
         runs[i] = &jobs[i].result;
         if (obstacle == NULL && i != KIT_LOG_REPLICATED && !kit_test_is_over(test)) {
-            obstacle = run_log(test->bench, (enum kit_log)i, &jobs[i]);
+            obstacle = run_log(test->command, (enum kit_log)i, &jobs[i]);
         }
     }
     if (obstacle == NULL) {
@@ -66,7 +66,7 @@ char *kit_find_database_points(struct kit_test *test, const struct wg_run_result
     }
     char *reason = obstacle == NULL ? NULL : sim_must_copy(obstacle);
     for (uint32_t i = 0; i < KIT_LOG_COUNT; i++) {
-        cli_bench_job_done(&jobs[i], false);
+        kit_command_job_done(&jobs[i], false);
     }
     return reason;
 }

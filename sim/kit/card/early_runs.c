@@ -58,12 +58,12 @@ bool kit_take_early_run(struct kit_test *test, const char *name, struct cli_job 
         link = &(*link)->next;
     }
     struct kit_early_run *run = *link;
-    bool is_valid = run->has_reused == test->bench->reuses_programs;
+    bool is_valid = run->has_reused == test->command->reuses_programs;
     *link = run->next;
     if (is_valid) {
         *ret_job = run->job;
     } else {
-        cli_bench_job_done(&run->job, false);
+        kit_command_job_done(&run->job, false);
     }
     free(run);
     return is_valid;
@@ -73,7 +73,7 @@ void kit_early_runs_done(struct kit_test *test) {
     while (test->early_runs != NULL) {
         struct kit_early_run *run = test->early_runs;
         test->early_runs = run->next;
-        cli_bench_job_done(&run->job, false);
+        kit_command_job_done(&run->job, false);
         free(run);
     }
 }

@@ -22,18 +22,18 @@ bool kit_known_are_cases(const struct kit_known_failures *known) {
     return good;
 }
 
-void kit_known_mark(const struct kit_known_failures *known, struct kit_mark *mark) {
-    bool has_passed = mark->verdict == WG_PASSED;
-    for (size_t i = 0; i < known->count && (has_passed || mark->verdict == WG_SKIPPED); i++) {
+void kit_known_apply(const struct kit_known_failures *known, struct kit_case_result *result) {
+    bool has_passed = result->verdict == WG_PASSED;
+    for (size_t i = 0; i < known->count && (has_passed || result->verdict == WG_SKIPPED); i++) {
         const struct kit_known_failure *entry = &known->items[i];
-        const char *message = json_string_value(json_object_get(entry->messages, mark->name));
+        const char *message = json_string_value(json_object_get(entry->messages, result->name));
         if (message != NULL) {
             char *line = cli_text("known failure (%s): %s%s%s", entry->reason, message,
                                   has_passed ? "" : "; the rest was not tested: ",
-                                  has_passed ? "" : mark->happened);
-            kit_mark_not_tested(mark, line, NULL);
-            mark->does_not_apply = false;
-            mark->known_failure = entry->reason;
+                                  has_passed ? "" : result->happened);
+            kit_result_not_tested(result, line, NULL);
+            result->does_not_apply = false;
+            result->known_failure = entry->reason;
             free(line);
             return;
         }
@@ -41,26 +41,27 @@ void kit_known_mark(const struct kit_known_failures *known, struct kit_mark *mar
 }
 
 static bool has_passed(const struct kit_card *card, text_view name) {
-    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
-        if (text_is(name, mark->name)) {
-            return mark->verdict == WG_PASSED || mark->known_failure != NULL;
+    for (const struct kit_case_result *result = card->results; result < card->results + card->count;
+         result++) {
+        if (text_is(name, result->name)) {
+            return result->verdict == WG_PASSED || result->known_failure != NULL;
         }
     }
     return false;
 }
 
 bool kit_known_is_whole(const struct kit_test *test) {
-    const struct cli_bench *bench = test->bench;
-    return bench->scenarios[0] == NULL && bench->only == NULL && bench->skip == NULL &&
-           !bench->is_quick && !kit_test_is_over(test);
+    const struct kit_command *command = test->command;
+    return command->scenarios[0] == NULL && command->only == NULL && command->skip == NULL &&
+           !command->is_quick && !kit_test_is_over(test);
 }
 
 void kit_known_review(const struct kit_test *test, bool is_whole) {
-    const struct cli_bench *bench = test->bench;
+    const struct kit_command *command = test->command;
     is_whole = is_whole && has_passed(&test->card, text_of(kit_case_at(0)->name)) &&
                kit_card_totals(&test->card).failed == 0;
-    for (size_t i = 0; i < bench->known.count; i++) {
-        struct kit_known_failure *entry = &bench->known.items[i];
+    for (size_t i = 0; i < command->known.count; i++) {
+        struct kit_known_failure *entry = &command->known.items[i];
         entry->was_tested = true;
         for (text_view rest = text_of(entry->cases); rest.len > 0;) {
             text_view name = text_cut(&rest, ',');

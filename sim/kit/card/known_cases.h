@@ -7,7 +7,7 @@
 /* Whether the entries name only test cases. false after a message. */
 bool kit_known_are_cases(const struct kit_known_failures *known);
 /* A case in which a failure was accepted has not passed. */
-void kit_known_mark(const struct kit_known_failures *known, struct kit_mark *mark);
+void kit_known_apply(const struct kit_known_failures *known, struct kit_case_result *result);
 /* After the last case: sets `was_tested`. */
 void kit_known_review(const struct kit_test *test, bool is_whole);
 /* Whether no case was left out, other than by --shard. */

@@ -26,8 +26,8 @@ static bool read_from(const char *folder, const struct kit_card *card, struct wg
 
 struct wg_phrase kit_last_failure_read(const struct kit_test *test) {
     struct wg_phrase name = {""};
-    if (test->bench->out != NULL) {
-        read_from(test->bench->folder, &test->card, &name);
+    if (test->command->out != NULL) {
+        read_from(test->command->folder, &test->card, &name);
         return name;
     }
     struct sim_listing by_time = sim_list_folder(CLI_OUT_FOLDER, SIM_BY_VERSION);
@@ -43,11 +43,12 @@ struct wg_phrase kit_last_failure_read(const struct kit_test *test) {
 
 /* An earlier failure stays until its case has been decided again. */
 static const char *case_to_remember(const struct kit_card *card, const char *earlier) {
-    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
-        if (mark->verdict == WG_FAILED) {
-            return mark->name;
+    for (const struct kit_case_result *result = card->results; result < card->results + card->count;
+         result++) {
+        if (result->verdict == WG_FAILED) {
+            return result->name;
         }
-        if (strcmp(mark->name, earlier) == 0 && !kit_mark_is_not_tested(mark)) {
+        if (strcmp(result->name, earlier) == 0 && !kit_result_is_not_tested(result)) {
             earlier = "";
         }
     }
@@ -62,7 +63,7 @@ void kit_last_failure_write(const struct kit_test *test) {
         return;
     }
     char *text = cli_text("%s\n%s\n", test->card.naming.name, name);
-    cli_bench_path(test->bench, FILE_NAME, path);
+    kit_command_path(test->command, FILE_NAME, path);
     cli_replace_unless_input(path, text, strlen(text));
     free(text);
 }

@@ -31,36 +31,36 @@
 #define LONGEST_WAIT (24 * 60 * WG_MINUTE)
 #define PROBE_ATTEMPTS 2 /* one slow start must not hide the cases of declared capabilities */
 
-static bool make_folder(struct cli_bench *bench) {
+static bool make_folder(struct kit_command *command) {
     char now[32];
-    if (bench->is_scratch) {
+    if (command->is_scratch) {
         char *scratch = cli_scratch_folder();
         if (scratch == NULL) {
             cli_usage_error("cannot make a folder in %s (TMPDIR): %s", sim_scratch_root(),
                             strerror(errno));
             return false;
         }
-        snprintf(bench->folder, sizeof bench->folder, "%s", scratch);
+        snprintf(command->folder, sizeof command->folder, "%s", scratch);
         free(scratch);
         return true;
     }
     cli_utc_now(true, now, sizeof now);
-    snprintf(bench->folder, sizeof bench->folder, "waggle-out/%s-%ld", now, (long)getpid());
-    if (bench->out != NULL) {
-        snprintf(bench->folder, sizeof bench->folder, "%s", bench->out);
+    snprintf(command->folder, sizeof command->folder, "waggle-out/%s-%ld", now, (long)getpid());
+    if (command->out != NULL) {
+        snprintf(command->folder, sizeof command->folder, "%s", command->out);
     }
-    bool made = cli_make_folders(bench->folder);
+    bool made = cli_make_folders(command->folder);
     if (!made) {
-        cli_usage_error("cannot make %s: %s", bench->folder, strerror(errno));
+        cli_usage_error("cannot make %s: %s", command->folder, strerror(errno));
     }
     return made;
 }
 
 /* May start the command anew: nothing must have been done before. */
-static int bring_sanitizer(struct cli_bench *bench) {
-    struct kit_target *target = &bench->target;
+static int bring_sanitizer(struct kit_command *command) {
+    struct kit_target *target = &command->target;
     struct sim_exporter_options exporter = *target->exporter;
-    bool leaks = kit_target_is_in_process(target) && !bench->ignores_leaks && !bench->debug;
+    bool leaks = kit_target_is_in_process(target) && !command->ignores_leaks && !command->debug;
     struct sim_scenario alone = {.path = target->source->path,
                                  .secrets = target->source->secrets,
                                  .exporters = &exporter,
@@ -69,47 +69,47 @@ static int bring_sanitizer(struct cli_bench *bench) {
     struct sim_scenario *list = &alone;
     int status =
         cli_announce_foreign(&(struct cli_selection){.scenarios = &list, .count = 1}, false);
-    target->ignores_leaks = bench->ignores_leaks;
+    target->ignores_leaks = command->ignores_leaks;
     bool is_isolated_object = exporter.isolated != 0 && exporter.program_json == NULL;
-    target->checks_leaks = is_isolated_object ? !bench->ignores_leaks /* its runs will tell */
+    target->checks_leaks = is_isolated_object ? !command->ignores_leaks /* its runs will tell */
                                               : leaks && cli_can_find_leaks();
-    bench->has_libfuzzer = kit_target_is_shared_object(target) &&
-                           cli_plugin_names(exporter.path, "LLVMFuzzerRunDriver");
+    command->has_libfuzzer = kit_target_is_shared_object(target) &&
+                             cli_plugin_names(exporter.path, "LLVMFuzzerRunDriver");
     return status;
 }
 
 /* An isolated exporter may be slow to start, and may have one server for all runs. */
-static void set_defaults(struct cli_bench *bench) {
-    const struct sim_exporter_options *exporter = bench->target.exporter;
+static void set_defaults(struct kit_command *command) {
+    const struct sim_exporter_options *exporter = command->target.exporter;
     bool isolated = exporter->isolated != 0 || exporter->url != NULL;
     bool shares_nothing = exporter->service != 0 || exporter->sink.storage == SIM_STORAGE_PER_RUN;
     const char *reuse = getenv("WAGGLE_REUSE");
-    bench->reuses_programs = exporter->program_json != NULL &&
-                             kit_target_can_repeat(&bench->target) &&
-                             (reuse == NULL || strcmp(reuse, "0") != 0);
-    bench->default_workers = bench->workers == 0;
-    if (bench->default_workers) {
-        bench->workers = isolated && !shares_nothing ? 1 : cli_bench_processors();
+    command->reuses_programs = exporter->program_json != NULL &&
+                               kit_target_can_repeat(&command->target) &&
+                               (reuse == NULL || strcmp(reuse, "0") != 0);
+    command->default_workers = command->workers == 0;
+    if (command->default_workers) {
+        command->workers = isolated && !shares_nothing ? 1 : kit_command_processors();
     }
-    if (bench->run_timeout_ns == 0) {
-        bench->run_timeout_ns = kit_usual_run_timeout(exporter);
+    if (command->run_timeout_ns == 0) {
+        command->run_timeout_ns = kit_usual_run_timeout(exporter);
     }
-    if (bench->case_timeout_ns == 0 && !bench->debug) {
-        int64_t wait = exporter->stall_limit > bench->run_timeout_ns ? exporter->stall_limit
-                                                                     : bench->run_timeout_ns;
+    if (command->case_timeout_ns == 0 && !command->debug) {
+        int64_t wait = exporter->stall_limit > command->run_timeout_ns ? exporter->stall_limit
+                                                                       : command->run_timeout_ns;
         wait = wait < LONGEST_WAIT ? wait : LONGEST_WAIT;
-        bench->case_timeout_ns = WAITS_IN_CASE * (wait > USUAL_WAIT ? wait : USUAL_WAIT);
+        command->case_timeout_ns = WAITS_IN_CASE * (wait > USUAL_WAIT ? wait : USUAL_WAIT);
     }
 }
 
 /* A single word is started as a program, which fails for a script without that permission. */
-static void suggest_interpreter(const struct cli_bench *bench) {
+static void suggest_interpreter(const struct kit_command *command) {
     static const char *const interpreters[][2] = {
         {".py", "python3"}, {".js", "node"}, {".mjs", "node"}, {".rb", "ruby"}, {".sh", "sh"}};
-    const char *file = bench->given.words[0], *extension = strrchr(file, '.');
+    const char *file = command->given.words[0], *extension = strrchr(file, '.');
     const char *interpreter = "INTERPRETER";
-    if (bench->target.exporter->program_json == NULL || kit_target_is_jar(&bench->target) ||
-        kit_target_is_scenario(&bench->given) || access(file, F_OK) != 0 ||
+    if (command->target.exporter->program_json == NULL || kit_target_is_jar(&command->target) ||
+        kit_target_is_scenario(&command->given) || access(file, F_OK) != 0 ||
         access(file, X_OK) == 0) {
         return;
     }
@@ -122,92 +122,97 @@ static void suggest_interpreter(const struct cli_bench *bench) {
     free(word);
 }
 
-static unsigned probe_seconds(const struct cli_bench *bench) {
-    return (unsigned)(bench->run_timeout_ns / WG_SECOND) + 1;
+static unsigned probe_seconds(const struct kit_command *command) {
+    return (unsigned)(command->run_timeout_ns / WG_SECOND) + 1;
 }
 
 /* A JVM starts slowly, and a successful probe has validated the exporter too. */
-static int validate_target(struct cli_bench *bench, struct sim_scenario *scenario) {
+static int validate_target(struct kit_command *command, struct sim_scenario *scenario) {
     struct cli_selection selection = {.scenarios = &scenario, .count = 1};
     int status = cli_prepare_exporters(&selection);
     if (status != CLI_OK) {
         return status;
     }
-    bench->was_probed = kit_target_is_jar(&bench->target) &&
-                        kit_probe_quietly(scenario, probe_seconds(bench), &bench->target.traits);
-    return bench->was_probed ? CLI_OK
-                             : cli_try_exporters(&selection, 1, bench->run_timeout_ns, false);
+    command->was_probed =
+        kit_target_is_jar(&command->target) &&
+        kit_probe_quietly(scenario, probe_seconds(command), &command->target.traits);
+    return command->was_probed ? CLI_OK
+                               : cli_try_exporters(&selection, 1, command->run_timeout_ns, false);
 }
 
-static int try_target(struct cli_bench *bench) {
+static int try_target(struct kit_command *command) {
     struct kit_plan plan = {.keys = kit_parse("duration: 1s")};
     struct cli_job job;
     int status = CLI_INTERNAL;
-    kit_feedback_request(&bench->target, CLI_BENCH_TARGET);
-    if (cli_bench_job(bench, &plan, CLI_BENCH_TARGET, true, &job)) {
-        status = validate_target(bench, (struct sim_scenario *)job.scenario);
+    kit_feedback_request(&command->target, KIT_COMMAND_TARGET);
+    if (kit_command_job(command, &plan, KIT_COMMAND_TARGET, true, &job)) {
+        status = validate_target(command, (struct sim_scenario *)job.scenario);
     }
     if (status != CLI_OK) {
-        suggest_interpreter(bench);
+        suggest_interpreter(command);
     }
-    status = bench->stopped == CLI_USAGE ? CLI_USAGE : status;
-    for (int i = 0; i < PROBE_ATTEMPTS && status == CLI_OK && !bench->was_probed; i++) {
-        bench->was_probed = kit_probe(job.scenario, probe_seconds(bench), &bench->target.traits);
+    status = command->stopped == CLI_USAGE ? CLI_USAGE : status;
+    for (int i = 0; i < PROBE_ATTEMPTS && status == CLI_OK && !command->was_probed; i++) {
+        command->was_probed =
+            kit_probe(job.scenario, probe_seconds(command), &command->target.traits);
     }
-    cli_bench_job_done(&job, true);
-    status = status == CLI_OK ? kit_variants_make(bench, plan) : status;
+    kit_command_job_done(&job, true);
+    status = status == CLI_OK ? kit_variants_make(command, plan) : status;
     kit_plan_done(&plan);
     return status;
 }
 
 /* A debugger should show the user's own code, without probes. */
-static bool measures_coverage(const struct cli_bench *bench) {
-    bool is_default = kit_target_is_jar(&bench->target) && !bench->debug;
-    return bench->measures == CLI_COVERAGE_ON ||
-           (bench->measures == CLI_COVERAGE_OF_JAVA && is_default);
+static bool measures_coverage(const struct kit_command *command) {
+    bool is_default = kit_target_is_jar(&command->target) && !command->debug;
+    return command->measures == CLI_COVERAGE_ON ||
+           (command->measures == CLI_COVERAGE_OF_JAVA && is_default);
 }
 
-int cli_bench_open(struct cli_bench *bench) {
-    bench->revise = kit_revise_result;
-    if (!kit_target_load(&bench->given, &bench->target)) {
+int kit_command_open(struct kit_command *command) {
+    command->revise = kit_revise_result;
+    if (!kit_target_load(&command->given, &command->target)) {
         return CLI_USAGE;
     }
-    cli_exporter_files_add_as_input(bench->target.source);
-    struct cli_selection source = {.scenarios = &bench->target.source, .count = 1};
-    if (bench->debug && !cli_start_debugging(&source, &bench->run_timeout_ns)) {
+    cli_exporter_files_add_as_input(command->target.source);
+    struct cli_selection source = {.scenarios = &command->target.source, .count = 1};
+    if (command->debug && !cli_start_debugging(&source, &command->run_timeout_ns)) {
         return CLI_USAGE;
     }
-    bench->workers = bench->debug ? 1 : bench->workers;
-    int status = bring_sanitizer(bench);
+    command->workers = command->debug ? 1 : command->workers;
+    int status = bring_sanitizer(command);
     if (status != CLI_OK) {
         return status;
     }
-    if ((bench->junit != NULL && !cli_can_write_file(bench->junit, SIM_OUTPUT_JUNIT)) ||
-        (bench->html != NULL && !cli_can_write_file(bench->html, SIM_OUTPUT_HTML)) ||
-        !make_folder(bench) || !kit_out_folder_open(bench->folder, measures_coverage(bench))) {
+    if ((command->junit != NULL && !cli_can_write_file(command->junit, SIM_OUTPUT_JUNIT)) ||
+        (command->html != NULL && !cli_can_write_file(command->html, SIM_OUTPUT_HTML)) ||
+        !make_folder(command) ||
+        !kit_out_folder_open(command->folder, measures_coverage(command))) {
         return CLI_USAGE;
     }
-    cli_remove_files(bench->folder, KIT_SHARD_FILE); /* an earlier one must not pass for this one */
-    if (kit_baselines_load(bench) != CLI_OK) {
+    cli_remove_files(command->folder,
+                     KIT_SHARD_FILE); /* an earlier one must not pass for this one */
+    if (kit_baselines_load(command) != CLI_OK) {
         return CLI_USAGE;
     }
-    kit_target_set_folder(&bench->target, bench->folder);
-    if (bench->target.workload != NULL && !kit_copy_own_models(&bench->target, bench->folder)) {
-        return cli_usage_error("cannot copy the BPMN files to %s: %s", bench->folder,
+    kit_target_set_folder(&command->target, command->folder);
+    if (command->target.workload != NULL &&
+        !kit_copy_own_models(&command->target, command->folder)) {
+        return cli_usage_error("cannot copy the BPMN files to %s: %s", command->folder,
                                strerror(errno));
     }
-    bench->target.skipped = bench->skip;
-    bench->target.is_on_quick_card = bench->is_quick;
-    set_defaults(bench);
+    command->target.skipped = command->skip;
+    command->target.is_on_quick_card = command->is_quick;
+    set_defaults(command);
     sim_work_init();
-    if (kit_target_is_jar(&bench->target) && !kit_feedback_start(&bench->target)) {
+    if (kit_target_is_jar(&command->target) && !kit_feedback_start(&command->target)) {
         return cli_usage_error("cannot make a folder in %s (TMPDIR): %s", sim_scratch_root(),
                                strerror(errno));
     }
-    if (measures_coverage(bench)) {
-        status = kit_coverage_start(&bench->coverage, &bench->target, bench->own_code);
+    if (measures_coverage(command)) {
+        status = kit_coverage_start(&command->coverage, &command->target, command->own_code);
     }
-    status = status == CLI_OK ? try_target(bench) : status;
+    status = status == CLI_OK ? try_target(command) : status;
     sim_work_set_phase(SIM_FOR_CASES);
     return status;
 }

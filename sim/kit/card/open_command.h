@@ -5,6 +5,6 @@
 #include "sim/kit/target/command.h"
 
 /* Loads and checks the target, and makes the folder. An exit code. */
-int cli_bench_open(struct cli_bench *bench);
+int kit_command_open(struct kit_command *command);
 
 #endif

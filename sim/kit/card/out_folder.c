@@ -13,7 +13,7 @@
 
 #define TARGET_FILE "target.yaml"
 #define FIXED_NAMES                                                                                \
-    TARGET_FILE, CLI_BENCH_OUTPUT, KIT_CARD_FILE, "card-summary.txt", "finding.life",              \
+    TARGET_FILE, KIT_COMMAND_OUTPUT, KIT_CARD_FILE, "card-summary.txt", "finding.life",            \
         "finding.txt", KIT_UNREACHED_FILE
 
 static bool has_file(const char *folder, const char *name) {
@@ -27,7 +27,7 @@ static bool has_file(const char *folder, const char *name) {
 static bool has_generated_target(const char *folder) {
     size_t len;
     char *path = cli_text("%s/" TARGET_FILE, folder), *text = cli_file_bytes(path, &len);
-    const char *name = "\nname: " CLI_BENCH_TARGET "\n", *duration = "\nduration: 1s\n";
+    const char *name = "\nname: " KIT_COMMAND_TARGET "\n", *duration = "\nduration: 1s\n";
     bool is_generated = text != NULL && memmem(text, len, name, strlen(name)) != NULL &&
                         memmem(text, len, duration, strlen(duration)) != NULL;
     free(text);
@@ -50,7 +50,7 @@ bool kit_out_folder_open(const char *folder, bool has_coverage) {
     static const char *const usual[] = {FIXED_NAMES, NULL};
     static const char *const with_coverage[] = {FIXED_NAMES, "lcov.info", "jacoco.exec", NULL};
     bool is_ours = has_generated_target(folder) || has_file(folder, KIT_SHARD_FILE) ||
-                   (has_file(folder, TARGET_FILE) && has_file(folder, CLI_BENCH_OUTPUT)) ||
+                   (has_file(folder, TARGET_FILE) && has_file(folder, KIT_COMMAND_OUTPUT)) ||
                    has_only_reports(folder);
     return cli_out_folder_open(folder, is_ours, has_coverage ? with_coverage : usual);
 }

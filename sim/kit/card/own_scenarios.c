@@ -86,11 +86,11 @@ static bool are_cases(const struct kit_own_scenarios *all, const char *list) {
     return good;
 }
 
-bool kit_own_scenarios_load(const struct cli_bench *bench, struct kit_own_scenarios *ret) {
+bool kit_own_scenarios_load(const struct kit_command *command, struct kit_own_scenarios *ret) {
     *ret = (struct kit_own_scenarios){0};
-    for (const char **path = bench->scenarios; *path != NULL; path++) {
+    for (const char **path = command->scenarios; *path != NULL; path++) {
         uint32_t before = ret->count;
-        if (!cli_each_scenario_file(*path, load_file, &(struct loading){&bench->target, ret})) {
+        if (!cli_each_scenario_file(*path, load_file, &(struct loading){&command->target, ret})) {
             return false;
         }
         if (ret->count == before) {
@@ -98,7 +98,7 @@ bool kit_own_scenarios_load(const struct cli_bench *bench, struct kit_own_scenar
             return false;
         }
     }
-    return are_cases(ret, bench->only) && are_cases(ret, bench->skip);
+    return are_cases(ret, command->only) && are_cases(ret, command->skip);
 }
 
 static bool load_if_scenario(struct loading loading, const char *path) {
@@ -129,53 +129,53 @@ void kit_own_scenarios_done(struct kit_own_scenarios *scenarios) {
 
 /* --- running ---------------------------------------------------------------------------------- */
 
-static bool make_job(struct cli_bench *bench, const struct kit_own_scenario *own, uint64_t index,
-                     struct cli_job *ret_job) {
+static bool make_job(struct kit_command *command, const struct kit_own_scenario *own,
+                     uint64_t index, struct cli_job *ret_job) {
     const struct sim_scenario *scenario = own->scenario;
     char *name = cli_text("%.64s-%" PRIu64, own->name, own->first_run + index);
-    bool is_made = cli_bench_job_of_copy(bench, *scenario, name, true, ret_job);
+    bool is_made = kit_command_job_of_copy(command, *scenario, name, true, ret_job);
     bool is_finding = index == 0 && scenario->finding_seed != 0;
-    ret_job->seed = is_finding ? scenario->finding_seed : bench->seed + index;
+    ret_job->seed = is_finding ? scenario->finding_seed : command->seed + index;
     ret_job->is_fresh = is_finding || scenario->checks_leaks != 0;
     free(name);
     return is_made;
 }
 
-bool kit_own_scenario_job(struct cli_bench *bench, const struct kit_own_scenarios *scenarios,
+bool kit_own_scenario_job(struct kit_command *command, const struct kit_own_scenarios *scenarios,
                           uint32_t index, struct cli_job *ret_job) {
-    return make_job(bench, &scenarios->items[index], 0, ret_job);
+    return make_job(command, &scenarios->items[index], 0, ret_job);
 }
 
 static bool make_run(struct kit_test *test, const struct kit_trials *trials,
                      struct kit_trial *trial) {
-    return make_job(test->bench, trials->ctx, trial->index, &trial->job);
+    return make_job(test->command, trials->ctx, trial->index, &trial->job);
 }
 
 static void decide_run(const struct kit_test *test, const struct kit_own_scenario *own,
-                       struct kit_mark *mark) {
-    static const struct kit_case row = {.claim = KIT_CLAIM_STORED};
-    struct kit_target target = test->bench->target;
+                       struct kit_case_result *result) {
+    static const struct kit_case row = {.requirement = KIT_REQUIRES_STORED};
+    struct kit_target target = test->command->target;
     target.exporter = &own->scenario->exporters[own->exporter];
-    kit_mark_case(mark, &row, &target);
-    kit_mark_bypassed_case(test, mark);
+    kit_result_decide(result, &row, &target);
+    kit_result_bypassed_case(test, result);
     /* Such as a fault that never began, which the card does not hold against an exporter. */
-    const struct wg_result_violation *other = wg_failure_cause(&mark->job.result);
-    if (mark->verdict == WG_PASSED && other != NULL) {
-        kit_mark_not_tested(mark, other->message, NULL);
+    const struct wg_result_violation *other = wg_failure_cause(&result->job.result);
+    if (result->verdict == WG_PASSED && other != NULL) {
+        kit_result_not_tested(result, other->message, NULL);
     }
 }
 
 static bool take_run(struct kit_test *test, const struct kit_trials *trials,
                      struct kit_trial *trial) {
     struct kit_own_scenario *own = trials->ctx;
-    struct kit_mark *mark = trials->mark;
-    kit_mark_keep(mark, &trial->job);
-    own->is_decided = kit_outcome_of(&mark->job) != KIT_NOTHING_SEEN;
-    decide_run(test, own, mark);
-    if (mark->verdict == WG_PASSED) {
+    struct kit_case_result *result = trials->result;
+    kit_result_keep(result, &trial->job);
+    own->is_decided = kit_outcome_of(&result->job) != KIT_NOTHING_SEEN;
+    decide_run(test, own, result);
+    if (result->verdict == WG_PASSED) {
         own->checked++;
-        own->has_asserted |= kit_excuse(&mark->job.result, SIM_UNCHECKED_ASSERTION) == NULL;
-        kit_mark_not_tested(mark, "not run to its end", NULL);
+        own->has_asserted |= kit_excuse(&result->job.result, SIM_UNCHECKED_ASSERTION) == NULL;
+        kit_result_not_tested(result, "not run to its end", NULL);
     }
     return !own->is_decided;
 }
@@ -183,11 +183,11 @@ static bool take_run(struct kit_test *test, const struct kit_trials *trials,
 static void end_runs(struct kit_test *test, const struct kit_trials *trials) {
     const struct kit_own_scenario *own = trials->ctx;
     (void)test;
-    wg_notices_weigh_idle_faults(&trials->mark->notices, (uint32_t)trials->count);
+    wg_notices_weigh_idle_faults(&trials->result->notices, (uint32_t)trials->count);
     if (!own->is_decided && own->checked > 0) {
-        kit_mark_passed(trials->mark, cli_text("%" PRIu64 " of %" PRIu64 " seeds checked%s",
-                                               own->checked, trials->count,
-                                               own->has_asserted ? "" : ", without assertions"));
+        kit_result_passed(trials->result,
+                          cli_text("%" PRIu64 " of %" PRIu64 " seeds checked%s", own->checked,
+                                   trials->count, own->has_asserted ? "" : ", without assertions"));
     }
 }
 
@@ -198,22 +198,21 @@ void kit_own_scenarios_run(struct kit_test *test, const struct kit_own_scenarios
     for (uint32_t i = 0; i < scenarios->count; i++) {
         struct kit_own_scenario *own = &scenarios->items[i];
         uint32_t seeds =
-            test->bench->is_exhaustive ? own->scenario->seeds_ci : own->scenario->seeds_demo;
+            test->command->is_exhaustive ? own->scenario->seeds_ci : own->scenario->seeds_demo;
         if (!kit_test_wants(test, own->name)) {
             continue;
         }
         own->first_run = runs + 1;
         runs += seeds;
-        if (kit_shard_has(test->bench, i)) {
-            list[count] =
-                (struct kit_trials){.mark = kit_test_add(test, own->name, EXPECTED),
-                                    .count = seeds,
-                                    .make = make_run,
-                                    .take = take_run,
-                                    .end = end_runs,
-                                    .ctx = own};
-            list[count].mark->runs_own_scenario = true;
-            list[count++].mark->place = i + 1;
+        if (kit_shard_has(test->command, i)) {
+            list[count] = (struct kit_trials){.result = kit_test_add(test, own->name, EXPECTED),
+                                              .count = seeds,
+                                              .make = make_run,
+                                              .take = take_run,
+                                              .end = end_runs,
+                                              .ctx = own};
+            list[count].result->runs_own_scenario = true;
+            list[count++].result->place = i + 1;
             test->progress.total += seeds;
         }
     }

@@ -12,13 +12,13 @@ struct kit_own_scenarios {
 };
 
 /* Also checks the names in --only and --skip. false after a message; to be done in both cases. */
-bool kit_own_scenarios_load(const struct cli_bench *bench, struct kit_own_scenarios *ret);
+bool kit_own_scenarios_load(const struct kit_command *command, struct kit_own_scenarios *ret);
 /* The findings that `fuzz --save` has written as scenarios to this file or folder; there may be
  * none. The same as above otherwise. */
 bool kit_saved_scenarios_load(const struct kit_target *target, const char *path,
                               struct kit_own_scenarios *ret);
 /* The run of a finding's seed, or else the first one. */
-bool kit_own_scenario_job(struct cli_bench *bench, const struct kit_own_scenarios *scenarios,
+bool kit_own_scenario_job(struct kit_command *command, const struct kit_own_scenarios *scenarios,
                           uint32_t index, struct cli_job *ret_job);
 /* Adds them to the card, which borrows their names, and runs them. */
 void kit_own_scenarios_run(struct kit_test *test, const struct kit_own_scenarios *scenarios);

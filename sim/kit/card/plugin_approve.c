@@ -21,9 +21,9 @@
 enum { CHANGES_SHOWN = 10, HEAD_BYTES = 400, BLOCK_BYTES = 1 << 16 };
 
 struct approval {
-    struct cli_bench *bench;
+    struct kit_command *command;
     char *state, *records; /* in the approved folder */
-    char *new_records;     /* in the bench's */
+    char *new_records;     /* in the command's */
     bool keeps_records;
 };
 
@@ -74,8 +74,8 @@ static int check_ownership(const struct approval *a) {
         return cli_usage_error("%s is not part of an approved state, and is not replaced",
                                a->state);
     }
-    if (a->keeps_records && a->bench->history[0] != NULL &&
-        !have_same_bytes(a->records, a->bench->target.history)) {
+    if (a->keeps_records && a->command->history[0] != NULL &&
+        !have_same_bytes(a->records, a->command->target.history)) {
         return cli_usage_error("%s differs from --history; delete that file to replace it, or "
                                "leave out --history to keep it",
                                a->records);
@@ -87,9 +87,9 @@ static int provide_records(const struct approval *a) {
     if (!cli_make_parent_folders(a->new_records)) {
         return cli_usage_error("cannot write %s: %s", a->new_records, strerror(errno));
     }
-    return a->keeps_records ? copy_file(a->records, a->new_records)
-           : a->bench->history[0] != NULL ? copy_file(a->bench->target.history, a->new_records)
-                                          : kit_simulate_history(a->bench, a->new_records);
+    return a->keeps_records                 ? copy_file(a->records, a->new_records)
+           : a->command->history[0] != NULL ? copy_file(a->command->target.history, a->new_records)
+                                            : kit_simulate_history(a->command, a->new_records);
 }
 
 static void print_line(const char *label, text_view line) {
@@ -146,49 +146,49 @@ static int install(const struct approval *a, const char *proposal) {
         printf("approved %zu rows for %" PRIu64 " records: %s %s\n", now.rows.count, now.records,
                had_state && changes == 0 && before.version == now.version ? "nothing has changed in"
                                                                           : "review and commit",
-               a->bench->target.approved);
+               a->command->target.approved);
     }
-    if (status == CLI_OK && a->bench->history[0] != NULL) {
-        kit_warn_of_production_data(a->bench->target.approved);
+    if (status == CLI_OK && a->command->history[0] != NULL) {
+        kit_warn_of_production_data(a->command->target.approved);
     }
     sim_approved_done(&before);
     sim_approved_done(&now);
     return status;
 }
 
-static void print_failure(const struct cli_bench *bench, struct kit_mark *mark) {
-    struct kit_naming naming = kit_naming_of(&bench->given, &bench->target);
+static void print_failure(const struct kit_command *command, struct kit_case_result *result) {
+    struct kit_naming naming = kit_naming_of(&command->given, &command->target);
     struct wg_overview summary = {.verdict = WG_OVERVIEW_FAILED};
-    char *headline = kit_story_headline(&naming, mark);
-    mark->remedy = kit_word_options(wg_advice(kit_mark_violation(mark)),
-                                    kit_target_is_scenario(&bench->given));
+    char *headline = kit_story_headline(&naming, result);
+    result->remedy = kit_word_options(wg_advice(kit_result_violation(result)),
+                                      kit_target_is_scenario(&command->given));
     kit_set_verbose_hint(&summary);
     wg_overview_set_subject(&summary, "nothing was approved");
     wg_overview_set_answer(&summary, "%s", headline);
-    kit_story_add(&summary, &naming, mark, NULL, true);
+    kit_story_add(&summary, &naming, result, NULL, true);
     if (sim_is_verbose()) {
-        print_line("violation", text_of(mark->happened));
+        print_line("violation", text_of(result->happened));
     }
     wg_overview_print(&summary, WG_LINES_STORY, stdout);
     wg_overview_done(&summary);
     free(headline);
 }
 
-static int conclude(const struct approval *a, struct kit_mark *mark) {
-    struct cli_bench *bench = a->bench;
-    kit_mark_outcome(mark);
-    const struct wg_result_violation *violation = kit_mark_violation(mark);
-    if (violation == NULL || mark->job.result.verdict == WG_ERROR) {
-        return cli_usage_error("nothing was approved: %s", mark->happened);
+static int conclude(const struct approval *a, struct kit_case_result *result) {
+    struct kit_command *command = a->command;
+    kit_result_outcome(result);
+    const struct wg_result_violation *violation = kit_result_violation(result);
+    if (violation == NULL || result->job.result.verdict == WG_ERROR) {
+        return cli_usage_error("nothing was approved: %s", result->happened);
     }
     if (strcmp(violation->reason, "not-approved") != 0) {
-        kit_approved_case->diagnose(&(struct kit_test){.bench = bench}, kit_approved_case, mark,
-                                    &kit_reruns);
-        print_failure(bench, mark);
+        kit_approved_case->diagnose(&(struct kit_test){.command = command}, kit_approved_case,
+                                    result, &kit_reruns);
+        print_failure(command, result);
         return CLI_FAILED;
     }
-    char *folder = cli_run_dir_of_run(bench->folder, &mark->job.result);
-    char *proposal = cli_text(SIM_PROPOSAL_FILE, folder, bench->target.exporter->id);
+    char *folder = cli_run_dir_of_run(command->folder, &result->job.result);
+    char *proposal = cli_text(SIM_PROPOSAL_FILE, folder, command->target.exporter->id);
     int status = install(a, proposal);
     free(proposal);
     free(folder);
@@ -196,33 +196,33 @@ static int conclude(const struct approval *a, struct kit_mark *mark) {
 }
 
 static int export_records(const struct approval *a, const char *folder) {
-    struct cli_bench *bench = a->bench;
-    struct kit_mark mark = kit_new_mark("approve", "");
-    struct kit_plan plan = kit_case_plan(kit_approved_case, &bench->target);
-    json_t *setup = kit_setup_with_history(bench, folder, NULL);
+    struct kit_command *command = a->command;
+    struct kit_case_result result = kit_new_case_result("approve", "");
+    struct kit_plan plan = kit_case_plan(kit_approved_case, &command->target);
+    json_t *setup = kit_setup_with_history(command, folder, NULL);
     plan.exporter = setup;
-    plan.seed = bench->seed;
-    if (cli_bench_job(bench, &plan, mark.name, true, &mark.job)) {
-        struct cli_sweep sweep = {.jobs = &mark.job, .job_count = 1};
-        sweep.worker.run_dir = bench->folder;
-        mark.job.foreign = true;
-        cli_bench_run(bench, &sweep);
+    plan.seed = command->seed;
+    if (kit_command_job(command, &plan, result.name, true, &result.job)) {
+        struct cli_sweep sweep = {.jobs = &result.job, .job_count = 1};
+        sweep.worker.run_dir = command->folder;
+        result.job.foreign = true;
+        kit_command_run(command, &sweep);
     }
-    int status = bench->stopped != 0 ? bench->stopped : conclude(a, &mark);
-    kit_mark_done(&mark);
+    int status = command->stopped != 0 ? command->stopped : conclude(a, &result);
+    kit_result_done(&result);
     kit_plan_done(&plan);
     json_decref(setup);
     return status;
 }
 
-int cli_plugin_approve(struct cli_bench *bench) {
-    const char *approved = bench->target.approved;
+int cli_plugin_approve(struct kit_command *command) {
+    const char *approved = command->target.approved;
     if (approved == NULL) {
         return cli_usage_error("plugin approve needs --approved DIR, or `sink.approved`");
     }
     char folder[PATH_MAX];
-    cli_bench_path(bench, "to-approve", folder);
-    struct approval a = {bench, cli_text(SIM_APPROVED_STATE, approved),
+    kit_command_path(command, "to-approve", folder);
+    struct approval a = {command, cli_text(SIM_APPROVED_STATE, approved),
                          cli_text(SIM_APPROVED_RECORDS, approved),
                          cli_text(SIM_APPROVED_RECORDS, folder), false};
     a.keeps_records = access(a.records, F_OK) == 0;

@@ -35,14 +35,14 @@ static json_t *capabilities_in(uint32_t used) {
     return names;
 }
 
-static json_t *describe(const struct cli_bench *bench) {
-    const struct kit_traits *traits = &bench->target.traits;
-    const struct sim_exporter_options *exporter = bench->target.exporter;
+static json_t *describe(const struct kit_command *command) {
+    const struct kit_traits *traits = &command->target.traits;
+    const struct sim_exporter_options *exporter = command->target.exporter;
     json_t *info = json_object();
     json_object_set_new(info, "name", wg_json_text(traits->name));
     json_object_set_new(info, "version", wg_json_text(traits->version));
     json_object_set_new(info, "abi", json_sprintf("%u.%u", traits->abi_major, traits->abi_minor));
-    json_object_set_new(info, "zeebe_version", json_string(kit_target_version(&bench->target)));
+    json_object_set_new(info, "zeebe_version", json_string(kit_target_version(&command->target)));
     json_object_set_new(info, "code", wg_json_text(exporter->path ? exporter->path : "built in"));
     json_object_set_new(info, "process", json_string(exporter->isolated ? "its own" : "Waggle's"));
     json_object_set_new(info, "record_types",
@@ -50,7 +50,8 @@ static json_t *describe(const struct cli_bench *bench) {
     json_object_set_new(info, "value_types",
                         names_in(traits->filter.value_types, WG_VT_NULL, wg_value_type_name));
     json_object_set_new(info, "capabilities", capabilities_in(traits->capabilities));
-    json_object_set_new(info, "fuzzer", json_string(bench->has_libfuzzer ? "libFuzzer" : "seeds"));
+    json_object_set_new(info, "fuzzer",
+                        json_string(command->has_libfuzzer ? "libFuzzer" : "seeds"));
     return info;
 }
 
@@ -65,17 +66,17 @@ static void print_row(const char *key, const json_t *value) {
     fputc('\n', stdout);
 }
 
-int cli_plugin_info(struct cli_bench *bench) {
-    if (!bench->was_probed) {
+int cli_plugin_info(struct kit_command *command) {
+    if (!command->was_probed) {
         fputs("waggle: the exporter crashes or hangs when it is configured for a partition; "
               "`waggle test` shows details\n",
               stderr);
         return CLI_FOREIGN;
     }
     const char *key;
-    json_t *info = describe(bench), *value;
-    if (bench->json) {
-        cli_bench_print_json(info);
+    json_t *info = describe(command), *value;
+    if (command->json) {
+        kit_command_print_json(info);
         return CLI_OK;
     }
     json_object_foreach(info, key, value) {

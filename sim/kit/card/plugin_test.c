@@ -38,7 +38,7 @@
 /* --- names ------------------------------------------------------------------------------------ */
 
 static bool wants_enumeration(const struct kit_test *test) {
-    bool wanted = test->bench->only != NULL && kit_test_wants(test, KIT_LOGS_CASE);
+    bool wanted = test->command->only != NULL && kit_test_wants(test, KIT_LOGS_CASE);
     for (uint32_t i = 0; i < kit_family_count; i++) {
         wanted = wanted || kit_test_wants(test, kit_families[i].name);
     }
@@ -60,8 +60,8 @@ static uint64_t skipped_in(const struct wg_run_result *run, const char *exporter
 }
 
 /* What the other cases need to know about the exporter. */
-static void learn_from(const struct wg_run_result *steady, struct cli_bench *bench) {
-    struct kit_target *target = &bench->target;
+static void learn_from(const struct wg_run_result *steady, struct kit_command *command) {
+    struct kit_target *target = &command->target;
     const struct wg_result_not_checked *unselected =
         kit_not_checked(steady, SIM_UNCHECKED_NOT_SELECTED);
     target->steady = steady;
@@ -71,8 +71,8 @@ static void learn_from(const struct wg_run_result *steady, struct cli_bench *ben
     target->steady_skipped = skipped_in(steady, target->exporter->id);
     target->steady_unselected = unselected == NULL ? 0 : unselected->count;
     kit_target_note_sink(target, steady);
-    if (bench->default_workers && steady->verdict == WG_PASSED && !target->has_external_storage) {
-        bench->workers = cli_bench_processors();
+    if (command->default_workers && steady->verdict == WG_PASSED && !target->has_external_storage) {
+        command->workers = kit_command_processors();
     }
 }
 
@@ -80,12 +80,12 @@ static void learn_from(const struct wg_run_result *steady, struct cli_bench *ben
 enum stage { BEFORE_FIRST_PASS, FIRST_PASS, AFTER_LOGS, TOGETHER, ALONE };
 
 static bool is_in_first_pass(const struct kit_test *test, const struct kit_entry *entry) {
-    return entry->single != NULL && entry->single->is_in_first_pass && test->bench->only == NULL;
+    return entry->single != NULL && entry->single->is_in_first_pass && test->command->only == NULL;
 }
 
 /* Otherwise a failure of the first pass waits for the specific cases, which explain it better. */
-static bool ends_with_first_pass(const struct cli_bench *bench) {
-    return bench->is_smoke || bench->fails_fast;
+static bool ends_with_first_pass(const struct kit_command *command) {
+    return command->is_smoke || command->fails_fast;
 }
 
 static enum stage stage_of(const struct kit_test *test, const struct kit_entry *entry,
@@ -101,20 +101,20 @@ static enum stage stage_of(const struct kit_test *test, const struct kit_entry *
     }
     const struct cli_job *early = kit_early_run(test, entry->single->name);
     bool is_due =
-        ends_with_first_pass(test->bench) || (early != NULL && kit_outcome_of(early) < KIT_ERROR);
+        ends_with_first_pass(test->command) || (early != NULL && kit_outcome_of(early) < KIT_ERROR);
     return is_in_first_pass(test, entry) && is_due ? FIRST_PASS : TOGETHER;
 }
 
 static bool has_had_its_turn(const struct kit_test *test, const struct kit_case *single) {
     return single != NULL &&
-           (single == test->early_case || kit_card_mark(&test->card, single->name) != NULL);
+           (single == test->early_case || kit_card_result(&test->card, single->name) != NULL);
 }
 
 /* Only if the user sees results early. Other cards do not depend on earlier ones. */
 static struct wg_phrase first_case(const struct kit_test *test) {
-    bool helps = test->bench->fails_fast || sim_caller_is_junit();
-    return helps && test->bench->shard.count == 0 ? kit_last_failure_read(test)
-                                                  : (struct wg_phrase){""};
+    bool helps = test->command->fails_fast || sim_caller_is_junit();
+    return helps && test->command->shard.count == 0 ? kit_last_failure_read(test)
+                                                    : (struct wg_phrase){""};
 }
 
 /* Adds the cases of a stage to the card, and their runs to `list`. */
@@ -126,13 +126,13 @@ static uint32_t add_cases(struct kit_test *test, struct kit_enumeration *enumera
         if (stage_of(test, each, first) != stage || has_had_its_turn(test, each->single)) {
             continue;
         }
-        if (!kit_shard_has(test->bench, each->index) && !is_in_first_pass(test, each)) {
+        if (!kit_shard_has(test->command, each->index) && !is_in_first_pass(test, each)) {
             if (each->single != NULL) { /* every shard lists all that --quick leaves out */
                 kit_single_is_selected(test, each->single);
             }
             continue;
         }
-        struct kit_mark *next = &test->card.marks[test->card.count];
+        struct kit_case_result *next = &test->card.results[test->card.count];
         bool has_runs = each->single != NULL
                             ? kit_single_add(test, each->single, &list[count])
                             : enumeration != NULL &&
@@ -156,15 +156,15 @@ static void run_other_cases(struct kit_test *test, const struct wg_run_result *s
     struct wg_phrase first = first_case(test);
     struct kit_trials *list = sim_must_zeros((kit_case_count() + kit_family_count) * sizeof *list);
     uint32_t early = run_stage(test, NULL, BEFORE_FIRST_PASS, first.text, list);
-    if (test->bench->only == NULL && !ends_with_first_pass(test->bench)) {
+    if (test->command->only == NULL && !ends_with_first_pass(test->command)) {
         kit_start_first_pass(test);
     }
     early += run_stage(test, NULL, FIRST_PASS, first.text, list + early);
-    bool is_smoke = test->bench->is_smoke && test->bench->only == NULL;
+    bool is_smoke = test->command->is_smoke && test->command->only == NULL;
     struct kit_enumeration *enumeration =
         wants_enumeration(test) && !is_smoke ? kit_enumeration_new(test, steady) : NULL;
     if (enumeration != NULL) { /* it has added the case of the logs */
-        test->card.marks[test->card.count - 1].place = (uint64_t)AFTER_LOGS << 32;
+        test->card.results[test->card.count - 1].place = (uint64_t)AFTER_LOGS << 32;
     }
     early += run_stage(test, enumeration, AFTER_LOGS, first.text, list + early);
     uint32_t alone = early + add_cases(test, enumeration, TOGETHER, first.text, list + early);
@@ -190,16 +190,16 @@ static void run_other_cases(struct kit_test *test, const struct wg_run_result *s
 }
 
 static void end_steady(struct kit_test *test, const struct kit_trials *trials) {
-    test->card.has_reduced_load = test->bench->target.is_slow;
-    kit_card_note_steady(&test->card, trials->mark, &test->bench->target);
-    if (!kit_sink_may_be_unused(&test->bench->target, &trials->mark->job.result)) {
-        kit_output_unchecked_sink(test->bench, &test->card);
+    test->card.has_reduced_load = test->command->target.is_slow;
+    kit_card_note_steady(&test->card, trials->result, &test->command->target);
+    if (!kit_sink_may_be_unused(&test->command->target, &trials->result->job.result)) {
+        kit_output_unchecked_sink(test->command, &test->card);
     }
 }
 
 /* An error in the set-up has ended the card already, and explains more. */
-static void stop_if_sink_is_unused(struct kit_test *test, const struct kit_mark *steady) {
-    if (!kit_sink_may_be_unused(&test->bench->target, &steady->job.result)) {
+static void stop_if_sink_is_unused(struct kit_test *test, const struct kit_case_result *steady) {
+    if (!kit_sink_may_be_unused(&test->command->target, &steady->job.result)) {
         return;
     }
     char *reason = steady->verdict == WG_ERROR ? NULL : kit_find_unused_sink(test, &steady->job);
@@ -208,15 +208,15 @@ static void stop_if_sink_is_unused(struct kit_test *test, const struct kit_mark 
         test->card.unchecked_sink = reason;
         kit_test_reject_input(test);
     }
-    kit_output_unchecked_sink(test->bench, &test->card);
+    kit_output_unchecked_sink(test->command, &test->card);
 }
 
 /* `steady` runs even if it is not selected, and is then shown only if it ends the card. */
 static void run_cases(struct kit_test *test, const struct kit_own_scenarios *own) {
     const struct kit_case *first = kit_case_at(0);
-    struct kit_mark hidden = kit_new_mark(first->name, first->expected);
+    struct kit_case_result hidden = kit_new_case_result(first->name, first->expected);
     bool is_shown = kit_test_wants(test, first->name);
-    struct kit_mark *steady =
+    struct kit_case_result *steady =
         is_shown ? kit_test_add(test, first->name, first->expected) : &hidden;
     struct kit_trials trials[2] = {kit_single_trials(first, steady)};
     trials[0].end = end_steady;
@@ -225,16 +225,16 @@ static void run_cases(struct kit_test *test, const struct kit_own_scenarios *own
     if (steady->job.status == SIM_RUN_BAD_INPUT) {
         kit_test_reject_input(test);
         if (!is_shown) {
-            steady = &test->card.marks[test->card.count++];
+            steady = &test->card.results[test->card.count++];
             *steady = hidden;
-            hidden = (struct kit_mark){0};
+            hidden = (struct kit_case_result){0};
         }
     } else if (steady->job.time_verdict == CLI_STUCK && is_shown) {
         kit_test_give_up(test);
     }
     const struct wg_run_result *run =
         steady->repetition.scenario != NULL ? &steady->repetition : &steady->job.result;
-    learn_from(run, test->bench);
+    learn_from(run, test->command);
     test->steady = steady->job.scenario != NULL ? &steady->job : NULL;
     stop_if_sink_is_unused(test, steady);
     kit_find_bypass(test, run, own->count == 0);
@@ -244,8 +244,8 @@ static void run_cases(struct kit_test *test, const struct kit_own_scenarios *own
         run_other_cases(test, run);
     }
     test->steady = NULL;
-    test->bench->target.steady = NULL;
-    kit_mark_done(&hidden);
+    test->command->target.steady = NULL;
+    kit_result_done(&hidden);
 }
 
 /* --- reports ---------------------------------------------------------------------------------- */
@@ -275,31 +275,31 @@ static int write_report(struct kit_test *test, const char *path,
 }
 
 /* Why --require-handlers fails the card, or NULL. A shard leaves that to `merge`. */
-static const char *missed_handlers(const struct cli_bench *bench) {
-    const struct kit_coverage *coverage = &bench->coverage;
+static const char *missed_handlers(const struct kit_command *command) {
+    const struct kit_coverage *coverage = &command->coverage;
     bool is_unknown = coverage->problem != NULL || coverage->handlers == NULL ||
                       json_array_size(coverage->unmeasured) > 0;
-    bool is_required = bench->requires_handlers && bench->shard.count == 0;
+    bool is_required = command->requires_handlers && command->shard.count == 0;
     return !is_required                                    ? NULL
            : kit_coverage_unreached_handlers(coverage) > 0 ? "an error handler never ran"
            : is_unknown ? "it is not known whether all error handlers ran"
                         : NULL;
 }
 
-static int exit_of_case(struct kit_mark *mark) {
-    if (mark->verdict != WG_ERROR) {
-        return mark->verdict == WG_FAILED ? CLI_FAILED : CLI_OK;
+static int exit_of_case(struct kit_case_result *result) {
+    if (result->verdict != WG_ERROR) {
+        return result->verdict == WG_FAILED ? CLI_FAILED : CLI_OK;
     }
-    int status = cli_sweep_exit(&(struct cli_sweep){.jobs = &mark->job, .job_count = 1});
+    int status = cli_sweep_exit(&(struct cli_sweep){.jobs = &result->job, .job_count = 1});
     return status == CLI_USAGE ? status : cli_worse(status, CLI_FAILED);
 }
 
 static int exit_of(const struct kit_test *test) {
     struct kit_card_totals totals = kit_card_totals(&test->card);
-    bool is_empty = totals.passed + totals.known == 0 && test->bench->shard.count == 0;
+    bool is_empty = totals.passed + totals.known == 0 && test->command->shard.count == 0;
     int status = is_empty || test->card.unchecked_sink != NULL ? CLI_NOTHING : CLI_OK;
     for (uint32_t i = 0; i < test->card.count; i++) {
-        status = cli_worse(status, exit_of_case(&test->card.marks[i]));
+        status = cli_worse(status, exit_of_case(&test->card.results[i]));
     }
     bool is_unmet = kit_card_unmet(&test->card).count > 0;
     return is_unmet && status != CLI_USAGE ? cli_worse(status, CLI_FAILED) : status;
@@ -307,62 +307,62 @@ static int exit_of(const struct kit_test *test) {
 
 static int write_card(struct kit_test *test) {
     static char summary[PATH_MAX]; /* `card.unwritten` may point to it */
-    cli_bench_path(test->bench, SUMMARY_FILE, summary);
+    kit_command_path(test->command, SUMMARY_FILE, summary);
     int status = write_report(test, test->page, put_html);
     return cli_worse(status, write_report(test, summary, put_summary));
 }
 
 int kit_test_report(struct kit_test *test) {
-    const struct cli_bench *bench = test->bench;
-    test->card.missed_handlers = missed_handlers(bench);
+    const struct kit_command *command = test->command;
+    test->card.missed_handlers = missed_handlers(command);
     int status = cli_worse(exit_of(test), write_card(test));
-    if (bench->junit != NULL) {
-        status = cli_worse(status, write_report(test, bench->junit, put_junit));
+    if (command->junit != NULL) {
+        status = cli_worse(status, write_report(test, command->junit, put_junit));
     }
     if (test->progress.terminal) {
         fputs("\r\033[K", stderr);
     }
-    if (bench->json) {
+    if (command->json) {
         fprintf(stderr, "waggle: the report card in HTML: %s\n", test->page);
     }
-    if (test->card.missed_handlers != NULL && (bench->json || bench->ndjson)) {
+    if (test->card.missed_handlers != NULL && (command->json || command->ndjson)) {
         fprintf(stderr, "waggle: --require-handlers fails the card: %s\n",
                 test->card.missed_handlers);
     }
-    kit_output_summary(bench, &test->card, test->page);
+    kit_output_summary(command, &test->card, test->page);
     test->card.unwritten = NULL;
     return test->card.missed_handlers != NULL ? cli_worse(status, CLI_FAILED) : status;
 }
 
 static int finish(struct kit_test *test) {
-    struct cli_bench *bench = test->bench;
+    struct kit_command *command = test->command;
     if (test->card.count > 0) {
-        kit_test_show(test, &test->card.marks[test->card.count - 1]);
+        kit_test_show(test, &test->card.results[test->card.count - 1]);
     }
-    kit_known_review(test, kit_known_is_whole(test) && bench->shard.count == 0);
+    kit_known_review(test, kit_known_is_whole(test) && command->shard.count == 0);
     kit_last_failure_write(test);
     test->card.work = kit_work_json();
-    test->card.is_interrupted = bench->stopped != 0;
-    if (bench->stopped != 0 && bench->coverage.is_wanted) {
+    test->card.is_interrupted = command->stopped != 0;
+    if (command->stopped != 0 && command->coverage.is_wanted) {
         struct kit_test early = *test; /* coverage takes seconds, and SIGKILL may follow */
         early.card.coverage = &(struct kit_coverage){0};
         write_card(&early);
     }
-    kit_coverage_finish(&bench->coverage, &bench->target, bench->folder);
+    kit_coverage_finish(&command->coverage, &command->target, command->folder);
     int status = kit_shard_end(test) ? CLI_OK : CLI_INTERNAL;
     return cli_worse(status, kit_test_report(test));
 }
 
 /* A command that ends in an error writes no card, and an earlier one must not pass for it. Nor
  * must its coverage, if this card would replace that. */
-static void remove_old_card(const struct cli_bench *bench) {
+static void remove_old_card(const struct kit_command *command) {
     static const char *const names[] = {KIT_CARD_FILE, "lcov.info", "jacoco.exec"};
     char path[PATH_MAX];
-    cli_bench_path(bench, SUMMARY_FILE, path);
+    kit_command_path(command, SUMMARY_FILE, path);
     remove(path);
     for (size_t i = 0; i < KIT_COUNT(names); i++) {
-        cli_bench_path(bench, names[i], path);
-        if (remove(path) != 0 || !bench->coverage.is_wanted) {
+        kit_command_path(command, names[i], path);
+        if (remove(path) != 0 || !command->coverage.is_wanted) {
             return;
         }
     }
@@ -379,64 +379,65 @@ static void note_termination(int number) {
 
 /* A build tool that is terminated closes our output, and its end causes another SIGTERM
  * (launcher.h). Neither may end the command before it has written the card and cleaned up. */
-static void outlast_launcher(struct cli_bench *bench) {
+static void outlast_launcher(struct kit_command *command) {
     struct sigaction note = {.sa_handler = note_termination, .sa_flags = SA_RESTART};
-    stopped = &bench->stopped;
+    stopped = &command->stopped;
     sigaction(SIGTERM, &note, NULL);
     signal(SIGPIPE, SIG_IGN);
 }
 
-static const char *extent_of(const struct cli_bench *bench) {
-    return bench->scenarios[0] != NULL ? "your scenarios"
-           : bench->only != NULL       ? "selected cases"
-           : bench->is_smoke           ? KIT_SMOKE_EXTENT
-           : bench->is_quick           ? "quick card"
-                                       : KIT_WHOLE_EXTENT;
+static const char *extent_of(const struct kit_command *command) {
+    return command->scenarios[0] != NULL ? "your scenarios"
+           : command->only != NULL       ? "selected cases"
+           : command->is_smoke           ? KIT_SMOKE_EXTENT
+           : command->is_quick           ? "quick card"
+                                         : KIT_WHOLE_EXTENT;
 }
 
-int cli_plugin_test(struct cli_bench *bench) {
+int cli_plugin_test(struct kit_command *command) {
     struct kit_own_scenarios own;
-    if (!kit_own_scenarios_load(bench, &own)) {
+    if (!kit_own_scenarios_load(command, &own)) {
         kit_own_scenarios_done(&own);
         return CLI_USAGE;
     }
-    struct kit_test test = {.bench = bench, .messages = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0)};
+    struct kit_test test = {.command = command,
+                            .messages = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0)};
     char page[PATH_MAX];
-    cli_bench_path(bench, KIT_CARD_FILE, page);
-    test.page = bench->html != NULL ? bench->html : page;
-    test.card.naming = kit_naming_of(&bench->given, &bench->target);
-    test.card.extent = extent_of(bench);
-    if (bench->shard.count > 0) {
-        test.card.shard = wg_phrase(", shard %u of %u", (unsigned)bench->shard.number,
-                                    (unsigned)bench->shard.count);
+    kit_command_path(command, KIT_CARD_FILE, page);
+    test.page = command->html != NULL ? command->html : page;
+    test.card.naming = kit_naming_of(&command->given, &command->target);
+    test.card.extent = extent_of(command);
+    if (command->shard.count > 0) {
+        test.card.shard = wg_phrase(", shard %u of %u", (unsigned)command->shard.number,
+                                    (unsigned)command->shard.count);
     }
-    test.card.skip = bench->skip;
-    test.card.requirements = cli_bench_requirements(bench);
-    test.card.zeebe_version = kit_target_version(&bench->target);
-    test.card.is_exhaustive = bench->is_exhaustive;
-    test.card.known = &bench->known;
-    test.card.html = bench->html;
-    test.card.seed = bench->seed;
-    test.card.coverage = &bench->coverage;
-    test.card.is_scenario = kit_target_is_scenario(&bench->given);
-    test.card.has_state = bench->target.exporter->sink.has_state;
-    uint32_t most_marks = kit_case_count() + kit_family_count + own.count + 1;
-    test.card.marks = sim_must_zeros(most_marks * sizeof *test.card.marks);
+    test.card.skip = command->skip;
+    test.card.requirements = kit_command_requirements(command);
+    test.card.zeebe_version = kit_target_version(&command->target);
+    test.card.is_exhaustive = command->is_exhaustive;
+    test.card.known = &command->known;
+    test.card.html = command->html;
+    test.card.seed = command->seed;
+    test.card.coverage = &command->coverage;
+    test.card.is_scenario = kit_target_is_scenario(&command->given);
+    test.card.has_state = command->target.exporter->sink.has_state;
+    uint32_t most_results = kit_case_count() + kit_family_count + own.count + 1;
+    test.card.results = sim_must_zeros(most_results * sizeof *test.card.results);
     if (sim_is_verbose()) {
         fprintf(stderr, "waggle: the scenarios of the test cases are written to %s\n",
-                bench->folder);
+                command->folder);
     }
-    remove_old_card(bench);
+    remove_old_card(command);
     cli_progress_start(&test.progress, 0, false);
-    outlast_launcher(bench);
+    outlast_launcher(command);
     if (kit_shard_begin(&test, own.fingerprint)) {
         run_cases(&test, &own);
     } else {
-        bench->stopped = CLI_INTERNAL;
+        command->stopped = CLI_INTERNAL;
     }
-    test.card.unvaried = kit_unvaried_settings(&bench->target, test.card.variants_tried);
-    bool is_broken = bench->stopped == CLI_USAGE || bench->stopped == CLI_INTERNAL;
-    int status = is_broken ? bench->stopped : finish(&test);
+    test.card.unvaried = kit_unvaried_settings(&command->target, test.card.variants_tried);
+    bool is_broken = command->stopped == CLI_USAGE || command->stopped == CLI_INTERNAL;
+    int status = is_broken ? command->stopped : finish(&test);
     kit_early_runs_done(&test);
     text_free(&test.announced);
     kit_card_done(&test.card);

@@ -69,8 +69,8 @@ static bool has_failed_run(const struct queue *queue) {
 }
 
 /* A reader of the stream, such as an IDE, gets each of a few selected cases as early as it can. */
-static bool confirms_at_once(const struct cli_bench *bench) {
-    return bench->fails_fast || (bench->ndjson && bench->only != NULL);
+static bool confirms_at_once(const struct kit_command *command) {
+    return command->fails_fast || (command->ndjson && command->only != NULL);
 }
 
 /* The first case that can start a run, or NULL. */
@@ -78,7 +78,7 @@ static struct queue *find_ready(const struct schedule *schedule) {
     for (struct queue *queue = schedule->front; queue < schedule->end; queue++) {
         const struct kit_trials *trials = queue->trials;
         if (has_failed_run(queue)) {
-            if (confirms_at_once(schedule->test->bench)) {
+            if (confirms_at_once(schedule->test->command)) {
                 break;
             }
         } else if (has_more(queue) && (trials->must_wait == NULL || !trials->must_wait(trials))) {
@@ -92,12 +92,12 @@ static struct queue *find_ready(const struct schedule *schedule) {
 static struct cli_job *start(struct kit_test *test, struct queue *queue) {
     struct started *run = sim_must_zeros(sizeof *run);
     run->trial.index = queue->made++;
-    run->trial.may_reuse = test->bench->reuses_programs;
+    run->trial.may_reuse = test->command->reuses_programs;
     int muted = unmute(test);
     bool is_made = queue->trials->make(test, queue->trials, &run->trial);
     mute(muted);
     if (!is_made) {
-        cli_bench_job_done(&run->trial.job, true);
+        kit_command_job_done(&run->trial.job, true);
         free(run);
         return NULL;
     }
@@ -122,7 +122,7 @@ static bool must_wait(void *ctx) { return find_ready(ctx) == NULL; }
 static void drop_oldest(struct queue *queue) {
     struct started *run = queue->oldest;
     queue->oldest = run->next;
-    cli_bench_job_done(&run->trial.job, false);
+    kit_command_job_done(&run->trial.job, false);
     wg_run_result_done(&run->trial.repetition);
     free(run);
 }
@@ -143,8 +143,8 @@ static void keep_notices(struct kit_test *test, const struct kit_trials *trials,
                          const struct wg_run_result *run) {
     if (test->is_search) {
         kit_notices_add_run(&test->notices, run, false);
-    } else if (trials->mark != NULL && trials->count > 1) {
-        kit_notices_add_run(&trials->mark->notices, run, trials->mark->runs_own_scenario);
+    } else if (trials->result != NULL && trials->count > 1) {
+        kit_notices_add_run(&trials->result->notices, run, trials->result->runs_own_scenario);
     }
 }
 
@@ -168,7 +168,7 @@ static void end_case(struct kit_test *test, const struct kit_trials *trials) {
     if (trials->end != NULL) {
         trials->end(test, trials);
     }
-    kit_test_show(test, trials->mark);
+    kit_test_show(test, trials->result);
 }
 
 /* Takes the runs that start no others. Returns the one at which it has stopped, or NULL. */
@@ -186,14 +186,14 @@ static const struct kit_trial *take_plain(struct kit_test *test, struct queue *q
 static void advance(struct schedule *schedule) {
     struct kit_test *test = schedule->test;
     for (struct queue *queue = schedule->front; queue < schedule->end; queue++) {
-        const struct kit_mark *mark = queue->trials->mark;
+        const struct kit_case_result *result = queue->trials->result;
         bool is_front = queue == schedule->front;
-        if (!is_front && test->bench->fails_fast) {
+        if (!is_front && test->command->fails_fast) {
             return; /* an earlier case may yet end the card */
         }
         const struct kit_trial *due = take_plain(test, queue);
         schedule->sweep.is_enough |= is_front && due != NULL && !has_failed(queue, &due->job);
-        if (is_front && is_finished(queue) && (mark == NULL || mark->verdict != WG_FAILED)) {
+        if (is_front && is_finished(queue) && (result == NULL || result->verdict != WG_FAILED)) {
             end_case(test, schedule->front++->trials);
         }
     }
@@ -233,7 +233,7 @@ static uint64_t count_done(const struct schedule *schedule) {
 
 static bool has_progress(const struct schedule *schedule) {
     return schedule->test->progress.total > 0 && schedule->queues < schedule->end &&
-           schedule->queues->trials->mark != NULL;
+           schedule->queues->trials->result != NULL;
 }
 
 static void show_progress(const struct schedule *schedule) {
@@ -263,8 +263,8 @@ static void on_finished(void *ctx, const struct cli_job *job) {
 /* A spare worker must start its exporter first, which does not pay for a few runs. */
 static void run_sweep(struct schedule *schedule) {
     struct kit_test *test = schedule->test;
-    struct cli_bench *bench = test->bench;
-    bool has_spares = bench->workers > 1 && (test->progress.total > 0 || test->is_search);
+    struct kit_command *command = test->command;
+    bool has_spares = command->workers > 1 && (test->progress.total > 0 || test->is_search);
     schedule->sweep = (struct cli_sweep){.next_job = next_job,
                                          .must_wait = must_wait,
                                          .source = schedule,
@@ -272,25 +272,25 @@ static void run_sweep(struct schedule *schedule) {
                                          .spare_workers = has_spares ? SPARE_WORKERS : 0,
                                          .finished = on_finished,
                                          .ctx = schedule};
-    schedule->sweep.worker.reuses_programs = bench->reuses_programs;
-    if (!kit_target_can_repeat(&bench->target)) {
-        schedule->sweep.worker.run_dir = bench->folder;
+    schedule->sweep.worker.reuses_programs = command->reuses_programs;
+    if (!kit_target_can_repeat(&command->target)) {
+        schedule->sweep.worker.run_dir = command->folder;
     }
-    cli_bench_run(bench, &schedule->sweep);
+    kit_command_run(command, &schedule->sweep);
 }
 
 /* The card has ended before this case. */
 static void abandon(struct kit_test *test, struct queue *queue) {
-    struct kit_mark *mark = queue->trials->mark;
-    int stopped = test->bench->stopped;
+    struct kit_case_result *result = queue->trials->result;
+    int stopped = test->command->stopped;
     if (is_finished(queue) && queue->taken > 0 && queue->trials->end != NULL) {
         queue->trials->end(test, queue->trials);
     }
     for (; queue->oldest != NULL; drop_oldest(queue)) {
-        if (mark != NULL && !queue->is_decided && mark->verdict != WG_FAILED &&
-            !kit_take_unconfirmed(test, mark, &queue->oldest->trial.job) &&
+        if (result != NULL && !queue->is_decided && result->verdict != WG_FAILED &&
+            !kit_take_unconfirmed(test, result, &queue->oldest->trial.job) &&
             (stopped == CLI_INTERRUPTED || stopped == CLI_TERMINATED)) {
-            kit_mark_not_tested(mark, "interrupted", NULL);
+            kit_result_not_tested(result, "interrupted", NULL);
         }
     }
 }

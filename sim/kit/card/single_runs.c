@@ -16,23 +16,24 @@
 #define PACE_PART 5                       /* of --case-timeout */
 
 /* The real time after which `steady` starts again with a reduced load; 0 = never. */
-static int64_t pace_limit(const struct cli_bench *bench) {
-    bool can_reduce = !bench->target.is_slow && !bench->requires_complete && !bench->debug &&
-                      kit_target_can_repeat(&bench->target) &&
-                      bench->case_timeout_ns > LEAST_PACE_LIMIT;
-    return can_reduce ? MAX(bench->case_timeout_ns / PACE_PART, LEAST_PACE_LIMIT) : 0;
+static int64_t pace_limit(const struct kit_command *command) {
+    bool can_reduce = !command->target.is_slow && !command->requires_complete && !command->debug &&
+                      kit_target_can_repeat(&command->target) &&
+                      command->case_timeout_ns > LEAST_PACE_LIMIT;
+    return can_reduce ? MAX(command->case_timeout_ns / PACE_PART, LEAST_PACE_LIMIT) : 0;
 }
 
-static bool make_named(struct cli_bench *bench, const struct kit_case *single, const char *name,
+static bool make_named(struct kit_command *command, const struct kit_case *single, const char *name,
                        struct cli_job *ret_job) {
-    struct kit_plan plan = kit_case_plan(single, &bench->target);
-    plan.seed = bench->seed;
-    bool is_made = cli_bench_job(bench, &plan, name, true, ret_job);
-    ret_job->is_fresh = single->needs_new_processes || single->claim == KIT_CLAIM_RESOURCES;
+    struct kit_plan plan = kit_case_plan(single, &command->target);
+    plan.seed = command->seed;
+    bool is_made = kit_command_job(command, &plan, name, true, ret_job);
+    ret_job->is_fresh =
+        single->needs_new_processes || single->requirement == KIT_REQUIRES_RESOURCES;
     /* Python can measure its heap only if it has done so from its start. */
     ret_job->is_fresh |= is_made && ret_job->scenario->outage_check == SIM_OUTAGE_MEMORY &&
-                         !kit_target_is_jar(&bench->target);
-    ret_job->pace_limit_ns = single->name == kit_case_at(0)->name ? pace_limit(bench) : 0;
+                         !kit_target_is_jar(&command->target);
+    ret_job->pace_limit_ns = single->name == kit_case_at(0)->name ? pace_limit(command) : 0;
     kit_plan_done(&plan);
     return is_made;
 }
@@ -41,7 +42,7 @@ static bool make_named(struct cli_bench *bench, const struct kit_case *single, c
 
 struct variant_run {
     struct kit_variant variant;
-    struct kit_mark *mark;
+    struct kit_case_result *result;
     bool is_kept;
 };
 
@@ -51,7 +52,7 @@ static bool make_variant(struct kit_test *test, const struct kit_trials *trials,
     struct kit_case changed = *(const struct kit_case *)trials->subject;
     changed.yaml = run->variant.yaml;
     char *name = cli_text("%s-%s", changed.name, run->variant.suffix);
-    bool is_made = make_named(test->bench, &changed, name, &trial->job);
+    bool is_made = make_named(test->command, &changed, name, &trial->job);
     free(name);
     return is_made;
 }
@@ -64,14 +65,14 @@ static bool take_variant(struct kit_test *test, const struct kit_trials *trials,
     run->is_kept = violation != NULL && !wg_is_flaky(&trial->job.result) &&
                    (run->variant.is_better == NULL || run->variant.is_better(violation));
     if (run->is_kept) {
-        kit_mark_take(run->mark, &trial->job);
+        kit_result_take(run->result, &trial->job);
     }
     return true;
 }
 
 static bool try_variant(struct kit_test *test, const struct kit_case *failed,
-                        struct kit_variant variant, struct kit_mark *mark) {
-    struct variant_run run = {.variant = variant, .mark = mark};
+                        struct kit_variant variant, struct kit_case_result *result) {
+    struct variant_run run = {.variant = variant, .result = result};
     struct kit_trials trials = {
         .count = 1, .make = make_variant, .take = take_variant, .subject = failed, .ctx = &run};
     kit_run_trials(test, &trials, 1);
@@ -79,9 +80,9 @@ static bool try_variant(struct kit_test *test, const struct kit_case *failed,
 }
 
 static void run_instead(struct kit_test *test, const struct kit_case *changed,
-                        struct kit_mark *mark) {
-    struct kit_trials again = kit_single_trials(changed, mark);
-    again.mark = NULL; /* the end of the first run shows it */
+                        struct kit_case_result *result) {
+    struct kit_trials again = kit_single_trials(changed, result);
+    again.result = NULL; /* the end of the first run shows it */
     kit_run_trials(test, &again, 1);
 }
 
@@ -93,7 +94,7 @@ static bool make_case(struct kit_test *test, const struct kit_trials *trials,
                       struct kit_trial *trial) {
     const struct kit_case *single = trials->subject;
     return kit_take_early_run(test, single->name, &trial->job) ||
-           make_named(test->bench, single, single->name, &trial->job);
+           make_named(test->command, single, single->name, &trial->job);
 }
 
 static bool was_too_light(const struct kit_target *target, const struct kit_case *single,
@@ -101,8 +102,8 @@ static bool was_too_light(const struct kit_target *target, const struct kit_case
     if (!kit_case_is_light(single, target) || job->time_verdict != CLI_IN_TIME) {
         return false;
     }
-    struct kit_mark probe = {.job = *job};
-    kit_mark_case(&probe, single, target);
+    struct kit_case_result probe = {.job = *job};
+    kit_result_decide(&probe, single, target);
     free(probe.happened);
     free(probe.message);
     uint64_t placed = kit_counter(&job->result, KIT_GENERATED_RECORDS);
@@ -140,56 +141,57 @@ static bool find_next_run(const struct kit_target *target, const struct kit_tria
 static bool has_next_run(const struct kit_test *test, const struct kit_trials *trials,
                          const struct kit_trial *trial) {
     struct kit_case next;
-    return find_next_run(&test->bench->target, trials, &trial->job, &next);
+    return find_next_run(&test->command->target, trials, &trial->job, &next);
 }
 
 static bool take_case(struct kit_test *test, const struct kit_trials *trials,
                       struct kit_trial *trial) {
     const struct kit_case *single = trials->subject;
-    const struct kit_target *target = &test->bench->target;
-    struct kit_mark *mark = trials->ctx;
-    kit_mark_keep(mark, &trial->job);
-    mark->situation = single->conditions[0];
-    wg_run_result_done(&mark->repetition);
-    mark->repetition = trial->repetition;
+    const struct kit_target *target = &test->command->target;
+    struct kit_case_result *result = trials->ctx;
+    kit_result_keep(result, &trial->job);
+    result->situation = single->conditions[0];
+    wg_run_result_done(&result->repetition);
+    result->repetition = trial->repetition;
     trial->repetition = (struct wg_run_result){0};
-    kit_mark_case(mark, single, target);
-    kit_mark_bypassed_case(test, mark);
+    kit_result_decide(result, single, target);
+    kit_result_bypassed_case(test, result);
     struct kit_case next;
-    bool changes_load = had_wrong_load(target, single, &mark->job);
-    if ((mark->verdict == WG_SKIPPED || changes_load ||
-         was_too_light(target, single, &mark->job)) &&
-        find_next_run(target, trials, &mark->job, &next)) {
-        kit_mark_not_tested(mark, "not run to its end", NULL);
-        mark->does_not_apply = false;
-        test->bench->target.is_slow |= was_too_heavy(&mark->job);
-        test->bench->target.load += changes_load;
-        run_instead(test, &next, mark);
-    } else if (mark->verdict == WG_FAILED && single->diagnose != NULL &&
-               !wg_is_flaky(&mark->job.result) && !kit_fails_as_steady(&test->card, &mark->job)) {
-        single->diagnose(test, single, mark, &kit_reruns);
+    bool changes_load = had_wrong_load(target, single, &result->job);
+    if ((result->verdict == WG_SKIPPED || changes_load ||
+         was_too_light(target, single, &result->job)) &&
+        find_next_run(target, trials, &result->job, &next)) {
+        kit_result_not_tested(result, "not run to its end", NULL);
+        result->does_not_apply = false;
+        test->command->target.is_slow |= was_too_heavy(&result->job);
+        test->command->target.load += changes_load;
+        run_instead(test, &next, result);
+    } else if (result->verdict == WG_FAILED && single->diagnose != NULL &&
+               !wg_is_flaky(&result->job.result) &&
+               !kit_fails_as_steady(&test->card, &result->job)) {
+        single->diagnose(test, single, result, &kit_reruns);
     }
     return true;
 }
 
-struct kit_trials kit_single_trials(const struct kit_case *single, struct kit_mark *mark) {
-    return (struct kit_trials){.mark = mark,
+struct kit_trials kit_single_trials(const struct kit_case *single, struct kit_case_result *result) {
+    return (struct kit_trials){.result = result,
                                .count = 1,
                                .make = make_case,
                                .take = take_case,
                                .starts_more = has_next_run,
                                .subject = single,
-                               .ctx = mark};
+                               .ctx = result};
 }
 
 bool kit_single_beside_first(struct kit_test *test, struct kit_trials *ret_trials) {
-    const struct cli_bench *bench = test->bench;
-    for (uint32_t i = 1; i < kit_case_count() && bench->workers > 1; i++) {
+    const struct kit_command *command = test->command;
+    for (uint32_t i = 1; i < kit_case_count() && command->workers > 1; i++) {
         const struct kit_case *single = kit_case_at(i);
         if (single->runs_beside_first && kit_test_wants(test, single->name) &&
-            (bench->only == NULL || kit_shard_has(bench, i)) &&
-            kit_target_can_repeat(&bench->target) &&
-            kit_case_fit(single, &bench->target).kind == KIT_FITS) {
+            (command->only == NULL || kit_shard_has(command, i)) &&
+            kit_target_can_repeat(&command->target) &&
+            kit_case_fit(single, &command->target).kind == KIT_FITS) {
             *ret_trials = kit_early_trials(kit_single_trials(single, NULL));
             return true;
         }
@@ -208,8 +210,8 @@ void kit_start_first_pass(struct kit_test *test) {
     for (uint32_t i = 1; i < kit_case_count(); i++) {
         const struct kit_case *single = kit_case_at(i);
         if (single->is_in_first_pass && kit_test_wants(test, single->name) &&
-            kit_card_mark(&test->card, single->name) == NULL &&
-            kit_case_fit(single, &test->bench->target).kind == KIT_FITS) {
+            kit_card_result(&test->card, single->name) == NULL &&
+            kit_case_fit(single, &test->command->target).kind == KIT_FITS) {
             list[count] = kit_early_trials(kit_single_trials(single, NULL));
             list[count++].make = make_early;
         }
@@ -219,8 +221,8 @@ void kit_start_first_pass(struct kit_test *test) {
 }
 
 bool kit_single_is_selected(struct kit_test *test, const struct kit_case *single) {
-    bool is_related = kit_case_fit(single, &test->bench->target).kind != KIT_UNRELATED;
-    return kit_test_wants(test, single->name) && (is_related || test->bench->only != NULL) &&
+    bool is_related = kit_case_fit(single, &test->command->target).kind != KIT_UNRELATED;
+    return kit_test_wants(test, single->name) && (is_related || test->command->only != NULL) &&
            !kit_test_leaves_out(test, single->name, single->rank);
 }
 
@@ -229,18 +231,18 @@ bool kit_single_add(struct kit_test *test, const struct kit_case *single,
     if (!kit_single_is_selected(test, single)) {
         return false;
     }
-    struct kit_fit fit = kit_case_fit(single, &test->bench->target);
-    struct kit_mark *mark = kit_test_add(test, single->name, single->expected);
+    struct kit_fit fit = kit_case_fit(single, &test->command->target);
+    struct kit_case_result *result = kit_test_add(test, single->name, single->expected);
     if (fit.kind == KIT_UNTESTABLE) {
-        kit_mark_not_tested(mark, fit.reason, fit.option);
+        kit_result_not_tested(result, fit.reason, fit.option);
     } else if (fit.kind == KIT_NOT_APPLICABLE && single->capability != 0 &&
-               !test->bench->was_probed) {
-        kit_mark_not_tested(mark, "the exporter failed when it was asked for its capabilities",
-                            NULL);
+               !test->command->was_probed) {
+        kit_result_not_tested(result, "the exporter failed when it was asked for its capabilities",
+                              NULL);
     } else if (fit.kind != KIT_FITS) {
-        kit_mark_not_applicable(mark, fit.reason);
+        kit_result_not_applicable(result, fit.reason);
     }
-    *ret_trials = kit_single_trials(single, mark);
+    *ret_trials = kit_single_trials(single, result);
     if (fit.kind == KIT_FITS && single->plan_runs != NULL) {
         single->plan_runs(test, ret_trials);
     }

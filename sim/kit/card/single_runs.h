@@ -7,8 +7,8 @@
 /* Adds the case to the card, unless it is left out. Returns whether it is to be run. */
 bool kit_single_add(struct kit_test *test, const struct kit_case *single,
                     struct kit_trials *ret_trials);
-/* The run of a case, whose verdict goes to `mark`. */
-struct kit_trials kit_single_trials(const struct kit_case *single, struct kit_mark *mark);
+/* The run of a case, whose verdict goes to `result`. */
+struct kit_trials kit_single_trials(const struct kit_case *single, struct kit_case_result *result);
 /* For the `diagnose` of a case. */
 extern const struct kit_reruns kit_reruns;
 /* An early run (early_runs.h) for a worker that would be idle during `steady`, if there is one. */

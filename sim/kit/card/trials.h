@@ -17,12 +17,12 @@ bool kit_test_wants(const struct kit_test *test, const char *name);
 /* Whether --quick or --smoke leaves out this case, which applies. The card then lists it. */
 bool kit_test_leaves_out(struct kit_test *test, const char *name, uint32_t rank);
 /* Of a case that has not run yet. `kit_test_add` appends it to the card. */
-struct kit_mark kit_new_mark(const char *name, const char *expected);
-struct kit_mark *kit_test_add(struct kit_test *test, const char *name, const char *expected);
-/* The mark is final, and so are those before it. Does nothing for one that is not on the card. */
-void kit_test_show(struct kit_test *test, struct kit_mark *mark);
-/* Adds its cause, advice and commands to a mark that has its verdict. No sweep may be running. */
-void kit_test_explain(struct kit_test *test, struct kit_mark *mark);
+struct kit_case_result kit_new_case_result(const char *name, const char *expected);
+struct kit_case_result *kit_test_add(struct kit_test *test, const char *name, const char *expected);
+/* The result is final, and so are those before it. Does nothing for one that is not on the card. */
+void kit_test_show(struct kit_test *test, struct kit_case_result *result);
+/* Adds its cause, advice and commands to a result that has its verdict. No sweep may be running. */
+void kit_test_explain(struct kit_test *test, struct kit_case_result *result);
 /* Ends the card: every further case would only wait as long again. */
 void kit_test_give_up(struct kit_test *test);
 /* Ends the card: every further case would only report the same invalid input. */

@@ -18,16 +18,16 @@ enum { CONFIRMATIONS_FOR_CARD = 8 };
 enum { MAX_ANNOUNCEMENTS = 3 }; /* further kinds are often effects of the same bugs */
 
 static void print_finding(const struct kit_test *test, const struct cli_job *job) {
-    struct kit_card card = {.naming = kit_naming_of(&test->bench->given, &test->bench->target),
-                            .is_scenario = kit_target_is_scenario(&test->bench->given)};
-    struct kit_mark mark = {.name = job->scenario->name, .job = *job};
-    kit_mark_outcome(&mark);
-    kit_describe_first_sight(test->bench, &mark);
-    mark.repeat = cli_bench_repeat_line(test->bench, job);
-    kit_mark_explain(&mark, &card, test->bench);
-    kit_output_unconfirmed(&card.naming, &mark);
-    mark.job = (struct cli_job){0};
-    kit_mark_done(&mark);
+    struct kit_card card = {.naming = kit_naming_of(&test->command->given, &test->command->target),
+                            .is_scenario = kit_target_is_scenario(&test->command->given)};
+    struct kit_case_result result = {.name = job->scenario->name, .job = *job};
+    kit_result_outcome(&result);
+    kit_describe_first_sight(test->command, &result);
+    result.repeat = kit_command_repeat_line(test->command, job);
+    kit_result_explain(&result, &card, test->command);
+    kit_output_unconfirmed(&card.naming, &result);
+    result.job = (struct cli_job){0};
+    kit_result_done(&result);
 }
 
 void kit_announce_failure(struct kit_test *test, const struct cli_job *job) {
@@ -54,7 +54,7 @@ void kit_announce_failure(struct kit_test *test, const struct cli_job *job) {
 static bool timed_out(const struct kit_test *test, const struct cli_job *job) {
     const struct wg_result_violation *violation = kit_main_violation(&job->result);
     return violation != NULL && strcmp(violation->invariant, "plugin-hang") == 0 &&
-           job->result.wall_ns >= test->bench->run_timeout_ns;
+           job->result.wall_ns >= test->command->run_timeout_ns;
 }
 
 static bool hangs(const struct kit_test *test, const struct cli_job *job) {
@@ -72,15 +72,16 @@ static bool has_threads(const struct cli_job *job) {
 
 static bool is_like_confirmed(const struct kit_card *card, const struct cli_job *job) {
     bool is_alike = false;
-    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
-        is_alike |= mark->verdict == WG_FAILED && !wg_is_flaky(&mark->job.result) &&
-                    wg_same_symptom(&mark->job.result, &job->result);
+    for (const struct kit_case_result *result = card->results; result < card->results + card->count;
+         result++) {
+        is_alike |= result->verdict == WG_FAILED && !wg_is_flaky(&result->job.result) &&
+                    wg_same_symptom(&result->job.result, &job->result);
     }
     return is_alike;
 }
 
 static bool needs_confirmation(const struct kit_test *test, struct kit_trial *trial) {
-    const struct kit_target *target = &test->bench->target;
+    const struct kit_target *target = &test->command->target;
     struct cli_job *job = &trial->job;
     if (kit_fails_as_steady(&test->card, job)) {
         return false;
@@ -107,10 +108,10 @@ static bool needs_confirmation(const struct kit_test *test, struct kit_trial *tr
 }
 
 static bool confirm(struct kit_test *test, struct kit_trial *trial) {
-    struct kit_confirmation confirmation = {
-        .bench = test->bench,
-        .steady = test->steady,
-        .has_reused = trial->may_reuse && !has_threads(&trial->job)};
+    struct kit_confirmation confirmation = {.command = test->command,
+                                            .steady = test->steady,
+                                            .has_reused =
+                                                trial->may_reuse && !has_threads(&trial->job)};
     bool is_decided = kit_confirm(&confirmation, &trial->job);
     trial->repetition = confirmation.passed;
     test->confirmations++;
@@ -119,8 +120,9 @@ static bool confirm(struct kit_test *test, struct kit_trial *trial) {
 
 bool kit_decide_failure(struct kit_test *test, struct kit_trial *trial) {
     struct cli_job *job = &trial->job;
-    if (trial->may_reuse && !test->bench->reuses_programs && !has_threads(job) && !job->is_fresh) {
-        struct cli_job again = kit_repeat_job(test->bench, job); /* reuse has proved harmful */
+    if (trial->may_reuse && !test->command->reuses_programs && !has_threads(job) &&
+        !job->is_fresh) {
+        struct cli_job again = kit_repeat_job(test->command, job); /* reuse has proved harmful */
         if (!again.done) {
             cli_jobs_done(&again, 1);
             return false;
@@ -131,7 +133,7 @@ bool kit_decide_failure(struct kit_test *test, struct kit_trial *trial) {
     }
     bool is_needed = kit_outcome_of(job) >= KIT_ERROR && needs_confirmation(test, trial);
     if (!job->done || (is_needed && !confirm(test, trial)) ||
-        test->bench->stopped == CLI_INTERNAL) {
+        test->command->stopped == CLI_INTERNAL) {
         return false;
     }
     if (job->status == SIM_RUN_BAD_INPUT) {
@@ -142,10 +144,11 @@ bool kit_decide_failure(struct kit_test *test, struct kit_trial *trial) {
 }
 
 /* With --fail-fast, the number of workers decides which later cases have run. */
-bool kit_take_unconfirmed(const struct kit_test *test, struct kit_mark *mark, struct cli_job *job) {
-    if (kit_outcome_of(job) != KIT_FAILED || (test->bench->fails_fast && test->has_failure)) {
+bool kit_take_unconfirmed(const struct kit_test *test, struct kit_case_result *result,
+                          struct cli_job *job) {
+    if (kit_outcome_of(job) != KIT_FAILED || (test->command->fails_fast && test->has_failure)) {
         return false;
     }
-    mark->is_unconfirmed = true;
-    return kit_mark_take(mark, job);
+    result->is_unconfirmed = true;
+    return kit_result_take(result, job);
 }

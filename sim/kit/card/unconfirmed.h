@@ -11,7 +11,8 @@ bool kit_failure_may_end_card(const struct kit_test *test, const struct cli_job 
 /* Confirms the failure, unless it belongs to a confirmed finding. No sweep may be running.
  * false: the card was stopped before that. */
 bool kit_decide_failure(struct kit_test *test, struct kit_trial *trial);
-/* For a card that has ended early: if the job has failed, it moves into the mark as it is. */
-bool kit_take_unconfirmed(const struct kit_test *test, struct kit_mark *mark, struct cli_job *job);
+/* For a card that has ended early: if the job has failed, it moves into the result as it is. */
+bool kit_take_unconfirmed(const struct kit_test *test, struct kit_case_result *result,
+                          struct cli_job *job);
 
 #endif

@@ -55,17 +55,18 @@ static void take(const struct kit_target *target, const struct cli_job *job, str
         !all->has_broken_down && kit_totals_of(&job->result, target).delivered > 0;
 }
 
-static void try_load(struct cli_bench *bench, const struct kit_case *load, struct attempts *all) {
+static void try_load(struct kit_command *command, const struct kit_case *load,
+                     struct attempts *all) {
     struct cli_job job = {0};
-    struct kit_plan plan = kit_case_plan(load, &bench->target);
-    plan.seed = bench->seed;
-    if (cli_bench_job(bench, &plan, "sink-check", true, &job)) {
+    struct kit_plan plan = kit_case_plan(load, &command->target);
+    plan.seed = command->seed;
+    if (kit_command_job(command, &plan, "sink-check", true, &job)) {
         struct cli_sweep sweep = {.jobs = &job, .job_count = 1};
-        sweep.worker.reuses_programs = bench->reuses_programs;
-        cli_bench_run(bench, &sweep);
-        take(&bench->target, &job, all);
+        sweep.worker.reuses_programs = command->reuses_programs;
+        kit_command_run(command, &sweep);
+        take(&command->target, &job, all);
     }
-    cli_bench_job_done(&job, false);
+    kit_command_job_done(&job, false);
     kit_plan_done(&plan);
 }
 
@@ -102,7 +103,7 @@ static char *describe(const struct kit_target *target, const struct attempts *al
 }
 
 char *kit_find_unused_sink(struct kit_test *test, const struct cli_job *steady) {
-    const struct kit_target *target = &test->bench->target;
+    const struct kit_target *target = &test->command->target;
     struct attempts all = {.is_unused = kit_sink_may_be_unused(target, NULL)};
     if (steady != NULL) {
         take(target, steady, &all);
@@ -111,8 +112,8 @@ char *kit_find_unused_sink(struct kit_test *test, const struct cli_job *steady) 
         const struct kit_case *load = kit_case_named(loads[i]);
         if (all.is_unused && !all.has_broken_down && !kit_test_is_over(test) &&
             kit_case_fit(load, target).kind == KIT_FITS) {
-            try_load(test->bench, load, &all);
+            try_load(test->command, load, &all);
         }
     }
-    return all.is_unused && test->bench->stopped == 0 ? describe(target, &all) : NULL;
+    return all.is_unused && test->command->stopped == 0 ? describe(target, &all) : NULL;
 }

@@ -26,7 +26,7 @@
 
 #define HISTORY(partitions, keys)                                                                  \
     .cluster = KIT_HISTORY_CLUSTER(partitions), .histories = KIT_ENTITY_HISTORIES, .yaml = keys,   \
-    .claim = KIT_CLAIM_STATE
+    .requirement = KIT_REQUIRES_STATE
 
 /* Ten seconds in the life of an instance: its sink fails for a while, and then it is closed. */
 #define CYCLE(tens)                                                                                \
@@ -81,19 +81,19 @@ static json_t *concurrency_keys(const struct kit_case *test, const struct kit_ta
     return keys;
 }
 
-static void decide_concurrency(struct kit_mark *mark, const struct kit_case *test,
+static void decide_concurrency(struct kit_case_result *result, const struct kit_case *test,
                                const struct kit_target *target) {
-    uint64_t overlapping = kit_counter(&mark->job.result, "exporter.overlappingExports");
-    kit_decide(mark, test, target);
-    kit_mark_add_to_pass(mark, cli_text(", %" PRIu64 " exported in parallel", overlapping));
+    uint64_t overlapping = kit_counter(&result->job.result, "exporter.overlappingExports");
+    kit_decide(result, test, target);
+    kit_result_add_to_pass(result, cli_text(", %" PRIu64 " exported in parallel", overlapping));
 }
 
 /* The partitions or the faults of the case may be the cause, and advice on races would mislead. */
 static void try_without_threads(struct kit_test *test, const struct kit_case *failed,
-                                struct kit_mark *mark, const struct kit_reruns *reruns) {
+                                struct kit_case_result *result, const struct kit_reruns *reruns) {
     struct kit_variant sequential = {.yaml = OTHER_DATES, .suffix = "without-threads"};
-    if (reruns->try_variant(test, failed, sequential, mark)) {
-        mark->expected = "stores the same with four partitions and a clock that jumps by a day";
+    if (reruns->try_variant(test, failed, sequential, result)) {
+        result->expected = "stores the same with four partitions and a clock that jumps by a day";
     }
 }
 
@@ -110,21 +110,21 @@ static json_t *leaks_keys(const struct kit_case *test, const struct kit_target *
     return kit_case_keys(&sized, target);
 }
 
-static void decide_leaks(struct kit_mark *mark, const struct kit_case *test,
+static void decide_leaks(struct kit_case_result *result, const struct kit_case *test,
                          const struct kit_target *target) {
-    const struct wg_run_result *run = &mark->job.result;
+    const struct wg_run_result *run = &result->job.result;
     bool has_checked = target->checks_leaks;
     for (uint32_t i = 0; i < run->not_checked_count; i++) {
         has_checked &= strcmp(run->not_checked[i].reason, SIM_LEAKS_NOT_CHECKED) != 0;
     }
-    kit_decide(mark, test, target);
+    kit_decide(result, test, target);
     bool is_native = target->exporter->path != NULL && target->exporter->program_json == NULL;
-    if (mark->verdict == WG_PASSED && is_native && !has_checked) {
-        kit_mark_not_tested(mark, SIM_LEAKS_NOT_CHECKED, NULL);
+    if (result->verdict == WG_PASSED && is_native && !has_checked) {
+        kit_result_not_tested(result, SIM_LEAKS_NOT_CHECKED, NULL);
     }
-    kit_mark_add_to_pass(
-        mark, cli_text("; checked %s", has_checked ? "memory, threads and open files"
-                                                   : "threads and open files, but not memory"));
+    kit_result_add_to_pass(
+        result, cli_text("; checked %s", has_checked ? "memory, threads and open files"
+                                                     : "threads and open files, but not memory"));
 }
 
 /* --- the table -------------------------------------------------------------------------------- */
@@ -140,7 +140,7 @@ static const struct kit_case rows[] = {
      .expected = "stores values unchanged, including non-ASCII text and keys above 2^53",
      .records = kit_records_with_delicate_values,
      .conditions = {STOOD_IN},
-     .claim = KIT_CLAIM_CONTENT},
+     .requirement = KIT_REQUIRES_CONTENT},
     {.name = "quiet-log",
      .rank = 80,
      .expected = "acknowledges a batch that never fills up",
@@ -150,7 +150,7 @@ static const struct kit_case rows[] = {
      .workers = "timeout: 1s, until: 50s",
      .conditions = {KIT_EXPOSED("quietEnds", "the last record happened to complete a batch, so "
                                              "none was left waiting")},
-     .claim = KIT_CLAIM_CALLS},
+     .requirement = KIT_REQUIRES_CALLS},
     {.name = "burst",
      .rank = 260,
      .expected = "stores thousands of records that arrive at once",
@@ -164,7 +164,7 @@ static const struct kit_case rows[] = {
      .yaml = KILL_AT("19s", "1s"),
      .conditions = {KIT_EXPOSED("acknowledgedRecordsAgain",
                                 "the exporter acknowledged nothing before the restart")},
-     .claim = KIT_CLAIM_STATE},
+     .requirement = KIT_REQUIRES_STATE},
     {.name = "restart",
      .rank = 60,
      .expected = "is closed, and continues after a restart",
@@ -188,7 +188,7 @@ static const struct kit_case rows[] = {
              "  - { after: { event: exporter.ack, nth: 40 }, fault: broker.kill, for: 2s }\n"
              "  - { after: { event: exporter.ack, nth: 250 }, fault: broker.kill, for: 2s }\n",
      .conditions = {KIT_NEEDS("fault.fired.broker.kill", "the exporter acknowledges too rarely")},
-     .claim = KIT_CLAIM_ACKNOWLEDGED},
+     .requirement = KIT_REQUIRES_ACKNOWLEDGED},
     {.name = "crash-loop",
      .expected = "makes progress although its broker is killed repeatedly",
      .yaml = "faults:\n"
@@ -204,7 +204,7 @@ static const struct kit_case rows[] = {
      .yaml = "steps: [{ at: 9s, do: takeSnapshot }]\n"
              "faults: [{ at: 10s, fault: cluster.powerLoss, for: 2s }]\n",
      .conditions = {KILLED, KIT_CONTINUED},
-     .claim = KIT_CLAIM_SYNCED},
+     .requirement = KIT_REQUIRES_SYNCED},
     {.name = "failover",
      .expected = "continues on another broker",
      .cluster = THREE,
@@ -301,25 +301,25 @@ static const struct kit_case rows[] = {
                     KIT_NEEDS("exporter.overlappingExports",
                               "no calls of export overlapped: the exporter's filter may accept "
                               "too few records")},
-     .claim = KIT_CLAIM_STATE},
+     .requirement = KIT_REQUIRES_STATE},
     {.name = "metadata-round-trip",
      .needs_full_load = true, /* a light one cannot show that it does not apply */
      .rank = 350,
      .expected = "reads the metadata that it stored with a position",
      .yaml = "steps: [{ at: 12s, do: takeSnapshot }]\n" KILL_AT("15s", "2s"),
      .conditions = {KIT_ONLY_IF("exporter.openedWithMetadata", "the exporter stores no metadata")},
-     .claim = KIT_CLAIM_CALLS},
+     .requirement = KIT_REQUIRES_CALLS},
     {.name = "neighbour-open-fails",
      .rank = 360,
      .expected = "is opened and closed without a record, because another exporter fails to open",
      .neighbour = "mode: open-fails, mendAfter: 12s",
      .conditions = {KIT_EXPOSED("closesWithoutRecord", "it was never closed before a record")},
-     .claim = KIT_CLAIM_CALLS},
+     .requirement = KIT_REQUIRES_CALLS},
     {.name = "neighbour-refuses",
      .expected = "waits while another exporter rejects records",
      .neighbour = "mode: fails, from: 8s, mendAfter: 20s",
      .conditions = {KIT_NEEDS("reached.exporter.error", "no record was rejected")},
-     .claim = KIT_CLAIM_CALLS},
+     .requirement = KIT_REQUIRES_CALLS},
     {.name = "close-without-open",
      .rank = 160,
      .expected = "closes without an error although it was never opened",
@@ -327,21 +327,21 @@ static const struct kit_case rows[] = {
      .workload = "rate: 2/s, until: 2s",
      .yaml = "close: check\n",
      .conditions = {KIT_NEEDS("exporter.unopenedCloses", "no unopened instance was closed")},
-     .claim = KIT_CLAIM_CALLS},
+     .requirement = KIT_REQUIRES_CALLS},
     {.name = "pause",
      .rank = 280,
      .expected = "continues after exporting was paused",
      .yaml = "faults: [{ at: 5s, fault: exporting.pause, for: 10s }]\n",
      .conditions = {KIT_NEEDS("reached.exporting.paused", "exporting was not paused"),
                     KIT_CONTINUED},
-     .claim = KIT_CLAIM_CALLS},
+     .requirement = KIT_REQUIRES_CALLS},
     {.name = "soft-pause",
      .rank = 290,
      .expected = "exports while its acknowledgements are held back",
      .yaml = "faults: [{ at: 5s, fault: exporting.softPause, for: 10s }]\n",
      .conditions = {KIT_NEEDS("reached.exporting.paused", "exporting was not paused"),
                     KIT_EXPOSED("recordsDuringFault", "no record came during the pause")},
-     .claim = KIT_CLAIM_CALLS},
+     .requirement = KIT_REQUIRES_CALLS},
     {.name = "disable-and-enable",
      .rank = 340,
      .expected = "starts again in the middle of the log",
@@ -349,7 +349,7 @@ static const struct kit_case rows[] = {
      .yaml = "faults: [{ at: 5s, fault: exporter.disable, exporter: tested, for: 6s }]\n",
      .neighbour = "mode: none", /* alone it would begin with the oldest record */
      .conditions = {CLOSED, KIT_CONTINUED},
-     .claim = KIT_CLAIM_CALLS},
+     .requirement = KIT_REQUIRES_CALLS},
     {.name = "gaps",
      .rank = 270,
      .expected = "accepts positions with gaps between them",
@@ -362,7 +362,7 @@ static const struct kit_case rows[] = {
      .yaml = "faults: [{ at: 11s, fault: exporting.pause, for: 15s }]",
      .cluster = KIT_ONE_BROKER ", skipRecords: [1, 2, 20, 21, 22, 23, 100]",
      .conditions = {KIT_EXPOSED("gaps", "the exporter saw no gap")},
-     .claim = KIT_CLAIM_CALLS},
+     .requirement = KIT_REQUIRES_CALLS},
     {.name = "clock-jumps",
      .rank = 300,
      .expected = "continues when the clock jumps back an hour and ahead a day",
@@ -373,31 +373,31 @@ static const struct kit_case rows[] = {
              "  - { at: 12s, fault: clock.jump, by: 25h, target: all, for: 9s }\n",
      .conditions = {KIT_EXPOSED("clockJumpsBack", "no record came while the clock was behind"),
                     KIT_EXPOSED("clockJumpsAhead", "no record came while the clock was ahead")},
-     .claim = KIT_CLAIM_CALLS},
+     .requirement = KIT_REQUIRES_CALLS},
     {.name = "every-type",
      .rank = 190,
      .expected = "accepts each value type and intent, with optional values left empty",
      .records = kit_records_of_all_types,
      .conditions = {STOOD_IN},
-     .claim = KIT_CLAIM_CALLS},
+     .requirement = KIT_REQUIRES_CALLS},
     {.name = "unknown-type",
      .rank = 240,
      .expected = "accepts value types, intents and properties of a later version",
      .records = kit_records_unknown,
      .conditions = {STOOD_IN},
-     .claim = KIT_CLAIM_CALLS},
+     .requirement = KIT_REQUIRES_CALLS},
     {.name = "huge-record",
      .rank = 250,
      .expected = "accepts a record of 3 MiB",
      .records = kit_records_huge,
      .conditions = {STOOD_IN},
-     .claim = KIT_CLAIM_CALLS},
+     .requirement = KIT_REQUIRES_CALLS},
     {.name = "odd-texts",
      .rank = 200,
      .expected = "accepts quotes, line breaks, NUL, % and emoji wherever a broker does",
      .records = kit_records_with_odd_texts,
      .conditions = {STOOD_IN},
-     .claim = KIT_CLAIM_CALLS},
+     .requirement = KIT_REQUIRES_CALLS},
     {.name = "long-texts",
      .rank = 230,
      .expected = "accepts 5,000 characters in names and IDs, and 70,000 in variables",
@@ -405,7 +405,7 @@ static const struct kit_case rows[] = {
                "which a broker cuts it, and 70,000 in other records.",
      .records = kit_records_with_long_texts,
      .conditions = {STOOD_IN},
-     .claim = KIT_CLAIM_CALLS},
+     .requirement = KIT_REQUIRES_CALLS},
     {.name = "odd-keys",
      .rank = 210,
      .expected = "accepts any names of variables and headers, and variables that change their type",
@@ -413,7 +413,7 @@ static const struct kit_case rows[] = {
                "`null`, empty lists and objects, and 48 levels of nesting.",
      .records = kit_records_with_odd_keys,
      .conditions = {STOOD_IN},
-     .claim = KIT_CLAIM_CALLS},
+     .requirement = KIT_REQUIRES_CALLS},
     {.name = "deep-variables",
      .expected = "accepts variables with 130, 1,000 and 1,100 levels of nesting",
      .limits = "Brokers have written such variables, which many JSON parsers and databases reject. "
@@ -422,13 +422,13 @@ static const struct kit_case rows[] = {
      .applies = if_variables_are_accepted,
      .needs = "a filter that accepts the events of variables",
      .conditions = {STOOD_IN},
-     .claim = KIT_CLAIM_CALLS},
+     .requirement = KIT_REQUIRES_CALLS},
     {.name = "odd-numbers",
      .rank = 220,
      .expected = "accepts 0, -1 and the limits of each number's range, also in variables",
      .records = kit_records_with_odd_numbers,
      .conditions = {STOOD_IN},
-     .claim = KIT_CLAIM_CALLS},
+     .requirement = KIT_REQUIRES_CALLS},
     {.name = "leaks",
      .is_slow_with_jar = true,
      .rank = 390,
@@ -448,7 +448,7 @@ static const struct kit_case rows[] = {
      .conditions = {KIT_NEEDS("exporter.resourcesChecked",
                               "the exporter was not closed often enough"),
                     KIT_HIT("sink.down")},
-     .claim = KIT_CLAIM_RESOURCES,
+     .requirement = KIT_REQUIRES_RESOURCES,
      .needs = "`--leaks check`",
      .applies = kit_unless_leaks_are_ignored,
      .keys = leaks_keys,

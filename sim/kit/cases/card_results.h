@@ -16,7 +16,7 @@ struct kit_card {
     const char *html;       /* the page's path, if it is not in the folder of the runs */
     const char *zeebe_version;
     uint64_t seed;
-    struct kit_mark *marks;
+    struct kit_case_result *results;
     uint32_t count;
     bool is_scenario;          /* the target */
     bool has_state;            /* it has a `state` command */
@@ -43,7 +43,7 @@ struct kit_card {
 void kit_card_done(struct kit_card *card);
 
 /* NULL if the card has no such case. */
-const struct kit_mark *kit_card_mark(const struct kit_card *card, const char *name);
+const struct kit_case_result *kit_card_result(const struct kit_card *card, const char *name);
 /* Whether `steady` is on the card, and this other run fails in the same way. */
 bool kit_fails_as_steady(const struct kit_card *card, const struct cli_job *job);
 

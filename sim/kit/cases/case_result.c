@@ -10,12 +10,12 @@
 
 #include <inttypes.h>
 
-const struct wg_result_violation *kit_mark_violation(const struct kit_mark *mark) {
-    return mark->verdict == WG_FAILED ? kit_main_violation(&mark->job.result) : NULL;
+const struct wg_result_violation *kit_result_violation(const struct kit_case_result *result) {
+    return result->verdict == WG_FAILED ? kit_main_violation(&result->job.result) : NULL;
 }
 
-const struct wg_evidence *kit_mark_evidence(const struct kit_mark *mark) {
-    return wg_evidence_of(&mark->job.result, kit_mark_violation(mark));
+const struct wg_evidence *kit_result_evidence(const struct kit_case_result *result) {
+    return wg_evidence_of(&result->job.result, kit_result_violation(result));
 }
 
 bool kit_has_history(const struct sim_scenario *scenario) {
@@ -29,112 +29,113 @@ enum kit_outcome kit_outcome_of(const struct cli_job *job) {
                                                     : KIT_NOTHING_SEEN;
 }
 
-struct wg_phrase kit_mark_flakiness(const struct kit_mark *mark) {
-    const struct wg_run_result *run = &mark->job.result;
-    return mark->verdict == WG_FAILED && wg_is_flaky(run)
+struct wg_phrase kit_result_flakiness(const struct kit_case_result *result) {
+    const struct wg_run_result *run = &result->job.result;
+    return result->verdict == WG_FAILED && wg_is_flaky(run)
                ? wg_flaky_phrase(run->retries_alike + 1, run->retries + 1)
                : (struct wg_phrase){""};
 }
 
-static void set_verdict(struct kit_mark *mark, enum wg_verdict verdict, char *happened) {
-    free(mark->happened);
-    mark->verdict = verdict;
-    mark->happened = happened;
-    mark->option = NULL;
+static void set_verdict(struct kit_case_result *result, enum wg_verdict verdict, char *happened) {
+    free(result->happened);
+    result->verdict = verdict;
+    result->happened = happened;
+    result->option = NULL;
 }
 
-void kit_mark_not_tested(struct kit_mark *mark, const char *reason, const char *option) {
-    set_verdict(mark, WG_SKIPPED, sim_must_copy(reason));
-    mark->option = option;
+void kit_result_not_tested(struct kit_case_result *result, const char *reason, const char *option) {
+    set_verdict(result, WG_SKIPPED, sim_must_copy(reason));
+    result->option = option;
 }
 
-void kit_mark_passed(struct kit_mark *mark, char *happened) {
-    set_verdict(mark, WG_PASSED, happened);
+void kit_result_passed(struct kit_case_result *result, char *happened) {
+    set_verdict(result, WG_PASSED, happened);
 }
 
-void kit_mark_not_applicable(struct kit_mark *mark, const char *reason) {
-    kit_mark_not_tested(mark, reason, NULL);
-    mark->does_not_apply = true;
+void kit_result_not_applicable(struct kit_case_result *result, const char *reason) {
+    kit_result_not_tested(result, reason, NULL);
+    result->does_not_apply = true;
 }
 
-static void fail(struct kit_mark *mark) {
-    const struct wg_run_result *run = &mark->job.result;
+static void fail(struct kit_case_result *result) {
+    const struct wg_run_result *run = &result->job.result;
     const struct wg_result_violation *violation = kit_main_violation(run);
     bool lacks_place = violation->partition != 0 && run->export_count > 1 &&
                        strstr(violation->message, "partition") == NULL;
-    free(mark->message);
-    mark->message =
+    free(result->message);
+    result->message =
         cli_text("%s%s", violation->message,
                  lacks_place ? wg_phrase(", in partition %u", violation->partition).text : "");
-    set_verdict(mark, WG_FAILED,
-                cli_text("%s (blame: %s): %s", violation->invariant, violation->blame,
-                         mark->message));
+    set_verdict(
+        result, WG_FAILED,
+        cli_text("%s (blame: %s): %s", violation->invariant, violation->blame, result->message));
 }
 
-bool kit_mark_outcome(struct kit_mark *mark) {
-    const struct wg_run_result *run = &mark->job.result;
-    switch (kit_outcome_of(&mark->job)) {
+bool kit_result_outcome(struct kit_case_result *result) {
+    const struct wg_run_result *run = &result->job.result;
+    switch (kit_outcome_of(&result->job)) {
     case KIT_NOTHING_SEEN:
         return false;
     case KIT_TOO_SLOW:
-        kit_mark_not_tested(mark, run->error, "a higher --case-timeout D");
+        kit_result_not_tested(result, run->error, "a higher --case-timeout D");
         return true;
     case KIT_ERROR:
-        set_verdict(mark, WG_ERROR, sim_must_copy(run->error == NULL ? "error" : run->error));
+        set_verdict(result, WG_ERROR, sim_must_copy(run->error == NULL ? "error" : run->error));
         break;
     case KIT_FAILED:
-        fail(mark);
+        fail(result);
         break;
     }
-    if (mark->variant != NULL) {
-        char *args = kit_variant_text(mark->variant);
-        set_verdict(mark, mark->verdict, cli_text("with %s: %s", args, mark->happened));
+    if (result->variant != NULL) {
+        char *args = kit_variant_text(result->variant);
+        set_verdict(result, result->verdict, cli_text("with %s: %s", args, result->happened));
         free(args);
     }
     return true;
 }
 
-void kit_mark_keep(struct kit_mark *mark, struct cli_job *job) {
-    cli_bench_job_done(&mark->job, true);
-    mark->job = *job;
+void kit_result_keep(struct kit_case_result *result, struct cli_job *job) {
+    kit_command_job_done(&result->job, true);
+    result->job = *job;
     *job = (struct cli_job){0};
 }
 
-bool kit_mark_take(struct kit_mark *mark, struct cli_job *job) {
+bool kit_result_take(struct kit_case_result *result, struct cli_job *job) {
     if (kit_outcome_of(job) == KIT_NOTHING_SEEN) {
         return false;
     }
-    kit_mark_keep(mark, job);
-    return kit_mark_outcome(mark);
+    kit_result_keep(result, job);
+    return kit_result_outcome(result);
 }
 
-void kit_mark_done(struct kit_mark *mark) {
-    cli_bench_job_done(&mark->job, true);
-    wg_run_result_done(&mark->repetition);
-    wg_notices_done(&mark->notices);
-    free(mark->happened);
-    free(mark->message);
-    free(mark->failure);
-    free(mark->printed);
-    free(mark->remedy);
-    free(mark->repeat);
-    free(mark->replay);
-    free(mark->cause.needs);
-    free(mark->cause.page);
-    kit_steps_done(&mark->cause.steps);
+void kit_result_done(struct kit_case_result *result) {
+    kit_command_job_done(&result->job, true);
+    wg_run_result_done(&result->repetition);
+    wg_notices_done(&result->notices);
+    free(result->happened);
+    free(result->message);
+    free(result->failure);
+    free(result->printed);
+    free(result->remedy);
+    free(result->repeat);
+    free(result->replay);
+    free(result->cause.needs);
+    free(result->cause.page);
+    kit_steps_done(&result->cause.steps);
 }
 
-bool kit_mark_got_records(struct kit_mark *mark, const struct kit_target *target) {
-    bool got_records = kit_totals_of(&mark->job.result, target).delivered > 0;
+bool kit_result_got_records(struct kit_case_result *result, const struct kit_target *target) {
+    bool got_records = kit_totals_of(&result->job.result, target).delivered > 0;
     if (!got_records) {
-        kit_mark_not_tested(mark, KIT_NO_RECORDS, "a scenario as the target, and --workload own");
+        kit_result_not_tested(result, KIT_NO_RECORDS,
+                              "a scenario as the target, and --workload own");
     }
     return got_records;
 }
 
-void kit_mark_add_to_pass(struct kit_mark *mark, char *more) {
-    if (mark->verdict == WG_PASSED) {
-        kit_mark_passed(mark, cli_text("%s%s", mark->happened, more));
+void kit_result_add_to_pass(struct kit_case_result *result, char *more) {
+    if (result->verdict == WG_PASSED) {
+        kit_result_passed(result, cli_text("%s%s", result->happened, more));
     }
     free(more);
 }
@@ -149,55 +150,57 @@ static char *count_records(const struct kit_case *test, const struct wg_run_resu
                     totals.delivered - totals.duplicates, totals.duplicates);
 }
 
-void kit_mark_conclude(struct kit_mark *mark, const struct kit_case *test,
-                       const struct kit_target *target, const char *summary) {
-    const struct wg_run_result *run = &mark->job.result;
+void kit_result_conclude(struct kit_case_result *result, const struct kit_case *test,
+                         const struct kit_target *target, const char *summary) {
+    const struct wg_run_result *run = &result->job.result;
     struct kit_totals totals = kit_totals_of(run, target);
     const char *unasserted = kit_excuse(run, SIM_UNCHECKED_ASSERTION);
-    if (!kit_mark_can_check(mark, test->claim, target, run)) {
+    if (!kit_result_can_check(result, test->requirement, target, run)) {
         return;
     }
     if (unasserted != NULL && test->name == kit_case_at(0)->name) {
-        set_verdict(mark, WG_SKIPPED, cli_text("the assertions did not run: %s", unasserted));
+        set_verdict(result, WG_SKIPPED, cli_text("the assertions did not run: %s", unasserted));
         return;
     }
-    kit_mark_passed(mark,
-                    summary != NULL ? sim_must_copy(summary) : count_records(test, run, totals));
+    kit_result_passed(result,
+                      summary != NULL ? sim_must_copy(summary) : count_records(test, run, totals));
     if (totals.stored_twice > 0) {
-        kit_mark_add_to_pass(mark, cli_text(", %" PRIu64 " stored twice", totals.stored_twice));
+        kit_result_add_to_pass(result, cli_text(", %" PRIu64 " stored twice", totals.stored_twice));
     }
     if (unasserted != NULL) {
-        kit_mark_add_to_pass(mark, sim_must_copy(", without assertions"));
+        kit_result_add_to_pass(result, sim_must_copy(", without assertions"));
     }
 }
 
-void kit_decide(struct kit_mark *mark, const struct kit_case *test,
+void kit_decide(struct kit_case_result *result, const struct kit_case *test,
                 const struct kit_target *target) {
-    if (kit_mark_got_records(mark, target) && kit_mark_meets_conditions(mark, test, target)) {
-        kit_mark_conclude(mark, test, target, NULL);
+    if (kit_result_got_records(result, target) &&
+        kit_result_meets_conditions(result, test, target)) {
+        kit_result_conclude(result, test, target, NULL);
     }
 }
 
-void kit_decide_by_conditions(struct kit_mark *mark, const struct kit_case *test,
+void kit_decide_by_conditions(struct kit_case_result *result, const struct kit_case *test,
                               const struct kit_target *target) {
-    if (kit_mark_meets_conditions(mark, test, target)) {
-        kit_mark_conclude(mark, test, target, NULL);
+    if (kit_result_meets_conditions(result, test, target)) {
+        kit_result_conclude(result, test, target, NULL);
     }
 }
 
-void kit_mark_case(struct kit_mark *mark, const struct kit_case *test,
-                   const struct kit_target *target) {
-    const struct wg_run_result *run = &mark->job.result;
+void kit_result_decide(struct kit_case_result *result, const struct kit_case *test,
+                       const struct kit_target *target) {
+    const struct wg_run_result *run = &result->job.result;
     const char *unknown_sender = kit_excuse(run, SIM_UNCHECKED_SENDER_UNKNOWN);
-    mark->claims_no_storage = test->claim == KIT_CLAIM_CALLS || test->claim == KIT_CLAIM_RESOURCES;
-    if (kit_mark_outcome(mark)) {
+    result->claims_no_storage =
+        test->requirement == KIT_REQUIRES_CALLS || test->requirement == KIT_REQUIRES_RESOURCES;
+    if (kit_result_outcome(result)) {
         return;
     }
     if (unknown_sender != NULL) {
-        kit_mark_not_tested(mark, unknown_sender, NULL);
+        kit_result_not_tested(result, unknown_sender, NULL);
     } else if (run->verdict == WG_SKIPPED) {
-        kit_mark_not_tested(mark, "not run", NULL);
+        kit_result_not_tested(result, "not run", NULL);
     } else {
-        (test->decide != NULL ? test->decide : kit_decide)(mark, test, target);
+        (test->decide != NULL ? test->decide : kit_decide)(result, test, target);
     }
 }

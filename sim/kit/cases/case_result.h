@@ -1,6 +1,6 @@
 /* One line of the report card: the verdict on a test case, and why. */
-#ifndef SIM_KIT_MARKS_H
-#define SIM_KIT_MARKS_H
+#ifndef SIM_KIT_CASES_CASE_RESULT_H
+#define SIM_KIT_CASES_CASE_RESULT_H
 
 #include "reports/findings/evidence.h"
 #include "reports/findings/failure.h"
@@ -20,7 +20,7 @@ struct kit_inputs {
 
 /* What is known about a failure (findings/cause.h). */
 struct kit_cause {
-    const struct kit_mark *first; /* an earlier case with the same cause, or NULL */
+    const struct kit_case_result *first; /* an earlier case with the same cause, or NULL */
     char *needs;                  /* the inputs of its scenario */
     bool is_minimal;              /* it needs them all */
     bool is_unrelated;            /* it does not need what its case is about */
@@ -29,7 +29,7 @@ struct kit_cause {
     char *page; /* the path of its run's page, or NULL */
 };
 
-struct kit_mark {
+struct kit_case_result {
     const char *name, *expected;
     struct cli_job job;      /* the run that decided; owns its scenario and result */
     /* The case's own run if a smaller one has replaced it, or a passing one if it is flaky. */
@@ -66,52 +66,52 @@ enum kit_outcome {
     KIT_FAILED    /* with kit_main_violation */
 };
 enum kit_outcome kit_outcome_of(const struct cli_job *job);
-/* Such as "flaky: failed 1 of 4 runs"; empty unless the mark has failed in that way. */
-struct wg_phrase kit_mark_flakiness(const struct kit_mark *mark);
+/* Such as "flaky: failed 1 of 4 runs"; empty unless the result has failed in that way. */
+struct wg_phrase kit_result_flakiness(const struct kit_case_result *result);
 
 /* The violation that fails the exporter's test case, or NULL. */
-const struct wg_result_violation *kit_mark_violation(const struct kit_mark *mark);
+const struct wg_result_violation *kit_result_violation(const struct kit_case_result *result);
 /* About that violation; never NULL. */
-const struct wg_evidence *kit_mark_evidence(const struct kit_mark *mark);
+const struct wg_evidence *kit_result_evidence(const struct kit_case_result *result);
 /* Whether it exports a stored history, which the run itself shrinks. */
 bool kit_has_history(const struct sim_scenario *scenario);
 /* These set the verdict. `reason` is copied. */
-void kit_mark_not_tested(struct kit_mark *mark, const char *reason, const char *option);
-void kit_mark_not_applicable(struct kit_mark *mark, const char *reason);
-void kit_mark_passed(struct kit_mark *mark, char *happened); /* takes it over */
+void kit_result_not_tested(struct kit_case_result *result, const char *reason, const char *option);
+void kit_result_not_applicable(struct kit_case_result *result, const char *reason);
+void kit_result_passed(struct kit_case_result *result, char *happened); /* takes it over */
 /* For an enumerated case without fault points; `run` has no faults. */
-void kit_mark_no_points(struct kit_mark *mark, const struct kit_target *target,
-                        const struct wg_run_result *run);
+void kit_result_no_points(struct kit_case_result *result, const struct kit_target *target,
+                          const struct wg_run_result *run);
 /* If the outcome of its job decides the case, sets the verdict and returns true. */
-bool kit_mark_outcome(struct kit_mark *mark);
-/* The same for another job, which then moves into the mark. */
-bool kit_mark_take(struct kit_mark *mark, struct cli_job *job);
-/* Moves the job into the mark. */
-void kit_mark_keep(struct kit_mark *mark, struct cli_job *job);
-void kit_mark_done(struct kit_mark *mark);
+bool kit_result_outcome(struct kit_case_result *result);
+/* The same for another job, which then moves into the result. */
+bool kit_result_take(struct kit_case_result *result, struct cli_job *job);
+/* Moves the job into the result. */
+void kit_result_keep(struct kit_case_result *result, struct cli_job *job);
+void kit_result_done(struct kit_case_result *result);
 /* If `run` could not check such a claim, marks the case as not tested and returns false. */
-bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,
-                        const struct kit_target *target, const struct wg_run_result *run);
-/* Sets the verdict from the result of the mark's job. */
-void kit_mark_case(struct kit_mark *mark, const struct kit_case *test,
-                   const struct kit_target *target);
+bool kit_result_can_check(struct kit_case_result *result, enum kit_requirement requirement,
+                          const struct kit_target *target, const struct wg_run_result *run);
+/* Sets the verdict from the result of the result's job. */
+void kit_result_decide(struct kit_case_result *result, const struct kit_case *test,
+                       const struct kit_target *target);
 
 /* --- for a case's own `decide` ---------------------------------------------------------------- */
 
 /* The usual decision, which consists of the next three steps. */
-void kit_decide(struct kit_mark *mark, const struct kit_case *test,
+void kit_decide(struct kit_case_result *result, const struct kit_case *test,
                 const struct kit_target *target);
 /* The same for a case with a load of its own, of which a filter may rightly accept nothing. */
-void kit_decide_by_conditions(struct kit_mark *mark, const struct kit_case *test,
+void kit_decide_by_conditions(struct kit_case_result *result, const struct kit_case *test,
                               const struct kit_target *target);
 /* If these return false, they have set the verdict. */
-bool kit_mark_got_records(struct kit_mark *mark, const struct kit_target *target);
-bool kit_mark_meets_conditions(struct kit_mark *mark, const struct kit_case *test,
-                               const struct kit_target *target);
+bool kit_result_got_records(struct kit_case_result *result, const struct kit_target *target);
+bool kit_result_meets_conditions(struct kit_case_result *result, const struct kit_case *test,
+                                 const struct kit_target *target);
 /* Passes the case if the run has checked its claim. `summary`: NULL = the number of records. */
-void kit_mark_conclude(struct kit_mark *mark, const struct kit_case *test,
-                       const struct kit_target *target, const char *summary);
+void kit_result_conclude(struct kit_case_result *result, const struct kit_case *test,
+                         const struct kit_target *target, const char *summary);
 /* If the case has passed, appends `more` to its line. Frees `more`. */
-void kit_mark_add_to_pass(struct kit_mark *mark, char *more);
+void kit_result_add_to_pass(struct kit_case_result *result, char *more);
 
 #endif

@@ -206,5 +206,5 @@ struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_targ
         .follows_flushes = !test->keeps_its_times && test->exporter == NULL &&
                            test->histories == 0 && json_object_get(keys, "faults") != NULL &&
                            json_object_get(keys, "verify") != NULL,
-        .checks_leaks = test->claim == KIT_CLAIM_RESOURCES && target->checks_leaks};
+        .checks_leaks = test->requirement == KIT_REQUIRES_RESOURCES && target->checks_leaks};
 }

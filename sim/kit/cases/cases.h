@@ -7,14 +7,14 @@
 #include "sim/scenario/histories.h"
 
 /* What must be observable for a case to be checked. */
-enum kit_claim {
-    KIT_CLAIM_STORED,       /* nothing is lost: the stored records, or the sink's state */
-    KIT_CLAIM_CALLS,        /* only calls and acknowledgements */
-    KIT_CLAIM_ACKNOWLEDGED, /* the stored records at the moment of a kill */
-    KIT_CLAIM_STATE,        /* everything that the exporter writes */
-    KIT_CLAIM_CONTENT,      /* whole documents */
-    KIT_CLAIM_SYNCED,       /* the stored records, and a power loss that reaches them */
-    KIT_CLAIM_RESOURCES     /* memory, threads and descriptors */
+enum kit_requirement {
+    KIT_REQUIRES_STORED,       /* nothing is lost: the stored records, or the sink's state */
+    KIT_REQUIRES_CALLS,        /* only calls and acknowledgements */
+    KIT_REQUIRES_ACKNOWLEDGED, /* the stored records at the moment of a kill */
+    KIT_REQUIRES_STATE,        /* everything that the exporter writes */
+    KIT_REQUIRES_CONTENT,      /* whole documents */
+    KIT_REQUIRES_SYNCED,       /* the stored records, and a power loss that reaches them */
+    KIT_REQUIRES_RESOURCES     /* memory, threads and descriptors */
 };
 
 /* Whether a case is run for an exporter. All-zero means that it is. */
@@ -35,7 +35,7 @@ struct kit_fit {
 #define KIT_RANK_ALONE UINT32_MAX /* not in --quick, and only after all other runs have ended */
 #define KIT_RANK_LAST (UINT32_MAX - 1) /* in --quick, but after the cases without a rank */
 
-struct kit_mark;
+struct kit_case_result;
 struct kit_part;
 struct kit_reruns;
 struct kit_test;
@@ -67,7 +67,7 @@ struct kit_case {
     json_t *(*records)(const struct kit_target *target);
 
     struct kit_condition conditions[KIT_CONDITIONS_MAX]; /* at least one */
-    enum kit_claim claim;
+    enum kit_requirement requirement;
     uint32_t capability; /* WG_EXPORTER_CAN_ bit that the version must have, or 0 */
 
     /* The case's own functions, in the order of their use. Each may be NULL. */
@@ -80,7 +80,7 @@ struct kit_case {
     const json_t *(*exporter)(const struct kit_target *target);
     json_t *(*keys)(const struct kit_case *test, const struct kit_target *target);
     /* Sets the verdict of a run without a failure in place of kit_decide. */
-    void (*decide)(struct kit_mark *mark, const struct kit_case *test,
+    void (*decide)(struct kit_case_result *result, const struct kit_case *test,
                    const struct kit_target *target);
     /* Whether another run may decide the case if `run` does not. `next` is a copy of the row with
      * the next `round`, and may be changed. It is asked more than once about the same run. */
@@ -89,8 +89,8 @@ struct kit_case {
     uint32_t round; /* how many runs came before; 0 in the tables */
     uint32_t instances; /* that `next_run` has chosen, for `keys`; 0 in the tables */
     /* After a failure: may find a better explanation with `reruns`. */
-    void (*diagnose)(struct kit_test *test, const struct kit_case *failed, struct kit_mark *mark,
-                     const struct kit_reruns *reruns);
+    void (*diagnose)(struct kit_test *test, const struct kit_case *failed,
+                     struct kit_case_result *result, const struct kit_reruns *reruns);
 };
 
 /* The cases of one file, which are one section of the manual. */

@@ -35,17 +35,17 @@ static struct kit_fit if_partitions_can_be_added(const struct kit_target *target
 
 /* That a new partition's log lacks the definitions is inferred, so it must not fail the case. */
 static void try_with_new_version(struct kit_test *test, const struct kit_case *failed,
-                                 struct kit_mark *mark, const struct kit_reruns *reruns) {
+                                 struct kit_case_result *result, const struct kit_reruns *reruns) {
     char *note = cli_text("; note: it fails unless the process is deployed again, because a new "
                           "partition's log has no earlier PROCESS CREATED (inferred, not seen on "
                           "a real cluster): %s",
-                          mark->happened);
+                          result->happened);
     struct kit_case redeployed = *failed;
     redeployed.name = "new-partition-redeployed";
     redeployed.yaml = ADDS_PARTITIONS(", redeploy: 1500ms");
     redeployed.diagnose = NULL;
-    reruns->run_instead(test, &redeployed, mark);
-    kit_mark_add_to_pass(mark, note);
+    reruns->run_instead(test, &redeployed, result);
+    kit_result_add_to_pass(result, note);
 }
 
 /* --- the table -------------------------------------------------------------------------------- */
@@ -87,7 +87,7 @@ static const struct kit_case rows[] = {
      .workload = "rate: 2/s, until: 2s",
      .yaml = "contract: strictConfiguration\n",
      .conditions = {ONLY_IF("strictConfigurationsChecked", "the configuration is not strict")},
-     .claim = KIT_CLAIM_CALLS},
+     .requirement = KIT_REQUIRES_CALLS},
     {.name = "context",
      .needs_full_load = true,
      .rank = 630,
@@ -98,7 +98,7 @@ static const struct kit_case rows[] = {
      .yaml = "contract: context\n",
      .conditions = {ONLY_IF("contextReads",
                             "the exporter reads no cluster ID, tenant or licence key")},
-     .claim = KIT_CLAIM_CALLS},
+     .requirement = KIT_REQUIRES_CALLS},
     {.name = "new-partition",
      .expected = "stores the records of partitions that are added while it runs",
      .limits = "The cluster grows from one partition to three, with a built-in load. A failure "
@@ -124,6 +124,6 @@ static const struct kit_case rows[] = {
      .workload = "rate: 2/s, until: 5s",
      .yaml = "contract: purge\n",
      .conditions = {KIT_NEEDS("exporter.purgesChecked", "the purge was not checked")},
-     .claim = KIT_CLAIM_CALLS},
+     .requirement = KIT_REQUIRES_CALLS},
 };
 const struct kit_case_table kit_contract_cases = {"Newer versions of Zeebe", rows, KIT_COUNT(rows)};

@@ -27,24 +27,24 @@ static bool make_plan(struct kit_test *test, const struct kit_trials *trials,
     return kit_series_next(((struct drawn *)trials->ctx)->series, &trial->job);
 }
 
-static bool is_checked(struct kit_mark *mark, const struct kit_case *row,
-                       const struct kit_target *target, const struct wg_run_result *result) {
-    const struct kit_condition *unmet = kit_first_unmet(row->conditions, target, result);
+static bool is_checked(struct kit_case_result *result, const struct kit_case *row,
+                       const struct kit_target *target, const struct wg_run_result *run) {
+    const struct kit_condition *unmet = kit_first_unmet(row->conditions, target, run);
     const char *reason =
-        unmet != NULL ? unmet->otherwise : kit_excuse_like(result, SIM_UNCHECKED_LONGER_TIMEOUT);
+        unmet != NULL ? unmet->otherwise : kit_excuse_like(run, SIM_UNCHECKED_LONGER_TIMEOUT);
     if (reason != NULL) {
-        kit_mark_not_tested(mark, reason, NULL);
+        kit_result_not_tested(result, reason, NULL);
     }
-    return reason == NULL && kit_mark_can_check(mark, row->claim, target, result);
+    return reason == NULL && kit_result_can_check(result, row->requirement, target, run);
 }
 
 /* Any one plan may store nothing, but it then shows nothing either. */
-static bool has_stored(struct kit_mark *mark, const struct kit_target *target,
-                       const struct wg_run_result *result) {
-    struct kit_totals totals = kit_totals_of(result, target);
+static bool has_stored(struct kit_case_result *result, const struct kit_target *target,
+                       const struct wg_run_result *run) {
+    struct kit_totals totals = kit_totals_of(run, target);
     bool is_empty = totals.is_listed && totals.listed == 0;
     if (is_empty) {
-        kit_mark_not_tested(mark, "the exporter stored no record", NULL);
+        kit_result_not_tested(result, "the exporter stored no record", NULL);
     }
     return !is_empty;
 }
@@ -53,11 +53,11 @@ static bool take_plan(struct kit_test *test, const struct kit_trials *trials,
                       struct kit_trial *trial) {
     struct drawn *drawn = trials->ctx;
     struct kit_plan plan = kit_series_take(drawn->series, &trial->job.result);
-    trials->mark->variant = kit_outcome_of(&trial->job) >= KIT_ERROR ? plan.variant : NULL;
-    drawn->is_decided = kit_mark_take(trials->mark, &trial->job);
-    bool counts = !drawn->is_decided && is_checked(trials->mark, trials->subject,
-                                                   &test->bench->target, &trial->job.result);
-    counts = counts && has_stored(trials->mark, &test->bench->target, &trial->job.result);
+    trials->result->variant = kit_outcome_of(&trial->job) >= KIT_ERROR ? plan.variant : NULL;
+    drawn->is_decided = kit_result_take(trials->result, &trial->job);
+    bool counts = !drawn->is_decided && is_checked(trials->result, trials->subject,
+                                                   &test->command->target, &trial->job.result);
+    counts = counts && has_stored(trials->result, &test->command->target, &trial->job.result);
     drawn->checked += counts;
     if (plan.variant != NULL) {
         char *text = kit_variant_text(plan.variant);
@@ -70,13 +70,13 @@ static bool take_plan(struct kit_test *test, const struct kit_trials *trials,
     return !drawn->is_decided;
 }
 
-static bool has_checked_each_variant(const struct drawn *drawn, struct kit_mark *mark) {
+static bool has_checked_each_variant(const struct drawn *drawn, struct kit_case_result *result) {
     const char *text;
     json_t *was_checked;
     json_object_foreach(drawn->variants, text, was_checked) {
         if (json_is_false(was_checked)) {
-            char *reason = cli_text("no plan with %s was checked: %s", text, mark->happened);
-            kit_mark_not_tested(mark, reason, mark->option);
+            char *reason = cli_text("no plan with %s was checked: %s", text, result->happened);
+            kit_result_not_tested(result, reason, result->option);
             free(reason);
             return false;
         }
@@ -84,26 +84,26 @@ static bool has_checked_each_variant(const struct drawn *drawn, struct kit_mark 
     return true;
 }
 
-static void add_count(struct kit_mark *mark, uint64_t count, const char *what) {
+static void add_count(struct kit_case_result *result, uint64_t count, const char *what) {
     if (count > 0) {
-        kit_mark_add_to_pass(mark, cli_text("; %" PRIu64 " %s", count, what));
+        kit_result_add_to_pass(result, cli_text("; %" PRIu64 " %s", count, what));
     }
 }
 
 /* Some plans have no record that the exporter stores, or leave its state undefined. If nearly all
- * do, the mark keeps the last reason. */
+ * do, the result keeps the last reason. */
 static void end_plans(struct kit_test *test, const struct kit_trials *trials) {
     const struct drawn *drawn = trials->ctx;
-    struct kit_mark *mark = trials->mark;
+    struct kit_case_result *result = trials->result;
     if (drawn->is_decided || drawn->checked <= trials->count / 10 ||
-        !has_checked_each_variant(drawn, mark)) {
+        !has_checked_each_variant(drawn, result)) {
         return;
     }
-    kit_mark_passed(mark, cli_text("%" PRIu64 " drawn plans", trials->count));
-    add_count(mark, trials->count - drawn->checked, "without a check of the sink");
-    add_count(mark, kit_series_hints_used(drawn->series), "value(s) from its comparisons");
+    kit_result_passed(result, cli_text("%" PRIu64 " drawn plans", trials->count));
+    add_count(result, trials->count - drawn->checked, "without a check of the sink");
+    add_count(result, kit_series_hints_used(drawn->series), "value(s) from its comparisons");
     if (json_object_size(drawn->variants) > 0) {
-        add_count(mark, test->bench->rejected_variants, "configuration(s) rejected");
+        add_count(result, test->command->rejected_variants, "configuration(s) rejected");
     }
 }
 
@@ -117,8 +117,8 @@ static void use_series(struct kit_test *test, struct kit_trials *trials,
                        enum kit_variation variation, uint64_t count) {
     struct drawn *drawn = sim_must_zeros(sizeof *drawn);
     drawn->variants = sim_must(json_object());
-    drawn->series = kit_series_new(test->bench, trials->mark->name, variation);
-    *trials = (struct kit_trials){.mark = trials->mark,
+    drawn->series = kit_series_new(test->command, trials->result->name, variation);
+    *trials = (struct kit_trials){.result = trials->result,
                                   .count = count,
                                   .must_wait = must_wait,
                                   .make = make_plan,
@@ -130,14 +130,14 @@ static void use_series(struct kit_test *test, struct kit_trials *trials,
 }
 
 static void plan_arguments(struct kit_test *test, struct kit_trials *trials) {
-    uint64_t each = test->bench->is_quick ? QUICK_PLANS_OF_VARIANT : PLANS_OF_VARIANT;
+    uint64_t each = test->command->is_quick ? QUICK_PLANS_OF_VARIANT : PLANS_OF_VARIANT;
     use_series(test, trials, KIT_VARY_ALL,
-               1 + each * json_array_size(test->bench->target.variants));
+               1 + each * json_array_size(test->command->target.variants));
 }
 
 static void plan_chaos(struct kit_test *test, struct kit_trials *trials) {
     use_series(test, trials, KIT_VARY_NONE,
-               test->bench->is_quick ? KIT_QUICK_PLANS : KIT_CARD_PLANS);
+               test->command->is_quick ? KIT_QUICK_PLANS : KIT_CARD_PLANS);
 }
 
 static struct kit_fit if_args_vary(const struct kit_target *target) {

@@ -15,15 +15,15 @@ static struct kit_fit if_state_is_visible(const struct kit_target *target) {
                        "the sink's state is not visible");
 }
 
-static void decide_sample_log(struct kit_mark *mark, const struct kit_case *test,
+static void decide_sample_log(struct kit_case_result *result, const struct kit_case *test,
                               const struct kit_target *target) {
-    const char *excuse = kit_excuse(&mark->job.result, SIM_UNCHECKED_NO_MODEL);
-    mark->claims_no_storage = false; /* the summary names the columns that were not checked */
+    const char *excuse = kit_excuse(&result->job.result, SIM_UNCHECKED_NO_MODEL);
+    result->claims_no_storage = false; /* the summary names the columns that were not checked */
     if (excuse != NULL) {
-        kit_mark_not_tested(mark, excuse, NULL);
-    } else if (kit_mark_meets_conditions(mark, test, target)) {
-        uint64_t tables = kit_counter(&mark->job.result, "sink.tablesChecked");
-        kit_mark_passed(mark, cli_text("%" PRIu64 " table(s)", tables));
+        kit_result_not_tested(result, excuse, NULL);
+    } else if (kit_result_meets_conditions(result, test, target)) {
+        uint64_t tables = kit_counter(&result->job.result, "sink.tablesChecked");
+        kit_result_passed(result, cli_text("%" PRIu64 " table(s)", tables));
     }
 }
 
@@ -43,7 +43,7 @@ static const struct kit_case rows[] = {
      .decide = decide_sample_log,
      .conditions = {KIT_NEEDS("sink.tablesChecked",
                               "no table could be checked against the sample log")},
-     .claim = KIT_CLAIM_CALLS},
+     .requirement = KIT_REQUIRES_CALLS},
     {.name = "open-entities",
      .rank = 145,
      .expected = "loses nothing of the instances that are still open at the end",
@@ -70,7 +70,7 @@ static const struct kit_case rows[] = {
      .may_store_nothing = true,
      .decide = kit_decide_by_conditions,
      .conditions = {KIT_ONLY_IF("exposed.closes", KIT_NO_RECORDS)},
-     .claim = KIT_CLAIM_CALLS},
+     .requirement = KIT_REQUIRES_CALLS},
 };
 
 const struct kit_case_table kit_entity_cases = {"Projections", rows, KIT_COUNT(rows)};

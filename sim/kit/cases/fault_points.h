@@ -52,7 +52,7 @@ struct kit_family {
     const char *name, *expected;
     const char *limits; /* these two as in struct kit_case */
     uint32_t rank;
-    enum kit_claim claim;
+    enum kit_requirement requirement;
     /* Each point waits for a client's timeout in real time: only so many by default. 0 = none. */
     uint32_t slow_points;
     /* A point counts as tried only if its fault took effect, and its run also meets these. */

@@ -118,26 +118,26 @@ static bool has_placed_all_records(const struct wg_run_result *run) {
     return 10 * kit_counter(run, KIT_GENERATED_RECORDS) < 9 * run->exported;
 }
 
-void kit_mixed_decide(struct kit_mark *mark, const struct kit_case *mixed,
+void kit_mixed_decide(struct kit_case_result *result, const struct kit_case *mixed,
                       const struct kit_target *target) {
-    const struct wg_run_result *run = &mark->job.result;
+    const struct wg_run_result *run = &result->job.result;
     const char *excuse = kit_excuse_like(run, SIM_UNCHECKED_LONGER_TIMEOUT);
     if (target->skipped != NULL && kit_mixes_any(mixed->name, target->skipped) &&
-        mark->job.scenario->fault_count == 0 && run->exported > 0 &&
+        result->job.scenario->fault_count == 0 && run->exported > 0 &&
         kit_first_unmet(mixed->conditions, target, run) != NULL) {
-        kit_mark_not_applicable(mark, "the cases that it needs are skipped");
+        kit_result_not_applicable(result, "the cases that it needs are skipped");
         return;
     }
     if (excuse != NULL) {
-        kit_mark_not_tested(mark, excuse, NULL);
+        kit_result_not_tested(result, excuse, NULL);
         return;
     }
-    kit_decide_by_conditions(mark, mixed, target);
-    mark->is_partial =
-        kit_faults_begun(run) < mark->job.scenario->fault_count || !has_placed_all_records(run);
-    if (mark->job.scenario->fault_count > 0) {
-        kit_mark_add_to_pass(mark, cli_text("; %u of %u faults injected", kit_faults_begun(run),
-                                            mark->job.scenario->fault_count));
+    kit_decide_by_conditions(result, mixed, target);
+    result->is_partial =
+        kit_faults_begun(run) < result->job.scenario->fault_count || !has_placed_all_records(run);
+    if (result->job.scenario->fault_count > 0) {
+        kit_result_add_to_pass(result, cli_text("; %u of %u faults injected", kit_faults_begun(run),
+                                                result->job.scenario->fault_count));
     }
 }
 
@@ -165,13 +165,14 @@ const struct kit_case *kit_replacement_of(const char *name) {
 bool kit_is_replaced(const struct kit_card *card, const struct kit_case *single,
                      const struct kit_target *target) {
     const struct kit_case *mixed = kit_replacement_of(single->name);
-    const struct kit_mark *mark = mixed == NULL ? NULL : kit_card_mark(card, mixed->name);
-    if (mark == NULL || mark->verdict != WG_PASSED || mark->is_partial) {
+    const struct kit_case_result *result =
+        mixed == NULL ? NULL : kit_card_result(card, mixed->name);
+    if (result == NULL || result->verdict != WG_PASSED || result->is_partial) {
         return false;
     }
-    const struct wg_run_result *run = &mark->job.result;
-    struct kit_mark probe = {.job = mark->job};
-    kit_mark_case(&probe, single, target);
+    const struct wg_run_result *run = &result->job.result;
+    struct kit_case_result probe = {.job = result->job};
+    kit_result_decide(&probe, single, target);
     free(probe.happened);
     return (probe.verdict == WG_PASSED || probe.does_not_apply) &&
            (single->records != NULL || kit_excuse(run, SIM_UNCHECKED_ASSERTION) == NULL);

@@ -20,7 +20,7 @@ struct kit_part {
 struct kit_fit kit_mixed_fit(const struct kit_case *mixed, const struct kit_target *target);
 json_t *kit_mixed_keys(const struct kit_case *mixed, const struct kit_target *target);
 json_t *kit_mixed_records(const struct kit_case *mixed, const struct kit_target *target);
-void kit_mixed_decide(struct kit_mark *mark, const struct kit_case *mixed,
+void kit_mixed_decide(struct kit_case_result *result, const struct kit_case *mixed,
                       const struct kit_target *target);
 
 /* Whether `mixed` names a mixed case with an input of some case in `list`, as for --only. */

@@ -6,7 +6,8 @@
 #include <inttypes.h>
 
 #define HISTORY_CASE                                                                               \
-    .cluster = KIT_HISTORY_CLUSTER("1"), .may_store_nothing = true, .claim = KIT_CLAIM_CALLS
+    .cluster = KIT_HISTORY_CLUSTER("1"), .may_store_nothing = true,                                \
+    .requirement = KIT_REQUIRES_CALLS
 #define GOT_RECORDS KIT_ONLY_IF("reached.exporter.export", KIT_NO_RECORDS)
 
 #define NEW_YEAR_MS INT64_C(1735689600000) /* of 2025 */

@@ -47,9 +47,9 @@ static uint64_t events_in_burst(const struct kit_point_group *group) {
 
 /* The other points need a full batch, a restart or a quiet log, or would repeat an operation. */
 uint64_t kit_packable_points(const struct kit_point_group *group) {
-    bool fits = group->family->slow_points == 0 && group->family->claim == KIT_CLAIM_STORED &&
-                group->log == KIT_LOG_SHORT && group->injection->last_commit_in == NULL &&
-                is_brief_hit(group->injection);
+    bool fits = group->family->slow_points == 0 &&
+                group->family->requirement == KIT_REQUIRES_STORED && group->log == KIT_LOG_SHORT &&
+                group->injection->last_commit_in == NULL && is_brief_hit(group->injection);
     return fits ? MIN(group->chosen, events_in_burst(group)) : 0;
 }
 
@@ -105,16 +105,17 @@ json_t *kit_chain_keys(struct kit_chain chain, const struct kit_target *target,
     return kit_merge(keys, chain.keys);
 }
 
-bool kit_pack_job(const struct kit_pack *pack, struct cli_bench *bench, struct cli_job *ret_job) {
+bool kit_pack_job(const struct kit_pack *pack, struct kit_command *command,
+                  struct cli_job *ret_job) {
     struct kit_chain chain = {.keys = sim_must(json_object())};
     for (uint32_t i = 0; i < pack->count; i++) {
         kit_chain_add(&chain, pack->points[i].group->injection,
-                      nth_of(pack->points[i], bench->seed));
+                      nth_of(pack->points[i], command->seed));
     }
-    struct kit_plan plan = {.keys = kit_chain_keys(chain, &bench->target, KIT_TWO_PARTITIONS),
-                            .seed = bench->seed,
+    struct kit_plan plan = {.keys = kit_chain_keys(chain, &command->target, KIT_TWO_PARTITIONS),
+                            .seed = command->seed,
                             .follows_flushes = true};
-    bool is_made = cli_bench_job(bench, &plan, pack->name, true, ret_job);
+    bool is_made = kit_command_job(command, &plan, pack->name, true, ret_job);
     kit_plan_done(&plan);
     return is_made;
 }
@@ -131,24 +132,24 @@ uint32_t kit_faults_begun(const struct wg_run_result *run) {
     return (uint32_t)sum;
 }
 
-static bool has_checked_claim(const struct kit_pack *pack, const struct kit_target *target,
-                              const struct cli_job *job) {
+static bool has_met_requirement(const struct kit_pack *pack, const struct kit_target *target,
+                                const struct cli_job *job) {
     const struct wg_run_result *run = &job->result;
-    struct kit_mark unused = {0};
+    struct kit_case_result unused = {0};
     bool is_checked = kit_outcome_of(job) == KIT_NOTHING_SEEN &&
                       kit_counter(run, "exposed.outagesThatHit") >= kit_faults_begun(run) &&
                       kit_first_unmet(pack->family->conditions, target, run) == NULL &&
                       kit_not_checked(run, SIM_UNCHECKED_DB_ERROR_HIDDEN) == NULL &&
                       kit_excuse(run, SIM_UNCHECKED_KEEP_ALIVE) == NULL &&
                       kit_excuse(run, SIM_UNCHECKED_LONGER_TIMEOUT) == NULL &&
-                      kit_mark_can_check(&unused, pack->family->claim, target, run);
+                      kit_result_can_check(&unused, pack->family->requirement, target, run);
     free(unused.happened);
     return is_checked;
 }
 
 void kit_pack_conclude(struct kit_pack *pack, const struct kit_target *target,
                        const struct cli_job *job) {
-    if (has_checked_claim(pack, target, job)) {
+    if (has_met_requirement(pack, target, job)) {
         pack->checked = kit_faults_begun(&job->result); /* they begin in their order */
     }
 }

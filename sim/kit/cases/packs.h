@@ -31,7 +31,8 @@ uint64_t kit_packable_points(const struct kit_point_group *group);
 /* Borrows `points`, after they have been chosen. */
 void kit_packs_add(struct kit_packs *packs, const struct kit_points *points,
                    const struct kit_family *family);
-bool kit_pack_job(const struct kit_pack *pack, struct cli_bench *bench, struct cli_job *ret_job);
+bool kit_pack_job(const struct kit_pack *pack, struct kit_command *command,
+                  struct cli_job *ret_job);
 /* Sets `checked` from the finished job. */
 void kit_pack_conclude(struct kit_pack *pack, const struct kit_target *target,
                        const struct cli_job *job);

@@ -22,13 +22,13 @@ static bool is_untraced(const struct wg_run_result *run) {
     return kit_counter(run, "file.tracingRefused") > 0;
 }
 
-static bool reject(struct kit_mark *mark, const char *reason, const char *option) {
-    kit_mark_not_tested(mark, reason, option);
+static bool reject(struct kit_case_result *result, const char *reason, const char *option) {
+    kit_result_not_tested(result, reason, option);
     return false;
 }
 
-static bool dismiss(struct kit_mark *mark, const char *reason) {
-    kit_mark_not_applicable(mark, reason);
+static bool dismiss(struct kit_case_result *result, const char *reason) {
+    kit_result_not_applicable(result, reason);
     return false;
 }
 
@@ -43,11 +43,11 @@ static bool is_projection(const struct kit_target *target, const struct wg_run_r
            kit_excuse(run, SIM_UNCHECKED_NO_MODEL) == NULL;
 }
 
-static bool can_check_state(struct kit_mark *mark, const struct kit_target *target,
+static bool can_check_state(struct kit_case_result *result, const struct kit_target *target,
                             const struct wg_run_result *run, const char *option) {
     const char *excuse = kit_excuse_like(run, SIM_UNCHECKED_STATE_NOT_COMPARED);
     if (!target->exporter->sink.has_state) {
-        return reject(mark,
+        return reject(result,
                       !target->exporter->sink.lists_records
                           ? "the sink is not visible"
                           : "only stored positions are visible, not counters or other state",
@@ -57,7 +57,8 @@ static bool can_check_state(struct kit_mark *mark, const struct kit_target *targ
         bool is_shared = target->exporter->sink.storage == SIM_STORAGE_SHARED;
         bool varies = kit_excuse(run, SIM_UNCHECKED_STATE_VARIES) != NULL;
         excuse = is_shared ? "a reference run needs an empty sink" : excuse;
-        return reject(mark, excuse != NULL ? excuse : "there was no fault-free run to compare with",
+        return reject(result,
+                      excuse != NULL ? excuse : "there was no fault-free run to compare with",
                       is_shared ? KIT_EMPTIES_SINK(target)
                       : varies  ? "--state-ignore REGEX"
                                 : NULL);
@@ -74,30 +75,30 @@ static bool lists_documents(const struct kit_target *target, const struct wg_run
 
 /* Whether the sink is known to hold the same as after a single delivery. `state` may hide
  * duplicates that `contents` shows. */
-static bool can_check_sameness(struct kit_mark *mark, const struct kit_target *target,
+static bool can_check_sameness(struct kit_case_result *result, const struct kit_target *target,
                                const struct wg_run_result *run) {
     const struct sim_exporter_options *exporter = target->exporter;
     uint64_t twice = kit_totals_of(run, target).stored_twice;
     const char *excuse = kit_excuse_like(run, SIM_UNCHECKED_STATE_NOT_COMPARED);
     if (!exporter->sink.has_state && excuse != NULL) { /* listings were to be compared */
         bool varies = kit_excuse(run, SIM_UNCHECKED_STATE_VARIES) != NULL;
-        return reject(mark, excuse, varies ? "--state COMMAND and --state-ignore REGEX" : NULL);
+        return reject(result, excuse, varies ? "--state COMMAND and --state-ignore REGEX" : NULL);
     }
-    mark->saw_only_documents = !exporter->sink.has_state && lists_documents(target, run);
+    result->saw_only_documents = !exporter->sink.has_state && lists_documents(target, run);
     bool is_visible =
-        mark->saw_only_documents || can_check_state(mark, target, run, SHOWS_STATE(target));
+        result->saw_only_documents || can_check_state(result, target, run, SHOWS_STATE(target));
     bool is_queue =
         exporter->state_match == SIM_STATE_AT_LEAST || kit_counter(run, "sink.queues") > 0;
     if (twice == 0 || (is_visible && is_queue)) {
         return is_visible;
     }
-    char *reason = is_visible ? cli_text("%" PRIu64 " records were stored twice, which is a bug "
-                                         "unless the sink is a queue or a log",
-                                         twice)
-                              : cli_text("%s; %" PRIu64 " records were stored twice",
-                                         mark->happened, twice);
-    reject(mark, reason,
-           !is_visible                ? mark->option
+    char *reason =
+        is_visible ? cli_text("%" PRIu64 " records were stored twice, which is a bug "
+                              "unless the sink is a queue or a log",
+                              twice)
+                   : cli_text("%s; %" PRIu64 " records were stored twice", result->happened, twice);
+    reject(result, reason,
+           !is_visible                ? result->option
            : exporter->sink.has_state ? "--state-match at-least for a queue or a log"
                                       : "--state COMMAND and --state-match at-least for a queue or "
                                         "a log");
@@ -106,7 +107,7 @@ static bool can_check_sameness(struct kit_mark *mark, const struct kit_target *t
 }
 
 /* A server keeps its data when the broker loses power, so there the kill is the whole test. */
-static bool can_check_power_loss(struct kit_mark *mark, const struct kit_target *target,
+static bool can_check_power_loss(struct kit_case_result *result, const struct kit_target *target,
                                  const struct wg_run_result *run) {
     const char *excuse = target->exporter->sink.has_proxy
                              ? kit_excuse(run, SIM_UNCHECKED_PROXY_BYPASSED)
@@ -116,79 +117,81 @@ static bool can_check_power_loss(struct kit_mark *mark, const struct kit_target 
         return true;
     }
     if (target->exporter->power_loss == SIM_POWER_LOSS_KEEP) {
-        return reject(mark, "sink.powerLoss is keep", NULL);
+        return reject(result, "sink.powerLoss is keep", NULL);
     }
     bool has_no_option = is_untraced(run) || target->exporter->sink.has_proxy ||
                          target->exporter->untraced != 0;
-    return reject(mark,
+    return reject(result,
                   excuse != NULL ? excuse : "the exporter wrote no file that Waggle can roll back",
                   has_no_option ? NULL : BREAKS_SINK(target));
 }
 
-static bool can_check_acknowledgements(struct kit_mark *mark, const struct kit_target *target,
+static bool can_check_acknowledgements(struct kit_case_result *result,
+                                       const struct kit_target *target,
                                        const struct wg_run_result *run) {
     const char *excuse = kit_excuse(run, SIM_UNCHECKED_CRASH_NOT_READ);
     if (excuse != NULL) {
-        return reject(mark, excuse, NULL);
+        return reject(result, excuse, NULL);
     }
     if (is_projection(target, run)) {
         return kit_counter(run, "sink.entityTables") > 0 || target->exporter->sink.has_indices
-                   ? can_check_state(mark, target, run, NULL)
-                   : dismiss(mark, "no table has a row for each record or entity");
+                   ? can_check_state(result, target, run, NULL)
+                   : dismiss(result, "no table has a row for each record or entity");
     }
     if (!kit_totals_of(run, target).is_listed) {
-        return reject(mark, "the stored records are not visible", LISTS_RECORDS(target));
+        return reject(result, "the stored records are not visible", LISTS_RECORDS(target));
     }
     /* A power loss before the first write has nothing to roll back, and that is no excuse. */
     bool is_doubtful =
         kit_counter(run, "fault.fired.broker.powerLoss") > 0 &&
         (file_excuse(run) != NULL || target->exporter->power_loss == SIM_POWER_LOSS_KEEP);
-    return !is_doubtful || can_check_power_loss(mark, target, run);
+    return !is_doubtful || can_check_power_loss(result, target, run);
 }
 
-bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,
-                        const struct kit_target *target, const struct wg_run_result *run) {
+bool kit_result_can_check(struct kit_case_result *result, enum kit_requirement requirement,
+                          const struct kit_target *target, const struct wg_run_result *run) {
     bool lists_records = kit_totals_of(run, target).is_listed;
-    if (claim == KIT_CLAIM_CONTENT && kit_counter(run, "sink.documentsCompared") == 0) {
+    if (requirement == KIT_REQUIRES_CONTENT && kit_counter(run, "sink.documentsCompared") == 0) {
         if (shows_tables(target) && target->exporter->contents == NULL &&
             kit_excuse(run, SIM_UNCHECKED_NO_MODEL) == NULL) {
-            return dismiss(mark, "it stores no record as JSON; sample-log checks its copies");
+            return dismiss(result, "it stores no record as JSON; sample-log checks its copies");
         }
-        return reject(mark, "no stored document is visible",
-                      KIT_DATABASE_OR(target,
-                                      "--contents COMMAND that prints the stored JSON documents"));
+        return reject(
+            result, "no stored document is visible",
+            KIT_DATABASE_OR(target, "--contents COMMAND that prints the stored JSON documents"));
     }
-    if (claim == KIT_CLAIM_CONTENT && kit_counter(run, "sink.largeKeysCompared") == 0) {
-        return reject(mark, "the exporter stored none of the generated records", NULL);
+    if (requirement == KIT_REQUIRES_CONTENT && kit_counter(run, "sink.largeKeysCompared") == 0) {
+        return reject(result, "the exporter stored none of the generated records", NULL);
     }
     const char *variation = kit_excuse(run, SIM_UNCHECKED_DOCUMENTS_VARY);
     if (variation == NULL) {
         variation = kit_excuse(run, SIM_UNCHECKED_TIMESTAMP_ORDER);
     }
-    if (variation == NULL && claim == KIT_CLAIM_STATE && target->exporter->service != 0) {
+    if (variation == NULL && requirement == KIT_REQUIRES_STATE && target->exporter->service != 0) {
         variation = kit_excuse_like(run, SIM_UNCHECKED_STATE_NOT_COMPARED);
     }
     if (variation != NULL) {
-        return reject(mark, variation, NULL);
+        return reject(result, variation, NULL);
     }
     /* With a gap that it need not repair, the exporter only has to continue. */
     if (!kit_totals_of(run, target).is_external || kit_excuse(run, SIM_UNCHECKED_REWOUND) != NULL) {
         return true;
     }
     const char *no_reference = kit_excuse(run, SIM_UNCHECKED_LOSS_WITHOUT_REFERENCE);
-    if (no_reference != NULL && claim != KIT_CLAIM_CALLS && claim != KIT_CLAIM_RESOURCES) {
-        return reject(mark, no_reference, NULL);
+    if (no_reference != NULL && requirement != KIT_REQUIRES_CALLS &&
+        requirement != KIT_REQUIRES_RESOURCES) {
+        return reject(result, no_reference, NULL);
     }
-    switch (claim) {
-    case KIT_CLAIM_ACKNOWLEDGED:
-        return can_check_acknowledgements(mark, target, run);
-    case KIT_CLAIM_STATE:
-        return can_check_sameness(mark, target, run);
-    case KIT_CLAIM_STORED:
-        return lists_records || can_check_state(mark, target, run, SHOWS_SINK(target));
-    case KIT_CLAIM_SYNCED:
-        return (lists_records || can_check_state(mark, target, run, SHOWS_SINK(target))) &&
-               can_check_power_loss(mark, target, run);
+    switch (requirement) {
+    case KIT_REQUIRES_ACKNOWLEDGED:
+        return can_check_acknowledgements(result, target, run);
+    case KIT_REQUIRES_STATE:
+        return can_check_sameness(result, target, run);
+    case KIT_REQUIRES_STORED:
+        return lists_records || can_check_state(result, target, run, SHOWS_SINK(target));
+    case KIT_REQUIRES_SYNCED:
+        return (lists_records || can_check_state(result, target, run, SHOWS_SINK(target))) &&
+               can_check_power_loss(result, target, run);
     default:
         return true;
     }
@@ -198,54 +201,54 @@ static bool is_reached_over_network(const struct kit_target *target) {
     return target->exporter->sink.is_remote || target->exporter->sink.has_indices;
 }
 
-static void mark_unmet(struct kit_mark *mark, const struct kit_condition *condition,
+static void mark_unmet(struct kit_case_result *result, const struct kit_condition *condition,
                        const struct kit_target *target, bool is_external) {
-    const struct wg_run_result *run = &mark->job.result;
+    const struct wg_run_result *run = &result->job.result;
     const char *bypass = kit_excuse(run, SIM_UNCHECKED_PROXY_BYPASSED);
     const char *not_purged = kit_excuse_like(run, SIM_UNCHECKED_NOT_PURGED);
     if (kit_excuse(run, SIM_UNCHECKED_PURGE_UNSEEN) != NULL && is_projection(target, run)) {
-        kit_mark_not_applicable(mark, "no table has rows of records or entities");
+        kit_result_not_applicable(result, "no table has rows of records or entities");
     } else if (not_purged != NULL) {
         bool is_unseen = is_external && !kit_totals_of(run, target).is_listed &&
                          kit_excuse(run, SIM_UNCHECKED_PURGE_UNSEEN) != NULL;
-        kit_mark_not_tested(mark, not_purged, is_unseen ? LISTS_RECORDS(target) : NULL);
+        kit_result_not_tested(result, not_purged, is_unseen ? LISTS_RECORDS(target) : NULL);
     } else if (condition->is_optional) {
-        kit_mark_not_applicable(mark, condition->otherwise);
+        kit_result_not_applicable(result, condition->otherwise);
     } else if (condition->otherwise != NULL) {
-        kit_mark_not_tested(mark, condition->otherwise, NULL);
+        kit_result_not_tested(result, condition->otherwise, NULL);
     } else if (!is_external || is_reached_over_network(target)) {
-        kit_mark_not_tested(
-            mark, bypass != NULL ? bypass : "the fault hit no operation of the exporter", NULL);
+        kit_result_not_tested(
+            result, bypass != NULL ? bypass : "the fault hit no operation of the exporter", NULL);
     } else if (is_untraced(run)) {
-        kit_mark_not_tested(mark, NO_TRACING, NULL);
+        kit_result_not_tested(result, NO_TRACING, NULL);
     } else if (file_excuse(run) != NULL && kit_target_has_files(target)) {
-        kit_mark_not_tested(mark, file_excuse(run), NULL);
+        kit_result_not_tested(result, file_excuse(run), NULL);
     } else {
-        kit_mark_not_tested(mark, CANNOT_BREAK, BREAKS_SINK(target));
+        kit_result_not_tested(result, CANNOT_BREAK, BREAKS_SINK(target));
     }
 }
 
-void kit_mark_no_points(struct kit_mark *mark, const struct kit_target *target,
-                        const struct wg_run_result *run) {
+void kit_result_no_points(struct kit_case_result *result, const struct kit_target *target,
+                          const struct wg_run_result *run) {
     const char *bypass = kit_excuse(run, SIM_UNCHECKED_PROXY_BYPASSED);
     bool is_reached = target->writes_files || is_reached_over_network(target);
     if (bypass != NULL) {
-        kit_mark_not_tested(mark, bypass, NULL);
+        kit_result_not_tested(result, bypass, NULL);
     } else if (!target->has_external_storage || is_reached) {
-        kit_mark_not_applicable(mark, "Waggle saw no such operation of the exporter");
+        kit_result_not_applicable(result, "Waggle saw no such operation of the exporter");
     } else if (is_untraced(run)) {
-        kit_mark_not_tested(mark, NO_TRACING, NULL);
+        kit_result_not_tested(result, NO_TRACING, NULL);
     } else {
-        kit_mark_not_tested(mark, CANNOT_BREAK, BREAKS_SINK(target));
+        kit_result_not_tested(result, CANNOT_BREAK, BREAKS_SINK(target));
     }
 }
 
-bool kit_mark_meets_conditions(struct kit_mark *mark, const struct kit_case *test,
-                               const struct kit_target *target) {
-    const struct wg_run_result *run = &mark->job.result;
+bool kit_result_meets_conditions(struct kit_case_result *result, const struct kit_case *test,
+                                 const struct kit_target *target) {
+    const struct wg_run_result *run = &result->job.result;
     const struct kit_condition *unmet = kit_first_unmet(test->conditions, target, run);
     if (unmet != NULL) {
-        mark_unmet(mark, unmet, target, kit_totals_of(run, target).is_external);
+        mark_unmet(result, unmet, target, kit_totals_of(run, target).is_external);
     }
     return unmet == NULL;
 }

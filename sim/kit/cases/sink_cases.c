@@ -90,17 +90,18 @@ static json_t *ten_minute_keys(const struct kit_case *test, const struct kit_tar
     return keys;
 }
 
-static void decide_ten_minutes(struct kit_mark *mark, const struct kit_case *test,
+static void decide_ten_minutes(struct kit_case_result *result, const struct kit_case *test,
                                const struct kit_target *target) {
-    const struct wg_run_result *run = &mark->job.result;
-    kit_decide(mark, test, target);
-    if (mark->verdict == WG_PASSED && kit_counter(run, sim_counter_timed_outages) == 0) {
-        kit_mark_not_tested(mark,
-                            kit_counter(run, sim_counter_slow_attempts) > 0
-                                ? "the attempts of ten minutes would take too much real time"
-                                : "Waggle cannot move the clocks of its client library, for which "
-                                  "the outage lasted only seconds",
-                            "--skip sink-down-for-long after checking the library's retry limits");
+    const struct wg_run_result *run = &result->job.result;
+    kit_decide(result, test, target);
+    if (result->verdict == WG_PASSED && kit_counter(run, sim_counter_timed_outages) == 0) {
+        kit_result_not_tested(
+            result,
+            kit_counter(run, sim_counter_slow_attempts) > 0
+                ? "the attempts of ten minutes would take too much real time"
+                : "Waggle cannot move the clocks of its client library, for which "
+                  "the outage lasted only seconds",
+            "--skip sink-down-for-long after checking the library's retry limits");
     }
 }
 
@@ -217,15 +218,15 @@ static bool kept_accepting(const struct wg_run_result *run, const struct kit_tar
                (TAIL_SECONDS + 1) * kit_time_factor(target);
 }
 
-static void decide_unmeasured(struct kit_mark *mark, const struct kit_case *test,
+static void decide_unmeasured(struct kit_case_result *result, const struct kit_case *test,
                               const struct kit_target *target) {
     (void)test;
     (void)target;
-    kit_mark_not_tested(mark,
-                        "it accepted every record, and only its live heap over 10,000 records "
-                        "can tell sums from an unbounded buffer",
-                        "the feature `heap` (built in for JARs and Python) with --max-backlog "
-                        "10000 or more, or --skip long-outage");
+    kit_result_not_tested(result,
+                          "it accepted every record, and only its live heap over 10,000 records "
+                          "can tell sums from an unbounded buffer",
+                          "the feature `heap` (built in for JARs and Python) with --max-backlog "
+                          "10000 or more, or --skip long-outage");
 }
 
 /* A projection whose memory stays flat either adds records up or drops them, which its recovery
@@ -246,35 +247,36 @@ static bool flood_again(struct kit_case *next, const struct kit_target *target,
         return true;
     }
     next->yaml = WITH_RECOVERY;
-    next->claim = KIT_CLAIM_STORED;
+    next->requirement = KIT_REQUIRES_STORED;
     next->decide = is_flat ? next->decide : decide_unmeasured;
     return !grows;
 }
 
 /* Here, an exporter that accepts no record at all is correct. */
-static void decide_flood(struct kit_mark *mark, const struct kit_case *test,
+static void decide_flood(struct kit_case_result *result, const struct kit_case *test,
                          const struct kit_target *target) {
-    if (!kit_mark_meets_conditions(mark, test, target)) {
+    if (!kit_result_meets_conditions(result, test, target)) {
         return;
     }
-    if (was_overloaded(&mark->job.result)) {
-        kit_mark_not_tested(mark, "the simulated broker rejected a part of the load",
-                            "a lower --max-backlog N");
+    if (was_overloaded(&result->job.result)) {
+        kit_result_not_tested(result, "the simulated broker rejected a part of the load",
+                              "a lower --max-backlog N");
         return;
     }
-    if (!is_flood(&mark->job.result, target)) {
-        kit_mark_not_tested(mark, "the exporter stores too few of the load's records",
-                            "a lower --max-backlog N");
+    if (!is_flood(&result->job.result, target)) {
+        kit_result_not_tested(result, "the exporter stores too few of the load's records",
+                              "a lower --max-backlog N");
         return;
     }
-    if (test->yaml == NULL && kept_accepting(&mark->job.result, target)) {
-        kit_mark_not_tested(mark, "the load did not fill its buffer", "a higher --max-backlog N");
+    if (test->yaml == NULL && kept_accepting(&result->job.result, target)) {
+        kit_result_not_tested(result, "the load did not fill its buffer",
+                              "a higher --max-backlog N");
         return;
     }
-    struct kit_totals totals = kit_totals_of(&mark->job.result, target);
+    struct kit_totals totals = kit_totals_of(&result->job.result, target);
     char *summary = cli_text("accepted %" PRIu64 " records%s", totals.delivered - totals.duplicates,
                              test->yaml != NULL ? " without using more memory" : "");
-    kit_mark_conclude(mark, test, target, summary);
+    kit_result_conclude(result, test, target, summary);
     free(summary);
 }
 
@@ -285,14 +287,14 @@ static bool shows_damage(const struct wg_result_violation *violation) {
 /* During an outage, dropping records looks like buffering them. Only letting the exporter catch up
  * tells them apart, which takes too long to do for every exporter. */
 static void try_with_recovery(struct kit_test *test, const struct kit_case *failed,
-                              struct kit_mark *mark, const struct kit_reruns *reruns) {
+                              struct kit_case_result *result, const struct kit_reruns *reruns) {
     struct kit_variant recovery = {WITH_RECOVERY, "and-recovery", shows_damage};
-    const struct kit_target *target = &test->bench->target;
-    if (kit_is_backlog(kit_mark_violation(mark)) && kit_target_can_repeat(target) &&
+    const struct kit_target *target = &test->command->target;
+    if (kit_is_backlog(kit_result_violation(result)) && kit_target_can_repeat(target) &&
         !target->is_on_quick_card) {
         struct kit_case usual = *failed;
         usual.keys = flood_keys;
-        reruns->try_variant(test, &usual, recovery, mark);
+        reruns->try_variant(test, &usual, recovery, result);
     }
 }
 
@@ -307,18 +309,20 @@ static bool has_got_through(const struct wg_run_result *run, const struct kit_ta
 }
 
 /* Retrying is no failure here, but it does not show the claim either. */
-static void decide_size_limit(struct kit_mark *mark, const struct kit_case *test,
+static void decide_size_limit(struct kit_case_result *result, const struct kit_case *test,
                               const struct kit_target *target) {
-    if (!kit_mark_got_records(mark, target) || !kit_mark_meets_conditions(mark, test, target)) {
+    if (!kit_result_got_records(result, target) ||
+        !kit_result_meets_conditions(result, test, target)) {
         return;
     }
-    if (has_got_through(&mark->job.result, target)) {
-        kit_mark_conclude(mark, test, target, NULL);
+    if (has_got_through(&result->job.result, target)) {
+        kit_result_conclude(result, test, target, NULL);
     } else {
-        kit_mark_not_tested(mark,
-                            "some records were not stored while the limit lasted, so it may stall "
-                            "for ever if a batch exceeds the real server's limit",
-                            "that limit as the service's maxRequestSize, and --skip this case");
+        kit_result_not_tested(
+            result,
+            "some records were not stored while the limit lasted, so it may stall "
+            "for ever if a batch exceeds the real server's limit",
+            "that limit as the service's maxRequestSize, and --skip this case");
     }
 }
 
@@ -399,7 +403,7 @@ static const struct kit_case rows[] = {
      .cluster = KIT_ONE_BROKER ", disk: { size: 1GiB }", /* a full disk would end the load */
      .neighbour = "mode: none",
      .conditions = {KIT_HIT("sink.down")},
-     .claim = KIT_CLAIM_CALLS,
+     .requirement = KIT_REQUIRES_CALLS,
      .workers = KIT_PATIENT_WORKERS,
      .keys = flood_keys,
      .next_run = flood_again,
@@ -472,7 +476,7 @@ static const struct kit_case rows[] = {
              "steps: [{ at: 301s, do: disableExporter, exporter: tested }]\n",
      .neighbour = "mode: none",
      .conditions = {ONLY_IF("service.tooLarge", "its requests are small")},
-     .claim = KIT_CLAIM_CALLS,
+     .requirement = KIT_REQUIRES_CALLS,
      .needs = "a simulated service",
      .applies = if_service_is_simulated, /* only that counts its records */
      .needs_built_in_load = true,

@@ -76,18 +76,18 @@ static bool has_large_records(const struct kit_target *target, const struct wg_r
     return kit_counter(run, RECORD_BYTES) >= FIRST_INSTANCES / 2 * variable_bytes(target);
 }
 
-static void decide_burst(struct kit_mark *mark, const struct kit_case *test,
+static void decide_burst(struct kit_case_result *result, const struct kit_case *test,
                          const struct kit_target *target) {
-    const struct wg_run_result *run = &mark->job.result;
+    const struct wg_run_result *run = &result->job.result;
     if (!has_large_records(target, run)) {
-        kit_mark_not_applicable(mark, "the exporter's filter accepts no record with variables");
+        kit_result_not_applicable(result, "the exporter's filter accepts no record with variables");
     } else if (!is_decisive(target, run)) {
-        kit_mark_not_tested(mark, "the burst stayed below the sink's size limit", NULL);
+        kit_result_not_tested(result, "the burst stayed below the sink's size limit", NULL);
     } else {
         char *summary = cli_text("%s of records, with a limit of %s",
                                  wg_size(kit_counter(run, RECORD_BYTES)).text,
                                  wg_size(target->size_limit).text);
-        kit_mark_conclude(mark, test, target, summary);
+        kit_result_conclude(result, test, target, summary);
         free(summary);
     }
 }
@@ -150,27 +150,27 @@ static bool confirm_copies(struct kit_case *next, const struct kit_target *targe
 }
 
 /* A projection or a filter may rightly send nothing that identifies a retried record. */
-static void decide_without_copies(struct kit_mark *mark, const struct kit_target *target) {
-    const struct wg_run_result *run = &mark->job.result;
+static void decide_without_copies(struct kit_case_result *result, const struct kit_target *target) {
+    const struct wg_run_result *run = &result->job.result;
     if (kit_counter(run, sim_counter_retries_unreadable) > 0 &&
         kit_totals_of(run, target).is_listed && target->steady_skipped == 0) {
-        kit_mark_not_tested(mark, "Waggle cannot read positions or keys in its requests",
-                            "a connection without TLS or compression, or --skip many-retries");
+        kit_result_not_tested(result, "Waggle cannot read positions or keys in its requests",
+                              "a connection without TLS or compression, or --skip many-retries");
     } else {
-        kit_mark_not_applicable(mark, "the broker retried no export call that sends a record's "
-                                      "position or key");
+        kit_result_not_applicable(result, "the broker retried no export call that sends a record's "
+                                          "position or key");
     }
 }
 
-static void decide_retries(struct kit_mark *mark, const struct kit_case *test,
+static void decide_retries(struct kit_case_result *result, const struct kit_case *test,
                            const struct kit_target *target) {
-    const struct wg_run_result *run = &mark->job.result;
-    kit_decide(mark, test, target);
+    const struct wg_run_result *run = &result->job.result;
+    kit_decide(result, test, target);
     if (test->round == 0 && kit_counter(run, sim_counter_retries_copied) > 0) {
-        kit_mark_not_tested(mark, "one outage does not show why a record was repeated", NULL);
-    } else if (mark->verdict == WG_PASSED && target->exporter->sink.has_proxy &&
+        kit_result_not_tested(result, "one outage does not show why a record was repeated", NULL);
+    } else if (result->verdict == WG_PASSED && target->exporter->sink.has_proxy &&
                !target->has_queue && kit_counter(run, sim_counter_retries_counted) == 0) {
-        decide_without_copies(mark, target);
+        decide_without_copies(result, target);
     }
 }
 
@@ -195,7 +195,7 @@ static const struct kit_case rows[] = {
      .decide = decide_burst,
      .next_run = exceed_limit,
      .conditions = {KIT_ONLY_IF(RECORD_BYTES, "the exporter's filter accepts no variables")},
-     .claim = KIT_CLAIM_CALLS},
+     .requirement = KIT_REQUIRES_CALLS},
     {.name = "many-retries",
      .rank = 325,
      .expected = "does not let its batch grow with each retry",

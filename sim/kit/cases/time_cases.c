@@ -67,17 +67,17 @@ static json_t *growth_keys(const struct kit_case *test, const struct kit_target 
                    kit_backlog_limit(target));
 }
 
-static void decide_growth(struct kit_mark *mark, const struct kit_case *test,
+static void decide_growth(struct kit_case_result *result, const struct kit_case *test,
                           const struct kit_target *target) {
-    const struct wg_run_result *run = &mark->job.result;
+    const struct wg_run_result *run = &result->job.result;
     uint64_t growth = kit_counter(run, sim_counter_memory_growth);
     bool is_heap = kit_counter(run, sim_counter_live_heap_measured) > 0;
     const char *memory = is_heap ? "live heap" : "resident memory";
     if (growth == 0) {
-        kit_decide(mark, test, target);
-        kit_mark_add_to_pass(mark,
-                             cli_text("; its %s grows by less than %" PRIu64 " bytes per record",
-                                      memory, kit_counter(run, sim_counter_memory_growth_below)));
+        kit_decide(result, test, target);
+        kit_result_add_to_pass(result,
+                               cli_text("; its %s grows by less than %" PRIu64 " bytes per record",
+                                        memory, kit_counter(run, sim_counter_memory_growth_below)));
         return;
     }
     char *reason = cli_text(
@@ -85,7 +85,7 @@ static void decide_growth(struct kit_mark *mark, const struct kit_case *test,
         growth, kit_totals_of(run, target).delivered,
         is_heap ? "but not steadily or long enough to prove a leak"
                 : "which may be a leak or garbage; the feature `heap` tells them apart");
-    kit_mark_not_tested(mark, reason, NULL);
+    kit_result_not_tested(result, reason, NULL);
     free(reason);
 }
 
@@ -146,6 +146,6 @@ static const struct kit_case rows[] = {
      .conditions = {KIT_NEEDS("exporter.memoryGrowthBelow",
                               "the exporter gets too few records or acknowledges too rarely, or "
                               "its memory cannot be measured")},
-     .claim = KIT_CLAIM_RESOURCES},
+     .requirement = KIT_REQUIRES_RESOURCES},
 };
 const struct kit_case_table kit_time_cases = {"Long runs", rows, KIT_COUNT(rows)};

@@ -8,7 +8,7 @@
 
 /* One `waggle plugin test`, or one `waggle plugin fuzz`, whose card stays empty. */
 struct kit_test {
-    struct cli_bench *bench;
+    struct kit_command *command;
     struct kit_card card;
     const char *page;                  /* the path of the card's page */
     const struct cli_job *steady;      /* while the other cases run, or NULL */
@@ -16,15 +16,15 @@ struct kit_test {
     struct kit_early_run *early_runs;  /* see early_runs.h */
     bool is_search;                    /* the fuzzer's, which has time to shrink its one finding */
     struct wg_notices notices;         /* of the runs of that search */
-    uint32_t printed;                  /* marks so far */
+    uint32_t printed;                  /* results so far */
     uint32_t hangs;
     uint32_t announcements, confirmations, shrink_runs;
     struct text announced; /* the kinds of failure that were printed as unconfirmed */
     uint32_t bad_inputs;   /* consecutive runs that a user's command or setting has ended */
     /* The first case that saw no timeout of a TCP client, or NULL. */
-    const struct kit_mark *saw_no_timeout;
+    const struct kit_case_result *saw_no_timeout;
     char *bypass;                 /* how the exporter bypasses its TCP proxy, or NULL */
-    bool has_failure;             /* among the marks that were shown */
+    bool has_failure;             /* among the results that were shown */
     struct cli_progress progress; /* its total is 0 until all runs are known */
     uint64_t runs_done;           /* of that total */
     json_t *shard;                /* the contents of its file (shards/shard.h), or NULL */
@@ -41,7 +41,7 @@ struct kit_trial {
 
 /* The runs of one case. */
 struct kit_trials {
-    struct kit_mark *mark; /* is shown after the last run; NULL = it is no case */
+    struct kit_case_result *result; /* is shown after the last run; NULL = it is no case */
     uint64_t count;
     uint64_t optional;   /* this many are usually left out */
     bool is_early;       /* see early_runs.h */
@@ -74,12 +74,12 @@ struct kit_variant {
 /* The scheduler passes these to a case's `diagnose`. */
 struct kit_reruns {
     /* Runs a failed case again with other `yaml`, as NAME-SUFFIX. If that fails too and `is_better`
-     * (NULL = always), this run replaces that of the mark, and it returns true. */
+     * (NULL = always), this run replaces that of the result, and it returns true. */
     bool (*try_variant)(struct kit_test *test, const struct kit_case *failed,
-                        struct kit_variant variant, struct kit_mark *mark);
-    /* Runs a changed copy of the case, whose verdict replaces that of the mark. */
+                        struct kit_variant variant, struct kit_case_result *result);
+    /* Runs a changed copy of the case, whose verdict replaces that of the result. */
     void (*run_instead)(struct kit_test *test, const struct kit_case *changed,
-                        struct kit_mark *mark);
+                        struct kit_case_result *result);
 };
 
 #endif

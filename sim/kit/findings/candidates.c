@@ -26,7 +26,7 @@ static bool is_timed(const struct kit_shrinking *shrinking) {
 
 static bool has_budget(const struct candidates *all) {
     const struct kit_shrinking *shrinking = all->shrinking;
-    return shrinking->runs < shrinking->most_runs && shrinking->bench->stopped == 0 &&
+    return shrinking->runs < shrinking->most_runs && shrinking->command->stopped == 0 &&
            (!is_timed(shrinking) || cli_monotonic_ns() < all->deadline);
 }
 
@@ -37,12 +37,12 @@ static void run_job(const struct candidates *all, struct cli_job *job) {
                               .job_count = 1,
                               .time_budget_ns = is_timed(shrinking) ? left : 0,
                               .activity = "shrinking the failure, with",
-                              .worker.reuses_programs = shrinking->bench->reuses_programs};
+                              .worker.reuses_programs = shrinking->command->reuses_programs};
     job->foreign = all->failed->foreign;
     job->baseline = all->failed->baseline;
     job->is_probe = shrinking->uses_probes;
     shrinking->runs++;
-    cli_bench_run(shrinking->bench, &sweep);
+    kit_command_run(shrinking->command, &sweep);
 }
 
 static bool run_candidate(void *ctx, const char *text, const struct sim_scenario *scenario,
@@ -92,7 +92,7 @@ static bool write_result(const struct candidates *all, const char *path, struct 
     struct sim_diagnostics diagnostics = {0};
     struct sim_scenario *scenario = NULL;
     char *text =
-        shrink_text_for(shrinking->output.text, all->failed->scenario, shrinking->bench->folder);
+        shrink_text_for(shrinking->output.text, all->failed->scenario, shrinking->command->folder);
     bool is_written = cli_replace_unless_input(path, text, strlen(text)) &&
                       sim_scenario_load(path, &scenario, &diagnostics) == 0;
     *ret_job = (struct cli_job){
@@ -106,17 +106,17 @@ bool kit_shrink(struct kit_shrinking *shrinking, const struct cli_job *failed,
                 struct cli_job *ret_job) {
     struct sim_scenario renamed = *failed->scenario;
     renamed.name = cli_text("%s-shrunk", renamed.name);
-    char *path = cli_text("%s/%s.yaml", shrinking->bench->folder, renamed.name);
-    struct candidates all = {shrinking, failed, cli_monotonic_ns() + shrinking->bench->shrink_ns};
+    char *path = cli_text("%s/%s.yaml", shrinking->command->folder, renamed.name);
+    struct candidates all = {shrinking, failed, cli_monotonic_ns() + shrinking->command->shrink_ns};
     struct shrink_input input = {&renamed, &failed->result, NULL, 0, shrinking->passes};
     struct shrink_runner runner = {&all, path, run_candidate, explain};
     bool can_run = sim_input_allows_writing(path) &&
-                   cli_out_folder_claim(shrinking->bench->folder, path) &&
+                   cli_out_folder_claim(shrinking->command->folder, path) &&
                    cli_shrink_write_bpmn(&renamed, NULL, path);
     bool is_smaller = can_run && shrink_scenario(&input, &runner, &shrinking->output) &&
                       shrinking->output.is_smaller && write_result(&all, path, ret_job);
     if (can_run && !is_smaller) {
-        cli_bench_remove_files(path, false);
+        kit_command_remove_files(path, false);
     }
     free(shrinking->output.text);
     free(renamed.name);

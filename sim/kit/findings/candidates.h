@@ -1,4 +1,4 @@
-/* Runs the shrinker's candidates for a failed job, on the bench and in reused processes. */
+/* Runs the shrinker's candidates for a failed job, on the command and in reused processes. */
 #ifndef SIM_KIT_FINDINGS_CANDIDATES_H
 #define SIM_KIT_FINDINGS_CANDIDATES_H
 
@@ -7,7 +7,7 @@
 #include "sim/sweep/shrink/shrink.h"
 
 struct kit_shrinking {
-    struct cli_bench *bench;
+    struct kit_command *command;
     enum shrink_passes passes;
     uint32_t least_runs; /* these are made even if --shrink leaves no time for them */
     uint32_t most_runs;

@@ -44,11 +44,11 @@ static bool hits_broker(const struct sim_scenario *scenario) {
 }
 
 /* Only varied args count, because the usual ones may name another server in each shard. */
-static struct kit_inputs inputs_of(const struct cli_bench *bench,
+static struct kit_inputs inputs_of(const struct kit_command *command,
                                    const struct sim_scenario *scenario) {
     char *needs = kit_needs_of(scenario, false);
     const char *args = scenario->exporters->args_json;
-    bool is_usual = args == NULL || is_equal(args, bench->target.exporter->args_json);
+    bool is_usual = args == NULL || is_equal(args, command->target.exporter->args_json);
     uint64_t hash = wg_hash_mix(cli_fingerprint_text(NULL, needs),
                                 cli_fingerprint_text(scenario->secrets, is_usual ? "" : args));
     free(needs);
@@ -70,9 +70,9 @@ static uint64_t error_of(const struct wg_run_result *run) {
 
 /* Then it does not matter which fault made the broker deliver the records again. Built-in
  * exporters have no evidence that would say so. */
-static bool fails_on_redelivery(const struct kit_mark *mark) {
-    const struct wg_result_violation *violation = kit_mark_violation(mark);
-    return mark->job.result.duplicates > 0 && mark->job.result.hit_count == 0 &&
+static bool fails_on_redelivery(const struct kit_case_result *result) {
+    const struct wg_result_violation *violation = kit_result_violation(result);
+    return result->job.result.duplicates > 0 && result->job.result.hit_count == 0 &&
            (is_equal(violation->invariant, "export-committed") ||
             is_equal(violation->invariant, "sink-duplicates") ||
             is_equal(violation->reason, "lines-extra"));
@@ -135,10 +135,10 @@ static bool lacks_rows(const struct wg_result_violation *violation) {
 }
 
 /* Whether a defect that needs no fault accounts for this damage too. */
-static bool explains_damage(const struct kit_mark *earlier, const struct kit_mark *mark,
-                            struct kit_inputs inputs) {
-    const struct wg_result_violation *known = kit_mark_violation(earlier);
-    const struct wg_result_violation *damage = kit_mark_violation(mark);
+static bool explains_damage(const struct kit_case_result *earlier,
+                            const struct kit_case_result *result, struct kit_inputs inputs) {
+    const struct wg_result_violation *known = kit_result_violation(earlier);
+    const struct wg_result_violation *damage = kit_result_violation(result);
     if (is_equal(known->reason, "partitions-collide")) {
         return inputs.needs_partitions && agree(known->table, damage->table) &&
                (lacks_rows(damage) || is_equal(damage->reason, "partition-order"));
@@ -153,11 +153,13 @@ static bool explains_damage(const struct kit_mark *earlier, const struct kit_mar
 
 /* The fault that has provoked it does not matter, nor the checker that has noticed it. Without a
  * fault, another table usually means another statement. */
-static bool has_same_fate(const struct kit_mark *mark, const struct kit_mark *earlier) {
-    const struct wg_evidence *seen = kit_mark_evidence(mark), *before = kit_mark_evidence(earlier);
-    const struct kit_steps *own = &mark->cause.steps, *other = &earlier->cause.steps;
-    const struct wg_result_violation *damage = kit_mark_violation(mark);
-    const struct wg_result_violation *known = kit_mark_violation(earlier);
+static bool has_same_fate(const struct kit_case_result *result,
+                          const struct kit_case_result *earlier) {
+    const struct wg_evidence *seen = kit_result_evidence(result),
+                             *before = kit_result_evidence(earlier);
+    const struct kit_steps *own = &result->cause.steps, *other = &earlier->cause.steps;
+    const struct wg_result_violation *damage = kit_result_violation(result);
+    const struct wg_result_violation *known = kit_result_violation(earlier);
     if (seen->fate != before->fate) {
         return false;
     }
@@ -172,28 +174,29 @@ static bool has_same_fate(const struct kit_mark *mark, const struct kit_mark *ea
     return seen->began_at_ns != 0 || agree(damage->table, known->table);
 }
 
-static bool has_same_cause(const struct kit_mark *mark, struct kit_inputs inputs,
-                           const struct kit_mark *earlier) {
-    const struct kit_steps *own = &mark->cause.steps, *other = &earlier->cause.steps;
-    const struct wg_evidence *seen = kit_mark_evidence(mark), *before = kit_mark_evidence(earlier);
+static bool has_same_cause(const struct kit_case_result *result, struct kit_inputs inputs,
+                           const struct kit_case_result *earlier) {
+    const struct kit_steps *own = &result->cause.steps, *other = &earlier->cause.steps;
+    const struct wg_evidence *seen = kit_result_evidence(result),
+                             *before = kit_result_evidence(earlier);
     if (stall_names_cause(seen) && stall_names_cause(before)) {
         return is_same_stall(seen, before);
     }
-    if (explains_damage(earlier, mark, inputs) || has_same_fate(mark, earlier)) {
+    if (explains_damage(earlier, result, inputs) || has_same_fate(result, earlier)) {
         return true;
     }
-    if (!wg_same_symptom(&mark->job.result, &earlier->job.result) || inputs.has_history) {
+    if (!wg_same_symptom(&result->job.result, &earlier->job.result) || inputs.has_history) {
         return false;
     }
-    if (earlier->name == kit_case_at(0)->name || names_its_cause(kit_mark_violation(mark)) ||
-        kit_mixes_any(mark->name, earlier->name)) {
+    if (earlier->name == kit_case_at(0)->name || names_its_cause(kit_result_violation(result)) ||
+        kit_mixes_any(result->name, earlier->name)) {
         return true;
     }
-    if (fails_on_redelivery(mark) && fails_on_redelivery(earlier)) {
+    if (fails_on_redelivery(result) && fails_on_redelivery(earlier)) {
         return true;
     }
     struct kit_inputs known = earlier->cause.inputs;
-    uint64_t error = error_of(&mark->job.result), known_error = error_of(&earlier->job.result);
+    uint64_t error = error_of(&result->job.result), known_error = error_of(&earlier->job.result);
     if (!inputs.has_faults && !known.has_faults && (error | known_error) != 0) {
         return error == known_error;
     }
@@ -203,10 +206,11 @@ static bool has_same_cause(const struct kit_mark *mark, struct kit_inputs inputs
     return inputs.hash == known.hash;
 }
 
-bool kit_join_group(const struct kit_card *card, struct kit_mark *mark, struct kit_inputs inputs) {
-    for (const struct kit_mark *each = card->marks; each < mark; each++) {
-        if (each->verdict == WG_FAILED && has_same_cause(mark, inputs, each)) {
-            mark->cause.first = each->cause.first != NULL ? each->cause.first : each;
+bool kit_join_group(const struct kit_card *card, struct kit_case_result *result,
+                    struct kit_inputs inputs) {
+    for (const struct kit_case_result *each = card->results; each < result; each++) {
+        if (each->verdict == WG_FAILED && has_same_cause(result, inputs, each)) {
+            result->cause.first = each->cause.first != NULL ? each->cause.first : each;
             return true;
         }
     }
@@ -232,17 +236,17 @@ static bool is_ordinary(const struct sim_scenario *scenario) {
 
 /* An enumerated case adds its fault last, and a packed run has only such faults. Another case's
  * first condition describes its situation. */
-static bool lacks_situation(const struct kit_mark *mark, const struct kit_target *target,
+static bool lacks_situation(const struct kit_case_result *result, const struct kit_target *target,
                             const struct cli_job *small) {
-    const struct sim_scenario *whole = mark->job.scenario;
-    const struct kit_condition first[KIT_CONDITIONS_MAX] = {mark->situation};
-    if (mark->points > 0 && whole->fault_count > 0) {
+    const struct sim_scenario *whole = result->job.scenario;
+    const struct kit_condition first[KIT_CONDITIONS_MAX] = {result->situation};
+    if (result->points > 0 && whole->fault_count > 0) {
         const struct sim_fault_options *last = &whole->faults[whole->fault_count - 1];
         return last->counts_from == SIM_FROM_RECOVERY ? small->scenario->fault_count == 0
                                                       : !has_fault(small->scenario, last->kind);
     }
     return (is_ordinary(small->scenario) && !is_ordinary(whole)) ||
-           (small->done && kit_first_unmet(first, target, &mark->job.result) == NULL &&
+           (small->done && kit_first_unmet(first, target, &result->job.result) == NULL &&
             kit_first_unmet(first, target, &small->result) != NULL);
 }
 
@@ -254,77 +258,79 @@ static bool is_explained_stall(const struct cli_job *job) {
 
 /* Only a run that has waited in real time is too slow for the default budget, so the load of the
  * machine decides nothing. */
-static bool is_too_slow(const struct cli_bench *bench, const struct cli_job *job) {
+static bool is_too_slow(const struct kit_command *command, const struct cli_job *job) {
     const struct wg_result_violation *cause = wg_failure_cause(&job->result);
     int64_t wall_ns = job->result.wall_ns;
-    if (!bench->counts_shrinking) {
-        return wall_ns >= MAX(bench->run_timeout_ns, bench->shrink_ns / FEWEST_USEFUL_RUNS);
+    if (!command->counts_shrinking) {
+        return wall_ns >= MAX(command->run_timeout_ns, command->shrink_ns / FEWEST_USEFUL_RUNS);
     }
-    return cause != NULL && wall_ns >= bench->run_timeout_ns &&
+    return cause != NULL && wall_ns >= command->run_timeout_ns &&
            (is_equal(cause->invariant, "plugin-hang") || is_equal(cause->invariant, "liveness") ||
             is_equal(cause->reason, WG_REASON_NO_TIMEOUT));
 }
 
 static uint32_t most_runs(const struct kit_test *test) {
-    const struct cli_bench *bench = test->bench;
+    const struct kit_command *command = test->command;
     if (!test->is_search) {
-        bool saves_runs = bench->counts_shrinking && bench->is_quick && test->shrink_runs > 0;
+        bool saves_runs = command->counts_shrinking && command->is_quick && test->shrink_runs > 0;
         return saves_runs ? RUNS_FOR_LATER_QUICK_CASE : RUNS_FOR_CASE;
     }
-    return !bench->counts_shrinking                ? UINT32_MAX
-           : bench->target.exporter->isolated != 0 ? RUNS_FOR_ISOLATED_SEARCH
-                                                   : RUNS_FOR_SEARCH;
+    return !command->counts_shrinking                ? UINT32_MAX
+           : command->target.exporter->isolated != 0 ? RUNS_FOR_ISOLATED_SEARCH
+                                                     : RUNS_FOR_SEARCH;
 }
 
 /* A saved finding could never pass with a needless fault that waits for an event in vain. */
 static bool can_shrink(const struct kit_test *test, const struct cli_job *job) {
-    const struct cli_bench *bench = test->bench;
+    const struct kit_command *command = test->command;
     bool is_quick =
-        is_explained_stall(job) || (job->time_verdict == CLI_IN_TIME && !is_too_slow(bench, job));
-    bool suits_card = kit_target_can_repeat(&bench->target) && test->shrink_runs < RUNS_FOR_CARD &&
-                      job->result.exported < LONGEST_LOG && !kit_has_history(job->scenario) &&
+        is_explained_stall(job) || (job->time_verdict == CLI_IN_TIME && !is_too_slow(command, job));
+    bool suits_card = kit_target_can_repeat(&command->target) &&
+                      test->shrink_runs < RUNS_FOR_CARD && job->result.exported < LONGEST_LOG &&
+                      !kit_has_history(job->scenario) &&
                       job->scenario->contract_check != SIM_CHECK_CONCURRENCY;
-    return !bench->debug && !wg_is_flaky(&job->result) && (test->is_search || suits_card) &&
+    return !command->debug && !wg_is_flaky(&job->result) && (test->is_search || suits_card) &&
            shrink_obstacle(job->scenario, &job->result) == NULL &&
-           ((is_quick && bench->shrink_ns > 0) || bench->save != NULL);
+           ((is_quick && command->shrink_ns > 0) || command->save != NULL);
 }
 
-void kit_read_steps(const char *card_folder, struct kit_mark *mark) {
-    char *folder = cli_run_dir_of_run(card_folder, &mark->job.result);
-    kit_steps_done(&mark->cause.steps);
+void kit_read_steps(const char *card_folder, struct kit_case_result *result) {
+    char *folder = cli_run_dir_of_run(card_folder, &result->job.result);
+    kit_steps_done(&result->cause.steps);
     /* Otherwise the file would be that of an earlier card, or about other records. */
-    if (mark->job.has_sequence && !mark->cause.inputs.has_history) {
-        mark->cause.steps =
-            kit_steps_read(folder, kit_mark_violation(mark), kit_mark_evidence(mark));
+    if (result->job.has_sequence && !result->cause.inputs.has_history) {
+        result->cause.steps =
+            kit_steps_read(folder, kit_result_violation(result), kit_result_evidence(result));
     }
     free(folder);
 }
 
-void kit_describe_cause(const struct cli_bench *bench, struct kit_mark *mark) {
-    free(mark->cause.needs);
-    mark->cause.needs = kit_needs_of(mark->job.scenario, true);
-    mark->cause.inputs = inputs_of(bench, mark->job.scenario);
-    kit_read_steps(bench->folder, mark);
+void kit_describe_cause(const struct kit_command *command, struct kit_case_result *result) {
+    free(result->cause.needs);
+    result->cause.needs = kit_needs_of(result->job.scenario, true);
+    result->cause.inputs = inputs_of(command, result->job.scenario);
+    kit_read_steps(command->folder, result);
 }
 
 bool kit_belongs_to_finding(const struct kit_test *test, struct cli_job *job) {
-    struct kit_mark mark = {.name = job->scenario->name, .job = *job, .verdict = WG_FAILED};
-    char *folder = cli_run_dir_of_run(test->bench->folder, &job->result);
+    struct kit_case_result result = {
+        .name = job->scenario->name, .job = *job, .verdict = WG_FAILED};
+    char *folder = cli_run_dir_of_run(test->command->folder, &job->result);
     char *from = cli_text("%s" CLI_WORKER_SEQUENCE, job->scenario->path);
     char *to = cli_text("%s/" SIM_SEQUENCE_FILE, folder);
     bool belongs = false;
-    mark.job.has_sequence = cli_make_folders(folder) && rename(from, to) == 0;
-    kit_describe_cause(test->bench, &mark);
+    result.job.has_sequence = cli_make_folders(folder) && rename(from, to) == 0;
+    kit_describe_cause(test->command, &result);
     /* An exporter in Waggle's own process would only fail in exactly the same way again. */
-    bool is_described = mark.job.has_sequence || !sim_scenario_is_isolated(job->scenario);
+    bool is_described = result.job.has_sequence || !sim_scenario_is_isolated(job->scenario);
     for (uint32_t i = 0; is_described && i < test->printed; i++) {
-        const struct kit_mark *earlier = &test->card.marks[i];
+        const struct kit_case_result *earlier = &test->card.results[i];
         belongs |=
-            earlier->verdict == WG_FAILED && has_same_cause(&mark, mark.cause.inputs, earlier);
+            earlier->verdict == WG_FAILED && has_same_cause(&result, result.cause.inputs, earlier);
     }
-    job->has_sequence |= belongs && mark.job.has_sequence;
-    mark.job = (struct cli_job){0};
-    kit_mark_done(&mark);
+    job->has_sequence |= belongs && result.job.has_sequence;
+    result.job = (struct cli_job){0};
+    kit_result_done(&result);
     free(to);
     free(from);
     free(folder);
@@ -332,14 +338,14 @@ bool kit_belongs_to_finding(const struct kit_test *test, struct cli_job *job) {
 }
 
 /* The worker's file stays, because its case may still need it. */
-void kit_describe_first_sight(const struct cli_bench *bench, struct kit_mark *mark) {
-    char *folder = cli_run_dir_of_run(bench->folder, &mark->job.result);
-    char *from = cli_text("%s" CLI_WORKER_SEQUENCE, mark->job.scenario->path);
+void kit_describe_first_sight(const struct kit_command *command, struct kit_case_result *result) {
+    char *folder = cli_run_dir_of_run(command->folder, &result->job.result);
+    char *from = cli_text("%s" CLI_WORKER_SEQUENCE, result->job.scenario->path);
     char *to = cli_text("%s/" SIM_SEQUENCE_FILE, folder);
-    bool is_linked = !mark->job.has_sequence && access(from, F_OK) == 0 &&
+    bool is_linked = !result->job.has_sequence && access(from, F_OK) == 0 &&
                      cli_make_folders(folder) && link(from, to) == 0;
-    mark->job.has_sequence |= is_linked;
-    kit_describe_cause(bench, mark);
+    result->job.has_sequence |= is_linked;
+    kit_describe_cause(command, result);
     if (is_linked) {
         unlink(to);
     }
@@ -349,46 +355,50 @@ void kit_describe_first_sight(const struct cli_bench *bench, struct kit_mark *ma
 }
 
 /* Later cases still need the figures of the whole run. */
-static void adopt(const struct cli_bench *bench, struct kit_mark *mark, struct cli_job *small) {
-    wg_run_result_done(&mark->repetition);
-    mark->repetition = mark->job.result;
-    mark->job.result = (struct wg_run_result){0};
-    kit_mark_take(mark, small);
-    kit_describe_cause(bench, mark);
+static void adopt(const struct kit_command *command, struct kit_case_result *result,
+                  struct cli_job *small) {
+    wg_run_result_done(&result->repetition);
+    result->repetition = result->job.result;
+    result->job.result = (struct wg_run_result){0};
+    kit_result_take(result, small);
+    kit_describe_cause(command, result);
 }
 
-static void shrink(struct kit_test *test, struct kit_mark *mark) {
+static void shrink(struct kit_test *test, struct kit_case_result *result) {
     struct kit_shrinking shrinking = {
-        .bench = test->bench,
+        .command = test->command,
         .passes = test->is_search ? SHRINK_INPUTS_THEN_THOROUGH : SHRINK_INPUTS,
-        .least_runs =
-            test->bench->save != NULL ? 1 + RUNS_FOR_FAULT * mark->job.scenario->fault_count : 0,
-        .uses_probes = is_explained_stall(&mark->job),
+        .least_runs = test->command->save != NULL
+                          ? 1 + RUNS_FOR_FAULT * result->job.scenario->fault_count
+                          : 0,
+        .uses_probes = is_explained_stall(&result->job),
         .most_runs = most_runs(test)};
     struct cli_job small = {0};
     enum sim_purpose phase = sim_work_set_phase(SIM_FOR_SHRINKING);
-    bool is_smaller = kit_shrink(&shrinking, &mark->job, &small);
+    bool is_smaller = kit_shrink(&shrinking, &result->job, &small);
     test->shrink_runs += shrinking.runs;
-    mark->cause.is_minimal = shrinking.output.is_minimal && !is_smaller;
-    if (is_smaller && !kit_join_group(&test->card, mark, inputs_of(test->bench, small.scenario)) &&
-        test->bench->stopped == 0) {
-        small.is_probe = kit_probe_can_confirm(&mark->job);
-        small = kit_repeat_job(test->bench, &small);
+    result->cause.is_minimal = shrinking.output.is_minimal && !is_smaller;
+    if (is_smaller &&
+        !kit_join_group(&test->card, result, inputs_of(test->command, small.scenario)) &&
+        test->command->stopped == 0) {
+        small.is_probe = kit_probe_can_confirm(&result->job);
+        small = kit_repeat_job(test->command, &small);
     }
     sim_work_set_phase(phase);
-    bool is_confirmed = wg_same_symptom(&mark->job.result, &small.result);
-    mark->cause.is_unrelated =
-        !test->is_search && (is_confirmed || mark->cause.first != NULL) &&
-        (shrinking.output.ignores_values || lacks_situation(mark, &test->bench->target, &small));
+    bool is_confirmed = wg_same_symptom(&result->job.result, &small.result);
+    result->cause.is_unrelated = !test->is_search &&
+                                 (is_confirmed || result->cause.first != NULL) &&
+                                 (shrinking.output.ignores_values ||
+                                  lacks_situation(result, &test->command->target, &small));
     if (is_confirmed) {
-        mark->cause.is_minimal = shrinking.output.is_minimal;
-        adopt(test->bench, mark, &small);
+        result->cause.is_minimal = shrinking.output.is_minimal;
+        adopt(test->command, result, &small);
     }
     if (!is_smaller || is_confirmed) { /* otherwise the probes may have chased another failure */
-        kit_culprit_move(&shrinking.culprit, &mark->job.result);
+        kit_culprit_move(&shrinking.culprit, &result->job.result);
     }
     kit_culprit_done(&shrinking.culprit);
-    cli_bench_job_done(&small, false);
+    kit_command_job_done(&small, false);
 }
 
 /* The failed run may have no passing part, for example if its first batch is damaged. */
@@ -404,20 +414,20 @@ static void contrast_with(const struct cli_job *steady, struct wg_run_result *fa
     }
 }
 
-void kit_find_cause(struct kit_test *test, struct kit_mark *mark) {
-    kit_describe_cause(test->bench, mark);
-    if (!kit_join_group(&test->card, mark, mark->cause.inputs) && !mark->is_unconfirmed &&
-        can_shrink(test, &mark->job)) {
-        shrink(test, mark);
+void kit_find_cause(struct kit_test *test, struct kit_case_result *result) {
+    kit_describe_cause(test->command, result);
+    if (!kit_join_group(&test->card, result, result->cause.inputs) && !result->is_unconfirmed &&
+        can_shrink(test, &result->job)) {
+        shrink(test, result);
     }
-    contrast_with(test->steady, &mark->job.result);
-    mark->cause.inputs.needs_partitions =
-        mark->job.scenario->cluster.partitions > 1 &&
-        (mark->cause.is_minimal || !mark->cause.inputs.has_faults);
-    if (mark->cause.first == NULL) { /* the smaller run may have shown more */
-        kit_join_group(&test->card, mark, mark->cause.inputs);
+    contrast_with(test->steady, &result->job.result);
+    result->cause.inputs.needs_partitions =
+        result->job.scenario->cluster.partitions > 1 &&
+        (result->cause.is_minimal || !result->cause.inputs.has_faults);
+    if (result->cause.first == NULL) { /* the smaller run may have shown more */
+        kit_join_group(&test->card, result, result->cause.inputs);
     }
-    if (mark->cause.first == NULL && mark->job.has_sequence) {
-        mark->cause.page = cli_page_of_run(test->bench->folder, &mark->job.result);
+    if (result->cause.first == NULL && result->job.has_sequence) {
+        result->cause.page = cli_page_of_run(test->command->folder, &result->job.result);
     }
 }

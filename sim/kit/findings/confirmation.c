@@ -28,8 +28,8 @@ static char *recording_of(const struct cli_job *job) {
 }
 
 /* Before further runs of the scenario overwrite it. A killed worker has left only a part. */
-static void keep_recording(const struct cli_bench *bench, const struct cli_job *job) {
-    char *folder = cli_run_dir_of_run(bench->folder, &job->result), *kept = recording_of(job);
+static void keep_recording(const struct kit_command *command, const struct cli_job *job) {
+    char *folder = cli_run_dir_of_run(command->folder, &job->result), *kept = recording_of(job);
     char *path = job->has_sequence ? cli_text("%s/" WG_ANSWERS_FILE, folder)
                                    : cli_text("%s" CLI_WORKER_RECORDING, job->scenario->path);
     remove(kept);
@@ -47,10 +47,10 @@ static void remove_recording(const struct cli_job *job) {
     free(path);
 }
 
-char *kit_replay_line(const struct cli_bench *bench, const struct cli_job *job) {
+char *kit_replay_line(const struct kit_command *command, const struct cli_job *job) {
     char *path = recording_of(job), *line = NULL;
     if (wg_is_flaky(&job->result) && access(path, F_OK) == 0) {
-        char *program = wg_shell_word(bench->cli->program), *answers = wg_shell_word(path);
+        char *program = wg_shell_word(command->cli->program), *answers = wg_shell_word(path);
         char *scenario = wg_shell_word(job->scenario->path);
         line = cli_text("%s replay %s --seed %" PRIu64 WG_ANSWERS_OPTION "%s", program, scenario,
                         job->seed, answers);
@@ -73,42 +73,42 @@ static struct cli_job copy_of(const struct cli_job *job) {
 }
 
 /* Runs the job in a process that has done `before`. */
-static struct cli_job run_after(struct cli_bench *bench, const struct cli_job *before,
+static struct cli_job run_after(struct kit_command *command, const struct cli_job *before,
                                 const struct cli_job *job) {
     struct cli_job both[2] = {copy_of(before), copy_of(job)};
     struct cli_sweep sweep = {.jobs = both, .job_count = 2, .activity = CONFIRMING};
     sweep.worker.reuses_programs = true;
-    uint64_t workers = bench->workers;
-    bench->workers = 1;
+    uint64_t workers = command->workers;
+    command->workers = 1;
     cli_workers_end_kept();
-    cli_bench_run(bench, &sweep);
-    bench->workers = workers;
+    kit_command_run(command, &sweep);
+    command->workers = workers;
     cli_jobs_done(both, 1);
     return both[1];
 }
 
-static void stop_reusing(struct cli_bench *bench, const struct wg_run_result *failed) {
+static void stop_reusing(struct kit_command *command, const struct wg_run_result *failed) {
     const struct wg_result_violation *violation = kit_main_violation(failed);
     fputs("waggle: the exporter keeps something from one run to the next, so each run now gets a "
           "new process. In a reused one: ",
           stderr);
     wg_print_safe(violation != NULL ? violation->message : failed->error, stderr);
     fputc('\n', stderr);
-    bench->reuses_programs = false;
+    command->reuses_programs = false;
     sim_profile_distrust_reuse();
 }
 
 /* Whether `control` always fails after `before`, and at least once as `failed` did. One failure
  * could be chance. If it always fails, in whatever way, reuse is switched off. */
-static bool fails_after(struct cli_bench *bench, const struct cli_job *before,
+static bool fails_after(struct kit_command *command, const struct cli_job *before,
                         const struct cli_job *control, const struct wg_run_result *failed) {
     bool always_fails = true, is_reproduced = false;
-    for (uint32_t i = 1; i <= REPETITIONS && always_fails && bench->stopped == 0; i++) {
-        struct cli_job again = run_after(bench, before, control);
+    for (uint32_t i = 1; i <= REPETITIONS && always_fails && command->stopped == 0; i++) {
+        struct cli_job again = run_after(command, before, control);
         always_fails = kit_outcome_of(&again) >= KIT_ERROR;
         is_reproduced |= wg_fail_alike(failed, &again.result);
-        if (always_fails && i == REPETITIONS && bench->reuses_programs) {
-            stop_reusing(bench, &again.result);
+        if (always_fails && i == REPETITIONS && command->reuses_programs) {
+            stop_reusing(command, &again.result);
         }
         cli_jobs_done(&again, 1);
     }
@@ -117,7 +117,7 @@ static bool fails_after(struct cli_bench *bench, const struct cli_job *before,
 
 /* A warm process is faster, so a fault in the sink meets its threads at another moment. That
  * exposes races which a new process rarely has. Leftovers and imitated kills need no such fault. */
-static bool make_control(struct cli_bench *bench, const struct cli_job *job,
+static bool make_control(struct kit_command *command, const struct cli_job *job,
                          struct cli_job *ret_control) {
     struct sim_scenario calm = *job->scenario;
     calm.faults = sim_must_zeros((calm.fault_count + 1) * sizeof *calm.faults);
@@ -129,7 +129,7 @@ static bool make_control(struct cli_bench *bench, const struct cli_job *job,
         }
     }
     char *name = cli_text("%.70s-control", calm.name);
-    bool is_made = cli_bench_job_of_copy(bench, calm, name, false, ret_control);
+    bool is_made = kit_command_job_of_copy(command, calm, name, false, ret_control);
     const struct sim_scenario *scenario = ret_control->scenario;
     *ret_control = copy_of(job);
     ret_control->scenario = scenario;
@@ -140,33 +140,34 @@ static bool make_control(struct cli_bench *bench, const struct cli_job *job,
 
 /* Some runs, such as that of `purge`, end by killing their processes, and leave none to reuse. */
 static bool reuse_explains(const struct kit_confirmation *confirmation, const struct cli_job *job) {
-    struct cli_bench *bench = confirmation->bench;
+    struct kit_command *command = confirmation->command;
     const struct cli_job *steady = confirmation->steady;
     struct cli_job control;
-    bool explains = make_control(bench, job, &control) &&
-                    (fails_after(bench, &control, &control, &job->result) ||
+    bool explains = make_control(command, job, &control) &&
+                    (fails_after(command, &control, &control, &job->result) ||
                      (steady != NULL && steady->result.verdict == WG_PASSED &&
-                      fails_after(bench, steady, &control, &job->result)));
-    cli_bench_job_done(&control, false);
+                      fails_after(command, steady, &control, &job->result)));
+    kit_command_job_done(&control, false);
     return explains;
 }
 
 /* --- repeating -------------------------------------------------------------------------------- */
 
-struct cli_job kit_repeat_job(struct cli_bench *bench, const struct cli_job *job) {
+struct cli_job kit_repeat_job(struct kit_command *command, const struct cli_job *job) {
     struct cli_job again = copy_of(job);
     struct cli_sweep sweep = {.jobs = &again, .job_count = 1, .activity = CONFIRMING};
-    sweep.worker.run_dir = bench->folder;
+    sweep.worker.run_dir = command->folder;
     sweep.worker.writes_sequence = again.has_sequence = again.foreign = true;
-    cli_bench_run(bench, &sweep);
+    kit_command_run(command, &sweep);
     return again;
 }
 
 /* Returns the first repetition that does not pass, or all-zero. `retries` counts the others. */
 static struct cli_job repeat(struct kit_confirmation *confirmation, struct cli_job *job,
                              uint32_t most) {
-    for (; job->result.retries < most && confirmation->bench->stopped == 0; job->result.retries++) {
-        struct cli_job again = kit_repeat_job(confirmation->bench, job);
+    for (; job->result.retries < most && confirmation->command->stopped == 0;
+         job->result.retries++) {
+        struct cli_job again = kit_repeat_job(confirmation->command, job);
         if (kit_outcome_of(&again) != KIT_NOTHING_SEEN) {
             return again;
         }
@@ -202,10 +203,10 @@ bool kit_probe_can_confirm(const struct cli_job *job) {
 }
 
 /* The job keeps its violations. It gets the probe's evidence, because a new process tells more. */
-static bool confirm_by_probe(struct cli_bench *bench, struct cli_job *job) {
+static bool confirm_by_probe(struct kit_command *command, struct cli_job *job) {
     struct cli_job probe = copy_of(job);
     probe.is_probe = true;
-    probe = kit_repeat_job(bench, &probe);
+    probe = kit_repeat_job(command, &probe);
     bool is_confirmed = wg_same_symptom(&job->result, &probe.result) && probe.result.evidence;
     if (is_confirmed) {
         struct wg_evidence *earlier = job->result.evidence;
@@ -219,20 +220,20 @@ static bool confirm_by_probe(struct cli_bench *bench, struct cli_job *job) {
 }
 
 bool kit_confirm(struct kit_confirmation *confirmation, struct cli_job *job) {
-    struct cli_bench *bench = confirmation->bench;
+    struct kit_command *command = confirmation->command;
     enum sim_purpose phase = sim_work_set_phase(SIM_FOR_CONFIRMATION);
-    if (kit_probe_can_confirm(job) && confirm_by_probe(bench, job)) {
+    if (kit_probe_can_confirm(job) && confirm_by_probe(command, job)) {
         sim_work_set_phase(phase);
         return true;
     }
-    keep_recording(bench, job);
+    keep_recording(command, job);
     struct cli_job again = repeat(confirmation, job, REPETITIONS);
-    bool is_ours = !again.done && bench->stopped == 0 && is_caused_by_waggle(confirmation, job);
+    bool is_ours = !again.done && command->stopped == 0 && is_caused_by_waggle(confirmation, job);
     if (is_ours) {
         again = repeat(confirmation, job, REPETITIONS_TO_PASS);
     }
     sim_work_set_phase(phase);
-    if (bench->stopped != 0 && kit_outcome_of(&again) != KIT_FAILED) { /* it has shown nothing */
+    if (command->stopped != 0 && kit_outcome_of(&again) != KIT_FAILED) { /* it has shown nothing */
         cli_jobs_done(&again, 1);
         job->result.retries = 0;
         remove_recording(job);
@@ -253,7 +254,7 @@ bool kit_confirm(struct kit_confirmation *confirmation, struct cli_job *job) {
         if (passes > 0 && kit_outcome_of(job) == KIT_FAILED) {
             job->result.retries = passes + earlier_failures;
             job->result.retries_alike = earlier_failures;
-            keep_recording(bench, job);
+            keep_recording(command, job);
         }
     } else {
         cli_jobs_done(&again, 1);

@@ -49,9 +49,9 @@ static bool is_newer(const char *path, const char *other) {
 }
 
 /* In what the exporter printed in a run whose files were kept. To be freed; may be NULL. */
-static char *find_printed(const struct cli_job *job, const struct cli_bench *bench,
+static char *find_printed(const struct cli_job *job, const struct kit_command *command,
                           text_view (*find)(const char *text)) {
-    char *path = cli_text("%s/runs/%s/%" PRIu64 "/exporters.txt", bench->folder,
+    char *path = cli_text("%s/runs/%s/%" PRIu64 "/exporters.txt", command->folder,
                           job->scenario->name, job->seed);
     char *line = is_newer(path, job->scenario->path) ? find_line(path, find) : NULL;
     free(path);
@@ -60,10 +60,10 @@ static char *find_printed(const struct cli_job *job, const struct cli_bench *ben
 
 /* The C library and sanitizers explain on standard error why they end a process. All workers
  * share that stream, so the line may belong to another case. */
-static char *last_words_of(const struct cli_job *job, const struct cli_bench *bench) {
+static char *last_words_of(const struct cli_job *job, const struct kit_command *command) {
     static const char death[] = "the process ";
     char path[PATH_MAX];
-    cli_bench_path(bench, CLI_BENCH_OUTPUT, path);
+    kit_command_path(command, KIT_COMMAND_OUTPUT, path);
     bool has_died =
         job->result.error != NULL && strncmp(job->result.error, death, sizeof death - 1) == 0;
     char *line = has_died ? find_line(path, last_line_of) : NULL;
@@ -74,16 +74,16 @@ static char *last_words_of(const struct cli_job *job, const struct cli_bench *be
 
 /* --- advice ----------------------------------------------------------------------------------- */
 
-static char *advice_for(const struct kit_mark *mark, const struct kit_card *card) {
+static char *advice_for(const struct kit_case_result *result, const struct kit_card *card) {
     /* A failure that needs no threads has been replaced by its run without them. */
-    if (mark->job.scenario->contract_check == SIM_CHECK_CONCURRENCY &&
-        !kit_fails_as_steady(card, &mark->job)) {
+    if (result->job.scenario->contract_check == SIM_CHECK_CONCURRENCY &&
+        !kit_fails_as_steady(card, &result->job)) {
         return sim_must_copy(ADVICE_ON_RACES);
     }
-    const struct wg_result_violation *violation = kit_mark_violation(mark);
+    const struct wg_result_violation *violation = kit_result_violation(result);
     enum wg_option_style style = kit_option_style(card->is_scenario);
-    return cli_text("%s%s", wg_finding_advice(&mark->job.result, violation),
-                    wg_finding_declaration(&mark->job.result, violation, style).text);
+    return cli_text("%s%s", wg_finding_advice(&result->job.result, violation),
+                    wg_finding_declaration(&result->job.result, violation, style).text);
 }
 
 static void reword(char **text, const struct kit_card *card) {
@@ -92,18 +92,18 @@ static void reword(char **text, const struct kit_card *card) {
     free(old);
 }
 
-void kit_mark_explain(struct kit_mark *mark, const struct kit_card *card,
-                      const struct cli_bench *bench) {
-    if (mark->verdict == WG_FAILED) {
-        mark->printed = find_printed(&mark->job, bench, sim_exception_in);
-        mark->remedy = advice_for(mark, card);
-    } else if (mark->verdict == WG_ERROR) {
-        mark->printed = last_words_of(&mark->job, bench);
-    } else if (mark->option != NULL) {
-        mark->remedy = sim_must_copy(mark->option);
+void kit_result_explain(struct kit_case_result *result, const struct kit_card *card,
+                        const struct kit_command *command) {
+    if (result->verdict == WG_FAILED) {
+        result->printed = find_printed(&result->job, command, sim_exception_in);
+        result->remedy = advice_for(result, card);
+    } else if (result->verdict == WG_ERROR) {
+        result->printed = last_words_of(&result->job, command);
+    } else if (result->option != NULL) {
+        result->remedy = sim_must_copy(result->option);
     }
-    reword(&mark->happened, card);
-    reword(&mark->message, card);
-    reword(&mark->remedy, card);
-    mark->option = mark->option == NULL ? NULL : mark->remedy;
+    reword(&result->happened, card);
+    reword(&result->message, card);
+    reword(&result->remedy, card);
+    result->option = result->option == NULL ? NULL : result->remedy;
 }

@@ -5,9 +5,9 @@
 #include "sim/kit/cases/card_results.h"
 #include "sim/kit/target/command.h"
 
-/* Sets `printed` and `remedy` of a mark that has its verdict, and words its texts for the target.
+/* Sets `printed` and `remedy` of a result that has its verdict, and words its texts for the target.
  * Call it once, before further runs overwrite what was printed. */
-void kit_mark_explain(struct kit_mark *mark, const struct kit_card *card,
-                      const struct cli_bench *bench);
+void kit_result_explain(struct kit_case_result *result, const struct kit_card *card,
+                        const struct kit_command *command);
 
 #endif

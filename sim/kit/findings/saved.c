@@ -73,7 +73,7 @@ static char *text_of_finding(const struct sim_scenario *found, const struct kit_
     return text.ptr;
 }
 
-char *kit_save_finding(const struct cli_bench *bench, const struct cli_job *job,
+char *kit_save_finding(const struct kit_command *command, const struct cli_job *job,
                        const char *invariant) {
     struct sim_scenario found = *job->scenario;
     char *needs = kit_needs_of(&found, true);
@@ -81,15 +81,15 @@ char *kit_save_finding(const struct cli_bench *bench, const struct cli_job *job,
     found.name = neutral; /* the number of its run must not change the hash */
     found.description = cli_text("Is %s still violated? Inputs: %s", invariant, needs);
     found.origin = NULL;
-    found.cluster.has_version &= !bench->given.has_version; /* the replay gets that option too */
-    found.cluster.date_ms = bench->target.source->cluster.date_ms; /* it must not age */
+    found.cluster.has_version &= !command->given.has_version; /* the replay gets that option too */
+    found.cluster.date_ms = command->target.source->cluster.date_ms; /* it must not age */
     found.finding_seed = job->seed;
-    char *unnamed = text_of_finding(&found, &bench->target);
+    char *unnamed = text_of_finding(&found, &command->target);
     found.name = cli_text("%s-%08" PRIx32, invariant,
                           (uint32_t)wg_hash_bytes(unnamed, strlen(unnamed), 0));
-    char *text = text_of_finding(&found, &bench->target);
-    char *path = cli_text("%s/%s.yaml", bench->save, found.name);
-    bool is_new = cli_make_folders(bench->save) && cli_create_file(path, text, strlen(text));
+    char *text = text_of_finding(&found, &command->target);
+    char *path = cli_text("%s/%s.yaml", command->save, found.name);
+    bool is_new = cli_make_folders(command->save) && cli_create_file(path, text, strlen(text));
     if (is_new ? !cli_shrink_write_bpmn(&found, NULL, path) : access(path, F_OK) != 0) {
         fprintf(stderr, "waggle: cannot save the finding as %s: %s\n", path, strerror(errno));
         free(path);

@@ -6,7 +6,7 @@
 #include "sim/kit/target/command.h"
 
 /* Returns the file's path, to be freed, or NULL after a message. It replaces no file. */
-char *kit_save_finding(const struct cli_bench *bench, const struct cli_job *job,
+char *kit_save_finding(const struct kit_command *command, const struct cli_job *job,
                        const char *invariant);
 
 #endif

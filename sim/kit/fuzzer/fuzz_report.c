@@ -33,7 +33,7 @@
  * else the last lines. */
 static void keep_printed(struct kit_fuzz *fuzz) {
     char path[PATH_MAX];
-    cli_bench_path(fuzz->bench, CLI_BENCH_OUTPUT, path);
+    kit_command_path(fuzz->command, KIT_COMMAND_OUTPUT, path);
     char *output = sim_read_tail(path);
     const char *report = sim_native_report_in(output);
     text_view rest = text_of(report != NULL ? report : output);
@@ -57,15 +57,15 @@ static void try_without_variant(struct kit_fuzz *fuzz) {
     struct kit_plan plain = fuzz->plan;
     struct cli_job job;
     plain.variant = NULL;
-    if (cli_bench_job(fuzz->bench, &plain, "trial-with-usual-args", false, &job)) {
-        job = kit_repeat_job(fuzz->bench, &job);
+    if (kit_command_job(fuzz->command, &plain, "trial-with-usual-args", false, &job)) {
+        job = kit_repeat_job(fuzz->command, &job);
     }
     if (wg_fail_alike(&fuzz->finding.job.result, &job.result)) {
         fuzz->finding.variant = NULL;
-        kit_mark_take(&fuzz->finding, &job);
+        kit_result_take(&fuzz->finding, &job);
         keep_printed(fuzz);
     }
-    cli_bench_job_done(&job, false);
+    kit_command_job_done(&job, false);
 }
 
 static void put_word(const char *before, const char *text, FILE *out) {
@@ -75,14 +75,14 @@ static void put_word(const char *before, const char *text, FILE *out) {
 }
 
 /* Those that the target's file lacks, and that affect an input or the run that precedes it. */
-static void put_replay_options(const struct cli_bench *bench, FILE *out) {
+static void put_replay_options(const struct kit_command *command, FILE *out) {
     static const char *const names[] = {"leaks", "known-failure", "records", "skip", "seed"};
-    if (bench->run_timeout_ns != kit_usual_run_timeout(bench->target.exporter)) {
+    if (command->run_timeout_ns != kit_usual_run_timeout(command->target.exporter)) {
         fputs(" --run-timeout ", out);
-        sim_write_duration(bench->run_timeout_ns, out);
+        sim_write_duration(command->run_timeout_ns, out);
     }
     for (size_t i = 0; i < KIT_COUNT(names); i++) {
-        const json_t *values = json_object_get(bench->deciding_options, names[i]);
+        const json_t *values = json_object_get(command->deciding_options, names[i]);
         for (size_t k = 0; k < json_array_size(values); k++) {
             fprintf(out, " --%s", names[i]);
             put_word(" ", json_string_value(json_array_get(values, k)), out);
@@ -92,57 +92,58 @@ static void put_replay_options(const struct cli_bench *bench, FILE *out) {
 
 /* It has no scenario. The target's file has the exporter's args and sink. */
 static void explain_life_finding(struct kit_fuzz *fuzz) {
-    const struct cli_bench *bench = fuzz->bench;
-    struct kit_mark *mark = &fuzz->finding;
+    const struct kit_command *command = fuzz->command;
+    struct kit_case_result *result = &fuzz->finding;
     char target[PATH_MAX];
-    if (mark->verdict != WG_FAILED) {
-        mark->remedy = sim_must_copy("");
+    if (result->verdict != WG_FAILED) {
+        result->remedy = sim_must_copy("");
         return;
     }
-    cli_bench_path(bench, CLI_BENCH_TARGET ".yaml", target);
+    kit_command_path(command, KIT_COMMAND_TARGET ".yaml", target);
     size_t len;
-    FILE *out = sim_must(open_memstream(&mark->repeat, &len));
-    put_word("", bench->cli->program, out);
+    FILE *out = sim_must(open_memstream(&result->repeat, &len));
+    put_word("", command->cli->program, out);
     put_word(" fuzz ", target, out);
     put_word(" --replay ", fuzz->guided.finding.path, out);
-    put_replay_options(bench, out);
+    put_replay_options(command, out);
     fclose(out);
-    mark->failure = kit_known_entry_for(mark->name, &mark->job.result);
-    mark->remedy = sim_must_copy("");
+    result->failure = kit_known_entry_for(result->name, &result->job.result);
+    result->remedy = sim_must_copy("");
 }
 
 void kit_fuzz_explain(struct kit_fuzz *fuzz) {
-    struct kit_mark *mark = &fuzz->finding;
-    if (mark->job.scenario == NULL) {
+    struct kit_case_result *result = &fuzz->finding;
+    if (result->job.scenario == NULL) {
         explain_life_finding(fuzz);
         return;
     }
-    mark->variant = fuzz->plan.variant;
-    if (!wg_is_flaky(&mark->job.result)) { /* else the last run was one that passed */
+    result->variant = fuzz->plan.variant;
+    if (!wg_is_flaky(&result->job.result)) { /* else the last run was one that passed */
         keep_printed(fuzz);
-        if (mark->variant != NULL && mark->verdict == WG_FAILED && fuzz->bench->shrink_ns > 0) {
+        if (result->variant != NULL && result->verdict == WG_FAILED &&
+            fuzz->command->shrink_ns > 0) {
             try_without_variant(fuzz);
         }
     }
-    kit_test_explain(&fuzz->test, mark);
-    if (mark->repetition.scenario != NULL) { /* a smaller scenario has replaced it */
+    kit_test_explain(&fuzz->test, result);
+    if (result->repetition.scenario != NULL) { /* a smaller scenario has replaced it */
         keep_printed(fuzz);
     }
-    if (mark->verdict == WG_ERROR) { /* it has no evidence */
+    if (result->verdict == WG_ERROR) { /* it has no evidence */
         const char *report = sim_native_report_in(text_terminate(&fuzz->printed));
         if (report != NULL) {
-            free(mark->printed);
-            mark->printed = sim_must(strndup(report, strcspn(report, "\n")));
+            free(result->printed);
+            result->printed = sim_must(strndup(report, strcspn(report, "\n")));
         }
-        mark->remedy = sim_must_copy(
+        result->remedy = sim_must_copy(
             "The exporter may have corrupted memory: build it with AddressSanitizer.");
     }
 }
 
 static char *save_finding(const struct kit_fuzz *fuzz, const char *invariant) {
-    const char *folder = fuzz->bench->save;
+    const char *folder = fuzz->command->save;
     if (fuzz->finding.job.scenario != NULL) {
-        return kit_save_finding(fuzz->bench, &fuzz->finding.job, invariant);
+        return kit_save_finding(fuzz->command, &fuzz->finding.job, invariant);
     }
     char *path = kit_store_life(folder, invariant, &fuzz->guided.finding.life);
     if (path == NULL) {
@@ -158,19 +159,19 @@ static json_t *text_or_null(const char *text) {
 }
 
 static json_t *describe_finding(const struct kit_fuzz *fuzz) {
-    const struct kit_mark *mark = &fuzz->finding;
-    const struct wg_result_violation *v = kit_mark_violation(mark);
-    const char *scenario = mark->job.scenario != NULL ? mark->job.scenario->path : NULL;
+    const struct kit_case_result *result = &fuzz->finding;
+    const struct wg_result_violation *v = kit_result_violation(result);
+    const char *scenario = result->job.scenario != NULL ? result->job.scenario->path : NULL;
     json_t *finding = json_pack(
         "{sssssosssosIsoso*soso*}", "invariant", v == NULL ? "error" : v->invariant, "blame",
         v == NULL ? "unknown" : v->blame, "happened",
-        wg_json_text(v == NULL ? mark->job.result.error : v->message), "advice", mark->remedy,
-        "scenario", text_or_null(scenario), "seed", (json_int_t)mark->job.seed, "repeat",
-        text_or_null(mark->repeat), "args", json_deep_copy(mark->variant), "failure",
-        wg_json_text(mark->failure), "flaky", kit_flaky_json(mark));
-    json_object_set_new(finding, "evidence", wg_evidence_to_json(kit_mark_evidence(mark)));
+        wg_json_text(v == NULL ? result->job.result.error : v->message), "advice", result->remedy,
+        "scenario", text_or_null(scenario), "seed", (json_int_t)result->job.seed, "repeat",
+        text_or_null(result->repeat), "args", json_deep_copy(result->variant), "failure",
+        wg_json_text(result->failure), "flaky", kit_flaky_json(result));
+    json_object_set_new(finding, "evidence", wg_evidence_to_json(kit_result_evidence(result)));
     json_object_set_new(finding, "input", text_or_null(fuzz->guided.finding.path));
-    if (v != NULL && fuzz->bench->save != NULL) {
+    if (v != NULL && fuzz->command->save != NULL) {
         char *path = save_finding(fuzz, v->invariant);
         json_object_set_new(finding, "saved", text_or_null(path));
         free(path);
@@ -184,11 +185,11 @@ static void print_line(const char *label, const char *text, FILE *out) {
     fputc('\n', out);
 }
 
-static void print_changes(const struct kit_mark *mark, FILE *out) {
+static void print_changes(const struct kit_case_result *result, FILE *out) {
     const struct sim_rewrites *rewrites =
-        mark->job.scenario != NULL ? mark->job.scenario->rewrites : NULL;
-    if (mark->variant != NULL) {
-        char *args = kit_variant_text(mark->variant);
+        result->job.scenario != NULL ? result->job.scenario->rewrites : NULL;
+    if (result->variant != NULL) {
+        char *args = kit_variant_text(result->variant);
         print_line("  with: ", args, out);
         free(args);
     }
@@ -201,25 +202,25 @@ static void print_changes(const struct kit_mark *mark, FILE *out) {
 
 /* The details for --verbose. */
 static void print_finding(const struct kit_fuzz *fuzz, const json_t *finding, FILE *out) {
-    const struct kit_mark *mark = &fuzz->finding;
+    const struct kit_case_result *result = &fuzz->finding;
     fprintf(out, "FOUND %s (blame: %s)", kit_text_in(finding, "invariant"),
             kit_text_in(finding, "blame"));
     print_line(": ", kit_text_in(finding, "happened"), out);
-    print_changes(mark, out);
-    wg_hits_print(&mark->job.result, 2, out);
-    wg_logs_print(&mark->job.result, LOGS_SHOWN, 2, out);
+    print_changes(result, out);
+    wg_hits_print(&result->job.result, 2, out);
+    wg_logs_print(&result->job.result, LOGS_SHOWN, 2, out);
     for (text_view rest = text_all(&fuzz->printed); rest.len > 0;) {
         text_view line = text_cut(&rest, '\n');
         print_line("  | ", wg_phrase("%.*s", TEXT_ARG(line)).text, out);
     }
-    if (mark->failure != NULL) {
-        fprintf(out, "  failure: %s\n", mark->failure);
+    if (result->failure != NULL) {
+        fprintf(out, "  failure: %s\n", result->failure);
     }
-    if (mark->remedy[0] != '\0') {
-        fprintf(out, "  advice: %s\n", mark->remedy);
+    if (result->remedy[0] != '\0') {
+        fprintf(out, "  advice: %s\n", result->remedy);
     }
-    if (mark->repeat != NULL) {
-        fprintf(out, "  repeat: %s\n", mark->repeat);
+    if (result->repeat != NULL) {
+        fprintf(out, "  repeat: %s\n", result->repeat);
     }
     if (json_is_string(json_object_get(finding, "saved"))) {
         fprintf(out, "  saved: %s\n", kit_text_in(finding, "saved"));
@@ -227,11 +228,11 @@ static void print_finding(const struct kit_fuzz *fuzz, const json_t *finding, FI
 }
 
 static struct wg_phrase closing_line_of(const struct kit_fuzz *fuzz) {
-    const char *without = fuzz->bench->stopped != 0 ? "stopped after " : "nothing found in ";
+    const char *without = fuzz->command->stopped != 0 ? "stopped after " : "nothing found in ";
     struct wg_phrase line = wg_phrase("%s", fuzz->found ? "found after " : without);
-    if (fuzz->bench->has_libfuzzer || fuzz->bench->replay != NULL) {
+    if (fuzz->command->has_libfuzzer || fuzz->command->replay != NULL) {
         wg_phrase_add(&line, "%" PRIu64 " %s and ", fuzz->guided.inputs,
-                      fuzz->bench->replay != NULL ? "replayed inputs" : "libFuzzer runs");
+                      fuzz->command->replay != NULL ? "replayed inputs" : "libFuzzer runs");
     }
     wg_phrase_add(&line, "%" PRIu64 " seeded runs", kit_fuzz_cluster_runs(fuzz));
     if (fuzz->unfit_runs > 0) {
@@ -239,7 +240,7 @@ static struct wg_phrase closing_line_of(const struct kit_fuzz *fuzz) {
                       fuzz->unfit_runs);
     }
     wg_phrase_add(&line, "%s",
-                  fuzz->bench->target.checks_leaks ? "" : "; small leaks were not checked");
+                  fuzz->command->target.checks_leaks ? "" : "; small leaks were not checked");
     return line;
 }
 
@@ -253,8 +254,8 @@ static json_t *search_json(const struct kit_fuzz *fuzz, json_t *finding) {
         "screened_runs", (json_int_t)(guided->inputs - guided->inputs_in_cluster), "seeded_runs",
         (json_int_t)kit_fuzz_cluster_runs(fuzz), "unfit_runs", (json_int_t)fuzz->unfit_runs,
         "records", (json_int_t)fuzz->records, "sink_seen", !fuzz->sink_unseen, "leaks_checked",
-        fuzz->bench->target.checks_leaks, "finding", finding, "asserted_runs",
-        (json_int_t)fuzz->asserted_runs, "known_failures", kit_known_json(&fuzz->bench->known));
+        fuzz->command->target.checks_leaks, "finding", finding, "asserted_runs",
+        (json_int_t)fuzz->asserted_runs, "known_failures", kit_known_json(&fuzz->command->known));
     json_object_set_new(fields, "inputs_with_failures",
                         json_integer((json_int_t)guided->inputs_with_failures));
     json_object_set_new(fields, "libfuzzer_records", json_integer((json_int_t)guided->exports));
@@ -270,12 +271,12 @@ static json_t *search_json(const struct kit_fuzz *fuzz, json_t *finding) {
 
 /* One test, which has the summary. false after a message. */
 static bool write_junit(const struct kit_fuzz *fuzz, const struct wg_overview *summary) {
-    const char *path = fuzz->bench->junit;
+    const char *path = fuzz->command->junit;
     FILE *out = fopen(path, "w");
     if (out != NULL) {
-        const struct wg_result_violation *violation = kit_mark_violation(&fuzz->finding);
-        kit_search_junit(summary, fuzz->bench->replay != NULL ? "replay" : "fuzz",
-                         fuzz->bench->seed, violation != NULL ? violation->invariant : NULL, out);
+        const struct wg_result_violation *violation = kit_result_violation(&fuzz->finding);
+        kit_search_junit(summary, fuzz->command->replay != NULL ? "replay" : "fuzz",
+                         fuzz->command->seed, violation != NULL ? violation->invariant : NULL, out);
     }
     bool is_written = sim_close_or_remove(out, path);
     if (!is_written) {
@@ -304,13 +305,13 @@ int kit_fuzz_report(const struct kit_fuzz *fuzz, int status) {
                                          .unchecked_runs = fuzz->unchecked_runs,
                                          .notices = &fuzz->test.notices,
                                          .why_unchecked = fuzz->why_unchecked};
-    struct wg_overview summary = kit_fuzz_summary(fuzz->bench, &outcome);
-    struct wg_notices notices = kit_search_notices(fuzz->bench, &outcome);
+    struct wg_overview summary = kit_fuzz_summary(fuzz->command, &outcome);
+    struct wg_notices notices = kit_search_notices(fuzz->command, &outcome);
     json_t *fields = search_json(fuzz, finding);
     json_object_set_new(fields, "notices", wg_notices_json(&notices));
-    kit_output_overview(fuzz->bench, &summary, fields, details.ptr, closing_line_of(fuzz).text);
+    kit_output_overview(fuzz->command, &summary, fields, details.ptr, closing_line_of(fuzz).text);
     status = status == CLI_OK && summary.verdict == WG_OVERVIEW_FAILED ? CLI_FAILED : status;
-    if (fuzz->bench->junit != NULL && !write_junit(fuzz, &summary)) {
+    if (fuzz->command->junit != NULL && !write_junit(fuzz, &summary)) {
         status = CLI_INTERNAL;
     }
     wg_notices_done(&notices);

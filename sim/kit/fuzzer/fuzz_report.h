@@ -9,7 +9,7 @@
 #include "sim/kit/card/trials.h"
 
 struct kit_fuzz {
-    struct cli_bench *bench;
+    struct kit_command *command;
     struct kit_test test;
     struct kit_guided guided;
     const char *why_unguided;
@@ -25,7 +25,7 @@ struct kit_fuzz {
     bool found, sink_unseen, sink_seen;
     bool is_sink_unused, has_unchecked_saved;
     struct kit_plan plan;    /* if found */
-    struct kit_mark finding; /* likewise */
+    struct kit_case_result finding; /* likewise */
     struct text printed;     /* by the finding's run */
 };
 

@@ -13,16 +13,16 @@
 
 static void describe_finding(struct wg_overview *summary, const struct kit_naming *naming,
                              const struct kit_search_outcome *outcome) {
-    const struct kit_mark *mark = outcome->finding;
-    char *headline = kit_story_headline(naming, mark);
+    const struct kit_case_result *result = outcome->finding;
+    char *headline = kit_story_headline(naming, result);
     /* Without a duration, the library's test replays the saved findings. */
-    char *repeat = mark->repeat == NULL ? NULL
+    char *repeat = result->repeat == NULL ? NULL
                    : sim_caller_is_junit() && outcome->saved != NULL
                        ? sim_junit_command(SIM_JUNIT_TEST, "")
-                       : sim_must_copy(mark->repeat);
-    summary->verdict = mark->verdict == WG_FAILED ? WG_OVERVIEW_FAILED : WG_OVERVIEW_ERROR;
+                       : sim_must_copy(result->repeat);
+    summary->verdict = result->verdict == WG_FAILED ? WG_OVERVIEW_FAILED : WG_OVERVIEW_ERROR;
     wg_overview_set_answer(summary, "%s", headline);
-    kit_story_add(summary, naming, mark, mark->job.scenario != NULL ? repeat : NULL, true);
+    kit_story_add(summary, naming, result, result->job.scenario != NULL ? repeat : NULL, true);
     if (outcome->guided->finding.path != NULL) {
         kit_add_life_story(summary, &outcome->guided->finding, repeat);
     }
@@ -42,40 +42,40 @@ static bool has_known_failure(const struct kit_known_failures *known) {
     return has_occurred;
 }
 
-static void describe_search(struct wg_overview *summary, const struct cli_bench *bench,
+static void describe_search(struct wg_overview *summary, const struct kit_command *command,
                             const struct kit_naming *naming,
                             const struct kit_search_outcome *outcome) {
-    bool has_passed = outcome->has_checked && bench->stopped == 0;
-    const char *pass = has_known_failure(&bench->known) ? "no new failure in" : "no failure in";
+    bool has_passed = outcome->has_checked && command->stopped == 0;
+    const char *pass = has_known_failure(&command->known) ? "no new failure in" : "no failure in";
     summary->verdict = has_passed ? WG_OVERVIEW_PASSED : WG_OVERVIEW_NOT_TESTED;
     wg_overview_set_subject(summary, "%s, Zeebe %s, fuzzing", naming->name,
-                            kit_target_version(&bench->target));
+                            kit_target_version(&command->target));
     wg_overview_set_answer(summary, "%s %s",
-                           has_passed            ? pass
-                           : bench->stopped != 0 ? "stopped after"
-                                                 : "the exporter could not be checked in",
-                           bench->replay != NULL
+                           has_passed              ? pass
+                           : command->stopped != 0 ? "stopped after"
+                                                   : "the exporter could not be checked in",
+                           command->replay != NULL
                                ? wg_counted(outcome->guided->inputs, "replayed input").text
                                : wg_counted(outcome->runs, "random run").text);
-    if (bench->replay != NULL) {
+    if (command->replay != NULL) {
         return;
     }
     wg_overview_add(summary, WG_ROW_NOT_CHECKED, "not tried", "%s",
-                    bench->target.log_only
+                    command->target.log_only
                         ? "unusual records, and the report card's fault at every kind of operation"
                         : "the report card's full lists of unusual records and faults; random "
                           "runs can miss them");
-    if (bench->target.variants == NULL) {
-        json_t *unvaried = kit_unvaried_settings(&bench->target, 0);
+    if (command->target.variants == NULL) {
+        json_t *unvaried = kit_unvaried_settings(&command->target, 0);
         kit_add_unvaried(summary, unvaried);
         json_decref(unvaried);
     }
 }
 
-struct wg_notices kit_search_notices(const struct cli_bench *bench,
+struct wg_notices kit_search_notices(const struct kit_command *command,
                                      const struct kit_search_outcome *outcome) {
-    struct kit_naming naming = kit_naming_of(&bench->given, &bench->target);
-    bool is_scenario = kit_target_is_scenario(&bench->given);
+    struct kit_naming naming = kit_naming_of(&command->given, &command->target);
+    bool is_scenario = kit_target_is_scenario(&command->given);
     struct wg_notices own = {0}, notices = {0};
     if (outcome->finding != NULL) {
         bool has_failed = outcome->finding->verdict == WG_FAILED;
@@ -93,10 +93,11 @@ struct wg_notices kit_search_notices(const struct cli_bench *bench,
                                                 .brief = brief.text});
     }
     if (outcome->is_sink_unseen) {
-        kit_notices_add_unseen_sink(&notices, bench->target.exporter->sink.has_state, is_scenario);
+        kit_notices_add_unseen_sink(&notices, command->target.exporter->sink.has_state,
+                                    is_scenario);
     }
     if (outcome->finding == NULL) {
-        kit_add_guidance_notices(&notices, bench, outcome->guided, outcome->why_unguided);
+        kit_add_guidance_notices(&notices, command, outcome->guided, outcome->why_unguided);
     }
     kit_notices_add_worded(&notices, &own, &naming, is_scenario, NULL);
     kit_notices_add_worded(&notices, outcome->notices, &naming, is_scenario, NULL);
@@ -104,35 +105,35 @@ struct wg_notices kit_search_notices(const struct cli_bench *bench,
     return notices;
 }
 
-static void add_limits(struct wg_overview *summary, const struct cli_bench *bench,
+static void add_limits(struct wg_overview *summary, const struct kit_command *command,
                        const struct kit_search_outcome *outcome) {
     if (outcome->finding == NULL && outcome->guided->inputs > 0) {
-        kit_add_guided_figures(summary, bench, outcome->guided);
+        kit_add_guided_figures(summary, command, outcome->guided);
     }
-    kit_add_known_failures(summary, &bench->known);
-    if (bench->target.exporter->assertion != NULL && outcome->finding == NULL) {
+    kit_add_known_failures(summary, &command->known);
+    if (command->target.exporter->assertion != NULL && outcome->finding == NULL) {
         wg_overview_add(summary, outcome->asserted_runs > 0 ? WG_ROW_FIGURE : WG_ROW_NOT_CHECKED,
                         "assertions", "ran after %s",
                         wg_counted(outcome->asserted_runs, "run").text);
     }
 }
 
-struct wg_overview kit_fuzz_summary(const struct cli_bench *bench,
+struct wg_overview kit_fuzz_summary(const struct kit_command *command,
                                     const struct kit_search_outcome *outcome) {
-    struct kit_naming naming = kit_naming_of(&bench->given, &bench->target);
+    struct kit_naming naming = kit_naming_of(&command->given, &command->target);
     struct wg_overview summary = {0};
     kit_set_verbose_hint(&summary);
     if (outcome->finding != NULL) {
         describe_finding(&summary, &naming, outcome);
     } else {
-        describe_search(&summary, bench, &naming, outcome);
+        describe_search(&summary, command, &naming, outcome);
     }
-    struct wg_notices notices = kit_search_notices(bench, outcome);
-    wg_conclude(&summary, &notices, wg_unmet_of(&notices, cli_bench_requirements(bench)),
+    struct wg_notices notices = kit_search_notices(command, outcome);
+    wg_conclude(&summary, &notices, wg_unmet_of(&notices, kit_command_requirements(command)),
                 summary.row_count);
     wg_notices_done(&notices);
-    add_limits(&summary, bench, outcome);
-    if (outcome->finding == NULL && bench->replay == NULL) {
+    add_limits(&summary, command, outcome);
+    if (outcome->finding == NULL && command->replay == NULL) {
         wg_overview_add(&summary, WG_ROW_ADVICE, "next", "run the report card too: %s",
                         sim_caller_is_junit() ? "a test that returns tests() in place of fuzz()"
                                               : "`waggle test` with the same exporter");

@@ -8,7 +8,7 @@
 #include "sim/kit/target/command.h"
 
 struct kit_search_outcome {
-    const struct kit_mark *finding; /* or NULL */
+    const struct kit_case_result *finding; /* or NULL */
     const char *saved;              /* the file of --save, or NULL */
     const struct kit_guided *guided;
     const char *why_unguided;       /* although it is instrumented; or NULL */
@@ -19,9 +19,9 @@ struct kit_search_outcome {
     const char *why_unchecked; /* of the first such run */
 };
 
-struct wg_notices kit_search_notices(const struct cli_bench *bench,
+struct wg_notices kit_search_notices(const struct kit_command *command,
                                      const struct kit_search_outcome *outcome);
-struct wg_overview kit_fuzz_summary(const struct cli_bench *bench,
+struct wg_overview kit_fuzz_summary(const struct kit_command *command,
                                     const struct kit_search_outcome *outcome);
 
 #endif

@@ -22,10 +22,10 @@ void kit_add_life_story(struct wg_overview *summary, const struct kit_life_findi
     wg_overview_add(summary, WG_ROW_PAGE, "report", "%s", kit_coverage_short_path(finding->log));
 }
 
-void kit_add_guided_figures(struct wg_overview *summary, const struct cli_bench *bench,
+void kit_add_guided_figures(struct wg_overview *summary, const struct kit_command *command,
                             const struct kit_guided *guided) {
     struct kit_lines lines = guided->lines;
-    if (bench->replay == NULL) {
+    if (command->replay == NULL) {
         wg_overview_add(summary, WG_ROW_FIGURE, "libFuzzer",
                         "%s, %s of them with a failure of the sink; %s also ran in the cluster",
                         wg_counted(guided->inputs, "input").text,
@@ -33,7 +33,7 @@ void kit_add_guided_figures(struct wg_overview *summary, const struct cli_bench 
                         wg_count(guided->inputs_in_cluster).text);
     }
     if (lines.count > 0) {
-        struct wg_phrase list = wg_phrase("%s/" KIT_UNREACHED_FILE, bench->folder);
+        struct wg_phrase list = wg_phrase("%s/" KIT_UNREACHED_FILE, command->folder);
         bool is_complete = lines.reached == lines.count;
         wg_overview_add(summary, WG_ROW_FIGURE, "coverage", "%s of %s with branches%s%s",
                         wg_count(lines.reached).text, wg_counted(lines.count, "line").text,
@@ -50,16 +50,16 @@ static void add_gap(struct wg_notices *notices, const char *label, const char *b
                                                .brief = brief});
 }
 
-void kit_add_guidance_notices(struct wg_notices *notices, const struct cli_bench *bench,
+void kit_add_guidance_notices(struct wg_notices *notices, const struct kit_command *command,
                               const struct kit_guided *guided, const char *why_not) {
-    if (guided->inputs > 0 && bench->replay == NULL && guided->inputs_with_failures == 0) {
+    if (guided->inputs > 0 && command->replay == NULL && guided->inputs_with_failures == 0) {
         add_gap(notices, "not tried", "the sink never failed under libFuzzer",
                 "failures of the sink under libFuzzer: it saw no operation on a sink");
     }
     if (why_not != NULL) {
         add_gap(notices, "not guided", "libFuzzer did not finish", why_not);
-    } else if (!bench->has_libfuzzer && bench->replay == NULL &&
-               kit_target_is_shared_object(&bench->target)) {
+    } else if (!command->has_libfuzzer && command->replay == NULL &&
+               kit_target_is_shared_object(&command->target)) {
         add_gap(notices, "not guided", "libFuzzer was not used",
                 "the plugin is not instrumented for libFuzzer; build it with clang and "
                 "`$(pkg-config --cflags --libs waggle-fuzz)`, or with `waggle_add_fuzzer` in "

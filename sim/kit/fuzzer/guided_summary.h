@@ -9,10 +9,10 @@
 void kit_add_life_story(struct wg_overview *summary, const struct kit_life_finding *finding,
                         const char *repeat);
 /* For a search in which libFuzzer has run. */
-void kit_add_guided_figures(struct wg_overview *summary, const struct cli_bench *bench,
+void kit_add_guided_figures(struct wg_overview *summary, const struct kit_command *command,
                             const struct kit_guided *guided);
 /* What libFuzzer has not tried. `why_not` may be NULL. */
-void kit_add_guidance_notices(struct wg_notices *notices, const struct cli_bench *bench,
+void kit_add_guidance_notices(struct wg_notices *notices, const struct kit_command *command,
                               const struct kit_guided *guided, const char *why_not);
 
 #endif

@@ -50,11 +50,11 @@ static bool is_unfit(const struct cli_job *job) {
 /* Returns whether the search continues. */
 static bool take_finding(struct kit_fuzz *fuzz, struct cli_job *job) {
     if (kit_outcome_of(job) == KIT_ERROR && job->status == SIM_RUN_BAD_INPUT) {
-        fuzz->bench->stopped = CLI_USAGE;
+        fuzz->command->stopped = CLI_USAGE;
     } else if (kit_outcome_of(job) >= KIT_ERROR && !is_unfit(job)) {
-        fuzz->found = kit_mark_take(&fuzz->finding, job);
+        fuzz->found = kit_result_take(&fuzz->finding, job);
     }
-    return !fuzz->found && fuzz->bench->stopped == 0;
+    return !fuzz->found && fuzz->command->stopped == 0;
 }
 
 static const char *reason_if_unchecked(const struct kit_target *target, const struct cli_job *job) {
@@ -73,7 +73,7 @@ static const char *reason_if_unchecked(const struct kit_target *target, const st
 }
 
 static void note_if_unchecked(struct kit_fuzz *fuzz, const struct cli_job *job) {
-    const char *reason = reason_if_unchecked(&fuzz->bench->target, job);
+    const char *reason = reason_if_unchecked(&fuzz->command->target, job);
     if (fuzz->is_sink_unused) {
         fuzz->unchecked_runs++;
     } else if (reason != NULL && fuzz->unchecked_runs++ == 0) {
@@ -129,29 +129,29 @@ static void stop_early_if_sink_is_unused(struct kit_fuzz *fuzz) {
         fuzz->is_sink_unused = true;
         fuzz->unchecked_runs = fuzz->seeded_runs;
         fuzz->why_unguided = fuzz->seeded_runs > 0 ? "the exporter has not used its sink" : NULL;
-        fuzz->bench->runs = 1;
+        fuzz->command->runs = 1;
     }
 }
 
 static bool take_seeded(struct kit_test *test, const struct kit_trials *trials,
                         struct kit_trial *trial) {
     struct kit_fuzz *fuzz = trials->ctx;
-    struct cli_bench *bench = test->bench;
+    struct kit_command *command = test->command;
     struct cli_job *job = &trial->job;
     kit_plan_done(&fuzz->plan);
     fuzz->plan = kit_series_take(fuzz->series, &job->result);
-    if (fuzz->seeded_runs == 0 && (bench->has_libfuzzer || bench->replay != NULL) &&
+    if (fuzz->seeded_runs == 0 && (command->has_libfuzzer || command->replay != NULL) &&
         kit_outcome_of(job) != KIT_NOTHING_SEEN) {
         fuzz->why_unguided = "the first run, which has no faults, did not pass";
     }
     if (fuzz->seeded_runs++ == 0 && job->result.exported > 0) {
-        kit_target_note_sink(&bench->target, &job->result);
+        kit_target_note_sink(&command->target, &job->result);
     }
     return take_run(fuzz, job);
 }
 
 static bool is_over(const struct kit_fuzz *fuzz) {
-    return fuzz->found || fuzz->bench->stopped != 0;
+    return fuzz->found || fuzz->command->stopped != 0;
 }
 
 /* Returns how long they took. A deadline of 0 is none. */
@@ -174,7 +174,7 @@ static int64_t run_seeded(struct kit_fuzz *fuzz, uint64_t count, int64_t deadlin
 }
 
 static uint64_t runs_left(const struct kit_fuzz *fuzz) {
-    uint64_t done = kit_fuzz_cluster_runs(fuzz) + fuzz->guided.inputs, most = fuzz->bench->runs;
+    uint64_t done = kit_fuzz_cluster_runs(fuzz) + fuzz->guided.inputs, most = fuzz->command->runs;
     return most == 0 ? UINT64_MAX : most - MIN(done, most);
 }
 
@@ -188,7 +188,7 @@ static bool make_queued(struct kit_test *test, const struct kit_trials *trials,
         return false;
     }
     struct wg_phrase name = wg_phrase("new-coverage-%" PRIu64, plan.seed);
-    bool is_made = cli_bench_job(test->bench, &plan, name.text, false, &trial->job);
+    bool is_made = kit_command_job(test->command, &plan, name.text, false, &trial->job);
     kit_plan_done(&plan);
     return is_made;
 }
@@ -205,7 +205,7 @@ static bool take_queued(struct kit_test *test, const struct kit_trials *trials,
 static bool make_saved(struct kit_test *test, const struct kit_trials *trials,
                        struct kit_trial *trial) {
     const struct kit_fuzz *fuzz = trials->ctx;
-    return kit_own_scenario_job(test->bench, &fuzz->saved, (uint32_t)trial->index, &trial->job);
+    return kit_own_scenario_job(test->command, &fuzz->saved, (uint32_t)trial->index, &trial->job);
 }
 
 static bool take_saved(struct kit_test *test, const struct kit_trials *trials,
@@ -217,7 +217,7 @@ static bool take_saved(struct kit_test *test, const struct kit_trials *trials,
     /* Such as a fault that never began. An unshrunk finding may not have needed it. */
     const struct wg_result_violation *other = wg_failure_cause(&trial->job.result);
     if (kit_outcome_of(&trial->job) == KIT_NOTHING_SEEN && other != NULL &&
-        reason_if_unchecked(&fuzz->bench->target, &trial->job) == NULL &&
+        reason_if_unchecked(&fuzz->command->target, &trial->job) == NULL &&
         fuzz->unchecked_runs++ == 0) {
         fuzz->why_unchecked = sim_must_copy(other->message);
     }
@@ -229,8 +229,8 @@ static bool take_saved(struct kit_test *test, const struct kit_trials *trials,
 /* libFuzzer cannot continue past an input that ends its process. */
 static void take_life_finding(struct kit_fuzz *fuzz) {
     struct kit_life_finding *found = &fuzz->guided.finding;
-    kit_known_accept(&fuzz->bench->known, &found->job.result);
-    fuzz->found = kit_mark_take(&fuzz->finding, &found->job);
+    kit_known_accept(&fuzz->command->known, &found->job.result);
+    fuzz->found = kit_result_take(&fuzz->finding, &found->job);
     if (!fuzz->found) {
         fuzz->why_unguided = "the remaining inputs, after a known failure had ended the process";
         kit_life_finding_done(found);
@@ -240,7 +240,7 @@ static void take_life_finding(struct kit_fuzz *fuzz) {
 /* The cluster gets a quarter of the time, and half while libFuzzer reaches nothing new. */
 static void run_round(struct kit_fuzz *fuzz, uint32_t doublings, int64_t deadline_ns) {
     struct kit_guided *guided = &fuzz->guided;
-    bool is_counted = fuzz->bench->runs != 0;
+    bool is_counted = fuzz->command->runs != 0;
     uint64_t inputs =
         MIN(runs_left(fuzz), is_counted ? FIRST_ROUND_INPUTS << doublings : UINT64_MAX);
     uint64_t runs = !is_counted ? UINT64_MAX : inputs < 4 ? 0 : MAX(2, inputs / INPUTS_OF_RUN);
@@ -266,24 +266,24 @@ static void run_round(struct kit_fuzz *fuzz, uint32_t doublings, int64_t deadlin
 /* The first run has no faults. An exporter that misses its sink there may be writing to the user's
  * own data, and gets no further input. The time counts from there; returns its deadline. */
 static int64_t search_guided(struct kit_fuzz *fuzz) {
-    struct cli_bench *bench = fuzz->bench;
+    struct kit_command *command = fuzz->command;
     /* A larger quarantine costs each short-lived worker more in page faults than it computes. */
     cli_prepend_variable("ASAN_OPTIONS", "quarantine_size_mb=16");
     run_seeded(fuzz, 1, 0);
     stop_early_if_sink_is_unused(fuzz);
-    int64_t deadline_ns = cli_monotonic_ns() + bench->time_ns;
+    int64_t deadline_ns = cli_monotonic_ns() + command->time_ns;
     if (is_over(fuzz) || fuzz->why_unguided != NULL) {
         return deadline_ns;
     }
-    if (!kit_guided_open(&fuzz->guided, bench)) {
-        bench->stopped = CLI_USAGE;
-    } else if (bench->replay != NULL && kit_guided_replay(&fuzz->guided)) {
+    if (!kit_guided_open(&fuzz->guided, command)) {
+        command->stopped = CLI_USAGE;
+    } else if (command->replay != NULL && kit_guided_replay(&fuzz->guided)) {
         take_life_finding(fuzz);
     }
     run_cluster(fuzz, (struct kit_trials){.make = make_saved, .take = take_saved},
                 fuzz->saved.count, 0);
     for (uint32_t round = 0;
-         bench->replay == NULL && !is_over(fuzz) && fuzz->why_unguided == NULL &&
+         command->replay == NULL && !is_over(fuzz) && fuzz->why_unguided == NULL &&
          runs_left(fuzz) > 0 && (round == 0 || cli_monotonic_ns() + WG_SECOND < deadline_ns);
          round++) {
         run_round(fuzz, MIN(round, MOST_DOUBLINGS), deadline_ns);
@@ -301,7 +301,7 @@ static int exit_of(const struct kit_fuzz *fuzz) {
         return fuzz->finding.verdict == WG_ERROR ? CLI_INTERNAL : CLI_FAILED;
     }
     uint64_t wasted = fuzz->unfit_runs + fuzz->unchecked_runs;
-    if (fuzz->bench->replay != NULL) {
+    if (fuzz->command->replay != NULL) {
         if (fuzz->has_unchecked_saved) {
             fputs("waggle: a saved scenario could not check the exporter; `waggle test "
                   "--scenario` shows why\n",
@@ -310,65 +310,66 @@ static int exit_of(const struct kit_fuzz *fuzz) {
         return fuzz->guided.inputs > 0 && !fuzz->has_unchecked_saved ? CLI_OK : CLI_NOTHING;
     }
     bool tried = fuzz->records > 0 && wasted < kit_fuzz_cluster_runs(fuzz);
-    tried &= fuzz->asserted_runs > 0 || fuzz->bench->target.exporter->assertion == NULL;
-    if (!tried && fuzz->bench->stopped == 0) {
+    tried &= fuzz->asserted_runs > 0 || fuzz->command->target.exporter->assertion == NULL;
+    if (!tried && fuzz->command->stopped == 0) {
         fputs("waggle: no run could check the exporter; `waggle test` shows why\n", stderr);
     }
     return tried ? CLI_OK : CLI_NOTHING;
 }
 
-static int check_options(const struct cli_bench *bench) {
-    if (bench->corpus != NULL && bench->replay != NULL) {
+static int check_options(const struct kit_command *command) {
+    if (command->corpus != NULL && command->replay != NULL) {
         return cli_usage_error("--replay does not fuzz, so it contradicts --corpus");
     }
-    if (bench->corpus != NULL && !bench->has_libfuzzer) {
+    if (command->corpus != NULL && !command->has_libfuzzer) {
         return cli_usage_error("--corpus needs a shared object that is built with libFuzzer");
     }
-    if (bench->replay != NULL && !kit_target_is_shared_object(&bench->target)) {
+    if (command->replay != NULL && !kit_target_is_shared_object(&command->target)) {
         return cli_usage_error("--replay needs a shared object; use `waggle test --scenario`");
     }
-    if (bench->debugs_replay && (bench->replay == NULL || kit_is_scenario_file(bench->replay))) {
+    if (command->debugs_replay &&
+        (command->replay == NULL || kit_is_scenario_file(command->replay))) {
         return cli_usage_error("--debug needs --replay with the input of a finding");
     }
-    const char *inputs = bench->replay != NULL ? bench->replay : bench->corpus;
-    bool must_exist = bench->replay != NULL || (inputs != NULL && access(inputs, F_OK) == 0);
-    return !must_exist || kit_check_inputs(&bench->target, inputs) ? CLI_OK : CLI_USAGE;
+    const char *inputs = command->replay != NULL ? command->replay : command->corpus;
+    bool must_exist = command->replay != NULL || (inputs != NULL && access(inputs, F_OK) == 0);
+    return !must_exist || kit_check_inputs(&command->target, inputs) ? CLI_OK : CLI_USAGE;
 }
 
-int cli_plugin_fuzz(struct cli_bench *bench) {
-    struct kit_fuzz fuzz = {.bench = bench, .finding.name = "chaos"};
-    if (check_options(bench) != CLI_OK || !kit_are_cases(bench->skip)) {
+int cli_plugin_fuzz(struct kit_command *command) {
+    struct kit_fuzz fuzz = {.command = command, .finding.name = "chaos"};
+    if (check_options(command) != CLI_OK || !kit_are_cases(command->skip)) {
         return CLI_USAGE;
     }
-    if (bench->replay != NULL &&
-        !kit_saved_scenarios_load(&bench->target, bench->replay, &fuzz.saved)) {
+    if (command->replay != NULL &&
+        !kit_saved_scenarios_load(&command->target, command->replay, &fuzz.saved)) {
         kit_own_scenarios_done(&fuzz.saved);
         return CLI_USAGE;
     }
-    bench->known.only_case = fuzz.finding.name;
+    command->known.only_case = fuzz.finding.name;
     fuzz.test = (struct kit_test){
-        .bench = bench,
-        .card = {.marks = &fuzz.finding, .is_scenario = kit_target_is_scenario(&bench->given)},
+        .command = command,
+        .card = {.results = &fuzz.finding, .is_scenario = kit_target_is_scenario(&command->given)},
         .is_search = true,
         .messages = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0)};
-    bool is_guided = bench->has_libfuzzer || bench->replay != NULL;
+    bool is_guided = command->has_libfuzzer || command->replay != NULL;
     if (!is_guided) {
         stop_early_if_sink_is_unused(&fuzz);
     }
-    int64_t deadline_ns = cli_monotonic_ns() + bench->time_ns;
-    fuzz.series = kit_series_new(bench, "trial", KIT_VARY_SOME);
+    int64_t deadline_ns = cli_monotonic_ns() + command->time_ns;
+    fuzz.series = kit_series_new(command, "trial", KIT_VARY_SOME);
     fuzz.has_status_line = isatty(STDERR_FILENO) == 1 && !sim_is_verbose();
     fuzz.told_ns = cli_monotonic_ns();
     if (is_guided) {
         deadline_ns = search_guided(&fuzz);
     }
-    if (bench->replay == NULL) {
+    if (command->replay == NULL) {
         run_seeded(&fuzz, runs_left(&fuzz), deadline_ns);
     }
     if (fuzz.found) {
         kit_fuzz_explain(&fuzz);
     }
-    if (fuzz.is_sink_unused && bench->stopped == 0) {
+    if (fuzz.is_sink_unused && command->stopped == 0) {
         fprintf(stderr, "waggle: %s\n", fuzz.why_unchecked);
     }
     fuzz.sink_unseen &= !fuzz.sink_seen;
@@ -378,7 +379,7 @@ int cli_plugin_fuzz(struct cli_bench *bench) {
     kit_own_scenarios_done(&fuzz.saved);
     kit_series_free(fuzz.series);
     free(fuzz.why_unchecked);
-    kit_mark_done(&fuzz.finding);
+    kit_result_done(&fuzz.finding);
     text_free(&fuzz.printed);
     kit_plan_done(&fuzz.plan);
     text_free(&fuzz.test.announced);

@@ -15,11 +15,12 @@
 
 #define INDENT 11
 
-bool kit_mark_is_not_tested(const struct kit_mark *mark) {
-    return mark->verdict == WG_SKIPPED && !mark->does_not_apply && mark->known_failure == NULL;
+bool kit_result_is_not_tested(const struct kit_case_result *result) {
+    return result->verdict == WG_SKIPPED && !result->does_not_apply &&
+           result->known_failure == NULL;
 }
 
-bool kit_marks_read_alike(const struct kit_mark *a, const struct kit_mark *b) {
+bool kit_results_read_alike(const struct kit_case_result *a, const struct kit_case_result *b) {
     for (const char *one = a->happened, *other = b->happened;; one++, other++) {
         one += strspn(one, "0123456789");
         other += strspn(other, "0123456789");
@@ -30,36 +31,39 @@ bool kit_marks_read_alike(const struct kit_mark *a, const struct kit_mark *b) {
 }
 
 /* After a leak in `steady`, other runs may reach the limit of the whole run first. */
-static bool is_effect_of_leak(const struct kit_mark *first, const struct kit_mark *later) {
+static bool is_effect_of_leak(const struct kit_case_result *first,
+                              const struct kit_case_result *later) {
     return first->name == kit_case_at(0)->name && first->verdict == WG_FAILED &&
-           strcmp(kit_mark_violation(first)->invariant, "plugin-memory") == 0 &&
+           strcmp(kit_result_violation(first)->invariant, "plugin-memory") == 0 &&
            later->verdict == WG_ERROR && later->job.has_reached_limit;
 }
 
-static bool has_same_cause(const struct kit_mark *first, const struct kit_mark *later) {
+static bool has_same_cause(const struct kit_case_result *first,
+                           const struct kit_case_result *later) {
     return later->cause.first == first || is_effect_of_leak(first, later) ||
            (first->verdict == WG_ERROR && later->verdict == WG_ERROR &&
-            kit_marks_read_alike(first, later));
+            kit_results_read_alike(first, later));
 }
 
-bool kit_mark_is_finding(const struct kit_card *card, const struct kit_mark *mark) {
-    bool is_first = mark->verdict == WG_FAILED || mark->verdict == WG_ERROR;
-    for (const struct kit_mark *each = card->marks; is_first && each < mark; each++) {
-        is_first = !has_same_cause(each, mark);
+bool kit_result_is_finding(const struct kit_card *card, const struct kit_case_result *result) {
+    bool is_first = result->verdict == WG_FAILED || result->verdict == WG_ERROR;
+    for (const struct kit_case_result *each = card->results; is_first && each < result; each++) {
+        is_first = !has_same_cause(each, result);
     }
     return is_first;
 }
 
 struct kit_card_totals kit_card_totals(const struct kit_card *card) {
     struct kit_card_totals totals = {0};
-    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
-        totals.passed += mark->verdict == WG_PASSED;
-        totals.failed += mark->verdict == WG_FAILED || mark->verdict == WG_ERROR;
-        totals.skipped += mark->verdict == WG_SKIPPED;
-        totals.not_tested += kit_mark_is_not_tested(mark);
-        totals.known += mark->known_failure != NULL;
-        totals.errors += mark->verdict == WG_ERROR;
-        totals.findings += kit_mark_is_finding(card, mark);
+    for (const struct kit_case_result *result = card->results; result < card->results + card->count;
+         result++) {
+        totals.passed += result->verdict == WG_PASSED;
+        totals.failed += result->verdict == WG_FAILED || result->verdict == WG_ERROR;
+        totals.skipped += result->verdict == WG_SKIPPED;
+        totals.not_tested += kit_result_is_not_tested(result);
+        totals.known += result->known_failure != NULL;
+        totals.errors += result->verdict == WG_ERROR;
+        totals.findings += kit_result_is_finding(card, result);
     }
     totals.not_applicable = totals.skipped - totals.not_tested - totals.known;
     for (size_t i = 0; i < card->left_out.len; i++) {
@@ -69,9 +73,10 @@ struct kit_card_totals kit_card_totals(const struct kit_card *card) {
 }
 
 /* NULL if `steady` has passed, or the card shows its failure. */
-static char *describe_unchecked_sink(const struct kit_card *card, const struct kit_mark *steady) {
+static char *describe_unchecked_sink(const struct kit_card *card,
+                                     const struct kit_case_result *steady) {
     bool has_failed = steady->verdict == WG_FAILED;
-    if (steady->verdict == WG_PASSED || (has_failed && steady == card->marks)) {
+    if (steady->verdict == WG_PASSED || (has_failed && steady == card->results)) {
         return NULL;
     }
     char *line = cli_text("%s: %s%s%s",
@@ -84,9 +89,9 @@ static char *describe_unchecked_sink(const struct kit_card *card, const struct k
     return worded;
 }
 
-void kit_card_note_steady(struct kit_card *card, const struct kit_mark *steady,
+void kit_card_note_steady(struct kit_card *card, const struct kit_case_result *steady,
                           const struct kit_target *target) {
-    const struct wg_result_violation *violation = kit_mark_violation(steady);
+    const struct wg_result_violation *violation = kit_result_violation(steady);
     card->steady_sees_sink = kit_sink_is_seen(&steady->job.result);
     snprintf(card->steady_invariant, sizeof card->steady_invariant, "%s",
              violation == NULL ? "" : violation->invariant);
@@ -113,9 +118,9 @@ static bool counts_sink_fault(const struct wg_run_result *run, const char *prefi
 }
 
 /* An enumerated case that passes keeps none of its runs. */
-static bool has_tried_sink_points(const struct kit_mark *mark) {
-    for (uint32_t i = 0; i < kit_family_count && mark->tried > 0; i++) {
-        if (strcmp(kit_families[i].name, mark->name) == 0) {
+static bool has_tried_sink_points(const struct kit_case_result *result) {
+    for (uint32_t i = 0; i < kit_family_count && result->tried > 0; i++) {
+        if (strcmp(kit_families[i].name, result->name) == 0) {
             const char *fault = kit_injection_fault(kit_families[i].injections);
             return strncmp(fault, "broker.", strlen("broker.")) != 0;
         }
@@ -125,10 +130,11 @@ static bool has_tried_sink_points(const struct kit_mark *mark) {
 
 bool kit_card_missed_all_writes(const struct kit_card *card) {
     bool has_missed = false, has_hit = false;
-    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
-        const struct wg_run_result *run = &mark->job.result;
-        has_missed |= kit_mark_is_not_tested(mark) && counts_sink_fault(run, "fault.fired.");
-        has_hit |= counts_sink_fault(run, KIT_EFFECT) || has_tried_sink_points(mark);
+    for (const struct kit_case_result *result = card->results; result < card->results + card->count;
+         result++) {
+        const struct wg_run_result *run = &result->job.result;
+        has_missed |= kit_result_is_not_tested(result) && counts_sink_fault(run, "fault.fired.");
+        has_hit |= counts_sink_fault(run, KIT_EFFECT) || has_tried_sink_points(result);
     }
     return has_missed && !has_hit;
 }
@@ -136,8 +142,8 @@ bool kit_card_missed_all_writes(const struct kit_card *card) {
 bool kit_card_sees_sink(const struct kit_card *card) {
     bool is_unseen = false, is_seen = card->steady_sees_sink;
     for (uint32_t i = 0; i < card->count; i++) {
-        is_unseen = is_unseen || kit_sink_is_unseen(&card->marks[i].job.result);
-        is_seen = is_seen || kit_sink_is_seen(&card->marks[i].job.result);
+        is_unseen = is_unseen || kit_sink_is_unseen(&card->results[i].job.result);
+        is_seen = is_seen || kit_sink_is_seen(&card->results[i].job.result);
     }
     return !is_unseen || is_seen;
 }
@@ -147,7 +153,7 @@ json_t *kit_card_model(const struct kit_card *card) {
     const char *model = card->sink_model;
     json_t *lines = sim_must(json_array());
     for (uint32_t i = 0; model == NULL && i < card->count; i++) {
-        model = card->marks[i].job.result.sink_model;
+        model = card->results[i].job.result.sink_model;
     }
     for (text_view rest = model != NULL ? text_of(model) : TEXT_NONE; rest.len > 0;) {
         text_view line = text_cut(&rest, '\n');
@@ -160,25 +166,26 @@ struct wg_sink_tables kit_card_tables(const struct kit_card *card) {
     struct wg_sink_tables tables = {0};
     wg_sink_tables_merge(&tables, &card->sink_tables);
     for (uint32_t i = 0; i < card->count; i++) {
-        wg_sink_tables_merge(&tables, &card->marks[i].job.result.sink_tables);
+        wg_sink_tables_merge(&tables, &card->results[i].job.result.sink_tables);
     }
     return tables;
 }
 
-const char *kit_mark_word(const struct kit_mark *mark) {
+const char *kit_result_word(const struct kit_case_result *result) {
     static const char *const words[] = {"passed", "FAILED", "ERROR", "not tested"};
-    return mark->known_failure != NULL ? "known"
-           : mark->does_not_apply      ? "n/a"
-                                       : words[mark->verdict];
+    return result->known_failure != NULL ? "known"
+           : result->does_not_apply      ? "n/a"
+                                         : words[result->verdict];
 }
 
-char *kit_mark_group(const struct kit_card *card, const struct kit_mark *mark,
-                     uint32_t *ret_count) {
+char *kit_result_group(const struct kit_card *card, const struct kit_case_result *result,
+                       uint32_t *ret_count) {
     struct text names = {0};
-    text_add(&names, mark->name);
+    text_add(&names, result->name);
     *ret_count = 1;
-    for (const struct kit_mark *each = mark + 1; each < card->marks + card->count; each++) {
-        if (has_same_cause(mark, each)) {
+    for (const struct kit_case_result *each = result + 1; each < card->results + card->count;
+         each++) {
+        if (has_same_cause(result, each)) {
             text_format(&names, ", %s", each->name);
             ++*ret_count;
         }
@@ -198,38 +205,38 @@ static void print_labelled(const char *label, const char *text, FILE *out) {
     print_line(text, out);
 }
 
-static void print_failure(const struct kit_mark *mark, FILE *out) {
-    const struct wg_result_violation *violation = kit_mark_violation(mark);
-    fprintf(out, "%s\n%*s", mark->name, INDENT, "");
+static void print_failure(const struct kit_case_result *result, FILE *out) {
+    const struct wg_result_violation *violation = kit_result_violation(result);
+    fprintf(out, "%s\n%*s", result->name, INDENT, "");
     if (violation != NULL) {
-        print_line(wg_failure_sentence(&mark->job.result, violation).text, out);
+        print_line(wg_failure_sentence(&result->job.result, violation).text, out);
         fprintf(out, "%*s", INDENT, "");
     }
-    fprintf(out, "expected: it %s\n", mark->expected);
-    if (mark->cause.needs != NULL) {
-        print_labelled(mark->cause.is_minimal ? "needs:" : "inputs:", mark->cause.needs, out);
+    fprintf(out, "expected: it %s\n", result->expected);
+    if (result->cause.needs != NULL) {
+        print_labelled(result->cause.is_minimal ? "needs:" : "inputs:", result->cause.needs, out);
     }
-    wg_hits_print(&mark->job.result, INDENT, out);
-    if (mark->cause.steps.handler != NULL) {
-        print_labelled("handler:", mark->cause.steps.handler, out);
+    wg_hits_print(&result->job.result, INDENT, out);
+    if (result->cause.steps.handler != NULL) {
+        print_labelled("handler:", result->cause.steps.handler, out);
     }
-    print_labelled("happened:", mark->happened, out);
-    if (kit_mark_flakiness(mark).text[0] != '\0') {
-        print_labelled("rate:", kit_mark_flakiness(mark).text, out);
+    print_labelled("happened:", result->happened, out);
+    if (kit_result_flakiness(result).text[0] != '\0') {
+        print_labelled("rate:", kit_result_flakiness(result).text, out);
     }
-    if (mark->printed != NULL) {
-        print_labelled("printed:", mark->printed, out);
+    if (result->printed != NULL) {
+        print_labelled("printed:", result->printed, out);
     }
-    wg_logs_print(&mark->job.result, KIT_LOGS_SHOWN, INDENT, out);
-    if (mark->verdict == WG_FAILED) {
-        if (mark->remedy[0] != '\0') {
-            print_labelled("advice:", mark->remedy, out);
+    wg_logs_print(&result->job.result, KIT_LOGS_SHOWN, INDENT, out);
+    if (result->verdict == WG_FAILED) {
+        if (result->remedy[0] != '\0') {
+            print_labelled("advice:", result->remedy, out);
         }
-        print_labelled("failure:", mark->failure, out);
+        print_labelled("failure:", result->failure, out);
     }
-    print_labelled("repeat:", mark->repeat, out);
-    if (mark->replay != NULL) {
-        print_labelled("replay:", mark->replay, out);
+    print_labelled("repeat:", result->repeat, out);
+    if (result->replay != NULL) {
+        print_labelled("replay:", result->replay, out);
     }
 }
 
@@ -240,20 +247,20 @@ void kit_card_print_unchecked_sink(const struct kit_card *card, FILE *out) {
     }
 }
 
-void kit_card_print_mark(const struct kit_mark *mark, FILE *out) {
-    fprintf(out, "%-*s", INDENT, kit_mark_word(mark));
-    if (mark->verdict == WG_PASSED) {
-        fprintf(out, "%-21s %s (%s)\n", mark->name, mark->expected, mark->happened);
-    } else if (mark->verdict == WG_SKIPPED) {
-        fprintf(out, "%-21s ", mark->name);
-        wg_print_safe(mark->happened, out);
-        fprintf(out, "%s%s\n", mark->option == NULL ? "" : "; use ",
-                mark->option == NULL ? "" : mark->option);
-    } else if (mark->cause.first != NULL) {
-        fprintf(out, "%-21s %s, as in %s\n", mark->name, kit_mark_violation(mark)->invariant,
-                mark->cause.first->name);
+void kit_card_print_result(const struct kit_case_result *result, FILE *out) {
+    fprintf(out, "%-*s", INDENT, kit_result_word(result));
+    if (result->verdict == WG_PASSED) {
+        fprintf(out, "%-21s %s (%s)\n", result->name, result->expected, result->happened);
+    } else if (result->verdict == WG_SKIPPED) {
+        fprintf(out, "%-21s ", result->name);
+        wg_print_safe(result->happened, out);
+        fprintf(out, "%s%s\n", result->option == NULL ? "" : "; use ",
+                result->option == NULL ? "" : result->option);
+    } else if (result->cause.first != NULL) {
+        fprintf(out, "%-21s %s, as in %s\n", result->name, kit_result_violation(result)->invariant,
+                result->cause.first->name);
     } else {
-        print_failure(mark, out);
+        print_failure(result, out);
     }
 }
 
@@ -295,44 +302,45 @@ static json_t *cause_json(const struct kit_cause *cause) {
                      "same_cause_as", cause->first != NULL ? cause->first->name : NULL);
 }
 
-json_t *kit_flaky_json(const struct kit_mark *mark) {
-    const struct wg_run_result *run = &mark->job.result;
-    return mark->verdict != WG_FAILED || !wg_is_flaky(run)
+json_t *kit_flaky_json(const struct kit_case_result *result) {
+    const struct wg_run_result *run = &result->job.result;
+    return result->verdict != WG_FAILED || !wg_is_flaky(run)
                ? NULL
                : json_pack("{sisiso}", "failed", (int)run->retries_alike + 1, "runs",
-                           (int)run->retries + 1, "replay", wg_json_text(mark->replay));
+                           (int)run->retries + 1, "replay", wg_json_text(result->replay));
 }
 
-json_t *kit_mark_json(const struct kit_card *card, const struct kit_mark *mark) {
-    const struct wg_run_result *run = &mark->job.result;
-    json_t *one = json_pack("{sssssssoso}", "name", mark->name, "verdict",
-                            wg_verdict_name(mark->verdict), "expected", mark->expected, "happened",
-                            wg_json_text(mark->happened), "repeat", wg_json_text(mark->repeat));
-    if (mark->verdict == WG_FAILED) {
+json_t *kit_result_json(const struct kit_card *card, const struct kit_case_result *result) {
+    const struct wg_run_result *run = &result->job.result;
+    json_t *one =
+        json_pack("{sssssssoso}", "name", result->name, "verdict", wg_verdict_name(result->verdict),
+                  "expected", result->expected, "happened", wg_json_text(result->happened),
+                  "repeat", wg_json_text(result->repeat));
+    if (result->verdict == WG_FAILED) {
         json_object_update_new(one, json_pack("{sssssoso}", "invariant",
-                                              kit_mark_violation(mark)->invariant, "advice",
-                                              mark->remedy, "fault_hits", wg_hits_to_json(run),
+                                              kit_result_violation(result)->invariant, "advice",
+                                              result->remedy, "fault_hits", wg_hits_to_json(run),
                                               "logged", logged_json(run)));
-        json_object_update_new(one, cause_json(&mark->cause));
-        json_object_set_new(one, "failure", wg_json_text(mark->failure));
-        json_object_set_new(one, "evidence", wg_evidence_to_json(kit_mark_evidence(mark)));
-        json_object_set_new(one, "unconfirmed", json_boolean(mark->is_unconfirmed));
-        json_object_set_new(one, "flaky", kit_flaky_json(mark));
-        char *headline = kit_story_headline(&card->naming, mark);
+        json_object_update_new(one, cause_json(&result->cause));
+        json_object_set_new(one, "failure", wg_json_text(result->failure));
+        json_object_set_new(one, "evidence", wg_evidence_to_json(kit_result_evidence(result)));
+        json_object_set_new(one, "unconfirmed", json_boolean(result->is_unconfirmed));
+        json_object_set_new(one, "flaky", kit_flaky_json(result));
+        char *headline = kit_story_headline(&card->naming, result);
         json_object_set_new(one, "headline", wg_json_text(wg_phrase("%s.", headline).text));
         free(headline);
-    } else if (mark->verdict == WG_SKIPPED) {
-        json_object_update_new(
-            one, json_pack("{sbss?}", "applies", !mark->does_not_apply, "option", mark->option));
+    } else if (result->verdict == WG_SKIPPED) {
+        json_object_update_new(one, json_pack("{sbss?}", "applies", !result->does_not_apply,
+                                              "option", result->option));
     }
-    if (mark->printed != NULL) {
-        json_object_set_new(one, "printed", wg_json_text(mark->printed));
+    if (result->printed != NULL) {
+        json_object_set_new(one, "printed", wg_json_text(result->printed));
     }
-    if (mark->known_failure != NULL) {
-        json_object_set_new(one, "known_failure", wg_json_text(mark->known_failure));
+    if (result->known_failure != NULL) {
+        json_object_set_new(one, "known_failure", wg_json_text(result->known_failure));
     }
-    if (mark->points > 0) {
-        json_object_set_new(one, "fault_points", points_json(mark->points, mark->tried));
+    if (result->points > 0) {
+        json_object_set_new(one, "fault_points", points_json(result->points, result->tried));
     }
     return one;
 }
@@ -340,7 +348,7 @@ json_t *kit_mark_json(const struct kit_card *card, const struct kit_mark *mark) 
 json_t *kit_card_json(const struct kit_card *card) {
     json_t *list = json_array();
     for (uint32_t i = 0; i < card->count; i++) {
-        json_array_append_new(list, kit_mark_json(card, &card->marks[i]));
+        json_array_append_new(list, kit_result_json(card, &card->results[i]));
     }
     struct wg_notices notices = kit_card_notices(card);
     bool is_complete = wg_notices_first_gap(&notices) == NULL && card->left_out.len == 0 &&

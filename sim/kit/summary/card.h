@@ -17,21 +17,22 @@ struct kit_card_totals {
     uint32_t not_tested, not_applicable, known; /* together, the skipped ones */
 };
 struct kit_card_totals kit_card_totals(const struct kit_card *card);
-void kit_card_note_steady(struct kit_card *card, const struct kit_mark *steady,
+void kit_card_note_steady(struct kit_card *card, const struct kit_case_result *steady,
                           const struct kit_target *target);
 /* Whether cases have injected faults into the sink, but none has hit an operation. */
 bool kit_card_missed_all_writes(const struct kit_card *card);
 bool kit_card_sees_sink(const struct kit_card *card);
 /* "passed", "FAILED", "ERROR", "known", "not tested" or "n/a". */
-const char *kit_mark_word(const struct kit_mark *mark);
+const char *kit_result_word(const struct kit_case_result *result);
 /* Whether it is skipped although it applies, and has no known failure. */
-bool kit_mark_is_not_tested(const struct kit_mark *mark);
+bool kit_result_is_not_tested(const struct kit_case_result *result);
 /* Whether their `happened` differs at most in numbers. */
-bool kit_marks_read_alike(const struct kit_mark *a, const struct kit_mark *b);
+bool kit_results_read_alike(const struct kit_case_result *a, const struct kit_case_result *b);
 /* Whether it is the first case that fails, or ends in an error, for its cause. */
-bool kit_mark_is_finding(const struct kit_card *card, const struct kit_mark *mark);
+bool kit_result_is_finding(const struct kit_card *card, const struct kit_case_result *result);
 /* Its name, and those of the later cases with the same cause. To be freed. */
-char *kit_mark_group(const struct kit_card *card, const struct kit_mark *mark, uint32_t *ret_count);
+char *kit_result_group(const struct kit_card *card, const struct kit_case_result *result,
+                       uint32_t *ret_count);
 /* The sink's model as an array with a line for each table. */
 json_t *kit_card_model(const struct kit_card *card);
 /* Those of all its runs. The caller frees them. */
@@ -39,12 +40,12 @@ struct wg_sink_tables kit_card_tables(const struct kit_card *card);
 
 /* The details that --verbose prints before the summary. */
 void kit_card_print_unchecked_sink(const struct kit_card *card, FILE *out);
-void kit_card_print_mark(const struct kit_mark *mark, FILE *out);
+void kit_card_print_result(const struct kit_case_result *result, FILE *out);
 void kit_card_print_end(const struct kit_card *card, FILE *out);
 
 /* NULL unless it has failed as flaky. */
-json_t *kit_flaky_json(const struct kit_mark *mark);
-json_t *kit_mark_json(const struct kit_card *card, const struct kit_mark *mark);
+json_t *kit_flaky_json(const struct kit_case_result *result);
+json_t *kit_result_json(const struct kit_card *card, const struct kit_case_result *result);
 json_t *kit_card_json(const struct kit_card *card);
 void kit_card_html(const struct kit_card *card, FILE *out);
 /* `page` is the path of the card's page. */

@@ -56,32 +56,35 @@ static void put_message(const struct kit_card *card, const char *term, const cha
     free(named);
 }
 
-static void put_situation(const struct kit_card *card, const struct kit_mark *mark, FILE *out) {
+static void put_situation(const struct kit_card *card, const struct kit_case_result *result,
+                          FILE *out) {
     uint32_t count;
-    char *names = kit_mark_group(card, mark, &count);
+    char *names = kit_result_group(card, result, &count);
     put_entry(count > 1 ? "Cases" : "Case", names, out);
-    wg_html(out, "<dt>Expected</dt><dd>It %s.</dd>\n", mark->expected);
-    if (mark->cause.needs != NULL) {
-        put_entry(mark->cause.is_minimal ? "Needs" : "Inputs", mark->cause.needs, out);
+    wg_html(out, "<dt>Expected</dt><dd>It %s.</dd>\n", result->expected);
+    if (result->cause.needs != NULL) {
+        put_entry(result->cause.is_minimal ? "Needs" : "Inputs", result->cause.needs, out);
     }
     free(names);
 }
 
 /* A card that was written elsewhere may be published without the runs. */
-static void put_link(const struct kit_card *card, const struct kit_mark *mark, FILE *out) {
-    if (mark->cause.page != NULL && card->html == NULL) {
-        wg_html(
-            out, "<dt>Run</dt><dd><a href=\"runs/%s/%s/%s\">Its timeline and figures</a></dd>\n",
-            mark->job.result.scenario, wg_phrase("%" PRIu64, mark->job.seed).text, WG_PAGE_FILE);
-    } else if (mark->cause.page != NULL) {
-        put_entry("Run", mark->cause.page, out);
+static void put_link(const struct kit_card *card, const struct kit_case_result *result, FILE *out) {
+    if (result->cause.page != NULL && card->html == NULL) {
+        wg_html(out,
+                "<dt>Run</dt><dd><a href=\"runs/%s/%s/%s\">Its timeline and figures</a></dd>\n",
+                result->job.result.scenario, wg_phrase("%" PRIu64, result->job.seed).text,
+                WG_PAGE_FILE);
+    } else if (result->cause.page != NULL) {
+        put_entry("Run", result->cause.page, out);
     }
 }
 
-static void put_evidence(const struct kit_card *card, const struct kit_mark *mark, FILE *out) {
-    const struct wg_run_result *run = &mark->job.result;
+static void put_evidence(const struct kit_card *card, const struct kit_case_result *result,
+                         FILE *out) {
+    const struct wg_run_result *run = &result->job.result;
     /* The diagram has the hit that caused the damage; the result has only the last ones. */
-    for (uint32_t i = 0; i < run->hit_count && mark->cause.steps.count == 0; i++) {
+    for (uint32_t i = 0; i < run->hit_count && result->cause.steps.count == 0; i++) {
         struct text hit = {0};
         FILE *memory = sim_must(open_memstream(&hit.ptr, &hit.len));
         wg_hit_print(&run->hits[i], memory);
@@ -89,12 +92,12 @@ static void put_evidence(const struct kit_card *card, const struct kit_mark *mar
         put_entry("Injected", hit.ptr, out);
         text_free(&hit);
     }
-    if (mark->cause.steps.handler != NULL) {
-        put_entry("Handler", mark->cause.steps.handler, out);
+    if (result->cause.steps.handler != NULL) {
+        put_entry("Handler", result->cause.steps.handler, out);
     }
-    put_message(card, "Happened", mark->happened, out);
-    if (mark->printed != NULL) {
-        put_entry("Printed", mark->printed, out);
+    put_message(card, "Happened", result->happened, out);
+    if (result->printed != NULL) {
+        put_entry("Printed", result->printed, out);
     }
     for (uint32_t i = 0; i < run->log_count; i++) {
         if (wg_log_is_shown(run, i, KIT_LOGS_SHOWN)) {
@@ -103,20 +106,21 @@ static void put_evidence(const struct kit_card *card, const struct kit_mark *mar
     }
 }
 
-static void put_finding(const struct kit_card *card, const struct kit_mark *mark, FILE *out) {
-    char *headline = kit_story_headline(&card->naming, mark);
-    wg_html(out, "<h2 id=\"%s\">What happened in %s</h2>\n", mark->name, mark->name);
-    kit_steps_html(&mark->cause.steps, &card->naming, headline, out);
+static void put_finding(const struct kit_card *card, const struct kit_case_result *result,
+                        FILE *out) {
+    char *headline = kit_story_headline(&card->naming, result);
+    wg_html(out, "<h2 id=\"%s\">What happened in %s</h2>\n", result->name, result->name);
+    kit_steps_html(&result->cause.steps, &card->naming, headline, out);
     fputs("<dl class=\"news apart\">\n", out);
-    put_situation(card, mark, out);
-    put_evidence(card, mark, out);
-    if (mark->failure != NULL) {
-        put_entry("Failure", mark->failure, out);
+    put_situation(card, result, out);
+    put_evidence(card, result, out);
+    if (result->failure != NULL) {
+        put_entry("Failure", result->failure, out);
     }
-    put_link(card, mark, out);
+    put_link(card, result, out);
     fputs("</dl>\n", out);
-    wg_html_stacks(kit_mark_evidence(mark), out);
-    kit_all_steps_html(&mark->cause.steps, &card->naming, out);
+    wg_html_stacks(kit_result_evidence(result), out);
+    kit_all_steps_html(&result->cause.steps, &card->naming, out);
     free(headline);
 }
 
@@ -136,15 +140,16 @@ static void put_cases(const struct kit_card *card, FILE *out) {
     fputs("<div class=\"table\"><table class=\"cases\">\n"
           "<thead><tr><th>Result</th><th>Case</th><th>The exporter ...</th></tr></thead>\n",
           out);
-    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
-        bool failed = mark->verdict == WG_FAILED || mark->verdict == WG_ERROR;
-        char *happened = kit_with_name(&card->naming, mark->happened);
+    for (const struct kit_case_result *result = card->results; result < card->results + card->count;
+         result++) {
+        bool failed = result->verdict == WG_FAILED || result->verdict == WG_ERROR;
+        char *happened = kit_with_name(&card->naming, result->happened);
         wg_html(out, "<tr><td class=\"%s\">%s</td><td>%s</td><td>%s<br><span class=\"soft\">%s",
-                failed ? "bad" : "", kit_mark_word(mark), mark->name, mark->expected,
+                failed ? "bad" : "", kit_result_word(result), result->name, result->expected,
                 happened);
         free(happened);
-        if (mark->option != NULL) {
-            wg_html(out, "; use <code>%s</code>", mark->option);
+        if (result->option != NULL) {
+            wg_html(out, "; use <code>%s</code>", result->option);
         }
         fputs("</span></td></tr>\n", out);
     }
@@ -159,9 +164,10 @@ static void put_cases(const struct kit_card *card, FILE *out) {
 void kit_card_html(const struct kit_card *card, FILE *out) {
     wg_html_begin(out, wg_phrase("Report card of %s", card->naming.name).text);
     put_summary(card, out);
-    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
-        if (kit_mark_is_finding(card, mark)) {
-            put_finding(card, mark, out);
+    for (const struct kit_case_result *result = card->results; result < card->results + card->count;
+         result++) {
+        if (kit_result_is_finding(card, result)) {
+            put_finding(card, result, out);
         }
     }
     if (kit_card_totals(card).findings > 0) { /* otherwise the summary has it */

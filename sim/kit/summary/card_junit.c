@@ -50,47 +50,48 @@ static void put_summary(struct wg_overview summary, FILE *out) {
     wg_overview_done(&summary);
 }
 
-static void put_problem(const struct kit_card *card, const struct kit_mark *mark, FILE *out) {
-    const struct wg_result_violation *violation = kit_mark_violation(mark);
-    const char *element = mark->verdict == WG_FAILED ? "failure" : "error";
-    char *message = kit_mark_evidence(mark)->stall != WG_STALL_NONE
-                        ? kit_story_headline(&card->naming, mark)
+static void put_problem(const struct kit_card *card, const struct kit_case_result *result,
+                        FILE *out) {
+    const struct wg_result_violation *violation = kit_result_violation(result);
+    const char *element = result->verdict == WG_FAILED ? "failure" : "error";
+    char *message = kit_result_evidence(result)->stall != WG_STALL_NONE
+                        ? kit_story_headline(&card->naming, result)
                         : kit_with_name(&card->naming,
-                                        violation != NULL ? violation->message : mark->happened);
+                                        violation != NULL ? violation->message : result->happened);
     fprintf(out, "      <%s", element);
     put_attribute("type", violation != NULL ? violation->invariant : element, out);
-    struct wg_phrase rate = kit_mark_flakiness(mark);
+    struct wg_phrase rate = kit_result_flakiness(result);
     char *rated = cli_text("%s%s%s", rate.text, rate.text[0] != '\0' ? ": " : "", message);
     put_attribute("message", rated, out);
     fputc('>', out);
-    if (mark->cause.first != NULL) {
-        wg_xml_text(wg_phrase("The same finding as in %s.", mark->cause.first->name).text, out);
-    } else if (mark->job.scenario != NULL) {
-        put_summary(kit_case_summary(card, mark), out);
+    if (result->cause.first != NULL) {
+        wg_xml_text(wg_phrase("The same finding as in %s.", result->cause.first->name).text, out);
+    } else if (result->job.scenario != NULL) {
+        put_summary(kit_case_summary(card, result), out);
     }
     fprintf(out, "</%s>\n", element);
     free(rated);
     free(message);
 }
 
-static void put_suite(const struct kit_card *card, const struct kit_mark *mark, const char *page,
-                      FILE *out) {
+static void put_suite(const struct kit_card *card, const struct kit_case_result *result,
+                      const char *page, FILE *out) {
     struct counts counts = {0};
-    add_case(&counts, mark->verdict, mark->job.result.wall_ns);
+    add_case(&counts, result->verdict, result->job.result.wall_ns);
     fputs("  <testsuite", out);
-    put_attribute("name", mark->name, out);
+    put_attribute("name", result->name, out);
     put_counts(counts, out);
-    fprintf(out, " skipped=\"%d\">\n    <testcase", mark->verdict == WG_SKIPPED);
-    put_attribute("classname", mark->name, out);
+    fprintf(out, " skipped=\"%d\">\n    <testcase", result->verdict == WG_SKIPPED);
+    put_attribute("classname", result->name, out);
     fprintf(out, " name=\"seed %" PRIu64 "\"", card->seed);
     put_time(counts.wall_ns, out);
     fputs(">\n", out);
-    if (mark->verdict == WG_SKIPPED) {
+    if (result->verdict == WG_SKIPPED) {
         fputs("      <skipped", out);
-        put_attribute("message", mark->happened, out);
+        put_attribute("message", result->happened, out);
         fputs("/>\n", out);
-    } else if (mark->verdict != WG_PASSED) {
-        put_problem(card, mark, out);
+    } else if (result->verdict != WG_PASSED) {
+        put_problem(card, result, out);
     }
     fputs("    </testcase>\n", out);
     if (page != NULL) {
@@ -104,15 +105,15 @@ static void put_suite(const struct kit_card *card, const struct kit_mark *mark, 
 void kit_card_junit(const struct kit_card *card, const char *page, FILE *out) {
     struct wg_unmet_list unmet = kit_card_unmet(card);
     /* Tests of the whole card, which are listed only if they fail. */
-    struct kit_mark own[2 + WG_REQUIREMENTS] = {
+    struct kit_case_result own[2 + WG_REQUIREMENTS] = {
         {.name = "unchecked-sink", .verdict = WG_ERROR, .happened = card->unchecked_sink},
         {.name = "--require-handlers",
          .verdict = WG_FAILED,
          .happened = (char *)card->missed_handlers}};
     for (uint32_t i = 0; i < unmet.count; i++) {
-        own[2 + i] = (struct kit_mark){.name = unmet.items[i].option,
-                                       .verdict = WG_FAILED,
-                                       .happened = unmet.items[i].reason.text};
+        own[2 + i] = (struct kit_case_result){.name = unmet.items[i].option,
+                                              .verdict = WG_FAILED,
+                                              .happened = unmet.items[i].reason.text};
     }
     const size_t own_count = sizeof own / sizeof *own;
     struct counts counts = {0};
@@ -122,14 +123,14 @@ void kit_card_junit(const struct kit_card *card, const char *page, FILE *out) {
         }
     }
     for (uint32_t i = 0; i < card->count; i++) {
-        add_case(&counts, card->marks[i].verdict, card->marks[i].job.result.wall_ns);
+        add_case(&counts, card->results[i].verdict, card->results[i].job.result.wall_ns);
     }
     fputs("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"waggle\"", out);
     put_counts(counts, out);
     fputs(">\n", out);
     for (size_t i = 0; i < own_count + card->count; i++) {
         if (i >= own_count || own[i].happened != NULL) {
-            put_suite(card, i < own_count ? &own[i] : &card->marks[i - own_count], page, out);
+            put_suite(card, i < own_count ? &own[i] : &card->results[i - own_count], page, out);
             page = NULL;
         }
     }

@@ -48,26 +48,26 @@ void kit_add_unvaried(struct wg_overview *overview, const json_t *names) {
 
 /* --- cases that were not tested --------------------------------------------------------------- */
 
-static bool has_same_remedy(const struct kit_mark *a, const struct kit_mark *b) {
-    if (!kit_mark_is_not_tested(b) || (a->option == NULL) != (b->option == NULL)) {
+static bool has_same_remedy(const struct kit_case_result *a, const struct kit_case_result *b) {
+    if (!kit_result_is_not_tested(b) || (a->option == NULL) != (b->option == NULL)) {
         return false;
     }
-    return a->option != NULL ? strcmp(a->option, b->option) == 0
-                             : kit_marks_read_alike(a, b);
+    return a->option != NULL ? strcmp(a->option, b->option) == 0 : kit_results_read_alike(a, b);
 }
 
 /* One row for the cases that share the remedy of `first`, unless an earlier case has it. */
 static void add_untested(struct wg_overview *overview, const struct kit_card *card,
-                         const struct kit_mark *first) {
+                         const struct kit_case_result *first) {
     struct text names = {0}, after = {0};
     bool share_reason = true;
-    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
-        if (has_same_remedy(first, mark) && mark < first) {
+    for (const struct kit_case_result *result = card->results; result < card->results + card->count;
+         result++) {
+        if (has_same_remedy(first, result) && result < first) {
             return;
         }
-        if (has_same_remedy(first, mark)) {
-            append_name(&names, mark->name);
-            share_reason &= kit_marks_read_alike(first, mark);
+        if (has_same_remedy(first, result)) {
+            append_name(&names, result->name);
+            share_reason &= kit_results_read_alike(first, result);
         }
     }
     if (share_reason) {
@@ -113,9 +113,10 @@ static void add_left_out(struct wg_overview *overview, const struct kit_card *ca
 static void add_partial_cases(struct wg_overview *overview, const struct kit_card *card) {
     bool is_whole = strcmp(card->extent, KIT_WHOLE_EXTENT) == 0;
     struct text names = {0};
-    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
-        if (mark->verdict == WG_PASSED && mark->is_partial && !is_whole) {
-            append_name(&names, mark->name);
+    for (const struct kit_case_result *result = card->results; result < card->results + card->count;
+         result++) {
+        if (result->verdict == WG_PASSED && result->is_partial && !is_whole) {
+            append_name(&names, result->name);
         }
     }
     add_names(overview, "not checked", "some faults or records of ", &names,
@@ -160,9 +161,10 @@ static void add_coverage(struct wg_overview *overview, const struct kit_coverage
 }
 
 void kit_add_untested_cases(struct wg_overview *overview, const struct kit_card *card) {
-    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
-        if (kit_mark_is_not_tested(mark)) {
-            add_untested(overview, card, mark);
+    for (const struct kit_case_result *result = card->results; result < card->results + card->count;
+         result++) {
+        if (kit_result_is_not_tested(result)) {
+            add_untested(overview, card, result);
         }
     }
 }

@@ -41,24 +41,24 @@ void kit_notices_add_worded(struct wg_notices *notices, const struct wg_notices 
 /* --- cases ------------------------------------------------------------------------------------ */
 
 /* A case with a single run keeps that run. */
-static struct wg_notices notices_of_case(const struct kit_mark *mark) {
+static struct wg_notices notices_of_case(const struct kit_case_result *result) {
     struct wg_notices notices = {0};
-    for (uint32_t i = 0; i < mark->notices.count; i++) {
-        wg_notices_add(&notices, mark->notices.all[i]);
+    for (uint32_t i = 0; i < result->notices.count; i++) {
+        wg_notices_add(&notices, result->notices.all[i]);
     }
     if (notices.count == 0) {
-        kit_notices_add_run(&notices, &mark->job.result, mark->runs_own_scenario);
+        kit_notices_add_run(&notices, &result->job.result, result->runs_own_scenario);
     }
     return notices;
 }
 
-void kit_mark_if_budget_spent(struct kit_mark *mark) {
-    struct wg_notices notices = notices_of_case(mark);
+void kit_result_if_budget_spent(struct kit_case_result *result) {
+    struct wg_notices notices = notices_of_case(result);
     const struct wg_notice *spent =
         wg_notices_find(&notices, WG_NOTICE_SPENT_BUDGET, WG_CHECK_OF_BUDGET);
-    if (spent != NULL && mark->verdict == WG_PASSED) {
-        kit_mark_not_tested(mark, spent->text,
-                            "--state-ignore REGEX for the columns that differ on purpose");
+    if (spent != NULL && result->verdict == WG_PASSED) {
+        kit_result_not_tested(result, spent->text,
+                              "--state-ignore REGEX for the columns that differ on purpose");
     }
     wg_notices_done(&notices);
 }
@@ -69,25 +69,25 @@ static bool is_check_of_sink(const char *check) {
 
 /* A case that did not pass says itself what it lacks, and one that makes no claim about the sink
  * needs no check of it. */
-static bool is_said_by_case(const struct kit_mark *mark, const struct wg_notice *notice) {
+static bool is_said_by_case(const struct kit_case_result *result, const struct wg_notice *notice) {
     bool is_check = notice->kind == WG_NOTICE_SKIPPED_CHECK;
-    if (mark->verdict != WG_PASSED) {
+    if (result->verdict != WG_PASSED) {
         return is_check || notice->kind == WG_NOTICE_SPENT_BUDGET ||
                notice->effect == WG_EFFECT_ROW;
     }
-    return is_check && mark->claims_no_storage && is_check_of_sink(notice->subject);
+    return is_check && result->claims_no_storage && is_check_of_sink(notice->subject);
 }
 
 static void add_case(struct wg_notices *notices, const struct kit_card *card,
-                     const struct kit_mark *mark) {
-    struct wg_notices own = notices_of_case(mark);
+                     const struct kit_case_result *result) {
+    struct wg_notices own = notices_of_case(result);
     for (uint32_t i = 0; i < own.count; i++) {
-        if (!is_said_by_case(mark, &own.all[i])) {
-            add_worded(notices, own.all[i], &card->naming, card->is_scenario, mark->name);
+        if (!is_said_by_case(result, &own.all[i])) {
+            add_worded(notices, own.all[i], &card->naming, card->is_scenario, result->name);
         }
     }
     wg_notices_done(&own);
-    if (mark->verdict == WG_PASSED && mark->saw_only_documents) {
+    if (result->verdict == WG_PASSED && result->saw_only_documents) {
         add_worded(notices,
                    (struct wg_notice){.kind = WG_NOTICE_SKIPPED_CHECK,
                                       .text = "counters or other state besides the listed "
@@ -127,8 +127,9 @@ struct wg_notices kit_card_notices(const struct kit_card *card) {
     if (!kit_card_sees_sink(card)) {
         kit_notices_add_unseen_sink(&notices, card->has_state, card->is_scenario);
     }
-    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
-        add_case(&notices, card, mark);
+    for (const struct kit_case_result *result = card->results; result < card->results + card->count;
+         result++) {
+        add_case(&notices, card, result);
     }
     return notices;
 }

@@ -14,7 +14,7 @@ void kit_notices_add_worded(struct wg_notices *notices, const struct wg_notices 
                             const struct kit_naming *naming, bool is_scenario, const char *place);
 
 /* A case has not passed if one of its checks has run out of budget. */
-void kit_mark_if_budget_spent(struct kit_mark *mark);
+void kit_result_if_budget_spent(struct kit_case_result *result);
 struct wg_notices kit_card_notices(const struct kit_card *card);
 struct wg_unmet_list kit_card_unmet(const struct kit_card *card);
 

@@ -34,19 +34,19 @@ uint32_t kit_summary_lines(const struct wg_overview *summary) {
     return has_failed ? MAX(WG_LINES_STORY - announced, needed) : WG_LINES_CARD_PASS;
 }
 
-char *kit_case_repeat(const struct kit_mark *mark) {
+char *kit_case_repeat(const struct kit_case_result *result) {
     if (sim_caller_is_junit()) {
-        return sim_junit_command(SIM_JUNIT_OPTIONS, wg_phrase("--only %s", mark->name).text);
+        return sim_junit_command(SIM_JUNIT_OPTIONS, wg_phrase("--only %s", result->name).text);
     }
-    return mark->repeat != NULL ? sim_must_copy(mark->repeat) : NULL;
+    return result->repeat != NULL ? sim_must_copy(result->repeat) : NULL;
 }
 
 /* --- findings --------------------------------------------------------------------------------- */
 
 static void add_cases(struct wg_overview *summary, const struct kit_card *card,
-                      const struct kit_mark *mark, int priority) {
+                      const struct kit_case_result *result, int priority) {
     uint32_t count = 0;
-    char *names = kit_mark_group(card, mark, &count);
+    char *names = kit_result_group(card, result, &count);
     if (count > 1) {
         struct wg_phrase amount = wg_phrase("%u cases: ", count);
         kit_add_list(summary, WG_ROW_FIGURE, "fails", amount.text, names, "")->priority = priority;
@@ -55,35 +55,37 @@ static void add_cases(struct wg_overview *summary, const struct kit_card *card,
 }
 
 static void add_story(struct wg_overview *summary, const struct kit_card *card,
-                      const struct kit_mark *mark, bool is_first) {
-    char *repeat = kit_case_repeat(mark);
-    kit_story_add(summary, &card->naming, mark, repeat, is_first);
-    add_cases(summary, card, mark, WG_ROW_PRIORITY(is_first ? WG_ROW_NOT_CHECKED : WG_ROW_ADVICE));
+                      const struct kit_case_result *result, bool is_first) {
+    char *repeat = kit_case_repeat(result);
+    kit_story_add(summary, &card->naming, result, repeat, is_first);
+    add_cases(summary, card, result,
+              WG_ROW_PRIORITY(is_first ? WG_ROW_NOT_CHECKED : WG_ROW_ADVICE));
     free(repeat);
 }
 
 static void describe_finding(struct wg_overview *summary, const struct kit_card *card,
-                             const struct kit_mark *mark, const char *after) {
-    char *headline = kit_story_headline(&card->naming, mark);
-    summary->verdict = mark->verdict == WG_FAILED ? WG_OVERVIEW_FAILED : WG_OVERVIEW_ERROR;
-    wg_overview_set_subject(summary, "%s", mark->name);
+                             const struct kit_case_result *result, const char *after) {
+    char *headline = kit_story_headline(&card->naming, result);
+    summary->verdict = result->verdict == WG_FAILED ? WG_OVERVIEW_FAILED : WG_OVERVIEW_ERROR;
+    wg_overview_set_subject(summary, "%s", result->name);
     wg_overview_set_answer(summary, "%s%s", headline, after);
-    add_story(summary, card, mark, true);
+    add_story(summary, card, result, true);
     free(headline);
 }
 
-struct wg_overview kit_case_summary(const struct kit_card *card, const struct kit_mark *mark) {
+struct wg_overview kit_case_summary(const struct kit_card *card,
+                                    const struct kit_case_result *result) {
     struct wg_overview summary = {0};
-    describe_finding(&summary, card, mark, "");
+    describe_finding(&summary, card, result, "");
     return summary;
 }
 
 static void add_finding(struct wg_overview *summary, const struct kit_card *card,
-                        const struct kit_mark *mark, uint32_t number) {
-    char *headline = kit_story_headline(&card->naming, mark);
+                        const struct kit_case_result *result, uint32_t number) {
+    char *headline = kit_story_headline(&card->naming, result);
     wg_overview_add(summary, WG_ROW_FINDING, wg_phrase("finding %u", number).text, "%s: %s",
-                    mark->name, headline);
-    add_story(summary, card, mark, number == 1);
+                    result->name, headline);
+    add_story(summary, card, result, number == 1);
     free(headline);
 }
 
@@ -94,13 +96,15 @@ static void describe_findings(struct wg_overview *summary, const struct kit_card
     if (totals.errors > 0) {
         errors = wg_phrase("; %s ended in an error", wg_counted(totals.errors, "case").text);
     }
-    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
-        if (kit_mark_is_finding(card, mark) && totals.findings == 1) {
-            describe_finding(summary, card, mark, mark->verdict == WG_FAILED ? errors.text : "");
+    for (const struct kit_case_result *result = card->results; result < card->results + card->count;
+         result++) {
+        if (kit_result_is_finding(card, result) && totals.findings == 1) {
+            describe_finding(summary, card, result,
+                             result->verdict == WG_FAILED ? errors.text : "");
             return;
         }
-        if (kit_mark_is_finding(card, mark)) {
-            add_finding(summary, card, mark, ++number);
+        if (kit_result_is_finding(card, result)) {
+            add_finding(summary, card, result, ++number);
         }
     }
     summary->verdict = totals.failed > totals.errors ? WG_OVERVIEW_FAILED : WG_OVERVIEW_ERROR;
@@ -170,11 +174,12 @@ static void add_model(struct wg_overview *summary, const struct kit_card *card) 
 static void add_stored_twice(struct wg_overview *summary, const struct kit_card *card) {
     const char *name = NULL;
     uint64_t most = 0;
-    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
-        struct wg_figures figures = wg_run_figures(&mark->job.result, card->naming.id);
-        if (mark->verdict == WG_PASSED && figures.of[WG_FIGURE_STORED_TWICE].value > most) {
+    for (const struct kit_case_result *result = card->results; result < card->results + card->count;
+         result++) {
+        struct wg_figures figures = wg_run_figures(&result->job.result, card->naming.id);
+        if (result->verdict == WG_PASSED && figures.of[WG_FIGURE_STORED_TWICE].value > most) {
             most = figures.of[WG_FIGURE_STORED_TWICE].value;
-            name = mark->name;
+            name = result->name;
         }
     }
     if (name != NULL) {
@@ -190,12 +195,13 @@ static void add_order(struct wg_overview *summary, const struct kit_card *card, 
                       const char *noun, const char *words) {
     const char *name = NULL;
     uint64_t most = 0;
-    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
+    for (const struct kit_case_result *result = card->results; result < card->results + card->count;
+         result++) {
         struct wg_figure found =
-            wg_figure_read(wg_figure_named(figure), &mark->job.result, card->naming.id);
-        if (mark->verdict == WG_PASSED && found.value > most) {
+            wg_figure_read(wg_figure_named(figure), &result->job.result, card->naming.id);
+        if (result->verdict == WG_PASSED && found.value > most) {
             most = found.value;
-            name = mark->name;
+            name = result->name;
         }
     }
     if (name != NULL) {

@@ -8,9 +8,10 @@
 /* `page`: the path of the card's page, or NULL on that page itself. */
 struct wg_overview kit_card_summary(const struct kit_card *card, const char *page);
 /* The same for one case that has failed or has ended in an error. */
-struct wg_overview kit_case_summary(const struct kit_card *card, const struct kit_mark *mark);
+struct wg_overview kit_case_summary(const struct kit_card *card,
+                                    const struct kit_case_result *result);
 /* The command that reproduces the case's failure, or NULL. To be freed. */
-char *kit_case_repeat(const struct kit_mark *mark);
+char *kit_case_repeat(const struct kit_case_result *result);
 /* How many lines a card or a search with this summary may take. */
 uint32_t kit_summary_lines(const struct wg_overview *summary);
 

@@ -11,15 +11,16 @@
 #include "sim/sweep/progress.h"
 
 /* Frees `fields` and `text`, which people get only with --verbose. */
-static void put_part(const struct cli_bench *bench, const char *type, json_t *fields, char *text) {
-    if (bench->ndjson) {
+static void put_part(const struct kit_command *command, const char *type, json_t *fields,
+                     char *text) {
+    if (command->ndjson) {
         json_t *line = sim_must(json_pack("{ss}", "type", type));
         json_object_update(line, fields);
         json_object_set_new(line, "text", wg_json_text(text));
         json_dumpf(line, stdout, JSON_COMPACT);
         fputc('\n', stdout);
         json_decref(line);
-    } else if (!bench->json && sim_is_verbose()) {
+    } else if (!command->json && sim_is_verbose()) {
         fputs(text, stdout);
     }
     fflush(stdout);
@@ -27,7 +28,7 @@ static void put_part(const struct cli_bench *bench, const char *type, json_t *fi
     free(text);
 }
 
-void kit_output_unchecked_sink(const struct cli_bench *bench, const struct kit_card *card) {
+void kit_output_unchecked_sink(const struct kit_command *command, const struct kit_card *card) {
     if (card->unchecked_sink == NULL) {
         return;
     }
@@ -36,15 +37,15 @@ void kit_output_unchecked_sink(const struct cli_bench *bench, const struct kit_c
     kit_card_print_unchecked_sink(card, out);
     fclose(out);
     json_t *fields = json_pack("{so}", "reason", wg_json_text(card->unchecked_sink));
-    put_part(bench, "unchecked_sink", fields, text.ptr);
+    put_part(command, "unchecked_sink", fields, text.ptr);
 }
 
-void kit_output_case(const struct cli_bench *bench, const struct kit_card *card,
-                     const struct kit_mark *mark, bool has_text) {
+void kit_output_case(const struct kit_command *command, const struct kit_card *card,
+                     const struct kit_case_result *result, bool has_text) {
     struct text text = {0};
-    json_t *fields = kit_mark_json(card, mark);
-    if (bench->ndjson && kit_mark_is_finding(card, mark)) {
-        struct wg_overview finding = kit_case_summary(card, mark);
+    json_t *fields = kit_result_json(card, result);
+    if (command->ndjson && kit_result_is_finding(card, result)) {
+        struct wg_overview finding = kit_case_summary(card, result);
         char *story = wg_overview_plain(&finding);
         json_object_set_new(fields, "story", wg_json_text(story));
         free(story);
@@ -52,19 +53,19 @@ void kit_output_case(const struct cli_bench *bench, const struct kit_card *card,
     }
     FILE *out = sim_must(open_memstream(&text.ptr, &text.len));
     if (has_text) {
-        kit_card_print_mark(mark, out);
+        kit_card_print_result(result, out);
     }
     fclose(out);
-    put_part(bench, "case", fields, text.ptr);
+    put_part(command, "case", fields, text.ptr);
 }
 
-void kit_output_unconfirmed(const struct kit_naming *naming, const struct kit_mark *mark) {
+void kit_output_unconfirmed(const struct kit_naming *naming, const struct kit_case_result *result) {
     struct wg_overview finding = {.verdict = WG_OVERVIEW_FAILED};
     struct text text = {0};
-    char *headline = kit_story_headline(naming, mark);
-    wg_overview_set_subject(&finding, "%s", mark->name);
+    char *headline = kit_story_headline(naming, result);
+    wg_overview_set_subject(&finding, "%s", result->name);
     wg_overview_set_answer(&finding, "%s", headline);
-    kit_story_add(&finding, naming, mark, sim_caller_is_junit() ? NULL : mark->repeat, true);
+    kit_story_add(&finding, naming, result, sim_caller_is_junit() ? NULL : result->repeat, true);
     FILE *out = sim_must(open_memstream(&text.ptr, &text.len));
     wg_overview_print_headline(&finding, "UNCONFIRMED", out);
     wg_overview_print_rows(&finding, out);
@@ -75,8 +76,8 @@ void kit_output_unconfirmed(const struct kit_naming *naming, const struct kit_ma
     free(headline);
 }
 
-void kit_output_early_finding(const struct kit_card *card, const struct kit_mark *mark) {
-    struct wg_overview finding = kit_case_summary(card, mark);
+void kit_output_early_finding(const struct kit_card *card, const struct kit_case_result *result) {
+    struct wg_overview finding = kit_case_summary(card, result);
     cli_progress_clear();
     wg_overview_print(&finding, WG_LINES_PASS, stderr);
     wg_overview_done(&finding);
@@ -123,21 +124,21 @@ static void print_end(const struct wg_overview *summary, const char *details,
     fprintf(out, "%s\n", closing_line);
 }
 
-void kit_output_overview(const struct cli_bench *bench, const struct wg_overview *summary,
+void kit_output_overview(const struct kit_command *command, const struct wg_overview *summary,
                          json_t *fields, const char *details, const char *closing_line) {
     char *headline = wg_overview_headline(summary);
     json_object_set_new(fields, "headline", wg_json_text(headline));
     json_object_set_new(fields, "summary", wg_overview_json(summary));
     free(headline);
     cli_progress_clear();
-    if (bench->json) {
-        cli_bench_print_json(fields);
-    } else if (bench->ndjson) {
+    if (command->json) {
+        kit_command_print_json(fields);
+    } else if (command->ndjson) {
         struct text text = {0};
         FILE *out = sim_must(open_memstream(&text.ptr, &text.len));
         print_end(summary, details, closing_line, out);
         fclose(out);
-        put_part(bench, "summary", fields, text.ptr);
+        put_part(command, "summary", fields, text.ptr);
     } else {
         print_end(summary, details, closing_line, stdout);
         json_decref(fields);
@@ -168,13 +169,13 @@ void kit_output_end(const struct kit_card *card, const char *page, FILE *out) {
     wg_overview_done(&summary);
 }
 
-void kit_output_summary(const struct cli_bench *bench, const struct kit_card *card,
+void kit_output_summary(const struct kit_command *command, const struct kit_card *card,
                         const char *page) {
     struct kit_card_totals totals = kit_card_totals(card);
     struct wg_overview summary = kit_card_summary(card, page);
     json_t *fields = kit_card_json(card);
     char *details = details_of(card);
-    if (bench->ndjson) {
+    if (command->ndjson) {
         json_object_del(fields, "situations");
     }
     json_object_update_new(
@@ -183,7 +184,7 @@ void kit_output_summary(const struct cli_bench *bench, const struct kit_card *ca
                           (int)totals.not_tested, "not_applicable", (int)totals.not_applicable,
                           "known", (int)totals.known, "left_out", (int)totals.left_out, "findings",
                           (int)totals.findings));
-    kit_output_overview(bench, &summary, fields, details, closing_line_of(card).text);
+    kit_output_overview(command, &summary, fields, details, closing_line_of(card).text);
     free(details);
     wg_overview_done(&summary);
 }

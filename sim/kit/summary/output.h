@@ -6,22 +6,22 @@
 #include "sim/kit/target/command.h"
 
 /* Writes nothing if the sink was checked. */
-void kit_output_unchecked_sink(const struct cli_bench *bench, const struct kit_card *card);
+void kit_output_unchecked_sink(const struct kit_command *command, const struct kit_card *card);
 /* Without `has_text`, even --verbose names the case only in the summary. */
-void kit_output_case(const struct cli_bench *bench, const struct kit_card *card,
-                     const struct kit_mark *mark, bool has_text);
+void kit_output_case(const struct kit_command *command, const struct kit_card *card,
+                     const struct kit_case_result *result, bool has_text);
 /* `page` is the path of the card's page. */
-void kit_output_summary(const struct cli_bench *bench, const struct kit_card *card,
+void kit_output_summary(const struct kit_command *command, const struct kit_card *card,
                         const char *page);
 /* The summary and the closing line, as a file gets them. */
 void kit_output_end(const struct kit_card *card, const char *page, FILE *out);
-/* Ends the output of a card or a search in the bench's format. Frees `fields`, which are those of
+/* Ends the output of a card or a search in the command's format. Frees `fields`, which are those of
  * its JSON. */
-void kit_output_overview(const struct cli_bench *bench, const struct wg_overview *summary,
+void kit_output_overview(const struct kit_command *command, const struct wg_overview *summary,
                          json_t *fields, const char *details, const char *closing_line);
 /* Prints a failure that has just been seen, like progress. */
-void kit_output_unconfirmed(const struct kit_naming *naming, const struct kit_mark *mark);
+void kit_output_unconfirmed(const struct kit_naming *naming, const struct kit_case_result *result);
 /* Prints a new finding to standard error, for a long card that is not over yet. */
-void kit_output_early_finding(const struct kit_card *card, const struct kit_mark *mark);
+void kit_output_early_finding(const struct kit_card *card, const struct kit_case_result *result);
 
 #endif

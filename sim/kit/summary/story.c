@@ -31,23 +31,23 @@ enum {
 struct story {
     struct wg_overview *overview;
     const struct kit_naming *naming;
-    const struct kit_mark *mark;
+    const struct kit_case_result *result;
     const struct wg_result_violation *violation; /* NULL after an error */
     const struct wg_evidence *evidence;
     int essential, supporting;                   /* priorities */
     int sequence;                                /* that of the steps and the advice */
 };
 
-char *kit_story_headline(const struct kit_naming *naming, const struct kit_mark *mark) {
-    const struct wg_result_violation *violation = kit_mark_violation(mark);
+char *kit_story_headline(const struct kit_naming *naming, const struct kit_case_result *result) {
+    const struct wg_result_violation *violation = kit_result_violation(result);
     if (violation == NULL) {
         return sim_must_copy("the run ended in an error");
     }
-    struct wg_phrase sentence = wg_failure_sentence(&mark->job.result, violation);
+    struct wg_phrase sentence = wg_failure_sentence(&result->job.result, violation);
     sentence.text[strlen(sentence.text) - 1] = '\0';
-    if (wg_is_flaky(&mark->job.result)) {
-        wg_phrase_add(&sentence, " (%s)", kit_mark_flakiness(mark).text);
-    } else if (mark->is_unconfirmed) {
+    if (wg_is_flaky(&result->job.result)) {
+        wg_phrase_add(&sentence, " (%s)", kit_result_flakiness(result).text);
+    } else if (result->is_unconfirmed) {
         wg_phrase_add(&sentence, " (unconfirmed)");
     }
     return kit_with_name(naming, sentence.text);
@@ -127,12 +127,12 @@ static void add_step(const struct story *story, int64_t at_ns, struct wg_phrase 
 /* A case may add to the violation's message, for example the path of a file. Shards of earlier
  * versions lack the result. */
 static const char *message_of(const struct story *story) {
-    return story->mark->message != NULL ? story->mark->message : story->violation->message;
+    return story->result->message != NULL ? story->result->message : story->violation->message;
 }
 
 /* The step that is itself the violation, if the message says nothing more; otherwise NULL. */
 static const struct kit_step *early_acknowledgement(const struct story *story) {
-    const struct kit_steps *steps = &story->mark->cause.steps;
+    const struct kit_steps *steps = &story->result->cause.steps;
     const struct wg_result_violation *violation = story->violation;
     bool is_early = violation != NULL && strcmp(violation->reason, "ack-before-durable") == 0 &&
                     strcmp(message_of(story), violation->message) == 0;
@@ -154,8 +154,8 @@ static bool is_symptom_of_stall(const struct story *story, const struct kit_step
 
 /* Returns whether a step shows a fault. A run without a sequence has only its last hits. */
 static bool add_steps(const struct story *story) {
-    const struct kit_steps *steps = &story->mark->cause.steps;
-    const struct wg_run_result *run = &story->mark->job.result;
+    const struct kit_steps *steps = &story->result->cause.steps;
+    const struct wg_run_result *run = &story->result->job.result;
     const struct kit_step *early = early_acknowledgement(story);
     bool has_fault = false;
     for (size_t i = 0; i < steps->count; i++) {
@@ -191,8 +191,8 @@ static void add_rows(const struct story *story, const struct wg_state_difference
 }
 
 static void add_loss(const struct story *story) {
-    struct wg_figure lost = wg_run_figures(&story->mark->job.result, story->violation->exporter)
-                                .of[WG_FIGURE_LOST];
+    struct wg_figure lost =
+        wg_run_figures(&story->result->job.result, story->violation->exporter).of[WG_FIGURE_LOST];
     if (lost.value > 0) {
         struct wg_phrase text =
             wg_phrase("at the end of the run, the sink lacks %s acknowledged record%s",
@@ -205,7 +205,7 @@ static void add_damage(const struct story *story) {
     const struct wg_result_violation *violation = story->violation;
     struct wg_state_difference difference;
     if (violation == NULL) {
-        add_quote(story, "error", story->mark->happened, MESSAGE_WIDTH, story->essential);
+        add_quote(story, "error", story->result->happened, MESSAGE_WIDTH, story->essential);
     } else if (wg_state_difference_of(violation, &difference)) {
         add_rows(story, &difference);
     } else if (early_acknowledgement(story) != NULL) {
@@ -220,17 +220,17 @@ static void add_damage(const struct story *story) {
 /* The exception, or else the most relevant line of the exporter's log. Their times are unknown, so
  * they add something only if the exporter's reaction to one error is in question. */
 static void add_output(const struct story *story) {
-    const struct wg_run_result *run = &story->mark->job.result;
+    const struct wg_run_result *run = &story->result->job.result;
     enum wg_fate fate = story->evidence->fate;
-    const struct sim_scenario *scenario = story->mark->job.scenario;
+    const struct sim_scenario *scenario = story->result->job.scenario;
     bool has_one_error = fate == WG_FATE_NOT_REPEATED && story->evidence->error != NULL &&
                          scenario != NULL && scenario->fault_count <= 1;
     if (story->evidence->is_one_of_several || (fate != WG_FATE_UNKNOWN && !has_one_error)) {
         return;
     }
-    if (story->mark->printed != NULL) {
-        if (!wg_evidence_covers(story->evidence, story->mark->printed)) {
-            add_quote(story, "printed", story->mark->printed, LOG_WIDTH, story->supporting);
+    if (story->result->printed != NULL) {
+        if (!wg_evidence_covers(story->evidence, story->result->printed)) {
+            add_quote(story, "printed", story->result->printed, LOG_WIDTH, story->supporting);
         }
         return;
     }
@@ -239,7 +239,7 @@ static void add_output(const struct story *story) {
         bool is_problem = strcmp(line->level, "error") == 0 || strcmp(line->level, "warn") == 0;
         if (is_problem && wg_log_is_shown(run, i, 1) &&
             !wg_evidence_covers(story->evidence, line->text) &&
-            strstr(story->mark->happened, line->text) == NULL) {
+            strstr(story->result->happened, line->text) == NULL) {
             add_quote(story, "logged", line->text, LOG_WIDTH, story->supporting);
         }
     }
@@ -248,7 +248,7 @@ static void add_output(const struct story *story) {
 /* As --known-failure names it. A stall may have another reason after shrinking. */
 static void add_checker(const struct story *story) {
     const struct wg_result_violation *violation = story->violation;
-    const struct wg_result_violation *original = kit_main_violation(&story->mark->repetition);
+    const struct wg_result_violation *original = kit_main_violation(&story->result->repetition);
     if (story->evidence->stall != WG_STALL_NONE && original != NULL) {
         violation = original;
     }
@@ -266,8 +266,8 @@ static const char *label_of_inputs(const struct kit_cause *cause) {
 
 /* The evidence describes a single record better than its JSON does. To be freed. */
 static char *inputs_of(const struct story *story) {
-    const char *needs = story->mark->cause.needs;
-    const struct sim_scenario *scenario = story->mark->job.scenario;
+    const char *needs = story->result->cause.needs;
+    const struct sim_scenario *scenario = story->result->job.scenario;
     if (story->evidence->field == NULL || scenario == NULL || scenario->stand_in_count != 1) {
         return sim_must_copy(needs);
     }
@@ -278,19 +278,19 @@ static char *inputs_of(const struct story *story) {
 
 /* Otherwise the reader would look for the case's faults in the steps. */
 static void add_unrelated(const struct story *story) {
-    const struct kit_mark *mark = story->mark;
+    const struct kit_case_result *result = story->result;
     char *inputs = inputs_of(story);
-    char *text = cli_text("%s (found by shrinking %s)", inputs, mark->name);
+    char *text = cli_text("%s (found by shrinking %s)", inputs, result->name);
     free(inputs);
-    add_quote(story, label_of_inputs(&mark->cause), text, MESSAGE_WIDTH, story->sequence);
+    add_quote(story, label_of_inputs(&result->cause), text, MESSAGE_WIDTH, story->sequence);
     free(text);
 }
 
 /* A single fault needs no row if the steps have shown it. */
 static void add_inputs(const struct story *story, bool steps_show_fault) {
-    const struct kit_cause *cause = &story->mark->cause;
-    if (story->mark->variant != NULL) {
-        char *args = kit_variant_text(story->mark->variant);
+    const struct kit_cause *cause = &story->result->cause;
+    if (story->result->variant != NULL) {
+        char *args = kit_variant_text(story->result->variant);
         add_quote(story, "with args", args, LOG_WIDTH, story->essential);
         free(args);
     }
@@ -303,10 +303,10 @@ static void add_inputs(const struct story *story, bool steps_show_fault) {
 }
 
 static void suggest_shrinking(const struct story *story) {
-    const struct kit_mark *mark = story->mark;
-    const struct sim_scenario *scenario = mark->job.scenario;
+    const struct kit_case_result *result = story->result;
+    const struct sim_scenario *scenario = result->job.scenario;
     bool has_many_records = scenario != NULL && scenario->stand_in_count > 1;
-    if (!mark->cause.is_minimal && !wg_is_flaky(&mark->job.result) &&
+    if (!result->cause.is_minimal && !wg_is_flaky(&result->job.result) &&
         ((has_many_records && story->evidence->field == NULL) ||
          story->evidence->is_one_of_several)) {
         add_quote(story, "shrink",
@@ -316,17 +316,17 @@ static void suggest_shrinking(const struct story *story) {
 }
 
 void kit_story_add(struct wg_overview *overview, const struct kit_naming *naming,
-                   const struct kit_mark *mark, const char *repeat, bool is_first) {
+                   const struct kit_case_result *result, const char *repeat, bool is_first) {
     struct story story = {.overview = overview,
                           .naming = naming,
-                          .mark = mark,
-                          .violation = kit_mark_violation(mark),
-                          .evidence = kit_mark_evidence(mark),
+                          .result = result,
+                          .violation = kit_result_violation(result),
+                          .evidence = kit_result_evidence(result),
                           .essential = is_first ? FIRST_ESSENTIAL : LATER_ESSENTIAL,
                           .supporting = is_first ? FIRST_SUPPORTING : LATER_SUPPORTING,
                           .sequence = is_first ? FIRST_ESSENTIAL - 2 : LATER_SUPPORTING};
     wg_add_evidence(overview, story.evidence, is_first ? FIRST_EVIDENCE : LATER_EVIDENCE);
-    if (mark->cause.is_unrelated) {
+    if (result->cause.is_unrelated) {
         add_unrelated(&story);
     }
     bool shows_fault = add_steps(&story);
@@ -340,20 +340,20 @@ void kit_story_add(struct wg_overview *overview, const struct kit_naming *naming
     add_inputs(&story, shows_fault);
     suggest_shrinking(&story);
     add_checker(&story);
-    if (mark->remedy != NULL && mark->remedy[0] != '\0') {
-        wg_overview_add(overview, WG_ROW_ADVICE, "advice", "%s", mark->remedy)->priority =
+    if (result->remedy != NULL && result->remedy[0] != '\0') {
+        wg_overview_add(overview, WG_ROW_ADVICE, "advice", "%s", result->remedy)->priority =
             story.sequence;
     }
     if (repeat != NULL) {
         wg_overview_add(overview, WG_ROW_COMMAND, "repeat", "%s", repeat)->priority =
             story.essential;
     }
-    wg_add_debug_command(overview, story.evidence, repeat != NULL ? mark->repeat : NULL,
+    wg_add_debug_command(overview, story.evidence, repeat != NULL ? result->repeat : NULL,
                          story.sequence);
-    if (mark->replay != NULL) {
-        wg_overview_add(overview, WG_ROW_COMMAND, "replay", "%s", mark->replay)->priority =
+    if (result->replay != NULL) {
+        wg_overview_add(overview, WG_ROW_COMMAND, "replay", "%s", result->replay)->priority =
             story.essential;
     }
-    wg_add_follow_command(overview, story.violation, mark->replay != NULL ? mark->replay : repeat,
-                          story.supporting - 1);
+    wg_add_follow_command(overview, story.violation,
+                          result->replay != NULL ? result->replay : repeat, story.supporting - 1);
 }

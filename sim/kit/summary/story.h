@@ -6,11 +6,11 @@
 #include "sim/kit/cases/case_result.h"
 #include "sim/kit/target/naming.h"
 
-/* What the exporter did, as in "MyExporter lost 5 rows of jobs". The mark has failed or has ended
+/* What the exporter did, as in "MyExporter lost 5 rows of jobs". The result has failed or has ended
  * in an error. To be freed. */
-char *kit_story_headline(const struct kit_naming *naming, const struct kit_mark *mark);
+char *kit_story_headline(const struct kit_naming *naming, const struct kit_case_result *result);
 /* `repeat` may be NULL. The rows of a story that is not the first are left out sooner. */
 void kit_story_add(struct wg_overview *overview, const struct kit_naming *naming,
-                   const struct kit_mark *mark, const char *repeat, bool is_first);
+                   const struct kit_case_result *result, const char *repeat, bool is_first);
 
 #endif

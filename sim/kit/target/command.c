@@ -19,8 +19,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-void cli_bench_path(const struct cli_bench *bench, const char *name, char path[PATH_MAX]) {
-    snprintf(path, PATH_MAX, "%s/%.100s", bench->folder, name);
+void kit_command_path(const struct kit_command *command, const char *name, char path[PATH_MAX]) {
+    snprintf(path, PATH_MAX, "%s/%.100s", command->folder, name);
 }
 
 static bool write_file(const char *path, const char *text) {
@@ -34,58 +34,58 @@ static bool write_file(const char *path, const char *text) {
 }
 
 /* Frees the text. */
-static bool job_of_text(struct cli_bench *bench, char *text, const char *name, bool complain,
+static bool job_of_text(struct kit_command *command, char *text, const char *name, bool complain,
                         struct cli_job *ret_job) {
     char path[PATH_MAX];
     struct sim_diagnostics diagnostics = {0};
     struct sim_scenario *scenario = NULL;
-    snprintf(path, sizeof path, "%s/%.100s.yaml", bench->folder, name);
-    if (!sim_input_allows_writing(path) || !cli_out_folder_claim(bench->folder, path)) {
-        bench->stopped = CLI_USAGE;
+    snprintf(path, sizeof path, "%s/%.100s.yaml", command->folder, name);
+    if (!sim_input_allows_writing(path) || !cli_out_folder_claim(command->folder, path)) {
+        command->stopped = CLI_USAGE;
         *ret_job = (struct cli_job){0};
         free(text);
         return false;
     }
     if (sim_scenario_parse(path, text, strlen(text), &scenario, &diagnostics) != 0 && complain) {
         sim_diagnostics_print(&diagnostics, stderr);
-        bench->stopped = CLI_INTERNAL;
+        command->stopped = CLI_INTERNAL;
     }
     if (scenario != NULL && !write_file(path, text)) {
-        bench->stopped = CLI_INTERNAL;
+        command->stopped = CLI_INTERNAL;
     }
     sim_diagnostics_done(&diagnostics);
     free(text);
     *ret_job = (struct cli_job){.scenario = scenario,
-                                .foreign = kit_target_is_in_process(&bench->target)};
-    return scenario != NULL && bench->stopped == 0;
+                                .foreign = kit_target_is_in_process(&command->target)};
+    return scenario != NULL && command->stopped == 0;
 }
 
-bool cli_bench_job(struct cli_bench *bench, const struct kit_plan *plan, const char *name,
-                   bool complain, struct cli_job *ret_job) {
-    char *text = kit_plan_scenario(plan, &bench->target, name);
+bool kit_command_job(struct kit_command *command, const struct kit_plan *plan, const char *name,
+                     bool complain, struct cli_job *ret_job) {
+    char *text = kit_plan_scenario(plan, &command->target, name);
     if (plan->bpmn != NULL) {
-        char *path = cli_text("%s/%s.yaml" KIT_PLAN_BPMN, bench->folder, name);
+        char *path = cli_text("%s/%s.yaml" KIT_PLAN_BPMN, command->folder, name);
         if (!cli_replace_unless_input(path, plan->bpmn, strlen(plan->bpmn))) {
-            bench->stopped = CLI_INTERNAL;
+            command->stopped = CLI_INTERNAL;
         }
         free(path);
     }
-    bool is_made = job_of_text(bench, text, name, complain, ret_job);
+    bool is_made = job_of_text(command, text, name, complain, ret_job);
     ret_job->seed = plan->seed;
     return is_made;
 }
 
-bool cli_bench_job_of_copy(struct cli_bench *bench, struct sim_scenario scenario, const char *name,
-                           bool complain, struct cli_job *ret_job) {
+bool kit_command_job_of_copy(struct kit_command *command, struct sim_scenario scenario,
+                             const char *name, bool complain, struct cli_job *ret_job) {
     char path[PATH_MAX];
     scenario.name = cli_text("%s", name);
-    cli_bench_path(bench, name, path);
+    kit_command_path(command, name, path);
     if (!cli_shrink_write_bpmn(&scenario, NULL, path)) {
-        bench->stopped = CLI_INTERNAL;
+        command->stopped = CLI_INTERNAL;
     }
-    char *text = sim_scenario_text(&scenario, bench->folder);
+    char *text = sim_scenario_text(&scenario, command->folder);
     free(scenario.name);
-    return job_of_text(bench, text, name, complain, ret_job);
+    return job_of_text(command, text, name, complain, ret_job);
 }
 
 static void remove_with_suffix(const char *path, const char *suffix) {
@@ -94,7 +94,7 @@ static void remove_with_suffix(const char *path, const char *suffix) {
     free(file);
 }
 
-void cli_bench_remove_files(const char *path, bool keep_scenario) {
+void kit_command_remove_files(const char *path, bool keep_scenario) {
     remove_with_suffix(path, CLI_WORKER_RECORDING);
     remove_with_suffix(path, CLI_WORKER_SEQUENCE);
     if (!keep_scenario) {
@@ -103,20 +103,20 @@ void cli_bench_remove_files(const char *path, bool keep_scenario) {
     }
 }
 
-void cli_bench_job_done(struct cli_job *job, bool keep_file) {
+void kit_command_job_done(struct cli_job *job, bool keep_file) {
     if (job->scenario != NULL) {
-        cli_bench_remove_files(job->scenario->path, keep_file);
+        kit_command_remove_files(job->scenario->path, keep_file);
     }
     sim_scenario_free((struct sim_scenario *)job->scenario);
     cli_jobs_done(job, 1);
     job->scenario = NULL;
 }
 
-int cli_bench_mute(const struct cli_bench *bench) {
+int kit_command_mute(const struct kit_command *command) {
     char path[PATH_MAX];
-    cli_bench_path(bench, CLI_BENCH_OUTPUT, path);
+    kit_command_path(command, KIT_COMMAND_OUTPUT, path);
     int saved = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0);
-    int file = bench->debug ? -1 : open(path, O_WRONLY | O_CREAT | O_TRUNC | O_APPEND, 0666);
+    int file = command->debug ? -1 : open(path, O_WRONLY | O_CREAT | O_TRUNC | O_APPEND, 0666);
     if (file >= 0) {
         dup2(file, STDERR_FILENO);
         close(file);
@@ -125,57 +125,59 @@ int cli_bench_mute(const struct cli_bench *bench) {
     return saved;
 }
 
-void cli_bench_unmute(int saved) {
+void kit_command_unmute(int saved) {
     cli_progress_redirect(STDERR_FILENO);
     dup2(saved, STDERR_FILENO);
     close(saved);
 }
 
-void cli_bench_run(struct cli_bench *bench, struct cli_sweep *sweep) {
-    sweep->revise = bench->revise;
-    sweep->reviser = &bench->known;
-    sweep->workers = (uint32_t)bench->workers;
-    sweep->run_timeout_ns = bench->run_timeout_ns;
-    sweep->run_limit_ns = bench->debug ? 0 : bench->case_timeout_ns;
+void kit_command_run(struct kit_command *command, struct cli_sweep *sweep) {
+    sweep->revise = command->revise;
+    sweep->reviser = &command->known;
+    sweep->workers = (uint32_t)command->workers;
+    sweep->run_timeout_ns = command->run_timeout_ns;
+    sweep->run_limit_ns = command->debug ? 0 : command->case_timeout_ns;
     sweep->quiet = true;
-    sweep->secrets = bench->target.source->secrets;
+    sweep->secrets = command->target.source->secrets;
     sweep->activity = sweep->activity != NULL ? sweep->activity : "running";
     sweep->worker.coverage = true; /* for the conditions of test cases */
     sweep->worker.records = sweep->worker.run_dir == NULL; /* in case the run is flaky */
     sweep->worker.is_validated =
         sweep->worker.run_dir == NULL && (sweep->job_count == 0 || !sweep->jobs[0].validate);
     sweep->keeps_workers = sweep->worker.reuses_programs && sweep->worker.run_dir == NULL;
-    int saved = cli_bench_mute(bench);
+    int saved = kit_command_mute(command);
     cli_sweep_run(sweep);
-    cli_bench_unmute(saved);
+    kit_command_unmute(saved);
     if (sweep->broken) {
-        fprintf(stderr, "waggle: no worker starts: see %s/" CLI_BENCH_OUTPUT "\n", bench->folder);
-        bench->stopped = CLI_INTERNAL;
+        fprintf(stderr, "waggle: no worker starts: see %s/" KIT_COMMAND_OUTPUT "\n",
+                command->folder);
+        command->stopped = CLI_INTERNAL;
     } else if (sweep->full_disk[0] != '\0') {
         fprintf(stderr, "waggle: %s\n", sweep->full_disk);
-        bench->stopped = CLI_INTERNAL;
+        command->stopped = CLI_INTERNAL;
     } else if (sweep->interrupted != 0) {
-        bench->stopped = sweep->interrupted == SIGINT ? CLI_INTERRUPTED : CLI_TERMINATED;
+        command->stopped = sweep->interrupted == SIGINT ? CLI_INTERRUPTED : CLI_TERMINATED;
     }
 }
 
-char *cli_bench_repeat_line(const struct cli_bench *bench, const struct cli_job *job) {
-    char *program = wg_shell_word(bench->cli->program), *path = wg_shell_word(job->scenario->path);
+char *kit_command_repeat_line(const struct kit_command *command, const struct cli_job *job) {
+    char *program = wg_shell_word(command->cli->program),
+         *path = wg_shell_word(job->scenario->path);
     /* A replay would not call an isolated exporter again. */
-    const char *command = bench->target.exporter->isolated != 0 ? "run" : "replay";
-    char *line = cli_text("%s %s %s --seed %" PRIu64, program, command, path, job->seed);
+    const char *verb = command->target.exporter->isolated != 0 ? "run" : "replay";
+    char *line = cli_text("%s %s %s --seed %" PRIu64, program, verb, path, job->seed);
     free(program);
     free(path);
     return line;
 }
 
-void cli_bench_print_json(json_t *object) {
+void kit_command_print_json(json_t *object) {
     json_dumpf(object, stdout, JSON_INDENT(2));
     fputc('\n', stdout);
     json_decref(object);
 }
 
-uint64_t cli_bench_processors(void) {
+uint64_t kit_command_processors(void) {
     long processors = sysconf(_SC_NPROCESSORS_ONLN);
     return processors < 1 ? 1 : (uint64_t)processors;
 }

@@ -1,6 +1,6 @@
-/* What the parts of `waggle plugin` share: the bench on which one exporter is tried. */
-#ifndef SIM_CLI_CMD_PLUGIN_H
-#define SIM_CLI_CMD_PLUGIN_H
+/* What the parts of `waggle plugin` share: the command on which one exporter is tried. */
+#ifndef SIM_KIT_TARGET_COMMAND_H
+#define SIM_KIT_TARGET_COMMAND_H
 
 #include "reports/verdict/unmet.h"
 #include "sim/base/exit_codes.h"
@@ -12,11 +12,11 @@
 
 #include <limits.h>
 
-#define CLI_BENCH_TARGET "target"      /* the scenario that only names the exporter */
-#define CLI_BENCH_OUTPUT "printed.txt" /* by the exporter and by sanitizers, in the last runs */
+#define KIT_COMMAND_TARGET "target"        /* the scenario that only names the exporter */
+#define KIT_COMMAND_OUTPUT "printed.txt"   /* by the exporter and by sanitizers, in the last runs */
 #define KIT_UNREACHED_FILE "unreached.txt" /* the lines that fuzzing has not reached */
 
-struct cli_bench {
+struct kit_command {
     /* as asked for */
     const struct cli *cli;
     struct kit_target_words given;
@@ -51,35 +51,35 @@ struct cli_bench {
     int stopped; /* exit code after a signal, or when workers or files cannot be made; else 0 */
 };
 
-uint64_t cli_bench_processors(void);
-static inline struct wg_requirements cli_bench_requirements(const struct cli_bench *bench) {
-    return (struct wg_requirements){bench->requires_complete, bench->fails_on_warning};
+uint64_t kit_command_processors(void);
+static inline struct wg_requirements kit_command_requirements(const struct kit_command *command) {
+    return (struct wg_requirements){command->requires_complete, command->fails_on_warning};
 }
-void cli_bench_path(const struct cli_bench *bench, const char *name, char path[PATH_MAX]);
+void kit_command_path(const struct kit_command *command, const char *name, char path[PATH_MAX]);
 /* Writes the plan as NAME.yaml and loads it. false: it is no valid scenario (said on stderr if
- * `complain`), or the bench has stopped. */
-bool cli_bench_job(struct cli_bench *bench, const struct kit_plan *plan, const char *name,
-                   bool complain, struct cli_job *ret_job);
+ * `complain`), or the command has stopped. */
+bool kit_command_job(struct kit_command *command, const struct kit_plan *plan, const char *name,
+                     bool complain, struct cli_job *ret_job);
 /* The same for a copy of a scenario. The job has no seed yet. */
-bool cli_bench_job_of_copy(struct cli_bench *bench, struct sim_scenario scenario, const char *name,
-                           bool complain, struct cli_job *ret_job);
+bool kit_command_job_of_copy(struct kit_command *command, struct sim_scenario scenario,
+                             const char *name, bool complain, struct cli_job *ret_job);
 /* Those that the runs of the scenario at `path` leave beside it. */
-void cli_bench_remove_files(const char *path, bool keep_scenario);
-void cli_bench_job_done(struct cli_job *job, bool keep_file);
-/* Runs the sweep's jobs with the bench's settings. */
-void cli_bench_run(struct cli_bench *bench, struct cli_sweep *sweep);
-/* From now on standard error goes to CLI_BENCH_OUTPUT, until `unmute` gets what `mute` gave. */
-int cli_bench_mute(const struct cli_bench *bench);
-void cli_bench_unmute(int saved);
+void kit_command_remove_files(const char *path, bool keep_scenario);
+void kit_command_job_done(struct cli_job *job, bool keep_file);
+/* Runs the sweep's jobs with the command's settings. */
+void kit_command_run(struct kit_command *command, struct cli_sweep *sweep);
+/* From now on standard error goes to KIT_COMMAND_OUTPUT, until `unmute` gets what `mute` gave. */
+int kit_command_mute(const struct kit_command *command);
+void kit_command_unmute(int saved);
 /* The command that does the job again with the exporter as it is then. To be freed. */
-char *cli_bench_repeat_line(const struct cli_bench *bench, const struct cli_job *job);
+char *kit_command_repeat_line(const struct kit_command *command, const struct cli_job *job);
 /* To stdout; takes `object` over. */
-void cli_bench_print_json(json_t *object);
+void kit_command_print_json(json_t *object);
 
-int cli_plugin_info(struct cli_bench *bench);
-int cli_plugin_test(struct cli_bench *bench);
-int cli_plugin_fuzz(struct cli_bench *bench);
-int cli_plugin_approve(struct cli_bench *bench);
+int cli_plugin_info(struct kit_command *command);
+int cli_plugin_test(struct kit_command *command);
+int cli_plugin_fuzz(struct kit_command *command);
+int cli_plugin_approve(struct kit_command *command);
 
 /* The internal command in whose process libFuzzer runs. */
 #define CLI_LIBFUZZER_COMMAND "__libfuzzer"

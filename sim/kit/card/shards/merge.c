@@ -10,7 +10,7 @@
 #include <stdlib.h>
 
 struct part {
-    struct kit_mark mark, unshrunk; /* the second only if it has failed */
+    struct kit_case_result result, unshrunk; /* the second only if it has failed */
     const char *first;              /* the earlier case with the same cause in its shard, or NULL */
     const struct cli_shard_dir *shard;
 };
@@ -31,7 +31,7 @@ static bool flag(const json_t *object, const char *key) {
 
 static bool read_settings(struct merge *merge, json_t *settings) {
     struct kit_card *card = &merge->test.card;
-    struct cli_bench *bench = merge->test.bench;
+    struct kit_command *command = merge->test.command;
     const char *name;
     json_int_t seed;
     if (json_unpack(settings, "{ss ss ss ss sI}", "id", &card->naming.id, "name", &name, "extent",
@@ -44,10 +44,10 @@ static bool read_settings(struct merge *merge, json_t *settings) {
     card->is_scenario = card->naming.is_scenario = flag(settings, "is_scenario");
     card->has_state = flag(settings, "has_state");
     card->is_exhaustive = flag(settings, "is_exhaustive");
-    bench->requires_complete |= flag(settings, "requires_complete");
-    bench->fails_on_warning |= flag(settings, "fails_on_warning");
-    card->requirements = cli_bench_requirements(bench);
-    bench->requires_handlers = flag(settings, "requires_handlers");
+    command->requires_complete |= flag(settings, "requires_complete");
+    command->fails_on_warning |= flag(settings, "fails_on_warning");
+    card->requirements = kit_command_requirements(command);
+    command->requires_handlers = flag(settings, "requires_handlers");
     merge->exporter.isolated = flag(settings, "is_isolated");
     return true;
 }
@@ -95,21 +95,21 @@ static bool read_observations(struct merge *merge, json_t *seen) {
         json_decref(card->unvaried);
         card->unvaried = json_is_array(unvaried) ? json_incref(unvaried) : NULL;
     }
-    return read_known_failures(&merge->test.bench->known, json_object_get(seen, "known"));
+    return read_known_failures(&merge->test.command->known, json_object_get(seen, "known"));
 }
 
 /* --- its cases -------------------------------------------------------------------------------- */
 
 static void part_done(struct part *part) {
-    kit_mark_done(&part->mark);
-    kit_mark_done(&part->unshrunk);
+    kit_result_done(&part->result);
+    kit_result_done(&part->unshrunk);
 }
 
-static int severity(const struct kit_mark *mark) {
-    return mark->verdict == WG_FAILED     ? 4
-           : mark->verdict == WG_ERROR    ? 3
-           : kit_mark_is_not_tested(mark) ? 2
-                                          : mark->verdict == WG_SKIPPED;
+static int severity(const struct kit_case_result *result) {
+    return result->verdict == WG_FAILED       ? 4
+           : result->verdict == WG_ERROR      ? 3
+           : kit_result_is_not_tested(result) ? 2
+                                              : result->verdict == WG_SKIPPED;
 }
 
 /* Of a case that several shards have run, the worst result counts. */
@@ -117,14 +117,14 @@ static void add_part(struct merge *merge, struct part new) {
     size_t at = 0;
     for (size_t i = 0; i < merge->count; i++) {
         struct part *old = &merge->parts[i];
-        if (strcmp(old->mark.name, new.mark.name) == 0) {
-            bool is_worse = severity(&new.mark) > severity(&old->mark);
-            new.mark.place = old->mark.place;
+        if (strcmp(old->result.name, new.result.name) == 0) {
+            bool is_worse = severity(&new.result) > severity(&old->result);
+            new.result.place = old->result.place;
             part_done(is_worse ? old : &new);
             *old = is_worse ? new : *old;
             return;
         }
-        at += old->mark.place <= new.mark.place;
+        at += old->result.place <= new.result.place;
     }
     merge->parts = sim_must_grow(merge->parts, &merge->capacity, merge->count + 1, sizeof new);
     memmove(&merge->parts[at + 1], &merge->parts[at], (merge->count++ - at) * sizeof new);
@@ -134,9 +134,9 @@ static void add_part(struct merge *merge, struct part new) {
 static bool read_case(struct merge *merge, const struct cli_shard_dir *shard, json_t *stored) {
     struct part part = {.shard = shard};
     const char *unused;
-    bool good = kit_case_load(stored, &part.mark, &part.first);
-    if (good && part.mark.verdict == WG_FAILED) {
-        stored = json_object_get(json_object_get(shard->plan, "unshrunk"), part.mark.name);
+    bool good = kit_case_load(stored, &part.result, &part.first);
+    if (good && part.result.verdict == WG_FAILED) {
+        stored = json_object_get(json_object_get(shard->plan, "unshrunk"), part.result.name);
         good = kit_case_load(stored, &part.unshrunk, &unused) && part.unshrunk.verdict == WG_FAILED;
     }
     if (good) {
@@ -152,7 +152,7 @@ static bool read_shard(struct merge *merge, const struct cli_shard_dir *shard) {
     const char *damaged =
         !read_settings(merge, json_object_get(file, "settings"))           ? "settings"
         : !read_observations(merge, json_object_get(file, "observations")) ? "observations"
-        : !kit_coverage_add(&merge->test.bench->coverage, json_object_get(file, "coverage"))
+        : !kit_coverage_add(&merge->test.command->coverage, json_object_get(file, "coverage"))
             ? "coverage"
             : NULL;
     for (size_t i = 0; damaged == NULL && i < json_array_size(cases); i++) {
@@ -165,44 +165,47 @@ static bool read_shard(struct merge *merge, const struct cli_shard_dir *shard) {
     return damaged == NULL;
 }
 
-static void move_mark(struct kit_mark *to, struct kit_mark *from, const struct part *part) {
-    kit_mark_done(to);
+static void move_result(struct kit_case_result *to, struct kit_case_result *from,
+                        const struct part *part) {
+    kit_result_done(to);
     *to = *from;
-    *from = (struct kit_mark){0};
+    *from = (struct kit_case_result){0};
     if (to->verdict == WG_FAILED) {
         kit_read_steps(part->shard->path, to);
     }
 }
 
 /* As on an unsharded card, only the first case of a finding shows its shrunk run. */
-static void add_failure(const struct kit_card *card, struct kit_mark *mark, struct part *part) {
-    move_mark(mark, &part->unshrunk, part);
-    if (kit_join_group(card, mark, mark->cause.inputs) ||
-        kit_join_group(card, mark, part->mark.cause.inputs)) {
+static void add_failure(const struct kit_card *card, struct kit_case_result *result,
+                        struct part *part) {
+    move_result(result, &part->unshrunk, part);
+    if (kit_join_group(card, result, result->cause.inputs) ||
+        kit_join_group(card, result, part->result.cause.inputs)) {
         return;
     }
-    move_mark(mark, &part->mark, part);
-    for (const struct kit_mark *each = card->marks; part->first != NULL && each < mark; each++) {
+    move_result(result, &part->result, part);
+    for (const struct kit_case_result *each = card->results; part->first != NULL && each < result;
+         each++) {
         if (strcmp(each->name, part->first) == 0 && each->verdict == WG_FAILED) {
-            mark->cause.first = each->cause.first != NULL ? each->cause.first : each;
+            result->cause.first = each->cause.first != NULL ? each->cause.first : each;
         }
     }
 }
 
 static bool add_case(struct kit_test *test, struct part *part) {
     struct kit_card *card = &test->card;
-    struct kit_mark *mark = &card->marks[card->count++];
-    if (part->mark.verdict == WG_FAILED) {
-        add_failure(card, mark, part);
+    struct kit_case_result *result = &card->results[card->count++];
+    if (part->result.verdict == WG_FAILED) {
+        add_failure(card, result, part);
     } else {
-        move_mark(mark, &part->mark, part);
+        move_result(result, &part->result, part);
     }
-    card->points += mark->points;
-    card->tried += mark->tried;
-    if (!kit_merged_folder_add(test->bench, part->shard->path, mark)) {
+    card->points += result->points;
+    card->tried += result->tried;
+    if (!kit_merged_folder_add(test->command, part->shard->path, result)) {
         return false;
     }
-    kit_output_case(test->bench, card, mark, true);
+    kit_output_case(test->command, card, result, true);
     return true;
 }
 
@@ -213,12 +216,12 @@ static int merge_shards(struct merge *merge, const struct cli_shards *shards, ch
             return CLI_USAGE;
         }
     }
-    if (!kit_merged_folder_make(test->bench, shards)) {
+    if (!kit_merged_folder_make(test->command, shards)) {
         return CLI_USAGE;
     }
-    cli_bench_path(test->bench, KIT_CARD_FILE, page);
-    test->card.marks = sim_must_zeros((merge->count + 1) * sizeof *test->card.marks);
-    kit_output_unchecked_sink(test->bench, &test->card);
+    kit_command_path(test->command, KIT_CARD_FILE, page);
+    test->card.results = sim_must_zeros((merge->count + 1) * sizeof *test->card.results);
+    kit_output_unchecked_sink(test->command, &test->card);
     for (size_t i = 0; i < merge->count; i++) {
         if (!add_case(test, &merge->parts[i])) {
             return CLI_INTERNAL;
@@ -228,23 +231,24 @@ static int merge_shards(struct merge *merge, const struct cli_shards *shards, ch
     return kit_test_report(test);
 }
 
-int kit_merge_card(struct cli_bench *bench, const struct cli_shards *shards) {
+int kit_merge_card(struct kit_command *command, const struct cli_shards *shards) {
     char page[PATH_MAX];
-    struct merge merge = {
-        .test.bench = bench,
-        .test.page = bench->html != NULL ? bench->html : page,
-        .test.card = {.html = bench->html, .coverage = &bench->coverage, .known = &bench->known},
-        .is_whole = true};
+    struct merge merge = {.test.command = command,
+                          .test.page = command->html != NULL ? command->html : page,
+                          .test.card = {.html = command->html,
+                                        .coverage = &command->coverage,
+                                        .known = &command->known},
+                          .is_whole = true};
     merge.test.card.work = sim_must(json_object());
-    bench->target.exporter = &merge.exporter;
+    command->target.exporter = &merge.exporter;
     int status = merge_shards(&merge, shards, page);
-    bench->target.exporter = NULL;
+    command->target.exporter = NULL;
     for (size_t i = 0; i < merge.count; i++) {
         part_done(&merge.parts[i]);
     }
     free(merge.parts);
     kit_card_done(&merge.test.card);
-    kit_coverage_done(&bench->coverage);
-    kit_known_done(&bench->known);
+    kit_coverage_done(&command->coverage);
+    kit_known_done(&command->known);
     return status;
 }

@@ -14,8 +14,8 @@
 #include <fnmatch.h>
 #include <stdlib.h>
 
-static bool write_into(const struct cli_bench *bench, const char *name, text_view bytes) {
-    char *path = cli_text("%s/%s", bench->folder, name);
+static bool write_into(const struct kit_command *command, const char *name, text_view bytes) {
+    char *path = cli_text("%s/%s", command->folder, name);
     bool is_written = cli_replace_file(path, bytes.ptr, bytes.len);
     if (!is_written) {
         fprintf(stderr, "waggle: cannot write %s: %s\n", path, strerror(errno));
@@ -34,7 +34,7 @@ static void append_file(const char *folder, const char *name, struct text *out) 
     free(path);
 }
 
-static bool copy_files(const struct cli_bench *bench, const char *shard, const char *pattern) {
+static bool copy_files(const struct kit_command *command, const char *shard, const char *pattern) {
     struct sim_listing listing = sim_list_folder(shard, SIM_BY_BYTES);
     bool good = true;
     for (size_t i = 0; good && i < listing.count; i++) {
@@ -43,7 +43,7 @@ static bool copy_files(const struct cli_bench *bench, const char *shard, const c
             append_file(shard, listing.names[i], &bytes);
         }
         good = bytes.len == 0 ||
-               write_into(bench, listing.names[i], (text_view){bytes.ptr, bytes.len});
+               write_into(command, listing.names[i], (text_view){bytes.ptr, bytes.len});
         text_free(&bytes);
     }
     free(listing.names);
@@ -51,14 +51,14 @@ static bool copy_files(const struct cli_bench *bench, const char *shard, const c
 }
 
 /* The readers of LCOV and JaCoCo files add up repeated entries. */
-static bool join_coverage(const struct cli_bench *bench, const struct cli_shards *shards,
+static bool join_coverage(const struct kit_command *command, const struct cli_shards *shards,
                           const char *name) {
     struct text all = {0};
-    bool is_measured = bench->coverage.is_wanted && bench->coverage.problem == NULL;
+    bool is_measured = command->coverage.is_wanted && command->coverage.problem == NULL;
     for (uint32_t i = 0; is_measured && i < shards->count; i++) {
         append_file(shards->dirs[i].path, name, &all);
     }
-    bool good = all.len == 0 || write_into(bench, name, (text_view){all.ptr, all.len});
+    bool good = all.len == 0 || write_into(command, name, (text_view){all.ptr, all.len});
     text_free(&all);
     return good;
 }
@@ -75,41 +75,44 @@ static bool may_use(const char *folder) {
     return is_free;
 }
 
-bool kit_merged_folder_make(struct cli_bench *bench, const struct cli_shards *shards) {
-    char *folder = bench->out == NULL || may_use(bench->out) ? cli_run_dir_new(bench->out) : NULL;
+bool kit_merged_folder_make(struct kit_command *command, const struct cli_shards *shards) {
+    char *folder =
+        command->out == NULL || may_use(command->out) ? cli_run_dir_new(command->out) : NULL;
     if (folder == NULL) {
         return false;
     }
-    snprintf(bench->folder, sizeof bench->folder, "%s", folder);
+    snprintf(command->folder, sizeof command->folder, "%s", folder);
     free(folder);
-    bool good = write_into(bench, KIT_SHARD_FILE, text_of("{\"merged\":true}\n"));
+    bool good = write_into(command, KIT_SHARD_FILE, text_of("{\"merged\":true}\n"));
     for (uint32_t i = 0; good && i < shards->count; i++) {
         char *path = cli_text("%s/" KIT_SHARD_FILE, shards->dirs[i].path);
         sim_input_add(path);
         free(path);
-        good = copy_files(bench, shards->dirs[i].path, "*.bpmn");
+        good = copy_files(command, shards->dirs[i].path, "*.bpmn");
     }
-    return good && (bench->junit == NULL || cli_can_write_file(bench->junit, SIM_OUTPUT_JUNIT)) &&
-           (bench->html == NULL || cli_can_write_file(bench->html, SIM_OUTPUT_HTML)) &&
-           join_coverage(bench, shards, "lcov.info") && join_coverage(bench, shards, "jacoco.exec");
+    return good &&
+           (command->junit == NULL || cli_can_write_file(command->junit, SIM_OUTPUT_JUNIT)) &&
+           (command->html == NULL || cli_can_write_file(command->html, SIM_OUTPUT_HTML)) &&
+           join_coverage(command, shards, "lcov.info") &&
+           join_coverage(command, shards, "jacoco.exec");
 }
 
-static bool copy_scenario(const struct cli_bench *bench, const char *shard,
+static bool copy_scenario(const struct kit_command *command, const char *shard,
                           const struct sim_scenario *scenario) {
     char *pattern = cli_text("%s.*", scenario->name);
-    bool good = copy_files(bench, shard, pattern);
+    bool good = copy_files(command, shard, pattern);
     char *moved = good ? sim_moved_copy_text(scenario->path) : NULL;
-    good = good && (moved == NULL || write_into(bench, basename(scenario->path), text_of(moved)));
+    good = good && (moved == NULL || write_into(command, basename(scenario->path), text_of(moved)));
     free(moved);
     free(pattern);
     return good;
 }
 
 /* Returns its path, to be freed, or NULL. */
-static char *write_page(const struct cli_bench *bench, const struct cli_job *job) {
+static char *write_page(const struct kit_command *command, const struct cli_job *job) {
     struct wg_run_result run = job->result;
     const char *options = run.replay != NULL ? strstr(run.replay, " --seed ") : NULL;
-    char *scenario = wg_shell_word(job->scenario->path), *folder = sim_must_copy(bench->folder);
+    char *scenario = wg_shell_word(job->scenario->path), *folder = sim_must_copy(command->folder);
     run.replay = options != NULL ? cli_text("waggle replay %s%s", scenario, options) : NULL;
     char *page = cli_page_of_run(folder, &run);
     free(run.replay);
@@ -118,33 +121,35 @@ static char *write_page(const struct cli_bench *bench, const struct cli_job *job
     return page;
 }
 
-static bool copy_run(const struct cli_bench *bench, const char *shard, struct kit_mark *mark) {
-    char *from = cli_run_dir_of_run(shard, &mark->job.result);
-    char *to = cli_run_dir_of_run(bench->folder, &mark->job.result);
+static bool copy_run(const struct kit_command *command, const char *shard,
+                     struct kit_case_result *result) {
+    char *from = cli_run_dir_of_run(shard, &result->job.result);
+    char *to = cli_run_dir_of_run(command->folder, &result->job.result);
     bool good = cli_copy_folder(from, to);
     if (!good) {
         fprintf(stderr, "waggle: cannot copy %s to %s: %s\n", from, to, strerror(errno));
     }
     cli_remove_files(to, WG_PAGE_FILE); /* its commands name the shard's folder */
-    if (good && mark->verdict == WG_FAILED && mark->cause.first == NULL && mark->job.has_sequence) {
-        mark->cause.page = write_page(bench, &mark->job);
+    if (good && result->verdict == WG_FAILED && result->cause.first == NULL &&
+        result->job.has_sequence) {
+        result->cause.page = write_page(command, &result->job);
     }
     free(to);
     free(from);
     return good;
 }
 
-bool kit_merged_folder_add(const struct cli_bench *bench, const char *shard,
-                           struct kit_mark *mark) {
-    if (mark->job.result.scenario == NULL) {
+bool kit_merged_folder_add(const struct kit_command *command, const char *shard,
+                           struct kit_case_result *result) {
+    if (result->job.result.scenario == NULL) {
         return true;
     }
     struct sim_scenario *scenario = sim_must_zeros(sizeof *scenario); /* only its name and path */
-    scenario->name = sim_must_copy(mark->job.result.scenario);
-    scenario->path = cli_text("%s/%s.yaml", bench->folder, scenario->name);
-    mark->job.scenario = scenario;
-    bool good = copy_scenario(bench, shard, scenario) && copy_run(bench, shard, mark);
-    mark->repeat = cli_bench_repeat_line(bench, &mark->job);
-    mark->replay = mark->verdict == WG_FAILED ? kit_replay_line(bench, &mark->job) : NULL;
+    scenario->name = sim_must_copy(result->job.result.scenario);
+    scenario->path = cli_text("%s/%s.yaml", command->folder, scenario->name);
+    result->job.scenario = scenario;
+    bool good = copy_scenario(command, shard, scenario) && copy_run(command, shard, result);
+    result->repeat = kit_command_repeat_line(command, &result->job);
+    result->replay = result->verdict == WG_FAILED ? kit_replay_line(command, &result->job) : NULL;
     return good;
 }

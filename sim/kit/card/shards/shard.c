@@ -18,8 +18,8 @@
 
 #define SCHEMA "waggle.card-shard/1"
 
-bool kit_shard_has(const struct cli_bench *bench, uint32_t index) {
-    return bench->shard.count == 0 || index % bench->shard.count + 1 == bench->shard.number;
+bool kit_shard_has(const struct kit_command *command, uint32_t index) {
+    return command->shard.count == 0 || index % command->shard.count + 1 == command->shard.number;
 }
 
 /* --- what all shards must share --------------------------------------------------------------- */
@@ -27,32 +27,32 @@ bool kit_shard_has(const struct cli_bench *bench, uint32_t index) {
 static json_t *hex(uint64_t value) { return json_sprintf("%016" PRIx64, value); }
 
 /* A file counts by its contents, because jobs may have their checkouts in different places. */
-static uint64_t add_word(uint64_t hash, const struct cli_bench *bench, const char *word) {
+static uint64_t add_word(uint64_t hash, const struct kit_command *command, const char *word) {
     struct stat info;
     bool is_file = stat(word, &info) == 0 && S_ISREG(info.st_mode);
     return wg_hash_mix(hash, is_file ? cli_fingerprint_file(word)
-                                     : cli_fingerprint_text(bench->target.source->secrets, word));
+                                     : cli_fingerprint_text(command->target.source->secrets, word));
 }
 
-static json_t *options_of(const struct cli_bench *bench) {
+static json_t *options_of(const struct kit_command *command) {
     json_t *hashes = sim_must(json_object()), *values;
     const char *name;
-    json_object_foreach(bench->deciding_options, name, values) {
+    json_object_foreach(command->deciding_options, name, values) {
         uint64_t hash = 0;
         for (size_t i = 0; i < json_array_size(values); i++) {
-            hash = add_word(hash, bench, json_string_value(json_array_get(values, i)));
+            hash = add_word(hash, command, json_string_value(json_array_get(values, i)));
         }
         json_object_set_new(hashes, name, hex(hash));
     }
     return hashes;
 }
 
-static uint64_t fingerprint_of_target(const struct cli_bench *bench) {
-    uint64_t hash = cli_fingerprint_files(bench->target.source);
+static uint64_t fingerprint_of_target(const struct kit_command *command) {
+    uint64_t hash = cli_fingerprint_files(command->target.source);
     bool is_class_path =
-        kit_target_is_jar(&bench->target) && !kit_target_is_scenario(&bench->given);
-    for (uint32_t i = 0; i < bench->given.count && !is_class_path; i++) {
-        hash = add_word(hash, bench, bench->given.words[i]);
+        kit_target_is_jar(&command->target) && !kit_target_is_scenario(&command->given);
+    for (uint32_t i = 0; i < command->given.count && !is_class_path; i++) {
+        hash = add_word(hash, command, command->given.words[i]);
     }
     return hash;
 }
@@ -61,7 +61,7 @@ static uint64_t fingerprint_of_target(const struct cli_bench *bench) {
 
 static bool write_file(const struct kit_test *test) {
     char path[PATH_MAX];
-    cli_bench_path(test->bench, KIT_SHARD_FILE, path);
+    kit_command_path(test->command, KIT_SHARD_FILE, path);
     char *text = sim_must(json_dumps(test->shard, JSON_COMPACT));
     bool is_written = cli_replace_unless_input(path, text, strlen(text));
     if (!is_written) {
@@ -72,34 +72,34 @@ static bool write_file(const struct kit_test *test) {
 }
 
 bool kit_shard_begin(struct kit_test *test, uint64_t scenarios) {
-    const struct cli_bench *bench = test->bench;
-    if (bench->shard.count == 0) {
+    const struct kit_command *command = test->command;
+    if (command->shard.count == 0) {
         return true;
     }
-    test->shard = sim_must(json_pack(
-        "{ss ss so s[II] so so so s{}}", "schema", SCHEMA, "version", CLI_VERSION, "build",
-        hex(cli_fingerprint_build()), "shard", (json_int_t)bench->shard.number,
-        (json_int_t)bench->shard.count, "options", options_of(bench), "target",
-        hex(fingerprint_of_target(bench)), "scenarios", hex(scenarios), "unshrunk"));
+    test->shard = sim_must(
+        json_pack("{ss ss so s[II] so so so s{}}", "schema", SCHEMA, "version", CLI_VERSION,
+                  "build", hex(cli_fingerprint_build()), "shard", (json_int_t)command->shard.number,
+                  (json_int_t)command->shard.count, "options", options_of(command), "target",
+                  hex(fingerprint_of_target(command)), "scenarios", hex(scenarios), "unshrunk"));
     return write_file(test);
 }
 
-void kit_shard_note_failure(struct kit_test *test, const struct kit_mark *mark) {
+void kit_shard_note_failure(struct kit_test *test, const struct kit_case_result *result) {
     if (test->shard == NULL) {
         return;
     }
-    struct kit_mark copy = *mark;
-    copy.happened = sim_must_copy(mark->happened);
-    copy.message = sim_must_copy(mark->message);
+    struct kit_case_result copy = *result;
+    copy.happened = sim_must_copy(result->happened);
+    copy.message = sim_must_copy(result->message);
     copy.notices = (struct wg_notices){0};
-    copy.failure = sim_must_copy(mark->failure);
+    copy.failure = sim_must_copy(result->failure);
     copy.repetition = (struct wg_run_result){0};
-    kit_describe_cause(test->bench, &copy);
-    kit_mark_explain(&copy, &test->card, test->bench);
-    json_object_set_new(json_object_get(test->shard, "unshrunk"), mark->name,
+    kit_describe_cause(test->command, &copy);
+    kit_result_explain(&copy, &test->card, test->command);
+    json_object_set_new(json_object_get(test->shard, "unshrunk"), result->name,
                         kit_case_store(&copy));
     copy.job = (struct cli_job){0};
-    kit_mark_done(&copy);
+    kit_result_done(&copy);
 }
 
 static json_t *known_failures_of(const struct kit_known_failures *known) {
@@ -115,15 +115,14 @@ static json_t *known_failures_of(const struct kit_known_failures *known) {
 
 static json_t *settings_of(const struct kit_test *test) {
     const struct kit_card *card = &test->card;
-    return json_pack("{ss so ss so ss sI sb sb sb sb sb sb sb}", "id", card->naming.id, "name",
-                     wg_json_text(card->naming.name), "extent", card->extent, "skip",
-                     wg_json_text(card->skip), "zeebe_version", card->zeebe_version, "seed",
-                     (json_int_t)card->seed, "is_scenario", card->is_scenario, "has_state",
-                     card->has_state, "is_exhaustive", card->is_exhaustive, "is_isolated",
-                     test->bench->target.exporter->isolated != 0, "requires_complete",
-                     card->requirements.is_complete, "fails_on_warning",
-                     card->requirements.has_no_warning, "requires_handlers",
-                     test->bench->requires_handlers);
+    return json_pack(
+        "{ss so ss so ss sI sb sb sb sb sb sb sb}", "id", card->naming.id, "name",
+        wg_json_text(card->naming.name), "extent", card->extent, "skip", wg_json_text(card->skip),
+        "zeebe_version", card->zeebe_version, "seed", (json_int_t)card->seed, "is_scenario",
+        card->is_scenario, "has_state", card->has_state, "is_exhaustive", card->is_exhaustive,
+        "is_isolated", test->command->target.exporter->isolated != 0, "requires_complete",
+        card->requirements.is_complete, "fails_on_warning", card->requirements.has_no_warning,
+        "requires_handlers", test->command->requires_handlers);
 }
 
 static json_t *observations_of(struct kit_test *test) {
@@ -143,7 +142,7 @@ bool kit_shard_end(struct kit_test *test) {
     }
     json_t *cases = sim_must(json_array());
     for (uint32_t i = 0; i < test->card.count; i++) {
-        json_array_append_new(cases, kit_case_store(&test->card.marks[i]));
+        json_array_append_new(cases, kit_case_store(&test->card.results[i]));
     }
     json_object_set_new(test->shard, "settings", sim_must(settings_of(test)));
     json_object_set_new(test->shard, "observations", sim_must(observations_of(test)));

@@ -11,14 +11,14 @@
 extern const struct cli_shard_format kit_shard_format;
 
 /* Whether the case with that index in its table belongs to this command. */
-bool kit_shard_has(const struct cli_bench *bench, uint32_t index);
+bool kit_shard_has(const struct kit_command *command, uint32_t index);
 
 /* These do nothing without --shard, and return false after a message. */
 
 /* Marks the folder as an unfinished shard. `scenarios`: the fingerprint of the user's own. */
 bool kit_shard_begin(struct kit_test *test, uint64_t scenarios);
 /* Before a failed case is shrunk, which the whole card may not do. */
-void kit_shard_note_failure(struct kit_test *test, const struct kit_mark *mark);
+void kit_shard_note_failure(struct kit_test *test, const struct kit_case_result *result);
 bool kit_shard_end(struct kit_test *test);
 
 #endif

@@ -11,7 +11,7 @@
 
 enum type { FLAG, NUMBER, OWNED_STRING, BORROWED_STRING }; /* a number has 64 bits */
 
-#define AT(member) offsetof(struct kit_mark, member)
+#define AT(member) offsetof(struct kit_case_result, member)
 
 static const struct field {
     const char *key;
@@ -57,17 +57,17 @@ static json_t *store_field(const void *member, enum type type) {
                             : wg_json_text(*(const char *const *)member);
 }
 
-json_t *kit_case_store(const struct kit_mark *mark) {
-    const struct wg_run_result *run = &mark->job.result;
+json_t *kit_case_store(const struct kit_case_result *result) {
+    const struct wg_run_result *run = &result->job.result;
     char *line = run->scenario != NULL ? wg_run_result_to_line(run) : NULL;
     json_t *stored = sim_must(json_pack(
-        "{si si ss? ss?}", "verdict", (int)mark->verdict, "status", mark->job.status, "run", line,
-        "same_cause_as", mark->cause.first != NULL ? mark->cause.first->name : NULL));
+        "{si si ss? ss?}", "verdict", (int)result->verdict, "status", result->job.status, "run",
+        line, "same_cause_as", result->cause.first != NULL ? result->cause.first->name : NULL));
     for (const struct field *each = fields; each < fields + KIT_COUNT(fields); each++) {
         json_object_set_new(stored, each->key,
-                            store_field((const char *)mark + each->offset, each->type));
+                            store_field((const char *)result + each->offset, each->type));
     }
-    json_object_set_new(stored, "notices", wg_notices_store(&mark->notices));
+    json_object_set_new(stored, "notices", wg_notices_store(&result->notices));
     free(line);
     return stored;
 }
@@ -91,37 +91,38 @@ static bool load_field(void *member, enum type type, const json_t *value) {
 }
 
 /* Whether it has all that reports expect with its verdict. */
-static bool is_complete(const struct kit_mark *mark) {
-    const char *scenario = mark->job.result.scenario;
-    if (mark->name == NULL || mark->expected == NULL || mark->happened == NULL ||
-        (scenario != NULL ? !cli_is_scenario_name(scenario) : mark->verdict == WG_ERROR)) {
+static bool is_complete(const struct kit_case_result *result) {
+    const char *scenario = result->job.result.scenario;
+    if (result->name == NULL || result->expected == NULL || result->happened == NULL ||
+        (scenario != NULL ? !cli_is_scenario_name(scenario) : result->verdict == WG_ERROR)) {
         return false;
     }
-    return mark->verdict != WG_FAILED ||
-           (kit_mark_violation(mark) != NULL && mark->remedy != NULL && mark->failure != NULL &&
-            mark->cause.needs != NULL);
+    return result->verdict != WG_FAILED ||
+           (kit_result_violation(result) != NULL && result->remedy != NULL &&
+            result->failure != NULL && result->cause.needs != NULL);
 }
 
-bool kit_case_load(json_t *stored, struct kit_mark *ret_mark, const char **ret_first) {
+bool kit_case_load(json_t *stored, struct kit_case_result *ret_result, const char **ret_first) {
     const char *line = json_string_value(json_object_get(stored, "run"));
     int verdict;
-    *ret_mark = (struct kit_mark){0};
+    *ret_result = (struct kit_case_result){0};
     *ret_first = json_string_value(json_object_get(stored, "same_cause_as"));
-    if (json_unpack(stored, "{si si}", "verdict", &verdict, "status", &ret_mark->job.status) != 0 ||
+    if (json_unpack(stored, "{si si}", "verdict", &verdict, "status", &ret_result->job.status) !=
+            0 ||
         verdict < 0 || verdict > WG_SKIPPED ||
-        (line != NULL && !wg_run_result_from_line(line, strlen(line), &ret_mark->job.result))) {
+        (line != NULL && !wg_run_result_from_line(line, strlen(line), &ret_result->job.result))) {
         return false;
     }
-    ret_mark->verdict = (enum wg_verdict)verdict;
+    ret_result->verdict = (enum wg_verdict)verdict;
     for (const struct field *each = fields; each < fields + KIT_COUNT(fields); each++) {
-        if (!load_field((char *)ret_mark + each->offset, each->type,
+        if (!load_field((char *)ret_result + each->offset, each->type,
                         json_object_get(stored, each->key))) {
             return false;
         }
     }
-    if (ret_mark->name != NULL && strcmp(ret_mark->name, kit_case_at(0)->name) == 0) {
-        ret_mark->name = kit_case_at(0)->name; /* it is recognised by its address */
+    if (ret_result->name != NULL && strcmp(ret_result->name, kit_case_at(0)->name) == 0) {
+        ret_result->name = kit_case_at(0)->name; /* it is recognised by its address */
     }
-    return wg_notices_load(json_object_get(stored, "notices"), &ret_mark->notices) &&
-           is_complete(ret_mark);
+    return wg_notices_load(json_object_get(stored, "notices"), &ret_result->notices) &&
+           is_complete(ret_result);
 }

@@ -21,7 +21,7 @@
 #define STORED_HISTORY                                                                             \
     .workload = "burst: { size: 1, every: 1s }, until: 1500ms",                                    \
     .yaml = TOLERATE_MODEL("steady reports it"), .decide = decide_history, .diagnose = name_file,  \
-    .may_store_nothing = true, .claim = KIT_CLAIM_CALLS
+    .may_store_nothing = true, .requirement = KIT_REQUIRES_CALLS
 
 static const json_t *approved_of(const struct kit_target *target) { return target->with_approved; }
 static const json_t *history_of(const struct kit_target *target) { return target->with_history; }
@@ -39,35 +39,36 @@ static struct kit_fit if_previous(const struct kit_target *target) {
     return kit_require(target->previous != NULL, KIT_UNRELATED, "it needs --previous FILE");
 }
 
-static void decide_history(struct kit_mark *mark, const struct kit_case *test,
+static void decide_history(struct kit_case_result *result, const struct kit_case *test,
                            const struct kit_target *target) {
-    uint64_t records = kit_counter(&mark->job.result, "sink.historyRecords");
-    uint64_t rows = kit_counter(&mark->job.result, "sink.approvedRows");
-    if (kit_mark_meets_conditions(mark, test, target)) {
-        kit_mark_passed(mark, cli_text("%" PRIu64 " records", records));
+    uint64_t records = kit_counter(&result->job.result, "sink.historyRecords");
+    uint64_t rows = kit_counter(&result->job.result, "sink.approvedRows");
+    if (kit_result_meets_conditions(result, test, target)) {
+        kit_result_passed(result, cli_text("%" PRIu64 " records", records));
     }
     if (rows > 0) {
-        kit_mark_add_to_pass(mark, cli_text(", %" PRIu64 " rows", rows));
+        kit_result_add_to_pass(result, cli_text(", %" PRIu64 " rows", rows));
     }
 }
 
-static void name_file(struct kit_test *test, const struct kit_case *failed, struct kit_mark *mark,
-                      const struct kit_reruns *reruns) {
+static void name_file(struct kit_test *test, const struct kit_case *failed,
+                      struct kit_case_result *result, const struct kit_reruns *reruns) {
     (void)reruns;
-    const char *reason = kit_mark_violation(mark)->reason, *id = test->bench->target.exporter->id;
-    char *folder = cli_run_dir_of_run(test->bench->folder, &mark->job.result);
+    const char *reason = kit_result_violation(result)->reason,
+               *id = test->command->target.exporter->id;
+    char *folder = cli_run_dir_of_run(test->command->folder, &result->job.result);
     char *path = strcmp(reason, "blocking-record") == 0 ? cli_text(SIM_BLOCKING_FILE, folder, id)
                  : strcmp(reason, "differs-from-approved") == 0
                      ? cli_text(SIM_DIFFERENCES_FILE, folder, id)
                      : NULL;
     (void)failed;
     if (path != NULL && access(path, F_OK) == 0) {
-        char *happened = cli_text("%s; see %s", mark->happened, path);
-        free(mark->happened);
-        mark->happened = happened;
-        char *message = cli_text("%s; see %s", mark->message, path);
-        free(mark->message);
-        mark->message = message;
+        char *happened = cli_text("%s; see %s", result->happened, path);
+        free(result->happened);
+        result->happened = happened;
+        char *message = cli_text("%s; see %s", result->message, path);
+        free(result->message);
+        result->message = message;
     }
     free(path);
     free(folder);
@@ -82,11 +83,11 @@ static json_t *upgrade_keys(const struct kit_case *test, const struct kit_target
     return keys;
 }
 
-static void decide_upgrade(struct kit_mark *mark, const struct kit_case *test,
+static void decide_upgrade(struct kit_case_result *result, const struct kit_case *test,
                            const struct kit_target *target) {
-    kit_decide(mark, test, target);
-    if (kit_counter(&mark->job.result, "exporter.openedWithMetadata") > 0) {
-        kit_mark_add_to_pass(mark, sim_must_copy(", opened with the old metadata"));
+    kit_decide(result, test, target);
+    if (kit_counter(&result->job.result, "exporter.openedWithMetadata") > 0) {
+        kit_result_add_to_pass(result, sim_must_copy(", opened with the old metadata"));
     }
 }
 

@@ -137,10 +137,10 @@ static json_t *built_in_keys(const struct kit_target *target) {
     return keys;
 }
 
-static struct sim_scenario *scenario_for(const struct cli_bench *bench) {
+static struct sim_scenario *scenario_for(const struct kit_command *command) {
     static const struct kit_case own = {.cluster = KIT_ONE_BROKER ", partitions: 2",
                                         .workload = "burst: { size: 2, every: 10s }, until: 31s"};
-    const struct kit_target *target = &bench->target;
+    const struct kit_target *target = &command->target;
     struct sim_diagnostics diagnostics = {0};
     struct sim_scenario *scenario = NULL;
     char path[PATH_MAX];
@@ -150,7 +150,7 @@ static struct sim_scenario *scenario_for(const struct cli_bench *bench) {
                                                              : built_in_keys(target),
                             .exporter = recorder};
     char *yaml = kit_plan_scenario(&plan, target, "history");
-    cli_bench_path(bench, "history.yaml", path); /* beside the BPMN files */
+    kit_command_path(command, "history.yaml", path); /* beside the BPMN files */
     if (sim_scenario_parse(path, yaml, strlen(yaml), &scenario, &diagnostics) != 0) {
         sim_diagnostics_print(&diagnostics, stderr);
     }
@@ -190,9 +190,9 @@ static bool is_idle_poll(const struct sim_offered_record *each) {
     return is_idle;
 }
 
-bool kit_visit_simulated_history(const struct cli_bench *bench, kit_history_visitor *visit,
+bool kit_visit_simulated_history(const struct kit_command *command, kit_history_visitor *visit,
                                  void *ctx) {
-    struct sim_scenario *scenario = scenario_for(bench);
+    struct sim_scenario *scenario = scenario_for(command);
     struct sim_black_box box = {0};
     struct sim_offered records;
     struct wg_run_result result;
@@ -200,7 +200,7 @@ bool kit_visit_simulated_history(const struct cli_bench *bench, kit_history_visi
         return false;
     }
     struct sim_run_options options = {
-        .scenario = scenario, .seed = bench->seed, .black_box = &box, .exported = &records};
+        .scenario = scenario, .seed = command->seed, .black_box = &box, .exported = &records};
     sim_offered_init(&records, PARTITIONS, true);
     sim_run(&options, &result);
     for (wg_partition_id p = 1; p <= PARTITIONS; p++) {
@@ -221,10 +221,10 @@ static void spool_record(void *spool, const struct wg_record *record, wg_partiti
     add_record(spool, record, partition);
 }
 
-int kit_simulate_history(const struct cli_bench *bench, const char *path) {
+int kit_simulate_history(const struct kit_command *command, const char *path) {
     struct spool spool;
     int status = open_spool(&spool, path);
-    if (status == CLI_OK && !kit_visit_simulated_history(bench, spool_record, &spool)) {
+    if (status == CLI_OK && !kit_visit_simulated_history(command, spool_record, &spool)) {
         status = CLI_INTERNAL;
     }
     return close_spool(&spool, status, path);

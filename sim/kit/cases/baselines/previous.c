@@ -51,20 +51,20 @@ static bool has_class(const char *entry, const char *class_name) {
 }
 
 /* No new class may stand in for one that the old release lacks. */
-static bool replace_classes(json_t *program, const struct cli_bench *bench) {
+static bool replace_classes(json_t *program, const struct kit_command *command) {
     const json_t *current = json_object_get(program, "classPath");
     const char *new_class = json_string_value(json_object_get(program, "className"));
-    const char *old_class = bench->previous_class != NULL ? bench->previous_class : new_class;
+    const char *old_class = command->previous_class != NULL ? command->previous_class : new_class;
     json_t *entries = sim_must(json_array());
     bool good = true, is_found = false;
-    for (text_view rest = text_of(bench->previous); good && rest.len > 0;) {
+    for (text_view rest = text_of(command->previous); good && rest.len > 0;) {
         json_t *entry = existing_path(text_cut(&rest, ':'));
         good = json_array_append_new(entries, entry) == 0;
         is_found = is_found || (good && has_class(json_string_value(entry), old_class));
     }
     if (good && !is_found) {
         cli_usage_error("--previous: %s has no class %s; --previous-class names another",
-                        bench->previous, old_class);
+                        command->previous, old_class);
     }
     for (size_t i = 0; i < json_array_size(current); i++) {
         if (!has_class(json_string_value(json_array_get(current, i)), new_class)) {
@@ -96,24 +96,24 @@ static bool replace_script(json_t *program, const char *given) {
     return false;
 }
 
-static json_t *setup_of_old(const struct cli_bench *bench, const struct kit_target *old) {
-    struct sim_exporter_options exporter = *bench->target.exporter;
+static json_t *setup_of_old(const struct kit_command *command, const struct kit_target *old) {
+    struct sim_exporter_options exporter = *command->target.exporter;
     json_t *program = json_loads(exporter.program_json, 0, NULL), *path = NULL;
     bool good = true;
-    if (bench->previous != NULL && program != NULL) {
-        good = kit_target_is_jar(old) ? replace_classes(program, bench)
-                                      : replace_script(program, bench->previous);
-    } else if (bench->previous != NULL) {
-        path = existing_path(text_of(bench->previous));
+    if (command->previous != NULL && program != NULL) {
+        good = kit_target_is_jar(old) ? replace_classes(program, command)
+                                      : replace_script(program, command->previous);
+    } else if (command->previous != NULL) {
+        path = existing_path(text_of(command->previous));
         exporter.path = (char *)(uintptr_t)json_string_value(path);
         good = path != NULL;
     }
-    if (bench->previous_class != NULL) {
-        json_object_set_new(program, "className", wg_json_text(bench->previous_class));
+    if (command->previous_class != NULL) {
+        json_object_set_new(program, "className", wg_json_text(command->previous_class));
     }
     exporter.args_json = old->exporter->args_json;
     exporter.program_json = json_dumps(program, JSON_COMPACT);
-    json_t *setup = good ? kit_target_setup(old, &exporter, bench->folder) : NULL;
+    json_t *setup = good ? kit_target_setup(old, &exporter, command->folder) : NULL;
     free(exporter.program_json);
     json_decref(program);
     json_decref(path);
@@ -121,10 +121,10 @@ static json_t *setup_of_old(const struct cli_bench *bench, const struct kit_targ
 }
 
 /* The keys of the target's entry that an upgrade may change. */
-static json_t *new_build(const struct cli_bench *bench) {
-    json_t *setup = kit_target_setup(&bench->target, bench->target.exporter, bench->folder);
+static json_t *new_build(const struct kit_command *command) {
+    json_t *setup = kit_target_setup(&command->target, command->target.exporter, command->folder);
     json_t *build = json_incref(kit_entry(setup, "exporters", 0));
-    if (kit_target_is_jar(&bench->target) && json_object_get(build, "classPath") == NULL) {
+    if (kit_target_is_jar(&command->target) && json_object_get(build, "classPath") == NULL) {
         /* It would inherit the old one. */
         json_object_set_new(build, "classPath",
                             json_pack("[O]", json_object_get(build, "jarPath")));
@@ -136,21 +136,21 @@ static json_t *new_build(const struct cli_bench *bench) {
     return build;
 }
 
-int kit_previous_load(struct cli_bench *bench) {
-    struct kit_target *target = &bench->target, old = {0};
-    struct kit_target_words given = bench->given;
-    if (bench->previous_class != NULL && !kit_target_is_jar(target)) {
+int kit_previous_load(struct kit_command *command) {
+    struct kit_target *target = &command->target, old = {0};
+    struct kit_target_words given = command->given;
+    if (command->previous_class != NULL && !kit_target_is_jar(target)) {
         return cli_usage_error("--previous-class applies only to Java exporters");
     }
-    if (bench->previous != NULL && target->exporter->path == NULL) {
+    if (command->previous != NULL && target->exporter->path == NULL) {
         return cli_usage_error("a built-in exporter has no --previous code, only --previous-args");
     }
-    given.args = bench->previous_args;
+    given.args = command->previous_args;
     if (given.args == NULL || kit_target_load(&given, &old)) {
-        target->previous = setup_of_old(bench, given.args == NULL ? target : &old);
+        target->previous = setup_of_old(command, given.args == NULL ? target : &old);
     }
     kit_target_done(&old);
     sim_secrets_export(target->source->secrets);
-    target->build = new_build(bench);
+    target->build = new_build(command);
     return target->previous == NULL ? CLI_USAGE : CLI_OK;
 }

@@ -21,7 +21,7 @@ struct pending {
 };
 
 struct kit_series {
-    struct cli_bench *bench;
+    struct kit_command *command;
     const char *name;
     enum kit_variation variation;
     uint64_t made, taken;
@@ -52,7 +52,7 @@ bool kit_may_draw(const struct kit_draw *draw, const char *name) {
 /* --- one plan --------------------------------------------------------------------------------- */
 
 static bool has_hints(const struct kit_series *series) {
-    return series->bench->target.feedback != NULL && !series->bench->target.log_only;
+    return series->command->target.feedback != NULL && !series->command->target.log_only;
 }
 
 /* On how many runs the next plan depends. */
@@ -103,21 +103,21 @@ static bool follow_hint(struct kit_series *series, const struct kit_draw *draw,
 }
 
 static void draw_plan(struct kit_series *series, uint64_t number, struct pending *p) {
-    const struct cli_bench *bench = series->bench;
-    struct kit_draw draw = {&bench->target, &series->survey, bench->skip, bench->is_quick, false};
+    const struct kit_command *command = series->command;
+    struct kit_draw draw = {&command->target, &series->survey, command->skip, command->is_quick,
+                            false};
     struct streams streams;
     struct kit_input *mix = &streams.of[MIX];
     for (uint64_t i = 0; i < STREAMS; i++) {
-        uint64_t seed = wg_hash_mix(wg_hash_mix(bench->seed, 0), number * STREAMS + i);
+        uint64_t seed = wg_hash_mix(wg_hash_mix(command->seed, 0), number * STREAMS + i);
         streams.of[i] = kit_input_of_seed(seed, streams.bytes[i], STREAM_BYTES);
     }
     draw.may_be_slow = kit_one_in(mix, 8) && number >= KIT_CARD_PLANS;
-    p->plan = (struct kit_plan){.seed = 1 + kit_choose(mix, 256),
-                                .rewrite = json_array(),
-                                .may_store_nothing =
-                                    number != SURVEY || bench->target.steady_unselected > 0,
-                                .checks_leaks = bench->target.checks_leaks &&
-                                                kit_may_draw(&draw, "leaks")};
+    p->plan = (struct kit_plan){
+        .seed = 1 + kit_choose(mix, 256),
+        .rewrite = json_array(),
+        .may_store_nothing = number != SURVEY || command->target.steady_unselected > 0,
+        .checks_leaks = command->target.checks_leaks && kit_may_draw(&draw, "leaks")};
     enum kit_history_kind kind = number == SURVEY  ? KIT_HISTORY_SURVEY
                                  : number == BROAD ? KIT_HISTORY_BROAD
                                                    : KIT_HISTORY_DRAWN;
@@ -137,7 +137,7 @@ static void draw_plan(struct kit_series *series, uint64_t number, struct pending
 
 /* The survey, the broad history with each variant, and then the numbered plans. */
 static void draw_next(struct kit_series *series, struct pending *p) {
-    const json_t *variants = series->bench->target.variants;
+    const json_t *variants = series->command->target.variants;
     uint64_t count = series->variation == KIT_VARY_NONE ? 0 : json_array_size(variants);
     uint64_t run = series->made;
     uint64_t number = run == 0 ? SURVEY : run <= count ? BROAD : run - count;
@@ -152,10 +152,10 @@ static void draw_next(struct kit_series *series, struct pending *p) {
 
 /* --- the series ------------------------------------------------------------------------------- */
 
-struct kit_series *kit_series_new(struct cli_bench *bench, const char *name,
+struct kit_series *kit_series_new(struct kit_command *command, const char *name,
                                   enum kit_variation variation) {
     struct kit_series *series = sim_must_alloc(sizeof *series);
-    *series = (struct kit_series){.bench = bench, .name = name, .variation = variation};
+    *series = (struct kit_series){.command = command, .name = name, .variation = variation};
     return series;
 }
 
@@ -195,9 +195,9 @@ bool kit_series_next(struct kit_series *series, struct cli_job *ret_job) {
     series->newest = p;
     name_run(series, p->origin.run, name);
     if (has_hints(series)) {
-        kit_feedback_request(&series->bench->target, name);
+        kit_feedback_request(&series->command->target, name);
     }
-    bool is_made = cli_bench_job(series->bench, &p->plan, name, true, ret_job);
+    bool is_made = kit_command_job(series->command, &p->plan, name, true, ret_job);
     ret_job->is_fresh = series->made % NEW_PROCESSES_EVERY == 0;
     return is_made;
 }
@@ -226,7 +226,7 @@ static void restore_original(json_t *report, const json_t *rewrite) {
 struct kit_plan kit_series_take(struct kit_series *series, const struct wg_run_result *result) {
     char name[NAME_BYTES];
     name_run(series, series->taken, name);
-    json_t *reports = kit_feedback_take(&series->bench->target, name);
+    json_t *reports = kit_feedback_take(&series->command->target, name);
     for (size_t i = 0; i < json_array_size(reports); i++) {
         restore_original(json_array_get(reports, i), series->oldest->plan.rewrite);
     }

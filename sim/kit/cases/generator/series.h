@@ -17,12 +17,12 @@ enum kit_variation { KIT_VARY_NONE, KIT_VARY_SOME, KIT_VARY_ALL };
 struct kit_series;
 
 /* Its scenarios are called NAME-1 and so on. `name` is borrowed. */
-struct kit_series *kit_series_new(struct cli_bench *bench, const char *name,
+struct kit_series *kit_series_new(struct kit_command *command, const char *name,
                                   enum kit_variation variation);
 void kit_series_free(struct kit_series *series);
 /* Whether the next plan needs a result that has not been taken yet. */
 bool kit_series_must_wait(const struct kit_series *series);
-/* Writes the next plan as a job. false: the bench has stopped. */
+/* Writes the next plan as a job. false: the command has stopped. */
 bool kit_series_next(struct kit_series *series, struct cli_job *ret_job);
 /* Learns from the result of the oldest plan, and hands that plan over. */
 struct kit_plan kit_series_take(struct kit_series *series, const struct wg_run_result *result);

@@ -128,21 +128,21 @@ static void add_reported(struct kit_target *target, const char *scenario) {
 }
 
 /* Most comparisons are not in `configure`. The case `steady` reports a failure of such a run. */
-static void observe_settings(struct cli_bench *bench) {
+static void observe_settings(struct kit_command *command) {
     static const struct kit_case brief = {.workload = "rate: 2/s, until: 3s"};
-    struct kit_plan plan = {.keys = kit_case_keys(&brief, &bench->target), .seed = bench->seed};
+    struct kit_plan plan = {.keys = kit_case_keys(&brief, &command->target), .seed = command->seed};
     struct cli_job job;
-    kit_feedback_request(&bench->target, SETTINGS_RUN);
-    if (cli_bench_job(bench, &plan, SETTINGS_RUN, false, &job)) {
-        cli_bench_run(bench, &(struct cli_sweep){.jobs = &job, .job_count = 1});
+    kit_feedback_request(&command->target, SETTINGS_RUN);
+    if (kit_command_job(command, &plan, SETTINGS_RUN, false, &job)) {
+        kit_command_run(command, &(struct cli_sweep){.jobs = &job, .job_count = 1});
     }
-    add_reported(&bench->target, SETTINGS_RUN);
-    cli_bench_job_done(&job, false);
+    add_reported(&command->target, SETTINGS_RUN);
+    kit_command_job_done(&job, false);
     kit_plan_done(&plan);
 }
 
-static int add_automatic(struct cli_bench *bench, json_t *choices) {
-    const struct kit_target *target = &bench->target;
+static int add_automatic(struct kit_command *command, json_t *choices) {
+    const struct kit_target *target = &command->target;
     const char *name;
     json_t *values;
     if (json_object_size(target->settings) == 0) {
@@ -155,7 +155,7 @@ static int add_automatic(struct cli_bench *bench, json_t *choices) {
                                "delete shared data: use --database without --disposable, or "
                                "${run.folder}");
     }
-    observe_settings(bench);
+    observe_settings(command);
     json_object_foreach(target->settings, name, values) {
         if (kit_key_in(target, choices, name) == NULL) {
             json_object_set(choices, name, values);
@@ -166,9 +166,9 @@ static int add_automatic(struct cli_bench *bench, json_t *choices) {
 
 /* --- variants --------------------------------------------------------------------------------- */
 
-static void report_rejection(struct cli_bench *bench, const json_t *variant,
+static void report_rejection(struct kit_command *command, const json_t *variant,
                              const struct cli_job *job) {
-    bench->rejected_variants++;
+    command->rejected_variants++;
     char *text = kit_variant_text(variant);
     fprintf(stderr, "waggle: %s is left out: ", text);
     wg_print_safe(job->result.error != NULL ? job->result.error : "it is not valid", stderr);
@@ -177,34 +177,34 @@ static void report_rejection(struct cli_bench *bench, const json_t *variant,
 }
 
 /* Moves those that the exporter does not reject to the target. A crash is no rejection. */
-static void keep_accepted(struct cli_bench *bench, struct kit_plan plan, json_t *variants) {
+static void keep_accepted(struct kit_command *command, struct kit_plan plan, json_t *variants) {
     struct cli_sweep sweep = {.activity = "configuring the exporter of"};
     sweep.jobs = sim_must_zeros(json_array_size(variants) * sizeof *sweep.jobs);
     while (sweep.job_count < json_array_size(variants)) {
         struct cli_job *job = &sweep.jobs[sweep.job_count];
         plan.variant = json_array_get(variants, sweep.job_count);
         char *name = cli_text("variant-%u", sweep.job_count + 1);
-        if (cli_bench_job(bench, &plan, name, false, job)) {
+        if (kit_command_job(command, &plan, name, false, job)) {
             job->validate = true;
             sweep.job_count++;
         } else {
-            report_rejection(bench, plan.variant, job);
-            cli_bench_job_done(job, false);
+            report_rejection(command, plan.variant, job);
+            kit_command_job_done(job, false);
             json_array_remove(variants, sweep.job_count);
         }
         free(name);
     }
     if (sweep.job_count > 0) {
-        cli_bench_run(bench, &sweep);
+        kit_command_run(command, &sweep);
     }
     for (uint32_t i = 0; i < sweep.job_count; i++) {
         const struct wg_evidence *evidence = sweep.jobs[i].result.evidence;
         if (sweep.jobs[i].status == SIM_RUN_OK || (evidence != NULL && evidence->is_native)) {
-            json_array_append(bench->target.variants, json_array_get(variants, i));
+            json_array_append(command->target.variants, json_array_get(variants, i));
         } else {
-            report_rejection(bench, json_array_get(variants, i), &sweep.jobs[i]);
+            report_rejection(command, json_array_get(variants, i), &sweep.jobs[i]);
         }
-        cli_bench_job_done(&sweep.jobs[i], false);
+        kit_command_job_done(&sweep.jobs[i], false);
     }
     free(sweep.jobs);
     json_decref(variants);
@@ -243,23 +243,23 @@ static json_t *combinations(const json_t *singles, uint64_t seed) {
     return variants;
 }
 
-int kit_variants_make(struct cli_bench *bench, struct kit_plan plan) {
-    struct kit_target *target = &bench->target;
+int kit_variants_make(struct kit_command *command, struct kit_plan plan) {
+    struct kit_target *target = &command->target;
     json_t *choices = sim_must(json_object());
     int status = CLI_OK;
     target->settings = sim_must(json_object());
-    add_reported(target, CLI_BENCH_TARGET);
-    for (const char **option = bench->vary; *option != NULL && status == CLI_OK; option++) {
+    add_reported(target, KIT_COMMAND_TARGET);
+    for (const char **option = command->vary; *option != NULL && status == CLI_OK; option++) {
         status = add_listed(target, *option, choices);
     }
-    if (status == CLI_OK && bench->varies_settings) {
-        status = add_automatic(bench, choices);
+    if (status == CLI_OK && command->varies_settings) {
+        status = add_automatic(command, choices);
     }
     if (status == CLI_OK && json_object_size(choices) > 0) {
         target->variants = sim_must(json_array());
-        keep_accepted(bench, plan, single_changes(choices));
-        keep_accepted(bench, plan, combinations(target->variants, bench->seed));
+        keep_accepted(command, plan, single_changes(choices));
+        keep_accepted(command, plan, combinations(target->variants, command->seed));
     }
     json_decref(choices);
-    return cli_worse(status, bench->stopped);
+    return cli_worse(status, command->stopped);
 }

@@ -7,7 +7,7 @@
 
 /* Sets the target's `variants` from the options and its `settings`, without those that `configure`
  * rejects. `plan` is one without load. Returns an exit code. */
-int kit_variants_make(struct cli_bench *bench, struct kit_plan plan);
+int kit_variants_make(struct kit_command *command, struct kit_plan plan);
 /* Such as `batch=1 compress=true`; to be freed. */
 char *kit_variant_text(const json_t *variant);
 /* An array of the names of the settings that none of the first `tried` variants changes. */

@@ -230,15 +230,15 @@ static void store_openings(struct seeder *seeder) {
     }
 }
 
-bool kit_seed_corpus(const struct cli_bench *bench, const char *folder) {
-    const struct kit_target *target = &bench->target;
+bool kit_seed_corpus(const struct kit_command *command, const char *folder) {
+    const struct kit_target *target = &command->target;
     struct seeder seeder = {target, folder, json_object(), json_array(), 0};
     seeder.error = cli_make_folders(folder) ? 0 : errno;
     add_scenario_records(&seeder);
     if (target->history != NULL) {
         read_history(&seeder, target->history);
     }
-    bool has_history = kit_visit_simulated_history(bench, note_simulated, &seeder);
+    bool has_history = kit_visit_simulated_history(command, note_simulated, &seeder);
     if (!target->log_only) {
         store_kinds(&seeder);
     }

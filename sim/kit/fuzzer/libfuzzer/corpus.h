@@ -16,6 +16,6 @@ bool kit_check_inputs(const struct kit_target *target, const char *path);
  * caller frees, or NULL with errno set. */
 char *kit_store_life(const char *folder, const char *prefix, const struct kit_life *life);
 /* Adds lives made of the histories and the user's records. false after a message. */
-bool kit_seed_corpus(const struct cli_bench *bench, const char *folder);
+bool kit_seed_corpus(const struct kit_command *command, const char *folder);
 
 #endif

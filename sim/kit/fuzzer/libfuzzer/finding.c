@@ -40,14 +40,14 @@ static struct wg_phrase message_of(const struct kit_keepers *keepers,
     int status = worker->wait_status;
     if (worker->ending == KIT_ENDED_BY_HANG) {
         return wg_phrase("its %s call did not return within %s", call,
-                         wg_span(keepers->bench->run_timeout_ns).text);
+                         wg_span(keepers->command->run_timeout_ns).text);
     }
     if (worker->ending == KIT_ENDED_BY_MEMORY) {
         return wg_phrase("its process grew beyond 2 GiB in its %s call", call);
     }
     if (worker->problem[0] != '\0') {
         struct wg_phrase problem = wg_phrase("%s", worker->problem);
-        sim_secrets_mask_text(keepers->bench->target.source->secrets, problem.text);
+        sim_secrets_mask_text(keepers->command->target.source->secrets, problem.text);
         return problem;
     }
     return WIFSIGNALED(status) ? wg_phrase("the process died of signal %d (%s) in its %s call",
@@ -57,7 +57,7 @@ static struct wg_phrase message_of(const struct kit_keepers *keepers,
 }
 
 static struct ending ending_of(const struct kit_keepers *keepers, const struct kit_worker *worker) {
-    const struct sim_exporter_options *exporter = keepers->bench->target.exporter;
+    const struct sim_exporter_options *exporter = keepers->command->target.exporter;
     struct ending ending = {worker->ending, sim_must_zeros(sizeof *ending.evidence),
                             .call = sim_plugin_call_name(worker->call_kind)};
     char *log = kit_keepers_log(keepers, worker);
@@ -99,13 +99,13 @@ static bool recurs(struct kit_keepers *keepers, const struct kit_life *life, enu
                    struct ending *known) {
     char path[PATH_MAX];
     struct text text = {0};
-    cli_bench_path(keepers->bench, "candidate.life", path);
+    kit_command_path(keepers->command, "candidate.life", path);
     kit_life_write(life, &text);
     cli_replace_file(path, text.ptr, text.len);
     text_free(&text);
     kit_keepers_assign(keepers, 0, task, path, 0, 1);
     const struct kit_worker *failed =
-        keepers->bench->stopped == 0 ? kit_keepers_run(keepers, 1) : NULL;
+        keepers->command->stopped == 0 ? kit_keepers_run(keepers, 1) : NULL;
     remove(path);
     if (failed == NULL) {
         return false;
@@ -136,7 +136,7 @@ enum { SHRINKING_RUNS = 1000, SHRINKING_HANGS = 4 }; /* without --shrink; a hang
 
 static bool has_time(const struct shrinker *s) {
     return *s->runs_left > 0 && cli_monotonic_ns() < s->deadline_ns &&
-           s->keepers->bench->stopped == 0;
+           s->keepers->command->stopped == 0;
 }
 
 static bool adopts(const struct shrinker *s, const struct kit_life *smaller) {
@@ -159,7 +159,7 @@ static bool may_remove(const struct shrinker *s, uint32_t from, uint32_t end) {
         leaves_gap |= is_record && has_record && i >= end;
         has_record |= is_record && i < end;
     }
-    return !leaves_gap || !s->keepers->bench->target.log_only;
+    return !leaves_gap || !s->keepers->command->target.log_only;
 }
 
 static void remove_steps(const struct shrinker *s) {
@@ -189,7 +189,7 @@ static void lower_count(const struct shrinker *s, uint32_t index) {
 /* The step's text with that edited field reset, if the life still fails with it; else NULL. */
 static char *failing_reset(const struct shrinker *s, uint32_t index, size_t field, bool is_small) {
     json_t *record = kit_life_json_in(&s->life->steps[index]);
-    uint32_t protocol = kit_protocol_of(&s->keepers->bench->target);
+    uint32_t protocol = kit_protocol_of(&s->keepers->command->target);
     if (!has_time(s) || !kit_reset_edited_field(record, protocol, field, is_small)) {
         json_decref(record);
         return NULL;
@@ -226,12 +226,13 @@ static char *reset_fields(const struct shrinker *s, uint32_t index) {
 static bool shrink(struct kit_keepers *keepers, struct kit_life_finding *finding,
                    struct ending *ending) {
     struct kit_life *life = &finding->life;
-    const struct cli_bench *bench = keepers->bench;
-    uint32_t runs_left = bench->counts_shrinking ? SHRINKING_RUNS : UINT32_MAX;
-    if (bench->counts_shrinking && ending->kind == KIT_ENDED_BY_HANG) {
+    const struct kit_command *command = keepers->command;
+    uint32_t runs_left = command->counts_shrinking ? SHRINKING_RUNS : UINT32_MAX;
+    if (command->counts_shrinking && ending->kind == KIT_ENDED_BY_HANG) {
         runs_left = SHRINKING_HANGS;
     }
-    struct shrinker s = {keepers, life, ending, cli_monotonic_ns() + bench->shrink_ns, &runs_left};
+    struct shrinker s = {keepers, life, ending, cli_monotonic_ns() + command->shrink_ns,
+                         &runs_left};
     struct kit_life original = *life;
     if (!has_time(&s)) {
         return false;
@@ -279,9 +280,9 @@ static void confirm_and_shrink(struct kit_keepers *keepers, struct kit_life_find
                                struct ending *ending) {
     struct wg_run_result *result = &finding->job.result;
     while (result->retries < CONFIRMATIONS && result->retries_alike == 0 &&
-           keepers->bench->stopped == 0) {
+           keepers->command->stopped == 0) {
         result->retries_alike += recurs(keepers, &finding->life, KIT_REPLAY, ending);
-        result->retries += keepers->bench->stopped == 0;
+        result->retries += keepers->command->stopped == 0;
     }
     if (finding->path != NULL) {
         return;
@@ -290,7 +291,7 @@ static void confirm_and_shrink(struct kit_keepers *keepers, struct kit_life_find
                           shrink(keepers, finding, ending);
     struct text text = {0};
     kit_life_write(&finding->life, &text);
-    finding->path = cli_text("%s/" FINDING_FILE, keepers->bench->folder);
+    finding->path = cli_text("%s/" FINDING_FILE, keepers->command->folder);
     cli_replace_file(finding->path, text.ptr, text.len);
     text_free(&text);
 }
@@ -314,7 +315,7 @@ void kit_examine_ending(struct kit_keepers *keepers, const struct kit_worker *wo
         return;
     }
     text_put(&ret_finding->text, (text_view){worker->input, worker->input_len});
-    kit_life_read(&keepers->bench->target, text_all(&ret_finding->text), &ret_finding->life,
+    kit_life_read(&keepers->command->target, text_all(&ret_finding->text), &ret_finding->life,
                   &converted, why);
     if (converted.len > 0) {
         text_free(&ret_finding->text);
@@ -324,7 +325,7 @@ void kit_examine_ending(struct kit_keepers *keepers, const struct kit_worker *wo
     confirm_and_shrink(keepers, ret_finding, &ending);
     const char *report = sim_native_report_in(ending.output);
     report = report != NULL ? report : ending.output;
-    ret_finding->log = cli_text("%s/" REPORT_FILE, keepers->bench->folder);
+    ret_finding->log = cli_text("%s/" REPORT_FILE, keepers->command->folder);
     cli_replace_file(ret_finding->log, report, strlen(report));
     set_violation(result, &ending);
     ending_done(&ending);

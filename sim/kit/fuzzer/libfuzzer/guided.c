@@ -18,22 +18,22 @@
 enum { LIVES_OF_PLAN = 4 };
 enum { LEAST_OF_LOADING = 4 }; /* a round mutates so many times as long as its corpus took */
 
-bool kit_guided_open(struct kit_guided *guided, struct cli_bench *bench) {
+bool kit_guided_open(struct kit_guided *guided, struct kit_command *command) {
     char queue[PATH_MAX];
-    kit_keepers_init(&guided->keepers, bench);
+    kit_keepers_init(&guided->keepers, command);
     guided->told_ns = cli_monotonic_ns();
-    if (bench->replay != NULL) {
+    if (command->replay != NULL) {
         return true;
     }
-    cli_bench_path(bench, KIT_QUEUE_FOLDER, queue);
-    cli_bench_path(bench, "corpus", guided->corpus);
-    if (bench->corpus != NULL) {
-        snprintf(guided->corpus, sizeof guided->corpus, "%s", bench->corpus);
+    kit_command_path(command, KIT_QUEUE_FOLDER, queue);
+    kit_command_path(command, "corpus", guided->corpus);
+    if (command->corpus != NULL) {
+        snprintf(guided->corpus, sizeof guided->corpus, "%s", command->corpus);
     }
-    if (bench->corpus != NULL && bench->target.history != NULL) {
-        kit_warn_of_production_data(bench->corpus);
+    if (command->corpus != NULL && command->target.history != NULL) {
+        kit_warn_of_production_data(command->corpus);
     }
-    return cli_make_folders(queue) && kit_seed_corpus(bench, guided->corpus);
+    return cli_make_folders(queue) && kit_seed_corpus(command, guided->corpus);
 }
 
 static void show_progress(struct kit_guided *guided, int64_t now) {
@@ -100,7 +100,7 @@ bool kit_guided_fuzz(struct kit_guided *guided, int64_t ns, int64_t deadline_ns,
     struct kit_keepers *keepers = &guided->keepers;
     uint32_t all = keepers->board->worker_count;
     uint32_t count = most_inputs < all ? (uint32_t)most_inputs : all;
-    uint64_t seed = wg_hash_mix(keepers->bench->seed, guided->rounds++);
+    uint64_t seed = wg_hash_mix(keepers->command->seed, guided->rounds++);
     for (uint32_t i = 0; i < all; i++) {
         kit_keepers_assign(keepers, i, KIT_FUZZ, guided->corpus, wg_hash_mix(seed, i),
                            most_inputs / count + (i < most_inputs % count));
@@ -115,28 +115,28 @@ bool kit_guided_fuzz(struct kit_guided *guided, int64_t ns, int64_t deadline_ns,
 
 bool kit_guided_replay(struct kit_guided *guided) {
     struct kit_keepers *keepers = &guided->keepers;
-    if (keepers->bench->debugs_replay) { /* what happens in the debugger decides nothing */
-        kit_keepers_assign(keepers, 0, KIT_REPLAY, keepers->bench->replay, 0, UINT64_MAX);
+    if (keepers->command->debugs_replay) { /* what happens in the debugger decides nothing */
+        kit_keepers_assign(keepers, 0, KIT_REPLAY, keepers->command->replay, 0, UINT64_MAX);
         keepers->debugs = true;
         kit_keepers_run(keepers, 1);
         keepers->debugs = false;
     }
-    kit_keepers_assign(keepers, 0, KIT_TRY, keepers->bench->replay, 0, UINT64_MAX);
-    return keepers->bench->stopped == 0 && run_workers(guided, 1);
+    kit_keepers_assign(keepers, 0, KIT_TRY, keepers->command->replay, 0, UINT64_MAX);
+    return keepers->command->stopped == 0 && run_workers(guided, 1);
 }
 
 bool kit_guided_next_plan(struct kit_guided *guided, struct kit_plan *ret_plan) {
-    const struct cli_bench *bench = guided->keepers.bench;
+    const struct kit_command *command = guided->keepers.command;
     uint32_t added = 0;
-    *ret_plan = kit_plan_for_lives(&bench->target, ++guided->plans);
+    *ret_plan = kit_plan_for_lives(&command->target, ++guided->plans);
     while (added < LIVES_OF_PLAN && guided->dequeued < guided->keepers.board->queued) {
-        char *path = cli_text("%s/" KIT_QUEUE_FOLDER "/%u", bench->folder, guided->dequeued++);
+        char *path = cli_text("%s/" KIT_QUEUE_FOLDER "/%u", command->folder, guided->dequeued++);
         char why[KIT_LIFE_WHY_BYTES];
         struct kit_life life;
         size_t len = 0;
         char *text = cli_file_bytes(path, &len);
         added += text != NULL && kit_life_parse((text_view){text, len}, &life, why) &&
-                 kit_plan_add_life(ret_plan, &bench->target, &life);
+                 kit_plan_add_life(ret_plan, &command->target, &life);
         free(text);
         free(path);
     }
@@ -150,7 +150,7 @@ bool kit_guided_next_plan(struct kit_guided *guided, struct kit_plan *ret_plan) 
 void kit_guided_measure(struct kit_guided *guided) {
     if (guided->inputs > 0) {
         guided->lines =
-            kit_count_lines(guided->keepers.board, guided->keepers.bench->target.exporter->path);
+            kit_count_lines(guided->keepers.board, guided->keepers.command->target.exporter->path);
     }
 }
 
@@ -160,10 +160,10 @@ void kit_guided_close(struct kit_guided *guided) {
         return;
     }
     for (uint32_t i = 0; i < guided->keepers.board->queued; i++) {
-        cli_bench_path(guided->keepers.bench, wg_phrase(KIT_QUEUE_FOLDER "/%u", i).text, queue);
+        kit_command_path(guided->keepers.command, wg_phrase(KIT_QUEUE_FOLDER "/%u", i).text, queue);
         remove(queue);
     }
-    cli_bench_path(guided->keepers.bench, KIT_QUEUE_FOLDER, queue);
+    kit_command_path(guided->keepers.command, KIT_QUEUE_FOLDER, queue);
     rmdir(queue);
     kit_life_finding_done(&guided->finding);
     kit_keepers_done(&guided->keepers);

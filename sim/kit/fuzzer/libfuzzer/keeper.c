@@ -75,7 +75,7 @@ static char *path_of_descriptor(int fd) {
 
 static void become_process(const struct kit_keepers *keepers, uint32_t index, int plugin_file) {
     const struct kit_worker *worker = &keepers->board->workers[index];
-    const char *plugin = keepers->bench->target.exporter->path;
+    const char *plugin = keepers->command->target.exporter->path;
     char scenario[PATH_MAX], *self = sim_must(realpath("/proc/self/exe", NULL));
     preload_runtime(keepers->board);
     /* LD_PRELOAD has no way to write a space or a colon. */
@@ -86,7 +86,7 @@ static void become_process(const struct kit_keepers *keepers, uint32_t index, in
     setenv(WG_COPIES_VARIABLE, WG_COPIES_NONE, 1);
     setenv(SIM_CHILD_FOLDER, worker->folder, 1);
     set_sanitizer_options(worker->task, keepers->debugs);
-    cli_bench_path(keepers->bench, CLI_BENCH_TARGET ".yaml", scenario);
+    kit_command_path(keepers->command, KIT_COMMAND_TARGET ".yaml", scenario);
     char *board = path_of_descriptor(keepers->board_file), *number = cli_text("%u", index);
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (keepers->debugs) {
@@ -133,7 +133,7 @@ static void end_for(const struct keeper *k, enum kit_ending ending, int signal_n
 
 static void check_limits(struct keeper *k, int64_t now) {
     struct kit_worker *worker = k->worker;
-    int64_t limit = k->keepers->bench->run_timeout_ns;
+    int64_t limit = k->keepers->command->run_timeout_ns;
     if (worker->calls != k->seen_calls || worker->ending == KIT_ENDED_OUTSIDE) {
         k->seen_calls = worker->calls;
         k->progress_ns = now;
@@ -192,7 +192,7 @@ static void watch(struct keeper *k) {
 }
 
 static void start_and_watch(struct keeper *k, uint32_t index) {
-    const struct kit_target *target = &k->keepers->bench->target;
+    const struct kit_target *target = &k->keepers->command->target;
     int ends[2] = {-1, -1}, plugin = open(target->exporter->path, O_RDONLY | O_CLOEXEC);
     if (kit_sink_server_keeps_data(k->server) && socketpair(AF_UNIX, SOCK_STREAM, 0, ends) != 0) {
         sim_fatal("no sockets for the process of the fuzzer");
@@ -222,11 +222,11 @@ static void become_keeper(const struct kit_keepers *keepers, uint32_t index) {
     signal(SIGPIPE, SIG_IGN);
     prctl(PR_SET_PDEATHSIG, SIGTERM);
     /* Each input creates and removes its files. A database server's copy needs no such folder. */
-    if (!keepers->bench->target.exporter->sink.has_proxy && access(MEMORY_FOLDER, W_OK) == 0) {
+    if (!keepers->command->target.exporter->sink.has_proxy && access(MEMORY_FOLDER, W_OK) == 0) {
         setenv("TMPDIR", MEMORY_FOLDER, 0);
     }
     k.log = open(log, O_WRONLY | O_CREAT | O_TRUNC | O_APPEND | O_CLOEXEC, 0666);
-    if (kit_sink_server_open(&keepers->bench->target, k.worker, &k.server)) {
+    if (kit_sink_server_open(&keepers->command->target, k.worker, &k.server)) {
         start_and_watch(&k, index);
     } else {
         k.worker->ending = KIT_ENDED_BY_SETUP;
@@ -237,13 +237,13 @@ static void become_keeper(const struct kit_keepers *keepers, uint32_t index) {
 
 /* --- the command's side ----------------------------------------------------------------------- */
 
-void kit_keepers_init(struct kit_keepers *keepers, struct cli_bench *bench) {
-    const struct sim_exporter_options *exporter = bench->target.exporter;
+void kit_keepers_init(struct kit_keepers *keepers, struct kit_command *command) {
+    const struct sim_exporter_options *exporter = command->target.exporter;
     bool shares_sink =
         exporter->proxy_port != 0 || exporter->disposable != 0 ||
         (exporter->sink.is_readable && exporter->sink.storage != SIM_STORAGE_PER_RUN);
-    uint32_t count = shares_sink ? 1 : (uint32_t)bench->workers;
-    *keepers = (struct kit_keepers){.bench = bench,
+    uint32_t count = shares_sink ? 1 : (uint32_t)command->workers;
+    *keepers = (struct kit_keepers){.command = command,
                                     .board_bytes = sizeof(struct kit_board) +
                                                    count * sizeof(struct kit_worker),
                                     .board_file = memfd_create("waggle-fuzz-board", MFD_CLOEXEC),
@@ -256,10 +256,10 @@ void kit_keepers_init(struct kit_keepers *keepers, struct cli_bench *bench) {
                         keepers->board_file, 0);
     struct kit_board *board = keepers->board = sim_must(memory == MAP_FAILED ? NULL : memory);
     board->worker_count = count;
-    board->filter = bench->target.traits.filter;
-    board->is_log_only = bench->target.log_only;
-    board->checks_leaks = !bench->ignores_leaks;
-    snprintf(board->folder, sizeof board->folder, "%s", bench->folder);
+    board->filter = command->target.traits.filter;
+    board->is_log_only = command->target.log_only;
+    board->checks_leaks = !command->ignores_leaks;
+    snprintf(board->folder, sizeof board->folder, "%s", command->folder);
 }
 
 void kit_keepers_done(struct kit_keepers *keepers) {
@@ -283,7 +283,7 @@ void kit_keepers_assign(const struct kit_keepers *keepers, uint32_t worker, enum
 
 char *kit_keepers_log(const struct kit_keepers *keepers, const struct kit_worker *worker) {
     ptrdiff_t index = worker - keepers->board->workers;
-    return cli_text("%s/%s%s.txt", keepers->bench->folder,
+    return cli_text("%s/%s%s.txt", keepers->command->folder,
                     worker->task == KIT_FUZZ ? "libfuzzer" : "replay",
                     index == 0 ? "" : wg_phrase("-%td", index + 1).text);
 }
@@ -334,7 +334,7 @@ struct kit_worker *kit_keepers_run(struct kit_keepers *keepers, uint32_t count) 
     sigaction(SIGTERM, &on_term, NULL);
     free(pids);
     if (caught_signal != 0) {
-        keepers->bench->stopped = caught_signal == SIGINT ? CLI_INTERRUPTED : CLI_TERMINATED;
+        keepers->command->stopped = caught_signal == SIGINT ? CLI_INTERRUPTED : CLI_TERMINATED;
     }
     return caught_signal != 0 ? NULL : failed;
 }

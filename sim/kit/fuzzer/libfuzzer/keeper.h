@@ -10,7 +10,7 @@ extern const unsigned char kit_fuzz_library[];
 extern const size_t kit_fuzz_library_size;
 
 struct kit_keepers {
-    struct cli_bench *bench;
+    struct kit_command *command;
     struct kit_board *board;
     size_t board_bytes;
     int board_file, hook_file;
@@ -21,14 +21,14 @@ struct kit_keepers {
     void *ctx;
 };
 
-/* Makes a board for as many workers as the bench has, or for one if they would share a sink. */
-void kit_keepers_init(struct kit_keepers *keepers, struct cli_bench *bench);
+/* Makes a board for as many workers as the command has, or for one if they would share a sink. */
+void kit_keepers_init(struct kit_keepers *keepers, struct kit_command *command);
 void kit_keepers_done(struct kit_keepers *keepers);
 /* Gives a worker its task, and clears what it has reported. */
 void kit_keepers_assign(const struct kit_keepers *keepers, uint32_t worker, enum kit_task task,
                         const char *path, uint64_t seed, uint64_t most_inputs);
 /* Runs the first `count` workers until all have ended. Returns the first that has not ended well,
- * or NULL. After a signal, the bench has stopped and the result is NULL. */
+ * or NULL. After a signal, the command has stopped and the result is NULL. */
 struct kit_worker *kit_keepers_run(struct kit_keepers *keepers, uint32_t count);
 /* The file with all that the worker's process has printed, to be freed. */
 char *kit_keepers_log(const struct kit_keepers *keepers, const struct kit_worker *worker);

@@ -34,7 +34,7 @@ static char *symbolize(const uint32_t *offsets, uint32_t count, const char *plug
 }
 
 /* Marks the edge that leads to the call at `address`. */
-static void mark_edge_before(const struct kit_board *board, uint32_t address, bool *marks) {
+static void mark_edge_before(const struct kit_board *board, uint32_t address, bool *results) {
     const uint32_t *offsets = board->edge_offsets;
     uint32_t nearest = board->edge_count;
     for (uint32_t i = 0; i < board->edge_count; i++) {
@@ -43,7 +43,7 @@ static void mark_edge_before(const struct kit_board *board, uint32_t address, bo
             nearest = i;
         }
     }
-    marks[nearest] = true;
+    results[nearest] = true;
 }
 
 /* For each edge, whether it only reports undefined behaviour. To be freed. */

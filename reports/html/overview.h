@@ -1,5 +1,5 @@
-/* The summary (reports/overview/overview.h) at the top of a page. The caller writes the subject above the
- * headline, and may describe what was tested between the headline and the rows. */
+/* The summary (reports/overview/overview.h) at the top of a page. The caller writes the subject
+ * above the headline, and may describe what was tested between the headline and the rows. */
 #ifndef WG_REPORTS_HTML_OVERVIEW_H
 #define WG_REPORTS_HTML_OVERVIEW_H
 

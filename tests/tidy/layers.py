@@ -41,7 +41,7 @@ LAYERS = {
     "exporters/stdio": EXPORTER,
     "exporters/clock-hook": [],
     "exporters/fuzz-hook": [],
-    "exporters/harness": [],
+    "exporters/harness": [API],
     "exporters/loader": None,
     "exporters/process": None,
     "reports": ["sim/base"],
@@ -133,7 +133,7 @@ GROUPS = {
     ],
     "cli": [
         "base/", "os/", "judges/", "world/", "sinks/database", "exporter_host/", "run/", "zeebe/",
-        "scenario/", "sweep/", "kit/",
+        "scenario/", "sweep/", "kit/", "storage_checks/",
     ],
 }
 ORDER = list(LAYERS)

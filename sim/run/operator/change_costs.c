@@ -1,4 +1,5 @@
-/* Measures what each change of the cluster costs (reports/figures/cluster_changes.h). It only listens. */
+/* Measures what each change of the cluster costs (reports/figures/cluster_changes.h). It only
+ * listens. */
 #include "sim/run/operator/scaling.h"
 
 #include "reports/figures/cluster_changes.h"

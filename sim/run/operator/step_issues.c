@@ -1,5 +1,5 @@
-/* Finds the steps that were not simulated, failed or were delayed (reports/verdict/steps.h), from their
- * responses and from what the operator saw where there is no response. */
+/* Finds the steps that were not simulated, failed or were delayed (reports/verdict/steps.h), from
+ * their responses and from what the operator saw where there is no response. */
 #include "reports/fields.h"
 #include "reports/verdict/steps.h"
 #include "sim/run/operator/parts.h"

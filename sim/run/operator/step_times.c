@@ -1,5 +1,5 @@
-/* Measures how long each step takes (reports/figures/step_times.h), and counts each broker's leaders after
- * the steps that move them. It only listens. */
+/* Measures how long each step takes (reports/figures/step_times.h), and counts each broker's
+ * leaders after the steps that move them. It only listens. */
 #include "reports/figures/availability.h"
 #include "reports/step_label.h"
 #include "reports/figures/step_times.h"

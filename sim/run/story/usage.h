@@ -1,5 +1,5 @@
-/* Measures a run's usage (reports/figures/usage.h) in constant memory: once a second, as brokers check
- * their free space, and whenever a log is about to shrink. It only listens. */
+/* Measures a run's usage (reports/figures/usage.h) in constant memory: once a second, as brokers
+ * check their free space, and whenever a log is about to shrink. It only listens. */
 #ifndef SIM_STORY_USAGE_H
 #define SIM_STORY_USAGE_H
 

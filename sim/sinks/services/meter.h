@@ -1,6 +1,6 @@
-/* Measures how one exporter's sink grows (reports/figures/growth.h). Sinks report what they store, with the
- * position of the record that caused it. Only the records that were committed under the load count,
- * whenever they arrive, so neither flush intervals nor outages distort the rates.
+/* Measures how one exporter's sink grows (reports/figures/growth.h). Sinks report what they store,
+ * with the position of the record that caused it. Only the records that were committed under the
+ * load count, whenever they arrive, so neither flush intervals nor outages distort the rates.
  *
  * The functions for sinks accept NULL, which is the meter of a reference run. */
 #ifndef SIM_SERVICES_METER_H

@@ -110,22 +110,47 @@ if(PROJECT_IS_TOP_LEVEL)
   pkg_check_modules(SQLITE IMPORTED_TARGET sqlite3) # an example exporter stores in it
 endif()
 
-# wg_library(name [SOURCES f.c ...] [DEPS target ...]): one stage or folder of the house.
+if(WG_LTO AND CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT WG_PROFILE)
+  set(WG_OPTIMIZE_BY_LIBRARY ON)
+else()
+  set(WG_OPTIMIZE_BY_LIBRARY OFF)
+endif()
+
+# wg_optimize(target [OPTIMIZE 1|2] [BUSY_IN_TESTS])
+# The first release build is a user's first wait, so only the inner loops of a run keep -O3. OPTIMIZE 2 is for the
+# rest of a run, and 1 for code that works before and after it, or mostly waits for other processes.
+# WG_QUICK_BUILD optimises only what is BUSY_IN_TESTS. The rest compiles two to five times as fast that way.
+function(wg_optimize target)
+  cmake_parse_arguments(ARG "BUSY_IN_TESTS" "OPTIMIZE" "" ${ARGN})
+  if(WG_QUICK_BUILD AND NOT ARG_BUSY_IN_TESTS)
+    target_compile_options(${target} PRIVATE -O0)
+  endif()
+  if(WG_OPTIMIZE_BY_LIBRARY AND ARG_OPTIMIZE)
+    target_compile_options(${target} PRIVATE -O${ARG_OPTIMIZE})
+    if(ARG_OPTIMIZE EQUAL 1)
+      set_target_properties(${target} PROPERTIES INTERPROCEDURAL_OPTIMIZATION OFF)
+    endif()
+  endif()
+endfunction()
+
+# wg_library(name [wg_optimize's arguments] [SOURCES f.c ...] [DEPS target ...]): one stage or folder.
 function(wg_library name)
   cmake_parse_arguments(ARG "" "" "SOURCES;DEPS" ${ARGN})
   add_library(${name} STATIC ${ARG_SOURCES})
   target_include_directories(${name} PUBLIC ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/engine/include)
   target_link_libraries(${name} PUBLIC ${ARG_DEPS})
+  wg_optimize(${name} ${ARG_UNPARSED_ARGUMENTS})
   set_property(GLOBAL APPEND PROPERTY WG_LIBRARIES ${name})
 endfunction()
 
-# wg_folder_library(name [SUBFOLDERS f ...] [EXCEPT f.c ...] [DEPS target ...]): all sources of this folder.
+# wg_folder_library(name [wg_optimize's arguments] [SUBFOLDERS f ...] [EXCEPT f.c ...] [DEPS target ...]): all
+# sources of this folder.
 function(wg_folder_library name)
   cmake_parse_arguments(ARG "" "" "SUBFOLDERS;EXCEPT;DEPS" ${ARGN})
   list(TRANSFORM ARG_SUBFOLDERS APPEND "/*.c")
   file(GLOB sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.c ${ARG_SUBFOLDERS})
   list(REMOVE_ITEM sources "" ${ARG_EXCEPT})
-  wg_library(${name} SOURCES ${sources} DEPS ${ARG_DEPS})
+  wg_library(${name} ${ARG_UNPARSED_ARGUMENTS} SOURCES ${sources} DEPS ${ARG_DEPS})
 endfunction()
 
 # wg_link_as_is(target): no link-time optimisation of its own code. For tests, whose speed does not matter.
@@ -195,35 +220,7 @@ add_subdirectory(reports)
 add_subdirectory(sim)
 get_property(libraries GLOBAL PROPERTY WG_LIBRARIES)
 if(WG_QUICK_BUILD)
-  # Tests spend their time in these. The others compile two to five times as fast without optimisation.
-  set(busy sim_base sim_cluster sim_judges sim_sink_model sim_story sim_world wg_base wg_codec wg_engine
-           wg_exporter_common wg_exporting wg_journal wg_logstream wg_processing wg_raft wg_state wg_stream)
-  foreach(library ${libraries} sim_search_engine)
-    if(NOT library IN_LIST busy)
-      target_compile_options(${library} PRIVATE -O0)
-    endif()
-  endforeach()
   wg_link_as_is(waggle)
-endif()
-if(WG_LTO AND CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT WG_PROFILE)
-  # The first build is a user's first wait, so only the inner loops of a run get -O3.
-  foreach(library sim_exporter_host sim_faults sim_judges sim_observers sim_operator sim_run sim_search_checks
-                  sim_services sim_storage_checks sim_story sim_tools_formats sim_workload wg_audit wg_backup wg_dumps
-                  wg_exporter_camunda wg_exporter_elasticsearch wg_exporter_rdbms wg_feel wg_import wg_processing
-                  wg_snapshot)
-    target_compile_options(${library} PRIVATE -O2)
-  endforeach()
-  file(GLOB inner_loops sim/judges/*.c sim/judges/models/*.c)
-  set_source_files_properties(${inner_loops} TARGET_DIRECTORY sim_judges PROPERTIES COMPILE_OPTIONS -O3)
-  # These work before and after a run, or mostly wait for other processes.
-  foreach(library sim_capacity sim_cli sim_cli_reference sim_database sim_deployment sim_file_faults sim_live
-                  sim_kit_target sim_kit_cases sim_kit_findings sim_kit_summary sim_kit_card sim_kit_fuzzer
-                  sim_os sim_real_sink sim_scenario sim_scenario_bpmn sim_secrets sim_shrink sim_spring sim_store
-                  sim_swarm sim_sweep sim_tcp_proxy sim_tools_backup sim_wire wg_exporter_loader wg_exporter_process
-                  wg_html wg_reports)
-    target_compile_options(${library} PRIVATE -O1)
-    set_target_properties(${library} PROPERTIES INTERPROCEDURAL_OPTIMIZATION OFF)
-  endforeach()
 endif()
 if(WG_UNITY)
   include(packaging/unity.cmake)

@@ -1,6 +1,7 @@
 # In the order of a record's way (see docs/contributing/architecture.md). Stages do not link each other.
 include_directories(.) # internal headers; others see include/ only
-wg_library(wg_base SOURCES base/buf.c base/status.c base/node_options.c base/quirks.c base/crc32c.c base/assert.c
+wg_library(wg_base BUSY_IN_TESTS
+           SOURCES base/buf.c base/status.c base/node_options.c base/quirks.c base/crc32c.c base/assert.c
            base/zeebe_version.c)
 add_subdirectory(codec)
 add_subdirectory(journal)

@@ -1,4 +1,4 @@
-wg_library(wg_processing
+wg_library(wg_processing OPTIMIZE 2 BUSY_IN_TESTS
            SOURCES results.c step.c one_task.c rows.c dispatch.c apply.c apply_job.c deployment.c
                    creation.c element.c models.c timer.c variable.c job.c job_batch.c incident.c due.c errors.c
                    apply_element.c boundary.c multi.c terminate.c user_task.c

@@ -1,1 +1,1 @@
-wg_folder_library(wg_dumps DEPS sim_base)
+wg_folder_library(wg_dumps OPTIMIZE 2 DEPS sim_base)

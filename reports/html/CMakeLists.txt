@@ -6,5 +6,5 @@ foreach(name page.css page.js)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${name})
 endforeach()
 
-wg_folder_library(wg_html DEPS wg_reports)
+wg_folder_library(wg_html OPTIMIZE 1 DEPS wg_reports)
 target_include_directories(wg_html PRIVATE ${CMAKE_CURRENT_BINARY_DIR})

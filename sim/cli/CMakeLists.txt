@@ -1,4 +1,5 @@
-wg_folder_library(sim_cli EXCEPT main.c DEPS sim_capacity sim_cli_reference sim_kit_fuzzer sim_live sim_swarm sim_tools_backup sim_tools_formats)
+wg_folder_library(sim_cli OPTIMIZE 1
+                  EXCEPT main.c DEPS sim_capacity sim_cli_reference sim_kit_fuzzer sim_live sim_swarm sim_tools_backup sim_tools_formats)
 # Rows of option tables leave out the subject and the subcommands where they have none.
 target_compile_options(sim_cli PRIVATE -Wno-missing-field-initializers)
 

@@ -1,4 +1,4 @@
-wg_library(search_small_world
+wg_library(search_small_world BUSY_IN_TESTS
            SOURCES small_world.c small_host.c ${PROJECT_SOURCE_DIR}/sim/sinks/services/answer.c
            DEPS sim_search_engine sim_judges wg_codec wg_exporter_elasticsearch wg_exporter_camunda)
 wg_test(search_texts SOURCES test_texts.c DEPS wg_exporter_common)

@@ -1,4 +1,4 @@
-wg_folder_library(sim_kit_fuzzer SUBFOLDERS libfuzzer DEPS sim_kit_card)
+wg_folder_library(sim_kit_fuzzer OPTIMIZE 1 SUBFOLDERS libfuzzer DEPS sim_kit_card)
 set(script ${PROJECT_SOURCE_DIR}/sim/embed_binary.cmake)
 add_custom_command(OUTPUT kit_fuzz_library.c
                    COMMAND ${CMAKE_COMMAND} -DFILE=$<TARGET_FILE:wg_fuzz_hook> -DNAME=kit_fuzz_library

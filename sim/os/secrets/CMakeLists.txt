@@ -1,1 +1,1 @@
-wg_folder_library(sim_secrets DEPS wg_codec wg_exporter_loader)
+wg_folder_library(sim_secrets OPTIMIZE 1 DEPS wg_codec wg_exporter_loader)

@@ -1,1 +1,1 @@
-wg_folder_library(sim_observers DEPS sim_exporter_host)
+wg_folder_library(sim_observers OPTIMIZE 2 DEPS sim_exporter_host)

@@ -1,4 +1,5 @@
-wg_folder_library(sim_database SUBFOLDERS private DEPS sim_os sim_secrets sim_tcp_proxy sim_sink_model wg_base)
+wg_folder_library(sim_database OPTIMIZE 1
+                  SUBFOLDERS private DEPS sim_os sim_secrets sim_tcp_proxy sim_sink_model wg_base)
 add_subdirectory(private/user_name)
 set(script ${PROJECT_SOURCE_DIR}/sim/embed_binary.cmake)
 add_custom_command(OUTPUT sim_user_name_library.c

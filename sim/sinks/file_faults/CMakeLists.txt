@@ -1,1 +1,1 @@
-wg_folder_library(sim_file_faults DEPS sim_os)
+wg_folder_library(sim_file_faults OPTIMIZE 1 DEPS sim_os)

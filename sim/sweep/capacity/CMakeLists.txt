@@ -1,1 +1,1 @@
-wg_folder_library(sim_capacity DEPS sim_sweep)
+wg_folder_library(sim_capacity OPTIMIZE 1 DEPS sim_sweep)

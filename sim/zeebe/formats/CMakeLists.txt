@@ -1,1 +1,1 @@
-wg_folder_library(sim_tools_formats DEPS sim_os wg_audit wg_import wg_journal)
+wg_folder_library(sim_tools_formats OPTIMIZE 2 DEPS sim_os wg_audit wg_import wg_journal)

@@ -9,12 +9,6 @@
 
 enum { RECORDS_MAX = 1 << 20 };
 
-const json_t *wg_zdb_entries(const json_t *dump) {
-    const json_t *entries = json_object_get(dump, "records");
-    entries = entries != NULL ? entries : json_object_get(dump, "data");
-    return json_is_array(entries) ? entries : NULL;
-}
-
 static bool take_number(const json_t *entry, const char *name, uint64_t *ret_number, char *why) {
     const json_t *value = json_object_get(entry, name);
     if (value != NULL && !json_is_integer(value)) {

@@ -11,9 +11,6 @@ struct wg_zdb_entry {
     uint32_t record_count;
 };
 
-/* The array of entries inside a parsed dump (borrowed), or NULL. One entry alone is taken as it is
- * (an NDJSON line): see wg_zdb_entry_import. */
-const json_t *wg_zdb_entries(const json_t *dump);
 /* One entry. False: *why (WG_IMPORT_WHY_BYTES) says what is wrong. */
 bool wg_zdb_entry_import(const json_t *entry, struct wg_zdb_entry *ret_entry, char *why);
 void wg_zdb_entry_free(struct wg_zdb_entry *entry);

@@ -297,10 +297,6 @@ wg_partition_id judge_mirror_segment_of(const struct sim_judges *b, wg_node_id n
     return segment_of_file(b, node, file, &p, &number) ? p : 0;
 }
 
-wg_partition_id judge_mirror_partition(const struct sim_judges *b, wg_node_id node, uint64_t file) {
-    return PARTITION_OF(packed_of(b, node, file));
-}
-
 wg_partition_id judge_mirror_taking(const struct sim_judges *b, wg_node_id node, uint64_t file) {
     uint64_t packed = packed_of(b, node, file);
     bool marker = KIND_OF(packed) == FILE_OTHER && (uint32_t)packed == JUDGE_PATH_SNAPSHOT_MARKER;

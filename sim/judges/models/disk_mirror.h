@@ -67,10 +67,7 @@ static inline const struct judge_mirror_frame *judge_mirror_at(const struct judg
                : NULL;
 }
 
-/* The partition whose segment, snapshot or raft.meta that file is, by the names it was opened by; 0 =
- * another file. */
-wg_partition_id judge_mirror_partition(const struct sim_judges *b, wg_node_id node, uint64_t file);
-/* The same for a segment only. */
+/* The partition whose segment that file is, by the names it was opened by; 0 = another file. */
 wg_partition_id judge_mirror_segment_of(const struct sim_judges *b, wg_node_id node, uint64_t file);
 /* The same for a file of a snapshot that is taken there: its state, its metadata, its checksums; else 0. */
 wg_partition_id judge_mirror_taking(const struct sim_judges *b, wg_node_id node, uint64_t file);

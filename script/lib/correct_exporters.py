@@ -1,5 +1,5 @@
-"""Correct exporters with external storage, as arguments of `waggle plugin`. Each function builds
-its exporter in `out`. They raise unittest.SkipTest if a tool is missing."""
+"""Correct exporters, as arguments of `waggle plugin`. Each function builds its exporter in `out`.
+They raise unittest.SkipTest if a tool is missing."""
 
 from __future__ import annotations
 
@@ -94,4 +94,32 @@ BY_LANGUAGE: dict[str, Callable[[Path], list[str]]] = {
     "python": python_sqlite,
     "go": go_files,
     "java": java_postgres,
+}
+
+
+def plugin_of(out: Path, source: str, *flags: str) -> str:
+    compiler = "c++" if source.endswith(".cpp") else "cc"
+    return compile_plugin(compiler, source, out / (source.replace("/", "-") + ".so"), *flags)
+
+
+def sqlite_example(out: Path) -> list[str]:
+    rows = 'sqlite3 -separator " " "$db" "SELECT partition, position FROM records"'
+    words = [plugin_of(out, "exporters/sqlite/exporter.c", "-lsqlite3")]
+    words += ["--args", '{ folder: "${run.folder}", bulk: 200 }']
+    return [*words, "--contents", f'for db in "${{run.folder}}"/*.db; do {rows}; done']
+
+
+TEMPLATE = "exporters/template"
+# These need no server, and are only fuzzed.
+SMALL: dict[str, Callable[[Path], list[str]]] = {
+    "recorder": lambda _: ["recorder"],
+    "ndjson": lambda _: ["ndjson", "--args", "bulk: { size: 100, delay: 5s }"],
+    "template-c": lambda out: [plugin_of(out, f"{TEMPLATE}/exporter.c"), "--args", "batch: 10"],
+    "template-cpp": lambda out: [plugin_of(out, f"{TEMPLATE}/exporter.cpp")],
+    "template-py": lambda _: ["python3", str(ROOT / TEMPLATE / "python/exporter.py")],
+    "sqlite": sqlite_example,
+    "skips": lambda out: [plugin_of(out, "tests/own-storage/jobs_only.c")],
+    "metadata": lambda out: [plugin_of(out, "tests/kit/buggy.c"), "--args", "bug: none"],
+    "pending": lambda _: ["faulty", "--args", "{ mode: pending, delay: 5ms }"],
+    "acks-late": lambda _: ["faulty", "--args", "{ mode: acks-late, delay: 10s }"],
 }

@@ -70,5 +70,6 @@ class Fuzz(Bench):
         self.assertRegex(said, r"(?s)heap-buffer-overflow.*in copy_worker .*buggy\.c:\d+")
 
     @pytest.mark.campaign  # more exporters and seeds
-    def test_ten_honest_exporters_raise_nothing(self):
-        self.command(0, ROOT / "script/fuzz-honest", "--waggle", WAGGLE, "--minutes", "1")
+    def test_ten_correct_exporters_raise_nothing(self):
+        options = ["--waggle", WAGGLE, "--fuzz-seconds", "6"]
+        self.command(0, ROOT / "script/false-alarms", "small", *options)

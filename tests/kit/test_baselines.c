@@ -5,6 +5,7 @@
 #include "sim/storage_checks/history_file.h"
 #include "sim/storage_checks/mask.h"
 #include "sim/kit/target/known_failures.h"
+#include "sim/kit/cases/accept_known.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -10,7 +10,7 @@
 #include "sim/kit/cases/fault_points.h"
 #include "sim/kit/cases/generator/draw.h"
 #include "sim/kit/cases/case_result.h"
-#include "sim/kit/cases/size_cases.h"
+#include "sim/kit/target/size_limit.h"
 #include "sim/os/files.h"
 #include "sim/run/observers/commits.h"
 #include "sim/scenario/scenario_dump.h"

@@ -129,7 +129,7 @@ GROUPS = {
     "kit": [
         "base/", "os/", "world/spec", "sinks/wire", "exporter_host/", "run/", "scenario/", "sweep/",
         "sinks/database", "sinks/services", "sinks/real_sink", "sinks/tcp_proxy", "world/kernel",
-        "zeebe/formats", "storage_checks/",
+        "zeebe/formats", "storage_checks/", "sinks/search",
     ],
     "cli": [
         "base/", "os/", "judges/", "world/", "sinks/database", "exporter_host/", "run/", "zeebe/",
@@ -138,6 +138,8 @@ GROUPS = {
 }
 ORDER = list(LAYERS)
 PRODUCT = ("engine/", "exporters/", "reports/", "sim/")
+HOOKS = ("exporters/clock-hook/", "exporters/fuzz-hook/")
+REPORTS_MAX = 50
 PUBLIC = "engine/include/waggle/"
 
 
@@ -209,6 +211,8 @@ def check_folders(root):
         f"sim/{name}: the folders of sim/ must be the GROUPS of tests/tidy/layers.py"
         for name in sorted(folders ^ GROUPS.keys())
     ]
+    if sum(entry.is_file() for entry in os.scandir(os.path.join(root, "reports"))) > REPORTS_MAX:
+        findings.append(f"reports: more than {REPORTS_MAX} files are not in a subfolder")
     for name in LAYERS:
         if not os.path.isdir(os.path.join(root, name)):
             findings.append(f"tests/tidy/layers.py: there is no folder {name}")

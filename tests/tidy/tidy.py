@@ -19,6 +19,7 @@ import tempfile
 
 import exemptions
 import layers
+import symbols
 import unused
 import vocabulary
 
@@ -203,7 +204,10 @@ def self_test():
         if not unused.check_unused([obj]):
             print("self-test: an unused file is not found")
             bad += 1
-    print(f"{len(cases) + 4 - bad} passed, {bad} failed")
+        if not symbols.self_test(d):
+            print("self-test: a symbol of a higher layer is not found")
+            bad += 1
+    print(f"{len(cases) + 5 - bad} passed, {bad} failed")
     return bad
 
 
@@ -268,6 +272,8 @@ def main():
     if libs:
         findings += check_engine_symbols([lib for lib in libs if "/engine/" in lib])
         findings += unused.check_unused(libs)
+        objects = symbols.objects_of(root, os.path.commonpath(libs))
+        findings += symbols.check_objects(objects, symbols.names_at_seams(root))
     for finding in findings:
         print(finding)
     if any(": line of " in finding for finding in findings):

@@ -15,6 +15,7 @@
 #include "sim/sinks/real_sink/real_sink.h"
 #include "sim/sinks/search_checks/search_checks.h"
 #include "waggle/base/hash.h"
+#include "sim/sinks/search/search.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -152,6 +153,7 @@ void sim_service_line_open(struct sim_cluster *c) {
     struct sim_services_ports ports = {.scenario = c->scenario,
                                        .choices = c->choices,
                                        .judges = c->judges,
+                                       .search = &sim_search_service,
                                        .search_hooks = &sim_search_checks,
                                        .now = &c->now,
                                        .ctx = c,

@@ -6,5 +6,5 @@ add_library(sim_search_engine OBJECT
             settings.c shards.c source_filter.c summary.c)
 wg_optimize(sim_search_engine)
 target_link_libraries(sim_search_engine PUBLIC wg_exporter_common)
-target_sources(sim_services PRIVATE compare.c copy.c growth.c search.c second_copy.c)
-target_link_libraries(sim_services PUBLIC sim_search_engine)
+wg_library(sim_search OPTIMIZE 2 SOURCES compare.c copy.c growth.c search.c second_copy.c
+           DEPS sim_services sim_search_engine)

@@ -4,6 +4,7 @@
 #include "sim/sinks/search/growth.h"
 #include "sim/sinks/search/second_copy.h"
 #include "sim/sinks/search/hooks.h"
+#include "sim/sinks/search/search.h"
 
 #include <stdlib.h>
 

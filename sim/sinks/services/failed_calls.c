@@ -21,7 +21,7 @@ void sim_failed_calls_note_response(struct sim_services *services,
 
 static bool is_checked(const struct sim_services *services, uint32_t exporter) {
     const char *type = services->ports.scenario->exporters[exporter].type;
-    return sim_service_of(services, exporter)->type == &sim_search_service && type != NULL &&
+    return sim_service_of(services, exporter)->type == services->ports.search && type != NULL &&
            (strcmp(type, "camunda") == 0 || strcmp(type, "elasticsearch") == 0);
 }
 

@@ -17,7 +17,6 @@
 enum { SITE_OWN = 2, SITE_TROUBLE };
 
 static const struct sim_service_type *const types[] = {
-    [SIM_SERVICE_SEARCH] = &sim_search_service,
     [SIM_SERVICE_TABLE] = &sim_table_service,
     [SIM_SERVICE_TOPIC] = &sim_topic_service,
     [SIM_SERVICE_RING] = &sim_ring_service,
@@ -43,8 +42,8 @@ struct sim_services *sim_services_new(const struct sim_services_ports *ports) {
         sim_stream_init(&service->stream, ports->choices, SIM_CONCERN_SINK, FIRST_STREAM + i);
         if (i < scenario->service_count) {
             service->options = &scenario->services[i];
-            service->type = ports->judges != NULL ? types[service->options->kind]
-                                                  : &sim_unchecked_search_service;
+            bool is_search = ports->judges == NULL || service->options->kind == SIM_SERVICE_SEARCH;
+            service->type = is_search ? ports->search : types[service->options->kind];
             service->self = service->type->create(service, service->options);
         }
     }

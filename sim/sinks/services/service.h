@@ -175,9 +175,8 @@ struct sim_service_type {
     void (*purged)(void *self);
 };
 
-extern const struct sim_service_type sim_unchecked_search_service; /* for reference runs */
-extern const struct sim_service_type sim_search_service, sim_table_service, sim_topic_service,
-    sim_ring_service, sim_receiver_service, sim_database_service;
+extern const struct sim_service_type sim_table_service, sim_topic_service, sim_ring_service,
+    sim_receiver_service, sim_database_service;
 
 /* --- what a service may ask of the world ------------------------------------------------------ */
 

@@ -42,7 +42,9 @@ struct sim_services_ports {
     const struct sim_scenario *scenario;
     struct sim_choices *choices;
     struct sim_judges *judges; /* NULL in a reference run, whose only service is a search engine */
-    const struct search_hooks *search_hooks; /* needed if the scenario has a search engine */
+    /* Both are needed if the scenario has a search engine; without `judges`, only the first. */
+    const struct sim_service_type *search;
+    const struct search_hooks *search_hooks;
     const wg_time *now;
     void *ctx;
     int64_t (*wall_ms)(void *ctx);

@@ -20,6 +20,7 @@
 #include "sim/sinks/real_sink/real_sink.h"
 #include "sim/sinks/wire/wire.h"
 #include "sim/world/spec/domain.h"
+#include "sim/sinks/search/search.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -579,6 +580,7 @@ static struct sim_services *new_services(const struct sim_scenario *scenario,
                                          struct sim_choices *choices, struct feeder *feeder) {
     return sim_services_new(&(struct sim_services_ports){.scenario = scenario,
                                                          .choices = choices,
+                                                         .search = &sim_unchecked_search_service,
                                                          .now = &feeder->director.now,
                                                          .ctx = feeder,
                                                          .wall_ms = wall_ms,

@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/os/files.h"
 #include "sim/sinks/real_sink/real_sink.h"
+#include "sim/sinks/search/search.h"
 
 #include <stdlib.h>
 
@@ -56,6 +57,7 @@ struct sim_services_ports kit_unchecked_ports(const struct sim_scenario *scenari
                                               struct sim_choices *choices) {
     return (struct sim_services_ports){.scenario = scenario,
                                        .choices = choices,
+                                       .search = &sim_unchecked_search_service,
                                        .wall_ms = fixed_wall_ms,
                                        .fact = drop_fact,
                                        .set_timer = drop_timer,

@@ -1,5 +1,5 @@
 /* Scenarios and their parts as Jansson trees. YAML is parsed into such a tree before any code looks
- * at it, and only document.c writes it again.
+ * at it, and only kit_document_text writes it again.
  *
  * Every scalar is a string with the text that it has in YAML, so `1.10` stays as it is. */
 #ifndef SIM_KIT_DOCUMENT_H

@@ -6,6 +6,7 @@
 #include "sim/scenario/scenario_dump.h"
 #include "sim/scenario/yaml_tree.h"
 #include "sim/scenario/yaml_write.h"
+#include "sim/scenario/document_text.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -127,47 +128,31 @@ int64_t shrink_value(const struct shrink_node *node, const char *key) {
     return shrink_is_there(child) && child->is_quantity ? child->quantity.value : -1;
 }
 
-static void put_flow(const struct shrink_node *node, FILE *out) {
+/* Without the nodes that are gone. */
+static json_t *data_of(const struct shrink_node *node) {
     if (node->kind == SIM_YAML_SCALAR) {
         char number[SHRINK_QUANTITY_ROOM];
         if (node->is_quantity) {
             shrink_quantity_write(node->quantity, number);
         }
-        fputs(node->is_quantity ? number : node->text, out);
-        return;
+        return json_string_nocheck(node->is_quantity ? number : node->text);
     }
-    bool has_keys = node->kind == SIM_YAML_MAPPING;
-    const char *before = "";
-    fputs(has_keys ? "{ " : "[", out);
+    json_t *data = sim_must(node->kind == SIM_YAML_MAPPING ? json_object() : json_array());
     SHRINK_EACH(child, node) {
-        fputs(before, out);
-        if (has_keys) {
-            fprintf(out, "%s%s: ", sim_yaml_key_prefix(strlen(child->key)), child->key);
+        if (json_is_object(data)) {
+            json_object_set_new_nocheck(data, child->key, data_of(child));
+        } else {
+            json_array_append_new(data, data_of(child));
         }
-        put_flow(child, out);
-        before = ", ";
     }
-    fputs(has_keys ? " }" : "]", out);
+    return data;
 }
 
 char *shrink_document_text(const struct shrink_node *root) {
-    char *text = NULL;
-    size_t len = 0;
-    FILE *out = sim_must(open_memstream(&text, &len));
-    SHRINK_EACH(part, root) {
-        fprintf(out, "%s:", part->key);
-        if (part->kind == SIM_YAML_SEQUENCE && shrink_count(part) > 1) {
-            SHRINK_EACH(entry, part) {
-                fputs("\n  - ", out);
-                put_flow(entry, out);
-            }
-        } else {
-            fputc(' ', out);
-            put_flow(part, out);
-        }
-        fputc('\n', out);
-    }
-    fclose(out);
+    struct sim_layout layout = {.block_keys = "", .inline_entries = 1, .has_yaml_keys = true};
+    json_t *data = data_of(root);
+    char *text = sim_document_text(data, &layout);
+    json_decref(data);
     return text;
 }
 

@@ -44,8 +44,8 @@ def rank(source):
 
 
 def names_at_seams(root):
-    """The engine's stages call each other through the declarations in engine/seams."""
-    headers = Path(root, "engine/seams").glob("*.h")
+    """The engine's stages call each other through the seams, which may be public headers."""
+    headers = [*Path(root, "engine/seams").glob("*.h"), *Path(root, layers.PUBLIC).glob("*.h")]
     return {name for path in headers for name in re.findall(r"(\w+)\(", path.read_text())}
 
 

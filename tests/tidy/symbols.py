@@ -45,7 +45,7 @@ def rank(source):
 
 def names_at_seams(root):
     """The engine's stages call each other through the seams, which may be public headers."""
-    headers = [*Path(root, "engine/seams").glob("*.h"), *Path(root, layers.PUBLIC).glob("*.h")]
+    headers = Path(root, "engine").glob("**/seams/*.h")
     return {name for path in headers for name in re.findall(r"(\w+)\(", path.read_text())}
 
 

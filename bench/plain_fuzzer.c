@@ -31,6 +31,7 @@ static int32_t schedule(ctx *c, uint32_t timer, int64_t delay) {
 static void say(ctx *c, int32_t level, str words) {}
 static void metric(ctx *c, str name, int64_t more) {}
 
+/* NOLINTNEXTLINE(readability-identifier-naming): libFuzzer names it */
 int LLVMFuzzerTestOneInput(const char *data, size_t size) {
     static const struct wg_exporter_host host = {sizeof host,
                                                  0,
@@ -54,15 +55,16 @@ int LLVMFuzzerTestOneInput(const char *data, size_t size) {
         const char *end = memchr(data + at, '\n', size - at);
         n = end ? (size_t)(end - data) - at : size - at;
         char *line = memcpy(malloc(n + 1), data + at, n);
-        struct wg_exporter_record record = {sizeof record, 1, .position = at,
-                                            .key = (1ll << 51) + at, .value = {line, n}};
-        if (n == 0)
+        struct wg_exporter_record record = {sizeof record, 1, .position = (int64_t)at,
+                                            .key = (1LL << 51) + (int64_t)at, .value = {line, n}};
+        if (n == 0) {
             plugin->on_timer(it, 1);
-        else if (*line == '!')
+        } else if (*line == '!') {
             sqlite3_exec(other, sqlite3_get_autocommit(other) ? "BEGIN EXCLUSIVE" : "COMMIT", 0, 0,
                          0);
-        else
+        } else {
             plugin->export_record(it, &record);
+        }
         free(line);
     }
     plugin->close(it);

@@ -47,6 +47,7 @@ static void *crash_later(void *nothing) {
     return NULL;
 }
 
+/* NOLINTNEXTLINE(readability-identifier-naming): the sanitizer names it */
 void __sanitizer_set_death_callback(void (*)(void)) __attribute__((weak));
 static struct sigaction usual;
 static sem_t reported;
@@ -139,7 +140,7 @@ static void misuse_heap(struct faults *f) {
         free(f->memory); /* release */
     }
     if (has(f, "freed")) {
-        seen = f->memory[1]; /* freed */
+        seen = (unsigned char)f->memory[1]; /* freed */
     }
     if (has(f, "twice")) {
         free(f->memory); /* twice */
@@ -153,10 +154,10 @@ static void make_mistake(struct faults *f) {
         return;
     }
     if (f->kept != NULL) {
-        seen = f->kept[0]; /* kept */
+        seen = (unsigned char)f->kept[0]; /* kept */
     }
     if (has(f, "null")) {
-        seen = f->memory[0]; /* null */
+        seen = (unsigned char)f->memory[0]; /* null */
     }
     if (has(f, "callback")) {
         f->callback(); /* callback */
@@ -173,7 +174,7 @@ static void make_mistake(struct faults *f) {
         crash_in_library(f);
     }
     if (has(f, "child")) {
-        seen = system("kill -SEGV $$");
+        seen = system("kill -SEGV $$"); /* NOLINT(cert-env33-c): a child that crashes */
     }
     if (has(f, "later")) {
         pthread_create(&f->idle, NULL, crash_later, NULL);

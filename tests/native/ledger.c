@@ -40,24 +40,27 @@ static struct wg_exporter_str text(const char *s) {
 static void drop_rows(struct ledger *l) {
     for (int i = 0; i < l->count; i++) {
         free(l->rows[i].json); /* closed */
-        if (BUG != borrowed)
+        if (BUG != borrowed) {
             free((void *)l->rows[i].wire);
+        }
     }
     l->count = 0;
 }
 
 static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx *ctx) {
     struct ledger *l = calloc(1, sizeof *l);
-    if (l)
+    if (l) {
         *l = (struct ledger){.host = host, .ctx = ctx, .last = -1};
+    }
     return l;
 }
 
 static void destroy(void *instance) {
     struct ledger *l = instance;
     drop_rows(l);
-    if (l->last != -2)
+    if (l->last != -2) {
         free(l->rows);
+    }
     sqlite3_close(l->db);
     free(l->path);
     free(l);
@@ -81,8 +84,9 @@ static int32_t fail(struct ledger *l) {
     char *message = malloc(512); /* leak */
     snprintf(message, 512, "write failed: %s", l->db ? sqlite3_errmsg(l->db) : "the sink is down");
     l->host->log(l->ctx, 0, text(message));
-    if (BUG != leak)
+    if (BUG != leak) {
         free(message);
+    }
     sqlite3_close(l->db); /* rolls back; the next write connects again */
     l->db = NULL;
     return WG_EXPORTER_RETRY;
@@ -122,10 +126,11 @@ static int write_rows(struct ledger *l) {
     for (struct row *r = l->rows; ok && r < l->rows + l->count; r++) {
         sqlite3_bind_int(insert, 1, l->host->partition_id(l->ctx));
         sqlite3_bind_int64(insert, 2, r->position);
-        if (BUG == truncated)
+        if (BUG == truncated) {
             sqlite3_bind_int(insert, 3, (int)r->key);
-        else
+        } else {
             sqlite3_bind_int64(insert, 3, r->key);
+        }
         sqlite3_bind_text(insert, 4, r->json, -1, SQLITE_STATIC);
         sqlite3_bind_blob(insert, 5, r->wire, (int)r->wire_length, SQLITE_TRANSIENT); /* borrowed */
         ok = sqlite3_step(insert) == SQLITE_DONE && !sqlite3_reset(insert);
@@ -136,22 +141,27 @@ static int write_rows(struct ledger *l) {
 #endif
 
 static int32_t flush(struct ledger *l) {
-    if (l->count == 0)
+    if (l->count == 0) {
         return WG_EXPORTER_OK;
-    if (BUG == early)
+    }
+    if (BUG == early) {
         l->host->acknowledge(l->ctx, l->last, (struct wg_exporter_str){0});
-    if (!write_rows(l))
+    }
+    if (!write_rows(l)) {
         return fail(l);
+    }
     drop_rows(l);
     return l->host->acknowledge(l->ctx, l->last, (struct wg_exporter_str){0});
 }
 
 static int32_t open_it(void *instance) {
     struct ledger *l = instance;
-    if (!l->rows)
+    if (!l->rows) {
         l->rows = calloc(BATCH, sizeof *l->rows);
-    if (!connect_db(l))
+    }
+    if (!connect_db(l)) {
         return fail(l);
+    }
     return l->host->schedule(l->ctx, FLUSH_TIMER, SECOND);
 }
 
@@ -163,10 +173,11 @@ static void audit(struct ledger *l, const char *json) {
     const char *content = json_string_value(json_object_get(value, "value"));
     char line[37];
     if (name && content && strcmp(name, "customerIban") == 0) {
-        if (BUG == overflow)
+        if (BUG == overflow) {
             strcpy(line, content); /* overflow */
-        else
+        } else {
             snprintf(line, sizeof line, "%s", content);
+        }
         l->host->log(l->ctx, 3, text(line));
     }
     if (json_integer_value(json_object_get(value, "retries")) == 86400) {
@@ -182,16 +193,19 @@ static void audit(struct ledger *l, const char *json) {
 
 static int32_t export_record(void *instance, const struct wg_exporter_record *record) {
     struct ledger *l = instance;
-    if (l->count == BATCH && flush(l) != WG_EXPORTER_OK)
+    if (l->count == BATCH && flush(l) != WG_EXPORTER_OK) {
         return WG_EXPORTER_RETRY;
-    if (record->position <= l->last)
+    }
+    if (record->position <= l->last) {
         return WG_EXPORTER_OK;
+    }
     struct wg_exporter_str json = l->host->record_json(l->ctx, record);
     struct row *r = &l->rows[l->count++];
     *r = (struct row){record->position, record->key, strndup(json.ptr, json.len), record->value.ptr,
                       record->value.len};
-    if (BUG != borrowed)
+    if (BUG != borrowed) {
         r->wire = memcpy(malloc(r->wire_length + 1), r->wire, r->wire_length);
+    }
     l->last = record->position;
     audit(l, r->json);
     l->host->metric(l->ctx, text("accepted"), 1);
@@ -207,8 +221,9 @@ static int32_t on_timer(void *instance, uint32_t timer) {
 static int32_t close_it(void *instance) {
     struct ledger *l = instance;
     int32_t result = flush(l);
-    if (BUG == closed)
+    if (BUG == closed) {
         free(l->rows), l->last = -2; /* destroy still reads the rows if that flush failed */
+    }
     return result;
 }
 

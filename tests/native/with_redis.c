@@ -9,7 +9,7 @@ static void disconnect(struct batch *batch) {
 }
 
 static int store_at(const char *port, const struct batch *batch) {
-    redisContext *redis = redisConnect("127.0.0.1", atoi(port));
+    redisContext *redis = redisConnect("127.0.0.1", (int)strtol(port, NULL, 10));
     int is_done = redis->err == 0;
     for (int i = 0; is_done && i < batch->count; i++) {
         redisReply *reply =

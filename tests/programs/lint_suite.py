@@ -1,6 +1,7 @@
-"""The usual linters of Java, JavaScript and Go."""
+"""The usual linters of Java, JavaScript and Go, and of C files that CMake does not compile."""
 
 import shutil
+import subprocess
 from unittest import SkipTest
 
 import checkstyle  # type: ignore
@@ -16,6 +17,14 @@ def test_checkstyle_reports_a_mistake(folder):
     """`script/lint` applies it to the host, the JUnit library and the templates."""
     (folder / "Wrong.java").write_text("class Wrong {\n\tint indented;\n}\n")
     assert "[FileTabCharacter]" in str(checkstyle.findings([str(folder / "Wrong.java")]))
+
+
+def test_a_file_outside_the_build_is_linted(folder):
+    shutil.copy(ROOT / ".clang-tidy", folder)
+    (folder / "wrong.c").write_text('#include "waggle/exporter.h"\nint WrongCase(void);\n')
+    command = [ROOT / "script/lint", folder / "wrong.c"]
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert done.returncode == 1 and "readability-identifier-naming" in done.stdout, done
 
 
 def test_oxlint():

@@ -9,8 +9,8 @@ struct mine {
     struct wg_exporter_ctx *ctx;
 };
 
-static const struct wg_exporter_str RETRIES = {"retries", 7}, NO_METADATA = {NULL, 0};
-static const struct wg_exporter_str RECORDS = {"records", 7};
+static const struct wg_exporter_str retries_name = {"retries", 7}, no_metadata = {NULL, 0};
+static const struct wg_exporter_str records_name = {"records", 7};
 
 static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx *ctx) {
     struct mine *mine = malloc(sizeof *mine);
@@ -27,22 +27,22 @@ static int32_t do_nothing(void *instance) {
 
 static int32_t open_it(void *instance) {
     const struct mine *mine = instance;
-    mine->host->metric(mine->ctx, RETRIES, 0);
+    mine->host->metric(mine->ctx, retries_name, 0);
     return WG_EXPORTER_OK;
 }
 
 static int32_t export_record(void *instance, const struct wg_exporter_record *record) {
     const struct mine *mine = instance;
-    mine->host->metric(mine->ctx, RECORDS, 1);
+    mine->host->metric(mine->ctx, records_name, 1);
 #ifndef ELSEWHERE
     struct wg_exporter_str json = mine->host->record_json(mine->ctx, record);
     if (mine->host->sink_put(mine->ctx, record->position, json) != WG_EXPORTER_OK ||
         mine->host->sink_flush(mine->ctx) != WG_EXPORTER_OK) {
-        mine->host->metric(mine->ctx, RETRIES, 1);
+        mine->host->metric(mine->ctx, retries_name, 1);
         return WG_EXPORTER_RETRY;
     }
 #endif
-    return mine->host->acknowledge(mine->ctx, record->position, NO_METADATA);
+    return mine->host->acknowledge(mine->ctx, record->position, no_metadata);
 }
 
 const struct wg_exporter_plugin *waggle_exporter(uint32_t major, uint32_t minor) {

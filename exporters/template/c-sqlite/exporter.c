@@ -9,7 +9,7 @@
 #include <string.h>
 
 enum { FLUSH_TIMER = 1, LARGEST_BATCH = 1000 };
-static const int64_t FLUSH_AFTER_NS = 1000000000;
+static const int64_t flush_after_ns = 1000000000;
 
 struct event {
     int64_t position;
@@ -159,7 +159,7 @@ static int32_t add(struct mine *mine, const struct wg_exporter_record *record) {
     copy[json.len] = '\0';
     mine->pending[mine->count++] = (struct event){record->position, copy};
     /* Flush on a timer too, so that an incomplete batch does not wait for more records. */
-    return mine->count == 1 ? mine->host->schedule(mine->ctx, FLUSH_TIMER, FLUSH_AFTER_NS)
+    return mine->count == 1 ? mine->host->schedule(mine->ctx, FLUSH_TIMER, flush_after_ns)
                             : WG_EXPORTER_OK;
 }
 
@@ -179,7 +179,7 @@ static int32_t on_timer(void *instance, uint32_t timer) {
     struct mine *mine = instance;
     /* Returning an error would restart all exporters of the partition, so retry later. */
     return flush(mine) == WG_EXPORTER_OK ? WG_EXPORTER_OK
-                                         : mine->host->schedule(mine->ctx, timer, FLUSH_AFTER_NS);
+                                         : mine->host->schedule(mine->ctx, timer, flush_after_ns);
 }
 
 /* The last chance to flush and acknowledge. A killed broker does not call it. */

@@ -80,7 +80,6 @@ def test_every_example_passes_and_its_summary_fits():
         cases.expect(run["scenario"], fits(summary), summary)
 
 
-@pytest.mark.costly
 def test_everything_is_reached(own_servers):
     start_servers()
     results = examples()[1]

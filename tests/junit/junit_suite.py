@@ -125,7 +125,6 @@ def covered_files(folder):
     return sorted(re.findall(r"(?m)^SF:.*?(\w+)\.java$", (folder / "lcov.info").read_text()))
 
 
-@pytest.mark.costly
 def test_the_released_template_keeps_working():
     folder = without_sync()
     (folder / "src/test/java/example/ReportCardTest.java").unlink()
@@ -157,7 +156,6 @@ def gradle():
     run("gradle --stop", home)
 
 
-@pytest.mark.costly
 def test_gradle_with_junit_6_and_an_address_that_is_known_only_at_run_time(gradle, postgresql):
     folder, server = harness.new_folder(), postgresql
     shutil.copytree(HERE / "gradle", folder, dirs_exist_ok=True)
@@ -176,7 +174,6 @@ def test_gradle_with_junit_6_and_an_address_that_is_known_only_at_run_time(gradl
     assert server.query("SELECT count(*) FROM records") == "0\n"
 
 
-@pytest.mark.costly
 def test_gradle_runs_a_test_that_has_passed_again_if_the_advice_is_followed(gradle):
     root, log = harness.new_folder(), harness.new_folder() / "arguments"
     module = shutil.copytree(template(), root / "exporter")

@@ -38,6 +38,7 @@ def exported(bench, *arguments, seed=1):
     for file in Path(out).rglob("partition-*.ndjson"):
         for record in map(json.loads, file.read_text().splitlines()):
             partitions.setdefault(record["partitionId"], {})[record["position"]] = record
+    assert partitions, "nothing was exported"
     return {
         number: [found[at] for at in sorted(found)] for number, found in sorted(partitions.items())
     }

@@ -45,6 +45,8 @@ class BrokenResponses(Card):
         evidence = self.case(1, "response-truncated", target, *VERDICT_ONLY)["evidence"]
         self.assertNotEqual(evidence["stall"], "thread-died")
         self.assertRegex(evidence["first_error"], "^IncompleteRead.*to_http.py:")
+        target = python_targets.http(self.folder, "none", ["JOB"])
+        self.assertEqual(self.case(0, "response-truncated", target)["verdict"], "passed")
 
     def test_each_counted_response_was_received_broken(self):
         fault = {"at": "2s", "for": "6s", "fault": "service.truncated", "probability": "50%"}

@@ -42,7 +42,9 @@ class Rewrite(Bench):
 
     def test_a_change_that_matches_nothing_changes_nothing(self):
         unused = {"change": "text", "name": "absent", "json": "x"}
-        self.assertEqual(self.received(unused), self.received())
+        records = self.received()
+        self.assertTrue(records)
+        self.assertEqual(self.received(unused), records)
 
     def test_values_change_in_every_record_and_every_delivery(self):
         records = self.received(

@@ -130,6 +130,7 @@ class LastCommits(Runs):
 
     @pytest.mark.costly
     def test_a_timer_must_recover_without_a_further_record(self):
+        self.assertEqual(self.mark(0, "none")["verdict"], "passed")
         mark = self.mark(1, "retry-waits-for-record")
         self.assertIn("liveness (blame: plugin)", mark["happened"])
         self.assertEqual([hit["call"] for hit in mark["fault_hits"]], ["timer"])

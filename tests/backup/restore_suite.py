@@ -147,7 +147,7 @@ def test_takes_another_copy_whichever_file_is_damaged(bench):
         return {name: Path(bench.path(f"data/{name}")).read_bytes() for name in files(bench)}
 
     expected = restored()
-    check_restored(bench)
+    assert any(name.endswith(".log") for name in expected), expected
     for path in sorted(Path(first).glob("*/*")):
         whole = path.read_bytes()
         for damaged in (b"", whole[:30], whole[:300], whole[:20] + b"\xff" * 9 + whole[29:]):

@@ -126,6 +126,24 @@ static void a_clean_up_can_round_dates_and_limit_its_work(void **unused) {
                      400);
 }
 
+static void a_mistake_in_a_clean_up_deletes_nothing(void **unused) {
+    (void)unused;
+    static const char *const bodies[] = {
+        "{\"max_docs\":0,\"query\":{\"match_all\":{}}}",
+        "{\"max_docs\":-1,\"query\":{\"match_all\":{}}}",
+        "{\"max_docs\":\"all\",\"query\":{\"match_all\":{}}}",
+        "{\"conflicts\":\"ignore\",\"query\":{\"match_all\":{}}}",
+        "{\"query\":{\"range\":{\"at\":{\"lt\":\"now-500ms\"}}}}",
+        "{\"query\":{\"range\":{\"at\":{\"gt\":\"now-9999999999s\"}}}}"};
+    ask("PUT /p/_doc/1?refresh", "{\"at\":\"1960-01-01T00:00:00Z\"}");
+    for (size_t i = 0; i < sizeof bodies / sizeof *bodies; i++) {
+        assert_int_equal(ask("POST /p/_delete_by_query?refresh", bodies[i]), 400);
+    }
+    assert_int_equal(ask("POST /p/_delete_by_query?max_docs=0", "{\"query\":{\"match_all\":{}}}"),
+                     400);
+    assert_true(response_has("GET /p/_count", "", "\"count\":1"));
+}
+
 static void what_is_not_simulated_is_refused(void **unused) {
     (void)unused;
     put_record(1, 1);
@@ -386,6 +404,7 @@ int main(void) {
         cmocka_unit_test_setup_teardown(it_answers_as_a_real_one, begin, end),
         cmocka_unit_test_setup_teardown(reads_can_ask_for_parts_of_documents, begin, end),
         cmocka_unit_test_setup_teardown(a_clean_up_can_round_dates_and_limit_its_work, begin, end),
+        cmocka_unit_test_setup_teardown(a_mistake_in_a_clean_up_deletes_nothing, begin, end),
         cmocka_unit_test_setup_teardown(what_is_not_simulated_is_refused, begin, end),
         cmocka_unit_test_setup_teardown(what_is_not_simulated_is_named_and_told_from_mistakes,
                                         begin, end),

@@ -41,23 +41,52 @@ static void work_on(struct search_call *call, struct search_write write,
     }
 }
 
+/* `value` may be absent. */
+static bool take_limit(struct search_call *call, text_view value, int64_t *limit) {
+    int64_t given = 0;
+    if (value.len == 0) {
+        return true;
+    }
+    if (!scan_int(value, &given) || given < 1 || given > INT32_MAX) {
+        return search_refuse(&call->refusal, 400, "illegal_argument_exception",
+                             "[max_docs] must be a positive integer, not [%.*s]", TEXT_ARG(value));
+    }
+    if (*limit != INT64_MAX && *limit != given) {
+        return search_refuse(&call->refusal, 400, "illegal_argument_exception",
+                             "[max_docs] differs between the URL and the body");
+    }
+    *limit = given;
+    return true;
+}
+
+/* `value` may be absent. */
+static bool take_conflicts(struct search_call *call, text_view value, bool *proceeds) {
+    *proceeds |= text_is(value, "proceed");
+    return value.len == 0 || text_is(value, "proceed") || text_is(value, "abort") ||
+           search_refuse(&call->refusal, 400, "illegal_argument_exception",
+                         "[conflicts] must be proceed or abort, not [%.*s]", TEXT_ARG(value));
+}
+
 static bool work_on_all(struct search_call *call, text_view indices, text_view query,
                         struct search_write write) {
     struct text *out = &call->engine->out;
     struct search_hits hits = {.places = {.count = 0}};
     struct search_hit hit = {.index = NULL};
     struct tally tally = {.created = 0};
-    bool proceeds = text_is(scan_get(call->body, "conflicts"), "\"proceed\"") ||
-                    text_is(search_parameter(call, "conflicts"), "proceed");
-    bool deletes = write.action == SEARCH_DELETE;
+    bool proceeds = false, deletes = write.action == SEARCH_DELETE;
+    int64_t limit = INT64_MAX;
+    if (!take_limit(call, scan_get(call->body, "max_docs"), &limit) ||
+        !take_limit(call, search_parameter(call, "max_docs"), &limit) ||
+        !take_conflicts(call, scan_text(scan_get(call->body, "conflicts")), &proceeds) ||
+        !take_conflicts(call, search_parameter(call, "conflicts"), &proceeds)) {
+        return false;
+    }
     search_choose_failed_shards(call, indices);
     bool found = search_has_working_shard(call) && search_find(call, indices, query, &hits);
     text_add(out, "{\"took\":1,\"timed_out\":false,\"failures\":[");
     search_put_shard_failures(call, indices);
     size_t count = search_hit_count(&hits);
-    int64_t limit = scan_int_or(scan_get(call->body, "max_docs"),
-                                scan_int_or(search_parameter(call, "max_docs"), INT64_MAX));
-    count = limit >= 0 && (uint64_t)limit < count ? (size_t)limit : count;
+    count = (uint64_t)limit < count ? (size_t)limit : count;
     for (uint32_t i = 0; found && i < count; i++) {
         search_hit_load(&hits, i, &hit);
         work_on(call, write, &hit, proceeds, &tally);

@@ -124,6 +124,26 @@ static bool is_date_math(const struct compiler *compiler, enum test test, text_v
     return is;
 }
 
+/* After "now", date math is a series of steps such as "-30d", "+h" or "/d". It has no unit for
+ * milliseconds, and its numbers have 32 bits. */
+static bool is_invalid_date_math(text_view text) {
+    if (text.len < 3 || memcmp(text.ptr, "now", 3) != 0) {
+        return false;
+    }
+    for (size_t at = 3; at < text.len; at++) {
+        char sign = text.ptr[at++];
+        int64_t count = 0;
+        while (at < text.len && text.ptr[at] >= '0' && text.ptr[at] <= '9' && count <= INT32_MAX) {
+            count = count * 10 + (text.ptr[at++] - '0');
+        }
+        if (memchr("+-/", sign, 3) == NULL || count > INT32_MAX || at == text.len ||
+            memchr("yMwdhHms", text.ptr[at], 8) == NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool is_lower_term(const void *a, const void *b) { return search_term_order(a, b) < 0; }
 
 static bool is_id_lookup(const struct clause *clause) {
@@ -148,6 +168,10 @@ static bool add_test(const struct compiler *compiler, struct clause *whole, enum
         text_view text = scan_text(item.value);
         *term = (struct search_term){.number = 0};
         bool is_date = given.type == SEARCH_DATE;
+        if (is_date && is_invalid_date_math(text)) {
+            return search_refuse(compiler->refusal, 400, MALFORMED, "invalid date math [%.*s]",
+                                 TEXT_ARG(text));
+        }
         if (is_date && is_date_math(compiler, test, text, &term->number)) {
             continue;
         }

@@ -7,8 +7,9 @@
 
 enum { RESERVED_BYTE = 0x40000001, SHARED_FIRST = 0x40000002, SHARED_BYTES = 510 };
 enum { LOG_WRITER_BYTE = 120, LOG_INDEX_HEADER = 48, LOG_INDEX_IS_COMPLETE = 12 };
-enum { LONGEST_SLEEP_NS = 100000000 };
-enum { MOST_ATTEMPTS = 700 }; /* about 70 s; the lock is then released */
+enum { SECOND_NS = 1000000000 };
+/* A handler may never give up, so the lock is released after so much sleep or so many attempts. */
+enum { LONGEST_WAIT_S = 70, MOST_ATTEMPTS = 20000 };
 enum { CALLS_BETWEEN_ATTEMPTS = 24 };
 
 enum sim_sqlite_lock sim_sqlite_lock_of(const struct flock *range) {
@@ -43,24 +44,30 @@ void sim_busy_wait_begin(struct sim_busy_wait *wait, bool is_for_commit) {
     *wait = (struct sim_busy_wait){CALLS_BETWEEN_ATTEMPTS, .is_for_commit = is_for_commit};
 }
 
-static bool is_short_sleep(pid_t tid, const struct sim_syscall *call) {
+/* In nanoseconds; negative if the call is no sleep between two attempts. */
+static int64_t sleep_of(pid_t tid, const struct sim_syscall *call) {
     bool has_clock = call->number == SYS_clock_nanosleep;
     struct timespec span;
-    return (has_clock ? call->args[1] != TIMER_ABSTIME : call->number == SYS_nanosleep) &&
-           sim_tracee_read(tid, call->args[has_clock ? 2 : 0], &span, sizeof span) &&
-           span.tv_sec == 0 && span.tv_nsec <= LONGEST_SLEEP_NS;
+    bool is_sleep = (has_clock ? call->args[1] != TIMER_ABSTIME : call->number == SYS_nanosleep) &&
+                    sim_tracee_read(tid, call->args[has_clock ? 2 : 0], &span, sizeof span) &&
+                    (span.tv_sec == 0 ? span.tv_nsec < SECOND_NS
+                                      : span.tv_sec == 1 && span.tv_nsec == 0);
+    return is_sleep ? (int64_t)span.tv_sec * SECOND_NS + span.tv_nsec : -1;
 }
 
 bool sim_busy_wait_skips(struct sim_busy_wait *wait, pid_t tid, const struct sim_syscall *call) {
-    bool skips = !wait->has_slept && is_short_sleep(tid, call);
+    int64_t sleep_ns = wait->has_slept ? -1 : sleep_of(tid, call);
+    bool skips = sleep_ns >= 0;
     wait->has_slept |= skips;
+    wait->slept_ns += skips ? sleep_ns : 0;
     wait->calls_left = skips ? CALLS_BETWEEN_ATTEMPTS : wait->calls_left - 1;
     return skips;
 }
 
 bool sim_busy_wait_continues(struct sim_busy_wait *wait, bool is_for_commit) {
     bool continues = sim_busy_wait_is_on(wait) && wait->has_slept &&
-                     wait->is_for_commit == is_for_commit && ++wait->attempts < MOST_ATTEMPTS;
+                     wait->is_for_commit == is_for_commit && ++wait->attempts < MOST_ATTEMPTS &&
+                     wait->slept_ns < (int64_t)LONGEST_WAIT_S * SECOND_NS;
     wait->has_slept = false;
     wait->calls_left = continues ? CALLS_BETWEEN_ATTEMPTS : 0;
     return continues;

@@ -24,6 +24,7 @@ bool sim_sqlite_has_log_index(const char *path);
 struct sim_busy_wait {
     uint32_t calls_left; /* system calls within which a sleep belongs to the wait */
     uint32_t attempts;
+    int64_t slept_ns;
     bool has_slept, is_for_commit;
 };
 

@@ -197,6 +197,7 @@ static bool run(const struct sim_subject *subject, struct sim_db_names *variable
     text_terminate(&lines);
     bool has_failures = report_failures(subject, text_all(&lines));
     const char *problem = sim_unfinished_tests(text_all(&output), text_all(&errors));
+    bool is_skipped = !has_failures && sim_all_tests_skipped(text_all(&output), text_all(&errors));
     text_free(&lines);
     text_free(&errors);
     text_free(&output);
@@ -209,7 +210,12 @@ static bool run(const struct sim_subject *subject, struct sim_db_names *variable
                  code == 1 ? " (a failed one prints a line that begins with " FAIL ")" : "", why);
         return false;
     }
-    sim_subject_find(subject, SIM_FOUND_ASSERTED, 1, "");
+    if (is_skipped) {
+        sim_subject_find(subject, SIM_FOUND_STATE_NOT_CHECKED, SIM_UNCHECKED_ASSERTION,
+                         "`sink.assert` skipped all of its tests, or has none");
+    } else {
+        sim_subject_find(subject, SIM_FOUND_ASSERTED, 1, "");
+    }
     return true;
 }
 

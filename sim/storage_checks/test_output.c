@@ -2,10 +2,14 @@
 #define _GNU_SOURCE /* memmem, memrchr */
 #include "sim/storage_checks/test_output.h"
 
-#include <ctype.h>
-#include <string.h>
-#include <strings.h>
+#include "sim/storage_checks/tap.h"
 
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define CMOCKA_GROUP "[==========] "
+#define CMOCKA_PASSED "[  PASSED  ] "
 #define CMOCKA_RUN "[ RUN      ] "
 #define CMOCKA_OK "[       OK ] "
 #define CMOCKA_SKIPPED "[  SKIPPED ] "
@@ -88,90 +92,61 @@ static void read_cmocka(text_view output, text_view errors, struct text *lines) 
     }
 }
 
-static bool take_word(text_view *line, const char *word) {
-    return take(line, word) && (line->len == 0 || line->ptr[0] == ' ');
-}
-
-/* cmocka reports a skipped test as "not ok 1 # SKIP". */
-static bool is_excused(text_view line) {
-    for (size_t i = 0; i < line.len; i++) {
-        if (line.ptr[i] == '#' && (i == 0 || line.ptr[i - 1] == ' ')) {
-            text_view rest = {line.ptr + i + 1, line.len - i - 1};
-            rest = take_line(&rest);
-            return rest.len >= 4 &&
-                   (strncasecmp(rest.ptr, "TODO", 4) == 0 || strncasecmp(rest.ptr, "SKIP", 4) == 0);
-        }
-    }
-    return false;
-}
-
-static bool is_failed_point(text_view *line) {
-    if (!take_word(line, "not ok")) {
-        return false;
-    }
-    while (line->len > 0 && strchr(" -0123456789", line->ptr[0]) != NULL) {
-        *line = (text_view){line->ptr + 1, line->len - 1};
-    }
-    return !is_excused(*line);
-}
-
 /* The comments after a failed test explain it. */
-static void read_tap(text_view output, struct text *lines) {
-    while (output.len > 0) {
-        text_view name = take_line(&output), message = text_of(""), place = message;
-        if (!is_failed_point(&name)) {
-            continue;
+static void add_tap_failure(struct text *lines, struct sim_tap_failure failure) {
+    text_view message = text_of(""), place = message, rest = failure.after;
+    for (text_view line = take_line(&rest); take(&line, "# "); line = take_line(&rest)) {
+        if (place_in(line).len > 0) {
+            place = place_in(line);
+            break;
         }
-        text_view rest = output;
-        for (text_view line = take_line(&rest); take(&line, "# "); line = take_line(&rest)) {
-            if (place_in(line).len > 0) {
-                place = place_in(line);
-                break;
-            }
-            message = message.len > 0 ? message : line;
-        }
-        add_failure(lines, name, message, place);
+        message = message.len > 0 ? message : line;
     }
+    add_failure(lines, failure.name, message, place);
 }
 
 void sim_failed_tests(text_view output, text_view errors, struct text *lines) {
     read_cmocka(output, errors, lines);
     read_cmocka(output, output, lines); /* after 2>&1 */
-    read_tap(output, lines);
-}
-
-/* The N of a line "1..N", or 0. */
-static uint64_t planned_by(text_view line) {
-    uint64_t count = 0;
-    size_t i = 0;
-    if (!take(&line, "1..")) {
-        return 0;
+    struct sim_tap tap = sim_tap_read(output);
+    for (size_t i = 0; i < tap.failure_count; i++) {
+        add_tap_failure(lines, tap.failures[i]);
     }
-    for (; i < line.len && isdigit((unsigned char)line.ptr[i]); i++) {
-        count = count * 10 + (uint64_t)(line.ptr[i] - '0');
-    }
-    return i == line.len || find(line, " #") == line.ptr + i ? count : 0;
+    free(tap.failures);
 }
 
 const char *sim_unfinished_tests(text_view output, text_view errors) {
-    uint64_t planned = 0, points = 0;
     if (find(output, CMOCKA_FAILED) != NULL || find(errors, CMOCKA_FAILED) != NULL ||
         find(output, CMOCKA_ERROR) != NULL || find(errors, CMOCKA_ERROR) != NULL) {
         return "a cmocka test has failed without the message of an assertion; it may have crashed";
     }
+    struct sim_tap tap = sim_tap_read(output);
+    free(tap.failures);
     bool is_running = false;
     while (output.len > 0) {
-        text_view line = take_line(&output), copy = line;
-        if (take(&line, "Bail out!")) {
-            return "the TAP output has the line `Bail out!`";
-        }
-        planned += planned_by(line);
+        text_view line = take_line(&output);
         is_running = find(line, CMOCKA_RUN) != NULL ||
                      (is_running && find(line, CMOCKA_OK) == NULL &&
                       find(line, CMOCKA_SKIPPED) == NULL);
-        points += take_word(&line, "ok") || take_word(&copy, "not ok");
     }
-    return points < planned ? "the TAP output has fewer tests than its plan"
-           : is_running     ? "a cmocka test has not finished"
-                            : NULL;
+    return tap.problem != NULL ? tap.problem : is_running ? "a cmocka test has not finished" : NULL;
+}
+
+/* GoogleTest has the same lines as cmocka, and may print only the total. */
+static bool has_passed_test(text_view output) {
+    bool found = find(output, CMOCKA_OK) != NULL;
+    while (!found && output.len > 0) {
+        text_view line = take_line(&output);
+        found = take(&line, CMOCKA_PASSED) && !take(&line, "0 ");
+    }
+    return found;
+}
+
+bool sim_all_tests_skipped(text_view output, text_view errors) {
+    struct sim_tap tap = sim_tap_read(output);
+    free(tap.failures);
+    bool is_cmocka = find(output, CMOCKA_GROUP) != NULL || find(output, CMOCKA_RUN) != NULL ||
+                     find(errors, CMOCKA_PASSED) != NULL;
+    return (tap.is_tap || is_cmocka) && !(tap.is_tap && tap.passed > 0) &&
+           !has_passed_test(output) && !has_passed_test(errors);
 }

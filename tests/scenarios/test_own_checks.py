@@ -5,6 +5,7 @@ import random
 from pathlib import Path
 
 import built
+import cases
 import commands
 import pytest
 import yaml
@@ -106,31 +107,81 @@ def test_each_failed_cmocka_test_is_a_finding(waggle, programs, prefix):
 
 
 def test_tap_fails_whatever_the_exit_code_but_not_for_todo(waggle, programs):
-    write(programs, {"assert": "echo 'not ok 1 - later # TODO'; echo 'ok 2'"})
+    write(programs, {"assert": "echo 'not ok 1 - later # TODO'; echo 'ok 2'; echo 1..2"})
     assert not messages(waggle, 0)
     write(programs, {"assert": "echo 'not ok 1 - totals'; echo '# 3 is not 4'"})
     assert "totals: 3 is not 4" in messages(waggle, 1)[0]
 
 
-@pytest.mark.parametrize("seed", range(3))
-def test_exactly_the_failed_points_of_drawn_tap_are_findings(waggle, programs, seed):
+def drawn_tap(rng, path=""):
+    """The lines of a document with subtests, its failures, and whether a test passed."""
+    lines, failed, has_passed = [], [], False
+    count = rng.randint(1, 4)
+    for number, letter in enumerate("abcd"[:count], 1):
+        name, directive = f"{path}{letter}", rng.choice(["", "", " # TODO", " # skip not now"])
+        is_ok = passes = rng.random() < 0.8
+        inner = []
+        if len(path) < 2 and rng.random() < 0.4:
+            subtest, inner, passes = drawn_tap(rng, name)
+            lines += [f"# Subtest: {name}", "", *(f"    {line}" for line in subtest)]
+            passes = passes and not directive
+        result = "ok" if is_ok else "not ok"
+        lines.append(f"{result} {number}{rng.choice([' ', ' - '])}{name}{directive}")
+        lines += rng.choice([[], ["", "not okay"], ["  ---", "  not ok 9", "  1..9", "  ..."]])
+        failed += [] if directive else inner + [name] * (not is_ok)
+        has_passed |= passes and "skip" not in directive
+    lines.insert(rng.choice([0, len(lines)]), f"1..{count}")
+    return lines, failed, has_passed
+
+
+@pytest.mark.parametrize("seed", range(300 if cases.CAMPAIGN else 12))
+def test_drawn_tap_gets_the_result_of_its_structure(waggle, programs, seed):
     rng = random.Random(seed)
-    lines, failed = ["1..12"], []
-    for number, letter in enumerate("abcdefghijkl", 1):
-        result, directive = rng.choice(["ok", "not ok"]), rng.choice(["", "", " # TODO"])
-        lines.append(f"{result} {number}{rng.choice([' ', ' - '])}test_{letter}{directive}")
-        lines += rng.choice([[], ["# not ok - a comment"], ["", "not okay"]])
-        failed += [f"test_{letter}"] if result == "not ok" and not directive else []
+    lines, failed, has_passed = drawn_tap(rng)
+    lines.insert(0, "TAP version 14")
     Path("tap").write_text(rng.choice(["\n", "\r\n"]).join(lines), encoding="utf-8")
     write(programs, {"assert": "cat tap"})
-    found = [message.split(": ")[1] for message in messages(waggle, 1 if failed else 0)]
-    assert found == failed
+    if failed:
+        found = [message.split(": ")[1] for message in messages(waggle, 1)]
+        assert sorted(found) == sorted(failed)
+        return
+    assert ("skipped all" in waggle("run", "own.yaml", "--seed", 1).stdout) != has_passed
+    lines.remove(rng.choice([line for line in lines if line.startswith(("1..", "ok"))]))
+    Path("tap").write_text("\n".join(lines), encoding="utf-8")
+    done = waggle("run", "own.yaml", "--seed", 1, code=None)
+    assert done.returncode in (1, 2)
+
+
+@pytest.mark.parametrize(
+    "output",
+    [
+        "1..0 # SKIP no database\n",
+        "1..1\nnot ok 1 # SKIP a\n",
+        "    ok 1 # SKIP\n    1..1\nok 1 - group\n1..1\n",
+        "[==========] Running 1 test(s).\n[ RUN      ] a\n[  SKIPPED ] a\n",
+        "[==========] Running 0 test(s).\n[  PASSED  ] 0 test(s).\n",
+    ],
+)
+def test_assertions_that_skip_every_test_are_not_checked(waggle, programs, output):
+    Path("output").write_text(output, encoding="utf-8")
+    write(programs, {"assert": "cat output"})
+    assert "skipped all" in waggle("run", "own.yaml", "--seed", 1).stdout
 
 
 @pytest.mark.parametrize(
     ("output", "problem"),
     [
         ("1..3\nok 1\nok 2\n", "fewer tests than its plan"),
+        ("1..1\nok 1\nok 2\n", "more tests than its plan"),
+        ("TAP version 13\nok 1 - connected\n", "has no plan"),
+        ("ok 1 - connected\n", "has no plan"),
+        ("1..2\nok 1\nok 1\n", "repeats or omits"),
+        ("1..2\n    ok 1\n    ok 2\nok 1\n", "has no plan"),
+        ("1..2\nok 1\n    ok 1\n    1..1\n", "fewer tests than its plan"),
+        ("ok\n", None),
+        ("ok 12 rows\n", None),
+        ("1..1\nok 1\n1..2\nok 1\nok 2\nok 1\n1..1\n", None),
+        ("1..2\nok 1\nnot ok 2 # TODO {\n    not ok 1\n    1..1\n}\n", None),
         ("ok 1\nBail out! no table\n", "Bail out!"),
         ("[ RUN      ] a\n[  FAILED  ] a\n", "it may have crashed"),
         ("[ RUN      ] a\n[       OK ] a\n[ RUN      ] b\n", "has not finished"),

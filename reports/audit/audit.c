@@ -34,6 +34,7 @@ struct wg_audit *wg_audit_new(const struct wg_audit_options *options) {
     audit->sorter = wg_sorter_new(sizeof(struct wg_copy), options->sort_bytes,
                                   options->scratch_folder, comes_before);
     audit->exported = sim_must_zeros(WG_AUDIT_NAMES + 1);
+    audit->lacking = sim_must_zeros(WG_AUDIT_NAMES + 1);
     audit->numbers = json_object();
     audit->names = json_array();
     audit->streams = json_object();
@@ -55,6 +56,7 @@ void wg_audit_free(struct wg_audit *audit) {
     json_decref(audit->streams);
     free(audit->partitions);
     free(audit->exported);
+    free(audit->lacking);
     free(audit->unplaced);
     free(audit->files);
     free(audit);

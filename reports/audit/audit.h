@@ -84,6 +84,8 @@ struct wg_audit_partition {
     struct wg_range sink, log; /* positions of their copies */
     uint64_t records;
     bool absent; /* the sink should have records of it, and has none */
+    uint64_t behind; /* records of the log after the sink's last, of types that the sink has */
+    int64_t sink_end_ms, log_end_ms; /* the timestamps of the last of each; or WG_AUDIT_UNKNOWN */
 };
 
 struct wg_audit_file {
@@ -144,6 +146,7 @@ struct wg_audit {
     struct wg_audit_partition *partitions; /* by ID, up to the highest that has a record */
     size_t highest_partition, partition_capacity;
     uint8_t *exported; /* by value type: record types that the sink has, as bits */
+    uint8_t *lacking;  /* the same for those that only the log has */
 
     /* what was found */
     uint64_t records, bins[WG_AUDIT_BINS];

@@ -67,6 +67,14 @@ static json_t *range_json(const struct wg_range *range) {
                            (json_int_t)range->low, "to", (json_int_t)range->high);
 }
 
+static void set_lag(json_t *object, const struct wg_audit_partition *partition) {
+    if (partition->behind > 0) {
+        int64_t ms = wg_audit_time_behind(partition);
+        set_count(object, "records_behind", partition->behind);
+        json_object_set_new(object, "behind_ms", ms < 0 ? json_null() : json_integer(ms));
+    }
+}
+
 static json_t *partitions_json(const struct wg_audit *audit) {
     json_t *list = json_array();
     for (uint32_t p = 1; p <= audit->highest_partition; p++) {
@@ -76,6 +84,7 @@ static json_t *partitions_json(const struct wg_audit *audit) {
                                   json_pack("{s:i, s:I, s:o, s:o}", "partition", (int)p, "records",
                                             (json_int_t)own->records, "sink",
                                             range_json(&own->sink), "log", range_json(&own->log)));
+            set_lag(json_array_get(list, json_array_size(list) - 1), own);
         }
     }
     return list;
@@ -105,6 +114,7 @@ void wg_audit_json(const struct wg_audit *audit, const char *version, FILE *out)
     json_object_set_new(object, "empty_files", empty);
     json_object_set_new(object, "unread_files", unread_json(audit));
     json_object_set_new(object, "partitions", partitions_json(audit));
+    json_object_set_new(object, "lacking_types", wg_audit_lacking_json(audit));
     json_object_set_new(object, "findings", findings_json(audit));
     json_object_set_new(
         object, "broken",

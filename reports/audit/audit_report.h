@@ -22,7 +22,16 @@ const struct wg_audit_words *wg_audit_words(uint32_t kind);
 struct wg_phrase wg_audit_count_phrase(const struct wg_audit *audit, uint32_t kind);
 /* "; 2 files skipped and 1 file read only in part"; empty if all input was read. */
 struct wg_phrase wg_audit_unread_suffix(const struct wg_audit *audit);
-/* All defects in one sentence, or that there is none; and how much input was not read. */
+/* shortfall.c: "the sink ends at position 10, which is 30 records and 5 h behind the log", and "the
+ * sink lacks all JOB events and commands". Each is empty if there is nothing to say. */
+struct wg_phrase wg_audit_lag_phrase(const struct wg_audit *audit);
+struct wg_phrase wg_audit_lacking_phrase(const struct wg_audit *audit);
+/* In milliseconds; negative if it is unknown. */
+int64_t wg_audit_time_behind(const struct wg_audit_partition *partition);
+/* [{ value_type, record_type }], as a new reference. */
+struct json_t *wg_audit_lacking_json(const struct wg_audit *audit);
+/* All defects in one sentence, or that there is none; what else the sink lacks; and how much input
+ * was not read. */
 struct wg_phrase wg_audit_verdict(const struct wg_audit *audit);
 struct wg_phrase wg_audit_shapes_phrase(const struct wg_audit_file *file);
 /* "dump.json:12" */

@@ -147,6 +147,13 @@ struct wg_phrase wg_audit_verdict(const struct wg_audit *audit) {
     if (defects == 0) {
         text = wg_phrase("no defect found");
     }
+    struct wg_phrase lag = wg_audit_lag_phrase(audit), lacking = wg_audit_lacking_phrase(audit);
+    if (lag.text[0] != '\0') {
+        wg_phrase_add(&text, "; %s", lag.text);
+    }
+    if (lacking.text[0] != '\0') {
+        wg_phrase_add(&text, "; %s", lacking.text);
+    }
     wg_phrase_add(&text, "%s", wg_audit_unread_suffix(audit).text);
     if (audit->incomplete.text[0] != '\0') {
         wg_phrase_add(&text, "; losses are unknown because a search was incomplete");

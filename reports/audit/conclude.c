@@ -243,12 +243,18 @@ static bool judge_absence(struct walk *walk, const struct wg_copy *copy) {
     struct wg_audit *audit = walk->audit;
     struct wg_audit_partition *partition = &audit->partitions[copy->partition];
     bool lacks_partition = partition->sink.count == 0 && wg_audit_sink_copies(audit) > 0;
+    bool is_filtered = !audit->options.unfiltered &&
+                       (audit->exported[copy->value_type] >> copy->record_type & 1) == 0;
+    audit->lacking[copy->value_type] |= (uint8_t)(is_filtered << copy->record_type);
     if (!lacks_partition && !covers(&partition->sink, copy->position)) {
+        if (!is_filtered && partition->sink.count > 0 && copy->position > partition->sink.high) {
+            partition->behind++;
+            partition->log_end_ms = copy->timestamp;
+        }
         audit->outside++;
         return false;
     }
-    if (!audit->options.unfiltered &&
-        (audit->exported[copy->value_type] >> copy->record_type & 1) == 0) {
+    if (is_filtered) {
         audit->filtered++;
         walk->step--; /* it does not part the records around it */
         return false;
@@ -309,6 +315,9 @@ static void end_record(struct walk *walk, const struct record *record) {
     }
     if (record->deliveries > 0) {
         judge_order(walk, record);
+    }
+    if (record->in_sink) {
+        walk->audit->partitions[walk->partition].sink_end_ms = best->timestamp;
     }
     if (record->in_log) {
         compare_with_log(walk, record);

@@ -35,7 +35,7 @@ static void add_pair(struct wg_comparison *comparison, struct wg_report before,
     pair.notices[0] = wg_notices_of_scenario(&before);
     pair.notices[1] = wg_notices_of_scenario(&after);
     if (wg_group_completed(&before) > 0 && wg_group_completed(&after) > 0) {
-        pair.series = wg_series_of(pair.sides, 2);
+        wg_pair_match_exporters(&pair);
         count_verdicts(&pair);
     }
     comparison->pairs =
@@ -78,6 +78,9 @@ double wg_frequency_p(const struct wg_scenario_pair *pair, uint32_t before, uint
 static enum wg_change_kind kind_of(const struct wg_figure_change *change, double threshold) {
     const struct wg_shift *shift = &change->shift;
     const struct wg_sample *before = &change->series->samples[0], *after = before + 1;
+    if (wg_is_removed_exporter(change->pair, change->series->exporter)) {
+        return WG_CHANGE_NONE; /* the headline names that exporter instead */
+    }
     /* A figure that was never known before may be one that the earlier version lacked. */
     if ((shift->p <= threshold && shift->size >= LEAST_CHANGE) ||
         (before->count > 0 && change->series->figure != NULL &&
@@ -174,6 +177,8 @@ void wg_comparison_done(struct wg_comparison *comparison) {
         wg_notices_done(&comparison->pairs[i].notices[0]);
         wg_notices_done(&comparison->pairs[i].notices[1]);
         json_decref(comparison->pairs[i].settings);
+        free((void *)comparison->pairs[i].removed.ids);
+        free((void *)comparison->pairs[i].added.ids);
     }
     free(comparison->pairs);
     free(comparison->figures);
@@ -203,7 +208,7 @@ int wg_figure_change_direction(const struct wg_figure_change *change) {
 struct wg_phrase wg_figure_change_phrase(const struct wg_figure_change *change) {
     const struct wg_shift *shift = &change->shift;
     int worsening = wg_figure_change_direction(change);
-    if (!wg_group_has_exporter(&change->pair->sides[0], change->series->exporter)) {
+    if (wg_is_new_exporter(change->pair, change->series->exporter)) {
         return wg_phrase("new exporter");
     }
     if (wg_is_change_of_some_seeds(change)) {

@@ -12,12 +12,18 @@ enum wg_change_kind {
     WG_CHANGE_SIGNIFICANT
 };
 
+struct wg_exporter_ids {
+    const char **ids;
+    uint32_t count;
+};
+
 /* The runs of one scenario before and after. One of the sides may have none. */
 struct wg_scenario_pair {
     const char *name;
     struct wg_report sides[2];
     struct wg_notices notices[2];
     struct wg_series_set series;
+    struct wg_exporter_ids removed, added;
     uint32_t newly_failed, newly_passed; /* of the seeds that both sides have */
     bool has_changed_verdicts;           /* any of those, or significantly more or fewer failures */
     struct json_t *settings; /* [{ key, before, after }], set by the caller; NULL = unknown */
@@ -69,6 +75,16 @@ bool wg_is_change_of_some_seeds(const struct wg_figure_change *change);
 bool wg_is_change_of_unknown_runs(const struct wg_figure_change *change);
 /* "+310%, worse", or "worse in 6 of 20 seeds" */
 struct wg_phrase wg_figure_change_phrase(const struct wg_figure_change *change);
+
+/* exporter_changes.c: sets `removed`, `added` and `series`. Both sides need runs. */
+void wg_pair_match_exporters(struct wg_scenario_pair *pair);
+/* Whether the exporter has no earlier figures, or no later ones. `id` may be NULL. */
+bool wg_is_new_exporter(const struct wg_scenario_pair *pair, const char *id);
+bool wg_is_removed_exporter(const struct wg_scenario_pair *pair, const char *id);
+/* Whether any exporter was removed without a replacement. */
+bool wg_pair_lost_exporter(const struct wg_scenario_pair *pair);
+/* "the exporter archive was removed", or "... was replaced by store"; otherwise empty. */
+struct wg_phrase wg_removal_phrase(const struct wg_scenario_pair *pair);
 
 /* comparison_notices.c: those of both sweeps, each with the side that has it. */
 struct wg_notices wg_comparison_notices(const struct wg_comparison *comparison);

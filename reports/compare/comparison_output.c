@@ -105,15 +105,25 @@ static void add_figure(struct table *table, const struct wg_figure_change *chang
     }
 }
 
+static struct wg_phrase describe_worst_seeds(const struct wg_series *series,
+                                             const struct wg_regression *found) {
+    if (series->worse * ((double)found->worst.value - (double)found->earlier_worst) < 0) {
+        return wg_phrase("%s is worse in %u of %u seeds; ", series->label.text, found->worse_seeds,
+                         found->seeds);
+    }
+    return wg_phrase("%s went from %s to %s %s; ", series->label.text,
+                     wg_series_amount(series, found->earlier_worst).text,
+                     wg_series_amount(series, found->worst.value).text,
+                     series->samples[1].has_moments ? "at the worst moment" : "in the worst seed");
+}
+
 static struct wg_phrase describe_changes(const struct table *table) {
     const struct wg_series *series = table->main->series;
     struct wg_phrase before = wg_median_phrase(series, &series->samples[0]);
     struct wg_phrase after = wg_median_phrase(series, &series->samples[1]), text = {""};
     const struct wg_regression *found = &table->main->regression;
     if (wg_is_change_of_some_seeds(table->main)) {
-        text = wg_phrase("%s went from %s to %s in the worst seed; ", series->label.text,
-                         wg_series_amount(series, found->earlier_worst).text,
-                         wg_series_amount(series, found->worst.value).text);
+        text = describe_worst_seeds(series, found);
     } else if (wg_is_change_of_unknown_runs(table->main)) {
         text = wg_phrase("%s is unknown in %s; ", series->label.text,
                          wg_counted(series->samples[1].unknown, "run").text);
@@ -127,6 +137,34 @@ static struct wg_phrase describe_changes(const struct table *table) {
                       table->worse == 0 ? "none" : wg_count(table->worse).text);
     }
     return text;
+}
+
+/* It comes first, because it explains most other changes. Returns whether there is any. */
+static bool lead_with_removal(struct wg_overview *notes, const struct wg_comparison *comparison) {
+    const struct wg_scenario_pair *first = NULL;
+    uint32_t count = 0;
+    for (const struct wg_scenario_pair *pair = comparison->pairs;
+         pair < comparison->pairs + comparison->pair_count; pair++) {
+        count += pair->removed.count > 0;
+        if (pair->removed.count > 0 &&
+            (first == NULL || wg_pair_lost_exporter(pair) > wg_pair_lost_exporter(first))) {
+            first = pair;
+        }
+    }
+    if (first == NULL) {
+        return false;
+    }
+    struct wg_phrase text = wg_removal_phrase(first);
+    if (comparison->pair_count > 1) {
+        wg_phrase_add(&text, " in %s", first->name);
+    }
+    if (count > 1) {
+        wg_phrase_add(&text, ", and exporters changed in %s",
+                      wg_counted(count - 1, "more scenario").text);
+    }
+    const char *rest = notes->answer != NULL ? notes->answer : "";
+    wg_overview_set_answer(notes, "%s%s%s", text.text, rest[0] != '\0' ? "; " : "", rest);
+    return true;
 }
 
 static void set_headline(struct table *table) {
@@ -153,7 +191,10 @@ static void set_headline(struct table *table) {
                                figures.text);
     }
     bool has_changes = table->figures + table->verdicts > 0 || table->has_new_gap;
-    has_changes |= wg_compare_worst_moments(notes, comparison, !has_changes && !is_open);
+    bool may_lead = table->worse + table->verdicts == 0 && !table->has_new_gap && !is_undecided;
+    has_changes |= wg_compare_worst_moments(notes, comparison, may_lead);
+    has_changes |= lead_with_removal(notes, comparison);
+    is_open |= table->has_gap; /* equal figures then prove little */
     struct wg_notices notices = wg_comparison_notices(comparison);
     notices.rows_per_kind = section_size(table);
     wg_conclude(notes, &notices, comparison->unmet, 0);
@@ -178,7 +219,8 @@ static const char *gap_of(const struct wg_scenario_pair *pair) {
     }
     for (uint32_t i = 0; i < pair->series.count; i++) {
         const struct wg_sample *samples = pair->series.all[i].samples;
-        if ((samples[0].count == 0) != (samples[1].count == 0)) {
+        if ((samples[0].count == 0) != (samples[1].count == 0) &&
+            !wg_is_removed_exporter(pair, pair->series.all[i].exporter)) {
             return "figures that are known in only one of the sweeps";
         }
     }
@@ -282,6 +324,14 @@ static json_t *figure_json(const struct wg_figure_change *change) {
     return object;
 }
 
+static json_t *ids_json(const struct wg_exporter_ids *list) {
+    json_t *ids = json_array();
+    for (uint32_t i = 0; i < list->count; i++) {
+        json_array_append_new(ids, wg_json_text(list->ids[i]));
+    }
+    return ids;
+}
+
 json_t *wg_comparison_json(const struct wg_comparison *comparison) {
     json_t *scenarios = json_array();
     for (uint32_t i = 0; i < comparison->pair_count; i++) {
@@ -292,6 +342,10 @@ json_t *wg_comparison_json(const struct wg_comparison *comparison) {
                                         "before", side_json(pair, 0), "after", side_json(pair, 1),
                                         "newly_failed", (int)pair->newly_failed, "newly_passed",
                                         (int)pair->newly_passed, "figures"));
+        json_object_update_new(json_array_get(scenarios, i),
+                               json_pack("{s:o, s:o}", "removed_exporters",
+                                         ids_json(&pair->removed), "added_exporters",
+                                         ids_json(&pair->added)));
     }
     for (uint32_t i = 0; i < comparison->figure_count; i++) {
         const struct wg_figure_change *change = &comparison->figures[i];

@@ -50,7 +50,7 @@ static void look_at(struct wg_omissions *all, const struct wg_scenario_pair *pai
     }
     struct wg_phrase place = exporter == NULL ? wg_phrase("%s", pair->name)
                                               : wg_phrase("%s in %s", exporter, pair->name);
-    if (!wg_group_has_exporter(&pair->sides[0], exporter)) {
+    if (wg_is_new_exporter(pair, exporter)) {
         if (!has_value[1]) {
             omit(all, place, "unknown, and that exporter is new");
         }
@@ -78,6 +78,10 @@ struct wg_omissions wg_gate_omissions(const struct wg_comparison *comparison,
             look_at(&all, pair, figure, NULL);
         } else {
             const struct wg_run_result *run = wg_first_completed(&pair->sides[1]);
+            if (wg_pair_lost_exporter(pair)) {
+                all.doubt = wg_phrase("%s in %s, so its figure could not be compared",
+                                      wg_removal_phrase(pair).text, pair->name);
+            }
             for (uint32_t i = 0; i < run->export_count; i++) {
                 if (is_first_of_its_exporter(run, i)) {
                     look_at(&all, pair, figure, run->exports[i].exporter);

@@ -48,6 +48,7 @@ static struct outcome compare_with(const struct wg_sample *before, const struct 
                                    const struct wg_gate *gate) {
     double scale = gate->is_relative ? wg_typical_value(before) / 1e6 : 1;
     struct wg_allowance allowance = wg_allowance_for(series, gate->tolerance * scale);
+    allowance.at_worst_moment = gate->is_relative ? gate->tolerance * (double)before->max / 1e6 : 0;
     struct wg_regression regression = wg_regression_of(before, &series->samples[1], allowance);
     if (regression.kind == WG_WITHIN_ALLOWANCE) {
         return (struct outcome){.kind = PASSES};
@@ -74,7 +75,7 @@ static const struct wg_sample *predecessor_of(const struct wg_figure_change *cha
             continue;
         }
         slowest = slowest == NULL || sample->mean > slowest->mean ? sample : slowest;
-        if (!wg_group_has_exporter(&change->pair->sides[1], other->exporter) &&
+        if (wg_is_removed_exporter(change->pair, other->exporter) &&
             (replaced == NULL || sample->mean > replaced->mean)) {
             replaced = sample;
         }
@@ -145,11 +146,11 @@ static struct outcome outcome_of(const struct wg_figure_change *change,
                                  const struct wg_gate *gate) {
     const struct wg_series *series = change->series;
     const struct wg_sample *before = &series->samples[0], *after = before + 1;
-    if (!wg_group_has_exporter(&change->pair->sides[0], series->exporter)) {
+    if (wg_is_new_exporter(change->pair, series->exporter)) {
         return outcome_of_new_exporter(change, gate);
     }
     if ((before->count == 0 && !is_unlimited_if_unknown(change, 0)) ||
-        !wg_group_has_exporter(&change->pair->sides[1], series->exporter)) {
+        wg_is_removed_exporter(change->pair, series->exporter)) {
         return (struct outcome){.kind = NOT_COMPARED};
     }
     if (before->count == 0 && after->count > 0) {

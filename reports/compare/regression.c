@@ -15,6 +15,7 @@
 #define ENOUGH_OUTLIERS 3u
 #define WIDEST_SPREAD 1.4 /* times the allowed amount, for that to count as above the spread */
 #define FAR 5.0           /* times the spread */
+#define MANY_TIMES 4u     /* as many outliers as before */
 
 /* One seed. Signs are chosen so that higher is worse. */
 struct pair {
@@ -34,7 +35,7 @@ struct pairs {
 /* A few seeds of most scenarios have one slow request, such as during a change of leader. */
 struct wg_allowance wg_allowance_for(const struct wg_series *series, double amount) {
     return (struct wg_allowance){amount, series->worse, wg_figure_is_loss(series->name),
-                                 series->unit == WG_UNIT_NS ? 1e9 : 0};
+                                 series->unit == WG_UNIT_NS ? 1e9 : 0, 0};
 }
 
 double wg_typical_value(const struct wg_sample *sample) {
@@ -114,6 +115,51 @@ static bool has_damaged_seeds(const struct pairs *pairs, double glitch) {
     return far.largest > FAR * far.spread && (far.count >= needed || is_extreme);
 }
 
+/* An earlier outlier hides all damage below it, so this counts the seeds above the usual range on
+ * both sides. An outlier that stays counts on neither. */
+static enum wg_regression_kind kind_by_outliers(const struct pairs *pairs,
+                                                const struct wg_sample *before, int sign) {
+    uint32_t count = before->count, tenth = count < 10 ? count >= FEWEST_SEEDS : count / 10;
+    double usual_worst = sign * (double)before->values[sign > 0 ? count - 1 - tenth : tenth];
+    double threshold = usual_worst + pairs->allowed / 2;
+    if (pairs->earlier_worst <= threshold) {
+        return WG_WITHIN_ALLOWANCE;
+    }
+    uint32_t earlier = 0, later = outliers_beyond(pairs, threshold).count;
+    for (uint32_t i = 0; i < count; i++) {
+        earlier += sign * (double)before->values[i] > threshold;
+    }
+    for (const struct pair *pair = pairs->all; pair < pairs->all + pairs->count; pair++) {
+        earlier -= earlier > 0 && pair->is_common && pair->before > threshold &&
+                   pair->after > threshold && !is_worse(pairs, pair);
+    }
+    bool is_quarter = later >= pairs->count / 4;
+    bool is_range_narrow = usual_worst - pairs->earlier_best <= WIDEST_SPREAD * pairs->allowed;
+    if (is_quarter && is_range_narrow && later >= ENOUGH_OUTLIERS &&
+        later >= MANY_TIMES * earlier) {
+        return WG_WORSE_IN_SOME_SEEDS;
+    }
+    bool are_more = later > earlier && (is_quarter || later > 2 * earlier);
+    bool is_spread_by_moments = before->has_moments && !is_range_narrow;
+    return are_more && later > 1 && !is_spread_by_moments ? WG_UNDECIDED : WG_WITHIN_ALLOWANCE;
+}
+
+/* --- the worst moments ------------------------------------------------------------------------ */
+
+/* The seeds sample the moments, so their spread is no noise, and the same seed may meet a timer in
+ * another phase. The worst value is uncertain by about the distance between two samples. */
+static enum wg_regression_kind kind_by_moments(const struct pairs *pairs, double allowed) {
+    double distance = (pairs->earlier_worst - pairs->earlier_best) / pairs->earlier_count;
+    uint32_t beyond = 0, clearly_beyond = 0;
+    for (const struct pair *pair = pairs->all; pair < pairs->all + pairs->count; pair++) {
+        beyond += pair->after > pairs->earlier_worst + allowed;
+        clearly_beyond += pair->after > pairs->earlier_worst + fmax(allowed, 2 * distance);
+    }
+    return clearly_beyond > 1 && pairs->earlier_count >= FEWEST_SEEDS ? WG_WORSE_IN_SOME_SEEDS
+           : beyond > 0                                               ? WG_UNDECIDED
+                                                                      : WG_WITHIN_ALLOWANCE;
+}
+
 /* --- typical seeds ---------------------------------------------------------------------------- */
 
 /* Other seeds do not count, if the common ones are several or make up the earlier sweep. */
@@ -138,6 +184,16 @@ static bool are_most_changes_worse(const struct pairs *pairs, uint32_t worse) {
     }
     return pairs->has_common_seeds && 2 * worse > moved &&
            wg_sign_p(worse, moved - worse) <= WG_GATE_SIGNIFICANCE;
+}
+
+/* If a period changes, a seed meets its timer in another phase. Some moments then gain what others
+ * lose, so tests of pairs mislead. */
+static bool has_other_phases(const struct pairs *pairs) {
+    bool found = false;
+    for (const struct pair *pair = pairs->all; pair < pairs->all + pairs->count; pair++) {
+        found |= pair->before - pair->after > pairs->allowed;
+    }
+    return found;
 }
 
 /* --- too little data -------------------------------------------------------------------------- */
@@ -192,18 +248,33 @@ static struct wg_regression regression_towards(const struct wg_sample *before,
         }
     }
     bool has_median_moved = sign * ((double)after->median - (double)before->median) > pairs.allowed;
+    bool has_moments = before->has_moments && after->has_moments;
+    bool are_pairs_alike = !has_moments || !has_other_phases(&pairs);
+    double p = are_pairs_alike
+                   ? wg_shift_of(before, after).p
+                   : wg_rank_sum_p(before->values, before->count, after->values, after->count);
+    enum wg_regression_kind by_worst = kind_by_outliers(&pairs, before, sign);
+    if (has_moments) {
+        enum wg_regression_kind own =
+            kind_by_moments(&pairs, fmax(allowance.amount, allowance.at_worst_moment));
+        by_worst = own > by_worst ? own : by_worst;
+    }
     if (result.worse_seeds > 0 && allowance.is_loss && before->max == 0) {
         result.kind = WG_NEW_LOSS;
     } else if (is_much_worse_in_every_seed(&pairs) ||
-               (result.worse_seeds > 0 && has_median_moved &&
-                wg_shift_of(before, after).p <= WG_GATE_SIGNIFICANCE)) {
+               (result.worse_seeds > 0 && has_median_moved && p <= WG_GATE_SIGNIFICANCE)) {
         result.kind = WG_WORSE_TYPICALLY;
-    } else if (has_damaged_seeds(&pairs, allowance.glitch) ||
-               are_most_changes_worse(&pairs, result.worse_seeds)) {
+    } else if (by_worst > WG_UNDECIDED || has_damaged_seeds(&pairs, allowance.glitch) ||
+               (are_pairs_alike && are_most_changes_worse(&pairs, result.worse_seeds))) {
         result.kind = WG_WORSE_IN_SOME_SEEDS;
     } else {
         double needed = fmax(result.worse_seeds > 0 ? seeds_for_mean(&pairs) : 0,
                              seeds_for_worst(&pairs, result.worse_seeds));
+        if (has_moments && before->count >= WG_FEWEST_MOMENTS &&
+            after->count >= WG_FEWEST_MOMENTS) {
+            needed = 0; /* the worst moments decide */
+        }
+        needed = fmax(needed, by_worst == WG_UNDECIDED ? 2.0 * pairs.count : 0);
         result.kind = needed > 0 ? WG_UNDECIDED : WG_WITHIN_ALLOWANCE;
         result.seeds_needed = (uint32_t)fmin(ceil(needed), WG_MOST_SEEDS_ADVISED);
     }

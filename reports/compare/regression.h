@@ -30,6 +30,7 @@ struct wg_allowance {
     int worse;     /* as in wg_series */
     bool is_loss;  /* see wg_figure_is_loss */
     double glitch; /* a single seed that exceeds the earlier worst by no more never decides */
+    double at_worst_moment; /* replaces a smaller `amount` there */
 };
 
 struct wg_allowance wg_allowance_for(const struct wg_series *series, double amount);

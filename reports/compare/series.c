@@ -50,10 +50,15 @@ uint32_t wg_group_completed(const struct wg_report *group) {
 
 /* --- samples ---------------------------------------------------------------------------------- */
 
+static bool is_same_id(const char *a, const char *b) {
+    return strcmp(a != NULL ? a : "", b != NULL ? b : "") == 0;
+}
+
 bool wg_is_limit_of(const struct wg_limit *limit, const struct wg_series *series) {
     return strcmp(limit->name, series->limit_name.text) == 0 &&
-           strcmp(limit->exporter != NULL ? limit->exporter : "",
-                  series->exporter != NULL ? series->exporter : "") == 0;
+           (is_same_id(limit->exporter, series->exporter) ||
+            (series->former_exporter != NULL &&
+             is_same_id(limit->exporter, series->former_exporter)));
 }
 
 static bool has_exporter(const struct wg_run_result *run, const char *id) {
@@ -72,6 +77,12 @@ bool wg_group_has_exporter(const struct wg_report *group, const char *id) {
     return found;
 }
 
+const char *wg_series_exporter_in(const struct wg_series *series, const struct wg_run_result *run) {
+    return series->former_exporter != NULL && has_exporter(run, series->former_exporter)
+               ? series->former_exporter
+               : series->exporter;
+}
+
 static void add_run(struct wg_series *series, struct wg_sample *sample,
                     const struct wg_run_result *run) {
     const struct wg_limit *worst = NULL;
@@ -86,9 +97,11 @@ static void add_run(struct wg_series *series, struct wg_sample *sample,
     series->has_limit |= worst != NULL;
     sample->broken += worst != NULL && !wg_limit_held(worst);
     struct wg_figure value = worst != NULL ? worst->value : (struct wg_figure){0};
-    if (series->figure != NULL && has_exporter(run, series->exporter)) {
-        value = wg_figure_read(series->figure, run, series->exporter);
-        sample->unbounded += wg_figure_is_unbounded(series->figure, run, series->exporter);
+    const char *exporter = wg_series_exporter_in(series, run);
+    sample->has_moments |= run->moment_count > 0;
+    if (series->figure != NULL && has_exporter(run, exporter)) {
+        value = wg_figure_read(series->figure, run, exporter);
+        sample->unbounded += wg_figure_is_unbounded(series->figure, run, exporter);
     }
     if (value.known) {
         sample->by_seed[sample->count] = (struct wg_seed_value){run->seed, value.value};
@@ -143,6 +156,12 @@ static void free_samples(struct wg_series *series, uint32_t count) {
 static void add_series(struct wg_series_set *set, const struct wg_report *groups,
                        struct wg_series series) {
     bool has_values = false;
+    const struct wg_renaming *renaming = &set->renaming;
+    if (renaming->from != NULL && (is_same_id(series.exporter, renaming->from) ||
+                                   is_same_id(series.exporter, renaming->to))) {
+        series.exporter = renaming->to;
+        series.former_exporter = renaming->from;
+    }
     series.samples = sim_must_zeros(set->group_count * sizeof *series.samples);
     for (uint32_t i = 0; i < set->group_count; i++) {
         series.samples[i] = sample_of(&series, &groups[i]);
@@ -191,8 +210,12 @@ static void add_other_limits(struct wg_series_set *set, const struct wg_report *
     }
 }
 
-static void note_exporters(struct exporters *all, const struct wg_run_result *run) {
+static void note_exporters(struct exporters *all, const struct wg_run_result *run,
+                           const char *omitted) {
     for (uint32_t i = 0; i < run->export_count && all->count < EXPORTERS_MAX; i++) {
+        if (omitted != NULL && strcmp(run->exports[i].exporter, omitted) == 0) {
+            continue;
+        }
         uint32_t k = 0;
         while (k < all->count && strcmp(all->ids[k], run->exports[i].exporter) != 0) {
             k++;
@@ -203,11 +226,16 @@ static void note_exporters(struct exporters *all, const struct wg_run_result *ru
 }
 
 struct wg_series_set wg_series_of(const struct wg_report *groups, uint32_t group_count) {
-    struct wg_series_set set = {.group_count = group_count};
+    return wg_series_with(groups, group_count, (struct wg_renaming){0});
+}
+
+struct wg_series_set wg_series_with(const struct wg_report *groups, uint32_t group_count,
+                                    struct wg_renaming renaming) {
+    struct wg_series_set set = {.group_count = group_count, .renaming = renaming};
     struct exporters exporters = {.count = 0};
     for (uint32_t g = 0; g < group_count; g++) {
         for (uint32_t i = 0; i < groups[g].run_count; i++) {
-            note_exporters(&exporters, &groups[g].runs[i]);
+            note_exporters(&exporters, &groups[g].runs[i], renaming.from);
         }
     }
     for (uint32_t f = 0; f < wg_named_figure_count; f++) {

@@ -8,6 +8,7 @@
 
 /* The probability that a report calls any difference a change although only the seeds differ. */
 #define WG_FALSE_CHANGE_RATE 0.01
+#define WG_FEWEST_MOMENTS 10u /* that leave no wide gap */
 
 struct wg_sample {
     uint64_t *values; /* the known ones, ascending */
@@ -21,11 +22,13 @@ struct wg_sample {
     double mean;
     uint64_t limit_min, limit_max; /* of all its limits together; 0 and WG_NO_MAXIMUM if none */
     uint32_t broken;               /* runs that did not meet them */
+    bool has_moments;              /* the seeds choose the times of faults or steps */
 };
 
 struct wg_series {
     const struct wg_named_figure *figure; /* NULL if only a limit measures it */
     const char *name, *exporter;          /* borrowed; the exporter may be NULL */
+    const char *former_exporter;          /* its ID in the first group, if that differs */
     struct wg_phrase limit_name, label;   /* the label names the exporter if there are several */
     enum wg_unit unit;
     int worse; /* 1 if higher values are worse, -1 if lower ones are, otherwise 0 */
@@ -33,9 +36,15 @@ struct wg_series {
     struct wg_sample *samples; /* one per group */
 };
 
+/* One exporter's IDs in the first group and in the others. All-zero: none was renamed. */
+struct wg_renaming {
+    const char *from, *to;
+};
+
 struct wg_series_set {
     struct wg_series *all; /* without figures that have neither a value nor a limit */
     uint32_t count, group_count;
+    struct wg_renaming renaming;
 };
 
 /* From one sample to another. */
@@ -55,11 +64,15 @@ uint32_t wg_group_failed(const struct wg_report *group);
 bool wg_group_has_exporter(const struct wg_report *group, const char *id);
 
 struct wg_series_set wg_series_of(const struct wg_report *groups, uint32_t group_count);
+struct wg_series_set wg_series_with(const struct wg_report *groups, uint32_t group_count,
+                                    struct wg_renaming renaming);
 void wg_series_done(struct wg_series_set *set);
 struct wg_shift wg_shift_of(const struct wg_sample *from, const struct wg_sample *to);
 /* Orders changes: by what the figure costs an operator, then by size. Slight changes come last. */
 double wg_shift_importance(const struct wg_series *series, const struct wg_shift *shift);
 
+/* The ID that its exporter has in this run. */
+const char *wg_series_exporter_in(const struct wg_series *series, const struct wg_run_result *run);
 bool wg_is_limit_of(const struct wg_limit *limit, const struct wg_series *series);
 struct wg_phrase wg_series_amount(const struct wg_series *series, uint64_t value);
 /* "1,652", "unknown" or "unbounded" */

@@ -1,6 +1,7 @@
 /* The answer of --vary for programs. The CSV is the JSON, flattened to one line per figure. */
 #include "reports/compare/variation.h"
 
+#include "reports/compare/variation_moments.h"
 #include "reports/compare/worst_moment.h"
 #include "reports/fields.h"
 #include "reports/text.h"
@@ -36,6 +37,9 @@ json_t *wg_variation_json(const struct wg_report *report) {
         wg_set_worst_moments(json_array_get(variation.rows, row), &variation.groups[row]);
     }
     json_t *object = json_incref(variation.plan);
+    if (wg_variation_caveat(&variation)[0] != '\0') {
+        json_object_set_new(object, "caveat", json_string(wg_variation_caveat(&variation)));
+    }
     wg_variation_done(&variation);
     return object;
 }

@@ -6,6 +6,8 @@
 #include "reports/moment.h"
 
 #define CLEAR_FACTOR 1.5 /* more than the load's randomness explains */
+#define CLEAR_RISE 0.25  /* the same, if several moments show it */
+#define USUAL_MOMENTS 20u
 
 const struct wg_series *wg_variation_timed_figure(const struct wg_variation *variation) {
     return wg_run_with_moments(variation->report) != NULL ? wg_main_by_moment(&variation->series)
@@ -66,25 +68,49 @@ static void extend_answer(struct wg_overview *notes, const char *clause) {
     wg_overview_set_answer(notes, "%s%s%s", answer, answer[0] != '\0' ? "; " : "", clause);
 }
 
+static bool has_recommendation(const struct wg_variation *variation) {
+    bool found = false;
+    for (uint32_t row = 0; row < variation->row_count && !found; row++) {
+        found = wg_variation_result(variation, row) == WG_VALUE_PASSED;
+    }
+    return found;
+}
+
+const char *wg_variation_caveat(const struct wg_variation *variation) {
+    const char *caveat = wg_text_field(variation->plan, "caveat");
+    return caveat[0] == '\0' && has_recommendation(variation)
+               ? wg_text_field(variation->plan, "fixed_moment")
+               : caveat;
+}
+
 void wg_qualify_variation(struct wg_overview *notes, const struct wg_variation *variation) {
     const struct wg_run_result *run = wg_run_with_moments(variation->report);
     uint64_t given = wg_count_field(variation->plan, "moments");
     uint64_t tried = given > 0 ? given : wg_count_field(variation->plan, "seeds");
-    if (!wg_field_is(variation->plan, "caveat", "")) {
-        extend_answer(notes, wg_text_field(variation->plan, "caveat"));
-    } else if (run != NULL && tried < WG_FEWEST_MOMENTS) {
-        extend_answer(notes, wg_phrase("%s may miss the worst, so use %s",
+    uint64_t for_bursts = wg_count_field(variation->plan, "moments_for_bursts");
+    const char *caveat = wg_variation_caveat(variation);
+    if (caveat[0] != '\0') {
+        extend_answer(notes, caveat);
+    } else if (run != NULL && (tried < WG_FEWEST_MOMENTS ||
+                               (tried < for_bursts && has_recommendation(variation)))) {
+        uint64_t advised = for_bursts > USUAL_MOMENTS ? for_bursts : USUAL_MOMENTS;
+        struct wg_phrase more =
+            given > 0 ? wg_phrase("more") : wg_phrase("`--seeds %u`", (unsigned)advised);
+        extend_answer(notes, wg_phrase("%s may miss the worst%s, so use %s",
                                        wg_counted(tried, "moment").text,
-                                       given > 0 ? "more" : "`--seeds 20`")
+                                       tried < for_bursts ? ", just after a burst" : "", more.text)
                                  .text);
     }
 }
 
 /* Whether both sides have enough moments, and their worst values are far apart. */
-static bool have_different_worst(const struct wg_sample sides[static 2]) {
+static bool have_different_worst(const struct wg_series *series) {
+    const struct wg_sample *sides = series->samples;
     double before = (double)sides[0].max, after = (double)sides[1].max;
     return sides[0].count >= WG_FEWEST_MOMENTS && sides[1].count >= WG_FEWEST_MOMENTS &&
-           (before > CLEAR_FACTOR * after || after > CLEAR_FACTOR * before);
+           (before > CLEAR_FACTOR * after || after > CLEAR_FACTOR * before ||
+            wg_regression_of(&sides[0], &sides[1], wg_allowance_for(series, CLEAR_RISE * before))
+                    .kind > WG_UNDECIDED);
 }
 
 bool wg_compare_worst_moments(struct wg_overview *notes, const struct wg_comparison *comparison,
@@ -96,7 +122,7 @@ bool wg_compare_worst_moments(struct wg_overview *notes, const struct wg_compari
     for (uint32_t i = 0; i < 2; i++) {
         struct wg_moment_point worst =
             series != NULL ? wg_worst_point(series, &pair->sides[i]) : (struct wg_moment_point){0};
-        if (worst.run == NULL || !worst.value.known) {
+        if (worst.run == NULL || !worst.value.known || series->samples[i].count == 0) {
             return false;
         }
         values[i] = wg_series_amount(series, worst.value.value);
@@ -105,7 +131,7 @@ bool wg_compare_worst_moments(struct wg_overview *notes, const struct wg_compari
     wg_overview_add(notes, WG_ROW_FIGURE, "worst", "%s: before, %s with %s; after, %s with %s",
                     series->label.text, values[0].text, moments[0].text, values[1].text,
                     moments[1].text);
-    if (!may_lead || series->worse <= 0 || !have_different_worst(series->samples)) {
+    if (!may_lead || series->worse <= 0 || !have_different_worst(series)) {
         return false;
     }
     wg_overview_set_answer(notes, "at the worst moment, %s went from %s to %s", series->label.text,

@@ -20,6 +20,8 @@ struct wg_phrase wg_worst_change(const struct wg_variation *variation);
 bool wg_compare_worst_moments(struct wg_overview *notes, const struct wg_comparison *comparison,
                               bool may_lead);
 
+/* Why its answer holds only for some moments; otherwise empty. */
+const char *wg_variation_caveat(const struct wg_variation *variation);
 /* Both extend the headline if the answer depends on the few moments that were tried. */
 void wg_qualify_variation(struct wg_overview *notes, const struct wg_variation *variation);
 void wg_qualify_comparison(struct wg_overview *notes, const struct wg_comparison *comparison);

@@ -36,7 +36,7 @@ struct wg_moment_point wg_moment_point_of(const struct wg_series *series,
         }
     }
     if (point.limit == NULL && series->figure != NULL) {
-        point.value = wg_figure_read(series->figure, run, series->exporter);
+        point.value = wg_figure_read(series->figure, run, wg_series_exporter_in(series, run));
     }
     point.run = run->moment_count > 0 && (point.limit != NULL || point.value.known) ? run : NULL;
     return point;

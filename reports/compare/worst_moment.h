@@ -6,8 +6,6 @@
 #include "reports/compare/series.h"
 #include "reports/overview/overview.h"
 
-#define WG_FEWEST_MOMENTS 10u /* that leave no wide gap */
-
 /* One figure of one run. */
 struct wg_moment_point {
     const struct wg_run_result *run; /* NULL if it has neither a moment nor that figure */

@@ -73,7 +73,7 @@ static const struct cli_examples table[] = {
      "out scenario seed"},
     {"diff",
      {{"diff main branch", "what changed between two runs"},
-      {"diff main branch --fail-if-worse storedTwice=10%", "fail on a regression"}},
+      {"diff main branch --fail-if-worse lost=0 --require-complete", "fail on a regression"}},
      "fail-if-worse require-complete format verbose"},
     {"merge",
      {{"merge shards --out merged", "all shards in a folder"},

@@ -73,11 +73,23 @@ static void consider_args(struct search *search, const char *path, json_t *value
     }
 }
 
+wg_time sim_burst_period(const struct sim_scenario *scenario) {
+    wg_time longest = 0;
+    for (uint32_t i = 0; i < scenario->workload_count; i++) {
+        longest = longer(longest, sim_load_period(&scenario->workloads[i]));
+    }
+    return longest;
+}
+
 /* A timer of hours that never ticks in the scenario, such as a daily rollover, does not matter. */
 wg_time sim_longest_period(const struct sim_scenario *scenario) {
     struct search search = {.most = longer(HOUR, scenario->duration), .longest = WG_SECOND};
     for (uint32_t i = 0; i < scenario->workload_count; i++) {
         search.most = longer(search.most, scenario->workloads[i].until);
+    }
+    for (uint32_t i = 0; i < scenario->workload_count; i++) {
+        consider(&search, scenario->workloads[i].burst_every);
+        consider(&search, scenario->workloads[i].quiet_every);
     }
     consider(&search, scenario->cluster.snapshot_period);
     consider(&search, scenario->cluster.distribution_interval);

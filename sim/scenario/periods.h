@@ -8,6 +8,8 @@
 
 /* The window of --any-moment. */
 wg_time sim_longest_period(const struct sim_scenario *scenario);
+/* The longest period of its load, or 0 if that has no bursts. */
+wg_time sim_burst_period(const struct sim_scenario *scenario);
 
 /* The period that this value of the key sets: 0 if the key sets none, and 1 if it is unknown. */
 wg_time sim_period_of(const char *key, const char *value);

@@ -9,6 +9,8 @@
 
 #include <stdlib.h>
 
+#define MOST_MOMENTS 1000 /* that are advised */
+
 /* Workers and replays load the file again, so the window must be among the overrides. */
 static void set_window(struct sim_scenario *scenario, wg_time window) {
     struct text overrides = {0};
@@ -62,6 +64,34 @@ static wg_time shortest_window(const struct cli_selection *selection) {
     return shortest;
 }
 
+/* A burst affects duplicates only until its positions are distributed, so two moments should fall
+ * into such a time. */
+static void note_moments_needed(const struct cli_selection *selection) {
+    wg_time needed = 0;
+    for (uint32_t i = 0; i < selection->count; i++) {
+        const struct sim_scenario *scenario = selection->scenarios[i];
+        wg_time interval = scenario->cluster.distribution_interval;
+        wg_time own = interval > 0 ? 2 * sim_burst_period(scenario) / interval : 0;
+        needed = own > needed ? own : needed;
+    }
+    if (needed > 0) {
+        json_object_set_new(selection->variation, "moments_for_bursts",
+                            json_integer(needed < MOST_MOMENTS ? needed : MOST_MOMENTS));
+    }
+}
+
+/* Whatever varies, the timers of the cluster decide what a fault at one fixed time does. */
+static void note_fixed_moment(const struct cli_selection *selection, struct sim_timed_entry least) {
+    bool is_fixed = least.name != NULL && !least.follows_event && least.range == 0;
+    for (uint32_t i = 0; i < selection->count; i++) {
+        is_fixed = is_fixed && !sim_has_moments(selection->scenarios[i]);
+    }
+    if (is_fixed) {
+        struct wg_phrase caveat = sim_moment_caveat(least, 0, WG_SECOND);
+        json_object_set_new(selection->variation, "fixed_moment", json_string(caveat.text));
+    }
+}
+
 void cli_add_moment_caveats(const struct cli_selection *selection) {
     struct sim_timed_entry least = sim_least_free_entry(selection->scenarios, selection->count);
     json_t *plan = selection->variation, *keys = json_object_get(plan, "keys"), *entry;
@@ -79,4 +109,6 @@ void cli_add_moment_caveats(const struct cli_selection *selection) {
             json_object_set_new(plan, "caveat", json_string(caveat.text));
         }
     }
+    note_fixed_moment(selection, least);
+    note_moments_needed(selection);
 }

@@ -132,7 +132,7 @@ class Vary(Comparing):
     def test_a_violation_is_explained(self) -> None:
         self.write("f.yaml", SCENARIO.replace("recorder", "faulty"))
         said = self.command("run f.yaml --seed 1 --vary exporters.args.mode=none,loses", 1)
-        self.assertRegex(said, r"(?s)namely none\n.*FAIL +with loses: .*mode=loses")
+        self.assertRegex(said, r"(?s)namely none; .*FAIL +with loses: .*mode=loses")
 
     def test_invalid_options_run_nothing(self) -> None:
         many = ",".join(map(str, range(1, 18)))

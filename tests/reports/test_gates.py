@@ -199,3 +199,28 @@ def test_figures_are_ordered_by_their_cost(waggle, sweep):
     assert re.search(r"setting\n +time without leader ", said)
     page = waggle("report", "a", "b", "--out", "-").stdout
     assert page.index("The later sweep: A simulation of Camunda") < page.index("<table")
+
+
+STRICT = "--require-complete", "--fail-on-warning"
+
+
+def test_a_removed_exporter_is_named_and_leaves_its_gate_undecided(sweep, diff):
+    sweep("a", 2, exporters=[RECORDER, {**RECORDER, "id": "second"}])
+    sweep("b", 2)
+    said = diff("lost=0", code=0)
+    assert re.match("INCONCLUSIVE [^:]*: the exporter second was removed; ", said)
+    assert "undecided --fail-if-worse lost=0: the exporter second was removed" in said
+    assert "to unknown" not in said
+    diff("lost=0", "--require-complete", code=1)
+    data = json.loads(diff("lost=0", "--format", "json", code=0))
+    assert data["scenarios"][0]["removed_exporters"] == ["second"]
+
+
+def test_a_renamed_exporter_is_compared_with_itself(waggle, sweep, diff):
+    sweep("a", 4)
+    sweep("b", 4, exporters=[{**RECORDER, "id": "store"}])
+    said = diff("lost=0", "--fail-if-worse", "timeUntilStored=50%", *STRICT, code=0)
+    assert re.match("CHANGED [^:]*: the exporter archive was replaced by store; ", said)
+    assert "unknown" not in said
+    sweep("b", 4, exporters=[{**RECORDER, "id": "store", "sink": {"latency": "2s"}}])
+    assert re.search(r"time until stored .*worse", waggle("diff", "a", "b").stdout)

@@ -195,6 +195,53 @@ static void the_advised_number_of_seeds_decides(void **state) {
     assert_true(compare(before, after, seeds, allowance).kind > WG_UNDECIDED);
 }
 
+static void one_earlier_outlier_hides_no_damage_below_it(void **state) {
+    uint64_t before[MOST], after[MOST];
+    struct wg_allowance allowance = {.amount = 2000, .worse = 1};
+    (void)state;
+    for (uint32_t seeds = 8; seeds <= MOST; seeds++) {
+        for (uint32_t damaged = 0; damaged <= 1; damaged++) {
+            for (uint32_t i = 0; i < seeds; i++) {
+                before[i] = (uint64_t)(5000 + 200 * uniform()) + (i == seeds - 1 ? 4500 : 0);
+                after[i] = (uint64_t)(5000 + 200 * uniform()) +
+                           (i < (damaged ? seeds / 4 : 1) ? 4000 : 0);
+            }
+            assert_int_equal(compare(before, after, seeds, allowance).kind,
+                             !damaged     ? WG_WITHIN_ALLOWANCE
+                             : seeds < 16 ? WG_UNDECIDED
+                                          : WG_WORSE_IN_SOME_SEEDS);
+        }
+    }
+}
+
+/* The figure is the time since a timer's last tick, and the seeds spread evenly over its period. */
+static enum wg_regression_kind compare_periods(double first, double second, uint32_t seeds) {
+    struct sweep sweeps[2];
+    for (uint32_t side = 0; side < 2; side++) {
+        uint64_t values[MOST];
+        double start = uniform();
+        for (uint32_t i = 0; i < seeds; i++) {
+            values[i] = (uint64_t)((side == 0 ? first : second) * fmod(start + i * 0.618034, 1));
+        }
+        fill(&sweeps[side], values, seeds);
+        sweeps[side].sample.has_moments = true;
+    }
+    struct wg_allowance allowance = {.amount = 0.2 * (double)sweeps[0].sample.median,
+                                     .at_worst_moment = 0.2 * (double)sweeps[0].sample.max,
+                                     .worse = 1};
+    return wg_regression_of(&sweeps[0].sample, &sweeps[1].sample, allowance).kind;
+}
+
+static void the_worst_moments_decide(void **state) {
+    (void)state;
+    for (uint32_t trial = 0; trial < TRIALS; trial++) {
+        uint32_t seeds = 20 + trial % 11;
+        assert_true(compare_periods(12000, 18000, seeds) > WG_UNDECIDED);
+        assert_int_equal(compare_periods(18000, 12000, seeds), WG_WITHIN_ALLOWANCE);
+        assert_int_equal(compare_periods(12000, 12000, seeds), WG_WITHIN_ALLOWANCE);
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(it_catches_twice_the_allowed_amount),
@@ -204,6 +251,8 @@ int main(void) {
         cmocka_unit_test(one_seed_shows_a_new_loss_or_a_long_outage),
         cmocka_unit_test(much_worse_in_every_seed_fails_with_any_number_of_seeds),
         cmocka_unit_test(the_advised_number_of_seeds_decides),
+        cmocka_unit_test(one_earlier_outlier_hides_no_damage_below_it),
+        cmocka_unit_test(the_worst_moments_decide),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

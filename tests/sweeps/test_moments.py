@@ -219,7 +219,6 @@ def test_a_lucky_backup_interval_is_not_recommended_without_a_caveat(said):
         f"{vary} --seed 1 --set steps.at=26s..28s", 1
     )
     assert "3 moments may miss the worst" in said(f"{vary} --seeds 3 --set steps.at=26s..50s", 1)
-    assert "holds only" not in said("run s.yaml --seed 1 --vary workload.rate=1/s,2/s")
 
 
 def test_varied_times_must_span_the_period(said):
@@ -359,3 +358,41 @@ def test_the_recommendation_is_the_arithmetic_answer(said, question):
 def test_twenty_seeds_come_close_to_a_grid_of_64_moments():
     script = built.ROOT / "script/lib/moment_grid.py"
     subprocess.run([sys.executable, script, built.WAGGLE, "discardedTime", "1"], check=True)
+
+
+def test_a_recommendation_from_one_moment_says_so(said):
+    scenario(f"faults: [{{ at: 5s, {KILL} }}]", limit("timeWithoutLeader", "8s"), until=14)
+    vary = "run s.yaml --seed 1 --vary cluster.electionTimeout=1s,2s"
+    caveat = "this holds only with broker.kill at 5 s"
+    assert caveat in said(vary)
+    assert caveat in json.loads(said(f"{vary} --format json"))["variation"]["caveat"]
+    assert caveat not in said(f"{vary} --set expect.max=1ms", code=1)
+    assert "holds only" not in said(f"{vary} --set faults.at=3s..7s")
+
+
+@pytest.mark.parametrize("start", [0, 1])
+def test_the_window_includes_the_period_of_bursts(said, start):
+    Path("s.yaml").write_text(
+        "apiVersion: waggle/v1alpha1\nname: s\nverify: brief\n"
+        "cluster: { snapshotPeriod: 1m }\nexporters: [{ id: archive, type: recorder }]\n"
+        f"workload: [{{ process: one-task, burst: {{ size: 20, every: 2m }}, from: {start}s, "
+        f"until: 5m }}]\nfaults: [{{ at: 160s, {KILL} }}]\n"
+    )
+    headline = said(f"run s.yaml --any-moment --seeds 12 --vary {INTERVAL}=15s,30s --out out")
+    assert "12 moments may miss the worst, just after a burst" in headline
+    runs = results("out")["runs"]
+    assert widest_gap([times(run)[0] for run in runs], 120 * SECOND) < 20 * SECOND
+    duplicates = [run["figures"]["stored_twice"] for run in runs]
+    assert min(duplicates) < 20
+    assert max(duplicates) > 200
+
+
+@pytest.mark.slow
+def test_a_gate_compares_the_worst_moments(said):
+    scenario(BACKUPS, "steps: [{ at: 40s, do: restoreBackup }]", until=45)
+    for out, every in ("a", 20), ("b", 30):
+        said(f"run s.yaml --any-moment --set anyMoment=1m --set cluster.backup.every={every}s "
+             f"--seeds 20 --out {out}")  # fmt: skip
+    gate = "--fail-if-worse discardedTime=20% --require-complete"
+    assert re.search("discarded time went from .* at the worst moment", said(f"diff a b {gate}", 1))
+    assert " ok --fail-if-worse" in said(f"diff b a {gate}")

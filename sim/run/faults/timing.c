@@ -126,6 +126,11 @@ static void postpone(wg_time *time, wg_time delay) {
     *time += *time > 0 ? delay : 0;
 }
 
+wg_time sim_load_period(const struct sim_workload_options *workload) {
+    return workload->quiet_every > workload->burst_every ? workload->quiet_every
+                                                         : workload->burst_every;
+}
+
 void sim_fix_moments(struct sim_scenario *scenario, uint64_t seed) {
     struct chooser chooser = {.seed = seed};
     wg_time delay = choose(&chooser, scenario->any_moment);
@@ -143,7 +148,9 @@ void sim_fix_moments(struct sim_scenario *scenario, uint64_t seed) {
         postpone(&step->to, delay);
     }
     for (uint32_t i = 0; i < scenario->workload_count; i++) {
-        postpone(&scenario->workloads[i].from, delay);
+        /* Bursts count from the start of their load, and must not move with the faults. */
+        wg_time period = sim_load_period(&scenario->workloads[i]);
+        postpone(&scenario->workloads[i].from, period > 0 ? delay - delay % period : delay);
         postpone(&scenario->workloads[i].until, delay);
         postpone(&scenario->workloads[i].workers.until, delay);
     }

@@ -25,6 +25,9 @@ bool sim_has_timed_entry(const struct sim_scenario *scenario);
 /* Whether the seed chooses any time. */
 bool sim_has_moments(const struct sim_scenario *scenario);
 
+/* After this time, its bursts and quiet periods repeat; 0 if it has none. */
+wg_time sim_load_period(const struct sim_workload_options *workload);
+
 /* Replaces all ranges with the times of this seed. */
 void sim_fix_moments(struct sim_scenario *scenario, uint64_t seed);
 /* The same for a copy, which shares everything but its workloads, faults and steps. */

@@ -33,4 +33,14 @@ static inline bool wg_field_is(const json_t *object, const char *key, const char
     return strcmp(wg_text_field(object, key), text) == 0;
 }
 
+/* Jansson's message without the text that it quotes, which may be a password in a file that was
+ * named by mistake. */
+static inline const char *wg_json_problem(json_error_t *error) {
+    char *quotation = strstr(error->text, " near '");
+    if (quotation != NULL) {
+        *quotation = '\0';
+    }
+    return error->text;
+}
+
 #endif

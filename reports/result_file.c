@@ -1,6 +1,7 @@
 /* Reads results back. */
 #include "reports/result_file.h"
 
+#include "reports/fields.h"
 #include "reports/result_json.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
@@ -129,7 +130,7 @@ static bool take_values(const char *text, size_t len, const char *path, struct w
                                    JSON_REJECT_DUPLICATES | JSON_DISABLE_EOF_CHECK, &error);
         if (value == NULL) {
             return fail_at(message, size, path, count_lines(text, at) + (size_t)error.line,
-                           error.text);
+                           wg_json_problem(&error));
         }
         if (file->runs == NULL && json_object_get(value, "verdict") == NULL) {
             good = take_object(value, path, file, message, size);

@@ -97,6 +97,11 @@ char *sim_read_file(const char *path, size_t limit, size_t *ret_len) {
     return bytes;
 }
 
+bool sim_is_special_file(const char *path) {
+    struct stat info;
+    return stat(path, &info) == 0 && !S_ISREG(info.st_mode) && !S_ISDIR(info.st_mode);
+}
+
 void *cli_file_bytes(const char *path, size_t *ret_len) {
     struct stat info;
     *ret_len = 0;

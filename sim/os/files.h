@@ -29,7 +29,11 @@ struct sim_listing sim_list_folder_at(int dir, const char *path, enum sim_name_o
 char *sim_read_stream(FILE *in, size_t limit, size_t *ret_len);
 char *sim_read_file(const char *path, size_t limit, size_t *ret_len);
 
-/* The same without a limit, but only for a regular file. */
+/* Whether it exists and is neither a regular file nor a folder, so that reading might never end. */
+bool sim_is_special_file(const char *path);
+#define SIM_SPECIAL_FILE "it is a pipe or a device, and not a regular file"
+
+/* As sim_read_file without a limit, but only for a regular file. */
 void *cli_file_bytes(const char *path, size_t *ret_len);
 /* The file is the old one or the new one, never a part. */
 bool cli_replace_file(const char *path, const void *bytes, size_t len);

@@ -39,6 +39,9 @@ void sim_model_limits_fill(const struct sim_scenario *scenario, struct wg_run_re
                                   exporter->id, wg_span(latency).text));
         }
     }
+    if (scenario->dropped_limits != NULL) {
+        add(result, wg_phrase("%s", scenario->dropped_limits));
+    }
     if (scenario->heal == SIM_HEAL_CORE_FIRST) {
         add(result, wg_phrase("with `heal: coreFirst`, figures include the liveness phase, whose "
                               "load and length depend on `verify`"));

@@ -138,7 +138,7 @@ static void print_source(const struct sim_diagnostics *diagnostics,
                          const struct sim_diagnostic *entry, FILE *out) {
     size_t len = 0;
     const char *line = find_line(diagnostics, entry->line, &len);
-    if (line == NULL || len == 0 || entry->column > len + 1) {
+    if (diagnostics->is_foreign || line == NULL || len == 0 || entry->column > len + 1) {
         return;
     }
     fputs("  ", out);

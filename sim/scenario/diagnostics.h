@@ -37,6 +37,7 @@ struct sim_diagnostics {
     uint32_t dropped; /* errors found beyond those */
     uint32_t dropped_warnings;
     uint32_t errors;  /* entries that are no warnings, kept or not */
+    bool is_foreign;  /* the file is not a scenario, so its lines are never shown */
     struct sim_diagnostics *base;     /* of the file that `extends` names, or NULL */
     struct sim_file_place *inherited; /* places in that file */
     uint32_t inherited_count;

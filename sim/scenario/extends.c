@@ -3,6 +3,8 @@
 
 #include "reports/scenario_line.h"
 #include "sim/base/memory.h"
+#include "sim/scenario/foreign_file.h"
+#include "sim/scenario/inherited_limits.h"
 #include "sim/scenario/origin.h"
 #include "sim/scenario/paths.h"
 #include "sim/scenario/scenario_load.h"
@@ -152,7 +154,11 @@ static void inherit_errors(struct sim_diagnostics *file, const yaml_node *key) {
         struct sim_diagnostic error = file->base->entries[i];
         error.column = inherited_column(file, error.line, error.column);
         error.line = key->line;
-        *sim_diagnostics_add(file, error.code, 0, 0, "", "%s", "") = error;
+        struct sim_diagnostic *copy = sim_diagnostics_add(file, error.code, 0, 0, "", "%s", "");
+        *copy = error;
+        if (error.warning) {
+            sim_diagnostics_only_warn(file, copy);
+        }
     }
 }
 
@@ -167,8 +173,9 @@ static void inherit_nodes(struct sim_diagnostics *file, const yaml_node *key,
         tree->all = moved;
     }
     const yaml_node *own = tree->root;
+    sim_inherit_limits(file, own, base->root);
     tree->root = sim_yaml_merged(tree, sim_yaml_without(tree, base->root, NOT_INHERITED),
-                                 sim_yaml_without(tree, own, "extends"));
+                                 sim_yaml_without(tree, own, "extends " SIM_INHERITED_EXPECT));
     tree->root->line = own->line;
     tree->root->column = own->column;
 }
@@ -202,7 +209,7 @@ static bool read_base(struct sim_diagnostics *file, const yaml_node *key,
         COMPLAIN(file, key, SIM_WG_REFERENCE, "a cycle: %s extends itself", path);
     } else if (chain->depth == BASES_MAX) {
         COMPLAIN(file, key, SIM_WG_RANGE, "a scenario can have at most %d base files", BASES_MAX);
-    } else if (sim_scenario_read(path, file->base) != 0) {
+    } else if (sim_scenario_read_named(path, file->base) != 0) {
         COMPLAIN(file, key, SIM_WG_UNREADABLE, "%s: %s", path, file->base->entries[0].message);
     }
     free(path);
@@ -211,11 +218,8 @@ static bool read_base(struct sim_diagnostics *file, const yaml_node *key,
 
 static bool check_base(struct sim_diagnostics *base, const yaml_node *root) {
     const yaml_node *version = get(root, "apiVersion");
-    if (root->kind != SIM_YAML_MAPPING) {
-        sim_diagnostics_add(base, SIM_WG_WRONG_KIND, root->line, root->column, "",
-                            "expected a mapping with keys of a scenario");
-    } else if (version != NULL &&
-               (version->text == NULL || strcmp(version->text, SIM_SCENARIO_API) != 0)) {
+    if (version != NULL &&
+        (version->text == NULL || strcmp(version->text, SIM_SCENARIO_API) != 0)) {
         sim_diagnostics_add(base, SIM_WG_VERSION, version->line, version->column, "apiVersion",
                             "unsupported format version; write `%s`", SIM_SCENARIO_API);
     }
@@ -224,7 +228,8 @@ static bool check_base(struct sim_diagnostics *base, const yaml_node *root) {
 
 static bool parse(struct sim_diagnostics *file, const struct chain *outer,
                   struct sim_yaml_tree *tree) {
-    if (!sim_yaml_parse(file, tree)) {
+    bool is_yaml = sim_yaml_parse(file, tree);
+    if (sim_reject_foreign_file(file, tree) || !is_yaml) {
         return false;
     }
     const yaml_node *key = get(tree->root, "extends");
@@ -235,9 +240,12 @@ static bool parse(struct sim_diagnostics *file, const struct chain *outer,
     }
     struct sim_yaml_tree base = {0};
     bool good = key == NULL || parse(file->base, &chain, &base);
-    if (!good) {
+    if (key == NULL) {
+        sim_inherit_limits(file, tree->root, NULL);
+    } else {
         inherit_errors(file, key);
-    } else if (key != NULL) {
+    }
+    if (good && key != NULL) {
         move_paths(&base, file->base->file, file->file);
         inherit_nodes(file, key, tree, &base);
     }
@@ -245,7 +253,7 @@ static bool parse(struct sim_diagnostics *file, const struct chain *outer,
     for (yaml_node *each = tree->all; key != NULL && each != NULL; each = each->next) {
         each->finished = true; /* for move_path, if this is a base file too */
     }
-    return good;
+    return file->errors == 0;
 }
 
 bool sim_yaml_parse_extended(struct sim_diagnostics *diagnostics, struct sim_yaml_tree *ret_tree) {

@@ -3,6 +3,7 @@
 #include "sim/scenario/origin.h"
 
 #include "sim/base/memory.h"
+#include "sim/os/files.h"
 #include "sim/scenario/paths.h"
 #include "sim/scenario/yaml_write.h"
 
@@ -119,6 +120,7 @@ struct resolver {
     char *folder;      /* of the file that is read */
     const char *named; /* its origin.workingDirectory, or NULL */
     char *checkout;    /* where that directory is now */
+    struct sim_loader *loader;
 };
 
 /* A project reaches as far up as the relative paths of its scenario, but is never all of "/". */
@@ -150,12 +152,22 @@ static void resolve(void *ctx, struct sim_yaml_node *node) {
     free(path);
 }
 
+static void reject_special_file(void *ctx, struct sim_yaml_node *node) {
+    const struct resolver *resolver = ctx;
+    char *path = sim_path_join(resolver->folder, node->text);
+    if (sim_is_special_file(path)) {
+        sim_load_error(resolver->loader, node, SIM_WG_UNREADABLE,
+                       "the file cannot be read: " SIM_SPECIAL_FILE);
+    }
+    free(path);
+}
+
 void sim_load_origin(struct sim_loader *loader) {
     struct sim_scenario *scenario = loader->scenario;
     const struct sim_yaml_node *origin = value_of(loader->root, "origin");
     const struct sim_yaml_node *original = value_of(origin, "scenario");
     const struct sim_yaml_node *named = sim_working_directory_of(loader->root);
-    struct resolver resolver = {scenario, sim_path_folder_of(scenario->path), NULL, NULL};
+    struct resolver resolver = {scenario, sim_path_folder_of(scenario->path), NULL, NULL, loader};
     if (is_text(original)) {
         resolver.named = named != NULL ? named->text : ".";
         resolver.checkout = find_checkout(resolver.folder, resolver.named, original->text);
@@ -166,6 +178,7 @@ void sim_load_origin(struct sim_loader *loader) {
     }
     scenario->project = sim_path_folder_of(scenario->origin ? scenario->origin : scenario->path);
     sim_each_path(loader->root, resolve, &resolver);
+    sim_each_path(loader->root, reject_special_file, &resolver);
     free(resolver.folder);
     free(resolver.checkout);
 }

@@ -10,6 +10,7 @@
 #include "sim/scenario/bpmn_loading.h"
 #include "sim/scenario/load_commands.h"
 #include "sim/scenario/caveats.h"
+#include "sim/scenario/extends.h"
 #include "sim/scenario/load_date.h"
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/load_rewrite.h"
@@ -600,7 +601,7 @@ static bool top_key(struct sim_writer *writer, const struct sim_field *field, co
         return is(field, "finding") && scenario->finding_seed == 0;
     }
     writer->first = "\n";
-    return sim_is_listed(SECTIONS, field->key) || is(field, "extends") ||
+    return sim_is_listed(SECTIONS, field->key) || field->read == sim_read_extends ||
            (is(field, "verify") && scenario->verify == sim_default_verify(scenario) &&
             scenario->verify != SIM_VERIFY_SPARSE);
 }

@@ -11,6 +11,7 @@
 #include "sim/scenario/caveats.h"
 #include "sim/scenario/deployment_scenario.h"
 #include "sim/scenario/extends.h"
+#include "sim/scenario/inherited_limits.h"
 #include "sim/scenario/load_date.h"
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/load_secrets.h"
@@ -89,6 +90,10 @@ static const struct sim_field top_fields[] = {
      "A file, relative to this one, whose keys apply unless this file has them. Mappings are "
      "merged, and lists are replaced (docs/reference/own-checks.md).",
      NULL, NULL, SIM_SHAPE_TEXT},
+    {SIM_INHERITED_EXPECT, sim_read_extends, 0, 0, 0, false, &sim_inherited_expect_words,
+     "With `extends`. `keep`: the inherited entries of `expect` apply too, unless this file limits "
+     "the same thing. `drop`: this file's list replaces them on purpose.",
+     "drop, with a warning", NULL, 0},
     {"cluster", sim_read_cluster, 0, 0, 0, false, NULL,
      "The brokers, their disks and their network.", NULL, &sim_cluster_keys, 0},
     {"processes", sim_read_processes, 0, 0, 0, false, NULL,
@@ -265,6 +270,7 @@ void sim_scenario_free(struct sim_scenario *scenario) {
         free(scenario->base_files.items[i]);
     }
     free(scenario->base_files.items);
+    free(scenario->dropped_limits);
     free(scenario->origin);
     free(scenario->project);
     sim_secrets_free(scenario->secrets);
@@ -294,6 +300,7 @@ static int parse_source(const char *path, const uint32_t *args_version, struct s
         sim_overlay_apply(overlay, &tree, diagnostics) &&
         sim_overrides_apply(overlay->overrides, &tree, diagnostics)) {
         scenario->base_files = sim_base_files(diagnostics);
+        scenario->dropped_limits = sim_dropped_limits(diagnostics);
         scenario->overrides = overlay->overrides == NULL ? NULL : sim_must_copy(overlay->overrides);
         loader.root = tree.root;
         loader.is_target = overlay->is_target;
@@ -344,6 +351,16 @@ int sim_scenario_read(const char *path, struct sim_diagnostics *diagnostics) {
         return -1;
     }
     return 0;
+}
+
+int sim_scenario_read_named(const char *path, struct sim_diagnostics *diagnostics) {
+    if (!sim_is_special_file(path)) {
+        return sim_scenario_read(path, diagnostics);
+    }
+    diagnostics->file = sim_must_copy(path);
+    sim_diagnostics_add(diagnostics, SIM_WG_UNREADABLE, 1, 1, "",
+                        "the file cannot be read: " SIM_SPECIAL_FILE);
+    return -1;
 }
 
 /* Replaces the errors of a file that is no scenario at all with one that says what it is. */

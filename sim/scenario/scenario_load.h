@@ -27,5 +27,7 @@ void sim_scenario_free(struct sim_scenario *scenario);
 uint64_t sim_scenario_seed(const char *name, uint64_t i);
 /* Only the text of the file, into `diagnostics`. 0, or -1 with the reason there. */
 int sim_scenario_read(const char *path, struct sim_diagnostics *diagnostics);
+/* The same for a file that a scenario names, which must not be a pipe or a device. */
+int sim_scenario_read_named(const char *path, struct sim_diagnostics *diagnostics);
 
 #endif

@@ -1,6 +1,7 @@
 /* See history_file.h. */
 #include "sim/storage_checks/history_file.h"
 
+#include "reports/fields.h"
 #include "reports/import/import_exact.h"
 #include "sim/os/host_env.h"
 
@@ -48,7 +49,8 @@ bool sim_history_parse_line(struct sim_history_file *file) {
     struct wg_imported next, *current = &file->current;
     json_t *object = json_loadb(file->line.ptr, file->line.len, JSON_ALLOW_NUL, &error);
     if (object == NULL) {
-        snprintf(file->error, sizeof file->error, "invalid JSON: %s", error.text);
+        snprintf(file->error, sizeof file->error, "invalid JSON in column %d: %s", error.column,
+                 wg_json_problem(&error));
         return false;
     }
     bool is_record = json_object_get(object, "value") != NULL

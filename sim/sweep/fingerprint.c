@@ -33,8 +33,19 @@ uint64_t cli_fingerprint_file(const char *path) {
     return add_file(EMPTY, path);
 }
 
-static void add_exporter_file(void *hash, const char *path) {
-    *(uint64_t *)hash = add_file(*(uint64_t *)hash, path);
+struct files {
+    uint64_t hash;
+    struct sim_patterns omitted;
+};
+
+static void add_exporter_file(void *ctx, const char *path) {
+    struct files *files = ctx;
+    for (uint32_t i = 0; i < files->omitted.count; i++) {
+        if (strcmp(files->omitted.items[i], path) == 0) {
+            return;
+        }
+    }
+    files->hash = add_file(files->hash, path);
 }
 
 /* The hash is stored, so it must not allow guessing a password or its length. */
@@ -52,22 +63,23 @@ uint64_t cli_fingerprint_text(const struct sim_secrets *secrets, const char *tex
     return hash;
 }
 
-static uint64_t add_files(uint64_t hash, const struct sim_scenario *scenario) {
+static uint64_t add_files(struct files files, const struct sim_scenario *scenario) {
     for (uint32_t i = 0; i < scenario->process_count; i++) {
-        hash = add(hash, scenario->processes[i].text, strlen(scenario->processes[i].text));
+        const char *text = scenario->processes[i].text;
+        files.hash = add(files.hash, text, strlen(text));
     }
-    cli_exporter_files(scenario, add_exporter_file, &hash);
-    return hash;
+    cli_exporter_files(scenario, add_exporter_file, &files);
+    return files.hash;
 }
 
 uint64_t cli_fingerprint_files(const struct sim_scenario *scenario) {
-    return add_files(EMPTY, scenario);
+    return add_files((struct files){.hash = EMPTY}, scenario);
 }
 
 uint64_t cli_fingerprint_inputs(const struct sim_scenario *scenario) {
     const char *overlay = sim_overlay_attached_to(scenario->path);
-    return add_files(cli_fingerprint_text(scenario->secrets, overlay == NULL ? "" : overlay),
-                     scenario);
+    uint64_t hash = cli_fingerprint_text(scenario->secrets, overlay == NULL ? "" : overlay);
+    return add_files((struct files){hash, scenario->base_files}, scenario);
 }
 
 /* The linker's build ID is among the notes of the first object, the program itself. */

@@ -7,7 +7,7 @@
 uint64_t cli_fingerprint_file(const char *path);
 /* Of the files that a scenario names (models and exporters), and of the options laid over it. */
 uint64_t cli_fingerprint_inputs(const struct sim_scenario *scenario);
-/* The same without the options. */
+/* The same with its base files, and without the options. */
 uint64_t cli_fingerprint_files(const struct sim_scenario *scenario);
 /* It reveals nothing about the secrets in the text. `secrets` may be NULL. */
 uint64_t cli_fingerprint_text(const struct sim_secrets *secrets, const char *text);

@@ -5,6 +5,7 @@
 #include "sim/os/files.h"
 #include "sim/sweep/fingerprint.h"
 #include "sim/sweep/run_dir.h"
+#include "sim/sweep/sweep_plan.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -149,6 +150,11 @@ static const json_t *scenario_named(const json_t *plan, const char *name) {
     return NULL;
 }
 
+/* The `inputs` of a plan without `base_files` may include those files. */
+static bool has_comparable_inputs(const json_t *a, const json_t *b) {
+    return (json_object_get(a, "base_files") == NULL) == (json_object_get(b, "base_files") == NULL);
+}
+
 void cli_print_provenance_changes(const char *before, const char *after, FILE *out) {
     json_t *old_plan = plan_around(before), *new_plan = plan_around(after);
     const json_t *list = json_object_get(old_plan, "scenarios");
@@ -164,7 +170,12 @@ void cli_print_provenance_changes(const char *before, const char *after, FILE *o
         if (differs(first, second, "hash")) {
             fprintf(out, "scenario %s: its file has changed\n", name);
         }
-        if (same_version && differs(first, second, "inputs")) {
+        if (cli_changed_base_file(first, second) != NULL) {
+            fprintf(out, "scenario %s: its base file %s has changed\n", name,
+                    cli_changed_base_file(first, second));
+        }
+        if (same_version && has_comparable_inputs(first, second) &&
+            differs(first, second, "inputs")) {
             fprintf(out, "scenario %s: its exporter code or BPMN files have changed\n", name);
         }
     }

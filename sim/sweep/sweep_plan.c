@@ -2,6 +2,8 @@
  * run. */
 #include "sim/sweep/sweep_plan.h"
 
+#include "reports/fields.h"
+#include "reports/result_json.h"
 #include "sim/base/memory.h"
 #include "sim/base/version.h"
 #include "sim/os/files.h"
@@ -50,6 +52,29 @@ static bool needs_consecutive_seeds(const struct cli_selection *selection, uint3
     return found;
 }
 
+static json_t *base_files_of(const struct sim_scenario *scenario) {
+    json_t *files = json_array();
+    for (uint32_t i = 0; i < scenario->base_files.count; i++) {
+        const char *path = scenario->base_files.items[i];
+        json_array_append_new(files, json_pack("{s:o, s:o}", "name",
+                                               wg_json_text(strrchr(path, '/') + 1), "hash",
+                                               hex(cli_fingerprint_file(path))));
+    }
+    return files;
+}
+
+const char *cli_changed_base_file(const json_t *a, const json_t *b) {
+    const json_t *ours = json_object_get(a, "base_files");
+    const json_t *theirs = json_object_get(b, "base_files");
+    for (size_t i = 0; i < json_array_size(ours) && i < json_array_size(theirs); i++) {
+        const json_t *file = json_array_get(theirs, i);
+        if (!wg_field_is(json_array_get(ours, i), "hash", wg_text_field(file, "hash"))) {
+            return wg_text_field(file, "name");
+        }
+    }
+    return NULL;
+}
+
 json_t *cli_plan_new(const struct cli_run_arguments *arguments,
                      const struct cli_selection *selection) {
     json_t *scenarios = json_array();
@@ -62,6 +87,10 @@ json_t *cli_plan_new(const struct cli_run_arguments *arguments,
                                         seeds_of(arguments, scenario)));
         if (needs_consecutive_seeds(selection, i)) {
             json_object_set_new(json_array_get(scenarios, i), "consecutive_seeds", json_true());
+        }
+        if (scenario->base_files.count > 0) {
+            json_object_set_new(json_array_get(scenarios, i), "base_files",
+                                base_files_of(scenario));
         }
         if (scenario->overrides != NULL) {
             json_object_set_new(json_array_get(scenarios, i), "overrides",
@@ -174,6 +203,10 @@ static char *scenario_difference(const json_t *a, const json_t *b) {
     }
     if (differ(a, b, "hash")) {
         return cli_text("a different version of the scenario %s", name);
+    }
+    if (cli_changed_base_file(a, b) != NULL) {
+        return cli_text("a different version of %s, which the scenario %s extends",
+                        cli_changed_base_file(a, b), name);
     }
     if (differ(a, b, "inputs")) {
         return cli_text("different exporter code or BPMN files in the scenario %s, or other "

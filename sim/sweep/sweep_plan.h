@@ -21,5 +21,7 @@ struct cli_shard cli_plan_shard(const json_t *plan);
 bool cli_plan_has_our_tables(const json_t *plan);
 /* In what they differ but for their shards, to be freed; NULL = in nothing. */
 char *cli_plan_difference(const json_t *a, const json_t *b);
+/* For two entries of `scenarios`: the name of the first base file that differs, or NULL. */
+const char *cli_changed_base_file(const json_t *a, const json_t *b);
 
 #endif

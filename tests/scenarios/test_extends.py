@@ -113,7 +113,13 @@ def test_shards_with_different_base_files_are_not_merged(waggle):
     for shard in (1, 2):
         write("base.yaml", {**BASE, "duration": f"{shard}s"})
         waggle("run", "child.yaml", "--seeds", 2, "--shard", f"{shard}/2", "--out", f"s/{shard}")
-    waggle("merge", "s", "--out", "merged", code=2)
+    said = [
+        waggle("merge", "s", "--out", "merged", code=2).stderr,
+        waggle("diff", "s/1", "s/2", code=1).stdout,
+        waggle("run", "child.yaml", "--seeds", 2, "--shard", "1/2", "--out", "s/1", "--resume",
+               code=2).stderr,
+    ]  # fmt: skip
+    assert all("base.yaml" in text and "exporter code" not in text for text in said), said
 
 
 def test_a_run_names_the_lines_of_inherited_entries(waggle, only_the_summary):
@@ -149,3 +155,75 @@ def test_a_base_file_as_an_editor_saves_it(waggle, encoding):
     errors = waggle("check", "child.yaml", code=2).stderr
     assert errors.startswith("base.yaml:2:12: error")
     assert "column 13 has" in errors
+
+
+FOREIGN = [
+    "hunter2\n",
+    "machine example.org login me password hunter2\n",
+    "db:5432:*:me:hunter2\n",
+    '{"name": "me", "token": "hunter2"}',
+    "hunter2: a\nhunter2: b\n",
+    "password: *hunter2\n",
+    "password: !hunter2 x\n",
+    "password: hunter2: [\n",
+    "{ apiVersion: v1, kind: Secret, data: hunter2 }",
+    "services: { db: { password: hunter2 } }",
+]
+
+
+@pytest.mark.parametrize("text", FOREIGN)
+def test_an_error_does_not_quote_a_file_that_is_no_scenario(waggle, text):
+    write("private", text)
+    write("child.yaml", {**HEAD, "extends": "private", **BASE})
+    history = {"id": "a", "type": "recorder", "sink": {"history": "private"}}
+    write("history.yaml", {**HEAD, **BASE, "exporters": [history]})
+    for words in (
+        ["check", "child.yaml"],
+        ["check", "private"],
+        ["run", "history.yaml", "--seed", 1],
+        ["diff", "private", "private"],
+    ):
+        done = waggle(*words, code=2)
+        assert "private:" in done.stdout + done.stderr
+        assert "hunter2" not in done.stdout + done.stderr
+
+
+@pytest.mark.parametrize("path", ["pipe", "/dev/zero"])
+def test_a_pipe_or_device_is_refused_at_once(waggle, path):
+    os.mkfifo("pipe")
+    history = {"id": "a", "type": "recorder", "sink": {"history": path}}
+    for keys in ({"extends": path}, {"exportersFrom": path}, {"exporters": [history]}):
+        write("child.yaml", {**HEAD, **BASE, **keys})
+        assert "not a regular file" in waggle("check", "child.yaml", code=2).stderr
+
+
+def write_limits(figure="lost", **keys):
+    """The inherited limit cannot be met."""
+    write("base.yaml", {**BASE, "expect": [{"that": "figure", "name": "exported", "max": 1}]})
+    own = [{"that": "figure", "name": figure, "max": 10**6}]
+    write("middle.yaml", {"extends": "base.yaml", "expect": own, **keys})
+    write("child.yaml", {**HEAD, "extends": "middle.yaml"})
+
+
+def test_a_dropped_limit_is_named(waggle):
+    write_limits()
+    done = waggle("run", "child.yaml", "--seed", 1, "--require-complete", "--fail-on-warning")
+    assert re.search(r"middle.yaml:3:1: warning.*of base.yaml on exported", done.stderr)
+    assert "of base.yaml on exported" in done.stdout
+
+
+@pytest.mark.parametrize(
+    ("keys", "code"),
+    [
+        ({"inheritedExpect": "keep"}, 1),
+        ({"inheritedExpect": "keep", "figure": "exported"}, 0),
+        ({"inheritedExpect": "drop"}, 0),
+        ({"inheritedExpect": "both"}, 2),
+        ({"figure": "exported"}, 0),
+        ({"expect": []}, 0),
+    ],
+)
+def test_inherited_limits_are_kept_or_dropped_on_purpose(waggle, keys, code):
+    write_limits(**keys)
+    done = waggle("run", "child.yaml", "--seed", 1, code=code)
+    assert "not checked, because" not in done.stdout + done.stderr

@@ -6,7 +6,10 @@ target_include_directories(waggle_exporter INTERFACE $<BUILD_INTERFACE:${CMAKE_C
 add_library(waggle::exporter ALIAS waggle_exporter)
 add_executable(waggle::waggle ALIAS waggle)
 # Users link this library with their own compiler, so it must be plain object code.
-add_library(waggle_harness STATIC ../exporters/harness/harness.c)
+set(sources child.c failures.c harness.c seeded_test.c texts.c)
+list(TRANSFORM sources PREPEND ../exporters/harness/)
+add_library(waggle_harness STATIC ${sources})
+target_compile_definitions(waggle_harness PRIVATE _GNU_SOURCE)
 set_target_properties(waggle_harness PROPERTIES OUTPUT_NAME waggle-harness EXPORT_NAME harness
                                                 INTERPROCEDURAL_OPTIMIZATION OFF)
 get_target_property(options waggle_harness COMPILE_OPTIONS)

@@ -1,175 +1,34 @@
-/* The library of waggle/harness.h: a client of `waggle live-api --socket`. It needs only libc.
- * sim/cli/live/channel.h describes the messages.
- *
- * Waggle finishes a run when its socket closes, so no process outlives the test for long even if
- * the test is killed. */
-#define _GNU_SOURCE
-#include "waggle/harness.h"
+/* The operations of waggle/harness.h, as requests to `waggle live-api --socket`. */
+#include "internal.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
-#include <spawn.h>
 #include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <sys/socket.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
-#define CHILD_SOCKET 3
 #define REJECTED 422
 #define BODY_MAX 8192
-
-struct wg_harness {
-    struct wg_harness *next;
-    void (*on_error)(void);
-    pid_t owner, child; /* child 0 = the run has ended */
-    FILE *socket;       /* read through stdio, written with send */
-    int output;         /* all that the child prints */
-    char *replay, *body, *response, *document, *figures;
-    int64_t *positions;
-};
-
-static struct wg_harness *all;
-
-static void *must(void *memory) {
-    if (memory == NULL) {
-        fputs("waggle: out of memory\n", stderr);
-        abort();
-    }
-    return memory;
-}
-
-/* --- the end of a run ------------------------------------------------------------------------- */
-
-/* Returns the child's exit code, or -1. */
-static int end_run(struct wg_harness *h) {
-    int status = -1;
-    if (h->socket != NULL) {
-        shutdown(fileno(h->socket), SHUT_RDWR); /* a fork of the test may have a copy */
-        fclose(h->socket);
-        h->socket = NULL;
-    }
-    while (h->child != 0 && waitpid(h->child, &status, 0) < 0 && errno == EINTR) {
-    }
-    h->child = 0;
-    return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
-}
-
-static void close_output(struct wg_harness *h, bool prints) {
-    char bytes[4096];
-    ssize_t n;
-    for (off_t at = 0; prints && (n = pread(h->output, bytes, sizeof bytes, at)) > 0; at += n) {
-        fwrite(bytes, 1, (size_t)n, stderr);
-    }
-    if (h->output >= 0) {
-        close(h->output);
-    }
-    h->output = -1;
-}
-
-/* A report that says "passed" would only distract from the test's own failure. */
-static void abandon(struct wg_harness *h) {
-    close_output(h, end_run(h) != 0);
-    if (h->replay != NULL) {
-        fprintf(stderr, "waggle: to repeat this run: %s\n", h->replay);
-    }
-}
-
-__attribute__((noreturn, format(printf, 2, 3))) static void fail(struct wg_harness *h,
-                                                                 const char *format, ...) {
-    va_list arguments;
-    fflush(stdout);
-    fputs("waggle: ", stderr);
-    va_start(arguments, format);
-    vfprintf(stderr, format, arguments);
-    va_end(arguments);
-    fputc('\n', stderr);
-    abandon(h);
-    if (h->on_error != NULL) {
-        h->on_error();
-    }
-    exit(1);
-}
-
-/* A failed assertion leaves its test without a call to this library. */
-__attribute__((destructor)) static void end_all_runs(void) {
-    bool is_unchecked = false;
-    for (struct wg_harness *h = all; h != NULL; h = h->next) {
-        if (h->child != 0 && h->owner == getpid()) {
-            fflush(stdout);
-            fputs("waggle: a test ended before it called wg_harness_finish\n", stderr);
-            abandon(h);
-            is_unchecked = true;
-        }
-    }
-    if (is_unchecked) {
-        fflush(NULL);
-        _exit(1);
-    }
-}
+#define WORDS_MAX 256
+#define SEED_MASK ((UINT64_C(1) << 53) - 1) /* as for --seed */
 
 /* --- requests --------------------------------------------------------------------------------- */
-
-static bool send_text(const struct wg_harness *h, const char *text) {
-    for (size_t left = strlen(text); left > 0;) {
-        ssize_t n = send(fileno(h->socket), text, left, MSG_NOSIGNAL);
-        if (n < 0 && errno != EINTR) {
-            return false;
-        }
-        text += n > 0 ? n : 0;
-        left -= n > 0 ? (size_t)n : 0;
-    }
-    return true;
-}
-
-static bool receive(const struct wg_harness *h, char *bytes, size_t size) {
-    for (size_t done = 0; done < size; clearerr(h->socket)) {
-        done += fread(bytes + done, 1, size - done, h->socket);
-        if (done < size && (feof(h->socket) || errno != EINTR)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-/* Returns the status, or -1 if the run has ended. The body is in h->body. */
-static int exchange(struct wg_harness *h, const char *method, const char *route, const char *body) {
-    char line[600], *rest;
-    snprintf(line, sizeof line, "%s /waggle/%s %zu\n", method, route, strlen(body));
-    if (!send_text(h, line) || !send_text(h, body)) {
-        return -1;
-    }
-    memset(line, 0, sizeof line);
-    for (size_t i = 0; i == 0 || line[i - 1] != '\n'; i++) {
-        if (i + 1 == sizeof line || !receive(h, &line[i], 1)) {
-            return -1;
-        }
-    }
-    int status = (int)strtol(line, &rest, 10);
-    size_t size = strtoul(rest, NULL, 10);
-    free(h->body);
-    h->body = must(calloc(size + 1, 1));
-    return receive(h, h->body, size) ? status : -1;
-}
 
 /* A GET has no body. */
 static int request(struct wg_harness *h, const char *method, const char *route, const char *body) {
     if (h->child == 0) {
-        fail(h, "%s: the run has already ended; after that, only figures can be read", route);
+        wgh_fail(h, "%s: the run has already ended; after that, only figures can be read. Use "
+                    "waggle_unit_test or wg_harness_check to read more", route);
     }
     if (body == NULL || strlen(body) > BODY_MAX) {
-        fail(h, "%s: the argument is NULL, or longer than %d bytes", route, BODY_MAX);
+        wgh_fail(h, "%s: the argument is NULL, or longer than %d bytes", route, BODY_MAX);
     }
-    int status = exchange(h, method, route, body);
+    int status = wgh_exchange(h, method, route, body);
     if (status < 0) {
-        fail(h, "the run ended %s", h->replay == NULL ? "before the test began" : "early");
+        wgh_fail(h, "the run ended %s", h->replay == NULL ? "before the test began" : "early");
     }
     if (status == REJECTED) {
-        fail(h, "%s%s%s: %s", route, body[0] == '\0' ? "" : " ", body, h->body);
+        wgh_fail(h, "%s%s%s: %s", route, body[0] == '\0' ? "" : " ", body, h->body);
     }
     return status;
 }
@@ -188,74 +47,221 @@ __attribute__((format(printf, 2, 3))) static int64_t get(struct wg_harness *h, c
 /* Returns the name, if it can be part of a route. */
 static const char *checked(struct wg_harness *h, const char *name) {
     if (name == NULL || name[0] == '\0' || strlen(name) > 200 || strpbrk(name, " /\n\"") != NULL) {
-        fail(h, "`%s` is not the name of an exporter or a figure", name == NULL ? "NULL" : name);
+        wgh_fail(h, "`%s` is not the name of an exporter or a figure",
+                 name == NULL ? "NULL" : name);
     }
     return name;
 }
 
-/* --- starting and finishing ------------------------------------------------------------------- */
+/* Keeps the body of the last response in `*kept`. */
+static const char *keep_body(struct wg_harness *h, char **kept) {
+    free(*kept);
+    *kept = h->body;
+    h->body = NULL;
+    return *kept;
+}
 
-/* Returns 0 or an error number. */
-static int spawn(struct wg_harness *h, char *const words[]) {
-    int ends[2];
-    posix_spawn_file_actions_t actions;
-    h->output = memfd_create("waggle-output", MFD_CLOEXEC);
-    if (h->output < 0 || fcntl(h->output, F_SETFL, O_APPEND) != 0 ||
-        socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
-        return errno;
+/* --- starting --------------------------------------------------------------------------------- */
+
+struct words {
+    char *all[WORDS_MAX + 1];
+    size_t count;
+};
+
+static void add_word(struct words *words, const char *word) {
+    words->all[words->count++] = wgh_must(strdup(word));
+}
+
+/* Returns why it cannot, or NULL. "--set a=b" becomes "--set=a=b". */
+static const char *add_option(struct words *words, const char *option) {
+    bool has_name = strncmp(option, "--", 2) == 0;
+    if (has_name && strstr(option, " --") != NULL) {
+        return "give each option as an argument of its own";
     }
-    h->socket = must(fdopen(ends[0], "r"));
-    posix_spawn_file_actions_init(&actions);
-    posix_spawn_file_actions_adddup2(&actions, h->output, STDOUT_FILENO);
-    posix_spawn_file_actions_adddup2(&actions, h->output, STDERR_FILENO);
-    posix_spawn_file_actions_adddup2(&actions, ends[1], CHILD_SOCKET);
-    pid_t child = 0;
-    int error = posix_spawnp(&child, words[0], &actions, NULL, words, environ);
-    h->child = error == 0 ? child : 0;
-    posix_spawn_file_actions_destroy(&actions);
-    close(ends[1]);
-    return error;
+    if (words->count + 2 >= WORDS_MAX) {
+        return "there are too many options";
+    }
+    add_word(words, option);
+    char *end_of_name = words->all[words->count - 1] + strcspn(option, " =");
+    if (has_name && *end_of_name == ' ') {
+        *end_of_name = '=';
+    }
+    return NULL;
+}
+
+static bool has_out(const struct words *words) {
+    bool has = false;
+    for (size_t i = 0; i < words->count; i++) {
+        has |= strcmp(words->all[i], "--out") == 0 || strncmp(words->all[i], "--out=", 6) == 0;
+    }
+    return has;
+}
+
+/* Returns why it cannot, or NULL. `options` may be NULL. */
+static const char *list_words(struct wg_harness *h, const char *program, const char *scenario,
+                              va_list *options, struct words *words) {
+    char seed[24];
+    snprintf(seed, sizeof seed, "%" PRIu64, h->seed);
+    const char *const first[] = {program, "live-api", scenario, "--seed", seed, "--socket", "3"};
+    for (size_t i = 0; i < sizeof first / sizeof *first; i++) {
+        add_word(words, first[i]);
+    }
+    if (h->is_of_test) {
+        add_word(words, "--require-complete");
+        add_word(words, "--one-of-several");
+    }
+    for (const char *option; options != NULL && (option = va_arg(*options, const char *));) {
+        const char *problem = add_option(words, option);
+        if (problem != NULL) {
+            return problem;
+        }
+    }
+    if (!has_out(words)) {
+        wgh_make_folder(h, wgh_test_name());
+    }
+    if (h->folder != NULL) {
+        add_word(words, "--out");
+        add_word(words, h->folder);
+    }
+    return NULL;
+}
+
+static struct wg_harness *start(struct wg_harness given, const char *program, const char *scenario,
+                                va_list *options) {
+    struct words words = {.count = 0};
+    given.is_of_test = wgh_test_name() != NULL;
+    if (given.is_of_test) {
+        wgh_test_end_finished_runs();
+    }
+    struct wg_harness *h = wgh_must(malloc(sizeof *h));
+    *h = given;
+    h->place = h->start;
+    h->seed &= SEED_MASK;
+    h->owner = getpid();
+    h->output = -1;
+    wgh_register(h);
+    const char *chosen = getenv("WAGGLE");
+    program = chosen != NULL && chosen[0] != '\0' ? chosen : program;
+    if (scenario == NULL || program == NULL || scenario[0] == '-') {
+        wgh_fail(h, "a run needs the paths of a scenario and of the program");
+    }
+    const char *problem = list_words(h, program, scenario, options, &words);
+    int error = problem == NULL ? wgh_spawn(h, words.all) : 0;
+    while (words.count > 0) {
+        free(words.all[--words.count]);
+    }
+    if (problem != NULL) {
+        wgh_fail(h, "%s", problem);
+    }
+    if (error != 0) {
+        wgh_fail(h, "cannot start %s: %s; set WAGGLE to its path", program, strerror(error));
+    }
+    get(h, "replay");
+    keep_body(h, &h->replay);
+    return h;
 }
 
 struct wg_harness *wg_harness_open(const char *scenario, uint64_t seed, const char *program,
                                    void (*on_error)(void)) {
-    struct wg_harness *h = must(malloc(sizeof *h));
-    *h = (struct wg_harness){.on_error = on_error, .owner = getpid(), .output = -1};
-    h->next = __atomic_exchange_n(&all, h, __ATOMIC_ACQ_REL);
-    const char *chosen = getenv("WAGGLE");
-    program = chosen != NULL && chosen[0] != '\0' ? chosen : program;
-    if (scenario == NULL || program == NULL || scenario[0] == '-') {
-        fail(h, "a run needs the paths of a scenario and of the program");
-    }
-    char number[24];
-    snprintf(number, sizeof number, "%" PRIu64, seed);
-    const char *words[] = {program, "live-api", scenario, "--seed", number, "--socket", "3", NULL};
-    int error = spawn(h, (char *const *)words);
-    if (error != 0) {
-        fail(h, "cannot start %s: %s; set WAGGLE to its path", program, strerror(error));
-    }
-    get(h, "replay");
-    h->replay = must(strdup(h->body));
+    return start((struct wg_harness){.on_error = on_error, .seed = seed}, program, scenario, NULL);
+}
+
+struct wg_harness *wg_harness_open_at(const char *file, int line, wg_harness_failure *on_failure,
+                                      const char *program, const char *scenario, uint64_t seed,
+                                      ...) {
+    struct wg_harness given = {.on_failure = on_failure, .start = {file, line}, .seed = seed};
+    va_list options;
+    va_start(options, seed);
+    struct wg_harness *h = start(given, program, scenario, &options);
+    va_end(options);
     return h;
 }
 
-bool wg_harness_finish(struct wg_harness *h) {
-    if (h->child == 0) {
-        fail(h, "finish: the run has already ended");
-    }
-    bool has_figures = exchange(h, "POST", "finish", "") == 200;
-    h->figures = must(strdup(has_figures ? h->body : ""));
-    int code = end_run(h);
-    fflush(stdout);
-    close_output(h, code != 0);
-    if (code != 0 && code != 1) {
-        fail(h, "the run has no verdict (exit code %d)", code);
-    }
-    return code == 0;
+struct wg_harness *wg_harness_at(struct wg_harness *h, const char *file, int line) {
+    h->place = (struct wgh_place){file, line};
+    return h;
 }
 
 const char *wg_harness_replay_command(const struct wg_harness *h) {
     return h->replay;
+}
+
+/* --- finishing -------------------------------------------------------------------------------- */
+
+/* sim/cli/live/verdict.c describes the response. An incomplete run has met its requirements. */
+static bool is_accepted(const char *verdict) {
+    return strstr(verdict, "{\"verdict\":\"passed\"") == verdict ||
+           strstr(verdict, "{\"verdict\":\"incomplete\"") == verdict;
+}
+
+static void print_notices(const struct wg_harness *h) {
+    const char *tab = h->verdict == NULL ? NULL : strchr(h->verdict, '\t');
+    for (; tab != NULL; tab = strchr(tab + 1, '\t')) {
+        char *text = NULL;
+        wgh_append(&text, "seed %" PRIu64 ": %.*s", h->seed, (int)strcspn(tab + 1, "\n"), tab + 1);
+        wgh_print(text);
+        free(text);
+    }
+}
+
+/* The notices say more briefly than the report why a run is incomplete. */
+static void describe_failure(struct wg_harness *h) {
+    const char *verdict = h->verdict != NULL ? h->verdict : "";
+    if (wgh_has_violation(verdict) || strstr(verdict, "\"--allow ") == NULL) {
+        wgh_append(&h->message, "the run with seed %" PRIu64 " failed:", h->seed);
+        wgh_append_report(h, &h->message);
+        return;
+    }
+    wgh_append(&h->message, "the run with seed %" PRIu64 " is incomplete:", h->seed);
+    for (const char *tab = strchr(verdict, '\t'); tab != NULL; tab = strchr(tab + 1, '\t')) {
+        wgh_append(&h->message, "\n  %.*s", (int)strcspn(tab + 1, "\n"), tab + 1);
+    }
+    wgh_append_replay(h, &h->message);
+}
+
+/* Returns whether the run passed. If not, h->message has its report. */
+static bool conclude(struct wg_harness *h, bool stays) {
+    bool is_first = h->verdict == NULL;
+    if (h->child == 0) {
+        wgh_fail(h, "finish: the run has already ended");
+    }
+    if (stays && is_first && wgh_exchange(h, "POST", "check", "") == 200) {
+        keep_body(h, &h->verdict);
+    }
+    if (!stays || h->verdict == NULL || !is_accepted(h->verdict)) {
+        wgh_end(h);
+    }
+    if (h->child == 0 && h->exit_code != 0 && h->exit_code != 1) {
+        wgh_fail(h, "the run has no verdict (exit code %d)", h->exit_code);
+    }
+    h->has_passed = h->child != 0 || h->exit_code == 0;
+    if (h->has_passed && is_first) {
+        print_notices(h);
+    } else if (!h->has_passed) {
+        describe_failure(h);
+    }
+    return h->has_passed;
+}
+
+static bool print_unless(const struct wg_harness *h, bool has_passed) {
+    if (!has_passed) {
+        wgh_print(h->message);
+    }
+    return has_passed;
+}
+
+bool wg_harness_finish(struct wg_harness *h) {
+    return print_unless(h, conclude(h, h->is_of_test));
+}
+
+bool wg_harness_check(struct wg_harness *h) {
+    return print_unless(h, conclude(h, true));
+}
+
+void wg_harness_assert_passes(struct wg_harness *h) {
+    if (!conclude(h, h->is_of_test)) {
+        wgh_throw(h);
+    }
 }
 
 /* --- driving and reading ---------------------------------------------------------------------- */
@@ -272,10 +278,20 @@ void wg_harness_inject(struct wg_harness *h, const char *fault) {
     request(h, "POST", "inject", fault);
 }
 
+int wg_harness_begin_fault(struct wg_harness *h, const char *fault) {
+    wg_harness_inject(h, fault);
+    return (int)get(h, "faults");
+}
+
+void wg_harness_heal(struct wg_harness *h, int fault) {
+    char number[16];
+    snprintf(number, sizeof number, "%d", fault);
+    request(h, "POST", "heal", number);
+}
+
 int wg_harness_step(struct wg_harness *h, const char *step) {
     int status = request(h, "POST", "step", step);
-    free(h->response);
-    h->response = must(strdup(h->body));
+    keep_body(h, &h->response);
     return status;
 }
 
@@ -304,7 +320,7 @@ size_t wg_harness_stored(struct wg_harness *h, const char *exporter, int partiti
     size_t count = 0;
     get(h, "stored/%s/%d", checked(h, exporter), partition);
     free(h->positions);
-    h->positions = must(calloc(strlen(h->body) / 2 + 1, sizeof *h->positions));
+    h->positions = wgh_must(calloc(strlen(h->body) / 2 + 1, sizeof *h->positions));
     for (char *at = h->body; at[0] != '\0' && at[1] >= '0' && at[1] <= '9';) {
         h->positions[count++] = strtoll(at + 1, &at, 10);
     }
@@ -317,22 +333,44 @@ size_t wg_harness_stored(struct wg_harness *h, const char *exporter, int partiti
 const char *wg_harness_document(struct wg_harness *h, const char *exporter, int partition,
                                 int64_t position) {
     get(h, "document/%s/%d/%" PRId64, checked(h, exporter), partition, position);
-    free(h->document);
-    h->document = must(strdup(h->body));
-    return h->document;
+    return keep_body(h, &h->document);
 }
 
-int64_t wg_harness_figure(struct wg_harness *h, const char *name, const char *exporter) {
+const char *wg_harness_contents(struct wg_harness *h, const char *exporter) {
+    get(h, "contents/%s", checked(h, exporter));
+    return keep_body(h, &h->contents);
+}
+
+const char *wg_harness_database(struct wg_harness *h, const char *exporter) {
+    get(h, "database/%s", checked(h, exporter));
+    return keep_body(h, &h->database);
+}
+
+const char *wg_harness_folder(struct wg_harness *h) {
+    get(h, "folder");
+    return keep_body(h, &h->copy);
+}
+
+static int64_t read_figure(struct wg_harness *h, const char *prefix, const char *name,
+                           const char *id) {
     char route[420], key[430];
-    snprintf(route, sizeof route, "%s%s%s", checked(h, name), exporter == NULL ? "" : "/",
-             exporter == NULL ? "" : checked(h, exporter));
-    if (h->figures == NULL) {
+    snprintf(route, sizeof route, "%s%s%s%s", prefix, checked(h, name), id == NULL ? "" : "/",
+             id == NULL ? "" : checked(h, id));
+    if (h->child != 0) {
         return get(h, "figure/%s", route);
     }
-    snprintf(key, sizeof key, "\"%s\":", route);
-    const char *found = strstr(h->figures, key);
-    if (found == NULL) {
-        fail(h, "the run has no value for the figure `%s`; see `waggle list --figures`", route);
+    snprintf(key, sizeof key, ",\"%s\":", route);
+    const char *found = h->verdict == NULL ? NULL : strstr(h->verdict, key);
+    if (found == NULL || found[strlen(key)] < '0' || found[strlen(key)] > '9') {
+        wgh_fail(h, "the run has no value for the figure `%s`; see `waggle list --figures`", route);
     }
     return strtoll(found + strlen(key), NULL, 10);
+}
+
+int64_t wg_harness_figure(struct wg_harness *h, const char *name, const char *id) {
+    return read_figure(h, "", name, id);
+}
+
+int64_t wg_harness_metric(struct wg_harness *h, const char *name, const char *exporter) {
+    return read_figure(h, "metric.", name, checked(h, exporter));
 }

@@ -9,7 +9,7 @@ struct wg_unmet wg_unmet_of(const struct wg_notices *notices, struct wg_requirem
     struct wg_unmet unmet = {0};
     for (uint32_t i = 0; requirements.is_complete && i < notices->count; i++) {
         const struct wg_notice *notice = &notices->all[i];
-        if (wg_notice_is_gap(notice)) {
+        if (wg_notice_is_gap(notice) && (requirements.waived_kinds >> notice->kind & 1) == 0) {
             unmet.skipped_runs += notice->kind == WG_NOTICE_NOT_RUN ? notice->runs : 0;
             unmet.other_gaps += notice->kind != WG_NOTICE_NOT_RUN;
         }

@@ -11,7 +11,7 @@ set(projects c:include/waggle/exporter.h:engine/include/waggle/exporter.h
              c-sqlite:include/waggle/exporter.h:engine/include/waggle/exporter.h
              c-sqlite:corpus/batches.life:exporters/template/c/corpus/batches.life)
 foreach(file c/CMakeLists.txt c/Makefile c/corpus/batches.life c/cluster_test.c c/orders.yaml
-             c-sqlite/CMakeLists.txt c-sqlite/Makefile
+             c-sqlite/CMakeLists.txt c-sqlite/Makefile c-sqlite/cluster_test.c c-sqlite/orders.yaml
              c-sqlite/exporter.c c-sqlite/schema.sql c-sqlite/scenario.yaml
              go/exporter.go go/go.mod go/scenario.yaml
              javascript/exporter.mjs javascript/scenario.yaml python/exporter.py python/scenario.yaml

@@ -2,7 +2,11 @@
  * that clients may come at once; who serves it is the worker that runs the scenario. */
 #include "sim/cli/cmd_run.h"
 #include "sim/cli/live/channel.h"
+#include "sim/cli/live/live_session.h"
 #include "sim/os/http_door.h"
+#include "sim/os/secrets/environment.h"
+#include "sim/sweep/preload.h"
+#include "sim/sweep/variants.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -14,10 +18,13 @@
 #include <unistd.h>
 
 #define BACKLOG 64
-#define STEP "1000000000"
+#define BIT(kind) (UINT32_C(1) << (kind))
+/* With such a notice, a test has checked nothing. */
+#define EMPTY_TEST_KINDS (BIT(WG_NOTICE_NOT_RUN) | BIT(WG_NOTICE_IDLE_EXPORTER))
 
 static const struct cli_option options[] = {
     {"seed", 0, "S", "Seed of the run (default: the scenario's first seed)", CLI_ON_SELECTION},
+    {"set", 0, "KEY=VALUE", "Change a key of the scenario; repeatable", CLI_ON_SELECTION},
     {"port", 0, "P", "Port to serve the API on, up to 65535 (default: a free port)", CLI_ON_SERVER},
     {"host", 0, "ADDRESS", "Address to listen on (default: 127.0.0.1)", CLI_ON_SERVER},
     {"socket", 0, "FD",
@@ -29,6 +36,13 @@ static const struct cli_option options[] = {
     {"run-timeout", 0, "D",
      "Report a hang if virtual time does not advance for this much wall time (default: 30s)",
      CLI_ON_EXECUTION},
+    {"require-complete", 0, NULL, "Fail if the result is incomplete, as `waggle run` does",
+     CLI_ON_VERDICT},
+    {"allow", 0, "KIND",
+     "Accept an incomplete result with this kind of notice, such as idle_fault; repeatable",
+     CLI_ON_VERDICT},
+    {"fail-on-warning", 0, NULL, "Fail if there is a warning", CLI_ON_VERDICT},
+    {"one-of-several", 0, NULL, NULL}, /* the client compares the idle faults of its seeds */
     {"format", 0, "human|json|ndjson",
      "Format of the result, which is printed after the API's address", CLI_ON_OUTPUT},
     {"no-foreign-code", 0, NULL, "Reject scenarios that load user-supplied code", CLI_ON_EXECUTION},
@@ -39,7 +53,10 @@ struct arguments {
     struct cli_run_arguments run;
     uint64_t port, socket; /* socket 0 = none */
     const char *host;
-    char step[24];
+    struct cli_variants variants;
+    struct live_settings settings;
+    struct wg_phrase settings_word;
+    bool is_one_of_several;
 };
 
 static bool complain(const struct cli_option *option, const char *value) {
@@ -48,9 +65,34 @@ static bool complain(const struct cli_option *option, const char *value) {
     return false;
 }
 
+static bool take_allowed(struct arguments *arguments, const char *value) {
+    struct wg_phrase known = {""};
+    for (enum wg_notice_kind kind = 0; kind < WG_NOTICE_KINDS; kind++) {
+        if (!wg_notice_kind_is_gap(kind)) {
+            continue;
+        }
+        if (strcmp(wg_notice_kind_key(kind), value) == 0) {
+            arguments->settings.allowed_kinds |= BIT(kind);
+            return true;
+        }
+        wg_phrase_add(&known, "%s%s", known.text[0] == '\0' ? "" : ", ", wg_notice_kind_key(kind));
+    }
+    cli_usage_error("--allow takes one of %s, not %s", known.text, value);
+    return false;
+}
+
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
     struct arguments *arguments = ctx;
-    int64_t step = 0;
+    if (option != NULL && strcmp(option->name, "allow") == 0) {
+        return take_allowed(arguments, value);
+    }
+    if (option != NULL && strcmp(option->name, "one-of-several") == 0) {
+        arguments->is_one_of_several = true;
+        return true;
+    }
+    if (option != NULL && strcmp(option->name, "set") == 0) {
+        return cli_take_set(&arguments->variants.overrides, value);
+    }
     if (option != NULL && strcmp(option->name, "port") == 0) {
         return cli_parse_u64(value, UINT16_MAX, &arguments->port) || complain(option, value);
     }
@@ -64,11 +106,29 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
         return true;
     }
     if (option != NULL && strcmp(option->name, "step") == 0) {
-        bool good = strcmp(value, "real") == 0 || cli_parse_duration(value, &step);
-        snprintf(arguments->step, sizeof arguments->step, "%lld", (long long)step);
-        return good || complain(option, value);
+        arguments->settings.step = 0;
+        return strcmp(value, "real") == 0 || cli_parse_duration(value, &arguments->settings.step) ||
+               complain(option, value);
     }
     return cli_run_take(&arguments->run, option, value);
+}
+
+/* The command and its worker apply the same requirements. */
+static void choose_requirements(struct arguments *arguments) {
+    struct cli_run_arguments *run = &arguments->run;
+    struct live_settings *settings = &arguments->settings;
+    if (run->require_complete && arguments->is_one_of_several) {
+        settings->deferred_kinds = BIT(WG_NOTICE_IDLE_FAULT) & ~settings->allowed_kinds;
+    }
+    run->waived_kinds = settings->allowed_kinds | settings->deferred_kinds;
+    if (!run->require_complete && arguments->socket != 0) {
+        run->require_complete = true;
+        run->waived_kinds |= ~EMPTY_TEST_KINDS;
+    }
+    settings->requirements =
+        (struct wg_requirements){run->require_complete, run->fail_on_warning, run->waived_kinds};
+    arguments->settings_word = live_settings_to_word(*settings);
+    run->live_step = arguments->settings_word.text;
 }
 
 /* --- the socket ------------------------------------------------------------------------------- */
@@ -145,46 +205,64 @@ static int serve_socket(const struct cli *cli, struct arguments *arguments,
         return cli_usage_error("--socket takes the descriptor of a connected Unix socket");
     }
     arguments->run.live_socket = fd;
+    arguments->run.client_socket = fcntl(fd, F_DUPFD_CLOEXEC, fd);
     arguments->run.shrink_ns = 0; /* the next test is waiting */
     return cli_run_selection(cli, &arguments->run, selection);
+}
+
+static int select_scenario(const struct arguments *arguments, struct cli_selection *ret_selection) {
+    const struct cli_run_arguments *run = &arguments->run;
+    const char *why = "";
+    if (run->path_count != 1) {
+        return cli_usage_error("live-api takes one scenario");
+    }
+    if (arguments->socket == 0 && !http_door_is_there(&why)) {
+        return cli_usage_error("%s", why);
+    }
+    int status = cli_select_variants(run->paths, 1, &arguments->variants, ret_selection);
+    if (status != CLI_OK) {
+        return status;
+    }
+    if (ret_selection->count != 1) {
+        return cli_usage_error("live-api takes one scenario, %s has %u", run->paths[0],
+                               ret_selection->count);
+    }
+    if (ret_selection->scenarios[0]->any_moment > 0) {
+        return cli_usage_error("live-api cannot use `anyMoment`, which would also move the "
+                               "recorded requests; use ranges in `at`");
+    }
+    if (arguments->variants.overrides.len > 0) { /* for its copies */
+        sim_secrets_export(ret_selection->scenarios[0]->secrets);
+    }
+    /* This may start the program again, so it must precede any use of a socket. */
+    return run->no_foreign_code ? CLI_OK : cli_preload_sanitizer(ret_selection);
 }
 
 static int run(const struct cli *cli, int argc, char **argv) {
     struct arguments *arguments = calloc(1, sizeof *arguments);
     struct cli_selection selection = {0};
-    const char *why = "";
     int status;
     if (arguments == NULL) {
         abort();
     }
     cli_run_defaults(&arguments->run);
     arguments->host = "127.0.0.1";
-    strcpy(arguments->step, STEP);
+    arguments->settings.step = WG_SECOND;
     if (cli_parse(&cli_command_live_api, argc, argv, take, arguments, &status)) {
         struct cli_run_arguments *run = &arguments->run;
-        run->live_step = arguments->step;
+        choose_requirements(arguments);
         run->jobs = 1;
         run->quiet = true;
         if (run->seed_source == CLI_SEEDS_OF_PROFILE) {
             run->seed_source = CLI_SEEDS_BY_INDEX; /* number 0 alone */
         }
-        status = run->path_count != 1 ? cli_usage_error("live-api takes one scenario")
-                 : arguments->socket != 0 || http_door_is_there(&why)
-                     ? cli_select(run->paths, 1, &selection)
-                     : cli_usage_error("%s", why);
-        if (status == CLI_OK && selection.count != 1) {
-            status = cli_usage_error("live-api takes one scenario, %s has %u", run->paths[0],
-                                     selection.count);
-        }
-        if (status == CLI_OK && selection.scenarios[0]->any_moment > 0) {
-            status = cli_usage_error("live-api cannot use `anyMoment`, which would also move the "
-                                     "recorded requests; use ranges in `at`");
-        }
+        status = select_scenario(arguments, &selection);
         if (status == CLI_OK) {
             status = (arguments->socket != 0 ? serve_socket : serve)(cli, arguments, &selection);
         }
     }
     cli_selection_done(&selection);
+    cli_variants_done(&arguments->variants);
     free(arguments);
     return status;
 }

@@ -65,7 +65,7 @@ struct worker {
     bool histories; /* same */
     bool coverage;
     bool live;         /* its one run is visited by HTTP clients */
-    wg_time live_step; /* live_session.h */
+    const char *live_settings; /* live_session.h */
     bool is_validated;
     bool keep_storage; /* of exporters, also of runs that passed */
     struct sim_black_box *box;
@@ -78,7 +78,7 @@ static const struct cli_option options[] = {
     {"run-dir", 0, "DIR", NULL},  {"choices", 0, "FILE", NULL}, {"no-shortcuts", 0, "N", NULL},
     {"perturb", 0, NULL, NULL},   {"twice", 0, NULL, NULL},     {"trace", 0, NULL, NULL},
     {"report-assertions", 0, NULL, NULL}, {"timelines", 0, NULL, NULL},
-    {"history", 0, NULL, NULL}, {"coverage", 0, NULL, NULL}, {"live", 0, "NS", NULL},
+    {"history", 0, NULL, NULL}, {"coverage", 0, NULL, NULL}, {"live", 0, "WORD", NULL},
     {"validated", 0, NULL, NULL}, {"reuse-programs", 0, NULL, NULL}, {"sequence", 0, NULL, NULL},
     {"answers", 0, "FILE", NULL}, {"keep-storage", 0, NULL, NULL}, {"until", 0, "WHERE", NULL},
     {"drawn", 0, "FILE", NULL}, {"scratch-tag", 0, "TAG", NULL}, {"record", 0, NULL, NULL},
@@ -96,7 +96,7 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
         worker->choices_path = value;
     } else if (strcmp(option->name, "live") == 0) {
         worker->live = true;
-        worker->live_step = strtoll(value, NULL, 10);
+        worker->live_settings = value;
         fcntl(SOCKET_FD, F_SETFD, FD_CLOEXEC); /* not for what plugins start */
     } else if (strcmp(option->name, "answers") == 0) {
         worker->answers_path = value;
@@ -286,7 +286,8 @@ static int run_live(const struct worker *worker, struct sim_run_options *run,
     char file[4096];
     cli_run_dir_scenario(worker->run_dir, worker->scenario->name, file, sizeof file);
     struct live_options live = {.socket = SOCKET_FD,
-                                .step = worker->live_step,
+                                .settings = live_settings_from_word(worker->live_settings),
+                                .run_dir = worker->run_dir,
                                 .scenario = worker->scenario,
                                 .file = file,
                                 .box = worker->box};
@@ -297,7 +298,7 @@ static int run_live(const struct worker *worker, struct sim_run_options *run,
         return SIM_RUN_INTERNAL;
     }
     int status = sim_run(run, result);
-    live_session_end(run->session, result);
+    live_session_end(run->session);
     run->session = NULL;
     return status;
 }

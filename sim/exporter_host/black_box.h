@@ -62,6 +62,7 @@ struct sim_black_box {
     uint32_t is_stalled; /* 1 while a proxy keeps a connection silent */
     uint32_t heartbeats; /* rises during long work, or a wait that has a limit of its own */
     uint32_t stop;      /* set by the parent: nobody is to be waited for any more */
+    uint32_t has_verdict; /* 1 once a session's client has it, and may leave */
     uint32_t in_call;   /* 1 while foreign or exporter code runs; written last on entry */
     uint32_t call_kind; /* enum wg_plugin_call_kind */
     uint32_t trial;     /* 1: on an instance that a starting broker made to try the configuration */

@@ -118,6 +118,10 @@ void sim_plugin_port_set_meter(struct sim_plugin_port *port, uint32_t exporter,
     sim_sink_set_meter(port->exporters[exporter].sink, meter);
 }
 
+struct wg_exporter_str sim_plugin_port_file_names(const struct sim_plugin_port *port) {
+    return text_all(&port->file_names);
+}
+
 wg_position sim_plugin_port_stored(const struct sim_plugin_port *port, uint32_t exporter,
                                    wg_partition_id partition) {
     return sim_sink_stored(port->exporters[exporter].sink, partition);

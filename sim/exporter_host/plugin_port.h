@@ -227,6 +227,9 @@ wg_position sim_plugin_port_stored(const struct sim_plugin_port *port, uint32_t 
 void sim_plugin_port_note_stored(struct sim_plugin_port *port, uint32_t exporter,
                                  wg_partition_id partition, wg_position position);
 
+/* The files below the output folder that exporters have appended to; a NUL follows each name. */
+struct wg_exporter_str sim_plugin_port_file_names(const struct sim_plugin_port *port);
+
 /* Fault hooks. With an error, export calls fail without reaching the plugin. */
 void sim_plugin_port_set_error(struct sim_plugin_port *port, uint32_t exporter, bool on);
 void sim_plugin_port_set_sink_down(struct sim_plugin_port *port, uint32_t exporter, bool down);

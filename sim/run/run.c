@@ -123,6 +123,9 @@ static int run_in_folder(const struct sim_run_options *options, struct wg_run_re
     if (c->history != NULL && wanted) {
         write_story(c, "requests.ndjson", NULL);
     }
+    if (options->session != NULL) {
+        options->session->after_checks(options->session->ctx, ret_result);
+    }
     sim_cluster_free(c);
     return status;
 }

@@ -141,11 +141,30 @@ char *sim_fragment_step(const struct sim_scenario *scenario, const char *yaml,
     return close_fragment(f);
 }
 
+/* Also removes that key from the mapping. */
+static void take_limit(struct fragment *f, wg_time *limit) {
+    static const struct sim_field field = {
+        .key = "within", .min = 1, .max = (uint64_t)(30 * 24 * 60 * WG_MINUTE)};
+    struct sim_yaml_node *root = f->tree.root;
+    for (uint32_t i = 0; is_valid(f) && i < root->item_count; i += 2) {
+        if (root->items[i]->text != NULL && strcmp(root->items[i]->text, field.key) == 0) {
+            size_t path = sim_path_push_key(&f->loader, field.key);
+            sim_read_duration(&f->loader, root->items[i + 1], &field, limit);
+            sim_path_pop(&f->loader, path);
+            root->item_count -= 2;
+            root->items[i] = root->items[root->item_count];
+            root->items[i + 1] = root->items[root->item_count + 1];
+            return;
+        }
+    }
+}
+
 char *sim_fragment_condition(const struct sim_scenario *scenario, const char *yaml,
-                             struct sim_fault_options *ret_condition) {
+                             struct sim_fault_options *ret_condition, wg_time *limit) {
     struct fragment *f = open_fragment(scenario, "condition", yaml);
     *ret_condition = (struct sim_fault_options){.exporter = -1};
     reject_key(f, "since");
+    take_limit(f, limit);
     for (size_t i = 0; is_valid(f) && i < sim_fault_keys.count; i++) {
         const struct sim_field *field = &sim_fault_keys.fields[i];
         if (strcmp(field->key, "after") == 0) {

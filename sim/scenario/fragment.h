@@ -11,8 +11,8 @@ char *sim_fragment_fault(const struct sim_scenario *scenario, const char *yaml,
 /* An entry of `steps` without `at`. The caller owns its texts. */
 char *sim_fragment_step(const struct sim_scenario *scenario, const char *yaml,
                         struct sim_step_options *ret_step);
-/* The value of a fault's `after`. */
+/* The value of a fault's `after`. Its further key `within`, if present, replaces `*limit`. */
 char *sim_fragment_condition(const struct sim_scenario *scenario, const char *yaml,
-                             struct sim_fault_options *ret_condition);
+                             struct sim_fault_options *ret_condition, wg_time *limit);
 
 #endif

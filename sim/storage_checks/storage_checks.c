@@ -230,8 +230,7 @@ void sim_storage_checks_document(struct sim_storage_checks *checks,
     if (document->is_in_service && document->replaced.len == 0) {
         note_change(checks, document, (text_view){offered->document, offered->document_bytes});
     }
-    if (document->is_in_service || checks->options.keeps_documents ||
-        sim_asserts_documents(subject)) {
+    if (document->is_in_service || sim_asserts_documents(subject)) {
         offered->document = sim_must_realloc(offered->document, document->text.len);
         offered->document_bytes = document->text.len;
         memcpy(offered->document, document->text.ptr, document->text.len);
@@ -239,14 +238,6 @@ void sim_storage_checks_document(struct sim_storage_checks *checks,
     if (subject->options->path != NULL && !subject->offered.position_reused) {
         compare_content(checks, subject, offered, document);
     }
-}
-
-text_view sim_storage_checks_last_document(const struct sim_storage_checks *checks,
-                                           uint32_t exporter, wg_partition_id partition,
-                                           wg_position position) {
-    const struct sim_offered_record *offered =
-        sim_offered_find(&checks->subjects[exporter].offered, partition, position);
-    return offered == NULL ? text_of("") : (text_view){offered->document, offered->document_bytes};
 }
 
 void sim_storage_checks_count_copy(struct sim_storage_checks *checks, const struct sim_fact *fact) {

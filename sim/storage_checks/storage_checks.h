@@ -18,7 +18,6 @@ struct sim_storage_checks_options {
     const char *output_dir;       /* NULL = none */
     struct sim_plugin_tape *tape; /* to write or to replay; NULL = neither */
     const struct sim_offered *sample; /* the records of the scenario's `sample`, or NULL */
-    bool keeps_documents;             /* also those of the default sink, for a session to read */
 };
 
 struct sim_storage_checks;
@@ -52,11 +51,6 @@ struct sim_stored_document {
 };
 void sim_storage_checks_document(struct sim_storage_checks *checks,
                                  const struct sim_stored_document *document);
-
-/* The last document that the exporter wrote for that record. Empty if none is kept. */
-text_view sim_storage_checks_last_document(const struct sim_storage_checks *checks,
-                                           uint32_t exporter, wg_partition_id partition,
-                                           wg_position position);
 
 /* Takes a SIM_FACT_SINK_DURABLE. */
 void sim_storage_checks_count_copy(struct sim_storage_checks *checks, const struct sim_fact *fact);

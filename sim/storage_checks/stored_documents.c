@@ -37,15 +37,24 @@ static void put_line(struct text *out, json_t *head, text_view document) {
     json_decref(head);
 }
 
-static void list_others(struct sim_subject *subject, const struct sim_services *services) {
+void sim_put_record_document(struct text *out, wg_partition_id partition, wg_position position,
+                             text_view document) {
+    put_line(out,
+             sim_must(json_pack("{s:I, s:I}", "partitionId", (json_int_t)partition, "position",
+                                (json_int_t)position)),
+             document);
+}
+
+void sim_put_other_documents(struct text *out, const struct sim_services *services,
+                             uint32_t exporter) {
     struct text list = {0};
     struct sim_listed_document each;
-    sim_services_list(services, subject->index, false, &list);
+    sim_services_list(services, exporter, false, &list);
     for (text_view rest = text_all(&list); sim_listed_next(&rest, &each);) {
         json_t *head = sim_must(json_object());
         json_object_set_new(head, "index", json_string(each.index.ptr));
         json_object_set_new(head, "id", json_string(each.id.ptr));
-        put_line(&subject->documents, head, each.source);
+        put_line(out, head, each.source);
     }
     text_free(&list);
 }
@@ -60,14 +69,12 @@ void sim_list_stored_documents(struct sim_subject *subject, const struct sim_jud
         uint32_t copies = sim_stored_copies(judges, subject->index, each->partition,
                                             each->record.position, service != 0);
         for (copies *= service != 0 ? 1 : each->copies; copies > 0; copies--) {
-            put_line(&subject->documents,
-                     sim_must(json_pack("{s:I, s:I}", "partitionId", (json_int_t)each->partition,
-                                        "position", (json_int_t)each->record.position)),
-                     (text_view){each->document, each->document_bytes});
+            sim_put_record_document(&subject->documents, each->partition, each->record.position,
+                                    (text_view){each->document, each->document_bytes});
         }
     }
     free(all.records);
     if (service != 0 && subject->scenario->services[service - 1].kind == SIM_SERVICE_SEARCH) {
-        list_others(subject, services);
+        sim_put_other_documents(&subject->documents, services, subject->index);
     }
 }

@@ -46,6 +46,7 @@
 #define WORKERS_MAX 256
 #define POLL_MS 50
 #define BRIEF_STALL WG_SECOND /* a spare worker would need about as long to start its exporter */
+#define CLIENT_GRACE (2 * WG_SECOND) /* lets a short run finish after its test has ended */
 
 struct slot {
     struct cli_worker_process process;
@@ -62,6 +63,7 @@ struct state {
     struct cli_sweep *sweep;
     struct slot slots[WORKERS_MAX];
     bool dismissed; /* the client from outside: a first signal ends his visit, not the run */
+    int64_t client_left_ns; /* when `client_socket` was found closed; 0 = it is open */
     bool has_lost_runs; /* whose workers could not remove their temporary folders */
     uint32_t slot_count, count, next, done, failed;
     int64_t started_ns;
@@ -784,6 +786,19 @@ static void wait_for_answers(struct state *state) {
     }
 }
 
+static bool has_lost_client(struct state *state) {
+    struct pollfd client = {.fd = state->sweep->client_socket, .events = POLLRDHUP};
+    const struct sim_black_box *box = state->slots[0].process.box;
+    if (client.fd == 0 || box == NULL || __atomic_load_n(&box->has_verdict, __ATOMIC_RELAXED)) {
+        return false;
+    }
+    if (state->client_left_ns == 0 && poll(&client, 1, 0) > 0) {
+        state->client_left_ns = cli_monotonic_ns();
+    }
+    return state->client_left_ns != 0 &&
+           cli_monotonic_ns() - state->client_left_ns > CLIENT_GRACE;
+}
+
 static void dismiss_visitor(struct state *state) {
     if (state->sweep->worker.live_step == NULL) {
         return;
@@ -795,6 +810,9 @@ static void dismiss_visitor(struct state *state) {
     struct sim_black_box *box = state->slots[0].process.box;
     if (state->dismissed && box != NULL) { /* again and again: the worker may not have begun */
         __atomic_store_n(&box->stop, 1, __ATOMIC_RELAXED);
+    }
+    if (has_lost_client(state)) {
+        caught_signal = SIGTERM;
     }
 }
 

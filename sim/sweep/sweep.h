@@ -63,6 +63,7 @@ struct cli_sweep {
     const char *activity; /* of a quiet sweep, for cli_progress_remind; NULL = it stays silent */
     const struct sim_secrets *secrets; /* of all jobs, if workers outlive their scenarios */
     struct cli_worker_options worker;
+    int client_socket; /* of a test that drives the only run, which ends without it; 0 = none */
     /* Called as each run ends, or NULL. It may free the job, unless `reached` has its names. */
     void (*finished)(void *ctx, const struct cli_job *job);
     void *ctx;

@@ -54,6 +54,8 @@ struct cli_run_arguments {
     bool assertions_report; /* else a failed engine assertion ends the run */
     const char *live_step;  /* worker_process.h */
     int live_socket;
+    int client_socket;     /* sweep.h */
+    uint32_t waived_kinds; /* reports/unmet.h */
     const struct cli_drawer *drawer; /* of `waggle swarm`, or NULL */
 };
 

@@ -130,7 +130,8 @@ static struct wg_unmet unmet_of(const struct cli_run_arguments *arguments,
     struct wg_notices notices = wg_notices_of_report(report);
     struct wg_unmet unmet =
         wg_unmet_of(&notices, (struct wg_requirements){arguments->require_complete,
-                                                       arguments->fail_on_warning});
+                                                       arguments->fail_on_warning,
+                                                       arguments->waived_kinds});
     bool is_whole = arguments->shards <= 1 && arguments->seed_source != CLI_SEED_LITERAL;
     for (uint32_t i = 0; is_whole && i < notices.count; i++) {
         unmet.never_met += wg_notice_is_never_met(&notices.all[i]);

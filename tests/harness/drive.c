@@ -18,13 +18,33 @@ static void read_all(struct wg_harness *h, const char *exporter) {
            wg_harness_figure(h, "storedTwice", exporter));
 }
 
+static void run_command(const char *command, const char *sink) {
+    setenv("SINK", sink, 1);
+    fflush(stdout);
+    if (system(command) != 0) { /* NOLINT(cert-env33-c): the test's own query */
+        exit(4);
+    }
+}
+
 static void perform(struct wg_harness *h, const char *operation, const char *argument) {
     if (strcmp(operation, "for") == 0) {
         wg_harness_run_for(h, argument);
     } else if (strcmp(operation, "until") == 0) {
         wg_harness_run_until(h, argument);
     } else if (strcmp(operation, "inject") == 0) {
-        wg_harness_inject(h, argument);
+        printf("fault %d\n", wg_harness_inject(h, argument));
+    } else if (strcmp(operation, "heal") == 0) {
+        wg_harness_heal(h, (int)strtol(argument, NULL, 10));
+    } else if (strcmp(operation, "contents") == 0) {
+        printf("contents\n%s", wg_harness_contents(h, argument));
+    } else if (strcmp(operation, "database") == 0) {
+        run_command(argument, wg_harness_database(h, "mine"));
+    } else if (strcmp(operation, "folder") == 0) {
+        run_command(argument, wg_harness_folder(h));
+    } else if (strcmp(operation, "metric") == 0) {
+        printf("figure %" PRId64 "\n", wg_harness_metric(h, argument, "mine"));
+    } else if (strcmp(operation, "service") == 0) {
+        printf("figure %" PRId64 "\n", wg_harness_figure(h, argument, "pager"));
     } else if (strcmp(operation, "step") == 0) {
         printf("step %d\n", wg_harness_step(h, argument));
     } else if (strcmp(operation, "read") == 0) {
@@ -35,7 +55,8 @@ static void perform(struct wg_harness *h, const char *operation, const char *arg
         puts(wg_harness_document(h, "mine", 1, strtoll(argument, NULL, 10)));
     } else if (strcmp(operation, "figure") == 0) {
         printf("figure %" PRId64 "\n", wg_harness_figure(h, argument, "mine"));
-    } else if (strcmp(operation, "finish") == 0 && !wg_harness_finish(h)) {
+    } else if ((strcmp(operation, "finish") == 0 && !wg_harness_finish(h)) ||
+               (strcmp(operation, "check") == 0 && !wg_harness_check(h))) {
         exit(3);
     } else if (strcmp(operation, "kill") == 0) {
         fflush(stdout);
@@ -46,6 +67,7 @@ static void perform(struct wg_harness *h, const char *operation, const char *arg
 int main(int argc, char **argv) {
     struct wg_harness *h = wg_harness_start(argv[1], strtoull(argv[2], NULL, 10));
     puts(wg_harness_replay_command(h));
+    fflush(stdout);
     for (int i = 3; i + 1 < argc; i += 2) {
         perform(h, argv[i], argv[i + 1]);
     }

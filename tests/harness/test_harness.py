@@ -1,40 +1,40 @@
 """waggle/harness.h, and the routes of `waggle live-api` that drive a run."""
 
+import contextlib
 import json
 import os
 import random
+import re
 import shlex
+import signal
 import subprocess
 import time
 import urllib.error
 import urllib.request
+from concurrent import futures
 from pathlib import Path
 
 import built
 import cases
+import driving
 import manual_pages
 import pytest
 from commands import execute, must
+from driving import FLUSH, RECORDER, build_exporter
 
-HEADERS = built.ROOT / "exporters/harness"
-TEMPLATE = built.ROOT / "exporters/template"
 SCENARIO = """apiVersion: waggle/v1alpha1
 name: orders
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3, backup: { store: simulated } }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 verify: brief
 """
-RECORDER = "exporters: [{ id: mine, type: recorder }]\n"
 KILL = "{ fault: broker.kill, target: { leaderOf: 1 }, for: 10s }"
 FINISH = ("finish", "")
 
 
 @pytest.fixture(scope="module")
 def program(tmp_path_factory):
-    path = tmp_path_factory.mktemp("harness") / "drive"
-    library = built.BUILD / "packaging/libwaggle-harness.a"
-    must("cc", f"-I{HEADERS}", Path(__file__).with_name("drive.c"), library, "-o", path)
-    return path
+    return driving.build_program("drive.c", tmp_path_factory.mktemp("harness") / "drive")
 
 
 @pytest.fixture
@@ -86,7 +86,7 @@ def processes_in(folder):
 
 
 def draw_operation(draw):
-    lasts = f"for: {draw.randint(1, 8000)}ms"
+    lasts = draw.choice([f"for: {draw.randint(1, 8000)}ms", "for: 1m"])
     faults = [
         f"broker.kill, target: random, budget: keep, {lasts}",
         f"broker.powerLoss, target: {{ broker: 1 }}, {lasts}",
@@ -94,6 +94,8 @@ def draw_operation(draw):
         f"sink.down, {lasts}",
         f"exporter.error, {lasts}",
         "store.slow",
+        "broker.slow, target: all, factor: 50",
+        "disk.slow, target: random",
     ]
     steps = [
         "do: takeSnapshot",
@@ -125,10 +127,44 @@ def test_a_random_driven_run_equals_its_saved_scenario(drive, waggle, seed):
     operations = ["until", f"{{ {first}, nth: {draw.randint(1, 9)} }}"]
     for _ in range(draw.randint(0, 12)):
         operations += [*draw_operation(draw), *(["read", "mine"] * draw.randint(0, 1))]
+        fault_count = operations.count("inject") + own[seed % 4].startswith("faults")
+        if fault_count > 0 and draw.random() < 0.4:
+            operations += ["heal", draw.randint(1, fault_count)]
     operations += ["for", "45s"] * draw.randint(0, 1)
     done = drive(*operations, *FINISH, code=(0, 1, 3), seed=seed, rest=RECORDER + own[seed % 4])
     assert done.returncode != 1 or "had no response" in done.stderr, done.stderr
     assert_replays(waggle, saved_by(done))
+
+
+@pytest.mark.parametrize(
+    "fault",
+    [
+        "broker.kill, target: all",
+        "broker.slow, target: all, factor: 100",
+        "disk.slow, target: all, latency: 2s",
+        "store.slow, bandwidth: 1KiB",
+        "network.partition, target: { leaderOf: 1 }, for: 1h",
+    ],
+)
+def test_an_ended_fault_is_saved_with_its_duration(drive, waggle, fault):
+    operations = ["for", "5s", "inject", f"{{ fault: {fault} }}", "for", "1s"]
+    if fault.startswith("store"):
+        operations += ["step", "{ do: takeBackup, backup: 1 }"]
+    operations += ["for", "3s", "heal", "1", "read", "mine", "heal", "1", "for", "20s"]
+    done = drive(*operations, "read", "mine", *FINISH)
+    healed, later = readings(done)
+    assert later[1] >= 0 and run_of(saved_by(done))["sim_ns"] < 600 * 10**9
+    assert healed[0] >= 9 * 10**9 and "for: " in saved_by(done).read_text()
+    assert_replays(waggle, saved_by(done))
+
+
+def test_an_outage_lasts_until_the_disk_is_full(drive, waggle):
+    scenario = SCENARIO.replace("until: 40s", "until: 15m").replace("5/s", "2/s")
+    scenario = scenario.replace("partitions: 2", "partitions: 1, disk: { size: 16MiB }")
+    full = "{ event: processing.paused, within: 15m }"
+    operations = ["inject", "{ fault: sink.down }", "until", full, "heal", "1"]
+    operations += ["until", "{ event: processing.resumed }", *FINISH]
+    assert_replays(waggle, saved_by(drive(*operations, scenario=scenario)))
 
 
 def test_readings_follow_the_run_and_do_not_change_it(drive):
@@ -182,7 +218,12 @@ def test_the_retention_of_backups_is_checked_until_the_test_deletes_one(drive, w
     ("operation", "argument", "message"),
     [
         ("for", "30", "expected a duration"),
-        ("until", "{ event: backup.completed }", "not met within 10 virtual minutes"),
+        ("until", "{ event: backup.completed }", "not met within 10 min"),
+        ("until", "{ within: 3s, record: JOB.COMPLETED, nth: 99 }", "not met within 3"),
+        ("until", "{ event: exporter.ack, within: 3 }", "within"),
+        ("heal", "1", "one of the run's 0 faults"),
+        ("metric", "retries", "has not counted `retries`"),
+        ("database", "true", "has no `sink.database`"),
         ("until", "{ record: JOB.DONE }", "JOB"),
         ("inject", "{ fault: broker.kill, target: { leaderOf: 3 } }", "leaderOf"),
         ("inject", "{ fault: sink.down, at: 5s }", "`at` cannot be added"),
@@ -215,19 +256,31 @@ def test_an_unfinished_run_fails_and_leaves_no_process(drive, waggle, folder):
     assert "before it called wg_harness_finish" in done.stderr and not processes_in(folder)
     assert_replays(waggle, saved_by(done))
     drive("kill", "", code=-9)
+    wait_for(lambda: not processes_in(folder))
+
+
+def wait_for(condition):
     deadline = time.monotonic() + 60
-    while processes_in(folder):
+    while not condition():
         assert time.monotonic() < deadline
         time.sleep(0.05)
 
 
-def build_exporter(old, new):
-    source = (TEMPLATE / "exporter.c").read_text()
-    assert old in source
-    Path("exporter.c").write_text(source.replace(old, new))
-    include = built.ROOT / "engine/include"
-    must("cc", "-shared", "-fPIC", f"-I{include}", "exporter.c", "-o", "libmine.so")
-    return "exporters: [{ id: mine, path: ./libmine.so, args: { batch: 10 } }]\n"
+@pytest.mark.slow
+def test_a_test_that_is_killed_during_a_long_wait_leaves_no_process(program, folder):
+    Path("orders.yaml").write_text(SCENARIO + RECORDER)
+    os.environ["WAGGLE"] = str(built.WAGGLE)
+    words = [program, "orders.yaml", "1", "for", "29d"]
+    with subprocess.Popen(words, stdout=subprocess.PIPE, text=True) as test:
+        saved = Path(shlex.split(test.stdout.readline())[2])
+        wait_for(lambda: "2505601s" in saved.read_text())
+        test.kill()
+        wait_for(lambda: not processes_in(folder))
+
+
+def test_an_idle_fault_is_printed(drive):
+    done = drive("inject", "{ fault: store.away, for: 1s }", *FINISH)
+    assert re.search(r"idle_fault: .*store\.away", done.stderr), done.stderr
 
 
 @pytest.mark.parametrize("isolate", ["none", "process"])
@@ -240,13 +293,74 @@ def test_the_documents_of_an_exporter_can_be_read(drive, waggle, isolate):
     assert_replays(waggle, saved_by(done))
 
 
-def test_a_built_in_exporter_has_no_documents(drive):
-    assert "those of your own exporters" in drive("for", "3s", "document", "16", code=1).stderr
+def figures(done):
+    return [int(number) for number in re.findall(r"(?m)^figure (\d+)$", done.stdout)]
+
+
+def test_the_alerts_and_figures_of_a_service_can_be_read(drive, waggle):
+    scenario = SCENARIO.replace("40s }", "20s, failures: 50% }")
+    rest = """services: [{ id: pager, type: receiver }]
+exporters: [{ id: mine, type: webhook, args: { strategy: once } }]
+"""
+    outage = ["inject", "{ fault: service.refused }", "for", "5s", "service", "failedRequests"]
+    operations = ["for", "8s", "service", "records", "contents", "mine", *outage, "heal", "1"]
+    operations += ["check", "", "service", "records", *FINISH, "service", "alertsLost"]
+    done = drive(*operations, scenario=scenario, rest=rest)
+    early, _, in_all, lost = figures(done)
+    alerts = [json.loads(line) for line in done.stdout.splitlines() if line.startswith("{")]
+    assert 0 < len(alerts) == early < in_all and "one-task" in json.dumps(alerts[0]["document"])
+    assert 0 < lost == run_of(saved_by(done))["counters"]["service.pager.alertsLost"]
+    assert_replays(waggle, saved_by(done))
+    early = drive("service", "alertsLost", code=1, scenario=scenario, rest=rest)
+    assert "before the run has finished; it has: heartbeats" in early.stderr
+
+
+def test_reading_a_search_engine_changes_nothing(drive, waggle):
+    rest = """services: [{ id: pager, type: search }]
+exporters: [{ id: mine, type: elasticsearch }]
+"""
+    done = drive("for", "9s", "service", "records", "contents", "mine", *FINISH, rest=rest)
+    assert 0 < figures(done)[0] == done.stdout.count('"document":{')
+    assert_replays(waggle, saved_by(done))
+
+
+def test_the_metrics_of_an_exporter_can_be_read(drive):
+    count = 'mine->host->metric(mine->ctx, (struct wg_exporter_str){"flushes", 7}, 1);'
+    read = ("metric", "flushes")
+    operations = ["for", "3s", *read, "for", "3s", *read, "check", "", *read, *FINISH, *read]
+    done = drive(*operations, rest=build_exporter(FLUSH, f"{FLUSH} {count}"))
+    early, later, checked, finished = figures(done)
+    assert 0 < early < later < checked == finished
+
+
+def test_the_files_of_the_host_can_be_read(drive):
+    lines = ("folder", 'echo figure $(cat $(find "$SINK" -type f) | wc -l)')
+    rest = "exporters: [{ id: mine, type: ndjson }]\n"
+    early, final = figures(drive("for", "9s", *lines, "check", "", *lines, *FINISH, rest=rest))
+    assert 0 < early < final
+
+
+@pytest.mark.slow
+def test_a_sqlite_database_is_read_as_a_copy(drive, folder):
+    scenario = SCENARIO.replace("40s", "9s")
+    script = """import os, sqlite3
+database = sqlite3.connect(os.environ["SINK"])
+print("figure", *database.execute("SELECT count(*) FROM events").fetchone())
+database.executescript("DELETE FROM events")
+"""
+    Path("count.py").write_text(script)
+    Path("tmp").mkdir()
+    os.environ["TMPDIR"] = str(folder / "tmp")
+    count = ("database", "python3 count.py")
+    operations = ["for", "4s", *count, *count, "inject", KILL, "check", "", *count, *FINISH]
+    done = drive(*operations, scenario=scenario, rest=driving.build_sqlite_exporter())
+    first, second, final = figures(done)
+    assert 0 < first == second < final
+    assert not list(Path("tmp").rglob("*.db*"))
 
 
 def test_a_violation_replays_shrinks_and_has_a_page(drive, waggle):
-    flush = "mine->host->sink_flush(mine->ctx);"
-    exporter = build_exporter(flush, f"0; {flush}")  # it ignores a failed flush
+    exporter = driving.build_careless_exporter()
     operations = ["for", "5s", "step", "{ do: takeSnapshot }", "inject", "{ fault: sink.down }"]
     operations += ["for", "3s", "inject", KILL]
     done = drive(*operations, *FINISH, code=3, rest=exporter)
@@ -260,8 +374,7 @@ def test_a_violation_replays_shrinks_and_has_a_page(drive, waggle):
 
 
 def test_a_crash_fails_the_test_and_replays(drive, waggle):
-    flush = "mine->host->sink_flush(mine->ctx);"
-    exporter = build_exporter(flush, f"{flush} if (result != 0) *(volatile int *)8 = 1;")
+    exporter = build_exporter(FLUSH, f"{FLUSH} if (result != 0) *(volatile int *)8 = 1;")
     done = drive("for", "5s", "inject", "{ fault: sink.down }", "for", "9s", code=1, rest=exporter)
     assert "the run ended early" in done.stderr and "SIGSEGV" in done.stderr
     assert "SIGSEGV" in waggle("replay", saved_by(done), "--seed", 1, code=1).stdout
@@ -270,32 +383,80 @@ def test_a_crash_fails_the_test_and_replays(drive, waggle):
 def call(address, route, body=None):
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
     try:
-        with opener.open(address + route, body and body.encode()) as response:
+        with opener.open(address + route, body and body.encode("latin-1")) as response:
             return response.status, json.loads(response.read() or "null")
     except urllib.error.HTTPError as error:
-        return error.code, json.loads(error.read())
+        return error.code, json.loads(error.read().decode())
+
+
+@contextlib.contextmanager
+def live_api(*options, rest=RECORDER, code=0):
+    """Yields the process, and the address that it prints."""
+    Path("orders.yaml").write_text(SCENARIO + rest)
+    words = [built.WAGGLE, "live-api", "orders.yaml", "--seed", "1", "--out", "out", *options]
+    with subprocess.Popen(words, stdout=subprocess.PIPE, text=True) as server:
+        try:
+            yield server, server.stdout.readline().strip()
+        except BaseException:
+            server.kill()
+            raise
+        server.stdout.read()
+    assert server.returncode == code
 
 
 def test_the_routes_over_http(waggle):
-    Path("orders.yaml").write_text(SCENARIO + RECORDER)
-    words = [built.WAGGLE, "live-api", "orders.yaml", "--seed", "1", "--out", "out"]
-    with subprocess.Popen(words, stdout=subprocess.PIPE, text=True) as server:
-        try:
-            address = server.stdout.readline().strip().removesuffix("actuator")
-            assert call(address, "waggle/run-for", "5s") == (200, 5 * 10**9)
-            assert call(address, "actuator/partitions")[0] == 200
-            assert call(address, "waggle/inject", KILL)[0] == 200
-            assert call(address, "waggle/leader/1") == (200, -1)
-            assert call(address, "waggle/stored/mine/1")[1][0] > 0
-            status, error = call(address, "waggle/inject", "{ fault: none }")
-            assert status == 422 and "unknown fault `none`" in error["message"]
-            assert call(address, "waggle/finish", " ")[1]["lost/mine"] == 0
-        except BaseException:
-            server.terminate()
-            raise
-        server.stdout.read()
-    assert server.returncode == 0
+    with live_api("--set", "workload.rate=4/s") as (_, printed):
+        address = printed.removesuffix("/actuator")
+        assert call(printed, "/waggle/run-for", "5s") == (200, 5 * 10**9)
+        assert call(address, "/actuator/partitions")[0] == 200
+        assert call(address, "/waggle/inject", KILL)[0] == 200
+        assert call(address, "/waggle/leader/1") == (200, -1)
+        assert call(address, "/waggle/heal", str(call(address, "/waggle/faults")[1]))[0] == 200
+        status, error = call(address, "/waggle/inject", "{ fault: none }")
+        assert status == 422 and "unknown fault `none`" in error["message"]
+        assert "found `5\ufffd`" in call(address, "/waggle/run-for", "5\xff")[1]["message"]
+        early = call(address, "/waggle/stored/mine/1")[1]
+        verdict = call(address, "/waggle/check", " ")[1]
+        assert (verdict["verdict"], verdict["lost/mine"]) == ("passed", 0)
+        assert 0 < len(early) < len(call(address, "/waggle/stored/mine/1")[1])
+        assert call(address, "/waggle/run-for", "1s")[0] == 422
+        assert call(address, "/actuator/partitions")[0] == 503
+        assert call(address, "/waggle/finish", " ")[1] == verdict
     assert_replays(waggle, Path("out/scenarios/orders.yaml"))
+
+
+@pytest.mark.parametrize(
+    ("fault", "options", "verdict", "code"),
+    [
+        ("sink.down", [], "failed", 1),
+        ("store.away", [], "incomplete", 0),
+        ("store.away", ["--require-complete"], "failed", 1),
+        ("store.away", ["--require-complete", "--allow", "idle_fault"], "passed", 0),
+    ],
+)
+def test_the_last_response_has_the_verdict(fault, options, verdict, code):
+    with live_api(*options, rest=driving.build_careless_exporter(), code=code) as (_, address):
+        call(address, "/waggle/run-for", "3s")
+        call(address, "/waggle/inject", f"{{ fault: {fault}, for: 3s }}")
+        response = call(address, "/waggle/finish", " ")[1]
+    kinds = {notice["kind"] for notice in response["notices"]}
+    assert response["verdict"] == verdict
+    assert ("violation" if fault == "sink.down" else "idle_fault") in kinds
+
+
+@pytest.mark.slow
+def test_the_address_is_valid_with_a_sanitizer():
+    with live_api(rest=build_exporter("", "", "-fsanitize=address")) as (_, address):
+        assert call(address, "/waggle/finish", " ")[1]["verdict"] == "passed"
+
+
+def test_a_signal_ends_a_long_wait():
+    with live_api() as (server, address), futures.ThreadPoolExecutor() as pool:
+        pool.submit(call, address, "/waggle/run-for", "29d")
+        saved = Path("out/scenarios/orders.yaml")
+        wait_for(lambda: saved.exists() and "2505601s" in saved.read_text())
+        server.send_signal(signal.SIGTERM)
+    assert run_of(saved)["sim_ns"] < 28 * 86400 * 10**9
 
 
 @pytest.mark.slow
@@ -314,7 +475,9 @@ def test_the_guide_with_an_installed_package(folder):
     Path("test.cpp").write_text(
         "#include <waggle/harness.h>\n"
         'int main() { try { wg_harness_open("none.yaml", 1, "waggle", [] { throw 1; }); }\n'
-        'catch (int) { return !wg_harness_finish(wg_harness_start("project/orders.yaml", 1)); }\n'
+        'catch (int) { auto h = wg_harness_start_with("project/orders.yaml", 1,\n'
+        '"--set exporters.mine.path=build/libmine-fuzz.so", "--require-complete");\n'
+        "return !wg_harness_check(h) || !*wg_harness_folder(h) || !wg_harness_finish(h); }\n"
         "return 2; }\n"
     )
     must("c++", "-Wall", "-Wextra", "-Werror", "test.cpp", *flags, "-o", "test")

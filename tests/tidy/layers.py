@@ -132,8 +132,8 @@ GROUPS = {
         "zeebe/formats", "storage_checks/", "sinks/search",
     ],
     "cli": [
-        "base/", "os/", "judges/", "world/", "sinks/database", "exporter_host/", "run/", "zeebe/",
-        "scenario/", "sweep/", "kit/", "storage_checks/",
+        "base/", "os/", "judges/", "world/", "sinks/database", "sinks/services", "exporter_host/",
+        "run/", "zeebe/", "scenario/", "sweep/", "kit/", "storage_checks/",
     ],
 }
 ORDER = list(LAYERS)

@@ -12,8 +12,6 @@ find_package(SQLite3 REQUIRED)
 link_libraries(SQLite::SQLite3)
 waggle_add_exporter(mine exporter.c)
 waggle_add_fuzzer(mine-fuzz exporter.c) # the same, with sanitizers and libFuzzer
-# scenario.yaml loads ./libmine.so.
-set_target_properties(mine PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 
 # Waggle replaces ${sink.database} with a new file for each run. The brackets keep CMake from doing so.
 set(options --database sqlite --schema schema.sql --args [[database: "${sink.database}"]])
@@ -22,3 +20,15 @@ enable_testing()
 waggle_add_test(smoke mine-fuzz SMOKE OPTIONS ${options}) # QUICK or CARD runs more cases
 waggle_add_test(corpus mine-fuzz REPLAY corpus OPTIONS ${options})
 waggle_add_fuzz_target(fuzz mine-fuzz CORPUS corpus OPTIONS ${options})
+
+find_library(CMOCKA cmocka)
+if(CMOCKA)
+  add_executable(cluster_test cluster_test.c)
+  target_link_libraries(cluster_test PRIVATE waggle::harness ${CMOCKA})
+  target_compile_definitions(cluster_test PRIVATE SCENARIO="${CMAKE_CURRENT_SOURCE_DIR}/orders.yaml"
+                                                  PLUGIN="$<TARGET_FILE:mine-fuzz>")
+  add_dependencies(cluster_test mine-fuzz)
+  add_test(NAME cluster COMMAND cluster_test)
+else()
+  message(STATUS "cluster_test.c is left out, because cmocka is not installed")
+endif()

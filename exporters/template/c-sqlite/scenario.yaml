@@ -1,5 +1,5 @@
-# The report card:  waggle test scenario.yaml
-# Only this run:    waggle run scenario.yaml
+# The report card:  make && waggle test scenario.yaml
+# Only this run:    make && waggle run scenario.yaml
 apiVersion: waggle/v1alpha1
 name: my-exporter
 question: Is every event in SQLite after a crash, a full disk and a power loss?

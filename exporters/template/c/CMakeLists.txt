@@ -10,8 +10,6 @@ project(my-exporter LANGUAGES C)
 find_package(waggle REQUIRED)
 waggle_add_exporter(mine exporter.c)
 waggle_add_fuzzer(mine-fuzz exporter.c) # the same, with sanitizers and libFuzzer
-# scenario.yaml loads ./libmine.so.
-set_target_properties(mine PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 
 set(options --args "batch: 10")
 
@@ -24,8 +22,10 @@ find_library(CMOCKA cmocka)
 if(CMOCKA)
   add_executable(cluster_test cluster_test.c)
   target_link_libraries(cluster_test PRIVATE waggle::harness ${CMOCKA})
-  add_dependencies(cluster_test mine)
-  add_test(NAME cluster COMMAND cluster_test WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+  target_compile_definitions(cluster_test PRIVATE SCENARIO="${CMAKE_CURRENT_SOURCE_DIR}/orders.yaml"
+                                                  PLUGIN="$<TARGET_FILE:mine-fuzz>")
+  add_dependencies(cluster_test mine-fuzz)
+  add_test(NAME cluster COMMAND cluster_test)
 else()
   message(STATUS "cluster_test.c is left out, because cmocka is not installed")
 endif()

@@ -1,12 +1,15 @@
 /* See channel.h. */
 #include "sim/cli/live/channel.h"
 
+#include "reports/result_json.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 
 #include <errno.h>
+#include <jansson.h>
 #include <netinet/in.h>
 #include <poll.h>
+#include <stdlib.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -114,12 +117,11 @@ void live_channel_answer(struct live_channel *channel, uint32_t status, const ch
 }
 
 void live_channel_say(struct live_channel *channel, uint32_t status, const char *text) {
-    struct text json = {0};
-    text_add(&json, "{\"message\":");
-    text_quoted(&json, text_of(text));
-    text_add(&json, "}");
-    live_channel_answer(channel, status, channel->door != NULL ? text_terminate(&json) : text);
-    text_free(&json);
+    json_t *object = sim_must(json_pack("{s:o}", "message", wg_json_text(text)));
+    char *json = sim_must(json_dumps(object, JSON_COMPACT));
+    live_channel_answer(channel, status, channel->door != NULL ? json : text);
+    free(json);
+    json_decref(object);
 }
 
 void live_channel_close(struct live_channel *channel) {

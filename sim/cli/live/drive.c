@@ -1,7 +1,8 @@
-/* The routes that drive a run: let time pass, inject a fault, take a step.
+/* The routes that drive a run: let time pass, inject or end a fault, take a step.
  *
  * A fault or step is in the scenario's file before it is carried out. It gets a moment at which
  * nothing else is due, so its place in the queue is the same when that file is replayed. */
+#include "reports/figures/figure_table.h"
 #include "reports/phrase.h"
 #include "sim/base/units.h"
 #include "sim/cli/live/live.h"
@@ -17,7 +18,6 @@
 #include <unistd.h>
 
 #define MICROSECOND (WG_MS / 1000)
-#define DOCUMENT "document/"
 #define WAIT_LIMIT (10 * WG_MINUTE)
 #define LONGEST_RUN (30 * 24 * 60 * WG_MINUTE) /* as for `duration` */
 /* What still loads, with the largest request on top. */
@@ -59,12 +59,14 @@ bool live_is_full(const struct live *live) {
     return live->options.scenario->step_count >= SIM_STEPS_MAX || ftell(live->file) > FILE_MAX;
 }
 
-/* The file has one line for each fault. */
 static uint32_t line_of_last_fault(const struct live *live) {
     char *text = scenario_text(live);
-    const char *list = strstr(text, "\nfaults:\n");
-    uint32_t line = 2 + live->options.scenario->fault_count;
-    for (const char *at = text; list != NULL && at < list; at++) {
+    const char *entry = strstr(text, "\nfaults:\n");
+    uint32_t line = 2;
+    for (uint32_t i = 0; entry != NULL && i < live->options.scenario->fault_count; i++) {
+        entry = strstr(entry + 1, "\n  - ");
+    }
+    for (const char *at = text; entry != NULL && at < entry; at++) {
         line += *at == '\n';
     }
     free(text);
@@ -117,17 +119,22 @@ static bool run_for(struct live *live, const char *text) {
 static bool end_condition(struct live *live) {
     const struct sim_wait *wait = &live->driver.wait;
     if (!wait->is_met) {
-        return reject(live, wg_phrase("the condition was not met within 10 virtual minutes: it "
-                                      "occurred %u times, and needs %u",
-                                      wait->seen, wait->condition.nth)
+        struct wg_figure limit = {(uint64_t)live->wait_limit, true};
+        return reject(live, wg_phrase("the condition was not met within %s of virtual time: it "
+                                      "occurred %u times, and needs %u. `within` sets this limit",
+                                      wg_amount_phrase(WG_UNIT_NS, limit).text, wait->seen,
+                                      wait->condition.nth)
                                 .text);
     }
     return wait->condition.delay > 0 ? pass_time(live, wait->condition.delay) : tell_time(live);
 }
 
 static bool run_until(struct live *live, const char *yaml) {
-    struct sim_wait wait = {.kind = SIM_WAIT_CONDITION, .until = live->driver.now + WAIT_LIMIT};
-    char *errors = sim_fragment_condition(live->options.scenario, yaml, &wait.condition);
+    struct sim_wait wait = {.kind = SIM_WAIT_CONDITION};
+    live->wait_limit = WAIT_LIMIT;
+    char *errors =
+        sim_fragment_condition(live->options.scenario, yaml, &wait.condition, &live->wait_limit);
+    wait.until = live->driver.now + live->wait_limit;
     return errors != NULL ? reject_fragment(live, errors) : wait_for(live, wait, end_condition);
 }
 
@@ -158,6 +165,29 @@ static bool inject(struct live *live, const char *yaml) {
     }
     char *errors = sim_fragment_fault(live->options.scenario, yaml, &live->fault);
     return errors != NULL ? reject_fragment(live, errors) : find_moment(live, begin_fault);
+}
+
+static bool end_fault(struct live *live) {
+    struct sim_cluster *c = live->driver.cluster;
+    wg_time now = c->t0 + live->driver.now, end = now, duration = 0;
+    if (sim_fault_end_early(c, live->ending_fault, now, &end, &duration)) {
+        live->options.scenario->faults[live->ending_fault - 1].duration = duration;
+        save(live);
+    }
+    return pass_time(live, end - now);
+}
+
+static bool heal(struct live *live, const char *text) {
+    uint32_t count = live->options.scenario->fault_count;
+    uint64_t number = 0;
+    if (!cli_parse_u64(text, count, &number) || number == 0) {
+        return reject(live,
+                      wg_phrase("expected the number of one of the run's %u faults, counted from "
+                                "1, found `%.60s`", count, text).text);
+    }
+    live->ending_fault = (uint32_t)number;
+    const char *obstacle = sim_fault_why_no_early_end(live->driver.cluster, live->ending_fault);
+    return obstacle != NULL ? reject(live, obstacle) : find_moment(live, end_fault);
 }
 
 /* A response has been passed on when it came. */
@@ -202,7 +232,14 @@ static bool take_step(struct live *live, const char *yaml) {
 
 static bool finish(struct live *live, const char *body) {
     (void)body;
-    live->owes_figures = true;
+    live->owes_verdict = true;
+    live->stays = false;
+    return false;
+}
+
+static bool check(struct live *live, const char *body) {
+    (void)body;
+    live->owes_verdict = live->stays = true;
     return false;
 }
 
@@ -214,14 +251,17 @@ static const struct {
 } routes[] = {{"run-for", run_for},
               {"run-until", run_until},
               {"inject", inject},
+              {"heal", heal},
               {"step", take_step},
+              {"check", check},
               {"finish", finish}};
 
 static bool read_run(struct live *live, const char *route) {
     struct text out = {0};
-    if (!live_read(live, route, &out)) {
+    bool is_text = false;
+    if (!live_read(live, route, &out, &is_text)) {
         reject(live, text_terminate(&out));
-    } else if (strcmp(route, "replay") == 0 || strncmp(route, DOCUMENT, strlen(DOCUMENT)) == 0) {
+    } else if (is_text) {
         live_channel_say(&live->channel, 200, text_terminate(&out));
     } else {
         live_channel_answer(&live->channel, 200, text_terminate(&out));
@@ -230,8 +270,7 @@ static bool read_run(struct live *live, const char *route) {
     return false;
 }
 
-bool live_drive(struct live *live, const struct http_request *request) {
-    const char *route = request->uri + strlen(LIVE_PREFIX);
+bool live_drive(struct live *live, const struct http_request *request, const char *route) {
     if (!live->channel.is_local) {
         live_channel_say(&live->channel, 403, "this route is only served on a loopback address");
         return false;
@@ -242,7 +281,9 @@ bool live_drive(struct live *live, const struct http_request *request) {
     for (size_t i = 0; i < sizeof routes / sizeof routes[0]; i++) {
         if (strcmp(request->method, "POST") == 0 && strcmp(route, routes[i].name) == 0) {
             live->is_driven = true;
-            return routes[i].begin(live, request->body);
+            return live->result != NULL && routes[i].begin != finish
+                       ? reject(live, "the run has already finished, and can only be read")
+                       : routes[i].begin(live, request->body);
         }
     }
     return reject(live, "there is no such route");

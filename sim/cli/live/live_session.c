@@ -5,6 +5,7 @@
  * dies of it can be repeated. What is carried out is what the file says, not what came in. */
 #include "sim/base/memory.h"
 #include "sim/cli/live/live.h"
+#include "sim/run/cluster/cluster.h"
 #include "sim/scenario/scenario_dump.h"
 #include "sim/world/spec/cluster_request.h"
 #include "sim/world/spec/step_table.h"
@@ -61,12 +62,17 @@ static char *plain(const char *text) {
     return copy;
 }
 
+/* The address that the command prints ends in PREFIX, which every path may have. */
+static const char *path_of(const struct http_request *request) {
+    bool has_prefix = strncmp(request->uri, PREFIX "/", sizeof PREFIX) == 0;
+    return request->uri + (has_prefix ? strlen(PREFIX) : 0);
+}
+
 /* "GET /backups/7", or NULL: no call looks like that. */
 static char *name_request(const struct http_request *request) {
     const char *method = strcmp(request->method, "HEAD") == 0 ? "GET" : request->method;
-    size_t skip = strncmp(request->uri, PREFIX "/", sizeof PREFIX) == 0 ? sizeof PREFIX - 1 : 0;
     char text[SIM_REQUEST_MAX + 2];
-    snprintf(text, sizeof text, "%s %s", method, request->uri + skip);
+    snprintf(text, sizeof text, "%s %s", method, path_of(request));
     if (!sim_step_is_request(text)) {
         return NULL;
     }
@@ -78,7 +84,7 @@ static char *name_request(const struct http_request *request) {
 
 static void record(struct live *live, char *request, const char *body, wg_time now) {
     struct sim_scenario *scenario = live->options.scenario;
-    wg_time pause = live->options.step;
+    wg_time pause = live->options.settings.step;
     if (pause == 0) {
         pause = real_ns() - live->answered_ns;
     }
@@ -121,8 +127,12 @@ static bool rejects_change(struct live *live, char *request, const char *body) {
 
 /* Whether it goes on to the cluster; else it has been answered here. */
 static bool take(struct live *live, const struct http_request *request, wg_time now) {
-    if (strncmp(request->uri, LIVE_PREFIX, strlen(LIVE_PREFIX)) == 0) {
-        return live_drive(live, request);
+    if (strncmp(path_of(request), LIVE_PREFIX, strlen(LIVE_PREFIX)) == 0) {
+        return live_drive(live, request, path_of(request) + strlen(LIVE_PREFIX));
+    }
+    if (live->result != NULL) {
+        live_channel_say(&live->channel, 503, "the run has already finished");
+        return false;
     }
     char *name = name_request(request);
     if (name == NULL) {
@@ -142,16 +152,17 @@ static bool take(struct live *live, const struct http_request *request, wg_time 
     return true;
 }
 
-static bool next(void *ctx, wg_time now) {
-    struct live *live = ctx;
-    bool (*resume)(struct live *) = live->resume;
-    live->resume = NULL;
-    bool found = resume != NULL && resume(live);
-    bool over = false;
+static bool is_dismissed(const struct live *live) {
+    return __atomic_load_n(&live->options.box->stop, __ATOMIC_RELAXED) != 0;
+}
+
+/* Answers requests until one lets the run go on, which it returns, or until the session ends. */
+static bool serve(struct live *live, wg_time now) {
+    bool found = false, over = false;
     live->options.box->waits = 1;
-    while (!found && !over && live->channel.is_open && !live->owes_figures) {
+    while (!found && !over && live->channel.is_open && !live->owes_verdict) {
         const struct http_request *request = live_channel_next(&live->channel, LOOK_EVERY_MS);
-        over = __atomic_load_n(&live->options.box->stop, __ATOMIC_RELAXED) != 0;
+        over = is_dismissed(live);
         if (request != NULL && is_shutdown(request)) {
             live_channel_say(&live->channel, 200, "the run will continue to its end");
             over = true;
@@ -160,10 +171,18 @@ static bool next(void *ctx, wg_time now) {
         }
     }
     live->options.box->waits = 0;
+    return found;
+}
+
+static bool next(void *ctx, wg_time now) {
+    struct live *live = ctx;
+    bool (*resume)(struct live *) = live->resume;
+    live->resume = NULL;
+    bool found = !is_dismissed(live) && ((resume != NULL && resume(live)) || serve(live, now));
     if (!found) {
         live_extend(live, now);
     }
-    if (!found && !live->owes_figures) {
+    if (!found && !live->owes_verdict) {
         live_channel_close(&live->channel);
     }
     return found;
@@ -175,33 +194,71 @@ static void answer(void *ctx, uint32_t status, const char *body) {
     live->answered_ns = real_ns();
 }
 
+static void keep_document(void *ctx, uint32_t exporter, int64_t partition, wg_position position,
+                          text_view text) {
+    struct live *live = ctx;
+    struct sim_held_record record = {exporter, (wg_partition_id)partition, position, 0};
+    live_documents_add(&live->documents, record, text);
+}
+
+/* --- the end of the run ----------------------------------------------------------------------- */
+
+static void before_checks(void *ctx) {
+    struct live *live = ctx;
+    if (live->stays) {
+        live->options.box->waits = 1;
+        live_storage_save(live);
+        live->options.box->waits = 0;
+    }
+}
+
+static void after_checks(void *ctx, const struct wg_run_result *result) {
+    struct live *live = ctx;
+    struct text verdict = {0};
+    if (!live->owes_verdict) {
+        return;
+    }
+    live->result = result;
+    live->driver.now = live->driver.cluster->now - live->driver.cluster->t0;
+    live->options.box->waits = 1;
+    live_storage_restore(live);
+    live_write_verdict(live, &verdict);
+    __atomic_store_n(&live->options.box->has_verdict, 1, __ATOMIC_RELAXED);
+    while (live->owes_verdict) {
+        live->owes_verdict = false;
+        live_channel_answer(&live->channel, 200, text_terminate(&verdict));
+        if (live->stays) {
+            serve(live, live->driver.now);
+        }
+    }
+    live->options.box->waits = 0;
+    text_free(&verdict);
+}
+
 /* --- the session ------------------------------------------------------------------------------ */
 
 const struct sim_session *live_session_new(const struct live_options *options) {
     struct live *live = sim_must_zeros(sizeof *live);
     const char *why = live_channel_open(&live->channel, options->socket);
     live->options = *options;
-    live->driver.session = (struct sim_session){.ctx = live, .next = next, .answer = answer};
+    live->driver.session =
+        (struct sim_session){live, next, answer, keep_document, before_checks, after_checks};
     live->driver.follows_requests = live->channel.door != NULL;
     live->own_duration = options->scenario->duration;
     live->file = fopen(options->file, "ae");
     live->answered_ns = real_ns();
     if (live->file == NULL || why != NULL) {
         fprintf(stderr, "waggle: %s\n", live->file == NULL ? "cannot record the requests" : why);
-        live_session_end(&live->driver.session, NULL);
+        live_session_end(&live->driver.session);
         return NULL;
     }
     return &live->driver.session;
 }
 
-void live_session_end(const struct sim_session *session, const struct wg_run_result *result) {
+void live_session_end(const struct sim_session *session) {
     struct live *live = session->ctx;
-    if (live->owes_figures) {
-        struct text figures = {0};
-        live_write_figures(live->options.scenario, result, &figures);
-        live_channel_answer(&live->channel, 200, text_terminate(&figures));
-        text_free(&figures);
-    }
+    live_storage_done(live);
+    live_documents_done(&live->documents);
     live_channel_close(&live->channel);
     if (live->file != NULL) {
         fclose(live->file);

@@ -53,7 +53,7 @@ struct kit_command {
 
 uint64_t kit_command_processors(void);
 static inline struct wg_requirements kit_command_requirements(const struct kit_command *command) {
-    return (struct wg_requirements){command->requires_complete, command->fails_on_warning};
+    return (struct wg_requirements){command->requires_complete, command->fails_on_warning, 0};
 }
 void kit_command_path(const struct kit_command *command, const char *name, char path[PATH_MAX]);
 /* Writes the plan as NAME.yaml and loads it. false: it is no valid scenario (said on stderr if

@@ -659,6 +659,7 @@ static void run_job(struct sim_actor *actor, struct wg_event *event) {
         sim_transport_command_handled(actor, event->u.message);
     }
     c->steps++;
+    sim_cluster_plan_work(c, env->cost);
     if (__builtin_expect(broker->crashing, 0)) {
         return;
     }

@@ -141,7 +141,9 @@ __attribute__((noinline))
 wg_time sim_broker_alter_cost(struct sim_broker *broker, wg_time cost) {
     wg_time left = broker->slow_until - broker->cluster->now;
     wg_time done = left / broker->slow_factor;
-    return cost <= done ? cost * broker->slow_factor : left + cost - done;
+    wg_time altered = cost <= done ? cost * broker->slow_factor : left + cost - done;
+    sim_cluster_plan_work(broker->cluster, altered);
+    return altered;
 }
 
 static void process_fact(struct sim_broker *broker, enum sim_fact_kind kind) {

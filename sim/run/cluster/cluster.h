@@ -75,6 +75,7 @@ struct sim_cluster {
     struct sim_active_fault *active; /* those that hold, in order of beginning */
     uint32_t active_count, active_capacity;
     struct sim_felt felt;
+    wg_time work_planned_until; /* no actor step that a fault may have slowed ends later */
     struct sim_command_failures *command_failures;
     struct sim_held_items held;
 
@@ -120,6 +121,10 @@ void sim_cluster_free(struct sim_cluster *c);
  * engine reports. */
 static inline uint64_t sim_cluster_work(const struct sim_cluster *c) {
     return c->events + c->claims;
+}
+static inline void sim_cluster_plan_work(struct sim_cluster *c, wg_time cost) {
+    wg_time end = c->now + cost;
+    c->work_planned_until = end > c->work_planned_until ? end : c->work_planned_until;
 }
 /* The members that are among these brokers, as a set of sim/base/quorum.h. */
 static inline uint32_t sim_members_among(const struct wg_partition_options *partition,

@@ -11,6 +11,7 @@
 #include "sim/os/secrets/encodings.h"
 #include "sim/os/secrets/environment.h"
 #include "sim/run/cluster/cluster.h"
+#include "sim/run/cluster/session.h"
 #include "sim/run/cluster/error_streak.h"
 #include "sim/run/cluster/proxy_hooks.h"
 #include "sim/run/cluster/run_folder.h"
@@ -237,6 +238,7 @@ static void take_document(void *ctx, uint32_t exporter, int64_t partition, wg_po
     struct sim_stored_document document = {
         .exporter = exporter, .partition = partition, .position = position, .text = text};
     sim_storage_checks_document(c->plugins.storage_checks, &document);
+    sim_driver_note_document(c->run, exporter, partition, position, text);
 }
 
 static void note_kill(void *ctx, uint32_t exporter) {
@@ -292,8 +294,7 @@ static void init_storage_checks(struct sim_cluster *c, struct sim_plugin_port_op
                                                  .services = c->services,
                                                  .output_dir = c->run->output_dir,
                                                  .tape = port->tape,
-                                                 .sample = c->run->sample,
-                                                 .keeps_documents = c->run->session != NULL};
+                                                 .sample = c->run->sample};
     c->plugins.storage_checks = sim_storage_checks_new(&options);
     for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
         c->plugins.callees[i].keeps_records =
@@ -328,6 +329,9 @@ static void report_gap(struct sim_cluster *c, uint32_t exporter) {
 
 void sim_plugins_check_sinks(struct sim_cluster *c) {
     char message[512];
+    if (c->run->session != NULL) {
+        c->run->session->before_checks(c->run->session->ctx);
+    }
     for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
         if (sim_rewind_left_gap(c->port, i)) {
             report_gap(c, i);

@@ -5,6 +5,7 @@
 #include "reports/result.h"
 #include "sim/exporter_host/black_box.h"
 #include "sim/world/spec/scenario.h"
+#include "waggle/exporter.h"
 
 #include <stdio.h>
 
@@ -24,6 +25,13 @@ struct sim_session {
     bool (*next)(void *ctx, wg_time now);
     /* Status 0: nobody answers, the broker is down. */
     void (*answer)(void *ctx, uint32_t status, const char *body);
+    /* An exporter has written this document to a simulated sink. */
+    void (*document)(void *ctx, uint32_t exporter, int64_t partition, wg_position position,
+                     struct wg_exporter_str text);
+    /* The exporters have ended. The final checks follow, which may empty their storage. */
+    void (*before_checks)(void *ctx);
+    /* The result is complete, and the cluster still exists. */
+    void (*after_checks)(void *ctx, const struct wg_run_result *result);
 };
 
 struct sim_run_options {

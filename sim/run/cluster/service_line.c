@@ -10,6 +10,7 @@
 #include "sim/storage_checks/storage_checks.h"
 #include "sim/judges/controller.h"
 #include "sim/run/cluster/cluster.h"
+#include "sim/run/cluster/session.h"
 #include "sim/run/cluster/run_folder.h"
 #include "sim/run/cluster/sink_hooks.h"
 #include "sim/sinks/real_sink/real_sink.h"
@@ -101,6 +102,7 @@ static void take_document(void *ctx, const struct sim_held_record *record, text_
     struct sim_stored_document document = {record->exporter, record->partition, record->position,
                                            text, true, replaced};
     sim_storage_checks_document(c->plugins.storage_checks, &document);
+    sim_driver_note_document(c->run, record->exporter, record->partition, record->position, text);
 }
 
 static void set_timer(void *ctx, wg_time at, uint32_t what, uint64_t which) {

@@ -62,4 +62,12 @@ static inline void sim_driver_observe(const struct sim_run_options *run,
     }
 }
 
+static inline void sim_driver_note_document(const struct sim_run_options *run, uint32_t exporter,
+                                            int64_t partition, wg_position position,
+                                            struct wg_exporter_str text) {
+    if (run->session != NULL) {
+        run->session->document(run->session->ctx, exporter, partition, position, text);
+    }
+}
+
 #endif

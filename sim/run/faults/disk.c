@@ -145,6 +145,7 @@ const struct sim_fault_row sim_faults_of_disk[] = {
      .params = {SIM_PARAM_DURATION("latency", WG_US, WG_MINUTE, 10 * WG_MS, WG_MS, 5 * WG_SECOND),
                 SIM_PARAM_WORD("operations", operations)},
      .holds_up = true,
+     .uses_end = true,
      .add = add_slowness,
      .felt = felt_slowness},
     {.kind = 19,

@@ -69,6 +69,7 @@ struct sim_fault_row {
     struct sim_fault_param params[SIM_FAULT_PARAMS];
     uint32_t undrawn_params; /* bits by index: the nemesis leaves them at their standard value */
     bool is_momentary;  /* over at once: no `for:` */
+    bool uses_end;      /* work that it delays is planned with the time of its end */
     /* `weights: { all: n }` leaves it out, so that seeds keep what they drew before it came. */
     bool by_name;
     bool hits_operations; /* one by one, so that `times` can limit it */

@@ -166,11 +166,20 @@ static bool begin_on_nodes(struct sim_fault_plan *plan, struct sim_fault_action 
     return begun;
 }
 
+static uint32_t entry_of(const struct sim_fault_plan *plan, const struct sim_fault_options *fault) {
+    uint32_t entry = plan->scenario->fault_count;
+    while (entry > 0 && fault_at(plan, entry - 1) != fault) {
+        entry--;
+    }
+    return entry;
+}
+
 bool fault_begin(struct sim_fault_plan *plan, const struct sim_fault_options *fault,
                  struct sim_stream *stream, struct fault_moment moment) {
     SIM_ASSERT(plan->started && !plan->closed && moment.now >= plan->t0 && fault->duration >= 0);
     struct sim_fault_action action = {.kind = fault->kind,
                                       .line = fault->line,
+                                      .entry = entry_of(plan, fault),
                                       .node = WG_NODE_NONE,
                                       .exporter = -1,
                                       .times = fault->times,

@@ -18,6 +18,7 @@ struct sim_fault_action {
     uint32_t number;   /* unique in the run, from 1: names it in facts and in sim_net_add */
     uint32_t kind;     /* sim_fault_row(kind) */
     uint32_t line;     /* of the scenario; 0 = the nemesis */
+    uint32_t entry;    /* of the scenario's faults, from 1; 0 = the nemesis */
     wg_node_id node;   /* the broker meant, WG_NODE_NONE = none; several brokers: an action each */
     bool keeps_budget; /* a fault of the scenario that does, as those of the nemesis do */
     bool stays_down;   /* heal: another fault still holds this broker down, do not start it */
@@ -36,7 +37,7 @@ struct sim_fault_ports {
     void (*apply)(void *ctx, const struct sim_fault_action *action, wg_time now);
     /* End it. Called once for every applied action that lasts. */
     void (*heal)(void *ctx, const struct sim_fault_action *action, wg_time now);
-    /* The action has a later end now. */
+    /* The action has another end now. */
     void (*prolong)(void *ctx, const struct sim_fault_action *action);
     /* Call sim_fault_plan_on_timer(id) at `at`, once. */
     void (*set_timer)(void *ctx, uint32_t id, wg_time at);

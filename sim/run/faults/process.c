@@ -154,6 +154,7 @@ const struct sim_fault_row sim_faults_of_process[] = {
      .targets = SIM_TARGETS_BROKER,
      .params = {{"factor", SIM_UNIT_COUNT, 2, 1000, 10, NULL, false, 2, 200}},
      .holds_up = true,
+     .uses_end = true,
      .add = add_slowness,
      .felt = felt_slowness},
     {.kind = 31,

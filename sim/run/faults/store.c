@@ -85,6 +85,7 @@ const struct sim_fault_row sim_faults_of_store[] = {
                 {"bandwidth", SIM_UNIT_SIZE, 1024, UINT64_C(1) << 40, 1 << 20, NULL, false,
                  16 << 10, 64 << 20}},
      .by_name = true,
+     .uses_end = true,
      .add = add_slow,
      .felt = felt_slow},
     {.kind = 38,

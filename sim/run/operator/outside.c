@@ -81,7 +81,8 @@ static bool wait_has_ended(const struct sim_cluster *c, struct sim_driver *drive
         driver->follows_requests = c->operator->outside->step != NO_STEP;
         wait->is_met = !driver->follows_requests;
     }
-    if (wait->is_met) {
+    bool is_dismissed = __atomic_load_n(&c->run->black_box->stop, __ATOMIC_RELAXED) != 0;
+    if (wait->is_met || (is_dismissed && wait->kind != SIM_WAIT_RESPONSE)) {
         driver->now = c->now - c->t0 > driver->now ? c->now - c->t0 : driver->now;
         return true;
     }

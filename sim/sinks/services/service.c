@@ -87,10 +87,11 @@ void sim_services_due(struct sim_services *services, uint32_t what, uint64_t whi
 
 /* --- what happens in the run ------------------------------------------------------------------ */
 
-static void measure(struct sim_service *service) {
+static void measure(struct sim_service *service, bool may_change) {
     const struct sim_services_ports *ports = &service->all->ports;
     struct sim_holding_counts counts = {0};
-    if (service->type->measure != NULL) {
+    bool advances = service->options->kind == SIM_SERVICE_SEARCH;
+    if (service->type->measure != NULL && (may_change || !advances)) {
         service->type->measure(service->self);
     }
     for (uint32_t e = 0; e < ports->scenario->exporter_count; e++) {
@@ -110,9 +111,22 @@ static void measure(struct sim_service *service) {
 void sim_services_end_scenario(struct sim_services *services) {
     for (struct sim_service *service = services->list;
          !services->is_measured && service->type != NULL; service++) {
-        measure(service);
+        measure(service, true);
     }
     services->is_measured = true;
+}
+
+void sim_services_peek(struct sim_services *services, uint32_t service,
+                       void (*take)(void *ctx, const struct sim_figure *figure), void *ctx) {
+    struct sim_service *own = &services->list[service];
+    struct judge_deque kept = own->figures;
+    own->figures = (struct judge_deque){.elem = kept.elem};
+    measure(own, false);
+    for (uint32_t i = 0; i < own->figures.count; i++) {
+        take(ctx, judge_deque_at(&own->figures, i));
+    }
+    judge_deque_free(&own->figures);
+    own->figures = kept;
 }
 
 static void enter_phase(struct sim_services *services, uint64_t phase) {

@@ -220,6 +220,10 @@ struct sim_figure {
     const char *name;
     uint64_t value;
 };
+/* Passes on the figures that a service has so far, and changes nothing. Those of a search engine's
+ * indices, and those that need the whole run, are left out. */
+void sim_services_peek(struct sim_services *services, uint32_t service,
+                       void (*take)(void *ctx, const struct sim_figure *figure), void *ctx);
 /* Figure `i` of a service once the run is over; NULL behind the last. */
 const struct sim_figure *sim_services_figure(const struct sim_services *services, uint32_t service,
                                              uint32_t i);

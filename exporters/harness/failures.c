@@ -1,0 +1,170 @@
+/* Reports errors through the test's framework, and looks at all runs when the program exits. */
+#include "internal.h"
+
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#define COMMANDS_MAX 10
+
+struct wg_harness *wgh_latest;
+static int explained_failures;
+
+void wgh_print(const char *text) {
+    fflush(stdout);
+    fprintf(stderr, "waggle: %s\n", text);
+}
+
+static void append_place(char **text, struct wgh_place place) {
+    wgh_append(text, "%s", "");
+    if (place.file != NULL) {
+        wgh_append(text, "%s:%d: ", place.file, place.line);
+    }
+}
+
+void wgh_append_replay(const struct wg_harness *h, char **text) {
+    if (h->replay != NULL) {
+        wgh_append(text, "\nto repeat this run: %s", h->replay);
+    }
+}
+
+void wgh_append_report(const struct wg_harness *h, char **text) {
+    size_t len = h->report == NULL ? 0 : strlen(h->report);
+    if (len > 0) {
+        wgh_append(text, "\n%.*s", (int)len - (h->report[len - 1] == '\n'), h->report);
+    }
+    wgh_append_replay(h, text);
+}
+
+bool wgh_has_violation(const char *verdict) {
+    return strstr(verdict, "\n\tviolation: ") != NULL;
+}
+
+/* A report that says only that an abandoned run is incomplete would distract from the cause. */
+void wgh_abandon(struct wg_harness *h, char **text) {
+    wgh_end(h);
+    bool has_finding = h->verdict == NULL || h->exit_code != 1 || wgh_has_violation(h->verdict);
+    (has_finding ? wgh_append_report : wgh_append_replay)(h, text);
+    h->is_of_test = false;
+}
+
+void wgh_count_explained_failure(void) {
+    __atomic_add_fetch(&explained_failures, 1, __ATOMIC_RELAXED);
+}
+
+void wgh_throw(struct wg_harness *h) {
+    char *text = NULL;
+    h->is_of_test = h->has_passed = false;
+    wgh_test_abandon(&h->message);
+    wgh_make_printable(h->message);
+    wgh_count_explained_failure();
+    if (h->on_failure != NULL) {
+        wgh_append(&h->message, "\n"); /* cmocka 1.1 drops the last byte of a long message */
+        h->on_failure(h->message, h->place.file, h->place.line);
+    }
+    append_place(&text, h->place);
+    wgh_append(&text, "%s", h->message);
+    wgh_print(text);
+    free(text);
+    if (h->on_error != NULL) {
+        h->on_error();
+    }
+    exit(1);
+}
+
+void wgh_fail(struct wg_harness *h, const char *format, ...) {
+    char *message = NULL;
+    va_list arguments;
+    va_start(arguments, format);
+    int len = vasprintf(&message, format, arguments);
+    va_end(arguments);
+    message = wgh_must(len < 0 ? NULL : message);
+    if (len > 0 && message[len - 1] == '\n') {
+        message[len - 1] = '\0';
+    }
+    free(h->message);
+    h->message = message;
+    wgh_abandon(h, &h->message);
+    if (h->replay == NULL && h->folder != NULL) {
+        wgh_remove_folder(h); /* nothing has run */
+    }
+    wgh_throw(h);
+}
+
+/* --- the end of the program ------------------------------------------------------------------- */
+
+/* A loop over seeds stops at the one that fails. */
+static bool is_last_of_its_line(const struct wg_harness *h) {
+    const struct wg_harness *later = wgh_latest;
+    while (later != h &&
+           (later->start.file != h->start.file || later->start.line != h->start.line)) {
+        later = later->next;
+    }
+    return later == h || h->start.file == NULL;
+}
+
+/* An assertion that fails after the end of a run leaves its test without a call to this library.
+ * cmocka's exit code counts the failed tests. */
+static void print_commands(int exit_code) {
+    int count = 0;
+    for (const struct wg_harness *h = wgh_latest; h != NULL && exit_code > explained_failures;
+         h = h->next) {
+        if (h->has_passed && h->owner == getpid() && is_last_of_its_line(h) &&
+            count++ < COMMANDS_MAX) {
+            char *text = NULL;
+            append_place(&text, h->start);
+            wgh_append(&text, "this run passed its checks; if an assertion on it failed, repeat it "
+                              "with: %s", h->replay);
+            wgh_print(text);
+            free(text);
+        }
+    }
+}
+
+/* Returns whether a run was left without a verdict, or has failed since it got one. */
+static bool end_open_runs(void) {
+    bool has_failed = false;
+    for (struct wg_harness *h = wgh_latest; h != NULL; h = h->next) {
+        bool is_checked = h->verdict != NULL;
+        char *text = NULL;
+        if (h->child == 0 || h->owner != getpid()) {
+            continue;
+        }
+        append_place(&text, h->start);
+        wgh_append(&text, is_checked ? "a run failed after its checks"
+                                     : "a test ended before it called wg_harness_finish");
+        wgh_abandon(h, &text);
+        if (!is_checked || h->exit_code != 0) {
+            wgh_print(text);
+            wgh_count_explained_failure();
+            has_failed = true;
+        }
+        free(text);
+    }
+    return has_failed;
+}
+
+static int program_exit_code;
+
+static void note_exit_code(int code, void *unused) {
+    (void)unused;
+    program_exit_code = code;
+}
+
+/* It runs after the destructors of C++, which may finish runs. */
+__attribute__((destructor)) static void end_program(void) {
+    bool has_failed = end_open_runs();
+    print_commands(program_exit_code);
+    if (has_failed) {
+        fflush(NULL);
+        _exit(1);
+    }
+}
+
+void wgh_register(struct wg_harness *h) {
+    h->next = __atomic_exchange_n(&wgh_latest, h, __ATOMIC_ACQ_REL);
+    if (h->next == NULL) {
+        on_exit(note_exit_code, NULL);
+    }
+}

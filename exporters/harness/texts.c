@@ -1,0 +1,69 @@
+/* Builds the texts of messages and commands. */
+#include "internal.h"
+
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define PLAIN "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-+=.,/:@%"
+
+void *wgh_must(void *memory) {
+    if (memory == NULL) {
+        fputs("waggle: out of memory\n", stderr);
+        abort();
+    }
+    return memory;
+}
+
+void wgh_append(char **text, const char *format, ...) {
+    char *added = NULL;
+    va_list arguments;
+    va_start(arguments, format);
+    int len = vasprintf(&added, format, arguments);
+    va_end(arguments);
+    added = wgh_must(len < 0 ? NULL : added);
+    size_t used = *text == NULL ? 0 : strlen(*text);
+    *text = wgh_must(realloc(*text, used + (size_t)len + 1));
+    memcpy(*text + used, added, (size_t)len + 1);
+    free(added);
+}
+
+void wgh_append_quoted(char **text, const char *word) {
+    if (word[0] != '\0' && word[strspn(word, PLAIN)] == '\0') {
+        wgh_append(text, "%s", word);
+        return;
+    }
+    wgh_append(text, "'");
+    for (; *word != '\0'; word++) {
+        wgh_append(text, "%.*s", *word == '\'' ? 4 : 1, *word == '\'' ? "'\\''" : word);
+    }
+    wgh_append(text, "'");
+}
+
+/* 0 unless a character that XML allows begins there. */
+static size_t length_of_character(const unsigned char *at) {
+    static const uint32_t least[] = {0, 0, 0x80, 0x800, 0x10000};
+    if (at[0] < 0x80) {
+        return at[0] >= ' ' || at[0] == '\n' || at[0] == '\t';
+    }
+    size_t len = at[0] >= 0xF8 ? 0 : at[0] >= 0xF0 ? 4 : at[0] >= 0xE0 ? 3 : at[0] >= 0xC0 ? 2 : 0;
+    uint32_t code = at[0] & (0x7Fu >> len);
+    for (size_t i = 1; i < len; i++) {
+        if ((at[i] & 0xC0) != 0x80) {
+            return 0;
+        }
+        code = code << 6 | (at[i] & 0x3Fu);
+    }
+    bool is_excluded = (code >= 0xD800 && code <= 0xDFFF) || code == 0xFFFE || code == 0xFFFF;
+    return code < least[len] || code > 0x10FFFF || is_excluded ? 0 : len;
+}
+
+void wgh_make_printable(char *text) {
+    while (*text != '\0') {
+        size_t len = strncmp(text, "]]>", 3) == 0 ? 0 : length_of_character((unsigned char *)text);
+        if (len == 0) {
+            *text = '?';
+        }
+        text += len == 0 ? 1 : len;
+    }
+}

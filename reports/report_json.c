@@ -49,6 +49,9 @@ static void add_notices(json_t *object, const struct wg_report *part) {
     if (notices.count > 0) {
         json_object_set_new(object, "notices", wg_notices_json(&notices));
     }
+    if (wg_notices_first_gap(&notices) != NULL) {
+        json_object_set_new(object, "incomplete", json_true());
+    }
     wg_notices_done(&notices);
 }
 

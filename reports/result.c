@@ -4,6 +4,7 @@
 #include "reports/figures/accounting.h"
 #include "reports/figures/availability.h"
 #include "reports/findings/evidence.h"
+#include "reports/verdict/actions.h"
 #include "reports/verdict/limits.h"
 #include "reports/moment.h"
 #include "reports/figures/step_times.h"
@@ -96,6 +97,7 @@ void wg_run_result_done(struct wg_run_result *result) {
     wg_step_issues_free(result);
     wg_step_times_free(result);
     wg_limits_free(result);
+    wg_actions_free(result);
     wg_warnings_done(&result->warnings);
     for (uint32_t i = 0; i < result->caveat_count; i++) {
         free(result->caveats[i]);

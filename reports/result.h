@@ -178,6 +178,7 @@ struct wg_warnings { /* warnings.h */
 };
 
 struct wg_accounting;   /* accounting.h */
+struct wg_action;       /* actions.h */
 struct wg_availability; /* availability.h */
 struct wg_change_cost;  /* cluster_changes.h */
 struct wg_evidence;     /* evidence.h */
@@ -209,6 +210,8 @@ struct wg_run_result {
     struct wg_limit *limits;
     uint32_t limit_count;
     struct wg_warnings warnings;
+    struct wg_action *actions;
+    uint32_t action_count;
     char *sink_model; /* a line for each table that exporters write, or NULL */
     struct wg_sink_tables sink_tables;
     struct wg_result_not_checked *not_checked;

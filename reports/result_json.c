@@ -7,6 +7,7 @@
 #include "reports/moment.h"
 #include "reports/result_json.h"
 #include "reports/figures/figures.h"
+#include "reports/verdict/actions.h"
 #include "reports/verdict/limits.h"
 #include "reports/scenario_line.h"
 #include "reports/figures/step_times.h"
@@ -349,6 +350,9 @@ static void set_steps(json_t *object, const struct wg_run_result *result) {
     }
     if (result->step_time_count > 0) {
         set(object, "step_times", wg_step_times_to_json(result));
+    }
+    if (result->action_count > 0) {
+        set(object, "actions", wg_actions_to_json(result));
     }
 }
 

@@ -6,6 +6,7 @@
 #include "reports/moment.h"
 #include "reports/result_json.h"
 #include "reports/figures/figures.h"
+#include "reports/verdict/actions.h"
 #include "reports/verdict/limits.h"
 #include "reports/scenario_line.h"
 #include "reports/figures/step_times.h"
@@ -110,6 +111,7 @@ static uint64_t part_of(uint64_t whole, const json_t *object, const char *key) {
 static void parse_scope(const json_t *object, struct wg_run_result *result) {
     const json_t *caveats = json_object_get(object, "caveats");
     wg_moments_from_json(json_object_get(object, "moments"), result);
+    wg_actions_from_json(json_object_get(object, "actions"), result);
     result->scenario_end_ns = (int64_t)number_of(object, "scenario_end_ns");
     result->added_records = part_of(result->committed, json_object_get(object, "records"), "added");
     result->caveats = elements(caveats, sizeof *result->caveats, &result->caveat_count);

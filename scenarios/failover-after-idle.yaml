@@ -16,10 +16,10 @@ exporters:
   - { id: bulky, type: recorder, args: { bulk: { size: 100, delay: 1 } } }
   - { id: prompt, type: recorder }
 faults:
-  - { at: 60s, fault: broker.kill, target: { leaderOf: 1 }, for: 30s }
-  - { at: 130s, fault: broker.kill, target: { leaderOf: 1 }, for: 30s }
-  - { at: 200s, fault: broker.powerLoss, target: { leaderOf: 1 }, for: 30s }
-  - { at: 270s, fault: broker.stop, target: { leaderOf: 1 }, for: 30s }
+  - { at: 60s, fault: broker.kill, target: { leaderOf: 1 }, for: 30s, idleCluster: true }
+  - { at: 130s, fault: broker.kill, target: { leaderOf: 1 }, for: 30s, idleCluster: true }
+  - { at: 200s, fault: broker.powerLoss, target: { leaderOf: 1 }, for: 30s, idleCluster: true }
+  - { at: 270s, fault: broker.stop, target: { leaderOf: 1 }, for: 30s, idleCluster: true }
 expect:
   - { that: figure, name: processingRecovery, max: 45s }
   - { that: reached, event: broker.restart, min: 4 }

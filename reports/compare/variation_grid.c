@@ -316,7 +316,7 @@ struct wg_grid wg_variation_grid(const struct wg_variation *variation, size_t wi
     wg_add_accepting_scenarios(notes, variation->report);
     wg_conclude_runs(notes, variation->report, &notices, first_notice);
     wg_qualify_variation(notes, variation);
-    grid.label = wg_overview_verdict_label(notes->verdict);
+    grid.label = wg_overview_label(notes);
     wg_notices_done(&notices);
     return grid;
 }

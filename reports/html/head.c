@@ -57,7 +57,7 @@ static bool mentions(const struct wg_overview *overview, const char *text) {
 void wg_put_head(const struct wg_page *page, const struct wg_overview *overview, FILE *out) {
     const struct wg_run_result *run = representative(page->runs);
     const char *subject = overview->subject;
-    wg_html_begin(out, wg_phrase("%s%s%s", wg_overview_verdict_label(overview->verdict),
+    wg_html_begin(out, wg_phrase("%s%s%s", wg_overview_label(overview),
                                  subject == NULL ? "" : " ", subject == NULL ? "" : subject)
                            .text);
     if (page->comparison != NULL) {

@@ -114,6 +114,14 @@ const char *wg_overview_verdict_label(enum wg_overview_verdict verdict) {
     return verdicts[verdict].label;
 }
 
+bool wg_overview_is_incomplete(const struct wg_overview *overview) {
+    return overview->is_incomplete && overview->verdict == WG_OVERVIEW_PASSED;
+}
+
+const char *wg_overview_label(const struct wg_overview *overview) {
+    return wg_overview_is_incomplete(overview) ? "INCOMPLETE" : verdicts[overview->verdict].label;
+}
+
 static void join(struct text *text, const char *separator, const char *part) {
     if (part != NULL && part[0] != '\0') {
         text_format(text, "%s%s", text->len > 0 ? separator : "", part);
@@ -144,6 +152,9 @@ static void set_text(json_t *object, const char *key, const char *text) {
 json_t *wg_overview_json(const struct wg_overview *overview) {
     json_t *object = sim_must(json_object()), *rows = sim_must(json_array());
     set_text(object, "verdict", verdicts[overview->verdict].key);
+    if (wg_overview_is_incomplete(overview)) {
+        json_object_set_new(object, "incomplete", json_true());
+    }
     set_text(object, "subject", overview->subject);
     set_text(object, "answer", overview->answer);
     for (uint32_t i = 0; i < overview->row_count; i++) {

@@ -51,6 +51,7 @@ struct wg_overview_row {
 /* All-zero is an empty summary of a pass. Owns its strings, except for `verbose_hint`. */
 struct wg_overview {
     enum wg_overview_verdict verdict;
+    bool is_incomplete; /* a pass that lacks evidence (verdict.h) */
     char *subject, *answer; /* either may be NULL; the answer has no full stop */
     struct wg_overview_row *rows;
     uint32_t row_count;
@@ -76,6 +77,9 @@ void wg_overview_done(struct wg_overview *overview);
 
 /* "PASSED", "FAILED", "ERROR", "NOT TESTED" */
 const char *wg_overview_verdict_label(enum wg_overview_verdict verdict);
+/* That of its verdict, or "INCOMPLETE". */
+const char *wg_overview_label(const struct wg_overview *overview);
+bool wg_overview_is_incomplete(const struct wg_overview *overview);
 /* "subject: answer". To be freed. */
 char *wg_overview_headline(const struct wg_overview *overview);
 /* The text of a row with its value and bound, without the label. To be freed. */

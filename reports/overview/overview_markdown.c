@@ -24,7 +24,7 @@ static void put_row(const struct wg_overview_row *row, FILE *out) {
 
 void wg_overview_markdown(const struct wg_overview *overview, uint32_t level, FILE *out) {
     char *headline = wg_overview_headline(overview);
-    fprintf(out, "%.*s %s ", (int)level, "######", wg_overview_verdict_label(overview->verdict));
+    fprintf(out, "%.*s %s ", (int)level, "######", wg_overview_label(overview));
     wg_markdown_text(headline, out);
     free(headline);
     fputc('\n', out);

@@ -303,7 +303,8 @@ static void add_passed_scenario(struct wg_overview *overview, const struct wg_re
     struct answer answer = answer_of_pass(part);
     add_clause(&answer.first, "; ", wg_notices_clauses(&notices, NULL).text);
     add_clause(&answer.first, "; ", answer.rest.text);
-    wg_overview_add(overview, WG_ROW_LIMIT_HELD, "passed", "%s: %s", subject_of(part, 0).text,
+    const char *label = wg_notices_first_gap(&notices) != NULL ? "incomplete" : "passed";
+    wg_overview_add(overview, WG_ROW_LIMIT_HELD, label, "%s: %s", subject_of(part, 0).text,
                     answer.first.text)
         ->priority++;
     wg_notices_done(&notices);
@@ -360,6 +361,7 @@ void wg_conclude_runs(struct wg_overview *overview, const struct wg_report *repo
     uint32_t completed = completed_runs(report), skipped = wg_report_count(report).skipped;
     overview->verdict = completed > 0 ? WG_OVERVIEW_PASSED : WG_OVERVIEW_NOT_TESTED;
     wg_conclude(overview, notices, report->unmet, first_row);
+    wg_demand_evidence(overview, notices);
     if (skipped > 0) {
         wg_overview_add(overview, WG_ROW_NOT_CHECKED, "not run", "%s of %s skipped%s%s",
                         wg_count(skipped).text, wg_counted(skipped + completed, "run").text,
@@ -387,6 +389,13 @@ struct wg_overview wg_overview_of_runs(const struct wg_report *report) {
         }
     } else {
         first_notice = describe_scenarios(&overview, report);
+    }
+    if (completed_runs(report) > 0 && wg_report_count(report).passed == completed_runs(report) &&
+        wg_notices_first_gap(&notices) != NULL) { /* the gap comes first */
+        struct wg_phrase figures = wg_phrase("so far, %s", overview.answer);
+        add_clause(&figures, "; ", rest.text);
+        rest = figures;
+        wg_overview_set_answer(&overview, "%s", "");
     }
     wg_conclude_runs(&overview, report, &notices, first_notice);
     if (rest.text[0] != '\0') {

@@ -210,7 +210,9 @@ static void put_omissions(struct layout *layout) {
 
 static void put_headline(struct layout *layout) {
     static const char *const colors[] = {GREEN, RED, RED, YELLOW};
-    put_safe(layout, layout->label, colors[layout->overview->verdict]);
+    put_safe(layout, layout->label,
+             wg_overview_is_incomplete(layout->overview) ? YELLOW
+                                                         : colors[layout->overview->verdict]);
     pad(layout, layout->column + GAP);
     char *headline = wg_overview_headline(layout->overview);
     put_wrapped(layout, headline);
@@ -302,7 +304,7 @@ static void print_and_free(char *text, FILE *out) {
 
 void wg_overview_render(const struct wg_overview *overview, struct wg_overview_style style,
                         FILE *out) {
-    print_and_free(rendered(overview, wg_overview_verdict_label(overview->verdict), style), out);
+    print_and_free(rendered(overview, wg_overview_label(overview), style), out);
 }
 
 void wg_overview_print_headline(const struct wg_overview *overview, const char *label, FILE *out) {
@@ -320,6 +322,6 @@ void wg_overview_print(const struct wg_overview *overview, uint32_t lines, FILE 
 }
 
 char *wg_overview_plain(const struct wg_overview *overview) {
-    return rendered(overview, wg_overview_verdict_label(overview->verdict),
+    return rendered(overview, wg_overview_label(overview),
                     (struct wg_overview_style){.columns = UINT32_MAX});
 }

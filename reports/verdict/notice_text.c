@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #define MOST_CLAUSES 16u
+#define MISSING_LOADS_NAMED 2u
 
 /* A remark is in the headline only with a `brief` of its own. */
 static const struct {
@@ -24,6 +25,8 @@ static const struct {
     [WG_NOTICE_IDLE_EXPORTER] = {"1 exporter stored nothing", "", " exporters stored nothing",
                                  false},
     [WG_NOTICE_SPENT_BUDGET] = {"1 check ran out of budget", "", " checks ran out of budget",
+                                false},
+    [WG_NOTICE_MISSING_LOAD] = {"1 fault or step lacked load", "", " faults or steps lacked load",
                                 false},
     [WG_NOTICE_WARNING] = {"there is 1 warning", "there are ", " warnings", false},
     [WG_NOTICE_SKIPPED_CHECK] = {"1 check was incomplete", "", " checks were incomplete", false},
@@ -79,17 +82,29 @@ static bool is_in_headline(const struct wg_notice *notice) {
            (notice->effect == WG_EFFECT_VERDICT && !is_finding);
 }
 
+/* It keeps its words among several results. The rows have all of them. */
+static void add_missing_load(struct clauses *clauses, const struct wg_notices *notices,
+                             const struct wg_notice *notice, uint32_t earlier) {
+    struct wg_phrase places = places_of(notices, notice);
+    if (earlier < MISSING_LOADS_NAMED) {
+        add_clause(clauses, wg_phrase("%s%s%s", notice->brief, places.text[0] != '\0' ? " " : "",
+                                      places.text));
+    }
+}
+
 static void add_clauses_of_kind(struct clauses *clauses, const struct wg_notices *notices,
                                 enum wg_notice_kind kind,
                                 bool (*is_wanted)(const struct wg_notice *notice)) {
     const struct wg_notice *last = NULL;
-    uint32_t counted = 0, runs = 0;
+    uint32_t counted = 0, runs = 0, named = 0;
     for (uint32_t i = 0; i < notices->count; i++) {
         const struct wg_notice *own = &notices->all[i];
         if (own->kind != kind || !is_in_headline(own) || (is_wanted != NULL && !is_wanted(own))) {
             continue;
         }
-        if (own->brief != NULL) {
+        if (own->brief != NULL && kind == WG_NOTICE_MISSING_LOAD) {
+            add_missing_load(clauses, notices, own, named++);
+        } else if (own->brief != NULL) {
             add_clause(clauses, wg_phrase("%s", own->brief));
         } else {
             last = own;

@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define STORED_FIELDS 7 /* of a notice; an object with further ones may follow */
+
 static const struct {
     const char *key, *label;
     bool is_gap;
@@ -20,6 +22,7 @@ static const struct {
     [WG_NOTICE_IDLE_FAULT] = {"idle_fault", "not injected", true},
     [WG_NOTICE_IDLE_EXPORTER] = {"idle_exporter", "not tested", true},
     [WG_NOTICE_SPENT_BUDGET] = {"spent_budget", "not checked", true},
+    [WG_NOTICE_MISSING_LOAD] = {"missing_load", "warning", true},
     [WG_NOTICE_REMARK] = {"remark", "note", false},
     [WG_NOTICE_WARNING] = {"warning", "warning", false},
     [WG_NOTICE_SKIPPED_CHECK] = {"skipped_check", "not checked", false},
@@ -51,6 +54,10 @@ static const char *copy_or(const char *text, const char *otherwise) {
     return sim_must_copy(text != NULL ? text : otherwise);
 }
 
+static const char *copy_if_any(const char *text) {
+    return text != NULL ? sim_must_copy(text) : NULL;
+}
+
 static void add_place(struct wg_notice *notice, const char *place) {
     uint32_t count = notice->place_count;
     if (place != NULL && (count == 0 || strcmp(notice->places[count - 1], place) != 0)) {
@@ -71,7 +78,9 @@ void wg_notices_add_at(struct wg_notices *notices, struct wg_notice notice, cons
                                .label = copy_or(notice.label, kinds[notice.kind].label),
                                .subject = copy_or(notice.subject, ""),
                                .text = sim_must_copy(text),
-                               .brief = notice.brief != NULL ? sim_must_copy(notice.brief) : NULL};
+                               .brief = copy_if_any(notice.brief),
+                               .remedy = copy_if_any(notice.remedy),
+                               .is_gap = notice.is_gap};
     }
     struct wg_notice *kept = &notices->all[at];
     kept->effect = notice.effect < kept->effect ? notice.effect : kept->effect;
@@ -90,7 +99,7 @@ void wg_notices_merge(struct wg_notices *notices, struct wg_notices from, const 
         if (notice.kind == WG_NOTICE_UNKNOWN_FIGURE && notice.text[0] == '\0') {
             notice.text = notice.brief; /* only its name, which holds for all places */
         }
-        notice.brief = NULL;
+        notice.brief = notice.kind == WG_NOTICE_MISSING_LOAD ? notice.brief : NULL;
         wg_notices_add_at(notices, notice, place);
     }
     wg_notices_done(&from);
@@ -110,6 +119,7 @@ void wg_notices_done(struct wg_notices *notices) {
         free_text(notice->subject);
         free_text(notice->text);
         free_text(notice->brief);
+        free_text(notice->remedy);
     }
     free(notices->all);
     *notices = (struct wg_notices){0};
@@ -123,8 +133,13 @@ uint32_t wg_notices_count(const struct wg_notices *notices, enum wg_notice_kind 
     return count;
 }
 
+uint32_t wg_notices_count_warnings(const struct wg_notices *notices) {
+    return wg_notices_count(notices, WG_NOTICE_WARNING) +
+           wg_notices_count(notices, WG_NOTICE_MISSING_LOAD);
+}
+
 bool wg_notice_is_gap(const struct wg_notice *notice) {
-    return kinds[notice->kind].is_gap && notice->effect == WG_EFFECT_VERDICT;
+    return (kinds[notice->kind].is_gap || notice->is_gap) && notice->effect == WG_EFFECT_VERDICT;
 }
 
 const struct wg_notice *wg_notices_first_gap(const struct wg_notices *notices) {
@@ -144,6 +159,9 @@ json_t *wg_notices_store(const struct wg_notices *notices) {
                                               (int)own->effect, (int)own->runs,
                                               wg_json_text(own->topic), wg_json_text(own->label),
                                               wg_json_text(own->subject), wg_json_text(own->text)));
+        json_array_append_new(json_array_get(list, i),
+                              json_pack("{s:o, s:o, s:b}", "brief", wg_json_text(own->brief),
+                                        "remedy", wg_json_text(own->remedy), "gap", own->is_gap));
     }
     return list;
 }
@@ -165,6 +183,10 @@ bool wg_notices_load(json_t *list, struct wg_notices *notices) {
         }
         notice.effect = (enum wg_notice_effect)effect;
         notice.runs = (uint32_t)runs;
+        const json_t *more = json_array_get(json_array_get(list, i), STORED_FIELDS);
+        notice.brief = json_string_value(json_object_get(more, "brief"));
+        notice.remedy = json_string_value(json_object_get(more, "remedy"));
+        notice.is_gap = json_is_true(json_object_get(more, "gap"));
         wg_notices_add(notices, notice);
     }
     return list == NULL || json_is_array(list);

@@ -23,6 +23,7 @@ enum wg_notice_kind {
     WG_NOTICE_IDLE_FAULT,
     WG_NOTICE_IDLE_EXPORTER,
     WG_NOTICE_SPENT_BUDGET,
+    WG_NOTICE_MISSING_LOAD, /* both a gap and a warning */
     WG_NOTICE_REMARK, /* such as a delayed step or a limit of the model; no option fails on it */
     WG_NOTICE_WARNING,
     WG_NOTICE_SKIPPED_CHECK,
@@ -37,7 +38,7 @@ enum wg_notice_effect {
     WG_EFFECTS
 };
 
-/* In a list, only `brief` may be NULL. No string is escaped. */
+/* In a list, only `brief` and `remedy` may be NULL. No string is escaped. */
 struct wg_notice {
     enum wg_notice_kind kind;
     enum wg_notice_effect effect;
@@ -46,6 +47,8 @@ struct wg_notice {
     const char *subject; /* begins the row, or is empty */
     const char *text;    /* empty if the command describes it in rows of its own */
     const char *brief;   /* for the headline, which otherwise counts the notices of the kind */
+    const char *remedy;  /* how to close a gap, as an imperative: "add a workload" */
+    bool is_gap;         /* although its kind usually is none */
     uint32_t runs;       /* or cases, that have it; the default is 1 */
     const char **places; /* the scenarios, cases or values, after wg_notices_merge */
     uint32_t place_count;
@@ -66,7 +69,8 @@ struct wg_notices {
 void wg_notices_add(struct wg_notices *notices, struct wg_notice notice);
 /* The same for a notice of that scenario, case or value. `place` may be NULL. */
 void wg_notices_add_at(struct wg_notices *notices, struct wg_notice notice, const char *place);
-/* Adds all of `from`, and frees it. Their `brief` holds only for one place, so it is left out. */
+/* Adds all of `from`, and frees it. Their `brief` holds only for one place, so it is left out,
+ * except that of missing load. */
 void wg_notices_merge(struct wg_notices *notices, struct wg_notices from, const char *place);
 void wg_notices_done(struct wg_notices *notices);
 
@@ -79,6 +83,8 @@ const struct wg_notice *wg_notices_find(const struct wg_notices *notices, enum w
                                         const char *topic);
 /* Those of that kind which can affect the verdict. */
 uint32_t wg_notices_count(const struct wg_notices *notices, enum wg_notice_kind kind);
+/* Those on which --fail-on-warning fails. */
+uint32_t wg_notices_count_warnings(const struct wg_notices *notices);
 bool wg_notice_kind_is_gap(enum wg_notice_kind kind);
 /* Whether it shows that something was not tested, so that --require-complete fails. */
 bool wg_notice_is_gap(const struct wg_notice *notice);

@@ -4,6 +4,8 @@
 #include "reports/figures/expiry.h"
 #include "reports/findings/failure.h"
 #include "reports/overview/headline.h"
+#include "reports/verdict/action_notices.h"
+#include "reports/verdict/actions.h"
 #include "reports/verdict/not_checked.h"
 #include "reports/overview/overview_parts.h"
 #include "reports/report_table.h"
@@ -20,6 +22,7 @@
 
 #define SKIPPED_FAULTS "fault.skipped."
 #define FIRED_FAULTS "fault.fired."
+#define NAME_THE_SINK "set `sink.database` or `sink.contents`"
 #define SCENARIOS_NAMED 2u
 #define ROWS_PER_KIND 3u
 
@@ -29,6 +32,7 @@ struct reading {
     const struct wg_run_result *end;
     bool is_generated; /* the scenarios are Waggle's */
     bool is_trial;     /* they test one exporter, which needs no name */
+    bool are_faults_late; /* in every run, and no other notice says so */
 };
 
 static void add(struct reading *reading, struct wg_notice notice) {
@@ -55,12 +59,14 @@ static void add_verdicts(struct reading *reading) {
     const struct {
         enum wg_notice_kind kind;
         uint32_t runs;
-    } rows[] = {{WG_NOTICE_ERROR, totals.errors},
-                {WG_NOTICE_VIOLATION, totals.failed},
-                {WG_NOTICE_NOT_RUN, totals.skipped}};
+        const char *remedy;
+    } rows[] = {{WG_NOTICE_ERROR, totals.errors, NULL},
+                {WG_NOTICE_VIOLATION, totals.failed, NULL},
+                {WG_NOTICE_NOT_RUN, totals.skipped, "run the rest, for example with `--resume`"}};
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         if (rows[i].runs > 0) {
-            add(reading, (struct wg_notice){.kind = rows[i].kind, .runs = rows[i].runs});
+            add(reading, (struct wg_notice){
+                             .kind = rows[i].kind, .runs = rows[i].runs, .remedy = rows[i].remedy});
         }
     }
 }
@@ -77,7 +83,10 @@ static void add_step(void *ctx, const struct wg_step_issue *issue, const char *l
                                            ? WG_NOTICE_UNSIMULATED_STEP
                                            : WG_NOTICE_REMARK,
                                .topic = topic.text,
-                               .text = line};
+                               .text = line,
+                               .remedy = issue->outcome == WG_STEP_FAILED
+                                             ? "correct the step, or expect its `answer`"
+                                             : "remove that step"};
     if (reading->is_generated) {
         notice.topic = "steps";
         notice.effect = WG_EFFECT_ROW;
@@ -109,15 +118,25 @@ static bool has_ever_fired(const struct reading *reading, const char *fault) {
     return run < reading->end;
 }
 
-/* The faults that the nemesis has drawn in this run, but that no run has injected. */
+static bool has_action(const struct wg_run_result *run, const char *fault) {
+    bool found = false;
+    for (uint32_t i = 0; i < run->action_count; i++) {
+        found = found || strcmp(run->actions[i].name, fault) == 0;
+    }
+    return found;
+}
+
+/* The faults that the nemesis has drawn in this run, but that no run has injected. Those with an
+ * action get a notice of their own. */
 static struct wg_phrase skipped_faults(const struct reading *reading,
-                                       const struct wg_run_result *run) {
+                                       const struct wg_run_result *run, bool names_all) {
     struct wg_phrase names = {""};
     for (uint32_t i = 0; i < run->counter_count; i++) {
         const char *name = run->counters[i].name;
         if (run->counters[i].value > 0 &&
             strncmp(name, SKIPPED_FAULTS, strlen(SKIPPED_FAULTS)) == 0 &&
-            !has_ever_fired(reading, name + strlen(SKIPPED_FAULTS))) {
+            !has_ever_fired(reading, name + strlen(SKIPPED_FAULTS)) &&
+            (names_all || !has_action(run, name + strlen(SKIPPED_FAULTS)))) {
             wg_phrase_add(&names, "%s%s", names.text[0] != '\0' ? ", " : "",
                           name + strlen(SKIPPED_FAULTS));
         }
@@ -148,17 +167,18 @@ static uint32_t runs_with(const struct reading *reading, const char *counter) {
 static void add_idle_nemesis(struct reading *reading, uint32_t idle, struct wg_phrase skipped) {
     struct wg_phrase share = share_of(reading, idle);
     struct wg_phrase brief = wg_phrase("the nemesis injected no fault%s", share.text);
+    const char *remedy = skipped.text[0] == '\0' ? "raise its `until`, or lower `every`"
+                                                 : "add replicas, or set `budget: exceed`";
     struct wg_phrase text =
         skipped.text[0] == '\0'
-            ? wg_phrase("the nemesis drew no fault that it could inject%s; raise its `until`, or "
-                        "lower `every`",
-                        share.text)
+            ? wg_phrase("the nemesis drew no fault that it could inject%s; %s", share.text, remedy)
             : wg_phrase("the nemesis skipped every %s%s, because it had no target or would have "
-                        "exceeded the fault budget; add replicas, or set `budget: exceed`",
-                        skipped.text, share.text);
+                        "exceeded the fault budget; %s",
+                        skipped.text, share.text, remedy);
     add(reading, (struct wg_notice){.kind = WG_NOTICE_IDLE_FAULT,
                                     .effect = effect_of_gap(reading),
-                                    .topic = "nemesis",
+                                    .topic = WG_NEMESIS_TOPIC,
+                                    .remedy = remedy,
                                     .text = text.text,
                                     .brief = brief.text,
                                     .runs = idle});
@@ -168,7 +188,7 @@ static void add_nemesis(struct reading *reading) {
     struct wg_phrase skipped = {""};
     uint32_t idle = runs_with(reading, WG_IDLE_NEMESIS_COUNTER);
     for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
-        skipped = skipped.text[0] == '\0' ? skipped_faults(reading, run) : skipped;
+        skipped = skipped.text[0] == '\0' ? skipped_faults(reading, run, idle > 0) : skipped;
     }
     if (idle > 0) {
         add_idle_nemesis(reading, idle, skipped);
@@ -182,22 +202,28 @@ static void add_nemesis(struct reading *reading) {
     }
 }
 
+const char *wg_idle_fault_remedy(const char *fault) {
+    return strcmp(fault, "sink.down") == 0
+               ? "check its time and target, and use file.error for local files"
+               : "check its time and target";
+}
+
 static void add_idle_fault(struct reading *reading, const char *counter) {
     uint32_t idle = runs_with(reading, counter);
     const char *fault = counter + strlen(WG_IDLE_FAULT_COUNTERS);
     struct wg_phrase brief = wg_phrase("%s had no effect%s", fault, share_of(reading, idle).text);
-    struct wg_phrase text =
-        wg_phrase("%s hit nothing%s; check its time and target%s", fault,
-                  share_of(reading, idle).text,
-                  strcmp(fault, "sink.down") == 0 ? ", and use file.error for local files" : "");
+    struct wg_phrase text = wg_phrase("%s hit nothing%s; %s", fault, share_of(reading, idle).text,
+                                      wg_idle_fault_remedy(fault));
     add(reading, (struct wg_notice){.kind = WG_NOTICE_IDLE_FAULT,
                                     .topic = counter,
                                     .label = "no effect",
+                                    .remedy = wg_idle_fault_remedy(fault),
                                     .text = text.text,
                                     .brief = brief.text,
                                     .runs = idle});
 }
 
+/* For results without actions, which count only by kind. */
 static void add_idle_faults(struct reading *reading) {
     for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
         for (uint32_t i = 0; i < run->counter_count; i++) {
@@ -213,8 +239,9 @@ static void add_idle_faults(struct reading *reading) {
 void wg_notices_weigh_idle_faults(struct wg_notices *notices, uint32_t runs) {
     for (uint32_t i = 0; i < notices->count; i++) {
         struct wg_notice *notice = &notices->all[i];
-        if (notice->kind == WG_NOTICE_IDLE_FAULT && notice->effect == WG_EFFECT_VERDICT &&
-            2 * (uint64_t)notice->runs < runs) {
+        bool may_miss =
+            notice->kind == WG_NOTICE_IDLE_FAULT || notice->kind == WG_NOTICE_MISSING_LOAD;
+        if (may_miss && notice->effect == WG_EFFECT_VERDICT && notice->runs < runs) {
             notice->effect = WG_EFFECT_HEADLINE;
         }
     }
@@ -250,9 +277,11 @@ static bool was_always_idle(const struct reading *reading, const char *exporter)
 
 static void add_idle_exporter(struct reading *reading, enum wg_notice_effect effect,
                               struct wg_phrase brief, const char *advice) {
-    struct wg_phrase text = wg_phrase("%s; check %s", brief.text, advice);
+    struct wg_phrase remedy = wg_phrase("check %s", advice);
+    struct wg_phrase text = wg_phrase("%s; %s", brief.text, remedy.text);
     add(reading, (struct wg_notice){.kind = WG_NOTICE_IDLE_EXPORTER,
                                     .effect = reading->is_generated ? WG_EFFECT_ROW : effect,
+                                    .remedy = remedy.text,
                                     .text = text.text,
                                     .brief = brief.text});
 }
@@ -292,9 +321,24 @@ static void add_warning(struct reading *reading, struct wg_phrase topic, struct 
                                     .brief = brief});
 }
 
+/* A notice about a limit without load says the same more precisely. */
+static bool are_faults_always_late(const struct reading *reading) {
+    uint32_t late_runs = 0;
+    for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
+        for (uint32_t i = 0; i < run->warnings.count; i++) {
+            late_runs += strcmp(run->warnings.all[i].kind, WG_WARNING_LATE_FAULTS) == 0;
+        }
+    }
+    return late_runs == runs_made(reading) &&
+           wg_notices_count(&reading->notices, WG_NOTICE_MISSING_LOAD) == 0;
+}
+
 static void add_stored_warnings(struct reading *reading, const struct wg_run_result *run) {
     for (uint32_t i = 0; i < run->warnings.count; i++) {
         const struct wg_warning *own = &run->warnings.all[i];
+        if (strcmp(own->kind, WG_WARNING_LATE_FAULTS) == 0 && !reading->are_faults_late) {
+            continue;
+        }
         if (!reading->is_generated || !wg_warning_is_about_cluster(own)) {
             struct wg_phrase topic = wg_phrase("%s %s", own->kind, own->subject);
             add(reading, (struct wg_notice){
@@ -384,14 +428,49 @@ static void add_entry(struct reading *reading, const struct wg_result_not_checke
     add(reading, notice);
 }
 
+static bool has_expected_failure(const struct wg_run_result *run) {
+    bool found = false;
+    for (uint32_t i = 0; i < run->violation_count; i++) {
+        found = found || run->violations[i].expected;
+    }
+    return found;
+}
+
+/* By Waggle or by the user's assertions, in any run. A scenario that expects a violation claims
+ * nothing about the output. */
+static bool was_output_read(const struct reading *reading, const char *exporter) {
+    for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
+        if (has_expected_failure(run) || counter_of(run, "", sim_counter_assertions_run) > 0) {
+            return true;
+        }
+        for (uint32_t i = 0; i < run->export_count; i++) {
+            const struct wg_result_export *row = &run->exports[i];
+            if (strcmp(row->exporter, exporter) == 0 && row->sink != WG_SINK_UNSEEN &&
+                row->delivered > 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 static void add_unseen_sinks(struct reading *reading, const struct wg_run_result *run) {
     bool is_named = counter_of(run, "", sim_counter_empty_states) > 0;
     for (uint32_t i = 0; i < run->export_count; i++) {
         if (run->exports[i].sink == WG_SINK_UNSEEN) {
-            struct wg_phrase text = wg_phrase(
-                "what %s stored: its sink was not seen%s", run->exports[i].exporter,
-                is_named ? "" : "; set `sink.database` or `sink.contents`");
-            add(reading, (struct wg_notice){.kind = WG_NOTICE_SKIPPED_CHECK, .text = text.text});
+            const char *exporter = run->exports[i].exporter;
+            struct wg_phrase text = wg_phrase("what %s stored: its sink was not seen%s%s", exporter,
+                                              is_named ? "" : "; ", is_named ? "" : NAME_THE_SINK);
+            if (wg_notices_find(&reading->notices, WG_NOTICE_SKIPPED_CHECK, text.text) != NULL) {
+                continue;
+            }
+            struct wg_phrase brief = wg_phrase("the output of %s was not checked", exporter);
+            bool is_gap = !is_named && !was_output_read(reading, exporter);
+            add(reading, (struct wg_notice){.kind = WG_NOTICE_SKIPPED_CHECK,
+                                            .text = text.text,
+                                            .brief = is_gap ? brief.text : NULL,
+                                            .remedy = NAME_THE_SINK,
+                                            .is_gap = is_gap});
         }
     }
 }
@@ -484,6 +563,8 @@ static void add_details(struct reading *reading) {
     wg_each_unexpected_step(part->runs, part->run_count, add_step, reading);
     if (!reading->is_generated) {
         add_troubles(reading);
+    }
+    if (!reading->is_generated && !wg_has_actions(part)) {
         add_idle_faults(reading);
     }
     if (!wg_scenarios_vary(part)) {
@@ -494,8 +575,13 @@ static void add_details(struct reading *reading) {
         add_unknown_figures(reading);
         wg_notices_add_never_met(&reading->notices, part);
     }
-    add_all_checks(reading);
     wg_notices_weigh_idle_faults(&reading->notices, runs_made(reading));
+    if (!reading->is_generated) {
+        wg_notices_add_idle_actions(&reading->notices, part);
+        wg_notices_add_missing_load(&reading->notices, part);
+    }
+    reading->are_faults_late = are_faults_always_late(reading);
+    add_all_checks(reading);
 }
 
 struct wg_notices wg_notices_of_scenario(const struct wg_report *part) {

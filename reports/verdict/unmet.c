@@ -14,7 +14,7 @@ struct wg_unmet wg_unmet_of(const struct wg_notices *notices, struct wg_requirem
             unmet.other_gaps += notice->kind != WG_NOTICE_NOT_RUN;
         }
     }
-    unmet.warnings = requirements.has_no_warning ? wg_notices_count(notices, WG_NOTICE_WARNING) : 0;
+    unmet.warnings = requirements.has_no_warning ? wg_notices_count_warnings(notices) : 0;
     return unmet;
 }
 

@@ -26,7 +26,7 @@ static bool is_delay(const struct wg_notice *notice) {
 static bool is_event(const struct wg_notice *notice) {
     return notice->effect != WG_EFFECT_ROW &&
            (is_step(notice) || is_delay(notice) || notice->kind == WG_NOTICE_IDLE_FAULT ||
-            notice->kind == WG_NOTICE_WARNING);
+            notice->kind == WG_NOTICE_MISSING_LOAD || notice->kind == WG_NOTICE_WARNING);
 }
 
 /* `earlier` counts the rows of its kind so far. */
@@ -133,4 +133,16 @@ void wg_conclude(struct wg_overview *overview, const struct wg_notices *notices,
     }
     add_unmet(overview, notices, unmet, is_open && !has_finding);
     overview->verdict = is_open ? wg_verdict_of(notices, unmet) : overview->verdict;
+}
+
+void wg_demand_evidence(struct wg_overview *overview, const struct wg_notices *notices) {
+    overview->is_incomplete =
+        overview->verdict == WG_OVERVIEW_PASSED && wg_notices_first_gap(notices) != NULL;
+    for (uint32_t i = 0; overview->is_incomplete && i < notices->count; i++) {
+        const struct wg_notice *notice = &notices->all[i];
+        if (wg_notice_is_gap(notice) && notice->remedy != NULL) {
+            continue_answer(overview, "", wg_phrase("to complete it, %s", notice->remedy).text);
+            return;
+        }
+    }
 }

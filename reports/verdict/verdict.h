@@ -16,5 +16,8 @@ enum wg_overview_verdict wg_verdict_of(const struct wg_notices *notices, struct 
  *     the result are appended. */
 void wg_conclude(struct wg_overview *overview, const struct wg_notices *notices,
                  struct wg_unmet unmet, uint32_t first_row);
+/* Afterwards: labels a pass with a gap as INCOMPLETE, and ends its headline with the first remedy.
+ * The verdict, and with it the exit code, stays that of a pass. */
+void wg_demand_evidence(struct wg_overview *overview, const struct wg_notices *notices);
 
 #endif

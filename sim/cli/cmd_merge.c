@@ -31,7 +31,7 @@ static const struct cli_option options[] = {
     {"allow-missing", 0, NULL, "Count the runs of missing and unfinished shards as skipped",
      CLI_ON_VERDICT},
     {"require-complete", 0, NULL,
-     "Fail if a run was skipped, a step failed, or a fault or exporter was idle", CLI_ON_VERDICT},
+     "Fail if the result is incomplete, as after a skipped run or an idle fault", CLI_ON_VERDICT},
     {"fail-on-warning", 0, NULL, "Fail if there is a warning", CLI_ON_VERDICT},
     {"list-limits", 0, NULL, "List everything that was tolerated, not checked or excused",
      CLI_ON_OUTPUT},
@@ -151,6 +151,7 @@ static bool fill_run_dir(struct merge *merge) {
     struct cli_kinds kinds = {0};
     json_t *plan = merge->shards.plan;
     json_object_set_new(plan, "shard", json_pack("[ii]", 1, 1));
+    cli_plan_set_requirements(plan, &merge->arguments);
     json_object_set_new(plan, "merged", json_true());
     char *from = cli_text("%s/scenarios", merge->shards.dirs[0].path);
     char *to = cli_text("%s/scenarios", merge->run_dir);
@@ -199,6 +200,7 @@ static int merge_shards(const struct cli *cli, struct merge *merge) {
     merge->selection = names_in(merge->shards.plan);
     for (uint32_t i = 0; i < merge->shards.count; i++) {
         cli_run_dir_add_as_input(merge->shards.dirs[i].path);
+        cli_plan_add_requirements(merge->shards.dirs[i].plan, &merge->arguments);
     }
     if (arguments->out != NULL && !cli_run_dir_may_use(arguments->out, &merge->selection)) {
         return CLI_USAGE;

@@ -53,6 +53,11 @@ static bool has_same_plan(const json_t *plan, const char *run_dir) {
     if (before == NULL) {
         return false;
     }
+    json_object_del(before, CLI_PLAN_REQUIREMENTS);
+    json_t *requirements = json_object_get(plan, CLI_PLAN_REQUIREMENTS);
+    if (requirements != NULL) {
+        json_object_set(before, CLI_PLAN_REQUIREMENTS, requirements);
+    }
     bool same = json_equal(plan, before);
     if (!same) {
         char *difference = cli_plan_difference(plan, before);
@@ -114,7 +119,7 @@ static bool prepare(const struct cli_run_arguments *arguments,
     sweep->pending = planned == NULL ? 0 : cli_planned_count(planned);
     bool good = planned != NULL && cli_ledger_open(ledger, run_dir);
     if (good && arguments->resume && cli_is_run_dir(run_dir)) {
-        good = resume(sweep, plan, ledger, selection);
+        good = resume(sweep, plan, ledger, selection) && cli_plan_write(plan, run_dir);
     } else if (good) {
         good = cli_ledger_begin(ledger, planned, 0) &&
                (arguments->drawer != NULL || cli_run_dir_keep_scenarios(run_dir, selection)) &&

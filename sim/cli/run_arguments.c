@@ -94,7 +94,7 @@ const struct cli_option cli_run_options[] = {
      "--situations`)",
      CLI_ON_WAGGLE},
     {"require-complete", 0, NULL,
-     "Fail if a run was skipped, a step failed, or a fault or exporter was idle", CLI_ON_VERDICT},
+     "Fail if the result is incomplete, as after a skipped run or an idle fault", CLI_ON_VERDICT},
     {"fail-on-warning", 0, NULL, "Fail if there is a warning", CLI_ON_VERDICT},
     CLI_VERBOSE_OPTION,
     {"quiet", 0, NULL, "Do not print progress", CLI_ON_OUTPUT},

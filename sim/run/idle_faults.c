@@ -3,20 +3,21 @@
 
 #include "sim/run/faults/fault.h"
 #include "sim/run/faults/plan.h"
+#include "sim/run/faults/spans.h"
+#include "sim/world/spec/load_end.h"
 
 #include <string.h>
 
-uint64_t sim_fault_effects(struct sim_cluster *c, uint32_t kind) {
-    const struct sim_fault_row *row = sim_fault_row(kind);
-    return row->felt != NULL ? row->felt(c) : sim_fault_plan_counters(c->faults)->effect[kind];
+bool sim_faults_may_be_idle(const struct sim_scenario *scenario) {
+    bool may_be = false;
+    for (uint32_t i = 0; i < scenario->tolerate_count; i++) {
+        may_be = may_be || strcmp(scenario->tolerates[i].invariant, "fault-target") == 0;
+    }
+    return may_be;
 }
 
 static bool needs_effects(const struct sim_cluster *c) {
-    bool is_needed = c->phase == SIM_PHASE_END;
-    for (uint32_t i = 0; i < c->scenario->tolerate_count; i++) {
-        is_needed = is_needed && strcmp(c->scenario->tolerates[i].invariant, "fault-target") != 0;
-    }
-    return is_needed;
+    return c->phase == SIM_PHASE_END && !sim_faults_may_be_idle(c->scenario);
 }
 
 bool sim_nemesis_was_idle(struct sim_cluster *c) {
@@ -50,15 +51,13 @@ bool sim_faults_miss_load(const struct sim_cluster *c, wg_time *ret_first, wg_ti
     const struct sim_scenario *scenario = c->scenario;
     bool are_timed = true;
     *ret_first = scenario->nemesis.on ? scenario->nemesis.from : WG_TIME_NEVER;
-    *ret_load_end = 0;
-    for (uint32_t i = 0; i < scenario->workload_count; i++) {
-        wg_time until = scenario->workloads[i].until;
-        *ret_load_end = until > *ret_load_end ? until : *ret_load_end;
-    }
+    *ret_load_end = sim_load_end(scenario);
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         const struct sim_fault_options *fault = &scenario->faults[i];
         are_timed = are_timed && fault->trigger == SIM_AT;
-        *ret_first = fault->at < *ret_first ? fault->at : *ret_first;
+        if (fault->idle_cluster == 0 && fault->at < *ret_first) {
+            *ret_first = fault->at;
+        }
     }
     return are_timed && *ret_first != WG_TIME_NEVER && *ret_load_end > 0 &&
            *ret_first >= *ret_load_end && needs_effects(c);

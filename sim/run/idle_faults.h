@@ -4,11 +4,10 @@
 
 #include "sim/run/cluster/cluster.h"
 
-/* How often faults of this kind have hit something. */
-uint64_t sim_fault_effects(struct sim_cluster *c, uint32_t kind);
+/* It tolerates `fault-target`, which says that its faults may find nothing to hit. */
+bool sim_faults_may_be_idle(const struct sim_scenario *scenario);
 
-/* These are false for a run that ended early, and if the scenario tolerates `fault-target`, which
- * says that its faults may find nothing to hit. */
+/* These are false for such a scenario, and for a run that ended early. */
 bool sim_nemesis_was_idle(struct sim_cluster *c);
 /* It was injected without any effect, and the scenario lists it or has no fault with an effect. */
 bool sim_fault_was_idle(struct sim_cluster *c, uint32_t kind);

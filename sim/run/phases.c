@@ -25,6 +25,7 @@
 #include "sim/run/faults/active.h"
 #include "sim/run/file_checks.h"
 #include "sim/run/liveness.h"
+#include "sim/run/open_load.h"
 #include "sim/run/operator/operator.h"
 #include "sim/run/overload.h"
 #include "sim/run/sanitizer.h"
@@ -35,6 +36,7 @@
 #include "sim/run/story/log_sizes.h"
 #include "sim/run/story/story.h"
 #include "sim/run/story/usage.h"
+#include "sim/world/spec/load_end.h"
 
 #include <string.h>
 
@@ -165,10 +167,8 @@ static bool warm_up(struct sim_cluster *c) {
 
 static wg_time chaos_end(const struct sim_cluster *c) {
     wg_time end = c->t0 + c->scenario->duration;
-    for (uint32_t i = 0; i < c->scenario->workload_count; i++) {
-        wg_time until = c->t0 + c->scenario->workloads[i].until;
-        end = until > end ? until : end;
-    }
+    wg_time load_end = c->t0 + sim_load_end(c->scenario);
+    end = load_end > end ? load_end : end;
     for (uint32_t i = 0; i < c->scenario->step_count; i++) {
         wg_time at = c->t0 + c->scenario->steps[i].at;
         end = at > end ? at : end;
@@ -235,13 +235,16 @@ static bool chaos(struct sim_cluster *c) {
     sim_operator_start(c);
     sim_fault_plan_on_start(c->faults, c->t0);
     __atomic_store_n(&c->run->black_box->heals_at_ns, chaos_end(c), __ATOMIC_RELAXED);
+    struct sim_open_load load = {0};
     while (c->visited || c->now < chaos_end(c) ||
            (prolongs_chaos(c) && may_still_trigger(c)) ||
-           sim_close_limit_is_pending(c->port, c->now)) {
+           sim_close_limit_is_pending(c->port, c->now) || sim_open_load_continues(&load, c)) {
         if (!run_to_check(c, CHECK_EVERY) || ends_probe_early(c)) {
             return false;
         }
+        sim_open_load_tick(&load, c);
     }
+    c->chaos_ended_at = c->now;
     report_waiting_faults(c);
     return true;
 }

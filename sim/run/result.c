@@ -14,8 +14,10 @@
 #include "sim/storage_checks/storage_checks.h"
 #include "sim/judges/gauges.h"
 #include "sim/judges/models/discards.h"
+#include "sim/run/actions.h"
 #include "sim/run/expectations.h"
 #include "sim/run/faults/active.h"
+#include "sim/run/faults/spans.h"
 #include "sim/run/model_limits.h"
 #include "sim/run/operator/operator.h"
 #include "sim/run/repeats.h"
@@ -705,6 +707,7 @@ void sim_outcome_fill(struct sim_cluster *c, int status, const char *message,
     }
     fill_metrics(c, r);
     sim_operator_end(c, r);
+    sim_actions_fill(c, r);
     uint32_t judged = r->violation_count;
     if (c->until.reached[0] == '\0') {
         sim_expectations_check(c, r);

@@ -9,7 +9,7 @@ static const char *const effect_names[] = {"same", "higher", "lower", "unknown"}
 static const struct sim_words effect_words = {effect_names, SIM_COUNT_OF(effect_names)};
 
 static const char *const switch_names[] = {"false", "true"};
-static const struct sim_words switches = {switch_names, SIM_COUNT_OF(switch_names)};
+const struct sim_words sim_switch_words = {switch_names, SIM_COUNT_OF(switch_names)};
 
 #define EFFECT(figure) offsetof(struct sim_caveat, effects[figure])
 
@@ -27,7 +27,7 @@ static const struct sim_field rows[2 + SIM_CAVEAT_FIGURES] = {
      "The same for the number of duplicates.", "same", NULL, 0},
     {"sink", sim_read_word, EFFECT(SIM_CAVEAT_SINK), 0, 0, false, &effect_words,
      "The same for the growth and steady size of the sinks.", "same", NULL, 0},
-    {"ignored", sim_read_word, offsetof(struct sim_caveat, ignored), 0, 0, false, &switches,
+    {"ignored", sim_read_word, offsetof(struct sim_caveat, ignored), 0, 0, false, &sim_switch_words,
      "The scenario lacks a real setting. If it may make a figure worse, the disks are not called "
      "large enough, or the affected steady size is unknown.",
      "false", NULL, 0},

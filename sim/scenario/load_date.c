@@ -8,6 +8,7 @@
 #include "sim/os/today.h"
 #include "sim/run/faults/fault.h"
 #include "sim/scenario/load_program.h"
+#include "sim/world/spec/load_end.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -81,9 +82,7 @@ static wg_time later(wg_time a, wg_time b) {
 static wg_time planned_length(const struct sim_scenario *scenario) {
     wg_time end = later(scenario->duration, scenario->nemesis.on ? scenario->nemesis.until : 0);
     wg_time jump = 0;
-    for (uint32_t i = 0; i < scenario->workload_count; i++) {
-        end = later(end, scenario->workloads[i].until);
-    }
+    end = later(end, sim_load_end(scenario));
     for (uint32_t i = 0; i < scenario->step_count; i++) {
         end = later(end, scenario->steps[i].at + scenario->steps[i].at_range);
     }

@@ -403,6 +403,9 @@ static const struct sim_field fault_rows[] = {
     {"budget", sim_read_word, FAULT(keeps_budget), 0, 0, false, &budgets,
      "`keep`: like the nemesis, spare a broker that a partition cannot afford to lose.", "exceed",
      NULL, 0},
+    {"idleCluster", sim_read_word, FAULT(idle_cluster), 0, 0, false, &sim_switch_words,
+     "The fault is meant to begin or continue without load, so limits count as met regardless.",
+     "false", NULL, 0},
 };
 SIM_TABLE(sim_fault_keys, fault_rows);
 

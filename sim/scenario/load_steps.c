@@ -69,6 +69,8 @@ static const struct sim_field rows[] = {
      "For `upgrade`: the keys of `exporter` that change, such as `jarPath`, `command`, `path` or "
      "`args` (docs/reference/management.md).",
      NULL, NULL, SIM_SHAPE_ARGS},
+    {"idleCluster", sim_read_word, STEP(idle_cluster), 0, 0, false, &sim_switch_words,
+     "The step is meant to act without load, so limits count as met regardless.", "false", NULL, 0},
     {"request", sim_read_text, STEP(request), 0, 0, false, NULL,
      "A management API request, such as `POST /backups`. A URL or path is read from after its "
      "`/actuator`. Requests about a broker's own partitions go to broker 0.",

@@ -147,8 +147,10 @@ static const struct sim_field workload_rows[] = {
      "0", NULL, 0},
     {"from", sim_read_duration, WORKLOAD(from), 0, NS(30 * DAY), false, NULL,
      "Start time, counted from the end of warm-up.", "0s", NULL, 0},
-    {"until", sim_read_duration, WORKLOAD(until), 1, NS(30 * DAY), true, NULL,
-     "End time, counted from the end of warm-up.", NULL, NULL, 0},
+    {"until", sim_read_duration, WORKLOAD(until), 1, NS(30 * DAY), false, NULL,
+     "End time, counted from the end of warm-up. Without it, the load lasts until the last fault "
+     "or step has ended and the cluster has recovered (docs/reference/workload.md).",
+     NULL, NULL, 0},
     {"failures", sim_read_percent, WORKLOAD(fail_per_million), 0, 1000000, false, NULL,
      "Percentage of jobs that fail without retries; an incident is raised and resolved.", "0%",
      NULL, 0},

@@ -178,6 +178,8 @@ extern const struct sim_table sim_top_keys, sim_cluster_keys, sim_workload_keys,
     sim_exporter_keys, sim_fault_keys, sim_nemesis_keys, sim_tolerate_keys, sim_step_keys, sim_target_keys;
 extern const struct sim_table sim_record_keys;
 extern const struct sim_words sim_contract_words;
+/* `false` and `true`. */
+extern const struct sim_words sim_switch_words;
 /* Keys of an entry of `expect` by its kind, and the names of the kinds. */
 const struct sim_table *sim_expect_keys(uint32_t kind);
 extern const struct sim_words sim_expect_kinds, sim_record_figures;

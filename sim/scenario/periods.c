@@ -3,6 +3,7 @@
 
 #include "reports/moment.h"
 #include "sim/base/units.h"
+#include "sim/world/spec/load_end.h"
 
 #include <fnmatch.h>
 #include <jansson.h>
@@ -84,9 +85,7 @@ wg_time sim_burst_period(const struct sim_scenario *scenario) {
 /* A timer of hours that never ticks in the scenario, such as a daily rollover, does not matter. */
 wg_time sim_longest_period(const struct sim_scenario *scenario) {
     struct search search = {.most = longer(HOUR, scenario->duration), .longest = WG_SECOND};
-    for (uint32_t i = 0; i < scenario->workload_count; i++) {
-        search.most = longer(search.most, scenario->workloads[i].until);
-    }
+    search.most = longer(search.most, sim_load_end(scenario));
     for (uint32_t i = 0; i < scenario->workload_count; i++) {
         consider(&search, scenario->workloads[i].burst_every);
         consider(&search, scenario->workloads[i].quiet_every);

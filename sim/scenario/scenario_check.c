@@ -7,6 +7,7 @@
 #include "sim/scenario/loader.h"
 #include "sim/scenario/search_versions.h"
 #include "sim/world/spec/cluster_request.h"
+#include "sim/world/spec/load_end.h"
 #include "sim/world/spec/step_table.h"
 
 #include <inttypes.h>
@@ -147,10 +148,8 @@ static void check_something_happens(struct sim_loader *loader, const struct sim_
 
 /* When workload, nemesis and `duration` are over. */
 static wg_time natural_end(const struct sim_scenario *scenario) {
-    wg_time end = scenario->duration;
-    for (uint32_t i = 0; i < scenario->workload_count; i++) {
-        end = scenario->workloads[i].until > end ? scenario->workloads[i].until : end;
-    }
+    wg_time end = sim_load_end(scenario);
+    end = scenario->duration > end ? scenario->duration : end;
     if (scenario->nemesis.on && scenario->nemesis.until > end) {
         end = scenario->nemesis.until;
     }
@@ -203,16 +202,38 @@ static void check_answers(struct sim_loader *loader, const struct sim_yaml_node 
     }
 }
 
+/* Open-ended load lasts through every fault and step, so none of them finds the cluster idle. */
+static void check_idle_cluster(struct sim_loader *loader, const struct sim_yaml_node *root,
+                               const char *list, uint32_t index) {
+    const struct sim_yaml_node *entries = sim_find_key(root, list);
+    const struct sim_yaml_node *value =
+        entries == NULL ? NULL : sim_find_key(entries->items[index], "idleCluster");
+    if (value == NULL || !sim_has_open_load(loader->scenario)) {
+        return;
+    }
+    size_t length = sim_path_push_key(loader, list);
+    sim_path_push_index(loader, index);
+    sim_path_push_key(loader, "idleCluster");
+    struct sim_diagnostic *entry = sim_load_error(
+        loader, value, SIM_WG_CONFLICT, "the cluster is never idle, as a workload has no `until`");
+    sim_diagnostic_help(entry, "give every workload an `until`");
+    sim_path_pop(loader, length);
+}
+
 static void check_times(struct sim_loader *loader, const struct sim_yaml_node *root) {
     const struct sim_scenario *scenario = loader->scenario;
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
-        if (scenario->faults[i].trigger == SIM_AT) {
+        if (scenario->faults[i].idle_cluster != 0) {
+            check_idle_cluster(loader, root, "faults", i);
+        } else if (scenario->faults[i].trigger == SIM_AT) {
             warn_late(loader, root, "faults", i,
                       scenario->faults[i].at + scenario->faults[i].at_range);
         }
     }
     for (uint32_t i = 0; i < scenario->step_count; i++) {
-        if (scenario->steps[i].action != SIM_STEP_REQUEST) { /* whoever made it took his time */
+        if (scenario->steps[i].idle_cluster != 0) {
+            check_idle_cluster(loader, root, "steps", i);
+        } else if (scenario->steps[i].action != SIM_STEP_REQUEST) { /* its sender took the time */
             warn_late(loader, root, "steps", i,
                       scenario->steps[i].at + scenario->steps[i].at_range);
         }

@@ -4,6 +4,7 @@
 #include "reports/phrase.h"
 #include "sim/base/limit.h"
 #include "sim/base/scratch_file.h"
+#include "sim/world/spec/load_end.h"
 #include "waggle/codec/process_model.h"
 
 #include <sys/statvfs.h>
@@ -31,8 +32,8 @@
 #define MEMORY_PER_RECORD 1000.0 /* until data is moved to scratch storage */
 #define MEMORY_PER_OPEN_INSTANCE 4000.0
 
-static double instances_of(const struct sim_workload_options *load) {
-    double ns = load->until > load->from ? (double)(load->until - load->from) : 0;
+static double instances_of(const struct sim_workload_options *load, wg_time until) {
+    double ns = until > load->from ? (double)(until - load->from) : 0;
     double ramp_ns = (double)load->ramp < ns ? (double)load->ramp : ns;
     double first = (double)load->rate_per_hour;
     double last = load->ramp > 0 ? first + ((double)load->rate_to_per_hour - first) * ramp_ns /
@@ -83,7 +84,7 @@ struct sim_run_size sim_run_size_of(const struct sim_scenario *scenario) {
     double bytes = 0;
     for (uint32_t i = 0; i < scenario->workload_count; i++) {
         const struct sim_workload_options *load = &scenario->workloads[i];
-        double instances = instances_of(load);
+        double instances = instances_of(load, sim_workload_end(scenario, load));
         size.records += instances * records_per_instance(scenario, load->process);
         bytes += instances * load->variable_bytes;
         if (load->process != SIM_PROCESS_ONE_TASK) {

@@ -1,6 +1,7 @@
 /* Describes a scenario's cluster, load and exporters in one sentence. */
 #include "sim/sweep/setup_sentence.h"
 
+#include "sim/world/spec/load_end.h"
 #include "waggle/zeebe_version.h"
 
 #include <string.h>
@@ -31,7 +32,7 @@ static struct wg_phrase rate_phrase(uint64_t from, uint64_t to) {
     return text;
 }
 
-static struct wg_phrase load_phrase(const struct sim_workload_options *load) {
+static struct wg_phrase load_phrase(const struct sim_workload_options *load, wg_time until) {
     uint64_t last_rate = load->ramp > 0 ? load->rate_to_per_hour : load->rate_per_hour;
     struct wg_phrase parts[3], text = {""};
     uint32_t count = 0;
@@ -50,8 +51,9 @@ static struct wg_phrase load_phrase(const struct sim_workload_options *load) {
     for (uint32_t i = 0; i < count; i++) {
         wg_phrase_add(&text, "%s%s", i == 0 ? "" : " plus ", parts[i].text);
     }
-    wg_phrase_add(&text, "%s for %s", count == 0 ? "no new process instances" : "",
-                  wg_span(load->until > load->from ? load->until - load->from : 0).text);
+    wg_phrase_add(&text, "%s for %s%s", count == 0 ? "no new process instances" : "",
+                  load->until == 0 ? "at least " : "",
+                  wg_span(until > load->from ? until - load->from : 0).text);
     return text;
 }
 
@@ -63,11 +65,11 @@ static void add_loads(struct wg_phrase *text, const struct sim_scenario *scenari
         wg_phrase_add(text, ", under %u workloads", count);
     }
     for (uint32_t i = 0; i < count && count <= LOADS_NAMED; i++) {
+        const struct sim_workload_options *load = &scenario->workloads[i];
         wg_phrase_add(text, "%s%s", i == 0 ? ", at " : " and ",
-                      load_phrase(&scenario->workloads[i]).text);
-        if (scenario->any_moment > 0 && scenario->workloads[i].from == 0) {
-            wg_phrase_add(text, " to %s",
-                          wg_span(scenario->workloads[i].until + scenario->any_moment).text);
+                      load_phrase(load, sim_workload_end(scenario, load)).text);
+        if (scenario->any_moment > 0 && load->from == 0 && load->until != 0) {
+            wg_phrase_add(text, " to %s", wg_span(load->until + scenario->any_moment).text);
         }
     }
 }

@@ -75,6 +75,21 @@ const char *cli_changed_base_file(const json_t *a, const json_t *b) {
     return NULL;
 }
 
+void cli_plan_set_requirements(json_t *plan, const struct cli_run_arguments *arguments) {
+    json_object_del(plan, CLI_PLAN_REQUIREMENTS);
+    if (arguments->require_complete || arguments->fail_on_warning) {
+        json_object_set_new(plan, CLI_PLAN_REQUIREMENTS,
+                            json_pack("{s:b, s:b}", "complete", arguments->require_complete,
+                                      "no_warning", arguments->fail_on_warning));
+    }
+}
+
+void cli_plan_add_requirements(const json_t *plan, struct cli_run_arguments *arguments) {
+    const json_t *own = json_object_get(plan, CLI_PLAN_REQUIREMENTS);
+    arguments->require_complete |= json_is_true(json_object_get(own, "complete"));
+    arguments->fail_on_warning |= json_is_true(json_object_get(own, "no_warning"));
+}
+
 json_t *cli_plan_new(const struct cli_run_arguments *arguments,
                      const struct cli_selection *selection) {
     json_t *scenarios = json_array();
@@ -105,6 +120,7 @@ json_t *cli_plan_new(const struct cli_run_arguments *arguments,
     if (plan == NULL || json_array_size(scenarios) != selection->count) {
         abort();
     }
+    cli_plan_set_requirements(plan, arguments);
     if (selection->variation != NULL) {
         json_t *variation = sim_must(json_copy(selection->variation));
         json_int_t first = 0, last = 0; /* they stay 0 with --seed */

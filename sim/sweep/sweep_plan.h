@@ -24,4 +24,10 @@ char *cli_plan_difference(const json_t *a, const json_t *b);
 /* For two entries of `scenarios`: the name of the first base file that differs, or NULL. */
 const char *cli_changed_base_file(const json_t *a, const json_t *b);
 
+/* The strict options. They change no run, so shards and resumed sweeps may differ in them. */
+#define CLI_PLAN_REQUIREMENTS "requirements"
+void cli_plan_set_requirements(struct json_t *plan, const struct cli_run_arguments *arguments);
+/* Turns on those that the plan has. */
+void cli_plan_add_requirements(const struct json_t *plan, struct cli_run_arguments *arguments);
+
 #endif

@@ -43,7 +43,7 @@ def flat(text):
 class IdleNemesis(Case):
     def test_skipped_kills_are_in_the_headline_and_incomplete(self):
         text = flat(self.run_scenario(LOAD + KILLS + TWO_BROKERS, "--seed", 1))
-        self.assertRegex(text, "PASSED s, seed 1: [^:]*; the nemesis injected no fault ")
+        self.assertRegex(text, "INCOMPLETE s, seed 1: the nemesis injected no fault; ")
         self.assertIn("skipped every broker.kill", text)
         self.run_scenario(LOAD + KILLS + TWO_BROKERS, *COMPLETE, code=1)
 
@@ -65,10 +65,11 @@ class IdleNemesis(Case):
         text = flat(self.run_scenario(LOAD + rare, "--seeds", "1..30", "--require-complete"))
         self.assertRegex(text, r"the nemesis injected no fault in \d+ of 30 runs")
 
-    def test_a_kind_that_is_always_skipped_is_named(self):
+    def test_a_kind_that_is_always_skipped_is_incomplete(self):
         mixed = KILLS.replace("broker.kill: 1", "broker.kill: 1, network.latency: 1")
-        text = flat(self.run_scenario(LOAD + mixed + TWO_BROKERS, *COMPLETE))
-        self.assertIn("not injected broker.kill: drawn by the nemesis", text)
+        text = flat(self.run_scenario(LOAD + mixed + TWO_BROKERS, *COMPLETE, code=1))
+        self.assertIn("the nemesis never injected broker.kill", text)
+        self.assertEqual(text.count("not injected"), 1)
 
     def test_vary_does_not_recommend_it(self):
         options = ("--seed", 1, "--vary", "cluster.replicationFactor=2,3")
@@ -90,7 +91,7 @@ class NothingTested(Case):
         unloaded = "exporters: [{ id: a, type: recorder }]\n"
         for scenario in (filtered + self.KILL, unloaded + self.KILL):
             text = flat(self.run_scenario(scenario, "--seed", 1))
-            self.assertRegex(text, "PASSED s, seed 1: [^:]*; a received no record")
+            self.assertRegex(text, "INCOMPLETE s, seed 1: a received no record")
             self.run_scenario(scenario, *COMPLETE, code=1)
 
     def test_an_idle_exporter_beside_a_busy_one_is_only_named(self):
@@ -111,7 +112,7 @@ class NothingTested(Case):
             "faults: [{ at: 2s, fault: store.away, for: 5s }]\n"
         )
         text = flat(self.run_scenario(scenario, "--seed", 1))
-        self.assertRegex(text, "PASSED s, seed 1: [^:]*; store.away had no effect")
+        self.assertRegex(text, "INCOMPLETE s, seed 1: store.away had no effect")
         self.run_scenario(scenario, *COMPLETE, code=1)
         used = scenario + "steps: [{ at: 3s, do: takeBackup, backup: 1 }]\n"
         self.assertNotIn("store.away had no effect", self.run_scenario(used, "--seed", 1))

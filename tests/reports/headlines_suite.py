@@ -43,7 +43,7 @@ class Headlines(Case):
         self.assertIn("passed (partly simulated)", output)
         headline = words(self.page(self.text("html")).find("h1"))
         self.assertEqual(output.splitlines()[-1], "2 passed, 0 failed, 0 skipped")
-        summary = " ".join(output[output.index("PASSED  ") :].split("\n  not tested")[0].split())
+        summary = " ".join(output[output.index("INCOMPLETE  ") :].split("\n  not test")[0].split())
         for line in (summary, self.text("md").splitlines()[0], headline):
             self.assertIn("1 step was not simulated", line)
         self.assertIn("valid, but 1 step is not simulated", self.waggle("check", "s.yaml"))

@@ -41,6 +41,7 @@ class Example:
     fails: str = ""  # the option under which it fails a command, or "always"
     in_diff: str = ""  # replaces both patterns there
     mark: dict = field(default_factory=dict)  # of the case on a card
+    also_fails: str = ""  # a second option
 
 
 def step(outcome):
@@ -54,6 +55,7 @@ def unchecked(check):
 
 VIOLATION = {"invariant": "sink-loss", "blame": "plugin", "reason": "lost", "message": "marker"}
 UNKNOWN = {"name": "marker", "line": 1, "unit": "count", "value": None, "min": 0, "max": 1}
+LATE = {"kind": "fault", "name": "marker", "number": 1, "acted": True, "load": "none"}
 FAILED = {"verdict": 1, "remedy": "", "failure": "steady sink-loss", "needs": "nothing"}
 COMPLETE = "--require-complete"
 PROVOKED = ("unsimulated_step", "failed_step", "idle_fault", "idle_exporter")
@@ -93,6 +95,13 @@ EXAMPLES = {
         COMPLETE,
     ),
     "spent_budget": Example(unchecked("sink-experiments"), "marker", "out of budget", COMPLETE),
+    "missing_load": Example(
+        {"actions": [LATE], "limits": [UNKNOWN | {"name": "size", "value": 0}]},
+        "marker acted",
+        "marker acted without load|lacked load",
+        COMPLETE,
+        also_fails="--fail-on-warning",
+    ),
     "remark": Example({"caveats": ["marker"]}, "marker", "^PASSED|^UNCHANGED"),
     "warning": Example(unchecked("sink-prediction"), "marker", "1 warning", "--fail-on-warning"),
     "skipped_check": Example(unchecked("record-sequence"), "marker", "1 check was incomplete"),
@@ -157,7 +166,8 @@ class Matrix(Case):
     def check_options(self, example, command, options=STRICT):
         """The exit code and the label agree, and only the right option makes it fail."""
         for given in ((), *((option,) for option in options)):
-            should_fail = example.fails == "always" or example.fails in given
+            is_unmet = example.fails in given or example.also_fails in given
+            should_fail = example.fails == "always" or is_unmet
             self.assertEqual(self.status(*command, *given) != 0, should_fail, given)
             if example.fails in given:
                 self.assertRegex(self.output(*command, *given), f"(?m)^FAILED .*{example.fails}")
@@ -286,6 +296,9 @@ class Matrix(Case):
 
         def check(kind, example):
             self.change_card(example, is_own=False)
+            if kind == "missing_load":  # the case decides how much load it needs
+                self.assertEqual(self.status("merge", "card", "--out", "merged", *STRICT), 0)
+                return
             command, text = self.check_card(kind, example)
             if kind in PROVOKED:
                 self.assertIn("(no action is needed)", plain(text))
@@ -300,6 +313,9 @@ class Matrix(Case):
         def check(kind, example):
             self.change_ledger("sweep", example)
             self.output("merge", "sweep", "--out", "merged")
+            if kind == "missing_load":  # the search decides how much load it needs
+                self.call(SEARCH, "merged", "human", "--fail-on-warning")
+                return
             codes = (int(example.fails == "always"),)
             for name in ("human", "json", "ndjson"):
                 self.has(name, self.call(SEARCH, "merged", name, codes=codes), example.words)

@@ -48,7 +48,7 @@ def commands(text):
 class Summary(Case):
     def fits(self, text, lines):
         self.assertLessEqual(screen_lines(text), lines, text)
-        self.assertRegex(text, r"\A(PASSED|FAILED|ERROR|NOT TESTED)  ")
+        self.assertRegex(text, r"\A(PASSED|INCOMPLETE|FAILED|ERROR|NOT TESTED)  ")
         return " ".join(text.split())
 
     def duplicates(self):
@@ -152,7 +152,8 @@ class Summary(Case):
         for skipped in ([], [not_run | {"violations": []}]):
             edited = json.dumps(results | {"runs": skipped + results["runs"]})
             out = self.call(RENDER, self.write("edited.json", edited), "human")
-            self.assertRegex(self.fits(out, PASS), f"^PASSED .*{wanted}")
+            label = "INCOMPLETE" if skipped else "PASSED"
+            self.assertRegex(self.fits(out, PASS), f"^{label} .*{wanted}")
             self.assertNotIn("nothing lost", out)
 
     def test_a_replay_that_stops_early_says_so_in_its_headline(self):
@@ -163,7 +164,7 @@ class Summary(Case):
     def test_an_unmet_requirement_is_not_called_a_pass(self):
         self.run_scenario(GOOD, "--seeds", 4, "--shard", "1/3", "--out", "part")
         merge = ("merge", "part", "--allow-missing", "--out")
-        self.assertRegex(self.waggle(*merge, "a"), "^PASSED")
+        self.assertRegex(self.waggle(*merge, "a"), "^INCOMPLETE .*2 runs were skipped")
         for option in ("--require-complete", "--require-reached"):
             files = ("--reporter", "md=r.md", "--junit", "r.xml")
             out = self.waggle(*merge, option[2:], option, *files, codes=(1,))

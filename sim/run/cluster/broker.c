@@ -436,6 +436,7 @@ void sim_broker_kill(struct sim_broker *broker, uint32_t how) {
         end_process(broker, how);
     } else if (broker->cluster->restoring) {
         broker->cluster->hooks->restore_dies(broker->cluster, broker->id);
+        broker->cluster->ended[how]++;
     }
     if (how == SIM_END_POWER_LOSS) {
         sim_broker_kill_older(broker, how);

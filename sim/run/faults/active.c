@@ -3,6 +3,7 @@
 #include "sim/exporter_host/outage/outage.h"
 #include "sim/run/cluster/cluster.h"
 #include "sim/run/faults/active.h"
+#include "sim/run/faults/spans.h"
 #include "sim/world/sim_store.h"
 
 #include <string.h>
@@ -179,6 +180,7 @@ static void tell(struct sim_cluster *c, enum sim_fact_kind kind,
 void sim_fault_apply(void *ctx, const struct sim_fault_action *action, wg_time now) {
     struct sim_cluster *c = ctx;
     (void)now;
+    sim_fault_span_begin(c, action);
     tell(c, SIM_FACT_FAULT_BEGIN, action);
     struct sim_active_fault *fault = active_add(c, action);
     if (fault->row->begin != NULL) {
@@ -202,6 +204,7 @@ static void start_again(struct sim_cluster *c, struct sim_broker *broker) {
 void sim_fault_heal(void *ctx, const struct sim_fault_action *action, wg_time now) {
     struct sim_cluster *c = ctx;
     (void)now;
+    sim_fault_span_end(c, action);
     tell(c, SIM_FACT_FAULT_END, action);
     struct sim_active_fault fault = active_take(c, action->number);
     if (fault.row->end != NULL) {

@@ -7,6 +7,7 @@
 #include "sim/run/faults/delay_points.h"
 #include "sim/run/faults/fault.h"
 #include "sim/run/faults/plan.h"
+#include "sim/run/faults/spans.h"
 
 /* What the plan knows about one fault of the scenario. */
 struct fault_state {
@@ -17,6 +18,7 @@ struct fault_state {
     wg_node_id event_node;    /* where, WG_NODE_NONE = no event */
     wg_time due;              /* when it begins, once triggered */
     bool fired;
+    struct sim_fault_span span;
 };
 
 struct sim_fault_plan {
@@ -42,6 +44,7 @@ struct sim_fault_plan {
     wg_time delay_ends; /* of the last stall */
     wg_time undelayed_until[WG_ACTOR_COUNT][SIM_DELAY_SITES];
     struct sim_fault_counters counters;
+    wg_time last_end; /* of any fault; 0 = none has ended */
 };
 
 /* Where and by whom a fault is set off: what its selector may refer to. */

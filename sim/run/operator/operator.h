@@ -43,6 +43,8 @@ void sim_operator_look_at_change(struct sim_cluster *c);
 
 /* A step with `waitFor`. At most one waits at a time, so that steps keep their order. */
 bool sim_operator_has_waiting_step(const struct sim_cluster *c);
+/* Whether one waits, or its backup, restore, upgrade or change is not complete yet. */
+bool sim_operator_has_pending_step(const struct sim_cluster *c);
 bool sim_operator_awaits(const struct sim_cluster *c, uint32_t event);
 /* Performs that step now, if there is one. */
 void sim_operator_stop_waiting(struct sim_cluster *c);
@@ -85,6 +87,8 @@ struct sim_schedule_counters {
     uint64_t deleted; /* old backups */
 };
 struct sim_schedule_counters sim_schedule_counters(const struct sim_cluster *c);
+/* When the first scheduled backup that became complete was begun; WG_TIME_NEVER if none did. */
+wg_time sim_schedule_first_complete(struct sim_cluster *c);
 
 /* While a backup is restored no broker runs (c->restoring), but on each machine a process that
  * fills its disk. SIM_ITEM_RESTORE: an answer of the store has come, or its job is over. */

@@ -19,6 +19,9 @@ enum errand { BACKUP_DUE, ASK, LOOK };
 struct sim_schedule {
     int64_t id;     /* that is asked for, 0 = none */
     int64_t newest; /* when old ones were deleted last */
+    int64_t first_id; /* of the backups that it has begun; 0 = none */
+    wg_time begun_at; /* of the latest, until one is known to be complete */
+    bool has_complete;
     struct sim_schedule_counters counters;
 };
 
@@ -26,6 +29,20 @@ struct sim_schedule *sim_schedule_new(void) { return sim_must_zeros(sizeof(struc
 
 struct sim_schedule_counters sim_schedule_counters(const struct sim_cluster *c) {
     return c->operator->schedule->counters;
+}
+
+wg_time sim_schedule_first_complete(struct sim_cluster *c) {
+    struct sim_schedule *schedule = c->operator->schedule;
+    if (schedule->first_id != 0 && !schedule->has_complete) {
+        struct sim_points points = sim_points_look(c);
+        for (uint32_t i = 0; i < points.count; i++) {
+            const struct sim_point *point = &points.list[i];
+            schedule->has_complete |=
+                point->id >= schedule->first_id && point->completed == point->partitions;
+        }
+        free(points.list);
+    }
+    return schedule->has_complete ? schedule->begun_at : WG_TIME_NEVER;
 }
 
 static void push(struct sim_cluster *c, wg_time after, enum errand errand) {
@@ -69,7 +86,10 @@ static void is_due(struct sim_cluster *c) {
 static void take_answered(struct sim_cluster *c, int64_t id, uint32_t status, int64_t latest) {
     struct sim_schedule *schedule = c->operator->schedule;
     if (status == 202 || (status == 409 && latest == id)) { /* begun by an earlier call of ours */
-        schedule->counters.begun++;
+        if (sim_schedule_first_complete(c) == WG_TIME_NEVER) {
+            schedule->begun_at = c->now;
+        }
+        schedule->first_id = schedule->counters.begun++ == 0 ? id : schedule->first_id;
         schedule->id = 0;
     } else if (status == 409) {
         schedule->counters.refused++;

@@ -60,6 +60,16 @@ void sim_step_note_end(struct sim_cluster *c, uint32_t step) {
     }
 }
 
+bool sim_operator_has_pending_step(const struct sim_cluster *c) {
+    char reason[200];
+    bool is_pending = sim_operator_has_waiting_step(c) || c->restoring || sim_is_purging(c) ||
+                      sim_upgrade_waits(c, reason, sizeof reason);
+    for (uint32_t step = 0; step < c->operator->step_times.count && !is_pending; step++) {
+        is_pending = time_of(c, step)->is_pending;
+    }
+    return is_pending;
+}
+
 /* --- every second ----------------------------------------------------------------------------- */
 
 static void note_complete_backups(struct sim_cluster *c) {

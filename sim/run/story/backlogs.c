@@ -76,6 +76,15 @@ static struct stream *stream_of(const struct sim_backlogs *backlogs, uint32_t e,
     return &backlogs->streams[(size_t)e * backlogs->c->partition_count + p - 1];
 }
 
+uint64_t sim_backlogs_records_late(const struct sim_backlogs *backlogs) {
+    uint64_t records = 0;
+    for (size_t i = 0;
+         i < (size_t)backlogs->c->scenario->exporter_count * backlogs->c->partition_count; i++) {
+        records += backlogs->streams[i].late_ticks > 0 ? (uint64_t)backlogs->streams[i].behind : 0;
+    }
+    return records;
+}
+
 /* Positions in the sink move by whole bulks, so the rate is taken from the director's reading. */
 static void measure_rate(struct stream *stream, const struct wg_node *leader, wg_partition_id p,
                          uint32_t e, wg_position committed_before) {

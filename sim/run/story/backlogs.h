@@ -20,6 +20,8 @@ void sim_backlogs_free(struct sim_backlogs *backlogs);
 /* FAULT_END and ADMIN, which may end an outage. */
 void sim_backlogs_fact(struct sim_backlogs *backlogs, const struct sim_fact *fact);
 void sim_backlogs_tick(struct sim_backlogs *backlogs);
+/* By how many records the exporters that are late are behind, in total. */
+uint64_t sim_backlogs_records_late(const struct sim_backlogs *backlogs);
 /* Of each exporter the backlog that it still has, or else its longest. */
 void sim_backlogs_fill(const struct sim_backlogs *backlogs, struct wg_usage *usage);
 

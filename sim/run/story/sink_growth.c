@@ -4,6 +4,7 @@
 #include "sim/judges/gauges.h"
 #include "sim/run/cluster/cluster.h"
 #include "sim/sinks/services/meter.h"
+#include "sim/world/spec/load_end.h"
 
 #include <stdlib.h>
 
@@ -38,8 +39,8 @@ struct sim_sink_growth *sim_sink_growth_new(const struct sim_cluster *c) {
     for (uint32_t i = 0; i < scenario->workload_count; i++) {
         const struct sim_workload_options *load = &scenario->workloads[i];
         growth->from = i == 0 || load->from < growth->from ? load->from : growth->from;
-        growth->until = load->until > growth->until ? load->until : growth->until;
     }
+    growth->until = sim_load_end(scenario);
     growth->from += WG_SECOND;
     growth->stage = growth->until - growth->from < SHORTEST_WINDOW ? CLOSED : BEFORE_LOAD;
     growth->start.committed = sim_must_zeros(c->partition_count * sizeof(wg_position));

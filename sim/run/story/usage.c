@@ -198,6 +198,10 @@ void sim_usage_tick(struct sim_usage *usage) {
     sim_sink_growth_tick(usage->growth);
 }
 
+uint64_t sim_usage_records_late(const struct sim_usage *usage) {
+    return sim_backlogs_records_late(usage->backlogs);
+}
+
 static struct wg_full_time since_start(struct wg_full_time full, wg_time t0) {
     full.from_ns -= t0;
     full.until_ns -= t0;

@@ -22,6 +22,8 @@ void sim_usage_tick(struct sim_usage *usage);
 const struct wg_broker_usage *sim_usage_of_broker(const struct sim_usage *usage, wg_node_id node);
 /* Requests that were rejected for lack of capacity between the last two ticks. */
 uint64_t sim_usage_just_rejected(const struct sim_usage *usage);
+/* As sim_backlogs_records_late. */
+uint64_t sim_usage_records_late(const struct sim_usage *usage);
 /* Once, at the end of the scenario. The caller owns the result. */
 struct wg_usage *sim_usage_take(struct sim_usage *usage);
 /* At the end of the run: adds the final sizes, and the growth of sinks. */

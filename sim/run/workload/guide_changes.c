@@ -27,7 +27,7 @@ void guide_choose_changes(struct sim_workload *w, struct thing *root, wg_time no
     for (uint32_t i = 0; w->guide->has_changes && i < w->generator_count && !w->trickle; i++) {
         const struct sim_workload_options *o = w->generators[i].options;
         if (o->process == w->processes[root->process].number && now >= w->t0 + o->from &&
-            now < w->t0 + o->until) {
+            !workload_has_ended(w, o, now)) {
             root->migration.is_wanted = sim_chance(stream, SITE_CHOSEN, o->migration_per_million);
             root->modification.is_wanted =
                 sim_chance(stream, SITE_CHOSEN, o->modification_per_million);

@@ -107,6 +107,8 @@ void sim_workload_describe_pending(const struct sim_workload *w, wg_time now, ch
 /* Workers have long been told that there is no job, and ask on only in case a timer brings one
  * or a deployment is still being distributed. */
 bool sim_workload_lingers(const struct sim_workload *w, wg_time now);
+/* Whether a client asked for an instance before the trickle, or timers start the instances. */
+bool sim_workload_has_run(const struct sim_workload *w);
 struct sim_workload_counters sim_workload_counters(const struct sim_workload *w);
 
 #endif

@@ -61,6 +61,7 @@ static bool create_on_next(struct sim_workload *w, uint32_t process, uint32_t va
     for (uint32_t tries = 0; tries < w->partitions; tries++) {
         wg_partition_id p = w->next_partition++ % w->partitions + 1;
         if (w->clients[p].deployed) {
+            w->has_asked = w->has_asked || !w->trickle;
             return workload_send_create(w, p, process, variable_bytes, order, now);
         }
     }
@@ -168,7 +169,7 @@ static void trickle(struct sim_workload *w, wg_time now) {
 
 /* Whether that generator still makes orders. */
 static bool is_over(const struct sim_workload *w, const struct generator *g, wg_time now) {
-    return w->quiesced || w->trickle || now >= w->t0 + g->options->until;
+    return w->quiesced || w->trickle || workload_has_ended(w, g->options, now);
 }
 
 void workload_generator_timer(struct sim_workload *w, uint32_t i, wg_time now) {
@@ -289,6 +290,15 @@ void workload_clients_start(struct sim_workload *w, wg_time now) {
         wg_time wait = sim_between(&w->arrivals, SITE_CLIENT_START, 0, o->think);
         client_at(w, i, now + o->from + 1 + wait);
     }
+}
+
+bool sim_workload_has_run(const struct sim_workload *w) {
+    bool needs_no_client = false;
+    for (uint32_t i = 0; i < w->generator_count; i++) {
+        const struct sim_workload_options *o = w->generators[i].options;
+        needs_no_client |= o->rate_per_hour == 0 && o->burst_size == 0 && o->clients == 0;
+    }
+    return w->has_asked || needs_no_client;
 }
 
 /* What a generator asks for per hour, roughly: a client's request is answered in some 20 ms. */

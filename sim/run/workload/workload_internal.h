@@ -206,6 +206,7 @@ struct sim_workload {
     struct sim_workload_ports ports;
     struct generator *generators;
     uint32_t generator_count;
+    bool has_asked; /* a generator has asked for an instance */
     struct looper *loopers;
     uint32_t looper_count;
     struct order *orders;
@@ -432,6 +433,11 @@ static inline bool workload_is_of_job(enum request_purpose purpose) {
 }
 /* Whatever is being done with jobs ends. */
 void workload_jobs_forget(struct sim_workload *w);
+/* Whether its `until` has passed. Open-ended load lasts until the trickle replaces it. */
+static inline bool workload_has_ended(const struct sim_workload *w,
+                                      const struct sim_workload_options *options, wg_time now) {
+    return options->until != 0 && now >= w->t0 + options->until;
+}
 /* That of the first generator that is at work. */
 const struct sim_workload_options *workload_options_now(const struct sim_workload *w, wg_time now);
 /* Something to be sent at that time and until it is answered. Returns its slot. */

@@ -43,7 +43,7 @@ const struct sim_workload_options *workload_options_now(const struct sim_workloa
     static const struct sim_workload_options none = {0};
     for (uint32_t i = 0; i < w->generator_count && !w->trickle; i++) {
         const struct sim_workload_options *options = w->generators[i].options;
-        if (now >= w->t0 + options->from && now < w->t0 + options->until) {
+        if (now >= w->t0 + options->from && !workload_has_ended(w, options, now)) {
             return options;
         }
     }

@@ -74,7 +74,7 @@ static uint32_t share_now(const struct sim_workload *w, wg_time now) {
     uint32_t share = 0;
     for (uint32_t i = 0; i < w->generator_count && !w->trickle; i++) {
         const struct sim_workload_options *o = w->generators[i].options;
-        bool works = now >= w->t0 + o->from && now < w->t0 + o->until;
+        bool works = now >= w->t0 + o->from && !workload_has_ended(w, o, now);
         share = works && o->mistake_per_million > share ? o->mistake_per_million : share;
     }
     return share;

@@ -27,7 +27,8 @@ void workload_versions_start(struct sim_workload *w, wg_time now) {
 }
 
 static bool is_over(const struct sim_workload *w, uint32_t generator, wg_time now) {
-    return w->trickle || w->quiesced || now >= w->t0 + w->generators[generator].options->until;
+    return w->trickle || w->quiesced ||
+           workload_has_ended(w, w->generators[generator].options, now);
 }
 
 static bool send_deletion(struct sim_workload *w, uint32_t generator, wg_time now) {

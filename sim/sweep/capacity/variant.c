@@ -9,6 +9,7 @@
 #include "sim/scenario/scenario_dump.h"
 #include "sim/scenario/setting_names.h"
 #include "sim/sweep/run_dir.h"
+#include "sim/world/spec/load_end.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -27,7 +28,7 @@ static uint64_t highest_rate(const struct sim_workload_options *workload) {
 }
 
 static bool is_active(const struct sim_workload_options *workload, wg_time at) {
-    return workload->from <= at && at < workload->until;
+    return workload->from <= at && (workload->until == 0 || at < workload->until);
 }
 
 /* A client that waits for its responses counts as one instance a second. */
@@ -183,13 +184,7 @@ wg_time capacity_outage_of(const struct sim_scenario *scenario) {
     return longest;
 }
 
-wg_time capacity_load_end(const struct sim_scenario *scenario) {
-    wg_time end = 0;
-    for (uint32_t i = 0; i < scenario->workload_count; i++) {
-        end = scenario->workloads[i].until > end ? scenario->workloads[i].until : end;
-    }
-    return end;
-}
+wg_time capacity_load_end(const struct sim_scenario *scenario) { return sim_load_end(scenario); }
 
 static bool sets_disk_size(const char *overrides) {
     bool found = false;

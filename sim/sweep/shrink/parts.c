@@ -80,7 +80,7 @@ void shrink_named(struct shrink_search *search, const char *list, const char *ke
 /* Without one of these there would be more, not less: more brokers, more that is hit, for longer,
  * beyond the budget, or at another address. With another version the same invariant could fail for
  * another reason. */
-static bool must_stay(const char *key) {
+static bool must_stay(const struct shrink_node *parent, const char *key) {
     static const char *const keys[] = {"brokers",  "replicationFactor", "target", "between",
                                        "exporter", "service",           "for",    "budget",
                                        "url",      "version"};
@@ -89,12 +89,12 @@ static bool must_stay(const char *key) {
             return true;
         }
     }
-    return false;
+    return strcmp(key, "until") == 0 && shrink_child(parent, "process") != NULL;
 }
 
 static void drop_keys(struct shrink_search *search, struct shrink_node *node) {
     SHRINK_EACH(child, node) {
-        if (child->key != NULL && must_stay(child->key)) {
+        if (child->key != NULL && must_stay(node, child->key)) {
             continue;
         }
         if (child->key != NULL) {

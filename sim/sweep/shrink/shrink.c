@@ -3,6 +3,7 @@
  * fails any more. The best candidate has always been seen to fail in the way of the first run. */
 #include "sim/sweep/shrink/shrink.h"
 
+#include "reports/verdict/actions.h"
 #include "sim/base/memory.h"
 #include "sim/run/faults/fault.h"
 #include "reports/findings/failure.h"
@@ -93,8 +94,19 @@ static bool begin_without_nemesis(struct shrink_search *search, struct sim_scena
     return good;
 }
 
+/* Only load with an end can be shortened. */
+static void end_open_load(struct sim_scenario *scenario, const struct wg_run_result *failed) {
+    const struct wg_action *load = wg_action_find(failed, WG_ACTION_WORKLOAD);
+    for (uint32_t i = 0; load != NULL && i < scenario->workload_count; i++) {
+        if (scenario->workloads[i].until == 0) {
+            scenario->workloads[i].until = load->at_ns + load->for_ns;
+        }
+    }
+}
+
 static bool begin(struct shrink_search *search, const struct shrink_input *input) {
     struct sim_scenario scenario = sim_fixed_copy(input->scenario, input->failed->seed);
+    end_open_load(&scenario, input->failed);
     choose_expectations(&scenario, wg_failure_cause(input->failed));
     bool good = (scenario.nemesis.on && begin_without_nemesis(search, scenario, input)) ||
                 shrink_begin(search, &scenario);

@@ -129,7 +129,7 @@ struct sim_workload_options {
     wg_time think;            /* ... and that long until its next instance */
     wg_time timeout;          /* of a request for an instance; 0 = the clients' default */
     uint32_t retries;         /* of such a request, after an error or none at all */
-    wg_time from, until;
+    wg_time from, until;      /* `until` is 0 if the load is open-ended (load_end.h) */
     uint32_t fail_per_million; /* of jobs: fail with no retries, then incident, resolve, complete */
     wg_time retry_backoff;     /* 0 = as above; else they fail with one retry and this back-off */
     uint32_t variable_bytes;   /* size of an initial variable, 0 = none */
@@ -334,6 +334,7 @@ struct sim_fault_options {
     uint32_t service;     /* of faults of services: index + 1, 0 = all */
     uint32_t times;       /* it hits at most so many operations; 0 = no limit */
     uint32_t keeps_budget; /* not 0: left out where the nemesis would leave it out */
+    uint32_t idle_cluster; /* not 0: it is meant to act without load */
     uint32_t line;        /* in the file, for messages */
 };
 
@@ -414,6 +415,7 @@ struct sim_step_options {
     uint32_t version;             /* of an upgrade: enum wg_zeebe_version; 0 = it stays */
     struct sim_exporter_options *build; /* of an upgrade: `exporter` from then on, or NULL */
     char *request, *body;         /* of a request: "POST /backups"; NULL = without a body */
+    uint32_t idle_cluster;        /* as for a fault */
     uint32_t line;
 };
 

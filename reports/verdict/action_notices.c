@@ -1,0 +1,396 @@
+/* Turns missing evidence about faults, steps, backups and load into notices (action_notices.h). */
+#include "reports/verdict/action_notices.h"
+
+#include "reports/verdict/actions.h"
+#include "reports/verdict/limits.h"
+#include "reports/verdict/run_notices.h"
+
+#include <string.h>
+
+#define SKIPPED_TOPIC "fault.skipped."
+#define MISSING_LOADS_NAMED 3u
+#define BURST_REMEDY "use `--any-moment` with more seeds, or a time just after a burst"
+
+/* One action in all runs that have it. */
+struct tally {
+    const struct wg_run_result *run; /* the first in which it acted, or else the first */
+    const struct wg_action *action;  /* of that run */
+    uint32_t runs, acted, skipped;
+    uint32_t loaded;       /* acted, and had the load that was asked for */
+    uint32_t missed_bursts;
+    bool had_some_load;
+};
+
+static const struct wg_run_result *first_with_actions(const struct wg_report *part) {
+    for (uint32_t i = 0; i < part->run_count; i++) {
+        if (part->runs[i].action_count > 0) {
+            return &part->runs[i];
+        }
+    }
+    return NULL;
+}
+
+bool wg_has_actions(const struct wg_report *part) { return first_with_actions(part) != NULL; }
+
+/* It has the same index in every run, unless a step has failed. */
+static const struct wg_action *same_in(const struct wg_run_result *run,
+                                       const struct wg_action *action, uint32_t index) {
+    for (uint32_t i = 0; i < run->action_count; i++) {
+        const struct wg_action *own = &run->actions[(index + i) % run->action_count];
+        if (own->kind == action->kind && own->number == action->number &&
+            strcmp(own->name, action->name) == 0) {
+            return own;
+        }
+    }
+    return NULL;
+}
+
+static struct tally tally_of(const struct wg_report *part, const struct wg_run_result *first,
+                             uint32_t index, enum wg_load needed) {
+    struct tally tally = {.action = &first->actions[index], .run = first};
+    for (uint32_t i = 0; i < part->run_count; i++) {
+        const struct wg_action *own = same_in(&part->runs[i], tally.action, index);
+        if (own != NULL) {
+            if (own->acted && tally.acted == 0) {
+                tally.action = own;
+                tally.run = &part->runs[i];
+            }
+            tally.runs++;
+            tally.acted += own->acted;
+            tally.skipped += own->was_skipped;
+            tally.loaded += own->acted && (own->load == WG_LOAD_NOT_NEEDED || own->load >= needed);
+            tally.missed_bursts += own->missed_bursts;
+            tally.had_some_load = tally.had_some_load || own->load >= WG_LOAD_PARTIAL;
+        }
+    }
+    return tally;
+}
+
+/* --- names ------------------------------------------------------------------------------------ */
+
+/* Of the faults of its kind, how many have a number up to `last`. */
+static uint32_t faults_like(const struct wg_run_result *run, const struct wg_action *fault,
+                            uint32_t last) {
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < run->action_count; i++) {
+        const struct wg_action *own = &run->actions[i];
+        count += own->kind == WG_ACTION_FAULT && own->number <= last &&
+                 strcmp(own->name, fault->name) == 0;
+    }
+    return count;
+}
+
+/* The first of a kind has the topic that older results get from their counters. */
+static struct wg_phrase topic_of_fault(const struct wg_run_result *run, const char *prefix,
+                                       const struct wg_action *fault) {
+    uint32_t place = faults_like(run, fault, fault->number);
+    return place <= 1 ? wg_phrase("%s%s", prefix, fault->name)
+                      : wg_phrase("%s%s %u", prefix, fault->name, place);
+}
+
+static struct wg_phrase name_of(const struct wg_run_result *run, const struct wg_action *action) {
+    if (action->kind == WG_ACTION_STEP) {
+        return wg_phrase("step %u (%.60s)", action->number, action->name);
+    }
+    if (action->kind == WG_ACTION_NEMESIS) {
+        return wg_phrase("the nemesis");
+    }
+    return faults_like(run, action, UINT32_MAX) > 1
+               ? wg_phrase("fault %u (%s)", action->number, action->name)
+               : wg_phrase("%s", action->name);
+}
+
+static struct wg_phrase share_of(uint32_t some, uint32_t runs) {
+    return wg_phrase("in %s of %s", wg_count(some).text, wg_counted(runs, "run").text);
+}
+
+/* --- actions that did nothing ----------------------------------------------------------------- */
+
+/* The row says what is missing, and ends with the remedy. */
+static void add_gap(struct wg_notices *notices, struct wg_notice notice, const char *detail) {
+    struct wg_phrase text = wg_phrase("%s; %s", detail, notice.remedy);
+    notice.text = text.text;
+    wg_notices_add(notices, notice);
+}
+
+static void add_idle_fault(struct wg_notices *notices, const struct wg_run_result *run,
+                           struct tally tally) {
+    bool is_skipped = tally.skipped == tally.runs;
+    struct wg_phrase name = name_of(run, tally.action);
+    struct wg_phrase topic =
+        topic_of_fault(run, is_skipped ? SKIPPED_TOPIC : WG_IDLE_FAULT_COUNTERS, tally.action);
+    struct wg_phrase brief =
+        tally.acted > 0 ? wg_phrase("%s hit %s", name.text, share_of(tally.acted, tally.runs).text)
+                        : wg_phrase("%s %s", name.text,
+                                    is_skipped ? "was never injected" : "had no effect");
+    struct wg_notice notice = {.kind = WG_NOTICE_IDLE_FAULT,
+                               .topic = topic.text,
+                               .label = is_skipped ? NULL : "no effect",
+                               .brief = brief.text,
+                               .runs = tally.runs - tally.acted};
+    if (tally.acted > 0) {
+        struct wg_phrase text = wg_phrase("%s, and had no effect in the others", brief.text);
+        notice.effect = WG_EFFECT_HEADLINE;
+        notice.text = text.text;
+        wg_notices_add(notices, notice);
+    } else if (is_skipped) {
+        notice.remedy = "check its trigger, target and `budget`";
+        add_gap(notices, notice, brief.text);
+    } else {
+        notice.remedy = wg_idle_fault_remedy(tally.action->name);
+        add_gap(notices, notice, wg_phrase("%s hit nothing", name.text).text);
+    }
+}
+
+/* Runs in which it injected nothing already have a notice, with the reason. */
+static void add_idle_nemesis(struct wg_notices *notices, struct tally tally) {
+    const char *brief = "the faults of the nemesis had no effect";
+    if (tally.acted == 0 && tally.skipped < tally.runs) {
+        add_gap(notices,
+                (struct wg_notice){.kind = WG_NOTICE_IDLE_FAULT,
+                                   .topic = WG_NEMESIS_TOPIC,
+                                   .label = "no effect",
+                                   .brief = brief,
+                                   .remedy = "give weights to faults whose targets are in use",
+                                   .runs = tally.runs - tally.skipped},
+                brief);
+    }
+}
+
+static void add_barred_fault(struct wg_notices *notices, struct tally tally) {
+    const struct wg_notice *whole =
+        wg_notices_find(notices, WG_NOTICE_IDLE_FAULT, WG_NEMESIS_TOPIC);
+    if (whole != NULL && whole->runs >= tally.runs) {
+        return;
+    }
+    const char *name = tally.action->name;
+    struct wg_phrase topic = wg_phrase(WG_NEMESIS_TOPIC " %s", name);
+    struct wg_phrase brief = wg_phrase("the nemesis never injected %s", name);
+    add_gap(notices,
+            (struct wg_notice){.kind = WG_NOTICE_IDLE_FAULT,
+                               .topic = topic.text,
+                               .brief = brief.text,
+                               .remedy = "add replicas, set `budget: exceed`, or remove its weight",
+                               .runs = tally.runs},
+            wg_phrase("%s: no partition can spare a replica for it", name).text);
+}
+
+/* A period that is longer than the run is a setting of the cluster, and asks for no backup. */
+static void add_idle_backups(struct wg_notices *notices, struct tally tally) {
+    struct wg_notice notice = {.kind = WG_NOTICE_IDLE_FAULT,
+                               .topic = "scheduled backups",
+                               .label = "backups",
+                               .brief = "no scheduled backup completed under load",
+                               .remedy = "let the store work for a whole `cluster.backup.every`",
+                               .runs = tally.runs};
+    if (tally.skipped == tally.runs) {
+        notice.kind = WG_NOTICE_REMARK;
+        notice.brief = "no scheduled backup was due";
+        notice.remedy = "lower `cluster.backup.every` to test them";
+    }
+    add_gap(notices, notice, notice.brief);
+}
+
+static void add_idle_workload(struct wg_notices *notices, struct tally tally) {
+    const char *brief = "the workload created no instance";
+    add_gap(notices,
+            (struct wg_notice){.kind = WG_NOTICE_MISSING_LOAD,
+                               .topic = "workload",
+                               .brief = brief,
+                               .remedy = "raise its rate, or let it last longer",
+                               .runs = tally.runs},
+            brief);
+}
+
+void wg_notices_add_idle_actions(struct wg_notices *notices, const struct wg_report *part) {
+    const struct wg_run_result *run = first_with_actions(part);
+    for (uint32_t i = 0; run != NULL && i < run->action_count; i++) {
+        struct tally tally = tally_of(part, run, i, WG_LOAD_NONE);
+        enum wg_action_kind kind = tally.action->kind;
+        if (tally.action->is_optional || tally.acted == tally.runs) {
+            continue;
+        }
+        if (kind == WG_ACTION_FAULT) {
+            add_idle_fault(notices, run, tally);
+        } else if (kind == WG_ACTION_NEMESIS) {
+            add_idle_nemesis(notices, tally);
+        } else if (tally.acted == 0 && kind == WG_ACTION_DRAWN_FAULT) {
+            add_barred_fault(notices, tally);
+        } else if (tally.acted == 0 && kind == WG_ACTION_BACKUPS) {
+            add_idle_backups(notices, tally);
+        } else if (tally.acted == 0 && kind == WG_ACTION_WORKLOAD) {
+            add_idle_workload(notices, tally);
+        }
+    }
+}
+
+static bool has_hit(const struct wg_run_result *run, const char *topic) {
+    for (uint32_t i = 0; i < run->action_count; i++) {
+        const struct wg_action *own = &run->actions[i];
+        if (own->kind == WG_ACTION_FAULT && own->acted &&
+            strcmp(topic_of_fault(run, WG_IDLE_FAULT_COUNTERS, own).text, topic) == 0) {
+            return true;
+        }
+    }
+    struct wg_phrase effects = wg_phrase("fault.effect.%s", topic + strlen(WG_IDLE_FAULT_COUNTERS));
+    for (uint32_t i = 0; run->action_count == 0 && i < run->counter_count; i++) {
+        if (run->counters[i].value > 0 && strcmp(run->counters[i].name, effects.text) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool wg_fault_hit_elsewhere(const struct wg_notice *notice, const struct wg_report *other) {
+    bool is_listed = notice->kind == WG_NOTICE_IDLE_FAULT &&
+                     strncmp(notice->topic, WG_IDLE_FAULT_COUNTERS,
+                             strlen(WG_IDLE_FAULT_COUNTERS)) == 0;
+    for (uint32_t i = 0; is_listed && i < other->run_count; i++) {
+        if (has_hit(&other->runs[i], notice->topic)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* --- limits without load ---------------------------------------------------------------------- */
+
+/* These figures are decided at the moment of a fault. All others can grow while it lasts. */
+static bool is_decided_at_once(const struct wg_limit *limit) {
+    static const char *const beginnings[] = {
+        "delivered again", "stored twice",  "duplicates per", "lost",
+        "discarded",       "out of order",  "split instances", "time without leader"};
+    for (size_t i = 0; i < sizeof beginnings / sizeof *beginnings; i++) {
+        if (strncmp(limit->name, beginnings[i], strlen(beginnings[i])) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The limit that needs the most load, or NULL. Missing load can only help to stay below a
+ * maximum, and a broken limit needs no more evidence. */
+static const struct wg_limit *neediest_limit(const struct wg_run_result *run) {
+    const struct wg_limit *found = NULL;
+    for (uint32_t i = 0; i < run->limit_count; i++) {
+        const struct wg_limit *own = &run->limits[i];
+        if (!own->counts_events && own->max != WG_NO_MAXIMUM && wg_limit_held(own) &&
+            (found == NULL || (is_decided_at_once(found) && !is_decided_at_once(own)))) {
+            found = own;
+        }
+    }
+    return found;
+}
+
+static bool needs_load(const struct wg_action *action) {
+    return !action->is_optional && action->load != WG_LOAD_NOT_NEEDED;
+}
+
+static bool has_missed_all_bursts(const struct wg_report *part) {
+    bool has_missed = false;
+    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+        for (uint32_t i = 0; i < run->action_count; i++) {
+            const struct wg_action *own = &run->actions[i];
+            if (needs_load(own) && !own->missed_bursts && own->load != WG_LOAD_NONE) {
+                return false;
+            }
+            has_missed = has_missed || (needs_load(own) && own->missed_bursts);
+        }
+    }
+    return has_missed;
+}
+
+static bool outlasts(const struct wg_action *action, const struct wg_action *load) {
+    return action->at_ns + action->for_ns > load->at_ns + load->for_ns;
+}
+
+static struct wg_phrase describe_times(const struct wg_run_result *run,
+                                       const struct wg_action *action) {
+    const struct wg_action *load = wg_action_find(run, WG_ACTION_WORKLOAD);
+    struct wg_phrase text =
+        action->for_ns < INT64_C(1000000000)
+            ? wg_phrase("%s acted at %s", name_of(run, action).text, wg_span(action->at_ns).text)
+            : wg_phrase("%s lasted from %s to %s", name_of(run, action).text,
+                        wg_span(action->at_ns).text, wg_span(action->at_ns + action->for_ns).text);
+    if (load == NULL) {
+        wg_phrase_add(&text, ", and there is no workload");
+    } else if (action->missed_bursts) {
+        wg_phrase_add(&text, ", between two bursts");
+    } else if (outlasts(action, load)) {
+        wg_phrase_add(&text, ", but the load ended at %s",
+                      wg_span(load->at_ns + load->for_ns).text);
+    } else {
+        wg_phrase_add(&text, ", %swithout load", action->load == WG_LOAD_NONE ? "" : "partly ");
+    }
+    return text;
+}
+
+static void add_unloaded(struct wg_notices *notices, const struct wg_run_result *run,
+                         struct tally tally, const struct wg_limit *limit) {
+    const struct wg_action *action = tally.action, *load = wg_action_find(run, WG_ACTION_WORKLOAD);
+    struct wg_phrase name = name_of(run, action);
+    struct wg_phrase brief = wg_phrase("%s %s", name.text,
+                                       tally.missed_bursts > 0 ? "met no burst"
+                                       : tally.had_some_load   ? "was partly without load"
+                                                               : "acted without load");
+    struct wg_phrase remedy = wg_phrase("%s", load == NULL              ? "add a workload"
+                                              : outlasts(action, load) ? "remove `workload.until`"
+                                                                       : "let the load cover it");
+    if (action->kind != WG_ACTION_NEMESIS) {
+        wg_phrase_add(&remedy, ", or set `idleCluster: true` on the %s",
+                      action->kind == WG_ACTION_STEP ? "step" : "fault");
+    }
+    struct wg_notice notice = {.kind = WG_NOTICE_MISSING_LOAD,
+                               .topic = name.text,
+                               .brief = brief.text,
+                               .remedy = tally.missed_bursts > 0 ? BURST_REMEDY : remedy.text,
+                               .runs = tally.runs};
+    add_gap(notices, notice,
+            wg_phrase("%s, so the limit on \"%s\" proves little", describe_times(run, action).text,
+                      limit->name)
+                .text);
+}
+
+static void add_partly_loaded(struct wg_notices *notices, const struct wg_run_result *run,
+                              struct tally tally) {
+    struct wg_phrase name = name_of(run, tally.action);
+    struct wg_phrase topic = wg_phrase("load during %s", name.text);
+    struct wg_phrase brief =
+        wg_phrase("%s acted under load %s", name.text, share_of(tally.loaded, tally.runs).text);
+    wg_notices_add(notices, (struct wg_notice){.kind = WG_NOTICE_REMARK,
+                                               .topic = topic.text,
+                                               .text = brief.text,
+                                               .brief = brief.text});
+}
+
+void wg_notices_add_missing_load(struct wg_notices *notices, const struct wg_report *part) {
+    const struct wg_run_result *run = first_with_actions(part);
+    const struct wg_limit *limit = run != NULL ? neediest_limit(run) : NULL;
+    if (limit == NULL) {
+        return;
+    }
+    if (has_missed_all_bursts(part)) {
+        struct wg_phrase text =
+            wg_phrase("no fault met a burst, so the limit on \"%s\" proves little", limit->name);
+        add_gap(notices,
+                (struct wg_notice){.kind = WG_NOTICE_MISSING_LOAD,
+                                   .topic = "bursts",
+                                   .brief = "no fault met a burst",
+                                   .remedy = BURST_REMEDY},
+                text.text);
+        return;
+    }
+    enum wg_load needed = is_decided_at_once(limit) ? WG_LOAD_PARTIAL : WG_LOAD_FULL;
+    uint32_t gaps = 0, notes = 0;
+    for (uint32_t i = 0; i < run->action_count; i++) {
+        struct tally tally = tally_of(part, run, i, needed);
+        if (tally.action->is_optional || tally.loaded == tally.acted) {
+            continue;
+        }
+        if (tally.loaded == 0 && gaps++ < MISSING_LOADS_NAMED) {
+            add_unloaded(notices, tally.run, tally, limit);
+        } else if (tally.loaded > 0 && notes++ < MISSING_LOADS_NAMED) {
+            add_partly_loaded(notices, run, tally);
+        }
+    }
+}

@@ -1,0 +1,23 @@
+/* Asks the runs of one scenario for evidence that each of its actions was tested (actions.h). One
+ * run with that evidence is enough; without any, the result is incomplete. */
+#ifndef WG_REPORTS_ACTION_NOTICES_H
+#define WG_REPORTS_ACTION_NOTICES_H
+
+#include "reports/report.h"
+#include "reports/verdict/notices.h"
+
+#define WG_NEMESIS_TOPIC "nemesis"
+
+/* Whether any run of `part` has actions. Older results have only counters. */
+bool wg_has_actions(const struct wg_report *part);
+/* A notice for each action that did nothing, or only in some runs. */
+void wg_notices_add_idle_actions(struct wg_notices *notices, const struct wg_report *part);
+/* A notice for each fault and step that lacked the load which a limit depends on. */
+void wg_notices_add_missing_load(struct wg_notices *notices, const struct wg_report *part);
+
+/* Whether `notice` is about a listed fault that was injected without hitting anything, while the
+ * same fault hit in a run of `other`. It was then avoided, as by another value of --vary. Faults
+ * are the same if they have the same kind, and the same place among those of that kind. */
+bool wg_fault_hit_elsewhere(const struct wg_notice *notice, const struct wg_report *other);
+
+#endif

@@ -1,0 +1,95 @@
+/* Keeps the actions of a run, and converts them to and from JSON. */
+#include "reports/verdict/actions.h"
+
+#include "reports/fields.h"
+#include "reports/result_json.h"
+#include "sim/base/memory.h"
+
+#include <stdlib.h>
+
+static const char *const kind_keys[WG_ACTION_KINDS] = {"workload",    "fault", "nemesis",
+                                                       "drawn_fault", "step",  "backups"};
+static const char *const load_keys[WG_LOADS] = {"", "none", "partial", "full"};
+
+void wg_action_add(struct wg_run_result *run, struct wg_action action) {
+    action.name = sim_must_copy(action.name);
+    run->actions = sim_must_realloc(run->actions, (run->action_count + 1) * sizeof action);
+    run->actions[run->action_count++] = action;
+}
+
+const struct wg_action *wg_action_find(const struct wg_run_result *run, enum wg_action_kind kind) {
+    for (uint32_t i = 0; i < run->action_count; i++) {
+        if (run->actions[i].kind == kind) {
+            return &run->actions[i];
+        }
+    }
+    return NULL;
+}
+
+static void set_if(json_t *object, const char *key, bool is_set) {
+    if (is_set) {
+        json_object_set_new(object, key, json_true());
+    }
+}
+
+json_t *wg_actions_to_json(const struct wg_run_result *run) {
+    json_t *list = sim_must(json_array());
+    for (uint32_t i = 0; i < run->action_count; i++) {
+        const struct wg_action *own = &run->actions[i];
+        json_t *object =
+            sim_must(json_pack("{s:s, s:o, s:I, s:I, s:b}", "kind", kind_keys[own->kind], "name",
+                               wg_json_text(own->name), "at_ns", (json_int_t)own->at_ns, "for_ns",
+                               (json_int_t)own->for_ns, "acted", own->acted));
+        if (own->number != 0) {
+            json_object_set_new(object, "number", json_integer(own->number));
+        }
+        if (own->load != WG_LOAD_NOT_NEEDED) {
+            json_object_set_new(object, "load", json_string(load_keys[own->load]));
+        }
+        set_if(object, "skipped", own->was_skipped);
+        set_if(object, "optional", own->is_optional);
+        set_if(object, "missed_bursts", own->missed_bursts);
+        json_array_append_new(list, object);
+    }
+    return list;
+}
+
+/* `count` if it is none of them. */
+static uint32_t index_of(const json_t *object, const char *field, const char *const *keys,
+                         uint32_t count) {
+    uint32_t index = 0;
+    while (index < count && !wg_field_is(object, field, keys[index])) {
+        index++;
+    }
+    return index;
+}
+
+void wg_actions_from_json(const json_t *list, struct wg_run_result *run) {
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *object = json_array_get(list, i);
+        uint32_t kind = index_of(object, "kind", kind_keys, WG_ACTION_KINDS);
+        uint32_t load = index_of(object, "load", load_keys, WG_LOADS);
+        if (kind == WG_ACTION_KINDS) {
+            continue;
+        }
+        wg_action_add(
+            run, (struct wg_action){
+                     .kind = (enum wg_action_kind)kind,
+                     .name = wg_text_field(object, "name"),
+                     .number = (uint32_t)wg_count_field(object, "number"),
+                     .at_ns = (int64_t)wg_count_field(object, "at_ns"),
+                     .for_ns = (int64_t)wg_count_field(object, "for_ns"),
+                     .acted = json_is_true(json_object_get(object, "acted")),
+                     .was_skipped = json_is_true(json_object_get(object, "skipped")),
+                     .is_optional = json_is_true(json_object_get(object, "optional")),
+                     .load = load == WG_LOADS ? WG_LOAD_NONE : (enum wg_load)load,
+                     .missed_bursts = json_is_true(json_object_get(object, "missed_bursts"))});
+    }
+}
+
+void wg_actions_free(struct wg_run_result *run) {
+    for (uint32_t i = 0; i < run->action_count; i++) {
+        free((void *)run->actions[i].name);
+    }
+    free(run->actions);
+}

@@ -1,0 +1,52 @@
+/* The evidence that the workload, faults, steps and scheduled backups of a run acted, and under
+ * which load. This is `actions` in results. Those of 0.8.0 and earlier have none, and neither has
+ * a run that ended early. */
+#ifndef WG_REPORTS_ACTIONS_H
+#define WG_REPORTS_ACTIONS_H
+
+#include "reports/result.h"
+
+struct json_t;
+
+enum wg_action_kind {
+    WG_ACTION_WORKLOAD,    /* all entries together */
+    WG_ACTION_FAULT,       /* an entry of `faults` */
+    WG_ACTION_NEMESIS,     /* all of its faults together */
+    WG_ACTION_DRAWN_FAULT, /* a kind with a weight, which the fault budget may rule out */
+    WG_ACTION_STEP,        /* one that disturbs the cluster, and has not failed */
+    WG_ACTION_BACKUPS,     /* the schedule */
+    WG_ACTION_KINDS
+};
+
+enum wg_load {
+    WG_LOAD_NOT_NEEDED, /* or it has not acted */
+    WG_LOAD_NONE,
+    WG_LOAD_PARTIAL, /* a notable part of its time was without load */
+    WG_LOAD_FULL,
+    WG_LOADS
+};
+
+struct wg_action {
+    enum wg_action_kind kind;
+    const char *name; /* "broker.kill", "restoreBackup" */
+    uint32_t number;  /* of a fault or step in its list, from 1; otherwise 0 */
+    int64_t at_ns, for_ns;
+    bool acted;
+    bool was_skipped; /* it was never injected, or never due */
+    bool is_optional; /* the scenario tolerates `fault-target` */
+    enum wg_load load;
+    bool missed_bursts; /* it fell between the bursts of a workload */
+};
+
+/* Copies the name. */
+void wg_action_add(struct wg_run_result *run, struct wg_action action);
+/* The first of that kind, or NULL. */
+const struct wg_action *wg_action_find(const struct wg_run_result *run, enum wg_action_kind kind);
+
+/* A new reference. */
+struct json_t *wg_actions_to_json(const struct wg_run_result *run);
+/* Leaves out entries of an unknown kind. `list` may be NULL. */
+void wg_actions_from_json(const struct json_t *list, struct wg_run_result *run);
+void wg_actions_free(struct wg_run_result *run);
+
+#endif

@@ -1,0 +1,171 @@
+/* Collects the evidence that each part of a scenario acted, and under which load (actions.h). */
+#include "sim/run/actions.h"
+
+#include "reports/verdict/actions.h"
+#include "reports/figures/step_times.h"
+#include "sim/base/quorum.h"
+#include "sim/run/faults/fault.h"
+#include "sim/run/faults/spans.h"
+#include "sim/run/idle_faults.h"
+#include "sim/run/load_cover.h"
+#include "sim/run/operator/operator.h"
+#include "sim/world/spec/step_table.h"
+
+#include <string.h>
+
+#define TIME_FOR_A_BACKUP (10 * WG_SECOND)
+
+static wg_time earlier(wg_time a, wg_time b) { return a < b ? a : b; }
+
+static wg_time chaos_length(const struct sim_cluster *c) { return c->chaos_ended_at - c->t0; }
+
+/* Times are those of the scenario. What lasts beyond the chaos phase is only being healed. */
+static void set_period(const struct sim_cluster *c, struct wg_action *action, wg_time from,
+                       wg_time until) {
+    until = earlier(until, chaos_length(c));
+    action->at_ns = from;
+    action->for_ns = until > from ? until - from : 0;
+}
+
+static void add(const struct sim_cluster *c, struct wg_run_result *result, struct wg_action action,
+                bool needs_load) {
+    if (needs_load && action.acted) {
+        sim_set_load_cover(c->scenario, chaos_length(c), &action);
+    }
+    action.is_optional = action.is_optional || sim_faults_may_be_idle(c->scenario);
+    wg_action_add(result, action);
+}
+
+static void add_workload(const struct sim_cluster *c, struct wg_run_result *result) {
+    const struct sim_scenario *scenario = c->scenario;
+    wg_time from = WG_TIME_NEVER, until = 0;
+    for (uint32_t i = 0; i < scenario->workload_count; i++) {
+        const struct sim_workload_options *load = &scenario->workloads[i];
+        wg_time end = load->until != 0 ? load->until : chaos_length(c);
+        from = earlier(from, load->from);
+        until = end > until ? end : until;
+    }
+    struct wg_action action = {.kind = WG_ACTION_WORKLOAD,
+                               .name = "workload",
+                               .acted = sim_workload_has_run(c->workload)};
+    if (scenario->workload_count > 0) {
+        set_period(c, &action, from, until);
+        add(c, result, action, false);
+    }
+}
+
+static void add_faults(const struct sim_cluster *c, struct wg_run_result *result) {
+    for (uint32_t i = 0; i < c->scenario->fault_count; i++) {
+        const struct sim_fault_options *fault = &c->scenario->faults[i];
+        struct sim_fault_span span = sim_fault_span_of(c, i);
+        struct wg_action action = {.kind = WG_ACTION_FAULT,
+                                   .name = sim_fault_row(fault->kind)->name,
+                                   .number = i + 1,
+                                   .was_skipped = !span.has_begun,
+                                   .acted = span.has_hit};
+        if (span.has_begun) {
+            set_period(c, &action, span.from - c->t0, span.until - c->t0);
+        }
+        add(c, result, action, fault->idle_cluster == 0);
+    }
+}
+
+/* Whether the fault budget rules the kind out even while all brokers are healthy. */
+static bool is_beyond_budget(const struct sim_scenario *scenario, const struct sim_fault_row *row) {
+    uint32_t replicas = scenario->cluster.replication_factor;
+    return row->targets == SIM_TARGETS_BROKER && (row->takes_down || row->destroys) &&
+           !scenario->budget_exceed && replicas - 1 < sim_majority_of(replicas);
+}
+
+/* Which kinds a seed draws is chance, so the nemesis counts as one action. Only a kind that it
+ * cannot afford has an entry of its own. */
+static void add_nemesis(struct sim_cluster *c, struct wg_run_result *result) {
+    const struct sim_nemesis_options *nemesis = &c->scenario->nemesis;
+    const struct sim_fault_counters *counters = sim_fault_plan_counters(c->faults);
+    struct wg_action all = {.kind = WG_ACTION_NEMESIS, .name = "nemesis"};
+    all.was_skipped = counters->drawn == 0;
+    for (uint32_t kind = 0; kind < sim_fault_count(); kind++) {
+        const struct sim_fault_row *row = sim_fault_row(kind);
+        bool has_fired = counters->fired[kind] > 0;
+        all.acted |= !all.was_skipped && has_fired && sim_fault_effects(c, kind) > 0;
+        if (nemesis->weights[kind] > 0 && is_beyond_budget(c->scenario, row)) {
+            struct wg_action own = {.kind = WG_ACTION_DRAWN_FAULT,
+                                    .name = row->name,
+                                    .was_skipped = !has_fired,
+                                    .acted = has_fired};
+            add(c, result, own, false);
+        }
+    }
+    set_period(c, &all, nemesis->from, nemesis->until);
+    add(c, result, all, true);
+}
+
+/* Reading, saving and copying disturb nothing, so no limit depends on their load. */
+static bool disturbs(const struct sim_step_options *step) {
+    static const char *const harmless[] = {"GET ", "/backup", "/takeSnapshot"};
+    for (size_t i = 0; step->request != NULL && i < sizeof harmless / sizeof *harmless; i++) {
+        if (strstr(step->request, harmless[i]) != NULL) {
+            return false;
+        }
+    }
+    return step->action == SIM_STEP_RESTORE_BACKUP ||
+           (!sim_step_is_of_backups(step->action) && step->action != WG_ADMIN_TAKE_SNAPSHOT &&
+            step->action != SIM_STEP_PARTITION_STATUS && step->action != SIM_STEP_EXPORTER_STATUS &&
+            step->action != SIM_STEP_DUMP_SINKS && step->action != SIM_STEP_COPY_SINK);
+}
+
+static bool ends_an_outage(const struct sim_step_options *step) {
+    return step->action == WG_ADMIN_RESUME_EXPORTING ||
+           step->action == WG_ADMIN_RESUME_PROCESSING ||
+           (step->request != NULL && strstr(step->request, "/resume") != NULL);
+}
+
+/* A step that ends a pause stands for the whole pause. Steps that failed have no times, and are in
+ * `step_issues`. */
+static void add_steps(const struct sim_cluster *c, struct wg_run_result *result) {
+    wg_time disturbed_at = WG_TIME_NEVER;
+    for (uint32_t i = 0; i < result->step_time_count; i++) {
+        const struct wg_step_time *time = &result->step_times[i];
+        const struct sim_step_options *step = &c->scenario->steps[time->step - 1];
+        if (!disturbs(step)) {
+            continue;
+        }
+        struct wg_action action = {
+            .kind = WG_ACTION_STEP,
+            .name = step->request != NULL ? step->request : sim_step_name(step->action),
+            .number = time->step,
+            .acted = true};
+        wg_time from = ends_an_outage(step) ? earlier(disturbed_at, time->at_ns) : time->at_ns;
+        set_period(c, &action, from,
+                   time->duration_ns < 0 ? WG_TIME_NEVER : time->at_ns + time->duration_ns);
+        add(c, result, action, step->idle_cluster == 0);
+        disturbed_at = time->at_ns;
+    }
+}
+
+/* If a backup was due under load, one that began later cannot stand in for it. */
+static void add_backups(struct sim_cluster *c, struct wg_run_result *result) {
+    wg_time every = c->scenario->cluster.store.every, first = sim_schedule_first_complete(c);
+    const struct wg_action *load = wg_action_find(result, WG_ACTION_WORKLOAD);
+    wg_time load_end = load != NULL ? load->at_ns + load->for_ns : 0;
+    bool is_due_under_load = every + TIME_FOR_A_BACKUP <= load_end;
+    struct wg_action action = {.kind = WG_ACTION_BACKUPS, .name = "backups", .at_ns = every};
+    action.acted = first != WG_TIME_NEVER && (!is_due_under_load || first - c->t0 < load_end);
+    action.was_skipped = !action.acted && every + TIME_FOR_A_BACKUP > chaos_length(c);
+    add(c, result, action, false);
+}
+
+void sim_actions_fill(struct sim_cluster *c, struct wg_run_result *result) {
+    if (c->phase != SIM_PHASE_END || c->chaos_ended_at == 0) {
+        return;
+    }
+    add_workload(c, result);
+    add_faults(c, result);
+    if (c->scenario->nemesis.on) {
+        add_nemesis(c, result);
+    }
+    add_steps(c, result);
+    if (c->scenario->cluster.store.every > 0) {
+        add_backups(c, result);
+    }
+}

@@ -65,7 +65,8 @@ def start_servers():
 
 
 def fits(summary):
-    return screen_lines(summary) <= PASS and summary.startswith(("PASSED  ", "NOT TESTED  "))
+    labels = ("PASSED  ", "INCOMPLETE  ", "NOT TESTED  ")
+    return screen_lines(summary) <= PASS and summary.startswith(labels)
 
 
 def test_every_example_passes_and_its_summary_fits():

@@ -44,12 +44,15 @@ static json_t *reached(const struct wg_reached *all) {
     return object;
 }
 
-static void add_notices(json_t *object, const struct wg_report *part) {
+/* Only a whole scenario can be incomplete: another run may have the evidence that one lacks. */
+static void add_notices(json_t *object, const struct wg_report *part, bool is_whole) {
     struct wg_notices notices = wg_notices_of_scenario(part);
     if (notices.count > 0) {
         json_object_set_new(object, "notices", wg_notices_json(&notices));
     }
-    if (wg_notices_first_gap(&notices) != NULL) {
+    struct wg_report_totals totals = wg_report_count(part);
+    if (is_whole && totals.passed > 0 && totals.failed + totals.errors == 0 &&
+        wg_notices_first_gap(&notices) != NULL) {
         json_object_set_new(object, "incomplete", json_true());
     }
     wg_notices_done(&notices);
@@ -57,7 +60,7 @@ static void add_notices(json_t *object, const struct wg_report *part) {
 
 static json_t *run_json(const struct wg_run_result *run) {
     json_t *object = wg_run_result_to_json(run);
-    add_notices(object, &(struct wg_report){.runs = run, .run_count = 1});
+    add_notices(object, &(struct wg_report){.runs = run, .run_count = 1}, false);
     return object;
 }
 
@@ -77,7 +80,7 @@ static json_t *summaries(const struct wg_report *report) {
                                 wg_excused_json(&report->runs[i], wg_table_part(report, i)));
         }
         struct wg_report part = wg_report_part(report, i);
-        add_notices(object, &part);
+        add_notices(object, &part, true);
         wg_set_worst_moments(object, &part);
         json_array_append_new(list, object);
         wg_summary_done(&summary);

@@ -150,7 +150,8 @@ def test_a_pass_without_evidence_is_incomplete(run, case):
     said = run("--out", "out")
     assert said.startswith(f"INCOMPLETE s, seed 1: {gap}"), said
     assert said.endswith("1 passed, 0 failed, 0 skipped")
-    assert (first_run()["verdict"], first_run()["incomplete"]) == ("passed", True)
+    assert first_run()["verdict"] == "passed"
+    assert json.loads(Path("out/results.json").read_text())["summary"][0]["incomplete"]
     assert gap.split(";")[0] in run("--out", "out", "--resume", "--require-complete", code=1)
 
 

@@ -63,8 +63,7 @@ class Faked(Case):
         self.scenario("slow")
         line = "run scenarios --seeds 2 -j 1 --out o --require-complete"
         self.waggle(f"{line} --time-budget 1s", 1, "of 2 runs were skipped")
-        self.waggle("merge o --out all")
-        self.waggle("merge o --out all --require-complete", 1)
+        self.waggle("merge o --out all", 1)  # with the option of its shard
         self.waggle(f"{line} --resume")
 
     def test_retries_tell_flaky_from_firm(self):

@@ -8,6 +8,7 @@ import re
 import shlex
 import signal
 import subprocess
+import sys
 import time
 import urllib.error
 import urllib.request
@@ -18,7 +19,9 @@ import built
 import cases
 import driving
 import manual_pages
+import private_servers
 import pytest
+import sink_servers
 from commands import execute, must
 from driving import FLUSH, RECORDER, build_exporter
 
@@ -357,6 +360,29 @@ database.executescript("DELETE FROM events")
     first, second, final = figures(done)
     assert 0 < first == second < final
     assert not list(Path("tmp").rglob("*.db*"))
+
+
+@pytest.mark.slow
+def test_the_database_of_a_program_is_still_that_of_the_run_after_its_checks(drive):
+    exporter = {
+        "id": "mine",
+        "type": "stdio",
+        "command": [sys.executable, "-BS", str(built.ROOT / "tests/database/to_database.py")],
+        "args": {"url": "${sink.url}", "types": ["JOB"]},
+        "sink": {"database": private_servers.named("postgresql")},
+    }
+    # A reference run would have stored its first row later.
+    numbers = "count(*), (extract(epoch FROM min(seen)) * 1e6)::bigint"
+    query = f"SELECT 'figure ' || unnest(ARRAY[{numbers}]) FROM records"
+    psql = sink_servers.postgres_program("psql")
+    read = ("database", f'{psql} "$SINK" -Atc "{query}"')
+    outage = ("inject", "{ fault: tcp.refuse }", "for", "2s", *read, "heal", "1")
+    scenario = SCENARIO.replace("40s", "8s").replace("partitions: 2", "partitions: 1")
+    operations = ["for", "4s", *outage, "check", "", *read, *FINISH]
+    done = drive(*operations, scenario=scenario, rest=f"exporters: {json.dumps([exporter])}\n")
+    early, first_time, final, final_first_time = figures(done)
+    assert 0 < early < final and first_time == final_first_time
+    assert run_of(saved_by(done))["counters"]["sink.referenceRuns"] > 0
 
 
 def test_a_violation_replays_shrinks_and_has_a_page(drive, waggle):

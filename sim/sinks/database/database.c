@@ -213,7 +213,6 @@ static bool revert(struct sim_database *database) {
                        sim_db_names_equal(&database->copied_empty, &database->emptied) &&
                        database->driver->revert(database->link, database->address);
     database->reverts_left = is_reverted ? database->reverts_left - 1 : 0;
-    database->has_copy = false;
     return is_reverted;
 }
 

@@ -83,7 +83,7 @@ bool sim_database_reset(struct sim_database *database, struct text *error);
 /* See `advance_sequences` in driver.h. It does nothing in a shared database. */
 void sim_database_advance_sequences(struct sim_database *database);
 
-/* Keeps a copy of the data, and returns to it. Both fail for a shared database. */
+/* Keeps a copy of the data, and returns to it, also after a reset. Both fail for a shared one. */
 bool sim_database_save(struct sim_database *database, struct text *error);
 bool sim_database_restore(struct sim_database *database, struct text *error);
 

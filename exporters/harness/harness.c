@@ -10,6 +10,7 @@
 #define REJECTED 422
 #define BODY_MAX 8192
 #define WORDS_MAX 256
+#define ADVICE ". If that is intended" /* ends a notice that the run must not have */
 #define SEED_MASK ((UINT64_C(1) << 53) - 1) /* as for --seed */
 
 /* --- requests --------------------------------------------------------------------------------- */
@@ -197,8 +198,10 @@ static bool is_accepted(const char *verdict) {
 static void print_notices(const struct wg_harness *h) {
     const char *tab = h->verdict == NULL ? NULL : strchr(h->verdict, '\t');
     for (; tab != NULL; tab = strchr(tab + 1, '\t')) {
+        const char *end = strchrnul(tab, '\n'), *advice = strstr(tab, ADVICE);
         char *text = NULL;
-        wgh_append(&text, "seed %" PRIu64 ": %.*s", h->seed, (int)strcspn(tab + 1, "\n"), tab + 1);
+        end = advice != NULL && advice < end ? advice : end; /* other seeds may close the gap */
+        wgh_append(&text, "seed %" PRIu64 ": %.*s", h->seed, (int)(end - tab - 1), tab + 1);
         wgh_print(text);
         free(text);
     }
@@ -207,7 +210,7 @@ static void print_notices(const struct wg_harness *h) {
 /* The notices say more briefly than the report why a run is incomplete. */
 static void describe_failure(struct wg_harness *h) {
     const char *verdict = h->verdict != NULL ? h->verdict : "";
-    if (wgh_has_violation(verdict) || strstr(verdict, "\"--allow ") == NULL) {
+    if (wgh_has_violation(verdict) || strstr(verdict, ADVICE) == NULL) {
         wgh_append(&h->message, "the run with seed %" PRIu64 " failed:", h->seed);
         wgh_append_report(h, &h->message);
         return;

@@ -32,7 +32,7 @@ static struct {
     uint64_t seed;           /* that it has got */
     bool has_seed;
     const struct wg_harness *earlier; /* the last run before that seed */
-    char *idle; /* lines of the deferred notices that each seed has had so far */
+    char *gaps; /* lines of the deferred notices that each seed has had so far */
     struct wg_harness reporter; /* of failures that belong to no run */
 } current;
 
@@ -153,32 +153,31 @@ static bool has_topic(const char *lines, const char *line) {
     return memmem(lines, strlen(lines), line, strcspn(line, "\t") + 1) != NULL;
 }
 
-/* A fault was tested if it acted with at least one seed. */
-static void keep_idle_faults(bool is_first_seed) {
-    char *idle = wgh_must(strdup(""));
+/* A fault was tested if it acted, and under load, with at least one seed. */
+static void keep_common_gaps(bool is_first_seed) {
+    char *gaps = wgh_must(strdup(""));
     for (const struct wg_harness *h = wgh_latest; h != current.earlier; h = h->next) {
         const char *line = h->has_passed ? strchr(h->verdict, '\n') : NULL;
         for (; line != NULL; line = strchr(line + 1, '\n')) {
-            if (line[1] != '\t' && !has_topic(idle, line) &&
-                (is_first_seed || has_topic(current.idle, line))) {
-                wgh_append(&idle, "%.*s", 1 + (int)strcspn(line + 1, "\n"), line);
+            if (line[1] != '\t' && !has_topic(gaps, line) &&
+                (is_first_seed || has_topic(current.gaps, line))) {
+                wgh_append(&gaps, "%.*s", 1 + (int)strcspn(line + 1, "\n"), line);
             }
         }
     }
-    free(current.idle);
-    current.idle = idle;
+    free(current.gaps);
+    current.gaps = gaps;
 }
 
-static void require_active_faults(void) {
-    if (current.idle[0] == '\0') {
+static void require_no_common_gap(void) {
+    if (current.gaps[0] == '\0') {
         return;
     }
     struct wg_harness *h = reporter();
     wgh_append(&h->message, "the test is incomplete with each of its seeds:");
-    for (const char *text = current.idle; (text = strchr(text, '\t')) != NULL; text++) {
+    for (const char *text = current.gaps; (text = strchr(text, '\t')) != NULL; text++) {
         wgh_append(&h->message, "\n  %.*s", (int)strcspn(text + 1, "\n"), text + 1);
     }
-    wgh_append(&h->message, "\nIf that is intended, start the run with \"--allow idle_fault\".");
     wgh_throw(h);
 }
 
@@ -244,9 +243,9 @@ static void run_test(const struct test *test) {
             return;
         }
         require_finished_runs();
-        keep_idle_faults(current.seed == first);
+        keep_common_gaps(current.seed == first);
         if (current.seed == last) {
-            require_active_faults();
+            require_no_common_gap();
         }
         discard_runs();
     } while (current.seed++ != last);

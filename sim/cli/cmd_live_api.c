@@ -19,8 +19,11 @@
 
 #define BACKLOG 64
 #define BIT(kind) (UINT32_C(1) << (kind))
-/* With such a notice, a test has checked nothing. */
-#define EMPTY_TEST_KINDS (BIT(WG_NOTICE_NOT_RUN) | BIT(WG_NOTICE_IDLE_EXPORTER))
+/* With such a gap, a test has not checked what an exporter stored. */
+#define EMPTY_TEST_KINDS                                                                           \
+    (BIT(WG_NOTICE_NOT_RUN) | BIT(WG_NOTICE_IDLE_EXPORTER) | BIT(WG_NOTICE_SKIPPED_CHECK))
+/* One run without such a gap is enough. */
+#define KINDS_OF_CHANCE (BIT(WG_NOTICE_IDLE_FAULT) | BIT(WG_NOTICE_MISSING_LOAD))
 
 static const struct cli_option options[] = {
     {"seed", 0, "S", "Seed of the run (default: the scenario's first seed)", CLI_ON_SELECTION},
@@ -42,7 +45,7 @@ static const struct cli_option options[] = {
      "Accept an incomplete result with this kind of notice, such as idle_fault; repeatable",
      CLI_ON_VERDICT},
     {"fail-on-warning", 0, NULL, "Fail if there is a warning", CLI_ON_VERDICT},
-    {"one-of-several", 0, NULL, NULL}, /* the client compares the idle faults of its seeds */
+    {"one-of-several", 0, NULL, NULL}, /* the client compares the gaps of its seeds */
     {"format", 0, "human|json|ndjson",
      "Format of the result, which is printed after the API's address", CLI_ON_OUTPUT},
     {"no-foreign-code", 0, NULL, "Reject scenarios that load user-supplied code", CLI_ON_EXECUTION},
@@ -68,7 +71,7 @@ static bool complain(const struct cli_option *option, const char *value) {
 static bool take_allowed(struct arguments *arguments, const char *value) {
     struct wg_phrase known = {""};
     for (enum wg_notice_kind kind = 0; kind < WG_NOTICE_KINDS; kind++) {
-        if (!wg_notice_kind_is_gap(kind)) {
+        if (!wg_notice_kind_is_gap(kind) && kind != WG_NOTICE_SKIPPED_CHECK) {
             continue;
         }
         if (strcmp(wg_notice_kind_key(kind), value) == 0) {
@@ -118,7 +121,7 @@ static void choose_requirements(struct arguments *arguments) {
     struct cli_run_arguments *run = &arguments->run;
     struct live_settings *settings = &arguments->settings;
     if (run->require_complete && arguments->is_one_of_several) {
-        settings->deferred_kinds = BIT(WG_NOTICE_IDLE_FAULT) & ~settings->allowed_kinds;
+        settings->deferred_kinds = KINDS_OF_CHANCE & ~settings->allowed_kinds;
     }
     run->waived_kinds = settings->allowed_kinds | settings->deferred_kinds;
     if (!run->require_complete && arguments->socket != 0) {

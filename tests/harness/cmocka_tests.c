@@ -20,6 +20,7 @@ static struct wg_harness *disturb(struct wg_harness *h, const char *fault) {
 }
 
 static void restore_wrong_backup(struct wg_harness *h) {
+    wg_harness_run_for(h, "2s");
     wg_harness_step(h, "{ do: restoreBackup, backup: 9 }");
     assert_waggle_passes(h);
 }
@@ -61,6 +62,10 @@ static void failover(uint64_t seed) {
 
 static void outage(uint64_t seed) {
     assert_waggle_passes(disturb(start(seed), OUTAGE)); /* the verdict */
+}
+
+static void long_outage(uint64_t seed) {
+    assert_waggle_passes(disturb(start(seed), "{ fault: sink.down, for: 50s }"));
 }
 
 static void ignored_step(uint64_t seed) {
@@ -114,6 +119,7 @@ int main(int count, char **words) {
         waggle_unit_test(ignored_step),       waggle_unit_test(forgets_to_finish),
         waggle_unit_test(starts_nothing),     waggle_unit_test_seeds(fails_with_seed_2, 3),
         waggle_unit_test(hits_with_seed_2),   waggle_unit_test(runs_twice),
+        waggle_unit_test(long_outage),
 #endif
     };
 #ifdef waggle_unit_test

@@ -97,6 +97,18 @@ def test_a_test_of_an_empty_sink_fails(cmocka):
         assert "FAILED  ] plain_failover" in printed and "empty" in printed
 
 
+def test_a_test_that_never_sees_a_sink_fails_unless_that_is_allowed(cmocka):
+    rest = driving.build_exporter("mine->host->sink_put(", "0 && mine->host->sink_put(")
+    assert "--allow skipped_check" in cmocka("plain_failover", code=1, rest=rest)
+    assert "sink was not seen" in cmocka("failover", "--allow skipped_check", rest=rest)
+
+
+def test_a_limit_needs_load_during_the_faults(cmocka, failure):
+    rest = RECORDER + "expect: [{ that: figure, name: diskPeak, max: 1GiB }]\n"
+    assert "--allow missing_load" in failure("long_outage", rest=rest)
+    cmocka("long_outage", "--set workload.until=1m", rest=rest)
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("isolate", ["none", "process"])
 def test_an_exporter_with_a_sanitizer_can_be_driven(cmocka, isolate):

@@ -134,7 +134,9 @@ def test_a_random_driven_run_equals_its_saved_scenario(drive, waggle, seed):
         if fault_count > 0 and draw.random() < 0.4:
             operations += ["heal", draw.randint(1, fault_count)]
     operations += ["for", "45s"] * draw.randint(0, 1)
-    done = drive(*operations, *FINISH, code=(0, 1, 3), seed=seed, rest=RECORDER + own[seed % 4])
+    scenario = SCENARIO.replace(", until: 40s", "") if seed % 3 == 0 else SCENARIO
+    rest = RECORDER + own[seed % 4]
+    done = drive(*operations, *FINISH, code=(0, 1, 3), seed=seed, rest=rest, scenario=scenario)
     assert done.returncode != 1 or "had no response" in done.stderr, done.stderr
     assert_replays(waggle, saved_by(done))
 
@@ -162,7 +164,7 @@ def test_an_ended_fault_is_saved_with_its_duration(drive, waggle, fault):
 
 
 def test_an_outage_lasts_until_the_disk_is_full(drive, waggle):
-    scenario = SCENARIO.replace("until: 40s", "until: 15m").replace("5/s", "2/s")
+    scenario = SCENARIO.replace("5/s, until: 40s", "2/s")
     scenario = scenario.replace("partitions: 2", "partitions: 1, disk: { size: 16MiB }")
     full = "{ event: processing.paused, within: 15m }"
     operations = ["inject", "{ fault: sink.down }", "until", full, "heal", "1"]

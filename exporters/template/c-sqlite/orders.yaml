@@ -3,7 +3,7 @@ apiVersion: waggle/v1alpha1
 name: orders
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 workload:
-  - { process: one-task, rate: 2/s, until: 30s }
+  - { process: one-task, rate: 2/s }
 exporters:
   - id: mine
     path: ./libmine.so

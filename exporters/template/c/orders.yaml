@@ -3,6 +3,6 @@ apiVersion: waggle/v1alpha1
 name: orders
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3, backup: { store: simulated } }
 workload:
-  - { process: one-task, rate: 10/s, until: 1m }
+  - { process: one-task, rate: 10/s }
 exporters:
   - { id: mine, path: ./libmine.so, args: { batch: 10 } }

@@ -69,7 +69,7 @@ static void put_line(const struct live *live, const struct wg_notices *notices,
     struct live_settings settings = live->options.settings;
     uint32_t gap = wg_notice_is_gap(notice) ? UINT32_C(1) << notice->kind : 0;
     bool is_deferred = (gap & settings.deferred_kinds) != 0;
-    bool is_unmet = (gap & ~settings.requirements.waived_kinds) != 0;
+    bool is_required = is_deferred || (gap & ~settings.requirements.waived_kinds) != 0;
     char *sentence = wg_notice_sentence(notices, notice);
     if (sentence[0] != '\0') {
         text_add(out, "\n");
@@ -77,7 +77,7 @@ static void put_line(const struct live *live, const struct wg_notices *notices,
         text_format(out, "\t%s: ", wg_notice_kind_key(notice->kind));
         put_field(out, sentence);
     }
-    if (sentence[0] != '\0' && is_unmet) {
+    if (sentence[0] != '\0' && is_required) {
         text_format(out, ". If that is intended, start the run with \"--allow %s\"",
                     wg_notice_kind_key(notice->kind));
     }

@@ -32,6 +32,9 @@ struct wg_report {
     /* For annotations: a file's path in its repository, to be freed. Either may be NULL. */
     char *(*locate)(const char *path);
     const struct json_t *variation; /* the plan of --vary (compare/variation.h), or NULL */
+    /* For the runs of one scenario: those with other settings that they are compared with. */
+    const struct wg_run_result *alternatives;
+    uint32_t alternative_count;
 };
 
 struct wg_report_totals {
@@ -39,7 +42,7 @@ struct wg_report_totals {
 };
 
 struct wg_report_totals wg_report_count(const struct wg_report *report);
-/* The report about the scenario whose first run is `first`. */
+/* The report about the scenario whose first run is `first`. Variants are its alternatives. */
 struct wg_report wg_report_part(const struct wg_report *report, uint32_t first);
 
 /* The object of results.json. Without timing it is a pure function of scenarios and seeds. */

@@ -117,6 +117,10 @@ struct wg_report wg_report_part(const struct wg_report *report, uint32_t first) 
     if (part.run_count < report->run_count) { /* they concern all scenarios together */
         part.unmet = (struct wg_unmet){0};
     }
+    if (report->variation != NULL && report->alternatives == NULL) {
+        part.alternatives = report->runs;
+        part.alternative_count = report->run_count;
+    }
     return part;
 }
 

@@ -15,7 +15,6 @@
 #define LEAST_CHANGE 0.01
 #define LEAST_UNCONFIRMED_CHANGE 0.1
 #define LARGE_CHANGE 0.25 /* never hidden if every common seed has moved that way */
-#define FEWEST_DAMAGED_SEEDS 4u
 
 static void count_verdicts(struct wg_scenario_pair *pair) {
     const struct wg_report *before = &pair->sides[0], *after = &pair->sides[1];
@@ -30,6 +29,10 @@ static void count_verdicts(struct wg_scenario_pair *pair) {
 
 static void add_pair(struct wg_comparison *comparison, struct wg_report before,
                      struct wg_report after) {
+    before.alternatives = after.runs;
+    before.alternative_count = after.run_count;
+    after.alternatives = before.runs;
+    after.alternative_count = before.run_count;
     struct wg_scenario_pair pair = {.name = (after.run_count > 0 ? after : before).runs->scenario,
                                     .sides = {before, after}};
     pair.notices[0] = wg_notices_of_scenario(&before);
@@ -91,23 +94,13 @@ static enum wg_change_kind kind_of(const struct wg_figure_change *change, double
     return shift->is_consistent && shift->size >= least ? WG_CHANGE_UNCONFIRMED : WG_CHANGE_NONE;
 }
 
-/* Damage that the median hides: a new loss, or several seeds at twice the earlier worst. */
 static void note_damaged_seeds(struct wg_figure_change *change) {
-    const struct wg_series *series = change->series;
-    const struct wg_sample *before = &series->samples[0], *after = before + 1;
-    if (before->count == 0 || after->count == 0 || series->worse <= 0 ||
-        after->max / 2 < before->max) {
-        return;
-    }
-    struct wg_allowance allowance = wg_allowance_for(series, (double)before->max);
-    struct wg_regression found = wg_regression_of(before, after, allowance);
-    if (found.kind == WG_NEW_LOSS) {
+    const struct wg_sample *samples = change->series->samples;
+    change->regression = wg_damage_of(change->series, &samples[0], &samples[1]);
+    if (change->regression.kind == WG_NEW_LOSS) {
         change->kind = WG_CHANGE_SIGNIFICANT;
-        change->regression = found;
-    } else if (found.kind > WG_UNDECIDED && found.worse_seeds >= FEWEST_DAMAGED_SEEDS &&
-               (double)(after->max - before->max) > allowance.glitch) {
-        change->kind = change->kind == WG_CHANGE_NONE ? WG_CHANGE_UNCONFIRMED : change->kind;
-        change->regression = found;
+    } else if (change->regression.kind > WG_UNDECIDED && change->kind == WG_CHANGE_NONE) {
+        change->kind = WG_CHANGE_UNCONFIRMED;
     }
 }
 

@@ -35,7 +35,7 @@ struct wg_figure_change {
     struct wg_shift shift;
     enum wg_change_kind kind;
     struct wg_regression regression; /* by a gate, or else if only some seeds got far worse */
-    bool fails_gate, is_undecided;
+    bool has_gate, fails_gate, is_undecided;
     bool lacks_seeds; /* for any test to confirm it */
 };
 
@@ -88,7 +88,9 @@ struct wg_phrase wg_removal_phrase(const struct wg_scenario_pair *pair);
 
 /* comparison_notices.c: those of both sweeps, each with the side that has it. */
 struct wg_notices wg_comparison_notices(const struct wg_comparison *comparison);
-/* The first gap that only the second sweep has, or NULL. */
+/* The first gap of the second sweep, or NULL. */
+const struct wg_notice *wg_pair_gap(const struct wg_scenario_pair *pair);
+/* The same for a failed step, or an idle fault or exporter, that only the second sweep has. */
 const struct wg_notice *wg_pair_new_gap(const struct wg_scenario_pair *pair);
 /* "step 1 (restoreBackup) now fails" */
 struct wg_phrase wg_new_notice_phrase(const struct wg_notice *notice);

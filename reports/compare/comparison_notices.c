@@ -1,7 +1,12 @@
 /* The notices of two sweeps, as one list that says which of them has each. */
 #include "reports/compare/comparison.h"
 
+#include "reports/verdict/action_notices.h"
+#include "reports/verdict/avoided_faults.h"
+#include "reports/verdict/run_notices.h"
+
 #include <stdlib.h>
+#include <string.h>
 
 static bool is_finding(const struct wg_notice *notice) {
     return notice->kind == WG_NOTICE_ERROR || notice->kind == WG_NOTICE_VIOLATION;
@@ -18,20 +23,34 @@ static bool is_new(const struct wg_scenario_pair *pair, const struct wg_notice *
     return earlier == NULL || (wg_notice_is_gap(notice) && !wg_notice_is_gap(earlier));
 }
 
-static const struct wg_notice *find_gap(const struct wg_scenario_pair *pair, bool must_be_new) {
+/* Whether the scenario no longer did what it did, as opposed to lacking some evidence. */
+static bool is_breakage(const struct wg_notice *notice) {
+    if (notice->kind != WG_NOTICE_IDLE_FAULT) {
+        return notice->kind != WG_NOTICE_MISSING_LOAD && !notice->is_gap;
+    }
+    return strcmp(notice->topic, WG_NEMESIS_TOPIC) == 0 ||
+           strncmp(notice->topic, WG_IDLE_FAULT_COUNTERS, strlen(WG_IDLE_FAULT_COUNTERS)) == 0;
+}
+
+const struct wg_notice *wg_pair_gap(const struct wg_scenario_pair *pair) {
     for (uint32_t i = 0; i < pair->notices[1].count; i++) {
-        const struct wg_notice *own = &pair->notices[1].all[i];
-        if (distorts_figures(own) && (!must_be_new || is_new(pair, own))) {
-            return own;
+        if (distorts_figures(&pair->notices[1].all[i])) {
+            return &pair->notices[1].all[i];
         }
     }
     return NULL;
 }
 
-bool wg_pair_has_gap(const struct wg_scenario_pair *pair) { return find_gap(pair, false) != NULL; }
+bool wg_pair_has_gap(const struct wg_scenario_pair *pair) { return wg_pair_gap(pair) != NULL; }
 
 const struct wg_notice *wg_pair_new_gap(const struct wg_scenario_pair *pair) {
-    return find_gap(pair, true);
+    for (uint32_t i = 0; i < pair->notices[1].count; i++) {
+        const struct wg_notice *own = &pair->notices[1].all[i];
+        if (distorts_figures(own) && is_breakage(own) && is_new(pair, own)) {
+            return own;
+        }
+    }
+    return NULL;
 }
 
 struct wg_phrase wg_new_notice_phrase(const struct wg_notice *notice) {
@@ -78,7 +97,10 @@ static void add_pair(struct wg_notices *all, const struct wg_comparison *compari
         if (notice.text[0] == '\0' && notice.brief != NULL) {
             notice.text = notice.brief;
         }
-        notice.brief = is_own && distorts_figures(&notice) ? brief.text : NULL;
+        if (notice.kind != WG_NOTICE_MISSING_LOAD && !wg_notice_is_avoided_fault(&notice) &&
+            !notice.is_gap) {
+            notice.brief = is_own && distorts_figures(&notice) ? brief.text : NULL;
+        }
         add(all, comparison, pair, notice, is_own ? "the second sweep" : "both sweeps");
     }
     for (uint32_t i = 0; i < pair->notices[0].count; i++) {

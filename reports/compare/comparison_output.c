@@ -16,10 +16,11 @@ struct table {
     const struct wg_comparison *comparison;
     struct wg_grid grid;
     bool is_brief;
+    bool has_undecided_figure;
     bool has_gap, has_new_gap; /* in any scenario of the second sweep */
     uint32_t settings, verdicts, figures, worse, unconfirmed; /* including hidden ones */
     uint32_t rows, hidden;
-    const struct wg_figure_change *main; /* the first that got worse, or else the first */
+    const struct wg_figure_change *main; /* the first that got worse, unless the first has a gate */
 };
 
 static uint32_t section_size(const struct table *table) {
@@ -89,10 +90,12 @@ static void add_figure(struct table *table, const struct wg_figure_change *chang
     bool fits = table->is_brief ? table->rows < BRIEF_ROWS : table->figures < LONG_SECTION;
     if (change->kind == WG_CHANGE_NONE && !change->fails_gate) { /* only shown as undecided */
         worsening = 0;
-    } else if (table->figures++ == 0 || (worsening > 0 && table->worse == 0)) {
+    } else if (table->figures++ == 0 || (worsening > 0 && table->worse == 0 &&
+                                         !table->main->has_gate)) {
         table->main = change;
     }
     table->worse += worsening > 0;
+    table->has_undecided_figure |= change->is_undecided;
     table->unconfirmed += change->kind == WG_CHANGE_UNCONFIRMED && !change->fails_gate &&
                           change->lacks_seeds && !wg_is_change_of_some_seeds(change);
     if (begin_row(table, fits, change->pair, series->label.text)) {
@@ -180,10 +183,12 @@ static void set_headline(struct table *table) {
                                 : wg_counted(comparison->pair_count, "scenario").text,
                             wg_counted(runs[0], "run").text, wg_count(runs[1]).text);
     bool is_undecided = comparison->has_undecided_gate;
-    bool is_open = comparison->has_too_few_seeds || comparison->figure_count == 0 || is_undecided;
+    bool lacks_data = comparison->has_too_few_seeds || comparison->figure_count == 0 ||
+                      table->has_undecided_figure;
     struct wg_phrase figures = table->figures > 0 ? describe_changes(table)
-                               : is_open ? wg_phrase("too little data to compare the figures")
-                                         : wg_phrase("no figure changed significantly");
+                               : lacks_data ? wg_phrase("too little data to compare the figures")
+                                            : wg_phrase("no figure changed significantly");
+    bool is_open = lacks_data || is_undecided;
     if (table->has_new_gap) { /* the figures then describe something else than before */
         wg_overview_set_answer(notes, "%s", table->verdicts > 0 ? "verdicts differ" : "");
     } else {
@@ -194,12 +199,13 @@ static void set_headline(struct table *table) {
     bool may_lead = table->worse + table->verdicts == 0 && !table->has_new_gap && !is_undecided;
     has_changes |= wg_compare_worst_moments(notes, comparison, may_lead);
     has_changes |= lead_with_removal(notes, comparison);
-    is_open |= table->has_gap; /* equal figures then prove little */
     struct wg_notices notices = wg_comparison_notices(comparison);
     notices.rows_per_kind = section_size(table);
     wg_conclude(notes, &notices, comparison->unmet, 0);
+    wg_demand_evidence(notes, &notices);
     wg_notices_done(&notices);
     wg_qualify_comparison(notes, comparison);
+    is_open |= notes->is_incomplete;
     bool has_failed =
         notes->verdict != WG_OVERVIEW_PASSED || comparison->gates.verdict == WG_OVERVIEW_FAILED;
     notes->verdict = has_failed               ? WG_OVERVIEW_FAILED

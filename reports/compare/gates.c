@@ -187,6 +187,20 @@ static struct wg_phrase gap_phrase(const struct wg_comparison *comparison) {
     return (struct wg_phrase){""};
 }
 
+/* Empty unless the second sweep has a gap, so that good figures prove little. */
+static struct wg_phrase doubt_by_gap(const struct wg_comparison *comparison) {
+    for (uint32_t i = 0; i < comparison->pair_count; i++) {
+        const struct wg_notice *gap = wg_pair_gap(&comparison->pairs[i]);
+        if (gap != NULL && comparison->pairs[i].series.count > 0) {
+            return wg_phrase("the figures of %s prove little, because %s",
+                             comparison->pairs[i].name,
+                             gap->brief != NULL ? gap->brief
+                                                : wg_notice_count_phrase(gap->kind, 1).text);
+        }
+    }
+    return (struct wg_phrase){""};
+}
+
 /* The gravest outcome of all scenarios and exporters; `*ret_change` has it. */
 static struct outcome gravest_outcome(struct wg_comparison *comparison, const struct wg_gate *gate,
                                       const struct wg_figure_change **ret_change) {
@@ -198,6 +212,7 @@ static struct outcome gravest_outcome(struct wg_comparison *comparison, const st
             continue;
         }
         struct outcome own = outcome_of(change, gate);
+        change->has_gate = true;
         if (own.kind >= UNDECIDED && !change->fails_gate) {
             change->regression = own.regression;
             change->fails_gate = own.kind == FAILS;
@@ -235,8 +250,10 @@ static void check(struct wg_comparison *comparison, const struct wg_gate *gate, 
     struct outcome outcome = gravest_outcome(comparison, gate, &change);
     struct wg_phrase gap = gap_phrase(comparison);
     struct wg_omissions omissions = wg_gate_omissions(comparison, gate->figure);
-    if (outcome.kind == PASSES && omissions.doubt.text[0] != '\0') {
-        outcome = (struct outcome){.kind = UNDECIDED, .reason = omissions.doubt};
+    struct wg_phrase doubt =
+        omissions.doubt.text[0] != '\0' ? omissions.doubt : doubt_by_gap(comparison);
+    if (outcome.kind == PASSES && doubt.text[0] != '\0' && gap.text[0] == '\0') {
+        outcome = (struct outcome){.kind = UNDECIDED, .reason = doubt};
     }
     comparison->has_undecided_gate |= outcome.kind == UNDECIDED;
     if (outcome.kind != FAILS && (gap.text[0] != '\0' || outcome.kind == NOT_COMPARED)) {

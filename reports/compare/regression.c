@@ -15,6 +15,7 @@
 #define ENOUGH_OUTLIERS 3u
 #define WIDEST_SPREAD 1.4 /* times the allowed amount, for that to count as above the spread */
 #define FAR 5.0           /* times the spread */
+#define FEWEST_DAMAGED_SEEDS 4u
 #define MANY_TIMES 4u     /* as many outliers as before */
 
 /* One seed. Signs are chosen so that higher is worse. */
@@ -290,4 +291,17 @@ struct wg_regression wg_regression_of(const struct wg_sample *before, const stru
     struct wg_regression up = regression_towards(before, after, allowance, 1);
     struct wg_regression down = regression_towards(before, after, allowance, -1);
     return up.kind >= down.kind ? up : down;
+}
+
+struct wg_regression wg_damage_of(const struct wg_series *series, const struct wg_sample *before,
+                                  const struct wg_sample *after) {
+    if (before->count == 0 || after->count == 0 || series->worse <= 0 ||
+        after->max / 2 < before->max) {
+        return (struct wg_regression){0};
+    }
+    struct wg_allowance allowance = wg_allowance_for(series, (double)before->max);
+    struct wg_regression found = wg_regression_of(before, after, allowance);
+    bool is_damage = found.kind > WG_UNDECIDED && found.worse_seeds >= FEWEST_DAMAGED_SEEDS &&
+                     (double)(after->max - before->max) > allowance.glitch;
+    return is_damage || found.kind == WG_NEW_LOSS ? found : (struct wg_regression){0};
 }

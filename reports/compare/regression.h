@@ -38,6 +38,10 @@ struct wg_allowance wg_allowance_for(const struct wg_series *series, double amou
 /* Both samples need a value. */
 struct wg_regression wg_regression_of(const struct wg_sample *before, const struct wg_sample *after,
                                       struct wg_allowance allowance);
+/* Damage that the median hides: a new loss, or several seeds at twice the earlier worst. Any other
+ * difference is WG_WITHIN_ALLOWANCE. */
+struct wg_regression wg_damage_of(const struct wg_series *series, const struct wg_sample *before,
+                                  const struct wg_sample *after);
 /* What a percentage refers to: the median, or the mean if that is 0. */
 double wg_typical_value(const struct wg_sample *sample);
 

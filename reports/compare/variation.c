@@ -1,6 +1,7 @@
 /* Groups runs by their values, and selects the figures that depend on them. */
 #include "reports/compare/variation.h"
 
+#include "reports/compare/regression.h"
 #include "reports/compare/variation_moments.h"
 #include "reports/fields.h"
 #include "reports/figures/figure_costs.h"
@@ -46,6 +47,11 @@ static double importance_of_change(const struct wg_series *series, uint32_t rows
     if (low == NULL || is_ever_unbounded) {
         struct wg_shift endless = {.amount = INFINITY, .size = 1};
         return low == NULL ? 0 : wg_shift_importance(series, &endless);
+    }
+    if (wg_damage_of(series, low, high).kind == WG_WORSE_IN_SOME_SEEDS) {
+        double amount = (double)(high->max - low->max);
+        struct wg_shift worst = {.amount = amount, .size = amount / (double)high->max};
+        return wg_shift_importance(series, &worst);
     }
     struct wg_shift shift = wg_shift_of(low, high);
     double threshold = WG_FALSE_CHANGE_RATE / rows;
@@ -109,6 +115,8 @@ struct wg_variation wg_variation_of(const struct wg_report *report) {
     for (uint32_t i = 0; i < variation.row_count; i++) {
         variation.groups[i] =
             wg_group_named(report, wg_text_field(json_array_get(variation.rows, i), "scenario"));
+        variation.groups[i].alternatives = report->variation != NULL ? report->runs : NULL;
+        variation.groups[i].alternative_count = report->variation != NULL ? report->run_count : 0;
         variation.notices[i] = wg_notices_of_scenario(&variation.groups[i]);
     }
     variation.series = wg_series_of(variation.groups, variation.row_count);

@@ -6,6 +6,7 @@
 #include "reports/compare/worst_moment.h"
 #include "reports/fields.h"
 #include "reports/overview/overview_parts.h"
+#include "reports/verdict/avoided_faults.h"
 #include "reports/verdict/run_notices.h"
 #include "sim/base/verbose.h"
 
@@ -33,6 +34,11 @@ static struct wg_phrase notice_in_cell(const struct wg_notices *notices) {
     }
     if (gap != NULL && gap->kind != WG_NOTICE_NOT_RUN) {
         return wg_notice_count_phrase(gap->kind, wg_notices_count(notices, gap->kind));
+    }
+    for (uint32_t i = 0; warnings == 0 && i < notices->count; i++) {
+        if (wg_notice_is_avoided_fault(&notices->all[i])) {
+            return wg_phrase("fault avoided");
+        }
     }
     return warnings > 0 ? wg_counted(warnings, "warning") : (struct wg_phrase){""};
 }
@@ -100,6 +106,25 @@ static uint32_t figures_that_fit(const struct wg_variation *variation, size_t wi
 
 /* --- the headline and the notes --------------------------------------------------------------- */
 
+/* Empty unless some seeds of one value are far worse than all of another. */
+static struct wg_phrase change_of_worst_seeds(const struct wg_variation *variation,
+                                              const struct wg_series *series) {
+    const struct wg_sample *all = series->samples;
+    uint32_t low = 0, high = 0;
+    for (uint32_t row = 0; row < variation->row_count; row++) {
+        low = all[row].max < all[low].max ? row : low;
+        high = all[row].max > all[high].max ? row : high;
+    }
+    if (wg_damage_of(series, &all[low], &all[high]).kind != WG_WORSE_IN_SOME_SEEDS) {
+        return (struct wg_phrase){""};
+    }
+    return wg_phrase("; %s is better than %s: in the worst seed, %s is %s instead of %s",
+                     wg_variation_label(variation, low).text,
+                     wg_variation_label(variation, high).text, series->label.text,
+                     wg_series_amount(series, all[low].max).text,
+                     wg_series_amount(series, all[high].max).text);
+}
+
 /* Without limits, passing says little, so the headline continues with the main figure. */
 static struct wg_phrase main_change(const struct wg_variation *variation) {
     if (variation->limit_count > 0 || variation->column_count == 0) {
@@ -109,6 +134,10 @@ static struct wg_phrase main_change(const struct wg_variation *variation) {
         return wg_worst_change(variation);
     }
     const struct wg_series *series = variation->columns->series;
+    struct wg_phrase of_worst_seeds = change_of_worst_seeds(variation, series);
+    if (of_worst_seeds.text[0] != '\0') {
+        return of_worst_seeds;
+    }
     const struct wg_sample *all = series->samples;
     uint32_t low = 0, high = 0;
     bool is_known = true;
@@ -136,6 +165,39 @@ static uint32_t count_rows_without_runs(const struct wg_variation *variation) {
     return count;
 }
 
+static bool passes_without_warning(const struct wg_variation *variation, uint32_t row) {
+    return wg_variation_result(variation, row) == WG_VALUE_PASSED &&
+           wg_notices_count(&variation->notices[row], WG_NOTICE_WARNING) == 0;
+}
+
+static uint32_t count_rows_without_warning(const struct wg_variation *variation) {
+    uint32_t count = 0;
+    for (uint32_t row = 0; row < variation->row_count; row++) {
+        count += passes_without_warning(variation, row);
+    }
+    return count;
+}
+
+/* Empty unless some of the values that pass have a warning, and others have none. */
+static struct wg_phrase preference_of(const struct wg_variation *variation) {
+    uint32_t count = count_rows_without_warning(variation);
+    if (count == 0 || count == count_rows(variation, WG_VALUE_PASSED)) {
+        return (struct wg_phrase){""};
+    }
+    struct wg_phrase text = wg_phrase("; only ");
+    for (uint32_t row = 0, named = 0; row < variation->row_count && count <= VALUES_NAMED; row++) {
+        if (passes_without_warning(variation, row)) {
+            wg_phrase_add(&text, "%s%s", wg_joint(named++, count),
+                          wg_variation_label(variation, row).text);
+        }
+    }
+    if (count > VALUES_NAMED) {
+        wg_phrase_add(&text, "%u of them", count);
+    }
+    wg_phrase_add(&text, " %s no warning", count == 1 ? "has" : "have");
+    return text;
+}
+
 static struct wg_phrase answer_of(const struct wg_variation *variation) {
     static const char *const verbs[2][2] = {{"passes", "pass"},
                                             {"meets every limit", "meet every limit"}};
@@ -153,7 +215,8 @@ static struct wg_phrase answer_of(const struct wg_variation *variation) {
                                                                         : verb);
     }
     if (passed == rows && rows > 1) {
-        return wg_phrase("all %u %ss %s%s", rows, noun, verb, main_change(variation).text);
+        return wg_phrase("all %u %ss %s%s%s", rows, noun, verb, preference_of(variation).text,
+                         main_change(variation).text);
     }
     struct wg_phrase text = wg_phrase("%u of %s %s", passed, wg_counted(rows, noun).text, verb);
     for (uint32_t row = 0, named = 0; row < rows && passed <= VALUES_NAMED; row++) {
@@ -163,6 +226,7 @@ static struct wg_phrase answer_of(const struct wg_variation *variation) {
             named++;
         }
     }
+    wg_phrase_add(&text, "%s", preference_of(variation).text);
     if (open > 0) {
         wg_phrase_add(&text, "; runs are missing for %s", wg_counted(open, noun).text);
     }
@@ -264,9 +328,13 @@ static bool has_other_failure(const struct wg_report *group) {
 /* The usual summary of the first value that passed and of the first that failed, in brief. */
 static void add_examples(struct wg_overview *notes, const struct wg_variation *variation) {
     uint32_t counts[WG_VALUE_INCOMPLETE + 1] = {0}, others = 0;
+    bool has_preference = count_rows_without_warning(variation) > 0;
     for (uint32_t row = 0; row < variation->row_count; row++) {
         enum wg_row_result result = wg_variation_result(variation, row);
-        bool is_first = counts[result]++ == 0 && result != WG_VALUE_INCOMPLETE;
+        bool is_example = result == WG_VALUE_PASSED
+                              ? !has_preference || passes_without_warning(variation, row)
+                              : result == WG_VALUE_FAILED;
+        bool is_first = is_example && counts[result]++ == 0;
         bool is_other = has_other_failure(&variation->groups[row]) && others++ < FAILURES_NAMED;
         if (!is_first && !is_other) {
             continue;

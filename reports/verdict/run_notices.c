@@ -5,6 +5,7 @@
 #include "reports/findings/failure.h"
 #include "reports/overview/headline.h"
 #include "reports/verdict/action_notices.h"
+#include "reports/verdict/avoided_faults.h"
 #include "reports/verdict/actions.h"
 #include "reports/verdict/not_checked.h"
 #include "reports/overview/overview_parts.h"
@@ -402,6 +403,22 @@ static struct wg_phrase first_two_words(const char *text) {
     return wg_phrase("%.*s", (int)len, text);
 }
 
+/* Whether the exporter's assertions checked nothing in any run. A violation may be the reason. */
+static bool was_never_asserted(const struct reading *reading, const char *exporter) {
+    for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
+        bool is_unchecked = run->verdict == WG_SKIPPED;
+        for (uint32_t i = 0; i < run->not_checked_count; i++) {
+            const struct wg_result_not_checked *entry = &run->not_checked[i];
+            is_unchecked |= entry->code == SIM_UNCHECKED_ASSERTION && entry->exporter != NULL &&
+                            strcmp(entry->exporter, exporter) == 0;
+        }
+        if (!is_unchecked || run->violation_count > 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static void add_entry(struct reading *reading, const struct wg_result_not_checked *entry,
                       bool is_excused) {
     struct wg_phrase subject = entry->exporter == NULL || reading->is_trial
@@ -424,6 +441,11 @@ static void add_entry(struct reading *reading, const struct wg_result_not_checke
         topic = wg_phrase("%s: %s", subject.text, first_two_words(entry->reason).text);
     } else if (wg_check_is_capability(entry->check)) {
         notice.effect = WG_EFFECT_ROW;
+    } else if (entry->code == SIM_UNCHECKED_ASSERTION && entry->exporter != NULL &&
+               !reading->is_trial && was_never_asserted(reading, entry->exporter)) {
+        notice.is_gap = true;
+        notice.brief = "the assertions checked nothing";
+        notice.remedy = "let `sink.assert` run at least one test";
     }
     add(reading, notice);
 }
@@ -592,6 +614,7 @@ struct wg_notices wg_notices_of_scenario(const struct wg_report *part) {
         .part = part, .end = part->runs + part->run_count, .is_generated = wg_scenarios_vary(part)};
     add_verdicts(&reading);
     add_details(&reading);
+    wg_notices_credit_avoided_faults(&reading.notices, part);
     return reading.notices;
 }
 

@@ -157,7 +157,7 @@ int cli_sweep_report(const struct cli_run_arguments *arguments, const struct cli
     struct wg_report whole = *report;
     json_t *variation = cli_variation_of(report->run_dir);
     whole.variation = variation;
-    whole.unmet = unmet_of(arguments, sweep, report);
+    whole.unmet = unmet_of(arguments, sweep, &whole);
     int status = cli_worse(write_reports(arguments, &whole), cli_sweep_exit(sweep));
     status = cli_worse(status, check_requirements(arguments, &whole));
     json_decref(variation);

@@ -44,19 +44,21 @@ static void expect(const char *path, bool is_valid, const char *expected) {
 
 static void a_file_is_decoded_or_has_a_remedy(void **state) {
     (void)state;
-    PUT("f/little", "\xFF\xFE-\0\xE9\0");
-    PUT("f/big", "\0-\0\xE9");
-    PUT("f/marked", "\xEF\xBB\xBF${kept}");
+    PUT("little.sql", "\xFF\xFE-\0\xE9\0");
+    PUT("big.sql", "\0-\0\xE9");
+    PUT("marked.sql", "\xEF\xBB\xBF${kept}");
     PUT("f/odd", "\xFF\xFE-\0-");
     PUT("f/toc.dat", "PGDMP\1\0");
     PUT("f/zip", "PK\3\4\0");
-    expect("f/little", true, "-é");
-    expect("f/big", true, "-é");
-    expect("f/marked", true, "${kept}");
+    expect("little.sql", true, "-é");
+    expect("big.sql", true, "-é");
+    expect("marked.sql", true, "${kept}");
     expect("f/odd", false, "f/odd: it is damaged");
     expect("f/toc.dat", false, "f/toc.dat: it is an archive of pg_dump. Convert");
     expect("f", false, "f: it is an archive of pg_dump. Convert");
     expect("f/zip", false, "f/zip: it is not text");
+    PUT("token", "a secret\n");
+    expect("token", false, "token: it has no SQL statement");
 }
 
 static void count_path(void *count, const char *path) { *(int *)count += access(path, R_OK) == 0; }

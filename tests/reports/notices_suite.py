@@ -252,7 +252,7 @@ class Matrix(Case):
             self.has("html", (self.folder / "page.html").read_text(), words)
             if example.fails != "always":
                 self.check_options(example, ("diff", "after", "after"))
-            is_comparable = example.fails not in ("always", COMPLETE)
+            is_comparable = example.fails not in ("always", COMPLETE) or kind == "missing_load"
             gate = self.status("diff", "before", "after", "--fail-if-worse", "lost=0")
             self.assertEqual(gate == 0, is_comparable)
 

@@ -224,3 +224,60 @@ def test_a_renamed_exporter_is_compared_with_itself(waggle, sweep, diff):
     assert "unknown" not in said
     sweep("b", 4, exporters=[{**RECORDER, "id": "store", "sink": {"latency": "2s"}}])
     assert re.search(r"time until stored .*worse", waggle("diff", "a", "b").stdout)
+
+
+SHARED_DISK = {
+    "cluster": {"disk": {"size": "100GiB", "freeSpace": {"processing": "20GiB"}}},
+    "faults": [{"at": "3s", "fault": "disk.full", "target": "all", "free": "10GiB", "for": "5s"}],
+    "workload": [{"process": "one-task", "rate": "1/s", "until": "12s"}],
+}
+RESERVE = "cluster.disk.freeSpace.processing"
+
+
+def test_a_value_that_avoids_a_fault_is_recommended(waggle, sweep):
+    sweep("a", 1, **SHARED_DISK)
+    vary = "run", "a.yaml", "--seed", 1, "--vary"
+    said = " ".join(waggle(*vary, f"{RESERVE}=20GiB,4GiB", "--require-complete").stdout.split())
+    assert re.match("PASSED .* only 4GiB has no warning.* ok \\(fault avoided\\)", said)
+    said = waggle(*vary, f"{RESERVE}=4GiB,5GiB").stdout
+    assert said.startswith("INCOMPLETE")
+    assert "avoided" not in said
+    waggle(*vary, f"{RESERVE}=4GiB,5GiB", "--require-complete", code=1)
+
+
+def test_a_fault_that_only_misses_the_load_was_not_avoided(waggle, sweep):
+    sweep("a", 1, **SHARED_DISK)
+    words = "--set", "faults.at=30s", "--vary", f"{RESERVE}=20GiB,4GiB", "--format", "json"
+    rows = json.loads(waggle("run", "a.yaml", "--seed", 1, *words).stdout)["variation"]["rows"]
+    assert [row["result"] for row in rows] == ["passed", "incomplete"]
+
+
+def test_an_avoided_fault_is_better_and_an_idle_one_is_inconclusive(waggle, sweep, diff):
+    sweep("a", 2, **SHARED_DISK)
+    waggle("run", "a.yaml", "--seeds", "1..2", "--set", f"{RESERVE}=4GiB", "--out", "b")
+    said = diff("diskFullTime=0s", *STRICT, code=0)
+    assert re.match("CHANGED .*disk full time went from .* to 0 s; .*disk.full was avoided", said)
+    assert "better" in said
+    diff("diskFullTime=0s", code=1, sides=("b", "a"))
+    said = diff("diskFullTime=0s", code=0, sides=("b", "b"))
+    assert re.match("INCONCLUSIVE .* undecided --fail-if-worse", said)
+    diff("diskFullTime=0s", "--require-complete", code=1, sides=("b", "b"))
+
+
+def test_a_fault_that_hits_in_some_seeds_decides_between_values(waggle, sweep):
+    fault = {"at": "2s", "fault": "network.partition", "target": "random", "for": "25s"}
+    sweep("a", 1, faults=[fault], cluster={"brokers": 6})
+    vary = "--seeds", 16, "--vary", "cluster.replicationFactor=3,2", "--require-complete"
+    said = " ".join(waggle("run", "a.yaml", *vary).stdout.split())
+    assert re.match(r"PASSED .* 3 is better than 2: in the worst seed, .* of [23]\d s", said)
+
+
+def test_missing_load_is_in_the_headlines_and_fails_only_a_strict_gate(waggle, sweep, diff):
+    outage = {"at": "2s", "fault": "sink.down", "for": "5s"}
+    keys = {"faults": [outage], "expect": [{"that": "figure", "name": "logPeak", "max": "1GiB"}]}
+    sweep("a", 1, **keys)
+    said = waggle("run", "a.yaml", "--seed", 1, "--vary", "faults.for=5s,2m").stdout
+    assert "namely 5s; sink.down was partly without load with 2m" in " ".join(said.split())
+    sweep("b", 1, **keys | {"faults": [outage | {"for": "2m"}]})
+    assert re.match("INCONCLUSIVE [^=]* partly without load", diff("lost=0", code=0))
+    diff("lost=0", "--require-complete", code=1)

@@ -188,6 +188,17 @@ def test_an_error_does_not_quote_a_file_that_is_no_scenario(waggle, text):
         assert "hunter2" not in done.stdout + done.stderr
 
 
+def test_a_database_does_not_quote_a_schema_that_is_no_sql(waggle):
+    write("private", FOREIGN[0])
+    sink = {"database": "sqlite", "schema": "private"}
+    exporter = {"id": "a", "type": "stdio", "command": ["true"], "sink": sink}
+    exporter["args"] = {"file": "${sink.database}"}
+    write("child.yaml", {**HEAD, **BASE, "exporters": [exporter]})
+    errors = waggle("run", "child.yaml", "--seed", 1, code=2).stderr
+    assert "no SQL statement" in errors
+    assert "hunter2" not in errors
+
+
 @pytest.mark.parametrize("path", ["pipe", "/dev/zero"])
 def test_a_pipe_or_device_is_refused_at_once(waggle, path):
     os.mkfifo("pipe")

@@ -145,7 +145,7 @@ def test_drawn_tap_gets_the_result_of_its_structure(waggle, programs, seed):
         found = [message.split(": ")[1] for message in messages(waggle, 1)]
         assert sorted(found) == sorted(failed)
         return
-    assert ("skipped all" in waggle("run", "own.yaml", "--seed", 1).stdout) != has_passed
+    waggle("run", "own.yaml", "--seed", 1, "--require-complete", code=0 if has_passed else 1)
     lines.remove(rng.choice([line for line in lines if line.startswith(("1..", "ok"))]))
     Path("tap").write_text("\n".join(lines), encoding="utf-8")
     done = waggle("run", "own.yaml", "--seed", 1, code=None)
@@ -166,6 +166,7 @@ def test_assertions_that_skip_every_test_are_not_checked(waggle, programs, outpu
     Path("output").write_text(output, encoding="utf-8")
     write(programs, {"assert": "cat output"})
     assert "skipped all" in waggle("run", "own.yaml", "--seed", 1).stdout
+    waggle("run", "own.yaml", "--seed", 1, "--require-complete", code=1)
 
 
 @pytest.mark.parametrize(

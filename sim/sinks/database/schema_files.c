@@ -7,6 +7,7 @@
 #include "sim/sinks/database/driver.h"
 #include "sim/sinks/database/flyway.h"
 #include "sim/sinks/database/flyway_settings.h"
+#include "sim/sinks/wire/sql.h"
 
 #include <errno.h>
 #include <fnmatch.h>
@@ -39,6 +40,19 @@ static const char *problem_of(const char *text, size_t len, bool is_damaged) {
         return "it is not text. Unpack it, or save it as SQL in UTF-8";
     }
     return len == TEXT_BYTES_MAX ? "it exceeds 1 GiB. Dump the schema without the rows" : NULL;
+}
+
+/* The database would quote any other file in its error, and that file may hold a password. */
+static bool may_be_sql(const char *path, const char *text) {
+    text_view sql = text_of(text);
+    size_t at = 0;
+    text_view token = sim_sql_next_token(sql, &at);
+    bool is_empty = token.len == 0;
+    while (token.len > 0 && !text_is(token, ";") &&
+           !sim_sql_is_one_of(token, "CREATE ALTER DROP INSERT SELECT SET PRAGMA GRANT TABLE")) {
+        token = sim_sql_next_token(sql, &at);
+    }
+    return is_empty || token.len > 0 || strstr(path, ".sql") != NULL;
 }
 
 /* The caller frees *ret_text, also after a failure. */
@@ -213,6 +227,8 @@ bool sim_schema_files_read(const char *path, struct sim_schema_target target,
             .items = sim_must_zeros(sizeof *ret_files->items), .count = 1, .capacity = 1};
         ret_files->items->path = sim_must_copy(path);
         good = read_text(path, &ret_files->items->text, error) &&
+               (may_be_sql(path, ret_files->items->text) ||
+                fail(path, "it has no SQL statement. Name a file of SQL", error)) &&
                (ret_files->items->text[0] != '\0' ||
                 fail(path, "it is empty. Repeat the dump, or omit the schema", error));
     }

@@ -1,0 +1,71 @@
+/* See avoided_faults.h. */
+#include "reports/verdict/avoided_faults.h"
+
+#include "reports/verdict/action_notices.h"
+#include "reports/verdict/actions.h"
+#include "reports/verdict/run_notices.h"
+
+#include <string.h>
+
+#define LABEL "avoided"
+
+static bool overlaps(const struct wg_action *a, const struct wg_action *b) {
+    return a->at_ns <= b->at_ns + b->for_ns && b->at_ns <= a->at_ns + a->for_ns;
+}
+
+/* A fault that only missed the load was not avoided. Older results cannot show that. */
+static bool had_load(const struct wg_report *part, const char *name) {
+    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+        const struct wg_action *load = wg_action_find(run, WG_ACTION_WORKLOAD);
+        for (uint32_t i = 0; i < run->action_count; i++) {
+            const struct wg_action *own = &run->actions[i];
+            if (own->kind == WG_ACTION_FAULT && !own->acted && strcmp(own->name, name) == 0 &&
+                (load == NULL || (load->acted && overlaps(own, load)))) {
+                return true;
+            }
+        }
+    }
+    return !wg_has_actions(part);
+}
+
+/* The topic continues with the kind of the fault, and may end with its place among those. */
+static struct wg_phrase fault_of(const struct wg_notice *notice) {
+    const char *name = notice->topic + strlen(WG_IDLE_FAULT_COUNTERS);
+    return wg_phrase("%.*s", (int)strcspn(name, " "), name);
+}
+
+static bool was_avoided(const struct wg_notice *notice, const struct wg_report *part) {
+    struct wg_report others = {.runs = part->alternatives, .run_count = part->alternative_count};
+    return wg_notice_is_gap(notice) && wg_fault_hit_elsewhere(notice, &others) &&
+           had_load(part, fault_of(notice).text);
+}
+
+void wg_notices_credit_avoided_faults(struct wg_notices *notices, const struct wg_report *part) {
+    if (part->alternative_count == 0) {
+        return;
+    }
+    struct wg_notices before = *notices;
+    notices->all = NULL;
+    notices->count = 0;
+    for (uint32_t i = 0; i < before.count; i++) {
+        const struct wg_notice *own = &before.all[i];
+        if (!was_avoided(own, part)) {
+            wg_notices_add(notices, *own);
+            continue;
+        }
+        struct wg_phrase brief = wg_phrase("%s was avoided", fault_of(own).text);
+        struct wg_phrase text =
+            wg_phrase("%s had no effect, although it hit with other settings", fault_of(own).text);
+        wg_notices_add(notices, (struct wg_notice){.kind = WG_NOTICE_REMARK,
+                                                   .topic = own->topic,
+                                                   .label = LABEL,
+                                                   .text = text.text,
+                                                   .brief = brief.text,
+                                                   .runs = own->runs});
+    }
+    wg_notices_done(&before);
+}
+
+bool wg_notice_is_avoided_fault(const struct wg_notice *notice) {
+    return notice->kind == WG_NOTICE_REMARK && strcmp(notice->label, LABEL) == 0;
+}

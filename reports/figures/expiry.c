@@ -52,10 +52,23 @@ const char *wg_expiry_better_period(const struct wg_growth *sink) {
     return NULL;
 }
 
+int64_t wg_expiry_better_age_ms(const struct wg_growth *sink) {
+    struct wg_expiry longer = sink->expiry;
+    longer.minimum_age_ms += longer.index_period_ms;
+    return is_far_short(&sink->expiry, longer.index_period_ms) &&
+                   !is_far_short(&longer, longer.index_period_ms)
+               ? longer.minimum_age_ms
+               : 0;
+}
+
 static struct wg_phrase remedy(const struct wg_growth *sink) {
     const char *value = wg_expiry_better_period(sink);
     const char *key = sink->task.kind == WG_TASK_ARCHIVER ? "history.rolloverInterval"
                                                           : "index.indexSuffixDatePattern";
+    int64_t age_ms = wg_expiry_better_age_ms(sink);
+    if (age_ms > 0) {
+        return wg_phrase("raise `minimumAge` to %s", wg_age_phrase(age_ms).text);
+    }
     return value != NULL ? wg_phrase("change `%s` to %s", key, value)
                          : wg_phrase("raise `minimumAge`");
 }

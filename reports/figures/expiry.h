@@ -14,6 +14,8 @@ struct wg_phrase wg_expired_phrase(const struct wg_growth *sink);
 /* If the settings will delete documents long before the minimum age: why, and what to change.
  * Otherwise empty. */
 struct wg_phrase wg_expiry_warning(const struct wg_growth *sink);
+/* The minimum age with one more period of an index, if that resolves this warning; else 0. */
+int64_t wg_expiry_better_age_ms(const struct wg_growth *sink);
 /* The archiver's rollover interval, or else the date pattern, that resolves this warning. NULL
  * without a warning, or if none is short enough. */
 const char *wg_expiry_better_period(const struct wg_growth *sink);

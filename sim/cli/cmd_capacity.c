@@ -3,7 +3,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/version.h"
 #include "sim/cli/cli.h"
-#include "sim/cli/deployment_options.h"
+#include "sim/cli/capacity_rows.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
 #include "sim/os/output_files.h"
@@ -24,18 +24,13 @@
 #include <unistd.h>
 
 #define DEFAULT_OUTAGE (60 * WG_MINUTE)
-#define LONGEST_OUTAGE (14 * 24 * (60 * WG_MINUTE))
 #define DEFAULT_BUDGET (28 * WG_SECOND)
 #define HEADING "# Written by `waggle capacity`, which expects:\n"
 
 struct arguments {
-    struct cli_deployment_options given; /* also has the file if that is a scenario */
-    bool has_from;
+    struct cli_capacity_input input;
     const char *path; /* of the first file */
     const char *out, *page;
-    const char *deployment; /* the summary of the deployment; NULL for a scenario */
-    struct cli_variants variants;
-    int64_t outage; /* 0 = not given */
     int64_t budget;
     bool json, no_foreign_code;
 };
@@ -51,7 +46,9 @@ static const struct cli_option options[] = {
      "For a deployment: version of Zeebe (default: that of its files)"},
     {"from", 0, "FILE", "Read FILE as a deployment, even if it is a pipe; - is standard input"},
     {"set", 0, "KEY=VALUE", "Change a key or setting, such as pvcSize=64Gi; repeatable"},
-    {"vary", 0, "KEY=A,B,...", "Estimate each value, and print one table; repeat it for a grid"},
+    {"vary", 0, "KEY=A,B,...",
+     "Estimate each value of a key, a setting or `outage`, and print one table; repeat it for a "
+     "grid"},
     {"out", 0, "FILE",
      "File for the scenario of the exact run (default: NAME-exact.yaml, or none for a deployment)"},
     {"time-budget", 0, "D", "Wall time for the short runs of each estimate (default: 28s)"},
@@ -63,18 +60,18 @@ static const struct cli_option options[] = {
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
     struct arguments *arguments = ctx;
     if (option == NULL) {
-        arguments->has_from |= strcmp(value, "-") == 0;
-        return cli_add_deployment_file(&arguments->given, value);
+        arguments->input.is_deployment |= strcmp(value, "-") == 0;
+        return cli_add_deployment_file(&arguments->input.given, value);
     }
     if (cli_is_deployment_option(option)) {
-        arguments->has_from |= strcmp(option->name, "from") == 0;
-        return cli_take_deployment_option(&arguments->given, option, value);
+        arguments->input.is_deployment |= strcmp(option->name, "from") == 0;
+        return cli_take_deployment_option(&arguments->input.given, option, value);
     }
     if (strcmp(option->name, "set") == 0) {
-        return cli_take_set(&arguments->variants.overrides, value);
+        return cli_take_set(&arguments->input.variants.overrides, value);
     }
     if (strcmp(option->name, "vary") == 0) {
-        return cli_take_vary(&arguments->variants, value);
+        return cli_take_vary(&arguments->input.variants, value);
     }
     if (strcmp(option->name, "out") == 0) {
         arguments->out = value;
@@ -97,10 +94,8 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
             cli_usage_error("--time-budget takes a duration such as 2m, not %s", value);
             return false;
         }
-    } else if (!cli_parse_duration(value, &arguments->outage) || arguments->outage < WG_SECOND ||
-               arguments->outage > LONGEST_OUTAGE) {
-        cli_usage_error("--outage takes a duration from 1s to 14d, such as 30m, not %s", value);
-        return false;
+    } else {
+        return cli_take_outage(value, &arguments->input.outage);
     }
     return true;
 }
@@ -171,16 +166,18 @@ static int write_page(const struct capacity_table *table, const char *path) {
     return status;
 }
 
-static int estimate(const struct arguments *arguments, struct capacity_answer *answer) {
+static int estimate(const struct arguments *arguments, wg_time asked,
+                    struct capacity_answer *answer) {
     wg_time outage = capacity_outage_of(answer->scenario);
     outage = outage >= WG_SECOND ? outage : DEFAULT_OUTAGE;
-    outage = arguments->outage > 0 ? arguments->outage : outage;
-    outage = outage < LONGEST_OUTAGE ? outage : LONGEST_OUTAGE;
+    outage = asked > 0 ? asked : outage;
+    outage = outage < CLI_LONGEST_OUTAGE ? outage : CLI_LONGEST_OUTAGE;
     wg_time horizon = capacity_load_end(answer->scenario) + outage;
     int status = capacity_measure(answer->scenario, horizon, arguments->budget, &answer->rates);
     if (status == CLI_OK) {
         answer->forecast =
             capacity_forecast_of(answer->scenario, &answer->rates, (double)outage / 1e9);
+        answer->stores = capacity_stores_of(answer->scenario, &answer->rates);
         capacity_add_notes(answer);
         status = answer->exact_path != NULL ? write_exact_run(answer, outage) : CLI_OK;
     }
@@ -209,21 +206,20 @@ static int present(const struct arguments *arguments, const struct capacity_tabl
 }
 
 /* `common` has what all answers share. */
-static int give_answers(const struct arguments *arguments, const struct cli_selection *selection,
+static int give_answers(const struct arguments *arguments, const struct cli_capacity_rows *rows,
                         struct capacity_answer common) {
+    const struct cli_selection *selection = &rows->selection;
     struct capacity_answer *answers = sim_must_zeros(selection->count * sizeof *answers);
     struct capacity_table table = {.plan = selection->variation, .answers = answers};
     int status = CLI_OK;
     while (status == CLI_OK && table.count < selection->count) {
         struct sim_scenario *scenario = selection->scenarios[table.count];
         struct capacity_answer *answer = &answers[table.count++];
-        if (table.plan != NULL) { /* the name decides the seeds, which must be those of --set */
-            free(scenario->name);
-            scenario->name = sim_must_copy(wg_text_field(table.plan, "scenario"));
-        }
         *answer = common;
         answer->scenario = scenario;
-        status = cli_start_private_servers(scenario) ? estimate(arguments, answer) : CLI_USAGE;
+        status = cli_start_private_servers(scenario)
+                     ? estimate(arguments, rows->outages[table.count - 1], answer)
+                     : CLI_USAGE;
     }
     status = status == CLI_OK ? present(arguments, &table) : status;
     for (uint32_t i = 0; i < table.count; i++) {
@@ -248,12 +244,9 @@ static int check_scenario(const struct arguments *arguments, const struct sim_sc
 }
 
 static int size_scenarios(const struct cli *cli, const struct arguments *arguments,
-                          const struct cli_selection *selection) {
+                          const struct cli_capacity_rows *rows) {
+    const struct cli_selection *selection = &rows->selection;
     bool is_varied = selection->variation != NULL;
-    if (selection->count > 1 && !is_varied) {
-        return cli_usage_error("capacity takes one scenario, but %s has %u", arguments->path,
-                               selection->count);
-    }
     for (uint32_t i = 0; i < selection->count; i++) {
         struct sim_scenario *scenario = selection->scenarios[i];
         scenario->cluster = sim_initial_cluster(&scenario->cluster); /* its steps are left out */
@@ -263,7 +256,7 @@ static int size_scenarios(const struct cli *cli, const struct arguments *argumen
         }
     }
     char *path = arguments->out != NULL ? cli_text("%s", arguments->out)
-                 : arguments->deployment == NULL && !is_varied
+                 : rows->deployment == NULL && !is_varied
                      ? cli_text("%s-exact.yaml", selection->scenarios[0]->name)
                      : NULL;
     int status =
@@ -279,98 +272,59 @@ static int size_scenarios(const struct cli *cli, const struct arguments *argumen
         status = cli_validate_exporters(selection, 1, 20 * WG_SECOND, true);
     }
     if (status == CLI_OK) {
-        status = give_answers(arguments, selection,
+        status = give_answers(arguments, rows,
                               (struct capacity_answer){.exact_path = path,
                                                        .program = cli->program,
-                                                       .deployment = arguments->deployment});
+                                                       .deployment = rows->deployment});
     }
     free(path);
     return status;
 }
 
-static int size_file(const struct cli *cli, const struct arguments *arguments, const char *path) {
-    struct cli_selection selection = {0};
-    int status = cli_select_variants(&path, 1, &arguments->variants, &selection);
-    if (status == CLI_OK) {
-        status = size_scenarios(cli, arguments, &selection);
-    }
-    cli_selection_done(&selection);
-    return status;
-}
-
-/* Workers read their scenario from a file, so the derived one is kept in a scratch folder. */
-static int size_text(const struct cli *cli, const struct arguments *arguments, const char *text) {
-    char *folder = cli_scratch_folder();
-    char *path = cli_text("%s/deployment.yaml", folder != NULL ? folder : sim_scratch_root());
-    int status = CLI_INTERNAL;
-    if (folder != NULL && cli_create_file(path, text, strlen(text))) {
-        status = size_file(cli, arguments, path);
-    } else {
-        fprintf(stderr, "waggle: cannot write %s: %s\n", path, strerror(errno));
-    }
-    if (folder != NULL) {
-        cli_remove_folder(folder);
-    }
-    free(path);
-    free(folder);
-    return status;
-}
-
-static int size_deployment(const struct cli *cli, struct arguments *arguments) {
-    struct cli_deployment_scenario made;
-    int status = CLI_USAGE;
-    if (cli_deployment_scenario_of(&arguments->given, arguments->path, &made)) {
-        if (sim_deployment_is_partial(&made.deployment)) {
-            fputs("waggle: warning: the deployment was read only in part; see the notes\n", stderr);
-        }
-        bool is_changed =
-            arguments->variants.overrides.len > 0 || arguments->variants.values != NULL;
-        char *summary = cli_text("%s%s", made.summary, is_changed ? ", before your changes" : "");
-        arguments->deployment = summary;
-        status = size_text(cli, arguments, made.text);
-        free(summary);
-    }
-    cli_deployment_scenario_done(&made);
-    return status;
-}
-
-/* A pipe can be read only once, so it is not examined. */
-static bool is_deployment_file(const char *path) {
+/* A pipe can be read only once, so it is not examined. With options for a deployment, the reader of
+ * deployments also reports a syntax error. */
+static bool is_deployment_file(const char *path, bool has_options) {
     struct stat info;
     if (stat(path, &info) != 0 || !S_ISREG(info.st_mode)) {
         return false;
     }
     size_t len = 0;
     char *text = sim_read_file(path, SIM_LENIENT_YAML_MAX_BYTES + 1, &len);
-    bool is_deployment = text != NULL && sim_deployment_form_of(text, len) != NULL;
+    bool is_deployment = text != NULL && (sim_deployment_form_of(text, len) != NULL ||
+                                          (has_options && sim_is_malformed_yaml(text, len)));
     free(text);
     return is_deployment;
 }
 
 static int size_given(const struct cli *cli, struct arguments *arguments) {
-    const struct cli_deployment_options *given = &arguments->given;
+    const struct cli_deployment_options *given = &arguments->input.given;
     if (given->file_count == 0) {
         return cli_usage_error("capacity needs a scenario file, or Helm values");
     }
-    if (arguments->out != NULL && arguments->variants.values != NULL) {
+    if (arguments->out != NULL && arguments->input.variants.values != NULL) {
         return cli_usage_error("--out writes the exact run of one estimate; use --set, not --vary");
     }
     arguments->path = given->files[0].path;
-    if (arguments->has_from || is_deployment_file(arguments->path)) {
-        return size_deployment(cli, arguments);
-    }
-    if (given->file_count > 1) {
+    bool has_options =
+        given->wishes.rate != NULL || given->wishes.variables != NULL || given->version != NULL;
+    bool is_deployment =
+        arguments->input.is_deployment || is_deployment_file(arguments->path, has_options);
+    if (!is_deployment && given->file_count > 1) {
         return cli_usage_error("capacity takes one scenario file, but %s is a second one",
                                given->files[1].path);
     }
-    bool has_load = given->wishes.rate != NULL || given->wishes.variables != NULL;
-    if ((has_load || given->version != NULL) && access(arguments->path, R_OK) == 0) {
+    if (!is_deployment && has_options && access(arguments->path, R_OK) == 0) {
         return cli_usage_error("--rate, --variables and --zeebe-version apply to a deployment, but "
                                "%s was not recognised as one; a scenario sets them in `workload` "
                                "and `cluster`",
                                arguments->path);
     }
-    return size_file(cli, arguments, arguments->path);
+    struct cli_capacity_rows rows;
+    arguments->input.is_deployment = is_deployment;
+    int status = cli_capacity_rows_of(&arguments->input, &rows);
+    status = status == CLI_OK ? size_scenarios(cli, arguments, &rows) : status;
+    cli_capacity_rows_done(&rows);
+    return status;
 }
 
 static int run(const struct cli *cli, int argc, char **argv) {
@@ -379,7 +333,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
     if (cli_parse(&cli_command_capacity, argc, argv, take, &arguments, &status)) {
         status = size_given(cli, &arguments);
     }
-    cli_variants_done(&arguments.variants);
+    cli_variants_done(&arguments.input.variants);
     return status;
 }
 

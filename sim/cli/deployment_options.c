@@ -89,6 +89,7 @@ bool cli_deployment_scenario_of(const struct cli_deployment_options *options, co
     struct sim_deployment_input input = {
         .files = options->files,
         .count = options->file_count,
+        .edits = options->edits,
         .environment = (const char *const *)environ,
         .minor = version == NULL ? 0 : (uint32_t)strtoul(version + strlen("8."), NULL, 10)};
     struct sim_scenario_wishes wishes = options->wishes;

@@ -13,6 +13,7 @@ struct cli_deployment_options {
     size_t file_count;
     const char *version; /* or NULL */
     struct sim_scenario_wishes wishes;
+    json_t *edits; /* as in struct sim_deployment_input */
 };
 
 /* Whether it is --from, --zeebe-version, --rate or --variables. */

@@ -12,6 +12,7 @@
 #include "sim/zeebe/deployment/cluster_settings.h"
 #include "sim/zeebe/deployment/setting_impact.h"
 #include "sim/zeebe/spring/spring_yaml.h"
+#include "sim/base/units.h"
 
 #include <ctype.h>
 #include <fnmatch.h>
@@ -193,7 +194,8 @@ static void put_service_id(const struct sim_broker_exporter *user, FILE *out) {
     }
 }
 
-static void put_service(const struct sim_broker_exporter *user, const char *prefix, FILE *out) {
+static void put_service(const struct sim_broker_exporter *user, const char *prefix,
+                        uint64_t search_bytes, FILE *out) {
     fputs("  - { id: ", out);
     put_service_id(user, out);
     if (user->is_database) {
@@ -202,6 +204,11 @@ static void put_service(const struct sim_broker_exporter *user, const char *pref
         fprintf(out, ", type: search, flavor: %s",
                 user->is_opensearch ? "opensearch" : "elasticsearch");
     }
+    if (search_bytes > 0 && !user->is_database && !user->is_opensearch && user->service == 0) {
+        char size[SIM_QUANTITY_BYTES];
+        sim_quantity_format(&sim_sizes, search_bytes, size);
+        fprintf(out, ", diskSize: %s", size);
+    }
     if (prefix != NULL) {
         fputs(", indexPrefix: ", out);
         sim_yaml_write_text(prefix, out);
@@ -209,7 +216,8 @@ static void put_service(const struct sim_broker_exporter *user, const char *pref
     fputs(" }\n", out);
 }
 
-static bool put_services(const struct sim_broker_exporters *exporters, FILE *out) {
+static bool put_services(const struct sim_broker_exporters *exporters, uint64_t search_bytes,
+                         FILE *out) {
     size_t count = 0;
     for (size_t i = 0; i < exporters->count; i++) {
         const struct sim_broker_exporter *user = &exporters->items[i];
@@ -226,7 +234,7 @@ static bool put_services(const struct sim_broker_exporters *exporters, FILE *out
         }
         if (is_first) {
             fputs(count++ == 0 ? "\nservices:\n" : "", out);
-            put_service(user, prefix, out);
+            put_service(user, prefix, search_bytes, out);
         }
     }
     return count > 0;
@@ -306,7 +314,7 @@ static void put_exporter(struct sim_deployment *deployment,
 
 static void put_exporters(struct sim_deployment *deployment,
                           const struct sim_broker_exporters *exporters, json_t *ids, FILE *out) {
-    if (put_services(exporters, out)) {
+    if (put_services(exporters, deployment->search_bytes, out)) {
         sim_deployment_note(deployment, SIM_NOTE_IGNORED,
                             "the exporters' URLs and credentials; their services are simulated");
     }
@@ -465,6 +473,14 @@ static bool has_scenario_keys(const char *text, size_t len) {
     return has_key;
 }
 
+bool sim_is_malformed_yaml(const char *text, size_t len) {
+    char problem[SIM_SPRING_MESSAGE_BYTES];
+    json_t *documents = sim_lenient_yaml_documents(text, len, problem, sizeof problem);
+    bool is_malformed = documents == NULL;
+    json_decref(documents);
+    return is_malformed;
+}
+
 const char *sim_deployment_form_of(const char *text, size_t len) {
     if (len > SIM_LENIENT_YAML_MAX_BYTES || has_scenario_keys(text, len)) {
         return NULL;
@@ -476,8 +492,8 @@ const char *sim_deployment_form_of(const char *text, size_t len) {
                                          .opens_no_files = true};
     struct sim_deployment deployment;
     bool is_read = sim_deployment_read(&deployment, &input);
-    bool is_deployment =
-        deployment.form != SIM_APPLICATION || (is_read && is_about_brokers(&deployment));
+    bool is_deployment = deployment.form != SIM_APPLICATION || deployment.is_for_client ||
+                         (is_read && is_about_brokers(&deployment));
     const char *name = is_deployment ? sim_deployment_form_name(deployment.form) : NULL;
     sim_deployment_done(&deployment);
     return name;

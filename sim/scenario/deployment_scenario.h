@@ -27,5 +27,7 @@ bool sim_deployment_is_partial(const struct sim_deployment *deployment);
 /* The notes under their headings, in lines that begin with `prefix`. */
 void sim_deployment_print_notes(const struct sim_deployment *deployment, const char *prefix,
                                 FILE *out);
+/* Whether it cannot be read as a deployment's YAML, so that its form is unknown. */
+bool sim_is_malformed_yaml(const char *text, size_t len);
 
 #endif

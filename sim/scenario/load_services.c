@@ -11,7 +11,6 @@
 #include <string.h>
 #include <strings.h>
 
-#define SERVICES_MAX 16u
 #define SERVICE(member) offsetof(struct sim_service_options, member)
 #define MS ((uint64_t)WG_MS)
 #define DAY ((uint64_t)WG_MINUTE * 60 * 24)
@@ -207,7 +206,7 @@ static uint32_t find_service(const struct sim_scenario *scenario, const char *id
 SIM_READER(sim_read_services) {
     struct sim_scenario *scenario = target;
     (void)field;
-    scenario->services = sim_load_list(loader, node, sizeof *scenario->services, SERVICES_MAX,
+    scenario->services = sim_load_list(loader, node, sizeof *scenario->services, SIM_SERVICES_MAX,
                                        read_one_service, &scenario->service_count);
     for (uint32_t i = 0; i < scenario->service_count; i++) {
         const char *id = scenario->services[i].id;
@@ -220,7 +219,7 @@ SIM_READER(sim_read_services) {
 
 SIM_READER(sim_read_service) {
     const struct sim_scenario *scenario = loader->scenario;
-    const char *text = sim_scalar_text(loader, node), *ids[SERVICES_MAX];
+    const char *text = sim_scalar_text(loader, node), *ids[SIM_SERVICES_MAX];
     uint32_t number = text == NULL ? 0 : find_service(scenario, text);
     size_t count = 0;
     memcpy((char *)target + field->offset, &number, sizeof number);
@@ -364,7 +363,7 @@ uint32_t sim_provide_service(struct sim_loader *loader, const struct sim_yaml_no
     }
     snprintf(id, sizeof id, "%s-%u", kinds.names[kind], nth + 1);
     id[nth == 0 ? strlen(kinds.names[kind]) : strlen(id)] = '\0';
-    if (count == SERVICES_MAX || find_service(scenario, id) != 0) {
+    if (count == SIM_SERVICES_MAX || find_service(scenario, id) != 0) {
         sim_load_error(loader, node, SIM_WG_MISSING, "it needs a service of type `%s`",
                        kinds.names[kind]);
         return 0;

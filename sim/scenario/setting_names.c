@@ -26,6 +26,8 @@ static const struct {
     {"camunda.data.secondary-storage.rdbms.", "", "rdbms"},
     {"history.", "history.", "camunda rdbms"},
     {"index.", "index.", "elasticsearch camunda"},
+    {"retention.", "retention.", "elasticsearch"},
+    {"args.retention.", "retention.", "elasticsearch"},
     {"args.history.", "history.", "camunda rdbms"},
     {"args.index.", "index.", "elasticsearch camunda"},
 };

@@ -47,7 +47,7 @@ static text_view take_value(const char **at) {
     return text_between(from, end);
 }
 
-static size_t count_variants(json_t *values) {
+size_t cli_combination_count(json_t *values) {
     size_t count = 1;
     const char *key;
     json_t *list;
@@ -68,8 +68,8 @@ static const char *add_value(json_t *values, const char *key, text_view value) {
         }
     }
     json_array_append_new(list, json_stringn_nocheck(value.ptr, value.len));
-    return count_variants(values) > CLI_VARIANTS_MAX ? "more than 256 combinations of values"
-                                                     : error;
+    return cli_combination_count(values) > CLI_VARIANTS_MAX ? "more than 256 combinations of values"
+                                                            : error;
 }
 
 static const char *add_key(json_t *values, const char *argument) {
@@ -108,10 +108,9 @@ void cli_variants_done(struct cli_variants *variants) {
 
 /* --- scenarios -------------------------------------------------------------------------------- */
 
-/* Returns the combination's values, and appends them to `overrides`. The last key varies first. */
-static json_t *combination(json_t *values, size_t index, struct text *overrides) {
+json_t *cli_combination(json_t *values, size_t index, struct text *overrides) {
     json_t *chosen = sim_must(json_array()), *list;
-    size_t stride = count_variants(values);
+    size_t stride = cli_combination_count(values);
     const char *key;
     json_object_foreach(values, key, list) {
         stride /= json_array_size(list);
@@ -188,11 +187,26 @@ static struct sim_scenario *load(const char *path, const char *overrides, json_t
     return scenario;
 }
 
+bool cli_add_to_variation(struct cli_selection *selection, json_t *values, json_t *chosen,
+                          const char *varied) {
+    struct sim_scenario *scenario = selection->scenarios[selection->count - 1];
+    if (cli_reveals_secret(scenario, varied)) {
+        cli_usage_error("--vary would put a secret into the reports; write it as ${env.NAME}");
+        return false;
+    }
+    if (selection->variation == NULL) {
+        selection->variation = new_plan(scenario, values);
+    }
+    json_array_append_new(json_object_get(selection->variation, "rows"),
+                          json_pack("{s:s, s:O}", "scenario", scenario->name, "values", chosen));
+    return true;
+}
+
 static bool add_variant(const char *path, const struct cli_variants *variants, json_t *warnings,
                         struct cli_selection *selection) {
     struct text overrides = {0};
     text_put(&overrides, text_all(&variants->overrides));
-    json_t *chosen = combination(variants->values, selection->count, &overrides);
+    json_t *chosen = cli_combination(variants->values, selection->count, &overrides);
     const char *varied = text_terminate(&overrides) + variants->overrides.len;
     struct sim_scenario *scenario = load(path, overrides.ptr, warnings);
     bool good = scenario != NULL && cli_check_version(scenario);
@@ -200,20 +214,16 @@ static bool add_variant(const char *path, const struct cli_variants *variants, j
         char *options = sim_overrides_as_options(varied);
         cli_usage_error("nothing was run, because %s is invalid with%s", path, options);
         free(options);
-    } else if (cli_reveals_secret(scenario, varied)) {
-        good = false;
-        cli_usage_error("--vary would put a secret into the reports; write it as ${env.NAME}");
     }
     if (good) {
-        if (selection->variation == NULL) {
-            selection->variation = new_plan(scenario, variants->values);
-        }
-        rename_variant(scenario, name_of(scenario->name, chosen, selection).text);
-        cli_exporter_files_add_as_input(scenario);
+        struct wg_phrase name = name_of(scenario->name, chosen, selection);
         selection->scenarios[selection->count++] = scenario;
-        json_array_append_new(
-            json_object_get(selection->variation, "rows"),
-            json_pack("{s:s, s:O}", "scenario", scenario->name, "values", chosen));
+        good = cli_add_to_variation(selection, variants->values, chosen, varied);
+        rename_variant(scenario, name.text);
+        json_object_set_new(
+            json_array_get(json_object_get(selection->variation, "rows"), selection->count - 1),
+            "scenario", json_string(name.text));
+        cli_exporter_files_add_as_input(scenario);
     } else {
         sim_scenario_free(scenario);
     }
@@ -238,7 +248,7 @@ static int select_all(const char *const *paths, uint32_t path_count,
             return cli_usage_error("--set name cannot be combined with --vary");
         }
     }
-    size_t count = count_variants(variants->values);
+    size_t count = cli_combination_count(variants->values);
     json_t *warnings = sim_must(json_object());
     bool good = true;
     *ret_selection = (struct cli_selection){

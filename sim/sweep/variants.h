@@ -24,4 +24,13 @@ int cli_select_variants(const char *const *paths, uint32_t path_count,
                         const struct cli_variants *variants, struct cli_selection *ret_selection);
 void cli_variants_done(struct cli_variants *variants);
 
+/* For a command that loads each variant itself. `values` is that of struct cli_variants. */
+size_t cli_combination_count(struct json_t *values);
+/* Returns the combination's values, and appends them to `overrides`. The last key varies first. */
+struct json_t *cli_combination(struct json_t *values, size_t index, struct text *overrides);
+/* Makes the selection's last scenario the row with these values and overrides. false after a
+ * message. */
+bool cli_add_to_variation(struct cli_selection *selection, struct json_t *values,
+                          struct json_t *chosen, const char *varied);
+
 #endif

@@ -7,6 +7,8 @@
 #include "sim/run/cluster/actor.h"
 #include "sim/run/cluster/costs.h"
 
+#include <inttypes.h>
+
 #define ARCHIVER_BATCH 100 /* the default */
 #define HEADROOM 1.1       /* of a background task over its demand */
 #define EXPORT_HEADROOM 1.25
@@ -45,7 +47,7 @@ static struct wg_phrase when_full(const struct capacity_forecast *f) {
     return wg_phrase("are full after %s to %s", earliest.text, capacity_time(f->full_latest).text);
 }
 
-struct capacity_verdict capacity_verdict_of(const struct capacity_answer *answer) {
+static struct capacity_verdict verdict_on_brokers(const struct capacity_answer *answer) {
     const struct capacity_forecast *f = &answer->forecast;
     const struct sim_cluster_options *cluster = &answer->scenario->cluster;
     double room = (double)cluster->disk_bytes - (double)sim_disk_reserve(cluster);
@@ -53,6 +55,11 @@ struct capacity_verdict capacity_verdict_of(const struct capacity_answer *answer
     struct wg_phrase outage = wg_phrase("an outage of %s", capacity_time(f->outage).text);
     if (!answer->rates.known) {
         return unknown(wg_phrase("Nothing could be measured"));
+    }
+    if (answer->rates.accelerates != NULL) {
+        return unknown(wg_phrase("The log grows faster and faster, because %s; only a run can tell "
+                                 "when the disks are full",
+                                 answer->rates.accelerates));
     }
     const char *purpose = f->outage > 0 ? outage.text : "normal operation";
     if (capacity_note_against_size(answer) != 0) {
@@ -90,6 +97,36 @@ struct capacity_verdict capacity_verdict_of(const struct capacity_answer *answer
     }
     return (struct capacity_verdict){
         .text = wg_phrase("%s are large enough for %s", disks.text, purpose)};
+}
+
+/* A full search engine starts an outage that does not end. */
+struct capacity_verdict capacity_verdict_of(const struct capacity_answer *answer) {
+    struct capacity_verdict verdict = verdict_on_brokers(answer);
+    const struct capacity_volume *volume = answer->stores.volumes;
+    if (answer->stores.volume_count == 0) {
+        return verdict;
+    }
+    struct wg_phrase engine =
+        wg_phrase("search engine's %s", wg_size(volume->service->disk_bytes).text);
+    struct wg_phrase when = capacity_time(volume->full_after);
+    double outage = capacity_stated_forecast(answer).longest_outage;
+    if (!capacity_is_too_small(volume)) {
+        return verdict.is_bad || volume->full_after != CAPACITY_UNKNOWN
+                   ? verdict
+                   : unknown(wg_phrase("%s, but it is unknown whether the %s suffice",
+                                       verdict.text.text, engine.text));
+    }
+    if (verdict.is_bad && !verdict.is_unknown) {
+        return bad(wg_phrase("%s, and the %s are full after %s", verdict.text.text, engine.text,
+                             when.text));
+    }
+    verdict =
+        bad(wg_phrase("The %s are full after %s, which stops exporting", engine.text, when.text));
+    if (outage > 0) {
+        wg_phrase_add(&verdict.text, "; the brokers reject commands %s later",
+                      capacity_time(outage).text);
+    }
+    return verdict;
 }
 
 /* These two use notations that both deployments and scenarios accept. */
@@ -136,6 +173,20 @@ static void add_disk_changes(const struct capacity_answer *answer,
     }
 }
 
+static void add_volume_change(const struct capacity_answer *answer,
+                              struct capacity_changes *changes) {
+    const struct capacity_volume *volume = answer->stores.volumes;
+    if (answer->stores.volume_count > 0 && capacity_is_too_small(volume) && volume->needed > 0) {
+        double unit = volume->needed > GIB ? GIB : MIB;
+        changes->all[changes->count++] = (struct capacity_change){
+            "services.diskSize", "all volumes of the search engine",
+            size_value((double)volume->service->disk_bytes),
+            size_value(round_up(HEADROOM * volume->needed / unit) * unit),
+            wg_phrase("for the documents that %s keeps, or shorten their retention",
+                      volume->service->id)};
+    }
+}
+
 static void add_count(struct capacity_changes *changes, const char *key, const char *deployment_key,
                       double from, double to, struct wg_phrase reason) {
     if (to > from) {
@@ -156,6 +207,27 @@ static void add_archiver_change(const struct sim_exporter_options *exporter,
               wg_phrase("so that the archiver of %s keeps up", exporter->id));
 }
 
+static struct wg_phrase age_value(int64_t ms) {
+    return ms % 86400000 == 0  ? wg_phrase("%" PRId64 "d", ms / 86400000)
+           : ms % 3600000 == 0 ? wg_phrase("%" PRId64 "h", ms / 3600000)
+                               : wg_phrase("%" PRId64 "s", ms / 1000);
+}
+
+/* Returns whether it has added one. More indices cost more than one further period of documents. */
+static bool add_age_change(const struct sim_exporter_options *exporter,
+                           const struct wg_growth *sink, struct capacity_changes *changes) {
+    const char *key = sink->task.kind == WG_TASK_ARCHIVER ? "args.history.retention.minimumAge"
+                                                          : "args.retention.minimumAge";
+    int64_t better_ms = wg_expiry_better_age_ms(sink);
+    if (better_ms > 0) {
+        changes->all[changes->count++] = (struct capacity_change){
+            key, key + strlen("args."), age_value(sink->expiry.minimum_age_ms),
+            age_value(better_ms),
+            wg_phrase("so that the documents of %s do not expire early", exporter->id)};
+    }
+    return better_ms > 0;
+}
+
 static void add_period_change(const struct sim_exporter_options *exporter,
                               const struct wg_growth *sink, struct capacity_changes *changes) {
     static const struct setting {
@@ -163,6 +235,7 @@ static void add_period_change(const struct sim_exporter_options *exporter,
     } interval = {"args.history.rolloverInterval", "history", "rolloverInterval", "1d"},
       pattern = {"args.index.indexSuffixDatePattern", "index", "indexSuffixDatePattern",
                  "yyyy-MM-dd"};
+    bool is_alternative = add_age_change(exporter, sink, changes);
     const char *better = wg_expiry_better_period(sink);
     if (better == NULL) {
         return;
@@ -173,7 +246,9 @@ static void add_period_change(const struct sim_exporter_options *exporter,
     changes->all[changes->count++] = (struct capacity_change){
         setting->key, setting->key + strlen("args."),
         wg_phrase("%s", given[0] != '\0' ? given : setting->standard), wg_phrase("%s", better),
-        wg_phrase("so that the documents of %s do not expire early", exporter->id)};
+        is_alternative
+            ? wg_phrase("as an alternative, with more indices")
+            : wg_phrase("so that the documents of %s do not expire early", exporter->id)};
     json_decref(args);
 }
 
@@ -229,6 +304,7 @@ struct capacity_changes capacity_changes_of(const struct capacity_answer *answer
         return changes;
     }
     add_disk_changes(answer, &changes);
+    add_volume_change(answer, &changes);
     if (answer->forecast.is_overloaded) {
         add_partitions(answer, &changes);
     }

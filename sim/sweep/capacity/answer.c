@@ -48,10 +48,14 @@ static void print_rates(const struct capacity_answer *answer, FILE *out) {
                         capacity_count(rates->instances).text, capacity_count(rates->records).text),
               out);
     print_row("log growth",
-              wg_phrase("%s an hour per broker, for %s",
+              wg_phrase("%s an hour per broker%s, for %s",
                         capacity_size(3600 * rates->log_bytes * rates->replicas).text,
-                        wg_counted(rates->replicas, "replica").text), out);
-    print_row("log held for", holders_phrase(&answer->forecast), out);
+                        rates->accelerates != NULL ? " at first" : "",
+                        wg_counted(rates->replicas, "replica").text),
+              out);
+    if (capacity_is_linear(rates)) {
+        print_row("log held for", holders_phrase(&answer->forecast), out);
+    }
     if (answer->scenario->exporter_count > 0) {
         struct wg_phrase rate =
             wg_phrase("%s records/s per partition", capacity_count(rates->exported).text);

@@ -2,7 +2,7 @@
 #ifndef SIM_CAPACITY_ANSWER_H
 #define SIM_CAPACITY_ANSWER_H
 
-#include "sim/sweep/capacity/forecast.h"
+#include "sim/sweep/capacity/stores.h"
 
 #include <stdio.h>
 
@@ -18,6 +18,7 @@ struct capacity_answer {
     const struct sim_scenario *scenario;
     struct capacity_rates rates;
     struct capacity_forecast forecast;
+    struct capacity_stores stores;
     struct capacity_note *notes;
     uint32_t note_count;
     const char *exact_path; /* of the scenario that confirms it; NULL if none is written */
@@ -43,7 +44,7 @@ struct capacity_forecast capacity_stated_forecast(const struct capacity_answer *
 bool capacity_note_is_decisive(const struct capacity_note *note);
 
 /* advice.c */
-#define CAPACITY_CHANGES (4 + 3 * SIM_EXPORTERS_MAX)
+#define CAPACITY_CHANGES (5 + 4 * SIM_EXPORTERS_MAX)
 struct capacity_changes {
     struct capacity_change {
         const char *key, *deployment_key; /* in a scenario; in Helm values or a broker's settings */
@@ -68,8 +69,8 @@ struct capacity_figure {
     const char *label;
     struct wg_phrase value, detail; /* the second continues the first, and may be empty */
 };
-#define CAPACITY_FIGURES 4u
-/* Those about disks and outages; returns their number. */
+#define CAPACITY_FIGURES (6u + SIM_SERVICES_MAX)
+/* Those about disks, outages, search engines and backups; returns their number. */
 uint32_t capacity_figures_of(const struct capacity_answer *answer,
                              struct capacity_figure figures[static CAPACITY_FIGURES]);
 struct wg_phrase capacity_steady_sink_phrase(const struct capacity_answer *answer,

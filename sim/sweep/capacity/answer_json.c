@@ -117,6 +117,31 @@ static json_t *sinks_json(const struct capacity_answer *answer) {
     return list;
 }
 
+static json_t *volumes_json(const struct capacity_stores *stores) {
+    json_t *list = sim_must(json_array());
+    for (uint32_t i = 0; i < stores->volume_count; i++) {
+        const struct capacity_volume *volume = &stores->volumes[i];
+        json_t *suffices = volume->needed == CAPACITY_UNKNOWN
+                               ? json_null()
+                               : json_boolean(!capacity_is_too_small(volume));
+        json_array_append_new(list,
+                              json_pack("{s:s, s:I, s:o, s:o, s:o}", "service", volume->service->id,
+                                        "disk_bytes", (json_int_t)volume->service->disk_bytes,
+                                        "steady_bytes", whole(volume->needed), "full_after_ns",
+                                        nanoseconds(volume->full_after), "suffices", suffices));
+    }
+    return list;
+}
+
+static json_t *backups_json(const struct capacity_stores *stores) {
+    const struct capacity_backups *backups = &stores->backups;
+    return !stores->has_backups
+               ? json_null()
+               : json_pack("{s:o, s:o, s:o, s:o}", "kept", whole(backups->kept), "bytes_each",
+                           whole(backups->each), "bytes", whole(backups->all), "discarded_ns",
+                           nanoseconds(backups->discarded));
+}
+
 static json_t *changes_json(const struct capacity_answer *answer) {
     struct capacity_changes changes = capacity_changes_of(answer);
     json_t *list = sim_must(json_array());
@@ -172,35 +197,39 @@ json_t *capacity_json(const struct capacity_answer *answer) {
     const struct {
         const char *key;
         json_t *value;
-    } fields[] = {
-        {"schema", json_string("waggle.capacity/1")},
-        {"scenario", wg_json_text(answer->scenario->name)},
-        {"extrapolated_from", json_pack("{s:i, s:o}", "runs", (int)answer->rates.runs, "load_ns",
-                                        nanoseconds(answer->rates.load_time))},
-        {"measured", rates_json(&answer->rates)},
-        {"disk_bytes", json_integer((json_int_t)answer->scenario->cluster.disk_bytes)},
-        {"steady_bytes", has_steady ? whole(f->steady) : json_null()},
-        {"steady_max_bytes", has_steady ? whole(f->steady_at_most) : json_null()},
-        {"snapshot_bytes", whole(f->snapshots)},
-        {"longest_outage_ns", nanoseconds(f->longest_outage)},
-        {"safe_outage_ns", nanoseconds(f->safe_outage)},
-        {"full_without_outage_ns", nanoseconds(f->full_without_outage)},
-        {"full_without_outage_range", full_range_json(f)},
-        {"outage", outage_json(answer, f)},
-        {"peak_bytes", whole(f->peak)},
-        {"needed_disk_bytes", whole(f->disk_needed)},
-        {"ranges", ranges_json(f, has_steady)},
-        {"failover_duplicates", duplicates_json(answer)},
-        {"rejects_from_start", json_boolean(f->rejects_from_start)},
-        {"log_held_by", holders_json(answer)},
-        {"sinks", sinks_json(answer)},
-        {"changes", changes_json(answer)},
-        {"notes", texts},
-        {"ignored_settings", ignored_json(answer)},
-        {"caveats", caveats_json(answer)},
-        {"exact_run", json_pack("{s:o, s:o, s:o}", "path", exact_path,
-                                "outage_at_ns", nanoseconds(f->outage > 0 ? f->outage_at : -1),
-                                "load_ns", nanoseconds(f->load_until))}};
+    } fields[] = {{"schema", json_string("waggle.capacity/1")},
+                  {"scenario", wg_json_text(answer->scenario->name)},
+                  {"extrapolated_from", json_pack("{s:i, s:o}", "runs", (int)answer->rates.runs,
+                                                  "load_ns", nanoseconds(answer->rates.load_time))},
+                  {"measured", rates_json(&answer->rates)},
+                  {"disk_bytes", json_integer((json_int_t)answer->scenario->cluster.disk_bytes)},
+                  {"steady_bytes", has_steady ? whole(f->steady) : json_null()},
+                  {"steady_max_bytes", has_steady ? whole(f->steady_at_most) : json_null()},
+                  {"snapshot_bytes", whole(f->snapshots)},
+                  {"longest_outage_ns", nanoseconds(f->longest_outage)},
+                  {"safe_outage_ns", nanoseconds(f->safe_outage)},
+                  {"full_without_outage_ns", nanoseconds(f->full_without_outage)},
+                  {"full_without_outage_range", full_range_json(f)},
+                  {"outage", outage_json(answer, f)},
+                  {"peak_bytes", whole(f->peak)},
+                  {"needed_disk_bytes", whole(f->disk_needed)},
+                  {"ranges", ranges_json(f, has_steady)},
+                  {"failover_duplicates", duplicates_json(answer)},
+                  {"rejects_from_start", json_boolean(f->rejects_from_start)},
+                  {"log_held_by", holders_json(answer)},
+                  {"sinks", sinks_json(answer)},
+                  {"search_engines", volumes_json(&answer->stores)},
+                  {"backups", backups_json(&answer->stores)},
+                  {"growth_speeds_up", answer->rates.accelerates != NULL
+                                           ? json_string(answer->rates.accelerates)
+                                           : json_null()},
+                  {"changes", changes_json(answer)},
+                  {"notes", texts},
+                  {"ignored_settings", ignored_json(answer)},
+                  {"caveats", caveats_json(answer)},
+                  {"exact_run", json_pack("{s:o, s:o, s:o}", "path", exact_path, "outage_at_ns",
+                                          nanoseconds(f->outage > 0 ? f->outage_at : -1), "load_ns",
+                                          nanoseconds(f->load_until))}};
     json_t *object = sim_must(json_object());
     for (size_t i = 0; i < sizeof fields / sizeof fields[0]; i++) {
         json_object_set_new(object, fields[i].key, sim_must(fields[i].value));

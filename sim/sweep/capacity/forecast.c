@@ -239,7 +239,7 @@ struct capacity_forecast capacity_forecast_of(const struct sim_scenario *scenari
         .snapshots = unknown, .longest_outage = unknown, .safe_outage = unknown,
         .full_without_outage = unknown, .catch_up = unknown, .catch_up_with_room = unknown,
         .peak = unknown, .exact_peak = unknown, .disk_needed = unknown, .outage_at = 2 * aftermath};
-    if (rates->known) {
+    if (capacity_is_linear(rates)) {
         struct capacity_model m = capacity_model_of(scenario, rates);
         f.sized_at = most(rates->snapshot_growth > 0 ? in_seconds(capacity_load_end(scenario)) : 0,
                           rates->keeps_waiting ? 0 : rates->lifetime);

@@ -128,15 +128,6 @@ static void add_event_notes(struct capacity_answer *answer) {
         add(answer, (effects){ANY, ANY, ANY, UP, ANY},
             "the scenario's steps are left out");
     }
-    for (uint32_t i = 0; i < scenario->service_count; i++) {
-        const struct sim_service_options *service = &scenario->services[i];
-        if (service->disk_bytes > 0) {
-            add(answer, (effects){UP, DOWN, UP, SAME, DOWN},
-                wg_phrase("the service %s is assumed never to reach its `diskSize` of %s, which "
-                          "would stop exporting", service->id,
-                          wg_size(service->disk_bytes).text).text);
-        }
-    }
 }
 
 static void add_full_disk_notes(struct capacity_answer *answer) {

@@ -272,7 +272,7 @@ static void put_assumptions(const struct capacity_answer *answer, FILE *out) {
 void capacity_write_page(const struct capacity_answer *answer, const char *version, FILE *out) {
     wg_html_begin(out, wg_phrase("Capacity estimate for %s", answer->scenario->name).text);
     put_head(answer, out);
-    if (answer->rates.known) {
+    if (capacity_is_linear(&answer->rates)) {
         struct capacity_model model = capacity_model_of(answer->scenario, &answer->rates);
         put_changes(answer, out);
         if (answer->forecast.steady != CAPACITY_UNKNOWN) {

@@ -141,6 +141,28 @@ static struct capacity_figure needed_figure(const struct capacity_forecast *f) {
     return (struct capacity_figure){"disk size needed", capacity_size(f->disk_needed), detail};
 }
 
+static struct capacity_figure volume_figure(const struct capacity_volume *volume) {
+    struct wg_phrase detail =
+        wg_phrase("of documents, in the %s of %s", wg_size(volume->service->disk_bytes).text,
+                  volume->service->id);
+    if (volume->full_after >= 0) {
+        wg_phrase_add(&detail, "; full after %s", capacity_time(volume->full_after).text);
+    }
+    bool is_size = volume->needed >= 0;
+    return (struct capacity_figure){"search engine", capacity_size(volume->needed),
+                                    is_size ? detail : wg_phrase("size %s", detail.text)};
+}
+
+static struct capacity_figure backups_figure(const struct capacity_backups *backups) {
+    struct wg_phrase each = capacity_size(backups->each);
+    return (struct capacity_figure){
+        "backup store", capacity_size(backups->all),
+        backups->kept < 0
+            ? wg_phrase("because no backup is deleted; each has about %s", each.text)
+            : wg_phrase("for up to %s of about %s each, without compression",
+                        wg_counted((uint64_t)backups->kept, "backup").text, each.text)};
+}
+
 /* `note` may be 0. */
 static struct capacity_figure qualified(struct capacity_figure figure, uint32_t note) {
     if (note != 0 && figure.detail.text[0] != '\0') {
@@ -168,6 +190,15 @@ uint32_t capacity_figures_of(const struct capacity_answer *answer,
         figures[count++] = catch_up_figure(&stated);
     }
     figures[count++] = qualified(needed_figure(&answer->forecast), against_use);
+    for (uint32_t i = 0; i < answer->stores.volume_count; i++) {
+        figures[count++] = volume_figure(&answer->stores.volumes[i]);
+    }
+    if (answer->stores.has_backups) {
+        figures[count++] = backups_figure(&answer->stores.backups);
+        figures[count++] = (struct capacity_figure){
+            "restore discards", capacity_time(answer->stores.backups.discarded),
+            wg_phrase("of work at most, if every backup succeeds")};
+    }
     return count;
 }
 

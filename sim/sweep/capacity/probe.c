@@ -95,7 +95,13 @@ static bool write_unlimited(const struct capacity_variant *variant, const char *
             exporters[e].args_json = args_without_waiting(&exporters[e]);
         }
     }
+    struct sim_service_options services[SIM_SERVICES_MAX];
+    for (uint32_t i = 0; i < copy.scenario.service_count; i++) {
+        services[i] = copy.scenario.services[i];
+        services[i].disk_bytes = 0;
+    }
     copy.scenario.exporters = exporters;
+    copy.scenario.services = services;
     bool written = capacity_variant_write(&copy, "", path);
     for (uint32_t e = 0; e < count; e++) {
         free(capacity_is_rdbms(&exporters[e]) ? exporters[e].args_json : NULL);
@@ -124,4 +130,13 @@ bool capacity_probe_run(struct capacity_bench *bench, const struct capacity_vari
     sim_diagnostics_done(&diagnostics);
     free(path);
     return ran;
+}
+
+double capacity_counter(const struct capacity_probe *probe, const char *name) {
+    for (uint32_t i = 0; i < probe->result.counter_count; i++) {
+        if (strcmp(probe->result.counters[i].name, name) == 0) {
+            return (double)probe->result.counters[i].value;
+        }
+    }
+    return 0;
 }

@@ -24,11 +24,15 @@ struct capacity_probe {
     struct wg_run_result result; /* freed by the caller */
 };
 
-/* Runs it without what the model adds: the disk's size, backups and delayed acknowledgements.
+/* Runs it without what the model adds: the sizes of disks, backups and delayed acknowledgements.
  * False if there is no result with a usage; `problem` in the rates then says why. */
 bool capacity_probe_run(struct capacity_bench *bench, const struct capacity_variant *variant,
                         struct capacity_probe *probe);
+double capacity_counter(const struct capacity_probe *probe, const char *name);
 
+/* acceleration.c: sets `accelerates` in the rates. `first` is the undisturbed run. */
+void capacity_measure_acceleration(struct capacity_bench *bench,
+                                   const struct capacity_probe *first);
 /* snapshot_times.c: sets `first_snapshots` in the rates, if it matters and is affordable. */
 void capacity_find_snapshot_times(struct capacity_bench *bench);
 /* copies.c: sets `copies` of each exporter. `first` is the result of a run without faults. */

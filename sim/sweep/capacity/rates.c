@@ -119,17 +119,8 @@ static bool run_paused(struct capacity_bench *bench, const struct capacity_probe
 
 /* --- reading the results ---------------------------------------------------------------------- */
 
-static double counter_of(const struct capacity_probe *probe, const char *name) {
-    for (uint32_t i = 0; i < probe->result.counter_count; i++) {
-        if (strcmp(probe->result.counters[i].name, name) == 0) {
-            return (double)probe->result.counters[i].value;
-        }
-    }
-    return 0;
-}
-
 static double instances_of(const struct capacity_probe *probe) {
-    return counter_of(probe, "client.instancesCreated");
+    return capacity_counter(probe, "client.instancesCreated");
 }
 
 static double rejected_share(const struct capacity_probe *probe) {
@@ -381,13 +372,14 @@ static void measure(struct capacity_bench *bench, double horizon, struct capacit
         read_load(bench->scenario, second, rates);
     }
     rates->exported = ran ? export_rate_of(second->result.usage) : 0;
-    double skipped = counter_of(first, "client.skippedMs") / 1000;
+    double skipped = capacity_counter(first, "client.skippedMs") / 1000;
     rates->lifetime = skipped > 0 ? most(first->load_time, skipped + TIMER_LEAD) : 0;
     rates->keeps_waiting = rates->lifetime > horizon;
     if (rates->keeps_waiting) {
         measure_waiting(bench);
     }
     read_state(first, ran ? second : NULL, rates);
+    capacity_measure_acceleration(bench, first);
     measure_sinks(bench, first);
     if (rates->exported > 0 && capacity_has_known_service(bench->scenario, rates)) {
         measure_buffer(bench);

@@ -34,6 +34,7 @@ struct capacity_rates {
     double snapshot_bytes, snapshot_growth; /* on that broker: at first, and added per second */
     double lifetime;    /* of instances that wait for long timers; 0 = there are none */
     bool keeps_waiting; /* that is beyond the horizon, so the rates are those before the timers */
+    const char *accelerates; /* why the log grows faster and faster; NULL if it does not */
     struct capacity_exporter_rates *exporters; /* as in the scenario */
     /* With the seed of the exact run, by partition and then by replica; NULL = not measured. */
     double *first_snapshots;
@@ -54,6 +55,11 @@ bool capacity_receives_records(const struct sim_scenario *scenario,
  * or buffer records. */
 bool capacity_has_known_service(const struct sim_scenario *scenario,
                                 const struct capacity_rates *rates);
+
+/* Whether the rates can be extrapolated. */
+static inline bool capacity_is_linear(const struct capacity_rates *rates) {
+    return rates->known && rates->accelerates == NULL;
+}
 
 static inline bool capacity_is_at_write_limit(const struct sim_cluster_options *cluster,
                                               const struct capacity_rates *rates) {

@@ -166,6 +166,8 @@ enum sim_row_key { SIM_ROW_KEY_POSITION, SIM_ROW_KEY_RECORD_KEY };
 
 #define SIM_DEFAULT_MESSAGE_BYTES (1u << 20) /* of a topic */
 
+#define SIM_SERVICES_MAX 16u
+
 /* A simulated system that exporters write to (`services:`). */
 struct sim_service_options {
     char *id;

@@ -403,6 +403,20 @@ static bool read_row(struct cluster *cluster, enum row_id id) {
     return true;
 }
 
+int64_t sim_volume_bytes(const char *text) {
+    int64_t bytes = parse(SIZE, text);
+    char *unit;
+    double number = strtod(text, &unit);
+    if (bytes < 0 && *unit == '\0' && number >= 1 && number < 1e18) { /* 1e11 */
+        bytes = (int64_t)number;
+    } else if (bytes < 0 && number > 0 && number < 1e6) { /* 1.2Gi is no whole number of bytes */
+        char one[16];
+        snprintf(one, sizeof one, "1%.8s", unit);
+        bytes = (int64_t)(number * (double)sim_compact_quantity_value(&sim_sizes, one));
+    }
+    return bytes;
+}
+
 static bool read_disk(struct cluster *cluster) {
     struct sim_deployment *deployment = cluster->deployment;
     const char *text = deployment->volume_size;
@@ -430,16 +444,7 @@ static bool read_disk(struct cluster *cluster) {
                "disk.size 32GiB, the Helm chart's default, as the files give no size");
         return true;
     }
-    int64_t bytes = parse(SIZE, text);
-    char *unit;
-    double number = strtod(text, &unit);
-    if (bytes < 0 && *unit == '\0' && number >= 1 && number < 1e18) { /* 1e11 */
-        bytes = (int64_t)number;
-    } else if (bytes < 0 && number > 0 && number < 1e6) { /* 1.2Gi is no whole number of bytes */
-        char one[16];
-        snprintf(one, sizeof one, "1%.8s", unit);
-        bytes = (int64_t)(number * (double)sim_compact_quantity_value(&sim_sizes, one));
-    }
+    int64_t bytes = sim_volume_bytes(text);
     if (bytes <= 0) {
         return sim_deployment_reject(deployment, name, text, "the files", "a size such as 32Gi");
     }

@@ -16,4 +16,7 @@ const char *sim_deployment_setting_name(const char *key, uint32_t version);
 /* The reverse, for any version and spelling, also that of an environment variable. */
 const char *sim_deployment_setting_key(const char *name);
 
+/* A quantity of Kubernetes, such as 32Gi; 0 or less if it is none. */
+int64_t sim_volume_bytes(const char *text);
+
 #endif

@@ -9,6 +9,7 @@
 #include "sim/zeebe/deployment/setting_impact.h"
 #include "sim/zeebe/spring/spring_names.h"
 #include "sim/zeebe/spring/spring_yaml.h"
+#include "sim/zeebe/deployment/file_edits.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -62,6 +63,21 @@ static bool is_unrelated(json_t *documents) {
     return keys > 0;
 }
 
+/* Whether it has settings of Camunda's Spring client, and none of a broker or of the chart. */
+static bool is_for_client(json_t *documents) {
+    bool has_client = false, has_others = false;
+    for (size_t i = 0; i < json_array_size(documents); i++) {
+        json_t *root = json_array_get(documents, i), *zeebe = sim_tree_at(root, "zeebe");
+        bool is_nested = sim_tree_has_property(zeebe, "client");
+        has_client |= is_nested || sim_tree_has_property(root, "zeebe.client") ||
+                      sim_tree_has_property(root, "camunda.client") ||
+                      sim_tree_has_property(sim_tree_at(root, "camunda"), "client");
+        has_others |= sim_has_broker_settings(root) || json_object_size(zeebe) > is_nested ||
+                      sim_tree_at(root, "orchestration") != NULL;
+    }
+    return has_client && !has_others;
+}
+
 /* --- files ------------------------------------------------------------------------------------ */
 
 static const char *shortened(const char *path) {
@@ -87,6 +103,15 @@ static bool add_text(struct reading *reading, const char *path, const char *text
     char problem[SIM_SPRING_MESSAGE_BYTES];
     json_t *documents = sim_lenient_yaml_documents(text, len, problem, sizeof problem);
     json_object_set_new_nocheck(deployment->texts, path, json_stringn_nocheck(text, len));
+    if (reading->container.input->count == 1 && is_for_client(documents)) {
+        json_decref(documents);
+        deployment->is_for_client = true;
+        return sim_deployment_fail(deployment,
+                                   "%s configures a client, and says nothing about the brokers; "
+                                   "give their Helm values, manifests or application.yaml",
+                                   shortened(path));
+    }
+    sim_edit_documents(deployment, documents, reading->container.input->edits);
     json_t *values = sim_find_helm_values(&reading->container, shortened(path), documents);
     if (values == NULL || json_array_size(values) > 0) {
         bool is_added = values != NULL && add_documents(reading, path, values, SIM_HELM_VALUES);
@@ -99,6 +124,7 @@ static bool add_text(struct reading *reading, const char *path, const char *text
     if (documents != NULL && form == SIM_APPLICATION) {
         json_decref(documents);
         documents = sim_spring_documents(text, len, problem, sizeof problem);
+        sim_edit_documents(deployment, documents, reading->container.input->edits);
     }
     if (documents == NULL) {
         bool is_template = strstr(problem, "brackets") != NULL || strstr(problem, "node") != NULL;
@@ -234,6 +260,7 @@ bool sim_deployment_read(struct sim_deployment *deployment,
                                           .mounts = json_object(),
                                           .variables = json_object(),
                                           .used = json_object(),
+                                          .edited = json_object(),
                                           .texts = json_object(),
                                           .value_names = json_object(),
                                           .impacts = json_object(),
@@ -271,6 +298,7 @@ void sim_deployment_done(struct sim_deployment *deployment) {
     json_decref(deployment->mounts);
     json_decref(deployment->variables);
     json_decref(deployment->used);
+    json_decref(deployment->edited);
     json_decref(deployment->texts);
     json_decref(deployment->value_names);
     json_decref(deployment->impacts);

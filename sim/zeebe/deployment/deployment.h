@@ -57,6 +57,9 @@ struct sim_deployment {
     uint32_t minor;                /* of version 8.x, by the image; 0 if the files do not say */
     uint32_t likely_minor;         /* by the chart's keys or the image's name; may be 0 */
     char *volume_size;             /* as written; may be NULL */
+    uint64_t search_bytes;         /* of all volumes of the chart's search engine; 0 if not given */
+    bool is_for_client;            /* after a failure: the file configures a client */
+    json_t *edited;                /* its keys are the input's `edits` that the files have */
     const char *no_volume;         /* the setting that leaves the log without one; or NULL */
     bool has_two_regions;          /* by the Helm values */
     uint32_t region;               /* 0 or 1: the one that the files deploy */
@@ -85,6 +88,7 @@ struct sim_deployment_input {
     const char *const *environment; /* of this process */
     uint32_t minor;                 /* overrides that of the files, unless it is 0 */
     bool opens_no_files;
+    json_t *edits; /* new values for settings of the files, by their names there; may be NULL */
 };
 
 /* "Helm values", "a Compose file" */

@@ -18,6 +18,8 @@ struct chart {
 
 /* Removes the broker settings that the chart does not pass on, with a warning that names them. */
 void sim_drop_ineffective_values(struct chart *chart);
+/* Sets the deployment's `search_bytes`. */
+void sim_read_search_volumes(struct chart *chart);
 /* Call it once the values have been read. */
 void sim_note_helm_omissions(struct chart *chart);
 

@@ -94,7 +94,9 @@ static void note_unused(struct chart *chart) {
     add_unused(names, "global", sim_tree_at(chart->values, "global"),
                " image elasticsearch opensearch noSecondaryStorage multiregion compatibility ");
     json_object_foreach(chart->values, key, value) {
-        if (value != chart->section && strcmp(key, "global") != 0 && !json_is_null(value)) {
+        bool is_read = value == chart->section || strcmp(key, "global") == 0 ||
+                       (strcmp(key, "elasticsearch") == 0 && deployment->search_bytes > 0);
+        if (!is_read && !json_is_null(value)) {
             json_object_set_new(names, key,
                                 json_integer(strcmp(key, "retentionPolicy") == 0
                                                  ? SIM_IMPACT_SINK

@@ -445,6 +445,7 @@ bool sim_read_helm_values(struct sim_container *container, json_t *documents) {
     sim_drop_ineffective_values(&chart);
     add_cluster(&chart);
     add_exporters(&chart);
+    sim_read_search_volumes(&chart);
     add_variables(&chart);
     add_source(container, SIM_CHART_DEFAULTS, chart.defaults);
     add_source(container, SIM_CHART_VALUES, chart.given);

@@ -222,15 +222,20 @@ static void explain_syntax_error(struct reading *reading) {
     free(text);
 }
 
-/* A key that is indented with no-break spaces is valid YAML, but its setting would be lost. */
-static void check_key(struct reading *reading, int number) {
-    const yaml_node_t *key = yaml_document_get_node(&reading->document, number);
-    if (key->type == YAML_SCALAR_NODE && key->data.scalar.style == YAML_PLAIN_SCALAR_STYLE) {
-        const struct sim_lookalike *found = sim_lookalike_at((const char *)key->data.scalar.value);
+/* An unusual space before a key or a value, or after a colon, leaves the YAML valid, but the
+ * setting would be lost. */
+static void check_spaces(struct reading *reading, int number) {
+    const yaml_node_t *node = yaml_document_get_node(&reading->document, number);
+    if (node->type != YAML_SCALAR_NODE || node->data.scalar.style != YAML_PLAIN_SCALAR_STYLE) {
+        return;
+    }
+    for (const char *at = (const char *)node->data.scalar.value; at != NULL;) {
+        const struct sim_lookalike *found = sim_lookalike_at(at);
         if (found != NULL && found->behind == NULL) {
             blame(reading, found);
-            reading->line = key->start_mark.line;
+            reading->line = node->start_mark.line;
         }
+        at = strchr(at, ':') != NULL ? strchr(at, ':') + 1 : NULL;
     }
 }
 
@@ -323,7 +328,8 @@ static int read_node(struct reading *reading, int depth) {
            (item = read_node(reading, depth + 1)) != 0) {
         must(yaml_document_append_mapping_pair(&reading->document, number, key, item));
         if (reading->is_lenient) {
-            check_key(reading, key);
+            check_spaces(reading, key);
+            check_spaces(reading, item);
         }
     }
     return reading->problem == NULL ? number : 0;

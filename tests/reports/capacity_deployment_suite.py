@@ -1,0 +1,127 @@
+"""`waggle capacity` on the whole deployment: search engine, backups, and the user's own files."""
+
+import json
+from collections import Counter
+from pathlib import Path
+
+import pytest
+
+pytestmark = pytest.mark.slow
+
+GIB = 1 << 30
+DAY_NS = 86400 * 10**9
+HEAD = "apiVersion: waggle/v1alpha1\nname: s\nverify: brief\n"
+VALUES = """global: { image: { tag: 8.7.10 } }
+zeebe:
+  clusterSize: "1"
+  partitionCount: "1"
+  replicationFactor: "1"
+  retention: { enabled: true, minimumAge: 30d }
+"""
+VOLUMES = "elasticsearch:\n  master: { replicaCount: 2, persistence: { size: 8Gi } }\n"
+
+
+@pytest.fixture
+def capacity(waggle):
+    def run(text, *words, code=0):
+        Path("given.yaml").write_text(text)
+        return waggle("capacity", "given.yaml", "--time-budget", "10m", *words, code=code)
+
+    return run
+
+
+def estimate(capacity, text, *words):
+    return json.loads(capacity(text, "--format", "json", *words).stdout)
+
+
+def test_a_search_engine_that_fills_up_decides_the_verdict(capacity):
+    printed = capacity(VALUES + VOLUMES, "--rate", "2/s").stdout
+    assert "The search engine's 16.0 GiB are full after" in printed, printed
+    assert "change services.diskSize" in printed, printed
+
+
+def test_names_of_the_file_and_the_outage_can_be_varied(capacity):
+    ages, outages = "zeebe.retention.minimumAge=5d,30d", "outage=1h,2h"
+    words = ["--rate", "2/s", "--vary", ages, "--vary", outages]
+    rows = estimate(capacity, VALUES + VOLUMES, *words)["rows"]
+    assert [row["disks_suffice"] for row in rows] == [True, True, False, False]
+    assert [row["estimate"]["outage"]["duration_ns"] // 10**9 for row in rows] == [3600, 7200] * 2
+    (engine,), (sink,) = rows[2]["estimate"]["search_engines"], rows[2]["estimate"]["sinks"]
+    assert engine["disk_bytes"] == 16 * GIB
+    days = 16 * GIB / sink["bytes_per_day"]
+    assert engine["full_after_ns"] == pytest.approx(days * DAY_NS, rel=0.001)
+
+
+def test_a_table_shows_the_size_of_the_sink_if_it_differs(capacity):
+    words = ["--rate", "2/s", "--vary", "exporters.args.retention.minimumAge=7d,30d"]
+    assert "sink size" in capacity(VALUES, *words).stdout
+
+
+def test_a_variable_of_a_compose_file_can_be_set(capacity):
+    prefix = "ZEEBE_BROKER_EXPORTERS_ELASTICSEARCH"
+    variables = [
+        f"{prefix}_CLASSNAME=io.camunda.zeebe.exporter.ElasticsearchExporter",
+        f"{prefix}_ARGS_RETENTION_ENABLED=true",
+        f"{prefix}_ARGS_RETENTION_MINIMUMAGE=30d",
+    ]
+    broker = {"image": "camunda/zeebe:8.7.0", "environment": variables}
+    words = ["--rate", "2/s", "--set", f"{prefix}_ARGS_RETENTION_MINIMUMAGE=9d"]
+    printed = capacity(json.dumps({"services": {"zeebe": broker}}), *words).stdout
+    assert "after 9 days" in printed, printed
+
+
+def test_one_more_day_is_offered_before_more_indices(capacity):
+    changes = estimate(capacity, VALUES.replace("30d", "3d"), "--rate", "2/s")["changes"]
+    assert [(change["to"]) for change in changes] == ["4d", "yyyy-MM-dd-HH"]
+    fix = f"{changes[0]['key']}=4d"
+    assert not estimate(capacity, VALUES, "--rate", "2/s", "--set", fix)["changes"]
+
+
+@pytest.mark.parametrize(
+    ("text", "words", "message"),
+    [
+        ("zeebe:\n  client:\n    security: { plaintext: true }\n", [], "configures a client"),
+        ("camunda.client.mode: saas\n", ["--rate", "1/s"], "configures a client"),
+        (VALUES.replace("tag: ", "tag:\u00a0 "), [], "line 1: found a no-break space"),
+        (VALUES.replace("Age: ", "Age: \u00a0"), ["--rate", "1/s"], "line 6: found a no-break"),
+        (VALUES.replace("  cluster", "\tcluster"), ["--rate", "1/s"], "line 3: found a tab"),
+        (VALUES, ["--vary", "zeebe.retention.minimumAg=1d,2d"], "has no setting"),
+        (VALUES, ["--set", "pvcSize=large"], "`large` is not a size"),
+    ],
+)
+def test_errors_name_the_users_file(capacity, text, words, message):
+    error = capacity(text, *words, code=2).stderr
+    assert message in error and "given.yaml" in error and "deployment-" not in error, error
+
+
+@pytest.mark.parametrize(("crashes", "speeds_up"), [("100%", True), ("20%", False)])
+def test_growth_that_speeds_up_gets_no_estimate(capacity, crashes, speeds_up):
+    workers = f"workers: {{ timeout: 20s, crash: {crashes} }}"
+    load = f"workload: [{{ process: one-task, rate: 1000/d, until: 4h, {workers} }}]\n"
+    answer = estimate(capacity, HEAD + load + "exporters: [{ id: mine, type: recorder }]\n")
+    assert ("open jobs accumulate" in (answer["growth_speeds_up"] or "")) == speeds_up
+    assert (answer["longest_outage_ns"] is None) == speeds_up
+
+
+@pytest.mark.parametrize(
+    ("continuous", "every", "period"), [("true", 3, 1), ("true", 1, 3), ("false", 2, 3)]
+)
+def test_the_size_of_backups_agrees_with_a_run(capacity, waggle, continuous, every, period):
+    backup = f"{{ store: simulated, continuous: {continuous}, every: {every}m, keep: 6m }}"
+    cluster = "brokers: 1, replicationFactor: 1, partitions: 2, disk: { size: 1GiB }"
+    cluster += f', version: "8.9", snapshotPeriod: {period}m, backup: {backup}'
+    load = "workload: [{ process: one-task, rate: 1/s, until: 1150s, variables: 8KiB }]\n"
+    backups = estimate(capacity, f"{HEAD}cluster: {{ {cluster} }}\n{load}")["backups"]
+    options = ["--seed", 1, "--filter", "kind=OBJECT", "--trace-format", "ndjson"]
+    lines = waggle("replay", "given.yaml", *options).stdout.splitlines()
+    sizes, deleted, most_kept = Counter(), set(), 0
+    for call in (json.loads(line) for line in lines if line.startswith("{")):
+        if call["call"] in ("put", "part") and call["name"].startswith("contents/"):
+            sizes[call["name"].split("/")[2]] += call["bytes"]
+        elif call["call"] == "delete":
+            deleted.add(call["name"].split("/")[2])
+        most_kept = max(most_kept, len(sizes) - len(deleted))
+    steady = list(sizes.values())[6 // every :]
+    assert backups["bytes_each"] == pytest.approx(sum(steady) / len(steady), rel=0.25), sizes
+    assert backups["kept"] <= most_kept <= backups["kept"] + 1  # while the oldest is deleted
+    assert every * 60 <= backups["discarded_ns"] / 1e9 <= every * 60 + 10

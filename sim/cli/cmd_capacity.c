@@ -281,17 +281,18 @@ static int size_scenarios(const struct cli *cli, const struct arguments *argumen
     return status;
 }
 
-/* A pipe can be read only once, so it is not examined. With options for a deployment, the reader of
- * deployments also reports a syntax error. */
-static bool is_deployment_file(const char *path, bool has_options) {
+/* A pipe can be read only once, so it is not examined. The reader of deployments also reports a
+ * syntax error, unless the file has the `apiVersion` of a scenario. */
+static bool is_deployment_file(const char *path) {
     struct stat info;
     if (stat(path, &info) != 0 || !S_ISREG(info.st_mode)) {
         return false;
     }
     size_t len = 0;
     char *text = sim_read_file(path, SIM_LENIENT_YAML_MAX_BYTES + 1, &len);
-    bool is_deployment = text != NULL && (sim_deployment_form_of(text, len) != NULL ||
-                                          (has_options && sim_is_malformed_yaml(text, len)));
+    bool is_deployment =
+        text != NULL && (sim_deployment_form_of(text, len) != NULL ||
+                         (strstr(text, "waggle/") == NULL && sim_is_malformed_yaml(text, len)));
     free(text);
     return is_deployment;
 }
@@ -307,8 +308,7 @@ static int size_given(const struct cli *cli, struct arguments *arguments) {
     arguments->path = given->files[0].path;
     bool has_options =
         given->wishes.rate != NULL || given->wishes.variables != NULL || given->version != NULL;
-    bool is_deployment =
-        arguments->input.is_deployment || is_deployment_file(arguments->path, has_options);
+    bool is_deployment = arguments->input.is_deployment || is_deployment_file(arguments->path);
     if (!is_deployment && given->file_count > 1) {
         return cli_usage_error("capacity takes one scenario file, but %s is a second one",
                                given->files[1].path);

@@ -88,6 +88,7 @@ def test_one_more_day_is_offered_before_more_indices(capacity):
         (VALUES, ["--vary", "zeebe.retention.minimumAg=1d,2d"], "has no setting"),
         (VALUES, ["--set", "pvcSize=large"], "`large` is not a size"),
     ],
+    ids=["client", "flat-client", "space-in-key", "space-in-value", "tab", "name", "value"],
 )
 def test_errors_name_the_users_file(capacity, text, words, message):
     error = capacity(text, *words, code=2).stderr
@@ -104,10 +105,10 @@ def test_growth_that_speeds_up_gets_no_estimate(capacity, crashes, speeds_up):
 
 
 @pytest.mark.parametrize(
-    ("continuous", "every", "period"), [("true", 3, 1), ("true", 1, 3), ("false", 2, 3)]
+    ("continuous", "every", "period"), [("true", 180, 1), ("true", 70, 3), ("false", 70, 3)]
 )
 def test_the_size_of_backups_agrees_with_a_run(capacity, waggle, continuous, every, period):
-    backup = f"{{ store: simulated, continuous: {continuous}, every: {every}m, keep: 6m }}"
+    backup = f"{{ store: simulated, continuous: {continuous}, every: {every}s, keep: 6m }}"
     cluster = "brokers: 1, replicationFactor: 1, partitions: 2, disk: { size: 1GiB }"
     cluster += f', version: "8.9", snapshotPeriod: {period}m, backup: {backup}'
     load = "workload: [{ process: one-task, rate: 1/s, until: 1150s, variables: 8KiB }]\n"
@@ -121,7 +122,7 @@ def test_the_size_of_backups_agrees_with_a_run(capacity, waggle, continuous, eve
         elif call["call"] == "delete":
             deleted.add(call["name"].split("/")[2])
         most_kept = max(most_kept, len(sizes) - len(deleted))
-    steady = list(sizes.values())[6 // every :]
+    steady = list(sizes.values())[360 // every :]
     assert backups["bytes_each"] == pytest.approx(sum(steady) / len(steady), rel=0.25), sizes
     assert backups["kept"] <= most_kept <= backups["kept"] + 1  # while the oldest is deleted
-    assert every * 60 <= backups["discarded_ns"] / 1e9 <= every * 60 + 10
+    assert every <= backups["discarded_ns"] / 1e9 <= every + 10

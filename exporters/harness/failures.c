@@ -8,12 +8,38 @@
 
 #define COMMANDS_MAX 10
 
+/* The program may lack cmocka, and its versions name this function differently. */
+#pragma GCC visibility push(default)
+extern void cmocka_print_error(const char *format, ...) __attribute__((weak));
+extern void cm_print_error(const char *format, ...) __attribute__((weak));
+#pragma GCC visibility pop
+
 struct wg_harness *wgh_latest;
 static int explained_failures;
 
 void wgh_print(const char *text) {
     fflush(stdout);
     fprintf(stderr, "waggle: %s\n", text);
+}
+
+bool wgh_add_to_failure(char *text) {
+    void (*add)(const char *, ...) =
+        cmocka_print_error != NULL ? cmocka_print_error : cm_print_error;
+    wgh_make_printable(text);
+    if (add != NULL) {
+        add("%s\n", text);
+    }
+    return add != NULL;
+}
+
+/* In its standard format, cmocka would print the text a second time. */
+void wgh_print_cause(char *text) {
+    const char *format = getenv("CMOCKA_MESSAGE_OUTPUT");
+    wgh_print(text);
+    format = format != NULL ? format : "";
+    if (strcasestr(format, "xml") != NULL || strcasestr(format, "tap") != NULL) {
+        wgh_add_to_failure(text);
+    }
 }
 
 static void append_place(char **text, struct wgh_place place) {
@@ -65,7 +91,7 @@ void wgh_throw(struct wg_harness *h) {
     }
     append_place(&text, h->place);
     wgh_append(&text, "%s", h->message);
-    wgh_print(text);
+    wgh_print_cause(text);
     free(text);
     if (h->on_error != NULL) {
         h->on_error();

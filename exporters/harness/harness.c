@@ -225,6 +225,9 @@ static void describe_failure(struct wg_harness *h) {
 /* Returns whether the run passed. If not, h->message has its report. */
 static bool conclude(struct wg_harness *h, bool stays) {
     bool is_first = h->verdict == NULL;
+    if (h->has_failed_check) {
+        return false;
+    }
     if (h->child == 0) {
         wgh_fail(h, "finish: the run has already ended");
     }
@@ -248,17 +251,18 @@ static bool conclude(struct wg_harness *h, bool stays) {
 
 static bool print_unless(const struct wg_harness *h, bool has_passed) {
     if (!has_passed) {
-        wgh_print(h->message);
+        wgh_print_cause(h->message);
     }
     return has_passed;
 }
 
 bool wg_harness_finish(struct wg_harness *h) {
-    return print_unless(h, conclude(h, h->is_of_test));
+    return !h->has_failed_check && print_unless(h, conclude(h, h->is_of_test));
 }
 
 bool wg_harness_check(struct wg_harness *h) {
-    return print_unless(h, conclude(h, true));
+    h->has_failed_check = !print_unless(h, conclude(h, true));
+    return !h->has_failed_check;
 }
 
 void wg_harness_assert_passes(struct wg_harness *h) {

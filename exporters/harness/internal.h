@@ -31,6 +31,7 @@ struct wg_harness {
     bool is_waiting;    /* for a response */
     bool is_of_test;    /* of the current seed of a waggle_unit_test */
     bool has_passed;
+    bool has_failed_check; /* `check` has ended the run, because it failed */
     char *folder;  /* the run directory, if the library has made it */
     char *verdict; /* the response to `check` or `finish`; NULL = not finished */
     char *report;  /* the end of the child's output, once it has ended */
@@ -68,6 +69,10 @@ bool wgh_has_violation(const char *verdict);
 void wgh_append_replay(const struct wg_harness *h, char **text);
 void wgh_append_report(const struct wg_harness *h, char **text);
 void wgh_print(const char *text);
+/* Adds the text to what cmocka reports if the current test fails. False if there is no cmocka. */
+bool wgh_add_to_failure(char *text);
+/* Prints why the test is about to fail by an assertion that has no message. */
+void wgh_print_cause(char *text);
 /* Fails with h->message, and counts that as explained. */
 __attribute__((noreturn)) void wgh_throw(struct wg_harness *h);
 __attribute__((noreturn)) void wgh_fail(struct wg_harness *h, const char *format, ...)

@@ -9,12 +9,8 @@
 
 #define TESTS_MAX 256
 
-/* The program may lack cmocka. Its versions name the first function differently. */
-#pragma GCC visibility push(default)
-extern void cmocka_print_error(const char *format, ...) __attribute__((weak));
-extern void cm_print_error(const char *format, ...) __attribute__((weak));
-extern void cmocka_set_test_filter(const char *pattern) __attribute__((weak));
-#pragma GCC visibility pop
+/* The program may lack cmocka. */
+__attribute__((weak, visibility("default"))) void cmocka_set_test_filter(const char *pattern);
 
 struct test {
     const char *name;
@@ -101,19 +97,14 @@ static struct wg_harness *reporter(void) {
 
 /* If the test is still running here, one of its own assertions has failed. */
 int wg_harness_end_test(void **state) {
-    void (*add_to_failure)(const char *, ...) =
-        cmocka_print_error != NULL ? cmocka_print_error : cm_print_error;
     char *text = NULL;
     (void)state;
     wgh_test_abandon(&text);
     if (text != NULL) {
-        wgh_make_printable(text);
         wgh_count_explained_failure();
-        if (add_to_failure != NULL) {
-            add_to_failure("%s\n", text);
-        } else {
-            wgh_print(text + strlen("\n"));
-        }
+    }
+    if (text != NULL && !wgh_add_to_failure(text)) {
+        wgh_print(text + strlen("\n"));
     }
     free(text);
     return 0;

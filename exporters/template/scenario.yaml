@@ -2,6 +2,8 @@
 #
 #   waggle run scenario.yaml                 a few seeds
 #   waggle run scenario.yaml --seeds 1000    a thorough sweep
+#
+# `make` builds ./libmine.so. For another build, add --set exporters.mine.path=build/libmine.so
 apiVersion: waggle/v1alpha1
 name: my-exporter
 question: Does my exporter store every record despite crashes, network partitions and sink outages?

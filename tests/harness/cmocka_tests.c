@@ -64,6 +64,13 @@ static void outage(uint64_t seed) {
     assert_waggle_passes(disturb(start(seed), OUTAGE)); /* the verdict */
 }
 
+static void expects_a_loss(uint64_t seed) {
+    struct wg_harness *h = disturb(start(seed), OUTAGE);
+    assert_false(wg_harness_check(h));
+    assert_false(wg_harness_finish(h));
+    assert_true(wg_harness_figure(h, "committed", NULL) > 0);
+}
+
 static void long_outage(uint64_t seed) {
     assert_waggle_passes(disturb(start(seed), "{ fault: sink.down, for: 50s }"));
 }
@@ -119,7 +126,7 @@ int main(int count, char **words) {
         waggle_unit_test(ignored_step),       waggle_unit_test(forgets_to_finish),
         waggle_unit_test(starts_nothing),     waggle_unit_test_seeds(fails_with_seed_2, 3),
         waggle_unit_test(hits_with_seed_2),   waggle_unit_test(runs_twice),
-        waggle_unit_test(long_outage),
+        waggle_unit_test(long_outage),        waggle_unit_test(expects_a_loss),
 #endif
     };
 #ifdef waggle_unit_test

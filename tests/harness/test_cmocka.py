@@ -129,6 +129,16 @@ def test_the_xml_has_the_line_the_finding_and_a_command(failure, waggle):
     assert place_of("the typo") in failure("plain_typo")
 
 
+def test_the_xml_of_an_old_test_has_the_finding_too(failure):
+    assert LOSS in failure("plain_outage", rest=driving.build_careless_exporter(), header="0.8.0")
+    assert "sink.dwn" in failure("plain_typo", header="0.8.0")
+
+
+def test_finish_repeats_a_failed_check(cmocka):
+    assert LOSS in cmocka("expects_a_loss", rest=driving.build_careless_exporter())
+    assert not run_folders()
+
+
 def test_tap_has_the_finding_in_comments(cmocka):
     rest = driving.build_careless_exporter()
     printed = cmocka("outage", code=1, rest=rest, CMOCKA_MESSAGE_OUTPUT="tap")

@@ -478,6 +478,13 @@ def test_the_address_is_valid_with_a_sanitizer():
         assert call(address, "/waggle/finish", " ")[1]["verdict"] == "passed"
 
 
+def test_the_verdict_counts_a_crash_that_no_call_has_noticed():
+    report = r"==1==ERROR: AddressSanitizer: heap-use-after-free on address 0x8\nREAD thread T1\n"
+    rest = build_exporter(FLUSH, f'{FLUSH} fputs("{report}", stderr);', "-include", "stdio.h")
+    with live_api(rest=rest.replace("args:", "isolate: process, args:"), code=1) as (_, address):
+        assert call(address, "/waggle/finish", " ")[1]["verdict"] == "failed"
+
+
 def test_a_signal_ends_a_long_wait():
     with live_api() as (server, address), futures.ThreadPoolExecutor() as pool:
         pool.submit(call, address, "/waggle/run-for", "29d")

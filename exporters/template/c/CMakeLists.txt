@@ -1,5 +1,6 @@
 # cmake -B build && cmake --build build && ctest --test-dir build --output-on-failure
 # cmake --build build --target fuzz
+# waggle run scenario.yaml --set exporters.mine.path=build/libmine.so
 cmake_minimum_required(VERSION 3.20)
 find_program(CLANG clang) # libFuzzer needs it
 if(CLANG AND NOT CMAKE_C_COMPILER AND NOT DEFINED ENV{CC})

@@ -43,10 +43,10 @@ static void a_channel_that_is_not_local_gets_403(void **state) {
     live->channel.is_local = false;
     for (size_t i = 0; i < sizeof requests / sizeof requests[0]; i++) {
         char response[200] = "";
-        assert_false(live_drive(live, &requests[i]));
+        assert_false(live_drive(live, &requests[i], requests[i].uri + strlen(LIVE_PREFIX)));
         assert_true(recv(ends[1], response, sizeof response, MSG_DONTWAIT) > 0);
         assert_memory_equal(response, "403 ", 4);
-        assert_false(live->is_driven || live->owes_figures);
+        assert_false(live->is_driven || live->owes_verdict);
     }
     live_channel_close(&live->channel);
     close(ends[1]);

@@ -255,26 +255,46 @@ bool wg_fault_hit_elsewhere(const struct wg_notice *notice, const struct wg_repo
 
 /* --- limits without load ---------------------------------------------------------------------- */
 
-/* These figures are decided at the moment of a fault. All others can grow while it lasts. */
-static bool is_decided_at_once(const struct wg_limit *limit) {
-    static const char *const beginnings[] = {
-        "delivered again", "stored twice",  "duplicates per", "lost",
-        "discarded",       "out of order",  "split instances", "time without leader"};
-    for (size_t i = 0; i < sizeof beginnings / sizeof *beginnings; i++) {
-        if (strncmp(limit->name, beginnings[i], strlen(beginnings[i])) == 0) {
-            return true;
-        }
+/* `beginnings` ends with NULL. */
+static bool is_one_of(const struct wg_limit *limit, const char *const *beginnings) {
+    while (*beginnings != NULL && strncmp(limit->name, *beginnings, strlen(*beginnings)) != 0) {
+        beginnings++;
     }
-    return false;
+    return *beginnings != NULL;
 }
 
-/* The limit that needs the most load, or NULL. Missing load can only help to stay below a
- * maximum, and a broken limit needs no more evidence. */
+static bool is_on_duplicates(const struct wg_limit *limit) {
+    static const char *const names[] = {"delivered again", "stored twice", "duplicates per", NULL};
+    return is_one_of(limit, names);
+}
+
+/* These figures are decided at the moment of a fault. All others can grow while it lasts. */
+static bool is_decided_at_once(const struct wg_limit *limit) {
+    static const char *const names[] = {
+        "lost", "discarded", "out of order", "split instances", "time without leader", NULL};
+    return is_on_duplicates(limit) || is_one_of(limit, names);
+}
+
+/* Missing load can only help to stay below a maximum, and a broken limit needs no evidence. */
+static bool depends_on_load(const struct wg_limit *limit) {
+    return !limit->counts_events && limit->max != WG_NO_MAXIMUM && wg_limit_held(limit);
+}
+
+static const struct wg_limit *limit_on_duplicates(const struct wg_run_result *run) {
+    for (uint32_t i = 0; i < run->limit_count; i++) {
+        if (depends_on_load(&run->limits[i]) && is_on_duplicates(&run->limits[i])) {
+            return &run->limits[i];
+        }
+    }
+    return NULL;
+}
+
+/* The limit that needs the most load, or NULL. */
 static const struct wg_limit *neediest_limit(const struct wg_run_result *run) {
     const struct wg_limit *found = NULL;
     for (uint32_t i = 0; i < run->limit_count; i++) {
         const struct wg_limit *own = &run->limits[i];
-        if (!own->counts_events && own->max != WG_NO_MAXIMUM && wg_limit_held(own) &&
+        if (depends_on_load(own) &&
             (found == NULL || (is_decided_at_once(found) && !is_decided_at_once(own)))) {
             found = own;
         }
@@ -286,15 +306,16 @@ static bool needs_load(const struct wg_action *action) {
     return !action->is_optional && action->load != WG_LOAD_NOT_NEEDED;
 }
 
-static bool has_missed_all_bursts(const struct wg_report *part) {
+static bool has_missed_all_bursts(const struct wg_report *part, bool only_starts_count) {
     bool has_missed = false;
     for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
         for (uint32_t i = 0; i < run->action_count; i++) {
             const struct wg_action *own = &run->actions[i];
-            if (needs_load(own) && !own->missed_bursts && own->load != WG_LOAD_NONE) {
+            bool missed = own->missed_bursts || (only_starts_count && own->began_between_bursts);
+            if (needs_load(own) && !missed && own->load != WG_LOAD_NONE) {
                 return false;
             }
-            has_missed = has_missed || (needs_load(own) && own->missed_bursts);
+            has_missed = has_missed || (needs_load(own) && missed);
         }
     }
     return has_missed;
@@ -369,9 +390,11 @@ void wg_notices_add_missing_load(struct wg_notices *notices, const struct wg_rep
     if (limit == NULL) {
         return;
     }
-    if (has_missed_all_bursts(part)) {
+    const struct wg_limit *duplicates = limit_on_duplicates(run);
+    if (has_missed_all_bursts(part, duplicates != NULL)) {
         struct wg_phrase text =
-            wg_phrase("no fault met a burst, so the limit on \"%s\" proves little", limit->name);
+            wg_phrase("no fault began during a burst, so the limit on \"%s\" proves little",
+                      (duplicates != NULL ? duplicates : limit)->name);
         add_gap(notices,
                 (struct wg_notice){.kind = WG_NOTICE_MISSING_LOAD,
                                    .topic = "bursts",

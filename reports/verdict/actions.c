@@ -49,6 +49,7 @@ json_t *wg_actions_to_json(const struct wg_run_result *run) {
         set_if(object, "skipped", own->was_skipped);
         set_if(object, "optional", own->is_optional);
         set_if(object, "missed_bursts", own->missed_bursts);
+        set_if(object, "began_between_bursts", own->began_between_bursts);
         json_array_append_new(list, object);
     }
     return list;
@@ -83,7 +84,9 @@ void wg_actions_from_json(const json_t *list, struct wg_run_result *run) {
                      .was_skipped = json_is_true(json_object_get(object, "skipped")),
                      .is_optional = json_is_true(json_object_get(object, "optional")),
                      .load = load == WG_LOADS ? WG_LOAD_NONE : (enum wg_load)load,
-                     .missed_bursts = json_is_true(json_object_get(object, "missed_bursts"))});
+                     .missed_bursts = json_is_true(json_object_get(object, "missed_bursts")),
+                     .began_between_bursts =
+                         json_is_true(json_object_get(object, "began_between_bursts"))});
     }
 }
 

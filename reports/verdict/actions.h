@@ -36,6 +36,7 @@ struct wg_action {
     bool is_optional; /* the scenario tolerates `fault-target` */
     enum wg_load load;
     bool missed_bursts; /* it fell between the bursts of a workload */
+    bool began_between_bursts; /* only of a fault that can cause a failover */
 };
 
 /* Copies the name. */

@@ -54,6 +54,15 @@ static void add_workload(const struct sim_cluster *c, struct wg_run_result *resu
     }
 }
 
+/* The duplicates of a failover are decided when its fault begins. */
+static bool begins_between_bursts(const struct sim_cluster *c,
+                                  const struct sim_fault_options *fault, wg_time at) {
+    const struct sim_fault_row *row = sim_fault_row(fault->kind);
+    struct wg_action start = {.at_ns = at};
+    sim_set_load_cover(c->scenario, chaos_length(c), &start);
+    return start.missed_bursts && (row->takes_down || row->stops_traffic);
+}
+
 static void add_faults(const struct sim_cluster *c, struct wg_run_result *result) {
     for (uint32_t i = 0; i < c->scenario->fault_count; i++) {
         const struct sim_fault_options *fault = &c->scenario->faults[i];
@@ -65,6 +74,7 @@ static void add_faults(const struct sim_cluster *c, struct wg_run_result *result
                                    .acted = span.has_hit};
         if (span.has_begun) {
             set_period(c, &action, span.from - c->t0, span.until - c->t0);
+            action.began_between_bursts = begins_between_bursts(c, fault, action.at_ns);
         }
         add(c, result, action, fault->idle_cluster == 0);
     }

@@ -112,6 +112,10 @@ INCOMPLETE = {
         {"workload": bursts(until="130s", rate="10/m"), "faults": [kill("90s")], "expect": TWICE},
         "no fault met a burst",
     ),
+    "a failover begins just before a burst": (
+        {"workload": bursts(until="70s"), "faults": [kill("58s")], "expect": TWICE},
+        "no fault met a burst",
+    ),
     "no burst is ever due": ({"workload": bursts(until="10s")}, "the workload created no instance"),
     "every scheduled backup fails": (
         {
@@ -313,4 +317,5 @@ def test_load_without_until_follows_each_varied_fault(run):
 
 def test_an_idle_cluster_needs_load_that_ends(waggle):
     write({"workload": load(), "faults": [kill("5s", idleCluster=True)]})
-    assert "faults[0].idleCluster" in waggle("run", "s.yaml", code=2).stderr
+    said = waggle("run", "s.yaml", code=2).stderr
+    assert "faults[0].idleCluster: the cluster is never idle" in said

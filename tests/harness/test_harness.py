@@ -11,6 +11,7 @@ import subprocess
 import sys
 import time
 import urllib.error
+import urllib.parse
 import urllib.request
 from concurrent import futures
 from pathlib import Path
@@ -66,8 +67,8 @@ def assert_replays(waggle, saved):
     driven = run_of(saved)
     done = waggle("run", saved, "--seed", driven["seed"], "--format", "json", code=(0, 1))
     replayed = json.loads(done.stdout)["runs"][0]
-    for key in ("hash", "sim_ns", "verdict", "records"):
-        assert replayed[key] == driven[key], saved.read_text()
+    for key in ("hash", "sim_ns", "verdict", "records", "actions"):
+        assert replayed.get(key) == driven.get(key), saved.read_text()
     checks = json.loads(done.stdout)["reached"]["judges"]
     assert results_of(saved)["reached"]["judges"] == checks, saved.read_text()
 
@@ -364,15 +365,19 @@ database.executescript("DELETE FROM events")
     assert not list(Path("tmp").rglob("*.db*"))
 
 
-@pytest.mark.slow
-def test_the_database_of_a_program_is_still_that_of_the_run_after_its_checks(drive):
+def program_with_database(server):
     exporter = {
         "id": "mine",
         "type": "stdio",
         "command": [sys.executable, "-BS", str(built.ROOT / "tests/database/to_database.py")],
         "args": {"url": "${sink.url}", "types": ["JOB"]},
-        "sink": {"database": private_servers.named("postgresql")},
+        "sink": {"database": private_servers.named(server)},
     }
+    return f"exporters: {json.dumps([exporter])}\n"
+
+
+@pytest.mark.slow
+def test_the_database_of_a_program_is_still_that_of_the_run_after_its_checks(drive):
     # A reference run would have stored its first row later.
     numbers = "count(*), (extract(epoch FROM min(seen)) * 1e6)::bigint"
     query = f"SELECT 'figure ' || unnest(ARRAY[{numbers}]) FROM records"
@@ -381,7 +386,7 @@ def test_the_database_of_a_program_is_still_that_of_the_run_after_its_checks(dri
     outage = ("inject", "{ fault: tcp.refuse }", "for", "2s", *read, "heal", "1")
     scenario = SCENARIO.replace("40s", "8s").replace("partitions: 2", "partitions: 1")
     operations = ["for", "4s", *outage, "check", "", *read, *FINISH]
-    done = drive(*operations, scenario=scenario, rest=f"exporters: {json.dumps([exporter])}\n")
+    done = drive(*operations, scenario=scenario, rest=program_with_database("postgresql"))
     early, first_time, final, final_first_time = figures(done)
     assert 0 < early < final and first_time == final_first_time
     assert run_of(saved_by(done))["counters"]["sink.referenceRuns"] > 0
@@ -476,6 +481,21 @@ def test_the_last_response_has_the_verdict(fault, options, verdict, code):
 def test_the_address_is_valid_with_a_sanitizer():
     with live_api(rest=build_exporter("", "", "-fsanitize=address")) as (_, address):
         assert call(address, "/waggle/finish", " ")[1]["verdict"] == "passed"
+
+
+@pytest.mark.slow
+def test_the_password_of_a_private_server_is_only_in_a_private_file():
+    options = ("--set", "workload.until=3s")
+    with live_api(*options, rest=program_with_database("redis")) as (_, address):
+        assert call(address, "/waggle/check", " ")[1]["verdict"] == "passed"
+        file = Path(call(address, "/waggle/login/mine")[1]["message"])
+        url = urllib.parse.urlparse(file.read_text())
+        assert url.password not in call(address, "/waggle/database/mine")[1]["message"]
+        assert file.parent.stat().st_mode & 0o077 == 0
+        login = ["-p", url.port, "-a", url.password, "-n", url.path[1:] or 0]
+        assert int(must("redis-cli", *login, "dbsize")) > 0
+        call(address, "/waggle/finish", " ")
+    assert not file.exists()
 
 
 def test_the_verdict_counts_a_crash_that_no_call_has_noticed():

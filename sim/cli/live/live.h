@@ -68,6 +68,8 @@ bool live_sees_sink(const struct live *live, uint32_t exporter, wg_partition_id 
 /* --- storage.c: these write a path or URL, or return false with the reason --- */
 bool live_read_folder(struct live *live, struct text *out);
 bool live_read_database(struct live *live, uint32_t exporter, struct text *out);
+/* A file with the URL of a private server, whose password a client cannot get over HTTP. */
+bool live_read_login(struct live *live, uint32_t exporter, struct text *out);
 /* Around the final checks, so that both can still be read afterwards. */
 void live_storage_save(struct live *live);
 void live_storage_restore(struct live *live);

@@ -173,6 +173,11 @@ static bool read_database(struct reading *r) {
     return take_exporter(r, &e) && live_read_database(r->live, e, r->out);
 }
 
+static bool read_login(struct reading *r) {
+    uint32_t e;
+    return take_exporter(r, &e) && live_read_login(r->live, e, r->out);
+}
+
 static bool read_folder(struct reading *r) {
     return live_read_folder(r->live, r->out);
 }
@@ -207,6 +212,7 @@ static const struct {
               {"document", read_document, true},
               {"contents", read_contents, true},
               {"database", read_database, true},
+              {"login", read_login, true},
               {"folder", read_folder, true},
               {"replay", read_replay, true}};
 

@@ -47,6 +47,13 @@ static int copy_in_child(const struct sim_cluster *c, const char *to) {
     return child < 0 ? errno : WIFEXITED(status) ? WEXITSTATUS(status) : EINTR;
 }
 
+/* A new name in the temporary folder, which only this user can enter. NULL and errno, or to be
+ * freed. */
+static char *new_path(struct live_storage *storage) {
+    storage->root = storage->root != NULL ? storage->root : cli_scratch_folder();
+    return storage->root == NULL ? NULL : cli_text("%s/%u", storage->root, ++storage->copy_count);
+}
+
 bool live_read_folder(struct live *live, struct text *out) {
     struct live_storage *storage = &live->storage;
     if (storage->final_copy != NULL) {
@@ -57,10 +64,8 @@ bool live_read_folder(struct live *live, struct text *out) {
         text_add(out, "the run's files could not be kept until after its checks");
         return false;
     }
-    storage->root = storage->root != NULL ? storage->root : cli_scratch_folder();
-    int error = storage->root == NULL ? errno : 0;
-    char *copy = cli_text("%s/%u", error == 0 ? storage->root : "", ++storage->copy_count);
-    error = error != 0 ? error : copy_in_child(live->driver.cluster, copy);
+    char *copy = new_path(storage);
+    int error = copy == NULL ? errno : copy_in_child(live->driver.cluster, copy);
     if (error == 0) {
         text_add(out, copy);
     } else {
@@ -104,6 +109,32 @@ bool live_read_database(struct live *live, uint32_t exporter, struct text *out) 
     }
     text_free(&name);
     return true;
+}
+
+bool live_read_login(struct live *live, uint32_t exporter, struct text *out) {
+    const struct sim_database *database = database_of(live, exporter);
+    struct text name = {0}, url = {0};
+    if (!sim_database_is_private(database) || sim_database_file(database) != NULL) {
+        text_format(out, "Waggle has started no server for exporter `%s`",
+                    live->options.scenario->exporters[exporter].id);
+        return false;
+    }
+    if (!live_read_database(live, exporter, out)) {
+        return false;
+    }
+    sim_database_locate(database, "", &name, &url);
+    char *path = new_path(&live->storage);
+    bool is_written = path != NULL && cli_create_file(path, url.ptr, url.len);
+    out->len = 0;
+    if (is_written) {
+        text_add(out, path);
+    } else {
+        text_format(out, "cannot write to %s (TMPDIR): %s", sim_scratch_root(), strerror(errno));
+    }
+    free(path);
+    text_free(&url);
+    text_free(&name);
+    return is_written;
 }
 
 static bool has_server(const struct sim_database *database) {

@@ -229,7 +229,7 @@ static bool check_base(struct sim_diagnostics *base, const yaml_node *root) {
 static bool parse(struct sim_diagnostics *file, const struct chain *outer,
                   struct sim_yaml_tree *tree) {
     bool is_yaml = sim_yaml_parse(file, tree);
-    if (sim_reject_foreign_file(file, tree) || !is_yaml) {
+    if (sim_reject_foreign_file(file, tree, outer != NULL) || !is_yaml) {
         return false;
     }
     const yaml_node *key = get(tree->root, "extends");

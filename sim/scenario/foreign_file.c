@@ -8,6 +8,7 @@
 
 #define OWN_API "waggle/"
 #define NOT_YAML "not YAML: "
+#define NOT_SHOWN "; the line is not shown, because the file does not look like a scenario"
 
 typedef struct sim_yaml_node yaml_node;
 
@@ -21,9 +22,6 @@ static const yaml_node *first_node(const struct sim_yaml_tree *tree) {
 }
 
 static bool is_own_key(const char *key, const yaml_node *value) {
-    if (strcmp(key, "apiVersion") == 0) { /* as in Kubernetes */
-        return value != NULL && value->text != NULL && strstr(value->text, OWN_API) == value->text;
-    }
     if (strcmp(key, "services") == 0) { /* as in a Compose file */
         return value == NULL || value->kind != SIM_YAML_MAPPING;
     }
@@ -31,25 +29,34 @@ static bool is_own_key(const char *key, const yaml_node *value) {
     for (size_t i = 0; i < sim_top_keys.count; i++) {
         found |= strcmp(sim_top_keys.fields[i].key, key) == 0;
     }
-    return found;
+    return found && strcmp(key, "apiVersion") != 0; /* as in Kubernetes */
 }
 
-/* NULL if the mapping has Waggle's `apiVersion`, or mostly keys of a scenario. */
-static const yaml_node *first_foreign_key(const yaml_node *mapping) {
-    const yaml_node *first = NULL;
+static bool is_own_version(const yaml_node *key, const char *value) {
+    return strcmp(value, SIM_SCENARIO_API) == 0 ||
+           (key->text != NULL && strcmp(key->text, "apiVersion") == 0 &&
+            strstr(value, OWN_API) == value);
+}
+
+/* Whether it has Waggle's format version, even under a misspelt key, or mostly keys of a scenario.
+ * All kinds of files have a `name`, so that counts only beside another such key. */
+static bool resembles_scenario(const yaml_node *mapping, const yaml_node **ret_foreign_key) {
     uint32_t own = 0, foreign = 0;
+    bool has_more_than_name = false;
     for (uint32_t i = 0; i < mapping->item_count; i += 2) {
         const yaml_node *key = mapping->items[i];
         const yaml_node *value = i + 1 < mapping->item_count ? mapping->items[i + 1] : NULL;
-        if (key->text == NULL || !is_own_key(key->text, value)) {
-            first = foreign++ == 0 ? key : first;
-        } else if (strcmp(key->text, "apiVersion") == 0) {
-            return NULL;
-        } else {
-            own += strcmp(key->text, "name") != 0; /* all kinds of files have one */
+        if (value != NULL && value->text != NULL && is_own_version(key, value->text)) {
+            return true;
+        }
+        if (key->text != NULL && is_own_key(key->text, value)) {
+            own++;
+            has_more_than_name |= strcmp(key->text, "name") != 0;
+        } else if (foreign++ == 0) {
+            *ret_foreign_key = key;
         }
     }
-    return own > foreign ? NULL : first;
+    return has_more_than_name && own > foreign;
 }
 
 static const char *nearest_key(const yaml_node *key) {
@@ -60,18 +67,23 @@ static const char *nearest_key(const yaml_node *key) {
     return found;
 }
 
-static void reject_key(struct sim_diagnostics *file, const yaml_node *key) {
+static void reject_key(struct sim_diagnostics *file, const yaml_node *root, const yaml_node *key,
+                       bool is_base) {
     const char *nearest = nearest_key(key);
     if (nearest != NULL && strcmp(key->text, "apiVersion") == 0) {
         sim_diagnostics_add(file, SIM_WG_VERSION, key->line, key->column, "apiVersion",
                             "unsupported format version; write `%s`", SIM_SCENARIO_API);
         return;
     }
-    struct sim_diagnostic *error =
-        sim_diagnostics_add(file, SIM_WG_UNKNOWN_KEY, key->line, key->column, "",
-                            "this file is not a scenario: its key in this place is unknown");
+    struct sim_diagnostic *error = sim_diagnostics_add(file, SIM_WG_UNKNOWN_KEY, key->line,
+                                                       key->column, "", "unknown key" NOT_SHOWN);
     if (nearest != NULL && strcmp(nearest, key->text) != 0) {
         sim_diagnostic_help(error, "did you mean `%s`?", nearest);
+    }
+    if (!is_base && sim_find_key(root, "apiVersion") == NULL) {
+        error = sim_diagnostics_add(file, SIM_WG_MISSING, root->line, root->column, "",
+                                    "the key `apiVersion` is missing");
+        sim_diagnostic_help(error, "write `apiVersion: %s`", SIM_SCENARIO_API);
     }
 }
 
@@ -82,30 +94,28 @@ static void keep_first_error(struct sim_diagnostics *file) {
     file->dropped = 0;
     if (strncmp(error->message, NOT_YAML, strlen(NOT_YAML)) != 0 &&
         strchr(error->message, '`') != NULL) {
-        snprintf(error->message, sizeof error->message,
-                 "this file is not a scenario, and has a YAML error in this place");
+        snprintf(error->message, sizeof error->message, "unsupported YAML" NOT_SHOWN);
     }
     if (error->code == SIM_WG_TAG) {
         error->help[0] = '\0';
     }
 }
 
-bool sim_reject_foreign_file(struct sim_diagnostics *file, const struct sim_yaml_tree *tree) {
+bool sim_reject_foreign_file(struct sim_diagnostics *file, const struct sim_yaml_tree *tree,
+                             bool is_base) {
     const yaml_node *root = first_node(tree), *key = NULL;
-    if (file->count > 0 && strstr(file->source, "apiVersion: " OWN_API) != NULL) {
+    if (file->count > 0 && strstr(file->source, SIM_SCENARIO_API) != NULL) {
         return false; /* the parser may have stopped before that line */
     }
-    if (root != NULL && root->kind == SIM_YAML_MAPPING) {
-        key = first_foreign_key(root);
-        if (key == NULL && (root->item_count > 0 || file->count == 0)) {
-            return false;
-        }
+    if (root != NULL && root->kind == SIM_YAML_MAPPING &&
+        (resembles_scenario(root, &key) || (key == NULL && file->count == 0))) {
+        return false;
     }
     file->is_foreign = true;
     if (file->count > 0 || root == NULL) {
         keep_first_error(file);
     } else if (key != NULL) {
-        reject_key(file, key);
+        reject_key(file, root, key, is_base);
     } else {
         sim_diagnostics_add(file, SIM_WG_WRONG_KIND, root->line, root->column, "",
                             "expected a mapping with keys of a scenario");

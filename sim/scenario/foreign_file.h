@@ -6,7 +6,9 @@
 #include "sim/scenario/yaml_tree.h"
 
 /* After sim_yaml_parse, whether or not it succeeded. If the tree is not that of a scenario or of a
- * part of one, returns true and leaves `file` with one error, which has only a place. */
-bool sim_reject_foreign_file(struct sim_diagnostics *file, const struct sim_yaml_tree *tree);
+ * part of one, returns true and leaves `file` with errors that quote none of its text.
+ * A base file needs no `apiVersion`. */
+bool sim_reject_foreign_file(struct sim_diagnostics *file, const struct sim_yaml_tree *tree,
+                             bool is_base);
 
 #endif

@@ -28,10 +28,16 @@ static const char *name_of(const yaml_node *entry) {
     return name;
 }
 
-/* Whether both limit the same thing, whatever their bounds. */
+static bool has_only(const yaml_node *entry, const char *bound, const char *other) {
+    return text_at(entry, bound)[0] != '\0' && text_at(entry, other)[0] == '\0';
+}
+
+/* Whether both limit the same thing, whatever their values. A maximum replaces no minimum. */
 static bool is_same_subject(const yaml_node *a, const yaml_node *b) {
     static const char *const keys[] = {"exporter", "service", "step", "at", "per"};
-    bool is_same = strcmp(name_of(a), name_of(b)) == 0;
+    bool is_same = strcmp(name_of(a), name_of(b)) == 0 &&
+                   !(has_only(a, "min", "max") && has_only(b, "max", "min")) &&
+                   !(has_only(a, "max", "min") && has_only(b, "min", "max"));
     for (size_t i = 0; i < SIM_COUNT_OF(keys); i++) {
         is_same = is_same && strcmp(text_at(a, keys[i]), text_at(b, keys[i])) == 0;
     }

@@ -166,6 +166,8 @@ FOREIGN = [
     "password: *hunter2\n",
     "password: !hunter2 x\n",
     "password: hunter2: [\n",
+    "path: waggle/vault\npin: hunter2\n",
+    "name: me\n\tpin: hunter2\n",
     "{ apiVersion: v1, kind: Secret, data: hunter2 }",
     "services: { db: { password: hunter2 } }",
 ]
@@ -199,6 +201,30 @@ def test_a_database_does_not_quote_a_schema_that_is_no_sql(waggle):
     assert "hunter2" not in errors
 
 
+@pytest.mark.parametrize(
+    ("text", "said"),
+    [
+        ("apiversion: waggle/v1alpha1\nname: s\n", "apiversion: unknown key"),
+        ("apiVersion:waggle/v1alpha1\nname: s\n", "  name: s\n"),
+        ("apiVersion: v1\nname: s\nworkload: []\n", "unsupported format version `v1`"),
+        ("name: s\nload: 1\nworkload: []\n", "load: unknown key"),
+        ("name: s\nworklod: []\n", "did you mean `workload`?"),
+        ("name: s\nworklod: []\n", "the key `apiVersion` is missing"),
+    ],
+)
+def test_a_scenario_with_a_mistake_keeps_its_helpful_error(waggle, text, said):
+    write("own.yaml", text)
+    assert said in waggle("check", "own.yaml", code=2).stderr
+
+
+def test_a_base_file_with_a_typo_needs_no_version(waggle):
+    write("base.yaml", "worklod: []\n")
+    write("child.yaml", {**HEAD, "extends": "base.yaml"})
+    errors = waggle("check", "child.yaml", code=2).stderr
+    assert "did you mean `workload`?" in errors
+    assert "apiVersion" not in errors
+
+
 @pytest.mark.parametrize("path", ["pipe", "/dev/zero"])
 def test_a_pipe_or_device_is_refused_at_once(waggle, path):
     os.mkfifo("pipe")
@@ -206,6 +232,9 @@ def test_a_pipe_or_device_is_refused_at_once(waggle, path):
     for keys in ({"extends": path}, {"exportersFrom": path}, {"exporters": [history]}):
         write("child.yaml", {**HEAD, **BASE, **keys})
         assert "not a regular file" in waggle("check", "child.yaml", code=2).stderr
+
+
+AT_LEAST_ONE = {"name": "exported", "min": 1}
 
 
 def write_limits(figure="lost", **keys):
@@ -228,6 +257,7 @@ def test_a_dropped_limit_is_named(waggle):
     [
         ({"inheritedExpect": "keep"}, 1),
         ({"inheritedExpect": "keep", "figure": "exported"}, 0),
+        ({"inheritedExpect": "keep", "expect": [{"that": "figure", **AT_LEAST_ONE}]}, 1),
         ({"inheritedExpect": "drop"}, 0),
         ({"inheritedExpect": "both"}, 2),
         ({"figure": "exported"}, 0),

@@ -126,3 +126,29 @@ def test_the_size_of_backups_agrees_with_a_run(capacity, waggle, continuous, eve
     assert backups["bytes_each"] == pytest.approx(sum(steady) / len(steady), rel=0.25), sizes
     assert backups["kept"] <= most_kept <= backups["kept"] + 1  # while the oldest is deleted
     assert every <= backups["discarded_ns"] / 1e9 <= every + 10
+
+
+def test_free_text_may_have_a_no_break_space_after_a_colon(waggle):
+    Path("given.yaml").write_text(VALUES + "  podLabels:\n    note: Contact:\u00a0us\n", "utf-8")
+    waggle("init", "--from", "given.yaml")
+
+
+def test_work_that_follows_a_long_timer_is_no_growth_that_speeds_up(capacity):
+    task = '<extensionElements><zeebe:taskDefinition type="work"/></extensionElements>'
+    timer = "<timerEventDefinition><timeDuration>PT5M</timeDuration></timerEventDefinition>"
+    elements = [("startEvent", ""), ("intermediateCatchEvent", timer), *[("serviceTask", task)] * 4]
+    body = "".join(f'<{tag} id="e{n}">{inner}</{tag}>' for n, (tag, inner) in enumerate(elements))
+    body += "".join(
+        f'<sequenceFlow id="f{n}" sourceRef="e{n - 1}" targetRef="e{n}"/>'
+        for n in range(1, len(elements))
+    )
+    Path("late.bpmn").write_text(
+        '<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" '
+        'xmlns:zeebe="http://camunda.org/schema/zeebe/1.0">'
+        f'<process id="late" isExecutable="true">{body}</process></definitions>'
+    )
+    load = "{ process: late, rate: 20/min, until: 4h, workers: { timeout: 20s, crash: 5% } }"
+    parts = "processes: [{ bpmn: late.bpmn }]\nexporters: [{ id: mine, type: recorder }]\n"
+    answer = estimate(capacity, f"{HEAD}{parts}workload: [{load}]\n")
+    assert answer["growth_speeds_up"] is None
+    assert answer["longest_outage_ns"] > 0

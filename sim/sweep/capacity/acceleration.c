@@ -1,6 +1,7 @@
 /* Finds out whether the log grows faster and faster, so that no rate can be extrapolated. That
  * happens if work stays open and keeps writing records. A load that lasts twice as long then writes
- * more for each instance. */
+ * more for each instance. So does a short load whose instances wait before they do their work, so
+ * a longer pair of samples must confirm it. */
 #include "sim/sweep/capacity/numbers.h"
 #include "sim/sweep/capacity/probe.h"
 
@@ -9,6 +10,7 @@
 #define ENOUGH_INSTANCES 100.0
 #define MOST_INSTANCES 500.0
 #define NOTABLE_FACTOR 1.4 /* it is 2 if the open work writes everything, and 1 without any */
+#define LONGER 4.0         /* the second pair of samples, with as many instances as the first */
 
 struct sample {
     double bytes, instances, lost_jobs;
@@ -38,6 +40,24 @@ static struct sample sample_of(struct capacity_bench *bench, double seconds, dou
     return sample;
 }
 
+/* Why the log grows faster and faster in a pair of samples, or NULL. `fallback` is the answer if
+ * they could not be taken. */
+static const char *cause_in(struct capacity_bench *bench, double seconds, double factor,
+                            const char *fallback) {
+    struct sample once = sample_of(bench, seconds, factor);
+    struct sample twice = sample_of(bench, 2 * seconds, factor);
+    double notable = NOTABLE_FACTOR * most(2, twice.instances / most(1, once.instances));
+    if (once.bytes == 0 || twice.bytes == 0) {
+        return fallback;
+    }
+    if (twice.bytes <= notable * once.bytes) {
+        return NULL;
+    }
+    return twice.lost_jobs > notable * once.lost_jobs
+               ? "open jobs accumulate, and are activated again after each timeout"
+               : "open instances accumulate, and keep writing records";
+}
+
 void capacity_measure_acceleration(struct capacity_bench *bench,
                                    const struct capacity_probe *first) {
     struct capacity_rates *rates = bench->rates;
@@ -48,13 +68,8 @@ void capacity_measure_acceleration(struct capacity_bench *bench,
     }
     double seconds = round_up(most(SHORTEST, least(LONGEST, ENOUGH_INSTANCES / first->rate)));
     double factor = least(1, MOST_INSTANCES / (first->rate * seconds));
-    struct sample once = sample_of(bench, seconds, factor);
-    struct sample twice = sample_of(bench, 2 * seconds, factor);
-    double notable = NOTABLE_FACTOR * most(2, twice.instances / most(1, once.instances));
-    if (once.bytes > 0 && twice.bytes > notable * once.bytes) {
-        rates->accelerates =
-            twice.lost_jobs > notable * once.lost_jobs
-                ? "open jobs accumulate, and are activated again after each timeout"
-                : "open instances accumulate, and keep writing records";
+    const char *cause = cause_in(bench, seconds, factor, NULL);
+    if (cause != NULL) {
+        rates->accelerates = cause_in(bench, LONGER * seconds, factor / LONGER, cause);
     }
 }

@@ -34,7 +34,7 @@ static bool add_group(struct chart *chart, const struct group *group) {
     }
     deployment->search_bytes = pods * (uint64_t)bytes;
     sim_deployment_note(deployment, SIM_NOTE_ASSUMED,
-                        "the search engine can fill all of its %lu volume%s of %.20s", pods,
+                        "the search engine can fill its %lu volume%s of %.20s completely", pods,
                         pods == 1 ? "" : "s", size);
     return true;
 }

@@ -222,9 +222,13 @@ static void explain_syntax_error(struct reading *reading) {
     free(text);
 }
 
+static size_t line_of(struct reading *reading, int number) {
+    return yaml_document_get_node(&reading->document, number)->start_mark.line;
+}
+
 /* An unusual space before a key or a value, or after a colon, leaves the YAML valid, but the
- * setting would be lost. */
-static void check_spaces(struct reading *reading, int number) {
+ * setting would be lost. A value on its key's line is free text, whose colons mean nothing. */
+static void check_spaces(struct reading *reading, int number, bool is_free_text) {
     const yaml_node_t *node = yaml_document_get_node(&reading->document, number);
     if (node->type != YAML_SCALAR_NODE || node->data.scalar.style != YAML_PLAIN_SCALAR_STYLE) {
         return;
@@ -235,7 +239,7 @@ static void check_spaces(struct reading *reading, int number) {
             blame(reading, found);
             reading->line = node->start_mark.line;
         }
-        at = strchr(at, ':') != NULL ? strchr(at, ':') + 1 : NULL;
+        at = !is_free_text && strchr(at, ':') != NULL ? strchr(at, ':') + 1 : NULL;
     }
 }
 
@@ -328,8 +332,8 @@ static int read_node(struct reading *reading, int depth) {
            (item = read_node(reading, depth + 1)) != 0) {
         must(yaml_document_append_mapping_pair(&reading->document, number, key, item));
         if (reading->is_lenient) {
-            check_spaces(reading, key);
-            check_spaces(reading, item);
+            check_spaces(reading, key, false);
+            check_spaces(reading, item, line_of(reading, item) == line_of(reading, key));
         }
     }
     return reading->problem == NULL ? number : 0;

@@ -23,7 +23,7 @@ struct wg_phrase wg_audit_count_phrase(const struct wg_audit *audit, uint32_t ki
 /* "; 2 files skipped and 1 file read only in part"; empty if all input was read. */
 struct wg_phrase wg_audit_unread_suffix(const struct wg_audit *audit);
 /* shortfall.c: "the sink ends at position 10, which is 30 records and 5 h behind the log", and "the
- * sink lacks all JOB events and commands". Each is empty if there is nothing to say. */
+ * sink lacks all JOB events and all commands". Each is empty if there is nothing to say. */
 struct wg_phrase wg_audit_lag_phrase(const struct wg_audit *audit);
 struct wg_phrase wg_audit_lacking_phrase(const struct wg_audit *audit);
 /* In milliseconds; negative if it is unknown. */

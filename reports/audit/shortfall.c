@@ -87,7 +87,7 @@ static void add_record_type(struct list *list, const struct wg_audit *audit, siz
         lacking |= lacking_of(audit, i) & bit;
     }
     if (exported == 0 && lacking != 0) {
-        add_item(list, "", record_types[index].plural);
+        add_item(list, list->count > 0 ? "all" : "", record_types[index].plural);
     }
     for (size_t i = 0; exported != 0 && i < name_count(audit); i++) {
         if ((lacking_of(audit, i) & bit) != 0) {

@@ -40,7 +40,7 @@ def test_types_that_the_sink_lacks_are_named_and_are_no_lag(waggle):
     log = [*log_of(1), record(41, recordType="COMMAND")]
     sink = [each for each in log[:40] if each["valueType"] != "VARIABLE"]
     said = audit(waggle, [log], sink)
-    assert said.endswith(": no defect found; the sink lacks all VARIABLE events and commands\n")
+    assert said.endswith("no defect found; the sink lacks all VARIABLE events and all commands\n")
     types = json.loads(audit(waggle, [log], sink, "--format", "json"))["lacking_types"]
     assert sorted(tuple(each.values()) for each in types) == [
         ("INCIDENT", "COMMAND"),

@@ -55,7 +55,7 @@ struct cli_run_arguments {
     const char *live_step;  /* worker_process.h */
     int live_socket;
     int client_socket;     /* sweep.h */
-    uint32_t waived_kinds; /* reports/unmet.h */
+    uint32_t waived_kinds; /* reports/verdict/unmet.h */
     const struct cli_drawer *drawer; /* of `waggle swarm`, or NULL */
 };
 

@@ -1,7 +1,7 @@
 /* `waggle plugin fuzz`: searches until the first finding, which fuzz_report.h then explains.
  *
  * Without libFuzzer, it runs the generator's plans. With it, these alternate with rounds of guided
- * fuzzing (guided/guided.h), and with runs of the inputs that have reached new code. */
+ * fuzzing (libfuzzer/guided.h), and with runs of the inputs that have reached new code. */
 #include "sim/kit/target/command.h"
 
 #include "reports/findings/failure.h"

@@ -1,4 +1,5 @@
 /* Compares a run's state with that of the plain reference run, and applies the other checks. */
+#include "sim/storage_checks/checks/constant_state.h"
 #include "sim/storage_checks/checks/roles.h"
 
 enum { EXAMPLES = 6, NAME_WIDTH = 70 };
@@ -104,6 +105,13 @@ static enum sim_outcome report_match(const struct sim_study *study) {
                          "generated ID, a time or the last writer, sink.stateIgnore can exclude "
                          "it: ", sim_mask_names(mask));
         return SIM_UNKNOWN;
+    }
+    if (sim_state_is_constant(study)) {
+        sim_subject_find(study->subject, SIM_FOUND_EMPTY_STATE,
+                         !study->subject->options->sink.lists_records, "");
+        return sim_unknown(study->subject, SIM_UNCHECKED_STATE_NOT_COMPARED,
+                           "sink.state prints the same output after one record as after all of "
+                           "them: the exporter stores none, or the command does not show them");
     }
     sim_subject_find(study->subject, SIM_FOUND_STATE_COMPARED, 0, "");
     sim_report_names(study->subject, SIM_UNCHECKED_CELLS,

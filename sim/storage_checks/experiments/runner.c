@@ -32,6 +32,7 @@ static const struct experiment {
     /* A part of the log shows which rows those records cause. */
     [SIM_WITH_PREFIX_AT_ACK] = {"the records up to an acknowledgement", 0, 8},
     [SIM_WITH_PREFIX] = {"the first records", 0, ANY},
+    [SIM_WITH_PART] = {"a part of the log", 0, ANY},
     [SIM_WITH_STORED_RECORDS] = {"only the stored records", 0, ANY},
     [SIM_WITH_TWIN_ALONE] = {"only the records of a stored entity", 0, 4},
     [SIM_WITH_CHILD_ALONE] = {"only the instance of a row with a foreign key", 0, 4},

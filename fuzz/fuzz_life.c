@@ -12,6 +12,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         FUZZ_CHECK(strncmp(why, "line ", strlen("line ")) == 0);
         return 0;
     }
+    FUZZ_CHECK(kit_is_life((text_view){(const char *)data, size}));
+    FUZZ_CHECK(kit_resembles_life((text_view){(const char *)data, size}));
     kit_life_write(&life, &first);
     if (first.len <= KIT_LIFE_BYTES) { /* it may have gained a last line break */
         FUZZ_CHECK(kit_life_parse(text_all(&first), &again, why) && again.count == life.count);

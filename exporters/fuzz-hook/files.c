@@ -83,35 +83,12 @@ static int note_opened(int fd, bool is_in_folder) {
 
 /* --- descriptors ------------------------------------------------------------------------------ */
 
-/* A plugin may fall back to the user's own database when the given one fails. */
-static bool is_other_database(int folder, const char *path) {
-    FIND_REAL(openat)
-    static const char magic[] = "SQLite format 3";
-    char head[sizeof magic] = "";
-    struct stat info;
-    bool is_file = fstatat(folder, path, &info, 0) == 0 && S_ISREG(info.st_mode);
-    int fd = is_file ? real(folder, path, O_RDONLY | O_CLOEXEC) : -1;
-    bool is_database = fd >= 0 && read(fd, head, sizeof head) > 0;
-    for (size_t i = 0; i < sizeof magic; i++) {
-        is_database &= head[i] == magic[i];
-    }
-    if (fd >= 0) {
-        close(fd);
-    }
-    return is_database;
-}
-
 static int open_in(int folder, const char *path, int flags, va_list more) {
     FIND_REAL(openat)
     bool has_mode = (flags & O_CREAT) != 0 || (flags & O_TMPFILE) == O_TMPFILE;
     mode_t mode = has_mode ? va_arg(more, mode_t) : 0;
     bool is_in_folder = names_sink(folder, path);
     if (is_in_folder && fails(OPEN)) {
-        return -1;
-    }
-    if (!is_in_folder && wg_hook.guards_databases && (flags & O_ACCMODE) != O_RDONLY &&
-        is_other_database(folder, path)) {
-        errno = EACCES;
         return -1;
     }
     return note_opened(real(folder, path, flags, mode), is_in_folder);

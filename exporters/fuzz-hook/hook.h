@@ -32,7 +32,6 @@ struct wg_fuzz_hook {
     struct wg_outage *outage;
     const char *folder;               /* the files below it are the sink; may be NULL */
     uint16_t server_port, proxy_port; /* of a database; both 0 without one */
-    bool guards_databases;            /* of SQLite, outside the folder */
     bool traces_descriptors;
     size_t (*mutate)(uint8_t *bytes, size_t len, size_t room, unsigned seed);
 

@@ -53,6 +53,24 @@ static void preload(const char *runtime) {
     }
 }
 
+/* AddressSanitizer reads LSAN_OPTIONS last, and the last value of an option counts. A leak is
+ * reported only if its allocation has a caller. */
+void wg_sanitizer_demand_leak_checks(void) {
+    static const char *const variables[] = {"ASAN_OPTIONS", "LSAN_OPTIONS"};
+    static const char depth[] = "malloc_context_size=";
+    bool is_shallow = false;
+    for (size_t i = 0; i < sizeof variables / sizeof *variables; i++) {
+        for (const char *at = value_of(variables[i]); (at = strstr(at, depth)) != NULL;) {
+            at += strlen(depth);
+            is_shallow |= strtol(at, NULL, 10) < 2;
+        }
+    }
+    set_list("LSAN_OPTIONS", value_of("LSAN_OPTIONS"), "detect_leaks=1:leak_check_at_exit=0");
+    if (is_shallow) {
+        set_list("LSAN_OPTIONS", value_of("LSAN_OPTIONS"), "malloc_context_size=12");
+    }
+}
+
 void wg_sanitizer_set_up(char *const *argv) {
     const char *thread_sanitizer = getenv(WG_THREAD_SANITIZER_VARIABLE);
     bool needs_places = wg_serve_has_argument(argv, WG_SERVE_LEAK_PLACES);
@@ -69,7 +87,7 @@ void wg_sanitizer_set_up(char *const *argv) {
     if (thread_sanitizer != NULL || wg_lsan_check == NULL) {
         preload(thread_sanitizer != NULL ? thread_sanitizer : WG_LEAK_SANITIZER);
     }
-    set_list("LSAN_OPTIONS", value_of("LSAN_OPTIONS"), "detect_leaks=1:leak_check_at_exit=0");
+    wg_sanitizer_demand_leak_checks();
     if (needs_places) {
         set_list("LSAN_OPTIONS", value_of("LSAN_OPTIONS"),
                  "fast_unwind_on_malloc=0:malloc_context_size=16");

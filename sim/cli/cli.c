@@ -7,6 +7,7 @@
 #include "sim/base/limit.h"
 #include "sim/base/text.h"
 #include "sim/os/launcher.h"
+#include "sim/os/own_files.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -195,5 +196,5 @@ int cli_main(int argc, char **argv) {
         fputs("waggle: the result could not be written to stdout\n", stderr);
         status = cli_worse(status, CLI_INTERNAL);
     }
-    return status;
+    return sim_own_close() ? status : cli_worse(status, CLI_INTERNAL);
 }

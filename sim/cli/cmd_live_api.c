@@ -263,6 +263,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
         if (status == CLI_OK) {
             status = (arguments->socket != 0 ? serve_socket : serve)(cli, arguments, &selection);
         }
+        cli_run_discard_earlier(run);
     }
     cli_selection_done(&selection);
     cli_variants_done(&arguments->variants);

@@ -1,8 +1,10 @@
 /* `waggle merge`: the shards of a sweep to one run directory and its reports. Nothing of the split
  * shows in them, so they have no wall times. It runs nothing and loads no foreign code. */
 #include "sim/cli/cmd_run.h"
+#include "sim/kit/card/out_folder.h"
 #include "sim/kit/card/shards/merge.h"
 #include "sim/os/files.h"
+#include "sim/os/own_files.h"
 #include "sim/scenario/move_copy.h"
 #include "sim/sweep/outcome.h"
 #include "sim/sweep/reached_names.h"
@@ -186,6 +188,29 @@ static bool add_up(struct merge *merge) {
     return true;
 }
 
+/* The copies of the scenarios bring their BPMN files along. */
+static bool claim_run_dir(const struct merge *merge) {
+    char *from = cli_text("%s/scenarios", merge->shards.dirs[0].path);
+    struct sim_listing copies = sim_list_folder(from, SIM_BY_BYTES);
+    bool good = cli_run_dir_claim(merge->run_dir, &merge->selection, &merge->arguments);
+    for (size_t i = 0; good && i < copies.count; i++) {
+        char *path = cli_text("%s/scenarios/%s", merge->run_dir, copies.names[i]);
+        good = sim_own_claim(path);
+        free(path);
+    }
+    free(copies.names);
+    free(from);
+    return good;
+}
+
+/* Any other folder may be a shard, and is refused. */
+static bool discard_earlier_merge(const char *out) {
+    return out == NULL ||
+           (cli_is_merged(&kit_shard_format, out)   ? kit_discard_earlier_card(out, false)
+            : cli_is_merged(&cli_sweep_format, out) ? cli_run_dir_discard_results(out, false)
+                                                    : true);
+}
+
 static int merge_shards(const struct cli *cli, struct merge *merge) {
     const struct cli_run_arguments *arguments = &merge->arguments;
     struct cli_sweep *sweep = &merge->sweep;
@@ -202,16 +227,13 @@ static int merge_shards(const struct cli *cli, struct merge *merge) {
         cli_run_dir_add_as_input(merge->shards.dirs[i].path);
         cli_plan_add_requirements(merge->shards.dirs[i].plan, &merge->arguments);
     }
-    if (arguments->out != NULL && !cli_run_dir_may_use(arguments->out, &merge->selection)) {
-        return CLI_USAGE;
-    }
     merge->planned =
         cli_planned_new(merge->shards.plan, &merge->selection, (struct cli_shard){1, 1});
     if (merge->planned == NULL || !read_shards(merge)) {
         return CLI_USAGE;
     }
     merge->run_dir = cli_run_dir_new(arguments->out); /* first: reports may be meant to lie in it */
-    if (merge->run_dir == NULL || !cli_can_report(arguments)) {
+    if (merge->run_dir == NULL || !cli_can_report(arguments) || !claim_run_dir(merge)) {
         return CLI_USAGE;
     }
     sweep->worker.run_dir = merge->run_dir;
@@ -269,7 +291,9 @@ static int run(const struct cli *cli, int argc, char **argv) {
     if (cli_parse(&cli_command_merge, argc, argv, take, &merge, &status)) {
         bool is_card =
             cli_shards_exist(&kit_shard_format, merge.arguments.paths, merge.arguments.path_count);
-        status = is_card ? merge_card(cli, &merge) : merge_shards(cli, &merge);
+        status = !discard_earlier_merge(merge.arguments.out) ? CLI_USAGE
+                 : is_card                                   ? merge_card(cli, &merge)
+                                                             : merge_shards(cli, &merge);
     }
     wg_reached_done(&merge.sweep.reached);
     cli_jobs_done(merge.sweep.jobs, merge.sweep.job_count);

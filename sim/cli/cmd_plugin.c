@@ -6,6 +6,7 @@
 #include "sim/cli/cmd_run.h"
 #include "sim/cli/help.h"
 #include "sim/kit/card/known_cases.h"
+#include "sim/kit/card/out_folder.h"
 #include "sim/sweep/progress.h"
 #include "sim/kit/cases/case_names.h"
 #include "sim/kit/card/open_command.h"
@@ -217,8 +218,9 @@ static const struct cli_option options[] = {
                CLI_ON_SELECTION, "test"},
     [FAIL_FAST] = {"fail-fast", 0, NULL, "Stop after the first case that fails", CLI_ON_EXECUTION,
                    "test"},
-    [REQUIRE_COMPLETE] = {"require-complete", 0, NULL, "Fail if a case was not tested",
-                          CLI_ON_VERDICT, "test"},
+    [REQUIRE_COMPLETE] = {"require-complete", 0, NULL,
+                          "Fail if a case, an input or a check did not run", CLI_ON_VERDICT,
+                          "test, fuzz"},
     [FAIL_ON_WARNING] = {"fail-on-warning", 0, NULL, "Fail if there is a warning", CLI_ON_VERDICT,
                          "test, fuzz"},
     [CODE_COVERAGE] = {"code-coverage", 0, NULL,
@@ -508,6 +510,9 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
 }
 
 static int open_and_run(const struct verb *verb, struct kit_command *command) {
+    if (verb->run == cli_plugin_test && !kit_discard_earlier_card(command->out, true)) {
+        return CLI_USAGE;
+    }
     int status = kit_command_open(command);
     status = status == CLI_OK ? verb->run(command) : status;
     cli_workers_end_kept();

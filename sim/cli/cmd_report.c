@@ -44,7 +44,13 @@ static int report(struct arguments *arguments) {
         cli_run_dir_add_as_input(arguments->paths[i]);
     }
     const char *out = arguments->request.out;
-    if (out != NULL && strcmp(out, "-") != 0 && !sim_output_may_replace(out, SIM_OUTPUT_HTML)) {
+    bool is_file = out != NULL && strcmp(out, "-") != 0;
+    bool good = !is_file || sim_output_may_replace(out, SIM_OUTPUT_HTML);
+    for (uint32_t i = 0; good && is_file && i < arguments->count; i++) {
+        good = strcmp(basename(out), WG_PAGE_FILE) != 0 ||
+               cli_out_folder_take_report(arguments->paths[i], out);
+    }
+    if (!good) {
         return CLI_USAGE;
     }
     arguments->request.run = arguments->paths[arguments->count - 1];

@@ -171,7 +171,8 @@ static int sweep_and_report(const struct cli *cli, const struct cli_run_argument
     struct cli_sweep sweep = make_sweep(arguments, run_dir);
     struct cli_ledger ledger = {0};
     int status = CLI_USAGE; /* nothing ran */
-    if (run_dir != NULL && prepare(arguments, selection, &sweep, &ledger)) {
+    if (run_dir != NULL && cli_run_dir_claim(run_dir, selection, arguments) &&
+        prepare(arguments, selection, &sweep, &ledger)) {
         status = run_sweep(cli, arguments, &sweep, &ledger);
     }
     status = cli_ledger_close(&ledger) ? status : CLI_INTERNAL;
@@ -182,10 +183,13 @@ static int sweep_and_report(const struct cli *cli, const struct cli_run_argument
     return status;
 }
 
+bool cli_run_discard_earlier(const struct cli_run_arguments *arguments) {
+    return arguments->resume || cli_run_dir_discard_results(arguments->out, true);
+}
+
 int cli_run_selection(const struct cli *cli, const struct cli_run_arguments *arguments,
                       const struct cli_selection *selection) {
-    if ((arguments->out != NULL && !cli_run_dir_may_use(arguments->out, selection)) ||
-        !cli_can_report(arguments)) {
+    if (!cli_run_discard_earlier(arguments) || !cli_can_report(arguments)) {
         return CLI_USAGE;
     }
     if (selection->count == 1 && arguments->seed_source == CLI_SEED_LITERAL) {
@@ -304,6 +308,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
         if (status == CLI_OK && selection.count > 0) {
             status = cli_run_selection(cli, arguments, &selection);
         }
+        cli_run_discard_earlier(arguments);
     }
     cli_selection_done(&selection);
     cli_variants_done(&line.variants);

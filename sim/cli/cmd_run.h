@@ -24,6 +24,9 @@ int cli_run_check_resume(const struct cli_run_arguments *arguments);
 int cli_run_start_debugging(struct cli_run_arguments *arguments,
                             const struct cli_selection *selection);
 
+/* Removes an earlier sweep's results from --out. cli_run_selection does that too, so call it when
+ * the command may have failed before. False after a message. */
+bool cli_run_discard_earlier(const struct cli_run_arguments *arguments);
 /* Runs all that was asked for, and reports; the exit code. */
 int cli_run_selection(const struct cli *cli, const struct cli_run_arguments *arguments,
                       const struct cli_selection *selection);

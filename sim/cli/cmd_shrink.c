@@ -5,9 +5,11 @@
 #include "sim/cli/cmd_run.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
+#include "sim/os/own_files.h"
 #include "sim/sweep/outcome.h"
 #include "sim/sweep/provenance.h"
 #include "sim/sweep/run_dir.h"
+#include "sim/sweep/run_dir_guard.h"
 #include "sim/sweep/shrink/shrinking.h"
 #include "sim/sweep/shrink/sweep_shrink.h"
 
@@ -112,7 +114,8 @@ static int shrink_stored(const struct cli *cli, const struct cli_run_arguments *
     shrink.assertions_report =
         run->replay != NULL && strstr(run->replay, " --assertions report") != NULL;
     cli_run_dir_scenario_of(arguments->paths[0], run, path, sizeof path);
-    int status = cli_make_folders(folder)
+    int status = !cli_out_folder_open(arguments->paths[0]) || !sim_own_claim(file) ? CLI_USAGE
+                 : cli_make_folders(folder)
                      ? shrink_file(cli, arguments, path, shrink)
                      : cli_usage_error("cannot write %s: %s", file, strerror(errno));
     free(file);

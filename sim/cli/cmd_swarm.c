@@ -139,6 +139,9 @@ static int run(const struct cli *cli, int argc, char **argv) {
         if (status == CLI_OK) {
             status = swarm(cli, arguments, selection.count == 1 ? selection.scenarios[0] : NULL);
         }
+        if (status != CLI_OK) {
+            cli_run_discard_earlier(&arguments->run);
+        }
     }
     cli_selection_done(&selection);
     free(arguments);

@@ -4,6 +4,7 @@
 
 #include "sim/base/verbose.h"
 #include "sim/os/bpmn_version.h"
+#include "sim/os/output_files.h"
 #include "waggle/zeebe_version.h"
 
 #include <stdlib.h>
@@ -90,11 +91,48 @@ static bool parse_one(const struct cli_command *command, const char *first_word,
     return false;
 }
 
+static void discard_report(const struct cli_option *option, const char *value) {
+    static const char *const kinds[] = {
+        [SIM_OUTPUT_JUNIT] = "junit", [SIM_OUTPUT_JSON] = "json",
+        [SIM_OUTPUT_MARKDOWN] = "md", [SIM_OUTPUT_CSV] = "csv",
+        [SIM_OUTPUT_HTML] = "html",   [SIM_OUTPUT_AUDIT_TEXT] = "human"};
+    text_view path = text_of(value), kind = text_of(option->name);
+    if (text_is(kind, "reporter")) {
+        kind = text_cut(&path, '=');
+    } else if (text_is(kind, "out") && option->letter == 'o') { /* of `report` */
+        kind = text_of("html");
+    }
+    for (size_t i = 0; path.len > 0 && i < sizeof kinds / sizeof kinds[0]; i++) {
+        if (text_is(kind, kinds[i])) {
+            sim_output_discard_report(path.ptr, (enum sim_output_format)i);
+        }
+    }
+}
+
+/* This comes first, because any other argument may end the command. */
+static void discard_earlier_reports(const struct cli_command *command, int argc, char **argv) {
+    int end = 1;
+    for (; end < argc && strcmp(argv[end], "--") != 0; end++) {
+        if (strcmp(argv[end], "--help") == 0 || strcmp(argv[end], "-h") == 0) {
+            return;
+        }
+    }
+    for (int i = 1; i < end; i++) {
+        const char *value = NULL;
+        bool is_option = argv[i][0] == '-' && argv[i][1] != '\0';
+        const struct cli_option *option = is_option ? match(command, argv[i], &value) : NULL;
+        if (option != NULL && option->argument != NULL && (value != NULL || i + 1 < end)) {
+            discard_report(option, value != NULL ? value : argv[++i]);
+        }
+    }
+}
+
 bool cli_parse(const struct cli_command *command, int argc, char **argv, cli_take take, void *ctx,
                int *ret_exit) {
     bool only_arguments = false;
     const char *first_word = NULL;
     *ret_exit = CLI_USAGE;
+    discard_earlier_reports(command, argc, argv);
     for (int i = 1; i < argc; i++) {
         const char *text = argv[i];
         if (!only_arguments && strcmp(text, "--") == 0) {

@@ -2,7 +2,6 @@
 #include "sim/os/files.h"
 
 #include "sim/base/memory.h"
-#include "sim/os/input_files.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -133,23 +132,6 @@ bool cli_make_folders(const char *path) {
         return false;
     }
     return true;
-}
-
-static bool has_bytes(const char *path, const void *bytes, size_t len) {
-    size_t old_len = 0;
-    void *old = cli_file_bytes(path, &old_len);
-    bool same = old != NULL && old_len == len && memcmp(old, bytes, len) == 0;
-    free(old);
-    return same;
-}
-
-bool cli_replace_unless_input(const char *path, const void *bytes, size_t len) {
-    if (!sim_input_is(path)) {
-        return cli_replace_file(path, bytes, len);
-    }
-    bool same = has_bytes(path, bytes, len) || sim_input_allows_writing(path);
-    errno = EEXIST;
-    return same;
 }
 
 bool cli_make_parent_folders(const char *path) {

@@ -37,8 +37,6 @@ bool sim_is_special_file(const char *path);
 void *cli_file_bytes(const char *path, size_t *ret_len);
 /* The file is the old one or the new one, never a part. */
 bool cli_replace_file(const char *path, const void *bytes, size_t len);
-/* The same, but an input of the command stays: a message and false, unless it has these bytes. */
-bool cli_replace_unless_input(const char *path, const void *bytes, size_t len);
 /* The file appears whole or not at all. If the path exists, it stays, and errno is EEXIST. */
 bool cli_create_file(const char *path, const void *bytes, size_t len);
 /* mkdir -p */

@@ -4,9 +4,12 @@
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
 
+#include <errno.h>
 #include <fnmatch.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #define EXAMINED_BYTES (1u << 20)
 
@@ -18,7 +21,7 @@ static const struct format {
 } formats[] = {
     [SIM_OUTPUT_JUNIT] = {"a JUnit report", "<*<testsuite*", {"*.xml"}},
     [SIM_OUTPUT_JSON] = {"a JSON report", "{*\"schema\":*\"waggle.*", {"*.json"}},
-    [SIM_OUTPUT_MARKDOWN] = {"a Markdown report", "*[0-9] passed, *", {"*.md", "*.markdown"}},
+    [SIM_OUTPUT_MARKDOWN] = {"a Markdown report", "*\n[0-9]* passed, *", {"*.md", "*.markdown"}},
     [SIM_OUTPUT_CSV] = {"a CSV report", "\"scenario\",*", {"*.csv"}},
     [SIM_OUTPUT_HTML] = {"an HTML report", "<!doctype html*", {"*.html", "*.htm"}},
     [SIM_OUTPUT_AUDIT_TEXT] = {"an audit report", "*: *, *[0-9] read\n*", {"*.txt"}},
@@ -68,4 +71,31 @@ bool sim_output_may_replace(const char *path, enum sim_output_format format) {
                 path, formats[format].noun);
     }
     return !is_refused;
+}
+
+/* `merge` and `report` read these. The commands that own the folder remove them (own_files.h). */
+static bool is_stored_result(const char *path) {
+    static const char *const pairs[][2] = {{"results.json", "waggle-run.json"},
+                                           {"card.html", "card-summary.txt"}};
+    const char *name = basename(path);
+    bool is_stored = false;
+    for (size_t i = 0; i < sizeof pairs / sizeof pairs[0]; i++) {
+        char *other = cli_text("%.*s%s", (int)(name - path), path, pairs[i][1]);
+        is_stored |= strcmp(name, pairs[i][0]) == 0 && access(other, F_OK) == 0;
+        free(other);
+    }
+    return is_stored;
+}
+
+void sim_output_discard_report(const char *path, enum sim_output_format format) {
+    struct stat info;
+    if (is_descriptor(path) || stat(path, &info) != 0 || !S_ISREG(info.st_mode) ||
+        info.st_size == 0 || is_unrelated(path, &formats[format]) || is_stored_result(path)) {
+        return;
+    }
+    /* A link, or a file that is mounted into a container, must stay where it is. */
+    bool is_plain = lstat(path, &info) == 0 && S_ISREG(info.st_mode) && info.st_nlink == 1;
+    if (access(path, W_OK) == 0 && (!is_plain || unlink(path) != 0) && truncate(path, 0) != 0) {
+        fprintf(stderr, "waggle: cannot remove the earlier report %s: %s\n", path, strerror(errno));
+    }
 }

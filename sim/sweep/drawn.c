@@ -3,6 +3,7 @@
 
 #include "sim/scenario/scenario_load.h"
 #include "sim/sweep/run_dir.h"
+#include "sim/sweep/run_dir_guard.h"
 #include "sim/sweep/sweep.h"
 
 #include <stdlib.h>
@@ -65,7 +66,7 @@ void cli_drawn_end(const struct cli_drawer *drawer, const char *run_dir, struct 
     }
     if (!cli_drawn_is_kept(drawer, job)) {
         char *folder = folder_of(run_dir, job);
-        cli_remove_folder(folder);
+        cli_remove_run_files(folder);
         free(folder);
         drop_details(&job->result);
     }

@@ -215,6 +215,9 @@ int cli_preload_sanitizer(const struct cli_selection *selection) {
         return CLI_OK;
     }
     set_options();
+    if (needs.checks_leaks_here) {
+        wg_sanitizer_demand_leak_checks();
+    }
     int status = needs.thread != NULL ? offer_thread_sanitizer(&needs) : CLI_OK;
     bool needs_runtime = !sim_sanitizer_is_loaded() && (needs.address || needs.undefined);
     if (status != CLI_OK || (!needs_runtime && !needs.checks_leaks_here)) {

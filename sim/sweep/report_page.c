@@ -10,9 +10,11 @@
 #include "sim/base/version.h"
 #include "sim/os/browser.h"
 #include "sim/os/files.h"
+#include "sim/os/own_files.h"
 #include "sim/run/observers/situations.h"
 #include "sim/sweep/provenance.h"
 #include "sim/sweep/run_dir.h"
+#include "sim/sweep/run_dir_guard.h"
 #include "sim/sweep/run_files.h"
 #include "sim/sweep/shards.h"
 #include "sim/sweep/sweep_comparison.h"
@@ -322,19 +324,11 @@ static int render_results(const struct cli_page_request *request, const struct w
     return status;
 }
 
-/* Results may lie in any folder, where another tool may have written a report of the same name. */
-static bool has_foreign_page(const char *folder) {
-    static const char mark[] = "<footer>Waggle ";
-    if (cli_is_run_dir(folder)) {
-        return false;
-    }
+static bool claim_page(const char *folder) {
     char *path = cli_text("%s/" WG_PAGE_FILE, folder);
-    size_t len = 0;
-    char *text = cli_file_bytes(path, &len);
-    bool is_foreign = text != NULL && memmem(text, len, mark, strlen(mark)) == NULL;
-    free(text);
+    bool good = cli_out_folder_open(folder) && sim_own_claim(path);
     free(path);
-    return is_foreign;
+    return good;
 }
 
 int cli_page_write(const struct cli_page_request *request) {
@@ -355,10 +349,8 @@ int cli_page_write(const struct cli_page_request *request) {
         fprintf(stderr, "waggle: %s has no such run\n", request->run);
         status = CLI_NOTHING;
     }
-    if (status == CLI_OK && request->out == NULL && has_foreign_page(run_dir)) {
-        status = cli_usage_error("%s/" WG_PAGE_FILE " was not written by Waggle; choose another "
-                                 "file with --out",
-                                 run_dir);
+    if (status == CLI_OK && request->out == NULL && !claim_page(run_dir)) {
+        status = CLI_USAGE;
     }
     if (status == CLI_OK) {
         status = render_results(request, &file, &earlier, run_dir);

@@ -1,21 +1,28 @@
-/* Compares the names that a sweep writes with what a folder already holds. */
+/* See run_dir_guard.h. */
 #include "sim/sweep/run_dir_guard.h"
 
+#include "reports/story_file.h"
+#include "sim/exporter_host/sequence.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
+#include "sim/os/own_files.h"
+#include "sim/run/cluster/run_folder.h"
+#include "sim/scenario/scenario_dump.h"
+#include "sim/sweep/earlier_output.h"
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/sweep_ledger.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <fnmatch.h>
 #include <ftw.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
+#include <sys/file.h>
 #include <unistd.h>
 
 #define OPEN_FOLDERS 16
-#define OWN_FILES ".waggle-files" /* one name per line */
 
 static const char *const data_names[] = {
     CLI_RUN_DIR_MARK, CLI_LEDGER_FILE, "results.json", "results.ndjson",
@@ -23,59 +30,174 @@ static const char *const data_names[] = {
 };
 #define DATA_NAMES (sizeof data_names / sizeof data_names[0])
 
-static bool has_entries(const char *folder) {
-    struct sim_listing listing = sim_list_folder(folder, SIM_BY_BYTES);
-    free(listing.names);
-    return listing.count > 0;
-}
+static bool has_begun; /* the run directory no longer has the results of an earlier command */
 
-/* An empty file is nothing to lose; the shell creates one for `> DIR/results.json`. */
-static bool has_content(const char *path) {
-    struct stat info;
-    return stat(path, &info) == 0 && (S_ISDIR(info.st_mode) ? has_entries(path) : info.st_size > 0);
-}
+/* --- output folders --------------------------------------------------------------------------- */
 
-/* The ledger is created first, so a sweep that was killed early has it too. */
-static bool was_written_by_a_sweep(const char *folder) {
-    char *ledger = cli_text("%s/" CLI_LEDGER_FILE, folder);
-    struct stat info;
-    bool ours = cli_is_run_dir(folder) || (stat(ledger, &info) == 0 && info.st_size == 0);
-    free(ledger);
-    return ours;
-}
-
-/* Frees `path`. */
-static bool may_replace(const char *folder, bool ours, char *path) {
-    const char *input = sim_input_is(path) ? path : sim_input_below(path);
-    bool foreign = !ours && has_content(path);
-    if (input != NULL) {
-        cli_usage_error("--out %s could overwrite %s, an input of this command; choose another "
-                        "folder",
-                        folder, input);
-    } else if (foreign) {
-        cli_usage_error("--out %s could overwrite %s, which is not part of a run directory; choose "
-                        "another folder",
-                        folder, path);
+/* A sweep of 0.8.0 or earlier locks only its ledger. */
+static bool has_older_sweep(const char *folder) {
+    char *path = cli_text("%s/" CLI_LEDGER_FILE, folder);
+    int ledger = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    bool is_locked = ledger >= 0 && flock(ledger, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK;
+    if (ledger >= 0) {
+        close(ledger);
     }
     free(path);
-    return input == NULL && !foreign;
+    return is_locked;
 }
 
-bool cli_run_dir_may_use(const char *folder, const struct cli_selection *selection) {
-    char *top = sim_output_path(folder);
-    bool ours = was_written_by_a_sweep(top);
-    bool good = may_replace(folder, ours, cli_text("%s/" WG_PAGE_FILE, top));
-    for (size_t i = 0; good && i < DATA_NAMES; i++) {
-        good = may_replace(folder, ours, cli_text("%s/%s", top, data_names[i]));
+bool cli_out_folder_open(const char *folder) {
+    if (sim_own_is_open()) {
+        return true;
+    }
+    if (has_older_sweep(folder)) {
+        cli_usage_error("%s is in use by another sweep; give each its own --out", folder);
+        return false;
+    }
+    if (!sim_own_open(folder)) {
+        return false;
+    }
+    cli_adopt_earlier_output(folder);
+    return true;
+}
+
+/* The command may yet restart with a sanitizer, so the folder does not stay open. */
+bool cli_out_folder_discard(const char *folder, const char *const *names) {
+    if (folder == NULL || access(folder, W_OK) != 0) {
+        return true;
+    }
+    if (!cli_out_folder_open(folder)) {
+        return false;
+    }
+    for (; *names != NULL; names++) {
+        sim_own_discard(*names);
+    }
+    return sim_own_close();
+}
+
+bool cli_out_folder_take_report(const char *folder, const char *report) {
+    if (report == NULL) {
+        return true;
+    }
+    const char *slash = strrchr(report, '/');
+    char *path = cli_text("%s/%s", folder, slash != NULL ? slash + 1 : report);
+    char *named = sim_output_path(report), *inside = sim_output_path(path);
+    bool is_inside = strcmp(named, inside) == 0, good = !is_inside || cli_out_folder_open(folder);
+    if (is_inside && good) {
+        sim_own_adopt(path);
+        good = sim_own_claim(path);
+    }
+    free(inside);
+    free(named);
+    free(path);
+    return good;
+}
+
+/* --- the files of runs ------------------------------------------------------------------------ */
+
+/* The user's notes may lie beside these. */
+static bool is_run_file(const char *name) {
+    static const char *const patterns[] = {
+        WG_STORY_FILE,     WG_MOMENTS_FILE,     WG_SHRUNK_FILE,     WG_DRAWN_FILE,
+        WG_PAGE_FILE,      SIM_ANSWERS_FILE,    SIM_SEQUENCE_FILE,  "timeline.ndjson",
+        "requests.ndjson", "choices.txt",       "exporters.txt",    "*.bpmn",
+        "state-*.diff",    "blocking-*.ndjson", "differences-*.txt", "unapproved-*.txt",
+        "storage",         "storage/*"};
+    bool is_found = false;
+    for (size_t i = 0; i < sizeof patterns / sizeof patterns[0]; i++) {
+        is_found = is_found || fnmatch(patterns[i], name, 0) == 0;
+    }
+    return is_found;
+}
+
+/* runs/SCENARIO/SEED/NAME */
+static bool is_file_of_some_run(const char *path) {
+    for (int i = 0; i < 3 && path != NULL; i++) {
+        path = strchr(path, '/');
+        path = path != NULL ? path + 1 : NULL;
+    }
+    return path != NULL && is_run_file(path);
+}
+
+bool cli_run_dir_claim_runs(const char *folder, const char *scenario) {
+    char *path = cli_text("%s/runs/%s", folder, scenario);
+    bool good = sim_own_claim_some(path, is_file_of_some_run);
+    free(path);
+    return good;
+}
+
+void cli_remove_run_files(const char *folder_of_run) {
+    struct sim_listing files = sim_list_folder(folder_of_run, SIM_BY_BYTES);
+    for (size_t i = 0; i < files.count; i++) {
+        if (is_run_file(files.names[i])) {
+            char *path = cli_text("%s/%s", folder_of_run, files.names[i]);
+            cli_remove_folder(path);
+            free(path);
+        }
+    }
+    free(files.names);
+    rmdir(folder_of_run);
+}
+
+/* --- run directories -------------------------------------------------------------------------- */
+
+/* Frees `path`. */
+static bool claim(char *path) {
+    bool good = sim_own_claim(path);
+    free(path);
+    return good;
+}
+
+static bool claim_copy(const char *folder, const struct sim_scenario *scenario) {
+    bool good = claim(cli_text("%s/scenarios/%s.yaml", folder, scenario->name));
+    for (uint32_t i = 0; good && i < scenario->process_count; i++) {
+        char name[SIM_BPMN_NAME_ROOM];
+        sim_scenario_bpmn_name(scenario, i, name, sizeof name);
+        good = scenario->processes[i].file == NULL ||
+               claim(cli_text("%s/scenarios/%s", folder, name));
+    }
+    return good;
+}
+
+bool cli_run_dir_claim(const char *folder, const struct cli_selection *selection,
+                       const struct cli_run_arguments *arguments) {
+    has_begun = true;
+    bool good = cli_out_folder_open(folder), resumes = arguments->resume && cli_is_run_dir(folder);
+    for (uint32_t i = 0; good && i < arguments->reporter_count; i++) {
+        good = cli_out_folder_take_report(folder, arguments->reporters[i].path);
+    }
+    if (resumes) {
+        char *ledger = cli_text("%s/" CLI_LEDGER_FILE, folder);
+        sim_own_adopt(ledger);
+        free(ledger);
+    }
+    good = good && claim(cli_text("%s/" WG_PAGE_FILE, folder));
+    for (size_t i = resumes ? 1 : 0; good && i < DATA_NAMES; i++) {
+        good = strcmp(data_names[i], "scenarios") == 0 ||
+               claim(cli_text("%s/%s", folder, data_names[i]));
     }
     for (uint32_t i = 0; good && i < selection->count; i++) {
-        const char *name = selection->scenarios[i]->name;
-        /* `plugin test` leaves folders of runs too, so only inputs are protected there. */
-        good = may_replace(folder, true, cli_text("%s/runs/%s", top, name)) &&
-               may_replace(folder, ours, cli_text("%s/scenarios/%s.yaml", top, name));
+        good = cli_run_dir_claim_runs(folder, selection->scenarios[i]->name) &&
+               (resumes || claim_copy(folder, selection->scenarios[i]));
     }
-    free(top);
     return good;
+}
+
+static bool holds_input(const char *folder, const char *name) {
+    char *path = cli_text("%s/%s", folder, name);
+    bool holds = sim_input_below(path) != NULL;
+    free(path);
+    return holds;
+}
+
+/* Without its plan, `merge` does not take the folder for a finished shard. */
+bool cli_run_dir_discard_results(const char *folder, bool with_plan) {
+    static const char *const names[] = {CLI_RUN_DIR_MARK, "results.json", "results.ndjson",
+                                        "timing.json",    WG_PAGE_FILE,   NULL};
+    bool is_due = !has_begun && folder != NULL && !holds_input(folder, "scenarios") &&
+                  !holds_input(folder, "runs");
+    has_begun = true;
+    return !is_due || cli_out_folder_discard(folder, with_plan ? names : names + 1);
 }
 
 bool cli_run_dir_allows_report(const char *folder, const char *path, bool is_json) {
@@ -93,55 +215,6 @@ bool cli_run_dir_allows_report(const char *folder, const char *path, bool is_jso
     }
     free(top);
     free(report);
-    return good;
-}
-
-static bool is_listed(const char *list, const char *name) {
-    size_t len;
-    char *names = sim_read_file(list, SIZE_MAX / 2, &len), *rest = names;
-    bool found = false;
-    while (rest != NULL && !found) {
-        found = strcmp(strsep(&rest, "\n"), name) == 0;
-    }
-    free(names);
-    return found;
-}
-
-static bool add_to_list(const char *list, const char *name) {
-    FILE *out = fopen(list, "a");
-    bool good = out != NULL && fprintf(out, "%s\n", name) > 0;
-    return out != NULL && fclose(out) == 0 && good;
-}
-
-bool cli_out_folder_claim(const char *folder, const char *path) {
-    char *list = cli_text("%s/" OWN_FILES, folder);
-    const char *name = strrchr(path, '/') + 1;
-    bool good = access(list, F_OK) != 0 || is_listed(list, name) ||
-                (may_replace(folder, false, cli_text("%s", path)) &&
-                 (add_to_list(list, name) || cli_run_dir_complain(folder)));
-    free(list);
-    return good;
-}
-
-static bool start_list(const char *folder, const char *list, const char *const *names) {
-    for (; *names != NULL; names++) {
-        if (!may_replace(folder, false, cli_text("%s/%s", folder, *names))) {
-            return false;
-        }
-    }
-    return add_to_list(list, OWN_FILES) || cli_run_dir_complain(folder);
-}
-
-bool cli_out_folder_open(const char *folder, bool is_ours, const char *const *names) {
-    char *list = cli_text("%s/" OWN_FILES, folder);
-    bool good = is_ours || !has_entries(folder) || access(list, F_OK) == 0 ||
-                start_list(folder, list, names);
-    for (; good && *names != NULL; names++) {
-        char *path = cli_text("%s/%s", folder, *names);
-        good = cli_out_folder_claim(folder, path);
-        free(path);
-    }
-    free(list);
     return good;
 }
 

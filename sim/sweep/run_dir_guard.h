@@ -1,25 +1,36 @@
-/* Keeps a run directory from replacing files that are not its own, and other commands from
- * replacing the files of a run directory that they read. */
+/* Opens output folders, claims the files of a run directory (sim/os/own_files.h), and keeps other
+ * commands from replacing the files of a run directory that they read. */
 #ifndef SIM_CLI_RUN_DIR_GUARD_H
 #define SIM_CLI_RUN_DIR_GUARD_H
 
 #include "sim/sweep/selection.h"
+#include "sim/sweep/sweep_options.h"
 
-/* Whether results of these scenarios can be written to `folder` without overwriting an input or
- * one of the user's files. False after a message. */
-bool cli_run_dir_may_use(const char *folder, const struct cli_selection *selection);
-/* False, after a message, if the report at `path` would replace data that `--resume`, `merge` and
- * others read from the run directory `folder`. A JSON report may be its results.json. */
+/* All that return bool return false after a message. */
+
+/* Makes that existing folder the output folder of this command, unless it has one already. */
+bool cli_out_folder_open(const char *folder);
+/* Removes these reports of an earlier command from the folder, which may be NULL or missing, so
+ * that they cannot pass for those of this one. `names` ends with NULL. */
+bool cli_out_folder_discard(const char *folder, const char *const *names);
+/* A report that the user has named, or NULL, is replaced whoever wrote it. If it lies directly in
+ * the output folder, it becomes one of Waggle's files. */
+bool cli_out_folder_take_report(const char *folder, const char *report);
+
+/* Claims all that a sweep of these scenarios writes. */
+bool cli_run_dir_claim(const char *folder, const struct cli_selection *selection,
+                       const struct cli_run_arguments *arguments);
+/* Claims the files that the runs of that scenario leave below runs/. */
+bool cli_run_dir_claim_runs(const char *folder, const char *scenario);
+/* Removes those files from the folder of one run, and the folder if it is then empty. */
+void cli_remove_run_files(const char *folder_of_run);
+/* As cli_out_folder_discard, for the results of a sweep that is not being read. It acts only once,
+ * and not after cli_run_dir_claim. */
+bool cli_run_dir_discard_results(const char *folder, bool with_plan);
+
+/* Whether the report at `path` spares the data that `--resume`, `merge` and others read from the
+ * run directory `folder`. A JSON report may be its results.json. */
 bool cli_run_dir_allows_report(const char *folder, const char *path, bool is_json);
-
-/* In a folder that also holds the user's files, Waggle keeps a list of its own. This starts the
- * list unless the folder is empty or `is_ours`, and claims the files `names`, which ends with NULL.
- * False after a message. */
-bool cli_out_folder_open(const char *folder, bool is_ours, const char *const *names);
-/* Call before writing `path`, a file directly in `folder`. False, after a message, if it is one of
- * the user's files. */
-bool cli_out_folder_claim(const char *folder, const char *path);
-
 /* Registers a result file, or the stored data of a run directory, as input (input_files.h). */
 void cli_run_dir_add_as_input(const char *path);
 

@@ -10,22 +10,13 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/file.h>
 #include <unistd.h>
 
 bool cli_ledger_open(struct cli_ledger *ledger, const char *run_dir) {
     char *path = cli_text("%s/" CLI_LEDGER_FILE, run_dir);
     *ledger = (struct cli_ledger){.run_dir = run_dir, .file = fopen(path, "ae")};
     free(path);
-    if (ledger->file == NULL) {
-        return cli_run_dir_complain(run_dir);
-    }
-    /* Some file systems of clusters have no locks; they are used all the same. */
-    if (flock(fileno(ledger->file), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
-        cli_usage_error("%s is in use by another sweep; each shard needs its own --out", run_dir);
-        return false;
-    }
-    return true;
+    return ledger->file != NULL || cli_run_dir_complain(run_dir);
 }
 
 static void put_line(const json_t *object, FILE *out) {

@@ -16,7 +16,7 @@ struct cli_ledger {
 
 /* All of these say on stderr what has failed. */
 
-/* Changes nothing yet. No other sweep can open it until it is closed. */
+/* Changes nothing yet. */
 bool cli_ledger_open(struct cli_ledger *ledger, const char *run_dir);
 /* Keeps its first `bytes`, which tell of the jobs that are `earlier`. */
 bool cli_ledger_begin(struct cli_ledger *ledger, const struct cli_planned *planned, off_t bytes);

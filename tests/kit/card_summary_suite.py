@@ -95,7 +95,8 @@ class Summary(Bench):
         rows = sum(-(-len(line) // COLUMNS) for line in done.stdout.splitlines() + notes)
         limit = FAILURE_LINES if re.match("FAILED|ERROR", done.stdout) else PASS_LINES
         self.assertLessEqual(rows, limit, done.stdout + done.stderr)
-        self.assertEqual(done.stdout.startswith("PASSED"), done.returncode == 0, done.stdout)
+        has_passed = done.stdout.startswith(("PASSED", "INCOMPLETE"))
+        self.assertEqual(has_passed, done.returncode == 0, done.stdout)
         return done.stdout
 
     def row(self, text, label):

@@ -111,8 +111,8 @@ class WithSqlite(Guided):
         (self.folder / "a.life").write_text(f"waggle-life 1\nfail down 0 2\n{JOB}")
         plugin = built(NATIVE / "with_fallback.c", "-ljansson", "-lsqlite3")
         words = ("--database", "sqlite", "--args", 'url: "${sink.database}"', "--out", "out")
-        self.waggle(0, "fuzz", plugin, *words, "--replay", "a.life")
-        self.assertIn("fallback: attempt to write", (self.folder / "out/replay.txt").read_text())
+        said = self.waggle(2, "fuzz", plugin, *words, "--replay", "a.life").stdout
+        self.assertIn("tried to change", said)
         self.assertEqual(own.read_bytes(), before)
 
     def test_borrowed(self):
@@ -177,7 +177,7 @@ class WithDefaultSink(Guided):
             self.assertIn("no failure in 1 replayed input", self.waggle(0, *replay).stdout)
         never = "faults: [{ after: { event: exporter.export, nth: 999999 }, fault: broker.kill }]"
         saved.write_text(IMPOSSIBLE.partition("expect")[0] + never)
-        self.assertRegex(self.waggle(0, *replay).stdout, "(?s)^PASSED.*not checked.*not injected")
+        self.assertRegex(self.waggle(0, *replay).stdout, "(?s)^INCOMPLETE.*not checked.*not injected")
         saved.write_text(IMPOSSIBLE)
         self.assertIn("could not check", self.waggle(4, *replay).stderr)
 

@@ -66,6 +66,28 @@ static void a_life_survives_a_round_trip_and_damage_is_located(void **state) {
     }
 }
 
+static void comments_may_precede_the_header_and_no_damage_makes_an_old_input(void **state) {
+    static const char *const lines[] = {"# a note\n", "\n", "#\r\n", "# waggle-life 2\n"};
+    (void)state;
+    for (uint64_t seed = 0; seed < 500; seed++) {
+        uint8_t bytes[256];
+        struct kit_input random = kit_input_of_seed(seed, bytes, sizeof bytes);
+        struct text text = {0};
+        assert_false(kit_resembles_life((text_view){(const char *)bytes, sizeof bytes}));
+        for (uint32_t left = kit_choose(&random, 4); left > 0; left--) {
+            text_add(&text, KIT_PICK(&random, lines));
+        }
+        draw_life(&random);
+        kit_life_add(&life, (struct kit_life_step){.verb = KIT_LIFE_RESTART});
+        kit_life_write(&life, &text);
+        assert_true(kit_is_life(text_all(&text)) && kit_life_parse(text_all(&text), &again, why));
+        assert_int_equal(again.count, life.count);
+        text.ptr[kit_below(&random, (uint32_t)text.len)] = '?';
+        assert_true(kit_resembles_life(text_all(&text)));
+        text_free(&text);
+    }
+}
+
 static void check_records(const struct kit_target *target) {
     for (uint32_t i = 0; i < life.count; i++) {
         struct sim_stand_in imported;
@@ -161,6 +183,7 @@ static void a_compared_value_arrives_in_its_field(void **state) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_life_survives_a_round_trip_and_damage_is_located),
+        cmocka_unit_test(comments_may_precede_the_header_and_no_damage_makes_an_old_input),
         cmocka_unit_test(mutations_stay_in_the_domains_and_run_in_a_cluster),
         cmocka_unit_test(a_compared_value_arrives_in_its_field)};
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -129,7 +129,7 @@ GROUPS = {
     "kit": [
         "base/", "os/", "world/spec", "sinks/wire", "exporter_host/", "run/", "scenario/", "sweep/",
         "sinks/database", "sinks/services", "sinks/real_sink", "sinks/tcp_proxy", "world/kernel",
-        "zeebe/formats", "storage_checks/", "sinks/search",
+        "zeebe/formats", "storage_checks/", "sinks/search", "sinks/file_faults",
     ],
     "cli": [
         "base/", "os/", "judges/", "world/", "sinks/database", "sinks/services", "exporter_host/",

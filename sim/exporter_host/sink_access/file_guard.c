@@ -91,16 +91,6 @@ static bool would_change(enum part part, const struct sim_file_access *access) {
     }
 }
 
-static void stop(const struct sim_plugin_port_options *run, const char *id, const char *path) {
-    char *message =
-        cli_text("exporter \"%s\" tried to change %s, which is not the run's database. Waggle "
-                 "prevented that. Check the name of the argument that passes " SIM_SINK_DATABASE
-                 ", " SIM_DATABASE_URL " or " SIM_JDBC_URL,
-                 id, path);
-    run->fail(run->ctx, message);
-    free(message);
-}
-
 /* NULL if it is outside. */
 static const char *name_in(const char *folder, const char *path) {
     size_t len = strlen(folder);
@@ -113,31 +103,53 @@ static bool is_sink(const struct sim_plugin_exporter *exporter, const char *name
                                          : !exporter->has_proxy && exporter->sink == SIM_SINK_OWN);
 }
 
-bool sim_file_guard_forbids(const struct sim_plugin_port_options *run, uint32_t exporter,
-                            const char *folder, const struct sim_file_access *access) {
-    const struct sim_plugin_exporter *own = &run->exporters[exporter];
-    bool is_guarded = sim_database_file(own->database) != NULL;
+char *sim_file_guard_objection(const char *id, const char *folder,
+                               const struct sim_file_access *access) {
+    char path[PATH_MAX];
+    memcpy(path, access->path, strlen(access->path) + 1);
+    enum part part = cut_suffix(path);
+    if (name_in(folder, path) != NULL) {
+        return NULL;
+    }
+    if (part == MAIN && access->kind == SIM_ACCESS_CREATE) {
+        note_creation(path);
+    }
+    if (!would_change(part, access) || !is_database(path) || was_created(path)) {
+        return NULL;
+    }
+    return cli_text("exporter \"%s\" tried to change %s, which is not the run's database. Waggle "
+                    "prevented that. Check the name of the argument that passes " SIM_SINK_DATABASE
+                    ", " SIM_DATABASE_URL " or " SIM_JDBC_URL,
+                    id, path);
+}
+
+static void note_use(const struct sim_plugin_exporter *exporter, const char *folder,
+                     const struct sim_file_access *access) {
+    bool is_guarded = sim_database_file(exporter->database) != NULL;
     char path[PATH_MAX];
     memcpy(path, access->path, strlen(access->path) + 1);
     enum part part = cut_suffix(path);
     const char *name = name_in(folder, path);
-    if (is_sink(own, name)) {
-        sim_sink_note_use(own->id);
-        return false;
+    if (is_sink(exporter, name)) {
+        sim_sink_note_use(exporter->id);
+    } else if (((is_guarded && name == NULL) || !sim_sink_was_used(exporter->id)) &&
+               access->kind != SIM_ACCESS_DISCARD && would_change(part, access)) {
+        sim_sink_note_file(exporter->id, is_database(path) ? SIM_PLACE_DATABASE : SIM_PLACE_FILE,
+                           path);
     }
-    if ((!is_guarded || name != NULL) && sim_sink_was_used(own->id)) {
-        return false;
-    }
-    if (is_guarded && name == NULL && part == MAIN && access->kind == SIM_ACCESS_CREATE) {
-        note_creation(path);
-    }
-    bool is_sqlite = is_database(path), changes = would_change(part, access);
-    if (changes && access->kind != SIM_ACCESS_DISCARD) {
-        sim_sink_note_file(own->id, is_sqlite ? SIM_PLACE_DATABASE : SIM_PLACE_FILE, path);
-    }
-    bool is_forbidden = is_guarded && name == NULL && is_sqlite && changes && !was_created(path);
+}
+
+bool sim_file_guard_forbids(const struct sim_plugin_port_options *run, uint32_t exporter,
+                            const char *folder, const struct sim_file_access *access) {
+    const struct sim_plugin_exporter *own = &run->exporters[exporter];
+    note_use(own, folder, access);
+    char *objection = sim_database_file(own->database) != NULL
+                          ? sim_file_guard_objection(own->id, folder, access)
+                          : NULL;
+    bool is_forbidden = objection != NULL;
     if (is_forbidden) {
-        stop(run, own->id, path);
+        run->fail(run->ctx, objection);
     }
+    free(objection);
     return is_forbidden;
 }

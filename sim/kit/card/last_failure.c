@@ -3,6 +3,7 @@
 #include "sim/kit/card/last_failure.h"
 
 #include "sim/os/files.h"
+#include "sim/os/own_files.h"
 #include "sim/sweep/run_dir.h"
 
 #include <stdlib.h>
@@ -64,6 +65,6 @@ void kit_last_failure_write(const struct kit_test *test) {
     }
     char *text = cli_text("%s\n%s\n", test->card.naming.name, name);
     kit_command_path(test->command, FILE_NAME, path);
-    cli_replace_unless_input(path, text, strlen(text));
+    sim_own_replace(path, text, strlen(text));
     free(text);
 }

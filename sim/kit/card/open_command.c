@@ -3,7 +3,6 @@
 
 #include "reports/text.h"
 #include "sim/kit/card/out_folder.h"
-#include "sim/kit/card/shards/shard.h"
 #include "sim/kit/cases/accept_known.h"
 #include "sim/kit/cases/baselines/baselines.h"
 #include "sim/kit/cases/generator/feedback.h"
@@ -148,7 +147,7 @@ static int try_target(struct kit_command *command) {
     if (kit_command_job(command, &plan, KIT_COMMAND_TARGET, true, &job)) {
         status = validate_target(command, (struct sim_scenario *)job.scenario);
     }
-    if (status != CLI_OK) {
+    if (status != CLI_OK && command->stopped == 0) {
         suggest_interpreter(command);
     }
     status = command->stopped == CLI_USAGE ? CLI_USAGE : status;
@@ -186,12 +185,9 @@ int kit_command_open(struct kit_command *command) {
     }
     if ((command->junit != NULL && !cli_can_write_file(command->junit, SIM_OUTPUT_JUNIT)) ||
         (command->html != NULL && !cli_can_write_file(command->html, SIM_OUTPUT_HTML)) ||
-        !make_folder(command) ||
-        !kit_out_folder_open(command->folder, measures_coverage(command))) {
+        !make_folder(command) || (!command->is_scratch && !kit_out_folder_open(command))) {
         return CLI_USAGE;
     }
-    cli_remove_files(command->folder,
-                     KIT_SHARD_FILE); /* an earlier one must not pass for this one */
     if (kit_baselines_load(command) != CLI_OK) {
         return CLI_USAGE;
     }

@@ -222,6 +222,9 @@ int cli_plugin_approve(struct kit_command *command) {
     }
     char folder[PATH_MAX];
     kit_command_path(command, "to-approve", folder);
+    if (!kit_command_claim(command, "to-approve")) {
+        return CLI_USAGE;
+    }
     struct approval a = {command, cli_text(SIM_APPROVED_STATE, approved),
                          cli_text(SIM_APPROVED_RECORDS, approved),
                          cli_text(SIM_APPROVED_RECORDS, folder), false};

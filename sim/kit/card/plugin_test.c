@@ -6,6 +6,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/base/verbose.h"
+#include "sim/kit/card/out_folder.h"
 #include "sim/kit/target/advice.h"
 #include "sim/kit/card/bypass.h"
 #include "sim/kit/summary/card_notices.h"
@@ -32,8 +33,6 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <unistd.h>
-
-#define SUMMARY_FILE "card-summary.txt"
 
 /* --- names ------------------------------------------------------------------------------------ */
 
@@ -307,7 +306,7 @@ static int exit_of(const struct kit_test *test) {
 
 static int write_card(struct kit_test *test) {
     static char summary[PATH_MAX]; /* `card.unwritten` may point to it */
-    kit_command_path(test->command, SUMMARY_FILE, summary);
+    kit_command_path(test->command, KIT_SUMMARY_FILE, summary);
     int status = write_report(test, test->page, put_html);
     return cli_worse(status, write_report(test, summary, put_summary));
 }
@@ -353,21 +352,6 @@ static int finish(struct kit_test *test) {
     return cli_worse(status, kit_test_report(test));
 }
 
-/* A command that ends in an error writes no card, and an earlier one must not pass for it. Nor
- * must its coverage, if this card would replace that. */
-static void remove_old_card(const struct kit_command *command) {
-    static const char *const names[] = {KIT_CARD_FILE, "lcov.info", "jacoco.exec"};
-    char path[PATH_MAX];
-    kit_command_path(command, SUMMARY_FILE, path);
-    remove(path);
-    for (size_t i = 0; i < KIT_COUNT(names); i++) {
-        kit_command_path(command, names[i], path);
-        if (remove(path) != 0 || !command->coverage.is_wanted) {
-            return;
-        }
-    }
-}
-
 static volatile sig_atomic_t *volatile stopped; /* of the card that is running, or NULL */
 
 static void note_termination(int number) {
@@ -396,7 +380,7 @@ static const char *extent_of(const struct kit_command *command) {
 
 int cli_plugin_test(struct kit_command *command) {
     struct kit_own_scenarios own;
-    if (!kit_own_scenarios_load(command, &own)) {
+    if (!kit_own_scenarios_load(command, &own) || !kit_claim_card(command)) {
         kit_own_scenarios_done(&own);
         return CLI_USAGE;
     }
@@ -427,7 +411,6 @@ int cli_plugin_test(struct kit_command *command) {
         fprintf(stderr, "waggle: the scenarios of the test cases are written to %s\n",
                 command->folder);
     }
-    remove_old_card(command);
     cli_progress_start(&test.progress, 0, false);
     outlast_launcher(command);
     if (kit_shard_begin(&test, own.fingerprint)) {

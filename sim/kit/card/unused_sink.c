@@ -11,6 +11,10 @@
 /* Together with the sample log, they have every kind of record. */
 static const char *const loads[] = {"steady", "every-element", "rejections", "every-type"};
 
+const struct kit_case *kit_plain_load(size_t index) {
+    return index < KIT_COUNT(loads) ? kit_case_named(loads[index]) : NULL;
+}
+
 static bool reads_run_files(const char *command) {
     return command != NULL && sim_names_file_in_run(command);
 }
@@ -23,15 +27,15 @@ static bool was_given_sink(const struct sim_exporter_options *exporter) {
             reads_run_files(exporter->rows));
 }
 
-/* An exporter that is not traced, or that bypasses the proxy, shows its use only in this way. */
-static bool has_stored(const struct kit_target *target, const struct wg_run_result *run) {
+bool kit_has_stored(const struct kit_target *target, const struct wg_run_result *run) {
     return kit_totals_of(run, target).listed > 0 ||
            kit_counter(run, "sink.statesCompared") > kit_counter(run, "sink.emptyStates");
 }
 
+/* An exporter that is not traced, or that bypasses the proxy, shows its use only by storing. */
 bool kit_sink_may_be_unused(const struct kit_target *target, const struct wg_run_result *steady) {
     return was_given_sink(target->exporter) && !sim_sink_was_used(target->exporter->id) &&
-           (steady == NULL || !has_stored(target, steady));
+           (steady == NULL || !kit_has_stored(target, steady));
 }
 
 struct attempts {
@@ -109,7 +113,7 @@ char *kit_find_unused_sink(struct kit_test *test, const struct cli_job *steady) 
         take(target, steady, &all);
     }
     for (size_t i = steady != NULL; i < KIT_COUNT(loads); i++) {
-        const struct kit_case *load = kit_case_named(loads[i]);
+        const struct kit_case *load = kit_plain_load(i);
         if (all.is_unused && !all.has_broken_down && !kit_test_is_over(test) &&
             kit_case_fit(load, target).kind == KIT_FITS) {
             try_load(test->command, load, &all);

@@ -3,10 +3,9 @@
 
 #include "sim/kit/cases/case_result.h"
 #include "sim/os/files.h"
-#include "sim/os/input_files.h"
+#include "sim/os/own_files.h"
 #include "sim/os/real_time.h"
 #include "sim/scenario/scenario_load.h"
-#include "sim/sweep/run_dir_guard.h"
 #include "sim/sweep/shrink/document.h"
 #include "sim/sweep/shrink/shrinking.h"
 
@@ -48,7 +47,7 @@ static void run_job(const struct candidates *all, struct cli_job *job) {
 static bool run_candidate(void *ctx, const char *text, const struct sim_scenario *scenario,
                           uint64_t seed, struct wg_run_result *ret_result) {
     struct cli_job job = {.scenario = scenario, .seed = seed};
-    if (!has_budget(ctx) || !cli_replace_unless_input(scenario->path, text, strlen(text))) {
+    if (!has_budget(ctx) || !sim_own_replace(scenario->path, text, strlen(text))) {
         return false;
     }
     run_job(ctx, &job);
@@ -69,7 +68,7 @@ static struct wg_run_result run_experiment(void *ctx, const struct sim_scenario 
     char *text = shrink_dump(scenario);
     if (has_budget(all) && (last_position == 0 || all->shrinking->uses_probes) &&
         sim_scenario_parse(scenario->path, text, strlen(text), &parsed, &diagnostics) == 0 &&
-        cli_replace_unless_input(scenario->path, text, strlen(text))) {
+        sim_own_replace(scenario->path, text, strlen(text))) {
         job.scenario = parsed;
         run_job(all, &job);
     }
@@ -93,7 +92,7 @@ static bool write_result(const struct candidates *all, const char *path, struct 
     struct sim_scenario *scenario = NULL;
     char *text =
         shrink_text_for(shrinking->output.text, all->failed->scenario, shrinking->command->folder);
-    bool is_written = cli_replace_unless_input(path, text, strlen(text)) &&
+    bool is_written = sim_own_replace(path, text, strlen(text)) &&
                       sim_scenario_load(path, &scenario, &diagnostics) == 0;
     *ret_job = (struct cli_job){
         .scenario = scenario, .seed = shrinking->output.seed, .baseline = all->failed->baseline};
@@ -110,8 +109,7 @@ bool kit_shrink(struct kit_shrinking *shrinking, const struct cli_job *failed,
     struct candidates all = {shrinking, failed, cli_monotonic_ns() + shrinking->command->shrink_ns};
     struct shrink_input input = {&renamed, &failed->result, NULL, 0, shrinking->passes};
     struct shrink_runner runner = {&all, path, run_candidate, explain};
-    bool can_run = sim_input_allows_writing(path) &&
-                   cli_out_folder_claim(shrinking->command->folder, path) &&
+    bool can_run = kit_command_claim_scenario(shrinking->command, renamed.name) &&
                    cli_shrink_write_bpmn(&renamed, NULL, path);
     bool is_smaller = can_run && shrink_scenario(&input, &runner, &shrinking->output) &&
                       shrinking->output.is_smaller && write_result(&all, path, ret_job);

@@ -7,6 +7,7 @@
 #include "sim/base/memory.h"
 #include "sim/exporter_host/evidence/native_report.h"
 #include "sim/exporter_host/evidence/printed.h"
+#include "sim/kit/fuzzer/guided_summary.h"
 #include "sim/kit/target/advice.h"
 #include "sim/kit/findings/confirmation.h"
 #include "sim/kit/findings/saved.h"
@@ -95,8 +96,12 @@ static void explain_life_finding(struct kit_fuzz *fuzz) {
     const struct kit_command *command = fuzz->command;
     struct kit_case_result *result = &fuzz->finding;
     char target[PATH_MAX];
+    result->remedy = sim_must_copy("");
     if (result->verdict != WG_FAILED) {
-        result->remedy = sim_must_copy("");
+        return;
+    }
+    result->failure = kit_known_entry_for(result->name, &result->job.result);
+    if (fuzz->guided.finding.path == NULL) {
         return;
     }
     kit_command_path(command, KIT_COMMAND_TARGET ".yaml", target);
@@ -107,8 +112,6 @@ static void explain_life_finding(struct kit_fuzz *fuzz) {
     put_word(" --replay ", fuzz->guided.finding.path, out);
     put_replay_options(command, out);
     fclose(out);
-    result->failure = kit_known_entry_for(result->name, &result->job.result);
-    result->remedy = sim_must_copy("");
 }
 
 void kit_fuzz_explain(struct kit_fuzz *fuzz) {
@@ -239,8 +242,8 @@ static struct wg_phrase closing_line_of(const struct kit_fuzz *fuzz) {
         wg_phrase_add(&line, "; %" PRIu64 " of them failed with blame: configuration",
                       fuzz->unfit_runs);
     }
-    wg_phrase_add(&line, "%s",
-                  fuzz->command->target.checks_leaks ? "" : "; small leaks were not checked");
+    bool checks_leaks = kit_search_checks_leaks(fuzz->command, &fuzz->guided);
+    wg_phrase_add(&line, "%s", checks_leaks ? "" : "; small leaks were not checked");
     return line;
 }
 
@@ -254,7 +257,7 @@ static json_t *search_json(const struct kit_fuzz *fuzz, json_t *finding) {
         "screened_runs", (json_int_t)(guided->inputs - guided->inputs_in_cluster), "seeded_runs",
         (json_int_t)kit_fuzz_cluster_runs(fuzz), "unfit_runs", (json_int_t)fuzz->unfit_runs,
         "records", (json_int_t)fuzz->records, "sink_seen", !fuzz->sink_unseen, "leaks_checked",
-        fuzz->command->target.checks_leaks, "finding", finding, "asserted_runs",
+        kit_search_checks_leaks(fuzz->command, guided), "finding", finding, "asserted_runs",
         (json_int_t)fuzz->asserted_runs, "known_failures", kit_known_json(&fuzz->command->known));
     json_object_set_new(fields, "inputs_with_failures",
                         json_integer((json_int_t)guided->inputs_with_failures));
@@ -302,7 +305,10 @@ int kit_fuzz_report(const struct kit_fuzz *fuzz, int status) {
                                          .guided = &fuzz->guided,
                                          .why_unguided = fuzz->why_unguided,
                                          .asserted_runs = fuzz->asserted_runs,
-                                         .unchecked_runs = fuzz->unchecked_runs,
+                                         .unchecked_runs = fuzz->unchecked_runs - fuzz->empty_runs,
+                                         .empty_runs = fuzz->empty_runs,
+                                         .no_evidence = fuzz->no_evidence,
+                                         .census = &fuzz->census,
                                          .notices = &fuzz->test.notices,
                                          .why_unchecked = fuzz->why_unchecked};
     struct wg_overview summary = kit_fuzz_summary(fuzz->command, &outcome);

@@ -5,6 +5,7 @@
 #include "sim/base/text.h"
 #include "sim/kit/fuzzer/libfuzzer/guided.h"
 #include "sim/kit/card/own_scenarios.h"
+#include "sim/kit/fuzzer/libfuzzer/inputs.h"
 #include "sim/kit/target/command.h"
 #include "sim/kit/card/trials.h"
 
@@ -13,13 +14,19 @@ struct kit_fuzz {
     struct kit_test test;
     struct kit_guided guided;
     const char *why_unguided;
-    uint64_t queued_runs;      /* of inputs with new coverage */
+    uint64_t queued_runs;      /* of inputs with new coverage, or of plain loads */
     int64_t cluster_credit_ns; /* that the rounds of libFuzzer have earned it */
     struct kit_series *series;
     struct kit_own_scenarios saved; /* beside the inputs of --replay */
     uint64_t started_runs, seeded_runs, unfit_runs, asserted_runs, records;
     uint64_t unchecked_runs; /* see reason_if_unchecked */
-    char *why_unchecked;     /* of the first of them */
+    uint64_t empty_runs;     /* of those, the ones that have only stored nothing */
+    char *why_unchecked;     /* of the first of the others */
+    struct kit_input_census census;
+    bool has_read_sink;      /* and found something that depends on the log */
+    char *why_unread;        /* in the first run that has a reason */
+    const char *no_evidence; /* why no run has, although Waggle can read the sink; or NULL */
+    uint32_t plain_loads;    /* that were tried to find some */
     int64_t told_ns;
     bool has_status_line; /* on a terminal */
     bool found, sink_unseen, sink_seen;

@@ -8,6 +8,7 @@
 #include "sim/kit/summary/card_limits.h"
 #include "sim/kit/fuzzer/guided_summary.h"
 #include "sim/kit/summary/story.h"
+#include "sim/os/files.h"
 
 #include <stdlib.h>
 
@@ -23,7 +24,7 @@ static void describe_finding(struct wg_overview *summary, const struct kit_namin
     summary->verdict = result->verdict == WG_FAILED ? WG_OVERVIEW_FAILED : WG_OVERVIEW_ERROR;
     wg_overview_set_answer(summary, "%s", headline);
     kit_story_add(summary, naming, result, result->job.scenario != NULL ? repeat : NULL, true);
-    if (outcome->guided->finding.path != NULL) {
+    if (result->job.scenario == NULL && result->verdict == WG_FAILED) {
         kit_add_life_story(summary, &outcome->guided->finding, repeat);
     }
     if (outcome->saved != NULL) {
@@ -72,6 +73,23 @@ static void describe_search(struct wg_overview *summary, const struct kit_comman
     }
 }
 
+static void add_empty_runs(struct wg_notices *notices, const struct kit_search_outcome *outcome) {
+    if (outcome->no_evidence != NULL) {
+        char *text = cli_text("the sink: %s", outcome->no_evidence);
+        wg_notices_add(notices, (struct wg_notice){.kind = WG_NOTICE_IDLE_EXPORTER,
+                                                   .label = "not checked",
+                                                   .text = text,
+                                                   .brief = "no run found records in the sink"});
+        free(text);
+    } else if (outcome->empty_runs > 0) {
+        struct wg_phrase text = wg_phrase("the exporter stored no record in %s",
+                                          wg_counted(outcome->empty_runs, "run").text);
+        wg_notices_add(notices, (struct wg_notice){.kind = WG_NOTICE_REMARK,
+                                                   .effect = WG_EFFECT_ROW,
+                                                   .text = text.text});
+    }
+}
+
 struct wg_notices kit_search_notices(const struct kit_command *command,
                                      const struct kit_search_outcome *outcome) {
     struct kit_naming naming = kit_naming_of(&command->given, &command->target);
@@ -92,12 +110,14 @@ struct wg_notices kit_search_notices(const struct kit_command *command,
                                                 .text = text.text,
                                                 .brief = brief.text});
     }
-    if (outcome->is_sink_unseen) {
+    add_empty_runs(&own, outcome);
+    if (outcome->is_sink_unseen && outcome->no_evidence == NULL) {
         kit_notices_add_unseen_sink(&notices, command->target.exporter->sink.has_state,
                                     is_scenario);
     }
     if (outcome->finding == NULL) {
         kit_add_guidance_notices(&notices, command, outcome->guided, outcome->why_unguided);
+        kit_add_input_notices(&notices, command, outcome->census);
     }
     kit_notices_add_worded(&notices, &own, &naming, is_scenario, NULL);
     kit_notices_add_worded(&notices, outcome->notices, &naming, is_scenario, NULL);
@@ -131,6 +151,7 @@ struct wg_overview kit_fuzz_summary(const struct kit_command *command,
     struct wg_notices notices = kit_search_notices(command, outcome);
     wg_conclude(&summary, &notices, wg_unmet_of(&notices, kit_command_requirements(command)),
                 summary.row_count);
+    wg_demand_evidence(&summary, &notices);
     wg_notices_done(&notices);
     add_limits(&summary, command, outcome);
     if (outcome->finding == NULL && command->replay == NULL) {

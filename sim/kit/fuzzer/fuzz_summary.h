@@ -5,6 +5,7 @@
 #include "reports/overview/overview.h"
 #include "sim/kit/fuzzer/libfuzzer/guided.h"
 #include "sim/kit/cases/case_result.h"
+#include "sim/kit/fuzzer/libfuzzer/inputs.h"
 #include "sim/kit/target/command.h"
 
 struct kit_search_outcome {
@@ -14,9 +15,11 @@ struct kit_search_outcome {
     const char *why_unguided;       /* although it is instrumented; or NULL */
     bool has_checked;               /* any run */
     bool is_sink_unseen;
-    uint64_t runs, asserted_runs, unchecked_runs;
+    uint64_t runs, asserted_runs, empty_runs, unchecked_runs;
     const struct wg_notices *notices; /* of its runs */
     const char *why_unchecked; /* of the first such run */
+    const char *no_evidence;   /* why nothing was read from a sink that is visible; or NULL */
+    const struct kit_input_census *census;
 };
 
 struct wg_notices kit_search_notices(const struct kit_command *command,

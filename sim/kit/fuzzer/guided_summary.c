@@ -2,6 +2,7 @@
 #include "sim/kit/fuzzer/guided_summary.h"
 
 #include "sim/kit/target/coverage/coverage.h"
+#include "sim/run/sanitizer.h"
 
 enum { SHOWN_STEPS = 6, STEP_PRIORITY = WG_ROW_PRIORITY(WG_ROW_NOT_CHECKED) + 78 };
 
@@ -17,9 +18,15 @@ void kit_add_life_story(struct wg_overview *summary, const struct kit_life_findi
     wg_overview_add(summary, WG_ROW_STEP, "then", "the exporter is closed and destroyed%s",
                     finding->is_minimal ? "; it needs all these steps" : "")
         ->priority = STEP_PRIORITY;
-    wg_overview_add(summary, WG_ROW_COMMAND, "repeat", "%s", repeat)->priority = STEP_PRIORITY + 2;
-    wg_overview_add(summary, WG_ROW_COMMAND, "debug", "%s --debug", repeat);
-    wg_overview_add(summary, WG_ROW_PAGE, "report", "%s", kit_coverage_short_path(finding->log));
+    if (repeat != NULL) {
+        wg_overview_add(summary, WG_ROW_COMMAND, "repeat", "%s", repeat)->priority =
+            STEP_PRIORITY + 2;
+        wg_overview_add(summary, WG_ROW_COMMAND, "debug", "%s --debug", repeat);
+    }
+    if (finding->log != NULL) {
+        wg_overview_add(summary, WG_ROW_PAGE, "report", "%s",
+                        kit_coverage_short_path(finding->log));
+    }
 }
 
 void kit_add_guided_figures(struct wg_overview *summary, const struct kit_command *command,
@@ -42,7 +49,7 @@ void kit_add_guided_figures(struct wg_overview *summary, const struct kit_comman
     }
 }
 
-static void add_gap(struct wg_notices *notices, const char *label, const char *brief,
+static void add_limit(struct wg_notices *notices, const char *label, const char *brief,
                     const char *text) {
     wg_notices_add(notices, (struct wg_notice){.kind = WG_NOTICE_SKIPPED_CHECK,
                                                .label = label,
@@ -53,16 +60,53 @@ static void add_gap(struct wg_notices *notices, const char *label, const char *b
 void kit_add_guidance_notices(struct wg_notices *notices, const struct kit_command *command,
                               const struct kit_guided *guided, const char *why_not) {
     if (guided->inputs > 0 && command->replay == NULL && guided->inputs_with_failures == 0) {
-        add_gap(notices, "not tried", "the sink never failed under libFuzzer",
-                "failures of the sink under libFuzzer: it saw no operation on a sink");
+        add_limit(notices, "not tried", "the sink never failed under libFuzzer",
+                  "failures of the sink under libFuzzer: it saw no operation on a sink");
     }
     if (why_not != NULL) {
-        add_gap(notices, "not guided", "libFuzzer did not finish", why_not);
+        add_limit(notices, "not guided", "libFuzzer did not finish", why_not);
     } else if (!command->has_libfuzzer && command->replay == NULL &&
                kit_target_is_shared_object(&command->target)) {
-        add_gap(notices, "not guided", "libFuzzer was not used",
-                "the plugin is not instrumented for libFuzzer; build it with clang and "
-                "`$(pkg-config --cflags --libs waggle-fuzz)`, or with `waggle_add_fuzzer` in "
-                "CMake");
+        add_limit(notices, "not guided", "libFuzzer was not used",
+                  "the plugin is not instrumented for libFuzzer; build it with clang and "
+                  "`$(pkg-config --cflags --libs waggle-fuzz)`, or with `waggle_add_fuzzer` in "
+                  "CMake");
+    }
+    if (guided->inputs > 0 && guided->keepers.board->is_unguarded) {
+        add_limit(notices, "not guarded", "your own SQLite files were not guarded",
+                  "your own SQLite files: the system does not allow seccomp notifications");
+    }
+    if (kit_target_is_shared_object(&command->target) && !command->ignores_leaks &&
+        !kit_search_checks_leaks(command, guided)) {
+        wg_notices_add(notices,
+                       (struct wg_notice){.kind = WG_NOTICE_NOT_RUN,
+                                          .label = "not checked",
+                                          .text = SIM_LEAKS_NOT_CHECKED "; or use --leaks ignore",
+                                          .brief = "memory was not checked"});
+    }
+}
+
+bool kit_search_checks_leaks(const struct kit_command *command, const struct kit_guided *guided) {
+    return command->target.checks_leaks &&
+           (guided->keepers.board == NULL || !guided->keepers.board->misses_leaks);
+}
+
+void kit_add_input_notices(struct wg_notices *notices, const struct kit_command *command,
+                           const struct kit_input_census *census) {
+    if (command->replay != NULL && census->subfolder.text[0] != '\0') {
+        struct wg_phrase text = wg_phrase("the inputs in subfolders such as %s; replay each "
+                                          "folder by itself", census->subfolder.text);
+        wg_notices_add(notices, (struct wg_notice){.kind = WG_NOTICE_NOT_RUN,
+                                                   .text = text.text,
+                                                   .brief = "a subfolder was left out"});
+    }
+    if (command->replay != NULL && census->old_count > 0) {
+        struct wg_phrase text =
+            wg_phrase("%s without the header, such as %s, stood for the records that Waggle 0.7 "
+                      "generated",
+                      wg_counted(census->old_count, "file").text, census->first_old.text);
+        wg_notices_add(notices, (struct wg_notice){.kind = WG_NOTICE_REMARK,
+                                                   .effect = WG_EFFECT_ROW,
+                                                   .text = text.text});
     }
 }

@@ -4,6 +4,7 @@
 
 #include "reports/overview/overview.h"
 #include "sim/kit/fuzzer/libfuzzer/guided.h"
+#include "sim/kit/fuzzer/libfuzzer/inputs.h"
 
 /* The steps of the input that has failed, its commands, and where its report is. */
 void kit_add_life_story(struct wg_overview *summary, const struct kit_life_finding *finding,
@@ -14,5 +15,9 @@ void kit_add_guided_figures(struct wg_overview *summary, const struct kit_comman
 /* What libFuzzer has not tried. `why_not` may be NULL. */
 void kit_add_guidance_notices(struct wg_notices *notices, const struct kit_command *command,
                               const struct kit_guided *guided, const char *why_not);
+/* What a replay has left out, or has read in the format of 0.7. */
+void kit_add_input_notices(struct wg_notices *notices, const struct kit_command *command,
+                           const struct kit_input_census *census);
+bool kit_search_checks_leaks(const struct kit_command *command, const struct kit_guided *guided);
 
 #endif

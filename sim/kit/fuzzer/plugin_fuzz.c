@@ -15,7 +15,7 @@
 #include "sim/kit/fuzzer/fuzz_report.h"
 #include "sim/kit/cases/generator/series.h"
 #include "sim/kit/cases/generator/variants.h"
-#include "sim/kit/fuzzer/libfuzzer/corpus.h"
+#include "sim/kit/fuzzer/libfuzzer/inputs.h"
 #include "sim/kit/card/own_scenarios.h"
 #include "sim/kit/card/trials.h"
 #include "sim/kit/card/unused_sink.h"
@@ -39,6 +39,8 @@
 #define MOST_DOUBLINGS 3u
 #define INPUTS_OF_RUN 1000u /* with --runs: how many inputs earn the cluster one run */
 
+static const char nothing_stored[] = "the exporter stored no record";
+
 /* --- searching -------------------------------------------------------------------------------- */
 
 /* What a generated scenario is to blame for says nothing about the exporter. */
@@ -50,7 +52,7 @@ static bool is_unfit(const struct cli_job *job) {
 /* Returns whether the search continues. */
 static bool take_finding(struct kit_fuzz *fuzz, struct cli_job *job) {
     if (kit_outcome_of(job) == KIT_ERROR && job->status == SIM_RUN_BAD_INPUT) {
-        fuzz->command->stopped = CLI_USAGE;
+        fuzz->command->stopped = cli_usage_error("%s", job->result.error);
     } else if (kit_outcome_of(job) >= KIT_ERROR && !is_unfit(job)) {
         fuzz->found = kit_result_take(&fuzz->finding, job);
     }
@@ -69,14 +71,31 @@ static const char *reason_if_unchecked(const struct kit_target *target, const st
         return entry != NULL ? entry->reason : job->result.error;
     }
     struct kit_totals totals = kit_totals_of(&job->result, target);
-    return totals.is_listed && totals.listed == 0 ? "the exporter stored no record" : NULL;
+    return totals.is_listed && totals.listed == 0 ? nothing_stored : NULL;
 }
 
-static void note_if_unchecked(struct kit_fuzz *fuzz, const struct cli_job *job) {
+static bool has_known_failure(const struct wg_run_result *run) {
+    bool has_any = false;
+    for (uint32_t i = 0; i < run->violation_count; i++) {
+        has_any |= !wg_violation_counts(&run->violations[i]);
+    }
+    return has_any;
+}
+
+/* A narrow filter leaves some random runs empty, which is no gap if others have stored. */
+static void note_evidence(struct kit_fuzz *fuzz, const struct cli_job *job) {
     const char *reason = reason_if_unchecked(&fuzz->command->target, job);
-    if (fuzz->is_sink_unused) {
-        fuzz->unchecked_runs++;
-    } else if (reason != NULL && fuzz->unchecked_runs++ == 0) {
+    const char *excuse = kit_excuse_like(&job->result, SIM_UNCHECKED_STATE_NOT_COMPARED);
+    struct kit_totals totals = kit_totals_of(&job->result, &fuzz->command->target);
+    bool is_watched = !totals.is_external && totals.delivered > 0; /* by the checkers themselves */
+    fuzz->has_read_sink |= is_watched || kit_has_stored(&fuzz->command->target, &job->result) ||
+                           has_known_failure(&job->result);
+    if (fuzz->why_unread == NULL && excuse != NULL) {
+        fuzz->why_unread = sim_must_copy(excuse);
+    }
+    fuzz->empty_runs += reason == nothing_stored && !fuzz->is_sink_unused;
+    fuzz->unchecked_runs += reason != NULL || fuzz->is_sink_unused;
+    if (reason != NULL && reason != nothing_stored && fuzz->why_unchecked == NULL) {
         fuzz->why_unchecked = sim_must_copy(reason);
     }
 }
@@ -114,7 +133,7 @@ static bool take_run(struct kit_fuzz *fuzz, struct cli_job *job) {
     fuzz->sink_seen = fuzz->sink_seen || kit_sink_is_seen(&job->result);
     fuzz->unfit_runs += is_unfit(job);
     if (kit_outcome_of(job) < KIT_ERROR) {
-        note_if_unchecked(fuzz, job);
+        note_evidence(fuzz, job);
     }
     show_progress(fuzz);
     return take_finding(fuzz, job);
@@ -128,6 +147,7 @@ static void stop_early_if_sink_is_unused(struct kit_fuzz *fuzz) {
         fuzz->why_unchecked = why;
         fuzz->is_sink_unused = true;
         fuzz->unchecked_runs = fuzz->seeded_runs;
+        fuzz->empty_runs = 0;
         fuzz->why_unguided = fuzz->seeded_runs > 0 ? "the exporter has not used its sink" : NULL;
         fuzz->command->runs = 1;
     }
@@ -178,6 +198,53 @@ static uint64_t runs_left(const struct kit_fuzz *fuzz) {
     return most == 0 ? UINT64_MAX : most - MIN(done, most);
 }
 
+/* --- evidence --------------------------------------------------------------------------------- */
+
+/* If Waggle has no way to read the sink, a search still checks calls, positions and memory. */
+static bool lacks_evidence(const struct kit_fuzz *fuzz) {
+    const struct sim_exporter_options *exporter = fuzz->command->target.exporter;
+    return (exporter->sink.is_readable || exporter->service != 0) && !fuzz->has_read_sink;
+}
+
+static bool make_plain(struct kit_test *test, const struct kit_trials *trials,
+                       struct kit_trial *trial) {
+    struct kit_fuzz *fuzz = trials->ctx;
+    const struct kit_case *load;
+    while ((load = kit_plain_load(fuzz->plain_loads)) != NULL &&
+           kit_case_fit(load, &test->command->target).kind != KIT_FITS) {
+        fuzz->plain_loads++;
+    }
+    if (load == NULL) {
+        return false;
+    }
+    fuzz->plain_loads++;
+    struct kit_plan plan = kit_case_plan(load, &test->command->target);
+    plan.seed = test->command->seed;
+    bool is_made = kit_command_job(test->command, &plan, load->name, true, &trial->job);
+    kit_plan_done(&plan);
+    return is_made;
+}
+
+static bool take_unseeded(struct kit_test *test, const struct kit_trials *trials,
+                          struct kit_trial *trial) {
+    struct kit_fuzz *fuzz = trials->ctx;
+    (void)test;
+    kit_plan_done(&fuzz->plan); /* it has no variant */
+    fuzz->queued_runs++;
+    return take_run(fuzz, &trial->job);
+}
+
+/* The few runs of a replay or a short search may have had none of the records that it stores. */
+static void look_for_evidence(struct kit_fuzz *fuzz) {
+    struct kit_trials trials = {.make = make_plain, .take = take_unseeded};
+    while (lacks_evidence(fuzz) && !fuzz->is_sink_unused && !is_over(fuzz) &&
+           kit_plain_load(fuzz->plain_loads) != NULL) {
+        uint32_t before = fuzz->plain_loads;
+        run_cluster(fuzz, trials, 1, 0);
+        fuzz->plain_loads += fuzz->plain_loads == before;
+    }
+}
+
 /* --- guided fuzzing --------------------------------------------------------------------------- */
 
 static bool make_queued(struct kit_test *test, const struct kit_trials *trials,
@@ -191,15 +258,6 @@ static bool make_queued(struct kit_test *test, const struct kit_trials *trials,
     bool is_made = kit_command_job(test->command, &plan, name.text, false, &trial->job);
     kit_plan_done(&plan);
     return is_made;
-}
-
-static bool take_queued(struct kit_test *test, const struct kit_trials *trials,
-                        struct kit_trial *trial) {
-    struct kit_fuzz *fuzz = trials->ctx;
-    (void)test;
-    kit_plan_done(&fuzz->plan); /* it has no variant */
-    fuzz->queued_runs++;
-    return take_run(fuzz, &trial->job);
 }
 
 static bool make_saved(struct kit_test *test, const struct kit_trials *trials,
@@ -217,23 +275,30 @@ static bool take_saved(struct kit_test *test, const struct kit_trials *trials,
     /* Such as a fault that never began. An unshrunk finding may not have needed it. */
     const struct wg_result_violation *other = wg_failure_cause(&trial->job.result);
     if (kit_outcome_of(&trial->job) == KIT_NOTHING_SEEN && other != NULL &&
-        reason_if_unchecked(&fuzz->command->target, &trial->job) == NULL &&
-        fuzz->unchecked_runs++ == 0) {
-        fuzz->why_unchecked = sim_must_copy(other->message);
+        reason_if_unchecked(&fuzz->command->target, &trial->job) == NULL) {
+        fuzz->unchecked_runs++;
+        fuzz->why_unchecked =
+            fuzz->why_unchecked != NULL ? fuzz->why_unchecked : sim_must_copy(other->message);
     }
     fuzz->has_unchecked_saved |=
         is_unfit(&trial->job) || kit_outcome_of(&trial->job) == KIT_TOO_SLOW;
     return take_run(fuzz, &trial->job);
 }
 
-/* libFuzzer cannot continue past an input that ends its process. */
 static void take_life_finding(struct kit_fuzz *fuzz) {
     struct kit_life_finding *found = &fuzz->guided.finding;
     kit_known_accept(&fuzz->command->known, &found->job.result);
     fuzz->found = kit_result_take(&fuzz->finding, &found->job);
     if (!fuzz->found) {
-        fuzz->why_unguided = "the remaining inputs, after a known failure had ended the process";
         kit_life_finding_done(found);
+    }
+}
+
+/* After a known failure, a new process continues with the next input. */
+static void replay_inputs(struct kit_fuzz *fuzz) {
+    while (!is_over(fuzz) && fuzz->guided.inputs < fuzz->census.count &&
+           kit_guided_replay(&fuzz->guided)) {
+        take_life_finding(fuzz);
     }
 }
 
@@ -249,14 +314,15 @@ static void run_round(struct kit_fuzz *fuzz, uint32_t doublings, int64_t deadlin
             span = MIN(FIRST_ROUND << doublings, (deadline_ns - start) * 3 / 4);
     if (kit_guided_fuzz(guided, is_counted ? INT64_MAX : span, deadline_ns,
                         inputs - (is_counted ? runs : 0))) {
-        take_life_finding(fuzz);
+        take_life_finding(fuzz); /* libFuzzer cannot continue past such an input */
+        fuzz->why_unguided = "the remaining inputs, after a known failure had ended the process";
     }
     int64_t now = cli_monotonic_ns();
     fuzz->cluster_credit_ns += (now - start) / (guided->keepers.board->queued > queued ? 3 : 1);
     int64_t credit =
         is_counted ? deadline_ns - now : MIN(fuzz->cluster_credit_ns, deadline_ns - now);
     uint64_t before = fuzz->queued_runs;
-    struct kit_trials trials = {.make = make_queued, .take = take_queued};
+    struct kit_trials trials = {.make = make_queued, .take = take_unseeded};
     fuzz->cluster_credit_ns -=
         run_cluster(fuzz, trials, MIN(runs / 2, guided->keepers.board->queued),
                     now + (is_counted ? credit : credit * 2 / 3));
@@ -277,8 +343,8 @@ static int64_t search_guided(struct kit_fuzz *fuzz) {
     }
     if (!kit_guided_open(&fuzz->guided, command)) {
         command->stopped = CLI_USAGE;
-    } else if (command->replay != NULL && kit_guided_replay(&fuzz->guided)) {
-        take_life_finding(fuzz);
+    } else if (command->replay != NULL) {
+        replay_inputs(fuzz);
     }
     run_cluster(fuzz, (struct kit_trials){.make = make_saved, .take = take_saved},
                 fuzz->saved.count, 0);
@@ -296,28 +362,46 @@ static int64_t search_guided(struct kit_fuzz *fuzz) {
 
 /* --- the command ------------------------------------------------------------------------------ */
 
-static int exit_of(const struct kit_fuzz *fuzz) {
-    if (fuzz->found) {
-        return fuzz->finding.verdict == WG_ERROR ? CLI_INTERNAL : CLI_FAILED;
+static bool has_replayed_all(const struct kit_fuzz *fuzz) {
+    uint64_t all = fuzz->census.count + fuzz->saved.count;
+    if (fuzz->has_unchecked_saved) {
+        fputs("waggle: a saved scenario could not check the exporter; `waggle test --scenario` "
+              "shows why\n",
+              stderr);
+    } else if (all == 0) {
+        fprintf(stderr, "waggle: %s has no inputs\n", fuzz->command->replay);
+    } else if (fuzz->guided.inputs < all && fuzz->command->stopped == 0) {
+        fprintf(stderr, "waggle: only %" PRIu64 " of %s ran\n", fuzz->guided.inputs,
+                wg_counted(all, "input").text);
     }
+    return all > 0 && fuzz->guided.inputs >= all && !fuzz->has_unchecked_saved;
+}
+
+static bool has_searched(const struct kit_fuzz *fuzz) {
     uint64_t wasted = fuzz->unfit_runs + fuzz->unchecked_runs;
-    if (fuzz->command->replay != NULL) {
-        if (fuzz->has_unchecked_saved) {
-            fputs("waggle: a saved scenario could not check the exporter; `waggle test "
-                  "--scenario` shows why\n",
-                  stderr);
-        }
-        return fuzz->guided.inputs > 0 && !fuzz->has_unchecked_saved ? CLI_OK : CLI_NOTHING;
-    }
     bool tried = fuzz->records > 0 && wasted < kit_fuzz_cluster_runs(fuzz);
     tried &= fuzz->asserted_runs > 0 || fuzz->command->target.exporter->assertion == NULL;
     if (!tried && fuzz->command->stopped == 0) {
         fputs("waggle: no run could check the exporter; `waggle test` shows why\n", stderr);
     }
-    return tried ? CLI_OK : CLI_NOTHING;
+    return tried;
 }
 
-static int check_options(const struct kit_command *command) {
+static int exit_of(struct kit_fuzz *fuzz) {
+    if (fuzz->found && fuzz->finding.verdict == WG_ERROR) {
+        return fuzz->finding.job.status == SIM_RUN_BAD_INPUT ? CLI_USAGE : CLI_INTERNAL;
+    }
+    if (fuzz->found) {
+        return CLI_FAILED;
+    }
+    bool has_run = fuzz->command->replay != NULL ? has_replayed_all(fuzz) : has_searched(fuzz);
+    if (lacks_evidence(fuzz) && !fuzz->is_sink_unused && fuzz->command->stopped == 0) {
+        fuzz->no_evidence = fuzz->why_unread != NULL ? fuzz->why_unread : nothing_stored;
+    }
+    return has_run && !lacks_evidence(fuzz) ? CLI_OK : CLI_NOTHING;
+}
+
+static int check_options(const struct kit_command *command, struct kit_input_census *ret_census) {
     if (command->corpus != NULL && command->replay != NULL) {
         return cli_usage_error("--replay does not fuzz, so it contradicts --corpus");
     }
@@ -333,12 +417,13 @@ static int check_options(const struct kit_command *command) {
     }
     const char *inputs = command->replay != NULL ? command->replay : command->corpus;
     bool must_exist = command->replay != NULL || (inputs != NULL && access(inputs, F_OK) == 0);
-    return !must_exist || kit_check_inputs(&command->target, inputs) ? CLI_OK : CLI_USAGE;
+    bool is_valid = !must_exist || kit_check_inputs(&command->target, inputs, ret_census);
+    return is_valid ? CLI_OK : CLI_USAGE;
 }
 
 int cli_plugin_fuzz(struct kit_command *command) {
     struct kit_fuzz fuzz = {.command = command, .finding.name = "chaos"};
-    if (check_options(command) != CLI_OK || !kit_are_cases(command->skip)) {
+    if (check_options(command, &fuzz.census) != CLI_OK || !kit_are_cases(command->skip)) {
         return CLI_USAGE;
     }
     if (command->replay != NULL &&
@@ -366,6 +451,7 @@ int cli_plugin_fuzz(struct kit_command *command) {
     if (command->replay == NULL) {
         run_seeded(&fuzz, runs_left(&fuzz), deadline_ns);
     }
+    look_for_evidence(&fuzz);
     if (fuzz.found) {
         kit_fuzz_explain(&fuzz);
     }
@@ -379,6 +465,7 @@ int cli_plugin_fuzz(struct kit_command *command) {
     kit_own_scenarios_done(&fuzz.saved);
     kit_series_free(fuzz.series);
     free(fuzz.why_unchecked);
+    free(fuzz.why_unread);
     kit_result_done(&fuzz.finding);
     text_free(&fuzz.printed);
     kit_plan_done(&fuzz.plan);

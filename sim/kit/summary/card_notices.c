@@ -17,7 +17,8 @@ void kit_notices_add_unseen_sink(struct wg_notices *notices, bool has_state, boo
     char *text = kit_describe_unseen_sink(has_state, is_scenario);
     wg_notices_add(notices, (struct wg_notice){.kind = WG_NOTICE_SKIPPED_CHECK,
                                                .text = text,
-                                               .brief = "the sink was not seen"});
+                                               .brief = "the sink was not seen",
+                                               .is_gap = true});
     free(text);
 }
 

@@ -1,9 +1,11 @@
 /* Runs plans for `waggle plugin`: as files in its folder, on the workers of an ordinary sweep. */
 #include "sim/kit/target/command.h"
 
+#include "reports/findings/replay_line.h"
 #include "reports/text.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
+#include "sim/os/own_files.h"
 #include "sim/os/whole_file.h"
 #include "sim/scenario/scenario_dump.h"
 #include "sim/scenario/scenario_load.h"
@@ -23,6 +25,26 @@ void kit_command_path(const struct kit_command *command, const char *name, char 
     snprintf(path, PATH_MAX, "%s/%.100s", command->folder, name);
 }
 
+bool kit_command_claim(const struct kit_command *command, const char *name) {
+    char *path = cli_text("%s/%s", command->folder, name);
+    bool good = sim_own_claim(path);
+    free(path);
+    return good;
+}
+
+bool kit_command_claim_scenario(const struct kit_command *command, const char *name) {
+    static const char *const suffixes[] = {".yaml", ".yaml" CLI_WORKER_RECORDING,
+                                           ".yaml" CLI_WORKER_SEQUENCE, ".yaml" KIT_PLAN_BPMN,
+                                           "." WG_ANSWERS_FILE};
+    char *path = cli_text("%s/%.100s.yaml", command->folder, name);
+    bool good = sim_input_allows_writing(path);
+    free(path);
+    for (size_t i = 0; good && i < KIT_COUNT(suffixes); i++) {
+        good = kit_command_claim(command, wg_phrase("%.100s%s", name, suffixes[i]).text);
+    }
+    return good && cli_run_dir_claim_runs(command->folder, name);
+}
+
 static bool write_file(const char *path, const char *text) {
     FILE *out = fopen(path, "w");
     bool good = out != NULL && fputs(text, out) >= 0;
@@ -40,7 +62,7 @@ static bool job_of_text(struct kit_command *command, char *text, const char *nam
     struct sim_diagnostics diagnostics = {0};
     struct sim_scenario *scenario = NULL;
     snprintf(path, sizeof path, "%s/%.100s.yaml", command->folder, name);
-    if (!sim_input_allows_writing(path) || !cli_out_folder_claim(command->folder, path)) {
+    if (!kit_command_claim_scenario(command, name)) {
         command->stopped = CLI_USAGE;
         *ret_job = (struct cli_job){0};
         free(text);
@@ -65,7 +87,7 @@ bool kit_command_job(struct kit_command *command, const struct kit_plan *plan, c
     char *text = kit_plan_scenario(plan, &command->target, name);
     if (plan->bpmn != NULL) {
         char *path = cli_text("%s/%s.yaml" KIT_PLAN_BPMN, command->folder, name);
-        if (!cli_replace_unless_input(path, plan->bpmn, strlen(plan->bpmn))) {
+        if (!sim_own_replace(path, plan->bpmn, strlen(plan->bpmn))) {
             command->stopped = CLI_INTERNAL;
         }
         free(path);

@@ -56,6 +56,10 @@ static inline struct wg_requirements kit_command_requirements(const struct kit_c
     return (struct wg_requirements){command->requires_complete, command->fails_on_warning, 0};
 }
 void kit_command_path(const struct kit_command *command, const char *name, char path[PATH_MAX]);
+/* Call these before writing a file of the folder, or the scenario NAME.yaml and what its runs leave
+ * (sim/os/own_files.h). false after a message. */
+bool kit_command_claim(const struct kit_command *command, const char *name);
+bool kit_command_claim_scenario(const struct kit_command *command, const char *name);
 /* Writes the plan as NAME.yaml and loads it. false: it is no valid scenario (said on stderr if
  * `complain`), or the command has stopped. */
 bool kit_command_job(struct kit_command *command, const struct kit_plan *plan, const char *name,

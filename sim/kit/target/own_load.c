@@ -3,6 +3,7 @@
 
 #include "sim/base/units.h"
 #include "sim/os/files.h"
+#include "sim/os/own_files.h"
 #include "sim/scenario/bpmn_loading.h"
 #include "sim/scenario/scenario_dump.h"
 
@@ -51,7 +52,7 @@ bool kit_copy_own_models(const struct kit_target *target, const char *folder) {
             char name[SIM_BPMN_NAME_ROOM];
             sim_scenario_bpmn_name(target->source, i, name, sizeof name);
             char *path = cli_text("%s/%s", folder, name);
-            good = cli_replace_unless_input(path, process->text, strlen(process->text));
+            good = sim_own_replace(path, process->text, strlen(process->text));
             free(path);
         }
     }

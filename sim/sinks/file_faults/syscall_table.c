@@ -82,6 +82,7 @@ enum { STEPS_PER_ROW = 6, OTHER_STEPS = 10 };
 struct program {
     struct sock_filter steps[ROW_COUNT * STEPS_PER_ROW + OTHER_STEPS];
     uint16_t count;
+    uint32_t stop; /* the action for a call that is to be seen */
 };
 
 static void load(struct program *program, size_t offset) {
@@ -117,7 +118,7 @@ static void decide_by_stream(struct program *program, uint8_t place, uint32_t if
 static void stop_if(struct program *program, uint8_t place, uint16_t test, uint32_t value) {
     load_argument(program, place);
     branch(program, test, value, 0, 1);
-    decide(program, SECCOMP_RET_TRACE);
+    decide(program, program->stop);
     decide(program, SECCOMP_RET_ALLOW);
 }
 
@@ -125,9 +126,9 @@ static void add_row(struct program *program, const struct sim_syscall_row *row) 
     uint16_t first = program->count;
     branch(program, BPF_JEQ, (uint32_t)row->number, 0, 0);
     if ((row->form == SIM_SYS_WRITE || row->form == SIM_SYS_WRITE_VECTOR) && row->offset == 0) {
-        decide_by_stream(program, row->fd, SECCOMP_RET_ALLOW, SECCOMP_RET_TRACE);
+        decide_by_stream(program, row->fd, SECCOMP_RET_ALLOW, program->stop);
     } else if (row->form == SIM_SYS_REDIRECT) {
-        decide_by_stream(program, 2, SECCOMP_RET_TRACE, SECCOMP_RET_ALLOW);
+        decide_by_stream(program, 2, program->stop, SECCOMP_RET_ALLOW);
     } else if (row->form == SIM_SYS_OPEN && row->flags != 0) {
         stop_if(program, row->flags, BPF_JSET, O_CREAT | O_TRUNC);
     } else if (row->form == SIM_SYS_MAP) {
@@ -135,33 +136,60 @@ static void add_row(struct program *program, const struct sim_syscall_row *row) 
     } else if (row->form == SIM_SYS_LOCK) {
         stop_if(program, row->flags, BPF_JEQ, F_SETLK);
     } else {
-        decide(program, SECCOMP_RET_TRACE);
+        decide(program, program->stop);
     }
     program->steps[first].jf = (uint8_t)(program->count - first - 1);
 }
 
-bool sim_syscall_filter_install(void) {
-    struct program program = {.count = 0};
+static bool can_change_contents(enum sim_syscall_form form) {
+    return form == SIM_SYS_OPEN || form == SIM_SYS_OPEN_HOW || form == SIM_SYS_WRITE ||
+           form == SIM_SYS_WRITE_VECTOR || form == SIM_SYS_COPY || form == SIM_SYS_TRUNCATE ||
+           form == SIM_SYS_ALLOCATE || form == SIM_SYS_RENAME || form == SIM_SYS_UNLINK ||
+           form == SIM_SYS_MAP;
+}
+
+/* Also gives up the new privileges that a filter excludes. */
+static bool prepare(struct program *program) {
+    bool traces = program->stop == SECCOMP_RET_TRACE;
     if (ARCHITECTURE == 0) {
         errno = ENOTSUP;
         return false;
     }
-    load(&program, offsetof(struct seccomp_data, arch));
-    branch(&program, BPF_JEQ, ARCHITECTURE, 1, 0);
-    decide(&program, SECCOMP_RET_ALLOW);
-    load(&program, offsetof(struct seccomp_data, nr));
-    branch(&program, BPF_JEQ, SYS_io_uring_setup, 0, 1);
-    decide(&program, SECCOMP_RET_ERRNO | ENOSYS);
-    branch(&program, BPF_JEQ, SYS_connect, 0, 1);
-    decide(&program, SECCOMP_RET_TRACE);
+    load(program, offsetof(struct seccomp_data, arch));
+    branch(program, BPF_JEQ, ARCHITECTURE, 1, 0);
+    decide(program, SECCOMP_RET_ALLOW);
+    load(program, offsetof(struct seccomp_data, nr));
+    branch(program, BPF_JEQ, SYS_io_uring_setup, 0, 1);
+    decide(program, SECCOMP_RET_ERRNO | ENOSYS);
+    branch(program, BPF_JEQ, SYS_connect, 0, 1);
+    decide(program, traces ? SECCOMP_RET_TRACE : SECCOMP_RET_ALLOW);
     for (size_t i = 0; i < ROW_COUNT; i++) {
-        add_row(&program, &rows[i]);
+        if (traces || can_change_contents(rows[i].form)) {
+            add_row(program, &rows[i]);
+        }
     }
-    decide(&program, SECCOMP_RET_ALLOW);
+    decide(program, SECCOMP_RET_ALLOW);
+    return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0;
+}
+
+/* The filter is no sandbox, so the kernel need not slow the process down against Spectre. */
+static int install(struct sock_fprog *filter, unsigned long flags) {
+    return (int)syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER,
+                        flags | SECCOMP_FILTER_FLAG_SPEC_ALLOW, filter);
+}
+
+bool sim_syscall_filter_install(void) {
+    struct program program = {.stop = SECCOMP_RET_TRACE};
+    if (!prepare(&program)) {
+        return false;
+    }
     struct sock_fprog filter = {program.count, program.steps};
-    /* The filter is no sandbox, so the kernel need not slow the process down against Spectre. */
-    return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
-           (syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW,
-                    &filter) == 0 ||
-            prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter) == 0);
+    return install(&filter, 0) == 0 || prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter) == 0;
+}
+
+int sim_syscall_listener_install(void) {
+    struct program program = {.stop = SECCOMP_RET_USER_NOTIF};
+    return prepare(&program) ? install(&(struct sock_fprog){program.count, program.steps},
+                                       SECCOMP_FILTER_FLAG_NEW_LISTENER)
+                             : -1;
 }

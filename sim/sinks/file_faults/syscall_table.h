@@ -45,5 +45,8 @@ const struct sim_syscall_row *sim_syscall_row(long number);
  * one. io_uring is reported as missing, so that runtimes fall back to ordinary calls. It also
  * stops at `connect`, which has no row. */
 bool sim_syscall_filter_install(void);
+/* The same without a tracer, and only for the calls that can change or remove a file's contents.
+ * Returns the descriptor on which they are reported (file_watch.h), or -1. */
+int sim_syscall_listener_install(void);
 
 #endif

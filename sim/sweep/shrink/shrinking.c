@@ -8,6 +8,7 @@
 #include "sim/base/exit_codes.h"
 #include "sim/base/memory.h"
 #include "sim/os/files.h"
+#include "sim/os/own_files.h"
 #include "sim/scenario/paths.h"
 #include "sim/scenario/scenario_dump.h"
 #include "sim/scenario/scenario_load.h"
@@ -107,7 +108,7 @@ bool cli_shrink_write_bpmn(const struct sim_scenario *scenario, const char *text
         sim_scenario_bpmn_name(scenario, i, name, sizeof name);
         if (process->file != NULL && (text == NULL || strstr(text, name) != NULL)) {
             char *path = cli_text("%.*s%s", (int)(basename(file) - file), file, name);
-            good = cli_replace_unless_input(path, process->text, strlen(process->text));
+            good = sim_own_replace(path, process->text, strlen(process->text));
             free(path);
         }
     }

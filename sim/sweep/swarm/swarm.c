@@ -2,6 +2,7 @@
 #include "sim/sweep/swarm/swarm.h"
 
 #include "sim/os/files.h"
+#include "sim/os/own_files.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/swarm/bpmn.h"
@@ -42,7 +43,7 @@ static bool write_bpmn(const struct swarm_draw *d) {
     bool good = d->given == NULL || cli_write_bpmn(d->folder, d->given);
     if (good && d->draws_bpmn) {
         char *path = cli_text("%s/" SWARM_BPMN_FILE, d->folder);
-        good = cli_replace_unless_input(path, d->bpmn.ptr, d->bpmn.len);
+        good = sim_own_replace(path, d->bpmn.ptr, d->bpmn.len);
         free(path);
     }
     return good;

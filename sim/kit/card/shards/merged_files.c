@@ -2,13 +2,16 @@
 #include "sim/kit/card/shards/merge.h"
 
 #include "reports/text.h"
+#include "sim/kit/card/out_folder.h"
 #include "sim/kit/findings/confirmation.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
+#include "sim/os/own_files.h"
 #include "sim/scenario/move_copy.h"
 #include "sim/sweep/report_page.h"
 #include "sim/sweep/reporters.h"
 #include "sim/sweep/run_dir.h"
+#include "sim/sweep/run_dir_guard.h"
 
 #include <errno.h>
 #include <fnmatch.h>
@@ -16,8 +19,8 @@
 
 static bool write_into(const struct kit_command *command, const char *name, text_view bytes) {
     char *path = cli_text("%s/%s", command->folder, name);
-    bool is_written = cli_replace_file(path, bytes.ptr, bytes.len);
-    if (!is_written) {
+    bool is_written = sim_own_replace(path, bytes.ptr, bytes.len);
+    if (!is_written && errno != EEXIST) {
         fprintf(stderr, "waggle: cannot write %s: %s\n", path, strerror(errno));
     }
     free(path);
@@ -83,7 +86,8 @@ bool kit_merged_folder_make(struct kit_command *command, const struct cli_shards
     }
     snprintf(command->folder, sizeof command->folder, "%s", folder);
     free(folder);
-    bool good = write_into(command, KIT_SHARD_FILE, text_of("{\"merged\":true}\n"));
+    bool good = cli_out_folder_open(command->folder) && kit_claim_card(command) &&
+                write_into(command, KIT_SHARD_FILE, text_of("{\"merged\":true}\n"));
     for (uint32_t i = 0; good && i < shards->count; i++) {
         char *path = cli_text("%s/" KIT_SHARD_FILE, shards->dirs[i].path);
         sim_input_add(path);
@@ -148,7 +152,8 @@ bool kit_merged_folder_add(const struct kit_command *command, const char *shard,
     scenario->name = sim_must_copy(result->job.result.scenario);
     scenario->path = cli_text("%s/%s.yaml", command->folder, scenario->name);
     result->job.scenario = scenario;
-    bool good = copy_scenario(command, shard, scenario) && copy_run(command, shard, result);
+    bool good = cli_run_dir_claim_runs(command->folder, scenario->name) &&
+                copy_scenario(command, shard, scenario) && copy_run(command, shard, result);
     result->repeat = kit_command_repeat_line(command, &result->job);
     result->replay = result->verdict == WG_FAILED ? kit_replay_line(command, &result->job) : NULL;
     return good;

@@ -8,6 +8,7 @@
 #include "sim/kit/card/known_cases.h"
 #include "sim/kit/card/shards/stored_case.h"
 #include "sim/os/files.h"
+#include "sim/os/own_files.h"
 #include "sim/sweep/fingerprint.h"
 #include "waggle/base/hash.h"
 
@@ -63,7 +64,7 @@ static bool write_file(const struct kit_test *test) {
     char path[PATH_MAX];
     kit_command_path(test->command, KIT_SHARD_FILE, path);
     char *text = sim_must(json_dumps(test->shard, JSON_COMPACT));
-    bool is_written = cli_replace_unless_input(path, text, strlen(text));
+    bool is_written = sim_own_replace(path, text, strlen(text));
     if (!is_written) {
         fprintf(stderr, "waggle: cannot write %s: %s\n", path, strerror(errno));
     }

@@ -3,6 +3,7 @@
 #include "sim/kit/cases/baselines/history.h"
 
 #include "reports/audit/sorter.h"
+#include "sim/os/own_files.h"
 #include "sim/storage_checks/history_file.h"
 #include "sim/storage_checks/offered.h"
 #include "sim/kit/cases/cases.h"
@@ -89,7 +90,7 @@ static int copy_sorted(struct spool *spool, FILE *out, const char *path) {
 }
 
 static int write_sorted(struct spool *spool, const char *path) {
-    if (!sim_input_allows_writing(path)) {
+    if (!sim_input_allows_writing(path) || !sim_own_claim(path)) {
         return CLI_USAGE;
     }
     FILE *out = fflush(spool->lines) == 0 && !ferror(spool->lines) ? fopen(path, "we") : NULL;

@@ -31,6 +31,7 @@ enum kit_ending {
     KIT_ENDED_BY_BREACH,
     KIT_ENDED_BY_HANG,
     KIT_ENDED_BY_SETUP, /* see `problem` */
+    KIT_ENDED_BY_GUARD, /* of the user's databases; likewise */
     KIT_ENDED_WELL
 };
 
@@ -39,6 +40,7 @@ struct kit_worker {
     enum kit_task task;
     char path[PATH_MAX];
     uint64_t seed, most_inputs;
+    uint64_t skipped_inputs; /* of a replay; an earlier process has run them */
     atomic_bool must_stop;
 
     /* From its keeper. */
@@ -53,7 +55,7 @@ struct kit_worker {
     struct wg_outage outage;
     _Atomic enum kit_ending ending;
     atomic_bool is_mutating; /* it has run the corpus */
-    char problem[512];
+    char problem[PATH_MAX];
     atomic_uint_fast64_t calls, exports, inputs, inputs_with_failures;
     uint32_t call_kind; /* enum wg_plugin_call_kind of the latest call */
     uint32_t input_len;
@@ -65,6 +67,7 @@ struct kit_board {
     bool is_log_only, checks_leaks;
     uint32_t worker_count;
     char folder[PATH_MAX];
+    atomic_bool is_unguarded, misses_leaks; /* in some process, which the system is to blame for */
     atomic_uint queued, edges_reached;
     uint32_t edge_count;
     atomic_bool is_reached[KIT_MOST_EDGES];

@@ -11,77 +11,12 @@
 #include "sim/kit/target/target.h"
 
 #include <errno.h>
-#include <fnmatch.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 enum { FLUSH_MS = 5000, RECORDS_OF_SEED = 4, FIRST_RECORDS = 64, MOST_KINDS = 400 };
 enum { FULL_BATCH = 1100, MOST_SCANNED = 100000, LARGEST_RECORD = 64 << 10 };
-
-static bool is_input_name(const char *name) {
-    static const char *const others[] = {".*", "*.bpmn", "*.md", "*.txt"};
-    bool is_other = kit_is_scenario_file(name);
-    for (uint32_t i = 0; i < KIT_COUNT(others); i++) {
-        is_other |= fnmatch(others[i], name, 0) == 0;
-    }
-    return !is_other;
-}
-
-static bool visit_file(const char *path, bool (*visit)(void *, const char *, text_view),
-                       void *ctx) {
-    size_t len;
-    char *bytes = cli_file_bytes(path, &len);
-    bool continues = bytes == NULL || visit(ctx, path, (text_view){bytes, len});
-    free(bytes);
-    return continues;
-}
-
-bool kit_visit_inputs(const char *path, bool (*visit)(void *ctx, const char *path, text_view input),
-                      void *ctx) {
-    struct sim_listing files = sim_list_folder(path, SIM_BY_BYTES);
-    bool continues =
-        files.names != NULL || kit_is_scenario_file(path) || visit_file(path, visit, ctx);
-    for (size_t i = 0; files.names != NULL && i < files.count && continues; i++) {
-        char *file = cli_text("%s/%s", path, files.names[i]);
-        continues = !is_input_name(files.names[i]) || visit_file(file, visit, ctx);
-        free(file);
-    }
-    free(files.names);
-    return continues;
-}
-
-static bool check_input(void *target, const char *path, text_view input) {
-    struct kit_life life;
-    struct sim_stand_in record;
-    char why[KIT_LIFE_WHY_BYTES];
-    if (!kit_is_life(input)) {
-        return true;
-    }
-    if (!kit_life_parse(input, &life, why)) {
-        cli_usage_error("%s: %s", path, why);
-        return false;
-    }
-    for (uint32_t i = 0; i < life.count; i++) {
-        if (life.steps[i].verb != KIT_LIFE_RECORD) {
-            continue;
-        }
-        if (!kit_life_import(target, life.steps[i].json, &record, why)) {
-            cli_usage_error("%s: step %u is not a record: %s", path, i + 1, why);
-            return false;
-        }
-        free(record.memory);
-    }
-    return true;
-}
-
-bool kit_check_inputs(const struct kit_target *target, const char *path) {
-    if (access(path, R_OK) != 0) {
-        cli_usage_error("cannot read %s: %s", path, strerror(errno));
-        return false;
-    }
-    return kit_visit_inputs(path, check_input, (void *)(uintptr_t)target);
-}
 
 char *kit_store_life(const char *folder, const char *prefix, const struct kit_life *life) {
     struct text text = {0};

@@ -4,21 +4,22 @@
 
 #include "exporters/fuzz-hook/outage.h"
 #include "reports/findings/evidence.h"
+#include "sim/base/limit.h"
 #include "sim/base/memory.h"
 #include "sim/exporter_host/evidence/native_report.h"
 #include "sim/exporter_host/plugin_port.h"
 #include "sim/kit/fuzzer/libfuzzer/fields.h"
 #include "sim/kit/fuzzer/libfuzzer/records.h"
 #include "sim/os/files.h"
+#include "sim/os/full_disk.h"
 #include "sim/os/real_time.h"
 #include "sim/run/run.h"
 #include "sim/sweep/progress.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <sys/wait.h>
 
-#define FINDING_FILE "finding.life"
-#define REPORT_FILE "finding.txt"
 enum { CONFIRMATIONS = 3, SHOWN_VALUE = 40, SHOWN_FIELDS = 3 };
 
 /* What one process has shown. */
@@ -97,16 +98,12 @@ static struct wg_phrase signature_of(const struct ending *ending) {
  * has only been tried. */
 static bool recurs(struct kit_keepers *keepers, const struct kit_life *life, enum kit_task task,
                    struct ending *known) {
-    char path[PATH_MAX];
     struct text text = {0};
-    kit_command_path(keepers->command, "candidate.life", path);
     kit_life_write(life, &text);
-    cli_replace_file(path, text.ptr, text.len);
+    kit_keepers_assign_input(keepers, task, text_all(&text));
     text_free(&text);
-    kit_keepers_assign(keepers, 0, task, path, 0, 1);
     const struct kit_worker *failed =
         keepers->command->stopped == 0 ? kit_keepers_run(keepers, 1) : NULL;
-    remove(path);
     if (failed == NULL) {
         return false;
     }
@@ -284,50 +281,98 @@ static void confirm_and_shrink(struct kit_keepers *keepers, struct kit_life_find
         result->retries_alike += recurs(keepers, &finding->life, KIT_REPLAY, ending);
         result->retries += keepers->command->stopped == 0;
     }
-    if (finding->path != NULL) {
-        return;
+    finding->is_minimal = finding->path == NULL && result->retries == 1 &&
+                          result->retries_alike == 1 && shrink(keepers, finding, ending);
+}
+
+/* Returns the path. After a failure, the command has stopped. */
+static char *save(struct kit_command *command, const char *name, text_view bytes) {
+    char *path = cli_text("%s/%s", command->folder, name);
+    if (cli_replace_file(path, bytes.ptr, bytes.len)) {
+        return path;
     }
-    finding->is_minimal = result->retries == 1 && result->retries_alike == 1 &&
-                          shrink(keepers, finding, ending);
-    struct text text = {0};
-    kit_life_write(&finding->life, &text);
-    finding->path = cli_text("%s/" FINDING_FILE, keepers->command->folder);
-    cli_replace_file(finding->path, text.ptr, text.len);
-    text_free(&text);
+    char why[SIM_LIMIT_MESSAGE_BYTES];
+    bool is_full = errno == ENOSPC || errno == EDQUOT;
+    snprintf(why, sizeof why, "%s", strerror(errno));
+    if (is_full) {
+        sim_describe_full_disk(command->folder, why, sizeof why);
+    }
+    fprintf(stderr, "waggle: cannot write %s: %s\n", path, why);
+    command->stopped = CLI_INTERNAL;
+    free(path);
+    return NULL;
+}
+
+/* The input of a search may have taken hours to find, so it is printed if it cannot be saved. */
+static void save_files(struct kit_command *command, struct kit_life_finding *finding,
+                       const char *output) {
+    if (finding->path == NULL) {
+        struct text text = {0};
+        kit_life_write(&finding->life, &text);
+        finding->path = save(command, KIT_FINDING_FILE, text_all(&text));
+        if (finding->path == NULL) {
+            fprintf(stderr, "waggle: this is the input that failed:\n%s", text_terminate(&text));
+        }
+        text_free(&text);
+    }
+    const char *report = sim_native_report_in(output);
+    finding->log = save(command, KIT_FINDING_REPORT, text_of(report != NULL ? report : output));
+}
+
+static void take_input(const struct kit_target *target, const struct kit_worker *worker,
+                       struct kit_life_finding *finding) {
+    struct text converted = {0};
+    char why[KIT_LIFE_WHY_BYTES];
+    text_put(&finding->text, (text_view){worker->input, worker->input_len});
+    kit_life_read(target, text_all(&finding->text), &finding->life, &converted, why);
+    if (converted.len > 0) {
+        text_free(&finding->text);
+        finding->text = converted;
+    }
+    finding->path = worker->task != KIT_FUZZ ? sim_must_copy(worker->input_path) : NULL;
+}
+
+/* As in a scenario, the set-up is to blame. */
+static void set_objection(struct kit_command *command, const struct kit_worker *worker,
+                          struct kit_life_finding *finding, const struct ending *ending) {
+    if (worker->inputs > 0) {
+        take_input(&command->target, worker, finding);
+        save_files(command, finding, ending->output);
+    }
+    finding->job.status = SIM_RUN_BAD_INPUT;
+    finding->job.result.verdict = WG_ERROR;
+    finding->job.result.error =
+        cli_text("%s%s%s", worker->problem, finding->path != NULL ? ". The input is " : "",
+                 finding->path != NULL ? finding->path : "");
+    sim_secrets_mask_text(command->target.source->secrets, finding->job.result.error);
+}
+
+static void set_error(const struct kit_keepers *keepers, const struct kit_worker *worker,
+                      struct wg_run_result *result, const struct ending *ending) {
+    char *log = kit_keepers_log(keepers, worker);
+    result->verdict = WG_ERROR;
+    result->error = cli_text(
+        "the fuzzer could not run: %s; see %s",
+        ending->kind == KIT_ENDED_BY_SETUP ? ending->message.text : "its process has ended", log);
+    free(log);
 }
 
 void kit_examine_ending(struct kit_keepers *keepers, const struct kit_worker *worker,
                         struct kit_life_finding *ret_finding) {
     struct ending ending = ending_of(keepers, worker);
     struct wg_run_result *result = &ret_finding->job.result;
-    struct text converted = {0};
-    char why[KIT_LIFE_WHY_BYTES];
     *ret_finding = (struct kit_life_finding){.job.done = true};
     result->scenario = sim_must_copy("chaos");
-    if (!is_failure(ending.kind)) {
-        char *log = kit_keepers_log(keepers, worker);
-        result->verdict = WG_ERROR;
-        result->error = cli_text(
-            "the fuzzer could not run: %s; see %s",
-            ending.kind == KIT_ENDED_BY_SETUP ? ending.message.text : "its process has ended", log);
-        free(log);
-        ending_done(&ending);
-        return;
+    if (ending.kind == KIT_ENDED_BY_GUARD) {
+        set_objection(keepers->command, worker, ret_finding, &ending);
+    } else if (!is_failure(ending.kind)) {
+        set_error(keepers, worker, result, &ending);
+    } else {
+        take_input(&keepers->command->target, worker, ret_finding);
+        confirm_and_shrink(keepers, ret_finding, &ending);
+        save_files(keepers->command, ret_finding, ending.output);
+        set_violation(result, &ending);
     }
-    text_put(&ret_finding->text, (text_view){worker->input, worker->input_len});
-    kit_life_read(&keepers->command->target, text_all(&ret_finding->text), &ret_finding->life,
-                  &converted, why);
-    if (converted.len > 0) {
-        text_free(&ret_finding->text);
-        ret_finding->text = converted;
-    }
-    ret_finding->path = worker->task != KIT_FUZZ ? sim_must_copy(worker->input_path) : NULL;
-    confirm_and_shrink(keepers, ret_finding, &ending);
-    const char *report = sim_native_report_in(ending.output);
-    report = report != NULL ? report : ending.output;
-    ret_finding->log = cli_text("%s/" REPORT_FILE, keepers->command->folder);
-    cli_replace_file(ret_finding->log, report, strlen(report));
-    set_violation(result, &ending);
     ending_done(&ending);
 }
 

@@ -5,17 +5,20 @@
 
 #include "sim/kit/fuzzer/libfuzzer/keeper.h"
 
+#define KIT_FINDING_FILE "finding.life"
+#define KIT_FINDING_REPORT "finding.txt"
+
 struct kit_life_finding {
     struct cli_job job; /* has no scenario; its result is like that of a run that crashed */
     struct kit_life life;
     struct text text; /* that its steps borrow */
     char *lines[KIT_LIFE_STEPS]; /* likewise, of the records that shrinking has changed */
-    char *path;       /* of the file with that life */
-    char *log;        /* the path of the file with the report */
+    char *path;       /* of the file with that life; NULL if it could not be written */
+    char *log;        /* likewise, of the file with the report */
     bool is_minimal;
 };
 
-/* If Waggle or the set-up has failed, the job has ended in an error, and `path` is NULL. */
+/* If Waggle or the set-up has failed, the job has ended in an error. */
 void kit_examine_ending(struct kit_keepers *keepers, const struct kit_worker *worker,
                         struct kit_life_finding *ret_finding);
 void kit_life_finding_done(struct kit_life_finding *finding);

@@ -6,6 +6,7 @@
 #include "sim/kit/fuzzer/libfuzzer/cluster_plan.h"
 #include "sim/kit/fuzzer/libfuzzer/corpus.h"
 #include "sim/os/files.h"
+#include "sim/os/own_files.h"
 #include "sim/os/real_time.h"
 #include "sim/sweep/progress.h"
 
@@ -18,10 +19,35 @@
 enum { LIVES_OF_PLAN = 4 };
 enum { LEAST_OF_LOADING = 4 }; /* a round mutates so many times as long as its corpus took */
 
+static bool claim_log(struct kit_keepers *keepers, uint32_t worker, enum kit_task task) {
+    kit_keepers_assign(keepers, worker, task, "", 0, 0);
+    char *log = kit_keepers_log(keepers, &keepers->board->workers[worker]);
+    bool good = sim_own_claim(log);
+    free(log);
+    return good;
+}
+
+/* Before the search, so that no finding is lost to a file that is in its way. */
+static bool claim_files(struct kit_keepers *keepers) {
+    const struct kit_command *command = keepers->command;
+    bool searches = command->replay == NULL;
+    bool good = claim_log(keepers, 0, KIT_REPLAY) &&
+                kit_command_claim(command, KIT_FINDING_REPORT) &&
+                kit_command_claim(command, KIT_UNREACHED_FILE);
+    for (uint32_t i = 0; good && searches && i < keepers->board->worker_count; i++) {
+        good = claim_log(keepers, i, KIT_FUZZ);
+    }
+    return good && (!searches || (kit_command_claim(command, KIT_FINDING_FILE) &&
+                                  kit_command_claim(command, KIT_QUEUE_FOLDER)));
+}
+
 bool kit_guided_open(struct kit_guided *guided, struct kit_command *command) {
     char queue[PATH_MAX];
     kit_keepers_init(&guided->keepers, command);
     guided->told_ns = cli_monotonic_ns();
+    if (!claim_files(&guided->keepers)) {
+        return false;
+    }
     if (command->replay != NULL) {
         return true;
     }
@@ -115,13 +141,15 @@ bool kit_guided_fuzz(struct kit_guided *guided, int64_t ns, int64_t deadline_ns,
 
 bool kit_guided_replay(struct kit_guided *guided) {
     struct kit_keepers *keepers = &guided->keepers;
-    if (keepers->command->debugs_replay) { /* what happens in the debugger decides nothing */
+    /* What happens in the debugger decides nothing. */
+    if (keepers->command->debugs_replay && guided->inputs == 0) {
         kit_keepers_assign(keepers, 0, KIT_REPLAY, keepers->command->replay, 0, UINT64_MAX);
         keepers->debugs = true;
         kit_keepers_run(keepers, 1);
         keepers->debugs = false;
     }
     kit_keepers_assign(keepers, 0, KIT_TRY, keepers->command->replay, 0, UINT64_MAX);
+    keepers->board->workers[0].skipped_inputs = guided->inputs;
     return keepers->command->stopped == 0 && run_workers(guided, 1);
 }
 

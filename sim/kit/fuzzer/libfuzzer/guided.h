@@ -22,7 +22,7 @@ struct kit_guided {
 /* Seeds the corpus, except for --replay. false after a message. */
 bool kit_guided_open(struct kit_guided *guided, struct kit_command *command);
 /* These two return whether there is a `finding`. A round mutates inputs for `ns`, and ends earlier
- * at the deadline or after `most_inputs`. */
+ * at the deadline or after `most_inputs`. A replay continues after the inputs that have run. */
 bool kit_guided_fuzz(struct kit_guided *guided, int64_t ns, int64_t deadline_ns,
                      uint64_t most_inputs);
 bool kit_guided_replay(struct kit_guided *guided);

@@ -4,15 +4,19 @@
 
 #include "exporters/loader/private_copy.h"
 #include "exporters/process/sanitizer_setup.h"
+#include "reports/text.h"
 #include "sim/base/fatal.h"
 #include "sim/base/memory.h"
+#include "sim/exporter_host/sink_access/file_guard.h"
 #include "sim/kit/fuzzer/libfuzzer/sink_server.h"
 #include "sim/os/child_process.h"
 #include "sim/os/files.h"
+#include "sim/os/input_files.h"
 #include "sim/os/launcher.h"
 #include "sim/os/real_time.h"
 #include "sim/os/secrets/masked_pipe.h"
 #include "sim/run/sanitizer.h"
+#include "sim/sinks/file_faults/file_watch.h"
 #include "sim/sweep/preload.h"
 
 #include <errno.h>
@@ -51,6 +55,7 @@ static void set_sanitizer_options(enum kit_task task, bool debugs) {
     const char *stacks = needs_stacks ? "malloc_context_size=30:fast_unwind_on_malloc=0"
                                       : "malloc_context_size=4:fast_unwind_on_malloc=1";
     char *common = cli_text("%s:symbolize=%d:abort_on_error=%d", stacks, task != KIT_TRY, debugs);
+    wg_sanitizer_demand_leak_checks();
     cli_prepend_variable("ASAN_OPTIONS", "handle_abort=1:handle_sigill=1:"
                                          "detect_stack_use_after_return=1");
     cli_append_variable("ASAN_OPTIONS", common);
@@ -78,9 +83,9 @@ static void become_process(const struct kit_keepers *keepers, uint32_t index, in
     const char *plugin = keepers->command->target.exporter->path;
     char scenario[PATH_MAX], *self = sim_must(realpath("/proc/self/exe", NULL));
     preload_runtime(keepers->board);
-    /* LD_PRELOAD has no way to write a space or a colon. */
+    /* LD_PRELOAD has no way to write a space, a colon or a dollar sign. */
     cli_prepend_variable("LD_PRELOAD",
-                         strpbrk(plugin, " :") == NULL ? plugin : path_of_descriptor(plugin_file));
+                         strpbrk(plugin, " :$") == NULL ? plugin : path_of_descriptor(plugin_file));
     /* In a stack trace, a module that begins with /proc is taken for a copy of the plugin. */
     cli_prepend_variable("LD_PRELOAD", cli_text("/.%s", path_of_descriptor(keepers->hook_file)));
     setenv(WG_COPIES_VARIABLE, WG_COPIES_NONE, 1);
@@ -90,7 +95,8 @@ static void become_process(const struct kit_keepers *keepers, uint32_t index, in
     char *board = path_of_descriptor(keepers->board_file), *number = cli_text("%u", index);
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (keepers->debugs) {
-        char *wrapper = cli_text("set exec-wrapper env 'LD_PRELOAD=%s'", getenv("LD_PRELOAD"));
+        char *wrapper =
+            cli_text("set exec-wrapper env LD_PRELOAD=%s", wg_shell_word(getenv("LD_PRELOAD")));
         unsetenv("LD_PRELOAD");
         signal(SIGINT, SIG_DFL);
         execlp("gdb", "gdb", "-q", "-ex", wrapper, "-ex", "set breakpoint pending on", "-ex",
@@ -111,6 +117,8 @@ struct keeper {
     struct kit_worker *worker;
     struct kit_sink_server *server;
     struct sim_masked_pipe *output;
+    struct sim_file_watch files;
+    char *objection; /* of the guard */
     int log, resets;
     pid_t child;
     uint64_t seen_calls;
@@ -166,12 +174,44 @@ static void answer_reset(struct keeper *k) {
     send(k->resets, &byte, 1, MSG_NOSIGNAL);
 }
 
+static bool protects(void *keeper, const struct sim_file_access *access) {
+    struct keeper *k = keeper;
+    char *objection = sim_file_guard_objection(k->keepers->command->target.exporter->id,
+                                               k->files.folder, access);
+    if (objection == NULL) {
+        return false;
+    }
+    free(k->objection);
+    k->objection = objection;
+    if (!k->keepers->debugs) {
+        kill(k->child, SIGKILL);
+    }
+    return true;
+}
+
+static pid_t fork_guarded(struct keeper *k) {
+    k->files = (struct sim_file_watch){.fd = -1, .protects = protects, .ctx = k};
+    if (!k->keepers->command->target.exporter->sink.guards_files) {
+        return fork();
+    }
+    k->files.folder = sim_output_path(k->worker->folder);
+    pid_t pid = sim_file_watch_fork(&k->files);
+    if (pid > 0 && k->files.fd < 0) {
+        k->keepers->board->is_unguarded = true;
+    }
+    return pid;
+}
+
 static void watch(struct keeper *k) {
     struct rusage usage = {0};
     for (bool has_ended = false; !has_ended;) {
         struct pollfd ready[] = {{k->resets, POLLIN, 0},
+                                 {k->files.fd, POLLIN, 0},
                                  {kit_sink_server_descriptor(k->server), POLLIN, 0}};
-        poll(ready, 2, TICK_MS);
+        poll(ready, KIT_COUNT(ready), TICK_MS);
+        if ((ready[1].revents & POLLIN) != 0) {
+            sim_file_watch_serve(&k->files);
+        }
         kit_sink_server_serve(k->server);
         if (ready[0].revents != 0) {
             answer_reset(k);
@@ -200,7 +240,7 @@ static void start_and_watch(struct keeper *k, uint32_t index) {
     k->resets = ends[0];
     k->worker->reset_socket = ends[1];
     k->output = sim_masked_pipe_new(target->source->secrets, k->log);
-    if ((k->child = fork()) == 0) {
+    if ((k->child = fork_guarded(k)) == 0) {
         if (!k->keepers->debugs) {
             dup2(sim_masked_pipe_input(k->output, k->log), STDERR_FILENO);
             dup2(STDERR_FILENO, STDOUT_FILENO);
@@ -210,6 +250,10 @@ static void start_and_watch(struct keeper *k, uint32_t index) {
     k->progress_ns = cli_monotonic_ns();
     if (k->child > 0) {
         watch(k);
+    }
+    if (k->objection != NULL) {
+        snprintf(k->worker->problem, sizeof k->worker->problem, "%s", k->objection);
+        k->worker->ending = KIT_ENDED_BY_GUARD;
     }
     sim_masked_pipe_free(k->output);
 }
@@ -247,7 +291,8 @@ void kit_keepers_init(struct kit_keepers *keepers, struct kit_command *command) 
                                     .board_bytes = sizeof(struct kit_board) +
                                                    count * sizeof(struct kit_worker),
                                     .board_file = memfd_create("waggle-fuzz-board", MFD_CLOEXEC),
-                                    .hook_file = memfd_create("waggle-fuzz-hook", MFD_CLOEXEC)};
+                                    .hook_file = memfd_create("waggle-fuzz-hook", MFD_CLOEXEC),
+                                    .input_file = memfd_create("waggle-fuzz-input", MFD_CLOEXEC)};
     if (ftruncate(keepers->board_file, (off_t)keepers->board_bytes) != 0 ||
         write(keepers->hook_file, kit_fuzz_library, kit_fuzz_library_size) < 0) {
         sim_out_of_memory();
@@ -266,6 +311,7 @@ void kit_keepers_done(struct kit_keepers *keepers) {
     munmap(keepers->board, keepers->board_bytes);
     close(keepers->board_file);
     close(keepers->hook_file);
+    close(keepers->input_file);
 }
 
 void kit_keepers_assign(const struct kit_keepers *keepers, uint32_t worker, enum kit_task task,
@@ -276,9 +322,20 @@ void kit_keepers_assign(const struct kit_keepers *keepers, uint32_t worker, enum
     w->seed = seed;
     w->most_inputs = most_inputs;
     w->must_stop = w->is_mutating = false;
+    w->skipped_inputs = 0;
     w->exports = w->inputs = w->inputs_with_failures = 0;
     w->ending = KIT_ENDED_OUTSIDE;
     w->problem[0] = w->input_path[0] = '\0';
+}
+
+void kit_keepers_assign_input(const struct kit_keepers *keepers, enum kit_task task,
+                              text_view input) {
+    if (ftruncate(keepers->input_file, 0) != 0 ||
+        pwrite(keepers->input_file, input.ptr, input.len, 0) != (ssize_t)input.len) {
+        sim_out_of_memory();
+    }
+    struct wg_phrase path = wg_phrase("/proc/%d/fd/%d", (int)getpid(), keepers->input_file);
+    kit_keepers_assign(keepers, 0, task, path.text, 0, 1);
 }
 
 char *kit_keepers_log(const struct kit_keepers *keepers, const struct kit_worker *worker) {

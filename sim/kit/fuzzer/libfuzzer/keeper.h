@@ -13,7 +13,7 @@ struct kit_keepers {
     struct kit_command *command;
     struct kit_board *board;
     size_t board_bytes;
-    int board_file, hook_file;
+    int board_file, hook_file, input_file;
     bool debugs;    /* the plugin's process runs in gdb */
     int64_t cpu_ns; /* of all keepers and their processes so far */
     /* Called many times a second while workers run. May be NULL. */
@@ -27,6 +27,9 @@ void kit_keepers_done(struct kit_keepers *keepers);
 /* Gives a worker its task, and clears what it has reported. */
 void kit_keepers_assign(const struct kit_keepers *keepers, uint32_t worker, enum kit_task task,
                         const char *path, uint64_t seed, uint64_t most_inputs);
+/* Gives the first worker one input. It is kept in memory, so a full disk cannot change it. */
+void kit_keepers_assign_input(const struct kit_keepers *keepers, enum kit_task task,
+                              text_view input);
 /* Runs the first `count` workers until all have ended. Returns the first that has not ended well,
  * or NULL. After a signal, the command has stopped and the result is NULL. */
 struct kit_worker *kit_keepers_run(struct kit_keepers *keepers, uint32_t count);

@@ -108,6 +108,7 @@ static void check_memory(struct kit_leak_watch *watch, struct usage before) {
         before = after;
     }
     watch->can_search = watch->can_search || cli_can_find_leaks();
+    watch->is_blind = !watch->can_search;
     if (watch->can_search && sim_sanitizer_find_leaks() != 0) {
         kit_worker_end(watch->worker, KIT_ENDED_BY_LEAK, "memory is still allocated after destroy");
     }
@@ -117,6 +118,7 @@ static void check_memory(struct kit_leak_watch *watch, struct usage before) {
 void kit_play_watched(struct kit_leak_watch *watch) {
     bool has_sanitizer = sim_sanitizer_is_loaded();
     struct usage before = measure();
+    watch->is_blind |= !has_sanitizer;
     if (has_sanitizer) { /* the first time on a path includes what libraries set up */
         kit_ignore_allocations();
     }

@@ -9,6 +9,7 @@ struct kit_leak_watch {
     struct kit_worker *worker;
     void (*play)(void *ctx); /* the current life, on an empty sink */
     void *ctx;
+    bool is_blind; /* LeakSanitizer was needed, but does not work here */
     /* Private. A heap that grows without a leak is checked less and less often. */
     uint32_t false_leads, skipped;
     bool can_search; /* LeakSanitizer is known to work here */

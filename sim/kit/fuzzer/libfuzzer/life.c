@@ -5,6 +5,8 @@
 
 #include <stdio.h>
 
+#define FORMAT "waggle-life" /* the first word of the header */
+
 static const char *const verbs[KIT_LIFE_VERBS] = {"record", "repeat",  "wait",
                                                   "fail",   "restart", "rewind"};
 static const char *const failures[WG_OUTAGE_KINDS] = {"down", "error",  "busy",   "full",
@@ -73,21 +75,48 @@ static const char *parse_step(text_view rest, struct kit_life_step *step) {
     }
 }
 
+static bool is_comment_or_blank(text_view line) { return line.len == 0 || line.ptr[0] == '#'; }
+
+/* The first line that is no comment. An editor may have added a byte order mark. */
+static text_view take_header(text_view *rest, uint32_t *ret_number) {
+    static const char mark[] = "\xEF\xBB\xBF";
+    if (rest->len >= strlen(mark) && memcmp(rest->ptr, mark, strlen(mark)) == 0) {
+        *rest = (text_view){rest->ptr + strlen(mark), rest->len - strlen(mark)};
+    }
+    text_view line = take_line(rest);
+    for (*ret_number = 1; is_comment_or_blank(line) && rest->len > 0; ++*ret_number) {
+        line = take_line(rest);
+    }
+    return line;
+}
+
 bool kit_is_life(text_view text) {
-    return text_is(text_cut(&text, ' '), "waggle-life");
+    uint32_t number;
+    text_view header = take_header(&text, &number);
+    return text_is(text_cut(&header, ' '), FORMAT);
+}
+
+bool kit_resembles_life(text_view text) {
+    bool has_step = false;
+    struct kit_life_step step;
+    for (text_view rest = text; !has_step && rest.len > 0;) {
+        has_step = parse_step(take_line(&rest), &step) == NULL;
+    }
+    return has_step || (text.len > 0 && memmem(text.ptr, text.len, FORMAT, strlen(FORMAT)) != NULL);
 }
 
 bool kit_life_parse(text_view text, struct kit_life *ret_life,
                     char why[static KIT_LIFE_WHY_BYTES]) {
-    const char *expected = text.len > KIT_LIFE_BYTES ? "a file of at most 512 KiB"
-                           : !text_is(take_line(&text), KIT_LIFE_HEADER) ? "`" KIT_LIFE_HEADER "`"
-                                                                         : NULL;
     uint32_t number = 1;
+    const char *expected = text.len > KIT_LIFE_BYTES ? "a file of at most 512 KiB"
+                           : !text_is(take_header(&text, &number), KIT_LIFE_HEADER)
+                               ? "`" KIT_LIFE_HEADER "`"
+                               : NULL;
     ret_life->count = 0;
     while (expected == NULL && text.len > 0) {
         text_view line = take_line(&text);
         number++;
-        if (line.len > 0 && line.ptr[0] != '#') {
+        if (!is_comment_or_blank(line)) {
             expected = ret_life->count == KIT_LIFE_STEPS
                            ? "at most 256 steps"
                            : parse_step(line, &ret_life->steps[ret_life->count]);

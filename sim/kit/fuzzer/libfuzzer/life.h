@@ -34,6 +34,8 @@ struct kit_life {
 
 /* Whether it is in this format, and not an input of version 0.7. */
 bool kit_is_life(text_view text);
+/* Whether it has the header anywhere, or a valid step, as the bytes of 0.7 do not. */
+bool kit_resembles_life(text_view text);
 /* Does not look into the JSON of records. false: `why` has the line and the cause. */
 bool kit_life_parse(text_view text, struct kit_life *ret_life, char why[static KIT_LIFE_WHY_BYTES]);
 void kit_life_write(const struct kit_life *life, struct text *out);

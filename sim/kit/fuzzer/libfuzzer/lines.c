@@ -8,6 +8,7 @@
 #include "sim/kit/target/command.h"
 
 #include <jansson.h>
+#include <errno.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
@@ -107,7 +108,9 @@ struct kit_lines kit_count_lines(const struct kit_board *board, const char *plug
         text_format(&unreached, json_is_true(is_reached) ? "%.0s" : "%s\n", line);
     }
     char *path = cli_text("%s/" KIT_UNREACHED_FILE, board->folder);
-    cli_replace_file(path, text_terminate(&unreached), unreached.len);
+    if (!cli_replace_file(path, text_terminate(&unreached), unreached.len)) {
+        fprintf(stderr, "waggle: cannot write %s: %s\n", path, strerror(errno));
+    }
     free(path);
     free(is_report);
     text_free(&unreached);

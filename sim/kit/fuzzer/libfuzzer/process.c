@@ -3,7 +3,7 @@
  * the hook and the plugin are preloaded, and only the plugin is instrumented. */
 #include "exporters/process/crash_report.h"
 #include "sim/base/memory.h"
-#include "sim/kit/fuzzer/libfuzzer/corpus.h"
+#include "sim/kit/fuzzer/libfuzzer/inputs.h"
 #include "sim/kit/fuzzer/libfuzzer/leaks.h"
 #include "sim/kit/fuzzer/libfuzzer/mutator.h"
 #include "sim/kit/fuzzer/libfuzzer/player.h"
@@ -128,6 +128,7 @@ static int run_input(const uint8_t *bytes, size_t len) {
     worker->ending = KIT_ENDED_IN_INPUT;
     if (fuzzer.board->checks_leaks) {
         kit_play_watched(&fuzzer.leaks);
+        fuzzer.board->misses_leaks = fuzzer.board->misses_leaks || fuzzer.leaks.is_blind;
     } else {
         play(NULL);
     }
@@ -166,6 +167,10 @@ static bool learn(void *ctx, const char *path, text_view input) {
 
 static bool replay(void *ctx, const char *path, text_view input) {
     (void)ctx;
+    if (fuzzer.worker->skipped_inputs > 0) {
+        fuzzer.worker->skipped_inputs--;
+        return true;
+    }
     snprintf(fuzzer.worker->input_path, sizeof fuzzer.worker->input_path, "%s", path);
     return run_input((const uint8_t *)input.ptr, input.len) == 0;
 }
@@ -202,7 +207,6 @@ static void connect_hook(void) {
         hook->edge_count < KIT_MOST_EDGES ? (uint32_t)hook->edge_count : KIT_MOST_EDGES;
     hook->outage = &worker->outage;
     hook->folder = worker->folder;
-    hook->guards_databases = fuzzer.target.exporter->sink.guards_files;
     hook->server_port = worker->server_port;
     hook->proxy_port = worker->proxy_port;
     for (size_t i = 0; hook->edges != NULL && i < count; i++) {
@@ -248,8 +252,8 @@ int cli_libfuzzer_main(const struct cli *cli, int argc, char **argv) {
     connect_hook();
     if (worker->task == KIT_FUZZ) {
         fuzz();
-    } else {
-        kit_visit_inputs(worker->path, replay, NULL);
+    } else if (!kit_visit_inputs(worker->path, replay, NULL)) {
+        kit_worker_end(worker, KIT_ENDED_BY_SETUP, "an input cannot be read");
     }
     await_any_report();
     kit_worker_end(worker, KIT_ENDED_WELL, "");

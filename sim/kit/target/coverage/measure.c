@@ -7,6 +7,7 @@
 #include "sim/base/exit_codes.h"
 #include "sim/os/child_process.h"
 #include "sim/os/files.h"
+#include "sim/os/own_files.h"
 #include "sim/sweep/progress.h"
 
 #include <errno.h>
@@ -233,7 +234,7 @@ static void publish(const struct kit_coverage *coverage, const char *name, const
     size_t len;
     struct path path = inside(folder, name);
     char *bytes = read_recorded(coverage, name, &len);
-    if (bytes != NULL && !cli_replace_unless_input(path.text, bytes, len)) {
+    if (bytes != NULL && !sim_own_replace(path.text, bytes, len)) {
         fprintf(stderr, "waggle: cannot write %s: %s\n", path.text, strerror(errno));
     }
     free(bytes);

@@ -7,15 +7,22 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 
 #define MOMENTS_NAMED 3u
 #define TENTH_NS 100000000
+
+static const struct {
+    const char *key, *words;
+} timers[WG_TIMERS] = {{"before_backup_ns", "before the next backup"},
+                       {"after_burst_ns", "after a burst"},
+                       {"after_distribution_ns", "after a position distribution"}};
 
 void wg_moment_add(struct wg_run_result *run, const char *name, int64_t at_ns, int64_t earliest_ns,
                    int64_t latest_ns) {
     run->moments = sim_must_realloc(run->moments, (run->moment_count + 1) * sizeof *run->moments);
     run->moments[run->moment_count++] =
-        (struct wg_moment){sim_must_copy(name), at_ns, earliest_ns, latest_ns};
+        (struct wg_moment){sim_must_copy(name), at_ns, earliest_ns, latest_ns, {0}};
 }
 
 void wg_moments_free(struct wg_run_result *run) {
@@ -34,6 +41,12 @@ json_t *wg_moments_to_json(const struct wg_run_result *run) {
                                         "at_ns", (json_int_t)moment->at_ns, "earliest_ns",
                                         (json_int_t)moment->earliest_ns, "latest_ns",
                                         (json_int_t)moment->latest_ns));
+        for (uint32_t k = 0; k < WG_TIMERS; k++) {
+            if (moment->distance_ns[k] > 0) {
+                json_object_set_new(json_array_get(list, i), timers[k].key,
+                                    json_integer(moment->distance_ns[k]));
+            }
+        }
     }
     return list;
 }
@@ -44,6 +57,9 @@ void wg_moments_from_json(const json_t *list, struct wg_run_result *run) {
         wg_moment_add(run, wg_text_field(entry, "name"), (int64_t)wg_count_field(entry, "at_ns"),
                       (int64_t)wg_count_field(entry, "earliest_ns"),
                       (int64_t)wg_count_field(entry, "latest_ns"));
+        for (uint32_t k = 0; k < WG_TIMERS; k++) {
+            run->moments[i].distance_ns[k] = (int64_t)wg_count_field(entry, timers[k].key);
+        }
     }
 }
 
@@ -82,4 +98,24 @@ struct wg_phrase wg_moments_phrase(const struct wg_run_result *run) {
 
 struct wg_phrase wg_moment_ranges_phrase(const struct wg_run_result *run) {
     return list_of(run, true);
+}
+
+struct wg_phrase wg_relative_moment(const struct wg_run_result *run, const char *figure) {
+    const int64_t *distances = run->moments->distance_ns;
+    bool is_discarded = strncmp(figure, "discarded", strlen("discarded")) == 0;
+    bool is_repeated = strcmp(figure, "storedTwice") == 0 || strcmp(figure, "deliveredAgain") == 0;
+    enum wg_timer timer = is_discarded                                    ? WG_TIMER_BACKUP
+                          : is_repeated && distances[WG_TIMER_BURST] == 0 ? WG_TIMER_DISTRIBUTION
+                                                                          : WG_TIMER_BURST;
+    return distances[timer] > 0
+               ? wg_phrase("%s %s", wg_span(distances[timer]).text, timers[timer].words)
+               : (struct wg_phrase){""};
+}
+
+struct wg_phrase wg_worst_moments_phrase(const struct wg_run_result *run, const char *figure) {
+    struct wg_phrase text = wg_moments_phrase(run), relative = wg_relative_moment(run, figure);
+    if (relative.text[0] != '\0') {
+        wg_phrase_add(&text, " (%s%s)", run->moment_count > 1 ? "the first " : "", relative.text);
+    }
+    return text;
 }

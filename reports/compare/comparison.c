@@ -7,6 +7,7 @@
 #include "reports/verdict/run_notices.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
+#include "reports/figures/shown_figures.h"
 
 #include <jansson.h>
 #include <math.h>
@@ -113,7 +114,8 @@ static double weight_of(const struct wg_figure_change *change) {
     if (series->has_limit) { /* then no change is slight */
         shift = (struct wg_shift){.amount = INFINITY, .size = 0.5 + shift.size / 2};
     }
-    return change->kind == WG_CHANGE_NONE ? -1 : wg_shift_importance(series, &shift);
+    double weight = change->kind == WG_CHANGE_NONE ? -1 : wg_shift_importance(series, &shift);
+    return weight + 1000.0 * wg_shown_rank(series->name);
 }
 
 static bool is_more_important(const void *a, const void *b) {

@@ -6,6 +6,7 @@
 #include "reports/result_json.h"
 #include "reports/verdict/verdict.h"
 #include "sim/base/text.h"
+#include "reports/figures/shown_figures.h"
 
 #define BRIEF_ROWS 13u    /* of the table */
 #define BRIEF_SECTION 4u  /* settings, verdicts, or notes of one kind */
@@ -21,6 +22,8 @@ struct table {
     uint32_t settings, verdicts, figures, worse, unconfirmed; /* including hidden ones */
     uint32_t rows, hidden;
     const struct wg_figure_change *main; /* the first that got worse, unless the first has a gate */
+    const struct wg_figure_change *gain; /* the first that got better, or NULL */
+    struct wg_phrase shown;              /* the figures of --show, for the headline */
 };
 
 static uint32_t section_size(const struct table *table) {
@@ -87,13 +90,17 @@ static void add_verdicts(struct table *table, const struct wg_scenario_pair *pai
 static void add_figure(struct table *table, const struct wg_figure_change *change) {
     const struct wg_series *series = change->series;
     int worsening = wg_figure_change_direction(change);
-    bool fits = table->is_brief ? table->rows < BRIEF_ROWS : table->figures < LONG_SECTION;
+    bool is_first = (worsening < 0 && table->gain == NULL) ||
+                    (worsening > 0 && table->worse == 0) || wg_shown_rank(series->name) > 0;
+    bool fits =
+        table->is_brief ? is_first || table->rows < BRIEF_ROWS : table->figures < LONG_SECTION;
     if (change->kind == WG_CHANGE_NONE && !change->fails_gate) { /* only shown as undecided */
         worsening = 0;
     } else if (table->figures++ == 0 || (worsening > 0 && table->worse == 0 &&
                                          !table->main->has_gate)) {
         table->main = change;
     }
+    table->gain = table->gain == NULL && worsening < 0 ? change : table->gain;
     table->worse += worsening > 0;
     table->has_undecided_figure |= change->is_undecided;
     table->unconfirmed += change->kind == WG_CHANGE_UNCONFIRMED && !change->fails_gate &&
@@ -101,7 +108,10 @@ static void add_figure(struct table *table, const struct wg_figure_change *chang
     if (begin_row(table, fits, change->pair, series->label.text)) {
         wg_grid_add_sample(&table->grid, series, &series->samples[0]);
         wg_grid_add_sample(&table->grid, series, &series->samples[1]);
-        wg_grid_add(&table->grid, wg_figure_change_phrase(change).text, "",
+        bool is_steady =
+            change->kind == WG_CHANGE_NONE && !change->fails_gate && !change->is_undecided;
+        wg_grid_add(&table->grid,
+                    is_steady ? "no clear change" : wg_figure_change_phrase(change).text, "",
                     worsening > 0                                     ? WG_TONE_BAD
                     : worsening < 0 && !wg_pair_has_gap(change->pair) ? WG_TONE_GOOD
                                                                       : WG_TONE_PLAIN);
@@ -120,18 +130,35 @@ static struct wg_phrase describe_worst_seeds(const struct wg_series *series,
                      series->samples[1].has_moments ? "at the worst moment" : "in the worst seed");
 }
 
-static struct wg_phrase describe_changes(const struct table *table) {
-    const struct wg_series *series = table->main->series;
+/* Ends with "; " unless it is empty. */
+static struct wg_phrase describe_change(const struct wg_figure_change *change) {
+    const struct wg_series *series = change->series;
     struct wg_phrase before = wg_median_phrase(series, &series->samples[0]);
     struct wg_phrase after = wg_median_phrase(series, &series->samples[1]), text = {""};
-    const struct wg_regression *found = &table->main->regression;
-    if (wg_is_change_of_some_seeds(table->main)) {
+    const struct wg_regression *found = &change->regression;
+    if (wg_is_change_of_some_seeds(change)) {
         text = describe_worst_seeds(series, found);
-    } else if (wg_is_change_of_unknown_runs(table->main)) {
+    } else if (wg_is_change_of_unknown_runs(change)) {
         text = wg_phrase("%s is unknown in %s; ", series->label.text,
                          wg_counted(series->samples[1].unknown, "run").text);
     } else if (strcmp(before.text, after.text) != 0) {
         text = wg_phrase("%s went from %s to %s; ", series->label.text, before.text, after.text);
+    }
+    return text;
+}
+
+static bool needs_clause(const struct wg_figure_change *change) {
+    return change != NULL && wg_shown_rank(change->series->name) == 0;
+}
+
+/* The figures of --show, the largest cost and the largest gain. */
+static struct wg_phrase describe_changes(const struct table *table) {
+    struct wg_phrase text = table->shown;
+    if (needs_clause(table->main)) {
+        wg_phrase_add(&text, "%s", describe_change(table->main).text);
+    }
+    if (needs_clause(table->gain) && table->gain != table->main && !table->has_gap) {
+        wg_phrase_add(&text, "%s", describe_change(table->gain).text);
     }
     wg_phrase_add(&text, "%s %s", wg_counted(table->figures, "figure").text,
                   table->unconfirmed == table->figures ? "may have changed" : "changed");
@@ -276,6 +303,20 @@ static bool concerns_gate(const struct wg_figure_change *change) {
     return change->fails_gate || change->is_undecided;
 }
 
+/* Also those that have not changed. */
+static void add_shown_figures(struct table *table) {
+    const struct wg_comparison *comparison = table->comparison;
+    for (uint32_t i = 0; i < comparison->figure_count; i++) {
+        const struct wg_figure_change *change = &comparison->figures[i];
+        if (wg_shown_rank(change->series->name) > 0) {
+            add_figure(table, change);
+            if (change->kind != WG_CHANGE_NONE && comparison->pair_count == 1) {
+                wg_phrase_add(&table->shown, "%s", describe_change(change).text);
+            }
+        }
+    }
+}
+
 struct wg_grid wg_comparison_grid(const struct wg_comparison *comparison, bool is_brief) {
     struct table table = {
         .comparison = comparison, .grid = {.columns = 4, .key_columns = 3}, .is_brief = is_brief};
@@ -287,13 +328,14 @@ struct wg_grid wg_comparison_grid(const struct wg_comparison *comparison, bool i
     for (uint32_t i = 0; i < comparison->pair_count; i++) {
         add_verdicts(&table, &comparison->pairs[i]);
     }
+    add_shown_figures(&table);
     for (uint32_t i = 0; i < comparison->figure_count; i++) {
-        if (concerns_gate(&comparison->figures[i])) {
+        if (needs_clause(&comparison->figures[i]) && concerns_gate(&comparison->figures[i])) {
             add_figure(&table, &comparison->figures[i]);
         }
     }
     for (uint32_t i = 0; i < comparison->figure_count; i++) {
-        if (!concerns_gate(&comparison->figures[i]) &&
+        if (needs_clause(&comparison->figures[i]) && !concerns_gate(&comparison->figures[i]) &&
             comparison->figures[i].kind != WG_CHANGE_NONE) {
             add_figure(&table, &comparison->figures[i]);
         }

@@ -14,7 +14,7 @@
 #include <string.h>
 
 #define EXPORTERS_MAX 64u
-#define SLIGHT_CHANGE 0.1
+#define CLASS_WEIGHT 100.0 /* more than the cost of any figure */
 
 /* For all other figures, higher is worse. */
 static const struct {
@@ -75,6 +75,25 @@ bool wg_group_has_exporter(const struct wg_report *group, const char *id) {
         found = has_exporter(&group->runs[i], id);
     }
     return found;
+}
+
+/* So that going from 0 to a trifle is no large change. */
+static double trifle_of(enum wg_unit unit) {
+    return unit == WG_UNIT_NS      ? 1e9
+           : unit == WG_UNIT_BYTES ? 1 << 20
+           : unit == WG_UNIT_COUNT ? 10
+                                   : 1e4;
+}
+
+double wg_shift_importance(const struct wg_series *series, const struct wg_shift *shift) {
+    static const double classes[] = {0.1, 1 / 3.0, 0.75};
+    double larger = shift->size > 0 ? fabs(shift->amount) / shift->size : 0;
+    double size = shift->size * (1 - trifle_of(series->unit) / (larger + trifle_of(series->unit)));
+    uint32_t class = wg_figure_is_loss(series->name) ? 4 : 0;
+    for (size_t i = 0; class < 4 && i < sizeof classes / sizeof *classes; i++) {
+        class += size >= classes[i];
+    }
+    return class == 0 ? size : class * CLASS_WEIGHT + wg_figure_cost(series->name) + size;
 }
 
 const char *wg_series_exporter_in(const struct wg_series *series, const struct wg_run_result *run) {
@@ -290,17 +309,6 @@ struct wg_shift wg_shift_of(const struct wg_sample *from, const struct wg_sample
     shift.least_p = fmin(1, tests * wg_least_p(from->count, to->count));
     shift.is_consistent = pairs > 0 && (rises == pairs || falls == pairs);
     return shift;
-}
-
-static bool is_slight_amount(enum wg_unit unit, double amount) {
-    return fabs(amount) < (unit == WG_UNIT_NS ? 1e8 : unit == WG_UNIT_BYTES ? 1 << 20 : 0);
-}
-
-double wg_shift_importance(const struct wg_series *series, const struct wg_shift *shift) {
-    bool is_slight = shift->size < SLIGHT_CHANGE || is_slight_amount(series->unit, shift->amount);
-    return is_slight && !wg_figure_is_loss(series->name)
-               ? shift->size
-               : 1 + 2.0 * wg_figure_cost(series->name) + shift->size;
 }
 
 /* --- output ----------------------------------------------------------------------------------- */

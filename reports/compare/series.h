@@ -68,7 +68,8 @@ struct wg_series_set wg_series_with(const struct wg_report *groups, uint32_t gro
                                     struct wg_renaming renaming);
 void wg_series_done(struct wg_series_set *set);
 struct wg_shift wg_shift_of(const struct wg_sample *from, const struct wg_sample *to);
-/* Orders changes: by what the figure costs an operator, then by size. Slight changes come last. */
+/* Orders changes, with values below 500: lost data first, then by size. Among changes of a similar
+ * size, the figure that costs an operator most comes first. */
 double wg_shift_importance(const struct wg_series *series, const struct wg_shift *shift);
 
 /* The ID that its exporter has in this run. */

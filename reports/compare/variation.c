@@ -12,12 +12,15 @@
 #include "reports/verdict/verdict.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
+#include "reports/figures/shown_figures.h"
 
 #include <math.h>
 #include <stdlib.h>
+#include <string.h>
 
 #define LEAST_CHANGE 0.05
-#define LIMIT_WEIGHT 1000.0
+#define LIMIT_WEIGHT 10000.0
+#define SHOWN_WEIGHT (2 * LIMIT_WEIGHT) /* for each rank */
 #define REPEAT_WEIGHT 0.01 /* of a figure that only repeats an earlier column */
 
 static json_t *plan_of(const struct wg_report *report) {
@@ -62,6 +65,18 @@ static double importance_of_change(const struct wg_series *series, uint32_t rows
                                                   : 0;
 }
 
+struct wg_extremes wg_extremes_of(const struct wg_series *series, uint32_t rows) {
+    const struct wg_sample *all = series->samples;
+    double sign = series->worse < 0 ? -1 : 1;
+    struct wg_extremes ends = {.are_known = true};
+    for (uint32_t row = 0; row < rows; row++) {
+        ends.are_known &= all[row].count > 0;
+        ends.best = sign * all[row].mean < sign * all[ends.best].mean ? row : ends.best;
+        ends.worst = sign * all[row].mean > sign * all[ends.worst].mean ? row : ends.worst;
+    }
+    return ends;
+}
+
 static bool is_heavier(const void *a, const void *b) {
     return ((const struct wg_column *)a)->weight > ((const struct wg_column *)b)->weight;
 }
@@ -75,7 +90,36 @@ static bool has_same_values(const struct wg_series *a, const struct wg_series *b
 }
 
 static double weight_of(const struct wg_series *series, uint32_t rows) {
-    return importance_of_change(series, rows) + (series->has_limit ? LIMIT_WEIGHT : 0);
+    return importance_of_change(series, rows) + (series->has_limit ? LIMIT_WEIGHT : 0) +
+           wg_shown_rank(series->name) * SHOWN_WEIGHT;
+}
+
+/* Whether the figure is better in the row that is worst for `lead` than in its best row. */
+static bool is_opposed(const struct wg_series *series, const struct wg_series *lead,
+                       uint32_t rows) {
+    struct wg_extremes ends = wg_extremes_of(lead, rows);
+    const struct wg_sample *best = &series->samples[ends.best],
+                           *worst = &series->samples[ends.worst];
+    return lead->worse != 0 && best->count > 0 && worst->count > 0 &&
+           series->worse * (best->mean - worst->mean) > 0 &&
+           wg_shift_of(worst, best).size >= LEAST_CHANGE;
+}
+
+/* The largest change against the first column moves beside those that must be shown. */
+static void find_trade_off(struct wg_variation *variation) {
+    struct wg_column *columns = variation->columns;
+    uint32_t front = variation->fixed_count > 0 ? variation->fixed_count : 1;
+    for (uint32_t i = 1; i < variation->column_count && variation->trade_off == NULL; i++) {
+        struct wg_column found = columns[i];
+        if (found.weight < 1 || !is_opposed(found.series, columns->series, variation->row_count)) {
+            continue;
+        }
+        variation->trade_off = found.series;
+        if (i > front) {
+            memmove(&columns[front + 1], &columns[front], (i - front) * sizeof found);
+            columns[front] = found;
+        }
+    }
 }
 
 static void select_columns(struct wg_variation *variation) {
@@ -86,13 +130,14 @@ static void select_columns(struct wg_variation *variation) {
         const struct wg_series *series = &variation->series.all[i];
         double weight = weight_of(series, rows);
         variation->limit_count += series->has_limit;
+        variation->fixed_count += series->has_limit || wg_shown_rank(series->name) > 0;
         weight += series == timed && !series->has_limit ? LIMIT_WEIGHT / 2 : 0;
         if (weight > 0) {
             columns[count++] = (struct wg_column){series, weight};
         }
     }
     sim_sort(columns, count, sizeof *columns, is_heavier);
-    for (uint32_t i = variation->limit_count; i < count; i++) {
+    for (uint32_t i = variation->fixed_count; i < count; i++) {
         for (uint32_t k = 0; k < i; k++) {
             if (has_same_values(columns[i].series, columns[k].series, rows)) {
                 columns[i].weight = REPEAT_WEIGHT;
@@ -102,6 +147,7 @@ static void select_columns(struct wg_variation *variation) {
     sim_sort(columns, count, sizeof *columns, is_heavier);
     variation->columns = columns;
     variation->column_count = count;
+    find_trade_off(variation);
 }
 
 struct wg_variation wg_variation_of(const struct wg_report *report) {

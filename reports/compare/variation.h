@@ -22,13 +22,23 @@ struct wg_variation {
     struct wg_report *groups;   /* the runs of each row */
     struct wg_notices *notices; /* of each row */
     struct wg_series_set series;
-    /* The figures with limits, then those that changed, by wg_shift_importance. */
+    /* Those of --show, those with limits, the trade-off, then the others that changed, by
+     * wg_shift_importance. */
     struct wg_column {
         const struct wg_series *series;
         double weight;
     } *columns;
     uint32_t column_count, limit_count;
+    uint32_t fixed_count;              /* of columns with a limit, or of --show */
+    const struct wg_series *trade_off; /* the largest change against the first column, or NULL */
 };
+
+/* The rows with the best and the worst mean of a figure. */
+struct wg_extremes {
+    uint32_t best, worst;
+    bool are_known; /* in every row */
+};
+struct wg_extremes wg_extremes_of(const struct wg_series *series, uint32_t rows);
 
 struct wg_variation wg_variation_of(const struct wg_report *report);
 void wg_variation_done(struct wg_variation *variation);

@@ -9,9 +9,13 @@
 #include "reports/verdict/avoided_faults.h"
 #include "reports/verdict/run_notices.h"
 #include "sim/base/verbose.h"
+#include "reports/figures/shown_figures.h"
+#include "sim/base/text.h"
 
 #define VALUES_NAMED 6u
-#define FIGURES_NAMED 6u
+#define FIGURES_NAMED 16u
+#define LIMITS_NAMED 2u
+#define VALUES_LISTED 3u /* of a figure; more become a range */
 #define FAILURES_NAMED 2u
 #define ROWS_PER_KIND 3u
 
@@ -95,10 +99,12 @@ static struct wg_grid table_with(const struct wg_variation *variation, uint32_t 
 }
 
 static uint32_t figures_that_fit(const struct wg_variation *variation, size_t width) {
-    uint32_t count = width == SIZE_MAX ? variation->column_count : variation->limit_count;
+    uint32_t count = width == SIZE_MAX ? variation->column_count : variation->fixed_count;
     for (bool fits = true; fits && count < variation->column_count; count += fits) {
         struct wg_grid wider = table_with(variation, count + 1);
-        fits = count == 0 || wg_grid_width(&wider) <= width;
+        fits = count == 0 ||
+               (count == 1 && variation->limit_count == 0 && variation->trade_off != NULL) ||
+               wg_grid_width(&wider) <= width;
         wg_grid_done(&wider);
     }
     return count;
@@ -125,12 +131,23 @@ static struct wg_phrase change_of_worst_seeds(const struct wg_variation *variati
                      wg_series_amount(series, all[high].max).text);
 }
 
+/* "backlog goes from 69,664 to 5,512"; empty if the two look alike. */
+static struct wg_phrase contrast(const struct wg_series *series, struct wg_extremes ends) {
+    struct wg_phrase from = wg_median_phrase(series, &series->samples[ends.worst]);
+    struct wg_phrase to = wg_median_phrase(series, &series->samples[ends.best]);
+    return ends.are_known && strcmp(from.text, to.text) != 0
+               ? wg_phrase("%s goes from %s to %s", series->label.text, from.text, to.text)
+               : (struct wg_phrase){""};
+}
+
 /* Without limits, passing says little, so the headline continues with the main figure. */
 static struct wg_phrase main_change(const struct wg_variation *variation) {
-    if (variation->limit_count > 0 || variation->column_count == 0) {
+    bool is_asked =
+        variation->column_count > 0 && wg_shown_rank(variation->columns->series->name) > 0;
+    if (!is_asked && (variation->limit_count > 0 || variation->column_count == 0)) {
         return (struct wg_phrase){""};
     }
-    if (wg_variation_timed_figure(variation) != NULL) {
+    if (!is_asked && wg_variation_timed_figure(variation) != NULL) {
         return wg_worst_change(variation);
     }
     const struct wg_series *series = variation->columns->series;
@@ -138,22 +155,17 @@ static struct wg_phrase main_change(const struct wg_variation *variation) {
     if (of_worst_seeds.text[0] != '\0') {
         return of_worst_seeds;
     }
-    const struct wg_sample *all = series->samples;
-    uint32_t low = 0, high = 0;
-    bool is_known = true;
-    for (uint32_t row = 0; row < variation->row_count; row++) {
-        is_known = is_known && all[row].count > 0;
-        low = all[row].median < all[low].median ? row : low;
-        high = all[row].median > all[high].median ? row : high;
+    struct wg_extremes ends = wg_extremes_of(series, variation->row_count);
+    struct wg_phrase change = contrast(series, ends), text = {""};
+    if (change.text[0] != '\0') {
+        text =
+            wg_phrase("; with %s in place of %s, %s", wg_variation_label(variation, ends.best).text,
+                      wg_variation_label(variation, ends.worst).text, change.text);
+        change = variation->trade_off != NULL ? contrast(variation->trade_off, ends)
+                                              : (struct wg_phrase){""};
+        wg_phrase_add(&text, "%s%s", change.text[0] != '\0' ? ", but " : "", change.text);
     }
-    struct wg_phrase least = wg_median_phrase(series, &all[low]);
-    struct wg_phrase most = wg_median_phrase(series, &all[high]);
-    if (!is_known || strcmp(least.text, most.text) == 0) {
-        return (struct wg_phrase){""};
-    }
-    return wg_phrase("; %s goes from %s with %s to %s with %s", series->label.text, least.text,
-                     wg_variation_label(variation, low).text, most.text,
-                     wg_variation_label(variation, high).text);
+    return text;
 }
 
 static uint32_t count_rows_without_runs(const struct wg_variation *variation) {
@@ -198,27 +210,58 @@ static struct wg_phrase preference_of(const struct wg_variation *variation) {
     return text;
 }
 
+/* " of backup.every" */
+static struct wg_phrase setting_of(const struct wg_variation *variation) {
+    struct wg_phrase text = {""};
+    for (uint32_t key = 0; key < variation->key_count; key++) {
+        wg_phrase_add(&text, "%s%s", key == 0 ? " of " : wg_joint(key, variation->key_count),
+                      wg_variation_short_key(variation, key));
+    }
+    return text;
+}
+
+/* "meets the limit on discarded time (max 3 min)" */
+static struct wg_phrase predicate_of(const struct wg_variation *variation, bool is_plural) {
+    struct wg_phrase text = wg_phrase("%s the limit%s on ", is_plural ? "meet" : "meets",
+                                      variation->limit_count > 1 ? "s" : "");
+    if (variation->limit_count == 0) {
+        return wg_phrase("%s", is_plural ? "pass" : "passes");
+    }
+    if (variation->limit_count > LIMITS_NAMED) {
+        return wg_phrase("%s all %u limits", is_plural ? "meet" : "meets", variation->limit_count);
+    }
+    for (uint32_t i = 0, named = 0; i < variation->fixed_count; i++) {
+        const struct wg_series *series = variation->columns[i].series;
+        if (series->has_limit) {
+            wg_phrase_add(&text, "%s%s (%s)", wg_joint(named++, variation->limit_count),
+                          series->label.text, wg_bounds_phrase(series, variation->row_count).text);
+        }
+    }
+    return text;
+}
+
 static struct wg_phrase answer_of(const struct wg_variation *variation) {
-    static const char *const verbs[2][2] = {{"passes", "pass"},
-                                            {"meets every limit", "meet every limit"}};
     uint32_t passed = count_rows(variation, WG_VALUE_PASSED), rows = variation->row_count;
     uint32_t open = count_rows_without_runs(variation);
     const char *noun = variation->key_count > 1 ? "combination" : "value";
-    const char *verb = verbs[variation->limit_count > 0][passed > 1];
+    struct wg_phrase predicate = predicate_of(variation, passed > 1),
+                     setting = setting_of(variation);
+    const char *verb = predicate.text;
     if (passed == 0 && open > 0) {
         return wg_phrase("no answer yet, because runs are missing for %s",
                          wg_counted(open, noun).text);
     }
     if (passed == 0) {
-        return wg_phrase("no %s %s", noun,
+        return wg_phrase("no %s%s %s", noun, setting.text,
                          count_rows(variation, WG_VALUE_INCOMPLETE) > 0 ? "can be recommended"
                                                                         : verb);
     }
     if (passed == rows && rows > 1) {
-        return wg_phrase("all %u %ss %s%s%s", rows, noun, verb, preference_of(variation).text,
-                         main_change(variation).text);
+        return wg_phrase("all %u %ss%s %s%s%s", rows, noun, setting.text, verb,
+                         preference_of(variation).text, main_change(variation).text);
     }
-    struct wg_phrase text = wg_phrase("%u of %s %s", passed, wg_counted(rows, noun).text, verb);
+    struct wg_phrase text =
+        wg_phrase("%u of %s%s %s", passed, wg_counted(rows, noun).text, setting.text, verb);
     for (uint32_t row = 0, named = 0; row < rows && passed <= VALUES_NAMED; row++) {
         if (wg_variation_result(variation, row) == WG_VALUE_PASSED) {
             wg_phrase_add(&text, "%s%s", named == 0 ? ", namely " : wg_joint(named, passed),
@@ -233,9 +276,24 @@ static struct wg_phrase answer_of(const struct wg_variation *variation) {
     return text;
 }
 
+/* "69,664 / 5,512" in the order of the rows, or "5,512 to 69,664" */
+static struct wg_phrase values_of(const struct wg_series *series, uint32_t rows) {
+    struct wg_extremes ends = wg_extremes_of(series, rows);
+    struct wg_phrase text = {""};
+    if (rows > VALUES_LISTED) {
+        return wg_phrase("%s to %s", wg_median_phrase(series, &series->samples[ends.best]).text,
+                         wg_median_phrase(series, &series->samples[ends.worst]).text);
+    }
+    for (uint32_t row = 0; row < rows; row++) {
+        wg_phrase_add(&text, "%s%s", row > 0 ? " / " : "",
+                      wg_median_phrase(series, &series->samples[row]).text);
+    }
+    return text;
+}
+
 static void add_figure_notes(struct wg_overview *notes, const struct wg_variation *variation,
                              uint32_t shown, const char *hint) {
-    struct wg_phrase names = {""};
+    struct text others = {0};
     uint32_t hidden = variation->column_count - shown;
     if (shown > 0) {
         bool has_marks = variation->limit_count > 0 && count_rows(variation, WG_VALUE_FAILED) > 0;
@@ -247,15 +305,18 @@ static void add_figure_notes(struct wg_overview *notes, const struct wg_variatio
     } else {
         wg_overview_add(notes, WG_ROW_FIGURE, "figures", "none has a limit or clearly changed");
     }
-    for (uint32_t i = 0; i < hidden && i <= FIGURES_NAMED; i++) {
-        const char *label = variation->columns[shown + i].series->label.text;
-        wg_phrase_add(&names, "%s",
-                      i == FIGURES_NAMED ? wg_phrase(" and %u more", hidden - i).text
-                                         : wg_phrase("%s%s", wg_joint(i, hidden), label).text);
+    for (uint32_t i = 0; i < hidden && i < FIGURES_NAMED; i++) {
+        const struct wg_series *series = variation->columns[shown + i].series;
+        text_format(&others, "%s%s %s", i > 0 ? "; " : "", series->label.text,
+                    values_of(series, variation->row_count).text);
+    }
+    if (hidden > FIGURES_NAMED) {
+        text_format(&others, "; for %u more, %s", hidden - FIGURES_NAMED, hint);
     }
     if (hidden > 0) {
-        wg_overview_add(notes, WG_ROW_FIGURE, "also changed", "%s: %s", names.text, hint);
+        wg_overview_add(notes, WG_ROW_FIGURE, "also changed", "%s", text_terminate(&others));
     }
+    text_free(&others);
 }
 
 static bool are_rows_identical(const struct wg_variation *variation) {

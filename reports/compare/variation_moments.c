@@ -5,6 +5,8 @@
 #include "reports/fields.h"
 #include "reports/moment.h"
 
+#include <string.h>
+
 #define CLEAR_FACTOR 1.5 /* more than the load's randomness explains */
 #define CLEAR_RISE 0.25  /* the same, if several moments show it */
 #define USUAL_MOMENTS 20u
@@ -19,7 +21,7 @@ void wg_add_worst_moment_cell(struct wg_grid *grid, const struct wg_variation *v
     const struct wg_series *series = wg_variation_timed_figure(variation);
     const struct wg_sample *sample = &series->samples[row];
     const struct wg_run_result *run = wg_worst_point(series, &variation->groups[row]).run;
-    struct wg_phrase text = {""};
+    struct wg_phrase text = {""}, relative = {""};
     if (run == NULL) {
         text = wg_phrase("-");
     } else if (sample->count + sample->unknown > 1 &&
@@ -30,8 +32,9 @@ void wg_add_worst_moment_cell(struct wg_grid *grid, const struct wg_variation *v
             wg_phrase_add(&text, "%s%s", i > 0 ? ", " : "",
                           wg_moment_time(run->moments[i].at_ns).text);
         }
+        relative = wg_relative_moment(run, series->name);
     }
-    wg_grid_add(grid, text.text, "", WG_TONE_PLAIN);
+    wg_grid_add(grid, text.text, relative.text, WG_TONE_PLAIN);
 }
 
 struct wg_phrase wg_variation_size(const struct wg_variation *variation) {
@@ -63,9 +66,11 @@ struct wg_phrase wg_worst_change(const struct wg_variation *variation) {
                      wg_variation_label(variation, high).text);
 }
 
-static void extend_answer(struct wg_overview *notes, const char *clause) {
-    const char *answer = notes->answer != NULL ? notes->answer : "";
-    wg_overview_set_answer(notes, "%s%s%s", answer, answer[0] != '\0' ? "; " : "", clause);
+/* Directly below the headline, or below its table. */
+static void add_caveat(struct wg_overview *notes, const char *text) {
+    struct wg_overview_row row = *wg_overview_add(notes, WG_ROW_NOT_CHECKED, "caveat", "%s", text);
+    memmove(notes->rows + 1, notes->rows, (notes->row_count - 1) * sizeof row);
+    notes->rows[0] = row;
 }
 
 static bool has_recommendation(const struct wg_variation *variation) {
@@ -90,16 +95,16 @@ void wg_qualify_variation(struct wg_overview *notes, const struct wg_variation *
     uint64_t for_bursts = wg_count_field(variation->plan, "moments_for_bursts");
     const char *caveat = wg_variation_caveat(variation);
     if (caveat[0] != '\0') {
-        extend_answer(notes, caveat);
+        add_caveat(notes, caveat);
     } else if (run != NULL && (tried < WG_FEWEST_MOMENTS ||
                                (tried < for_bursts && has_recommendation(variation)))) {
         uint64_t advised = for_bursts > USUAL_MOMENTS ? for_bursts : USUAL_MOMENTS;
         struct wg_phrase more =
             given > 0 ? wg_phrase("more") : wg_phrase("`--seeds %u`", (unsigned)advised);
-        extend_answer(notes, wg_phrase("%s may miss the worst%s, so use %s",
-                                       wg_counted(tried, "moment").text,
-                                       tried < for_bursts ? ", just after a burst" : "", more.text)
-                                 .text);
+        add_caveat(notes,
+                   wg_phrase("%s may miss the worst%s, so use %s", wg_counted(tried, "moment").text,
+                             tried < for_bursts ? ", just after a burst" : "", more.text)
+                       .text);
     }
 }
 
@@ -126,7 +131,7 @@ bool wg_compare_worst_moments(struct wg_overview *notes, const struct wg_compari
             return false;
         }
         values[i] = wg_series_amount(series, worst.value.value);
-        moments[i] = wg_moments_phrase(worst.run);
+        moments[i] = wg_worst_moments_phrase(worst.run, series->name);
     }
     wg_overview_add(notes, WG_ROW_FIGURE, "worst", "%s: before, %s with %s; after, %s with %s",
                     series->label.text, values[0].text, moments[0].text, values[1].text,
@@ -160,7 +165,7 @@ void wg_qualify_comparison(struct wg_overview *notes, const struct wg_comparison
         if (caveat.text[0] != '\0') {
             struct wg_phrase named =
                 wg_phrase("for %s, %s", comparison->pairs[i].name, caveat.text);
-            extend_answer(notes, comparison->pair_count == 1 ? caveat.text : named.text);
+            add_caveat(notes, comparison->pair_count == 1 ? caveat.text : named.text);
             return;
         }
     }

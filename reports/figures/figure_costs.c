@@ -32,6 +32,9 @@ static const struct {
     /* duplicates */
     {"storedTwice", false},
     {"deliveredAgain", false},
+    /* delay */
+    {"timeUntilStored", false},
+    {"backlog", false},
 };
 enum { RANKED = sizeof ranking / sizeof *ranking };
 

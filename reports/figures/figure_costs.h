@@ -7,8 +7,8 @@
 
 /* Both take the name of a figure or of its limit: "storedTwice" or "stored twice". */
 
-/* Higher for a more costly figure: lost data, time without service, disk, duplicates. It is 0 for
- * all others. */
+/* Higher for a more costly figure: lost data, time without service, disk, duplicates, delay. It is
+ * 0 for all others. */
 uint32_t wg_figure_cost(const char *name);
 /* Whether any value above 0 means that data is gone. */
 bool wg_figure_is_loss(const char *name);

@@ -263,3 +263,36 @@ bool wg_has_limit_on(const struct wg_report *part, const char *figure) {
     }
     return false;
 }
+
+static struct wg_phrase describe_break(const struct outcome *outcome) {
+    const struct wg_limit *limit = outcome->worst;
+    bool is_low = limit->value.value < limit->min;
+    if (!limit->value.known) {
+        return wg_phrase("%s is unknown, so its limit is not met", limit->name);
+    }
+    return wg_phrase("%s was %s%s, %s of %s", limit->name,
+                     outcome->range.runs == 1 ? ""
+                     : is_low                 ? "only "
+                                              : "up to ",
+                     amount(limit, limit->value.value).text,
+                     is_low ? "below its minimum" : "above its limit",
+                     amount(limit, is_low ? limit->min : limit->max).text);
+}
+
+struct wg_phrase wg_broken_limit_phrase(const struct wg_report *part) {
+    struct outcomes outcomes = outcomes_of(part);
+    struct wg_phrase text = wg_phrase("a limit was not met");
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < outcomes.count; i++) {
+        if (violation_of(&outcomes.all[i]) != NULL && count++ == 0) {
+            text = describe_break(&outcomes.all[i]);
+        }
+    }
+    if (count > 1) {
+        wg_phrase_add(&text, ", and %s not met",
+                      count == 2 ? "1 more limit was"
+                                 : wg_phrase("%u more limits were", count - 1).text);
+    }
+    free(outcomes.all);
+    return text;
+}

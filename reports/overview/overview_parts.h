@@ -48,6 +48,8 @@ struct wg_phrase wg_simultaneous_faults(const struct wg_availability *all, uint3
 /* Whether the row of a limit describes the violation. */
 bool wg_is_broken_limit(const struct wg_run_result *run,
                         const struct wg_result_violation *violation);
+/* "discarded time was 5.7 min, above its limit of 3 min", for the first that was not met. */
+struct wg_phrase wg_broken_limit_phrase(const struct wg_report *part);
 /* Each is followed by the command for its worst seed. */
 void wg_add_broken_limits(struct wg_overview *overview, const struct wg_report *part);
 void wg_add_held_limits(struct wg_overview *overview, const struct wg_report *part);
@@ -71,6 +73,13 @@ void wg_add_repeat(struct wg_overview *overview, const struct wg_report *part,
 
 void wg_add_rejected_load(struct wg_overview *overview, const struct wg_report *part);
 void wg_add_figures(struct wg_overview *overview, const struct wg_report *part);
+
+/* --- overview_shown.c: each is empty if there is nothing to say */
+
+/* "backlog 69,664, time until stored 11.6 min" */
+struct wg_phrase wg_shown_figures_phrase(const struct wg_report *part);
+/* "archive was up to 69,664 records and 12 min behind" */
+struct wg_phrase wg_lateness_phrase(const struct wg_report *part);
 
 /* --- overview_removals.c */
 

@@ -163,6 +163,7 @@ static struct answer figures_answer(const struct wg_report *part) {
     struct wg_phrase removals = wg_removals_answer(part);
     add_clause(&answer.first, "; ", removals.text);
     add_records(&answer, part, has_question, removals.text[0] != '\0');
+    add_clause(&answer.rest, "; ", wg_lateness_phrase(part).text);
     if (!has_outage(part)) {
         add_clause(&answer.first, "; ", answer.rest.text);
         answer.rest.text[0] = '\0';
@@ -181,6 +182,9 @@ static struct answer answer_of_pass(const struct wg_report *part) {
                                  has_violations ? "no violation, except those that were allowed"
                                                 : "no invariant was violated");
     }
+    struct wg_phrase shown = wg_shown_figures_phrase(part);
+    add_clause(&shown, "; ", answer.first.text);
+    answer.first = shown;
     return answer;
 }
 
@@ -209,7 +213,7 @@ static bool only_breaks_limits(const struct wg_report *part, const struct wg_fai
 }
 
 static struct wg_phrase answer_of_limits(const struct wg_report *part) {
-    struct wg_phrase text = wg_phrase("limits were not met");
+    struct wg_phrase text = wg_broken_limit_phrase(part);
     struct answer figures = figures_answer(part);
     add_clause(&text, "; ", figures.first.text);
     add_clause(&text, "; ", figures.rest.text);
@@ -226,6 +230,11 @@ static void add_finding(struct wg_overview *overview, struct wg_phrase subject,
 static void add_failures(struct wg_overview *overview, const struct wg_report *part, bool is_alone,
                          uint32_t *stories) {
     struct wg_failure_groups groups = wg_failure_groups_of(part->runs, part->run_count);
+    struct wg_phrase shown = wg_shown_figures_phrase(part);
+    if (shown.text[0] != '\0') {
+        wg_overview_add(overview, WG_ROW_FIGURE, "figures", "%s", shown.text)->priority =
+            WG_ROW_PRIORITY(WG_ROW_KINDS);
+    }
     uint32_t findings = 0, runs_with_limits = 0;
     for (const struct wg_failure_group *group = groups.all; group < groups.all + groups.count;
          group++) {
@@ -257,7 +266,7 @@ static void add_failures(struct wg_overview *overview, const struct wg_report *p
     if (runs_with_limits > 0 && is_headline) {
         wg_overview_set_answer(overview, "%s", answer_of_limits(part).text);
     } else if (runs_with_limits > 0) {
-        add_finding(overview, subject_of(part, runs_with_limits), wg_phrase("limits were not met"));
+        add_finding(overview, subject_of(part, runs_with_limits), wg_broken_limit_phrase(part));
     }
     wg_add_broken_limits(overview, part);
     for (uint32_t i = 0; i < groups.count && is_alone; i++) {

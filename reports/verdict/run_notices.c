@@ -487,12 +487,17 @@ static void add_unseen_sinks(struct reading *reading, const struct wg_run_result
                 continue;
             }
             struct wg_phrase brief = wg_phrase("the output of %s was not checked", exporter);
-            bool is_gap = !is_named && !was_output_read(reading, exporter);
-            add(reading, (struct wg_notice){.kind = WG_NOTICE_SKIPPED_CHECK,
-                                            .text = text.text,
-                                            .brief = is_gap ? brief.text : NULL,
-                                            .remedy = NAME_THE_SINK,
-                                            .is_gap = is_gap});
+            /* Outside a swarm, a named sink that stayed empty has its own notice. */
+            bool is_gap =
+                (!is_named || reading->is_generated) && !was_output_read(reading, exporter);
+            add(reading,
+                (struct wg_notice){
+                    .kind = WG_NOTICE_SKIPPED_CHECK,
+                    .text = text.text,
+                    .brief = is_gap ? brief.text : NULL,
+                    .remedy = is_named ? "check that the exporter writes to the sink that is named"
+                                       : NAME_THE_SINK,
+                    .is_gap = is_gap});
         }
     }
 }

@@ -16,6 +16,8 @@
 #include "sim/sweep/variants.h"
 #include "sim/world/spec/cluster_request.h"
 #include "sim/zeebe/spring/spring_yaml.h"
+#include "sim/cli/figure_options.h"
+#include "sim/sweep/capacity/columns.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -52,6 +54,7 @@ static const struct cli_option options[] = {
     {"out", 0, "FILE",
      "File for the scenario of the exact run (default: NAME-exact.yaml, or none for a deployment)"},
     {"time-budget", 0, "D", "Wall time for the short runs of each estimate (default: 28s)"},
+    {"show", 0, "FIGURE,...", "Put these figures first, such as longestOutage,sinkSteadySize"},
     {"format", 0, "human|json", "Output format (default: human)"},
     {"reporter", 0, "html=F", "Also write a page with the estimates to file F"},
     {"no-foreign-code", 0, NULL, "Reject scenarios that load user-supplied code"},
@@ -66,6 +69,9 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
     if (cli_is_deployment_option(option)) {
         arguments->input.is_deployment |= strcmp(option->name, "from") == 0;
         return cli_take_deployment_option(&arguments->input.given, option, value);
+    }
+    if (strcmp(option->name, "show") == 0) {
+        return cli_take_show(value, capacity_find_figure);
     }
     if (strcmp(option->name, "set") == 0) {
         return cli_take_set(&arguments->input.variants.overrides, value);

@@ -5,6 +5,7 @@
 #include "sim/cli/cli.h"
 #include "sim/scenario/diagnostics.h"
 #include "sim/sweep/sweep_comparison.h"
+#include "sim/cli/figure_options.h"
 
 #include <jansson.h>
 #include <stdlib.h>
@@ -31,20 +32,9 @@ static const struct cli_option options[] = {
      CLI_ON_VERDICT},
     {"fail-on-warning", 0, NULL, "Fail if the second sweep has a warning", CLI_ON_VERDICT},
     {"format", 0, "human|json|md", "Format of the standard output (default: human)", CLI_ON_OUTPUT},
+    CLI_SHOW_OPTION,
     CLI_VERBOSE_OPTION,
 };
-
-static int reject_figure(const char *name) {
-    const char **names = (const char **)sim_must_alloc(wg_named_figure_count * sizeof *names);
-    for (uint32_t i = 0; i < wg_named_figure_count; i++) {
-        names[i] = wg_named_figures[i].name;
-    }
-    const char *nearest = sim_nearest(name, names, wg_named_figure_count);
-    free((void *)names);
-    return cli_usage_error("--fail-if-worse: unknown figure `%s`; %s", name,
-                           nearest != NULL ? wg_phrase("did you mean `%s`?", nearest).text
-                                           : "`waggle list --figures` shows their names");
-}
 
 /* Negative if it is invalid. */
 static int64_t parse_amount(enum wg_unit unit, const char *text) {
@@ -62,7 +52,7 @@ static int add_gate(struct arguments *arguments, const char *text) {
     struct wg_phrase name = wg_phrase("%.*s", (int)len, text);
     const struct wg_named_figure *figure = wg_figure_named(name.text);
     if (figure == NULL) {
-        return reject_figure(name.text);
+        return cli_reject_figure("--fail-if-worse", name.text);
     }
     const char *amount = text + len + (text[len] == '=');
     bool is_relative = strchr(amount, '%') != NULL;
@@ -91,6 +81,9 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
             cli_usage_error("--format takes %s, not %s", option->argument, value);
         }
         return is_known;
+    }
+    if (option != NULL && strcmp(option->name, "show") == 0) {
+        return cli_take_show(value, NULL);
     }
     if (option != NULL && strcmp(option->name, "require-complete") == 0) {
         return arguments->requirements.is_complete = true;

@@ -17,6 +17,7 @@
 #include "sim/sweep/sweep_ledger.h"
 #include "sim/sweep/sweep_report.h"
 #include "sim/sweep/variants.h"
+#include "sim/cli/figure_options.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -229,6 +230,9 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
     struct command_line *line = ctx;
     if (option != NULL && strcmp(option->name, "set") == 0) {
         return cli_take_set(&line->variants.overrides, value);
+    }
+    if (option != NULL && strcmp(option->name, "show") == 0) {
+        return cli_take_show(value, NULL);
     }
     if (option != NULL && strcmp(option->name, "vary") == 0) {
         return cli_take_vary(&line->variants, value);

@@ -7,8 +7,8 @@
 
 /* The options of `waggle run`, followed by those that only `waggle swarm` has. The first ones mean
  * something else for swarm, which skips them and has its own entries. */
-#define CLI_RUN_OPTIONS 43
-#define CLI_RUN_ONLY 10
+#define CLI_RUN_OPTIONS 44
+#define CLI_RUN_ONLY 11
 #define CLI_SWARM_ONLY 4
 extern const struct cli_option cli_run_options[];
 

@@ -3,6 +3,7 @@
 #include "sim/sweep/progress.h"
 #include "sim/sweep/shard_auto.h"
 #include "sim/world/shortcuts.h"
+#include "sim/cli/figure_options.h"
 
 #include <sched.h>
 #include <stdlib.h>
@@ -39,6 +40,7 @@ const struct cli_option cli_run_options[] = {
     {"database", 0, "NAME|URL", "Set sink.database of the scenario's exporter", CLI_ON_EXPORTER},
     {"schema", 0, "PATH", "Set sink.schema of the scenario's exporter", CLI_ON_EXPORTER},
     {"exporter", 0, "ID", "Which exporter these options change", CLI_ON_EXPORTER},
+    CLI_SHOW_OPTION,
     /* From here on, also of swarm. */
     {"seed", 0, "S", "Run each scenario once with this seed", CLI_ON_SELECTION},
     {"seeds", 0, "A..B|N", "Run the Ath to Bth seed of each scenario, or its first N seeds",

@@ -650,6 +650,21 @@ static void expire_merged_records(struct wg_run_result *r) {
     }
 }
 
+/* Records that were merged into entities cannot be told apart, so none of them is verified. */
+static void doubt_damaged_views(struct wg_run_result *r) {
+    for (uint32_t i = 0; i < r->violation_count; i++) {
+        const struct wg_result_violation *violation = &r->violations[i];
+        for (uint32_t e = 0; violation->exporter != NULL && e < r->accounting->count; e++) {
+            struct wg_account *account = &r->accounting->accounts[e];
+            if (strcmp(violation->invariant, "operator-view") == 0 &&
+                strcmp(violation->exporter, account->exporter) == 0) {
+                account->of[SIM_FATE_UNVERIFIED] += account->of[SIM_FATE_IN_SINK];
+                account->of[SIM_FATE_IN_SINK] = 0;
+            }
+        }
+    }
+}
+
 static void fill_measurements(struct sim_cluster *c, struct wg_run_result *r) {
     sim_end_scenario(c); /* of a run that ended early */
     struct sim_scenario_end *end = c->scenario_end;
@@ -664,6 +679,7 @@ static void fill_measurements(struct sim_cluster *c, struct wg_run_result *r) {
     r->usage = end->usage;
     end->usage = NULL;
     expire_merged_records(r);
+    doubt_damaged_views(r);
     if (c->phase == SIM_PHASE_END) {
         r->availability = end->availability;
         end->availability = NULL;

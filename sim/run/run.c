@@ -190,8 +190,13 @@ int sim_run(const struct sim_run_options *options, struct wg_run_result *ret_res
     struct sim_scenario fixed = sim_fixed_copy(options->scenario, options->seed);
     struct sim_run_options own = *options;
     own.scenario = &fixed;
+    struct wg_run_result chosen = {0};
+    sim_moments_report(options->scenario, options->seed, &chosen);
+    own.first_moment = chosen.moments; /* may be NULL */
     int status = run_fixed(&own, ret_result);
-    sim_moments_report(options->scenario, options->seed, ret_result);
+    sim_moment_set_distances(&fixed, chosen.moments);
+    ret_result->moments = chosen.moments;
+    ret_result->moment_count = chosen.moment_count;
     sim_fixed_copy_done(&fixed);
     return status;
 }

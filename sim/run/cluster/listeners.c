@@ -11,6 +11,7 @@
 #include "sim/run/observers/trace_text.h"
 #include "sim/world/fact_hash.h"
 #include "sim/world/shortcuts.h"
+#include "reports/moment.h"
 
 /* Whether the old disks come back is not known yet: judges hear of the new ones when they stay. */
 static bool is_of_new_disk(const struct sim_fact *fact) {
@@ -18,6 +19,8 @@ static bool is_of_new_disk(const struct sim_fact *fact) {
            fact->kind == SIM_FACT_DISK_ERROR || fact->kind == SIM_FACT_DISK_REFUSED ||
            fact->kind == SIM_FACT_DISK_WIPED;
 }
+
+#define POSITION_DISTRIBUTED 3 /* the cause in WG_CLAIM_EXPORTER_POSITION */
 
 /* Frequent kinds, of which timeline and story tell only when a red run is repeated. */
 #define EVERYDAY_FACTS                                                                             \
@@ -259,12 +262,22 @@ static inline bool tell_everyday_claim(struct sim_cluster *c, wg_node_id node,
     return true;
 }
 
+static void note_distribution(const struct sim_cluster *c) {
+    struct wg_moment *moment = c->run->first_moment;
+    if (moment != NULL && c->t0 > 0 && c->now - c->t0 < moment->at_ns) {
+        moment->distance_ns[WG_TIMER_DISTRIBUTION] = moment->at_ns - (c->now - c->t0);
+    }
+}
+
 __attribute__((flatten)) void sim_cluster_claim(struct sim_cluster *c,
                                                 const struct sim_broker *from,
                                                 const struct wg_claim *claim) {
     wg_node_id node = from->id;
     SIM_ASSERT_ON(node, claim->partition <= c->partition_count);
     sim_run_hash_claim(&c->claim_hash, c->now, node, claim);
+    if (claim->kind == WG_CLAIM_EXPORTER_POSITION && claim->c == POSITION_DISTRIBUTED) {
+        note_distribution(c);
+    }
     bool told = c->ordinary && (tell_everyday_claim(c, node, claim, WG_CLAIM_EXPORTER_POSITION) ||
                                 tell_everyday_claim(c, node, claim, WG_CLAIM_APPEND) ||
                                 tell_everyday_claim(c, node, claim, WG_CLAIM_COMMIT) ||

@@ -35,6 +35,8 @@ struct sim_session {
 };
 
 struct sim_run_options {
+    struct wg_moment
+        *first_moment; /* gets its distance to the last position distribution, or NULL */
     const struct sim_scenario *scenario;
     uint64_t seed;
     const char *output_dir;   /* exists; files of exporters are made anew here, NULL = none */

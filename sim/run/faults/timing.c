@@ -196,3 +196,18 @@ void sim_moments_report(const struct sim_scenario *scenario, uint64_t seed,
         }
     }
 }
+
+void sim_moment_set_distances(const struct sim_scenario *fixed, struct wg_moment *moment) {
+    wg_time every = fixed->cluster.store.every;
+    if (moment != NULL && every > 0) {
+        moment->distance_ns[WG_TIMER_BACKUP] = every - moment->at_ns % every;
+    }
+    for (uint32_t i = 0; moment != NULL && i < fixed->workload_count; i++) {
+        const struct sim_workload_options *load = &fixed->workloads[i];
+        if (load->burst_size > 0 && load->from < moment->at_ns && moment->at_ns < load->until) {
+            wg_time since = (moment->at_ns - load->from) % load->burst_every;
+            int64_t *least = &moment->distance_ns[WG_TIMER_BURST];
+            *least = *least == 0 || since < *least ? since : *least;
+        }
+    }
+}

@@ -8,6 +8,7 @@
 
 #include "reports/result.h"
 #include "sim/world/spec/scenario.h"
+#include "reports/moment.h"
 
 /* A fault or step. */
 struct sim_timed_entry {
@@ -37,5 +38,7 @@ void sim_fixed_copy_done(struct sim_scenario *copy);
 /* Adds the times that the seed chooses to the result. */
 void sim_moments_report(const struct sim_scenario *scenario, uint64_t seed,
                         struct wg_run_result *result);
+/* Sets the distances to scheduled backups and bursts. `moment` may be NULL. */
+void sim_moment_set_distances(const struct sim_scenario *fixed, struct wg_moment *moment);
 
 #endif

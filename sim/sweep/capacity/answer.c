@@ -3,7 +3,9 @@
 
 #include "reports/text.h"
 #include "sim/base/units.h"
+#include "sim/sweep/capacity/columns.h"
 
+#include <jansson.h>
 #include <stdlib.h>
 
 static void print_row(const char *label, struct wg_phrase value, FILE *out) {
@@ -143,12 +145,24 @@ static void print_next_step(const struct capacity_answer *answer, FILE *out) {
     free(path);
 }
 
+static void print_shown(const struct capacity_answer *answer, FILE *out) {
+    json_t *cells,
+        *shown = capacity_columns_of(&(struct capacity_table){.answers = answer, .count = 1}, true);
+    const char *label;
+    json_object_foreach(shown, label, cells) {
+        const char *value = json_string_value(json_array_get(cells, 0));
+        print_row(label, wg_phrase("%s", value != NULL ? value : "none"), out);
+    }
+    json_decref(shown);
+}
+
 void capacity_print(const struct capacity_answer *answer, FILE *out) {
     struct capacity_figure figures[CAPACITY_FIGURES];
     fprintf(out, "%s: estimates, extrapolated from %s (%s of load) with `costs: production`\n\n",
             answer->scenario->name, wg_counted(answer->rates.runs, "short run").text,
             capacity_time(answer->rates.load_time).text);
     fprintf(out, "%s.\n", capacity_verdict_of(answer).text.text);
+    print_shown(answer, out);
     print_notes(answer, true, out);
     fputc('\n', out);
     if (answer->deployment != NULL) {

@@ -8,6 +8,7 @@
 #include "reports/html/overview.h"
 #include "sim/base/memory.h"
 #include "sim/sweep/setup_sentence.h"
+#include "sim/sweep/capacity/columns.h"
 
 #define VALUES_NAMED 6u
 
@@ -22,77 +23,6 @@ static struct wg_variation variation_of(const struct capacity_table *table) {
 
 static bool has_exporters(const struct capacity_table *table) {
     return table->answers->scenario->exporter_count > 0;
-}
-
-/* Of the exporter that gets most. */
-static struct wg_phrase most_duplicates(const struct capacity_answer *answer) {
-    double highest = 0;
-    for (uint32_t e = 0; e < answer->scenario->exporter_count; e++) {
-        double own = capacity_duplicates_of(answer->scenario, &answer->rates, e).most;
-        if (own < 0) {
-            return wg_phrase("unknown");
-        }
-        highest = most(highest, own);
-    }
-    return wg_phrase("up to %s", capacity_count(highest).text);
-}
-
-static void set_cell(json_t *columns, const char *label, uint32_t row, const char *value) {
-    json_t *cells = json_object_get(columns, label);
-    if (cells == NULL) {
-        json_object_set_new(columns, label, cells = sim_must(json_array()));
-    }
-    while (json_array_size(cells) <= row) { /* a second figure with that label is left out */
-        json_array_append_new(cells, json_string(json_array_size(cells) == row ? value : "none"));
-    }
-}
-
-static bool are_equal(json_t *cells, uint32_t rows) {
-    bool is_equal = json_array_size(cells) == rows;
-    for (size_t i = 1; is_equal && i < rows; i++) {
-        is_equal = json_equal(json_array_get(cells, 0), json_array_get(cells, i));
-    }
-    return is_equal;
-}
-
-static void set_sink_cells(json_t *columns, const struct capacity_answer *answer, uint32_t row) {
-    for (uint32_t e = 0; answer->rates.known && e < answer->scenario->exporter_count; e++) {
-        const struct wg_growth *sink = &answer->rates.exporters[e].sink;
-        enum wg_steady steady = wg_growth_steady(sink);
-        double bytes = sink->state != WG_GROWTH_MEASURED || steady == WG_STEADY_UNKNOWN
-                           ? CAPACITY_UNKNOWN
-                       : steady == WG_STEADY_BOUNDED ? (double)wg_growth_steady_bytes(sink)
-                                                     : CAPACITY_NEVER;
-        bool is_alone = answer->scenario->exporter_count == 1;
-        set_cell(columns, is_alone ? "sink size" : wg_phrase("size of %s", sink->exporter).text,
-                 row, capacity_size(bytes).text);
-    }
-}
-
-/* The cells of each column, by its heading. The sinks are shown only if they differ, and if no
- * search engine's column has their sizes. */
-static json_t *columns_of(const struct capacity_table *table) {
-    json_t *columns = sim_must(json_object()), *sinks = sim_must(json_object()), *cells;
-    const char *label;
-    for (uint32_t row = 0; row < table->count; row++) {
-        const struct capacity_answer *answer = &table->answers[row];
-        struct capacity_figure figures[CAPACITY_FIGURES];
-        for (uint32_t i = 0, count = capacity_figures_of(answer, figures); i < count; i++) {
-            set_cell(columns, figures[i].label, row, figures[i].value.text);
-        }
-        if (has_exporters(table)) {
-            set_cell(columns, "duplicates", row, most_duplicates(answer).text);
-        }
-        set_sink_cells(sinks, answer, row);
-    }
-    json_object_foreach(sinks, label, cells) {
-        if (!are_equal(cells, table->count) &&
-            !json_equal(cells, json_object_get(columns, "search engine"))) {
-            json_object_set(columns, label, cells);
-        }
-    }
-    json_decref(sinks);
-    return columns;
 }
 
 static void add_headings(struct wg_grid *grid, const struct capacity_table *table,
@@ -208,7 +138,7 @@ static struct wg_grid grid_of(const struct capacity_table *table) {
     struct wg_overview *notes = &grid.notes;
     wg_overview_set_subject(notes, "%s", wg_text_field(table->plan, "scenario"));
     wg_overview_set_answer(notes, "%s", answer_of(table).text);
-    json_t *columns = columns_of(table);
+    json_t *columns = capacity_columns_of(table, false);
     add_headings(&grid, table, columns);
     wg_overview_add(notes, WG_ROW_FIGURE, "figures",
                     "extrapolated with `costs: production`; sizes are per "

@@ -1,0 +1,77 @@
+/* The parts of a summary with the figures of --show, and with late records. */
+#include "reports/overview/overview_parts.h"
+
+#include "reports/compare/series.h"
+#include "reports/figures/shown_figures.h"
+#include "reports/figures/summary.h"
+#include "reports/overview/headline.h"
+
+#include <string.h>
+
+static const struct wg_run_result *run_with_most(const struct wg_report *part,
+                                                 const struct wg_series *series) {
+    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+        if (run->verdict != WG_SKIPPED &&
+            wg_figure_read(series->figure, run, series->exporter).value == series->samples->max) {
+            return run;
+        }
+    }
+    return part->runs;
+}
+
+static struct wg_phrase describe(const struct wg_report *part, const struct wg_series *series) {
+    struct wg_phrase spread = wg_spread_phrase(series, series->samples);
+    struct wg_phrase place = wg_place_of_figure(series->name, run_with_most(part, series));
+    struct wg_phrase text =
+        wg_phrase("%s %s", series->label.text, wg_median_phrase(series, series->samples).text);
+    if (spread.text[0] != '\0') {
+        wg_phrase_add(&text, " (%s%s%s)", spread.text, place.text[0] != '\0' ? "; most in " : "",
+                      place.text);
+    } else if (place.text[0] != '\0') {
+        wg_phrase_add(&text, " (%s)", place.text);
+    }
+    return text;
+}
+
+struct wg_phrase wg_shown_figures_phrase(const struct wg_report *part) {
+    struct wg_phrase text = {""};
+    if (wg_shown_figure(0) == NULL) {
+        return text;
+    }
+    struct wg_series_set set = wg_series_of(part, 1);
+    const char *name;
+    for (uint32_t k = 0; (name = wg_shown_figure(k)) != NULL; k++) {
+        bool is_known = false;
+        for (const struct wg_series *series = set.all; series < set.all + set.count; series++) {
+            if (series->figure != NULL && strcmp(series->name, name) == 0) {
+                wg_phrase_add(&text, "%s%s", text.text[0] != '\0' ? ", " : "",
+                              describe(part, series).text);
+                is_known = true;
+            }
+        }
+        if (!is_known) {
+            wg_phrase_add(&text, "%s%s unknown", k > 0 ? ", " : "", wg_limit_name(name).text);
+        }
+    }
+    wg_series_done(&set);
+    return text;
+}
+
+struct wg_phrase wg_lateness_phrase(const struct wg_report *part) {
+    struct wg_summary summary = wg_summary_of(part->runs, part->run_count);
+    const struct wg_backlog *backlog = summary.usage.backlog;
+    struct wg_phrase text = {""};
+    if (wg_usage_backlog_stands_out(&summary.usage)) {
+        const struct wg_run_result *run = summary.usage.slowest;
+        struct wg_figure late =
+            wg_figure_read(wg_figure_named("timeUntilStored"), run, backlog->exporter);
+        text = wg_phrase("%s was up to %s", backlog->exporter,
+                         wg_counted(backlog->records, "record").text);
+        if (late.value > 0) {
+            wg_phrase_add(&text, " and %s", wg_short_amount(WG_UNIT_NS, late).text);
+        }
+        wg_phrase_add(&text, " behind");
+    }
+    wg_summary_done(&summary);
+    return text;
+}

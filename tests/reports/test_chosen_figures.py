@@ -1,0 +1,127 @@
+"""The question chooses the figures: headlines, the order of a comparison, and --show."""
+
+import json
+import re
+from pathlib import Path
+
+import pytest
+
+pytestmark = pytest.mark.usefixtures("only_the_summary")
+
+ONE_BROKER = {"brokers": 1, "replicationFactor": 1}
+PAUSE = [{"at": "2s", "do": "pauseExporting"}, {"at": "62s", "do": "resumeExporting"}]
+
+
+def write(rate="2/s", until="70s", **keys):
+    scenario = {
+        "apiVersion": "waggle/v1alpha1",
+        "name": "s",
+        "cluster": ONE_BROKER,
+        "workload": [{"process": "one-task", "rate": rate, "until": until}],
+        "exporters": [{"id": "archive", "type": "recorder"}],
+        "verify": "brief",
+    }
+    Path("s.yaml").write_text(json.dumps(scenario | keys))
+    return "s.yaml"
+
+
+def headline(done):
+    return " ".join(re.match(r".*(\n {5,}\S.*)*", done.stdout)[0].split())
+
+
+def figure_of(waggle, name):
+    row = json.loads(waggle("run", "s.yaml", "--seed", 1, "--format", "json").stdout)["runs"][0]
+    return row["usage"]["backlogs"][0][name]
+
+
+def test_a_backlog_says_how_late_its_records_were(waggle):
+    said = headline(waggle("run", write(steps=PAUSE), "--seed", 1))
+    assert re.search(rf"up to {figure_of(waggle, 'records'):,} records and (59|60) s behind", said)
+
+
+def test_the_largest_change_leads_and_the_caveat_goes_below(waggle):
+    kinds = "steps[0].do=pauseExporting,softPauseExporting"
+    done = waggle("run", write(steps=PAUSE), "--seed", 1, "--vary", kinds)
+    assert "values of steps[0].do pass" in headline(done)
+    assert re.search("time until stored goes from (59|60) s to", headline(done)), done.stdout
+    assert "--any-moment" not in headline(done) and "caveat" in done.stdout
+
+
+THROTTLING = {"limit": 1000, "throttling": {"enabled": True, "acceptableBacklog": 100}}
+
+
+def test_a_comparison_shows_the_gain_beside_the_cost(waggle):
+    cluster = ONE_BROKER | {"exportRate": "50/s", "flowControl": {"write": THROTTLING}}
+    write(rate="5/s", cluster=cluster)
+    key = "cluster.flowControl.write.enabled"
+    varied = waggle("run", "s.yaml", "--seed", 1, "--vary", f"{key}=false,true")
+    assert ", but " in headline(varied) and "time until stored" in headline(varied), varied.stdout
+    assert re.search(r"also changed .*\d / \d", varied.stdout), varied.stdout
+    for value in "false", "true":
+        waggle("run", "s.yaml", "--seeds", 2, "--set", f"{key}={value}", "--out", value)
+    said = headline(waggle("diff", "false", "true"))
+    assert said.count("went from") == 2 and "time until stored went from" in said, said
+
+
+def test_show_puts_figures_first(waggle):
+    write(until="5s", steps=[{"at": "1s", "do": "takeSnapshot"}])
+    show = ["--show", "committed,lost"]
+    said = headline(waggle("run", "s.yaml", "--seed", 1, "--out", "a", *show))
+    assert re.match(r"PASSED s, seed 1: committed \d+, lost 0; ", said), said
+    varied = waggle("run", "s.yaml", "--seed", 1, "--vary", "workload.rate=2/s,4/s", *show).stdout
+    assert re.search(r"workload.rate +runs +committed +lost", varied), varied
+    compared = waggle("diff", "a", "a", *show).stdout
+    assert re.search(r"committed .*no clear change\n +lost ", compared), compared
+    assert "did you mean `lost`?" in waggle("run", "s.yaml", "--show", "lots", code=2).stderr
+
+
+@pytest.mark.slow
+def test_show_puts_figures_of_an_estimate_first(waggle):
+    words = ["capacity", write(), "--time-budget", "10m", "--show"]
+    lines = waggle(*words, "sinkSteadySize,longestOutage").stdout.splitlines()
+    assert lines[3].startswith("sink size") and lines[4].startswith("longest outage"), lines
+    assert "longestOutage" in waggle(*words, "lost", code=2).stderr
+
+
+def test_a_figure_of_one_partition_names_it(waggle):
+    kill = {"at": "2s", "fault": "broker.kill", "target": {"leaderOf": 2}, "for": "40s"}
+    cluster = {"brokers": 2, "partitions": 2, "replicationFactor": 1}
+    said = headline(waggle("run", write(cluster=cluster, faults=[kill]), "--seed", 1))
+    assert "partition 2 had no leader for 4" in said, said
+
+
+def test_the_headline_names_the_limit_and_the_worst_moment_its_cause(waggle):
+    write(
+        rate="1/s",
+        until="50s",
+        cluster=ONE_BROKER | {"backup": {"store": "simulated", "every": "20s"}},
+        steps=[{"at": "21s..39s", "do": "restoreBackup"}],
+        expect=[{"that": "figure", "name": "discardedTime", "max": "5s"}],
+    )
+    done = waggle("run", "s.yaml", "--seeds", 4, code=1)
+    assert re.search("discarded time was up to .* s, above its limit of 5 s", headline(done))
+    text = " ".join(done.stdout.split())
+    at, before = re.search(r"at ([\d.]+) s \(([\d.]+) s before the next backup\)", text).groups()
+    assert float(at) + float(before) == pytest.approx(40, abs=0.6)
+    varied = waggle("run", "s.yaml", "--seeds", 4, "--vary", "cluster.backup.every=2s,20s", code=1)
+    assert "values of backup.every meets the limit on discarded time (max 5 s)" in headline(varied)
+
+
+def test_the_worst_failover_is_given_relative_to_the_distribution(waggle):
+    kill = {"at": "16s..30s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"}
+    done = waggle("run", write(until="40s", cluster={}, faults=[kill]), "--seeds", 4)
+    text = " ".join(done.stdout.split())
+    at, after = re.search(r"at ([\d.]+) s \(([\d.]+) s after a position distrib", text).groups()
+    assert float(at) - float(after) == pytest.approx(15, abs=1.5)
+
+
+def test_the_account_agrees_with_a_damaged_view(waggle):
+    write(
+        until="20s",
+        cluster=ONE_BROKER | {"version": "8.8"},
+        exporters=[{"id": "cam", "type": "camunda"}],
+        faults=[{"at": "15s", "fault": "service.expire"}],
+    )
+    done = waggle("run", "s.yaml", "--seed", 1, "--format", "json", code=1)
+    records = json.loads(done.stdout)["runs"][0]["accounting"]["exporters"][0]["records"]
+    assert records["unverified"] > 0 and records["in_sink"] == 0

@@ -130,7 +130,7 @@ class Availability(Case):
         failed = sum(map(has_failed, self.lines("requests.ndjson")))
         self.assertRegex(
             words(self.main_element().find("h1")),
-            rf"^Passed: .*; a partition had no leader for 4\d s and {failed} requests failed",
+            rf"^Passed: .*; partition 1 had no leader for 4\d s and {failed} requests failed",
         )
         self.assertIn("broker.kill on broker 2", words(self.main_element()))
 

@@ -2,6 +2,7 @@
 
 import csv
 import json
+import re
 import random
 import shlex
 import statistics
@@ -50,7 +51,8 @@ class Vary(Comparing):
     def test_a_row_equals_a_separate_run_in_every_format(self) -> None:
         reporters = "--reporter md=v.md --reporter csv=v.csv"
         said = self.command(f"run limit.yaml {VARY} --seeds 5 --out v {reporters}", 1)
-        self.assertIn("1 of 2 values meets every limit, namely 1s; this holds only", said)
+        headline = "1 of 2 values of distributionInterval meets the limit on stored twice (max 400)"
+        self.assertRegex(" ".join(said.split()), re.escape(headline) + ", namely 1s .* caveat this")
         self.assertRegex(said, r"exporting.distribution-interval`\n +not modelled")
         self.assertLessEqual(len(said.splitlines()), 24)
         self.assertEqual(self.text("limit.yaml"), SCENARIO + LIMIT)
@@ -104,11 +106,11 @@ class Vary(Comparing):
     @pytest.mark.slow
     def test_shards_merge_and_resume(self) -> None:
         run = f"run s.yaml {VARY} --seeds 4"
-        self.assertIn("all 2 values pass", self.command(f"{run} --out whole"))
+        self.assertIn("all 2 values of distributionInterval pass", self.command(f"{run} --out whole"))
         self.assertIn("incomplete", self.command(f"{run} --shard 1/2 --out shards/1"))
         self.assertIn("incomplete", self.command("merge shards --allow-missing --out part"))
         self.command(f"{run} --shard 2/2 --out shards/2")
-        self.assertIn("all 2 values pass", self.command("merge shards --out merged"))
+        self.assertIn("all 2 values of distributionInterval pass", self.command("merge shards --out merged"))
         ledger = self.text("whole/ledger.ndjson").splitlines(keepends=True)
         self.write("whole/ledger.ndjson", "".join(ledger[:3]))
         self.command(f"{run} --out whole --resume")
@@ -132,7 +134,7 @@ class Vary(Comparing):
     def test_a_violation_is_explained(self) -> None:
         self.write("f.yaml", SCENARIO.replace("recorder", "faulty"))
         said = self.command("run f.yaml --seed 1 --vary exporters.args.mode=none,loses", 1)
-        self.assertRegex(said, r"(?s)namely none; .*FAIL +with loses: .*mode=loses")
+        self.assertRegex(said, r"(?s)namely none\n.*FAIL +with loses: .*mode=loses")
 
     def test_invalid_options_run_nothing(self) -> None:
         many = ",".join(map(str, range(1, 18)))

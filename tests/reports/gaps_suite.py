@@ -74,7 +74,7 @@ class IdleNemesis(Case):
     def test_vary_does_not_recommend_it(self):
         options = ("--seed", 1, "--vary", "cluster.replicationFactor=2,3")
         text = flat(self.run_scenario(LOAD + KILLS, *options))
-        self.assertIn("1 of 2 values passes, namely 3; faults had no effect with 2", text)
+        self.assertIn("1 of 2 values of replicationFactor passes, namely 3; faults had no", text)
 
     def test_a_card_of_that_scenario_is_incomplete(self):
         self.run_scenario(LOAD + KILLS + TWO_BROKERS)

@@ -110,7 +110,7 @@ faults: [{ at: 10m, fault: sink.down, for: 55m }]
         self.run_scenario(text, "--seed", 1, *PAGE)
         minutes = self.read_json("out/results.json")["runs"][0]["usage"]["full"]["total_ns"] / 6e10
         page = self.page(self.text("page.html"))
-        headline = f"^Passed: .*; a disk was full for {round(minutes)} min; disk peak"
+        headline = f"^Passed: .*; the disk of broker 0 was full for {round(minutes)} min; disk peak"
         self.assertRegex(words(page.find("h1")), headline)
         self.assertEqual(words(page.find("p[@class='question']")), "Do the <disks> last?")
         ticks = re.findall(r">(\d+:[\d:]+)</text>", self.text("page.html"))

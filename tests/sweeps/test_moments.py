@@ -212,9 +212,9 @@ def test_a_lucky_backup_interval_is_not_recommended_without_a_caveat(said):
         BACKUPS, "steps: [{ at: 26s, do: restoreBackup }]", limit("discardedTime", "6s"), until=30
     )
     vary = "run s.yaml --vary cluster.backup.every=4s,18s,24s"
-    assert (
-        "namely 4s and 24s; this holds only with restoreBackup at 26 s, so run with `--any-moment`"
-    ) in said(f"{vary} --seed 1", 1)
+    text = said(f"{vary} --seed 1", 1)
+    assert "namely 4s and 24s" in text
+    assert "caveat this holds only with restoreBackup at 26 s, so run with `--any-moment`" in text
     assert "only with restoreBackup between 26 s and 28 s" in said(
         f"{vary} --seed 1 --set steps.at=26s..28s", 1
     )
@@ -270,7 +270,7 @@ def test_a_comparison_of_periods_names_its_fixed_moment(said):
     def compared(change, options=""):
         said(f"run s.yaml --seed 1 --out a {options}")
         said(f"run s.yaml --seed 1 --out b --set {change} {options}")
-        return said("diff a b").split(" setting or figure")[0]
+        return said("diff a b")
 
     assert "this holds only with broker.kill at 16 s" in compared(f"{INTERVAL}=9s")
     assert "holds only" not in compared(f"{INTERVAL}=9s", "--any-moment")
@@ -351,7 +351,7 @@ def test_the_recommendation_is_the_arithmetic_answer(said, question):
     scenario(*lines, **load)
     right = varied.split("=")[1].split(",")[0]
     text = said(f"run s.yaml --seeds 10 --vary {varied}", 1)
-    assert re.search(rf"1 of 2 values meets every limit, namely {right} \w", text)
+    assert re.search(rf"1 of 2 values of \S+ meets the limit on .*?, namely {right} \w", text)
 
 
 @pytest.mark.slow

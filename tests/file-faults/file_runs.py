@@ -100,6 +100,7 @@ class Run:
         )
         self.code, self.errors = done.returncode, done.stderr
         self.result = json.loads(done.stdout)["runs"][0] if done.stdout else {}
+        assert self.result or self.code != 0, "it printed no result"
         self.violations = self.result.get("violations", [])
         self.hits = [hit["operation"] for hit in self.result.get("fault_hits", [])]
         self.untested = [entry["reason"] for entry in self.result.get("not_checked", [])]

@@ -32,7 +32,14 @@ def execute(*command, code=None, variables=None, **options):
         f"{shlex.join(words)}: exit code {done.returncode}, not {code}\n"
         f"{done.stdout[-4000:]}{done.stderr[-4000:]}"
     )
+    assert done.returncode != 0 or done.stdout or not _has_verdict(words), "it printed no verdict"
     return done
+
+
+def _has_verdict(words):
+    """A test that only expects the exit code 0 must not pass with a program that does nothing."""
+    verbs = ("run", "swarm", "test", "fuzz", "plugin")
+    return words[0] == str(built.WAGGLE) and any(verb in words[1:2] for verb in verbs)
 
 
 def must(*command, **options):

@@ -126,7 +126,7 @@ class Real(Case):
 
         # Valgrind 3.19 cannot read clang's debug information.
         self.shell(f"objcopy --strip-debug '{self.program}' stripped")
-        self.assertLess(instructions(8000), 5 * instructions(2000))
+        self.assertTrue(2 < instructions(8000) / instructions(2000) < 5)
 
     @pytest.mark.slow
     def test_script_run_passes_every_command_on(self):

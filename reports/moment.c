@@ -16,7 +16,7 @@ static const struct {
     const char *key, *words;
 } timers[WG_TIMERS] = {{"before_backup_ns", "before the next backup"},
                        {"after_burst_ns", "after a burst"},
-                       {"after_distribution_ns", "after a position distribution"}};
+                       {"after_distribution_ns", "after a distribution"}};
 
 void wg_moment_add(struct wg_run_result *run, const char *name, int64_t at_ns, int64_t earliest_ns,
                    int64_t latest_ns) {

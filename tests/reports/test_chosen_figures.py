@@ -111,7 +111,7 @@ def test_the_worst_failover_is_given_relative_to_the_distribution(waggle):
     kill = {"at": "16s..30s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"}
     done = waggle("run", write(until="40s", cluster={}, faults=[kill]), "--seeds", 4)
     text = " ".join(done.stdout.split())
-    at, after = re.search(r"at ([\d.]+) s \(([\d.]+) s after a position distrib", text).groups()
+    at, after = re.search(r"at ([\d.]+) s \(([\d.]+) s after a distrib", text).groups()
     assert float(at) - float(after) == pytest.approx(15, abs=1.5)
 
 

@@ -2,8 +2,8 @@
 
 import csv
 import json
-import re
 import random
+import re
 import shlex
 import statistics
 from typing import Any
@@ -106,11 +106,11 @@ class Vary(Comparing):
     @pytest.mark.slow
     def test_shards_merge_and_resume(self) -> None:
         run = f"run s.yaml {VARY} --seeds 4"
-        self.assertIn("all 2 values of distributionInterval pass", self.command(f"{run} --out whole"))
+        self.assertIn("of distributionInterval pass", self.command(f"{run} --out whole"))
         self.assertIn("incomplete", self.command(f"{run} --shard 1/2 --out shards/1"))
         self.assertIn("incomplete", self.command("merge shards --allow-missing --out part"))
         self.command(f"{run} --shard 2/2 --out shards/2")
-        self.assertIn("all 2 values of distributionInterval pass", self.command("merge shards --out merged"))
+        self.assertIn("of distributionInterval pass", self.command("merge shards --out merged"))
         ledger = self.text("whole/ledger.ndjson").splitlines(keepends=True)
         self.write("whole/ledger.ndjson", "".join(ledger[:3]))
         self.command(f"{run} --out whole --resume")

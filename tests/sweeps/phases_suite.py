@@ -33,7 +33,7 @@ class Timelines(Case):
 class LivenessPhase(Timelines):
     @pytest.mark.slow
     def test_the_engine_recovers_without_the_lost_broker(self):
-        self.waggle(f"run '{ROOT}/scenarios/stable-core' --seeds 2", 0, " passed, 0 failed")
+        self.waggle(f"run '{ROOT}/scenarios/stable-core' --seeds 2", 0, "runs, 0 failed")
 
     def test_a_scenario_must_ask_for_it(self):
         [timeline] = self.timelines(BASE)

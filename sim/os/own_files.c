@@ -159,13 +159,13 @@ static const char *reason_to_keep(const char *name, const char *path) {
     }
     const struct own_file *entry = find(name);
     if (entry == NULL) {
-        return "which is not part of a run directory or of Waggle's other output; move the file, "
-               "or choose another folder";
+        return "which is not part of a run directory and was not written by Waggle; move the "
+               "file, or choose another folder";
     }
     take_checksum(path, sum);
     return strcmp(sum, entry->sum) == 0 ? NULL
-                                        : "which has changed since Waggle wrote it; move or delete "
-                                          "the file, or choose another folder";
+                                        : "which has changed, so a part of it was not written by "
+                                          "Waggle; move or delete it, or choose another folder";
 }
 
 static bool may_replace(const char *name, const char *path) {

@@ -120,6 +120,22 @@ static bool is_page(const char *folder, const char *name) {
     return strcmp(name, WG_PAGE_FILE) == 0 && contains(folder, name, "<footer>Waggle ");
 }
 
+/* runs/SCENARIO/SEED/storage is a run's scratch folder, also if only runs/ was restored. */
+static void adopt_storage(const char *folder, int depth) {
+    struct sim_listing files = sim_list_folder(folder, SIM_BY_BYTES);
+    for (size_t i = 0; i < files.count; i++) {
+        const char *name = files.names[i];
+        char *path = cli_text(depth > 0 ? "%s/%s" : "%s/%s/storage", folder, name);
+        if (depth > 0) {
+            adopt_storage(path, depth - 1);
+        } else if (name[strspn(name, "0123456789")] == '\0') {
+            sim_own_adopt(path);
+        }
+        free(path);
+    }
+    free(files.names);
+}
+
 void cli_adopt_earlier_output(const char *folder) {
     if (size_of(folder, SIM_OWN_LIST) >= 0) {
         return;
@@ -136,4 +152,7 @@ void cli_adopt_earlier_output(const char *folder) {
         }
     }
     free(files.names);
+    char *runs = cli_text("%s/runs", folder);
+    adopt_storage(runs, 1);
+    free(runs);
 }

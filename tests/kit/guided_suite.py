@@ -177,7 +177,8 @@ class WithDefaultSink(Guided):
             self.assertIn("no failure in 1 replayed input", self.waggle(0, *replay).stdout)
         never = "faults: [{ after: { event: exporter.export, nth: 999999 }, fault: broker.kill }]"
         saved.write_text(IMPOSSIBLE.partition("expect")[0] + never)
-        self.assertRegex(self.waggle(0, *replay).stdout, "(?s)^INCOMPLETE.*not checked.*not injected")
+        said = self.waggle(0, *replay).stdout
+        self.assertRegex(said, "(?s)^INCOMPLETE.*not checked.*not injected")
         saved.write_text(IMPOSSIBLE)
         self.assertIn("could not check", self.waggle(4, *replay).stderr)
 

@@ -48,7 +48,7 @@ class Storage(Bench):
         reporters += ["--reporter", "github"]
         said = self.waggle(0, "run", self.failover("isolate: none"), "--seed", "1", *reporters)
         self.assertIn("s, exporter mine: sink not seen", said.stdout)
-        self.assertIn("::notice title=waggle::not checked: what mine stored: its sink", said.stderr)
+        self.assertIn("::warning title=waggle::not checked: what mine stored: its", said.stderr)
         for name in names:
             self.assertIn("not seen", (self.folder / f"{name}.out").read_text(), name)
 

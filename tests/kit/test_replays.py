@@ -139,6 +139,13 @@ def test_a_constant_state_is_no_evidence(card, plugin):
     assert "after one record as after all" in case["happened"]
 
 
+def test_a_table_of_housekeeping_is_no_evidence(card, plugin):
+    meta = "CREATE TABLE IF NOT EXISTS meta (k PRIMARY KEY, v); REPLACE INTO meta VALUES (1, 3);"
+    os.environ.update(MISHAP="rollback", SET_UP=meta)
+    case = card(plugin, *SQLITE, "--only", "steady", code=4)["steady"]
+    assert "after one record as after all" in case["happened"]
+
+
 @pytest.mark.parametrize("option", ["detect_leaks=0", "malloc_context_size=0"])
 def test_options_of_the_sanitizer_do_not_hide_leaks(card, plugin, replay, option):
     if card(plugin, "--only", "leaks")["leaks"]["verdict"] != "passed":

@@ -47,8 +47,11 @@ static bool touch_own_database(void) {
     if (has("system-call")) {
         return syscall(SYS_unlinkat, AT_FDCWD, own, 0) == 0;
     }
+    if (has("child")) {
+        /* NOLINTNEXTLINE(cert-env33-c): the guard must reach a shell and its children */
+        return system("rm \"$OWN\"") == 0;
+    }
     return has("rename")       ? rename(own, "moved.db") == 0
-           : has("child")      ? system("rm \"$OWN\"") == 0
            : has("no-journal") ? execute(own, "PRAGMA journal_mode = OFF; DELETE FROM orders")
                                : execute(own, "SELECT * FROM orders");
 }
@@ -85,7 +88,9 @@ static bool put(struct store *store, const struct wg_exporter_record *record,
     char sql[400];
     snprintf(sql, sizeof sql,
              "CREATE TABLE IF NOT EXISTS jobs (partition_id, position, PRIMARY KEY (partition_id, "
-             "position)); PRAGMA user_version = 3; BEGIN; REPLACE INTO jobs VALUES (%d, %lld); %s",
+             "position)); PRAGMA user_version = 3; %s BEGIN; "
+             "REPLACE INTO jobs VALUES (%d, %lld); %s",
+             getenv("SET_UP") != NULL ? getenv("SET_UP") : "",
              store->host->partition_id(store->ctx), (long long)record->position,
              has("rollback") ? "ROLLBACK" : "COMMIT");
     return execute(store->path, sql);

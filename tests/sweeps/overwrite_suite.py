@@ -173,4 +173,3 @@ class Inputs(Case):
         for _ in range(2):
             self.waggle("test recorder --only steady --out o")
             self.waggle("fuzz recorder --runs 1 --out o")
-        self.assertFalse((self.folder / "o/.waggle-files").exists())

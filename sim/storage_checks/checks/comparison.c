@@ -94,7 +94,7 @@ static enum sim_outcome report_regrouped(const struct sim_study *study) {
 }
 
 /* The states are equal, apart from what the mask leaves out. */
-static enum sim_outcome report_match(const struct sim_study *study) {
+static enum sim_outcome report_match(struct sim_study *study) {
     const struct sim_mask *mask = &study->mask;
     if (json_object_size(mask->regrouped) > 0) {
         return report_regrouped(study);
@@ -110,8 +110,8 @@ static enum sim_outcome report_match(const struct sim_study *study) {
         sim_subject_find(study->subject, SIM_FOUND_EMPTY_STATE,
                          !study->subject->options->sink.lists_records, "");
         return sim_unknown(study->subject, SIM_UNCHECKED_STATE_NOT_COMPARED,
-                           "sink.state prints the same output after one record as after all of "
-                           "them: the exporter stores none, or the command does not show them");
+                           "the sink shows the same after one record as after all of them: the "
+                           "exporter stores none, or sink.state does not print them");
     }
     sim_subject_find(study->subject, SIM_FOUND_STATE_COMPARED, 0, "");
     sim_report_names(study->subject, SIM_UNCHECKED_CELLS,

@@ -20,19 +20,29 @@ static bool follows_log_evidently(const struct sim_study *study) {
            (state->count > FEW_ROWS && state->count * RECORDS_PER_ROW >= study->feed->count);
 }
 
-static bool is_same_with(const struct sim_study *study, size_t first, size_t count) {
+/* The model has already shown which tables follow the log. */
+static bool is_suspect(const struct sim_study *study) {
+    bool has_only_housekeeping = study->table_count > 0;
+    SIM_FOR_EACH(const struct sim_run_table, table, study->tables, study->table_count) {
+        has_only_housekeeping &= table->role == SIM_ROLE_HOUSEKEEPING;
+    }
+    return study->subject->sink.source == SIM_SOURCE_COMMAND
+               ? !follows_log_evidently(study)
+               : has_only_housekeeping && study->subject->sink.source != SIM_SOURCE_SERVICE;
+}
+
+static bool is_same_with(struct sim_study *study, size_t first, size_t count) {
     struct sim_feed part = {study->feed->records + first, count};
     const struct sim_reference *run =
         sim_reference_run(study->subject, &part, SIM_WITH_PART, &study->state);
-    return run->problem[0] == '\0' && sim_rows_equal(&run->state, &study->plain->state);
+    return run->problem[0] == '\0' && sim_study_agrees(study, &run->state, &study->plain->state);
 }
 
 /* The middle of the log shows a state of open entities, and its end alone shows an exporter that
  * stores only the first record. */
-bool sim_state_is_constant(const struct sim_study *study) {
+bool sim_state_is_constant(struct sim_study *study) {
     size_t count = study->feed->count;
-    return study->subject->sink.source == SIM_SOURCE_COMMAND && count > 2 &&
-           !follows_log_evidently(study) && is_same_with(study, 0, 1) &&
+    return count > 2 && is_suspect(study) && is_same_with(study, 0, 1) &&
            is_same_with(study, 0, count / 2) && is_same_with(study, 0, count / 3 + 1) &&
            is_same_with(study, count - 1, 1);
 }

@@ -1,0 +1,19 @@
+package example;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.DynamicNode;
+import org.junit.jupiter.api.TestFactory;
+import waggle.junit.Waggle;
+
+/** The column of JUnit in the table of verdicts. */
+final class SubjectTest {
+  @TestFactory
+  DynamicNode card() {
+    return Waggle.card(Path.of("table.yaml")).tests();
+  }
+
+  @TestFactory
+  DynamicNode scenario() {
+    return Waggle.card(Path.of("table.yaml")).scenarios(Path.of("table.yaml"));
+  }
+}

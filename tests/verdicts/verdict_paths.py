@@ -1,0 +1,171 @@
+"""The columns of the table of verdicts. Each function takes a set-up along one path to a verdict.
+
+It gets the set-up and the strict options, which may be empty, and returns an Answer."""
+
+import json
+import re
+import subprocess
+import urllib.request
+from dataclasses import dataclass
+from pathlib import Path
+
+import built
+from commands import execute, waggle
+from verdict_rows import VIOLATIONS_OF_LOSS, Row, scenario_of
+
+FILE = "table.yaml"
+HEADLINE = re.compile(r"(?m)^[A-Z][A-Z ]{3,}[A-Z]  \S.*")
+PLAIN_PASSES = ("PASSED  ", "UNCHANGED  ", "CHANGED  ", "COMPARED  ")
+
+
+@dataclass
+class Answer:
+    code: int
+    printed: str
+    is_plain_pass: bool
+
+
+def answer_of(done):
+    headlines = HEADLINE.findall(done.stdout)
+    says_pass = any(line.startswith(PLAIN_PASSES) for line in headlines)
+    return Answer(done.returncode, done.stdout + done.stderr, done.returncode == 0 and says_pass)
+
+
+def answer(*words):
+    return answer_of(waggle(*words, code=None))
+
+
+@dataclass
+class SetUp:
+    row: Row
+    fixture: object  # request.getfixturevalue
+
+    def write(self, name=FILE, build="plugin", design=None):
+        code = {"path": str(self.fixture(build))}
+        Path(name).write_text(json.dumps(scenario_of(self.row, code, design)))
+        return name
+
+    def scenarios(self):
+        """A file, or a folder without any."""
+        Path("empty").mkdir(exist_ok=True)
+        return "empty" if self.row.is_empty else self.write()
+
+    def sweep(self, *words, scenarios=None):
+        return ["run", scenarios or self.scenarios(), "--seeds", self.row.seeds, "-j1", *words]
+
+    def known_failures(self):
+        entry = f"* {','.join(VIOLATIONS_OF_LOSS)},sink-loss because it is known"
+        return ["--known-failure", entry] if "expect" in self.row.keys else []
+
+
+def run(setup, strict):
+    return answer(*setup.sweep(*strict))
+
+
+def merge(setup, strict):
+    """Only the shards get the strict options, and a CI job ignores their exit codes."""
+    Path("shards").mkdir()
+    for shard in 1, 2:
+        answer(*setup.sweep("--shard", f"{shard}/2", "--out", f"shards/{shard}", *strict))
+    return answer("merge", "shards")
+
+
+def resume(setup, strict):
+    """The verdict then comes from stored results."""
+    answer(*setup.sweep("--out", "out", *strict))
+    return answer(*setup.sweep("--out", "out", "--resume", *strict))
+
+
+def vary(setup, strict):
+    key, *values = setup.row.setting
+    return answer(*setup.sweep("--vary", f"{key}={','.join(values)}", *strict))
+
+
+def diff(setup, strict):
+    """Before the change, the exporter was correct, or had the failure that is expected."""
+    key, before, after = setup.row.setting
+    design = None if "expect" in setup.row.keys or setup.row.design == "only-jobs" else "correct"
+    earlier = setup.write("before.yaml", design=design)
+    answer(*setup.sweep("--set", f"{key}={before}", "--out", "a", scenarios=earlier))
+    answer(*setup.sweep("--set", f"{key}={after}", "--out", "b"))
+    return answer("diff", "a", "b", *strict)
+
+
+def replay(setup, _):
+    return answer("replay", setup.scenarios(), "--seed", 1)
+
+
+def swarm(setup, strict):
+    return answer("swarm", setup.scenarios(), "--seeds", 2, "-j1", *strict)
+
+
+def is_about_the_scenario(row):
+    return bool({"faults", "workload"} & row.keys.keys())
+
+
+def card_options(row):
+    cases = ["--only", "steady,leaks" if row.design == "leaks" else "steady"]
+    nothing = ["--skip", "steady"] if row.is_empty else []
+    return ["--shrink", "off", "-j1", *([] if is_about_the_scenario(row) else cases + nothing)]
+
+
+def card(setup, strict):
+    scenario = ["--scenario", FILE] if is_about_the_scenario(setup.row) else []
+    options = [*card_options(setup.row), *setup.known_failures(), *scenario, *strict]
+    return answer("test", setup.write(), *options)
+
+
+def fuzz(setup, strict):
+    target = setup.write(build="fuzzed_plugin")
+    options = ["--runs", 300, "-j1", "--shrink", "off", *setup.known_failures(), *strict]
+    return answer("fuzz", target, *options)
+
+
+def fuzz_replay(setup, strict):
+    Path("corpus").mkdir()
+    if not setup.row.is_empty:
+        record = {"valueType": "JOB", "intent": "CREATED", "value": {"type": "work"}}
+        steps = "wait 1000" if "workload" in setup.row.keys else f"record {json.dumps(record)}"
+        Path("corpus/input").write_text("waggle-life 1\n" + f"{steps}\n" * 6)
+    options = ["--replay", "corpus", *setup.known_failures(), *strict]
+    return answer("fuzz", setup.write(), *options)
+
+
+def harness(setup, strict):
+    command = [setup.fixture("cmocka_test"), setup.scenarios(), *strict[:1]]
+    done = execute(*command, variables={"WAGGLE": str(built.WAGGLE)})
+    printed = done.stdout + done.stderr
+    has_only_cmocka_lines = all(line.startswith("[") for line in printed.splitlines())
+    return Answer(done.returncode, printed, done.returncode == 0 and has_only_cmocka_lines)
+
+
+def live_api(setup, strict):
+    """The last response must agree with the headline."""
+    command = [built.WAGGLE, "live-api", setup.scenarios(), "--seed", "1", *strict]
+    pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+    with subprocess.Popen(command, text=True, **pipes) as server:
+        printed, verdict = "", None
+        while (line := server.stdout.readline()) and not line.startswith("http://127.0.0.1:"):
+            printed += line
+        if line:
+            opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+            with opener.open(f"{line.strip()}/waggle/finish", b"") as response:
+                verdict = json.load(response)["verdict"]
+        printed += server.stdout.read()
+    result = answer_of(subprocess.CompletedProcess(command, server.returncode, printed, ""))
+    assert (verdict == "passed") == result.is_plain_pass, (verdict, printed)
+    return result
+
+
+def junit(setup, strict):
+    project, row = setup.fixture("junit_project").restored(), setup.row
+    listing = "find \"${run.folder}\" -name '*.ndjson' -exec cat {} +"
+    sink = {} if row.design == "ignores-sink" and not row.exporter else {"contents": listing}
+    keys = scenario_of(row, {"jarPath": "exporter.jar", "className": "example.Subject"})
+    keys["exporters"][0] |= {"args": {"design": row.design, "folder": "${run.folder}"}, "sink": sink}
+    keys["seeds"]["demo"] = row.seeds if row.seeds > 2 else 1
+    (project.folder / FILE).write_text(json.dumps(keys))
+    known = [f'"{word}"' for word in setup.known_failures()]
+    options = " ".join(["--no-code-coverage", *card_options(row), *known, *strict])
+    launch = project.run("scenario" if is_about_the_scenario(row) else "card", options=options)
+    return answer_of(subprocess.CompletedProcess([], launch.code, launch.printed, ""))

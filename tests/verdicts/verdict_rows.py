@@ -1,0 +1,86 @@
+"""The rows of the table of verdicts: set-ups whose right result is known."""
+
+from dataclasses import dataclass, field
+
+PASSES, INCOMPLETE, FAILS = "passes", "is incomplete", "fails"
+SQLITE = {"args": {"file": "${sink.database}"}, "sink": {"database": "sqlite"}}
+OUTAGE = {"at": "1s", "fault": "sink.down", "exporter": "mine", "for": "1s"}
+# With the default watermarks, the brokers do not notice this.
+LESS_SPACE = {
+    "cluster": {"brokers": 1, "replicationFactor": 1, "disk": {"size": "100GiB"}},
+    "faults": [{"at": "1s", "fault": "disk.full", "target": "all", "free": "10GiB", "for": "2s"}],
+}
+VIOLATIONS_OF_LOSS = ["ack-soundness", "export-at-least-once", "liveness"]
+
+
+@dataclass
+class Row:
+    result: str
+    says: str = ""  # a pattern for the cause, so that no cell is right for another reason
+    design: str = "correct"  # of the exporter
+    exporter: dict = field(default_factory=dict)  # further keys of its entry
+    keys: dict = field(default_factory=dict)  # of the scenario; None removes one
+    # What `--vary` and `diff` compare: a key, and its values.
+    setting: tuple = ("cluster.distributionInterval", "5s", "15s")
+    seeds: int = 2
+    is_empty: bool = False  # the command gets nothing to run
+    must_compare: bool = False  # only the comparison shows that it is correct
+
+
+ROWS = {
+    "loses-everything": Row(INCOMPLETE, "empty|nothing|no record", "loses-everything", SQLITE),
+    "loses-one": Row(FAILS, "ack-soundness|sink-loss|sink-state", "loses-one"),
+    "stalls": Row(FAILS, "liveness|stuck", "stalls"),
+    "crashes": Row(FAILS, "plugin-crash|SIGABRT", "crashes"),
+    "leaks": Row(FAILS, "leak|thread", "leaks", keys={"leaks": "check", "close": "check"}),
+    "unused-sink": Row(INCOMPLETE, "sink", "ignores-sink"),
+    "unused-database": Row(INCOMPLETE, "sink|database", "ignores-sink", SQLITE),
+    "idle-fault": Row(INCOMPLETE, "disk.full", keys=LESS_SPACE),
+    "no-load": Row(INCOMPLETE, "no record|no load", keys={"workload": None, "duration": "3s"}),
+    "nothing-to-run": Row(INCOMPLETE, r"\bno\b|nothing", is_empty=True),
+    "correct": Row(PASSES, keys={"faults": [OUTAGE]}),
+    "narrow-filter": Row(PASSES, design="only-jobs"),
+    "fault-hits-sometimes": Row(
+        PASSES,
+        keys={
+            "cluster": {"brokers": 7, "replicationFactor": 3},
+            "faults": [{"at": "1s", "fault": "network.partition", "target": "random", "for": "1s"}],
+        },
+        seeds=8,
+    ),
+    "avoided-fault": Row(
+        PASSES,
+        keys=LESS_SPACE,
+        setting=("cluster.disk.freeSpace.processing", "15%", "2GiB"),
+        must_compare=True,
+    ),
+    "expected-failure": Row(
+        PASSES,
+        design="loses-one",
+        keys={
+            "expect": [
+                {"that": "violation", "invariant": name, "because": "it is known"}
+                for name in VIOLATIONS_OF_LOSS
+            ]
+        },
+    ),
+    "renamed-exporter": Row(
+        PASSES, setting=("exporters[0].id", "mine", "renamed"), must_compare=True
+    ),
+}
+
+
+def scenario_of(row, code, design=None):
+    """`code` has the keys that name the exporter's build."""
+    exporter = {"id": "mine"} | code | row.exporter
+    exporter["args"] = exporter.get("args", {}) | {"design": design or row.design}
+    keys = {
+        "apiVersion": "waggle/v1alpha1",
+        "name": "table",
+        "cluster": {"brokers": 1, "replicationFactor": 1},
+        "workload": [{"process": "one-task", "rate": "2/s", "until": "4s"}],
+        "exporters": [exporter],
+        "verify": "brief",
+        "seeds": {"demo": row.seeds, "ci": row.seeds, "nightly": row.seeds},
+    }
+    return {key: value for key, value in (keys | row.keys).items() if value is not None}

@@ -1,0 +1,132 @@
+"""The table of verdicts: each set-up with a known result, on every path that leads to a verdict.
+
+A broken set-up never gives a plain pass, and a correct one passes with both strict options."""
+
+import contextlib
+import re
+import shutil
+from pathlib import Path
+
+import built
+import pytest
+import verdict_paths as paths
+from commands import must
+from correct_exporters import compile_plugin, libfuzzer_flags
+from verdict_rows import FAILS, PASSES, ROWS
+
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("only_the_summary")]
+
+HERE = Path(__file__).resolve().parent
+STRICT = ["--require-complete", "--fail-on-warning"]
+# The columns of each command.
+COLUMNS = {
+    "run": [paths.run, paths.resume, paths.vary],
+    "merge": [paths.merge],
+    "diff": [paths.diff],
+    "replay": [paths.replay],
+    "swarm": [paths.swarm],
+    "test": [paths.card, paths.junit],
+    "fuzz": [paths.fuzz, paths.fuzz_replay],
+    "live-api": [paths.live_api, paths.harness],
+}
+WITHOUT_COLUMN = {
+    "plugin": "its verdicts are those of `test` and `fuzz`",
+    "shrink": "it starts from a failure, and never reports a pass",
+    "report": "it renders the summary that `run` or `diff` has built",
+    "capacity": "it estimates sizes with simulated exporters",
+    "audit record journal backup restore": "they read files of a real cluster, and run nothing",
+    "init check list explain schema doctor version completion help": "they run no scenario",
+}
+WITHOUT_STRICT_OPTIONS = [paths.replay]
+ONE_RUN = [paths.replay, paths.live_api, paths.harness]
+DRAW_THEIR_FAULTS = [paths.swarm, paths.fuzz, paths.fuzz_replay]
+
+
+def reason_to_skip(name, path):
+    """Why the cell does not apply, or None."""
+    row = ROWS[name]
+    if row.must_compare and path not in (paths.vary, paths.diff):
+        return "it needs two configurations"
+    if name == "fault-hits-sometimes" and path in ONE_RUN:
+        return "in a single run, a fault either hits or is idle"
+    if name in ("idle-fault", "fault-hits-sometimes") and path in DRAW_THEIR_FAULTS:
+        return "it does not use the faults of a scenario"
+    if name in ("no-load", "nothing-to-run") and path in (paths.fuzz, paths.swarm):
+        return "it draws its own load"
+    if name in ("leaks", "expected-failure") and path is paths.swarm:
+        return "it takes only the exporters and processes of a scenario"
+    return None
+
+
+CELLS = [
+    pytest.param(name, path, id=f"{path.__name__}-{name}")
+    for columns in COLUMNS.values()
+    for path in columns
+    for name in ROWS
+    if reason_to_skip(name, path) is None
+]
+
+
+def build_plugin(folders, compiler, *flags):
+    plugin = folders.mktemp("subject") / "libsubject.so"
+    return compile_plugin(compiler, str(HERE / "subject.c"), plugin, *flags, "-lsqlite3")
+
+
+@pytest.fixture(scope="module")
+def plugin(tmp_path_factory):
+    return build_plugin(tmp_path_factory, "cc")
+
+
+@pytest.fixture(scope="module")
+def fuzzed_plugin(tmp_path_factory):
+    return build_plugin(tmp_path_factory, "clang", *libfuzzer_flags())
+
+
+@pytest.fixture(scope="module")
+def cmocka_test(tmp_path_factory):
+    program = tmp_path_factory.mktemp("driven") / "driven"
+    libraries = [built.BUILD / "packaging/libwaggle-harness.a", "-lcmocka"]
+    must("cc", f"-I{built.ROOT}/exporters/harness", HERE / "driven.c", *libraries, "-o", program)
+    return program
+
+
+@pytest.fixture(scope="module")
+def junit_project(tmp_path_factory):
+    from junit_launcher import Project  # it needs a JDK
+
+    folder = tmp_path_factory.mktemp("junit")
+    for kind, name in ("main", "Subject.java"), ("test", "SubjectTest.java"):
+        (folder / f"src/{kind}/java/example").mkdir(parents=True)
+        shutil.copy(HERE / "java" / name, folder / f"src/{kind}/java/example")
+    with contextlib.closing(Project(folder, "example.SubjectTest")) as project:
+        yield project
+
+
+def in_new_folder(name, path, setup, options):
+    Path(name).mkdir()
+    with contextlib.chdir(name):
+        return path(setup, options)
+
+
+@pytest.mark.parametrize(("name", "path"), CELLS)
+def test_cell(name, path, request):
+    row = ROWS[name]
+    setup = paths.SetUp(row, request.getfixturevalue)
+    strict = [] if path in WITHOUT_STRICT_OPTIONS else STRICT
+    if row.result == PASSES:
+        answer = path(setup, strict)
+        assert answer.code == 0 and answer.is_plain_pass, answer.printed
+        return
+    answer = in_new_folder("usual", path, setup, [])
+    assert not answer.is_plain_pass, answer.printed
+    assert answer.code in (0, 1, 2, 4) and re.search(row.says, answer.printed), answer.printed
+    if row.result == FAILS:
+        assert answer.code == 1, answer.printed
+    elif answer.code == 0 and strict:
+        answer = in_new_folder("strict", path, setup, strict)
+        assert answer.code in (1, 4), answer.printed
+
+
+def test_every_command_has_a_column_or_a_reason(waggle):
+    commands = re.findall(r"(?m)^  waggle (\S+)", waggle("--help").stdout)
+    assert {*commands, "help"} == {*COLUMNS, *" ".join(WITHOUT_COLUMN).split()}

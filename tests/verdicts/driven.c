@@ -11,15 +11,21 @@
 
 static const char *scenario;
 
-static void passes(void **state) {
-    (void)state;
-    struct wg_harness *h = wg_harness_start(scenario, 1);
+static void strictly(uint64_t seed) {
+    struct wg_harness *h = wg_harness_start(scenario, seed);
     wg_harness_run_for(h, "1s");
     assert_waggle_passes(h);
 }
 
+static void as_usual(void **state) {
+    (void)state;
+    strictly(1);
+}
+
 int main(int argc, char **argv) {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(passes)};
+    const struct CMUnitTest usual[] = {cmocka_unit_test(as_usual)};
+    const struct CMUnitTest strict[] = {waggle_unit_test(strictly)};
     scenario = argc > 1 ? argv[1] : "";
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return argc > 2 ? cmocka_run_group_tests(strict, NULL, NULL)
+                    : cmocka_run_group_tests(usual, NULL, NULL);
 }

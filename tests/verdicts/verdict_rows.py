@@ -28,8 +28,8 @@ class Row:
 
 
 ROWS = {
-    "loses-everything": Row(INCOMPLETE, "empty|nothing|no record", "loses-everything", SQLITE),
-    "loses-one": Row(FAILS, "ack-soundness|sink-loss|sink-state", "loses-one"),
+    "loses-everything": Row(INCOMPLETE, "empty|nothing|none of", "loses-everything", SQLITE),
+    "loses-one": Row(FAILS, "not in its sink|lost|missing", "loses-one"),
     "stalls": Row(FAILS, "liveness|stuck", "stalls"),
     "crashes": Row(FAILS, "plugin-crash|SIGABRT", "crashes"),
     "leaks": Row(FAILS, "leak|thread", "leaks", keys={"leaks": "check", "close": "check"}),
@@ -37,7 +37,7 @@ ROWS = {
     "unused-database": Row(INCOMPLETE, "sink|database", "ignores-sink", SQLITE),
     "idle-fault": Row(INCOMPLETE, "disk.full", keys=LESS_SPACE),
     "no-load": Row(INCOMPLETE, "no record|no load", keys={"workload": None, "duration": "3s"}),
-    "nothing-to-run": Row(INCOMPLETE, r"\bno\b|nothing", is_empty=True),
+    "nothing-to-run": Row(INCOMPLETE, r"(?i)\bno\b|none|nothing|single scenario", is_empty=True),
     "correct": Row(PASSES, keys={"faults": [OUTAGE]}),
     "narrow-filter": Row(PASSES, design="only-jobs"),
     "fault-hits-sometimes": Row(

@@ -119,7 +119,9 @@ def test_cell(name, path, request):
         return
     answer = in_new_folder("usual", path, setup, [])
     assert not answer.is_plain_pass, answer.printed
-    assert answer.code in (0, 1, 2, 4) and re.search(row.says, answer.printed), answer.printed
+    is_table = path in (paths.vary, paths.diff) and row.result == FAILS  # it only counts failures
+    says = r"2 failed|2 of 2" if is_table else row.says
+    assert answer.code in (0, 1, 2, 4) and re.search(says, answer.printed), answer.printed
     if row.result == FAILS:
         assert answer.code == 1, answer.printed
     elif answer.code == 0 and strict:

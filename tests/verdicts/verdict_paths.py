@@ -2,6 +2,7 @@
 
 It gets the set-up and the strict options, which may be empty, and returns an Answer."""
 
+import contextlib
 import json
 import re
 import subprocess
@@ -14,8 +15,8 @@ from commands import execute, waggle
 from verdict_rows import VIOLATIONS_OF_LOSS, Row, scenario_of
 
 FILE = "table.yaml"
-HEADLINE = re.compile(r"(?m)^[A-Z][A-Z ]{3,}[A-Z]  \S.*")
-PLAIN_PASSES = ("PASSED  ", "UNCHANGED  ", "CHANGED  ", "COMPARED  ")
+HEADLINE = re.compile(r"(?m)^[A-Z][A-Z ]{3,}[A-Z]  \S.*(?:\n {5,}\S.*)*")
+PLAIN_PASSES = ("PASSED", "UNCHANGED", "CHANGED", "COMPARED")
 
 
 @dataclass
@@ -26,8 +27,10 @@ class Answer:
 
 
 def answer_of(done):
-    headlines = HEADLINE.findall(done.stdout)
-    says_pass = any(line.startswith(PLAIN_PASSES) for line in headlines)
+    headlines = [" ".join(text.split()) for text in HEADLINE.findall(done.stdout)]
+    says_pass = any(
+        text.startswith(PLAIN_PASSES) and "to complete it" not in text for text in headlines
+    )
     return Answer(done.returncode, done.stdout + done.stderr, done.returncode == 0 and says_pass)
 
 
@@ -149,7 +152,10 @@ def live_api(setup, strict):
             printed += line
         if line:
             opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-            with opener.open(f"{line.strip()}/waggle/finish", b"") as response:
+            with (
+                contextlib.suppress(ConnectionError),  # an exporter's crash ends the server
+                opener.open(f"{line.strip()}/waggle/finish", b"") as response,
+            ):
                 verdict = json.load(response)["verdict"]
         printed += server.stdout.read()
     result = answer_of(subprocess.CompletedProcess(command, server.returncode, printed, ""))

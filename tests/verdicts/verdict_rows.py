@@ -50,8 +50,13 @@ ROWS = {
     ),
     "avoided-fault": Row(
         PASSES,
-        keys=LESS_SPACE,
-        setting=("cluster.disk.freeSpace.processing", "15%", "2GiB"),
+        keys={
+            "cluster": {"brokers": 5, "replicationFactor": 5},
+            "faults": [
+                {"at": "1s", "fault": "network.partition", "target": {"broker": 4}, "for": "1s"}
+            ],
+        },
+        setting=("cluster.replicationFactor", "5", "3"),
         must_compare=True,
     ),
     "expected-failure": Row(

@@ -128,8 +128,7 @@ def fuzz_replay(setup, strict):
     Path("corpus").mkdir()
     if not setup.row.is_empty:
         record = {"valueType": "JOB", "intent": "CREATED", "value": {"type": "work"}}
-        steps = "wait 1000" if "workload" in setup.row.keys else f"record {json.dumps(record)}"
-        Path("corpus/input").write_text("waggle-life 1\n" + f"{steps}\n" * 6)
+        Path("corpus/input").write_text("waggle-life 1\n" + f"record {json.dumps(record)}\n" * 6)
     options = ["--replay", "corpus", *setup.known_failures(), *strict]
     return answer("fuzz", setup.write(), *options)
 
@@ -171,7 +170,7 @@ def junit(setup, strict):
     keys["exporters"][0] |= {"args": {"design": row.design, "folder": "${run.folder}"}, "sink": sink}
     keys["seeds"]["demo"] = row.seeds if row.seeds > 2 else 1
     (project.folder / FILE).write_text(json.dumps(keys))
-    known = [f'"{word}"' for word in setup.known_failures()]
-    options = " ".join(["--no-code-coverage", *card_options(row), *known, *strict])
-    launch = project.run("scenario" if is_about_the_scenario(row) else "card", options=options)
+    method = "scenario" if is_about_the_scenario(row) else "card"
+    options = " ".join(["--no-code-coverage", *card_options(row), *strict])
+    launch = project.run("knownFailure" if setup.known_failures() else method, options=options)
     return answer_of(subprocess.CompletedProcess([], launch.code, launch.printed, ""))

@@ -4,10 +4,11 @@ from dataclasses import dataclass, field
 
 PASSES, INCOMPLETE, FAILS = "passes", "is incomplete", "fails"
 SQLITE = {"args": {"file": "${sink.database}"}, "sink": {"database": "sqlite"}}
-OUTAGE = {"at": "1s", "fault": "sink.down", "exporter": "mine", "for": "1s"}
+ONE_BROKER = {"brokers": 1, "replicationFactor": 1}
+KILL = {"at": "1s", "fault": "broker.kill", "target": "all", "for": "1s"}
 # With the default watermarks, the brokers do not notice this.
 LESS_SPACE = {
-    "cluster": {"brokers": 1, "replicationFactor": 1, "disk": {"size": "100GiB"}},
+    "cluster": ONE_BROKER | {"disk": {"size": "100GiB"}},
     "faults": [{"at": "1s", "fault": "disk.full", "target": "all", "free": "10GiB", "for": "2s"}],
 }
 VIOLATIONS_OF_LOSS = ["ack-soundness", "export-at-least-once", "liveness"]
@@ -28,7 +29,7 @@ class Row:
 
 
 ROWS = {
-    "loses-everything": Row(INCOMPLETE, "empty|nothing|none of", "loses-everything", SQLITE),
+    "loses-everything": Row(INCOMPLETE, "empty|nothing|none of|lost", "loses-everything", SQLITE),
     "loses-one": Row(FAILS, "not in its sink|lost|missing", "loses-one"),
     "stalls": Row(FAILS, "liveness|stuck", "stalls"),
     "crashes": Row(FAILS, "plugin-crash|SIGABRT", "crashes"),
@@ -36,9 +37,14 @@ ROWS = {
     "unused-sink": Row(INCOMPLETE, "sink", "ignores-sink"),
     "unused-database": Row(INCOMPLETE, "sink|database", "ignores-sink", SQLITE),
     "idle-fault": Row(INCOMPLETE, "disk.full", keys=LESS_SPACE),
-    "no-load": Row(INCOMPLETE, "no record|no load", keys={"workload": None, "duration": "3s"}),
+    "no-load": Row(INCOMPLETE, "no record|no workload", keys={"workload": None, "duration": "3s"}),
+    "only-set-up-records": Row(
+        INCOMPLETE,
+        "no workload",
+        keys={"cluster": ONE_BROKER | {"version": "8.8"}, "workload": None, "duration": "3s"},
+    ),
     "nothing-to-run": Row(INCOMPLETE, r"(?i)\bno\b|none|nothing|single scenario", is_empty=True),
-    "correct": Row(PASSES, keys={"faults": [OUTAGE]}),
+    "correct": Row(PASSES, keys={"faults": [KILL]}),
     "narrow-filter": Row(PASSES, design="only-jobs"),
     "fault-hits-sometimes": Row(
         PASSES,
@@ -57,6 +63,7 @@ ROWS = {
             ],
         },
         setting=("cluster.replicationFactor", "5", "3"),
+        seeds=10,  # with fewer, `diff` is inconclusive
         must_compare=True,
     ),
     "expected-failure": Row(
@@ -82,7 +89,7 @@ def scenario_of(row, code, design=None):
     keys = {
         "apiVersion": "waggle/v1alpha1",
         "name": "table",
-        "cluster": {"brokers": 1, "replicationFactor": 1},
+        "cluster": ONE_BROKER,
         "workload": [{"process": "one-task", "rate": "2/s", "until": "4s"}],
         "exporters": [exporter],
         "verify": "brief",

@@ -51,8 +51,12 @@ def reason_to_skip(name, path):
         return "in a single run, a fault either hits or is idle"
     if name in ("idle-fault", "fault-hits-sometimes") and path in DRAW_THEIR_FAULTS:
         return "it does not use the faults of a scenario"
-    if name in ("no-load", "nothing-to-run") and path in (paths.fuzz, paths.swarm):
+    if ("workload" in row.keys or row.is_empty) and path in (paths.fuzz, paths.swarm):
         return "it draws its own load"
+    if "workload" in row.keys and path is paths.fuzz_replay:
+        return "an input without records is a valid test of `open` and `close`"
+    if row.exporter and path is paths.replay:
+        return "an exporter with a database is replayed from a recording, which only a failure has"
     if name in ("leaks", "expected-failure") and path is paths.swarm:
         return "it takes only the exporters and processes of a scenario"
     return None

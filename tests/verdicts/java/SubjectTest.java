@@ -13,6 +13,13 @@ final class SubjectTest {
   }
 
   @TestFactory
+  DynamicNode knownFailure() {
+    return Waggle.card(Path.of("table.yaml"))
+        .knownFailure("steady ack-soundness,export-at-least-once,liveness,sink-loss", "it is known")
+        .tests();
+  }
+
+  @TestFactory
   DynamicNode scenario() {
     return Waggle.card(Path.of("table.yaml")).scenarios(Path.of("table.yaml"));
   }

@@ -192,12 +192,14 @@ static void add_idle_backups(struct wg_notices *notices, struct tally tally) {
 }
 
 static void add_idle_workload(struct wg_notices *notices, struct tally tally) {
-    const char *brief = "the workload created no instance";
+    bool is_absent = tally.action->was_skipped;
+    const char *brief = is_absent ? "there is no workload" : "the workload created no instance";
     add_gap(notices,
             (struct wg_notice){.kind = WG_NOTICE_MISSING_LOAD,
                                .topic = "workload",
                                .brief = brief,
-                               .remedy = "raise its rate, or let it last longer",
+                               .remedy =
+                                   is_absent ? "add one" : "raise its rate, or let it last longer",
                                .runs = tally.runs},
             brief);
 }

@@ -36,6 +36,17 @@ static void add(const struct sim_cluster *c, struct wg_run_result *result, struc
     wg_action_add(result, action);
 }
 
+/* From 8.8, a cluster exports the records of its own set-up, which prove little. */
+static bool has_only_set_up(const struct sim_scenario *scenario,
+                            const struct wg_run_result *result) {
+    bool is_bare = scenario->exporter_count > 0 && scenario->step_count == 0;
+    for (uint32_t e = 0; e < scenario->exporter_count; e++) {
+        is_bare &=
+            scenario->exporters[e].history == NULL && scenario->exporters[e].approved == NULL;
+    }
+    return is_bare && result->exported > 0;
+}
+
 static void add_workload(const struct sim_cluster *c, struct wg_run_result *result) {
     const struct sim_scenario *scenario = c->scenario;
     wg_time from = WG_TIME_NEVER, until = 0;
@@ -50,6 +61,10 @@ static void add_workload(const struct sim_cluster *c, struct wg_run_result *resu
                                .acted = sim_workload_has_run(c->workload)};
     if (scenario->workload_count > 0) {
         set_period(c, &action, from, until);
+        add(c, result, action, false);
+    } else if (has_only_set_up(scenario, result)) {
+        action.acted = false;
+        action.was_skipped = true;
         add(c, result, action, false);
     }
 }

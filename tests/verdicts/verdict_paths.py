@@ -167,7 +167,8 @@ def junit(setup, strict):
     listing = "find \"${run.folder}\" -name '*.ndjson' -exec cat {} +"
     sink = {} if row.design == "ignores-sink" and not row.exporter else {"contents": listing}
     keys = scenario_of(row, {"jarPath": "exporter.jar", "className": "example.Subject"})
-    keys["exporters"][0] |= {"args": {"design": row.design, "folder": "${run.folder}"}, "sink": sink}
+    args = {"design": row.design, "folder": "${run.folder}"}
+    keys["exporters"][0] |= {"args": args, "sink": sink}
     keys["seeds"]["demo"] = row.seeds if row.seeds > 2 else 1
     (project.folder / FILE).write_text(json.dumps(keys))
     method = "scenario" if is_about_the_scenario(row) else "card"

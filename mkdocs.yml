@@ -62,6 +62,7 @@ nav:
       - reference/fault-types.md
       - reference/events.md
       - reference/moments.md
+      - reference/causes.md
       - reference/workload.md
       - reference/processes.md
       - reference/bpmn.md

@@ -45,7 +45,8 @@ struct wg_report_totals wg_report_count(const struct wg_report *report);
 /* The report about the scenario whose first run is `first`. Variants are its alternatives. */
 struct wg_report wg_report_part(const struct wg_report *report, uint32_t first);
 
-/* The object of results.json. Without timing it is a pure function of scenarios and seeds. */
+/* The object of results.json. Without timing, it also lacks the causes of why.h, and is a pure
+ * function of scenarios and seeds. */
 void wg_report_json(const struct wg_report *report, bool with_timing, FILE *out);
 /* Only the timing, as an object of its own. */
 void wg_report_timing(const struct wg_report *report, FILE *out);

@@ -8,6 +8,7 @@
 #include "reports/result_json.h"
 #include "reports/verdict/run_notices.h"
 #include "reports/figures/summary.h"
+#include "reports/why/why.h"
 #include "sim/base/memory.h"
 
 #include <jansson.h>
@@ -95,6 +96,17 @@ static void dump(json_t *object, FILE *out) {
     json_decref(object);
 }
 
+static void add_causes(json_t *object, const struct wg_report *report) {
+    json_t *answers = wg_why_of_report(report), *runs = json_object_get(object, "runs");
+    for (uint32_t i = 0; i < report->run_count; i++) {
+        wg_why_set_leading_causes(&report->runs[i], json_array_get(runs, i));
+    }
+    if (json_array_size(answers) > 0) {
+        json_object_set(object, "why", answers);
+    }
+    json_decref(answers);
+}
+
 void wg_report_json(const struct wg_report *report, bool with_timing, FILE *out) {
     json_t *object = sim_must(json_pack("{s:s, s:o, s:o}", "schema", WG_RESULT_SCHEMA, "version",
                                     wg_json_text(report->version), "runs", sim_must(json_array())));
@@ -114,6 +126,7 @@ void wg_report_json(const struct wg_report *report, bool with_timing, FILE *out)
         json_object_set_new(object, WG_UNMET_KEY, unmet);
     }
     if (with_timing) {
+        add_causes(object, report);
         json_object_set_new(object, "timing", timing(report));
     }
     dump(object, out);

@@ -12,6 +12,7 @@
 #include "reports/figures/usage.h"
 #include "reports/verdict/warnings.h"
 
+#include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -132,6 +133,7 @@ void wg_run_result_done(struct wg_run_result *result) {
     free(result->scenario_path);
     free(result->question);
     wg_moments_free(result);
+    json_decref(result->why);
     free(result->error);
     free(result->sink_model);
     wg_sink_tables_done(&result->sink_tables);

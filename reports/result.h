@@ -258,6 +258,7 @@ struct wg_run_result {
     bool drawn;          /* its scenario was drawn from the seed; WG_DRAWN_FILE, if it was kept */
     bool shrunk;         /* its folder holds WG_SHRUNK_FILE; hangs on wall time, so not stored */
     bool shrunk_without_faults; /* that scenario injects none; not stored either */
+    struct json_t *why;  /* why/why.h, or NULL; stored apart from results */
     char *replay;        /* the line to paste */
     int64_t wall_ns;     /* kept apart from everything hashed */
 };

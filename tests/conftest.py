@@ -52,9 +52,9 @@ def pytest_configure(config):
     if not hasattr(config, "workerinput"):  # workers inherit the environment
         prefer_memory_for_temporary_files()
         put_this_python_first(config)
-    # A sweep neither shrinks a failure nor repeats a pass, unless its command asks for that. Cards
-    # need `--shrink off`. Most tests read the details that precede the summary.
-    os.environ.update(WAGGLE_SHRINK="off", WAGGLE_REPEAT="off", WAGGLE_VERBOSE="1")
+    # A sweep does not shrink a failure, repeat a pass or look for causes, unless its command asks
+    # for that. Cards need `--shrink off`. Most tests read the details that precede the summary.
+    os.environ.update(WAGGLE_SHRINK="off", WAGGLE_REPEAT="off", WAGGLE_WHY="off", WAGGLE_VERBOSE="1")
     os.environ["PYTHONDONTWRITEBYTECODE"] = "1"
 
 
@@ -98,6 +98,12 @@ def only_the_summary(folder):
 def shrinks_and_repeats(folder):
     """Waggle shrinks failures and repeats passing runs, as it does by default."""
     del os.environ["WAGGLE_SHRINK"], os.environ["WAGGLE_REPEAT"]
+
+
+@pytest.fixture
+def finds_causes(folder):
+    """Waggle looks for causes by experiment, as it does by default."""
+    del os.environ["WAGGLE_WHY"]
 
 
 @pytest.fixture

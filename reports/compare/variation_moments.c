@@ -4,6 +4,7 @@
 #include "reports/compare/worst_moment.h"
 #include "reports/fields.h"
 #include "reports/moment.h"
+#include "reports/why/why.h"
 
 #include <string.h>
 
@@ -131,7 +132,7 @@ bool wg_compare_worst_moments(struct wg_overview *notes, const struct wg_compari
             return false;
         }
         values[i] = wg_series_amount(series, worst.value.value);
-        moments[i] = wg_worst_moments_phrase(worst.run, series->name);
+        moments[i] = wg_why_moments_phrase(worst.run, series);
     }
     wg_overview_add(notes, WG_ROW_FIGURE, "worst", "%s: before, %s with %s; after, %s with %s",
                     series->label.text, values[0].text, moments[0].text, values[1].text,

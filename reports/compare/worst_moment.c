@@ -4,6 +4,7 @@
 #include "reports/moment.h"
 #include "reports/overview/overview_parts.h"
 #include "reports/result_json.h"
+#include "reports/why/why.h"
 
 #include <jansson.h>
 #include <string.h>
@@ -128,8 +129,7 @@ static const struct wg_run_result *add_worst(struct wg_overview *overview,
     struct wg_phrase value =
         worst.value.known ? wg_series_amount(series, worst.value.value) : wg_phrase("unknown");
     wg_overview_add(overview, WG_ROW_FIGURE, "worst", "%s: %s with %s; typically %s",
-                    series->label.text, value.text,
-                    wg_worst_moments_phrase(worst.run, series->name).text,
+                    series->label.text, value.text, wg_why_moments_phrase(worst.run, series).text,
                     wg_median_phrase(series, sample).text)
         ->priority = priority;
     return worst.run;

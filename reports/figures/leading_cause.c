@@ -2,8 +2,7 @@
 #include "reports/figures/leading_cause.h"
 
 #include "reports/figures/availability.h"
-#include "reports/figures/figure_table.h"
-#include "reports/figures/step_times.h"
+#include "reports/figures/figures.h"
 #include "reports/figures/summary.h"
 #include "reports/figures/usage.h"
 
@@ -11,7 +10,7 @@
 
 struct query {
     const struct wg_run_result *run;
-    const char *figure, *exporter;
+    const char *exporter;
     enum wg_activity activity;
     bool from_end;
 };
@@ -61,72 +60,14 @@ static const char *of_recovery(const struct query *query) {
     return fault;
 }
 
-/* Whether that time is at least half of the figure. */
-static bool explains(const struct query *query, uint64_t ns) {
-    const struct wg_named_figure *figure = wg_figure_named(query->figure);
-    return ns > 0 && ns >= wg_figure_read(figure, query->run, query->exporter).value / 2;
-}
-
-/* A fault is not to blame for a much longer delay, such as that of a large bulk. */
-static const char *of_delay(const struct query *query) {
-    const char *name =
-        query->activity == WG_OF_EXPORTING ? "exportingRecovery" : "processingRecovery";
-    uint64_t outage = wg_figure_read(wg_figure_named(name), query->run, NULL).value;
-    return explains(query, outage) ? of_recovery(query) : NULL;
-}
-
-/* The longest step that restarts brokers or moves leaders, unless faults explain the outage. */
-static const char *of_steps(const struct query *query) {
-    const struct wg_step_time *longest = NULL;
-    for (uint32_t i = 0; i < query->run->step_time_count; i++) {
-        const struct wg_step_time *step = &query->run->step_times[i];
-        if ((step->restarts_brokers || step->broker_count > 0) &&
-            (longest == NULL || step->duration_ns > longest->duration_ns)) {
-            longest = step;
-        }
-    }
-    const struct wg_availability *all = query->run->availability;
-    uint64_t by_faults = 0;
-    for (uint32_t i = 0; i < all->recovery_count; i++) {
-        by_faults += wg_recovery_time(&all->recoveries[i], WG_OF_PROCESSING, false).value;
-    }
-    bool is_cause = longest != NULL && !explains(query, by_faults) &&
-                    explains(query, wg_time_figure(longest->duration_ns).value);
-    return is_cause ? longest->label : NULL;
-}
-
-static const char *of_disruption(const struct query *query) {
-    const char *fault = of_delay(query);
-    return fault != NULL ? fault : of_steps(query);
-}
-
 static const char *of_backlog(const struct query *query) {
     const struct wg_usage *usage = query->run->usage;
-    const struct wg_backlog *backlog = usage->backlogs, *end = backlog + usage->backlog_count;
-    while (backlog < end && strcmp(backlog->exporter, query->exporter) != 0) {
-        backlog++;
-    }
-    if (backlog == end) {
-        return NULL;
-    }
-    const struct wg_availability *all = query->run->availability;
-    const char *fault = NULL;
-    uint64_t longest = 0;
-    bool has_fault = false;
-    for (const struct wg_recovery *own = all->recoveries;
-         own < all->recoveries + all->recovery_count; own++) {
-        uint64_t ns = wg_recovery_time(own, WG_OF_EXPORTING, false).value;
-        int64_t until_ns = own->at_ns + ((int64_t)ns > own->for_ns ? (int64_t)ns : own->for_ns);
-        if (own->at_ns <= backlog->recovery_ns && until_ns >= backlog->from_ns) {
-            has_fault = true;
-            fault = ns > longest ? own->fault : fault;
-            longest = ns > longest ? ns : longest;
+    for (uint32_t i = 0; i < usage->backlog_count; i++) {
+        if (strcmp(usage->backlogs[i].exporter, query->exporter) == 0) {
+            return usage->backlogs[i].waited_for != NULL ? "another_exporter" : NULL;
         }
     }
-    return fault != NULL                         ? fault
-           : backlog->waited_for != NULL         ? "another_exporter"
-           : backlog->after_outage && !has_fault ? "exporting_pause"
-                                                 : NULL;
+    return NULL;
 }
 
 static const char *of_rejections(const struct query *query) {
@@ -165,15 +106,15 @@ static const char *of_largest_log(const struct query *query) {
     return largest == NULL ? NULL : wg_leading_cause_of_peak(&largest->peak);
 }
 
+/* The log need not be what filled a disk that a fault has filled too. */
 static const char *of_full_disk(const struct query *query) {
     const struct wg_availability *all = query->run->availability;
-    uint64_t injected = 0;
     for (uint32_t i = 0; i < all->recovery_count; i++) {
         if (strcmp(all->recoveries[i].fault, "disk.full") == 0) {
-            injected += wg_time_figure(all->recoveries[i].for_ns).value;
+            return NULL;
         }
     }
-    return explains(query, injected) ? "disk.full" : of_largest_log(query);
+    return of_largest_log(query);
 }
 
 static const struct {
@@ -188,10 +129,6 @@ static const struct {
     {"processingRecoveryAfterEnd", of_recovery, WG_OF_PROCESSING, true},
     {"exportingRecovery", of_recovery, WG_OF_EXPORTING, false},
     {"exportingRecoveryAfterEnd", of_recovery, WG_OF_EXPORTING, true},
-    {"timeWithoutLeader", of_steps, WG_OF_PROCESSING, false},
-    {"longestDisruption", of_disruption, WG_OF_PROCESSING, false},
-    {"timeUntilStored", of_delay, WG_OF_EXPORTING, false},
-    {"timeUntilStoredP99", of_delay, WG_OF_EXPORTING, false},
     {.figure = "catchUp", .find = of_backlog},
     {.figure = "backlog", .find = of_backlog},
     {.figure = "rejectedRequests", .find = of_rejections},
@@ -219,7 +156,7 @@ const char *wg_leading_cause(const char *figure, const struct wg_run_result *run
                              const char *exporter) {
     for (size_t i = 0; i < sizeof finders / sizeof *finders; i++) {
         if (strcmp(finders[i].figure, figure) == 0) {
-            struct query query = {run, figure, exporter, finders[i].activity, finders[i].from_end};
+            struct query query = {run, exporter, finders[i].activity, finders[i].from_end};
             return finders[i].find(&query);
         }
     }

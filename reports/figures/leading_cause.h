@@ -1,5 +1,5 @@
 /* What contributed most to a figure of a run. Two runs break a limit in the same way only if they
- * agree in it. */
+ * agree in it. Only what the run has recorded counts; why/why.h finds the fault that was needed. */
 #ifndef WG_REPORTS_LEADING_CAUSE_H
 #define WG_REPORTS_LEADING_CAUSE_H
 

@@ -60,7 +60,7 @@ static const char *role_of_faults(const struct wg_run_view *view) {
         injected = injected || view->faults[i].number >= 0;
         precedes = precedes && cause->at_ns < view->faults[i].begin;
     }
-    if (!injected) {
+    if (!injected || json_object_get(json_array_get(view->run->why, 0), "without") != NULL) {
         return NULL;
     }
     if (wg_shrunk_has_no_faults(view->files.shrunk)) {

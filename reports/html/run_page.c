@@ -10,6 +10,7 @@
 #include "reports/html/tables.h"
 #include "reports/html/usage.h"
 #include "reports/findings/replay_line.h"
+#include "reports/html/why_charts.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -104,6 +105,7 @@ static bool has_relevant_moments(const struct wg_run_result *run) {
 }
 
 static void put_story(const struct wg_run_view *view) {
+    wg_put_why_charts(view);
     wg_put_accounts(view->run, view->out);
     put_charts(view);
     if (has_relevant_moments(view->run)) {

@@ -49,7 +49,7 @@ static void show_if_named(struct sweep *sweep, const struct wg_overview_row *row
     }
 }
 
-/* In full: the runs whose commands the summary gives; if all passed, the one with the most
+/* In full: the runs whose commands or causes the summary gives; without any, the one with the most
  * duplicates. */
 static void survey(struct sweep *sweep, const struct wg_overview *overview) {
     struct wg_runs runs = sweep->page->runs;
@@ -64,6 +64,11 @@ static void survey(struct sweep *sweep, const struct wg_overview *overview) {
     }
     for (uint32_t i = 0; i < overview->row_count && sweep->in_full_count < RUNS_IN_FULL; i++) {
         show_if_named(sweep, &overview->rows[i]);
+    }
+    for (uint32_t i = 0; i < runs.count; i++) {
+        if (json_object_get(json_array_get(runs.all[i].why, 0), "without") != NULL) {
+            show_in_full(sweep, &runs.all[i]);
+        }
     }
     if (sweep->in_full_count == 0 && sweep->kinds.count > 0 && sweep->kinds.all->seeds > 0) {
         show_in_full(sweep, sweep->kinds.all->run); /* its results have no command */
@@ -214,6 +219,7 @@ static void put_runs(struct sweep *sweep) {
     for (uint32_t i = 0; i < sweep->in_full_count && ftell(sweep->out) < WG_PAGE_ROOM; i++) {
         const struct wg_run_result *run = sweep->in_full[i];
         const char *what = wg_run_is_red(run)    ? "A run that failed"
+                           : run->why != NULL    ? "The worst run"
                            : run->duplicates > 0 ? "The run with the most duplicates"
                                                  : "One of the runs";
         bool is_main = i == 0 && sweep->scenarios == 1 && (sweep->red > 0 || !run->drawn);

@@ -11,6 +11,7 @@
 #include "reports/verdict/run_notices.h"
 #include "reports/text.h"
 #include "reports/verdict/verdict.h"
+#include "reports/why/why.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -289,6 +290,7 @@ static uint32_t describe_scenario(struct wg_overview *overview, const struct wg_
     } else {
         wg_overview_set_answer(overview, "%s", answer_of_pass(part).first.text);
     }
+    wg_add_why(overview, part);
     wg_add_held_limits(overview, part);
     if (stories == 0) {
         wg_add_worst_moments(overview, part);
@@ -327,6 +329,7 @@ static uint32_t describe_scenarios(struct wg_overview *overview, const struct wg
         scenarios += completed_runs(&part) > 0;
         if (completed_runs(&part) > wg_report_count(&part).passed) {
             add_failures(overview, &part, false, &stories);
+            wg_add_why(overview, &part);
             failed++;
         }
     }

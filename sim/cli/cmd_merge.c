@@ -7,6 +7,7 @@
 #include "sim/os/own_files.h"
 #include "sim/scenario/move_copy.h"
 #include "sim/sweep/outcome.h"
+#include "sim/sweep/provenance.h"
 #include "sim/sweep/reached_names.h"
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/run_dir_guard.h"
@@ -243,6 +244,9 @@ static int merge_shards(const struct cli *cli, struct merge *merge) {
     if (!fill_run_dir(merge)) {
         return CLI_INTERNAL;
     }
+    json_t *variation = cli_variation_of(merge->run_dir);
+    cli_find_causes(sweep, variation == NULL ? arguments->why : CLI_WHY_OFF, 0);
+    json_decref(variation);
     struct wg_report report = cli_report_of(cli, sweep);
     report.version = json_string_value(json_object_get(merge->shards.plan, "version"));
     report.reached = sweep->reached.counts[WG_REACHED_FAULTS] > 0 ? &sweep->reached : NULL;
@@ -288,6 +292,9 @@ static int run(const struct cli *cli, int argc, char **argv) {
     struct merge merge = {.allow_missing = false};
     int status;
     cli_run_defaults(&merge.arguments);
+    if (!cli_run_default_why(&merge.arguments, CLI_WHY_SUGGEST)) {
+        return CLI_USAGE;
+    }
     if (cli_parse(&cli_command_merge, argc, argv, take, &merge, &status)) {
         bool is_card =
             cli_shards_exist(&kit_shard_format, merge.arguments.paths, merge.arguments.path_count);

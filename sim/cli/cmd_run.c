@@ -152,6 +152,9 @@ static int run_sweep(const struct cli *cli, const struct cli_run_arguments *argu
         if (arguments->shrink_ns > 0) {
             cli_sweep_shrink(sweep, time_for_shrinking(arguments, wall_ns));
         }
+        bool has_deadline = arguments->time_budget_ns != 0 && arguments->why != CLI_WHY_ASKED;
+        cli_find_causes(sweep, arguments->why,
+                        has_deadline ? began + arguments->time_budget_ns : 0);
     }
     struct wg_report report = cli_report_of(cli, sweep);
     report.started = started;
@@ -211,6 +214,7 @@ int cli_run_start_debugging(struct cli_run_arguments *arguments,
     arguments->quiet = true;
     arguments->time_budget_ns = arguments->shrink_ns = 0;
     arguments->retries = arguments->repeat_percent = 0;
+    arguments->why = CLI_WHY_OFF;
     return cli_start_debugging(selection, &arguments->run_timeout_ns) ? CLI_OK : CLI_USAGE;
 }
 
@@ -289,13 +293,27 @@ static void choose_enough_seeds(const struct command_line *line) {
     }
 }
 
+/* Varying a key is an experiment itself, and a shard does not know the worst seed. */
+static int choose_why(struct cli_run_arguments *arguments, const struct cli_selection *selection) {
+    if (arguments->why == CLI_WHY_ASKED) {
+        return selection->variation == NULL
+                   ? CLI_OK
+                   : cli_usage_error("--why explains one scenario, so choose a value with --set "
+                                     "instead of --vary");
+    }
+    if (selection->variation != NULL || arguments->shards > 1) {
+        arguments->why = CLI_WHY_OFF;
+    }
+    return CLI_OK;
+}
+
 static int run(const struct cli *cli, int argc, char **argv) {
     struct cli_run_arguments *arguments = sim_must_alloc(sizeof *arguments);
     struct cli_selection selection = {0};
     int status = CLI_USAGE;
     struct command_line line = {.arguments = arguments};
     cli_run_defaults(arguments);
-    if (cli_run_extras(arguments) &&
+    if (cli_run_extras(arguments) && cli_run_default_why(arguments, CLI_WHY_IF_CHEAP) &&
         cli_parse(&cli_command_run, argc, argv, take, &line, &status)) {
         status = arguments->path_count == 0 ? cli_usage_error("run needs scenario files or folders")
                                             : cli_run_check_resume(arguments);
@@ -306,6 +324,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
         if (selection.variation != NULL && !arguments->shrink_asked) {
             arguments->shrink_ns = 0; /* some values are expected to fail */
         }
+        status = status == CLI_OK ? choose_why(arguments, &selection) : status;
         if (status == CLI_OK && arguments->debug) {
             status = cli_run_start_debugging(arguments, &selection);
         }

@@ -7,8 +7,8 @@
 
 /* The options of `waggle run`, followed by those that only `waggle swarm` has. The first ones mean
  * something else for swarm, which skips them and has its own entries. */
-#define CLI_RUN_OPTIONS 44
-#define CLI_RUN_ONLY 11
+#define CLI_RUN_OPTIONS 45
+#define CLI_RUN_ONLY 12
 #define CLI_SWARM_ONLY 4
 extern const struct cli_option cli_run_options[];
 
@@ -18,6 +18,9 @@ bool cli_run_take(void *ctx, const struct cli_option *option, const char *value)
 /* Turns on what a sweep does unasked, repeats and shrinking, as far as the environment lets it.
  * False after a message. */
 bool cli_run_extras(struct cli_run_arguments *arguments);
+
+/* Sets `why` to that mode, unless WAGGLE_WHY switches it off. False after a message. */
+bool cli_run_default_why(struct cli_run_arguments *arguments, enum cli_why mode);
 
 /* Both return CLI_OK, or an exit code after a message. */
 int cli_run_check_resume(const struct cli_run_arguments *arguments);

@@ -24,6 +24,7 @@
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/run_size.h"
 #include "sim/sweep/selection.h"
+#include "sim/sweep/trials.h"
 #include "sim/sweep/worker_process.h"
 #include "waggle/env.h"
 
@@ -55,6 +56,7 @@
 
 struct worker {
     char *overrides; /* from a line "set OVERRIDES", for the next job only */
+    char *trial;     /* likewise, from a line "trial TRIAL" before that (trials.h) */
     int64_t last_position; /* see struct cli_job */
     bool writes_sequence, records;
     bool reuses; /* programs and databases */
@@ -334,6 +336,9 @@ static int run_probe(const struct worker *worker, struct sim_run_options run,
 
 static int run_once(const struct worker *worker, struct sim_run_options run,
                     struct wg_run_result *result) {
+    if (worker->trial != NULL) {
+        return cli_trial_run_here(worker->trial, run, result);
+    }
     char *path = worker->records ? cli_text("%s" CLI_WORKER_RECORDING, run.scenario->path) : NULL;
     run.record_path = path;
     int status = sim_run(&run, result);
@@ -502,6 +507,10 @@ static void handle(struct worker *worker, char *line) {
             run_job(worker, verb, seed, rest + 1);
         }
     }
+    if (strncmp(line, "set ", 4) != 0) {
+        free(worker->trial);
+        worker->trial = strncmp(line, "trial ", 6) == 0 ? sim_must_copy(line + 6) : NULL;
+    }
     free(worker->overrides);
     worker->overrides = strncmp(line, "set ", 4) == 0 ? sim_must_copy(line + 4) : NULL;
 }
@@ -534,6 +543,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
     sim_scenario_free(worker.scenario);
     free(worker.choices_header);
     free(worker.overrides);
+    free(worker.trial);
     fclose(worker.answers);
     sim_fatal_report_to(NULL, 0);
     munmap(box, sizeof *worker.box);

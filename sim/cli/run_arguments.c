@@ -36,6 +36,10 @@ const struct cli_option cli_run_options[] = {
      "Let each seed delay all faults and steps, by up to the longest period of snapshots, backups "
      "and flushes; the demo profile then runs 20 seeds",
      CLI_ON_SELECTION},
+    {"why", 0, NULL,
+     "Find the causes of missed limits and of the headline's figures, even if that takes long or "
+     "runs user-supplied code again",
+     CLI_ON_OUTPUT},
     {"args", 0, "YAML", "Change these args of the scenario's exporter", CLI_ON_EXPORTER},
     {"database", 0, "NAME|URL", "Set sink.database of the scenario's exporter", CLI_ON_EXPORTER},
     {"schema", 0, "PATH", "Set sink.schema of the scenario's exporter", CLI_ON_EXPORTER},
@@ -306,6 +310,17 @@ bool cli_run_extras(struct cli_run_arguments *arguments) {
     return true;
 }
 
+bool cli_run_default_why(struct cli_run_arguments *arguments, enum cli_why mode) {
+    const char *value = getenv("WAGGLE_WHY");
+    bool is_off = value != NULL && strcmp(value, "off") == 0;
+    if (value != NULL && value[0] != '\0' && !is_off && strcmp(value, "auto") != 0) {
+        cli_usage_error("WAGGLE_WHY takes auto or off, not %s", value);
+        return false;
+    }
+    arguments->why = is_off ? CLI_WHY_OFF : mode;
+    return true;
+}
+
 /* Options about runs beyond the first of each seed. */
 static bool take_extra(struct cli_run_arguments *arguments, const struct cli_option *option,
                        const char *value) {
@@ -337,6 +352,7 @@ static bool take_flag(struct cli_run_arguments *arguments, const struct cli_opti
     arguments->fail_on_warning = arguments->fail_on_warning || is(option, "fail-on-warning");
     arguments->list_unreached = arguments->list_unreached || is(option, "list-unreached");
     arguments->list_limits = arguments->list_limits || is(option, "list-limits");
+    arguments->why = is(option, "why") ? CLI_WHY_ASKED : arguments->why;
     arguments->resume = arguments->resume || is(option, "resume");
     arguments->debug = arguments->debug || is(option, "debug");
     return true;

@@ -15,9 +15,11 @@
 #include "sim/run/result.h"
 #include "sim/run/story/story.h"
 #include "sim/run/story/timeline.h"
+#include "sim/run/without.h"
 #include "sim/world/shortcuts.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 int sim_run_validate(const struct sim_scenario *scenario, struct sim_black_box *box, char *message,
@@ -184,12 +186,15 @@ static int run_fixed(const struct sim_run_options *options, struct wg_run_result
 }
 
 int sim_run(const struct sim_run_options *options, struct wg_run_result *ret_result) {
-    if (!sim_has_moments(options->scenario)) {
+    if (!sim_has_moments(options->scenario) && options->without == NULL) {
         return run_fixed(options, ret_result);
     }
     struct sim_scenario fixed = sim_fixed_copy(options->scenario, options->seed);
     struct sim_run_options own = *options;
     own.scenario = &fixed;
+    if (options->without != NULL) {
+        sim_omit(&fixed, options->without);
+    }
     struct wg_run_result chosen = {0};
     sim_moments_report(options->scenario, options->seed, &chosen);
     own.first_moment = chosen.moments; /* may be NULL */
@@ -197,6 +202,9 @@ int sim_run(const struct sim_run_options *options, struct wg_run_result *ret_res
     sim_moment_set_distances(&fixed, chosen.moments);
     ret_result->moments = chosen.moments;
     ret_result->moment_count = chosen.moment_count;
+    if (options->without != NULL) {
+        free(fixed.expects);
+    }
     sim_fixed_copy_done(&fixed);
     return status;
 }

@@ -12,6 +12,7 @@
 #include "sim/os/files.h"
 #include "sim/os/own_files.h"
 #include "sim/run/observers/situations.h"
+#include "sim/sweep/causes.h"
 #include "sim/sweep/provenance.h"
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/run_dir_guard.h"
@@ -345,6 +346,7 @@ int cli_page_write(const struct cli_page_request *request) {
     struct earlier earlier;
     int status = read_earlier(request, run_dir, &earlier);
     select_runs(request, run_dir, &file);
+    cli_causes_read(run_dir, file.runs, file.run_count);
     if (status == CLI_OK && file.run_count == 0 && (request->scenario || request->seed)) {
         fprintf(stderr, "waggle: %s has no such run\n", request->run);
         status = CLI_NOTHING;

@@ -26,7 +26,7 @@
 
 static const char *const data_names[] = {
     CLI_RUN_DIR_MARK, CLI_LEDGER_FILE, "results.json", "results.ndjson",
-    "timing.json",    "earlier.json",  "scenarios",
+    "timing.json",    "earlier.json",  "why.json",     "scenarios",
 };
 #define DATA_NAMES (sizeof data_names / sizeof data_names[0])
 

@@ -58,6 +58,13 @@ static json_t *read_json(const char *folder, const char *name, bool in_lines) {
     return value;
 }
 
+json_t *cli_json_in(const char *folder, const char *name) { return read_json(folder, name, false); }
+
+struct wg_run_files cli_files_in(const char *folder) {
+    return (struct wg_run_files){.story = read_json(folder, WG_STORY_FILE, false),
+                                 .timeline = read_json(folder, "timeline.ndjson", true)};
+}
+
 /* Takes the place of what `files` has, unless the folder is of another run. */
 static void read_story(const char *run_dir, const struct wg_run_result *run,
                        struct wg_run_files *files) {

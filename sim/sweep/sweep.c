@@ -537,6 +537,14 @@ static void take_answer(struct state *state, struct slot *slot) {
 
 /* --- workers ---------------------------------------------------------------------------------- */
 
+static void send_setting(struct slot *slot, const char *name, const char *value) {
+    if (value != NULL) {
+        char *line = cli_text("%s %s\n", name, value);
+        cli_worker_send(&slot->process, line);
+        free(line);
+    }
+}
+
 static bool give_job(struct state *state, struct slot *slot, struct cli_job *job) {
     bool checks_leaks = job->scenario->checks_leaks != 0 && cli_leak_check_needs_setup();
     bool lacks_setup = checks_leaks && !slot->process.checks_leaks;
@@ -565,11 +573,8 @@ static bool give_job(struct state *state, struct slot *slot, struct cli_job *job
     slot->process.printed.len = 0;
     slot->time_watch = (struct cli_time_watch){0};
     memset(slot->process.box, 0, sizeof *slot->process.box);
-    if (job->scenario->overrides != NULL) {
-        char *overrides = cli_text("set %s\n", job->scenario->overrides);
-        cli_worker_send(&slot->process, overrides);
-        free(overrides);
-    }
+    send_setting(slot, "trial", job->trial);
+    send_setting(slot, "set", job->scenario->overrides);
     size_t room = strlen(job->scenario->path) + 64;
     char *line = sim_must_alloc(room);
     if (job->validate) {

@@ -21,6 +21,7 @@ struct cli_job {
     bool foreign;     /* needs a process of its own */
     bool is_probe;    /* see struct sim_run_options */
     int64_t last_position; /* of a probe: later records are withheld from exporters; 0 = none */
+    char *trial;      /* what the run leaves out (trials.h), or NULL; owned by the caller */
     bool is_fresh;    /* its programs are really started and killed, even if others are reused */
     bool validate;    /* only look at the exporters */
     bool only_built_in; /* ... and of these at no foreign ones */

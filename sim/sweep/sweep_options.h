@@ -3,6 +3,7 @@
 #define SIM_CLI_SWEEP_OPTIONS_H
 
 #include "sim/base/exit_codes.h"
+#include "sim/sweep/causes.h"
 #include "sim/sweep/selection.h"
 #include "sim/sweep/sweep.h"
 
@@ -51,6 +52,7 @@ struct cli_run_arguments {
     uint32_t repeat_percent; /* of the green ones */
     int64_t shrink_ns;       /* 0 = nothing is shrunk */
     bool shrink_asked;       /* then that time comes on top of the budget */
+    enum cli_why why;
     bool assertions_report; /* else a failed engine assertion ends the run */
     const char *live_step;  /* worker_process.h */
     int live_socket;

@@ -8,6 +8,7 @@
 #include "sim/base/verbose.h"
 #include "sim/judges/invariants.h"
 #include "sim/os/input_files.h"
+#include "sim/sweep/causes.h"
 #include "sim/sweep/provenance.h"
 #include "sim/sweep/report_page.h"
 #include "sim/sweep/reporters.h"
@@ -72,7 +73,8 @@ static bool concerns_users(const char *invariant) {
 /* Only what is written outside of the run directory names it in replay commands. */
 static int write_reports(const struct cli_run_arguments *arguments,
                          const struct wg_report *report) {
-    bool kept = cli_run_dir_write(report->run_dir, report) && cli_page_of_sweep(report);
+    bool kept = cli_run_dir_write(report->run_dir, report) && cli_causes_write(report) &&
+                cli_page_of_sweep(report);
     struct wg_run_result *runs = sim_must(calloc(report->run_count + 1, sizeof *runs));
     for (uint32_t i = 0; i < report->run_count; i++) {
         runs[i] = report->runs[i];

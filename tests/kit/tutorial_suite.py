@@ -48,6 +48,7 @@ class Guides(Installed):
 
     def follow(self, name, at_least, **options):
         self.environment.pop("WAGGLE_SHRINK", None)
+        self.environment.pop("WAGGLE_WHY", None)
         page = (ROOT / name).read_text().replace("/usr/share/", f"{PREFIX}/share/")
         count = manual_pages.follow(page, self.folder, self.environment, **options)
         self.assertGreaterEqual(count, at_least)

@@ -154,7 +154,6 @@ def test_a_missed_limit_names_the_faults_that_took_the_majority(run):
     )
     said = run(code=1, faults=[KILL], expect=[*expect, limit("longestDisruption", max="1s")])
     assert re.search(r"waited for a new leader .* from 0:10, with broker \d killed at 0:10", said)
-    assert re.search(r"longest disruption [\d.]+ s, due to broker.kill", said)
     assert "majority" not in said
 
 
@@ -170,7 +169,7 @@ UPGRADE = [{"at": "5s", "do": "upgrade", "version": "8.7"}]
             {"faults": [{"at": "5s", "fault": "sink.down", "for": "17s"}]},
             "sink.down",
         ),
-        (["backlog"], {"steps": PAUSE}, "exporting_pause"),
+        (["backlog"], {"steps": PAUSE}, "pauseExporting"),
         (["diskFullTime"], {"faults": [{**KILL, "fault": "disk.full"}]}, "disk.full"),
         (
             ["timeWithoutLeader", "longestDisruption"],
@@ -181,9 +180,10 @@ UPGRADE = [{"at": "5s", "do": "upgrade", "version": "8.7"}]
 )
 def test_other_missed_limits_name_their_cause(run, figures, keys, cause):
     expect = [limit(name, max=1 if name == "backlog" else "1ms") for name in figures]
-    said = run(code=1, expect=expect, **keys)
-    assert [one.get("leading_cause") for one in first_run()["violations"]] == [cause] * len(figures)
-    assert ", due to " in said
+    said = run("--why", "--reporter", "json=r.json", code=1, expect=expect, **keys)
+    violations = json.loads(Path("r.json").read_text())["runs"][0]["violations"]
+    assert [one.get("leading_cause") for one in violations] == [cause] * len(figures)
+    assert f" without {cause}" in said
 
 
 def test_a_headline_begins_with_the_highest_cost(run):

@@ -2,5 +2,6 @@
 # repeated, unless its command line asks for it.
 set(ENV{WAGGLE_SHRINK} off)
 set(ENV{WAGGLE_REPEAT} off)
+set(ENV{WAGGLE_WHY} off)
 # Most tests read the details that precede the summary.
 set(ENV{WAGGLE_VERBOSE} 1)

@@ -44,6 +44,7 @@ struct sim_run_options {
     const char *choices_header; /* comment lines at its top, NULL = none */
     bool timeline;            /* writes <output_dir>/timeline.ndjson (timeline.h) */
     const struct wg_run_result *earlier; /* of the run that this one repeats, NULL = none */
+    const struct sim_without *without; /* what it leaves out (without.h), NULL = nothing */
     bool coverage;            /* fills the result's coverage (coverage.h) */
     bool history;             /* writes <output_dir>/requests.ndjson (history.h) */
     bool only_failed;         /* these three are written only when the run has failed */

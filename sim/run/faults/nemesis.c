@@ -294,9 +294,24 @@ static wg_time longest(const struct sim_fault_row *row) {
     return row->longest != 0 ? row->longest : DURATION_MAX;
 }
 
+static wg_partition_id led_by_target(const struct sim_fault_plan *plan,
+                                     const struct sim_fault_options *fault) {
+    wg_partition_id count = plan->scenario->cluster.partitions;
+    for (wg_partition_id p = 1; fault->target_kind == SIM_TARGET_NODE && p <= count; p++) {
+        if (plan->ports->leader_of(plan->ports->ctx, p) == fault->target) {
+            return p;
+        }
+    }
+    return 0;
+}
+
 static bool begin_drawn(struct sim_fault_plan *plan, struct sim_fault_options *fault, wg_time now) {
+    if (options_of(plan)->is_replaced && now >= plan->t0 + options_of(plan)->replaced_at) {
+        return false;
+    }
     if (plan->ports->drawn != NULL) {
         fault->at = now - plan->t0;
+        fault->led_partition = led_by_target(plan, fault);
         plan->ports->drawn(plan->ports->ctx, fault);
     }
     bool has_begun =

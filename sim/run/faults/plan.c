@@ -230,7 +230,13 @@ bool fault_begin(struct sim_fault_plan *plan, const struct sim_fault_options *fa
 
 static void fire(struct sim_fault_plan *plan, uint32_t i, struct fault_moment moment) {
     plan->faults[i].fired = true;
-    if (!fault_begin(plan, fault_at(plan, i), &plan->faults[i].stream, moment)) {
+    if (is_waiting(plan, i)) { /* it is pinned, and its event has not come */
+        plan->faults[i].triggered = true;
+        moment.event_node = fault_at(plan, i)->pin.node;
+        note_waiting(plan);
+    }
+    if (!fault_at(plan, i)->is_omitted &&
+        !fault_begin(plan, fault_at(plan, i), &plan->faults[i].stream, moment)) {
         plan->ports->selector_failed(plan->ports->ctx, fault_at(plan, i)->line, moment.now);
     }
 }
@@ -256,6 +262,8 @@ void sim_fault_plan_on_start(struct sim_fault_plan *plan, wg_time t0) {
     for (uint32_t i = 0; i < plan->scenario->fault_count; i++) {
         if (fault_at(plan, i)->trigger == SIM_AT) {
             plan->ports->set_timer(plan->ports->ctx, i, t0 + fault_at(plan, i)->at);
+        } else if (fault_at(plan, i)->pin.due_at > 0) {
+            plan->ports->set_timer(plan->ports->ctx, i, t0 + fault_at(plan, i)->pin.due_at);
         }
     }
     nemesis_start(plan);
@@ -298,7 +306,7 @@ void sim_fault_plan_on_trigger(struct sim_fault_plan *plan, const struct sim_tri
     }
     for (uint32_t i = 0; i < plan->scenario->fault_count; i++) {
         if (!is_waiting(plan, i) || !sim_trigger_matches(fault_at(plan, i), hit) ||
-            !recovery_allows(plan, i)) {
+            now < plan->t0 + fault_at(plan, i)->pin.opens_at || !recovery_allows(plan, i)) {
             continue;
         }
         if (++plan->faults[i].seen >= fault_at(plan, i)->nth) {

@@ -42,6 +42,17 @@ static struct sim_node_set followers_of(const struct sim_fault_plan *plan, wg_pa
                          fault_alive(plan));
 }
 
+/* An experiment (without.h) may have other leaders. A fault that hit one must do so again, or its
+ * smaller effect would be put down to what the experiment left out. */
+static wg_node_id named_node(const struct sim_fault_plan *plan,
+                             const struct sim_fault_options *fault) {
+    const struct sim_fault_ports *ports = plan->ports;
+    bool follows_leader = plan->scenario->nemesis.is_replaced && fault->led_partition != 0;
+    wg_node_id leader =
+        follows_leader ? ports->leader_of(ports->ctx, fault->led_partition) : WG_NODE_NONE;
+    return leader != WG_NODE_NONE ? leader : fault->target;
+}
+
 struct sim_node_set fault_nodes(const struct sim_fault_plan *plan,
                                 const struct sim_fault_options *fault, struct sim_stream *stream,
                                 struct fault_moment moment) {
@@ -50,7 +61,7 @@ struct sim_node_set fault_nodes(const struct sim_fault_plan *plan,
     case SIM_TARGET_NONE:
         return node_set(moment.event_node);
     case SIM_TARGET_NODE:
-        return node_set(fault->target);
+        return node_set(named_node(plan, fault));
     case SIM_TARGET_LEADER_OF:
         return node_set(ports->leader_of(ports->ctx, fault->target));
     case SIM_TARGET_FOLLOWER_OF:

@@ -102,16 +102,31 @@ static bool is_disturbance(const struct sim_trace_event *event) {
            (kind == CLAIM(ROLE) && event->numbers[0] == WG_ROLE_LEADER);
 }
 
+static bool is_in_log(const struct sim_follower *follower) {
+    bool found = false;
+    for (uint32_t node = 0; node < SIM_BROKERS_MAX; node++) {
+        found |= follower->index[node] != 0;
+    }
+    return found;
+}
+
+/* A pause or a disabled exporter lasts, so it also concerns records that are written later. */
+static bool is_relevant_request(const struct sim_follower *follower, uint64_t kind) {
+    bool lasts = kind <= WG_ADMIN_RESUME_PROCESSING || kind == WG_ADMIN_ENABLE_EXPORTER ||
+                 kind == WG_ADMIN_DISABLE_EXPORTER || kind == WG_ADMIN_DELETE_EXPORTER;
+    bool only_reads = kind == WG_ADMIN_BACKUP_STATUS || kind == WG_ADMIN_LIST_BACKUPS;
+    return is_in_log(follower) ? !only_reads : lasts && !follower->was_written;
+}
+
 const char *sim_follower_step(struct sim_follower *follower, const struct sim_trace_event *event) {
     if (event->partition != 0 && event->partition != follower->partition) {
         return NULL;
     }
+    if (event->kind == SIM_FACT_ADMIN) {
+        return is_relevant_request(follower, event->numbers[1]) ? "" : NULL;
+    }
     if (is_disturbance(event)) {
-        bool is_in_log = false;
-        for (uint32_t node = 0; node < SIM_BROKERS_MAX; node++) {
-            is_in_log |= follower->index[node] != 0;
-        }
-        return is_in_log ? "" : NULL;
+        return is_in_log(follower) ? "" : NULL;
     }
     const char *step = event->node < SIM_BROKERS_MAX ? step_in_log(follower, event) : NULL;
     step = step != NULL ? step : step_in_exporter(follower, event);

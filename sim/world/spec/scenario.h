@@ -338,6 +338,13 @@ struct sim_fault_options {
     uint32_t keeps_budget; /* not 0: left out where the nemesis would leave it out */
     uint32_t idle_cluster; /* not 0: it is meant to act without load */
     uint32_t line;        /* in the file, for messages */
+    /* These two have no key; see sim/run/without.h. */
+    bool is_omitted;
+    struct { /* AFTER_EVENT: earlier events do not count; without any, it begins at `due_at` */
+        wg_time opens_at, due_at; /* 0 = it is not pinned */
+        wg_node_id node;          /* stands in for that of the event */
+    } pin;
+    uint32_t led_partition; /* of a drawn fault: one that its broker led then; 0 = none */
 };
 
 enum sim_strength { SIM_STRENGTH_USUAL, SIM_STRENGTH_WIDE };
@@ -349,6 +356,8 @@ struct sim_nemesis_options {
     uint64_t after;    /* bits by enum sim_trigger_event */
     uint32_t delay_points; /* bits by enum sim_delay_point */
     uint32_t weights[SIM_FAULT_KINDS_MAX];
+    bool is_replaced; /* by entries of `faults`, from that time on (sim/run/without.h) */
+    wg_time replaced_at;
 };
 
 enum sim_heal { SIM_HEAL_ALL, SIM_HEAL_CORE_FIRST };

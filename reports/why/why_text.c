@@ -1,0 +1,247 @@
+/* Puts the answers of why.h into words. */
+#include "reports/why/why.h"
+
+#include "reports/compare/series.h"
+#include "reports/fields.h"
+#include "reports/figures/step_times.h"
+#include "reports/moment.h"
+#include "reports/overview/overview_parts.h"
+#include "reports/verdict/actions.h"
+
+#define CAUSES_NAMED 3u
+#define SIMILAR 0.1 /* of the figure */
+
+struct wg_phrase wg_why_amount(const json_t *answer, const json_t *holder) {
+    bool is_known = json_is_integer(json_object_get(holder, "value"));
+    return wg_short_amount(wg_why_unit(answer),
+                           (struct wg_figure){wg_count_field(holder, "value"), is_known});
+}
+
+struct wg_phrase wg_why_subject_phrase(const json_t *answer, bool is_worst_of_many) {
+    const char *name = wg_text_field(answer, "name"), *worst = is_worst_of_many ? " at worst" : "";
+    struct wg_phrase amount = wg_why_amount(answer, answer);
+    if (json_object_get(answer, "partition") != NULL) {
+        return wg_phrase("partition %s had no leader for %s%s",
+                         wg_count(wg_count_field(answer, "partition")).text, amount.text, worst);
+    }
+    bool is_count = wg_why_unit(answer) == WG_UNIT_COUNT &&
+                    json_is_integer(json_object_get(answer, "value"));
+    return is_count ? wg_phrase("%s %s%s", amount.text, name, worst)
+                    : wg_phrase("%s %s%s", name, amount.text, worst);
+}
+
+static bool are_namesakes(const json_t *a, const json_t *b) {
+    return wg_field_is(a, "name", wg_text_field(b, "name")) &&
+           wg_field_is(a, "kind", wg_text_field(b, "kind"));
+}
+
+struct wg_phrase wg_why_trial_name(const json_t *answer, const json_t *trial) {
+    const json_t *trials = json_object_get(answer, "without");
+    const char *name = wg_text_field(trial, "name");
+    struct wg_phrase time = wg_moment_time(wg_int_field(trial, "at_ns"));
+    uint32_t namesakes = 0, simultaneous = 0;
+    for (size_t i = 0; i < json_array_size(trials); i++) {
+        const json_t *other = json_array_get(trials, i);
+        if (are_namesakes(other, trial)) {
+            namesakes++;
+            simultaneous +=
+                strcmp(wg_moment_time(wg_int_field(other, "at_ns")).text, time.text) == 0;
+        }
+    }
+    if (wg_field_is(trial, "kind", "nemesis")) {
+        return wg_phrase("any random %.60s", name);
+    }
+    return simultaneous > 1 ? wg_phrase("%.60s (%.10s %s)", name, wg_text_field(trial, "kind"),
+                                        wg_count(wg_count_field(trial, "number")).text)
+           : namesakes > 1  ? wg_phrase("%.60s at %s", name, time.text)
+                            : wg_phrase("%.60s", name);
+}
+
+/* Trials of one name share a clause if all are causes with a similar effect. */
+struct group {
+    uint32_t count; /* 1 if the trial has its own clause */
+    const json_t *first, *highest;
+};
+
+static struct group group_of(const json_t *answer, const json_t *trial) {
+    const json_t *trials = json_object_get(answer, "without");
+    double slack = SIMILAR * (double)wg_count_field(answer, "value");
+    struct group group = {0, NULL, trial};
+    int64_t least = wg_int_field(trial, "value");
+    bool are_causes = true;
+    for (size_t i = 0; i < json_array_size(trials); i++) {
+        const json_t *other = json_array_get(trials, i);
+        int64_t value = wg_int_field(other, "value");
+        if (are_namesakes(other, trial)) {
+            are_causes = are_causes && wg_why_is_cause(other);
+            group.first = group.count++ == 0 ? other : group.first;
+            group.highest = value > wg_int_field(group.highest, "value") ? other : group.highest;
+            least = value < least ? value : least;
+        }
+    }
+    bool are_similar = (double)(wg_int_field(group.highest, "value") - least) <= slack;
+    return are_causes && are_similar ? group : (struct group){1, trial, trial};
+}
+
+/* "1,770 without softPauseExporting, and 0 without broker.kill"; empty without a cause. */
+static struct wg_phrase causes_phrase(const json_t *answer) {
+    const json_t *trials = json_object_get(answer, "without");
+    struct wg_phrase clauses[CAUSES_NAMED], text = {""};
+    uint32_t count = 0;
+    for (size_t i = 0; i < json_array_size(trials); i++) {
+        const json_t *trial = json_array_get(trials, i);
+        struct group group = group_of(answer, trial);
+        if (!wg_why_is_cause(trial) || group.first != trial || count++ >= CAUSES_NAMED) {
+            continue;
+        }
+        struct wg_phrase name = group.count == 1
+                                    ? wg_why_trial_name(answer, trial)
+                                    : wg_phrase("%s %.60s", group.count == 2 ? "either" : "any one",
+                                                wg_text_field(trial, "name"));
+        clauses[count - 1] =
+            wg_phrase("%s without %s", wg_why_amount(answer, group.highest).text, name.text);
+    }
+    for (uint32_t i = 0; i < count && i < CAUSES_NAMED; i++) {
+        wg_phrase_add(&text, "%s%s", i == 0 ? "" : i + 1 == count ? ", and " : ", ",
+                      clauses[i].text);
+    }
+    if (count > CAUSES_NAMED) {
+        wg_phrase_add(&text, ", and %s", wg_counted(count - CAUSES_NAMED, "more cause").text);
+    }
+    return text;
+}
+
+static struct wg_phrase no_cause_phrase(const json_t *answer) {
+    const json_t *trials = json_object_get(answer, "without"), *unknown = NULL;
+    uint32_t unknowns = 0;
+    for (size_t i = 0; i < json_array_size(trials); i++) {
+        const json_t *trial = json_array_get(trials, i);
+        if (!json_is_integer(json_object_get(trial, "value")) && unknowns++ == 0) {
+            unknown = trial;
+        }
+    }
+    if (unknown == NULL) {
+        return wg_phrase("no single fault or step explains it");
+    }
+    return wg_phrase("no cause was found; it cannot be measured without %s%s",
+                     wg_why_trial_name(answer, unknown).text,
+                     unknowns > 1 ? wg_phrase(" and %u more", unknowns - 1).text : "");
+}
+
+static void add_command(struct wg_overview *overview, const struct wg_report *part,
+                        const char *command) {
+    bool is_renamed = part->program != NULL && strncmp(command, "waggle ", 7) == 0;
+    wg_overview_add(overview, WG_ROW_FIGURE, "why", "to find the causes: `%s%s`",
+                    is_renamed ? part->program : "", command + (is_renamed ? strlen("waggle") : 0))
+        ->priority = WG_ROW_PRIORITY(WG_ROW_LIMIT_HELD) - 1;
+}
+
+static void add_answer(struct wg_overview *overview, const struct wg_report *part,
+                       const struct wg_run_result *run, const json_t *answer) {
+    struct wg_phrase subject = wg_why_subject_phrase(answer, wg_group_completed(part) > 1);
+    struct wg_phrase causes = causes_phrase(answer);
+    if (wg_has_several_exporters(run) && wg_text_field(answer, "exporter")[0] != '\0') {
+        wg_phrase_add(&subject, " (%s)", wg_text_field(answer, "exporter"));
+    }
+    bool has_causes = causes.text[0] != '\0';
+    wg_overview_add(overview, WG_ROW_FIGURE, "why", "%s: %s", subject.text,
+                    has_causes ? causes.text : no_cause_phrase(answer).text)
+        ->priority = WG_ROW_PRIORITY(has_causes ? WG_ROW_STEP : WG_ROW_LIMIT_HELD) + 1;
+}
+
+void wg_add_why(struct wg_overview *overview, const struct wg_report *part) {
+    const char *command = NULL;
+    for (int64_t rank = 0; rank < WG_WHY_SUBJECTS_MAX; rank++) {
+        for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count;
+             run++) {
+            for (size_t i = 0; i < json_array_size(run->why); i++) {
+                const json_t *answer = json_array_get(run->why, i);
+                if (wg_int_field(answer, "rank") != rank) {
+                    continue;
+                }
+                if (json_object_get(answer, "without") != NULL) {
+                    add_answer(overview, part, run, answer);
+                } else if (command == NULL) {
+                    command = json_string_value(json_object_get(answer, "command"));
+                }
+            }
+        }
+    }
+    if (command != NULL) {
+        add_command(overview, part, command);
+    }
+}
+
+/* --- the worst moment ------------------------------------------------------------------------- */
+
+struct moments {
+    const struct wg_moment *first; /* of the run; only this is known relative to the timers */
+    struct wg_phrase relative;
+    struct wg_phrase named[CAUSES_NAMED];
+    uint32_t count;
+};
+
+static void add_moment(struct moments *moments, const char *name, int64_t at_ns) {
+    if (moments->count++ >= CAUSES_NAMED) {
+        return;
+    }
+    struct wg_phrase *text = &moments->named[moments->count - 1];
+    *text = wg_phrase("%.40s at %s", name, wg_moment_time(at_ns).text);
+    if (moments->relative.text[0] != '\0' && moments->first->at_ns == at_ns) {
+        wg_phrase_add(text, " (%s)", moments->relative.text);
+        moments->relative.text[0] = '\0';
+    }
+}
+
+static void add_causes(struct moments *moments, const json_t *answer) {
+    const json_t *trials = json_object_get(answer, "without");
+    for (size_t i = 0; i < json_array_size(trials); i++) {
+        const json_t *trial = json_array_get(trials, i);
+        if (wg_why_is_cause(trial) && !wg_field_is(trial, "kind", "nemesis")) {
+            add_moment(moments, wg_text_field(trial, "name"), wg_int_field(trial, "at_ns"));
+        }
+    }
+}
+
+static void add_actions(struct moments *moments, const struct wg_run_result *run) {
+    for (const struct wg_action *one = run->actions; one < run->actions + run->action_count;
+         one++) {
+        if (one->kind == WG_ACTION_FAULT && !one->was_skipped) {
+            add_moment(moments, one->name, one->at_ns);
+        }
+        for (uint32_t i = 0; one->kind == WG_ACTION_STEP && i < run->step_time_count; i++) {
+            if (run->step_times[i].step == one->number) {
+                add_moment(moments, one->name, run->step_times[i].at_ns);
+            }
+        }
+    }
+}
+
+struct wg_phrase wg_why_moments_phrase(const struct wg_run_result *run,
+                                       const struct wg_series *series) {
+    struct moments moments = {.first = run->moments,
+                              .relative = wg_relative_moment(run, series->name)};
+    for (size_t i = 0; i < json_array_size(run->why) && moments.count == 0; i++) {
+        const json_t *answer = json_array_get(run->why, i);
+        const char *exporter = json_string_value(json_object_get(answer, "exporter"));
+        if (wg_field_is(answer, "name", series->limit_name.text) &&
+            (exporter == NULL || series->exporter == NULL ||
+             strcmp(exporter, series->exporter) == 0)) {
+            add_causes(&moments, answer);
+        }
+    }
+    if (moments.count == 0) {
+        add_actions(&moments, run);
+        if (moments.count <= run->moment_count) {
+            return wg_worst_moments_phrase(run, series->name);
+        }
+    }
+    struct wg_phrase text = {""};
+    for (uint32_t i = 0; i < moments.count && i < CAUSES_NAMED; i++) {
+        wg_phrase_add(&text, "%s%s", wg_joint(i, moments.count), moments.named[i].text);
+    }
+    if (moments.count > CAUSES_NAMED) {
+        wg_phrase_add(&text, " and %u more", moments.count - CAUSES_NAMED);
+    }
+    return text;
+}

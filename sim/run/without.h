@@ -1,0 +1,24 @@
+/* A run that repeats an earlier one without one fault, one step, or one kind of fault that the
+ * nemesis drew. Everything else keeps its moment, and the load keeps its end. */
+#ifndef SIM_RUN_WITHOUT_H
+#define SIM_RUN_WITHOUT_H
+
+#include "reports/result.h"
+#include "sim/world/spec/scenario.h"
+
+enum sim_omitted { SIM_OMIT_FAULT, SIM_OMIT_STEP, SIM_OMIT_DRAWN_KIND };
+
+struct sim_without {
+    enum sim_omitted what;
+    uint32_t index; /* in the scenario's list, or the kind of fault */
+    const struct wg_run_result *original;
+    const struct sim_fault_options *drawn; /* by the nemesis in that run, in order */
+    uint32_t drawn_count;
+};
+
+/* When it first acted in the original run; -1 if it never did. */
+wg_time sim_without_start(const struct sim_without *without);
+/* Changes a result of sim_fixed_copy, which then also owns its `expects`. */
+void sim_omit(struct sim_scenario *fixed, const struct sim_without *without);
+
+#endif

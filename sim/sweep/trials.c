@@ -1,0 +1,245 @@
+/* See trials.h. A scratch folder has the original result and what its nemesis drew, and a subfolder
+ * for the files of each trial. A job's `trial` is "WHAT INDEX SUBFOLDER". */
+#include "sim/sweep/trials.h"
+
+#include "reports/result_json.h"
+#include "reports/verdict/actions.h"
+#include "reports/verdict/steps.h"
+#include "sim/base/memory.h"
+#include "sim/os/files.h"
+#include "sim/os/scratch.h"
+#include "sim/run/faults/fault.h"
+#include "sim/run/run.h"
+#include "sim/sweep/selection.h"
+#include "sim/world/spec/step_table.h"
+
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define ORIGINAL_FILE "original.json"
+#define DRAWN_FILE "drawn"
+
+/* To be freed; NULL if there is no such file. */
+static void *read_in(const char *folder, const char *name, size_t *ret_len) {
+    char *path = cli_text("%s/%s", folder, name);
+    void *bytes = cli_file_bytes(path, ret_len);
+    *ret_len = bytes == NULL ? 0 : *ret_len;
+    free(path);
+    return bytes;
+}
+
+int cli_trial_run_here(const char *trial, struct sim_run_options run,
+                       struct wg_run_result *ret_result) {
+    struct wg_run_result original = {0};
+    struct sim_without without = {.original = &original};
+    char *rest;
+    without.what = (enum sim_omitted)strtoul(trial, &rest, 10);
+    without.index = (uint32_t)strtoul(rest, &rest, 10);
+    run.output_dir = rest + 1;
+    size_t len, drawn_len;
+    char *line = read_in(run.output_dir, "../" ORIGINAL_FILE, &len);
+    struct sim_fault_options *drawn = read_in(run.output_dir, "../" DRAWN_FILE, &drawn_len);
+    without.drawn = drawn;
+    without.drawn_count = (uint32_t)(drawn_len / sizeof *drawn);
+    run.without = &without;
+    run.timeline = true;
+    int status = line != NULL && wg_run_result_from_line(line, len, &original)
+                     ? sim_run(&run, ret_result)
+                     : SIM_RUN_INTERNAL;
+    wg_run_result_done(&original);
+    free(line);
+    free(drawn);
+    return status;
+}
+
+/* --- what is left out ------------------------------------------------------------------------- */
+
+static bool only_reads(const struct sim_step_options *step) {
+    return step->action == SIM_STEP_PARTITION_STATUS || step->action == SIM_STEP_EXPORTER_STATUS ||
+           (step->request != NULL && strncmp(step->request, "GET ", 4) == 0);
+}
+
+static void add(struct cli_trials *trials, struct sim_without without) {
+    wg_time at = sim_without_start(&without);
+    if (at < 0) {
+        return;
+    }
+    uint32_t place = trials->count++;
+    trials->all = sim_must_realloc(trials->all, trials->count * sizeof *trials->all);
+    for (; place > 0 && trials->all[place - 1].at > at; place--) {
+        trials->all[place] = trials->all[place - 1];
+    }
+    trials->all[place] = (struct cli_trial){.what = without.what, .index = without.index, .at = at};
+}
+
+static void list(struct cli_trials *trials, const struct sim_fault_options *drawn, uint32_t count) {
+    const struct sim_scenario *scenario = trials->original->scenario;
+    const struct wg_run_result *run = &trials->original->result;
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        add(trials, (struct sim_without){SIM_OMIT_FAULT, i, run, NULL, 0});
+    }
+    for (uint32_t i = 0; i < scenario->step_count; i++) {
+        if (!only_reads(&scenario->steps[i])) {
+            add(trials, (struct sim_without){SIM_OMIT_STEP, i, run, NULL, 0});
+        }
+    }
+    for (uint32_t kind = 0; kind < sim_fault_count(); kind++) {
+        add(trials, (struct sim_without){SIM_OMIT_DRAWN_KIND, kind, run, drawn, count});
+    }
+}
+
+static bool has_fired(const struct wg_run_result *run, uint32_t kind) {
+    struct wg_phrase name = wg_phrase("fault.fired.%s", sim_fault_row(kind)->name);
+    bool found = false;
+    for (uint32_t i = 0; i < run->counter_count; i++) {
+        found |= run->counters[i].value > 0 && strcmp(run->counters[i].name, name.text) == 0;
+    }
+    return found;
+}
+
+uint32_t cli_trials_needed(const struct cli_job *original) {
+    struct cli_trials trials = {.original = original};
+    bool has_nemesis = original->scenario->nemesis.on;
+    list(&trials, NULL, 0);
+    free(trials.all);
+    uint32_t count = trials.count + has_nemesis;
+    for (uint32_t kind = 0; has_nemesis && kind < sim_fault_count(); kind++) {
+        count += has_fired(&original->result, kind);
+    }
+    return count;
+}
+
+json_t *cli_trial_json(const struct cli_trials *trials, const struct cli_trial *trial) {
+    static const char *const kinds[] = {"fault", "step", "nemesis"};
+    const struct sim_scenario *scenario = trials->original->scenario;
+    const char *name;
+    if (trial->what == SIM_OMIT_STEP) {
+        const struct sim_step_options *step = &scenario->steps[trial->index];
+        name = step->request != NULL ? step->request : sim_step_name(step->action);
+    } else {
+        bool is_listed = trial->what == SIM_OMIT_FAULT;
+        name = sim_fault_row(is_listed ? scenario->faults[trial->index].kind : trial->index)->name;
+    }
+    json_t *object = sim_must(json_pack("{s:s, s:o, s:I}", "kind", kinds[trial->what], "name",
+                                        wg_json_text(name), "at_ns", (json_int_t)trial->at));
+    if (trial->what != SIM_OMIT_DRAWN_KIND) {
+        json_object_set_new(object, "number", json_integer(trial->index + 1));
+    }
+    return object;
+}
+
+static uint32_t failed_steps(const struct wg_run_result *run) {
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < run->step_issue_count; i++) {
+        count += run->step_issues[i].outcome == WG_STEP_FAILED;
+    }
+    return count;
+}
+
+/* A backup is not the cause of what a restore does, although the restore fails without it. */
+static bool only_enables_others(const struct wg_run_result *run, const struct cli_trial *trial) {
+    bool disturbs = trial->what != SIM_OMIT_STEP;
+    for (uint32_t i = 0; i < run->action_count; i++) {
+        disturbs |= run->actions[i].kind == WG_ACTION_STEP &&
+                    run->actions[i].number == trial->index + 1;
+    }
+    return !disturbs && failed_steps(&trial->result) > failed_steps(run);
+}
+
+const struct wg_run_result *cli_trial_result(const struct cli_trials *trials,
+                                             const struct cli_trial *trial) {
+    const struct wg_run_result *result = &trial->result;
+    bool has_ended = result->verdict != WG_ERROR && result->availability != NULL;
+    return has_ended && !only_enables_others(&trials->original->result, trial) ? result : NULL;
+}
+
+/* --- running ---------------------------------------------------------------------------------- */
+
+static struct cli_job job_like(const struct cli_job *original) {
+    return (struct cli_job){.scenario = original->scenario,
+                            .seed = original->seed,
+                            .foreign = original->foreign,
+                            .result = {.verdict = WG_SKIPPED}};
+}
+
+static bool run_jobs(struct cli_sweep *own, struct cli_sweep *sweep, int64_t time_budget_ns) {
+    own->workers = sweep->workers;
+    own->run_timeout_ns = sweep->run_timeout_ns;
+    own->time_budget_ns = time_budget_ns;
+    own->has_no_grace = own->quiet = true;
+    own->activity = sweep->quiet ? NULL : "looking for the causes in";
+    own->worker.shortcuts_off = sweep->worker.shortcuts_off;
+    own->worker.assertions_report = sweep->worker.assertions_report;
+    cli_sweep_run(own);
+    sweep->interrupted = own->interrupted;
+    bool is_complete = true;
+    for (uint32_t i = 0; i < own->job_count; i++) {
+        is_complete = is_complete && own->jobs[i].done && own->jobs[i].result.verdict != WG_SKIPPED;
+    }
+    return is_complete;
+}
+
+/* Results do not list what the nemesis drew, so the run is made once more. */
+static bool record_nemesis(const struct cli_trials *trials, struct cli_sweep *sweep,
+                           int64_t time_budget_ns) {
+    char *path = cli_text("%s/" DRAWN_FILE, trials->scratch);
+    struct cli_job job = job_like(trials->original);
+    struct cli_sweep own = {.jobs = &job, .job_count = 1, .worker = {.drawn_path = path}};
+    bool is_done = run_jobs(&own, sweep, time_budget_ns) && job.result.verdict != WG_ERROR;
+    cli_jobs_done(&job, 1);
+    free(path);
+    return is_done;
+}
+
+static bool prepare(struct cli_trials *trials, struct cli_sweep *sweep, int64_t time_budget_ns) {
+    char *path = cli_text("%s/" ORIGINAL_FILE, trials->scratch);
+    char *line = wg_run_result_to_line(&trials->original->result);
+    bool good = cli_replace_file(path, line, strlen(line)) &&
+                (!trials->original->scenario->nemesis.on ||
+                 record_nemesis(trials, sweep, time_budget_ns));
+    size_t len;
+    struct sim_fault_options *drawn = read_in(trials->scratch, DRAWN_FILE, &len);
+    list(trials, drawn, (uint32_t)(len / sizeof *drawn));
+    for (uint32_t i = 0; good && i < trials->count; i++) {
+        trials->all[i].folder = cli_text("%s/%u", trials->scratch, i);
+        good = cli_make_folders(trials->all[i].folder);
+    }
+    free(drawn);
+    free(line);
+    free(path);
+    return good;
+}
+
+bool cli_trials_run(struct cli_trials *trials, struct cli_sweep *sweep, int64_t time_budget_ns) {
+    trials->scratch = cli_scratch_folder();
+    if (trials->scratch == NULL || !prepare(trials, sweep, time_budget_ns)) {
+        return false;
+    }
+    struct cli_job *jobs = sim_must_zeros((trials->count + 1) * sizeof *jobs);
+    for (uint32_t i = 0; i < trials->count; i++) {
+        const struct cli_trial *trial = &trials->all[i];
+        jobs[i] = job_like(trials->original);
+        jobs[i].trial = cli_text("%u %u %s", (unsigned)trial->what, trial->index, trial->folder);
+    }
+    struct cli_sweep own = {.jobs = jobs, .job_count = trials->count};
+    bool is_done = trials->count == 0 || run_jobs(&own, sweep, time_budget_ns);
+    for (uint32_t i = 0; i < trials->count; i++) {
+        trials->all[i].result = jobs[i].result;
+        free(jobs[i].trial);
+    }
+    free(jobs);
+    return is_done;
+}
+
+void cli_trials_done(struct cli_trials *trials) {
+    for (uint32_t i = 0; i < trials->count; i++) {
+        wg_run_result_done(&trials->all[i].result);
+        free(trials->all[i].folder);
+    }
+    if (trials->scratch != NULL) {
+        cli_remove_folder(trials->scratch);
+    }
+    free(trials->scratch);
+    free(trials->all);
+}

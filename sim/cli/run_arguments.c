@@ -33,8 +33,8 @@ const struct cli_option cli_run_options[] = {
      "keys and 256 combinations",
      CLI_ON_SELECTION},
     {"any-moment", 0, NULL,
-     "Let each seed delay all faults and steps, by up to the longest period of snapshots, backups "
-     "and flushes; the demo profile then runs 20 seeds",
+     "Let each seed delay all faults and steps, by up to the longest period of snapshots, backups, "
+     "bursts and flushes; the demo profile then runs 20 seeds",
      CLI_ON_SELECTION},
     {"why", 0, NULL,
      "Find the causes of missed limits and of the headline's figures, even if that takes long or "

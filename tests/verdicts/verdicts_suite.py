@@ -12,6 +12,7 @@ import pytest
 import verdict_paths as paths
 from commands import must
 from correct_exporters import compile_plugin, libfuzzer_flags
+from junit_launcher import Project
 from verdict_rows import FAILS, PASSES, ROWS
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("only_the_summary")]
@@ -96,8 +97,6 @@ def cmocka_test(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def junit_project(tmp_path_factory):
-    from junit_launcher import Project  # it needs a JDK
-
     folder = tmp_path_factory.mktemp("junit")
     for kind, name in ("main", "Subject.java"), ("test", "SubjectTest.java"):
         (folder / f"src/{kind}/java/example").mkdir(parents=True)

@@ -142,15 +142,16 @@ static struct capacity_figure needed_figure(const struct capacity_forecast *f) {
 }
 
 static struct capacity_figure volume_figure(const struct capacity_volume *volume) {
+    const char *what = volume->needed >= 0                ? "of documents"
+                       : volume->needed == CAPACITY_NEVER ? "growth"
+                                                          : "size";
     struct wg_phrase detail =
-        wg_phrase("of documents, in the %s of %s", wg_size(volume->service->disk_bytes).text,
-                  volume->service->id);
+        wg_phrase("%s; the volumes of `%s` hold %s", what, volume->service->id,
+                  wg_size(volume->service->disk_bytes).text);
     if (volume->full_after >= 0) {
-        wg_phrase_add(&detail, "; full after %s", capacity_time(volume->full_after).text);
+        wg_phrase_add(&detail, ", and are full after %s", capacity_time(volume->full_after).text);
     }
-    bool is_size = volume->needed >= 0;
-    return (struct capacity_figure){"search engine", capacity_size(volume->needed),
-                                    is_size ? detail : wg_phrase("size %s", detail.text)};
+    return (struct capacity_figure){"search engine", capacity_size(volume->needed), detail};
 }
 
 static struct capacity_figure backups_figure(const struct capacity_backups *backups) {

@@ -19,9 +19,12 @@ from pathlib import Path
 import built
 import cases
 import driving
+import java_suite
 import manual_pages
+import mongodb_server
 import private_servers
 import pytest
+import python_packages
 import sink_servers
 from commands import execute, must
 from driving import FLUSH, RECORDER, build_exporter
@@ -32,6 +35,14 @@ cluster: { brokers: 3, partitions: 2, replicationFactor: 3, backup: { store: sim
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 verify: brief
 """
+ONE_BROKER = """apiVersion: waggle/v1alpha1
+name: orders
+cluster: { brokers: 1, partitions: 1, replicationFactor: 1 }
+workload: [{ process: one-task, rate: 5/s, until: 8s }]
+verify: brief
+"""
+FURTHER_SINK_FAULTS = ["file.shortWrite", "file.syncError", "file.locked", "tcp.refuse"]
+FURTHER_SINK_FAULTS += ["tcp.responseLoss", "tcp.lateRequest", "db.readOnly", "db.shutdown"]
 KILL = "{ fault: broker.kill, target: { leaderOf: 1 }, for: 10s }"
 FINISH = ("finish", "")
 
@@ -67,7 +78,7 @@ def assert_replays(waggle, saved):
     driven = run_of(saved)
     done = waggle("run", saved, "--seed", driven["seed"], "--format", "json", code=(0, 1))
     replayed = json.loads(done.stdout)["runs"][0]
-    for key in ("hash", "sim_ns", "verdict", "records", "actions"):
+    for key in ("hash", "sim_ns", "verdict", "records", "actions", "usage"):
         assert replayed.get(key) == driven.get(key), saved.read_text()
     checks = json.loads(done.stdout)["reached"]["judges"]
     assert results_of(saved)["reached"]["judges"] == checks, saved.read_text()
@@ -162,6 +173,14 @@ def test_an_ended_fault_is_saved_with_its_duration(drive, waggle, fault):
     assert later[1] >= 0 and run_of(saved_by(done))["sim_ns"] < 600 * 10**9
     assert healed[0] >= 9 * 10**9 and "for: " in saved_by(done).read_text()
     assert_replays(waggle, saved_by(done))
+
+
+def test_the_growth_of_a_sink_is_measured_for_as_long_as_the_test_drives(drive, waggle):
+    scenario = SCENARIO.replace("5/s, until: 40s", "1/s")
+    for duration, is_measured in ("2s", False), ("9s", True), ("80s", True):
+        saved = saved_by(drive("for", duration, *FINISH, scenario=scenario))
+        assert bool(run_of(saved)["usage"]["sinks"][0].get("bytes_per_day")) == is_measured
+        assert_replays(waggle, saved)
 
 
 def test_an_outage_lasts_until_the_disk_is_full(drive, waggle):
@@ -390,6 +409,86 @@ def test_the_database_of_a_program_is_still_that_of_the_run_after_its_checks(dri
     early, first_time, final, final_first_time = figures(done)
     assert 0 < early < final and first_time == final_first_time
     assert run_of(saved_by(done))["counters"]["sink.referenceRuns"] > 0
+
+
+def with_mariadb():
+    columns = "partition_id int, position bigint, value_type text"
+    sql = f"CREATE TABLE records ({columns}, PRIMARY KEY (partition_id, position));"
+    Path("schema.sql").write_text(sql)
+    sink = {"database": private_servers.named("mariadb"), "schema": "schema.sql"}
+    keys = {key: f"${{sink.{key}}}" for key in ("host", "port", "user", "password", "database")}
+    script = """import pymysql, urllib.parse
+url = urllib.parse.urlparse(os.environ["SINK"])
+login = {"user": url.username, "password": url.password, "database": url.path[1:]}
+cursor = pymysql.connect(host=url.hostname, port=url.port, **login).cursor()
+print("figure", cursor.execute("SELECT * FROM records"))
+"""
+    return "database/mysql_exporter.py", "PyMySQL==1.1.2", sink, keys | {"rows": 10}, script
+
+
+def with_mongodb():
+    sink = {"database": private_servers.named("mongodb")}
+    script = """import pymongo
+database = pymongo.MongoClient(os.environ["SINK"]).get_default_database()
+print("figure", database.records.count_documents({}))
+"""
+    return "tcp/mongodb_exporter.py", mongodb_server.PYMONGO, sink, {"url": "${sink.url}"}, script
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("server", [with_mariadb, with_mongodb])
+def test_other_servers_can_be_read_after_the_checks(drive, server):
+    source, package, sink, args, script = server()
+    client = python_packages.install(package)
+    Path("count.py").write_text(f"import os, sys\nsys.path.append({str(client)!r})\n{script}")
+    exporter = {
+        "id": "mine",
+        "type": "stdio",
+        "command": [sys.executable, "-BS", str(built.ROOT / "tests" / source)],
+        "environment": {"PYTHONPATH": str(client)},
+        "args": args | {"types": ["JOB"]},
+        "sink": sink,
+    }
+    read = ("database", f"{sys.executable} -B count.py")
+    operations = ["for", "4s", *read, "inject", "{ fault: tcp.refuse, for: 1s }", "check", ""]
+    rest = f"exporters: {json.dumps([exporter])}\n"
+    done = drive(*operations, *read, *FINISH, scenario=ONE_BROKER, rest=rest)
+    early, final = figures(done)
+    assert 0 < early < final
+    assert run_of(saved_by(done))["counters"]["sink.referenceRuns"] > 0
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "fault", ["file.error", "tcp.reset", "db.error", *FURTHER_SINK_FAULTS * cases.CAMPAIGN]
+)
+def test_an_ended_fault_of_real_storage_gives_the_same_run(drive, waggle, fault):
+    os.environ["WAGGLE_TODAY"] = time.strftime("%Y-%m-%dT%H:%M:00Z", time.gmtime())
+    is_local = fault.startswith("file")
+    rest = driving.build_sqlite_exporter() if is_local else program_with_database("redis")
+    begin = ["for", "2s", "inject", f"{{ fault: {fault} }}"]
+    if fault.startswith("db"):
+        rest += f"faults: [{{ at: 2s, fault: {fault} }}]\n"
+        begin = begin[:2]
+    operations = [*begin, "for", "2s", "heal", "1", "for", "2s", *FINISH]
+    saved = saved_by(drive(*operations, scenario=ONE_BROKER, rest=rest))
+    (action,) = (one for one in run_of(saved)["actions"] if one["name"] == fault)
+    assert action["acted"] and action["for_ns"] // 10**9 == 2
+    assert_replays(waggle, saved)
+
+
+@pytest.mark.slow
+def test_a_jar_can_be_driven(drive, waggle):
+    exporter = {"id": "mine", "jarPath": java_suite.probe_jar(), "className": "probe.Batching"}
+    exporter["sink"] = {"contents": 'cd "${run.folder}" && touch mine && cat mine'}
+    lines = ("folder", 'echo figure $(wc -l <"$SINK/mine")')
+    operations = ["for", "31s", *lines, "inject", "{ fault: broker.kill, target: all }"]
+    operations += ["for", "1s", "heal", "1", "check", "", *lines, *FINISH]
+    scenario = ONE_BROKER.replace("5/s, until: 8s", "1/s, until: 40s")
+    done = drive(*operations, scenario=scenario, rest=f"exporters: {json.dumps([exporter])}\n")
+    early, final = figures(done)
+    assert 0 < early < final
+    assert_replays(waggle, saved_by(done))
 
 
 def test_a_violation_replays_shrinks_and_has_a_page(drive, waggle):

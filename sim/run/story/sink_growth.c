@@ -24,13 +24,17 @@ struct boundary {
 
 struct sim_sink_growth {
     const struct sim_cluster *c;
-    wg_time from, until; /* planned, in the scenario's time */
+    wg_time from; /* planned, in the scenario's time */
     enum stage stage;
     struct boundary start, end;
     struct sim_meter **meters; /* by exporter, as are the next */
     enum wg_growth_state *states;
     struct wg_sink_task *tasks;
 };
+
+static bool is_too_short(const struct sim_sink_growth *growth) {
+    return sim_load_end(growth->c->scenario) - growth->from < SHORTEST_WINDOW;
+}
 
 struct sim_sink_growth *sim_sink_growth_new(const struct sim_cluster *c) {
     const struct sim_scenario *scenario = c->scenario;
@@ -40,9 +44,8 @@ struct sim_sink_growth *sim_sink_growth_new(const struct sim_cluster *c) {
         const struct sim_workload_options *load = &scenario->workloads[i];
         growth->from = i == 0 || load->from < growth->from ? load->from : growth->from;
     }
-    growth->until = sim_load_end(scenario);
     growth->from += WG_SECOND;
-    growth->stage = growth->until - growth->from < SHORTEST_WINDOW ? CLOSED : BEFORE_LOAD;
+    growth->stage = !sim_has_open_load(scenario) && is_too_short(growth) ? CLOSED : BEFORE_LOAD;
     growth->start.committed = sim_must_zeros(c->partition_count * sizeof(wg_position));
     growth->end.committed = sim_must_zeros(c->partition_count * sizeof(wg_position));
     growth->meters = sim_must_zeros((scenario->exporter_count + 1) * sizeof(struct sim_meter *));
@@ -128,6 +131,16 @@ static void note_disabled_exporters(struct sim_sink_growth *growth) {
     }
 }
 
+static void end_load(struct sim_sink_growth *growth) {
+    bool is_short = is_too_short(growth);
+    set_boundary(growth->c, &growth->end);
+    enter(growth, is_short ? CLOSED : AFTER_LOAD);
+    for (uint32_t e = 0; is_short && e < growth->c->scenario->exporter_count; e++) {
+        growth->states[e] = WG_GROWTH_NO_LOAD;
+    }
+}
+
+/* A session moves the end of open-ended load while it drives the run. */
 void sim_sink_growth_tick(struct sim_sink_growth *growth) {
     const struct sim_cluster *c = growth->c;
     if (c->phase == SIM_PHASE_WARMUP || growth->stage == CLOSED || c->now < c->t0 + growth->from) {
@@ -136,11 +149,13 @@ void sim_sink_growth_tick(struct sim_sink_growth *growth) {
     if (growth->stage == BEFORE_LOAD) {
         set_boundary(c, &growth->start);
         enter(growth, UNDER_LOAD);
-    } else if (growth->stage == UNDER_LOAD && c->now + WG_SECOND > c->t0 + growth->until) {
-        set_boundary(c, &growth->end);
-        enter(growth, AFTER_LOAD);
+    } else if (growth->stage == UNDER_LOAD &&
+               c->now + WG_SECOND > c->t0 + sim_load_end(c->scenario)) {
+        end_load(growth);
     }
-    note_disabled_exporters(growth);
+    if (growth->stage != CLOSED) {
+        note_disabled_exporters(growth);
+    }
 }
 
 /* `state`: of the exporters that have not exported the load by now. */

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #define COMMANDS_MAX 10
+#define CONSOLE_MAX 800 /* cmocka 1.1 prints 1 KiB of a failure, including its own lines */
 
 /* The program may lack cmocka, and its versions name this function differently. */
 #pragma GCC visibility push(default)
@@ -30,6 +31,12 @@ bool wgh_add_to_failure(char *text) {
         add("%s\n", text);
     }
     return add != NULL;
+}
+
+void wgh_print_if_cut_off(const char *text) {
+    if ((cmocka_print_error != NULL || cm_print_error != NULL) && strlen(text) > CONSOLE_MAX) {
+        wgh_print(text);
+    }
 }
 
 /* In its standard format, cmocka would print the text a second time. */
@@ -86,6 +93,7 @@ void wgh_throw(struct wg_harness *h) {
     wgh_make_printable(h->message);
     wgh_count_explained_failure();
     if (h->on_failure != NULL) {
+        wgh_print_if_cut_off(h->message);
         wgh_append(&h->message, "\n"); /* cmocka 1.1 drops the last byte of a long message */
         h->on_failure(h->message, h->place.file, h->place.line);
     }

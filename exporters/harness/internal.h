@@ -71,6 +71,8 @@ void wgh_append_report(const struct wg_harness *h, char **text);
 void wgh_print(const char *text);
 /* Adds the text to what cmocka reports if the current test fails. False if there is no cmocka. */
 bool wgh_add_to_failure(char *text);
+/* Prints a text for cmocka in full, if that would show only its beginning on the console. */
+void wgh_print_if_cut_off(const char *text);
 /* Prints why the test is about to fail by an assertion that has no message. */
 void wgh_print_cause(char *text);
 /* Fails with h->message, and counts that as explained. */

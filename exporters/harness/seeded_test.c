@@ -28,7 +28,8 @@ static struct {
     uint64_t seed;           /* that it has got */
     bool has_seed;
     const struct wg_harness *earlier; /* the last run before that seed */
-    char *gaps; /* lines of the deferred notices that each seed has had so far */
+    char *gaps;   /* lines of the deferred notices that each seed has had so far */
+    char *faults; /* the different lines on faults so far, each followed by its first seed */
     struct wg_harness reporter; /* of failures that belong to no run */
 } current;
 
@@ -102,9 +103,7 @@ int wg_harness_end_test(void **state) {
     wgh_test_abandon(&text);
     if (text != NULL) {
         wgh_count_explained_failure();
-    }
-    if (text != NULL && !wgh_add_to_failure(text)) {
-        wgh_print(text + strlen("\n"));
+        (wgh_add_to_failure(text) ? wgh_print_if_cut_off : wgh_print)(text + strlen("\n"));
     }
     free(text);
     return 0;
@@ -144,14 +143,30 @@ static bool has_topic(const char *lines, const char *line) {
     return memmem(lines, strlen(lines), line, strcspn(line, "\t") + 1) != NULL;
 }
 
+/* Such a line is "\n+KIND " if the fault acted, and otherwise "\n-KIND ". */
+static bool has_fault(char sign, const char *line) {
+    char wanted[80];
+    snprintf(wanted, sizeof wanted, "\n%c%.*s ", sign, (int)strcspn(line + 2, " "), line + 2);
+    return strstr(current.faults, wanted) != NULL;
+}
+
+static void keep_fault(const char *line) {
+    if (!has_fault(line[1], line)) {
+        wgh_append(&current.faults, "%.*s%" PRIu64, 1 + (int)strcspn(line + 1, "\n"), line,
+                   current.seed);
+    }
+}
+
 /* A fault was tested if it acted, and under load, with at least one seed. */
 static void keep_common_gaps(bool is_first_seed) {
     char *gaps = wgh_must(strdup(""));
     for (const struct wg_harness *h = wgh_latest; h != current.earlier; h = h->next) {
         const char *line = h->has_passed ? strchr(h->verdict, '\n') : NULL;
         for (; line != NULL; line = strchr(line + 1, '\n')) {
-            if (line[1] != '\t' && !has_topic(gaps, line) &&
-                (is_first_seed || has_topic(current.gaps, line))) {
+            if (line[1] == '+' || line[1] == '-') {
+                keep_fault(line);
+            } else if (line[1] != '\t' && !has_topic(gaps, line) &&
+                       (is_first_seed || has_topic(current.gaps, line))) {
                 wgh_append(&gaps, "%.*s", 1 + (int)strcspn(line + 1, "\n"), line);
             }
         }
@@ -170,6 +185,23 @@ static void require_no_common_gap(void) {
         wgh_append(&h->message, "\n  %.*s", (int)strcspn(text + 1, "\n"), text + 1);
     }
     wgh_throw(h);
+}
+
+/* If the seed chooses the faults, one that never acts is no gap of each seed. */
+static void require_acting_faults(void) {
+    struct wg_harness *h = reporter();
+    for (const char *line = current.faults; (line = strstr(line, "\n-")) != NULL; line++) {
+        if (!has_fault('+', line)) {
+            current.seed = strtoull(strchr(line, ' '), NULL, 10); /* for the command */
+            wgh_append(&h->message, "%s\n  idle_fault: %.*s hit nothing with any seed. If that is "
+                                    "intended, start the run with \"--allow idle_fault\"",
+                       h->message == NULL ? "the test is incomplete:" : "",
+                       (int)strcspn(line + 2, " "), line + 2);
+        }
+    }
+    if (h->message != NULL) {
+        wgh_throw(h);
+    }
 }
 
 static void discard_runs(void) {
@@ -227,6 +259,8 @@ static void run_test(const struct test *test) {
     choose_seeds(&first, &last);
     current.has_seed = true;
     current.seed = first;
+    free(current.faults);
+    current.faults = wgh_must(strdup(""));
     do {
         current.earlier = wgh_latest;
         test->function(current.seed);
@@ -240,6 +274,7 @@ static void run_test(const struct test *test) {
         }
         discard_runs();
     } while (current.seed++ != last);
+    require_acting_faults();
     current.test = NULL;
 }
 

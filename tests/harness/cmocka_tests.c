@@ -101,6 +101,10 @@ static void hits_with_seed_2(uint64_t seed) {
     assert_waggle_passes(h);
 }
 
+static void seed_chooses_a_fault(uint64_t seed) {
+    assert_waggle_passes(disturb(start(seed), seed == 1 ? "{ fault: store.away }" : KILL));
+}
+
 static void runs_twice(uint64_t seed) {
     struct wg_harness *first = start(seed);
     assert_waggle_passes(first);
@@ -127,6 +131,7 @@ int main(int count, char **words) {
         waggle_unit_test(starts_nothing),     waggle_unit_test_seeds(fails_with_seed_2, 3),
         waggle_unit_test(hits_with_seed_2),   waggle_unit_test(runs_twice),
         waggle_unit_test(long_outage),        waggle_unit_test(expects_a_loss),
+        waggle_unit_test_seeds(seed_chooses_a_fault, 2),
 #endif
     };
 #ifdef waggle_unit_test

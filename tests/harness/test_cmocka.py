@@ -129,6 +129,14 @@ def test_the_xml_has_the_line_the_finding_and_a_command(failure, waggle):
     assert place_of("the typo") in failure("plain_typo")
 
 
+def test_a_long_failure_keeps_its_commands_on_the_console(cmocka):
+    noise = 'for (int i = 0; i < 20; i++) fprintf(stderr, "%070d\\n", i);'
+    crash = f"{driving.FLUSH} if (result != 0) {{ {noise} *(volatile int *)8 = 1; }}"
+    rest = driving.build_exporter(driving.FLUSH, crash, "-include", "stdio.h")
+    printed = cmocka("outage", code=1, rest=rest)
+    assert "Exporter mine crashed" in printed and "to repeat this test with seed 1" in printed
+
+
 def test_the_xml_of_an_old_test_has_the_finding_too(failure):
     assert LOSS in failure("plain_outage", rest=driving.build_careless_exporter(), header="0.8.0")
     assert "sink.dwn" in failure("plain_typo", header="0.8.0")
@@ -158,6 +166,13 @@ def test_a_fault_must_act_with_one_of_the_seeds(cmocka, failure):
     printed = cmocka("hits_with_seed_2", "--allow failed_step", WAGGLE_SEEDS="3")
     assert seeds_in(printed) == [1, 2, 3]
     cmocka("hits_with_seed_2", "--allow idle_fault")
+
+
+def test_a_seed_without_a_fault_is_no_evidence_for_that_fault(cmocka, failure):
+    text = failure("seed_chooses_a_fault")
+    assert "store.away" in text and "--allow idle_fault" in text and "broker.kill" not in text
+    assert "WAGGLE_SEED=1 " in text and "--seed 2" not in text
+    cmocka("seed_chooses_a_fault", "--allow idle_fault")
 
 
 def test_the_macro_fails_a_test_that_checks_nothing(failure):

@@ -2,9 +2,11 @@
  *
  * It is a JSON object with `verdict`, the figures and `notices`. On a connected socket, a line for
  * each notice follows, because that client cannot read JSON: its topic if it is deferred, a tab,
- * and its text. */
+ * and its text. If idle faults are deferred, each fault then has a line without a tab: `+` if it
+ * acted or `-` if not, its kind, and a space. */
 #include "reports/verdict/verdict.h"
 
+#include "reports/verdict/actions.h"
 #include "reports/verdict/run_notices.h"
 #include "sim/cli/live/live.h"
 #include "sim/run/cluster/cluster.h"
@@ -84,6 +86,15 @@ static void put_line(const struct live *live, const struct wg_notices *notices,
     free(sentence);
 }
 
+static void put_faults(const struct wg_run_result *run, struct text *out) {
+    for (uint32_t i = 0; i < run->action_count; i++) {
+        const struct wg_action *action = &run->actions[i];
+        if (action->kind == WG_ACTION_FAULT && (action->acted || !action->is_optional)) {
+            text_format(out, "\n%c%s ", action->acted ? '+' : '-', action->name);
+        }
+    }
+}
+
 void live_write_verdict(const struct live *live, struct text *out) {
     struct wg_run_result run = *live->result; /* with what the command adds later */
     run.scenario = live->options.scenario->name;
@@ -98,6 +109,10 @@ void live_write_verdict(const struct live *live, struct text *out) {
     text_format(out, ",\"notices\":%s}", listed);
     for (uint32_t i = 0; live->channel.door == NULL && i < notices.count; i++) {
         put_line(live, &notices, &notices.all[i], out);
+    }
+    if (live->channel.door == NULL &&
+        (live->options.settings.deferred_kinds & UINT32_C(1) << WG_NOTICE_IDLE_FAULT) != 0) {
+        put_faults(&run, out);
     }
     free(listed);
     json_decref(list);

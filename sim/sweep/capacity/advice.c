@@ -182,7 +182,7 @@ static void add_volume_change(const struct capacity_answer *answer,
             "services.diskSize", "all volumes of the search engine",
             size_value((double)volume->service->disk_bytes),
             size_value(round_up(HEADROOM * volume->needed / unit) * unit),
-            wg_phrase("for the documents that %s keeps, or shorten their retention",
+            wg_phrase("for the documents of the service %s, or shorten their retention",
                       volume->service->id)};
     }
 }

@@ -146,7 +146,7 @@ static struct capacity_figure volume_figure(const struct capacity_volume *volume
                        : volume->needed == CAPACITY_NEVER ? "growth"
                                                           : "size";
     struct wg_phrase detail =
-        wg_phrase("%s; the volumes of `%s` hold %s", what, volume->service->id,
+        wg_phrase("%s; the volumes of the service %s hold %s", what, volume->service->id,
                   wg_size(volume->service->disk_bytes).text);
     if (volume->full_after >= 0) {
         wg_phrase_add(&detail, ", and are full after %s", capacity_time(volume->full_after).text);

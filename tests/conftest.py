@@ -54,8 +54,8 @@ def pytest_configure(config):
         put_this_python_first(config)
     # A sweep does not shrink a failure, repeat a pass or look for causes, unless its command asks
     # for that. Cards need `--shrink off`. Most tests read the details that precede the summary.
-    os.environ.update(WAGGLE_SHRINK="off", WAGGLE_REPEAT="off", WAGGLE_WHY="off", WAGGLE_VERBOSE="1")
-    os.environ["PYTHONDONTWRITEBYTECODE"] = "1"
+    os.environ.update(WAGGLE_SHRINK="off", WAGGLE_REPEAT="off", WAGGLE_WHY="off")
+    os.environ.update(WAGGLE_VERBOSE="1", PYTHONDONTWRITEBYTECODE="1")
 
 
 @pytest.hookimpl(hookwrapper=True)

@@ -129,11 +129,9 @@ static bool add_figure(struct wg_why_subjects *subjects, const struct wg_report 
 static void add_outage(struct wg_why_subjects *subjects, const struct wg_report *part) {
     bool lacks_leader = wg_leaderless_clause(part->runs, part->run_count).text[0] != '\0';
     bool fails_requests = wg_failed_requests_clause(part->runs, part->run_count).text[0] != '\0';
-    bool has_backlog = wg_lateness_phrase(part).text[0] != '\0';
     const char *name = wg_named_range(part, "diskFullTime").most > 0 ? "diskFullTime"
                        : lacks_leader                                ? "timeWithoutLeader"
                        : fails_requests                              ? "failedRequests"
-                       : has_backlog                                 ? "timeUntilStored"
                                                                      : NULL;
     if (name != NULL) {
         add_figure(subjects, part, name);
@@ -151,7 +149,7 @@ static void add_shown(struct wg_why_subjects *subjects, const struct wg_report *
     wg_series_done(&set);
 }
 
-/* At most one figure each for missing data, an outage and duplicates. */
+/* At most one figure each for missing data, an outage, duplicates and lateness. */
 static void add_headline(struct wg_why_subjects *subjects, const struct wg_report *part) {
     static const char *const losses[] = {"lost", "missed", "discardedRecords", "expiredEarly"};
     bool has_loss = false;
@@ -165,6 +163,9 @@ static void add_headline(struct wg_why_subjects *subjects, const struct wg_repor
     add_outage(subjects, part);
     if (!add_figure(subjects, part, "storedTwice") && wg_first_completed(part)->question != NULL) {
         add_figure(subjects, part, "deliveredAgain");
+    }
+    if (wg_lateness_phrase(part).text[0] != '\0') {
+        add_figure(subjects, part, "timeUntilStored");
     }
 }
 

@@ -23,7 +23,7 @@ enum { CHANGES_SHOWN = 10, HEAD_BYTES = 400, BLOCK_BYTES = 1 << 16 };
 struct approval {
     struct kit_command *command;
     char *state, *records; /* in the approved folder */
-    char *new_records;     /* in the command's */
+    char *new_records;     /* in the command's folder */
     bool keeps_records;
 };
 

@@ -89,10 +89,10 @@ bool kit_result_take(struct kit_case_result *result, struct cli_job *job);
 /* Moves the job into the result. */
 void kit_result_keep(struct kit_case_result *result, struct cli_job *job);
 void kit_result_done(struct kit_case_result *result);
-/* If `run` could not check such a claim, marks the case as not tested and returns false. */
+/* If `run` does not meet the requirement, marks the case as not tested and returns false. */
 bool kit_result_can_check(struct kit_case_result *result, enum kit_requirement requirement,
                           const struct kit_target *target, const struct wg_run_result *run);
-/* Sets the verdict from the result of the result's job. */
+/* Sets the verdict from the run in `result->job`. */
 void kit_result_decide(struct kit_case_result *result, const struct kit_case *test,
                        const struct kit_target *target);
 

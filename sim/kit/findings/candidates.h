@@ -1,4 +1,4 @@
-/* Runs the shrinker's candidates for a failed job, on the command and in reused processes. */
+/* Runs the shrinker's candidates for a failed job of a card or search, in reused processes. */
 #ifndef SIM_KIT_FINDINGS_CANDIDATES_H
 #define SIM_KIT_FINDINGS_CANDIDATES_H
 

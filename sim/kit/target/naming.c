@@ -13,8 +13,8 @@
 #define SEPARATOR ", "
 enum { ROW_WIDTH = WG_OVERVIEW_COLUMNS - sizeof "  not checked  " };
 
-static const char *after_last(const char *text, char result) {
-    const char *found = strrchr(text, result);
+static const char *after_last(const char *text, char mark) {
+    const char *found = strrchr(text, mark);
     return found != NULL && found[1] != '\0' ? found + 1 : text;
 }
 

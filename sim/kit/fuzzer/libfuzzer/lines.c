@@ -35,7 +35,7 @@ static char *symbolize(const uint32_t *offsets, uint32_t count, const char *plug
 }
 
 /* Marks the edge that leads to the call at `address`. */
-static void mark_edge_before(const struct kit_board *board, uint32_t address, bool *results) {
+static void mark_edge_before(const struct kit_board *board, uint32_t address, bool *marks) {
     const uint32_t *offsets = board->edge_offsets;
     uint32_t nearest = board->edge_count;
     for (uint32_t i = 0; i < board->edge_count; i++) {
@@ -44,7 +44,7 @@ static void mark_edge_before(const struct kit_board *board, uint32_t address, bo
             nearest = i;
         }
     }
-    results[nearest] = true;
+    marks[nearest] = true;
 }
 
 /* For each edge, whether it only reports undefined behaviour. To be freed. */

@@ -22,7 +22,7 @@ static size_t number_of(text_view digits) {
     return number;
 }
 
-static void result(struct kit_lcov_file *file, size_t number, int bits) {
+static void mark(struct kit_lcov_file *file, size_t number, int bits) {
     struct text *lines = &file->lines;
     if (number == 0 || number > KIT_LCOV_LINE_MAX) {
         return;
@@ -39,11 +39,11 @@ static void read_counts(struct kit_lcov_file *file, text_view kind, text_view fi
     size_t number = number_of(text_cut(&fields, ','));
     if (text_is(kind, "DA")) {
         bool ran = number_of(text_cut(&fields, ',')) > 0;
-        result(file, number, KIT_LINE_HAS_CODE | (ran ? KIT_LINE_RAN : 0));
+        mark(file, number, KIT_LINE_HAS_CODE | (ran ? KIT_LINE_RAN : 0));
     } else if (text_is(kind, "BRDA")) {
         text_cut(&fields, ',');
         text_cut(&fields, ',');
-        result(file, number, number_of(fields) == 0 ? KIT_LINE_MISSES_BRANCH : 0);
+        mark(file, number, number_of(fields) == 0 ? KIT_LINE_MISSES_BRANCH : 0);
     }
 }
 
@@ -71,7 +71,7 @@ void kit_lcov_add(struct kit_lcov *lcov, const char *path, const char *digits) {
     for (size_t number = 0; digits[number] != '\0'; number++) {
         int bits = digits[number] - '0';
         bool is_covered = bits == covered || (int)kit_lcov_line(file, number) == covered;
-        result(file, number, bits);
+        mark(file, number, bits);
         if (is_covered && number < file->lines.len) {
             file->lines.ptr[number] = (char)covered;
         }

@@ -20,6 +20,4 @@ nemesis:
   until: 80s
   every: { mean: 20s }
   weights: { broker.crashAtCall: 1, disk.callError: 2 }
-tolerate:
-  - { invariant: fault-target, blame: configuration, max: 1, reason: "each crash hits a call only by chance" }
 seeds: { demo: 4, ci: 100, nightly: 10000 }

@@ -14,10 +14,6 @@ faults:
   - { at: 40s, fault: broker.kill, target: { broker: 1 }, for: 5s }
   - { at: 70s, fault: broker.kill, target: { broker: 2 }, for: 5s }
   - { after: { event: role.leader, nth: 1, delay: 3500ms }, fault: cluster.rebalance }
-  - { after: { event: role.leader, nth: 2, delay: 3500ms }, fault: cluster.rebalance }
   - { after: { event: role.leader, nth: 3, delay: 3500ms }, fault: cluster.rebalance }
-  - { after: { event: role.leader, nth: 4, delay: 3500ms }, fault: cluster.rebalance }
   - { after: { event: role.leader, nth: 5, delay: 3500ms }, fault: cluster.rebalance }
-tolerate:
-  - { invariant: fault-target, blame: configuration, max: 1, reason: "a rebalance does nothing if the primaries lead" }
 seeds: { demo: 2, ci: 20, nightly: 1000 }

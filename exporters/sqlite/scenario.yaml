@@ -7,7 +7,7 @@
 apiVersion: waggle/v1alpha1
 name: sqlite
 question: Does the database hold every acknowledged record, however the exporter's process ended?
-workload: [{ process: one-task, rate: 10/s, until: 1m }]
+workload: [{ process: one-task, rate: 10/s }]
 exporters:
   - id: sqlite
     path: ./libsqlite-exporter.so

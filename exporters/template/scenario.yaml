@@ -9,7 +9,7 @@ name: my-exporter
 question: Does my exporter store every record despite crashes, network partitions and sink outages?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 workload:
-  - { process: one-task, rate: 10/s, until: 2m, failures: 2% }
+  - { process: one-task, rate: 10/s, failures: 2% }
 exporters:
   - { id: mine, path: ./libmine.so, args: { batch: 10 }, sink: { latency: 5ms } }
   - { id: recorder, type: recorder }

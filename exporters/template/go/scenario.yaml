@@ -4,7 +4,7 @@ name: my-exporter
 question: Does my exporter store every record when leaders crash and its sink fails?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 workload:
-  - { process: one-task, rate: 2/s, until: 1m, failures: 2% }
+  - { process: one-task, rate: 2/s, failures: 2% }
 exporters:
   - { id: mine, type: stdio, command: [./exporter], args: { batch: 10 } }
 faults:

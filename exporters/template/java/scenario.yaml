@@ -4,7 +4,7 @@ name: my-exporter
 question: Does my exporter store every record when leaders crash and its sink fails?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 workload:
-  - { process: one-task, rate: 2/s, until: 30s, failures: 2% }
+  - { process: one-task, rate: 2/s, failures: 2% }
 exporters:
   - id: mine
     jarPath: target/exporter.jar
@@ -18,6 +18,6 @@ exporters:
       # The files are a log: a record that is delivered again may be stored again.
       stateMatch: atLeast
 faults:
-  - { at: 5s, fault: sink.down, exporter: mine, for: 5s }
+  - { at: 5s, fault: file.error, errno: ENOSPC, for: 5s }
   - { at: 15s, fault: broker.kill, target: { leaderOf: 1 }, for: 5s }
 seeds: { demo: 1, ci: 10, nightly: 200 }

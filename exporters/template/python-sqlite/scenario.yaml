@@ -5,7 +5,7 @@ name: my-exporter
 question: Are the jobs in SQLite right after a crash, a full disk and a power loss?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 workload:
-  - { process: one-task, rate: 2/s, until: 1m, failures: 2% }
+  - { process: one-task, rate: 2/s, failures: 2% }
 exporters:
   - id: mine
     type: stdio

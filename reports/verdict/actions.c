@@ -65,6 +65,12 @@ static uint32_t index_of(const json_t *object, const char *field, const char *co
     return index;
 }
 
+/* Even in a damaged file, the sum of two times must not overflow. */
+static int64_t time_of(const json_t *object, const char *key) {
+    uint64_t time = wg_count_field(object, key);
+    return time < INT64_MAX / 2 ? (int64_t)time : INT64_MAX / 2;
+}
+
 void wg_actions_from_json(const json_t *list, struct wg_run_result *run) {
     for (size_t i = 0; i < json_array_size(list); i++) {
         const json_t *object = json_array_get(list, i);
@@ -78,8 +84,8 @@ void wg_actions_from_json(const json_t *list, struct wg_run_result *run) {
                      .kind = (enum wg_action_kind)kind,
                      .name = wg_text_field(object, "name"),
                      .number = (uint32_t)wg_count_field(object, "number"),
-                     .at_ns = (int64_t)wg_count_field(object, "at_ns"),
-                     .for_ns = (int64_t)wg_count_field(object, "for_ns"),
+                     .at_ns = time_of(object, "at_ns"),
+                     .for_ns = time_of(object, "for_ns"),
                      .acted = json_is_true(json_object_get(object, "acted")),
                      .was_skipped = json_is_true(json_object_get(object, "skipped")),
                      .is_optional = json_is_true(json_object_get(object, "optional")),

@@ -139,32 +139,45 @@ static bool disturbs(const struct sim_step_options *step) {
             step->action != SIM_STEP_DUMP_SINKS && step->action != SIM_STEP_COPY_SINK);
 }
 
-static bool ends_an_outage(const struct sim_step_options *step) {
-    return step->action == WG_ADMIN_RESUME_EXPORTING ||
-           step->action == WG_ADMIN_RESUME_PROCESSING ||
-           (step->request != NULL && strstr(step->request, "/resume") != NULL);
+static const char *name_of(const struct sim_step_options *step) {
+    return step->request != NULL ? step->request : sim_step_name(step->action);
 }
 
-/* A step that ends a pause stands for the whole pause. Steps that failed have no times, and are in
- * `step_issues`. */
+/* Steps and requests use the same words: `softPauseExporting`, `POST /exporting/pause`. */
+static bool mentions(const struct sim_step_options *step, const char *word) {
+    return strcasestr(name_of(step), word) != NULL;
+}
+
+/* A pause lasts until the same activity is resumed, which may be never. */
+static wg_time end_of_step(const struct sim_cluster *c, const struct wg_run_result *result,
+                           const struct wg_step_time *time) {
+    const struct sim_step_options *step = &c->scenario->steps[time->step - 1];
+    if (!mentions(step, "pause")) {
+        return time->duration_ns < 0 ? WG_TIME_NEVER : time->at_ns + time->duration_ns;
+    }
+    wg_time end = WG_TIME_NEVER;
+    for (uint32_t i = 0; i < result->step_time_count; i++) {
+        const struct wg_step_time *next = &result->step_times[i];
+        const struct sim_step_options *other = &c->scenario->steps[next->step - 1];
+        if (next->at_ns >= time->at_ns && mentions(other, "resume") &&
+            mentions(other, "processing") == mentions(step, "processing")) {
+            end = earlier(end, next->at_ns);
+        }
+    }
+    return end;
+}
+
+/* Steps that failed have no times, and are in `step_issues`. */
 static void add_steps(const struct sim_cluster *c, struct wg_run_result *result) {
-    wg_time disturbed_at = WG_TIME_NEVER;
     for (uint32_t i = 0; i < result->step_time_count; i++) {
         const struct wg_step_time *time = &result->step_times[i];
         const struct sim_step_options *step = &c->scenario->steps[time->step - 1];
-        if (!disturbs(step)) {
-            continue;
+        if (disturbs(step)) {
+            struct wg_action action = {
+                .kind = WG_ACTION_STEP, .name = name_of(step), .number = time->step, .acted = true};
+            set_period(c, &action, time->at_ns, end_of_step(c, result, time));
+            add(c, result, action, step->idle_cluster == 0 && !mentions(step, "resume"));
         }
-        struct wg_action action = {
-            .kind = WG_ACTION_STEP,
-            .name = step->request != NULL ? step->request : sim_step_name(step->action),
-            .number = time->step,
-            .acted = true};
-        wg_time from = ends_an_outage(step) ? earlier(disturbed_at, time->at_ns) : time->at_ns;
-        set_period(c, &action, from,
-                   time->duration_ns < 0 ? WG_TIME_NEVER : time->at_ns + time->duration_ns);
-        add(c, result, action, step->idle_cluster == 0);
-        disturbed_at = time->at_ns;
     }
 }
 

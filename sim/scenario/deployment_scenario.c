@@ -354,10 +354,9 @@ static void put_workload(struct sim_deployment *deployment,
     fputs(", variables: ", out);
     put_without_commas(variables, out);
     if (wishes->load_seconds > 0) {
-        fprintf(out, ", until: %us }\n", wishes->load_seconds);
-    } else {
-        fputs(", until: 2m }\n", out);
+        fprintf(out, ", until: %us", wishes->load_seconds);
     }
+    fputs(" }\n", out);
     const char *note = sim_deployment_note(
         deployment, SIM_NOTE_ASSUMED, "instances of a process with one task%s%s",
         wishes->rate != NULL ? "" : "; " SIM_DEFAULT_RATE " of them (--rate)",

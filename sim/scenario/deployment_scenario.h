@@ -13,7 +13,7 @@
 struct sim_scenario_wishes {
     const char *name;             /* a valid name */
     const char *rate, *variables; /* valid quantities, or NULL */
-    uint32_t load_seconds;        /* 0 = two minutes */
+    uint32_t load_seconds;        /* 0 = open-ended */
 };
 
 /* The text of a scenario, to be freed; it begins with the notes as comments. NULL: the deployment's

@@ -202,13 +202,22 @@ static void check_answers(struct sim_loader *loader, const struct sim_yaml_node 
     }
 }
 
-/* Open-ended load lasts through every fault and step, so none of them finds the cluster idle. */
+/* Bursts and a late start leave the cluster idle at times, even if the load is open-ended. */
+static bool is_never_idle(const struct sim_scenario *scenario) {
+    bool is_busy = false;
+    for (uint32_t i = 0; i < scenario->workload_count; i++) {
+        const struct sim_workload_options *load = &scenario->workloads[i];
+        is_busy |= load->until == 0 && load->from == 0 && load->burst_size == 0;
+    }
+    return is_busy;
+}
+
 static void check_idle_cluster(struct sim_loader *loader, const struct sim_yaml_node *root,
                                const char *list, uint32_t index) {
     const struct sim_yaml_node *entries = sim_find_key(root, list);
     const struct sim_yaml_node *value =
         entries == NULL ? NULL : sim_find_key(entries->items[index], "idleCluster");
-    if (value == NULL || !sim_has_open_load(loader->scenario)) {
+    if (value == NULL || !is_never_idle(loader->scenario)) {
         return;
     }
     size_t length = sim_path_push_key(loader, list);

@@ -102,7 +102,22 @@ INCOMPLETE = {
             "steps": [{"at": "2s", "do": "pauseExporting"}, {"at": "2m", "do": "resumeExporting"}],
             "expect": DISK,
         },
-        "step 2 (resumeExporting) was partly without load",
+        "step 1 (pauseExporting) was partly without load",
+    ),
+    "a pause is never resumed": (
+        {"duration": "2m", "steps": [{"at": "2s", "do": "softPauseExporting"}], "expect": DISK},
+        "step 1 (softPauseExporting) was partly without load",
+    ),
+    "another activity is resumed during a pause": (
+        {
+            "steps": [
+                {"at": "2s", "do": "request", "request": "POST /exporting/pause"},
+                {"at": "4s", "do": "resumeProcessing"},
+                {"at": "1m", "do": "request", "request": "POST /exporting/resume"},
+            ],
+            "expect": DISK,
+        },
+        "step 1 (POST /exporting/pause) was partly without load",
     ),
     "a fault falls between bursts": (
         {"workload": bursts(until="130s"), "faults": [kill("90s")], "expect": TWICE},
@@ -167,6 +182,24 @@ COMPLETE = {
     "a step is meant for an idle cluster": {
         "steps": [{"at": "40s", "do": "rebalance", "idleCluster": True}],
         "expect": TWICE,
+    },
+    "a fault is meant for the time between open-ended bursts": {
+        "workload": bursts(),
+        "faults": [kill("90s", idleCluster=True)],
+        "expect": TWICE,
+    },
+    "a fault is meant for the time before open-ended load": {
+        "workload": load(**{"from": "30s"}),
+        "faults": [kill("2s", idleCluster=True)],
+        "expect": TWICE,
+    },
+    "exporting is resumed once more after the load": {
+        "steps": [
+            {"at": "2s", "do": "pauseExporting"},
+            {"at": "5s", "do": "resumeExporting"},
+            {"at": "40s", "do": "resumeExporting"},
+        ],
+        "expect": DISK,
     },
     "duplicates do not depend on the end of a fault": {
         "faults": [kill("5s", **{"for": "1m"})],
@@ -319,3 +352,25 @@ def test_an_idle_cluster_needs_load_that_ends(waggle):
     write({"workload": load(), "faults": [kill("5s", idleCluster=True)]})
     said = waggle("run", "s.yaml", code=2).stderr
     assert "faults[0].idleCluster: the cluster is never idle" in said
+
+
+def test_a_crash_under_open_ended_load_is_shrunk_to_a_short_load(waggle):
+    crashes = {"id": "a", "type": "faulty", "args": {"mode": "crashes"}}
+    write({"workload": load(), "exporters": [crashes]})
+    waggle("shrink", "s.yaml", "--seed", 1)
+    assert "until: 1s" in Path("shrunk.yaml").read_text()
+
+
+def test_the_load_of_a_deployment_covers_an_outage_that_is_added_later(run, waggle):
+    broker = "services:\n  zeebe:\n    image: camunda/zeebe:8.7.0\n"
+    Path("compose.yaml").write_text(broker)
+    waggle("init", "--from", "compose.yaml", "--rate", "6/m", "s.yaml")
+    with Path("s.yaml").open("a") as file:
+        file.write(f"faults: {json.dumps([kill('3m')])}\nexpect: {json.dumps(DISK)}\n")
+    assert run("--set", "verify=brief", *STRICT).startswith("PASSED")
+
+
+def test_a_backup_schedule_that_is_never_due_is_named_but_complete(run):
+    write({"cluster": {"backup": {"store": "simulated", "every": "1h"}}})
+    said = run(*STRICT)
+    assert said.startswith("PASSED") and "; no scheduled backup was due" in said

@@ -9,6 +9,7 @@
 #include "reports/findings/failure.h"
 #include "sim/run/faults/timing.h"
 #include "sim/sweep/shrink/search.h"
+#include "sim/world/spec/load_end.h"
 #include "sim/world/spec/upgrades.h"
 
 #include <stdlib.h>
@@ -94,12 +95,17 @@ static bool begin_without_nemesis(struct shrink_search *search, struct sim_scena
     return good;
 }
 
-/* Only load with an end can be shortened. */
+/* Only load with an end can be shortened. A run that died has no actions; if that was before the
+ * planned end of its load, that end will do. */
 static void end_open_load(struct sim_scenario *scenario, const struct wg_run_result *failed) {
     const struct wg_action *load = wg_action_find(failed, WG_ACTION_WORKLOAD);
-    for (uint32_t i = 0; load != NULL && i < scenario->workload_count; i++) {
+    wg_time planned = sim_load_end(scenario);
+    wg_time end = load != NULL               ? load->at_ns + load->for_ns
+                  : failed->sim_ns < planned ? planned
+                                             : 0;
+    for (uint32_t i = 0; i < scenario->workload_count; i++) {
         if (scenario->workloads[i].until == 0) {
-            scenario->workloads[i].until = load->at_ns + load->for_ns;
+            scenario->workloads[i].until = end;
         }
     }
 }

@@ -1,7 +1,6 @@
 /* Describes a scenario's cluster, load and exporters in one sentence. */
 #include "sim/sweep/setup_sentence.h"
 
-#include "sim/world/spec/load_end.h"
 #include "waggle/zeebe_version.h"
 
 #include <string.h>
@@ -32,7 +31,7 @@ static struct wg_phrase rate_phrase(uint64_t from, uint64_t to) {
     return text;
 }
 
-static struct wg_phrase load_phrase(const struct sim_workload_options *load, wg_time until) {
+static struct wg_phrase load_phrase(const struct sim_workload_options *load) {
     uint64_t last_rate = load->ramp > 0 ? load->rate_to_per_hour : load->rate_per_hour;
     struct wg_phrase parts[3], text = {""};
     uint32_t count = 0;
@@ -51,9 +50,14 @@ static struct wg_phrase load_phrase(const struct sim_workload_options *load, wg_
     for (uint32_t i = 0; i < count; i++) {
         wg_phrase_add(&text, "%s%s", i == 0 ? "" : " plus ", parts[i].text);
     }
-    wg_phrase_add(&text, "%s for %s%s", count == 0 ? "no new process instances" : "",
-                  load->until == 0 ? "at least " : "",
-                  wg_span(until > load->from ? until - load->from : 0).text);
+    wg_phrase_add(&text, "%s", count == 0 ? "no new process instances" : "");
+    if (load->until != 0) {
+        wg_phrase_add(&text, " for %s", wg_span(load->until - load->from).text);
+    } else if (load->from != 0) {
+        wg_phrase_add(&text, " from %s on", wg_span(load->from).text);
+    } else { /* its length differs from run to run */
+        wg_phrase_add(&text, " throughout");
+    }
     return text;
 }
 
@@ -66,8 +70,7 @@ static void add_loads(struct wg_phrase *text, const struct sim_scenario *scenari
     }
     for (uint32_t i = 0; i < count && count <= LOADS_NAMED; i++) {
         const struct sim_workload_options *load = &scenario->workloads[i];
-        wg_phrase_add(text, "%s%s", i == 0 ? ", at " : " and ",
-                      load_phrase(load, sim_workload_end(scenario, load)).text);
+        wg_phrase_add(text, "%s%s", i == 0 ? ", at " : " and ", load_phrase(load).text);
         if (scenario->any_moment > 0 && load->from == 0 && load->until != 0) {
             wg_phrase_add(text, " to %s", wg_span(load->until + scenario->any_moment).text);
         }

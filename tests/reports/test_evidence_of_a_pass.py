@@ -374,3 +374,9 @@ def test_a_backup_schedule_that_is_never_due_is_named_but_complete(run):
     write({"cluster": {"backup": {"store": "simulated", "every": "1h"}}})
     said = run(*STRICT)
     assert said.startswith("PASSED") and "; no scheduled backup was due" in said
+
+
+def test_a_page_states_no_length_for_load_that_differs_between_seeds(run):
+    write({"workload": load(), "faults": [kill("2s..1m")]})
+    run("--reporter", "html=page.html")
+    assert "per second throughout" in " ".join(Path("page.html").read_text().split())

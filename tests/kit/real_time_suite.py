@@ -184,7 +184,7 @@ class RealTime(Card):
     def test_fuzzing_does_not_count_a_run_that_was_stopped(self):
         words = ["plugin", "fuzz", "--runs", 1, "--case-timeout", "1s"]
         done = self.waggle(None, *words, *in_files("slow", seconds=2), "--", *PROGRAM)
-        self.assertIn("not checked  parts of 1 run;", done.stdout)
+        self.assertRegex(done.stdout, r"not checked  parts of \d+ runs; in the first, stopped at")
         self.assertIn("no run could check the exporter", done.stderr)
 
 

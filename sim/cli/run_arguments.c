@@ -47,8 +47,8 @@ const struct cli_option cli_run_options[] = {
     CLI_SHOW_OPTION,
     /* From here on, also of swarm. */
     {"seed", 0, "S", "Run each scenario once with this seed", CLI_ON_SELECTION},
-    {"seeds", 0, "A..B|N", "Run the Ath to Bth seed of each scenario, or its first N seeds",
-     CLI_ON_SELECTION},
+    {"seeds", 0, "A..B|N",
+     "Run seeds A to B of each scenario, counted from 0, or its first N seeds", CLI_ON_SELECTION},
     {"j", 'j', "N", "Number of parallel workers (default: one per processor)", CLI_ON_EXECUTION},
     {"shard", 0, "I/N|auto|auto/N",
      "Run only shard I (from 1) of N; auto reads it from Slurm, Kubernetes or GitLab variables",

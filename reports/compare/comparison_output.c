@@ -197,6 +197,17 @@ static bool lead_with_removal(struct wg_overview *notes, const struct wg_compari
     return true;
 }
 
+/* Runs without a counterpart change no verdict, but may be the first ones that fail. */
+static bool has_first_failures(const struct wg_comparison *comparison) {
+    for (uint32_t i = 0; i < comparison->pair_count; i++) {
+        const struct wg_report *sides = comparison->pairs[i].sides;
+        if (wg_group_failed(&sides[0]) == 0 && wg_group_failed(&sides[1]) > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void set_headline(struct table *table) {
     const struct wg_comparison *comparison = table->comparison;
     struct wg_overview *notes = &table->grid.notes;
@@ -215,7 +226,7 @@ static void set_headline(struct table *table) {
     struct wg_phrase figures = table->figures > 0 ? describe_changes(table)
                                : lacks_data ? wg_phrase("too little data to compare the figures")
                                             : wg_phrase("no figure changed significantly");
-    bool is_open = lacks_data || is_undecided;
+    bool is_open = lacks_data || is_undecided || has_first_failures(comparison);
     if (table->has_new_gap) { /* the figures then describe something else than before */
         wg_overview_set_answer(notes, "%s", table->verdicts > 0 ? "verdicts differ" : "");
     } else {

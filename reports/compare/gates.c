@@ -2,6 +2,7 @@
  * that could not be compared fails. */
 #include "reports/compare/comparison.h"
 
+#include "reports/verdict/action_notices.h"
 #include "sim/base/memory.h"
 
 #include <inttypes.h>
@@ -201,6 +202,21 @@ static struct wg_phrase doubt_by_gap(const struct wg_comparison *comparison) {
     return (struct wg_phrase){""};
 }
 
+/* Empty unless only the second sweep lacks the load that the figure depends on. If both lack it,
+ * they can still be compared. */
+static struct wg_phrase doubt_by_load(const struct wg_comparison *comparison, const char *figure) {
+    for (uint32_t i = 0; i < comparison->pair_count; i++) {
+        const struct wg_scenario_pair *pair = &comparison->pairs[i];
+        struct wg_phrase missing = wg_load_missing_for(&pair->sides[1], figure);
+        if (missing.text[0] != '\0' && wg_has_actions(&pair->sides[0]) &&
+            wg_load_missing_for(&pair->sides[0], figure).text[0] == '\0') {
+            return wg_phrase("the figures of %s prove little, because now %s", pair->name,
+                             missing.text);
+        }
+    }
+    return (struct wg_phrase){""};
+}
+
 /* The gravest outcome of all scenarios and exporters; `*ret_change` has it. */
 static struct outcome gravest_outcome(struct wg_comparison *comparison, const struct wg_gate *gate,
                                       const struct wg_figure_change **ret_change) {
@@ -252,6 +268,9 @@ static void check(struct wg_comparison *comparison, const struct wg_gate *gate, 
     struct wg_omissions omissions = wg_gate_omissions(comparison, gate->figure);
     struct wg_phrase doubt =
         omissions.doubt.text[0] != '\0' ? omissions.doubt : doubt_by_gap(comparison);
+    if (doubt.text[0] == '\0') {
+        doubt = doubt_by_load(comparison, gate->figure->name);
+    }
     if (outcome.kind == PASSES && doubt.text[0] != '\0' && gap.text[0] == '\0') {
         outcome = (struct outcome){.kind = UNDECIDED, .reason = doubt};
     }

@@ -204,6 +204,18 @@ static void add_idle_workload(struct wg_notices *notices, struct tally tally) {
             brief);
 }
 
+static void add_idle_bursts(struct wg_notices *notices, struct tally tally) {
+    struct wg_phrase brief =
+        wg_phrase("workload %u ended before its first burst", tally.action->number);
+    add_gap(notices,
+            (struct wg_notice){.kind = WG_NOTICE_MISSING_LOAD,
+                               .topic = brief.text,
+                               .brief = brief.text,
+                               .remedy = "remove its `until`, or lower `burst.every`",
+                               .runs = tally.runs},
+            brief.text);
+}
+
 void wg_notices_add_idle_actions(struct wg_notices *notices, const struct wg_report *part) {
     const struct wg_run_result *run = first_with_actions(part);
     for (uint32_t i = 0; run != NULL && i < run->action_count; i++) {
@@ -222,6 +234,8 @@ void wg_notices_add_idle_actions(struct wg_notices *notices, const struct wg_rep
             add_idle_backups(notices, tally);
         } else if (tally.acted == 0 && kind == WG_ACTION_WORKLOAD) {
             add_idle_workload(notices, tally);
+        } else if (tally.acted == 0 && kind == WG_ACTION_BURSTS) {
+            add_idle_bursts(notices, tally);
         }
     }
 }
@@ -386,13 +400,10 @@ static void add_partly_loaded(struct wg_notices *notices, const struct wg_run_re
                                                .brief = brief.text});
 }
 
-void wg_notices_add_missing_load(struct wg_notices *notices, const struct wg_report *part) {
+/* `duplicates` may be NULL. */
+static void add_missing_load(struct wg_notices *notices, const struct wg_report *part,
+                             const struct wg_limit *limit, const struct wg_limit *duplicates) {
     const struct wg_run_result *run = first_with_actions(part);
-    const struct wg_limit *limit = run != NULL ? neediest_limit(run) : NULL;
-    if (limit == NULL) {
-        return;
-    }
-    const struct wg_limit *duplicates = limit_on_duplicates(run);
     if (has_missed_all_bursts(part, duplicates != NULL)) {
         struct wg_phrase text =
             wg_phrase("no fault began during a burst, so the limit on \"%s\" proves little",
@@ -418,4 +429,28 @@ void wg_notices_add_missing_load(struct wg_notices *notices, const struct wg_rep
             add_partly_loaded(notices, run, tally);
         }
     }
+}
+
+void wg_notices_add_missing_load(struct wg_notices *notices, const struct wg_report *part) {
+    const struct wg_run_result *run = first_with_actions(part);
+    const struct wg_limit *limit = run != NULL ? neediest_limit(run) : NULL;
+    if (limit != NULL) {
+        add_missing_load(notices, part, limit, limit_on_duplicates(run));
+    }
+}
+
+struct wg_phrase wg_load_missing_for(const struct wg_report *part, const char *figure) {
+    struct wg_phrase name = wg_limit_name(figure), found = {""};
+    struct wg_limit limit = {.name = name.text};
+    struct wg_notices notices = {0};
+    if (wg_has_actions(part)) {
+        add_missing_load(&notices, part, &limit, is_on_duplicates(&limit) ? &limit : NULL);
+    }
+    for (uint32_t i = 0; i < notices.count && found.text[0] == '\0'; i++) {
+        if (notices.all[i].kind == WG_NOTICE_MISSING_LOAD) {
+            found = wg_phrase("%s", notices.all[i].brief);
+        }
+    }
+    wg_notices_done(&notices);
+    return found;
 }

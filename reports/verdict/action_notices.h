@@ -14,6 +14,8 @@ bool wg_has_actions(const struct wg_report *part);
 void wg_notices_add_idle_actions(struct wg_notices *notices, const struct wg_report *part);
 /* A notice for each fault and step that lacked the load which a limit depends on. */
 void wg_notices_add_missing_load(struct wg_notices *notices, const struct wg_report *part);
+/* What would lack load if this figure, such as "logPeak", had a limit. Empty if nothing would. */
+struct wg_phrase wg_load_missing_for(const struct wg_report *part, const char *figure);
 
 /* Whether `notice` is about a listed fault that was injected without hitting anything, while the
  * same fault hit in a run of `other`. It was then avoided, as by another value of --vary. Faults

@@ -7,8 +7,8 @@
 
 #include <stdlib.h>
 
-static const char *const kind_keys[WG_ACTION_KINDS] = {"workload",    "fault", "nemesis",
-                                                       "drawn_fault", "step",  "backups"};
+static const char *const kind_keys[WG_ACTION_KINDS] = {
+    "workload", "fault", "nemesis", "drawn_fault", "step", "backups", "bursts"};
 static const char *const load_keys[WG_LOADS] = {"", "none", "partial", "full"};
 
 void wg_action_add(struct wg_run_result *run, struct wg_action action) {

@@ -15,6 +15,7 @@ enum wg_action_kind {
     WG_ACTION_DRAWN_FAULT, /* a kind with a weight, which the fault budget may rule out */
     WG_ACTION_STEP,        /* one that disturbs the cluster, and has not failed */
     WG_ACTION_BACKUPS,     /* the schedule */
+    WG_ACTION_BURSTS,      /* of an entry of `workload` that has an end */
     WG_ACTION_KINDS
 };
 
@@ -29,7 +30,7 @@ enum wg_load {
 struct wg_action {
     enum wg_action_kind kind;
     const char *name; /* "broker.kill", "restoreBackup" */
-    uint32_t number;  /* of a fault or step in its list, from 1; otherwise 0 */
+    uint32_t number;  /* of a fault, step or workload in its list, from 1; otherwise 0 */
     int64_t at_ns, for_ns;
     bool acted;
     bool was_skipped; /* it was never injected, or never due */

@@ -111,6 +111,18 @@ static uint64_t counter_of(const struct wg_run_result *run, const char *prefix, 
     return 0;
 }
 
+/* One exporter's share of a counter. A run with one exporter, or of 0.8.0, has only the total. */
+static uint64_t counter_for(const struct wg_run_result *run, const char *name,
+                            const char *exporter) {
+    struct wg_phrase prefix = wg_phrase("%s.", name);
+    for (uint32_t i = 0; i < run->counter_count; i++) {
+        if (strncmp(run->counters[i].name, prefix.text, strlen(prefix.text)) == 0) {
+            return counter_of(run, prefix.text, exporter);
+        }
+    }
+    return counter_of(run, "", name);
+}
+
 static bool has_ever_fired(const struct reading *reading, const char *fault) {
     const struct wg_run_result *run = reading->part->runs;
     while (run < reading->end && counter_of(run, FIRED_FAULTS, fault) == 0) {
@@ -287,6 +299,23 @@ static void add_idle_exporter(struct reading *reading, enum wg_notice_effect eff
                                     .brief = brief.text});
 }
 
+/* The sink of an idle exporter is empty for a reason that has its own notice. */
+static bool has_empty_sink(const struct reading *reading, const struct wg_run_result *run,
+                           uint32_t idle) {
+    if (idle == 0) {
+        return runs_with(reading, sim_counter_empty_states) == runs_made(reading);
+    }
+    for (uint32_t i = 0; i < run->export_count; i++) {
+        const char *exporter = run->exports[i].exporter;
+        struct wg_phrase counter = wg_phrase("%s.%s", sim_counter_empty_states, exporter);
+        if (runs_with(reading, counter.text) == runs_made(reading) &&
+            !was_always_idle(reading, exporter)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Beside a busy exporter, an idle one may be the point of the scenario. */
 static void add_idle_exporters(struct reading *reading) {
     const struct wg_run_result *run = wg_first_completed(reading->part);
@@ -305,8 +334,7 @@ static void add_idle_exporters(struct reading *reading) {
                 wg_phrase("%s received no record", exporter), "the workload and its filter");
         }
     }
-    if (idle == 0 && !reading->is_generated &&
-        runs_with(reading, sim_counter_empty_states) == runs_made(reading)) {
+    if (!reading->is_generated && has_empty_sink(reading, run, idle)) {
         add_idle_exporter(reading, WG_EFFECT_VERDICT, wg_phrase("a sink stayed empty"),
                           "that the exporter writes to the sink which the scenario names");
     }
@@ -450,19 +478,21 @@ static void add_entry(struct reading *reading, const struct wg_result_not_checke
     add(reading, notice);
 }
 
-static bool has_expected_failure(const struct wg_run_result *run) {
+static bool has_expected_failure(const struct wg_run_result *run, const char *exporter) {
     bool found = false;
     for (uint32_t i = 0; i < run->violation_count; i++) {
-        found = found || run->violations[i].expected;
+        const struct wg_result_violation *own = &run->violations[i];
+        found |= own->expected && (own->exporter == NULL || strcmp(own->exporter, exporter) == 0);
     }
     return found;
 }
 
-/* By Waggle or by the user's assertions, in any run. A scenario that expects a violation claims
- * nothing about the output. */
+/* By Waggle or by the user's assertions, in any run. A scenario that expects a violation of the
+ * exporter or the cluster claims nothing about the output. */
 static bool was_output_read(const struct reading *reading, const char *exporter) {
     for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
-        if (has_expected_failure(run) || counter_of(run, "", sim_counter_assertions_run) > 0) {
+        if (has_expected_failure(run, exporter) ||
+            counter_for(run, sim_counter_assertions_run, exporter) > 0) {
             return true;
         }
         for (uint32_t i = 0; i < run->export_count; i++) {
@@ -477,10 +507,10 @@ static bool was_output_read(const struct reading *reading, const char *exporter)
 }
 
 static void add_unseen_sinks(struct reading *reading, const struct wg_run_result *run) {
-    bool is_named = counter_of(run, "", sim_counter_empty_states) > 0;
     for (uint32_t i = 0; i < run->export_count; i++) {
         if (run->exports[i].sink == WG_SINK_UNSEEN) {
             const char *exporter = run->exports[i].exporter;
+            bool is_named = counter_for(run, sim_counter_empty_states, exporter) > 0;
             struct wg_phrase text = wg_phrase("what %s stored: its sink was not seen%s%s", exporter,
                                               is_named ? "" : "; ", is_named ? "" : NAME_THE_SINK);
             if (wg_notices_find(&reading->notices, WG_NOTICE_SKIPPED_CHECK, text.text) != NULL) {

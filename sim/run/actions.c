@@ -47,6 +47,21 @@ static bool has_only_set_up(const struct sim_scenario *scenario,
     return is_bare && result->exported > 0;
 }
 
+/* Beside other load, nothing else would show that an entry ends before its first burst. */
+static void add_bursts(const struct sim_cluster *c, struct wg_run_result *result) {
+    for (uint32_t i = 0; i < c->scenario->workload_count; i++) {
+        const struct sim_workload_options *load = &c->scenario->workloads[i];
+        if (load->burst_size > 0 && load->until != 0) {
+            struct wg_action action = {.kind = WG_ACTION_BURSTS,
+                                       .name = "bursts",
+                                       .number = i + 1,
+                                       .acted = load->from + load->burst_every < load->until};
+            set_period(c, &action, load->from + load->burst_every, load->until);
+            add(c, result, action, false);
+        }
+    }
+}
+
 static void add_workload(const struct sim_cluster *c, struct wg_run_result *result) {
     const struct sim_scenario *scenario = c->scenario;
     wg_time from = WG_TIME_NEVER, until = 0;
@@ -62,6 +77,9 @@ static void add_workload(const struct sim_cluster *c, struct wg_run_result *resu
     if (scenario->workload_count > 0) {
         set_period(c, &action, from, until);
         add(c, result, action, false);
+        if (action.acted) {
+            add_bursts(c, result);
+        }
     } else if (has_only_set_up(scenario, result)) {
         action.acted = false;
         action.was_skipped = true;
@@ -121,7 +139,7 @@ static void add_nemesis(struct sim_cluster *c, struct wg_run_result *result) {
             add(c, result, own, false);
         }
     }
-    set_period(c, &all, nemesis->from, nemesis->until);
+    set_period(c, &all, all.was_skipped ? nemesis->from : counters->first_drawn, nemesis->until);
     add(c, result, all, true);
 }
 

@@ -370,6 +370,21 @@ static void fill_order_counters(const struct sim_cluster *c, struct wg_run_resul
     }
 }
 
+/* With several exporters, evidence about one must not count for another. */
+static void fill_output_counters(const struct sim_cluster *c, struct wg_run_result *r) {
+    for (uint32_t i = 0; c->scenario->exporter_count > 1 && i < c->scenario->exporter_count; i++) {
+        struct sim_output_counters own = sim_storage_checks_output(c->plugins.storage_checks, i);
+        char suffix[128];
+        snprintf(suffix, sizeof suffix, ".%s", c->scenario->exporters[i].id);
+        if (own.assertions_run > 0) {
+            add_counter(r, sim_counter_assertions_run, suffix, own.assertions_run);
+        }
+        if (own.empty_states > 0) {
+            add_counter(r, sim_counter_empty_states, suffix, own.empty_states);
+        }
+    }
+}
+
 static void fill_storage_counters(const struct sim_cluster *c, struct wg_run_result *r) {
     struct sim_storage_counters s = sim_storage_checks_counters(c->plugins.storage_checks);
     const char *const names[] = {sim_counter_documents_compared, sim_counter_large_keys_compared,
@@ -385,6 +400,7 @@ static void fill_storage_counters(const struct sim_cluster *c, struct wg_run_res
     r->sink_model = model == NULL ? NULL : copy_text(model);
     wg_sink_tables_merge(&r->sink_tables, sim_storage_checks_tables(c->plugins.storage_checks));
     fill_order_counters(c, r);
+    fill_output_counters(c, r);
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         if (values[i] > 0) {
             add_counter(r, "", names[i], values[i]);

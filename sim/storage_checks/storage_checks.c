@@ -41,6 +41,7 @@ struct sim_storage_checks {
     struct sim_subject *subjects; /* by exporter */
     bool *state_compared;         /* by exporter */
     struct sim_order_counters *order; /* by exporter */
+    struct sim_output_counters *output; /* by exporter */
     struct sim_findings findings;
     struct sim_findings changes; /* between the documents that a service got for one record */
     uint32_t change_count;
@@ -73,6 +74,7 @@ sim_storage_checks_new(const struct sim_storage_checks_options *options) {
     checks->subjects = sim_must_zeros(scenario->exporter_count * sizeof *checks->subjects);
     checks->state_compared = sim_must_zeros(scenario->exporter_count * sizeof(bool));
     checks->order = sim_must_zeros(scenario->exporter_count * sizeof *checks->order);
+    checks->output = sim_must_zeros(scenario->exporter_count * sizeof *checks->output);
     checks->loss_places = sim_must_zeros(scenario->exporter_count * sizeof *checks->loss_places);
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
         const struct sim_exporter_options *e = &scenario->exporters[i];
@@ -122,6 +124,7 @@ void sim_storage_checks_free(struct sim_storage_checks *checks) {
     text_free(&checks->description);
     free(checks->state_compared);
     free(checks->order);
+    free(checks->output);
     free(checks->loss_places);
     wg_sink_tables_done(&checks->tables);
     free(checks->subjects);
@@ -538,6 +541,9 @@ static void count(struct sim_storage_checks *checks, const struct sim_finding *f
     if (f->kind < sizeof by_kind / sizeof by_kind[0] && by_kind[f->kind] != NULL) {
         *by_kind[f->kind] += (uint64_t)f->number;
     }
+    struct sim_output_counters *output = &checks->output[f->exporter];
+    output->assertions_run += f->kind == SIM_FOUND_ASSERTED ? (uint64_t)f->number : 0;
+    output->empty_states += f->kind == SIM_FOUND_EMPTY_STATE ? (uint64_t)f->number : 0;
 }
 
 /* Old recordings have several kinds of mismatch, each with its own numbers. */
@@ -702,6 +708,11 @@ struct sim_storage_counters sim_storage_checks_counters(const struct sim_storage
 struct sim_order_counters sim_storage_checks_order(const struct sim_storage_checks *checks,
                                                    uint32_t exporter) {
     return checks->order[exporter];
+}
+
+struct sim_output_counters sim_storage_checks_output(const struct sim_storage_checks *checks,
+                                                     uint32_t exporter) {
+    return checks->output[exporter];
 }
 
 bool sim_storage_checks_compared_state(const struct sim_storage_checks *checks, uint32_t exporter) {

@@ -84,6 +84,12 @@ struct sim_order_counters {
 };
 struct sim_order_counters sim_storage_checks_order(const struct sim_storage_checks *checks,
                                                    uint32_t exporter);
+/* One exporter's share of those counters that decide whether its output was checked. */
+struct sim_output_counters {
+    uint64_t assertions_run, empty_states;
+};
+struct sim_output_counters sim_storage_checks_output(const struct sim_storage_checks *checks,
+                                                     uint32_t exporter);
 bool sim_storage_checks_compared_state(const struct sim_storage_checks *checks, uint32_t exporter);
 /* A line for each table of the sinks' models, or NULL. */
 const char *sim_storage_checks_model(struct sim_storage_checks *checks);

@@ -281,3 +281,23 @@ def test_missing_load_is_in_the_headlines_and_fails_only_a_strict_gate(waggle, s
     sweep("b", 1, **keys | {"faults": [outage | {"for": "2m"}]})
     assert re.match("INCONCLUSIVE [^=]* partly without load", diff("lost=0", code=0))
     diff("lost=0", "--require-complete", code=1)
+
+
+def test_a_gate_is_undecided_if_only_the_second_sweep_lacks_load(sweep, diff):
+    outage = [{"at": "2s", "fault": "sink.down", "for": "22s"}]
+    sweep("a", 2, faults=outage)
+    sweep("b", 2, faults=outage, workload=[{"process": "one-task", "rate": "1/s", "until": "5s"}])
+    said = diff("logPeak=50%", code=0)
+    assert said.startswith("INCONCLUSIVE") and "now sink.down was partly without load" in said
+    diff("logPeak=50%", "--require-complete", code=1)
+    for gate, sides in ("storedTwice=10", "ab"), ("logPeak=50%", "bb"):
+        assert "ok --fail-if-worse" in diff(gate, "--require-complete", code=0, sides=sides)
+
+
+def test_a_new_scenario_that_fails_is_not_unchanged(waggle, sweep):
+    sweep("a", 1)
+    failing = {"name": "new", "expect": [{"that": "figure", "name": "committed", "max": 1}]}
+    Path("new.yaml").write_text(json.dumps(json.loads(Path("a.yaml").read_text()) | failing))
+    waggle("run", "a.yaml", "new.yaml", "--seeds", "1..1", "--out", "b", code=1)
+    said = waggle("diff", "a", "b").stdout
+    assert said.startswith("INCONCLUSIVE") and "no figure changed" in said

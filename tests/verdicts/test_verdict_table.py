@@ -41,6 +41,14 @@ WITHOUT_COLUMN = {
 WITHOUT_STRICT_OPTIONS = [paths.replay]
 ONE_RUN = [paths.replay, paths.live_api, paths.harness]
 DRAW_THEIR_FAULTS = [paths.swarm, paths.fuzz, paths.fuzz_replay]
+ONE_EXPORTER = [paths.card, paths.junit, paths.fuzz, paths.fuzz_replay]
+ABOUT_TIMING = [
+    "idle-fault",
+    "fault-hits-sometimes",
+    "endless-pause",
+    "late-nemesis",
+    "burst-never-due",
+]
 
 
 def reason_to_skip(name, path):
@@ -50,14 +58,18 @@ def reason_to_skip(name, path):
         return "it needs two configurations"
     if name == "fault-hits-sometimes" and path in ONE_RUN:
         return "in a single run, a fault either hits or is idle"
-    if name in ("idle-fault", "fault-hits-sometimes") and path in DRAW_THEIR_FAULTS:
-        return "it does not use the faults of a scenario"
+    if name in ABOUT_TIMING and path in DRAW_THEIR_FAULTS:
+        return "it does not use the faults, steps or bursts of a scenario"
+    if row.neighbour and path in ONE_EXPORTER:
+        return "it tests one exporter alone"
+    if row.neighbour and row.keys and path is paths.swarm:
+        return "it takes only the exporters and processes of a scenario"
     if ("workload" in row.keys or row.is_empty) and path in (paths.fuzz, paths.swarm):
         return "it draws its own load"
     if "workload" in row.keys and path is paths.fuzz_replay:
         return "an input without records is a valid test of `open` and `close`"
-    if row.exporter and path is paths.replay:
-        return "an exporter with a database is replayed from a recording, which only a failure has"
+    if (row.exporter or "sink" in row.neighbour) and path is paths.replay:
+        return "an exporter with a named sink needs a recording, which only a failure has"
     if name in ("leaks", "expected-failure") and path is paths.swarm:
         return "it takes only the exporters and processes of a scenario"
     return None

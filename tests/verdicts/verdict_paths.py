@@ -58,7 +58,7 @@ class SetUp:
 
     def known_failures(self):
         entry = f"* {','.join(VIOLATIONS_OF_LOSS)},sink-loss because it is known"
-        return ["--known-failure", entry] if "expect" in self.row.keys else []
+        return ["--known-failure", entry] if self.row.expects_failure() else []
 
 
 def run(setup, strict):
@@ -87,7 +87,7 @@ def vary(setup, strict):
 def diff(setup, strict):
     """Before the change, the exporter was correct, or had the failure that is expected."""
     key, before, after = setup.row.setting
-    design = None if "expect" in setup.row.keys or setup.row.design == "only-jobs" else "correct"
+    design = None if setup.row.expects_failure() or setup.row.design == "only-jobs" else "correct"
     earlier = setup.write("before.yaml", design=design)
     answer(*setup.sweep("--set", f"{key}={before}", "--out", "a", scenarios=earlier))
     answer(*setup.sweep("--set", f"{key}={after}", "--out", "b"))
@@ -103,7 +103,7 @@ def swarm(setup, strict):
 
 
 def is_about_the_scenario(row):
-    return bool({"faults", "workload"} & row.keys.keys())
+    return bool({"faults", "workload", "steps"} & row.keys.keys())
 
 
 def card_options(row):

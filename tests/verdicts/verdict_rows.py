@@ -12,6 +12,13 @@ LESS_SPACE = {
     "faults": [{"at": "1s", "fault": "disk.full", "target": "all", "free": "10GiB", "for": "2s"}],
 }
 VIOLATIONS_OF_LOSS = ["ack-soundness", "export-at-least-once", "liveness"]
+DISK_LIMIT = [{"that": "figure", "name": "logPeak", "max": "32MiB"}]
+STEADY_LOAD = {"process": "one-task", "rate": "2/s", "until": "4s"}
+
+
+def known_loss(**scope):
+    entry = {"that": "violation", "because": "it is known"} | scope
+    return [entry | {"invariant": name} for name in VIOLATIONS_OF_LOSS]
 
 
 @dataclass
@@ -20,12 +27,16 @@ class Row:
     says: str = ""  # a pattern for the cause, so that no cell is right for another reason
     design: str = "correct"  # of the exporter
     exporter: dict = field(default_factory=dict)  # further keys of its entry
+    neighbour: dict = field(default_factory=dict)  # a second exporter, of the same build
     keys: dict = field(default_factory=dict)  # of the scenario; None removes one
     # What `--vary` and `diff` compare: a key, and its values.
     setting: tuple = ("cluster.distributionInterval", "5s", "15s")
     seeds: int = 2
     is_empty: bool = False  # the command gets nothing to run
     must_compare: bool = False  # only the comparison shows that it is correct
+
+    def expects_failure(self):
+        return any(entry["that"] == "violation" for entry in self.keys.get("expect", []))
 
 
 ROWS = {
@@ -42,6 +53,53 @@ ROWS = {
         INCOMPLETE,
         "no workload",
         keys={"cluster": ONE_BROKER | {"version": "8.8"}, "workload": None, "duration": "3s"},
+    ),
+    "endless-pause": Row(
+        INCOMPLETE,
+        "pauseExporting",
+        keys={
+            "steps": [{"at": "1s", "do": "pauseExporting"}],
+            "duration": "1m",
+            "expect": DISK_LIMIT,
+        },
+    ),
+    "late-nemesis": Row(
+        INCOMPLETE,
+        "nemesis",
+        keys={
+            "workload": [STEADY_LOAD | {"until": "1s"}],
+            "nemesis": {"until": "3m", "every": {"mean": "40s"}, "weights": {"broker.kill": 1}},
+            "budget": "exceed",
+            "expect": [{"that": "figure", "name": "deliveredAgain", "max": 1000}],
+        },
+    ),
+    "burst-never-due": Row(
+        INCOMPLETE,
+        r"first\s+burst",
+        keys={
+            "workload": [
+                STEADY_LOAD,
+                {"process": "one-task", "burst": {"size": 500, "every": "1m"}, "until": "4s"},
+            ]
+        },
+    ),
+    "only-neighbour-asserted": Row(
+        INCOMPLETE, "what mine stored", "ignores-sink", neighbour={"sink": {"assert": "true"}}
+    ),
+    "only-neighbour-may-fail": Row(
+        INCOMPLETE,
+        "what mine stored",
+        "ignores-sink",
+        neighbour={"args": {"design": "loses-one"}},
+        keys={"expect": known_loss(exporter="neighbour")},
+    ),
+    "loses-beside-idle-neighbour": Row(
+        INCOMPLETE,
+        r"stayed\s+empty",
+        "loses-everything",
+        SQLITE,
+        neighbour={"args": {"design": "correct"}},
+        keys={"steps": [{"at": "0s", "do": "disableExporter", "exporter": "neighbour"}]},
     ),
     "nothing-to-run": Row(INCOMPLETE, r"(?i)\bno\b|none|nothing|single scenario", is_empty=True),
     "correct": Row(PASSES, keys={"faults": [KILL]}),
@@ -66,16 +124,7 @@ ROWS = {
         seeds=10,  # with fewer, `diff` is inconclusive
         must_compare=True,
     ),
-    "expected-failure": Row(
-        PASSES,
-        design="loses-one",
-        keys={
-            "expect": [
-                {"that": "violation", "invariant": name, "because": "it is known"}
-                for name in VIOLATIONS_OF_LOSS
-            ]
-        },
-    ),
+    "expected-failure": Row(PASSES, design="loses-one", keys={"expect": known_loss()}),
     "renamed-exporter": Row(
         PASSES, setting=("exporters[0].id", "mine", "renamed"), must_compare=True
     ),
@@ -86,12 +135,13 @@ def scenario_of(row, code, design=None):
     """`code` has the keys that name the exporter's build."""
     exporter = {"id": "mine"} | code | row.exporter
     exporter["args"] = exporter.get("args", {}) | {"design": design or row.design}
+    neighbours = [{"id": "neighbour"} | code | row.neighbour] if row.neighbour else []
     keys = {
         "apiVersion": "waggle/v1alpha1",
         "name": "table",
         "cluster": ONE_BROKER,
-        "workload": [{"process": "one-task", "rate": "2/s", "until": "4s"}],
-        "exporters": [exporter],
+        "workload": [STEADY_LOAD],
+        "exporters": [exporter, *neighbours],
         "verify": "brief",
         "seeds": {"demo": row.seeds, "ci": row.seeds, "nightly": row.seeds},
     }

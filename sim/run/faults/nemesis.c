@@ -316,7 +316,9 @@ static bool begin_drawn(struct sim_fault_plan *plan, struct sim_fault_options *f
     }
     bool has_begun =
         fault_begin(plan, fault, &plan->nemesis_draw, (struct fault_moment){now, WG_NODE_NONE});
-    plan->counters.drawn += has_begun;
+    if (has_begun && plan->counters.drawn++ == 0) {
+        plan->counters.first_drawn = now - plan->t0;
+    }
     return has_begun;
 }
 

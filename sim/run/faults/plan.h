@@ -64,6 +64,7 @@ struct sim_fault_counters {
     uint64_t skipped[SIM_FAULT_KINDS_MAX]; /* nemesis: no target, or beyond the budget */
     uint64_t effect[SIM_FAULT_KINDS_MAX];  /* sim_fault_felt */
     uint64_t drawn;                        /* faults that the nemesis has injected */
+    wg_time first_drawn;                   /* the start of the first, on the scenario's clock */
 };
 
 struct sim_fault_plan;

@@ -87,10 +87,18 @@ static bool is_stored_result(const char *path) {
     return is_stored;
 }
 
+/* Waggle's other JSON files, such as a shard's plan, are inputs of later commands. */
+static bool is_report(const char *path, enum sim_output_format format) {
+    static const struct format result = {.contents = "{*\"schema\":*\"waggle.result/*"},
+                               audit = {.contents = "{*\"schema\":*\"waggle.audit/*"};
+    return format == SIM_OUTPUT_JSON ? !is_unrelated(path, &result) || !is_unrelated(path, &audit)
+                                     : !is_unrelated(path, &formats[format]);
+}
+
 void sim_output_discard_report(const char *path, enum sim_output_format format) {
     struct stat info;
     if (is_descriptor(path) || stat(path, &info) != 0 || !S_ISREG(info.st_mode) ||
-        info.st_size == 0 || is_unrelated(path, &formats[format]) || is_stored_result(path)) {
+        info.st_size == 0 || !is_report(path, format) || is_stored_result(path)) {
         return;
     }
     /* A link, or a file that is mounted into a container, must stay where it is. */

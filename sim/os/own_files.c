@@ -1,7 +1,5 @@
-/* See own_files.h. Each line of the list has a checksum of 16 digits, a space and a name.
- *
- * A claim appends a line with dashes in place of the digits, and the end of the command rewrites
- * the list. So the files of a command that was killed are still known to be Waggle's. */
+/* See own_files.h. A claim appends an unfinished line to the list, and the end of the command
+ * rewrites it. So the files of a command that was killed are still known to be Waggle's. */
 #include "sim/os/own_files.h"
 
 #include "sim/base/exit_codes.h"
@@ -9,18 +7,17 @@
 #include "sim/base/text.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
+#include "sim/os/own_list.h"
 #include "waggle/base/hash.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <inttypes.h>
 #include <search.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define UNFINISHED "----------------"
-enum { SUM_DIGITS = sizeof UNFINISHED - 1, BLOCK_BYTES = 16384 };
+enum { BLOCK_BYTES = 16384 };
 
 /* Each state outranks the earlier ones. */
 enum state { UNKNOWN, LISTED, ADOPTED, CLAIMED };
@@ -28,8 +25,8 @@ enum state { UNKNOWN, LISTED, ADOPTED, CLAIMED };
 struct own_file {
     char *name;
     enum state state;
-    char sum[SUM_DIGITS + 1]; /* if it is LISTED */
-    sim_own_filter *filter;   /* of a claim; NULL selects all files */
+    uint64_t sum;           /* if it is LISTED */
+    sim_own_filter *filter; /* of a claim; NULL selects all files */
     struct own_file *next;
 };
 
@@ -115,7 +112,7 @@ static bool has_contents(const char *path) {
     return stat(path, &info) == 0 && S_ISREG(info.st_mode) && info.st_size > 0;
 }
 
-static void take_checksum(const char *path, char sum[static SUM_DIGITS + 1]) {
+static uint64_t checksum_of(const char *path) {
     char block[BLOCK_BYTES];
     uint64_t hash = 0;
     FILE *in = has_contents(path) ? fopen(path, "rbe") : NULL;
@@ -125,7 +122,7 @@ static void take_checksum(const char *path, char sum[static SUM_DIGITS + 1]) {
     if (in != NULL) {
         fclose(in);
     }
-    snprintf(sum, SUM_DIGITS + 1, "%016" PRIx64, hash);
+    return hash;
 }
 
 /* Visits the file, or the selected files below the folder, until `visit` returns false. */
@@ -150,7 +147,6 @@ static bool walk(const char *name, sim_own_filter *filter,
 
 /* Why the file must not be replaced, or NULL. */
 static const char *reason_to_keep(const char *name, const char *path) {
-    char sum[SUM_DIGITS + 1];
     if (sim_input_is(path)) {
         return "an input of this command; choose another folder";
     }
@@ -162,10 +158,10 @@ static const char *reason_to_keep(const char *name, const char *path) {
         return "which is not part of a run directory and was not written by Waggle; move the "
                "file, or choose another folder";
     }
-    take_checksum(path, sum);
-    return strcmp(sum, entry->sum) == 0 ? NULL
-                                        : "which has changed, so a part of it was not written by "
-                                          "Waggle; move or delete it, or choose another folder";
+    return checksum_of(path) == entry->sum
+               ? NULL
+               : "which has changed, so a part of it was not written by Waggle; move or delete "
+                 "it, or choose another folder";
 }
 
 static bool may_replace(const char *name, const char *path) {
@@ -193,51 +189,65 @@ static void adopt(const char *name) {
 
 static void read_list(void) {
     size_t len;
-    char *path = path_of(SIM_OWN_LIST), *lines = cli_file_bytes(path, &len), *rest = lines;
-    for (char *line; (line = strsep(&rest, "\n")) != NULL && rest != NULL;) {
-        if (strlen(line) <= SUM_DIGITS + 1) {
-            continue;
-        }
-        const char *name = line + SUM_DIGITS + 1;
-        if (line[0] == UNFINISHED[0]) {
+    char *path = path_of(SIM_OWN_LIST), *lines = cli_file_bytes(path, &len);
+    text_view rest = {lines, len};
+    for (struct sim_own_line line; sim_own_list_next(&rest, &line);) {
+        char *name = cli_text("%.*s", TEXT_ARG(line.name));
+        if (line.is_unfinished) {
             adopt(name);
         } else if (find(name) == NULL) {
             struct own_file *entry = find_or_add(name);
             entry->state = LISTED;
-            memcpy(entry->sum, line, SUM_DIGITS);
+            entry->sum = line.sum;
         }
+        free(name);
     }
     free(lines);
     free(path);
 }
 
-/* The first claim also lists what was adopted, because a folder with a list adopts nothing. */
-static bool append_claim(const char *name) {
-    char *path = path_of(SIM_OWN_LIST);
-    bool is_first = access(path, F_OK) != 0;
+/* Appends all or nothing, because a full disk must not leave a part of a line. */
+static bool append(const char *path, text_view lines) {
+    struct stat before;
+    off_t size = stat(path, &before) == 0 ? before.st_size : 0;
     FILE *out = fopen(path, "ae");
-    free(path);
     if (out == NULL) {
         return complain();
     }
-    for (const struct own_file *each = own.entries; is_first && each != NULL; each = each->next) {
-        fprintf(out, UNFINISHED " %s\n", each->name);
+    bool is_written = fwrite(lines.ptr, 1, lines.len, out) == lines.len;
+    bool good = (fclose(out) == 0 && is_written) || complain();
+    if (!good && truncate(path, size) != 0) {
+        complain();
     }
-    bool is_written = fprintf(out, UNFINISHED " %s\n", name) > 0;
-    return (fclose(out) == 0 && is_written) || complain();
+    return good;
+}
+
+/* The first claim also lists what was adopted, because a folder with a list adopts nothing. */
+static bool append_claim(const char *name) {
+    struct text lines = {0};
+    char *path = path_of(SIM_OWN_LIST);
+    bool is_first = !has_contents(path);
+    for (const struct own_file *each = own.entries; is_first && each != NULL; each = each->next) {
+        sim_own_list_add(&lines, (struct sim_own_line){text_of(each->name), 0, true});
+    }
+    sim_own_list_add(&lines, (struct sim_own_line){text_of(name), 0, true});
+    bool good = append(path, text_all(&lines));
+    text_free(&lines);
+    free(path);
+    return good;
 }
 
 static bool record(const char *name, const char *path) {
     struct own_file *entry = find_or_add(name);
     entry->state = LISTED;
-    take_checksum(path, entry->sum);
+    entry->sum = checksum_of(path);
     return true;
 }
 
 static void put_line(const void *node, VISIT order, void *lines) {
     const struct own_file *entry = *(struct own_file *const *)node;
     if ((order == postorder || order == leaf) && entry->state == LISTED && exists(entry->name)) {
-        text_format(lines, "%s %s\n", entry->sum, entry->name);
+        sim_own_list_add(lines, (struct sim_own_line){text_of(entry->name), entry->sum, false});
     }
 }
 

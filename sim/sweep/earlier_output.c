@@ -96,9 +96,10 @@ static bool is_file_of_card(const char *folder, const char *name) {
     return is_listed;
 }
 
-/* The ledger is created first, so a sweep that was killed early has it too. */
+/* The ledger is created first, and remains after a command that failed to start. */
 static bool has_sweep(const char *folder) {
-    return cli_is_run_dir(folder) || size_of(folder, "ledger.ndjson") == 0;
+    return cli_is_run_dir(folder) || size_of(folder, "ledger.ndjson") == 0 ||
+           contains(folder, "ledger.ndjson", "\"claim_hash\":");
 }
 
 /* A command that stops before its first run leaves only its target, and a CI job may restore only
@@ -137,7 +138,7 @@ static void adopt_storage(const char *folder, int depth) {
 }
 
 void cli_adopt_earlier_output(const char *folder) {
-    if (size_of(folder, SIM_OWN_LIST) >= 0) {
+    if (size_of(folder, SIM_OWN_LIST) > 0) {
         return;
     }
     struct sim_listing files = sim_list_folder(folder, SIM_BY_BYTES);

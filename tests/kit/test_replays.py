@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 from bench import ROOT, WAGGLE, built
 from commands import execute
+from correct_exporters import compile_plugin, libfuzzer_flags
 
 pytestmark = pytest.mark.slow
 
@@ -62,6 +63,20 @@ def test_the_users_database_is_guarded_as_in_a_scenario(replay, way):
     said = replay(life("a.life", "own"), *SQLITE, code=2, MISHAP=way, OWN=str(own)).stdout
     assert own.read_bytes() == before
     assert f"tried to change {own}" in " ".join(said.split())
+
+
+def test_a_search_guards_the_users_database_too(waggle):
+    """No generated scenario has a job of this type, so only libFuzzer's process meets it."""
+    source, own = str(ROOT / "tests/native/with_mishaps.c"), own_database()
+    flags = (*libfuzzer_flags(), "-lsqlite3")
+    fuzzed = compile_plugin("clang", source, Path("fuzzed.so").resolve(), *flags)
+    before = own.read_bytes()
+    life("corpus/a.life", "own")
+    words = ("fuzz", fuzzed, *SQLITE, "--corpus", "corpus", "--runs", 300, "--out", "out", *BRIEF)
+    said = waggle(*words, code=2, variables={"MISHAP": "no-journal", "OWN": str(own)}).stdout
+    assert own.read_bytes() == before
+    assert f"tried to change {own}" in " ".join(said.split())
+    assert '"own"' in Path("out/finding.life").read_text()
 
 
 def test_the_users_database_may_be_read(replay):

@@ -4,6 +4,8 @@ import os
 from pathlib import Path
 
 import pytest
+from built import WAGGLE
+from commands import execute
 
 SCENARIO = """apiVersion: waggle/v1alpha1
 name: mine
@@ -138,3 +140,34 @@ def test_a_shard_that_fails_to_start_cannot_be_merged(waggle):
     waggle(*RUN, code=2)
     waggle("merge", "out", "--out", "merged", code=2)
     assert not Path("out/results.json").exists() and not Path("merged/results.json").exists()
+
+
+@pytest.mark.parametrize("name", ["waggle-run.json", "timing.json"])
+def test_a_report_that_is_refused_removes_no_file_of_a_shard(waggle, name):
+    waggle(*RUN)
+    before = files()
+    waggle("merge", "out", "--reporter", f"json=out/{name}", code=2)
+    assert files() == before
+
+
+@pytest.mark.parametrize("command", [RUN, CARD])
+def test_a_list_that_a_full_disk_left_empty_counts_as_missing(waggle, command):
+    waggle(*command)
+    LIST.write_text("")
+    waggle(*command)
+
+
+def test_a_folder_is_recognised_after_a_failed_start_that_left_no_list(waggle):
+    waggle(*RUN)
+    waggle("run", "missing.yaml", "--out", "out", code=2)
+    LIST.unlink()
+    waggle(*RUN)
+
+
+def test_a_claim_that_does_not_fit_leaves_the_folder_usable(waggle):
+    waggle(*RUN)
+    LIST.unlink()
+    script = 'trap "" XFSZ; exec prlimit --fsize=30 "$@"'
+    done = execute("sh", "-c", script, "sh", WAGGLE, "report", "out", code=3)
+    assert "cannot write to out" in done.stderr
+    waggle(*RUN)

@@ -233,7 +233,9 @@ static void add_failures(struct wg_overview *overview, const struct wg_report *p
     struct wg_failure_groups groups = wg_failure_groups_of(part->runs, part->run_count);
     struct wg_phrase shown = wg_shown_figures_phrase(part);
     if (shown.text[0] != '\0') {
-        wg_overview_add(overview, WG_ROW_FIGURE, "figures", "%s", shown.text)->priority =
+        struct wg_phrase text =
+            is_alone ? shown : wg_phrase("%s: %s", part->runs->scenario, shown.text);
+        wg_overview_add(overview, WG_ROW_FIGURE, "figures", "%s", text.text)->priority =
             WG_ROW_PRIORITY(WG_ROW_KINDS);
     }
     uint32_t findings = 0, runs_with_limits = 0;

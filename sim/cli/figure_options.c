@@ -39,6 +39,10 @@ bool cli_take_show(const char *list, const char *(*find)(const char *name)) {
             return false;
         }
         wg_show_figure(name);
+        if (wg_shown_rank(name) == 0) {
+            cli_usage_error("--show takes at most %u figures", WG_SHOWN_MAX);
+            return false;
+        }
     } while (rest.len > 0);
     return true;
 }

@@ -75,6 +75,20 @@ def test_show_puts_figures_first(waggle):
     assert "did you mean `lost`?" in waggle("run", "s.yaml", "--show", "lots", code=2).stderr
 
 
+def test_shown_figures_name_their_scenario_among_several(waggle):
+    limit = [{"that": "figure", "name": "committed", "max": 1}]
+    Path(write(until="2s", name="failing", expect=limit)).rename("t.yaml")
+    words = ["run", write(until="2s"), "t.yaml", "--seed", 1, "--shrink", "off"]
+    said = waggle(*words, "--show", "lost", code=1).stdout
+    assert re.search("figures +failing: lost 0", said), said
+
+
+def test_show_leaves_out_no_figure_silently(waggle):
+    names = re.findall(r"(?m)^ *([a-z]+[A-Z]\w+) ", waggle("list", "--figures").stdout)
+    said = waggle("run", write(), "--show", ",".join(names[:17]), code=2).stderr
+    assert "at most 16 figures" in said
+
+
 @pytest.mark.slow
 def test_show_puts_figures_of_an_estimate_first(waggle):
     words = ["capacity", write(), "--time-budget", "10m", "--show"]

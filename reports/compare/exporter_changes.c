@@ -17,8 +17,20 @@ static bool has_id(const struct wg_exporter_ids *list, const char *id) {
     return found;
 }
 
+/* The result of a run whose process crashed lists no exporter. */
+static bool lists_its_exporters(const struct wg_report *side) {
+    bool lists = false;
+    for (const struct wg_run_result *run = side->runs; run < side->runs + side->run_count; run++) {
+        lists |= run->export_count > 0 || run->verdict == WG_PASSED;
+    }
+    return lists;
+}
+
 static struct wg_exporter_ids only_in(const struct wg_report *side, const struct wg_report *other) {
     struct wg_exporter_ids list = {0};
+    if (!lists_its_exporters(other)) {
+        return list;
+    }
     for (const struct wg_run_result *run = side->runs; run < side->runs + side->run_count; run++) {
         for (uint32_t i = 0; i < run->export_count; i++) {
             const char *id = run->exports[i].exporter;

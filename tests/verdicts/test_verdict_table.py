@@ -136,7 +136,9 @@ def test_cell(name, path, request):
     assert not answer.is_plain_pass, answer.printed
     is_table = path in (paths.vary, paths.diff) and row.result == FAILS  # it only counts failures
     says = r"2 failed|2 of 2" if is_table else row.says
-    assert answer.code in (0, 1, 2, 4) and re.search(says, answer.printed), answer.printed
+    said = " ".join(answer.printed.split())
+    assert re.search(says, said) and "was removed" not in said, answer.printed
+    assert answer.code in ((1, 2, 4) if row.is_empty else (0, 1, 4)), answer.printed
     if row.result == FAILS:
         assert answer.code == 1, answer.printed
     elif answer.code == 0 and strict:

@@ -12,6 +12,8 @@ LESS_SPACE = {
     "faults": [{"at": "1s", "fault": "disk.full", "target": "all", "free": "10GiB", "for": "2s"}],
 }
 VIOLATIONS_OF_LOSS = ["ack-soundness", "export-at-least-once", "liveness"]
+NOTHING_GIVEN = "no scenario|no case|no inputs|single scenario|contains none|b: No such file"
+NOTHING_STORED = "stayed empty|stored nothing|stores none|was not checked|not in its sink"
 DISK_LIMIT = [{"that": "figure", "name": "logPeak", "max": "32MiB"}]
 STEADY_LOAD = {"process": "one-task", "rate": "2/s", "until": "4s"}
 
@@ -40,13 +42,13 @@ class Row:
 
 
 ROWS = {
-    "loses-everything": Row(INCOMPLETE, "empty|nothing|none of|lost", "loses-everything", SQLITE),
-    "loses-one": Row(FAILS, "not in its sink|lost|missing", "loses-one"),
+    "loses-everything": Row(INCOMPLETE, NOTHING_STORED, "loses-everything", SQLITE),
+    "loses-one": Row(FAILS, "not in its sink", "loses-one"),
     "stalls": Row(FAILS, "liveness|stuck", "stalls"),
     "crashes": Row(FAILS, "plugin-crash|SIGABRT", "crashes"),
-    "leaks": Row(FAILS, "leak|thread", "leaks", keys={"leaks": "check", "close": "check"}),
-    "unused-sink": Row(INCOMPLETE, "sink", "ignores-sink"),
-    "unused-database": Row(INCOMPLETE, "sink|database", "ignores-sink", SQLITE),
+    "leaks": Row(FAILS, "leaked|left threads", "leaks", keys={"leaks": "check", "close": "check"}),
+    "unused-sink": Row(INCOMPLETE, "not seen|not visible|set `sink.database`", "ignores-sink"),
+    "unused-database": Row(INCOMPLETE, NOTHING_STORED, "ignores-sink", SQLITE),
     "idle-fault": Row(INCOMPLETE, "disk.full", keys=LESS_SPACE),
     "no-load": Row(INCOMPLETE, "no record|no workload", keys={"workload": None, "duration": "3s"}),
     "only-set-up-records": Row(
@@ -101,7 +103,7 @@ ROWS = {
         neighbour={"args": {"design": "correct"}},
         keys={"steps": [{"at": "0s", "do": "disableExporter", "exporter": "neighbour"}]},
     ),
-    "nothing-to-run": Row(INCOMPLETE, r"(?i)\bno\b|none|nothing|single scenario", is_empty=True),
+    "nothing-to-run": Row(INCOMPLETE, NOTHING_GIVEN, is_empty=True),
     "correct": Row(PASSES, keys={"faults": [KILL]}),
     "narrow-filter": Row(PASSES, design="only-jobs"),
     "fault-hits-sometimes": Row(

@@ -55,7 +55,7 @@ static bool make_folder(struct kit_command *command) {
     return made;
 }
 
-/* May start the command anew: nothing must have been done before. */
+/* May restart the command, so it must not have done anything yet. */
 static int bring_sanitizer(struct kit_command *command) {
     struct kit_target *target = &command->target;
     struct sim_exporter_options exporter = *target->exporter;

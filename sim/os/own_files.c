@@ -126,18 +126,19 @@ static uint64_t checksum_of(const char *path) {
 }
 
 /* Visits the file, or the selected files below the folder, until `visit` returns false. */
-static bool walk(const char *name, sim_own_filter *filter,
+static bool walk(const char *name, bool follows_link, sim_own_filter *filter,
                  bool (*visit)(const char *name, const char *path)) {
     struct stat info;
     char *path = path_of(name);
-    bool is_there = lstat(path, &info) == 0, is_folder = is_there && S_ISDIR(info.st_mode);
+    bool is_there = (follows_link && stat(path, &info) == 0) || lstat(path, &info) == 0;
+    bool is_folder = is_there && S_ISDIR(info.st_mode);
     bool continues =
         !is_there || is_folder || (filter != NULL && !filter(name)) || visit(name, path);
     struct sim_listing inner =
         is_folder ? sim_list_folder(path, SIM_BY_BYTES) : (struct sim_listing){0};
     for (size_t i = 0; continues && i < inner.count; i++) {
         char *below = cli_text("%s/%s", name, inner.names[i]);
-        continues = walk(below, filter, visit);
+        continues = walk(below, false, filter, visit);
         free(below);
     }
     free(inner.names);
@@ -254,7 +255,7 @@ static void put_line(const void *node, VISIT order, void *lines) {
 static bool write_list(void) {
     for (const struct own_file *each = own.entries; each != NULL; each = each->next) {
         if (each->state >= ADOPTED) {
-            walk(each->name, each->filter, record);
+            walk(each->name, true, each->filter, record);
         }
     }
     struct text lines = {0};
@@ -337,7 +338,7 @@ bool sim_own_claim_some(const char *folder, sim_own_filter *is_written) {
     if (name == NULL || state_of(name) == CLAIMED) {
         return true;
     }
-    if (!walk(name, is_written, may_replace)) {
+    if (!walk(name, true, is_written, may_replace)) {
         errno = EEXIST;
         return false;
     }

@@ -53,6 +53,18 @@ def test_each_file_of_a_failed_run_is_protected_once_it_has_changed(waggle):
         path.write_text(before)
 
 
+def test_files_behind_a_linked_folder_are_protected_too(waggle):
+    Path("mine.yaml").write_text(SCENARIO + FAILING)
+    waggle(*RUN, code=1)
+    Path("out/runs/mine").rename("elsewhere")
+    Path("out/runs/mine").symlink_to("../../elsewhere")
+    waggle(*RUN, code=1)
+    story = Path("elsewhere/1/story.json")
+    story.write_text("mine")
+    assert "story.json, which has changed" in waggle(*RUN, code=2).stderr
+    assert story.read_text() == "mine"
+
+
 def test_notes_beside_waggles_files_stay_and_do_not_stop_it(waggle):
     swarm = ("swarm", "--seeds", "1..1", "--out", "out")
     waggle(*swarm, "--timelines", "all")

@@ -36,10 +36,17 @@ static void add(const struct sim_cluster *c, struct wg_run_result *result, struc
     wg_action_add(result, action);
 }
 
-/* From 8.8, a cluster exports the records of its own set-up, which prove little. */
+/* From 8.8, a cluster exports the records of its own set-up, which prove little unless the
+ * scenario is about an idle cluster. */
 static bool has_only_set_up(const struct sim_scenario *scenario,
                             const struct wg_run_result *result) {
-    bool is_bare = scenario->exporter_count > 0 && scenario->step_count == 0;
+    bool is_bare = scenario->exporter_count > 0;
+    for (uint32_t i = 0; i < scenario->step_count; i++) {
+        is_bare &= scenario->steps[i].idle_cluster == 0;
+    }
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        is_bare &= scenario->faults[i].idle_cluster == 0;
+    }
     for (uint32_t e = 0; e < scenario->exporter_count; e++) {
         is_bare &=
             scenario->exporters[e].history == NULL && scenario->exporters[e].approved == NULL;

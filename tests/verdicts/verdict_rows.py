@@ -54,7 +54,12 @@ ROWS = {
     "only-set-up-records": Row(
         INCOMPLETE,
         "no workload",
-        keys={"cluster": ONE_BROKER | {"version": "8.8"}, "workload": None, "duration": "3s"},
+        keys={
+            "cluster": ONE_BROKER | {"version": "8.8"},
+            "workload": None,
+            "steps": [{"at": "1s", "do": "takeSnapshot"}],
+            "duration": "3s",
+        },
     ),
     "endless-pause": Row(
         INCOMPLETE,

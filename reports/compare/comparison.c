@@ -226,7 +226,7 @@ struct wg_phrase wg_figure_change_phrase(const struct wg_figure_change *change) 
         amount =
             shift->amount < 1 ? wg_phrase("%+.2g", shift->amount) : wg_phrase("+%s", whole.text);
     }
-    if (worsening < 0 && wg_pair_has_gap(change->pair)) {
+    if (worsening < 0 && wg_pair_voids_gains(change->pair)) {
         return wg_phrase("not comparable");
     }
     return wg_phrase("%s%s%s%s", shift->is_of_means ? "mean " : "", amount.text,

@@ -62,9 +62,9 @@ struct wg_comparison {
 struct wg_comparison wg_comparison_of(const struct wg_report *before,
                                       const struct wg_report *after);
 void wg_comparison_done(struct wg_comparison *comparison);
-/* Whether a step failed in the second sweep, or it has another gap, so that its figures may be
+/* Whether the second sweep has a gap, or only it violates an invariant, so that its figures may be
  * better only because something did not happen. */
-bool wg_pair_has_gap(const struct wg_scenario_pair *pair);
+bool wg_pair_voids_gains(const struct wg_scenario_pair *pair);
 /* Tests whether a property of so many runs has become more or less frequent. */
 double wg_frequency_p(const struct wg_scenario_pair *pair, uint32_t before, uint32_t after);
 /* Above 0 if it got worse, and below 0 if it got better. */

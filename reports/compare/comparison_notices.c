@@ -41,7 +41,22 @@ const struct wg_notice *wg_pair_gap(const struct wg_scenario_pair *pair) {
     return NULL;
 }
 
-bool wg_pair_has_gap(const struct wg_scenario_pair *pair) { return wg_pair_gap(pair) != NULL; }
+/* A missed limit leaves the other figures valid. */
+static bool violates_invariant(const struct wg_report *side) {
+    bool found = false;
+    for (const struct wg_run_result *run = side->runs; run < side->runs + side->run_count; run++) {
+        for (uint32_t i = 0; i < run->violation_count; i++) {
+            found |= wg_violation_counts(&run->violations[i]) &&
+                     strcmp(run->violations[i].invariant, "expectation") != 0;
+        }
+    }
+    return found;
+}
+
+bool wg_pair_voids_gains(const struct wg_scenario_pair *pair) {
+    return wg_pair_gap(pair) != NULL ||
+           (violates_invariant(&pair->sides[1]) && !violates_invariant(&pair->sides[0]));
+}
 
 const struct wg_notice *wg_pair_new_gap(const struct wg_scenario_pair *pair) {
     for (uint32_t i = 0; i < pair->notices[1].count; i++) {

@@ -18,7 +18,7 @@ struct table {
     struct wg_grid grid;
     bool is_brief;
     bool has_undecided_figure;
-    bool has_gap, has_new_gap; /* in any scenario of the second sweep */
+    bool voids_gains, has_new_gap; /* in any scenario of the second sweep */
     uint32_t settings, verdicts, figures, worse, unconfirmed; /* including hidden ones */
     uint32_t rows, hidden;
     const struct wg_figure_change *main; /* the first that got worse, unless the first has a gate */
@@ -78,7 +78,7 @@ static void add_verdicts(struct table *table, const struct wg_scenario_pair *pai
         shares[i] = (double)failed / all;
         wg_grid_add(&table->grid, wg_phrase("%u of %u", failed, all).text, "", WG_TONE_PLAIN);
     }
-    bool is_better = shares[1] < shares[0] && !wg_pair_has_gap(pair);
+    bool is_better = shares[1] < shares[0] && !wg_pair_voids_gains(pair);
     wg_grid_add(&table->grid,
                 shares[1] > shares[0]    ? "worse"
                 : shares[1] == shares[0] ? "other seeds"
@@ -112,9 +112,9 @@ static void add_figure(struct table *table, const struct wg_figure_change *chang
             change->kind == WG_CHANGE_NONE && !change->fails_gate && !change->is_undecided;
         wg_grid_add(&table->grid,
                     is_steady ? "no clear change" : wg_figure_change_phrase(change).text, "",
-                    worsening > 0                                     ? WG_TONE_BAD
-                    : worsening < 0 && !wg_pair_has_gap(change->pair) ? WG_TONE_GOOD
-                                                                      : WG_TONE_PLAIN);
+                    worsening > 0                                         ? WG_TONE_BAD
+                    : worsening < 0 && !wg_pair_voids_gains(change->pair) ? WG_TONE_GOOD
+                                                                          : WG_TONE_PLAIN);
     }
 }
 
@@ -154,15 +154,15 @@ static bool needs_clause(const struct wg_figure_change *change) {
 /* The figures of --show, the largest cost and the largest gain. */
 static struct wg_phrase describe_changes(const struct table *table) {
     struct wg_phrase text = table->shown;
-    if (needs_clause(table->main)) {
+    if (needs_clause(table->main) && (table->main != table->gain || !table->voids_gains)) {
         wg_phrase_add(&text, "%s", describe_change(table->main).text);
     }
-    if (needs_clause(table->gain) && table->gain != table->main && !table->has_gap) {
+    if (needs_clause(table->gain) && table->gain != table->main && !table->voids_gains) {
         wg_phrase_add(&text, "%s", describe_change(table->gain).text);
     }
     wg_phrase_add(&text, "%s %s", wg_counted(table->figures, "figure").text,
                   table->unconfirmed == table->figures ? "may have changed" : "changed");
-    if (table->worse > 0 || !table->has_gap) {
+    if (table->worse > 0 || !table->voids_gains) {
         wg_phrase_add(&text, ", %s for the worse",
                       table->worse == 0 ? "none" : wg_count(table->worse).text);
     }
@@ -332,7 +332,7 @@ struct wg_grid wg_comparison_grid(const struct wg_comparison *comparison, bool i
     struct table table = {
         .comparison = comparison, .grid = {.columns = 4, .key_columns = 3}, .is_brief = is_brief};
     for (uint32_t i = 0; i < comparison->pair_count; i++) {
-        table.has_gap |= wg_pair_has_gap(&comparison->pairs[i]);
+        table.voids_gains |= wg_pair_voids_gains(&comparison->pairs[i]);
         table.has_new_gap |= wg_pair_new_gap(&comparison->pairs[i]) != NULL;
         add_settings(&table, &comparison->pairs[i]);
     }

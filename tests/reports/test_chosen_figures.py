@@ -63,6 +63,17 @@ def test_a_comparison_shows_the_gain_beside_the_cost(waggle):
     assert said.count("went from") == 2 and "time until stored went from" in said, said
 
 
+def test_an_exporter_that_got_stuck_is_not_faster(waggle):
+    """Only its first records have a time until stored, and the pause does not delay those."""
+    for mode, code in ("none", 0), ("fails", 1):
+        faulty = {"id": "archive", "type": "faulty", "args": {"mode": mode, "nth": 3}}
+        write(steps=PAUSE, exporters=[faulty])
+        waggle("run", "s.yaml", "--seeds", 2, "--out", mode, code=code)
+    done = waggle("diff", "none", "fails", code=1)
+    assert "verdicts differ" in headline(done) and "time until stored" not in headline(done)
+    assert "not comparable" in done.stdout and "better" not in done.stdout, done.stdout
+
+
 def test_show_puts_figures_first(waggle):
     write(until="5s", steps=[{"at": "1s", "do": "takeSnapshot"}])
     show = ["--show", "committed,lost"]

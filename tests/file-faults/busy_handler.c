@@ -8,6 +8,13 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#ifndef ATTEMPTS
+#define ATTEMPTS 5
+#endif
+#ifndef SLEEP_US
+#define SLEEP_US 1000
+#endif
+
 enum { JOB = 0 };
 
 struct mine {

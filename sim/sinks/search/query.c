@@ -136,8 +136,8 @@ static bool is_invalid_date_math(text_view text) {
         while (at < text.len && text.ptr[at] >= '0' && text.ptr[at] <= '9' && count <= INT32_MAX) {
             count = count * 10 + (text.ptr[at++] - '0');
         }
-        if (memchr("+-/", sign, 3) == NULL || count > INT32_MAX || at == text.len ||
-            memchr("yMwdhHms", text.ptr[at], 8) == NULL) {
+        if (sign == '\0' || strchr("+-/", sign) == NULL || count > INT32_MAX || at == text.len ||
+            text.ptr[at] == '\0' || strchr("yMwdhHms", text.ptr[at]) == NULL) {
             return true;
         }
     }

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #define LABEL "avoided"
+#define SINK_FAULTS "sink."
 
 static bool overlaps(const struct wg_action *a, const struct wg_action *b) {
     return a->at_ns <= b->at_ns + b->for_ns && b->at_ns <= a->at_ns + a->for_ns;
@@ -34,10 +35,30 @@ static struct wg_phrase fault_of(const struct wg_notice *notice) {
     return wg_phrase("%.*s", (int)strcspn(name, " "), name);
 }
 
+static bool uses_simulated_sink(const struct wg_report *part) {
+    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+        for (uint32_t i = 0; i < run->export_count; i++) {
+            if (run->exports[i].sink == WG_SINK_SIMULATED && run->exports[i].delivered > 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* An exporter that has moved to its own storage has not avoided an outage of the simulated sink.
+ * Nothing has tested an outage of that storage. */
+static bool lost_its_target(const char *fault, const struct wg_report *part,
+                            const struct wg_report *others) {
+    return strncmp(fault, SINK_FAULTS, strlen(SINK_FAULTS)) == 0 && !uses_simulated_sink(part) &&
+           uses_simulated_sink(others);
+}
+
 static bool was_avoided(const struct wg_notice *notice, const struct wg_report *part) {
     struct wg_report others = {.runs = part->alternatives, .run_count = part->alternative_count};
     return wg_notice_is_gap(notice) && wg_fault_hit_elsewhere(notice, &others) &&
-           had_load(part, fault_of(notice).text);
+           had_load(part, fault_of(notice).text) &&
+           !lost_its_target(fault_of(notice).text, part, &others);
 }
 
 void wg_notices_credit_avoided_faults(struct wg_notices *notices, const struct wg_report *part) {

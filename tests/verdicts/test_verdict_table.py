@@ -13,7 +13,7 @@ import verdict_paths as paths
 from commands import must
 from correct_exporters import compile_plugin, libfuzzer_flags
 from junit_launcher import Project
-from verdict_rows import FAILS, PASSES, ROWS
+from verdict_rows import FAILS, PASSES, ROWS, SQLITE, Row
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("only_the_summary")]
 
@@ -144,6 +144,17 @@ def test_cell(name, path, request):
     elif answer.code == 0 and strict:
         answer = in_new_folder("strict", path, setup, strict)
         assert answer.code in (1, 4), answer.printed
+
+
+def test_a_fault_that_cannot_reach_the_new_sink_was_not_avoided(request):
+    """The sweeps differ in several keys, whereas a row has one setting."""
+    keys = {"faults": [{"at": "1s", "fault": "sink.down", "for": "2s"}]}
+    for folder, exporter in ("before", {}), ("after", SQLITE):
+        setup = paths.SetUp(Row(PASSES, exporter=exporter, keys=keys), request.getfixturevalue)
+        assert paths.answer(*setup.sweep("--out", folder)).code == 0
+    answer = paths.answer("diff", "before", "after", "--require-complete")
+    assert answer.code == 1 and "sink.down hit nothing" in answer.printed, answer.printed
+    assert "avoided" not in answer.printed
 
 
 def test_every_command_has_a_column_or_a_reason(waggle):

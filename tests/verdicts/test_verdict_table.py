@@ -157,6 +157,14 @@ def test_a_fault_that_cannot_reach_the_new_sink_was_not_avoided(request):
     assert "avoided" not in answer.printed
 
 
+def test_a_failed_assertion_counts_although_no_selected_case_runs_it(plugin):
+    """Only the card selects cases, so this is no row."""
+    words = ["test", plugin, "--only", "leaks", "--shrink", "off", "-j1", "--assert"]
+    assert paths.answer(*words, "true").is_plain_pass
+    answer = paths.answer(*words, "echo FAIL: no row")
+    assert answer.code == 4 and "`steady`" in answer.printed, answer.printed
+
+
 def test_every_command_has_a_column_or_a_reason(waggle):
     commands = re.findall(r"(?m)^  waggle (\S+)", waggle("--help").stdout)
     assert {*commands, "help"} == {*COLUMNS, *" ".join(WITHOUT_COLUMN).split()}

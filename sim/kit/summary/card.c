@@ -99,7 +99,9 @@ void kit_card_note_steady(struct kit_card *card, const struct kit_case_result *s
     if (steady->job.result.sink_model != NULL) {
         card->sink_model = sim_must_copy(steady->job.result.sink_model);
     }
-    if (kit_target_names_sink(target)) {
+    /* The selected cases may all be ones in which assertions do not run. */
+    bool fails_assertion = violation != NULL && strcmp(violation->reason, "assertion") == 0;
+    if (kit_target_names_sink(target) || fails_assertion) {
         card->unchecked_sink = describe_unchecked_sink(card, steady);
     }
 }

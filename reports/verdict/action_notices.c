@@ -370,9 +370,9 @@ static void add_unloaded(struct wg_notices *notices, const struct wg_run_result 
                                        tally.missed_bursts > 0 ? "met no burst"
                                        : tally.had_some_load   ? "was partly without load"
                                                                : "acted without load");
-    struct wg_phrase remedy = wg_phrase("%s", load == NULL              ? "add a workload"
+    struct wg_phrase remedy = wg_phrase("%s", load == NULL             ? "add a workload"
                                               : outlasts(action, load) ? "remove `workload.until`"
-                                                                       : "let the load cover it");
+                                                                       : "add load for that time");
     if (action->kind != WG_ACTION_NEMESIS) {
         wg_phrase_add(&remedy, ", or set `idleCluster: true` on the %s",
                       action->kind == WG_ACTION_STEP ? "step" : "fault");

@@ -173,11 +173,12 @@ static bool mentions(const struct sim_step_options *step, const char *word) {
     return strcasestr(name_of(step), word) != NULL;
 }
 
-/* A pause lasts until the same activity is resumed, which may be never. */
+/* A pause lasts until the same activity is resumed, which may be never. The one of
+ * `prepareUpgrade` lasts until exporting is. */
 static wg_time end_of_step(const struct sim_cluster *c, const struct wg_run_result *result,
                            const struct wg_step_time *time) {
     const struct sim_step_options *step = &c->scenario->steps[time->step - 1];
-    if (!mentions(step, "pause")) {
+    if (!mentions(step, "pause") && !mentions(step, "prepareUpgrade")) {
         return time->duration_ns < 0 ? WG_TIME_NEVER : time->at_ns + time->duration_ns;
     }
     wg_time end = WG_TIME_NEVER;

@@ -35,6 +35,14 @@ static wg_time burst_length(const struct sim_scenario *scenario) {
                                     : length;
 }
 
+/* Whether its rate gives less than a tenth of an instance in the time that matters. */
+static bool is_too_rare(const struct sim_scenario *scenario,
+                        const struct sim_workload_options *load, struct period span) {
+    uint64_t seconds = (uint64_t)((span.until - span.from + burst_length(scenario)) / WG_SECOND);
+    return load->rate_per_hour > 0 && load->ramp == 0 && load->clients == 0 &&
+           load->burst_size == 0 && 10 * load->rate_per_hour * seconds < 3600;
+}
+
 static bool meets_burst(const struct sim_workload_options *load, struct period active,
                         wg_time length, struct period span) {
     wg_time every = load->burst_every, skipped = (span.from - length - load->from) / every;
@@ -57,6 +65,9 @@ static wg_time time_without_load(const struct sim_scenario *scenario, wg_time ch
     for (wg_time at = span.from; at < span.until;) {
         wg_time covered = at, next_start = span.until;
         for (uint32_t i = 0; i < scenario->workload_count; i++) {
+            if (is_too_rare(scenario, &scenario->workloads[i], span)) {
+                continue;
+            }
             struct period active = period_of(&scenario->workloads[i], chaos_end);
             covered = active.from <= at && active.until > covered ? active.until : covered;
             next_start = active.from > at && active.from < next_start ? active.from : next_start;
@@ -74,7 +85,7 @@ void sim_set_load_cover(const struct sim_scenario *scenario, wg_time chaos_end,
     for (uint32_t i = 0; i < scenario->workload_count; i++) {
         const struct sim_workload_options *load = &scenario->workloads[i];
         struct period active = period_of(load, chaos_end);
-        if (!overlap(active, span)) {
+        if (!overlap(active, span) || is_too_rare(scenario, load, span)) {
             continue;
         }
         wg_time length = burst_length(scenario);

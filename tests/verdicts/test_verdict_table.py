@@ -46,6 +46,8 @@ ABOUT_TIMING = [
     "idle-fault",
     "fault-hits-sometimes",
     "endless-pause",
+    "endless-upgrade-pause",
+    "token-load",
     "late-nemesis",
     "burst-never-due",
 ]

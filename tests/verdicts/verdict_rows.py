@@ -6,6 +6,7 @@ PASSES, INCOMPLETE, FAILS = "passes", "is incomplete", "fails"
 SQLITE = {"args": {"file": "${sink.database}"}, "sink": {"database": "sqlite"}}
 ONE_BROKER = {"brokers": 1, "replicationFactor": 1}
 KILL = {"at": "1s", "fault": "broker.kill", "target": "all", "for": "1s"}
+OUTAGE = {"at": "1s", "fault": "sink.down", "for": "2s"}
 # With the default watermarks, the brokers do not notice this.
 LESS_SPACE = {
     "cluster": ONE_BROKER | {"disk": {"size": "100GiB"}},
@@ -69,6 +70,34 @@ ROWS = {
             "duration": "1m",
             "expect": DISK_LIMIT,
         },
+    ),
+    "endless-upgrade-pause": Row(
+        INCOMPLETE,
+        "prepareUpgrade",
+        keys={
+            "steps": [
+                {"at": "1s", "do": "prepareUpgrade", "target": {"broker": 0}},
+                {"at": "2s", "do": "resumeProcessing"},
+            ],
+            "duration": "1m",
+            "expect": DISK_LIMIT,
+        },
+    ),
+    "token-load": Row(
+        INCOMPLETE,
+        r"without\s+load",
+        keys={
+            "workload": [STEADY_LOAD, {"process": "one-task", "rate": "1/h"}],
+            "faults": [KILL | {"at": "20s"}],
+            "expect": DISK_LIMIT,
+        },
+    ),
+    "fault-hits-only-neighbour": Row(
+        INCOMPLETE,
+        r"fault\s+1",
+        exporter=SQLITE,
+        neighbour={"args": {"design": "correct"}},
+        keys={"faults": [OUTAGE | {"exporter": name} for name in ("mine", "neighbour")]},
     ),
     "late-nemesis": Row(
         INCOMPLETE,

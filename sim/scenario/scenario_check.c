@@ -202,12 +202,15 @@ static void check_answers(struct sim_loader *loader, const struct sim_yaml_node 
     }
 }
 
-/* Bursts and a late start leave the cluster idle at times, even if the load is open-ended. */
+/* Bursts, a late start and a low rate leave the cluster idle at times, even if the load is
+ * open-ended. Every rate that may be too low to count as load during a fault is low here. */
 static bool is_never_idle(const struct sim_scenario *scenario) {
+    enum { BUSY_RATE_PER_HOUR = 120 };
     bool is_busy = false;
     for (uint32_t i = 0; i < scenario->workload_count; i++) {
         const struct sim_workload_options *load = &scenario->workloads[i];
-        is_busy |= load->until == 0 && load->from == 0 && load->burst_size == 0;
+        bool is_rare = load->rate_per_hour > 0 && load->rate_per_hour < BUSY_RATE_PER_HOUR;
+        is_busy |= load->until == 0 && load->from == 0 && load->burst_size == 0 && !is_rare;
     }
     return is_busy;
 }

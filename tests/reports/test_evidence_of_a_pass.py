@@ -193,6 +193,11 @@ COMPLETE = {
         "faults": [kill("2s", idleCluster=True)],
         "expect": TWICE,
     },
+    "a fault is meant for the time between rare instances": {
+        "workload": load(rate="10/h") + load(until="5s"),
+        "faults": [kill("40s", idleCluster=True)],
+        "expect": TWICE,
+    },
     "exporting is resumed once more after the load": {
         "steps": [
             {"at": "2s", "do": "pauseExporting"},

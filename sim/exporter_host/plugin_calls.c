@@ -101,7 +101,7 @@ static int32_t dispatch(struct wg_exporter_ctx *ctx) {
         return ctx->plugin->open(ctx->self);
     case WG_PLUGIN_EXPORT:
         if (ctx->port->exporters[ctx->exporter].injects_errors) {
-            ctx->port->exporters[ctx->exporter].injected_errors++;
+            ctx->port->injected_errors++;
             return WG_EXPORTER_RETRY;
         }
         return call_export(ctx);

@@ -46,7 +46,6 @@ struct sim_hosted_exporter {
     struct sim_sink *sink;
     bool is_absent;        /* from the configuration of processes that start now */
     bool injects_errors;   /* the fault exporter.error is active */
-    uint64_t injected_errors;
     uint64_t entity_rows;  /* in a database that lists no records, at its last reading */
     bool has_accepted;     /* a record that arrived after the last rewind */
     bool has_acknowledged; /* only set for an isolated one */
@@ -70,7 +69,7 @@ struct sim_plugin_port {
     bool over;         /* nobody wants to know any more what exporters have stored */
     struct sim_plugin_broker *brokers;
     uint32_t broker_count;
-    uint64_t resources_checked;
+    uint64_t injected_errors, resources_checked;
     uint64_t acknowledgements; /* of new positions, by the first exporter */
     uint8_t leak_outcome; /* enum wg_leak_outcome: the highest of all isolated processes */
     bool has_real_clocks;

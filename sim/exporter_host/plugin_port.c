@@ -132,15 +132,9 @@ void sim_plugin_port_note_stored(struct sim_plugin_port *port, uint32_t exporter
     sim_sink_note_stored(port->exporters[exporter].sink, partition, position);
 }
 
-struct sim_plugin_effects sim_plugin_port_effects(const struct sim_plugin_port *port,
-                                                  uint32_t exporter) {
-    struct sim_sink_counters sink = sim_sink_counters(port->exporters[exporter].sink);
-    return (struct sim_plugin_effects){port->exporters[exporter].injected_errors, sink.refusals,
-                                       sink.slowed};
-}
-
 struct sim_plugin_counters sim_plugin_port_counters(const struct sim_plugin_port *port) {
-    struct sim_plugin_counters counters = {.resources_checked = port->resources_checked,
+    struct sim_plugin_counters counters = {.injected_errors = port->injected_errors,
+                                           .resources_checked = port->resources_checked,
                                            .has_real_clocks = port->has_real_clocks,
                                            .acknowledgements = port->acknowledgements,
                                            .latest_clock_ms = port->latest_wall_ms,
@@ -150,7 +144,6 @@ struct sim_plugin_counters sim_plugin_port_counters(const struct sim_plugin_port
         struct sim_sink_counters sink = sim_sink_counters(port->exporters[i].sink);
         counters.first_refusals += i == 0 ? sink.refusals : 0;
         counters.flush_interval += i == 0 ? port->exporters[i].flushes.interval : 0;
-        counters.injected_errors += port->exporters[i].injected_errors;
         counters.sink_refusals += sink.refusals;
         counters.sink_slowed += sink.slowed;
     }

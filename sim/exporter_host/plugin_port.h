@@ -214,12 +214,6 @@ struct sim_plugin_counters {
     struct sim_contract_counters contract;
 };
 struct sim_plugin_counters sim_plugin_port_counters(const struct sim_plugin_port *port);
-/* One exporter's share of the first three. */
-struct sim_plugin_effects {
-    uint64_t injected_errors, sink_refusals, sink_slowed;
-};
-struct sim_plugin_effects sim_plugin_port_effects(const struct sim_plugin_port *port,
-                                                  uint32_t exporter);
 /* The latest one about the memory of that exporter's processes. */
 struct sim_growth_finding sim_plugin_port_growth(const struct sim_plugin_port *port,
                                                  uint32_t exporter);

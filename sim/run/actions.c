@@ -4,6 +4,7 @@
 #include "reports/verdict/actions.h"
 #include "reports/figures/step_times.h"
 #include "sim/base/quorum.h"
+#include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/run/faults/fault.h"
 #include "sim/run/faults/spans.h"
 #include "sim/run/idle_faults.h"
@@ -103,6 +104,24 @@ static bool begins_between_bursts(const struct sim_cluster *c,
     return start.missed_bursts && (row->takes_down || row->stops_traffic);
 }
 
+/* Overlapping faults of one kind share their effects, because one may block the stream before the
+ * other hits. But a fault of the sink cannot reach an exporter's own storage without a proxy. */
+static bool can_reach_target(const struct sim_cluster *c, const struct wg_run_result *result,
+                             const struct sim_fault_options *fault) {
+    if ((fault->kind != SIM_PROXY_SINK_DOWN && fault->kind != SIM_PROXY_SINK_SLOW) ||
+        fault->exporter < 0) {
+        return true;
+    }
+    const struct sim_exporter_options *exporter = &c->scenario->exporters[fault->exporter];
+    bool can_reach = exporter->sink.has_proxy;
+    for (uint32_t i = 0; i < result->export_count; i++) {
+        const struct wg_result_export *own = &result->exports[i];
+        can_reach |= strcmp(own->exporter, exporter->id) == 0 && own->sink == WG_SINK_SIMULATED &&
+                     own->delivered > 0;
+    }
+    return can_reach;
+}
+
 static void add_faults(const struct sim_cluster *c, struct wg_run_result *result) {
     for (uint32_t i = 0; i < c->scenario->fault_count; i++) {
         const struct sim_fault_options *fault = &c->scenario->faults[i];
@@ -111,7 +130,7 @@ static void add_faults(const struct sim_cluster *c, struct wg_run_result *result
                                    .name = sim_fault_row(fault->kind)->name,
                                    .number = i + 1,
                                    .was_skipped = !span.has_begun,
-                                   .acted = span.has_hit};
+                                   .acted = span.has_hit && can_reach_target(c, result, fault)};
         if (span.has_begun) {
             set_period(c, &action, span.from - c->t0, span.until - c->t0);
             action.began_between_bursts = begins_between_bursts(c, fault, action.at_ns);

@@ -140,6 +140,12 @@ ROWS = {
     "nothing-to-run": Row(INCOMPLETE, NOTHING_GIVEN, is_empty=True),
     "correct": Row(PASSES, keys={"faults": [KILL]}),
     "narrow-filter": Row(PASSES, design="only-jobs"),
+    "shared-outage": Row(
+        PASSES,
+        neighbour={"args": {"design": "correct"}},
+        keys={"faults": [OUTAGE | {"exporter": name} for name in ("mine", "neighbour")]},
+        seeds=1,
+    ),
     "fault-hits-sometimes": Row(
         PASSES,
         keys={

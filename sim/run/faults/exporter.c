@@ -40,18 +40,6 @@ static uint64_t felt_sink_slow(const struct sim_cluster *c) {
     return sim_plugin_port_counters(c->port).sink_slowed + hits_in_proxies(c, SIM_PROXY_SINK_SLOW);
 }
 
-static uint64_t errors_of(const struct sim_cluster *c, uint32_t exporter) {
-    return sim_plugin_port_effects(c->port, exporter).injected_errors;
-}
-
-static uint64_t rejections_of(const struct sim_cluster *c, uint32_t exporter) {
-    return sim_plugin_port_effects(c->port, exporter).sink_refusals;
-}
-
-static uint64_t slow_flushes_of(const struct sim_cluster *c, uint32_t exporter) {
-    return sim_plugin_port_effects(c->port, exporter).sink_slowed;
-}
-
 const struct sim_fault_row sim_faults_of_exporter[] = {
     {.kind = 10,
      .name = "exporter.error",
@@ -59,8 +47,7 @@ const struct sim_fault_row sim_faults_of_exporter[] = {
      .healing = "Export calls reach the exporter again.",
      .targets = SIM_TARGETS_EXPORTER,
      .add = add_error,
-     .felt = felt_error,
-     .effects_on = errors_of},
+     .felt = felt_error},
     {.kind = SIM_PROXY_SINK_DOWN,
      .name = "sink.down",
      .effect = "The exporter's sink rejects documents and flushes.",
@@ -68,16 +55,14 @@ const struct sim_fault_row sim_faults_of_exporter[] = {
      .targets = SIM_TARGETS_EXPORTER,
      .add = add_sink_down,
      .end = end_sink_down,
-     .felt = felt_sink_down,
-     .effects_on = rejections_of},
+     .felt = felt_sink_down},
     {.kind = SIM_PROXY_SINK_SLOW,
      .name = "sink.slow",
      .effect = "Flushes of the exporter's sink take longer.",
      .healing = "Sink latency returns to normal.",
      .targets = SIM_TARGETS_EXPORTER,
-     .params = {SIM_PARAM_DURATION("latency", WG_US, 10 * WG_MINUTE, 2 * WG_SECOND, 10 * WG_MS,
-                                   30 * WG_SECOND)},
+     .params = {SIM_PARAM_DURATION("latency", WG_US, 10 * WG_MINUTE, 2 * WG_SECOND,
+                                   10 * WG_MS, 30 * WG_SECOND)},
      .add = add_sink_slow,
-     .felt = felt_sink_slow,
-     .effects_on = slow_flushes_of},
+     .felt = felt_sink_slow},
     {.name = NULL}};

@@ -97,8 +97,6 @@ struct sim_fault_row {
     void (*add)(struct sim_conditions *sum, const struct sim_active_fault *fault);
     /* How often its kind had an effect. NULL: its functions count it themselves, sim_fault_felt. */
     uint64_t (*felt)(const struct sim_cluster *c);
-    /* One exporter's share of that, apart from the operations of sim_fault_hits. May be NULL. */
-    uint64_t (*effects_on)(const struct sim_cluster *c, uint32_t exporter);
 };
 
 /* The families; the last row of each has no name. */

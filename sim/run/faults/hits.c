@@ -4,7 +4,6 @@
 #include "sim/run/cluster/sink_hooks.h"
 #include "sim/run/faults/active.h"
 #include "sim/run/faults/plan_internal.h"
-#include "sim/run/faults/spans.h"
 
 enum { SITE_HIT = 0x6869 };
 
@@ -38,7 +37,6 @@ const uint64_t *sim_fault_hits(struct sim_cluster *c, uint32_t kind,
             (exporter < 0 || (uint32_t)exporter == operation->exporter) && is_drawn(c, fault)) {
             fault->hits++;
             sim_fault_plan_counters(c->faults)->effect[kind]++;
-            sim_fault_span_note_hit(c, kind, operation->exporter);
             sim_cluster_note_hit(c, fault->row->name, operation);
             return fault->action.params;
         }

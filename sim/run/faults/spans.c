@@ -1,7 +1,6 @@
 /* Attributes effects to single faults (spans.h). Effects are counted by kind, and some come after
  * their fault has ended. So a fault gets those from its start until, well after its end, the
- * next one of its kind begins. Faults of one kind that overlap share their effects, unless they
- * name different exporters and their kind has `effects_on`. */
+ * next one of its kind begins. Faults of one kind that overlap share their effects. */
 #include "sim/run/faults/spans.h"
 
 #include "sim/run/cluster/cluster.h"
@@ -15,32 +14,13 @@ uint64_t sim_fault_effects(const struct sim_cluster *c, uint32_t kind) {
     return row->felt != NULL ? row->felt(c) : c->faults->counters.effect[kind];
 }
 
-/* Those that may belong to the scenario's fault with this index. */
-static uint64_t effects_for(const struct sim_cluster *c, uint32_t index) {
-    const struct sim_fault_options *fault = &c->scenario->faults[index];
-    const struct sim_fault_row *row = sim_fault_row(fault->kind);
-    if (fault->exporter < 0 || row->effects_on == NULL) {
-        return sim_fault_effects(c, fault->kind);
-    }
-    return row->effects_on(c, (uint32_t)fault->exporter) + c->faults->faults[index].span.operations;
-}
-
-void sim_fault_span_note_hit(struct sim_cluster *c, uint32_t kind, uint32_t exporter) {
-    for (uint32_t i = 0; i < c->scenario->fault_count; i++) {
-        const struct sim_fault_options *fault = &c->scenario->faults[i];
-        struct sim_fault_span *span = &c->faults->faults[i].span;
-        span->operations +=
-            span->has_begun && fault->kind == kind && fault->exporter == (int32_t)exporter;
-    }
-}
-
 static void settle_earlier(struct sim_cluster *c, const struct sim_fault_action *action) {
     for (uint32_t i = 0; i < c->scenario->fault_count; i++) {
         struct sim_fault_span *span = &c->faults->faults[i].span;
         if (c->scenario->faults[i].kind == action->kind && i + 1 != action->entry &&
             span->has_begun && !span->is_settled && span->active == 0 &&
             span->until + LATE_EFFECTS < c->now) {
-            span->has_hit = effects_for(c, i) > span->effects_before;
+            span->has_hit = sim_fault_effects(c, action->kind) > span->effects_before;
             span->is_settled = true;
         }
     }
@@ -60,7 +40,7 @@ void sim_fault_span_begin(struct sim_cluster *c, const struct sim_fault_action *
         *span = (struct sim_fault_span){.has_begun = true,
                                         .from = c->now,
                                         .until = c->now,
-                                        .effects_before = effects_for(c, action->entry - 1)};
+                                        .effects_before = sim_fault_effects(c, action->kind)};
     }
     span->active += !is_momentary;
 }
@@ -80,7 +60,7 @@ void sim_fault_span_end(struct sim_cluster *c, const struct sim_fault_action *ac
 struct sim_fault_span sim_fault_span_of(const struct sim_cluster *c, uint32_t index) {
     struct sim_fault_span span = c->faults->faults[index].span;
     if (span.has_begun && !span.is_settled) {
-        span.has_hit = effects_for(c, index) > span.effects_before;
+        span.has_hit = sim_fault_effects(c, c->scenario->faults[index].kind) > span.effects_before;
     }
     return span;
 }

@@ -14,7 +14,6 @@ struct sim_fault_span {
     uint32_t active; /* actions */
     wg_time from, until;
     uint64_t effects_before; /* of its kind */
-    uint64_t operations;     /* of the exporter that it names, which its kind has hit since */
 };
 
 /* Of all faults, including those of the nemesis. A time is 0 if there was no such fault. */
@@ -27,8 +26,6 @@ struct sim_fault_history {
 /* Before the action takes effect, and when it ends. */
 void sim_fault_span_begin(struct sim_cluster *c, const struct sim_fault_action *action);
 void sim_fault_span_end(struct sim_cluster *c, const struct sim_fault_action *action);
-/* A fault of this kind has hit an operation of that exporter. */
-void sim_fault_span_note_hit(struct sim_cluster *c, uint32_t kind, uint32_t exporter);
 
 /* How often faults of this kind have hit something. */
 uint64_t sim_fault_effects(const struct sim_cluster *c, uint32_t kind);

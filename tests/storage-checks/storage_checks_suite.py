@@ -382,7 +382,7 @@ class SharedSink(Case):
             {"design": "counter", "db": "${run.id}.db"}, {"state": state}, "sink.statesCompared"
         )
         names = [path.stem for path in self.folder.glob("*.db")]
-        self.assertEqual(len(names), 2)
+        self.assertEqual(len(names), 4)  # the run, its reference, and two parts of the log
         for name in names:
             self.assertRegex(name, "^[a-z][a-z0-9]+$")
 

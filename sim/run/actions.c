@@ -105,7 +105,7 @@ static bool begins_between_bursts(const struct sim_cluster *c,
 }
 
 /* Overlapping faults of one kind share their effects, because one may block the stream before the
- * other hits. But a fault of the sink cannot reach an exporter's own storage without a proxy. */
+ * other hits. But a fault of the sink cannot reach an exporter's own local storage. */
 static bool can_reach_target(const struct sim_cluster *c, const struct wg_run_result *result,
                              const struct sim_fault_options *fault) {
     if ((fault->kind != SIM_PROXY_SINK_DOWN && fault->kind != SIM_PROXY_SINK_SLOW) ||
@@ -113,13 +113,15 @@ static bool can_reach_target(const struct sim_cluster *c, const struct wg_run_re
         return true;
     }
     const struct sim_exporter_options *exporter = &c->scenario->exporters[fault->exporter];
-    bool can_reach = exporter->sink.has_proxy;
+    bool can_reach = exporter->sink.is_remote || exporter->service != 0, stores_elsewhere = false;
     for (uint32_t i = 0; i < result->export_count; i++) {
         const struct wg_result_export *own = &result->exports[i];
-        can_reach |= strcmp(own->exporter, exporter->id) == 0 && own->sink == WG_SINK_SIMULATED &&
-                     own->delivered > 0;
+        if (strcmp(own->exporter, exporter->id) == 0 && own->delivered > 0) {
+            can_reach |= own->sink == WG_SINK_SIMULATED;
+            stores_elsewhere |= own->sink != WG_SINK_SIMULATED;
+        }
     }
-    return can_reach;
+    return can_reach || !stores_elsewhere;
 }
 
 static void add_faults(const struct sim_cluster *c, struct wg_run_result *result) {

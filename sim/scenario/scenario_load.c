@@ -106,7 +106,7 @@ static const struct sim_field top_fields[] = {
      "Simulated systems that exporters write to (docs/reference/services.md); up to 16 entries.",
      NULL, &sim_service_keys, SIM_SHAPE_LIST},
     {"exporters", sim_read_exporters, 0, 0, 0, false, NULL,
-     "The exporters, which receive each record in an order that is drawn; up to 16 entries.", NULL,
+     "The exporters; up to 16 entries. Their order is drawn each time exporting starts.", NULL,
      &sim_exporter_keys, SIM_SHAPE_EXPORTERS},
     {"exportersFrom", sim_read_exporters_from, 0, 0, 0, false, NULL,
      "An application.yaml, Helm values, Kubernetes manifests or a Compose file, relative to this "

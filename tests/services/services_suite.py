@@ -421,6 +421,11 @@ class RealSinks(Case):
         self.passes(hook(server.url, followRedirects=True))
         self.assertTrue(server.records)
 
+    def test_an_outage_that_names_the_exporter_reaches_its_url(self):
+        outage = {"at": "0s", "fault": "sink.down", "exporter": "e", "for": "20s"}
+        run = self.passes({**hook(self.server().url), "id": "e"}, outage)
+        self.assertEqual([a["acted"] for a in run["actions"] if a["kind"] == "fault"], [True])
+
     def test_only_the_sink_is_asked(self):
         sink, other = self.server(), self.server()
         self.assertIn("a host other than", self.play(hook(sink.url, url=other.url))["error"])

@@ -123,6 +123,12 @@ class Shards(Bench):
         self.assertEqual(self.json(1, "merge", "shards")["failed"], 1)
 
     @pytest.mark.slow
+    def test_a_program_with_a_relative_path_is_merged(self) -> None:
+        (self.folder / "mine.py").write_text(CATCHING)
+        options = ("--only", "huge-record", "--no-code-coverage")
+        self.assertEqual(self.merged(0, 2, *options, "--", sys.executable, "mine.py")["failed"], 0)
+
+    @pytest.mark.slow
     @pytest.mark.costly
     def test_code_coverage_is_added_up(self) -> None:
         (self.folder / "mine.py").write_text(CATCHING)

@@ -17,9 +17,10 @@
 #include <fnmatch.h>
 #include <stdlib.h>
 
+/* A copied scenario is read to adjust its paths, which must not protect it as an input. */
 static bool write_into(const struct kit_command *command, const char *name, text_view bytes) {
     char *path = cli_text("%s/%s", command->folder, name);
-    bool is_written = sim_own_replace(path, bytes.ptr, bytes.len);
+    bool is_written = sim_own_claim(path) && cli_replace_file(path, bytes.ptr, bytes.len);
     if (!is_written && errno != EEXIST) {
         fprintf(stderr, "waggle: cannot write %s: %s\n", path, strerror(errno));
     }

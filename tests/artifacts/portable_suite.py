@@ -9,7 +9,9 @@ from xml.etree import ElementTree
 import pytest
 from project import FAILS, KILL, Project
 
-COMMAND = r"waggle (?:replay|run) tests/s.yaml --seed 1(?! --why)(?: --answers (?:'[^']*'|[\w/.]+))?"
+COMMAND = (
+    r"waggle (?:replay|run) tests/s.yaml --seed 1(?! --why)(?: --answers (?:'[^']*'|[\w/.]+))?"
+)
 
 
 class ReplayCommands(Project):

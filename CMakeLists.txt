@@ -90,9 +90,9 @@ endif()
 
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(YAML REQUIRED IMPORTED_TARGET yaml-0.1)
-pkg_check_modules(XML REQUIRED IMPORTED_TARGET libxml-2.0)
 pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson)
-# Headers only: these are loaded when a store on S3 first needs them (sim/os/late.h).
+# Headers only: these are loaded on first use (sim/os/late.h).
+pkg_check_modules(XML REQUIRED libxml-2.0)
 pkg_check_modules(CURL REQUIRED libcurl>=7.85)
 pkg_check_modules(CRYPTO REQUIRED libcrypto>=3)
 pkg_check_modules(ZSTD REQUIRED libzstd)

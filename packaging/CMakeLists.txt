@@ -82,6 +82,10 @@ install(DIRECTORY ${top}/scenarios sample-backup DESTINATION ${CMAKE_INSTALL_DAT
 install(DIRECTORY sweeps DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle USE_SOURCE_PERMISSIONS)
 install(FILES ${top}/README.md ${top}/CHANGELOG.md ${top}/CONTRIBUTING.md ${top}/LICENSE copyright
         DESTINATION ${CMAKE_INSTALL_DOCDIR})
+# The notices of the libraries that are linked into the program, where Debian keeps them.
+install(FILES /usr/share/doc/libyaml-dev/copyright RENAME libyaml.copyright DESTINATION ${CMAKE_INSTALL_DOCDIR} OPTIONAL)
+install(FILES /usr/share/doc/libjansson-dev/copyright RENAME jansson.copyright DESTINATION ${CMAKE_INSTALL_DOCDIR}
+        OPTIONAL)
 install(DIRECTORY ${top}/docs DESTINATION ${CMAKE_INSTALL_DOCDIR}
         FILES_MATCHING PATTERN "*.md" PATTERN "*.png" PATTERN "*.yaml")
 
@@ -98,6 +102,7 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION devel)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 # Loaded when a command first needs them, so no tool can see them.
+set(CPACK_DEBIAN_PACKAGE_DEPENDS "libxml2 | libxml2-16")
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "libcurl4, libssl3, libzstd1, zlib1g, libmicrohttpd12, liblsan0, libsqlite3-0")
 # For Java exporters, and for `sink.database`.
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS "java21-sdk-headless, libpq5, libmariadb3, libhiredis0.14 | libhiredis1.1.0, \

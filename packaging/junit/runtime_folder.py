@@ -13,7 +13,8 @@ ROOT = Path(__file__).resolve().parents[2]
 GLIBC = re.compile(r"(ld-linux.*|lib(c|m|dl|rt|pthread|resolv))\.so\.\d+")
 # The program loads these when it needs them: for PostgreSQL, Redis, HTTP and SQLite.
 LOADED_LATER = ["libpq.so", "libhiredis.so", "libmicrohttpd.so", "libcurl.so", "libzstd.so"]
-LOADED_LATER += ["libsqlite3.so"]
+LOADED_LATER += ["libsqlite3.so", "libxml2.so"]
+LINKED_IN = ["libyaml-dev", "libjansson-dev"]
 
 
 def cross_build(root: DebianRoot) -> Path:
@@ -78,6 +79,8 @@ def make(root: DebianRoot, folder: Path, native_program: Path) -> None:
     # The copyright files refer to these texts.
     shutil.copytree("/usr/share/common-licenses", folder / "licenses/common-licenses")
     shutil.copyfile(ROOT / "LICENSE", folder / "licenses/waggle.txt")
+    for package in LINKED_IN:
+        shutil.copyfile(root.copyright_of(package), folder / "licenses" / f"{package}.txt")
     add_libraries(root, folder)
     host = shutil.copytree(ROOT / "exporters/java-host", folder / "share/waggle/java-host")
     output_of(ROOT / "exporters/java-host/build", "--prebuild", host)

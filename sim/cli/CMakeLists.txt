@@ -30,6 +30,15 @@ endforeach()
 wg_embed_files(sim_cli cli_project_file sim/cli/project_files.h ${projects})
 
 add_executable(waggle main.c)
+# The symbols of a shared library would take the place of a plugin's own, and the other way round.
+find_library(WG_STATIC_YAML libyaml.a HINTS ${YAML_LIBDIR})
+find_library(WG_STATIC_JANSSON libjansson.a HINTS ${JANSSON_LIBDIR})
+if(WG_STATIC_YAML AND WG_STATIC_JANSSON)
+  target_link_libraries(waggle PRIVATE "$<LINK_LIBRARY:WHOLE_ARCHIVE,${WG_STATIC_YAML},${WG_STATIC_JANSSON}>")
+  target_link_options(waggle PRIVATE LINKER:--as-needed LINKER:--exclude-libs=libyaml.a:libjansson.a)
+else()
+  message(STATUS "libyaml.a or libjansson.a is missing: plugins must hide symbols with their names")
+endif()
 target_link_libraries(waggle PRIVATE sim_cli)
 set_target_properties(waggle PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 # Manual page and completion say what the program knows of its commands.

@@ -7,4 +7,4 @@ else()
 endif()
 wg_folder_library(sim_os OPTIMIZE 1 EXCEPT ${unused_server} DEPS ${CMAKE_DL_LIBS} sim_base wg_base)
 target_include_directories(sim_os SYSTEM PUBLIC ${CURL_INCLUDE_DIRS} ${CRYPTO_INCLUDE_DIRS} ${ZSTD_INCLUDE_DIRS}
-                           ${ZLIB_INCLUDE_DIRS} ${MICROHTTPD_INCLUDE_DIRS})
+                           ${ZLIB_INCLUDE_DIRS} ${XML_INCLUDE_DIRS} ${MICROHTTPD_INCLUDE_DIRS})

@@ -1,10 +1,13 @@
 /* See late.h. */
 #include "sim/os/late.h"
 
+#include "sim/os/late_xml.h"
+
 #include <dlfcn.h>
 #include <string.h>
 
 struct late late;
+struct late_xml late_xml;
 
 /* POSIX lets a pointer to an object be one to a function; C does not say so. */
 static bool find(void *library, const char *name, void *member) {
@@ -32,6 +35,10 @@ bool late_load(const char **ret_why) {
     LATE_CRYPTO(LATE_FIND)
 #undef LATE_FIND
     *ret_why = "S3 needs libcrypto.so.3 (Debian: libssl3)";
+    if (good && !late_load_xml()) {
+        *ret_why = LATE_XML_MISSING;
+        return false;
+    }
     loaded = good && late.curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK;
     return loaded;
 }
@@ -54,4 +61,22 @@ bool late_load_zlib(void) {
     LATE_ZLIB(LATE_FIND)
 #undef LATE_FIND
     return good;
+}
+
+bool late_load_xml(void) {
+    static bool loaded;
+    if (!loaded) {
+        void *xml = dlopen(LATE_XML_FILE, RTLD_NOW | RTLD_LOCAL);
+        loaded = find(xml, "xmlFree", &late_xml.free);
+#define LATE_FIND(name) loaded = loaded && find(xml, #name, &late_xml.name);
+        LATE_XML(LATE_FIND)
+#undef LATE_FIND
+    }
+    return loaded;
+}
+
+void late_xml_free(void *memory) {
+    if (memory != NULL) {
+        (*late_xml.free)(memory);
+    }
 }

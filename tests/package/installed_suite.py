@@ -64,19 +64,21 @@ def test_the_packages_have_the_usual_names_and_fields(packages):
     assert re.fullmatch(r"waggle-[\d.]+-linux-\w+\.tar\.gz", packages["archive"].name)
     assert re.fullmatch(r"waggle_[\d.]+_\w+\.deb", packages["deb"].name)
     fields = must("dpkg-deb", "--field", packages["deb"])
-    for wanted in ("Package: waggle", "Depends: .*libc6.*libyaml", "Maintainer: ", "Description: "):
+    for wanted in (
+        "Package: waggle",
+        "Depends: (?=.*libc6).*libxml2",
+        "Maintainer: ",
+        "Description: ",
+    ):
         assert re.search(f"(?m)^{wanted}", fields), fields
 
 
-def test_the_archive_states_its_requirements(prefixes):
-    """A library that the program starts to need must be added to the README and to the check."""
+def test_the_archive_needs_only_the_c_library(prefixes):
+    """The symbols of another library would take the place of a plugin's own."""
     prefix = prefixes["archive"]
     must(prefix / "check-requirements", cwd=prefix)
     headers = must("objdump", "-p", prefix / "bin/waggle")
-    needed = re.findall(r"NEEDED +(?!lib[cm]\.|ld-)(\S+)", headers)
-    known = dict(re.findall(r"(\S+)\) echo (\S+) ;;", (prefix / "check-requirements").read_text()))
-    readme = (prefix / "README.txt").read_text()
-    assert needed and all(name in known and known[name] in readme for name in needed), needed
+    assert "NEEDED" in headers and not re.findall(r"NEEDED +(?!lib[cm]\.|ld-)(\S+)", headers)
 
 
 @pytest.mark.parametrize(

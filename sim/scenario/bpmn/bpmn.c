@@ -6,7 +6,6 @@
 #include "sim/base/memory.h"
 #include "sim/scenario/bpmn/bpmn_reader.h"
 
-#include <libxml/parser.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -254,13 +253,17 @@ static xmlDoc *parse(const char *bytes, size_t len, struct sim_bpmn_problem *ret
                  "the file is larger than %u KiB", SIM_BPMN_SIZE_MAX >> 10);
         return NULL;
     }
-    xmlParserCtxt *parser = sim_must(xmlNewParserCtxt());
+    if (!late_load_xml()) {
+        *ret_problem = (struct sim_bpmn_problem){.message = LATE_XML_MISSING};
+        return NULL;
+    }
+    xmlParserCtxt *parser = sim_must(late_xml.xmlNewParserCtxt());
     /* An editor that saves as UTF-16 leaves the declaration as it was. */
     int options = PARSE_OPTIONS | (memchr(bytes, 0, len < 4 ? len : 4) ? XML_PARSE_IGNORE_ENC : 0);
-    xmlSetGenericErrorFunc(NULL, ignore); /* encodings complain past the options */
-    xmlDoc *document = xmlCtxtReadMemory(parser, bytes, (int)len, NULL, NULL, options);
-    xmlSetGenericErrorFunc(NULL, NULL);
-    const xmlError *error = xmlCtxtGetLastError(parser);
+    late_xml.xmlSetGenericErrorFunc(NULL, ignore); /* encodings complain past the options */
+    xmlDoc *document = late_xml.xmlCtxtReadMemory(parser, bytes, (int)len, NULL, NULL, options);
+    late_xml.xmlSetGenericErrorFunc(NULL, NULL);
+    const xmlError *error = late_xml.xmlCtxtGetLastError(parser);
     if (document == NULL && error != NULL && error->message != NULL) {
         const char *why = error->message;
         const char *advice = strstr(why, " use XML_PARSE_HUGE"); /* for whoever calls the library */
@@ -268,10 +271,10 @@ static xmlDoc *parse(const char *bytes, size_t len, struct sim_bpmn_problem *ret
         ret_problem->line = (uint32_t)error->line;
         snprintf(ret_problem->message, sizeof ret_problem->message, "%.*s", length, why);
     }
-    xmlFreeParserCtxt(parser);
+    late_xml.xmlFreeParserCtxt(parser);
     if (document != NULL && document->intSubset != NULL) {
         *ret_problem = (struct sim_bpmn_problem){1, "DOCTYPE declarations are not allowed"};
-        xmlFreeDoc(document);
+        late_xml.xmlFreeDoc(document);
         return NULL;
     }
     return document;
@@ -292,9 +295,9 @@ bool sim_bpmn_compile(const char *bytes, size_t len, const char *process,
     r->model = &ret_bpmn->model;
     r->elements = r->model->elements;
     r->model->properties = wg_writer_on(ret_bpmn->properties, sizeof ret_bpmn->properties);
-    read_document(r, xmlDocGetRootElement(document), process);
+    read_document(r, late_xml.xmlDocGetRootElement(document), process);
     free(r);
-    xmlFreeDoc(document);
+    late_xml.xmlFreeDoc(document);
     return ret_bpmn->fault == SIM_BPMN_FINE;
 }
 
@@ -304,10 +307,10 @@ char *sim_bpmn_as_utf8(const char *bytes, size_t len) {
     xmlChar *dump = NULL;
     int size;
     if (document != NULL) {
-        xmlDocDumpMemoryEnc(document, &dump, &size, "UTF-8");
-        xmlFreeDoc(document);
+        late_xml.xmlDocDumpMemoryEnc(document, &dump, &size, "UTF-8");
+        late_xml.xmlFreeDoc(document);
     }
     char *text = dump == NULL ? NULL : strdup((const char *)dump);
-    xmlFree(dump);
+    late_xml_free(dump);
     return text;
 }

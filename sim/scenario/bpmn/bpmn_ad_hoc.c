@@ -74,12 +74,12 @@ static void write_parameters(struct bpmn_reader *r, struct wg_writer *out, const
 
 static void describe_element(struct bpmn_reader *r, struct wg_writer *out, const xmlNode *node) {
     const xmlNode *documentation = sim_bpmn_child(node, "documentation");
-    xmlChar *text = documentation == NULL ? NULL : xmlNodeGetContent(documentation);
+    xmlChar *text = documentation == NULL ? NULL : late_xml.xmlNodeGetContent(documentation);
     struct group map = open_group(out);
     put(out, &map, "elementId", wg_bytes_str(sim_bpmn_attribute(node, "id")), true);
     put(out, &map, "elementName", wg_bytes_str(sim_bpmn_attribute(node, "name")), true);
     put(out, &map, "documentation", wg_bytes_str(text == NULL ? "" : (const char *)text), true);
-    xmlFree(text);
+    late_xml_free(text);
     for (int is_list = 0; is_list < 2; is_list++) {
         uint8_t *before = out->at;
         wg_mp_write_str(out, wg_bytes_str(is_list ? "parameters" : "properties"));

@@ -111,7 +111,7 @@ struct wg_bytes bpmn_checked(struct bpmn_reader *r, enum wg_model_property name,
 bool bpmn_property(struct bpmn_reader *r, uint32_t element, enum wg_model_property name,
                    const xmlNode *node, const char *attribute) {
     const struct wg_model_element *e = &r->elements[element];
-    xmlChar *content = node == NULL || attribute != NULL ? NULL : xmlNodeGetContent(node);
+    xmlChar *content = node == NULL || attribute != NULL ? NULL : late_xml.xmlNodeGetContent(node);
     const char *raw = attribute != NULL ? sim_bpmn_attribute(node, attribute)
                       : content != NULL ? (const char *)content
                                         : "";
@@ -122,7 +122,7 @@ bool bpmn_property(struct bpmn_reader *r, uint32_t element, enum wg_model_proper
               alone)) {
         wg_model_add_property(r->model, element, name, text);
     }
-    xmlFree(content);
+    late_xml_free(content);
     return text.len > 0;
 }
 

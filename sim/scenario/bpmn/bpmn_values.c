@@ -7,7 +7,7 @@
 #define ZEEBE_NAMESPACE "http://camunda.org/schema/zeebe/1.0"
 
 uint32_t sim_bpmn_line(const xmlNode *node) {
-    long line = node == NULL ? 0 : xmlGetLineNo(node);
+    long line = node == NULL ? 0 : late_xml.xmlGetLineNo(node);
     return line > 0 ? (uint32_t)line : 0;
 }
 
@@ -68,7 +68,8 @@ bool sim_bpmn_is_zeebe(const xmlNode *node, const char *name) {
 
 const xmlNode *sim_bpmn_reference(const xmlNode *node, const char *attribute, const char *name) {
     const char *wanted = sim_bpmn_attribute(node, attribute);
-    const xmlNode *child = *wanted == '\0' ? NULL : xmlDocGetRootElement(node->doc)->children;
+    const xmlNode *child =
+        *wanted == '\0' ? NULL : late_xml.xmlDocGetRootElement(node->doc)->children;
     while (child != NULL &&
            !(sim_bpmn_is(child, name) && strcmp(sim_bpmn_attribute(child, "id"), wanted) == 0)) {
         child = child->next;

@@ -2,7 +2,8 @@
 #ifndef SIM_SCENARIO_BPMN_VALUES_H
 #define SIM_SCENARIO_BPMN_VALUES_H
 
-#include <libxml/tree.h>
+#include "sim/os/late_xml.h"
+
 #include <stdbool.h>
 #include <stdint.h>
 

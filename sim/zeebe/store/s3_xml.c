@@ -2,8 +2,7 @@
  * one. A document type is refused, as it can define texts that grow. */
 #include "sim/zeebe/store/s3_xml.h"
 
-#include <libxml/parser.h>
-#include <libxml/tree.h>
+#include "sim/os/late_xml.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,13 +13,13 @@ enum { MOST_BYTES = 16 << 20 };
 /* The root if it is called so; NULL (and nothing to free) otherwise. */
 static xmlDoc *parse(const void *xml, size_t len, const char *root) {
     const int options = XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING;
-    if (len == 0 || len > MOST_BYTES) {
+    if (len == 0 || len > MOST_BYTES || !late_load_xml()) {
         return NULL;
     }
-    xmlDoc *doc = xmlReadMemory(xml, (int)len, "answer", NULL, options);
-    const xmlNode *top = doc == NULL ? NULL : xmlDocGetRootElement(doc);
+    xmlDoc *doc = late_xml.xmlReadMemory(xml, (int)len, "answer", NULL, options);
+    const xmlNode *top = doc == NULL ? NULL : late_xml.xmlDocGetRootElement(doc);
     if (top == NULL || doc->intSubset != NULL || strcmp((const char *)top->name, root) != 0) {
-        xmlFreeDoc(doc);
+        late_xml.xmlFreeDoc(doc);
         return NULL;
     }
     return doc;
@@ -38,9 +37,9 @@ static const xmlNode *find(const xmlNode *parent, const char *name) {
 /* The text of a child, "" if there is none; free it. */
 static char *text_of(const xmlNode *parent, const char *name) {
     const xmlNode *node = find(parent, name);
-    xmlChar *text = node == NULL ? NULL : xmlNodeGetContent(node);
+    xmlChar *text = node == NULL ? NULL : late_xml.xmlNodeGetContent(node);
     char *copy = strdup(text == NULL ? "" : (const char *)text);
-    xmlFree(text);
+    late_xml_free(text);
     return copy;
 }
 
@@ -81,10 +80,10 @@ bool s3_read_list(const void *xml, size_t len, const char *after, struct s3_page
     *ret_page = (struct s3_page){.names = calloc(S3_PAGE_NAMES, sizeof *ret_page->names)};
     xmlDoc *doc = parse(xml, len, "ListBucketResult");
     if (doc == NULL || ret_page->names == NULL) {
-        xmlFreeDoc(doc);
+        late_xml.xmlFreeDoc(doc);
         return false;
     }
-    const xmlNode *root = xmlDocGetRootElement(doc);
+    const xmlNode *root = late_xml.xmlDocGetRootElement(doc);
     bool encoded = child_is(root, "EncodingType", "url");
     ret_page->more = child_is(root, "IsTruncated", "true");
     for (const xmlNode *each = root->children; each != NULL; each = each->next) {
@@ -105,7 +104,7 @@ bool s3_read_list(const void *xml, size_t len, const char *after, struct s3_page
     if (ret_page->count == 0 && ret_page->more && !child_is(root, "NextContinuationToken", "")) {
         ret_page->token = text_of(root, "NextContinuationToken");
     }
-    xmlFreeDoc(doc);
+    late_xml.xmlFreeDoc(doc);
     qsort(ret_page->names, ret_page->count, sizeof *ret_page->names, by_bytes);
     return ret_page->count > 0 || !ret_page->more;
 }
@@ -123,25 +122,25 @@ void s3_read_error(const void *xml, size_t len, struct s3_error *ret_error) {
     *ret_error = (struct s3_error){{0}, {0}};
     xmlDoc *doc = parse(xml, len, "Error");
     if (doc != NULL) {
-        char *code = text_of(xmlDocGetRootElement(doc), "Code");
-        char *message = text_of(xmlDocGetRootElement(doc), "Message");
+        char *code = text_of(late_xml.xmlDocGetRootElement(doc), "Code");
+        char *message = text_of(late_xml.xmlDocGetRootElement(doc), "Message");
         snprintf(ret_error->code, sizeof ret_error->code, "%s", code == NULL ? "" : code);
         snprintf(ret_error->message, sizeof ret_error->message, "%s",
                  message == NULL ? "" : message);
         free(code);
         free(message);
-        xmlFreeDoc(doc);
+        late_xml.xmlFreeDoc(doc);
     }
 }
 
 bool s3_read_upload(const void *xml, size_t len, char id[static S3_UPLOAD_ID]) {
     xmlDoc *doc = parse(xml, len, "InitiateMultipartUploadResult");
-    char *text = doc == NULL ? NULL : text_of(xmlDocGetRootElement(doc), "UploadId");
+    char *text = doc == NULL ? NULL : text_of(late_xml.xmlDocGetRootElement(doc), "UploadId");
     bool good = text != NULL && text[0] != 0 && strlen(text) < S3_UPLOAD_ID;
     if (good) {
         memcpy(id, text, strlen(text) + 1);
     }
     free(text);
-    xmlFreeDoc(doc);
+    late_xml.xmlFreeDoc(doc);
     return good;
 }

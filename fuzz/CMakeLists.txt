@@ -61,6 +61,7 @@ wg_fuzz(harness_texts SOURCES ../exporters/harness/texts.c DEPS wg_reports wg_ba
 wg_fuzz(life DEPS sim_kit_fuzzer)
 wg_fuzz(lcov DEPS sim_kit_fuzzer)
 wg_fuzz(own_list DEPS sim_os)
+wg_fuzz(elf_symbols DEPS sim_os)
 wg_fuzz(baselines DEPS sim_kit_fuzzer)
 wg_fuzz(backup_task DEPS sim_store)
 wg_fuzz(s3_answer DEPS sim_store)

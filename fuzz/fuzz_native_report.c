@@ -19,6 +19,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     FUZZ_CHECK(is_found == (evidence->error != NULL) && is_found == (evidence->stacks != NULL));
     FUZZ_CHECK(is_one_line(evidence->error) && is_one_line(evidence->place));
     FUZZ_CHECK(is_one_line(evidence->allocated) && is_one_line(evidence->released));
+    FUZZ_CHECK(is_one_line(evidence->callers));
     wg_evidence_free(evidence);
     text_free(&output);
     return 0;

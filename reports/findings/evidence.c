@@ -23,6 +23,7 @@ static const struct field {
     FIELD(signature, STRING),
     FIELD(error, STRING),
     FIELD(place, STRING),
+    FIELD(callers, STRING),
     FIELD(allocated, STRING),
     FIELD(released, STRING),
     FIELD(call, STRING),

@@ -57,7 +57,8 @@ struct wg_evidence {
     char *signature;   /* of the error that causes the stall; see wg_error_signature */
     char *error;       /* the root cause of an exception, or else a line of the exporter's log */
     char *place;       /* its first frame in the exporter's own code */
-    char *allocated;   /* the same for the allocation of the memory that the error is about, */
+    char *callers;     /* the next frames in that code */
+    char *allocated;   /* like `place`, for the allocation of the memory in the error, */
     char *released;    /* and for its release */
     char *call;        /* of the broker, if that keeps failing */
     char *first_error; /* with which the stall began, if that was another one */

@@ -68,6 +68,7 @@ static void add_errors(struct wg_overview *overview, const struct wg_evidence *e
         add(overview, evidence->response != NULL ? "reported" : "error", evidence->error, priority);
     }
     add(overview, "at", evidence->place, priority);
+    add(overview, "called by", evidence->callers, priority);
     add(overview, "freed", evidence->released, priority);
     add(overview, "allocated", evidence->allocated, priority);
     add(overview, "began with", evidence->first_error, priority);

@@ -254,7 +254,7 @@ static const struct cli_option options[] = {
     [SHRINK] = {"shrink", 0, "D|off",
                 "Time limit for shrinking a finding (default: a fixed number of runs)",
                 CLI_ON_VERDICT, "test, fuzz, approve"},
-    [CORPUS] = {"corpus", 0, "DIR", "Folder in which libFuzzer keeps its inputs", CLI_ON_SELECTION,
+    [CORPUS] = {"corpus", 0, "DIR", "Folder for the inputs that add coverage", CLI_ON_SELECTION,
                 "fuzz"},
     [REPLAY] = {"replay", 0, "PATH",
                 "Run this input or folder of inputs on a shared object, without fuzzing; --debug "

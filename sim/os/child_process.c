@@ -5,6 +5,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/os/files.h"
+#include "sim/os/user_setup.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -18,7 +19,7 @@
 #include <unistd.h>
 
 #define EXTRA_FD 3
-#define OUTPUT_MAX (1 << 20)
+#define OUTPUT_MAX (1 << 30)
 #define CHILD_STACK_BYTES (256 << 10)
 #define LEAK_OPTIONS "LSAN_OPTIONS="
 
@@ -75,6 +76,10 @@ __attribute__((no_sanitize_address)) static void reset_signals(void) {
     }
 }
 
+static bool is_waggle(const struct sim_child_options *options) {
+    return strcmp(options->program, "/proc/self/exe") == 0;
+}
+
 /* What posix_spawn does in the child, which has no place for a call of our own. */
 __attribute__((no_sanitize_address)) static int run_child(void *argument) {
     struct child_start *start = argument;
@@ -82,6 +87,9 @@ __attribute__((no_sanitize_address)) static int run_child(void *argument) {
     sigset_t none;
     sigemptyset(&none);
     reset_signals();
+    if (!is_waggle(options)) {
+        sim_user_limits_restore();
+    }
     int in = options->in > 0 ? options->in : open("/dev/null", O_RDONLY | O_CLOEXEC);
     if (setpgid(0, 0) == 0 && (!options->is_tied || tie_own_group(options->extra)) &&
         move_descriptor(options->out >= 0 ? options->out : STDERR_FILENO, STDOUT_FILENO) &&
@@ -135,8 +143,10 @@ pid_t sim_child_start(const struct sim_child_options *options) {
     char *own;
     pid_t pid;
     char *const *given = options->variables != NULL ? options->variables : environ;
-    char **list = environment(given, options->folder, &own);
+    char **users = is_waggle(options) ? NULL : sim_user_variables(given);
+    char **list = environment(users != NULL ? users : given, options->folder, &own);
     int error = spawn(options, list, &pid);
+    sim_variables_free(users);
     free(own);
     free(list);
     errno = error;

@@ -1,5 +1,6 @@
 /* Programs that run beside a simulation: started, looked at and killed in one place. Each has a
- * process group of its own, so that what it starts ends with it. */
+ * process group of its own, so that what it starts ends with it. Except for Waggle itself, it
+ * gets the variables and limits of user_setup.h. */
 #ifndef SIM_WORLD_CHILD_PROCESS_H
 #define SIM_WORLD_CHILD_PROCESS_H
 

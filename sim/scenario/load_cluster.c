@@ -700,7 +700,8 @@ static const struct sim_field exporter_rows[] = {
      NULL, &sink_keys, 0},
     {"isolate", sim_read_word, EXPORTER(isolated), 0, 0, false, &isolations,
      "`process`: run the exporter in a separate process for each broker, which is killed with that "
-     "broker. This is the default for a shared object whose `args` have `${sink.url}`.",
+     "broker. This is the default for a shared object whose `args` have `${sink.url}`, or that is "
+     "built with ThreadSanitizer.",
      "none", NULL, 0},
 };
 SIM_TABLE(sim_exporter_keys, exporter_rows);
@@ -733,7 +734,7 @@ void sim_read_exporter_entry(struct sim_loader *loader, const struct sim_yaml_no
     }
     bool has_type = sim_find_key(node, "type") != NULL;
     bool has_path = sim_find_key(node, "path") != NULL;
-    if (sim_find_key(node, "isolate") == NULL && sim_may_have_http_client(exporter)) {
+    if (sim_find_key(node, "isolate") == NULL && sim_is_isolated_by_default(exporter)) {
         exporter->isolated = 1;
     }
     bool only_asserts = has_type && exporter->assertion != NULL && exporter->clear == NULL &&

@@ -352,8 +352,8 @@ static void put_exporters(struct sim_copy *copy, FILE *out) {
         fputs("\n    args: ", out);
         sim_yaml_write_json(exporter->args_json, scenario->secrets, out);
         struct sim_writer writer = {.copy = copy, .out = out, .indent = 4, .special = exporter_key};
-        struct sim_exporter_options defaults = {
-            .isolated = exporter->isolated == 0 && sim_may_have_http_client(exporter)};
+        struct sim_exporter_options defaults = {.isolated = exporter->isolated == 0 &&
+                                                            sim_is_isolated_by_default(exporter)};
         sim_write_fields(&writer, &sim_exporter_keys, exporter, &defaults);
         fputc('\n', out);
     }

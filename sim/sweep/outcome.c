@@ -73,6 +73,9 @@ static void announce_command(const struct sim_scenario *scenario,
 
 int cli_announce_foreign(const struct cli_selection *selection, bool refuse) {
     int status = refuse ? CLI_OK : cli_preload_sanitizer(selection);
+    if (status != CLI_OK) {
+        return status;
+    }
     for (uint32_t i = 0; i < selection->count; i++) {
         const struct sim_scenario *scenario = selection->scenarios[i];
         for (uint32_t j = 0; sim_build_at(scenario, j) != NULL; j++) {

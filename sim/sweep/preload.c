@@ -7,42 +7,17 @@
 #include "sim/base/exit_codes.h"
 #include "sim/base/memory.h"
 #include "sim/exporter_host/evidence/native_frames.h"
-#include "sim/os/child_process.h"
 #include "sim/os/files.h"
 #include "sim/run/sanitizer.h"
+#include "sim/sweep/sanitizer_runtimes.h"
 #include "sim/world/spec/upgrades.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <sys/stat.h>
-#include <sys/utsname.h>
 #include <sys/wait.h>
 #include <unistd.h>
-
-static bool file_contains(const char *path, text_view part) {
-    struct stat info;
-    int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-    if (fd < 0) {
-        return false;
-    }
-    size_t size = fstat(fd, &info) == 0 ? (size_t)info.st_size : 0;
-    void *bytes = mmap(NULL, size, PROT_READ, MAP_PRIVATE, fd, 0);
-    close(fd);
-    if (bytes == MAP_FAILED) {
-        return false;
-    }
-    bool found = memmem(bytes, size, part.ptr, part.len) != NULL;
-    munmap(bytes, size);
-    return found;
-}
-
-bool cli_plugin_names(const char *path, const char *symbol) {
-    return file_contains(path, (text_view){symbol, strlen(symbol) + 1});
-}
 
 void cli_prepend_variable(const char *name, const char *value) {
     const char *old = getenv(name);
@@ -58,23 +33,6 @@ void cli_append_variable(const char *name, const char *value) {
     free(text);
 }
 
-/* Asks the dynamic linker for a library with `part` in its name among those that it would load
- * for `object`, with `preloaded` before them. To be freed; NULL if there is none. */
-static char *find_library(const char *object, const char *preloaded, const char *part) {
-    char *preload = cli_text("LD_PRELOAD=%s", preloaded);
-    const char *argv[] = {"env", "LSAN_OPTIONS=detect_leaks=0", preload, "ldd", object, NULL};
-    char *list = sim_child_output("env", argv), *rest = list, *found = NULL;
-    for (char *line; found == NULL && (line = strsep(&rest, "\n")) != NULL;) {
-        char *path = strchr(line, '/'), *end = strstr(line, " (0x");
-        if (path != NULL && end != NULL && end > path && strstr(strrchr(line, '/'), part) != NULL) {
-            found = sim_must(strndup(path, (size_t)(end - path)));
-        }
-    }
-    free(list);
-    free(preload);
-    return found;
-}
-
 /* Takes over `path`, which may be NULL. */
 static bool preload(char *path) {
     bool is_found = path != NULL;
@@ -83,28 +41,6 @@ static bool preload(char *path) {
     }
     free(path);
     return is_found;
-}
-
-/* gcc links a shared object with its runtime, but clang only with -shared-libsan. */
-static char *find_runtime(const char *plugin, const char *part, const char *name_in_clang) {
-    struct utsname system;
-    char *path = find_library(plugin, "", part);
-    if (path == NULL && uname(&system) == 0) {
-        char *option =
-            cli_text("-print-file-name=libclang_rt.%s-%s.so", name_in_clang, system.machine);
-        path = sim_child_output("clang", (const char *[]){"clang", option, NULL});
-        free(option);
-    }
-    if (path == NULL || path[0] != '/') {
-        fprintf(stderr,
-                "waggle: %s is built with a sanitizer whose runtime (%s) is not found: with clang, "
-                "link it with -shared-libsan -Wl,-rpath,$(clang -print-runtime-dir)\n",
-                plugin, part);
-        free(path);
-        return NULL;
-    }
-    path[strcspn(path, "\n")] = '\0';
-    return path;
 }
 
 /* Any report has to end the process, and to go where it is read, whatever the user has set. Each
@@ -141,17 +77,10 @@ static int start_anew(void) {
     return CLI_INTERNAL;
 }
 
-/* Some shared object that is built with each sanitizer, or NULL. */
 struct needs {
-    const struct sim_exporter_options *address, *undefined, *thread;
-    bool has_shared_object, checks_leaks_here;
+    struct sim_sanitized sanitized;
+    bool has_shared_object, checks_leaks_here, has_thread_sanitizer_here;
 };
-
-/* With gcc's -static-libubsan, the plugin contains the runtime, and so the name in its reports. */
-static bool needs_undefined_runtime(const char *plugin) {
-    return file_contains(plugin, text_of("__ubsan_handle_")) &&
-           !cli_plugin_names(plugin, "UndefinedBehaviorSanitizer");
-}
 
 static struct needs needs_of(const struct cli_selection *selection) {
     struct needs needs = {0};
@@ -162,11 +91,12 @@ static struct needs needs_of(const struct cli_selection *selection) {
             if (build->path == NULL || build->program_json != NULL) {
                 continue;
             }
+            sim_sanitized_add(&needs.sanitized, build->path);
+            const char *threaded = needs.sanitized.plugins[SIM_THREAD];
             needs.has_shared_object = true;
             needs.checks_leaks_here |= build->isolated == 0 && scenario->checks_leaks != 0;
-            needs.address = cli_plugin_names(build->path, "__asan_init") ? build : needs.address;
-            needs.thread = cli_plugin_names(build->path, "__tsan_init") ? build : needs.thread;
-            needs.undefined = needs_undefined_runtime(build->path) ? build : needs.undefined;
+            needs.has_thread_sanitizer_here |=
+                build->isolated == 0 && threaded != NULL && strcmp(threaded, build->path) == 0;
         }
     }
     return needs;
@@ -174,57 +104,69 @@ static struct needs needs_of(const struct cli_selection *selection) {
 
 /* It cannot follow the simulator from one stack to another (call_stack.h). */
 static int offer_thread_sanitizer(const struct needs *needs) {
-    if (needs->thread->isolated == 0 || needs->address != NULL) {
-        fprintf(stderr,
-                "waggle: %s is built with ThreadSanitizer, which needs `isolate: process`, "
-                "and no other exporter with AddressSanitizer\n",
-                needs->thread->path);
+    char *const *files = needs->sanitized.files;
+    if (needs->has_thread_sanitizer_here || files[SIM_ADDRESS] != NULL) {
+        fprintf(stderr, "waggle: %s is built with ThreadSanitizer, which %s\n", files[SIM_THREAD],
+                needs->has_thread_sanitizer_here
+                    ? "needs `isolate: process`"
+                    : "cannot be in one command with AddressSanitizer: use one of them");
         return CLI_FOREIGN;
     }
-    char *runtime = find_runtime(needs->thread->path, "tsan", "tsan");
+    char *runtime = sim_find_runtime(&needs->sanitized, SIM_THREAD);
     bool is_set = runtime != NULL && setenv(WG_THREAD_SANITIZER_VARIABLE, runtime, 1) == 0;
     free(runtime);
     return is_set ? CLI_OK : CLI_FOREIGN;
 }
 
 static int start_with_runtimes(const struct needs *needs) {
-    if (needs->address != NULL) {
-        /* The runtime looks for `throw` at its start. */
-        preload(find_library(needs->address->path, "", "libstdc++"));
-        return preload(find_runtime(needs->address->path, "asan", "asan")) ? start_anew()
-                                                                           : CLI_FOREIGN;
+    const struct sim_sanitized *all = &needs->sanitized;
+    if (all->files[SIM_ADDRESS] != NULL) {
+        char *runtime = sim_find_runtime(all, SIM_ADDRESS);
+        /* The runtime looks for `throw` at its start, and any library may load C++ later. */
+        preload(sim_find_library("/bin/sh", "libstdc++.so.6", "libstdc++"));
+        return preload(runtime) ? start_anew() : CLI_FOREIGN;
     }
     bool has_runtime = false;
-    if (needs->undefined != NULL && needs->thread == NULL) {
-        has_runtime = preload(find_runtime(needs->undefined->path, "ubsan", "ubsan_standalone"));
+    if (all->files[SIM_UNDEFINED] != NULL && all->files[SIM_THREAD] == NULL) {
+        has_runtime = preload(sim_find_runtime(all, SIM_UNDEFINED));
         if (!has_runtime) {
             return CLI_FOREIGN;
         }
     }
     if (needs->checks_leaks_here) {
-        bool is_found = preload(find_library("/bin/sh", WG_LEAK_SANITIZER, WG_LEAK_SANITIZER));
+        has_runtime |= preload(sim_find_library("/bin/sh", WG_LEAK_SANITIZER, WG_LEAK_SANITIZER));
         cli_prepend_variable("LSAN_OPTIONS", "malloc_context_size=12");
-        has_runtime |= is_found;
     }
     return has_runtime ? start_anew() : CLI_OK;
 }
 
-int cli_preload_sanitizer(const struct cli_selection *selection) {
-    struct needs needs = needs_of(selection);
-    if (!needs.has_shared_object || getenv(WG_COPIES_VARIABLE) != NULL) {
-        return CLI_OK;
+static int meet(const struct needs *needs) {
+    char *const *files = needs->sanitized.files;
+    if (files[SIM_MEMORY] != NULL) {
+        free(sim_find_runtime(&needs->sanitized, SIM_MEMORY)); /* it says why there is none */
+        return CLI_FOREIGN;
     }
     set_options();
-    if (needs.checks_leaks_here) {
+    if (needs->checks_leaks_here) {
         wg_sanitizer_demand_leak_checks();
     }
-    int status = needs.thread != NULL ? offer_thread_sanitizer(&needs) : CLI_OK;
-    bool needs_runtime = !sim_sanitizer_is_loaded() && (needs.address || needs.undefined);
-    if (status != CLI_OK || (!needs_runtime && !needs.checks_leaks_here)) {
+    int status = files[SIM_THREAD] != NULL ? offer_thread_sanitizer(needs) : CLI_OK;
+    bool needs_runtime = !sim_sanitizer_is_loaded() && (files[SIM_ADDRESS] || files[SIM_UNDEFINED]);
+    if (status != CLI_OK || (!needs_runtime && !needs->checks_leaks_here)) {
         return status;
     }
     setenv(WG_COPIES_VARIABLE, WG_COPIES_STAY, 1);
-    return sim_sanitizer_is_loaded() ? CLI_OK : start_with_runtimes(&needs);
+    return sim_sanitizer_is_loaded() ? CLI_OK : start_with_runtimes(needs);
+}
+
+int cli_preload_sanitizer(const struct cli_selection *selection) {
+    if (getenv(WG_COPIES_VARIABLE) != NULL) {
+        return CLI_OK;
+    }
+    struct needs needs = needs_of(selection);
+    int status = needs.has_shared_object ? meet(&needs) : CLI_OK;
+    sim_sanitized_done(&needs.sanitized);
+    return status;
 }
 
 /* LeakSanitizer ignores a leak whose caller it cannot find. Without AddressSanitizer, its fast

@@ -13,8 +13,6 @@ void cli_prepare_leak_check(void);
 bool cli_leak_check_needs_setup(void);
 /* Whether LeakSanitizer is there and works: it needs ptrace, which some containers forbid. */
 bool cli_can_find_leaks(void);
-/* Whether the shared object has that name among its symbols. */
-bool cli_plugin_names(const char *path, const char *symbol);
 /* Puts `value` in front of a list with colons in the environment. */
 void cli_prepend_variable(const char *name, const char *value);
 /* The same at its end, where a sanitizer's option overrides the others. */

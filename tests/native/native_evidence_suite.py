@@ -154,13 +154,13 @@ class Sanitizers(Native):
             self.run_of(0, plugin, "none", keys)
             self.fails((plugin, "signed", keys), "signed integer overflow", line("signed"))
 
-    def test_a_data_race_fails_in_an_isolated_plugin(self):
+    def test_a_data_race_fails_in_a_plugin_that_is_isolated_by_default(self):
         plugin = built("faults.c", TSAN)
         self.run_of(0, plugin, "none", ISOLATED)
-        evidence = self.run_of(1, plugin, "race", ISOLATED)["evidence"]
+        evidence = self.run_of(1, plugin, "race")["evidence"]
         self.assertIn("data race", evidence["error"])
         self.assertIn(line("race"), evidence["error"] + evidence["place"])
-        said = self.waggle(None, "run", self.write(plugin, "race"))
+        said = self.waggle(None, "run", self.write(plugin, "race", ", isolate: none"))
         self.assertIn("needs `isolate: process`", said.stderr)
 
     def test_a_report_that_does_not_recur_is_a_flaky_failure(self):

@@ -69,6 +69,14 @@ def test_the_printed_command_passes_and_each_kind_of_test_finds_a_bug():
     assert "5 tests failed out of 5" in done.stdout, done
 
 
+def test_a_generator_with_several_configurations_tests_the_one_that_was_built():
+    folder, _ = project()
+    build = "cmake -B build -G 'Ninja Multi-Config' && cmake --build build --config Release"
+    done = shell(f"{build} && ctest --test-dir build -C Release -E smoke", folder)
+    assert done.returncode == 0 and "0 tests failed out of 2" in done.stdout, done
+    assert [path.parent.name for path in folder.rglob("libmine-fuzz.so")] == ["Release"]
+
+
 def test_the_fuzz_target_works_without_clang():
     folder, _ = project()
     change(folder / "CMakeLists.txt", '"batch: 10"', '"batch: 10" --runs 2')

@@ -5,12 +5,13 @@
 #include "exporters/process/crash_report.h"
 #include "reports/findings/evidence.h"
 #include "sim/exporter_host/evidence/native_frames.h"
+#include "sim/exporter_host/evidence/native_panic.h"
 #include "sim/os/files.h"
 
 #include <fnmatch.h>
 #include <stdlib.h>
 
-enum { REPORT_BYTES = 48 << 10, STACK_BYTES = 8 << 10 };
+enum { REPORT_BYTES = 48 << 10, STACK_BYTES = 8 << 10, SHOWN_CALLERS = 3 };
 
 struct line {
     char text[400];
@@ -150,15 +151,24 @@ static char *error_of(const char *report) {
 
 /* --- places ----------------------------------------------------------------------------------- */
 
-/* The first own frame of the stack trace that `rest` begins with, which is consumed. */
-static char *take_place(text_view *rest, const char *plugin) {
+/* The first own frame of the stack trace that `rest` begins with, which is consumed. The next ones
+ * go to `callers`, without the repetitions of a recursion. */
+static char *take_place(text_view *rest, const char *plugin, struct text *callers) {
     struct sim_frame frame;
     char *place = NULL;
+    uint32_t count = 0;
     for (text_view next = *rest; next.len > 0 && sim_frame_parse(text_cut(&next, '\n'), &frame);) {
         *rest = next;
-        if (place == NULL && sim_frame_is_own(&frame, plugin)) {
-            place = sim_frame_place(&frame, plugin);
+        char *own = sim_frame_is_own(&frame, plugin) ? sim_frame_place(&frame, plugin) : NULL;
+        if (place == NULL) {
+            place = own;
+            continue;
         }
+        if (own != NULL && frame.line != 0 && count < SHOWN_CALLERS && strcmp(own, place) != 0 &&
+            strstr(text_terminate(callers), own) == NULL) {
+            text_format(callers, "%s%s", count++ > 0 ? ", from " : "", own);
+        }
+        free(own);
     }
     return place;
 }
@@ -211,7 +221,13 @@ static void add_places(struct wg_evidence *evidence, const char *report, const c
         text_view next = rest;
         if (sim_frame_parse(text_cut(&next, '\n'), &frame)) {
             bool is_recall = is_recall_of_loan(caption.text, next);
-            add_place(evidence, caption.text, take_place(&rest, plugin), is_first);
+            bool had_place = evidence->place != NULL;
+            struct text callers = {0};
+            add_place(evidence, caption.text, take_place(&rest, plugin, &callers), is_first);
+            if (!had_place && evidence->place != NULL && callers.len > 0) {
+                evidence->callers = sim_must_copy(text_terminate(&callers));
+            }
+            text_free(&callers);
             if (is_recall) {
                 replace(&evidence->released, sim_must_copy(WG_RELEASED_BY_HOST));
             }
@@ -235,14 +251,23 @@ static char *place_in_first_line(const char *report) {
     return NULL;
 }
 
+/* A panic that was caught is not the cause of another kind of crash. */
+static char *panic_behind(const char *error, text_view earlier_output) {
+    bool is_abort = matches(error, "SIGABRT: *") || matches(error, "SIGILL: *") ||
+                    matches(error, "*Sanitizer: ABRT") || matches(error, "*Sanitizer: ILL");
+    return is_abort ? sim_last_panic(earlier_output) : NULL;
+}
+
 bool sim_evidence_add_native(struct wg_evidence *evidence, const char *output, const char *plugin) {
     const char *start = sim_native_report_in(output);
     if (start == NULL) {
         return false;
     }
     char *report = sim_frames_symbolize(extent_of(start), plugin), *error = error_of(report);
-    replace(&evidence->error, without_addresses(error));
+    char *panic = panic_behind(error, text_between(output, start));
+    replace(&evidence->error, without_addresses(panic != NULL ? panic : error));
     replace(&evidence->place, NULL);
+    replace(&evidence->callers, NULL);
     replace(&evidence->allocated, NULL);
     replace(&evidence->released, NULL);
     add_places(evidence, report, plugin);
@@ -256,6 +281,7 @@ bool sim_evidence_add_native(struct wg_evidence *evidence, const char *output, c
         replace(&evidence->released, sim_must_copy(WG_RELEASED_BY_HOST));
     }
     evidence->is_native = true;
+    free(panic);
     free(error);
     free(report);
     return true;

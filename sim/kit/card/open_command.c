@@ -9,6 +9,7 @@
 #include "sim/kit/cases/generator/variants.h"
 #include "sim/kit/target/own_load.h"
 #include "sim/kit/target/run_timeout.h"
+#include "sim/os/elf_symbols.h"
 #include "sim/os/files.h"
 #include "sim/os/whole_file.h"
 #include "sim/os/work.h"
@@ -72,8 +73,11 @@ static int bring_sanitizer(struct kit_command *command) {
     bool is_isolated_object = exporter.isolated != 0 && exporter.program_json == NULL;
     target->checks_leaks = is_isolated_object ? !command->ignores_leaks /* its runs will tell */
                                               : leaks && cli_can_find_leaks();
-    command->has_libfuzzer = kit_target_is_shared_object(target) &&
-                             cli_plugin_names(exporter.path, "LLVMFuzzerRunDriver");
+    enum sim_symbol driver = kit_target_is_shared_object(target)
+                                 ? sim_symbol_in_file(exporter.path, "LLVMFuzzerRunDriver")
+                                 : SIM_SYMBOL_ABSENT;
+    command->has_libfuzzer = driver == SIM_SYMBOL_EXPORTED;
+    command->hides_libfuzzer = driver == SIM_SYMBOL_HIDDEN;
     return status;
 }
 

@@ -405,6 +405,11 @@ static int check_options(const struct kit_command *command, struct kit_input_cen
     if (command->corpus != NULL && command->replay != NULL) {
         return cli_usage_error("--replay does not fuzz, so it contradicts --corpus");
     }
+    if (command->hides_libfuzzer && command->replay == NULL) {
+        return cli_usage_error("%s contains libFuzzer, but does not export its functions: link "
+                               "this build without a version script or --exclude-libs",
+                               command->target.exporter->path);
+    }
     if (command->corpus != NULL && !command->has_libfuzzer) {
         return cli_usage_error("--corpus needs a shared object that is built with libFuzzer");
     }

@@ -15,6 +15,8 @@ wg_test(world_fault_plan SOURCES test_fault_plan.c DEPS sim_run)
 wg_test(world_http_server SOURCES test_http_server.c DEPS sim_os)
 wg_test(world_stack_trace SOURCES test_stack_trace.c DEPS sim_run)
 wg_test(world_evidence SOURCES test_evidence.c DEPS sim_run)
+wg_test(world_elf_symbols SOURCES test_elf_symbols.c ${PROJECT_SOURCE_DIR}/fuzz/fuzz_elf_symbols.c DEPS sim_os)
+target_compile_definitions(test_world_elf_symbols PRIVATE _GNU_SOURCE=)
 wg_test(world_native_report SOURCES test_native_report.c ${PROJECT_SOURCE_DIR}/fuzz/fuzz_native_report.c
         DEPS sim_exporter_host)
 target_compile_definitions(test_world_native_report PRIVATE _GNU_SOURCE=)

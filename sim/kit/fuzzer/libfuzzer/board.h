@@ -17,7 +17,7 @@ enum { KIT_MOST_EDGES = 1 << 20, KIT_ARGS_BYTES = 1 << 20 };
 #define KIT_QUEUE_FOLDER "new-coverage"
 
 enum kit_task {
-    KIT_FUZZ,   /* `path` is the corpus */
+    KIT_FUZZ,   /* `path` is libFuzzer's own corpus, which includes the seeds */
     KIT_REPLAY, /* `path` is a file, or a folder of them */
     KIT_TRY     /* a replay whose report need not have complete stacks */
 };
@@ -66,7 +66,7 @@ struct kit_board {
     struct wg_record_filter filter;
     bool is_log_only, checks_leaks;
     uint32_t worker_count;
-    char folder[PATH_MAX];
+    char folder[PATH_MAX], saved_corpus[PATH_MAX];
     atomic_bool is_unguarded, misses_leaks; /* in some process, which the system is to blame for */
     atomic_uint queued, edges_reached;
     uint32_t edge_count;

@@ -18,11 +18,15 @@
 enum { FLUSH_MS = 5000, RECORDS_OF_SEED = 4, FIRST_RECORDS = 64, MOST_KINDS = 400 };
 enum { FULL_BATCH = 1100, MOST_SCANNED = 100000, LARGEST_RECORD = 64 << 10 };
 
+struct wg_phrase kit_life_file_name(const char *prefix, text_view bytes) {
+    return wg_phrase("%s-%08" PRIx32 ".life", prefix,
+                     (uint32_t)wg_hash_bytes(bytes.ptr, bytes.len, 0));
+}
+
 char *kit_store_life(const char *folder, const char *prefix, const struct kit_life *life) {
     struct text text = {0};
     kit_life_write(life, &text);
-    char *path = cli_text("%s/%s-%08" PRIx32 ".life", folder, prefix,
-                          (uint32_t)wg_hash_bytes(text.ptr, text.len, 0));
+    char *path = cli_text("%s/%s", folder, kit_life_file_name(prefix, text_all(&text)).text);
     bool is_there = access(path, F_OK) == 0 ||
                     (cli_make_folders(folder) && cli_create_file(path, text.ptr, text.len));
     text_free(&text);
@@ -43,7 +47,7 @@ struct seeder {
 };
 
 static void store(struct seeder *seeder, const struct kit_life *life) {
-    char *path = kit_store_life(seeder->folder, "seed", life);
+    char *path = kit_store_life(seeder->folder, KIT_SEED_PREFIX, life);
     seeder->error = path == NULL ? errno : seeder->error;
     free(path);
 }

@@ -42,7 +42,6 @@ static bool claim_files(struct kit_keepers *keepers) {
 }
 
 bool kit_guided_open(struct kit_guided *guided, struct kit_command *command) {
-    char queue[PATH_MAX];
     kit_keepers_init(&guided->keepers, command);
     guided->told_ns = cli_monotonic_ns();
     if (!claim_files(&guided->keepers)) {
@@ -51,15 +50,18 @@ bool kit_guided_open(struct kit_guided *guided, struct kit_command *command) {
     if (command->replay != NULL) {
         return true;
     }
-    kit_command_path(command, KIT_QUEUE_FOLDER, queue);
-    kit_command_path(command, "corpus", guided->corpus);
+    char *saved = guided->saved.folder;
+    kit_command_path(command, KIT_QUEUE_FOLDER "/all", guided->corpus);
+    kit_command_path(command, "corpus", saved);
     if (command->corpus != NULL) {
-        snprintf(guided->corpus, sizeof guided->corpus, "%s", command->corpus);
+        snprintf(saved, PATH_MAX, "%s", command->corpus);
     }
+    snprintf(guided->keepers.board->saved_corpus, PATH_MAX, "%s", saved);
     if (command->corpus != NULL && command->target.history != NULL) {
         kit_warn_of_production_data(command->corpus);
     }
-    return cli_make_folders(queue) && kit_seed_corpus(command, guided->corpus);
+    return kit_saved_corpus_open(&guided->saved, &command->target) &&
+           kit_seed_corpus(command, guided->corpus);
 }
 
 static void show_progress(struct kit_guided *guided, int64_t now) {
@@ -121,6 +123,31 @@ static bool run_workers(struct kit_guided *guided, uint32_t count) {
     return failed != NULL;
 }
 
+static char *queued_path(const struct kit_guided *guided, uint32_t number) {
+    return cli_text("%s/" KIT_QUEUE_FOLDER "/%u", guided->keepers.command->folder, number);
+}
+
+/* libFuzzer runs its corpus in the order of size, so the queue has the smallest inputs. After a
+ * failure, an input that is not in the queue may have ended early. */
+static void save_corpus(struct kit_guided *guided, bool has_failed) {
+    const struct kit_board *board = guided->keepers.board;
+    struct kit_command *command = guided->keepers.command;
+    bool is_saved = true, has_run_all = false;
+    while (is_saved && guided->saved_count < board->queued) {
+        char *path = queued_path(guided, guided->saved_count++);
+        is_saved = kit_saved_corpus_keep(&guided->saved, path);
+        free(path);
+    }
+    for (uint32_t i = 0; i < board->worker_count; i++) {
+        has_run_all |= board->workers[i].is_mutating;
+    }
+    if (!is_saved && !has_failed) {
+        command->stopped = CLI_USAGE;
+    } else if (has_run_all && !has_failed && command->stopped == 0 && board->queued > 0) {
+        kit_saved_corpus_prune(&guided->saved);
+    }
+}
+
 bool kit_guided_fuzz(struct kit_guided *guided, int64_t ns, int64_t deadline_ns,
                      uint64_t most_inputs) {
     struct kit_keepers *keepers = &guided->keepers;
@@ -136,7 +163,9 @@ bool kit_guided_fuzz(struct kit_guided *guided, int64_t ns, int64_t deadline_ns,
     guided->started_ns = guided->mutating_since_ns = cli_monotonic_ns();
     keepers->tick = tick;
     keepers->ctx = guided;
-    return run_workers(guided, count);
+    bool has_failed = run_workers(guided, count);
+    save_corpus(guided, has_failed);
+    return has_failed;
 }
 
 bool kit_guided_replay(struct kit_guided *guided) {
@@ -158,7 +187,7 @@ bool kit_guided_next_plan(struct kit_guided *guided, struct kit_plan *ret_plan) 
     uint32_t added = 0;
     *ret_plan = kit_plan_for_lives(&command->target, ++guided->plans);
     while (added < LIVES_OF_PLAN && guided->dequeued < guided->keepers.board->queued) {
-        char *path = cli_text("%s/" KIT_QUEUE_FOLDER "/%u", command->folder, guided->dequeued++);
+        char *path = queued_path(guided, guided->dequeued++);
         char why[KIT_LIFE_WHY_BYTES];
         struct kit_life life;
         size_t len = 0;
@@ -187,12 +216,11 @@ void kit_guided_close(struct kit_guided *guided) {
     if (guided->keepers.board == NULL) {
         return;
     }
-    for (uint32_t i = 0; i < guided->keepers.board->queued; i++) {
-        kit_command_path(guided->keepers.command, wg_phrase(KIT_QUEUE_FOLDER "/%u", i).text, queue);
-        remove(queue);
+    if (guided->corpus[0] != '\0') { /* it has claimed that folder */
+        kit_command_path(guided->keepers.command, KIT_QUEUE_FOLDER, queue);
+        cli_remove_folder(queue);
     }
-    kit_command_path(guided->keepers.command, KIT_QUEUE_FOLDER, queue);
-    rmdir(queue);
+    kit_saved_corpus_close(&guided->saved);
     kit_life_finding_done(&guided->finding);
     kit_keepers_done(&guided->keepers);
 }

@@ -5,17 +5,19 @@
 
 #include "sim/kit/fuzzer/libfuzzer/finding.h"
 #include "sim/kit/fuzzer/libfuzzer/lines.h"
+#include "sim/kit/fuzzer/libfuzzer/saved_corpus.h"
 
 /* All-zero: it has not been opened, and has done nothing. */
 struct kit_guided {
     struct kit_keepers keepers;
-    char corpus[PATH_MAX];
+    char corpus[PATH_MAX]; /* libFuzzer's own, which ends with the command */
+    struct kit_saved_corpus saved;
     uint64_t inputs, inputs_with_failures, exports, peak_bytes;
     uint64_t inputs_in_cluster; /* of those with new coverage */
     struct kit_life_finding finding;
     struct kit_lines lines; /* after kit_guided_measure */
     /* Private. */
-    uint32_t rounds, dequeued, plans;
+    uint32_t rounds, dequeued, plans, saved_count;
     int64_t round_ns, started_ns, mutating_since_ns, deadline_ns, told_ns;
 };
 

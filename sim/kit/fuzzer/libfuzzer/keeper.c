@@ -10,6 +10,7 @@
 #include "sim/exporter_host/sink_access/file_guard.h"
 #include "sim/kit/fuzzer/libfuzzer/sink_server.h"
 #include "sim/os/child_process.h"
+#include "sim/os/elf_symbols.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
 #include "sim/os/launcher.h"
@@ -47,9 +48,21 @@ static void note_signal(int number) {
 
 /* --- the plugin's process --------------------------------------------------------------------- */
 
+static bool has_suppressions(const char *plugin) {
+    static const char *const variables[] = {"ASAN_OPTIONS", "LSAN_OPTIONS", "UBSAN_OPTIONS",
+                                            "TSAN_OPTIONS"};
+    bool has_any = sim_symbol_in_file(plugin, "__lsan_default_suppressions") == SIM_SYMBOL_EXPORTED;
+    for (size_t i = 0; i < KIT_COUNT(variables); i++) {
+        const char *options = getenv(variables[i]);
+        has_any |= options != NULL && strstr(options, "suppressions=") != NULL;
+    }
+    return has_any;
+}
+
 /* Complete stacks are for the run that confirms a finding; in the search, they would take most of
- * the time. */
-static void set_sanitizer_options(enum kit_task task, bool debugs) {
+ * the time. But a suppression may name any function of a stack. */
+static void set_sanitizer_options(enum kit_task task, bool debugs, const char *plugin) {
+    task = has_suppressions(plugin) ? KIT_REPLAY : task;
     bool needs_stacks =
         task == KIT_REPLAY || (task == KIT_TRY && sim_address_sanitizer_init == NULL);
     const char *stacks = needs_stacks ? "malloc_context_size=30:fast_unwind_on_malloc=0"
@@ -90,7 +103,7 @@ static void become_process(const struct kit_keepers *keepers, uint32_t index, in
     cli_prepend_variable("LD_PRELOAD", cli_text("/.%s", path_of_descriptor(keepers->hook_file)));
     setenv(WG_COPIES_VARIABLE, WG_COPIES_NONE, 1);
     setenv(SIM_CHILD_FOLDER, worker->folder, 1);
-    set_sanitizer_options(worker->task, keepers->debugs);
+    set_sanitizer_options(worker->task, keepers->debugs, plugin);
     kit_command_path(keepers->command, KIT_COMMAND_TARGET ".yaml", scenario);
     char *board = path_of_descriptor(keepers->board_file), *number = cli_text("%u", index);
     prctl(PR_SET_PDEATHSIG, SIGKILL);

@@ -184,7 +184,7 @@ static void fuzz(void) {
                                         "-handle_int=0",   "-handle_term=0",
                                         "-handle_xfsz=0",  "-handle_usr1=0",
                                         "-handle_usr2=0",  "-exact_artifact_path=/dev/null"};
-    static char *words[KIT_COUNT(flags) + 5];
+    static char *words[KIT_COUNT(flags) + 6];
     char **argv = words;
     int argc = 0;
     for (; argc < (int)KIT_COUNT(flags); argc++) {
@@ -194,9 +194,11 @@ static void fuzz(void) {
     words[argc++] = cli_text("-seed=%" PRIu64, fuzzer.worker->seed % INT32_MAX + 1);
     words[argc++] = cli_text("-reload=%d", fuzzer.board->worker_count > 1);
     words[argc++] = fuzzer.worker->path;
+    words[argc++] = fuzzer.board->saved_corpus; /* it only reads the second folder */
     fuzzer.mutator = (struct kit_mutator){&fuzzer.target, .comparisons = &fuzzer.hook->comparisons};
     fuzzer.hook->mutate = mutate;
     kit_visit_inputs(fuzzer.worker->path, learn, NULL);
+    kit_visit_inputs(fuzzer.board->saved_corpus, learn, NULL);
     cli_libfuzzer_drive(&argc, &argv, run_input);
 }
 

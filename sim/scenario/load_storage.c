@@ -2,6 +2,7 @@
 #include "sim/scenario/load_storage.h"
 
 #include "sim/base/memory.h"
+#include "sim/os/elf_symbols.h"
 #include "sim/scenario/paths.h"
 #include "sim/scenario/scenario_errors.h"
 #include "sim/world/spec/roles.h"
@@ -208,4 +209,11 @@ void sim_storage_options_done(struct sim_exporter_options *exporter) {
     patterns_done(&exporter->roles);
     patterns_done(&exporter->keep_tables);
     patterns_done(&exporter->empty_tables);
+}
+
+bool sim_is_isolated_by_default(const struct sim_exporter_options *exporter) {
+    bool may_have_http_client =
+        exporter->args_json != NULL && strstr(exporter->args_json, SIM_DATABASE_URL) != NULL;
+    return exporter->path != NULL &&
+           (may_have_http_client || sim_file_imports(exporter->path, "__tsan_init"));
 }

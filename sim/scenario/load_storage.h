@@ -11,6 +11,9 @@ SIM_READER(sim_read_sink_directory);
 SIM_READER(sim_read_patterns); /* struct sim_patterns */
 SIM_READER(sim_read_roles);    /* likewise */
 
+/* A shared object that is given a URL, which leads to a port only then; or one that is built with
+ * ThreadSanitizer, which cannot follow the simulator from one stack to another. */
+bool sim_is_isolated_by_default(const struct sim_exporter_options *exporter);
 /* Rejects keys of `sink` (which may be NULL) that do not go together. */
 void sim_check_sink_commands(struct sim_loader *loader, const struct sim_yaml_node *sink,
                              const struct sim_exporter_options *exporter);

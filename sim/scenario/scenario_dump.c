@@ -15,6 +15,7 @@
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/load_rewrite.h"
 #include "sim/scenario/load_services.h"
+#include "sim/scenario/load_storage.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/writer.h"
 #include "sim/scenario/yaml_write.h"

@@ -3,7 +3,6 @@
 
 #include "sim/base/references.h"
 #include "sim/base/text.h"
-#include "sim/os/elf_symbols.h"
 #include "waggle/base/hash.h"
 
 #include <stdlib.h>
@@ -164,11 +163,4 @@ int sim_pattern_compile(const char *pattern, regex_t *ret_compiled) {
     int error = regcomp(ret_compiled, text_terminate(&posix), REG_EXTENDED);
     text_free(&posix);
     return error;
-}
-
-bool sim_is_isolated_by_default(const struct sim_exporter_options *exporter) {
-    bool may_have_http_client =
-        exporter->args_json != NULL && strstr(exporter->args_json, SIM_DATABASE_URL) != NULL;
-    return exporter->path != NULL &&
-           (may_have_http_client || sim_file_imports(exporter->path, "__tsan_init"));
 }

@@ -43,9 +43,6 @@ bool sim_names_run(const char *text);
 bool sim_names_run_folder(const char *text);
 /* Whether a command has a path below the folder. The folder alone may be a key in another sink. */
 bool sim_names_file_in_run(const char *command);
-/* A shared object that is given a URL, which leads to a port only then; or one that is built with
- * ThreadSanitizer, which cannot follow the simulator from one stack to another. */
-bool sim_is_isolated_by_default(const struct sim_exporter_options *exporter);
 
 /* As regcomp, for an entry of struct sim_patterns. `\d` is accepted for a digit. */
 int sim_pattern_compile(const char *pattern, regex_t *ret_compiled);

@@ -104,3 +104,4 @@ nav:
       - contributing/database-safeguards.md
       - contributing/fuzzing.md
       - contributing/benchmarks.md
+      - contributing/releasing.md

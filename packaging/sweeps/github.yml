@@ -1,5 +1,5 @@
-# For .github/workflows/. Build an image from Waggle's packaging/Containerfile, push it to your
-# registry, and replace registry.example.com/waggle with its name.
+# For .github/workflows/. Replace your-org/waggle with your copy of Waggle's repository, and VERSION
+# with one of its tags or commits.
 name: waggle
 on: [push, pull_request]
 permissions:
@@ -7,13 +7,13 @@ permissions:
 jobs:
   shard:
     runs-on: ubuntu-latest
-    container: registry.example.com/waggle
     strategy:
       fail-fast: false
       matrix:
         shard: [1, 2, 3, 4]
     steps:
       - uses: actions/checkout@v4
+      - uses: your-org/waggle@VERSION
       # Exit code 1 means a failed run, which the merge job reports.
       - run: >-
           waggle run scenarios/ --profile ci --shard ${{ matrix.shard }}/${{ strategy.job-total }}
@@ -28,12 +28,14 @@ jobs:
     needs: shard
     if: ${{ !cancelled() }}
     runs-on: ubuntu-latest
-    container: registry.example.com/waggle
     steps:
       - uses: actions/checkout@v4 # annotations point into it
+      - uses: your-org/waggle@VERSION
       - uses: actions/download-artifact@v4
         with: { pattern: shard-*, path: shards, merge-multiple: true }
-      - run: waggle merge shards --out merged --reporter github --reporter junit=merged/junit.xml
+      - run: >-
+          waggle merge shards --out merged --require-complete
+          --reporter github --reporter junit=merged/junit.xml
       - uses: actions/upload-artifact@v4
         if: ${{ !cancelled() }}
         with: { name: waggle, path: merged/, overwrite: true }

@@ -1,7 +1,19 @@
-# For .gitlab-ci.yml. Build an image from Waggle's packaging/Containerfile, push it to your
-# registry, and replace registry.example.com/waggle with its name.
+# For .gitlab-ci.yml. Set the two variables to your copy of Waggle's repository, and to one of its
+# tags or commits. The runner needs git and curl.
+.waggle:
+  variables:
+    WAGGLE_REPOSITORY: https://github.com/your-org/waggle
+    WAGGLE_VERSION: VERSION
+  cache: { key: waggle-$WAGGLE_VERSION, paths: [.waggle/], when: always }
+  before_script:
+    - copy=$(mktemp -d)
+    - git clone --quiet --filter=blob:none --no-checkout "$WAGGLE_REPOSITORY" "$copy"
+    - git -C "$copy" checkout --quiet "$WAGGLE_VERSION"
+    - prefix=$("$copy/script/install" --cache .waggle)
+    - export PATH="$prefix/bin:$PATH"
+
 waggle-shard:
-  image: registry.example.com/waggle
+  extends: .waggle
   parallel: 4
   script:
     # Exit code 1 means a failed run, which the merge job reports.
@@ -12,11 +24,11 @@ waggle-shard:
     expire_in: 1 day
 
 waggle-merge:
-  image: registry.example.com/waggle
+  extends: .waggle
   needs: [waggle-shard]
   when: always
   script:
-    - waggle merge shards --out merged --reporter junit=merged/junit.xml
+    - waggle merge shards --out merged --require-complete --reporter junit=merged/junit.xml
   artifacts:
     when: always
     paths: [merged/]

@@ -81,6 +81,11 @@ def test_the_archive_needs_only_the_c_library(prefixes):
     assert "NEEDED" in headers and not re.findall(r"NEEDED +(?!lib[cm]\.|ld-)(\S+)", headers)
 
 
+def test_the_archive_passes_the_trial_of_a_release(packages):
+    done = execute(built.ROOT / "script/release", "--try", packages["archive"], code=0)
+    assert re.fullmatch(r"trying waggle-\S+ done\n", done.stderr)
+
+
 @pytest.mark.parametrize(
     ("kind", "build"), [("deb", build_with_cmake), ("archive", build_with_pkg_config)]
 )

@@ -49,7 +49,7 @@ class Schedulers(Case):
         self.assertTrue(self.shell(line, 1).endswith("0 passed, 9 failed, 0 skipped\n"))
 
     def test_gitlab(self):
-        shard, merge = ready("gitlab.yml").values()
+        _, shard, merge = ready("gitlab.yml").values()
         total = shard["parallel"]
         for i in range(1, total + 1):
             self.shell(*shard["script"], CI_NODE_INDEX=str(i), CI_NODE_TOTAL=str(total))

@@ -149,6 +149,8 @@ static void apply(struct sim_director *d, wg_partition_id p,
         instance->rejected_intents[action->value_type] = action->intents;
     } else if (action->kind == WG_PLUGIN_REOPEN) {
         d->must_reopen = true;
+    } else if (action->kind == WG_PLUGIN_REPLAY) {
+        d->replay_after = action->position;
     } else if (action->kind == WG_PLUGIN_COMPLETE) {
         instance->result = action->result;
     } else if (action->kind == WG_PLUGIN_SCHEDULE || action->kind == WG_PLUGIN_CANCEL_TIMER) {
@@ -170,6 +172,7 @@ enum wg_plugin_result sim_director_call(struct sim_director *d, struct wg_plugin
                                          (uint32_t)instance->metadata.len};
     before_call(d);
     d->is_woken = d->must_reopen = false;
+    d->replay_after = WG_POSITION_NONE;
     sim_plugin_port_call(d->port, 0, &request, d->now, sim_director_wall_ms(d), &outcome);
     while (outcome.waits) { /* for an HTTP response */
         if (d->is_woken) {

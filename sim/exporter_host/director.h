@@ -20,6 +20,7 @@ struct sim_director {
      * caller may set it too. */
     bool has_failed;
     bool must_reopen; /* the latest call has asked for that, which is up to the caller */
+    wg_position replay_after; /* it has asked for the records after that; else WG_POSITION_NONE */
 
     /* Private. */
     struct sim_director_instance *instances;

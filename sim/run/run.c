@@ -140,7 +140,7 @@ static enum sim_spill_mode spill_mode(uint32_t flags) {
 }
 
 /* It depends only on the version, so a worker keeps it for its next runs. */
-static const struct sim_offered *records_of_sample(const struct sim_scenario *scenario) {
+const struct sim_offered *sim_records_of_sample(const struct sim_scenario *scenario) {
     static struct sim_offered records;
     static uint32_t version;
     if (records.partition_count > 0 && version == scenario->cluster.version) {
@@ -167,7 +167,7 @@ static int run_fixed(const struct sim_run_options *options, struct wg_run_result
     own.folder = &folder;
     sim_work_add(SIM_WORK_RUNS, sim_run_counts_work(options));
     if (options->scenario->sample != NULL && options->answers_path == NULL) {
-        own.sample = records_of_sample(options->scenario->sample);
+        own.sample = sim_records_of_sample(options->scenario->sample);
     }
     sim_scratch_reset(spill_mode(options->env_flags));
     /* A recovery, a search, a purge or the final checks may read all that a long run has stored,

@@ -13,4 +13,7 @@ int sim_run(const struct sim_run_options *options, struct wg_run_result *ret_res
 int sim_run_validate(const struct sim_scenario *scenario, struct sim_black_box *box, char *message,
                      size_t size);
 
+/* The records that a scenario of sample_scenario.h exports. They belong to this function. */
+const struct sim_offered *sim_records_of_sample(const struct sim_scenario *scenario);
+
 #endif

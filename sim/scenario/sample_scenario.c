@@ -25,14 +25,7 @@ static const char instances[] =
     "  - { process: cancelled, from: 20s, until: 21500ms, burst: { size: 1, every: 1s },\n"
     "      cancels: 100%, workers: { timeout: 1s } }\n";
 
-struct sim_scenario *sim_sample_scenario_for(const struct sim_scenario *scenario) {
-    bool is_needed = false;
-    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
-        is_needed = is_needed || sim_exporter_has_model(scenario, &scenario->exporters[i]);
-    }
-    if (!is_needed) {
-        return NULL;
-    }
+struct sim_scenario *sim_sample_scenario(uint32_t version) {
     struct sim_diagnostics diagnostics = {0};
     struct sim_scenario *sample = NULL;
     struct text yaml = {0};
@@ -40,11 +33,19 @@ struct sim_scenario *sim_sample_scenario_for(const struct sim_scenario *scenario
                 "apiVersion: waggle/v1alpha1\nname: sample\nverify: brief\nduration: 40s\n"
                 "cluster: { brokers: 1, replicationFactor: 1, version: \"%s\" }\n"
                 "exporters: [{ id: all, type: recorder }]\n%s",
-                wg_zeebe_version_names[scenario->cluster.version], instances);
+                wg_zeebe_version_names[version], instances);
     if (sim_scenario_parse("sample.yaml", yaml.ptr, yaml.len, &sample, &diagnostics) != 0) {
         sim_fatal("the scenario of the sample log is not valid");
     }
     sim_diagnostics_done(&diagnostics);
     text_free(&yaml);
     return sample;
+}
+
+struct sim_scenario *sim_sample_scenario_for(const struct sim_scenario *scenario) {
+    bool is_needed = false;
+    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
+        is_needed = is_needed || sim_exporter_has_model(scenario, &scenario->exporters[i]);
+    }
+    return is_needed ? sim_sample_scenario(scenario->cluster.version) : NULL;
 }

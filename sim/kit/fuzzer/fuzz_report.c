@@ -260,7 +260,11 @@ static json_t *search_json(const struct kit_fuzz *fuzz, json_t *finding) {
         kit_search_checks_leaks(fuzz->command, guided), "finding", finding, "asserted_runs",
         (json_int_t)fuzz->asserted_runs, "known_failures", kit_known_json(&fuzz->command->known));
     json_object_set_new(fields, "inputs_with_failures",
-                        json_integer((json_int_t)guided->inputs_with_failures));
+                        json_integer((json_int_t)guided->counts.with_failures));
+    json_object_set_new(fields, "delivery",
+                        json_pack("{sIsIsI}", "acknowledged", (json_int_t)guided->counts.caught_up,
+                                  "compared", (json_int_t)guided->counts.compared, "undecided",
+                                  (json_int_t)guided->counts.undecided));
     json_object_set_new(fields, "libfuzzer_records", json_integer((json_int_t)guided->exports));
     json_object_set_new(fields, "coverage", coverage);
     if (guided->inputs > 0) {

@@ -15,7 +15,9 @@ void kit_add_life_story(struct wg_overview *summary, const struct kit_life_findi
                         kit_describe_life_step(&life->steps[i]).text)
             ->priority = STEP_PRIORITY;
     }
-    wg_overview_add(summary, WG_ROW_STEP, "then", "the exporter is closed and destroyed%s",
+    wg_overview_add(summary, WG_ROW_STEP, "then", "%s%s",
+                    finding->restarts_at_end ? "the exporter is closed, and any failure ends"
+                                             : "any failure ends, and the timers run",
                     finding->is_minimal ? "; it needs all these steps" : "")
         ->priority = STEP_PRIORITY;
     if (repeat != NULL) {
@@ -29,6 +31,13 @@ void kit_add_life_story(struct wg_overview *summary, const struct kit_life_findi
     }
 }
 
+static void add_delivery(struct wg_overview *summary, const struct kit_input_counts *counts) {
+    wg_overview_add(summary, WG_ROW_FIGURE, "delivery",
+                    "every record was acknowledged in %s; the acknowledgements of %s were "
+                    "compared with the sink",
+                    wg_counted(counts->caught_up, "input").text, wg_count(counts->compared).text);
+}
+
 void kit_add_guided_figures(struct wg_overview *summary, const struct kit_command *command,
                             const struct kit_guided *guided) {
     struct kit_lines lines = guided->lines;
@@ -36,9 +45,10 @@ void kit_add_guided_figures(struct wg_overview *summary, const struct kit_comman
         wg_overview_add(summary, WG_ROW_FIGURE, "libFuzzer",
                         "%s, %s of them with a failure of the sink; %s also ran in the cluster",
                         wg_counted(guided->inputs, "input").text,
-                        wg_count(guided->inputs_with_failures).text,
+                        wg_count(guided->counts.with_failures).text,
                         wg_count(guided->inputs_in_cluster).text);
     }
+    add_delivery(summary, &guided->counts);
     if (lines.count > 0) {
         struct wg_phrase list = wg_phrase("%s/" KIT_UNREACHED_FILE, command->folder);
         bool is_complete = lines.reached == lines.count;
@@ -59,7 +69,7 @@ static void add_limit(struct wg_notices *notices, const char *label, const char 
 
 void kit_add_guidance_notices(struct wg_notices *notices, const struct kit_command *command,
                               const struct kit_guided *guided, const char *why_not) {
-    if (guided->inputs > 0 && command->replay == NULL && guided->inputs_with_failures == 0) {
+    if (guided->inputs > 0 && command->replay == NULL && guided->counts.with_failures == 0) {
         add_limit(notices, "not tried", "the sink never failed under libFuzzer",
                   "failures of the sink under libFuzzer: it saw no operation on a sink");
     }

@@ -482,6 +482,8 @@ void kit_target_note_sink(struct kit_target *target, const struct wg_run_result 
     target->has_external_storage =
         target->exporter->url != NULL ||
         (run->export_count > 0 && run->exports[0].sink != WG_SINK_SIMULATED);
+    target->uses_simulated_sink =
+        !target->has_external_storage && run->export_count > 0 && run->exports[0].delivered > 0;
     target->writes_files = kit_counter(run, "reached.file.operation") > 0;
     target->has_queue =
         wg_figure_read(wg_figure_named("outOfOrder"), run, target->exporter->id).known;

@@ -60,6 +60,7 @@ struct kit_target {
     uint64_t flush_seconds;     /* between its flushes if they are rare, else 0 */
     uint32_t load;              /* see fitting.h; 0 = `one-task` */
     bool has_external_storage, writes_files;
+    bool uses_simulated_sink; /* for each record that it has not skipped */
     bool is_slow;        /* in real time, so cases that need no large load get less */
     bool has_queue;      /* a stream, list or topic with records */
     uint64_t size_limit; /* of a request to its sink; 0 = unknown, or too high to reach */

@@ -247,11 +247,11 @@ static void note_kill(void *ctx, uint32_t exporter) {
 }
 
 /* The args with the folder and the id of the run in them, as JSON wants it. */
-static char *args_for_run(const struct sim_cluster *c, const struct sim_exporter_options *e,
+static char *args_for_run(const struct sim_run_folder *folder, const struct sim_exporter_options *e,
                           const char *args) {
-    const char *storage = c->run->folder == NULL ? NULL : c->run->folder->storage;
+    const char *storage = folder == NULL ? NULL : folder->storage;
     char *escaped = sim_encode(storage == NULL ? "" : storage, SIM_ENCODING_JSON);
-    const char *id = storage == NULL || e->service != 0 ? SIM_FIXED_RUN_ID : c->run->folder->id;
+    const char *id = storage == NULL || e->service != 0 ? SIM_FIXED_RUN_ID : folder->id;
     char *located = sim_expand_embedded(e, args);
     char *named = wg_references_replace(located, SIM_RUN_ID, id);
     char *text = wg_references_replace(named, SIM_RUN_FOLDER, escaped);
@@ -267,8 +267,9 @@ static const char *args_of(const struct sim_exporter_options *exporter) {
 
 /* User-supplied code gets the values of ${env.NAME}. Built-in exporters pass the references on in
  * their requests, and real_sink.c expands them. */
-static char *expanded_args(const struct sim_cluster *c, const struct sim_exporter_options *e) {
-    char *args = args_for_run(c, e, args_of(e));
+static char *expanded_args(const struct sim_run_folder *folder,
+                           const struct sim_exporter_options *e) {
+    char *args = args_for_run(folder, e, args_of(e));
     if (e->path == NULL) {
         return args;
     }
@@ -426,36 +427,43 @@ static void set_contract(const struct sim_scenario *scenario,
     options->max_backlog = scenario->max_backlog;
 }
 
+struct sim_plugin_exporter sim_hosted_exporter(const struct sim_exporter_options *e,
+                                               const struct sim_run_folder *folder,
+                                               uint32_t index) {
+    char *program = e->program_json != NULL ? args_for_run(folder, e, e->program_json) : NULL;
+    return (struct sim_plugin_exporter){.id = e->id,
+                                        .type = e->type,
+                                        .path = e->path,
+                                        .args_json = expanded_args(folder, e),
+                                        .program_json = program,
+                                        .sink_base = e->sink_latency.base,
+                                        .sink_jitter = e->sink_latency.jitter,
+                                        .sink = sink_of(e),
+                                        .isolated = e->isolated,
+                                        .has_files = has_files(e),
+                                        .is_java = e->bound_args_json != NULL,
+                                        .is_untraced = e->untraced != 0,
+                                        .power_loss = e->power_loss,
+                                        .has_proxy = e->sink.has_proxy,
+                                        .proxy = e->proxy,
+                                        .database = database_of(folder, index),
+                                        .proxy_port = (uint16_t)e->proxy_port,
+                                        .stall_limit = e->stall_limit,
+                                        .reconnect_limit = e->reconnect_limit,
+                                        .lists_records = e->sink.lists_records,
+                                        .contents = e->contents,
+                                        .place = e->place};
+}
+
 struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     uint32_t count = c->scenario->exporter_count;
     c->plugins.exporters = sim_must_alloc((count + 1) * sizeof *c->plugins.exporters);
     c->plugins.callees = sim_must_zeros((count + 1) * sizeof *c->plugins.callees);
     for (uint32_t i = 0; i < count; i++) {
         const struct sim_exporter_options *e = &c->scenario->exporters[i];
-        char *program = e->program_json != NULL ? args_for_run(c, e, e->program_json) : NULL;
-        c->plugins.exporters[i] =
-            (struct sim_plugin_exporter){.id = e->id,
-                                         .type = e->type,
-                                         .path = e->path,
-                                         .args_json = expanded_args(c, e),
-                                         .program_json = program,
-                                         .sink_base = e->sink_latency.base,
-                                         .sink_jitter = e->sink_latency.jitter,
-                                         .sink = sink_of(e),
-                                         .isolated = e->isolated,
-                                         .has_files = has_files(e),
-                                         .is_java = e->bound_args_json != NULL,
-                                         .is_untraced = e->untraced != 0,
-                                         .power_loss = e->power_loss,
-                                         .has_proxy = e->sink.has_proxy, .proxy = e->proxy,
-                                         .database = database_of(c->run->folder, i),
-                                         .proxy_port = (uint16_t)e->proxy_port,
-                                         .stall_limit = e->stall_limit,
-                                         .reconnect_limit = e->reconnect_limit,
-                                         .clock_lag_ms = clock_lag_of(c, e),
-                                         .lists_records = e->sink.lists_records,
-                                         .observer = new_observer(c, e),
-                                         .contents = e->contents, .place = e->place};
+        c->plugins.exporters[i] = sim_hosted_exporter(e, c->run->folder, i);
+        c->plugins.exporters[i].clock_lag_ms = clock_lag_of(c, e);
+        c->plugins.exporters[i].observer = new_observer(c, e);
         set_text(c->plugins.callees[i].name, sizeof c->plugins.callees[i].name, e->id);
         c->plugins.callees[i].is_watched = is_watched(c, i);
     }
@@ -504,9 +512,10 @@ void sim_plugins_use_builds(struct sim_cluster *c, uint32_t upgrades) {
         free((char *)(uintptr_t)exporter->args_json);
         free((char *)(uintptr_t)exporter->program_json);
         exporter->path = build->path;
-        exporter->args_json = expanded_args(c, build);
-        exporter->program_json =
-            build->program_json == NULL ? NULL : args_for_run(c, build, build->program_json);
+        exporter->args_json = expanded_args(c->run->folder, build);
+        exporter->program_json = build->program_json == NULL
+                                     ? NULL
+                                     : args_for_run(c->run->folder, build, build->program_json);
     }
     c->plugins.upgrades = upgrades;
 }

@@ -28,6 +28,12 @@ struct sim_plugins {
     uint32_t protocols; /* that the proxies have seen: bits by index into sim_wire_protocols */
 };
 
+struct sim_run_folder;
+/* The exporter with that index, in a run with that folder, which may be NULL. The caller frees its
+ * `args_json` and `program_json`. */
+struct sim_plugin_exporter sim_hosted_exporter(const struct sim_exporter_options *e,
+                                               const struct sim_run_folder *folder, uint32_t index);
+
 /* Fills c->plugins and returns the port. */
 struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c);
 void sim_plugins_done(struct sim_cluster *c);

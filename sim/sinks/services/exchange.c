@@ -536,16 +536,30 @@ static void free_request(struct sim_http_request *request) {
     free(request->document_bytes);
 }
 
-struct sim_http_response sim_exchange_for_purge(struct sim_services *services, uint32_t exporter,
-                                                struct sim_http_request request) {
-    struct sim_exchange x = {.service = sim_service_of(services, exporter),
-                             .caller = {.partition = 1, .exporter = exporter},
-                             .request = request};
-    services->is_purging = true;
+static struct sim_http_response serve_at_once(struct sim_exchange x) {
     carry_out(&x);
-    services->is_purging = false;
     free_request(&x.request);
     return x.response;
+}
+
+struct sim_http_response sim_exchange_at_once(struct sim_services *services, uint32_t exporter,
+                                              struct sim_http_request request) {
+    return serve_at_once(
+        (struct sim_exchange){.service = sim_service_of(services, exporter),
+                              .caller = {.partition = 1, .exporter = exporter},
+                              .build = sim_services_build_on(services, 0, exporter),
+                              .request = request});
+}
+
+struct sim_http_response sim_exchange_for_purge(struct sim_services *services, uint32_t exporter,
+                                                struct sim_http_request request) {
+    services->is_purging = true;
+    struct sim_http_response response =
+        serve_at_once((struct sim_exchange){.service = sim_service_of(services, exporter),
+                                            .caller = {.partition = 1, .exporter = exporter},
+                                            .request = request});
+    services->is_purging = false;
+    return response;
 }
 
 static void release(struct sim_services *services, struct sim_exchange *x) {

@@ -42,7 +42,8 @@ struct sim_services *sim_services_new(const struct sim_services_ports *ports) {
         sim_stream_init(&service->stream, ports->choices, SIM_CONCERN_SINK, FIRST_STREAM + i);
         if (i < scenario->service_count) {
             service->options = &scenario->services[i];
-            bool is_search = ports->judges == NULL || service->options->kind == SIM_SERVICE_SEARCH;
+            bool is_search = (ports->judges == NULL && !ports->has_any_service) ||
+                             service->options->kind == SIM_SERVICE_SEARCH;
             service->type = is_search ? ports->search : types[service->options->kind];
             service->self = service->type->create(service, service->options);
         }

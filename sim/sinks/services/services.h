@@ -42,6 +42,7 @@ struct sim_services_ports {
     const struct sim_scenario *scenario;
     struct sim_choices *choices;
     struct sim_judges *judges; /* NULL in a reference run, whose only service is a search engine */
+    bool has_any_service;      /* although it has no `judges`; but no relational database */
     /* Both are needed if the scenario has a search engine; without `judges`, only the first. */
     const struct sim_service_type *search;
     const struct search_hooks *search_hooks;
@@ -108,6 +109,10 @@ struct sim_exchange *sim_exchange_begin(struct sim_services *services,
                                         struct sim_http_request request);
 /* The caller is gone. A request that has left goes on without it. */
 void sim_exchange_leave(struct sim_exchange *exchange);
+
+/* Serves a request of partition 1 without time or faults. Takes over the request. */
+struct sim_http_response sim_exchange_at_once(struct sim_services *services, uint32_t exporter,
+                                              struct sim_http_request request);
 
 /* --- purges: they take no time and meet no faults --------------------------------------------- */
 

@@ -135,6 +135,10 @@ bool sim_reference_holds(const struct sim_reference *run, const struct sim_offer
  * reference run that it has used. */
 const struct sim_reference *sim_find_omissions(struct sim_subject *subject,
                                                const struct sim_feed *feed);
+/* A new set of the groups of which two runs on that log store no record. */
+json_t *sim_omitted_groups(struct sim_subject *subject, const struct sim_feed *log);
+bool sim_is_in_groups(const struct sim_subject *subject, const struct sim_offered_record *record,
+                      const json_t *groups);
 /* If that run has failed, `own` lists what the run itself has stored. */
 void sim_doubt_losses(struct sim_subject *subject, const struct sim_feed *feed,
                       const struct sim_reference *own, const char *problem);

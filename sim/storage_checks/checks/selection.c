@@ -360,15 +360,13 @@ static struct census census_for(const struct sim_subject *subject, const struct 
                            sim_must(json_object()), false};
 }
 
-/* The set of the groups of which two runs on the fixed log store no record. */
-static json_t *learn_omissions(struct sim_subject *subject, const struct sim_feed *log, void *ctx) {
+json_t *sim_omitted_groups(struct sim_subject *subject, const struct sim_feed *log) {
     const struct sim_reference *plain = sim_reference_run(subject, log, SIM_REFERENCE_PLAIN, NULL);
     const struct sim_reference *varied =
         plain->stored_count > 0 ? sim_reference_run(subject, log, SIM_REFERENCE_VARIED, NULL)
                                 : NULL;
     struct census census = census_for(subject, log);
     json_t *omitted = sim_must(json_object());
-    (void)ctx;
     if (varied != NULL && drop_the_same(subject, log, plain, varied)) {
         take_census(&census, log, plain);
     }
@@ -385,16 +383,37 @@ static json_t *learn_omissions(struct sim_subject *subject, const struct sim_fee
     return omitted;
 }
 
+static json_t *learn_omissions(struct sim_subject *subject, const struct sim_feed *log, void *ctx) {
+    (void)ctx;
+    return sim_omitted_groups(subject, log);
+}
+
+static bool has_group_in(const struct candidate *candidate, const json_t *groups) {
+    bool has = false;
+    for (size_t k = 0; k < GROUPS && !has; k++) {
+        has = candidate->groups[k] != NULL && sim_set_has(groups, candidate->groups[k]);
+    }
+    return has;
+}
+
+bool sim_is_in_groups(const struct sim_subject *subject, const struct sim_offered_record *record,
+                      const json_t *groups) {
+    struct candidate candidate = {.offered = record};
+    describe(subject, &candidate);
+    bool is_in = has_group_in(&candidate, groups);
+    for (size_t k = 0; k < GROUPS; k++) {
+        free(candidate.groups[k]);
+    }
+    return is_in;
+}
+
 static bool is_explained_by_profile(const struct census *census) {
     json_t *omitted = sim_profile_get(
         census->subject, (struct sim_profile_part){"omissions", learn_omissions, NULL});
     bool is_explained = true;
     for (size_t i = 0; i < census->count && is_explained; i++) {
         const struct candidate *each = &census->candidates[i];
-        is_explained = !each->is_dropped;
-        for (size_t k = 0; k < GROUPS && !is_explained; k++) {
-            is_explained = each->groups[k] != NULL && sim_set_has(omitted, each->groups[k]);
-        }
+        is_explained = !each->is_dropped || has_group_in(each, omitted);
     }
     json_decref(omitted);
     return is_explained;

@@ -7,7 +7,7 @@
 #define SIM_KIT_GUIDED_BOARD_H
 
 #include "exporters/fuzz-hook/outage.h"
-#include "sim/kit/fuzzer/libfuzzer/life.h"
+#include "sim/kit/fuzzer/libfuzzer/ledger.h"
 #include "waggle/node.h"
 
 #include <limits.h>
@@ -30,9 +30,27 @@ enum kit_ending {
     KIT_ENDED_BY_RESOURCES,
     KIT_ENDED_BY_BREACH,
     KIT_ENDED_BY_HANG,
+    KIT_ENDED_BY_EARLY_ACK,
+    KIT_ENDED_BY_FUTURE_ACK,
+    KIT_ENDED_BY_LOSS,
+    KIT_ENDED_BY_LOST_ROWS,
+    KIT_ENDED_BY_FAILING_OPEN,
+    KIT_ENDED_BY_REJECTION,
+    KIT_ENDED_BY_SILENCE,
     KIT_ENDED_BY_SETUP, /* see `problem` */
     KIT_ENDED_BY_GUARD, /* of the user's databases; likewise */
     KIT_ENDED_WELL
+};
+
+/* From a process to its keeper, as one byte. */
+enum kit_request { KIT_EMPTY_SINK, KIT_READ_SINK };
+
+/* Of inputs. */
+struct kit_input_counts {
+    uint64_t with_failures;
+    uint64_t caught_up; /* the plugin has acknowledged every record */
+    uint64_t undecided; /* it is stuck also without failures, which only the cluster can judge */
+    uint64_t compared;  /* its acknowledgements, with the sink */
 };
 
 struct kit_worker {
@@ -47,7 +65,16 @@ struct kit_worker {
     char args_json[KIT_ARGS_BYTES], folder[PATH_MAX];
     uint16_t server_port, proxy_port;
     char door_url[32]; /* that ${sink.url} has become, or empty */
-    int reset_socket; /* a byte on it asks for an empty sink; -1 = it always is */
+    int reset_socket;  /* for an enum kit_request; -1 = the sink is always empty */
+    bool can_read_sink;
+    bool is_sink_new;      /* for each input, so that the plugin finds no position in it */
+    bool may_need_history; /* the plugin may rightly reject a record that contradicts others */
+    struct kit_reading {   /* the response to KIT_READ_SINK */
+        enum kit_ending ending;
+        char message[1024];
+        bool is_conclusive;
+        uint32_t cost; /* in inputs */
+    } reading;
     int wait_status;
     uint64_t peak_bytes; /* of its process */
 
@@ -56,7 +83,10 @@ struct kit_worker {
     _Atomic enum kit_ending ending;
     atomic_bool is_mutating; /* it has run the corpus */
     char problem[PATH_MAX];
-    atomic_uint_fast64_t calls, exports, inputs, inputs_with_failures;
+    atomic_uint_fast64_t calls, exports, inputs;
+    struct kit_input_counts counts;
+    struct kit_ledger ledger;
+    bool restarts_at_end; /* of the latest input; see struct kit_play */
     uint32_t call_kind; /* enum wg_plugin_call_kind of the latest call */
     uint32_t input_len;
     char input[KIT_LIFE_BYTES], input_path[PATH_MAX]; /* the latest one; a path only in a replay */

@@ -151,6 +151,7 @@ static void store_failures(struct seeder *seeder) {
         store(seeder, &(struct kit_life){{once, record, wait, again, wait}, 5});
         store(seeder, &(struct kit_life){{wait, once, record, wait, wait}, 5});
         store(seeder, &(struct kit_life){{wait, lasting, record}, 3});
+        store(seeder, &(struct kit_life){{wait, lasting, record, {.verb = KIT_LIFE_RESTART}}, 4});
     }
     struct kit_life_step batch = {KIT_LIFE_REPEAT, .count = FULL_BATCH};
     struct kit_life_step outage = {KIT_LIFE_FAIL, WG_OUTAGE_DOWN, .count = 3};

@@ -29,6 +29,7 @@ struct ending {
     struct wg_phrase message;
     const char *call;
     char *output;
+    bool restarts_at_end;
 };
 
 static void ending_done(struct ending *ending) {
@@ -68,6 +69,7 @@ static struct ending ending_of(const struct kit_keepers *keepers, const struct k
     for (size_t i = 0; i < len; i++) {
         ending.output[i] = (char)(ending.output[i] != '\0' ? ending.output[i] : ' ');
     }
+    ending.restarts_at_end = worker->restarts_at_end;
     ending.message = message_of(keepers, worker, ending.call);
     ending.evidence->exporter = sim_must_copy(exporter->id);
     bool has_report = sim_evidence_add_native(ending.evidence, ending.output,
@@ -258,7 +260,14 @@ static void set_violation(struct wg_run_result *result, struct ending *ending) {
         [KIT_ENDED_BY_MEMORY] = {"plugin-memory", "limit-exceeded"},
         [KIT_ENDED_BY_RESOURCES] = {"plugin-contract", "resources-outlive-close"},
         [KIT_ENDED_BY_BREACH] = {"plugin-contract", "host-misused"},
-        [KIT_ENDED_BY_HANG] = {"plugin-hang", "timeout-in-"}};
+        [KIT_ENDED_BY_HANG] = {"plugin-hang", "timeout-in-"},
+        [KIT_ENDED_BY_EARLY_ACK] = {"ack-soundness", "ack-before-durable"},
+        [KIT_ENDED_BY_FUTURE_ACK] = {"ack-soundness", "ack-before-delivery"},
+        [KIT_ENDED_BY_LOSS] = {"ack-soundness", "acked-record-lost"},
+        [KIT_ENDED_BY_LOST_ROWS] = {"sink-state", "acked-entity-lost"},
+        [KIT_ENDED_BY_FAILING_OPEN] = {"liveness", WG_REASON_CALL_FAILS},
+        [KIT_ENDED_BY_REJECTION] = {"liveness", WG_REASON_RECORD_REJECTED},
+        [KIT_ENDED_BY_SILENCE] = {"liveness", WG_REASON_NEVER_ACKNOWLEDGES}};
     const char *reason = names[ending->kind][1];
     result->verdict = WG_FAILED;
     result->violation_count = 1;
@@ -371,6 +380,7 @@ void kit_examine_ending(struct kit_keepers *keepers, const struct kit_worker *wo
         take_input(&keepers->command->target, worker, ret_finding);
         confirm_and_shrink(keepers, ret_finding, &ending);
         save_files(keepers->command, ret_finding, ending.output);
+        ret_finding->restarts_at_end = ending.restarts_at_end;
         set_violation(result, &ending);
     }
     ending_done(&ending);

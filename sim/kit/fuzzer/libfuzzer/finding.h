@@ -16,6 +16,7 @@ struct kit_life_finding {
     char *path;       /* of the file with that life; NULL if it could not be written */
     char *log;        /* likewise, of the file with the report */
     bool is_minimal;
+    bool restarts_at_end; /* see struct kit_play */
 };
 
 /* If Waggle or the set-up has failed, the job has ended in an error. */

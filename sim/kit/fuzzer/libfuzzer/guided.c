@@ -104,6 +104,13 @@ static void tick(void *ctx) {
     show_progress(guided, now);
 }
 
+static void add_counts(struct kit_input_counts *sum, const struct kit_input_counts *more) {
+    sum->with_failures += more->with_failures;
+    sum->caught_up += more->caught_up;
+    sum->undecided += more->undecided;
+    sum->compared += more->compared;
+}
+
 static bool run_workers(struct kit_guided *guided, uint32_t count) {
     struct kit_keepers *keepers = &guided->keepers;
     const struct kit_worker *failed = kit_keepers_run(keepers, count);
@@ -114,7 +121,7 @@ static bool run_workers(struct kit_guided *guided, uint32_t count) {
         guided->inputs += keepers->board->workers[i].inputs;
         guided->peak_bytes = MAX(guided->peak_bytes, keepers->board->workers[i].peak_bytes);
         guided->exports += keepers->board->workers[i].exports;
-        guided->inputs_with_failures += keepers->board->workers[i].inputs_with_failures;
+        add_counts(&guided->counts, &keepers->board->workers[i].counts);
     }
     if (failed != NULL) {
         kit_life_finding_done(&guided->finding);

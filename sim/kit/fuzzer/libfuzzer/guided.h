@@ -12,7 +12,8 @@ struct kit_guided {
     struct kit_keepers keepers;
     char corpus[PATH_MAX]; /* libFuzzer's own, which ends with the command */
     struct kit_saved_corpus saved;
-    uint64_t inputs, inputs_with_failures, exports, peak_bytes;
+    uint64_t inputs, exports, peak_bytes;
+    struct kit_input_counts counts;
     uint64_t inputs_in_cluster; /* of those with new coverage */
     struct kit_life_finding finding;
     struct kit_lines lines; /* after kit_guided_measure */

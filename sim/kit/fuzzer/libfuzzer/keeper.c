@@ -179,7 +179,9 @@ static void answer_reset(struct keeper *k) {
         k->resets = -1;
         return;
     }
-    if (!kit_sink_server_empty(k->server)) {
+    if (byte == KIT_READ_SINK) {
+        kit_sink_server_read(k->server);
+    } else if (!kit_sink_server_empty(k->server)) {
         end_for(k, KIT_ENDED_BY_SETUP, SIGKILL);
         return;
     }
@@ -336,7 +338,9 @@ void kit_keepers_assign(const struct kit_keepers *keepers, uint32_t worker, enum
     w->most_inputs = most_inputs;
     w->must_stop = w->is_mutating = false;
     w->skipped_inputs = 0;
-    w->exports = w->inputs = w->inputs_with_failures = 0;
+    w->exports = w->inputs = 0;
+    w->counts = (struct kit_input_counts){0};
+    w->ledger.sees_sink = keepers->command->target.uses_simulated_sink;
     w->ending = KIT_ENDED_OUTSIDE;
     w->problem[0] = w->input_path[0] = '\0';
 }

@@ -74,8 +74,13 @@ static bool add_wait(struct mutation *m) {
 }
 
 static bool add_restart(struct mutation *m) {
-    return insert(m, (struct kit_life_step){.verb = kit_one_in(&m->random, 3) ? KIT_LIFE_REWIND
-                                                                              : KIT_LIFE_RESTART});
+    struct kit_life_step step = {.verb = kit_one_in(&m->random, 3) ? KIT_LIFE_REWIND
+                                                                   : KIT_LIFE_RESTART};
+    if (kit_one_in(&m->random, 2)) {
+        return insert(m, step);
+    }
+    kit_life_add(&m->life, step); /* while the last failure may still last */
+    return true;
 }
 
 /* Fills batches. The more records it adds, the rarer it is. */

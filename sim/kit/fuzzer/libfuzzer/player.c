@@ -1,34 +1,39 @@
 /* See player.h. An instance is opened when a step first needs it, so that a failure can come
- * before. It is closed at the end in whatever state the sink is then. */
+ * before. */
 #include "sim/kit/fuzzer/libfuzzer/player.h"
 
 #include "sim/base/epoch.h"
 #include "sim/exporter_host/director.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/kit/fuzzer/libfuzzer/web.h"
+#include "sim/os/files.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
 
 #define BACK_OFF (2 * WG_SECOND)
-enum { PARTITION = 1, TIMERS_OF_WAIT = 6, EXPORT_ATTEMPTS = 2, KEYS_OF_COPY = 2 };
-
-/* A record of the log, and the copies that follow it. */
-struct run {
-    const struct wg_record *record;
-    wg_position first, last;
-};
+#define LONGEST_JUMP (10 * WG_MINUTE)
+#define LONGEST_NAP (5 * WG_MS)
+enum { PARTITION = 1, TIMERS_OF_WAIT = 6, EXPORT_ATTEMPTS = 2, LOG_WARNING = 1 };
+/* While it catches up. A round with a retry may cost as much as many timers. */
+enum { PUNCTUAL_ROUNDS = 6, MOST_ROUNDS = 4000, MOST_RETRIES = 100, MOST_NAPS = 400 };
 
 struct player {
     struct kit_worker *worker;
+    struct kit_play *play;
+    struct kit_ledger *ledger;
     struct sim_director director;
     struct kit_web *web;
     enum { ABSENT, CONFIGURED, OPEN } state;
-    struct run log[KIT_LIFE_STEPS];
-    uint32_t run_count;
-    wg_position next; /* that the instance gets */
+    struct kit_life_log log;
+    wg_position next;             /* that the instance gets */
+    wg_position due;              /* the last record that it has accepted and not skipped */
+    wg_position offered, earlier; /* the last ones of any instance, and of the earlier ones */
 };
 
 void kit_worker_end(struct kit_worker *worker, enum kit_ending ending, const char *problem) {
@@ -42,13 +47,54 @@ uint32_t kit_thread_count(void) {
     return stat("/proc/self/task", &tasks) == 0 ? (uint32_t)tasks.st_nlink - 2 : 1;
 }
 
+struct wg_phrase kit_name_record(const struct wg_record *record) {
+    const char *type = wg_value_type_name(record->value_type);
+    const char *intent = wg_intent_name(record->value_type, record->intent);
+    return wg_phrase("record %" PRId64 " (%s %s)", record->position, type != NULL ? type : "?",
+                     intent != NULL ? intent : "?");
+}
+
 /* --- what the port asks ----------------------------------------------------------------------- */
 
-/* FATAL may follow from records that contradict each other, so the cluster decides on that. */
+static void take_acknowledgement(const struct player *p, wg_position position) {
+    wg_position unsound = kit_ledger_acknowledge(p->ledger, position);
+    if (unsound == 0 || !p->worker->is_sink_new) {
+        return;
+    }
+    struct wg_phrase text = wg_phrase("it acknowledged position %" PRId64, position);
+    if (unsound > p->offered) {
+        wg_phrase_add(&text, " while record %" PRId64 " was not delivered to it yet", unsound);
+        kit_worker_end(p->worker, KIT_ENDED_BY_FUTURE_ACK, text.text);
+    }
+    struct wg_record record = kit_log_record(&p->log, unsound);
+    wg_phrase_add(&text, " while %s was not durable in its sink", kit_name_record(&record).text);
+    kit_worker_end(p->worker, KIT_ENDED_BY_EARLY_ACK, text.text);
+}
+
+/* After FATAL, the broker tries again, so it counts as a rejection. */
 static void take_fact(void *ctx, const struct sim_fact *fact) {
     const struct player *p = ctx;
     if (fact->kind == SIM_FACT_PLUGIN_BREACH && fact->more != SIM_BREACH_FATAL) {
         kit_worker_end(p->worker, KIT_ENDED_BY_BREACH, fact->ptr);
+    } else if (fact->kind == SIM_FACT_PLUGIN_ACK) {
+        take_acknowledgement(p, (wg_position)fact->c);
+    } else if (fact->kind == SIM_FACT_PLUGIN_SKIP) {
+        kit_ledger_mark(p->ledger, (wg_position)fact->c, KIT_EXCUSED);
+    } else if (fact->kind == SIM_FACT_SINK_PUT) {
+        p->ledger->sees_sink = true;
+    } else if (fact->kind == SIM_FACT_SINK_DURABLE) {
+        kit_ledger_mark(p->ledger, (wg_position)fact->b, KIT_DURABLE);
+    }
+}
+
+static void take_log(void *ctx, wg_node_id node, wg_partition_id partition, uint32_t exporter,
+                     int32_t level, const char *text, size_t len) {
+    struct wg_phrase *last = &((struct player *)ctx)->play->outcome.last_log;
+    (void)node;
+    (void)partition;
+    (void)exporter;
+    if (level <= LOG_WARNING && text != NULL) {
+        snprintf(last->text, sizeof last->text, "%.*s", (int)MIN(len, sizeof last->text), text);
     }
 }
 
@@ -110,6 +156,7 @@ static void close_instance(struct player *p) {
         p->state = CONFIGURED;
     }
     sim_director_note_close(&p->director, PARTITION);
+    p->earlier = p->offered;
 }
 
 static void end_instance(struct player *p) {
@@ -129,12 +176,14 @@ static bool ensure_open(struct player *p) {
     bool is_new = p->state == ABSENT;
     if (is_new) {
         p->state = CONFIGURED;
-        p->next = sim_director_acknowledged(director, PARTITION) + 1;
+        p->next = MAX(sim_director_acknowledged(director, PARTITION), 0) + 1;
     }
     if (p->state == CONFIGURED) {
         bool is_configured = !is_new || call(p, WG_PLUGIN_CONFIGURE);
         if (is_configured && call(p, WG_PLUGIN_OPEN)) {
             p->state = OPEN;
+            bool replays = director->replay_after != WG_POSITION_NONE;
+            p->next = replays ? MIN(p->next, director->replay_after + 1) : p->next;
         } else if (!is_new || !is_configured ||
                    !sim_plugin_port_opens_again(director->port, 0, 0)) {
             end_instance(p);
@@ -143,14 +192,36 @@ static bool ensure_open(struct player *p) {
     return p->state == OPEN;
 }
 
-/* Timers may be late, so only the first few fire. The plugin's own threads get real time. */
+static bool is_another_thread_running(void) {
+    struct sim_listing tasks = sim_list_folder("/proc/self/task", SIM_BY_BYTES);
+    uint32_t running = 0;
+    for (size_t i = 0; i < tasks.count; i++) {
+        size_t len;
+        char *stat = sim_read_file(wg_phrase("/proc/self/task/%s/stat", tasks.names[i]).text,
+                                   SIZE_MAX, &len);
+        const char *name_end = stat != NULL ? strrchr(stat, ')') : NULL;
+        running += name_end != NULL && name_end[2] == 'R';
+        free(stat);
+    }
+    free(tasks.names);
+    return running > 1;
+}
+
+/* They get real time, the more the later the round. Returns whether the plugin has threads. */
+static bool let_threads_work(uint32_t round) {
+    struct timespec nap = {.tv_nsec = MIN(10 * WG_US << MIN(round, 10), LONGEST_NAP)};
+    bool has_threads = kit_thread_count() > 1;
+    for (int i = 0; has_threads && i < MOST_NAPS && (i == 0 || is_another_thread_running()); i++) {
+        syscall(SYS_nanosleep, &nap, NULL);
+    }
+    return has_threads;
+}
+
+/* Timers may be late, so only the first few fire. */
 static void pass_time(struct player *p, wg_time span) {
     wg_time until = p->director.now + span;
-    bool has_threads = kit_thread_count() > 1;
     for (int i = 0; i < TIMERS_OF_WAIT; i++) {
-        if (has_threads) {
-            nanosleep(&(struct timespec){.tv_nsec = 1}, NULL);
-        }
+        let_threads_work(0);
         if (!sim_director_fire_timer(&p->director, until)) {
             break;
         }
@@ -158,56 +229,51 @@ static void pass_time(struct player *p, wg_time span) {
     p->director.now = until > p->director.now ? until : p->director.now;
 }
 
-static bool export_next(struct player *p, const struct run *run) {
+static bool export_next(struct player *p) {
     struct sim_director *director = &p->director;
-    struct wg_record record = *run->record;
-    int64_t offset = (p->next - run->first) * KEYS_OF_COPY;
-    record.position = p->next;
-    record.source_position = record.record_type == WG_COMMAND || p->next == 1 ? -1 : p->next - 1;
-    record.key += record.key > 0 && record.key < INT64_MAX - offset ? offset : 0;
-    if (!sim_director_accepts(director, PARTITION, &record)) {
-        return true;
-    }
-    for (int i = 0; i < EXPORT_ATTEMPTS && p->state == OPEN && !director->has_failed; i++) {
-        if (sim_director_try_export(director, PARTITION, &record) != WG_PLUGIN_FAILED) {
-            return true;
+    struct wg_record record = kit_log_record(&p->log, p->next);
+    enum wg_plugin_result result =
+        sim_director_accepts(director, PARTITION, &record) ? WG_PLUGIN_FAILED : WG_PLUGIN_FILTERED;
+    p->offered = MAX(p->offered, p->next);
+    kit_ledger_mark(p->ledger, p->next, KIT_OFFERED);
+    for (int i = 0; result == WG_PLUGIN_FAILED; i++) {
+        if (i == EXPORT_ATTEMPTS || p->state != OPEN || director->has_failed) {
+            return false;
         }
-        if (director->must_reopen) {
+        result = sim_director_try_export(director, PARTITION, &record);
+        if (result == WG_PLUGIN_FAILED && director->must_reopen) {
             close_instance(p);
         }
-        pass_time(p, BACK_OFF);
+        if (result == WG_PLUGIN_FAILED) {
+            pass_time(p, BACK_OFF);
+        }
     }
-    return false;
+    if (result == WG_PLUGIN_FILTERED) {
+        kit_ledger_mark(p->ledger, p->next, KIT_EXCUSED);
+    }
+    p->due = (p->ledger->marks[p->next] & KIT_EXCUSED) == 0 ? p->next : p->due;
+    return true;
 }
 
 /* Stops at a record that the plugin rejects, which a later step offers again. */
 static void deliver(struct player *p) {
-    for (uint32_t i = 0; (i > 0 || ensure_open(p)) && i < p->run_count; i++) {
-        const struct run *run = &p->log[i];
-        for (p->next = p->next < run->first ? run->first : p->next; p->next <= run->last;
-             p->next++) {
-            if (!export_next(p, run)) {
-                return;
-            }
-        }
+    p->ledger->last = p->log.last;
+    for (bool is_open = ensure_open(p); is_open && p->next <= p->log.last && export_next(p);) {
+        p->next++;
     }
 }
 
 static void take_step(struct player *p, const struct kit_life_step *step,
                       const struct wg_record *record) {
     struct wg_outage *outage = &p->worker->outage;
-    wg_position last = p->run_count > 0 ? p->log[p->run_count - 1].last : 0;
     if (step->verb == KIT_LIFE_FAIL) {
         outage->kind = (int)step->failure;
         outage->spared = (int)step->spared;
-        outage->left = (int)step->count;
+        outage->left = p->play->skips_failures ? 0 : (int)step->count;
         return;
     }
-    if (step->verb == KIT_LIFE_RECORD && record != NULL) {
-        p->log[p->run_count++] = (struct run){record, last + 1, last + 1};
-    } else if (step->verb == KIT_LIFE_REPEAT && last > 0) {
-        p->log[p->run_count - 1].last += step->count;
-    } else if (step->verb == KIT_LIFE_RESTART || step->verb == KIT_LIFE_REWIND) {
+    kit_log_take_step(&p->log, step, record);
+    if (step->verb == KIT_LIFE_RESTART || step->verb == KIT_LIFE_REWIND) {
         end_instance(p);
     } else if (step->verb == KIT_LIFE_WAIT && ensure_open(p)) {
         pass_time(p, step->count * WG_MS);
@@ -218,15 +284,97 @@ static void take_step(struct player *p, const struct kit_life_step *step,
     deliver(p);
 }
 
-static void play(struct player *p, const struct kit_life *life,
-                 const struct wg_record *const *records) {
+/* --- the end of a life ------------------------------------------------------------------------ */
+
+static enum kit_stall stall_of(const struct player *p) {
+    if (p->log.last == 0) {
+        return KIT_CAUGHT_UP;
+    }
+    if (p->state != OPEN && p->offered < p->next) {
+        return KIT_DOES_NOT_OPEN;
+    }
+    return p->next <= p->log.last ? KIT_REJECTS
+           : MAX(sim_director_acknowledged(&p->director, PARTITION), 0) < p->due
+               ? KIT_DOES_NOT_ACKNOWLEDGE
+               : KIT_CAUGHT_UP;
+}
+
+/* Timers are later and later, so that a long back-off or the age of a batch takes few calls. */
+static void jump(struct player *p, uint32_t round) {
+    struct sim_director *director = &p->director;
+    if (round > PUNCTUAL_ROUNDS &&
+        (director->services == NULL || !sim_services_are_busy(director->services))) {
+        director->now += MIN(WG_SECOND << MIN(round - PUNCTUAL_ROUNDS, 10), LONGEST_JUMP);
+    }
+}
+
+/* Returns how many rounds it took until the plugin had made some progress, or 0 if it made none. */
+static uint32_t await_progress(struct player *p) {
+    struct sim_director *director = &p->director;
+    wg_position next = p->next, acknowledged = sim_director_acknowledged(director, PARTITION);
+    uint32_t most = p->play->rounds != 0 ? p->play->rounds : MOST_ROUNDS, retries = 0, naps = 0;
+    for (uint32_t round = 1; round <= most; round++) {
+        bool has_napped = naps < MOST_NAPS && let_threads_work(round);
+        bool must_retry = stall_of(p) != KIT_DOES_NOT_ACKNOWLEDGE || director->has_failed;
+        naps += has_napped;
+        jump(p, round);
+        bool has_fired = sim_director_fire_timer(director, director->now + SIM_LONGEST_FLUSH);
+        if (must_retry) {
+            deliver(p);
+        }
+        if (stall_of(p) == KIT_CAUGHT_UP || (p->next > next && p->next > p->earlier) ||
+            sim_director_acknowledged(director, PARTITION) > acknowledged) {
+            return round;
+        }
+        if (must_retry ? ++retries >= MOST_RETRIES && !has_napped : !has_fired) {
+            break;
+        }
+    }
+    return 0;
+}
+
+static void catch_up(struct player *p) {
+    struct kit_outcome_of_play *outcome = &p->play->outcome;
+    let_threads_work(0);
+    outcome->had_work_left = stall_of(p) != KIT_CAUGHT_UP || p->worker->outage.left > 0;
+    if (p->play->restarts_at_end) {
+        end_instance(p);
+    }
+    p->worker->outage.left = 0;
+    kit_log_take_step(&p->log, &(struct kit_life_step){.verb = KIT_LIFE_RECORD}, p->play->extra);
+    if (stall_of(p) != KIT_CAUGHT_UP) {
+        deliver(p);
+    }
+    for (uint32_t rounds = 1; rounds > 0 && stall_of(p) != KIT_CAUGHT_UP;) {
+        rounds = await_progress(p);
+        outcome->rounds = MAX(outcome->rounds, rounds);
+    }
+    outcome->stall = stall_of(p);
+    outcome->position = outcome->stall == KIT_REJECTS ? p->next : p->due;
+    outcome->is_delivered_again = outcome->position <= p->earlier;
+    if (outcome->position > 0) {
+        outcome->record = kit_log_record(&p->log, outcome->position);
+    }
+}
+
+static void play_steps(struct player *p) {
+    const struct kit_life *life = p->play->life;
+    struct wg_outage *outage = &p->worker->outage;
+    uint32_t hits = outage->hits;
+    p->play->outcome = (struct kit_outcome_of_play){0};
+    kit_ledger_clear(p->ledger);
+    outage->left = 0;
     if (!sim_director_start(&p->director)) {
         stop(p, "the plugin cannot be loaded or configured in the process of the fuzzer");
     }
     for (uint32_t i = 0; i < life->count; i++) {
-        take_step(p, &life->steps[i], records[i]);
+        take_step(p, &life->steps[i], p->play->records[i]);
     }
+    catch_up(p);
     end_instance(p);
+    outage->is_armed = false;
+    p->play->outcome.was_hit = outage->hits != hits;
+    p->ledger->clock_ms = sim_director_wall_ms(&p->director);
 }
 
 /* To the services, the web is a real address. */
@@ -241,8 +389,9 @@ static struct sim_services *new_services(struct player *p, const struct sim_scen
 }
 
 void kit_play_life(const struct kit_target *target, struct kit_worker *worker,
-                   const struct kit_life *life, const struct wg_record *const *records) {
-    struct player p = {worker, .web = kit_web_new(target, &worker->outage)};
+                   struct kit_play *play) {
+    struct player p = {worker, play, &worker->ledger, .web = kit_web_new(target, worker),
+                       .next = 1};
     struct sim_exporter_options options = *target->exporter;
     struct sim_scenario alone = {
         .cluster = target->source->cluster, .exporters = &options, .exporter_count = 1};
@@ -259,6 +408,7 @@ void kit_play_life(const struct kit_target *target, struct kit_worker *worker,
     port.services = p.web != NULL ? new_services(&p, &alone, port.choices) : NULL;
     port.zeebe_version = alone.cluster.version;
     port.fact = take_fact;
+    port.log = take_log;
     port.before = before_call;
     port.fail = stop;
     port.wake = wake;
@@ -268,9 +418,7 @@ void kit_play_life(const struct kit_target *target, struct kit_worker *worker,
                                        .partition_count = 1,
                                        .wall_offset_ms = alone.cluster.epoch_offset_ms};
     sim_sink_set_gate(p.director.port->exporters[0].sink, sink_fails, &worker->outage);
-    worker->outage.left = 0;
-    play(&p, life, records);
-    worker->outage.is_armed = false;
+    play_steps(&p);
     sim_plugin_port_cut_off(p.director.port, WG_NODE_NONE);
     sim_plugin_port_free(p.director.port);
     sim_director_done(&p.director);

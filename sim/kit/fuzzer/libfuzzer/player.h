@@ -1,19 +1,44 @@
-/* Takes a plugin in this process through a life, as a broker would. */
+/* Takes a plugin in this process through a life, as a broker would. After the last step, the
+ * failures end, and the plugin gets time to catch up. */
 #ifndef SIM_KIT_GUIDED_PLAYER_H
 #define SIM_KIT_GUIDED_PLAYER_H
 
 #include "sim/kit/fuzzer/libfuzzer/board.h"
 #include "sim/kit/target/target.h"
 
-/* `records` has one for each step, or NULL. Afterwards the plugin has no instance, and this
- * function has freed all that it allocated. A breach of the contract ends the process. */
+enum kit_stall { KIT_CAUGHT_UP, KIT_DOES_NOT_OPEN, KIT_REJECTS, KIT_DOES_NOT_ACKNOWLEDGE };
+
+struct kit_play {
+    const struct kit_life *life;
+    const struct wg_record *const *records; /* one for each step, or NULL */
+    bool skips_failures;
+    bool restarts_at_end;          /* before the failures end */
+    const struct wg_record *extra; /* follows the life's records; may be NULL */
+    uint32_t rounds;               /* of timers and retries without progress; 0 = all it may need */
+
+    struct kit_outcome_of_play {
+        enum kit_stall stall;
+        wg_position position;      /* of the record that it rejects, or else the last one due */
+        struct wg_record record;   /* that one */
+        uint32_t rounds;           /* the most that it has needed for some progress */
+        bool was_hit;              /* by a failure */
+        bool had_work_left;        /* after the last step */
+        bool is_delivered_again;   /* an earlier instance has had that record too */
+        struct wg_phrase last_log; /* its last error or warning */
+    } outcome;
+};
+
+/* Afterwards the plugin has no instance, and this function has freed all that it allocated. A
+ * breach of the contract or an unsound acknowledgement ends the process. */
 void kit_play_life(const struct kit_target *target, struct kit_worker *worker,
-                   const struct kit_life *life, const struct wg_record *const *records);
+                   struct kit_play *play);
 
 /* Ends the process, and leaves the cause for the command. */
 __attribute__((noreturn)) void kit_worker_end(struct kit_worker *worker, enum kit_ending ending,
                                               const char *problem);
 /* Of this process. */
 uint32_t kit_thread_count(void);
+/* Such as "record 3 (JOB CREATED)". */
+struct wg_phrase kit_name_record(const struct wg_record *record);
 
 #endif

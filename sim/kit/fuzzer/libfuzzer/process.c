@@ -3,6 +3,7 @@
  * the hook and the plugin are preloaded, and only the plugin is instrumented. */
 #include "exporters/process/crash_report.h"
 #include "sim/base/memory.h"
+#include "sim/kit/fuzzer/libfuzzer/delivery.h"
 #include "sim/kit/fuzzer/libfuzzer/inputs.h"
 #include "sim/kit/fuzzer/libfuzzer/leaks.h"
 #include "sim/kit/fuzzer/libfuzzer/mutator.h"
@@ -20,7 +21,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { CACHE_SLOTS = 1024 };
+enum { CACHE_SLOTS = 1024, MOST_REFERRED = 16 };
 
 int cli_libfuzzer_drive(int *argc, char ***argv,
                         int (*test)(const uint8_t *, size_t)) __asm__("LLVMFuzzerRunDriver")
@@ -34,6 +35,8 @@ static struct {
     struct kit_target target;
     struct kit_mutator mutator;
     struct kit_leak_watch leaks;
+    struct kit_delivery delivery;
+    bool is_new; /* the current input has new coverage */
     struct kit_life life;
     struct text converted, mutated;
     struct wg_record records[KIT_LIFE_STEPS];
@@ -72,30 +75,35 @@ static void await_any_report(void) {
     }
 }
 
-static void play(void *ctx) {
-    struct kit_worker *worker = fuzzer.worker;
-    char byte = 0;
-    (void)ctx;
-    if (worker->reset_socket >= 0 &&
-        (write(worker->reset_socket, &byte, 1) != 1 || read(worker->reset_socket, &byte, 1) != 1)) {
-        kit_worker_end(worker, KIT_ENDED_BY_SETUP, "the sink cannot be emptied");
+static void play_once(void *play) {
+    if (fuzzer.worker->reset_socket >= 0) {
+        kit_ask_keeper(fuzzer.worker, KIT_EMPTY_SINK);
     }
     fuzzer.hook->is_active = true;
-    kit_play_life(&fuzzer.target, worker, &fuzzer.life, fuzzer.valid_records);
+    kit_play_life(&fuzzer.target, fuzzer.worker, play);
     fuzzer.hook->is_active = false;
     await_any_report();
 }
 
+static void play_watched(struct kit_play *play) {
+    fuzzer.leaks.ctx = play;
+    if (fuzzer.board->checks_leaks) {
+        kit_play_watched(&fuzzer.leaks);
+        fuzzer.board->misses_leaks = fuzzer.board->misses_leaks || fuzzer.leaks.is_blind;
+    } else {
+        play_once(play);
+    }
+}
+
 static bool has_new_coverage(void) {
-    bool is_new = false;
     for (uint32_t i = 0; i < fuzzer.board->edge_count; i++) {
         if (fuzzer.hook->counters[i] != 0 && !fuzzer.board->is_reached[i] &&
             !atomic_exchange(&fuzzer.board->is_reached[i], true)) {
             fuzzer.board->edges_reached++;
-            is_new = true;
+            fuzzer.is_new = true;
         }
     }
-    return is_new;
+    return fuzzer.is_new;
 }
 
 static void queue_for_cluster(void) {
@@ -123,18 +131,13 @@ static int run_input(const uint8_t *bytes, size_t len) {
         fuzzer.valid_records[i] =
             fuzzer.life.steps[i].verb == KIT_LIFE_RECORD ? import_step(i) : NULL;
     }
-    uint32_t hits = worker->outage.hits;
     worker->inputs++;
     worker->ending = KIT_ENDED_IN_INPUT;
-    if (fuzzer.board->checks_leaks) {
-        kit_play_watched(&fuzzer.leaks);
-        fuzzer.board->misses_leaks = fuzzer.board->misses_leaks || fuzzer.leaks.is_blind;
-    } else {
-        play(NULL);
-    }
+    fuzzer.is_new = false;
+    bool is_decided = kit_check_delivery(&fuzzer.delivery, &fuzzer.life, fuzzer.valid_records);
     worker->ending = KIT_ENDED_OUTSIDE;
-    worker->inputs_with_failures += worker->outage.hits != hits;
-    if (has_new_coverage() && worker->task == KIT_FUZZ) {
+    bool is_referred = !is_decided && worker->counts.undecided <= MOST_REFERRED;
+    if ((has_new_coverage() || is_referred) && worker->task == KIT_FUZZ) {
         queue_for_cluster();
     }
     for (uint32_t i = 0; i < fuzzer.life.count; i++) {
@@ -245,7 +248,11 @@ int cli_libfuzzer_main(const struct cli *cli, int argc, char **argv) {
     }
     fuzzer.target.traits.filter = fuzzer.board->filter;
     fuzzer.target.log_only = fuzzer.board->is_log_only;
-    fuzzer.leaks = (struct kit_leak_watch){.worker = worker, .play = play};
+    fuzzer.leaks = (struct kit_leak_watch){.worker = worker, .play = play_once};
+    fuzzer.delivery = (struct kit_delivery){.target = &fuzzer.target,
+                                            .worker = worker,
+                                            .play = play_watched,
+                                            .has_new_coverage = has_new_coverage};
     if (sim_address_sanitizer_init == NULL) {
         wg_crash_reports_enable();
     }

@@ -5,6 +5,7 @@
 #include "sim/base/references.h"
 #include "sim/exporter_host/sink_access/database_guard.h"
 #include "sim/storage_checks/empty_sink.h"
+#include "sim/kit/fuzzer/libfuzzer/sink_reader.h"
 #include "sim/kit/fuzzer/libfuzzer/web.h"
 #include "sim/os/http_door.h"
 #include "sim/os/secrets/encodings.h"
@@ -30,6 +31,7 @@ struct kit_sink_server {
     struct sim_wire_route route;
     struct http_door *door;
     struct kit_web *web;
+    struct kit_sink_reader *reader; /* NULL if the sink cannot be read */
     bool uses_folder;
     uint64_t emptied_at; /* 1 + the bytes that the proxy had forwarded then; 0 = never */
 };
@@ -137,12 +139,38 @@ bool kit_sink_server_open(const struct kit_target *target, struct kit_worker *wo
     }
     server->hosted.database = server->folder.databases[0];
     snprintf(worker->folder, sizeof worker->folder, "%s", server->folder.storage);
-    return connect_args(server);
+    const struct sim_sink_capabilities *sink = &target->exporter->sink;
+    worker->is_sink_new =
+        sink->is_readable ? sink->storage != SIM_STORAGE_SHARED : !target->has_external_storage;
+    worker->may_need_history = target->has_external_storage;
+    worker->can_read_sink = sink->is_readable && worker->is_sink_new;
+    return (!worker->can_read_sink ||
+            kit_sink_reader_open(target, worker, &server->folder, &server->reader)) &&
+           connect_args(server);
+}
+
+/* A reference run has a proxy of its own, which may need the same port. */
+void kit_sink_server_read(struct kit_sink_server *server) {
+    uint16_t fixed_port = (uint16_t)server->target->exporter->proxy_port;
+    if (server->proxy != NULL) {
+        sim_tcp_proxy_reset_all(server->proxy);
+    }
+    if (server->proxy != NULL && fixed_port != 0) {
+        sim_tcp_proxy_end_owner(server->proxy, OWNER);
+    }
+    if (kit_sink_reader_compare(server->reader)) {
+        server->emptied_at = 0;
+    }
+    if (server->proxy != NULL && fixed_port != 0 &&
+        sim_tcp_proxy_listen(server->proxy, OWNER, fixed_port) == 0) {
+        server->worker->reading =
+            (struct kit_reading){KIT_ENDED_BY_SETUP, "the port of the proxy is in use", false, 0};
+    }
 }
 
 bool kit_sink_server_keeps_data(const struct kit_sink_server *server) {
     return server->uses_folder || server->proxy != NULL || server->door != NULL ||
-           server->target->exporter->clear != NULL;
+           server->reader != NULL || server->target->exporter->clear != NULL;
 }
 
 bool kit_sink_server_empty(struct kit_sink_server *server) {
@@ -177,6 +205,7 @@ void kit_sink_server_close(struct kit_sink_server *server) {
         http_door_close(server->door);
     }
     kit_web_free(server->web);
+    kit_sink_reader_close(server->reader);
     sim_run_folder_close(&server->folder);
     free(server);
 }
@@ -246,7 +275,7 @@ static void serve_door(struct kit_sink_server *server) {
                                            .body_bytes = came->body_bytes,
                                            .timeout = SIM_HTTP_TIMEOUT};
         if (server->web == NULL) {
-            server->web = kit_web_new(server->target, &server->worker->outage);
+            server->web = kit_web_new(server->target, server->worker);
         }
         struct sim_http_response response = kit_web_respond(server->web, &request);
         bool is_answered = response.outcome == WG_EXPORTER_HTTP_ANSWERED;

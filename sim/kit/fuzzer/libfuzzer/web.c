@@ -15,12 +15,18 @@ enum { PAGE_BYTES = 20000 }; /* more than an HTTP client passes on at once */
 struct kit_web {
     const struct kit_target *target;
     struct wg_outage *outage;
+    struct kit_ledger *ledger;
     struct real_sink *real;
-    /* Of a search engine. */
+    /* Of a simulated service. */
     struct sim_scenario scenario;
     struct sim_choices *choices;
     struct sim_services *services;
     wg_time now;
+    struct wake {
+        wg_time at; /* 0 = it has asked for none */
+        uint32_t what;
+        uint64_t which;
+    } wake;
 };
 
 static int64_t fixed_wall_ms(void *ctx) {
@@ -65,23 +71,39 @@ struct sim_services_ports kit_unchecked_ports(const struct sim_scenario *scenari
                                        .not_simulated = drop_not_simulated};
 }
 
-struct kit_web *kit_web_new(const struct kit_target *target, struct wg_outage *outage) {
+static void take_fact(void *ctx, const struct sim_fact *fact) {
+    if (fact->kind == SIM_FACT_SINK_DURABLE) {
+        kit_ledger_mark(((struct kit_web *)ctx)->ledger, (wg_position)fact->b, KIT_DURABLE);
+    }
+}
+
+static void note_timer(void *ctx, wg_time at, uint32_t what, uint64_t which) {
+    struct kit_web *web = ctx;
+    web->wake = (struct wake){at, what, which};
+}
+
+struct kit_web *kit_web_new(const struct kit_target *target, struct kit_worker *worker) {
     const struct sim_exporter_options *exporter = target->exporter;
     if (exporter->service == 0 && exporter->url == NULL) {
         return NULL;
     }
     struct kit_web *web = sim_must_zeros(sizeof *web);
     web->target = target;
-    web->outage = outage;
+    web->outage = &worker->outage;
+    web->ledger = &worker->ledger;
     if (exporter->url != NULL) {
         web->real = real_sink_new(target->source->secrets);
-    } else if (target->source->services[exporter->service - 1].kind == SIM_SERVICE_SEARCH) {
+    } else if (target->source->services[exporter->service - 1].kind != SIM_SERVICE_DATABASE) {
         web->scenario = *target->source;
         web->scenario.exporters += exporter - target->source->exporters;
         web->scenario.exporter_count = 1;
         web->choices = sim_choices_new(1);
         struct sim_services_ports ports = kit_unchecked_ports(&web->scenario, web->choices);
+        ports.has_any_service = true;
         ports.now = &web->now;
+        ports.ctx = web;
+        ports.fact = take_fact;
+        ports.set_timer = note_timer;
         web->services = sim_services_new(&ports);
     }
     return web;
@@ -117,6 +139,10 @@ static struct sim_http_response error_with(uint32_t status, const char *headers,
                                   type, status));
 }
 
+static void *copy_of(const void *items, size_t count, size_t size) {
+    return items != NULL ? sim_http_copy(items, count * size) : NULL;
+}
+
 static struct sim_http_response serve(struct kit_web *web, const struct sim_http_request *request) {
     struct sim_http_response response = {0};
     if (web->real != NULL) {
@@ -126,21 +152,33 @@ static struct sim_http_response serve(struct kit_web *web, const struct sim_http
     if (web->services == NULL) {
         return response_with(200, JSON_TYPE, sim_must_copy("{}"));
     }
-    struct sim_http_request copy = {.method = sim_must_copy(request->method),
-                                    .url = sim_must_copy(request->url),
-                                    .headers = sim_must_copy(request->headers),
-                                    .user = sim_must_copy(request->user),
-                                    .password = sim_must_copy(request->password),
-                                    .body = sim_http_copy(request->body, request->body_bytes),
-                                    .body_bytes = request->body_bytes};
+    size_t count = request->position_count;
+    struct sim_http_request copy = {
+        .method = sim_must_copy(request->method),
+        .url = sim_must_copy(request->url),
+        .headers = sim_must_copy(request->headers),
+        .user = sim_must_copy(request->user),
+        .password = sim_must_copy(request->password),
+        .body = sim_http_copy(request->body, request->body_bytes),
+        .body_bytes = request->body_bytes,
+        .positions = copy_of(request->positions, count, sizeof *request->positions),
+        .document_bytes = copy_of(request->document_bytes, count, sizeof *request->document_bytes),
+        .position_count = count};
+    struct wake wake = web->wake;
     web->now += WG_SECOND;
-    return sim_exchange_for_purge(web->services, 0, copy);
+    if (wake.at != 0 && wake.at <= web->now) {
+        web->wake.at = 0;
+        sim_services_due(web->services, wake.what, wake.which);
+    }
+    return sim_exchange_at_once(web->services, 0, copy);
 }
 
 struct sim_http_response kit_web_respond(struct kit_web *web,
                                          const struct sim_http_request *request) {
     if (!wg_outage_strikes(web->outage)) {
-        return serve(web, request);
+        struct sim_http_response response = serve(web, request);
+        web->ledger->was_refused = web->ledger->was_refused || response.status / 100 != 2;
+        return response;
     }
     switch (atomic_load(&web->outage->kind)) {
     case WG_OUTAGE_DOWN:

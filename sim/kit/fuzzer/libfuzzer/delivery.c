@@ -1,0 +1,204 @@
+/* See delivery.h. A plugin first gets only a little time to catch up. If that is not enough,
+ * further plays tell a bug from a habit, such as ignoring some records. */
+#include "sim/kit/fuzzer/libfuzzer/delivery.h"
+
+#include "sim/exporter_host/stand_ins.h"
+#include "sim/kit/fuzzer/libfuzzer/records.h"
+#include "sim/kit/target/command.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <sys/param.h>
+#include <unistd.h>
+
+enum { USUAL_ROUNDS = 12, PATIENT_TRIES = 2 };
+/* Work is counted in inputs. Reading the sink gets a tenth of it, most of that after failures. */
+enum { WHOLE = 100, SHARE_WITH_FAILURE = 8, SHARE_WITHOUT = 2, HEAD_START = 60 };
+#define UNUSED_KEYS (INT64_C(1) << 40) /* above those of any history */
+
+void kit_ask_keeper(struct kit_worker *worker, enum kit_request request) {
+    char byte = (char)request;
+    if (write(worker->reset_socket, &byte, 1) != 1 || read(worker->reset_socket, &byte, 1) != 1) {
+        kit_worker_end(worker, KIT_ENDED_BY_SETUP, "the sink cannot be emptied or read");
+    }
+}
+
+static struct kit_outcome_of_play outcome_of(struct kit_delivery *d, struct kit_play play) {
+    d->play(&play);
+    if (play.outcome.stall == KIT_CAUGHT_UP) {
+        d->needed_rounds = MAX(d->needed_rounds, play.outcome.rounds);
+    }
+    return play.outcome;
+}
+
+static uint32_t usual_rounds(const struct kit_delivery *d) {
+    return USUAL_ROUNDS + d->needed_rounds;
+}
+
+/* --- the sink --------------------------------------------------------------------------------- */
+
+static bool may_read_sink(struct kit_delivery *d, bool was_hit) {
+    d->credit[true] += SHARE_WITH_FAILURE;
+    d->credit[false] += SHARE_WITHOUT;
+    int64_t head_start = was_hit ? HEAD_START * WHOLE : 0;
+    int64_t allowance = d->has_new_coverage() ? 2 * HEAD_START * WHOLE : 0;
+    return d->worker->task != KIT_FUZZ || d->credit[was_hit] + head_start + allowance > 0;
+}
+
+/* Returns whether the acknowledgements of the latest play have been compared with the sink. */
+static bool compare_with_sink(struct kit_delivery *d, const struct kit_outcome_of_play *outcome) {
+    struct kit_worker *worker = d->worker;
+    if (worker->ledger.sees_sink || !worker->can_read_sink) {
+        return worker->ledger.sees_sink;
+    }
+    if (!may_read_sink(d, outcome->was_hit)) {
+        return false;
+    }
+    kit_ask_keeper(worker, KIT_READ_SINK);
+    d->credit[outcome->was_hit] -= (int64_t)worker->reading.cost * WHOLE;
+    if (worker->reading.ending != KIT_ENDED_WELL) {
+        kit_worker_end(worker, worker->reading.ending, worker->reading.message);
+    }
+    return worker->reading.is_conclusive;
+}
+
+/* --- habits ----------------------------------------------------------------------------------- */
+
+/* Whether the plugin acknowledges that record without any other one or a failure. */
+static bool acknowledges_alone(struct kit_delivery *d, const struct wg_record *record,
+                               uint32_t rounds) {
+    static const struct kit_life life = {{{.verb = KIT_LIFE_RECORD}}, 1};
+    struct kit_outcome_of_play outcome =
+        outcome_of(d, (struct kit_play){&life, &record, .rounds = rounds});
+    return outcome.stall == KIT_CAUGHT_UP && outcome.position > 0;
+}
+
+static void try_as_ordinary(struct kit_delivery *d, text_view json) {
+    struct sim_stand_in imported;
+    char why[KIT_LIFE_WHY_BYTES];
+    if (d->ordinary.memory != NULL || !kit_life_import(d->target, json, &imported, why)) {
+        return;
+    }
+    struct wg_record *record = &imported.record;
+    uint64_t *tried = &d->tried_intents[record->value_type];
+    uint64_t bit = UINT64_C(1) << record->intent % 64;
+    bool is_new = (*tried & bit) == 0 && sim_filter_takes(&d->target->traits.filter,
+                                                          record->record_type, record->value_type);
+    *tried |= is_new ? bit : 0;
+    record->key += record->key > 0 && record->key < INT64_MAX / 2 ? UNUSED_KEYS : 0;
+    if (is_new &&
+        acknowledges_alone(d, record, d->patient_tries++ < PATIENT_TRIES ? 0 : usual_rounds(d))) {
+        d->ordinary = imported;
+    } else {
+        free(imported.memory);
+    }
+}
+
+static bool has_ordinary_record(struct kit_delivery *d, const struct kit_play *play) {
+    static const char *const plain[] = {
+        "{\"valueType\":\"JOB\",\"intent\":\"CREATED\",\"value\":{\"type\":\"task\"}}",
+        "{\"valueType\":\"PROCESS_INSTANCE\",\"intent\":\"ELEMENT_ACTIVATED\"}"};
+    for (size_t i = 0; i < KIT_COUNT(plain) && d->patient_tries == i; i++) {
+        try_as_ordinary(d, text_of(plain[i]));
+    }
+    for (uint32_t i = 0; i < play->life->count; i++) {
+        const struct wg_record *record = play->records[i];
+        if (record != NULL &&
+            (d->tried_intents[record->value_type] >> record->intent % 64 & 1) == 0) {
+            try_as_ordinary(d, play->life->steps[i].json);
+        }
+    }
+    return d->ordinary.memory != NULL;
+}
+
+/* --- stalls ----------------------------------------------------------------------------------- */
+
+static void report_stall(const struct kit_delivery *d, const struct kit_outcome_of_play *outcome) {
+    static const enum kit_ending endings[] = {[KIT_DOES_NOT_OPEN] = KIT_ENDED_BY_FAILING_OPEN,
+                                              [KIT_REJECTS] = KIT_ENDED_BY_REJECTION,
+                                              [KIT_DOES_NOT_ACKNOWLEDGE] = KIT_ENDED_BY_SILENCE};
+    struct wg_phrase record = kit_name_record(&outcome->record);
+    struct wg_phrase text =
+        outcome->stall == KIT_DOES_NOT_OPEN ? wg_phrase("it keeps failing to open")
+        : outcome->stall == KIT_REJECTS     ? wg_phrase("it keeps rejecting %s", record.text)
+                                            : wg_phrase("it never acknowledges %s", record.text);
+    wg_phrase_add(&text, ", although %s",
+                  outcome->was_hit ? "the failures have ended" : "no failure was injected");
+    if (outcome->last_log.text[0] != '\0') {
+        wg_phrase_add(&text, "; it last logged: %s", outcome->last_log.text);
+    }
+    kit_worker_end(d->worker, endings[outcome->stall], text.text);
+}
+
+static bool is_caused_by_failures(struct kit_delivery *d, struct kit_play play) {
+    play.skips_failures = true;
+    play.rounds = 2 * usual_rounds(d);
+    return play.outcome.was_hit && outcome_of(d, play).stall == KIT_CAUGHT_UP;
+}
+
+/* A plugin may acknowledge a record that it ignores, or has stored before, only with a later one.
+ * One that uses a simulated sink calls `skip` for those that it ignores. */
+static bool may_wait_for_later_record(struct kit_delivery *d, const struct kit_play *play) {
+    const struct kit_outcome_of_play *outcome = &play->outcome;
+    return outcome->is_delivered_again ||
+           !(d->worker->ledger.sees_sink ||
+             (is_caused_by_failures(d, *play) &&
+              acknowledges_alone(d, &outcome->record, 2 * usual_rounds(d))));
+}
+
+/* Returns whether it has caught up after all. false: the records may be to blame. */
+static bool examine_stall(struct kit_delivery *d, struct kit_play play) {
+    bool may_be_habit = false;
+    if (play.outcome.stall == KIT_DOES_NOT_ACKNOWLEDGE && may_wait_for_later_record(d, &play)) {
+        play.extra =
+            !d->target->log_only && has_ordinary_record(d, &play) ? &d->ordinary.record : NULL;
+        may_be_habit = play.extra == NULL;
+    }
+    if (may_be_habit || d->worker->may_need_history || d->worker->ledger.was_refused) {
+        play.rounds = 2 * usual_rounds(d);
+        if (outcome_of(d, play).stall == KIT_CAUGHT_UP) {
+            return true;
+        }
+        if (may_be_habit || !is_caused_by_failures(d, play)) {
+            return false;
+        }
+    }
+    play.rounds = 0;
+    struct kit_outcome_of_play outcome = outcome_of(d, play);
+    if (outcome.stall == KIT_DOES_NOT_ACKNOWLEDGE && play.outcome.stall != outcome.stall) {
+        play.outcome = outcome; /* it has taken the record after all */
+        return examine_stall(d, play);
+    }
+    if (outcome.stall != KIT_CAUGHT_UP) {
+        report_stall(d, &outcome);
+    }
+    return true;
+}
+
+/* --- one input -------------------------------------------------------------------------------- */
+
+static bool check(struct kit_delivery *d, struct kit_play *play, bool *is_compared) {
+    d->worker->restarts_at_end = play->restarts_at_end;
+    play->rounds = usual_rounds(d);
+    play->outcome = outcome_of(d, *play);
+    *is_compared = compare_with_sink(d, &play->outcome) && *is_compared;
+    return play->outcome.stall == KIT_CAUGHT_UP || examine_stall(d, *play);
+}
+
+bool kit_check_delivery(struct kit_delivery *d, const struct kit_life *life,
+                        const struct wg_record *const *records) {
+    struct kit_input_counts *counts = &d->worker->counts;
+    struct kit_play play = {.life = life, .records = records};
+    bool is_compared = true;
+    bool has_caught_up = check(d, &play, &is_compared);
+    counts->with_failures += play.outcome.was_hit;
+    /* A search leaves this ending to the step `restart`. */
+    if (d->worker->task != KIT_FUZZ && play.outcome.had_work_left) {
+        play.restarts_at_end = true;
+        has_caught_up &= check(d, &play, &is_compared);
+    }
+    counts->caught_up += has_caught_up;
+    counts->undecided += !has_caught_up;
+    counts->compared += is_compared;
+    return has_caught_up;
+}

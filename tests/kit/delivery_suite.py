@@ -1,0 +1,162 @@
+"""The verdict on delivery that `waggle fuzz` gives each input, on tests/native/courier.c."""
+
+import json
+import shutil
+
+import pytest
+from bench import ROOT, built
+from guided_suite import NATIVE, Guided, instrumented
+
+pytestmark = pytest.mark.slow
+
+SINKS = {
+    "default": ("", ()),
+    "files": ('folder: "${run.folder}"', ("--contents", "cat ${run.folder}/*.txt")),
+    "archive": ('database: "${sink.database}"', ("--database", "sqlite")),
+    "projection": ('database: "${sink.database}", projects: jobs', ("--database", "sqlite")),
+}
+
+
+def record(kind="JOB CREATED", key=7, **value):
+    value_type, intent = kind.split()
+    fields = {"valueType": value_type, "intent": intent, "key": 2**51 + key, "value": value}
+    return f"record {json.dumps(fields)}"
+
+
+JOB = record(type="task")
+LARGE = record(key=8, type="task", customHeaders={"note": "x" * 20000})
+VARIABLE = record("VARIABLE CREATED", key=9, name="total", value="1")
+OUTAGE = ("wait 1", "fail down 0 1", JOB, "wait 1000", record(key=10))
+LASTING = ("wait 1", "fail down 0 50", JOB)
+MANY = ("wait 1", "fail down 0 5", JOB, "repeat 50", VARIABLE)
+
+
+class Courier(Guided):
+    def target(self, plugin, sink, mode):
+        args, words = SINKS[sink]
+        return plugin, "--args", f"{{ mode: {mode}, {args} }}", *words
+
+    def save(self, lives):
+        shutil.rmtree(self.folder / "lives", ignore_errors=True)
+        (self.folder / "lives").mkdir()
+        for number, steps in enumerate(lives):
+            (self.folder / f"lives/{number}.life").write_text("\n".join(("waggle-life 1", *steps)))
+
+    def replay(self, code, sink, mode, *lives, more=()):
+        self.save(lives)
+        target = self.target(built(NATIVE / "courier.c", "-ljansson", "-lsqlite3"), sink, mode)
+        words = ("--replay", "lives", "--leaks", "ignore", "--out", "out", *more)
+        return self.json(code, "fuzz", *target, *words)
+
+    def fails(self, sink, mode, life, failure):
+        finding = self.replay(1, sink, mode, life)["finding"]
+        self.assertIsNotNone(finding["input"], finding["happened"])
+        self.assertIn(failure, finding["failure"])
+        return finding["happened"]
+
+    def counts(self, *words, **more):
+        delivery = self.replay(0, *words, **more)["delivery"]
+        return delivery["acknowledged"], delivery["compared"], delivery["undecided"]
+
+
+class Bugs(Courier):
+    def test_a_record_that_the_default_sink_rejected(self):
+        said = self.fails("default", "drops", OUTAGE, "ack-before-durable")
+        self.assertIn("record 1 (JOB CREATED) was not durable", said)
+
+    def test_an_acknowledgement_beyond_the_log(self):
+        self.fails("files", "acks_ahead", [LARGE], "ack-before-delivery")
+
+    def test_a_plugin_that_gives_up(self):
+        said = self.fails("default", "gives_up", OUTAGE, "record-rejected")
+        self.assertRegex(said, "rejecting record 2 .* failures have ended.* cannot store the batch")
+
+    def test_a_record_that_is_always_rejected(self):
+        said = self.fails("archive", "rejects_large", [JOB, LARGE], "record-rejected")
+        self.assertIn("no failure was injected", said)
+
+    def test_a_timer_that_stops_after_a_failure(self):
+        self.fails("projection", "stops_timer", OUTAGE, "never-acknowledges")
+
+    def test_a_batch_that_is_stored_but_not_acknowledged(self):
+        self.fails("files", "short_write", ["fail busy 0 1", JOB, "wait 1000"], "never-acknowledges")
+
+    def test_a_loss_in_files(self):
+        self.fails("files", "drops", OUTAGE, "acked-record-lost")
+
+    def test_a_loss_in_a_database(self):
+        self.fails("archive", "drops", OUTAGE, "acked-record-lost")
+
+    def test_a_loss_in_a_projection(self):
+        self.assertIn("jobs", self.fails("projection", "drops", OUTAGE, "acked-entity-lost"))
+
+    def test_a_loss_that_needs_no_failure(self):
+        said = self.fails("archive", "drops_large", [LARGE, JOB], "acked-record-lost")
+        self.assertRegex(said, "record 1 .* needs no failure")
+
+    def test_a_replay_also_closes_the_plugin_before_the_failure_ends(self):
+        self.fails("files", "acks_at_close", LASTING, "acked-record-lost")
+
+    def test_a_loss_in_a_simulated_service(self):
+        plugin = built(NATIVE / "courier.c", "-ljansson", "-lsqlite3")
+        self.save([OUTAGE])
+        for code, mode in ((0, "none"), (1, "drops")):
+            exporter = f"path: '{plugin}', sink: {{ service: hook }}, args: {{ mode: {mode} }}"
+            target = self.scenario(exporter, "services: [{ id: hook, type: topic }]")
+            result = self.json(code, "fuzz", target, "--replay", "lives")
+            self.assertEqual(result["delivery"]["compared"], 1 - code)
+        self.assertIn("ack-before-durable", result["finding"]["failure"])
+
+
+class CorrectPlugins(Courier):
+    def test_slow_flushes_and_long_back_offs(self):
+        for mode in ("rare_timer", "counts_ticks", "backs_off", "skips"):
+            with self.subTest(mode):
+                self.assertEqual(self.counts("default", mode, OUTAGE, LASTING, MANY), (3, 3, 0))
+
+    def test_records_that_are_requested_again(self):
+        more = ("--zeebe-version", "8.10")
+        self.assertEqual(self.counts("default", "reopens", MANY, more=more), (1, 1, 0))
+
+    def test_a_filter_in_the_code(self):
+        for sink in ("files", "archive"):
+            with self.subTest(sink):
+                lives = (MANY, [VARIABLE], [VARIABLE, JOB])
+                self.assertEqual(self.counts(sink, "ignores", *lives), (3, 3, 0))
+
+    def test_dead_letters(self):
+        more = ("--role", "rejected=dead-letters")
+        self.assertEqual(self.counts("archive", "sets_aside", [LARGE, JOB], more=more), (1, 1, 0))
+
+    def test_records_that_contradict_each_other(self):
+        backwards = (record("JOB COMPLETED"), JOB, "wait 1000", "rewind")
+        self.assertEqual(self.counts("projection", "none", OUTAGE, backwards), (2, 1, 0))
+        self.assertEqual(self.counts("projection", "needs_parent", backwards), (0, 1, 1))
+
+    def test_the_summary_has_the_counts(self):
+        self.save([OUTAGE, [JOB]])
+        plugin = built(ROOT / "exporters/template/exporter.c")
+        said = " ".join(self.waggle(0, "fuzz", plugin, "--replay", "lives").stdout.split())
+        self.assertRegex(said, "every record was acknowledged in 2 inputs; .* of 2 were compared")
+
+
+class Searches(Courier):
+    def search(self, code, inputs, sink, mode):
+        plugin = instrumented("courier.c", "none", "-lsqlite3")
+        return self.fuzz(code, inputs, *self.target(plugin, sink, mode))
+
+    def test_each_input_is_compared_with_the_default_sink(self):
+        result = self.search(0, 500, "default", "skips")
+        inputs = result["libfuzzer_runs"]
+        counts = {"acknowledged": inputs, "compared": inputs, "undecided": 0}
+        self.assertEqual(result["delivery"], counts)
+
+    def test_a_database_is_read_for_a_share_of_the_inputs(self):
+        result = self.search(0, 600, "archive", "none")
+        self.assertEqual(result["delivery"]["acknowledged"], result["libfuzzer_runs"])
+        self.assertIn(result["delivery"]["compared"], range(60, 200))
+
+    def test_bugs_are_found_without_the_cluster(self):
+        for sink, mode in (("default", "gives_up"), ("files", "short_write"), ("archive", "drops")):
+            with self.subTest(mode):
+                self.assertIsNotNone(self.search(1, 300, sink, mode)["finding"]["input"])

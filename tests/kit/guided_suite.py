@@ -302,8 +302,8 @@ class WithGlobals(Guided):
         self.assertIn("in store", result["finding"]["evidence"]["place"])
         self.assertIn("--run-timeout 3s", result["finding"]["repeat"])
 
-    def test_the_cluster_finds_a_record_that_is_lost_behind_a_name(self):
-        finding = self.search(1, 20000, "dropped")["finding"]
+    def test_the_cluster_finds_a_record_that_is_altered_behind_a_name(self):
+        finding = self.search(1, 20000, "altered")["finding"]
         self.assertIn("new-coverage", finding["scenario"])
         self.assertIn("audit", (self.folder / finding["scenario"]).read_text())
 

@@ -38,11 +38,12 @@ static int store(struct batch *batch) {
     fprintf(stderr, "%.*s\n", (int)args.len, args.ptr);
     look_for_password(batch, args);
     for (int i = 0; is_done && i < batch->count; i++) {
-        const char *json = batch->documents[i];
-        if (!has_bug(batch, "dropped") || !is_of_audit_job(json)) {
-            struct wg_exporter_str document = {json, strlen(json)};
-            is_done = host->sink_put(batch->ctx, batch->positions[i], document) == WG_EXPORTER_OK;
+        char *json = batch->documents[i];
+        if (has_bug(batch, "altered") && is_of_audit_job(json)) {
+            *strstr(json, "audit") = '_';
         }
+        struct wg_exporter_str document = {json, strlen(json)};
+        is_done = host->sink_put(batch->ctx, batch->positions[i], document) == WG_EXPORTER_OK;
     }
     for (volatile int spins = !is_done && has_bug(batch, "hang"); spins;) { /* hang */
     }

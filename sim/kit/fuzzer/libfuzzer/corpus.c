@@ -150,7 +150,6 @@ static void store_failures(struct seeder *seeder) {
         struct kit_life_step lasting = {KIT_LIFE_FAIL, kind, .count = 12};
         store(seeder, &(struct kit_life){{once, record, wait, again, wait}, 5});
         store(seeder, &(struct kit_life){{wait, once, record, wait, wait}, 5});
-        store(seeder, &(struct kit_life){{wait, lasting, record}, 3});
         store(seeder, &(struct kit_life){{wait, lasting, record, {.verb = KIT_LIFE_RESTART}}, 4});
     }
     struct kit_life_step batch = {KIT_LIFE_REPEAT, .count = FULL_BATCH};

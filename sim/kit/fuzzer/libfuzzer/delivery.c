@@ -191,12 +191,13 @@ bool kit_check_delivery(struct kit_delivery *d, const struct kit_life *life,
     struct kit_play play = {.life = life, .records = records};
     bool is_compared = true;
     bool has_caught_up = check(d, &play, &is_compared);
-    counts->with_failures += play.outcome.was_hit;
+    bool was_hit = play.outcome.was_hit;
     /* A search leaves this ending to the step `restart`. */
     if (d->worker->task != KIT_FUZZ && play.outcome.had_work_left) {
         play.restarts_at_end = true;
         has_caught_up &= check(d, &play, &is_compared);
     }
+    counts->with_failures += was_hit || play.outcome.was_hit;
     counts->caught_up += has_caught_up;
     counts->undecided += !has_caught_up;
     counts->compared += is_compared;

@@ -79,7 +79,8 @@ class Bugs(Courier):
         self.fails("projection", "stops_timer", OUTAGE, "never-acknowledges")
 
     def test_a_batch_that_is_stored_but_not_acknowledged(self):
-        self.fails("files", "short_write", ["fail busy 0 1", JOB, "wait 1000"], "never-acknowledges")
+        life = ["fail busy 0 1", JOB, "wait 1000"]
+        self.fails("files", "short_write", life, "never-acknowledges")
 
     def test_a_loss_in_files(self):
         self.fails("files", "drops", OUTAGE, "acked-record-lost")

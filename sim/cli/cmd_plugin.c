@@ -206,7 +206,7 @@ static const struct cli_option options[] = {
                   "cases; repeatable",
                   CLI_ON_SELECTION, "test"},
     [ONLY] = {"only", 0, CLI_CASE_NAMES, "Run only these test cases", CLI_ON_SELECTION, "test"},
-    [SKIP] = {"skip", 0, CLI_CASE_NAMES, "Leave out these test cases, and do not draw their inputs",
+    [SKIP] = {"skip", 0, CLI_CASE_NAMES, "Leave out these test cases; searches avoid what they try",
               CLI_ON_SELECTION, "test, fuzz, approve"},
     [SMOKE] = {"smoke", 0, NULL, "Run only the first pass: a few runs with many faults each",
                CLI_ON_SELECTION, "test"},

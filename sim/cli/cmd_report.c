@@ -86,7 +86,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
 const struct cli_command cli_command_report = {
     "report",
     "[RUN...]",
-    "Open the HTML report of the last run, or of the last RUN compared with the earlier ones",
+    "Open the HTML report of the latest run or of RUN; several RUNs are compared",
     options,
     sizeof options / sizeof options[0],
     run};

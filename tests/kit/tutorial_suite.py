@@ -67,7 +67,9 @@ class Guides(Installed):
         self.environment["PATH"] = "/usr/bin:/bin"
         (self.folder / "docs").symlink_to(ROOT / "docs")
         self.need_leak_sanitizer()
-        self.follow("README.md", 5)
+        self.follow("README.md", 6)
+        first_screen = "\n".join((ROOT / "README.md").read_text().splitlines()[:30])
+        self.assertRegex(first_screen, r"(?m)^FAILED .* records were lost")
         (test,) = re.findall(r"(?s)```c\n(.*?)```", (ROOT / "README.md").read_text())
         for line in test.splitlines():
             self.assertIn(line, (ROOT / "exporters/template/c/cluster_test.c").read_text())

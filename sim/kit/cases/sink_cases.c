@@ -223,8 +223,8 @@ static void decide_unmeasured(struct kit_case_result *result, const struct kit_c
     (void)test;
     (void)target;
     kit_result_not_tested(result,
-                          "it accepted every record, and only its live heap over 10,000 records "
-                          "can tell sums from an unbounded buffer",
+                          "it accepted every record during the outage, and its memory was not "
+                          "measured, so its buffer may have no limit",
                           "the feature `heap` (built in for JARs and Python) with --max-backlog "
                           "10000 or more, or --skip long-outage");
 }

@@ -7,6 +7,7 @@
 #include "sim/kit/fuzzer/libfuzzer/inputs.h"
 #include "sim/kit/fuzzer/libfuzzer/records.h"
 #include "sim/os/files.h"
+#include "sim/os/late.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -23,10 +24,26 @@ static struct wg_phrase key_of(const struct kit_life *life) {
     return key;
 }
 
-/* Release 0.8.0 also saved its seeds. */
+static bool is_named_by_libfuzzer(const char *name, text_view input) {
+    enum { SHA1_BYTES = 20 };
+    unsigned char digest[EVP_MAX_MD_SIZE];
+    const char *why;
+    if (strlen(name) != 2 * (size_t)SHA1_BYTES || !kit_is_life(input) || !late_load(&why) ||
+        late.EVP_Digest(input.ptr, input.len, digest, NULL, late.EVP_sha1(), NULL) != 1) {
+        return false;
+    }
+    struct wg_phrase hex = {""};
+    for (size_t i = 0; i < SHA1_BYTES; i++) {
+        wg_phrase_add(&hex, "%02x", digest[i]);
+    }
+    return strcmp(name, hex.text) == 0;
+}
+
+/* Release 0.8.0 saved its seeds, and all that libFuzzer kept. */
 static bool is_own(const char *path, text_view input) {
     return strcmp(basename(path), kit_life_file_name(OWN_PREFIX, input).text) == 0 ||
-           strcmp(basename(path), kit_life_file_name(KIT_SEED_PREFIX, input).text) == 0;
+           strcmp(basename(path), kit_life_file_name(KIT_SEED_PREFIX, input).text) == 0 ||
+           is_named_by_libfuzzer(basename(path), input);
 }
 
 struct reader {

@@ -1,25 +1,23 @@
-/* Attaches the hook to its shared memory, and adds the offsets to the clocks (shared.h). */
+/* Adds the offsets to the clocks (shared.h). */
 #include "exporters/clock-hook/hook.h"
 
 #include <dlfcn.h>
-#include <fcntl.h>
-#include <pthread.h>
-#include <stdlib.h>
-#include <sys/mman.h>
+#include <string.h>
 #include <sys/time.h>
-#include <unistd.h>
 
 #define SECONDS_MAX INT64_C(4000000000)
+#define EARLIEST_DATE 1000000000 /* in seconds; no monotonic clock gets that far */
 
-static struct wg_clock_shared detached;
-struct wg_clock_shared *hook_shared = &detached;
-
-/* Without a version, older C libraries return their obsolete condition variables. */
+/* Without a version, older C libraries return their obsolete condition variables. With one,
+ * a sanitizer would be passed over. A failed search allocates, and allocators read clocks. */
 static void *look_up(const char *name) {
 #ifdef __GLIBC__
-    void *function = dlvsym(RTLD_NEXT, name, "GLIBC_2.3.2");
-    if (function != NULL) {
-        return function;
+    if (strcmp(name, "pthread_cond_timedwait") == 0 &&
+        dlsym(RTLD_NEXT, "__interceptor_pthread_cond_timedwait") == NULL) {
+        void *function = dlvsym(RTLD_NEXT, name, "GLIBC_2.3.2");
+        if (function != NULL) {
+            return function;
+        }
     }
 #endif
     return dlsym(RTLD_NEXT, name);
@@ -43,7 +41,18 @@ struct timespec hook_timespec(int64_t nanoseconds) {
     return (struct timespec){nanoseconds / SECOND, nanoseconds % SECOND};
 }
 
+bool hook_is_valid(const struct timespec *time) {
+    return time != NULL && time->tv_sec >= 0 && time->tv_nsec >= 0 && time->tv_nsec < SECOND;
+}
+
+clockid_t hook_clock_of(const struct timespec *deadline) {
+    return deadline->tv_sec > EARLIEST_DATE ? CLOCK_REALTIME : CLOCK_MONOTONIC;
+}
+
 int64_t hook_offset_of(clockid_t clock) {
+    if (!hook_is_followed()) {
+        return 0;
+    }
     switch (clock) {
     case CLOCK_REALTIME:
     case CLOCK_REALTIME_COARSE:
@@ -78,7 +87,7 @@ WRAPPER int gettimeofday(struct timeval *restrict time, void *restrict zone) {
     FIND_REAL(gettimeofday);
     int result = real(time, zone);
     struct timeval *volatile given = time; /* it may be NULL, whatever the header says */
-    if (given != NULL && hook_shared->wall_offset != 0) {
+    if (given != NULL && hook_offset_of(CLOCK_REALTIME) != 0) {
         int64_t now = hook_now(CLOCK_REALTIME);
         *time = (struct timeval){now / SECOND, now % SECOND / 1000};
     }
@@ -95,37 +104,4 @@ WRAPPER time_t time(time_t *ret_now) {
         *ret_now = now;
     }
     return now;
-}
-
-static void detach(void) {
-    detached.offset = hook_shared->offset;
-    detached.wall_offset = hook_shared->wall_offset;
-    hook_shared = &detached;
-    hook_stop_listing();
-}
-
-/* Not the start script that may precede it. */
-static bool is_runtime(void) {
-    return dlsym(RTLD_DEFAULT, "JLI_Launch") != NULL ||
-           dlsym(RTLD_DEFAULT, "Py_IsInitialized") != NULL;
-}
-
-__attribute__((constructor)) static void attach(void) {
-    const char *path = getenv(WG_CLOCK_FILE);
-    if (path == NULL || !is_runtime()) {
-        return;
-    }
-    int fd = open(path, O_RDWR | O_CLOEXEC);
-    unsetenv(WG_CLOCK_FILE);
-    unsetenv("LD_PRELOAD"); /* its children may have a sanitizer, or another C library */
-    if (fd < 0) {
-        return;
-    }
-    struct wg_clock_shared *shared =
-        mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
-    close(fd);
-    if (shared != MAP_FAILED && shared->parent == getppid()) {
-        hook_shared = shared;
-        shared->is_unsafe = pthread_atfork(NULL, NULL, detach) != 0 || !hook_start_listing();
-    }
 }

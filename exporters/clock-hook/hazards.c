@@ -36,7 +36,7 @@ static uint16_t loopback_port(const void *address) {
     return is_mapped && six->sin6_addr.s6_addr[12] == IN_LOOPBACKNET ? ntohs(six->sin6_port) : 0;
 }
 
-static void note_socket(int fd, const struct sockaddr *peer) {
+static void note_socket(int fd, const struct sockaddr *peer, bool is_connected) {
     struct sockaddr_storage own = {0};
     struct stat status;
     if (fd >= WG_CLOCK_SOCKETS || fstat(fd, &status) != 0) {
@@ -46,14 +46,15 @@ static void note_socket(int fd, const struct sockaddr *peer) {
     getsockname(fd, (struct sockaddr *)&own, &(socklen_t){sizeof own});
     hook_shared->sockets[fd] = (struct wg_clock_socket){
         .inode = status.st_ino, .own_port = loopback_port(&own), .peer_port = loopback_port(peer)};
+    hook_shared->sockets[fd].awaits_response = !is_connected;
     note_options(fd);
 }
 
 WRAPPER int connect(int fd, const struct sockaddr *peer, socklen_t len) {
     FIND_REAL(connect);
     int result = real(fd, peer, len), error = errno;
-    if (result == 0 || error == EINPROGRESS || error == EINTR) {
-        note_socket(fd, peer);
+    if (hook_is_followed() && (result == 0 || error == EINPROGRESS || error == EINTR)) {
+        note_socket(fd, peer, result == 0);
     }
     errno = error;
     return result;
@@ -62,34 +63,64 @@ WRAPPER int connect(int fd, const struct sockaddr *peer, socklen_t len) {
 WRAPPER int setsockopt(int fd, int level, int option, const void *value, socklen_t len) {
     FIND_REAL(setsockopt);
     int result = real(fd, level, option, value, len);
-    if (result == 0 && fd < WG_CLOCK_SOCKETS) {
+    if (hook_is_followed() && result == 0 && fd < WG_CLOCK_SOCKETS) {
         note_options(fd);
     }
     return result;
 }
 
+static void note_timer(void) {
+    if (hook_is_followed()) {
+        hook_shared->is_unsafe = true;
+    }
+}
+
+/* The clocks may have jumped before the timer was created. */
+static struct itimerspec on_real_clock(struct itimerspec value, bool is_absolute) {
+    int64_t offset = hook_offset_of(hook_clock_of(&value.it_value));
+    if (is_absolute && hook_is_valid(&value.it_value) && hook_nanoseconds(&value.it_value) > 0) {
+        int64_t at = hook_nanoseconds(&value.it_value) - offset;
+        value.it_value = hook_timespec(at > 0 ? at : 1); /* 0 would disarm it */
+    }
+    return value;
+}
+
+WRAPPER int timerfd_settime(int fd, int flags, const struct itimerspec *value,
+                            struct itimerspec *ret_old) {
+    FIND_REAL(timerfd_settime);
+    struct itimerspec moved = on_real_clock(*value, (flags & TFD_TIMER_ABSTIME) != 0);
+    return real(fd, flags, &moved, ret_old);
+}
+
+WRAPPER int timer_settime(timer_t timer, int flags, const struct itimerspec *restrict value,
+                          struct itimerspec *restrict ret_old) {
+    FIND_REAL(timer_settime);
+    struct itimerspec moved = on_real_clock(*value, (flags & TIMER_ABSTIME) != 0);
+    return real(timer, flags, &moved, ret_old);
+}
+
 WRAPPER int timerfd_create(clockid_t clock, int flags) {
     FIND_REAL(timerfd_create);
-    hook_shared->is_unsafe = true;
+    note_timer();
     return real(clock, flags);
 }
 
 WRAPPER int timer_create(clockid_t clock, struct sigevent *restrict event,
                          timer_t *restrict ret_timer) {
     FIND_REAL(timer_create);
-    hook_shared->is_unsafe = true;
+    note_timer();
     return real(clock, event, ret_timer);
 }
 
 WRAPPER int setitimer(int which, const struct itimerval *restrict value,
                       struct itimerval *restrict ret_old) {
     FIND_REAL(setitimer);
-    hook_shared->is_unsafe = true;
+    note_timer();
     return real(which, value, ret_old);
 }
 
 WRAPPER unsigned alarm(unsigned seconds) {
     FIND_REAL(alarm);
-    hook_shared->is_unsafe = true;
+    note_timer();
     return real(seconds);
 }

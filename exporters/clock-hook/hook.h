@@ -8,10 +8,15 @@
 
 #define SECOND INT64_C(1000000000)
 #define WRAPPER __attribute__((visibility("default")))
-/* Declares `real`, the function of the C library that a wrapper hides. */
+/* Declares `real`, the function of the C library that a wrapper hides; or that of a sanitizer
+ * which is linked into Waggle, where a search would miss it. */
 #define FIND_REAL(name)                                                                            \
+    extern __typeof__(name) hook_sanitized_##name __asm__("__interceptor_" #name)                  \
+        __attribute__((weak));                                                                     \
+    __asm__(".weak __interceptor_" #name "\n.hidden __interceptor_" #name);                        \
     static void *_Atomic found;                                                                    \
-    __typeof__(name) *real = hook_find(&found, #name)
+    __typeof__(name) *real = hook_sanitized_##name;                                                \
+    real = real != NULL ? real : (__typeof__(name) *)hook_find(&found, #name)
 
 /* Never NULL. It is private memory in a process whose clocks Waggle does not move. */
 extern struct wg_clock_shared *hook_shared;
@@ -25,8 +30,25 @@ int64_t hook_nanoseconds(const struct timespec *time);
 /* A negative time becomes 0. */
 struct timespec hook_timespec(int64_t nanoseconds);
 
-/* From now on, waits are listed in the shared memory; or no longer. */
-bool hook_start_listing(void);
-void hook_stop_listing(void);
+bool hook_is_valid(const struct timespec *time);
+/* For functions that do not reveal their clock. */
+clockid_t hook_clock_of(const struct timespec *deadline);
+
+/* From now on, the hook uses that memory. With `follows_all`, it applies to every thread. */
+void hook_attach(struct wg_clock_shared *shared, bool follows_all);
+/* Whether the hook applies to this thread now. If not, a wrapper only passes its call on. */
+bool hook_is_followed(void);
+
+/* The mask, or a copy of it, that does not block WG_CLOCK_SIGNAL. */
+const sigset_t *hook_without_signal(const sigset_t *mask, sigset_t *copy);
+
+/* Lists a wait. `due` and `fd` are as in wg_clock_wait. */
+void hook_begin(int64_t due, int fd);
+/* The same for a deadline. Returns it on the real clock, where a jump corrects it in place. */
+const struct timespec *hook_begin_until(clockid_t clock, const struct timespec *deadline);
+/* Returns whether the wait must be repeated; it then stays listed. */
+bool hook_end(bool was_interrupted);
+/* A negative span never ends. */
+int64_t hook_due_after(int64_t nanoseconds);
 
 #endif

@@ -1,5 +1,6 @@
-/* The memory that Waggle shares with the clock hook, a library that it preloads into JVMs and
- * Python. The hook adds an offset to the clocks, and lists the process's timed waits and sockets.
+/* The memory that Waggle shares with the clock hook, which it preloads into programs and
+ * contains itself for shared objects (linked.h). The hook adds an offset to the clocks, and lists
+ * the process's timed waits and sockets.
  * Waggle alone decides when the offset grows (sim/exporter_host/clock/jumps.h). */
 #ifndef WG_CLOCK_HOOK_SHARED_H
 #define WG_CLOCK_HOOK_SHARED_H
@@ -12,11 +13,12 @@
 #define WG_CLOCK_SIGNAL (SIGRTMAX - 5)    /* makes a waiting thread read the clock again */
 #define WG_CLOCK_NEVER INT64_MAX
 
-enum { WG_CLOCK_THREADS = 512, WG_CLOCK_SOCKETS = 1024 };
+enum { WG_CLOCK_THREADS = 512, WG_CLOCK_SOCKETS = 1024, WG_CLOCK_STACK_BYTES = 8 << 10 };
+enum { WG_CLOCK_NO_DESCRIPTOR = -1, WG_CLOCK_DESCRIPTORS = -2 };
 
 struct wg_clock_wait {
     _Atomic int32_t thread; /* 0 = the entry is free */
-    _Atomic int32_t fd;     /* the only descriptor that it polls, or -1 */
+    _Atomic int32_t fd;     /* the only descriptor that it polls, or one of the values above */
     _Atomic int64_t due;    /* on the process's monotonic clock; 0 = it is not waiting */
     _Atomic int64_t offset; /* from which the kernel's timeout was computed */
 };
@@ -27,12 +29,26 @@ struct wg_clock_socket {
     uint16_t own_port;
     uint16_t peer_port; /* 0 unless the peer is on the loopback interface */
     bool has_keep_alive, has_kernel_timeout;
+    _Atomic bool awaits_response; /* it has received nothing since it last sent something */
 };
 
 struct wg_clock_shared {
     int32_t parent;                      /* only a child of this process uses the memory */
     _Atomic int64_t offset, wall_offset; /* nanoseconds; the first never shrinks */
     _Atomic bool is_unsafe;              /* it has a timer or socket that the hook cannot follow */
+    bool awaits_runtime;                 /* whatever precedes a JVM or Python only starts it */
+    _Atomic bool is_native;              /* the hook is attached to any other process */
+
+    /* For shared objects. `waits` has all their threads, and first the one that calls them. */
+    _Atomic bool is_in_plugin;   /* that first thread */
+    _Atomic uint32_t calls;      /* that have begun */
+    _Atomic uint32_t threads;    /* of their own, also those without an entry yet */
+    _Atomic int32_t last_ending; /* a thread that has left its entry */
+
+    /* At the signal, this thread writes its frames as a sanitizer would, and then resets it. */
+    _Atomic int32_t stack_of;
+    char stack[WG_CLOCK_STACK_BYTES];
+
     struct wg_clock_wait waits[WG_CLOCK_THREADS];
     struct wg_clock_socket sockets[WG_CLOCK_SOCKETS]; /* by descriptor */
 };

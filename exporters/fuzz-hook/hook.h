@@ -1,5 +1,5 @@
 /* The library that is preloaded in front of a plugin that is fuzzed. It makes file calls fail,
- * shortens sleeps, and sees the plugin's coverage and comparisons. */
+ * and sees the plugin's coverage and comparisons. */
 #ifndef WG_FUZZ_HOOK_HOOK_H
 #define WG_FUZZ_HOOK_HOOK_H
 

@@ -1,6 +1,7 @@
 /* Stands between a host and a plugin, with a table of functions for each side (lending.h). */
 #include "exporters/loader/lending.h"
 
+#include "exporters/clock-hook/linked.h"
 #include "exporters/loader/gdb_request.h"
 #include "exporters/loader/loader.h"
 #include "exporters/loader/loans.h"
@@ -92,16 +93,50 @@ static void clear_texts(struct wg_exporter_http_response *response) {
     }
 }
 
+/* The body of a function that may wait, in real time or on another stack. */
+#define WITH_REAL_CLOCKS(call)                                                                     \
+    bool was_followed = wg_clock_follow(false);                                                    \
+    int32_t result = call;                                                                         \
+    wg_clock_follow(was_followed);                                                                 \
+    return result
+
+static int32_t sink_put(struct wg_exporter_ctx *ctx, int64_t position,
+                        struct wg_exporter_str document) {
+    WITH_REAL_CLOCKS(real_host->sink_put(ctx, position, document));
+}
+
+static int32_t sink_flush(struct wg_exporter_ctx *ctx) {
+    WITH_REAL_CLOCKS(real_host->sink_flush(ctx));
+}
+
+static int32_t sink_clear(struct wg_exporter_ctx *ctx) {
+    WITH_REAL_CLOCKS(real_host->sink_clear(ctx));
+}
+
+static int32_t file_append(struct wg_exporter_ctx *ctx, struct wg_exporter_str name,
+                           int64_t position, struct wg_exporter_str bytes) {
+    WITH_REAL_CLOCKS(real_host->file_append(ctx, name, position, bytes));
+}
+
+static int32_t file_sync(struct wg_exporter_ctx *ctx, struct wg_exporter_str name) {
+    WITH_REAL_CLOCKS(real_host->file_sync(ctx, name));
+}
+
+static int32_t http_start(struct wg_exporter_ctx *ctx,
+                          const struct wg_exporter_http_request *request, uint32_t timer) {
+    WITH_REAL_CLOCKS(real_host->http_start(ctx, request, timer));
+}
+
 static int32_t http(struct wg_exporter_ctx *ctx, const struct wg_exporter_http_request *request,
                     struct wg_exporter_http_response *response) {
     clear_texts(response);
-    return lend_response(ctx, real_host->http(ctx, request, response), response);
+    WITH_REAL_CLOCKS(lend_response(ctx, real_host->http(ctx, request, response), response));
 }
 
 static int32_t http_take(struct wg_exporter_ctx *ctx, uint32_t timer,
                          struct wg_exporter_http_response *response) {
     clear_texts(response);
-    return lend_response(ctx, real_host->http_take(ctx, timer, response), response);
+    WITH_REAL_CLOCKS(lend_response(ctx, real_host->http_take(ctx, timer, response), response));
 }
 
 static void use_host(const struct wg_exporter_host *host) {
@@ -113,7 +148,13 @@ static void use_host(const struct wg_exporter_host *host) {
         lending_host.metadata = metadata;
         lending_host.context = context;
         lending_host.record_json = record_json;
+        lending_host.sink_put = sink_put;
+        lending_host.sink_flush = sink_flush;
+        lending_host.sink_clear = sink_clear;
+        lending_host.file_append = file_append;
+        lending_host.file_sync = file_sync;
         lending_host.http = http;
+        lending_host.http_start = http_start;
         lending_host.http_take = http_take;
     }
 }
@@ -124,11 +165,13 @@ static struct instance *begin_call(void *self) {
     struct instance *instance = self;
     instance->next = calling;
     calling = instance;
+    wg_clock_begin_call();
     return instance;
 }
 
 static int32_t end_call(struct instance *instance, int32_t result) {
     struct instance **link = &calling;
+    wg_clock_follow(false);
     while (*link != NULL && *link != instance) {
         link = &(*link)->next;
     }
@@ -157,8 +200,9 @@ static int32_t configure(void *self) {
 }
 
 static int32_t open_it(void *self) {
-    struct instance *it = begin_call(self);
+    struct instance *it = self;
     wg_gdb_request_at_open(it->plugin);
+    begin_call(it);
     return end_call(it, it->plugin->open(it->self));
 }
 
@@ -190,7 +234,9 @@ static int32_t purge(void *self) {
 static void destroy(void *self) {
     struct instance *it = self;
     end_call(it, 0); /* one that was waiting may never have returned */
+    wg_clock_begin_call();
     it->plugin->destroy(it->self);
+    wg_clock_follow(false);
     free(it);
 }
 

@@ -9,6 +9,7 @@
  * member this host reads, and has every required function. */
 #include "exporters/loader/loader.h"
 
+#include "exporters/clock-hook/linked.h"
 #include "exporters/loader/builtin.h"
 #include "exporters/loader/private_copy.h"
 #include "sim/base/memory.h"
@@ -96,7 +97,9 @@ static enum wg_loader_code find_library(struct wg_loader *loader, const char *pa
         }
     }
     struct wg_private_copy copy;
+    wg_clock_begin_call(); /* a constructor may start a thread */
     enum wg_loader_code code = wg_private_copy_load(path, &copy, reason, size);
+    wg_clock_follow(false);
     if (code != WG_LOADER_OK) {
         return code;
     }

@@ -4,6 +4,8 @@
 #ifndef WG_EXPORTERS_CHANNEL_H
 #define WG_EXPORTERS_CHANNEL_H
 
+#include "exporters/clock-hook/shared.h"
+
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -17,6 +19,7 @@ struct wg_channel {
     uint32_t asleep[2]; /* by enum wg_channel_turn: that side waits and does not look */
     uint32_t waits_at_acknowledge; /* the host may kill the process there */
     uint32_t wants_release;        /* from the tracer, for gdb; set at any time */
+    struct wg_clock_shared clock;  /* used at any time too */
     uint8_t to_exporters[WG_CHANNEL_ROOM];
     uint8_t to_host[WG_CHANNEL_ROOM];
 };

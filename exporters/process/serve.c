@@ -7,6 +7,7 @@
  * matter. */
 #include "exporters/process/serve.h"
 
+#include "exporters/clock-hook/linked.h"
 #include "exporters/loader/gdb_request.h"
 #include "exporters/loader/lending.h"
 #include "exporters/loader/loader.h"
@@ -116,8 +117,10 @@ static struct answer tell(struct wg_exporter_ctx *ctx, struct wg_ask ask) {
         answer.number = WG_EXPORTER_OK;
         return answer;
     }
+    bool was_followed = wg_clock_follow(false);
     hand_over(server);
     wait_for_host(server);
+    wg_clock_follow(was_followed);
     answer.number = wg_unpack_number(&server->in);
     answer.text = wg_unpack_text(&server->in);
     return answer;
@@ -544,6 +547,7 @@ int wg_serve_exporters(int channel_fd, bool is_debugged) {
     server.doorbell = take_doorbell();
     serves = true;
     wg_crash_reports_enable();
+    wg_clock_start(&server.channel->clock, NULL);
     if (is_debugged) {
         wg_gdb_requests_enable(&server.channel->wants_release);
     }

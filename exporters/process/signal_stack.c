@@ -1,7 +1,10 @@
 /* Threads do not inherit a signal stack, so the program exports its own pthread_create and
- * thrd_create, which plugins and their libraries find before those of the C library. */
+ * thrd_create, which plugins and their libraries find before those of the C library. They also
+ * tell the clock hook about the thread. */
 #define _GNU_SOURCE /* RTLD_NEXT, MAP_STACK */
 #include "exporters/process/signal_stack.h"
+
+#include "exporters/clock-hook/linked.h"
 
 #include <dlfcn.h>
 #include <errno.h>
@@ -28,6 +31,7 @@ struct start {
     void *(*function)(void *);
     thrd_start_t c11_function;
     void *argument;
+    bool is_followed;
 };
 
 static bool is_enabled;
@@ -59,6 +63,9 @@ static void *run_thread(void *stack) {
     struct start start = *(struct start *)stack;
     pthread_setspecific(stack_key, stack);
     use_stack(stack);
+    if (start.is_followed) {
+        wg_clock_add_thread();
+    }
     return start.function != NULL ? start.function(start.argument)
                                   : (void *)(intptr_t)start.c11_function(start.argument);
 }
@@ -72,20 +79,6 @@ static thread_creator *next_creator(void) {
     return creator;
 }
 
-static int create_with_stack(pthread_t *thread, const pthread_attr_t *attributes,
-                             struct start start) {
-    struct start *stack = new_stack();
-    if (stack == NULL) {
-        return EAGAIN;
-    }
-    *stack = start;
-    int error = next_creator()(thread, attributes, run_thread, stack);
-    if (error != 0) {
-        munmap(stack, STACK_BYTES);
-    }
-    return error;
-}
-
 static void create_key(void) {
     pthread_key_create(&stack_key, release_stack);
 }
@@ -95,16 +88,35 @@ static void prepare(void) {
     pthread_once(&once, create_key);
 }
 
+static int create_with_stack(pthread_t *thread, const pthread_attr_t *attributes,
+                             struct start start) {
+    struct start *stack = new_stack();
+    int error = EAGAIN;
+    prepare();
+    if (stack != NULL) {
+        *stack = start;
+        error = next_creator()(thread, attributes, run_thread, stack);
+    }
+    if (error != 0 && stack != NULL) {
+        munmap(stack, STACK_BYTES);
+    }
+    if (error != 0 && start.is_followed) {
+        wg_clock_cancel_thread();
+    }
+    return error;
+}
+
 /* NOLINTBEGIN(readability-inconsistent-declaration-parameter-name): libc's names are reserved */
 EXPORTED int pthread_create(pthread_t *thread, const pthread_attr_t *attributes,
                             void *(*function)(void *), void *argument) {
-    return is_enabled ? create_with_stack(thread, attributes, (struct start){function, 0, argument})
-                      : next_creator()(thread, attributes, function, argument);
+    struct start start = {function, NULL, argument, wg_clock_expect_thread()};
+    return is_enabled || start.is_followed ? create_with_stack(thread, attributes, start)
+                                           : next_creator()(thread, attributes, function, argument);
 }
 
 EXPORTED int thrd_create(thrd_t *thread, thrd_start_t function, void *argument) {
-    prepare();
-    int error = create_with_stack(thread, NULL, (struct start){NULL, function, argument});
+    struct start start = {NULL, function, argument, wg_clock_expect_thread()};
+    int error = create_with_stack(thread, NULL, start);
     return error == 0 ? thrd_success : thrd_error;
 }
 /* NOLINTEND(readability-inconsistent-declaration-parameter-name) */

@@ -5,6 +5,7 @@
 #include "sim/exporter_host/plugin_instance.h"
 
 #include "sim/base/memory.h"
+#include "sim/exporter_host/clock/own_clock.h"
 #include "sim/exporter_host/isolation/program_pool.h"
 
 #include <stdlib.h>
@@ -92,6 +93,9 @@ static enum wg_loader_code load(struct sim_plugin_port *port, struct sim_plugin_
     }
     if (port->options.exporters[exporter].isolated) {
         return load_isolated(port, broker, exporter, message, size);
+    }
+    if (spec->path != NULL) {
+        sim_own_clock_prepare(port, spec->path);
     }
     return wg_loader_find(broker->loader, spec, &broker->plugins[exporter], message, size);
 }

@@ -3,6 +3,7 @@
 #include "sim/exporter_host/plugin_instance.h"
 
 #include "sim/base/memory.h"
+#include "sim/exporter_host/clock/native_threads.h"
 #include "sim/exporter_host/sink_access/crash_contents.h"
 #include "sim/exporter_host/sink_access/database_rewind.h"
 #include "sim/exporter_host/sink_access/plugin_http.h"
@@ -117,6 +118,9 @@ static int32_t dispatch(struct wg_exporter_ctx *ctx) {
 }
 
 static int32_t enter_plugin(struct wg_exporter_ctx *ctx) {
+    if (ctx->process == NULL && ctx->port->options.exporters[ctx->exporter].path != NULL) {
+        sim_threads_before_own_call(ctx);
+    }
     errno = 0;
     int32_t answer = dispatch(ctx);
     sim_instance_check_memory(ctx, answer);

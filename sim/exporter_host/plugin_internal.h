@@ -139,6 +139,7 @@ struct wg_exporter_ctx {
     struct sim_proxy_progress proxy_progress;
     pid_t pid;                    /* of the process in which it lives; 0 = the simulator's */
     wg_time skipped;              /* by clock jumps while its calls were awaited */
+    wg_time idle_at;              /* its latest call at which it owed nothing */
     bool was_opened, was_closed;
     struct sim_close_watch close_watch;
     struct sim_contract contract;

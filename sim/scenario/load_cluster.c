@@ -589,8 +589,8 @@ static const struct sim_field sink_rows[] = {
      "10 minutes.",
      "30s", NULL, 0},
     {"reconnectLimit", sim_read_duration, EXPORTER(reconnect_limit), 0, NS(HOUR), false, NULL,
-     "With `proxy`: the time without progress, by the exporter's own clock, after which it "
-     "counts as stuck.",
+     "The time without progress, by the exporter's own clock, after which it counts as stuck. It "
+     "applies with `proxy`, and to threads whose clock Waggle cannot move.",
      "10s", NULL, 0},
     {"latency", sim_read_latency, EXPORTER(sink_latency), 0, NS(HOUR), false, NULL,
      "Flush latency: a minimum (`base`) plus a random delay with mean `jitter`.", "100us", NULL, 0},

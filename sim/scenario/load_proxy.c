@@ -51,16 +51,13 @@ static bool has_key(const struct sim_yaml_node *node, const char *key) {
 
 void sim_check_proxy(struct sim_loader *loader, const struct sim_yaml_node *node,
                      const struct sim_exporter_options *exporter) {
-    static const char *const keys[] = {"proxyPort", "reconnectLimit"};
     const struct sim_yaml_node *sink = sim_find_key(node, "sink");
     if (!exporter->sink.has_proxy) {
         bool is_embedded = exporter->database_file != NULL;
         reject_references(loader, sim_find_key(node, "args"), exporter->args_json, is_embedded);
         reject_references(loader, node, exporter->program_json, is_embedded);
-        for (size_t i = 0; i < SIM_COUNT_OF(keys); i++) {
-            if (has_key(sink, keys[i])) {
-                sim_load_error(loader, sink, SIM_WG_MISSING, "`%s` needs `proxy`", keys[i]);
-            }
+        if (has_key(sink, "proxyPort")) {
+            sim_load_error(loader, sink, SIM_WG_MISSING, "`proxyPort` needs `proxy`");
         }
         if (exporter->service == 0 && exporter->url == NULL && has_key(sink, "stallLimit")) {
             sim_load_error(loader, sink, SIM_WG_MISSING,

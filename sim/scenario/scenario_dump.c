@@ -281,8 +281,7 @@ static bool sink_key(struct sim_writer *writer, const struct sim_field *field, c
         sim_copy_write_path(writer->copy, path, sim_write_key(writer, field->key));
     }
     return is(field, "directory") || is(field, "approved") || is(field, "history") ||
-           is(field, "schema") || (is(field, "latency") && exporter->service != 0) ||
-           (is(field, "reconnectLimit") && !exporter->sink.has_proxy);
+           is(field, "schema") || (is(field, "latency") && exporter->service != 0);
 }
 
 static void put_sink(struct sim_copy *copy, const struct sim_exporter_options *exporter,

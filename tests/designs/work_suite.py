@@ -112,8 +112,8 @@ def test_a_flush_every_five_minutes_is_not_waited_for_in_real_time():
 
 
 def test_a_slow_thread_passes():
-    """A short outage can end in real time before the thread wakes. A long one moves its clock."""
-    passes(waiting(lingerMillis=3000), "--only", "steady,sink-down-for-long", "-j", 1)
+    """Its clock follows the outage, which would otherwise end before the thread wakes."""
+    passes(waiting(lingerMillis=3000), "--only", "steady,sink-down", "-j", 1)
 
 
 def test_waiting_for_the_lease_of_a_killed_instance_passes():

@@ -82,6 +82,7 @@ static void note_acknowledgement(struct wg_exporter_ctx *ctx, struct sim_flush_h
     wg_time waited = ctx->now - timer->waiting_since;
     bool is_own_work = is_in_timer && timer->has_used_sink;
     timer->acknowledged = ctx->acknowledged;
+    sim_jumps_note_progress(&ctx->port->jumps);
     if (has_just_fired(timer, ctx->now)) {
         habits->interval = MAX(habits->interval, timer->fired_delay);
         habits->is_synchronous = is_own_work && timer->fired_at == ctx->now && !has_backlog(timer);

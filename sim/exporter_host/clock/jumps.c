@@ -1,8 +1,8 @@
 /* Decides when the clocks jump, and how far (jumps.h).
  *
  * A server's clock does not jump. So a run jumps only once a fault has hit its sink, in `close`,
- * or while Waggle grants time to threads. It stops when the client seems to poll the server,
- * perhaps until a lease expires. */
+ * while Waggle grants time to threads, or in a call of native code. It stops when the client seems
+ * to poll the server, perhaps until a lease expires. */
 #include "sim/exporter_host/clock/jumps.h"
 
 #include "exporters/loader/debugger.h"
@@ -25,7 +25,6 @@
 #define SHORTEST_PAUSE (100 * WG_US)
 #define FIRST_PAUSE WG_MS
 #define LONGEST_PAUSE (16 * WG_MS)
-#define NAGLE_DELAY (50 * WG_MS) /* for so long, the kernel may hold back the rest of a request */
 
 enum { POLLS = 8 };
 
@@ -68,7 +67,7 @@ int64_t sim_jumps_unexplained_polling(const struct sim_jumps *jumps) {
 }
 
 /* All processes of a run agree on the wall clock, which starts at the real time. */
-static void join(struct sim_jumps *jumps, struct sim_program_clock *clock) {
+void sim_jumps_join(struct sim_jumps *jumps, struct sim_program_clock *clock) {
     for (const struct sim_program_clock *each = jumps->clocks; each != NULL; each = each->next) {
         if (each == clock) {
             return;
@@ -87,10 +86,12 @@ static void join(struct sim_jumps *jumps, struct sim_program_clock *clock) {
 }
 
 void sim_jumps_begin_call(struct sim_jumps *jumps, struct sim_program_clock *clock, bool is_close) {
-    join(jumps, clock);
-    if (jumps->quiet_since == 0) {
+    sim_jumps_join(jumps, clock);
+    bool is_native = sim_program_clock_is_native(clock);
+    if (jumps->quiet_since == 0 || is_native) {
         jumps->quiet_since = sim_jumps_now(jumps);
     }
+    jumps->skips_until = is_native ? jumps->quiet_since + SIM_SKIPPED_IN_CALL : 0;
     jumps->pause = jumps->is_granting ? 2 * SHORTEST_PAUSE : FIRST_PAUSE;
     jumps->is_closing = is_close;
     jumps->has_hang = false;
@@ -144,10 +145,16 @@ bool sim_jumps_show_hang(struct sim_plugin_port *port, wg_time lasted) {
 
 /* --- one jump --------------------------------------------------------------------------------- */
 
-static bool has_reason(const struct sim_jumps *jumps) {
+static bool may_grant(const struct sim_plugin_port *port) {
+    return port->jumps.idle_polls < POLLS && sim_jumps_allowance(port) > 0;
+}
+
+static bool has_reason(const struct sim_plugin_port *port) {
+    const struct sim_jumps *jumps = &port->jumps;
     return ((jumps->faults > 0 || jumps->is_closing) && jumps->polls_left > 0) ||
            (jumps->is_granting && jumps->idle_polls < POLLS &&
-            (jumps->faults > 0 || jumps->skipped < MAX_SKIPPED_WITHOUT_FAULT));
+            (jumps->faults > 0 || jumps->skipped < MAX_SKIPPED_WITHOUT_FAULT)) ||
+           (sim_jumps_now(jumps) < jumps->skips_until && may_grant(port));
 }
 
 static bool is_possible(const struct sim_plugin_port *port) {
@@ -155,28 +162,24 @@ static bool is_possible(const struct sim_plugin_port *port) {
     if (jumps->clocks == NULL || port->options.is_concurrent || jumps->has_hang) {
         return false;
     }
-    for (uint32_t i = 0; i < port->options.exporter_count; i++) {
-        const struct sim_plugin_exporter *exporter = &port->options.exporters[i];
-        if (exporter->isolated && exporter->program_json == NULL) {
-            return false;
-        }
-    }
     for (struct sim_program_clock *each = jumps->clocks; each != NULL; each = each->next) {
         if (each->shared == NULL || each->shared->is_unsafe) {
             return false;
         }
     }
-    return !wg_debugger_is_enabled();
+    return !wg_debugger_is_enabled() && !sim_program_clocks_are_off();
 }
 
 static bool is_allowed(const struct sim_plugin_port *port) {
-    return has_reason(&port->jumps) && is_possible(port);
+    return has_reason(port) && is_possible(port);
 }
 
-static bool has_unsafe_socket(const struct sim_program_clock *clock) {
+/* Native code may also wait for a response by trying to read between short sleeps. */
+bool sim_jumps_may_await_server(const struct sim_program_clock *clock, bool polls) {
     for (int fd = 0; fd < WG_CLOCK_SOCKETS; fd++) {
         const struct wg_clock_socket *socket = &clock->shared->sockets[fd];
         if (socket->inode != 0 && (socket->has_kernel_timeout || !is_own_port[socket->peer_port]) &&
+            (polls || socket->awaits_response || !clock->shared->is_native) &&
             sim_program_clock_socket(clock, fd) != NULL) {
             return true;
         }
@@ -184,16 +187,17 @@ static bool has_unsafe_socket(const struct sim_program_clock *clock) {
     return false;
 }
 
-/* These two return 0 if there must be no jump now. */
+/* These three return 0 if there must be no jump now. */
 static wg_time safe_length(struct sim_program_clock *clock) {
     sim_program_clock_advance(clock, 0); /* a signal may have come just before a wait */
-    wg_time left = sim_sleepers_time_left(clock);
-    bool is_safe = left > 0 && !clock->shared->is_unsafe && !has_unsafe_socket(clock) &&
+    struct sim_sleepers seen = sim_sleepers_observe(clock);
+    bool is_safe = seen.left > 0 && !clock->shared->is_unsafe &&
+                   !sim_jumps_may_await_server(clock, seen.polls) &&
                    sim_program_clock_is_attached(clock);
-    return is_safe ? MIN(left, LONGEST_JUMP) : 0;
+    return is_safe ? MIN(seen.left, LONGEST_JUMP) : 0;
 }
 
-static wg_time length_of_jump(const struct sim_plugin_port *port) {
+static wg_time time_to_deadline(const struct sim_plugin_port *port) {
     const struct sim_jumps *jumps = &port->jumps;
     wg_time length = sim_proxies_are_idle(port) ? LONGEST_JUMP : 0;
     for (struct sim_program_clock *each = jumps->clocks; each != NULL && length > 0;
@@ -201,7 +205,14 @@ static wg_time length_of_jump(const struct sim_plugin_port *port) {
         wg_time left = safe_length(each);
         length = MIN(length, left);
     }
-    if (length <= 0 || (length > WG_SECOND && cli_monotonic_ns() - jumps->http_at < NAGLE_DELAY)) {
+    return length;
+}
+
+static wg_time length_of_jump(const struct sim_plugin_port *port) {
+    const struct sim_jumps *jumps = &port->jumps;
+    wg_time length = time_to_deadline(port);
+    if (length <= 0 ||
+        (length > WG_SECOND && cli_monotonic_ns() - jumps->http_at < SIM_NAGLE_DELAY)) {
         return 0;
     }
     wg_time waited = sim_jumps_now(jumps) - jumps->quiet_since;
@@ -280,8 +291,10 @@ wg_time sim_jumps_time_asleep(const struct wg_exporter_ctx *ctx, bool *ret_is_ru
         return 0;
     }
     sim_program_clock_advance(clock, 0);
-    wg_time left = sim_sleepers_observe(clock, ret_is_running);
-    return left > 0 && !clock->shared->is_unsafe && !has_unsafe_socket(clock) ? left : 0;
+    struct sim_sleepers seen = sim_sleepers_observe(clock);
+    *ret_is_running = seen.is_running;
+    bool is_safe = !clock->shared->is_unsafe && !sim_jumps_may_await_server(clock, seen.polls);
+    return seen.left > 0 && is_safe ? seen.left : 0;
 }
 
 bool sim_jumps_skip(struct wg_exporter_ctx *ctx, wg_time most) {
@@ -294,17 +307,39 @@ bool sim_jumps_skip(struct wg_exporter_ctx *ctx, wg_time most) {
     return true;
 }
 
-bool sim_jumps_can_force(const struct sim_plugin_port *port) {
+wg_time sim_jumps_follow(struct wg_exporter_ctx *ctx, wg_time most) {
+    struct sim_plugin_port *port = ctx->port;
+    wg_time length = may_grant(port) && is_possible(port) ? time_to_deadline(port) : 0;
+    if (length <= 0 || !sim_watchers_stay_idle(&port->watchers, -1, 0, 0)) {
+        return 0;
+    }
+    wg_time last_jump_at = port->jumps.last_jump_at;
+    jump(port, NULL, MIN(length, most));
+    port->jumps.last_jump_at = last_jump_at; /* it says nothing about the waits of a call */
+    return MIN(length, most);
+}
+
+bool sim_jumps_can_move(const struct sim_plugin_port *port, bool polls) {
     bool can = is_possible(port);
     for (struct sim_program_clock *each = port->jumps.clocks; can && each != NULL;
          each = each->next) {
-        can = sim_program_clock_is_attached(each) && !has_unsafe_socket(each);
+        can = sim_program_clock_is_attached(each) && !sim_jumps_may_await_server(each, polls);
     }
     return can;
 }
 
-wg_time sim_jumps_allowance(const struct sim_jumps *jumps) {
-    return jumps->faults > 0 ? WG_TIME_NEVER : MAX(MAX_SKIPPED_WITHOUT_FAULT - jumps->skipped, 0);
+bool sim_jumps_can_force(const struct sim_plugin_port *port) {
+    return sim_jumps_can_move(port, true);
+}
+
+wg_time sim_jumps_allowance(const struct sim_plugin_port *port) {
+    bool has_server = port->proxies != NULL;
+    for (uint32_t i = 0; i < port->options.exporter_count; i++) {
+        has_server |= port->options.exporters[i].sink == SIM_SINK_REAL;
+    }
+    return port->jumps.faults > 0 || !has_server
+               ? WG_TIME_NEVER
+               : MAX(MAX_SKIPPED_WITHOUT_FAULT - port->jumps.skipped, 0);
 }
 
 void sim_jumps_force(struct sim_plugin_port *port, wg_time length) { advance(port, NULL, length); }

@@ -24,13 +24,25 @@ struct sim_jumps {
     uint32_t idle_polls; /* such sleeps that were skipped since the last acknowledgement */
     int64_t first_poll;  /* the real time of the first of those */
     uint32_t timer_rounds; /* of library_timers.h, since the last progress */
-    uint64_t faults, responses, opens;
+    wg_time granted;       /* real time that it has waited instead */
+    wg_time skips_until;   /* the current call's sleeps are skipped up to then, without a fault */
+    wg_time followed_at;   /* virtual time when the clocks last caught up (native_threads.h) */
+    uint32_t overruns;     /* waits in a row after which a thread was still at work */
+    uint64_t faults, file_errors, responses, opens;
     bool had_response; /* since the last jump */
     bool is_granting;  /* Waggle waits only in case a thread of the exporter needs the time */
+    bool is_racing;    /* calls do not wait for threads that are at work; set by the user */
     bool is_closing, has_hang;
 };
 
-/* Before each call of a program. It may come from an earlier run. */
+/* Without a fault, so much of the sleeps in one call of native code is skipped. */
+#define SIM_SKIPPED_IN_CALL (10 * WG_MINUTE)
+/* For so long, the kernel may hold back the rest of a request. */
+#define SIM_NAGLE_DELAY (50 * WG_MS)
+
+/* From now on, that process jumps with the others of the run. */
+void sim_jumps_join(struct sim_jumps *jumps, struct sim_program_clock *clock);
+/* Before each call of a process. It may come from an earlier run. */
 void sim_jumps_begin_call(struct sim_jumps *jumps, struct sim_program_clock *clock, bool is_close);
 void sim_jumps_done(struct sim_jumps *jumps);
 /* Waggle itself listens on that port of the loopback interface. */
@@ -70,10 +82,18 @@ wg_time sim_jumps_time_asleep(const struct wg_exporter_ctx *ctx, bool *ret_is_ru
 /* Between two calls: skips up to `most` of a sleep, if a jump is allowed. The caller limits the
  * sum, so this counts neither as a poll nor as a recent jump. */
 bool sim_jumps_skip(struct wg_exporter_ctx *ctx, wg_time most);
+/* Between two calls: moves the clocks to the next deadline, by at most `most`, if all threads
+ * sleep. Returns by how much. */
+wg_time sim_jumps_follow(struct wg_exporter_ctx *ctx, wg_time most);
+/* Whether the process may be waiting for a server that Waggle cannot see, or with a timeout that it
+ * cannot shorten. `polls` is that of sleepers.h. It may be called on any thread. */
+bool sim_jumps_may_await_server(const struct sim_program_clock *clock, bool polls);
 /* While the sink is down, no response can be overtaken, so the clocks may move at any moment. */
 bool sim_jumps_can_force(const struct sim_plugin_port *port);
+/* The same for threads that were seen asleep. */
+bool sim_jumps_can_move(const struct sim_plugin_port *port, bool polls);
 /* How much more may be skipped in this run. */
-wg_time sim_jumps_allowance(const struct sim_jumps *jumps);
+wg_time sim_jumps_allowance(const struct sim_plugin_port *port);
 void sim_jumps_force(struct sim_plugin_port *port, wg_time length);
 /* Takes a process that is cut off from all servers out of its run, and skips its current sleep. */
 void sim_jumps_hurry(struct sim_program_clock *clock);

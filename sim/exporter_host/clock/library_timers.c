@@ -1,76 +1,73 @@
 /* See library_timers.h. */
 #include "sim/exporter_host/clock/library_timers.h"
 
-#include "sim/exporter_host/clock/sleepers.h"
+#include "sim/exporter_host/clock/native_threads.h"
 #include "sim/exporter_host/isolation/plugin_tape.h"
 #include "sim/exporter_host/plugin_internal.h"
-#include "sim/os/http_door.h"
 #include "sim/os/real_time.h"
 #include "sim/os/work.h"
 
 #include <sys/param.h>
 
-#define WORK_LIMIT WG_SECOND /* real time of one wait; a thread may never sleep */
+#define SHORTEST_SLICE (20 * WG_MS)
+#define LONGEST_SLICE (500 * WG_MS)
 
 enum { ROUNDS = 12, DOUBLINGS = 6 }; /* from one second: over seven minutes in all */
 
-/* Also true if a thread is running. */
-static bool has_timer(const struct sim_plugin_port *port, bool *ret_is_running) {
-    bool has_any = false;
-    *ret_is_running = false;
+/* The Java host waits for its threads itself. */
+static wg_time real_limit(const struct sim_plugin_port *port) {
+    wg_time limit = 0;
+    bool has_other = false;
     for (const struct sim_program_clock *each = port->jumps.clocks; each != NULL;
          each = each->next) {
-        bool is_running = false;
-        has_any |=
-            each->shared != NULL && sim_sleepers_observe(each, &is_running) != WG_CLOCK_NEVER;
-        *ret_is_running |= is_running;
+        has_other |= !each->is_java;
     }
-    return has_any;
+    for (uint32_t i = 0; has_other && i < port->options.exporter_count; i++) {
+        limit = MAX(limit, port->options.exporters[i].reconnect_limit);
+    }
+    return limit;
 }
 
-/* Serves their transfers and file operations until they sleep. Returns whether one has a timer. */
-static bool let_threads_work(struct sim_plugin_port *port) {
+/* Slices grow, so that a thread that needs little time does not get much. */
+static bool wait_in_real_time(struct sim_plugin_port *port) {
+    struct sim_jumps *jumps = &port->jumps;
+    if (jumps->granted >= real_limit(port)) {
+        return false;
+    }
     int64_t began = cli_monotonic_ns();
-    bool is_running, has_any = has_timer(port, &is_running);
-    while (has_any && cli_monotonic_ns() - began < WORK_LIMIT &&
-           (is_running || !sim_watchers_stay_idle(&port->watchers, -1, 0, 0))) {
-        sim_watchers_wait(&port->watchers, NULL, -1, 0, 1);
-        has_any = has_timer(port, &is_running);
+    wg_time slice = MIN(jumps->granted / 2 + SHORTEST_SLICE, LONGEST_SLICE);
+    struct sim_sleepers seen = sim_threads_let_work(port);
+    bool may_wake = seen.left != WG_CLOCK_NEVER || sim_threads_have_request(port) ||
+                    (seen.polls && sim_threads_may_await_server(port));
+    while (may_wake && cli_monotonic_ns() - began < slice && !sim_threads_have_request(port)) {
+        sim_watchers_wait(&port->watchers, NULL, -1, 0, SHORTEST_SLICE / WG_MS);
     }
-    sim_work_add(SIM_WORK_WAITING_NS, has_any ? cli_monotonic_ns() - began : 0);
-    return has_any;
-}
-
-/* Only a call serves it, and a jump would let it time out before that. */
-static bool has_waiting_request(const struct sim_plugin_port *port) {
-    bool has_any = false;
-    for (uint32_t b = 0; b < port->broker_count; b++) {
-        const struct sim_plugin_door *doors = port->brokers[b].doors;
-        for (uint32_t i = 0; doors != NULL && i < port->options.exporter_count; i++) {
-            has_any |= doors[i].server != NULL && http_door_next(doors[i].server, 0) != NULL;
-        }
-    }
-    return has_any;
-}
-
-static wg_time longest_jump(const struct sim_plugin_port *port) {
-    bool has_server = false;
-    for (uint32_t i = 0; i < port->options.exporter_count; i++) {
-        has_server |= port->options.exporters[i].sink == SIM_SINK_REAL;
-    }
-    return has_server ? sim_jumps_allowance(&port->jumps) : WG_TIME_NEVER;
+    wg_time waited = cli_monotonic_ns() - began;
+    sim_work_add(SIM_WORK_WAITING_NS, may_wake ? waited : 0);
+    /* Its last thread may have finished only now, which a further call has to show. */
+    bool is_first = jumps->granted == 0;
+    jumps->granted += MAX(waited, SHORTEST_SLICE);
+    return may_wake || (is_first && sim_threads_have_native(port));
 }
 
 static bool run_round(struct sim_plugin_port *port) {
     struct sim_jumps *jumps = &port->jumps;
-    if (port->proxies != NULL || jumps->timer_rounds >= ROUNDS || !sim_jumps_can_force(port)) {
+    if (port->proxies != NULL || jumps->clocks == NULL || jumps->timer_rounds >= ROUNDS) {
         return false;
     }
-    bool has_any = let_threads_work(port), has_request = has_waiting_request(port);
+    if (!sim_jumps_can_move(port, false)) {
+        return wait_in_real_time(port);
+    }
+    struct sim_sleepers seen = sim_threads_let_work(port);
+    if (sim_threads_have_native(port) &&
+        (seen.left <= 0 || seen.left == WG_CLOCK_NEVER || !sim_jumps_can_move(port, seen.polls))) {
+        return wait_in_real_time(port);
+    }
+    bool has_any = seen.left != WG_CLOCK_NEVER, has_request = sim_threads_have_request(port);
     wg_time length = WG_SECOND << MIN(jumps->timer_rounds, DOUBLINGS);
     if (has_any && !has_request) {
-        sim_jumps_force(port, MIN(length, longest_jump(port)));
-        let_threads_work(port);
+        sim_jumps_force(port, MIN(length, sim_jumps_allowance(port)));
+        sim_threads_let_work(port);
     }
     jumps->timer_rounds += has_any || has_request;
     return has_any || has_request;

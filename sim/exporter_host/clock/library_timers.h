@@ -8,7 +8,8 @@
 struct sim_plugin_port;
 
 /* Between calls, for exporters without a proxy: moves the clocks, further each time, and lets the
- * threads work. If it returns true, the exporter needs more calls to show their results. */
+ * threads work. Where that is impossible, it waits in real time, up to `sink.reconnectLimit` in
+ * all. If it returns true, the exporter needs more calls to show their results. */
 bool sim_library_timers_run(struct sim_plugin_port *port);
 
 #endif

@@ -2,11 +2,14 @@
 #include "sim/exporter_host/clock/program_clock.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/os/files.h"
 
+#include <dlfcn.h>
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/auxv.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -16,31 +19,52 @@
 #define SWITCH "WAGGLE_CLOCK_JUMPS"
 #define MAPS_MAX (4u << 20)
 
+enum { HEAD_BYTES = 4096 };
+
 /* --- which programs get it -------------------------------------------------------------------- */
 
-static bool is_python_script(const char *folder, const char *name) {
-    char line[256] = "";
-    char *path = cli_text("%s/%s", name[0] == '/' ? "" : folder, name);
-    FILE *in = fopen(path, "re");
-    free(path);
-    if (in == NULL) {
-        return false;
+/* The start of the file that `exec` would find. False if it cannot be read. */
+static bool read_head(const char *command, const char *folder, char head[static HEAD_BYTES]) {
+    const char *path = getenv("PATH");
+    text_view rest = text_of(command[0] == '/'              ? "/"
+                             : strchr(command, '/') != NULL ? (folder != NULL ? folder : ".")
+                             : path != NULL                 ? path
+                                                            : "/bin:/usr/bin");
+    bool is_read = false;
+    while (rest.len > 0 && !is_read) {
+        text_view each = text_cut(&rest, strchr(command, '/') != NULL ? '\0' : ':');
+        char *file = cli_text("%.*s/%s", TEXT_ARG(each), command);
+        int fd = open(file, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+        is_read = fd >= 0 && read(fd, head, HEAD_BYTES - 1) > 0;
+        if (fd >= 0) {
+            close(fd);
+        }
+        free(file);
     }
-    bool is_script = fgets(line, sizeof line, in) != NULL && strncmp(line, "#!", 2) == 0;
-    fclose(in);
-    return is_script && strstr(line, "python") != NULL;
+    return is_read;
 }
 
-/* Another program may refuse to start with a preloaded library. */
-static bool starts_python(const char *command, const char *folder) {
-    const char *slash = strrchr(command, '/');
+static bool starts_python(const char *command, const char *head) {
+    const char *slash = strrchr(command, '/'), *named = strstr(head, "python");
     return strncmp(slash == NULL ? command : slash + 1, "python", strlen("python")) == 0 ||
-           (slash != NULL && is_python_script(folder == NULL ? "." : folder, command));
+           (head[0] == '#' && named != NULL && named < strchrnul(head, '\n'));
+}
+
+/* A program with another dynamic linker has another C library, and would refuse to start. */
+static bool can_load_hook(const char head[static HEAD_BYTES]) {
+    Dl_info linker;
+    return strncmp(head, "#!", 2) == 0 ||
+           (dladdr((const void *)getauxval(AT_BASE), &linker) != 0 &&
+            memmem(head, HEAD_BYTES, linker.dli_fname, strlen(linker.dli_fname) + 1) != NULL);
+}
+
+bool sim_program_clocks_are_off(void) {
+    const char *inherited = getenv(SWITCH);
+    return inherited != NULL && strcmp(inherited, "off") == 0;
 }
 
 static bool is_declined(const struct wg_launch *launch) {
-    const char *inherited = getenv(SWITCH);
-    bool declines = inherited != NULL && strcmp(inherited, "off") == 0;
+    bool declines = sim_program_clocks_are_off();
     for (char **each = launch->variables; each != NULL && *each != NULL; each++) {
         declines = declines || strcmp(*each, SWITCH "=off") == 0 ||
                    strncmp(*each, "LD_PRELOAD=", strlen("LD_PRELOAD=")) == 0;
@@ -60,13 +84,15 @@ static int new_library_file(void) {
     return fd;
 }
 
+/* In a stack trace, a module that begins with /proc is taken for a copy of a plugin. */
 static void pass_file(struct wg_launch *launch, const char *variable, int fd) {
     char path[64];
-    snprintf(path, sizeof path, "/proc/%ld/fd/%d", (long)getpid(), fd);
+    snprintf(path, sizeof path, "/./proc/%ld/fd/%d", (long)getpid(), fd);
     wg_launch_prepend(launch, variable, path);
 }
 
-static void add_hook(struct sim_program_clock *clock, struct wg_launch *launch) {
+static void add_hook(struct sim_program_clock *clock, struct wg_launch *launch,
+                     bool awaits_runtime) {
     clock->library_file = new_library_file();
     clock->shared_file = memfd_create(SHARED_NAME, MFD_CLOEXEC);
     clock->stack_file = memfd_create("waggle-stack", MFD_CLOEXEC);
@@ -79,6 +105,10 @@ static void add_hook(struct sim_program_clock *clock, struct wg_launch *launch) 
     if (shared != MAP_FAILED) {
         clock->shared = shared;
         clock->shared->parent = getpid();
+        clock->shared->awaits_runtime = awaits_runtime;
+        if (!awaits_runtime) { /* the hook comes before its runtime */
+            wg_launch_prepend(launch, "ASAN_OPTIONS", "verify_asan_link_order=0");
+        }
         pass_file(launch, "LD_PRELOAD", clock->library_file);
         pass_file(launch, WG_CLOCK_FILE, clock->shared_file);
         pass_file(launch, "WAGGLE_STACK_FILE", clock->stack_file);
@@ -90,8 +120,11 @@ struct sim_program_clock *sim_program_clock_new(struct wg_launch *launch, const 
     struct sim_program_clock *clock = sim_must_alloc(sizeof *clock);
     *clock = (struct sim_program_clock){
         .library_file = -1, .shared_file = -1, .stack_file = -1, .is_java = is_java};
-    if ((is_java || starts_python(launch->argv[0], folder)) && !is_declined(launch)) {
-        add_hook(clock, launch);
+    char head[HEAD_BYTES] = "";
+    bool can_load = !is_java && read_head(launch->argv[0], folder, head) && can_load_hook(head);
+    bool is_runtime = is_java || starts_python(launch->argv[0], head);
+    if ((is_runtime || can_load) && !is_declined(launch)) {
+        add_hook(clock, launch, is_runtime);
     }
     return clock;
 }
@@ -127,7 +160,7 @@ void sim_program_clock_free(struct sim_program_clock *clock) {
 /* --- the running process ---------------------------------------------------------------------- */
 
 bool sim_program_clock_is_attached(struct sim_program_clock *clock) {
-    if (!clock->was_seen_attached) {
+    if (clock->shared != NULL && !clock->was_seen_attached) {
         char path[64];
         size_t len;
         snprintf(path, sizeof path, "/proc/%ld/maps", (long)clock->pid);
@@ -136,6 +169,10 @@ bool sim_program_clock_is_attached(struct sim_program_clock *clock) {
         free(maps);
     }
     return clock->was_seen_attached;
+}
+
+bool sim_program_clock_is_native(const struct sim_program_clock *clock) {
+    return clock->shared != NULL && clock->shared->is_native;
 }
 
 const struct wg_clock_socket *sim_program_clock_socket(const struct sim_program_clock *clock,

@@ -8,15 +8,23 @@
 
 #include <sys/types.h>
 
+enum sim_clock_kind {
+    SIM_CLOCK_OF_PROGRAM,
+    SIM_CLOCK_OF_ISOLATED, /* the process of isolated shared objects */
+    SIM_CLOCK_OF_WAGGLE    /* this process, for the shared objects in it */
+};
+
 struct sim_program_clock {
+    enum sim_clock_kind kind;
     struct wg_clock_shared *shared; /* NULL = the program has no hook */
     int library_file, shared_file, stack_file;
     bool is_java, was_seen_attached;
+    bool is_called;                         /* a shared object has the turn; set by the user */
     pid_t pid;                              /* set by the user */
     struct sim_program_clock *next, **link; /* in the list of a run; `link` is NULL outside */
 };
 
-/* Adds the hook to `launch` if that starts a JVM or Python. `folder`: where it starts, or NULL. */
+/* Adds the hook to `launch` if its program can load it. `folder`: where it starts, or NULL. */
 struct sim_program_clock *sim_program_clock_new(struct wg_launch *launch, const char *folder,
                                                 bool is_java);
 /* These two accept NULL. */
@@ -25,6 +33,10 @@ void sim_program_clock_free(struct sim_program_clock *clock);
 
 /* Whether the process has the hook. A launcher may have replaced itself, and lost it. */
 bool sim_program_clock_is_attached(struct sim_program_clock *clock);
+/* Whether it has the hook, and is neither a JVM nor Python, whose own code has other clocks. */
+bool sim_program_clock_is_native(const struct sim_program_clock *clock);
+/* Whether the user has turned jumps off for all exporters. */
+bool sim_program_clocks_are_off(void);
 /* NULL unless that descriptor is a socket that the process has connected. */
 const struct wg_clock_socket *sim_program_clock_socket(const struct sim_program_clock *clock,
                                                        int fd);

@@ -7,6 +7,8 @@
 
 #include <ctype.h>
 #include <fcntl.h>
+#include <linux/futex.h>
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -15,23 +17,24 @@
 
 #define BRIEF_NS INT64_C(10000000000) /* some libraries wait for ever, in short steps */
 
-enum { LINE_BYTES = 200, FUTEX_TIMEOUT = 3, ARGUMENTS };
+enum { LINE_BYTES = 200, FUTEX_OPERATION = 1, FUTEX_TIMEOUT = 3, ARGUMENTS };
 
 struct sleep {
     int64_t due; /* 0 = it is not known to sleep */
     int fd;
-    bool is_running;
+    bool is_running, is_busy;
 };
 
+/* Not through `open`, which sanitizers and the fuzzer watch. */
 static bool read_line(pid_t pid, pid_t thread, const char *file, char line[static LINE_BYTES]) {
     char path[64];
     snprintf(path, sizeof path, "/proc/%ld/task/%ld/%s", (long)pid, (long)thread, file);
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    long fd = syscall(SYS_openat, AT_FDCWD, path, O_RDONLY | O_CLOEXEC);
     if (fd < 0) {
         return false;
     }
-    ssize_t len = read(fd, line, LINE_BYTES - 1);
-    close(fd);
+    ssize_t len = syscall(SYS_read, fd, line, LINE_BYTES - 1);
+    syscall(SYS_close, fd);
     line[MAX(len, 0)] = '\0';
     return len >= 0;
 }
@@ -50,7 +53,7 @@ static bool waits_for_peer(long call, uint64_t fd) {
 }
 
 static const struct wg_clock_wait *listed_wait(const struct wg_clock_shared *shared, pid_t thread) {
-    for (int i = 0; i < WG_CLOCK_THREADS; i++) {
+    for (int i = 0; shared != NULL && i < WG_CLOCK_THREADS; i++) {
         if (shared->waits[i].thread == thread) {
             return shared->waits[i].due != 0 ? &shared->waits[i] : NULL;
         }
@@ -59,7 +62,7 @@ static const struct wg_clock_wait *listed_wait(const struct wg_clock_shared *sha
 }
 
 static struct sleep sleep_of(const struct sim_program_clock *clock, pid_t thread) {
-    const struct sleep unknown = {.fd = -1};
+    const struct sleep unknown = {.fd = -1}, busy = {.fd = -1, .is_busy = true};
     char line[LINE_BYTES], *at;
     uint64_t arguments[ARGUMENTS];
     if (!read_line(clock->pid, thread, "syscall", line)) {
@@ -73,75 +76,138 @@ static struct sleep sleep_of(const struct sim_program_clock *clock, pid_t thread
         arguments[i] = strtoull(at, &at, 16);
     }
     if (call == SYS_futex && arguments[FUTEX_TIMEOUT] == 0) {
-        return (struct sleep){WG_CLOCK_NEVER, -1, false};
+        bool wakes = (arguments[FUTEX_OPERATION] & (unsigned)FUTEX_CMD_MASK) == FUTEX_WAKE;
+        return wakes ? busy : (struct sleep){.due = WG_CLOCK_NEVER, .fd = -1};
     }
     const struct wg_clock_wait *wait = listed_wait(clock->shared, thread);
     if (wait != NULL) {
-        bool is_current = wait->due == WG_CLOCK_NEVER || wait->offset == clock->shared->offset;
-        return is_current ? (struct sleep){wait->due, wait->fd, false} : unknown;
+        int64_t due = wait->due;
+        bool is_current = due == WG_CLOCK_NEVER || wait->offset == clock->shared->offset;
+        return is_current && due != 0 ? (struct sleep){.due = due, .fd = wait->fd} : busy;
     }
-    return waits_for_peer(call, arguments[0]) && is_interruptible(clock->pid, thread)
-               ? (struct sleep){WG_CLOCK_NEVER, (int)arguments[0], false}
+    if (!is_interruptible(clock->pid, thread)) {
+        return busy;
+    }
+    return waits_for_peer(call, arguments[0])
+               ? (struct sleep){.due = WG_CLOCK_NEVER, .fd = (int)arguments[0]}
                : unknown;
 }
 
-static struct sim_listing threads_of(pid_t pid) {
+/* --- all threads ------------------------------------------------------------------------------ */
+
+static void list_all(pid_t pid, struct sim_threads *threads) {
     char path[64];
     snprintf(path, sizeof path, "/proc/%ld/task", (long)pid);
-    return sim_list_folder(path, SIM_BY_VERSION);
+    struct sim_listing all = sim_list_folder(path, SIM_BY_VERSION);
+    for (; threads->count < MIN(all.count, WG_CLOCK_THREADS); threads->count++) {
+        threads->ids[threads->count] = (pid_t)strtol(all.names[threads->count], NULL, 10);
+    }
+    threads->is_complete = all.count > 0 && all.count == threads->count;
+    free(all.names);
 }
 
-static int64_t processor_time(pid_t pid) {
-    clockid_t clock;
+/* The others belong to Waggle or a sanitizer. Between calls, so does the first one. */
+static void list_followed(const struct sim_program_clock *clock, struct sim_threads *threads) {
+    struct wg_clock_shared *shared = clock->shared;
+    int32_t ending = shared->last_ending;
+    char line[LINE_BYTES];
+    for (int i = clock->is_called ? 0 : 1; i < WG_CLOCK_THREADS; i++) {
+        threads->ids[threads->count] = shared->waits[i].thread;
+        threads->count += threads->ids[threads->count] != 0;
+    }
+    if (ending != 0 && !read_line(clock->pid, ending, "stat", line)) {
+        atomic_compare_exchange_strong(&shared->last_ending, &ending, 0);
+    }
+    threads->is_complete = threads->count == shared->threads + clock->is_called &&
+                           shared->last_ending == 0 && (shared->is_in_plugin || !clock->is_called);
+}
+
+void sim_sleepers_list(const struct sim_program_clock *clock, struct sim_threads *ret_threads) {
+    ret_threads->count = 0;
+    if (clock->kind == SIM_CLOCK_OF_PROGRAM) {
+        list_all(clock->pid, ret_threads);
+    } else {
+        list_followed(clock, ret_threads);
+    }
+}
+
+static int64_t time_on(clockid_t clock) {
     struct timespec used;
-    bool is_known = clock_getcpuclockid(pid, &clock) == 0 && clock_gettime(clock, &used) == 0;
-    return is_known ? used.tv_sec * INT64_C(1000000000) + used.tv_nsec : -1;
+    return clock_gettime(clock, &used) == 0 ? used.tv_sec * INT64_C(1000000000) + used.tv_nsec : -1;
 }
 
-static bool may_have_child(pid_t pid, pid_t thread) {
+/* In our own process, the observer's time must not count. Linux derives a thread's clock from its
+ * number. */
+static int64_t processor_time(const struct sim_program_clock *clock,
+                              const struct sim_threads *threads) {
+    enum { OF_THREAD = 6 };
+    clockid_t of_process;
+    int64_t sum = 0;
+    if (clock->kind != SIM_CLOCK_OF_WAGGLE) {
+        return clock_getcpuclockid(clock->pid, &of_process) == 0 ? time_on(of_process) : -1;
+    }
+    for (uint32_t i = 0; i < threads->count; i++) {
+        sum += time_on((clockid_t)(~(unsigned)threads->ids[i] << 3 | OF_THREAD));
+    }
+    return sum;
+}
+
+bool sim_sleepers_may_have_child(pid_t pid, pid_t thread) {
     char line[LINE_BYTES];
     return !read_line(pid, thread, "children", line) || line[0] != '\0';
 }
 
-/* A thread may wake one that was already seen asleep, but not without using processor time. */
-int64_t sim_sleepers_observe(const struct sim_program_clock *clock, bool *ret_is_running) {
-    int64_t used = processor_time(clock->pid);
-    struct sim_listing threads = threads_of(clock->pid);
-    int64_t due = threads.count > 0 ? WG_CLOCK_NEVER : 0;
-    struct sleep last = {0};
-    for (size_t i = threads.count; i > 0 && due != 0; i--) { /* the runtime's own are the oldest */
-        last = sleep_of(clock, (pid_t)strtol(threads.names[i - 1], NULL, 10));
-        due = MIN(due, last.due);
-    }
-    for (size_t i = 0; i < threads.count && due != 0; i++) {
-        due = may_have_child(clock->pid, (pid_t)strtol(threads.names[i], NULL, 10)) ? 0 : due;
-    }
-    free(threads.names);
-    *ret_is_running = last.is_running || used != processor_time(clock->pid);
-    if (due == 0 || used < 0 || *ret_is_running) {
-        return 0;
-    }
-    return due == WG_CLOCK_NEVER ? due : due - cli_monotonic_ns() - clock->shared->offset;
+static bool may_be_socket(const struct wg_clock_shared *shared, int fd) {
+    return fd == WG_CLOCK_DESCRIPTORS ||
+           (shared != NULL && fd >= 0 && fd < WG_CLOCK_SOCKETS && shared->sockets[fd].inode != 0);
 }
 
-int64_t sim_sleepers_time_left(const struct sim_program_clock *clock) {
-    bool is_running;
-    return sim_sleepers_observe(clock, &is_running);
+/* A thread may wake one that was already seen asleep, but not without using processor time. */
+struct sim_sleepers sim_sleepers_observe(const struct sim_program_clock *clock) {
+    struct sim_threads threads, afterwards;
+    struct sim_sleepers seen = {0};
+    struct sleep last = {0};
+    sim_sleepers_list(clock, &threads);
+    bool is_program = clock->kind == SIM_CLOCK_OF_PROGRAM;
+    if (!threads.is_complete || threads.count == 0) {
+        seen.is_busy = seen.is_running = !is_program && !threads.is_complete;
+        seen.left = threads.is_complete ? WG_CLOCK_NEVER : 0;
+        return seen;
+    }
+    int64_t used = processor_time(clock, &threads), due = WG_CLOCK_NEVER;
+    for (size_t i = threads.count; i > 0 && due != 0; i--) { /* the runtime's own are the oldest */
+        last = sleep_of(clock, threads.ids[i - 1]);
+        due = MIN(due, last.due);
+        seen.polls |= may_be_socket(clock->shared, last.fd);
+    }
+    for (size_t i = 0; i < threads.count && due != 0; i++) {
+        due = sim_sleepers_may_have_child(clock->pid, threads.ids[i]) ? 0 : due;
+    }
+    if (due != 0) { /* one may have started another before it fell asleep */
+        sim_sleepers_list(clock, &afterwards);
+        last.is_running = !afterwards.is_complete || afterwards.count != threads.count;
+    }
+    seen.is_running = last.is_running || used != processor_time(clock, &threads);
+    bool is_asleep = due != 0 && used >= 0 && !seen.is_running;
+    if (is_asleep) {
+        seen.left = due == WG_CLOCK_NEVER ? due : due - cli_monotonic_ns() - clock->shared->offset;
+    }
+    seen.is_busy = seen.is_running || last.is_busy || (is_asleep && seen.left <= 0);
+    return seen;
 }
 
 pid_t sim_sleepers_blocked_on(const struct sim_program_clock *clock, int fd, bool *ret_is_timed) {
-    struct sim_listing threads = threads_of(clock->pid);
+    struct sim_threads threads;
     int64_t soon = cli_monotonic_ns() + clock->shared->offset + BRIEF_NS;
     pid_t found = 0;
+    sim_sleepers_list(clock, &threads);
     for (size_t i = 0; i < threads.count && found == 0; i++) {
-        pid_t thread = (pid_t)strtol(threads.names[i], NULL, 10);
         /* The last jump may have woken it for a moment. */
-        const struct wg_clock_wait *wait = listed_wait(clock->shared, thread);
-        struct sleep sleep =
-            wait != NULL ? (struct sleep){wait->due, wait->fd, false} : sleep_of(clock, thread);
-        found = sleep.due > soon && sleep.fd == fd ? thread : 0;
+        const struct wg_clock_wait *wait = listed_wait(clock->shared, threads.ids[i]);
+        struct sleep sleep = wait != NULL ? (struct sleep){.due = wait->due, .fd = wait->fd}
+                                          : sleep_of(clock, threads.ids[i]);
+        found = sleep.due > soon && sleep.fd == fd ? threads.ids[i] : 0;
         *ret_is_timed = found != 0 && sleep.due != WG_CLOCK_NEVER;
     }
-    free(threads.names);
     return found;
 }

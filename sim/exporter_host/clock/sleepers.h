@@ -1,15 +1,30 @@
-/* What the threads of a process with the clock hook are waiting for. */
+/* What the threads of an exporter's process are waiting for. */
 #ifndef SIM_EXPORTER_HOST_SLEEPERS_H
 #define SIM_EXPORTER_HOST_SLEEPERS_H
 
 #include "sim/exporter_host/clock/program_clock.h"
 
-/* Nanoseconds until the first thread wakes by itself, or WG_CLOCK_NEVER. Not positive if a thread
- * is running or ready to run, has a child process, or is in a wait that a jump would overtake. */
-int64_t sim_sleepers_time_left(const struct sim_program_clock *clock);
-/* The same, and whether the reason is a thread that runs, or waits only for a processor. */
-int64_t sim_sleepers_observe(const struct sim_program_clock *clock, bool *ret_is_running);
+struct sim_sleepers {
+    /* Nanoseconds until the first thread wakes by itself, or WG_CLOCK_NEVER. Not positive if a
+     * thread is busy, has a child process, or is in a wait that a jump would overtake. */
+    int64_t left;
+    bool is_running; /* a thread runs, or waits only for a processor */
+    bool is_busy;    /* or it waits for a disk or its tracer, or is about to wake */
+    bool polls;      /* a thread may be waiting for a socket */
+};
+
+/* With shared objects, it does not allocate, and may be called on any thread. */
+struct sim_sleepers sim_sleepers_observe(const struct sim_program_clock *clock);
 /* The thread that waits for that descriptor alone, and not just briefly; or 0. */
 pid_t sim_sleepers_blocked_on(const struct sim_program_clock *clock, int fd, bool *ret_is_timed);
+bool sim_sleepers_may_have_child(pid_t pid, pid_t thread);
+
+/* The oldest first. With shared objects, these are only the threads that the hook follows. */
+struct sim_threads {
+    pid_t ids[WG_CLOCK_THREADS];
+    uint32_t count;
+    bool is_complete;
+};
+void sim_sleepers_list(const struct sim_program_clock *clock, struct sim_threads *ret_threads);
 
 #endif

@@ -1,7 +1,10 @@
 /* See waiter.h. The runtime appends the stack to a file: a heading, and an indented line for each
- * frame. The Java host does so when it finds a request in the file, and Python on a signal. */
+ * frame. The Java host does so when it finds a request in the file, and Python on a signal.
+ * The stacks of native code are brought into the form of Java's (native_stacks.h). */
 #include "sim/exporter_host/clock/waiter.h"
 
+#include "sim/exporter_host/black_box.h"
+#include "sim/exporter_host/clock/native_stacks.h"
 #include "sim/exporter_host/clock/sleepers.h"
 #include "sim/exporter_host/isolation/plugin_tape.h"
 #include "sim/exporter_host/plugin_internal.h"
@@ -63,7 +66,8 @@ static bool catches(pid_t pid, int signal) {
 
 static bool ask(struct sim_waiter waiter, enum request request) {
     const struct sim_program_clock *clock = waiter.clock;
-    if (clock == NULL || ftruncate(clock->stack_file, 0) != 0 ||
+    if (clock == NULL || sim_program_clock_is_native(clock) ||
+        ftruncate(clock->stack_file, 0) != 0 ||
         pwrite(clock->stack_file, "\n\n", request, 0) != (ssize_t)request) {
         return false;
     }
@@ -81,7 +85,7 @@ static void receive(struct sim_plugin_port *port, const struct sim_program_clock
     for (bool is_complete = false; !is_complete && cli_monotonic_ns() < deadline;) {
         sim_traced_files_wait(port->options.files, CHECK_EVERY_MS);
         size_t before = strlen(stack);
-        is_complete = before > 0 && (clock->is_java || sim_sleepers_time_left(clock) > 0);
+        is_complete = before > 0 && (clock->is_java || sim_sleepers_observe(clock).left > 0);
         ssize_t len = pread(clock->stack_file, stack, STACK_BYTES - 1, request);
         stack[len > 0 ? len : 0] = '\0';
         deadline = len > (ssize_t)before ? cli_monotonic_ns() + PAUSE_LIMIT : deadline;
@@ -179,41 +183,12 @@ struct sim_recursion sim_waiter_recursion(struct sim_plugin_port *port, struct s
     return found;
 }
 
-struct sim_stack_summary sim_waiter_stack(struct sim_plugin_port *port, struct sim_waiter waiter) {
-    char stack[STACK_BYTES] = "";
-    if (!read_stack(port, waiter, stack)) {
-        return (struct sim_stack_summary){"its stack is unknown"};
-    }
-    sim_masked_pipe_drain(port->options.masked);
-    dprintf(port->options.printed < 0 ? STDERR_FILENO : port->options.printed,
-            "waggle: the exporter is still waiting. %s", stack);
-    return summarise(stack);
-}
-
-struct sim_stack_summary sim_waiter_evidence(struct sim_plugin_port *port,
-                                             struct sim_waiter waiter) {
-    struct sim_plugin_tape *tape = port->options.tape;
-    struct sim_stack_summary summary = {""};
-    enum sim_tape_kind kind;
-    const uint8_t *bytes;
-    size_t len;
-    if (sim_plugin_tape_replays(tape)) {
-        if (sim_plugin_tape_next_is(tape, SIM_TAPE_STACK) &&
-            sim_plugin_tape_take(tape, &kind, &bytes, &len) && len < sizeof summary.text) {
-            memcpy(summary.text, bytes, len);
-        }
-    } else if (waiter.clock != NULL) {
-        summary = sim_waiter_stack(port, waiter);
-        sim_plugin_tape_put(tape, SIM_TAPE_STACK, summary.text, strlen(summary.text));
-    }
-    return summary;
-}
-
 /* --- all threads ------------------------------------------------------------------------------ */
 
 struct threads {
     struct text lines, stacks;
     uint32_t count;
+    struct sim_traced_files *files; /* may be NULL */
 };
 
 static void add_thread(struct threads *threads, text_view stack) {
@@ -254,17 +229,62 @@ static void add_response(struct sim_plugin_port *port, struct sim_waiter waiter,
 /* Between calls, Python's main thread only waits for the next one. */
 static void add_python_threads(struct sim_plugin_port *port, struct sim_waiter waiter,
                                bool is_in_call, struct threads *threads) {
-    char path[64];
-    snprintf(path, sizeof path, "/proc/%ld/task", (long)waiter.clock->pid);
-    struct sim_listing all = sim_list_folder(path, SIM_BY_VERSION);
+    struct sim_threads all;
+    sim_sleepers_list(waiter.clock, &all);
     int64_t deadline = cli_monotonic_ns() + RESPONSE_LIMIT; /* native threads do not respond */
     for (size_t i = 0; i < all.count && i < MOST_THREADS && cli_monotonic_ns() < deadline; i++) {
-        waiter.thread = (pid_t)strtol(all.names[i], NULL, 10);
+        waiter.thread = all.ids[i];
         if (is_in_call || waiter.thread != waiter.clock->pid) {
             add_response(port, waiter, threads);
         }
     }
-    free(all.names);
+}
+
+/* Frames in a private copy do not tell which of several shared objects it is. */
+static const char *shared_object_of(const struct sim_plugin_port *port) {
+    for (uint32_t i = 0; i < port->options.exporter_count; i++) {
+        const struct sim_plugin_exporter *each = &port->options.exporters[i];
+        if (each->path != NULL && each->program_json == NULL) {
+            return each->path;
+        }
+    }
+    return NULL;
+}
+
+static void add_native_threads(struct sim_waiter waiter, const char *path,
+                               struct threads *threads) {
+    struct sim_threads all;
+    sim_sleepers_list(waiter.clock, &all);
+    int64_t deadline = cli_monotonic_ns() + RESPONSE_LIMIT / 2;
+    for (size_t i = 0; i < all.count && i < MOST_THREADS && cli_monotonic_ns() < deadline; i++) {
+        char *stack = waiter.thread == 0 || waiter.thread == all.ids[i]
+                          ? sim_native_stack(waiter.clock, all.ids[i], path, threads->files)
+                          : NULL;
+        if (stack != NULL) {
+            add_thread(threads, text_of(stack));
+        }
+        free(stack);
+    }
+}
+
+static struct sim_stack_summary in_one_line(struct threads *threads, char **ret_stacks) {
+    struct sim_stack_summary summary = {""};
+    for (text_view rest = text_all(&threads->lines); rest.len > 0;) {
+        text_view line = text_cut(&rest, '\n');
+        size_t used = strlen(summary.text);
+        snprintf(summary.text + used, sizeof summary.text - used, "%s%.*s",
+                 used > 0 ? "; another thread is " : "", TEXT_ARG(line));
+    }
+    text_free(&threads->lines);
+    *ret_stacks = threads->count > 0 ? text_terminate(&threads->stacks) : NULL;
+    return summary;
+}
+
+struct sim_stack_summary sim_waiter_native_stacks(struct sim_program_clock *clock, const char *path,
+                                                  char **ret_stacks) {
+    struct threads threads = {0};
+    add_native_threads((struct sim_waiter){.clock = clock}, path, &threads);
+    return in_one_line(&threads, ret_stacks);
 }
 
 static const struct wg_exporter_ctx *instance_in(const struct sim_plugin_port *port,
@@ -281,17 +301,80 @@ static const struct wg_exporter_ctx *instance_in(const struct sim_plugin_port *p
 }
 
 char *sim_waiting_threads(struct sim_plugin_port *port, uint32_t exporter, char **ret_stacks) {
-    struct threads threads = {0};
+    struct threads threads = {.files = port->options.files};
     for (struct sim_program_clock *each = port->jumps.clocks; each != NULL; each = each->next) {
+        pid_t pid = each->kind == SIM_CLOCK_OF_WAGGLE ? 0 : each->pid;
         const struct wg_exporter_ctx *ctx =
-            each->shared != NULL ? instance_in(port, exporter, each->pid) : NULL;
+            each->shared != NULL ? instance_in(port, exporter, pid) : NULL;
         struct sim_waiter waiter = {.clock = each};
         if (ctx != NULL && each->is_java) {
             add_response(port, waiter, &threads);
+        } else if (ctx != NULL && sim_program_clock_is_native(each)) {
+            add_native_threads(waiter, port->options.exporters[exporter].path, &threads);
         } else if (ctx != NULL) {
             add_python_threads(port, waiter, ctx->call != NULL, &threads);
         }
     }
     *ret_stacks = threads.count > 0 ? text_terminate(&threads.stacks) : NULL;
     return threads.lines.ptr;
+}
+
+/* --- a call that waits too long --------------------------------------------------------------- */
+
+struct sim_stack_summary sim_waiter_stack(struct sim_plugin_port *port, struct sim_waiter waiter) {
+    char stack[STACK_BYTES] = "", *all = NULL;
+    bool is_native = waiter.clock != NULL && sim_program_clock_is_native(waiter.clock);
+    struct sim_stack_summary native = {""};
+    if (is_native) {
+        struct threads threads = {.files = port->options.files};
+        add_native_threads(waiter, shared_object_of(port), &threads);
+        native = in_one_line(&threads, &all);
+        snprintf(stack, sizeof stack, "%s", all != NULL ? all : "");
+        free(all);
+    }
+    if (is_native ? stack[0] == '\0' : !read_stack(port, waiter, stack)) {
+        return (struct sim_stack_summary){"its stack is unknown"};
+    }
+    sim_masked_pipe_drain(port->options.masked);
+    dprintf(port->options.printed < 0 ? STDERR_FILENO : port->options.printed,
+            "waggle: the exporter is still waiting. %s", stack);
+    return is_native ? native : summarise(stack);
+}
+
+struct sim_stack_summary sim_waiter_evidence(struct sim_plugin_port *port,
+                                             struct sim_waiter waiter) {
+    struct sim_plugin_tape *tape = port->options.tape;
+    struct sim_stack_summary summary = {""};
+    enum sim_tape_kind kind;
+    const uint8_t *bytes;
+    size_t len;
+    if (sim_plugin_tape_replays(tape)) {
+        if (sim_plugin_tape_next_is(tape, SIM_TAPE_STACK) &&
+            sim_plugin_tape_take(tape, &kind, &bytes, &len) && len < sizeof summary.text) {
+            memcpy(summary.text, bytes, len);
+        }
+    } else if (waiter.clock != NULL) {
+        summary = sim_waiter_stack(port, waiter);
+        sim_plugin_tape_put(tape, SIM_TAPE_STACK, summary.text, strlen(summary.text));
+    }
+    return summary;
+}
+
+/* The watchdog need not wait for its limit in real time. */
+void sim_waiter_report_hang(const struct wg_exporter_ctx *caller) {
+    struct sim_plugin_port *port = caller->port;
+    if (port->options.last_words != NULL && port->options.heartbeats != NULL) {
+        struct sim_stack_summary stack = sim_waiter_stack(port, sim_waiter_of_call(caller));
+        port->options.last_words(port->options.ctx, stack.text, false);
+        __atomic_store_n(port->options.heartbeats, SIM_HEARTBEATS_ENDED, __ATOMIC_RELEASE);
+    }
+}
+
+void sim_waiter_serve_request(const struct wg_exporter_ctx *caller) {
+    struct sim_stack_request *request = caller->port->options.stack_request;
+    if (request != NULL && __atomic_load_n(&request->is_open, __ATOMIC_RELAXED) != 0 &&
+        request->response[0] == '\0') {
+        struct sim_stack_summary stack = sim_waiter_stack(caller->port, sim_waiter_of_call(caller));
+        snprintf(request->response, sizeof request->response, "%s", stack.text);
+    }
 }

@@ -1,4 +1,4 @@
-/* Finds the thread of a JAR or Python program that waits too long, and gets its stack. */
+/* Finds the thread of an exporter that waits too long, and gets its stack. */
 #ifndef SIM_EXPORTER_HOST_WAITER_H
 #define SIM_EXPORTER_HOST_WAITER_H
 
@@ -26,6 +26,16 @@ struct sim_stack_summary sim_waiter_stack(struct sim_plugin_port *port, struct s
 /* The same, and it is recorded; in a replay, it is the recorded one. Empty without a clock. */
 struct sim_stack_summary sim_waiter_evidence(struct sim_plugin_port *port,
                                              struct sim_waiter waiter);
+
+/* Ends the run, because clock jumps have shown that the call hangs. */
+void sim_waiter_report_hang(const struct wg_exporter_ctx *caller);
+/* Tells the watchdog where the call is, if it has asked. Jumps cannot show that a busy one hangs.
+ */
+void sim_waiter_serve_request(const struct wg_exporter_ctx *caller);
+/* For native code in a call: where it is, and where its other threads are. The whole stacks are to
+ * be freed, and may be NULL. `path` is that of the shared object or program. */
+struct sim_stack_summary sim_waiter_native_stacks(struct sim_program_clock *clock, const char *path,
+                                                  char **ret_stacks);
 
 /* The most frequent frame of the exporter's own code. */
 struct sim_recursion {

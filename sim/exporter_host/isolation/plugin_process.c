@@ -14,6 +14,8 @@
 #include "exporters/process/messages.h"
 #include "exporters/process/sanitizer_setup.h"
 #include "sim/base/memory.h"
+#include "sim/exporter_host/clock/native_threads.h"
+#include "sim/exporter_host/clock/waiter.h"
 #include "sim/exporter_host/evidence/native_report.h"
 #include "sim/exporter_host/evidence/printed.h"
 #include "sim/exporter_host/plugin_internal.h"
@@ -39,6 +41,8 @@ struct sim_plugin_process {
     bool is_called; /* a call has not returned */
     bool is_astray; /* the tape is of another run */
     struct wg_channel *channel;
+    struct sim_program_clock clock; /* unused in a replay */
+    wg_time turn_began;             /* by the caller's clock */
     int doorbell[2]; /* our end and theirs (wg_channel_give); valid with `channel` */
     struct wg_parcel out;               /* to the exporters */
     struct wg_exporter_plugin *plugins; /* by exporter */
@@ -74,21 +78,44 @@ static bool is_gone(void *ctx) {
     return !serve_door(process) || sim_child_is_dead(process->pid);
 }
 
+static void watch_call(const struct sim_plugin_process *process) {
+    struct wg_exporter_ctx *caller = process->caller;
+    if (sim_jumps_show_hang(caller->port, sim_jumps_time_of(caller) - process->turn_began)) {
+        sim_waiter_report_hang(caller);
+    }
+    sim_waiter_serve_request(caller);
+}
+
 static bool is_gone_after_poll(void *ctx) {
     const struct sim_plugin_process *process = ctx;
     char rings[64];
-    if (sim_watchers_wait(process->port->watchers, process->caller, process->doorbell[0], POLLIN,
-                          POLL_MS)) {
-        recv(process->doorbell[0], rings, sizeof rings, MSG_DONTWAIT);
+    struct wg_exporter_ctx *caller = process->caller;
+    int bell = process->doorbell[0];
+    if (caller != NULL ? sim_jumps_wait(caller->port, caller, bell, POLLIN, POLL_MS)
+                       : sim_watchers_wait(process->port->watchers, NULL, bell, POLLIN, POLL_MS)) {
+        recv(bell, rings, sizeof rings, MSG_DONTWAIT);
         return false;
+    }
+    if (caller != NULL && !is_cut_off(process)) {
+        watch_call(process);
     }
     return is_cut_off(process) || is_gone(ctx);
 }
 
+static bool is_slow(void *unused) {
+    (void)unused;
+    return true;
+}
+
+/* Most turns are over before it is worth looking at anything else. */
 static bool await_turn(struct sim_plugin_process *process) {
-    return process->port->watchers->count > 0
-               ? wg_channel_poll(process->channel, is_gone_after_poll, process)
-               : wg_channel_wait(process->channel, WG_TURN_HOST, is_gone, process);
+    process->clock.is_called = true;
+    process->turn_began = process->caller != NULL ? sim_jumps_time_of(process->caller) : 0;
+    bool is_back = (process->port->watchers->count == 0 &&
+                    wg_channel_wait(process->channel, WG_TURN_HOST, is_slow, NULL)) ||
+                   wg_channel_poll(process->channel, is_gone_after_poll, process);
+    process->clock.is_called = false;
+    return is_back;
 }
 
 /* Whatever is asked from now on fails, until the run has ended. */
@@ -313,6 +340,11 @@ static void pack_answer(struct wg_parcel *out, const struct answer *answer) {
 static struct wg_ask converse(struct sim_plugin_process *process, struct remote *remote) {
     process->caller = remote == NULL ? NULL : remote->ctx;
     process->is_called = true;
+    if (remote != NULL && process->pid != 0) {
+        struct wg_exporter_ctx *ctx = remote->ctx;
+        sim_threads_catch_up(ctx, &process->clock);
+        sim_jumps_begin_call(&ctx->port->jumps, &process->clock, ctx->phase == SIM_IN_CLOSE);
+    }
     for (;;) {
         struct wg_parcel in = exchange(process);
         while (!in.broken) {
@@ -452,6 +484,10 @@ static bool start(struct sim_plugin_process *process) {
                            : sim_traced_files_start(process->port->files, &options,
                                                     process->programs, SIM_SHARED_OBJECTS);
     close(fd);
+    process->clock = (struct sim_program_clock){.kind = SIM_CLOCK_OF_ISOLATED,
+                                                .shared = &process->channel->clock,
+                                                .was_seen_attached = true,
+                                                .pid = process->pid};
     return replays || process->pid > 0;
 }
 
@@ -487,6 +523,7 @@ enum wg_leak_outcome sim_plugin_process_find_leaks(struct sim_plugin_process *pr
 
 void sim_plugin_process_kill(struct sim_plugin_process *process) {
     sim_programs_kill(process->programs);
+    sim_program_clock_unlink(&process->clock);
     if (process->pid != 0) {
         sim_traced_files_end(process->port->files, process->pid);
         process->pid = 0;

@@ -211,9 +211,6 @@ static void check_memory(struct instance *instance) {
 static int32_t work(struct instance *instance, struct stdio_call call) {
     wg_position acknowledged = instance->acknowledged;
     int32_t result = converse(instance, call);
-    if (instance->acknowledged > acknowledged) {
-        sim_jumps_note_progress(&instance->ctx->port->jumps);
-    }
     if (!instance->programs->port->checks_growth || result != WG_EXPORTER_OK ||
         instance->ctx->wait.is_cut_off) {
         return result;

@@ -4,7 +4,6 @@
 #include "sim/exporter_host/isolation/program_pipe.h"
 
 #include "exporters/stdio/protocol.h"
-#include "sim/exporter_host/black_box.h"
 #include "sim/exporter_host/clock/program_clock.h"
 #include "sim/exporter_host/clock/waiter.h"
 #include "sim/exporter_host/plugin_internal.h"
@@ -102,27 +101,6 @@ int sim_program_pipe_end(struct sim_program_pipe *pipe) {
     return status;
 }
 
-/* The watchdog need not wait for its limit in real time. */
-static void report_hang(struct sim_program_pipe *pipe) {
-    struct sim_plugin_port *port = pipe->caller->port;
-    pipe->hangs = pipe->caller->phase == SIM_IN_OFF && port->jumps.is_closing;
-    if (!pipe->hangs && port->options.last_words != NULL && port->options.heartbeats != NULL) {
-        struct sim_stack_summary stack = sim_waiter_stack(port, sim_waiter_of_call(pipe->caller));
-        port->options.last_words(port->options.ctx, stack.text, false);
-        __atomic_store_n(port->options.heartbeats, SIM_HEARTBEATS_ENDED, __ATOMIC_RELEASE);
-    }
-}
-
-/* Clock jumps cannot show that a busy program hangs. */
-static void serve_stack_request(const struct wg_exporter_ctx *caller) {
-    struct sim_stack_request *request = caller->port->options.stack_request;
-    if (request != NULL && __atomic_load_n(&request->is_open, __ATOMIC_RELAXED) != 0 &&
-        request->response[0] == '\0') {
-        struct sim_stack_summary stack = sim_waiter_stack(caller->port, sim_waiter_of_call(caller));
-        snprintf(request->response, sizeof request->response, "%s", stack.text);
-    }
-}
-
 /* The one place where the simulator waits for a program. False: it or its broker has died. */
 static bool wait_for(struct sim_program_pipe *pipe, int fd, short events) {
     struct pollfd wanted = {.fd = fd, .events = events};
@@ -134,12 +112,15 @@ static bool wait_for(struct sim_program_pipe *pipe, int fd, short events) {
             return false;
         }
         if (sim_jumps_show_hang(port, sim_jumps_time_of(caller) - began)) {
-            report_hang(pipe);
+            pipe->hangs = caller->phase == SIM_IN_OFF && port->jumps.is_closing;
+            if (!pipe->hangs) {
+                sim_waiter_report_hang(caller);
+            }
         }
         if (pipe->hangs) {
             return false;
         }
-        serve_stack_request(caller);
+        sim_waiter_serve_request(caller);
         if (sim_child_is_dead(pipe->pid)) {
             return poll(&wanted, 1, 0) > 0; /* its last word may have come meanwhile */
         }

@@ -3,7 +3,7 @@
 
 #include "exporters/loader/debugger.h"
 #include "exporters/loader/launch.h"
-#include "sim/exporter_host/clock/program_clock.h"
+#include "sim/exporter_host/clock/native_threads.h"
 #include "sim/exporter_host/isolation/plugin_tape.h"
 #include "sim/exporter_host/isolation/stack_trace.h"
 #include "sim/exporter_host/plugin_internal.h"
@@ -183,6 +183,9 @@ bool sim_program_talk_ask(struct sim_program_talk *talk, struct stdio_call *call
                           struct stdio_answer *ret_answer) {
     struct stdio_error error;
     size_t len;
+    if (call->kind != STDIO_RESULTS && call->kind != STDIO_HEAP) {
+        sim_threads_catch_up(talk->pipe.caller, talk->pipe.clock);
+    }
     if (!sim_door_serve(talk->pipe.caller)) { /* what its threads have sent since the last call */
         return false;
     }

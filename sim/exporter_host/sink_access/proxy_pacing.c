@@ -6,7 +6,7 @@
  * is left out for an exporter that stores and acknowledges within one call, and keeps up. A thread
  * can look like that, so a timer that does not retry after a reset is followed by a wait too.
  *
- * In a JVM or Python, the threads can be observed. The wait then continues while one is at work,
+ * With the clock hook, the threads can be observed. The wait then continues while one is at work,
  * however busy the machine is, and ends as soon as none can act within it. */
 #include "sim/exporter_host/sink_access/proxy_internal.h"
 

@@ -132,6 +132,7 @@ static void release(struct sim_traced_files *files, struct wg_exporter_ctx *call
         bool is_short = error == 0 && stop->operation.can_be_short &&
                         sim_sink_fault_hits(caller, SIM_KIND_FILE_SHORT_WRITE) != NULL;
         files->report.is_disturbed |= (error != 0 && error != EAGAIN) || is_short;
+        caller->port->jumps.file_errors += error != 0;
         sim_tracer_release(&files->tracer, stop, error, is_short);
     }
 }

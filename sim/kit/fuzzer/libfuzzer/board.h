@@ -7,6 +7,7 @@
 #define SIM_KIT_GUIDED_BOARD_H
 
 #include "exporters/fuzz-hook/outage.h"
+#include "sim/exporter_host/black_box.h"
 #include "sim/kit/fuzzer/libfuzzer/ledger.h"
 #include "waggle/node.h"
 
@@ -83,6 +84,7 @@ struct kit_worker {
     _Atomic enum kit_ending ending;
     atomic_bool is_mutating; /* it has run the corpus */
     char problem[PATH_MAX];
+    struct sim_stack_request threads; /* where they wait, after a hang or a stall */
     atomic_uint_fast64_t calls, exports, inputs;
     struct kit_input_counts counts;
     struct kit_ledger ledger;

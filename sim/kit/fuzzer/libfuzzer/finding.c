@@ -81,6 +81,11 @@ static struct ending ending_of(const struct kit_keepers *keepers, const struct k
         free(ending.evidence->error); /* it is only about the keeper's signal */
         ending.evidence->error = sim_must_copy(ending.message.text);
     }
+    bool is_waiting = ending.kind == KIT_ENDED_BY_HANG || ending.kind == KIT_ENDED_BY_REJECTION ||
+                      ending.kind == KIT_ENDED_BY_SILENCE;
+    if (is_waiting && worker->threads.response[0] != '\0') {
+        ending.evidence->thread = sim_must_copy(worker->threads.response);
+    }
     free(log);
     return ending;
 }

@@ -168,6 +168,7 @@ static void check_limits(struct keeper *k, int64_t now) {
     } else if (now - k->progress_ns > LONGEST_OUTAGE) {
         worker->outage.left = 0;
     }
+    __atomic_store_n(&worker->threads.is_open, now - k->progress_ns > limit / 2, __ATOMIC_RELAXED);
     if (worker->ending == KIT_ENDED_IN_INPUT && exceeds_memory(k->child)) {
         end_for(k, KIT_ENDED_BY_MEMORY, SIGABRT);
     }

@@ -68,7 +68,7 @@ static bool add_failure(struct mutation *m) {
 }
 
 static bool add_wait(struct mutation *m) {
-    static const uint32_t spans_ms[] = {1, 100, 1000, 1000, 5000, 60000, KIT_LONGEST_WAIT_MS};
+    static const uint32_t spans_ms[] = {1, 100, 1000, 1001, 5000, 5001, 60000, KIT_LONGEST_WAIT_MS};
     return insert(m,
                   (struct kit_life_step){KIT_LIFE_WAIT, .count = KIT_PICK(&m->random, spans_ms)});
 }

@@ -3,25 +3,24 @@
 #include "sim/kit/fuzzer/libfuzzer/player.h"
 
 #include "sim/base/epoch.h"
+#include "sim/exporter_host/clock/library_timers.h"
+#include "sim/exporter_host/clock/native_threads.h"
+#include "sim/exporter_host/clock/own_clock.h"
 #include "sim/exporter_host/director.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/kit/fuzzer/libfuzzer/web.h"
-#include "sim/os/files.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <sys/param.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
-#include <time.h>
 #include <unistd.h>
 
 #define BACK_OFF (2 * WG_SECOND)
 #define LONGEST_JUMP (10 * WG_MINUTE)
-#define LONGEST_NAP (5 * WG_MS)
 enum { PARTITION = 1, TIMERS_OF_WAIT = 6, EXPORT_ATTEMPTS = 2, LOG_WARNING = 1 };
 /* While it catches up. A round with a retry may cost as much as many timers. */
-enum { PUNCTUAL_ROUNDS = 6, MOST_ROUNDS = 4000, MOST_RETRIES = 100, MOST_NAPS = 400 };
+enum { PUNCTUAL_ROUNDS = 6, MOST_ROUNDS = 4000, MOST_RETRIES = 100 };
 
 struct player {
     struct kit_worker *worker;
@@ -192,39 +191,10 @@ static bool ensure_open(struct player *p) {
     return p->state == OPEN;
 }
 
-static bool is_another_thread_running(void) {
-    struct sim_listing tasks = sim_list_folder("/proc/self/task", SIM_BY_BYTES);
-    uint32_t running = 0;
-    for (size_t i = 0; i < tasks.count; i++) {
-        size_t len;
-        char *stat = sim_read_file(wg_phrase("/proc/self/task/%s/stat", tasks.names[i]).text,
-                                   SIZE_MAX, &len);
-        const char *name_end = stat != NULL ? strrchr(stat, ')') : NULL;
-        running += name_end != NULL && name_end[2] == 'R';
-        free(stat);
-    }
-    free(tasks.names);
-    return running > 1;
-}
-
-/* They get real time, the more the later the round. Returns whether the plugin has threads. */
-static bool let_threads_work(uint32_t round) {
-    struct timespec nap = {.tv_nsec = MIN(10 * WG_US << MIN(round, 10), LONGEST_NAP)};
-    bool has_threads = kit_thread_count() > 1;
-    for (int i = 0; has_threads && i < MOST_NAPS && (i == 0 || is_another_thread_running()); i++) {
-        syscall(SYS_nanosleep, &nap, NULL);
-    }
-    return has_threads;
-}
-
-/* Timers may be late, so only the first few fire. */
+/* Timers may be late, so only the first few fire. The port lets the plugin's threads catch up. */
 static void pass_time(struct player *p, wg_time span) {
     wg_time until = p->director.now + span;
-    for (int i = 0; i < TIMERS_OF_WAIT; i++) {
-        let_threads_work(0);
-        if (!sim_director_fire_timer(&p->director, until)) {
-            break;
-        }
+    for (int i = 0; i < TIMERS_OF_WAIT && sim_director_fire_timer(&p->director, until); i++) {
     }
     p->director.now = until > p->director.now ? until : p->director.now;
 }
@@ -276,7 +246,9 @@ static void take_step(struct player *p, const struct kit_life_step *step,
     if (step->verb == KIT_LIFE_RESTART || step->verb == KIT_LIFE_REWIND) {
         end_instance(p);
     } else if (step->verb == KIT_LIFE_WAIT && ensure_open(p)) {
+        p->director.port->jumps.is_racing = step->count % 2 == 1;
         pass_time(p, step->count * WG_MS);
+        p->director.port->jumps.is_racing = false;
     }
     if (step->verb == KIT_LIFE_REWIND) {
         sim_director_forget_position(&p->director, PARTITION);
@@ -309,14 +281,12 @@ static void jump(struct player *p, uint32_t round) {
 }
 
 /* Returns how many rounds it took until the plugin had made some progress, or 0 if it made none. */
-static uint32_t await_progress(struct player *p) {
+static uint32_t run_rounds(struct player *p, uint32_t most) {
     struct sim_director *director = &p->director;
     wg_position next = p->next, acknowledged = sim_director_acknowledged(director, PARTITION);
-    uint32_t most = p->play->rounds != 0 ? p->play->rounds : MOST_ROUNDS, retries = 0, naps = 0;
+    uint32_t retries = 0;
     for (uint32_t round = 1; round <= most; round++) {
-        bool has_napped = naps < MOST_NAPS && let_threads_work(round);
         bool must_retry = stall_of(p) != KIT_DOES_NOT_ACKNOWLEDGE || director->has_failed;
-        naps += has_napped;
         jump(p, round);
         bool has_fired = sim_director_fire_timer(director, director->now + SIM_LONGEST_FLUSH);
         if (must_retry) {
@@ -326,16 +296,33 @@ static uint32_t await_progress(struct player *p) {
             sim_director_acknowledged(director, PARTITION) > acknowledged) {
             return round;
         }
-        if (must_retry ? ++retries >= MOST_RETRIES && !has_napped : !has_fired) {
+        if (must_retry ? ++retries >= MOST_RETRIES : !has_fired) {
             break;
         }
     }
     return 0;
 }
 
+/* Its threads may need more time than those rounds have given them. */
+static uint32_t await_progress(struct player *p) {
+    struct sim_plugin_port *port = p->director.port;
+    if (p->play->rounds != 0) {
+        return run_rounds(p, p->play->rounds);
+    }
+    uint32_t rounds = run_rounds(p, MOST_ROUNDS);
+    sim_proxies_note_progress(port);
+    while (rounds == 0 && sim_library_timers_run(port)) {
+        rounds = run_rounds(p, PUNCTUAL_ROUNDS);
+    }
+    if (rounds == 0 && p->worker->task == KIT_REPLAY) {
+        sim_own_clock_show_threads(&p->worker->threads);
+    }
+    return rounds;
+}
+
 static void catch_up(struct player *p) {
     struct kit_outcome_of_play *outcome = &p->play->outcome;
-    let_threads_work(0);
+    sim_threads_let_work(p->director.port);
     outcome->had_work_left = stall_of(p) != KIT_CAUGHT_UP || p->worker->outage.left > 0;
     if (p->play->restarts_at_end) {
         end_instance(p);
@@ -398,6 +385,7 @@ void kit_play_life(const struct kit_target *target, struct kit_worker *worker,
     struct sim_plugin_exporter exporter = {.id = options.id,
                                            .path = options.path,
                                            .args_json = worker->args_json,
+                                           .reconnect_limit = options.reconnect_limit,
                                            .sink = p.web != NULL ? SIM_SINK_REAL : SIM_SINK_OWN};
     struct sim_plugin_port_options port;
     options.service = 0;
@@ -412,6 +400,7 @@ void kit_play_life(const struct kit_target *target, struct kit_worker *worker,
     port.before = before_call;
     port.fail = stop;
     port.wake = wake;
+    port.stack_request = &worker->threads;
     port.ctx = &p;
     p.director = (struct sim_director){.port = sim_plugin_port_new(&port),
                                        .services = port.services,

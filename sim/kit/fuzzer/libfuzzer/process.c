@@ -132,6 +132,7 @@ static int run_input(const uint8_t *bytes, size_t len) {
             fuzzer.life.steps[i].verb == KIT_LIFE_RECORD ? import_step(i) : NULL;
     }
     worker->inputs++;
+    worker->threads.response[0] = '\0';
     worker->ending = KIT_ENDED_IN_INPUT;
     fuzzer.is_new = false;
     bool is_decided = kit_check_delivery(&fuzzer.delivery, &fuzzer.life, fuzzer.valid_records);

@@ -1,0 +1,122 @@
+/* Waits that end at a given time. Each needs a wrapper, because the kernel's clocks do not jump. */
+#include "exporters/clock-hook/hook.h"
+
+#include <errno.h>
+#include <linux/futex.h>
+#include <pthread.h>
+#include <semaphore.h>
+#include <stdarg.h>
+#include <sys/syscall.h>
+#include <threads.h>
+#include <unistd.h>
+
+/* The body of a wrapper. The arguments use UNTIL in place of the parameter `deadline`. */
+#define UNTIL(clock) hook_begin_until(clock, deadline)
+#define WAIT(name, ...)                                                                            \
+    FIND_REAL(name);                                                                               \
+    int result;                                                                                    \
+    do {                                                                                           \
+        result = real(__VA_ARGS__);                                                                \
+    } while (hook_end(result < 0 && errno == EINTR));                                              \
+    return result
+
+WRAPPER int pthread_cond_timedwait(pthread_cond_t *restrict condition,
+                                   pthread_mutex_t *restrict mutex,
+                                   const struct timespec *restrict deadline) {
+    WAIT(pthread_cond_timedwait, condition, mutex, UNTIL(hook_clock_of(deadline)));
+}
+
+WRAPPER int cnd_timedwait(cnd_t *restrict condition, mtx_t *restrict mutex,
+                          const struct timespec *restrict deadline) {
+    WAIT(cnd_timedwait, condition, mutex, UNTIL(CLOCK_REALTIME));
+}
+
+WRAPPER int sem_timedwait(sem_t *restrict semaphore, const struct timespec *restrict deadline) {
+    WAIT(sem_timedwait, semaphore, UNTIL(CLOCK_REALTIME));
+}
+
+WRAPPER int mtx_timedlock(mtx_t *restrict mutex, const struct timespec *restrict deadline) {
+    WAIT(mtx_timedlock, mutex, UNTIL(CLOCK_REALTIME));
+}
+
+WRAPPER int pthread_mutex_timedlock(pthread_mutex_t *restrict mutex,
+                                    const struct timespec *restrict deadline) {
+    WAIT(pthread_mutex_timedlock, mutex, UNTIL(CLOCK_REALTIME));
+}
+
+WRAPPER int pthread_rwlock_timedrdlock(pthread_rwlock_t *restrict lock,
+                                       const struct timespec *restrict deadline) {
+    WAIT(pthread_rwlock_timedrdlock, lock, UNTIL(CLOCK_REALTIME));
+}
+
+WRAPPER int pthread_rwlock_timedwrlock(pthread_rwlock_t *restrict lock,
+                                       const struct timespec *restrict deadline) {
+    WAIT(pthread_rwlock_timedwrlock, lock, UNTIL(CLOCK_REALTIME));
+}
+
+WRAPPER int pthread_timedjoin_np(pthread_t thread, void **ret_value,
+                                 const struct timespec *deadline) {
+    WAIT(pthread_timedjoin_np, thread, ret_value, UNTIL(CLOCK_REALTIME));
+}
+
+#ifdef __GLIBC__
+WRAPPER int pthread_cond_clockwait(pthread_cond_t *restrict condition,
+                                   pthread_mutex_t *restrict mutex, clockid_t clock,
+                                   const struct timespec *restrict deadline) {
+    WAIT(pthread_cond_clockwait, condition, mutex, clock, UNTIL(clock));
+}
+
+WRAPPER int sem_clockwait(sem_t *restrict semaphore, clockid_t clock,
+                          const struct timespec *restrict deadline) {
+    WAIT(sem_clockwait, semaphore, clock, UNTIL(clock));
+}
+
+WRAPPER int pthread_mutex_clocklock(pthread_mutex_t *restrict mutex, clockid_t clock,
+                                    const struct timespec *restrict deadline) {
+    WAIT(pthread_mutex_clocklock, mutex, clock, UNTIL(clock));
+}
+
+WRAPPER int pthread_rwlock_clockrdlock(pthread_rwlock_t *restrict lock, clockid_t clock,
+                                       const struct timespec *restrict deadline) {
+    WAIT(pthread_rwlock_clockrdlock, lock, clock, UNTIL(clock));
+}
+
+WRAPPER int pthread_rwlock_clockwrlock(pthread_rwlock_t *restrict lock, clockid_t clock,
+                                       const struct timespec *restrict deadline) {
+    WAIT(pthread_rwlock_clockwrlock, lock, clock, UNTIL(clock));
+}
+
+WRAPPER int pthread_clockjoin_np(pthread_t thread, void **ret_value, clockid_t clock,
+                                 const struct timespec *deadline) {
+    WAIT(pthread_clockjoin_np, thread, ret_value, clock, UNTIL(clock));
+}
+#endif
+
+/* Rust, GLib and the futures of C++ wait on futexes through this function. */
+WRAPPER long syscall(long number, ...) {
+    FIND_REAL(syscall);
+    long a[6], result;
+    va_list arguments;
+    va_start(arguments, number);
+    for (int i = 0; i < 6; i++) {
+        a[i] = va_arg(arguments, long);
+    }
+    va_end(arguments);
+    int operation = number == SYS_futex ? (int)a[1] & FUTEX_CMD_MASK : -1;
+    const struct timespec *time = (const struct timespec *)a[3];
+    if ((operation != FUTEX_WAIT && operation != FUTEX_WAIT_BITSET) || !hook_is_followed() ||
+        !hook_is_valid(time)) {
+        return real(number, a[0], a[1], a[2], a[3], a[4], a[5]);
+    }
+    clockid_t clock = (a[1] & FUTEX_CLOCK_REALTIME) != 0 ? CLOCK_REALTIME : CLOCK_MONOTONIC;
+    struct timespec deadline = *time;
+    if (operation == FUTEX_WAIT) { /* its time is a span */
+        deadline = hook_timespec(hook_now(clock) + hook_nanoseconds(time));
+        a[1] |= FUTEX_WAIT_BITSET;
+        a[5] = FUTEX_BITSET_MATCH_ANY;
+    }
+    do {
+        result = real(number, a[0], a[1], a[2], hook_begin_until(clock, &deadline), a[4], a[5]);
+    } while (hook_end(result < 0 && errno == EINTR));
+    return result;
+}

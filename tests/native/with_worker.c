@@ -1,0 +1,285 @@
+/* A worker thread prepares the records, and a timer acknowledges what it has finished. With the arg
+ * `folder`, the worker appends them to a file there, and waits after an error. Otherwise it waits
+ * before each batch, which the timer then gives to the default sink.
+ *
+ * -DFIRST=NAME names a function that the worker calls once, and -DLATER=NAME one for a special
+ * record. -DPROGRAM makes it a program that stores nothing. */
+#define _GNU_SOURCE
+#include "waits.h"
+
+#include <waggle/exporter.h>
+
+#include <arpa/inet.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { ROOM = 512, TICK = 1, TICK_NS = 250000000 };
+
+struct worker {
+    const struct wg_exporter_host *host;
+    struct wg_exporter_ctx *ctx;
+    char folder[400];
+    pthread_t thread;
+    int is_started, turn;
+    pthread_mutex_t lock, other; /* the first guards the rest */
+    pthread_cond_t changed;
+    char *lines[ROOM]; /* a ring */
+    int64_t positions[ROOM];
+    long accepted, finished, acknowledged;
+    int is_closing;
+    _Atomic int is_lost; /* the worker is in a deadlock, and is not waited for */
+};
+
+/* --- what the worker may do first ------------------------------------------------------------- */
+
+static void each_wait(struct worker *w) {
+    wait_in_each_way(&w->turn);
+}
+
+static void *time_out(void *is_done) {
+    struct timespec until = after(CLOCK_REALTIME, 20000);
+    assert(sem_timedwait(is_done, &until) == 0);
+    return NULL;
+}
+
+/* Another thread gives up after 20 s. */
+static void long_work(struct worker *w) {
+    pthread_t watcher;
+    sem_t is_done;
+    sem_init(&is_done, 0, 0);
+    pthread_create(&watcher, NULL, time_out, &is_done);
+    for (struct timespec used = {0}; used.tv_nsec < 300000000;) {
+        clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
+    }
+    for (int i = 0; i < 100; i++) {
+        usleep(10000);
+    }
+    sem_post(&is_done);
+    pthread_join(watcher, NULL);
+}
+
+/* The test's server responds to each byte, slowly. */
+static void ask_server(struct worker *w) {
+    uint16_t port = strtol(getenv("PORT"), NULL, 10);
+    struct sockaddr_in server = {AF_INET, htons(port), {htonl(INADDR_LOOPBACK)}};
+    int fd = socket(AF_INET, SOCK_STREAM, 0);
+    char byte = 0;
+    assert(connect(fd, (struct sockaddr *)&server, sizeof server) == 0);
+    assert(send(fd, &byte, 1, 0) == 1 && poll(&(struct pollfd){fd, POLLIN, 0}, 1, 20000) == 1);
+    assert(recv(fd, &byte, 1, 0) == 1 && send(fd, &byte, 1, 0) == 1);
+    for (int64_t began = now_ms(); recv(fd, &byte, 1, MSG_DONTWAIT) != 1; usleep(100000)) {
+        assert(now_ms() - began < 20000);
+    }
+    close(fd);
+}
+
+static void *take_other_lock(void *instance) {
+    pthread_mutex_lock(&((struct worker *)instance)->other); /* helper */
+    return NULL;
+}
+
+static void deadlock(struct worker *w) {
+    pthread_t helper;
+    w->is_lost = 1;
+    pthread_mutex_lock(&w->other);
+    pthread_create(&helper, NULL, take_other_lock, w);
+    pthread_join(helper, NULL); /* worker */
+}
+
+static void deadlock_of_call(struct worker *w) {
+    pthread_mutex_lock(&w->lock);
+    deadlock(w);
+}
+
+static void wrong_condition(struct worker *w) {
+    pthread_mutex_lock(&w->lock);
+    while (!w->is_closing) {
+        pthread_cond_wait(&w->changed, &w->lock); /* sleeper */
+    }
+    pthread_mutex_unlock(&w->lock);
+    pthread_exit(NULL);
+}
+
+/* --- the worker ------------------------------------------------------------------------------- */
+
+/* A new file for each attempt, so that none is torn. */
+static int append(struct worker *w, long from, long to) {
+    char draft[500], path[500];
+    int64_t first = w->positions[from % ROOM], last = w->positions[(to - 1) % ROOM];
+    snprintf(draft, sizeof draft, "%s/%d.draft", w->folder, gettid());
+    snprintf(path, sizeof path, "%s/%ld-%ld-%d.ndjson", w->folder, first, last, gettid());
+    FILE *out = fopen(draft, "w");
+    int is_good = out != NULL, folder = open(w->folder, O_RDONLY);
+    for (long i = from; is_good && i < to; i++) {
+        is_good = fprintf(out, "%s\n", w->lines[i % ROOM]) > 0;
+    }
+    is_good = is_good && fflush(out) == 0 && fsync(fileno(out)) == 0;
+    is_good = out != NULL && fclose(out) == 0 && is_good && rename(draft, path) == 0;
+    is_good = is_good && fsync(folder) == 0;
+    close(folder);
+    return is_good;
+}
+
+static void *work(void *instance) {
+    struct worker *w = instance;
+    sigset_t all;
+    sigfillset(&all);
+    pthread_sigmask(SIG_BLOCK, &all, NULL);
+#ifdef FIRST
+    FIRST(w);
+#endif
+    pthread_mutex_lock(&w->lock);
+    while (!w->is_closing) {
+        long from = w->finished, to = w->accepted;
+        if (from == to) {
+            pthread_cond_wait(&w->changed, &w->lock);
+            continue;
+        }
+        pthread_mutex_unlock(&w->lock);
+#ifdef LATER
+        if (strstr(w->lines[from % ROOM], "only-in-this-input") != NULL) {
+            LATER(w);
+        }
+#endif
+        int has_failed = w->folder[0] != '\0' && !append(w, from, to);
+        if (has_failed || w->folder[0] == '\0') {
+            wait_a_while(&w->turn);
+        }
+        pthread_mutex_lock(&w->lock);
+        w->finished = has_failed ? from : to;
+    }
+    pthread_mutex_unlock(&w->lock);
+    return NULL;
+}
+
+/* --- the broker's thread ---------------------------------------------------------------------- */
+
+static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx *ctx) {
+    struct worker *w = calloc(1, sizeof *w);
+    w->host = host;
+    w->ctx = ctx;
+    return w;
+}
+
+static int32_t configure(void *instance) {
+    struct worker *w = instance;
+    struct wg_exporter_str given = w->host->args_json(w->ctx);
+    char *args = strndup(given.ptr, given.len);
+    sscanf(args, "%*[^/]%399[^\"]", w->folder);
+    free(args);
+    return WG_EXPORTER_OK;
+}
+
+static int32_t open_it(void *instance) {
+    struct worker *w = instance;
+    w->is_closing = 0;
+    w->is_started = pthread_create(&w->thread, NULL, work, w) == 0;
+    return w->host->schedule(w->ctx, TICK, TICK_NS);
+}
+
+static int enqueue(struct worker *w, int64_t position, struct wg_exporter_str json) {
+    pthread_mutex_lock(&w->lock); /* caller */
+    int has_room = w->accepted - w->acknowledged < ROOM;
+    if (has_room) {
+        free(w->lines[w->accepted % ROOM]);
+        w->lines[w->accepted % ROOM] = strndup(json.ptr, json.len);
+        w->positions[w->accepted++ % ROOM] = position;
+    }
+    pthread_cond_signal(&w->changed);
+    pthread_mutex_unlock(&w->lock);
+    return has_room;
+}
+
+static int32_t export_record(void *instance, const struct wg_exporter_record *record) {
+    struct worker *w = instance;
+    struct wg_exporter_str json = w->host->record_json(w->ctx, record);
+    return enqueue(w, record->position, json) ? WG_EXPORTER_OK : WG_EXPORTER_RETRY;
+}
+
+static long finished(struct worker *w) {
+    pthread_mutex_lock(&w->lock); /* caller */
+    long count = w->finished;
+    pthread_mutex_unlock(&w->lock);
+    return count;
+}
+
+static int32_t on_timer(void *instance, uint32_t timer) {
+    struct worker *w = instance;
+    long to = finished(w);
+    int is_stored = to > w->acknowledged, has_file = w->folder[0] != '\0';
+    for (long i = w->acknowledged; is_stored && !has_file && i < to; i++) {
+        struct wg_exporter_str line = {w->lines[i % ROOM], strlen(w->lines[i % ROOM])};
+        is_stored = w->host->sink_put(w->ctx, w->positions[i % ROOM], line) == WG_EXPORTER_OK;
+    }
+    if (is_stored && (has_file || w->host->sink_flush(w->ctx) == WG_EXPORTER_OK)) {
+        w->host->acknowledge(w->ctx, w->positions[(to - 1) % ROOM], (struct wg_exporter_str){0});
+        w->acknowledged = to;
+    }
+    return w->host->schedule(w->ctx, timer, TICK_NS);
+}
+
+/* It has to wait until the worker's sleep is over. */
+static int32_t close_it(void *instance) {
+    struct worker *w = instance;
+    if (w->is_started) {
+        pthread_mutex_lock(&w->lock);
+        w->is_closing = 1;
+        pthread_cond_signal(&w->changed);
+        pthread_mutex_unlock(&w->lock);
+        w->is_lost ? pthread_detach(w->thread) : pthread_join(w->thread, NULL);
+        w->is_started = 0;
+    }
+    return WG_EXPORTER_OK;
+}
+
+static void destroy(void *instance) {
+    struct worker *w = instance;
+    close_it(w);
+    for (int i = 0; i < ROOM; i++) {
+        free(w->lines[i]);
+    }
+    free(w->is_lost ? NULL : w);
+}
+
+const struct wg_exporter_plugin *waggle_exporter(uint32_t major, uint32_t minor) {
+    static const struct wg_exporter_plugin plugin = {sizeof plugin,
+                                                     WG_EXPORTER_ABI_MAJOR,
+                                                     WG_EXPORTER_ABI_MINOR,
+                                                     0,
+                                                     "worker",
+                                                     "1",
+                                                     create,
+                                                     destroy,
+                                                     configure,
+                                                     open_it,
+                                                     export_record,
+                                                     on_timer,
+                                                     close_it};
+    return major == WG_EXPORTER_ABI_MAJOR ? &plugin : NULL;
+}
+
+#ifdef PROGRAM
+int main(void) {
+    struct worker *w = create(NULL, NULL);
+    char *line = NULL, kind[20];
+    size_t room;
+    for (long call; getline(&line, &room, stdin) > 0; fflush(stdout)) {
+        int is_ok = 1;
+        sscanf(line, "{\"call\":%ld,\"do\":\"%19[a-z]", &call, kind);
+        printf("{\"call\":%ld,\"features\":[\"idle\"],\"actions\":[", call);
+        if (strcmp(kind, "open") == 0) {
+            pthread_create(&w->thread, NULL, work, w);
+        } else if (strcmp(kind, "export") == 0) {
+            int64_t position = atoll(strstr(line, "\"position\":") + strlen("\"position\":"));
+            is_ok = enqueue(w, position, (struct wg_exporter_str){"", 0});
+        } else if (strcmp(kind, "idle") == 0 && finished(w) > w->acknowledged) {
+            w->acknowledged = finished(w);
+            printf("{\"do\":\"ack\",\"position\":%ld}", w->positions[(w->acknowledged - 1) % ROOM]);
+        }
+        printf("],\"result\":\"%s\"}\n", is_ok ? "ok" : "retry");
+    }
+}
+#endif

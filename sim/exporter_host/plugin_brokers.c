@@ -227,6 +227,8 @@ void sim_plugin_port_end_broker(struct sim_plugin_port *port, wg_node_id node) {
     free(broker->closed);
     wg_loader_free(broker->loader);
     free(broker->plugins);
+    broker->doors = NULL;
+    broker->closed = NULL;
     broker->loader = NULL;
     broker->plugins = NULL;
     broker->up = false;

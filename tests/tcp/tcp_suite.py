@@ -206,6 +206,7 @@ def test_postgres_bug_never_reconnects():
 def test_postgres_bug_no_timeout_is_no_hang():
     for fault in ("tcp.stall", "tcp.halfOpen"):
         exporter = postgres("no-timeout", stallLimit="3s" if fault == "tcp.stall" else "300ms")
+        exporter["args"]["connect"] += " keepalives=0"  # a probe would end a half-open connection
         run = Run(exporter, once(fault, 4), options=["--run-timeout", "2s"])
         run.finds("liveness", "no timeout seen").replays()
         assert [one["reason"] for one in run.violations] == ["no-timeout"], run

@@ -6,11 +6,14 @@
 #include <stdint.h>
 
 struct json_t;
+struct wg_overview;
 
 struct wg_sink_table {
     char *name, *role;
     bool is_declared;
     uint64_t records; /* in dead letters; of several runs, the most */
+    struct json_t *reasons; /* of those: an array of { reason, record }, or NULL */
+    char *clean_up;         /* which rows it deletes and when, or NULL */
 };
 
 /* All-zero is empty. */
@@ -22,11 +25,20 @@ struct wg_sink_tables {
 /* A table keeps one role. What only some runs can show wins: dead letters, then housekeeping. */
 void wg_sink_tables_add(struct wg_sink_tables *tables, const char *name, const char *role,
                         bool is_declared, uint64_t records);
+/* Whether they differ at most in numbers and in the values that follow their first words. */
+bool wg_reasons_alike(const char *one, const char *other);
+/* Adds the reason of a dead letter, unless the table has a similar one. Without a record, `words`
+ * describe its clean-up. */
+void wg_sink_tables_note(struct wg_sink_tables *tables, const char *name, const char *words,
+                         const char *record);
 void wg_sink_tables_merge(struct wg_sink_tables *tables, const struct wg_sink_tables *more);
 void wg_sink_tables_done(struct wg_sink_tables *tables);
 
 /* Such as "archive: events; housekeeping: locks (declared, not checked)". To be freed. */
 char *wg_sink_tables_text(const struct wg_sink_tables *tables);
+/* A row for each reason of dead letters, and for each clean-up. */
+void wg_add_table_notes(struct wg_overview *overview, const struct wg_sink_tables *tables,
+                        int priority);
 struct json_t *wg_sink_tables_to_json(const struct wg_sink_tables *tables);
 struct wg_sink_tables wg_sink_tables_from_json(const struct json_t *list);
 

@@ -5,7 +5,7 @@
 #include "reports/phrase.h"
 #include "reports/result.h"
 
-/* One or two sentences; never NULL. */
+/* One or two sentences, whatever the run has shown; never NULL. */
 const char *wg_advice(const struct wg_result_violation *violation);
 /* The same with the run's evidence (finding_advice.c). Empty if it would only be a guess, or if
  * wg_declaration takes its place. */
@@ -20,9 +20,7 @@ struct wg_phrase wg_declaration(const struct wg_result_violation *violation,
 struct wg_phrase wg_finding_declaration(const struct wg_run_result *run,
                                         const struct wg_result_violation *violation,
                                         enum wg_option_style style);
-/* Whether the defect is unrelated to the faults of the run that found it. */
-bool wg_advice_stands_alone(const struct wg_result_violation *violation);
-/* Whether it only lists the usual reasons for such a violation. */
+/* Whether it blames an exporter, and follows from the checker alone. */
 bool wg_advice_is_guess(const struct wg_result_violation *violation);
 /* The advice for an invariant when the reason and the blame are not known. */
 const char *wg_advice_for_invariant(const char *invariant);

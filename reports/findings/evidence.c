@@ -43,6 +43,7 @@ static const struct field {
     FIELD(passes_without_value, FLAG),
     FIELD(usual_errors, STRING),
     FIELD(observed, STRING),
+    FIELD(history, STRING),
     FIELD(partition, NUMBER),
     FIELD(position, NUMBER),
     FIELD(began_at_ns, NUMBER),
@@ -73,7 +74,9 @@ static const char *const fate_names[WG_FATES] = {NULL,
                                                  "file-replaced",
                                                  "demoted-primary",
                                                  "after-gap",
-                                                 "lost-in-large-batch"};
+                                                 "lost-in-large-batch",
+                                                 "deleted",
+                                                 "set-aside"};
 
 void wg_evidence_edit(struct wg_evidence *evidence, void (*edit)(const void *ctx, char *text),
                       const void *ctx) {

@@ -41,6 +41,8 @@ enum wg_fate {
     WG_FATE_DEMOTED_PRIMARY,
     WG_FATE_AFTER_GAP,
     WG_FATE_LOST_IN_LARGE_BATCH,
+    WG_FATE_DELETED, /* by a clean-up */
+    WG_FATE_SET_ASIDE,
     WG_FATES
 };
 
@@ -75,6 +77,7 @@ struct wg_evidence {
     /* What the operations around the record or the fault show. */
     enum wg_fate fate;
     char *observed;              /* the same in words */
+    char *history;               /* lines about the first wrong row */
     int64_t partition, position; /* of the record that was followed */
     int64_t began_at_ns;         /* the fault or the error that has led to it */
     bool is_one_of_several;      /* faults, and nothing singles it out */

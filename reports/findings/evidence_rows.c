@@ -79,6 +79,7 @@ void wg_add_evidence(struct wg_overview *overview, const struct wg_evidence *evi
     if (evidence->stall != WG_STALL_THREAD_DIED) {
         add(overview, "waiting", evidence->thread, priority);
     }
+    add(overview, "history", evidence->history, priority);
     add(overview, "observed", evidence->observed, priority);
     add_errors(overview, evidence, priority);
     if (evidence->record != NULL) {

@@ -2,11 +2,39 @@
 #include "reports/findings/failure.h"
 
 #include "reports/findings/assertion.h"
+#include "reports/findings/evidence.h"
 
 #include <string.h>
 
 static bool is_same(const char *a, const char *b) {
     return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
+}
+
+bool wg_is_side_issue(const struct wg_result_violation *violation) {
+    static const char *const reasons[] = {"close-without-open-fails", "resources-outlive-close",
+                                          "memory-grows", "license-key-logged",
+                                          "unknown-argument-accepted"};
+    bool is_listed = false;
+    for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++) {
+        is_listed |= is_same(violation->reason, reasons[i]);
+    }
+    return is_listed;
+}
+
+bool wg_is_plain_damage(const struct wg_result_violation *violation) {
+    return wg_is_loss(violation) || is_same(violation->reason, "lines-missing") ||
+           is_same(violation->reason, "lines-extra") ||
+           is_same(violation->reason, "acked-entity-lost");
+}
+
+bool wg_may_follow_from(const struct wg_result_violation *other,
+                        const struct wg_result_violation *cause) {
+    bool is_symptom = wg_is_plain_damage(other) || is_same(other->invariant, "liveness") ||
+                      is_same(other->reason, "fails-without-faults") ||
+                      is_same(other->reason, "backlog-unbounded");
+    bool is_isolated = wg_is_side_issue(cause) || is_same(cause->invariant, "sink-content");
+    return (is_symptom && !is_isolated) || is_same(other->reason, WG_REASON_UNLISTED) ||
+           (is_same(other->invariant, cause->invariant) && is_same(other->reason, cause->reason));
 }
 
 const struct wg_result_violation *wg_failure_cause(const struct wg_run_result *run) {
@@ -17,8 +45,9 @@ const struct wg_result_violation *wg_failure_cause(const struct wg_run_result *r
             continue;
         }
         /* A stuck exporter is noticed later than the faults that have waited for it in vain. */
-        if (first == NULL ||
-            (is_same(first->invariant, "fault-target") && is_same(each->blame, "plugin"))) {
+        if (first == NULL || (is_same(each->blame, "plugin") &&
+                              (is_same(first->invariant, "fault-target") ||
+                               (wg_is_side_issue(first) && !wg_is_side_issue(each))))) {
             first = each;
         }
     }

@@ -23,4 +23,12 @@ bool wg_shrunk_has_no_faults(const char *yaml);
 
 #define WG_NO_FAULT_NEEDED "the smaller scenario fails in the same way without any injected fault"
 
+/* Whether it neither damages data nor stops the exporter. Other violations come first. */
+bool wg_is_side_issue(const struct wg_result_violation *violation);
+/* Whether it only says that records or rows are lost or wrong, and nothing about the cause. */
+bool wg_is_plain_damage(const struct wg_result_violation *violation);
+/* Whether the bug behind `cause` may also explain this violation of the same run. */
+bool wg_may_follow_from(const struct wg_result_violation *other,
+                        const struct wg_result_violation *cause);
+
 #endif

@@ -63,7 +63,7 @@ static const struct deed {
     {"sink-state", "blocking-record", "could not export a record of the stored history"},
     {"sink-state", "lost-in-upgrade", "lost data when it was upgraded"},
     {"sink-state", "dropped-by-upgrade", "no longer stores what its previous build stored"},
-    {"sink-state", NULL, "left its sink in another state than it does without faults"},
+    {"sink-state", NULL, "left wrong rows in its sink"},
 };
 
 static bool is(const char *text, const char *wanted) {
@@ -110,6 +110,12 @@ static struct wg_phrase blame_exporter(const struct wg_result_violation *violati
                                : wg_phrase("Exporter %s", violation->exporter);
     if (evidence->stall != WG_STALL_NONE) {
         return wg_phrase("%s is stuck: %s", who.text, wg_stall_phrase(evidence).text);
+    }
+    if (evidence->fate == WG_FATE_DELETED) {
+        return wg_phrase("%s deleted a row too early", who.text);
+    }
+    if (evidence->fate == WG_FATE_LOST_IN_LARGE_BATCH) {
+        return wg_phrase("%s lost rows that it stores in smaller batches", who.text);
     }
     struct wg_state_difference difference;
     if (wg_state_difference_of(violation, &difference)) {

@@ -78,8 +78,6 @@ static const char *advice_on_stall(const struct wg_evidence *evidence) {
 static const char *const advice_on_fate[WG_FATES] = {
     [WG_FATE_NOT_SENT] = "The exporter dropped this record itself. Check how it fills, splits and "
                          "clears its batch, and which conditions skip a record.",
-    [WG_FATE_LEFT_OUT] = "Look for a condition or a statement that skips a part of a batch, or "
-                         "that overwrites or deletes the row.",
     [WG_FATE_IGNORED_BY_SINK] =
         "Check the request's condition and the row's ID, and look for a later write that "
         "overwrites or deletes it. A stored position must not get ahead of the stored rows.",
@@ -102,9 +100,7 @@ static const char *const advice_on_fate[WG_FATES] = {
                                 "its pool. Only a new one reaches the new primary.",
     [WG_FATE_AFTER_GAP] = "Positions are not consecutive. Look for code that expects the next "
                           "record within some distance of the last one.",
-    [WG_FATE_LOST_IN_LARGE_BATCH] =
-        "Look for what skips a part of a batch: a limit, paging that ends at a gap in the "
-        "positions, a choice made once for all its records, or changes in the wrong order.",
+    [WG_FATE_DELETED] = "Check which rows the clean-up selects, and the unit of its period.",
 };
 
 /* NULL if nothing follows from the operations. */
@@ -175,8 +171,7 @@ static const struct design {
      "Several partitions write this row, each at its own pace. If the column only names the last "
      "writer",
      &state_ignore},
-    {"batch-ends", "Apply a batch's records in their order. If the column only describes the batch",
-     &state_ignore},
+    {"batch-ends", "If the column only describes the batch", &state_ignore},
 };
 
 static struct wg_phrase declare(const struct design *design, const char *value,
@@ -210,9 +205,10 @@ struct wg_phrase wg_declaration(const struct wg_result_violation *violation,
 struct wg_phrase wg_finding_declaration(const struct wg_run_result *run,
                                         const struct wg_result_violation *violation,
                                         enum wg_option_style style) {
-    return wg_evidence_of(run, violation)->fate == WG_FATE_LOST_IN_LARGE_BATCH
-               ? (struct wg_phrase){""}
-               : wg_declaration(violation, style);
+    enum wg_fate fate = wg_evidence_of(run, violation)->fate;
+    bool loses_rows =
+        fate == WG_FATE_LOST_IN_LARGE_BATCH || fate == WG_FATE_DELETED || fate == WG_FATE_SET_ASIDE;
+    return loses_rows ? (struct wg_phrase){""} : wg_declaration(violation, style);
 }
 
 /* --- the whole -------------------------------------------------------------------------------- */
@@ -230,17 +226,21 @@ static bool has_reason(const struct wg_result_violation *violation, const char *
     return violation->reason != NULL && strcmp(violation->reason, reason) == 0;
 }
 
-static bool differs_without_faults(const struct wg_run_result *run,
-                                   const struct wg_result_violation *violation) {
-    return violation->column != NULL && has_reason(violation, "lines-missing") &&
-           !has_counter(run, "fault.fired.");
-}
-
 /* These say more about the cause than the way of a record does. */
 static bool has_own_advice(const struct wg_result_violation *violation) {
     return has_reason(violation, "assertion") || has_reason(violation, "needless-dead-letter") ||
            strcmp(violation->invariant, "sink-duplicates") == 0 ||
            strcmp(violation->invariant, "export-committed") == 0;
+}
+
+/* Whether the run shows the mistake that the checker's own advice is about. Built-in exporters have
+ * no observer, so their checker says what they did. */
+static bool is_observed(const struct wg_result_violation *violation,
+                        const struct wg_evidence *evidence) {
+    return strcmp(violation->invariant, "sink-duplicates") == 0
+               ? evidence->fate == WG_FATE_REPEATED && violation->table == NULL
+               : evidence->exporter == NULL && strcmp(violation->invariant, "ack-soundness") == 0 &&
+                     !has_reason(violation, "stored-record-disappeared");
 }
 
 const char *wg_finding_advice(const struct wg_run_result *run,
@@ -251,7 +251,7 @@ const char *wg_finding_advice(const struct wg_run_result *run,
         return "Copy what you keep: a record, and whatever a host function returns, is valid only "
                "until the call returns.";
     }
-    if (evidence->is_native && evidence->place != NULL) {
+    if ((evidence->is_native && evidence->place != NULL) || evidence->fate == WG_FATE_SET_ASIDE) {
         return "";
     }
     if (evidence->stall != WG_STALL_NONE && evidence->fate == WG_FATE_UNKNOWN) {
@@ -270,9 +270,6 @@ const char *wg_finding_advice(const struct wg_run_result *run,
     if (!has_own_advice(violation) && !shares_ids && advice_on_way(evidence, is_loss) != NULL) {
         return advice_on_way(evidence, is_loss);
     }
-    if (evidence->exporter != NULL && differs_without_faults(run, violation)) {
-        return "This run had no fault either, but other timing and batches. Check how a batch is "
-               "merged with what is already stored.";
-    }
-    return evidence->exporter != NULL && wg_advice_is_guess(violation) ? "" : wg_advice(violation);
+    return !wg_advice_is_guess(violation) || is_observed(violation, evidence) ? wg_advice(violation)
+                                                                              : "";
 }

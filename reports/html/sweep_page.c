@@ -96,7 +96,10 @@ static void put_kinds(const struct sweep *sweep) {
                 wg_kind_phrase(most).text);
     }
     if (most->violation != NULL && !wg_is_stall(most->violation)) { /* see its evidence */
-        wg_html(sweep->out, "<p>Next step: %-s</p>\n", wg_advice(most->violation));
+        if (wg_finding_advice(most->run, most->violation)[0] != '\0') {
+            wg_html(sweep->out, "<p>Next step: %-s</p>\n",
+                    wg_finding_advice(most->run, most->violation));
+        }
     }
     struct wg_html_table table = wg_html_table(
         sweep->out, sweep->page->before.count > 0

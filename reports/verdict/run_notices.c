@@ -36,16 +36,12 @@ struct reading {
     bool are_faults_late; /* in every run, and no other notice says so */
 };
 
+/* The user can do nothing about a step or a fault that Waggle has chosen. */
 static void add(struct reading *reading, struct wg_notice notice) {
-    bool is_provoked = reading->is_generated && wg_notice_kind_is_gap(notice.kind) &&
-                       notice.effect == WG_EFFECT_ROW;
-    struct text text = {0};
-    if (is_provoked) {
-        text_format(&text, "%s (no action is needed)", notice.text);
-        notice.text = text_terminate(&text);
+    if (!reading->is_generated || !wg_notice_kind_is_gap(notice.kind) ||
+        notice.effect != WG_EFFECT_ROW) {
+        wg_notices_add(&reading->notices, notice);
     }
-    wg_notices_add(&reading->notices, notice);
-    text_free(&text);
 }
 
 /* Waggle's own scenarios provoke trouble on purpose, and the user cannot change them. */
@@ -79,26 +75,19 @@ static void add_step(void *ctx, const struct wg_step_issue *issue, const char *l
     const struct wg_report *part = reading->part;
     struct wg_phrase topic = wg_phrase("step %u (%s)", issue->step, issue->name);
     struct wg_phrase brief = wg_steps_phrase(part->runs, part->run_count, issue->outcome);
-    struct wg_notice notice = {.kind = issue->outcome == WG_STEP_FAILED ? WG_NOTICE_FAILED_STEP
-                                       : issue->outcome == WG_STEP_NOT_SIMULATED
-                                           ? WG_NOTICE_UNSIMULATED_STEP
-                                           : WG_NOTICE_REMARK,
-                               .topic = topic.text,
-                               .text = line,
-                               .remedy = issue->outcome == WG_STEP_FAILED
-                                             ? "correct the step, or expect its `answer`"
-                                             : "remove that step"};
-    if (reading->is_generated) {
-        notice.topic = "steps";
-        notice.effect = WG_EFFECT_ROW;
-    }
+    struct wg_notice notice = {
+        .kind = issue->outcome == WG_STEP_FAILED          ? WG_NOTICE_FAILED_STEP
+                : issue->outcome == WG_STEP_NOT_SIMULATED ? WG_NOTICE_UNSIMULATED_STEP
+                                                          : WG_NOTICE_REMARK,
+        .topic = topic.text,
+        .text = line,
+        .remedy = issue->outcome == WG_STEP_FAILED ? "correct the step, or expect its `answer`"
+                                                   : "remove that step"};
     if (notice.kind == WG_NOTICE_REMARK) {
         notice.label = "step";
         notice.brief = brief.text;
     }
-    if (notice.kind != WG_NOTICE_REMARK || !reading->is_generated) {
-        add(reading, notice);
-    }
+    add(reading, notice);
 }
 
 static uint64_t counter_of(const struct wg_run_result *run, const char *prefix, const char *name) {
@@ -617,8 +606,8 @@ static void add_unknown_figures(struct reading *reading) {
 
 static void add_details(struct reading *reading) {
     const struct wg_report *part = reading->part;
-    wg_each_unexpected_step(part->runs, part->run_count, add_step, reading);
     if (!reading->is_generated) {
+        wg_each_unexpected_step(part->runs, part->run_count, add_step, reading);
         add_troubles(reading);
     }
     if (!reading->is_generated && !wg_has_actions(part)) {

@@ -121,10 +121,12 @@ void sim_evidence_fill(const struct sim_cluster *c, struct wg_run_result *result
     const struct sim_run_folder *folder = c->run->folder;
     struct sim_observer *observer = NULL;
     const char *of_reference = "", *path = NULL;
+    uint32_t exporter = 0;
     for (uint32_t i = 0; cause != NULL && i < c->scenario->exporter_count; i++) {
         if (cause->exporter != NULL && strcmp(cause->exporter, c->plugins.exporters[i].id) == 0) {
             observer = c->plugins.exporters[i].observer;
             path = c->plugins.exporters[i].path;
+            exporter = i;
             if (observer != NULL) {
                 report_damage(c, i, cause);
             }
@@ -139,6 +141,9 @@ void sim_evidence_fill(const struct sim_cluster *c, struct wg_run_result *result
         return;
     }
     result->evidence = sim_observer_evidence(observer, cause);
+    if (strcmp(cause->invariant, "sink-state") == 0) {
+        sim_storage_checks_history(c->plugins.storage_checks, exporter, result->evidence);
+    }
     if (folder->printed >= 0) {
         sim_masked_pipe_flush(folder->masked);
         sim_evidence_add_printed(result, c->run->output_dir);

@@ -26,6 +26,7 @@ enum sim_experiment {
     SIM_REFERENCE_AGED,
     SIM_REFERENCE_AGED_BEFORE_END,
     SIM_REFERENCE_IDLE,
+    SIM_REFERENCE_PACED,
     SIM_WITH_PREFIX_AT_ACK,
     SIM_WITH_PREFIX,
     SIM_WITH_PART,
@@ -58,7 +59,8 @@ enum sim_delivery_change {
     SIM_LATER = 1024,    /* with the other clock */
     SIM_AGED = 2048,     /* afterwards, timers run at `until_ms`; if that is 0, none do */
     SIM_LATE_END = 4096, /* the last seconds of the log arrive only then */
-    SIM_IDLE = 8192      /* only timers run for a long time after the last record */
+    SIM_IDLE = 8192,     /* only timers run for a long time after the last record */
+    SIM_PACED = 16384    /* each step begins at its time in `clocks_ms` */
 };
 
 /* Parts of a log, in its order and each of one partition, after which the sink is read. */
@@ -70,7 +72,9 @@ struct sim_feed_steps {
     void *ctx;
     bool is_impatient; /* waiting in real time is known not to bring acknowledgements */
     int64_t start_ms;  /* of the exporter's clock, if it is not that of the scenario */
+    const int64_t *clocks_ms;
     /* Results. */
+    int64_t read_at_ms;  /* for `after`: the exporter's clock */
     uint32_t list_limit; /* that of plugin_proxy.h */
     bool has_stalled;    /* it never acknowledged some step, nor any later one of that partition */
 };

@@ -44,8 +44,11 @@ enum sim_finding_kind {
     SIM_FOUND_DAMAGE,   /* see damaged_records.h */
     SIM_FOUND_ROLE,     /* the table in the text has the enum sim_role `number` */
     SIM_FOUND_DECLARED_ROLE,
-    SIM_FOUND_DEAD_LETTERS, /* that table has `number` records; it ends UNSELECTED for lost ones */
-    SIM_FOUND_LOSS          /* the last place is that of the lost records */
+    SIM_FOUND_DEAD_LETTERS,  /* that table has `number` records; it ends UNSELECTED for lost ones */
+    SIM_FOUND_LOSS,          /* the last place is that of the lost records */
+    SIM_FOUND_HISTORY,       /* a line about the first mismatch; `number` is an enum wg_fate */
+    SIM_FOUND_LETTER_REASON, /* three lines: the table, a reason, and a record with it */
+    SIM_FOUND_CLEAN_UP       /* two lines: the table, and what is deleted from it */
 };
 
 struct sim_finding {

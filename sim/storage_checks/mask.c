@@ -32,7 +32,10 @@ json_t *sim_mask_names(const struct sim_mask *mask) {
     json_object_foreach(mask->columns, kind, columns) {
         json_object_foreach(columns, column, unused) {
             name.len = 0;
-            text_format(&name, "%s.%s", kind, column);
+            const char *field = strstr(column, ".#"); /* of Protobuf */
+            text_format(&name, "%s.%.*s%s", kind,
+                        (int)(field != NULL ? (size_t)(field - column) : strlen(column)), column,
+                        field != NULL ? " (some fields)" : "");
             sim_set_add(names, text_terminate(&name));
         }
     }

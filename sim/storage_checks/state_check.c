@@ -2,10 +2,13 @@
 #include "sim/storage_checks/state_check.h"
 
 #include "sim/storage_checks/assertions.h"
+#include "sim/storage_checks/checks/letter_reasons.h"
 #include "sim/storage_checks/checks/roles.h"
+#include "sim/storage_checks/clean_ups.h"
 #include "sim/storage_checks/damaged_records.h"
 #include "sim/storage_checks/experiments/recorder.h"
 #include "sim/storage_checks/queues.h"
+#include "sim/storage_checks/row_history.h"
 #include "sim/judges/stored.h"
 #include "sim/os/files.h"
 #include "sim/sinks/database/database.h"
@@ -83,7 +86,7 @@ static void run_assertions(struct sim_study *study, const struct sim_state_check
 static void save_difference(const struct sim_study *study, const char *folder) {
     char *path = cli_text("%s/state-%s.diff", folder, study->subject->options->id);
     struct text text = {0};
-    sim_difference_list(&study->difference, sim_wording_of(study->subject, "without faults"),
+    sim_difference_list(&study->difference, sim_wording_of(study->subject, sim_expectation(study)),
                         &text);
     if (!cli_replace_file(path, text.ptr, text.len)) {
         fprintf(stderr, "waggle: cannot write %s\n", path);
@@ -108,6 +111,7 @@ bool sim_check_state(struct sim_subject *subject, const struct sim_state_check *
         report_tables(subject, &study.state);
     }
     char why[1024];
+    size_t earlier_findings = subject->findings->bytes.len;
     run_assertions(&study, check, status, why, sizeof why);
     if (study.error == NULL && check->old_build != NULL) {
         sim_check_upgrade(&study, check->old_build);
@@ -127,6 +131,11 @@ bool sim_check_state(struct sim_subject *subject, const struct sim_state_check *
     }
     sim_place_losses(&study, check->judges);
     sim_queues_check(queues, check->judges);
+    sim_report_letter_reasons(&study);
+    if (study.error == NULL && study.plain != NULL && check->old_build == NULL &&
+        !sim_report_history(&study, earlier_findings)) {
+        sim_report_clean_ups(&study);
+    }
     sim_queues_free(queues);
     sim_study_done(&study);
     if (study.error != NULL) {

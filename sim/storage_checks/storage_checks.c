@@ -15,6 +15,7 @@
 #include "sim/storage_checks/experiments/recorder.h"
 #include "sim/storage_checks/moments.h"
 #include "sim/storage_checks/queues.h"
+#include "sim/storage_checks/row_history.h"
 #include "sim/storage_checks/search_sink.h"
 #include "sim/storage_checks/state_check.h"
 #include "sim/storage_checks/stored_documents.h"
@@ -569,6 +570,11 @@ static void tell_role(struct sim_storage_checks *checks, struct sim_judges *judg
         wg_sink_tables_add(&checks->tables, table, sim_role_name(SIM_ROLE_DEAD_LETTERS), false,
                            (uint64_t)f->number);
         sim_judges_review_losses(judges, f->exporter);
+    } else if (f->kind == SIM_FOUND_LETTER_REASON || f->kind == SIM_FOUND_CLEAN_UP) {
+        text_view rest = text_of(table), name = text_cut(&rest, '\n');
+        text_view words = text_cut(&rest, '\n');
+        wg_sink_tables_note(&checks->tables, wg_phrase("%.*s", TEXT_ARG(name)).text,
+                            wg_phrase("%.*s", TEXT_ARG(words)).text, rest.len > 0 ? rest.ptr : "");
     } else if (f->kind == SIM_FOUND_LOSS) {
         checks->loss_places[f->exporter] = checks->place;
         checks->place = (struct sim_place){0};
@@ -659,6 +665,11 @@ const char *sim_storage_checks_evidence(const struct sim_storage_checks *checks,
 void sim_storage_checks_damage(const struct sim_storage_checks *checks, uint32_t exporter,
                                struct sim_observer *observer) {
     sim_forward_damage(&checks->findings, exporter, observer);
+}
+
+void sim_storage_checks_history(const struct sim_storage_checks *checks, uint32_t exporter,
+                                struct wg_evidence *evidence) {
+    sim_forward_history(&checks->findings, exporter, evidence);
 }
 
 /* Recordings of runs without findings, and older ones, have no such entry. */

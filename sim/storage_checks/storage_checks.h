@@ -96,5 +96,9 @@ const char *sim_storage_checks_model(struct sim_storage_checks *checks);
 const struct wg_sink_tables *sim_storage_checks_tables(const struct sim_storage_checks *checks);
 /* Of the exporter's first failure in a reference run or the sample log, as JSON; "" = none. */
 const char *sim_storage_checks_evidence(const struct sim_storage_checks *checks, uint32_t exporter);
+/* Adds the history of the first wrong row. */
+struct wg_evidence;
+void sim_storage_checks_history(const struct sim_storage_checks *checks, uint32_t exporter,
+                                struct wg_evidence *evidence);
 
 #endif

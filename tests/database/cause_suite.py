@@ -31,10 +31,6 @@ def tables(schema, on, sink=None, **args):
     return exporter(sink, schema, "statements.py", on=on, **args)
 
 
-def is_quiet(done):
-    assert not notes(done.passes(), "sink-prediction"), done.result["not_checked"]
-
-
 def orm(number="version", parent=OWN_INSTANCE, **args):
     columns = f"id bigint PRIMARY KEY, {number} int, key bigint UNIQUE, state text"
     schema = (
@@ -75,18 +71,18 @@ def test_a_name_alone_makes_no_version():
 
 def test_a_number_that_counts_writes_is_a_version_whatever_its_name():
     done = Run(orm("stamp", merges=True, forgets=True), KILL, contract="batchEnds").passes()
-    assert "`stamp` differs between" in str(notes(done, "sink-prediction")), done.result
+    assert "job.stamp" in str(notes(done, "sink-model")), done.result
 
 
 def test_a_flag_that_depends_on_batches_is_no_version():
     schema = "CREATE TABLE job (key bigint PRIMARY KEY, done int)"
     on = {"JOB": "INSERT INTO job VALUES ({key}, 0) ON CONFLICT (key) DO UPDATE SET done = 1"}
     done = Run(tables(schema, on, merges=True), contract="batchEnds")
-    violates(done, "batch-ends", "done is 1", table="job")
+    violates(done, "batch-ends", "done is 0, but 1 with smaller batches", table="job")
 
 
 def test_a_foreign_key_stands_for_its_parent():
-    is_quiet(Run(orm(), **WAITING))
+    Run(orm(), **WAITING).passes()
     done = Run(orm(parent="SELECT max(id) FROM instance"), **WAITING)
     violates(done, "wrong-parent", "another process instance", table="job")
 
@@ -127,7 +123,7 @@ def test_a_definition_without_instances_has_no_counts():
     count = "INSERT INTO tally VALUES ({processDefinitionKey}, 1) ON CONFLICT (definition) DO "
     on = {"INSTANCE.ELEMENT_ACTIVATED": count + "UPDATE SET n = tally.n + 1"}
     load = {"process": "one-task", "burst": {"size": 1, "every": "4s"}, "until": "7.99s"}
-    is_quiet(Run(tables(schema, on), cluster=DEPLOYS, workload=[load | {"redeploy": "6s"}]))
+    Run(tables(schema, on), cluster=DEPLOYS, workload=[load | {"redeploy": "6s"}]).passes()
 
 
 def variables(key, update="value = excluded.value", where="true", on=None, **sink):
@@ -143,7 +139,7 @@ def test_two_variables_may_not_share_a_row():
     done = Run(variables("instance, name"), **history("calls"))
     violates(done, "shared-row", "one row", table="variables", column="value", field="VARIABLE.key")
     Run(variables("instance, name", selectsBy=["VARIABLE.key"]), **history("calls")).passes()
-    is_quiet(Run(variables("scope, name"), **history("calls")))
+    Run(variables("scope, name"), **history("calls")).passes()
 
 
 def test_an_aggregate_is_no_shared_row():
@@ -161,11 +157,11 @@ def test_a_migration_may_not_erase_a_value():
     violates(done, "erased-value", "MIGRATED", table="variables", column="value")
     assert done.result["violations"][0]["field"] == "value.value"
     Run(variables("scope, name", contentIgnore=["^value.value$"]), **history("migration")).passes()
-    is_quiet(Run(variables("scope, name", on={"VARIABLE.MIGRATED": ""}), **history("migration")))
+    Run(variables("scope, name", on={"VARIABLE.MIGRATED": ""}), **history("migration")).passes()
 
 
 def test_an_update_that_changes_nothing_is_a_warning():
-    done = Run(variables("scope, name", "n = 1"), **history("purchase")).passes()
+    done = Run(variables("scope, name", "n = 1"), **history("purchase")).passes(warns=True)
     assert "keeps its old value" in str(notes(done, "sink-prediction")), done.result
 
 
@@ -180,8 +176,8 @@ def on_day(today, expression):
 
 
 def test_a_function_that_equals_the_date_only_today_is_no_copy():
-    is_quiet(on_day("2026-12-01T12:00:00Z", f"date_trunc('month', {TIME})::date"))
-    is_quiet(on_day("2026-12-16T05:00:00Z", f"({TIME})::date - 1"))
+    on_day("2026-12-01T12:00:00Z", f"date_trunc('month', {TIME})::date").passes()
+    on_day("2026-12-16T05:00:00Z", f"({TIME})::date - 1").passes()
 
 
 def test_a_clock_with_twelve_hours_fails_at_any_hour():
@@ -190,15 +186,14 @@ def test_a_clock_with_twelve_hours_fails_at_any_hour():
         violates(done, "wrong-copy", "copies timestamp")
 
 
-def test_a_count_that_equals_a_field_by_chance_is_only_a_warning():
+def test_a_count_that_equals_a_field_by_chance_passes():
     schema = "CREATE TABLE job (key bigint PRIMARY KEY, retries int);CREATE TABLE open (key bigint)"
     on = {
         "JOB.CREATED": "INSERT INTO job SELECT {key}, 3 * (count(*) < 2)::int FROM open "
         "HAVING {type} = 'work'; INSERT INTO open VALUES ({key})",
         "JOB": "DELETE FROM open WHERE key = {key}",
     }
-    done = Run(tables(schema, on), **OVERLAPPING).passes()
-    assert "copies value.retries" in str(notes(done, "sink-prediction")), done.result
+    Run(tables(schema, on), **OVERLAPPING).passes()
 
 
 def test_an_exhausted_budget_is_reported():

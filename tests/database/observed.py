@@ -59,7 +59,8 @@ class Run:
             self.result = record(path, mine, faults, **keys)
         self.result["sink_model"] = "\n".join(self.result.pop("tables"))
 
-    def passes(self):
+    def passes(self, warns=False):
+        assert bool(notes(self, "sink-prediction")) == warns, self.result["not_checked"]
         assert not self.result["violations"], self.result
         assert self.result["outcome"] != "violated", self.result
         return self

@@ -80,7 +80,7 @@ def test_a_wrong_cell_fails_with_its_record_and_the_experiment():
 def test_a_value_of_another_instance_fails():
     done = Run(predicted("last-process"), **TWO_PROCESSES)
     violates(done, "wrong-copy", "it is right without the records of other instances")
-    assert not notes(Run(predicted(), **TWO_PROCESSES).passes(), "sink-prediction")
+    Run(predicted(), **TWO_PROCESSES).passes()
 
 
 @pytest.mark.slow
@@ -92,18 +92,15 @@ def test_deliberate_changes_of_values_pass():
         [change("text", "failed on purpose", "x" * 31), change("text", "worker", "")],
     ):
         load = [VARIABLES["workload"][0] | {"failures": "100%"}]
-        done = Run(predicted(), rewrite=changes, workload=load).passes()
-        assert not notes(done, "sink-prediction"), done.result["not_checked"]
+        Run(predicted(), rewrite=changes, workload=load).passes()
 
 
-def test_a_prediction_that_no_experiment_confirms_is_a_note():
-    done = rewritten(predicted(None, "redacts"), change("text", "payload", "secret")).passes()
-    assert "has `***`" in notes(done, "sink-prediction")[0], done.result["not_checked"]
+def test_a_prediction_that_no_experiment_confirms_passes():
+    rewritten(predicted(None, "redacts"), change("text", "payload", "secret")).passes()
 
 
 def test_a_row_for_each_event_keeps_the_unset_value_of_its_own_event():
-    done = Run(predicted(None, "logs-changes")).passes()
-    assert not notes(done, "sink-prediction"), done.result["not_checked"]
+    Run(predicted(None, "logs-changes")).passes()
 
 
 def test_a_row_for_each_event_may_not_hold_a_value_of_no_event():
@@ -112,11 +109,10 @@ def test_a_row_for_each_event_may_not_hold_a_value_of_no_event():
     violates(done, "wrong-copy", "timeout")
 
 
-def test_an_ignored_event_that_ends_nothing_is_a_note():
+def test_an_ignored_event_that_ends_nothing_passes():
     workers = {"timeout": "1s", "crash": "100%", "restartAfter": "1m", "until": "2s"}
     load = [{"process": "one-task", "rate": "2/s", "until": "1s", "workers": workers}]
-    done = Run(predicted(None, "ignores-timeouts"), workload=load).passes()
-    assert "may ignore that event" in notes(done, "sink-prediction")[0], done.result["not_checked"]
+    Run(predicted(None, "ignores-timeouts"), workload=load).passes()
 
 
 def test_an_entity_that_has_ended_may_not_stay_open():
@@ -131,8 +127,7 @@ def test_an_entity_that_has_ended_may_not_stay_open():
 
 @pytest.mark.slow
 def test_a_state_that_the_end_does_not_change_is_no_open_entity():
-    done = Run(predicted(None, "orders"), contract="sampleLog").passes()
-    assert "`work` = `pending`" in notes(done, "sink-prediction")[0], done.result["not_checked"]
+    Run(predicted(None, "orders"), contract="sampleLog").passes()
 
 
 @pytest.mark.slow
@@ -147,8 +142,7 @@ def test_a_drawn_value_may_not_remove_a_row_unless_the_filter_is_declared():
 
 
 def test_a_row_may_make_way_for_a_later_one_with_the_same_drawn_value():
-    done = rewritten(predicted(None, "keeps-latest"), change("text", "one-task", "other")).passes()
-    assert "has taken its place" in notes(done, "sink-prediction")[0], done.result["not_checked"]
+    rewritten(predicted(None, "keeps-latest"), change("text", "one-task", "other")).passes()
 
 
 @pytest.mark.slow

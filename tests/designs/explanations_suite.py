@@ -69,7 +69,7 @@ def test_a_position_in_its_own_transaction():
 
 def test_a_gap_that_ends_the_paging():
     expect(finding("tally", "gap-ends-paging", "gaps"), observed=r"a gap of at least \d\d+")
-    expect(finding("tally", "gap-ends-paging", "mixed-histories"), advice="a gap in the positions")
+    expect(finding("tally", "gap-ends-paging", "mixed-histories"), fate="lost-in-large-batch")
 
 
 def test_a_conflict_that_is_retried():

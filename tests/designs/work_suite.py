@@ -14,7 +14,7 @@ SHORT_LOGS = 5  # the workloads of the case short-logs
 RECONNECT_LIMIT_MS = 10_000  # what a single wait for a stuck client costs without clock jumps
 # Once in a card: the model, its relations, the omitted kinds of records, and clean-ups.
 LEARNING_RUNS = 2 + 3 + 2 + 2
-SMOKE_RUNS = 7 + 11  # the cases and their references
+SMOKE_RUNS = 7 + 11 + 1  # the cases, their references, and the ages at which rows are deleted
 # Disjoint positions for the other logs with several partitions, and the experiments of batch-ends,
 # partition-order and clock-jumps.
 FURTHER_REFERENCES = 9 + 3 + 1 + 1

@@ -65,7 +65,7 @@ class Concurrency(Bench):
         mark = self.check(keys, "failed", "several versions")
         self.assertIn("flaky: failed 1 of 4 runs", mark["headline"])
         self.assertIn("does not replay from a seed", mark["expected"])
-        self.assertIn("SimpleDateFormat", mark["advice"])
+        self.assertIn("run at once", mark["advice"])
         self.assertEqual(len(set((self.folder / "processes").read_text().split())), 4)
 
     @pytest.mark.slow
@@ -74,7 +74,7 @@ class Concurrency(Bench):
         counts = f'test $({LIST_LINES} | wc -l) -ge $(wc -l < "$WAGGLE_RECORDS") || echo FAIL: few'
         keys = in_files("shared-position", {"assert": counts}, onlyJobs=True)
         mark = self.check(keys, "failed", "(blame: plugin)")
-        self.assertNotIn("SimpleDateFormat", mark["advice"])
+        self.assertNotIn("run at once", mark["advice"])
         self.assertRegex(mark["repeat"], r"concurrency-without-threads(-shrunk)?\.yaml")
 
     # CI has test_a_shared_formatter_fails_even_without_a_state_command.
@@ -126,7 +126,7 @@ class Concurrency(Bench):
     @pytest.mark.campaign  # the same races with other sinks
     def test_races_that_damage_a_simulated_service(self):
         mark = self.check(in_service("shared-buffer"), "failed", "the body is not JSON")
-        self.assertIn("out of static fields", mark["advice"])
+        self.assertIn("run at once", mark["advice"])
         self.check(in_search_engine("none"), "passed")
         self.check(in_search_engine("shared-formatter"), "failed", "sink-content (blame: plugin)")
 

@@ -71,7 +71,7 @@ class Contrast(Bench):
         load |= {"workers": {"timeout": "30s"}, "variables": "16B", "trickle": "4s"}
         cluster = {"version": "8.8", "brokers": 1, "replicationFactor": 1}
         found = self.finding(self.journal("update-or-insert", workload=[load], cluster=cluster))
-        self.assertIn("committed without an error, but without its row", found["screen"])
+        self.assertIn("committed without its row", found["screen"])
         self.assertNotIn("Acknowledge a position", found["screen"])
 
     def test_a_retry_that_stores_records_twice(self):
@@ -114,5 +114,4 @@ class Contrast(Bench):
         target = python_targets.write(self.folder, "picky_program.py", args, {})
         card = self.waggle(1, "test", target, "--only", "odd-texts", "--shrink", "off").stdout
         self.assertRegex(card, r"inputs +no fault; \d+ generated records\n")
-        self.assertIn("a longer --shrink", card)
         self.assertNotIn("valueType", card)

@@ -98,8 +98,7 @@ class Losses(Card):
         target = python_targets.redis(self.folder, "trim-on-open", ["JOB"])
         case = self.case(1, "kill", target, *VERDICT_ONLY)
         self.assertRegex(case["happened"], r"disappeared between 10\.300s and \d")
-        self.assertIn("deletes", case["advice"])
-        self.assertNotIn("memory", case["advice"])
+        self.assertEqual(case["advice"], "")
 
 
 class CorrectExporters(Card):

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 import cases
+import commands
 import pytest
 import table_targets as targets
 from bench import VERDICT_ONLY, Bench
@@ -109,7 +110,7 @@ class Table(Bench):
         words += ["--max-backlog", backlog, "--format", "json", *OPTIONS]
         done = self.waggle(None, "plugin", "test", "target.yaml", *words)
         self.assertIn(done.returncode, (0, 1, 4), done.stderr)
-        return {mark["name"]: mark for mark in json.loads(done.stdout)["situations"]}
+        return commands.cases_of(json.loads(done.stdout))
 
     def fails(self, row):
         rows = rows_with_the_defect_of(row)

@@ -103,11 +103,10 @@ def test_bugs_that_need_a_quiet_period(waggle, bug, invariant):
     assert "quiet periods of 2m" in mixed["inputs"]
 
 
-def test_a_whole_finding_is_printed_before_its_confirmation(waggle):
+def test_only_a_headline_and_a_command_precede_the_confirmation(waggle):
     done = waggle("test", *bugs("ignores-errors"), "--only", "sink-down", "--shrink", "off", code=1)
     announced = done.stderr[done.stderr.index("UNCONFIRMED") :]
-    for row in "  checker ", "  advice ", "  repeat ":
-        assert row in announced
+    assert "  repeat " in announced and "  checker " not in announced
 
 
 def test_an_interrupted_confirmation_is_not_flaky():

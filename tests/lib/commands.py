@@ -51,8 +51,15 @@ def waggle(*words, code=0, **options):
     return execute(built.WAGGLE, *words, code=code, **options)
 
 
+def cases_of(report):
+    """The cases of a card's JSON by their names. A pass may have no warning."""
+    warnings = [each for each in report["notices"] if each["kind"] == "warning"]
+    assert report["failed"] + report["known"] > 0 or not warnings, warnings
+    return {case["name"]: case for case in report["situations"]}
+
+
 def card(*words, code=(0, 1, 4), **options):
     """The cases of a report card by their names. It neither shrinks nor measures code coverage."""
     usual = ["--format", "json", "--shrink", "off", "--no-code-coverage"]
     done = waggle("test", *usual, *words, code=code, **options)
-    return {case["name"]: case for case in json.loads(done.stdout)["situations"]}
+    return cases_of(json.loads(done.stdout))

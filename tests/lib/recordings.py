@@ -32,6 +32,7 @@ def replay(path):
 def expect_pass(path):
     results = replay(path)
     assert not any(result["violations"] for result in results), results
+    assert "sink-prediction" not in str([each["not_checked"] for each in results]), results
     assert any(result.get("outcome") == "held" and result["tables"] for result in results), results
     return results
 

@@ -292,20 +292,17 @@ class Matrix(Case):
         self.for_each_kind(check)
 
     def test_card_of_built_in_cases(self):
-        """Their scenarios may provoke a failed step, so that is listed but fails nothing."""
+        """Their scenarios may provoke a failed step, which is neither listed nor fails anything."""
 
         def check(kind, example):
             self.change_card(example, is_own=False)
-            if kind == "missing_load":  # the case decides how much load it needs
-                self.assertEqual(self.status("merge", "card", "--out", "merged", *STRICT), 0)
+            if kind in (*PROVOKED, "missing_load"):  # the case decides how much load it needs
+                text = self.waggle("merge", "card", "--out", "merged", *STRICT)
+                self.assertNotRegex(plain(text), example.words)
                 return
             command, text = self.check_card(kind, example)
-            if kind in PROVOKED:
-                self.assertIn("(no action is needed)", plain(text))
-                self.assertEqual(self.status(*command, *STRICT), 0)
-            else:
-                self.assertRegex(headline_of(text), example.headline)
-                self.check_options(example, command)
+            self.assertRegex(headline_of(text), example.headline)
+            self.check_options(example, command)
 
         self.for_each_kind(check)
 
@@ -313,15 +310,15 @@ class Matrix(Case):
         def check(kind, example):
             self.change_ledger("sweep", example)
             self.output("merge", "sweep", "--out", "merged")
-            if kind == "missing_load":  # the search decides how much load it needs
-                self.call(SEARCH, "merged", "human", "--fail-on-warning")
+            if kind in (*PROVOKED, "missing_load"):  # the search decides how much load it needs
+                text = self.call(SEARCH, "merged", "human", "--fail-on-warning")
+                self.assertNotRegex(plain(text), example.words)
                 return
             codes = (int(example.fails == "always"),)
             for name in ("human", "json", "ndjson"):
                 self.has(name, self.call(SEARCH, "merged", name, codes=codes), example.words)
             codes = (int(example.fails in ("always", "--fail-on-warning")),)
             text = self.call(SEARCH, "merged", "human", "--fail-on-warning", codes=codes)
-            if kind not in PROVOKED:
-                self.assertRegex(headline_of(text), example.headline)
+            self.assertRegex(headline_of(text), example.headline)
 
         self.for_each_kind(check)

@@ -199,7 +199,7 @@ class State(Case):
         self.passes(args, sink, "sink.statesCompared", contract="batchEnds", **more)
         args["summary"] = "first-of-batch"
         message = self.fails(args, sink, "sink-state", "batch-ends", contract="batchEnds", **more)
-        self.assertRegex(message, r"summaries, key \d+: state is \w+, but \w+ in the other")
+        self.assertRegex(message, r"summaries, key \d+: state is \w+, but \w+ with smaller batches")
 
     @pytest.mark.slow
     def test_summary_documents_do_not_excuse_lost_records(self):

@@ -6,6 +6,7 @@ client library. Each names the cases that it may skip; any other skip fails the 
 import json
 
 import cases
+import commands
 from tcp_runs import Run, harness
 
 DATABASE_CASES = ("each-db-error", "db-failover", "each-db-shutdown", "each-db-overload")
@@ -27,7 +28,7 @@ def run_card(path, *options, only=(), secret=None):
     done = harness.execute(harness.WAGGLE, "plugin", "test", path, *usual, *options)
     assert done.stdout, done.stderr
     assert not secret or secret not in done.stdout + done.stderr
-    results = {each["name"]: each for each in json.loads(done.stdout)["situations"]}
+    results = commands.cases_of(json.loads(done.stdout))
     is_untested = all(each["verdict"] == "skipped" for each in results.values())
     assert done.returncode in ((0, 4) if is_untested else (0, 1)), done.stdout + done.stderr
     return results

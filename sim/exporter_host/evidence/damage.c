@@ -2,7 +2,7 @@
  * that the passing part of the run does not have (observations.h). */
 #include "sim/exporter_host/evidence/observations.h"
 
-#include "reports/findings/advice.h"
+#include "reports/findings/failure.h"
 #include "sim/os/files.h"
 
 #include <inttypes.h>
@@ -175,6 +175,9 @@ static bool explain_record(struct explanation *all, struct subject subject) {
         blame(all, fate.event);
         evidence->repeated_committed_write =
             repeats_committed_write(sim_episode_from(all->observer, fate.event));
+    } else {
+        struct sim_episode batch = sim_batch_of(all->observer, subject.stream, subject.record);
+        sim_events_quote(all->observer, sim_episode_first(batch, SIM_SAW_ANY_ERROR), evidence);
     }
     return true;
 }
@@ -351,10 +354,12 @@ void sim_observe_damage(struct sim_observer *observer, struct sim_damage damage)
 
 /* Otherwise it was found in other runs, or has nothing to do with the order of events. */
 static bool may_follow_fault(const struct wg_result_violation *violation) {
-    return !wg_advice_stands_alone(violation) || is(violation->reason, "assertion") ||
-           is(violation->reason, "acked-entity-lost") ||
-           is(violation->reason, "needless-dead-letter") ||
-           is(violation->invariant, "ack-soundness");
+    if (is(violation->invariant, "sink-state")) {
+        return violation->reason == NULL || wg_is_plain_damage(violation) ||
+               is(violation->reason, "assertion") || is(violation->reason, "needless-dead-letter");
+    }
+    return is(violation->blame, "plugin") && !is(violation->invariant, "sink-content") &&
+           strncmp(violation->invariant, "exporter-", strlen("exporter-")) != 0;
 }
 
 void sim_explain_damage(struct sim_observer *observer, const struct wg_result_violation *violation,
@@ -364,14 +369,16 @@ void sim_explain_damage(struct sim_observer *observer, const struct wg_result_vi
     bool is_located = subject.record != NULL, has_fault = observer->last_fault_at != 0;
     sim_contrast_mark(
         observer, is_located || has_fault ? SIM_UNDAMAGED_PASSED : SIM_ONLY_OPEN_PASSED, evidence);
+    if (is_located && subject.record->damage == SIM_MISSING) {
+        sim_contrast_mark_clean_ups(observer, evidence);
+    }
     if (strncmp(violation->invariant, "plugin-", strlen("plugin-")) == 0) {
         explain_breach(&all);
     } else if (may_follow_fault(violation) && !(is_located && explain_record(&all, subject))) {
         explain_by_episode(&all, is_located ? subject.record->received : 0);
     }
     if (is(violation->reason, "batch-ends") && observer->damage_of_totals == SIM_MISSING) {
-        observe(evidence, WG_FATE_LOST_IN_LARGE_BATCH,
-                "rows that it stores in small batches are missing if the records arrive at once");
+        evidence->fate = WG_FATE_LOST_IN_LARGE_BATCH;
     }
     if (!has_fault && may_follow_fault(violation) && evidence->fate == WG_FATE_UNKNOWN &&
         is(violation->invariant, "sink-state")) {

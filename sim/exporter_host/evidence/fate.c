@@ -16,6 +16,7 @@ struct way {
     struct sim_episode batch; /* from its delivery to its acknowledgement */
     struct sim_episode rest;  /* of the run */
     int64_t number;           /* by which requests show such records; 0 = they do not */
+    int64_t key;              /* if they show that too; or 0 */
 };
 
 static size_t index_after(const struct sim_observer *observer, uint64_t tick) {
@@ -41,8 +42,11 @@ static struct sim_episode after(struct sim_episode episode,
     return episode;
 }
 
+/* Other records may have its position, for example as that of their source. */
 static const struct sim_mention *sent(const struct way *way, uint64_t from, uint64_t end) {
-    return way->number != 0 ? sim_trail_mention(way->stream, way->number, from, end) : NULL;
+    bool lacks_key = way->key != 0 && sim_trail_mention(way->stream, way->key, from, end) == NULL;
+    return way->number != 0 && !lacks_key ? sim_trail_mention(way->stream, way->number, from, end)
+                                          : NULL;
 }
 
 static struct sim_fate fate_of(enum wg_fate kind, const struct sim_observed_event *event,
@@ -60,17 +64,15 @@ static bool is_sent_again(const struct way *way, const struct sim_observed_event
            (later->call > failure->call || sent(way, record->received, failure->tick) != NULL);
 }
 
-/* Errors are reported late, so they count only if nothing else has failed. */
+/* A line of the exporter's log is no failed request. */
 static const struct sim_observed_event *last_failure(struct sim_episode batch) {
-    const struct sim_observed_event *failure = sim_episode_last(batch, FAILURES);
-    return failure != NULL ? failure : sim_episode_last(batch, SIM_SAW_ANY_ERROR);
+    return sim_episode_last(batch, FAILURES);
 }
 
 static struct sim_fate lost_after(const struct way *way, const struct sim_observed_event *last) {
     const struct sim_trail_record *record = way->record;
     const struct sim_observed_event *first = sim_episode_first(way->batch, FAILURES);
     bool writes_again = sim_episode_first(after(way->batch, last), WRITES) != NULL;
-    first = first != NULL ? first : last;
     if (is_sent_again(way, last)) {
         return fate_of(WG_FATE_IGNORED_BY_SINK, first,
                        sim_is_new_instance(last)
@@ -120,6 +122,13 @@ static struct sim_fate lost_without_error(const struct way *way) {
     const struct sim_trail_record *record = way->record;
     const struct sim_observed_event *fault = next_fault(way);
     bool is_sent = sent(way, record->received, record->acknowledged) != NULL;
+    const struct sim_observed_event *error = sim_episode_last(way->batch, SIM_SAW_ANY_ERROR);
+    if (way->number == 0 && error != NULL &&
+        sim_episode_first(after(way->batch, error), WRITES) == NULL) {
+        return (struct sim_fate){
+            WG_FATE_NOT_REPEATED, error,
+            wg_phrase("was acknowledged after a reported error, with no write in between"), true};
+    }
     if (is_acknowledged_early(way)) {
         return fate_of(WG_FATE_ACKNOWLEDGED_EARLY, fault,
                        sim_episode_last(way->batch, WRITES) != NULL && (is_sent || way->number == 0)
@@ -138,11 +147,10 @@ static struct sim_fate lost_without_error(const struct way *way) {
         return fate_of(WG_FATE_IGNORED_BY_SINK, NULL,
                        "was in a request that succeeded, but did not leave this row");
     }
-    return fate_of(
-        WG_FATE_LEFT_OUT, NULL,
-        sim_episode_last(way->batch, SIM_SAW_COMMIT) != NULL
-            ? "was in a batch that was committed without an error, but without its row"
-            : "was in a batch that was written without an error, but is not in the sink");
+    return fate_of(WG_FATE_LEFT_OUT, NULL,
+                   sim_episode_last(way->batch, SIM_SAW_COMMIT) != NULL
+                       ? "was in a batch that was committed without its row"
+                       : "was in a batch that was written, but is not in the sink");
 }
 
 /* --- the whole -------------------------------------------------------------------------------- */
@@ -215,7 +223,9 @@ struct sim_fate sim_fate_of(const struct sim_observer *observer,
                             const struct sim_observed_stream *stream,
                             const struct sim_trail_record *record) {
     struct way way = {observer, stream, record, sim_batch_of(observer, stream, record),
-                      .number = sim_trail_number(stream, record)};
+                      .number = sim_trail_number(stream, record, false)};
+    way.key = sim_trail_number(stream, record, true);
+    way.number = way.number != 0 ? way.number : way.key;
     way.rest =
         (struct sim_episode){observer, stream->partition, way.batch.end, observer->event_count};
     bool is_complete = record->acknowledged != 0 && observer->last_write_at != 0;

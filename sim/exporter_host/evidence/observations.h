@@ -170,7 +170,7 @@ struct sim_trail_record *sim_trail_find(const struct sim_observed_stream *stream
 /* The record's position or key, if the requests show the undamaged records of its kind by that.
  * Otherwise 0: they may be compressed or encrypted, or only update a total. */
 int64_t sim_trail_number(const struct sim_observed_stream *stream,
-                         const struct sim_trail_record *record);
+                         const struct sim_trail_record *record, bool by_key);
 /* The last one between two ticks, or NULL. */
 const struct sim_mention *sim_trail_mention(const struct sim_observed_stream *stream,
                                             int64_t number, uint64_t from, uint64_t end);
@@ -187,6 +187,8 @@ enum sim_passing_part {
 /* Sets `is_usual` of the events until the second is called, and lists those errors. */
 void sim_contrast_mark(struct sim_observer *observer, enum sim_passing_part part,
                        struct wg_evidence *evidence);
+/* Also marks the rejections of requests that only remove data, which explain no missing record. */
+void sim_contrast_mark_clean_ups(struct sim_observer *observer, struct wg_evidence *evidence);
 void sim_contrast_clear(struct sim_observer *observer);
 
 /* fate.c */

@@ -162,12 +162,9 @@ static bool shows_siblings(const struct sim_observed_stream *stream,
 }
 
 int64_t sim_trail_number(const struct sim_observed_stream *stream,
-                         const struct sim_trail_record *record) {
+                         const struct sim_trail_record *record, bool by_key) {
     bool is_complete = stream->mentions_end == 0 || stream->mentions_end > record->acknowledged;
-    for (int by_key = 0; is_complete && by_key <= 1; by_key++) {
-        if (is_distinctive(stream, record, by_key) && shows_siblings(stream, record, by_key)) {
-            return number_of(record, by_key);
-        }
-    }
-    return 0;
+    bool is_shown = is_complete && is_distinctive(stream, record, by_key) &&
+                    shows_siblings(stream, record, by_key);
+    return is_shown ? number_of(record, by_key) : 0;
 }

@@ -422,7 +422,6 @@ int cli_plugin_test(struct kit_command *command) {
     bool is_broken = command->stopped == CLI_USAGE || command->stopped == CLI_INTERNAL;
     int status = is_broken ? command->stopped : finish(&test);
     kit_early_runs_done(&test);
-    text_free(&test.announced);
     kit_card_done(&test.card);
     json_decref(test.shard);
     free(test.bypass);

@@ -13,7 +13,6 @@
 #include "sim/kit/summary/output.h"
 #include "sim/kit/card/shards/shard.h"
 #include "sim/kit/card/unconfirmed.h"
-#include "sim/os/real_time.h"
 
 #include <stdlib.h>
 #include <unistd.h>
@@ -21,7 +20,6 @@
 #define HANGS_MAX 3u /* each costs the whole time limit, and one more would show nothing new */
 #define BAD_INPUTS_MAX 3u
 #define NOT_RUN "not run"
-#define LONG_CARD (30 * WG_SECOND) /* a shorter one prints its findings only in the summary */
 
 static bool has_failed_fast(const struct kit_test *test) {
     return test->command->fails_fast && test->has_failure;
@@ -104,15 +102,6 @@ void kit_test_explain(struct kit_test *test, struct kit_case_result *result) {
     kit_result_explain(result, &test->card, test->command);
 }
 
-static bool is_worth_printing_early(const struct kit_test *test,
-                                    const struct kit_case_result *result) {
-    const struct kit_command *command = test->command;
-    bool has_more = test->printed < test->card.count || command->only == NULL;
-    return result->verdict == WG_FAILED && kit_result_is_finding(&test->card, result) && has_more &&
-           !kit_test_is_over(test) && !sim_is_verbose() && !command->ndjson &&
-           cli_monotonic_ns() - test->progress.started_ns >= LONG_CARD;
-}
-
 static void show(struct kit_test *test, struct kit_case_result *result) {
     struct cli_job early;
     if (strcmp(result->happened, NOT_RUN) == 0 && kit_take_early_run(test, result->name, &early)) {
@@ -132,9 +121,6 @@ static void show(struct kit_test *test, struct kit_case_result *result) {
     kit_output_case(test->command, &test->card, result,
                     result->verdict != WG_SKIPPED || !kit_test_is_cut_short(test));
     test->has_failure |= result->verdict == WG_FAILED || result->verdict == WG_ERROR;
-    if (is_worth_printing_early(test, result)) {
-        kit_output_early_finding(&test->card, result);
-    }
 }
 
 void kit_test_show(struct kit_test *test, struct kit_case_result *result) {

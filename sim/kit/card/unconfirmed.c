@@ -4,10 +4,9 @@
 #include "sim/exporter_host/contract.h"
 #include "sim/kit/target/advice.h"
 #include "sim/kit/findings/confirmation.h"
-#include "sim/kit/findings/evidence.h"
 #include "sim/kit/findings/cause.h"
 #include "sim/kit/summary/output.h"
-#include "sim/os/files.h"
+#include "sim/run/cluster/run_folder.h"
 #include "sim/run/run.h"
 #include "sim/sweep/outcome.h"
 
@@ -15,40 +14,26 @@
 
 /* After this many, only a failure of a new kind is confirmed. */
 enum { CONFIRMATIONS_FOR_CARD = 8 };
-enum { MAX_ANNOUNCEMENTS = 3 }; /* further kinds are often effects of the same bugs */
 
-static void print_finding(const struct kit_test *test, const struct cli_job *job) {
-    struct kit_card card = {.naming = kit_naming_of(&test->command->given, &test->command->target),
-                            .is_scenario = kit_target_is_scenario(&test->command->given)};
-    struct kit_case_result result = {.name = job->scenario->name, .job = *job};
-    kit_result_outcome(&result);
-    kit_describe_first_sight(test->command, &result);
-    result.repeat = kit_command_repeat_line(test->command, job);
-    kit_result_explain(&result, &card, test->command);
-    kit_output_unconfirmed(&card.naming, &result);
-    result.job = (struct cli_job){0};
-    kit_result_done(&result);
-}
-
+/* The card of an exporter that is not isolated ends within seconds. `steady` runs even if it does
+ * not count. */
 void kit_announce_failure(struct kit_test *test, const struct cli_job *job) {
+    const struct kit_command *command = test->command;
     const struct wg_result_violation *violation = kit_main_violation(&job->result);
-    if (violation == NULL || (test->is_search && strcmp(violation->blame, "configuration") == 0)) {
-        return;
-    }
-    const char *first = kit_case_at(0)->name; /* it runs even if it does not count */
-    if (test->announcements == MAX_ANNOUNCEMENTS ||
+    const char *first = kit_case_at(0)->name;
+    if (violation == NULL || test->has_announced || !sim_scenario_is_isolated(job->scenario) ||
+        (test->is_search && strcmp(violation->blame, "configuration") == 0) ||
         (strcmp(job->scenario->name, first) == 0 && !kit_test_wants(test, first))) {
         return;
     }
-    const char *signature = wg_evidence_of(&job->result, violation)->signature;
-    char *kind = cli_text(" %s/%s ", violation->invariant,
-                          signature != NULL ? signature : violation->reason);
-    if (strstr(text_terminate(&test->announced), kind) == NULL) {
-        text_add(&test->announced, kind);
-        test->announcements++;
-        print_finding(test, job);
-    }
-    free(kind);
+    struct kit_naming naming = kit_naming_of(&command->given, &command->target);
+    struct kit_case_result result = {.name = job->scenario->name,
+                                     .job = *job,
+                                     .verdict = WG_FAILED,
+                                     .repeat = kit_command_repeat_line(command, job)};
+    test->has_announced = true;
+    kit_output_unconfirmed(&naming, &result);
+    free(result.repeat);
 }
 
 static bool timed_out(const struct kit_test *test, const struct cli_job *job) {

@@ -4,7 +4,7 @@
 
 #include "sim/kit/card/trials.h"
 
-/* Prints its finding if the run is the first that fails in this way. */
+/* Prints its headline if it is the first failed run of a slow card. */
 void kit_announce_failure(struct kit_test *test, const struct cli_job *job);
 /* Whether it is a hang or an error, of which a few end the card. */
 bool kit_failure_may_end_card(const struct kit_test *test, const struct cli_job *job);

@@ -18,8 +18,8 @@ struct kit_test {
     struct wg_notices notices;         /* of the runs of that search */
     uint32_t printed;                  /* results so far */
     uint32_t hangs;
-    uint32_t announcements, confirmations, shrink_runs;
-    struct text announced; /* the kinds of failure that were printed as unconfirmed */
+    uint32_t confirmations, shrink_runs;
+    bool has_announced;    /* a failure that was not confirmed yet */
     uint32_t bad_inputs;   /* consecutive runs that a user's command or setting has ended */
     /* The first case that saw no timeout of a TCP client, or NULL. */
     const struct kit_case_result *saw_no_timeout;

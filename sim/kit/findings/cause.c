@@ -22,7 +22,6 @@
 #include <ctype.h>
 #include <stdlib.h>
 #include <sys/param.h>
-#include <unistd.h>
 
 enum { RUNS_FOR_CASE = 48, RUNS_FOR_CARD = 240, RUNS_FOR_FAULT = 3, LONGEST_LOG = 10000 };
 enum { FEWEST_USEFUL_RUNS = 3, RUNS_FOR_SEARCH = 1000, RUNS_FOR_ISOLATED_SEARCH = 150 };
@@ -174,6 +173,33 @@ static bool has_same_fate(const struct kit_case_result *result,
     return seen->began_at_ns != 0 || agree(damage->table, known->table);
 }
 
+/* Whether the later run has everything that the earlier failure needs, which is no fault. */
+static bool provokes_too(const struct kit_case_result *result,
+                         const struct kit_case_result *earlier) {
+    const struct sim_scenario *scenario = result->job.scenario;
+    if (earlier->name == kit_case_at(0)->name) {
+        return true;
+    }
+    bool has_all = earlier->cause.is_minimal && !earlier->cause.inputs.has_faults &&
+                   scenario != NULL && result->cause.inputs.has_faults;
+    for (text_view rest = text_of(has_all ? earlier->cause.needs : ""); rest.len > 0;) {
+        text_view input = text_cut(&rest, ';');
+        struct wg_phrase item = wg_phrase("%.*s", TEXT_ARG(input));
+        const char *words = item.text + strspn(item.text, " ");
+        has_all &= is_equal(words, KIT_NEEDS_NO_FAULT) || strstr(result->cause.needs, words) ||
+                   (strstr(words, "record") != NULL && scenario->stand_in_count > 0);
+    }
+    return has_all;
+}
+
+/* Faults change which checker notices a stall or a loss first, and for which reason. */
+static bool is_same_harm(const struct wg_result_violation *one,
+                         const struct wg_result_violation *other) {
+    return (wg_is_stall(one) && wg_is_stall(other)) || wg_violations_alike(one, other) ||
+           (wg_is_plain_damage(one) && wg_is_plain_damage(other) &&
+            agree(one->table, other->table));
+}
+
 static bool has_same_cause(const struct kit_case_result *result, struct kit_inputs inputs,
                            const struct kit_case_result *earlier) {
     const struct kit_steps *own = &result->cause.steps, *other = &earlier->cause.steps;
@@ -185,10 +211,14 @@ static bool has_same_cause(const struct kit_case_result *result, struct kit_inpu
     if (explains_damage(earlier, result, inputs) || has_same_fate(result, earlier)) {
         return true;
     }
+    if (!inputs.has_history && provokes_too(result, earlier) &&
+        is_same_harm(kit_result_violation(result), kit_result_violation(earlier))) {
+        return true;
+    }
     if (!wg_same_symptom(&result->job.result, &earlier->job.result) || inputs.has_history) {
         return false;
     }
-    if (earlier->name == kit_case_at(0)->name || names_its_cause(kit_result_violation(result)) ||
+    if (names_its_cause(kit_result_violation(result)) ||
         kit_mixes_any(result->name, earlier->name)) {
         return true;
     }
@@ -335,23 +365,6 @@ bool kit_belongs_to_finding(const struct kit_test *test, struct cli_job *job) {
     free(from);
     free(folder);
     return belongs;
-}
-
-/* The worker's file stays, because its case may still need it. */
-void kit_describe_first_sight(const struct kit_command *command, struct kit_case_result *result) {
-    char *folder = cli_run_dir_of_run(command->folder, &result->job.result);
-    char *from = cli_text("%s" CLI_WORKER_SEQUENCE, result->job.scenario->path);
-    char *to = cli_text("%s/" SIM_SEQUENCE_FILE, folder);
-    bool is_linked = !result->job.has_sequence && access(from, F_OK) == 0 &&
-                     cli_make_folders(folder) && link(from, to) == 0;
-    result->job.has_sequence |= is_linked;
-    kit_describe_cause(command, result);
-    if (is_linked) {
-        unlink(to);
-    }
-    free(to);
-    free(from);
-    free(folder);
 }
 
 /* Later cases still need the figures of the whole run. */

@@ -12,9 +12,6 @@ void kit_find_cause(struct kit_test *test, struct kit_case_result *result);
  * its sequence without a repetition. */
 bool kit_belongs_to_finding(const struct kit_test *test, struct cli_job *job);
 
-/* Describes a run that has just failed. Other runs may be under way. */
-void kit_describe_first_sight(const struct kit_command *command, struct kit_case_result *result);
-
 /* Its parts, for the shards of a card. */
 
 /* Describes the run as it is, without grouping or shrinking. */

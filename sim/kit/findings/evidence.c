@@ -14,9 +14,8 @@
 #include <sys/stat.h>
 
 #define ADVICE_ON_RACES                                                                            \
-    "This fails only if the instances of several partitions run at once, as in a broker. Keep "    \
-    "buffers and formatters such as SimpleDateFormat out of static fields, and create the schema " \
-    "atomically or under a lock. The repeat command may need several attempts to fail."
+    "This fails only if the instances of several partitions run at once, as in a broker. The "     \
+    "repeat command may need several attempts to fail."
 
 enum { LINE_BYTES = 400 };
 

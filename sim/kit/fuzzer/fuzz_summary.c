@@ -24,6 +24,9 @@ static void describe_finding(struct wg_overview *summary, const struct kit_namin
     summary->verdict = result->verdict == WG_FAILED ? WG_OVERVIEW_FAILED : WG_OVERVIEW_ERROR;
     wg_overview_set_answer(summary, "%s", headline);
     kit_story_add(summary, naming, result, result->job.scenario != NULL ? repeat : NULL, true);
+    struct text told = {0};
+    kit_story_add_others(summary, naming, result, &told);
+    text_free(&told);
     if (result->job.scenario == NULL && result->verdict == WG_FAILED) {
         kit_add_life_story(summary, &outcome->guided->finding, repeat);
     }

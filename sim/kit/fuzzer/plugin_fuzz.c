@@ -474,7 +474,6 @@ int cli_plugin_fuzz(struct kit_command *command) {
     kit_result_done(&fuzz.finding);
     text_free(&fuzz.printed);
     kit_plan_done(&fuzz.plan);
-    text_free(&fuzz.test.announced);
     close(fuzz.test.messages);
     return status;
 }

@@ -54,10 +54,33 @@ static void add_cases(struct wg_overview *summary, const struct kit_card *card,
     free(names);
 }
 
+/* Those of the finding's cases, unless the summary has them already, or they are a finding. */
+static void add_other_violations(struct wg_overview *summary, const struct kit_card *card,
+                                 const struct kit_case_result *result) {
+    const struct kit_case_result *end = card->results + card->count;
+    struct text told = {0};
+    for (uint32_t i = 0; i < summary->row_count; i++) {
+        text_add(&told, strcmp(summary->rows[i].label, "also") == 0 ? summary->rows[i].text : "");
+    }
+    for (const struct kit_case_result *each = card->results; each < end; each++) {
+        const struct wg_result_violation *cause = kit_result_violation(each);
+        if (cause != NULL && each->cause.first == NULL) {
+            text_format(&told, "%s/%s:", cause->invariant, cause->reason);
+        }
+    }
+    for (const struct kit_case_result *each = card->results; each < end; each++) {
+        if (each == result || each->cause.first == result) {
+            kit_story_add_others(summary, &card->naming, each, &told);
+        }
+    }
+    text_free(&told);
+}
+
 static void add_story(struct wg_overview *summary, const struct kit_card *card,
                       const struct kit_case_result *result, bool is_first) {
     char *repeat = kit_case_repeat(result);
     kit_story_add(summary, &card->naming, result, repeat, is_first);
+    add_other_violations(summary, card, result);
     add_cases(summary, card, result,
               WG_ROW_PRIORITY(is_first ? WG_ROW_NOT_CHECKED : WG_ROW_ADVICE));
     free(repeat);
@@ -156,6 +179,7 @@ static void add_roles(struct wg_overview *summary, const struct kit_card *card) 
     if (tables.count > 0) {
         wg_overview_add(summary, WG_ROW_FIGURE, "tables", "%s", text)->priority = ALWAYS;
     }
+    wg_add_table_notes(summary, &tables, ALWAYS - 1);
     free(text);
     wg_sink_tables_done(&tables);
 }

@@ -65,7 +65,9 @@ void kit_output_unconfirmed(const struct kit_naming *naming, const struct kit_ca
     char *headline = kit_story_headline(naming, result);
     wg_overview_set_subject(&finding, "%s", result->name);
     wg_overview_set_answer(&finding, "%s", headline);
-    kit_story_add(&finding, naming, result, sim_caller_is_junit() ? NULL : result->repeat, true);
+    if (!sim_caller_is_junit()) {
+        wg_overview_add(&finding, WG_ROW_COMMAND, "repeat", "%s", result->repeat);
+    }
     FILE *out = sim_must(open_memstream(&text.ptr, &text.len));
     wg_overview_print_headline(&finding, "UNCONFIRMED", out);
     wg_overview_print_rows(&finding, out);
@@ -74,13 +76,6 @@ void kit_output_unconfirmed(const struct kit_naming *naming, const struct kit_ca
     text_free(&text);
     wg_overview_done(&finding);
     free(headline);
-}
-
-void kit_output_early_finding(const struct kit_card *card, const struct kit_case_result *result) {
-    struct wg_overview finding = kit_case_summary(card, result);
-    cli_progress_clear();
-    wg_overview_print(&finding, WG_LINES_PASS, stderr);
-    wg_overview_done(&finding);
 }
 
 static bool is_limit_of_card(const struct wg_overview_row *row) {

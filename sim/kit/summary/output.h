@@ -19,9 +19,7 @@ void kit_output_end(const struct kit_card *card, const char *page, FILE *out);
  * its JSON. */
 void kit_output_overview(const struct kit_command *command, const struct wg_overview *summary,
                          json_t *fields, const char *details, const char *closing_line);
-/* Prints a failure that has just been seen, like progress. */
+/* Prints the headline of a failure that has just been seen, like progress. */
 void kit_output_unconfirmed(const struct kit_naming *naming, const struct kit_case_result *result);
-/* Prints a new finding to standard error, for a long card that is not over yet. */
-void kit_output_early_finding(const struct kit_card *card, const struct kit_case_result *result);
 
 #endif

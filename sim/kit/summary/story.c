@@ -302,16 +302,25 @@ static void add_inputs(const struct story *story, bool steps_show_fault) {
     }
 }
 
-static void suggest_shrinking(const struct story *story) {
-    const struct kit_case_result *result = story->result;
-    const struct sim_scenario *scenario = result->job.scenario;
-    bool has_many_records = scenario != NULL && scenario->stand_in_count > 1;
-    if (!result->cause.is_minimal && !wg_is_flaky(&result->job.result) &&
-        ((has_many_records && story->evidence->field == NULL) ||
-         story->evidence->is_one_of_several)) {
-        add_quote(story, "shrink",
-                  "run again with a longer --shrink to find the input that causes this", LOG_WIDTH,
-                  story->sequence);
+/* Shrinking keeps only the main violation, so the others are those of the case's own run. A case
+ * that belongs to an earlier finding adds only what that bug cannot explain. */
+void kit_story_add_others(struct wg_overview *overview, const struct kit_naming *naming,
+                          const struct kit_case_result *result, struct text *told) {
+    const struct wg_result_violation *cause = kit_result_violation(result);
+    const struct wg_run_result *run =
+        result->repetition.verdict == WG_FAILED ? &result->repetition : &result->job.result;
+    for (uint32_t i = 0; cause != NULL && i < run->violation_count; i++) {
+        const struct wg_result_violation *other = &run->violations[i];
+        struct wg_phrase name = wg_phrase("%s/%s:", other->invariant, other->reason);
+        if (wg_violation_counts(other) && strcmp(other->blame, "plugin") == 0 &&
+            !wg_may_follow_from(other, cause) && strstr(text_terminate(told), name.text) == NULL &&
+            (result->cause.first == NULL || wg_is_side_issue(other))) {
+            char *text = cli_text("%s %s", name.text, other->message);
+            add_quote(&(struct story){overview, naming, .result = result}, "also", text,
+                      QUOTE_WIDTH, LATER_EVIDENCE);
+            text_add(told, name.text);
+            free(text);
+        }
     }
 }
 
@@ -338,7 +347,6 @@ void kit_story_add(struct wg_overview *overview, const struct kit_naming *naming
                      story.essential);
     add_output(&story);
     add_inputs(&story, shows_fault);
-    suggest_shrinking(&story);
     add_checker(&story);
     if (result->remedy != NULL && result->remedy[0] != '\0') {
         wg_overview_add(overview, WG_ROW_ADVICE, "advice", "%s", result->remedy)->priority =

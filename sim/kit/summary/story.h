@@ -12,5 +12,8 @@ char *kit_story_headline(const struct kit_naming *naming, const struct kit_case_
 /* `repeat` may be NULL. The rows of a story that is not the first are left out sooner. */
 void kit_story_add(struct wg_overview *overview, const struct kit_naming *naming,
                    const struct kit_case_result *result, const char *repeat, bool is_first);
+/* A row for each other violation, unless `told` has its "INVARIANT/REASON:". Adds those. */
+void kit_story_add_others(struct wg_overview *overview, const struct kit_naming *naming,
+                          const struct kit_case_result *result, struct text *told);
 
 #endif

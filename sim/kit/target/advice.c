@@ -1,6 +1,7 @@
 /* Reads from a run what it says about the exporter under test. */
 #include "sim/kit/target/advice.h"
 
+#include "reports/findings/failure.h"
 #include "sim/base/junit_caller.h"
 #include "sim/base/text.h"
 #include "sim/kit/target/junit_wording.h"
@@ -40,15 +41,17 @@ static bool is_explained(const struct wg_run_result *run,
 }
 
 const struct wg_result_violation *kit_main_violation(const struct wg_run_result *run) {
-    const struct wg_result_violation *first = NULL, *backlog = NULL;
+    const struct wg_result_violation *first = NULL, *minor = NULL;
     for (uint32_t i = 0; i < run->violation_count; i++) {
         const struct wg_result_violation *violation = &run->violations[i];
         if (!wg_violation_counts(violation) || is_unobserved(run, violation) ||
             is_explained(run, violation)) {
             continue;
         }
-        if (kit_is_backlog(violation)) {
-            backlog = backlog == NULL ? violation : backlog;
+        if (kit_is_backlog(violation) || wg_is_side_issue(violation)) {
+            minor = minor == NULL || wg_is_side_issue(minor) > wg_is_side_issue(violation)
+                        ? violation
+                        : minor;
         } else if (strcmp(violation->blame, "plugin") == 0) {
             return violation;
         }
@@ -56,7 +59,7 @@ const struct wg_result_violation *kit_main_violation(const struct wg_run_result 
             first = violation;
         }
     }
-    return backlog != NULL ? backlog : first;
+    return minor != NULL ? minor : first;
 }
 
 bool kit_sink_is_unseen(const struct wg_run_result *run) {

@@ -5,8 +5,8 @@
 #include "reports/findings/advice.h"
 
 /* The violation to begin with, or NULL: the plugin's first one, else the first one. A fault that
- * found nothing to strike is none. An excessive backlog is last among the plugin's: a loss would
- * explain it. */
+ * found nothing to strike is none. Last among the plugin's are an excessive backlog, which a loss
+ * would explain, and the side issues. */
 const struct wg_result_violation *kit_main_violation(const struct wg_run_result *run);
 bool kit_is_backlog(const struct wg_result_violation *violation); /* which may be NULL */
 /* Whether it has stored where judges could not look. */

@@ -57,7 +57,8 @@ static size_t length_of_mention(const struct mention *mention, const char *id, c
     struct wg_phrase words = wg_phrase("%s%s%s", mention->before, id, mention->after);
     size_t len = strlen(words.text);
     bool is_found = strncmp(text, words.text, len) == 0 && !isalnum((unsigned char)text[len]) &&
-                    text[len] != '-' && text[len] != '_';
+                    text[len] != '-' && text[len] != '_' &&
+                    !(text[len] == '.' && isalnum((unsigned char)text[len + 1])); /* a file */
     return is_found ? len : 0;
 }
 

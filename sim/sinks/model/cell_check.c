@@ -130,17 +130,6 @@ static void check_field(struct check *check, json_t *subject, const struct sim_f
     }
 }
 
-/* The sample log cannot tell the first event from the last if the field never changes there.
- * Each event has its own timestamp, so a cell that keeps an earlier one is the time of that event,
- * such as a creation time, and says nothing about later events. */
-static bool ignores_last_event(const struct check *check, const json_t *subjects) {
-    const struct sim_miss *miss = check->miss;
-    return json_array_size(subjects) == 1 && check->rule->field_count == 1 &&
-           strcmp(check->rule->fields->name, "timestamp") != 0 &&
-           sim_set_has(check->rule->fields->at, "last") && !sim_is_unset(check->cell) &&
-           miss->event == sim_subject_event(miss->subject, json_array_size(miss->subject) - 1);
-}
-
 /* The sample log does not show whether the exporter handles such an event at all. */
 static bool rests_on_new_intent(const struct check *check) {
     const struct sim_miss *miss = check->miss;
@@ -177,11 +166,8 @@ bool sim_cell_is_wrong(const struct sim_prediction *prediction, const json_t *su
             }
         }
     }
-    if (!check.is_wrong) {
-        return false;
-    }
-    miss->kind = !check.has_source && !check.is_allowed            ? SIM_MISS_VALUE
-                 : check.is_allowed || rests_on_new_intent(&check) ? SIM_MISS_IGNORED
-                                                                   : SIM_MISS_STALE;
-    return !check.is_allowed || ignores_last_event(&check, subjects);
+    miss->kind = !check.has_source                               ? SIM_MISS_VALUE
+                 : check.is_wrong && rests_on_new_intent(&check) ? SIM_MISS_IGNORED
+                                                                 : SIM_MISS_STALE;
+    return check.is_wrong && !check.is_allowed;
 }

@@ -1,4 +1,5 @@
 /* Tells users which columns of a table are checked against the log, and which are not (table.h). */
+#include "sim/sinks/model/protobuf.h"
 #include "sim/sinks/model/rules.h"
 #include "sim/sinks/model/table.h"
 
@@ -107,6 +108,9 @@ static void put_column(const struct sim_table *table, const char *column, struct
 /* A document with the record's own names has too many values to name. */
 static bool is_one_of_many(const struct sim_table *table, const char *column, size_t named) {
     const char *field = sim_copied_field(table, column);
+    if (sim_is_protobuf_field(column)) {
+        return true;
+    }
     if (!sim_set_has(table->runs[0].table->nested, column) ||
         sim_set_has(table->generated, column) || sim_misnamed_after(table, column) != NULL) {
         return false;

@@ -1,4 +1,5 @@
 /* Learns what each column is, as the `sources` of learned.h (table.h). */
+#include "sim/sinks/model/protobuf.h"
 #include "sim/sinks/model/rules.h"
 #include "sim/sinks/model/table.h"
 
@@ -298,7 +299,8 @@ static void add_source(const struct study *all, const char *type, const char *li
         }
         struct sim_column_rule rule = {.name = sim_must_copy(column)};
         learn_copy(study, &rule);
-        if (rule.field_count == 0 && !study->is_related && !sim_set_has(table->counters, column)) {
+        if (rule.field_count == 0 && !study->is_related && !sim_set_has(table->counters, column) &&
+            !sim_is_protobuf_field(column)) { /* its small numbers follow the intent by chance */
             rule.words = learn_words(study, column);
         }
         if (rule.field_count > 0 || rule.words != NULL) {

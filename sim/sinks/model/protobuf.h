@@ -10,4 +10,9 @@ bool sim_protobuf_json(struct text *out, text_view message);
 /* UTF-8 without control characters other than tabs and line breaks. */
 bool sim_is_plain_text(text_view value);
 
+/* Whether a column is such a field, whose numbers mean nothing to a reader. */
+static inline bool sim_is_protobuf_field(const char *column) {
+    return strstr(column, ".#") != NULL;
+}
+
 #endif

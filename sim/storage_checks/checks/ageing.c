@@ -67,6 +67,11 @@ static bool may_clean_up(const struct sim_subject *subject, const struct sim_fee
     return may;
 }
 
+bool sim_has_clean_up(const struct sim_study *study) {
+    return study->subject->latest_clock_ms != 0 &&
+           may_clean_up(study->subject, study->feed, SIM_END_OF_RUN, study->state.count);
+}
+
 bool sim_learn_ageing(const struct sim_subject *subject, const struct sim_feed *feed,
                       enum sim_horizon horizon, size_t most_rows, struct sim_ageing *ageing) {
     enum { SCHEDULES = sizeof schedules / sizeof schedules[0] };

@@ -49,6 +49,8 @@ struct sim_difference sim_study_compare(struct sim_study *study);
 bool sim_study_matches(struct sim_study *study);
 bool sim_study_agrees(struct sim_study *study, const struct sim_rowset *one,
                       const struct sim_rowset *other);
+/* The words after a value that the plain run has stored. */
+const char *sim_expectation(const struct sim_study *study);
 /* Takes the set `names` over, and reports them as not checked if there are any. */
 void sim_report_names(const struct sim_subject *subject, enum sim_unchecked code,
                       const char *reason, json_t *names);
@@ -57,6 +59,7 @@ void sim_report_names(const struct sim_subject *subject, enum sim_unchecked code
 
 enum sim_horizon { SIM_END_OF_RUN, SIM_END_OF_REFERENCES };
 
+bool sim_has_clean_up(const struct sim_study *study);
 /* Adds a pair of runs. false: there is no further one, or the exporter has no clean-up.
  * `most_rows`: of the states that are being compared. */
 bool sim_learn_ageing(const struct sim_subject *subject, const struct sim_feed *feed,
@@ -81,7 +84,7 @@ void sim_report_learned_roles(const struct sim_subject *subject);
 struct sim_difference sim_compare_data(struct sim_study *study, const struct sim_rowset *expected,
                                        const struct sim_rowset *actual, enum sim_match match);
 void sim_warn_of_masked_counts(const struct sim_study *study);
-void sim_warn_of_count(const struct sim_subject *subject, const char *table, const char *column);
+void sim_warn_of_count(const struct sim_study *study, const char *table, const char *column);
 bool sim_counts_writes(const struct sim_subject *subject, const char *table, const char *column);
 
 /* --- variants.c --- */

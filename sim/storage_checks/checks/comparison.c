@@ -1,5 +1,6 @@
 /* Compares a run's state with that of the plain reference run, and applies the other checks. */
 #include "sim/storage_checks/checks/constant_state.h"
+#include "sim/storage_checks/checks/letter_reasons.h"
 #include "sim/storage_checks/checks/roles.h"
 
 enum { EXAMPLES = 6, NAME_WIDTH = 70 };
@@ -121,9 +122,15 @@ static enum sim_outcome report_match(struct sim_study *study) {
     return SIM_HELD;
 }
 
+const char *sim_expectation(const struct sim_study *study) {
+    const struct sim_scenario *scenario = study->subject->scenario;
+    bool is_disturbed = scenario->fault_count + scenario->step_count > 0 || scenario->nemesis.on;
+    return is_disturbed ? "without faults" : "if the records arrive at once";
+}
+
 static enum sim_outcome report_difference(const struct sim_study *study) {
     const struct sim_difference *difference = &study->difference;
-    struct sim_wording wording = sim_wording_of(study->subject, "without faults");
+    struct sim_wording wording = sim_wording_of(study->subject, sim_expectation(study));
     struct sim_place place = sim_difference_place(difference, wording.secrets);
     bool lacks_some = difference->before.count + difference->missing.count > 0;
     enum sim_mismatch how = lacks_some ? SIM_MISMATCH_LINES_MISSING : SIM_MISMATCH_LINES_EXTRA;
@@ -179,6 +186,7 @@ static enum sim_outcome compare_settled(struct sim_study *study, bool is_match) 
     study->difference = sim_study_compare(study);
     if (sim_difference_count(&study->difference) > 0) {
         SIM_REQUIRE(sim_check_dead_letters(study, true));
+        SIM_REQUIRE(sim_check_exported_letters(study, &study->difference));
         return report_difference(study);
     }
     outcome = sim_worse(outcome, report_match(study));

@@ -132,9 +132,8 @@ static enum sim_outcome examine(struct check *check, const struct entity *missin
                                 const struct entity *stored) {
     const struct sim_subject *subject = check->study->subject;
     const struct sim_reference *alone = export_alone(check, stored);
-    bool causes_row = stores(check, alone, stored);
-    if (alone->problem[0] == '\0' && !causes_row && stored->instance <= 0) {
-        return SIM_HELD;
+    if (!stores(check, alone, stored) || !is_confirmed(check, missing, stored)) {
+        return SIM_HELD; /* it may be a filter */
     }
     struct sim_place place = sim_place_of(subject, check->table, missing->first->record.key, NULL);
     struct text text = {0};
@@ -142,13 +141,9 @@ static enum sim_outcome examine(struct check *check, const struct entity *missin
     sim_describe_event(&missing->first->record, missing->first->partition, &text);
     text_format(&text, ", although it has one for %lld, which is older and has the same kinds of "
                        "events", (long long)stored->first->record.key);
-    enum sim_outcome outcome =
-        causes_row && is_confirmed(check, missing, stored)
-            ? sim_violated(subject, SIM_CONTRADICTS_RUN, &place, "%s", text_terminate(&text))
-            : sim_note(subject, SIM_FOUND_UNCONFIRMED_MISS, "%s; this may be a filter",
-                       text_terminate(&text));
+    sim_violated(subject, SIM_CONTRADICTS_RUN, &place, "%s", text_terminate(&text));
     text_free(&text);
-    return outcome;
+    return SIM_VIOLATED;
 }
 
 static enum sim_outcome check_type(struct check *check, const char *type, const json_t *keys) {

@@ -141,17 +141,31 @@ void sim_warn_of_masked_counts(const struct sim_study *study) {
     json_t *columns, *unused;
     json_object_foreach(study->mask.columns, table, columns) {
         json_object_foreach(columns, column, unused) {
-            sim_warn_of_count(study->subject, table, column);
+            sim_warn_of_count(study, table, column);
         }
     }
 }
 
-void sim_warn_of_count(const struct sim_subject *subject, const char *table, const char *column) {
+/* A version does, whereas the event that creates a row is counted. */
+static bool begins_at_zero(const struct sim_rowset *rows, const char *table, const char *column) {
+    bool has_zero = false;
+    for (size_t i = 0; i < rows->count; i++) {
+        SIM_FOR_CELLS(cell, rows->items[i]) {
+            has_zero |= strcmp(cell->name, column) == 0 && text_is(cell->value, "0") &&
+                        strcmp(rows->items[i]->head.kind, table) == 0;
+        }
+    }
+    return has_zero;
+}
+
+void sim_warn_of_count(const struct sim_study *study, const char *table, const char *column) {
+    const struct sim_subject *subject = study->subject;
     const struct sim_model *model = subject->model;
     const struct sim_table_model *entry = sim_model_find(model, table);
     if ((sim_set_has(entry->counters, column) || highest_in_sample(model, table, column) != NULL) &&
         !entry->has_progress && !sim_column_has_role(model, table, column, SIM_A_FOREIGN_KEY) &&
-        !sim_column_has_role(model, table, column, SIM_A_VERSION)) {
+        !sim_column_has_role(model, table, column, SIM_A_VERSION) &&
+        !begins_at_zero(&study->plain->state, table, column)) {
         sim_note(subject, SIM_FOUND_UNCONFIRMED_MISS,
                  "%s: `%s` differs between fault-free runs, so it was not compared; this is a bug "
                  "if it should count events", table, column);

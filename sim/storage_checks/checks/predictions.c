@@ -15,8 +15,7 @@ struct check {
     struct sim_prediction prediction;
     json_t *tried; /* a set of misses, by their kind, column and intent */
     enum sim_outcome outcome;
-    bool has_note;
-    bool is_displaced, is_over_budget; /* of the current miss */
+    bool is_over_budget;          /* for the current miss */
     char filter[SIM_PLACE_BYTES]; /* the `field` of the change that repaired the prediction */
 };
 
@@ -88,9 +87,9 @@ static bool is_borrowed(const struct check *check, const struct sim_miss *miss) 
  * but so does the absence of other instances. */
 static bool may_be_displaced(struct check *check, const struct sim_miss *miss) {
     struct text unused = {0};
-    check->is_displaced = try_change(check, miss, SIM_WITH_ONE_INSTANCE, &unused);
+    bool is_displaced = try_change(check, miss, SIM_WITH_ONE_INSTANCE, &unused);
     text_free(&unused);
-    return check->is_displaced || check->is_over_budget;
+    return is_displaced || check->is_over_budget;
 }
 
 /* A small number may equal a field by chance, as a count may equal the retries. Positions and
@@ -178,19 +177,6 @@ static void fail(struct check *check, const struct sim_miss *miss, struct text *
     check->outcome = sim_violated(check->subject, how, &place, "%s", text_terminate(text));
 }
 
-/* A row may be missing because of a filter, and generated records form no history. */
-static void note(struct check *check, const struct sim_miss *miss, struct text *text) {
-    if (!check->has_note && (miss->kind != SIM_MISS_ROW || check->is_displaced) &&
-        check->subject->scenario->stand_in_count == 0) {
-        text_add(text, check->is_displaced            ? "; another instance has taken its place"
-                       : miss->kind == SIM_MISS_VALUE ? "; this may be intended"
-                                                      : "; the exporter may ignore that event");
-        sim_subject_find(check->subject, SIM_FOUND_UNCONFIRMED_MISS, 0, text_terminate(text));
-        check->outcome = SIM_UNKNOWN;
-        check->has_note = true;
-    }
-}
-
 /* Entities with different names may be missing for different reasons. */
 static bool is_first_of_kind(struct check *check, const struct sim_miss *miss) {
     struct sim_log *log = check->prediction.log;
@@ -235,16 +221,13 @@ static bool examine(void *ctx, const struct sim_miss *miss) {
         return true;
     }
     if (sim_counts_writes(check->subject, check->table, miss->column)) {
-        sim_warn_of_count(check->subject, check->table, miss->column);
+        sim_warn_of_count(check->study, check->table, miss->column);
         return true;
     }
-    text_format(&text, "%s: ", check->table);
-    sim_miss_describe(&check->prediction, miss, put_masked, check->subject, &text);
-    check->is_displaced = false;
     if (is_confirmed(check, miss, &words)) {
+        text_format(&text, "%s: ", check->table);
+        sim_miss_describe(&check->prediction, miss, put_masked, check->subject, &text);
         fail(check, miss, &text, text_terminate(&words));
-    } else {
-        note(check, miss, &text);
     }
     text_free(&text);
     text_free(&words);
@@ -284,7 +267,6 @@ enum sim_outcome sim_check_predictions(struct sim_study *study) {
             json_t *rows = sim_table_values(check.state, check.table);
             check.prediction.table = table;
             check.prediction.rows = rows;
-            check.has_note = false;
             sim_predict(&check.prediction, examine, &check);
             check_silent_losses(&check);
             json_decref(rows);

@@ -4,38 +4,55 @@
 #include "sim/base/calendar.h"
 #include "sim/base/epoch.h"
 #include "sim/exporter_host/isolation/program_pool.h"
+#include "sim/storage_checks/checks/letter_reasons.h"
 #include "sim/storage_checks/damaged_records.h"
 #include "sim/storage_checks/experiments/profile.h"
+
+/* `one` is the wrong side, except that of two equal runs it is the one with fewer rows. */
+static enum sim_outcome report_pair(struct sim_study *study, struct sim_difference rest,
+                                    enum sim_variation variation) {
+    const struct sim_subject *subject = study->subject;
+    enum sim_mismatch how = variation == SIM_VARY_CLOCK   ? SIM_DEPENDS_ON_CHANCE
+                            : variation == SIM_VARY_ORDER ? SIM_DEPENDS_ON_PARTITIONS
+                                                          : SIM_DEPENDS_ON_BATCHES;
+    const char *otherwise = how == SIM_DEPENDS_ON_CHANCE    ? "at another time"
+                            : how == SIM_DEPENDS_ON_BATCHES ? "with smaller batches"
+                                                            : "in the opposite order";
+    struct sim_difference wrong = {rest.after, rest.before, rest.extra, rest.missing};
+    wrong = how == SIM_DEPENDS_ON_CHANCE && rest.missing.count > rest.extra.count ? rest : wrong;
+    SIM_REQUIRE(sim_check_exported_letters(study, &wrong));
+    struct sim_place place = sim_difference_place(&wrong, subject->scenario->secrets);
+    struct text text = {0};
+    sim_suggest_role(study, &rest, &place);
+    sim_difference_describe(&wrong, sim_wording_of(subject, otherwise), &text);
+    sim_subject_find(subject, SIM_FOUND_STATE_COMPARED, 0, "");
+    sim_violated(subject, how, &place, "%s", text_terminate(&text));
+    if (how == SIM_DEPENDS_ON_BATCHES && wrong.missing.count > 0 && wrong.extra.count == 0) {
+        sim_report_damage(subject, (struct sim_damage){.kind = SIM_MISSING});
+    }
+    text_free(&text);
+    return SIM_VIOLATED;
+}
 
 /* Outside `contract: partitionOrder`, rows may depend on the order, as under one cap for all. */
 enum sim_outcome sim_check_pair(struct sim_study *study, const struct sim_rowset *one,
                                 const struct sim_rowset *other, enum sim_variation variation) {
-    const struct sim_subject *subject = study->subject;
     if (sim_study_agrees(study, one, other)) {
         return SIM_HELD;
     }
     struct sim_difference rest = sim_mask_learn(&study->mask, one, other, variation);
     enum sim_outcome outcome = SIM_HELD;
-    struct text text = {0};
-    sim_difference_describe(&rest, sim_wording_of(subject, "in the other"), &text);
-    if (text.len > 0 && variation == SIM_VARY_WRITER) {
-        outcome = sim_unknown(subject, SIM_UNCHECKED_STATE_NOT_COMPARED,
+    if (sim_difference_count(&rest) > 0 && variation == SIM_VARY_WRITER) {
+        struct text text = {0};
+        sim_difference_describe(&rest, sim_wording_of(study->subject, "in the other"), &text);
+        outcome = sim_unknown(study->subject, SIM_UNCHECKED_STATE_NOT_COMPARED,
                               "the state depends on the order of the partitions, for example: %s",
                               text_terminate(&text));
-    } else if (text.len > 0) {
-        struct sim_place place = sim_difference_place(&rest, subject->scenario->secrets);
-        sim_suggest_role(study, &rest, &place);
-        enum sim_mismatch how = variation == SIM_VARY_CLOCK   ? SIM_DEPENDS_ON_CHANCE
-                                : variation == SIM_VARY_ORDER ? SIM_DEPENDS_ON_PARTITIONS
-                                                              : SIM_DEPENDS_ON_BATCHES;
-        sim_subject_find(subject, SIM_FOUND_STATE_COMPARED, 0, "");
-        outcome = sim_violated(subject, how, &place, "for example: %s", text_terminate(&text));
-        if (how == SIM_DEPENDS_ON_BATCHES && rest.extra.count > 0 && rest.missing.count == 0) {
-            sim_report_damage(subject, (struct sim_damage){.kind = SIM_MISSING}); /* in `one` */
-        }
+        text_free(&text);
+    } else if (sim_difference_count(&rest) > 0) {
+        outcome = report_pair(study, rest, variation);
     }
     sim_difference_done(&rest);
-    text_free(&text);
     return outcome;
 }
 

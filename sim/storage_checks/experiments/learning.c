@@ -7,6 +7,7 @@
 #include "sim/storage_checks/checks/checks.h"
 #include "sim/storage_checks/empty_sink.h"
 #include "sim/storage_checks/experiments/profile.h"
+#include "sim/storage_checks/row_history.h"
 #include "sim/storage_checks/experiments/recorder.h"
 #include "sim/storage_checks/experiments/sample_run.h"
 #include "sim/os/files.h"
@@ -354,7 +355,12 @@ static void check_endings(struct sim_subject *subject, const struct sim_offered 
     if (run->problem[0] != '\0') {
         run = sim_reference_run(subject, &feed, SIM_REFERENCE_PLAIN, NULL);
     }
-    sim_check_predictions(&(struct sim_study){subject, &feed, .plain = run});
+    struct sim_study study = {subject, &feed, .state = run->state, .plain = run};
+    size_t earlier_findings = subject->findings->bytes.len;
+    sim_check_predictions(&study);
+    if (subject->lab == &sim_real_lab) {
+        sim_report_history(&study, earlier_findings);
+    }
     free(feed.records);
 }
 

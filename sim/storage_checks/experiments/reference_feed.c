@@ -52,6 +52,7 @@ struct shared {
     volatile bool is_waiting, is_settled;
     uint32_t list_limit;
     size_t steps_read;
+    int64_t read_at_ms;
     struct sim_feed_counts counts;
     bool is_stopped, has_stalled, omits_a_kind, is_not_simulated;
     int documents; /* a file in memory */
@@ -294,6 +295,7 @@ static text_view load_documents(const struct sim_feed_options *options,
 static void read_step(const struct sim_feed_options *options, struct shared *shared) {
     struct sim_run_names names = {options->folder, options->run_id,
                                   .documents = load_documents(options, shared)};
+    options->steps->read_at_ms = shared->read_at_ms;
     options->steps->after(options->steps->ctx, names, shared->steps_read++, shared->is_settled);
     sim_record_step(shared->is_settled);
     shared->is_waiting = false;
@@ -308,7 +310,13 @@ static void settle(struct feeder *feeder, wg_partition_id p, wg_position last, b
     }
     feeder->shared->is_settled = end_batch(director, p, last);
     *is_patient = *is_patient && feeder->shared->is_settled;
+    feeder->shared->read_at_ms = sim_director_wall_ms(director);
+    if (has(feeder, SIM_PACED)) { /* a clean-up may have its own timer */
+        feeder->stopped_ms = feeder->shared->read_at_ms;
+        sim_director_pause(director, sim_director_longest_delay(director));
+    }
     sim_director_pause(director, has(feeder, SIM_OTHER_CLOCK) ? PAUSE : PAUSE / 2);
+    feeder->stopped_ms = 0;
     alarm(0);
     feeder->shared->list_limit = sim_proxies_first_route(director->port)->list_limit;
     save_documents(feeder);
@@ -342,6 +350,10 @@ static enum sim_feed_end feed_steps(struct feeder *feeder) {
         wg_partition_id p = feed->records[at.next]->partition;
         if (is_first_of_partition(feed, at.next) && !sim_director_open(&feeder->director, p)) {
             return SIM_FEED_NOT_STARTED;
+        }
+        if (has(feeder, SIM_PACED)) {
+            feeder->director.wall_offset_ms +=
+                steps->clocks_ms[i] - sim_director_wall_ms(&feeder->director);
         }
         if (!feed_until(feeder, p, &at, steps->ends[i])) {
             return SIM_FEED_REJECTED;

@@ -24,6 +24,8 @@ static const struct experiment {
     [SIM_REFERENCE_AGED_BEFORE_END] = {"a wait before its end", SIM_AGED | SIM_LATE_END, ANY},
     /* What changes without records may be housekeeping. */
     [SIM_REFERENCE_IDLE] = {"a long time without records", SIM_IDLE, ANY},
+    /* It decides nothing, but shows when rows change (row_history.c, clean_ups.c). */
+    [SIM_REFERENCE_PACED] = {"a given time for each step", SIM_PACED, ANY},
     /* Other positions or times. The exporter must not store more than in the plain run. */
     [SIM_REFERENCE_RISING_TIMES] = {"rising timestamps", SIM_RISING_TIMES, ANY},
     [SIM_REFERENCE_SHIFTED] = {"higher positions", SIM_SHIFTED, ANY},

@@ -317,6 +317,39 @@ static void a_harmless_fault_in_an_earlier_batch_is_not_shown(void **state) {
     assert_null(strstr(seen->operations, "service.error"));
 }
 
+static void a_log_line_is_no_failed_request(void **state) {
+    (void)state;
+    store(100, 105);
+    offer(105, WG_VT_JOB, NO_VALUE, NULL);
+    sim_observe_log(observer, WARNING, text_of("the buffer is too small"));
+    store(106, 107);
+    assert_null(strstr(conclude_damage(SIM_MISSING, 105, "lines-missing"), "retry"));
+    assert_int_equal(seen->fate, WG_FATE_NOT_SENT);
+    assert_string_equal(seen->error, "the buffer is too small");
+}
+
+static void the_rejection_of_a_clean_up_explains_no_missing_record(void **state) {
+    (void)state;
+    store(100, 105);
+    offer(105, WG_VT_JOB, NO_VALUE, NULL);
+    sim_observe_rejection(observer, "redis", "XTRIM", text_of("ERR no such key"));
+    sim_observe_log(observer, WARNING, text_of("cannot trim: no such key"));
+    store(106, 107);
+    conclude_damage(SIM_MISSING, 105, "lines-missing");
+    assert_int_equal(seen->fate, WG_FATE_NOT_SENT);
+    assert_null(seen->response);
+    assert_null(seen->error);
+}
+
+static void advice_needs_more_than_the_checker(void **state) {
+    (void)state;
+    static const char *const reasons[] = {"lines-missing", "lines-extra", "not-repeatable",
+                                          "left-open", "fails-without-faults"};
+    for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++) {
+        assert_string_equal(conclude_damage(SIM_UNDAMAGED, 0, reasons[i]), "");
+    }
+}
+
 static void a_record_is_not_called_unsent_if_requests_show_none(void **state) {
     (void)state;
     for (wg_position position = 100; position < 110; position++) {
@@ -376,7 +409,8 @@ static void a_total_that_is_too_high_points_to_the_lost_response(void **state) {
 static void a_column_is_not_to_be_ignored_if_large_batches_lose_rows(void **state) {
     (void)state;
     assert_string_equal(conclude_damage(SIM_UNDAMAGED, 0, "batch-ends"), ""); /* a declaration */
-    assert_non_null(strstr(conclude_damage(SIM_MISSING, 0, "batch-ends"), "a gap in the"));
+    assert_string_equal(conclude_damage(SIM_MISSING, 0, "batch-ends"), "");
+    assert_int_equal(seen->fate, WG_FATE_LOST_IN_LARGE_BATCH);
 }
 
 static void an_error_of_a_passing_run_is_withdrawn(void **state) {
@@ -487,6 +521,9 @@ int main(void) {
         OBSERVED(only_the_error_that_passing_batches_lack_is_shown),
         OBSERVED(an_error_before_the_first_fault_is_not_its_result),
         OBSERVED(a_harmless_fault_in_an_earlier_batch_is_not_shown),
+        OBSERVED(a_log_line_is_no_failed_request),
+        OBSERVED(the_rejection_of_a_clean_up_explains_no_missing_record),
+        OBSERVED(advice_needs_more_than_the_checker),
         OBSERVED(a_record_is_not_called_unsent_if_requests_show_none),
         OBSERVED(a_replaced_file_is_found_under_its_later_name),
         OBSERVED(a_total_that_is_too_high_points_to_the_lost_response),

@@ -43,8 +43,8 @@ bool sim_judges_is_settled(const struct sim_judges *b, uint32_t exporter, wg_par
 
 void sim_judges_state_compared(struct sim_judges *b) { judge_weigh(b, RULE_SINK_STATE); }
 
-#define DIFFERS "differs from that of a fault-free run:", "the sink of "
-#define DEPENDS_ON(what) "stores depends on " what ": two fault-free runs differ,", "what "
+#define DIFFERS "has wrong rows:", "the sink of "
+#define DEPENDS_ON(what) "stores depends on " what ":", "what "
 #define IN_SAMPLE "got the sample log without faults, but in"
 
 /* The reason, and the words after the exporter, before it, and after the evidence. */
@@ -69,7 +69,7 @@ static const char *const words[SIM_MISMATCH_COUNT][4] = {
     {"partition-order", DEPENDS_ON("the order in which partitions export")},
     {"batch-ends", DEPENDS_ON("where its batches end")},
     {"timestamp-order", DEPENDS_ON("the order of timestamps")},
-    {"not-repeatable", DEPENDS_ON("chance")},
+    {"not-repeatable", "has rows that vary from run to run:", "the sink of "},
     {"wrong-expiry", DEPENDS_ON("the date")},
     {"incomplete", IN_SAMPLE},
     {"swapped-columns", IN_SAMPLE},

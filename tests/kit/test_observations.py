@@ -1,0 +1,179 @@
+"""Findings and passes show what was observed, and each bug once."""
+
+import json
+import re
+import sys
+from pathlib import Path
+
+import commands
+import pytest
+
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("only_the_summary")]
+KEEPER = Path(__file__).parent / "keeper.py"
+SCREEN = 24
+# It counts events again after a restart, and its `close` fails without `open`.
+TWO_BUGS = """
+import json, sqlite3, sys
+
+db = None
+for call in map(json.loads, sys.stdin.buffer):
+    actions = []
+    response = {"call": call["call"], "result": "ok", "actions": actions}
+    try:
+        if call["do"] == "configure":
+            file = call["args"]["file"]
+            actions.append({"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["JOB"]})
+        elif call["do"] == "open":
+            db = sqlite3.connect(file, timeout=0, isolation_level=None)
+            db.execute("CREATE TABLE IF NOT EXISTS counts (key INT PRIMARY KEY, n INT)")
+        elif call["do"] == "export":
+            count = "INSERT INTO counts VALUES (?, 1) ON CONFLICT DO UPDATE SET n = n + 1"
+            db.execute(count, [call["record"]["key"]])
+            actions.append({"do": "ack", "position": call["record"]["position"]})
+        elif call["do"] == "close":
+            db.close()
+    except Exception as error:
+        response.update(result="retry", reason=repr(error))
+    print(json.dumps(response), flush=True)
+"""
+# An archive in Protobuf, whose field 12 follows the intent by chance, and whose field 13 is random.
+PROTOBUF = """
+import random, sqlite3, sys, zlib
+sys.path.insert(0, sys.argv[1])
+from batch_host import serve
+
+def varint(number):
+    return bytes([number]) if number < 128 else bytes([number & 127 | 128]) + varint(number >> 7)
+
+def message(*fields):
+    return b"".join(
+        varint(tag << 3 | 2) + varint(len(value)) + value if isinstance(value, bytes)
+        else varint(tag << 3) + varint(value) for tag, value in fields)
+
+def store(args, events, now):
+    with sqlite3.connect(args["file"]) as db:
+        db.execute("CREATE TABLE IF NOT EXISTS log (p INT, at INT, body BLOB, PRIMARY KEY (p, at))")
+        for e in events:
+            word = zlib.crc32((e["intent"] + str(e["value"]["retries"] > 3)).encode()) % 50
+            chance = random.getrandbits(40)
+            inner = message((1, e["key"]), (2, e["position"]), (12, word), (13, chance))
+            row = [e["partitionId"], e["position"], message((1, inner))]
+            db.execute("REPLACE INTO log VALUES (?, ?, ?)", row)
+    db.close()
+
+serve(["JOB"], store)
+"""
+
+
+def card(cases, args, *types, code, program=KEEPER):
+    usual = ["--format", "json", "--shrink", "off", "--no-code-coverage", "-j", 1, "--only", cases]
+    target = ["--database", "sqlite", "--args", f"{{ file: '${{sink.database}}', {args} }}"]
+    command = [sys.executable, program, *types]
+    done = commands.waggle("test", *usual, *target, "--", *command, code=code)
+    report = json.loads(done.stdout)
+    commands.cases_of(report)
+    return report
+
+
+def rows(report, label):
+    return [each["text"] for each in report["summary"]["rows"] if each["label"] == label]
+
+
+def finding(cases, args, *types):
+    report = card(cases, args, *types, code=1)
+    assert report["findings"] == 1, report["summary"]
+    assert not re.search("fault-free runs|--shrink|a race", json.dumps(report["summary"]))
+    return report
+
+
+def test_a_row_that_is_deleted_too_soon_has_its_age():
+    report = finding("steady", "keep: 300, defect: wrong-unit")
+    assert "deleted a row too early" in report["headline"]
+    (history,) = rows(report, "history")
+    assert re.search(r"CREATED writes it.* deleted at an age of .*s of COMPLETED$", history)
+
+
+@pytest.mark.parametrize(
+    ("case", "defect", "value_type", "age"),
+    [
+        ("steady", "null-is-old", "JOB", " m?s"),
+        ("new-year", "by-start", "PROCESS_INSTANCE", " days"),
+    ],
+)
+def test_the_row_of_an_open_entity_is_deleted_and_created_again(case, defect, value_type, age):
+    report = finding(case, f"keep: 2592000, defect: {defect}", value_type)
+    (history,) = rows(report, "history")
+    assert re.search(rf"age of [\d.]+{age}.*while its entity was open.*creates it again", history)
+    assert "clean-up" in rows(report, "advice")[0]
+
+
+def test_a_pass_says_what_a_clean_up_deletes():
+    report = card("sample-log", "keep: 300", code=0)
+    (text,) = rows(report, "clean-up")
+    assert re.fullmatch(r"jobs: rows with state=COMPLETED.* deleted after 60 s to 5 min", text)
+    assert not rows(card("sample-log", "", code=0), "clean-up")
+
+
+def test_a_pass_lists_each_reason_of_dead_letters_with_a_record():
+    report = card("mixed-values,mixed-histories", "defect: ascii-only", code=0)
+    reasons = [
+        re.fullmatch(r"(\w+)\(.*, for VARIABLE \d+ .*", x) for x in rows(report, "set aside")
+    ]
+    assert sorted(each[1] for each in reasons) == ["IntegrityError", "UnicodeEncodeError"]
+    (table,) = [each for each in report["sink_tables"] if each["name"] == "aside"]
+    assert len(table["reasons"]) == 2
+
+
+def test_a_batch_that_is_set_aside_for_one_record():
+    (case,) = finding("mixed-values", "defect: whole-batch")["situations"]
+    assert "needless-dead-letter" in case["failure"] and "another batch" in case["happened"]
+
+
+def test_rows_that_a_bad_record_rolls_back_are_lost():
+    report = finding("mixed-values", "defect: rolls-back")
+    assert "lost rows" in report["headline"] and "extra" not in rows(report, "happened")[0]
+    assert re.search(
+        r"set aside in aside: VARIABLE \d+.*IntegrityError", rows(report, "history")[0]
+    )
+    assert not rows(report, "advice")
+
+
+def test_an_event_that_is_set_aside_has_its_reason():
+    report = finding("sample-log", "defect: no-handler")
+    assert "CANCELED is set aside in aside with KeyError" in rows(report, "history")[0]
+    assert not rows(report, "advice")
+
+
+def test_a_lease_that_stays_is_named_and_so_is_the_file():
+    report = finding("mixed-sink-faults", "lease: true, defect: lease-stays")
+    assert re.search("`lease: taken=.* stays", str(rows(report, "history")))
+    assert "keeper.py.db" not in json.dumps(report)
+
+
+def test_damaged_data_comes_before_a_smaller_bug():
+    Path("two.py").write_text(TWO_BUGS)
+    report = card("mixed-restarts", "", code=1, program="two.py")
+    assert "wrong rows" in report["headline"], report["summary"]
+    assert ["close-without-open-fails" in each for each in rows(report, "also")] == [True]
+
+
+def test_a_pass_names_no_field_of_protobuf():
+    Path("archive.py").write_text(PROTOBUF)
+    cases, folder = "sample-log,mixed-values,kill", KEEPER.with_name("sixth_set")
+    report = card(cases, "", folder, code=0, program="archive.py")
+    assert report["passed"] == 3 and "nested value" in str(rows(report, "stores")), report[
+        "summary"
+    ]
+    assert "#" not in json.dumps(report["summary"]), report["summary"]
+
+
+def test_one_bug_is_one_finding_on_one_screen(waggle):
+    done = waggle("test", "faulty", "--args", "mode: acks-in-close", "--quick", "-j", 1, code=1)
+    screen = done.stderr + done.stdout
+    assert len(screen.splitlines()) <= SCREEN and screen.count("got stuck") == 1, screen
+
+
+def test_a_loss_without_faults_does_not_return_with_each_fault():
+    cases = "steady,kill,sink-down,mixed-restarts"
+    report = finding(cases, "keep: 2592000, defect: null-is-old")
+    assert report["failed"] > 1

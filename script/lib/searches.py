@@ -28,6 +28,7 @@ SWARM_BATCH = 100
 FUZZ_SECONDS = 20
 DESIGN_FUZZ_SECONDS = 120
 SCENARIOS_PER_TRIAL = 20
+SEEDS_PER_DEFECT = 5
 EXPORTERS_PER_BATCH = 40
 EXPORTER_SECONDS = 15
 RIGHT_VERDICT_RATE = 0.9  # the minimum for drawn exporters
@@ -209,6 +210,18 @@ def card_table(context: Context) -> Findings:
     return each_of(context, rows, "WAGGLE_TABLE_SEED={seed}")
 
 
+def card_seeds(context: Context) -> Findings:
+    """Each row that gets its turn has all its seeds. They run as in CI, without shrinking."""
+    rows = tests_in(context, "tests/kit/table_suite.py::Table", "-k", "_fails")
+    findings = Findings(untested=len(rows) * SEEDS_PER_DEFECT)
+    for row, first in zip(rows, context.seeds(SEEDS_PER_DEFECT), strict=False):
+        for seed in range(first, first + SEEDS_PER_DEFECT):
+            command = pytest(context, seed, "WAGGLE_CAMPAIGN=", f"WAGGLE_TABLE_SEED={seed}", row)
+            findings.untested -= 1
+            add_trial(findings, command, context.out / f"{seed}.log")
+    return findings
+
+
 def capacity(context: Context) -> Findings:
     suite = "tests/reports/capacity_property_suite.py"
     findings = each_of(context, [suite], "WAGGLE_CAPACITY_SEEDS={seed}")
@@ -313,6 +326,7 @@ SEARCHES = {
     "mutants": mutants,
     "false-alarms": false_alarms,
     "card-table": card_table,
+    "card-seeds": card_seeds,
     "capacity": capacity,
     "moments": moments,
     "designs": designs,

@@ -204,6 +204,8 @@ static const struct row {
     {"sink-state", "retry-grows", ANY, ADD_ONCE},
     {"sink-state", "needless-dead-letter", ANY,
      "Give up on a record only if the sink rejects that record itself, and for good."},
+    {"sink-state", "shared-dead-letter", ANY,
+     "Identify a dead letter by its record's partition and position, not by the key."},
     {"sink-state", "empty-messages", ANY,
      "Check that the converter knows this kind of record. To omit it, send nothing."},
     {"sink-state", "differs-from-approved", ANY,

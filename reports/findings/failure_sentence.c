@@ -56,6 +56,7 @@ static const struct deed {
     {"sink-state", "split-instance", "spread an instance over several partitions of a topic"},
     {"sink-state", "retry-grows", "added a record to its batch again with each retry"},
     {"sink-state", "empty-messages", "stored empty messages in place of records"},
+    {"sink-state", "shared-dead-letter", "lost one of two dead letters of an entity"},
     {"sink-state", "needless-dead-letter", "moved an ordinary record to its dead letters"},
     {"sink-state", "assertion", "failed an assertion about its sink"},
     {"sink-state", "differs-from-approved", "stored something other than the approved state"},

@@ -32,6 +32,9 @@
     X(assertions_run, "sink.assertionsRun")                                                        \
     X(history_records, "sink.historyRecords")                                                      \
     X(approved_rows, "sink.approvedRows")                                                          \
+    X(dead_example_1, "sink.deadLetterExample1")                                                   \
+    X(dead_example_2, "sink.deadLetterExample2")                                                   \
+    X(dead_example_3, "sink.deadLetterExample3")                                                   \
     X(states_compared, "sink.statesCompared")
 
 /* These follow `service.ID.`. */
@@ -44,5 +47,9 @@
 SIM_RUN_COUNTERS(SIM_COUNTER_CONSTANT)
 SIM_SERVICE_COUNTERS(SIM_COUNTER_CONSTANT)
 #undef SIM_COUNTER_CONSTANT
+
+/* Before a number from 1. Each has an entry of `records`, from 1, that became a dead letter. */
+#define SIM_DEAD_EXAMPLE "sink.deadLetterExample"
+enum { SIM_DEAD_EXAMPLES = 3 };
 
 #endif

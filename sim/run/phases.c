@@ -243,6 +243,7 @@ static bool chaos(struct sim_cluster *c) {
             return false;
         }
         sim_open_load_tick(&load, c);
+        sim_faults_await_requests(c);
     }
     c->chaos_ended_at = c->now;
     report_waiting_faults(c);

@@ -401,6 +401,9 @@ static void fill_storage_counters(const struct sim_cluster *c, struct wg_run_res
     wg_sink_tables_merge(&r->sink_tables, sim_storage_checks_tables(c->plugins.storage_checks));
     fill_order_counters(c, r);
     fill_output_counters(c, r);
+    for (unsigned i = 0; i < s.dead_example_count; i++) {
+        add_counter(r, SIM_DEAD_EXAMPLE, wg_phrase("%u", i + 1).text, s.dead_examples[i]);
+    }
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         if (values[i] > 0) {
             add_counter(r, "", names[i], values[i]);

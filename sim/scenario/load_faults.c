@@ -65,6 +65,8 @@ static const struct sim_field after_rows[] = {
      "one have begun, none is active, and the exporters have acknowledged the log up to the end of "
      "the last. Other faults therefore need `for`.",
      "start", NULL, 0},
+    {"from", sim_read_duration, FAULT(counts_at), 0, NS(MONTH), false, NULL,
+     "Count only the events from this time on.", "0s", NULL, 0},
     {"delay", sim_read_duration, FAULT(delay), 0, NS(MONTH), false, NULL,
      "Delay between the event and the start of the fault.", "0s", NULL, 0},
 };
@@ -397,6 +399,10 @@ static const struct sim_field fault_rows[] = {
      NULL, NULL, SIM_SHAPE_TEXT},
     {"for", sim_read_duration, FAULT(duration), 1, NS(MONTH), false, NULL,
      "Duration of the fault; by default it lasts until all faults are healed.", NULL, NULL, 0},
+    {"untilHit", sim_read_duration, FAULT(until_hit), 0, NS(MONTH), false, NULL,
+     "If a fault of a sink has hit no operation by the end of `for`, it lasts until it has, but at "
+     "most this much longer.",
+     "0s", NULL, 0},
     {"times", sim_read_count, FAULT(times), 1, 1000000, false, NULL,
      "For faults that hit individual sink operations: the maximum number of operations to hit.",
      "no limit", NULL, 0},
@@ -445,6 +451,11 @@ static void read_one_fault(struct sim_loader *loader, const struct sim_yaml_node
             sim_load_error(loader, node, SIM_WG_CONFLICT,
                            "`%s` does not hit individual operations, so it takes no `times`",
                            row->name);
+        }
+        if (fault->until_hit != 0 && (!sim_fault_meets_requests(row) || fault->duration == 0)) {
+            sim_load_error(
+                loader, node, SIM_WG_CONFLICT,
+                "`untilHit` needs `for`, and a fault that hits the operations on a sink");
         }
         if (row->is_momentary && sim_find_key(node, "for") != NULL) {
             sim_load_error(loader, node, SIM_WG_CONFLICT,

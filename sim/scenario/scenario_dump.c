@@ -451,6 +451,7 @@ static bool fault_key(struct sim_writer *writer, const struct sim_field *field,
         return is(field, "record") || (is(field, "event") && has_record) ||
                (is(field, "exporter") && !sim_trigger_row(fault->event)->of_exporter) ||
                (is(field, "since") && fault->counts_from == SIM_FROM_START) ||
+               (is(field, "from") && fault->counts_at == 0) ||
                (is(field, "delay") && fault->delay == 0);
     }
     if (is(field, "fault")) {

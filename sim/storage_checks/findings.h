@@ -48,7 +48,8 @@ enum sim_finding_kind {
     SIM_FOUND_LOSS,          /* the last place is that of the lost records */
     SIM_FOUND_HISTORY,       /* a line about the first mismatch; `number` is an enum wg_fate */
     SIM_FOUND_LETTER_REASON, /* three lines: the table, a reason, and a record with it */
-    SIM_FOUND_CLEAN_UP       /* two lines: the table, and what is deleted from it */
+    SIM_FOUND_CLEAN_UP,      /* two lines: the table, and what is deleted from it */
+    SIM_FOUND_SET_ASIDE      /* entry `number` of `records`, from 1, became a dead letter */
 };
 
 struct sim_finding {

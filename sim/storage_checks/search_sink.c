@@ -5,6 +5,7 @@
 #include "sim/base/sort.h"
 #include "sim/storage_checks/experiments/profile.h"
 #include "sim/sinks/model/model.h"
+#include "sim/sinks/model/log.h"
 #include "sim/sinks/services/services.h"
 
 #define ID "_id"
@@ -148,6 +149,40 @@ void sim_search_sink_replay(struct sim_subject *subject, struct sim_plugin_tape 
     }
 }
 
+/* The sample's records of that kind went elsewhere. */
+static bool is_stray(const struct sim_subject *subject, const struct sim_listed_document *document,
+                     const char *table) {
+    if (!document->is_record || sim_model_table(subject->model, table, NULL, 0).is_known) {
+        return false;
+    }
+    const struct sim_offered_record *offered = sim_offered_find(
+        &subject->offered, scan_int_or(scan_get(document->source, "partitionId"), 1),
+        scan_int_or(scan_get(document->source, "position"), 0));
+    json_t *fields =
+        offered != NULL ? sim_record_fields(&offered->record, offered->partition) : NULL;
+    bool is_sampled = fields != NULL && sim_model_has_sampled(subject->model, fields);
+    json_decref(fields);
+    return is_sampled;
+}
+
+void sim_search_sink_find_strays(struct sim_subject *subject) {
+    struct text listing = {0}, kind = {0};
+    struct sim_listed_document document;
+    if (subject->model != NULL && !subject->offered.has_dropped) {
+        sim_services_list(subject->run.services, subject->index, true, &listing);
+    }
+    for (text_view rest = text_all(&listing); sim_listed_next(&rest, &document);) {
+        const char *table = sim_row_table(document.index.ptr, NULL, 0, &kind);
+        if (sim_indices_hold_records(&subject->indices, text_of(document.index.ptr), true) &&
+            is_stray(subject, &document, table)) {
+            text_format(&subject->indices.others, PROJECTION " %s\n", table);
+            subject->indices.has_strays = true;
+        }
+    }
+    text_free(&listing);
+    text_free(&kind);
+}
+
 /* --- documents as rows ------------------------------------------------------------------------ */
 
 struct row {
@@ -213,13 +248,16 @@ void sim_search_sink_read(const struct sim_subject *subject, struct sim_run_name
                           bool for_model, const struct sim_db_reader *reader) {
     struct text listing = {0}, kind = {0};
     struct sim_listed_document document;
+    const struct sim_indices *indices = &subject->indices;
     if (names.services != NULL) {
-        sim_services_list(names.services, subject->index, for_model, &listing);
+        sim_services_list(names.services, subject->index, for_model || indices->has_strays,
+                          &listing);
     }
     text_view rest = names.services != NULL ? text_all(&listing) : names.documents;
     while (sim_listed_next(&rest, &document)) {
         const char *index = document.index.ptr;
-        if (for_model || !document.is_record) {
+        if (for_model || !document.is_record ||
+            !sim_indices_hold_records(indices, text_of(index), true)) {
             pass_document(&document, for_model ? index : sim_row_table(index, NULL, 0, &kind),
                           reader);
         }

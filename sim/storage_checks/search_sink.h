@@ -13,6 +13,10 @@ void sim_search_sink_learn(struct sim_subject *subject, struct sim_plugin_tape *
 /* Takes the next such entry in a replay, if it is that of this subject. */
 void sim_search_sink_replay(struct sim_subject *subject, struct sim_plugin_tape *tape);
 
+/* After the run. An index with records of a kind that the sample has shown in another one may hold
+ * dead letters, so its documents become rows too. */
+void sim_search_sink_find_strays(struct sim_subject *subject);
+
 /* As sim_service_index_holds_records. */
 bool sim_indices_hold_records(const struct sim_indices *indices, text_view index, bool is_whole);
 /* Whether the exporter is known to write documents that are not records. */

@@ -421,6 +421,7 @@ static bool check_builds(const struct sim_storage_checks *checks, struct sim_sub
 /* An archive without other documents needs no reference run. */
 static void survey_documents(struct sim_subject *subject) {
     struct text documents = {0};
+    sim_search_sink_find_strays(subject);
     enum sim_listing_state state =
         sim_services_list(subject->run.services, subject->index, false, &documents);
     subject->skips_rows = documents.len == 0 && !sim_indices_have_rows(&subject->indices);
@@ -541,6 +542,9 @@ static void count(struct sim_storage_checks *checks, const struct sim_finding *f
                                  [SIM_FOUND_APPROVED_ROWS] = &counters->approved_rows};
     if (f->kind < sizeof by_kind / sizeof by_kind[0] && by_kind[f->kind] != NULL) {
         *by_kind[f->kind] += (uint64_t)f->number;
+    }
+    if (f->kind == SIM_FOUND_SET_ASIDE && counters->dead_example_count < SIM_DEAD_EXAMPLES) {
+        counters->dead_examples[counters->dead_example_count++] = (uint64_t)f->number;
     }
     struct sim_output_counters *output = &checks->output[f->exporter];
     output->assertions_run += f->kind == SIM_FOUND_ASSERTED ? (uint64_t)f->number : 0;

@@ -3,6 +3,7 @@
 #ifndef SIM_STORAGE_CHECKS_STORAGE_CHECKS_H
 #define SIM_STORAGE_CHECKS_STORAGE_CHECKS_H
 
+#include "sim/base/counter_names.h"
 #include "sim/base/text.h"
 #include "sim/exporter_host/plugin_port.h"
 #include "sim/storage_checks/offered.h"
@@ -76,6 +77,7 @@ struct sim_storage_counters {
     uint64_t documents_compared, large_keys_compared, reference_runs, states_compared;
     uint64_t tables_checked, entity_tables, queues, assertions_run, history_records, approved_rows;
     uint64_t empty_states;
+    uint64_t dead_examples[SIM_DEAD_EXAMPLES], dead_example_count;
 };
 struct sim_storage_counters sim_storage_checks_counters(const struct sim_storage_checks *checks);
 /* Of the records in one exporter's streams, lists and topics. */

@@ -23,6 +23,7 @@ struct sim_spending {
 struct sim_indices {
     bool has_no_archive; /* of all records, so no document is followed as a record */
     struct text others;  /* a line for each table of the model that does not list records */
+    bool has_strays;     /* among `others`; the run has taken their documents for records */
 };
 
 struct sim_subject {

@@ -11,6 +11,8 @@
 
 #define SHORTEST_SLICE (20 * WG_MS)
 #define LONGEST_SLICE (500 * WG_MS)
+/* Servers reject signed requests from a clock that is a quarter of an hour ahead. */
+#define MOST_HURRIED (5 * WG_MINUTE)
 
 enum { ROUNDS = 12, DOUBLINGS = 6 }; /* from one second: over seven minutes in all */
 
@@ -50,18 +52,18 @@ static bool wait_in_real_time(struct sim_plugin_port *port) {
     return may_wake || (is_first && sim_threads_have_native(port));
 }
 
-static bool run_round(struct sim_plugin_port *port) {
+static bool run_round(struct sim_plugin_port *port, bool may_wait) {
     struct sim_jumps *jumps = &port->jumps;
     if (port->proxies != NULL || jumps->clocks == NULL || jumps->timer_rounds >= ROUNDS) {
         return false;
     }
     if (!sim_jumps_can_move(port, false)) {
-        return wait_in_real_time(port);
+        return may_wait && wait_in_real_time(port);
     }
     struct sim_sleepers seen = sim_threads_let_work(port);
     if (sim_threads_have_native(port) &&
         (seen.left <= 0 || seen.left == WG_CLOCK_NEVER || !sim_jumps_can_move(port, seen.polls))) {
-        return wait_in_real_time(port);
+        return may_wait && wait_in_real_time(port);
     }
     bool has_any = seen.left != WG_CLOCK_NEVER, has_request = sim_threads_have_request(port);
     wg_time length = WG_SECOND << MIN(jumps->timer_rounds, DOUBLINGS);
@@ -75,6 +77,17 @@ static bool run_round(struct sim_plugin_port *port) {
 
 bool sim_library_timers_run(struct sim_plugin_port *port) {
     struct sim_plugin_tape *tape = port->options.tape;
-    return (sim_plugin_tape_replays(tape) || run_round(port)) &&
+    return (sim_plugin_tape_replays(tape) || run_round(port, true)) &&
            sim_plugin_tape_exchange_mark(tape, SIM_TAPE_LIBRARY_TIMERS);
+}
+
+void sim_library_timers_hurry(struct sim_plugin_port *port) {
+    bool has_server = false, continues = !sim_plugin_tape_replays(port->options.tape);
+    for (uint32_t i = 0; i < port->options.exporter_count; i++) {
+        has_server |= port->options.exporters[i].sink == SIM_SINK_REAL;
+    }
+    while (continues && !sim_threads_have_request(port)) {
+        continues = (!has_server || port->jumps.skipped < MOST_HURRIED) && run_round(port, false);
+    }
+    port->jumps.timer_rounds = 0;
 }

@@ -154,6 +154,7 @@ static uint32_t run_stage(struct kit_test *test, struct kit_enumeration *enumera
 static void run_other_cases(struct kit_test *test, const struct wg_run_result *steady) {
     struct wg_phrase first = first_case(test);
     struct kit_trials *list = sim_must_zeros((kit_case_count() + kit_family_count) * sizeof *list);
+    kit_learn_dead_letters(test);
     uint32_t early = run_stage(test, NULL, BEFORE_FIRST_PASS, first.text, list);
     if (test->command->only == NULL && !ends_with_first_pass(test->command)) {
         kit_start_first_pass(test);

@@ -1,6 +1,8 @@
 /* See single_runs.h. */
 #include "sim/kit/card/single_runs.h"
 
+#include "sim/base/counter_names.h"
+#include "sim/kit/cases/first_pass.h"
 #include "sim/kit/target/advice.h"
 #include "sim/kit/card/bypass.h"
 #include "sim/kit/card/early_runs.h"
@@ -13,6 +15,7 @@
 #include <sys/param.h>
 
 #define LEAST_PACE_LIMIT (10 * WG_SECOND) /* a program may need that long to start */
+#define VALUES_CASE "mixed-values"
 #define PACE_PART 5                       /* of --case-timeout */
 
 /* The real time after which `steady` starts again with a reduced load; 0 = never. */
@@ -204,13 +207,16 @@ static bool make_early(struct kit_test *test, const struct kit_trials *trials,
     return !kit_early_runs_should_stop(test) && make_case(test, trials, trial);
 }
 
-void kit_start_first_pass(struct kit_test *test) {
+/* `only` may be NULL. */
+static void start_early(struct kit_test *test, const struct kit_case *only) {
     struct kit_trials *list = sim_must_zeros(kit_case_count() * sizeof *list);
     uint32_t count = 0;
     for (uint32_t i = 1; i < kit_case_count(); i++) {
         const struct kit_case *single = kit_case_at(i);
-        if (single->is_in_first_pass && kit_test_wants(test, single->name) &&
+        if ((only != NULL ? single == only : single->is_in_first_pass) &&
+            kit_test_wants(test, single->name) &&
             kit_card_result(&test->card, single->name) == NULL &&
+            (single != kit_case_named(VALUES_CASE) || kit_early_run(test, single->name) == NULL) &&
             kit_case_fit(single, &test->command->target).kind == KIT_FITS) {
             list[count] = kit_early_trials(kit_single_trials(single, NULL));
             list[count++].make = make_early;
@@ -218,6 +224,34 @@ void kit_start_first_pass(struct kit_test *test) {
     }
     kit_run_trials(test, list, count);
     free(list);
+}
+
+void kit_start_first_pass(struct kit_test *test) {
+    start_early(test, NULL);
+}
+
+void kit_learn_dead_letters(struct kit_test *test) {
+    struct kit_target *target = &test->command->target;
+    const struct kit_case *values = kit_case_named(VALUES_CASE);
+    if (!target->exporter->sink.has_rows && !target->exporter->sink.has_indices) {
+        return;
+    }
+    start_early(test, values);
+    const struct cli_job *job = kit_early_run(test, values->name);
+    if (job == NULL || kit_outcome_of(job) != KIT_NOTHING_SEEN || target->steady_records == 0) {
+        return;
+    }
+    json_t *records = kit_mixed_records(values, target);
+    for (unsigned i = 1; i <= SIM_DEAD_EXAMPLES; i++) {
+        uint64_t entry = kit_counter(&job->result, wg_phrase(SIM_DEAD_EXAMPLE "%u", i).text);
+        if (entry > 0 && entry <= json_array_size(records)) {
+            json_t *record = json_array_get(records, entry - 1);
+            json_object_del(record, "key"); /* each copy is an entity of its own */
+            target->set_aside = target->set_aside != NULL ? target->set_aside : json_array();
+            json_array_append(target->set_aside, record);
+        }
+    }
+    json_decref(records);
 }
 
 bool kit_single_is_selected(struct kit_test *test, const struct kit_case *single) {

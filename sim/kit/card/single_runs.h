@@ -15,6 +15,9 @@ extern const struct kit_reruns kit_reruns;
 bool kit_single_beside_first(struct kit_test *test, struct kit_trials *ret_trials);
 /* Makes the runs of the first pass, as early runs. */
 void kit_start_first_pass(struct kit_test *test);
+/* Runs `mixed-values` ahead of its turn if the sink has tables, and sets the target's `set_aside`.
+ */
+void kit_learn_dead_letters(struct kit_test *test);
 /* Whether the card has the case. If --quick leaves it out, the card notes that. */
 bool kit_single_is_selected(struct kit_test *test, const struct kit_case *single);
 

@@ -38,8 +38,8 @@ static json_t *full_keys(const struct kit_target *target) {
 json_t *kit_short_log_keys(const struct kit_target *target, const char *cluster, uint32_t seconds) {
     char load[80];
     uint64_t instances = clamp(kit_instances_for(target, SHORT_RECORDS), 3, 60);
-    snprintf(load, sizeof load, "burst: { size: %" PRIu64 ", every: 1200ms }, until: %us",
-             (instances + 2) / 3, seconds);
+    snprintf(load, sizeof load, "burst: { size: %" PRIu64 ", every: %dms }, until: %us",
+             (instances + 2) / 3, KIT_BURST_MS, seconds);
     return kit_case_keys(&(struct kit_case){.cluster = cluster, .workload = load}, target);
 }
 

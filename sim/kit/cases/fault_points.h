@@ -9,6 +9,7 @@
 #include "sim/sinks/wire/wire.h"
 
 #define KIT_TWO_PARTITIONS KIT_ONE_BROKER ", partitions: 2"
+#define KIT_BURST_MS 1200 /* between the bursts of the short log */
 
 enum kit_log {
     KIT_LOG_SHORT,     /* three or more instances in two partitions: at least 64 records */

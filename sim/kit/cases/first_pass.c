@@ -1,6 +1,7 @@
 /* Builds the run of a mixed case from its parts (first_pass.h). */
 #include "sim/kit/cases/first_pass.h"
 
+#include "sim/base/units.h"
 #include "sim/kit/target/advice.h"
 #include "sim/kit/target/fitting.h"
 #include "sim/kit/cases/order.h"
@@ -12,16 +13,21 @@
 #include <sys/param.h>
 
 enum { MIN_EVENTS = 10 }; /* in `steady`; a fault at a rarer event would hold up the others */
-enum { LOAD_SECONDS = 20, MAX_INSTANCES = 400 };
+enum { LOAD_SECONDS = 20, MAX_INSTANCES = 400, MAX_SWEEP = 12 };
+enum { LAST_FAULT_SECONDS = 4 }; /* until the instances of the last burst have ended */
 enum { ACTIVE_PERIODS = 3 }; /* of the load for faults in the sink, with quiet ones between them */
+
+static uint64_t events_in_steady(const struct kit_injection *injection,
+                                 const struct kit_target *target) {
+    return kit_counter(target->steady, wg_phrase("reached.%s", injection->event).text);
+}
 
 static bool can_inject(const struct kit_injection *injection, const struct kit_target *target) {
     if (strcmp(injection->event, "exporter.export") == 0) {
         return true;
     }
     return target->steady != NULL && kit_injection_may_apply(injection, target, target->steady) &&
-           kit_counter(target->steady, wg_phrase("reached.%s", injection->event).text) >=
-               MIN_EVENTS;
+           events_in_steady(injection, target) >= MIN_EVENTS;
 }
 
 static bool is_of_any(const struct kit_part *part, const char *list) {
@@ -77,7 +83,8 @@ static struct wg_phrase load_for(const struct kit_target *target, size_t generat
                      MIN(instances, MAX_INSTANCES) * 60 / LOAD_SECONDS, LOAD_SECONDS);
 }
 
-/* A single fault comes twice, so that it also follows a quiet period. */
+/* A single fault comes twice, so that it also follows a quiet period. The last one also hits the
+ * last write, after which no new record prompts a retry. */
 static json_t *keys_of_chain(struct kit_chain chain, const struct kit_injection *last,
                              const struct kit_target *target) {
     uint32_t active_ms = (uint32_t)(chain.length / WG_MS) / ACTIVE_PERIODS;
@@ -86,13 +93,35 @@ static json_t *keys_of_chain(struct kit_chain chain, const struct kit_injection 
     }
     json_t *keys = kit_chain_keys(chain, target, KIT_ONE_BROKER);
     kit_add_quiet_periods(keys, target, ACTIVE_PERIODS, active_ms);
+    const char *until = kit_text_in(kit_entry(keys, "workload", 0), "until");
+    int64_t last_burst_ms = sim_quantity_value(&sim_durations, until) / WG_MS - KIT_BURST_MS;
+    json_t *fault = KIT_ADD(keys, "faults", "after: { event: %s, since: recovery }, fault: %s",
+                            last->event, last->fault);
+    KIT_SET(fault, "after: { from: %" PRId64 "ms }, for: %ds", last_burst_ms, LAST_FAULT_SECONDS);
     return keys;
+}
+
+/* Any operation of a batch may write its dead letters. A burst is about two batches of `steady`. */
+static void add_sweep(struct kit_chain *chain, const struct kit_part *part,
+                      const struct kit_target *target) {
+    while (part->name != NULL && !(part->sweeps && is_included(part, target))) {
+        part++;
+    }
+    if (part->name == NULL || target->set_aside == NULL) {
+        return;
+    }
+    uint64_t batches = MAX(kit_counter(target->steady, "reached.exporter.ack"), 1);
+    uint64_t span = 2 * (events_in_steady(&part->injection, target) / batches + 1);
+    for (uint64_t i = 0, count = MIN(span, MAX_SWEEP); i < count; i++) {
+        kit_chain_add(chain, &part->injection, 1 + i * span / count);
+    }
 }
 
 json_t *kit_mixed_keys(const struct kit_case *mixed, const struct kit_target *target) {
     struct kit_case whole = *mixed;
     struct kit_chain chain = {.keys = sim_must(json_object())};
     const struct kit_injection *last = NULL;
+    add_sweep(&chain, mixed->parts, target);
     for (const struct kit_part *part = mixed->parts; part->name != NULL; part++) {
         const struct kit_case *single = kit_case_named(part->name);
         if (!is_included(part, target)) {

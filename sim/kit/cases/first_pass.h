@@ -13,6 +13,7 @@ struct kit_part {
     /* Waits until the exporter has recovered from the fault before it. Without an event: none.
      * With `yaml`, it only says which sinks the part applies to. */
     struct kit_injection injection;
+    bool sweeps;   /* the first such part also hits all through a batch with dead letters */
     bool replaces; /* that case on the quick card */
 };
 

@@ -7,6 +7,7 @@
     .injection = {                                                                                 \
         .event = (when), .fault = (what), .database = {SIM_WIRE_##request, SIM_WIRE_##kind}}
 #define REQUEST(what) .also = "each-failed-request", CHAINED("http.sent", "service." what)
+#define SWEEPS .sweeps = true
 #define ONCE ", times: 1"
 #define CERTAIN ", probability: 100%"
 
@@ -23,26 +24,27 @@ static const struct kit_part histories[] = {
 /* No restart, because it would deliver again what a fault has lost. */
 static const struct kit_part sink_faults[] = {
     {"each-db-error", IN_DATABASE("db.write", "db.error, error: deadlock" ONCE, WRITE, DEADLOCK)},
-    {"each-db-error", IN_DATABASE("db.write", "db.error, error: timeout" ONCE, WRITE, TIMEOUT)},
+    {"each-db-error", IN_DATABASE("db.write", "db.error, error: timeout" ONCE, WRITE, TIMEOUT),
+     SWEEPS},
     {"each-db-error",
      IN_DATABASE("db.write", "db.error, error: lockTimeout" ONCE, WRITE, LOCK_TIMEOUT)},
     {"each-db-error", IN_DATABASE("db.commit", "db.error, error: conflict" ONCE, COMMIT, CONFLICT)},
     {"each-db-error",
-     IN_DATABASE("db.write", "db.error, error: outOfMemory" ONCE, WRITE, OUT_OF_MEMORY)},
+     IN_DATABASE("db.write", "db.error, error: outOfMemory" ONCE, WRITE, OUT_OF_MEMORY), SWEEPS},
     {"each-db-error",
      IN_DATABASE("db.write", "db.error, error: partialBatch" ONCE, WRITE, PARTIAL_BATCH)},
     {"each-lost-response", CHAINED("db.commit", "tcp.responseLoss" ONCE)},
     {"each-lost-response", CHAINED("tcp.response", "tcp.responseLoss" ONCE)},
-    {"each-reset", CHAINED("tcp.request", "tcp.reset" ONCE)},
+    {"each-reset", CHAINED("tcp.request", "tcp.reset" ONCE), SWEEPS},
     {"db-failover", IN_DATABASE("db.write", "db.readOnly, for: 2s", WRITE, READ_ONLY)},
     {"each-db-shutdown", IN_DATABASE("db.write", "db.shutdown, for: 2s", WRITE, SHUTDOWN)},
     {"each-file-error", CHAINED("file.write", "file.error, errno: ENOSPC" ONCE)},
     {"each-file-error", CHAINED("file.sync", "file.syncError" ONCE)},
-    {"each-file-error", CHAINED("file.sync", "file.error, errno: EIO" ONCE)},
+    {"each-file-error", CHAINED("file.sync", "file.error, errno: EIO" ONCE), SWEEPS},
     {"each-file-error", CHAINED("file.lock", "file.locked, by: writer, for: 1200ms")},
     {"each-file-error", CHAINED("file.lock", "file.locked, by: reader" ONCE)},
     {"each-short-write", CHAINED("file.write", "file.shortWrite" ONCE)},
-    {"service-errors", REQUEST("error, status: internal" ONCE)},
+    {"service-errors", REQUEST("error, status: internal" ONCE), SWEEPS},
     {"service-busy", REQUEST("busy" CERTAIN ONCE)},
     {"answer-lost", REQUEST("answerLoss" CERTAIN ONCE)},
     {"service-resets", REQUEST("reset" CERTAIN ONCE)},
@@ -107,7 +109,7 @@ static const struct kit_case rows[] = {
      MIXES(sink_faults),
      .expected = "loses nothing when its sink fails in one way after another",
      .limits = "Two quiet periods of two minutes, in which only timers run, come between the "
-               "faults.",
+               "faults. The last fault hits the last write, after which no record follows.",
      .conditions = {KIT_NEEDS("reached.exporter.export", KIT_NO_RECORDS),
                     KIT_EXPOSED("outagesThatHit", NULL)}},
     {.name = "mixed-restarts",

@@ -4,6 +4,7 @@
 #include "sim/base/units.h"
 #include "sim/kit/target/counters.h"
 #include "sim/kit/target/input.h"
+#include "sim/run/faults/fault.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -72,6 +73,7 @@ void kit_fit_load(json_t *scenario, const struct kit_target *target) {
 
 /* --- times ------------------------------------------------------------------------------------ */
 
+enum { UNTIL_HIT_SECONDS = 600 };
 enum { FLUSH_SECONDS = 3 };         /* in a case's own times */
 #define INSTANT (10 * WG_MS)        /* a shorter time only orders two events */
 #define LONGEST_DELAY (10 * WG_MINUTE) /* that the faults of services accept */
@@ -110,6 +112,7 @@ static void stretch_entry(json_t *entry, uint64_t factor) {
     }
     stretch_delay(entry, factor, LONGEST_DELAY);
     stretch_delay(json_object_get(entry, "after"), factor, WG_TIME_NEVER);
+    stretch(json_object_get(entry, "after"), "from", factor);
     stretch(json_object_get(entry, "burst"), "every", factor);
     stretch(json_object_get(entry, "workers"), "until", factor);
     int64_t rate = sim_quantity_value(&sim_rates, kit_text_in(entry, "rate"));
@@ -118,9 +121,23 @@ static void stretch_entry(json_t *entry, uint64_t factor) {
     }
 }
 
+/* A fault that waits for an operation on the sink has met that one already. */
+static void last_until_hit(json_t *entry, const struct kit_target *target) {
+    const char *event = kit_text_in(json_object_get(entry, "after"), "event");
+    int kind = sim_fault_find(kit_text_in(entry, "fault"));
+    if (kind >= 0 && sim_fault_meets_requests(sim_fault_row((uint32_t)kind)) &&
+        json_object_get(entry, "for") != NULL &&
+        (event[0] == '\0' || strcmp(event, "exporter.export") == 0)) {
+        KIT_SET(entry, "untilHit: %" PRIu64 "s", UNTIL_HIT_SECONDS + target->flush_seconds);
+    }
+}
+
 void kit_fit_times(json_t *scenario, const struct kit_target *target) {
     static const char *const lists[] = {"workload", "faults", "steps"};
     uint64_t factor = kit_time_factor(target);
+    for (size_t i = 0; kit_entry(scenario, "faults", i) != NULL; i++) {
+        last_until_hit(kit_entry(scenario, "faults", i), target);
+    }
     if (factor == 1) {
         return;
     }

@@ -13,7 +13,8 @@ bool kit_needs_waiting_process(const struct kit_target *target);
 void kit_fit_load(json_t *scenario, const struct kit_target *target);
 
 /* Cases are written for an exporter that flushes every few seconds. For any other, all their times
- * are multiplied by this factor, so that faults meet flushes while the records stay the same. */
+ * are multiplied by this factor, so that faults meet flushes while the records stay the same.
+ * A fault of the sink that has still met none lasts until it has. */
 uint64_t kit_time_factor(const struct kit_target *target);
 void kit_fit_times(json_t *scenario, const struct kit_target *target);
 

@@ -2,6 +2,7 @@
 #include "sim/kit/target/plan.h"
 
 #include "sim/base/text.h"
+#include "sim/base/units.h"
 #include "sim/kit/target/fitting.h"
 #include "sim/kit/target/variant_args.h"
 #include "sim/scenario/load_date.h"
@@ -11,6 +12,7 @@
 #include "sim/world/spec/storage.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 void kit_plan_done(struct kit_plan *plan) {
     json_decref(plan->keys);
@@ -111,6 +113,26 @@ static void put_rewrite(const json_t *list, FILE *out) {
     }
 }
 
+static void put_record(const json_t *record, uint64_t from, FILE *out, size_t *bytes) {
+    char *json = sim_must(json_dumps(record, JSON_ENSURE_ASCII));
+    fputs(*bytes == 0 ? "records:\n" : "", out);
+    sim_stand_in_dump(from, json, true, out);
+    *bytes += strlen(json);
+    free(json);
+}
+
+/* So that most batches have one. A usual load gives the exporter about 24 records a second. */
+static void put_set_aside(const struct kit_plan *plan, const struct kit_target *target, FILE *out) {
+    enum { ONE_IN = 8, EACH_SECOND = 3, MOST = 200, MOST_BYTES = 1 << 20 };
+    const char *until = kit_text_in(kit_entry(plan->keys, "workload", 0), "until");
+    int64_t count = EACH_SECOND * (sim_quantity_value(&sim_durations, until) / WG_SECOND + 1);
+    uint64_t step = ONE_IN * target->steady->committed / target->steady_records;
+    for (size_t i = 0, bytes = 0; (int64_t)i < MIN(count, MOST) && bytes < MOST_BYTES; i++) {
+        put_record(json_array_get(target->set_aside, i % json_array_size(target->set_aside)),
+                   i * step + step / 2, out, &bytes);
+    }
+}
+
 char *kit_plan_scenario(const struct kit_plan *plan, const struct kit_target *target,
                         const char *name) {
     json_t *document = document_of(plan, target, name);
@@ -121,11 +143,11 @@ char *kit_plan_scenario(const struct kit_plan *plan, const struct kit_target *ta
     free(beginning);
     json_decref(document);
     put_rewrite(plan->rewrite, out);
-    fputs(json_array_size(plan->records) == 0 ? "" : "records:\n", out);
-    for (size_t i = 0; i < json_array_size(plan->records); i++) {
-        char *json = json_dumps(json_array_get(plan->records, i), JSON_ENSURE_ASCII);
-        sim_stand_in_dump(i == 0 ? plan->records_from : 0, json, true, out);
-        free(json);
+    for (size_t i = 0, bytes = 0; i < json_array_size(plan->records); i++) {
+        put_record(json_array_get(plan->records, i), i == 0 ? plan->records_from : 0, out, &bytes);
+    }
+    if (json_array_size(plan->records) == 0 && plan->follows_flushes && target->set_aside != NULL) {
+        put_set_aside(plan, target, out);
     }
     fclose(out);
     return text.ptr;

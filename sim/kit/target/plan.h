@@ -23,7 +23,7 @@ struct kit_plan {
     const json_t *variant; /* one of the target's, or NULL */
     uint32_t records_from;
     bool checks_leaks;
-    bool follows_flushes; /* see kit_fit_times */
+    bool follows_flushes;   /* see kit_fit_times; it also gets the target's `set_aside` */
     bool may_store_nothing; /* of this log; another run shows that the exporter stores something */
 };
 

@@ -504,6 +504,7 @@ void kit_target_done(struct kit_target *target) {
     json_decref(target->build);
     json_decref(target->settings);
     json_decref(target->variants);
+    json_decref(target->set_aside);
     sim_scenario_free(target->source);
     json_decref(target->setup);
     json_decref(target->workload);

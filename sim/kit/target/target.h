@@ -63,6 +63,7 @@ struct kit_target {
     bool uses_simulated_sink; /* for each record that it has not skipped */
     bool is_slow;        /* in real time, so cases that need no large load get less */
     bool has_queue;      /* a stream, list or topic with records */
+    json_t *set_aside;   /* generated records that become dead letters, or NULL */
     uint64_t size_limit; /* of a request to its sink; 0 = unknown, or too high to reach */
 };
 

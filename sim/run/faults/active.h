@@ -45,6 +45,12 @@ bool sim_fault_has_hits_left(const struct sim_active_fault *fault);
 const uint64_t *sim_fault_hits(struct sim_cluster *c, uint32_t kind,
                                const struct sim_operation *operation);
 
+/* rare_requests.c */
+/* As `awaits_hit` of struct sim_fault_ports. */
+bool sim_fault_awaits_hit(void *ctx, const struct sim_fault_action *action);
+/* Each second: lets the timers of client libraries run if a fault waits for their request. */
+void sim_faults_await_requests(struct sim_cluster *c);
+
 /* damage.c */
 /* Whether its disk holds what it should, as far as the fault budget is concerned. */
 bool sim_broker_intact(struct sim_broker *broker);

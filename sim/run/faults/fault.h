@@ -113,6 +113,8 @@ const struct sim_fault_row *sim_fault_row(uint32_t kind);
 int sim_fault_find(const char *name);
 /* Whether a fault with these parameters takes its broker down while it lasts. */
 bool sim_fault_takes_down(uint32_t kind, const uint64_t params[SIM_FAULT_PARAMS]);
+/* Whether it has an effect only if an exporter uses its sink meanwhile. */
+bool sim_fault_meets_requests(const struct sim_fault_row *row);
 /* Whether it can hit the service with that index; the one behind the last stands for real sinks. */
 bool sim_fault_fits_service(const struct sim_fault_row *row, const struct sim_scenario *scenario,
                             uint32_t service);

@@ -65,3 +65,7 @@ bool sim_fault_takes_down(uint32_t kind, const uint64_t params[SIM_FAULT_PARAMS]
     }
     return row->takes_down && !spared;
 }
+
+bool sim_fault_meets_requests(const struct sim_fault_row *row) {
+    return row->hits_operations || strncmp(row->name, "sink.", strlen("sink.")) == 0;
+}

@@ -5,20 +5,21 @@
  *    that names nobody stops it, and then the run fails (ports->selector_failed). With a
  *    `budget: keep` of its own, rule 4 holds for it.
  * 2. A fault on several brokers becomes one action per broker; a network or exporter fault is one
- *    action. It ends after its duration, or with heal_all when it has none.
+ *    action. It ends after its duration, or with heal_all when it has none. With `untilHit`, it
+ *    then continues by the second while ports->awaits_hit says so.
  * 3. Faults overlap freely and end one by one: a broker starts again when the last fault that
  *    holds it down ends (action.stays_down says that another one still does).
  * 4. The nemesis works in [from, until] and within the budget: at every moment
  *    the brokers that are up and whose disks are intact hold a majority of every partition, so that
- *    a run which does not recover is a bug. A wiped broker counts as intact again when it has caught
- *    up, a damaged one when it has been wiped and has caught up. What goes beyond is skipped and
- *    counted. Losing power loses no synced byte, so cluster.powerLoss is inside the budget; `budget:
- *    exceed` lifts it. Faults of the scenario count against it.
- *    Damage to a disk in use is beyond any budget of three: until somebody reads the bytes again, the
- *    broker goes on acknowledging, and what it acknowledges with one other is on one good disk only. So
- *    the nemesis damages disks of brokers that are down, when the others hold all that is committed,
- *    or was acknowledged there and may become so, and no election is open that a forgotten vote could
- *    decide twice (the driver looks, when the fault ends).
+ *    a run which does not recover is a bug. A wiped broker counts as intact again when it has
+ * caught up, a damaged one when it has been wiped and has caught up. What goes beyond is skipped
+ * and counted. Losing power loses no synced byte, so cluster.powerLoss is inside the budget;
+ * `budget: exceed` lifts it. Faults of the scenario count against it. Damage to a disk in use is
+ * beyond any budget of three: until somebody reads the bytes again, the broker goes on
+ * acknowledging, and what it acknowledges with one other is on one good disk only. So the nemesis
+ * damages disks of brokers that are down, when the others hold all that is committed, or was
+ * acknowledged there and may become so, and no election is open that a forgotten vote could decide
+ * twice (the driver looks, when the fault ends).
  * 5. After heal_all or heal_brokers nothing begins, and nothing ends by itself.
  *
  * Ports may come back into the plan (an applied fault is itself an event), so no pointer into the
@@ -130,8 +131,8 @@ static void action_end(struct sim_fault_plan *plan, uint32_t index, wg_time now)
     plan->ports->heal(plan->ports->ctx, &action, now);
 }
 
-static void action_prolong(struct sim_fault_plan *plan, uint32_t index) {
-    plan->active[index].end += PROLONGATION;
+static void action_prolong(struct sim_fault_plan *plan, uint32_t index, wg_time by) {
+    plan->active[index].end += by;
     struct sim_fault_action action = plan->active[index];
     plan->ports->prolong(plan->ports->ctx, &action);
     plan->ports->set_timer(plan->ports->ctx, nemesis_timer(plan) + action.number, action.end);
@@ -142,8 +143,12 @@ static void action_expire(struct sim_fault_plan *plan, uint32_t number, wg_time 
         if (plan->active[i].number != number) {
             continue;
         }
+        uint32_t entry = plan->active[i].entry;
         if (plan->closed) {
-            action_prolong(plan, i);
+            action_prolong(plan, i, PROLONGATION);
+        } else if (entry > 0 && fault_at(plan, entry - 1)->until_hit > 0 &&
+                   plan->ports->awaits_hit(plan->ports->ctx, &plan->active[i])) {
+            action_prolong(plan, i, WG_SECOND);
         } else {
             action_end(plan, i, now);
         }
@@ -306,7 +311,8 @@ void sim_fault_plan_on_trigger(struct sim_fault_plan *plan, const struct sim_tri
     }
     for (uint32_t i = 0; i < plan->scenario->fault_count; i++) {
         if (!is_waiting(plan, i) || !sim_trigger_matches(fault_at(plan, i), hit) ||
-            now < plan->t0 + fault_at(plan, i)->pin.opens_at || !recovery_allows(plan, i)) {
+            now < plan->t0 + fault_at(plan, i)->pin.opens_at || !recovery_allows(plan, i) ||
+            now < plan->t0 + fault_at(plan, i)->counts_at) {
             continue;
         }
         if (++plan->faults[i].seen >= fault_at(plan, i)->nth) {

@@ -39,6 +39,8 @@ struct sim_fault_ports {
     void (*heal)(void *ctx, const struct sim_fault_action *action, wg_time now);
     /* The action has another end now. */
     void (*prolong)(void *ctx, const struct sim_fault_action *action);
+    /* Its end has come. Whether it continues, because it has yet to hit an operation. */
+    bool (*awaits_hit)(void *ctx, const struct sim_fault_action *action);
     /* Call sim_fault_plan_on_timer(id) at `at`, once. */
     void (*set_timer)(void *ctx, uint32_t id, wg_time at);
     /* Role holder now, WG_NODE_NONE = nobody. */

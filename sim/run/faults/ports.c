@@ -107,6 +107,7 @@ struct sim_fault_ports sim_cluster_fault_ports(struct sim_cluster *c) {
                                     .apply = sim_fault_apply,
                                     .heal = sim_fault_heal,
                                     .prolong = sim_fault_prolong,
+                                    .awaits_hit = sim_fault_awaits_hit,
                                     .set_timer = set_timer,
                                     .leader_of = leader_of,
                                     .broker_up = broker_up,

@@ -99,26 +99,33 @@ static bool is_written_late(struct sim_table_run run) {
     return false;
 }
 
-/* Messages with an empty cell that differ only in generated values have lost their records. */
-static bool has_only_empty_messages(const struct sim_table *table) {
-    const struct sim_seen_table *seen = table->runs[0].table;
-    bool has_empty_cell = false;
-    bool are_equal = (seen->flags & SIM_CELL_IN_QUEUE) != 0 && seen->count > MOST_KEYS;
-    SIM_FOR_ROWS(row, seen) {
-        const char *column;
-        json_t *values;
-        json_object_foreach(row->values, column, values) {
-            has_empty_cell |= sim_view(json_array_get(values, 0)).len == 0;
-            are_equal &= json_object_get(seen->defaults, column) != NULL || /* a stream's IDs */
-                         sim_set_has(table->generated, column) ||
-                         json_equal(values, json_object_get(seen->rows[0].values, column));
+/* The steps after which it had a new row. */
+static uint64_t steps_that_add(const struct sim_observation *seen,
+                               const struct sim_seen_table *table) {
+    uint64_t steps = 0;
+    SIM_FOR_ROWS(row, table) {
+        for (uint32_t i = 0; i < SIM_SAMPLE_STEPS; i++) {
+            steps |= (row->steps & seen->previous[i]) == 0 ? row->steps & SIM_STEP(i) : 0;
         }
     }
-    return has_empty_cell && are_equal;
+    return steps;
+}
+
+/* A clock would leave other numbers of rows in the two runs, and batches one for each step. */
+static bool is_filled_by_records(const struct sim_table *table) {
+    const struct sim_observation *seen = table->runs[0].seen;
+    size_t count = sim_seen_count(table->runs[0].table, SIM_LAST_STEP);
+    uint64_t own = steps_that_add(seen, table->runs[0].table), all = 0;
+    for (size_t i = 0; i < seen->count; i++) {
+        all |= steps_that_add(seen, &seen->tables[i]);
+    }
+    return count > MOST_KEYS && count == sim_seen_count(table->runs[1].table, SIM_LAST_STEP) &&
+           (count > (size_t)__builtin_popcountll(own) ||
+            2 * __builtin_popcountll(own) <= __builtin_popcountll(all));
 }
 
 static bool follows_clock(const struct sim_table *table) {
-    return !follows_records(table) && !has_only_empty_messages(table) &&
+    return !follows_records(table) && !is_filled_by_records(table) &&
            (json_object_size(table->generated) > 0 || is_written_late(table->runs[0]) ||
             is_written_late(table->runs[1]));
 }

@@ -6,6 +6,8 @@
 #include "sim/storage_checks/mask.h"
 #include "sim/storage_checks/subject.h"
 
+struct sim_log;
+
 /* The comparison of one run. */
 struct sim_study {
     struct sim_subject *subject;
@@ -22,7 +24,7 @@ struct sim_study {
     struct sim_ageing ageing; /* until the end of the run; that of `mask` covers all references */
     struct sim_run_table *tables;     /* see roles.h */
     size_t table_count;
-    json_t *dead_instances; /* the set of the instances that have a record in the dead letters */
+    json_t *dead_keys; /* the set of the keys of the records in the dead letters */
 };
 
 typedef enum sim_outcome sim_check(struct sim_study *study);
@@ -75,6 +77,8 @@ bool sim_has_aged_out(const struct sim_ageing *ageing, const struct sim_offered_
 
 /* --- roles.c --- */
 
+/* Whether that event's entity, or its process instance, has a record in the dead letters. */
+bool sim_is_set_aside(const struct sim_study *study, struct sim_log *log, size_t event);
 /* Adds findings for the roles in the subject's model. */
 void sim_report_learned_roles(const struct sim_subject *subject);
 

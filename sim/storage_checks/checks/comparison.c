@@ -174,8 +174,9 @@ static bool shows_export(const struct sim_study *study) {
 
 static enum sim_outcome compare_settled(struct sim_study *study, bool is_match) {
     static sim_check *const against_log[] = {sim_check_timestamp_order, sim_check_empty_messages,
-                                             sim_check_entities, sim_check_early_acks,
-                                             sim_check_parents, sim_check_predictions, NULL};
+                                             sim_check_entities,        sim_check_early_acks,
+                                             sim_check_parents,         sim_check_predictions,
+                                             sim_check_own_letters,     NULL};
     bool is_concurrent = sim_subject_is_concurrent(study->subject);
     SIM_REQUIRE(sim_check_contract(study));
     enum sim_outcome outcome = is_match && is_concurrent ? SIM_HELD : sim_check_collisions(study);

@@ -120,7 +120,8 @@ static enum sim_outcome report(struct sim_study *study, const struct sim_run_tab
     if (surplus.count > 1) {
         text_format(&records, " and %zu more", surplus.count - 1);
     }
-    if (!table->is_declared && other_tables_match(study, table->name)) {
+    if (!table->is_declared && !subject->indices.has_strays && /* the archive has no rows */
+        other_tables_match(study, table->name)) {
         snprintf(place.role, sizeof place.role, "%s=%s", place.table,
                  sim_role_name(SIM_ROLE_HOUSEKEEPING));
     }

@@ -1,8 +1,8 @@
 /* Finds records that were stored as empty messages, in runs without faults.
  *
  * A body is a cell in which other rows have the document of a record. It is empty if it has at most
- * the envelope of those documents, without a position or a key. A queue's entry without any value
- * is empty too.
+ * the envelope of those documents, without a position or a key; or if it has neither, and all such
+ * bodies of its table are equal. A queue's entry without any value is empty too.
  *
  * Signals and heartbeats may be empty on purpose, so two experiments must confirm the suspicion:
  * other batches give as many empty messages, and there are none without the missing records. */
@@ -18,6 +18,7 @@ struct survey {
     const struct sim_subject *subject;
     json_t *bodies;          /* for each body's name, the set of the columns in its documents */
     json_t *positions;       /* those columns that hold a position; a rare queue has no model */
+    json_t *placeholders;    /* for each table, its only body without a position, or else false */
     struct judge_map stored; /* the records whose rows are not empty */
     bool has_other_rows;     /* than empty ones and the exporter's position */
 };
@@ -28,7 +29,7 @@ struct content {
     json_t *positions;      /* the survey's */
     const json_t *envelope; /* may be NULL */
     json_t *columns;        /* receives those of its leaves; may be NULL */
-    bool has_value, has_position, exceeds_envelope;
+    bool has_value, has_position, has_key, exceeds_envelope;
 };
 
 static bool is_position(const struct content *content, const struct sim_leaf *leaf) {
@@ -53,8 +54,8 @@ static void visit(void *ctx, const struct sim_leaf *leaf) {
         content->has_position = true;
         sim_set_add(content->positions, leaf->column);
     }
-    content->exceeds_envelope |=
-        !sim_set_has(content->envelope, leaf->column) || sim_next_key(&value).len > 0;
+    content->has_key |= sim_next_key(&value).len > 0;
+    content->exceeds_envelope |= !sim_set_has(content->envelope, leaf->column);
 }
 
 static bool is_payload(const struct sim_db_cell *cell) {
@@ -92,6 +93,26 @@ static void find_bodies(struct survey *survey, const struct sim_row *row) {
     text_free(&name);
 }
 
+static void find_placeholders(struct survey *survey, const struct sim_row *row) {
+    struct sim_table_model model = model_of(survey, row);
+    struct text name = {0};
+    SIM_FOR_CELLS(cell, row) {
+        const json_t *envelope = json_object_get(survey->bodies, body_name(row, cell, &name));
+        struct content content = {&model, survey->positions, .envelope = envelope};
+        if (envelope != NULL && is_payload(cell) && cell->value.ptr != NULL) {
+            sim_leaves_visit(cell->name, cell->value, visit, &content);
+        }
+        if (content.has_value && !content.has_position) {
+            const json_t *known = json_object_get(survey->placeholders, row->head.kind);
+            bool is_only = known == NULL || text_equal(sim_view(known), cell->value);
+            json_object_set_new_nocheck(
+                survey->placeholders, row->head.kind,
+                is_only ? json_stringn_nocheck(cell->value.ptr, cell->value.len) : json_false());
+        }
+    }
+    text_free(&name);
+}
+
 /* A null is no message: in a topic, it deletes a key. */
 static bool is_empty(const struct survey *survey, const struct sim_row *row) {
     struct sim_table_model model = model_of(survey, row);
@@ -105,7 +126,10 @@ static bool is_empty(const struct survey *survey, const struct sim_row *row) {
             has_cell = true;
             has_value |= content.has_value;
             has_position |= content.has_position;
-            has_empty_body |= content.envelope != NULL && !content.exceeds_envelope;
+            has_empty_body |=
+                content.envelope != NULL && !content.has_key &&
+                (!content.exceeds_envelope ||
+                 json_is_string(json_object_get(survey->placeholders, row->head.kind)));
         }
     }
     text_free(&name);
@@ -213,10 +237,14 @@ enum sim_outcome sim_check_empty_messages(struct sim_study *study) {
         return SIM_HELD;
     }
     struct survey survey = {subject, .bodies = sim_must(json_object()),
-                            .positions = sim_must(json_object())};
+                            .positions = sim_must(json_object()),
+                            .placeholders = sim_must(json_object())};
     const struct sim_row *example = NULL;
     for (size_t i = 0; i < state->count; i++) {
         find_bodies(&survey, state->items[i]);
+    }
+    for (size_t i = 0; i < state->count; i++) {
+        find_placeholders(&survey, state->items[i]);
     }
     size_t count = count_empty(&survey, state, &example);
     for (size_t i = 0; count >= LEAST_MESSAGES && i < state->count; i++) {
@@ -228,6 +256,7 @@ enum sim_outcome sim_check_empty_messages(struct sim_study *study) {
     }
     json_decref(survey.bodies);
     json_decref(survey.positions);
+    json_decref(survey.placeholders);
     judge_map_free(&survey.stored);
     return is_found ? SIM_VIOLATED : SIM_HELD;
 }

@@ -160,8 +160,7 @@ static enum sim_outcome check_type(struct check *check, const char *type, const 
             bool is_known = twin->first != NULL && twin->first->partition == each.first->partition;
             *twin = is_known ? *twin : each;
         } else if (twin->first != NULL && is_older(check, twin, &each) &&
-                   !sim_keys_have(check->study->dead_instances,
-                                  sim_log_instance(&check->log, each.index)) &&
+                   !sim_is_set_aside(check->study, &check->log, each.index) &&
                    has_shape(check, each.index, twin->index)) {
             outcome = examine(check, &each, twin);
             break;

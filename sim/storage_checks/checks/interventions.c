@@ -10,6 +10,7 @@
 #include "sim/sinks/model/model.h"
 #include "sim/world/spec/domain.h"
 #include "sim/world/spec/rewrite.h"
+#include "sim/world/spec/stand_in.h"
 
 #include <ctype.h>
 
@@ -233,12 +234,13 @@ static json_t *replace_drawn(const struct sim_change *change, const char *name, 
                : NULL;
 }
 
-static void name_drawn_fields(struct sim_change *change) {
+/* Returns whether the event has any that `replace` changes. */
+static bool name_fields(struct sim_change *change, replacer *replace) {
     json_t *json = parse_event(change, change->miss->event), *value;
     const char *name, *type = sim_log_type(change->prediction->log, change->miss->event);
     size_t count = 0;
     json_object_foreach(json_object_get(json, "value"), name, value) {
-        json_t *replaced = replace_drawn(change, name, value);
+        json_t *replaced = replace(change, name, value);
         if (replaced != NULL) {
             text_format(&change->words, "%s%s.%s", count++ == 0 ? " in " : ", ", type, name);
             snprintf(change->field, sizeof change->field, "%s.%s", type, name);
@@ -249,6 +251,7 @@ static void name_drawn_fields(struct sim_change *change) {
         change->field[0] = '\0';
     }
     json_decref(json);
+    return count > 0;
 }
 
 /* Replaces what `rewrite` has put into the entity, except in the fields of `selectsBy`. */
@@ -258,7 +261,47 @@ static bool with_ordinary_entity(struct sim_change *change) {
         return false;
     }
     text_add(&change->words, "with ordinary values");
-    name_drawn_fields(change);
+    name_fields(change, replace_drawn);
+    return true;
+}
+
+/* A variable's value counts only if it is a text, because a filter may select by its type. */
+static json_t *replace_unusual(const struct sim_change *change, const char *name, json_t *value) {
+    text_view text = sim_view(value);
+    bool is_text = json_is_string(value) && (strcmp(name, "value") != 0 || scan_begins(text, '"'));
+    return is_text && !is_ordinary(text) && !text_is(text, "<default>") &&
+                   !is_declared(change, name)
+               ? ordinary(change, name, value)
+               : NULL;
+}
+
+uint32_t sim_generated_entry(const struct sim_scenario *scenario, const struct wg_record *record) {
+    for (uint32_t i = 0; i < scenario->stand_in_count; i++) {
+        const struct sim_stand_in *each = &scenario->stand_ins[i];
+        if (each->is_generated != 0 && each->record.value_type == record->value_type &&
+            each->record.value.len == record->value.len &&
+            memcmp(each->record.value.ptr, record->value.ptr, record->value.len) == 0) {
+            return i + 1;
+        }
+    }
+    return 0;
+}
+
+/* In all generated records, so that one run serves for all missing rows. */
+static bool with_ordinary_texts(struct sim_change *change) {
+    const struct sim_scenario *scenario = change->study->subject->scenario;
+    text_add(&change->words, "with ordinary values");
+    if (sim_generated_entry(scenario, &original(change, change->miss->event)->record) == 0 ||
+        !name_fields(change, replace_unusual)) {
+        return false;
+    }
+    for (size_t i = 0; i < change->study->feed->count; i++) {
+        if (sim_generated_entry(scenario, &original(change, i)->record) != 0) {
+            add_replaced(change, i, replace_unusual);
+        } else {
+            keep(change, i);
+        }
+    }
     return true;
 }
 
@@ -334,7 +377,8 @@ static bool with_one_instance(struct sim_change *change) {
     struct sim_log *log = change->prediction->log;
     int64_t own = sim_log_root(log, change->miss->event);
     bool is_changed = false;
-    if (own <= 0 || change->study->subject->scenario->stand_in_count > 0) {
+    if (own <= 0 || (change->study->subject->scenario->stand_in_count > 0 &&
+                     change->miss->kind != SIM_MISS_ROW)) {
         return false;
     }
     for (size_t i = 0; i < change->study->feed->count; i++) {
@@ -393,9 +437,10 @@ const struct sim_reference *sim_run_without(const struct sim_study *study,
 
 const struct sim_reference *sim_intervene(struct sim_change *change,
                                           enum sim_experiment experiment) {
-    static bool (*const builders[SIM_EXPERIMENT_COUNT])(struct sim_change *change) = {
+    static bool (*const builders[SIM_EXPERIMENT_COUNT])(struct sim_change * change) = {
         [SIM_WITH_ORDINARY_VALUE] = with_ordinary_value,
         [SIM_WITH_ORDINARY_ENTITY] = with_ordinary_entity,
+        [SIM_WITH_ORDINARY_TEXTS] = with_ordinary_texts,
         [SIM_WITH_VALUES_OF_TWIN] = with_values_of_twin,
         [SIM_WITH_OTHER_ENDING] = with_other_ending,
         [SIM_WITH_ONE_INSTANCE] = with_one_instance,

@@ -29,6 +29,9 @@ const struct sim_reference *sim_run_without(const struct sim_study *study,
 /* Such an array for the instances that neither are, call, nor are called by that of this record. */
 bool *sim_other_instances(struct sim_log *log, size_t index);
 
+/* The generated entry of `records`, from 1, that this record of partition 1 is; or 0. */
+uint32_t sim_generated_entry(const struct sim_scenario *scenario, const struct wg_record *record);
+
 struct sim_log sim_log_of_feed(const struct sim_feed *feed);
 /* The rows of a table, as struct sim_prediction needs them. */
 json_t *sim_table_values(const struct sim_rowset *state, const char *table);

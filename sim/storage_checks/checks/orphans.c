@@ -62,7 +62,7 @@ static enum sim_outcome check_rows(const struct sim_subject *subject, const stru
 
 /* In a part of a history, the parent's records may be missing. They may also be dead letters. */
 enum sim_outcome sim_check_orphans(struct sim_study *study) {
-    if (!study->has_whole_history || study->dead_instances != NULL) {
+    if (!study->has_whole_history || study->dead_keys != NULL) {
         return SIM_HELD;
     }
     SIM_REQUIRE(check_rows(study->subject, &study->plain->state, "even without faults"));

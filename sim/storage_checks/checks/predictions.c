@@ -140,7 +140,8 @@ static bool is_confirmed(struct check *check, const struct sim_miss *miss, struc
                 try_change(check, miss, SIM_WITH_ORDINARY_ENTITY, words)) ||
                try_change(check, miss, SIM_WITH_ONE_INSTANCE, words);
     case SIM_MISS_ROW:
-        return try_change(check, miss, SIM_WITH_ORDINARY_ENTITY, words) &&
+        return (try_change(check, miss, SIM_WITH_ORDINARY_ENTITY, words) ||
+                try_change(check, miss, SIM_WITH_ORDINARY_TEXTS, words)) &&
                !may_be_displaced(check, miss);
     default:
         return false;
@@ -215,9 +216,8 @@ static bool is_excused(const struct check *check, const struct sim_miss *miss) {
 static bool examine(void *ctx, const struct sim_miss *miss) {
     struct check *check = ctx;
     struct text text = {0}, words = {0};
-    wg_key instance = sim_log_instance(check->prediction.log, miss->event);
-    if (sim_keys_have(check->study->dead_instances, instance) || is_excused(check, miss) ||
-        !is_first_of_kind(check, miss)) {
+    if (sim_is_set_aside(check->study, check->prediction.log, miss->event) ||
+        is_excused(check, miss) || !is_first_of_kind(check, miss)) {
         return true;
     }
     if (sim_counts_writes(check->subject, check->table, miss->column)) {

@@ -31,16 +31,18 @@ static void add_tables(struct sim_study *study, const struct sim_rowset *rows) {
     }
 }
 
-static void note_dead_instances(struct sim_study *study, const struct sim_feed *dead) {
-    struct sim_log log = {0};
+static void note_dead_keys(struct sim_study *study, const struct sim_feed *dead) {
     struct text key = {0};
     for (size_t i = 0; i < dead->count; i++, key.len = 0) {
-        sim_log_add(&log, &dead->records[i]->record, dead->records[i]->partition, NULL);
-        text_int(&key, sim_log_instance(&log, i));
-        sim_set_add(sim_table_at(&study->dead_instances), text_terminate(&key));
+        text_int(&key, dead->records[i]->record.key);
+        sim_set_add(sim_table_at(&study->dead_keys), text_terminate(&key));
     }
     text_free(&key);
-    sim_log_done(&log);
+}
+
+bool sim_is_set_aside(const struct sim_study *study, struct sim_log *log, size_t event) {
+    return sim_keys_have(study->dead_keys, log->records[event].record->key) ||
+           sim_keys_have(study->dead_keys, sim_log_instance(log, event));
 }
 
 /* Without faults it stays empty, and it names no record: a lock that a fault has left, for example.
@@ -60,7 +62,7 @@ static void decide(struct sim_study *study, struct sim_run_table *table) {
         sim_set_add(sim_table_at(table->is_declared && has_names ? &study->mask.skipped
                                                                  : &study->mask.repeating),
                     table->name);
-        note_dead_instances(study, &table->named);
+        note_dead_keys(study, &table->named);
     } else if (table->role == SIM_ROLE_NONE && holds_only_leftovers(study, table->name)) {
         table->role = SIM_ROLE_HOUSEKEEPING;
         sim_set_add(sim_table_at(&study->mask.skipped), table->name);
@@ -89,7 +91,7 @@ void sim_run_tables_done(struct sim_study *study) {
         free(table->expected.records);
     }
     free(study->tables);
-    json_decref(study->dead_instances);
+    json_decref(study->dead_keys);
 }
 
 /* --- reporting -------------------------------------------------------------------------------- */
@@ -179,6 +181,7 @@ void sim_report_roles(const struct sim_study *study, const struct sim_judges *ju
         }
         if (is_dead) {
             account_for(subject, table, judges);
+            sim_report_letters(study, table);
         }
     }
 }

@@ -17,7 +17,7 @@ struct sim_run_table {
 
 /* --- roles.c --- */
 
-/* Sets the study's `tables` and `dead_instances`, and adapts its mask. `plain` may be NULL. */
+/* Sets the study's `tables` and `dead_keys`, and adapts its mask. `plain` may be NULL. */
 void sim_find_roles(struct sim_study *study);
 /* Adds findings for what the run has shown beyond the model, and excuses its dead letters. */
 void sim_report_roles(const struct sim_study *study, const struct sim_judges *judges);
@@ -35,6 +35,10 @@ bool sim_find_dead_letters(struct sim_study *study, struct sim_run_table *table)
 /* A record that the plain run exports must not be in the dead letters. With `has_damage`, the other
  * tables differ from those of that run. */
 enum sim_outcome sim_check_dead_letters(struct sim_study *study, bool has_damage);
+/* Each record has its own letter, even if an earlier one of its entity was set aside. */
+sim_check sim_check_own_letters;
+/* Adds findings for letters that cannot be replayed, and for examples of what is set aside. */
+void sim_report_letters(const struct sim_study *study, const struct sim_run_table *table);
 
 /* --- housekeeping.c --- */
 

@@ -43,6 +43,7 @@ static const struct experiment {
     /* Interventions. A wrong prediction fails if it becomes right (checks/interventions.h). */
     [SIM_WITH_ORDINARY_VALUE] = {"an ordinary value in one field", 0, 4},
     [SIM_WITH_ORDINARY_ENTITY] = {"ordinary values in one entity", 0, 4},
+    [SIM_WITH_ORDINARY_TEXTS] = {"ordinary texts in all generated records", 0, ANY},
     [SIM_WITH_VALUES_OF_TWIN] = {"the values of a stored instance", 0, 4},
     [SIM_WITH_OTHER_ENDING] = {"another ending", 0, 4},
     [SIM_WITH_ONE_INSTANCE] = {"only one instance", 0, 6},

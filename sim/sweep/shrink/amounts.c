@@ -112,6 +112,10 @@ static bool is_damage(const struct shrink_node *fault) {
 }
 
 void shrink_fault_amounts(struct shrink_search *search) {
+    SHRINK_EACH(fault, shrink_part(search, "faults")) { /* with it, any duration would do */
+        shrink_strike(search, shrink_child(fault, "untilHit"));
+    }
+    shrink_decide(search);
     SHRINK_EACH(fault, shrink_part(search, "faults")) {
         lower(search, shrink_child(fault, "for"), is_damage(fault) ? DAMAGE_LASTS : 0);
         lower(search, shrink_child(shrink_child(fault, "after"), "nth"), 0);
@@ -139,6 +143,7 @@ static bool cut_out(struct shrink_search *search, struct cut cut) {
     for (size_t i = 0; i < sizeof timed / sizeof timed[0]; i++) {
         SHRINK_EACH(entry, shrink_part(search, timed[i])) {
             cut_time(search, entry, "at", cut);
+            cut_time(search, shrink_child(entry, "after"), "from", cut);
         }
     }
     SHRINK_EACH(workload, shrink_part(search, "workload")) {

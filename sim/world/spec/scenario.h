@@ -327,6 +327,8 @@ struct sim_fault_options {
     uint32_t target_kind; /* enum sim_target_kind */
     uint32_t target;      /* node or partition */
     wg_time duration;     /* `for`; 0 = until heal (or instantaneous faults) */
+    wg_time until_hit;    /* how much longer it may last if it has hit nothing */
+    wg_time counts_at;    /* AFTER_EVENT: earlier events do not count */
     struct sim_node_set group_a, group_b; /* of links; without them and roles, the target is the
                                              first side and everyone else the second */
     struct sim_group_role roles[SIM_ROLES_MAX];

@@ -1,4 +1,7 @@
-"""Hands records to a thread that sends them on its own timer, as bulk clients do."""
+"""Hands records to a thread that sends them on its own timer, as bulk clients do.
+
+drops  a defect: a batch that has failed is not sent again
+"""
 
 import json
 import sys
@@ -26,7 +29,8 @@ class Ingester:
                 try:
                     self.send(batch)
                 except OSError:
-                    continue
+                    if not self.args.get("drops"):
+                        continue
                 del self.pending[: len(batch)]
                 self.stored = batch[-1]["position"]
 

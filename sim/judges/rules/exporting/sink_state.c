@@ -82,7 +82,8 @@ static const char *const words[SIM_MISMATCH_COUNT][4] = {
     {"shared-row", "keeps only one of two entities in"},
     {"erased-value", "erases a value in"},
     {"missing-parent", "refers to a missing row in"},
-    {"needless-dead-letter", "gave up on a record that it can export:"}};
+    {"needless-dead-letter", "gave up on a record that it can export:"},
+    {"shared-dead-letter", "keeps only one dead letter for each entity in"}};
 
 const char *sim_mismatch_reason(enum sim_mismatch how) { return words[how][0]; }
 

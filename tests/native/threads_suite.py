@@ -116,6 +116,15 @@ class Waits(Threads):
         limits = ("--runs", 150, "--run-timeout", "20s", *BRIEF)
         self.assertGreater(self.json(0, "fuzz", plugin, *FILES, *limits)["inputs_with_failures"], 5)
 
+    def test_timers_race_with_a_thread_at_work_in_an_odd_wait_of_the_fuzzer(self):
+        self.need("clang")
+        for ms in 1000, 1001:
+            (self.folder / f"{ms}.life").write_text(f"waggle-life 1\n{JOB}wait {ms}\n")
+        plugin = instrumented("with_worker.c", "none", "-DLATER=racy_work", "-DRACE")
+        self.json(0, "fuzz", plugin, "--replay", "1000.life", *BRIEF)
+        finding = self.json(1, "fuzz", plugin, "--replay", "1001.life", *BRIEF)["finding"]
+        self.assertIn(line("race", "with_worker.c"), finding["evidence"]["place"])
+
 
 class WithoutTheHook(Threads):
     def test_go_gets_a_bounded_real_time(self):

@@ -16,6 +16,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define SPECIAL "only-in-this-input"
+
 enum { ROOM = 512, TICK = 1, TICK_NS = 250000000 };
 
 struct worker {
@@ -30,6 +32,7 @@ struct worker {
     int64_t positions[ROOM];
     long accepted, finished, acknowledged;
     int is_closing;
+    _Atomic int is_exposed; /* with -DRACE, a timer must not come now */
     _Atomic int is_lost; /* the worker is in a deadlock, and is not waited for */
 };
 
@@ -45,15 +48,24 @@ static void *time_out(void *is_done) {
     return NULL;
 }
 
+static void compute(void) {
+    for (struct timespec used = {0}; used.tv_sec == 0 && used.tv_nsec < 300000000;) {
+        clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
+    }
+}
+
+static void racy_work(struct worker *w) {
+    compute();
+    w->is_exposed = 0;
+}
+
 /* Another thread gives up after 20 s. */
 static void long_work(struct worker *w) {
     pthread_t watcher;
     sem_t is_done;
     sem_init(&is_done, 0, 0);
     pthread_create(&watcher, NULL, time_out, &is_done);
-    for (struct timespec used = {0}; used.tv_nsec < 300000000;) {
-        clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
-    }
+    compute();
     for (int i = 0; i < 100; i++) {
         usleep(10000);
     }
@@ -140,7 +152,7 @@ static void *work(void *instance) {
         }
         pthread_mutex_unlock(&w->lock);
 #ifdef LATER
-        if (strstr(w->lines[from % ROOM], "only-in-this-input") != NULL) {
+        if (strstr(w->lines[from % ROOM], SPECIAL) != NULL) {
             LATER(w);
         }
 #endif
@@ -188,6 +200,9 @@ static int enqueue(struct worker *w, int64_t position, struct wg_exporter_str js
         w->lines[w->accepted % ROOM] = strndup(json.ptr, json.len);
         w->positions[w->accepted++ % ROOM] = position;
     }
+#ifdef RACE
+    w->is_exposed = memmem(json.ptr, json.len, SPECIAL, strlen(SPECIAL)) != NULL;
+#endif
     pthread_cond_signal(&w->changed);
     pthread_mutex_unlock(&w->lock);
     return has_room;
@@ -208,6 +223,7 @@ static long finished(struct worker *w) {
 
 static int32_t on_timer(void *instance, uint32_t timer) {
     struct worker *w = instance;
+    assert(!w->is_exposed); /* race */
     long to = finished(w);
     int is_stored = to > w->acknowledged, has_file = w->folder[0] != '\0';
     for (long i = w->acknowledged; is_stored && !has_file && i < to; i++) {

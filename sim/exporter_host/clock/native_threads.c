@@ -12,13 +12,38 @@
 #include <sys/param.h>
 
 #define LONGEST_LAG WG_SECOND /* before other calls than timers catch up too */
-#define WORK_LIMIT WG_SECOND  /* real time in one call; a thread may never sleep */
+/* Of one wait, because a thread may never sleep. Waiting for a processor counts only against the
+ * second limit, so that a busy machine rarely changes a run. */
+#define WORK_LIMIT WG_SECOND
+#define REAL_LIMIT (10 * WG_SECOND)
 #define FIRST_PAUSE (10 * WG_US)
 #define LONGEST_PAUSE (2 * WG_MS)
 
 enum { MOST_JUMPS = 8 };    /* in one call; a thread that ticks quickly would make runs slow */
 enum { MOST_FAILURES = 8 }; /* a thread may retry without a pause until virtual time ends a fault */
 enum { MOST_OVERRUNS = 2 }; /* then calls stop waiting, until the threads are seen asleep */
+
+struct budget {
+    int64_t began, seen_at, used; /* the last two are of the latest observation */
+    wg_time spent;
+};
+
+static bool is_spent(struct budget *budget, const struct sim_plugin_port *port,
+                     struct sim_sleepers seen) {
+    int64_t now = cli_monotonic_ns();
+    if (budget->began == 0) {
+        budget->began = now;
+    } else {
+        wg_time passed = now - budget->seen_at;
+        budget->spent += seen.is_running ? MIN(MAX(seen.used - budget->used, 0), passed) : passed;
+    }
+    budget->seen_at = now;
+    budget->used = seen.used;
+    if (now - budget->began > LONGEST_PAUSE && port->options.heartbeats != NULL) {
+        __atomic_fetch_add(port->options.heartbeats, 1, __ATOMIC_RELAXED);
+    }
+    return budget->spent >= WORK_LIMIT || now - budget->began >= REAL_LIMIT;
+}
 
 /* --- all processes ---------------------------------------------------------------------------- */
 
@@ -30,6 +55,7 @@ static struct sim_sleepers observe_all(const struct sim_plugin_port *port) {
         }
         struct sim_sleepers seen = sim_sleepers_observe(each);
         all.left = MIN(all.left, seen.left);
+        all.used += seen.used;
         all.is_running |= seen.is_running;
         all.is_busy |= seen.is_busy || (seen.polls && sim_program_clock_is_native(each) &&
                                         sim_jumps_may_await_server(each, false));
@@ -49,8 +75,9 @@ struct sim_sleepers sim_threads_let_work(struct sim_plugin_port *port) {
     }
     int64_t began = cli_monotonic_ns();
     struct sim_sleepers seen = observe_all(port);
+    struct budget budget = {0};
     for (wg_time pause = FIRST_PAUSE;
-         seen.left != WG_CLOCK_NEVER && cli_monotonic_ns() - began < WORK_LIMIT &&
+         seen.left != WG_CLOCK_NEVER && !is_spent(&budget, port, seen) &&
          (seen.is_busy || !sim_watchers_stay_idle(&port->watchers, -1, 0, 0));
          seen = observe_all(port)) {
         bool is_idle = sim_watchers_stay_idle(&port->watchers, -1, 0, pause);
@@ -110,7 +137,8 @@ static bool serve(struct wg_exporter_ctx *ctx, wg_time pause) {
 }
 
 /* Returns whether the clocks may move now. */
-static bool await_sleep(struct wg_exporter_ctx *ctx, int64_t deadline, uint64_t most_failures) {
+static bool await_sleep(struct wg_exporter_ctx *ctx, struct budget *budget,
+                        uint64_t most_failures) {
     struct sim_plugin_port *port = ctx->port;
     for (wg_time pause = FIRST_PAUSE; !ctx->wait.is_cut_off && failures_of(port) < most_failures;) {
         struct sim_sleepers seen = observe_all(port);
@@ -123,7 +151,7 @@ static bool await_sleep(struct wg_exporter_ctx *ctx, int64_t deadline, uint64_t 
         if (port->jumps.is_racing && pause > FIRST_PAUSE) {
             return false;
         }
-        if (port->jumps.overruns >= MOST_OVERRUNS || cli_monotonic_ns() > deadline) {
+        if (port->jumps.overruns >= MOST_OVERRUNS || is_spent(budget, port, seen)) {
             port->jumps.overruns += port->jumps.overruns < MOST_OVERRUNS;
             return false;
         }
@@ -133,12 +161,12 @@ static bool await_sleep(struct wg_exporter_ctx *ctx, int64_t deadline, uint64_t 
 }
 
 static void move_clocks(struct wg_exporter_ctx *ctx, wg_time lag) {
-    int64_t deadline = cli_monotonic_ns() + WORK_LIMIT;
+    struct budget budget = {0};
     uint64_t most_failures = failures_of(ctx->port) + MOST_FAILURES;
     if (ctx->process != NULL && !sim_door_serve(ctx)) {
         return;
     }
-    for (int i = 0; await_sleep(ctx, deadline, most_failures) && i < MOST_JUMPS && lag > 0; i++) {
+    for (int i = 0; await_sleep(ctx, &budget, most_failures) && i < MOST_JUMPS && lag > 0; i++) {
         lag -= sim_jumps_follow(ctx, lag);
     }
 }

@@ -188,6 +188,7 @@ struct sim_sleepers sim_sleepers_observe(const struct sim_program_clock *clock) 
         last.is_running = !afterwards.is_complete || afterwards.count != threads.count;
     }
     seen.is_running = last.is_running || used != processor_time(clock, &threads);
+    seen.used = used;
     bool is_asleep = due != 0 && used >= 0 && !seen.is_running;
     if (is_asleep) {
         seen.left = due == WG_CLOCK_NEVER ? due : due - cli_monotonic_ns() - clock->shared->offset;

@@ -8,6 +8,7 @@ struct sim_sleepers {
     /* Nanoseconds until the first thread wakes by itself, or WG_CLOCK_NEVER. Not positive if a
      * thread is busy, has a child process, or is in a wait that a jump would overtake. */
     int64_t left;
+    int64_t used;    /* processor time; only differences mean something */
     bool is_running; /* a thread runs, or waits only for a processor */
     bool is_busy;    /* or it waits for a disk or its tracer, or is about to wake */
     bool polls;      /* a thread may be waiting for a socket */

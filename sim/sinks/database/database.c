@@ -18,7 +18,6 @@
 
 #define PREFIX "waggle_"
 enum { RANDOM_END = sizeof PREFIX - 1 + 16 };
-enum { MOST_REVERTS = 100 }; /* dead rows pile up in the server's catalog */
 
 static struct {
     bool is_on;
@@ -199,7 +198,7 @@ static bool create(struct sim_database *database, struct text *error) {
     }
     describe_copy(database);
     if (reuse.is_on && driver->mark != NULL && driver->mark(database->link, database->address)) {
-        database->reverts_left = MOST_REVERTS;
+        database->can_revert = true;
         sim_db_names_free(&database->copied_empty);
         sim_db_names_add_all(&database->copied_empty, &database->emptied, NULL);
     }
@@ -209,10 +208,10 @@ static bool create(struct sim_database *database, struct text *error) {
 }
 
 static bool revert(struct sim_database *database) {
-    bool is_reverted = database->reverts_left > 0 &&
+    bool is_reverted = database->can_revert &&
                        sim_db_names_equal(&database->copied_empty, &database->emptied) &&
                        database->driver->revert(database->link, database->address);
-    database->reverts_left = is_reverted ? database->reverts_left - 1 : 0;
+    database->can_revert = is_reverted;
     return is_reverted;
 }
 
@@ -267,7 +266,7 @@ struct sim_database *sim_database_open(const struct sim_database_options *option
                     ? use_listing(database, error)
                     : connect_to(database, error) && provide(database, error);
     if (!good) {
-        database->reverts_left = 0;
+        database->can_revert = false;
         sim_database_close(database);
         return NULL;
     }
@@ -293,7 +292,7 @@ void sim_database_close(struct sim_database *database) {
         return;
     }
     forget_run(database);
-    if (database->reverts_left > 0 && reuse.idle == NULL) {
+    if (database->can_revert && reuse.idle == NULL) {
         reuse.idle = database;
         reuse.url = expanded_url(&database->options);
         return;

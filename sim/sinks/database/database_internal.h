@@ -16,7 +16,7 @@ struct sim_database {
     char address[SIM_DB_NAME_BYTES];
     struct sim_db_notes notes;
     bool has_copy, has_initial_rows;
-    uint32_t reverts_left;             /* before it is copied again */
+    bool can_revert;
     struct sim_db_names copied_empty; /* `emptied` at the time of the copy */
 
     struct sim_db_survey survey; /* of the user's database */

@@ -41,11 +41,13 @@ static void make_room(struct sim_tcp_side *side, size_t bytes) {
 
 /* Returns the number of new bytes. An error counts as the end of the stream. */
 static size_t fill(struct sim_tcp_side *side, size_t limit) {
+    uint8_t bytes[READ_BYTES]; /* most connections need far less room */
     size_t before = side->len;
     while (side->fd >= 0 && side->is_readable && !side->has_ended && side->len < limit) {
-        make_room(side, READ_BYTES);
-        ssize_t got = recv(side->fd, side->bytes + side->len, READ_BYTES, 0);
+        ssize_t got = recv(side->fd, bytes, sizeof bytes, 0);
         if (got > 0) {
+            make_room(side, (size_t)got);
+            memcpy(side->bytes + side->len, bytes, (size_t)got);
             side->len += (size_t)got;
         } else if (got < 0 && errno == EAGAIN) {
             side->is_readable = false;
@@ -138,6 +140,44 @@ static void rewrite_request(struct sim_tcp_connection *connection) {
     }
 }
 
+static text_view unsent(const struct sim_tcp_connection *connection) {
+    return (text_view){(const char *)connection->rewritten.bytes, connection->rewritten.len};
+}
+
+/* In place of closing the server's side. Returns whether the pool has taken it. */
+static bool keep_warm(struct sim_tcp_connection *connection) {
+    struct sim_tcp_side *server = &connection->server, *rewritten = &connection->rewritten;
+    struct sim_warm_pool *pool = connection->habits->pool;
+    if (pool == NULL || server->has_ended || connection->wire.view != SIM_WIRE_FOLLOWED ||
+        rewritten->end_was_passed || rewritten->released > 0 ||
+        (rewritten->len > 0 && !sim_warm_is_farewell(unsent(connection))) ||
+        !sim_warm_keep(pool, &connection->login, sim_wire_owes_response(&connection->wire),
+                       &server->fd)) {
+        return false;
+    }
+    rewritten->len = 0;
+    server->has_ended = rewritten->end_was_passed = true;
+    return true;
+}
+
+/* With a pool, the server's side is opened only for the first request. A client that has sent its
+ * last request may still read the response. */
+static void pass_through_pool(struct sim_tcp_connection *connection, bool ends) {
+    struct sim_tcp_side *server = &connection->server, *rewritten = &connection->rewritten;
+    bool is_done = sim_warm_is_farewell(unsent(connection)) || ends;
+    if (is_done && !sim_wire_owes_response(&connection->wire) && keep_warm(connection)) {
+        return;
+    }
+    if (rewritten->len > 0) {
+        text_view response = sim_warm_request(connection->habits->pool, &connection->login,
+                                              unsent(connection), &server->fd);
+        rewritten->len = response.ptr != NULL || server->fd < 0 ? 0 : rewritten->len;
+        server->has_ended |= server->fd < 0;
+        sim_wire_from_server(&connection->wire, response);
+    }
+    server->has_ended |= ends && server->fd < 0;
+}
+
 /* The database's operations in the released bytes pass, if they were not decided before. */
 static bool flush_request(struct sim_tcp_connection *connection) {
     struct sim_tcp_side *rewritten = &connection->rewritten;
@@ -151,6 +191,9 @@ static bool flush_request(struct sim_tcp_connection *connection) {
         sim_wire_end_client(wire);
     }
     move_into(rewritten, &wire->to_server);
+    if (connection->habits->pool != NULL) {
+        pass_through_pool(connection, has_ended || wire->is_closing);
+    }
     size_t before = rewritten->released = rewritten->len;
     rewritten->has_ended = has_ended || wire->is_closing;
     bool is_intact = flush(rewritten, connection->server.fd);
@@ -166,7 +209,9 @@ static void fill_response(struct sim_tcp_connection *connection) {
         server->len -= got;
         connection->responded_at = cli_monotonic_ns();
         update_session(connection);
-        sim_wire_from_server(wire, (text_view){(const char *)server->bytes + server->len, got});
+        text_view bytes = {(const char *)server->bytes + server->len, got};
+        sim_warm_note_response(&connection->login, bytes);
+        sim_wire_from_server(wire, bytes);
     }
     if (server->has_ended) {
         sim_wire_end_server(wire);
@@ -210,7 +255,7 @@ static bool abandon(struct sim_tcp_connection *connection) {
 }
 
 static void close_server(struct sim_tcp_connection *connection, bool resets) {
-    if (abandon(connection)) {
+    if (!keep_warm(connection) && abandon(connection)) {
         await_end(&connection->server);
     }
     sim_tcp_close(&connection->server.fd, resets);
@@ -391,6 +436,7 @@ void sim_tcp_connection_free(struct sim_tcp_connection *connection) {
     free(connection->server.bytes);
     free(connection->rewritten.bytes);
     sim_wire_free(&connection->wire);
+    sim_warm_login_done(&connection->login);
     free(connection);
 }
 
@@ -491,7 +537,8 @@ static void deliver(struct sim_tcp_connection *connection) {
 
 void sim_tcp_connection_finish(struct sim_tcp_connection *connection, bool delivers) {
     struct sim_tcp_side *server = &connection->server;
-    if (server->fd >= 0 && connection->operation.connection != 0) {
+    if (server->fd >= 0 && connection->operation.connection != 0 &&
+        (delivers || !keep_warm(connection))) {
         discard_responses(server);
         if (delivers) {
             deliver(connection);

@@ -4,6 +4,7 @@
 
 #include "sim/sinks/tcp_proxy/proxy.h"
 #include "sim/sinks/tcp_proxy/sockets.h"
+#include "sim/sinks/tcp_proxy/warm_sessions.h"
 
 /* A client that sends again this long into a silence has given up waiting. */
 #define SIM_TCP_GIVES_UP_AFTER (100 * SIM_TCP_MS)
@@ -36,6 +37,7 @@ struct sim_tcp_habits {
     bool ignores_turns;
     bool has_background; /* see sim_wire_is_background */
     bool declines_tls, requires_tls;
+    struct sim_warm_pool *pool; /* may be NULL */
     struct sim_wire_route *route;
     struct sim_wire_listener *listener;
     int64_t repeat_limit;
@@ -47,6 +49,7 @@ struct sim_tcp_connection {
     struct sim_tcp_side client, server;
     struct sim_wire_session wire;  /* all bytes pass through it */
     struct sim_tcp_side rewritten; /* what it has made of the client's bytes; has no socket */
+    struct sim_warm_login login;   /* if the habits have a pool */
     struct sim_tcp_habits *habits;
     uint32_t owner;
     enum sim_tcp_mode mode;

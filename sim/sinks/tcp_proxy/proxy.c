@@ -33,7 +33,8 @@ struct sim_tcp_proxy {
     struct sim_tcp_endpoint server;
     int epoll, timer;
     int64_t timer_at, silence_limit, decided_at;
-    bool timer_has_fired, expects_no_heartbeats;
+    bool timer_has_fired, expects_no_heartbeats, has_prompt_user;
+    struct sim_warm_pool pool;
     struct listener *listeners;
     struct sim_tcp_connection *connections; /* the oldest first */
     struct sim_tcp_habits habits;
@@ -111,17 +112,22 @@ static void set_timer(struct sim_tcp_proxy *proxy, int64_t at) {
     }
 }
 
+static int open_to_server(void *ctx) {
+    struct sim_tcp_proxy *proxy = ctx;
+    int fd = sim_tcp_connect(&proxy->server);
+    if (fd < 0) {
+        note_error(proxy);
+    } else {
+        watch(proxy, fd);
+    }
+    return fd;
+}
+
 static bool connect_to_server(struct sim_tcp_proxy *proxy, struct sim_tcp_connection *connection) {
-    if (connection->server.fd >= 0) {
+    if (connection->server.fd >= 0 || proxy->habits.pool != NULL) {
         return true;
     }
-    connection->server.fd = sim_tcp_connect(&proxy->server);
-    if (connection->server.fd < 0) {
-        note_error(proxy);
-        return false;
-    }
-    watch(proxy, connection->server.fd);
-    return true;
+    return (connection->server.fd = open_to_server(proxy)) >= 0;
 }
 
 /* A library that sends heartbeats also opens connections for them, whenever it likes. Then only a
@@ -267,7 +273,9 @@ bool sim_tcp_proxy_next(struct sim_tcp_proxy *proxy, uint32_t caller,
         *ret_operation = found->operation;
     }
     remove_closed(proxy);
-    set_timer(proxy, due);
+    if (found == NULL || !proxy->has_prompt_user) {
+        set_timer(proxy, due);
+    }
     return found != NULL;
 }
 
@@ -284,12 +292,19 @@ bool sim_tcp_proxy_is_pending(const struct sim_tcp_proxy *proxy, uint64_t operat
     return find(proxy, operation) != NULL;
 }
 
+static void continue_soon(struct sim_tcp_proxy *proxy,
+                          const struct sim_tcp_connection *connection) {
+    if (!proxy->has_prompt_user) {
+        set_timer(proxy, connection->since);
+    }
+}
+
 void sim_tcp_proxy_decide(struct sim_tcp_proxy *proxy, uint64_t operation,
                           enum sim_tcp_action action) {
     struct sim_tcp_connection *connection = find(proxy, operation);
     if (connection != NULL) {
         decide(proxy, connection, action);
-        set_timer(proxy, connection->since);
+        continue_soon(proxy, connection);
     }
 }
 
@@ -298,12 +313,21 @@ void sim_tcp_proxy_decide_database(struct sim_tcp_proxy *proxy, uint64_t operati
     struct sim_tcp_connection *connection = find(proxy, operation);
     if (connection != NULL) {
         sim_tcp_connection_decide_database(connection, fault);
-        set_timer(proxy, connection->since);
+        continue_soon(proxy, connection);
     }
 }
 
 void sim_tcp_proxy_expect_no_heartbeats(struct sim_tcp_proxy *proxy) {
     proxy->expects_no_heartbeats = true;
+}
+
+void sim_tcp_proxy_keep_sessions(struct sim_tcp_proxy *proxy) {
+    proxy->pool = (struct sim_warm_pool){.connect = open_to_server, .ctx = proxy};
+    proxy->habits.pool = &proxy->pool;
+}
+
+void sim_tcp_proxy_expect_prompt_decisions(struct sim_tcp_proxy *proxy) {
+    proxy->has_prompt_user = true;
 }
 
 void sim_tcp_proxy_ignore_turns(struct sim_tcp_proxy *proxy) { proxy->habits.ignores_turns = true; }
@@ -405,6 +429,7 @@ void sim_tcp_proxy_free(struct sim_tcp_proxy *proxy) {
         sim_tcp_connection_reset(each);
     }
     remove_closed(proxy);
+    sim_warm_pool_done(&proxy->pool);
     sim_tcp_close(&proxy->timer, false);
     sim_tcp_close(&proxy->epoll, false);
     free(proxy);

@@ -74,6 +74,10 @@ void sim_tcp_proxy_free(struct sim_tcp_proxy *proxy);
 void sim_tcp_proxy_expect_no_heartbeats(struct sim_tcp_proxy *proxy);
 /* No fault will wait for an operation, so their number may vary. Responses then pass at once. */
 void sim_tcp_proxy_ignore_turns(struct sim_tcp_proxy *proxy);
+/* Its server is PostgreSQL, and its route is set (warm_sessions.h). */
+void sim_tcp_proxy_keep_sessions(struct sim_tcp_proxy *proxy);
+/* Its user decides each operation at once, and then asks for the next, which needs no timer. */
+void sim_tcp_proxy_expect_prompt_decisions(struct sim_tcp_proxy *proxy);
 /* Readable when sim_tcp_proxy_next has work to do. */
 int sim_tcp_proxy_fd(const struct sim_tcp_proxy *proxy);
 

@@ -103,6 +103,9 @@ static void become_process(const struct kit_keepers *keepers, uint32_t index, in
     cli_prepend_variable("LD_PRELOAD", cli_text("/.%s", path_of_descriptor(keepers->hook_file)));
     setenv(WG_COPIES_VARIABLE, WG_COPIES_NONE, 1);
     setenv(SIM_CHILD_FOLDER, worker->folder, 1);
+    if (worker->server_port != 0) { /* the proxy declines it, but libpq would start Kerberos */
+        setenv("PGGSSENCMODE", "disable", 0);
+    }
     set_sanitizer_options(worker->task, keepers->debugs, plugin);
     kit_command_path(keepers->command, KIT_COMMAND_TARGET ".yaml", scenario);
     char *board = path_of_descriptor(keepers->board_file), *number = cli_text("%u", index);

@@ -81,7 +81,11 @@ static bool open_proxy(struct kit_sink_server *server, char **args) {
         if (!url->server->has_heartbeats) {
             sim_tcp_proxy_expect_no_heartbeats(server->proxy);
         }
+        if (strcmp(url->server->schemes[0], "postgresql") == 0) {
+            sim_tcp_proxy_keep_sessions(server->proxy);
+        }
     }
+    sim_tcp_proxy_expect_prompt_decisions(server->proxy);
     sim_tcp_proxy_decline_tls(server->proxy, true);
     server->worker->server_port = database != NULL ? address.port : 0;
     server->worker->proxy_port = port;

@@ -284,7 +284,9 @@ static bool mark(void *self, const char *database) {
 }
 
 static bool revert(void *self, const char *database) {
-    return use_baseline(self, database, sim_pg_baseline_revert);
+    struct link *link = self;
+    return sim_pg_baseline_take_shortcut(&link->baseline, link->data) ||
+           use_baseline(link, database, sim_pg_baseline_revert);
 }
 
 static bool save(void *self, const char *database, struct text *error) {

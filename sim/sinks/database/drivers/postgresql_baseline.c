@@ -5,7 +5,8 @@
 #include <poll.h>
 #include <stdlib.h>
 
-enum { SESSION_POLLS = 1000 };
+enum { SESSION_POLLS = 1000, SHORTCUTS_IN_A_ROW = 30 };
+enum { MOST_DROPS = 100 }; /* dead rows pile up in the server's catalog */
 
 #define FINGERPRINT "ARRAY[count(*), sum(xmin::text::bigint)]"
 #define AND_OF(catalog, oid) " UNION ALL SELECT xmin FROM " catalog " WHERE " oid " >= 16384"
@@ -64,10 +65,13 @@ static const char drops[] =
     " WHERE objid > $1::oid AND type IN ('schema', 'extension', 'table', 'view', 'sequence',"
     "  'materialized view', 'function', 'procedure', 'type')";
 
+/* A session that waits in a pool has no state. */
+#define OTHER_SESSIONS                                                                             \
+    " FROM pg_stat_get_activity(NULL) WHERE usesysid IS NOT NULL AND pid <> pg_backend_pid()"      \
+    " AND (state, query) IS DISTINCT FROM ('idle', 'DISCARD ALL')"                                 \
+    " AND datid = (SELECT oid FROM pg_database WHERE datname = current_database())"
 static const char end_sessions[] =
-    "SELECT count(pg_terminate_backend(pid)), pg_stat_clear_snapshot()"
-    " FROM pg_stat_get_activity(NULL) WHERE usesysid IS NOT NULL AND pid <> pg_backend_pid()"
-    " AND datid = (SELECT oid FROM pg_database WHERE datname = current_database())";
+    "SELECT count(pg_terminate_backend(pid)), pg_stat_clear_snapshot()" OTHER_SESSIONS;
 
 /* The first value of the result, to be freed; NULL after a failure or without `sql`. */
 static char *ask(PGconn *copy, const char *sql, const char *parameter) {
@@ -126,12 +130,14 @@ static bool end_other_sessions(PGconn *copy) {
 }
 
 static bool revert_catalog(struct sim_pg_baseline *baseline, PGconn *copy) {
-    if (!baseline->gets_objects && gives(copy, catalog, baseline->catalog)) {
+    if (baseline->drops == 0 && gives(copy, catalog, baseline->catalog)) {
         return true;
+    }
+    if (baseline->drops++ == MOST_DROPS) {
+        return false;
     }
     char *statements = ask(copy, drops, baseline->last_oid);
     bool good = run(copy, statements) && gives(copy, catalog, baseline->catalog);
-    baseline->gets_objects = true;
     free(statements);
     return good;
 }
@@ -149,11 +155,43 @@ static bool compact(struct sim_pg_baseline *baseline, PGconn *copy) {
     return good;
 }
 
+/* Both statements divide by zero if the fingerprint differs. */
+static bool prepare_shortcut(struct sim_pg_baseline *baseline, PGconn *copy) {
+    struct text ignored = {0};
+    if (baseline->drops > 0 || !sim_pg_is_direct(copy)) {
+        return true;
+    }
+    baseline->shortcuts_left = SHORTCUTS_IN_A_ROW;
+    bool good =
+        gives(copy, "SELECT count(*) FROM pg_prepared_statements WHERE name = 'same_rows'", "1") ||
+        sim_pg_run(copy, &ignored,
+                   "PREPARE same_catalog(text) AS SELECT 1 / ((%s)::text = $1 AND NOT EXISTS"
+                   " (SELECT" OTHER_SESSIONS "))::int;"
+                   "PREPARE same_rows(text) AS SELECT 1 / ((%s)::text = $1)::int",
+                   catalog, baseline->rows_query);
+    text_free(&ignored);
+    return good;
+}
+
 /* The catalog comes first, so that deleting fires no trigger that the exporter has added. */
 bool sim_pg_baseline_revert(struct sim_pg_baseline *baseline, PGconn *copy) {
+    baseline->shortcuts_left = 0;
     return baseline->undo != NULL && end_other_sessions(copy) && revert_catalog(baseline, copy) &&
            compact(baseline, copy) && run(copy, baseline->undo) &&
-           gives(copy, baseline->rows_query, baseline->rows);
+           gives(copy, baseline->rows_query, baseline->rows) && prepare_shortcut(baseline, copy);
+}
+
+/* Any other connection, as to the original database, fails at the first prepared statement. */
+bool sim_pg_baseline_take_shortcut(struct sim_pg_baseline *baseline, PGconn *copy) {
+    struct text ignored = {0};
+    bool good = baseline->shortcuts_left > 0 && copy != NULL &&
+                sim_pg_run(copy, &ignored,
+                           "SET LOCAL row_security = off; SET LOCAL synchronous_commit = off;"
+                           "EXECUTE same_catalog('%s'); %s; EXECUTE same_rows('%s')",
+                           baseline->catalog, baseline->undo, baseline->rows);
+    baseline->shortcuts_left -= good;
+    text_free(&ignored);
+    return good;
 }
 
 void sim_pg_baseline_free(struct sim_pg_baseline *baseline) {

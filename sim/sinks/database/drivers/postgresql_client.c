@@ -211,6 +211,17 @@ bool sim_pg_query_prepared(PGconn *connection, const char *name, const char *sql
     return good;
 }
 
+bool sim_pg_is_direct(PGconn *connection) {
+    struct sim_pg_rows rows = {0};
+    struct text ignored = {0};
+    bool is_direct =
+        sim_pg_query(connection, "SELECT pg_catalog.pg_backend_pid()", NULL, &rows, &ignored) &&
+        rows.count > 0 && strtol(rows.values[0], NULL, 10) == pq.PQbackendPID(connection);
+    sim_pg_rows_free(&rows);
+    text_free(&ignored);
+    return is_direct;
+}
+
 void sim_pg_rows_free(struct sim_pg_rows *rows) {
     pq.PQclear(rows->result);
     free(rows->values);

@@ -40,6 +40,8 @@ bool sim_pg_query(PGconn *connection, const char *sql, const char *parameter,
  * except through a pooler, which would pass it on to other clients. */
 bool sim_pg_query_prepared(PGconn *connection, const char *name, const char *sql,
                            struct sim_pg_rows *ret_rows, struct text *error);
+/* Whether no pooler is in between, so that the session is its own. */
+bool sim_pg_is_direct(PGconn *connection);
 void sim_pg_rows_free(struct sim_pg_rows *rows);
 /* For `COPY ... TO STDOUT` and `COPY ... FROM STDIN`. */
 bool sim_pg_copy_out(PGconn *connection, const char *sql, struct text *data, struct text *error);

@@ -1,10 +1,12 @@
-"""The rows of `script/bench --fuzzing`: `waggle fuzz` beside bench/plain_fuzzer.c, both on
-tests/native/ledger.c with SQLite. Each figure is the median of five seeds, in CPU time."""
+"""The rows of `script/bench --fuzzing`: `waggle fuzz` on the plugins in tests/native, beside an
+older program or bench/plain_fuzzer.c. Each figure is the median of five seeds, in CPU time."""
 
 from __future__ import annotations
 
 import json
+import math
 import resource
+import shutil
 import statistics
 import subprocess
 import sys
@@ -16,7 +18,7 @@ from typing import Any
 import correct_exporters as exporters
 
 Row = Callable[..., None]
-PARTS = ("rate", "bugs", "memory")
+PARTS = ("rate", "bugs", "delivery", "sinks", "memory")
 LEDGER = "tests/native/ledger.c"
 LIBRARIES = ["-w", "-ljansson", "-lsqlite3"]
 SQLITE = ["--database", "sqlite", "--args", 'path: "${sink.database}"']
@@ -25,7 +27,23 @@ PLAIN_CORPUS = (
     '{"valueType":"VARIABLE","intent":"CREATED","value":{"name":"payload","value":"\\"abc\\""}}\n',
 )
 PLAIN_STEPS = {"wait": "", "fail": "!"}
-CPU_LIMITS = {"borrowed": 10, "leak": 10, "closed": 10, "overflow": 60, "magic": 60, "early": 60}
+CPU_LIMITS = {"borrowed": 10, "leak": 10, "closed": 10, "overflow": 60, "magic": 60, "early": 10}
+COURIER = "tests/native/courier.c"
+FILES = ["--contents", "cat ${run.folder}/*.txt", "--args"]
+DELIVERY_BUGS = {
+    "drops": ["--args", "mode: drops"],
+    "gives_up": ["--args", "mode: gives_up"],
+    "short_write": [*FILES, '{ mode: short_write, folder: "${run.folder}" }'],
+}
+SCHEMA = ["--schema", str(exporters.ROOT / "tests/native/with_libpq.sql")]
+POSTGRESQL = ["--database", "postgresql", *SCHEMA, "--args", 'url: "${sink.url}"']
+# The source, its further flags, the options, the inputs, and the least ratio to the older program.
+SINKS = {
+    "default sink": (LEDGER, ["-DHOST_SINK"], [], 10000, 0.8),
+    "files": (COURIER, [], [*FILES, 'folder: "${run.folder}"'], 4000, 0.8),
+    "SQLite": (LEDGER, [], SQLITE, 3000, 0.8),
+    "PostgreSQL": ("tests/native/with_libpq.c", ["-lpq"], POSTGRESQL, 1000, 3),
+}
 RATE_INPUTS = 6000
 MOST_INPUTS = 60000
 LIBFUZZER_LIMIT_MIB = 2048
@@ -38,27 +56,49 @@ def cpu_of(command: list[str], folder: Path) -> tuple[float, subprocess.Complete
     return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime, done
 
 
-class Fuzzers:
-    """Both, with the same compiler, optimisation and sanitizers."""
+class Search:
+    """A plugin with its options."""
 
-    def __init__(self, waggle: str, folder: Path, bug: str) -> None:
-        self.waggle, self.folder = waggle, Path(tempfile.mkdtemp(dir=folder))
-        flags = [f"-DBUG={bug}", "-fno-sanitize-recover=all", "-fno-omit-frame-pointer", *LIBRARIES]
+    def __init__(self, folder: Path, source: str, flags: list[str], options: list[str]) -> None:
+        self.folder, self.options = Path(tempfile.mkdtemp(dir=folder)), options
+        self.flags = [*flags, "-fno-sanitize-recover=all", "-fno-omit-frame-pointer", *LIBRARIES]
+        if "-lpq" in flags:
+            self.flags += cpu_of(["pkg-config", "--cflags", "libpq"], folder)[1].stdout.split()
         self.plugin = exporters.compile_plugin(
-            "clang", LEDGER, self.folder / "ledger.so", *exporters.libfuzzer_flags(), *flags
+            "clang", source, self.folder / "mine.so", *exporters.libfuzzer_flags(), *self.flags
         )
-        sources = [str(exporters.ROOT / name) for name in (LEDGER, "bench/plain_fuzzer.c")]
-        flags += ["-O1", "-g", f"-I{exporters.ROOT}/engine/include"]
-        command = ["clang", "-fsanitize=fuzzer,address,undefined", *sources, *flags, "-o", "plain"]
-        subprocess.run(command, cwd=self.folder, check=True)
 
-    def ours(self, seed: int, *limits: str) -> tuple[float, dict[str, Any]]:
+    def run(self, waggle: str, seed: int, *limits: str) -> tuple[float, dict[str, Any]]:
+        shutil.rmtree(self.folder / f"out-{seed}", ignore_errors=True)  # it has the corpus
         words = ["--seed", str(seed), "-j", "1", "--shrink", "off", "--out", f"out-{seed}", *limits]
-        command = [self.waggle, "fuzz", self.plugin, *SQLITE, "--format", "json", *words]
+        command = [waggle, "fuzz", self.plugin, *self.options, "--format", "json", *words]
         seconds, done = cpu_of(command, self.folder)
         if done.returncode > 1:
             sys.exit(f"{' '.join(command)}: {done.stderr[-2000:]}")
         return seconds, json.loads(done.stdout)
+
+    def passing(self, waggle: str, seed: int, inputs: int) -> tuple[float, dict[str, Any]]:
+        seconds, result = self.run(waggle, seed, "--runs", str(inputs), "--time", "1h")
+        if result["finding"] is not None:
+            sys.exit(f"the correct plugin did not pass with seed {seed}: {result['headline']}")
+        return seconds, result
+
+    def time_to_find(self, waggle: str, seed: int, line_of: str | None) -> float:
+        seconds, result = self.run(waggle, seed, "--runs", str(MOST_INPUTS), "--time", "1h")
+        finding = result["finding"]
+        is_found = finding is not None and (line_of is None or has_line(finding, line_of))
+        return seconds if is_found else math.inf
+
+
+class Fuzzers(Search):
+    """Waggle and the plain target, with the same compiler, optimisation and sanitizers."""
+
+    def __init__(self, folder: Path, bug: str) -> None:
+        super().__init__(folder, LEDGER, [f"-DBUG={bug}"], SQLITE)
+        sources = [str(exporters.ROOT / name) for name in (LEDGER, "bench/plain_fuzzer.c")]
+        flags = [*self.flags, "-O1", "-g", f"-I{exporters.ROOT}/engine/include"]
+        command = ["clang", "-fsanitize=fuzzer,address,undefined", *sources, *flags, "-o", "plain"]
+        subprocess.run(command, cwd=self.folder, check=True)
 
     def plain(self, seed: int, corpus: list[str], inputs: int) -> tuple[float, bool]:
         """Also returns whether it has found something."""
@@ -79,12 +119,10 @@ class Fuzzers:
         return [text for text in inputs if len(text) <= 4096]
 
 
-def measure_rate(fuzzers: Fuzzers, seeds: range, row: Row) -> None:
+def measure_rate(waggle: str, fuzzers: Fuzzers, seeds: range, row: Row) -> None:
     figures = []
     for seed in seeds:
-        seconds, result = fuzzers.ours(seed, "--runs", str(RATE_INPUTS), "--time", "1h")
-        if result["finding"] is not None:
-            sys.exit(f"the correct plugin did not pass with seed {seed}: {result['headline']}")
+        seconds, result = fuzzers.passing(waggle, seed, RATE_INPUTS)
         inputs = result["libfuzzer_runs"]
         ours = inputs * 1000 / result["timing"]["libfuzzer_cpu_ms"]
         alike = RATE_INPUTS / fuzzers.plain(seed, fuzzers.usual_inputs(seed), RATE_INPUTS)[0]
@@ -107,33 +145,76 @@ def has_line(finding: dict[str, Any], bug: str) -> bool:
     return place.isdigit() and f"/* {bug} */" in lines[int(place) - 1]
 
 
-def measure_bug(fuzzers: Fuzzers, bug: str, seeds: range, row: Row) -> None:
-    ours: list[float] = []
+def measure_bug(
+    programs: dict[str, str], search: Search, bug: str, seeds: range, row: Row
+) -> None:
+    """Only a sanitizer's report has a line."""
+    line_of = bug if bug in CPU_LIMITS and bug != "early" else None
+    times: dict[str, list[float]] = {name: [] for name in programs}
+    for seed in seeds:
+        for name, waggle in programs.items():
+            if times[name] != [math.inf] or name == "this":  # a miss takes minutes
+                times[name].append(search.time_to_find(waggle, seed, line_of))
+    ours = statistics.median(times["this"])
+    row(f"{bug}: waggle fuzz", ours, "CPU s", CPU_LIMITS.get(bug, 10), True)
+    if "older" in times:
+        older = statistics.median(times["older"])
+        row(f"{bug}: older program (inf = not in {MOST_INPUTS:,} inputs)", older, "CPU s")
+        row(f"{bug}: time against the older program", 100 * ours / older, "%", 150, True)
+
+
+def measure_plain_bug(fuzzers: Fuzzers, bug: str, seeds: range, row: Row) -> None:
     plain: list[float] = []
     for seed in seeds:
-        seconds, result = fuzzers.ours(seed, "--runs", str(MOST_INPUTS), "--time", "1h")
-        finding = result["finding"]
-        is_found = finding is not None and (bug == "early" or has_line(finding, bug))
-        ours.append(seconds if is_found else float("inf"))
-        # The plain target cannot judge `early`. A miss takes a minute, so a first one ends its row.
-        if bug != "early" and plain != [float("inf")]:
+        if plain != [math.inf]:
             seconds, is_found = fuzzers.plain(seed, list(PLAIN_CORPUS), MOST_INPUTS)
-            plain.append(seconds if is_found else float("inf"))
-    row(f"{bug}: waggle fuzz", statistics.median(ours), "CPU s", CPU_LIMITS[bug], True)
-    if plain:
-        name = f"{bug}: plain target (inf = not in {MOST_INPUTS:,} inputs)"
-        row(name, statistics.median(plain), "CPU s")
+            plain.append(seconds if is_found else math.inf)
+    name = f"{bug}: plain target (inf = not in {MOST_INPUTS:,} inputs)"
+    row(name, statistics.median(plain), "CPU s")
 
 
-def measure(waggle: str, row: Row, parts: list[str], is_quick: bool) -> None:
+def measure_sink(programs: dict[str, str], folder: Path, sink: str, seeds: range, row: Row) -> None:
+    """With the server and the cluster's stage, but without all that precedes the first input."""
+    source, flags, options, inputs, least = SINKS[sink]
+    search = Search(folder, source, flags, options)
+    starts = {name: search.passing(waggle, 1, 1)[0] for name, waggle in programs.items()}
+    rates: dict[str, list[float]] = {name: [] for name in programs}
+    shares = []
+    for seed in seeds:
+        for name, waggle in programs.items():
+            seconds, result = search.passing(waggle, seed, inputs)
+            rates[name].append(result["libfuzzer_runs"] / (seconds - starts[name]))
+            if name == "this" and "delivery" in result:
+                shares.append(100 * result["delivery"]["compared"] / result["libfuzzer_runs"])
+    row(f"{sink}: waggle fuzz", statistics.median(rates["this"]), "inputs/CPU s")
+    if shares:
+        row(f"{sink}: inputs that were compared with it", statistics.median(shares), "%")
+    if "older" in rates:
+        ratios = [a / b for a, b in zip(rates["this"], rates["older"], strict=True)]
+        row(f"{sink}: older program", statistics.median(rates["older"]), "inputs/CPU s")
+        name = f"{sink}: rate against the older program"
+        row(name, 100 * statistics.median(ratios), "%", round(100 * least))
+
+
+def measure(programs: dict[str, str], row: Row, parts: list[str], is_quick: bool) -> None:
+    """An older program takes the place of the plain target."""
     seeds = range(1, 2 if is_quick else 6)
+    waggle, has_older = programs["this"], "older" in programs
+    parts = parts or [part for part in PARTS[:-1] if part != "rate" or not has_older]
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
-        if "rate" in parts or not parts:
-            measure_rate(Fuzzers(waggle, folder, "none"), seeds, row)
-        for bug in CPU_LIMITS if "bugs" in parts or not parts else ():
-            measure_bug(Fuzzers(waggle, folder, bug), bug, seeds, row)
+        if "rate" in parts:
+            measure_rate(waggle, Fuzzers(folder, "none"), seeds, row)
+        for bug in CPU_LIMITS if "bugs" in parts else ():
+            fuzzers = Fuzzers(folder, bug)
+            measure_bug(programs, fuzzers, bug, seeds, row)
+            if bug != "early" and not has_older:  # the plain target cannot judge that
+                measure_plain_bug(fuzzers, bug, seeds, row)
+        for bug in DELIVERY_BUGS if "delivery" in parts else ():
+            measure_bug(programs, Search(folder, COURIER, [], DELIVERY_BUGS[bug]), bug, seeds, row)
+        for sink in SINKS if "sinks" in parts else ():
+            measure_sink(programs, folder, sink, seeds, row)
         if "memory" in parts:
-            _, result = Fuzzers(waggle, folder, "none").ours(1, "--time", "10m")
+            _, result = Fuzzers(folder, "none").run(waggle, 1, "--time", "10m")
             peak = result["timing"]["libfuzzer_peak_bytes"] / 2**20
             row("libFuzzer's process in ten minutes", peak, "MiB", LIBFUZZER_LIMIT_MIB, True)

@@ -1,11 +1,12 @@
 """The verdict on delivery that `waggle fuzz` gives each input, on tests/native/courier.c."""
 
 import json
+import re
 import shutil
 
 import pytest
 from bench import ROOT, built
-from guided_suite import NATIVE, Guided, instrumented
+from guided_suite import NATIVE, POSTGRESQL, Guided, instrumented, output_of
 
 pytestmark = pytest.mark.slow
 
@@ -55,7 +56,8 @@ class Courier(Guided):
         return finding["happened"]
 
     def counts(self, *words, **more):
-        delivery = self.replay(0, *words, **more)["delivery"]
+        self.result = self.replay(0, *words, **more)
+        delivery = self.result["delivery"]
         return delivery["acknowledged"], delivery["compared"], delivery["undecided"]
 
 
@@ -74,6 +76,9 @@ class Bugs(Courier):
     def test_a_record_that_is_always_rejected(self):
         said = self.fails("archive", "rejects_large", [JOB, LARGE], "record-rejected")
         self.assertIn("no failure was injected", said)
+
+    def test_a_value_that_blocks_a_projection(self):
+        self.fails("projection", "rejects_large", [JOB, LARGE], "record-rejected")
 
     def test_a_timer_that_stops_after_a_failure(self):
         self.fails("projection", "stops_timer", OUTAGE, "never-acknowledges")
@@ -133,6 +138,7 @@ class CorrectPlugins(Courier):
         backwards = (record("JOB COMPLETED"), JOB, "wait 1000", "rewind")
         self.assertEqual(self.counts("projection", "none", OUTAGE, backwards), (2, 1, 0))
         self.assertEqual(self.counts("projection", "needs_parent", backwards), (0, 1, 1))
+        self.assertIn("delivery in 1 input: the exporter did not catch up", str(self.result))
 
     def test_the_summary_has_the_counts(self):
         self.save([OUTAGE, [JOB]])
@@ -161,3 +167,30 @@ class Searches(Courier):
         for sink, mode in (("default", "gives_up"), ("files", "short_write"), ("archive", "drops")):
             with self.subTest(mode):
                 self.assertIsNotNone(self.search(1, 300, sink, mode)["finding"]["input"])
+
+
+class WithPostgresql(Courier):
+    """Each input and each retry has a new connection, which gets the session of an earlier one."""
+
+    def replay_with(self, code, bug, *lives):
+        self.save(lives)
+        flags = output_of("pkg-config", "--cflags", "--libs", "jansson", "libpq")
+        plugin = built(NATIVE / "with_libpq.c", f"-DBUG={bug}", *flags)
+        words = ("--replay", "lives", "--leaks", "ignore", "--out", "out")
+        return self.json(code, "fuzz", plugin, *POSTGRESQL, *words)
+
+    def test_sessions_are_reused_but_keep_no_state(self):
+        kinds = ("down", "error", "lost", "garbled")
+        lives = [[f"fail {kind} {n} 1", JOB, "wait 1000"] for kind in kinds for n in range(13)]
+        delivery = self.replay_with(0, "marks_session", *lives)["delivery"]
+        self.assertEqual(delivery, {"acknowledged": 52, "compared": 52, "undecided": 0})
+        sessions = re.findall(r"session (\d+)", (self.folder / "out/replay.txt").read_text())
+        self.assertGreater(len(sessions), 52)
+        self.assertLess(len(set(sessions)), 10)
+
+    def test_a_loss_is_not_hidden_by_the_rows_of_earlier_inputs(self):
+        failing = ["wait 1", "fail error 0 2", JOB, "wait 1000"]
+        finding = self.replay_with(1, "ignores_error", [JOB], [JOB], [JOB], failing)["finding"]
+        self.assertIn("acked-record-lost", finding["failure"])
+        self.assertEqual(finding["input"], "lives/3.life")
+        self.assertIsNone(finding.get("flaky"))

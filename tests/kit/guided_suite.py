@@ -174,7 +174,9 @@ class WithDefaultSink(Guided):
             self.assertEqual(result["finding"]["invariant"], "ack-soundness")
         replay = ("fuzz", self.ledger("none"), "--replay", "kept", "--out", "kept/out")
         for _ in range(2):
-            self.assertIn("no failure in 1 replayed input", self.waggle(0, *replay).stdout)
+            said = self.waggle(0, *replay).stdout
+            self.assertIn("no failure in 1 replayed input", said)
+            self.assertNotRegex(said, "coverage|delivery")  # only libFuzzer's stage has them
         never = "faults: [{ after: { event: exporter.export, nth: 999999 }, fault: broker.kill }]"
         saved.write_text(IMPOSSIBLE.partition("expect")[0] + never)
         said = self.waggle(0, *replay).stdout
@@ -262,6 +264,21 @@ class WithDefaultSink(Guided):
         os.killpg(process.pid, signal.SIGHUP)
         process.communicate()  # until its last descendant has ended
         self.assertEqual(list(temporary.iterdir()), [])
+
+    def test_an_interrupted_search_reports_its_clean_inputs(self):
+        as_in_a_terminal = ["env", "--default-signal=INT"]
+        process = subprocess.Popen(
+            [*as_in_a_terminal, WAGGLE, "fuzz", self.ledger("none"), "-j", "1", "--out", "out"],
+            cwd=self.folder,
+            stdout=subprocess.PIPE,
+            text=True,
+        )
+        while process.poll() is None and not (self.folder / "out/new-coverage/0").exists():
+            time.sleep(0.01)
+        process.send_signal(signal.SIGINT)
+        said = " ".join(process.communicate()[0].split())
+        self.assertRegex(said, "^INCOMPLETE .* no failure in .* the search was interrupted")
+        self.assertEqual(process.returncode, 130)
 
     def test_the_users_records_seed_the_corpus(self):
         record = '{"valueType":"JOB","intent":"CREATED","value":{"retries":86400}}'

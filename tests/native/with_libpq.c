@@ -3,7 +3,7 @@
 
 #include <libpq-fe.h>
 
-enum { none, lost_result, stale_message };
+enum { none, lost_result, stale_message, ignores_error, marks_session };
 #ifndef BUG
 #define BUG none
 #endif
@@ -32,8 +32,24 @@ static int insert(struct batch *batch, int index) {
                    values);
 }
 
+/* No bug: preparing fails only if the session has had an earlier client. */
+static void mark_session(struct batch *batch) {
+    PGresult *result = PQexec(batch->client, "PREPARE mark AS SELECT");
+    const char *state = PQresultErrorField(result, PG_DIAG_SQLSTATE);
+    if (state != NULL && strcmp(state, "42P05") == 0) {
+        abort();
+    }
+    PQclear(result);
+    fprintf(stderr, "session %d\n", PQbackendPID(batch->client));
+}
+
 static int store(struct batch *batch) {
-    batch->client = batch->client != NULL ? batch->client : PQconnectdb(batch->url);
+    if (batch->client == NULL) {
+        batch->client = PQconnectdb(batch->url);
+        if (BUG == marks_session && PQstatus(batch->client) == CONNECTION_OK) {
+            mark_session(batch);
+        }
+    }
     int is_done = execute(batch, "BEGIN", 0, NULL);
     for (int i = 0; is_done && i < batch->count; i++) {
         is_done = insert(batch, i);
@@ -49,5 +65,5 @@ static int store(struct batch *batch) {
     snprintf(line, sizeof line, "write failed: %s", message); /* stale_message */
     warn(batch, line);
     disconnect(batch);
-    return 0;
+    return BUG == ignores_error;
 }

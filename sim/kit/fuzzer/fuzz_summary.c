@@ -46,10 +46,17 @@ static bool has_known_failure(const struct kit_known_failures *known) {
     return has_occurred;
 }
 
+/* A search has no natural end, so its inputs so far are evidence. */
+static bool is_cut_short(const struct kit_command *command,
+                         const struct kit_search_outcome *outcome) {
+    return command->stopped == CLI_INTERRUPTED && command->replay == NULL && outcome->has_checked;
+}
+
 static void describe_search(struct wg_overview *summary, const struct kit_command *command,
                             const struct kit_naming *naming,
                             const struct kit_search_outcome *outcome) {
-    bool has_passed = outcome->has_checked && command->stopped == 0;
+    bool has_passed =
+        (outcome->has_checked && command->stopped == 0) || is_cut_short(command, outcome);
     const char *pass = has_known_failure(&command->known) ? "no new failure in" : "no failure in";
     summary->verdict = has_passed ? WG_OVERVIEW_PASSED : WG_OVERVIEW_NOT_TESTED;
     wg_overview_set_subject(summary, "%s, Zeebe %s, fuzzing", naming->name,
@@ -112,6 +119,12 @@ struct wg_notices kit_search_notices(const struct kit_command *command,
                                                 .label = "not checked",
                                                 .text = text.text,
                                                 .brief = brief.text});
+    }
+    if (is_cut_short(command, outcome)) {
+        wg_notices_add(&own, (struct wg_notice){.kind = WG_NOTICE_NOT_RUN,
+                                                .label = "not run",
+                                                .text = "the rest of the search",
+                                                .brief = "the search was interrupted"});
     }
     add_empty_runs(&own, outcome);
     if (outcome->is_sink_unseen && outcome->no_evidence == NULL) {

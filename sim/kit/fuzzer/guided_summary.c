@@ -48,7 +48,9 @@ void kit_add_guided_figures(struct wg_overview *summary, const struct kit_comman
                         wg_count(guided->counts.with_failures).text,
                         wg_count(guided->inputs_in_cluster).text);
     }
-    add_delivery(summary, &guided->counts);
+    if (kit_guided_has_played(guided)) {
+        add_delivery(summary, &guided->counts);
+    }
     if (lines.count > 0) {
         struct wg_phrase list = wg_phrase("%s/" KIT_UNREACHED_FILE, command->folder);
         bool is_complete = lines.reached == lines.count;
@@ -72,6 +74,13 @@ void kit_add_guidance_notices(struct wg_notices *notices, const struct kit_comma
     if (guided->inputs > 0 && command->replay == NULL && guided->counts.with_failures == 0) {
         add_limit(notices, "not tried", "the sink never failed under libFuzzer",
                   "failures of the sink under libFuzzer: it saw no operation on a sink");
+    }
+    if (guided->counts.undecided > 0) {
+        add_limit(notices, "not checked", "some inputs had no verdict on delivery",
+                  wg_phrase("delivery in %s: the exporter did not catch up, but their records may "
+                            "contradict each other",
+                            wg_counted(guided->counts.undecided, "input").text)
+                      .text);
     }
     if (why_not != NULL) {
         add_limit(notices, "not guided", "libFuzzer did not finish", why_not);

@@ -11,7 +11,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 
-enum { USUAL_ROUNDS = 12, PATIENT_TRIES = 2 };
+enum { USUAL_ROUNDS = 12, PATIENT_TRIES = 2, MOST_TWINS = 8 };
 /* Work is counted in inputs. Reading the sink gets a tenth of it, most of that after failures. */
 enum { WHOLE = 100, SHARE_WITH_FAILURE = 8, SHARE_WITHOUT = 2, HEAD_START = 60 };
 #define UNUSED_KEYS (INT64_C(1) << 40) /* above those of any history */
@@ -64,12 +64,17 @@ static bool compare_with_sink(struct kit_delivery *d, const struct kit_outcome_o
 
 /* --- habits ----------------------------------------------------------------------------------- */
 
-/* Whether the plugin acknowledges that record without any other one or a failure. */
+static const struct kit_life one_record = {{{.verb = KIT_LIFE_RECORD}}, 1};
+
+static void use_new_key(struct wg_record *record) {
+    record->key += record->key > 0 && record->key < INT64_MAX / 2 ? UNUSED_KEYS : 0;
+}
+
+/* Without any other record, or a failure. */
 static bool acknowledges_alone(struct kit_delivery *d, const struct wg_record *record,
                                uint32_t rounds) {
-    static const struct kit_life life = {{{.verb = KIT_LIFE_RECORD}}, 1};
     struct kit_outcome_of_play outcome =
-        outcome_of(d, (struct kit_play){&life, &record, .rounds = rounds});
+        outcome_of(d, (struct kit_play){&one_record, &record, .rounds = rounds});
     return outcome.stall == KIT_CAUGHT_UP && outcome.position > 0;
 }
 
@@ -85,7 +90,7 @@ static void try_as_ordinary(struct kit_delivery *d, text_view json) {
     bool is_new = (*tried & bit) == 0 && sim_filter_takes(&d->target->traits.filter,
                                                           record->record_type, record->value_type);
     *tried |= is_new ? bit : 0;
-    record->key += record->key > 0 && record->key < INT64_MAX / 2 ? UNUSED_KEYS : 0;
+    use_new_key(record);
     if (is_new &&
         acknowledges_alone(d, record, d->patient_tries++ < PATIENT_TRIES ? 0 : usual_rounds(d))) {
         d->ordinary = imported;
@@ -136,6 +141,35 @@ static bool is_caused_by_failures(struct kit_delivery *d, struct kit_play play) 
     return play.outcome.was_hit && outcome_of(d, play).stall == KIT_CAUGHT_UP;
 }
 
+/* Whether that record blocks the plugin by itself, but not with ordinary values. One that is only
+ * ignored does not hold up the next. */
+static bool is_blocked_by_values(struct kit_delivery *d, const struct wg_record *record) {
+    struct sim_stand_in twin = {0};
+    char why[KIT_LIFE_WHY_BYTES], *json = kit_life_line_of_twin(record);
+    struct kit_play both = {&one_record, &record, .extra = &twin.record,
+                            .rounds = 2 * usual_rounds(d)};
+    bool is_blocked = json != NULL && kit_life_import(d->target, text_of(json), &twin, why);
+    use_new_key(&twin.record);
+    is_blocked = is_blocked && acknowledges_alone(d, &twin.record, both.rounds) &&
+                 outcome_of(d, both).stall != KIT_CAUGHT_UP;
+    free(twin.memory);
+    free(json);
+    return is_blocked;
+}
+
+/* A batch may fail for any of its records. A server may have limits, which the cluster knows. */
+static bool has_blocking_record(struct kit_delivery *d, const struct kit_play *play) {
+    bool has = false;
+    if (d->target->log_only || d->worker->ledger.was_refused) {
+        return false;
+    }
+    for (uint32_t i = 0, tried = 0; !has && i < play->life->count && tried < MOST_TWINS; i++) {
+        tried += play->records[i] != NULL;
+        has = play->records[i] != NULL && is_blocked_by_values(d, play->records[i]);
+    }
+    return has;
+}
+
 /* A plugin may acknowledge a record that it ignores, or has stored before, only with a later one.
  * One that uses a simulated sink calls `skip` for those that it ignores. */
 static bool may_wait_for_later_record(struct kit_delivery *d, const struct kit_play *play) {
@@ -159,7 +193,7 @@ static bool examine_stall(struct kit_delivery *d, struct kit_play play) {
         if (outcome_of(d, play).stall == KIT_CAUGHT_UP) {
             return true;
         }
-        if (may_be_habit || !is_caused_by_failures(d, play)) {
+        if (may_be_habit || !(is_caused_by_failures(d, play) || has_blocking_record(d, &play))) {
             return false;
         }
     }

@@ -212,7 +212,7 @@ bool kit_guided_next_plan(struct kit_guided *guided, struct kit_plan *ret_plan) 
 }
 
 void kit_guided_measure(struct kit_guided *guided) {
-    if (guided->inputs > 0) {
+    if (kit_guided_has_played(guided)) {
         guided->lines =
             kit_count_lines(guided->keepers.board, guided->keepers.command->target.exporter->path);
     }

@@ -31,6 +31,10 @@ bool kit_guided_fuzz(struct kit_guided *guided, int64_t ns, int64_t deadline_ns,
 bool kit_guided_replay(struct kit_guided *guided);
 /* A plan for the next few inputs with new coverage. false: none is left. */
 bool kit_guided_next_plan(struct kit_guided *guided, struct kit_plan *ret_plan);
+/* Whether some input has ended without a finding. A replay's `inputs` also count its scenarios. */
+static inline bool kit_guided_has_played(const struct kit_guided *guided) {
+    return guided->counts.caught_up + guided->counts.undecided > 0;
+}
 void kit_guided_measure(struct kit_guided *guided);
 void kit_guided_close(struct kit_guided *guided);
 

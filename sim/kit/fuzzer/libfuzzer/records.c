@@ -5,6 +5,7 @@
 #include "sim/exporter_host/plugin_port.h"
 #include "sim/kit/target/hostile.h"
 #include "sim/scenario/load_records.h"
+#include "sim/world/spec/domain.h"
 
 #include <stdlib.h>
 
@@ -65,6 +66,20 @@ char *kit_life_line_of(json_t *record) {
     char *line = record != NULL ? json_dumps(record, JSON_COMPACT) : NULL;
     json_decref(record);
     return line;
+}
+
+char *kit_life_line_of_twin(const struct wg_record *record) {
+    json_t *twin = kit_life_json_of(record), *value = json_object_get(twin, "value"), *member;
+    const char *name;
+    void *next;
+    json_object_del(twin, "timestamp");
+    json_object_foreach_safe(value, next, name, member) {
+        const char *type = wg_value_type_name(record->value_type);
+        if (sim_domain_of_member(type, text_of(name)).syntax != SIM_SYNTAX_KEY) {
+            json_object_del(value, name);
+        }
+    }
+    return kit_life_line_of(twin);
 }
 
 bool kit_life_import(const struct kit_target *target, text_view json, struct sim_stand_in *ret,

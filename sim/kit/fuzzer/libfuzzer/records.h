@@ -16,6 +16,8 @@ json_t *kit_life_json_of_generated(const struct kit_target *target, const json_t
 json_t *kit_life_json_in(const struct kit_life_step *step);
 /* Takes `record` over, which may be NULL. */
 char *kit_life_line_of(json_t *record);
+/* A record of the same kind, with the same keys but no other value. */
+char *kit_life_line_of_twin(const struct wg_record *record);
 /* A NULL field only marks the record. */
 void kit_life_note_edit(json_t *record, const char *field);
 

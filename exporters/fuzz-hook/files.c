@@ -83,12 +83,28 @@ static int note_opened(int fd, bool is_in_folder) {
 
 /* --- descriptors ------------------------------------------------------------------------------ */
 
+/* SQLite opens a file for reading if it cannot do so for writing, and never writes again. A real
+ * failure does not end between these two calls, whose path is the same string. */
+static bool fails_to_open(const char *path, int flags) {
+    static _Thread_local struct {
+        const char *path;
+        int error;
+    } last __attribute__((tls_model("initial-exec")));
+    bool only_reads = (flags & O_ACCMODE) == O_RDONLY,
+         is_fallback = only_reads && path == last.path;
+    bool has_failed = is_fallback || fails(OPEN);
+    errno = is_fallback ? last.error : errno;
+    last.path = has_failed && (flags & O_ACCMODE) == O_RDWR ? path : NULL;
+    last.error = errno;
+    return has_failed;
+}
+
 static int open_in(int folder, const char *path, int flags, va_list more) {
     FIND_REAL(openat)
     bool has_mode = (flags & O_CREAT) != 0 || (flags & O_TMPFILE) == O_TMPFILE;
     mode_t mode = has_mode ? va_arg(more, mode_t) : 0;
     bool is_in_folder = names_sink(folder, path);
-    if (is_in_folder && fails(OPEN)) {
+    if (is_in_folder && fails_to_open(path, flags)) {
         return -1;
     }
     return note_opened(real(folder, path, flags, mode), is_in_folder);

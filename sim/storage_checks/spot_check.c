@@ -17,7 +17,8 @@ struct sim_spot_check {
     struct sim_spending spent;
     struct sim_findings findings;
     json_t *omitted; /* groups of records */
-    bool lists_records, needs_history;
+    struct sim_rowset expected;
+    bool has_expected, lists_records, needs_history;
 };
 
 static bool declares_filter(const struct sim_patterns *filters) {
@@ -72,12 +73,24 @@ void sim_spot_check_free(struct sim_spot_check *check) {
         sim_matchers_done(&check->subject.content_ignore);
         text_free(&check->findings.bytes);
         json_decref(check->omitted);
+        sim_rows_free(&check->expected);
         free(check);
     }
 }
 
 bool sim_spot_check_needs_history(const struct sim_spot_check *check) {
     return check->needs_history;
+}
+
+bool sim_spot_check_lists_records(const struct sim_spot_check *check) {
+    return check->lists_records;
+}
+
+void sim_spot_check_expect_rows(struct sim_spot_check *check) {
+    char why[400];
+    sim_rows_free(&check->expected);
+    check->has_expected = sim_sink_read(&check->subject, check->subject.run, &check->expected, why,
+                                        sizeof why) == SIM_READ_OK;
 }
 
 /* It takes a run of the cluster, and most exporters never need it. */
@@ -271,8 +284,12 @@ static void check_rows(struct sim_spot_check *check, const struct sim_feed *feed
     char why[400];
     enum sim_read_status status =
         sim_sink_read(subject, subject->run, &study.state, why, sizeof why);
-    provide_fixed_log(check);
-    if (status == SIM_READ_OK || status == SIM_READ_CORRUPT || sim_read_may_be_empty(status)) {
+    if (status == SIM_READ_OK && check->has_expected &&
+        sim_rows_equal(&check->expected, &study.state)) {
+        result->outcome = SIM_HELD;
+    } else if (status == SIM_READ_OK || status == SIM_READ_CORRUPT ||
+               sim_read_may_be_empty(status)) {
+        provide_fixed_log(check);
         result->outcome = compare_rows(&study, result);
     }
     sim_study_done(&study);
@@ -292,6 +309,7 @@ struct sim_spot_result sim_spot_check(struct sim_spot_check *check,
     } else if (feed.count > 0 && is_settled && check->subject.sink.source != SIM_SOURCE_NONE) {
         check_rows(check, &feed, &result);
     }
+    check->has_expected = false;
     result.reference_runs = check->spent.reference_runs;
     sim_experiments_end_run();
     free(feed.records);

@@ -22,6 +22,11 @@ void sim_spot_check_free(struct sim_spot_check *check); /* NULL is allowed */
 /* Whether what the exporter does with a record may depend on those before it. */
 bool sim_spot_check_needs_history(const struct sim_spot_check *check);
 
+bool sim_spot_check_lists_records(const struct sim_spot_check *check);
+/* The exporter has just had the records of the next check without faults. If that finds the same
+ * rows as the sink has now, it needs no reference run. */
+void sim_spot_check_expect_rows(struct sim_spot_check *check);
+
 struct sim_spot_result {
     enum sim_outcome outcome;
     const struct sim_offered_record *lost; /* the first; NULL if the sink lists no records */

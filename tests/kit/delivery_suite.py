@@ -140,6 +140,12 @@ class CorrectPlugins(Courier):
         self.assertEqual(self.counts("projection", "needs_parent", backwards), (0, 1, 1))
         self.assertIn("delivery in 1 input: the exporter did not catch up", str(self.result))
 
+    def test_sqlite_does_not_fall_back_to_reading(self):
+        self.save([[JOB, "restart", f"fail {kind} 0 1", "rewind"] for kind in ("denied", "error")])
+        plugin = built(ROOT / "exporters/sqlite/exporter.c", "-lsqlite3")
+        words = ("--args", 'folder: "${run.folder}"', "--replay", "lives", "--leaks", "ignore")
+        self.assertEqual(self.json(0, "fuzz", plugin, *words)["inputs_with_failures"], 2)
+
     def test_the_summary_has_the_counts(self):
         self.save([OUTAGE, [JOB]])
         plugin = built(ROOT / "exporters/template/exporter.c")
@@ -164,7 +170,8 @@ class Searches(Courier):
         self.assertIn(result["delivery"]["compared"], range(60, 200))
 
     def test_bugs_are_found_without_the_cluster(self):
-        for sink, mode in (("default", "gives_up"), ("files", "short_write"), ("archive", "drops")):
+        bugs = {"default": "gives_up", "files": "short_write", "projection": "drops"}
+        for sink, mode in bugs.items():
             with self.subTest(mode):
                 self.assertIsNotNone(self.search(1, 300, sink, mode)["finding"]["input"])
 

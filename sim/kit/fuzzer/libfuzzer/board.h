@@ -44,7 +44,7 @@ enum kit_ending {
 };
 
 /* From a process to its keeper, as one byte. */
-enum kit_request { KIT_EMPTY_SINK, KIT_READ_SINK };
+enum kit_request { KIT_EMPTY_SINK, KIT_EXPECT_ROWS, KIT_READ_SINK };
 
 /* Of inputs. */
 struct kit_input_counts {
@@ -67,7 +67,7 @@ struct kit_worker {
     uint16_t server_port, proxy_port;
     char door_url[32]; /* that ${sink.url} has become, or empty */
     int reset_socket;  /* for an enum kit_request; -1 = the sink is always empty */
-    bool can_read_sink;
+    bool can_read_sink, lists_records;
     bool is_sink_new;      /* for each input, so that the plugin finds no position in it */
     bool may_need_history; /* the plugin may rightly reject a record that contradicts others */
     struct kit_reading {   /* the response to KIT_READ_SINK */

@@ -14,6 +14,7 @@
 enum { USUAL_ROUNDS = 12, PATIENT_TRIES = 2, MOST_TWINS = 8 };
 /* Work is counted in inputs. Reading the sink gets a tenth of it, most of that after failures. */
 enum { WHOLE = 100, SHARE_WITH_FAILURE = 8, SHARE_WITHOUT = 2, HEAD_START = 60 };
+enum { COST_OF_EXPECTING = 3 };
 #define UNUSED_KEYS (INT64_C(1) << 40) /* above those of any history */
 
 void kit_ask_keeper(struct kit_worker *worker, enum kit_request request) {
@@ -45,17 +46,39 @@ static bool may_read_sink(struct kit_delivery *d, bool was_hit) {
     return d->worker->task != KIT_FUZZ || d->credit[was_hit] + head_start + allowance > 0;
 }
 
-/* Returns whether the acknowledgements of the latest play have been compared with the sink. */
-static bool compare_with_sink(struct kit_delivery *d, const struct kit_outcome_of_play *outcome) {
+static bool is_disturbed(const struct kit_play *play) {
+    bool has_restart = false;
+    for (uint32_t i = 0; i < play->life->count; i++) {
+        has_restart |= play->life->steps[i].verb >= KIT_LIFE_RESTART;
+    }
+    return has_restart || play->outcome.was_hit;
+}
+
+/* Two more plays cost far less than a reference run, which then only examines a difference. */
+static void expect_rows(struct kit_delivery *d, const struct kit_play *play) {
+    struct kit_play calm = *play;
+    calm.skips_failures = calm.skips_restarts = true;
+    outcome_of(d, calm);
+    kit_ask_keeper(d->worker, KIT_EXPECT_ROWS);
+    outcome_of(d, *play);
+    d->credit[play->outcome.was_hit] -= COST_OF_EXPECTING * WHOLE;
+}
+
+/* Returns whether the acknowledgements of that play have been compared with the sink. */
+static bool compare_with_sink(struct kit_delivery *d, const struct kit_play *play) {
     struct kit_worker *worker = d->worker;
+    bool expects_rows = !worker->lists_records && worker->task == KIT_FUZZ;
     if (worker->ledger.sees_sink || !worker->can_read_sink) {
         return worker->ledger.sees_sink;
     }
-    if (!may_read_sink(d, outcome->was_hit)) {
+    if (!may_read_sink(d, play->outcome.was_hit) || (expects_rows && !is_disturbed(play))) {
         return false;
     }
+    if (expects_rows) {
+        expect_rows(d, play);
+    }
     kit_ask_keeper(worker, KIT_READ_SINK);
-    d->credit[outcome->was_hit] -= (int64_t)worker->reading.cost * WHOLE;
+    d->credit[play->outcome.was_hit] -= (int64_t)worker->reading.cost * WHOLE;
     if (worker->reading.ending != KIT_ENDED_WELL) {
         kit_worker_end(worker, worker->reading.ending, worker->reading.message);
     }
@@ -215,7 +238,7 @@ static bool check(struct kit_delivery *d, struct kit_play *play, bool *is_compar
     d->worker->restarts_at_end = play->restarts_at_end;
     play->rounds = usual_rounds(d);
     play->outcome = outcome_of(d, *play);
-    *is_compared = compare_with_sink(d, &play->outcome) && *is_compared;
+    *is_compared = compare_with_sink(d, play) && *is_compared;
     return play->outcome.stall == KIT_CAUGHT_UP || examine_stall(d, *play);
 }
 

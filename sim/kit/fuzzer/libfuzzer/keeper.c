@@ -183,8 +183,8 @@ static void answer_reset(struct keeper *k) {
         k->resets = -1;
         return;
     }
-    if (byte == KIT_READ_SINK) {
-        kit_sink_server_read(k->server);
+    if (byte != KIT_EMPTY_SINK) {
+        kit_sink_server_read(k->server, (enum kit_request)byte);
     } else if (!kit_sink_server_empty(k->server)) {
         end_for(k, KIT_ENDED_BY_SETUP, SIGKILL);
         return;

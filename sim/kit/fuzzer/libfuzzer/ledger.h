@@ -37,7 +37,7 @@ struct kit_ledger {
     wg_position acknowledged; /* the highest position, also before a rewind */
     int64_t clock_ms;         /* of the exporter, at the end */
     atomic_bool sees_sink;    /* in this life or an earlier one, so KIT_DURABLE tells the truth */
-    atomic_bool was_refused;  /* an HTTP request, and not by an injected failure */
+    atomic_bool was_refused;  /* an HTTP request or document, without an injected failure */
     atomic_uchar marks[KIT_MOST_POSITIONS];
 };
 

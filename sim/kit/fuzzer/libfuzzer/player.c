@@ -242,6 +242,9 @@ static void take_step(struct player *p, const struct kit_life_step *step,
         outage->left = p->play->skips_failures ? 0 : (int)step->count;
         return;
     }
+    if (step->verb >= KIT_LIFE_RESTART && p->play->skips_restarts) {
+        return;
+    }
     kit_log_take_step(&p->log, step, record);
     if (step->verb == KIT_LIFE_RESTART || step->verb == KIT_LIFE_REWIND) {
         end_instance(p);

@@ -11,7 +11,7 @@ enum kit_stall { KIT_CAUGHT_UP, KIT_DOES_NOT_OPEN, KIT_REJECTS, KIT_DOES_NOT_ACK
 struct kit_play {
     const struct kit_life *life;
     const struct wg_record *const *records; /* one for each step, or NULL */
-    bool skips_failures;
+    bool skips_failures, skips_restarts;
     bool restarts_at_end;          /* before the failures end */
     const struct wg_record *extra; /* follows the life's records; may be NULL */
     uint32_t rounds;               /* of timers and retries without progress; 0 = all it may need */

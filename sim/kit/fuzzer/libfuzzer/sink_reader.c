@@ -43,8 +43,16 @@ bool kit_sink_reader_open(const struct kit_target *target, struct kit_worker *wo
     struct sim_spot_options options = {
         &reader->alone, &reader->hosted, {.folder = folder->storage, .id = folder->id}, fixed_log};
     reader->check = sim_spot_check_new(options, worker->problem, sizeof worker->problem);
-    worker->may_need_history = reader->check == NULL || sim_spot_check_needs_history(reader->check);
-    return reader->check != NULL;
+    if (reader->check == NULL) {
+        return false;
+    }
+    worker->may_need_history = sim_spot_check_needs_history(reader->check);
+    worker->lists_records = sim_spot_check_lists_records(reader->check);
+    return true;
+}
+
+void kit_sink_reader_expect_rows(struct kit_sink_reader *reader) {
+    sim_spot_check_expect_rows(reader->check);
 }
 
 void kit_sink_reader_close(struct kit_sink_reader *reader) {

@@ -8,9 +8,11 @@
 
 struct kit_sink_reader;
 
-/* Sets the worker's `may_need_history`, or its `problem`. It must be closed in any case. */
+/* Tells the worker about its sink, or sets its `problem`. It must be closed in any case. */
 bool kit_sink_reader_open(const struct kit_target *target, struct kit_worker *worker,
                           const struct sim_run_folder *folder, struct kit_sink_reader **ret_reader);
+/* See sim_spot_check_expect_rows. */
+void kit_sink_reader_expect_rows(struct kit_sink_reader *reader);
 /* For the worker's latest input. Sets its `reading`, and returns whether the sink was changed. */
 bool kit_sink_reader_compare(struct kit_sink_reader *reader);
 void kit_sink_reader_close(struct kit_sink_reader *reader); /* NULL is allowed */

@@ -154,10 +154,14 @@ bool kit_sink_server_open(const struct kit_target *target, struct kit_worker *wo
 }
 
 /* A reference run has a proxy of its own, which may need the same port. */
-void kit_sink_server_read(struct kit_sink_server *server) {
+void kit_sink_server_read(struct kit_sink_server *server, enum kit_request request) {
     uint16_t fixed_port = (uint16_t)server->target->exporter->proxy_port;
     if (server->proxy != NULL) {
         sim_tcp_proxy_reset_all(server->proxy);
+    }
+    if (request == KIT_EXPECT_ROWS) {
+        kit_sink_reader_expect_rows(server->reader);
+        return;
     }
     if (server->proxy != NULL && fixed_port != 0) {
         sim_tcp_proxy_end_owner(server->proxy, OWNER);

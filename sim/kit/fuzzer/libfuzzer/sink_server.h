@@ -12,8 +12,8 @@ struct kit_sink_server;
 bool kit_sink_server_open(const struct kit_target *target, struct kit_worker *worker,
                           struct kit_sink_server **ret_server);
 bool kit_sink_server_empty(struct kit_sink_server *server);
-/* Compares it with the worker's ledger, and sets its `reading`. */
-void kit_sink_server_read(struct kit_sink_server *server);
+/* For any request but KIT_EMPTY_SINK; see sink_reader.h. */
+void kit_sink_server_read(struct kit_sink_server *server, enum kit_request request);
 /* Whether a life can leave anything in it. */
 bool kit_sink_server_keeps_data(const struct kit_sink_server *server);
 /* It is readable when there is something to serve; -1 = never. */

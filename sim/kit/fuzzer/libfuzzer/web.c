@@ -177,7 +177,9 @@ struct sim_http_response kit_web_respond(struct kit_web *web,
                                          const struct sim_http_request *request) {
     if (!wg_outage_strikes(web->outage)) {
         struct sim_http_response response = serve(web, request);
-        web->ledger->was_refused = web->ledger->was_refused || response.status / 100 != 2;
+        web->ledger->was_refused =
+            web->ledger->was_refused || response.status / 100 != 2 ||
+            (web->services != NULL && sim_services_rejected_document(web->services, 0));
         return response;
     }
     switch (atomic_load(&web->outage->kind)) {

@@ -140,6 +140,14 @@ class CorrectPlugins(Courier):
         self.assertEqual(self.counts("projection", "needs_parent", backwards), (0, 1, 1))
         self.assertIn("delivery in 1 input: the exporter did not catch up", str(self.result))
 
+    def test_a_limit_of_the_server_is_left_to_the_cluster(self):
+        self.save([[LARGE]])
+        plugin = built(NATIVE / "courier.c", "-ljansson", "-lsqlite3")
+        service = "services: [{ id: hook, type: topic, maxMessageSize: 15KiB }]"
+        target = self.scenario(f"path: '{plugin}', sink: {{ service: hook }}", service)
+        result = self.json(0, "fuzz", target, "--replay", "lives")
+        self.assertEqual(result["delivery"]["undecided"], 1)
+
     def test_sqlite_does_not_fall_back_to_reading(self):
         self.save([[JOB, "restart", f"fail {kind} 0 1", "rewind"] for kind in ("denied", "error")])
         plugin = built(ROOT / "exporters/sqlite/exporter.c", "-lsqlite3")

@@ -9,9 +9,17 @@
 
 enum { SIM_LOGIN_TURNS = 2, SIM_WARM_SESSIONS = 8, SIM_READY_BYTES = 6 };
 
+enum sim_login_phase {
+    SIM_LOGIN_NEW,
+    SIM_LOGIN_REAL,     /* with the server, and it is being recorded */
+    SIM_LOGIN_REPEATED, /* from a recording */
+    SIM_LOGIN_DONE,
+    SIM_LOGIN_OTHER /* its session cannot be kept */
+};
+
 /* All-zero: the client has sent nothing yet. */
 struct sim_warm_login {
-    enum { SIM_LOGIN_NEW, SIM_LOGIN_REAL, SIM_LOGIN_REPEATED, SIM_LOGIN_DONE, SIM_LOGIN_OTHER } phase;
+    enum sim_login_phase phase;
     struct text requests[SIM_LOGIN_TURNS], responses[SIM_LOGIN_TURNS];
     uint32_t turns, repeated;
     char last[SIM_READY_BYTES]; /* of the server's bytes */

@@ -183,7 +183,7 @@ static bool is_blocked_by_values(struct kit_delivery *d, const struct wg_record 
 /* A batch may fail for any of its records. A server may have limits, which the cluster knows. */
 static bool has_blocking_record(struct kit_delivery *d, const struct kit_play *play) {
     bool has = false;
-    if (d->target->log_only || d->worker->ledger.was_refused) {
+    if (d->target->log_only || play->outcome.was_refused) {
         return false;
     }
     for (uint32_t i = 0, tried = 0; !has && i < play->life->count && tried < MOST_TWINS; i++) {
@@ -211,7 +211,7 @@ static bool examine_stall(struct kit_delivery *d, struct kit_play play) {
             !d->target->log_only && has_ordinary_record(d, &play) ? &d->ordinary.record : NULL;
         may_be_habit = play.extra == NULL;
     }
-    if (may_be_habit || d->worker->may_need_history || d->worker->ledger.was_refused) {
+    if (may_be_habit || d->worker->may_need_history || play.outcome.was_refused) {
         play.rounds = 2 * usual_rounds(d);
         if (outcome_of(d, play).stall == KIT_CAUGHT_UP) {
             return true;

@@ -364,6 +364,7 @@ static void play_steps(struct player *p) {
     end_instance(p);
     outage->is_armed = false;
     p->play->outcome.was_hit = outage->hits != hits;
+    p->play->outcome.was_refused = p->ledger->was_refused;
     p->ledger->clock_ms = sim_director_wall_ms(&p->director);
 }
 
@@ -400,6 +401,7 @@ void kit_play_life(const struct kit_target *target, struct kit_worker *worker,
     port.zeebe_version = alone.cluster.version;
     port.fact = take_fact;
     port.log = take_log;
+    port.secrets = target->source->secrets;
     port.before = before_call;
     port.fail = stop;
     port.wake = wake;

@@ -22,6 +22,7 @@ struct kit_play {
         struct wg_record record;   /* that one */
         uint32_t rounds;           /* the most that it has needed for some progress */
         bool was_hit;              /* by a failure */
+        bool was_refused;          /* see struct kit_ledger */
         bool had_work_left;        /* after the last step */
         bool is_delivered_again;   /* an earlier instance has had that record too */
         struct wg_phrase last_log; /* its last error or warning */

@@ -356,7 +356,7 @@ class Upgrades(Jobs):
         self.assertNotIn("upgraded-state", self.upgrade(0, "unchanged"))
         for mode, message in (
             ("half", "JOB key(s) are stored only by the old build"),
-            ("recreates", "differs from that of a fault-free run"),
+            ("recreates", "has wrong rows"),
             ("recreates lower-case", "JOB key(s) that both builds store"),
             ("resets-totals lower-case", "row(s) that both builds store: `totals"),
         ):

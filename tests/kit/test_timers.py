@@ -103,10 +103,9 @@ def test_bugs_that_need_a_quiet_period(waggle, bug, invariant):
     assert "quiet periods of 2m" in mixed["inputs"]
 
 
-def test_only_a_headline_and_a_command_precede_the_confirmation(waggle):
+def test_the_finding_of_a_fast_card_is_not_announced(waggle):
     done = waggle("test", *bugs("ignores-errors"), "--only", "sink-down", "--shrink", "off", code=1)
-    announced = done.stderr[done.stderr.index("UNCONFIRMED") :]
-    assert "  repeat " in announced and "  checker " not in announced
+    assert "UNCONFIRMED" not in done.stderr and "  checker " in done.stdout
 
 
 def test_an_interrupted_confirmation_is_not_flaky():

@@ -44,6 +44,7 @@ static const struct field {
     FIELD(usual_errors, STRING),
     FIELD(observed, STRING),
     FIELD(history, STRING),
+    FIELD(set_aside_in, STRING),
     FIELD(partition, NUMBER),
     FIELD(position, NUMBER),
     FIELD(began_at_ns, NUMBER),

@@ -78,6 +78,7 @@ struct wg_evidence {
     enum wg_fate fate;
     char *observed;              /* the same in words */
     char *history;               /* lines about the first wrong row */
+    char *set_aside_in;          /* the table with the dead letter of one of its events */
     int64_t partition, position; /* of the record that was followed */
     int64_t began_at_ns;         /* the fault or the error that has led to it */
     bool is_one_of_several;      /* faults, and nothing singles it out */

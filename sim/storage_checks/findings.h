@@ -46,7 +46,7 @@ enum sim_finding_kind {
     SIM_FOUND_DECLARED_ROLE,
     SIM_FOUND_DEAD_LETTERS,  /* that table has `number` records; it ends UNSELECTED for lost ones */
     SIM_FOUND_LOSS,          /* the last place is that of the lost records */
-    SIM_FOUND_HISTORY,       /* a line about the first mismatch; `number` is an enum wg_fate */
+    SIM_FOUND_HISTORY,       /* `number` is an enum wg_fate; a second line names dead letters */
     SIM_FOUND_LETTER_REASON, /* three lines: the table, a reason, and a record with it */
     SIM_FOUND_CLEAN_UP,      /* two lines: the table, and what is deleted from it */
     SIM_FOUND_SET_ASIDE      /* entry `number` of `records`, from 1, became a dead letter */

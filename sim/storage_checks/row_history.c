@@ -163,8 +163,9 @@ static const char *intent_of(const struct sim_offered_record *event) {
     return sim_log_intent(&one, 0);
 }
 
-/* In a table that has nothing of the entity before this event, unlike an archive. */
-static bool put_letter(const struct history *h, size_t index, struct text *out) {
+/* In a table that has nothing of the entity before this event, unlike an archive. Returns it,
+ * or NULL. */
+static const char *put_letter(const struct history *h, size_t index, struct text *out) {
     const struct step *step = &h->paced[index];
     struct sim_subject subject = *h->study->subject; /* the log may be the sample */
     sim_offered_init(&subject.offered, step->event->partition, true);
@@ -172,8 +173,9 @@ static bool put_letter(const struct history *h, size_t index, struct text *out) 
     const struct sim_offered_record *event =
         sim_offered_find(&subject.offered, step->event->partition, step->event->record.position);
     struct wg_phrase reason = {""};
+    const char *table = NULL;
     for (size_t i = 0; index > 0 && i < step->rows.count && reason.text[0] == '\0'; i++) {
-        const char *table = step->rows.items[i]->head.kind;
+        table = step->rows.items[i]->head.kind;
         if (sim_rows_count(&step[-1].rows, table) == 0 && strcmp(table, h->place.table) != 0 &&
             (reason = sim_letter_reason(&subject, &step->rows, table, event)).text[0] != '\0') {
             text_format(out, "%s is set aside in %s with %s > ", intent_of(event), table,
@@ -181,7 +183,7 @@ static bool put_letter(const struct history *h, size_t index, struct text *out) 
         }
     }
     sim_offered_done(&subject.offered);
-    return reason.text[0] != '\0';
+    return reason.text[0] != '\0' ? table : NULL;
 }
 
 struct telling {
@@ -190,6 +192,7 @@ struct telling {
     const struct sim_offered_record *first, *last; /* of the events so far */
     bool was_deleted;                              /* since it was last seen */
     enum wg_fate fate;
+    const char *set_aside_in;
 };
 
 /* A clean-up may rightly delete the old row of a finished entity, and old rows of an archive. */
@@ -231,7 +234,9 @@ static void put_step(const struct history *h, size_t index, struct telling *t) {
                (h->place.column[0] == '\0' || !is_same_row(h, row, t->row))) {
         text_format(&t->text, "%s overwrites it%s > ", writer, cell_of(h, row).text);
     } else if (step->event != NULL && (row == NULL ? t->row == NULL : row->hash == t->row->hash)) {
-        if (put_letter(h, index, &t->text)) {
+        const char *table = put_letter(h, index, &t->text);
+        if (table != NULL) {
+            t->set_aside_in = table;
             t->fate = WG_FATE_SET_ASIDE;
         } else if (index + 1 == h->after_last_event && !t->was_deleted) {
             text_format(&t->text, "%s %s > ", writer, row != NULL ? "leaves it" : "writes no row");
@@ -269,6 +274,7 @@ static void follow_row(struct history *h) {
     bool is_reproduced = !has_two_sides && is_same_row(h, t.row, row_in(h, &h->study->state));
     if (t.text.len > heading && (t.fate != WG_FATE_UNKNOWN || is_reproduced)) {
         t.text.len -= strlen(" > ");
+        text_format(&t.text, "\n%s", t.set_aside_in != NULL ? t.set_aside_in : "");
         tell(h, t.fate, &t.text);
     }
     text_free(&t.text);
@@ -389,7 +395,11 @@ void sim_forward_history(const struct sim_findings *findings, uint32_t exporter,
         if (f.kind != SIM_FOUND_HISTORY || f.exporter != exporter) {
             continue;
         }
-        text_format(&lines, "%s%s", lines.len > 0 ? "\n" : "", line);
+        text_view table = text_of(line), words = text_cut(&table, '\n');
+        text_format(&lines, "%s%.*s", lines.len > 0 ? "\n" : "", TEXT_ARG(words));
+        if (table.len > 0 && evidence->set_aside_in == NULL) {
+            evidence->set_aside_in = sim_must_copy(table.ptr);
+        }
         if (f.number == WG_FATE_DELETED || f.number == WG_FATE_SET_ASIDE) {
             free(evidence->observed);
             evidence->observed = NULL;

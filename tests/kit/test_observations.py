@@ -63,6 +63,28 @@ def store(args, events, now):
 
 serve(["JOB"], store)
 """
+# An item that gets status 429 goes to the index `aside`.
+GIVES_UP = """
+import json, sys, urllib.request
+sys.path.insert(0, sys.argv[1])
+from batch_host import serve
+
+def bulk(url, index, events):
+    lines = [
+        line for e in events
+        for line in ({"index": {"_index": index, "_id": str(e["position"])}}, e | {"value": {}})]
+    body = "".join(json.dumps(line) + "\\n" for line in lines).encode()
+    request = urllib.request.Request(url + "/_bulk", body, {"Content-Type": "application/x-ndjson"})
+    with urllib.request.urlopen(request, timeout=10) as response:
+        items = json.load(response)["items"]
+    return [e for e, item in zip(events, items) if item["index"]["status"] == 429]
+
+def store(args, events, now):
+    if (busy := bulk(args["url"], "events", events)) and bulk(args["url"], "aside", busy):
+        raise OSError("busy")
+
+serve(["JOB"], store)
+"""
 
 
 def card(cases, args, *types, code, program=KEEPER):
@@ -129,6 +151,24 @@ def test_a_batch_that_is_set_aside_for_one_record():
     assert "needless-dead-letter" in case["failure"] and "another batch" in case["happened"]
 
 
+def test_a_needless_dead_letter_names_both_indices_and_its_fault(waggle):
+    Path("search.py").write_text(GIVES_UP)
+    command = [sys.executable, "search.py", str(KEEPER.with_name("sixth_set"))]
+    mine = {"id": "mine", "type": "stdio", "command": command, "args": {"url": "${sink.url}"}}
+    scenario = {"apiVersion": "waggle/v1alpha1", "name": "s"}
+    scenario["services"] = [{"id": "es", "type": "search"}]
+    scenario["exporters"] = [mine | {"sink": {"service": "es"}}]
+    scenario["workload"] = [{"process": "one-task", "rate": "2/s", "until": "8s"}]
+    scenario["faults"] = [
+        {"after": {"event": "http.sent", "nth": nth}, "fault": fault, "times": 1, "for": "2s"}
+        for fault, nth in (("service.error", 1), ("service.readOnly", 5))
+    ]
+    Path("s.yaml").write_text(json.dumps(scenario))
+    said = " ".join(waggle("run", "s.yaml", "--seed", 1, code=1).stdout.split())
+    assert re.search("aside has JOB .* puts in events .sink-state", said), said
+    assert re.search(r"sequence receives \d+ > POST /_bulk > \[service.readOnly\]", said), said
+
+
 def test_rows_that_a_bad_record_rolls_back_are_lost():
     report = finding("mixed-values", "defect: rolls-back")
     assert "lost rows" in report["headline"] and "extra" not in rows(report, "happened")[0]
@@ -139,7 +179,7 @@ def test_rows_that_a_bad_record_rolls_back_are_lost():
 
 
 def test_an_event_that_is_set_aside_has_its_reason():
-    report = finding("sample-log", "defect: no-handler")
+    report = finding("sample-log,mixed-values", "defect: no-handler")
     assert "CANCELED is set aside in aside with KeyError" in rows(report, "history")[0]
     assert not rows(report, "advice")
 

@@ -142,6 +142,10 @@ static bool explains_damage(const struct kit_case_result *earlier,
         return inputs.needs_partitions && agree(known->table, damage->table) &&
                (lacks_rows(damage) || is_equal(damage->reason, "partition-order"));
     }
+    const char *letters = kit_result_evidence(earlier)->set_aside_in;
+    if (letters != NULL && is_equal(letters, damage->table)) {
+        return true; /* ordinary records have gone there, so it is taken for an archive */
+    }
     if (earlier->cause.inputs.has_faults || known->table == NULL ||
         !is_equal(known->table, damage->table)) {
         return false;

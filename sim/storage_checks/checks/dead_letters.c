@@ -4,6 +4,7 @@
 #include "sim/storage_checks/checks/interventions.h"
 #include "sim/storage_checks/checks/named_records.h"
 #include "sim/storage_checks/checks/roles.h"
+#include "sim/storage_checks/damaged_records.h"
 
 static bool has_sampled_kind(const struct sim_model *model, const struct sim_feed *feed) {
     bool has = false;
@@ -126,11 +127,19 @@ static enum sim_outcome report(struct sim_study *study, const struct sim_run_tab
                  sim_role_name(SIM_ROLE_HOUSEKEEPING));
     }
     sim_subject_find(subject, SIM_FOUND_STATE_COMPARED, 0, "");
-    sim_violated(subject, is_needless ? SIM_MISMATCH_DEAD_LETTER : SIM_MISMATCH_LINES_MISSING,
-                 &place,
-                 is_needless ? "%s has %s, which a run without faults does not put there"
-                             : "%s lacks %s, which a run without faults puts there",
-                 place.table, text_terminate(&records));
+    if (is_needless) {
+        const char *archive = sim_archive_of(subject->model, &surplus.first->record);
+        sim_violated(subject, SIM_MISMATCH_DEAD_LETTER, &place,
+                     "%s has %s, which a run without faults %s %s", place.table,
+                     text_terminate(&records), archive != NULL ? "puts in" : "does not put",
+                     archive != NULL ? sim_place_of(subject, archive, 0, NULL).table : "there");
+        sim_report_damage(subject, (struct sim_damage){SIM_MISSING, surplus.first->partition,
+                                                       surplus.first->record.position, 0});
+    } else {
+        sim_violated(subject, SIM_MISMATCH_LINES_MISSING, &place,
+                     "%s lacks %s, which a run without faults puts there", place.table,
+                     text_terminate(&records));
+    }
     text_free(&records);
     return SIM_VIOLATED;
 }

@@ -239,7 +239,7 @@ void sim_suggest_role(const struct sim_study *study, const struct sim_difference
     }
 }
 
-static const char *archive_of(const struct sim_model *model, const struct wg_record *record) {
+const char *sim_archive_of(const struct sim_model *model, const struct wg_record *record) {
     const char *type = wg_value_type_name(record->value_type), *only = NULL;
     size_t archives = 0;
     SIM_FOR_TABLES(table, model) {
@@ -301,14 +301,14 @@ void sim_place_losses(const struct sim_study *study, const struct sim_judges *ju
     for (size_t i = 0; is_expected && i < study->feed->count; i++) {
         const struct sim_offered_record *each = study->feed->records[i];
         if (sim_judges_is_lost(judges, subject->index, each->partition, each->record.position) &&
-            archive_of(subject->model, &each->record) != NULL) {
+            sim_archive_of(subject->model, &each->record) != NULL) {
             is_expected = !sim_reference_holds(study->plain, each);
             lost = lost == NULL || !is_expected ? each : lost;
         }
     }
     if (lost != NULL) {
         struct sim_place place =
-            sim_place_of(subject, archive_of(subject->model, &lost->record), 0, NULL);
+            sim_place_of(subject, sim_archive_of(subject->model, &lost->record), 0, NULL);
         if (is_expected) {
             suggest_for_loss(study, &place);
         }

@@ -25,6 +25,8 @@ void sim_run_tables_done(struct sim_study *study);
 /* Sets the `role` of `place` if other roles would explain the whole difference. */
 void sim_suggest_role(const struct sim_study *study, const struct sim_difference *difference,
                       struct sim_place *place);
+/* The table that lists such records, or NULL. */
+const char *sim_archive_of(const struct sim_model *model, const struct wg_record *record);
 /* Reports where the lost records belong. */
 void sim_place_losses(const struct sim_study *study, const struct sim_judges *judges);
 

@@ -217,20 +217,20 @@ class Outages(Card):
     def test_sums_without_a_measured_heap_are_not_tested(self):
         for command in (HOOKED, COMMAND) if cases.CAMPAIGN else (COMMAND,):
             target = in_redis(sums=True) | {"command": command}
-            self.is_not_tested("long-outage", target, "live heap", "--max-backlog", 200)
+            self.is_not_tested("long-outage", target, "heap", "--max-backlog", 200)
 
     def test_a_pause_in_the_load_does_not_pass_for_a_full_buffer(self):
         """With this filter, the last record comes seconds before the end of the load."""
         keeps = in_redis(sums=True, defect="keeps-records", types=["PROCESS_INSTANCE"])
         target = keeps | {"command": COMMAND}
-        self.is_not_tested("long-outage", target, "live heap", "--max-backlog", 200)
+        self.is_not_tested("long-outage", target, "heap", "--max-backlog", 200)
 
     @pytest.mark.costly
     def test_a_projection_must_stop_accepting_to_pass_the_larger_flood(self):
         keeps = {"sums": True, "defect": "keeps-records"}
         self.passes("long-outage", in_redis(**keeps, batch=400), "--max-backlog", 200)
         self.passes("long-outage", in_redis(**keeps, pause=1), "--max-backlog", 200)
-        self.is_not_tested("long-outage", in_redis(**keeps), "live heap", "--max-backlog", 100)
+        self.is_not_tested("long-outage", in_redis(**keeps), "heap", "--max-backlog", 100)
 
     @pytest.mark.costly
     def test_the_quick_card_tells_sums_from_dropped_records(self):

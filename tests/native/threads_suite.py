@@ -110,6 +110,23 @@ class Waits(Threads):
         card = self.json(0, "test", worker("-DMS=60000"), *FILES, *SMOKE)
         self.assertEqual({each["verdict"] for each in card["situations"]}, {"passed"})
 
+    def test_faults_hit_the_requests_of_a_worker_and_a_replay_agrees(self):
+        keys = "args: { url: '${sink.url}' }, sink: { service: it }"
+        more = "services: [{ id: it, type: topic }]\n"
+        more += "faults: [{ at: 2s, fault: sink.down, for: 3s }]"
+        scenario = self.scenario(f"path: {worker('-DMS=60000')}, {keys}", more)
+        words = ("--seed", "1", "--require-complete", "--keep-storage", "--out", "out", *BRIEF)
+        (run,) = self.json(0, "run", scenario, *words)["runs"]
+        (answers,) = self.folder.rglob("answers.bin")
+        again = self.json(0, "replay", scenario, "--seed", "1", "--answers", answers)
+        self.assertEqual(again["runs"][0]["hash"], run["hash"])
+
+    def test_fuzzing_with_thread_sanitizer(self):
+        (self.folder / "one.life").write_text(f"waggle-life 1\nfail down 0 3\n{JOB}wait 1000\n")
+        words = ("--replay", "one.life", "--leaks", "ignore", *BRIEF)
+        result = self.json(0, "fuzz", worker("-DMS=60000", TSAN), *FILES, *words)
+        self.assertEqual(result["inputs_with_failures"], 1)
+
     def test_fuzzing(self):
         self.need("clang")
         plugin = instrumented("with_worker.c", "none", "-DMS=60000")

@@ -1,5 +1,5 @@
-/* A worker thread prepares the records, and a timer acknowledges what it has finished. With the arg
- * `folder`, the worker appends them to a file there, and waits after an error. Otherwise it waits
+/* A worker thread stores the records, and a timer acknowledges what it has finished. With the arg
+ * `folder` or `url`, the worker writes them there, and waits after an error. Otherwise it waits
  * before each batch, which the timer then gives to the default sink.
  *
  * -DFIRST=NAME names a function that the worker calls once, and -DLATER=NAME one for a special
@@ -24,6 +24,7 @@ struct worker {
     const struct wg_exporter_host *host;
     struct wg_exporter_ctx *ctx;
     char folder[400];
+    uint16_t port;
     pthread_t thread;
     int is_started, turn;
     pthread_mutex_t lock, other; /* the first guards the rest */
@@ -135,6 +136,24 @@ static int append(struct worker *w, long from, long to) {
     return is_good;
 }
 
+static int post(struct worker *w, const char *line) {
+    struct sockaddr_in server = {AF_INET, htons(w->port), {htonl(INADDR_LOOPBACK)}};
+    int fd = socket(AF_INET, SOCK_STREAM, 0);
+    char response[1024] = "";
+    if (connect(fd, (struct sockaddr *)&server, sizeof server) == 0 &&
+        dprintf(fd, "POST / HTTP/1.1\r\nHost: sink\r\nContent-Length: %zu\r\n\r\n%s", strlen(line),
+                line) > 0) {
+        assert(poll(&(struct pollfd){fd, POLLIN, 0}, 1, 30000) == 1);
+        recv(fd, response, sizeof response, 0);
+    }
+    close(fd);
+    return strncmp(response, "HTTP/1.1 2", strlen("HTTP/1.1 2")) == 0;
+}
+
+static int stores_itself(const struct worker *w) {
+    return w->port != 0 || w->folder[0] != '\0';
+}
+
 static void *work(void *instance) {
     struct worker *w = instance;
     sigset_t all;
@@ -156,8 +175,10 @@ static void *work(void *instance) {
             LATER(w);
         }
 #endif
-        int has_failed = w->folder[0] != '\0' && !append(w, from, to);
-        if (has_failed || w->folder[0] == '\0') {
+        to = w->port != 0 ? from + 1 : to;
+        int has_failed = w->port != 0 ? !post(w, w->lines[from % ROOM])
+                                      : stores_itself(w) && !append(w, from, to);
+        if (has_failed || !stores_itself(w)) {
             wait_a_while(&w->turn);
         }
         pthread_mutex_lock(&w->lock);
@@ -180,7 +201,12 @@ static int32_t configure(void *instance) {
     struct worker *w = instance;
     struct wg_exporter_str given = w->host->args_json(w->ctx);
     char *args = strndup(given.ptr, given.len);
-    sscanf(args, "%*[^/]%399[^\"]", w->folder);
+    const char *host = strstr(args, "127.0.0.1:");
+    if (host != NULL) {
+        w->port = strtol(strchr(host, ':') + 1, NULL, 10);
+    } else {
+        sscanf(args, "%*[^/]%399[^\"]", w->folder);
+    }
     free(args);
     return WG_EXPORTER_OK;
 }
@@ -225,12 +251,12 @@ static int32_t on_timer(void *instance, uint32_t timer) {
     struct worker *w = instance;
     assert(!w->is_exposed); /* race */
     long to = finished(w);
-    int is_stored = to > w->acknowledged, has_file = w->folder[0] != '\0';
-    for (long i = w->acknowledged; is_stored && !has_file && i < to; i++) {
+    int is_stored = to > w->acknowledged, is_ours = !stores_itself(w);
+    for (long i = w->acknowledged; is_stored && is_ours && i < to; i++) {
         struct wg_exporter_str line = {w->lines[i % ROOM], strlen(w->lines[i % ROOM])};
         is_stored = w->host->sink_put(w->ctx, w->positions[i % ROOM], line) == WG_EXPORTER_OK;
     }
-    if (is_stored && (has_file || w->host->sink_flush(w->ctx) == WG_EXPORTER_OK)) {
+    if (is_stored && (!is_ours || w->host->sink_flush(w->ctx) == WG_EXPORTER_OK)) {
         w->host->acknowledge(w->ctx, w->positions[(to - 1) % ROOM], (struct wg_exporter_str){0});
         w->acknowledged = to;
     }

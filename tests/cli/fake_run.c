@@ -153,3 +153,9 @@ int sim_run_validate(const struct sim_scenario *scenario, struct sim_black_box *
     }
     return SIM_RUN_OK;
 }
+
+/* Only the fuzzer needs it, which these tests do not start. */
+const struct sim_offered *sim_records_of_sample(const struct sim_scenario *scenario) {
+    (void)scenario;
+    abort();
+}

@@ -268,6 +268,7 @@ static bool wait_or_jump(struct sim_plugin_port *port, struct wg_exporter_ctx *c
     return sim_watchers_wait(&port->watchers, caller, fd, events, 0);
 }
 
+__attribute__((noinline))
 bool sim_jumps_wait(struct sim_plugin_port *port, struct wg_exporter_ctx *caller, int fd,
                     short events, int limit_ms) {
     if (!port->jumps.is_granting) {
@@ -307,6 +308,7 @@ bool sim_jumps_skip(struct wg_exporter_ctx *ctx, wg_time most) {
     return true;
 }
 
+__attribute__((noinline))
 wg_time sim_jumps_follow(struct wg_exporter_ctx *ctx, wg_time most) {
     struct sim_plugin_port *port = ctx->port;
     wg_time length = may_grant(port) && is_possible(port) ? time_to_deadline(port) : 0;

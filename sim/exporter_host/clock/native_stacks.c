@@ -55,6 +55,7 @@ static void add_frame(struct text *stack, const struct sim_frame *frame, const c
     text_format(stack, "\n");
 }
 
+__attribute__((noinline))
 char *sim_native_stack(const struct sim_program_clock *clock, pid_t thread, const char *path,
                        struct sim_traced_files *files) {
     if (!ask(clock, thread, files)) {

@@ -69,6 +69,7 @@ static bool has_native_threads(const struct sim_program_clock *clock) {
            (clock->kind == SIM_CLOCK_OF_PROGRAM || clock->shared->threads > 0);
 }
 
+__attribute__((noinline))
 struct sim_sleepers sim_threads_let_work(struct sim_plugin_port *port) {
     if (has_native_threads(sim_own_clock())) {
         sim_jumps_join(&port->jumps, sim_own_clock());
@@ -198,6 +199,7 @@ void sim_threads_catch_up(struct wg_exporter_ctx *ctx, struct sim_program_clock 
     }
 }
 
+__attribute__((noinline))
 void sim_threads_before_own_call(struct wg_exporter_ctx *ctx) {
     sim_threads_catch_up(ctx, sim_own_clock());
 }

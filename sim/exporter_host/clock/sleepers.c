@@ -163,6 +163,7 @@ static bool may_be_socket(const struct wg_clock_shared *shared, int fd) {
 }
 
 /* A thread may wake one that was already seen asleep, but not without using processor time. */
+__attribute__((noinline))
 struct sim_sleepers sim_sleepers_observe(const struct sim_program_clock *clock) {
     struct sim_threads threads, afterwards;
     struct sim_sleepers seen = {0};

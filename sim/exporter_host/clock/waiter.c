@@ -321,6 +321,7 @@ char *sim_waiting_threads(struct sim_plugin_port *port, uint32_t exporter, char 
 
 /* --- a call that waits too long --------------------------------------------------------------- */
 
+__attribute__((noinline))
 struct sim_stack_summary sim_waiter_stack(struct sim_plugin_port *port, struct sim_waiter waiter) {
     char stack[STACK_BYTES] = "", *all = NULL;
     bool is_native = waiter.clock != NULL && sim_program_clock_is_native(waiter.clock);

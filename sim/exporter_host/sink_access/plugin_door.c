@@ -199,6 +199,7 @@ static void serve_recorded(struct wg_exporter_ctx *ctx, struct sim_plugin_tape *
     }
 }
 
+__attribute__((noinline))
 bool sim_door_serve(struct wg_exporter_ctx *ctx) {
     struct sim_plugin_tape *tape = ctx->port->options.tape;
     sim_masked_pipe_drain(ctx->port->options.masked);

@@ -243,6 +243,7 @@ static void check_route(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *
     }
 }
 
+__attribute__((noinline))
 void sim_proxy_serve(void *self, struct wg_exporter_ctx *caller) {
     struct sim_plugin_proxy *proxy = self;
     struct sim_tcp_operation operation;

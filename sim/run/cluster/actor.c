@@ -363,7 +363,8 @@ static void show_return(struct sim_actor *actor) {
     }
 }
 
-/* Whether the call keeps the actor waiting for a return. */
+/* Whether the call keeps the actor waiting for a return. Functions that wait in real time must be
+ * `noinline`, or gcc needs many minutes to link this one. */
 __attribute__((flatten, noinline))
 static bool call_plugin(struct sim_actor *actor, const struct wg_plugin_call *call) {
     struct sim_broker *broker = actor->broker;

@@ -37,6 +37,11 @@ class Courier(Guided):
         args, words = SINKS[sink]
         return plugin, "--args", f"{{ mode: {mode}, {args} }}", *words
 
+    def poster(self, service, habit="none"):
+        exporter = f"path: '{built(ROOT / 'tests/services/poster.c')}', sink: {{ service: hook }}"
+        services = f"services: [{{ id: hook, type: {service} }}]"
+        return self.scenario(f"{exporter}, args: {{ habit: {habit} }}", services)
+
     def save(self, lives):
         shutil.rmtree(self.folder / "lives", ignore_errors=True)
         (self.folder / "lives").mkdir()
@@ -104,11 +109,9 @@ class Bugs(Courier):
         self.fails("files", "acks_at_close", LASTING, "acked-record-lost")
 
     def test_a_loss_in_a_simulated_service(self):
-        plugin = built(NATIVE / "courier.c", "-ljansson", "-lsqlite3")
-        self.save([OUTAGE])
-        for code, mode in ((0, "none"), (1, "drops")):
-            exporter = f"path: '{plugin}', sink: {{ service: hook }}, args: {{ mode: {mode} }}"
-            target = self.scenario(exporter, "services: [{ id: hook, type: topic }]")
+        self.save([["fail error 0 1", JOB]])
+        for code, habit in ((0, "none"), (1, "careless")):
+            target = self.poster("topic", habit)
             result = self.json(code, "fuzz", target, "--replay", "lives")
             self.assertEqual(result["delivery"]["compared"], 1 - code)
         self.assertIn("ack-before-durable", result["finding"]["failure"])
@@ -140,12 +143,9 @@ class CorrectPlugins(Courier):
         self.assertEqual(self.counts("projection", "needs_parent", backwards), (0, 1, 1))
         self.assertIn("delivery in 1 input: the exporter did not catch up", str(self.result))
 
-    def test_a_limit_of_the_server_is_left_to_the_cluster(self):
-        self.save([[LARGE]])
-        plugin = built(NATIVE / "courier.c", "-ljansson", "-lsqlite3")
-        service = "services: [{ id: hook, type: topic, maxMessageSize: 15KiB }]"
-        target = self.scenario(f"path: '{plugin}', sink: {{ service: hook }}", service)
-        result = self.json(0, "fuzz", target, "--replay", "lives")
+    def test_a_rejection_by_the_server_is_left_to_the_cluster(self):
+        self.save([[JOB, "wait 1000", "rewind"]])
+        result = self.json(0, "fuzz", self.poster("table"), "--replay", "lives")
         self.assertEqual(result["delivery"]["undecided"], 1)
 
     def test_sqlite_does_not_fall_back_to_reading(self):

@@ -79,6 +79,9 @@ class Waits(Threads):
         self.ends(0, f"type: stdio, command: [{program(EACH_WAIT)}]")
         self.ends(0, f"type: stdio, command: [sh, -c, 'exec {program(EACH_WAIT)}']")
 
+    def test_a_program_with_a_sanitizer(self):
+        self.ends(0, f"type: stdio, command: [{program('-DMS=900', '-fsanitize=address')}]")
+
     def test_a_driven_run(self):
         self.environment["WAGGLE"] = str(WAGGLE)
         drive = driving.build_program("drive.c", self.folder / "drive")

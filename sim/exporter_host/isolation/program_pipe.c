@@ -7,7 +7,8 @@
 #include "sim/exporter_host/clock/program_clock.h"
 #include "sim/exporter_host/clock/waiter.h"
 #include "sim/exporter_host/plugin_internal.h"
-#include "sim/os/scratch.h"
+#include "sim/os/elf_symbols.h"
+#include "sim/os/files.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -24,6 +25,17 @@
 
 enum { READ_END, WRITE_END };
 
+/* Its runtime maps terabytes of writable memory. */
+static bool has_sanitizer(const struct sim_child_options *options) {
+    bool is_relative = options->program[0] != '/' && options->place != NULL;
+    char *path = cli_text("%s%s%s", is_relative ? options->place : "", is_relative ? "/" : "",
+                          options->program);
+    bool has_one = sim_symbol_in_file(path, "__asan_init") != SIM_SYMBOL_ABSENT ||
+                   sim_symbol_in_file(path, "__tsan_init") != SIM_SYMBOL_ABSENT;
+    free(path);
+    return has_one;
+}
+
 /* Java, Node.js and Go reserve far more address space than they use: our limit for it becomes one
  * for the memory that the program can write to. */
 static pid_t start_with_room(const struct sim_program_pipe *pipe,
@@ -34,7 +46,7 @@ static pid_t start_with_room(const struct sim_program_pipe *pipe,
     pid_t pid = sim_traced_files_start(pipe->files, options, pipe->programs, pipe->exporter);
     int error = errno;
     setrlimit(RLIMIT_AS, &ours);
-    if (pid > 0) {
+    if (pid > 0 && !has_sanitizer(options)) {
         prlimit(pid, RLIMIT_DATA, &ours, NULL);
     }
     errno = error;

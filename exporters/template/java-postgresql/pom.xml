@@ -49,7 +49,7 @@
     <dependency>
       <groupId>waggle</groupId>
       <artifactId>waggle-junit</artifactId>
-      <version>0.8.0</version>
+      <version>0.9.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -23,13 +23,22 @@ static void *look_up(const char *name) {
     return dlsym(RTLD_NEXT, name);
 }
 
-void *hook_find(void *_Atomic *cache, const char *name) {
-    void *function = *cache;
+void *hook_find(struct hook_real *real) {
+    void *function = real->function;
     if (function == NULL) {
-        function = look_up(name);
-        *cache = function;
+        function = look_up(real->name);
+        real->function = function;
     }
     return function;
+}
+
+extern struct hook_real hook_first_real[] __asm__("__start_hook_reals");
+extern struct hook_real hook_end_of_reals[] __asm__("__stop_hook_reals");
+
+void hook_find_all(void) {
+    for (struct hook_real *each = hook_first_real; each < hook_end_of_reals; each++) {
+        hook_find(each);
+    }
 }
 
 int64_t hook_nanoseconds(const struct timespec *time) {

@@ -39,6 +39,7 @@ static uint16_t loopback_port(const void *address) {
 static void note_socket(int fd, const struct sockaddr *peer, bool is_connected) {
     struct sockaddr_storage own = {0};
     struct stat status;
+    int type = 0;
     if (fd >= WG_CLOCK_SOCKETS || fstat(fd, &status) != 0) {
         hook_shared->is_unsafe = true;
         return;
@@ -46,6 +47,8 @@ static void note_socket(int fd, const struct sockaddr *peer, bool is_connected) 
     getsockname(fd, (struct sockaddr *)&own, &(socklen_t){sizeof own});
     hook_shared->sockets[fd] = (struct wg_clock_socket){
         .inode = status.st_ino, .own_port = loopback_port(&own), .peer_port = loopback_port(peer)};
+    getsockopt(fd, SOL_SOCKET, SO_TYPE, &type, &(socklen_t){sizeof type});
+    hook_shared->sockets[fd].sends_datagrams = type == SOCK_DGRAM;
     hook_shared->sockets[fd].awaits_response = !is_connected;
     note_options(fd);
 }

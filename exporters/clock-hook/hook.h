@@ -14,14 +14,32 @@
     extern __typeof__(name) hook_sanitized_##name __asm__("__interceptor_" #name)                  \
         __attribute__((weak));                                                                     \
     __asm__(".weak __interceptor_" #name "\n.hidden __interceptor_" #name);                        \
-    static void *_Atomic found;                                                                    \
+    static struct hook_real found __attribute__((section("hook_reals"), used)) = {#name, NULL};    \
     __typeof__(name) *real = hook_sanitized_##name;                                                \
-    real = real != NULL ? real : (__typeof__(name) *)hook_find(&found, #name)
+    real = real != NULL ? real : (__typeof__(name) *)hook_find(&found)
+
+/* The linker collects those of all wrappers in one array. */
+struct hook_real {
+    const char *name;
+    void *_Atomic function;
+};
+
+#ifdef __GLIBC__
+/* With _FORTIFY_SOURCE, code calls variants such as __read_chk, which also get the buffer's size.
+ * Those of the C library would bypass the wrappers. This begins the definition of one. */
+#define FORTIFIED(type, name, ...)                                                                 \
+    WRAPPER type hook_fortified_##name(__VA_ARGS__) __asm__("__" #name "_chk");                    \
+    type hook_fortified_##name(__VA_ARGS__)
+_Noreturn int hook_report_overflow(void) __asm__("__chk_fail");
+#endif
 
 /* Never NULL. It is private memory in a process whose clocks Waggle does not move. */
 extern struct wg_clock_shared *hook_shared;
 
-void *hook_find(void *_Atomic *cache, const char *name);
+void *hook_find(struct hook_real *real);
+/* A search takes the dynamic linker's lock. A library's constructor or destructor holds that, and
+ * may be waiting for the thread that searches. */
+void hook_find_all(void);
 int64_t hook_offset_of(clockid_t clock);
 /* With the offset. */
 int64_t hook_now(clockid_t clock);

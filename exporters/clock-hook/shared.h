@@ -29,6 +29,7 @@ struct wg_clock_socket {
     uint16_t own_port;
     uint16_t peer_port; /* 0 unless the peer is on the loopback interface */
     bool has_keep_alive, has_kernel_timeout;
+    bool sends_datagrams;         /* such as metrics, to which nobody responds */
     _Atomic bool awaits_response; /* it has received nothing since it last sent something */
 };
 

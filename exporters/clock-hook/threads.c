@@ -161,6 +161,7 @@ static void detach(void) {
 void hook_attach(struct wg_clock_shared *shared, bool follows_all) {
     static bool is_set_up;
     struct sigaction action = {.sa_handler = on_signal, .sa_flags = SA_RESTART | SA_ONSTACK};
+    hook_find_all();
     is_set_up = is_set_up || (pthread_atfork(NULL, NULL, detach) == 0 &&
                               pthread_key_create(&entry_key, release_entry) == 0 &&
                               hook_sigaction(WG_CLOCK_SIGNAL, &action, NULL) == 0);

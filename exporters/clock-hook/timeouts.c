@@ -112,6 +112,17 @@ WRAPPER int ppoll(struct pollfd *fds, nfds_t count, const struct timespec *span,
            real(fds, count, time_until(due, &left), hook_without_signal(mask, &copy)));
 }
 
+#ifdef __GLIBC__
+FORTIFIED(int, poll, struct pollfd *fds, nfds_t count, int milliseconds, size_t size) {
+    return count <= size / sizeof *fds ? poll(fds, count, milliseconds) : hook_report_overflow();
+}
+
+FORTIFIED(int, ppoll, struct pollfd *fds, nfds_t count, const struct timespec *span,
+          const sigset_t *mask, size_t size) {
+    return count <= size / sizeof *fds ? ppoll(fds, count, span, mask) : hook_report_overflow();
+}
+#endif
+
 WRAPPER int epoll_wait(int fd, struct epoll_event *events, int capacity, int milliseconds) {
     FIND_REAL(epoll_wait);
     if (!hook_is_followed()) {

@@ -22,7 +22,8 @@
 static void note(int fd, bool sends) {
     if (hook_is_followed() && fd >= 0 && fd < WG_CLOCK_SOCKETS &&
         hook_shared->sockets[fd].inode != 0) {
-        hook_shared->sockets[fd].awaits_response = sends;
+        hook_shared->sockets[fd].awaits_response =
+            sends && !hook_shared->sockets[fd].sends_datagrams;
     }
 }
 
@@ -67,3 +68,19 @@ WRAPPER ssize_t recvfrom(int fd, void *restrict bytes, size_t room, int flags,
 WRAPPER ssize_t recvmsg(int fd, struct msghdr *message, int flags) {
     RECEIVE(recvmsg, message, flags);
 }
+
+#ifdef __GLIBC__
+FORTIFIED(ssize_t, read, int fd, void *bytes, size_t room, size_t size) {
+    return room <= size ? read(fd, bytes, room) : hook_report_overflow();
+}
+
+FORTIFIED(ssize_t, recv, int fd, void *bytes, size_t room, size_t size, int flags) {
+    return room <= size ? recv(fd, bytes, room, flags) : hook_report_overflow();
+}
+
+FORTIFIED(ssize_t, recvfrom, int fd, void *restrict bytes, size_t room, size_t size, int flags,
+          struct sockaddr *restrict ret_peer, socklen_t *restrict peer_len) {
+    return room <= size ? recvfrom(fd, bytes, room, flags, ret_peer, peer_len)
+                        : hook_report_overflow();
+}
+#endif

@@ -81,7 +81,9 @@ void wg_loader_free(struct wg_loader *loader) {
     while (loader->libraries != NULL) {
         struct library *library = loader->libraries;
         loader->libraries = library->next;
+        wg_clock_begin_call(); /* a destructor may wait for a thread */
         wg_private_copy_unload(&library->copy);
+        wg_clock_follow(false);
         free(library->path);
         free(library);
     }

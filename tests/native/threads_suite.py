@@ -101,13 +101,31 @@ class Waits(Threads):
         for keys in BOTH:
             self.ends(0, f"path: {worker('-DFIRST=long_work')}{keys}")
 
+    def start_server(self):
+        server = socketserver.ThreadingTCPServer(("127.0.0.1", 0), SlowServer)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        self.environment["PORT"] = str(server.server_address[1])
+
     def test_no_timeout_overtakes_a_real_server(self):
-        with socketserver.ThreadingTCPServer(("127.0.0.1", 0), SlowServer) as server:
-            threading.Thread(target=server.serve_forever, daemon=True).start()
-            self.addCleanup(server.shutdown)
-            self.environment["PORT"] = str(server.server_address[1])
-            for keys in BOTH:
-                self.ends(0, f"path: {worker('-DFIRST=ask_server')}{keys}")
+        self.start_server()
+        for keys in BOTH:
+            self.ends(0, f"path: {worker('-DFIRST=ask_server')}{keys}")
+
+    def test_a_datagram_awaits_no_response(self):
+        self.ends(0, f"path: {worker('-DFIRST=send_metric', '-DMS=60000')}{NO_REAL_TIME}")
+
+    def test_a_fortified_build(self):
+        self.start_server()
+        flags = ("-DFIRST=use_variable_sizes", "-DMS=20000", "-O2", "-D_FORTIFY_SOURCE=2")
+        self.ends(0, f"path: {worker(*flags)}")
+        self.ends(0, f"type: stdio, command: [{program(*flags)}]")
+
+    def test_a_constructor_and_a_destructor_wait_for_a_thread(self):
+        plugin = worker("-DHOUSEKEEPER", "-DMS=60000")
+        for keys in BOTH:
+            self.ends(0, f"path: {plugin}{keys}", "--run-timeout", "20s")
 
     def test_the_smoke_test_of_a_worker_that_backs_off(self):
         card = self.json(0, "test", worker("-DMS=60000"), *FILES, *SMOKE)

@@ -75,17 +75,51 @@ static void long_work(struct worker *w) {
 }
 
 /* The test's server responds to each byte, slowly. */
-static void ask_server(struct worker *w) {
+static int connect_to_server(void) {
     uint16_t port = strtol(getenv("PORT"), NULL, 10);
     struct sockaddr_in server = {AF_INET, htons(port), {htonl(INADDR_LOOPBACK)}};
     int fd = socket(AF_INET, SOCK_STREAM, 0);
-    char byte = 0;
     assert(connect(fd, (struct sockaddr *)&server, sizeof server) == 0);
+    return fd;
+}
+
+static void ask_server(struct worker *w) {
+    int fd = connect_to_server();
+    char byte = 0;
     assert(send(fd, &byte, 1, 0) == 1 && poll(&(struct pollfd){fd, POLLIN, 0}, 1, 20000) == 1);
     assert(recv(fd, &byte, 1, 0) == 1 && send(fd, &byte, 1, 0) == 1);
     for (int64_t began = now_ms(); recv(fd, &byte, 1, MSG_DONTWAIT) != 1; usleep(100000)) {
         assert(now_ms() - began < 20000);
     }
+    close(fd);
+}
+
+/* With _FORTIFY_SOURCE, a size that is not constant selects other functions of the C library. */
+static void use_variable_sizes(struct worker *w) {
+    volatile size_t one = 1;
+    struct pollfd never = {epoll_create1(0), POLLIN, 0};
+    assert(poll(&never, one, MS) == 0 && ppoll(&never, one, SPAN, NULL) == 0);
+    close(never.fd);
+    int fd = connect_to_server();
+    char byte = 0;
+    for (int i = 0; i < 3; i++) {
+        assert(send(fd, &byte, 1, 0) == 1);
+        assert(1 == (i == 0   ? read(fd, &byte, one)
+                     : i == 1 ? recv(fd, &byte, one, 0)
+                              : recvfrom(fd, &byte, one, 0, NULL, NULL)));
+        nanosleep(SPAN, NULL);
+    }
+    close(fd);
+}
+
+/* As to StatsD, which never responds. The socket sends to itself. */
+static void send_metric(struct worker *w) {
+    struct sockaddr_in own = {AF_INET, 0, {htonl(INADDR_LOOPBACK)}};
+    int fd = socket(AF_INET, SOCK_DGRAM, 0);
+    assert(bind(fd, (struct sockaddr *)&own, sizeof own) == 0);
+    getsockname(fd, (struct sockaddr *)&own, &(socklen_t){sizeof own});
+    assert(connect(fd, (struct sockaddr *)&own, sizeof own) == 0 && send(fd, "", 1, 0) == 1);
+    nanosleep(SPAN, NULL);
     close(fd);
 }
 
@@ -115,6 +149,32 @@ static void wrong_condition(struct worker *w) {
     pthread_mutex_unlock(&w->lock);
     pthread_exit(NULL);
 }
+
+#ifdef HOUSEKEEPER /* a thread that lives as long as the library, like that of a static object */
+static pthread_t housekeeper;
+static sem_t has_started, must_end;
+
+static void *keep_house(void *unused) {
+    struct timespec past = {0};
+    sem_timedwait(&must_end, &past);
+    sem_post(&has_started);
+    sem_wait(&must_end);
+    nanosleep(SPAN, NULL);
+    return unused;
+}
+
+__attribute__((constructor)) static void start_housekeeper(void) {
+    sem_init(&has_started, 0, 0);
+    sem_init(&must_end, 0, 0);
+    pthread_create(&housekeeper, NULL, keep_house, NULL);
+    sem_wait(&has_started);
+}
+
+__attribute__((destructor)) static void end_housekeeper(void) {
+    sem_post(&must_end);
+    pthread_join(housekeeper, NULL);
+}
+#endif
 
 /* --- the worker ------------------------------------------------------------------------------- */
 

@@ -145,9 +145,10 @@ def test_correct_dead_letters_pass_in_runs_with_faults():
 
 def test_a_fault_hits_the_writing_of_a_dead_letter():
     target = sets_aside("letter-error-ignored")
-    cases, _ = cases_of(target, "mixed-values,mixed-sink-faults", code=1)
+    cases, result = cases_of(target, "mixed-values,mixed-sink-faults", code=1)
     assert cases["mixed-values"]["verdict"] == "passed"
     assert "aside" in cases["mixed-sink-faults"]["happened"]
+    assert "=dead-letters" not in json.dumps(result["summary"])  # that would not help
 
 
 @pytest.mark.parametrize(

@@ -81,13 +81,16 @@ bool sim_library_timers_run(struct sim_plugin_port *port) {
            sim_plugin_tape_exchange_mark(tape, SIM_TAPE_LIBRARY_TIMERS);
 }
 
-void sim_library_timers_hurry(struct sim_plugin_port *port) {
+bool sim_library_timers_hurry(struct sim_plugin_port *port) {
     bool has_server = false, continues = !sim_plugin_tape_replays(port->options.tape);
+    wg_time skipped = port->jumps.skipped;
     for (uint32_t i = 0; i < port->options.exporter_count; i++) {
         has_server |= port->options.exporters[i].sink == SIM_SINK_REAL;
     }
     while (continues && !sim_threads_have_request(port)) {
         continues = (!has_server || port->jumps.skipped < MOST_HURRIED) && run_round(port, false);
     }
+    bool has_sent = continues && port->jumps.skipped > skipped;
     port->jumps.timer_rounds = 0;
+    return has_sent;
 }

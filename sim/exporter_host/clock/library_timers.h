@@ -11,7 +11,8 @@ struct sim_plugin_port;
  * threads work. Where that is impossible, it waits in real time, up to `sink.reconnectLimit` in
  * all. If it returns true, the exporter needs more calls to show their results. */
 bool sim_library_timers_run(struct sim_plugin_port *port);
-/* Only moves the clocks, until a request waits for the next call. It is not recorded. */
-void sim_library_timers_hurry(struct sim_plugin_port *port);
+/* Only moves the clocks, until a request waits for the next call. It is not recorded. Returns
+ * whether a jump has brought one. */
+bool sim_library_timers_hurry(struct sim_plugin_port *port);
 
 #endif

@@ -44,6 +44,7 @@ struct sim_fault_plan {
     wg_time delay_ends; /* of the last stall */
     wg_time undelayed_until[WG_ACTOR_COUNT][SIM_DELAY_SITES];
     struct sim_fault_counters counters;
+    bool has_library_timer; /* a jump of the clocks has brought a request (rare_requests.c) */
     wg_time last_end; /* of any fault; 0 = none has ended */
 };
 

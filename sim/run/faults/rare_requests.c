@@ -71,7 +71,8 @@ void sim_faults_await_requests(struct sim_cluster *c) {
     wg_time awaited = awaited_since(c);
     wg_time since = awaited == WG_TIME_NEVER ? awaited : MAX(awaited, owed_since(c));
     int64_t seconds = since == WG_TIME_NEVER ? 0 : (c->now - since) / WG_SECOND;
-    if (seconds >= FIRST_WAIT_SECONDS && (seconds & (seconds - 1)) == 0) {
-        sim_library_timers_hurry(c->port);
+    if (seconds >= (c->faults->has_library_timer ? 1 : FIRST_WAIT_SECONDS) &&
+        (seconds & (seconds - 1)) == 0) {
+        c->faults->has_library_timer |= sim_library_timers_hurry(c->port);
     }
 }

@@ -229,7 +229,9 @@ void sim_suggest_role(const struct sim_study *study, const struct sim_difference
             }
             table = next;
             enum sim_role role = other_role(study, lists[i], table, lists[i] == &difference->extra);
-            if (role == SIM_ROLE_NONE ||
+            bool lacks_letters = role == SIM_ROLE_DEAD_LETTERS &&
+                                 sim_difference_count(difference) == difference->missing.count;
+            if (role == SIM_ROLE_NONE || lacks_letters ||
                 (lists[i] == &difference->after && counts_records(study, lists[i]->items[k]))) {
                 place->role[0] = '\0';
                 return;

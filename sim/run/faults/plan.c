@@ -11,15 +11,15 @@
  *    holds it down ends (action.stays_down says that another one still does).
  * 4. The nemesis works in [from, until] and within the budget: at every moment
  *    the brokers that are up and whose disks are intact hold a majority of every partition, so that
- *    a run which does not recover is a bug. A wiped broker counts as intact again when it has
- * caught up, a damaged one when it has been wiped and has caught up. What goes beyond is skipped
- * and counted. Losing power loses no synced byte, so cluster.powerLoss is inside the budget;
- * `budget: exceed` lifts it. Faults of the scenario count against it. Damage to a disk in use is
- * beyond any budget of three: until somebody reads the bytes again, the broker goes on
- * acknowledging, and what it acknowledges with one other is on one good disk only. So the nemesis
- * damages disks of brokers that are down, when the others hold all that is committed, or was
- * acknowledged there and may become so, and no election is open that a forgotten vote could decide
- * twice (the driver looks, when the fault ends).
+ *    a run which does not recover is a bug. A wiped broker counts as intact again when it has caught
+ *    up, a damaged one when it has been wiped and has caught up. What goes beyond is skipped and
+ *    counted. Losing power loses no synced byte, so cluster.powerLoss is inside the budget; `budget:
+ *    exceed` lifts it. Faults of the scenario count against it.
+ *    Damage to a disk in use is beyond any budget of three: until somebody reads the bytes again, the
+ *    broker goes on acknowledging, and what it acknowledges with one other is on one good disk only. So
+ *    the nemesis damages disks of brokers that are down, when the others hold all that is committed,
+ *    or was acknowledged there and may become so, and no election is open that a forgotten vote could
+ *    decide twice (the driver looks, when the fault ends).
  * 5. After heal_all or heal_brokers nothing begins, and nothing ends by itself.
  *
  * Ports may come back into the plan (an applied fault is itself an event), so no pointer into the

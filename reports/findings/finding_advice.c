@@ -84,7 +84,7 @@ static const char *const advice_on_fate[WG_FATES] = {
     [WG_FATE_ACKNOWLEDGED_EARLY] = "Acknowledge a position only after the sink has confirmed every "
                                    "record up to it.",
     [WG_FATE_NOT_REPEATED] =
-        "The retry left records out. Keep the whole batch until the sink has confirmed it, and "
+        "A failed write was not repeated. Keep the batch until the sink has confirmed it, and "
         "advance caches and stored positions only with it.",
     [WG_FATE_SKIPPED_AFTER_RESTART] =
         "Check what open takes as already stored. A stored position must be committed with its "

@@ -70,6 +70,7 @@ class Bugs(Courier):
     def test_a_record_that_the_default_sink_rejected(self):
         said = self.fails("default", "drops", OUTAGE, "ack-before-durable")
         self.assertIn("record 1 (JOB CREATED) was not durable", said)
+        self.assertFalse((self.folder / "out/finding.txt").exists(), "nothing was printed")
 
     def test_an_acknowledgement_beyond_the_log(self):
         self.fails("files", "acks_ahead", [LARGE], "ack-before-delivery")

@@ -221,7 +221,7 @@ struct wg_exporter_host {
     /* Since 0.4. Running, but not in close. The same without waiting: on_timer is called with
      * `timer` when the exchange has ended. FATAL while that number has an exchange; RETRY when the
      * instance has 1024. `cancel` forgets the exchange, but does not call the request back; if it
-     * had just ended, the timer may still come. */
+     * had just ended, the timer may still come. Do not cancel in close, which ends all of them. */
     int32_t (*http_start)(struct wg_exporter_ctx *, const struct wg_exporter_http_request *,
                           uint32_t timer);
     /* Since 0.4. Running. Takes the response and frees the number; results as of `http`. PENDING =

@@ -12,6 +12,7 @@
 #include "sim/kit/fuzzer/libfuzzer/records.h"
 #include "sim/os/files.h"
 #include "sim/os/full_disk.h"
+#include "sim/os/own_files.h"
 #include "sim/os/real_time.h"
 #include "sim/run/run.h"
 #include "sim/sweep/progress.h"
@@ -330,6 +331,10 @@ static void save_files(struct kit_command *command, struct kit_life_finding *fin
         text_free(&text);
     }
     const char *report = sim_native_report_in(output);
+    if (output[0] == '\0') {
+        sim_own_discard(KIT_FINDING_REPORT); /* of an earlier finding */
+        return;
+    }
     finding->log = save(command, KIT_FINDING_REPORT, text_of(report != NULL ? report : output));
 }
 

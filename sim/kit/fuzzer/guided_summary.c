@@ -69,18 +69,34 @@ static void add_limit(struct wg_notices *notices, const char *label, const char 
                                                .brief = brief});
 }
 
+/* A search samples, but a replay stands for each of its inputs. */
+void kit_add_delivery_notices(struct wg_notices *notices, const struct kit_command *command,
+                              const struct kit_input_counts *counts, bool is_sink_seen) {
+    struct wg_notice notice = {.kind = WG_NOTICE_SKIPPED_CHECK, .is_gap = command->replay != NULL};
+    uint64_t uncompared = counts->caught_up + counts->undecided - counts->compared;
+    if (counts->undecided > 0) {
+        struct wg_phrase text = wg_phrase("delivery in %s: the exporter did not catch up, but "
+                                          "their records may contradict each other",
+                                          wg_counted(counts->undecided, "input").text);
+        notice.brief = "some inputs had no verdict on delivery";
+        notice.text = text.text;
+        wg_notices_add(notices, notice);
+    }
+    if (command->replay != NULL && is_sink_seen && uncompared > 0) {
+        struct wg_phrase text =
+            wg_phrase("loss in %s: their acknowledgements could not be compared with the sink",
+                      wg_counted(uncompared, "input").text);
+        notice.brief = "some inputs were not compared with the sink";
+        notice.text = text.text;
+        wg_notices_add(notices, notice);
+    }
+}
+
 void kit_add_guidance_notices(struct wg_notices *notices, const struct kit_command *command,
                               const struct kit_guided *guided, const char *why_not) {
     if (guided->inputs > 0 && command->replay == NULL && guided->counts.with_failures == 0) {
         add_limit(notices, "not tried", "the sink never failed under libFuzzer",
                   "failures of the sink under libFuzzer: it saw no operation on a sink");
-    }
-    if (guided->counts.undecided > 0) {
-        add_limit(notices, "not checked", "some inputs had no verdict on delivery",
-                  wg_phrase("delivery in %s: the exporter did not catch up, but their records may "
-                            "contradict each other",
-                            wg_counted(guided->counts.undecided, "input").text)
-                      .text);
     }
     if (why_not != NULL) {
         add_limit(notices, "not guided", "libFuzzer did not finish", why_not);

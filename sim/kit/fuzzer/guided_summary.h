@@ -19,5 +19,8 @@ void kit_add_guidance_notices(struct wg_notices *notices, const struct kit_comma
 void kit_add_input_notices(struct wg_notices *notices, const struct kit_command *command,
                            const struct kit_input_census *census);
 bool kit_search_checks_leaks(const struct kit_command *command, const struct kit_guided *guided);
+/* For inputs without a full verdict. A sink that no run has seen has a notice of its own. */
+void kit_add_delivery_notices(struct wg_notices *notices, const struct kit_command *command,
+                              const struct kit_input_counts *counts, bool is_sink_seen);
 
 #endif

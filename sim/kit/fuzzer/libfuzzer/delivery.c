@@ -234,12 +234,15 @@ static bool examine_stall(struct kit_delivery *d, struct kit_play play) {
 
 /* --- one input -------------------------------------------------------------------------------- */
 
+/* If the plugin turns out to need more rounds, the comparison has missed its acknowledgements. */
 static bool check(struct kit_delivery *d, struct kit_play *play, bool *is_compared) {
     d->worker->restarts_at_end = play->restarts_at_end;
     play->rounds = usual_rounds(d);
     play->outcome = outcome_of(d, *play);
     *is_compared = compare_with_sink(d, play) && *is_compared;
-    return play->outcome.stall == KIT_CAUGHT_UP || examine_stall(d, *play);
+    return play->outcome.stall == KIT_CAUGHT_UP ||
+           (examine_stall(d, *play) &&
+            (usual_rounds(d) == play->rounds || check(d, play, is_compared)));
 }
 
 bool kit_check_delivery(struct kit_delivery *d, const struct kit_life *life,

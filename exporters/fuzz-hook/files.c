@@ -5,12 +5,14 @@
 #include <errno.h>
 #include <execinfo.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <netinet/in.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
@@ -89,13 +91,15 @@ static bool fails_to_open(const char *path, int flags) {
     static _Thread_local struct {
         const char *path;
         int error;
+        unsigned play;
     } last __attribute__((tls_model("initial-exec")));
     bool only_reads = (flags & O_ACCMODE) == O_RDONLY,
-         is_fallback = only_reads && path == last.path;
+         is_fallback = only_reads && path == last.path && last.play == wg_hook.plays;
     bool has_failed = is_fallback || fails(OPEN);
     errno = is_fallback ? last.error : errno;
     last.path = has_failed && (flags & O_ACCMODE) == O_RDWR ? path : NULL;
     last.error = errno;
+    last.play = wg_hook.plays;
     return has_failed;
 }
 
@@ -151,9 +155,39 @@ EXPORTED ssize_t write(int fd, const void *bytes, size_t len) {
     return part == -1 ? -1 : real(fd, bytes, (size_t)part);
 }
 
+/* By the kernel's name for it, since the path that it was opened with may lead through a link. */
+static bool is_really_in_folder(int fd) {
+    static _Atomic uint64_t checked[WG_HOOK_DESCRIPTORS];
+    char link[32], path[PATH_MAX];
+    uint64_t identity = was_sink(fd) ? identity_of(fd) : 0;
+    if (identity != 0 && checked[fd] != identity) {
+        snprintf(link, sizeof link, "/proc/thread-self/fd/%d", fd);
+        ssize_t len = readlink(link, path, sizeof path - 1);
+        path[len > 0 ? len : 0] = '\0';
+        bool is_inside = names_sink(AT_FDCWD, path) && path[strlen(wg_hook.folder)] == '/';
+        checked[fd] = is_inside ? identity : 0;
+    }
+    return identity != 0 && checked[fd] == identity;
+}
+
+void *asan_first_poisoned(const void *bytes, size_t len) __asm__("__asan_region_is_poisoned")
+    __attribute__((weak, visibility("default")));
+void tsan_init(void) __asm__("__tsan_init") __attribute__((weak, visibility("default")));
+
+/* Asking the guard of the user's databases costs several times as much as one of SQLite's many
+ * writes. But a system call of our own also passes by the sanitizer's pwrite. */
+static bool may_spare_guard(int fd, const void *bytes, size_t len) {
+    return wg_hook.checked_write != 0 && tsan_init == NULL && is_really_in_folder(fd) &&
+           (asan_first_poisoned == NULL || asan_first_poisoned(bytes, len) == NULL);
+}
+
 EXPORTED ssize_t pwrite(int fd, const void *bytes, size_t len, off_t at) {
     FIND_REAL(pwrite)
     ssize_t part = writable(fd, len);
+    if (part != -1 && may_spare_guard(fd, bytes, (size_t)part)) {
+        uint64_t marked = (uint64_t)wg_hook.checked_write << 32 | (uint32_t)fd;
+        return syscall(SYS_pwrite64, marked, bytes, part, at);
+    }
     return part == -1 ? -1 : real(fd, bytes, (size_t)part, at);
 }
 ALIAS(pwrite64, pwrite)

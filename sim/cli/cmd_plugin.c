@@ -513,6 +513,7 @@ static int open_and_run(const struct verb *verb, struct kit_command *command) {
     if (verb->run == cli_plugin_test && !kit_discard_earlier_card(command->out, true)) {
         return CLI_USAGE;
     }
+    command->fuzzes = verb->run == cli_plugin_fuzz;
     int status = kit_command_open(command);
     status = status == CLI_OK ? verb->run(command) : status;
     cli_workers_end_kept();

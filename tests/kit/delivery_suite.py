@@ -3,6 +3,7 @@
 import json
 import re
 import shutil
+import sqlite3
 
 import pytest
 from bench import ROOT, built
@@ -106,6 +107,10 @@ class Bugs(Courier):
         said = self.fails("archive", "drops_large", [LARGE, JOB], "acked-record-lost")
         self.assertRegex(said, "record 1 .* needs no failure")
 
+    def test_a_loss_that_is_acknowledged_after_many_timers(self):
+        life = ["wait 1", "fail down 0 1", JOB, "repeat 20"]
+        self.fails("files", "drops_quietly", life, "acked-record-lost")
+
     def test_a_replay_also_closes_the_plugin_before_the_failure_ends(self):
         self.fails("files", "acks_at_close", LASTING, "acked-record-lost")
 
@@ -144,6 +149,20 @@ class CorrectPlugins(Courier):
         self.assertEqual(self.counts("projection", "needs_parent", backwards), (0, 1, 1))
         self.assertIn("delivery in 1 input: the exporter did not catch up", str(self.result))
 
+    def test_a_replay_without_a_full_verdict_is_incomplete(self):
+        backwards = (record("JOB COMPLETED"), JOB, "wait 1000", "rewind")
+        more = ("--require-complete",)
+        self.replay(0, "projection", "none", OUTAGE, more=more)
+        for mode, said in (("none", "loss in 1 input"), ("needs_parent", "delivery in 1 input")):
+            result = self.replay(1, "projection", mode, backwards, more=more)
+            self.assertIsNone(result["finding"])
+            self.assertIn(said, str(result["notices"]))
+
+    def test_a_failed_open_does_not_reach_the_next_input(self):
+        self.counts("files", "probes", ["fail denied 1 1", "wait 1"], [JOB])
+        self.assertEqual(self.result["inputs_with_failures"], 1)
+        self.assertNotIn("cannot read the probe", (self.folder / "out/replay.txt").read_text())
+
     def test_a_rejection_by_the_server_is_left_to_the_cluster(self):
         self.save([[JOB, "wait 1000", "rewind"]])
         result = self.json(0, "fuzz", self.poster("table"), "--replay", "lives")
@@ -160,6 +179,25 @@ class CorrectPlugins(Courier):
         plugin = built(ROOT / "exporters/template/exporter.c")
         said = " ".join(self.waggle(0, "fuzz", plugin, "--replay", "lives").stdout.split())
         self.assertRegex(said, "every record was acknowledged in 2 inputs; .* of 2 were compared")
+
+
+class WritesThatSpareTheGuard(Courier):
+    def test_a_link_in_the_folder_does_not_lead_past_it(self):
+        own = self.folder / "own.db"
+        database = sqlite3.connect(own)
+        database.execute("CREATE TABLE kept (a)")
+        database.close()
+        before = own.read_bytes()
+        result = self.replay(2, "archive", f"notes, beside: '{own}'", [LARGE])
+        self.assertIn("tried to change", str(result))
+        self.assertEqual(own.read_bytes(), before)
+
+    def test_the_sanitizer_still_sees_their_bytes(self):
+        self.save([[LARGE]])
+        plugin = instrumented("courier.c", "none", "-lsqlite3")
+        target = self.target(plugin, "archive", "overreads")
+        result = self.json(1, "fuzz", *target, "--replay", "lives", "--leaks", "ignore")
+        self.assertIn("heap-buffer-overflow", str(result["finding"]))
 
 
 class Searches(Courier):

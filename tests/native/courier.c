@@ -3,6 +3,7 @@
 #define _GNU_SOURCE
 #include <waggle/exporter.h>
 
+#include <errno.h>
 #include <fcntl.h>
 #include <jansson.h>
 #include <sqlite3.h>
@@ -131,6 +132,32 @@ static int insert_all(struct courier *c, const char *path) {
     return is_done;
 }
 
+/* Through a link beside the database, to the file `beside` or else to a new one. */
+static void write_note(const struct courier *c) {
+    char path[4096], *note = strdup("note");
+    snprintf(path, sizeof path, "%s.note", argument(c, "database"));
+    int fd = argument(c, "beside") == NULL || symlink(argument(c, "beside"), path) == 0
+                 ? open(path, O_WRONLY | O_CREAT, 0644)
+                 : -1;
+    if (pwrite(fd, note, strlen(note) + (is(c, "overreads") ? 9 : 0), 0) < 0) {
+        c->host->log(c->ctx, 1, text("cannot write the note"));
+    }
+    close(fd);
+    free(note);
+}
+
+/* Its two calls have the same path, as SQLite's have. Only injected failures are expected. */
+static void probe(const struct courier *c) {
+    static char path[4096];
+    snprintf(path, sizeof path, "%s/probe", argument(c, "folder"));
+    int fd = open(path, O_RDONLY);
+    if (fd < 0 && errno != ENOENT) {
+        fputs("cannot read the probe\n", stderr);
+    }
+    close(fd);
+    close(open(path, O_RDWR | O_CREAT, 0644));
+}
+
 static int store(struct courier *c) {
     return argument(c, "folder") != NULL     ? write_file(c, argument(c, "folder"))
            : argument(c, "database") != NULL ? insert_all(c, argument(c, "database"))
@@ -156,6 +183,10 @@ static int32_t flush(void *instance) {
         c->host->log(c->ctx, 1, text("cannot store the batch"));
         c->has_failed = 1;
         c->closed_until_ms = is(c, "backs_off") ? now_ms + 120000 : 0;
+        if (is(c, "drops_quietly")) { /* only the next batch acknowledges them */
+            drop_events(c);
+            return WG_EXPORTER_OK;
+        }
         if (!is(c, "drops")) {
             return WG_EXPORTER_RETRY;
         }
@@ -194,6 +225,9 @@ static int32_t schedule(const struct courier *c) {
 
 static int32_t open_it(void *instance) {
     struct courier *c = instance;
+    if (is(c, "probes")) {
+        probe(c);
+    }
     if (is(c, "reopens")) { /* without the records that it had accepted */
         drop_events(c);
         c->host->request_replay(c->ctx, 0);
@@ -212,6 +246,9 @@ static int32_t export_record(void *instance, const struct wg_exporter_record *re
     if (is_variable && (is(c, "skips") || is(c, "ignores"))) {
         return is(c, "skips") ? c->host->skip(c->ctx, record->position) : WG_EXPORTER_OK;
     }
+    if ((is(c, "notes") || is(c, "overreads")) && json.len > LARGE) {
+        write_note(c);
+    }
     c->last = record->position + (is(c, "acks_ahead") && json.len > LARGE);
     if (!is(c, "drops_large") || json.len <= LARGE) {
         c->events[c->count++] =
@@ -222,7 +259,7 @@ static int32_t export_record(void *instance, const struct wg_exporter_record *re
 
 static int32_t on_timer(void *instance, uint32_t timer) {
     struct courier *c = instance;
-    if (!is(c, "counts_ticks") || ++c->ticks % TICKS == 0) {
+    if (!(is(c, "counts_ticks") || is(c, "drops_quietly")) || ++c->ticks % TICKS == 0) {
         flush(c);
     }
     return is(c, "stops_timer") && c->has_failed ? WG_EXPORTER_OK : schedule(c);
@@ -230,7 +267,7 @@ static int32_t on_timer(void *instance, uint32_t timer) {
 
 static int32_t close_it(void *instance) {
     struct courier *c = instance;
-    int32_t result = flush(c);
+    int32_t result = is(c, "drops_quietly") ? WG_EXPORTER_OK : flush(c);
     return result != WG_EXPORTER_OK && is(c, "acks_at_close")
                ? c->host->acknowledge(c->ctx, c->last, KEEP)
                : result;

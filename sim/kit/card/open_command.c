@@ -67,17 +67,21 @@ static int bring_sanitizer(struct kit_command *command) {
                                  .exporter_count = 1,
                                  .checks_leaks = leaks};
     struct sim_scenario *list = &alone;
+    enum sim_symbol driver = kit_target_is_shared_object(target)
+                                 ? sim_symbol_in_file(exporter.path, "LLVMFuzzerRunDriver")
+                                 : SIM_SYMBOL_ABSENT;
+    command->has_libfuzzer = driver == SIM_SYMBOL_EXPORTED;
+    command->hides_libfuzzer = driver == SIM_SYMBOL_HIDDEN;
+    /* A larger quarantine costs the keepers and the short-lived workers much in page faults. */
+    if (command->fuzzes && (command->has_libfuzzer || command->replay != NULL)) {
+        cli_prepend_variable("ASAN_OPTIONS", "quarantine_size_mb=16");
+    }
     int status =
         cli_announce_foreign(&(struct cli_selection){.scenarios = &list, .count = 1}, false);
     target->ignores_leaks = command->ignores_leaks;
     bool is_isolated_object = exporter.isolated != 0 && exporter.program_json == NULL;
     target->checks_leaks = is_isolated_object ? !command->ignores_leaks /* its runs will tell */
                                               : leaks && cli_can_find_leaks();
-    enum sim_symbol driver = kit_target_is_shared_object(target)
-                                 ? sim_symbol_in_file(exporter.path, "LLVMFuzzerRunDriver")
-                                 : SIM_SYMBOL_ABSENT;
-    command->has_libfuzzer = driver == SIM_SYMBOL_EXPORTED;
-    command->hides_libfuzzer = driver == SIM_SYMBOL_HIDDEN;
     return status;
 }
 

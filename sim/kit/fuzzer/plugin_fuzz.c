@@ -22,7 +22,6 @@
 #include "sim/os/files.h"
 #include "sim/os/real_time.h"
 #include "sim/run/run.h"
-#include "sim/sweep/preload.h"
 #include "sim/kit/cases/accept_known.h"
 #include "sim/kit/cases/case_names.h"
 
@@ -333,8 +332,6 @@ static void run_round(struct kit_fuzz *fuzz, uint32_t doublings, int64_t deadlin
  * own data, and gets no further input. The time counts from there; returns its deadline. */
 static int64_t search_guided(struct kit_fuzz *fuzz) {
     struct kit_command *command = fuzz->command;
-    /* A larger quarantine costs each short-lived worker more in page faults than it computes. */
-    cli_prepend_variable("ASAN_OPTIONS", "quarantine_size_mb=16");
     run_seeded(fuzz, 1, 0);
     stop_early_if_sink_is_unused(fuzz);
     int64_t deadline_ns = cli_monotonic_ns() + command->time_ns;

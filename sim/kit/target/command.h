@@ -46,6 +46,7 @@ struct kit_command {
     char folder[PATH_MAX - 128];
     bool reuses_programs; /* until a failure turns out to depend on that */
     bool default_workers; /* -j was not given */
+    bool fuzzes;          /* it is `waggle fuzz` */
     bool has_libfuzzer, hides_libfuzzer, was_probed;
     uint32_t rejected_variants;
     int stopped; /* exit code after a signal, or when workers or files cannot be made; else 0 */

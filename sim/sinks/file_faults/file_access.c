@@ -33,6 +33,12 @@ static bool read_open(pid_t tid, const struct sim_syscall *call, const struct si
     return true;
 }
 
+bool sim_file_accesses_need_operation(const struct sim_syscall *call) {
+    const struct sim_syscall_row *row = sim_syscall_row(call->number);
+    return row == NULL || (row->form != SIM_SYS_OPEN && row->form != SIM_SYS_OPEN_HOW &&
+                           row->form != SIM_SYS_RENAME);
+}
+
 size_t sim_file_accesses(pid_t tid, const struct sim_syscall *call,
                          const struct sim_file_operation *operation,
                          struct sim_file_access ret_accesses[static SIM_ACCESSES_MAX]) {

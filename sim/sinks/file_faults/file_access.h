@@ -22,5 +22,7 @@ enum { SIM_ACCESSES_MAX = 2 }; /* a rename has two names */
 size_t sim_file_accesses(pid_t tid, const struct sim_syscall *call,
                          const struct sim_file_operation *operation,
                          struct sim_file_access ret_accesses[static SIM_ACCESSES_MAX]);
+/* false: that function does not read `operation` for this call. */
+bool sim_file_accesses_need_operation(const struct sim_syscall *call);
 
 #endif

@@ -98,7 +98,9 @@ static bool is_protected(struct sim_file_watch *watch, pid_t tid, const struct s
     if (is_plainly_harmless(watch, tid, call)) {
         return false;
     }
-    sim_file_decode(tid, call, watch->folder, &watch->fdinfo, &operation);
+    if (sim_file_accesses_need_operation(call)) {
+        sim_file_decode(tid, call, watch->folder, &watch->fdinfo, &operation);
+    }
     size_t count = sim_file_accesses(tid, call, &operation, accesses);
     for (size_t i = 0; i < count; i++) {
         if (watch->protects(watch->ctx, &accesses[i])) {

@@ -127,6 +127,11 @@ static void add_row(struct program *program, const struct sim_syscall_row *row) 
     branch(program, BPF_JEQ, (uint32_t)row->number, 0, 0);
     if ((row->form == SIM_SYS_WRITE || row->form == SIM_SYS_WRITE_VECTOR) && row->offset == 0) {
         decide_by_stream(program, row->fd, SECCOMP_RET_ALLOW, program->stop);
+    } else if (row->number == SYS_pwrite64 && program->stop == SECCOMP_RET_USER_NOTIF) {
+        load(program, offsetof(struct seccomp_data, args) + sizeof(uint32_t));
+        branch(program, BPF_JEQ, SIM_SYSCALL_CHECKED_WRITE, 0, 1);
+        decide(program, SECCOMP_RET_ALLOW);
+        decide(program, program->stop);
     } else if (row->form == SIM_SYS_REDIRECT) {
         decide_by_stream(program, 2, program->stop, SECCOMP_RET_ALLOW);
     } else if (row->form == SIM_SYS_OPEN && row->flags != 0) {

@@ -230,6 +230,9 @@ static void watch(struct keeper *k) {
         poll(ready, KIT_COUNT(ready), TICK_MS);
         if ((ready[1].revents & POLLIN) != 0) {
             sim_file_watch_serve(&k->files);
+        } else if ((ready[1].revents & POLLHUP) != 0) { /* every watched process has ended */
+            close(k->files.fd);
+            k->files.fd = -1;
         }
         kit_sink_server_serve(k->server);
         if (ready[0].revents != 0) {

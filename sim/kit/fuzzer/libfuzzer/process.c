@@ -12,6 +12,7 @@
 #include "sim/kit/target/command.h"
 #include "sim/os/files.h"
 #include "sim/run/sanitizer.h"
+#include "sim/sinks/file_faults/syscall_table.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
@@ -79,6 +80,7 @@ static void play_once(void *play) {
     if (fuzzer.worker->reset_socket >= 0) {
         kit_ask_keeper(fuzzer.worker, KIT_EMPTY_SINK);
     }
+    fuzzer.hook->plays++;
     fuzzer.hook->is_active = true;
     kit_play_life(&fuzzer.target, fuzzer.worker, play);
     fuzzer.hook->is_active = false;
@@ -215,6 +217,7 @@ static void connect_hook(void) {
     hook->folder = worker->folder;
     hook->server_port = worker->server_port;
     hook->proxy_port = worker->proxy_port;
+    hook->checked_write = fuzzer.target.exporter->sink.guards_files ? SIM_SYSCALL_CHECKED_WRITE : 0;
     for (size_t i = 0; hook->edges != NULL && i < count; i++) {
         fuzzer.board->edge_offsets[i] = (uint32_t)(hook->edges[2 * i] - hook->start);
     }

@@ -94,16 +94,16 @@ static uint64_t process_of(const struct sim_broker *broker) {
     return (uint64_t)broker->id << 32 | broker->incarnation;
 }
 
-/* Broker 0, as it runs now, has a request that it has not answered; or a purge is in progress. */
-static bool is_busy(const struct sim_cluster *c) {
+bool sim_exporter_change_awaits_response(const struct sim_cluster *c) {
     const struct sim_exporter_changes *o = c->operator->changes;
     const struct sim_broker *broker = sim_coordinator(c);
-    if (sim_is_purging(c) || sim_scaling_is_busy(c)) {
-        return true;
-    }
     return broker->node != NULL &&
            ((o->request != 0 && o->incarnation == process_of(broker)) ||
             (o->direct_request != 0 && o->direct_incarnation == process_of(broker)));
+}
+
+static bool is_busy(const struct sim_cluster *c) {
+    return sim_is_purging(c) || sim_scaling_is_busy(c) || sim_exporter_change_awaits_response(c);
 }
 
 static void send(struct sim_cluster *c) {

@@ -131,6 +131,8 @@ void sim_exporter_changes_replied(struct sim_cluster *c, uint64_t request, uint3
  * answered the last one yet. */
 bool sim_exporter_changes_request(struct sim_cluster *c, uint32_t kind, int32_t exporter,
                                   int32_t source, uint32_t step);
+/* Whether the coordinator's current process has such a request, and has not responded yet. */
+bool sim_exporter_change_awaits_response(const struct sim_cluster *c);
 /* Whether a change is waiting or in progress. */
 bool sim_exporter_change_is_pending(const struct sim_cluster *c);
 /* Whether the broker that runs was started with another configuration than the present one. */

@@ -70,10 +70,16 @@ static bool is_up_to_date(const struct sim_cluster *c, const struct sim_broker *
     return state != NULL && state->revision >= c->operator->scaling->newest.revision;
 }
 
+/* A forced change may wait at another broker, which does not know of the coordinator's changes. */
+static bool waits_elsewhere(const struct sim_cluster *c) {
+    const struct sim_scaling *scaling = c->operator->scaling;
+    return scaling->step != SIM_NO_STEP && scaling->asked != sim_coordinator(c)->id;
+}
+
 bool sim_scaling_is_busy(const struct sim_cluster *c) {
     const struct sim_scaling *scaling = c->operator->scaling;
     const struct sim_broker *coordinator = sim_coordinator(c);
-    return scaling != NULL && (scaling->start.goal.id != 0 ||
+    return scaling != NULL && (scaling->start.goal.id != 0 || waits_elsewhere(c) ||
                                (coordinator->node != NULL && !is_up_to_date(c, coordinator)));
 }
 
@@ -264,6 +270,7 @@ static void ask(struct sim_cluster *c, uint32_t step, struct sim_broker *coordin
                                          .goal = &own->goal}};
     own->goal = *goal;
     own->step = c->operator->scaling->step = step;
+    c->operator->scaling->asked = coordinator->id;
     c->layout_is_outdated = true;
     sim_actor_deliver(sim_broker_actor(coordinator, 1, WG_ACTOR_PARTITION), &event, false);
     sim_cluster_push(c, c->now + SIM_GATEWAY_WAITS, SIM_ITEM_STEP, step, 1, NULL);
@@ -276,6 +283,10 @@ static void submit(struct sim_cluster *c, uint32_t step, const struct wg_cluster
         goal->force ? c->brokers[wg_lowest_broker(goal->brokers)] : sim_coordinator(c);
     if (!is_up_to_date(c, coordinator) || coordinator->stopping) {
         respond_failure(c, step, WG_CLOSED);
+        return;
+    }
+    if (coordinator != sim_coordinator(c) && sim_exporter_change_awaits_response(c)) {
+        respond_failure(c, step, WG_STALE);
         return;
     }
     json_decref(scaling->plan);

@@ -22,6 +22,7 @@ struct sim_scaling {
     uint64_t last_id;               /* of the last change that has completed */
     struct sim_scaling_broker brokers[WG_CHANGE_MAX_BROKERS];
     uint32_t step; /* whose request waits for the coordinator, or SIM_NO_STEP */
+    wg_node_id asked; /* the broker that has its request */
     json_t *plan; /* its response, if the coordinator accepts */
     struct text bootstraps[WG_CHANGE_MAX_PARTITIONS + 1]; /* by partition count, for restores */
     struct sim_change_costs *costs;

@@ -94,11 +94,12 @@ void sim_operator_request(struct sim_cluster *c, wg_node_id node, wg_partition_i
     SIM_ASSERT_ON(node, node < c->broker_count && partition > 0 && kind < WG_ADMIN_KIND_COUNT);
     struct sim_broker *broker = c->brokers[node];
     struct wish *wish = wish_of(c, node, partition, kind);
-    if (!sim_broker_replicates(broker, partition)) {
-        return; /* no replica here */
-    }
-    if (wish != NULL) {
+    bool has_replica = sim_broker_replicates(broker, partition);
+    if (wish != NULL && (has_replica || wish->asked)) { /* a former replica may return */
         *wish = (struct wish){.asked = true, .kind = (uint8_t)kind};
+    }
+    if (!has_replica) {
+        return;
     }
     uint64_t request = sim_requests_send(c, node, partition, kind, 0);
     if (wish != NULL && request != 0) {

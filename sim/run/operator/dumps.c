@@ -167,10 +167,10 @@ static void check_state(void *ctx, const char *name, uint64_t size, bool damaged
     free(bytes);
 }
 
-static void check_checkpoint(void *ctx, wg_partition_id p, wg_node_id node,
-                             wg_position checkpoint) {
+static void check_checkpoint(void *ctx, const struct wg_backup_manifest *copy) {
     struct fit *fit = ctx;
-    (void)node;
+    wg_partition_id p = copy->partition_id;
+    wg_position checkpoint = copy->checkpoint_position;
     for (uint32_t e = 0; e < fit->c->scenario->exporter_count; e++) {
         wg_position stored = mark_of(fit->c, p, e)->stored;
         if (sim_has_simulated_sink(fit->c, e) && stored > checkpoint) {
@@ -179,12 +179,16 @@ static void check_checkpoint(void *ctx, wg_partition_id p, wg_node_id node,
     }
 }
 
-/* Any completed copy may be the one that a broker is restored from. */
-static void check_snapshot(void *ctx, wg_partition_id p, wg_node_id node, wg_position checkpoint) {
+/* Any completed copy may be the one that a broker is restored from. The folder of a copy without a
+ * snapshot may still have that of an earlier backup with the same ID. */
+static void check_snapshot(void *ctx, const struct wg_backup_manifest *copy) {
     struct fit *fit = ctx;
     char folder[80];
-    (void)checkpoint;
-    snprintf(folder, sizeof folder, "contents/%u/%" PRId64 "/%u/", p, fit->id, node);
+    if (copy->snapshot_id.len == 0) {
+        return;
+    }
+    snprintf(folder, sizeof folder, "contents/%u/%" PRId64 "/%u/", copy->partition_id, fit->id,
+             copy->node_id);
     sim_store_look(fit->c->store, folder, check_state, fit);
 }
 
@@ -229,9 +233,8 @@ static void stay(struct sim_cluster *c, wg_partition_id p, uint32_t exporter, wg
     mark->covered = mark->covered < last ? mark->covered : last;
 }
 
-static void note_checkpoint(void *ctx, wg_partition_id p, wg_node_id node, wg_position checkpoint) {
-    (void)p, (void)node;
-    *(wg_position *)ctx = checkpoint;
+static void note_checkpoint(void *ctx, const struct wg_backup_manifest *copy) {
+    *(wg_position *)ctx = copy->checkpoint_position;
 }
 
 void sim_dump_note_stale(struct sim_cluster *c, int64_t backup) {

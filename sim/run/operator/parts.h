@@ -7,6 +7,7 @@
 #include "sim/run/cluster/cluster.h"
 #include "sim/base/grow.h"
 #include "sim/run/operator/operator.h"
+#include "waggle/codec/backup_manifest.h"
 #include "waggle/management.h"
 
 #include <jansson.h>
@@ -281,8 +282,7 @@ struct sim_points sim_points_look(const struct sim_cluster *c);
 /* The newest that can be restored; NULL = there is none. */
 const struct sim_point *sim_points_newest(const struct sim_points *points);
 /* Calls for each completed copy of that partition's backup. */
-typedef void (*sim_point_copy_fn)(void *ctx, wg_partition_id partition, wg_node_id node,
-                                  wg_position checkpoint);
+typedef void (*sim_point_copy_fn)(void *ctx, const struct wg_backup_manifest *copy);
 void sim_points_copies(const struct sim_cluster *c, wg_partition_id p, int64_t id,
                        sim_point_copy_fn copy, void *ctx);
 /* The cluster's number of partitions, according to that partition's completed backup. */

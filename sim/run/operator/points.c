@@ -156,8 +156,7 @@ static void look_at_copies(struct look look, wg_partition_id p, int64_t id) {
 
 static void tell_copy(struct look *look, const struct wg_backup_manifest *manifest) {
     if (manifest->status == WG_BACKUP_COMPLETED) {
-        look->copy(look->ctx, manifest->partition_id, manifest->node_id,
-                   manifest->checkpoint_position);
+        look->copy(look->ctx, manifest);
     }
 }
 

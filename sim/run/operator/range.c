@@ -45,11 +45,12 @@ struct extent {
     wg_position checkpoint; /* 0 = no copy is completed */
 };
 
-static void note_copy(void *ctx, wg_partition_id p, wg_node_id node, wg_position checkpoint) {
+static void note_copy(void *ctx, const struct wg_backup_manifest *copy) {
     struct extent *extent = ctx;
-    wg_position first = sim_gauge_backup_start(extent->c->judges, p, node, extent->id);
+    wg_position first =
+        sim_gauge_backup_start(extent->c->judges, copy->partition_id, copy->node_id, extent->id);
     extent->first = first > 0 && first < extent->first ? first : extent->first;
-    extent->checkpoint = checkpoint;
+    extent->checkpoint = copy->checkpoint_position;
 }
 
 static struct extent extent_of(const struct sim_cluster *c, wg_partition_id p,

@@ -303,6 +303,28 @@ static void judge_backup_restorable_fires_when_the_log_is_not_whole(void **unuse
     }
 }
 
+/* The manifest names raft-1.log, which has the first entries or all of them. */
+static void only_segments_of_the_manifest_count(void **unused) {
+    (void)unused;
+    for (uint32_t split = 0; split < 2; split++) {
+        struct world *w = with_store();
+        world_commands(w, 1, 2);
+        if (split != 0) {
+            world_roll(w, 0, 3);
+        }
+        world_commands(w, 1, 3);
+        manifest(w, "IN_PROGRESS", 4, false);
+        put_segment(w, w->segments[0][0].used);
+        if (split != 0) {
+            put(w, "contents/1/7/0/segments/raft-2.log", w->segments[0][1].cache,
+                w->segments[0][1].used);
+        }
+        manifest(w, "COMPLETED", 4, false);
+        assert_int_equal(world_count(w, "backup-restorable"), split);
+        world_free(w);
+    }
+}
+
 static void put_state(struct world *w, uint32_t *ret_crc) {
     uint8_t state[28] = "WGST\1";
     uint32_t crc = judge_crc32c(state, 24) * 0x9E3779B1u;
@@ -547,6 +569,7 @@ int main(void) {
         cmocka_unit_test(judge_backup_end_fires_when_one_is_left),
         cmocka_unit_test(judge_backup_end_counts_uploads_of_deleted_backups),
         cmocka_unit_test(judge_backup_restorable_fires_when_the_log_is_not_whole),
+        cmocka_unit_test(only_segments_of_the_manifest_count),
         cmocka_unit_test(snapshots_lie_before_the_checkpoint),
         cmocka_unit_test(judge_backup_reserved_tells_snapshots_of_one_entry_apart),
         cmocka_unit_test(judge_backup_reserved_fires_when_something_goes),

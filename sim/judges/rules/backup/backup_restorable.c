@@ -52,13 +52,19 @@ static void find_one(void *ctx, const char *name, uint64_t size, bool damaged) {
     }
 }
 
+static struct found look_up(const struct check *check, const char *name) {
+    const struct sim_store_reader *store = &check->b->setup->store;
+    struct found found = {.name = name};
+    store->look(store->ctx, name, find_one, &found);
+    return found;
+}
+
 /* The whole object, to be freed; ptr = NULL: there is none. */
 static struct wg_bytes object(const struct check *check, const char *set, const char *file) {
     const struct sim_store_reader *store = &check->b->setup->store;
     char name[300];
     snprintf(name, sizeof name, "%s%s%s", check->folder, set, file);
-    struct found found = {.name = name};
-    store->look(store->ctx, name, find_one, &found);
+    struct found found = look_up(check, name);
     if (!found.there || found.size > MOST_FILE) {
         return (struct wg_bytes){NULL, 0};
     }
@@ -69,13 +75,10 @@ static struct wg_bytes object(const struct check *check, const char *set, const 
 
 static void is_there(void *ctx, struct wg_bytes name) {
     struct check *check = ctx;
-    const struct sim_store_reader *store = &check->b->setup->store;
     char text[300];
     snprintf(text, sizeof text, "%s%s%.*s", check->folder, check->set, (int)name.len,
              (const char *)name.ptr);
-    struct found found = {.name = text};
-    store->look(store->ctx, text, find_one, &found);
-    if (!found.there) {
+    if (!look_up(check, text).there) {
         WRONG(check, sim_reason("file-missing"), "%.120s is missing", text);
     }
 }
@@ -159,23 +162,27 @@ struct listing {
     void *ctx;
 };
 
-static void list_one(void *ctx, const char *name, uint64_t size, bool damaged) {
+static void list_one(void *ctx, struct wg_bytes file) {
     const struct listing *listing = ctx;
-    char path[200];
-    (void)damaged;
-    snprintf(path, sizeof path, "partitions/%u/%s", listing->check->manifest->backup.partition,
-             strrchr(name, '/') + 1);
-    listing->each(listing->ctx, path, size);
+    const struct check *check = listing->check;
+    char name[300], path[200];
+    snprintf(name, sizeof name, "%ssegments/%.*s", check->folder, (int)file.len,
+             (const char *)file.ptr);
+    snprintf(path, sizeof path, "partitions/%u/%.*s", check->manifest->backup.partition,
+             (int)file.len, (const char *)file.ptr);
+    struct found found = look_up(check, name);
+    if (found.there) {
+        listing->each(listing->ctx, path, found.size);
+    }
 }
 
+/* A restore fetches only what the manifest names. The folder may also have files of an earlier
+ * backup with the same ID, whose deletion was interrupted. */
 static void list_segments(void *ctx, wg_node_id node, wg_partition_id partition,
                           void (*each)(void *, const char *path, uint64_t size), void *each_ctx) {
     struct listing listing = {ctx, each, each_ctx};
-    const struct sim_store_reader *store = &listing.check->b->setup->store;
-    char prefix[JUDGE_FOLDER_TEXT + 16];
     (void)node, (void)partition;
-    snprintf(prefix, sizeof prefix, "%ssegments/", listing.check->folder);
-    store->look(store->ctx, prefix, list_one, &listing);
+    (void)judge_manifest_files(listing.check->manifest->segments, list_one, &listing);
 }
 
 static uint64_t read_segment(void *ctx, wg_node_id node, const char *path, uint64_t offset,

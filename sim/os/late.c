@@ -66,7 +66,10 @@ bool late_load_zlib(void) {
 bool late_load_xml(void) {
     static bool loaded;
     if (!loaded) {
-        void *xml = dlopen(LATE_XML_FILE, RTLD_NOW | RTLD_LOCAL);
+        /* Version 2.14 has a new name, but the same functions and nodes as far as Waggle uses them.
+         */
+        void *xml = dlopen("libxml2.so.2", RTLD_NOW | RTLD_LOCAL);
+        xml = xml != NULL ? xml : dlopen("libxml2.so.16", RTLD_NOW | RTLD_LOCAL);
         loaded = find(xml, "xmlFree", &late_xml.free);
 #define LATE_FIND(name) loaded = loaded && find(xml, #name, &late_xml.name);
         LATE_XML(LATE_FIND)

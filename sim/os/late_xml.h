@@ -9,12 +9,7 @@
 
 #include <stdbool.h>
 
-#if LIBXML_VERSION >= 21400
-#define LATE_XML_FILE "libxml2.so.16"
-#else
-#define LATE_XML_FILE "libxml2.so.2"
-#endif
-#define LATE_XML_MISSING "reading XML needs " LATE_XML_FILE " (Debian: libxml2)"
+#define LATE_XML_MISSING "reading XML needs libxml2 (Debian: libxml2 or libxml2-16)"
 
 #define LATE_XML(X)                                                                                \
     X(xmlCtxtGetLastError)                                                                         \

@@ -13,7 +13,7 @@ enum { MOST_BYTES = 16 << 20 };
 /* The root if it is called so; NULL (and nothing to free) otherwise. */
 static xmlDoc *parse(const void *xml, size_t len, const char *root) {
     const int options = XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING;
-    if (len == 0 || len > MOST_BYTES || !late_load_xml()) {
+    if (!late_load_xml() || len == 0 || len > MOST_BYTES) {
         return NULL;
     }
     xmlDoc *doc = late_xml.xmlReadMemory(xml, (int)len, "answer", NULL, options);

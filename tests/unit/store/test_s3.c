@@ -186,6 +186,13 @@ static bool read_list(const char *xml, const char *after, struct s3_page *page) 
     return s3_read_list(xml, strlen(xml), after, page);
 }
 
+/* Must be the first test, because libxml2 is loaded on first use. */
+static void rejects_an_empty_first_response(void **state) {
+    char id[S3_UPLOAD_ID];
+    (void)state;
+    assert_false(s3_read_upload("", 0, id));
+}
+
 static void reads_lists(void **state) {
     struct s3_page page;
     (void)state;
@@ -237,9 +244,13 @@ static void reads_errors_and_uploads(void **state) {
 
 int main(void) {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(signs_as_amazon_does), cmocka_unit_test(encodes_names),
-        cmocka_unit_test(reads_a_brokers_file), cmocka_unit_test(environment_goes_first),
-        cmocka_unit_test(says_what_is_missing), cmocka_unit_test(reads_lists),
+        cmocka_unit_test(rejects_an_empty_first_response),
+        cmocka_unit_test(signs_as_amazon_does),
+        cmocka_unit_test(encodes_names),
+        cmocka_unit_test(reads_a_brokers_file),
+        cmocka_unit_test(environment_goes_first),
+        cmocka_unit_test(says_what_is_missing),
+        cmocka_unit_test(reads_lists),
         cmocka_unit_test(reads_errors_and_uploads),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

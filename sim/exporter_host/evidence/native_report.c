@@ -11,10 +11,10 @@
 #include <fnmatch.h>
 #include <stdlib.h>
 
-enum { REPORT_BYTES = 48 << 10, STACK_BYTES = 8 << 10, SHOWN_CALLERS = 3 };
+enum { REPORT_BYTES = 48 << 10, STACK_BYTES = 8 << 10, ERROR_BYTES = 400, SHOWN_CALLERS = 3 };
 
 struct line {
-    char text[400];
+    char text[4096]; /* an assertion in a C++ template comes after all of its types */
 };
 
 static struct line take_line(text_view *rest) {
@@ -44,6 +44,7 @@ static bool is_heading(const char *line) {
            matches(line, "*:[0-9]*:[0-9]*: runtime error: *");
 }
 
+/* The allocator's reasons begin in lower case, unlike those of a plugin's `perror("malloc()")`. */
 static bool is_reason_to_abort(const char *line) {
     static const char *const patterns[] = {"*:[0-9]*: *Assertion [`']*' failed.",
                                            "terminate called *",
@@ -52,9 +53,9 @@ static bool is_reason_to_abort(const char *line) {
                                            "double free or corruption (*)",
                                            "corrupted double-linked list*",
                                            "corrupted size vs. prev_size*",
-                                           "free(): *",
-                                           "malloc(): *",
-                                           "realloc(): *",
+                                           "free(): [[:lower:]]*",
+                                           "malloc(): [[:lower:]]*",
+                                           "realloc(): [[:lower:]]*",
                                            "munmap_chunk(): *",
                                            "malloc_consolidate(): *"};
     for (size_t i = 0; i < sizeof patterns / sizeof *patterns; i++) {
@@ -264,6 +265,7 @@ bool sim_evidence_add_native(struct wg_evidence *evidence, const char *output, c
         return false;
     }
     char *report = sim_frames_symbolize(extent_of(start), plugin), *error = error_of(report);
+    error[strnlen(error, ERROR_BYTES)] = '\0';
     char *panic = panic_behind(error, text_between(output, start));
     replace(&evidence->error, without_addresses(panic != NULL ? panic : error));
     replace(&evidence->place, NULL);

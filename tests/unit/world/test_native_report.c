@@ -14,6 +14,8 @@
 #define IN_PLUGIN " (/proc/7/fd/5+0x1a40)\n"
 #define IN_HOST "    #3 0x55b408dc71c1 in call /src/sim/calls.c:9 (/usr/bin/waggle+0x11c1)\n"
 #define IN_LIBC "    #0 0x7f3558a45471 in __GI_abort stdlib/abort.c:79\n"
+#define FOUR_TIMES(text) text text text text
+#define LONG_TYPE FOUR_TIMES(FOUR_TIMES("std::pair<std::__cxx11::basic_string<char>, int>; "))
 
 static const struct sample {
     const char *report, *error, *place, *allocated, *released;
@@ -54,12 +56,19 @@ static const struct sample {
      "    #0 add /src/a.c:18 (a.so+0x37a1)\n\n  Previous write of size 4 at 0x7f0a by thread T1:\n"
      "    #0 <null> <null> (libstdc++.so.6+0xd44a2)\n    #1 work /src/a.c:30 (a.so+0x3630)\n",
      "ThreadSanitizer: data race with a.c:30, in work", "a.c:18, in add", NULL, NULL},
+    {"/usr/include/v.h:9: at() [with T = " LONG_TYPE "]: Assertion 'n < size()' failed.\n"
+     "==7==ERROR: Waggle: SIGABRT\n" IN_LIBC "    #1 0x7f3d01df2235 in row /src/a.cc:8" IN_PLUGIN,
+     "assertion 'n < size()' failed.", "a.cc:8, in row", NULL, NULL},
     {"free(): invalid pointer\n", "free(): invalid pointer", NULL, NULL, NULL},
 };
 enum { SAMPLES = sizeof samples / sizeof *samples };
 
-static const char *const other_lines[] = {"\n", "ERROR: the sink is down\n", "#12\tNEW cov: 5\n",
-                                          "runtime error: none\n", "Assertion holds\n"};
+static const char *const other_lines[] = {"\n",
+                                          "ERROR: the sink is down\n",
+                                          "#12\tNEW cov: 5\n",
+                                          "runtime error: none\n",
+                                          "Assertion holds\n",
+                                          "malloc(): Cannot allocate memory\n"};
 
 static void expect_text(const char *actual, const char *expected) {
     assert_string_equal(actual != NULL ? actual : "-", expected != NULL ? expected : "-");

@@ -105,6 +105,13 @@ bool sim_file_imports(const char *path, const char *name) {
     return imports;
 }
 
+bool sim_file_has_text(const char *path, const char *text) {
+    text_view image = map(path);
+    bool is_found = memmem(image.ptr, image.len, text, strlen(text)) != NULL;
+    unmap(image);
+    return is_found;
+}
+
 unsigned sim_clang_version_of(const char *path) {
     static const char words[] = "clang version ";
     enum { MOST_VERSION = 1000 };

@@ -17,6 +17,8 @@ enum sim_symbol sim_symbol_in(text_view image, const char *name);
 enum sim_symbol sim_symbol_in_file(const char *path, const char *name);
 /* Whether another object must define it. That is faster, because it skips the hidden symbols. */
 bool sim_file_imports(const char *path, const char *name);
+/* Whether the text is anywhere in the file. Unlike hidden symbols, constants survive `strip`. */
+bool sim_file_has_text(const char *path, const char *text);
 /* The major version of the clang that has compiled a part of the file, or 0. */
 unsigned sim_clang_version_of(const char *path);
 

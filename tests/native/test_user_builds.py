@@ -151,9 +151,10 @@ def test_a_runtime_that_crashes_every_program_is_named():
     assert re.search(r"ThreadSanitizer, but no program can start .*libtsan.so.* compiler", said)
 
 
-def test_a_version_script_is_named_before_a_search_and_allows_a_replay():
+@pytest.mark.parametrize("flags", [(), ("-s", "-Wl,--gc-sections")])
+def test_a_version_script_is_named_before_a_search_and_allows_a_replay(flags):
     Path("exports.map").write_text("{ global: waggle_exporter; local: *; };\n")
-    path = fuzzable(NOTHING, "-Wl,--version-script=exports.map")
+    path = fuzzable(NOTHING, "-Wl,--version-script=exports.map", *flags)
     done = waggle("fuzz", path, "--runs", 20, *BRIEF, code=2)
     assert "without a version script" in done.stderr and not done.stdout
     replay(path)

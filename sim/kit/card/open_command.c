@@ -56,6 +56,14 @@ static bool make_folder(struct kit_command *command) {
     return made;
 }
 
+/* A stripped file has no hidden symbols, but still has the messages of libFuzzer's driver. */
+static enum sim_symbol libfuzzer_in(const char *path) {
+    enum sim_symbol driver = sim_symbol_in_file(path, "LLVMFuzzerRunDriver");
+    bool is_stripped =
+        driver == SIM_SYMBOL_ABSENT && sim_file_has_text(path, "INFO: libFuzzer ignores flags");
+    return is_stripped ? SIM_SYMBOL_HIDDEN : driver;
+}
+
 /* May restart the command, so it must not have done anything yet. */
 static int bring_sanitizer(struct kit_command *command) {
     struct kit_target *target = &command->target;
@@ -67,9 +75,8 @@ static int bring_sanitizer(struct kit_command *command) {
                                  .exporter_count = 1,
                                  .checks_leaks = leaks};
     struct sim_scenario *list = &alone;
-    enum sim_symbol driver = kit_target_is_shared_object(target)
-                                 ? sim_symbol_in_file(exporter.path, "LLVMFuzzerRunDriver")
-                                 : SIM_SYMBOL_ABSENT;
+    enum sim_symbol driver =
+        kit_target_is_shared_object(target) ? libfuzzer_in(exporter.path) : SIM_SYMBOL_ABSENT;
     command->has_libfuzzer = driver == SIM_SYMBOL_EXPORTED;
     command->hides_libfuzzer = driver == SIM_SYMBOL_HIDDEN;
     /* A larger quarantine costs the keepers and the short-lived workers much in page faults. */

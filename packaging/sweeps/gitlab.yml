@@ -11,6 +11,7 @@
     - git -C "$copy" checkout --quiet "$WAGGLE_VERSION"
     - prefix=$("$copy/script/install" --cache .waggle)
     - export PATH="$prefix/bin:$PATH"
+    - export PKG_CONFIG_PATH="$prefix/lib/pkgconfig${PKG_CONFIG_PATH:+:$PKG_CONFIG_PATH}"
 
 waggle-shard:
   extends: .waggle

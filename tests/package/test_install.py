@@ -6,6 +6,7 @@ import hashlib
 import http.server
 import os
 import platform
+import re
 import shutil
 import threading
 from pathlib import Path
@@ -138,6 +139,20 @@ def test_a_failed_build_is_not_cached():
     assert not install(code=1).stdout and os.listdir("my cache") == []
 
 
+def test_a_build_is_not_shared_between_systems():
+    system = platform.freedesktop_os_release()
+    key = install("--key").stdout.strip()
+    assert key.endswith(f"-{platform.machine()}") and system["ID"].partition("-")[0] in key
+
+
+def test_another_job_may_fill_the_cache_first():
+    """That job runs during this one's build."""
+    other_job = '[ -n "$OTHER" ] || OTHER=1 script/install --cache "${BUILDS%/*}/my cache"\n'
+    write("origin/script/run", BUILD + other_job)
+    commit()
+    assert (installed(), builds(), len(os.listdir("my cache"))) == ("built", 2, 1)
+
+
 def test_changed_sources_are_not_taken_for_the_commit():
     write("origin/new.c", "")
     assert "has changes" in install(code=2).stderr
@@ -149,7 +164,8 @@ def test_the_gitlab_job_installs_from_a_git_url(folder):
     version = must("git", "-C", "origin", "rev-parse", "HEAD").strip()
     variables = {"WAGGLE_REPOSITORY": f"file://{folder}/origin", "WAGGLE_VERSION": version}
     assert variables.keys() == job["variables"].keys()
-    script = "\n".join([*job["before_script"], "waggle"])
+    finds_header = 'test "${PKG_CONFIG_PATH%%:*}" = "$prefix/lib/pkgconfig"'
+    script = "\n".join([*job["before_script"], finds_header, "waggle"])
     for _ in range(2):
         assert must("sh", "-ec", script, variables={**variables, "TMPDIR": folder}) == "built\n"
     assert builds() == 1 and os.listdir(job["cache"]["paths"][0])
@@ -197,3 +213,9 @@ def test_a_release_is_refused(heading, words, reason):
 def test_a_package_whose_program_fails_does_not_pass_the_trial():
     done = execute("origin/script/release", "--try", publish("exit 3").resolve(), code=1)
     assert "+ waggle run" in done.stderr and "+ waggle init" not in done.stderr
+
+
+def test_the_trial_is_outside_the_clone_and_without_root():
+    archive = publish('echo "user $(id -u) in $PWD, $(ls -A)${BUILDS:-}."; exit 3').resolve()
+    said = execute("script/release", "--try", archive, cwd="origin", code=1).stderr
+    assert re.search(r"user [1-9]\d* in \S+/home, \.", said), said

@@ -228,7 +228,7 @@ static void check_task(struct operator_view *view, wg_partition_id partition, co
         return;
     }
     *due_since = *due_since == 0 ? now : *due_since;
-    wg_time since = sim_service_calm_since(view->engine->service, partition);
+    wg_time since = sim_service_calm_since(view->engine->service, view->exporter, partition);
     since = since > *due_since ? since : *due_since;
     if (since < now && now - since > view->pace.longest_pause) {
         view->partitions[partition].has_stalled = true;

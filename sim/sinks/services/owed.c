@@ -62,10 +62,11 @@ bool sim_service_may_be_restored(const struct sim_service *service) {
     return service->all->ports.judges->setup->restores;
 }
 
-wg_time sim_service_calm_since(const struct sim_service *service, wg_partition_id partition) {
+wg_time sim_service_calm_since(const struct sim_service *service, uint32_t exporter,
+                               wg_partition_id partition) {
     const struct sim_judges *judges = service->all->ports.judges;
     wg_node_id leader = judge_leader(judges, partition);
-    if (leader == WG_NODE_NONE) {
+    if (leader == WG_NODE_NONE || judge_enabled_on(judges, leader, partition, exporter)->absent) {
         return WG_TIME_NEVER;
     }
     wg_time until =

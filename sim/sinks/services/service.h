@@ -186,9 +186,11 @@ const struct sim_scenario *sim_service_scenario(const struct sim_service *servic
 const struct search_hooks *sim_service_search_hooks(const struct sim_service *service);
 /* Whether the load and the faults of the scenario are over. */
 bool sim_service_is_healed(const struct sim_service *service);
-/* Since when no fault, operator, election or long call has held up the exporters of that
- * partition; WG_TIME_NEVER = something does now. */
-wg_time sim_service_calm_since(const struct sim_service *service, wg_partition_id partition);
+/* Since when no fault, operator, election or long call has held up the exporter in that partition;
+ * WG_TIME_NEVER = something does now. A leader that started without the exporter lacks it until
+ * its next restart, which may be long after the fault has ended. */
+wg_time sim_service_calm_since(const struct sim_service *service, uint32_t exporter,
+                               wg_partition_id partition);
 /* Of the committed log. */
 wg_position sim_service_last_position(const struct sim_service *service, wg_partition_id partition);
 /* Whether the record was written after the scenario's end, and so belongs to Waggle's own load. */

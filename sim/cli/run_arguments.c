@@ -203,8 +203,7 @@ static bool parse_pair(const char *value, const char *separator, uint64_t max, u
            cli_parse_count(middle + strlen(separator), max, ret_b);
 }
 
-static bool take_seeds(struct cli_run_arguments *arguments, const struct cli_option *option,
-                       const char *value) {
+static bool take_seeds(struct cli_run_arguments *arguments, const char *value) {
     uint64_t count = 0;
     if (!take_source(arguments, CLI_SEEDS_BY_INDEX)) {
         return false;
@@ -218,7 +217,10 @@ static bool take_seeds(struct cli_run_arguments *arguments, const struct cli_opt
         arguments->first_index <= arguments->last_index) {
         return true;
     }
-    return complain(option, value);
+    cli_usage_error("--seeds takes a count, or an ascending range A..B, up to %llu, not %s; to run "
+                    "a seed from a report, use --seed",
+                    (unsigned long long)CLI_INDEX_MAX, value);
+    return false;
 }
 
 static bool add_reporter(struct cli_run_arguments *arguments, struct cli_reporter reporter) {
@@ -378,7 +380,7 @@ bool cli_run_take(void *ctx, const struct cli_option *option, const char *value)
         return take_seed(arguments, option, value);
     }
     if (is(option, "seeds")) {
-        return take_seeds(arguments, option, value);
+        return take_seeds(arguments, value);
     }
     if (is(option, "profile")) {
         return take_word(option, value, &arguments->profile);

@@ -82,6 +82,7 @@ def usage_errors_give_2_and_run_nothing(b):
         out, err = b.run(*arguments, expect=2)
         assert out == "" and err != "", arguments
     assert "did you mean replay" in b.run("relpay", expect=2)[1]
+    assert "up to 1000000000" in b.run("run", good, "--seeds", "5328974924792656", expect=2)[1]
     b.nothing_ran()
 
 

@@ -209,7 +209,7 @@ static bool read_base(struct sim_diagnostics *file, const yaml_node *key,
         COMPLAIN(file, key, SIM_WG_REFERENCE, "a cycle: %s extends itself", path);
     } else if (chain->depth == BASES_MAX) {
         COMPLAIN(file, key, SIM_WG_RANGE, "a scenario can have at most %d base files", BASES_MAX);
-    } else if (sim_scenario_read_named(path, file->base) != 0) {
+    } else if (sim_scenario_read(path, file->base) != 0) {
         COMPLAIN(file, key, SIM_WG_UNREADABLE, "%s: %s", path, file->base->entries[0].message);
     }
     free(path);

@@ -137,7 +137,7 @@ static bool read_exporters(struct source *source, const struct sim_diagnostics *
 static bool read_file(struct source *source) {
     struct sim_diagnostics file = {0};
     bool good = false;
-    if (sim_scenario_read_named(source->loader->scenario->exporters_from, &file) != 0) {
+    if (sim_scenario_read(source->loader->scenario->exporters_from, &file) != 0) {
         sim_load_error(source->loader, source->node, SIM_WG_UNREADABLE, "%s",
                        file.entries[0].message);
     } else if (file.source_len > SIM_YAML_MAX_BYTES) {

@@ -111,7 +111,7 @@ static void collect_json(const struct collector *collector, const char *json) {
 
 static void collect_placeholders(struct sim_secrets *secrets, const char *path) {
     struct sim_diagnostics file = {0};
-    if (sim_scenario_read_named(path, &file) == 0) {
+    if (sim_scenario_read(path, &file) == 0) {
         sim_secrets_add_placeholders(secrets, file.source);
     }
     sim_diagnostics_done(&file);
@@ -176,7 +176,7 @@ static const char *find_original(struct resolver *resolver, const char *name) {
         struct sim_diagnostics document = {0};
         struct sim_yaml_tree tree = {0};
         resolver->original = sim_secrets_new();
-        if (sim_scenario_read_named(origin, &document) == 0 &&
+        if (sim_scenario_read(origin, &document) == 0 &&
             sim_yaml_parse_extended(&document, &tree)) {
             collect_document(resolver->original, tree.root);
         }

@@ -342,6 +342,12 @@ int sim_scenario_parse(const char *path, const char *text, size_t len, struct si
 
 int sim_scenario_read(const char *path, struct sim_diagnostics *diagnostics) {
     diagnostics->file = sim_must_copy(path);
+    /* Each worker reads the file again, and has another standard input. */
+    if (sim_is_special_file(path) || strcmp(path, "/dev/stdin") == 0) {
+        sim_diagnostics_add(diagnostics, SIM_WG_UNREADABLE, 1, 1, "",
+                            "the file cannot be read: " SIM_SPECIAL_FILE);
+        return -1;
+    }
     sim_input_add(path);
     /* One byte more than allowed, so that the parser notices the limit. */
     diagnostics->source = sim_read_file(path, SIM_YAML_MAX_BYTES + 1, &diagnostics->source_len);
@@ -351,16 +357,6 @@ int sim_scenario_read(const char *path, struct sim_diagnostics *diagnostics) {
         return -1;
     }
     return 0;
-}
-
-int sim_scenario_read_named(const char *path, struct sim_diagnostics *diagnostics) {
-    if (!sim_is_special_file(path)) {
-        return sim_scenario_read(path, diagnostics);
-    }
-    diagnostics->file = sim_must_copy(path);
-    sim_diagnostics_add(diagnostics, SIM_WG_UNREADABLE, 1, 1, "",
-                        "the file cannot be read: " SIM_SPECIAL_FILE);
-    return -1;
 }
 
 /* Replaces the errors of a file that is no scenario at all with one that says what it is. */

@@ -25,9 +25,8 @@ void sim_scenario_free(struct sim_scenario *scenario);
 
 /* Seed i of the scenario called `name`; below 2^53, so that every JSON reader keeps it exactly. */
 uint64_t sim_scenario_seed(const char *name, uint64_t i);
-/* Only the text of the file, into `diagnostics`. 0, or -1 with the reason there. */
+/* Only the text of the file, into `diagnostics`. 0, or -1 with the reason there. A pipe or a device
+ * is rejected. */
 int sim_scenario_read(const char *path, struct sim_diagnostics *diagnostics);
-/* The same for a file that a scenario names, which must not be a pipe or a device. */
-int sim_scenario_read_named(const char *path, struct sim_diagnostics *diagnostics);
 
 #endif

@@ -7,6 +7,7 @@
 #include "sim/base/exit_codes.h"
 #include "sim/base/memory.h"
 #include "sim/exporter_host/evidence/native_frames.h"
+#include "sim/os/elf_symbols.h"
 #include "sim/os/files.h"
 #include "sim/run/sanitizer.h"
 #include "sim/sweep/sanitizer_runtimes.h"
@@ -79,8 +80,15 @@ static int start_anew(void) {
 
 struct needs {
     struct sim_sanitized sanitized;
-    bool has_shared_object, checks_leaks_here, has_thread_sanitizer_here;
+    bool has_shared_object, checks_leaks_here;
+    const char *threaded_here; /* a plugin with ThreadSanitizer that is not isolated */
 };
+
+/* `all` names only the first such plugin, which may have it through a library. */
+static bool has_thread_sanitizer(const struct sim_sanitized *all, const char *plugin) {
+    const char *first = all->plugins[SIM_THREAD];
+    return first != NULL && (strcmp(first, plugin) == 0 || sim_file_imports(plugin, "__tsan_init"));
+}
 
 static struct needs needs_of(const struct cli_selection *selection) {
     struct needs needs = {0};
@@ -92,11 +100,11 @@ static struct needs needs_of(const struct cli_selection *selection) {
                 continue;
             }
             sim_sanitized_add(&needs.sanitized, build->path);
-            const char *threaded = needs.sanitized.plugins[SIM_THREAD];
             needs.has_shared_object = true;
             needs.checks_leaks_here |= build->isolated == 0 && scenario->checks_leaks != 0;
-            needs.has_thread_sanitizer_here |=
-                build->isolated == 0 && threaded != NULL && strcmp(threaded, build->path) == 0;
+            if (build->isolated == 0 && has_thread_sanitizer(&needs.sanitized, build->path)) {
+                needs.threaded_here = build->path;
+            }
         }
     }
     return needs;
@@ -105,11 +113,12 @@ static struct needs needs_of(const struct cli_selection *selection) {
 /* It cannot follow the simulator from one stack to another (call_stack.h). */
 static int offer_thread_sanitizer(const struct needs *needs) {
     char *const *files = needs->sanitized.files;
-    if (needs->has_thread_sanitizer_here || files[SIM_ADDRESS] != NULL) {
-        fprintf(stderr, "waggle: %s is built with ThreadSanitizer, which %s\n", files[SIM_THREAD],
-                needs->has_thread_sanitizer_here
-                    ? "needs `isolate: process`"
-                    : "cannot be in one command with AddressSanitizer: use one of them");
+    const char *here = needs->threaded_here;
+    if (here != NULL || files[SIM_ADDRESS] != NULL) {
+        fprintf(stderr, "waggle: %s is built with ThreadSanitizer, which %s\n",
+                here != NULL ? here : files[SIM_THREAD],
+                here != NULL ? "needs `isolate: process`"
+                             : "cannot be in one command with AddressSanitizer: use one of them");
         return CLI_FOREIGN;
     }
     char *runtime = sim_find_runtime(&needs->sanitized, SIM_THREAD);

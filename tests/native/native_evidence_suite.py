@@ -163,6 +163,12 @@ class Sanitizers(Native):
         said = self.waggle(None, "run", self.write(plugin, "race", ", isolate: none"))
         self.assertIn("needs `isolate: process`", said.stderr)
 
+    def test_a_second_plugin_with_thread_sanitizer_needs_isolation_too(self):
+        first, second = built("faults.c", TSAN), built("faults.c", TSAN, "-O1")
+        exporters = f"path: {first} }}, {{ id: other, path: {second}, isolate: none"
+        said = self.waggle(None, "run", self.scenario(exporters))
+        self.assertIn(f"{second} is built with ThreadSanitizer, which needs `isolate", said.stderr)
+
     def test_a_report_that_does_not_recur_is_a_flaky_failure(self):
         self.environment["FAULTS_ONCE"] = str(self.folder / "once")
         words = ["test", built("faults.c", UBSAN), "--args", "bug: signed", "--only", "steady"]

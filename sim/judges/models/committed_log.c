@@ -183,12 +183,24 @@ struct judge_entry *judge_canon_offer_next(struct sim_judges *b, wg_node_id node
     return add_candidate(b, node, p, head, frame, chain);
 }
 
+/* A deposed leader goes by its own entry, although another one is committed at that index. */
+static void note_late_configuration(struct sim_judges *b, wg_partition_id p,
+                                    const struct judge_frame *frame) {
+    const struct judge_canon_entry *committed = judge_canon_at(judge_canon(b, p), frame->index);
+    if (committed != NULL && committed->term != frame->term && judge_frame_checksum_ok(frame)) {
+        judge_membership_written(b, p, frame);
+    }
+}
+
 bool judge_canon_offer(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                        const struct judge_frame *frame, uint64_t chain) {
     struct judge_canon *canon = judge_canon(b, p);
     wg_index last = judge_canon_last(canon);
     if (frame->index <= last || frame->index - last > FARTHEST_CANDIDATE) {
         canon->passed_over = canon->passed_over || frame->index > last;
+        if (frame->kind == JUDGE_CONFIGURATION) {
+            note_late_configuration(b, p, frame);
+        }
         return false;
     }
     struct judge_entry *known =

@@ -195,10 +195,23 @@ static bool names_known_brokers(const struct sim_judges *b,
     return all;
 }
 
+static struct judge_configuration *find_entry(const struct sim_judges *b, wg_partition_id p,
+                                              wg_index index, wg_term term) {
+    uint32_t count = judge_members_change(b) ? judge_membership(b, p)->entries.count : 0;
+    for (uint32_t i = 0; i < count; i++) {
+        struct judge_configuration *found = judge_deque_at(&judge_membership(b, p)->entries, i);
+        if (found->index == index && found->term == term) {
+            return found;
+        }
+    }
+    return NULL;
+}
+
 void judge_membership_written(struct sim_judges *b, wg_partition_id p,
                               const struct judge_frame *frame) {
     struct judge_configuration entry = judge_configuration_of_entry(frame);
-    if (judge_members_change(b) && names_known_brokers(b, &entry.members)) {
+    if (judge_members_change(b) && names_known_brokers(b, &entry.members) &&
+        find_entry(b, p, entry.index, entry.term) == NULL) {
         struct judge_partition_membership *own = judge_membership(b, p);
         *(struct judge_configuration *)judge_deque_push_blank(&own->entries) = entry;
         own->last_entry = entry.index > own->last_entry ? entry.index : own->last_entry;
@@ -207,14 +220,7 @@ void judge_membership_written(struct sim_judges *b, wg_partition_id p,
 
 struct judge_configuration *judge_entry_configuration(const struct sim_judges *b, wg_partition_id p,
                                                       const struct judge_entry *entry) {
-    uint32_t count = judge_members_change(b) ? judge_membership(b, p)->entries.count : 0;
-    for (uint32_t i = 0; i < count; i++) {
-        struct judge_configuration *found = judge_deque_at(&judge_membership(b, p)->entries, i);
-        if (found->index == entry->index && found->term == entry->term) {
-            return found;
-        }
-    }
-    return NULL;
+    return find_entry(b, p, entry->index, entry->term);
 }
 
 /* A forced configuration also overrides entries that were written before it. */

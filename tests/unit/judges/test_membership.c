@@ -63,7 +63,7 @@ static void put_group(uint8_t **at, const char *letters) {
     }
 }
 
-static void commit(struct world *w, const char *old, const char *next) {
+static struct world_frame entry_of(struct world *w, const char *old, const char *next) {
     struct world_frame frame = world_frame(w, 1, NULL, 0);
     uint8_t *at = frame.bytes + frame.len + 16;
     frame.bytes[frame.len - 1] = JUDGE_CONFIGURATION;
@@ -73,6 +73,11 @@ static void commit(struct world *w, const char *old, const char *next) {
     frame.bytes[17] = (uint8_t)(frame.len - 21);
     frame.bytes[45] = (uint8_t)(frame.len - 49);
     world_reseal(&frame);
+    return frame;
+}
+
+static void commit(struct world *w, const char *old, const char *next) {
+    struct world_frame frame = entry_of(w, old, next);
     world_commit(w, &frame);
 }
 
@@ -144,6 +149,21 @@ static void a_joint_commit_needs_both_majorities(void **state) {
     w->late = 1 + 1;
     commit(w, "VVL", "VVV");
     expect(w, "not-on-majority", SIM_BLAME_ENGINE);
+}
+
+/* Broker 0 stalls as leader, and ends the joint configuration after term 2 has used that index. */
+static void a_deposed_leader_goes_by_its_own_late_entry(void **state) {
+    (void)state;
+    struct world *w = changeable();
+    commit(w, "VVV", "VVL");
+    struct world_frame late = entry_of(w, "", "VVL");
+    w->late = 1 + 0;
+    world_entry(w, 2, NULL, 0);
+    assert_int_equal(judge_members_at(w->judges, 0, 1)->old_non_voters, 0);
+    world_write(w, 0, &late);
+    assert_int_equal(judge_members_at(w->judges, 0, 1)->old_non_voters, 1U << 2);
+    assert_int_equal(judge_members_at(w->judges, 1, 1)->old_non_voters, 0);
+    world_free(w);
 }
 
 static void a_completed_change_must_have_its_result(void **state) {
@@ -245,6 +265,7 @@ int main(void) {
         cmocka_unit_test(a_replica_keeps_its_priority_until_it_opens),
         cmocka_unit_test(each_configuration_must_follow_from_the_last),
         cmocka_unit_test(a_joint_commit_needs_both_majorities),
+        cmocka_unit_test(a_deposed_leader_goes_by_its_own_late_entry),
         cmocka_unit_test(a_completed_change_must_have_its_result),
         cmocka_unit_test(only_an_unsafe_forced_loss_blames_the_configuration),
         cmocka_unit_test(a_deleted_replica_counts_only_for_entries_that_it_had_synced),

@@ -79,6 +79,12 @@ bool judge_enabled_runs(const struct sim_judges *b, wg_node_id node, wg_partitio
     return !setting->disabled && !setting->absent;
 }
 
+bool judge_enabled_may_run(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                           uint32_t exporter) {
+    const struct judge_setting *setting = setting_of(b, node, p, exporter);
+    return setting->is_inherited && !setting->absent && stream_of(b, p, exporter)->may_be_enabled;
+}
+
 bool judge_enabled_holds(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
                          uint32_t exporter) {
     const struct judge_setting *setting = setting_of(b, node, p, exporter);
@@ -306,6 +312,7 @@ static void take_no_answer(struct sim_judges *b) {
         struct judge_stream *stream = stream_of(b, p, asked.exporter);
         /* In the next process, a director may act on the file before the broker reports it. */
         stream->changed |= !asked.enables;
+        stream->may_be_enabled |= asked.enables;
         if (asked.deletes) {
             continue;
         }
@@ -338,6 +345,7 @@ static void take_answer(struct sim_judges *b, const struct sim_fact *fact) {
     for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
         struct judge_stream *stream = stream_of(b, p, exporter);
         stream->unwanted = !enables;
+        stream->may_be_enabled = enables;
         stream->in_doubt = false;
         stream->copies = enables && source > 0;
         stream->opens = 0;
@@ -357,6 +365,7 @@ static void take_process(struct sim_judges *b, const struct sim_fact *fact) {
             struct judge_setting *setting = setting_of(b, fact->node, p, e);
             bool absent = (fact->b >> e & 1) != 0;
             setting->open = false;
+            setting->is_inherited = true;
             setting->calls = setting->allowed = 0;
             if (absent != setting->absent) {
                 setting->absent = absent;
@@ -419,6 +428,7 @@ void judge_enabled_claim(struct sim_judges *b, wg_node_id node, const struct wg_
     bool deleted = stream_of(b, claim->partition, (uint32_t)claim->a)->may_be_deleted;
     setting->dropped = claim->b == 2 && (setting->dropped || deleted);
     setting->version = claim->c;
+    setting->is_inherited = false;
     setting->since = b->now;
     setting->calls = 0;
     setting->allowed =

@@ -37,6 +37,7 @@ struct judge_setting {
     uint32_t allowed; /* so many of them at most: what may have lain before the news */
     bool open;       /* called to open, and not to close since */
     bool opens_soon; /* enabled under an active director, which has not opened it yet */
+    bool is_inherited; /* from an earlier process: this one has not reported its setting yet */
 };
 
 struct judge_stream {
@@ -44,6 +45,7 @@ struct judge_stream {
     bool in_doubt; /* a request may come into force that was not answered with success */
     bool unsettled;
     bool may_be_deleted; /* an operator has asked for that */
+    bool may_be_enabled; /* by a stored request since the last accepted one to disable it */
     bool changed;  /* it ever was: an older snapshot may lack its row */
     bool copies;   /* the enabling that is not settled began as a copy */
     uint32_t opens; /* by active directors since the change was accepted */
@@ -82,6 +84,11 @@ const struct judge_setting *judge_enabled_on(const struct sim_judges *b, wg_node
 /* Whether that replica goes by a setting in which the exporter runs. */
 bool judge_enabled_runs(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
                         uint32_t exporter);
+/* Whether its process may have found the exporter enabled in its file, and not reported that yet.
+ * The report takes place when the first partition has started, and a director of another may be
+ * earlier. */
+bool judge_enabled_may_run(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                           uint32_t exporter);
 /* Whether that replica must hold its log for an exporter that is not in its configuration. */
 bool judge_enabled_holds(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
                          uint32_t exporter);

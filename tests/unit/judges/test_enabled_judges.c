@@ -290,6 +290,25 @@ static void judge_configuration_fidelity_knows_that_harmed_settings_are_forgotte
     }
 }
 
+/* Only the report of a new process shows whether its file has the accepted request to enable. */
+static void a_new_process_may_export_before_it_reports_an_enabled_exporter(void **state) {
+    (void)state;
+    for (uint32_t i = 0; i < 3; i++) {
+        struct world *w = disabled();
+        world_commands(w, 1, 6);
+        if (i > 0) {
+            accepted(w, true, 0);
+        }
+        world_power_loss(w, 0);
+        if (i == 2) {
+            carried_out(w, 0, false, 0);
+        }
+        deliver(w, E, 200, 4, 9);
+        assert_int_equal(world_count(w, "configuration-fidelity") > 0, i != 1);
+        world_free(w);
+    }
+}
+
 static void judge_configuration_fidelity_fires_when_a_disabled_exporter_gets_records(void **state) {
     (void)state;
     struct world *w = world_new();
@@ -707,7 +726,9 @@ int main(void) {
         cmocka_unit_test(judge_export_at_least_once_waits_until_all_brokers_have_enabled),
         cmocka_unit_test(export_position_dates_a_snapshot_by_its_processed_position),
         cmocka_unit_test(judge_export_position_lets_an_enabled_exporter_begin_anew),
-        cmocka_unit_test(judge_export_position_knows_that_a_killed_snapshot_may_lack_an_absent_exporter),
+        cmocka_unit_test(
+            judge_export_position_knows_that_a_killed_snapshot_may_lack_an_absent_exporter),
+        cmocka_unit_test(a_new_process_may_export_before_it_reports_an_enabled_exporter),
         cmocka_unit_test(judge_configuration_fidelity_fires_when_a_disabled_exporter_gets_records),
         cmocka_unit_test(judge_disk_space_asks_for_no_export_to_a_disabled_exporter),
         cmocka_unit_test(judge_configuration_fidelity_counts_what_may_lie_before_the_news),
@@ -717,7 +738,8 @@ int main(void) {
         cmocka_unit_test(judge_configuration_fidelity_waits_for_calls_before_an_exporter_is_opened),
         cmocka_unit_test(judge_configuration_fidelity_waits_for_calm_before_an_exporter_is_opened),
         cmocka_unit_test(judge_configuration_fidelity_knows_that_harmed_settings_are_forgotten),
-        cmocka_unit_test(judge_configuration_fidelity_is_in_doubt_after_a_stored_request_without_answer),
+        cmocka_unit_test(
+            judge_configuration_fidelity_is_in_doubt_after_a_stored_request_without_answer),
         cmocka_unit_test(judge_configuration_fidelity_is_in_doubt_after_an_error_of_the_disk),
         cmocka_unit_test(judge_configuration_fidelity_is_sure_again_after_an_accepted_request),
         cmocka_unit_test(judge_export_at_least_once_owes_what_all_go_by_while_in_doubt),

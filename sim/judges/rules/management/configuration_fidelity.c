@@ -152,7 +152,8 @@ static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
     const struct judge_setting *setting =
         judge_enabled_on(b, fact->node, fact->partition, exporter);
     if (!judge_enabled_runs(b, fact->node, fact->partition, exporter) &&
-        setting->calls > setting->allowed && !post_is_late(b, fact->node, setting->since)) {
+        setting->calls > setting->allowed && !post_is_late(b, fact->node, setting->since) &&
+        !judge_enabled_may_run(b, fact->node, fact->partition, exporter)) {
         judge_violate(b, RULE_CONFIGURATION_FIDELITY,
                       sim_reason_position("exported-while-disabled", (wg_position)fact->d),
                       SIM_BLAME_ENGINE, fact->partition, (int32_t)exporter,

@@ -281,8 +281,8 @@ enum wg_plugin_result sim_director_export(struct sim_director *d, wg_partition_i
 /* An exporter whose timer flushes rarely needs only virtual time until that timer is due. */
 static void await_flush(struct sim_director *d, wg_partition_id partition, wg_position position) {
     const struct sim_flush_habits *habits = &d->port->exporters[0].flushes;
-    wg_time due = d->now + habits->interval + WG_SECOND;
-    while (habits->interval != 0 && d->instances[partition].acknowledged < position &&
+    wg_time due = d->now + habits->own_interval + WG_SECOND;
+    while (habits->own_interval != 0 && d->instances[partition].acknowledged < position &&
            sim_director_fire_timer(d, due)) {
     }
 }

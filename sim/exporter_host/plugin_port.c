@@ -143,7 +143,7 @@ struct sim_plugin_counters sim_plugin_port_counters(const struct sim_plugin_port
     for (uint32_t i = 0; i < port->options.exporter_count; i++) {
         struct sim_sink_counters sink = sim_sink_counters(port->exporters[i].sink);
         counters.first_refusals += i == 0 ? sink.refusals : 0;
-        counters.flush_interval += i == 0 ? port->exporters[i].flushes.interval : 0;
+        counters.flush_interval += i == 0 ? port->exporters[i].flushes.own_interval : 0;
         counters.sink_refusals += sink.refusals;
         counters.sink_slowed += sink.slowed;
     }

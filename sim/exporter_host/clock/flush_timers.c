@@ -76,6 +76,19 @@ static void note_timer(struct wg_exporter_ctx *ctx, struct sim_flush_habits *hab
     habits->last_tick = timer->has_used_sink || timer->has_failed ? 0 : ctx->now;
 }
 
+/* A thread's request is served in the next call, and so looks like the work of that call. But its
+ * age only shows how long the run has waited before it let the library's timer expire. */
+static bool has_waited_for_library(const struct sim_plugin_port *port) {
+    struct sim_plugin_tape *tape = port->options.tape;
+    return (sim_plugin_tape_replays(tape) || port->jumps.has_late_request) &&
+           sim_plugin_tape_exchange_mark(tape, SIM_TAPE_LIBRARY_FLUSH);
+}
+
+static void note_interval(struct sim_flush_habits *habits, wg_time interval, bool is_own) {
+    habits->interval = MAX(habits->interval, interval);
+    habits->own_interval = MAX(habits->own_interval, is_own ? interval : 0);
+}
+
 static void note_acknowledgement(struct wg_exporter_ctx *ctx, struct sim_flush_habits *habits,
                                  bool is_in_timer) {
     struct sim_flush_timer *timer = &ctx->flush_timer;
@@ -84,10 +97,10 @@ static void note_acknowledgement(struct wg_exporter_ctx *ctx, struct sim_flush_h
     timer->acknowledged = ctx->acknowledged;
     sim_jumps_note_progress(&ctx->port->jumps);
     if (has_just_fired(timer, ctx->now)) {
-        habits->interval = MAX(habits->interval, timer->fired_delay);
+        note_interval(habits, timer->fired_delay, true);
         habits->is_synchronous = is_own_work && timer->fired_at == ctx->now && !has_backlog(timer);
     } else if (is_own_work && waited >= OLD_BATCH && !timer->has_failed) {
-        habits->interval = MAX(habits->interval, MIN(waited, SIM_LONGEST_FLUSH));
+        note_interval(habits, MIN(waited, SIM_LONGEST_FLUSH), !has_waited_for_library(ctx->port));
     }
     habits->has_quick_ack |= is_in_timer && timer->fired_at != ctx->now;
     habits->has_quick_flush |= is_own_work && timer->fired_at != ctx->now;

@@ -31,6 +31,7 @@ struct sim_flush_timer {
 /* Of one exporter, over all its instances. */
 struct sim_flush_habits {
     wg_time interval;      /* the longest between rare flushes; 0 = none was seen */
+    wg_time own_interval;  /* the same without those that waited for a library's timer */
     wg_time longest_delay; /* of its slow timers, without those that may be a back-off */
     wg_time last_tick;     /* a timer call that neither used the sink nor reported an error */
     uint32_t ticks;        /* all calls of its timers */

@@ -33,6 +33,7 @@ struct sim_jumps {
     bool is_granting;  /* Waggle waits only in case a thread of the exporter needs the time */
     bool is_racing;    /* calls do not wait for threads that are at work; set by the user */
     bool is_closing, has_hang;
+    bool has_late_request; /* of a thread that follows real time, in one of the timer_rounds */
 };
 
 /* Without a fault, so much of the sleeps in one call of native code is skipped. */

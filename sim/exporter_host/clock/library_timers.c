@@ -77,7 +77,10 @@ static bool run_round(struct sim_plugin_port *port, bool may_wait) {
 
 bool sim_library_timers_run(struct sim_plugin_port *port) {
     struct sim_plugin_tape *tape = port->options.tape;
-    return (sim_plugin_tape_replays(tape) || run_round(port, true)) &&
+    bool has_run = !sim_plugin_tape_replays(tape) && run_round(port, true);
+    port->jumps.has_late_request |=
+        has_run && !sim_threads_have_native(port) && sim_threads_have_request(port);
+    return (sim_plugin_tape_replays(tape) || has_run) &&
            sim_plugin_tape_exchange_mark(tape, SIM_TAPE_LIBRARY_TIMERS);
 }
 

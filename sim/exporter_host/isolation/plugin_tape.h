@@ -60,7 +60,8 @@ enum sim_tape_kind {
     SIM_TAPE_EVIDENCE,          /* of a failed run, as JSON */
     SIM_TAPE_LEAK_OUTCOME,      /* of all isolated shared objects, as one byte */
     SIM_TAPE_INDICES,           /* which indices of a search engine hold no records */
-    SIM_TAPE_LIBRARY_TIMERS     /* the run waits for them */
+    SIM_TAPE_LIBRARY_TIMERS,    /* the run waits for them */
+    SIM_TAPE_LIBRARY_FLUSH      /* an acknowledgement has waited for one of them */
 };
 
 void sim_plugin_tape_put(struct sim_plugin_tape *tape, enum sim_tape_kind kind, const void *bytes,

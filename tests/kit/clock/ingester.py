@@ -1,6 +1,8 @@
 """Hands records to a thread that sends them on its own timer, as bulk clients do.
 
 drops  a defect: a batch that has failed is not sent again
+waits  its timer waits for a request in progress, as if the two threads shared a lock
+ticks  a file that gets a byte for each of those timer calls
 """
 
 import json
@@ -16,7 +18,7 @@ import host
 class Ingester:
     def configure(self, call):
         self.args, self.pending, self.stored = call.given["args"], [], 0
-        self.is_closed = threading.Event()
+        self.is_closed, self.sending = threading.Event(), threading.Lock()
         call.do("filter", recordTypes=["EVENT"], valueTypes=["JOB"])
 
     def open(self, call):
@@ -25,14 +27,18 @@ class Ingester:
 
     def keep_sending(self):
         while not self.is_closed.wait(self.args["interval"]):
-            if batch := self.pending[:]:
-                try:
-                    self.send(batch)
-                except OSError:
-                    if not self.args.get("drops"):
-                        continue
-                del self.pending[: len(batch)]
-                self.stored = batch[-1]["position"]
+            with self.sending:
+                self.flush()
+
+    def flush(self):
+        if batch := self.pending[:]:
+            try:
+                self.send(batch)
+            except OSError:
+                if not self.args.get("drops"):
+                    return
+            del self.pending[: len(batch)]
+            self.stored = batch[-1]["position"]
 
     def send(self, batch):
         lines = []
@@ -51,6 +57,9 @@ class Ingester:
 
     def timer(self, call):
         call.do("schedule", timer=1, delayNs=host.SECOND)
+        if self.args.get("waits"):
+            with self.sending, open(self.args["ticks"], "a") as ticks:
+                ticks.write(".")
         if self.stored:
             call.do("ack", position=self.stored)
 

@@ -111,6 +111,10 @@ class Bugs(Courier):
         life = ["wait 1", "fail down 0 1", JOB, "repeat 20"]
         self.fails("files", "drops_quietly", life, "acked-record-lost")
 
+    def test_a_loss_that_only_a_later_record_acknowledges(self):
+        for sink, mode in (("archive", "drops_large"), ("files", "ignores_large")):
+            self.fails(sink, mode, [LARGE], "acked-record-lost")
+
     def test_a_replay_also_closes_the_plugin_before_the_failure_ends(self):
         self.fails("files", "acks_at_close", LASTING, "acked-record-lost")
 

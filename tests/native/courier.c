@@ -246,6 +246,9 @@ static int32_t export_record(void *instance, const struct wg_exporter_record *re
     if (is_variable && (is(c, "skips") || is(c, "ignores"))) {
         return is(c, "skips") ? c->host->skip(c->ctx, record->position) : WG_EXPORTER_OK;
     }
+    if (is(c, "ignores_large") && json.len > LARGE) {
+        return WG_EXPORTER_OK;
+    }
     if ((is(c, "notes") || is(c, "overreads")) && json.len > LARGE) {
         write_note(c);
     }

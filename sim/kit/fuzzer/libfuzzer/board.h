@@ -80,6 +80,10 @@ struct kit_worker {
     uint64_t peak_bytes; /* of its process */
 
     /* From its process. */
+    struct kit_extra {   /* the record that may follow those of the input (player.h) */
+        char json[4096]; /* empty if it is longer */
+        int64_t key;
+    } extra;
     struct wg_outage outage;
     _Atomic enum kit_ending ending;
     atomic_bool is_mutating; /* it has run the corpus */

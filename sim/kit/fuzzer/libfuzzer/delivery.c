@@ -7,6 +7,7 @@
 #include "sim/kit/target/command.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
 #include <unistd.h>
@@ -116,7 +117,11 @@ static void try_as_ordinary(struct kit_delivery *d, text_view json) {
     use_new_key(record);
     if (is_new &&
         acknowledges_alone(d, record, d->patient_tries++ < PATIENT_TRIES ? 0 : usual_rounds(d))) {
+        struct kit_extra *extra = &d->worker->extra;
         d->ordinary = imported;
+        extra->key = record->key;
+        snprintf(extra->json, sizeof extra->json, "%.*s",
+                 json.len < sizeof extra->json ? (int)json.len : 0, json.ptr);
     } else {
         free(imported.memory);
     }
@@ -203,8 +208,19 @@ static bool may_wait_for_later_record(struct kit_delivery *d, const struct kit_p
               acknowledges_alone(d, &outcome->record, 2 * usual_rounds(d))));
 }
 
+/* The first comparison has missed what only the extra record has acknowledged. That record could
+ * change the rows of a projection, but is harmless in a list. */
+static struct kit_outcome_of_play play_again(struct kit_delivery *d, struct kit_play play,
+                                             bool *is_compared) {
+    play.outcome = outcome_of(d, play);
+    if (play.outcome.stall == KIT_CAUGHT_UP && play.extra != NULL && d->worker->lists_records) {
+        *is_compared = compare_with_sink(d, &play) && *is_compared;
+    }
+    return play.outcome;
+}
+
 /* Returns whether it has caught up after all. false: the records may be to blame. */
-static bool examine_stall(struct kit_delivery *d, struct kit_play play) {
+static bool examine_stall(struct kit_delivery *d, struct kit_play play, bool *is_compared) {
     bool may_be_habit = false;
     if (play.outcome.stall == KIT_DOES_NOT_ACKNOWLEDGE && may_wait_for_later_record(d, &play)) {
         play.extra =
@@ -213,7 +229,7 @@ static bool examine_stall(struct kit_delivery *d, struct kit_play play) {
     }
     if (may_be_habit || d->worker->may_need_history || play.outcome.was_refused) {
         play.rounds = 2 * usual_rounds(d);
-        if (outcome_of(d, play).stall == KIT_CAUGHT_UP) {
+        if (play_again(d, play, is_compared).stall == KIT_CAUGHT_UP) {
             return true;
         }
         if (may_be_habit || !(is_caused_by_failures(d, play) || has_blocking_record(d, &play))) {
@@ -221,10 +237,10 @@ static bool examine_stall(struct kit_delivery *d, struct kit_play play) {
         }
     }
     play.rounds = 0;
-    struct kit_outcome_of_play outcome = outcome_of(d, play);
+    struct kit_outcome_of_play outcome = play_again(d, play, is_compared);
     if (outcome.stall == KIT_DOES_NOT_ACKNOWLEDGE && play.outcome.stall != outcome.stall) {
         play.outcome = outcome; /* it has taken the record after all */
-        return examine_stall(d, play);
+        return examine_stall(d, play, is_compared);
     }
     if (outcome.stall != KIT_CAUGHT_UP) {
         report_stall(d, &outcome);
@@ -241,7 +257,7 @@ static bool check(struct kit_delivery *d, struct kit_play *play, bool *is_compar
     play->outcome = outcome_of(d, *play);
     *is_compared = compare_with_sink(d, play) && *is_compared;
     return play->outcome.stall == KIT_CAUGHT_UP ||
-           (examine_stall(d, *play) &&
+           (examine_stall(d, *play, is_compared) &&
             (usual_rounds(d) == play->rounds || check(d, play, is_compared)));
 }
 

@@ -63,12 +63,26 @@ void kit_sink_reader_close(struct kit_sink_reader *reader) {
     }
 }
 
+/* Reference runs need it too, or the record before it would never be acknowledged. */
+static void append_extra(const struct kit_sink_reader *reader, struct kit_life_log *log,
+                         struct sim_stand_in *imported) {
+    const struct kit_extra *extra = &reader->worker->extra;
+    text_view json = {extra->json, strnlen(extra->json, sizeof extra->json)};
+    char why[KIT_LIFE_WHY_BYTES];
+    if (reader->worker->ledger.last > log->last &&
+        kit_life_import(reader->target, json, imported, why)) {
+        imported->record.key = extra->key;
+        kit_log_take_step(log, &(struct kit_life_step){.verb = KIT_LIFE_RECORD}, &imported->record);
+    }
+}
+
 /* Returns whether the plugin has had no other record. */
 static bool collect_owed(const struct kit_sink_reader *reader, struct sim_offered *owed) {
     static struct kit_life life;
     static struct sim_stand_in imported[KIT_LIFE_STEPS];
     const struct kit_worker *worker = reader->worker;
     struct kit_life_log log = {.last = 0};
+    struct sim_stand_in extra = {0};
     struct text converted = {0};
     char why[KIT_LIFE_WHY_BYTES];
     bool is_settled = true;
@@ -80,6 +94,7 @@ static bool collect_owed(const struct kit_sink_reader *reader, struct sim_offere
                          kit_life_import(reader->target, life.steps[i].json, &imported[i], why);
         kit_log_take_step(&log, &life.steps[i], is_record ? &imported[i].record : NULL);
     }
+    append_extra(reader, &log, &extra);
     for (wg_position position = 1; position <= log.last; position++) {
         struct wg_record record = kit_log_record(&log, position);
         if (kit_ledger_owes(&worker->ledger, position)) {
@@ -91,6 +106,7 @@ static bool collect_owed(const struct kit_sink_reader *reader, struct sim_offere
     for (uint32_t i = 0; i < life.count; i++) {
         free(imported[i].memory);
     }
+    free(extra.memory);
     text_free(&converted);
     return is_settled;
 }

@@ -9,7 +9,7 @@ import subprocess
 import time
 
 import pytest
-from sweep_case import HERE, RED, ROOT, Case
+from sweep_case import GREEN, HERE, RED, ROOT, Case
 
 # isort: split
 from sink_servers import free_port  # type: ignore
@@ -54,8 +54,15 @@ class Sweep(Case):
         self.waggle("run scenarios --seeds 12 --out whole", 1)
         self.assertEqual(self.read("my out/merged/results.json"), self.read("whole/results.json"))
         varied = "scenarios/green.yaml --seeds 4 --vary cluster.partitions=1,2"
-        self.finish(self.shell(f"'{ROOT}/packaging/sweeps/slurm-sweep' 2 grid {varied}"))
+        job = self.shell(f"'{ROOT}/packaging/sweeps/slurm-sweep' 2 grid {varied}")
+        self.assertEqual(self.finish(job), 0)
         self.assertIn("all 2 values", self.read("grid/logs/merge.txt"))
+        self.scenario("idle", GREEN + "faults: [{ at: 1s, fault: sink.down, for: 1ms }]\n")
+        job = self.shell(
+            f"'{ROOT}/packaging/sweeps/slurm-sweep' 2 idle scenarios/idle.yaml --seeds 2"
+        )
+        self.assertEqual(self.finish(job), 1)
+        self.assertIn("--require-complete", self.read("idle/logs/merge.txt"))
 
 
 class ImitatedSlurm(Sweep):

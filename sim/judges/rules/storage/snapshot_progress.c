@@ -22,14 +22,16 @@ static struct schedule *schedule_of(const struct sim_judges *b, wg_node_id node,
     return judge_state(b, RULE_SNAPSHOT_PROGRESS, judge_replica_number(b, node, p));
 }
 
-/* A snapshot taken now would have a lower index than the latest one, and be discarded. */
+/* A snapshot taken now would have a lower index than the latest one, and be discarded. An exporter
+ * that is missing from the broker's configuration counts too, while the log is held for it. */
 static bool is_exporter_behind(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
     const struct judge_snapshot *snapshot = &judge_replica(b, node, p)->snapshot;
     const struct judge_canon_entry *entry =
         snapshot->valid ? judge_canon_at(judge_canon(b, p), snapshot->index) : NULL;
     for (uint32_t e = 0; e < b->exporter_count && entry != NULL; e++) {
         wg_position stored = judge_ledger(b, p, e)->slots[node].stored;
-        if (stored > 0 && stored <= entry->highest && judge_enabled_runs(b, node, p, e)) {
+        bool has_position = judge_enabled_runs(b, node, p, e) || judge_enabled_holds(b, node, p, e);
+        if (stored > 0 && stored <= entry->highest && has_position) {
             return true;
         }
     }

@@ -115,6 +115,30 @@ static void judge_position_progress_waits_for_a_disabled_exporter(void **state) 
     world_free(w);
 }
 
+/* The director stalls between its two calls to open. E skips all records, but only as fast as the
+ * other exporter takes them. */
+static void judge_position_progress_begins_again_when_an_exporter_opens(void **state) {
+    (void)state;
+    struct world *w = world_new();
+    world_claim(w, 0, WG_CLAIM_ROLE, WG_ROLE_LEADER, 1, 0, 0);
+    world_director(w, 0, 1);
+    accept(w, 50, UINT64_C(1) << WG_EVENT);
+    world_open(w, 0, E, 50, 0);
+    world_commands(w, 1, 9);
+    stand_still(w, 2);
+    world_open(w, 0, 1 - E, 51, -1);
+    for (wg_position position = 1; position <= 5; position++) {
+        world_export(w, 0, 1 - E, 51, position, true);
+        world_claim(w, 0, WG_CLAIM_EXPORTER_POSITION, E, (uint64_t)position, 2, 0);
+        stand_still(w, 4);
+    }
+    assert_int_equal(world_count(w, "position-progress"), 0);
+    world_export(w, 0, 1 - E, 51, 6, true);
+    stand_still(w, 90);
+    assert_int_equal(world_count(w, "position-progress"), 1);
+    world_free(w);
+}
+
 /* The next process may give its first exporter the same number and begin far behind. */
 static void judge_position_progress_begins_anew_with_the_process(void **state) {
     (void)state;
@@ -984,6 +1008,7 @@ int main(void) {
         cmocka_unit_test(judge_export_order_fires_when_a_retry_begins_at_the_first_exporter),
         cmocka_unit_test(judge_position_progress_knows_what_a_soft_pause_lets_pass),
         cmocka_unit_test(judge_position_progress_waits_for_a_disabled_exporter),
+        cmocka_unit_test(judge_position_progress_begins_again_when_an_exporter_opens),
         cmocka_unit_test(judge_position_progress_begins_anew_with_the_process),
         cmocka_unit_test(judge_export_order_fires_when_a_failed_record_is_passed_over),
         cmocka_unit_test(judge_export_order_fires_when_exporters_change_places),

@@ -95,10 +95,23 @@ static void look(struct sim_judges *b, wg_partition_id p) {
     }
 }
 
+/* What the others had earned did not count on this exporter, which may let the director read less.
+ */
+static void note_opened(struct sim_judges *b, wg_partition_id p) {
+    for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
+        struct claimed *claimed =
+            judge_state(b, RULE_POSITION_PROGRESS, judge_stream_number(b, p, e));
+        claimed->earned = 0;
+    }
+}
+
 static void on_fact(struct sim_judges *b, const struct sim_fact *fact) {
     wg_partition_id p = fact->partition;
     if (b->setup->exporter_count == 0 || p < 1 || p > b->setup->partition_count) {
         return;
+    }
+    if (fact->kind == SIM_FACT_PLUGIN_RETURN && fact->c == (WG_PLUGIN_OPEN << 8 | WG_PLUGIN_OK)) {
+        note_opened(b, p);
     }
     struct claimed *first = judge_state(b, RULE_POSITION_PROGRESS, judge_stream_number(b, p, 0));
     if (b->now >= first->next_look) {
@@ -112,9 +125,9 @@ const struct judge_rule judge_position_progress_rule = {
     .demand =
         "The stored position of an exporter advances within 10 s to the position it acknowledged, "
         "and past any skipped records that follow.",
-    .scope =
-        "Every exporter on the leader, while exporting is not paused and no exporter fails or "
-        "hangs. An acknowledgement takes effect when its call ends.",
+    .scope = "Every exporter on the leader, while exporting is not paused and no exporter fails or "
+             "hangs. An acknowledgement takes effect when its call ends. The 10 s begin again "
+             "when an exporter is opened.",
     .copies = JUDGE_PER_STREAM,
     .bytes = sizeof(struct claimed),
     .on = {.fact[SIM_FACT_MESSAGE_DELIVERED] = on_fact,

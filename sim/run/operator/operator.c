@@ -85,8 +85,7 @@ void sim_operator_replied(struct sim_cluster *c, struct sim_broker *broker,
     uint32_t status = effect->u.admin_reply.status;
     uint32_t kind = (uint32_t)(request & 0xff);
     if (kind == WG_ADMIN_CHANGE_CLUSTER) {
-        /* A request that waited beyond its timeout has carried out the goal of the latest. */
-        sim_scaling_replied(c, c->operator->scaling->brokers[broker->id].step, (wg_status)status);
+        sim_scaling_broker_replied(c, broker, (wg_status)status);
         return;
     }
     if (wg_admin_changes_exporter(kind)) {

@@ -70,16 +70,30 @@ static bool is_up_to_date(const struct sim_cluster *c, const struct sim_broker *
     return state != NULL && state->revision >= c->operator->scaling->newest.revision;
 }
 
-/* A forced change may wait at another broker, which does not know of the coordinator's changes. */
-static bool waits_elsewhere(const struct sim_cluster *c) {
+/* The gateway's timeout does not withdraw a request. A process responds to each one as soon as it
+ * runs, and loses the others when it ends. */
+static bool holds_request(const struct sim_cluster *c, const struct sim_broker *broker) {
+    const struct sim_scaling_broker *own = &c->operator->scaling->brokers[broker->id];
+    return own->unanswered > 0 && broker->node != NULL && broker->incarnation == own->incarnation;
+}
+
+/* Whether another broker may still start a change, without knowing of those that `asked` has. One
+ * that has died may have stored it, and gets until the gateway's timeout to show that. */
+static bool waits_elsewhere(const struct sim_cluster *c, const struct sim_broker *asked) {
     const struct sim_scaling *scaling = c->operator->scaling;
-    return scaling->step != SIM_NO_STEP && scaling->asked != sim_coordinator(c)->id;
+    for (wg_node_id id = 0; id < c->broker_count; id++) {
+        bool is_awaited = scaling->step != SIM_NO_STEP && scaling->asked == id;
+        if (id != asked->id && (is_awaited || holds_request(c, c->brokers[id]))) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool sim_scaling_is_busy(const struct sim_cluster *c) {
     const struct sim_scaling *scaling = c->operator->scaling;
     const struct sim_broker *coordinator = sim_coordinator(c);
-    return scaling != NULL && (scaling->start.goal.id != 0 || waits_elsewhere(c) ||
+    return scaling != NULL && (scaling->start.goal.id != 0 || waits_elsewhere(c, coordinator) ||
                                (coordinator->node != NULL && !is_up_to_date(c, coordinator)));
 }
 
@@ -247,6 +261,16 @@ void sim_scaling_replied(struct sim_cluster *c, uint32_t step, wg_status status)
     }
 }
 
+void sim_scaling_broker_replied(struct sim_cluster *c, const struct sim_broker *broker,
+                                wg_status status) {
+    struct sim_scaling_broker *own = &c->operator->scaling->brokers[broker->id];
+    if (broker->incarnation == own->incarnation && own->unanswered > 0) {
+        own->unanswered--;
+    }
+    /* A request that waited beyond its timeout has carried out the goal of the latest. */
+    sim_scaling_replied(c, own->step, status);
+}
+
 static json_t *plan_json(const struct sim_cluster *c, const struct wg_node *node,
                          const struct wg_cluster_goal *goal) {
     struct wg_cluster_state state = c->operator->scaling->newest;
@@ -271,6 +295,8 @@ static void ask(struct sim_cluster *c, uint32_t step, struct sim_broker *coordin
     own->goal = *goal;
     own->step = c->operator->scaling->step = step;
     c->operator->scaling->asked = coordinator->id;
+    own->unanswered = holds_request(c, coordinator) ? own->unanswered + 1 : 1;
+    own->incarnation = coordinator->incarnation;
     c->layout_is_outdated = true;
     sim_actor_deliver(sim_broker_actor(coordinator, 1, WG_ACTOR_PARTITION), &event, false);
     sim_cluster_push(c, c->now + SIM_GATEWAY_WAITS, SIM_ITEM_STEP, step, 1, NULL);
@@ -285,7 +311,8 @@ static void submit(struct sim_cluster *c, uint32_t step, const struct wg_cluster
         respond_failure(c, step, WG_CLOSED);
         return;
     }
-    if (coordinator != sim_coordinator(c) && sim_exporter_change_awaits_response(c)) {
+    if (waits_elsewhere(c, coordinator) ||
+        (coordinator != sim_coordinator(c) && sim_exporter_change_awaits_response(c))) {
         respond_failure(c, step, WG_STALE);
         return;
     }

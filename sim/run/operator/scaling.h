@@ -13,6 +13,8 @@ struct sim_scaling_broker {
     int64_t updated_ms;
     struct wg_cluster_goal goal; /* of the last request that it was sent */
     uint32_t step;               /* that sent that */
+    uint64_t incarnation;        /* of the process that got it */
+    uint32_t unanswered;         /* requests to that process, also those that have timed out */
 };
 
 /* Only a cluster that can change has one. */
@@ -37,13 +39,17 @@ void sim_scaling_free(struct sim_scaling *scaling);
 void sim_route_change_cluster(struct sim_cluster *c, uint32_t step);
 /* The coordinator has responded to that step, or never will (WG_CLOSED). */
 void sim_scaling_replied(struct sim_cluster *c, uint32_t step, wg_status status);
+/* WG_EFFECT_ADMIN_REPLY to a change of the cluster. The step may have timed out. */
+void sim_scaling_broker_replied(struct sim_cluster *c, const struct sim_broker *broker,
+                                wg_status status);
 /* WG_EFFECT_TOPOLOGY */
 void sim_scaling_observe(struct sim_cluster *c, const struct sim_broker *broker);
 /* All disks were replaced, so the configured brokers have that many partitions. */
 void sim_scaling_reset(struct sim_cluster *c, uint32_t partitions);
 /* The members that a partition then has. */
 struct wg_partition_options sim_restored_members(const struct sim_cluster *c, wg_partition_id p);
-/* Whether a change is in progress, or the coordinator has yet to learn of one. */
+/* Whether a change is in progress or waits at another broker, or the coordinator has yet to learn
+ * of one. */
 bool sim_scaling_is_busy(const struct sim_cluster *c);
 /* The broker that takes requests for the whole cluster. It may be down. */
 struct sim_broker *sim_coordinator(const struct sim_cluster *c);

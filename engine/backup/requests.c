@@ -96,7 +96,7 @@ static struct wg_backup_task *next_of_delete(struct request *r, struct wg_backup
     }
     r->work.kept = r->work.kept == NULL ? done : r->work.kept;
     const struct wg_backup_manifest *found = wg_backup_task_found(r->work.kept, &count);
-    if (count == 0 && (r->id > backups->begun || backup_is_taken(backups, r->id))) {
+    if (count == 0 && (r->id > backups->begun || backup_goes_on(backups, r->id))) {
         return answer(r, NULL,
                       wg_backup_task_status(done, &why)); /* its files may be on their way */
     }

@@ -32,6 +32,7 @@ struct take {
     wg_position position;
     uint32_t partitions; /* of the cluster */
     bool is_scaling;
+    bool is_stopped; /* by a deletion */
     enum phase phase;
     uint32_t next; /* of the copies found */
     struct files snapshot, segments;
@@ -332,9 +333,15 @@ bool backup_is_taken(const struct wg_backups *backups, int64_t id) {
     return take_of(backups, id) != NULL;
 }
 
+bool backup_goes_on(const struct wg_backups *backups, int64_t id) {
+    const struct take *t = take_of(backups, id);
+    return t != NULL && !t->is_stopped;
+}
+
 void backup_stop_saving(struct wg_backups *backups, int64_t id) {
     struct take *t = take_of(backups, id);
     if (t != NULL && t->phase == SAVES) {
+        t->is_stopped = true;
         BACKUP_NOTE(t->work.task, WG_NOT_FOUND, BACKUP_DELETED);
     }
 }

@@ -400,6 +400,24 @@ static void judge_backup_reserved_fires_when_something_goes(void **unused) {
     }
 }
 
+/* Backup 7 changes to a newer snapshot of entry 2, just after backup 6 has ended. */
+static void judge_backup_reserved_follows_a_change_of_the_snapshot(void **unused) {
+    (void)unused;
+    for (uint64_t first = 1; first <= 2; first++) {
+        struct world *w = with_store();
+        world_claim(w, 0, WG_CLAIM_BACKUP_HOLD, 6, true, 2, first);
+        world_claim(w, 0, WG_CLAIM_BACKUP_HOLD, 7, true, 2, first);
+        world_claim(w, 0, WG_CLAIM_BACKUP_HOLD, 6, false, 2, first);
+        world_claim(w, 0, WG_CLAIM_BACKUP_HOLD, 7, true, 2, first + 1);
+        world_claim(w, 0, WG_CLAIM_BACKUP_HOLD, 7, false, 2, first);
+        remove_snapshot(w); /* that of position 2 */
+        w->now += WG_SECOND;
+        world_claim(w, 0, WG_CLAIM_BACKUP_HOLD, 7, false, 2, first + 1);
+        assert_int_equal(world_count(w, "backup-reserved"), first == 1);
+        world_free(w);
+    }
+}
+
 static void judge_backup_reserved_tells_snapshots_of_one_entry_apart(void **unused) {
     (void)unused;
     for (uint64_t exported = 1; exported <= 2; exported++) {
@@ -571,6 +589,7 @@ int main(void) {
         cmocka_unit_test(judge_backup_restorable_fires_when_the_log_is_not_whole),
         cmocka_unit_test(only_segments_of_the_manifest_count),
         cmocka_unit_test(snapshots_lie_before_the_checkpoint),
+        cmocka_unit_test(judge_backup_reserved_follows_a_change_of_the_snapshot),
         cmocka_unit_test(judge_backup_reserved_tells_snapshots_of_one_entry_apart),
         cmocka_unit_test(judge_backup_reserved_fires_when_something_goes),
         cmocka_unit_test(judge_checkpoint_ids_fires_when_one_comes_again),

@@ -23,9 +23,14 @@ struct reserved {
     struct hold holds[HOLDS];
 };
 
+static struct reserved *reserved_of(const struct sim_judges *b, wg_node_id node,
+                                    wg_partition_id p) {
+    return judge_state(b, RULE_BACKUP_RESERVED, judge_replica_number(b, node, p));
+}
+
 static struct hold *hold_of(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
                             int64_t backup, wg_index index) {
-    struct reserved *own = judge_state(b, RULE_BACKUP_RESERVED, judge_replica_number(b, node, p));
+    struct reserved *own = reserved_of(b, node, p);
     for (uint32_t i = 0; i < HOLDS; i++) {
         if (own->holds[i].backup == backup && (backup == 0 || own->holds[i].index == index)) {
             return &own->holds[i];
@@ -55,6 +60,15 @@ static wg_position exported_of(const struct judge_replica *replica, const struct
     return is_held ? latest->exported : WG_POSITION_NONE;
 }
 
+/* Keeps the holds in the order in which they began. A backup that changes to a newer snapshot of
+ * the same entry releases the older one, which hold_of must find first. */
+static void close_gap(struct reserved *own, struct hold *gap) {
+    for (; gap + 1 < own->holds + HOLDS; gap++) {
+        *gap = gap[1];
+    }
+    *gap = (struct hold){0};
+}
+
 static void on_hold(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
     bool begins = claim->b != 0;
     struct hold *hold =
@@ -67,6 +81,7 @@ static void on_hold(struct sim_judges *b, wg_node_id node, const struct wg_claim
         hold->exported = exported_of(judge_replica(b, node, claim->partition), hold);
     } else if (hold != NULL) {
         end(b, node, claim->partition, hold);
+        close_gap(reserved_of(b, node, claim->partition), hold);
     }
 }
 
@@ -78,7 +93,7 @@ static void note(const struct sim_judges *b, struct hold *hold, const char *what
 }
 
 static void on_cut(struct sim_judges *b, wg_node_id node, wg_partition_id p, wg_index first) {
-    struct reserved *own = judge_state(b, RULE_BACKUP_RESERVED, judge_replica_number(b, node, p));
+    struct reserved *own = reserved_of(b, node, p);
     for (uint32_t i = 0; i < HOLDS; i++) {
         if (own->holds[i].backup != 0 && first > own->holds[i].index + 1) {
             note(b, &own->holds[i], "its log before entry", first);
@@ -94,8 +109,7 @@ static void on_gone(struct sim_judges *b, const struct sim_fact *fact) {
     if (!part || !judge_knows(b, fact->node, path.partition)) {
         return;
     }
-    struct reserved *own =
-        judge_state(b, RULE_BACKUP_RESERVED, judge_replica_number(b, fact->node, path.partition));
+    struct reserved *own = reserved_of(b, fact->node, path.partition);
     for (uint32_t i = 0; i < HOLDS; i++) {
         struct hold *hold = &own->holds[i];
         if (hold->backup != 0 && hold->index == path.index && hold->processed == path.processed &&
@@ -108,8 +122,7 @@ static void on_gone(struct sim_judges *b, const struct sim_fact *fact) {
 /* Whoever ends lets go of everything, and his successor begins with a clean disk. */
 static void on_end(struct sim_judges *b, const struct sim_fact *fact) {
     for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
-        struct reserved *own =
-            judge_state(b, RULE_BACKUP_RESERVED, judge_replica_number(b, fact->node, p));
+        struct reserved *own = reserved_of(b, fact->node, p);
         for (uint32_t i = 0; i < HOLDS; i++) {
             end(b, fact->node, p, &own->holds[i]);
         }

@@ -60,6 +60,12 @@ class Swarm(Case):
         )
         self.assertIn("\nother limits of the checks, by kind: ", said)
 
+    @pytest.mark.slow
+    def test_the_work_limit_grows_with_the_partitions(self):
+        for text in self.print_until(["partitions: 17,"]).values():
+            partitions = int(re.search(r"(?m)^cluster: .*?\bpartitions: (\d+)", text)[1])
+            self.assertIn(f"\nmaxWork: {10_000_000 * (1 + partitions // 16)}\n", text)
+
     def test_a_run_that_reaches_its_work_limit_fails_with_its_seed(self):
         self.scenario("mine", GREEN + "maxWork: 2000\n")
         said = self.waggle("swarm scenarios/mine.yaml --seed 3 --out o", 1)

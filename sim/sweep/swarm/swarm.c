@@ -11,6 +11,7 @@
 #include <stdlib.h>
 
 #define MAX_WORK 10000000u
+#define PARTITIONS_PER_MAX_WORK 16U
 
 static void draw_outline(struct swarm_draw *d) {
     uint32_t focus = swarm_below(&d->w, SWARM_FOCUS_COUNT + 1);
@@ -20,7 +21,9 @@ static void draw_outline(struct swarm_draw *d) {
     swarm_draw_plot(d);
     swarm_put(&d->w, "duration", "%us", d->end);
     if (d->given == NULL || d->given->max_work == 0) {
-        swarm_put(&d->w, "maxWork", "%u", MAX_WORK);
+        /* The load that verifies the run goes to each partition. */
+        uint32_t shares = 1 + d->needs.partitions / PARTITIONS_PER_MAX_WORK;
+        swarm_put(&d->w, "maxWork", "%u", MAX_WORK * shares);
     }
     swarm_put(&d->w, "heal", "coreFirst");
     swarm_pick(&d->w, "verify", "sparse|brief");

@@ -49,7 +49,10 @@ wg_status wg_processor_new(struct wg_env *env, const struct wg_node_options *opt
     const struct wg_zeebe_traits *traits = wg_traits_of(options);
     p->results.cluster.later = traits->later_records ? traits : NULL;
     wg_log_reader_init(&p->reader, env, log, commit);
-    wg_status status = wg_log_reader_seek_after(&p->reader, p->snapshot_position);
+    /* An empty state needs the log from position 1. A failed snapshot transfer may have left a log
+     * that begins later. */
+    wg_position applied = p->snapshot_position > 0 ? p->snapshot_position : 0;
+    wg_status status = wg_log_reader_seek_after(&p->reader, applied);
     if (status != WG_OK) {
         wg_processor_free(p);
         return status;

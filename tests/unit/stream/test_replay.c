@@ -6,6 +6,7 @@
 #include "unit/stream/rng.h"
 
 #include "processing/rows.h"
+#include "waggle/codec/frame.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -259,6 +260,38 @@ static void missing_records_are_reported_at_the_start(void **unused) {
     harness_free(h);
 }
 
+/* A failed snapshot transfer has left an empty log that begins later, and no snapshot. */
+static void an_empty_state_does_not_replay_a_log_that_begins_later(void **unused) {
+    (void)unused;
+    struct harness *h = harness_new();
+    harness_lead(h);
+    harness_deploy(h, "one-task.bpmn", "v1");
+    harness_settle(h);
+    harness_create(h, 0);
+    harness_settle(h);
+    struct wg_log *log = fake_log_new(h->env);
+    fake_log_reset(log, 4);
+    struct wg_state *state = wg_state_new(h->env);
+    struct wg_processor *processor;
+    assert_int_equal(wg_processor_new(h->env, &h->options, 1, log, state, WG_PROCESSOR_REPLAY, 1,
+                                      h->commit, &processor),
+                     WG_OK);
+    const struct wg_log_entry *entry = wg_log_entry(h->log, 4);
+    struct wg_bytes bytes = {entry->frame->bytes, entry->frame->len};
+    struct wg_frame frame;
+    assert_int_equal(wg_frame_decode(bytes, true, &frame), WG_OK);
+    struct wg_bytes batch = {bytes.ptr + frame.data_offset, frame.data_len};
+    fake_log_append(log, entry->term, entry->lowest, entry->highest, batch);
+    struct wg_event wake = {.kind = WG_EVENT_POST, .actor = WG_ACTOR_PROCESSOR, .partition = 1};
+    wake.u.post.what = WG_POST_WAKE;
+    assert_int_equal(wg_processor_step(processor, &wake), WG_GAP);
+    assert_int_equal(wg_processor_positions(processor)->last_processed, WG_POSITION_NONE);
+    wg_processor_free(processor);
+    wg_state_free(state);
+    fake_log_free(log);
+    harness_free(h);
+}
+
 /* A follower that is paused for `reasons` and then woken: how far has it replayed? */
 static wg_position replayed_while_paused(struct harness *h, uint64_t quirks, uint32_t reasons) {
     struct wg_node_options options = h->options;
@@ -300,6 +333,7 @@ int main(void) {
         cmocka_unit_test(new_leader_does_not_reuse_keys),
         cmocka_unit_test(lost_results_are_made_again),
         cmocka_unit_test(written_position_is_unset_in_replay_and_never_falls),
+        cmocka_unit_test(an_empty_state_does_not_replay_a_log_that_begins_later),
         cmocka_unit_test(missing_records_are_reported_at_the_start),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

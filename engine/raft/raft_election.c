@@ -233,6 +233,12 @@ void raft_on_round_response(struct wg_raft *raft, const struct raft_response *re
             raft_become(raft, WG_ROLE_FOLLOWER);
             return;
         }
+        /* A poll in an outdated term is lost. Waiting for its end would make the lowest priority
+         * poll exactly as often as a failing primary is elected, and so always one term behind. */
+        if (!response->accepted) {
+            end_poll(raft, false);
+            return;
+        }
     }
     bool granted = response->accepted && !response->failed && response->term == raft->meta.term;
     count_answer(raft, (uint32_t)peer, granted);

@@ -62,17 +62,20 @@ static void raft_stays_follower_when_a_majority_refuses_the_poll(void **state) {
     cluster_free(c);
 }
 
-static void raft_adopts_the_term_and_counts_no_when_a_poll_answer_is_newer(void **state) {
+static void raft_adopts_the_term_and_ends_the_poll_when_its_answer_is_newer(void **state) {
     (void)state;
     struct cluster *c = alone(0);
     cluster_run(c, 2500);
     answer(c, WG_MSG_POLL_RESPONSE, packet_find(c, WG_MSG_POLL_REQUEST, 1),
            ((struct raft_response){
                .id = {c->nodes[0].raft->round.id.number, 0}, .term = 4}));
-    assert_int_equal(__builtin_popcount(c->nodes[0].raft->round.answered), 1);
-    assert_int_equal(c->nodes[0].raft->round.granted, 0);
+    assert_false(c->nodes[0].raft->round.open);
     assert_int_equal(wg_raft_term(c->nodes[0].raft), 4);
     assert_int_equal(wg_raft_role(c->nodes[0].raft), WG_ROLE_FOLLOWER);
+    cluster_run(c, 2499);
+    assert_int_equal(c->sent[WG_MSG_POLL_REQUEST], 2);
+    cluster_run(c, 1); /* it has not waited for the other member */
+    assert_int_equal(c->sent[WG_MSG_POLL_REQUEST], 4);
     cluster_free(c);
 }
 
@@ -388,7 +391,7 @@ int main(void) {
         cmocka_unit_test(raft_polls_in_the_order_of_priorities_when_no_leader_is_heard),
         cmocka_unit_test(raft_polls_again_when_nobody_answers),
         cmocka_unit_test(raft_stays_follower_when_a_majority_refuses_the_poll),
-        cmocka_unit_test(raft_adopts_the_term_and_counts_no_when_a_poll_answer_is_newer),
+        cmocka_unit_test(raft_adopts_the_term_and_ends_the_poll_when_its_answer_is_newer),
         cmocka_unit_test(raft_ignores_an_answer_when_it_is_for_another_request),
         cmocka_unit_test(raft_votes_for_itself_in_a_new_term_when_candidate),
         cmocka_unit_test(raft_retries_once_and_then_follows_when_votes_do_not_come),

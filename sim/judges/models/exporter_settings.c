@@ -91,6 +91,11 @@ bool judge_enabled_holds(const struct sim_judges *b, wg_node_id node, wg_partiti
     return setting->absent && !setting->dropped && !setting->disabled;
 }
 
+bool judge_enabled_has_position(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                                uint32_t exporter) {
+    return judge_enabled_runs(b, node, p, exporter) || judge_enabled_holds(b, node, p, exporter);
+}
+
 bool sim_judges_is_held_for(const struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
     const struct wg_partition_options *members = judge_members(b, p);
     for (uint32_t i = 0; i < members->member_count; i++) {

@@ -92,6 +92,9 @@ bool judge_enabled_may_run(const struct sim_judges *b, wg_node_id node, wg_parti
 /* Whether that replica must hold its log for an exporter that is not in its configuration. */
 bool judge_enabled_holds(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
                          uint32_t exporter);
+/* Whether its position counts on that replica: it runs, or the log is held for it. */
+bool judge_enabled_has_position(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                                uint32_t exporter);
 /* Whether it ever was disabled or away on some replica, or in the stored settings. */
 bool judge_enabled_changed(const struct sim_judges *b, wg_partition_id p, uint32_t exporter);
 /* Whether the operator surely wants it enabled. */

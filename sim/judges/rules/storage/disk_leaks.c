@@ -31,7 +31,7 @@ struct leaks {
     bool reported;
     uint32_t open_looks; /* in partition 1's copy: looks in a row that found removed files open */
     bool was_overtaken; /* an exporter without a position started before the last compaction */
-    bool is_overtaken;  /* one has started while the next snapshot is being stored */
+    bool has_newcomer;  /* one has started since the last snapshot */
 };
 
 struct look {
@@ -250,11 +250,23 @@ static void on_sent(struct sim_judges *b, const struct sim_fact *fact) {
     }
 }
 
+/* That happens if it has started after the snapshot's state was copied. */
+static bool is_exporter_behind(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    for (uint32_t e = 0; e < b->exporter_count; e++) {
+        if (judge_enabled_has_position(b, node, p, e) &&
+            judge_ledger(b, p, e)->slots[node].stored <
+                judge_replica(b, node, p)->snapshot.exported) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void on_snapshot(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
     struct leaks *leaks = leaks_of(b, node, claim->partition);
     leaks->snapshot_at = claim->kind == WG_CLAIM_SNAPSHOT ? b->now : 0;
-    leaks->was_overtaken = leaks->is_overtaken;
-    leaks->is_overtaken = false;
+    leaks->was_overtaken = leaks->has_newcomer && is_exporter_behind(b, node, claim->partition);
+    leaks->has_newcomer = false;
 }
 
 /* Raft compacts in a step of its own after the snapshot, which a slow broker delays. */
@@ -267,7 +279,7 @@ static void on_exporter_start(struct sim_judges *b, wg_node_id node, const struc
         WG_SECOND;
     if ((wg_position)claim->b == WG_POSITION_NONE) {
         leaks->was_overtaken |= b->now < compacts_at;
-        leaks->is_overtaken |= judge_replica(b, node, claim->partition)->unclaimed.valid;
+        leaks->has_newcomer = true;
     }
 }
 

@@ -30,8 +30,7 @@ static bool is_exporter_behind(const struct sim_judges *b, wg_node_id node, wg_p
         snapshot->valid ? judge_canon_at(judge_canon(b, p), snapshot->index) : NULL;
     for (uint32_t e = 0; e < b->exporter_count && entry != NULL; e++) {
         wg_position stored = judge_ledger(b, p, e)->slots[node].stored;
-        bool has_position = judge_enabled_runs(b, node, p, e) || judge_enabled_holds(b, node, p, e);
-        if (stored > 0 && stored <= entry->highest && has_position) {
+        if (stored > 0 && stored <= entry->highest && judge_enabled_has_position(b, node, p, e)) {
             return true;
         }
     }

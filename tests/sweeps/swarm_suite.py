@@ -66,6 +66,13 @@ class Swarm(Case):
             partitions = int(re.search(r"(?m)^cluster: .*?\bpartitions: (\d+)", text)[1])
             self.assertIn(f"\nmaxWork: {10_000_000 * (1 + partitions // 16)}\n", text)
 
+    @pytest.mark.slow
+    def test_a_slow_network_gets_no_state_that_it_cannot_send_in_one_period(self):
+        """With 8 KiB of variables per instance, a follower of this seed never gets a snapshot."""
+        line = "swarm --seed 1516021292598803"
+        self.assertRegex(self.waggle(f"{line} --print"), "jitter: 300ms.*snapshotChunkSize: 4KiB")
+        self.waggle(f"{line} --shrink off --out o")
+
     def test_a_run_that_reaches_its_work_limit_fails_with_its_seed(self):
         self.scenario("mine", GREEN + "maxWork: 2000\n")
         said = self.waggle("swarm scenarios/mine.yaml --seed 3 --out o", 1)

@@ -159,7 +159,8 @@ static void draw_network(struct swarm_draw *d) {
 /* Each chunk takes a round trip, and a transfer restarts with every new snapshot. */
 static void put_chunk_size(struct swarm_draw *d, uint32_t kib) {
     if (kib > 0) {
-        swarm_put(&d->w, "snapshotChunkSize", "%uKiB", d->has_slow_network && kib < 4 ? 4 : kib);
+        d->chunk_kib = d->has_slow_network && kib < 4 ? 4 : kib;
+        swarm_put(&d->w, "snapshotChunkSize", "%uKiB", d->chunk_kib);
     }
 }
 

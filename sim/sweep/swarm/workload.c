@@ -2,6 +2,7 @@
 #include "sim/sweep/swarm/plots.h"
 
 #define VARIABLE_BYTES_MAX (2U << 20) /* of all instances of a workload together */
+#define SLOW_CHUNKS_MAX 32U
 #define RECORD_BYTES 1024U
 #define VARIABLE_COPIES 32U /* every activation of a job writes them again */
 
@@ -82,12 +83,20 @@ static void draw_pace(struct swarm_draw *d, uint32_t instances, uint32_t seconds
 }
 
 /* Instances with a quarter of a segment or more are rejected; such a load is rare. */
+/* Instances that wait keep their variables in the snapshot, which a slow network must be able to
+ * send within one period. */
+static uint32_t most_variable_bytes(const struct swarm_draw *d) {
+    uint32_t sendable = SLOW_CHUNKS_MAX * d->chunk_kib * 1024;
+    bool is_limited = d->has_slow_network && sendable > 0 && sendable < VARIABLE_BYTES_MAX;
+    return is_limited ? sendable : VARIABLE_BYTES_MAX;
+}
+
 static void draw_variables(struct swarm_draw *d, uint32_t instances) {
     bool fills_disks = d->focus == SWARM_DISKS;
     uint32_t bytes = swarm_number(
         &d->w, fills_disks ? "4096|8192|15000" : "1|100|1024|4096|8192|15000|16384|32768|200000");
     bool is_rejected = bytes >= d->segment_kib * 1024 / 4;
-    if (bytes * instances <= VARIABLE_BYTES_MAX && (!is_rejected || swarm_chance(&d->w, 10))) {
+    if (bytes * instances <= most_variable_bytes(d) && (!is_rejected || swarm_chance(&d->w, 10))) {
         swarm_put(&d->w, "variables", "%uB", bytes);
         d->load_bytes += (uint64_t)bytes * instances * VARIABLE_COPIES;
     }

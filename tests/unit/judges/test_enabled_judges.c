@@ -290,6 +290,23 @@ static void judge_configuration_fidelity_knows_that_harmed_settings_are_forgotte
     }
 }
 
+/* A state from before the enabling makes the copy again, from a source that may be further. */
+static void a_repeated_copy_may_be_distributed(void **state) {
+    (void)state;
+    for (uint64_t distributed = 5; distributed <= 6; distributed++) {
+        struct world *w = disabled();
+        enable(w, 3, OTHER + 1);
+        world_commands(w, 1, 3);
+        deliver(w, OTHER, 101, 4, 5);
+        world_ack(w, 0, OTHER, 101, 5);
+        world_reinstall(w, 0);
+        world_claim(w, 0, WG_CLAIM_EXPORTER_START, E, 5, 201, 1);
+        world_claim(w, 1, WG_CLAIM_EXPORTER_POSITION, E, distributed, 3, 0);
+        assert_int_equal(world_count(w, "export-position"), distributed == 6);
+        world_free(w);
+    }
+}
+
 /* Only the report of a new process shows whether its file has the accepted request to enable. */
 static void a_new_process_may_export_before_it_reports_an_enabled_exporter(void **state) {
     (void)state;
@@ -728,6 +745,7 @@ int main(void) {
         cmocka_unit_test(judge_export_position_lets_an_enabled_exporter_begin_anew),
         cmocka_unit_test(
             judge_export_position_knows_that_a_killed_snapshot_may_lack_an_absent_exporter),
+        cmocka_unit_test(a_repeated_copy_may_be_distributed),
         cmocka_unit_test(a_new_process_may_export_before_it_reports_an_enabled_exporter),
         cmocka_unit_test(judge_configuration_fidelity_fires_when_a_disabled_exporter_gets_records),
         cmocka_unit_test(judge_disk_space_asks_for_no_export_to_a_disabled_exporter),

@@ -160,7 +160,9 @@ static void begin(struct sim_judges *b, wg_node_id node, const struct wg_claim *
         struct judge_ledger *ledger = judge_ledger(b, claim->partition, (uint32_t)claim->a);
         check_copy(b, node, claim, row);
         row->started = b->now;
-        bool copy = claim->d > row->version && (wg_position)claim->b > ledger->stored_highest;
+        /* A state that is loaded from an older snapshot makes the copy a second time. */
+        bool is_new = claim->d > row->version || begins_anew(b, claim, row);
+        bool copy = is_new && (wg_position)claim->b > ledger->stored_highest;
         ledger->stored_highest = copy ? (wg_position)claim->b : ledger->stored_highest;
         if (claim->d != row->version) {
             row->version_since = judge_canon(b, claim->partition)->last_position;

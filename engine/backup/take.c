@@ -335,7 +335,7 @@ bool backup_is_taken(const struct wg_backups *backups, int64_t id) {
 
 bool backup_goes_on(const struct wg_backups *backups, int64_t id) {
     const struct take *t = take_of(backups, id);
-    return t != NULL && !t->is_stopped;
+    return t != NULL && !t->is_stopped && !backup_is_being_deleted(backups, id);
 }
 
 void backup_stop_saving(struct wg_backups *backups, int64_t id) {

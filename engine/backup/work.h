@@ -69,7 +69,7 @@ static inline bool backup_has_quirk(const struct wg_backups *backups, enum wg_qu
 /* take.c */
 /* Whether this leader is taking the backup now. */
 bool backup_is_taken(const struct wg_backups *backups, int64_t id);
-/* The same, unless a deletion has stopped it, and it only waits for the store's last responses. */
+/* The same, unless a deletion has stopped it or keeps it from starting to save. */
 bool backup_goes_on(const struct wg_backups *backups, int64_t id);
 /* If this leader is saving the backup, it gives up as soon as it can. */
 void backup_stop_saving(struct wg_backups *backups, int64_t id);

@@ -82,7 +82,6 @@ static void draw_pace(struct swarm_draw *d, uint32_t instances, uint32_t seconds
     }
 }
 
-/* Instances with a quarter of a segment or more are rejected; such a load is rare. */
 /* Instances that wait keep their variables in the snapshot, which a slow network must be able to
  * send within one period. */
 static uint32_t most_variable_bytes(const struct swarm_draw *d) {
@@ -91,6 +90,7 @@ static uint32_t most_variable_bytes(const struct swarm_draw *d) {
     return is_limited ? sendable : VARIABLE_BYTES_MAX;
 }
 
+/* Instances with a quarter of a segment or more are rejected; such a load is rare. */
 static void draw_variables(struct swarm_draw *d, uint32_t instances) {
     bool fills_disks = d->focus == SWARM_DISKS;
     uint32_t bytes = swarm_number(

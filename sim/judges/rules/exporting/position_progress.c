@@ -95,8 +95,7 @@ static void look(struct sim_judges *b, wg_partition_id p) {
     }
 }
 
-/* What the others had earned did not count on this exporter, which may let the director read less.
- */
+/* The positions earned so far ignore this exporter, which may slow the director down. */
 static void note_opened(struct sim_judges *b, wg_partition_id p) {
     for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
         struct claimed *claimed =

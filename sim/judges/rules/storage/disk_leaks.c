@@ -250,7 +250,7 @@ static void on_sent(struct sim_judges *b, const struct sim_fact *fact) {
     }
 }
 
-/* That happens if it has started after the snapshot's state was copied. */
+/* An exporter can be behind the latest snapshot if it started after that state was copied. */
 static bool is_exporter_behind(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
     for (uint32_t e = 0; e < b->exporter_count; e++) {
         if (judge_enabled_has_position(b, node, p, e) &&
@@ -317,8 +317,8 @@ const struct judge_rule judge_disk_leaks_rule = {
     .scope =
         "Every replica, unless its broker is slow. What was reserved for a backup may remain "
         "until the next snapshot. After a failed disk operation, so may old snapshots and "
-        "segments, and other files until the broker restarts. Segments may also remain while an "
-        "exporter has no position. Reservations are checked while "
+        "segments, and other files until the broker restarts. Segments may also remain until the "
+        "next snapshot if an exporter started without a position. Reservations are checked while "
         "the partition is undisturbed and the backup store responds.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct leaks),

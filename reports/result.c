@@ -10,6 +10,7 @@
 #include "reports/figures/step_times.h"
 #include "reports/verdict/steps.h"
 #include "reports/figures/usage.h"
+#include "reports/verdict/untested.h"
 #include "reports/verdict/warnings.h"
 
 #include <jansson.h>
@@ -100,6 +101,7 @@ void wg_run_result_done(struct wg_run_result *result) {
     wg_limits_free(result);
     wg_actions_free(result);
     wg_warnings_done(&result->warnings);
+    wg_untested_free(result);
     for (uint32_t i = 0; i < result->caveat_count; i++) {
         free(result->caveats[i]);
     }

@@ -186,6 +186,7 @@ struct wg_limit;        /* limits.h */
 struct wg_moment;       /* moment.h */
 struct wg_step_issue;   /* steps.h */
 struct wg_step_time;    /* step_times.h */
+struct wg_untested;     /* untested.h */
 struct wg_usage;        /* usage.h */
 
 struct wg_run_result {
@@ -212,6 +213,8 @@ struct wg_run_result {
     struct wg_warnings warnings;
     struct wg_action *actions;
     uint32_t action_count;
+    struct wg_untested *untested; /* the gaps that its scenario tolerates */
+    uint32_t untested_count;
     char *sink_model; /* a line for each table that exporters write, or NULL */
     struct wg_sink_tables sink_tables;
     struct wg_result_not_checked *not_checked;

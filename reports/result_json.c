@@ -14,6 +14,7 @@
 #include "reports/verdict/steps.h"
 #include "reports/text.h"
 #include "reports/figures/usage.h"
+#include "reports/verdict/untested.h"
 #include "reports/verdict/warnings.h"
 #include "sim/base/memory.h"
 
@@ -347,6 +348,9 @@ static void set_steps(json_t *object, const struct wg_run_result *result) {
     }
     if (result->warnings.count > 0) {
         set(object, "warnings", wg_warnings_to_json(&result->warnings));
+    }
+    if (result->untested_count > 0) {
+        set(object, "untested", wg_untested_to_json(result));
     }
     if (result->step_time_count > 0) {
         set(object, "step_times", wg_step_times_to_json(result));

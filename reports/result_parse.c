@@ -14,6 +14,7 @@
 #include "reports/findings/stored_violation.h"
 #include "reports/text.h"
 #include "reports/figures/usage.h"
+#include "reports/verdict/untested.h"
 #include "reports/verdict/warnings.h"
 #include "sim/base/memory.h"
 
@@ -395,6 +396,7 @@ bool wg_run_result_from_json(const json_t *object, struct wg_run_result *ret_res
     wg_change_costs_from_json(json_object_get(object, "cluster_changes"), ret_result);
     wg_step_issues_from_json(json_object_get(object, "step_issues"), ret_result);
     ret_result->warnings = wg_warnings_from_json(json_object_get(object, "warnings"));
+    wg_untested_from_json(json_object_get(object, "untested"), ret_result);
     wg_step_times_from_json(json_object_get(object, "step_times"), ret_result);
     parse_scope(object, ret_result);
     parse_observations(object, ret_result);

@@ -113,6 +113,11 @@ static void add_gap(struct wg_notices *notices, struct wg_notice notice, const c
     wg_notices_add(notices, notice);
 }
 
+static struct wg_gap_scope scope_of(const struct wg_action *action) {
+    return (struct wg_gap_scope){.step = action->kind == WG_ACTION_STEP ? action->number : 0,
+                                 .fault = action->kind == WG_ACTION_FAULT ? action->number : 0};
+}
+
 static void add_idle_fault(struct wg_notices *notices, const struct wg_run_result *run,
                            struct tally tally) {
     bool is_skipped = tally.skipped == tally.runs;
@@ -127,6 +132,7 @@ static void add_idle_fault(struct wg_notices *notices, const struct wg_run_resul
                                .topic = topic.text,
                                .label = is_skipped ? NULL : "no effect",
                                .brief = brief.text,
+                               .gap = scope_of(tally.action),
                                .runs = tally.runs - tally.acted};
     if (tally.acted > 0) {
         struct wg_phrase text = wg_phrase("%s, and had no effect in the others", brief.text);
@@ -381,6 +387,7 @@ static void add_unloaded(struct wg_notices *notices, const struct wg_run_result 
                                .topic = name.text,
                                .brief = brief.text,
                                .remedy = tally.missed_bursts > 0 ? BURST_REMEDY : remedy.text,
+                               .gap = scope_of(action),
                                .runs = tally.runs};
     add_gap(notices, notice,
             wg_phrase("%s, so the limit on \"%s\" proves little", describe_times(run, action).text,

@@ -13,20 +13,21 @@
 static const struct {
     const char *key, *label;
     bool is_gap;
+    enum wg_gap gap;
 } kinds[WG_NOTICE_KINDS] = {
-    [WG_NOTICE_ERROR] = {"error", "error", false},
-    [WG_NOTICE_VIOLATION] = {"violation", "violation", false},
-    [WG_NOTICE_NOT_RUN] = {"not_run", "not run", true},
-    [WG_NOTICE_UNSIMULATED_STEP] = {"unsimulated_step", "not tested", true},
-    [WG_NOTICE_FAILED_STEP] = {"failed_step", "step", true},
-    [WG_NOTICE_IDLE_FAULT] = {"idle_fault", "not injected", true},
-    [WG_NOTICE_IDLE_EXPORTER] = {"idle_exporter", "not tested", true},
-    [WG_NOTICE_SPENT_BUDGET] = {"spent_budget", "not checked", true},
-    [WG_NOTICE_MISSING_LOAD] = {"missing_load", "warning", true},
-    [WG_NOTICE_REMARK] = {"remark", "note", false},
-    [WG_NOTICE_WARNING] = {"warning", "warning", false},
-    [WG_NOTICE_SKIPPED_CHECK] = {"skipped_check", "not checked", false},
-    [WG_NOTICE_UNKNOWN_FIGURE] = {"unknown_figure", "unknown", false}};
+    [WG_NOTICE_ERROR] = {"error", "error", false, WG_GAP_NONE},
+    [WG_NOTICE_VIOLATION] = {"violation", "violation", false, WG_GAP_NONE},
+    [WG_NOTICE_NOT_RUN] = {"not_run", "not run", true, WG_GAP_NONE},
+    [WG_NOTICE_UNSIMULATED_STEP] = {"unsimulated_step", "not tested", true, WG_GAP_UNSIMULATED_STEP},
+    [WG_NOTICE_FAILED_STEP] = {"failed_step", "step", true, WG_GAP_FAILED_STEP},
+    [WG_NOTICE_IDLE_FAULT] = {"idle_fault", "not injected", true, WG_GAP_IDLE_FAULT},
+    [WG_NOTICE_IDLE_EXPORTER] = {"idle_exporter", "not tested", true, WG_GAP_IDLE_EXPORTER},
+    [WG_NOTICE_SPENT_BUDGET] = {"spent_budget", "not checked", true, WG_GAP_SPENT_BUDGET},
+    [WG_NOTICE_MISSING_LOAD] = {"missing_load", "warning", true, WG_GAP_MISSING_LOAD},
+    [WG_NOTICE_REMARK] = {"remark", "note", false, WG_GAP_NONE},
+    [WG_NOTICE_WARNING] = {"warning", "warning", false, WG_GAP_NONE},
+    [WG_NOTICE_SKIPPED_CHECK] = {"skipped_check", "not checked", false, WG_GAP_NONE},
+    [WG_NOTICE_UNKNOWN_FIGURE] = {"unknown_figure", "unknown", false, WG_GAP_NONE}};
 
 const char *wg_notice_kind_key(enum wg_notice_kind kind) { return kinds[kind].key; }
 
@@ -80,7 +81,11 @@ void wg_notices_add_at(struct wg_notices *notices, struct wg_notice notice, cons
                                .text = sim_must_copy(text),
                                .brief = copy_if_any(notice.brief),
                                .remedy = copy_if_any(notice.remedy),
-                               .is_gap = notice.is_gap};
+                               .is_gap = notice.is_gap,
+                               .gap = notice.gap};
+        struct wg_gap_scope *gap = &notices->all[at].gap;
+        gap->name = gap->name != WG_GAP_NONE ? gap->name : kinds[notice.kind].gap;
+        gap->exporter = copy_if_any(gap->exporter);
     }
     struct wg_notice *kept = &notices->all[at];
     kept->effect = notice.effect < kept->effect ? notice.effect : kept->effect;
@@ -120,6 +125,7 @@ void wg_notices_done(struct wg_notices *notices) {
         free_text(notice->text);
         free_text(notice->brief);
         free_text(notice->remedy);
+        free_text(notice->gap.exporter);
     }
     free(notices->all);
     *notices = (struct wg_notices){0};

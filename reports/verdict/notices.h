@@ -38,6 +38,30 @@ enum wg_notice_effect {
     WG_EFFECTS
 };
 
+/* The gaps that a scenario can tolerate (untested.h). */
+enum wg_gap {
+    WG_GAP_NONE,
+    WG_GAP_FAILED_STEP,
+    WG_GAP_UNSIMULATED_STEP,
+    WG_GAP_IDLE_FAULT,
+    WG_GAP_IDLE_EXPORTER,
+    WG_GAP_MISSING_LOAD,
+    WG_GAP_GROWING_BACKLOG,
+    WG_GAP_IDLE_LIMIT,
+    WG_GAP_UNREALISTIC_FIGURE,
+    WG_GAP_KNOWN_DEFECT,
+    WG_GAP_UNCHECKED_OUTPUT,
+    WG_GAP_DOUBTFUL_VALUE,
+    WG_GAP_SPENT_BUDGET,
+    WG_GAP_NAMES
+};
+
+struct wg_gap_scope {
+    enum wg_gap name;     /* in a notice, the default is that of its kind */
+    const char *exporter; /* or NULL */
+    uint32_t step, fault; /* their numbers in the scenario, or 0 */
+};
+
 /* In a list, only `brief` and `remedy` may be NULL. No string is escaped. */
 struct wg_notice {
     enum wg_notice_kind kind;
@@ -49,6 +73,7 @@ struct wg_notice {
     const char *brief;   /* for the headline, which otherwise counts the notices of the kind */
     const char *remedy;  /* how to close a gap, as an imperative: "add a workload" */
     bool is_gap;         /* although its kind usually is none */
+    struct wg_gap_scope gap;
     uint32_t runs;       /* or cases, that have it; the default is 1 */
     const char **places; /* the scenarios, cases or values, after wg_notices_merge */
     uint32_t place_count;

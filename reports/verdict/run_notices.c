@@ -13,6 +13,7 @@
 #include "reports/verdict/sometimes.h"
 #include "reports/verdict/steps.h"
 #include "reports/figures/summary.h"
+#include "reports/verdict/untested.h"
 #include "reports/verdict/warnings.h"
 #include "sim/base/counter_names.h"
 #include "sim/base/text.h"
@@ -70,6 +71,16 @@ static void add_verdicts(struct reading *reading) {
 
 /* --- steps and faults ------------------------------------------------------------------------- */
 
+/* Whether it failed or was not simulated there, although the scenario does not expect that. */
+static bool has_missed_step(const struct wg_run_result *run, uint32_t step) {
+    bool found = false;
+    for (uint32_t i = 0; i < run->step_issue_count; i++) {
+        const struct wg_step_issue *own = &run->step_issues[i];
+        found |= own->step == step && own->outcome <= WG_STEP_FAILED && !own->expected;
+    }
+    return found;
+}
+
 static void add_step(void *ctx, const struct wg_step_issue *issue, const char *line) {
     struct reading *reading = ctx;
     const struct wg_report *part = reading->part;
@@ -81,11 +92,15 @@ static void add_step(void *ctx, const struct wg_step_issue *issue, const char *l
                                                           : WG_NOTICE_REMARK,
         .topic = topic.text,
         .text = line,
+        .gap = {.step = issue->step},
         .remedy = issue->outcome == WG_STEP_FAILED ? "correct the step, or expect its `answer`"
                                                    : "remove that step"};
     if (notice.kind == WG_NOTICE_REMARK) {
         notice.label = "step";
         notice.brief = brief.text;
+    }
+    for (const struct wg_run_result *run = part->runs; run < reading->end; run++) {
+        notice.runs += has_missed_step(run, issue->step);
     }
     add(reading, notice);
 }
@@ -242,7 +257,8 @@ void wg_notices_weigh_idle_faults(struct wg_notices *notices, uint32_t runs) {
     for (uint32_t i = 0; i < notices->count; i++) {
         struct wg_notice *notice = &notices->all[i];
         bool may_miss =
-            notice->kind == WG_NOTICE_IDLE_FAULT || notice->kind == WG_NOTICE_MISSING_LOAD;
+            notice->kind == WG_NOTICE_IDLE_FAULT || notice->kind == WG_NOTICE_MISSING_LOAD ||
+            notice->kind == WG_NOTICE_FAILED_STEP || notice->kind == WG_NOTICE_UNSIMULATED_STEP;
         if (may_miss && notice->effect == WG_EFFECT_VERDICT && notice->runs < runs) {
             notice->effect = WG_EFFECT_HEADLINE;
         }
@@ -277,55 +293,45 @@ static bool was_always_idle(const struct reading *reading, const char *exporter)
     return true;
 }
 
-static void add_idle_exporter(struct reading *reading, enum wg_notice_effect effect,
+static void add_idle_exporter(struct reading *reading, const char *exporter,
                               struct wg_phrase brief, const char *advice) {
     struct wg_phrase remedy = wg_phrase("check %s", advice);
     struct wg_phrase text = wg_phrase("%s; %s", brief.text, remedy.text);
+    struct wg_phrase topic = wg_phrase("%s: %s", exporter, brief.text);
     add(reading, (struct wg_notice){.kind = WG_NOTICE_IDLE_EXPORTER,
-                                    .effect = reading->is_generated ? WG_EFFECT_ROW : effect,
+                                    .topic = topic.text,
+                                    .effect = effect_of_gap(reading),
+                                    .gap = {.exporter = exporter},
                                     .remedy = remedy.text,
                                     .text = text.text,
                                     .brief = brief.text});
 }
 
-/* The sink of an idle exporter is empty for a reason that has its own notice. */
-static bool has_empty_sink(const struct reading *reading, const struct wg_run_result *run,
-                           uint32_t idle) {
-    if (idle == 0) {
-        return runs_with(reading, sim_counter_empty_states) == runs_made(reading);
+static bool was_always_empty(const struct reading *reading, const char *exporter) {
+    uint32_t runs = 0;
+    for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
+        runs += counter_for(run, sim_counter_empty_states, exporter) > 0;
     }
-    for (uint32_t i = 0; i < run->export_count; i++) {
-        const char *exporter = run->exports[i].exporter;
-        struct wg_phrase counter = wg_phrase("%s.%s", sim_counter_empty_states, exporter);
-        if (runs_with(reading, counter.text) == runs_made(reading) &&
-            !was_always_idle(reading, exporter)) {
-            return true;
-        }
-    }
-    return false;
+    return runs == runs_made(reading);
 }
 
-/* Beside a busy exporter, an idle one may be the point of the scenario. */
 static void add_idle_exporters(struct reading *reading) {
     const struct wg_run_result *run = wg_first_completed(reading->part);
     if (run->verdict != WG_PASSED || run->violation_count > 0) { /* that may be the reason */
         return;
     }
-    uint32_t idle = 0;
     for (uint32_t i = 0; i < run->export_count; i++) {
-        idle += was_always_idle(reading, run->exports[i].exporter);
-    }
-    for (uint32_t i = 0; idle > 0 && i < run->export_count; i++) {
         const char *exporter = run->exports[i].exporter;
-        if (was_always_idle(reading, exporter)) {
-            add_idle_exporter(
-                reading, idle == run->export_count ? WG_EFFECT_VERDICT : WG_EFFECT_HEADLINE,
-                wg_phrase("%s received no record", exporter), "the workload and its filter");
+        if (i > 0 && strcmp(exporter, run->exports[i - 1].exporter) == 0) {
+            continue;
         }
-    }
-    if (!reading->is_generated && has_empty_sink(reading, run, idle)) {
-        add_idle_exporter(reading, WG_EFFECT_VERDICT, wg_phrase("a sink stayed empty"),
-                          "that the exporter writes to the sink which the scenario names");
+        if (was_always_idle(reading, exporter)) {
+            add_idle_exporter(reading, exporter, wg_phrase("%s received no record", exporter),
+                              "the workload and its filter");
+        } else if (!reading->is_generated && was_always_empty(reading, exporter)) {
+            add_idle_exporter(reading, exporter, wg_phrase("a sink stayed empty"),
+                              "that the exporter writes to the sink which the scenario names");
+        }
     }
 }
 
@@ -374,8 +380,10 @@ static void add_troubles(struct reading *reading) {
                                         wg_failed_requests_clause(part->runs, part->run_count)};
     if (summary.refusal != NULL) {
         struct wg_phrase text = wg_refusal_phrase(&summary);
-        add(reading, (struct wg_notice){
-                         .kind = WG_NOTICE_FAILED_STEP, .topic = "a restore", .text = text.text});
+        add(reading, (struct wg_notice){.kind = WG_NOTICE_FAILED_STEP,
+                                        .topic = "a restore",
+                                        .text = text.text,
+                                        .runs = summary.refused_runs});
     }
     for (size_t i = 0; i < sizeof outages / sizeof *outages; i++) {
         if (outages[i].text[0] != '\0') {
@@ -446,7 +454,8 @@ static void add_entry(struct reading *reading, const struct wg_result_not_checke
     struct wg_notice notice = {.kind = WG_NOTICE_SKIPPED_CHECK,
                                .topic = topic.text,
                                .subject = subject.text,
-                               .text = entry->reason};
+                               .text = entry->reason,
+                               .gap = {.exporter = entry->exporter}};
     if (is_excused) {
         notice.kind = WG_NOTICE_REMARK;
         notice.label = "excused";
@@ -461,6 +470,7 @@ static void add_entry(struct reading *reading, const struct wg_result_not_checke
     } else if (entry->code == SIM_UNCHECKED_ASSERTION && entry->exporter != NULL &&
                !reading->is_trial && was_never_asserted(reading, entry->exporter)) {
         notice.is_gap = true;
+        notice.gap.name = WG_GAP_UNCHECKED_OUTPUT;
         notice.brief = "the assertions checked nothing";
         notice.remedy = "let `sink.assert` run at least one test";
     }
@@ -516,7 +526,8 @@ static void add_unseen_sinks(struct reading *reading, const struct wg_run_result
                     .brief = is_gap ? brief.text : NULL,
                     .remedy = is_named ? "check that the exporter writes to the sink that is named"
                                        : NAME_THE_SINK,
-                    .is_gap = is_gap});
+                    .is_gap = is_gap,
+                    .gap = {.name = WG_GAP_UNCHECKED_OUTPUT, .exporter = exporter}});
         }
     }
 }
@@ -639,6 +650,7 @@ struct wg_notices wg_notices_of_scenario(const struct wg_report *part) {
     add_verdicts(&reading);
     add_details(&reading);
     wg_notices_credit_avoided_faults(&reading.notices, part);
+    wg_notices_accept_untested(&reading.notices, part);
     return reading.notices;
 }
 
@@ -649,6 +661,9 @@ struct wg_notices wg_notices_of_trial(const struct wg_run_result *run, enum wg_a
     if (run->scenario != NULL) {
         add_missed_faults(&reading, run);
         add_details(&reading);
+    }
+    if (author == WG_BY_USER) {
+        wg_notices_accept_untested(&reading.notices, &part);
     }
     return reading.notices;
 }

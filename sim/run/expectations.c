@@ -9,6 +9,7 @@
 #include "reports/fields.h"
 #include "reports/figures/leading_cause.h"
 #include "reports/verdict/limits.h"
+#include "reports/verdict/untested.h"
 #include "reports/scenario_line.h"
 #include "reports/text.h"
 #include "sim/exporter_host/plugin_metrics.h"
@@ -487,6 +488,13 @@ void sim_expectations_check(const struct sim_cluster *c, struct wg_run_result *r
 
 void sim_tolerations_check(const struct sim_cluster *c, struct wg_run_result *r) {
     for (uint32_t i = 0; i < c->scenario->tolerate_count; i++) {
-        tolerate(c, r, &c->scenario->tolerates[i]);
+        const struct sim_tolerate_options *t = &c->scenario->tolerates[i];
+        if (t->invariant != NULL) {
+            tolerate(c, r, t);
+        } else {
+            const char *exporter = t->exporter < 0 ? NULL : c->exporters[t->exporter].id;
+            struct wg_gap_scope scope = {t->untested + 1, exporter, t->step, t->fault};
+            wg_untested_add(r, (struct wg_untested){scope, t->reason});
+        }
     }
 }

@@ -11,7 +11,8 @@
 bool sim_faults_may_be_idle(const struct sim_scenario *scenario) {
     bool may_be = false;
     for (uint32_t i = 0; i < scenario->tolerate_count; i++) {
-        may_be = may_be || strcmp(scenario->tolerates[i].invariant, "fault-target") == 0;
+        const char *invariant = scenario->tolerates[i].invariant;
+        may_be = may_be || (invariant != NULL && strcmp(invariant, "fault-target") == 0);
     }
     return may_be;
 }

@@ -172,7 +172,7 @@ static const struct sim_field top_fields[] = {
     {"expect", sim_read_expects, 0, 0, 0, false, NULL,
      "Expectations that are checked in addition to the invariants.", NULL, NULL, SIM_SHAPE_EXPECTS},
     {"tolerate", sim_read_tolerates, 0, 0, 0, false, NULL,
-     "Known violations that do not fail the run.", NULL, &sim_tolerate_keys, SIM_SHAPE_LIST},
+     "Known violations and gaps that do not fail the command.", NULL, &sim_tolerate_keys, SIM_SHAPE_LIST},
     {"budget", read_budget, 0, 0, 0, false, &budgets,
      "`keep`: a majority of each partition's replicas stays intact; `exceed`: faults may destroy "
      "more, and only surviving data is checked.",

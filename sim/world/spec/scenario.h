@@ -398,9 +398,11 @@ struct sim_expect_options {
     uint32_t in_some_seed;  /* not 0: one run of a sweep must meet it, instead of each */
 };
 
-/* A known violation that does not fail the run, within bounds (`tolerate:`). */
+/* A known violation that does not fail the run, within bounds, or a gap (`tolerate:`). */
 struct sim_tolerate_options {
-    char *invariant;
+    char *invariant;        /* NULL for a gap */
+    uint32_t untested;      /* enum wg_gap less 1, or UINT32_MAX for a violation */
+    uint32_t step, fault;   /* of a gap, from 1; 0 = any */
     int32_t exporter;       /* index or -1 = any */
     uint32_t partition;     /* 0 = any */
     uint32_t blame;         /* enum sim_blame, or UINT32_MAX = any */

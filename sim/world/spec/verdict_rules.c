@@ -32,7 +32,8 @@ bool sim_expects_violation(const struct sim_scenario *scenario,
 bool sim_tolerates_violation(const struct sim_scenario *scenario,
                              const struct sim_tolerate_options *tolerate,
                              const struct sim_seen_violation *seen) {
-    return is_about(scenario, tolerate->invariant, tolerate->blame, tolerate->exporter, seen) &&
+    return tolerate->invariant != NULL &&
+           is_about(scenario, tolerate->invariant, tolerate->blame, tolerate->exporter, seen) &&
            (tolerate->partition == 0 || tolerate->partition == seen->partition) &&
            (tolerate->reason_id == NULL || strcmp(tolerate->reason_id, seen->reason) == 0);
 }

@@ -1,0 +1,31 @@
+/* The names of a scenario's gaps, and its entries of `tolerate` that accept them. Those entries are
+ * `untested` in results, so that every command which reads a run honours them. */
+#ifndef WG_REPORTS_UNTESTED_H
+#define WG_REPORTS_UNTESTED_H
+
+#include "reports/report.h"
+#include "reports/verdict/notices.h"
+
+struct json_t;
+
+/* Indexed by enum wg_gap; the first is NULL. */
+extern const char *const wg_gap_names[WG_GAP_NAMES];
+
+struct wg_untested {
+    struct wg_gap_scope scope; /* a member that is not set matches everything */
+    const char *reason;
+};
+
+/* Copies the strings. */
+void wg_untested_add(struct wg_run_result *run, struct wg_untested entry);
+/* A new reference. */
+struct json_t *wg_untested_to_json(const struct wg_run_result *run);
+/* Leaves out entries with an unknown name. `list` may be NULL. */
+void wg_untested_from_json(const struct json_t *list, struct wg_run_result *run);
+void wg_untested_free(struct wg_run_result *run);
+
+/* Turns each gap that the scenario of `part` tolerates into a remark with the reason. The others
+ * end with the entry that would tolerate them. */
+void wg_notices_accept_untested(struct wg_notices *notices, const struct wg_report *part);
+
+#endif

@@ -5,7 +5,9 @@
  *
  * VERIFY first waits without load until the cluster has converged, and then takes the figures. Up
  * to there, a run does not depend on `verify`. Unless that is `brief`, a trickle of load follows
- * for two snapshot periods, and the cluster must converge again.
+ * for two snapshot periods, and the cluster must converge again. Only the checks of compaction need
+ * that much. The others need one more snapshot, with a few instances before and after it, and that
+ * is all that `light` adds while no log can be compacted.
  *
  * With `heal: coreFirst`, CHAOS does not wait for faults to end, and LIVENESS comes before HEAL.
  *
@@ -18,6 +20,7 @@
 
 #include "sim/exporter_host/close_limit.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
+#include "sim/judges/gauges.h"
 #include "sim/judges/stored.h"
 #include "sim/run/cluster/error_streak.h"
 #include "sim/run/cluster/run_folder.h"
@@ -44,6 +47,8 @@
 #define WARMUP_CHECK_EVERY (100 * WG_MS)
 #define WARMUP_LIMIT (60 * WG_SECOND)
 #define TRIGGER_LIMIT (60 * WG_SECOND)
+#define SPARSE_EVERY (15 * WG_SECOND)
+#define LIGHT_SLACK (30 * WG_SECOND) /* for the first instances, and the limit of a snapshot */
 
 /* Each says whether the run goes on. */
 static bool warm_up(struct sim_cluster *c);
@@ -250,11 +255,28 @@ static bool chaos(struct sim_cluster *c) {
     return true;
 }
 
+static bool is_light(const struct sim_cluster *c) {
+    if (c->scenario->verify != SIM_VERIFY_LIGHT) {
+        return false;
+    }
+    uint64_t largest = 0;
+    for (wg_partition_id p = 1; p <= sim_cluster_partitions(c); p++) {
+        const struct wg_partition_options *o = &c->partitions[p - 1];
+        for (uint32_t m = 0; m < o->member_count; m++) {
+            uint64_t used = sim_gauge_log_used(c->judges, o->members[m], p);
+            largest = used > largest ? used : largest;
+        }
+    }
+    return !sim_verify_may_compact(&c->scenario->cluster, largest);
+}
+
+/* The goals of the liveness phase wait for new instances, one goal after the other. */
 static void start_trickle(struct sim_cluster *c) {
     sim_workload_stop_chaos(c->workload, c->now);
-    if (c->scenario->verify == SIM_VERIFY_SPARSE) {
-        sim_workload_thin_trickle(c->workload);
-    }
+    bool is_thin = c->scenario->verify == SIM_VERIFY_SPARSE
+                       ? sim_workload_draws_thin_trickle(c->workload)
+                       : is_light(c);
+    sim_workload_thin_trickle(c->workload, is_thin ? SPARSE_EVERY : 0);
 }
 
 static bool liveness(struct sim_cluster *c) {
@@ -352,8 +374,14 @@ static void converge(struct sim_cluster *c) {
 }
 
 static bool add_load(struct sim_cluster *c) {
-    wg_time until = c->now + 2 * c->scenario->cluster.snapshot_period +
-                    2 * c->scenario->cluster.distribution_interval + 15 * WG_SECOND;
+    const struct sim_cluster_options *cluster = &c->scenario->cluster;
+    wg_time until = c->now + sim_verify_duration(cluster);
+    if (is_light(c)) {
+        until = c->now + cluster->snapshot_period + LIGHT_SLACK;
+        sim_workload_thin_trickle(c->workload, cluster->snapshot_period);
+    } else if (c->scenario->verify == SIM_VERIFY_LIGHT) {
+        sim_workload_thin_trickle(c->workload, 0); /* the log may have grown since healing */
+    }
     while (c->now < until) {
         if (!wait_a_second(c)) {
             return false;

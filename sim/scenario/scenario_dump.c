@@ -604,7 +604,7 @@ static bool top_key(struct sim_writer *writer, const struct sim_field *field, co
     writer->first = "\n";
     return sim_is_listed(SECTIONS, field->key) || field->read == sim_read_extends ||
            (is(field, "verify") && scenario->verify == sim_default_verify(scenario) &&
-            scenario->verify != SIM_VERIFY_SPARSE);
+            scenario->verify == SIM_VERIFY_FULL);
 }
 
 static void put_settings(struct sim_copy *copy, FILE *out) {

@@ -62,7 +62,7 @@ static const char *const outage_names[] = {"plain", "clocks", "copies", "memory"
 static const struct sim_words outage_words = {outage_names, SIM_COUNT_OF(outage_names)};
 static const char *const heal_names[] = {"all", "coreFirst"};
 static const struct sim_words heal_words = {heal_names, SIM_COUNT_OF(heal_names)};
-static const char *const verify_names[] = {"full", "brief", "sparse"};
+static const char *const verify_names[] = {"full", "brief", "sparse", "light"};
 static const struct sim_words verify_words = {verify_names, SIM_COUNT_OF(verify_names)};
 
 static const struct sim_field seed_rows[] = {
@@ -159,9 +159,12 @@ static const struct sim_field top_fields[] = {
     {"verify", sim_read_word, SCENARIO(verify), 0, 0, false, &verify_words,
      "The load that follows the scenario, which is checked but not measured. `full`: one instance "
      "per partition every 1 or 2 seconds, for two snapshot periods. `sparse`: in nine of ten "
-     "seeds, only one every 15 seconds after the first 10 seconds. `brief`: none; log compaction "
-     "is then not checked.",
-     "sparse with a nemesis and without expect, otherwise full", NULL, 0},
+     "seeds, only one every 15 seconds after the first 10 seconds. `light`: as `full` if a log "
+     "has, or is about to get, a second segment; otherwise nothing can be compacted, and that "
+     "load runs for 10 seconds, and once more a snapshot period later. `brief`: none; log "
+     "compaction is then not checked.",
+     "light if the load of full cannot fill a segment; else sparse with a nemesis and without "
+     "expect; else full", NULL, 0},
     {"faults", sim_read_faults, 0, 0, 0, false, NULL,
      "Faults to inject at a time or after an event.", NULL, &sim_fault_keys,
      SIM_SHAPE_FAULTS},

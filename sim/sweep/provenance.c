@@ -116,9 +116,10 @@ void cli_warn_about_choices(const char *path, const struct sim_scenario *scenari
     }
 }
 
-/* The copy of a scenario names `sparse` even where that is the default. */
+/* The copy of a scenario names `sparse` and `light` even where they are the default. */
 void cli_use_recorded_load(const char *answers_path, struct sim_scenario *scenario) {
-    if (answers_path == NULL || scenario->verify != SIM_VERIFY_SPARSE) {
+    bool is_light = scenario->verify == SIM_VERIFY_LIGHT;
+    if (answers_path == NULL || (!is_light && scenario->verify != SIM_VERIFY_SPARSE)) {
         return;
     }
     const char *slash = strrchr(answers_path, '/');
@@ -127,9 +128,10 @@ void cli_use_recorded_load(const char *answers_path, struct sim_scenario *scenar
     cli_run_dir_scenario(run_dir, scenario->name, copy, sizeof copy);
     size_t len = 0;
     char *text = cli_file_bytes(copy, &len);
-    static const char line[] = "\nverify: sparse";
-    if (text != NULL && memmem(text, len, line, strlen(line)) == NULL) {
-        scenario->verify = SIM_VERIFY_FULL;
+    static const char sparse[] = "\nverify: sparse", light[] = "\nverify: light";
+    if (text != NULL && memmem(text, len, light, strlen(light)) == NULL) {
+        bool was_sparse = memmem(text, len, sparse, strlen(sparse)) != NULL;
+        scenario->verify = was_sparse ? SIM_VERIFY_SPARSE : SIM_VERIFY_FULL;
     }
     free(text);
     free(run_dir);

@@ -15,7 +15,7 @@ void cli_warn_about_choices(const char *path, const struct sim_scenario *scenari
  * it did. */
 bool cli_warn_about_run_dir(const char *path);
 /* Recorded responses fit only the load that they were recorded with. Run directories that were
- * written before `verify: sparse` became a default had the full one; this restores it. */
+ * written before `verify: sparse` or `light` became a default had another one; this restores it. */
 void cli_use_recorded_load(const char *answers_path, struct sim_scenario *scenario);
 /* The plan of --vary (reports/compare/variation.h) as a new reference, or NULL. */
 struct json_t *cli_variation_of(const char *run_dir);

@@ -30,6 +30,63 @@ class Timelines(Case):
         return [[json.loads(line) for line in text.splitlines()] for text in texts]
 
 
+class LoadAfterHealing(Timelines):
+    REALISTIC = "cluster: { preset: zeebe, costs: production, partitions: %d }\n"
+    FAILOVER = (
+        "workload: [{ process: one-task, rate: 5/s, until: 1m }]\n"
+        "exporters: [{ id: mine, type: recorder }]\n"
+        "faults: [{ at: 10s, fault: broker.kill, target: { leaderOf: 1 }, for: 5s }]\n"
+    )
+
+    def result(self, body):
+        self.timelines(body)
+        return self.runs("o")[0]
+
+    def test_it_adds_few_records_if_no_segment_can_fill(self):
+        for partitions in (1, 4, 8):
+            with self.subTest(partitions):
+                run = self.result(self.REALISTIC % partitions + self.FAILOVER)
+                self.assertIn(run["records"]["added"] // partitions, range(200, 700))
+                self.assertIn("\nverify: light\n", self.read("o/scenarios/s.yaml"))
+
+    def test_every_replica_takes_a_snapshot_and_records_follow_it(self):
+        self.scenario("s", self.REALISTIC % 1 + self.FAILOVER)
+        self.waggle("run scenarios/s.yaml --seeds 3 --timelines all --history --out o")
+        for run in self.runs("o"):
+            timeline, requests = (
+                list(map(json.loads, self.read(f"o/runs/s/{run['seed']}/{name}").splitlines()))
+                for name in ("timeline.ndjson", "requests.ndjson")
+            )
+            began = run["scenario_end_ns"]
+            last = max(each["sent_ns"] for each in requests if each["intent"] == "CREATE")
+            for broker in range(3):
+                taken = times(timeline, kind="snapshot.taken", broker=broker)
+                self.assertTrue(any(began < at < last for at in taken), taken)
+            self.assertLess(last - began, 330 * SECOND)
+
+    def test_it_is_full_if_a_log_can_be_compacted(self):
+        recorder = "exporters: [{ id: mine, type: recorder }]\n"
+        for segment, variables, is_full in (
+            ("1MiB", "16B", True),  # the load fills one
+            ("8MiB", "200KiB", True),  # the scenario has filled one
+            ("8MiB", "16B", False),
+        ):
+            with self.subTest(segment, variables=variables):
+                body = (
+                    f"cluster: {{ preset: zeebe, snapshotPeriod: 1m, logSegmentSize: {segment} }}\n"
+                    "workload: [{ process: one-task, rate: 2/s, until: 5s,"
+                    f" variables: {variables} }}]\n{recorder}"
+                )
+                hashes = {self.result(body + more)["hash"] for more in ("", "verify: full\n")}
+                self.assertEqual(len(hashes), 1 if is_full else 2)
+
+    def test_the_liveness_phase_is_light_too(self):
+        body = self.REALISTIC % 1 + self.FAILOVER.replace(", for: 5s", "") + "heal: coreFirst\n"
+        body = body.replace("broker.kill", "network.clog")
+        run, brief = self.result(body), self.result(body + "verify: brief\n")
+        self.assertLess(run["records"]["committed"], 1.3 * brief["records"]["committed"])
+
+
 class LivenessPhase(Timelines):
     @pytest.mark.slow
     def test_the_engine_recovers_without_the_lost_broker(self):

@@ -100,6 +100,28 @@ class Versions(Case):
             hashes.add(recorded)
         self.assertEqual(len(hashes), 2)
 
+    @pytest.mark.slow
+    def test_a_recording_with_large_segments_is_replayed_with_its_load(self):
+        self.write("late.py", ACKNOWLEDGES_TOO_MUCH_LATE)
+        text = (
+            "apiVersion: waggle/v1alpha1\nname: mine\n"
+            "cluster: { preset: zeebe, snapshotPeriod: 1m }\n"
+            "workload: [{ process: one-task, rate: 1/s, until: 10s, trickle: 4s }]\n"
+            f"exporters: [{{ id: e, type: stdio, command: [{sys.executable}, -S, late.py] }}]\n"
+        )
+        hashes = set()
+        for verify in ("full", "sparse", "light"):
+            self.write("mine.yaml", f"{text}verify: {verify}\n")
+            self.waggle(f"run mine.yaml --seed 3 --shrink off --out {verify}", 1)
+            recorded = self.runs(verify)[0]["hash"]
+            copy = f"{verify}/scenarios/mine.yaml"  # up to 0.9.0, the full load was not named
+            self.write(copy, self.read(copy).replace("verify: full\n", ""))
+            self.write("mine.yaml", text)
+            answers = f"--answers {verify}/runs/mine/3/answers.bin"
+            self.assertIn(recorded, self.waggle(f"replay mine.yaml --seed 3 {answers}", 1))
+            hashes.add(recorded)
+        self.assertGreaterEqual(len(hashes), 2)
+
     def test_a_recording_of_0_5_0_is_replayed_with_its_continuous_load(self):
         stored = HERE / "stored-0.5.0"
         shutil.copy(stored / "mine.yaml", self.folder)

@@ -40,13 +40,13 @@
 
 /* --- steady ----------------------------------------------------------------------------------- */
 
-/* Without `verify: brief`, the long load after healing lets logs be compacted. */
+/* With `verify: full`, the long load after healing lets logs be compacted. */
 static json_t *steady_keys(const struct kit_case *test, const struct kit_target *target) {
     struct kit_case sized = *test;
     sized.workload = target->is_slow ? "rate: 1/s, until: 20s" : NULL;
     json_t *keys = kit_case_keys(&sized, target);
     if (!target->is_slow) {
-        json_object_del(keys, "verify");
+        KIT_SET(keys, "verify: full");
     } else if (target->workload == NULL) { /* some exporters store only incidents */
         KIT_SET(kit_entry(keys, "workload", 0), "failures: 50%%");
     }

@@ -195,7 +195,7 @@ struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_targ
                     3 * light_instances(target, records));
         }
     } else if (test->records != NULL) {
-        json_object_del(keys, "verify"); /* they find a place in the long load after healing */
+        KIT_SET(keys, "verify: full"); /* they find a place in the long load after healing */
     }
     return (struct kit_plan){
         .keys = keys,
@@ -205,6 +205,6 @@ struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_targ
         .records = records,
         .follows_flushes = !test->keeps_its_times && test->exporter == NULL &&
                            test->histories == 0 && json_object_get(keys, "faults") != NULL &&
-                           json_object_get(keys, "verify") != NULL,
+                           strcmp(kit_text_in(keys, "verify"), "brief") == 0,
         .checks_leaks = test->requirement == KIT_REQUIRES_RESOURCES && target->checks_leaks};
 }

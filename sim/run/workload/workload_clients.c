@@ -15,7 +15,6 @@
 #define TRICKLE_SLOWEST (2 * WG_SECOND)
 #define TRICKLE_SLOWEST_OF_MANY (10 * WG_SECOND)
 #define THIN_TRICKLE_AFTER (10 * WG_SECOND)
-#define THIN_TRICKLE_EVERY (15 * WG_SECOND)
 #define FULL_TRICKLE_PER_MILLION 100000u
 #define MANY_PARTITIONS 200u
 #define GENERATOR_TRICKLE 0xFFFFu
@@ -160,8 +159,8 @@ static void trickle(struct sim_workload *w, wg_time now) {
         uint32_t next = w->trickles++ % w->generator_count;
         create_on_next(w, w->generators[next].options->process, 0, NO_SLOT, now);
     }
-    if (w->is_trickle_thin && now >= w->trickle_from + THIN_TRICKLE_AFTER) {
-        w->trickle_every = THIN_TRICKLE_EVERY;
+    if (w->thin_trickle_every > 0 && now >= w->trickle_from + THIN_TRICKLE_AFTER) {
+        w->trickle_every = w->thin_trickle_every;
     }
     w->trickle_next = now + w->trickle_every;
     w->ports.set_timer(w->ports.ctx, TIMER_ID(TIMER_GENERATOR, GENERATOR_TRICKLE), w->trickle_next);
@@ -336,9 +335,14 @@ void workload_clients_trickle(struct sim_workload *w, wg_time now) {
     w->ports.set_timer(w->ports.ctx, TIMER_ID(TIMER_GENERATOR, GENERATOR_TRICKLE), w->trickle_next);
 }
 
-void sim_workload_thin_trickle(struct sim_workload *w) {
-    w->is_trickle_thin = !sim_chance(&w->arrivals, SITE_FULL_TRICKLE, FULL_TRICKLE_PER_MILLION);
+void sim_workload_thin_trickle(struct sim_workload *w, wg_time every) {
+    w->thin_trickle_every = every;
+}
+
+bool sim_workload_draws_thin_trickle(struct sim_workload *w) {
+    bool is_thin = !sim_chance(&w->arrivals, SITE_FULL_TRICKLE, FULL_TRICKLE_PER_MILLION);
     for (uint32_t i = 0; i < w->generator_count; i++) {
-        w->is_trickle_thin = w->is_trickle_thin && w->generators[i].options->trickle == 0;
+        is_thin = is_thin && w->generators[i].options->trickle == 0;
     }
+    return is_thin;
 }

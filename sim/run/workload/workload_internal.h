@@ -236,6 +236,7 @@ struct sim_workload {
     uint64_t next_request;
     uint32_t next_partition;
     wg_time t0, trickle_from, trickle_next, trickle_every;
+    wg_time thin_trickle_every; /* 0 = it keeps its pace */
     struct sim_stream message_stream;
     struct message_slot *messages;
     uint32_t free_message, messages_used, messages_highest;
@@ -248,7 +249,7 @@ struct sim_workload {
     uint32_t kept_count;
     wg_time redeployed; /* when a new version was answered last */
     wg_time chaos_over; /* 0 = not yet */
-    bool trickle, is_trickle_thin, quiesced, stopped;
+    bool trickle, quiesced, stopped;
     wg_time restarted_at; /* when the worker that crashed last is back */
     wg_partition_id silent_partition; /* its polls have failed since a timeout; 0 = none */
     wg_time last_work; /* when something was there to do last */

@@ -363,7 +363,13 @@ struct sim_nemesis_options {
 };
 
 enum sim_heal { SIM_HEAL_ALL, SIM_HEAL_CORE_FIRST };
-enum sim_verify { SIM_VERIFY_FULL, SIM_VERIFY_BRIEF, SIM_VERIFY_SPARSE, SIM_VERIFY_UNSET };
+enum sim_verify {
+    SIM_VERIFY_FULL,
+    SIM_VERIFY_BRIEF,
+    SIM_VERIFY_SPARSE,
+    SIM_VERIFY_LIGHT,
+    SIM_VERIFY_UNSET
+};
 
 enum sim_expect_kind {
     SIM_EXPECT_DUPLICATES_RATIO,
@@ -486,8 +492,24 @@ struct sim_scenario {
     uint64_t finding_seed;
 };
 
-/* Expectations may depend on the number of records, so they keep the full load after healing. */
+/* How long the load after healing lasts: until every replica has taken two snapshots. */
+static inline wg_time sim_verify_duration(const struct sim_cluster_options *cluster) {
+    return 2 * cluster->snapshot_period + 2 * cluster->distribution_interval + 15 * WG_SECOND;
+}
+
+/* Whether a log of that size has a segment to compact, or may get one from the full load after
+ * healing. That load starts at most one instance a second, and a simple one writes about 24 KiB. */
+static inline bool sim_verify_may_compact(const struct sim_cluster_options *cluster,
+                                          uint64_t log_bytes) {
+    uint64_t added = (uint64_t)(sim_verify_duration(cluster) / WG_SECOND) * (32u << 10);
+    return log_bytes + added >= cluster->segment_bytes;
+}
+
+/* Expectations may depend on the number of records, so the seed must not choose the load. */
 static inline enum sim_verify sim_default_verify(const struct sim_scenario *scenario) {
+    if (!sim_verify_may_compact(&scenario->cluster, 0)) {
+        return SIM_VERIFY_LIGHT;
+    }
     return scenario->nemesis.on && scenario->expect_count == 0 ? SIM_VERIFY_SPARSE
                                                                : SIM_VERIFY_FULL;
 }

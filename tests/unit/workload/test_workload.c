@@ -208,7 +208,8 @@ static void trickle_is_thin_in_most_runs(void **state) {
         struct fake *fake = started(&plain, seed);
         fake_run(fake, 5 * WG_SECOND);
         sim_workload_stop_chaos(fake->workload, fake->now);
-        sim_workload_thin_trickle(fake->workload);
+        bool is_thin = sim_workload_draws_thin_trickle(fake->workload);
+        sim_workload_thin_trickle(fake->workload, is_thin ? 15 * WG_SECOND : 0);
         uint32_t before = fake->job_count;
         fake_run(fake, 50 * WG_SECOND); /* thin: ten rounds, then one at 25 s and one at 40 s */
         uint32_t rounds = (fake->job_count - before + 1) / FAKE_PARTITIONS;

@@ -21,7 +21,9 @@ struct wg_report {
     uint32_t jobs;
     const char *run_dir;  /* NULL = none */
     const char *stopped_by; /* why runs were skipped; NULL = unknown */
-    bool is_replay;
+    const char *trouble;    /* what Waggle itself could not do; NULL = nothing */
+    bool is_replay, is_shard;
+    uint32_t waived_kinds; /* of notices that are no gaps: a bit for each, as --allow sets them */
     struct wg_unmet unmet;
     const struct wg_reached *reached; /* by all together; NULL = not told */
     bool shows_reached;               /* the terminal report counts it */

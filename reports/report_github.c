@@ -80,9 +80,11 @@ static void put_notices(const struct wg_report *report, FILE *out) {
         for (uint32_t i = 0, shown = 0; i < notices.count && shown < ANNOTATIONS_MAX; i++) {
             const struct wg_notice *notice = &notices.all[i];
             char *text = notice->kind == kind ? wg_notice_sentence(&notices, notice) : NULL;
-            bool is_grave = wg_notice_is_gap(notice) || kind == WG_NOTICE_WARNING;
+            bool is_grave = wg_notice_is_any_gap(notice) || kind == WG_NOTICE_WARNING;
+            bool fails = wg_notice_is_gap(notice) && !report->is_shard;
+            const char *level = fails ? "error" : is_grave ? "warning" : "notice";
             if (text != NULL && text[0] != '\0') {
-                put_command(is_grave ? "warning" : "notice", notice->label, text, out);
+                put_command(level, notice->label, text, out);
                 shown++;
             }
             free(text);

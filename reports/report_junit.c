@@ -1,17 +1,21 @@
 /* JUnit XML by the schema of Jenkins: one suite per scenario, one case per seed, and in it at most
  * one failure (violations) or error (what the harness could not do). */
+#include "reports/compare/folded.h"
 #include "reports/findings/failure.h"
 #include "reports/logs.h"
 #include "reports/verdict/not_checked.h"
 #include "reports/overview/overview_runs.h"
 #include "reports/report.h"
 #include "reports/verdict/run_notices.h"
+#include "reports/report_table.h"
+#include "reports/verdict/run_verdict.h"
 #include "reports/verdict/sinks.h"
 #include "reports/verdict/steps.h"
 #include "reports/figures/summary.h"
 #include "reports/text.h"
 #include "reports/xml.h"
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/base/verbose.h"
 
 #include <inttypes.h>
@@ -166,29 +170,75 @@ static uint32_t print_suite(const struct wg_report *report, uint32_t first, FILE
     return first + part.run_count;
 }
 
-/* Without it, a reader of this file would see only passed and skipped tests. */
-static void print_unmet(const struct wg_unmet_list *unmet, FILE *out) {
-    fputs("  <testsuite name=\"requirements\"", out);
-    print_counts((struct wg_report_totals){.failed = unmet->count}, out);
-    fputs(" skipped=\"0\" time=\"0.000\">\n", out);
-    for (uint32_t i = 0; i < unmet->count; i++) {
-        const char *option = unmet->items[i].option, *reason = unmet->items[i].reason.text;
-        fprintf(out,
-                "    <testcase classname=\"requirements\" name=\"%s\" time=\"0.000\">\n"
-                "      <failure type=\"requirement\" message=\"",
-                option);
-        print_escaped(reason, out);
-        fprintf(out, "\">%s: ", option);
-        print_escaped(reason, out);
-        fputs("</failure>\n    </testcase>\n", out);
+/* Tests of the whole command. Without them, a reader would see only passed and skipped runs. */
+struct requirements {
+    struct text cases;
+    FILE *out; /* writes `cases` */
+    struct wg_report_totals totals;
+};
+
+static void add_requirement(struct requirements *all, enum wg_verdict verdict, const char *type,
+                            const char *name, const char *reason) {
+    const char *element = verdict == WG_ERROR ? "error" : "failure";
+    *(verdict == WG_ERROR ? &all->totals.errors : &all->totals.failed) += 1;
+    fputs("    <testcase classname=\"requirements\" name=\"", all->out);
+    print_escaped(name, all->out);
+    fprintf(all->out, "\" time=\"0.000\">\n      <%s type=\"%s\" message=\"", element, type);
+    print_escaped(reason, all->out);
+    fputs("\">", all->out);
+    print_escaped(name, all->out);
+    fputs(": ", all->out);
+    print_escaped(reason, all->out);
+    fprintf(all->out, "</%s>\n    </testcase>\n", element);
+}
+
+static void add_if_incomplete(struct requirements *all, struct wg_report part) {
+    part.unmet = (struct wg_unmet){0};
+    part.trouble = NULL;
+    if (wg_verdict_lacks_evidence(wg_verdict_of_runs(&part))) {
+        struct wg_overview overview = wg_overview_of_runs(&part);
+        struct wg_phrase name =
+            wg_phrase("evidence for %s", part.run_count > 0 ? part.runs->scenario : "a pass");
+        add_requirement(all, WG_ERROR, "incomplete", name.text, overview.answer);
+        wg_overview_done(&overview);
     }
-    fputs("  </testsuite>\n", out);
+}
+
+static void add_gaps(struct requirements *all, const struct wg_report *report) {
+    struct wg_report folded = wg_fold_times(report);
+    for (uint32_t i = 0; i < folded.run_count; i += wg_table_part(&folded, i)) {
+        struct wg_report part = wg_report_part(&folded, i);
+        part.variation = NULL;
+        add_if_incomplete(all, part);
+    }
+    if (folded.run_count == 0) {
+        add_if_incomplete(all, folded);
+    }
+    wg_folded_done(&folded, report);
+}
+
+static void list_requirements(struct requirements *all, const struct wg_report *report) {
+    struct wg_unmet_list unmet = wg_unmet_of_report(report);
+    all->out = sim_must(open_memstream(&all->cases.ptr, &all->cases.len));
+    for (uint32_t i = 0; i < unmet.count; i++) {
+        add_requirement(all, WG_FAILED, "requirement", unmet.items[i].option,
+                        unmet.items[i].reason.text);
+    }
+    if (!report->is_shard && report->unmet.skipped_runs + report->unmet.other_gaps == 0) {
+        add_gaps(all, report);
+    }
+    if (report->trouble != NULL) {
+        add_requirement(all, WG_ERROR, "error", "waggle", report->trouble);
+    }
+    fclose(all->out);
 }
 
 void wg_report_junit(const struct wg_report *report, FILE *out) {
-    struct wg_unmet_list unmet = wg_unmet_of_report(report);
+    struct requirements requirements = {0};
+    list_requirements(&requirements, report);
     struct wg_report_totals totals = wg_report_count(report);
-    totals.failed += unmet.count;
+    totals.failed += requirements.totals.failed;
+    totals.errors += requirements.totals.errors;
     fputs("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"waggle\"", out);
     print_counts(totals, out);
     fputs(" time=\"", out);
@@ -197,8 +247,11 @@ void wg_report_junit(const struct wg_report *report, FILE *out) {
     for (uint32_t i = 0; i < report->run_count;) {
         i = print_suite(report, i, out);
     }
-    if (unmet.count > 0) {
-        print_unmet(&unmet, out);
+    if (requirements.cases.len > 0) {
+        fputs("  <testsuite name=\"requirements\"", out);
+        print_counts(requirements.totals, out);
+        fprintf(out, " skipped=\"0\" time=\"0.000\">\n%s  </testsuite>\n", requirements.cases.ptr);
     }
+    text_free(&requirements.cases);
     fputs("</testsuites>\n", out);
 }

@@ -257,6 +257,7 @@ struct wg_run_result {
     struct wg_evidence *evidence; /* about a user's exporter that has failed the run, or NULL */
     char *stopped;       /* where `replay --until` has stopped the run, or NULL */
     uint32_t more_skipped; /* further skipped runs of its scenario, which are not listed */
+    bool is_skipped_on_request; /* as by --time-budget, and not because a command broke off */
     uint32_t retries, retries_alike; /* of a red run, and how many of them failed in its way */
     bool drawn;          /* its scenario was drawn from the seed; WG_DRAWN_FILE, if it was kept */
     bool shrunk;         /* its folder holds WG_SHRUNK_FILE; hangs on wall time, so not stored */

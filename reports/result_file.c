@@ -43,8 +43,7 @@ static bool comes_before(const void *one, const void *other) {
     return names != 0 ? names < 0 : left->seed < right->seed;
 }
 
-/* Sorted by scenario and seed; each once. */
-static bool sort_runs(struct wg_result_file *file) {
+bool wg_result_file_sort(struct wg_result_file *file) {
     size_t count = file->run_count;
     sim_sort(file->runs, count, sizeof *file->runs, comes_before);
     for (size_t i = 1; i < count; i++) {
@@ -150,7 +149,7 @@ bool wg_result_file_parse(const char *text, size_t len, const char *path,
     *ret_file = (struct wg_result_file){0};
     bool good = take_values(text, len, path, ret_file, message, size) &&
                 (ret_file->runs != NULL || fail(message, size, path, "it contains no runs")) &&
-                (sort_runs(ret_file) ||
+                (wg_result_file_sort(ret_file) ||
                  fail(message, size, path, "the same scenario and seed occur twice"));
     if (!good) {
         wg_result_file_done(ret_file);

@@ -25,6 +25,8 @@ bool wg_result_file_read(const char *path, struct wg_result_file *ret_file, char
 /* The same from UTF-8 in memory; `path` is for the message. */
 bool wg_result_file_parse(const char *text, size_t len, const char *path,
                           struct wg_result_file *ret_file, char *message, size_t size);
+/* By scenario and seed. false if a run is there twice. */
+bool wg_result_file_sort(struct wg_result_file *file);
 /* Zeroed is fine. */
 void wg_result_file_done(struct wg_result_file *file);
 

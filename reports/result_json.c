@@ -501,6 +501,9 @@ json_t *wg_run_result_to_json(const struct wg_run_result *result) {
     if (result->drawn) {
         set(object, "drawn", json_true());
     }
+    if (result->is_skipped_on_request) {
+        set(object, "skipped_on_request", json_true());
+    }
     if (result->more_skipped > 0) {
         set(object, "more_skipped", number(result->more_skipped));
     }

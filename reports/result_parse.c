@@ -366,6 +366,7 @@ bool wg_run_result_from_json(const json_t *object, struct wg_run_result *ret_res
         .log_bytes_peak = number_of(bytes, "peak"),
         .log_bytes_final = number_of(bytes, "final"),
         .drawn = json_is_true(json_object_get(object, "drawn")),
+        .is_skipped_on_request = json_is_true(json_object_get(object, "skipped_on_request")),
         .more_skipped = (uint32_t)number_of(object, "more_skipped"),
         .retries = (uint32_t)number_of(object, "retries"),
         .retries_alike = (uint32_t)number_of(object, "retries_alike"),

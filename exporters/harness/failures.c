@@ -74,10 +74,15 @@ bool wgh_has_violation(const char *verdict) {
     return strstr(verdict, "\n\tviolation: ") != NULL;
 }
 
+bool wgh_has_failing_verdict(const struct wg_harness *h) {
+    return h->exit_code == 1 || h->exit_code == 4;
+}
+
 /* A report that says only that an abandoned run is incomplete would distract from the cause. */
 void wgh_abandon(struct wg_harness *h, char **text) {
     wgh_end(h);
-    bool has_finding = h->verdict == NULL || h->exit_code != 1 || wgh_has_violation(h->verdict);
+    bool has_finding =
+        h->verdict == NULL || !wgh_has_failing_verdict(h) || wgh_has_violation(h->verdict);
     (has_finding ? wgh_append_report : wgh_append_replay)(h, text);
     h->is_of_test = false;
 }

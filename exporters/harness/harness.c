@@ -108,7 +108,6 @@ static const char *list_words(struct wg_harness *h, const char *program, const c
         add_word(words, first[i]);
     }
     if (h->is_of_test) {
-        add_word(words, "--require-complete");
         add_word(words, "--one-of-several");
     }
     for (const char *option; options != NULL && (option = va_arg(*options, const char *));) {
@@ -189,10 +188,9 @@ const char *wg_harness_replay_command(const struct wg_harness *h) {
 
 /* --- finishing -------------------------------------------------------------------------------- */
 
-/* sim/cli/live/verdict.c describes the response. An incomplete run has met its requirements. */
+/* sim/cli/live/verdict.c describes the response. */
 static bool is_accepted(const char *verdict) {
-    return strstr(verdict, "{\"verdict\":\"passed\"") == verdict ||
-           strstr(verdict, "{\"verdict\":\"incomplete\"") == verdict;
+    return strstr(verdict, "{\"verdict\":\"passed\"") == verdict;
 }
 
 static void print_notices(const struct wg_harness *h) {
@@ -237,7 +235,7 @@ static bool conclude(struct wg_harness *h, bool stays) {
     if (!stays || h->verdict == NULL || !is_accepted(h->verdict)) {
         wgh_end(h);
     }
-    if (h->child == 0 && h->exit_code != 0 && h->exit_code != 1) {
+    if (h->child == 0 && h->exit_code != 0 && !wgh_has_failing_verdict(h)) {
         wgh_fail(h, "the run has no verdict (exit code %d)", h->exit_code);
     }
     h->has_passed = h->child != 0 || h->exit_code == 0;

@@ -65,6 +65,8 @@ void wgh_register(struct wg_harness *h);
 /* Ends the run, and appends what a test that has failed for another reason should know of it. */
 void wgh_abandon(struct wg_harness *h, char **text);
 bool wgh_has_violation(const char *verdict);
+/* Whether the run has ended as failed or incomplete, and not with an error. */
+bool wgh_has_failing_verdict(const struct wg_harness *h);
 /* Append the command that repeats the run; the second puts the child's report before it. */
 void wgh_append_replay(const struct wg_harness *h, char **text);
 void wgh_append_report(const struct wg_harness *h, char **text);

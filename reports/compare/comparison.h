@@ -94,8 +94,8 @@ const struct wg_notice *wg_pair_gap(const struct wg_scenario_pair *pair);
 const struct wg_notice *wg_pair_new_gap(const struct wg_scenario_pair *pair);
 /* "step 1 (restoreBackup) now fails" */
 struct wg_phrase wg_new_notice_phrase(const struct wg_notice *notice);
-/* false if the second sweep does not meet them. */
-bool wg_comparison_require(struct wg_comparison *comparison, struct wg_requirements requirements);
+/* Notes those that the second sweep does not meet. */
+void wg_comparison_require(struct wg_comparison *comparison, struct wg_requirements requirements);
 
 /* The scenarios and exporters for which a gate has nothing to compare. */
 struct wg_omissions {
@@ -111,8 +111,13 @@ bool wg_is_unlimited_if_unknown(const struct wg_scenario_pair *pair,
                                 const struct wg_named_figure *figure, const char *exporter,
                                 uint32_t side);
 
-/* gates.c: false if any of them fails, or is undecided although it `must_decide`. */
-bool wg_comparison_check(struct wg_comparison *comparison, const struct wg_gate *gates,
+/* comparison_verdict.c: why the scenario fails the comparison, apart from gates; or empty. */
+struct wg_phrase wg_pair_failure(const struct wg_scenario_pair *pair);
+/* PASSED, FAILED or INCOMPLETE. */
+enum wg_overview_verdict wg_comparison_verdict(const struct wg_comparison *comparison);
+
+/* gates.c: a gate that is undecided fails if it `must_decide`. */
+void wg_comparison_check(struct wg_comparison *comparison, const struct wg_gate *gates,
                          uint32_t count, bool must_decide);
 
 /* comparison_output.c. The brief form fits on one screen. */

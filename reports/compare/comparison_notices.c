@@ -136,9 +136,8 @@ struct wg_notices wg_comparison_notices(const struct wg_comparison *comparison) 
     return all;
 }
 
-bool wg_comparison_require(struct wg_comparison *comparison, struct wg_requirements requirements) {
+void wg_comparison_require(struct wg_comparison *comparison, struct wg_requirements requirements) {
     struct wg_notices notices = wg_comparison_notices(comparison);
     comparison->unmet = wg_unmet_of(&notices, requirements);
     wg_notices_done(&notices);
-    return !wg_is_any_unmet(comparison->unmet);
 }

@@ -197,17 +197,6 @@ static bool lead_with_removal(struct wg_overview *notes, const struct wg_compari
     return true;
 }
 
-/* Runs without a counterpart change no verdict, but may be the first ones that fail. */
-static bool has_first_failures(const struct wg_comparison *comparison) {
-    for (uint32_t i = 0; i < comparison->pair_count; i++) {
-        const struct wg_report *sides = comparison->pairs[i].sides;
-        if (wg_group_failed(&sides[0]) == 0 && wg_group_failed(&sides[1]) > 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void set_headline(struct table *table) {
     const struct wg_comparison *comparison = table->comparison;
     struct wg_overview *notes = &table->grid.notes;
@@ -226,7 +215,7 @@ static void set_headline(struct table *table) {
     struct wg_phrase figures = table->figures > 0 ? describe_changes(table)
                                : lacks_data ? wg_phrase("too little data to compare the figures")
                                             : wg_phrase("no figure changed significantly");
-    bool is_open = lacks_data || is_undecided || has_first_failures(comparison);
+    bool is_open = lacks_data || is_undecided;
     if (table->has_new_gap) { /* the figures then describe something else than before */
         wg_overview_set_answer(notes, "%s", table->verdicts > 0 ? "verdicts differ" : "");
     } else {
@@ -240,19 +229,17 @@ static void set_headline(struct table *table) {
     struct wg_notices notices = wg_comparison_notices(comparison);
     notices.rows_per_kind = section_size(table);
     wg_conclude(notes, &notices, comparison->unmet, 0);
-    wg_demand_evidence(notes, &notices);
     wg_notices_done(&notices);
     wg_qualify_comparison(notes, comparison);
-    is_open |= notes->is_incomplete;
-    bool has_failed =
-        notes->verdict != WG_OVERVIEW_PASSED || comparison->gates.verdict == WG_OVERVIEW_FAILED;
-    notes->verdict = has_failed               ? WG_OVERVIEW_FAILED
-                     : has_changes || is_open ? WG_OVERVIEW_NOT_TESTED
-                                              : WG_OVERVIEW_PASSED;
-    table->grid.label = has_failed                     ? "FAILED"
-                        : has_changes && !is_undecided ? "CHANGED"
-                        : is_open                      ? "INCONCLUSIVE"
-                                                       : "UNCHANGED";
+    notes->verdict = wg_comparison_verdict(comparison);
+    table->grid.label = notes->verdict == WG_OVERVIEW_FAILED   ? "FAILED"
+                        : notes->verdict != WG_OVERVIEW_PASSED ? "INCONCLUSIVE"
+                        : has_changes                          ? "CHANGED"
+                        : is_open                              ? "INCONCLUSIVE"
+                                                               : "UNCHANGED";
+    if (notes->verdict == WG_OVERVIEW_PASSED && (has_changes || is_open)) {
+        notes->verdict = WG_OVERVIEW_NOT_TESTED; /* for its colour */
+    }
 }
 
 /* What was not compared, or NULL. */
@@ -290,6 +277,11 @@ static void add_notes(struct table *table) {
     }
     for (uint32_t i = 0; i < comparison->pair_count; i++) {
         const char *gap = gap_of(&comparison->pairs[i]);
+        struct wg_phrase failure = wg_pair_failure(&comparison->pairs[i]);
+        if (failure.text[0] != '\0' && count++ < section_size(table)) {
+            wg_overview_add(notes, WG_ROW_FINDING, "FAIL", "%s: %s", comparison->pairs[i].name,
+                            failure.text);
+        }
         if (gap != NULL && count++ < section_size(table)) {
             wg_overview_add(notes, WG_ROW_NOT_CHECKED, "not compared", "%s: %s",
                             comparison->pairs[i].name, gap);
@@ -391,6 +383,12 @@ static json_t *ids_json(const struct wg_exporter_ids *list) {
     return ids;
 }
 
+static const char *verdict_key(enum wg_overview_verdict verdict) {
+    return verdict == WG_OVERVIEW_PASSED   ? "passed"
+           : verdict == WG_OVERVIEW_FAILED ? "failed"
+                                           : "incomplete";
+}
+
 json_t *wg_comparison_json(const struct wg_comparison *comparison) {
     json_t *scenarios = json_array();
     for (uint32_t i = 0; i < comparison->pair_count; i++) {
@@ -411,7 +409,8 @@ json_t *wg_comparison_json(const struct wg_comparison *comparison) {
         json_t *scenario = json_array_get(scenarios, (size_t)(change->pair - comparison->pairs));
         json_array_append_new(json_object_get(scenario, "figures"), figure_json(change));
     }
-    return sim_must(json_pack("{s:s, s:b, s:b, s:b, s:o*, s:o}", "schema", "waggle.diff/1",
+    return sim_must(json_pack("{s:s, s:s, s:b, s:b, s:b, s:o*, s:o}", "schema", "waggle.diff/1",
+                              "verdict", verdict_key(wg_comparison_verdict(comparison)),
                               "too_few_seeds", comparison->has_too_few_seeds, "within_tolerances",
                               comparison->gates.verdict == WG_OVERVIEW_PASSED, "undecided",
                               comparison->has_undecided_gate, WG_UNMET_KEY,

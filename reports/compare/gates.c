@@ -202,15 +202,13 @@ static struct wg_phrase doubt_by_gap(const struct wg_comparison *comparison) {
     return (struct wg_phrase){""};
 }
 
-/* Empty unless only the second sweep lacks the load that the figure depends on. If both lack it,
- * they can still be compared. */
+/* Empty unless the second sweep lacks the load that the figure depends on. */
 static struct wg_phrase doubt_by_load(const struct wg_comparison *comparison, const char *figure) {
     for (uint32_t i = 0; i < comparison->pair_count; i++) {
         const struct wg_scenario_pair *pair = &comparison->pairs[i];
         struct wg_phrase missing = wg_load_missing_for(&pair->sides[1], figure);
-        if (missing.text[0] != '\0' && wg_has_actions(&pair->sides[0]) &&
-            wg_load_missing_for(&pair->sides[0], figure).text[0] == '\0') {
-            return wg_phrase("the figures of %s prove little, because now %s", pair->name,
+        if (missing.text[0] != '\0') {
+            return wg_phrase("the figures of %s prove little, because %s", pair->name,
                              missing.text);
         }
     }
@@ -295,10 +293,9 @@ static void check(struct wg_comparison *comparison, const struct wg_gate *gate, 
     }
 }
 
-bool wg_comparison_check(struct wg_comparison *comparison, const struct wg_gate *gates,
+void wg_comparison_check(struct wg_comparison *comparison, const struct wg_gate *gates,
                          uint32_t count, bool must_decide) {
     for (uint32_t g = 0; g < count; g++) {
         check(comparison, &gates[g], must_decide);
     }
-    return comparison->gates.verdict == WG_OVERVIEW_PASSED;
 }

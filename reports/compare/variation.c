@@ -217,10 +217,11 @@ enum wg_row_result wg_variation_result(const struct wg_variation *variation, uin
     for (uint32_t i = 0; variation->report->unmet.never_met > 0 && i < notices->count; i++) {
         unmet.never_met += wg_notice_is_never_met(&notices->all[i]);
     }
-    if (wg_verdict_of(notices, unmet) != WG_OVERVIEW_PASSED) {
+    enum wg_overview_verdict verdict = wg_verdict_of(notices, unmet);
+    if (verdict == WG_OVERVIEW_FAILED || verdict == WG_OVERVIEW_ERROR) {
         return WG_VALUE_FAILED;
     }
-    return wg_variation_lacks_runs(variation, row) || wg_notices_first_gap(notices) != NULL
+    return wg_variation_lacks_runs(variation, row) || verdict == WG_OVERVIEW_INCOMPLETE
                ? WG_VALUE_INCOMPLETE
                : WG_VALUE_PASSED;
 }

@@ -8,11 +8,10 @@ void wg_html_overview_headline(const struct wg_overview *overview, const char *t
     static const char *const verdicts[] = {[WG_OVERVIEW_PASSED] = "Passed",
                                            [WG_OVERVIEW_FAILED] = "Failed",
                                            [WG_OVERVIEW_ERROR] = "Error",
-                                           [WG_OVERVIEW_NOT_TESTED] = "Not tested"};
-    bool is_incomplete = wg_overview_is_incomplete(overview);
+                                           [WG_OVERVIEW_NOT_TESTED] = "Not tested",
+                                           [WG_OVERVIEW_INCOMPLETE] = "Incomplete"};
     wg_html(out, "<%s><span class=\"%s\">%s", tag,
-            overview->verdict == WG_OVERVIEW_PASSED && !is_incomplete ? "good" : "bad",
-            is_incomplete ? "Incomplete" : verdicts[overview->verdict]);
+            overview->verdict == WG_OVERVIEW_PASSED ? "good" : "bad", verdicts[overview->verdict]);
     if (overview->answer != NULL) {
         wg_html(out, ":</span> %-s.</%s>\n", wg_html_glued(overview->answer).text, tag);
     } else {

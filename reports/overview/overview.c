@@ -16,7 +16,8 @@ static const struct {
 } verdicts[] = {{"PASSED", "passed"},
                 {"FAILED", "failed"},
                 {"ERROR", "error"},
-                {"NOT TESTED", "not_tested"}};
+                {"NOT TESTED", "not_tested"},
+                {"INCOMPLETE", "passed"}}; /* JSON adds `incomplete` */
 
 static const char *const kind_keys[WG_ROW_KINDS] = {
     "figure",  "limit_held",  "advice",       "step",   "page",
@@ -114,12 +115,8 @@ const char *wg_overview_verdict_label(enum wg_overview_verdict verdict) {
     return verdicts[verdict].label;
 }
 
-bool wg_overview_is_incomplete(const struct wg_overview *overview) {
-    return overview->is_incomplete && overview->verdict == WG_OVERVIEW_PASSED;
-}
-
 const char *wg_overview_label(const struct wg_overview *overview) {
-    return wg_overview_is_incomplete(overview) ? "INCOMPLETE" : verdicts[overview->verdict].label;
+    return verdicts[overview->verdict].label;
 }
 
 static void join(struct text *text, const char *separator, const char *part) {
@@ -152,7 +149,7 @@ static void set_text(json_t *object, const char *key, const char *text) {
 json_t *wg_overview_json(const struct wg_overview *overview) {
     json_t *object = sim_must(json_object()), *rows = sim_must(json_array());
     set_text(object, "verdict", verdicts[overview->verdict].key);
-    if (wg_overview_is_incomplete(overview)) {
+    if (overview->verdict == WG_OVERVIEW_INCOMPLETE) {
         json_object_set_new(object, "incomplete", json_true());
     }
     set_text(object, "subject", overview->subject);

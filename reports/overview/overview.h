@@ -18,7 +18,9 @@ enum wg_overview_verdict {
     WG_OVERVIEW_PASSED,
     WG_OVERVIEW_FAILED,
     WG_OVERVIEW_ERROR,
-    WG_OVERVIEW_NOT_TESTED
+    WG_OVERVIEW_NOT_TESTED,
+    WG_OVERVIEW_INCOMPLETE, /* nothing failed, but the evidence has a gap */
+    WG_OVERVIEW_VERDICTS
 };
 
 /* In ascending order of importance. */
@@ -51,7 +53,6 @@ struct wg_overview_row {
 /* All-zero is an empty summary of a pass. Owns its strings, except for `verbose_hint`. */
 struct wg_overview {
     enum wg_overview_verdict verdict;
-    bool is_incomplete; /* a pass that lacks evidence (verdict.h) */
     char *subject, *answer; /* either may be NULL; the answer has no full stop */
     struct wg_overview_row *rows;
     uint32_t row_count;
@@ -75,11 +76,10 @@ struct wg_overview_row *wg_overview_add_limit(struct wg_overview *overview, bool
 void wg_overview_remove(struct wg_overview *overview, uint32_t index);
 void wg_overview_done(struct wg_overview *overview);
 
-/* "PASSED", "FAILED", "ERROR", "NOT TESTED" */
+/* Such as "PASSED" or "NOT TESTED". */
 const char *wg_overview_verdict_label(enum wg_overview_verdict verdict);
-/* That of its verdict, or "INCOMPLETE". */
+/* That of its verdict. */
 const char *wg_overview_label(const struct wg_overview *overview);
-bool wg_overview_is_incomplete(const struct wg_overview *overview);
 /* "subject: answer". To be freed. */
 char *wg_overview_headline(const struct wg_overview *overview);
 /* The text of a row with its value and bound, without the label. To be freed. */

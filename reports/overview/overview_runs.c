@@ -10,7 +10,7 @@
 #include "reports/report_table.h"
 #include "reports/verdict/run_notices.h"
 #include "reports/text.h"
-#include "reports/verdict/verdict.h"
+#include "reports/verdict/run_verdict.h"
 #include "reports/why/why.h"
 
 #include <inttypes.h>
@@ -373,9 +373,13 @@ static void add_page(struct wg_overview *overview, const struct wg_report *repor
 void wg_conclude_runs(struct wg_overview *overview, const struct wg_report *report,
                       const struct wg_notices *notices, uint32_t first_row) {
     uint32_t completed = completed_runs(report), skipped = wg_report_count(report).skipped;
-    overview->verdict = completed > 0 ? WG_OVERVIEW_PASSED : WG_OVERVIEW_NOT_TESTED;
+    enum wg_overview_verdict verdict = wg_verdict_with(report, notices);
+    overview->verdict = verdict == WG_OVERVIEW_NOT_TESTED ? verdict : WG_OVERVIEW_PASSED;
     wg_conclude(overview, notices, report->unmet, first_row);
-    wg_demand_evidence(overview, notices);
+    overview->verdict = verdict;
+    if (report->trouble != NULL) {
+        wg_overview_set_answer(overview, "%s; %s", report->trouble, overview->answer);
+    }
     if (skipped > 0) {
         wg_overview_add(overview, WG_ROW_NOT_CHECKED, "not run", "%s of %s skipped%s%s",
                         wg_count(skipped).text, wg_counted(skipped + completed, "run").text,

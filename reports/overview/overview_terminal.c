@@ -209,10 +209,8 @@ static void put_omissions(struct layout *layout) {
 }
 
 static void put_headline(struct layout *layout) {
-    static const char *const colors[] = {GREEN, RED, RED, YELLOW};
-    put_safe(layout, layout->label,
-             wg_overview_is_incomplete(layout->overview) ? YELLOW
-                                                         : colors[layout->overview->verdict]);
+    static const char *const colors[] = {GREEN, RED, RED, YELLOW, YELLOW};
+    put_safe(layout, layout->label, colors[layout->overview->verdict]);
     pad(layout, layout->column + GAP);
     char *headline = wg_overview_headline(layout->overview);
     put_wrapped(layout, headline);

@@ -82,6 +82,7 @@ void wg_notices_add_at(struct wg_notices *notices, struct wg_notice notice, cons
                                .brief = copy_if_any(notice.brief),
                                .remedy = copy_if_any(notice.remedy),
                                .is_gap = notice.is_gap,
+                               .is_accepted = true,
                                .gap = notice.gap};
         struct wg_gap_scope *gap = &notices->all[at].gap;
         gap->name = gap->name != WG_GAP_NONE ? gap->name : kinds[notice.kind].gap;
@@ -89,6 +90,7 @@ void wg_notices_add_at(struct wg_notices *notices, struct wg_notice notice, cons
     }
     struct wg_notice *kept = &notices->all[at];
     kept->effect = notice.effect < kept->effect ? notice.effect : kept->effect;
+    kept->is_accepted &= notice.is_accepted;
     kept->runs += notice.runs > 0 ? notice.runs : 1;
     kept->has_other_texts |= strcmp(kept->text, text) != 0;
     add_place(kept, place);
@@ -144,8 +146,21 @@ uint32_t wg_notices_count_warnings(const struct wg_notices *notices) {
            wg_notices_count(notices, WG_NOTICE_MISSING_LOAD);
 }
 
-bool wg_notice_is_gap(const struct wg_notice *notice) {
+bool wg_notice_is_any_gap(const struct wg_notice *notice) {
     return (kinds[notice->kind].is_gap || notice->is_gap) && notice->effect == WG_EFFECT_VERDICT;
+}
+
+bool wg_notice_is_gap(const struct wg_notice *notice) {
+    return wg_notice_is_any_gap(notice) && !notice->is_accepted;
+}
+
+void wg_notices_waive(struct wg_notices *notices, uint32_t waived_kinds) {
+    for (uint32_t i = 0; i < notices->count; i++) {
+        struct wg_notice *notice = &notices->all[i];
+        if (wg_notice_is_any_gap(notice) && (waived_kinds >> notice->kind & 1) != 0) {
+            notice->effect = WG_EFFECT_HEADLINE;
+        }
+    }
 }
 
 const struct wg_notice *wg_notices_first_gap(const struct wg_notices *notices) {
@@ -166,8 +181,9 @@ json_t *wg_notices_store(const struct wg_notices *notices) {
                                               wg_json_text(own->topic), wg_json_text(own->label),
                                               wg_json_text(own->subject), wg_json_text(own->text)));
         json_array_append_new(json_array_get(list, i),
-                              json_pack("{s:o, s:o, s:b}", "brief", wg_json_text(own->brief),
-                                        "remedy", wg_json_text(own->remedy), "gap", own->is_gap));
+                              json_pack("{s:o, s:o, s:b, s:b}", "brief", wg_json_text(own->brief),
+                                        "remedy", wg_json_text(own->remedy), "gap", own->is_gap,
+                                        "accepted", own->is_accepted));
     }
     return list;
 }
@@ -193,6 +209,7 @@ bool wg_notices_load(json_t *list, struct wg_notices *notices) {
         notice.brief = json_string_value(json_object_get(more, "brief"));
         notice.remedy = json_string_value(json_object_get(more, "remedy"));
         notice.is_gap = json_is_true(json_object_get(more, "gap"));
+        notice.is_accepted = json_is_true(json_object_get(more, "accepted"));
         wg_notices_add(notices, notice);
     }
     return list == NULL || json_is_array(list);

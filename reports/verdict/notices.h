@@ -74,6 +74,7 @@ struct wg_notice {
     const char *remedy;  /* how to close a gap, as an imperative: "add a workload" */
     bool is_gap;         /* although its kind usually is none */
     struct wg_gap_scope gap;
+    bool is_accepted;    /* a gap that only --require-complete rejects, such as --time-budget's */
     uint32_t runs;       /* or cases, that have it; the default is 1 */
     const char **places; /* the scenarios, cases or values, after wg_notices_merge */
     uint32_t place_count;
@@ -111,8 +112,12 @@ uint32_t wg_notices_count(const struct wg_notices *notices, enum wg_notice_kind 
 /* Those on which --fail-on-warning fails. */
 uint32_t wg_notices_count_warnings(const struct wg_notices *notices);
 bool wg_notice_kind_is_gap(enum wg_notice_kind kind);
-/* Whether it shows that something was not tested, so that --require-complete fails. */
+/* Whether it shows that something was not tested, so that the result is incomplete. */
 bool wg_notice_is_gap(const struct wg_notice *notice);
+/* The same, including gaps that are accepted. */
+bool wg_notice_is_any_gap(const struct wg_notice *notice);
+/* Notices of these kinds, a bit for each, stay in the headline but are no gaps. */
+void wg_notices_waive(struct wg_notices *notices, uint32_t waived_kinds);
 /* The first such notice, or NULL. */
 const struct wg_notice *wg_notices_first_gap(const struct wg_notices *notices);
 

@@ -52,19 +52,26 @@ static enum wg_notice_effect effect_of_gap(const struct reading *reading) {
 
 /* --- verdicts --------------------------------------------------------------------------------- */
 
+static bool are_skips_requested(const struct reading *reading) {
+    const struct wg_run_result *run = reading->part->runs;
+    while (run < reading->end && (run->verdict != WG_SKIPPED || run->is_skipped_on_request)) {
+        run++;
+    }
+    return run == reading->end;
+}
+
 static void add_verdicts(struct reading *reading) {
     struct wg_report_totals totals = wg_report_count(reading->part);
-    const struct {
-        enum wg_notice_kind kind;
-        uint32_t runs;
-        const char *remedy;
-    } rows[] = {{WG_NOTICE_ERROR, totals.errors, NULL},
-                {WG_NOTICE_VIOLATION, totals.failed, NULL},
-                {WG_NOTICE_NOT_RUN, totals.skipped, "run the rest, for example with `--resume`"}};
-    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
-        if (rows[i].runs > 0) {
-            add(reading, (struct wg_notice){
-                             .kind = rows[i].kind, .runs = rows[i].runs, .remedy = rows[i].remedy});
+    bool has_run = totals.passed + totals.failed + totals.errors > 0;
+    const struct wg_notice all[] = {{.kind = WG_NOTICE_ERROR, .runs = totals.errors},
+                                    {.kind = WG_NOTICE_VIOLATION, .runs = totals.failed},
+                                    {.kind = WG_NOTICE_NOT_RUN,
+                                     .runs = totals.skipped,
+                                     .remedy = "run the rest, for example with `--resume`",
+                                     .is_accepted = has_run && are_skips_requested(reading)}};
+    for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
+        if (all[i].runs > 0) {
+            add(reading, all[i]);
         }
     }
 }
@@ -651,6 +658,7 @@ struct wg_notices wg_notices_of_scenario(const struct wg_report *part) {
     add_details(&reading);
     wg_notices_credit_avoided_faults(&reading.notices, part);
     wg_notices_accept_untested(&reading.notices, part);
+    wg_notices_waive(&reading.notices, part->waived_kinds);
     return reading.notices;
 }
 

@@ -9,7 +9,7 @@ struct wg_unmet wg_unmet_of(const struct wg_notices *notices, struct wg_requirem
     struct wg_unmet unmet = {0};
     for (uint32_t i = 0; requirements.is_complete && i < notices->count; i++) {
         const struct wg_notice *notice = &notices->all[i];
-        if (wg_notice_is_gap(notice) && (requirements.waived_kinds >> notice->kind & 1) == 0) {
+        if (wg_notice_is_any_gap(notice)) {
             unmet.skipped_runs += notice->kind == WG_NOTICE_NOT_RUN ? notice->runs : 0;
             unmet.other_gaps += notice->kind != WG_NOTICE_NOT_RUN;
         }
@@ -40,7 +40,7 @@ static struct wg_phrase never_met_reason(uint32_t count, const struct wg_notices
 struct wg_unmet_list wg_unmet_list_of(struct wg_unmet unmet, const struct wg_notices *notices) {
     struct wg_unmet_list list = {0};
     if (unmet.skipped_runs > 0 || unmet.other_gaps > 0) {
-        add(&list, "--require-complete", wg_notices_clauses(notices, wg_notice_is_gap));
+        add(&list, "--require-complete", wg_notices_clauses(notices, wg_notice_is_any_gap));
     }
     if (unmet.warnings > 0) {
         add(&list, "--fail-on-warning", wg_notice_count_phrase(WG_NOTICE_WARNING, unmet.warnings));

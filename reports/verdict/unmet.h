@@ -10,7 +10,6 @@
 struct wg_requirements {
     bool is_complete;    /* --require-complete */
     bool has_no_warning; /* --fail-on-warning */
-    uint32_t waived_kinds; /* of gaps that `is_complete` accepts: a bit for each kind of notice */
 };
 
 /* A count is zero unless its option was given. */

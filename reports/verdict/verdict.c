@@ -1,6 +1,8 @@
 /* See verdict.h. */
 #include "reports/verdict/verdict.h"
 
+#include "sim/base/exit_codes.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -79,8 +81,8 @@ static void add_rows_of_kind(struct wg_overview *overview, const struct wg_notic
     }
 }
 
-static bool has_failed(const struct wg_overview *overview) {
-    return overview->verdict == WG_OVERVIEW_FAILED || overview->verdict == WG_OVERVIEW_ERROR;
+static bool has_failed(enum wg_overview_verdict verdict) {
+    return verdict == WG_OVERVIEW_FAILED || verdict == WG_OVERVIEW_ERROR;
 }
 
 /* Unless it is a pass, a headline stays with its finding, and with what may have caused it. */
@@ -115,15 +117,39 @@ enum wg_overview_verdict wg_verdict_of(const struct wg_notices *notices, struct 
     if (wg_notices_count(notices, WG_NOTICE_ERROR) > 0) {
         return WG_OVERVIEW_ERROR;
     }
-    return wg_notices_count(notices, WG_NOTICE_VIOLATION) > 0 || wg_is_any_unmet(unmet)
-               ? WG_OVERVIEW_FAILED
-               : WG_OVERVIEW_PASSED;
+    if (wg_notices_count(notices, WG_NOTICE_VIOLATION) > 0 || wg_is_any_unmet(unmet)) {
+        return WG_OVERVIEW_FAILED;
+    }
+    return wg_notices_first_gap(notices) != NULL ? WG_OVERVIEW_INCOMPLETE : WG_OVERVIEW_PASSED;
+}
+
+bool wg_verdict_lacks_evidence(enum wg_overview_verdict verdict) {
+    return verdict == WG_OVERVIEW_INCOMPLETE || verdict == WG_OVERVIEW_NOT_TESTED;
+}
+
+int wg_exit_code(enum wg_overview_verdict verdict, bool is_shard) {
+    if (wg_verdict_lacks_evidence(verdict)) {
+        return is_shard ? CLI_OK : CLI_NOTHING;
+    }
+    return verdict == WG_OVERVIEW_PASSED   ? CLI_OK
+           : verdict == WG_OVERVIEW_FAILED ? CLI_FAILED
+                                           : CLI_INTERNAL;
+}
+
+static void add_remedy(struct wg_overview *overview, const struct wg_notices *notices) {
+    for (uint32_t i = 0; i < notices->count; i++) {
+        const struct wg_notice *notice = &notices->all[i];
+        if (wg_notice_is_gap(notice) && notice->remedy != NULL) {
+            continue_answer(overview, "", wg_phrase("to complete it, %s", notice->remedy).text);
+            return;
+        }
+    }
 }
 
 void wg_conclude(struct wg_overview *overview, const struct wg_notices *notices,
                  struct wg_unmet unmet, uint32_t first_row) {
     bool has_finding =
-        has_failed(overview) || wg_verdict_of(notices, (struct wg_unmet){0}) != WG_OVERVIEW_PASSED;
+        has_failed(overview->verdict) || has_failed(wg_verdict_of(notices, (struct wg_unmet){0}));
     bool is_open = overview->verdict == WG_OVERVIEW_PASSED;
     bool names_all = (is_open && !has_finding) || notices->has_several_results;
     continue_answer(overview, "",
@@ -133,16 +159,7 @@ void wg_conclude(struct wg_overview *overview, const struct wg_notices *notices,
     }
     add_unmet(overview, notices, unmet, is_open && !has_finding);
     overview->verdict = is_open ? wg_verdict_of(notices, unmet) : overview->verdict;
-}
-
-void wg_demand_evidence(struct wg_overview *overview, const struct wg_notices *notices) {
-    overview->is_incomplete =
-        overview->verdict == WG_OVERVIEW_PASSED && wg_notices_first_gap(notices) != NULL;
-    for (uint32_t i = 0; overview->is_incomplete && i < notices->count; i++) {
-        const struct wg_notice *notice = &notices->all[i];
-        if (wg_notice_is_gap(notice) && notice->remedy != NULL) {
-            continue_answer(overview, "", wg_phrase("to complete it, %s", notice->remedy).text);
-            return;
-        }
+    if (overview->verdict == WG_OVERVIEW_INCOMPLETE) {
+        add_remedy(overview, notices);
     }
 }

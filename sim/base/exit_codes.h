@@ -6,11 +6,11 @@
 
 /* Stable. Where several apply the first of 3, 130/143, 1, 5, 2, 4, 0 counts. */
 enum cli_exit {
-    CLI_OK = 0,        /* all held; an empty shard too */
+    CLI_OK = 0,        /* all was shown to hold */
     CLI_FAILED = 1,    /* an invariant or expectation failed */
     CLI_USAGE = 2,     /* usage or invalid input; nothing ran */
     CLI_INTERNAL = 3,  /* internal error or non-determinism */
-    CLI_NOTHING = 4,   /* nothing selected */
+    CLI_NOTHING = 4,   /* nothing selected, or a gap in the evidence */
     CLI_FOREIGN = 5,   /* foreign code could not be loaded */
     CLI_INTERRUPTED = 130,
     CLI_TERMINATED = 143

@@ -1,9 +1,11 @@
 /* `waggle diff`: what changed between two calls of `waggle run`. */
 #include "reports/result_diff.h"
+#include "reports/verdict/verdict.h"
 #include "sim/base/memory.h"
 #include "sim/base/verbose.h"
 #include "sim/cli/cli.h"
 #include "sim/scenario/diagnostics.h"
+#include "sim/sweep/stored_sweep.h"
 #include "sim/sweep/sweep_comparison.h"
 #include "sim/cli/figure_options.h"
 
@@ -27,8 +29,8 @@ static const struct cli_option options[] = {
      "such as storedTwice=10% or timeWithoutLeader=2s; repeatable",
      CLI_ON_VERDICT},
     {"require-complete", 0, NULL,
-     "Fail if the second sweep skipped a run, failed a step, or had an idle fault or exporter, or "
-     "if --fail-if-worse is undecided",
+     "Exit with 1 instead of 4 for a gap or an undecided gate, and also if --time-budget skipped "
+     "runs",
      CLI_ON_VERDICT},
     {"fail-on-warning", 0, NULL, "Fail if the second sweep has a warning", CLI_ON_VERDICT},
     {"format", 0, "human|json|md", "Format of the standard output (default: human)", CLI_ON_OUTPUT},
@@ -125,11 +127,6 @@ static void print_text(const struct arguments *arguments, const struct wg_compar
                        struct wg_result_diff diff) {
     struct wg_grid grid =
         wg_comparison_grid(comparison, !arguments->is_markdown && !sim_is_verbose());
-    if (diff.gone > 0) {
-        wg_overview_add(&grid.notes, WG_ROW_NOT_CHECKED, "missing",
-                        "the second sweep lacks %s of the first, so the exit code is 1",
-                        wg_counted(diff.gone, "run").text);
-    }
     if (arguments->is_markdown) {
         wg_grid_markdown(&grid, stdout);
         putchar('\n');
@@ -157,9 +154,10 @@ static int compare(const struct arguments *arguments, const struct wg_result_fil
     struct wg_result_diff diff = wg_result_diff(&files[0], &files[1], out);
     fclose(out);
     struct wg_comparison comparison = cli_compare_sweeps(arguments->paths, files, NULL);
-    bool is_tolerated = wg_comparison_check(&comparison, arguments->gates, arguments->gate_count,
-                                            arguments->requirements.is_complete);
-    is_tolerated &= wg_comparison_require(&comparison, arguments->requirements);
+    wg_comparison_check(&comparison, arguments->gates, arguments->gate_count,
+                        arguments->requirements.is_complete);
+    wg_comparison_require(&comparison, arguments->requirements);
+    int status = wg_exit_code(wg_comparison_verdict(&comparison), false);
     if (arguments->is_json) {
         print_json(&comparison, diff);
     } else {
@@ -168,7 +166,7 @@ static int compare(const struct arguments *arguments, const struct wg_result_fil
     }
     wg_comparison_done(&comparison);
     free(details);
-    return diff.verdicts > 0 || diff.gone > 0 || !is_tolerated ? CLI_FAILED : CLI_OK;
+    return status;
 }
 
 static int run(const struct cli *cli, int argc, char **argv) {
@@ -185,7 +183,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
     }
     status = CLI_OK;
     for (uint32_t i = 0; i < 2; i++) {
-        if (!wg_result_file_read(arguments.paths[i], &files[i], message, sizeof message)) {
+        if (!cli_read_sweep(arguments.paths[i], &files[i], message, sizeof message)) {
             status = cli_usage_error("%s", message);
         }
     }
@@ -200,7 +198,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
 const struct cli_command cli_command_diff = {"diff",
                                              "RUN RUN",
                                              "Compare two run directories or result files (exit "
-                                             "code 1 if a verdict changed or a run is missing)",
+                                             "code 1 if a run newly fails or is missing)",
                                              options,
                                              sizeof options / sizeof options[0],
                                              run};

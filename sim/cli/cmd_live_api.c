@@ -19,9 +19,6 @@
 
 #define BACKLOG 64
 #define BIT(kind) (UINT32_C(1) << (kind))
-/* With such a gap, a test has not checked what an exporter stored. */
-#define EMPTY_TEST_KINDS                                                                           \
-    (BIT(WG_NOTICE_NOT_RUN) | BIT(WG_NOTICE_IDLE_EXPORTER) | BIT(WG_NOTICE_SKIPPED_CHECK))
 /* One run without such a gap is enough. */
 #define KINDS_OF_CHANCE (BIT(WG_NOTICE_IDLE_FAULT) | BIT(WG_NOTICE_MISSING_LOAD))
 
@@ -120,16 +117,11 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
 static void choose_requirements(struct arguments *arguments) {
     struct cli_run_arguments *run = &arguments->run;
     struct live_settings *settings = &arguments->settings;
-    if (run->require_complete && arguments->is_one_of_several) {
+    if (arguments->is_one_of_several) {
         settings->deferred_kinds = KINDS_OF_CHANCE & ~settings->allowed_kinds;
     }
     run->waived_kinds = settings->allowed_kinds | settings->deferred_kinds;
-    if (!run->require_complete && arguments->socket != 0) {
-        run->require_complete = true;
-        run->waived_kinds |= ~EMPTY_TEST_KINDS;
-    }
-    settings->requirements =
-        (struct wg_requirements){run->require_complete, run->fail_on_warning, run->waived_kinds};
+    settings->requirements = (struct wg_requirements){run->require_complete, run->fail_on_warning};
     arguments->settings_word = live_settings_to_word(*settings);
     run->live_step = arguments->settings_word.text;
 }

@@ -13,6 +13,7 @@
 #include "sim/sweep/run_dir_guard.h"
 #include "sim/sweep/shards.h"
 #include "sim/sweep/shrink/sweep_shrink.h"
+#include "sim/sweep/stored_sweep.h"
 #include "sim/sweep/sweep_ledger.h"
 #include "sim/sweep/sweep_report.h"
 
@@ -46,7 +47,7 @@ static const struct cli_option options[] = {
 
 struct merge {
     struct cli_run_arguments arguments;
-    bool allow_missing;
+    bool allow_missing, lacks_shards;
     struct cli_shards shards;
     struct cli_selection selection; /* only names and paths: their exporters need not be here */
     struct cli_planned *planned;
@@ -61,23 +62,6 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
         return true;
     }
     return cli_run_take(&merge->arguments, option, value);
-}
-
-static struct cli_selection names_in(const json_t *plan) {
-    const json_t *list = json_object_get(plan, "scenarios");
-    struct cli_selection selection = {.count = (uint32_t)json_array_size(list)};
-    selection.scenarios = calloc(selection.count, sizeof(struct sim_scenario *));
-    for (uint32_t i = 0; i < selection.count; i++) {
-        const char *name = json_string_value(json_object_get(json_array_get(list, i), "name"));
-        struct sim_scenario *scenario = calloc(1, sizeof *scenario);
-        if (selection.scenarios == NULL || scenario == NULL) {
-            abort();
-        }
-        scenario->name = cli_text("%s", name);
-        scenario->path = cli_text("scenarios/%s.yaml", name); /* for runs that nobody made */
-        selection.scenarios[i] = scenario;
-    }
-    return selection;
 }
 
 static bool read_shards(struct merge *merge) {
@@ -95,6 +79,7 @@ static bool read_shards(struct merge *merge) {
             missing = true;
         }
     }
+    merge->lacks_shards = missing;
     if (good && missing && !merge->allow_missing) {
         cli_usage_error("nothing was merged; use --allow-missing to merge the available shards");
         return false;
@@ -223,7 +208,7 @@ static int merge_shards(const struct cli *cli, struct merge *merge) {
                          &merge->shards)) {
         return CLI_USAGE;
     }
-    merge->selection = names_in(merge->shards.plan);
+    merge->selection = cli_plan_selection(merge->shards.plan);
     for (uint32_t i = 0; i < merge->shards.count; i++) {
         cli_run_dir_add_as_input(merge->shards.dirs[i].path);
         cli_plan_add_requirements(merge->shards.dirs[i].plan, &merge->arguments);
@@ -238,6 +223,7 @@ static int merge_shards(const struct cli *cli, struct merge *merge) {
         return CLI_USAGE;
     }
     sweep->worker.run_dir = merge->run_dir;
+    sweep->stopped_by = merge->lacks_shards ? "--allow-missing" : "the limits of the shards";
     if (!add_up(merge)) {
         return CLI_USAGE;
     }

@@ -10,6 +10,7 @@
 #include "sim/scenario/load_date.h"
 #include "sim/sweep/any_moment.h"
 #include "sim/sweep/outcome.h"
+#include "sim/sweep/sweep_report.h"
 #include "sim/sweep/progress.h"
 #include "sim/sweep/provenance.h"
 #include "sim/sweep/reached_names.h"
@@ -228,7 +229,7 @@ static int replay(const struct cli *cli, const struct arguments *arguments,
     if (arguments->until != NULL && job.result.stopped == NULL && !cli_is_debugged()) {
         fprintf(stderr, "waggle: the run ended without stopping at %s\n", arguments->until);
     }
-    int status = cli_sweep_exit(&sweep);
+    int status = cli_sweep_status(&sweep, &report);
     free((void *)(uintptr_t)report.runs);
     wg_reached_done(&sweep.reached);
     cli_jobs_done(&job, 1);

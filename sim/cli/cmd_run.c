@@ -160,6 +160,7 @@ static int run_sweep(const struct cli *cli, const struct cli_run_arguments *argu
     report.started = started;
     report.wall_ns = wall_ns;
     report.run_dir = sweep->worker.run_dir;
+    report.trouble = ferror(ledger->file) ? "the ledger could not be written" : NULL;
     if (arguments->out == NULL) {
         cli_page_note_earlier(&report);
     }

@@ -25,13 +25,13 @@ static const struct cli_subcommand subcommands[] = {
 };
 
 static const struct cli_exit_meaning exit_meanings[] = {
-    {CLI_OK, "Success: every check passed. An empty shard also exits with 0."},
+    {CLI_OK, "Everything was shown to hold. A shard leaves gaps in the evidence to `merge`."},
     {CLI_FAILED, "A check failed, such as an invariant or an expectation."},
     {CLI_USAGE, "The command line or an input is invalid."},
     {CLI_INTERNAL,
      "An internal error occurred, a resource ran out, or a run was not deterministic."},
-    {CLI_NOTHING, "Nothing was checked, for example because no run was selected, no case of the "
-                  "report card could be tested, or there is no backup."},
+    {CLI_NOTHING, "Nothing failed, but the evidence has a gap, such as a fault that hit nothing or "
+                  "a case that could not be tested; or there was nothing to check."},
     {CLI_FOREIGN, "An exporter's code could not be loaded."},
     {CLI_INTERRUPTED, "Interrupted by SIGINT (Ctrl-C). The partial result is valid."},
     {CLI_TERMINATED, "Terminated by SIGTERM. The partial result is valid."},

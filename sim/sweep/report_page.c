@@ -5,8 +5,10 @@
 #include "reports/findings/replay_line.h"
 #include "reports/report_table.h"
 #include "reports/result_file.h"
+#include "reports/verdict/run_verdict.h"
 #include "sim/base/exit_codes.h"
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/base/version.h"
 #include "sim/os/browser.h"
 #include "sim/os/files.h"
@@ -18,6 +20,7 @@
 #include "sim/sweep/run_dir_guard.h"
 #include "sim/sweep/run_files.h"
 #include "sim/sweep/shards.h"
+#include "sim/sweep/stored_sweep.h"
 #include "sim/sweep/sweep_comparison.h"
 
 #include <errno.h>
@@ -151,8 +154,7 @@ static int read_earlier(const struct cli_page_request *request, const char *run_
         /* NOLINTNEXTLINE(clang-analyzer-core.NullDereference) */
         path = names == NULL ? cli_text("%s", request->earlier[i])
                              : cli_text("%s/../%s", run_dir, name == NULL ? "" : name);
-        if (!wg_result_file_read(path, &earlier->files[i], message, sizeof message) &&
-            names == NULL) {
+        if (!cli_read_sweep(path, &earlier->files[i], message, sizeof message) && names == NULL) {
             status = cli_usage_error("%s", message);
         }
     }
@@ -262,6 +264,33 @@ static void announce(const struct cli_page_request *request, const char *path) {
     }
 }
 
+static int tell_verdict(const struct cli_page_request *request, int status) {
+    if (status != CLI_OK) {
+        fprintf(stderr, "waggle: the result in %s is %s\n", request->run,
+                status == CLI_NOTHING ? "incomplete" : "not a pass");
+    }
+    return status;
+}
+
+/* A line of the card's stored summary begins with its verdict. */
+static int exit_code_of_card(const char *folder) {
+    char *path = cli_text("%s/" CLI_CARD_SUMMARY_FILE, folder);
+    size_t len = 0;
+    char *summary = cli_file_bytes(path, &len);
+    enum wg_overview_verdict found = WG_OVERVIEW_NOT_TESTED;
+    for (text_view rest = {summary, len}; rest.len > 0;) {
+        text_view line = text_cut(&rest, '\n');
+        for (enum wg_overview_verdict verdict = 0; verdict < WG_OVERVIEW_VERDICTS; verdict++) {
+            struct wg_phrase label = wg_phrase("%s  ", wg_overview_verdict_label(verdict));
+            size_t width = strlen(label.text);
+            found = line.len > width && memcmp(line.ptr, label.text, width) == 0 ? verdict : found;
+        }
+    }
+    free(summary);
+    free(path);
+    return wg_exit_code(found, false);
+}
+
 /* The card has written its page already. */
 static int show_card(const struct cli_page_request *request) {
     if (request->scenario != NULL || request->seed != NULL || request->earlier_count > 0) {
@@ -276,6 +305,7 @@ static int show_card(const struct cli_page_request *request) {
                                         : CLI_OK;
     if (status == CLI_OK) {
         announce(request, request->out != NULL ? request->out : path);
+        status = tell_verdict(request, exit_code_of_card(request->run));
     }
     free(text);
     free(path);
@@ -325,6 +355,18 @@ static int render_results(const struct cli_page_request *request, const struct w
     return status;
 }
 
+/* That of the whole sweep, whichever of its runs the page shows. */
+static int exit_code_of(const struct wg_result_file *file, const char *run_dir) {
+    json_t *variation = cli_variation_of(run_dir);
+    int status = wg_exit_code_of_runs(&(struct wg_report){.runs = file->runs,
+                                                          .run_count = file->run_count,
+                                                          .unmet = file->unmet,
+                                                          .variation = variation,
+                                                          .is_shard = cli_is_shard_dir(run_dir)});
+    json_decref(variation);
+    return status;
+}
+
 static bool claim_page(const char *folder) {
     char *path = cli_text("%s/" WG_PAGE_FILE, folder);
     bool good = cli_out_folder_open(folder) && sim_own_claim(path);
@@ -338,13 +380,14 @@ int cli_page_write(const struct cli_page_request *request) {
     }
     struct wg_result_file file;
     char message[PATH_MAX + 300];
-    if (!wg_result_file_read(request->run, &file, message, sizeof message)) {
+    if (!cli_read_sweep(request->run, &file, message, sizeof message)) {
         return cli_usage_error("%s", message);
     }
     char *copy = cli_text("%s", request->run);
     char *run_dir = exists(copy, ".") ? copy : dirname(copy);
     struct earlier earlier;
     int status = read_earlier(request, run_dir, &earlier);
+    int verdict = request->says_where ? exit_code_of(&file, run_dir) : CLI_OK;
     select_runs(request, run_dir, &file);
     cli_causes_read(run_dir, file.runs, file.run_count);
     if (status == CLI_OK && file.run_count == 0 && (request->scenario || request->seed)) {
@@ -363,7 +406,7 @@ int cli_page_write(const struct cli_page_request *request) {
     free(earlier.files);
     free(copy);
     wg_result_file_done(&file);
-    return status;
+    return status == CLI_OK ? tell_verdict(request, verdict) : status;
 }
 
 bool cli_page_of_sweep(const struct wg_report *report) {

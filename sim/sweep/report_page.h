@@ -6,6 +6,7 @@
 #include "reports/report.h"
 
 #define CLI_CARD_FILE "card.html"
+#define CLI_CARD_SUMMARY_FILE "card-summary.txt"
 
 struct cli_page_request {
     const char *run; /* a run directory, a file of results, or the folder of a report card */

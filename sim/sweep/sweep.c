@@ -856,6 +856,7 @@ void cli_sweep_count_rest(struct cli_sweep *sweep) {
             sweep->jobs[i].done = true;
         } else if (!sweep->jobs[i].done) {
             sweep->jobs[i].result.verdict = WG_SKIPPED;
+            sweep->jobs[i].result.is_skipped_on_request = sweep->stopped_by != NULL;
             complete_result(sweep, &sweep->jobs[i]);
         }
     }

@@ -57,7 +57,7 @@ struct cli_run_arguments {
     const char *live_step;  /* worker_process.h */
     int live_socket;
     int client_socket;     /* sweep.h */
-    uint32_t waived_kinds; /* reports/verdict/unmet.h */
+    uint32_t waived_kinds; /* reports/report.h */
     const struct cli_drawer *drawer; /* of `waggle swarm`, or NULL */
 };
 

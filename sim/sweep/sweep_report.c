@@ -2,7 +2,9 @@
 #include "sim/sweep/sweep_report.h"
 
 #include "reports/findings/replay_line.h"
+#include "reports/overview/overview_runs.h"
 #include "reports/verdict/run_notices.h"
+#include "reports/verdict/run_verdict.h"
 #include "reports/verdict/sometimes.h"
 #include "sim/base/memory.h"
 #include "sim/base/verbose.h"
@@ -18,6 +20,8 @@
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
+
+#define UNWRITTEN "the results could not be written"
 
 /* Naming the same report twice loses nothing. */
 static bool has_own_file(const struct cli_run_arguments *arguments,
@@ -47,11 +51,13 @@ bool cli_can_report(const struct cli_run_arguments *arguments) {
     return true;
 }
 
-static int publish(const struct cli_run_arguments *arguments, const struct wg_report *report) {
-    int status = CLI_OK;
-    for (uint32_t i = 0; i < arguments->reporter_count; i++) {
-        if (!cli_write_reporter(&arguments->reporters[i], report)) {
-            status = CLI_INTERNAL;
+/* JUnit comes last, so that it can tell of another report that was not written. */
+static void publish(const struct cli_run_arguments *arguments, struct wg_report *report) {
+    for (uint32_t i = 0; i < 2 * arguments->reporter_count; i++) {
+        const struct cli_reporter *reporter = &arguments->reporters[i % arguments->reporter_count];
+        if ((reporter->kind == CLI_JUNIT) == (i >= arguments->reporter_count) &&
+            !cli_write_reporter(reporter, report) && report->trouble == NULL) {
+            report->trouble = "a report could not be written";
         }
     }
     if (arguments->format == CLI_JSON) {
@@ -61,7 +67,6 @@ static int publish(const struct cli_run_arguments *arguments, const struct wg_re
     } else {
         wg_report_human(report, stdout);
     }
-    return status;
 }
 
 /* Whether a violation of it can be anyone's fault but the simulated engine's. */
@@ -71,8 +76,7 @@ static bool concerns_users(const char *invariant) {
 }
 
 /* Only what is written outside of the run directory names it in replay commands. */
-static int write_reports(const struct cli_run_arguments *arguments,
-                         const struct wg_report *report) {
+static void write_reports(const struct cli_run_arguments *arguments, struct wg_report *report) {
     bool kept = cli_run_dir_write(report->run_dir, report) && cli_causes_write(report) &&
                 cli_page_of_sweep(report);
     struct wg_run_result *runs = sim_must(calloc(report->run_count + 1, sizeof *runs));
@@ -82,17 +86,18 @@ static int write_reports(const struct cli_run_arguments *arguments,
     }
     struct wg_report located = *report;
     located.runs = runs;
+    located.trouble = kept ? report->trouble : UNWRITTEN;
     located.shows_reached =
         arguments->coverage || arguments->list_unreached || arguments->require_reached;
     located.list_unreached = arguments->list_unreached;
     located.lists_limits = arguments->list_limits;
     located.shows_excused = arguments->coverage || arguments->list_limits ? NULL : concerns_users;
-    int status = publish(arguments, &located);
+    publish(arguments, &located);
+    report->trouble = located.trouble;
     for (uint32_t i = 0; i < report->run_count; i++) {
         free(runs[i].replay);
     }
     free(runs);
-    return kept ? status : CLI_INTERNAL;
 }
 
 /* For --require-reached: names them all, the report may not. */
@@ -107,13 +112,12 @@ static void name_unreached(const struct wg_reached *reached) {
     }
 }
 
-/* A sweep that completed no run has checked nothing. An empty shard had nothing to check. */
-static int check_skipped(const struct cli_run_arguments *arguments, const struct cli_sweep *sweep,
+static void tell_skipped(const struct cli_run_arguments *arguments, const struct cli_sweep *sweep,
                          const struct wg_report *report) {
     struct wg_report_totals totals = wg_report_count(report);
     uint32_t completed = totals.passed + totals.failed + totals.errors;
     if (totals.skipped == 0) {
-        return CLI_OK;
+        return;
     }
     if (arguments->format != CLI_HUMAN || sim_is_verbose()) { /* otherwise the summary says it */
         fprintf(stderr, "waggle: the sweep is not complete: %u of %u runs were skipped%s%s\n",
@@ -124,7 +128,6 @@ static int check_skipped(const struct cli_run_arguments *arguments, const struct
     if (completed == 0) {
         fputs("waggle: no run was completed, so nothing was tested\n", stderr);
     }
-    return completed == 0 ? CLI_FAILED : CLI_OK;
 }
 
 static struct wg_unmet unmet_of(const struct cli_run_arguments *arguments,
@@ -132,8 +135,7 @@ static struct wg_unmet unmet_of(const struct cli_run_arguments *arguments,
     struct wg_notices notices = wg_notices_of_report(report);
     struct wg_unmet unmet =
         wg_unmet_of(&notices, (struct wg_requirements){arguments->require_complete,
-                                                       arguments->fail_on_warning,
-                                                       arguments->waived_kinds});
+                                                       arguments->fail_on_warning});
     bool is_whole = arguments->shards <= 1 && arguments->seed_source != CLI_SEED_LITERAL;
     for (uint32_t i = 0; is_whole && i < notices.count; i++) {
         unmet.never_met += wg_notice_is_never_met(&notices.all[i]);
@@ -145,13 +147,23 @@ static struct wg_unmet unmet_of(const struct cli_run_arguments *arguments,
     return unmet;
 }
 
-static int check_requirements(const struct cli_run_arguments *arguments,
-                              const struct wg_report *report) {
+/* The summary says it to people. Those who read JSON get a line on standard error. */
+static void tell_verdict(const struct wg_report *report, int status) {
     struct wg_unmet_list unmet = wg_unmet_of_report(report);
-    for (uint32_t i = 0; arguments->format != CLI_HUMAN && i < unmet.count; i++) {
+    for (uint32_t i = 0; i < unmet.count; i++) {
         fprintf(stderr, "waggle: %s: %s\n", unmet.items[i].option, unmet.items[i].reason.text);
     }
-    return unmet.count > 0 ? CLI_FAILED : CLI_OK;
+    if (status == CLI_NOTHING) {
+        struct wg_overview overview = wg_overview_of_runs(report);
+        fputs("waggle: ", stderr);
+        wg_overview_print_headline(&overview, wg_overview_label(&overview), stderr);
+        wg_overview_done(&overview);
+    }
+}
+
+int cli_sweep_status(const struct cli_sweep *sweep, const struct wg_report *report) {
+    int cause = report->trouble == NULL ? cli_sweep_exit(sweep) : CLI_OK;
+    return cause != CLI_OK ? cause : wg_exit_code_of_runs(report);
 }
 
 int cli_sweep_report(const struct cli_run_arguments *arguments, const struct cli_sweep *sweep,
@@ -159,12 +171,21 @@ int cli_sweep_report(const struct cli_run_arguments *arguments, const struct cli
     struct wg_report whole = *report;
     json_t *variation = cli_variation_of(report->run_dir);
     whole.variation = variation;
+    whole.is_shard = arguments->shards > 1;
+    whole.waived_kinds = arguments->waived_kinds;
     whole.unmet = unmet_of(arguments, sweep, &whole);
-    int status = cli_worse(write_reports(arguments, &whole), cli_sweep_exit(sweep));
-    status = cli_worse(status, check_requirements(arguments, &whole));
+    if (sweep->broken && whole.trouble == NULL) {
+        whole.trouble = "the sweep broke off";
+    }
+    write_reports(arguments, &whole);
+    int status = cli_sweep_status(sweep, &whole);
+    if (arguments->format != CLI_HUMAN) {
+        tell_verdict(&whole, status);
+    }
     json_decref(variation);
     if (arguments->require_reached) {
         name_unreached(&sweep->reached);
     }
-    return cli_worse(status, check_skipped(arguments, sweep, report));
+    tell_skipped(arguments, sweep, report);
+    return status;
 }

@@ -10,5 +10,7 @@ bool cli_can_report(const struct cli_run_arguments *arguments);
 /* To the run directory, the reporters and stdout; the exit code of the whole command. */
 int cli_sweep_report(const struct cli_run_arguments *arguments, const struct cli_sweep *sweep,
                      const struct wg_report *report);
+/* The exit code: that of the verdict, unless a signal or a run gives a more specific one. */
+int cli_sweep_status(const struct cli_sweep *sweep, const struct wg_report *report);
 
 #endif

@@ -165,7 +165,7 @@ static inline void wg_harness_fail_test_at(const char *message, const char *file
 
 /* An entry of a list of cmocka tests, which must be a local variable that is not static. It calls
  * `void function(uint64_t seed)` for the seeds from 1 to `count`, or as WAGGLE_SEED or WAGGLE_SEEDS
- * say. Its runs have --require-complete, must be finished, and are removed if the test passes. */
+ * say. Its runs must be finished, and are removed if the test passes. */
 #define waggle_unit_test_seeds(function, count)                                                    \
     {#function,                                                                                    \
      wg_harness_add_test(__FILE__, __LINE__, WG_HARNESS_FAIL, #function, function, count), NULL,   \

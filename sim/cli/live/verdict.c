@@ -17,22 +17,19 @@
 
 struct wg_phrase live_settings_to_word(struct live_settings settings) {
     struct wg_requirements required = settings.requirements;
-    return wg_phrase("%lld,%d,%d,%u,%u,%u", (long long)settings.step, required.is_complete,
-                     required.has_no_warning, required.waived_kinds, settings.allowed_kinds,
-                     settings.deferred_kinds);
+    return wg_phrase("%lld,%d,%d,%u,%u", (long long)settings.step, required.is_complete,
+                     required.has_no_warning, settings.allowed_kinds, settings.deferred_kinds);
 }
 
 struct live_settings live_settings_from_word(const char *word) {
-    int64_t numbers[6] = {0};
+    int64_t numbers[5] = {0};
     for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++) {
         numbers[i] = strtoll(word, NULL, 10);
         word += strcspn(word, ",");
         word += *word == ',';
     }
-    return (struct live_settings){numbers[0],
-                                  {numbers[1] != 0, numbers[2] != 0, (uint32_t)numbers[3]},
-                                  (uint32_t)numbers[4],
-                                  (uint32_t)numbers[5]};
+    return (struct live_settings){
+        numbers[0], {numbers[1] != 0, numbers[2] != 0}, (uint32_t)numbers[3], (uint32_t)numbers[4]};
 }
 
 /* The command fails such a run when it gets the result. */
@@ -46,18 +43,20 @@ static bool has_unnoticed_crash(const struct live *live) {
     return has;
 }
 
-static const char *verdict_of(const struct live *live, const struct wg_notices *notices) {
+static const char *verdict_of(const struct live *live, struct wg_report report) {
     struct live_settings settings = live->options.settings;
-    struct wg_requirements all = {.is_complete = true, .waived_kinds = settings.allowed_kinds};
+    report.waived_kinds = settings.allowed_kinds | settings.deferred_kinds;
+    struct wg_notices notices = wg_notices_of_report(&report);
     enum wg_overview_verdict verdict =
-        wg_verdict_of(notices, wg_unmet_of(notices, settings.requirements));
+        wg_verdict_of(&notices, wg_unmet_of(&notices, settings.requirements));
+    wg_notices_done(&notices);
     if (verdict == WG_OVERVIEW_ERROR) {
         return "error";
     }
     if (verdict == WG_OVERVIEW_FAILED || has_unnoticed_crash(live)) {
         return "failed";
     }
-    return wg_is_any_unmet(wg_unmet_of(notices, all)) ? "incomplete" : "passed";
+    return verdict == WG_OVERVIEW_INCOMPLETE ? "incomplete" : "passed";
 }
 
 static void put_field(struct text *out, const char *text) {
@@ -71,7 +70,7 @@ static void put_line(const struct live *live, const struct wg_notices *notices,
     struct live_settings settings = live->options.settings;
     uint32_t gap = wg_notice_is_gap(notice) ? UINT32_C(1) << notice->kind : 0;
     bool is_deferred = (gap & settings.deferred_kinds) != 0;
-    bool is_required = is_deferred || (gap & ~settings.requirements.waived_kinds) != 0;
+    bool is_required = (gap & ~settings.allowed_kinds) != 0;
     char *sentence = wg_notice_sentence(notices, notice);
     if (sentence[0] != '\0') {
         text_add(out, "\n");
@@ -100,11 +99,11 @@ void live_write_verdict(const struct live *live, struct text *out) {
     run.scenario = live->options.scenario->name;
     run.scenario_path = live->options.scenario->path;
     run.seed = live->driver.cluster->run->seed;
-    struct wg_notices notices =
-        wg_notices_of_report(&(struct wg_report){.runs = &run, .run_count = 1});
+    struct wg_report report = {.runs = &run, .run_count = 1};
+    struct wg_notices notices = wg_notices_of_report(&report);
     json_t *list = wg_notices_json(&notices);
     char *listed = sim_must(json_dumps(list, JSON_COMPACT));
-    text_format(out, "{\"verdict\":\"%s\"", verdict_of(live, &notices));
+    text_format(out, "{\"verdict\":\"%s\"", verdict_of(live, report));
     live_write_figures(live, out);
     text_format(out, ",\"notices\":%s}", listed);
     for (uint32_t i = 0; live->channel.door == NULL && i < notices.count; i++) {

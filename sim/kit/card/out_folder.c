@@ -5,9 +5,10 @@
 #include "sim/kit/summary/card.h"
 #include "sim/os/own_files.h"
 #include "sim/sweep/run_dir_guard.h"
+#include "sim/sweep/report_page.h"
 
 bool kit_discard_earlier_card(const char *folder, bool with_shard) {
-    const char *const names[] = {KIT_CARD_FILE, KIT_SUMMARY_FILE,
+    const char *const names[] = {KIT_CARD_FILE, CLI_CARD_SUMMARY_FILE,
                                  with_shard ? KIT_SHARD_FILE : NULL, NULL};
     return cli_out_folder_discard(folder, names);
 }
@@ -24,7 +25,7 @@ bool kit_claim_card(const struct kit_command *command) {
     static const char *const coverage[] = {"lcov.info", "jacoco.exec"};
     bool good = cli_out_folder_take_report(command->folder, command->html) &&
                 kit_command_claim(command, KIT_CARD_FILE) &&
-                kit_command_claim(command, KIT_SUMMARY_FILE);
+                kit_command_claim(command, CLI_CARD_SUMMARY_FILE);
     for (size_t i = 0; good && command->coverage.is_wanted && i < KIT_COUNT(coverage); i++) {
         sim_own_discard(coverage[i]);
         good = kit_command_claim(command, coverage[i]);

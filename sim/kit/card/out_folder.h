@@ -5,8 +5,6 @@
 
 #include "sim/kit/target/command.h"
 
-#define KIT_SUMMARY_FILE "card-summary.txt"
-
 /* A command that ends in an error writes no card, and an earlier one must not pass for it. `folder`
  * may be NULL or missing. */
 bool kit_discard_earlier_card(const char *folder, bool with_shard);

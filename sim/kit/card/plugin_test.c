@@ -2,6 +2,7 @@
 #include "sim/kit/target/command.h"
 
 #include "reports/figures/figures.h"
+#include "reports/verdict/verdict.h"
 #include "sim/base/junit_caller.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
@@ -9,7 +10,7 @@
 #include "sim/kit/card/out_folder.h"
 #include "sim/kit/target/advice.h"
 #include "sim/kit/card/bypass.h"
-#include "sim/kit/summary/card_notices.h"
+#include "sim/kit/summary/card_summary.h"
 #include "sim/kit/card/early_runs.h"
 #include "sim/kit/card/enumeration.h"
 #include "sim/kit/cases/generator/variants.h"
@@ -27,6 +28,7 @@
 #include "sim/run/run.h"
 #include "sim/scenario/diagnostics.h"
 #include "sim/sweep/outcome.h"
+#include "sim/sweep/report_page.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -294,20 +296,23 @@ static int exit_of_case(struct kit_case_result *result) {
     return status == CLI_USAGE ? status : cli_worse(status, CLI_FAILED);
 }
 
+/* That of the verdict, unless a case gives a more specific one. */
 static int exit_of(const struct kit_test *test) {
-    struct kit_card_totals totals = kit_card_totals(&test->card);
-    bool is_empty = totals.passed + totals.known == 0 && test->command->shard.count == 0;
-    int status = is_empty || test->card.unchecked_sink != NULL ? CLI_NOTHING : CLI_OK;
+    int status = CLI_OK;
     for (uint32_t i = 0; i < test->card.count; i++) {
         status = cli_worse(status, exit_of_case(&test->card.results[i]));
     }
-    bool is_unmet = kit_card_unmet(&test->card).count > 0;
-    return is_unmet && status != CLI_USAGE ? cli_worse(status, CLI_FAILED) : status;
+    struct wg_overview summary = kit_card_summary(&test->card, NULL);
+    /* No other shard can see a sink that this one could not check. */
+    bool leaves_gaps = test->command->shard.count > 0 && test->card.unchecked_sink == NULL;
+    status = status != CLI_OK ? status : wg_exit_code(summary.verdict, leaves_gaps);
+    wg_overview_done(&summary);
+    return status;
 }
 
 static int write_card(struct kit_test *test) {
     static char summary[PATH_MAX]; /* `card.unwritten` may point to it */
-    kit_command_path(test->command, KIT_SUMMARY_FILE, summary);
+    kit_command_path(test->command, CLI_CARD_SUMMARY_FILE, summary);
     int status = write_report(test, test->page, put_html);
     return cli_worse(status, write_report(test, summary, put_summary));
 }
@@ -331,7 +336,7 @@ int kit_test_report(struct kit_test *test) {
     }
     kit_output_summary(command, &test->card, test->page);
     test->card.unwritten = NULL;
-    return test->card.missed_handlers != NULL ? cli_worse(status, CLI_FAILED) : status;
+    return status;
 }
 
 static int finish(struct kit_test *test) {

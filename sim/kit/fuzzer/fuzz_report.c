@@ -4,6 +4,7 @@
 #include "reports/logs.h"
 #include "reports/result_json.h"
 #include "reports/text.h"
+#include "reports/verdict/verdict.h"
 #include "sim/base/memory.h"
 #include "sim/exporter_host/evidence/native_report.h"
 #include "sim/exporter_host/evidence/printed.h"
@@ -282,7 +283,8 @@ static bool write_junit(const struct kit_fuzz *fuzz, const struct wg_overview *s
     FILE *out = fopen(path, "w");
     if (out != NULL) {
         const struct wg_result_violation *violation = kit_result_violation(&fuzz->finding);
-        kit_search_junit(summary, fuzz->command->replay != NULL ? "replay" : "fuzz",
+        struct kit_naming naming = kit_naming_of(&fuzz->command->given, &fuzz->command->target);
+        kit_search_junit(summary, &naming, fuzz->command->replay != NULL ? "replay" : "fuzz",
                          fuzz->command->seed, violation != NULL ? violation->invariant : NULL, out);
     }
     bool is_written = sim_close_or_remove(out, path);
@@ -320,7 +322,7 @@ int kit_fuzz_report(const struct kit_fuzz *fuzz, int status) {
     json_t *fields = search_json(fuzz, finding);
     json_object_set_new(fields, "notices", wg_notices_json(&notices));
     kit_output_overview(fuzz->command, &summary, fields, details.ptr, closing_line_of(fuzz).text);
-    status = status == CLI_OK && summary.verdict == WG_OVERVIEW_FAILED ? CLI_FAILED : status;
+    status = status != CLI_OK ? status : wg_exit_code(summary.verdict, false);
     if (fuzz->command->junit != NULL && !write_junit(fuzz, &summary)) {
         status = CLI_INTERNAL;
     }

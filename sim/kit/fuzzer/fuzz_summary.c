@@ -169,7 +169,6 @@ struct wg_overview kit_fuzz_summary(const struct kit_command *command,
     struct wg_notices notices = kit_search_notices(command, outcome);
     wg_conclude(&summary, &notices, wg_unmet_of(&notices, kit_command_requirements(command)),
                 summary.row_count);
-    wg_demand_evidence(&summary, &notices);
     wg_notices_done(&notices);
     add_limits(&summary, command, outcome);
     if (outcome->finding == NULL && command->replay == NULL) {

@@ -354,7 +354,8 @@ json_t *kit_card_json(const struct kit_card *card) {
     }
     struct wg_notices notices = kit_card_notices(card);
     bool is_complete = wg_notices_first_gap(&notices) == NULL && card->left_out.len == 0 &&
-                       card->unchecked_sink == NULL && card->shard.text[0] == '\0';
+                       !card->has_reduced_load && card->unchecked_sink == NULL &&
+                       card->shard.text[0] == '\0';
     json_t *listed = wg_notices_json(&notices);
     wg_notices_done(&notices);
     struct wg_sink_tables tables = kit_card_tables(card);

@@ -51,7 +51,7 @@ void kit_card_html(const struct kit_card *card, FILE *out);
 /* `page` is the path of the card's page. */
 void kit_card_junit(const struct kit_card *card, const char *page, FILE *out);
 /* The same for a search, as one test. `type` is that of its failure, or NULL. */
-void kit_search_junit(const struct wg_overview *summary, const char *name, uint64_t seed,
-                      const char *type, FILE *out);
+void kit_search_junit(const struct wg_overview *summary, const struct kit_naming *naming,
+                      const char *name, uint64_t seed, const char *type, FILE *out);
 
 #endif

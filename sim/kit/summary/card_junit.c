@@ -1,5 +1,6 @@
 /* The report card as JUnit XML: a suite with one test for each case. The first suite has the card's
  * summary as its output. */
+#include "reports/verdict/verdict.h"
 #include "reports/xml.h"
 #include "sim/base/text.h"
 #include "sim/kit/summary/card_notices.h"
@@ -9,6 +10,7 @@
 
 #include <inttypes.h>
 
+enum { OWN_TESTS = 4 };
 enum { UNWRAPPED = 1 << 20 }; /* columns; readers of XML wrap lines themselves */
 
 struct counts {
@@ -27,6 +29,13 @@ static void put_attribute(const char *name, const char *value, FILE *out) {
     fprintf(out, " %s=\"", name);
     wg_xml_text(value, out);
     fputc('"', out);
+}
+
+/* Readers of JUnit files merge tests of one name, so the class tells exporters apart. */
+static void put_class(const struct kit_naming *naming, const char *name, FILE *out) {
+    char *class_name = cli_text("%s.%s", naming->name, name);
+    put_attribute("classname", class_name, out);
+    free(class_name);
 }
 
 static void put_time(int64_t ns, FILE *out) {
@@ -82,7 +91,7 @@ static void put_suite(const struct kit_card *card, const struct kit_case_result 
     put_attribute("name", result->name, out);
     put_counts(counts, out);
     fprintf(out, " skipped=\"%d\">\n    <testcase", result->verdict == WG_SKIPPED);
-    put_attribute("classname", result->name, out);
+    put_class(&card->naming, result->name, out);
     fprintf(out, " name=\"seed %" PRIu64 "\"", card->seed);
     put_time(counts.wall_ns, out);
     fputs(">\n", out);
@@ -104,16 +113,27 @@ static void put_suite(const struct kit_card *card, const struct kit_case_result 
 
 void kit_card_junit(const struct kit_card *card, const char *page, FILE *out) {
     struct wg_unmet_list unmet = kit_card_unmet(card);
+    struct wg_overview summary = kit_card_summary(card, NULL);
+    bool lacks_evidence = wg_verdict_lacks_evidence(summary.verdict) &&
+                          card->shard.text[0] == '\0' && card->unchecked_sink == NULL;
+    struct wg_phrase unwritten =
+        wg_phrase("cannot write %s", card->unwritten != NULL ? card->unwritten : "");
     /* Tests of the whole card, which are listed only if they fail. */
-    struct kit_case_result own[2 + WG_REQUIREMENTS] = {
+    struct kit_case_result own[OWN_TESTS + WG_REQUIREMENTS] = {
+        {.name = "evidence",
+         .verdict = WG_ERROR,
+         .happened = lacks_evidence ? summary.answer : NULL},
+        {.name = "waggle",
+         .verdict = WG_ERROR,
+         .happened = card->unwritten != NULL ? unwritten.text : NULL},
         {.name = "unchecked-sink", .verdict = WG_ERROR, .happened = card->unchecked_sink},
         {.name = "--require-handlers",
          .verdict = WG_FAILED,
          .happened = (char *)card->missed_handlers}};
     for (uint32_t i = 0; i < unmet.count; i++) {
-        own[2 + i] = (struct kit_case_result){.name = unmet.items[i].option,
-                                              .verdict = WG_FAILED,
-                                              .happened = unmet.items[i].reason.text};
+        own[OWN_TESTS + i] = (struct kit_case_result){.name = unmet.items[i].option,
+                                                      .verdict = WG_FAILED,
+                                                      .happened = unmet.items[i].reason.text};
     }
     const size_t own_count = sizeof own / sizeof *own;
     struct counts counts = {0};
@@ -135,24 +155,23 @@ void kit_card_junit(const struct kit_card *card, const char *page, FILE *out) {
         }
     }
     fputs("</testsuites>\n", out);
+    wg_overview_done(&summary);
 }
 
-void kit_search_junit(const struct wg_overview *summary, const char *name, uint64_t seed,
-                      const char *type, FILE *out) {
-    static const char *const elements[] = {[WG_OVERVIEW_PASSED] = NULL,
-                                           [WG_OVERVIEW_FAILED] = "failure",
-                                           [WG_OVERVIEW_ERROR] = "error",
-                                           [WG_OVERVIEW_NOT_TESTED] = "skipped"};
-    const char *element = elements[summary->verdict];
+void kit_search_junit(const struct wg_overview *summary, const struct kit_naming *naming,
+                      const char *name, uint64_t seed, const char *type, FILE *out) {
+    bool has_failed = summary->verdict == WG_OVERVIEW_FAILED;
+    bool is_error = !has_failed && summary->verdict != WG_OVERVIEW_PASSED;
+    const char *element = has_failed ? "failure" : is_error ? "error" : NULL;
     char *headline = wg_overview_headline(summary), *rows = wg_overview_plain(summary);
-    struct counts counts = {1, summary->verdict == WG_OVERVIEW_FAILED,
-                            summary->verdict == WG_OVERVIEW_ERROR, 0};
+    struct counts counts = {1, has_failed, is_error, 0};
     fputs("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"waggle\"", out);
     put_counts(counts, out);
     fprintf(out, ">\n  <testsuite name=\"%s\"", name);
     put_counts(counts, out);
-    fprintf(out, " skipped=\"%d\">\n    <testcase classname=\"%s\" name=\"seed %" PRIu64 "\">\n",
-            summary->verdict == WG_OVERVIEW_NOT_TESTED, name, seed);
+    fputs(" skipped=\"0\">\n    <testcase", out);
+    put_class(naming, name, out);
+    fprintf(out, " name=\"seed %" PRIu64 "\">\n", seed);
     fprintf(out, "      <%s", element != NULL ? element : "system-out");
     if (element != NULL) {
         put_attribute("type", type != NULL ? type : element, out);

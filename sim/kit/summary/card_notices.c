@@ -122,7 +122,8 @@ struct wg_notices kit_card_notices(const struct kit_card *card) {
                                       .text = "reduced, because steady was slow, so it did not "
                                               "check compaction; a higher --case-timeout D keeps "
                                               "the full load",
-                                      .brief = "the load was reduced"},
+                                      .brief = "the load was reduced",
+                                      .is_accepted = true},
                    &card->naming, false, NULL);
     }
     if (!kit_card_sees_sink(card)) {

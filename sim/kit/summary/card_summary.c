@@ -281,7 +281,6 @@ struct wg_overview kit_card_summary(const struct kit_card *card, const char *pag
     uint32_t first_notice = summary.row_count;
     kit_add_untested_cases(&summary, card);
     wg_conclude(&summary, &notices, unmet, first_notice);
-    wg_demand_evidence(&summary, &notices);
     wg_notices_done(&notices);
     kit_add_card_limits(&summary, card);
     add_skipped(&summary, totals);

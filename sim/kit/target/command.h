@@ -54,7 +54,7 @@ struct kit_command {
 
 uint64_t kit_command_processors(void);
 static inline struct wg_requirements kit_command_requirements(const struct kit_command *command) {
-    return (struct wg_requirements){command->requires_complete, command->fails_on_warning, 0};
+    return (struct wg_requirements){command->requires_complete, command->fails_on_warning};
 }
 void kit_command_path(const struct kit_command *command, const char *name, char path[PATH_MAX]);
 /* Call these before writing a file of the folder, or the scenario NAME.yaml and what its runs leave

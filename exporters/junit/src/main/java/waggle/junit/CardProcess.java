@@ -15,7 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class CardProcess {
   private static final int MESSAGES_KEPT = 10;
   static final int EXIT_FAILED = 1;
-  private static final int EXIT_NOTHING_TESTED = 4;
+  private static final int EXIT_INCOMPLETE = 4;
 
   private final Process process;
   private final Command command;
@@ -87,23 +87,24 @@ final class CardProcess {
 
   /**
    * Prints the end of the card, and fails unless Waggle has passed, or has failed for the reason
-   * that a test reports.
+   * that a test reports, or has had only a case that does not apply.
    */
-  synchronized void finish(boolean reportsFailure, boolean reportsSkip) {
+  synchronized void finish(boolean reportsFailure, boolean isInapplicable) {
     final int exitCode = printSummary();
-    if (exitCode == EXIT_NOTHING_TESTED && uncheckedSink != null) {
-      throw CaseResult.withoutStack(new AssertionError(
+    if (exitCode == EXIT_INCOMPLETE && uncheckedSink != null) {
+      throw CaseResult.withoutStack(new IllegalStateException(
           "The sink was not checked (exit code " + exitCode + "): " + uncheckedSink));
     }
     boolean isReported = exitCode == EXIT_FAILED ? reportsFailure
-        : exitCode == EXIT_NOTHING_TESTED && reportsSkip;
+        : exitCode == EXIT_INCOMPLETE && isInapplicable;
     if (exitCode != 0 && !isReported) {
       String meaning = exitCode == EXIT_FAILED ? "The card has failed"
-          : exitCode == EXIT_NOTHING_TESTED ? "No case was tested"
+          : exitCode == EXIT_INCOMPLETE ? "The card is incomplete"
           : "Waggle could not run the card";
-      boolean isVerdict = exitCode == EXIT_FAILED || exitCode == EXIT_NOTHING_TESTED;
+      boolean isVerdict = exitCode == EXIT_FAILED || exitCode == EXIT_INCOMPLETE;
       String text = explain(meaning, exitCode, isVerdict || lastMessages.isEmpty());
-      if (exitCode != EXIT_FAILED && command.callbacks().haveThrown()) {
+      if (exitCode == EXIT_INCOMPLETE
+          || exitCode != EXIT_FAILED && command.callbacks().haveThrown()) {
         throw CaseResult.withoutStack(new IllegalStateException(text));
       }
       throw CaseResult.withoutStack(new AssertionError(text));

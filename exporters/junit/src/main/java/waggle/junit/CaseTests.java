@@ -82,7 +82,7 @@ final class CaseTests implements Iterator<DynamicTest> {
     if (runsSingleCases || hasNext()) {
       reportedFailures.forEach(CaseResult::printFinding);
     } else if (!summaryRan) {
-      wholeCard.finish(hasFailedCase, true);
+      wholeCard.finish(hasFailedCase, false);
     }
     if (!anyTestRan && !isParallel()) {
       throw CaseResult.withoutStack(new AssertionError(
@@ -149,8 +149,8 @@ final class CaseTests implements Iterator<DynamicTest> {
       throw CaseResult.withoutStack(new AssertionError("Waggle did not run the case " + name));
     }
     try {
-      process.finish(result.isFailure(), result.isSkipped());
-    } catch (AssertionError failure) {
+      process.finish(result.isFailure(), !result.applies());
+    } catch (AssertionError | IllegalStateException failure) {
       if (!result.isFailure()) { // else the case has the better message
         result.print();
         throw failure;

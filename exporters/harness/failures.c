@@ -16,7 +16,21 @@ extern void cm_print_error(const char *format, ...) __attribute__((weak));
 #pragma GCC visibility pop
 
 struct wg_harness *wgh_latest;
-static int explained_failures;
+static int explained_failures, program_exit_code;
+static pid_t failed_process; /* that has had an error; a child of it has not */
+static const char *last_stopped_test;
+
+static void note_exit_code(int code, void *unused) {
+    (void)unused;
+    program_exit_code = code;
+}
+
+static void watch_exit(void) {
+    static bool is_watched;
+    if (!__atomic_exchange_n(&is_watched, true, __ATOMIC_RELAXED)) {
+        on_exit(note_exit_code, NULL);
+    }
+}
 
 void wgh_print(const char *text) {
     fflush(stdout);
@@ -91,12 +105,19 @@ void wgh_count_explained_failure(void) {
     __atomic_add_fetch(&explained_failures, 1, __ATOMIC_RELAXED);
 }
 
+void wgh_forbid_success(const char *stopped_test) {
+    __atomic_store_n(&last_stopped_test, stopped_test, __ATOMIC_RELAXED);
+    __atomic_store_n(&failed_process, getpid(), __ATOMIC_RELAXED);
+    watch_exit();
+}
+
 void wgh_throw(struct wg_harness *h) {
     char *text = NULL;
     h->is_of_test = h->has_passed = false;
     wgh_test_abandon(&h->message);
     wgh_make_printable(h->message);
     wgh_count_explained_failure();
+    wgh_forbid_success(NULL);
     if (h->on_failure != NULL) {
         wgh_print_if_cut_off(h->message);
         wgh_append(&h->message, "\n"); /* cmocka 1.1 drops the last byte of a long message */
@@ -184,17 +205,27 @@ static bool end_open_runs(void) {
     return has_failed;
 }
 
-static int program_exit_code;
-
-static void note_exit_code(int code, void *unused) {
-    (void)unused;
-    program_exit_code = code;
+static void print_unreported_failure(void) {
+    char *text = NULL;
+    if (last_stopped_test != NULL) {
+        wgh_append(&text, "%s ended before its runs were checked; return from it instead of "
+                          "calling stop() or skip() after the start of a run", last_stopped_test);
+    } else {
+        wgh_append(&text, "an error of this library has failed no test, so the program fails");
+    }
+    wgh_print(text);
+    free(text);
 }
 
 /* It runs after the destructors of C++, which may finish runs. */
 __attribute__((destructor)) static void end_program(void) {
     bool has_failed = end_open_runs();
     print_commands(program_exit_code);
+    /* cmocka ignores a failure in a group's teardown, and the shell sees only one byte. */
+    if (!has_failed && failed_process == getpid() && (unsigned char)program_exit_code == 0) {
+        print_unreported_failure();
+        has_failed = true;
+    }
     if (has_failed) {
         fflush(NULL);
         _exit(1);
@@ -203,7 +234,5 @@ __attribute__((destructor)) static void end_program(void) {
 
 void wgh_register(struct wg_harness *h) {
     h->next = __atomic_exchange_n(&wgh_latest, h, __ATOMIC_ACQ_REL);
-    if (h->next == NULL) {
-        on_exit(note_exit_code, NULL);
-    }
+    watch_exit();
 }

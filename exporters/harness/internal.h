@@ -82,6 +82,8 @@ __attribute__((noreturn)) void wgh_throw(struct wg_harness *h);
 __attribute__((noreturn)) void wgh_fail(struct wg_harness *h, const char *format, ...)
     WGH_PRINTF(2);
 void wgh_count_explained_failure(void);
+/* The program will not exit with 0. `stopped_test` has ended early, or is NULL after an error. */
+void wgh_forbid_success(const char *stopped_test);
 
 /* --- seeded_test.c --- */
 /* The name of the waggle_unit_test that is running, or NULL. */

@@ -96,10 +96,22 @@ static struct wg_harness *reporter(void) {
     return &current.reporter;
 }
 
-/* If the test is still running here, one of its own assertions has failed. */
+static bool has_unchecked_run(void) {
+    bool has_any = false;
+    for (const struct wg_harness *h = wgh_latest; h != current.earlier; h = h->next) {
+        has_any |= h->is_of_test;
+    }
+    return has_any;
+}
+
+/* If the test is still running here, one of its own assertions has failed, or it has called stop()
+ * or skip(). cmocka does not say which, and the checks at the end of its seed have not been made. */
 int wg_harness_end_test(void **state) {
     char *text = NULL;
     (void)state;
+    if (current.test != NULL && has_unchecked_run()) {
+        wgh_forbid_success(current.test->name);
+    }
     wgh_test_abandon(&text);
     if (text != NULL) {
         wgh_count_explained_failure();

@@ -5,6 +5,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <string.h>
 
 #include <cmocka.h>
 
@@ -113,7 +114,24 @@ static void runs_twice(uint64_t seed) {
     assert_int_equal(wg_harness_figure(first, "committed", NULL),
                      wg_harness_figure(second, "committed", NULL));
 }
+
+/* For the library, this is the same as stop() of cmocka 2. */
+static void skips_after_start(uint64_t seed) {
+    start(seed);
+    skip();
+}
+
+static void skips_at_once(uint64_t seed) {
+    skip();
+}
 #endif
+
+static void plain_nothing(void **state) {}
+
+static int run_in_teardown(void **state) {
+    plain_outage(state);
+    return 0;
+}
 
 static int give_a_state(void **state) {
     *state = state;
@@ -124,13 +142,14 @@ int main(int count, char **words) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(plain_failover),     cmocka_unit_test(plain_outage),
         cmocka_unit_test(plain_ignored_step), cmocka_unit_test(plain_typo),
-        cmocka_unit_test(plain_late_assertion),
+        cmocka_unit_test(plain_late_assertion), cmocka_unit_test(plain_nothing),
 #ifdef waggle_unit_test
         waggle_unit_test(failover),           waggle_unit_test(outage),
         waggle_unit_test(ignored_step),       waggle_unit_test(forgets_to_finish),
         waggle_unit_test(starts_nothing),     waggle_unit_test_seeds(fails_with_seed_2, 3),
         waggle_unit_test(hits_with_seed_2),   waggle_unit_test(runs_twice),
         waggle_unit_test(long_outage),        waggle_unit_test(expects_a_loss),
+        waggle_unit_test(skips_after_start),  waggle_unit_test(skips_at_once),
         waggle_unit_test_seeds(seed_chooses_a_fault, 2),
 #endif
     };
@@ -138,5 +157,6 @@ int main(int count, char **words) {
     option = count > 2 ? words[2] : option;
 #endif
     cmocka_set_test_filter(words[1]);
-    return cmocka_run_group_tests(tests, give_a_state, NULL);
+    int is_in_teardown = strcmp(words[1], "plain_nothing") == 0;
+    return cmocka_run_group_tests(tests, give_a_state, is_in_teardown ? run_in_teardown : NULL);
 }

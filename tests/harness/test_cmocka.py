@@ -89,6 +89,16 @@ def test_a_plain_test_prints_the_command_of_a_failure(cmocka, header):
     assert "waggle replay" in cmocka("plain_late_assertion", code=1, header=header)
 
 
+def test_a_failure_in_the_teardown_of_a_group_fails_the_program(cmocka):
+    cmocka("plain_nothing")
+    assert LOSS in cmocka("plain_nothing", code=1, rest=driving.build_careless_exporter())
+
+
+def test_a_test_that_ends_early_fails_the_program_if_it_has_started_a_run(cmocka):
+    assert "ended before its runs were checked" in cmocka("skips_after_start", code=1)
+    assert "SKIPPED ] skips_at_once" in cmocka("skips_at_once")
+
+
 @pytest.mark.slow
 def test_a_test_of_an_empty_sink_fails(cmocka):
     rest = driving.build_sqlite_exporter('"COMMIT"', '"ROLLBACK"')

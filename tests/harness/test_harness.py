@@ -635,4 +635,5 @@ def test_the_guide_with_an_installed_package(folder):
         "return 2; }\n"
     )
     must("c++", "-Wall", "-Wextra", "-Werror", "test.cpp", *flags, "-o", "test")
-    must("./test", env=environment)
+    caught = execute("./test", env=environment, code=1)  # the program has returned 0
+    assert "an error of this library has failed no test" in caught.stderr

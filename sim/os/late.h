@@ -29,7 +29,6 @@
     X(curl_slist_append)                                                                           \
     X(curl_slist_free_all)
 #define LATE_CRYPTO(X)                                                                             \
-    X(EVP_sha1)                                                                                    \
     X(EVP_sha256)                                                                                  \
     X(EVP_Digest)                                                                                  \
     X(HMAC)

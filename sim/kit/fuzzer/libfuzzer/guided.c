@@ -134,24 +134,18 @@ static char *queued_path(const struct kit_guided *guided, uint32_t number) {
     return cli_text("%s/" KIT_QUEUE_FOLDER "/%u", guided->keepers.command->folder, number);
 }
 
-/* libFuzzer runs its corpus in the order of size, so the queue has the smallest inputs. After a
- * failure, an input that is not in the queue may have ended early. */
+/* libFuzzer runs its corpus in the order of size, so the queue has the smallest inputs. */
 static void save_corpus(struct kit_guided *guided, bool has_failed) {
     const struct kit_board *board = guided->keepers.board;
     struct kit_command *command = guided->keepers.command;
-    bool is_saved = true, has_run_all = false;
+    bool is_saved = true;
     while (is_saved && guided->saved_count < board->queued) {
         char *path = queued_path(guided, guided->saved_count++);
         is_saved = kit_saved_corpus_keep(&guided->saved, path);
         free(path);
     }
-    for (uint32_t i = 0; i < board->worker_count; i++) {
-        has_run_all |= board->workers[i].is_mutating;
-    }
     if (!is_saved && !has_failed) {
         command->stopped = CLI_USAGE;
-    } else if (has_run_all && !has_failed && command->stopped == 0 && board->queued > 0) {
-        kit_saved_corpus_prune(&guided->saved);
     }
 }
 

@@ -1,5 +1,6 @@
 wg_folder_library(sim_cli OPTIMIZE 1
-                  EXCEPT main.c DEPS sim_capacity sim_cli_reference sim_kit_fuzzer sim_live sim_swarm sim_tools_backup sim_tools_formats)
+                  EXCEPT main.c minimal_ubsan.c
+                  DEPS sim_capacity sim_cli_reference sim_kit_fuzzer sim_live sim_swarm sim_tools_backup sim_tools_formats)
 # Rows of option tables leave out the subject and the subcommands where they have none.
 target_compile_options(sim_cli PRIVATE -Wno-missing-field-initializers)
 
@@ -29,7 +30,8 @@ foreach(file pom.xml src/main/java/example/MyExporter.java src/main/java/example
 endforeach()
 wg_embed_files(sim_cli cli_project_file sim/cli/project_files.h ${projects})
 
-add_executable(waggle main.c)
+add_executable(waggle main.c minimal_ubsan.c)
+target_link_options(waggle PRIVATE LINKER:--export-dynamic-symbol=__ubsan_handle_*_minimal)
 # The symbols of a shared library would take the place of a plugin's own, and the other way round.
 find_library(WG_STATIC_YAML libyaml.a HINTS ${YAML_LIBDIR})
 find_library(WG_STATIC_JANSSON libjansson.a HINTS ${JANSSON_LIBDIR})

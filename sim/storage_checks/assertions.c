@@ -121,6 +121,17 @@ static void set_sink(struct sim_db_names *variables, const struct sim_subject *s
     free(expanded);
 }
 
+/* These are meant for the tests around Waggle. They would hide failures, skip tests, or remove
+ * Python's `assert`. */
+static bool is_withheld(const char *entry) {
+    static const char *const starts[] = {"CMOCKA_", "GTEST_", "PYTHONOPTIMIZE="};
+    bool is_found = false;
+    for (size_t i = 0; i < sizeof starts / sizeof starts[0]; i++) {
+        is_found |= strncmp(entry, starts[i], strlen(starts[i])) == 0;
+    }
+    return is_found;
+}
+
 /* Adds the other variables of this process, and the final NULL. */
 static char **environment_of(struct sim_db_names *variables) {
     size_t own = variables->count;
@@ -129,7 +140,7 @@ static char **environment_of(struct sim_db_names *variables) {
         while (i < own && strncmp(variables->items[i], *each, strcspn(*each, "=") + 1) != 0) {
             i++;
         }
-        if (i == own) {
+        if (i == own && !is_withheld(*each)) {
             sim_db_names_add(variables, *each);
         }
     }

@@ -16,6 +16,7 @@
 #define CMOCKA_FAILED "[  FAILED  ] "
 #define CMOCKA_ERROR "[  ERROR   ] --- "
 #define CMOCKA_LINE "[   LINE   ] --- "
+#define XML_TEST "<testcase name=\""
 #define AFTER_PLACE ": error: Failure!"
 enum { MESSAGE_BYTES = 200, NAME_BYTES = 60 }; /* so that the place is never cut off */
 
@@ -92,6 +93,25 @@ static void read_cmocka(text_view output, text_view errors, struct text *lines) 
     }
 }
 
+/* cmocka's other formats: a failure is `<failure>` after its `<testcase>`, or in subunit's
+ * protocol `failure: NAME [` after `test: NAME`. The place follows, on the same or a later line. */
+static void read_cmocka_records(text_view output, struct text *lines) {
+    text_view name = text_of("");
+    while (output.len > 0) {
+        text_view line = take_line(&output);
+        if (take(&line, XML_TEST) || take(&line, "test: ")) {
+            name = text_cut(&line, '"');
+        } else if (name.len > 0 && (take(&line, "<failure") || take(&line, "<error") ||
+                                    (take(&line, "failure: ") && find(line, " [") != NULL))) {
+            text_view rest = output;
+            text_view message = take(&line, "><![CDATA[") ? line : take_line(&rest);
+            bool has_place = place_in(message).len > 0;
+            add_failure(lines, name, has_place ? text_of("") : message,
+                        place_in(has_place ? message : take_line(&rest)));
+        }
+    }
+}
+
 /* The comments after a failed test explain it. */
 static void add_tap_failure(struct text *lines, struct sim_tap_failure failure) {
     text_view message = text_of(""), place = message, rest = failure.after;
@@ -108,6 +128,8 @@ static void add_tap_failure(struct text *lines, struct sim_tap_failure failure) 
 void sim_failed_tests(text_view output, text_view errors, struct text *lines) {
     read_cmocka(output, errors, lines);
     read_cmocka(output, output, lines); /* after 2>&1 */
+    read_cmocka_records(output, lines);
+    read_cmocka_records(errors, lines);
     struct sim_tap tap = sim_tap_read(output);
     for (size_t i = 0; i < tap.failure_count; i++) {
         add_tap_failure(lines, tap.failures[i]);

@@ -44,14 +44,17 @@ static bool preload(char *path) {
     return is_found;
 }
 
-/* Any report has to end the process, and to go where it is read, whatever the user has set. Each
- * broker has a copy of the plugin, and libFuzzer comes before the runtime. */
+/* Whatever the user has set, checks stay on, and a report ends the process and goes where it is
+ * read. Each broker has a copy of the plugin, and libFuzzer comes before the runtime. */
 static void set_options(void) {
     static const char *const variables[] = {"ASAN_OPTIONS", "UBSAN_OPTIONS", "TSAN_OPTIONS"};
     cli_prepend_variable("ASAN_OPTIONS", "detect_odr_violation=0:verify_asan_link_order=0");
     cli_prepend_variable("UBSAN_OPTIONS", "print_stacktrace=1");
     cli_prepend_variable("LSAN_OPTIONS", "leak_check_at_exit=0");
     cli_append_variable("LSAN_OPTIONS", "log_path=stderr:color=never:" SIM_FRAME_FORMAT_OPTION);
+    cli_append_variable("ASAN_OPTIONS", "poison_heap=1:poison_partial=1:replace_str=1:"
+                                        "replace_intrin=1:report_globals=1:start_deactivated=0");
+    cli_append_variable("TSAN_OPTIONS", "report_bugs=1");
     for (size_t i = 0; i < sizeof variables / sizeof *variables; i++) {
         cli_append_variable(variables[i],
                             "halt_on_error=1:log_path=stderr:color=never:" SIM_FRAME_FORMAT_OPTION);

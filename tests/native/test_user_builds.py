@@ -3,7 +3,6 @@
 import json
 import os
 import re
-import shutil
 from pathlib import Path
 
 import pytest
@@ -103,6 +102,23 @@ def test_a_command_gets_the_users_variables_and_limits(flags):
 
 
 # --- sanitizers
+
+
+def test_the_minimal_runtime_stops_at_its_first_report():
+    runtimes = must("clang", "-print-runtime-dir").strip()
+    flags = ["-fsanitize=undefined", "-fsanitize-minimal-runtime", "-shared-libsan"]
+    flags += [f"-Wl,-rpath,{runtimes}"]
+    code = "volatile int n = %d; void on_record(void) { volatile int sum = n + 1; }"
+    passes_in_every_process(plugin(code % 1, *flags, compiler="clang"))
+    path = plugin(code % (2**31 - 1), *flags, compiler="clang")
+    for failed in run(path, code=1), run(path, code=1, isolate="process"), replay(path, code=1):
+        assert "mine.c:3" in failed.stdout
+
+
+def test_options_cannot_switch_off_the_checks_of_the_heap():
+    os.environ["ASAN_OPTIONS"] = "poison_heap=0"
+    code = "void on_record(void) { volatile char *bytes = malloc(8); bytes[8] = 1; free(bytes); }"
+    assert "heap-buffer-overflow" in run(plugin(code, ASAN), code=1).stdout
 
 
 def test_a_sanitized_library_of_a_plain_plugin_is_checked():
@@ -230,7 +246,7 @@ def test_the_coverage_of_cpp_has_each_line_once_and_in_order():
     assert 0 < coverage["reached_lines"] == coverage["lines"] - len(lines)
 
 
-def test_the_corpus_keeps_only_inputs_that_add_coverage():
+def test_the_corpus_gets_inputs_that_add_coverage_and_loses_none():
     def search(path, code=0):
         words = ("--corpus", "kept", "--save", "kept", "--runs", 400, "--out", "out", *BRIEF)
         done = waggle("fuzz", path, "--format", "json", *words, code=code)
@@ -247,10 +263,7 @@ def test_the_corpus_keeps_only_inputs_that_add_coverage():
     (finding,) = (name for name in with_finding - own if not name.startswith("covers-"))
     assert own <= with_finding
 
-    # Without coverage of the failures, fewer inputs add some. The user's files and findings stay.
-    edited = Path("kept", "covers-00000000.life")
-    shutil.copy(Path("kept", min(own)), edited)
-    Path("kept/mine.life").write_text(JOB)
+    # Without coverage of the failures, fewer inputs add some. The others stay.
     Path("ignored.txt").write_text("src:*with_snippet.c\n")
     _, last = search(fuzzable(NOTHING, "-fsanitize-coverage-ignorelist=ignored.txt"))
-    assert last >= {finding, edited.name, "mine.life"} and len(last) <= 4 < len(own) + 3
+    assert last >= with_finding > {finding}

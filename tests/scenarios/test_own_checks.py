@@ -1,6 +1,7 @@
 """Limits on an exporter's counters, `seeds: some`, and `assert` on simulated sinks."""
 
 import json
+import os
 import random
 from pathlib import Path
 
@@ -104,6 +105,22 @@ def test_each_failed_cmocka_test_is_a_finding(waggle, programs, prefix):
     assert "is_empty: first_byte() == EOF (check_documents.c:" in first
     assert "has_a_message" in second
     assert prefix or "the sink has documents" in second
+
+
+@pytest.mark.parametrize("output", ["XML", "SUBUNIT"])
+def test_cmocka_fails_in_any_format_whatever_the_exit_code(waggle, programs, output):
+    write(programs, {"assert": f"CMOCKA_MESSAGE_OUTPUT={output} {programs / 'check'} || true"})
+    first, second = messages(waggle, 1)
+    assert "is_empty: first_byte() == EOF (check_documents.c:" in first
+    assert "has_a_message" in second
+
+
+def test_inherited_variables_do_not_hide_failed_assertions(waggle, programs):
+    os.environ.update(CMOCKA_MESSAGE_OUTPUT="XML", CMOCKA_XML_FILE="own.xml", PYTHONOPTIMIZE="1")
+    write(programs, {"assert": f"{programs / 'check'} || true"})
+    assert len(messages(waggle, 1)) == 2 and not Path("own.xml").exists()
+    write(programs, {"assert": "python3 -Sc 'assert False' || echo FAIL: totals"})
+    assert "totals" in messages(waggle, 1)[0]
 
 
 def test_tap_fails_whatever_the_exit_code_but_not_for_todo(waggle, programs):

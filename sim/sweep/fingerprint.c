@@ -8,7 +8,6 @@
 #include "sim/sweep/exporter_files.h"
 #include "sim/sweep/reached_names.h"
 
-#include <link.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -80,25 +79,6 @@ uint64_t cli_fingerprint_inputs(const struct sim_scenario *scenario) {
     const char *overlay = sim_overlay_attached_to(scenario->path);
     uint64_t hash = cli_fingerprint_text(scenario->secrets, overlay == NULL ? "" : overlay);
     return add_files((struct files){hash, scenario->base_files}, scenario);
-}
-
-/* The linker's build ID is among the notes of the first object, the program itself. */
-static int add_notes(struct dl_phdr_info *info, size_t size, void *ctx) {
-    uint64_t *hash = ctx;
-    (void)size;
-    for (size_t i = 0; i < info->dlpi_phnum; i++) {
-        const ElfW(Phdr) *header = &info->dlpi_phdr[i];
-        if (header->p_type == PT_NOTE) {
-            *hash = add(*hash, (const void *)(info->dlpi_addr + header->p_vaddr), header->p_memsz);
-        }
-    }
-    return 1;
-}
-
-uint64_t cli_fingerprint_build(void) {
-    uint64_t hash = EMPTY;
-    dl_iterate_phdr(add_notes, &hash);
-    return hash;
 }
 
 uint64_t cli_fingerprint_tables(void) {

@@ -11,7 +11,7 @@ uint64_t cli_fingerprint_inputs(const struct sim_scenario *scenario);
 uint64_t cli_fingerprint_files(const struct sim_scenario *scenario);
 /* It reveals nothing about the secrets in the text. `secrets` may be NULL. */
 uint64_t cli_fingerprint_text(const struct sim_secrets *secrets, const char *text);
-/* Of this program. */
+/* Of this program's sources (source_hash.cmake). */
 uint64_t cli_fingerprint_build(void);
 /* Of the faults, situations and judges, which runs count by number. */
 uint64_t cli_fingerprint_tables(void);

@@ -78,8 +78,9 @@ class Strictness(Case):
             change()
             self.shard("2/2", "x")
             self.refused("s/1 x", says)
-        self.shell("waggle run scenarios/good.yaml --seeds 10 --shard 2/2 --out x")
-        self.refused("s/1 x", "another build")
+        plan = json.loads(self.read("s/2/waggle-run.json"))
+        self.write("s/2/waggle-run.json", json.dumps(plan | {"build": "0" * 16}))
+        self.refused("s", "another build")
 
     def test_damaged_shards(self):
         ledger, plan = self.read("s/2/ledger.ndjson"), json.loads(self.read("s/2/waggle-run.json"))

@@ -1,6 +1,7 @@
 /* Notes what a jump could overtake: the peers of sockets, and timers in the kernel (shared.h). */
 #undef _GNU_SOURCE /* it would give `connect` a union as its parameter */
 #include "exporters/clock-hook/hook.h"
+#include "exporters/clock-hook/linked.h"
 
 #include <errno.h>
 #include <netinet/in.h>
@@ -53,8 +54,15 @@ static void note_socket(int fd, const struct sockaddr *peer, bool is_connected) 
     note_options(fd);
 }
 
+int (*wg_connect_check)(int fd, const void *address, size_t len);
+
 WRAPPER int connect(int fd, const struct sockaddr *peer, socklen_t len) {
     FIND_REAL(connect);
+    int refusal = wg_connect_check != NULL ? wg_connect_check(fd, peer, len) : 0;
+    if (refusal != 0) {
+        errno = refusal;
+        return -1;
+    }
     int result = real(fd, peer, len), error = errno;
     if (hook_is_followed() && (result == 0 || error == EINPROGRESS || error == EINTR)) {
         note_socket(fd, peer, result == 0);

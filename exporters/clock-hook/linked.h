@@ -5,6 +5,8 @@
 
 #include "exporters/clock-hook/shared.h"
 
+#include <stddef.h>
+
 /* For an observer in the same process. They run on followed threads, which they leave meanwhile. */
 struct wg_clock_listener {
     void (*before_thread)(void);
@@ -24,5 +26,8 @@ void wg_clock_begin_call(void);
 bool wg_clock_expect_thread(void);
 void wg_clock_add_thread(void);
 void wg_clock_cancel_thread(void);
+
+/* If set, each `connect` of any thread asks it first, and fails with a result other than 0. */
+extern int (*wg_connect_check)(int fd, const void *address, size_t len);
 
 #endif

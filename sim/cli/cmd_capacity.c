@@ -57,7 +57,7 @@ static const struct cli_option options[] = {
     {"show", 0, "FIGURE,...", "Put these figures first, such as longestOutage,sinkSteadySize"},
     {"format", 0, "human|json", "Output format (default: human)"},
     {"reporter", 0, "html=F", "Also write a page with the estimates to file F"},
-    {"no-foreign-code", 0, NULL, "Reject scenarios that load user-supplied code"},
+    {"no-foreign-code", 0, NULL, "Reject user-supplied code, real sinks and ${env.NAME}"},
 };
 
 static bool take(void *ctx, const struct cli_option *option, const char *value) {

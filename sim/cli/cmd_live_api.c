@@ -45,7 +45,8 @@ static const struct cli_option options[] = {
     {"one-of-several", 0, NULL, NULL}, /* the client compares the gaps of its seeds */
     {"format", 0, "human|json|ndjson",
      "Format of the result, which is printed after the API's address", CLI_ON_OUTPUT},
-    {"no-foreign-code", 0, NULL, "Reject scenarios that load user-supplied code", CLI_ON_EXECUTION},
+    {"no-foreign-code", 0, NULL, "Reject user-supplied code, real sinks and ${env.NAME}",
+     CLI_ON_EXECUTION},
     {"out", 0, "DIR", "Run directory (default: waggle-out/<time>-<process>)", CLI_ON_OUTPUT},
 };
 

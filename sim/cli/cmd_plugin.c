@@ -38,6 +38,7 @@ enum option {
     CLEAR,
     PROXY,
     PROXY_PORT,
+    CONNECTS_TO,
     ASSERT,
     APPROVED,
     HISTORY,
@@ -138,6 +139,8 @@ static const struct cli_option options[] = {
     [PROXY_PORT] = {"proxy-port", 0, "PORT",
                     "A fixed port for the proxy, for an exporter that cannot use ${sink.port}",
                     CLI_ON_SINK},
+    [CONNECTS_TO] = {"connects-to", 0, "HOST:PORT",
+                     "A further server to which the exporter may connect; repeatable", CLI_ON_SINK},
     [ASSERT] = {"assert", 0, "COMMAND",
                 "Command that checks the sink after each run, and prints FAIL lines",
                 CLI_ON_VERDICT},
@@ -333,6 +336,8 @@ static bool take_list_or_text(struct kit_command *command, enum option option, c
         return append(command->given.selects_by, value);
     case ROLE:
         return append(command->given.roles, value);
+    case CONNECTS_TO:
+        return append(command->given.connects_to, value);
     case KEEP_TABLE:
         return append(command->given.keep_tables, value);
     case EMPTY_TABLE:
@@ -599,7 +604,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
                                               .time_ns = WG_MINUTE,
                                               .shrink_ns = 10 * WG_MINUTE,
                                               .counts_shrinking = true}};
-    const char **words = sim_must_zeros(10 * (size_t)argc * sizeof *words);
+    const char **words = sim_must_zeros(11 * (size_t)argc * sizeof *words);
     int status;
     arguments.command.given.words = words;
     arguments.command.given.state_ignore = words + argc;
@@ -611,6 +616,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
     arguments.command.history = words + 7 * (size_t)argc;
     arguments.command.scenarios = words + 8 * (size_t)argc;
     arguments.command.given.roles = words + 9 * (size_t)argc;
+    arguments.command.given.connects_to = words + 10 * (size_t)argc;
     arguments.command.deciding_options = sim_must(json_object());
     if (cli_parse(&cli_command_plugin, argc, argv, take, &arguments, &status)) {
         status = run_verb(&arguments);

@@ -18,6 +18,7 @@
 #include "sim/run/sanitizer.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/sinks/database/database.h"
+#include "sim/sweep/run_dir_guard.h"
 #include "sim/sweep/divergence.h"
 #include "sim/sweep/native_worker.h"
 #include "sim/sweep/provenance.h"
@@ -440,6 +441,9 @@ static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const 
     }
     if (files && result.verdict == WG_PASSED && !worker->keep_storage) {
         sim_run_folder_discard(folder);
+    }
+    if (files && cli_has_real_sink(worker->scenario)) { /* the command lacks the logins seen here */
+        cli_mask_run_files(folder, worker->scenario->secrets, monotonic_ns() - began);
     }
     if (files) {
         rmdir(folder); /* stays if something was written into it */

@@ -91,13 +91,18 @@ static enum wg_loader_code load(struct sim_plugin_port *port, struct sim_plugin_
                                 size)) {
         return WG_LOADER_CONFIGURE_FAILED;
     }
+    sim_network_guard_admit(port->options.network, exporter);
     if (port->options.exporters[exporter].isolated) {
         return load_isolated(port, broker, exporter, message, size);
     }
     if (spec->path != NULL) {
         sim_own_clock_prepare(port, spec->path);
     }
-    return wg_loader_find(broker->loader, spec, &broker->plugins[exporter], message, size);
+    sim_network_guard_enter(port->options.network, exporter); /* constructors may connect */
+    enum wg_loader_code code =
+        wg_loader_find(broker->loader, spec, &broker->plugins[exporter], message, size);
+    sim_network_guard_leave(port->options.network);
+    return code;
 }
 
 static enum wg_loader_code check_ids(const struct sim_plugin_port *port, char *message,

@@ -90,6 +90,9 @@ __attribute__((no_sanitize_address)) static int run_child(void *argument) {
     if (!is_waggle(options)) {
         sim_user_limits_restore();
     }
+    if (options->become_watched != NULL && options->become_traced == NULL) {
+        options->become_watched(options->watch_socket);
+    }
     int in = options->in > 0 ? options->in : open("/dev/null", O_RDONLY | O_CLOEXEC);
     if (setpgid(0, 0) == 0 && (!options->is_tied || tie_own_group(options->extra)) &&
         move_descriptor(options->out >= 0 ? options->out : STDERR_FILENO, STDOUT_FILENO) &&

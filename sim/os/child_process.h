@@ -25,6 +25,9 @@ struct sim_child_options {
     /* Makes the child a tracee of ours just before its exec, in our memory, so it may only make
      * system calls. The program starts with all signals but SIGTRAP blocked. NULL = not traced. */
     bool (*become_traced)(void);
+    /* Runs likewise in a child that is not traced, with `watch_socket`. May be NULL. */
+    void (*become_watched)(int socket);
+    int watch_socket;
 };
 
 /* -1 and errno when it cannot be started. */

@@ -583,6 +583,10 @@ static const struct sim_field sink_rows[] = {
      "A fixed port for the proxy, if the exporter's port cannot be configured or the server "
      "advertises it. Without it, a free port is used.",
      NULL, NULL, 0},
+    {"connectsTo", sim_read_addresses, EXPORTER(connects_to), 0, 0, false, NULL,
+     "Further servers to which the exporter may connect: `HOST:PORT`, `*:PORT` or the path of a "
+     "Unix socket (docs/reference/sinks.md).",
+     NULL, NULL, SIM_SHAPE_NESTED},
     {"stallLimit", sim_read_duration, EXPORTER(stall_limit), NS(WG_MS), NS(HOUR), false, NULL,
      "With `proxy`, `service` or `url`: the real time within which the exporter's own client must "
      "time out on a silent connection. With clock jumps, a limit of 30 s or more is extended to "

@@ -27,6 +27,30 @@ SIM_READER(sim_read_proxy) {
     exporter->isolated = 1;
 }
 
+static SIM_READER(read_address) {
+    struct sim_tcp_address address;
+    const char *text = sim_scalar_text(loader, node);
+    (void)field;
+    if (text == NULL) {
+        return;
+    }
+    bool is_taken_as_is = text[0] == '/' || text[0] == '@' || strstr(text, WG_ENV_REFERENCE) != NULL;
+    const char *problem = is_taken_as_is ? NULL : sim_tcp_pattern_parse(text, &address);
+    if (problem != NULL) {
+        struct sim_diagnostic *entry =
+            sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE, "expected HOST:PORT: %s", problem);
+        sim_diagnostic_help(entry, "as in localhost:8081, \"*:443\" or /run/registry.sock");
+    }
+    *(char **)target = sim_must_copy(text);
+}
+
+SIM_READER(sim_read_addresses) {
+    enum { ADDRESSES_MAX = 64 };
+    struct sim_patterns *list = (void *)((char *)target + field->offset);
+    list->items =
+        sim_load_list(loader, node, sizeof *list->items, ADDRESSES_MAX, read_address, &list->count);
+}
+
 static void reject_references(struct sim_loader *loader, const struct sim_yaml_node *node,
                               const char *text, bool is_embedded) {
     if (text == NULL || node == NULL) {
@@ -52,6 +76,10 @@ static bool has_key(const struct sim_yaml_node *node, const char *key) {
 void sim_check_proxy(struct sim_loader *loader, const struct sim_yaml_node *node,
                      const struct sim_exporter_options *exporter) {
     const struct sim_yaml_node *sink = sim_find_key(node, "sink");
+    if (exporter->connects_to.count > 0 && exporter->path == NULL) {
+        sim_load_error(loader, sink, SIM_WG_CONFLICT,
+                       "a built-in exporter connects only to its sink, so it has no `connectsTo`");
+    }
     if (!exporter->sink.has_proxy) {
         bool is_embedded = exporter->database_file != NULL;
         reject_references(loader, sim_find_key(node, "args"), exporter->args_json, is_embedded);

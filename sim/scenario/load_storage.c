@@ -207,6 +207,7 @@ void sim_storage_options_done(struct sim_exporter_options *exporter) {
     patterns_done(&exporter->content_ignore);
     patterns_done(&exporter->selects_by);
     patterns_done(&exporter->roles);
+    patterns_done(&exporter->connects_to);
     patterns_done(&exporter->keep_tables);
     patterns_done(&exporter->empty_tables);
 }

@@ -15,6 +15,7 @@
 #include "sim/world/spec/upgrades.h"
 #include "sim/sweep/java_host.h"
 #include "sim/sweep/native_failure.h"
+#include "sim/sweep/outside_use.h"
 #include "sim/sweep/preload.h"
 #include "sim/sweep/refused_args.h"
 
@@ -71,6 +72,33 @@ static void announce_command(const struct sim_scenario *scenario,
     }
 }
 
+/* Frees `use`, and returns whether there is one. */
+static bool announce_use(const struct sim_scenario *scenario, const char *kind, const char *id,
+                         char *use, bool refuse) {
+    bool has_use = use != NULL;
+    if (has_use && (refuse || announces_code())) {
+        announce(scenario, cli_text("waggle: %s: %s %s %s %s\n", scenario->path, kind, id,
+                                    refuse ? "is rejected because it uses" : "uses", use));
+    }
+    free(use);
+    return has_use;
+}
+
+static bool announce_outside_use(const struct sim_scenario *scenario, bool refuse) {
+    bool has_any = false;
+    for (uint32_t i = 0; sim_build_at(scenario, i) != NULL; i++) {
+        const struct sim_exporter_options *exporter = sim_build_at(scenario, i);
+        has_any |= announce_use(scenario, "exporter", exporter->id,
+                                cli_outside_use_of_exporter(scenario, exporter), refuse);
+    }
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        const struct sim_service_options *service = &scenario->services[i];
+        has_any |= announce_use(scenario, "service", service->id,
+                                cli_outside_use_of_service(service), refuse);
+    }
+    return has_any;
+}
+
 int cli_announce_foreign(const struct cli_selection *selection, bool refuse) {
     int status = refuse ? CLI_OK : cli_preload_sanitizer(selection);
     if (status != CLI_OK) {
@@ -112,6 +140,9 @@ int cli_announce_foreign(const struct cli_selection *selection, bool refuse) {
             }
             warn_about_variables(scenario, exporter);
             status = refuse ? CLI_FOREIGN : status;
+        }
+        if (announce_outside_use(scenario, refuse) && refuse) {
+            status = CLI_FOREIGN;
         }
     }
     return status;

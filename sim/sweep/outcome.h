@@ -15,7 +15,7 @@ int cli_try_exporters(const struct cli_selection *selection, uint32_t workers,
                       int64_t run_timeout_ns, bool only_built_in);
 /* cli_validate_exporters does this too. False after a message. */
 bool cli_start_private_servers(const struct sim_scenario *scenario);
-/* Says what foreign code will run, or refuses it. */
+/* Says which user-supplied code, real servers and variables will be used, or rejects them. */
 int cli_announce_foreign(const struct cli_selection *selection, bool refuse);
 /* The lines that those announcements have taken, at the width of a summary. */
 uint32_t cli_announced_lines(void);

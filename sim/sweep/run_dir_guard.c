@@ -6,6 +6,7 @@
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
 #include "sim/os/own_files.h"
+#include "sim/os/secrets/masked_files.h"
 #include "sim/run/cluster/run_folder.h"
 #include "sim/scenario/scenario_dump.h"
 #include "sim/sweep/earlier_output.h"
@@ -108,6 +109,30 @@ static bool is_run_file(const char *name) {
         is_found = is_found || fnmatch(patterns[i], name, 0) == 0;
     }
     return is_found;
+}
+
+/* Waggle masks its other files as it writes them, where it knows their structure. */
+static bool has_stored_data(const char *name) {
+    return !is_run_file(name) || strcmp(name, "storage") == 0 ||
+           fnmatch("state-*.diff", name, 0) == 0 || fnmatch("blocking-*.ndjson", name, 0) == 0;
+}
+
+void cli_mask_run_files(const char *folder_of_run, const struct sim_secrets *secrets,
+                        int64_t age_ns) {
+    if (sim_secrets_count(secrets) == 0) {
+        return;
+    }
+    time_t start = time(NULL) - age_ns / WG_SECOND - 2; /* older files are the user's notes */
+    struct sim_listing listing = sim_list_folder(folder_of_run, SIM_BY_BYTES);
+    for (size_t i = 0; i < listing.count; i++) {
+        const char *name = listing.names[i];
+        char *path = cli_text("%s/%s", folder_of_run, name);
+        if (has_stored_data(name)) {
+            sim_secrets_mask_files(secrets, path, is_run_file(name) ? 0 : start);
+        }
+        free(path);
+    }
+    free((void *)listing.names);
 }
 
 /* runs/SCENARIO/SEED/NAME */

@@ -24,6 +24,10 @@ bool cli_run_dir_claim(const char *folder, const struct cli_selection *selection
 bool cli_run_dir_claim_runs(const char *folder, const char *scenario);
 /* Removes those files from the folder of one run, and the folder if it is then empty. */
 void cli_remove_run_files(const char *folder_of_run);
+/* Masks what exporters have stored there, once the run that began `age_ns` ago has ended. */
+struct sim_secrets;
+void cli_mask_run_files(const char *folder_of_run, const struct sim_secrets *secrets,
+                        int64_t age_ns);
 /* As cli_out_folder_discard, for the results of a sweep that is not being read. It acts only once,
  * and not after cli_run_dir_claim. */
 bool cli_run_dir_discard_results(const char *folder, bool with_plan);

@@ -32,6 +32,7 @@
 #include "sim/sweep/preload.h"
 #include "sim/sweep/progress.h"
 #include "sim/sweep/run_dir.h"
+#include "sim/sweep/run_dir_guard.h"
 #include "sim/sweep/run_files.h"
 
 #include <errno.h>
@@ -200,6 +201,18 @@ static bool is_red(const struct wg_run_result *result) {
     return result->verdict == WG_FAILED || result->verdict == WG_ERROR;
 }
 
+/* Not in the worker, which may not survive its run. */
+static void mask_kept_files(const struct cli_sweep *sweep, const struct slot *slot) {
+    const struct cli_job *job = slot->job;
+    if (sweep->worker.run_dir != NULL && !job->validate && slot->retried == NULL) {
+        const struct wg_run_result run = {.scenario = job->scenario->name, .seed = job->seed};
+        char *folder = cli_run_dir_of_run(sweep->worker.run_dir, &run);
+        cli_mask_run_files(folder, sweep->secrets != NULL ? sweep->secrets : job->scenario->secrets,
+                           cli_monotonic_ns() - slot->started_ns);
+        free(folder);
+    }
+}
+
 static void conclude(struct state *state, struct slot *slot, struct cli_job *job) {
     slot->job = slot->retried = NULL;
     state->done++;
@@ -221,6 +234,7 @@ static void conclude(struct state *state, struct slot *slot, struct cli_job *job
 /* Its job stays skipped; one that was being retried keeps what is known of it. */
 static void abandon(struct state *state, struct slot *slot) {
     state->has_lost_runs = true;
+    mask_kept_files(state->sweep, slot);
     if (slot->retried != NULL) {
         conclude(state, slot, slot->retried);
     } else {
@@ -234,6 +248,7 @@ static bool give_job(struct state *state, struct slot *slot, struct cli_job *job
 static void finish(struct state *state, struct slot *slot) {
     struct cli_job *job = slot->retried != NULL ? slot->retried : slot->job;
     struct wg_run_result *result = &job->result, *again = &slot->retry.result;
+    mask_kept_files(state->sweep, slot);
     if (slot->retried != NULL && sim_is_full_disk_error(again->error)) {
         wg_run_result_done(result); /* the disk may have caused the first failure too */
         *result = *again;

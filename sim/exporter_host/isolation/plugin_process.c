@@ -19,6 +19,7 @@
 #include "sim/exporter_host/evidence/native_report.h"
 #include "sim/exporter_host/evidence/printed.h"
 #include "sim/exporter_host/plugin_internal.h"
+#include "sim/exporter_host/sink_access/network_guard.h"
 #include "sim/os/child_process.h"
 #include "sim/os/full_disk.h"
 #include "sim/os/secrets/masked_pipe.h"
@@ -481,8 +482,8 @@ static bool start(struct sim_plugin_process *process) {
                                         .folder = process->port->folder};
     bool replays = sim_plugin_tape_replays(process->port->tape);
     process->pid = replays ? 0
-                           : sim_traced_files_start(process->port->files, &options,
-                                                    process->programs, SIM_SHARED_OBJECTS);
+                           : sim_network_guard_start(process->port, options, process->programs,
+                                                     SIM_SHARED_OBJECTS);
     close(fd);
     process->clock = (struct sim_program_clock){.kind = SIM_CLOCK_OF_ISOLATED,
                                                 .shared = &process->channel->clock,

@@ -69,7 +69,8 @@ static struct process *process_for(struct sim_programs *programs, uint32_t expor
     *process = (struct process){
         .next = programs->processes, .program = program, .talk.port = programs->port};
     process->talk.pipe = (struct sim_program_pipe){
-        .files = programs->port->files, .programs = programs, .exporter = exporter};
+        .run = programs->port, .files = programs->port->files, .programs = programs,
+        .exporter = exporter};
     process->is_shared = sim_program_pool_take(&process->talk, program, &process->instances);
     if (!process->is_shared && !sim_program_talk_start(&process->talk, program, why, sizeof why)) {
         snprintf(message, size, "exporter \"%s\": %s", programs->port->exporters[exporter].id, why);

@@ -4,6 +4,7 @@
 #include "exporters/loader/debugger.h"
 #include "exporters/loader/launch.h"
 #include "sim/exporter_host/isolation/program_reset.h"
+#include "sim/exporter_host/sink_access/network_guard.h"
 #include "sim/exporter_host/sink_access/traced_files.h"
 #include "sim/sinks/file_faults/tracer.h"
 
@@ -17,7 +18,7 @@ struct idle {
     struct sim_program_talk talk;
     json_t *program;
     int64_t instances;
-    bool is_traced, was_busy;
+    bool is_traced, is_guarded, was_busy;
     enum { USED, SPARED, RESET } state;
 };
 
@@ -55,6 +56,10 @@ static bool is_traced(const struct sim_program_pipe *pipe) {
     return sim_traced_files_traces(pipe->files, pipe->exporter);
 }
 
+static bool is_guarded(const struct sim_program_pipe *pipe) {
+    return sim_network_guard_covers(pipe->run->network, pipe->exporter);
+}
+
 static void drop(uint32_t index) {
     struct idle *idle = &pool.all[index];
     idle->talk.pipe.files = NULL;
@@ -74,8 +79,12 @@ bool sim_program_pool_put(const struct sim_program_talk *talk, const json_t *pro
     if (pool.count == IDLE_MAX) {
         drop(0);
     }
-    pool.all[pool.count++] = (struct idle){
-        *talk, json_deep_copy(program), instances, is_traced(&talk->pipe), false, USED};
+    pool.all[pool.count++] = (struct idle){.talk = *talk,
+                                           .program = json_deep_copy(program),
+                                           .instances = instances,
+                                           .is_traced = is_traced(&talk->pipe),
+                                           .is_guarded = is_guarded(&talk->pipe),
+                                           .state = USED};
     if (is_traced(&talk->pipe)) {
         sim_traced_files_leave(talk->pipe.files, talk->pipe.pid);
     }
@@ -122,12 +131,14 @@ bool sim_program_pool_take(struct sim_program_talk *talk, const json_t *program,
     for (uint32_t i = pool.count; i-- > 0 && sim_program_pool_serves(talk->port);) {
         struct idle *idle = &pool.all[i];
         struct sim_program_pipe own = talk->pipe;
-        if (!wg_launch_is_same(idle->program, program) || idle->is_traced != is_traced(&own)) {
+        if (!wg_launch_is_same(idle->program, program) || idle->is_traced != is_traced(&own) ||
+            idle->is_guarded != is_guarded(&own)) {
             continue;
         }
         talk->calls = idle->talk.calls;
         talk->is_java = idle->talk.is_java;
         talk->pipe = idle->talk.pipe;
+        talk->pipe.run = own.run;
         talk->pipe.files = own.files;
         talk->pipe.programs = own.programs;
         talk->pipe.exporter = own.exporter;
@@ -135,6 +146,7 @@ bool sim_program_pool_take(struct sim_program_talk *talk, const json_t *program,
             mkdir(talk->pipe.scratch, 0700);
         }
         sim_traced_files_adopt(own.files, talk->pipe.pid, own.programs, own.exporter);
+        sim_network_guard_adopt(own.run->network, talk->pipe.pid, own.exporter);
         *ret_instances = idle->instances;
         json_decref(idle->program);
         *idle = pool.all[--pool.count];

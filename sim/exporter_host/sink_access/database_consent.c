@@ -28,11 +28,11 @@ struct observation {
     bool has_connected;
 };
 
-static bool note_connection(void *self, const void *owner, struct sockaddr_storage *address) {
+static int note_connection(void *self, const void *owner, struct sim_connection *connection) {
     struct observation *seen = self;
     (void)owner;
-    seen->has_connected |= sim_database_is_address_of(&seen->url, address);
-    return false;
+    seen->has_connected |= sim_database_is_address_of(&seen->url, &connection->address);
+    return 0;
 }
 
 static void follow(struct sim_tracer *tracer, pid_t pid) {

@@ -9,6 +9,7 @@
 #include "sim/os/secrets/encodings.h"
 #include "sim/sinks/database/database.h"
 #include "sim/sinks/database/driver.h"
+#include "sim/sinks/tcp_proxy/destination.h"
 #include "sim/world/spec/storage.h"
 
 #include <arpa/inet.h>
@@ -107,17 +108,11 @@ static bool is_socket_of(const struct sim_db_server *server, const struct sockad
     return strstr(name != NULL ? name : path, server->socket_name) != NULL;
 }
 
-/* 0 if it has none. IPv6 has the port in the same place. */
-static uint16_t port_of(const struct sockaddr_storage *address) {
-    bool has_port = address->ss_family == AF_INET || address->ss_family == AF_INET6;
-    return has_port ? ntohs(((const struct sockaddr_in *)address)->sin_port) : 0;
-}
-
 bool sim_database_is_address_of(const struct sim_db_url *url,
                                 const struct sockaddr_storage *address) {
     return address->ss_family == AF_UNIX
                ? is_socket_of(url->server, (const struct sockaddr_un *)address)
-               : port_of(address) == url->address.port;
+               : sim_destination_port(address) == url->address.port;
 }
 
 /* An exporter that has not understood its args falls back to the usual port. */
@@ -128,7 +123,7 @@ static bool leads_to_server(const struct sim_plugin_proxy *proxy,
     if (address->ss_family == AF_UNIX) {
         return is_socket_of(url->server, (const struct sockaddr_un *)address);
     }
-    uint16_t number = port_of(address);
+    uint16_t number = sim_destination_port(address);
     bool is_lost = proxy->tcp == NULL || sim_tcp_proxy_accepted(proxy->tcp) == 0;
     return number != 0 && number != exporter->proxy_port &&
            (number == url->address.port || number == proxy->server_port ||
@@ -163,8 +158,8 @@ static void set_proxy_address(struct sockaddr_storage *address, uint16_t number)
 /* An exporter that has never used the proxy cannot have the address from the server. */
 static bool may_be_advertised(const struct sim_plugin_proxy *proxy,
                               const struct sockaddr_storage *address) {
-    return port_of(address) != 0 && proxy->tcp != NULL && sim_tcp_proxy_accepted(proxy->tcp) > 0 &&
-           leads_to_server(proxy, address);
+    return sim_destination_port(address) != 0 && proxy->tcp != NULL &&
+           sim_tcp_proxy_accepted(proxy->tcp) > 0 && leads_to_server(proxy, address);
 }
 
 bool sim_database_redirect(const struct sim_plugin_port *port, const void *programs,

@@ -5,11 +5,10 @@
 #include "sim/os/files.h"
 #include "sim/os/shared_values.h"
 #include "sim/sinks/database/driver.h"
+#include "sim/sinks/tcp_proxy/destination.h"
 #include "waggle/base/hash.h"
 
-#include <netdb.h>
 #include <stdlib.h>
-#include <sys/un.h>
 
 #define SEPARATOR ", "
 enum { USED = SIM_PLACE_FILE + 1, PLACES_MAX = 3 };
@@ -67,10 +66,9 @@ static void add_place(const char *exporter, enum sim_other_place kind, char *nam
     free(name);
 }
 
-/* What runtimes and the C library use for themselves. */
-static bool is_routine(const char *path) {
+bool sim_path_is_routine(const char *path) {
     static const char *const parts[] = {"/__pycache__/", "/hsperfdata_", "/nscd/", "/run/systemd/",
-                                        " (deleted)"};
+                                        "/sss/pipes/", "/avahi-daemon/", "/dbus/", " (deleted)"};
     bool is_found = path[0] == '\0' || strcmp(path, "/dev/null") == 0 ||
                     strcmp(path, "/dev/log") == 0 || strncmp(path, "/proc/", strlen("/proc/")) == 0;
     for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
@@ -80,24 +78,17 @@ static bool is_routine(const char *path) {
 }
 
 void sim_sink_note_file(const char *exporter, enum sim_other_place kind, const char *path) {
-    if (!is_routine(path) && !sim_sink_was_used(exporter)) {
+    if (!sim_path_is_routine(path) && !sim_sink_was_used(exporter)) {
         add_place(exporter, kind, sim_must_copy(path));
     }
 }
 
 /* The resolver connects to name servers, and to port 0 when it sorts addresses. */
 void sim_sink_note_connection(const char *exporter, const struct sockaddr_storage *address) {
-    char host[NI_MAXHOST], port[NI_MAXSERV];
-    if (address->ss_family == AF_UNIX) {
-        const struct sockaddr_un *local = (const struct sockaddr_un *)address;
-        char path[sizeof local->sun_path + 1] = "";
-        memcpy(path, local->sun_path, sizeof local->sun_path);
-        sim_sink_note_file(exporter, SIM_PLACE_SERVER, path);
-    } else if (!sim_sink_was_used(exporter) &&
-               getnameinfo((const struct sockaddr *)address, sizeof *address, host, sizeof host,
-                           port, sizeof port, NI_NUMERICHOST | NI_NUMERICSERV) == 0 &&
-               strcmp(port, "53") != 0 && strcmp(port, "0") != 0) {
-        bool is_v6 = address->ss_family == AF_INET6;
-        add_place(exporter, SIM_PLACE_SERVER, cli_text(is_v6 ? "[%s]:%s" : "%s:%s", host, port));
+    char name[SIM_DESTINATION_BYTES];
+    uint16_t port = sim_destination_port(address);
+    if (address->ss_family == AF_UNIX || (port != 0 && port != SIM_DNS_PORT)) {
+        sim_destination_write(address, name);
+        sim_sink_note_file(exporter, SIM_PLACE_SERVER, name);
     }
 }

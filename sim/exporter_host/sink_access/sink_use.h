@@ -21,4 +21,7 @@ void sim_sink_note_file(const char *exporter, enum sim_other_place kind, const c
 /* Their names, separated by commas, or NULL. The caller frees the result. */
 char *sim_sink_other_places(const char *exporter, enum sim_other_place kind);
 
+/* Whether runtimes or the C library use that file or socket for themselves. */
+bool sim_path_is_routine(const char *path);
+
 #endif

@@ -8,10 +8,12 @@
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/sink_access/database_guard.h"
 #include "sim/exporter_host/sink_access/file_guard.h"
+#include "sim/exporter_host/sink_access/network_guard.h"
 #include "sim/exporter_host/sink_access/sink_use.h"
 #include "sim/exporter_host/sink_access/traced_files_internal.h"
 #include "sim/os/real_time.h"
 #include "sim/os/work.h"
+#include "sim/sinks/file_faults/connect_watch.h"
 #include "waggle/base/hash.h"
 
 #include <errno.h>
@@ -57,7 +59,8 @@ static bool protects(void *port, const void *process, const struct sim_file_acce
     return false;
 }
 
-static bool forbids(void *port, const void *process, struct sockaddr_storage *address) {
+static int forbids(void *port, const void *process, struct sim_connection *connection) {
+    struct sockaddr_storage *address = &connection->address;
     const struct sim_file_owner *owner = process;
     const struct sim_plugin_port_options *run = &((struct sim_plugin_port *)port)->options;
     for (uint32_t i = 0; i < run->exporter_count; i++) {
@@ -66,9 +69,13 @@ static bool forbids(void *port, const void *process, struct sockaddr_storage *ad
         }
     }
     if (owner != NULL && sim_database_redirect(port, owner->programs, owner->exporter, address)) {
-        return false;
+        return 0;
     }
-    return sim_database_forbids(port, address);
+    if (sim_database_forbids(port, address)) {
+        return EACCES;
+    }
+    return sim_network_guard_check(run->network, owner != NULL ? owner->exporter : SIM_IDLE_PROCESS,
+                                   connection);
 }
 
 static bool is_callers(const struct sim_file_owner *owner, const struct wg_exporter_ctx *caller) {
@@ -302,6 +309,7 @@ static void forget_owner(struct sim_traced_files *files, pid_t pid) {
 int sim_traced_files_end(struct sim_traced_files *files, pid_t pid) {
     bool is_live = files != NULL && files->is_live;
     int status = sim_tracer_end(is_live ? &files->tracer : NULL, pid);
+    sim_connect_watch_forget(pid);
     if (is_live) {
         forget_owner(files, pid);
     }

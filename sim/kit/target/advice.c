@@ -112,6 +112,7 @@ static const struct wording {
     {" (--selects-by)", ""},
     {" (--role)", ""},
     {" (--order any)", ""},
+    {" (--connects-to)", ""},
     {" (--keep-table)", ""},
     {" (--empty-table)", ""},
     {" (--class-path)", ""},

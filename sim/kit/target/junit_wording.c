@@ -29,6 +29,7 @@ static const struct wording {
     {"--fail-on-warning", "failOnWarning()"},
     {"--order any", "anyOrder()"},
     {"--role", "role(table, role)"},
+    {"--connects-to", "connectsTo(address)"},
     {"--smoke", "smoke()"},
     {"--vary-settings", "varySettings()"},
     {"--vary NAME=VALUE,...", "vary(name, values)"},

@@ -158,6 +158,7 @@ static json_t *sink_of(const struct kit_target_words *given) {
     set_list(sink, "contentIgnore", given->content_ignore);
     set_list(sink, "selectsBy", given->selects_by);
     set_list(sink, "roles", given->roles);
+    set_list(sink, "connectsTo", given->connects_to);
     set_list(sink, "keepTables", given->keep_tables);
     set_list(sink, "emptyTables", given->empty_tables);
     return sink;

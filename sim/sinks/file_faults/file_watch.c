@@ -1,6 +1,7 @@
 /* See file_watch.h. It uses the user notifications of seccomp, which need Linux 5.5. */
 #include "sim/sinks/file_faults/file_watch.h"
 
+#include "sim/os/descriptors.h"
 #include "sim/sinks/file_faults/syscall_table.h"
 
 #include <errno.h>
@@ -9,68 +10,27 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
-#include <sys/utsname.h>
 #include <unistd.h>
 
 /* Of Linux 6.6: both sides stay on one processor, which makes a call several times as fast. */
 #define SET_FLAGS _IOW('!', 4, uint64_t)
 #define SYNC_WAKE_UP 1ul
 
-union control {
-    struct cmsghdr header;
-    char bytes[CMSG_SPACE(sizeof(int))];
-};
-
-static void send_descriptor(int socket, int fd) {
-    char byte = 0;
-    union control control = {.header = {.cmsg_len = CMSG_LEN(sizeof fd),
-                                        .cmsg_level = SOL_SOCKET,
-                                        .cmsg_type = SCM_RIGHTS}};
-    struct msghdr message = {.msg_iov = &(struct iovec){&byte, 1},
-                             .msg_iovlen = 1,
-                             .msg_control = &control,
-                             .msg_controllen = sizeof control};
-    memcpy(CMSG_DATA(&control.header), &fd, sizeof fd);
-    sendmsg(socket, &message, MSG_NOSIGNAL);
-}
-
-static int receive_descriptor(int socket) {
-    char byte;
-    int fd = -1;
-    ssize_t len;
-    union control control = {.bytes = {0}};
-    struct msghdr message = {.msg_iov = &(struct iovec){&byte, 1},
-                             .msg_iovlen = 1,
-                             .msg_control = &control,
-                             .msg_controllen = sizeof control};
-    while ((len = recvmsg(socket, &message, MSG_CMSG_CLOEXEC)) < 0 && errno == EINTR) {
-    }
-    if (len == 1 && control.header.cmsg_type == SCM_RIGHTS) {
-        memcpy(&fd, CMSG_DATA(&control.header), sizeof fd);
-    }
-    return fd;
-}
-
-/* Earlier kernels can hold a call, but cannot let it continue. */
-static bool can_continue_calls(void) {
-    struct utsname system;
-    return uname(&system) == 0 && strverscmp(system.release, "5.5") >= 0;
-}
-
 pid_t sim_file_watch_fork(struct sim_file_watch *watch) {
     int ends[2];
     watch->fd = -1;
-    if (!can_continue_calls() || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
+    if (!sim_syscall_listeners_work() ||
+        socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
         return fork();
     }
     pid_t pid = fork();
     int listener = pid == 0 ? sim_syscall_listener_install() : -1;
     if (listener >= 0) {
-        send_descriptor(ends[1], listener);
+        sim_descriptor_send(ends[1], listener);
         close(listener);
     }
     close(ends[1]);
-    if (pid > 0 && (watch->fd = receive_descriptor(ends[0])) >= 0) {
+    if (pid > 0 && (watch->fd = sim_descriptor_receive(ends[0])) >= 0) {
         ioctl(watch->fd, SET_FLAGS, SYNC_WAKE_UP);
     }
     close(ends[0]);

@@ -7,9 +7,11 @@
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <stddef.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
+#include <sys/utsname.h>
 #include <unistd.h>
 
 #if defined(__x86_64__)
@@ -153,9 +155,8 @@ static bool can_change_contents(enum sim_syscall_form form) {
            form == SIM_SYS_MAP;
 }
 
-/* Also gives up the new privileges that a filter excludes. */
-static bool prepare(struct program *program) {
-    bool traces = program->stop == SECCOMP_RET_TRACE;
+/* Also gives up the new privileges that a filter excludes. With io_uring, calls would be missed. */
+static bool begin_filter(struct program *program) {
     if (ARCHITECTURE == 0) {
         errno = ENOTSUP;
         return false;
@@ -166,6 +167,14 @@ static bool prepare(struct program *program) {
     load(program, offsetof(struct seccomp_data, nr));
     branch(program, BPF_JEQ, SYS_io_uring_setup, 0, 1);
     decide(program, SECCOMP_RET_ERRNO | ENOSYS);
+    return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0;
+}
+
+static bool prepare(struct program *program) {
+    bool traces = program->stop == SECCOMP_RET_TRACE;
+    if (!begin_filter(program)) {
+        return false;
+    }
     branch(program, BPF_JEQ, SYS_connect, 0, 1);
     decide(program, traces ? SECCOMP_RET_TRACE : SECCOMP_RET_ALLOW);
     for (size_t i = 0; i < ROW_COUNT; i++) {
@@ -174,7 +183,7 @@ static bool prepare(struct program *program) {
         }
     }
     decide(program, SECCOMP_RET_ALLOW);
-    return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0;
+    return true;
 }
 
 /* The filter is no sandbox, so the kernel need not slow the process down against Spectre. */
@@ -197,4 +206,22 @@ int sim_syscall_listener_install(void) {
     return prepare(&program) ? install(&(struct sock_fprog){program.count, program.steps},
                                        SECCOMP_FILTER_FLAG_NEW_LISTENER)
                              : -1;
+}
+
+int sim_connect_listener_install(void) {
+    struct program program = {.stop = SECCOMP_RET_USER_NOTIF};
+    if (!begin_filter(&program)) {
+        return -1;
+    }
+    branch(&program, BPF_JEQ, SYS_connect, 0, 1);
+    decide(&program, program.stop);
+    decide(&program, SECCOMP_RET_ALLOW);
+    return install(&(struct sock_fprog){program.count, program.steps},
+                   SECCOMP_FILTER_FLAG_NEW_LISTENER);
+}
+
+/* Earlier kernels can hold a call, but cannot let it continue. */
+bool sim_syscall_listeners_work(void) {
+    struct utsname system;
+    return uname(&system) == 0 && strverscmp(system.release, "5.5") >= 0;
 }

@@ -48,6 +48,9 @@ bool sim_syscall_filter_install(void);
 /* The same without a tracer, and only for the calls that can change or remove a file's contents.
  * Returns the descriptor on which they are reported (file_watch.h), or -1. */
 int sim_syscall_listener_install(void);
+/* The same for `connect` alone. */
+int sim_connect_listener_install(void);
+bool sim_syscall_listeners_work(void);
 /* The listener is spared a pwrite64 whose descriptor has this upper half, which the kernel ignores.
  * It says that the caller has made the listener's check itself: the file is in the run's folder. */
 #define SIM_SYSCALL_CHECKED_WRITE 0x57676c65u

@@ -97,6 +97,14 @@ bool sim_tracee_read(pid_t tid, uint64_t address, void *bytes, size_t len) {
            peek(tid, address, bytes, len);
 }
 
+bool sim_tracee_connection(pid_t tid, const struct sim_syscall *call,
+                           struct sim_connection *ret_connection) {
+    size_t len = (socklen_t)call->args[2];
+    *ret_connection = (struct sim_connection){.tid = tid, .fd = (int)call->args[0]};
+    return len <= sizeof ret_connection->address &&
+           sim_tracee_read(tid, call->args[1], &ret_connection->address, len);
+}
+
 bool sim_tracee_write(pid_t tid, uint64_t address, const void *bytes, size_t len) {
     char path[LINK_BYTES];
     snprintf(path, sizeof path, "/proc/%d/mem", tid);

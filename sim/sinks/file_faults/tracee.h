@@ -7,11 +7,19 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <sys/socket.h>
 #include <sys/types.h>
 
 struct sim_syscall {
     long number;
     uint64_t args[6];
+};
+
+/* A call of `connect`. */
+struct sim_connection {
+    pid_t tid;
+    int fd;
+    struct sockaddr_storage address; /* padded with zeros */
 };
 
 /* The entry of /proc/TID/fdinfo that was read last. Most writes follow one to the same descriptor,
@@ -34,6 +42,8 @@ void sim_tracee_restore(pid_t tid, const struct sim_syscall *call);
 
 bool sim_tracee_read(pid_t tid, uint64_t address, void *bytes, size_t len);
 bool sim_tracee_write(pid_t tid, uint64_t address, const void *bytes, size_t len);
+bool sim_tracee_connection(pid_t tid, const struct sim_syscall *call,
+                           struct sim_connection *ret_connection);
 /* The absolute path, without symbolic links, of the name at `address`, which is relative to the
  * descriptor `dir`. The last component need not exist, and is resolved only if `follows`. */
 bool sim_tracee_path(pid_t tid, int dir, uint64_t address, bool follows,

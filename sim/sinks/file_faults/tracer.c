@@ -440,25 +440,26 @@ static void note_peer(const struct sim_task *task, const struct sockaddr_storage
     }
 }
 
-static bool may_connect(const struct sim_tracer *tracer, const struct sim_task *task,
-                        const struct sockaddr_storage *address, size_t len) {
-    struct sockaddr_storage chosen = *address;
-    return !tracer->forbids(tracer->ctx, task->owner, &chosen) &&
-           (memcmp(&chosen, address, len) == 0 ||
-            sim_tracee_write(task->tid, task->call.args[1], &chosen, len));
+static int error_of_connection(const struct sim_tracer *tracer, const struct sim_task *task,
+                               const struct sim_connection *asked) {
+    struct sim_connection chosen = *asked;
+    size_t len = (socklen_t)task->call.args[2];
+    int error = tracer->forbids == NULL ? 0 : tracer->forbids(tracer->ctx, task->owner, &chosen);
+    if (error != 0 || memcmp(&chosen.address, &asked->address, len) == 0) {
+        return error;
+    }
+    return sim_tracee_write(task->tid, task->call.args[1], &chosen.address, len) ? 0 : EACCES;
 }
 
 static void on_connect(const struct sim_tracer *tracer, const struct sim_task *task) {
-    struct sockaddr_storage address = {0};
-    size_t len = (socklen_t)task->call.args[2];
-    if (is_fenced(task)) {
-        sim_tracee_skip(task->tid, -ECONNREFUSED);
-    } else if (len <= sizeof address &&
-               sim_tracee_read(task->tid, task->call.args[1], &address, len)) {
-        note_peer(task, &address);
-        if (tracer->forbids != NULL && !may_connect(tracer, task, &address, len)) {
-            sim_tracee_skip(task->tid, -EACCES);
-        }
+    struct sim_connection connection;
+    int error = is_fenced(task) ? ECONNREFUSED : 0;
+    if (error == 0 && sim_tracee_connection(task->tid, &task->call, &connection)) {
+        note_peer(task, &connection.address);
+        error = error_of_connection(tracer, task, &connection);
+    }
+    if (error != 0) {
+        sim_tracee_skip(task->tid, -error);
     }
 }
 

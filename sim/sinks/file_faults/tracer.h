@@ -33,10 +33,10 @@ struct sim_tracer {
     bool swaps_outside;  /* a name was exchanged with one outside the folder */
     bool has_more;       /* there may be work although `fd` is not readable */
     bool blocked_signal; /* SIGCHLD, which is unblocked at the end */
-    /* Set by the user, or NULL: whether a connection to that address fails with EACCES. It may
+    /* Set by the user, or NULL: the error with which a connection fails, or 0. It may
      * instead change the address within its family; the process's memory then keeps the new one. */
-    bool (*forbids)(void *ctx, const void *owner, struct sockaddr_storage *address);
-    /* The same for a file, in the folder or elsewhere. */
+    int (*forbids)(void *ctx, const void *owner, struct sim_connection *connection);
+    /* Likewise: whether an access to a file, in the folder or elsewhere, fails with EACCES. */
     bool (*protects)(void *ctx, const void *owner, const struct sim_file_access *access);
     void *ctx;
 };

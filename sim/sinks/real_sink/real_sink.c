@@ -6,6 +6,7 @@
 #include "sim/base/references.h"
 #include "sim/base/text.h"
 #include "sim/os/http_redirect.h"
+#include "sim/os/own_connections.h"
 #include "sim/os/secrets/encodings.h"
 #include "sim/os/secrets/environment.h"
 #include "waggle/codec/base64.h"
@@ -211,11 +212,13 @@ static struct sim_http_response send_to(struct real_sink *sink, const char *url,
                                 .heeds_environment = true};
     struct http_answer answer;
     remember_authorization(sink, lines);
+    bool were_own = sim_set_connections_own(true);
     if (request->follows_redirects) {
         http_send_following(sink->http, &real, &answer);
     } else {
         http_send(sink->http, &real, &answer);
     }
+    sim_set_connections_own(were_own);
     free(lines);
     return response_of(sink, &answer);
 }

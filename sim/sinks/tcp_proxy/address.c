@@ -42,3 +42,11 @@ const char *sim_tcp_address_parse(const char *text, struct sim_tcp_address *ret_
     ret_address->host[len] = '\0';
     return parse_port(rest + 1, &ret_address->port);
 }
+
+const char *sim_tcp_pattern_parse(const char *text, struct sim_tcp_address *ret_address) {
+    if (strncmp(text, SIM_TCP_ANY_HOST ":", strlen(SIM_TCP_ANY_HOST ":")) != 0) {
+        return sim_tcp_address_parse(text, ret_address);
+    }
+    memcpy(ret_address->host, SIM_TCP_ANY_HOST, sizeof SIM_TCP_ANY_HOST);
+    return parse_port(text + strlen(SIM_TCP_ANY_HOST ":"), &ret_address->port);
+}

@@ -15,5 +15,8 @@ struct sim_tcp_address {
 
 /* Returns NULL, or a clause that says what is wrong with `text`. */
 const char *sim_tcp_address_parse(const char *text, struct sim_tcp_address *ret_address);
+/* The same, but the host may also be this one. */
+#define SIM_TCP_ANY_HOST "*"
+const char *sim_tcp_pattern_parse(const char *text, struct sim_tcp_address *ret_address);
 
 #endif

@@ -239,6 +239,7 @@ struct sim_sink_capabilities {
     bool guards_files;  /* the exporter must be kept away from the user's other database files */
     bool has_indices;   /* it is a simulated search engine that only this exporter uses */
     bool is_remote;     /* it has a proxy or a URL */
+    bool is_confined;   /* the exporter may connect only to servers that its entry names */
     enum sim_storage_kind storage;
 };
 
@@ -274,6 +275,7 @@ struct sim_exporter_options {
     struct sim_patterns selects_by;     /* fields by which it omits records on purpose */
     struct sim_patterns roles;          /* declarations, as in roles.h */
     struct sim_patterns keep_tables, empty_tables; /* in a copy of `database` */
+    struct sim_patterns connects_to;    /* addresses of further servers that it may use */
     bool finds_queues;     /* there is no `stateMatch`, so the sink's model decides */
     uint32_t power_loss;   /* enum sim_power_loss: what it does to unsynced data in its files */
     uint32_t untraced;     /* `fileTracing: off` */

@@ -107,6 +107,11 @@ public final class Card {
     return this;
   }
 
+  /** Allows connections to a further server, such as {@code "localhost:8081"}. */
+  public Card connectsTo(String address) {
+    return options("--connects-to", address);
+  }
+
   /**
    * Adds assertions for every run whose sink should be complete. An {@link AssertionError} is a
    * finding; any other exception is an error of the test.

@@ -76,7 +76,9 @@ static struct wg_buf *read_bytes(struct save *s, uint32_t file, uint64_t offset,
     if (!good(s, file, env->disk_ops->open(env->disk, s->sources[file].path, false, &handle))) {
         return NULL;
     }
-    wg_status status = env->disk_ops->view(env->disk, handle, offset, length, &view);
+    bool shares = env->disk_ops->excerpt != NULL && (env->flags & WG_ENV_NO_SHARED_BYTES) == 0;
+    wg_status status = shares ? env->disk_ops->excerpt(env->disk, handle, offset, length, &view)
+                              : env->disk_ops->view(env->disk, handle, offset, length, &view);
     env->disk_ops->close(env->disk, handle);
     if (!good(s, file, status)) {
         return NULL;

@@ -225,11 +225,15 @@ static void seal_file(struct wg_disk *disk, struct disk_inode *inode) {
     age(disk, &inode->durable);
 }
 
+void disk_seal_extents(struct wg_disk *disk, struct disk_extents *list) {
+    age(disk, list);
+    seal_range(disk, list, 0, list->count);
+    age(disk, list);
+}
+
 void disk_seal_committed(struct wg_disk *disk, struct disk_inode *inode) {
     inode->has_sealed_changes = inode->pending_count > 0;
-    age(disk, &inode->durable);
-    seal_range(disk, &inode->durable, 0, inode->durable.count);
-    age(disk, &inode->durable);
+    disk_seal_extents(disk, &inode->durable);
 }
 
 void disk_seal(struct wg_disk *disk) {
@@ -264,8 +268,8 @@ void disk_seal_large_files(struct wg_disk *disk) {
 }
 
 void sim_disk_use_cold(struct wg_disk *disk, struct wg_cold *cold, uint32_t logs) {
+    disk->cold = cold;
     if (cold != NULL && logs > 0) {
-        disk->cold = cold;
         disk->seal_due = disk->seal_period = cold->period * logs;
     }
 }

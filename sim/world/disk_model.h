@@ -237,6 +237,8 @@ bool disk_append_all(struct wg_disk *disk, struct disk_inode *inode, uint64_t of
 __attribute__((noinline)) void disk_seal(struct wg_disk *disk);
 /* Those that were written in one piece, without waiting for them to age. */
 void disk_seal_large_files(struct wg_disk *disk);
+/* Seals the whole list. */
+void disk_seal_extents(struct wg_disk *disk, struct disk_extents *list);
 /* Sealed changes have become durable: seals what they have thawed there. One step may commit a
  * whole log, so this cannot wait for disk_seal. */
 __attribute__((noinline)) void disk_seal_committed(struct wg_disk *disk, struct disk_inode *inode);

@@ -10,12 +10,16 @@
 #define SIM_FACT_HASH_HEAD 48u
 #define SIM_FACT_HASH_TAIL 16u
 
+static inline uint64_t sim_fact_digest_ends(const uint8_t *head, const uint8_t *tail,
+                                            uint32_t len) {
+    return wg_digest_step(wg_digest_bytes(head, SIM_FACT_HASH_HEAD, len), tail);
+}
+
 static inline uint64_t sim_fact_digest(const uint8_t *bytes, uint32_t len) {
     if (len <= SIM_FACT_HASH_HEAD + SIM_FACT_HASH_TAIL) {
         return wg_digest_bytes(bytes, len, 0);
     }
-    uint64_t head = wg_digest_bytes(bytes, SIM_FACT_HASH_HEAD, len);
-    return wg_digest_step(head, bytes + len - SIM_FACT_HASH_TAIL);
+    return sim_fact_digest_ends(bytes, bytes + len - SIM_FACT_HASH_TAIL, len);
 }
 
 static inline bool sim_fact_lacks_digest(const struct sim_fact *fact) {

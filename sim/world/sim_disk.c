@@ -47,6 +47,7 @@
  * Bytes are never copied: cache, pending and durable hold references on the written buffers. */
 #include "sim/world/sim_disk.h"
 
+#include "sim/world/disk_excerpt.h"
 #include "sim/world/disk_model.h"
 
 #include <string.h>
@@ -353,19 +354,40 @@ static struct wg_disk_view view_shared(struct wg_buf *buf, uint64_t from, uint32
     return (struct wg_disk_view){wg_buf_ref(buf), buf->bytes + from, len};
 }
 
-static wg_status disk_view(struct wg_disk *disk, wg_file file, uint64_t offset, uint32_t len,
-                           struct wg_disk_view *ret_view) {
-    struct disk_inode *inode = inode_of(disk, file);
+/* Cuts `len` at the end of the file, and charges the read. */
+static inline wg_status begin_read(struct wg_disk *disk, struct disk_inode *inode, uint64_t offset,
+                                   uint32_t *len) {
     if (inode == NULL) {
         return WG_INVALID;
     }
     uint64_t left = offset < inode->size ? inode->size - offset : 0;
-    len = left < len ? (uint32_t)left : len;
-    charge(disk, disk_per_kib(disk->options.read_per_kib, len));
+    *len = left < *len ? (uint32_t)left : *len;
+    charge(disk, disk_per_kib(disk->options.read_per_kib, *len));
     if (fails(disk, SIM_DISK_VIEW, SIM_CALL_READ, inode, NULL)) {
         return WG_IO;
     }
     disk->counters.views++;
+    return WG_OK;
+}
+
+static wg_status disk_excerpt(struct wg_disk *disk, wg_file file, uint64_t offset, uint32_t len,
+                              struct wg_disk_view *ret_view) {
+    struct disk_inode *inode = inode_of(disk, file);
+    wg_status status = begin_read(disk, inode, offset, &len);
+    if (status == WG_OK) {
+        struct wg_buf *buf = sim_excerpt_new(disk, &inode->cache, offset, len);
+        *ret_view = (struct wg_disk_view){buf, NULL, len};
+    }
+    return status;
+}
+
+static wg_status disk_view(struct wg_disk *disk, wg_file file, uint64_t offset, uint32_t len,
+                           struct wg_disk_view *ret_view) {
+    struct disk_inode *inode = inode_of(disk, file);
+    wg_status status = begin_read(disk, inode, offset, &len);
+    if (status != WG_OK) {
+        return status;
+    }
     const struct disk_extent *next = disk_extents_find(&inode->cache, offset);
     struct disk_extent extent =
         next == NULL ? (struct disk_extent){0} : disk_extent_at(next, offset);
@@ -501,6 +523,7 @@ const struct wg_disk_ops sim_disk_ops = {
     .size = disk_size,
     .write = disk_write,
     .view = disk_view,
+    .excerpt = disk_excerpt,
     .sync = disk_sync,
     .sync_dir = disk_sync_dir,
     .rename = disk_rename,

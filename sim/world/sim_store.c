@@ -7,7 +7,8 @@
 #include "sim/world/sim_store.h"
 
 #include "sim/base/memory.h"
-#include "sim/world/cold_store.h"
+#include "sim/base/scratch.h"
+#include "sim/world/disk_excerpt.h"
 #include "sim/world/fact_hash.h"
 #include "sim/world/kernel/assert.h"
 
@@ -19,10 +20,19 @@
 #define SITE_DAMAGED_BYTE 11u /* the lower ones: store_faults.c */
 #define PAGE 1000u
 #define SMALL_BYTES 16384u /* manifests and the like do not wait behind segments */
+#define RESIDENT_BYTES (64u << 20)
+#define FORCED_RESIDENT_BYTES (8u << 10)
 
 struct part {
-    struct wg_buf *buf; /* or the block in which it is sealed; NULL = not sent yet */
-    uint32_t slot, len;
+    struct wg_buf *buf; /* may be an excerpt; NULL = not sent yet */
+    uint32_t len;
+};
+
+/* The latest excerpts, which stay in memory because checkers read a backup when it completes. */
+struct recent {
+    struct wg_buf **items; /* oldest first */
+    uint32_t count, capacity;
+    uint64_t bytes;
 };
 
 /* An object, or an upload that will be one. */
@@ -53,8 +63,7 @@ struct sim_store {
     void (*fact)(void *ctx, const struct sim_fact *fact);
     void *ctx;
     struct wg_env *env; /* of a writer; allocates what is read */
-    struct wg_cold *cold;
-    uint64_t received_bytes;
+    struct recent recent;
     wg_time troubled_until;
 };
 
@@ -71,22 +80,59 @@ struct sim_store *sim_store_new(const struct sim_store_options *options, uint32_
     return store;
 }
 
-void sim_store_use_cold(struct sim_store *store, struct wg_cold *cold) { store->cold = cold; }
-
-/* Once the store has received much, large contents go to cold storage at once. */
-static struct part keep(struct sim_store *store, struct wg_buf *content) {
-    store->env = content->env;
-    store->received_bytes += content->len;
-    if (store->cold == NULL || store->received_bytes < store->cold->period ||
-        content->len < sim_cold_block_bytes(store->cold) / 16) {
-        return (struct part){wg_buf_ref(content), 0, content->len};
+static void add_recent(struct recent *recent, struct wg_buf *excerpt) {
+    uint64_t bytes = sim_excerpt_resident_bytes(excerpt);
+    if (bytes == 0) {
+        return;
     }
-    struct wg_cold_run run = store->cold->seal(store->cold, &content, 1);
-    return (struct part){run.block, run.first, content->len};
+    if (recent->count == recent->capacity) {
+        recent->capacity = 2 * recent->capacity + 64;
+        recent->items = sim_must_realloc(recent->items, recent->capacity * sizeof(struct wg_buf *));
+    }
+    recent->items[recent->count++] = wg_buf_ref(excerpt);
+    recent->bytes += bytes;
+    uint64_t most = sim_spill_threshold(RESIDENT_BYTES, FORCED_RESIDENT_BYTES);
+    uint32_t old = 0;
+    for (; old < recent->count && recent->bytes > most; old++) {
+        recent->bytes -= sim_excerpt_resident_bytes(recent->items[old]);
+        if (recent->items[old]->refs > 1) { /* else its object is gone */
+            sim_excerpt_seal(recent->items[old]);
+        }
+        wg_buf_unref(recent->items[old]);
+    }
+    if (old > 0) {
+        recent->count -= old;
+        memmove(recent->items, recent->items + old, recent->count * sizeof(struct wg_buf *));
+    }
 }
 
-static const uint8_t *bytes_of(const struct part *part) {
-    return (sim_cold_is_block(part->buf) ? sim_cold_load(part->buf)[part->slot] : part->buf)->bytes;
+static struct part keep(struct sim_store *store, struct wg_buf *content) {
+    if (sim_is_excerpt(content)) {
+        add_recent(&store->recent, content);
+    } else {
+        store->env = content->env;
+    }
+    return (struct part){wg_buf_ref(content), content->len};
+}
+
+static void read_content(struct wg_buf *content, uint64_t offset, uint8_t *out, uint64_t len) {
+    if (sim_is_excerpt(content)) {
+        sim_excerpt_read(content, offset, out, len);
+    } else {
+        memcpy(out, content->bytes + offset, len);
+    }
+}
+
+static uint64_t digest_of(struct wg_buf *content) {
+    uint8_t ends[SIM_FACT_HASH_HEAD + SIM_FACT_HASH_TAIL];
+    if (content->len <= sizeof ends) {
+        read_content(content, 0, ends, content->len);
+        return sim_fact_digest(ends, content->len);
+    }
+    uint8_t *tail = ends + SIM_FACT_HASH_HEAD;
+    read_content(content, 0, ends, SIM_FACT_HASH_HEAD);
+    read_content(content, content->len - SIM_FACT_HASH_TAIL, tail, SIM_FACT_HASH_TAIL);
+    return sim_fact_digest_ends(ends, tail, content->len);
 }
 
 /* --- tables ----------------------------------------------------------------------------------- */
@@ -130,6 +176,10 @@ void sim_store_free(struct sim_store *store) {
     if (store != NULL) {
         free_table(&store->objects);
         free_table(&store->uploads);
+        for (uint32_t i = 0; i < store->recent.count; i++) {
+            wg_buf_unref(store->recent.items[i]);
+        }
+        free(store->recent.items);
         free(store->lines);
         free(store);
     }
@@ -247,7 +297,7 @@ static void copy_bytes(const struct object *object, uint64_t from, uint64_t end,
         uint64_t first = from > at ? from : at;
         uint64_t last = end < at + part->len ? end : at + part->len;
         if (first < last) {
-            memcpy(out + (first - from), bytes_of(part) + (first - at), last - first);
+            read_content(part->buf, first - at, out + (first - from), last - first);
         }
         at += part->len;
     }
@@ -476,7 +526,7 @@ struct sim_errand *sim_store_send(struct sim_store *store, wg_node_id node,
 
 static void tell(struct sim_store *store, const struct sim_errand *errand,
                  enum wg_store_result result, bool damaged, wg_time now) {
-    const struct wg_buf *content =
+    struct wg_buf *content =
         errand->call.content != NULL ? errand->call.content : errand->answer.content;
     struct sim_fact fact = {.kind = SIM_FACT_OBJECT,
                             .node = errand->node,
@@ -485,8 +535,7 @@ static void tell(struct sim_store *store, const struct sim_errand *errand,
                             .a = errand->call.kind,
                             .b = (uint64_t)result,
                             .c = content == NULL ? 0 : content->len,
-                            .d =
-                                content == NULL ? 0 : sim_fact_digest(content->bytes, content->len),
+                            .d = content == NULL ? 0 : digest_of(content),
                             .ptr = errand->call.key,
                             .len = (uint32_t)strlen(errand->call.key),
                             .more = damaged};

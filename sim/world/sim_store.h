@@ -1,6 +1,7 @@
 /* The store of objects that all brokers share for their backups (waggle/store.h), as a service far
  * away: a call travels there, is carried out at one moment, and its answer travels back. Contents
- * are kept by reference. What it has done is told as facts (OBJECT). */
+ * are kept by reference, and may be excerpts (disk_excerpt.h). What it has done is told as facts
+ * (OBJECT). */
 #ifndef SIM_WORLD_SIM_STORE_H
 #define SIM_WORLD_SIM_STORE_H
 
@@ -14,9 +15,6 @@ struct sim_store;
 struct sim_store *sim_store_new(const struct sim_store_options *options, uint32_t brokers,
                                 struct sim_choices *choices,
                                 void (*fact)(void *ctx, const struct sim_fact *fact), void *ctx);
-/* From now on, large contents may move to `cold`, unless that is NULL. */
-struct wg_cold;
-void sim_store_use_cold(struct sim_store *store, struct wg_cold *cold);
 void sim_store_free(struct sim_store *store);
 
 void sim_store_set_faults(struct sim_store *store, const struct sim_store_faults *faults);

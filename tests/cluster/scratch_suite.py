@@ -109,6 +109,45 @@ expect: [{ that: reached, event: backup.restored, min: 1 }]
         self.finish(self.start(SCENARIOS / "quickstart.yaml"), 0)
 
 
+class Backups(Case):
+    """Each backup has a whole segment of 128 MiB."""
+
+    def scenario(self, load, every="30s", more=""):
+        return f"""apiVersion: waggle/v1alpha1
+name: backed-up
+cluster: {{ preset: zeebe, backup: {{ store: simulated, every: {every} }} }}
+workload: [{{ process: one-task, {load} }}]
+exporters: [{{ id: one, type: recorder }}]
+verify: brief
+{more}"""
+
+    def test_the_empty_part_of_a_segment_is_neither_filled_nor_compressed(self):
+        expect = "expect: [{ that: reached, event: backup.completed, min: 4 }]"
+        run = self.finish(self.start(self.scenario("rate: 10/m, until: 2m", more=expect)), 0)
+        self.assertNotIn("memory.scratchBytes", run["counters"])
+        self.assertLess(run["counters"]["memory.peakBytes"], 4 << 20)
+
+    @pytest.mark.slow
+    def test_backups_of_the_same_frames_are_compressed_once(self):
+        load = "rate: 2/s, until: 5m"
+        few, many = (
+            self.finish(self.start(self.scenario(load, every), *FORCED), 0)["counters"]
+            for every in ("4m", "30s")
+        )
+        self.assertLess(many["memory.scratchBytes"], 1.2 * few["memory.scratchBytes"])
+
+    def test_a_copy_gives_the_same_run(self):
+        steps = "steps: [{ at: 45s, do: takeBackup, backup: 9000000000000 },"
+        steps += " { at: 55s, do: restoreBackup, backup: 9000000000000 }]"
+        scenario = self.scenario("rate: 1/s, until: 50s", more=steps)
+        scenario = scenario.replace("preset: zeebe", "preset: zeebe, logSegmentSize: 9MiB")
+        runs = [
+            self.finish(self.start(scenario, *words), 0)
+            for words in ((), FORCED, ("--shortcuts", "no-shared-bytes"))
+        ]
+        self.assertEqual(len({run["hash"] for run in runs}), 1)
+
+
 class Limits(Case):
     @pytest.mark.slow
     def test_a_log_larger_than_the_memory_limit_passes(self):

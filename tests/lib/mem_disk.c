@@ -408,7 +408,7 @@ static wg_status op_lock(struct wg_disk *disk) { return disk->locked_by_other ? 
 static const struct wg_disk_ops mem_disk_ops = {
     op_open, op_close,    op_resize, op_size,   op_write, op_view,
     op_sync, op_sync_dir, op_rename, op_remove, op_list,  op_free_bytes,
-    op_lock};
+    op_lock, NULL};
 
 /* --- for tests -------------------------------------------------------------------------------- */
 

@@ -49,6 +49,10 @@ struct wg_disk_ops {
     /* Takes the directory for this process alone, until it ends, however it ends (as flock does). Twice
      * by one process is OK. LOCKED: another process, which still runs, has it. */
     wg_status (*lock)(struct wg_disk *);
+    /* May be NULL. As `view`, but the bytes are only for the host's backup store: `ptr` is NULL,
+     * and `buf` has the view's length and must not be read. */
+    wg_status (*excerpt)(struct wg_disk *, wg_file, uint64_t offset, uint32_t len,
+                         struct wg_disk_view *ret_view);
 };
 
 /* As `count` successful writes of whole buffers, none of them empty, one behind the other, `bytes`

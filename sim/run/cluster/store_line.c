@@ -9,7 +9,6 @@ void sim_store_line_open(struct sim_cluster *c) {
     const struct sim_cluster_options *o = &c->scenario->cluster;
     if (o->store.on != 0) {
         c->store = sim_store_new(&o->store, c->broker_count, c->choices, sim_cluster_fact, c);
-        sim_store_use_cold(c->store, c->cold);
     }
 }
 

@@ -3,6 +3,7 @@
 
 #include "sim/base/scratch.h"
 #include "sim/world/cold_store.h"
+#include "sim/world/disk_excerpt.h"
 #include "sim/world/fact_hash.h"
 #include "sim/world/shortcuts.h"
 
@@ -167,6 +168,53 @@ static void test_shortcuts_change_neither_bytes_nor_facts_nor_costs(void **state
     sim_scratch_reset(SIM_SPILL_AUTO);
 }
 
+static void expect_same_bytes(struct wg_buf *excerpt, const uint8_t *wanted, uint32_t len) {
+    uint8_t bytes[FILE_BYTES];
+    assert_int_equal(excerpt->len, len);
+    sim_excerpt_read(excerpt, 0, bytes, len);
+    assert_memory_equal(bytes, wanted, len);
+    sim_excerpt_read(excerpt, len / 3, bytes, len / 2);
+    assert_memory_equal(bytes, wanted + len / 3, len / 2);
+}
+
+static void test_an_excerpt_keeps_the_bytes_that_its_range_had(void **state) {
+    (void)state;
+    uint32_t resident = 0;
+    for (uint64_t seed = 1; seed <= 300; seed++) {
+        struct history h = {.random = seed};
+        disk_fixture_open(&h.f, seed, 1U << 20);
+        struct sim_pool *cold_pool = sim_pool_new();
+        struct wg_cold *cold = sim_cold_new(cold_pool, 1, 0);
+        cold->period = 1 + seed * 3;
+        sim_disk_use_cold(h.f.disk, cold, 1);
+        start(&h);
+        for (uint32_t i = 0; i < 60; i++) {
+            step(&h);
+        }
+        uint32_t offset = test_below(&h.random, (uint32_t)h.end + 50);
+        uint32_t len = test_below(&h.random, seed % 2 == 0 ? 100 : FILE_BYTES);
+        uint8_t wanted[FILE_BYTES];
+        uint64_t there = sim_disk_cached_read(h.f.disk, PATH, offset, wanted, len);
+        struct wg_disk_view view;
+        assert_int_equal(h.f.ops->excerpt(h.f.disk, h.file, offset, len, &view), WG_OK);
+        assert_int_equal(view.len, there);
+        for (uint32_t i = 0; i < 60; i++) {
+            step(&h);
+        }
+        expect_same_bytes(view.buf, wanted, view.len);
+        resident += sim_excerpt_resident_bytes(view.buf) > 0;
+        sim_excerpt_seal(view.buf);
+        expect_same_bytes(view.buf, wanted, view.len);
+        wg_buf_unref(view.buf);
+        disk_fixture_close(&h.f);
+        sim_cold_free(cold);
+        assert_int_equal(sim_pool_stats(cold_pool).live_bytes, 0);
+        sim_pool_free(cold_pool);
+    }
+    assert_true(resident > 50);
+    sim_scratch_reset(SIM_SPILL_AUTO);
+}
+
 static void test_a_removed_file_leaves_memory_before_its_directory_is_synced(void **state) {
     (void)state;
     struct history h = {.random = 1};
@@ -225,6 +273,7 @@ static void test_an_identity_belongs_to_one_buffer(void **state) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_shortcuts_change_neither_bytes_nor_facts_nor_costs),
+        cmocka_unit_test(test_an_excerpt_keeps_the_bytes_that_its_range_had),
         cmocka_unit_test(test_a_removed_file_leaves_memory_before_its_directory_is_synced),
         cmocka_unit_test(test_an_identity_belongs_to_one_buffer),
     };

@@ -193,7 +193,8 @@ wg_status wg_director_go_live(struct wg_director *director) {
     director->phase = WG_DIRECTOR_LIVE;
     director->failures = 0;
     wg_time interval = director->options->distribution_interval;
-    director->next_distribution = interval > 0 ? director->env->now + interval : WG_TIME_NEVER;
+    wg_time first = director->env->now + interval - director->options->distribution_head_start;
+    director->next_distribution = interval > 0 ? first : WG_TIME_NEVER;
     return WG_OK;
 }
 

@@ -101,6 +101,8 @@ static void arm_first(struct wg_snapshot_director *director) {
                                                      WG_CHOOSE_SNAPSHOT_PHASE, choices);
         delay = (1 + (wg_time)choice) * WG_MINUTE;
     }
+    delay -= director->options->snapshot_head_start;
+    delay += delay <= 0 ? director->options->snapshot_period : 0;
     director->armed = true;
     arm_at(director, director->env->now + delay);
 }

@@ -3,7 +3,7 @@
  * Its plan is stored in the run directory, and may be damaged:
  *   { scenario, seeds, caveat, fixed_moment, moments_for_bursts,
  *     keys: [{ key, camunda_setting, not_modelled, caveat }], rows: [{ scenario, values }] }
- * `fixed_moment` is the caveat of any value that passes.
+ * `fixed_moment`, in results up to version 0.9, is the caveat of any value that passes.
  * A report without a plan has a row for each scenario, and no keys. */
 #ifndef WG_REPORTS_COMPARE_VARIATION_H
 #define WG_REPORTS_COMPARE_VARIATION_H

@@ -144,15 +144,6 @@ void wg_add_moment_ranges(struct wg_overview *overview, const struct wg_report *
 }
 
 /* false if there are none. */
-static bool do_limits_hold(const struct wg_series_set *set) {
-    bool has_limit = false, is_broken = false;
-    for (uint32_t i = 0; i < set->count; i++) {
-        has_limit |= set->all[i].has_limit;
-        is_broken |= set->all[i].samples->broken > 0;
-    }
-    return has_limit && !is_broken;
-}
-
 void wg_add_worst_moments(struct wg_overview *overview, const struct wg_report *group) {
     const struct wg_run_result *example = wg_run_with_moments(group);
     int priority = WG_ROW_PRIORITY(WG_ROW_COMMAND);
@@ -177,12 +168,6 @@ void wg_add_worst_moments(struct wg_overview *overview, const struct wg_report *
             named +=
                 add_worst(overview, &set.all[i], group, WG_ROW_PRIORITY(WG_ROW_FIGURE)) != NULL;
         }
-    }
-    if (wg_group_completed(group) < WG_FEWEST_MOMENTS && do_limits_hold(&set)) {
-        wg_overview_add(overview, WG_ROW_FIGURE, "few seeds",
-                        "%s may miss the worst, so use `--seeds 20`",
-                        wg_counted(wg_group_completed(group), "moment").text)
-            ->priority = priority;
     }
     wg_add_moment_ranges(overview, group);
     wg_series_done(&set);

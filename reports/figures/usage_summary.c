@@ -228,9 +228,6 @@ static void put_backlog(const struct wg_usage_summary *summary,
     }
     put(wg_phrase("%s: %s%s", label.text, backlog_line(summary->backlog).text,
                   seed_of(summary, summary->slowest).text).text, out);
-    if (summary->backlog->caught_up && summary->slowest->usage->optimistic_costs) {
-        put(WG_OPTIMISTIC_COSTS, out);
-    }
 }
 
 void wg_usage_lines(const struct wg_usage_summary *summary,

@@ -43,9 +43,6 @@ struct wg_phrase wg_backlog_phrase(const struct wg_backlog *backlog);
 struct wg_phrase wg_usage_full_line(const struct wg_usage_summary *summary);
 struct wg_phrase wg_usage_rejected_line(const struct wg_usage_summary *summary);
 
-#define WG_OPTIMISTIC_COSTS                                                                        \
-    "catch-up times are optimistic: set `costs: production` or `exportRate` in `cluster`"
-
 /* These call `put` with each line, which is not escaped. The first gives what stands out; the
  * second gives what that has left out about one run. */
 void wg_usage_lines(const struct wg_usage_summary *summary,

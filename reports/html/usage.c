@@ -9,11 +9,8 @@ static void put_backlog_figure(const struct wg_usage_summary *summary, FILE *out
     const struct wg_backlog *backlog = summary->backlog;
     struct wg_phrase value = backlog->caught_up ? wg_span(backlog->until_ns - backlog->recovery_ns)
                                                 : wg_phrase("unfinished");
-    bool optimistic = backlog->caught_up && summary->slowest->usage->optimistic_costs;
-    struct wg_phrase detail =
-        wg_phrase("%s, up to %s behind%s", backlog->exporter,
-                  wg_counted(backlog->records, "record").text,
-                  optimistic ? "; optimistic without costs: production" : "");
+    struct wg_phrase detail = wg_phrase("%s, up to %s behind", backlog->exporter,
+                                        wg_counted(backlog->records, "record").text);
     wg_html_figure(out, summary->runs > 1 ? "Slowest catch-up" : "Catch-up", value.text,
                    detail.text);
 }
@@ -80,10 +77,6 @@ static void put_backlogs(const struct wg_usage_summary *summary, FILE *out) {
     const struct wg_usage *usage = summary->slowest->usage;
     wg_html(out, "<h2>Exporter %s%s</h2>\n", wg_backlog_phrase(summary->backlog).text,
             with_seed(summary, summary->slowest).text);
-    if (usage->optimistic_costs && summary->backlog->caught_up) {
-        fputs("<p class=\"soft\">Catch-up times are optimistic: set <code>costs: production</code> "
-              "or <code>exportRate</code> in <code>cluster</code>.</p>\n", out);
-    }
     struct wg_html_table table =
         wg_html_table(out, "Exporter|~>Behind from|>Until|>Records behind|>Catch-up");
     for (uint32_t i = 0; i < usage->backlog_count && i < ROWS_SHOWN; i++) {

@@ -319,12 +319,8 @@ void wg_add_figures(struct wg_overview *overview, const struct wg_report *part) 
     add_capacity_hint(overview, part);
     if (wg_usage_backlog_stands_out(&summary.usage)) {
         add(overview, summary.usage.backlog->caught_up ? MINOR : WARNING, "backlog",
-            wg_phrase("%s%s%s", wg_backlog_phrase(summary.usage.backlog).text,
-                      summary.runs > 1 ? " (at worst)" : "",
-                      summary.usage.backlog->caught_up &&
-                              summary.usage.slowest->usage->optimistic_costs
-                          ? "; optimistic without `costs: production`"
-                          : ""));
+            wg_phrase("%s%s", wg_backlog_phrase(summary.usage.backlog).text,
+                      summary.runs > 1 ? " (at worst)" : ""));
         add_waiting(overview, summary.usage.slowest->usage);
     }
     wg_summary_done(&summary);

@@ -109,12 +109,11 @@ static void add_leaders(struct wg_overview *overview, const struct wg_report *pa
 
 static void add_restarts(struct wg_overview *overview, const struct wg_report *part) {
     const struct wg_restart *slowest = NULL;
-    bool are_several = part->run_count > 1, is_optimistic = false;
+    bool are_several = part->run_count > 1;
     for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
         for (uint32_t i = 0; run->availability && i < run->availability->restart_count; i++) {
             const struct wg_restart *own = &run->availability->restarts[i];
             are_several = are_several || i > 0;
-            is_optimistic = run->usage != NULL && run->usage->optimistic_costs;
             if (slowest == NULL || (uint64_t)own->catch_up_ns > (uint64_t)slowest->catch_up_ns) {
                 slowest = own; /* an unknown time is the longest */
             }
@@ -124,9 +123,8 @@ static void add_restarts(struct wg_overview *overview, const struct wg_report *p
         add(overview, STEP, "restart", wg_phrase("broker %u did not catch up", slowest->broker));
     } else if (slowest != NULL) {
         add(overview, RESTART, "restart",
-            wg_phrase("broker %u caught up within %s of its start%s%s", slowest->broker,
-                      wg_span(slowest->catch_up_ns).text, are_several ? " (at worst)" : "",
-                      is_optimistic ? "; optimistic without `costs: production`" : ""));
+            wg_phrase("broker %u caught up within %s of its start%s", slowest->broker,
+                      wg_span(slowest->catch_up_ns).text, are_several ? " (at worst)" : ""));
     }
 }
 

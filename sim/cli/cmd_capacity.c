@@ -41,7 +41,7 @@ static const struct cli_option options[] = {
     {"outage", 0, "D",
      "Length of the sink outage, up to 14d (default: the scenario's longest, or else 1h)"},
     {"rate", 0, "RATE",
-     "For a deployment: new process instances, as in 50/s (default: " SIM_DEFAULT_RATE ")"},
+     "For a deployment: new process instances, as in 50/s (required)"},
     {"variables", 0, "SIZE",
      "For a deployment: size of each instance's variables (default: " SIM_DEFAULT_VARIABLES ")"},
     {"zeebe-version", 0, CLI_ZEEBE_VERSIONS,
@@ -324,6 +324,10 @@ static int size_given(const struct cli *cli, struct arguments *arguments) {
                                "%s was not recognised as one; a scenario sets them in `workload` "
                                "and `cluster`",
                                arguments->path);
+    }
+    if (is_deployment && given->wishes.rate == NULL) {
+        return cli_usage_error("a deployment does not state its load; give the rate of new process "
+                               "instances, as in --rate 50/s");
     }
     struct cli_capacity_rows rows;
     arguments->input.is_deployment = is_deployment;

@@ -5,6 +5,7 @@
 #include "reports/figures/step_times.h"
 #include "sim/base/quorum.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
+#include "sim/run/cluster/timer_phases.h"
 #include "sim/run/faults/fault.h"
 #include "sim/run/faults/spans.h"
 #include "sim/run/idle_faults.h"
@@ -230,13 +231,14 @@ static void add_steps(const struct sim_cluster *c, struct wg_run_result *result)
 
 /* If a backup was due under load, one that began later cannot stand in for it. */
 static void add_backups(struct sim_cluster *c, struct wg_run_result *result) {
-    wg_time every = c->scenario->cluster.store.every, first = sim_schedule_first_complete(c);
+    wg_time due = sim_first_backup_at(c->scenario, c->run->seed);
+    wg_time first = sim_schedule_first_complete(c);
     const struct wg_action *load = wg_action_find(result, WG_ACTION_WORKLOAD);
     wg_time load_end = load != NULL ? load->at_ns + load->for_ns : 0;
-    bool is_due_under_load = every + TIME_FOR_A_BACKUP <= load_end;
-    struct wg_action action = {.kind = WG_ACTION_BACKUPS, .name = "backups", .at_ns = every};
+    bool is_due_under_load = due + TIME_FOR_A_BACKUP <= load_end;
+    struct wg_action action = {.kind = WG_ACTION_BACKUPS, .name = "backups", .at_ns = due};
     action.acted = first != WG_TIME_NEVER && (!is_due_under_load || first - c->t0 < load_end);
-    action.was_skipped = !action.acted && every + TIME_FOR_A_BACKUP > chaos_length(c);
+    action.was_skipped = !action.acted && due + TIME_FOR_A_BACKUP > chaos_length(c);
     add(c, result, action, false);
 }
 

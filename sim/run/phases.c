@@ -24,6 +24,7 @@
 #include "sim/judges/stored.h"
 #include "sim/run/cluster/error_streak.h"
 #include "sim/run/cluster/run_folder.h"
+#include "sim/run/cluster/timer_phases.h"
 #include "sim/run/convergence.h"
 #include "sim/run/faults/active.h"
 #include "sim/run/file_checks.h"
@@ -148,6 +149,7 @@ static bool run_to_check(struct sim_cluster *c, wg_time interval) {
 static bool warm_up(struct sim_cluster *c) {
     struct sim_wait_reason why = {.exporter = -1};
     enter(c, SIM_PHASE_WARMUP);
+    sim_timer_phases_begin(c);
     for (wg_node_id id = 0; id < c->broker_count; id++) {
         sim_cluster_push(c, 0, SIM_ITEM_BROKER_START, id, 0, NULL);
     }
@@ -156,6 +158,7 @@ static bool warm_up(struct sim_cluster *c) {
             return false;
         }
         if (!sim_cluster_is_unsettled(c, &why)) {
+            sim_timer_phases_end(c);
             return true;
         }
     }

@@ -90,7 +90,7 @@ void sim_warnings_fill(struct sim_cluster *c, struct wg_run_result *result) {
         }
     }
     add_late_faults(c, result);
-    /* A scenario that names no version is not about a release. */
+    /* `version: generic` is not about a release. */
     if (cluster->has_version || cluster->behaviour == WG_BEHAVIOUR_REPORTED) {
         for (uint32_t version = 0; version < WG_ZEEBE_VERSION_COUNT; version++) {
             add_known_defects(c, version, result);

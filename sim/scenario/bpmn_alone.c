@@ -19,7 +19,6 @@ struct search {
     uint8_t form[WG_MODEL_BYTES_MAX];
     char ids[SIM_PROCESSES_MAX][ID_ROOM]; /* those of the file, then those that are called */
     uint32_t count;
-    enum wg_zeebe_version needs; /* the oldest version that runs all those compiled so far */
 };
 
 static bool is_named_bpmn(const char *name) {
@@ -51,7 +50,6 @@ static bool compile(struct search *s, const char *bytes, size_t len, const char 
         version = strcmp(sim_bpmn_version(), wg_zeebe_version_names[v]) == 0 ? v : version;
     }
     bool fine = sim_bpmn_compile(bytes, len, id, version, &s->bpmn);
-    s->needs = fine && s->bpmn.needs > s->needs ? s->bpmn.needs : s->needs;
     return fine;
 }
 
@@ -131,10 +129,9 @@ static void put_scenario(struct search *s, uint32_t own, const char *path, FILE 
             put_called(s, folder, s->ids[i], out);
         }
     }
-    fputs("cluster: { ", out);
-    if (sim_bpmn_version() != NULL || s->needs > 0) {
-        fprintf(out, "version: \"%s\", ",
-                sim_bpmn_version() != NULL ? sim_bpmn_version() : wg_zeebe_version_names[s->needs]);
+    fputs("cluster: { preset: small, ", out);
+    if (sim_bpmn_version() != NULL) {
+        fprintf(out, "version: \"%s\", ", sim_bpmn_version());
     }
     fputs("logSegmentSize: 8MiB, disk: { size: 1GiB }, distributionInterval: 1s }\nworkload:\n",
           out);

@@ -1,6 +1,7 @@
 /* The parts of a scenario that describe what runs: cluster, exporters (load_workload.c: workload).
  */
 #include "sim/base/memory.h"
+#include "sim/scenario/disk_room.h"
 #include "sim/scenario/exporter_table.h"
 #include "sim/scenario/load_database.h"
 #include "sim/scenario/load_date.h"
@@ -25,6 +26,7 @@
 #define HOUR (60 * WG_MINUTE)
 #define DAY (24 * HOUR)
 #define SKIP_RECORDS_MAX 1000
+#define SMALL_SEGMENT MIB
 
 /* Zeebe's 2 GiB and 1 GiB, and on a disk that is small for that an eighth and a sixteenth of it. */
 static uint64_t watermark(uint64_t disk_bytes, uint64_t upstream, uint64_t share) {
@@ -44,22 +46,33 @@ static void scale_watermarks(struct sim_cluster_options *cluster) {
     }
 }
 
-void sim_cluster_preset(struct sim_cluster_options *cluster, bool zeebe) {
+void sim_cluster_preset(struct sim_cluster_options *cluster, enum sim_preset preset) {
+    bool zeebe = preset == SIM_PRESET_ZEEBE;
+    cluster->preset = preset;
+    cluster->segment_bytes = (uint32_t)(zeebe ? 128 * MIB : SMALL_SEGMENT);
+    cluster->snapshot_chunk_bytes = (uint32_t)(zeebe ? GIB : 64 * KIB);
+    cluster->disk_bytes = zeebe ? 100 * GIB : 64 * MIB;
+    cluster->snapshot_period = zeebe ? 5 * WG_MINUTE : WG_MINUTE;
+    cluster->request_limit.algorithm = zeebe ? WG_LIMIT_AIMD : WG_LIMIT_FIXED;
+    scale_watermarks(cluster);
+}
+
+void sim_cluster_defaults(struct sim_cluster_options *cluster) {
     *cluster = (struct sim_cluster_options){
         .brokers = 3,
         .partitions = 1,
         .replication_factor = 3,
+        .version = WG_ZEEBE_NEWEST,
+        .has_version = true,
+        .is_version_default = true,
         .behaviour = WG_BEHAVIOUR_DOCUMENTED,
-        .segment_bytes = (uint32_t)(zeebe ? 128 * MIB : MIB),
-        .snapshot_chunk_bytes = (uint32_t)(zeebe ? GIB : 64 * KIB),
         .max_commands_in_batch = SIM_COMMANDS_IN_BATCH,
-        .disk_bytes = zeebe ? 100 * GIB : 64 * MIB,
-        .snapshot_period = zeebe ? 5 * WG_MINUTE : WG_MINUTE,
         .distribution_interval = 15 * WG_SECOND,
         .election_timeout = 2500 * WG_MS,
         .network = {.base = 300 * WG_US, .jitter = 200 * WG_US},
         .disk_sync = WG_MS,
         .disk_write_per_kib = WG_US,
+        .production_costs = true,
         .store = {.latency = {.base = 20 * WG_MS, .jitter = 10 * WG_MS},
                   .bytes_per_second = 100 * MIB,
                   .answers = UINT32_MAX},
@@ -67,24 +80,25 @@ void sim_cluster_preset(struct sim_cluster_options *cluster, bool zeebe) {
     struct wg_node_options node;
     wg_node_options_init(&node);
     cluster->request_limit = node.request_limit;
-    cluster->request_limit.algorithm = zeebe ? WG_LIMIT_AIMD : WG_LIMIT_FIXED;
     cluster->write_limit = node.write_limit;
     cluster->append_limited = 1;
     cluster->append_limit = node.append_limit;
-    scale_watermarks(cluster);
+    sim_cluster_preset(cluster, SIM_PRESET_ZEEBE);
 }
 
 /* --- cluster ---------------------------------------------------------------------------------- */
 
-static const char *const preset_names[] = {"small", "zeebe"};
+static const char *const preset_names[] = {"zeebe", "small"};
 static const struct sim_words presets = {preset_names, SIM_COUNT_OF(preset_names)};
 static const char *const behaviour_names[] = {"documented", "zeebe-8.6", "reported"};
 static const struct sim_words behaviours = {behaviour_names, SIM_COUNT_OF(behaviour_names)};
 static const struct sim_words backup_answers = {behaviour_names, WG_BEHAVIOUR_REPORTED};
-static const struct sim_words versions = {wg_zeebe_version_names, WG_ZEEBE_VERSION_COUNT};
+static const char *const version_names[] = {"8.6", "8.7", "8.8", "8.9", "8.10", "generic"};
+_Static_assert(SIM_COUNT_OF(version_names) == WG_ZEEBE_VERSION_COUNT + 1, "each, and `generic`");
+static const struct sim_words versions = {version_names, SIM_COUNT_OF(version_names)};
 static const char *const deployment_names[] = {"eachPartition", "distributed"};
 static const struct sim_words deployments = {deployment_names, SIM_COUNT_OF(deployment_names)};
-static const char *const cost_names[] = {"default", "none", "production"};
+static const char *const cost_names[] = {"fast", "none", "production"};
 static const struct sim_words costs = {cost_names, SIM_COUNT_OF(cost_names)};
 
 #define CLUSTER(member) offsetof(struct sim_cluster_options, member)
@@ -126,7 +140,7 @@ static SIM_TABLE(free_space_keys, free_space_rows);
 
 static const struct sim_field disk_rows[] = {
     {"size", sim_read_size, CLUSTER(disk_bytes), MIB, 1024 * GIB, false, NULL,
-     "Capacity of each broker's disk.", "64MiB (zeebe: 100GiB)", NULL, 0},
+     "Capacity of each broker's disk.", "100GiB (small: 64MiB)", NULL, 0},
     {"freeSpace", sim_read_mapping, 0, 0, 0, false, NULL,
      "Free space thresholds, as in Zeebe's data.disk.freeSpace.", NULL,
      &free_space_keys, 0},
@@ -176,9 +190,24 @@ static void read_costs(struct sim_loader *loader, const struct sim_yaml_node *no
                        const struct sim_field *field, void *target) {
     uint32_t choice = 0;
     struct sim_field word = {.key = field->key, .words = field->words};
-    sim_read_word(loader, node, &word, &choice);
+    if (node->text == NULL || strcmp(node->text, SIM_EARLIER_NAME_OF_FAST_COSTS) != 0) {
+        sim_read_word(loader, node, &word, &choice);
+    }
     ((struct sim_cluster_options *)target)->zero_costs = choice == 1;
     ((struct sim_cluster_options *)target)->production_costs = choice == 2;
+}
+
+static void read_version(struct sim_loader *loader, const struct sim_yaml_node *node,
+                         const struct sim_field *field, void *target) {
+    struct sim_cluster_options *cluster = target;
+    sim_read_word(loader, node, field, cluster);
+    cluster->is_version_default = false;
+    cluster->has_version = cluster->version < WG_ZEEBE_VERSION_COUNT;
+    cluster->version = cluster->has_version ? cluster->version : WG_ZEEBE_8_6;
+}
+
+const char *sim_version_word(const struct sim_cluster_options *cluster) {
+    return version_names[cluster->has_version ? cluster->version : WG_ZEEBE_VERSION_COUNT];
 }
 
 static void read_deployments(struct sim_loader *loader, const struct sim_yaml_node *node,
@@ -255,7 +284,7 @@ static const struct sim_field request_rows[] = {
     {"enabled", sim_read_word, LIMIT(enabled), 0, 0, false, &switches,
      "Whether the limit is enforced.", "true", NULL, 0},
     {"algorithm", sim_read_word, LIMIT(algorithm), 0, 0, false, &algorithms,
-     "A fixed limit, or one that adapts to request latency (`aimd`).", "fixed (zeebe: aimd)", NULL,
+     "A fixed limit, or one that adapts to request latency (`aimd`).", "aimd (small: fixed)", NULL,
      0},
     {"useWindowed", sim_read_word, LIMIT(windowed), 0, 0, false, &switches,
      "Whether `aimd` uses one-second averages instead of individual requests.", "true", NULL, 0},
@@ -340,7 +369,7 @@ static void apply_preset(struct sim_loader *loader, const struct sim_yaml_node *
     size_t length = sim_path_push_key(loader, "preset");
     sim_read_word(loader, preset, &word, &choice);
     sim_path_pop(loader, length);
-    sim_cluster_preset(cluster, choice == 1);
+    sim_cluster_preset(cluster, (enum sim_preset)choice);
 }
 
 /* Ascending, each once: the engine searches them. */
@@ -370,9 +399,9 @@ static void read_skip_records(struct sim_loader *loader, const struct sim_yaml_n
 
 static const struct sim_field cluster_rows[] = {
     {"preset", sim_read_nothing, 0, 0, 0, false, &presets,
-     "Sets the defaults of the other keys: `small` for short runs, `zeebe` for Zeebe's own "
-     "defaults.",
-     "small", NULL, 0}, /* applied before the others */
+     "Sets the defaults of the other keys: Zeebe's own, or `small` ones, with which a short run "
+     "fills and compacts log segments.",
+     "zeebe", NULL, 0}, /* applied before the others */
     {"brokers", sim_read_count, CLUSTER(brokers), 1, SIM_BROKERS_MAX, false, NULL,
      "Number of brokers.", "3", NULL, 0},
     {"partitions", sim_read_count, CLUSTER(partitions), 1, 1000, false, NULL,
@@ -387,9 +416,11 @@ static const struct sim_field cluster_rows[] = {
      "How many partitions requests may add; at least as many as `steps` need. With any, "
      "`deployments` is `distributed`.",
      NULL, NULL, 0},
-    {"version", sim_read_word, CLUSTER(version), 0, 0, false, &versions,
-     "The version of Camunda to simulate: its records, exporter contract and management API.",
-     "\"8.6\"", NULL, 0},
+    {"version", read_version, CLUSTER(version), 0, 0, false, &versions,
+     "The version of Camunda to simulate: its records, exporter contract and management API. "
+     "`generic` is 8.6 with the management API as documented. Without this key, a cluster that is "
+     "upgraded starts one version below its first upgrade.",
+     "\"8.10\"", NULL, 0},
     {"behaviour", sim_read_word, CLUSTER(behaviour), 0, 0, false, &behaviours,
      "Which quirks are on: none, all (only with 8.6), or those that are reported for `version` "
      "(`waggle list --quirks`).",
@@ -398,15 +429,15 @@ static const struct sim_field cluster_rows[] = {
      "Individual quirks to enable in addition; docs/reference/quirks.md describes them.",
      "[]", NULL, SIM_SHAPE_NAMES},
     {"logSegmentSize", sim_read_size32, CLUSTER(segment_bytes), 64 * KIB, GIB, false, NULL,
-     "Size of a segment file of the log.", "1MiB (zeebe: 128MiB)", NULL, 0},
+     "Size of a segment file of the log.", "128MiB (small: 1MiB)", NULL, 0},
     {"maxCommandsInBatch", sim_read_count, CLUSTER(max_commands_in_batch), 1, 10000, false, NULL,
      "Number of commands, including follow-up commands, that are processed in one batch. The rest "
      "wait in the log, where commands of clients can come between them.",
      "100", NULL, 0},
     {"snapshotChunkSize", sim_read_size32, CLUSTER(snapshot_chunk_bytes), KIB, GIB, false, NULL,
-     "Size of the chunks in which a snapshot is sent.", "64KiB (zeebe: 1GiB)", NULL, 0},
+     "Size of the chunks in which a snapshot is sent.", "1GiB (small: 64KiB)", NULL, 0},
     {"snapshotPeriod", sim_read_duration, CLUSTER(snapshot_period), NS(WG_MINUTE), NS(DAY), false,
-     NULL, "Time between two snapshots of a replica.", "1m (zeebe: 5m)", NULL, 0},
+     NULL, "Time between two snapshots of a replica.", "5m (small: 1m)", NULL, 0},
     {"distributionInterval", sim_read_duration, CLUSTER(distribution_interval), NS(WG_SECOND),
      NS(HOUR), false, NULL, "How often a leader distributes exporter positions to its followers.",
      "15s", NULL, 0},
@@ -428,8 +459,8 @@ static const struct sim_field cluster_rows[] = {
      NULL, SIM_SHAPE_NUMBERS},
     {"costs", read_costs, 0, 0, 0, false, &costs,
      "Virtual time that the broker's work takes. `production` is calibrated against published "
-     "measurements of Zeebe; `default` exports and replays much faster.",
-     "default", NULL, 0},
+     "measurements of Zeebe; `fast` exports and replays much faster.",
+     "production", NULL, 0},
     {"exportRate", sim_read_record_rate, CLUSTER(export_per_hour), 3600, 3600 * UINT64_C(1000000),
      false, NULL,
      "Records that each partition exports while it catches up, as measured on your cluster, such "
@@ -452,13 +483,29 @@ SIM_TABLE(sim_cluster_keys, cluster_rows);
 static void check_version(struct sim_loader *loader, const struct sim_yaml_node *node,
                           struct sim_cluster_options *cluster) {
     const struct sim_yaml_node *version = sim_find_key(node, "version");
-    cluster->has_version = version != NULL;
     if (cluster->version != WG_ZEEBE_8_6 && cluster->behaviour == WG_BEHAVIOUR_ZEEBE_8_6) {
         struct sim_diagnostic *entry =
             sim_load_error(loader, version, SIM_WG_CONFLICT,
                            "`behaviour: zeebe-8.6` cannot be combined with version %s",
                            wg_zeebe_version_names[cluster->version]);
         sim_diagnostic_help(entry, "`behaviour: reported` enables the quirks of that version");
+    }
+}
+
+/* A scenario that only states a tiny disk describes no real cluster, and must still load. */
+static void fit_segments(struct sim_loader *loader, const struct sim_yaml_node *node,
+                         struct sim_cluster_options *cluster) {
+    const struct sim_yaml_node *size = sim_key_in(sim_find_key(node, "disk"), "size");
+    struct sim_disk_shortage shortage;
+    if (loader->diagnostics->errors == 0 && size != NULL && sim_find_key(node, "preset") == NULL &&
+        sim_find_key(node, "logSegmentSize") == NULL &&
+        sim_disk_is_too_small(cluster, sim_most_initial_replicas(cluster), &shortage)) {
+        cluster->segment_bytes = SMALL_SEGMENT;
+        struct sim_diagnostic *entry = sim_load_error(
+            loader, size, SIM_WG_SMALL_DISK,
+            "this disk is too small for Zeebe's log segments of 128MiB, so they have 1MiB");
+        sim_diagnostic_help(entry, "state `preset: small` or `logSegmentSize`");
+        sim_diagnostics_only_warn(loader->diagnostics, entry);
     }
 }
 
@@ -487,6 +534,7 @@ void sim_read_cluster(struct sim_loader *loader, const struct sim_yaml_node *nod
     if (replication != UINT64_MAX) {
         cluster->min_free_replication = replication;
     }
+    fit_segments(loader, node, cluster);
 }
 
 /* --- exporters -------------------------------------------------------------------------------- */

@@ -75,7 +75,7 @@ static void warn_of_cluster(struct source *source) {
             text_format(&list, ", %s: %" PRIu64, keys[i], count);
         }
     }
-    if (minor > 6 && !cluster->has_version) {
+    if (minor >= 6 && minor != 6 + cluster->version && cluster->is_version_default) {
         text_format(&list, ", version: \"8.%u\"", minor);
     }
     if (list.len > 0) {

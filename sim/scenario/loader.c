@@ -87,6 +87,10 @@ bool sim_need_kind(struct sim_loader *loader, const struct sim_yaml_node *node,
     return false;
 }
 
+const struct sim_yaml_node *sim_key_in(const struct sim_yaml_node *node, const char *key) {
+    return node != NULL && node->kind == SIM_YAML_MAPPING ? sim_find_key(node, key) : NULL;
+}
+
 const struct sim_yaml_node *sim_find_key(const struct sim_yaml_node *mapping, const char *key) {
     for (uint32_t i = 0; i + 1 < mapping->item_count; i += 2) {
         if (strcmp(mapping->items[i]->text, key) == 0) {

@@ -57,6 +57,7 @@ enum sim_shape {
     SIM_SHAPE_NUMBERS,      /* list of whole numbers */
     SIM_SHAPE_PROCESS,      /* the id of a process */
     SIM_SHAPE_RATE,         /* a rate, or a mapping by the table */
+    SIM_SHAPE_MOMENT,       /* `timers`, `off`, or a duration */
     SIM_SHAPE_DISK_PART,    /* a size, or a percentage */
     SIM_SHAPE_TIME_RANGE,   /* a duration, or two with `..` between them */
     SIM_SHAPE_NESTED        /* list that the reader checks: steps of processes hold steps */
@@ -99,6 +100,8 @@ void sim_help_nearest(struct sim_diagnostic *entry, const char *word,
 bool sim_need_kind(struct sim_loader *loader, const struct sim_yaml_node *node,
                      enum sim_yaml_kind kind);
 const struct sim_yaml_node *sim_find_key(const struct sim_yaml_node *mapping, const char *key);
+/* The same for any node, or NULL. */
+const struct sim_yaml_node *sim_key_in(const struct sim_yaml_node *node, const char *key);
 /* As the comment on top says. false when the node is no mapping. */
 bool sim_load_fields(struct sim_loader *loader, const struct sim_yaml_node *node,
                      const struct sim_field *fields, size_t count, void *target);
@@ -188,8 +191,12 @@ extern const struct sim_words sim_blame_words;
 /* What `steps:` can ask for, in the order of its numbers. */
 extern const struct sim_words sim_step_words;
 
-/* Preset values; run before the keys of `cluster` are read. */
-void sim_cluster_preset(struct sim_cluster_options *cluster, bool zeebe);
+/* Both run before the keys of `cluster` are read. The second sets only what a preset decides. */
+void sim_cluster_defaults(struct sim_cluster_options *cluster);
+void sim_cluster_preset(struct sim_cluster_options *cluster, enum sim_preset preset);
+/* As `cluster.version` is written. */
+const char *sim_version_word(const struct sim_cluster_options *cluster);
+#define SIM_EARLIER_NAME_OF_FAST_COSTS "default"
 /* Rules that join several parts; nodes only serve to name places. */
 void sim_check_scenario(struct sim_loader *loader, const struct sim_yaml_node *root);
 /* Replaces the text of a scalar with a copy of `text`. */

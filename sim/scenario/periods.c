@@ -19,9 +19,11 @@ static wg_time longer(wg_time a, wg_time b) {
 }
 
 static bool is_period_key(const char *key) {
-    static const char *const patterns[] = {"*Interval",      "*-interval",   "*Period",
-                                           "*.backup.every", "*.bulk.delay", "*.syncEvery",
-                                           "*DatePattern"};
+    static const char *const patterns[] = {"*Interval",    "*-interval",  "*Period",
+                                           "*.bulk.delay", "*.syncEvery", "*DatePattern"};
+    if (fnmatch("cluster.*", key, 0) == 0) { /* the seed chooses their phase */
+        return false;
+    }
     bool found = false;
     for (size_t i = 0; i < sizeof patterns / sizeof *patterns; i++) {
         found |= fnmatch(patterns[i], key, 0) == 0;

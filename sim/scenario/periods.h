@@ -11,7 +11,7 @@ wg_time sim_longest_period(const struct sim_scenario *scenario);
 /* The longest period of its load, or 0 if that has no bursts. */
 wg_time sim_burst_period(const struct sim_scenario *scenario);
 
-/* The period that this value of the key sets: 0 if the key sets none, and 1 if it is unknown. */
+/* The period that this value sets for an exporter or a service: 0 for none, 1 if it is unknown. */
 wg_time sim_period_of(const char *key, const char *value);
 /* For a headline, if the entry moves by less than the period; otherwise empty. */
 struct wg_phrase sim_moment_caveat(struct sim_timed_entry entry, wg_time any_moment,

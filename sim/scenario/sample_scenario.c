@@ -31,7 +31,8 @@ struct sim_scenario *sim_sample_scenario(uint32_t version) {
     struct text yaml = {0};
     text_format(&yaml,
                 "apiVersion: waggle/v1alpha1\nname: sample\nverify: brief\nduration: 40s\n"
-                "cluster: { brokers: 1, replicationFactor: 1, version: \"%s\" }\n"
+                "anyMoment: off\ncluster: { preset: small, costs: fast, brokers: 1,\n"
+                "  replicationFactor: 1, version: \"%s\" }\n"
                 "exporters: [{ id: all, type: recorder }]\n%s",
                 wg_zeebe_version_names[version], instances);
     if (sim_scenario_parse("sample.yaml", yaml.ptr, yaml.len, &sample, &diagnostics) != 0) {

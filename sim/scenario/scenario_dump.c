@@ -101,7 +101,12 @@ static void put_date(struct sim_writer *writer, int64_t date_ms) {
 static bool cluster_key(struct sim_writer *writer, const struct sim_field *field,
                         const void *source) {
     const struct sim_cluster_options *cluster = source;
-    if (is(field, "quirks")) {
+    if (is(field, "preset")) {
+        fputs(field->words->names[cluster->preset], sim_write_key(writer, field->key));
+    } else if (is(field, "version")) {
+        fprintf(sim_write_key(writer, field->key), cluster->has_version ? "\"%s\"" : "%s",
+                sim_version_word(cluster));
+    } else if (is(field, "quirks")) {
         put_names(writer, field->key, cluster->quirks, quirk_name);
     } else if (is(field, "brokers")) {
         fprintf(sim_write_key(writer, field->key), "%u", cluster->brokers - cluster->spare_brokers);
@@ -119,7 +124,7 @@ static bool cluster_key(struct sim_writer *writer, const struct sim_field *field
         put_free_space(cluster->min_free_replication, cluster->free_share_replication,
                        sim_write_key(writer, field->key));
     } else if (is(field, "costs")) {
-        const char *costs = cluster->production_costs ? "production" : "default";
+        const char *costs = cluster->production_costs ? "production" : "fast";
         fputs(cluster->zero_costs ? "none" : costs, sim_write_key(writer, field->key));
     } else if (is(field, "date")) {
         put_date(writer, cluster->date_ms);
@@ -128,22 +133,25 @@ static bool cluster_key(struct sim_writer *writer, const struct sim_field *field
             fputs("distributed", sim_write_key(writer, field->key));
         }
     } else {
-        return (is(field, "version") && !cluster->has_version) ||
-               (is(field, "backup") && cluster->store.on == 0);
+        return is(field, "backup") && cluster->store.on == 0;
     }
     return true;
 }
 
+#define CLUSTER_KEYS                                                                               \
+    "brokers partitions replicationFactor behaviour logSegmentSize snapshotChunkSize "             \
+    "snapshotPeriod distributionInterval network disk clockSkew"
+
 static void put_cluster(struct sim_copy *copy, FILE *out) {
-    struct sim_writer writer = {
-        .copy = copy,
-        .out = out,
-        .indent = 2,
-        .always = "brokers partitions replicationFactor version behaviour logSegmentSize "
-                  "snapshotChunkSize snapshotPeriod distributionInterval network disk clockSkew",
-        .special = cluster_key};
+    bool is_small = copy->scenario->cluster.preset == SIM_PRESET_SMALL;
+    struct sim_writer writer = {.copy = copy,
+                                .out = out,
+                                .indent = 2,
+                                .always = is_small ? CLUSTER_KEYS : CLUSTER_KEYS " flowControl",
+                                .special = cluster_key};
     struct sim_cluster_options defaults;
-    sim_cluster_preset(&defaults, false);
+    sim_cluster_defaults(&defaults);
+    sim_cluster_preset(&defaults, (enum sim_preset)copy->scenario->cluster.preset);
     fputs("cluster:", out);
     sim_write_fields(&writer, &sim_cluster_keys, &copy->scenario->cluster, &defaults);
     fputc('\n', out);
@@ -602,6 +610,15 @@ static bool top_key(struct sim_writer *writer, const struct sim_field *field, co
         return is(field, "finding") && scenario->finding_seed == 0;
     }
     writer->first = "\n";
+    if (is(field, "anyMoment")) {
+        FILE *out = sim_write_key(writer, field->key);
+        if (scenario->any_moment > 0) {
+            sim_write_duration(scenario->any_moment, out);
+        } else {
+            fputs(scenario->has_any_phase ? "timers" : "off", out);
+        }
+        return true;
+    }
     return sim_is_listed(SECTIONS, field->key) || field->read == sim_read_extends ||
            (is(field, "verify") && scenario->verify == sim_default_verify(scenario) &&
             scenario->verify == SIM_VERIFY_FULL);

@@ -32,6 +32,7 @@
     X(XML, 124, "a BPMN file that cannot be read or is not valid XML")                             \
     X(BPMN, 125, "a BPMN file with a process that is not supported")                               \
     X(TOO_LARGE, 126, "variables too large to create an instance with (warning)")                  \
+    X(SMALL_DISK, 127, "a disk that is too small for Zeebe's log segments (warning)")              \
     X(PARTLY_READ, 140, "part of a broker's configuration is ignored (warning)")                   \
     X(IGNORED, 141, "an exporter's argument has no effect (warning)")                              \
     X(NOT_SIMULATED, 142, "a feature of Camunda that Waggle does not simulate")                    \

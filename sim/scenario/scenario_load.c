@@ -9,6 +9,7 @@
 #include "sim/os/input_files.h"
 #include "sim/scenario/bpmn_loading.h"
 #include "sim/scenario/caveats.h"
+#include "sim/scenario/defaults.h"
 #include "sim/scenario/deployment_scenario.h"
 #include "sim/scenario/extends.h"
 #include "sim/scenario/inherited_limits.h"
@@ -18,6 +19,7 @@
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/load_storage.h"
 #include "sim/scenario/loader.h"
+#include "sim/scenario/migration.h"
 #include "sim/scenario/origin.h"
 #include "sim/scenario/overlay.h"
 #include "sim/scenario/overrides.h"
@@ -56,6 +58,19 @@ static void read_budget(struct sim_loader *loader, const struct sim_yaml_node *n
     ((struct sim_scenario *)target)->budget_exceed = choice == 1;
 }
 
+static void read_any_moment(struct sim_loader *loader, const struct sim_yaml_node *node,
+                            const struct sim_field *field, void *target) {
+    struct sim_scenario *scenario = target;
+    const char *text = node->text != NULL ? node->text : "";
+    scenario->has_any_phase = strcmp(text, "timers") == 0;
+    /* A tool that rewrites YAML 1.1 turns `off` into `false`. */
+    if (!scenario->has_any_phase && strcmp(text, "off") != 0 && strcmp(text, "false") != 0) {
+        struct sim_field window = *field;
+        window.read = sim_read_duration;
+        sim_read_duration(loader, node, &window, scenario);
+    }
+}
+
 static const char *const leak_names[] = {"ignore", "check"};
 static const struct sim_words leak_words = {leak_names, SIM_COUNT_OF(leak_names)};
 static const char *const outage_names[] = {"plain", "clocks", "copies", "memory"};
@@ -67,7 +82,7 @@ static const struct sim_words verify_words = {verify_names, SIM_COUNT_OF(verify_
 
 static const struct sim_field seed_rows[] = {
     {"demo", sim_read_count, SCENARIO(seeds_demo), 1, 1000000, false, NULL,
-     "Number of seeds for `--profile demo`.", "3", NULL, 0},
+     "Number of seeds for `--profile demo`.", "20 if `expect` has limits, otherwise 3", NULL, 0},
     {"ci", sim_read_count, SCENARIO(seeds_ci), 1, 1000000, false, NULL,
      "Number of seeds for `--profile ci`.", "50", NULL, 0},
     {"nightly", sim_read_count, SCENARIO(seeds_nightly), 1, 1000000, false, NULL,
@@ -184,10 +199,11 @@ static const struct sim_field top_fields[] = {
      "Minimum length of the chaos phase, which otherwise ends with the last workload, fault or "
      "step.",
      NULL, NULL, 0},
-    {"anyMoment", sim_read_duration, SCENARIO(any_moment), NS(WG_SECOND), NS(MONTH), false, NULL,
-     "The seed delays all faults and steps together by up to this time, and the load lasts that "
-     "much longer. `--any-moment` sets it (docs/reference/moments.md).",
-     NULL, NULL, 0},
+    {"anyMoment", read_any_moment, SCENARIO(any_moment), NS(WG_SECOND), NS(MONTH), false, NULL,
+     "`timers`: the seed chooses the phase of the cluster's timers. `off`: they start with the "
+     "cluster. With a duration they do too, but the seed delays all faults and steps together by "
+     "up to that time, and the load lasts that much longer (docs/reference/moments.md).",
+     "timers", NULL, SIM_SHAPE_MOMENT},
     {"seeds", sim_read_mapping, 0, 0, 0, false, NULL, "How many seeds each profile runs.", NULL,
      &seed_keys, 0},
     {"caveats", sim_read_caveats, 0, 0, 0, false, NULL,
@@ -282,24 +298,14 @@ void sim_scenario_free(struct sim_scenario *scenario) {
     free(scenario);
 }
 
-static struct sim_scenario *new_scenario(const char *path) {
-    struct sim_scenario *scenario = sim_must_zeros(sizeof *scenario);
-    scenario->path = sim_must_copy(path);
-    scenario->verify = SIM_VERIFY_UNSET;
-    scenario->seeds_demo = 3;
-    scenario->seeds_ci = 50;
-    scenario->seeds_nightly = 5000;
-    sim_cluster_preset(&scenario->cluster, false);
-    return scenario;
-}
-
 static int parse_source(const char *path, const uint32_t *args_version, struct sim_overlay *overlay,
                         struct sim_scenario **ret, struct sim_diagnostics *diagnostics) {
     struct sim_yaml_tree tree;
-    struct sim_scenario *scenario = new_scenario(path);
+    struct sim_scenario *scenario = sim_must_zeros(sizeof *scenario);
+    scenario->path = sim_must_copy(path);
     struct sim_loader loader = {
         .diagnostics = diagnostics, .scenario = scenario, .args_version = args_version};
-    if (sim_yaml_parse_extended(diagnostics, &tree) &&
+    if (sim_yaml_parse_extended(diagnostics, &tree) && sim_migrate(&tree, diagnostics) &&
         sim_overlay_apply(overlay, &tree, diagnostics) &&
         sim_overrides_apply(overlay->overrides, &tree, diagnostics)) {
         scenario->base_files = sim_base_files(diagnostics);
@@ -307,15 +313,14 @@ static int parse_source(const char *path, const uint32_t *args_version, struct s
         scenario->overrides = overlay->overrides == NULL ? NULL : sim_must_copy(overlay->overrides);
         loader.root = tree.root;
         loader.is_target = overlay->is_target;
+        sim_set_defaults(&loader);
         sim_load_origin(&loader);
         sim_load_secrets(&loader);
         if (tree.root->kind == SIM_YAML_MAPPING && sim_find_key(tree.root, "cluster") == NULL) {
             sim_reserve_spares(&loader);
         }
         sim_load_fields(&loader, tree.root, top_fields, SIM_COUNT_OF(top_fields), scenario);
-        if (scenario->verify == SIM_VERIFY_UNSET) {
-            scenario->verify = sim_default_verify(scenario);
-        }
+        sim_complete_defaults(scenario);
         if (diagnostics->errors == 0) {
             sim_complete_sinks(&loader, tree.root);
             sim_resolve_date(&loader);

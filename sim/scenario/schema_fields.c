@@ -56,6 +56,8 @@ static const char *shape_text(enum sim_shape shape) {
         return "the id of a process";
     case SIM_SHAPE_RATE:
         return "a rate, or `{ from: ..., to: ..., over: ... }`";
+    case SIM_SHAPE_MOMENT:
+        return "`timers`, `off`, or a duration up to 30d";
     case SIM_SHAPE_DISK_PART:
         return "a size, or a percentage of the disk";
     case SIM_SHAPE_TIME_RANGE:

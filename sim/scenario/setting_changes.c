@@ -6,6 +6,7 @@
 #include "reports/result_json.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
+#include "sim/scenario/migration.h"
 #include "sim/scenario/origin.h"
 #include "sim/scenario/periods.h"
 #include "sim/scenario/scenario_load.h"
@@ -27,10 +28,6 @@ struct walk {
 struct path {
     struct wg_phrase key, field; /* with and without the entries of lists */
 };
-
-static const node *member(const node *mapping, const char *key) {
-    return mapping != NULL && mapping->kind == SIM_YAML_MAPPING ? sim_find_key(mapping, key) : NULL;
-}
 
 static uint32_t count_of(const node *any, enum sim_yaml_kind kind) {
     return any != NULL && any->kind == kind ? any->item_count : 0;
@@ -89,10 +86,11 @@ static void compare(const struct walk *walk, const struct path *path, const node
 static void compare_member(const struct walk *walk, struct path path, const char *key,
                            const node *a, const node *b) {
     bool is_top = path.key.text[0] == '\0';
-    if (!is_top || !sim_is_listed(WITHOUT_EFFECT, key)) {
+    /* A copy states all that its preset decides. */
+    if (!sim_is_listed(is_top ? WITHOUT_EFFECT : "preset", key)) {
         wg_phrase_add(&path.key, "%s%s", is_top ? "" : ".", key);
         wg_phrase_add(&path.field, "%s%s", is_top ? "" : ".", key);
-        compare(walk, &path, member(a, key), member(b, key));
+        compare(walk, &path, sim_key_in(a, key), sim_key_in(b, key));
     }
 }
 
@@ -115,7 +113,7 @@ static void compare(const struct walk *walk, const struct path *path, const node
         compare_member(walk, *path, a->items[i]->text, a, b);
     }
     for (uint32_t i = 0; i < count_of(b, SIM_YAML_MAPPING); i += 2) {
-        if (member(a, b->items[i]->text) == NULL) {
+        if (sim_key_in(a, b->items[i]->text) == NULL) {
             compare_member(walk, *path, b->items[i]->text, a, b);
         }
     }
@@ -133,7 +131,8 @@ static void compare(const struct walk *walk, const struct path *path, const node
 
 static bool parse(const char *path, struct sim_yaml_tree *tree) {
     struct sim_diagnostics file = {0};
-    bool good = sim_scenario_read(path, &file) == 0 && sim_yaml_parse(&file, tree);
+    bool good = sim_scenario_read(path, &file) == 0 && sim_yaml_parse(&file, tree) &&
+                sim_migrate(tree, &file);
     sim_diagnostics_done(&file);
     return good && tree->root->kind == SIM_YAML_MAPPING;
 }
@@ -143,10 +142,10 @@ static struct sim_timed_entry least_free_entry(const node *root) {
     static const char *const lists[][2] = {{"faults", "fault"}, {"steps", "do"}};
     struct sim_timed_entry least = {0};
     for (size_t k = 0; k < SIM_COUNT_OF(lists); k++) {
-        const node *list = member(root, lists[k][0]);
+        const node *list = sim_key_in(root, lists[k][0]);
         for (uint32_t i = 0; i < count_of(list, SIM_YAML_SEQUENCE); i++) {
-            const node *at = member(list->items[i], "at");
-            const node *name = member(list->items[i], lists[k][1]);
+            const node *at = sim_key_in(list->items[i], "at");
+            const node *name = sim_key_in(list->items[i], lists[k][1]);
             struct sim_timed_entry entry = {.name = name != NULL ? name->text : NULL,
                                             .follows_event = at == NULL};
             if (at == NULL ||
@@ -160,7 +159,7 @@ static struct sim_timed_entry least_free_entry(const node *root) {
 
 /* `root` is the scenario of the side, which is "before" or "after". */
 static void add_caveats(json_t *changes, const char *side, const node *root) {
-    const node *window = member(root, "anyMoment");
+    const node *window = sim_key_in(root, "anyMoment");
     wg_time any_moment = window != NULL && window->text != NULL
                              ? sim_quantity_value(&sim_durations, window->text)
                              : 0;

@@ -21,6 +21,7 @@ static void set_window(struct sim_scenario *scenario, wg_time window) {
     free(scenario->overrides);
     scenario->overrides = overrides.ptr;
     scenario->any_moment = window;
+    scenario->has_any_phase = false;
 }
 
 void cli_allow_any_moment(struct cli_selection *selection) {
@@ -80,18 +81,6 @@ static void note_moments_needed(const struct cli_selection *selection) {
     }
 }
 
-/* Whatever varies, the timers of the cluster decide what a fault at one fixed time does. */
-static void note_fixed_moment(const struct cli_selection *selection, struct sim_timed_entry least) {
-    bool is_fixed = least.name != NULL && !least.follows_event && least.range == 0;
-    for (uint32_t i = 0; i < selection->count; i++) {
-        is_fixed = is_fixed && !sim_has_moments(selection->scenarios[i]);
-    }
-    if (is_fixed) {
-        struct wg_phrase caveat = sim_moment_caveat(least, 0, WG_SECOND);
-        json_object_set_new(selection->variation, "fixed_moment", json_string(caveat.text));
-    }
-}
-
 void cli_add_moment_caveats(const struct cli_selection *selection) {
     struct sim_timed_entry least = sim_least_free_entry(selection->scenarios, selection->count);
     json_t *plan = selection->variation, *keys = json_object_get(plan, "keys"), *entry;
@@ -109,6 +98,5 @@ void cli_add_moment_caveats(const struct cli_selection *selection) {
             json_object_set_new(plan, "caveat", json_string(caveat.text));
         }
     }
-    note_fixed_moment(selection, least);
     note_moments_needed(selection);
 }

@@ -8,7 +8,7 @@
  * of its own. Variants get the same window. */
 void cli_allow_any_moment(struct cli_selection *selection);
 /* Adds `caveat` to the plan of a variation, and to each key whose periods are longer than the range
- * of some fault or step. Also adds `fixed_moment` and `moments_for_bursts` (variation.h). */
+ * of some fault or step. Also adds `moments_for_bursts` (variation.h). */
 void cli_add_moment_caveats(const struct cli_selection *selection);
 
 #endif

@@ -548,6 +548,8 @@ struct wg_node_options {
     wg_time snapshot_period;       /* 5 min; the first after whole minutes in [1 min, period) */
     uint32_t max_commands_in_batch; /* 100 */
     wg_time distribution_interval; /* 15 s: exporter positions to followers */
+    /* A timer that starts now acts as if it had run for this part of its period. */
+    wg_time snapshot_head_start, distribution_head_start;
     /* Free space in bytes. Below the first, client commands are refused and processing and replay
      * stand still (looked at every second); a new log segment needs the second. 0 = off. */
     uint64_t min_free_processing;

@@ -8,7 +8,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Ascending. Zero is the version of a scenario that names none. */
+/* Ascending. */
 enum wg_zeebe_version {
     WG_ZEEBE_8_6,
     WG_ZEEBE_8_7,

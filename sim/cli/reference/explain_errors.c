@@ -57,6 +57,8 @@ static const struct cli_error_example examples[] = {
      "waggle init --from values.yaml cluster.yaml\nwaggle run cluster.yaml"},
     {SIM_WG_DROPPED_LIMITS, "extends: base.yaml\nexpect: [{ that: figure, name: lost, max: 0 }]",
      "extends: base.yaml\ninheritedExpect: keep\nexpect: [{ that: figure, name: lost, max: 0 }]"},
+    {SIM_WG_SMALL_DISK, "cluster: { disk: { size: 64MiB } }",
+     "cluster: { preset: small, disk: { size: 64MiB } }"},
     {SIM_WG_LATE,
      "workload: [{ process: one-task, rate: 20/s, until: 1m }]\n"
      "faults: [{ at: 500h, fault: broker.kill, target: random }]",

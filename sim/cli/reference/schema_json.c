@@ -425,6 +425,11 @@ static json_t *value_by_shape(const struct sim_field *field) {
         struct sim_field share = {.read = sim_read_percent, .min = 1, .max = 999999};
         return sim_must(json_pack("{s:[o, o]}", "anyOf", value_of(&size), value_of(&share)));
     }
+    case SIM_SHAPE_MOMENT: { /* YAML 1.1 reads `off` as false */
+        struct sim_field window = {.read = sim_read_duration, .min = field->min, .max = field->max};
+        return sim_must(json_pack("{s:[{s:[ssb]}, o]}", "anyOf", "enum", "timers", "off", false,
+                                  value_of(&window)));
+    }
     case SIM_SHAPE_TIME_RANGE:
         return text_like("^(" DURATION " ?\\.\\. ?)?" DURATION_PATTERN);
     case SIM_SHAPE_NESTED:

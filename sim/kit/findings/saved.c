@@ -81,7 +81,6 @@ char *kit_save_finding(const struct kit_command *command, const struct cli_job *
     found.name = neutral; /* the number of its run must not change the hash */
     found.description = cli_text("Is %s still violated? Inputs: %s", invariant, needs);
     found.origin = NULL;
-    found.cluster.has_version &= !command->given.has_version; /* the replay gets that option too */
     found.cluster.date_ms = command->target.source->cluster.date_ms; /* it must not age */
     found.finding_seed = job->seed;
     char *unnamed = text_of_finding(&found, &command->target);

@@ -7,6 +7,7 @@
 #include "sim/kit/target/variant_args.h"
 #include "sim/scenario/load_date.h"
 #include "sim/scenario/load_rewrite.h"
+#include "sim/scenario/loader.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/world/spec/stand_in.h"
 #include "sim/world/spec/storage.h"
@@ -80,6 +81,9 @@ static json_t *document_of(const struct kit_plan *plan, const struct kit_target 
                            const char *name) {
     json_t *document = json_pack("{ssss}", "apiVersion", SIM_SCENARIO_API, "name", name);
     add_exporters(document, plan, target);
+    /* Its short runs must fill segments, and its faults aim at certain moments. */
+    KIT_SET(document, "cluster: { preset: small, costs: fast, version: '%s' }, anyMoment: off",
+            sim_version_word(&target->source->cluster));
     add_date(document, plan, target);
     kit_merge(document, json_deep_copy(plan->keys));
     if (plan->exporter == NULL && json_array_size(plan->rewrite) == 0) {

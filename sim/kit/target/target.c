@@ -225,6 +225,10 @@ bool kit_target_is_scenario(const struct kit_target_words *given) {
            (ends_with(given->words[0], ".yaml") || ends_with(given->words[0], ".yml"));
 }
 
+static bool names_version(const struct sim_scenario *scenario) {
+    return scenario->cluster.has_version && !scenario->cluster.is_version_default;
+}
+
 /* The version that replaces the target's own, or NULL. A default must not hide the errors that a
  * scenario has with its own version. */
 static const uint32_t *imposed_version(const struct kit_target_words *given,
@@ -234,7 +238,7 @@ static const uint32_t *imposed_version(const struct kit_target_words *given,
         struct sim_diagnostics diagnostics = {0};
         struct sim_scenario *scenario = NULL;
         sim_scenario_load_with(given->words[0], NULL, overlay, &scenario, &diagnostics);
-        is_imposed = scenario != NULL && !scenario->cluster.has_version;
+        is_imposed = scenario != NULL && !names_version(scenario);
         sim_scenario_free(scenario);
         sim_diagnostics_done(&diagnostics);
     }
@@ -332,7 +336,7 @@ json_t *kit_target_setup(const struct kit_target *target,
                                  .service_count = source->service_count};
     json_t *setup =
         part_of(&alone, folder, (const char *[]){"origin", "services", "exporters", NULL});
-    if (source->cluster.has_version) {
+    if (names_version(source)) {
         KIT_SET(setup, "cluster: { version: '%s' }", kit_target_version(target));
     }
     free(services);
@@ -395,7 +399,7 @@ struct sim_scenario *kit_target_load_into(const struct kit_target *target, const
     json_t *setup = kit_target_setup(target, target->exporter, NULL);
     char *yaml = kit_document_text(setup);
     struct sim_overlay overlay = {.yaml = yaml};
-    if (target->source->cluster.has_version) {
+    if (names_version(target->source)) {
         sim_bpmn_set_version(kit_target_version(target));
     }
     sim_secrets_export(target->source->secrets);
@@ -415,7 +419,7 @@ static struct sim_exporter_options *use_workload_of(struct kit_target *target, c
     if (source == NULL) {
         return NULL;
     }
-    if (target->source->cluster.has_version) {
+    if (names_version(target->source)) {
         source->cluster.version = target->source->cluster.version;
     }
     sim_scenario_free(target->source);
@@ -448,6 +452,7 @@ bool kit_target_load(const struct kit_target_words *given, struct kit_target *re
     if (version != NULL) {
         ret_target->source->cluster.version = *version;
         ret_target->source->cluster.has_version = true;
+        ret_target->source->cluster.is_version_default = false;
     }
     if (ret_target->source->origin == NULL) { /* no file for workers to read its secrets from */
         sim_secrets_export(ret_target->source->secrets);

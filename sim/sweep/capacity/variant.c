@@ -78,6 +78,7 @@ void capacity_variant_init(struct capacity_variant *variant, const struct sim_sc
     scenario->expect_count = scenario->tolerate_count = 0;
     scenario->nemesis.on = false;
     scenario->duration = scenario->any_moment = 0;
+    scenario->has_any_phase = false;
     scenario->max_work = 0;
     scenario->verify = SIM_VERIFY_BRIEF;
     scenario->seeds_demo = scenario->seeds_ci = scenario->seeds_nightly = 1;

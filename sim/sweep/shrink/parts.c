@@ -8,18 +8,25 @@
 /* Each key that is tried costs a reading of the whole scenario. */
 #define TIDY_ENTRIES_MAX 64
 
+/* The file must keep its meaning if these defaults change. */
+static bool is_always_stated(struct shrink_search *search, const struct shrink_node *node) {
+    const struct shrink_node *cluster = shrink_part(search, "cluster");
+    return node == shrink_child(cluster, "preset") || node == shrink_child(cluster, "version") ||
+           node == shrink_child(cluster, "costs") || node == shrink_part(search, "anyMoment");
+}
+
 static void strike_defaults(struct shrink_search *search, struct shrink_node *node) {
     if (shrink_count(node) > TIDY_ENTRIES_MAX) {
         return;
     }
     SHRINK_EACH(child, node) {
         /* Without it, the loader would look for secrets in the candidate, and protect that file. */
-        if (child == shrink_part(search, "origin")) {
+        if (child == shrink_part(search, "origin") || is_always_stated(search, child)) {
             continue;
         }
         /* Leaves first: what is set again later must not lie below something that is gone. */
         strike_defaults(search, child);
-        if (child->key != NULL) {
+        if (child->key != NULL && child != shrink_part(search, "cluster")) {
             shrink_strike(search, child);
             shrink_decide(search);
         }
@@ -83,7 +90,7 @@ void shrink_named(struct shrink_search *search, const char *list, const char *ke
 static bool must_stay(const struct shrink_node *parent, const char *key) {
     static const char *const keys[] = {"brokers",  "replicationFactor", "target", "between",
                                        "exporter", "service",           "for",    "budget",
-                                       "url",      "version"};
+                                       "url",      "version",           "preset", "costs"};
     for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
         if (strcmp(key, keys[i]) == 0) {
             return true;

@@ -105,6 +105,8 @@ static void draw_version(struct swarm_draw *d) {
     }
     if (d->has_version) {
         swarm_put(&d->w, "version", "\"%s\"", wg_zeebe_version_names[d->version]);
+    } else {
+        swarm_put(&d->w, "version", "generic");
     }
 }
 
@@ -195,7 +197,10 @@ void swarm_draw_cluster(struct swarm_draw *d) {
     d->has_store = swarm_favour(d, SWARM_BACKUPS, 100, 25) || d->needs.has_plain_store ||
                    d->needs.has_backup_range;
     d->distributes = swarm_favour(d, SWARM_MESSAGES, 80, 40) || d->needs.distributes;
+    swarm_put(w, "anyMoment", "off"); /* the times of its faults are drawn */
     swarm_open_mapping(w, "cluster");
+    swarm_put(w, "preset", "small");
+    swarm_put(w, "costs", "fast");
     draw_replicas(d);
     draw_version(d);
     draw_disk(d);

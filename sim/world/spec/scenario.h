@@ -35,13 +35,17 @@ struct sim_store_options {
 
 #define SIM_COMMANDS_IN_BATCH 100u /* the default */
 
+enum sim_preset { SIM_PRESET_ZEEBE, SIM_PRESET_SMALL };
+
 struct sim_cluster_options {
+    uint32_t preset; /* enum sim_preset */
     uint32_t brokers, partitions, replication_factor;
     /* The last of `brokers` and `partitions` join the cluster only when a request adds them. */
     uint32_t spare_brokers, spare_partitions;
     bool can_change;    /* requests may change brokers, replicas and partitions */
     uint32_t version;   /* enum wg_zeebe_version, at the start of the run */
-    bool has_version;   /* the scenario names it */
+    bool has_version;   /* false: `generic`, which has the records of 8.6 but is no release */
+    bool is_version_default; /* the scenario names none */
     uint32_t behaviour; /* enum wg_behaviour */
     uint64_t quirks;    /* bits of wg_quirk_bit that are on besides */
     uint32_t segment_bytes;
@@ -490,6 +494,7 @@ struct sim_scenario {
     bool budget_exceed; /* budget: exceed */
     wg_time duration;   /* least end of chaos; 0 = from the rest */
     wg_time any_moment; /* the seed delays all faults and steps by up to this time */
+    bool has_any_phase; /* the seed chooses the phase of the cluster's timers instead */
     uint32_t seeds_demo, seeds_ci, seeds_nightly;
     uint64_t finding_seed;
 };

@@ -1,0 +1,13 @@
+/* What a scenario gets for the settings that it leaves out: those of Camunda, in its newest
+ * version. */
+#ifndef SIM_SCENARIO_DEFAULTS_H
+#define SIM_SCENARIO_DEFAULTS_H
+
+#include "sim/scenario/loader.h"
+
+/* Before the keys are read. */
+void sim_set_defaults(struct sim_loader *loader);
+/* After that: the defaults that depend on other keys. */
+void sim_complete_defaults(struct sim_scenario *scenario);
+
+#endif

@@ -4,10 +4,14 @@ apiVersion: waggle/v1alpha1
 name: back-pressure
 question: Does a rejected request leave no trace, and does existing work continue under backpressure?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   partitions: 2
   network: { duplicate: 1% }
   disk: { sync: 20ms }
   flowControl: { request: { algorithm: aimd, aimd: { requestTimeout: 200ms, initialLimit: 20, maxLimit: 100 } } }
+anyMoment: off
 workload:
   - { process: one-task, burst: { size: 300, every: 10s }, retries: 8, timeout: 5s, until: 2m,
       workers: { count: 4, jobsPerRequest: 64 } }

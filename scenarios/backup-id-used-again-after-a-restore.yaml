@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: backup-id-used-again-after-a-restore
 question: Can the ID of a deleted backup be reused? Only after restoring to a point before that backup.
-cluster: { brokers: 3, partitions: 3, replicationFactor: 3, snapshotPeriod: 1m, backup: { store: simulated } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 3, replicationFactor: 3, snapshotPeriod: 1m, backup: { store: simulated } }
+anyMoment: off
 workload:
   - { process: one-task, rate: 3/s, until: 260s }
 exporters:

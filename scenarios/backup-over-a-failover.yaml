@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: backup-over-a-failover
 question: Is a backup complete if a leader dies while it creates the checkpoint?
-cluster: { brokers: 3, partitions: 3, replicationFactor: 3, backup: { store: simulated } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 3, replicationFactor: 3, backup: { store: simulated } }
+anyMoment: off
 processes:
   - id: order
     steps:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: bit-rot-in-the-log
 question: Is corruption in the flushed log detected and never passed on?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
+seeds: { demo: 3 }
 workload:
   - { process: one-task, rate: 20/s, until: 4m }
 exporters:

@@ -3,7 +3,8 @@
 apiVersion: waggle/v1alpha1
 name: clients-and-workers
 question: Do instances and jobs match the responses that clients got, when requests are retried and workers fail?
-cluster: { partitions: 3 }
+cluster: { preset: small, costs: fast, version: generic, partitions: 3 }
+anyMoment: off
 workload:
   - { process: one-task, clients: 8, think: 200ms, timeout: 2s, retries: 3, until: 1m,
       workers: { count: 2, jobsPerRequest: 8, timeout: 8s, slow: 5%, slowBy: 10s, crash: 1%, failures: 2% } }

@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: clock-jumps
 question: Does work with timers survive a leader whose wall clock jumps an hour?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
+seeds: { demo: 3 }
 workload:
   - { process: one-task, rate: 10/s, until: 6m, failures: 2% }
 exporters:

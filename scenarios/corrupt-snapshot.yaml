@@ -5,7 +5,10 @@
 apiVersion: waggle/v1alpha1
 name: corrupt-snapshot
 question: Is a replica with a corrupt snapshot kept from becoming leader?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, snapshotPeriod: 1m }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, snapshotPeriod: 1m }
+anyMoment: off
+seeds: { demo: 3 }
 workload:
   - { process: one-task, rate: 20/s, until: 5m }
 exporters:

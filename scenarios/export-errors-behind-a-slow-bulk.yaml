@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: export-errors-behind-a-slow-bulk
 question: Is an exporter unaffected while the next exporter in the list fails?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 2/s, until: 3m }
 exporters:

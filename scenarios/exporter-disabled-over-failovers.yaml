@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: exporter-disabled-over-failovers
 question: Does a disabled exporter stay disabled across failovers, and work again when it is enabled?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 10/s, until: 6m }
 exporters:

@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: exporter-fails-for-five-minutes
 question: Does a five-minute sink outage cost anything besides time and disk space?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
+seeds: { demo: 3 }
 workload:
   - { process: one-task, rate: 10/s, until: 6m }
 exporters:

@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: exporter-initialised-from-another
 question: Does an exporter that is initialised from another one receive the records that were in flight?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/s, until: 5m }
 exporters:

@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: exporter-leaves-the-configuration
 question: What happens when an exporter is removed from the brokers' configuration and added back?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/s, until: 6m }
 exporters:

@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: exporter-metadata-over-failovers
 question: Does an exporter get back its own metadata, and nobody else's, when leaders change?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 5/s, until: 4m }
 exporters:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: exporter-never-acknowledges
 question: How far does the log grow while one exporter acknowledges nothing, and does it shrink again?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
+seeds: { demo: 3 }
 workload:
   - { process: one-task, rate: 20/s, until: 3m }
 exporters:

@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: exporter-stops-until-disk-watermark
 question: Does a cluster recover by itself when a stalled exporter fills the disk?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, disk: { size: 16MiB } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, disk: { size: 16MiB } }
+anyMoment: off
 workload:
   - { process: one-task, rate: 10/s, until: 25m }
 exporters:

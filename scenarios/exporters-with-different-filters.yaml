@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: exporters-with-different-filters
 question: Does each exporter receive exactly what its own filter accepts, across failovers?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
+seeds: { demo: 3 }
 workload:
   - { process: one-task, rate: 15/s, until: 3m, failures: 5% }
 exporters:

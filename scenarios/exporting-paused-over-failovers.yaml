@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: exporting-paused-over-failovers
 question: Do pause and soft pause of exporting survive failovers without losing records?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 10/s, until: 6m }
 exporters:

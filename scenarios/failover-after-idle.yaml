@@ -5,7 +5,10 @@
 apiVersion: waggle/v1alpha1
 name: failover-after-idle
 question: Does a replica that became leader while idle create duplicate keys or instances?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, snapshotPeriod: 1m }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, snapshotPeriod: 1m }
+anyMoment: off
+seeds: { demo: 3 }
 workload:
   - { process: one-task, rate: 5/s, from: 0s, until: 10s }
   - { process: one-task, rate: 5/s, from: 70s, until: 80s }

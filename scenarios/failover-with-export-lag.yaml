@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: failover-with-export-lag
 question: Is anything lost when leaders die while an exporter lags far behind the log?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
+seeds: { demo: 3 }
 workload:
   - { process: one-task, rate: 30/s, until: 4m }
 exporters:

@@ -5,7 +5,10 @@
 apiVersion: waggle/v1alpha1
 name: follower-behind-bad-links
 question: Does a disconnected follower catch up over links that lose, duplicate and reorder messages?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, snapshotPeriod: 1m, snapshotChunkSize: 4KiB }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, snapshotPeriod: 1m, snapshotChunkSize: 4KiB }
+anyMoment: off
+seeds: { demo: 3 }
 workload:
   - { process: one-task, rate: 20/s, until: 6m }
 exporters:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: follower-gets-snapshot
 question: Does a follower catch up through a snapshot when the entries it missed are already compacted?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 256KiB, snapshotChunkSize: 16KiB }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 256KiB, snapshotChunkSize: 16KiB }
+anyMoment: off
 workload:
   - { process: one-task, rate: 30/s, until: 220s }
 exporters:

@@ -8,7 +8,9 @@
 apiVersion: waggle/v1alpha1
 name: fsync-errors
 question: Is anything acknowledged that a disk with failing syncs did not keep?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
+seeds: { demo: 3 }
 workload:
   - { process: one-task, rate: 15/s, until: 4m }
 exporters:

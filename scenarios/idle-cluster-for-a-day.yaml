@@ -6,7 +6,8 @@
 apiVersion: waggle/v1alpha1
 name: idle-cluster-for-a-day
 question: Does a cluster that is idle for a day stay as it is, and work at once afterwards?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 5/s, until: 30s }
   - { process: one-task, rate: 5/s, from: 24h, until: 1442m }

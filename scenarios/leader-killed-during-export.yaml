@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: leader-killed-during-export
 question: Which records are redelivered when the leader dies between export and acknowledgement?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
+seeds: { demo: 3 }
 workload:
   - { process: one-task, rate: 20/s, until: 2m }
 exporters:

@@ -4,7 +4,9 @@
 apiVersion: waggle/v1alpha1
 name: leaders-back-to-primaries
 question: Does a rebalance bring leaders back to their primaries without loss?
-cluster: { brokers: 3, partitions: 3, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 3, replicationFactor: 3 }
+anyMoment: off
+seeds: { demo: 3 }
 workload:
   - { process: one-task, rate: 15/s, until: 4m }
 exporters:

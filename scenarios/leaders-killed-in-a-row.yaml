@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: leaders-killed-in-a-row
 question: What if leaders die faster than a new one can take over?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
+seeds: { demo: 3 }
 workload:
   - { process: one-task, rate: 20/s, until: 2m }
 exporters:

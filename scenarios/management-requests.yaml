@@ -6,7 +6,8 @@
 apiVersion: waggle/v1alpha1
 name: management-requests
 question: How does the management API respond, in a healthy cluster and with a broker down?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 10/s, until: 5m }
 exporters:

@@ -6,6 +6,9 @@ apiVersion: waggle/v1alpha1
 name: nemesis-backup-store
 question: Do backups stay intact under random cluster and backup store faults?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 3
   partitions: 2
   replicationFactor: 3
@@ -15,6 +18,7 @@ cluster:
   clockSkew: 200ms
   deployments: distributed
   backup: { store: simulated, bandwidth: 1MiB, pageSize: 3 }
+anyMoment: off
 processes:
   - id: order
     steps:

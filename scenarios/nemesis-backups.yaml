@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-backups
 question: Does every backup finish, and is every completed one valid, under many random faults?
-cluster: { brokers: 3, partitions: 3, replicationFactor: 3, deployments: distributed, backup: { store: simulated } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 3, replicationFactor: 3, deployments: distributed, backup: { store: simulated } }
+anyMoment: off
 processes:
   - id: order
     steps:

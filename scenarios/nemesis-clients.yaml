@@ -7,12 +7,16 @@ apiVersion: waggle/v1alpha1
 name: nemesis-clients
 question: Do all invariants hold when clients use wrong keys and repeat requests, and many jobs time out at once?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 3
   partitions: 2
   replicationFactor: 3
   logSegmentSize: 64KiB
   snapshotChunkSize: 4KiB
   flowControl: { request: { fixed: { limit: 120 } } }
+anyMoment: off
 workload:
   - { process: one-task, rate: 1/s, until: 2m, mistakes: 100%, failures: 5%, cancels: 3%, timeout: 3s, retries: 2,
       workers: { count: 2, jobsPerRequest: 256, timeout: 8s, slow: 2%, slowBy: 9s, crash: 0.5% } }

@@ -4,7 +4,9 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-delay-points
 question: Do all invariants hold when faults and requests arrive between two steps of a role change?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB, distributionInterval: 2s, backup: { store: simulated } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB, distributionInterval: 2s, backup: { store: simulated } }
+anyMoment: off
 workload:
   - { process: one-task, rate: 2/s, until: 100s }
 exporters:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-disk-calls
 question: Does a replica recover from a crash or an I/O error at any disk call?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB, snapshotChunkSize: 4KiB }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB, snapshotChunkSize: 4KiB }
+anyMoment: off
 workload: [{ process: one-task, rate: 4/s, until: 80s }]
 exporters: [{ id: recorder, type: recorder, args: { bulk: { size: 10, delay: 1 } } }]
 faults:

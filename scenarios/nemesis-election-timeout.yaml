@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-election-timeout
 question: Do elections stay safe with a long election timeout?
-cluster: { partitions: 2, electionTimeout: 10s }
+cluster: { preset: small, costs: fast, version: generic, partitions: 2, electionTimeout: 10s }
+anyMoment: off
 workload:
   - { process: one-task, rate: 2/s, until: 3m }
 exporters:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-elections
 question: Do elections stay safe when messages take nearly as long as election timeouts?
-cluster: { brokers: 5, partitions: 1, replicationFactor: 5, network: { latency: { base: 50ms, jitter: 300ms } } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 5, partitions: 1, replicationFactor: 5, network: { latency: { base: 50ms, jitter: 300ms } } }
+anyMoment: off
 workload:
   - { process: one-task, rate: 5/s, until: 5m }
 exporters:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-everything
 question: Do all invariants hold under every fault that `all` includes, at random and many at once?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3, logSegmentSize: 128KiB, snapshotPeriod: 1m, distributionInterval: 5s, clockSkew: 200ms }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 2, replicationFactor: 3, logSegmentSize: 128KiB, snapshotPeriod: 1m, distributionInterval: 5s, clockSkew: 200ms }
+anyMoment: off
 workload:
   - { process: one-task, rate: 40/m, until: 2m, failures: 5% }
 exporters:

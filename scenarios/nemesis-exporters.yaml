@@ -2,7 +2,9 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-exporters
 question: Do all invariants hold while exporters are disabled, enabled, removed and added back across failovers?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3, logSegmentSize: 128KiB, snapshotPeriod: 1m, distributionInterval: 5s }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 2, replicationFactor: 3, logSegmentSize: 128KiB, snapshotPeriod: 1m, distributionInterval: 5s }
+anyMoment: off
 workload:
   - { process: one-task, rate: 100/m, until: 4m }
 exporters:

@@ -8,6 +8,9 @@ apiVersion: waggle/v1alpha1
 name: nemesis-full-disks
 question: Do all invariants hold when a stalled exporter fills the disks, under many random faults?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 3
   partitions: 1
   replicationFactor: 3
@@ -15,6 +18,7 @@ cluster:
   skipRecords: [5, 40, 41, 300]
   flowControl: { request: { fixed: { limit: 200 } }, append: { enabled: false } }
   disk: { size: 8MiB, freeSpace: { processing: 2MiB, replication: 1MiB }, sync: 2ms, writePerKiB: 2us }
+anyMoment: off
 workload:
   - { process: one-task, rate: 3/s, until: 4m, failures: 2%, variables: 8KiB }
 exporters:

@@ -2,7 +2,9 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-replay
 question: Do all invariants hold while exporters of Zeebe 8.10 are reopened and request replays?
-cluster: { version: "8.10", brokers: 3, partitions: 2, replicationFactor: 3, logSegmentSize: 128KiB, snapshotPeriod: 1m, distributionInterval: 5s }
+cluster: { preset: small, costs: fast,
+  version: "8.10", brokers: 3, partitions: 2, replicationFactor: 3, logSegmentSize: 128KiB, snapshotPeriod: 1m, distributionInterval: 5s }
+anyMoment: off
 workload:
   - { process: one-task, rate: 100/m, until: 3m }
 exporters:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-requests
 question: Does every management API request get a response, and do all invariants hold, under random faults?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3, backup: { store: simulated, answers: zeebe-8.6 } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 2, replicationFactor: 3, backup: { store: simulated, answers: zeebe-8.6 } }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/s, until: 2m }
 exporters:

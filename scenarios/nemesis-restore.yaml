@@ -6,6 +6,9 @@ apiVersion: waggle/v1alpha1
 name: nemesis-restore
 question: Do all invariants hold when backups are taken and one is restored, under random faults?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 3
   partitions: 2
   replicationFactor: 3
@@ -13,6 +16,7 @@ cluster:
   snapshotPeriod: 1m
   distributionInterval: 5s
   backup: { store: simulated }
+anyMoment: off
 processes:
   - id: order
     steps:

@@ -6,6 +6,9 @@ apiVersion: waggle/v1alpha1
 name: nemesis-scheduled-backups
 question: Do all invariants hold when scheduled backups are taken, deleted and restored under random faults?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 3
   partitions: 2
   replicationFactor: 3
@@ -13,6 +16,7 @@ cluster:
   snapshotPeriod: 1m
   distributionInterval: 5s
   backup: { store: simulated, every: 15s, keep: 45s }
+anyMoment: off
 workload:
   - { process: one-task, rate: 60/m, until: 190s, failures: 5% }
 exporters:

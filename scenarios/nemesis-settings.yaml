@@ -3,6 +3,9 @@ apiVersion: waggle/v1alpha1
 name: nemesis-settings
 question: Do all invariants hold with unusual settings and operator actions, under faults of any strength?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 3
   partitions: 2
   replicationFactor: 3
@@ -18,6 +21,7 @@ cluster:
       limit: 400
       rampUp: 10s
       throttling: { enabled: true, acceptableBacklog: 2000, minimumLimit: 50, resolution: 5s }
+anyMoment: off
 processes:
   - id: order
     steps: [{ timer: wait, after: 900ms }, { task: pack, retries: 2 }]

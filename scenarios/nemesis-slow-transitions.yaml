@@ -4,7 +4,9 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-slow-transitions
 question: Do all invariants hold when snapshots are taken and received in the middle of a role change?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB, distributionInterval: 1s }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB, distributionInterval: 1s }
+anyMoment: off
 workload:
   - { process: one-task, rate: 2/s, until: 3m }
 exporters:

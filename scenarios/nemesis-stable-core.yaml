@@ -4,7 +4,9 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-stable-core
 question: Does a healed majority make progress while the other broker keeps its faults?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB, snapshotChunkSize: 1KiB, distributionInterval: 2s }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB, snapshotChunkSize: 1KiB, distributionInterval: 2s }
+anyMoment: off
 workload:
   - { process: one-task, rate: 2/s, until: 40s }
 exporters:

@@ -4,7 +4,9 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-stalls
 question: Do all invariants hold when one thread of a broker stalls while the others continue?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3, logSegmentSize: 128KiB, snapshotPeriod: 1m, distributionInterval: 5s }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 2, replicationFactor: 3, logSegmentSize: 128KiB, snapshotPeriod: 1m, distributionInterval: 5s }
+anyMoment: off
 workload:
   - { process: one-task, rate: 2/s, until: 3m, failures: 3% }
 exporters:

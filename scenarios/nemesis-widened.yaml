@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-widened
 question: Do all invariants hold when disks fail and corrupt data, processes freeze and clocks are wrong?
-cluster: { brokers: 3, partitions: 3, replicationFactor: 3, logSegmentSize: 256KiB, clockSkew: 500ms, snapshotPeriod: 1m, snapshotChunkSize: 16KiB }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 3, replicationFactor: 3, logSegmentSize: 256KiB, clockSkew: 500ms, snapshotPeriod: 1m, snapshotChunkSize: 16KiB }
+anyMoment: off
 workload:
   - { process: one-task, rate: 10/s, until: 4m, failures: 2% }
 exporters:

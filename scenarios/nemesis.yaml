@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: nemesis
 question: Do all invariants hold under many random faults, within the fault budget?
-cluster: { brokers: 3, partitions: 3, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 3, replicationFactor: 3 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 10/s, until: 4m, failures: 2% }
 exporters:

@@ -4,7 +4,9 @@
 apiVersion: waggle/v1alpha1
 name: no-exporter
 question: Without exporters, is the log compacted as soon as the engine no longer needs it?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
+seeds: { demo: 3 }
 workload:
   - { process: one-task, rate: 30/s, until: 5m }
 exporters: []

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: old-leader-wakes-up
 question: What does a frozen leader do when it resumes after another one was elected?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
+seeds: { demo: 3 }
 workload:
   - { process: one-task, rate: 20/s, until: 4m }
 exporters:

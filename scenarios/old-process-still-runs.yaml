@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: old-process-still-runs
 question: What if brokers are restarted while their old processes still run on the same directories?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
+seeds: { demo: 3 }
 workload:
   - { process: one-task, rate: 20/s, until: 4m }
 exporters:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: one-way-links
 question: Does a one-way network partition stop a Zeebe partition or cause endless elections?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
+seeds: { demo: 3 }
 workload:
   - { process: one-task, rate: 15/s, until: 6m }
 exporters:

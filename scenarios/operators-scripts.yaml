@@ -4,7 +4,9 @@
 apiVersion: waggle/v1alpha1
 name: operators-scripts
 question: Do an operator's scripts succeed while brokers and links fail?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3, backup: { store: simulated, answers: zeebe-8.6 } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 2, replicationFactor: 3, backup: { store: simulated, answers: zeebe-8.6 } }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/s, until: 2m }
 exporters:

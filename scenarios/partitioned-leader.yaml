@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: partitioned-leader
 question: What happens to an isolated leader that still considers itself leader?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/s, until: 150s }
 exporters:

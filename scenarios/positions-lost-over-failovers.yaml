@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: positions-lost-over-failovers
 question: Are exporter positions safe when a follower that missed their updates becomes leader?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, distributionInterval: 5s }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, distributionInterval: 5s }
+anyMoment: off
 workload:
   - { process: one-task, rate: 5/s, until: 5m }
 exporters:

@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: power-loss-during-install
 question: Does a follower survive a power loss while it installs a received snapshot?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB, snapshotChunkSize: 16KiB }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB, snapshotChunkSize: 16KiB }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/s, until: 340s }
 exporters:

@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: power-loss-during-snapshot
 question: Does one complete snapshot always survive a power loss while a snapshot is taken?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/s, until: 4m }
 exporters:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: restore-killed-half-way
 question: Does a restore that is killed on two machines complete when it is rerun there?
-cluster: { brokers: 3, partitions: 3, replicationFactor: 3, snapshotPeriod: 1m, backup: { store: simulated } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 3, replicationFactor: 3, snapshotPeriod: 1m, backup: { store: simulated } }
+anyMoment: off
 workload:
   - { process: one-task, rate: 5/s, until: 200s }
 exporters:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: rolling-restart
 question: Does a rolling restart lose or duplicate records?
-cluster: { brokers: 3, partitions: 3, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 3, replicationFactor: 3 }
+anyMoment: off
+seeds: { demo: 3 }
 workload:
   - { process: one-task, rate: 15/s, until: 4m }
 exporters:

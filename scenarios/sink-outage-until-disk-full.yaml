@@ -4,7 +4,9 @@
 apiVersion: waggle/v1alpha1
 name: sink-outage-until-disk-full
 question: Does the cluster recover by itself when a sink outage lasts until the disk is full?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, disk: { size: 16MiB } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, disk: { size: 16MiB } }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/s, until: 14m }
 exporters:

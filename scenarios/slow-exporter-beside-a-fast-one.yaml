@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: slow-exporter-beside-a-fast-one
 question: Does a slow exporter slow down a fast one in the same partition, and is any record lost?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
+seeds: { demo: 3 }
 workload:
   - { process: one-task, rate: 3/s, until: 2m }
 exporters:

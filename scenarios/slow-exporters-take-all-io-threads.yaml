@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: slow-exporters-take-all-io-threads
 question: What does a broker do when slow exporters block both of its I/O threads?
-cluster: { brokers: 1, partitions: 3, replicationFactor: 1 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 1, partitions: 3, replicationFactor: 1 }
+anyMoment: off
+seeds: { demo: 3 }
 workload:
   - { process: one-task, rate: 10/s, until: 2m }
 exporters:

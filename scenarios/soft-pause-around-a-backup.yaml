@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: soft-pause-around-a-backup
 question: Is nothing missing in a sink that was backed up while exporting was soft-paused, once both are restored?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3, snapshotPeriod: 1m, backup: { store: simulated } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 2, replicationFactor: 3, snapshotPeriod: 1m, backup: { store: simulated } }
+anyMoment: off
 workload:
   - { process: one-task, rate: 5/s, until: 220s }
 exporters:

@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: soft-pause-keeps-metadata
 question: Do exporters keep their positions and metadata over a soft pause?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 5/s, until: 15s }
 exporters:

@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: soft-pause-restart-resume
 question: What does a restart during a soft pause cost?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
+seeds: { demo: 3 }
 workload:
   - { process: one-task, rate: 15/s, until: 5m }
 exporters:

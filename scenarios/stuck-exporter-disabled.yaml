@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: stuck-exporter-disabled
 question: Does disabling a stuck exporter unblock the other exporters and log compaction?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/s, until: 4m }
 exporters:

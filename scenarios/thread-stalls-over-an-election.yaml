@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: thread-stalls-over-an-election
 question: Does a leader work again if it was deposed and re-elected while its partition actor stalled?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 2/s, until: 1m }
 exporters: [{ id: recorder, type: recorder }]

@@ -3,10 +3,14 @@ apiVersion: waggle/v1alpha1
 name: throttling-after-a-restart
 question: Does a new leader write at the full rate if the log is long but its exporters are up to date?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 1
   replicationFactor: 1
   flowControl:
     write: { enabled: true, limit: 1000, throttling: { enabled: true, acceptableBacklog: 1000, minimumLimit: 5 } }
+anyMoment: off
 workload: [{ process: one-task, rate: 2/s, until: 90s }]
 exporters: [{ id: recorder, type: recorder }]
 steps:

@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: time-outs-behind-a-backlog
 question: Does a second command to time out a job leave its next activation alone?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, costs: production }
+cluster: { preset: small, version: generic, brokers: 3, partitions: 1, replicationFactor: 3, costs: production }
+anyMoment: off
 workload:
   - { process: one-task, rate: 10/s, until: 30s, workers: { count: 8, timeout: 2s, slow: 100%, slowBy: 6s } }
 exporters: [{ id: recorder, type: recorder }]

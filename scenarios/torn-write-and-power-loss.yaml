@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: torn-write-and-power-loss
 question: Does the log survive power losses that tear writes which were not synced yet?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/s, until: 150s, variables: 1KiB }
 exporters:

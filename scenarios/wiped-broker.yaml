@@ -5,7 +5,10 @@
 apiVersion: waggle/v1alpha1
 name: wiped-broker
 question: Does a broker that lost its whole disk rejoin safely?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3, snapshotPeriod: 1m }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 2, replicationFactor: 3, snapshotPeriod: 1m }
+anyMoment: off
+seeds: { demo: 3 }
 workload:
   - { process: one-task, rate: 15/s, until: 5m }
 exporters:

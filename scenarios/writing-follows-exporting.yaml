@@ -6,8 +6,12 @@ apiVersion: waggle/v1alpha1
 name: writing-follows-exporting
 question: Does write throttling keep the log small while an exporter is slower than the clients?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   flowControl:
     write: { enabled: true, limit: 2000, throttling: { enabled: true, acceptableBacklog: 5000, minimumLimit: 50, resolution: 5s } }
+anyMoment: off
 workload:
   - { process: one-task, rate: 30/s, retries: 3, until: 5m }
 exporters:

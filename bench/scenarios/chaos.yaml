@@ -1,7 +1,8 @@
 # Ten commands a second with chaos on: how much faster than real time?
 apiVersion: waggle/v1alpha1
 name: bench-chaos
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 200/m, until: 30m }
 exporters:

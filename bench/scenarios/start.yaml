@@ -1,7 +1,8 @@
 # As little as a run can do: start, elect, converge.
 apiVersion: waggle/v1alpha1
 name: bench-start
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 exporters:
   - { id: prompt, type: recorder }
 duration: 1s

@@ -1,7 +1,9 @@
 # The standard swarm run: 3 brokers, 3 partitions, 5 virtual minutes, about 10 thousand records, nemesis on.
 apiVersion: waggle/v1alpha1
 name: bench-swarm
-cluster: { brokers: 3, partitions: 3, replicationFactor: 3, distributionInterval: 5s }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 3, replicationFactor: 3, distributionInterval: 5s }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/m, until: 110s, failures: 2% }
 exporters:

@@ -7,11 +7,15 @@ apiVersion: waggle/v1alpha1
 name: backup-behind-a-backlog
 question: What happens to a backup whose checkpoint waits in a long queue while a snapshot is taken?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 3
   partitions: 1
   replicationFactor: 3
   flowControl: { request: { enabled: false } }
   backup: { store: simulated }
+anyMoment: off
 workload:
   - { process: one-task, rate: 60/s, until: 20s }
 exporters:

@@ -5,11 +5,15 @@ apiVersion: waggle/v1alpha1
 name: backup-deleted-while-it-is-sent
 question: What happens to a backup that is deleted during its upload?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 3
   partitions: 2
   replicationFactor: 3
   logSegmentSize: 256KiB
   backup: { store: simulated, bandwidth: 32KiB }
+anyMoment: off
 workload:
   - { process: one-task, rate: 10/s, until: 2m }
 exporters:

@@ -5,12 +5,16 @@ apiVersion: waggle/v1alpha1
 name: backup-outlives-snapshots
 question: Is a backup complete if its upload takes longer than the snapshot period?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 3
   partitions: 2
   replicationFactor: 3
   logSegmentSize: 128KiB
   snapshotPeriod: 1m
   backup: { store: simulated, bandwidth: 8KiB }
+anyMoment: off
 workload:
   - { process: one-task, rate: 10/s, until: 6m }
 exporters:

@@ -6,11 +6,15 @@ apiVersion: waggle/v1alpha1
 name: backup-to-a-slow-store
 question: Does a backup to a slow store complete without blocking processing?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 3
   partitions: 2
   replicationFactor: 3
   logSegmentSize: 256KiB
   backup: { store: simulated, latency: 3s, bandwidth: 64KiB }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/s, until: 3m }
 exporters:

@@ -6,10 +6,14 @@ apiVersion: waggle/v1alpha1
 name: backup-while-the-store-is-away
 question: What happens to backups while their store is unreachable?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 3
   partitions: 2
   replicationFactor: 3
   backup: { store: simulated, bandwidth: 1MiB }
+anyMoment: off
 workload:
   - { process: one-task, rate: 5/s, until: 8m }
 exporters:

@@ -4,7 +4,9 @@
 apiVersion: waggle/v1alpha1
 name: backups-to-an-unreliable-store
 question: Do backups succeed when their store throttles, loses responses and aborts uploads?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, backup: { store: simulated } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, backup: { store: simulated } }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 5m }]
 exporters: [{ id: recorder, type: recorder }]
 faults:

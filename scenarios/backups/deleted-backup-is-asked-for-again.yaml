@@ -6,10 +6,14 @@ apiVersion: waggle/v1alpha1
 name: deleted-backup-is-asked-for-again
 question: Can the ID of a deleted backup be used again?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 3
   partitions: 2
   replicationFactor: 3
   backup: { store: simulated }
+anyMoment: off
 workload:
   - { process: one-task, rate: 5/s, until: 2m }
 exporters:

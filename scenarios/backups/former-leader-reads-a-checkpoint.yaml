@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: former-leader-reads-a-checkpoint
 question: Can the cluster take backups after a former leader has interfered with one?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 256KiB, backup: { store: simulated, bandwidth: 32KiB } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 256KiB, backup: { store: simulated, bandwidth: 32KiB } }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 50s }]
 exporters: [{ id: recorder, type: recorder }]
 faults:

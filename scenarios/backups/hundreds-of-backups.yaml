@@ -2,7 +2,9 @@
 apiVersion: waggle/v1alpha1
 name: hundreds-of-backups
 question: Can hundreds of backups be listed, and the newest one restored?
-cluster: { brokers: 1, partitions: 1, replicationFactor: 1, logSegmentSize: 64KiB, backup: { store: simulated, every: 1s } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 1, partitions: 1, replicationFactor: 1, logSegmentSize: 64KiB, backup: { store: simulated, every: 1s } }
+anyMoment: off
 workload: [{ process: one-task, rate: 4/m, until: 310s }]
 exporters: [{ id: recorder, type: recorder }]
 steps:

@@ -7,10 +7,14 @@ apiVersion: waggle/v1alpha1
 name: leaders-change-around-a-backup
 question: Does a backup under load survive a leader crash before, during or after the checkpoint?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 3
   partitions: 3
   replicationFactor: 3
   backup: { store: simulated, bandwidth: 1MiB }
+anyMoment: off
 processes:
   - id: order
     steps:

@@ -6,11 +6,15 @@ apiVersion: waggle/v1alpha1
 name: scheduled-backups-over-failovers
 question: Do scheduled backups continue across failovers, and does retention always keep a restorable one?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 3
   partitions: 2
   replicationFactor: 3
   snapshotPeriod: 1m
   backup: { store: simulated, every: 30s, keep: 90s }
+anyMoment: off
 workload:
   - { process: one-task, rate: 5/s, until: 6m }
 exporters:

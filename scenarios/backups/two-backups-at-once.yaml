@@ -6,11 +6,15 @@ apiVersion: waggle/v1alpha1
 name: two-backups-at-once
 question: Do two concurrent backups interfere with each other?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 3
   partitions: 2
   replicationFactor: 3
   logSegmentSize: 256KiB
   backup: { store: simulated, bandwidth: 128KiB }
+anyMoment: off
 workload:
   - { process: one-task, rate: 6/s, until: 4m }
 exporters:

@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: deployment-distribution
 question: Do deployments reach a partition whose leader was cut off from that of partition 1?
-cluster: { version: "8.8", partitions: 3, deployments: distributed }
+cluster: { preset: small, costs: fast, version: "8.8", partitions: 3, deployments: distributed }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 1m, redeploy: 5s }]
 exporters: [{ id: archive, type: recorder }]
 faults:

@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: follower-restart
 question: Does a partition stay available while a follower restarts or is killed?
-cluster: { version: "8.8", partitions: 1 }
+cluster: { preset: small, costs: fast, version: "8.8", partitions: 1 }
+anyMoment: off
 workload: [{ process: one-task, rate: 3/s, until: 1m }]
 exporters: [{ id: archive, type: recorder }]
 faults:

@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: gateway-disconnect
 question: How soon do requests succeed again after the clients were cut off from a leader?
-cluster: { version: "8.8", partitions: 3 }
+cluster: { preset: small, costs: fast, version: "8.8", partitions: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 3/s, until: 1m }]
 exporters: [{ id: archive, type: recorder }]
 faults:

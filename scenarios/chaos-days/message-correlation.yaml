@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: message-correlation
 question: Are messages still correlated after a leader is killed?
-cluster: { version: "8.8", partitions: 3 }
+cluster: { preset: small, costs: fast, version: "8.8", partitions: 3 }
+anyMoment: off
 processes: [{ id: order, steps: [{ message: paid, key: order }] }]
 workload: [{ process: order, rate: 3/s, until: 1m }]
 exporters: [{ id: archive, type: recorder }]

@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: multiple-leader-restart
 question: Does the cluster recover each time when the leader restarts three times?
-cluster: { version: "8.8", partitions: 3 }
+cluster: { preset: small, costs: fast, version: "8.8", partitions: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 3/s, until: 2m }]
 exporters: [{ id: archive, type: recorder }]
 faults:

@@ -3,7 +3,8 @@ apiVersion: waggle/v1alpha1
 name: leader-deposed-in-a-slow-transition
 question: Does a leader discard uncommitted state if it is deposed at any step of its transition?
 verify: brief
-cluster: { brokers: 1, replicationFactor: 1 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 1, replicationFactor: 1 }
+anyMoment: off
 workload: [{ process: one-task, rate: 3/s, until: 3m }]
 exporters: [{ id: recorder, type: recorder }]
 nemesis:

@@ -3,7 +3,8 @@ apiVersion: waggle/v1alpha1
 name: snapshot-during-a-slow-start
 question: Does a snapshot keep the log for an exporter that has yet to start?
 verify: brief
-cluster: { logSegmentSize: 64KiB }
+cluster: { preset: small, costs: fast, version: generic, logSegmentSize: 64KiB }
+anyMoment: off
 workload: [{ process: one-task, rate: 3/s, until: 25s }]
 exporters: [{ id: recorder, type: recorder }]
 steps: [{ at: 24s, do: takeSnapshot }]

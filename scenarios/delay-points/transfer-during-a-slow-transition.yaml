@@ -3,7 +3,8 @@ apiVersion: waggle/v1alpha1
 name: transfer-during-a-slow-transition
 question: Does a follower start from the right state if a snapshot arrives at any step of its transition?
 verify: brief
-cluster: { brokers: 5, replicationFactor: 5, logSegmentSize: 64KiB }
+cluster: { preset: small, costs: fast, version: generic, brokers: 5, replicationFactor: 5, logSegmentSize: 64KiB }
+anyMoment: off
 workload: [{ process: one-task, rate: 3/s, until: 25s }]
 exporters: [{ id: recorder, type: recorder }]
 steps: [{ at: 15s, do: takeSnapshot }]

@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: gallery-acks-ahead
 question: Is acknowledging another partition's positions detected?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:
   - { id: bad, type: faulty, args: { mode: acks-ahead, value: 500, nth: 20 } }

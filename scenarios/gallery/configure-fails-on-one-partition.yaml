@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: gallery-configure-fails-on-one-partition
 question: Is the other partition unaffected when configure fails on one?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:
   - { id: bad, type: faulty, args: { mode: fails, in: configure, partitions: [1], mendAfter: 30s } }

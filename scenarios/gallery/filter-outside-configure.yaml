@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: gallery-filter-outside-configure
 question: Is setting a filter during exporting rejected and reported?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:
   - { id: bad, type: faulty, args: { mode: refilters, nth: 20 } }

@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: gallery-leaks
 question: Is an exporter that exhausts memory reported, without crashing Waggle?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 5/s, until: 10s }]
 exporters:
   - { id: bad, type: faulty, args: { mode: leaks, bytes: 64MiB } }

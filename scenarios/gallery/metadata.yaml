@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: gallery-metadata
 question: Does 64 KiB of metadata with each acknowledgement harm the broker?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 40s }]
 exporters:
   - { id: bad, type: faulty, args: { mode: metadata, bytes: 64KiB } }

@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: gallery-open-fails-by-chance
 question: Do restarts of the director lose records when every second open fails?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:
   - { id: bad, type: faulty, args: { mode: fails, in: open, chance: 50 } }

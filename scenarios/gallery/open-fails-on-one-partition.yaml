@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: gallery-open-fails-on-one-partition
 question: Does a failing open affect only its own partition?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:
   - { id: bad, type: faulty, args: { mode: fails, in: open, partitions: [2], mendAfter: 35s } }

@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: gallery-pending-for-ever
 question: Is an exporter that never completes a pending record blamed?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:
   - { id: bad, type: faulty, args: { mode: pending, nth: 100, times: 1, value: 2 } }

@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: gallery-pending-then-retry
 question: Is a record redelivered when its pending export fails?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 30s }]
 exporters:
   - { id: bad, type: faulty, args: { mode: pending, delay: 20ms, value: 1, mendAfter: 20s, bulk: { size: 5 } } }

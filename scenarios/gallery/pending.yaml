@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: gallery-pending
 question: Does the exporter director wait for a pending export to complete?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 20s }]
 exporters:
   - { id: bad, type: faulty, args: { mode: pending, delay: 20ms } }

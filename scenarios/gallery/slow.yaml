@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: gallery-slow
 question: Does an exporter that takes 20 ms per record delay the others?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 2/s, until: 40s }]
 exporters:
   - { id: bad, type: faulty, args: { mode: slow, delay: 20ms } }

@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: gallery-timer-fails
 question: Does a failing timer stop the exporter director, and does the director restart?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:
   - { id: bad, type: faulty, args: { mode: fails, in: timer, nth: 3, delay: 5s, mendAfter: 35s } }

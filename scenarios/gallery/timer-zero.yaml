@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: gallery-timer-zero
 question: Can a timer without delay stop virtual time?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 30s }]
 exporters:
   - { id: bad, type: faulty, args: { mode: timer-zero, mendAfter: 20s } }

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: forced-removal-and-return
 question: Does a forced removal survive restarts, and can the lost brokers return?
-cluster: { brokers: 4, partitions: 1, replicationFactor: 4, logSegmentSize: 64KiB }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 4, partitions: 1, replicationFactor: 4, logSegmentSize: 64KiB }
+anyMoment: off
 workload:
   - { process: one-task, rate: 3/s, until: 80s }
 exporters:

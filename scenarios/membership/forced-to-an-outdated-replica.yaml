@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: forced-to-an-outdated-replica
 question: What does it cost to force three replicas down to one?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 3/s, until: 40s }
 exporters:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: replicas-move-under-faults
 question: Does a partition survive moving between brokers while they crash?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB, network: { latency: { base: 20ms, jitter: 100ms } } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB, network: { latency: { base: 20ms, jitter: 100ms } } }
+anyMoment: off
 workload:
   - { process: one-task, rate: 3/s, until: 3m }
 exporters:

@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: ad-hoc-sub-processes
 question: Does an ad-hoc sub-process run what was activated, collect its results, and end when it should?
-cluster: { version: "8.8", maxCommandsInBatch: 3 }
+cluster: { preset: small, costs: fast, version: "8.8", maxCommandsInBatch: 3 }
+anyMoment: off
 processes: [{ bpmn: casework.bpmn }, { bpmn: assistant.bpmn }]
 workload:
   - { process: casework, rate: 2/s, until: 20s, failures: 5%, cancels: 15% }

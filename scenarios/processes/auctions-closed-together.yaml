@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: auctions-closed-together
 question: Does one signal reach every instance that waits for it?
-cluster: { partitions: 2 }
+cluster: { preset: small, costs: fast, version: generic, partitions: 2 }
+anyMoment: off
 processes:
   - bpmn: auction.bpmn
     answers: [{ for: closing, never: true }, { for: bid, never: true }]

@@ -2,7 +2,9 @@
 apiVersion: waggle/v1alpha1
 name: auctions-deleted
 question: Do start events return to the previous version of a process when the latest one is deleted?
-cluster: { partitions: 2, deployments: distributed, distributionInterval: 1s }
+cluster: { preset: small, costs: fast, version: generic,
+  partitions: 2, deployments: distributed, distributionInterval: 1s }
+anyMoment: off
 processes: [{ bpmn: auction.bpmn }]
 workload:
   - { process: auction, rate: 1/s, until: 40s, trickle: 4s, redeploy: 10s, deleteAfter: 3s }

@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: before-all-and-cancel-listeners
 question: Do listeners run before a multi-instance body has items, and before a cancelled instance ends?
-cluster: { version: "8.10", maxCommandsInBatch: 3 }
+cluster: { preset: small, costs: fast, version: "8.10", maxCommandsInBatch: 3 }
+anyMoment: off
 processes:
   - bpmn: mailing.bpmn
     answers: [{ for: list-recipients, variables: { recipients: [ada, bo] } }]

@@ -1,6 +1,8 @@
 apiVersion: waggle/v1alpha1
 name: bodies-end-before-their-timers
 question: Is the boundary timer of a multi-instance activity cancelled when the activity completes?
+cluster: { preset: small, costs: fast, version: generic }
+anyMoment: off
 processes:
   - id: album
     steps:

@@ -2,7 +2,9 @@
 apiVersion: waggle/v1alpha1
 name: calls-interrupted-as-they-return
 question: Does a call activity terminate if it is interrupted while the called instance completes?
-cluster: { maxCommandsInBatch: 1, network: { latency: { base: 5ms, jitter: 15ms } } }
+cluster: { preset: small, costs: fast, version: generic,
+  maxCommandsInBatch: 1, network: { latency: { base: 5ms, jitter: 15ms } } }
+anyMoment: off
 processes: [{ bpmn: errand.bpmn }]
 workload: [{ process: caller, rate: 2/s, until: 20s }]
 exporters: [{ id: recorder, type: recorder }]

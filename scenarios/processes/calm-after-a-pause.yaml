@@ -4,7 +4,9 @@
 apiVersion: waggle/v1alpha1
 name: calm-after-a-pause
 question: Do messages expire, and are lost commands between partitions repeated, after processing was paused?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3, deployments: distributed }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 2, replicationFactor: 3, deployments: distributed }
+anyMoment: off
 processes:
   - id: ticket
     steps: [{ message: answered, key: ticket }]

@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: claims-over-failovers
 question: Do instances that are cancelled, interrupted, repeated and broken end as they should over failovers?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
 processes:
   - id: claim
     steps:

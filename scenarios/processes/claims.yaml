@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: claims
 question: Does each message, timer and error reach the right one of several competing events?
-cluster: { partitions: 2, distributionInterval: 1s }
+cluster: { preset: small, costs: fast, version: generic, partitions: 2, distributionInterval: 1s }
+anyMoment: off
 processes:
   - bpmn: claim.bpmn
     answers:

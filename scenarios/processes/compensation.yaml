@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: compensation
 question: Is each completed activity compensated at most once, and before the throw event completes?
-cluster: { maxCommandsInBatch: 3 }
+cluster: { preset: small, costs: fast, version: generic, maxCommandsInBatch: 3 }
+anyMoment: off
 processes: [{ bpmn: trip.bpmn }]
 workload:
   - { process: trip, rate: 5/s, until: 20s, failures: 5%, cancels: 25% }

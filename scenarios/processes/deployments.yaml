@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: deployments
 question: Does every deployment reach every partition while brokers restart and links fail?
-cluster: { brokers: 3, partitions: 3, replicationFactor: 3, deployments: distributed }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 3, replicationFactor: 3, deployments: distributed }
+anyMoment: off
 processes:
   - id: reminder
     steps: [{ timer: wait, after: 800ms }, { task: remind, type: mail }]

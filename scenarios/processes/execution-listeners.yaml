@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: execution-listeners
 question: Does each execution listener run once, in its order, and set its variables in the right scope?
-cluster: { maxCommandsInBatch: 3 }
+cluster: { preset: small, costs: fast, version: generic, maxCommandsInBatch: 3 }
+anyMoment: off
 processes:
   - bpmn: payment.bpmn
     answers:

@@ -4,7 +4,9 @@
 apiVersion: waggle/v1alpha1
 name: inspections
 question: Do records have the properties that the model and the commands give them?
-cluster: { partitions: 2, version: "8.10", deployments: distributed, network: { duplicate: 20% } }
+cluster: { preset: small, costs: fast,
+  partitions: 2, version: "8.10", deployments: distributed, network: { duplicate: 20% } }
+anyMoment: off
 processes:
   - bpmn: inspection.bpmn
     answers:

@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: late-failures-with-a-back-off
 question: Does a back-off also hold for a job that no worker has when it is failed?
-cluster: { network: { latency: { base: 50ms, jitter: 300ms } } }
+cluster: { preset: small, costs: fast, version: generic, network: { latency: { base: 50ms, jitter: 300ms } } }
+anyMoment: off
 workload:
   - { process: one-task, rate: 2/s, until: 20s, failures: 50%, retryBackoff: 1s, workers: { timeout: 1s } }
 exporters: [{ id: recorder, type: recorder }]

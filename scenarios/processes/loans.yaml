@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: loans
 question: Does a process modelled in BPMN run correctly under many random faults?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
 processes:
   - { bpmn: loan.bpmn }
 workload:

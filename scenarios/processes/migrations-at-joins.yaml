@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: migrations-at-joins
 question: Do waiting paths and compensation subscriptions move with their instance, also over a failover?
-cluster: { version: "8.8" }
+cluster: { preset: small, costs: fast, version: "8.8" }
+anyMoment: off
 processes: [{ bpmn: loan.bpmn }, { bpmn: trip.bpmn }]
 workload:
   - { process: loan, rate: 4/s, until: 20s, migrations: 100%, failures: 25% }

@@ -3,7 +3,8 @@
 apiVersion: waggle/v1alpha1
 name: migrations
 question: Do migrated and modified instances stay consistent and finish, also over a failover?
-cluster: { version: "8.8", partitions: 2 }
+cluster: { preset: small, costs: fast, version: "8.8", partitions: 2 }
+anyMoment: off
 processes:
   - { bpmn: permit.bpmn, process: permit }
   - { bpmn: permit.bpmn, process: revised-permit }

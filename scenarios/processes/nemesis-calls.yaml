@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-calls
 question: Do called instances end with their callers, and are variables propagated, under random faults?
-cluster: { distributionInterval: 1s }
+cluster: { preset: small, costs: fast, version: generic, distributionInterval: 1s }
+anyMoment: off
 processes:
   - bpmn: shipment.bpmn
     answers:

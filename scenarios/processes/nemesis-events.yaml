@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-events
 question: Do messages, signals and timers start, route and interrupt instances under random faults?
-cluster: { partitions: 2, distributionInterval: 1s }
+cluster: { preset: small, costs: fast, version: generic, partitions: 2, distributionInterval: 1s }
+anyMoment: off
 processes:
   - bpmn: auction.bpmn
     answers: [{ for: closing, never: true }]

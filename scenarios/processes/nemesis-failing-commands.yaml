@@ -4,7 +4,9 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-failing-commands
 question: Is a command that fails half-way rolled back, and is a key that names nothing rejected without effect?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3, deployments: distributed, snapshotPeriod: 1m }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 2, replicationFactor: 3, deployments: distributed, snapshotPeriod: 1m }
+anyMoment: off
 processes:
   - id: order
     steps:

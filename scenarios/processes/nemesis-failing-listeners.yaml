@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-failing-listeners
 question: Does a command that follows a listener's or an agent's job have a result, and ban its instance if it fails?
-cluster: { version: "8.8", maxCommandsInBatch: 1 }
+cluster: { preset: small, costs: fast, version: "8.8", maxCommandsInBatch: 1 }
+anyMoment: off
 processes:
   - bpmn: approval.bpmn
   - bpmn: assistant.bpmn

@@ -4,7 +4,9 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-listeners
 question: Do listeners, compensation and ad-hoc sub-processes stay consistent under random faults?
-cluster: { version: "8.8", maxCommandsInBatch: 2, distributionInterval: 1s, network: { latency: { base: 5ms, jitter: 10ms } } }
+cluster: { preset: small, costs: fast,
+  version: "8.8", maxCommandsInBatch: 2, distributionInterval: 1s, network: { latency: { base: 5ms, jitter: 10ms } } }
+anyMoment: off
 processes:
   - bpmn: festival.bpmn
   - { id: ping, steps: [] }

@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-loops
 question: Do loops, decisions and inclusive gateways complete under random faults?
-cluster: { distributionInterval: 1s }
+cluster: { preset: small, costs: fast, version: generic, distributionInterval: 1s }
+anyMoment: off
 processes:
   - bpmn: review.bpmn
     answers:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-messages
 question: Does every message reach one instance, and every deployment every partition, under many random faults?
-cluster: { brokers: 3, partitions: 3, replicationFactor: 3, deployments: distributed }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 3, replicationFactor: 3, deployments: distributed }
+anyMoment: off
 processes:
   - id: order
     steps:

@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-processes
 question: Do all invariants hold with timers, splits, joins and retries under many random faults?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
 processes:
   - id: order
     steps:

@@ -4,7 +4,9 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-small-batches
 question: Do processes stay consistent when clients' commands come between the engine's own?
-cluster: { partitions: 2, maxCommandsInBatch: 1, network: { latency: { base: 10ms, jitter: 20ms } } }
+cluster: { preset: small, costs: fast, version: generic,
+  partitions: 2, maxCommandsInBatch: 1, network: { latency: { base: 10ms, jitter: 20ms } } }
+anyMoment: off
 processes: [{ bpmn: shipment.bpmn }]
 workload:
   - { process: shipment, rate: 30/m, until: 40s, cancels: 20%, failures: 20%, errors: 10%, mistakes: 50% }

@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-strays
 question: Do timers, user tasks, messages and boundary events survive clients with wrong keys?
-cluster: { brokers: 3, partitions: 3, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 3, replicationFactor: 3 }
+anyMoment: off
 processes:
   - id: claim
     steps:

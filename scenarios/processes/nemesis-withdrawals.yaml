@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-withdrawals
 question: Are message boundary events and output collections correct under many random faults?
-cluster: { brokers: 3, partitions: 3, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 3, replicationFactor: 3 }
+anyMoment: off
 processes:
   - id: order
     steps:

@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: orders
 question: Do processes with timers, splits and several tasks run as they should when nothing fails?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
 processes:
   - id: order
     steps:

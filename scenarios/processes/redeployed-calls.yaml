@@ -4,7 +4,9 @@
 apiVersion: waggle/v1alpha1
 name: redeployed-calls
 question: Does a call activity start the latest version of a process that is deployed again and again?
-cluster: { maxCommandsInBatch: 2, deployments: distributed, distributionInterval: 1s }
+cluster: { preset: small, costs: fast, version: generic,
+  maxCommandsInBatch: 2, deployments: distributed, distributionInterval: 1s }
+anyMoment: off
 processes: [{ bpmn: shipment.bpmn }]
 workload:
   - { process: shipment, rate: 1/s, until: 15s, trickle: 4s }

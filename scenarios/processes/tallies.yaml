@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: tallies
 question: Does each item of a multi-instance activity take effect exactly once?
-cluster: { maxCommandsInBatch: 5 }
+cluster: { preset: small, costs: fast, version: generic, maxCommandsInBatch: 5 }
+anyMoment: off
 processes: [{ bpmn: tally.bpmn }]
 workload: [{ process: tally, rate: 1/s, until: 10s }]
 exporters: [{ id: recorder, type: recorder }]

@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: task-listeners
 question: Does a user task change only when all its listeners have agreed?
-cluster: { version: "8.8", maxCommandsInBatch: 3 }
+cluster: { preset: small, costs: fast, version: "8.8", maxCommandsInBatch: 3 }
+anyMoment: off
 processes: [{ bpmn: approval.bpmn }]
 workload:
   - { process: approval, rate: 10/s, until: 20s, failures: 5%, cancels: 15% }

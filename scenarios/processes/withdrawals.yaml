@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: withdrawals
 question: Do interrupting and non-interrupting message boundary events work across partitions when nothing fails?
-cluster: { brokers: 3, partitions: 3, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 3, replicationFactor: 3 }
+anyMoment: off
 processes:
   - id: order
     steps:

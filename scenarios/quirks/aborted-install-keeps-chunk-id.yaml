@@ -8,6 +8,9 @@ apiVersion: waggle/v1alpha1
 name: aborted-install-keeps-chunk-id
 question: Does a snapshot ever arrive if its transfer was aborted after the first chunk?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 3
   partitions: 6
   replicationFactor: 3
@@ -15,6 +18,7 @@ cluster:
   snapshotChunkSize: 1KiB
   network: { duplicate: 50%, reorder: 50% }
   quirks: [aborted-install-keeps-chunk-id, late-chunk-aborts-install]
+anyMoment: off
 workload:
   - { process: one-task, rate: 40/s, until: 200s, variables: 1KiB }
 exporters:

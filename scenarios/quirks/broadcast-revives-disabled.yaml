@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: broadcast-revives-disabled
 question: Does an exporter stay disabled on a follower while its leader still distributes its position?
-cluster: { brokers: 3, partitions: 3, replicationFactor: 3, quirks: [broadcast-revives-disabled] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 3, replicationFactor: 3, quirks: [broadcast-revives-disabled] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/s, until: 3m }
 exporters:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: close-acknowledgement-revives-row
 question: Is a disabled exporter's state removed if it acknowledges in close?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [close-acknowledgement-revives-row] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, quirks: [close-acknowledgement-revives-row] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/s, until: 3m }
 exporters:

@@ -7,7 +7,9 @@
 apiVersion: waggle/v1alpha1
 name: copy-of-disabled-starts-empty
 question: Where does an exporter start if the exporter it was initialised from is then disabled?
-cluster: { brokers: 1, partitions: 1, replicationFactor: 1, snapshotPeriod: 5m, logSegmentSize: 8MiB, quirks: [copy-of-disabled-starts-empty] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 1, partitions: 1, replicationFactor: 1, snapshotPeriod: 5m, logSegmentSize: 8MiB, quirks: [copy-of-disabled-starts-empty] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 3/s, until: 6m }
 exporters:

@@ -8,7 +8,9 @@
 apiVersion: waggle/v1alpha1
 name: damaged-snapshot-starts-empty
 question: Does a replica notice that the snapshot holding all of its state is corrupt?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB, quirks: [damaged-snapshot-starts-empty] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB, quirks: [damaged-snapshot-starts-empty] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/s, until: 100s }
 exporters:

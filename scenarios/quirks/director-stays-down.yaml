@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: director-stays-down
 question: How are the other exporters affected when one briefly fails to open?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [director-stays-down] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, quirks: [director-stays-down] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 5/s, until: 2m }
 exporters:

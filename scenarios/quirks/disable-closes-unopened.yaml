@@ -4,7 +4,9 @@
 apiVersion: waggle/v1alpha1
 name: disable-closes-unopened
 question: Which calls does an exporter get on a follower when it is disabled?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [disable-closes-unopened] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, quirks: [disable-closes-unopened] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 5/s, until: 1m }
 exporters:

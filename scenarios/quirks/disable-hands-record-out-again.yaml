@@ -7,7 +7,9 @@
 apiVersion: waggle/v1alpha1
 name: disable-hands-record-out-again
 question: Does disabling a failing exporter redeliver the record to the others?
-cluster: { brokers: 3, partitions: 3, replicationFactor: 3, quirks: [disable-hands-record-out-again] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 3, replicationFactor: 3, quirks: [disable-hands-record-out-again] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 10/s, until: 2m }
 exporters:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: disable-leaves-back-off
 question: How soon do the other exporters receive records again after the one that blocked them is disabled?
-cluster: { brokers: 1, partitions: 1, replicationFactor: 1, quirks: [disable-leaves-back-off] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 1, partitions: 1, replicationFactor: 1, quirks: [disable-leaves-back-off] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 5/s, until: 1m }
 exporters:

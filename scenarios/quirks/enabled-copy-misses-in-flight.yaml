@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: enabled-copy-misses-in-flight
 question: Does an exporter that is initialised from another one receive the records that were in flight?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [enabled-copy-misses-in-flight] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, quirks: [enabled-copy-misses-in-flight] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/s, until: 3m }
 exporters:

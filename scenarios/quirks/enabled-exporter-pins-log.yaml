@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: enabled-exporter-pins-log
 question: What does it cost that an exporter enabled at run time stays at -1 until it acknowledges?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, snapshotPeriod: 2m, quirks: [enabled-exporter-pins-log] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, snapshotPeriod: 2m, quirks: [enabled-exporter-pins-log] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/s, until: 4m }
 exporters:

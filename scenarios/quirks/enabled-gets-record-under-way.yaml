@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: enabled-gets-record-under-way
 question: Where does an exporter start if it is enabled while another one is failing?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, snapshotPeriod: 5m, quirks: [enabled-gets-record-under-way] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, snapshotPeriod: 5m, quirks: [enabled-gets-record-under-way] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 10/s, until: 1m }
 exporters:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: exporting-always-answers-ok
 question: What does a script that checks only the HTTP status see when it pauses exporting while a broker is down?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [exporting-always-answers-ok] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, quirks: [exporting-always-answers-ok] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 10/s, until: 2m }
 exporters:

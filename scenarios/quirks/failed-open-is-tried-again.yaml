@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: failed-open-is-tried-again
 question: What happens to the other exporters while one exporter's failing open is retried?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [director-stays-down, failed-open-is-tried-again] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, quirks: [director-stays-down, failed-open-is-tried-again] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 5/s, until: 2m }
 exporters:

@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: failing-leader-campaigns-first
 question: Who leads while the primary's disk fails four writes in ten?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB, quirks: [failing-leader-campaigns-first] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB, quirks: [failing-leader-campaigns-first] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/s, until: 5m }
 exporters:

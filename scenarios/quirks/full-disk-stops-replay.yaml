@@ -7,7 +7,9 @@
 apiVersion: waggle/v1alpha1
 name: full-disk-stops-replay
 question: What if brokers are restarted while their disks are full?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, snapshotPeriod: 4m, quirks: [full-disk-stops-replay] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, snapshotPeriod: 4m, quirks: [full-disk-stops-replay] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 32/s, until: 4m }
 exporters:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: hard-after-soft-pause-freezes
 question: Does exporting really resume after a soft pause that became a pause?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [hard-after-soft-pause-freezes] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, quirks: [hard-after-soft-pause-freezes] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 10/s, until: 3m }
 exporters:

@@ -7,7 +7,9 @@
 apiVersion: waggle/v1alpha1
 name: idle-leader-takes-no-snapshot
 question: What if a leader is elected while its disk is full?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, disk: { size: 16MiB }, quirks: [idle-leader-takes-no-snapshot] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, disk: { size: 16MiB }, quirks: [idle-leader-takes-no-snapshot] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/s, until: 10m }
 exporters:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: joiner-votes-at-once
 question: What happens if a joiner fails while one of three replicas is down?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, snapshotChunkSize: 1KiB, quirks: [joiner-votes-at-once] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, snapshotChunkSize: 1KiB, quirks: [joiner-votes-at-once] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 3/s, until: 70s }
 exporters:

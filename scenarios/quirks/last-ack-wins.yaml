@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: last-ack-wins
 question: Which acknowledgement counts when exporting resumes after a soft pause?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [last-ack-wins] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, quirks: [last-ack-wins] }
+anyMoment: off
 duration: 100s
 workload:
   - { process: one-task, rate: 10/s, until: 40s }

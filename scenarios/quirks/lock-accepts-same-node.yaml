@@ -8,7 +8,9 @@
 apiVersion: waggle/v1alpha1
 name: lock-accepts-same-node
 question: What if brokers are restarted while their old processes still run, and the directory lock allows it?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [lock-accepts-same-node] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, quirks: [lock-accepts-same-node] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 60/s, until: 160s }
 faults:

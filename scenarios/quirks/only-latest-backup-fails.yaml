@@ -6,11 +6,15 @@ apiVersion: waggle/v1alpha1
 name: only-latest-backup-fails
 question: What happens to several backups that a dead leader left unfinished?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 3
   partitions: 1
   replicationFactor: 3
   quirks: [only-latest-backup-fails]
   backup: { store: simulated, bandwidth: 50KiB }
+anyMoment: off
 workload:
   - { process: one-task, rate: 10/s, until: 90s }
 exporters:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: pause-file-not-truncated
 question: Does a broker start after a soft pause that became a pause?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [pause-file-not-truncated] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, quirks: [pause-file-not-truncated] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 5/s, until: 2m }
 exporters:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: paused-record-goes-on
 question: Does a pause stop the retries of a record that an exporter is failing on?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [paused-record-goes-on] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, quirks: [paused-record-goes-on] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 10/s, until: 2m }
 exporters:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: remembered-metadata-forgotten
 question: Does an exporter get back the metadata that it stored during a soft pause?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [remembered-metadata-forgotten] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, quirks: [remembered-metadata-forgotten] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 5/s, until: 1m }
 exporters:

@@ -7,11 +7,15 @@ apiVersion: waggle/v1alpha1
 name: repeated-correlate-is-refused
 question: Which instance gets a message when the response to its correlation is lost?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 3
   partitions: 3
   replicationFactor: 3
   network: { loss: 3% }
   quirks: [repeated-correlate-is-refused]
+anyMoment: off
 processes:
   - id: ticket
     steps: [{ message: answered, key: ticket }]

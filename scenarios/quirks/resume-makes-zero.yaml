@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: resume-makes-zero
 question: What does a soft pause cost an exporter that has acknowledged nothing yet?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB, quirks: [resume-makes-zero, enabled-exporter-pins-log] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB, quirks: [resume-makes-zero, enabled-exporter-pins-log] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 10/s, until: 4m }
 exporters:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: returned-exporter-stays-disabled
 question: Does an exporter that is back in the configuration run again?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [returned-exporter-stays-disabled] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, quirks: [returned-exporter-stays-disabled] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 10/s, until: 4m }
 exporters:

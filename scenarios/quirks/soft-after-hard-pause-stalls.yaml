@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: soft-after-hard-pause-stalls
 question: Is what was written in a pause exported when the pause becomes a soft one?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, disk: { size: 16MiB }, quirks: [soft-after-hard-pause-stalls] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, disk: { size: 16MiB }, quirks: [soft-after-hard-pause-stalls] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/s, until: 10m }
 exporters:

@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: storage-error-ends-replica
 question: What does a disk that fails for two seconds cost?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [storage-error-ends-replica] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, quirks: [storage-error-ends-replica] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 10/s, until: 2m }
 exporters:

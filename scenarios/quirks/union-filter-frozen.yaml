@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: union-filter-frozen
 question: Does an exporter that is enabled later receive records that no other exporter accepts?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [union-filter-frozen] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, quirks: [union-filter-frozen] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/s, until: 3m }
 exporters:

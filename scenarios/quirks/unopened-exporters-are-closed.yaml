@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: unopened-exporters-are-closed
 question: Does a broker start with an exporter whose close needs resources that its open creates?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [unopened-exporters-are-closed] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, quirks: [unopened-exporters-are-closed] }
+anyMoment: off
 workload:
   - { process: one-task, rate: 5/s, until: 30s }
 exporters:

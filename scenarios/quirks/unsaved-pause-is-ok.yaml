@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: unsaved-pause-is-ok
 question: Is exporting really paused when the API reports success?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [unsaved-pause-is-ok] }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, quirks: [unsaved-pause-is-ok] }
+anyMoment: off
 duration: 70s
 workload:
   - { process: one-task, rate: 10/s, until: 10s }

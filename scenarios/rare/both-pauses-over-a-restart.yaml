@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: both-pauses-over-a-restart
 question: Does a broker that restarts remember that both exporting and processing are paused?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 50s }]
 exporters: [{ id: recorder, type: recorder }]
 faults:

@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: crashes-while-exporters-change
 question: Does a change of exporters that a broker has put in force survive a power loss?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 40s }]
 exporters: [{ id: recorder, type: recorder }]
 faults:

@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: follower-cannot-flush
 question: Does a follower that cannot flush keep its commit index, and catch up when its disk works again?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 2/s, until: 30s }]
 exporters: [{ id: recorder, type: recorder }]
 faults: [{ at: 5s, fault: disk.syncError, target: { followerOf: 1 }, probability: 70%, for: 15s }]

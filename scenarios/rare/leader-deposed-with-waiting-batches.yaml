@@ -3,7 +3,8 @@
 apiVersion: waggle/v1alpha1
 name: leader-deposed-with-waiting-batches
 question: Does a leader drop its waiting batches when a configure request deposes it?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 10/s, until: 20s }]
 exporters: [{ id: recorder, type: recorder }]
 faults:

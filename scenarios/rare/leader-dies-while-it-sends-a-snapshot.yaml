@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: leader-dies-while-it-sends-a-snapshot
 question: Does a follower get its snapshot from the next leader when the first one dies half-way?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, snapshotChunkSize: 1KiB, network: { latency: 5ms } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, snapshotChunkSize: 1KiB, network: { latency: 5ms } }
+anyMoment: off
 workload: [{ process: one-task, rate: 2/s, until: 160s, variables: 2KiB, workers: { slow: 50% } }]
 exporters: [{ id: recorder, type: recorder }]
 faults:

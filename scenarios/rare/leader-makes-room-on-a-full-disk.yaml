@@ -6,11 +6,15 @@ apiVersion: waggle/v1alpha1
 name: leader-makes-room-on-a-full-disk
 question: Does a leader whose disk is full compact its log before it gives up?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 3
   partitions: 1
   replicationFactor: 3
   logSegmentSize: 64KiB
   disk: { freeSpace: { processing: 0B, replication: 0B } }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, variables: 8KiB, until: 150s }]
 exporters: [{ id: recorder, type: recorder }]
 faults:

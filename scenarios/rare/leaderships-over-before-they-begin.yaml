@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: leaderships-over-before-they-begin
 question: Does a replica skip the leader transition if it has already lost leadership again?
-cluster: { brokers: 3, partitions: 3, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 3, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 20/m, until: 2m }]
 exporters: [{ id: recorder, type: recorder }]
 faults:

@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: only-heartbeats-confirm-an-entry
 question: Does a leader commit an entry that only the response to a heartbeat confirms?
-cluster: { brokers: 2, partitions: 3, replicationFactor: 2 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 2, partitions: 3, replicationFactor: 2 }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 5s }]
 exporters: [{ id: recorder, type: recorder }]
 faults:

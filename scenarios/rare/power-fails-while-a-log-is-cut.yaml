@@ -4,7 +4,9 @@
 apiVersion: waggle/v1alpha1
 name: power-fails-while-a-log-is-cut
 question: Is the log intact after a power loss during compaction?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB }
+anyMoment: off
 workload: [{ process: one-task, rate: 2/s, until: 3m }]
 exporters: [{ id: recorder, type: recorder }]
 faults:

@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: results-larger-than-a-message
 question: What happens to commands whose results exceed the maximum message size?
-cluster: { logSegmentSize: 64KiB }
+cluster: { preset: small, costs: fast, version: generic, logSegmentSize: 64KiB }
+anyMoment: off
 workload:
   - { process: one-task, rate: 2/s, variables: 16200B, until: 20s }
   - { process: one-task, rate: 1/s, variables: 15KiB, until: 20s }

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: snapshot-between-failing-disks
 question: Does a snapshot arrive when the disks at both ends fail one after the other?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, snapshotChunkSize: 1KiB, network: { latency: 5ms } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, snapshotChunkSize: 1KiB, network: { latency: 5ms } }
+anyMoment: off
 workload: [{ process: one-task, rate: 2/s, until: 3m, variables: 2KiB, workers: { slow: 50% } }]
 exporters: [{ id: recorder, type: recorder }]
 faults:

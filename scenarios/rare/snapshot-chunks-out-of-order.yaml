@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: snapshot-chunks-out-of-order
 question: Does a follower start over cleanly when a chunk of a snapshot arrives out of order?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3, logSegmentSize: 64KiB, snapshotChunkSize: 1KiB }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 2, replicationFactor: 3, logSegmentSize: 64KiB, snapshotChunkSize: 1KiB }
+anyMoment: off
 workload: [{ process: one-task, rate: 15/m, until: 5m, failures: 100%, variables: 1KiB }]
 exporters: [{ id: recorder, type: recorder }]
 faults:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: snapshot-ends-inside-a-stale-log
 question: Does a former leader discard all of its unreplicated entries when it receives a snapshot?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB }
+anyMoment: off
 workload:
   - { process: one-task, rate: 150/s, from: 5s, until: 9s }
   - { process: one-task, rate: 2/s, until: 40s }

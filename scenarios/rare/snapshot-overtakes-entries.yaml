@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: snapshot-overtakes-entries
 question: How does a follower handle messages that are older than the snapshot it has since received?
-cluster: { brokers: 3, partitions: 3, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 3, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 5/s, until: 4m }]
 exporters: [{ id: recorder, type: recorder }]
 faults:

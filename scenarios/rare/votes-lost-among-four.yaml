@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: votes-lost-among-four
 question: Do four replicas elect one leader when votes are lost or delayed?
-cluster: { brokers: 4, partitions: 3, replicationFactor: 4 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 4, partitions: 3, replicationFactor: 4 }
+anyMoment: off
 workload: [{ process: one-task, rate: 20/m, until: 3m }]
 exporters: [{ id: recorder, type: recorder }]
 faults:

@@ -6,7 +6,8 @@ apiVersion: waggle/v1alpha1
 name: rdbms-database-failover
 question: Are records lost when the database fails over to a replica that is 40 s behind?
 cluster:
-  { version: "8.10", brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB }
+  { preset: small, costs: fast, version: "8.10", brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB }
+anyMoment: off
 workload: [{ process: one-task, rate: 3/s, until: 100s }]
 services: [{ id: database, type: database, replicationLag: 40s }]
 exporters: [{ id: rdbms, type: rdbms, args: { asyncReplication: { enabled: true } } }]

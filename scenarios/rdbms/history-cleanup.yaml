@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: rdbms-history-cleanup
 question: Does history cleanup keep up with the load?
-cluster: { version: "8.9", brokers: 1, partitions: 1, replicationFactor: 1 }
+cluster: { preset: small, costs: fast, version: "8.9", brokers: 1, partitions: 1, replicationFactor: 1 }
+anyMoment: off
 workload: [{ process: one-task, rate: 5/s, until: 2m }]
 exporters:
   - id: rdbms

@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: rdbms-leader-change
 question: Does the database get a record twice after a leader change or a lost response?
-cluster: { version: "8.10", brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: "8.10", brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters: [{ id: rdbms, type: rdbms }]
 faults:

@@ -6,12 +6,15 @@ apiVersion: waggle/v1alpha1
 name: rdbms-restore-range
 question: Can the brokers be restored to match a database dump taken between two backups?
 cluster:
+  preset: small
+  costs: fast
   version: "8.9"
   brokers: 3
   partitions: 2
   replicationFactor: 3
   logSegmentSize: 64KiB
   backup: { store: simulated, continuous: true, every: 10s }
+anyMoment: off
 workload: [{ process: one-task, rate: 3/s, until: 70s }]
 exporters: [{ id: rdbms, type: rdbms }]
 steps:

@@ -2,6 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: archiver-behind-a-paused-new-leader
 question: May the archiver wait while a new leader is paused behind the old leader's position?
+cluster: { preset: small, costs: fast, version: generic }
+anyMoment: off
 duration: 100s
 verify: brief
 workload: [{ process: one-task, rate: 1/s, until: 10s }]

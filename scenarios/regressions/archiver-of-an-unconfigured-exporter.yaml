@@ -5,7 +5,8 @@ apiVersion: waggle/v1alpha1
 name: archiver-of-an-unconfigured-exporter
 question: Is an exporter blamed for its idle archiver while the leader runs without that exporter?
 verify: brief
-cluster: { version: "8.9", brokers: 1, replicationFactor: 1 }
+cluster: { preset: small, costs: fast, version: "8.9", brokers: 1, replicationFactor: 1 }
+anyMoment: off
 workload: [{ process: one-task, rate: 10/m, until: 200s }]
 exporters:
   - { id: records, type: elasticsearch }

@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: backlog-larger-than-five-minutes
 question: Does the run wait for a backlog as long as it keeps shrinking?
-cluster: { brokers: 1, partitions: 1, replicationFactor: 1 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 1, partitions: 1, replicationFactor: 1 }
+anyMoment: off
 workload: [{ process: one-task, rate: 2/s, until: 8m }]
 exporters:
   - { id: recorder, type: recorder, args: { bulk: { size: 1 } }, sink: { latency: 40ms } }

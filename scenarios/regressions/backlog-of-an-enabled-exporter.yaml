@@ -6,7 +6,8 @@
 apiVersion: waggle/v1alpha1
 name: backlog-of-an-enabled-exporter
 question: Does the run also wait for a backlog when an exporter must receive only part of it?
-cluster: { brokers: 1, partitions: 1, replicationFactor: 1 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 1, partitions: 1, replicationFactor: 1 }
+anyMoment: off
 workload: [{ process: one-task, rate: 2/s, until: 8m }]
 exporters:
   - { id: one, type: recorder, args: { bulk: { size: 1 } }, sink: { latency: 20ms } }

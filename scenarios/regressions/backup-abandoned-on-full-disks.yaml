@@ -7,12 +7,16 @@ name: backup-abandoned-on-full-disks
 question: Must an abandoned backup end if full disks keep every leader from starting?
 verify: brief
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 2
   partitions: 1
   replicationFactor: 2
   logSegmentSize: 64KiB
   disk: { size: 4MiB, freeSpace: { processing: 0B, replication: 0B } }
   backup: { store: simulated, latency: 1s, bandwidth: 4KiB }
+anyMoment: off
 exporters: [{ id: recorder, type: recorder }]
 workload: [{ process: one-task, rate: 4/s, until: 20s, variables: 15000B, workers: { slow: 100%, slowBy: 3s } }]
 steps:

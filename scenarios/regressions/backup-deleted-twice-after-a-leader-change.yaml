@@ -5,7 +5,9 @@ apiVersion: waggle/v1alpha1
 name: backup-deleted-twice-after-a-leader-change
 question: Is a backup gone when a new leader confirms the second of two overlapping deletions?
 verify: brief
-cluster: { partitions: 30, logSegmentSize: 64KiB, disk: { size: 256MiB }, network: { latency: { base: 200ms, jitter: 0s } }, backup: { store: simulated, latency: { base: 100ms, jitter: 1s } } }
+cluster: { preset: small, costs: fast, version: generic,
+  partitions: 30, logSegmentSize: 64KiB, disk: { size: 256MiB }, network: { latency: { base: 200ms, jitter: 0s } }, backup: { store: simulated, latency: { base: 100ms, jitter: 1s } } }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 20s }]
 exporters: [{ id: records, type: recorder }]
 faults: [{ at: 6.7s, fault: network.partition, target: { broker: 0 }, for: 20s }]

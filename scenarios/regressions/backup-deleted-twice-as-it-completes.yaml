@@ -5,7 +5,9 @@ apiVersion: waggle/v1alpha1
 name: backup-deleted-twice-as-it-completes
 question: Is a backup gone when the second of two overlapping deletions is confirmed?
 verify: brief
-cluster: { brokers: 1, partitions: 32, replicationFactor: 1, logSegmentSize: 64KiB, disk: { size: 256MiB }, backup: { store: simulated, latency: { base: 100ms, jitter: 1s } } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 1, partitions: 32, replicationFactor: 1, logSegmentSize: 64KiB, disk: { size: 256MiB }, backup: { store: simulated, latency: { base: 100ms, jitter: 1s } } }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 20s }]
 exporters: [{ id: records, type: recorder }]
 steps:

@@ -2,10 +2,14 @@ apiVersion: waggle/v1alpha1
 name: backup-queued-behind-a-deleted-one
 question: Is a backup reported as stuck while it waits for the queued uploads of a deleted backup?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 1
   replicationFactor: 1
   logSegmentSize: 384KiB
   backup: { store: simulated, bandwidth: 4KiB }
+anyMoment: off
 workload: [{ process: one-task, rate: 5/s, until: 20s, variables: 15000B }]
 exporters: [{ id: records, type: recorder }]
 steps:

@@ -2,7 +2,9 @@ apiVersion: waggle/v1alpha1
 name: backup-taken-across-a-restore
 question: Is a backup rejected if one partition took it before a restore and another one after it?
 # Partition 2 is down when backup 2 is requested, so the gateway asks it again after the restore.
-cluster: { brokers: 2, partitions: 2, replicationFactor: 1, backup: { store: simulated } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 2, partitions: 2, replicationFactor: 1, backup: { store: simulated } }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 30s }]
 exporters: [{ id: records, type: recorder }]
 faults:

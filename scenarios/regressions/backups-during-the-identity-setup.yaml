@@ -3,9 +3,12 @@ apiVersion: waggle/v1alpha1
 name: backups-during-the-identity-setup
 question: Does a new partition accept requests while checkpoints keep its log busy?
 cluster:
+  preset: small
+  costs: fast
   version: "8.9"
   network: { latency: { base: 200ms, jitter: 1ms } }
   backup: { store: simulated }
+anyMoment: off
 workload:
   - { process: one-task, rate: 1/s, until: 20s }
 exporters:

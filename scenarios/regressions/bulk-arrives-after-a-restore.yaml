@@ -5,7 +5,9 @@ name: bulk-arrives-after-a-restore
 question: Does a restore abort a delayed bulk, even if the search engine keeps its contents?
 duration: 60s
 verify: brief
-cluster: { brokers: 1, replicationFactor: 1, backup: { store: simulated } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 1, replicationFactor: 1, backup: { store: simulated } }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 60s, cancels: 30% }]
 services: [{ id: search, type: search }]
 exporters: [{ id: records, type: elasticsearch, sink: { service: search }, args: { bulk: { delay: 2s } } }]

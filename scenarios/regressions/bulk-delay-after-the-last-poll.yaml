@@ -4,7 +4,9 @@ name: bulk-delay-after-the-last-poll
 question: Does an exporter have time to flush the records of the last poll?
 duration: 390s
 verify: brief
-cluster: { brokers: 1, partitions: 2, replicationFactor: 1, deployments: distributed }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 1, partitions: 2, replicationFactor: 1, deployments: distributed }
+anyMoment: off
 processes: [{ id: order, steps: [{ task: pay, type: payment }] }]
 workload: [{ process: order, rate: 2/m, until: 390s, redeploy: 30s }]
 exporters: [{ id: records, type: recorder, args: { bulk: { size: 100, delay: 45s } } }]

@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: call-of-an-ad-hoc-process
 question: Can clients find variables for a call of a smaller process with an ad-hoc sub-process?
-cluster: { version: "8.8" }
+cluster: { preset: small, costs: fast, version: "8.8" }
+anyMoment: off
 processes:
   - { bpmn: call-of-an-ad-hoc-process.bpmn, process: called1 }
   - { bpmn: call-of-an-ad-hoc-process.bpmn, process: called2 }

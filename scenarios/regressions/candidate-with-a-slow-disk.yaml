@@ -2,6 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: candidate-with-a-slow-disk
 question: Is the replica with the lowest priority elected if only it can lead?
+cluster: { preset: small, costs: fast, version: generic }
+anyMoment: off
 heal: coreFirst
 verify: brief
 workload: [{ process: one-task, rate: 2/s, until: 30s }]

@@ -4,7 +4,8 @@ apiVersion: waggle/v1alpha1
 name: change-behind-a-timed-out-forced-change
 question: Is a change rejected while a forced change that has timed out still waits at another broker?
 verify: brief
-cluster: { brokers: 4, partitions: 1, replicationFactor: 4 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 4, partitions: 1, replicationFactor: 4 }
+anyMoment: off
 exporters: [{ id: recorder, type: recorder }]
 workload: [{ process: one-task, rate: 2/s, until: 30s }]
 steps:

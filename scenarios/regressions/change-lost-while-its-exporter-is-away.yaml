@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: change-lost-while-its-exporter-is-away
 question: Is a lost exporter change reapplied if no broker has that exporter in its configuration at the time?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, snapshotPeriod: 1m }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, snapshotPeriod: 1m }
+anyMoment: off
 workload:
   - { process: one-task, rate: 10/s, until: 200s }
 exporters:

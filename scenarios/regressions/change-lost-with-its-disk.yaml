@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: change-lost-with-its-disk
 question: Is an exporter change reapplied if the coordinator loses it with its disk?
-cluster: { brokers: 5, partitions: 1, replicationFactor: 5 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 5, partitions: 1, replicationFactor: 5 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 10/s, until: 60s }
 exporters:

@@ -5,10 +5,14 @@ apiVersion: waggle/v1alpha1
 name: checkpoints-beside-the-request-limit
 question: Does the request limit hold while backups are taken?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   partitions: 1
   disk: { sync: 50ms }
   flowControl: { request: { algorithm: fixed, fixed: { limit: 2 } } }
   backup: { store: simulated }
+anyMoment: off
 workload:
   - { process: one-task, rate: 50/s, until: 15s }
 exporters: [{ id: recorder, type: recorder }]

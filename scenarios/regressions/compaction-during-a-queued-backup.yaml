@@ -6,11 +6,15 @@ apiVersion: waggle/v1alpha1
 name: compaction-during-a-queued-backup
 question: Does a backup survive a compaction that an earlier backup had delayed?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 1
   partitions: 1
   replicationFactor: 1
   logSegmentSize: 128KiB
   backup: { store: simulated, bandwidth: 128KiB }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/s, until: 25s }
   - { process: one-task, rate: 1/s, until: 80s }

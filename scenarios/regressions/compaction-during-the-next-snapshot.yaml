@@ -5,7 +5,8 @@ name: compaction-during-the-next-snapshot
 question: May a compaction rely on a snapshot that the next one is just replacing?
 duration: 26s
 verify: brief
-cluster: { brokers: 3, partitions: 1, logSegmentSize: 64KiB }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, logSegmentSize: 64KiB }
+anyMoment: off
 workload: [{ process: one-task, rate: 10/s, until: 26s, variables: 15000B }]
 exporters: [{ id: recorder, type: recorder }]
 steps:

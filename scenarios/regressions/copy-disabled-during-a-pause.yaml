@@ -2,7 +2,9 @@
 apiVersion: waggle/v1alpha1
 name: copy-disabled-during-a-pause
 question: Does exporting resume after the log that a disabled copy needed has been compacted?
-cluster: { brokers: 1, partitions: 1, replicationFactor: 1, logSegmentSize: 64KiB }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 1, partitions: 1, replicationFactor: 1, logSegmentSize: 64KiB }
+anyMoment: off
 workload: [{ process: one-task, rate: 5/s, until: 50s }]
 exporters:
   - { id: source, type: recorder, args: { bulk: { size: 100000, delay: 2m } } }

@@ -6,7 +6,9 @@ apiVersion: waggle/v1alpha1
 name: crash-after-storing-disable
 question: May a partition act on a request to disable an exporter that a crash left unanswered?
 verify: brief
-cluster: { brokers: 2, partitions: 2, replicationFactor: 2, version: "8.8", disk: { sync: 12ms } }
+cluster: { preset: small, costs: fast,
+  brokers: 2, partitions: 2, replicationFactor: 2, version: "8.8", disk: { sync: 12ms } }
+anyMoment: off
 exporters: [{ id: recorder, type: recorder }]
 workload: [{ process: one-task, rate: 2/s, until: 2s, workers: { until: 3s } }]
 steps:

@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: damage-before-a-change
 question: Does the fault budget allow for the members that a partition will have?
-cluster: { partitions: 2 }
+cluster: { preset: small, costs: fast, version: generic, partitions: 2 }
+anyMoment: off
 faults:
   - { at: 1s, fault: disk.misdirectedWrite, target: { broker: 2 }, for: 10s, budget: keep, writes: 59 }
   - { at: 3s, fault: disk.misdirectedWrite, target: { broker: 4 }, for: 10s, budget: keep }

@@ -5,7 +5,8 @@ name: deleted-exporter-holds-the-log-again
 question: May a follower skip a snapshot because of an exporter that it lacks, but holds the log for?
 verify: brief
 duration: 3m
-cluster: { version: "8.8", distributionInterval: 1s }
+cluster: { preset: small, costs: fast, version: "8.8", distributionInterval: 1s }
+anyMoment: off
 workload: [{ process: one-task, rate: 6/m, until: 3m }]
 exporters:
   - { id: returns, type: recorder }

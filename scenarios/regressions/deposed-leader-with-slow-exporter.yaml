@@ -5,6 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: deposed-leader-with-slow-exporter
 question: Is a deposed leader harmless while it waits for an exporter call to return?
+cluster: { preset: small, costs: fast, version: generic }
+anyMoment: off
 workload: [{ process: one-task, rate: 20/m, until: 1m }]
 exporters:
   - { id: slow, type: recorder, args: { bulk: { size: 2000, delay: 1 } }, sink: { latency: 20s } }

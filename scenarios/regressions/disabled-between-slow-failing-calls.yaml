@@ -5,7 +5,8 @@ apiVersion: waggle/v1alpha1
 name: disabled-between-slow-failing-calls
 question: Can an operator disable an exporter whose calls all end in a long timeout?
 verify: brief
-cluster: { brokers: 1, replicationFactor: 1 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 1, replicationFactor: 1 }
+anyMoment: off
 workload: [{ process: one-task, rate: 4/s, until: 5s }]
 services: [{ id: es, type: search }]
 exporters:

@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: disabled-while-director-waits
 question: May a disabled exporter keep its position while its director waits for a thread?
-cluster: { version: "8.9", brokers: 1, partitions: 5, replicationFactor: 1 }
+cluster: { preset: small, costs: fast, version: "8.9", brokers: 1, partitions: 5, replicationFactor: 1 }
+anyMoment: off
 workload: [{ process: one-task, rate: 3/s, until: 2m }]
 exporters: [{ id: rdbms, type: rdbms }]
 steps:

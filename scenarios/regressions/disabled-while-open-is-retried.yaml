@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: disabled-while-open-is-retried
 question: Does disabling an exporter that cannot open let the others export?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 2/s, until: 1m }
 exporters:

@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: disk-errors-and-rot
 question: Is anything lost when disks repeatedly fail, fill up and corrupt data under load?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3, logSegmentSize: 64KiB, snapshotChunkSize: 4KiB }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 2, replicationFactor: 3, logSegmentSize: 64KiB, snapshotChunkSize: 4KiB }
+anyMoment: off
 workload:
   - { process: one-task, rate: 15/s, until: 4m, failures: 2% }
 exporters:

@@ -4,7 +4,9 @@
 apiVersion: waggle/v1alpha1
 name: disk-filled-behind-a-failing-exporter
 question: What is blamed when a disk fills up because one exporter fails forever?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 256KiB, disk: { size: 8MiB } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 256KiB, disk: { size: 8MiB } }
+anyMoment: off
 workload: [{ process: one-task, rate: 30/s, until: 3m }]
 exporters:
   - { id: prompt, type: recorder }

@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: disk-slower-than-its-load
 question: Is an overloaded disk distinguished from an engine that makes no progress?
-cluster: { brokers: 1, partitions: 1, replicationFactor: 1, disk: { sync: 100ms } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 1, partitions: 1, replicationFactor: 1, disk: { sync: 100ms } }
+anyMoment: off
 workload: [{ process: one-task, rate: 200/s, until: 3m }]
 exporters: [{ id: steady, type: recorder }]
 expect:

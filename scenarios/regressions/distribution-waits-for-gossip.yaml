@@ -3,7 +3,9 @@
 apiVersion: waggle/v1alpha1
 name: distribution-waits-for-gossip
 question: Does a deployment reach a partition whose leader is unknown long after gossip was lost?
-cluster: { brokers: 7, partitions: 2, replicationFactor: 1, deployments: distributed }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 7, partitions: 2, replicationFactor: 1, deployments: distributed }
+anyMoment: off
 processes: [{ id: model, steps: [{ task: work, type: work }] }]
 workload: [{ process: model, rate: 3/m, until: 1m, redeploy: 30s }]
 faults:

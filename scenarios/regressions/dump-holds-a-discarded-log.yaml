@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: dump-holds-a-discarded-log
 question: Can a topic go back to a dump that still has records of a log which an earlier restore discarded?
-cluster: { backup: { store: simulated } }
+cluster: { preset: small, costs: fast, version: generic, backup: { store: simulated } }
+anyMoment: off
 verify: brief
 workload: [{ process: one-task, rate: 1/s, until: 40s }]
 services: [{ id: events, type: topic }]

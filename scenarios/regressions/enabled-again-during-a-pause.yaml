@@ -5,7 +5,8 @@ name: enabled-again-during-a-pause
 question: May followers keep their logs for an exporter that the paused leader has not started yet?
 duration: 130s
 verify: brief
-cluster: { logSegmentSize: 64KiB }
+cluster: { preset: small, costs: fast, version: generic, logSegmentSize: 64KiB }
+anyMoment: off
 workload:
   - { process: one-task, rate: 10/s, until: 8s }
   - { process: one-task, rate: 1/s, until: 130s }

@@ -3,6 +3,8 @@
 apiVersion: waggle/v1alpha1
 name: enabled-during-a-soft-paused-reread
 question: Does an exporter that is enabled during a soft pause get a stream without a gap?
+cluster: { preset: small, costs: fast, version: generic }
+anyMoment: off
 verify: brief
 workload: [{ process: one-task, rate: 2/s, until: 40s }]
 exporters:

@@ -4,7 +4,8 @@ apiVersion: waggle/v1alpha1
 name: enabled-without-a-response
 question: Does an exporter receive all later records if the request that enabled it got no response?
 verify: brief
-cluster: { brokers: 1, replicationFactor: 1, logSegmentSize: 64KiB }
+cluster: { preset: small, costs: fast, version: generic, brokers: 1, replicationFactor: 1, logSegmentSize: 64KiB }
+anyMoment: off
 workload:
   - { process: one-task, rate: 4/s, until: 1500ms }
   - { process: one-task, rate: 2/s, from: 6s, until: 10s }

@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: error-for-a-banned-catcher
 question: Does a worker complete a job whose error is rejected again and again?
-cluster: { maxCommandsInBatch: 1 }
+cluster: { preset: small, costs: fast, version: generic, maxCommandsInBatch: 1 }
+anyMoment: off
 processes: [{ bpmn: guarded.bpmn, answers: [{ for: work, error: FAILURE, after: 2s }] }]
 workload: [{ process: guarded, rate: 3/s, until: 20s }]
 exporters: [{ id: recorder, type: recorder }]

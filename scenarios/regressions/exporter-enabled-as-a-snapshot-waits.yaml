@@ -3,7 +3,9 @@
 apiVersion: waggle/v1alpha1
 name: exporter-enabled-as-a-snapshot-waits
 question: May a segment remain for an exporter that is enabled while a snapshot is being taken?
-cluster: { logSegmentSize: 64KiB, network: { latency: { base: 200ms, jitter: 0s } } }
+cluster: { preset: small, costs: fast, version: generic,
+  logSegmentSize: 64KiB, network: { latency: { base: 200ms, jitter: 0s } } }
+anyMoment: off
 verify: brief
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters: [{ id: records, type: recorder, args: { bulk: { size: 1000, delay: 5s } } }]

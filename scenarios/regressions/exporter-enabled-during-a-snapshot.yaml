@@ -4,7 +4,8 @@ name: exporter-enabled-during-a-snapshot
 question: May segments remain if an exporter is enabled while the snapshot that covers them is stored?
 duration: 35s
 verify: brief
-cluster: { brokers: 1, replicationFactor: 1, logSegmentSize: 64KiB }
+cluster: { preset: small, costs: fast, version: generic, brokers: 1, replicationFactor: 1, logSegmentSize: 64KiB }
+anyMoment: off
 workload: [{ process: one-task, rate: 5/s, until: 20s, variables: 4KiB }]
 exporters: [{ id: recorder, type: recorder }]
 steps:

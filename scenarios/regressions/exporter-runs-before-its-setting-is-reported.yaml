@@ -4,7 +4,8 @@ apiVersion: waggle/v1alpha1
 name: exporter-runs-before-its-setting-is-reported
 question: May an exporter run after a restart if it was enabled just before the broker died?
 verify: brief
-cluster: { brokers: 1, partitions: 2, replicationFactor: 1, version: "8.9" }
+cluster: { preset: small, costs: fast, brokers: 1, partitions: 2, replicationFactor: 1, version: "8.9" }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 7s }]
 exporters:
   - { id: copy, type: recorder }

@@ -5,7 +5,8 @@ name: filter-changes-in-an-upgrade
 question: May a record get another sequence after an upgrade has changed the exporter's filter?
 duration: 40s
 verify: brief
-cluster: { brokers: 3, partitions: 1 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1 }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 40s }]
 services: [{ id: search, type: search }]
 exporters:

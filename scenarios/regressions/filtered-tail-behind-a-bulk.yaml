@@ -5,6 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: filtered-tail-behind-a-bulk
 question: Is an exporter checked only against the records it accepts when the last records are filtered out?
+cluster: { preset: small, costs: fast, version: generic }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 1m }]
 exporters:
   - { id: commands, type: recorder, args: { bulk: { size: 100, delay: 30 }, filter: { recordTypes: [COMMAND] } } }

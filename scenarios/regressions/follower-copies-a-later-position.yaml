@@ -2,7 +2,9 @@
 apiVersion: waggle/v1alpha1
 name: follower-copies-a-later-position
 question: May a follower compact up to the position at which it began the copy of an exporter?
-cluster: { brokers: 3, partitions: 1, logSegmentSize: 64KiB, distributionInterval: 5s }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, logSegmentSize: 64KiB, distributionInterval: 5s }
+anyMoment: off
 workload: [{ process: one-task, rate: 10/s, until: 70s }]
 exporters:
   - { id: source, type: recorder }

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: follower-starts-on-a-full-disk
 question: Does a follower that starts on a full disk take a snapshot?
-cluster: { brokers: 2, partitions: 1, replicationFactor: 2, logSegmentSize: 64KiB, snapshotPeriod: 1m }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 2, partitions: 1, replicationFactor: 2, logSegmentSize: 64KiB, snapshotPeriod: 1m }
+anyMoment: off
 workload: [{ process: one-task, rate: 10/s, until: 50s }]
 faults:
   - { at: 30s, fault: disk.full, target: { followerOf: 1 }, free: 100KiB, for: 3m }

@@ -6,7 +6,8 @@ apiVersion: waggle/v1alpha1
 name: forced-change-behind-a-waiting-request
 question: Is a forced change rejected while the coordinator has an unanswered request?
 verify: brief
-cluster: { brokers: 4, partitions: 1, replicationFactor: 4 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 4, partitions: 1, replicationFactor: 4 }
+anyMoment: off
 exporters: [{ id: recorder, type: recorder }]
 workload: [{ process: one-task, rate: 2/s, until: 30s }]
 steps:

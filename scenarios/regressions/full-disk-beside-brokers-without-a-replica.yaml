@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: full-disk-beside-brokers-without-a-replica
 question: Do clients find the leader again after asking brokers that hold no replica?
-cluster: { brokers: 7, partitions: 1, replicationFactor: 1, disk: { size: 64MiB, sync: 10ms } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 7, partitions: 1, replicationFactor: 1, disk: { size: 64MiB, sync: 10ms } }
+anyMoment: off
 workload: [{ process: one-task, rate: 2/s, until: 3m }]
 exporters: [{ id: recorder, type: recorder }]
 steps:

@@ -5,10 +5,14 @@ name: full-disk-while-a-new-exporter-is-behind
 question: Does a leader with a full disk keep the entries that a new exporter is still reading?
 verify: brief
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 1
   replicationFactor: 1
   logSegmentSize: 64KiB
   disk: { freeSpace: { processing: 0B, replication: 0B } }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, variables: 8KiB, until: 50s }]
 exporters:
   - { id: early, type: recorder, args: { bulk: { size: 1 } } }

@@ -5,7 +5,8 @@ name: incident-backlog-in-small-batches
 question: Does the run wait for an incident task that is slow but makes progress?
 duration: 20s
 verify: brief
-cluster: { brokers: 1, replicationFactor: 1 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 1, replicationFactor: 1 }
+anyMoment: off
 processes: [{ bpmn: incident-backlog.bpmn }]
 workload: [{ process: incident-backlog, rate: 2/s, until: 15s }]
 services: [{ id: search, type: search }]

@@ -3,7 +3,9 @@ name: interrupted-while-completing
 question: Does a boundary event that was triggered just before its activity completes still interrupt it?
 # Each command waits for its own commit, so some timers trigger while the command that completes their sub-process waits.
 duration: 20s
-cluster: { maxCommandsInBatch: 1, network: { latency: { base: 5ms, jitter: 5ms } } }
+cluster: { preset: small, costs: fast, version: generic,
+  maxCommandsInBatch: 1, network: { latency: { base: 5ms, jitter: 5ms } } }
+anyMoment: off
 processes:
   - id: order
     steps:

@@ -6,7 +6,9 @@ apiVersion: waggle/v1alpha1
 name: isolated-joiner-has-no-positions
 question: Is a replica that has just joined expected to know the exporters' positions?
 verify: brief
-cluster: { brokers: 2, partitions: 1, replicationFactor: 2, version: "8.7", distributionInterval: 1s }
+cluster: { preset: small, costs: fast,
+  brokers: 2, partitions: 1, replicationFactor: 2, version: "8.7", distributionInterval: 1s }
+anyMoment: off
 exporters: [{ id: recorder, type: recorder }]
 workload: [{ process: one-task, rate: 1/s, until: 40s }]
 steps:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: job-backlog-larger-than-five-minutes
 question: Does the run wait for a backlog of jobs as long as workers keep completing them?
-cluster: { logSegmentSize: 64KiB, network: { latency: { base: 20ms, jitter: 200ms } } }
+cluster: { preset: small, costs: fast, version: generic,
+  logSegmentSize: 64KiB, network: { latency: { base: 20ms, jitter: 200ms } } }
+anyMoment: off
 processes: [{ id: order, steps: [{ task: notify, type: mail }, { task: pay, type: payment }] }]
 workload:
   - { process: one-task, rate: 3/s, until: 130s, variables: 15000B }

@@ -3,7 +3,8 @@ apiVersion: waggle/v1alpha1
 name: leader-lacks-the-exporter
 question: Does the liveness phase expect positions from a leader that runs no exporter?
 heal: coreFirst
-cluster: { version: "8.8", brokers: 3, partitions: 1 }
+cluster: { preset: small, costs: fast, version: "8.8", brokers: 3, partitions: 1 }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 40s }]
 exporters: [{ id: recorder, type: recorder }]
 steps: [{ at: 10s, do: takeSnapshot, target: { broker: 0 } }]

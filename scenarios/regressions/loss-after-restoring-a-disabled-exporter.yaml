@@ -3,7 +3,8 @@
 apiVersion: waggle/v1alpha1
 name: loss-after-restoring-a-disabled-exporter
 question: Is a lost record reported if the exporter was disabled between the backup and the restore?
-cluster: { logSegmentSize: 64KiB, backup: { store: simulated } }
+cluster: { preset: small, costs: fast, version: generic, logSegmentSize: 64KiB, backup: { store: simulated } }
+anyMoment: off
 workload: [{ process: one-task, rate: 2/s, until: 10s }]
 exporters:
   - { id: bad, type: faulty, args: { mode: loses, from: 22s, nth: 25, filter: { recordTypes: [EVENT], valueTypes: [JOB] } } }

@@ -5,7 +5,8 @@ name: new-exporter-starts-before-a-delayed-compaction
 question: May segments remain if a new exporter starts between a snapshot and its compaction?
 duration: 60s
 verify: brief
-cluster: { brokers: 1, replicationFactor: 1, logSegmentSize: 64KiB }
+cluster: { preset: small, costs: fast, version: generic, brokers: 1, replicationFactor: 1, logSegmentSize: 64KiB }
+anyMoment: off
 workload: [{ process: one-task, rate: 5/s, until: 20s }]
 exporters: [{ id: late, type: recorder }]
 steps:

@@ -3,11 +3,15 @@ name: newer-snapshots-of-one-entry
 verify: brief
 question: May a transfer start again for each newer snapshot, if all of them are of the same entry?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 3
   partitions: 1
   replicationFactor: 3
   snapshotChunkSize: 1KiB
   network: { latency: { base: 50ms } }
+anyMoment: off
 processes:
   - { id: waits, steps: [{ timer: wait, after: 30s }, { timer: again, after: 25s }] }
 workload:

@@ -6,11 +6,15 @@ apiVersion: waggle/v1alpha1
 name: overdue-jobs-behind-commands
 question: Is a job's timeout accepted as on time when it is delayed only by a long command queue?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 1
   partitions: 4
   replicationFactor: 1
   disk: { size: 256MiB, sync: 10ms }
   network: { duplicate: 10% }
+anyMoment: off
 workload:
   - { process: one-task, rate: 60/s, until: 70s, failures: 20% }
   - { process: one-task, rate: 5/s, from: 37s, until: 100s, failures: 100% }

@@ -7,7 +7,8 @@ name: pause-is-not-repeated-to-a-returning-broker
 question: Does a broker that joins again after the faults get a pause that it missed long ago?
 verify: brief
 duration: 40s
-cluster: { brokers: 2, partitions: 1, replicationFactor: 2 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 2, partitions: 1, replicationFactor: 2 }
+anyMoment: off
 exporters: [{ id: recorder, type: recorder }]
 workload: [{ process: one-task, rate: 2/s, until: 40s }]
 steps:

@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: priority-change-waits-for-raft
 question: Does a change of the cluster end only after every replica has its new priority?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 40s }]
 exporters: [{ id: first, type: recorder }]
 steps:

@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: purge-on-a-full-disk
 question: Does a purged partition wait for disk space before it writes its identity records?
-cluster: { version: "8.8", brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: "8.8", brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 1/s, until: 40s }
 exporters:

@@ -5,7 +5,9 @@ name: queue-entries-of-a-discarded-log
 question: Does the incident task mark every incident after a restore without the search engine?
 duration: 30s
 verify: brief
-cluster: { brokers: 1, replicationFactor: 1, backup: { store: simulated } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 1, replicationFactor: 1, backup: { store: simulated } }
+anyMoment: off
 processes: [{ bpmn: incident-backlog.bpmn }]
 workload:
   - { process: incident-backlog, rate: 5/s, until: 25s }

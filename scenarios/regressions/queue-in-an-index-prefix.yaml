@@ -3,7 +3,8 @@ name: queue-in-an-index-prefix
 question: Does search-layout tell the exporter's indices apart if the prefix contains the word queue?
 duration: 20s
 verify: brief
-cluster: { brokers: 1, replicationFactor: 1 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 1, replicationFactor: 1 }
+anyMoment: off
 workload: [{ process: one-task, rate: 2/s, until: 15s, failures: 50%, errors: 30% }]
 services: [{ id: search, type: search, indexPrefix: my-queue }]
 exporters:

@@ -6,7 +6,9 @@ apiVersion: waggle/v1alpha1
 name: range-across-added-partitions
 question: Is a restore rejected if its range begins before a partition was added?
 verify: brief
-cluster: { brokers: 1, partitions: 1, replicationFactor: 1, version: "8.10", backup: { store: simulated }, deployments: distributed }
+cluster: { preset: small, costs: fast,
+  brokers: 1, partitions: 1, replicationFactor: 1, version: "8.10", backup: { store: simulated }, deployments: distributed }
+anyMoment: off
 services: [{ id: database, type: database }]
 exporters: [{ id: rdbms, type: rdbms, sink: { service: database } }]
 workload: [{ process: one-task, rate: 2/s, until: 20s, redeploy: 7s }]

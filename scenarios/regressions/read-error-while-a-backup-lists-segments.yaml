@@ -2,7 +2,9 @@ apiVersion: waggle/v1alpha1
 name: read-error-while-a-backup-lists-segments
 question: Is a completed backup free of gaps although a segment was unreadable when it was listed?
 verify: brief
-cluster: { brokers: 1, replicationFactor: 1, logSegmentSize: 64KiB, backup: { store: simulated } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 1, replicationFactor: 1, logSegmentSize: 64KiB, backup: { store: simulated } }
+anyMoment: off
 workload: [{ process: one-task, rate: 5/s, until: 10s }]
 exporters: [{ id: records, type: recorder }]
 steps:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: removed-leader-commits-late
 question: May a leader commit with the acknowledgement of a replica that was since removed by force?
-cluster: { brokers: 4, partitions: 1, replicationFactor: 4, network: { latency: { base: 50ms, jitter: 1ms } } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 4, partitions: 1, replicationFactor: 4, network: { latency: { base: 50ms, jitter: 1ms } } }
+anyMoment: off
 workload: [{ process: one-task, rate: 20/s, until: 6s }]
 exporters: [{ id: recorder, type: recorder }]
 faults:

@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: replay-paused-behind-a-snapshot
 question: Does a follower continue if its log was compacted while its replay was paused?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB, snapshotPeriod: 1m, distributionInterval: 5s }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB, snapshotPeriod: 1m, distributionInterval: 5s }
+anyMoment: off
 workload: [{ process: one-task, rate: 15/s, until: 280s }]
 exporters: [{ id: late, type: recorder, args: { bulk: { size: 100000, delay: 20 } } }]
 faults:

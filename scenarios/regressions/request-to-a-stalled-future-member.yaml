@@ -6,7 +6,8 @@ apiVersion: waggle/v1alpha1
 name: request-to-a-stalled-future-member
 question: May a request time out at a stalled broker that has no replica of its partition yet?
 verify: brief
-cluster: { brokers: 2, partitions: 1, replicationFactor: 1 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 2, partitions: 1, replicationFactor: 1 }
+anyMoment: off
 exporters: [{ id: recorder, type: recorder }]
 workload: [{ process: one-task, rate: 3/s, until: 40s }]
 steps:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: reserved-snapshot-replaces-a-corrupt-one
 question: May a replica start from an older snapshot when its latest one is corrupt?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, backup: { store: simulated, bandwidth: 32KiB } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, backup: { store: simulated, bandwidth: 32KiB } }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 40s }]
 exporters: [{ id: recorder, type: recorder }]
 steps:

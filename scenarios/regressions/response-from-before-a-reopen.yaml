@@ -4,7 +4,8 @@ name: response-from-before-a-reopen
 question: Is a reopened exporter spared the timer of a request that it sent before?
 duration: 10m
 verify: brief
-cluster: { brokers: 1, replicationFactor: 1, version: "8.10" }
+cluster: { preset: small, costs: fast, brokers: 1, replicationFactor: 1, version: "8.10" }
+anyMoment: off
 workload: [{ process: one-task, rate: 10/m, until: 10m }]
 services: [{ id: database, type: database }]
 exporters:

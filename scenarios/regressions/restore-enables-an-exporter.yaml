@@ -4,7 +4,9 @@ apiVersion: waggle/v1alpha1
 name: restore-enables-an-exporter
 question: Does an exporter that a restore enables receive all records after the backup?
 verify: brief
-cluster: { brokers: 1, replicationFactor: 1, logSegmentSize: 64KiB, backup: { store: simulated } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 1, replicationFactor: 1, logSegmentSize: 64KiB, backup: { store: simulated } }
+anyMoment: off
 processes: [{ id: without-jobs, steps: [{ timer: wait, after: 1ms }] }]
 workload:
   - { process: one-task, rate: 2/s, until: 3s }

@@ -6,7 +6,9 @@ apiVersion: waggle/v1alpha1
 name: restore-into-a-gap-of-an-exporter
 question: Are records that an exporter first receives after a restore known to operator-view?
 verify: brief
-cluster: { brokers: 1, partitions: 1, replicationFactor: 1, version: "8.9", logSegmentSize: 64KiB, backup: { store: simulated } }
+cluster: { preset: small, costs: fast,
+  brokers: 1, partitions: 1, replicationFactor: 1, version: "8.9", logSegmentSize: 64KiB, backup: { store: simulated } }
+anyMoment: off
 services: [{ id: search, type: search }]
 exporters: [{ id: camunda, type: camunda, sink: { service: search } }]
 workload: [{ process: one-task, rate: 3/s, until: 25s }]

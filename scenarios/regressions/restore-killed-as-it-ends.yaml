@@ -3,10 +3,14 @@ name: restore-killed-as-it-ends
 question: Does a restore count as done if its process is killed after it has removed its marker?
 # The third call fetches the only segment. The syncs that follow it take longer than the delay.
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 1
   replicationFactor: 1
   disk: { sync: 50ms }
   backup: { store: simulated, latency: 20ms }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 20s }]
 exporters: [{ id: records, type: recorder }]
 faults:

@@ -3,7 +3,9 @@ apiVersion: waggle/v1alpha1
 name: restore-of-a-corrupt-checksum-file
 question: Can the brokers start after every successful restore from a store that corrupts what is read?
 verify: brief
-cluster: { brokers: 1, replicationFactor: 1, logSegmentSize: 64KiB, backup: { store: simulated } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 1, replicationFactor: 1, logSegmentSize: 64KiB, backup: { store: simulated } }
+anyMoment: off
 workload: [{ process: one-task, rate: 3/s, until: 10s }]
 exporters: [{ id: records, type: recorder }]
 steps:

@@ -1,7 +1,9 @@
 apiVersion: waggle/v1alpha1
 name: restore-of-a-discarded-log
 question: Is a backup rejected after a restore has discarded the log that it was taken from?
-cluster: { brokers: 1, replicationFactor: 1, backup: { store: simulated } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 1, replicationFactor: 1, backup: { store: simulated } }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 30s }]
 exporters: [{ id: records, type: recorder }]
 steps:

@@ -7,7 +7,8 @@ name: retries-during-a-long-outage
 question: Does the work of a run stay bounded while a partition has no leader for minutes?
 verify: brief
 maxWork: 300000
-cluster: { brokers: 2, partitions: 1, replicationFactor: 2 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 2, partitions: 1, replicationFactor: 2 }
+anyMoment: off
 processes: [{ id: order, steps: [{ message: paid, key: ticket }] }]
 workload:
   - { process: one-task, rate: 20/s, until: 1s, workers: { slow: 100%, slowBy: 3s } }

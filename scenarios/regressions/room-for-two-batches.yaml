@@ -6,11 +6,15 @@ apiVersion: waggle/v1alpha1
 name: room-for-two-batches
 question: Do messages expire and subscriptions end when the log accepts only two batches at a time?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 3
   partitions: 4
   replicationFactor: 3
   logSegmentSize: 128KiB
   flowControl: { append: { fixed: { limit: 2 } } }
+anyMoment: off
 processes:
   - { id: collect, steps: [{ message: ticket, key: ticket }] }
 workload:

@@ -3,7 +3,9 @@
 apiVersion: waggle/v1alpha1
 name: settings-sent-before-sync
 question: Does a broker announce its part of an exporter change only after storing it?
-cluster: { brokers: 5, partitions: 2, replicationFactor: 4, disk: { sync: 5ms } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 5, partitions: 2, replicationFactor: 4, disk: { sync: 5ms } }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 45s }]
 exporters: [{ id: first, type: recorder }]
 steps:

@@ -7,7 +7,9 @@ name: signal-too-large-for-a-partition
 question: May a signal stay unacknowledged if it has too many subscribers on another partition?
 duration: 3m
 verify: brief
-cluster: { brokers: 2, partitions: 2, replicationFactor: 1, logSegmentSize: 64KiB, deployments: distributed }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 2, partitions: 2, replicationFactor: 1, logSegmentSize: 64KiB, deployments: distributed }
+anyMoment: off
 processes:
   - { bpmn: signal-too-large-for-a-partition.bpmn, process: pupil, answers: [{ for: bell, never: true }] }
   - { bpmn: signal-too-large-for-a-partition.bpmn, process: clock }

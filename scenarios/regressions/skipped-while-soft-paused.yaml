@@ -5,6 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: skipped-while-soft-paused
 question: Is a position that advances over filtered records distinguished from an acknowledgement?
+cluster: { preset: small, costs: fast, version: generic }
+anyMoment: off
 workload: [{ process: one-task, rate: 2/s, until: 1m }]
 exporters:
   - { id: incidents, type: recorder, args: { filter: { recordTypes: [EVENT], valueTypes: [INCIDENT] } } }

@@ -1,7 +1,8 @@
 apiVersion: waggle/v1alpha1
 name: slow-export-fails
 question: Is a retry on time if the failed export call itself took several seconds?
-cluster: { brokers: 1, replicationFactor: 1 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 1, replicationFactor: 1 }
+anyMoment: off
 workload: [{ process: one-task, rate: 6/m, until: 20s }]
 exporters:
   - { id: slow, type: faulty, args: { mode: slow, delay: 5s, mendAfter: 1m, bulk: { size: 1 } } }

@@ -1,7 +1,8 @@
 apiVersion: waggle/v1alpha1
 name: slow-exporter-delays-a-bulk
 question: May a bulk be late while another exporter's call keeps the director busy?
-cluster: { brokers: 1, replicationFactor: 1 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 1, replicationFactor: 1 }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 20s }]
 services: [{ id: search, type: search }]
 exporters:

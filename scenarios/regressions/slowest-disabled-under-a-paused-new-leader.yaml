@@ -2,7 +2,9 @@
 apiVersion: waggle/v1alpha1
 name: slowest-disabled-under-a-paused-new-leader
 question: Does a restarted leader resume exporting after the log that a disabled exporter needed has been compacted?
-cluster: { brokers: 1, partitions: 1, replicationFactor: 1, logSegmentSize: 64KiB }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 1, partitions: 1, replicationFactor: 1, logSegmentSize: 64KiB }
+anyMoment: off
 workload: [{ process: one-task, rate: 5/s, until: 50s }]
 exporters:
   - { id: slow, type: recorder, args: { bulk: { size: 100000, delay: 2m } } }

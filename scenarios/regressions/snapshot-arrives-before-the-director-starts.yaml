@@ -3,7 +3,9 @@ apiVersion: waggle/v1alpha1
 name: snapshot-arrives-before-the-director-starts
 question: May a stalled director start below a snapshot that has just arrived?
 verify: brief
-cluster: { logSegmentSize: 64KiB, distributionInterval: 1s, disk: { sync: 0ms } }
+cluster: { preset: small, costs: fast, version: generic,
+  logSegmentSize: 64KiB, distributionInterval: 1s, disk: { sync: 0ms } }
+anyMoment: off
 workload: [{ process: one-task, rate: 5/s, until: 35s }]
 exporters: [{ id: recorder, type: recorder }]
 steps:

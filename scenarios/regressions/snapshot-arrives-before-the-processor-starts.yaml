@@ -3,7 +3,9 @@ apiVersion: waggle/v1alpha1
 name: snapshot-arrives-before-the-processor-starts
 question: Does a follower replay onto the right state if a snapshot arrives in the middle of its transition?
 verify: brief
-cluster: { logSegmentSize: 64KiB, distributionInterval: 1s, disk: { sync: 0ms } }
+cluster: { preset: small, costs: fast, version: generic,
+  logSegmentSize: 64KiB, distributionInterval: 1s, disk: { sync: 0ms } }
+anyMoment: off
 workload: [{ process: one-task, rate: 5/s, until: 35s }]
 exporters: [{ id: recorder, type: recorder }]
 steps:

@@ -2,7 +2,9 @@
 apiVersion: waggle/v1alpha1
 name: snapshot-during-an-acknowledging-step
 question: May an exporter restart at a position that it acknowledged just before a snapshot?
-cluster: { brokers: 1, partitions: 1, replicationFactor: 1, exportRate: 20/s }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 1, partitions: 1, replicationFactor: 1, exportRate: 20/s }
+anyMoment: off
 workload: [{ process: one-task, rate: 2/s, until: 20s }]
 exporters:
   - { id: prompt, type: recorder }

@@ -3,7 +3,9 @@ apiVersion: waggle/v1alpha1
 name: snapshot-is-taken-before-the-director-starts
 question: May a snapshot keep a disabled exporter's position while the director has yet to start?
 verify: brief
-cluster: { logSegmentSize: 64KiB, distributionInterval: 1s, disk: { sync: 0ms } }
+cluster: { preset: small, costs: fast, version: generic,
+  logSegmentSize: 64KiB, distributionInterval: 1s, disk: { sync: 0ms } }
+anyMoment: off
 workload: [{ process: one-task, rate: 5/s, until: 35s }]
 exporters: [{ id: recorder, type: recorder }]
 steps:

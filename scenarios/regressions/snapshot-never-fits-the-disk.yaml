@@ -3,7 +3,9 @@
 apiVersion: waggle/v1alpha1
 name: snapshot-never-fits-the-disk
 question: Does a follower that has no space for a snapshot keep replaying its log?
-cluster: { brokers: 3, partitions: 1, logSegmentSize: 64KiB, snapshotChunkSize: 4KiB, network: { latency: 10ms } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, logSegmentSize: 64KiB, snapshotChunkSize: 4KiB, network: { latency: 10ms } }
+anyMoment: off
 processes: [{ id: waiting, steps: [{ task: work, type: work }] }]
 workload: [{ process: waiting, rate: 3/s, variables: 2KiB, failures: 100%, until: 50s }]
 faults: [{ at: 20s, fault: disk.full, target: { broker: 2 }, free: 16KiB, for: 3m }]

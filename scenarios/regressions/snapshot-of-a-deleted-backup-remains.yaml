@@ -4,7 +4,9 @@ apiVersion: waggle/v1alpha1
 name: snapshot-of-a-deleted-backup-remains
 question: Does a dump fit a backup whose folder also has the snapshot of a deleted backup with the same ID?
 verify: brief
-cluster: { version: "8.8", brokers: 1, replicationFactor: 1, backup: { store: simulated, latency: { base: 1s, jitter: 0s } } }
+cluster: { preset: small, costs: fast,
+  version: "8.8", brokers: 1, replicationFactor: 1, backup: { store: simulated, latency: { base: 1s, jitter: 0s } } }
+anyMoment: off
 workload: [{ process: one-task, rate: 2/s, until: 70s }]
 exporters: [{ id: records, type: recorder }]
 steps:

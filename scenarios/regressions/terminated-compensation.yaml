@@ -6,7 +6,9 @@ apiVersion: waggle/v1alpha1
 name: terminated-compensation
 question: Does an instance finish if a modification terminates its compensation throw event?
 verify: brief
-cluster: { brokers: 1, partitions: 1, replicationFactor: 1, maxCommandsInBatch: 1, network: { latency: { base: 1ms, jitter: 40ms } } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 1, partitions: 1, replicationFactor: 1, maxCommandsInBatch: 1, network: { latency: { base: 1ms, jitter: 40ms } } }
+anyMoment: off
 processes: [{ bpmn: terminated-compensation.bpmn, process: booking }]
 workload: [{ process: booking, rate: 40/s, until: 10s, modifications: 100% }]
 seeds: { demo: 1, ci: 2, nightly: 10 }

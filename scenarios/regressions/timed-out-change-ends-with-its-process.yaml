@@ -4,7 +4,8 @@ apiVersion: waggle/v1alpha1
 name: timed-out-change-ends-with-its-process
 question: Are changes accepted again once a request that has timed out is lost with its broker's process?
 verify: brief
-cluster: { brokers: 4, partitions: 1, replicationFactor: 4 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 4, partitions: 1, replicationFactor: 4 }
+anyMoment: off
 exporters: [{ id: recorder, type: recorder }]
 workload: [{ process: one-task, rate: 2/s, until: 50s }]
 steps:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: timer-behind-a-full-append-limit
 question: Is a late timer accepted while a backlog of commands fills the append limit?
-cluster: { network: { latency: { base: 50ms } }, flowControl: { append: { fixed: { limit: 2 } } } }
+cluster: { preset: small, costs: fast, version: generic,
+  network: { latency: { base: 50ms } }, flowControl: { append: { fixed: { limit: 2 } } } }
+anyMoment: off
 processes: [{ id: reminder, steps: [{ user: review, boundary: [{ timer: overdue, after: 1s }] }] }]
 workload:
   - { process: reminder, rate: 2/s, until: 5s }

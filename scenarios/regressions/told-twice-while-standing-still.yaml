@@ -5,6 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: told-twice-while-standing-still
 question: Does the operator's last request win when a frozen broker receives several at once?
+cluster: { preset: small, costs: fast, version: generic }
+anyMoment: off
 workload: [{ process: one-task, rate: 5/s, until: 1m }]
 exporters:
   - { id: recorder, type: recorder }

@@ -4,7 +4,8 @@ name: two-candidates-with-slow-disks
 question: Is the replica with the lowest priority elected while two slow candidates take turns?
 heal: coreFirst
 verify: brief
-cluster: { brokers: 5, replicationFactor: 5 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 5, replicationFactor: 5 }
+anyMoment: off
 workload: [{ process: one-task, rate: 2/s, until: 30s }]
 faults:
   - { at: 2s, for: 26s, fault: broker.kill, target: { broker: 2 } }

@@ -6,7 +6,8 @@ apiVersion: waggle/v1alpha1
 name: two-coordinators-get-a-change
 question: Can two coordinators each accept a change while they are stalled?
 verify: brief
-cluster: { brokers: 4, partitions: 1, replicationFactor: 4 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 4, partitions: 1, replicationFactor: 4 }
+anyMoment: off
 exporters: [{ id: recorder, type: recorder }]
 workload: [{ process: one-task, rate: 2/s, until: 30s }]
 steps:

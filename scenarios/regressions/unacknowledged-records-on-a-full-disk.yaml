@@ -5,11 +5,15 @@ question: Who is blamed for unacknowledged records that a full disk keeps from t
 duration: 45s
 verify: brief
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 1
   partitions: 2
   replicationFactor: 1
   logSegmentSize: 128KiB
   disk: { size: 4MiB, freeSpace: { processing: 0B, replication: 0B } }
+anyMoment: off
 exporters: [{ id: bad, type: faulty, args: { mode: drops-at-close, bulk: { size: 10, delay: 1s } } }]
 workload: [{ process: one-task, rate: 3/s, until: 45s, variables: 15000B }]
 tolerate:

@@ -7,7 +7,8 @@ name: upgrades-outlast-the-faults
 question: Does a run wait for rolling upgrades that take longer than the limit for convergence?
 duration: 10s
 verify: brief
-cluster: { brokers: 10, partitions: 9, replicationFactor: 1, version: "8.6" }
+cluster: { preset: small, costs: fast, brokers: 10, partitions: 9, replicationFactor: 1, version: "8.6" }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 5s }]
 exporters: [{ id: recorder, type: recorder }]
 steps:

@@ -6,9 +6,13 @@ apiVersion: waggle/v1alpha1
 name: workers-reject-each-other
 question: Does the run end when idle workers compete for a request limit of one?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   partitions: 10
   network: { latency: { base: 20ms, jitter: 200ms } }
   flowControl: { request: { algorithm: fixed, fixed: { limit: 1 } } }
+anyMoment: off
 processes: [{ id: order, steps: [{ task: notify, type: mail }, { task: pack, type: work }, { task: pay, type: payment }] }]
 workload: [{ process: order, rate: 6/m, until: 20s, workers: { count: 4 } }]
 exporters: []

@@ -2,11 +2,14 @@ apiVersion: waggle/v1alpha1
 name: nemesis-new-partitions
 question: Do definitions, messages and backups stay correct while partitions are added under random faults?
 cluster:
+  preset: small
+  costs: fast
   version: "8.8"
   partitions: 2
   spareBrokers: 1
   sparePartitions: 3
   backup: { store: simulated, every: 20s, keep: 1m }
+anyMoment: off
 processes:
   - { id: order, steps: [{ task: check }, { message: paid, key: order }, { task: ship }] }
 workload: [{ process: order, rate: 2/s, until: 2m, redeploy: 7s, deleteAfter: 10s, trickle: 4s }]

@@ -1,7 +1,8 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-restore-new-partitions
 question: Are backups from before, during and after the addition of partitions restored or rejected correctly?
-cluster: { version: "8.8", partitions: 2, backup: { store: simulated } }
+cluster: { preset: small, costs: fast, version: "8.8", partitions: 2, backup: { store: simulated } }
+anyMoment: off
 processes:
   - { id: order, steps: [{ task: check }, { message: paid, key: order }] }
 workload: [{ process: order, rate: 2/s, until: 2m, redeploy: 9s, trickle: 4s }]

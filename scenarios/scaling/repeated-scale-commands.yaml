@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: repeated-scale-commands
 question: Is a partition added only once if the commands for it are written twice?
-cluster: { version: "8.8", partitions: 1 }
+cluster: { preset: small, costs: fast, version: "8.8", partitions: 1 }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 30s }]
 exporters: [{ id: archive, type: recorder }]
 steps: [{ at: 5s, do: request, request: PATCH /cluster, body: '{"partitions":{"count":2}}' }]

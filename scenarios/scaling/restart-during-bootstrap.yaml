@@ -1,7 +1,8 @@
 apiVersion: waggle/v1alpha1
 name: restart-during-bootstrap
 question: Is a partition added although its first broker loses power just as it opens the partition?
-cluster: { version: "8.8", partitions: 1 }
+cluster: { preset: small, costs: fast, version: "8.8", partitions: 1 }
+anyMoment: off
 processes: [{ bpmn: ../processes/auction.bpmn }]
 workload: [{ process: auction, rate: 1/s, until: 30s, trickle: 4s, redeploy: 2s, deleteAfter: 1s }]
 exporters: [{ id: archive, type: recorder }]

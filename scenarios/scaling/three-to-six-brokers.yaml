@@ -1,7 +1,8 @@
 apiVersion: waggle/v1alpha1
 name: three-to-six-brokers
 question: What does it cost to grow from three brokers to six, and to shrink again?
-cluster: { brokers: 3, partitions: 6 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 6 }
+anyMoment: off
 workload: [{ process: one-task, rate: 5/s, until: 3m }]
 exporters: [{ id: archive, type: recorder }]
 steps:

@@ -2,7 +2,8 @@ apiVersion: waggle/v1alpha1
 name: arguments-change-in-upgrades
 question: Do the indices follow the exporters' arguments when upgrades change the version, retention and shards?
 duration: 150s
-cluster: { brokers: 3, partitions: 2, version: "8.7" }
+cluster: { preset: small, costs: fast, brokers: 3, partitions: 2, version: "8.7" }
+anyMoment: off
 workload: [{ process: one-task, rate: 20/m, until: 150s, variables: 100B, mistakes: 100%, failures: 30%, retryBackoff: 3s }]
 services: [{ id: search, type: search, indexPrefix: zeebe-record }]
 exporters:

@@ -1,6 +1,8 @@
 apiVersion: waggle/v1alpha1
 name: background-tasks-after-a-fault
 question: Do the archiver and the incident task resume after an outage, without a change of leader?
+cluster: { preset: small, costs: fast, version: generic }
+anyMoment: off
 workload: [{ process: one-task, rate: 20/m, until: 3m, failures: 50%, variables: 16B, trickle: 4s }]
 services: [{ id: search, type: search }]
 exporters:

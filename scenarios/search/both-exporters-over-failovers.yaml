@@ -1,7 +1,8 @@
 apiVersion: waggle/v1alpha1
 name: both-exporters-over-failovers
 question: Does a search engine hold each record once, and show the correct state, after failovers?
-cluster: { partitions: 2 }
+cluster: { preset: small, costs: fast, version: generic, partitions: 2 }
+anyMoment: off
 processes:
   - id: order
     steps: [{ task: pick, forEach: items, item: item, output: picked, result: found }, { user: approve }]

@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: failback
 question: Is the second region's search engine complete after a failback?
-cluster: { version: "8.8", brokers: 4, partitions: 2, replicationFactor: 4 }
+cluster: { preset: small, costs: fast, version: "8.8", brokers: 4, partitions: 2, replicationFactor: 4 }
+anyMoment: off
 workload: [{ process: one-task, rate: 2/s, until: 100s, failures: 10% }]
 services: [{ id: es0, type: search }, { id: es1, type: search }]
 exporters:

@@ -3,7 +3,8 @@ name: limits-and-delays
 question: Do both exporters keep to their limits and delays, and repeat the requests that fail?
 duration: 120s
 verify: brief
-cluster: { brokers: 3, partitions: 2, distributionInterval: 5s }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, distributionInterval: 5s }
+anyMoment: off
 workload:
   - { process: one-task, rate: 2/s, until: 40s, variables: 1KiB, failures: 40%, errors: 20% }
   - { process: one-task, rate: 6/m, from: 70s, until: 120s }

@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: listeners-and-tools
 question: Do the search exporters store listener jobs, denied task changes and ad-hoc sub-processes correctly?
-cluster: { version: "8.8" }
+cluster: { preset: small, costs: fast, version: "8.8" }
+anyMoment: off
 processes: [{ bpmn: ../processes/festival.bpmn }]
 workload: [{ process: festival, rate: 2/s, until: 20s, failures: 5%, cancels: 10%, trickle: 4s }]
 services: [{ id: search, type: search }]

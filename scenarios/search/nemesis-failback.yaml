@@ -1,7 +1,8 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-failback
 question: Do both search exporters continue correctly on a copy of another search engine, under random faults?
-cluster: { version: "8.8", partitions: 2, snapshotPeriod: 1m }
+cluster: { preset: small, costs: fast, version: "8.8", partitions: 2, snapshotPeriod: 1m }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 90s, failures: 30%, cancels: 10%, variables: 16B, trickle: 4s }]
 services: [{ id: es0, type: search }, { id: es1, type: search }]
 exporters:

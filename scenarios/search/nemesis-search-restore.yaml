@@ -1,7 +1,9 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-search-restore
 question: Are the indices right after restores with and without the search engine, under random faults?
-cluster: { partitions: 2, snapshotPeriod: 1m, backup: { store: simulated } }
+cluster: { preset: small, costs: fast, version: generic,
+  partitions: 2, snapshotPeriod: 1m, backup: { store: simulated } }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 110s, failures: 30%, cancels: 10%, variables: 16B, trickle: 4s }]
 services:
   - { id: search, type: search }

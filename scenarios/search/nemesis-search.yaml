@@ -1,6 +1,8 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-search
 question: Do all three exporters survive every sink fault that does not destroy stored records?
+cluster: { preset: small, costs: fast, version: generic }
+anyMoment: off
 # Without service.restore, service.expire and service.rollover, which lose or double records whoever exports.
 workload: [{ process: one-task, rate: 1/s, until: 30s, failures: 30%, cancels: 10%, variables: 16B, trickle: 4s }]
 services:

@@ -1,7 +1,8 @@
 apiVersion: waggle/v1alpha1
 name: retention-policy-exists
 question: Does the Camunda exporter open on OpenSearch if another partition has created the retention policy?
-cluster: { partitions: 2 }
+cluster: { preset: small, costs: fast, version: generic, partitions: 2 }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 10s }]
 services: [{ id: search, type: search, flavor: opensearch }]
 exporters:

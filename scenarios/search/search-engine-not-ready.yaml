@@ -1,6 +1,8 @@
 apiVersion: waggle/v1alpha1
 name: search-engine-not-ready
 question: Does the Camunda exporter open by itself once its search engine is available?
+cluster: { preset: small, costs: fast, version: generic }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 30s, trickle: 4s }]
 services: [{ id: search, type: search, flavor: opensearch }]
 exporters: [{ id: webapps, type: camunda, sink: { service: search } }]

@@ -1,6 +1,8 @@
 apiVersion: waggle/v1alpha1
 name: shards-fail-and-lag
 question: Do the background tasks of the camunda exporter survive shards that fail or refresh late?
+cluster: { preset: small, costs: fast, version: generic }
+anyMoment: off
 workload: [{ process: one-task, rate: 2/s, until: 40s, failures: 50%, variables: 16B, trickle: 4s }]
 services: [{ id: search, type: search }]
 exporters:

@@ -1,7 +1,8 @@
 apiVersion: waggle/v1alpha1
 name: value-filters
 question: Do the filters by variable and process ID hold through a failover, and when an upgrade changes them?
-cluster: { version: "8.9" }
+cluster: { preset: small, costs: fast, version: "8.9" }
+anyMoment: off
 processes: [{ bpmn: invoice.bpmn }]
 workload:
   - { process: invoice, rate: 1/s, until: 40s }

@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: big-bulk
 question: What happens when a bulk exceeds the sink's size limit?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 2/s, until: 15s }
   - { process: one-task, burst: { size: 10, every: 10s }, until: 15s, variables: 64KiB }

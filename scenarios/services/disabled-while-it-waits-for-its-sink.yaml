@@ -5,6 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: disabled-while-it-waits-for-its-sink
 question: Is the engine blamed for positions that do not advance while an exporter waits for its sink?
+cluster: { preset: small, costs: fast, version: generic }
+anyMoment: off
 workload: [{ process: one-task, rate: 2/s, until: 45s }]
 services: [{ id: events, type: topic }]
 exporters:

@@ -6,7 +6,8 @@
 apiVersion: waggle/v1alpha1
 name: duplicates-dropped-by-key
 question: What does a sink lose if it deduplicates by record key?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 2/s, until: 30s }]
 services:
   - { id: by-key, type: table, unique: key, onConflict: ignore }

@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: insert-only
 question: What happens to an exporter that inserts rows and expects no duplicate?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 2/s, until: 30s }]
 services: [{ id: rows, type: table }]
 exporters: [{ id: sql, type: recorder, sink: { service: rows } }]

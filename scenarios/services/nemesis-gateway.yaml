@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-gateway
 question: Do records get past a gateway that redirects, sends error pages and breaks HTTP?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 40s, failures: 20% }]
 services:
   - { id: rows, type: table, onConflict: ignore, duplicates: forbidden }

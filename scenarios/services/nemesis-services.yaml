@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-services
 question: Do records reach tables, topics and webhooks under random faults?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 2/s, until: 1m, failures: 20% }]
 services:
   - { id: rows, type: table, onConflict: ignore, duplicates: forbidden }

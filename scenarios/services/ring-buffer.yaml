@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: ring-buffer
 question: Why does a monitor behind a ring buffer miss instances?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, burst: { size: 15, every: 10s }, until: 30s }]
 services:
   - { id: small, type: ring, capacity: 100, readBatch: 20, readEvery: 100ms, latency: 300us }

@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: webhook-canary
 question: Does anybody notice when alerts no longer get through?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 processes: [{ bpmn: canary.bpmn, answers: [{ for: heartbeat, incident: true }] }]
 workload: [{ process: canary, until: 2m }]
 services:

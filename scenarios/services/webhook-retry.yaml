@@ -6,7 +6,9 @@
 apiVersion: waggle/v1alpha1
 name: webhook-retry
 question: What does it cost to try each alert a few times, from memory?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 128KiB }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 128KiB }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 7m, failures: 30% }]
 services: [{ id: pager, type: receiver, token: letmein }]
 exporters:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: webhook-until-delivered
 question: What does it cost to hold the position until an alert is delivered?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 128KiB }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 128KiB }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 7m, failures: 30% }]
 services: [{ id: pager, type: receiver, token: letmein }]
 exporters:

@@ -5,7 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: written-and-never-heard-of
 question: Can a sink hold duplicates although no record was exported twice?
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload: [{ process: one-task, rate: 2/s, until: 30s }]
 services: [{ id: events, type: topic }]
 exporters: [{ id: bulk, type: recorder, sink: { service: events }, args: { bulk: { size: 10 } } }]

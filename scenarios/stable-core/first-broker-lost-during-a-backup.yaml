@@ -4,7 +4,9 @@ name: first-broker-lost-during-a-backup
 question: Do backups end and partitions find each other without broker 0?
 heal: coreFirst
 verify: brief
-cluster: { partitions: 2, deployments: distributed, backup: { store: simulated, bandwidth: 128KiB } }
+cluster: { preset: small, costs: fast, version: generic,
+  partitions: 2, deployments: distributed, backup: { store: simulated, bandwidth: 128KiB } }
+anyMoment: off
 workload: [{ process: one-task, rate: 3/s, until: 25s }]
 exporters: [{ id: recorder, type: recorder }]
 steps:

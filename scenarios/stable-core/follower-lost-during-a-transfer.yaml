@@ -4,7 +4,8 @@ name: follower-lost-during-a-transfer
 question: Does a transfer to a dead follower hold up the transfer to another?
 heal: coreFirst
 verify: brief
-cluster: { brokers: 5, replicationFactor: 5, snapshotChunkSize: 1KiB }
+cluster: { preset: small, costs: fast, version: generic, brokers: 5, replicationFactor: 5, snapshotChunkSize: 1KiB }
+anyMoment: off
 workload: [{ process: one-task, rate: 3/s, until: 25s }]
 exporters: [{ id: recorder, type: recorder }]
 steps:

@@ -4,7 +4,8 @@ name: leader-lost-after-a-disk-error
 question: Does a replica take over after a disk error if no other can?
 heal: coreFirst
 verify: brief
-cluster: { logSegmentSize: 128KiB }
+cluster: { preset: small, costs: fast, version: generic, logSegmentSize: 128KiB }
+anyMoment: off
 workload: [{ process: one-task, rate: 3/s, until: 25s }]
 exporters: [{ id: recorder, type: recorder }]
 faults:

@@ -4,7 +4,8 @@ name: leader-lost-after-a-transfer
 question: Is a leader elected if one of the two remaining replicas has just received a snapshot?
 heal: coreFirst
 verify: brief
-cluster: { snapshotChunkSize: 1KiB }
+cluster: { preset: small, costs: fast, version: generic, snapshotChunkSize: 1KiB }
+anyMoment: off
 workload: [{ process: one-task, rate: 3/s, until: 25s }]
 exporters: [{ id: recorder, type: recorder }]
 steps:

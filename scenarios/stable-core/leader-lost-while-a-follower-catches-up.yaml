@@ -4,7 +4,8 @@ name: leader-lost-while-a-follower-catches-up
 question: Is a leader elected if one of the two remaining replicas is still catching up?
 heal: coreFirst
 verify: brief
-cluster: { network: { latency: 50ms } }
+cluster: { preset: small, costs: fast, version: generic, network: { latency: 50ms } }
+anyMoment: off
 workload: [{ process: one-task, rate: 3/s, until: 25s, variables: 16KiB }]
 exporters: [{ id: recorder, type: recorder }]
 faults:

@@ -2,6 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: stalled-leader-outside-the-core
 question: Does the stable core make progress if it follows a stalled leader outside it?
+cluster: { preset: small, costs: fast, version: generic }
+anyMoment: off
 heal: coreFirst
 verify: brief
 workload: [{ process: one-task, rate: 1/s, until: 5s }]

@@ -4,7 +4,9 @@
 apiVersion: waggle/v1alpha1
 name: compaction-overtakes-a-replay
 question: Does exporting recover when the log is compacted under a slow replay?
-cluster: { version: "8.10", brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB, snapshotPeriod: 10m, distributionInterval: 1s }
+cluster: { preset: small, costs: fast,
+  version: "8.10", brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB, snapshotPeriod: 10m, distributionInterval: 1s }
+anyMoment: off
 workload:
   - { process: one-task, rate: 2/s, until: 1m, trickle: 4s }
 exporters:

@@ -5,9 +5,12 @@ apiVersion: waggle/v1alpha1
 name: continuous-backups-hold-the-log
 question: How large does the log get when backups are continuous and their store is away?
 cluster:
+  preset: small
+  costs: fast
   version: "8.9"
   logSegmentSize: 256KiB
   backup: { store: simulated, continuous: true, every: 20s, keep: 2m }
+anyMoment: off
 workload:
   - { process: one-task, rate: 5/s, until: 7m }
 exporters:

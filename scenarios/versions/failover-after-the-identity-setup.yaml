@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: failover-after-the-identity-setup
 question: Does a new leader write the identity records again if the log contains nothing else?
-cluster: { version: "8.8", brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: "8.8", brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 1/s, from: 40s, until: 50s }
 exporters:

@@ -2,7 +2,9 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-purge-services
 question: Do all invariants hold when a cluster with a search engine and a table is purged under random faults?
-cluster: { version: "8.8", brokers: 3, partitions: 2, replicationFactor: 3, logSegmentSize: 128KiB }
+cluster: { preset: small, costs: fast,
+  version: "8.8", brokers: 3, partitions: 2, replicationFactor: 3, logSegmentSize: 128KiB }
+anyMoment: off
 workload:
   - { process: one-task, rate: 30/m, until: 2m, failures: 10% }
 services:

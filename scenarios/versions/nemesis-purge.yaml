@@ -5,6 +5,8 @@ apiVersion: waggle/v1alpha1
 name: nemesis-purge
 question: Do all invariants hold when a cluster is purged twice under random faults?
 cluster:
+  preset: small
+  costs: fast
   version: "8.8"
   brokers: 3
   partitions: 2
@@ -12,6 +14,7 @@ cluster:
   logSegmentSize: 128KiB
   deployments: distributed
   backup: { store: simulated, every: 30s, keep: 1m }
+anyMoment: off
 processes:
   - id: order
     steps: [{ message: paid, key: order }, { timer: wait, after: 900ms }, { task: pack }]

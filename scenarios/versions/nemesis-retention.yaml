@@ -3,6 +3,8 @@ apiVersion: waggle/v1alpha1
 name: nemesis-retention
 question: Do all invariants hold when removed exporters and continuous backups hold the log under random faults?
 cluster:
+  preset: small
+  costs: fast
   version: "8.10"
   brokers: 3
   partitions: 2
@@ -10,6 +12,7 @@ cluster:
   logSegmentSize: 128KiB
   distributionInterval: 5s
   backup: { store: simulated, continuous: true, every: 25s, keep: 1m }
+anyMoment: off
 workload:
   - { process: one-task, rate: 1/s, until: 5m, failures: 5% }
 exporters:

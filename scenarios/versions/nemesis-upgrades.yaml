@@ -3,6 +3,8 @@ apiVersion: waggle/v1alpha1
 name: nemesis-upgrades
 question: Do all invariants hold when a cluster is upgraded and exporters are removed under random faults?
 cluster:
+  preset: small
+  costs: fast
   version: "8.7"
   brokers: 3
   partitions: 2
@@ -10,6 +12,7 @@ cluster:
   logSegmentSize: 128KiB
   distributionInterval: 5s
   backup: { store: simulated, every: 40s }
+anyMoment: off
 workload:
   - { process: one-task, rate: 1/s, until: 4m, failures: 5% }
 exporters:

@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: operator-throttles-writes
 question: Does a write limit that an operator sets while the cluster runs take effect at once?
-cluster: { version: "8.8", brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: "8.8", brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 10/s, until: 60s }
 exporters:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: removed-exporter-holds-the-log
 question: What happens from version 8.8 when an exporter is removed from the configuration?
-cluster: { version: "8.8", brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 256KiB }
+cluster: { preset: small, costs: fast,
+  version: "8.8", brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 256KiB }
+anyMoment: off
 workload:
   - { process: one-task, rate: 5/s, until: 8m }
 exporters:

@@ -4,7 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: rolling-upgrade
 question: Does an exporter get every record while the cluster is upgraded from 8.7 to 8.10?
-cluster: { version: "8.7", brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: "8.7", brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 5/s, until: 150s }
 exporters:

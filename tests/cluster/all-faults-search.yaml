@@ -1,7 +1,8 @@
 # Each fault that only a search engine can have: faults_fire.py wants their effects.
 apiVersion: waggle/v1alpha1
 name: all-faults-search
-cluster: { brokers: 1, partitions: 1, replicationFactor: 1 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 1, partitions: 1, replicationFactor: 1 }
+anyMoment: off
 workload: [{ process: one-task, rate: 2/s, until: 50s, trickle: 4s }]
 exporters: [{ id: records, type: elasticsearch, args: { bulk: { delay: 1 } } }, { id: webapps, type: camunda }]
 faults:

@@ -1,7 +1,8 @@
 # Each fault that any service can have, one after the other: faults_fire.py wants their effects.
 apiVersion: waggle/v1alpha1
 name: all-faults-services
-cluster: { brokers: 1, partitions: 1, replicationFactor: 1 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 1, partitions: 1, replicationFactor: 1 }
+anyMoment: off
 workload: [{ process: one-task, rate: 5/s, until: 54s, failures: 50% }]
 services: [{ id: events, type: topic }]
 exporters: [{ id: alerts, type: webhook, sink: { service: events }, args: { timeout: 200ms } }]

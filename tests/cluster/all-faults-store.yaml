@@ -1,7 +1,9 @@
 # Does every fault of the store of backups happen, and have its effect?
 apiVersion: waggle/v1alpha1
 name: all-faults-store
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3, snapshotPeriod: 1m, backup: { store: simulated } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 2, replicationFactor: 3, snapshotPeriod: 1m, backup: { store: simulated } }
+anyMoment: off
 workload:
   - { process: one-task, rate: 10/s, until: 15m, failures: 3% }
 exporters:

@@ -1,7 +1,9 @@
 # Does every newer fault of network, processes, clocks and disks happen, and have its effect?
 apiVersion: waggle/v1alpha1
 name: all-faults-world
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3, clockSkew: 200ms }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 2, replicationFactor: 3, clockSkew: 200ms }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/s, until: 6m, failures: 3% }
 exporters:

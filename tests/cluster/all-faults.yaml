@@ -1,7 +1,8 @@
 # Does every fault of the table happen, and have its effect?
 apiVersion: waggle/v1alpha1
 name: all-faults
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 2, replicationFactor: 3 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/s, until: 4m, failures: 3% }
 exporters:

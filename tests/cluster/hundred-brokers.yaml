@@ -1,7 +1,8 @@
 # Does a cluster of a hundred brokers load, run and come to rest?
 apiVersion: waggle/v1alpha1
 name: hundred-brokers
-cluster: { brokers: 100, partitions: 40, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 100, partitions: 40, replicationFactor: 3 }
+anyMoment: off
 workload:
   - { process: one-task, rate: 20/s, until: 40s }
 exporters:

@@ -2,7 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: large-variables
 question: Are commands refused whose results are larger than a message?
-cluster: { logSegmentSize: 64KiB }
+cluster: { preset: small, costs: fast, version: generic, logSegmentSize: 64KiB }
+anyMoment: off
 workload:
   - { process: one-task, rate: 2/s, variables: 20KiB, until: 20s }
   - { process: one-task, rate: 2/s, until: 20s }

@@ -1,7 +1,9 @@
 # Do a thousand partitions over a hundred brokers elect, work, fail over and come to rest?
 apiVersion: waggle/v1alpha1
 name: thousand-partitions
-cluster: { brokers: 100, partitions: 1000, replicationFactor: 3, logSegmentSize: 64KiB }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 100, partitions: 1000, replicationFactor: 3, logSegmentSize: 64KiB }
+anyMoment: off
 workload:
   - { process: one-task, rate: 100/s, until: 20s }
 exporters:

@@ -1,7 +1,9 @@
 # Row S8: without an exporter what was processed is enough for leader and followers to delete segments.
 apiVersion: waggle/v1alpha1
 name: conformance-data-deletion-without-exporter
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
+seeds: { demo: 3 }
 workload:
   - { process: one-task, rate: 50/s, until: 70s }
 exporters: []

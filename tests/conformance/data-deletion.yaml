@@ -1,7 +1,9 @@
 # Row S8: leader and followers delete segments once an exporter has acknowledged what is in them.
 apiVersion: waggle/v1alpha1
 name: conformance-data-deletion
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 1, replicationFactor: 3 }
+anyMoment: off
+seeds: { demo: 3 }
 workload:
   - { process: one-task, rate: 50/s, until: 70s }
 exporters:

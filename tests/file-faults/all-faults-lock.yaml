@@ -1,7 +1,8 @@
 # The file fault that needs SQLite, for tests/cluster/reach_everything_suite.py.
 apiVersion: waggle/v1alpha1
 name: all-faults-lock
-cluster: { brokers: 1, replicationFactor: 1 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 1, replicationFactor: 1 }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 4s }]
 verify: brief
 exporters:

@@ -1,6 +1,8 @@
 # An exporter that acknowledges before its sink has stored, beside an honest one whose sink goes down.
 apiVersion: waggle/v1alpha1
 name: search-exporter
+cluster: { preset: small, costs: fast, version: generic }
+anyMoment: off
 workload: [{ process: one-task, rate: 6/s, until: 3m }]
 exporters:
   - { id: archive, type: recorder, args: { bulk: { size: 100, delay: 1 } } }

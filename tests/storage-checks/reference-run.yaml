@@ -1,7 +1,8 @@
 apiVersion: waggle/v1alpha1
 name: reference-run
 question: Are an exporter's counters the same after a restart as without one?
-cluster: { brokers: 1, replicationFactor: 1 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 1, replicationFactor: 1 }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 8s }]
 verify: brief
 exporters:

@@ -1,7 +1,8 @@
 # Each TCP fault once, for tests/cluster/reach_everything_suite.py, which starts Redis.
 apiVersion: waggle/v1alpha1
 name: all-faults-tcp
-cluster: { brokers: 1, replicationFactor: 1 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 1, replicationFactor: 1 }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 60s }]
 verify: brief
 exporters:

@@ -1,7 +1,8 @@
 # A leader dies between two distributions of positions: the next one exports again what was not told.
 apiVersion: waggle/v1alpha1
 name: golden-failover
-cluster: { brokers: 3, partitions: 1, replicationFactor: 3, costs: none }
+cluster: { preset: small, version: generic, brokers: 3, partitions: 1, replicationFactor: 3, costs: none }
+anyMoment: off
 workload:
   - { process: one-task, rate: 1/s, until: 20s }
 exporters: [{ id: recorder, type: recorder }]

@@ -1,5 +1,7 @@
 apiVersion: waggle/v1alpha1
 name: topic
+cluster: { preset: small, costs: fast, version: generic }
+anyMoment: off
 duration: 1s
 services: [{ id: topic, type: topic }]
 exporters:

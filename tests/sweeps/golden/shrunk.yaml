@@ -3,5 +3,6 @@
 # waggle replay shrunk.yaml --seed 1
 apiVersion: waggle/v1alpha1
 name: b-fails-shrunk
-cluster: { brokers: 1, replicationFactor: 1 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 1, replicationFactor: 1 }
+anyMoment: off
 workload: [{ process: one-task, rate: 6/m, until: 1s }]

@@ -8,6 +8,7 @@
 #include "sim/run/faults/timing.h"
 #include "sim/run/observers/trace_filter.h"
 #include "sim/scenario/load_date.h"
+#include "sim/scenario/migration.h"
 #include "sim/sweep/any_moment.h"
 #include "sim/sweep/outcome.h"
 #include "sim/sweep/sweep_report.h"
@@ -298,6 +299,22 @@ static int check_recordings(const struct arguments *arguments) {
     return is_valid ? CLI_OK : cli_usage_error("%s", message);
 }
 
+/* The scenario of an earlier release's recording ran with the defaults of that release. */
+static void use_recorded_defaults(struct arguments *arguments) {
+    if (!cli_is_earlier_recording(arguments->answers, arguments->choices)) {
+        return;
+    }
+    struct text all = sim_earlier_defaults_of(arguments->scenario);
+    text_add(&all, arguments->overrides.ptr != NULL ? arguments->overrides.ptr : "");
+    text_free(&arguments->overrides);
+    arguments->overrides = all;
+    if (all.len == 0) {
+        text_free(&arguments->overrides);
+    } else {
+        text_terminate(&arguments->overrides);
+    }
+}
+
 static void warn_about_origin(const struct arguments *arguments,
                               const struct sim_scenario *scenario) {
     if (arguments->choices != NULL) {
@@ -325,6 +342,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
         status = check_recordings(&arguments);
     }
     if (status == CLI_OK) {
+        use_recorded_defaults(&arguments);
         status = cli_select_overridden(&arguments.scenario, 1, arguments.overrides.ptr, &selection);
     }
     if (status == CLI_OK && selection.count != 1) {

@@ -5,7 +5,6 @@
 #include "reports/figures/step_times.h"
 #include "sim/base/quorum.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
-#include "sim/run/cluster/timer_phases.h"
 #include "sim/run/faults/fault.h"
 #include "sim/run/faults/spans.h"
 #include "sim/run/idle_faults.h"
@@ -231,7 +230,7 @@ static void add_steps(const struct sim_cluster *c, struct wg_run_result *result)
 
 /* If a backup was due under load, one that began later cannot stand in for it. */
 static void add_backups(struct sim_cluster *c, struct wg_run_result *result) {
-    wg_time due = sim_first_backup_at(c->scenario, c->run->seed);
+    wg_time due = c->first_backup_at;
     wg_time first = sim_schedule_first_complete(c);
     const struct wg_action *load = wg_action_find(result, WG_ACTION_WORKLOAD);
     wg_time load_end = load != NULL ? load->at_ns + load->for_ns : 0;

@@ -199,7 +199,7 @@ int sim_run(const struct sim_run_options *options, struct wg_run_result *ret_res
     sim_moments_report(options->scenario, options->seed, &chosen);
     own.first_moment = chosen.moments; /* may be NULL */
     int status = run_fixed(&own, ret_result);
-    sim_moment_set_distances(&fixed, options->seed, chosen.moments);
+    sim_moment_set_distances(&fixed, chosen.moments);
     ret_result->moments = chosen.moments;
     ret_result->moment_count = chosen.moment_count;
     if (options->without != NULL) {

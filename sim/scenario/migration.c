@@ -1,9 +1,10 @@
 /* See migration.h. Those files carry no version, so each kind is recognised by its layout. */
 #include "sim/scenario/migration.h"
 
-#include "sim/base/text.h"
+#include "sim/scenario/extends.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/overrides.h"
+#include "sim/scenario/scenario_load.h"
 
 #include <fnmatch.h>
 #include <string.h>
@@ -38,7 +39,8 @@ static bool is_full_copy(const struct sim_yaml_node *root) {
 }
 
 static bool is_shrunk(const struct sim_yaml_node *root, const char *text) {
-    return matches(sim_key_in(root, "name"), "*-shrunk") || strstr(text, "\n# Shrunk from ") != NULL;
+    return matches(sim_key_in(root, "name"), "*-shrunk") ||
+           strstr(text, "\n# Shrunk from ") != NULL;
 }
 
 /* Of the report card or the fuzzer: the exporter comes first, with all settings of its sink. */
@@ -64,23 +66,41 @@ static bool is_from_earlier_release(const struct sim_yaml_node *root, const char
            (head != NULL && (is_test_case(head) || is_drawn(head)));
 }
 
-bool sim_supply_earlier_defaults(struct sim_yaml_tree *tree, struct sim_diagnostics *file) {
+static struct text missing_from(const struct sim_yaml_node *root) {
     struct text missing = {0};
     for (size_t i = 0; i < SIM_COUNT_OF(earlier_defaults); i++) {
         const char *name = earlier_defaults[i].mapping;
-        const struct sim_yaml_node *mapping =
-            name != NULL ? sim_key_in(tree->root, name) : tree->root;
-        const struct sim_yaml_node *value = sim_key_in(mapping, earlier_defaults[i].key);
+        const struct sim_yaml_node *value =
+            sim_key_in(name != NULL ? sim_key_in(root, name) : root, earlier_defaults[i].key);
         if (value == NULL || matches(value, SIM_EARLIER_NAME_OF_FAST_COSTS)) {
             sim_overrides_add(&missing, earlier_defaults[i].assignment);
         }
     }
+    if (sim_key_in(root, "verify") == NULL) {
+        bool is_sparse = sim_key_in(root, "nemesis") != NULL && sim_key_in(root, "expect") == NULL;
+        sim_overrides_add(&missing, is_sparse ? "verify=sparse" : "verify=full");
+    }
+    return missing;
+}
+
+bool sim_migrate(struct sim_yaml_tree *tree, struct sim_diagnostics *file) {
+    if (!is_from_earlier_release(tree->root, file->source)) {
+        return true;
+    }
+    struct text missing = missing_from(tree->root);
     bool good = sim_overrides_apply(missing.ptr, tree, file);
     text_free(&missing);
     return good;
 }
 
-bool sim_migrate(struct sim_yaml_tree *tree, struct sim_diagnostics *file) {
-    return !is_from_earlier_release(tree->root, file->source) ||
-           sim_supply_earlier_defaults(tree, file);
+struct text sim_earlier_defaults_of(const char *path) {
+    struct sim_diagnostics file = {0};
+    struct sim_yaml_tree tree = {0};
+    struct text missing = {0};
+    if (sim_scenario_read(path, &file) == 0 && sim_yaml_parse_extended(&file, &tree)) {
+        missing = missing_from(tree.root);
+    }
+    sim_yaml_free(&tree);
+    sim_diagnostics_done(&file);
+    return missing;
 }

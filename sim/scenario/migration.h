@@ -3,11 +3,12 @@
 #ifndef SIM_SCENARIO_MIGRATION_H
 #define SIM_SCENARIO_MIGRATION_H
 
+#include "sim/base/text.h"
 #include "sim/scenario/yaml_tree.h"
 
 /* Adds those settings to such a file's tree, and leaves any other as it is. `file` has its text. */
 bool sim_migrate(struct sim_yaml_tree *tree, struct sim_diagnostics *file);
-/* Adds them to any tree that lacks them. */
-bool sim_supply_earlier_defaults(struct sim_yaml_tree *tree, struct sim_diagnostics *file);
+/* Those that any scenario file lacks, as a list of overrides (overrides.h). To be freed. */
+struct text sim_earlier_defaults_of(const char *path);
 
 #endif

@@ -2,6 +2,7 @@
 #include "sim/sweep/provenance.h"
 
 #include "sim/base/version.h"
+#include "sim/exporter_host/isolation/plugin_tape.h"
 #include "sim/os/files.h"
 #include "sim/sweep/fingerprint.h"
 #include "sim/sweep/run_dir.h"
@@ -73,6 +74,19 @@ bool cli_warn_about_run_dir(const char *path) {
     return warned;
 }
 
+#define CHOICES_FORMAT " format 2"
+
+bool cli_is_earlier_recording(const char *answers_path, const char *choices_path) {
+    size_t len = 0;
+    const char *path = answers_path != NULL ? answers_path : choices_path;
+    char *head = path != NULL ? sim_read_file(path, 512, &len) : NULL;
+    bool is_earlier = head != NULL && (answers_path != NULL
+                                           ? strstr(head, SIM_TAPE_EARLIER_HEAD) == head
+                                           : strstr(head, CHOICES_FORMAT) == NULL);
+    free(head);
+    return is_earlier;
+}
+
 /* A replay may be given the scenario as it was written, or the copy in the run directory. */
 char *cli_choices_header(const struct sim_scenario *scenario, const char *run_dir) {
     char copy[PATH_MAX];
@@ -80,7 +94,7 @@ char *cli_choices_header(const struct sim_scenario *scenario, const char *run_di
         cli_run_dir_scenario(run_dir, scenario->name, copy, sizeof copy);
     }
     return cli_text("# waggle %s build %016" PRIx64 "\n"
-                    "# scenario %s file %016" PRIx64 " copy %016" PRIx64 "\n",
+                    "# scenario %s file %016" PRIx64 " copy %016" PRIx64 CHOICES_FORMAT "\n",
                     CLI_VERSION, cli_fingerprint_build(), scenario->name,
                     cli_fingerprint_file(scenario->path),
                     cli_fingerprint_file(run_dir != NULL ? copy : scenario->path));

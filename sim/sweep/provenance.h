@@ -22,5 +22,7 @@ struct json_t *cli_variation_of(const char *run_dir);
 /* One line for each difference in build, scenario text or exporter code between two results that
  * lie in run directories. */
 void cli_print_provenance_changes(const char *before, const char *after, FILE *out);
+/* Whether version 0.9 or an earlier one wrote it. Either path may be NULL. */
+bool cli_is_earlier_recording(const char *answers_path, const char *choices_path);
 
 #endif

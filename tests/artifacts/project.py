@@ -13,6 +13,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import built
+import small_cluster
 
 WAGGLE = built.WAGGLE
 PROGRAM = """import json, os, sys, time
@@ -72,7 +73,9 @@ class Project(unittest.TestCase):
             "verify": "brief",
             **keys,
         }
-        (self.root / "tests/s.yaml").write_text(json.dumps(document, indent=1))
+        (self.root / "tests/s.yaml").write_text(
+            small_cluster.stated(json.dumps(document, indent=1))
+        )
 
     def run_it(self, status, more="--shrink off", out="out"):
         """Returns the result of the run."""

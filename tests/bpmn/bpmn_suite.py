@@ -13,6 +13,7 @@ import built
 import cases
 import drawing as d  # type: ignore
 import pytest
+import small_cluster
 from drawn_models import drawn  # type: ignore
 from wire_suite import DATA
 
@@ -32,28 +33,30 @@ def waggle(*arguments, status=0):
 def scenario(text, answers=(), file="p.bpmn", brokers=1, batch=100, **load):
     Path(file).write_bytes(text.encode() if isinstance(text, str) else text)
     Path("s.yaml").write_text(
-        json.dumps(
-            {
-                "apiVersion": "waggle/v1alpha1",
-                "name": "s",
-                "cluster": {
-                    "brokers": brokers,
-                    "replicationFactor": brokers,
-                    "distributionInterval": "1s",
-                    "maxCommandsInBatch": batch,
-                },
-                "processes": [{"bpmn": file, "answers": answers}],
-                "workload": [
-                    {
-                        "process": "p",
-                        "burst": {"size": 1, "every": "2s"},
-                        "until": "3s",
-                        "trickle": "4s",
-                        **load,
-                    }
-                ],
-                "exporters": [{"id": "out", "type": "ndjson"}],
-            }
+        small_cluster.stated(
+            json.dumps(
+                {
+                    "apiVersion": "waggle/v1alpha1",
+                    "name": "s",
+                    "cluster": {
+                        "brokers": brokers,
+                        "replicationFactor": brokers,
+                        "distributionInterval": "1s",
+                        "maxCommandsInBatch": batch,
+                    },
+                    "processes": [{"bpmn": file, "answers": answers}],
+                    "workload": [
+                        {
+                            "process": "p",
+                            "burst": {"size": 1, "every": "2s"},
+                            "until": "3s",
+                            "trickle": "4s",
+                            **load,
+                        }
+                    ],
+                    "exporters": [{"id": "out", "type": "ndjson"}],
+                }
+            )
         )
     )
     return "s.yaml"

@@ -20,6 +20,7 @@ from unittest import SkipTest
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
 import cases  # type: ignore
+import small_cluster  # type: ignore
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 SCENARIO = """apiVersion: waggle/v1alpha1
@@ -45,7 +46,7 @@ class Bench:
         path = os.path.join(self.folder, file or name + ".yaml")
         os.makedirs(os.path.dirname(path), exist_ok=True)
         with open(path, "w", encoding="utf-8") as out:
-            out.write(text if text is not None else SCENARIO % (name, exporter))
+            out.write(small_cluster.stated(text if text is not None else SCENARIO % (name, exporter)))
         return os.path.relpath(path, self.folder)
 
     def run(self, *arguments, expect=0, timeout=120):

@@ -16,6 +16,7 @@ from typing import Any
 
 import built
 import pytest
+import small_cluster
 from one_run import expect
 
 SCENARIO = """apiVersion: waggle/v1alpha1
@@ -39,7 +40,7 @@ class Session:
     def __init__(self, folder: Path, name: str, scenario: str, *options: str) -> None:
         self.out = folder / name
         path = folder / f"{name}.yaml"
-        path.write_text(scenario, encoding="utf-8")
+        path.write_text(small_cluster.stated(scenario), encoding="utf-8")
         self.process = subprocess.Popen(
             [built.WAGGLE, "live-api", str(path), "--out", str(self.out), "--seed", "7", *options],
             stdout=subprocess.PIPE,

@@ -8,6 +8,7 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
 import built  # type: ignore
 import cases  # type: ignore
+import small_cluster  # type: ignore
 
 expect, run_functions = cases.expect, cases.run_functions
 
@@ -17,7 +18,7 @@ def run_of(scenario):
     with tempfile.TemporaryDirectory() as folder:
         path = folder + "/scenario.yaml"
         with open(path, "w", encoding="utf-8") as file:
-            file.write(scenario)
+            file.write(small_cluster.stated(scenario))
         done = subprocess.run([built.WAGGLE, "run", path, "--seed", "1", "--quiet", "--format", "json",
                                "--out", folder + "/out"], capture_output=True, text=True, check=False)
     return json.loads(done.stdout)["runs"][0]

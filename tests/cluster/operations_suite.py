@@ -9,6 +9,7 @@ from pathlib import Path
 
 import built
 import pytest
+import small_cluster
 
 WAGGLE = str(built.WAGGLE)
 FIXTURES = built.file("tests/conformance/fixtures")
@@ -104,7 +105,9 @@ class Case(unittest.TestCase):
         )
 
     def write(self, document):
-        (self.folder / "s.yaml").write_text(json.dumps(document), encoding="utf-8")
+        (self.folder / "s.yaml").write_text(
+            small_cluster.stated(json.dumps(document)), encoding="utf-8"
+        )
         return "s.yaml"
 
     def run_file(self, file, verdict="passed", out="out"):

@@ -11,6 +11,7 @@ from pathlib import Path
 
 import built
 import pytest
+import small_cluster
 
 WAGGLE = built.WAGGLE
 SCENARIOS = Path(__file__).resolve().parents[2] / "scenarios"
@@ -36,7 +37,7 @@ class Case(unittest.TestCase):
 
     def start(self, scenario, *words, limit=None, **variables):
         if isinstance(scenario, str):
-            (self.folder / "case.yaml").write_text(scenario)
+            (self.folder / "case.yaml").write_text(small_cluster.stated(scenario))
             scenario = self.folder / "case.yaml"
         self.out = Path(tempfile.mkdtemp(dir=self.folder))
         options = ["--seed", "1", "--repeat", "0", "--shrink", "off", "--out", self.out]
@@ -185,13 +186,15 @@ class Limits(Case):
 
     def test_the_estimate_covers_search_documents(self):
         """A run of this scenario needs between 600 and 700 MiB."""
-        (self.folder / "outage.yaml").write_text("""apiVersion: waggle/v1alpha1
+        (self.folder / "outage.yaml").write_text(
+            small_cluster.stated("""apiVersion: waggle/v1alpha1
 name: outage
 cluster: { preset: zeebe, partitions: 3, disk: { size: 32GiB } }
 workload: [{ process: one-task, rate: 50/s, variables: 1KiB, until: 84m }]
 exporters: [{ id: es, type: elasticsearch }]
 faults: [{ at: 1m, fault: service.refused, for: 72m }]
 """)
+        )
         command = [WAGGLE, "check", self.folder / "outage.yaml"]
         output = subprocess.check_output(command, stderr=subprocess.STDOUT, text=True)
         self.assertRegex(output, r" [6-9]\d\d\.\d MiB of scratch space")

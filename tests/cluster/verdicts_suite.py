@@ -9,6 +9,7 @@ from pathlib import Path
 
 import built
 import pytest
+import small_cluster
 
 WAGGLE = built.WAGGLE
 ROOT = Path(__file__).resolve().parent.parent.parent
@@ -73,7 +74,7 @@ class Case(unittest.TestCase):
         return done.stdout
 
     def run_text(self, text):
-        (self.folder / "case.yaml").write_text(text)
+        (self.folder / "case.yaml").write_text(small_cluster.stated(text))
         shutil.rmtree(self.folder / "out", ignore_errors=True)
         self.waggle("run", "case.yaml", "--seed", "1", "--shrink", "off", "--out", "out")
         return json.loads((self.folder / "out" / "results.json").read_text())["runs"][0]

@@ -15,6 +15,7 @@ import cases
 import drawing as d  # type: ignore
 import jsonschema  # type: ignore
 import pytest
+import small_cluster
 import yaml
 from wire_suite import RECORD
 
@@ -27,7 +28,7 @@ SETUP_TYPES = {"IDENTITY_SETUP", "USAGE_METRIC", "ROLE", "TENANT", "AUTHORIZATIO
 
 def write(bench, version, rest=LOAD + NDJSON, cluster="brokers: 1, replicationFactor: 1"):
     text = f"{HEAD}cluster: {{ version: {version}, {cluster} }}\n{rest}"
-    return bench.write("s.yaml", text.encode())
+    return bench.write("s.yaml", small_cluster.stated(text).encode())
 
 
 def exported(bench, *arguments, seed=1):
@@ -295,7 +296,7 @@ def test_a_scenario_without_a_version_may_name_later_intents(bench):
     kinds = [("USER_TASK", "CLAIMING"), ("PROCESS_INSTANCE", "SEQUENCE_FLOW_DELETED")]
     entries = [{"json": json.dumps({"valueType": kind, "intent": name})} for kind, name in kinds]
     text = f"{HEAD}{LOAD}{NDJSON}records: {json.dumps(entries)}\n"
-    records = exported(bench, bench.write("s.yaml", text.encode()))[1]
+    records = exported(bench, bench.write("s.yaml", small_cluster.stated(text).encode()))[1]
     assert [(r["valueType"], r["intent"]) for r in records[:2]] == kinds
 
 

@@ -9,6 +9,7 @@ import unittest
 from pathlib import Path
 
 import built
+import small_cluster
 
 HERE = Path(__file__).resolve().parent
 WAGGLE = str(built.WAGGLE)
@@ -82,7 +83,7 @@ def scenario(exporter, faults=(), brokers=1, partitions=2, **more):
         "faults": list(faults),
         **more,
     }
-    path.write_text(json.dumps(keys))
+    path.write_text(small_cluster.stated(json.dumps(keys)))
     return path
 
 

@@ -6,6 +6,7 @@ from pathlib import Path
 import built
 import commands
 import pytest
+import small_cluster
 
 
 @pytest.mark.slow
@@ -29,6 +30,6 @@ def test_one_hit_of_a_lock_outlasts_a_handler_that_gives_up(waggle, attempts, sl
         "faults": [{"at": "1s", "fault": "file.locked", "times": 1}],
         "verify": "brief",
     }
-    Path("s.yaml").write_text(json.dumps(scenario), encoding="utf-8")
+    Path("s.yaml").write_text(small_cluster.stated(json.dumps(scenario)), encoding="utf-8")
     done = waggle("run", "s.yaml", "--seed", 1, "--require-complete", code=code)
     assert ("file.locked hits mine" in done.stdout) == (code == 1)

@@ -9,6 +9,7 @@ from xml.etree import ElementTree
 import built
 import driving
 import pytest
+import small_cluster
 from commands import execute
 from driving import RECORDER
 
@@ -38,7 +39,7 @@ def cmocka(programs):
     """Returns all that the test prints."""
 
     def run(*words, code=0, rest=RECORDER, header="current", **variables):
-        Path("orders.yaml").write_text(SCENARIO + rest)
+        Path("orders.yaml").write_text(small_cluster.stated(SCENARIO + rest))
         os.environ["WAGGLE"] = str(built.WAGGLE)
         done = execute(programs[header], *words, code=code, variables=variables)
         return done.stdout + done.stderr

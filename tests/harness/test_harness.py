@@ -26,6 +26,7 @@ import private_servers
 import pytest
 import python_packages
 import sink_servers
+import small_cluster
 from commands import execute, must
 from driving import FLUSH, RECORDER, build_exporter
 
@@ -55,7 +56,7 @@ def program(tmp_path_factory):
 @pytest.fixture
 def drive(program):
     def run(*operations, code=0, seed=1, rest=RECORDER, scenario=SCENARIO):
-        Path("orders.yaml").write_text(scenario + rest)
+        Path("orders.yaml").write_text(small_cluster.stated(scenario + rest))
         variables = {"WAGGLE": str(built.WAGGLE)}
         return execute(program, "orders.yaml", seed, *operations, code=code, variables=variables)
 
@@ -293,7 +294,7 @@ def wait_for(condition):
 
 @pytest.mark.slow
 def test_a_test_that_is_killed_during_a_long_wait_leaves_no_process(program, folder):
-    Path("orders.yaml").write_text(SCENARIO + RECORDER)
+    Path("orders.yaml").write_text(small_cluster.stated(SCENARIO + RECORDER))
     os.environ["WAGGLE"] = str(built.WAGGLE)
     words = [program, "orders.yaml", "1", "for", "29d"]
     with subprocess.Popen(words, stdout=subprocess.PIPE, text=True) as test:
@@ -524,7 +525,7 @@ def call(address, route, body=None):
 @contextlib.contextmanager
 def live_api(*options, rest=RECORDER, code=0):
     """Yields the process, and the address that it prints."""
-    Path("orders.yaml").write_text(SCENARIO + rest)
+    Path("orders.yaml").write_text(small_cluster.stated(SCENARIO + rest))
     words = [built.WAGGLE, "live-api", "orders.yaml", "--seed", "1", "--out", "out", *options]
     with subprocess.Popen(words, stdout=subprocess.PIPE, text=True) as server:
         try:

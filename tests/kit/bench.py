@@ -12,6 +12,7 @@ from pathlib import Path
 
 import cases
 import commands
+import small_cluster
 from built import ROOT, WAGGLE
 
 DATA = cases.DATA
@@ -56,9 +57,11 @@ class Bench(unittest.TestCase):
 
     def scenario(self, exporter, more="", cluster="brokers: 1, replicationFactor: 1"):
         (self.folder / "s.yaml").write_text(
-            f"apiVersion: waggle/v1alpha1\nname: s\ncluster: {{ {cluster} }}\n"
-            "workload: [{ process: one-task, rate: 2/s, until: 10s, trickle: 4s }]\n"
-            f"exporters: [{{ id: mine, {exporter} }}]\n{more}\n"
+            small_cluster.stated(
+                f"apiVersion: waggle/v1alpha1\nname: s\ncluster: {{ {cluster} }}\n"
+                "workload: [{ process: one-task, rate: 2/s, until: 10s, trickle: 4s }]\n"
+                f"exporters: [{{ id: mine, {exporter} }}]\n{more}\n"
+            )
         )
         return "s.yaml"
 

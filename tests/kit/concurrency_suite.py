@@ -4,6 +4,7 @@ import json
 import os
 
 import pytest
+import small_cluster
 from bench import VERDICT_ONLY, WAGGLE, Bench
 from concurrency_targets import LIST_LINES, in_files, in_search_engine, in_service
 
@@ -14,7 +15,7 @@ POSITIONS = {"contents": LIST_LINES + " | tr ':' , | cut -d, -f2,4 | tr , ' '"}
 class Concurrency(Bench):
     def card(self, keys, *before, options=VERDICT_ONLY):
         head = {"apiVersion": "waggle/v1alpha1", "name": "sharing", "duration": "1s"}
-        (self.folder / "target.yaml").write_text(json.dumps(head | keys))
+        (self.folder / "target.yaml").write_text(small_cluster.stated(json.dumps(head | keys)))
         words = ["plugin", "test", "target.yaml", "--only", "concurrency", "--format", "json"]
         done = self.command(None, *before, WAGGLE, *words, "-j1", *options)
         self.assertIn(done.returncode, (0, 1, 4), done.stderr)
@@ -35,7 +36,7 @@ class Concurrency(Bench):
             "workload": [{"process": "one-task", "rate": "8/s", "until": "3s", "trickle": "4s"}],
             "contract": "concurrency",
         }
-        (self.folder / "s.yaml").write_text(json.dumps(head | keys))
+        (self.folder / "s.yaml").write_text(small_cluster.stated(json.dumps(head | keys)))
         return self.json(code, "run", "s.yaml", "--seed", 1)["runs"][0]
 
     @pytest.mark.slow

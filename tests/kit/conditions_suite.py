@@ -5,6 +5,7 @@ import shlex
 import sys
 
 import pytest
+import small_cluster
 from bench import ROOT, Bench, built
 
 SEGMENTS = ROOT / "tests/kit/table/segments.c"
@@ -100,8 +101,11 @@ class CloseLimit(Runs):
 class WorkersUntil(Runs):
     def write(self, workload, processes=""):
         (self.folder / "s.yaml").write_text(
-            f"apiVersion: waggle/v1alpha1\nname: s\ncluster: {{ {ONE_BROKER} }}\nverify: brief\n"
-            f"exporters: [{{ id: mine, type: recorder }}]\n{processes}\nworkload: [{workload}]\n"
+            small_cluster.stated(
+                f"apiVersion: waggle/v1alpha1\nname: s\ncluster: {{ {ONE_BROKER} }}\n"
+                "verify: brief\nexporters: [{ id: mine, type: recorder }]\n"
+                f"{processes}\nworkload: [{workload}]\n"
+            )
         )
         return "s.yaml"
 

@@ -4,6 +4,7 @@ import json
 import sys
 
 import pytest
+import small_cluster
 from bench import BUGGY, ROOT, Bench, built
 
 LOAN = ROOT / "scenarios/processes/loan.bpmn"
@@ -112,11 +113,13 @@ class Contract(Bench):
         steps = "steps: [{ at: 20s, do: takeSnapshot }, { at: 25s, do: purge }]"
         path = self.folder / "recur.yaml"
         path.write_text(
-            "apiVersion: waggle/v1alpha1\nname: recur\n"
-            'cluster: { version: "8.10", brokers: 1, replicationFactor: 1,'
-            " logSegmentSize: 64KiB }\n"
-            "workload: [{ process: one-task, rate: 2/s, until: 30s, variables: 16B }]\n"
-            f'exporters: [{{ id: mine, path: "{built(SOURCE)}" }}]\n{steps}\n'
+            small_cluster.stated(
+                "apiVersion: waggle/v1alpha1\nname: recur\n"
+                'cluster: { version: "8.10", brokers: 1, replicationFactor: 1,'
+                " logSegmentSize: 64KiB }\n"
+                "workload: [{ process: one-task, rate: 2/s, until: 30s, variables: 16B }]\n"
+                f'exporters: [{{ id: mine, path: "{built(SOURCE)}" }}]\n{steps}\n'
+            )
         )
         run = self.json(0, "run", path, "--seed", 1)["runs"][0]
         self.assertEqual(run["duplicates"][0]["count"], 0)
@@ -171,7 +174,7 @@ class PurgeOfSinks(Bench):
             "verify": "brief",
             **keys,
         }
-        (self.folder / "purge.yaml").write_text(json.dumps(scenario))
+        (self.folder / "purge.yaml").write_text(small_cluster.stated(json.dumps(scenario)))
         words = ("purge.yaml", "--seed", 1, "--out", service or "out")
         return self.json(code, "run", *words)["runs"][0]
 

@@ -7,6 +7,7 @@ import shlex
 import sys
 
 import pytest
+import small_cluster
 from bench import ROOT, SCRATCH, VERDICT_ONLY, Bench, buggy
 from java_tools import host, javac  # type: ignore
 
@@ -35,7 +36,7 @@ class Rewrite(Bench):
             "faults": [{"at": "4s", "fault": "broker.stop", "target": "all", "for": "1s"}],
             "rewrite": [each | {"json": json.dumps(each["json"])} for each in changes],
         }
-        (self.folder / "s.yaml").write_text(json.dumps(scenario))
+        (self.folder / "s.yaml").write_text(small_cluster.stated(json.dumps(scenario)))
         self.waggle(0, "run", "s.yaml", "--seed", 1)
         calls = map(json.loads, log.read_text().splitlines())
         return [call["record"] for call in calls if call["do"] == "export"]

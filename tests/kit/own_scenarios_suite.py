@@ -3,6 +3,7 @@
 import json
 
 import pytest
+import small_cluster
 from bench import ROOT, Bench
 
 MAILING = ROOT / "scenarios/processes/mailing.bpmn"
@@ -22,7 +23,9 @@ class WithScenario(Bench):
             "cluster": {"brokers": 1, "replicationFactor": 1},
             "workload": [{"process": "one-task", "rate": "2/s", "until": "3s"}],
         }
-        (self.folder / f"{name}.yaml").write_text(json.dumps(usual | keys, indent=1))
+        (self.folder / f"{name}.yaml").write_text(
+            small_cluster.stated(json.dumps(usual | keys, indent=1))
+        )
         return f"{name}.yaml"
 
     def verdicts(self, code, *words):

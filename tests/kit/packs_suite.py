@@ -5,6 +5,7 @@ import sys
 from pathlib import Path
 
 import pytest
+import small_cluster
 from bench import Bench
 
 PROGRAM = Path(__file__).parent / "packed_program.py"
@@ -20,7 +21,7 @@ class Packs(Bench):
         exporter["command"] = [sys.executable, "-BS", str(PROGRAM)]
         scenario = {"apiVersion": "waggle/v1alpha1", "name": "target", "exporters": [exporter]}
         scenario |= {"services": [{"id": "it", "type": "topic"}], **keys}
-        (self.folder / "target.yaml").write_text(json.dumps(scenario))
+        (self.folder / "target.yaml").write_text(small_cluster.stated(json.dumps(scenario)))
         return "target.yaml"
 
     def marks(self, code, defect, *words, only=FAMILY):

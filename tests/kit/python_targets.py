@@ -7,6 +7,7 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
 import sink_servers  # type: ignore
+import small_cluster  # type: ignore
 
 HERE = Path(__file__).resolve().parent
 LIST_STREAMS = (
@@ -31,7 +32,7 @@ def write(folder, program, args, sink, **keys):
         "exporters": [exporter],
     }
     path = Path(folder) / "target.yaml"
-    path.write_text(json.dumps(scenario | keys, indent=1))
+    path.write_text(small_cluster.stated(json.dumps(scenario | keys, indent=1)))
     return path
 
 

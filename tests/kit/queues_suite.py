@@ -4,6 +4,7 @@ import json
 
 import cases
 import pytest
+import small_cluster
 import table_targets as targets
 from bench import Bench
 
@@ -34,7 +35,7 @@ def redis(defect, command="XADD", order="withoutFaults", **args):
 
 class Runs(Bench):
     def write(self, keys):
-        (self.folder / "s.yaml").write_text(json.dumps(keys))
+        (self.folder / "s.yaml").write_text(small_cluster.stated(json.dumps(keys)))
         return "s.yaml"
 
     def result(self, code, keys):

@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 import python_targets
 import sink_servers
+import small_cluster
 from bench import ROOT, VERDICT_ONLY, WAGGLE, Bench
 
 PROGRAM = [sys.executable, "-B", str(ROOT / "tests/kit/limits_program.py")]
@@ -114,9 +115,11 @@ class FailedReference(Card):
 class OwnWorkload(Bench):
     def card(self, cluster, keys, *words):
         (self.folder / "s.yaml").write_text(
-            "apiVersion: waggle/v1alpha1\nname: s\nexporters: [{ id: mine, type: recorder }]\n"
-            f"cluster: {{ {cluster} }}\n"
-            f"workload: [{{ process: one-task, rate: 1/s, from: 1m, until: 1h, {keys} }}]\n"
+            small_cluster.stated(
+                "apiVersion: waggle/v1alpha1\nname: s\nexporters: [{ id: mine, type: recorder }]\n"
+                f"cluster: {{ {cluster} }}\n"
+                f"workload: [{{ process: one-task, rate: 1/s, from: 1m, until: 1h, {keys} }}]\n"
+            )
         )
         return self.waggle(0, "plugin", *words, "s.yaml", "--workload", "own", "--out", "out")
 
@@ -142,8 +145,10 @@ class OwnWorkload(Bench):
     def test_bpmn_files_are_copied_to_the_cases(self):
         model = json.dumps(str(ROOT / "scenarios/services/canary.bpmn"))
         (self.folder / "s.yaml").write_text(
-            "apiVersion: waggle/v1alpha1\nname: s\nexporters: [{ id: mine, type: recorder }]\n"
-            f"processes: [{{ bpmn: {model} }}]\nworkload: [{{ process: canary, until: 5m }}]\n"
+            small_cluster.stated(
+                "apiVersion: waggle/v1alpha1\nname: s\nexporters: [{ id: mine, type: recorder }]\n"
+                f"processes: [{{ bpmn: {model} }}]\nworkload: [{{ process: canary, until: 5m }}]\n"
+            )
         )
         done = self.waggle(0, "plugin", "test", "s.yaml", "--workload", "own", "--only", "kill")
         self.assertIn("1 passed", done.stdout)

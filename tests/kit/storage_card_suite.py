@@ -7,6 +7,7 @@ import time
 from xml.etree import ElementTree
 
 import pytest
+import small_cluster
 from bench import ROOT, VERDICT_ONLY, WAGGLE, Bench
 
 pytestmark = pytest.mark.slow
@@ -272,9 +273,11 @@ class Honesty(Card):
 
     def test_a_scenario_offers_its_own_workload(self):
         (self.folder / "s.yaml").write_text(
-            "apiVersion: waggle/v1alpha1\nname: s\nexporters: [{ id: mine, type: recorder }]\n"
-            "processes: [{ id: shipping, steps: [{ task: pack }, { task: send }] }]\n"
-            "workload: [{ process: shipping, rate: 50/s, until: 1h, variables: 200B }]\n"
+            small_cluster.stated(
+                "apiVersion: waggle/v1alpha1\nname: s\nexporters: [{ id: mine, type: recorder }]\n"
+                "processes: [{ id: shipping, steps: [{ task: pack }, { task: send }] }]\n"
+                "workload: [{ process: shipping, rate: 50/s, until: 1h, variables: 200B }]\n"
+            )
         )
         words = ["s.yaml", "--only", "kill,each-acknowledgement", "--out", "out", "--quick"]
         self.waggle(0, "plugin", "test", *words, "--workload", "own")
@@ -285,10 +288,12 @@ class Honesty(Card):
 
     def test_the_fuzzer_uses_that_workload_too(self):
         (self.folder / "s.yaml").write_text(
-            "apiVersion: waggle/v1alpha1\nname: s\n"
-            "exporters: [{ id: mine, type: faulty, args: { mode: fails } }]\n"
-            "processes: [{ id: shipping, steps: [{ task: pack }] }]\n"
-            "workload: [{ process: shipping, rate: 50/s, until: 1h }]\n"
+            small_cluster.stated(
+                "apiVersion: waggle/v1alpha1\nname: s\n"
+                "exporters: [{ id: mine, type: faulty, args: { mode: fails } }]\n"
+                "processes: [{ id: shipping, steps: [{ task: pack }] }]\n"
+                "workload: [{ process: shipping, rate: 50/s, until: 1h }]\n"
+            )
         )
         words = ["s.yaml", "--workload", "own", "--shrink", "off"]
         path = self.json(1, "plugin", "fuzz", *words)["finding"]["scenario"]

@@ -11,6 +11,7 @@ from typing import NamedTuple
 import cases
 import commands
 import pytest
+import small_cluster
 import table_targets as targets
 from bench import VERDICT_ONLY, Bench
 
@@ -102,7 +103,7 @@ class Table(Bench):
         exporter["args"].update(args)
         if not state:  # it costs several reference runs
             exporter["sink"].pop("state", None)
-        (self.folder / "target.yaml").write_text(json.dumps(target))
+        (self.folder / "target.yaml").write_text(small_cluster.stated(json.dumps(target)))
         words = ["--only", ",".join([*STEADY, row.case, *others]), "--seed", SEED, *options]
         if "path" in exporter and defect != "none" and not cases.CAMPAIGN:
             words += ["--leaks", "ignore"]  # LeakSanitizer is slow, and no C defect is a leak
@@ -170,7 +171,7 @@ class Table(Bench):
             target["exporters"][0]["sink"]["state"] = without_keys
             target["exporters"][0]["args"]["selects"] = True  # it omits others on purpose
             target["exporters"][0]["args"]["valueTypes"] = FEW_TYPES
-            (self.folder / "target.yaml").write_text(json.dumps(target))
+            (self.folder / "target.yaml").write_text(small_cluster.stated(json.dumps(target)))
             words = ["--only", "clock-jumps", *VERDICT_ONLY, "-j", 1]
             done = self.waggle(code, "plugin", "test", "target.yaml", *words)
         self.assertIn("ack-soundness (blame: plugin)", done.stdout)
@@ -180,7 +181,7 @@ class Table(Bench):
             target = targets.scenario("sqlite", defect)
             del target["exporters"][0]["sink"]["contents"]
             target["exporters"][0]["args"] |= JOBS
-            (self.folder / "target.yaml").write_text(json.dumps(target))
+            (self.folder / "target.yaml").write_text(small_cluster.stated(json.dumps(target)))
             words = ["--only", "clock-jumps", *VERDICT_ONLY, "-j", 1]
             done = self.waggle(code, "plugin", "test", "target.yaml", *words)
         self.assertIn("are stored only if timestamps rise", done.stdout)
@@ -194,7 +195,7 @@ class Table(Bench):
     def test_a_rare_statement_meets_an_error_even_with_few_fault_points(self):
         target = targets.scenario("postgres", "ignores-error-of-rare-statement")
         target["exporters"][0]["args"]["valueTypes"] = FEW_TYPES
-        (self.folder / "target.yaml").write_text(json.dumps(target))
+        (self.folder / "target.yaml").write_text(small_cluster.stated(json.dumps(target)))
         words = ["--only", "each-db-error", "--quick", "--fail-fast", "--seed", SEED, *OPTIONS]
         done = self.waggle(1, "plugin", "test", "target.yaml", *words)
         self.assertRegex(done.stdout, r"FAILED +each-db-error\n(.*\n)*.*ack-soundness")

@@ -7,6 +7,7 @@ from pathlib import Path
 
 import commands
 import pytest
+import small_cluster
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("only_the_summary")]
 KEEPER = Path(__file__).parent / "keeper.py"
@@ -163,7 +164,7 @@ def test_a_needless_dead_letter_names_both_indices_and_its_fault(waggle):
         {"after": {"event": "http.sent", "nth": nth}, "fault": fault, "times": 1, "for": "2s"}
         for fault, nth in (("service.error", 1), ("service.readOnly", 5))
     ]
-    Path("s.yaml").write_text(json.dumps(scenario))
+    Path("s.yaml").write_text(small_cluster.stated(json.dumps(scenario)))
     said = " ".join(waggle("run", "s.yaml", "--seed", 1, code=1).stdout.split())
     assert re.search("aside has JOB .* puts in events .sink-state", said), said
     assert re.search(r"sequence receives \d+ > POST /_bulk > \[service.readOnly\]", said), said

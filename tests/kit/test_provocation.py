@@ -6,6 +6,7 @@ from pathlib import Path
 
 import commands
 import pytest
+import small_cluster
 
 HERE = Path(__file__).resolve().parent
 pytestmark = pytest.mark.slow
@@ -57,7 +58,9 @@ def scenario(program, sink, args, **keys):
     document = {"apiVersion": "waggle/v1alpha1", "name": "target", "exporters": [exporter]}
     document["cluster"] = {"brokers": 1, "replicationFactor": 1}
     document["workload"] = [{"process": "one-task", "rate": "1/s", "until": "6s"}]
-    Path("target.yaml").write_text(json.dumps(document | {"verify": "brief"} | keys))
+    Path("target.yaml").write_text(
+        small_cluster.stated(json.dumps(document | {"verify": "brief"} | keys))
+    )
     return "target.yaml"
 
 

@@ -9,6 +9,7 @@ from pathlib import Path
 import built
 import commands
 import pytest
+import small_cluster
 
 HERE = Path(__file__).parent
 SET = HERE / "sixth_set"
@@ -78,7 +79,7 @@ def run(args, *faults, database="sqlite", code=0, **keys):
         "exporters": [exporter],
         "faults": list(faults),
     }
-    Path("roles.yaml").write_text(json.dumps(scenario | keys), "utf-8")
+    Path("roles.yaml").write_text(small_cluster.stated(json.dumps(scenario | keys)), "utf-8")
     done = commands.waggle("run", "roles.yaml", "--seed", 1, code=code)
     return " ".join(done.stdout.split())
 

@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 import pytest
+import small_cluster
 from bench import WAGGLE, built
 
 HERE = Path(__file__).resolve().parent
@@ -23,7 +24,7 @@ def target(program, sink, exporter_args, **keys):
     exporter = {"id": "mine", "type": "stdio", "command": [*PYTHON, str(HERE / program)]}
     exporter |= {"args": exporter_args, "sink": sink}
     scenario = {"apiVersion": "waggle/v1alpha1", "name": "target", "exporters": [exporter]}
-    Path("target.yaml").write_text(json.dumps(scenario | keys))
+    Path("target.yaml").write_text(small_cluster.stated(json.dumps(scenario | keys)))
     return "target.yaml"
 
 

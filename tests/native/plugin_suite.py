@@ -16,6 +16,7 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
 import cases  # type: ignore
+import small_cluster  # type: ignore
 
 SCENARIO = """apiVersion: waggle/v1alpha1
 name: plugin
@@ -67,7 +68,7 @@ FINDINGS = [
 def run(waggle, folder, exporter, partitions=1, more=(), memory=""):
     path = os.path.join(folder, "plugin.yaml")
     with open(path, "w", encoding="utf-8") as out:
-        out.write(SCENARIO % (partitions, exporter))
+        out.write(small_cluster.stated(SCENARIO % (partitions, exporter)))
     return subprocess.run([waggle, "run", path, "--seeds", "1", "--quiet", *more], cwd=folder, capture_output=True,
                           text=True, timeout=120, check=False, env={**os.environ, "WAGGLE_MEMORY": memory})
 

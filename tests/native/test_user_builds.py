@@ -6,6 +6,7 @@ import re
 from pathlib import Path
 
 import pytest
+import small_cluster
 from built import ROOT
 from commands import must, waggle
 
@@ -42,7 +43,9 @@ def scenario(path, **keys):
     workload = [{"process": "one-task", "rate": "2/s", "until": "2s"}]
     exporters = [{"id": "mine", "path": path, **keys}]
     top = {"apiVersion": "waggle/v1alpha1", "name": "s", "verify": "brief", "cluster": cluster}
-    Path("s.yaml").write_text(json.dumps({**top, "workload": workload, "exporters": exporters}))
+    Path("s.yaml").write_text(
+        small_cluster.stated(json.dumps({**top, "workload": workload, "exporters": exporters}))
+    )
     return "s.yaml"
 
 

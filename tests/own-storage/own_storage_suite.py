@@ -17,6 +17,7 @@ from unittest import SkipTest
 
 import built
 import pytest
+import small_cluster
 
 SCENARIO = """apiVersion: waggle/v1alpha1
 name: own
@@ -80,7 +81,9 @@ class Run:
     def __init__(self, args: str, more: str, path: str = exporter, *options: str) -> None:
         self.folder = tempfile.TemporaryDirectory()
         self.scenario = Path(self.folder.name) / "own.yaml"
-        self.scenario.write_text(SCENARIO.format(path=path, args=args, more=more))
+        self.scenario.write_text(
+            small_cluster.stated(SCENARIO.format(path=path, args=args, more=more))
+        )
         self.out = Path(self.folder.name) / "out"
         command = [waggle, "run", str(self.scenario), "--seed", "7", "--out", str(self.out)]
         command += ["--quiet", "--format", "json", *options]

@@ -9,6 +9,7 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
 import built  # type: ignore
+import small_cluster  # type: ignore
 from commands import execute, must  # type: ignore  # noqa: F401
 
 HERE = Path(__file__).resolve().parent
@@ -29,7 +30,9 @@ def scenario(*exporters, folder=None, **keys):
     path = (folder or new_folder()) / "scenario.yaml"
     workload = [{"process": "one-task", "rate": "2/s", "until": "20s"}]
     head = {"apiVersion": "waggle/v1alpha1", "name": "test", "workload": workload}
-    path.write_text(json.dumps({**head, "exporters": exporters, **keys}, indent=1))
+    path.write_text(
+        small_cluster.stated(json.dumps({**head, "exporters": exporters, **keys}, indent=1))
+    )
     return path
 
 

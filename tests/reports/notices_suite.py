@@ -16,6 +16,7 @@ from pathlib import Path
 
 import built
 import pytest
+import small_cluster
 from report_case import WAGGLE, Case
 
 pytestmark = pytest.mark.usefixtures("only_the_summary")
@@ -127,7 +128,7 @@ class Matrix(Case):
     @classmethod
     def setUpClass(cls):
         cls.stored = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
-        (cls.stored / "s.yaml").write_text(SCENARIO)
+        (cls.stored / "s.yaml").write_text(small_cluster.stated(SCENARIO))
         card = ("test", "s.yaml", "--only", "steady,kill", "--shard", "1/1", "--out", "card")
         for words in (("run", *SWEEP, "--out", "sweep"), ("run", *VARY, "--out", "vary"), card):
             command = [WAGGLE, *map(str, words)]

@@ -13,6 +13,7 @@ from pathlib import Path
 import built
 import cases
 import html5lib  # type: ignore
+import small_cluster
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
@@ -46,7 +47,9 @@ class Case(unittest.TestCase):
     def write(self, name, content):
         path = self.folder / name
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(content if isinstance(content, bytes) else content.encode())
+        path.write_bytes(
+            content if isinstance(content, bytes) else small_cluster.stated(content).encode()
+        )
         return name
 
     def read_json(self, name):

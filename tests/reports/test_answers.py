@@ -6,6 +6,7 @@ import re
 from pathlib import Path
 
 import pytest
+import small_cluster
 
 pytestmark = pytest.mark.usefixtures("only_the_summary")
 KILL = {"at": "10s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "10s"}
@@ -40,7 +41,7 @@ def run(waggle):
             "verify": "brief",
             **keys,
         }
-        Path("s.yaml").write_text(json.dumps(scenario, indent=1))
+        Path("s.yaml").write_text(small_cluster.stated(json.dumps(scenario, indent=1)))
         seeds = () if "--seeds" in words else ("--seed", 1)
         done = waggle("run", "s.yaml", *seeds, "--out", "out", *words, code=code)
         return " ".join(done.stdout.split())

@@ -7,6 +7,7 @@ from pathlib import Path
 
 import built
 import pytest
+import small_cluster
 
 pytestmark = pytest.mark.usefixtures("only_the_summary", "finds_causes")
 KILL = {"at": "20s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "10s"}
@@ -47,7 +48,7 @@ def run(waggle):
             "verify": "brief",
             **keys,
         }
-        Path("s.yaml").write_text(json.dumps(scenario, indent=1))
+        Path("s.yaml").write_text(small_cluster.stated(json.dumps(scenario, indent=1)))
         seeds = () if {"--seed", "--seeds"} & set(words) else ("--seed", 1)
         done = waggle("run", "s.yaml", *seeds, "--out", out, *words, code=code)
         return " ".join(done.stdout.split())
@@ -91,7 +92,9 @@ def test_two_faults_are_needed_together(run):
 def test_each_figure_has_its_own_cause(waggle):
     expect = json.dumps(limit("logPeak", max="20MiB") + limit("storedTwice", max=9))
     outage = (built.ROOT / "docs/examples/outage.yaml").read_text()
-    Path("s.yaml").write_text(re.sub(r"expect: .*", f"expect: {expect}", outage))
+    Path("s.yaml").write_text(
+        small_cluster.stated(re.sub(r"expect: .*", f"expect: {expect}", outage))
+    )
     waggle("run", "s.yaml", "--seed", 1, "--out", "out", code=1)
     log, twice = answers()
     assert causes(log) == ["sink.down"]

@@ -5,6 +5,7 @@ import re
 from pathlib import Path
 
 import pytest
+import small_cluster
 
 pytestmark = pytest.mark.usefixtures("only_the_summary")
 
@@ -21,7 +22,7 @@ def write(rate="2/s", until="70s", **keys):
         "exporters": [{"id": "archive", "type": "recorder"}],
         "verify": "brief",
     }
-    Path("s.yaml").write_text(json.dumps(scenario | keys))
+    Path("s.yaml").write_text(small_cluster.stated(json.dumps(scenario | keys)))
     return "s.yaml"
 
 

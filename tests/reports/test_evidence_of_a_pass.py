@@ -4,6 +4,7 @@ import json
 from pathlib import Path
 
 import pytest
+import small_cluster
 
 pytestmark = pytest.mark.usefixtures("only_the_summary")
 
@@ -48,7 +49,7 @@ def write(keys):
         "workload": load(until="10s"),
         "exporters": [{"id": "a", "type": "recorder"}],
     }
-    Path("s.yaml").write_text(json.dumps(scenario | keys))
+    Path("s.yaml").write_text(small_cluster.stated(json.dumps(scenario | keys)))
     Path("e.py").write_text(ACKNOWLEDGES)
 
 

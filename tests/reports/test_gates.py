@@ -5,6 +5,7 @@ import re
 from pathlib import Path
 
 import pytest
+import small_cluster
 
 pytestmark = pytest.mark.usefixtures("only_the_summary")
 KILL = {"at": "5s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "15s"}
@@ -31,7 +32,7 @@ def sweep(waggle):
             "verify": "brief",
             **keys,
         }
-        Path(f"{out}.yaml").write_text(json.dumps(scenario))
+        Path(f"{out}.yaml").write_text(small_cluster.stated(json.dumps(scenario)))
         waggle("run", f"{out}.yaml", "--seeds", f"1..{seeds}", "--out", out)
         return json.loads(Path(out, "results.json").read_text())["runs"]
 

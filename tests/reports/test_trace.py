@@ -7,6 +7,7 @@ from pathlib import Path
 
 import built
 import pytest
+import small_cluster
 
 SCENARIO = """apiVersion: waggle/v1alpha1
 name: traced
@@ -21,7 +22,7 @@ REPLAY = ("replay", "traced.yaml", "--seed", 1)
 
 @pytest.fixture(autouse=True)
 def scenario(folder):
-    Path("traced.yaml").write_text(SCENARIO, encoding="utf-8")
+    Path("traced.yaml").write_text(small_cluster.stated(SCENARIO), encoding="utf-8")
 
 
 def events(waggle, *words, code=0):
@@ -83,7 +84,7 @@ def test_a_record_is_followed_until_every_log_has_compacted_it(waggle):
 
 def test_a_finding_prints_the_command_that_follows_its_record(waggle, only_the_summary):
     lossy = SCENARIO.replace("type: recorder }, ", "type: faulty, args: { mode: acks-early } }, ")
-    Path("traced.yaml").write_text(lossy, encoding="utf-8")
+    Path("traced.yaml").write_text(small_cluster.stated(lossy), encoding="utf-8")
     said = waggle("run", "traced.yaml", "--seed", 1, code=1).stdout
     command = shlex.split(re.search(r"^  follow +(.*)", said, re.MULTILINE)[1])
     life = waggle(*command[1:], code=1).stdout

@@ -10,6 +10,7 @@ import subprocess
 from pathlib import Path
 
 import built
+import small_cluster
 
 LEAST = 120
 
@@ -58,7 +59,7 @@ def check_tables(root: Path) -> list[str]:
 def check_run(waggle: str, folder: Path) -> list[str]:
     """Complaints about one run, twice: the sums must be those of both."""
     scenario = folder / "one-kill.yaml"
-    scenario.write_text(SCENARIO)
+    scenario.write_text(small_cluster.stated(SCENARIO))
     command = [
         waggle,
         "run",

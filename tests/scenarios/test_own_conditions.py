@@ -4,6 +4,7 @@ import json
 from pathlib import Path
 
 import pytest
+import small_cluster
 
 HEAD = """apiVersion: waggle/v1alpha1
 name: own
@@ -15,7 +16,7 @@ RECORDER = "exporters: [{ id: a, type: recorder }]\n"
 
 
 def write(text):
-    Path("own.yaml").write_text(HEAD + text, encoding="utf-8")
+    Path("own.yaml").write_text(small_cluster.stated(HEAD + text), encoding="utf-8")
 
 
 def kill_after(condition):

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import built
 import pytest
+import small_cluster
 
 WAGGLE, SOURCE = str(built.WAGGLE), built.ROOT
 LOAD = {"process": "one-task", "rate": "2/s", "until": "20s", "trickle": "4s"}
@@ -31,7 +32,7 @@ def shipped(name):
 
 def waggle(command, text, *options):
     with tempfile.TemporaryDirectory() as folder:
-        Path(folder, "case.yaml").write_text(text)
+        Path(folder, "case.yaml").write_text(small_cluster.stated(text))
         line = [WAGGLE, command, "case.yaml", "--seed", "1", *options]
         done = subprocess.run(line, cwd=folder, capture_output=True, text=True, check=False)
     assert done.returncode in (0, 1), done.stderr
@@ -61,7 +62,7 @@ class Search(unittest.TestCase):
     def exported_types(self, version, args, *options):
         text = scenario("elasticsearch", args, cluster={"version": version})
         with tempfile.TemporaryDirectory() as folder:
-            Path(folder, "case.yaml").write_text(text)
+            Path(folder, "case.yaml").write_text(small_cluster.stated(text))
             line = [WAGGLE, "plugin", "info", "case.yaml", "--format", "json", *options]
             done = subprocess.run(line, cwd=folder, capture_output=True, text=True, check=True)
         return set(json.loads(done.stdout)["value_types"])
@@ -90,7 +91,9 @@ class Search(unittest.TestCase):
 
     def test_plugin_warns_about_arguments(self):
         with tempfile.TemporaryDirectory() as folder:
-            Path(folder, "case.yaml").write_text(scenario("elasticsearch", {"aws": {}}))
+            Path(folder, "case.yaml").write_text(
+                small_cluster.stated(scenario("elasticsearch", {"aws": {}}))
+            )
             line = [WAGGLE, "plugin", "info", "case.yaml"]
             done = subprocess.run(line, cwd=folder, capture_output=True, text=True, check=True)
         self.assertEqual(done.stderr.count("WG0141"), 1, done.stderr)
@@ -99,7 +102,7 @@ class Search(unittest.TestCase):
         args = {f"unheardOf{i}": i for i in range(30)} | {"bulk.size": 1}
         with tempfile.TemporaryDirectory() as folder:
             text = scenario("elasticsearch", args, cluster={"version": "8.8"})
-            Path(folder, "case.yaml").write_text(text)
+            Path(folder, "case.yaml").write_text(small_cluster.stated(text))
             line = [WAGGLE, "check", "case.yaml"]
             done = subprocess.run(line, cwd=folder, capture_output=True, text=True, check=False)
         self.assertRegex(done.stderr, r"(?s)error\[WG0107\].*14 more warnings are not shown")
@@ -135,7 +138,9 @@ class Search(unittest.TestCase):
             ("elasticsearch", {"bulk.size": 1}, newest, 2, "use nested mappings"),
         ):
             with tempfile.TemporaryDirectory() as folder:
-                Path(folder, "case.yaml").write_text(scenario(kind, args, **keys))
+                Path(folder, "case.yaml").write_text(
+                    small_cluster.stated(scenario(kind, args, **keys))
+                )
                 line = [WAGGLE, "run", "case.yaml", "--seed", "1"]
                 done = subprocess.run(line, cwd=folder, capture_output=True, text=True, check=False)
             self.assertEqual(done.returncode, code, done.stderr)

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import built
 import pytest
+import small_cluster
 
 WAGGLE = str(built.WAGGLE)
 SMALL = {"brokers": 1, "partitions": 1, "replicationFactor": 1, "logSegmentSize": "64KiB"}
@@ -51,7 +52,7 @@ def waggle(words, args=None, version="8.10", cluster=None, lag="0s", **more):
         **more,
     }
     with tempfile.TemporaryDirectory() as folder:
-        Path(folder, "case.yaml").write_text(json.dumps(scenario, indent=1))
+        Path(folder, "case.yaml").write_text(small_cluster.stated(json.dumps(scenario, indent=1)))
         command = [WAGGLE, *words.split(), "case.yaml"]
         return subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
 

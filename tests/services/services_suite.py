@@ -16,6 +16,7 @@ from pathlib import Path
 import built
 import cases
 import pytest
+import small_cluster
 
 pytestmark = pytest.mark.sanitized
 
@@ -81,7 +82,7 @@ class Case(unittest.TestCase):
             "verify": "brief",
             **more,
         }
-        (self.folder / "case.yaml").write_text(json.dumps(scenario, indent=1))
+        (self.folder / "case.yaml").write_text(small_cluster.stated(json.dumps(scenario, indent=1)))
 
     def runs(self, path, *words):
         shutil.rmtree(self.folder / "out", ignore_errors=True)

@@ -15,6 +15,7 @@ from pathlib import Path
 
 import built
 import pytest
+import small_cluster
 
 HERE = Path(__file__).resolve().parent
 
@@ -66,7 +67,7 @@ class Case(unittest.TestCase):
             "verify": "brief",
             **more,
         }
-        (self.folder / "case.yaml").write_text(json.dumps(scenario))
+        (self.folder / "case.yaml").write_text(small_cluster.stated(json.dumps(scenario)))
 
     def waggle(self, *arguments, code, **environment):
         done = subprocess.run(

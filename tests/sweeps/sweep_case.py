@@ -10,6 +10,7 @@ from pathlib import Path
 
 import built
 import commands
+import small_cluster
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
@@ -43,7 +44,7 @@ class Case(unittest.TestCase):
 
     def scenario(self, name, body=GREEN):
         text = f"apiVersion: waggle/v1alpha1\nname: {name}\n{body}"
-        return self.write(f"scenarios/{name}.yaml", text)
+        return self.write(f"scenarios/{name}.yaml", small_cluster.stated(text))
 
     def shell(self, line, code=0, says="", **variables):
         """Its stdout; `code` may be several."""

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import built
 import pytest
+import small_cluster
 
 pytestmark = pytest.mark.usefixtures("only_the_summary")
 
@@ -20,9 +21,11 @@ BACKUPS = "cluster: { backup: { store: simulated, every: 10s } }"
 
 def scenario(*lines, rate=1, until=20, exporter="type: recorder", name="s"):
     Path(f"{name}.yaml").write_text(
-        "apiVersion: waggle/v1alpha1\nname: s\nverify: brief\n"
-        f"workload: [{{ process: one-task, rate: {rate}/s, until: {until}s }}]\n"
-        f"exporters: [{{ id: archive, {exporter} }}]\n" + "\n".join(lines) + "\n"
+        small_cluster.stated(
+            "apiVersion: waggle/v1alpha1\nname: s\nverify: brief\n"
+            f"workload: [{{ process: one-task, rate: {rate}/s, until: {until}s }}]\n"
+            f"exporters: [{{ id: archive, {exporter} }}]\n" + "\n".join(lines) + "\n"
+        )
     )
 
 
@@ -88,9 +91,11 @@ def test_seeds_cover_the_range_evenly_and_shards_agree(said):
 def test_a_long_range_meets_a_short_period_in_many_phases(said, minutes):
     """Even steps alone would have three phases in 4 minutes, and two in 6."""
     Path("s.yaml").write_text(
-        "apiVersion: waggle/v1alpha1\nname: s\nverify: brief\n"
-        "cluster: { brokers: 1, replicationFactor: 1 }\nduration: 1s\n"
-        f"steps: [{{ at: 0s..{minutes}m, do: takeSnapshot }}]\n"
+        small_cluster.stated(
+            "apiVersion: waggle/v1alpha1\nname: s\nverify: brief\n"
+            "cluster: { brokers: 1, replicationFactor: 1 }\nduration: 1s\n"
+            f"steps: [{{ at: 0s..{minutes}m, do: takeSnapshot }}]\n"
+        )
     )
     said("run s.yaml --seeds 20 --out a")
     moments = [times(run)[0] for run in results("a")["runs"]]
@@ -101,12 +106,14 @@ def test_a_long_range_meets_a_short_period_in_many_phases(said, minutes):
 def test_any_moment_moves_everything_together_and_extends_the_load(said):
     def write(delay):
         Path("s.yaml").write_text(
-            "apiVersion: waggle/v1alpha1\nname: s\nverify: brief\nworkload:\n"
-            f"  - {{ process: one-task, rate: 1/s, until: {10_000 + delay}ms }}\n"
-            "  - { process: one-task, rate: 2/s,"
-            f" from: {2000 + delay}ms, until: {4000 + delay}ms }}\n"
-            f"faults: [{{ at: {5000 + delay}ms, {KILL} }}]\n"
-            f"steps: [{{ at: {3000 + delay}ms, do: takeSnapshot }}]\n"
+            small_cluster.stated(
+                "apiVersion: waggle/v1alpha1\nname: s\nverify: brief\nworkload:\n"
+                f"  - {{ process: one-task, rate: 1/s, until: {10_000 + delay}ms }}\n"
+                "  - { process: one-task, rate: 2/s,"
+                f" from: {2000 + delay}ms, until: {4000 + delay}ms }}\n"
+                f"faults: [{{ at: {5000 + delay}ms, {KILL} }}]\n"
+                f"steps: [{{ at: {3000 + delay}ms, do: takeSnapshot }}]\n"
+            )
         )
 
     write(0)
@@ -373,10 +380,12 @@ def test_a_recommendation_from_one_moment_says_so(said):
 @pytest.mark.parametrize("start", [0, 1])
 def test_the_window_includes_the_period_of_bursts(said, start):
     Path("s.yaml").write_text(
-        "apiVersion: waggle/v1alpha1\nname: s\nverify: brief\n"
-        "cluster: { snapshotPeriod: 1m }\nexporters: [{ id: archive, type: recorder }]\n"
-        f"workload: [{{ process: one-task, burst: {{ size: 20, every: 2m }}, from: {start}s, "
-        f"until: 5m }}]\nfaults: [{{ at: 160s, {KILL} }}]\n"
+        small_cluster.stated(
+            "apiVersion: waggle/v1alpha1\nname: s\nverify: brief\n"
+            "cluster: { snapshotPeriod: 1m }\nexporters: [{ id: archive, type: recorder }]\n"
+            f"workload: [{{ process: one-task, burst: {{ size: 20, every: 2m }}, from: {start}s, "
+            f"until: 5m }}]\nfaults: [{{ at: 160s, {KILL} }}]\n"
+        )
     )
     headline = said(f"run s.yaml --any-moment --seeds 12 --vary {INTERVAL}=15s,30s --out out")
     assert "12 moments may miss the worst, just after a burst" in headline

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import built
+import small_cluster
 from commands import execute, waggle
 from verdict_rows import VIOLATIONS_OF_LOSS, Row, scenario_of
 
@@ -45,7 +46,7 @@ class SetUp:
 
     def write(self, name=FILE, build="plugin", design=None):
         code = {"path": str(self.fixture(build))}
-        Path(name).write_text(json.dumps(scenario_of(self.row, code, design)))
+        Path(name).write_text(small_cluster.stated(json.dumps(scenario_of(self.row, code, design))))
         return name
 
     def scenarios(self):

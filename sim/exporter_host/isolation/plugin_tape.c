@@ -12,7 +12,7 @@
 
 #include "sim/base/memory.h"
 
-#define HEAD "waggle.answers/1 seed "
+#define HEAD "waggle.answers/2 seed "
 #define ENTRY_MAX (UINT32_C(1) << 30)
 #define MATCHES UINT32_C(0x100) /* outside enum sim_tape_kind */
 
@@ -34,7 +34,9 @@ struct sim_plugin_tape {
 /* What is wrong with the head; NULL = nothing. */
 static const char *check_head(FILE *file, uint64_t seed) {
     char line[80] = "", *end = line;
-    if (fgets(line, sizeof line, file) == NULL || strncmp(line, HEAD, sizeof HEAD - 1) != 0) {
+    if (fgets(line, sizeof line, file) == NULL ||
+        (strncmp(line, HEAD, sizeof HEAD - 1) != 0 &&
+         strncmp(line, SIM_TAPE_EARLIER_HEAD, sizeof HEAD - 1) != 0)) {
         return "contains no recorded exporter responses";
     }
     uint64_t recorded = strtoull(line + sizeof HEAD - 1, &end, 10);

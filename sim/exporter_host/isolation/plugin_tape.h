@@ -10,6 +10,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/* Begins a recording up to version 0.9, whose scenario had other defaults. */
+#define SIM_TAPE_EARLIER_HEAD "waggle.answers/1 seed "
+
 struct sim_plugin_tape;
 
 /* `seed`: of the run, 0 = unknown. NULL, and a sentence in `message`, when the file cannot be used.

@@ -36,7 +36,7 @@ struct sim_session {
 
 struct sim_run_options {
     struct wg_moment
-        *first_moment; /* gets its distance to the last position distribution, or NULL */
+        *first_moment; /* gets its distances to the cluster's timers, or NULL */
     const struct sim_scenario *scenario;
     uint64_t seed;
     const char *output_dir;   /* exists; files of exporters are made anew here, NULL = none */

@@ -1,19 +1,16 @@
-/* See timer_phases.h. A phase is the fractional part of the seed times an irrational number. It
- * uses no random stream, and consecutive seeds cover the period evenly. */
+/* See timer_phases.h. */
 #include "sim/run/cluster/timer_phases.h"
 
+#include "reports/moment.h"
 #include "sim/run/cluster/cluster.h"
 
-/* Fractional parts, times 2^64, of the square roots of 17, 19 and 23. Ranges in `at` use others. */
-#define DISTRIBUTION UINT64_C(0x1f83d9abfb41bd6b)
-#define SNAPSHOTS UINT64_C(0x5be0cd19137e2179)
-#define BACKUPS UINT64_C(0xcbbb9d5dc1059ed8)
+#define PHASE_STREAM UINT32_C(0x7a5e0000)
+
+enum site { DISTRIBUTION, SNAPSHOTS, BACKUPS };
 
 /* Whole milliseconds, from 0 to below `period`. */
-static wg_time head_start(const struct sim_scenario *scenario, uint64_t seed, uint64_t factor,
-                          wg_time period) {
-    uint64_t fraction = scenario->has_any_phase ? (seed * factor) >> 40 : 0;
-    return (wg_time)(((uint64_t)(period / WG_MS) * fraction) >> 24) * WG_MS;
+static wg_time head_start(struct sim_stream *stream, enum site site, wg_time period) {
+    return period > 0 ? sim_between(stream, site, 0, period / WG_MS - 1) * WG_MS : 0;
 }
 
 static void set_head_starts(struct sim_cluster *c, wg_time distribution, wg_time snapshots) {
@@ -24,17 +21,21 @@ static void set_head_starts(struct sim_cluster *c, wg_time distribution, wg_time
 }
 
 void sim_timer_phases_begin(struct sim_cluster *c) {
-    const struct sim_scenario *scenario = c->scenario;
-    uint64_t seed = c->run->seed;
-    set_head_starts(c,
-                    head_start(scenario, seed, DISTRIBUTION,
-                               scenario->cluster.distribution_interval),
-                    head_start(scenario, seed, SNAPSHOTS, scenario->cluster.snapshot_period));
+    const struct sim_cluster_options *options = &c->scenario->cluster;
+    wg_time every = options->store.every;
+    c->first_backup_at = every;
+    if (c->scenario->has_any_phase) {
+        struct sim_stream stream;
+        sim_stream_init(&stream, c->choices, SIM_CONCERN_SCHEDULE, PHASE_STREAM);
+        wg_time distribution = head_start(&stream, DISTRIBUTION, options->distribution_interval);
+        set_head_starts(c, distribution, head_start(&stream, SNAPSHOTS, options->snapshot_period));
+        c->first_backup_at -= head_start(&stream, BACKUPS, every);
+    }
+    struct wg_moment *moment = c->run->first_moment;
+    if (moment != NULL && every > 0) {
+        wg_time since_last = (moment->at_ns + every - c->first_backup_at) % every;
+        moment->distance_ns[WG_TIMER_BACKUP] = every - since_last;
+    }
 }
 
 void sim_timer_phases_end(struct sim_cluster *c) { set_head_starts(c, 0, 0); }
-
-wg_time sim_first_backup_at(const struct sim_scenario *scenario, uint64_t seed) {
-    wg_time every = scenario->cluster.store.every;
-    return every - head_start(scenario, seed, BACKUPS, every);
-}

@@ -3,14 +3,10 @@
 #ifndef SIM_RUN_CLUSTER_TIMER_PHASES_H
 #define SIM_RUN_CLUSTER_TIMER_PHASES_H
 
-#include "sim/world/spec/scenario.h"
-
 struct sim_cluster;
 
 /* Around the warm-up. Timers that start later, such as a new leader's, have their full period. */
 void sim_timer_phases_begin(struct sim_cluster *c);
 void sim_timer_phases_end(struct sim_cluster *c);
-/* The time of the first scheduled backup; 0 without a schedule. */
-wg_time sim_first_backup_at(const struct sim_scenario *scenario, uint64_t seed);
 
 #endif

@@ -5,7 +5,6 @@
 
 #include "reports/moment.h"
 #include "sim/base/memory.h"
-#include "sim/run/cluster/timer_phases.h"
 #include "sim/run/faults/fault.h"
 #include "sim/world/spec/step_table.h"
 
@@ -198,13 +197,7 @@ void sim_moments_report(const struct sim_scenario *scenario, uint64_t seed,
     }
 }
 
-void sim_moment_set_distances(const struct sim_scenario *fixed, uint64_t seed,
-                              struct wg_moment *moment) {
-    wg_time every = fixed->cluster.store.every;
-    if (moment != NULL && every > 0) {
-        wg_time since_first = moment->at_ns - sim_first_backup_at(fixed, seed);
-        moment->distance_ns[WG_TIMER_BACKUP] = every - (since_first + every) % every;
-    }
+void sim_moment_set_distances(const struct sim_scenario *fixed, struct wg_moment *moment) {
     for (uint32_t i = 0; moment != NULL && i < fixed->workload_count; i++) {
         const struct sim_workload_options *load = &fixed->workloads[i];
         if (load->burst_size > 0 && load->from < moment->at_ns && moment->at_ns < load->until) {

@@ -38,8 +38,7 @@ void sim_fixed_copy_done(struct sim_scenario *copy);
 /* Adds the times that the seed chooses to the result. */
 void sim_moments_report(const struct sim_scenario *scenario, uint64_t seed,
                         struct wg_run_result *result);
-/* Sets the distances to scheduled backups and bursts. `moment` may be NULL. */
-void sim_moment_set_distances(const struct sim_scenario *fixed, uint64_t seed,
-                              struct wg_moment *moment);
+/* Sets the distance to bursts. `moment` may be NULL. */
+void sim_moment_set_distances(const struct sim_scenario *fixed, struct wg_moment *moment);
 
 #endif

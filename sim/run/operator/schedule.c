@@ -7,7 +7,6 @@
  * Always: at most one backup is asked for at a time; the newest backup that could be restored is
  * never deleted. */
 #include "sim/run/operator/parts.h"
-#include "sim/run/cluster/timer_phases.h"
 
 #include <stdlib.h>
 
@@ -54,7 +53,7 @@ static void push(struct sim_cluster *c, wg_time after, enum errand errand) {
 void sim_schedule_start(struct sim_cluster *c) {
     const struct sim_store_options *o = &c->scenario->cluster.store;
     if (o->every > 0) {
-        push(c, sim_first_backup_at(c->scenario, c->run->seed), BACKUP_DUE);
+        push(c, c->first_backup_at, BACKUP_DUE);
     }
     if (o->every > 0 && o->keep > 0) {
         push(c, LOOK_EVERY, LOOK);

@@ -10,7 +10,7 @@
 
 static const char TEXT[] =
     "apiVersion: waggle/v1alpha1\nname: run-world\n"
-    "cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }\n"
+    "cluster: { preset: small, costs: fast, version: generic }\nanyMoment: off\n"
     "workload: [{ process: one-task, rate: 1/s, until: 1s }]\n"
     "exporters: [{ id: recorder, type: recorder }]\n";
 

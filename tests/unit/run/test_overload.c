@@ -11,7 +11,7 @@
 
 static const char TEXT[] =
     "apiVersion: waggle/v1alpha1\nname: fit\n"
-    "cluster:\n"
+    "anyMoment: off\ncluster:\n  preset: small\n  costs: fast\n  version: generic\n"
     "  brokers: 3\n  partitions: 1\n  replicationFactor: 3\n"
     "  logSegmentSize: 64KiB\n  snapshotPeriod: 1h\n  distributionInterval: 1s\n"
     "  disk: { size: 64MiB, freeSpace: { processing: 4MiB, replication: 2MiB } }\n"

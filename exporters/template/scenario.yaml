@@ -7,7 +7,7 @@
 apiVersion: waggle/v1alpha1
 name: my-exporter
 question: Does my exporter store every record despite crashes, network partitions and sink outages?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
+cluster: { preset: small, brokers: 3, partitions: 2, replicationFactor: 3 }
 workload:
   - { process: one-task, rate: 10/s, failures: 2% }
 exporters:

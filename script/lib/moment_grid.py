@@ -20,6 +20,7 @@ name: moments
 workload: [{{ process: one-task, rate: {rate}/s, until: {until}s }}]
 exporters: [{{ id: archive, type: recorder }}]
 verify: brief
+anyMoment: off
 """
 
 
@@ -29,7 +30,7 @@ class Question(NamedTuple):
     at: int  # seconds, like `until`
     until: int
     rate: int
-    cluster: str = "{ brokers: 3 }"
+    cluster: str = "brokers: 3"
 
 
 QUESTIONS = {
@@ -42,7 +43,7 @@ QUESTIONS = {
         at=10,
         until=110,
         rate=3,
-        cluster="{ logSegmentSize: 256KiB }",  # the log grows by whole segments
+        cluster="logSegmentSize: 256KiB",  # the log grows by whole segments
     ),
     "discardedTime": Question(
         "steps",
@@ -50,7 +51,7 @@ QUESTIONS = {
         at=50,
         until=51,
         rate=1,
-        cluster="{ backup: { store: simulated, every: 45s } }",
+        cluster="backup: { store: simulated, every: 45s }",
     ),
 }
 
@@ -60,7 +61,7 @@ def sweep(waggle: str, question: Question, longer: int, options: list[str]) -> A
         path = Path(folder) / "moments.yaml"
         path.write_text(
             SCENARIO.format(rate=question.rate, until=question.until + longer)
-            + f"cluster: {question.cluster}\n"
+            + f"cluster: {{ preset: small, costs: fast, version: generic, {question.cluster} }}\n"
             + f"{question.section}: [{{ at: {question.at}s, {question.entry} }}]\n"
         )
         command = [waggle, "run", str(path), "--out", f"{folder}/out", "--format", "json"]

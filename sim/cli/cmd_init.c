@@ -46,7 +46,7 @@ static const char starter[] =
     "# All invariants are always checked. These expectations are checked in addition.\n"
     "expect:\n"
     "  - { that: duplicates.ratio, exporter: mine, max: 50%% }\n"
-    "  - { that: logBytes, at: end, max: 8MiB }\n\n"
+    "  - { that: figure, name: timeWithoutLeader, max: 30s }\n\n"
     "seeds: { demo: 3, ci: 50, nightly: 5000 }\n";
 
 enum { LANGUAGE, SINK, VERSION, FROM, RATE, VARIABLES };

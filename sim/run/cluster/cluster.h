@@ -48,6 +48,7 @@ struct sim_cluster {
 
     /* time, memory and chance */
     wg_time now, t0; /* t0 = the end of warm-up, when the scenario's clock starts */
+    wg_time first_backup_at; /* the first scheduled one, since t0 */
     wg_time chaos_ended_at; /* 0 until then */
     uint32_t phase;  /* enum sim_phase */
     struct sim_queue *queue;

@@ -97,15 +97,15 @@ void wg_qualify_variation(struct wg_overview *notes, const struct wg_variation *
     const char *caveat = wg_variation_caveat(variation);
     if (caveat[0] != '\0') {
         add_caveat(notes, caveat);
-    } else if (run != NULL && (tried < WG_FEWEST_MOMENTS ||
-                               (tried < for_bursts && has_recommendation(variation)))) {
+    } else if (tried < for_bursts && has_recommendation(variation)) {
         uint64_t advised = for_bursts > USUAL_MOMENTS ? for_bursts : USUAL_MOMENTS;
         struct wg_phrase more =
-            given > 0 ? wg_phrase("more") : wg_phrase("`--seeds %u`", (unsigned)advised);
-        add_caveat(notes,
-                   wg_phrase("%s may miss the worst%s, so use %s", wg_counted(tried, "moment").text,
-                             tried < for_bursts ? ", just after a burst" : "", more.text)
-                       .text);
+            given > 0 ? wg_phrase("more") : wg_phrase("`%s--seeds %u`",
+                                                      run != NULL ? "" : "--any-moment ",
+                                                      (unsigned)advised);
+        add_caveat(notes, wg_phrase("%s may miss the worst, just after a burst, so use %s",
+                                    wg_counted(tried, "moment").text, more.text)
+                              .text);
     }
 }
 

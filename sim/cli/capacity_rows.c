@@ -110,10 +110,21 @@ static bool check_overrides(const struct row *row, const char *derived) {
     return is_valid;
 }
 
+static bool check_rate(const struct row *row) {
+    bool is_given = row->given.wishes.rate != NULL ||
+                    (row->overrides.ptr != NULL && strstr(row->overrides.ptr, "rate=") != NULL);
+    if (!is_given) {
+        cli_usage_error("%s does not state the load; give the rate of new process instances, as in "
+                        "--rate 50/s",
+                        row->given.files[0].path);
+    }
+    return is_given;
+}
+
 static int derive(struct row *row, struct cli_capacity_rows *rows, const char *path) {
     struct cli_deployment_scenario made;
     bool is_valid = cli_deployment_scenario_of(&row->given, row->given.files[0].path, &made) &&
-                    check_edits(row, &made.deployment);
+                    check_edits(row, &made.deployment) && check_rate(row);
     int status = is_valid ? CLI_OK : CLI_USAGE;
     if (is_valid && rows->deployment == NULL) {
         if (sim_deployment_is_partial(&made.deployment)) {

@@ -325,10 +325,6 @@ static int size_given(const struct cli *cli, struct arguments *arguments) {
                                "and `cluster`",
                                arguments->path);
     }
-    if (is_deployment && given->wishes.rate == NULL) {
-        return cli_usage_error("a deployment does not state its load; give the rate of new process "
-                               "instances, as in --rate 50/s");
-    }
     struct cli_capacity_rows rows;
     arguments->input.is_deployment = is_deployment;
     int status = cli_capacity_rows_of(&arguments->input, &rows);

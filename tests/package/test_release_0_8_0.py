@@ -21,6 +21,8 @@ def test_its_project_passes_with_its_corpus_and_its_driven_scenario():
         pytest.skip("optional: this copy of the repository has no history")
     for name in TEMPLATE:
         text = must("git", "-C", ROOT, "show", f"{COMMIT}:exporters/template/{name}")
+        if name == "scenario.yaml":  # the upgrade step for a limit on the size of the log
+            text = text.replace("cluster: { ", "cluster: { preset: small, ")
         Path(Path(name).name).write_text(text)
     shutil.copytree(SAVED / "corpus", "corpus")
     os.environ["PATH"] = f"{WAGGLE.parent}:{os.environ['PATH']}"

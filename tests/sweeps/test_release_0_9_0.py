@@ -1,0 +1,98 @@
+"""The files in tests/data/release-0.9.0 rely on its defaults, and keep their meaning.
+
+A person wrote failover.yaml, lossy.yaml and recorded.yaml, and that release wrote the others."""
+
+import gzip
+import json
+import shutil
+from pathlib import Path
+
+import pytest
+import yaml
+from built import ROOT
+
+EARLIER = {"preset": "small", "costs": "fast", "version": "generic"}
+# What the changelog tells users to add.
+RESTORING_LINES = """cluster: { preset: small, costs: fast, version: generic }
+anyMoment: off
+seeds: { demo: 3 }
+"""
+
+
+@pytest.fixture(autouse=True)
+def stored(folder):
+    shutil.copytree(ROOT / "tests/data/release-0.9.0", folder, dirs_exist_ok=True)
+
+
+def runs_in(folder):
+    lines = [json.loads(line) for line in Path(folder, "ledger.ndjson").read_text().splitlines()]
+    keys = ("figures", "records", "log_bytes", "scenario_end_ns")
+    return {run["seed"]: [run[key] for key in keys] for run in lines}
+
+
+def settings_in(folder):
+    [path] = Path(folder, "scenarios").glob("*.yaml")
+    scenario = yaml.safe_load(path.read_text())
+    return {key: scenario["cluster"][key] for key in EARLIER}, scenario["anyMoment"]
+
+
+@pytest.mark.parametrize("name", ["copy", "shrunk", "steady", "steady-shrunk"])
+def test_a_failing_scenario_keeps_its_settings_and_its_bug(waggle, name):
+    said = waggle("run", f"{name}.yaml", "--seed", 1, "--out", "out", code=1).stdout
+    assert "ack-soundness" in said
+    assert settings_in("out") == (EARLIER, False)
+
+
+def test_a_drawn_scenario_keeps_its_settings(waggle):
+    waggle("run", "drawn.yaml", "--seed", 3, "--out", "out", code=(0, 4))
+    assert settings_in("out") == (EARLIER, False)
+
+
+def test_a_persons_scenario_gets_the_new_defaults(waggle):
+    waggle("run", "lossy.yaml", "--seed", 1, "--out", "out", code=1)
+    new = {"preset": "zeebe", "costs": "production", "version": "8.10"}
+    assert settings_in("out") == (new, "timers")
+
+
+def test_a_finding_still_reproduces_its_bug(card):
+    [path] = Path("findings").iterdir()
+    words = ("--scenario", "findings", "--only", f"scenario-{path.stem}")
+    assert "ack-before-durable" in str(card("faulty", "--args", "mode: acks-early", *words, code=1))
+    card("recorder", *words, code=0)
+
+
+def test_recordings_are_replayed_with_the_earlier_defaults(waggle):
+    answers = waggle("replay", "recorded.yaml", "--seed", 1, "--answers", "answers.bin", code=1)
+    assert "e3bcffcca105f5fa" in answers.stdout  # the hashes that 0.9.0 gave
+    choices = waggle("replay", "lossy.yaml", "--choices", "choices.txt", code=1)
+    assert "887a6a2b0470fd1f" in choices.stdout
+
+
+def test_the_copy_in_a_run_directory_gives_its_figures(waggle):
+    waggle("run", "run/scenarios", "--out", "new")
+    assert runs_in("new") == runs_in("run")
+
+
+def test_the_lines_of_the_changelog_restore_the_figures(waggle):
+    waggle("run", "failover.yaml", "--seeds", 3, "--out", "today")
+    assert runs_in("today") != runs_in("run")
+    assert "cluster.costs" in waggle("diff", "run", "today", "--format", "json").stdout
+
+    with open("failover.yaml", "a", encoding="utf-8") as file:
+        file.write(RESTORING_LINES)
+    waggle("run", "failover.yaml", "--out", "restored")
+    assert runs_in("restored") == runs_in("run")
+    assert '"cluster.' not in waggle("diff", "run", "restored", "--format", "json").stdout
+
+
+@pytest.mark.slow
+def test_an_approved_state_is_compared(waggle):
+    """Its records are those of 8.6, and the card has the newest version."""
+    records = gzip.decompress(Path("approved/records.ndjson.gz").read_bytes())
+    Path("approved/records.ndjson").write_bytes(records)
+    waggle("init", "--language", "python", "--sink", "sqlite")
+    words = ("scenario.yaml", "--approved", "approved", "--only", "approved-state")
+    waggle("test", *words)
+    state = Path("approved/state.txt")
+    state.write_text(state.read_text().replace("=COMPLETED", "=X").replace("=CREATED", "=X"))
+    assert "differs-from-approved" in waggle("test", *words, "--shrink", "off", code=1).stdout

@@ -40,6 +40,7 @@ def _in_json(text):
 def _with_cluster(text):
     found = re.search(r"(?m)^cluster:(.*\n(?:[ \t].*\n)*)", text)
     own = re.sub(r"#.*", "", found[1]) if found else ""
+    own = own.replace('"', "")
     missing = [f"{key}: {value}" for key, value in CLUSTER.items() if f"{key}:" not in own]
     if not missing:
         return text

@@ -105,7 +105,7 @@ static bool has_unchecked_run(void) {
 }
 
 /* If the test is still running here, one of its own assertions has failed, or it has called stop()
- * or skip(). cmocka does not say which, and the checks at the end of its seed have not been made. */
+ * or skip(). cmocka does not say which, and the last checks of its seed have not been made. */
 int wg_harness_end_test(void **state) {
     char *text = NULL;
     (void)state;

@@ -380,6 +380,20 @@ static void open_sequence(const struct worker *worker, const char *folder) {
     free(path);
 }
 
+static void settle_folder(const struct worker *worker, const char *folder, bool has_passed,
+                          int64_t age_ns) {
+    if (has_passed && cli_has_shared_object(worker->scenario)) {
+        cli_native_pass_on_report(folder);
+    }
+    if (has_passed && !worker->keep_storage) {
+        sim_run_folder_discard(folder);
+    }
+    if (cli_has_real_sink(worker->scenario)) { /* the command lacks the logins seen here */
+        cli_mask_run_files(folder, worker->scenario->secrets, age_ns);
+    }
+    rmdir(folder); /* stays if something was written into it */
+}
+
 static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const char *path) {
     struct wg_run_result result = {0};
     if (!load(worker, path)) {
@@ -436,17 +450,8 @@ static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const 
     if (status == SIM_RUN_OK && again && verb < RETRY) {
         repeat(worker, &run, &result, folder);
     }
-    if (files && result.verdict == WG_PASSED && cli_has_shared_object(worker->scenario)) {
-        cli_native_pass_on_report(folder);
-    }
-    if (files && result.verdict == WG_PASSED && !worker->keep_storage) {
-        sim_run_folder_discard(folder);
-    }
-    if (files && cli_has_real_sink(worker->scenario)) { /* the command lacks the logins seen here */
-        cli_mask_run_files(folder, worker->scenario->secrets, monotonic_ns() - began);
-    }
     if (files) {
-        rmdir(folder); /* stays if something was written into it */
+        settle_folder(worker, folder, result.verdict == WG_PASSED, monotonic_ns() - began);
     }
     result.seed = seed;
     fflush(stdout);

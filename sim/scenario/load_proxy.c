@@ -34,8 +34,8 @@ static SIM_READER(read_address) {
     if (text == NULL) {
         return;
     }
-    bool is_taken_as_is = text[0] == '/' || text[0] == '@' || strstr(text, WG_ENV_REFERENCE) != NULL;
-    const char *problem = is_taken_as_is ? NULL : sim_tcp_pattern_parse(text, &address);
+    bool is_unchecked = text[0] == '/' || text[0] == '@' || strstr(text, WG_ENV_REFERENCE) != NULL;
+    const char *problem = is_unchecked ? NULL : sim_tcp_pattern_parse(text, &address);
     if (problem != NULL) {
         struct sim_diagnostic *entry =
             sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE, "expected HOST:PORT: %s", problem);

@@ -144,7 +144,12 @@ def test_without_tracing_the_users_rows_are_still_not_purged():
 def test_another_server_ends_the_card_and_the_fuzzer_and_is_named():
     with server() as (own, received), server() as (for_tests, _):
         sink = {"proxy": f"127.0.0.1:{for_tests}", "state": "true", "clear": "true"}
-        project = Project({"usual": own, "prot": "${sink.port}"}, sink, contract="purge")
+        misspelt = {"usual": own, "prot": "${sink.port}"}
+        project = Project(misspelt, sink, contract="purge")
+        for words in ("test", "--only", "kill"), ("fuzz", "--runs", 20), ("run", "--seed", 1):
+            assert project.waggle(*words).returncode == 2, project.said
+            assert f"127.0.0.1:{own}" in project.said and not received, project.said
+        project = Project(misspelt, {**sink, "connectsTo": [f"127.0.0.1:{own}"]}, contract="purge")
         assert project.card("kill,purge") == 4, project.said
         assert f"connected to 127.0.0.1:{own}" in project.reason, project.said
         assert set(project.verdicts.values()) == {"skipped"}, project.verdicts

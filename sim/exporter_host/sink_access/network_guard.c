@@ -227,7 +227,8 @@ static int check_own_process(int fd, const void *address, size_t len) {
 }
 
 void sim_network_guard_enter(struct sim_network_guard *guard, uint32_t exporter) {
-    if (guard != NULL && runs_in(&guard->port->options.exporters[exporter], exporter, THIS_PROCESS)) {
+    if (guard != NULL &&
+        runs_in(&guard->port->options.exporters[exporter], exporter, THIS_PROCESS)) {
         sim_set_connections_own(false);
     }
 }

@@ -2,9 +2,9 @@
 #include "sim/sinks/tcp_proxy/bypass.h"
 
 #include "sim/sinks/tcp_proxy/destination.h"
+#include "sim/sinks/tcp_proxy/sockets.h"
 
 #include <glob.h>
-#include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -149,7 +149,8 @@ static enum sim_listener unix_listener_at(const char *name, pid_t tid) {
     snprintf(line, sizeof line, "/proc/%d/%s/%s", (int)tid, name[0] == '/' ? "root" : "cwd", name);
     enum sim_listener found =
         name[0] != '@' && access(line, F_OK) == 0 ? SIM_LISTENER_OTHER : SIM_LISTENER_NONE;
-    FILE *table = name[0] == '@' || found != SIM_LISTENER_NONE ? fopen("/proc/net/unix", "re") : NULL;
+    bool may_listen = name[0] == '@' || found != SIM_LISTENER_NONE;
+    FILE *table = may_listen ? fopen("/proc/net/unix", "re") : NULL;
     while (table != NULL && found != SIM_LISTENER_OWN && fgets(line, sizeof line, table) != NULL) {
         line[strcspn(line, "\n")] = '\0';
         if (strcmp(last_part(column(line, UNIX_PATH_COLUMN)), last_part(name)) == 0) {
@@ -163,23 +164,13 @@ static enum sim_listener unix_listener_at(const char *name, pid_t tid) {
     return found;
 }
 
-static bool is_of_this_machine(struct sockaddr_storage address) {
-    int fd = socket(address.ss_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-    ((struct sockaddr_in *)&address)->sin_port = 0;
-    bool is_local = fd >= 0 && bind(fd, (const struct sockaddr *)&address, sizeof address) == 0;
-    if (fd >= 0) {
-        close(fd);
-    }
-    return is_local;
-}
-
 enum sim_listener sim_find_listener(const struct sockaddr_storage *address, pid_t tid) {
     if (address->ss_family == AF_UNIX) {
         char name[SIM_DESTINATION_BYTES];
         sim_destination_write(address, name);
         return unix_listener_at(name, tid);
     }
-    if (!sim_destination_is_loopback(address) && !is_of_this_machine(*address)) {
+    if (!sim_destination_is_loopback(address) && !sim_tcp_is_local(*address)) {
         return SIM_LISTENER_OTHER;
     }
     enum sim_listener v4 = tcp_listener_in("/proc/net/tcp", sim_destination_port(address));

@@ -68,7 +68,8 @@ static bool resolves_to(const char *name, struct in6_addr wanted) {
     }
     for (const struct addrinfo *each = list; each != NULL; each = each->ai_next) {
         struct in6_addr host = host_of(each->ai_addr);
-        is_found |= IN6_ARE_ADDR_EQUAL(&host, &wanted) || (is_loopback(host) && is_loopback(wanted));
+        is_found |=
+            IN6_ARE_ADDR_EQUAL(&host, &wanted) || (is_loopback(host) && is_loopback(wanted));
     }
     freeaddrinfo(list);
     return is_found;

@@ -100,6 +100,16 @@ int sim_tcp_listen(uint16_t *port) {
 
 int sim_tcp_accept(int listener) { return without_delay(accept4(listener, NULL, NULL, FLAGS)); }
 
+bool sim_tcp_is_local(struct sockaddr_storage address) {
+    int fd = socket(address.ss_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    ((struct sockaddr_in *)&address)->sin_port = 0;
+    bool is_local = fd >= 0 && bind(fd, (const struct sockaddr *)&address, sizeof address) == 0;
+    if (fd >= 0) {
+        close(fd);
+    }
+    return is_local;
+}
+
 uint16_t sim_tcp_own_port(int fd) {
     struct sockaddr_in address = {0};
     getsockname(fd, (struct sockaddr *)&address, &(socklen_t){sizeof address});

@@ -34,5 +34,7 @@ uint16_t sim_tcp_peer_port(int fd);
 int sim_tcp_lock_port(uint16_t port);
 /* Closes *fd unless it is -1, and sets it to -1. With `resets`, the peer gets RST and not FIN. */
 void sim_tcp_close(int *fd, bool resets);
+/* Whether the host in that address is this machine. */
+bool sim_tcp_is_local(struct sockaddr_storage address);
 
 #endif

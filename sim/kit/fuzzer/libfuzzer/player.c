@@ -387,7 +387,8 @@ void kit_play_life(const struct kit_target *target, struct kit_worker *worker,
     struct sim_scenario alone = {
         .cluster = target->source->cluster, .exporters = &options, .exporter_count = 1};
     /* The args name the keeper's ports, and the hook leads the server's port to its proxy. */
-    struct wg_phrase ports = wg_phrase("localhost:%u *:%u", worker->proxy_port, worker->server_port);
+    struct wg_phrase ports =
+        wg_phrase("localhost:%u *:%u", worker->proxy_port, worker->server_port);
     struct sim_plugin_exporter exporter = {.id = options.id,
                                            .path = options.path,
                                            .args_json = worker->args_json,

@@ -124,7 +124,7 @@ static bool check_rate(const struct row *row) {
 static int derive(struct row *row, struct cli_capacity_rows *rows, const char *path) {
     struct cli_deployment_scenario made;
     bool is_valid = cli_deployment_scenario_of(&row->given, row->given.files[0].path, &made) &&
-                    check_edits(row, &made.deployment) && check_rate(row);
+                    check_edits(row, &made.deployment);
     int status = is_valid ? CLI_OK : CLI_USAGE;
     if (is_valid && rows->deployment == NULL) {
         if (sim_deployment_is_partial(&made.deployment)) {
@@ -138,7 +138,8 @@ static int derive(struct row *row, struct cli_capacity_rows *rows, const char *p
         status = CLI_INTERNAL;
     }
     cli_deployment_scenario_done(&made);
-    return status == CLI_OK && !check_overrides(row, path) ? CLI_USAGE : status;
+    bool is_wrong = status == CLI_OK && (!check_overrides(row, path) || !check_rate(row));
+    return is_wrong ? CLI_USAGE : status;
 }
 
 /* --- rows ------------------------------------------------------------------------------------- */

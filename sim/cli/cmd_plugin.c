@@ -165,7 +165,7 @@ static const struct cli_option options[] = {
                     CLI_ON_EXPORTER},
     [EXPORTER] = {"exporter", 0, "ID", "Which of the scenario's exporters to use", CLI_ON_EXPORTER},
     [ZEEBE_VERSION] = {"zeebe-version", 0, CLI_ZEEBE_VERSIONS,
-                       "Version of Zeebe (default: cluster.version of a target scenario, or 8.10)",
+                       "Version of Zeebe (default: the target scenario's, or the newest)",
                        CLI_ON_EXPORTER},
     [DEFAULT_VERSION] = {"default-zeebe-version", 0, CLI_ZEEBE_VERSIONS,
                          "The version if neither --zeebe-version nor a target scenario names one",

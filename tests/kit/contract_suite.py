@@ -220,7 +220,8 @@ class VersionOption(Bench):
 
     def test_the_option_wins_over_the_scenario_which_wins_over_the_default(self):
         scenario = self.scenario("type: recorder", cluster='version: "8.8"')
-        self.assertEqual(self.card_version("recorder"), ("8.6", False))
+        self.assertEqual(self.card_version("recorder"), ("8.10", True))
+        self.assertEqual(self.card_version("recorder", "--zeebe-version", "8.6"), ("8.6", False))
         self.assertEqual(self.card_version(scenario), ("8.8", True))
         self.assertEqual(self.card_version(scenario, "--zeebe-version", "8.10"), ("8.10", True))
 

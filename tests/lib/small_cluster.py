@@ -7,8 +7,6 @@ import json
 import re
 
 CLUSTER = {"preset": "small", "costs": "fast", "version": "generic"}
-# For a card or a fuzzer whose test counts records.
-VERSION = ("--default-zeebe-version", "8.6")
 
 
 def stated(text):

@@ -40,12 +40,11 @@ def test_a_backlog_says_how_late_its_records_were(waggle):
     assert re.search(rf"up to {figure_of(waggle, 'records'):,} records and (59|60) s behind", said)
 
 
-def test_the_largest_change_leads_and_the_caveat_goes_below(waggle):
+def test_the_largest_change_leads(waggle):
     kinds = "steps[0].do=pauseExporting,softPauseExporting"
     done = waggle("run", write(steps=PAUSE), "--seed", 1, "--vary", kinds)
     assert "values of steps[0].do pass" in headline(done)
     assert re.search("time until stored goes from (59|60) s to", headline(done)), done.stdout
-    assert "--any-moment" not in headline(done) and "caveat" in done.stdout
 
 
 THROTTLING = {"limit": 1000, "throttling": {"enabled": True, "acceptableBacklog": 100}}

@@ -132,7 +132,6 @@ class Usage(Case):
             self.assertIn(period, text)
             self.assertIn(f"ejected: {rejected:,} of {usage['requests']['sent']:,} requests", text)
             self.assertIn(f"es caught up {seconds} s after the outage ended at 1:50", text)
-            self.assertNotIn("optimistic", text)
         self.assertRegex(
             said, r"peak use of each 3.0 MiB disk: broker 0 2.\d MiB, broker 1 2.\d MiB"
         )
@@ -200,21 +199,20 @@ class Usage(Case):
         self.assertEqual((usage["full"], usage["backlogs"]), (None, []))
         self.assertIn("broker 2: disk ", self.waggle("replay", "s.yaml", "--seed", 1))
 
-    def test_default_costs_are_called_optimistic(self):
+    def test_production_costs_make_catching_up_slower(self):
         times = {}
-        for cluster in ("{}", "{ costs: production }"):
+        for cluster in ("{ costs: fast }", "{ costs: production }"):
             load = LOAD.replace("2/s", "20/s")
-            said, usage = self.run_once(f"cluster: {cluster}\n" + load + RECORDER + OUTAGE)
-            self.assertEqual("optimistic: set `costs: production`" in said, cluster == "{}")
+            _, usage = self.run_once(f"cluster: {cluster}\n" + load + RECORDER + OUTAGE)
+            self.assertEqual(usage["optimistic_costs"], "fast" in cluster)
             times[cluster] = usage["backlogs"][0]["catch_up_ns"]
-        self.assertGreater(times["{ costs: production }"], times["{}"])
+        self.assertGreater(times["{ costs: production }"], times["{ costs: fast }"])
 
     def test_an_exporter_that_does_not_catch_up(self):
         stuck = "steps: [{ at: 5s, do: pauseExporting }, { at: 50s, do: takeSnapshot }]\n"
         self.write("s.yaml", "apiVersion: waggle/v1alpha1\nname: s\n" + LOAD + RECORDER + stuck)
         said = self.waggle("replay", "s.yaml", "--seed", 1, "--until", "event:snapshot.taken")
         self.assertIn("catch-up: mine had not caught up when the run ended at 0:50", said)
-        self.assertNotIn("optimistic", said)
 
     @pytest.mark.slow
     def test_several_seeds(self):

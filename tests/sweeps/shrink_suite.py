@@ -5,6 +5,7 @@ import re
 
 import pytest
 import yaml
+from small_cluster import CLUSTER
 from sweep_case import GREEN, LOAD, RED, ROOT, SMALL, Case
 
 NOISY = """cluster: { brokers: 3, partitions: 2, logSegmentSize: 64KiB }
@@ -35,7 +36,7 @@ class Shrink(Case):
         small = self.shrunk(NOISY, "plugin-crash")
         self.assertEqual([fault["fault"] for fault in small["faults"]], ["broker.stop"])
         self.assertEqual([exporter["id"] for exporter in small["exporters"]], ["bad"])
-        self.assertEqual(small["cluster"], {"brokers": 1, "replicationFactor": 1})
+        self.assertEqual(small["cluster"], CLUSTER | {"brokers": 1, "replicationFactor": 1})
         self.assertNotIn("nemesis", small)
 
     def test_under_a_bound_only_faults_go_and_models_come_along(self):

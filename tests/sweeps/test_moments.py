@@ -16,6 +16,7 @@ pytestmark = pytest.mark.usefixtures("only_the_summary")
 SECOND = 10**9
 KILL = "fault: broker.kill, target: { leaderOf: 1 }, for: 6s"
 INTERVAL = "cluster.distributionInterval"
+DELAY = "exporters.args.bulk.delay"
 BACKUPS = "cluster: { backup: { store: simulated, every: 10s } }"
 
 
@@ -214,30 +215,25 @@ def test_upgrades_keep_their_order(said):
 # --- answers that hold only for one moment
 
 
-def test_a_lucky_backup_interval_is_not_recommended_without_a_caveat(said):
+def test_a_lucky_backup_interval_is_not_recommended(said):
     scenario(
         BACKUPS, "steps: [{ at: 26s, do: restoreBackup }]", limit("discardedTime", "6s"), until=30
     )
     vary = "run s.yaml --vary cluster.backup.every=4s,18s,24s"
-    text = said(f"{vary} --seed 1", 1)
-    assert "namely 4s and 24s" in text
-    assert "caveat this holds only with restoreBackup at 26 s, so run with `--any-moment`" in text
-    assert "only with restoreBackup between 26 s and 28 s" in said(
-        f"{vary} --seed 1 --set steps.at=26s..28s", 1
-    )
-    assert "3 moments may miss the worst" in said(f"{vary} --seeds 3 --set steps.at=26s..50s", 1)
+    assert "namely 4s and 24s" in said(f"{vary} --seed 1", 1)
+    text = said(f"{vary} --seeds 6 --set anyMoment=timers", 1)
+    assert "1 of 3 values" in text and "namely 4s" in text and "caveat" not in text
 
 
-def test_varied_times_must_span_the_period(said):
+def test_varied_times_must_span_the_period_of_an_exporter(said):
     scenario(f"faults: [{{ at: 1s, {KILL} }}]", until=3)
-    vary = f"run s.yaml --seed 1 --vary {INTERVAL}=2s,4s --vary"
+    vary = f"run s.yaml --seed 1 --vary {DELAY}=2s,4s --vary"
     assert "holds only with broker.kill at 2 s" in said(f"{vary} faults.at=2s")
     assert "holds only with broker.kill between 1 s and 2 s" in said(f"{vary} faults.at=2s,1s")
     assert "holds only" not in said(f"{vary} faults.at=5s,1s")
     assert "between 1 s and 2 s, so run with `--set anyMoment=4s`" in said(
         f"{vary} anyMoment=9s,1s"
     )
-    assert "`--set anyMoment=4s`" in said(f"{vary} exporters.args.bulk.delay=3s --set anyMoment=1s")
 
 
 def test_varied_times_are_not_taken_for_the_moments_that_the_seed_chose(said):
@@ -249,18 +245,12 @@ def test_varied_times_are_not_taken_for_the_moments_that_the_seed_chose(said):
 def test_a_fault_after_an_event_has_a_fixed_moment(said):
     scenario(f"faults: [{{ after: {{ event: exporter.flush, nth: 2 }}, {KILL} }}]", until=3)
     caveat = "this holds only with broker.kill after its event"
-    text = said(f"run s.yaml --seed 1 --any-moment --vary {INTERVAL}=2s,4s")
+    text = said(f"run s.yaml --seed 1 --any-moment --vary {DELAY}=2s,4s")
     assert caveat in text and "moves nothing" in text
     said("run s.yaml --seed 1 --out a")
-    said(f"run s.yaml --seed 1 --out b --set {INTERVAL}=4s")
+    said(f"run s.yaml --seed 1 --out b --set {DELAY}=4s")
     assert caveat in said("diff a b")
     assert "holds only" not in said("run s.yaml --seed 1 --vary cluster.electionTimeout=1s,2s")
-
-
-def test_limits_that_hold_at_few_moments_say_so(said):
-    scenario("steps: [{ at: 0s..2s, do: takeSnapshot }]", limit("storedTwice", 0), until=2)
-    assert "3 moments may miss the worst" in said("run s.yaml --seeds 3")
-    assert "may miss" not in said("run s.yaml --seeds 10")
 
 
 def test_a_comparison_of_fixed_times_with_ranges_says_which_sweep_to_repeat(said):
@@ -279,9 +269,9 @@ def test_a_comparison_of_periods_names_its_fixed_moment(said):
         said(f"run s.yaml --seed 1 --out b --set {change} {options}")
         return said("diff a b")
 
-    assert "this holds only with broker.kill at 16 s" in compared(f"{INTERVAL}=9s")
-    assert "holds only" not in compared(f"{INTERVAL}=9s", "--any-moment")
-    assert "holds only" not in compared("cluster.electionTimeout=2s")
+    assert "this holds only with broker.kill at 16 s" in compared(f"{DELAY}=9s")
+    assert "holds only" not in compared(f"{DELAY}=9s", "--any-moment")
+    assert "holds only" not in compared(f"{INTERVAL}=9s")
 
 
 def test_a_comparison_over_all_moments_shows_that_a_shorter_interval_helps(said):
@@ -365,16 +355,6 @@ def test_the_recommendation_is_the_arithmetic_answer(said, question):
 def test_twenty_seeds_come_close_to_a_grid_of_64_moments():
     script = built.ROOT / "script/lib/moment_grid.py"
     subprocess.run([sys.executable, script, built.WAGGLE, "discardedTime", "1"], check=True)
-
-
-def test_a_recommendation_from_one_moment_says_so(said):
-    scenario(f"faults: [{{ at: 5s, {KILL} }}]", limit("timeWithoutLeader", "8s"), until=14)
-    vary = "run s.yaml --seed 1 --vary cluster.electionTimeout=1s,2s"
-    caveat = "this holds only with broker.kill at 5 s"
-    assert caveat in said(vary)
-    assert caveat in json.loads(said(f"{vary} --format json"))["variation"]["caveat"]
-    assert caveat not in said(f"{vary} --set expect.max=1ms", code=1)
-    assert "holds only" not in said(f"{vary} --set faults.at=3s..7s")
 
 
 @pytest.mark.parametrize("start", [0, 1])

@@ -82,6 +82,10 @@ static void add_workload(const struct sim_cluster *c, struct wg_run_result *resu
     struct wg_action action = {.kind = WG_ACTION_WORKLOAD,
                                .name = "workload",
                                .acted = sim_workload_has_run(c->workload)};
+    /* A saved finding has just the load that its bug needed, which may be a deployment alone. */
+    if (!action.acted && scenario->finding_seed != 0) {
+        return;
+    }
     if (scenario->workload_count > 0) {
         set_period(c, &action, from, until);
         add(c, result, action, false);

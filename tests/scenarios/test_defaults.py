@@ -179,7 +179,7 @@ def test_a_removed_exporter_holds_the_log_as_in_the_newest_version(runs):
 def test_capacity_leaves_room_for_zeebes_reserve(waggle):
     write("1/s", duration="1m")
     said = waggle("capacity", "s.yaml", "--outage", "5m", "--format", "json").stdout
-    assert json.loads(said)["outage"]["needed_disk_bytes"] > 2048 * MIB
+    assert json.loads(said)["needed_disk_bytes"] > 2048 * MIB
 
 
 def test_capacity_asks_for_the_rate_of_a_deployment(waggle):
@@ -189,7 +189,7 @@ def test_capacity_asks_for_the_rate_of_a_deployment(waggle):
 
 def test_the_card_has_the_newest_version_and_states_its_settings(waggle):
     said = waggle("test", "recorder", "--only", "purge", "--format", "json").stdout
-    assert json.loads(said)["situations"][-1]["result"] == "passed"
+    assert json.loads(said)["situations"][-1]["verdict"] == "passed"
     words = ("--args", "mode: acks-early", "--only", "steady", "--out", "card")
     waggle("test", "faulty", *words, code=1)
     for name in ("steady", "steady-shrunk"):

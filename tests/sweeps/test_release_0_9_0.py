@@ -27,7 +27,7 @@ def stored(folder):
 def runs_in(folder):
     lines = [json.loads(line) for line in Path(folder, "ledger.ndjson").read_text().splitlines()]
     keys = ("figures", "records", "log_bytes", "scenario_end_ns")
-    return {run["seed"]: [run[key] for key in keys] for run in lines}
+    return {run["seed"]: [run[key] for key in keys] for run in lines if "seed" in run}
 
 
 def settings_in(folder):

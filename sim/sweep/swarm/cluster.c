@@ -200,7 +200,6 @@ void swarm_draw_cluster(struct swarm_draw *d) {
     swarm_put(w, "anyMoment", "off"); /* the times of its faults are drawn */
     swarm_open_mapping(w, "cluster");
     swarm_put(w, "preset", "small");
-    swarm_put(w, "costs", "fast");
     draw_replicas(d);
     draw_version(d);
     draw_disk(d);
@@ -208,7 +207,11 @@ void swarm_draw_cluster(struct swarm_draw *d) {
     if (d->needs.has_small_chunks || swarm_chance(w, 50)) {
         chunk_kib = swarm_number(w, d->needs.has_small_chunks ? "1" : "1|4|16|1024");
     }
+    size_t before = w->out.len;
     swarm_options(w, general);
+    if (strstr(text_terminate(&w->out) + before, "costs:") == NULL) {
+        swarm_put(w, "costs", "fast");
+    }
     if (swarm_chance(w, d->draws_bpmn ? 50 : 15)) {
         swarm_pick(w, "maxCommandsInBatch", "1|1|2|3|5|10");
     }

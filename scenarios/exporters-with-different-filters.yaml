@@ -26,3 +26,5 @@ expect:
   - { that: reached, event: exporter.flush, exporter: incidents, min: 5 }
   - { that: duplicates.ratio, exporter: nothing, max: 0% }
   - { that: logBytes, per: replica, at: end, max: 4MiB }
+tolerate:
+  - { untested: idle-exporter, exporter: nothing, reason: its filter accepts no record of this workload }

@@ -18,3 +18,5 @@ expect:
   - { that: reached, event: exporter.export, max: 0 }
   - { that: reached, event: log.compacted, min: 3 }
   - { that: logBytes, per: replica, at: end, max: 4MiB }
+tolerate:
+  - { untested: idle-exporter, exporter: escalations, reason: its filter accepts no record of this workload }

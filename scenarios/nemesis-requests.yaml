@@ -41,4 +41,6 @@ steps:
   - { at: 95s, do: request, request: "POST /partitions/resumeProcessing" }
   - { at: 96s, do: request, request: "POST /partitions/resumeExporting" }
   - { at: 100s, do: request, request: "GET /backups" }
-seeds: { demo: 2, ci: 50, nightly: 5000 }
+tolerate:
+  - { untested: failed-step, step: 16, reason: it is sent while the change of step 15 is in progress }
+seeds: { demo: 12, ci: 50, nightly: 5000 }

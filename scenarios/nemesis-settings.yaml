@@ -54,4 +54,4 @@ nemesis:
   every: { mean: 8s }
   strength: wide
   weights: { all: 1, broker.duplicate: 1, network.messageLoss: 1, broker.powerLossAtWork: 1 }
-seeds: { demo: 2, ci: 50, nightly: 5000 }
+seeds: { demo: 12, ci: 50, nightly: 5000 }

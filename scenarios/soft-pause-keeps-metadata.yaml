@@ -17,7 +17,7 @@ steps:
   - { at: 20s, do: resumeExporting }
   - { at: 20010ms, do: takeSnapshot }
 faults:
-  - { at: 45s, fault: broker.kill, target: { leaderOf: 1 }, for: 10s }
+  - { at: 45s, fault: broker.kill, target: { leaderOf: 1 }, for: 10s, idleCluster: true }
 expect:
   - { that: reached, event: exporting.paused, min: 1 }
 seeds: { demo: 1, ci: 5, nightly: 50 }

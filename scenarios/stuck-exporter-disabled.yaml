@@ -13,8 +13,7 @@ exporters:
   - { id: healthy, type: recorder }
   - { id: stuck, type: recorder }
 faults:
-  - { at: 10s, fault: sink.down, exporter: stuck, for: 10m }
-  - { at: 10s, fault: exporter.error, exporter: stuck, for: 10m }
+  - { at: 10s, fault: exporter.error, exporter: stuck, for: 10m, idleCluster: true }
 steps:
   - { at: 2m, do: disableExporter, exporter: stuck }
 expect:

@@ -33,4 +33,6 @@ steps:
 expect:
   - { that: answer, step: 8, status: 200, body: 'no snapshot lies before the checkpoint' }
   - { that: answer, step: 9, status: 200, json: { state: COMPLETED } }
+tolerate:
+  - { untested: failed-step, step: 3, reason: step 8 shows why this backup must fail }
 seeds: { demo: 2, ci: 20, nightly: 200 }

@@ -27,4 +27,6 @@ expect:
   - { that: answer, step: 2, status: 204 }
   - { that: answer, step: 3, status: 404 }
   - { that: reached, event: backup.completed, max: 0 }
+tolerate:
+  - { untested: failed-step, step: 1, reason: the backup is deleted before it completes }
 seeds: { demo: 2, ci: 20, nightly: 200 }

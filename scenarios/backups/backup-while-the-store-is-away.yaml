@@ -34,4 +34,6 @@ expect:
   - { that: answer, step: 4, status: 504 }
   - { that: answer, step: 5, status: 200, json: { state: FAILED } }
   - { that: answer, step: 6, status: 200, json: { state: COMPLETED } }
+tolerate:
+  - { untested: failed-step, step: 3, reason: the store is away for longer than the retries last }
 seeds: { demo: 2, ci: 20, nightly: 200 }

@@ -40,4 +40,6 @@ expect:
   - { that: answer, step: 4, status: 200, json: { backupId: 1, state: COMPLETED } }
   - { that: answer, step: 5, status: 200, json: { backupId: 2, state: COMPLETED } }
   - { that: answer, step: 6, status: 200, json: { backupId: 3, state: FAILED } }
+tolerate:
+  - { untested: failed-step, step: 3, reason: its leader is killed during the upload }
 seeds: { demo: 2, ci: 20, nightly: 200 }

@@ -2,6 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: transfer-during-a-slow-transition
 question: Does a follower start from the right state if a snapshot arrives at any step of its transition?
+expect:
+  - { that: answer, step: 1, status: 0, because: a broker that is down must miss this snapshot }
 verify: brief
 cluster: { preset: small, costs: fast, version: generic, brokers: 5, replicationFactor: 5, logSegmentSize: 64KiB }
 anyMoment: off

@@ -20,4 +20,6 @@ steps:
 expect:
   - { that: answer, step: 2, status: 200, json: { 1.exportedPosition: -1 }, because: the next attempt comes at 44 s }
   - { that: answer, step: 3, status: 200, json: { 1.exportedPosition: -1 }, max: 0 }
+tolerate:
+  - { untested: idle-exporter, exporter: stuck, reason: it fails on its first record until it is disabled }
 seeds: { demo: 1, ci: 5, nightly: 50 }

@@ -31,4 +31,7 @@ expect:
   - { that: violation, invariant: liveness, because: "the run waits for it to end" }
   - { that: answer, step: 3, status: 200, json: { state: IN_PROGRESS } }
   - { that: answer, step: 4, status: 200, json: { state: FAILED } }
+tolerate:
+  - { untested: failed-step, step: 1, reason: its leader is killed during the upload }
+  - { untested: failed-step, step: 2, reason: its leader is killed during the upload }
 seeds: { demo: 1, ci: 10, nightly: 50 }

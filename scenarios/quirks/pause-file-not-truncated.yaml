@@ -21,3 +21,4 @@ faults:
 expect:
   - { that: reached, event: partition.failed, min: 1 }
   - { that: violation, invariant: giving-up, because: "its disk did its duty: the replica wrote that file itself" }
+  - { that: answer, step: 3, status: 500, because: the replica that cannot start leaves the topology incomplete }

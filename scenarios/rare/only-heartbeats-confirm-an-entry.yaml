@@ -10,6 +10,6 @@ anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 5s }]
 exporters: [{ id: recorder, type: recorder }]
 faults:
-  - { at: 8s, fault: cluster.powerLoss, for: 1s }
-  - { at: 8s, fault: network.messageLoss, messages: appends, probability: 30%, for: 8s }
+  - { at: 8s, fault: cluster.powerLoss, for: 1s, idleCluster: true }
+  - { at: 8s, fault: network.messageLoss, messages: appends, probability: 30%, for: 8s, idleCluster: true }
 seeds: { demo: 4, ci: 40, nightly: 400 }

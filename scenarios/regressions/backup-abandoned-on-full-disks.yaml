@@ -25,4 +25,5 @@ steps:
 tolerate:
   - { invariant: liveness, blame: configuration, reasonId: disks-full, max: 20, reason: the disks are too small }
   - { invariant: export-at-least-once, blame: configuration, reasonId: disks-full, max: 20, reason: the disks are too small }
+  - { untested: failed-step, step: 1, reason: the backup is meant to be abandoned }
 seeds: { demo: 1, ci: 2, nightly: 10 }

@@ -4,6 +4,8 @@
 apiVersion: waggle/v1alpha1
 name: backup-deleted-twice-as-it-completes
 question: Is a backup gone when the second of two overlapping deletions is confirmed?
+tolerate:
+  - { untested: failed-step, step: 1, reason: the backup is deleted before it completes }
 verify: brief
 cluster: { preset: small, costs: fast, version: generic,
   brokers: 1, partitions: 32, replicationFactor: 1, logSegmentSize: 64KiB, disk: { size: 256MiB }, backup: { store: simulated, latency: { base: 100ms, jitter: 1s } } }

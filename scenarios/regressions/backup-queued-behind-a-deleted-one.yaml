@@ -16,4 +16,7 @@ steps:
   - { at: 21s, do: takeBackup, backup: 1 }
   - { at: 23s, do: deleteBackup, backup: 1 }
   - { at: 25s, do: takeBackup, backup: 2 }
+tolerate:
+  - { untested: failed-step, step: 1, reason: the backup is deleted before it completes }
+  - { untested: failed-step, step: 3, reason: the run ends while this backup waits for its turn }
 seeds: { demo: 1, ci: 1, nightly: 10 }

@@ -15,6 +15,6 @@ steps:
   - { at: 4s, do: takeSnapshot }
   - { at: 10s, do: disableExporter, exporter: recorder }
 faults:
-  - { at: 5s, fault: exporter.unconfigure, for: 20s }
-  - { at: 10015ms, fault: broker.kill, target: { broker: 0 }, for: 1s }
+  - { at: 5s, fault: exporter.unconfigure, for: 20s, idleCluster: true }
+  - { at: 10015ms, fault: broker.kill, target: { broker: 0 }, for: 1s, idleCluster: true }
 seeds: { demo: 1, ci: 2, nightly: 10 }

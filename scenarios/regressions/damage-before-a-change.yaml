@@ -15,5 +15,7 @@ steps:
   - { at: 2s, do: request, request: "POST /cluster/brokers?replicationFactor=3", body: "[0,1,3,4]" }
 expect:
   - { that: answer, step: 1, status: 202 }
+tolerate:
+  - { untested: idle-fault, fault: 3, reason: the fault budget must spare this broker }
 verify: brief
 seeds: { demo: 3, ci: 10, nightly: 100 }

@@ -3,6 +3,8 @@
 apiVersion: waggle/v1alpha1
 name: enabled-without-a-response
 question: Does an exporter receive all later records if the request that enabled it got no response?
+expect:
+  - { that: answer, step: 3, status: 400, because: the request is repeated after the crash and finds the exporter enabled }
 verify: brief
 cluster: { preset: small, costs: fast, version: generic, brokers: 1, replicationFactor: 1, logSegmentSize: 64KiB }
 anyMoment: off

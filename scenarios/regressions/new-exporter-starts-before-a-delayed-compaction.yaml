@@ -14,8 +14,8 @@ steps:
   - { at: 26s, do: takeSnapshot }
   - { at: 28s, do: enableExporter, exporter: late }
 faults:
-  - { at: 24s, fault: exporting.softPause, for: 30s }
-  - { at: 25s, fault: broker.threadStall, target: { broker: 0 }, thread: raft, for: 5s }
+  - { at: 24s, fault: exporting.softPause, for: 30s, idleCluster: true }
+  - { at: 25s, fault: broker.threadStall, target: { broker: 0 }, thread: raft, for: 5s, idleCluster: true }
 expect:
   - { that: reached, event: snapshot.taken, min: 1 }
 seeds: { demo: 1, ci: 5, nightly: 50 }

@@ -1,5 +1,7 @@
 apiVersion: waggle/v1alpha1
 name: newer-snapshots-of-one-entry
+expect:
+  - { that: answer, step: 1, status: 0, because: a broker that is down must miss this snapshot }
 verify: brief
 question: May a transfer start again for each newer snapshot, if all of them are of the same entry?
 cluster:

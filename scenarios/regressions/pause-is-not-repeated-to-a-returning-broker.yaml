@@ -5,6 +5,8 @@
 apiVersion: waggle/v1alpha1
 name: pause-is-not-repeated-to-a-returning-broker
 question: Does a broker that joins again after the faults get a pause that it missed long ago?
+expect:
+  - { that: answer, step: 1, status: 0, because: broker 1 must miss the pause }
 verify: brief
 duration: 40s
 cluster: { preset: small, costs: fast, version: generic, brokers: 2, partitions: 1, replicationFactor: 2 }

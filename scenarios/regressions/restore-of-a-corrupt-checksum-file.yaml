@@ -2,6 +2,8 @@
 apiVersion: waggle/v1alpha1
 name: restore-of-a-corrupt-checksum-file
 question: Can the brokers start after every successful restore from a store that corrupts what is read?
+tolerate:
+  - { untested: failed-step, reason: a restore that reads a corrupt file must fail }
 verify: brief
 cluster: { preset: small, costs: fast, version: generic,
   brokers: 1, replicationFactor: 1, logSegmentSize: 64KiB, backup: { store: simulated } }

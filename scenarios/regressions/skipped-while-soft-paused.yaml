@@ -15,4 +15,6 @@ steps:
   - { at: 40s, do: resumeExporting }
 expect:
   - { that: reached, event: exporting.paused, min: 1 }
+tolerate:
+  - { untested: idle-exporter, exporter: incidents, reason: its position must advance over filtered records alone }
 seeds: { demo: 1, ci: 10, nightly: 100 }

@@ -15,4 +15,5 @@ faults:
   - { after: { event: broker.restart, delay: 2500us }, for: 6s, fault: broker.threadStall, thread: partition }
 expect:
   - { that: reached, event: snapshot.received, min: 1 }
+  - { that: answer, step: 1, status: 0, because: a broker that is down must miss this snapshot }
 seeds: { demo: 1, ci: 5, nightly: 50 }

@@ -20,4 +20,6 @@ steps:
   - { at: 50s, do: resumeExporting }
 expect:
   - { that: reached, event: exporting.paused, min: 1 }
+tolerate:
+  - { untested: failed-step, reason: the frozen broker confirms no request in time }
 seeds: { demo: 1, ci: 10, nightly: 100 }

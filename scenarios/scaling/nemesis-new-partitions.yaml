@@ -22,4 +22,6 @@ nemesis:
   until: 2m
   every: { mean: 6s }
   weights: { broker.kill: 3, broker.powerLoss: 2, broker.pause: 1, broker.wipe: 1, network.partition: 2 }
-seeds: { demo: 1, ci: 5, nightly: 1000 }
+tolerate:
+  - { untested: known-defect, reason: scenarios/quirks/joiner-votes-at-once.yaml shows it }
+seeds: { demo: 5, ci: 5, nightly: 1000 }

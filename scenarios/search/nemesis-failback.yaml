@@ -25,4 +25,4 @@ nemesis:
   weights:
     { broker.kill: 3, broker.pause: 1, network.partition: 1, service.slow: 2, service.answerLoss: 1, service.error: 1,
       service.itemError: 1, service.restart: 1 }
-seeds: { demo: 1, ci: 10, nightly: 1000 }
+seeds: { demo: 5, ci: 10, nightly: 1000 }

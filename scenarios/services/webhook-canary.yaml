@@ -22,4 +22,5 @@ expect:
   - { that: service, service: pager, figure: silences, min: 1, max: 1 }
   - { that: service, service: chat, figure: silences, max: 0 }
   - { that: service, service: chat, figure: heartbeats, min: 11 }
+  - { that: figure, name: lost, exporter: to-pager, min: 5, max: 7 }
 seeds: { demo: 1, ci: 10, nightly: 500 }

@@ -14,7 +14,7 @@ exporters:
   - { id: alerts, type: webhook, args: { strategy: until-delivered, token: letmein } }
   - { id: other, type: recorder }
 faults:
-  - { at: 5s, fault: service.error, for: 10s }
+  - { at: 5s, fault: service.error, for: 10s, untilHit: 15s }
   - { at: 30s, fault: service.refused, for: 6m }
   - { at: 3m, fault: broker.kill, target: { leaderOf: 1 }, for: 10s }
 expect:

@@ -3,6 +3,8 @@ apiVersion: waggle/v1alpha1
 name: first-broker-lost-during-a-backup
 question: Do backups end and partitions find each other without broker 0?
 heal: coreFirst
+tolerate:
+  - { untested: failed-step, step: 1, reason: its leader is killed during the upload }
 verify: brief
 cluster: { preset: small, costs: fast, version: generic,
   partitions: 2, deployments: distributed, backup: { store: simulated, bandwidth: 128KiB } }

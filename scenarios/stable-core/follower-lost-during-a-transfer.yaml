@@ -17,4 +17,5 @@ faults:
   - { at: 24s, for: 5s, fault: broker.kill, target: { broker: 2 } }
 expect:
   - { that: reached, event: snapshot.received, min: 1 }
+  - { that: answer, step: 1, status: 0, because: a broker that is down must miss this snapshot }
 seeds: { demo: 1, ci: 10, nightly: 200 }

@@ -17,4 +17,5 @@ steps:
   - { at: 60s, do: takeSnapshot }
 expect:
   - { that: reached, event: director.restarted, min: 2 }
+  - { that: answer, step: 1, status: 0, because: a broker that is down must miss this snapshot }
 seeds: { demo: 2, ci: 10, nightly: 200 }

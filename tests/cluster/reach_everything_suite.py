@@ -33,15 +33,15 @@ FURTHER_SEEDS = "2..4"
 BATCH = 20
 
 
-def output_of(*command):
+def output_of(*command, code=0):
     """Some scenarios of scenarios/regressions show their bug only if freed memory is changed."""
-    return commands.must(*command, variables={"MALLOC_PERTURB_": "85"})
+    return commands.execute(*command, code=code, variables={"MALLOC_PERTURB_": "85"}).stdout
 
 
 def sweep(name, seeds, *paths):
-    """Returns the summary and the results."""
+    """Returns the summary and the results. With few seeds, a fault or step may always miss."""
     options = ["--seeds", seeds, "--repeat", "0", "--quiet", "--out", OUT / name]
-    summary = output_of(WAGGLE, "run", *paths, *options)
+    summary = output_of(WAGGLE, "run", *paths, *options, code=(0, 4))
     return summary, json.loads((OUT / name / "results.json").read_text())
 
 
@@ -79,6 +79,14 @@ def test_every_example_passes_and_its_summary_fits():
         one.write_text(json.dumps(results | {"runs": [run], "summary": []}))
         summary = output_of(RENDER, one, "human", "waggle-out/20260101T000000Z-1")
         cases.expect(run["scenario"], fits(summary), summary)
+
+
+def test_every_example_is_complete_with_its_own_seeds():
+    results = examples()[1]
+    paths = {run["scenario"]: run["path"] for run in results["runs"]}
+    for each in results["summary"]:
+        if each.get("incomplete"):
+            output_of(WAGGLE, "run", paths[each["scenario"]], "--repeat", "0", "--quiet")
 
 
 def test_everything_is_reached(own_servers):

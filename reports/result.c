@@ -71,6 +71,13 @@ static void free_violations(struct wg_run_result *result) {
     free(result->violations);
 }
 
+static void free_caveats(struct wg_run_result *result) {
+    for (uint32_t i = 0; i < result->caveat_count; i++) {
+        free(result->caveats[i]);
+    }
+    free(result->caveats);
+}
+
 void wg_run_result_done(struct wg_run_result *result) {
     free_violations(result);
     free_not_checked(result->not_checked, result->not_checked_count);
@@ -102,10 +109,7 @@ void wg_run_result_done(struct wg_run_result *result) {
     wg_actions_free(result);
     wg_warnings_done(&result->warnings);
     wg_untested_free(result);
-    for (uint32_t i = 0; i < result->caveat_count; i++) {
-        free(result->caveats[i]);
-    }
-    free(result->caveats);
+    free_caveats(result);
     free(result->cluster_changes);
     for (uint32_t i = 0; i < result->log_count; i++) {
         free(result->logs[i].exporter);

@@ -19,6 +19,7 @@
 #define WG_REASON_RECORD_REJECTED "record-rejected"
 #define WG_REASON_RECORD_PENDING "record-pending"
 #define WG_REASON_CALL_FAILS "call-fails"
+#define WG_REASON_RECORDS_LOST "records-lost"
 #define WG_REASON_NO_TIMEOUT "no-timeout"
 #define WG_CAUSE_DATABASE_FAILOVER "database-failover"
 

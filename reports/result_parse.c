@@ -111,6 +111,8 @@ static uint64_t part_of(uint64_t whole, const json_t *object, const char *key) {
 
 static void parse_scope(const json_t *object, struct wg_run_result *result) {
     const json_t *caveats = json_object_get(object, "caveats");
+    result->warnings = wg_warnings_from_json(json_object_get(object, "warnings"));
+    wg_untested_from_json(json_object_get(object, "untested"), result);
     wg_moments_from_json(json_object_get(object, "moments"), result);
     wg_actions_from_json(json_object_get(object, "actions"), result);
     result->scenario_end_ns = (int64_t)number_of(object, "scenario_end_ns");
@@ -396,8 +398,6 @@ bool wg_run_result_from_json(const json_t *object, struct wg_run_result *ret_res
     parse_answers(json_object_get(object, "answers"), ret_result);
     wg_change_costs_from_json(json_object_get(object, "cluster_changes"), ret_result);
     wg_step_issues_from_json(json_object_get(object, "step_issues"), ret_result);
-    ret_result->warnings = wg_warnings_from_json(json_object_get(object, "warnings"));
-    wg_untested_from_json(json_object_get(object, "untested"), ret_result);
     wg_step_times_from_json(json_object_get(object, "step_times"), ret_result);
     parse_scope(object, ret_result);
     parse_observations(object, ret_result);

@@ -26,6 +26,8 @@ static const struct row {
     {"expectation", "work-limit", ANY,
      "The cluster may be overloaded, or repeat work without progress. Look at the run's timeline, "
      "or raise `maxWork` in its scenario to let it finish."},
+    {"expectation", WG_REASON_RECORDS_LOST, ANY,
+     "Let the exporter keep its position until a record is stored, or allow the loss by a limit."},
     {"expectation", ANY, ANY,
      "The run does not meet an entry of the scenario's `expect`. Fix the cause, or correct the "
      "entry."},

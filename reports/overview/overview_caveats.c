@@ -2,6 +2,7 @@
 #include "reports/overview/overview_parts.h"
 
 #include "reports/figures/figures.h"
+#include "reports/verdict/limits.h"
 #include "reports/wording.h"
 
 #include <inttypes.h>
@@ -38,6 +39,16 @@ static const struct wg_result_violation *excuse_for_loss(const struct wg_run_res
     return found;
 }
 
+/* A result of 0.9.0 or earlier needs none. */
+static bool has_limit_on_loss(const struct wg_run_result *run) {
+    static const char *const names[] = {"lost", "alertsLost", "overwrittenUnread", NULL};
+    bool found = false;
+    for (uint32_t i = 0; i < run->limit_count; i++) {
+        found |= wg_limit_is_one_of(&run->limits[i], names);
+    }
+    return found;
+}
+
 /* Returns the violation that the row quotes, or NULL. */
 static const struct wg_result_violation *add_loss(struct wg_overview *overview,
                                                   const struct wg_report *part) {
@@ -58,8 +69,9 @@ static const struct wg_result_violation *add_loss(struct wg_overview *overview,
                                    wg_count(lost.nonzero_runs).text, wg_count(lost.most).text,
                                    lost.worst->seed);
     if (excuse == NULL) {
-        wg_phrase_add(&text, " because no invariant forbids this loss; to fail on it, limit the "
-                             "figure `lost`");
+        wg_phrase_add(&text, " because %s", has_limit_on_loss(lost.worst)
+                                                ? "a limit allows this loss"
+                                                : "no invariant forbids this loss");
     } else if (excuse->expected) {
         wg_phrase_add(&text, " because its scenario expects a violation of %s", excuse->invariant);
     } else {

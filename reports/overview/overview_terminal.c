@@ -3,6 +3,7 @@
 
 #include "reports/phrase.h"
 #include "reports/text.h"
+#include "reports/verdict/untested.h"
 #include "sim/base/text.h"
 #include "sim/base/verbose.h"
 
@@ -88,9 +89,10 @@ static void put_wrapped(struct layout *layout, const char *text) {
     char *safe = wg_safe_copy(text);
     size_t indent = layout->column;
     uint32_t line = 1;
+    bool shortens = layout->shortens && strstr(text, WG_UNTESTED_MARK) == NULL; /* it comes last */
     for (const char *at = safe; *at != '\0';) {
         const char *start = at + strspn(at, " "), *end = word_end(start);
-        bool is_last = layout->shortens && line == SHORTENED_LINES;
+        bool is_last = shortens && line == SHORTENED_LINES;
         size_t needed = width_of(text_between(at, end)) + (is_last ? strlen(ELLIPSIS) : 0);
         if (start == end) {
             break;

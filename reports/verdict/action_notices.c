@@ -277,34 +277,21 @@ bool wg_fault_hit_elsewhere(const struct wg_notice *notice, const struct wg_repo
 
 /* --- limits without load ---------------------------------------------------------------------- */
 
-/* `beginnings` ends with NULL. */
-static bool is_one_of(const struct wg_limit *limit, const char *const *beginnings) {
-    while (*beginnings != NULL && strncmp(limit->name, *beginnings, strlen(*beginnings)) != 0) {
-        beginnings++;
-    }
-    return *beginnings != NULL;
-}
-
 static bool is_on_duplicates(const struct wg_limit *limit) {
     static const char *const names[] = {"delivered again", "stored twice", "duplicates per", NULL};
-    return is_one_of(limit, names);
+    return wg_limit_is_one_of(limit, names);
 }
 
 /* These figures are decided at the moment of a fault. All others can grow while it lasts. */
 static bool is_decided_at_once(const struct wg_limit *limit) {
     static const char *const names[] = {
         "lost", "discarded", "out of order", "split instances", "time without leader", NULL};
-    return is_on_duplicates(limit) || is_one_of(limit, names);
-}
-
-/* Missing load can only help to stay below a maximum, and a broken limit needs no evidence. */
-static bool depends_on_load(const struct wg_limit *limit) {
-    return !limit->counts_events && limit->max != WG_NO_MAXIMUM && wg_limit_held(limit);
+    return is_on_duplicates(limit) || wg_limit_is_one_of(limit, names);
 }
 
 static const struct wg_limit *limit_on_duplicates(const struct wg_run_result *run) {
     for (uint32_t i = 0; i < run->limit_count; i++) {
-        if (depends_on_load(&run->limits[i]) && is_on_duplicates(&run->limits[i])) {
+        if (wg_limit_is_met_maximum(&run->limits[i]) && is_on_duplicates(&run->limits[i])) {
             return &run->limits[i];
         }
     }
@@ -316,7 +303,7 @@ static const struct wg_limit *neediest_limit(const struct wg_run_result *run) {
     const struct wg_limit *found = NULL;
     for (uint32_t i = 0; i < run->limit_count; i++) {
         const struct wg_limit *own = &run->limits[i];
-        if (depends_on_load(own) &&
+        if (wg_limit_is_met_maximum(own) &&
             (found == NULL || (is_decided_at_once(found) && !is_decided_at_once(own)))) {
             found = own;
         }

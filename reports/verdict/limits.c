@@ -14,6 +14,17 @@ bool wg_limit_held(const struct wg_limit *limit) {
     return is_decided && limit->value.value >= limit->min && limit->value.value <= limit->max;
 }
 
+bool wg_limit_is_met_maximum(const struct wg_limit *limit) {
+    return !limit->counts_events && limit->max != WG_NO_MAXIMUM && wg_limit_held(limit);
+}
+
+bool wg_limit_is_one_of(const struct wg_limit *limit, const char *const *beginnings) {
+    while (*beginnings != NULL && strncmp(limit->name, *beginnings, strlen(*beginnings)) != 0) {
+        beginnings++;
+    }
+    return *beginnings != NULL;
+}
+
 bool wg_limit_is_worse(const struct wg_limit *a, const struct wg_limit *b) {
     if (wg_limit_held(a) != wg_limit_held(b)) {
         return !wg_limit_held(a);

@@ -22,6 +22,10 @@ struct wg_limit {
 
 /* An unknown value is outside of all bounds, unless its lower bound reaches a mere minimum. */
 bool wg_limit_held(const struct wg_limit *limit);
+/* Whether it is a figure's maximum that held. Too little load can only help to meet it. */
+bool wg_limit_is_met_maximum(const struct wg_limit *limit);
+/* Whether its name begins with one of these, of which the last is NULL. */
+bool wg_limit_is_one_of(const struct wg_limit *limit, const char *const *beginnings);
 /* Whether `a` is further outside of its bounds than `b`, or closer to them. */
 bool wg_limit_is_worse(const struct wg_limit *a, const struct wg_limit *b);
 /* Whether both are about the same entry of `expect` and the same exporter. */

@@ -163,6 +163,20 @@ bool wg_check_is_capability(const char *check) {
     return found;
 }
 
+const char *wg_remedy_for_skipped(const struct wg_result_not_checked *entry) {
+    static const char *const remedies[SIM_UNCHECKED_COUNT] = {
+        [SIM_UNCHECKED_STATE_WITHOUT_REFERENCE] = "let the exporter pass a run without faults",
+        [SIM_UNCHECKED_LOSS_WITHOUT_REFERENCE] = "let the exporter pass a run without faults",
+        [SIM_UNCHECKED_CRASH_NOT_READ] = "let the sink's command read the files after a crash",
+        [SIM_UNCHECKED_PROXY_BYPASSED] = "connect only to `${sink.host}` and `${sink.port}`",
+        [SIM_UNCHECKED_NOT_PURGED] = "use a version and an exporter that have `purge`",
+        [SIM_UNCHECKED_PURGE_UNSEEN] = "let Waggle see the sink's records before the purge",
+        [SIM_UNCHECKED_ASSERTION] = "let `sink.assert` run at least one test"};
+    return strcmp(entry->check, "plugin-memory") == 0
+               ? "build the exporter with AddressSanitizer, or remove `leaks: check`"
+               : remedies[entry->code];
+}
+
 struct wg_phrase wg_not_checked_phrase(const struct wg_run_result *runs, uint32_t count) {
     const char *only = NULL;
     for (uint32_t r = 0; r < count; r++) {

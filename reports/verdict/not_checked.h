@@ -29,5 +29,7 @@ void wg_excused_lines(const struct wg_run_result *runs, uint32_t count, uint32_t
 /* The sums as a list, a new reference. */
 struct json_t *wg_excused_json(const struct wg_run_result *runs, uint32_t count);
 bool wg_any_excused(const struct wg_run_result *runs, uint32_t count);
+/* Of a skipped check that the scenario asks for, or without which a loss could pass; else NULL. */
+const char *wg_remedy_for_skipped(const struct wg_result_not_checked *entry);
 
 #endif

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 
 #define MOST_CLAUSES 16u
-#define MISSING_LOADS_NAMED 2u
+#define GAPS_NAMED 2u
 
 /* A remark is in the headline only with a `brief` of its own. */
 static const struct {
@@ -83,10 +83,10 @@ static bool is_in_headline(const struct wg_notice *notice) {
 }
 
 /* It keeps its words among several results. The rows have all of them. */
-static void add_missing_load(struct clauses *clauses, const struct wg_notices *notices,
+static void add_with_places(struct clauses *clauses, const struct wg_notices *notices,
                              const struct wg_notice *notice, uint32_t earlier) {
     struct wg_phrase places = places_of(notices, notice);
-    if (earlier < MISSING_LOADS_NAMED) {
+    if (earlier < GAPS_NAMED) {
         add_clause(clauses, wg_phrase("%s%s%s", notice->brief, places.text[0] != '\0' ? " " : "",
                                       places.text));
     }
@@ -102,8 +102,8 @@ static void add_clauses_of_kind(struct clauses *clauses, const struct wg_notices
         if (own->kind != kind || !is_in_headline(own) || (is_wanted != NULL && !is_wanted(own))) {
             continue;
         }
-        if (own->brief != NULL && kind == WG_NOTICE_MISSING_LOAD) {
-            add_missing_load(clauses, notices, own, named++);
+        if (own->brief != NULL && wg_notice_keeps_brief(own)) {
+            add_with_places(clauses, notices, own, named++);
         } else if (own->brief != NULL) {
             add_clause(clauses, wg_phrase("%s", own->brief));
         } else {

@@ -18,7 +18,8 @@ static const struct {
     [WG_NOTICE_ERROR] = {"error", "error", false, WG_GAP_NONE},
     [WG_NOTICE_VIOLATION] = {"violation", "violation", false, WG_GAP_NONE},
     [WG_NOTICE_NOT_RUN] = {"not_run", "not run", true, WG_GAP_NONE},
-    [WG_NOTICE_UNSIMULATED_STEP] = {"unsimulated_step", "not tested", true, WG_GAP_UNSIMULATED_STEP},
+    [WG_NOTICE_UNSIMULATED_STEP] = {"unsimulated_step", "not tested", true,
+                                    WG_GAP_UNSIMULATED_STEP},
     [WG_NOTICE_FAILED_STEP] = {"failed_step", "step", true, WG_GAP_FAILED_STEP},
     [WG_NOTICE_IDLE_FAULT] = {"idle_fault", "not injected", true, WG_GAP_IDLE_FAULT},
     [WG_NOTICE_IDLE_EXPORTER] = {"idle_exporter", "not tested", true, WG_GAP_IDLE_EXPORTER},
@@ -89,6 +90,7 @@ void wg_notices_add_at(struct wg_notices *notices, struct wg_notice notice, cons
         gap->exporter = copy_if_any(gap->exporter);
     }
     struct wg_notice *kept = &notices->all[at];
+    kept->is_gap |= notice.is_gap;
     kept->effect = notice.effect < kept->effect ? notice.effect : kept->effect;
     kept->is_accepted &= notice.is_accepted;
     kept->runs += notice.runs > 0 ? notice.runs : 1;
@@ -100,13 +102,18 @@ void wg_notices_add(struct wg_notices *notices, struct wg_notice notice) {
     wg_notices_add_at(notices, notice, NULL);
 }
 
+bool wg_notice_keeps_brief(const struct wg_notice *notice) {
+    return notice->kind == WG_NOTICE_MISSING_LOAD ||
+           (notice->kind == WG_NOTICE_WARNING && notice->is_gap);
+}
+
 void wg_notices_merge(struct wg_notices *notices, struct wg_notices from, const char *place) {
     for (uint32_t i = 0; i < from.count; i++) {
         struct wg_notice notice = from.all[i];
         if (notice.kind == WG_NOTICE_UNKNOWN_FIGURE && notice.text[0] == '\0') {
             notice.text = notice.brief; /* only its name, which holds for all places */
         }
-        notice.brief = notice.kind == WG_NOTICE_MISSING_LOAD ? notice.brief : NULL;
+        notice.brief = wg_notice_keeps_brief(&notice) ? notice.brief : NULL;
         wg_notices_add_at(notices, notice, place);
     }
     wg_notices_done(&from);

@@ -50,7 +50,9 @@ enum wg_gap {
     WG_GAP_IDLE_LIMIT,
     WG_GAP_UNREALISTIC_FIGURE,
     WG_GAP_KNOWN_DEFECT,
+    WG_GAP_UNSAFE_REMOVAL,
     WG_GAP_UNCHECKED_OUTPUT,
+    WG_GAP_SKIPPED_CHECK,
     WG_GAP_DOUBTFUL_VALUE,
     WG_GAP_SPENT_BUDGET,
     WG_GAP_NAMES
@@ -96,8 +98,9 @@ void wg_notices_add(struct wg_notices *notices, struct wg_notice notice);
 /* The same for a notice of that scenario, case or value. `place` may be NULL. */
 void wg_notices_add_at(struct wg_notices *notices, struct wg_notice notice, const char *place);
 /* Adds all of `from`, and frees it. Their `brief` holds only for one place, so it is left out,
- * except that of missing load. */
+ * unless wg_notice_keeps_brief, which is true of the warnings that are gaps. */
 void wg_notices_merge(struct wg_notices *notices, struct wg_notices from, const char *place);
+bool wg_notice_keeps_brief(const struct wg_notice *notice);
 void wg_notices_done(struct wg_notices *notices);
 
 /* For the files of shards, without places. `list` may be NULL; false if it is damaged. */

@@ -7,6 +7,7 @@
 #include "reports/verdict/action_notices.h"
 #include "reports/verdict/avoided_faults.h"
 #include "reports/verdict/actions.h"
+#include "reports/verdict/limit_notices.h"
 #include "reports/verdict/not_checked.h"
 #include "reports/overview/overview_parts.h"
 #include "reports/report_table.h"
@@ -91,6 +92,7 @@ static bool has_missed_step(const struct wg_run_result *run, uint32_t step) {
 static void add_step(void *ctx, const struct wg_step_issue *issue, const char *line) {
     struct reading *reading = ctx;
     const struct wg_report *part = reading->part;
+    bool is_chance = wg_action_find(part->runs, WG_ACTION_NEMESIS) != NULL;
     struct wg_phrase topic = wg_phrase("step %u (%s)", issue->step, issue->name);
     struct wg_phrase brief = wg_steps_phrase(part->runs, part->run_count, issue->outcome);
     struct wg_notice notice = {
@@ -100,8 +102,9 @@ static void add_step(void *ctx, const struct wg_step_issue *issue, const char *l
         .topic = topic.text,
         .text = line,
         .gap = {.step = issue->step},
-        .remedy = issue->outcome == WG_STEP_FAILED ? "correct the step, or expect its `answer`"
-                                                   : "remove that step"};
+        .remedy = issue->outcome != WG_STEP_FAILED ? "remove that step"
+                  : is_chance ? "run more seeds, correct the step, or expect its `answer`"
+                              : "correct the step, or expect its `answer`"};
     if (notice.kind == WG_NOTICE_REMARK) {
         notice.label = "step";
         notice.brief = brief.text;
@@ -364,16 +367,30 @@ static bool are_faults_always_late(const struct reading *reading) {
            wg_notices_count(&reading->notices, WG_NOTICE_MISSING_LOAD) == 0;
 }
 
+static void add_stored_warning(struct reading *reading, const struct wg_run_result *run,
+                               const struct wg_warning *warning) {
+    struct wg_phrase topic = wg_phrase("%s %s", warning->kind, warning->subject);
+    struct wg_phrase text = wg_phrase("%s", warning->message);
+    struct wg_notice notice = {.kind = WG_NOTICE_WARNING, .topic = topic.text, .text = text.text};
+    const struct wg_warning_gap *gap = wg_warning_gap_of(warning, run);
+    if (gap != NULL) {
+        notice.is_gap = true;
+        notice.gap.name = gap->name;
+        notice.brief = gap->brief;
+        notice.remedy = gap->remedy;
+        wg_phrase_add(&text, "; %s", gap->remedy);
+    }
+    add(reading, notice);
+}
+
 static void add_stored_warnings(struct reading *reading, const struct wg_run_result *run) {
     for (uint32_t i = 0; i < run->warnings.count; i++) {
         const struct wg_warning *own = &run->warnings.all[i];
-        if (strcmp(own->kind, WG_WARNING_LATE_FAULTS) == 0 && !reading->are_faults_late) {
-            continue;
-        }
-        if (!reading->is_generated || !wg_warning_is_about_cluster(own)) {
-            struct wg_phrase topic = wg_phrase("%s %s", own->kind, own->subject);
-            add(reading, (struct wg_notice){
-                             .kind = WG_NOTICE_WARNING, .topic = topic.text, .text = own->message});
+        bool is_of_limits = strcmp(own->kind, WG_WARNING_SLOW_EXPORTER) == 0 ||
+                            strcmp(own->kind, WG_WARNING_FAST_EXPORTER) == 0;
+        if (!is_of_limits && (!reading->is_generated || !wg_warning_is_about_cluster(own)) &&
+            (reading->are_faults_late || strcmp(own->kind, WG_WARNING_LATE_FAULTS) != 0)) {
+            add_stored_warning(reading, run, own);
         }
     }
 }
@@ -435,14 +452,17 @@ static struct wg_phrase first_two_words(const char *text) {
     return wg_phrase("%.*s", (int)len, text);
 }
 
-/* Whether the exporter's assertions checked nothing in any run. A violation may be the reason. */
-static bool was_never_asserted(const struct reading *reading, const char *exporter) {
+/* Whether every run has skipped that check for that reason. A violation may be the cause. */
+static bool was_always_skipped(const struct reading *reading,
+                               const struct wg_result_not_checked *entry) {
     for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
         bool is_unchecked = run->verdict == WG_SKIPPED;
         for (uint32_t i = 0; i < run->not_checked_count; i++) {
-            const struct wg_result_not_checked *entry = &run->not_checked[i];
-            is_unchecked |= entry->code == SIM_UNCHECKED_ASSERTION && entry->exporter != NULL &&
-                            strcmp(entry->exporter, exporter) == 0;
+            const struct wg_result_not_checked *own = &run->not_checked[i];
+            is_unchecked |=
+                own->code == entry->code && strcmp(own->check, entry->check) == 0 &&
+                (entry->exporter == NULL ||
+                 (own->exporter != NULL && strcmp(own->exporter, entry->exporter) == 0));
         }
         if (!is_unchecked || run->violation_count > 0) {
             return false;
@@ -458,6 +478,7 @@ static void add_entry(struct reading *reading, const struct wg_result_not_checke
                                    : wg_phrase("%s for %s", entry->check, entry->exporter);
     struct wg_phrase topic = reading->is_trial ? subject
                                                : wg_phrase("%s: %s", subject.text, entry->reason);
+    struct wg_phrase brief = wg_phrase("%s was not checked", subject.text);
     struct wg_notice notice = {.kind = WG_NOTICE_SKIPPED_CHECK,
                                .topic = topic.text,
                                .subject = subject.text,
@@ -468,18 +489,26 @@ static void add_entry(struct reading *reading, const struct wg_result_not_checke
         notice.label = "excused";
     } else if (strcmp(entry->check, WG_CHECK_OF_BUDGET) == 0) {
         notice.kind = WG_NOTICE_SPENT_BUDGET;
+        notice.remedy = "list the columns that differ on purpose in `sink.contentIgnore`";
     } else if (strcmp(entry->check, WG_CHECK_OF_WARNINGS) == 0) {
         notice.kind = WG_NOTICE_WARNING;
         notice.subject = reading->is_trial ? NULL : entry->exporter;
         topic = wg_phrase("%s: %s", subject.text, first_two_words(entry->reason).text);
+        if (!reading->is_generated) {
+            notice.is_gap = true;
+            notice.gap.name = WG_GAP_DOUBTFUL_VALUE;
+            notice.brief = "a stored value may be wrong";
+            notice.remedy = "correct the exporter, or tolerate the value if it is intended";
+        }
     } else if (wg_check_is_capability(entry->check)) {
         notice.effect = WG_EFFECT_ROW;
-    } else if (entry->code == SIM_UNCHECKED_ASSERTION && entry->exporter != NULL &&
-               !reading->is_trial && was_never_asserted(reading, entry->exporter)) {
+    } else if (wg_remedy_for_skipped(entry) != NULL && !reading->is_trial &&
+               !reading->is_generated && was_always_skipped(reading, entry)) {
+        bool is_assertion = entry->code == SIM_UNCHECKED_ASSERTION;
         notice.is_gap = true;
-        notice.gap.name = WG_GAP_UNCHECKED_OUTPUT;
-        notice.brief = "the assertions checked nothing";
-        notice.remedy = "let `sink.assert` run at least one test";
+        notice.gap.name = is_assertion ? WG_GAP_UNCHECKED_OUTPUT : WG_GAP_SKIPPED_CHECK;
+        notice.brief = is_assertion ? "the assertions checked nothing" : brief.text;
+        notice.remedy = wg_remedy_for_skipped(entry);
     }
     add(reading, notice);
 }
@@ -643,6 +672,7 @@ static void add_details(struct reading *reading) {
     if (!reading->is_generated) {
         wg_notices_add_idle_actions(&reading->notices, part);
         wg_notices_add_missing_load(&reading->notices, part);
+        wg_notices_add_doubtful_limits(&reading->notices, part);
     }
     reading->are_faults_late = are_faults_always_late(reading);
     add_all_checks(reading);

@@ -9,18 +9,21 @@
 #include <stdlib.h>
 #include <string.h>
 
-const char *const wg_gap_names[WG_GAP_NAMES] = {[WG_GAP_FAILED_STEP] = "failed-step",
-                                           [WG_GAP_UNSIMULATED_STEP] = "unsimulated-step",
-                                           [WG_GAP_IDLE_FAULT] = "idle-fault",
-                                           [WG_GAP_IDLE_EXPORTER] = "idle-exporter",
-                                           [WG_GAP_MISSING_LOAD] = "missing-load",
-                                           [WG_GAP_GROWING_BACKLOG] = "growing-backlog",
-                                           [WG_GAP_IDLE_LIMIT] = "idle-limit",
-                                           [WG_GAP_UNREALISTIC_FIGURE] = "unrealistic-figure",
-                                           [WG_GAP_KNOWN_DEFECT] = "known-defect",
-                                           [WG_GAP_UNCHECKED_OUTPUT] = "unchecked-output",
-                                           [WG_GAP_DOUBTFUL_VALUE] = "doubtful-value",
-                                           [WG_GAP_SPENT_BUDGET] = "spent-budget"};
+const char *const wg_gap_names[WG_GAP_NAMES] = {
+    [WG_GAP_FAILED_STEP] = "failed-step",
+    [WG_GAP_UNSIMULATED_STEP] = "unsimulated-step",
+    [WG_GAP_IDLE_FAULT] = "idle-fault",
+    [WG_GAP_IDLE_EXPORTER] = "idle-exporter",
+    [WG_GAP_MISSING_LOAD] = "missing-load",
+    [WG_GAP_GROWING_BACKLOG] = "growing-backlog",
+    [WG_GAP_IDLE_LIMIT] = "idle-limit",
+    [WG_GAP_UNREALISTIC_FIGURE] = "unrealistic-figure",
+    [WG_GAP_KNOWN_DEFECT] = "known-defect",
+    [WG_GAP_UNCHECKED_OUTPUT] = "unchecked-output",
+    [WG_GAP_UNSAFE_REMOVAL] = "unsafe-removal",
+    [WG_GAP_SKIPPED_CHECK] = "skipped-check",
+    [WG_GAP_DOUBTFUL_VALUE] = "doubtful-value",
+    [WG_GAP_SPENT_BUDGET] = "spent-budget"};
 
 void wg_untested_add(struct wg_run_result *run, struct wg_untested entry) {
     entry.reason = sim_must_copy(entry.reason);
@@ -54,7 +57,8 @@ void wg_untested_from_json(const json_t *list, struct wg_run_result *run) {
             .exporter = json_string_value(json_object_get(object, "exporter")),
             .step = (uint32_t)wg_count_field(object, "step"),
             .fault = (uint32_t)wg_count_field(object, "fault")};
-        while (scope.name < WG_GAP_NAMES && !wg_field_is(object, "name", wg_gap_names[scope.name])) {
+        while (scope.name < WG_GAP_NAMES &&
+               !wg_field_is(object, "name", wg_gap_names[scope.name])) {
             scope.name++;
         }
         if (scope.name < WG_GAP_NAMES) {
@@ -90,9 +94,9 @@ static const char *reason_for(const struct wg_report *part, const struct wg_gap_
     return NULL;
 }
 
-/* As in `tolerate`: "untested: idle-fault, fault: 2". */
+/* As after `untested` in an entry: "idle-fault, fault: 2". */
 static struct wg_phrase keys_of(const struct wg_gap_scope *gap) {
-    struct wg_phrase keys = wg_phrase("untested: %s", wg_gap_names[gap->name]);
+    struct wg_phrase keys = wg_phrase("%s", wg_gap_names[gap->name]);
     if (gap->step != 0) {
         wg_phrase_add(&keys, ", step: %u", gap->step);
     } else if (gap->fault != 0) {
@@ -124,7 +128,7 @@ static void tolerate(struct wg_notice *notice, const char *reason) {
 
 static void name_gap(struct wg_notice *notice) {
     struct text text = {0};
-    text_format(&text, "%s [%s]", notice->text, keys_of(&notice->gap).text);
+    text_format(&text, "%s" WG_UNTESTED_MARK "%s]", notice->text, keys_of(&notice->gap).text);
     replace(&notice->text, text_terminate(&text));
     text_free(&text);
 }

@@ -8,6 +8,8 @@
 
 struct json_t;
 
+#define WG_UNTESTED_MARK " [untested: " /* begins the name at the end of a gap's text */
+
 /* Indexed by enum wg_gap; the first is NULL. */
 extern const char *const wg_gap_names[WG_GAP_NAMES];
 

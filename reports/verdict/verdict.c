@@ -36,13 +36,16 @@ static int priority_of(const struct wg_notice *notice, uint32_t earlier) {
     if (is_delay(notice)) {
         return DELAY;
     }
-    if (is_step(notice) && earlier >= STEPS_FAVOURED) {
+    if (is_step(notice) && earlier >= STEPS_FAVOURED && !wg_notice_is_gap(notice)) {
         return FURTHER_STEP;
     }
     if (notice->effect == WG_EFFECT_ROW) {
         return MINOR;
     }
-    return is_event(notice) || wg_notice_is_gap(notice) ? GRAVE : LIMIT;
+    if (wg_notice_is_gap(notice)) {
+        return GRAVE + 1;
+    }
+    return is_event(notice) ? GRAVE : LIMIT;
 }
 
 static void move_last_row(struct wg_overview *overview, uint32_t to) {

@@ -480,9 +480,80 @@ static void check_sometimes(const struct sim_cluster *c, struct wg_run_result *r
     wg_run_result_done(&added);
 }
 
+static bool is_limit_on_loss(const struct sim_scenario *scenario,
+                             const struct sim_expect_options *e, uint32_t exporter) {
+    if (e->kind == SIM_EXPECT_SERVICE) {
+        return e->service == scenario->exporters[exporter].service &&
+               (strcasestr(e->figure, "lost") != NULL ||
+                strcmp(e->figure, "overwrittenUnread") == 0);
+    }
+    return (e->exporter < 0 || (uint32_t)e->exporter == exporter) &&
+           ((e->kind == SIM_EXPECT_RECORDS && e->record_figure == WG_FIGURE_LOST) ||
+            (e->kind == SIM_EXPECT_FIGURE && strcmp(e->figure, "lost") == 0));
+}
+
+/* By a limit, or by a violation that explains it, which fails the run unless it is accepted. */
+static bool is_loss_decided(const struct sim_cluster *c, const struct wg_run_result *r,
+                            uint32_t exporter) {
+    bool is_decided = false;
+    for (uint32_t i = 0; i < c->scenario->expect_count; i++) {
+        is_decided |= is_limit_on_loss(c->scenario, &c->scenario->expects[i], exporter);
+    }
+    for (uint32_t i = 0; i < r->violation_count; i++) {
+        const struct wg_result_violation *own = &r->violations[i];
+        bool is_loss = strcmp(own->invariant, "sink-loss") == 0 ||
+                       strcmp(own->invariant, "export-at-least-once") == 0 ||
+                       strcmp(own->invariant, "ack-soundness") == 0;
+        is_decided |= own->exporter == NULL
+                          ? is_loss
+                          : strcmp(own->exporter, c->exporters[exporter].id) == 0 &&
+                                (is_loss || strcmp(own->blame, "plugin") == 0);
+    }
+    return is_decided;
+}
+
+/* Some sinks lose records by design, which violates no invariant. */
+static void expect_no_loss(const struct sim_cluster *c, struct wg_run_result *r,
+                           uint32_t exporter) {
+    const char *id = c->exporters[exporter].id;
+    uint64_t lost = wg_run_figures(r, id).of[WG_FIGURE_LOST].value;
+    if (lost == 0 || is_loss_decided(c, r, exporter)) {
+        return;
+    }
+    struct wg_phrase text = wg_phrase(
+        "exporter \"%s\" lost %s; if that is acceptable, add a limit such as `{ that: figure, "
+        "name: lost, max: %llu }` to `expect`",
+        id, wg_counted(lost, "record").text, (unsigned long long)lost);
+    r->violations =
+        sim_must_realloc(r->violations, (r->violation_count + 1) * sizeof *r->violations);
+    r->violations[r->violation_count++] =
+        (struct wg_result_violation){.invariant = copy_text("expectation"),
+                                     .reason = copy_text(WG_REASON_RECORDS_LOST),
+                                     .blame = copy_text("configuration"),
+                                     .exporter = copy_text(id),
+                                     .message = copy_text(text.text)};
+}
+
 void sim_expectations_check(const struct sim_cluster *c, struct wg_run_result *r) {
     for (uint32_t i = 0; i < c->scenario->expect_count; i++) {
         (c->scenario->expects[i].in_some_seed != 0 ? check_sometimes : check)(c, r, i);
+    }
+}
+
+void sim_losses_check(const struct sim_cluster *c, struct wg_run_result *r) {
+    uint32_t first = r->violation_count;
+    for (uint32_t i = 0; i < first; i++) {
+        if (wg_violation_counts(&r->violations[i])) {
+            return;
+        }
+    }
+    for (uint32_t x = 0; x < c->scenario->exporter_count; x++) {
+        expect_no_loss(c, r, x);
+    }
+    for (uint32_t i = 0; r->violation_count > first && i < c->scenario->tolerate_count; i++) {
+        if (c->scenario->tolerates[i].invariant != NULL) {
+            tolerate(c, r, &c->scenario->tolerates[i]);
+        }
     }
 }
 

@@ -9,5 +9,7 @@
 void sim_expectations_check(const struct sim_cluster *c, struct wg_run_result *r);
 /* Marks tolerated violations, and adds one for each bound that is exceeded. */
 void sim_tolerations_check(const struct sim_cluster *c, struct wg_run_result *r);
+/* Last: fails a run that would pass although it has lost records which nothing allows. */
+void sim_losses_check(const struct sim_cluster *c, struct wg_run_result *r);
 
 #endif

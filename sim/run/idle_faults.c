@@ -56,7 +56,9 @@ bool sim_faults_miss_load(const struct sim_cluster *c, wg_time *ret_first, wg_ti
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         const struct sim_fault_options *fault = &scenario->faults[i];
         are_timed = are_timed && fault->trigger == SIM_AT;
-        if (fault->idle_cluster == 0 && fault->at < *ret_first) {
+        bool needs_load =
+            fault->idle_cluster == 0 && sim_fault_row(fault->kind)->targets != SIM_TARGETS_SHARED;
+        if (needs_load && fault->at < *ret_first) {
             *ret_first = fault->at;
         }
     }

@@ -2,6 +2,7 @@
 #include "sim/run/model_limits.h"
 
 #include "reports/phrase.h"
+#include "reports/verdict/warnings.h"
 #include "sim/base/memory.h"
 #include "sim/sinks/database/private/private_servers.h"
 
@@ -37,10 +38,11 @@ void sim_model_limits_fill(const struct sim_scenario *scenario, struct wg_run_re
                                   "not per statement. With a database in another region, a real "
                                   "exporter fell from 1,500 to about 100 records/s",
                                   exporter->id, wg_span(latency).text));
+            if (scenario->cluster.export_per_hour == 0) {
+                wg_warnings_add(&result->warnings, WG_WARNING_FAST_EXPORTER, exporter->id,
+                                result->caveats[result->caveat_count - 1]);
+            }
         }
-    }
-    if (scenario->dropped_limits != NULL) {
-        add(result, wg_phrase("%s", scenario->dropped_limits));
     }
     if (scenario->heal == SIM_HEAL_CORE_FIRST) {
         add(result, wg_phrase("with `heal: coreFirst`, figures include the liveness phase, whose "

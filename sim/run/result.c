@@ -751,6 +751,7 @@ void sim_outcome_fill(struct sim_cluster *c, int status, const char *message,
     }
     sim_tolerations_check(c, r);
     sim_tolerate_repeats(c->judges, r);
+    sim_losses_check(c, r);
     if (c->is_out_of_work) {
         add_work_limit(c, r);
     }

@@ -5,6 +5,7 @@
 #include "sim/judges/gauges.h"
 #include "sim/run/idle_faults.h"
 #include "sim/run/operator/scaling.h"
+#include "sim/run/story/usage.h"
 #include "sim/sinks/database/schema_notes.h"
 #include "sim/world/spec/quirk_releases.h"
 
@@ -48,7 +49,8 @@ static void add_known_defects(const struct sim_cluster *c, uint32_t version,
                                              was_released ? "" : "pre-releases of ", name, fix,
                                              wg_quirk_name(quirk), is_on ? "is on" : "shows it");
         wg_warnings_add(&result->warnings, WG_WARNING_KNOWN_DEFECT, wg_quirk_name(quirk),
-                        message.text);
+                        message.text)
+            ->is_passed_over |= was_released && !is_on && !c->scenario->states_behaviour;
         if (is_on) {
             attribute(quirk, name, result);
         }
@@ -80,10 +82,11 @@ static void add_late_faults(const struct sim_cluster *c, struct wg_run_result *r
 void sim_warnings_fill(struct sim_cluster *c, struct wg_run_result *result) {
     const struct sim_cluster_options *cluster = &c->scenario->cluster;
     struct sim_scaling *scaling = c->operator->scaling;
-    if (scaling != NULL) {
-        result->warnings = scaling->warnings;
-        scaling->warnings = (struct wg_warnings){0};
+    for (uint32_t i = 0; scaling != NULL && i < scaling->warnings.count; i++) {
+        const struct wg_warning *own = &scaling->warnings.all[i];
+        wg_warnings_add(&result->warnings, own->kind, own->subject, own->message);
     }
+    sim_usage_add_warnings(c->usage, &result->warnings);
     for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
         if (c->scenario->exporters[i].schema != NULL) {
             add_schema_warnings(&c->scenario->exporters[i], result);

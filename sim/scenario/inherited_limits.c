@@ -1,12 +1,11 @@
 /* See inherited_limits.h. */
 #include "sim/scenario/inherited_limits.h"
 
-#include "reports/phrase.h"
-#include "sim/base/text.h"
+#include "sim/base/memory.h"
 
 #include <string.h>
 
-enum { KEEP, DROP, NAMED = 3 };
+enum { KEEP, DROP };
 
 typedef struct sim_yaml_node yaml_node;
 
@@ -63,29 +62,6 @@ static void keep(yaml_node *own, const yaml_node *inherited) {
     }
 }
 
-static void warn_of_drop(struct sim_diagnostics *file, const yaml_node *own,
-                         const yaml_node *inherited) {
-    struct wg_phrase dropped = {""};
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < inherited->item_count; i++) {
-        if (!is_overridden(inherited->items[i], own, own->item_count) && count++ < NAMED) {
-            wg_phrase_add(&dropped, "%s%.60s", count > 1 ? ", " : "", name_of(inherited->items[i]));
-        }
-    }
-    if (count == 0) {
-        return;
-    }
-    const char *slash = strrchr(file->base->file, '/');
-    struct sim_diagnostic *warning = sim_diagnostics_add(
-        file, SIM_WG_DROPPED_LIMITS, own->line, own->column, "expect",
-        "the limits of %s on %s%s are not checked, because `expect` replaces the inherited list",
-        slash != NULL ? slash + 1 : file->base->file, dropped.text,
-        count > NAMED ? wg_phrase(" and %u more", count - NAMED).text : "");
-    sim_diagnostic_help(warning, "write `" SIM_INHERITED_EXPECT ": keep` to check them too, or "
-                                 "`" SIM_INHERITED_EXPECT ": drop` if that is intended");
-    sim_diagnostics_only_warn(file, warning);
-}
-
 static yaml_node *list_in(const yaml_node *root) {
     const yaml_node *list = root != NULL ? sim_find_key(root, "expect") : NULL;
     return list != NULL && list->kind == SIM_YAML_SEQUENCE ? (yaml_node *)(uintptr_t)list : NULL;
@@ -103,19 +79,8 @@ void sim_inherit_limits(struct sim_diagnostics *file, const yaml_node *own, cons
         sim_diagnostics_add(file, SIM_WG_MISSING, key->line, key->column, SIM_INHERITED_EXPECT,
                             "this needs %s in the same file",
                             base == NULL ? "`extends`" : "`expect`, which may be an empty list,");
-    } else if (list != NULL && inherited != NULL && keeps) {
+    } else if (list != NULL && inherited != NULL &&
+               (keeps || (key == NULL && list->item_count > 0))) {
         keep(list, inherited);
-    } else if (list != NULL && inherited != NULL && key == NULL && list->item_count > 0) {
-        warn_of_drop(file, list, inherited);
     }
-}
-
-char *sim_dropped_limits(const struct sim_diagnostics *file) {
-    struct text text = {0};
-    for (uint32_t i = 0; i < file->count; i++) {
-        if (file->entries[i].code == SIM_WG_DROPPED_LIMITS) {
-            text_format(&text, "%s%s", text.len > 0 ? "; " : "", file->entries[i].message);
-        }
-    }
-    return text.len > 0 ? text_terminate(&text) : NULL;
 }

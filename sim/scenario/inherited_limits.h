@@ -10,10 +10,8 @@
 extern const struct sim_words sim_inherited_expect_words;
 
 /* Before the roots `own` and `base` are merged; `base` is NULL without `extends`. Adds the
- * inherited entries to those of `own`, or warns that they are dropped, unless the key says so. */
+ * inherited entries to those of `own`, unless the key or an empty list drops them. */
 void sim_inherit_limits(struct sim_diagnostics *file, const struct sim_yaml_node *own,
                         const struct sim_yaml_node *base);
-/* Those warnings as one text for results and reports, to be freed; or NULL. */
-char *sim_dropped_limits(const struct sim_diagnostics *file);
 
 #endif

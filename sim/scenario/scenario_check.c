@@ -3,6 +3,7 @@
 #include "sim/run/faults/fault.h"
 #include "sim/scenario/check_copies.h"
 #include "sim/scenario/disk_room.h"
+#include "sim/scenario/inert_settings.h"
 #include "sim/scenario/load_scaling.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/search_versions.h"
@@ -382,5 +383,9 @@ void sim_check_scenario(struct sim_loader *loader, const struct sim_yaml_node *r
     check_store(loader, root);
     check_schedule(loader, root);
     check_continuous(loader, root);
+    sim_check_inert_settings(loader, root);
+    const struct sim_yaml_node *cluster = sim_find_key(root, "cluster");
+    loader->scenario->states_behaviour =
+        cluster != NULL && sim_find_key(cluster, "behaviour") != NULL;
     sim_check_sink_copies(loader, root);
 }

@@ -36,8 +36,8 @@
     X(PARTLY_READ, 140, "part of a broker's configuration is ignored (warning)")                   \
     X(IGNORED, 141, "an exporter's argument has no effect (warning)")                              \
     X(NOT_SIMULATED, 142, "a feature of Camunda that Waggle does not simulate")                    \
-    X(DEPLOYMENT, 143, "the file describes a deployment, and is not a scenario")               \
-    X(DROPPED_LIMITS, 144, "`expect` replaces limits of a base file (warning)")
+    X(DEPLOYMENT, 143, "the file describes a deployment, and is not a scenario")
+/* 144 is retired. */
 
 enum sim_scenario_error {
 #define SIM_SCENARIO_ERROR_ENUM(name, number, text) SIM_WG_##name = number,

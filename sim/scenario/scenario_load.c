@@ -103,12 +103,12 @@ static const struct sim_field top_fields[] = {
      "The question that the scenario answers.", NULL, NULL, 0},
     {"extends", sim_read_extends, 0, 0, 0, false, NULL,
      "A file, relative to this one, whose keys apply unless this file has them. Mappings are "
-     "merged, and lists are replaced (docs/reference/own-checks.md).",
+     "merged, and lists other than `expect` are replaced (docs/reference/own-checks.md).",
      NULL, NULL, SIM_SHAPE_TEXT},
     {SIM_INHERITED_EXPECT, sim_read_extends, 0, 0, 0, false, &sim_inherited_expect_words,
      "With `extends`. `keep`: the inherited entries of `expect` apply too, unless this file limits "
      "the same thing. `drop`: this file's list replaces them on purpose.",
-     "drop, with a warning", NULL, 0},
+     "keep", NULL, 0},
     {"cluster", sim_read_cluster, 0, 0, 0, false, NULL,
      "The brokers, their disks and their network.", NULL, &sim_cluster_keys, 0},
     {"processes", sim_read_processes, 0, 0, 0, false, NULL,
@@ -190,7 +190,8 @@ static const struct sim_field top_fields[] = {
     {"expect", sim_read_expects, 0, 0, 0, false, NULL,
      "Expectations that are checked in addition to the invariants.", NULL, NULL, SIM_SHAPE_EXPECTS},
     {"tolerate", sim_read_tolerates, 0, 0, 0, false, NULL,
-     "Known violations and gaps that do not fail the command.", NULL, &sim_tolerate_keys, SIM_SHAPE_LIST},
+     "Known violations and gaps that do not fail the command.", NULL,
+     &sim_tolerate_keys, SIM_SHAPE_LIST},
     {"budget", read_budget, 0, 0, 0, false, &budgets,
      "`keep`: a majority of each partition's replicas stays intact; `exceed`: faults may destroy "
      "more, and only surviving data is checked.",
@@ -289,7 +290,6 @@ void sim_scenario_free(struct sim_scenario *scenario) {
         free(scenario->base_files.items[i]);
     }
     free(scenario->base_files.items);
-    free(scenario->dropped_limits);
     free(scenario->origin);
     free(scenario->project);
     sim_secrets_free(scenario->secrets);
@@ -309,7 +309,6 @@ static int parse_source(const char *path, const uint32_t *args_version, struct s
         sim_overlay_apply(overlay, &tree, diagnostics) &&
         sim_overrides_apply(overlay->overrides, &tree, diagnostics)) {
         scenario->base_files = sim_base_files(diagnostics);
-        scenario->dropped_limits = sim_dropped_limits(diagnostics);
         scenario->overrides = overlay->overrides == NULL ? NULL : sim_must_copy(overlay->overrides);
         loader.root = tree.root;
         loader.is_target = overlay->is_target;

@@ -242,7 +242,13 @@ uint64_t sim_disk_free_bytes(const struct wg_disk *disk) {
     return disk->options.capacity > used ? disk->options.capacity - used : 0;
 }
 
-static uint64_t disk_free_bytes(struct wg_disk *disk) { return sim_disk_free_bytes(disk); }
+/* Without a watermark, the engine learns of a full disk by asking before it adds a segment. */
+static uint64_t disk_free_bytes(struct wg_disk *disk) {
+    uint64_t free_bytes = sim_disk_free_bytes(disk);
+    disk->counters.crossings +=
+        disk->faults.taken > 0 && disk->low_processing == 0 && free_bytes == 0;
+    return free_bytes;
+}
 
 static bool has_room(const struct wg_disk *disk, const struct disk_inode *inode, uint64_t size) {
     return size <= inode->size || size - inode->size <= sim_disk_free_bytes(disk);

@@ -55,8 +55,6 @@ static const struct cli_error_example examples[] = {
      "steps: [{ at: 1m, do: request, request: POST /cluster/brokers, body: '[0,1,2,3]' }]"},
     {SIM_WG_DEPLOYMENT, "waggle run values.yaml",
      "waggle init --from values.yaml cluster.yaml\nwaggle run cluster.yaml"},
-    {SIM_WG_DROPPED_LIMITS, "extends: base.yaml\nexpect: [{ that: figure, name: lost, max: 0 }]",
-     "extends: base.yaml\ninheritedExpect: keep\nexpect: [{ that: figure, name: lost, max: 0 }]"},
     {SIM_WG_SMALL_DISK, "cluster: { disk: { size: 64MiB } }",
      "cluster: { preset: small, disk: { size: 64MiB } }"},
     {SIM_WG_LATE,

@@ -1,8 +1,11 @@
 /* Attributes effects to single faults (spans.h). Effects are counted by kind, and some come after
  * their fault has ended. So a fault gets those from its start until, well after its end, the
- * next one of its kind begins. Faults of one kind that overlap share their effects. */
+ * next one of its kind begins. Faults of one kind that overlap share their effects, because one
+ * may block exporting before the other hits; but not with a fault whose target was out of use. */
 #include "sim/run/faults/spans.h"
 
+#include "sim/base/quorum.h"
+#include "sim/judges/gauges.h"
 #include "sim/run/cluster/cluster.h"
 #include "sim/run/faults/active.h"
 #include "sim/run/faults/plan_internal.h"
@@ -14,13 +17,66 @@ uint64_t sim_fault_effects(const struct sim_cluster *c, uint32_t kind) {
     return row->felt != NULL ? row->felt(c) : c->faults->counters.effect[kind];
 }
 
+static bool names_exporters(const struct sim_fault_action *action) {
+    return action->service != 0 ||
+           (sim_fault_row(action->kind)->targets == SIM_TARGETS_EXPORTER && action->exporter >= 0);
+}
+
+struct work {
+    uint64_t deliveries;
+    bool is_waiting; /* for an exporter that is enabled */
+};
+
+static struct work work_of_exporters(const struct sim_cluster *c,
+                                     const struct sim_fault_action *action) {
+    struct work work = {0};
+    for (uint32_t e = 0; e < c->scenario->exporter_count; e++) {
+        bool is_target = action->service != 0 ? c->scenario->exporters[e].service == action->service
+                                              : action->exporter == (int32_t)e;
+        for (wg_partition_id p = 1; is_target && p <= c->partition_count; p++) {
+            work.deliveries += sim_gauge_counts(c->judges, p, e)->delivered;
+            work.is_waiting |=
+                sim_judges_owes(c->judges, p, e) &&
+                sim_gauge_export(c->judges, p, e).position < sim_judges_last_position(c->judges, p);
+        }
+    }
+    return work;
+}
+
+/* In a cluster that can change, a broker without replicas may be about to get some. */
+static bool is_in_use(const struct sim_cluster *c, wg_node_id node) {
+    bool is_used = node >= c->broker_count || c->scenario->cluster.can_change;
+    for (uint32_t p = 0; !is_used && p < c->partition_count; p++) {
+        is_used = sim_member_bit(&c->partitions[p], node) != 0;
+    }
+    return is_used;
+}
+
+static void note_sharing(struct sim_cluster *c, const struct sim_fault_action *action) {
+    for (uint32_t i = 0; i < c->active_count; i++) {
+        const struct sim_fault_action *other = &c->active[i].action;
+        if (other->kind == action->kind && other->entry != action->entry) {
+            if (other->entry != 0) {
+                c->faults->faults[other->entry - 1].span.is_shared = true;
+            }
+            if (action->entry != 0) {
+                c->faults->faults[action->entry - 1].span.is_shared = true;
+            }
+        }
+    }
+}
+
+static bool has_hit(const struct sim_cluster *c, uint32_t kind, const struct sim_fault_span *span) {
+    return span->had_target && sim_fault_effects(c, kind) > span->effects_before;
+}
+
 static void settle_earlier(struct sim_cluster *c, const struct sim_fault_action *action) {
     for (uint32_t i = 0; i < c->scenario->fault_count; i++) {
         struct sim_fault_span *span = &c->faults->faults[i].span;
         if (c->scenario->faults[i].kind == action->kind && i + 1 != action->entry &&
             span->has_begun && !span->is_settled && span->active == 0 &&
             span->until + LATE_EFFECTS < c->now) {
-            span->has_hit = sim_fault_effects(c, action->kind) > span->effects_before;
+            span->has_hit = has_hit(c, action->kind, span);
             span->is_settled = true;
         }
     }
@@ -33,6 +89,7 @@ void sim_fault_span_begin(struct sim_cluster *c, const struct sim_fault_action *
         c->faults->last_end = c->now;
     }
     if (action->entry == 0) {
+        note_sharing(c, action);
         return;
     }
     struct sim_fault_span *span = &c->faults->faults[action->entry - 1].span;
@@ -43,6 +100,9 @@ void sim_fault_span_begin(struct sim_cluster *c, const struct sim_fault_action *
                                         .effects_before = sim_fault_effects(c, action->kind)};
     }
     span->active += !is_momentary;
+    span->had_target |= is_in_use(c, action->node);
+    span->deliveries_before = names_exporters(action) ? work_of_exporters(c, action).deliveries : 0;
+    note_sharing(c, action);
 }
 
 void sim_fault_span_end(struct sim_cluster *c, const struct sim_fault_action *action) {
@@ -54,13 +114,18 @@ void sim_fault_span_end(struct sim_cluster *c, const struct sim_fault_action *ac
         struct sim_fault_span *span = &c->faults->faults[action->entry - 1].span;
         span->active--;
         span->until = c->now;
+        if (span->is_shared && names_exporters(action)) {
+            struct work work = work_of_exporters(c, action);
+            span->had_target = work.is_waiting || work.deliveries > span->deliveries_before ||
+                               sim_active_find(c, action->number)->hits > 0;
+        }
     }
 }
 
 struct sim_fault_span sim_fault_span_of(const struct sim_cluster *c, uint32_t index) {
     struct sim_fault_span span = c->faults->faults[index].span;
     if (span.has_begun && !span.is_settled) {
-        span.has_hit = sim_fault_effects(c, c->scenario->faults[index].kind) > span.effects_before;
+        span.has_hit = has_hit(c, c->scenario->faults[index].kind, &span);
     }
     return span;
 }

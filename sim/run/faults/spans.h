@@ -14,6 +14,9 @@ struct sim_fault_span {
     uint32_t active; /* actions */
     wg_time from, until;
     uint64_t effects_before; /* of its kind */
+    bool is_shared;          /* another fault of its kind was in force with it */
+    bool had_target;         /* its broker had a replica, or its exporters had work */
+    uint64_t deliveries_before; /* to its exporters */
 };
 
 /* Of all faults, including those of the nemesis. A time is 0 if there was no such fault. */

@@ -1,11 +1,16 @@
 /* Follows each exporter in each partition, and keeps each exporter's longest backlog. */
 #include "sim/run/story/backlogs.h"
 
+#include "reports/verdict/warnings.h"
 #include "sim/judges/gauges.h"
 #include "sim/run/cluster/cluster.h"
+#include "sim/run/faults/active.h"
 #include "sim/run/story/availability.h"
 #include "sim/run/story/delays.h"
+#include "sim/run/story/pace.h"
 #include "sim/run/story/timeline.h"
+#include "sim/sinks/services/services.h"
+#include "sim/world/spec/load_end.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -26,6 +31,7 @@ struct stream {
     wg_position read;  /* the last record that the director has passed to it or filtered out */
     bool was_reading;  /* in the last second, without getting to the end of the log */
     uint64_t busy_records, busy_ticks; /* in whole seconds of such reading */
+    struct sim_pace pace;
 };
 
 /* Seconds in which an exporter did not catch up in a partition, and for whom it waited then. */
@@ -44,7 +50,9 @@ struct sim_backlogs {
     struct partition *partitions;
     struct stream *streams; /* by exporter, then by partition */
     struct exporter *exporters;
+    struct sim_pace *readers; /* by service */
     wg_time outage_ended_at;
+    bool is_under_load, is_disturbed; /* in this second */
 };
 
 struct sim_backlogs *sim_backlogs_new(const struct sim_cluster *c) {
@@ -55,6 +63,7 @@ struct sim_backlogs *sim_backlogs_new(const struct sim_cluster *c) {
     backlogs->streams =
         sim_must_zeros((exporters * c->partition_count + 1) * sizeof(struct stream));
     backlogs->exporters = sim_must_zeros((exporters + 1) * sizeof(struct exporter));
+    backlogs->readers = sim_must_zeros((c->scenario->service_count + 1) * sizeof(struct sim_pace));
     return backlogs;
 }
 
@@ -62,6 +71,7 @@ void sim_backlogs_free(struct sim_backlogs *backlogs) {
     free(backlogs->partitions);
     free(backlogs->streams);
     free(backlogs->exporters);
+    free(backlogs->readers);
     free(backlogs);
 }
 
@@ -146,6 +156,15 @@ static char *waited_for(const struct sim_cluster *c, uint32_t e, const struct wa
     return NULL;
 }
 
+/* Keeps the seconds before the end of the load, back to the last disturbance. */
+static void follow_pace(const struct sim_backlogs *backlogs, struct sim_pace *pace,
+                        struct sim_pace_sample sample) {
+    if (backlogs->is_under_load) {
+        pace->count = backlogs->is_disturbed ? 0 : pace->count;
+        sim_pace_add(pace, sample);
+    }
+}
+
 /* Returns by how many records it is behind, or 0 if it is not late. */
 static uint64_t follow_stream(struct sim_backlogs *backlogs, uint32_t e, wg_partition_id p) {
     const struct sim_cluster *c = backlogs->c;
@@ -158,6 +177,9 @@ static uint64_t follow_stream(struct sim_backlogs *backlogs, uint32_t e, wg_part
     }
     bool is_late = done < committed[SIM_LATE_SECONDS] && done < committed[0] &&
                    sim_judges_owes(c->judges, p, e);
+    wg_position left = sim_judges_owes(c->judges, p, e) ? done : committed[0];
+    follow_pace(backlogs, &stream->pace,
+                (struct sim_pace_sample){(uint64_t)committed[0], left > 0 ? (uint64_t)left : 0});
     if (is_late != (stream->late_ticks > 0)) {
         sim_availability_late(c->availability, e, p, is_late, backlogs->partitions[p - 1].idle);
     }
@@ -245,8 +267,28 @@ static void follow_exporter(struct sim_backlogs *backlogs, uint32_t e) {
     }
 }
 
+/* A fault without an end is a condition under which the exporters must keep up. */
+static void note_conditions(struct sim_backlogs *backlogs) {
+    const struct sim_cluster *c = backlogs->c;
+    backlogs->is_under_load =
+        c->phase == SIM_PHASE_CHAOS &&
+        (sim_has_open_load(c->scenario) || c->now <= c->t0 + sim_load_end(c->scenario));
+    backlogs->is_disturbed = backlogs->outage_ended_at + WG_SECOND > c->now;
+    for (uint32_t i = 0; i < c->active_count; i++) {
+        const struct sim_active_fault *fault = &c->active[i];
+        backlogs->is_disturbed |= !fault->row->is_momentary && fault->action.end != WG_TIME_NEVER;
+    }
+}
+
 void sim_backlogs_tick(struct sim_backlogs *backlogs) {
     const struct sim_cluster *c = backlogs->c;
+    note_conditions(backlogs);
+    for (uint32_t i = 0; c->services != NULL && i < c->scenario->service_count; i++) {
+        struct sim_pace_sample ring;
+        if (sim_services_ring_counts(c->services, i, &ring.arrived, &ring.left)) {
+            follow_pace(backlogs, &backlogs->readers[i], ring);
+        }
+    }
     for (wg_partition_id p = 1; p <= c->partition_count; p++) {
         struct partition *partition = &backlogs->partitions[p - 1];
         wg_position *committed = partition->committed;
@@ -278,6 +320,32 @@ void sim_backlogs_fill(const struct sim_backlogs *backlogs, struct wg_usage *usa
             backlog.recovery_ns -= c->t0;
             backlog.until_ns -= c->t0;
             usage->backlogs[usage->backlog_count++] = backlog;
+        }
+    }
+}
+
+void sim_backlogs_add_warnings(const struct sim_backlogs *backlogs, struct wg_warnings *warnings) {
+    const struct sim_cluster *c = backlogs->c;
+    struct sim_shortfall rates;
+    for (uint32_t i = 0; i < c->scenario->exporter_count * c->partition_count; i++) {
+        const char *id = c->exporters[i / c->partition_count].id;
+        if (sim_pace_falls_behind(&backlogs->streams[i].pace, &rates)) {
+            struct wg_phrase text = wg_phrase(
+                "the backlog of %s was still growing when the load ended: it exported %s of "
+                "partition %u's %s records/s",
+                id, wg_count(rates.leaving).text, i % c->partition_count + 1,
+                wg_count(rates.arriving).text);
+            wg_warnings_add(warnings, WG_WARNING_SLOW_EXPORTER, id, text.text);
+        }
+    }
+    for (uint32_t i = 0; i < c->scenario->service_count; i++) {
+        const char *id = c->scenario->services[i].id;
+        if (sim_pace_falls_behind(&backlogs->readers[i], &rates)) {
+            struct wg_phrase text = wg_phrase(
+                "the reader of %s took %s of %s records/s until the load ended, so a larger ring "
+                "only delays the loss",
+                id, wg_count(rates.leaving).text, wg_count(rates.arriving).text);
+            wg_warnings_add(warnings, WG_WARNING_SLOW_READER, id, text.text);
         }
     }
 }

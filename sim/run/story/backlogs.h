@@ -11,6 +11,7 @@
 
 struct sim_cluster;
 struct sim_backlogs;
+struct wg_warnings;
 
 #define SIM_LATE_SECONDS 3u
 #define SIM_BACKLOG_SECONDS 10u /* of being late: more than a bulk or an election takes */
@@ -24,5 +25,7 @@ void sim_backlogs_tick(struct sim_backlogs *backlogs);
 uint64_t sim_backlogs_records_late(const struct sim_backlogs *backlogs);
 /* Of each exporter the backlog that it still has, or else its longest. */
 void sim_backlogs_fill(const struct sim_backlogs *backlogs, struct wg_usage *usage);
+/* Of the exporters and readers that were falling behind when the load ended (pace.h). */
+void sim_backlogs_add_warnings(const struct sim_backlogs *backlogs, struct wg_warnings *warnings);
 
 #endif

@@ -202,6 +202,10 @@ uint64_t sim_usage_records_late(const struct sim_usage *usage) {
     return sim_backlogs_records_late(usage->backlogs);
 }
 
+void sim_usage_add_warnings(const struct sim_usage *usage, struct wg_warnings *warnings) {
+    sim_backlogs_add_warnings(usage->backlogs, warnings);
+}
+
 static struct wg_full_time since_start(struct wg_full_time full, wg_time t0) {
     full.from_ns -= t0;
     full.until_ns -= t0;

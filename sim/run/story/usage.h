@@ -28,5 +28,8 @@ uint64_t sim_usage_records_late(const struct sim_usage *usage);
 struct wg_usage *sim_usage_take(struct sim_usage *usage);
 /* At the end of the run: adds the final sizes, and the growth of sinks. */
 void sim_usage_finish(struct sim_usage *usage, struct wg_usage *result);
+/* As sim_backlogs_add_warnings. */
+struct wg_warnings;
+void sim_usage_add_warnings(const struct sim_usage *usage, struct wg_warnings *warnings);
 
 #endif

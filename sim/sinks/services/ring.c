@@ -1,6 +1,7 @@
 /* A ring buffer that keeps the last records, and a reader who takes a few at a time. What the
  * reader has taken is safe; what is pushed out before is lost, and no writer is told. */
 #include "sim/base/memory.h"
+#include "sim/sinks/services/internal.h"
 #include "sim/sinks/services/record_list.h"
 
 #include <stdlib.h>
@@ -85,3 +86,14 @@ const struct sim_service_type sim_ring_service = {.create = create,
                                                   .wake = wake,
                                                   .strike = strike,
                                                   .measure = measure};
+
+bool sim_services_ring_counts(const struct sim_services *services, uint32_t service,
+                              uint64_t *ret_written, uint64_t *ret_read) {
+    const struct ring *ring = services->list[service].self;
+    if (services->list[service].type != &sim_ring_service) {
+        return false;
+    }
+    *ret_written = ring->list.entries.count;
+    *ret_read = ring->next;
+    return true;
+}

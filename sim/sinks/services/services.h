@@ -202,6 +202,9 @@ uint64_t sim_services_felt(const struct sim_services *services, enum sim_trouble
 
 /* --- for verdict and result ------------------------------------------------------------------- */
 
+/* How many records a ring has got, and how many have left it. false for any other service. */
+bool sim_services_ring_counts(const struct sim_services *services, uint32_t service,
+                              uint64_t *ret_written, uint64_t *ret_read);
 /* The id of a service for which the end of the run is to wait; NULL = none. */
 const char *sim_services_settling(const struct sim_services *services);
 /* Why the last request of that exporter and partition was refused; "" = it was not. */

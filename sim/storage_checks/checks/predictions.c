@@ -213,6 +213,21 @@ static bool is_excused(const struct check *check, const struct sim_miss *miss) {
                          sim_set_has(miss->source->closing, intent));
 }
 
+/* Other rows have the expected text, and so has this one without the other instances. A table may
+ * replace repeated or outdated texts on purpose, so that is no proof. */
+static bool is_doubtful(struct check *check, const struct sim_miss *miss, struct text *words) {
+    const json_t *rows = check->prediction.rows;
+    bool is_stored = false;
+    if (miss->kind != SIM_MISS_VALUE || sim_is_number(miss->expected) || is_borrowed(check, miss)) {
+        return false;
+    }
+    for (size_t i = 0; !is_stored && i < json_array_size(rows); i++) {
+        is_stored =
+            text_equal(sim_only_value(json_array_get(rows, i), miss->column), miss->expected);
+    }
+    return is_stored && is_right_alone(check, miss, words);
+}
+
 static bool examine(void *ctx, const struct sim_miss *miss) {
     struct check *check = ctx;
     struct text text = {0}, words = {0};
@@ -228,6 +243,10 @@ static bool examine(void *ctx, const struct sim_miss *miss) {
         text_format(&text, "%s: ", check->table);
         sim_miss_describe(&check->prediction, miss, put_masked, check->subject, &text);
         fail(check, miss, &text, text_terminate(&words));
+    } else if (is_doubtful(check, miss, &words)) {
+        sim_miss_describe(&check->prediction, miss, put_masked, check->subject, &text);
+        sim_note(check->subject, SIM_FOUND_UNCONFIRMED_MISS, "%s: %s; it is right %s", check->table,
+                 text_terminate(&text), text_terminate(&words));
     }
     text_free(&text);
     text_free(&words);

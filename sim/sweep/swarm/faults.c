@@ -216,6 +216,9 @@ static void tolerate_failover(struct swarm_draw *d, const uint32_t *weights) {
 
 static void put_tolerated(struct swarm_draw *d, const uint32_t *weights) {
     swarm_open_list(&d->w, "tolerate");
+    swarm_put(&d->w, NULL,
+              "{ invariant: expectation, blame: configuration, reasonId: records-lost, max: 20, "
+              "reason: \"the drawn sinks and operations may lose records by design\" }");
     tolerate_small_disks(d);
     for (size_t i = 0; i < sizeof destructive / sizeof destructive[0]; i++) {
         if (weights[sim_fault_find(destructive[i].fault)] > 0) {

@@ -459,7 +459,7 @@ struct sim_scenario {
     uint32_t exporter_count;
     char *exporters_from; /* configuration of a broker, absolute, or NULL */
     struct sim_patterns base_files; /* those that it extends, directly or not; absolute */
-    char *dropped_limits;           /* a warning that names those of a base file; or NULL */
+    bool states_behaviour;          /* the file has `cluster.behaviour` */
     char **broker_files;  /* that file, its imports and its files for profiles */
     uint32_t broker_file_count;
     char *origin;  /* the file that the user wrote, absolute (origin.h); NULL if there is none */

@@ -490,6 +490,14 @@ static void make_consistent(struct cluster *cluster) {
     if (values[PROCESSING] > 0 && values[REPLICATION] > values[PROCESSING]) {
         limit(cluster, REPLICATION, values[PROCESSING] / 2, "which is more than for processing");
     }
+    if (values[THROTTLED] == UNSET && (values[BACKLOG] != UNSET || values[MINIMUM_LIMIT] != UNSET ||
+                                       values[RESOLUTION] != UNSET)) {
+        values[THROTTLED] = 0; /* a scenario must state that such settings are unused */
+    }
+    if (values[WRITE_LIMITED] == UNSET &&
+        (values[WRITE_LIMIT] != UNSET || values[RAMP_UP] != UNSET || values[THROTTLED] != UNSET)) {
+        values[WRITE_LIMITED] = 0;
+    }
     uint64_t write_limit = values[WRITE_LIMIT] == UNSET ? 1000 : values[WRITE_LIMIT];
     if (values[THROTTLED] == 1) {
         values[MINIMUM_LIMIT] = values[MINIMUM_LIMIT] == UNSET ? 100 : values[MINIMUM_LIMIT];

@@ -1,0 +1,122 @@
+/* See inert_settings.h. A file that states the switch, as in `enabled: false`, means it: real
+ * configurations and Waggle's copies keep unused values. `--set` and `--vary` ask for the effect of
+ * their key, so there the switch must be on, or be on the command line too. */
+#include "sim/scenario/inert_settings.h"
+
+#include "reports/phrase.h"
+#include "reports/result.h"
+#include "sim/base/text.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define FLOW "cluster.flowControl"
+#define IMPORTED "# Written by `waggle init --from`."
+
+/* The keys of the mapping `path` that do nothing unless `is_on`. */
+struct dependence {
+    const char *path, *keys; /* the keys are separated by spaces */
+    const char *toggle, *value;
+    bool is_on;
+};
+
+/* `path` may be empty, and has a number for an entry of a list. NULL if there is no such node. */
+static const struct sim_yaml_node *node_at(const struct sim_yaml_node *node, const char *path) {
+    for (text_view rest = text_of(path); node != NULL && rest.len > 0;) {
+        text_view key = text_cut(&rest, '.');
+        struct wg_phrase name = wg_phrase("%.*s", TEXT_ARG(key));
+        node = node->kind == SIM_YAML_SEQUENCE ? node->items[strtoul(name.text, NULL, 10)]
+                                               : sim_find_key(node, name.text);
+    }
+    return node;
+}
+
+/* Also if a key below it is. */
+static bool is_overridden(const struct sim_scenario *scenario, struct wg_phrase key) {
+    size_t len = strlen(key.text);
+    for (text_view rest = text_of(scenario->overrides != NULL ? scenario->overrides : "");
+         rest.len > 0;) {
+        text_view entry = text_cut(&rest, '\t');
+        if (entry.len > len && memcmp(entry.ptr, key.text, len) == 0 &&
+            (entry.ptr[len] == '=' || entry.ptr[len] == '.')) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A swarm, whose scenarios have `maxWork`, draws each key by itself. An import of 0.9.0 repeats
+ * what the deployment has. */
+static bool is_written_by_waggle(const struct sim_loader *loader) {
+    const struct sim_scenario *scenario = loader->scenario;
+    return scenario->max_work != 0 || strcmp(scenario->name, WG_SWARM_NAME) == 0 ||
+           strncmp(loader->diagnostics->source, IMPORTED, strlen(IMPORTED)) == 0;
+}
+
+static void check(struct sim_loader *loader, const struct sim_yaml_node *root,
+                  struct dependence rule) {
+    const struct sim_yaml_node *mapping = rule.is_on ? NULL : node_at(root, rule.path);
+    if (mapping == NULL ||
+        is_overridden(loader->scenario, wg_phrase("%s.%s", rule.path, rule.toggle))) {
+        return;
+    }
+    bool is_meant = sim_find_key(mapping, rule.toggle) != NULL || is_written_by_waggle(loader);
+    for (text_view rest = text_of(rule.keys); rest.len > 0;) {
+        text_view word = text_cut(&rest, ' ');
+        struct wg_phrase key = wg_phrase("%.*s", TEXT_ARG(word));
+        struct wg_phrase path = wg_phrase("%s.%s", rule.path, key.text);
+        const struct sim_yaml_node *value = sim_find_key(mapping, key.text);
+        if (value != NULL && (!is_meant || is_overridden(loader->scenario, path))) {
+            size_t length = sim_path_push_key(loader, path.text);
+            struct sim_diagnostic *entry =
+                sim_load_error(loader, value, SIM_WG_CONFLICT,
+                               "this has no effect without `%s: %s`", rule.toggle, rule.value);
+            sim_diagnostic_help(entry, "set `%s.%s`, or remove `%s`", rule.path, rule.toggle,
+                                key.text);
+            sim_path_pop(loader, length);
+            return;
+        }
+    }
+}
+
+static void check_cluster(struct sim_loader *loader, const struct sim_yaml_node *root) {
+    const struct sim_cluster_options *cluster = &loader->scenario->cluster;
+    const struct wg_limit_options *requests = &cluster->request_limit;
+    bool is_adaptive = requests->algorithm == WG_LIMIT_AIMD;
+    const struct dependence rules[] = {
+        {FLOW ".write", "limit rampUp throttling", "enabled", "true",
+         cluster->write_limit.enabled != 0},
+        {FLOW ".write.throttling", "acceptableBacklog minimumLimit resolution", "enabled", "true",
+         cluster->write_limit.throttled != 0},
+        {FLOW ".request", "algorithm useWindowed aimd fixed", "enabled", "true",
+         requests->enabled != 0},
+        {FLOW ".request", "useWindowed aimd", "algorithm", "aimd", is_adaptive},
+        {FLOW ".request", "fixed", "algorithm", "fixed", !is_adaptive},
+        {FLOW ".append", "fixed", "enabled", "true", cluster->append_limited != 0},
+        {"cluster.backup", "latency bandwidth pageSize answers", "store", "simulated",
+         cluster->store.on != 0}};
+    for (size_t i = 0; i < SIM_COUNT_OF(rules); i++) {
+        check(loader, root, rules[i]);
+    }
+}
+
+static void check_workload(struct sim_loader *loader, const struct sim_yaml_node *root,
+                           uint32_t index) {
+    const struct sim_workload_options *load = &loader->scenario->workloads[index];
+    struct wg_phrase path = wg_phrase("workload.%u", index);
+    struct wg_phrase workers = wg_phrase("%s.workers", path.text);
+    const struct dependence rules[] = {
+        {path.text, "retryBackoff", "failures", "PERCENTAGE", load->fail_per_million > 0},
+        {workers.text, "slowBy", "slow", "PERCENTAGE", load->workers.slow_per_million > 0},
+        {workers.text, "restartAfter", "crash", "PERCENTAGE", load->workers.crash_per_million > 0}};
+    for (size_t i = 0; i < SIM_COUNT_OF(rules); i++) {
+        check(loader, root, rules[i]);
+    }
+}
+
+void sim_check_inert_settings(struct sim_loader *loader, const struct sim_yaml_node *root) {
+    check_cluster(loader, root);
+    for (uint32_t i = 0; i < loader->scenario->workload_count; i++) {
+        check_workload(loader, root, i);
+    }
+}

@@ -1,0 +1,9 @@
+/* Rejects settings that have no effect, because the key that switches them on is missing. */
+#ifndef SIM_SCENARIO_INERT_SETTINGS_H
+#define SIM_SCENARIO_INERT_SETTINGS_H
+
+#include "sim/scenario/loader.h"
+
+void sim_check_inert_settings(struct sim_loader *loader, const struct sim_yaml_node *root);
+
+#endif

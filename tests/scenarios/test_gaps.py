@@ -1,0 +1,231 @@
+"""Each gap of a scenario's runs, beside a correct set-up that must pass at once."""
+
+import json
+import re
+from pathlib import Path
+
+import pytest
+
+pytestmark = pytest.mark.usefixtures("only_the_summary")
+
+SMALL = {"preset": "small", "version": "8.10"}
+LOAD = {"process": "one-task", "rate": "2/s"}
+RECORDER = {"id": "a", "type": "recorder"}
+INCIDENTS = {"id": "b", "type": "recorder", "args": {"filter": {"valueTypes": ["INCIDENT"]}}}
+SECOND = {"id": "b", "type": "recorder"}
+KILL = {"at": "5s", "fault": "broker.kill", "for": "5s"}
+
+
+def write(cluster=None, **keys):
+    scenario = {"apiVersion": "waggle/v1alpha1", "name": "s", "verify": "brief"}
+    scenario |= {"workload": [LOAD | {"until": "15s"}], "exporters": [RECORDER]}
+    scenario |= {"cluster": SMALL | (cluster or {}), **keys}
+    Path("s.yaml").write_text(json.dumps(scenario))
+
+
+def limit(name, most):
+    return [{"that": "figure", "name": name, "max": most}]
+
+
+def outage(exporter):
+    return {"at": "5s", "fault": "sink.down", "for": "5s", "exporter": exporter}
+
+
+def slow(rate, **keys):
+    return {"cluster": {"exportRate": rate}, "workload": [LOAD | {"until": "1m"}], **keys}
+
+
+def ring(batch):
+    service = {"id": "r", "type": "ring", "readBatch": batch, "readEvery": "1s"}
+    exporter = RECORDER | {"sink": {"service": "r"}}
+    return {"services": [service], "exporters": [exporter], "workload": [LOAD | {"until": "40s"}]}
+
+
+def catching_up(load):
+    fault = outage("a") | {"for": "40s"}
+    return slow("150/s", workload=[load], faults=[fault], expect=limit("catchUp", "10m"))
+
+
+def expiring(**keys):
+    args = {"retention": {"enabled": True, "minimumAge": "1m"}}
+    exporter = {"id": "a", "type": "elasticsearch", "args": args}
+    return {"exporters": [exporter], "expect": limit("expired", 10**6), **keys}
+
+
+def scaling(most):
+    step = {"at": "5s", "do": "request", "request": "POST /cluster/brokers", "body": "[0,1,3]"}
+    return {"workload": [LOAD], "steps": [step], "expect": limit("longestStep", most)}
+
+
+def pauses(**cluster):
+    actions = ("softPauseExporting", "pauseExporting", "resumeExporting")
+    steps = [{"at": f"{3 + 3 * i}s", "do": action} for i, action in enumerate(actions)]
+    return {"cluster": cluster, "steps": steps}
+
+
+def remote_database(**cluster):
+    service = {"id": "db", "type": "database", "latency": "20ms"}
+    exporter = {"id": "a", "type": "rdbms", "sink": {"service": "db"}}
+    keys = {"services": [service], "exporters": [exporter], "cluster": cluster}
+    return keys | {"expect": limit("timeUntilStored", "1m")}
+
+
+TWO = {"exporters": [RECORDER, SECOND], "faults": [outage("a"), outage("b")]}
+FIVE = {"cluster": {"brokers": 5}}
+DELAY = limit("timeUntilStored", "5m")
+SNAPSHOTS = limit("snapshotPeak", "1GiB")
+LATE = KILL | {"at": "20s", "target": {"leaderOf": 1}}
+# The gap as its row names it, a scenario that has it, and a similar one that is complete.
+GAPS = [
+    (
+        "idle-exporter, exporter: b",
+        {"exporters": [RECORDER, INCIDENTS]},
+        {"exporters": [RECORDER, INCIDENTS], "workload": [LOAD | {"failures": "50%"}]},
+    ),
+    (
+        "idle-fault, fault: 2",
+        TWO | {"steps": [{"at": "1s", "do": "disableExporter", "exporter": "b"}]},
+        TWO,
+    ),
+    (
+        "idle-fault, fault: 1",
+        FIVE | {"faults": [KILL | {"target": {"broker": 4}}]},
+        FIVE | {"faults": [KILL | {"target": {"broker": 2}}]},
+    ),
+    ("missing-load", {"faults": [LATE]}, {"faults": [LATE | {"idleCluster": True}]}),
+    ("growing-backlog, exporter: a", slow("50/s", expect=DELAY), slow("100/s", expect=DELAY)),
+    ("growing-backlog, exporter: a", catching_up(LOAD | {"until": "45s"}), catching_up(LOAD)),
+    ("growing-backlog", ring(30), ring(200)),
+    ("idle-limit, exporter: a", expiring(), expiring(duration="20m")),
+    ("idle-limit", {"expect": SNAPSHOTS}, {"expect": SNAPSHOTS, "duration": "3m"}),
+    ("unrealistic-figure, step: 1", scaling("30s"), scaling("2h")),
+    ("unrealistic-figure, exporter: a", remote_database(), remote_database(exportRate="100/s")),
+    ("known-defect", pauses(version="8.8"), pauses(version="8.8", behaviour="documented")),
+    ("known-defect", pauses(version="8.9"), pauses()),
+]
+
+
+def run(waggle, *words, code=0):
+    done = waggle("run", "s.yaml", "-j", 1, "--quiet", *(words or ("--seed", 1)), code=code)
+    return " ".join((done.stdout + done.stderr).split())
+
+
+@pytest.mark.parametrize(("gap", "broken", "correct"), GAPS, ids=[each[0] for each in GAPS])
+def test_a_gap_is_named_and_can_be_closed_or_tolerated(waggle, gap, broken, correct):
+    write(**broken)
+    said = run(waggle, code=4)
+    assert re.findall(r"\[untested: (.*?)\]", said) == [gap] and "to complete it" in said
+    entry = dict(each.split(": ") for each in f"untested: {gap}".split(", "))
+    entry = {key: int(value) if value.isdigit() else value for key, value in entry.items()}
+    write(**broken, tolerate=[entry | {"reason": "on purpose"}])
+    assert "on purpose" in run(waggle)
+    write(**correct)
+    assert "untested" not in run(waggle)
+
+
+def test_a_slow_exporter_without_a_limit_is_a_result(waggle):
+    write(**slow("50/s"))
+    assert "a does not keep up" in run(waggle)
+
+
+def test_a_peak_that_a_lower_load_follows_is_complete(waggle):
+    peak = [LOAD | {"until": "40s"}, LOAD | {"rate": "20/m"}]
+    write(**slow("50/s", workload=peak, expect=DELAY, duration="2m"))
+    assert "keep up" not in run(waggle)
+
+
+def test_a_tolerated_gap_is_kept_in_the_results(waggle):
+    entry = {"untested": "idle-exporter", "exporter": "b", "reason": "no incidents"}
+    write(exporters=[RECORDER, INCIDENTS], tolerate=[entry])
+    for shard in (1, 2):
+        run(waggle, "--seeds", 2, "--shard", f"{shard}/2", "--out", f"shards/{shard}")
+    assert "no incidents" in waggle("merge", "shards", "--out", "all").stdout
+    waggle("report", "all")
+    assert "no incidents" in Path("all/report.html").read_text()
+    assert "no incidents" in waggle("diff", "all", "all").stdout
+    waggle("run", "shards/1/scenarios/s.yaml", "--seed", 1)
+
+
+def test_a_toleration_keeps_to_its_scope(waggle):
+    entry = {"untested": "idle-exporter", "exporter": "a", "reason": "another one"}
+    write(exporters=[RECORDER, INCIDENTS], tolerate=[entry])
+    run(waggle, code=4)
+
+
+@pytest.mark.parametrize(
+    ("entry", "error"),
+    [
+        ({"untested": "idle-exportr", "reason": "r"}, "did you mean `idle-exporter`"),
+        ({"untested": "idle-fault"}, "`reason` is missing"),
+        ({"untested": "idle-fault", "max": 1, "reason": "r"}, "`max` does not apply"),
+        ({"invariant": "liveness", "blame": "sink", "reason": "r"}, "`max` is missing"),
+        ({"reason": "r"}, "`invariant` or `untested` is missing"),
+    ],
+)
+def test_a_wrong_toleration_is_rejected(waggle, entry, error):
+    write(tolerate=[entry])
+    assert error in run(waggle, code=2)
+
+
+def test_a_step_needs_to_succeed_in_only_one_run(waggle):
+    steps = [{"at": "10s", "do": "softPauseExporting"}, {"at": "30s", "do": "resumeExporting"}]
+    kill = KILL | {"target": {"followerOf": 1}, "for": "8s"}
+    write(workload=[LOAD], steps=steps, faults=[kill | {"at": "2s..18s"}])
+    assert re.search(r"failed in [1-7] runs?", run(waggle, "--seeds", 8))
+    write(workload=[LOAD], steps=steps, faults=[kill])
+    assert "[untested: failed-step, step: 1]" in run(waggle, "--seeds", 2, code=4)
+
+
+@pytest.mark.parametrize(
+    ("expect", "code"), [([], 1), (limit("lost", 1), 1), (limit("lost", 99), 0)]
+)
+def test_only_a_limit_allows_lost_records(waggle, expect, code):
+    write(
+        workload=[LOAD | {"failures": "50%"}],
+        exporters=[{"id": "a", "type": "webhook", "args": {"strategy": "once"}}],
+        faults=[{"at": "5s", "fault": "service.refused", "for": "10s"}],
+        expect=expect,
+    )
+    assert "lost" in run(waggle, code=code)
+
+
+def flow(**keys):
+    return {"cluster": {"flowControl": keys}}
+
+
+@pytest.mark.parametrize(
+    ("keys", "key"),
+    [
+        (flow(write={"limit": 10}), "write.limit"),
+        (flow(write={"throttling": {"enabled": True}}), "write.throttling"),
+        (flow(write={"enabled": True, "throttling": {"resolution": "5s"}}), "resolution"),
+        (flow(request={"aimd": {"initialLimit": 5}}), "request.aimd"),
+        ({"cluster": {"preset": "zeebe", "flowControl": {"request": {"fixed": {}}}}}, "fixed"),
+        ({"cluster": {"backup": {"bandwidth": "1MiB"}}}, "backup.bandwidth"),
+        ({"workload": [LOAD | {"retryBackoff": "1s"}]}, "retryBackoff"),
+        ({"workload": [LOAD | {"workers": {"slowBy": "1s"}}]}, "slowBy"),
+        ({"workload": [LOAD | {"workers": {"restartAfter": "1s"}}]}, "restartAfter"),
+    ],
+)
+def test_a_setting_without_effect_is_rejected(waggle, keys, key):
+    write(**keys)
+    assert f"{key}: this has no effect" in waggle("check", "s.yaml", code=2).stderr
+
+
+def test_a_stated_switch_excuses_a_file_but_not_the_command_line(waggle):
+    write(**flow(write={"enabled": False, "limit": 10}))
+    waggle("check", "s.yaml")
+    key = "cluster.flowControl.write"
+    assert "no effect" in run(waggle, "--vary", f"{key}.limit=500,1000", code=2)
+    run(waggle, "--seed", 1, "--set", f"{key}.limit=500", "--vary", f"{key}.enabled=false,true")
+
+
+def test_an_import_may_have_unused_settings(waggle):
+    Path("application.yaml").write_text("zeebe.broker.flowControl.write.limit: 500\n")
+    waggle("init", "--from", "application.yaml", "s.yaml")
+    text = Path("s.yaml").read_text()
+    assert "limit: 500" in text and "enabled: false" in text
+    Path("edited.yaml").write_text(text.split("\n", 1)[1])
+    Path("older.yaml").write_text(re.sub(r" *enabled: false[,\n]", "", text))
+    waggle("check", "edited.yaml")
+    waggle("check", "older.yaml")

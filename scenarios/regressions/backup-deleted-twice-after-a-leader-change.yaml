@@ -4,8 +4,6 @@
 apiVersion: waggle/v1alpha1
 name: backup-deleted-twice-after-a-leader-change
 question: Is a backup gone when a new leader confirms the second of two overlapping deletions?
-tolerate:
-  - { untested: failed-step, step: 1, reason: the backup is deleted before it completes }
 verify: brief
 cluster: { preset: small, costs: fast, version: generic,
   partitions: 30, logSegmentSize: 64KiB, disk: { size: 256MiB }, network: { latency: { base: 200ms, jitter: 0s } }, backup: { store: simulated, latency: { base: 100ms, jitter: 1s } } }
@@ -26,4 +24,6 @@ steps:
   - { at: 16s, do: deleteBackup, backup: 1 }
   - { at: 16.5s, do: deleteBackup, backup: 1 }
   - { at: 17s, do: deleteBackup, backup: 1 }
+tolerate:
+  - { untested: failed-step, step: 1, reason: the backup is deleted before it completes }
 seeds: { demo: 1, ci: 10, nightly: 50 }

@@ -4,8 +4,6 @@
 apiVersion: waggle/v1alpha1
 name: backup-deleted-twice-as-it-completes
 question: Is a backup gone when the second of two overlapping deletions is confirmed?
-tolerate:
-  - { untested: failed-step, step: 1, reason: the backup is deleted before it completes }
 verify: brief
 cluster: { preset: small, costs: fast, version: generic,
   brokers: 1, partitions: 32, replicationFactor: 1, logSegmentSize: 64KiB, disk: { size: 256MiB }, backup: { store: simulated, latency: { base: 100ms, jitter: 1s } } }
@@ -20,4 +18,6 @@ steps:
   - { at: 8.5s, do: deleteBackup, backup: 1 }
   - { at: 9s, do: deleteBackup, backup: 1 }
   - { at: 9.5s, do: deleteBackup, backup: 1 }
+tolerate:
+  - { untested: failed-step, step: 1, reason: the backup is deleted before it completes }
 seeds: { demo: 1, ci: 5, nightly: 50 }

@@ -5,8 +5,6 @@ name: enabled-during-a-soft-paused-reread
 question: Does an exporter that is enabled during a soft pause get a stream without a gap?
 cluster: { preset: small, costs: fast, version: generic }
 anyMoment: off
-tolerate:
-  - { untested: idle-fault, fault: 1, reason: it fails only the calls that come before the reader has caught up }
 verify: brief
 workload: [{ process: one-task, rate: 2/s, until: 40s }]
 exporters:
@@ -22,4 +20,6 @@ steps:
   - { at: 27s, do: resumeExporting }
 faults:
   - { at: 24s, fault: exporter.error, exporter: late, for: 5s }
+tolerate:
+  - { untested: idle-fault, fault: 1, reason: it fails only the calls that come before the reader has caught up }
 seeds: { demo: 1, ci: 5, nightly: 50 }

@@ -3,8 +3,6 @@
 apiVersion: waggle/v1alpha1
 name: enabled-without-a-response
 question: Does an exporter receive all later records if the request that enabled it got no response?
-expect:
-  - { that: answer, step: 3, status: 400, because: the request is repeated after the crash and finds the exporter enabled }
 verify: brief
 cluster: { preset: small, costs: fast, version: generic, brokers: 1, replicationFactor: 1, logSegmentSize: 64KiB }
 anyMoment: off
@@ -19,4 +17,6 @@ steps:
   - { at: 2500ms, do: takeSnapshot }
   - { at: 3s, do: enableExporter, exporter: copy, initializeFrom: source }
 faults: [{ fault: broker.kill, at: 3s, target: { broker: 0 }, for: 1s }]
+expect:
+  - { that: answer, step: 3, status: 400, because: the request is repeated after the crash and finds the exporter enabled }
 seeds: { demo: 1, ci: 5, nightly: 50 }

@@ -1,7 +1,5 @@
 apiVersion: waggle/v1alpha1
 name: newer-snapshots-of-one-entry
-expect:
-  - { that: answer, step: 1, status: 0, because: a broker that is down must miss this snapshot }
 verify: brief
 question: May a transfer start again for each newer snapshot, if all of them are of the same entry?
 cluster:
@@ -32,4 +30,6 @@ steps:
   - { at: 45s, do: takeSnapshot }
   - { at: 47s, do: takeSnapshot }
   - { at: 49s, do: takeSnapshot }
+expect:
+  - { that: answer, step: 1, status: 0, because: a broker that is down must miss this snapshot }
 seeds: { demo: 1, ci: 5, nightly: 50 }

@@ -5,8 +5,6 @@
 apiVersion: waggle/v1alpha1
 name: pause-is-not-repeated-to-a-returning-broker
 question: Does a broker that joins again after the faults get a pause that it missed long ago?
-expect:
-  - { that: answer, step: 1, status: 0, because: broker 1 must miss the pause }
 verify: brief
 duration: 40s
 cluster: { preset: small, costs: fast, version: generic, brokers: 2, partitions: 1, replicationFactor: 2 }
@@ -22,4 +20,6 @@ faults:
   - { at: 2s, fault: broker.pause, target: { broker: 1 }, for: 5s }
   - { at: 4s, fault: broker.kill, target: { broker: 1 }, for: 10s }
   - { at: 30s, fault: broker.kill, target: { broker: 1 } }
+expect:
+  - { that: answer, step: 1, status: 0, because: broker 1 must miss the pause }
 seeds: { demo: 1, ci: 2, nightly: 10 }

@@ -2,8 +2,6 @@
 apiVersion: waggle/v1alpha1
 name: restore-of-a-corrupt-checksum-file
 question: Can the brokers start after every successful restore from a store that corrupts what is read?
-tolerate:
-  - { untested: failed-step, reason: a restore that reads a corrupt file must fail }
 verify: brief
 cluster: { preset: small, costs: fast, version: generic,
   brokers: 1, replicationFactor: 1, logSegmentSize: 64KiB, backup: { store: simulated } }
@@ -19,4 +17,6 @@ steps:
   - { at: 100s, do: restoreBackup, backup: 1 }
 faults:
   - { at: 65s, for: 40s, fault: store.damage, when: read, probability: 30% }
+tolerate:
+  - { untested: failed-step, reason: a restore that reads a corrupt file must fail }
 seeds: { demo: 1, ci: 20, nightly: 100 }

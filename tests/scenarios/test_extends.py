@@ -37,7 +37,7 @@ def some_keys(rng, choices):
 def drawn_layer(rng):
     cluster = {"partitions": rng.randint(1, 3), "brokers": rng.randint(3, 4)}
     fault = {"at": f"{rng.randint(1, 2)}s", "fault": "broker.kill", "for": "1s"}
-    fault["target"] = {"leaderOf": 1}
+    fault["target"] = {"broker": 1}
     return some_keys(
         rng,
         {

@@ -73,7 +73,7 @@ def remote_database(**cluster):
 TWO = {"exporters": [RECORDER, SECOND], "faults": [outage("a"), outage("b")]}
 FIVE = {"cluster": {"brokers": 5}}
 DELAY = limit("timeUntilStored", "5m")
-SNAPSHOTS = limit("snapshotPeak", "1GiB")
+SNAPSHOTS = {"expect": limit("snapshotPeak", "1GiB"), "anyMoment": "off"}
 LATE = KILL | {"at": "20s", "target": {"leaderOf": 1}}
 # The gap as its row names it, a scenario that has it, and a similar one that is complete.
 GAPS = [
@@ -97,7 +97,7 @@ GAPS = [
     ("growing-backlog, exporter: a", catching_up(LOAD | {"until": "45s"}), catching_up(LOAD)),
     ("growing-backlog", ring(30), ring(200)),
     ("idle-limit, exporter: a", expiring(), expiring(duration="20m")),
-    ("idle-limit", {"expect": SNAPSHOTS}, {"expect": SNAPSHOTS, "duration": "3m"}),
+    ("idle-limit", SNAPSHOTS, SNAPSHOTS | {"duration": "3m"}),
     ("unrealistic-figure, step: 1", scaling("30s"), scaling("2h")),
     ("unrealistic-figure, exporter: a", remote_database(), remote_database(exportRate="100/s")),
     ("known-defect", pauses(version="8.8"), pauses(version="8.8", behaviour="documented")),

@@ -3,6 +3,7 @@
 
 #include "reports/verdict/warnings.h"
 #include "sim/judges/gauges.h"
+#include "sim/run/faults/fault.h"
 #include "sim/run/idle_faults.h"
 #include "sim/run/operator/scaling.h"
 #include "sim/run/story/usage.h"
@@ -33,6 +34,18 @@ static uint64_t reached_unnoticed(const struct sim_cluster *c, uint32_t version)
                : 0;
 }
 
+/* Nearly every removal of an exporter reaches two of the defects, mostly without harm: a follower
+ * gets a late position, and the exporter returns when the run heals all faults. */
+static bool may_decide_run(const struct sim_scenario *scenario, enum wg_quirk quirk) {
+    bool returns = false;
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        const struct sim_fault_options *fault = &scenario->faults[i];
+        returns |= fault->kind == sim_fault_find("exporter.unconfigure") && fault->duration > 0;
+    }
+    return quirk == WG_QUIRK_RETURNED_STAYS_DISABLED ? returns
+                                                     : quirk != WG_QUIRK_BROADCAST_REVIVES;
+}
+
 static void add_known_defects(const struct sim_cluster *c, uint32_t version,
                               struct wg_run_result *result) {
     uint64_t reached = (c->quirks_reached[version] | reached_unnoticed(c, version)) &
@@ -50,7 +63,8 @@ static void add_known_defects(const struct sim_cluster *c, uint32_t version,
                                              wg_quirk_name(quirk), is_on ? "is on" : "shows it");
         wg_warnings_add(&result->warnings, WG_WARNING_KNOWN_DEFECT, wg_quirk_name(quirk),
                         message.text)
-            ->is_passed_over |= was_released && !is_on && !c->scenario->states_behaviour;
+            ->is_passed_over |= was_released && !is_on && !c->scenario->states_behaviour &&
+                                may_decide_run(c->scenario, quirk);
         if (is_on) {
             attribute(quirk, name, result);
         }

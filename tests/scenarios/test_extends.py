@@ -36,14 +36,14 @@ def some_keys(rng, choices):
 
 def drawn_layer(rng):
     cluster = {"partitions": rng.randint(1, 3), "brokers": rng.randint(3, 4)}
-    fault = {"at": f"{rng.randint(1, 2)}s", "fault": "broker.kill", "for": "1s"}
-    fault["target"] = {"broker": 1}
+    fault = {"fault": "broker.kill", "target": {"broker": 1}, "for": "1s"}
+    faults = [fault | {"at": f"{at}s"} for at in (1, 4)[: rng.randint(0, 2)]]
     return some_keys(
         rng,
         {
             "cluster": some_keys(rng, cluster),
             "seeds": some_keys(rng, {"demo": rng.randint(1, 9), "ci": rng.randint(1, 9)}),
-            "faults": [dict(fault) for _ in range(rng.randint(0, 2))],
+            "faults": faults,
             "exporters": [{"id": rng.choice("abc"), "type": "recorder"}],
             "duration": f"{rng.randint(1, 4)}s",
         },

@@ -63,6 +63,13 @@ def pauses(**cluster):
     return {"cluster": cluster, "steps": steps}
 
 
+def removal(**keys):
+    fault = {"at": "2s", "fault": "exporter.unconfigure", "exporter": "b", **keys}
+    restarts = [{"at": at, "fault": "cluster.powerLoss", "for": "1s"} for at in ("4s", "12s")]
+    keys = {"cluster": {"version": "8.6"}, "exporters": [RECORDER, SECOND]}
+    return keys | {"faults": [fault, *restarts]}
+
+
 def remote_database(**cluster):
     service = {"id": "db", "type": "database", "latency": "20ms"}
     exporter = {"id": "a", "type": "rdbms", "sink": {"service": "db"}}
@@ -102,6 +109,7 @@ GAPS = [
     ("unrealistic-figure, exporter: a", remote_database(), remote_database(exportRate="100/s")),
     ("known-defect", pauses(version="8.8"), pauses(version="8.8", behaviour="documented")),
     ("known-defect", pauses(version="8.9"), pauses()),
+    ("known-defect", removal(**{"for": "8s"}), removal()),
 ]
 
 

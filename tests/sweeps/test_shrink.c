@@ -106,7 +106,7 @@ static void finds_what_the_bug_needs_and_keeps_the_budget(void **state) {
         assert_int_equal(small->fault_count, 2);
         assert_non_null(strstr(output.text, "for: 10s, budget: keep }"));
         assert_non_null(strstr(output.text, "[{ process: one-task, rate: 2/s, until: 1s }]"));
-        assert_null(strstr(output.text, "cluster")); /* three replicas, for the wipe's sake */
+        assert_null(strstr(output.text, "brokers")); /* three replicas, for the wipe's sake */
         assert_int_equal(small->exporter_count, 0);
         assert_in_range(small->faults[1].at, 0, 2 * WG_SECOND);
         sim_scenario_free(small);

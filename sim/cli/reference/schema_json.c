@@ -368,6 +368,13 @@ static json_t *latency(void) {
     return sim_must(json_pack("{s:[o, o]}", "oneOf", value_of(&rows[0]), mapping_of(&table)));
 }
 
+/* YAML 1.1 reads `off` as false. */
+static json_t *any_moment(const struct sim_field *field) {
+    struct sim_field window = {.read = sim_read_duration, .min = field->min, .max = field->max};
+    return sim_must(json_pack("{s:[{s:[ssb]}, o]}", "anyOf", "enum", "timers", "off", false,
+                              value_of(&window)));
+}
+
 static json_t *value_by_shape(const struct sim_field *field) {
     switch (field->shape) {
     case SIM_SHAPE_LIST:
@@ -425,11 +432,8 @@ static json_t *value_by_shape(const struct sim_field *field) {
         struct sim_field share = {.read = sim_read_percent, .min = 1, .max = 999999};
         return sim_must(json_pack("{s:[o, o]}", "anyOf", value_of(&size), value_of(&share)));
     }
-    case SIM_SHAPE_MOMENT: { /* YAML 1.1 reads `off` as false */
-        struct sim_field window = {.read = sim_read_duration, .min = field->min, .max = field->max};
-        return sim_must(json_pack("{s:[{s:[ssb]}, o]}", "anyOf", "enum", "timers", "off", false,
-                                  value_of(&window)));
-    }
+    case SIM_SHAPE_MOMENT:
+        return any_moment(field);
     case SIM_SHAPE_TIME_RANGE:
         return text_like("^(" DURATION " ?\\.\\. ?)?" DURATION_PATTERN);
     case SIM_SHAPE_NESTED:

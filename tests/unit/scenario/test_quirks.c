@@ -96,7 +96,7 @@ static void expect_watermarks(const char *cluster, uint64_t processing, uint64_t
 
 static void watermarks_follow_the_disk_unless_given(void **state) {
     (void)state;
-    expect_watermarks("", 8 * MIB, 4 * MIB);
+    expect_watermarks("cluster: { preset: small }\n", 8 * MIB, 4 * MIB);
     expect_watermarks("cluster: { disk: { size: 16MiB } }\n", 2 * MIB, MIB);
     expect_watermarks("cluster: { preset: zeebe }\n", 2048 * MIB, 1024 * MIB);
     expect_watermarks("cluster: { preset: zeebe, disk: { size: 8GiB } }\n", 1024 * MIB, 512 * MIB);

@@ -54,10 +54,12 @@ static void scenario_of_four_lines_has_defaults(void **state) {
     assert_int_equal(s->cluster.brokers, 3);
     assert_int_equal(s->cluster.partitions, 1);
     assert_int_equal(s->cluster.replication_factor, 3);
-    assert_int_equal(s->cluster.segment_bytes, 1 << 20);
-    assert_int_equal(s->cluster.snapshot_chunk_bytes, 64 << 10);
-    assert_int_equal(s->cluster.disk_bytes, 64 << 20);
-    assert_int_equal(s->cluster.snapshot_period, WG_MINUTE);
+    assert_int_equal(s->cluster.segment_bytes, 128 << 20);
+    assert_int_equal(s->cluster.snapshot_chunk_bytes, 1 << 30);
+    assert_int_equal(s->cluster.disk_bytes, UINT64_C(100) << 30);
+    assert_int_equal(s->cluster.snapshot_period, 5 * WG_MINUTE);
+    assert_int_equal(s->cluster.version, WG_ZEEBE_NEWEST);
+    assert_true(s->cluster.production_costs && s->has_any_phase);
     assert_int_equal(s->cluster.distribution_interval, 15 * WG_SECOND);
     assert_int_equal(s->workload_count, 1);
     assert_int_equal(s->workloads[0].rate_per_hour, 72000);
@@ -485,7 +487,7 @@ static void clients_workers_and_limits(void **state) {
     assert_int_equal(writes->minimum, 100);
     assert_int_equal(writes->resolution, 15 * WG_SECOND);
     sim_scenario_free(s);
-    s = parse(HEAD WORK);
+    s = parse(HEAD WORK "cluster: { preset: small }\n");
     assert_int_equal(s->cluster.write_limit.enabled, 0);
     assert_int_equal(s->cluster.request_limit.algorithm, WG_LIMIT_FIXED);
     assert_int_equal(s->cluster.request_limit.fixed, 1000);

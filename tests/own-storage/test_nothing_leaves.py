@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 from built import ROOT
 from commands import must, waggle
+from java_tools import host, javac
 
 pytestmark = pytest.mark.usefixtures("only_the_summary")
 
@@ -65,6 +66,18 @@ func main() {
     if server, err := net.Dial("tcp", "127.0.0.1:" + os.Args[1]); err == nil {
         server.Write([]byte("record"))
     }
+}
+"""
+JAVA = """import io.camunda.zeebe.exporter.api.Exporter;
+import io.camunda.zeebe.protocol.record.Record;
+public class Mine implements Exporter {
+  public void export(Record<?> record) {
+    try (var socket = new java.net.Socket("localhost", PORT)) {
+      socket.getOutputStream().write(1);
+    } catch (java.io.IOException e) {
+      throw new java.io.UncheckedIOException(e);
+    }
+  }
 }
 """
 
@@ -165,6 +178,15 @@ def test_a_static_program_that_the_exporter_starts_is_blocked(other):
     Path("send.go").write_text(GO)
     must("go", "build", "send.go", variables={"CGO_ENABLED": "0"})
     assert other.address in run(scenario(program(f"os.system('./send {other.port}')")), code=2)
+    assert other.count == 0
+
+
+@pytest.mark.slow
+def test_a_jvm_is_blocked(other):
+    Path("Mine.java").write_text(JAVA.replace("PORT", str(other.port)))
+    javac(host("8.10"), Path("classes").resolve(), Path("Mine.java").resolve())
+    exporter = {"className": "Mine", "classPath": ["classes"]}
+    assert f"tried to connect to {other.address}" in run(scenario(exporter), code=2)
     assert other.count == 0
 
 

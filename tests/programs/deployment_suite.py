@@ -326,9 +326,9 @@ def test_a_jar_is_found_through_its_mount_and_keeps_its_arguments():
     run = Run(path, variables=stand_in_for_java()).passes()
     configured = json.loads(run.stored("configure")[0])
     assert configured["jarPath"] == str(folder / "lib/kafka.jar")
-    assert configured["args"] == {"login": "user zeebe with sesame-compose"}
+    assert run.probed_args() == {"login": "user zeebe with sesame-compose"}
     assert "warning" in run.errors and "index.shouldWaitForImporters" in run.errors
-    ours = [one for one in run.out.rglob("*") if one.is_file() and one.parent.name != "storage"]
+    ours = [one for one in run.out.rglob("*") if one.is_file()]
     assert not [one for one in ours if b"sesame" in one.read_bytes()]
 
 

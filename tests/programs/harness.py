@@ -76,5 +76,9 @@ class Run:
     def refuses(self, code, *words):
         assert self.code == code and all(word in self.errors for word in words), self
 
+    def probed_args(self):
+        """The args that probe.py got first, with their secrets."""
+        return json.loads(json.loads(self.stored("args")[0])[::-1])
+
     def stored(self, name):
         return (self.left / "storage" / name).read_text().split("\n")[:-1]

@@ -63,10 +63,10 @@ def test_a_scenario_adds_to_a_brokers_file_whose_secrets_stay_out_of_the_run_dir
     for _ in ("as written", "as the run directory has it"):
         run = Run(path, variables=variables).passes()
         first, second = map(json.loads, run.stored("configure")[:2])
-        assert first["args"] == {"password": "sesame", "maxSize": 2, "a": {"b": {"0": 3}}}
+        assert run.probed_args() == {"password": "sesame", "maxSize": 2, "a": {"b": {"0": 3}}}
         assert (second["className"], second["jarPath"]) == ("B", str(jar))
         assert first["pid"] == second["pid"] and first["variable"] is None
-        ours = [one for one in run.out.rglob("*") if one.is_file() and one.parent.name != "storage"]
+        ours = [one for one in run.out.rglob("*") if one.is_file()]
         assert not [one for one in ours if b"sesame" in one.read_bytes()]
         path = next(run.out.rglob("*.yaml"))
 

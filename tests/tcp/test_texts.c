@@ -1,6 +1,8 @@
 /* Addresses as people write them, and descriptions of operations. */
 #include "sim/sinks/tcp_proxy/describe.h"
+#include "sim/sinks/tcp_proxy/destination.h"
 
+#include <arpa/inet.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -25,6 +27,40 @@ static void valid_addresses_are_split(void **state) {
         assert_string_equal(address.host, host);
         assert_int_equal(address.port, port);
     }
+}
+
+static bool names(const char *text, const char *host, uint32_t port) {
+    struct sockaddr_storage address = {.ss_family = AF_INET};
+    struct sockaddr_in *v4 = (struct sockaddr_in *)&address;
+    v4->sin_port = htons((uint16_t)port);
+    assert_int_equal(inet_pton(AF_INET, host, &v4->sin_addr), 1);
+    return sim_destination_is_named(&address, text);
+}
+
+/* The hosts are numbers, so nothing is sent anywhere. */
+static void a_text_names_exactly_its_addresses(void **state) {
+    (void)state;
+    static const char *const around[][2] = {{"", ""},
+                                            {"{\"url\":\"http://me:pw@", "/a?b=c\"}"},
+                                            {"[\"--servers=192.0.2.9:1,", "\"]"},
+                                            {"jdbc:x://", ";a=b"}};
+    uint32_t seed = 1;
+    for (int i = 0; i < 1000; i++) {
+        char text[128];
+        seed = seed * 1664525 + 1013904223;
+        uint32_t port = (seed >> 8) % 65533 + 2;
+        snprintf(text, sizeof text, "%s192.0.2.1:%u%s", around[i % 4][0], port, around[i % 4][1]);
+        assert_true(names(text, "192.0.2.1", port));
+        assert_false(names(text, "192.0.2.1", port + 1));
+        assert_false(names(text, "192.0.2.2", port));
+    }
+    assert_true(names("https://192.0.2.1/a", "192.0.2.1", 443));
+    assert_false(names("https://192.0.2.1/a", "192.0.2.1", 80));
+    assert_false(names("http://192.0.2.1/192.0.2.2", "192.0.2.2", 80));
+    assert_true(names("*:443", "192.0.2.1", 443));
+    assert_true(names("[::1]:80", "127.0.0.1", 80));
+    assert_true(names("{\"registryPort\":81}", "127.0.0.1", 81));
+    assert_false(names("{\"registryPort\":81}", "192.0.2.1", 81));
 }
 
 static void invalid_addresses_name_their_mistake(void **state) {
@@ -70,6 +106,7 @@ static void descriptions_show_text_but_no_credentials(void **state) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(valid_addresses_are_split),
+        cmocka_unit_test(a_text_names_exactly_its_addresses),
         cmocka_unit_test(invalid_addresses_name_their_mistake),
         cmocka_unit_test(descriptions_show_text_but_no_credentials)};
     return cmocka_run_group_tests(tests, NULL, NULL);

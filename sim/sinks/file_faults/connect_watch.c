@@ -102,7 +102,7 @@ static void respond(const struct watched *watched, sim_connect_decision *decide,
     struct seccomp_notif_resp response = {
         .id = request.id,
         .error = -error,
-        .flags = error != 0 ? 0 : SECCOMP_USER_NOTIF_FLAG_CONTINUE};
+        .flags = error != 0 ? 0 : (uint32_t)SECCOMP_USER_NOTIF_FLAG_CONTINUE};
     ioctl(watched->listener, SECCOMP_IOCTL_NOTIF_SEND, &response);
 }
 

@@ -90,7 +90,7 @@ static void put_json(const json_t *story, const struct wg_run_result *result, FI
     fputc('\n', out);
 }
 
-static void write_file(const char *folder, const char *name, const json_t *story,
+static bool write_file(const char *folder, const char *name, const json_t *story,
                        const struct wg_run_result *result,
                        void (*put)(const json_t *, const struct wg_run_result *, FILE *)) {
     char path[PATH_MAX];
@@ -106,15 +106,16 @@ static void write_file(const char *folder, const char *name, const json_t *story
         fprintf(stderr, "waggle: cannot write %s\n", path);
         remove(path);
     }
+    return good;
 }
 
-void wg_story_write(json_t *story, const struct wg_run_result *run, const char *folder) {
+bool wg_story_write(json_t *story, const struct wg_run_result *run, const char *folder) {
     const struct wg_result_violation *violation = wg_finding_of(run).violation;
     if (violation != NULL) {
         add_logs(story, run, violation);
         wg_story_add_moment(story, violation->at_ns, "violation",
                             wg_phrase("%s: %s", violation->invariant, violation->message).text);
-        write_file(folder, WG_MOMENTS_FILE, story, run, put_text);
     }
-    write_file(folder, WG_STORY_FILE, story, run, put_json);
+    return (violation == NULL || write_file(folder, WG_MOMENTS_FILE, story, run, put_text)) &&
+           write_file(folder, WG_STORY_FILE, story, run, put_json);
 }

@@ -17,6 +17,6 @@ bool wg_story_is_of(const struct json_t *story, const struct wg_run_result *run)
 void wg_story_add_moment(struct json_t *story, int64_t at_ns, const char *about, const char *text);
 /* Ends the moments with what the exporter logged and with the violation, if there is one, and
  * writes the files. Complains on stderr. */
-void wg_story_write(struct json_t *story, const struct wg_run_result *run, const char *folder);
+bool wg_story_write(struct json_t *story, const struct wg_run_result *run, const char *folder);
 
 #endif

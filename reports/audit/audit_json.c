@@ -101,7 +101,9 @@ void wg_audit_json(const struct wg_audit *audit, const char *version, FILE *out)
         json_array_append_new(unknown, json_string(limits.all[i].text));
     }
     json_t *object = json_pack("{s:s, s:s, s:s}", "schema", SCHEMA, "version", version, "verdict",
-                               wg_audit_defects(audit) > 0 ? "failed" : "passed");
+                               wg_audit_defects(audit) > 0      ? "failed"
+                               : wg_audit_remedy(audit) != NULL ? "incomplete"
+                                                                : "passed");
     json_t *empty = json_array();
     for (uint32_t i = 0; i < audit->file_count; i++) {
         if (audit->files[i].empty) {

@@ -3,6 +3,7 @@
 #define WG_REPORTS_AUDIT_AUDIT_REPORT_H
 
 #include "reports/audit/audit.h"
+#include "reports/overview/overview.h"
 
 #include <stdio.h>
 
@@ -11,6 +12,11 @@ void wg_audit_json(const struct wg_audit *audit, const char *version, FILE *out)
 void wg_audit_html(const struct wg_audit *audit, const char *version, FILE *out);
 /* How many kinds of defects were found. */
 uint32_t wg_audit_defects(const struct wg_audit *audit);
+
+/* shortfall.c: what to do about input that leaves a loss or a copy in doubt; NULL if nothing does. */
+const char *wg_audit_remedy(const struct wg_audit *audit);
+/* PASSED, FAILED or INCOMPLETE. */
+enum wg_overview_verdict wg_audit_result(const struct wg_audit *audit);
 
 /* The words that all three use. */
 struct wg_audit_words {

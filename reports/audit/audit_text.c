@@ -144,8 +144,9 @@ struct wg_phrase wg_audit_verdict(const struct wg_audit *audit) {
                           wg_audit_count_phrase(audit, kind).text);
         }
     }
+    const char *remedy = defects == 0 ? wg_audit_remedy(audit) : NULL;
     if (defects == 0) {
-        text = wg_phrase("no defect found");
+        text = wg_phrase("%s", remedy == NULL ? "no defect found" : "the audit is incomplete");
     }
     struct wg_phrase lag = wg_audit_lag_phrase(audit), lacking = wg_audit_lacking_phrase(audit);
     if (lag.text[0] != '\0') {
@@ -157,6 +158,9 @@ struct wg_phrase wg_audit_verdict(const struct wg_audit *audit) {
     wg_phrase_add(&text, "%s", wg_audit_unread_suffix(audit).text);
     if (audit->incomplete.text[0] != '\0') {
         wg_phrase_add(&text, "; losses are unknown because a search was incomplete");
+    }
+    if (remedy != NULL) {
+        wg_phrase_add(&text, "; to complete it, %s", remedy);
     }
     return text;
 }

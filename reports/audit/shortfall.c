@@ -1,5 +1,5 @@
 /* What a sink lacks although that need not be a defect: the end of the log, and whole types of
- * records (audit_report.h). */
+ * records. Too large a shortfall leaves the audit incomplete (audit_report.h). */
 #include "reports/audit/audit_report.h"
 #include "reports/result_json.h"
 
@@ -7,6 +7,7 @@
 #include <jansson.h>
 
 #define TYPES_NAMED 4u
+#define USUAL_LAG_MS (5 * 60 * 1000) /* a flush interval, and the time between two dumps */
 #define LONGEST_MS (INT64_MAX / 1000000)
 
 static const struct {
@@ -125,4 +126,47 @@ json_t *wg_audit_lacking_json(const struct wg_audit *audit) {
         }
     }
     return types;
+}
+
+/* --- the result ------------------------------------------------------------------------------- */
+
+static bool is_far_behind(const struct wg_audit *audit) {
+    bool found = false;
+    for (size_t p = 1; p <= audit->highest_partition; p++) {
+        int64_t lag_ms = wg_audit_time_behind(&audit->partitions[p]);
+        found |= audit->partitions[p].behind > 0 && (lag_ms < 0 || lag_ms > USUAL_LAG_MS);
+    }
+    return found;
+}
+
+/* Malformed lines are no such damage: a crash of the exporter can leave one. */
+static bool has_damaged_file(const struct wg_audit *audit) {
+    bool found = false;
+    for (uint32_t i = 0; i < audit->file_count; i++) {
+        const struct wg_audit_file *file = &audit->files[i];
+        found |= file->broken > 0 && (file->is_cut_short || file->is_segment);
+    }
+    return found;
+}
+
+const char *wg_audit_remedy(const struct wg_audit *audit) {
+    bool has_log = audit->copies[WG_SHAPE_ZDB] + audit->copies[WG_SHAPE_JOURNAL] > 0;
+    if (audit->incomplete.text[0] != '\0') {
+        return "repeat the search, with all of its pages";
+    }
+    if (has_damaged_file(audit)) {
+        return "copy the damaged file again, or leave it out";
+    }
+    if (is_far_behind(audit)) {
+        return "dump the sink after copying the log, and check that the exporter is running";
+    }
+    return has_log && wg_audit_sink_copies(audit) > 0 && audit->compared == 0
+               ? "pass a log and a sink that cover the same positions"
+               : NULL;
+}
+
+enum wg_overview_verdict wg_audit_result(const struct wg_audit *audit) {
+    return wg_audit_defects(audit) > 0      ? WG_OVERVIEW_FAILED
+           : wg_audit_remedy(audit) != NULL ? WG_OVERVIEW_INCOMPLETE
+                                            : WG_OVERVIEW_PASSED;
 }

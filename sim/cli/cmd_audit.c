@@ -1,4 +1,5 @@
 /* `waggle audit`: duplicates, gaps and disorder in the records of a real cluster. */
+#include "reports/verdict/verdict.h"
 #include "reports/audit/audit_report.h"
 #include "sim/base/memory.h"
 #include "sim/base/version.h"
@@ -151,7 +152,7 @@ static int report(const struct arguments *arguments, const struct wg_audit *audi
             status = cli_worse(status, put(audit, format, arguments->files[format]));
         }
     }
-    return cli_worse(status, wg_audit_defects(audit) > 0 ? CLI_FAILED : CLI_OK);
+    return cli_worse(status, wg_exit_code(wg_audit_result(audit), false));
 }
 
 static int audit_all(const struct arguments *arguments) {

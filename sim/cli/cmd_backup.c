@@ -1,5 +1,6 @@
 /* `waggle backup list|status|verify`: reads the backups in a store, also those of real brokers, and
  * changes nothing in it. */
+#include "reports/verdict/verdict.h"
 #include "sim/cli/cli.h"
 #include "sim/os/host_env.h"
 #include "sim/zeebe/backup/backup_states.h"
@@ -201,10 +202,14 @@ static struct wg_phrase unverified_suffix(const struct cli_backups *backups,
 
 static int sum_up(const struct source *source, const struct cli_backup *only,
                   struct verification *verification, uint32_t backups) {
-    bool failed = source->unreadable || (only != NULL && is_unverified(only, only));
-    int status = failed || verification->found > 0 ? CLI_FAILED
-                 : backups == 0                    ? CLI_NOTHING
-                                                   : CLI_OK;
+    const struct cli_backup *due = only != NULL ? only : cli_newest_due_backup(&source->backups);
+    bool is_missed = due != NULL && is_unverified(due, due);
+    bool failed = source->unreadable || verification->found > 0 ||
+                  (is_missed && (only != NULL || strcmp(due->state, "FAILED") == 0));
+    int status = wg_exit_code(failed                      ? WG_OVERVIEW_FAILED
+                              : backups == 0 || is_missed ? WG_OVERVIEW_INCOMPLETE
+                                                          : WG_OVERVIEW_PASSED,
+                              false);
     if (verification->findings != NULL) {
         json_t *json = json_pack("{s:i,s:i,s:I,s:o}", "backups", (int)backups, "copies",
                                  (int)verification->copies, "bytes",
@@ -226,6 +231,12 @@ static int sum_up(const struct source *source, const struct cli_backup *only,
         fputs("waggle: a copy with findings is damaged and cannot be relied on for a restore. Take "
               "a new backup, or restore an older one that passes verification.\n",
               stderr);
+    } else if (is_missed && only == NULL) {
+        fflush(stdout);
+        fprintf(stderr,
+                "waggle: backup %" PRId64 " has %s. Take a new backup, or verify an older one by "
+                "its ID.\n",
+                due->id, strcmp(due->state, "FAILED") == 0 ? "failed" : "not completed in time");
     }
     return status;
 }

@@ -1,4 +1,5 @@
 /* `waggle capacity`: disk sizes and outage times, extrapolated from short runs. */
+#include "reports/verdict/verdict.h"
 #include "reports/fields.h"
 #include "sim/base/memory.h"
 #include "sim/base/version.h"
@@ -206,7 +207,9 @@ static int present(const struct arguments *arguments, const struct capacity_tabl
         printf("Page: %s\n", arguments->page);
     }
     for (uint32_t i = 0; i < table->count; i++) {
-        status = table->answers[i].rates.known ? status : CLI_NOTHING;
+        bool is_unknown = capacity_verdict_of(&table->answers[i]).is_unknown;
+        status = cli_worse(
+            status, wg_exit_code(is_unknown ? WG_OVERVIEW_INCOMPLETE : WG_OVERVIEW_PASSED, false));
     }
     return status;
 }

@@ -12,6 +12,7 @@
 #include "sim/exporter_host/isolation/program_pool.h"
 #include "sim/exporter_host/isolation/side_channel.h"
 #include "sim/exporter_host/sequence.h"
+#include "sim/os/child_process.h"
 #include "sim/run/cluster/run_folder.h"
 #include "sim/run/faults/timing.h"
 #include "sim/run/run.h"
@@ -454,7 +455,9 @@ static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const 
         settle_folder(worker, folder, result.verdict == WG_PASSED, monotonic_ns() - began);
     }
     result.seed = seed;
-    fflush(stdout);
+    if ((fflush(stdout) != 0 || ferror(stdout)) && worker->trace) {
+        sim_limit_reached("cannot write the trace to the standard output");
+    }
     answer(worker, status, wall_ns, &result);
     wg_run_result_done(&result);
 }
@@ -539,6 +542,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
     worker.box = box;
     forget_tunables();
     sim_limit_report_to(worker.box->limit);
+    sim_child_report_imitation_to(&worker.box->imitates_child);
     sim_fatal_report_to(worker.box->own_assertion, sizeof worker.box->own_assertion);
     json_set_alloc_funcs(sim_must_alloc, free);
     set_limits();

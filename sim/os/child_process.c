@@ -206,7 +206,14 @@ int sim_child_end(pid_t pid) {
     return status;
 }
 
+static uint32_t *imitation_flag;
+
+void sim_child_report_imitation_to(uint32_t *flag) { imitation_flag = flag; }
+
 void sim_child_die_like(int status) {
+    if (imitation_flag != NULL) {
+        *imitation_flag = 1;
+    }
     if (WIFSIGNALED(status)) {
         signal(WTERMSIG(status), SIG_DFL);
         raise(WTERMSIG(status));

@@ -5,6 +5,7 @@
 #define SIM_WORLD_CHILD_PROCESS_H
 
 #include <stdbool.h>
+#include <stdint.h>
 #include <sys/types.h>
 
 /* Tells a program where its run's folder is. */
@@ -43,5 +44,7 @@ int sim_child_wait(pid_t pid);
 int sim_child_end(pid_t pid);
 /* Ends this process as the one with that wait status has ended. */
 void sim_child_die_like(int status) __attribute__((noreturn));
+/* That function then sets `flag`, which a worker shares with its parent. */
+void sim_child_report_imitation_to(uint32_t *flag);
 
 #endif

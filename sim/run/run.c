@@ -1,6 +1,7 @@
 /* One run from scenario and seed to result. */
 #include "sim/run/run.h"
 
+#include "sim/base/limit.h"
 #include "sim/base/scratch.h"
 #include "sim/storage_checks/offered.h"
 #include "sim/os/full_disk.h"
@@ -51,6 +52,11 @@ static void mask_messages(const struct sim_secrets *secrets, struct wg_run_resul
     }
 }
 
+/* The run then counts as not made, so that --resume repeats it. */
+static void stop_unwritten(const char *path) {
+    sim_limit_reached("cannot write %s; make room for it, and continue with --resume", path);
+}
+
 /* The timeline, or the history of requests (result NULL). */
 static void write_story(const struct sim_cluster *c, const char *name,
                         const struct wg_run_result *result) {
@@ -65,7 +71,7 @@ static void write_story(const struct sim_cluster *c, const char *name,
         }
     }
     if (!sim_close_or_remove(out, path)) {
-        fprintf(stderr, "waggle: cannot write %s\n", path);
+        stop_unwritten(path);
     }
 }
 
@@ -115,12 +121,14 @@ static int run_in_folder(const struct sim_run_options *options, struct wg_run_re
         char path[1024];
         snprintf(path, sizeof path, "%s/choices.txt", options->output_dir);
         if (!sim_choices_save(c->choices, options->choices_header, path)) {
-            fprintf(stderr, "waggle: cannot write %s\n", path);
+            stop_unwritten(path);
         }
     }
     if (c->timeline != NULL && wanted) {
         write_story(c, "timeline.ndjson", ret_result);
-        sim_story_write(c->story, ret_result, options->output_dir);
+        if (!sim_story_write(c->story, ret_result, options->output_dir)) {
+            stop_unwritten(options->output_dir);
+        }
     }
     if (c->history != NULL && wanted) {
         write_story(c, "requests.ndjson", NULL);

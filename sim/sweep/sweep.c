@@ -679,8 +679,11 @@ static bool is_in_our_hands(const struct sim_scenario *scenario, const struct si
     for (uint32_t i = 0; i < scenario->exporter_count && box->in_call != 0; i++) {
         const struct sim_exporter_options *exporter = &scenario->exporters[i];
         if (strncmp(exporter->id, box->exporter, sizeof box->exporter) == 0) {
-            return box->memory_is_ours != 0 || (exporter->type != NULL && exporter->isolated == 0 &&
-                                                strcmp(exporter->type, "faulty") != 0);
+            if (exporter->isolated != 0 || exporter->program_json != NULL) {
+                return box->imitates_child == 0;
+            }
+            return box->memory_is_ours != 0 ||
+                   (exporter->type != NULL && strcmp(exporter->type, "faulty") != 0);
         }
     }
     return box->in_call == 0;

@@ -92,7 +92,7 @@ void sim_story_tick(struct sim_story *story) {
     sim_curves_tick(story->curves);
 }
 
-void sim_story_write(struct sim_story *story, const struct wg_run_result *result,
+bool sim_story_write(struct sim_story *story, const struct wg_run_result *result,
                      const char *folder) {
     const struct sim_cluster *c = story->c;
     json_t *object = wg_story_new(result);
@@ -108,6 +108,7 @@ void sim_story_write(struct sim_story *story, const struct wg_run_result *result
         json_object_set_new(object, "messages", sim_surroundings_messages(&story->surroundings));
         sim_close_up_tell(&story->close_up, c, &story->focus, object);
     }
-    wg_story_write(object, result, folder);
+    bool is_written = wg_story_write(object, result, folder);
     json_decref(object);
+    return is_written;
 }

@@ -19,7 +19,7 @@
 #include <string.h>
 #include <time.h>
 
-enum { TIME_BYTES = 40 };
+enum { TIME_BYTES = 40, LONGEST_BACKUP_SECONDS = 2 * 3600 };
 
 const char *cli_backup_status_name(enum wg_backup_status status) {
     static const char *const names[] = {"DOES_NOT_EXIST", "FAILED", "IN_PROGRESS", "COMPLETED"};
@@ -114,6 +114,26 @@ const struct cli_backup *cli_backup_by_id(const struct cli_backups *backups, uin
     for (uint32_t i = 0; i < backups->count; i++) {
         if ((uint64_t)backups->items[i].id == id) {
             return &backups->items[i];
+        }
+    }
+    return NULL;
+}
+
+static bool is_under_way(const struct cli_backup *backup) {
+    bool is_recent = false;
+    for (uint32_t i = 0; i < backup->partitions; i++) {
+        const struct wg_backup_manifest *copy = backup->best[i];
+        is_recent |= copy != NULL && copy->modified_at.seconds > time(NULL) - LONGEST_BACKUP_SECONDS;
+    }
+    return is_recent &&
+           (strcmp(backup->state, "IN_PROGRESS") == 0 || strcmp(backup->state, "INCOMPLETE") == 0);
+}
+
+const struct cli_backup *cli_newest_due_backup(const struct cli_backups *backups) {
+    for (uint32_t i = backups->count; i-- > 0;) {
+        const struct cli_backup *backup = &backups->items[i];
+        if (strcmp(backup->state, "DELETED") != 0 && !is_under_way(backup)) {
+            return backup;
         }
     }
     return NULL;

@@ -25,6 +25,8 @@ struct cli_backups cli_backups_of(const struct wg_backup_manifest *manifests, ui
 void cli_backups_free(struct cli_backups *backups);
 /* NULL: there is none. */
 const struct cli_backup *cli_backup_by_id(const struct cli_backups *backups, uint64_t id);
+/* The newest backup that is neither deleted nor probably still being taken; or NULL. */
+const struct cli_backup *cli_newest_due_backup(const struct cli_backups *backups);
 
 const char *cli_backup_status_name(enum wg_backup_status status);
 /* As the management API of Zeebe shows it. */

@@ -1,6 +1,6 @@
 """The table of verdicts: each set-up with a known result, on every path that leads to a verdict.
 
-A broken set-up never gives a plain pass, and a correct one passes with both strict options."""
+Without any strict option, exit code and JUnit file tell a pass, a failure and a gap apart."""
 
 import contextlib
 import re
@@ -18,28 +18,27 @@ from verdict_rows import FAILS, PASSES, ROWS, SQLITE, Row
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("only_the_summary")]
 
 HERE = Path(__file__).resolve().parent
-STRICT = ["--require-complete", "--fail-on-warning"]
 # The columns of each command.
 COLUMNS = {
     "run": [paths.run, paths.resume, paths.vary],
     "merge": [paths.merge],
+    "report": [paths.report],
     "diff": [paths.diff],
     "replay": [paths.replay],
     "swarm": [paths.swarm],
     "test": [paths.card, paths.junit],
     "fuzz": [paths.fuzz, paths.fuzz_replay],
-    "live-api": [paths.live_api, paths.harness],
+    "live-api": [paths.live_api, paths.harness, paths.seeded_harness],
 }
 WITHOUT_COLUMN = {
     "plugin": "its verdicts are those of `test` and `fuzz`",
     "shrink": "it starts from a failure, and never reports a pass",
-    "report": "it renders the summary that `run` or `diff` has built",
     "capacity": "it estimates sizes with simulated exporters",
     "audit record journal backup restore": "they read files of a real cluster, and run nothing",
     "init check list explain schema doctor version completion help": "they run no scenario",
 }
-WITHOUT_STRICT_OPTIONS = [paths.replay]
-ONE_RUN = [paths.replay, paths.live_api, paths.harness]
+TEST_PROGRAMS = [paths.harness, paths.seeded_harness, paths.junit]  # any problem gives them code 1
+ONE_RUN = [paths.replay, paths.live_api, paths.harness, paths.seeded_harness]
 DRAW_THEIR_FAULTS = [paths.swarm, paths.fuzz, paths.fuzz_replay]
 ONE_EXPORTER = [paths.card, paths.junit, paths.fuzz, paths.fuzz_replay]
 ABOUT_TIMING = [
@@ -119,43 +118,49 @@ def junit_project(tmp_path_factory):
         yield project
 
 
-def in_new_folder(name, path, setup, options):
-    Path(name).mkdir()
-    with contextlib.chdir(name):
-        return path(setup, options)
-
-
 @pytest.mark.parametrize(("name", "path"), CELLS)
 def test_cell(name, path, request):
     row = ROWS[name]
-    setup = paths.SetUp(row, request.getfixturevalue)
-    strict = [] if path in WITHOUT_STRICT_OPTIONS else STRICT
+    answer = path(paths.SetUp(row, request.getfixturevalue))
     if row.result == PASSES:
-        answer = path(setup, strict)
-        assert answer.code == 0 and answer.is_plain_pass, answer.printed
+        assert answer.code == 0 and answer.is_plain_pass and not answer.junit, answer.printed
         return
-    answer = in_new_folder("usual", path, setup, [])
     assert not answer.is_plain_pass, answer.printed
     is_table = path in (paths.vary, paths.diff) and row.result == FAILS  # it only counts failures
     says = r"2 failed|2 of 2" if is_table else row.says
     said = " ".join(answer.printed.split())
     assert re.search(says, said) and "was removed" not in said, answer.printed
-    assert answer.code in ((1, 2, 4) if row.is_empty else (0, 1, 4)), answer.printed
-    if row.result == FAILS:
-        assert answer.code == 1, answer.printed
-    elif answer.code == 0 and strict:
-        answer = in_new_folder("strict", path, setup, strict)
-        assert answer.code in (1, 4), answer.printed
+    if row.is_empty:
+        assert answer.code in (1, 2, 4) and answer.junit != set(), answer.printed
+    elif row.result == FAILS:
+        assert answer.code == 1 and "failure" in (answer.junit or "failure"), answer.printed
+        assert answer.junit != set(), answer.printed
+    else:
+        assert answer.code == (1 if path in TEST_PROGRAMS else 4), answer.printed
+        assert answer.junit in (None, {"error"}), answer.printed
+
+
+def test_require_complete_turns_a_gap_into_a_failure(request):
+    """`merge` applies the option of its shards."""
+    setup = paths.SetUp(ROWS["idle-fault"], request.getfixturevalue)
+    answers = [paths.answer(*setup.sweep("--require-complete", "--out", "out"))]
+    for shard in 1, 2:
+        paths.answer(*setup.sweep("--require-complete", f"--shard={shard}/2", f"--out=s/{shard}"))
+    answers.append(paths.answer("merge", "s"))
+    answers.append(paths.answer("test", paths.FILE, "--scenario", paths.FILE, "--require-complete"))
+    for answer in answers:
+        assert (answer.code, answer.junit) == (1, {"failure"}), answer.printed
+    assert paths.answer("diff", "out", "out", "--require-complete").code == 1
 
 
 def test_a_fault_that_cannot_reach_the_new_sink_was_not_avoided(request):
     """The sweeps differ in several keys, whereas a row has one setting."""
     keys = {"faults": [{"at": "1s", "fault": "sink.down", "for": "2s"}]}
-    for folder, exporter in ("before", {}), ("after", SQLITE):
+    for folder, exporter, code in ("before", {}, 0), ("after", SQLITE, 4):
         setup = paths.SetUp(Row(PASSES, exporter=exporter, keys=keys), request.getfixturevalue)
-        assert paths.answer(*setup.sweep("--out", folder)).code == 0
-    answer = paths.answer("diff", "before", "after", "--require-complete")
-    assert answer.code == 1 and "sink.down hit nothing" in answer.printed, answer.printed
+        assert paths.answer(*setup.sweep("--out", folder)).code == code
+    answer = paths.answer("diff", "before", "after")
+    assert answer.code == 4 and "sink.down hit nothing" in answer.printed, answer.printed
     assert "avoided" not in answer.printed
 
 

@@ -1,14 +1,16 @@
 """The columns of the table of verdicts. Each function takes a set-up along one path to a verdict.
 
-It gets the set-up and the strict options, which may be empty, and returns an Answer."""
+It gets the set-up, passes no strict option, and returns an Answer."""
 
 import contextlib
+import html
 import json
 import re
 import subprocess
 import urllib.request
 from dataclasses import dataclass
 from pathlib import Path
+from xml.etree import ElementTree
 
 import built
 import small_cluster
@@ -17,6 +19,7 @@ from verdict_rows import VIOLATIONS_OF_LOSS, Row, scenario_of
 
 FILE = "table.yaml"
 HEADLINE = re.compile(r"(?m)^[A-Z][A-Z ]{3,}[A-Z]  \S.*(?:\n {5,}\S.*)*")
+WRITE_JUNIT = ("run", "merge", "swarm", "test", "fuzz")
 PLAIN_PASSES = ("PASSED", "UNCHANGED", "CHANGED", "COMPARED")
 
 
@@ -25,6 +28,7 @@ class Answer:
     code: int
     printed: str
     is_plain_pass: bool
+    junit: set | None = None  # the kinds of problem in its JUnit file, if it can write one
 
 
 def answer_of(done):
@@ -35,8 +39,15 @@ def answer_of(done):
     return Answer(done.returncode, done.stdout + done.stderr, done.returncode == 0 and says_pass)
 
 
-def answer(*words):
-    return answer_of(waggle(*words, code=None))
+def answer(command, *words):
+    junit = Path("junit.xml")
+    junit.unlink(missing_ok=True)
+    options = ["--junit", junit] if command in WRITE_JUNIT else []
+    result = answer_of(waggle(command, *options, *words, code=None))
+    if junit.exists():
+        result.junit = {each.tag for each in ElementTree.parse(junit).iter()} & {"failure", "error"}
+    assert result.junit is not None or not options or result.code in (2, 4), result.printed
+    return result
 
 
 @dataclass
@@ -62,45 +73,53 @@ class SetUp:
         return ["--known-failure", entry] if self.row.expects_failure() else []
 
 
-def run(setup, strict):
-    return answer(*setup.sweep(*strict))
+def run(setup):
+    return answer(*setup.sweep())
 
 
-def merge(setup, strict):
-    """Only the shards get the strict options, and a CI job ignores their exit codes."""
+def merge(setup):
+    """A shard leaves its gaps to `merge`."""
     Path("shards").mkdir()
     for shard in 1, 2:
-        answer(*setup.sweep("--shard", f"{shard}/2", "--out", f"shards/{shard}", *strict))
+        own = answer(*setup.sweep("--shard", f"{shard}/2", "--out", f"shards/{shard}"))
+        assert own.code in (0, 1) or setup.row.is_empty, own.printed
     return answer("merge", "shards")
 
 
-def resume(setup, strict):
+def resume(setup):
     """The verdict then comes from stored results."""
-    answer(*setup.sweep("--out", "out", *strict))
-    return answer(*setup.sweep("--out", "out", "--resume", *strict))
+    answer(*setup.sweep("--out", "out"))
+    return answer(*setup.sweep("--out", "out", "--resume"))
 
 
-def vary(setup, strict):
+def report(setup):
+    answer(*setup.sweep("--out", "out"))
+    done = waggle("report", "out", "--out", "-", code=None)
+    text = html.unescape(re.sub(r"<[^>]*>", "", done.stdout)) + done.stderr
+    return Answer(done.returncode, text, "<title>PASSED" in done.stdout)
+
+
+def vary(setup):
     key, *values = setup.row.setting
-    return answer(*setup.sweep("--vary", f"{key}={','.join(values)}", *strict))
+    return answer(*setup.sweep("--vary", f"{key}={','.join(values)}"))
 
 
-def diff(setup, strict):
+def diff(setup):
     """Before the change, the exporter was correct, or had the failure that is expected."""
     key, before, after = setup.row.setting
     design = None if setup.row.expects_failure() or setup.row.design == "only-jobs" else "correct"
     earlier = setup.write("before.yaml", design=design)
     answer(*setup.sweep("--set", f"{key}={before}", "--out", "a", scenarios=earlier))
     answer(*setup.sweep("--set", f"{key}={after}", "--out", "b"))
-    return answer("diff", "a", "b", *strict)
+    return answer("diff", "a", "b")
 
 
-def replay(setup, _):
+def replay(setup):
     return answer("replay", setup.scenarios(), "--seed", 1)
 
 
-def swarm(setup, strict):
-    return answer("swarm", setup.scenarios(), "--seeds", 2, "-j1", *strict)
+def swarm(setup):
+    return answer("swarm", setup.scenarios(), "--seeds", 2, "-j1")
 
 
 def is_about_the_scenario(row):
@@ -113,38 +132,42 @@ def card_options(row):
     return ["--shrink", "off", "-j1", *([] if is_about_the_scenario(row) else cases + nothing)]
 
 
-def card(setup, strict):
+def card(setup):
     scenario = ["--scenario", FILE] if is_about_the_scenario(setup.row) else []
-    options = [*card_options(setup.row), *setup.known_failures(), *scenario, *strict]
+    options = [*card_options(setup.row), *setup.known_failures(), *scenario]
     return answer("test", setup.write(), *options)
 
 
-def fuzz(setup, strict):
+def fuzz(setup):
     target = setup.write(build="fuzzed_plugin")
-    options = ["--runs", 300, "-j1", "--shrink", "off", *setup.known_failures(), *strict]
+    options = ["--runs", 300, "-j1", "--shrink", "off", *setup.known_failures()]
     return answer("fuzz", target, *options)
 
 
-def fuzz_replay(setup, strict):
+def fuzz_replay(setup):
     Path("corpus").mkdir()
     if not setup.row.is_empty:
         record = {"valueType": "JOB", "intent": "CREATED", "value": {"type": "work"}}
         Path("corpus/input").write_text("waggle-life 1\n" + f"record {json.dumps(record)}\n" * 6)
-    options = ["--replay", "corpus", *setup.known_failures(), *strict]
+    options = ["--replay", "corpus", *setup.known_failures()]
     return answer("fuzz", setup.write(), *options)
 
 
-def harness(setup, strict):
-    command = [setup.fixture("cmocka_test"), setup.scenarios(), *strict[:1]]
+def seeded_harness(setup):
+    return harness(setup, "seeded")
+
+
+def harness(setup, *words):
+    command = [setup.fixture("cmocka_test"), setup.scenarios(), *words]
     done = execute(*command, variables={"WAGGLE": str(built.WAGGLE)})
     printed = done.stdout + done.stderr
     has_only_cmocka_lines = all(line.startswith("[") for line in printed.splitlines())
     return Answer(done.returncode, printed, done.returncode == 0 and has_only_cmocka_lines)
 
 
-def live_api(setup, strict):
+def live_api(setup):
     """The last response must agree with the headline."""
-    command = [built.WAGGLE, "live-api", setup.scenarios(), "--seed", "1", *strict]
+    command = [built.WAGGLE, "live-api", setup.scenarios(), "--seed", "1"]
     pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
     with subprocess.Popen(command, text=True, **pipes) as server:
         printed, verdict = "", None
@@ -163,7 +186,7 @@ def live_api(setup, strict):
     return result
 
 
-def junit(setup, strict):
+def junit(setup):
     project, row = setup.fixture("junit_project").restored(), setup.row
     listing = "find \"${run.folder}\" -name '*.ndjson' -exec cat {} +"
     sink = {} if row.design == "ignores-sink" and not row.exporter else {"contents": listing}
@@ -173,6 +196,6 @@ def junit(setup, strict):
     keys["seeds"]["demo"] = row.seeds if row.seeds > 2 else 1
     (project.folder / FILE).write_text(json.dumps(keys))
     method = "scenario" if is_about_the_scenario(row) else "card"
-    options = " ".join(["--no-code-coverage", *card_options(row), *strict])
+    options = " ".join(["--no-code-coverage", *card_options(row)])
     launch = project.run("knownFailure" if setup.known_failures() else method, options=options)
     return answer_of(subprocess.CompletedProcess([], launch.code, launch.printed, ""))

@@ -38,9 +38,15 @@ void kit_test_reject_input(struct kit_test *test) { test->bad_inputs = BAD_INPUT
 
 void kit_test_give_up(struct kit_test *test) { test->hangs = HANGS_MAX; }
 
+/* --vary asks for its case as --only does. */
+static bool is_asked_for(const struct kit_command *command, const char *name) {
+    return (command->only != NULL && kit_is_listed(command->only, name)) ||
+           (command->target.variants != NULL && strcmp(name, KIT_ARGUMENTS_CASE) == 0);
+}
+
 bool kit_test_wants(const struct kit_test *test, const char *name) {
     const struct kit_command *command = test->command;
-    return (command->only == NULL || kit_is_listed(command->only, name)) &&
+    return (command->only == NULL || is_asked_for(command, name)) &&
            (command->skip == NULL || !kit_is_listed(command->skip, name));
 }
 
@@ -53,7 +59,7 @@ static bool is_worth_its_time(const struct kit_test *test, const struct kit_case
 bool kit_test_leaves_out(struct kit_test *test, const char *name, uint32_t rank) {
     const struct kit_command *command = test->command;
     const struct kit_case *single = kit_case_named(name);
-    if (!command->is_quick || command->only != NULL ||
+    if (!command->is_quick || command->only != NULL || is_asked_for(command, name) ||
         (single != NULL && single->is_in_first_pass)) {
         return false;
     }

@@ -35,6 +35,8 @@ struct kit_fit {
 #define KIT_RANK_ALONE UINT32_MAX /* not in --quick, and only after all other runs have ended */
 #define KIT_RANK_LAST (UINT32_MAX - 1) /* in --quick, but after the cases without a rank */
 
+#define KIT_ARGUMENTS_CASE "arguments"
+
 struct kit_case_result;
 struct kit_part;
 struct kit_reruns;

@@ -149,7 +149,7 @@ static struct kit_fit if_args_vary(const struct kit_target *target) {
 }
 
 static const struct kit_case rows[] = {
-    {.name = "arguments",
+    {.name = KIT_ARGUMENTS_CASE,
      .rank = KIT_RANK_LAST,
      .expected = "loses nothing with other values of its arguments",
      .limits = "See [Arguments](generator.md#arguments).",

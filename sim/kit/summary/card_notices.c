@@ -2,7 +2,9 @@
 #include "sim/kit/summary/card_notices.h"
 
 #include "reports/verdict/run_notices.h"
+#include "sim/base/junit_caller.h"
 #include "sim/kit/target/advice.h"
+#include "sim/os/files.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -100,21 +102,49 @@ static void add_case(struct wg_notices *notices, const struct kit_card *card,
 /* --- the card --------------------------------------------------------------------------------- */
 
 /* The summary has its own rows for these. */
-static void add_count(struct wg_notices *notices, enum wg_notice_kind kind, uint32_t cases,
-                      const char *words) {
-    if (cases > 0) {
-        struct wg_phrase brief = wg_phrase("%s %s", wg_counted(cases, "case").text, words);
-        wg_notices_add(notices,
-                       (struct wg_notice){.kind = kind, .brief = brief.text, .runs = cases});
+static void add_count(struct wg_notices *notices, struct wg_notice notice, const char *words) {
+    struct wg_phrase brief = wg_phrase("%s %s", wg_counted(notice.runs, "case").text, words);
+    notice.brief = brief.text;
+    if (notice.runs > 0) {
+        wg_notices_add(notices, notice);
     }
+}
+
+/* For the first case that was not tested; the rows have the others. To be freed, or NULL. */
+static char *remedy_for_untested(const struct kit_card *card) {
+    const struct kit_case_result *result = card->results;
+    while (result < card->results + card->count && !kit_result_is_not_tested(result)) {
+        result++;
+    }
+    if (result == card->results + card->count || card->is_interrupted) {
+        return NULL;
+    }
+    if (result->option != NULL) {
+        return kit_word_options(wg_phrase("use %s", result->option).text, card->is_scenario);
+    }
+    if (result->runs_own_scenario) {
+        return cli_text("correct or remove the scenario %s", result->name);
+    }
+    return sim_caller_is_junit()
+               ? cli_text("leave that case out with options(\"--skip\", \"%s\")", result->name)
+               : cli_text("leave that case out with `--skip %s`", result->name);
 }
 
 struct wg_notices kit_card_notices(const struct kit_card *card) {
     struct kit_card_totals totals = kit_card_totals(card);
     struct wg_notices notices = {0};
-    add_count(&notices, WG_NOTICE_ERROR, totals.errors, "ended in an error");
-    add_count(&notices, WG_NOTICE_VIOLATION, totals.failed - totals.errors, "failed");
-    add_count(&notices, WG_NOTICE_NOT_RUN, totals.not_tested, "could not be tested");
+    char *remedy = remedy_for_untested(card);
+    add_count(&notices, (struct wg_notice){.kind = WG_NOTICE_ERROR, .runs = totals.errors},
+              "ended in an error");
+    add_count(
+        &notices,
+        (struct wg_notice){.kind = WG_NOTICE_VIOLATION, .runs = totals.failed - totals.errors},
+        "failed");
+    add_count(
+        &notices,
+        (struct wg_notice){.kind = WG_NOTICE_NOT_RUN, .runs = totals.not_tested, .remedy = remedy},
+        "could not be tested");
+    free(remedy);
     if (card->has_reduced_load) { /* shards that ran without --require-complete may have that */
         add_worded(&notices,
                    (struct wg_notice){.kind = WG_NOTICE_NOT_RUN,

@@ -1,0 +1,182 @@
+"""Exit codes that need more than one set-up: unfinished commands, stored results, comparisons."""
+
+import json
+import os
+import signal
+import subprocess
+import time
+from pathlib import Path
+
+import built
+import pytest
+from commands import execute, waggle
+from verdict_paths import answer
+
+pytestmark = pytest.mark.usefixtures("only_the_summary")
+
+KILL = {"at": "1s", "fault": "broker.kill", "target": "all", "for": "1s"}
+# The template, but it says when it has got a record, and never answers.
+WAITING = """import json, pathlib, runpy, sys, time
+loads = json.loads
+def wait_for_ever(line):
+    if isinstance(line, bytes) and b'"record"' in line:
+        pathlib.Path(sys.argv[2]).touch()
+        time.sleep(60)
+    return loads(line)
+json.loads = wait_for_ever
+runpy.run_path(sys.argv[1], run_name="__main__")
+"""
+
+
+def scenario(name="tiny", **keys):
+    usual = {
+        "apiVersion": "waggle/v1alpha1",
+        "name": name,
+        "cluster": {"preset": "small", "brokers": 1, "replicationFactor": 1},
+        "workload": [{"process": "one-task", "rate": "5/s", "until": "4s"}],
+        "exporters": [{"id": "mine", "type": "recorder"}],
+        "verify": "brief",
+    }
+    Path(f"{name}.yaml").write_text(json.dumps(usual | keys))
+    return f"{name}.yaml"
+
+
+def failing_scenario(name="lossy"):
+    return scenario(name, expect=[{"that": "figure", "name": "exported", "max": 1}])
+
+
+def as_if_killed(folder, runs):
+    """Leaves what SIGKILL leaves: the plan, and a line for each run that has ended."""
+    for name in "results.json", "timing.json":
+        Path(folder, name).unlink()
+    for name in "results.ndjson", "ledger.ndjson":
+        lines = Path(folder, name).read_text().splitlines(keepends=True)
+        Path(folder, name).write_text("".join(lines[:runs]))
+
+
+@pytest.mark.parametrize("runs", [0, 3])
+def test_a_killed_sweep_is_incomplete(runs):
+    for folder in "whole", "killed":
+        waggle("run", scenario(), "--seeds", 120, "--out", folder)
+    as_if_killed("killed", runs)
+    if runs == 0:
+        Path("killed/results.ndjson").write_text("")
+        assert waggle("report", "killed", "--out", "-", code=(2, 4)).stderr
+        return
+    page = waggle("report", "killed", "--out", "-", code=4).stdout
+    assert "<title>INCOMPLETE" in page and "117 runs were skipped" in page.replace("\xa0", " ")
+    for second in "killed", "killed/results.ndjson":
+        assert "117 runs were skipped" in waggle("diff", "whole", second, code=4).stdout
+    waggle("diff", "whole", "killed", "--require-complete", code=1)
+    waggle("report", "whole", "--out", "-")
+
+
+def test_runs_that_an_option_skips_are_no_gap():
+    words = ["run", scenario(), "--seeds", 1_000_000, "-j1", "--time-budget", "500ms"]
+    limited = answer(*words, "--out", "out")
+    assert limited.is_plain_pass and not limited.junit and "skipped" in limited.printed
+    waggle("report", "out", "--out", "-")
+    waggle(*words, "--require-complete", code=1)
+
+
+def test_a_missing_shard_is_no_gap_if_allowed_unless_a_scenario_has_no_run():
+    waggle("run", scenario(), "--seeds", 8, "--shard", "1/2", "--out", "some/1")
+    waggle("merge", "some", "--allow-missing")
+    waggle("merge", "some", "--allow-missing", "--require-complete", code=1)
+    for shard in 1, 2:
+        waggle("run", scenario(), "--seeds", 1, "--shard", f"{shard}/2", "--out", f"one/{shard}")
+    answers = [answer("merge", f"one/{shard}", "--allow-missing") for shard in (1, 2)]
+    assert sorted((each.code, sorted(each.junit)) for each in answers) == [(0, []), (4, ["error"])]
+
+
+def test_report_exits_as_the_sweep_or_card_did():
+    waggle("run", failing_scenario(), "--seed", 1, "--out", "failed", code=1)
+    assert "<title>FAILED" in waggle("report", "failed", "--out", "-", code=1).stdout
+    for mode, code in ("none", 0), ("acks-early", 1):
+        words = ["faulty", "--args", f"mode: {mode}", "--only", "steady,kill", "--shrink", "off"]
+        waggle("test", *words, "--out", mode, code=code)
+        waggle("report", mode, "--out", "-", code=code)
+
+
+def test_diff_fails_for_a_new_failing_scenario_and_passes_a_repair():
+    waggle("run", scenario(), "--seeds", 2, "--out", "one")
+    waggle("run", scenario(), failing_scenario(), "--seeds", 2, "--out", "broken", code=1)
+    waggle("run", scenario(), scenario("lossy"), "--seeds", 2, "--out", "repaired")
+    for gate in [], ["--fail-if-worse", "lost=0"]:
+        printed = waggle("diff", "one", "broken", *gate, code=1).stdout
+        assert printed.startswith("FAILED") and "lossy: 2 runs failed only in the second" in printed
+        waggle("diff", "repaired", "broken", *gate, code=1)
+        waggle("diff", "broken", "repaired", *gate)
+        waggle("diff", "one", "repaired", *gate)
+
+
+def test_a_gate_on_faults_that_met_no_load_is_undecided():
+    for folder in "before", "after":
+        waggle("run", scenario(faults=[KILL | {"at": "1m"}]), "--seeds", 3, "--out", folder, code=None)
+    printed = waggle("diff", "before", "after", "--fail-if-worse", "storedTwice=500", code=4).stdout
+    assert printed.startswith("INCONCLUSIVE") and "undecided" in printed
+
+
+def test_an_unwritten_report_is_an_error_in_junit():
+    result = answer("run", scenario(), "--seed", 1, "--reporter", "json=/dev/full")
+    assert (result.code, result.junit) == (3, {"error"}), result.printed
+    assert "PASSED" not in result.printed
+
+
+def test_an_unwritten_trace_is_an_error():
+    command = '"$0" replay "$1" --seed 1 --trace-format ndjson > /dev/full'
+    done = execute("sh", "-c", command, built.WAGGLE, scenario(), code=3)
+    assert "cannot write the trace" in " ".join(done.stderr.split())
+
+
+def test_a_run_whose_files_were_not_written_is_repeated():
+    """The exporter's check leaves a link to a full disk where the run then writes its choices."""
+    choices = Path("out/runs/lossy/1/choices.txt").resolve()
+    filled = Path("filled").resolve()
+    fill = f"test -e {filled} || {{ touch {filled}; ln -s /dev/full {choices}; }}; echo FAIL; false"
+    file = scenario("lossy", exporters=[{"id": "mine", "type": "recorder", "sink": {"assert": fill}}])
+    words = ["run", file, "--seed", 1, "--out", "out"]
+    assert "--resume" in waggle(*words, code=3).stdout
+    choices.unlink(missing_ok=True)
+    waggle(*words, "--resume", code=1)
+    assert {"choices.txt", "story.json"} <= set(os.listdir(choices.parent))
+
+
+def wait_for(condition):
+    deadline = time.monotonic() + 30
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.01)
+
+
+@pytest.mark.parametrize(("victim", "code"), [("worker", 3), ("exporter", 1)])
+def test_a_kill_during_a_call_is_blamed_on_the_process_that_it_hit(victim, code):
+    Path("waiting.py").write_text(WAITING)
+    template = built.ROOT / "exporters/template/python/exporter.py"
+    command = ["python3", "waiting.py", str(template), str(Path("waits").resolve())]
+    file = scenario(exporters=[{"id": "mine", "type": "stdio", "command": command}])
+    words = [built.WAGGLE, "run", file, "--seed", "1", "-j1", "--retries", "0"]
+    with subprocess.Popen(words, stdout=subprocess.PIPE, text=True) as sweep:
+        wait_for(Path("waits").exists)
+        process = sweep.pid
+        for _ in range(1 if victim == "worker" else 2):
+            process = int(Path(f"/proc/{process}/task/{process}/children").read_text().split()[-1])
+        os.kill(process, signal.SIGKILL)
+        printed = sweep.communicate()[0]
+    assert sweep.returncode == code and ("crashed" in printed) == (code == 1), printed
+
+
+def test_cards_and_searches_of_two_exporters_have_different_junit_names():
+    classes = []
+    for exporter in "recorder", "ndjson":
+        for words in ["test", "--only", "steady"], ["fuzz", "--runs", 1]:
+            waggle(words[0], exporter, *words[1:], "--junit", "junit.xml")
+            classes.append(Path("junit.xml").read_text().split('classname="')[1].split('"')[0])
+    assert classes == ["recorder.steady", "recorder.fuzz", "ndjson.steady", "ndjson.fuzz"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("extent", ["--only=steady", "--smoke"])
+def test_a_short_card_tries_the_varied_values(extent):
+    words = ["test", "faulty", extent, "--shrink", "off", "--vary"]
+    assert "acks-early" in waggle(*words, "mode=none,acks-early", code=1).stdout

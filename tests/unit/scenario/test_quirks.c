@@ -97,15 +97,17 @@ static void expect_watermarks(const char *cluster, uint64_t processing, uint64_t
 static void watermarks_follow_the_disk_unless_given(void **state) {
     (void)state;
     expect_watermarks("cluster: { preset: small }\n", 8 * MIB, 4 * MIB);
-    expect_watermarks("cluster: { disk: { size: 16MiB } }\n", 2 * MIB, MIB);
+    expect_watermarks("cluster: { preset: small, disk: { size: 16MiB } }\n", 2 * MIB, MIB);
     expect_watermarks("cluster: { preset: zeebe }\n", 2048 * MIB, 1024 * MIB);
     expect_watermarks("cluster: { preset: zeebe, disk: { size: 8GiB } }\n", 1024 * MIB, 512 * MIB);
-    expect_watermarks("cluster: { disk: { freeSpace: { processing: 5MiB } } }\n", 5 * MIB, 4 * MIB);
-    expect_watermarks("cluster: { disk: { freeSpace: { processing: 0B, replication: 0B } } }\n", 0,
-                      0);
-    expect_watermarks("cluster: { disk: { freeSpace: { processing: 64MiB } } }\n", 64 * MIB,
-                      4 * MIB);
-    assert_null(parse("cluster: { disk: { freeSpace: { replication: 9MiB } } }\n"));
+    expect_watermarks("cluster: { preset: small, disk: { freeSpace: { processing: 5MiB } } }\n",
+                      5 * MIB, 4 * MIB);
+    expect_watermarks(
+        "cluster: { preset: small, disk: { freeSpace: { processing: 0B, replication: 0B } } }\n", 0,
+        0);
+    expect_watermarks("cluster: { preset: small, disk: { freeSpace: { processing: 64MiB } } }\n",
+                      64 * MIB, 4 * MIB);
+    assert_null(parse("cluster: { preset: small, disk: { freeSpace: { replication: 9MiB } } }\n"));
 }
 
 static char *dumped(const struct sim_scenario *s) {

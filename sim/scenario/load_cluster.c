@@ -284,8 +284,8 @@ static const struct sim_field request_rows[] = {
     {"enabled", sim_read_word, LIMIT(enabled), 0, 0, false, &switches,
      "Whether the limit is enforced.", "true", NULL, 0},
     {"algorithm", sim_read_word, LIMIT(algorithm), 0, 0, false, &algorithms,
-     "A fixed limit, or one that adapts to request latency (`aimd`).", "aimd (small: fixed)", NULL,
-     0},
+     "A fixed limit, or one that adapts to request latency (`aimd`).",
+     "aimd; fixed with `fixed` alone or `preset: small`", NULL, 0},
     {"useWindowed", sim_read_word, LIMIT(windowed), 0, 0, false, &switches,
      "Whether `aimd` uses one-second averages instead of individual requests.", "true", NULL, 0},
     {"aimd", sim_read_mapping, 0, 0, 0, false, NULL, "Settings of the `aimd` algorithm.", NULL,
@@ -345,7 +345,12 @@ static SIM_TABLE(flow_keys, flow_rows);
 static void read_flow_control(struct sim_loader *loader, const struct sim_yaml_node *node,
                               const struct sim_field *field, void *target) {
     sim_read_mapping(loader, node, field, target);
-    const struct wg_limit_options *limit = &((struct sim_cluster_options *)target)->request_limit;
+    struct wg_limit_options *limit = &((struct sim_cluster_options *)target)->request_limit;
+    const struct sim_yaml_node *request = sim_key_in(node, "request");
+    if (sim_key_in(request, "fixed") != NULL && sim_key_in(request, "algorithm") == NULL &&
+        sim_key_in(request, "aimd") == NULL) {
+        limit->algorithm = WG_LIMIT_FIXED;
+    }
     if (limit->least > limit->most || limit->initial < limit->least ||
         limit->initial > limit->most) {
         sim_load_error(loader, node, SIM_WG_RANGE,

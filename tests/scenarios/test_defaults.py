@@ -130,6 +130,12 @@ def test_a_tiny_disk_gets_small_segments_and_a_warning(runs, waggle):
     waggle("check", "s.yaml", "--set", "cluster.preset=zeebe", code=2)
 
 
+def test_a_fixed_limit_chooses_its_algorithm(runs):
+    write(cluster={"flowControl": {"request": {"fixed": {"limit": 50}}}}, duration="2s")
+    runs("--seed", 1)
+    assert copy()["cluster"]["flowControl"]["request"]["algorithm"] == "fixed"
+
+
 def test_the_earlier_name_of_the_fast_costs_is_accepted(runs):
     write(cluster={"costs": "default"}, duration="2s")
     runs("--seed", 1)

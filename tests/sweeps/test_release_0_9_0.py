@@ -74,15 +74,16 @@ def test_the_copy_in_a_run_directory_gives_its_figures(waggle):
 
 
 def test_the_lines_of_the_changelog_restore_the_figures(waggle):
+    waggle("merge", "run", "--out", "old")
     waggle("run", "failover.yaml", "--seeds", 3, "--out", "today")
     assert runs_in("today") != runs_in("run")
-    assert "cluster.costs" in waggle("diff", "run", "today", "--format", "json").stdout
+    assert "cluster.costs" in waggle("diff", "old", "today", "--format", "json").stdout
 
     with open("failover.yaml", "a", encoding="utf-8") as file:
         file.write(RESTORING_LINES)
     waggle("run", "failover.yaml", "--out", "restored")
     assert runs_in("restored") == runs_in("run")
-    assert '"cluster.' not in waggle("diff", "run", "restored", "--format", "json").stdout
+    assert '"cluster.' not in waggle("diff", "old", "restored", "--format", "json").stdout
 
 
 @pytest.mark.slow

@@ -269,14 +269,13 @@ def test_a_replay_of_the_fuzzer_blocks_it_too(other):
 
 # --- --no-foreign-code
 
-COMMANDS = [(verb, "--seed", 1) for verb in ("run", "replay", "shrink")]
-COMMANDS += [("swarm",), ("live-api", "--port", 0)]
+COMMANDS = ["run --seed 1", "replay --seed 1", "shrink --seed 1", "swarm", "live-api"]
 
 
-@pytest.mark.parametrize("words", COMMANDS, ids=lambda words: words[0])
+@pytest.mark.parametrize("words", COMMANDS)
 def test_no_foreign_code_rejects_a_real_sink(other, words):
     path = scenario({"type": "webhook"}, {"url": f"http://{other.address}"})
-    text = said(*words, path, "--no-foreign-code", code=5)
+    text = said(*words.split(), path, "--no-foreign-code", code=5)
     assert f"rejected because it uses the server http://{other.address}" in text
     assert other.count == 0
 

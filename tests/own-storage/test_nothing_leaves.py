@@ -95,8 +95,9 @@ class Other:
         self.port = self.server.server_address[1]
         self.address = f"127.0.0.1:{self.port}"
 
-    def accept(self, *_):
+    def accept(self, client, *_):
         self.count += 1
+        client.recv(9)
 
     def __enter__(self):
         return self

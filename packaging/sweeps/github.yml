@@ -34,7 +34,7 @@ jobs:
       - uses: actions/download-artifact@v4
         with: { pattern: shard-*, path: shards, merge-multiple: true }
       - run: >-
-          waggle merge shards --out merged --require-complete
+          waggle merge shards --out merged
           --reporter github --reporter junit=merged/junit.xml
       - uses: actions/upload-artifact@v4
         if: ${{ !cancelled() }}

@@ -29,7 +29,7 @@ waggle-merge:
   needs: [waggle-shard]
   when: always
   script:
-    - waggle merge shards --out merged --require-complete --reporter junit=merged/junit.xml
+    - waggle merge shards --out merged --reporter junit=merged/junit.xml
   artifacts:
     when: always
     paths: [merged/]

@@ -11,7 +11,7 @@ spec:
       containers:
         - name: waggle
           image: registry.example.com/waggle-with-scenarios
-          command: [waggle, merge, /results/shards, --require-complete]
+          command: [waggle, merge, /results/shards]
           args: [--out, /results/merged, --reporter, junit=/results/junit.xml]
           volumeMounts: [{ name: results, mountPath: /results }]
       volumes:

@@ -29,8 +29,7 @@ static const struct cli_option options[] = {
      "such as storedTwice=10% or timeWithoutLeader=2s; repeatable",
      CLI_ON_VERDICT},
     {"require-complete", 0, NULL,
-     "Exit with 1 instead of 4 for a gap or an undecided gate, and also if --time-budget skipped "
-     "runs",
+     "Exit with 1 instead of 4 for a gap or an undecided gate, and also if runs were skipped",
      CLI_ON_VERDICT},
     {"fail-on-warning", 0, NULL, "Fail if the second sweep has a warning", CLI_ON_VERDICT},
     {"format", 0, "human|json|md", "Format of the standard output (default: human)", CLI_ON_OUTPUT},

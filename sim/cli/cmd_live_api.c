@@ -36,7 +36,7 @@ static const struct cli_option options[] = {
     {"run-timeout", 0, "D",
      "Report a hang if virtual time does not advance for this much wall time (default: 30s)",
      CLI_ON_EXECUTION},
-    {"require-complete", 0, NULL, "Fail if the result is incomplete, as `waggle run` does",
+    {"require-complete", 0, NULL, "Exit with 1 instead of 4 if the result is incomplete",
      CLI_ON_VERDICT},
     {"allow", 0, "KIND",
      "Accept an incomplete result with this kind of notice, such as idle_fault; repeatable",

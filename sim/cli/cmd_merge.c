@@ -35,7 +35,7 @@ static const struct cli_option options[] = {
     {"allow-missing", 0, NULL, "Count the runs of missing and unfinished shards as skipped",
      CLI_ON_VERDICT},
     {"require-complete", 0, NULL,
-     "Fail if the result is incomplete, as after a skipped run or an idle fault", CLI_ON_VERDICT},
+     "Exit with 1 instead of 4 for a gap, and also if an option skipped runs", CLI_ON_VERDICT},
     {"fail-on-warning", 0, NULL, "Fail if there is a warning", CLI_ON_VERDICT},
     {"list-limits", 0, NULL, "List everything that was tolerated, not checked or excused",
      CLI_ON_OUTPUT},

@@ -101,7 +101,7 @@ const struct cli_option cli_run_options[] = {
      "--situations`)",
      CLI_ON_WAGGLE},
     {"require-complete", 0, NULL,
-     "Fail if the result is incomplete, as after a skipped run or an idle fault", CLI_ON_VERDICT},
+     "Exit with 1 instead of 4 for a gap, and also if an option skipped runs", CLI_ON_VERDICT},
     {"fail-on-warning", 0, NULL, "Fail if there is a warning", CLI_ON_VERDICT},
     CLI_VERBOSE_OPTION,
     {"quiet", 0, NULL, "Do not print progress", CLI_ON_OUTPUT},

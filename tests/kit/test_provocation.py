@@ -97,6 +97,11 @@ def test_service_errors_hit_a_library_that_sends_every_90_seconds():
     assert verdicts(cases) == {"passed"}, cases
 
 
+def test_a_restart_and_a_deletion_wait_until_a_library_has_sent_something():
+    cases, _ = cases_of(ingester(), "re-delivery,index-deleted")
+    assert verdicts(cases) == {"passed"}, cases
+
+
 @pytest.mark.parametrize("case", ["mixed-sink-faults", "service-errors"])
 def test_a_library_that_drops_failed_batches_fails(case):
     cases, _ = cases_of(ingester(drops=True), case, code=1)

@@ -137,6 +137,11 @@ static bool find_next_run(const struct kit_target *target, const struct kit_tria
         had_wrong_load(target, single, job)) {
         return true;
     }
+    if (single->next_run == NULL && kit_outcome_of(job) == KIT_NOTHING_SEEN &&
+        kit_case_came_too_early(single, target, &job->result)) {
+        ret_next->waits_for_ack = true;
+        return true;
+    }
     ret_next->round++;
     return single->next_run != NULL && single->next_run(ret_next, target, &job->result);
 }

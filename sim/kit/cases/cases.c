@@ -184,8 +184,25 @@ static unsigned light_instances(const struct kit_target *target, const json_t *g
     return (unsigned)MAX(kit_enough_instances(target), MIN(for_room, USUAL_INSTANCES));
 }
 
+bool kit_case_came_too_early(const struct kit_case *test, const struct kit_target *target,
+                             const struct wg_run_result *run) {
+    const struct kit_condition *unmet = kit_first_unmet(test->conditions, target, run);
+    const json_t *faults = json_object_get(kit_case_yaml(test), "faults");
+    return unmet != NULL && unmet->otherwise != NULL && !unmet->is_optional &&
+           !test->waits_for_ack && test->keys == NULL && json_array_size(faults) == 1 &&
+           json_object_get(json_array_get(faults, 0), "at") != NULL;
+}
+
+static void wait_for_ack(json_t *fault) {
+    KIT_SET(fault, "after: { event: exporter.ack, from: %s }", kit_text_in(fault, "at"));
+    json_object_del(fault, "at");
+}
+
 struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_target *target) {
     json_t *keys = (test->keys != NULL ? test->keys : kit_case_keys)(test, target);
+    if (test->waits_for_ack) {
+        wait_for_ack(kit_entry(keys, "faults", 0));
+    }
     json_t *records = test->parts != NULL     ? kit_mixed_records(test, target)
                       : test->records != NULL ? test->records(target)
                                               : NULL;

@@ -89,6 +89,7 @@ struct kit_case {
     bool (*next_run)(struct kit_case *next, const struct kit_target *target,
                      const struct wg_run_result *run);
     uint32_t round; /* how many runs came before; 0 in the tables */
+    bool waits_for_ack; /* its fault does, from its time on; false in the tables */
     uint32_t instances; /* that `next_run` has chosen, for `keys`; 0 in the tables */
     /* After a failure: may find a better explanation with `reruns`. */
     void (*diagnose)(struct kit_test *test, const struct kit_case *failed,
@@ -120,6 +121,9 @@ bool kit_case_is_light(const struct kit_case *test, const struct kit_target *tar
 const json_t *kit_case_yaml(const struct kit_case *test);
 /* Its first fault if that is a `service.*`, or NULL. The case exists only where that fits. */
 const char *kit_case_service_fault(const struct kit_case *test);
+/* Whether its fault may have come before the exporter had sent anything, in `run`. */
+bool kit_case_came_too_early(const struct kit_case *test, const struct kit_target *target,
+                             const struct wg_run_result *run);
 struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_target *target);
 
 /* --- for a case's own functions --------------------------------------------------------------- */

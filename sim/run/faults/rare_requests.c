@@ -42,9 +42,10 @@ bool sim_fault_awaits_hit(void *ctx, const struct sim_fault_action *action) {
     return awaits;
 }
 
-static bool is_request(uint32_t event) {
+static bool needs_request(uint32_t event) {
     return (event >= SIM_TRIGGER_HTTP_SENT && event <= SIM_TRIGGER_HTTP_UNANSWERED) ||
-           event == SIM_TRIGGER_HTTP_NEW_KIND || sim_trigger_is_of_files(event);
+           event == SIM_TRIGGER_HTTP_NEW_KIND || event == SIM_TRIGGER_EXPORTER_ACK ||
+           event == SIM_TRIGGER_EXPORTER_FLUSH || sim_trigger_is_of_files(event);
 }
 
 /* Since when some fault has been waiting for a request, or WG_TIME_NEVER. */
@@ -59,7 +60,7 @@ static wg_time awaited_since(const struct sim_cluster *c) {
         }
         if (fault->trigger == SIM_AFTER_EVENT && !c->faults->faults[i].triggered &&
             c->active_count == 0 &&
-            (is_request(fault->event) || fault->counts_from == SIM_FROM_RECOVERY)) {
+            (needs_request(fault->event) || fault->counts_from == SIM_FROM_RECOVERY)) {
             since = MAX(c->t0, c->faults->last_end);
         }
     }

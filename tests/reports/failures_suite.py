@@ -112,7 +112,7 @@ class Grouping(Case):
 
     def test_a_power_loss_takes_effect_even_if_everything_was_synced(self):
         idle = SMALL.replace("until: 20s", "until: 2s") + "exporters: [{id: a, type: recorder}]\n"
-        fault = "faults: [{at: 5s, fault: cluster.powerLoss, for: 2s}]\n"
+        fault = "faults: [{at: 5s, fault: cluster.powerLoss, for: 2s, idleCluster: true}]\n"
         out = self.run_scenario(idle + fault, "--seed", 1, "--coverage")
         self.assertRegex(out, r"(?m)^reached: 1 of \d+ faults")
 

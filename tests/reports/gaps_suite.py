@@ -94,10 +94,10 @@ class NothingTested(Case):
             self.assertRegex(text, "INCOMPLETE s, seed 1: a received no record")
             self.run_scenario(scenario, *COMPLETE, code=1)
 
-    def test_an_idle_exporter_beside_a_busy_one_is_only_named(self):
+    def test_an_idle_exporter_beside_a_busy_one_is_incomplete(self):
         idle = "{ id: b, type: recorder, args: { filter: { valueTypes: [FORM] } } }"
         scenario = LOAD.replace("recorder }", f"recorder }}, {idle}")
-        self.assertIn("b received no record", flat(self.run_scenario(scenario, *COMPLETE)))
+        self.assertIn("b received no record", flat(self.run_scenario(scenario, *COMPLETE, code=1)))
 
     def test_a_named_sink_that_stays_empty(self):
         self.write("e.py", DISCARDS)

@@ -65,7 +65,7 @@ def test_merged_records_expire_with_their_documents(run):
     fates = first_run()["accounting"]["exporters"][0]["records"]
     assert f"FAIL expired {fates['expired']:,} limit 0" in said
     assert f"{fates['expired']:,} expired in " in Path("out/report.html").read_text()
-    run("--set", "exporters.args.history.retention.minimumAge=1d", **keys)
+    run("--set", "exporters.args.history.retention.minimumAge=1d", code=4, **keys)
     kept = first_run()["accounting"]["exporters"][0]["records"]
     assert kept["in_sink"] == fates["in_sink"] + fates["expired"]
 

@@ -13,6 +13,7 @@ RECORDER = {"id": "archive", "type": "recorder"}
 ALERTS = {
     "workload": [{"process": "one-task", "rate": "1/s", "failures": "5%", "until": "40s"}],
     "faults": [{"at": "20s", "fault": "service.refused", "for": "10s"}],
+    "expect": [{"that": "figure", "name": "lost", "max": 100}],
 }
 
 
@@ -249,7 +250,9 @@ def test_a_value_that_avoids_a_fault_is_recommended(waggle, sweep):
 def test_a_fault_that_only_misses_the_load_was_not_avoided(waggle, sweep):
     sweep("a", 1, **SHARED_DISK)
     words = "--set", "faults.at=30s", "--vary", f"{RESERVE}=20GiB,4GiB", "--format", "json"
-    rows = json.loads(waggle("run", "a.yaml", "--seed", 1, *words).stdout)["variation"]["rows"]
+    words += "--set", "faults.idleCluster=true"
+    done = waggle("run", "a.yaml", "--seed", 1, *words, code=4)
+    rows = json.loads(done.stdout)["variation"]["rows"]
     assert [row["result"] for row in rows] == ["passed", "incomplete"]
 
 
@@ -267,7 +270,7 @@ def test_an_avoided_fault_is_better_and_an_idle_one_is_inconclusive(waggle, swee
 
 def test_a_fault_that_hits_in_some_seeds_decides_between_values(waggle, sweep):
     fault = {"at": "2s", "fault": "network.partition", "target": "random", "for": "25s"}
-    sweep("a", 1, faults=[fault], cluster={"brokers": 6})
+    sweep("a", 8, faults=[fault], cluster={"brokers": 6})
     vary = "--seeds", 16, "--vary", "cluster.replicationFactor=3,2", "--require-complete"
     said = " ".join(waggle("run", "a.yaml", *vary).stdout.split())
     assert re.match(r"PASSED .* 3 is better than 2: in the worst seed, .* of [23]\d s", said)

@@ -70,6 +70,12 @@ def removal(**keys):
     return keys | {"faults": [fault, *restarts]}
 
 
+def forced(remaining, replicas):
+    request = "POST /cluster/brokers?force=true"
+    step = {"at": "20s", "do": "request", "request": request, "body": remaining}
+    return {"cluster": {"brokers": replicas, "replicationFactor": replicas}, "steps": [step]}
+
+
 def remote_database(**cluster):
     service = {"id": "db", "type": "database", "latency": "20ms"}
     exporter = {"id": "a", "type": "rdbms", "sink": {"service": "db"}}
@@ -79,6 +85,7 @@ def remote_database(**cluster):
 
 TWO = {"exporters": [RECORDER, SECOND], "faults": [outage("a"), outage("b")]}
 FIVE = {"cluster": {"brokers": 5}}
+PURGE = {"contract": "purge"}
 DELAY = limit("timeUntilStored", "5m")
 SNAPSHOTS = {"expect": limit("snapshotPeak", "1GiB"), "anyMoment": "off"}
 LATE = KILL | {"at": "20s", "target": {"leaderOf": 1}}
@@ -109,6 +116,8 @@ GAPS = [
     ("unrealistic-figure, exporter: a", remote_database(), remote_database(exportRate="100/s")),
     ("known-defect", pauses(version="8.8"), pauses(version="8.8", behaviour="documented")),
     ("known-defect", pauses(version="8.9"), pauses()),
+    ("unsafe-removal", forced("[0]", 3), forced("[0,2]", 4)),
+    ("skipped-check, exporter: a", PURGE | {"cluster": {"version": "8.6"}}, PURGE),
     ("known-defect", removal(**{"for": "8s"}), removal()),
 ]
 
@@ -195,6 +204,37 @@ def test_only_a_limit_allows_lost_records(waggle, expect, code):
         expect=expect,
     )
     assert "lost" in run(waggle, code=code)
+
+
+FORGETFUL = """import json, sqlite3, sys
+for line in sys.stdin:
+    call, actions = json.loads(line), []
+    if call["do"] == "configure":
+        args = call["args"]
+        actions = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["JOB"]}]
+    elif call["do"] == "export":
+        record, db = call["record"], sqlite3.connect(args["file"])
+        db.execute("PRAGMA synchronous = OFF")
+        db.execute("CREATE TABLE IF NOT EXISTS jobs (key INT PRIMARY KEY, element TEXT)")
+        has_room = db.execute("SELECT count(*) FROM jobs").fetchone()[0] < args["cache"]
+        row = record["key"], record["value"]["elementId"] if has_room else "forgotten"
+        db.execute("INSERT OR IGNORE INTO jobs VALUES (?, ?)", row)
+        db.commit()
+        db.close()
+        actions = [{"do": "ack", "position": record["position"]}]
+    print(json.dumps({"call": call["call"], "result": "ok", "actions": actions}), flush=True)
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("cache", "code"), [(100, 4), (10**6, 0)])
+def test_a_column_that_is_wrong_only_beside_other_instances_is_a_gap(waggle, cache, code):
+    Path("e.py").write_text(FORGETFUL)
+    exporter = {"id": "a", "type": "stdio", "command": ["python3", "e.py"]}
+    exporter |= {"args": {"file": "${sink.database}", "cache": cache}}
+    exporter |= {"sink": {"database": "sqlite"}}
+    write(exporters=[exporter], workload=[LOAD | {"rate": "10/s", "until": "12s"}])
+    assert ("doubtful-value" in run(waggle, code=code)) == (code == 4)
 
 
 def flow(**keys):

@@ -338,6 +338,9 @@ class Reports(Case):
         self.violates(run, "liveness", "plugin", r"record \d+ was in the sink already")
 
 
+SOME_LOSS = [{"that": "figure", "name": "lost", "max": 100}]
+
+
 class Webhook(Case):
     def test_no_strategy_holds_up_another_exporter(self):
         services = [{"id": "s", "type": "receiver"}, {"id": "dead", "type": "receiver"}]
@@ -346,7 +349,8 @@ class Webhook(Case):
             for name in ("once", "retry", "until-delivered")
         ]
         hole = {"at": "0s", "fault": "service.blackHole", "service": "dead", "for": "1m"}
-        run = self.passes(None, hole, services=services, exporters=[*dead, built_in("webhook")])
+        exporters = [*dead, built_in("webhook")]
+        run = self.passes(None, hole, services=services, exporters=exporters, expect=SOME_LOSS)
         self.assertGreater(figure(run, "incidents"), 5)
         self.assertEqual(figure(run, "requests"), figure(run, "incidents"))
         self.assertLess(figure(run, "longestDelayMs"), 100)
@@ -354,7 +358,9 @@ class Webhook(Case):
     def test_tries_and_memory_are_bounded(self):
         receiver = {"type": "receiver", "token": "right"}
         run = self.passes(
-            built_in("webhook", strategy="retry", attempts=3, token="wrong"), service=receiver
+            built_in("webhook", strategy="retry", attempts=3, token="wrong"),
+            service=receiver,
+            expect=SOME_LOSS,
         )
         self.assertEqual(figure(run, "requests"), 3 * figure(run, "incidents"))
         self.assertEqual(figure(run, "alertsLost"), figure(run, "incidents"))
@@ -363,6 +369,7 @@ class Webhook(Case):
             built_in("webhook", strategy="retry", maxPending=2, token="right"),
             away,
             service=receiver,
+            expect=SOME_LOSS,
         )
         self.assertEqual(figure(run, "records"), 2)
 

@@ -6,3 +6,4 @@ anyMoment: off
 exporters:
   - { id: prompt, type: recorder }
 duration: 1s
+tolerate: [{ untested: idle-exporter, reason: the benchmark has no load }]

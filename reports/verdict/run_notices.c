@@ -678,6 +678,17 @@ static void add_details(struct reading *reading) {
     add_all_checks(reading);
 }
 
+/* A single run of a swarm is described like any scenario, but the user cannot close its gaps. */
+static void excuse_drawn_gaps(struct wg_notices *notices) {
+    for (uint32_t i = 0; i < notices->count; i++) {
+        struct wg_notice *own = &notices->all[i];
+        if (wg_notice_is_gap(own) && own->gap.name != WG_GAP_NONE &&
+            own->gap.name != WG_GAP_UNCHECKED_OUTPUT && own->gap.name != WG_GAP_SPENT_BUDGET) {
+            own->effect = WG_EFFECT_HEADLINE;
+        }
+    }
+}
+
 struct wg_notices wg_notices_of_scenario(const struct wg_report *part) {
     if (part->run_count == 0) {
         return (struct wg_notices){0};
@@ -687,6 +698,9 @@ struct wg_notices wg_notices_of_scenario(const struct wg_report *part) {
     add_verdicts(&reading);
     add_details(&reading);
     wg_notices_credit_avoided_faults(&reading.notices, part);
+    if (part->runs->drawn) {
+        excuse_drawn_gaps(&reading.notices);
+    }
     wg_notices_accept_untested(&reading.notices, part);
     wg_notices_waive(&reading.notices, part->waived_kinds);
     return reading.notices;

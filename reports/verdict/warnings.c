@@ -57,6 +57,8 @@ static const struct wg_warning_gap gaps[] = {
      "set `cluster.behaviour` to `reported`, or to `documented` if your patch has the fix"},
     {WG_WARNING_UNSAFE_REMOVAL, WG_GAP_UNSAFE_REMOVAL, "a forced removal can lose data",
      "remove fewer brokers, or add replicas"},
+    {WG_WARNING_UNUSED_SERVICE, WG_GAP_IDLE_LIMIT, "a service with a limit is not in use",
+     "name it in an exporter's `sink.service`"},
     {WG_WARNING_SLOW_READER, WG_GAP_GROWING_BACKLOG, "a ring's reader is slower than the load",
      "raise `readBatch`, or add the lower load that follows"}};
 

@@ -4,6 +4,7 @@
 #include "sim/run/faults/fault.h"
 #include "sim/run/faults/plan.h"
 #include "sim/run/faults/spans.h"
+#include "sim/run/load_cover.h"
 #include "sim/world/spec/load_end.h"
 
 #include <string.h>
@@ -63,5 +64,5 @@ bool sim_faults_miss_load(const struct sim_cluster *c, wg_time *ret_first, wg_ti
         }
     }
     return are_timed && *ret_first != WG_TIME_NEVER && *ret_load_end > 0 &&
-           *ret_first >= *ret_load_end && needs_effects(c);
+           *ret_first > *ret_load_end + SIM_AFTER_LOAD && needs_effects(c);
 }

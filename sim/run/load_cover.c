@@ -1,8 +1,6 @@
 /* Compares a period with the times of the workloads and their bursts (load_cover.h). */
 #include "sim/run/load_cover.h"
 
-/* The last instances are still being processed and exported for this long. */
-#define AFTER_LOAD (3 * WG_SECOND)
 /* Load may be missing for this time, or for a tenth of the period, without changing much. */
 #define NEGLIGIBLE (10 * WG_SECOND)
 #define SHORTEST_BURST (5 * WG_SECOND)
@@ -20,7 +18,7 @@ static bool is_steady(const struct sim_workload_options *load) {
 static struct period period_of(const struct sim_workload_options *load, wg_time chaos_end) {
     bool has_clients = load->rate_per_hour > 0 || load->clients > 0 || load->burst_size > 0;
     wg_time until = load->until != 0 && has_clients ? load->until : chaos_end;
-    return (struct period){load->from, until + AFTER_LOAD};
+    return (struct period){load->from, until + SIM_AFTER_LOAD};
 }
 
 static bool overlap(struct period a, struct period b) {
@@ -48,7 +46,7 @@ static bool meets_burst(const struct sim_workload_options *load, struct period a
     wg_time every = load->burst_every, skipped = (span.from - length - load->from) / every;
     for (wg_time since = (skipped > 1 ? skipped : 1) * every;; since += every) {
         struct period burst = {load->from + since, load->from + since + length};
-        if (burst.from > span.until || burst.from >= active.until - AFTER_LOAD) {
+        if (burst.from > span.until || burst.from >= active.until - SIM_AFTER_LOAD) {
             return false;
         }
         bool is_quiet = load->quiet_every != 0 &&

@@ -5,6 +5,9 @@
 #include "reports/verdict/actions.h"
 #include "sim/world/spec/scenario.h"
 
+/* The last instances are still being processed and exported for this long. */
+#define SIM_AFTER_LOAD (3 * WG_SECOND)
+
 /* Sets `load` and `missed_bursts` from the action's period. `chaos_end` stops open-ended load. */
 void sim_set_load_cover(const struct sim_scenario *scenario, wg_time chaos_end,
                         struct wg_action *action);

@@ -94,6 +94,21 @@ static void add_late_faults(const struct sim_cluster *c, struct wg_run_result *r
     }
 }
 
+static void add_unused_services(const struct sim_scenario *scenario, struct wg_run_result *result) {
+    for (uint32_t i = 0; i < scenario->expect_count; i++) {
+        const struct sim_expect_options *expect = &scenario->expects[i];
+        bool is_unused = expect->kind == SIM_EXPECT_SERVICE;
+        for (uint32_t e = 0; e < scenario->exporter_count; e++) {
+            is_unused = is_unused && scenario->exporters[e].service != expect->service;
+        }
+        if (is_unused) {
+            const char *id = scenario->services[expect->service - 1].id;
+            wg_warnings_add(&result->warnings, WG_WARNING_UNUSED_SERVICE, id,
+                            wg_phrase("%s has a limit, but no exporter writes to it", id).text);
+        }
+    }
+}
+
 void sim_warnings_fill(struct sim_cluster *c, struct wg_run_result *result) {
     const struct sim_cluster_options *cluster = &c->scenario->cluster;
     struct sim_scaling *scaling = c->operator->scaling;
@@ -108,6 +123,7 @@ void sim_warnings_fill(struct sim_cluster *c, struct wg_run_result *result) {
         }
     }
     add_late_faults(c, result);
+    add_unused_services(c->scenario, result);
     /* `version: generic` is not about a release. */
     if (cluster->has_version || cluster->behaviour == WG_BEHAVIOUR_REPORTED) {
         for (uint32_t version = 0; version < WG_ZEEBE_VERSION_COUNT; version++) {

@@ -327,6 +327,7 @@ def test_the_alerts_and_figures_of_a_service_can_be_read(drive, waggle):
     scenario = SCENARIO.replace("40s }", "20s, failures: 50% }")
     rest = """services: [{ id: pager, type: receiver }]
 exporters: [{ id: mine, type: webhook, args: { strategy: once } }]
+expect: [{ that: figure, name: lost, max: 100 }]
 """
     outage = ["inject", "{ fault: service.refused }", "for", "5s", "service", "failedRequests"]
     operations = ["for", "8s", "service", "records", "contents", "mine", *outage, "heal", "1"]

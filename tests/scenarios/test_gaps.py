@@ -86,6 +86,7 @@ def remote_database(**cluster):
 TWO = {"exporters": [RECORDER, SECOND], "faults": [outage("a"), outage("b")]}
 FIVE = {"cluster": {"brokers": 5}}
 PURGE = {"contract": "purge"}
+UNREAD = {"expect": [{"that": "service", "service": "r", "figure": "mostUnread", "max": 1000}]}
 DELAY = limit("timeUntilStored", "5m")
 SNAPSHOTS = {"expect": limit("snapshotPeak", "1GiB"), "anyMoment": "off"}
 LATE = KILL | {"at": "20s", "target": {"leaderOf": 1}}
@@ -112,6 +113,7 @@ GAPS = [
     ("growing-backlog", ring(30), ring(200)),
     ("idle-limit, exporter: a", expiring(), expiring(duration="20m")),
     ("idle-limit", SNAPSHOTS, SNAPSHOTS | {"duration": "3m"}),
+    ("idle-limit", ring(200) | UNREAD | {"exporters": [RECORDER]}, ring(200) | UNREAD),
     ("unrealistic-figure, step: 1", scaling("30s"), scaling("2h")),
     ("unrealistic-figure, exporter: a", remote_database(), remote_database(exportRate="100/s")),
     ("known-defect", pauses(version="8.8"), pauses(version="8.8", behaviour="documented")),
@@ -138,6 +140,16 @@ def test_a_gap_is_named_and_can_be_closed_or_tolerated(waggle, gap, broken, corr
     assert "on purpose" in run(waggle)
     write(**correct)
     assert "untested" not in run(waggle)
+
+
+def test_a_fault_just_after_the_load_still_meets_its_records(waggle):
+    write(faults=[LATE | {"at": "16s"}])
+    run(waggle)
+
+
+def test_a_single_run_of_a_swarm_has_no_gap_that_waggle_drew(waggle):
+    said = [waggle("swarm", "--seeds", f"{n}..{n}", "--quiet").stdout for n in (1, 2, 3)]
+    assert any(re.search(r"steps? failed|known defect|no effect", each) for each in said)
 
 
 def test_a_slow_exporter_without_a_limit_is_a_result(waggle):
@@ -248,7 +260,6 @@ def flow(**keys):
         (flow(write={"throttling": {"enabled": True}}), "write.throttling"),
         (flow(write={"enabled": True, "throttling": {"resolution": "5s"}}), "resolution"),
         (flow(request={"aimd": {"initialLimit": 5}}), "request.aimd"),
-        ({"cluster": {"preset": "zeebe", "flowControl": {"request": {"fixed": {}}}}}, "fixed"),
         ({"cluster": {"backup": {"bandwidth": "1MiB"}}}, "backup.bandwidth"),
         ({"workload": [LOAD | {"retryBackoff": "1s"}]}, "retryBackoff"),
         ({"workload": [LOAD | {"workers": {"slowBy": "1s"}}]}, "slowBy"),

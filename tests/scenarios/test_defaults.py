@@ -61,7 +61,7 @@ def test_the_seed_chooses_the_phase_of_the_distribution(runs):
     write(cluster=SMALL, faults=[KILL], expect=limit("storedTwice", 500))
     free = runs(code=1)
     assert len(free) == 20
-    assert min(stored_twice(free)) < 500 < 2000 < max(stored_twice(free))
+    assert min(stored_twice(free)) < 500 and max(stored_twice(free)) > 2000
     kills = {each["at_ns"] for run in free for each in run["actions"] if "kill" in each["name"]}
     assert kills == {30 * 10**9}
     assert max(stored_twice(runs("--set", "anyMoment=off", "--seeds", 4))) < 500

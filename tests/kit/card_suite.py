@@ -92,7 +92,8 @@ class Card(Bench):
 
     @pytest.mark.slow
     def test_a_right_exporter_meets_every_situation_and_passes(self):
-        marks = self.marks(0, *buggy("none"), "--leaks", "ignore")
+        oldest = ("--zeebe-version", "8.6")  # this exporter has none of the later handlers
+        marks = self.marks(0, *buggy("none"), "--leaks", "ignore", *oldest)
         self.assertGreaterEqual(len(marks), 25)
         self.assertEqual([name for name in marks if marks[name]["verdict"] != "passed"], ["leaks"])
         self.assertGreater(marks["each-outage"]["fault_points"]["tried"], 20)

@@ -84,7 +84,7 @@ bool cli_parse(const struct cli_command *command, int argc, char **argv, cli_tak
 #define CLI_ZEEBE_VERSIONS "8.6|8.7|8.8|8.9|8.10"
 #define CLI_BPMN_VERSION_OPTION                                                                    \
     {"zeebe-version", 0, CLI_ZEEBE_VERSIONS,                                                       \
-     "Version of Zeebe for BPMN files (default: the oldest that has their elements)",              \
+     "Version of Zeebe for BPMN files (default: the newest)",                                      \
      CLI_ON_SELECTION}
 /* The enum wg_zeebe_version with that name, or -1. */
 int cli_find_zeebe_version(const char *name);

@@ -21,7 +21,7 @@ const struct cli_option cli_run_options[] = {
     {"bpmn", 0, "FILE", "Run a BPMN file in a small scenario with one failover; repeatable",
      CLI_ON_SELECTION},
     {"zeebe-version", 0, CLI_ZEEBE_VERSIONS,
-     "Version of Zeebe for BPMN files (default: the oldest that has their elements)",
+     "Version of Zeebe for BPMN files (default: the newest)",
      CLI_ON_SELECTION},
     {"profile", 0, "demo|ci|nightly",
      "Use the number of seeds that each scenario sets for this profile (default: demo)",
@@ -118,8 +118,8 @@ const struct cli_option cli_run_options[] = {
     {"bpmn", 0, "FILE", "Start the processes of this BPMN file, in place of a SCENARIO",
      CLI_ON_SELECTION},
     {"zeebe-version", 0, CLI_ZEEBE_VERSIONS,
-     "Version of Zeebe with which every cluster starts (default: drawn, or the oldest that has the "
-     "BPMN file's elements)",
+     "Version of Zeebe with which every cluster starts (default: drawn; with a SCENARIO or a "
+     "BPMN file, its own or the newest)",
      CLI_ON_SELECTION},
     {"print", 0, NULL,
      "Print the scenario that --seed draws instead of running it; its BPMN files go to --out",

@@ -129,7 +129,7 @@ static void put_scenario(struct search *s, uint32_t own, const char *path, FILE 
             put_called(s, folder, s->ids[i], out);
         }
     }
-    fputs("cluster: { preset: small, ", out);
+    fputs("anyMoment: off\ncluster: { preset: small, costs: fast, ", out);
     if (sim_bpmn_version() != NULL) {
         fprintf(out, "version: \"%s\", ", sim_bpmn_version());
     }

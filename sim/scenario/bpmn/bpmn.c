@@ -45,7 +45,6 @@ void bpmn_problem(struct bpmn_reader *r, const xmlNode *node, const char *format
 
 void bpmn_needs(struct bpmn_reader *r, const xmlNode *node, enum wg_zeebe_version since,
                 const char *what) {
-    r->out->needs = since > r->out->needs ? since : r->out->needs;
     if (since > r->version) {
         bpmn_problem(r, node, "%s needs Zeebe %s or later, but `cluster.version` is %s", what,
                      wg_zeebe_version_names[since], wg_zeebe_version_names[r->version]);

@@ -24,7 +24,6 @@ struct sim_bpmn {
     uint8_t properties[WG_MODEL_PROPERTIES_MAX];
     char processes[SIM_BPMN_PROCESSES_MAX][WG_MODEL_GENERAL_NAME_MAX + 1]; /* all executable ones */
     uint32_t process_count;
-    enum wg_zeebe_version needs; /* the oldest version that has all its elements */
     enum sim_bpmn_fault fault;
     struct sim_bpmn_problem problems[SIM_BPMN_PROBLEMS_MAX]; /* by line */
     uint32_t problem_count;

@@ -44,6 +44,8 @@ struct seeder {
     json_t *kinds;   /* the JSON of the first record of each */
     json_t *opening; /* that of the first records of a history */
     int error;
+    bool is_set_up; /* the identity records of a fresh cluster have passed */
+    json_t *usual;  /* the first record after them, or NULL */
 };
 
 static void store(struct seeder *seeder, const struct kit_life *life) {
@@ -81,6 +83,7 @@ static struct wg_phrase kind_of(const struct wg_record *record, bool is_users) {
 }
 
 static void note_record(struct seeder *seeder, const struct wg_record *record, bool is_users) {
+    seeder->is_set_up |= record->value_type == WG_VT_DEPLOYMENT;
     if (!sim_filter_takes(&seeder->target->traits.filter, record->record_type,
                           record->value_type)) {
         return;
@@ -89,7 +92,9 @@ static void note_record(struct seeder *seeder, const struct wg_record *record, b
     bool is_new = json_object_get(seeder->kinds, kind.text) == NULL &&
                   json_object_size(seeder->kinds) < MOST_KINDS;
     bool is_early = json_array_size(seeder->opening) < FIRST_RECORDS;
-    json_t *line = is_new || is_early ? line_of(kit_life_json_of(record)) : NULL;
+    bool is_usual = seeder->is_set_up && seeder->usual == NULL;
+    json_t *line = is_new || is_early || is_usual ? line_of(kit_life_json_of(record)) : NULL;
+    seeder->usual = is_usual ? json_incref(line) : seeder->usual;
     json_object_set(seeder->kinds, kind.text, is_new ? line : NULL);
     json_array_append(seeder->opening, is_early ? line : NULL);
     json_decref(line);
@@ -103,6 +108,7 @@ static void note_simulated(void *ctx, const struct wg_record *record, wg_partiti
 
 static void read_history(struct seeder *seeder, const char *path) {
     struct sim_history_file file = {.in = fopen(path, "r")};
+    seeder->is_set_up = true;
     while (file.in != NULL && file.count < MOST_SCANNED && sim_history_next_line(&file) &&
            sim_history_parse_line(&file)) {
         note_record(seeder, &file.current.record, true);
@@ -142,7 +148,8 @@ static void store_kinds(struct seeder *seeder) {
 
 /* Each failure while it opens, flushes and closes; and a full batch. */
 static void store_failures(struct seeder *seeder) {
-    struct kit_life_step record = record_step(json_array_get(seeder->opening, 0));
+    struct kit_life_step record =
+        record_step(seeder->usual != NULL ? seeder->usual : json_array_get(seeder->opening, 0));
     struct kit_life_step wait = {KIT_LIFE_WAIT, .count = FLUSH_MS},
                          again = {.verb = KIT_LIFE_REWIND};
     for (uint32_t kind = 0; kind < WG_OUTAGE_KINDS; kind++) {
@@ -171,7 +178,7 @@ static void store_openings(struct seeder *seeder) {
 
 bool kit_seed_corpus(const struct kit_command *command, const char *folder) {
     const struct kit_target *target = &command->target;
-    struct seeder seeder = {target, folder, json_object(), json_array(), 0};
+    struct seeder seeder = {target, folder, json_object(), json_array(), 0, false, NULL};
     seeder.error = cli_make_folders(folder) ? 0 : errno;
     add_scenario_records(&seeder);
     if (target->history != NULL) {
@@ -187,6 +194,7 @@ bool kit_seed_corpus(const struct kit_command *command, const char *folder) {
     }
     json_decref(seeder.kinds);
     json_decref(seeder.opening);
+    json_decref(seeder.usual);
     if (seeder.error != 0) {
         cli_usage_error("cannot write to %s: %s", folder, strerror(seeder.error));
     }

@@ -46,10 +46,11 @@ static bool is_overridden(const struct sim_scenario *scenario, struct wg_phrase 
 }
 
 /* A swarm, whose scenarios have `maxWork`, draws each key by itself. An import of 0.9.0 repeats
- * what the deployment has. */
+ * what the deployment has, and its shrunk scenarios lack the switches that are off. */
 static bool is_written_by_waggle(const struct sim_loader *loader) {
     const struct sim_scenario *scenario = loader->scenario;
-    return scenario->max_work != 0 || strcmp(scenario->name, WG_SWARM_NAME) == 0 ||
+    return loader->is_migrated || scenario->max_work != 0 ||
+           strcmp(scenario->name, WG_SWARM_NAME) == 0 ||
            strncmp(loader->diagnostics->source, IMPORTED, strlen(IMPORTED)) == 0;
 }
 

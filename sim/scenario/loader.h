@@ -20,6 +20,7 @@ struct sim_loader {
     const uint32_t *args_version; /* see sim_scenario_load_for_version; NULL = cluster.version */
     bool in_builtin_args; /* where 1,000 is a number, and not a string */
     bool is_target;       /* see struct sim_overlay */
+    bool is_migrated;     /* see migration.h */
 };
 
 struct sim_field;

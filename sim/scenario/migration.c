@@ -57,7 +57,7 @@ static bool is_drawn(const char *text) {
                    text + strlen(HEAD), 0) == 0;
 }
 
-static bool is_from_earlier_release(const struct sim_yaml_node *root, const char *text) {
+bool sim_is_from_earlier_release(const struct sim_yaml_node *root, const char *text) {
     if (sim_key_in(sim_key_in(root, "cluster"), "preset") != NULL) {
         return false;
     }
@@ -84,7 +84,7 @@ static struct text missing_from(const struct sim_yaml_node *root) {
 }
 
 bool sim_migrate(struct sim_yaml_tree *tree, struct sim_diagnostics *file) {
-    if (!is_from_earlier_release(tree->root, file->source)) {
+    if (!sim_is_from_earlier_release(tree->root, file->source)) {
         return true;
     }
     struct text missing = missing_from(tree->root);

@@ -305,7 +305,9 @@ static int parse_source(const char *path, const uint32_t *args_version, struct s
     scenario->path = sim_must_copy(path);
     struct sim_loader loader = {
         .diagnostics = diagnostics, .scenario = scenario, .args_version = args_version};
-    if (sim_yaml_parse_extended(diagnostics, &tree) && sim_migrate(&tree, diagnostics) &&
+    bool is_parsed = sim_yaml_parse_extended(diagnostics, &tree);
+    loader.is_migrated = is_parsed && sim_is_from_earlier_release(tree.root, diagnostics->source);
+    if (is_parsed && sim_migrate(&tree, diagnostics) &&
         sim_overlay_apply(overlay, &tree, diagnostics) &&
         sim_overrides_apply(overlay->overrides, &tree, diagnostics)) {
         scenario->base_files = sim_base_files(diagnostics);

@@ -2,11 +2,59 @@
 #include "reports/compare/comparison.h"
 
 #include "reports/findings/finding.h"
+#include "reports/verdict/limits.h"
+
+#include <string.h>
 
 struct changes {
     uint32_t new_failures; /* runs that fail, and did not fail before */
     uint32_t gone;         /* runs that only the first sweep has */
 };
+
+/* Exporters, causes and lines may change in a branch, so wg_violations_alike is too strict. */
+static bool violates(const struct wg_report *side, const struct wg_result_violation *violation) {
+    bool is_expectation = strcmp(violation->invariant, "expectation") == 0;
+    for (const struct wg_run_result *run = side->runs; run < side->runs + side->run_count; run++) {
+        for (uint32_t i = 0; i < run->violation_count; i++) {
+            const struct wg_result_violation *own = &run->violations[i];
+            if (wg_violation_counts(own) && strcmp(own->invariant, violation->invariant) == 0 &&
+                (!is_expectation || own->reason == NULL || violation->reason == NULL ||
+                 strcmp(own->reason, violation->reason) == 0)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static bool misses(const struct wg_report *side, const char *limit) {
+    for (const struct wg_run_result *run = side->runs; run < side->runs + side->run_count; run++) {
+        for (uint32_t i = 0; i < run->limit_count; i++) {
+            if (!wg_limit_held(&run->limits[i]) && strcmp(run->limits[i].name, limit) == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* An earlier failure must not hide one of another kind. Empty if the run has none. */
+static struct wg_phrase further_failure(const struct wg_report *before,
+                                        const struct wg_run_result *run) {
+    for (uint32_t i = 0; run->verdict == WG_FAILED && i < run->limit_count; i++) {
+        const struct wg_limit *own = &run->limits[i];
+        if (!own->in_some_seed && !wg_limit_held(own) && !misses(before, own->name)) {
+            return wg_phrase("only the second sweep misses the limit on %s", own->name);
+        }
+    }
+    for (uint32_t i = 0; i < run->violation_count; i++) {
+        const struct wg_result_violation *own = &run->violations[i];
+        if (wg_violation_counts(own) && !violates(before, own)) {
+            return wg_phrase("only the second sweep violates %s", own->invariant);
+        }
+    }
+    return (struct wg_phrase){""};
+}
 
 static struct changes changes_of(const struct wg_scenario_pair *pair) {
     const struct wg_report *before = &pair->sides[0], *after = &pair->sides[1];
@@ -33,6 +81,12 @@ struct wg_phrase wg_pair_failure(const struct wg_scenario_pair *pair) {
     if (changes.new_failures > 0) {
         return wg_phrase("%s failed only in the second sweep",
                          wg_counted(changes.new_failures, "run").text);
+    }
+    for (uint32_t i = 0; i < pair->sides[1].run_count; i++) {
+        struct wg_phrase further = further_failure(&pair->sides[0], &pair->sides[1].runs[i]);
+        if (further.text[0] != '\0') {
+            return further;
+        }
     }
     return changes.gone > 0 ? wg_phrase("the second sweep lacks %s of the first",
                                         wg_counted(changes.gone, "run").text)

@@ -110,6 +110,23 @@ def test_diff_fails_for_a_new_failing_scenario_and_passes_a_repair():
         waggle("diff", "one", "repaired", *gate)
 
 
+def test_an_old_failure_hides_no_new_one_from_diff():
+    limits = [{"that": "figure", "name": name, "max": 1} for name in ("exported", "committed")]
+    lossy = [{"id": "mine", "type": "faulty", "args": {"mode": "acks-early", "bulk": {"size": 9}}}]
+    sweeps = {
+        "before": {"expect": limits[:1]},
+        "renamed": {"expect": limits[:1], "exporters": [{"id": "other", "type": "recorder"}]},
+        "limit": {"expect": limits},
+        "invariant": {"expect": limits[:1], "exporters": lossy},
+    }
+    for folder, keys in sweeps.items():
+        waggle("run", scenario(**keys), "--seeds", 2, "--shrink", "off", "--out", folder, code=1)
+    waggle("diff", "before", "renamed")
+    waggle("diff", "limit", "before")
+    assert "sweep misses the limit" in waggle("diff", "before", "limit", code=1).stdout
+    assert "sweep violates" in waggle("diff", "before", "invariant", code=1).stdout
+
+
 def test_a_gate_on_faults_that_met_no_load_is_undecided():
     for folder in "before", "after":
         waggle("run", scenario(faults=[KILL | {"at": "1m"}]), "--seeds", 3, "--out", folder, code=None)

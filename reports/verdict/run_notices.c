@@ -367,12 +367,14 @@ static bool are_faults_always_late(const struct reading *reading) {
            wg_notices_count(&reading->notices, WG_NOTICE_MISSING_LOAD) == 0;
 }
 
-static void add_stored_warning(struct reading *reading, const struct wg_run_result *run,
-                               const struct wg_warning *warning) {
+static void add_stored_warning(struct reading *reading, const struct wg_warning *warning) {
     struct wg_phrase topic = wg_phrase("%s %s", warning->kind, warning->subject);
     struct wg_phrase text = wg_phrase("%s", warning->message);
     struct wg_notice notice = {.kind = WG_NOTICE_WARNING, .topic = topic.text, .text = text.text};
-    const struct wg_warning_gap *gap = wg_warning_gap_of(warning, run);
+    bool is_weighed = wg_notices_find(&reading->notices, notice.kind, notice.topic) != NULL;
+    const struct wg_warning_gap *gap =
+        is_weighed ? NULL
+                   : wg_warning_gap_of(warning, reading->part->runs, reading->part->run_count);
     if (gap != NULL) {
         notice.is_gap = true;
         notice.gap.name = gap->name;
@@ -390,7 +392,7 @@ static void add_stored_warnings(struct reading *reading, const struct wg_run_res
                             strcmp(own->kind, WG_WARNING_FAST_EXPORTER) == 0;
         if (!is_of_limits && (!reading->is_generated || !wg_warning_is_about_cluster(own)) &&
             (reading->are_faults_late || strcmp(own->kind, WG_WARNING_LATE_FAULTS) != 0)) {
-            add_stored_warning(reading, run, own);
+            add_stored_warning(reading, own);
         }
     }
 }

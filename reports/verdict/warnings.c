@@ -59,22 +59,32 @@ static const struct wg_warning_gap gaps[] = {
      "remove fewer brokers, or add replicas"},
     {WG_WARNING_UNUSED_SERVICE, WG_GAP_IDLE_LIMIT, "a service with a limit is not in use",
      "name it in an exporter's `sink.service`"},
+    {WG_WARNING_GROWING_LOG, WG_GAP_GROWING_BACKLOG, "the log was still growing towards its limit",
+     "let the load last for `snapshotPeriod`, with `duration` or `until`"},
     {WG_WARNING_SLOW_READER, WG_GAP_GROWING_BACKLOG, "a ring's reader is slower than the load",
      "raise `readBatch`, or add the lower load that follows"}};
 
-/* A danger that has done its harm is a result. */
-static bool is_in_doubt(const struct wg_warning *warning, const struct wg_run_result *run) {
+/* A danger that has done its harm in one run is a result. */
+static bool is_in_doubt(const struct wg_warning *warning, const struct wg_run_result *runs,
+                        uint32_t count) {
     if (strcmp(warning->kind, WG_WARNING_KNOWN_DEFECT) == 0) {
         return warning->is_passed_over;
     }
-    return strcmp(warning->kind, WG_WARNING_LATE_FAULTS) == 0 ||
-           (run->violation_count == 0 && wg_run_figures(run, NULL).of[WG_FIGURE_LOST].value == 0);
+    bool is_danger = strcmp(warning->kind, WG_WARNING_UNSAFE_REMOVAL) == 0 ||
+                     strcmp(warning->kind, WG_WARNING_SLOW_READER) == 0;
+    for (const struct wg_run_result *run = runs; is_danger && run < runs + count; run++) {
+        if (wg_warning_find(&run->warnings, warning->kind, warning->subject) != NULL &&
+            (run->violation_count > 0 || wg_run_figures(run, NULL).of[WG_FIGURE_LOST].value > 0)) {
+            return false;
+        }
+    }
+    return true;
 }
 
 const struct wg_warning_gap *wg_warning_gap_of(const struct wg_warning *warning,
-                                               const struct wg_run_result *run) {
+                                               const struct wg_run_result *runs, uint32_t count) {
     for (size_t i = 0; i < sizeof gaps / sizeof *gaps; i++) {
-        if (strcmp(warning->kind, gaps[i].kind) == 0 && is_in_doubt(warning, run)) {
+        if (strcmp(warning->kind, gaps[i].kind) == 0 && is_in_doubt(warning, runs, count)) {
             return &gaps[i];
         }
     }

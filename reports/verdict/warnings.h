@@ -13,6 +13,7 @@ struct json_t;
 #define WG_WARNING_KNOWN_DEFECT "known-defect"
 #define WG_WARNING_LATE_FAULTS "late-faults"
 #define WG_WARNING_UNUSED_SERVICE "unused-service"
+#define WG_WARNING_GROWING_LOG "growing-log"
 #define WG_WARNING_SLOW_EXPORTER "slow-exporter"
 #define WG_WARNING_SLOW_READER "slow-reader"
 #define WG_WARNING_FAST_EXPORTER "fast-exporter"
@@ -39,9 +40,9 @@ struct wg_warning_gap {
     enum wg_gap name;
     const char *brief, *remedy;
 };
-/* NULL unless that warning of the run puts its pass in doubt. */
+/* NULL unless that warning puts the pass of a scenario's runs in doubt. */
 const struct wg_warning_gap *wg_warning_gap_of(const struct wg_warning *warning,
-                                               const struct wg_run_result *run);
+                                               const struct wg_run_result *runs, uint32_t count);
 
 /* A new reference. */
 struct json_t *wg_warnings_to_json(const struct wg_warnings *warnings);

@@ -18,6 +18,7 @@
 #include "sim/run/expectations.h"
 #include "sim/run/faults/active.h"
 #include "sim/run/faults/spans.h"
+#include "sim/run/log_growth.h"
 #include "sim/run/model_limits.h"
 #include "sim/run/operator/operator.h"
 #include "sim/run/repeats.h"
@@ -746,6 +747,7 @@ void sim_outcome_fill(struct sim_cluster *c, int status, const char *message,
     uint32_t judged = r->violation_count;
     if (c->until.reached[0] == '\0') {
         sim_expectations_check(c, r);
+        sim_log_growth_check(c->scenario, r);
     } else {
         r->stopped = copy_text(c->until.reached); /* expectations are about whole runs */
     }

@@ -83,6 +83,12 @@ def remote_database(**cluster):
     return keys | {"expect": limit("timeUntilStored", "1m")}
 
 
+def large_log(most, **keys):
+    """Writes 6 MiB in 15 s, and four times that in a snapshot period."""
+    load = LOAD | {"variables": "48KiB"} | ({} if keys else {"until": "15s"})
+    return {"workload": [load], "expect": limit("diskPeak", most), **keys}
+
+
 TWO = {"exporters": [RECORDER, SECOND], "faults": [outage("a"), outage("b")]}
 FIVE = {"cluster": {"brokers": 5}}
 PURGE = {"contract": "purge"}
@@ -111,6 +117,7 @@ GAPS = [
     ("growing-backlog, exporter: a", slow("50/s", expect=DELAY), slow("100/s", expect=DELAY)),
     ("growing-backlog, exporter: a", catching_up(LOAD | {"until": "45s"}), catching_up(LOAD)),
     ("growing-backlog", ring(30), ring(200)),
+    ("growing-backlog", large_log("12MiB"), large_log("48MiB")),
     ("idle-limit, exporter: a", expiring(), expiring(duration="20m")),
     ("idle-limit", SNAPSHOTS, SNAPSHOTS | {"duration": "3m"}),
     ("idle-limit", ring(200) | UNREAD | {"exporters": [RECORDER]}, ring(200) | UNREAD),
@@ -150,6 +157,11 @@ def test_a_fault_just_after_the_load_still_meets_its_records(waggle):
 def test_a_single_run_of_a_swarm_has_no_gap_that_waggle_drew(waggle):
     said = [waggle("swarm", "--seeds", f"{n}..{n}", "--quiet").stdout for n in (1, 2, 3)]
     assert any(re.search(r"steps? failed|known defect|no effect", each) for each in said)
+
+
+def test_a_load_of_a_whole_snapshot_period_decides_a_limit_on_the_disk(waggle):
+    write(**large_log("12MiB", duration="1m"), anyMoment="off")
+    assert "above its limit" in run(waggle, code=1)
 
 
 def test_a_slow_exporter_without_a_limit_is_a_result(waggle):
@@ -277,6 +289,15 @@ def test_a_stated_switch_excuses_a_file_but_not_the_command_line(waggle):
     key = "cluster.flowControl.write"
     assert "no effect" in run(waggle, "--vary", f"{key}.limit=500,1000", code=2)
     run(waggle, "--seed", 1, "--set", f"{key}.limit=500", "--vary", f"{key}.enabled=false,true")
+
+
+def test_a_scenario_that_an_earlier_release_shrank_may_have_unused_settings(waggle):
+    Path("shrunk.yaml").write_text(
+        "apiVersion: waggle/v1alpha1\nname: s-shrunk\n"
+        "cluster: { flowControl: { write: { limit: 500 } } }\n"
+        "workload: [{ process: one-task, rate: 5/s, until: 10s, retryBackoff: 3s }]\n"
+    )
+    waggle("check", "shrunk.yaml")
 
 
 def test_an_import_may_have_unused_settings(waggle):

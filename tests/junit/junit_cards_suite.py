@@ -77,12 +77,13 @@ def test_a_finding_of_the_fuzzer_is_printed_once_and_its_command_replays_it(card
 
 
 @pytest.mark.costly
-def test_a_case_that_was_not_tested_is_skipped_also_alone(cards):
+def test_a_case_that_was_not_tested_is_an_error_also_alone(cards):
     options = only("steady,kill,close-without-open")
-    run = cards.run("unseenSink", options=options).expect(0, "skipped skipped passed passed")
-    run.has(0, "kill", "skipped", "the sink is not visible")
+    run = cards.run("unseenSink", options=options).expect(1, "skipped skipped passed error")
+    run.has(1, "summary", "error", "The card is incomplete (exit code 4)")
+    run.has(1, "kill", "skipped", "the sink is not visible")
     alone = cards.number_of("unseenSink", "kill")
-    run = cards.run("unseenSink", options=options, number=alone).expect(0, "skipped")
+    run = cards.run("unseenSink", options=options, number=alone).expect(1, "error")
     assert "close-without-open" not in run.printed, run.printed
 
 
@@ -95,7 +96,7 @@ def test_a_password_is_on_no_command_line_and_in_no_file(cards, postgresql):
     run = cards.run("passwords", f"-Durl={url}", options=options, program=logs)
     # The exporter stores nothing. Waggle sees that only with the later login, of `postgres`.
     unused = "The sink was not checked (exit code 4): the exporter never used the sink"
-    run.expect(1, "skipped skipped failure", unused)
+    run.expect(1, "skipped skipped error", unused)
     assert "--args" in log.read_text() and "--database" in log.read_text()
     written = [path.read_text(errors="replace") for path in cards.out.rglob("*") if path.is_file()]
     for text in log.read_text(), run.printed, *written:
@@ -109,6 +110,16 @@ def test_listed_arguments_are_tried_unless_they_are_rejected(cards):
 
 
 @pytest.mark.costly
+def test_a_single_case_is_not_failed_by_other_arguments(cards):
+    log = "log = context.getLogger();"
+    cards.change_exporter("MyExporter", log, f"{log} if (settings.batch == 7) System.exit(9);")
+    options = only("steady,close-without-open")
+    cards.run("varied", options=options).fails("arguments")
+    for name in "steady", "close-without-open":
+        cards.run("varied", options=options, number=cards.number_of("varied", name)).passes(name)
+
+
+@pytest.mark.costly
 def test_the_version_is_that_of_the_scenario_or_else_of_the_api(cards):
     for old, new, version in ('"8.10"', '"8.8"', "8.8"), ('version: "8.8",', "", "8.10"):
         replace(cards.folder / "scenario.yaml", old, new)
@@ -119,7 +130,8 @@ def test_the_version_is_that_of_the_scenario_or_else_of_the_api(cards):
 def test_each_card_has_its_own_folder(cards):
     parallel = "--config=junit.jupiter.execution.parallel."
     settings = [f"{parallel}enabled=true", f"{parallel}mode.default=concurrent"]
-    cards.run("twoCards", *settings, options=only("close-without-open")).expect(0, "passed " * 4)
+    run = cards.run("twoCards", *settings, options=only("close-without-open"))
+    run.expect(1, "passed error " * 2, "the sink was not seen")
     for name, batch in ("twoCards", 31), ("twoCards-2", 32):
         folder = cards.out / f"example.CardsTest.{name}"
         assert re.search(rf"batch\W+{batch}\b", (folder / "target.yaml").read_text())

@@ -102,18 +102,27 @@ def test_no_selection_of_tests_hides_the_exit_code(cards):
     run = cards.run("scenario", program=StandIn(*events, code=1))  # as with --require-complete
     run.expect(1, "passed skipped failure", "(exit code 1)")
     kill = cards.number_of("scenario", "kill")
-    cards.run("scenario", number=kill, program=StandIn(*events, code=4)).expect(0, "skipped")
+    run = cards.run("scenario", number=kill, program=StandIn(*events, code=4))
+    run.expect(1, "error", "The card is incomplete (exit code 4)")
     for code in 1, 3:
         run = cards.run("scenario", number=kill, program=StandIn(*events, code=code))
         run.expect(1, "failure", f"(exit code {code})")
+
+
+def test_no_selection_of_tests_hides_a_gap(cards):
+    program = StandIn(case("steady", "skipped"), case("pause"), case("kill"), code=4)
+    cards.run("scenario", program=program).expect(1, "skipped passed passed error")
+    for number, outcomes in enumerate(["skipped error", "error", "error", "error"], 1):
+        run = cards.run("scenario", number=number, program=program)
+        run.expect(1, outcomes, "The card is incomplete (exit code 4)")
 
 
 def test_a_sink_that_was_not_checked_fails_the_build_also_with_one_test(cards):
     unchecked = {"type": "unchecked_sink", "reason": "it is empty"}
     program = StandIn(case("steady", "skipped"), case("pause"), unchecked, code=4)
     message = "The sink was not checked (exit code 4): it is empty"
-    cards.run("scenario", program=program).expect(1, "skipped passed failure", message)
-    cards.run("scenario", number=2, program=program).expect(1, "failure", message)
+    cards.run("scenario", program=program).expect(1, "skipped passed error", message)
+    cards.run("scenario", number=2, program=program).expect(1, "error", message)
 
 
 def test_the_settings_choose_the_size_of_the_card(cards):

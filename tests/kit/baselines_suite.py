@@ -122,7 +122,7 @@ class Assertions(Jobs):
 
     def test_a_history_with_holes_is_not_asserted(self):
         disable = "faults: [{ at: 3s, fault: exporter.disable, exporter: mine, for: 3s }]"
-        self.assertIn("has missed records", self.run_once(0, "", disable, assert_="echo FAIL"))
+        self.assertIn("has missed records", self.run_once(4, "", disable, assert_="echo FAIL"))
 
     def test_a_sink_that_is_never_emptied_is_rejected(self):
         done = self.waggle(2, "test", "--assert", "true", "--state", "true", "--", *COMMAND)

@@ -95,7 +95,9 @@ class Card(Bench):
         oldest = ("--zeebe-version", "8.6")  # this exporter has none of the later handlers
         marks = self.marks(0, *buggy("none"), "--leaks", "ignore", *oldest)
         self.assertGreaterEqual(len(marks), 25)
-        self.assertEqual([name for name in marks if marks[name]["verdict"] != "passed"], ["leaks"])
+        applying = [mark for mark in marks.values() if mark.get("applies", True)]
+        self.assertEqual([mark["name"] for mark in applying if mark["verdict"] != "passed"], [])
+        self.assertGreaterEqual(len(applying), len(marks) - 8)
         self.assertGreater(marks["each-outage"]["fault_points"]["tried"], 20)
         for name in ("re-delivery", "kill-in-mid-flush", "kill-at-acknowledge"):
             self.assertRegex(marks[name]["happened"], r", [1-9]\d* delivered again")
@@ -195,7 +197,8 @@ class Card(Bench):
         outage = (
             "outage: memory\nmaxBacklog: 1000\nfaults: [{ at: 5s, fault: sink.down, for: 15s }]"
         )
-        counters = self.run_buggy(0, "none_slow", outage)["counters"]
+        # The call lasts longer than the outage, which therefore hits nothing.
+        counters = self.run_buggy(4, "none_slow", outage)["counters"]
         self.assertIn(counters.get("exporter.secondsNotAccepting"), (18, 19, 20))
 
     def test_the_sink_is_read_after_a_kill_if_a_pending_record_was_completed(self):

@@ -95,7 +95,7 @@ class Summary(Bench):
         rows = sum(-(-len(line) // COLUMNS) for line in done.stdout.splitlines() + notes)
         limit = FAILURE_LINES if re.match("FAILED|ERROR", done.stdout) else PASS_LINES
         self.assertLessEqual(rows, limit, done.stdout + done.stderr)
-        has_passed = done.stdout.startswith(("PASSED", "INCOMPLETE"))
+        has_passed = done.stdout.startswith("PASSED")
         self.assertEqual(has_passed, done.returncode == 0, done.stdout)
         return done.stdout
 
@@ -259,7 +259,7 @@ class Limits(Summary):
         self.waggle(1, "plugin", "test", *words)
         suites = ElementTree.parse(self.folder / "j.xml").getroot()
         failed = [test.get("classname") for test in suites.iterfind(".//testcase[failure]")]
-        self.assertEqual((suites.get("failures"), failed), ("1", ["--require-handlers"]))
+        self.assertEqual((suites.get("failures"), failed), ("1", ["recorder.--require-handlers"]))
 
     def unseen(self):
         program = ["--", sys.executable, "-BS", ROOT / "tests/kit/planted_store.py"]

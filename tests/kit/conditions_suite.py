@@ -82,7 +82,8 @@ class CloseLimit(Runs):
     def test_a_frozen_broker_is_no_fault_of_the_exporter(self):
         slow = "{ at: 8500ms, fault: service.slow, latency: 3s }"
         frozen = "{ at: 9100ms, fault: broker.pause, target: all }"
-        run = self.run_of(0, self.closing(segments(), slow, frozen))
+        run = self.run_of(4, self.closing(segments(), slow, frozen))  # the stop never completes
+        self.assertEqual(run["violations"], [])
         self.assertIn("close", [hit["call"] for hit in run["fault_hits"]])
 
     @pytest.mark.slow

@@ -131,7 +131,8 @@ class Contract(Bench):
         run = self.run_once(0, "8.10", "mode: from-start", restart + snapshot.replace("4s", "1s"))
         self.assertGreater(run["duplicates"][0]["causes"]["replay"], 0)
         self.assertNotIn("exporter.replaysRefused", run["counters"])
-        restart, snapshot = restart.replace("5s", "30s"), snapshot.replace("4s", "20s")
+        restart = restart.replace("5s", "30s, idleCluster: true")
+        snapshot = snapshot.replace("4s", "20s")
         run = self.run_once(0, "8.10", "mode: from-start", restart + snapshot)
         self.assertNotIn("replay", run["duplicates"][0]["causes"])
         self.assertEqual(run["counters"]["exporter.replaysRefused"], 1)
@@ -221,7 +222,7 @@ class VersionOption(Bench):
     def test_the_option_wins_over_the_scenario_which_wins_over_the_default(self):
         scenario = self.scenario("type: recorder", cluster='version: "8.8"')
         self.assertEqual(self.card_version("recorder"), ("8.10", True))
-        self.assertEqual(self.card_version("recorder", "--zeebe-version", "8.6"), ("8.6", False))
+        self.assertEqual(self.card_version("recorder", "--zeebe-version", "8.6"), ("8.6", True))
         self.assertEqual(self.card_version(scenario), ("8.8", True))
         self.assertEqual(self.card_version(scenario, "--zeebe-version", "8.10"), ("8.10", True))
 

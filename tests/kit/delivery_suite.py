@@ -61,8 +61,8 @@ class Courier(Guided):
         self.assertIn(failure, finding["failure"])
         return finding["happened"]
 
-    def counts(self, *words, **more):
-        self.result = self.replay(0, *words, **more)
+    def counts(self, *words, code=0, **more):
+        self.result = self.replay(code, *words, **more)
         delivery = self.result["delivery"]
         return delivery["acknowledged"], delivery["compared"], delivery["undecided"]
 
@@ -150,7 +150,8 @@ class CorrectPlugins(Courier):
     def test_records_that_contradict_each_other(self):
         backwards = (record("JOB COMPLETED"), JOB, "wait 1000", "rewind")
         self.assertEqual(self.counts("projection", "none", OUTAGE, backwards), (2, 1, 0))
-        self.assertEqual(self.counts("projection", "needs_parent", backwards), (0, 1, 1))
+        self.assertEqual(self.counts("projection", "none", backwards, code=4), (1, 0, 0))
+        self.assertEqual(self.counts("projection", "needs_parent", backwards, code=4), (0, 1, 1))
         self.assertIn("delivery in 1 input: the exporter did not catch up", str(self.result))
 
     def test_a_replay_without_a_full_verdict_is_incomplete(self):
@@ -169,14 +170,14 @@ class CorrectPlugins(Courier):
 
     def test_a_rejection_by_the_server_is_left_to_the_cluster(self):
         self.save([[JOB, "wait 1000", "rewind"]])
-        result = self.json(0, "fuzz", self.poster("table"), "--replay", "lives")
+        result = self.json(4, "fuzz", self.poster("table"), "--replay", "lives")
         self.assertEqual(result["delivery"]["undecided"], 1)
 
     def test_sqlite_does_not_fall_back_to_reading(self):
         self.save([[JOB, "restart", f"fail {kind} 0 1", "rewind"] for kind in ("denied", "error")])
         plugin = built(ROOT / "exporters/sqlite/exporter.c", "-lsqlite3")
         words = ("--args", 'folder: "${run.folder}"', "--replay", "lives", "--leaks", "ignore")
-        self.assertEqual(self.json(0, "fuzz", plugin, *words)["inputs_with_failures"], 2)
+        self.assertEqual(self.json(4, "fuzz", plugin, *words)["inputs_with_failures"], 2)
 
     def test_the_summary_has_the_counts(self):
         self.save([OUTAGE, [JOB]])

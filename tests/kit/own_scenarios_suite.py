@@ -121,6 +121,17 @@ class Cases(WithScenario):
         verdicts = self.verdicts(1, *CORRECT, "--scenario", ".", "--skip", "steady")
         self.assertEqual(verdicts, {"scenario-late": "skipped", "scenario-unmet": "failed"})
 
+    def test_a_saved_finding_needs_one_fault_that_hits_or_else_is_to_be_deleted(self):
+        never = KILL | {"after": {"event": "exporter.ack", "nth": 99999}}
+        idle = {"at": "30s", "fault": "sink.down", "for": "1ms"}
+        words = [*CORRECT, "--scenario", "own.yaml"]
+        self.write(seeds={"finding": 5}, faults=[KILL, never, idle])
+        self.assertEqual(self.verdicts(0, *words)["scenario-own"], "passed")
+        for fault in never, idle:
+            self.write(seeds={"finding": 5}, faults=[fault])
+            said = " ".join(self.waggle(4, "test", *words).stdout.split())
+            self.assertIn("scenario-own: no fault of this saved finding hit anything; delete", said)
+
     def test_wrong_selections_are_rejected(self):
         words = ["plugin", "test", *CORRECT, "--out", ".out", "--scenario"]
         self.assertIn("no .yaml file", self.waggle(2, *words, ".").stderr)

@@ -2,6 +2,7 @@
 #include "sim/kit/card/own_scenarios.h"
 
 #include "reports/findings/failure.h"
+#include "reports/verdict/actions.h"
 #include "reports/verdict/run_notices.h"
 #include "sim/base/memory.h"
 #include "sim/kit/target/advice.h"
@@ -151,6 +152,15 @@ static bool make_run(struct kit_test *test, const struct kit_trials *trials,
     return make_job(test->command, trials->ctx, trial->index, &trial->job);
 }
 
+static bool has_only_idle_faults(const struct wg_run_result *run) {
+    for (uint32_t i = 0; i < run->action_count; i++) {
+        if (run->actions[i].kind == WG_ACTION_FAULT && run->actions[i].acted) {
+            return false;
+        }
+    }
+    return wg_action_find(run, WG_ACTION_FAULT) != NULL;
+}
+
 static void decide_run(const struct kit_test *test, const struct kit_own_scenario *own,
                        struct kit_case_result *result) {
     static const struct kit_case row = {.requirement = KIT_REQUIRES_STORED};
@@ -160,7 +170,14 @@ static void decide_run(const struct kit_test *test, const struct kit_own_scenari
     kit_result_bypassed_case(test, result);
     /* Such as a fault that never began, which the card does not hold against an exporter. */
     const struct wg_result_violation *other = wg_failure_cause(&result->job.result);
-    if (result->verdict == WG_PASSED && other != NULL) {
+    /* A finding that was not shrunk has faults that it does not need, and they may miss. */
+    bool is_finding = !result->runs_own_scenario;
+    bool may_miss = is_finding && other != NULL && strcmp(other->invariant, "fault-target") == 0;
+    result->is_stale_finding =
+        result->verdict == WG_PASSED && is_finding && has_only_idle_faults(&result->job.result);
+    if (result->is_stale_finding) {
+        kit_result_not_tested(result, "no fault of this saved finding hit anything", NULL);
+    } else if (result->verdict == WG_PASSED && other != NULL && !may_miss) {
         kit_result_not_tested(result, other->message, NULL);
     }
 }
@@ -211,7 +228,7 @@ void kit_own_scenarios_run(struct kit_test *test, const struct kit_own_scenarios
                                               .take = take_run,
                                               .end = end_runs,
                                               .ctx = own};
-            list[count].result->runs_own_scenario = true;
+            list[count].result->runs_own_scenario = own->scenario->finding_seed == 0;
             list[count++].result->place = i + 1;
             test->progress.total += seeds;
         }

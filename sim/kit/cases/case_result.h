@@ -41,7 +41,8 @@ struct kit_case_result {
     bool is_partial;         /* a mixed case ended before all its inputs were used */
     bool is_unconfirmed;     /* FAILED: the card ended before the run could be repeated */
     bool claims_no_storage;  /* so what its run could not check about the sink is no limit */
-    bool runs_own_scenario;  /* of the user */
+    bool runs_own_scenario;  /* that the user wrote; Waggle wrote a saved finding */
+    bool is_stale_finding;   /* SKIPPED: the faults of a saved finding have missed */
     bool saw_only_documents; /* in place of the sink's whole state */
     const char *option;      /* SKIPPED: what would test it, or NULL */
     const json_t *variant;   /* of the args in the run that failed, or NULL */

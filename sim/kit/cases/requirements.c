@@ -156,6 +156,9 @@ bool kit_result_can_check(struct kit_case_result *result, enum kit_requirement r
             kit_excuse(run, SIM_UNCHECKED_NO_MODEL) == NULL) {
             return dismiss(result, "it stores no record as JSON; sample-log checks its copies");
         }
+        if (!kit_totals_of(run, target).is_external) {
+            return dismiss(result, "it stores no record as JSON in the simulated sink");
+        }
         return reject(
             result, "no stored document is visible",
             KIT_DATABASE_OR(target, "--contents COMMAND that prints the stored JSON documents"));

@@ -69,10 +69,14 @@ static void add_limit(struct wg_notices *notices, const char *label, const char 
                                                .brief = brief});
 }
 
-/* A search samples, but a replay stands for each of its inputs. */
+/* A search samples, but a replay stands for each of its inputs. A search also saves inputs whose
+ * records contradict each other, so a corpus needs each check only for one input. */
 void kit_add_delivery_notices(struct wg_notices *notices, const struct kit_command *command,
                               const struct kit_input_counts *counts, bool is_sink_seen) {
-    struct wg_notice notice = {.kind = WG_NOTICE_SKIPPED_CHECK, .is_gap = command->replay != NULL};
+    struct wg_notice notice = {.kind = WG_NOTICE_SKIPPED_CHECK,
+                               .remedy = "add an input with consistent records",
+                               .is_gap = command->replay != NULL,
+                               .is_accepted = counts->caught_up > 0 && counts->compared > 0};
     uint64_t uncompared = counts->caught_up + counts->undecided - counts->compared;
     if (counts->undecided > 0) {
         struct wg_phrase text = wg_phrase("delivery in %s: the exporter did not catch up, but "

@@ -2,6 +2,7 @@
 #include "sim/kit/summary/card_limits.h"
 
 #include "sim/base/junit_caller.h"
+#include "sim/kit/summary/card_notices.h"
 #include "sim/kit/target/advice.h"
 #include "sim/os/files.h"
 
@@ -55,6 +56,13 @@ static bool has_same_remedy(const struct kit_case_result *a, const struct kit_ca
     return a->option != NULL ? strcmp(a->option, b->option) == 0 : kit_results_read_alike(a, b);
 }
 
+/* Otherwise the card needs more than to leave cases out, and that may also get them tested. */
+static bool lacks_only_cases(const struct kit_card *card) {
+    struct kit_card_totals totals = kit_card_totals(card);
+    return totals.failed == 0 && totals.passed + totals.known > 0 && !card->is_interrupted &&
+           card->unchecked_sink == NULL;
+}
+
 /* One row for the cases that share the remedy of `first`, unless an earlier case has it. */
 static void add_untested(struct wg_overview *overview, const struct kit_card *card,
                          const struct kit_case_result *first) {
@@ -75,6 +83,11 @@ static void add_untested(struct wg_overview *overview, const struct kit_card *ca
     }
     if (first->option != NULL) {
         text_format(&after, "; use %s", first->option);
+    } else if (lacks_only_cases(card)) {
+        bool is_alone = strcmp(text_terminate(&names), first->name) == 0;
+        char *remedy = kit_untested_remedy(card, first, is_alone ? first->name : "CASE,...");
+        text_format(&after, "; %s", remedy);
+        free(remedy);
     }
     char *named = kit_with_name(&card->naming, text_terminate(&after));
     add_names(overview, "not tested", "", &names, named, USUAL + 1);

@@ -110,24 +110,29 @@ static void add_count(struct wg_notices *notices, struct wg_notice notice, const
     }
 }
 
-/* For the first case that was not tested; the rows have the others. To be freed, or NULL. */
-static char *remedy_for_untested(const struct kit_card *card) {
-    const struct kit_case_result *result = card->results;
-    while (result < card->results + card->count && !kit_result_is_not_tested(result)) {
-        result++;
-    }
-    if (result == card->results + card->count || card->is_interrupted) {
-        return NULL;
-    }
+char *kit_untested_remedy(const struct kit_card *card, const struct kit_case_result *result,
+                          const char *names) {
     if (result->option != NULL) {
         return kit_word_options(wg_phrase("use %s", result->option).text, card->is_scenario);
     }
-    if (result->runs_own_scenario) {
-        return cli_text("correct or remove the scenario %s", result->name);
+    if (result->is_stale_finding) {
+        return sim_must_copy("delete the finding if your fix removed the call that its fault hit");
     }
-    return sim_caller_is_junit()
-               ? cli_text("leave that case out with options(\"--skip\", \"%s\")", result->name)
-               : cli_text("leave that case out with `--skip %s`", result->name);
+    if (result->runs_own_scenario) {
+        return sim_must_copy("correct or remove the scenario");
+    }
+    return sim_caller_is_junit() ? cli_text("leave it out with options(\"--skip\", \"%s\")", names)
+                                 : cli_text("leave it out with `--skip %s`", names);
+}
+
+/* For the first case that was not tested; the rows have the others. To be freed, or NULL. */
+static char *remedy_for_untested(const struct kit_card *card) {
+    for (uint32_t i = 0; i < card->count && !card->is_interrupted; i++) {
+        if (kit_result_is_not_tested(&card->results[i])) {
+            return kit_untested_remedy(card, &card->results[i], card->results[i].name);
+        }
+    }
+    return NULL;
 }
 
 struct wg_notices kit_card_notices(const struct kit_card *card) {

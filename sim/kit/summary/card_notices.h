@@ -17,5 +17,8 @@ void kit_notices_add_worded(struct wg_notices *notices, const struct wg_notices 
 void kit_result_if_budget_spent(struct kit_case_result *result);
 struct wg_notices kit_card_notices(const struct kit_card *card);
 struct wg_unmet_list kit_card_unmet(const struct kit_card *card);
+/* What the user can do about a case that was not tested. `names` are for --skip. To be freed. */
+char *kit_untested_remedy(const struct kit_card *card, const struct kit_case_result *result,
+                          const char *names);
 
 #endif

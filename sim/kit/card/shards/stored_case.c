@@ -32,6 +32,7 @@ static const struct field {
     {"unconfirmed", AT(is_unconfirmed), FLAG},
     {"claims_no_storage", AT(claims_no_storage), FLAG},
     {"runs_own_scenario", AT(runs_own_scenario), FLAG},
+    {"stale_finding", AT(is_stale_finding), FLAG},
     {"saw_only_documents", AT(saw_only_documents), FLAG},
     {"place", AT(place), NUMBER},
     {"points", AT(points), NUMBER},

@@ -300,10 +300,19 @@ public final class Card {
     return DynamicContainer.dynamicContainer(name, folder.htmlCard(), tests);
   }
 
+  /** Waggle tries other arguments beside any selection, but a test reports only its own cases. */
+  private static List<String> withoutUnselectedVariation(List<String> words, List<String> own) {
+    int only = own.lastIndexOf("--only");
+    boolean isUnselected = only >= 0 && !lacks(words, "vary|vary-settings")
+        && !List.of(own.get(only + 1).split(",")).contains("arguments");
+    return isUnselected ? List.of("--skip", "arguments") : List.of();
+  }
+
   private Command command(String verb, Path folder, List<String> more, List<String> selection) {
     List<String> words = joined(List.of(verb), options);
     words.addAll(Program.options());
     words.addAll(joined(more, selection));
+    words.addAll(withoutUnselectedVariation(words, joined(more, selection)));
     if (verb.equals("test") && !isWhole && !words.contains("--exhaustive")) {
       words.add(isSmoke ? "--smoke" : "--quick");
     }

@@ -33,6 +33,7 @@ final class CaseTests implements Iterator<DynamicTest> {
   private final List<String> earlierNames;
   private final List<String> names = new ArrayList<>();
   private final List<CaseResult> reportedFailures = new CopyOnWriteArrayList<>();
+  private final List<String> reportedNames = new CopyOnWriteArrayList<>();
   private CardProcess wholeCard;
   private boolean runsSingleCases;
   private boolean hasFailedCase;
@@ -79,7 +80,12 @@ final class CaseTests implements Iterator<DynamicTest> {
       return;
     }
     wholeCard.stop();
-    if (runsSingleCases || hasNext()) {
+    if (runsSingleCases && reportedFailures.isEmpty() && !reportedNames.isEmpty()) {
+      // The card that they came from was stopped before it could say whether they are complete.
+      CardProcess process = starter.apply(List.of("--only", String.join(",", reportedNames)));
+      resultsOf(process);
+      process.finish(false, false);
+    } else if (runsSingleCases || hasNext()) {
       reportedFailures.forEach(CaseResult::printFinding);
     } else if (!summaryRan) {
       wholeCard.finish(hasFailedCase, false);
@@ -118,6 +124,7 @@ final class CaseTests implements Iterator<DynamicTest> {
       CaseResult found = result.get();
       hasFailedCase |= found.isFailure();
       return test(found.name(), () -> {
+        reportedNames.add(found.name());
         if (found.isFailure()) {
           reportedFailures.add(found);
         }

@@ -9,7 +9,7 @@ from collections import Counter
 from pathlib import Path
 
 import pytest
-from operations_suite import STORE, WAGGLE, Case, requests, scenario
+from operations_suite import GAP, STORE, WAGGLE, Case, requests, scenario
 
 SCENARIOS = Path(__file__).resolve().parents[2] / "scenarios/scaling"
 ADD = 'PATCH /cluster {"brokers":{"add":[3]},"partitions":{"replicationFactor":4}}'
@@ -134,7 +134,7 @@ class Requests(Case):
             GROW: "needs version 8.8",
         }
         cluster = {"partitions": 2, "replicationFactor": 2}
-        got = self.responses(brief("8.7", requests(*calls), cluster=cluster))
+        got = self.responses(brief("8.7", requests(*calls), cluster=cluster), GAP)
         warnings = self.waggle("check", "s.yaml").stderr
         for i, ((status, body), reason) in enumerate(zip(got, calls.values(), strict=True)):
             self.assertEqual(status, 400, reason)
@@ -146,13 +146,13 @@ class Requests(Case):
         self.assertIn("in its body that is ignored", self.waggle("check", file).stderr)
 
     def test_two_requests_at_once(self):
-        run = self.run_one(brief("8.8", requests(ADD) + requests(GROW)))
+        run = self.run_one(brief("8.8", requests(ADD) + requests(GROW)), GAP)
         self.assertEqual(statuses(run), [202, 409])
 
     def test_a_pending_change_blocks_all_others(self):
         force = 'PATCH /cluster?force=true {"brokers":{"remove":[2]}}'
         steps = requests(ADD, force, "POST /exporters/r/disable", "POST /cluster/purge")
-        run = self.run_one(brief("8.8", steps, faults=[down(3)]))
+        run = self.run_one(brief("8.8", steps, faults=[down(3)]), GAP)
         self.assertEqual(statuses(run), [202, 409, 409, 409])
         self.assertRegex(self.report(), r"step 1 .* took \d+\S* s during faults.*: 0 duplicates")
 
@@ -160,7 +160,7 @@ class Requests(Case):
         steps = requests(ADD, "POST /cluster/brokers?force=true [1,2]")
         steps += requests("POST /exporters/r/disable", start=20)
         steps += requests("GET /cluster", "GET /exporters", start=25)
-        got = self.responses(brief("8.6", steps, faults=[down(0, "40s")]))
+        got = self.responses(brief("8.6", steps, faults=[down(0, "40s")]), GAP)
         self.assertEqual([status for status, _ in got], [502, 202, 202, 200, 200])
         self.assertEqual(members(got[3][1]["brokers"]), [[1, 2]])
         self.assertEqual(got[4][1], [{"exporterId": "r", "status": "DISABLED"}])
@@ -173,7 +173,7 @@ class Requests(Case):
             "POST /cluster/brokers [0,1,64]",
             ADD,
         )
-        run = self.run_one(brief("8.10", steps + requests("POST /cluster/purge", start=20)))
+        run = self.run_one(brief("8.10", steps + requests("POST /cluster/purge", start=20)), GAP)
         self.assertEqual(statuses(run), [501, 501, 501, 501, 202, 501])
 
 
@@ -348,7 +348,7 @@ class NewPartitions(Case):
             {"at": "60s", "do": "restoreBackup", "backup": 1},
             *requests(GROW, start=75),
         ]
-        got = self.responses(brief("8.8", steps, until="90s", cluster={"backup": STORE}))
+        got = self.responses(brief("8.8", steps, until="90s", cluster={"backup": STORE}), GAP)
         self.assertEqual([s for s, _ in got], [202, 202, 409, 202, 200, 200, 200, 200, 202])
         self.assertEqual(got[4][1]["state"], "FAILED")
         self.assertEqual(members(got[6][1]["brokers"]), [[0, 1, 2], [1, 2, 0], [2, 0, 1]])

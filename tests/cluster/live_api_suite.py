@@ -30,6 +30,7 @@ exporters:
 {faults}
 """
 STORE = ", backup: { store: simulated, latency: 1s }"
+ERRORS = "tolerate: [{ untested: failed-step, reason: the script asks for errors }]\n"
 KILL = "faults:\n  - {{ at: {at}s, fault: broker.kill, target: {{ broker: {broker} }}, for: 300s }}"
 Answer = tuple[int, Any]
 
@@ -146,7 +147,7 @@ def change_exporters(live: Session) -> None:
 
 
 def test_as_documented(folder: Path) -> None:
-    scenario = SCENARIO.format(behaviour="documented", store=STORE, faults="")
+    scenario = SCENARIO.format(behaviour="documented", store=STORE, faults=ERRORS)
     runs = []
     for name in ("old-1", "old-2"):
         live = Session(folder, name, scenario, "--step", "2500ms")
@@ -195,7 +196,7 @@ def test_a_session_with_a_range_replays(folder: Path, waggle: Any) -> None:
 def test_trouble(folder: Path) -> None:
     """What a script meets while brokers are away, and without a store."""
     scenario = SCENARIO.format(behaviour="documented", store="", faults=KILL.format(at=2, broker=2))
-    live = Session(folder, "away", scenario, "--step", "5s")
+    live = Session(folder, "away", scenario + ERRORS, "--step", "5s")
     for status, method, path in [
         (400, "GET", "/backups"),
         (500, "POST", "/exporting/pause"),
@@ -207,7 +208,7 @@ def test_trouble(folder: Path) -> None:
     expect("the run without broker 2 passes", live.end()["verdict"] == "passed")
     faults = KILL.format(at=2, broker=0) + KILL.format(at=2, broker=1).removeprefix("faults:")
     scenario = SCENARIO.format(behaviour="zeebe-8.6", store=STORE, faults=faults)
-    live = Session(folder, "dead", scenario, "--step", "5s")
+    live = Session(folder, "dead", scenario + ERRORS, "--step", "5s")
     for status, method, path in [
         (504, "GET", "/backups"),
         (502, "POST", "/exporters/first/disable"),

@@ -13,6 +13,7 @@ import small_cluster
 
 WAGGLE = str(built.WAGGLE)
 FIXTURES = built.file("tests/conformance/fixtures")
+GAP = "incomplete"  # the verdict of a run with a step that fails on purpose
 STORE = {"store": "simulated"}
 
 # Stores its metadata in the format that its first argument names, and reads those that follow.
@@ -114,9 +115,8 @@ class Case(unittest.TestCase):
         done = self.waggle(
             "run", file, "--seed", "1", "--shrink", "off", "--format", "json", "--out", out
         )
-        self.assertEqual(
-            done.returncode, 0 if verdict == "passed" else 1, done.stderr + done.stdout[:3000]
-        )
+        code = {"passed": 0, GAP: 4}.get(verdict, 1)
+        self.assertEqual(done.returncode, code, done.stderr + done.stdout[:3000])
         return json.loads(done.stdout)["runs"][0]
 
     def run_one(self, document, verdict="passed"):
@@ -127,9 +127,9 @@ class Case(unittest.TestCase):
             "run", "s.yaml", "--seed", "1", "--shrink", "off", "--out", "text"
         ).stdout
 
-    def responses(self, document):
+    def responses(self, document, verdict="passed"):
         """Status and parsed body of each step."""
-        answers = sorted(self.run_one(document)["answers"], key=lambda answer: answer["step"])
+        answers = sorted(self.run_one(document, verdict)["answers"], key=lambda one: one["step"])
         return [
             (a["status"], json.loads(a["body"]) if a["body"][:1] in ("{", "[") else a["body"])
             for a in answers
@@ -185,7 +185,7 @@ class Retention(Case):
             *requests("GET /exporters", start=80),
             *requests("GET /exporters", start=125),
         ]
-        got = self.responses(scenario("8.9", steps, until="130s", rate="1/s", faults=faults))
+        got = self.responses(scenario("8.9", steps, until="130s", rate="1/s", faults=faults), GAP)
         self.assertEqual(
             [status for status, _ in got], [400, 202, 200, 202, 200, 200, 400, 200, 200]
         )
@@ -221,9 +221,9 @@ class Retention(Case):
 
 
 class Api(Case):
-    def ask(self, version, *calls, backup=STORE, **keys):
+    def ask(self, version, *calls, backup=STORE, verdict="passed", **keys):
         return self.responses(
-            scenario(version, requests(*calls), cluster={"backup": backup}, **keys)
+            scenario(version, requests(*calls), cluster={"backup": backup}, **keys), verdict
         )
 
     @pytest.mark.slow
@@ -265,7 +265,7 @@ class Api(Case):
             f"GET /backupRuntime/{pattern}"
             for pattern in ("10*", "1*", "*", "3*", "01*", "1*5*", "x*")
         ]
-        got = self.ask("8.10", *takes, *lists)
+        got = self.ask("8.10", *takes, *lists, verdict=GAP)
         self.assertEqual([body["backupId"] for _, body in got[:4]], [1, 10, 21, 105])
         listed = [[backup["backupId"] for backup in body] for _, body in got[4:9]]
         self.assertEqual(listed, [[10, 105], [1, 10, 105], [1, 10, 21, 105], [], []])
@@ -323,13 +323,13 @@ class Api(Case):
 
     def test_a_low_write_limit_does_not_count_the_first_commands_of_a_partition(self):
         cluster = {"partitions": 2, "flowControl": {"write": {"enabled": True, "limit": 20}}}
-        run = self.run_one(scenario("8.8", until="3s", cluster=cluster))
+        run = self.run_one(scenario("8.8", until="3s", cluster=cluster), GAP)
         self.assertEqual(run["violations"], [])
 
     def test_malformed_durations_are_rejected(self):
         texts = ("PT", "PTS", "PT0X", "PT-5X", "PT0x10S", "PT1.2.3S", "PT31M", "PT1.5M")
         calls = [f'POST /flowControl {{"write":{{"rampUp":"{text}"}}}}' for text in texts]
-        *bad, good = self.ask("8.8", *calls)
+        *bad, good = self.ask("8.8", *calls, verdict=GAP)
         self.assertEqual({status for status, _ in bad}, {400})
         self.assertEqual(good[1]["1"]["writeRateLimit"]["rampUp"], 90)
 
@@ -350,7 +350,7 @@ class Api(Case):
 
     def test_health_and_cluster_while_broker_0_is_down(self):
         kill = {"at": "3500ms", "fault": "broker.kill", "target": {"broker": 0}, "for": "5s"}
-        got = self.ask("8.8", *["GET /health", "GET /cluster"] * 2, faults=[kill])
+        got = self.ask("8.8", *["GET /health", "GET /cluster"] * 2, faults=[kill], verdict=GAP)
         self.assertEqual([status for status, _ in got], [200, 200, None, 502])
         self.assertEqual(got[0][1], {"status": "UP"})
         self.assertEqual([broker["id"] for broker in got[1][1]["brokers"]], [0, 1, 2])
@@ -362,6 +362,7 @@ class Api(Case):
             "PUT /cluster/zones",
             "GET /backupRuntime/state?x=1&physicalTenant=blue",
             "GET /backupRuntime?physicalTenant=default",
+            verdict=GAP,
         )
         self.assertEqual([status for status, _ in got], [501, 501, 501, 200])
         self.assertIn("does not simulate named zones", got[1][1]["message"])

@@ -5,7 +5,7 @@ import re
 from pathlib import Path
 
 import pytest
-from operations_suite import STORE, Case, requests, scenario
+from operations_suite import GAP, STORE, Case, requests, scenario
 
 ROOT = Path(__file__).resolve().parents[2]
 RECORDERS = [{"id": "r", "type": "recorder"}, {"id": "other", "type": "recorder"}]
@@ -58,14 +58,14 @@ class ForcedRemoval(Case):
             self.assertNotIn("can lose", self.checked(document))
 
     def test_a_run_that_lost_nothing_warns_in_each_format(self):
-        (warning,) = self.run_one(removal(3, 3, [1, 2]))["warnings"]
+        (warning,) = self.run_one(removal(3, 3, [1, 2]), GAP)["warnings"]
         self.assertEqual((warning["kind"], warning["subject"]), ("unsafe-removal", "step 1"))
         reporters = ("--reporter", "html=page.html", "--reporter", "md=page.md")
         done = self.waggle("run", "s.yaml", "--seeds", "2", *reporters)
         pages = [(self.folder / name).read_text() for name in ("page.html", "page.md")]
         for text in (done.stdout, *pages):
             self.assertIn("step 1 can lose committed records", text)
-        self.assertEqual(done.stdout.count("can lose"), 1)
+        self.assertEqual(" ".join(done.stdout.split()).count("can lose committed"), 1)
 
     def test_a_safe_run_does_not(self):
         self.assertEqual(subjects(self.run_one(removal(3, 3, [2]))), [])
@@ -80,6 +80,9 @@ class KnownDefects(Case):
 
     def assert_reaches(self, quirk, document, harmless):
         """With the changes in `harmless`, the scenario avoids the situation."""
+        reason = {"reason": "only the warning matters"}
+        document = {**document, "tolerate": [{"untested": "failed-step"} | reason]}
+        document["cluster"] = {**document["cluster"], "behaviour": "documented"}
         self.assertIn(quirk, subjects(self.run_one(document)))
         self.assertNotIn(quirk, subjects(self.run_one({**document, **harmless})))
 

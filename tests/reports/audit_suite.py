@@ -62,15 +62,15 @@ def documents(rng, partition, planted):
 
 
 class Audit(Case):
-    def audit(self, *args, **more):
+    def audit(self, *args, codes=(0, 1), **more):
         """The counts that are not 0; all else is in self.report."""
-        said = self.waggle("audit", "--format", "json", *args, codes=(0, 1), **more)
+        said = self.waggle("audit", "--format", "json", *args, codes=codes, **more)
         self.report = json.loads(said)
         found = self.report["findings"] | {"broken": self.report["broken"]}
         return {kind: one["count"] for kind, one in found.items() if one["count"]}
 
-    def of(self, content, *args):
-        return self.audit(self.write("dump", content), *args)
+    def of(self, content, *args, **more):
+        return self.audit(self.write("dump", content), *args, **more)
 
     def test_streams_with_planted_defects(self):
         for seed in SEEDS:
@@ -116,7 +116,7 @@ class Audit(Case):
         ):
             broken = text.replace('"position": 9,', '"position": ?,')
             self.assertEqual(self.of(broken), {"broken": 1, gap: 1})
-            self.assertEqual(self.of(text[: text.index('"position": 9,')]), {"broken": 1})
+            self.assertEqual(self.of(text[: text.index('"position": 9,')], codes=(4,)), {"broken": 1})
             self.assertEqual(self.report["records"], 8)
 
     def test_text_as_people_bring_it(self):
@@ -133,7 +133,7 @@ class Audit(Case):
         ):
             self.assertEqual(self.audit("-", input=content), {})
             self.assertEqual(self.report["records"], 30)
-        self.assertEqual(self.of(gzip.compress(text.encode())[:-6]), {"broken": 1})
+        self.assertEqual(self.of(gzip.compress(text.encode())[:-6], codes=(4,)), {"broken": 1})
         self.assertEqual(self.audit(self.write("a/b.ndjson", text), "a", "./a/b.ndjson"), {})
 
     def test_a_log_line_that_names_columns_is_no_header(self):
@@ -153,7 +153,7 @@ class Audit(Case):
         self.assertEqual(self.of(lines(topics + topics[:4])), {"read_twice": 4})
         self.assertEqual(self.of(lines(CLEAN[5:20]), self.write("log", zdb(CLEAN))), {})
         self.assertIn("What happened to 15 records", self.report["cannot_say"][0])
-        self.assertEqual(self.of(search([hit(CLEAN[0])], total=500)), {})
+        self.assertEqual(self.of(search([hit(CLEAN[0])], total=500), codes=(4,)), {})
         self.assertIn("but it found 500", self.report["cannot_say"][-1])
 
     def test_a_partition_that_the_sink_lacks(self):
@@ -215,13 +215,14 @@ class Audit(Case):
             self.write("in/more.txt", other): False,
         }
         for form in ("human", "html"):
-            said = self.waggle("audit", "in", "--format", form)
+            said = self.waggle("audit", "in", "--format", form, codes=(4,))
             self.assertIn("o defect found; 3 files skipped and 1 file read only in part", said)
             for path in unread:
                 self.assertIn(path, said.split("Not read completely")[1])
-        self.audit("in")
+        self.audit("in", codes=(4,))
         self.assertEqual({f["path"]: f["partial"] for f in self.report["unread_files"]}, unread)
-        self.assertIn("; 2 files skipped and", self.waggle("audit", "in", "in/more.txt"))
+        said = self.waggle("audit", "in", "in/more.txt", codes=(4,))
+        self.assertIn("; 2 files skipped and", said)
         self.write("only/more.txt", other)
         self.waggle("audit", "only", codes=(4,))
         self.assertIn("1 file skipped", self.stderr)

@@ -215,14 +215,15 @@ class Figures(Case):
 
     def test_a_refused_restore_is_told(self):
         store = "cluster: { backup: { store: simulated } }\n"
-        said = self.run_scenario(store + LOAD + "steps: [{ at: 10s, do: restoreBackup }]\n")
-        for text in (said, self.waggle("report", "out", "--out", "-")):
+        restore = "steps: [{ at: 10s, do: restoreBackup }]\n"
+        said = self.run_scenario(store + LOAD + restore, code=4)
+        for text in (said, self.waggle("report", "out", "--out", "-", codes=(4,))):
             self.assertIn("at 0:10) failed: restore rejected: no backup is complete", text)
         self.assertEqual(said.count("no backup is complete"), 2)  # details and summary
         older = self.read_json("out/results.json")
         del older["runs"][0]["step_issues"]
         self.write("out/results.json", json.dumps(older))
-        page = self.waggle("report", "out", "--out", "-")
+        page = self.waggle("report", "out", "--out", "-", codes=(4,))
         self.assertIn("restore rejected at 0:10: no backup is complete", page)
 
     @pytest.mark.slow

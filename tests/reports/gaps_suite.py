@@ -42,7 +42,7 @@ def flat(text):
 
 class IdleNemesis(Case):
     def test_skipped_kills_are_in_the_headline_and_incomplete(self):
-        text = flat(self.run_scenario(LOAD + KILLS + TWO_BROKERS, "--seed", 1))
+        text = flat(self.run_scenario(LOAD + KILLS + TWO_BROKERS, "--seed", 1, code=4))
         self.assertRegex(text, "INCOMPLETE s, seed 1: the nemesis injected no fault; ")
         self.assertIn("skipped every broker.kill", text)
         self.run_scenario(LOAD + KILLS + TWO_BROKERS, *COMPLETE, code=1)
@@ -73,13 +73,13 @@ class IdleNemesis(Case):
 
     def test_vary_does_not_recommend_it(self):
         options = ("--seed", 1, "--vary", "cluster.replicationFactor=2,3")
-        text = flat(self.run_scenario(LOAD + KILLS, *options))
+        text = flat(self.run_scenario(LOAD + KILLS, *options, code=4))
         self.assertIn("1 of 2 values of replicationFactor passes, namely 3; faults had no", text)
 
     def test_a_card_of_that_scenario_is_incomplete(self):
-        self.run_scenario(LOAD + KILLS + TWO_BROKERS)
+        self.run_scenario(LOAD + KILLS + TWO_BROKERS, code=4)
         command = ("test", "s.yaml", "--scenario", "s.yaml", "-j", 1)
-        self.assertIn("skipped every broker.kill", flat(self.waggle(*command)))
+        self.assertIn("skipped every broker.kill", flat(self.waggle(*command, codes=(4,))))
         self.waggle(*command, "--require-complete", codes=(1,))
 
 
@@ -90,7 +90,7 @@ class NothingTested(Case):
         filtered = LOAD.replace("recorder", "recorder, args: { filter: { valueTypes: [FORM] } }")
         unloaded = "exporters: [{ id: a, type: recorder }]\n"
         for scenario in (filtered + self.KILL, unloaded + self.KILL):
-            text = flat(self.run_scenario(scenario, "--seed", 1))
+            text = flat(self.run_scenario(scenario, "--seed", 1, code=4))
             self.assertRegex(text, "INCOMPLETE s, seed 1: a received no record")
             self.run_scenario(scenario, *COMPLETE, code=1)
 
@@ -111,14 +111,15 @@ class NothingTested(Case):
             "cluster: { backup: { store: simulated } }\n"
             "faults: [{ at: 2s, fault: store.away, for: 5s }]\n"
         )
-        text = flat(self.run_scenario(scenario, "--seed", 1))
+        text = flat(self.run_scenario(scenario, "--seed", 1, code=4))
         self.assertRegex(text, "INCOMPLETE s, seed 1: store.away had no effect")
         self.run_scenario(scenario, *COMPLETE, code=1)
         used = scenario + "steps: [{ at: 3s, do: takeBackup, backup: 1 }]\n"
         self.assertNotIn("store.away had no effect", self.run_scenario(used, "--seed", 1))
 
-    def test_faults_after_the_load_are_a_warning(self):
+    def test_faults_after_the_load_are_a_gap_and_a_warning(self):
         late = LOAD + self.KILL.replace("5s", "20s")
+        self.run_scenario(late, "--seed", 1, code=4)
         text = flat(self.run_scenario(late, "--seed", 1, "--fail-on-warning", code=1))
         self.assertIn("the workload ends at 10 s, and the faults begin at 20 s", text)
         self.run_scenario(LOAD + self.KILL, *COMPLETE, "--fail-on-warning")
@@ -132,7 +133,7 @@ class RejectedRestore(Case):
 
     def test_its_figures_are_unknown_and_its_row_is_not_recommended(self):
         options = ("--seeds", 2, "--vary", "cluster.backup.every=5s,10m", "--out", "out")
-        for limit, code, result in ((LIMIT, 1, "failed"), ("", 0, "incomplete")):
+        for limit, code, result in ((LIMIT, 1, "failed"), ("", 4, "incomplete")):
             text = flat(self.run_scenario(BACKUPS + limit, *options, code=code))
             self.assertIn("namely 5s; 1 step failed with 10m", text)
             self.assertRegex(text, r" 10m [a-z0-9 ]+ \(step 1 \(restoreBackup\) failed\)")
@@ -145,7 +146,7 @@ class RejectedRestore(Case):
             )
 
     def test_diff_says_that_it_now_fails_and_calls_nothing_better(self):
-        self.sweeps(BACKUPS, code=0)
+        self.sweeps(BACKUPS, code=4)
         for gate in ("discardedTime=10%", "timeWithoutLeader=10%"):
             text = flat(self.waggle("diff", "a", "b", "--fail-if-worse", gate, codes=(1,)))
             self.assertRegex(text, r"^FAILED [^:]*: step 1 \(restoreBackup\) now fails")
@@ -172,5 +173,5 @@ class Warnings(Case):
         self.run_scenario(ARCHIVER, "--seed", 1, *options, "--fail-on-warning", code=1)
         unmet = json.loads((self.folder / "out/results.json").read_text())["unmet_requirements"]
         self.assertEqual(unmet["warnings"], 1)
-        self.waggle("report", "out", "--out", "page.html")
+        self.waggle("report", "out", "--out", "page.html", codes=(1,))
         self.assertIn("FAILED", (self.folder / "page.html").read_text())

@@ -23,8 +23,8 @@ class Headlines(Case):
     def text(self, name):
         return (self.folder / name).read_text()
 
-    def issues(self, text):
-        self.output = self.run_scenario(SMALL + text)
+    def issues(self, text, code=0):
+        self.output = self.run_scenario(SMALL + text, code=code)
         run = self.read_json("out/results.json")["runs"][0]
         return {issue["step"]: issue for issue in run.get("step_issues", [])}
 
@@ -33,8 +33,8 @@ class Headlines(Case):
         steps += '  { at: 2s, do: request, request: "PUT /cluster/zones" }]'
         names = ("html", "md", "junit")
         reporters = [part for name in names for part in ("--reporter", f"{name}={name}")]
-        output = self.run_scenario(SMALL + steps, "--seeds", 2, *reporters)
-        self.run_scenario(SMALL + steps, "--seed", 1, "--reporter", "github")
+        output = self.run_scenario(SMALL + steps, "--seeds", 2, *reporters, code=4)
+        self.run_scenario(SMALL + steps, "--seed", 1, "--reporter", "github", code=4)
         self.assertRegex(self.stderr, "::warning title=waggle::not tested: step 2 .* not simulated")
         for text in (output, *map(self.text, names)):
             self.assertIn("(PUT /cluster/zones at 0:02) was not", text.replace("\\", ""))
@@ -60,7 +60,7 @@ class Headlines(Case):
 expect: [{ that: answer, step: 5, status: 404 }]
 """
         self.assertEqual(list(self.issues(VERSION + steps)), [5])
-        issues = self.issues(VERSION + kill(0) + steps)
+        issues = self.issues(VERSION + kill(0) + steps, code=4)
         self.assertEqual([one["outcome"] for one in issues.values()], ["delayed"] + 4 * ["failed"])
         self.assertAlmostEqual(issues[1]["delay_ns"] / 1e9, 5 + 25 - 10, delta=4)
         self.assertIn("(softPauseExporting at 0:11) failed: status 500 (Expected all", self.output)
@@ -78,7 +78,7 @@ expect: [{ that: answer, step: 5, status: 404 }]
         error = f"{{ at: 9990ms, fault: disk.writeError, probability: 100%, {on} }}"
         crash = f"{{ at: 10000001us, fault: broker.kill, {on} }}"
         for fault, reason in ((error, "returned an error"), (crash, "did not respond")):
-            self.assertEqual(list(self.issues(f"{steps}faults: [{fault}]\n")), [2])
+            self.assertEqual(list(self.issues(f"{steps}faults: [{fault}]\n", code=4)), [2])
             self.assertIn(f"(pauseExporting at 0:10) failed: a replica {reason}", self.output)
 
     @pytest.mark.slow
@@ -90,14 +90,14 @@ expect: [{ that: answer, step: 5, status: 404 }]
             self.assertAlmostEqual(delay, 5 + 25 - 10, delta=4, msg=action)
 
     def test_a_backup_that_is_accepted_and_then_fails(self):
-        issues = self.issues("""cluster: { backup: { store: simulated } }
+        scenario = """cluster: { backup: { store: simulated } }
 faults: [{ at: 20s, fault: store.away, for: 5m }]
 steps:
   - { at: 5s, do: takeBackup, backup: 1 }
   - { at: 15s, do: deleteBackup, backup: 1 }
   - { at: 25s, do: takeBackup, backup: 2 }
-""")
-        self.assertEqual(list(issues), [3])
+"""
+        self.assertEqual(list(self.issues(scenario, code=4)), [3])
         self.assertIn("accepted, but the store has no complete backup 2", self.output)
 
     def test_a_full_disk_in_a_long_run(self):

@@ -204,7 +204,7 @@ class Failback(Mistakes):
     def test_a_copy_needs_two_reachable_sinks_that_fit(self):
         keys = self.regions("recorder", "topic")
         down = [{"at": "35s", "fault": "service.refused", "service": "b", "for": "2s"}]
-        self.play(steps=[self.COPY], faults=down, **keys)
+        self.play(code=4, steps=[self.COPY], faults=down, **keys)
         self.assertIn("the sink of exporter b is unreachable", self.output)
         mixed = [{"id": "a", "type": "topic"}, {"id": "b", "type": "table"}]
         for change, message in (

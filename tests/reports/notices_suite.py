@@ -55,6 +55,7 @@ def unchecked(check):
 
 
 VIOLATION = {"invariant": "sink-loss", "blame": "plugin", "reason": "lost", "message": "marker"}
+WARNING = {"kind": "schema", "subject": "a", "message": "marker"}
 UNKNOWN = {"name": "marker", "line": 1, "unit": "count", "value": None, "min": 0, "max": 1}
 LATE = {"kind": "fault", "name": "marker", "number": 1, "acted": True, "load": "none"}
 FAILED = {"verdict": 1, "remedy": "", "failure": "steady sink-loss", "needs": "nothing"}
@@ -104,7 +105,7 @@ EXAMPLES = {
         also_fails="--fail-on-warning",
     ),
     "remark": Example({"caveats": ["marker"]}, "marker", "^PASSED|^UNCHANGED"),
-    "warning": Example(unchecked("sink-prediction"), "marker", "1 warning", "--fail-on-warning"),
+    "warning": Example({"warnings": [WARNING]}, "marker", "1 warning", "--fail-on-warning"),
     "skipped_check": Example(unchecked("record-sequence"), "marker", "1 check was incomplete"),
     "unknown_figure": Example(
         {"limits": [UNKNOWN]}, "marker.{0,30}unknown|figure is unk", "unknown"
@@ -165,10 +166,11 @@ class Matrix(Case):
         self.assertRegex(plain(text), pattern, f"in the format {name}")
 
     def check_options(self, example, command, options=STRICT):
-        """The exit code and the label agree, and only the right option makes it fail."""
+        """The exit code and the label agree, and a gap fails without any option, unless it is asked for."""
         for given in ((), *((option,) for option in options)):
             is_unmet = example.fails in given or example.also_fails in given
             should_fail = example.fails == "always" or is_unmet
+            should_fail |= example.fails == COMPLETE and "--time-budget" not in command
             self.assertEqual(self.status(*command, *given) != 0, should_fail, given)
             if example.fails in given:
                 self.assertRegex(self.output(*command, *given), f"(?m)^FAILED .*{example.fails}")
@@ -315,10 +317,10 @@ class Matrix(Case):
                 text = self.call(SEARCH, "merged", "human", "--fail-on-warning")
                 self.assertNotRegex(plain(text), example.words)
                 return
-            codes = (int(example.fails == "always"),)
+            codes = (int(example.fails in ("always", COMPLETE)),)
             for name in ("human", "json", "ndjson"):
                 self.has(name, self.call(SEARCH, "merged", name, codes=codes), example.words)
-            codes = (int(example.fails in ("always", "--fail-on-warning")),)
+            codes = (int(example.fails in ("always", COMPLETE, "--fail-on-warning")),)
             text = self.call(SEARCH, "merged", "human", "--fail-on-warning", codes=codes)
             self.assertRegex(headline_of(text), example.headline)
 

@@ -42,8 +42,9 @@ class Pages(Case):
         self.write(f"{name}/results.json", json.dumps(RESULTS | {"runs": runs}))
         return name
 
-    def report(self, *args):
-        return self.waggle("report", *args, "--out", "-")
+    def report(self, *args, code=1):
+        """The stored runs have failed, and `report` exits with their verdict."""
+        return self.waggle("report", *args, "--out", "-", codes=(code,))
 
     def markdown(self, run):
         text = self.call(RENDER, run, "md")
@@ -143,7 +144,7 @@ class Pages(Case):
             self.write(f"r/{FOLDER}/timeline.ndjson", "\n".join(events))
             self.page(self.report(self.results("r", [RUN])))
             self.results("r", [damage(run, rng) for run in RESULTS["runs"]])
-            self.waggle("report", "r", codes=(0, 2))
+            self.waggle("report", "r", codes=(0, 1, 2, 3, 4))
         self.write(f"r/{FOLDER}/timeline.ndjson", f"{lines[0]}\n{lines[1][:20]}")
         self.page(self.report(self.results("r", [RUN])))
         self.assertIn("timeline.ndjson:2: ", self.stderr)
@@ -161,8 +162,8 @@ class Pages(Case):
         self.assertIn("seed 2", (self.folder / "waggle-out/a-second/report.html").read_text())
         self.write("waggle-out/card/card.html", "a card")
         finish("card", "card.html", 3)
-        self.assertEqual(self.waggle("report"), "waggle-out/card/card.html\n")
-        self.assertEqual(self.report(), "a card")
+        self.assertEqual(self.waggle("report", codes=(4,)), "waggle-out/card/card.html\n")
+        self.assertEqual(self.report(code=4), "a card")
 
     def test_the_page_of_another_tool_is_kept(self):
         self.results("r", [seed(1)])
@@ -209,4 +210,5 @@ class Pages(Case):
         ):
             self.waggle("report", *args, codes=(code,))
             self.assertIn(said, self.stderr)
-        self.assertIn("Not tested", words(self.page(self.report(self.results("empty", [])))))
+        empty = self.report(self.results("empty", []), code=4)
+        self.assertIn("Not tested", words(self.page(empty)))

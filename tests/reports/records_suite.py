@@ -228,7 +228,8 @@ class Records(Case):
         self.addCleanup(server.shutdown)
         sink = {"url": f"http://127.0.0.1:{server.server_port}"}
         hook = {"id": "mine", "type": "webhook", "sink": sink}
-        said = self.play({"workload": [LOAD[0] | {"failures": "90%"}], "exporters": [hook]})
+        keys = {"workload": [LOAD[0] | {"failures": "90%"}], "exporters": [hook]}
+        said = self.play(keys, codes=(4,))
         figures = in_lines(said)
         self.assertEqual((figures[1], figures[3]), (None, None))
         self.assert_every_format(said, figures)

@@ -8,12 +8,12 @@ from dumps import lines, record, zdb
 MINUTE = 60_000
 
 
-def audit(waggle, logs, sink, *words):
+def audit(waggle, logs, sink, *words, code=0):
     for number, log in enumerate(logs):
         Path(f"log{number}.json").write_text(zdb(log), encoding="utf-8")
     Path("sink.ndjson").write_text(lines(sink), encoding="utf-8")
     paths = (f"log{number}.json" for number in range(len(logs)))
-    return waggle("audit", *paths, "sink.ndjson", *words).stdout
+    return waggle("audit", *paths, "sink.ndjson", *words, code=code).stdout
 
 
 def log_of(partition):
@@ -22,15 +22,14 @@ def log_of(partition):
 
 def test_a_sink_that_has_stopped(waggle):
     one, two = log_of(1), log_of(2)
-    said = audit(waggle, [one], one[:10], "--reporter", "html=page.html")
+    said = audit(waggle, [one], one[:10], "--reporter", "html=page.html", code=4)
     lag = "the sink ends at position 10, which is 30 records and 30 min behind the log"
     assert said.endswith(f": no defect found; {lag}\n")
     assert f"{lag}.</h1>" in Path("page.html").read_text("utf-8")
-    said = audit(waggle, [one, two], one[:10] + two[:35])
+    said = audit(waggle, [one, two], one[:10] + two[:35], code=4)
     assert "in 2 partitions, the sink is 35 records and up to 30 min behind the log" in said
-    first, second = json.loads(audit(waggle, [one, two], one + two[:35], "--format", "json"))[
-        "partitions"
-    ]
+    said = audit(waggle, [one, two], one + two[:35], "--format", "json", code=4)
+    first, second = json.loads(said)["partitions"]
     assert "records_behind" not in first
     assert (second["records_behind"], second["behind_ms"]) == (5, 5 * MINUTE)
     assert audit(waggle, [one], one[10:]).endswith(": no defect found\n")

@@ -167,7 +167,7 @@ INCOMPLETE = {
 def test_a_pass_without_evidence_is_incomplete(run, case):
     keys, gap = INCOMPLETE[case]
     write(keys)
-    said = run("--out", "out")
+    said = run("--out", "out", code=4)
     assert said.startswith(f"INCOMPLETE s, seed 1: {gap}"), said
     assert said.endswith("1 passed, 0 failed, 0 skipped")
     assert first_run()["verdict"] == "passed"
@@ -255,12 +255,13 @@ def test_missing_load_is_also_a_warning(run):
 def test_every_format_says_incomplete(run, waggle):
     write(INCOMPLETE["an outage outlasts the load"][0])
     formats = ("junit", "md", "html")
-    run("--out", "out", *[word for name in formats for word in ("--reporter", f"{name}={name}")])
+    reporters = [word for name in formats for word in ("--reporter", f"{name}={name}")]
+    run("--out", "out", *reporters, code=4)
     for name in formats:
         text = Path(name).read_text()
         assert "INCOMPLETE" in text and "PASSED" not in text, name
-    assert waggle("replay", "s.yaml", "--seed", 1).stdout.startswith("INCOMPLETE")
-    varied = run("--vary", "faults.for=5s,10m")
+    assert waggle("replay", "s.yaml", "--seed", 1, code=4).stdout.startswith("INCOMPLETE")
+    varied = run("--vary", "faults.for=5s,10m", code=4)
     assert varied.startswith("INCOMPLETE") and "partly without load with 10m" in varied
 
 
@@ -285,19 +286,19 @@ def test_merge_applies_the_options_of_its_shards(run, waggle, option):
     for shard in (1, 2):
         words = ("--seeds", 4, "--shard", f"{shard}/2", "--out", f"shards/{shard}")
         run(*words)
-    assert waggle("merge", "shards", "--out", "lax").stdout.startswith("INCOMPLETE")
+    assert waggle("merge", "shards", "--out", "lax", code=4).stdout.startswith("INCOMPLETE")
     run(*words, "--resume", option, code=(0, 1))
     assert f"{option} was not met" in waggle("merge", "shards", "--out", "strict", code=1).stdout
 
 
 def test_results_without_actions_still_show_an_idle_fault(run, waggle):
     write({"cluster": STORE, "faults": [{"at": "2s", "fault": "store.away", "for": "2s"}]})
-    run("--out", "out")
+    run("--out", "out", code=4)
     ledger = Path("out/ledger.ndjson")
     lines = [json.loads(line) for line in ledger.read_text().splitlines()]
     del lines[0]["actions"]
     ledger.write_text("".join(json.dumps(line) + "\n" for line in lines))
-    said = waggle("merge", "out", "--out", "merged").stdout
+    said = waggle("merge", "out", "--out", "merged", code=4).stdout
     assert said.startswith("INCOMPLETE  s, seed 1: store.away had no effect")
 
 

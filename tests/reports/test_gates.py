@@ -23,7 +23,7 @@ def webhook(strategy):
 
 @pytest.fixture
 def sweep(waggle):
-    def run(out, seeds, **keys):
+    def run(out, seeds, code=0, **keys):
         scenario = {
             "apiVersion": "waggle/v1alpha1",
             "name": "s",
@@ -34,7 +34,7 @@ def sweep(waggle):
             **keys,
         }
         Path(f"{out}.yaml").write_text(small_cluster.stated(json.dumps(scenario)))
-        waggle("run", f"{out}.yaml", "--seeds", f"1..{seeds}", "--out", out)
+        waggle("run", f"{out}.yaml", "--seeds", f"1..{seeds}", "--out", out, code=code)
         return json.loads(Path(out, "results.json").read_text())["runs"]
 
     return run
@@ -103,11 +103,11 @@ def test_too_little_data_is_not_ok(store, diff):
     store("a.json", s=by_seed(5, 9, 7, 12))
     store("b.json", s=by_seed(11, 8, 9, 11))
     gate, sides = "timeWithoutLeader=1s", ("a.json", "b.json")
-    said = diff(gate, code=0, sides=sides)
+    said = diff(gate, code=4, sides=sides)
     assert re.match(r"INCONCLUSIVE .* undecided --fail-if-worse .* about \d+ seeds", said)
     assert " ok " not in said
     diff(gate, "--require-complete", code=1, sides=sides)
-    data = json.loads(diff(gate, "--format", "json", code=0, sides=sides))
+    data = json.loads(diff(gate, "--format", "json", code=4, sides=sides))
     assert data["undecided"]
     assert max(one.get("seeds_needed", 0) for one in data["scenarios"][0]["figures"]) > 4
 
@@ -146,7 +146,7 @@ FOUR = by_seed(5, 5, 5, 5)
         (
             {"s": by_seed(None, *[5] * 19)},
             {"s": by_seed(*[None] * 4, *[5] * 16)},
-            0,
+            4,
             "undecided .* unknown in 4 of 20 runs, and was in 1 before; at least 40 seeds",
         ),
         (
@@ -160,7 +160,7 @@ FOUR = by_seed(5, 5, 5, 5)
         (
             {"s": FOUR, "t": by_seed(None, None)},
             {"s": FOUR, "t": by_seed(60, 60)},
-            0,
+            4,
             "undecided .* of t is unknown in the first sweep",
         ),
         # The second sweep has more seeds, or others.
@@ -186,7 +186,7 @@ def test_a_new_exporter_without_the_figure_is_undecided(sweep, diff):
     search = {"id": "es", "type": "elasticsearch", "args": args}
     sweep("a", 1, exporters=[search])
     sweep("b", 1, exporters=[search, RECORDER])
-    said = diff("sinkSteadySize=10%", code=0)
+    said = diff("sinkSteadySize=10%", code=4)
     assert re.match("INCONCLUSIVE .* undecided .* archive in s is unknown", said)
     diff("sinkSteadySize=10%", "--require-complete", code=1)
     said = diff("sinkSteadySize=10%", code=0, sides=("b", "b"))
@@ -209,12 +209,12 @@ STRICT = "--require-complete", "--fail-on-warning"
 def test_a_removed_exporter_is_named_and_leaves_its_gate_undecided(sweep, diff):
     sweep("a", 2, exporters=[RECORDER, {**RECORDER, "id": "second"}])
     sweep("b", 2)
-    said = diff("lost=0", code=0)
+    said = diff("lost=0", code=4)
     assert re.match("INCONCLUSIVE [^:]*: the exporter second was removed; ", said)
     assert "undecided --fail-if-worse lost=0: the exporter second was removed" in said
     assert "to unknown" not in said
     diff("lost=0", "--require-complete", code=1)
-    data = json.loads(diff("lost=0", "--format", "json", code=0))
+    data = json.loads(diff("lost=0", "--format", "json", code=4))
     assert data["scenarios"][0]["removed_exporters"] == ["second"]
 
 
@@ -241,7 +241,7 @@ def test_a_value_that_avoids_a_fault_is_recommended(waggle, sweep):
     vary = "run", "a.yaml", "--seed", 1, "--vary"
     said = " ".join(waggle(*vary, f"{RESERVE}=20GiB,4GiB", "--require-complete").stdout.split())
     assert re.match("PASSED .* only 4GiB has no warning.* ok \\(fault avoided\\)", said)
-    said = waggle(*vary, f"{RESERVE}=4GiB,5GiB").stdout
+    said = waggle(*vary, f"{RESERVE}=4GiB,5GiB", code=4).stdout
     assert said.startswith("INCOMPLETE")
     assert "avoided" not in said
     waggle(*vary, f"{RESERVE}=4GiB,5GiB", "--require-complete", code=1)
@@ -258,12 +258,12 @@ def test_a_fault_that_only_misses_the_load_was_not_avoided(waggle, sweep):
 
 def test_an_avoided_fault_is_better_and_an_idle_one_is_inconclusive(waggle, sweep, diff):
     sweep("a", 2, **SHARED_DISK)
-    waggle("run", "a.yaml", "--seeds", "1..2", "--set", f"{RESERVE}=4GiB", "--out", "b")
+    waggle("run", "a.yaml", "--seeds", "1..2", "--set", f"{RESERVE}=4GiB", "--out", "b", code=4)
     said = diff("diskFullTime=0s", *STRICT, code=0)
     assert re.match("CHANGED .*disk full time went from .* to 0 s; .*disk.full was avoided", said)
     assert "better" in said
     diff("diskFullTime=0s", code=1, sides=("b", "a"))
-    said = diff("diskFullTime=0s", code=0, sides=("b", "b"))
+    said = diff("diskFullTime=0s", code=4, sides=("b", "b"))
     assert re.match("INCONCLUSIVE .* undecided --fail-if-worse", said)
     diff("diskFullTime=0s", "--require-complete", code=1, sides=("b", "b"))
 
@@ -276,14 +276,14 @@ def test_a_fault_that_hits_in_some_seeds_decides_between_values(waggle, sweep):
     assert re.match(r"PASSED .* 3 is better than 2: in the worst seed, .* of [23]\d s", said)
 
 
-def test_missing_load_is_in_the_headlines_and_fails_only_a_strict_gate(waggle, sweep, diff):
+def test_missing_load_is_in_the_headlines_and_leaves_a_gate_undecided(waggle, sweep, diff):
     outage = {"at": "2s", "fault": "sink.down", "for": "5s"}
     keys = {"faults": [outage], "expect": [{"that": "figure", "name": "logPeak", "max": "1GiB"}]}
     sweep("a", 1, **keys)
-    said = waggle("run", "a.yaml", "--seed", 1, "--vary", "faults.for=5s,2m").stdout
+    said = waggle("run", "a.yaml", "--seed", 1, "--vary", "faults.for=5s,2m", code=4).stdout
     assert "namely 5s; sink.down was partly without load with 2m" in " ".join(said.split())
-    sweep("b", 1, **keys | {"faults": [outage | {"for": "2m"}]})
-    assert re.match("INCONCLUSIVE [^=]* partly without load", diff("lost=0", code=0))
+    sweep("b", 1, code=4, **keys | {"faults": [outage | {"for": "2m"}]})
+    assert re.match("INCONCLUSIVE [^=]* partly without load", diff("lost=0", code=4))
     diff("lost=0", "--require-complete", code=1)
 
 
@@ -291,7 +291,7 @@ def test_a_gate_is_undecided_if_only_the_second_sweep_lacks_load(sweep, diff):
     outage = [{"at": "2s", "fault": "sink.down", "for": "22s"}]
     sweep("a", 2, faults=outage)
     sweep("b", 2, faults=outage, workload=[{"process": "one-task", "rate": "1/s", "until": "5s"}])
-    said = diff("logPeak=50%", code=0)
+    said = diff("logPeak=50%", code=4)
     assert said.startswith("INCONCLUSIVE") and "now sink.down was partly without load" in said
     diff("logPeak=50%", "--require-complete", code=1)
     for gate, sides in ("storedTwice=10", "ab"), ("logPeak=50%", "bb"):
@@ -303,5 +303,5 @@ def test_a_new_scenario_that_fails_is_not_unchanged(waggle, sweep):
     failing = {"name": "new", "expect": [{"that": "figure", "name": "committed", "max": 1}]}
     Path("new.yaml").write_text(json.dumps(json.loads(Path("a.yaml").read_text()) | failing))
     waggle("run", "a.yaml", "new.yaml", "--seeds", "1..1", "--out", "b", code=1)
-    said = waggle("diff", "a", "b").stdout
-    assert said.startswith("INCONCLUSIVE") and "no figure changed" in said
+    said = waggle("diff", "a", "b", code=1).stdout
+    assert said.startswith("FAILED") and "no figure changed" in said

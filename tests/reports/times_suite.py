@@ -85,7 +85,8 @@ steps:
   - {{ at: 2s, do: upgrade, version: "8.8" }}
   - {{ at: 30s, do: takeBackup, backup: 1 }}
   - {{ at: 50s, do: restoreBackup, backup: 1 }}
-  - {{ at: 51s, do: request, request: GET /nothing }}""")
+  - {{ at: 51s, do: request, request: GET /nothing }}
+expect: [{{ that: answer, step: 4, status: 404 }}]""")
         upgrade, backup, restore = run["step_times"]
         starts = [event["at_ns"] for event in self.timeline(kind="broker.start")]
         upgraded = max(at for at in starts if at < 30 * S)

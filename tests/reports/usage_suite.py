@@ -211,7 +211,8 @@ class Usage(Case):
     def test_an_exporter_that_does_not_catch_up(self):
         stuck = "steps: [{ at: 5s, do: pauseExporting }, { at: 50s, do: takeSnapshot }]\n"
         self.write("s.yaml", "apiVersion: waggle/v1alpha1\nname: s\n" + LOAD + RECORDER + stuck)
-        said = self.waggle("replay", "s.yaml", "--seed", 1, "--until", "event:snapshot.taken")
+        until = ("--until", "event:snapshot.taken")
+        said = self.waggle("replay", "s.yaml", "--seed", 1, *until, codes=(4,))
         self.assertIn("catch-up: mine had not caught up when the run ended at 0:50", said)
 
     @pytest.mark.slow
@@ -233,5 +234,5 @@ class Usage(Case):
 
     def test_results_without_usage_still_open(self):
         self.assertNotIn('"usage"', (STORED / "results.json").read_text())
-        page = words(self.page(self.waggle("report", STORED, "--out", "-")))
+        page = words(self.page(self.waggle("report", STORED, "--out", "-", codes=(1,))))
         self.assertNotIn("Brokers used", page)

@@ -182,7 +182,7 @@ def test_drawn_tap_gets_the_result_of_its_structure(waggle, programs, seed):
 def test_assertions_that_skip_every_test_are_not_checked(waggle, programs, output):
     Path("output").write_text(output, encoding="utf-8")
     write(programs, {"assert": "cat output"})
-    assert "skipped all" in waggle("run", "own.yaml", "--seed", 1).stdout
+    assert "skipped all" in waggle("run", "own.yaml", "--seed", 1, code=4).stdout
     waggle("run", "own.yaml", "--seed", 1, "--require-complete", code=1)
 
 

@@ -282,10 +282,12 @@ static bool is_on_duplicates(const struct wg_limit *limit) {
     return wg_limit_is_one_of(limit, names);
 }
 
-/* These figures are decided at the moment of a fault. All others can grow while it lasts. */
+/* These figures are decided at the moment of a fault, or by the age of documents. All others can
+ * grow while it lasts. */
 static bool is_decided_at_once(const struct wg_limit *limit) {
     static const char *const names[] = {
-        "lost", "discarded", "out of order", "split instances", "time without leader", NULL};
+        "lost",    "discarded",          "out of order", "split instances", "time without leader",
+        "expired", "shortest retention", NULL};
     return is_on_duplicates(limit) || wg_limit_is_one_of(limit, names);
 }
 

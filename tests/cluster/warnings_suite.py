@@ -81,7 +81,8 @@ class KnownDefects(Case):
     def assert_reaches(self, quirk, document, harmless):
         """With the changes in `harmless`, the scenario avoids the situation."""
         reason = {"reason": "only the warning matters"}
-        document = {**document, "tolerate": [{"untested": "failed-step"} | reason]}
+        gaps = [{"untested": name} | reason for name in ("failed-step", "idle-fault")]
+        document = {**document, "tolerate": gaps}
         document["cluster"] = {**document["cluster"], "behaviour": "documented"}
         self.assertIn(quirk, subjects(self.run_one(document)))
         self.assertNotIn(quirk, subjects(self.run_one({**document, **harmless})))

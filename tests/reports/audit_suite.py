@@ -115,8 +115,9 @@ class Audit(Case):
             (zdb(plain), "log_holes"),
         ):
             broken = text.replace('"position": 9,', '"position": ?,')
-            self.assertEqual(self.of(broken), {"broken": 1, gap: 1})
-            self.assertEqual(self.of(text[: text.index('"position": 9,')], codes=(4,)), {"broken": 1})
+            self.assertEqual(self.of(broken, codes=(4,)), {"broken": 1, gap: 1})
+            cut = text[: text.index('"position": 9,')]
+            self.assertEqual(self.of(cut, codes=(4,)), {"broken": 1})
             self.assertEqual(self.report["records"], 8)
 
     def test_text_as_people_bring_it(self):
@@ -216,7 +217,7 @@ class Audit(Case):
         }
         for form in ("human", "html"):
             said = self.waggle("audit", "in", "--format", form, codes=(4,))
-            self.assertIn("o defect found; 3 files skipped and 1 file read only in part", said)
+            self.assertIn("incomplete; 3 files skipped and 1 file read only in part", said)
             for path in unread:
                 self.assertIn(path, said.split("Not read completely")[1])
         self.audit("in", codes=(4,))

@@ -214,7 +214,7 @@ class Diff(Comparing):
         for age in "8s", "16s", "30d":
             self.command(f"run e.yaml --seed 1 --out {age} --set {AGE}={age} {pattern}")
         for longer, reason in ("16s", "%, worse"), ("30d", "nothing expired before"):
-            print(self.command(f"diff 8s {longer} --fail-if-worse shortestRetention=1s", 4))
+            self.command(f"diff 8s {longer} --fail-if-worse shortestRetention=1s")
             said = self.command(f"diff {longer} 8s --fail-if-worse shortestRetention=1s", 1)
             self.assertRegex(" ".join(said.split()), f"shortestRetention=1s: .*{reason}")
 

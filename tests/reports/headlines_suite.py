@@ -35,7 +35,7 @@ class Headlines(Case):
         reporters = [part for name in names for part in ("--reporter", f"{name}={name}")]
         output = self.run_scenario(SMALL + steps, "--seeds", 2, *reporters, code=4)
         self.run_scenario(SMALL + steps, "--seed", 1, "--reporter", "github", code=4)
-        self.assertRegex(self.stderr, "::warning title=waggle::not tested: step 2 .* not simulated")
+        self.assertRegex(self.stderr, "::error title=waggle::not tested: step 2 .* not simulated")
         for text in (output, *map(self.text, names)):
             self.assertIn("(PUT /cluster/zones at 0:02) was not", text.replace("\\", ""))
             self.assertIn("does not simulate named zones", text)

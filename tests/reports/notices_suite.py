@@ -167,10 +167,11 @@ class Matrix(Case):
 
     def check_options(self, example, command, options=STRICT):
         """The exit code and the label agree, and a gap fails without any option, unless it is asked for."""
+        is_asked_for = example is EXAMPLES["not_run"] and "card" not in command  # by a budget
         for given in ((), *((option,) for option in options)):
             is_unmet = example.fails in given or example.also_fails in given
             should_fail = example.fails == "always" or is_unmet
-            should_fail |= example.fails == COMPLETE and "--time-budget" not in command
+            should_fail |= example.fails == COMPLETE and not is_asked_for
             self.assertEqual(self.status(*command, *given) != 0, should_fail, given)
             if example.fails in given:
                 self.assertRegex(self.output(*command, *given), f"(?m)^FAILED .*{example.fails}")

@@ -24,8 +24,8 @@ def test_a_sink_that_has_stopped(waggle):
     one, two = log_of(1), log_of(2)
     said = audit(waggle, [one], one[:10], "--reporter", "html=page.html", code=4)
     lag = "the sink ends at position 10, which is 30 records and 30 min behind the log"
-    assert said.endswith(f": no defect found; {lag}\n")
-    assert f"{lag}.</h1>" in Path("page.html").read_text("utf-8")
+    assert f": the audit is incomplete; {lag}; to complete it" in said
+    assert lag in Path("page.html").read_text("utf-8").split("</h1>")[0]
     said = audit(waggle, [one, two], one[:10] + two[:35], code=4)
     assert "in 2 partitions, the sink is 35 records and up to 30 min behind the log" in said
     said = audit(waggle, [one, two], one + two[:35], "--format", "json", code=4)

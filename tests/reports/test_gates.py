@@ -292,7 +292,7 @@ def test_a_gate_is_undecided_if_only_the_second_sweep_lacks_load(sweep, diff):
     sweep("a", 2, faults=outage)
     sweep("b", 2, faults=outage, workload=[{"process": "one-task", "rate": "1/s", "until": "5s"}])
     said = diff("logPeak=50%", code=4)
-    assert said.startswith("INCONCLUSIVE") and "now sink.down was partly without load" in said
+    assert said.startswith("INCONCLUSIVE") and "because sink.down was partly without load" in said
     diff("logPeak=50%", "--require-complete", code=1)
     for gate, sides in ("storedTwice=10", "ab"), ("logPeak=50%", "bb"):
         assert "ok --fail-if-worse" in diff(gate, "--require-complete", code=0, sides=sides)

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: restored-after-all-disks-are-lost
 question: Does a cluster that lost all its disks continue from its backup, with all later records discarded?
-cluster: { brokers: 3, partitions: 3, replicationFactor: 3, snapshotPeriod: 1m, backup: { store: simulated } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 3, replicationFactor: 3, snapshotPeriod: 1m, backup: { store: simulated } }
+anyMoment: off
 processes:
   - id: order
     steps:

@@ -5,7 +5,9 @@
 apiVersion: waggle/v1alpha1
 name: restored-while-sinks-differ
 question: Does every exporter continue without a gap when its sink is ahead of, level with or behind the backup?
-cluster: { brokers: 3, partitions: 2, replicationFactor: 3, snapshotPeriod: 1m, backup: { store: simulated } }
+cluster: { preset: small, costs: fast, version: generic,
+  brokers: 3, partitions: 2, replicationFactor: 3, snapshotPeriod: 1m, backup: { store: simulated } }
+anyMoment: off
 workload:
   - { process: one-task, rate: 5/s, until: 70s, failures: 5% }
   - { process: one-task, rate: 5/s, from: 120s, until: 280s, failures: 5% }

@@ -6,11 +6,15 @@ apiVersion: waggle/v1alpha1
 name: restored-to-the-position-of-a-dump
 question: Which backup matches sinks that are restored from a dump, and do they miss any record afterwards?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 3
   partitions: 2
   replicationFactor: 3
   snapshotPeriod: 1m
   backup: { store: simulated, every: 40s }
+anyMoment: off
 workload:
   - { process: one-task, rate: 5/s, until: 6m }
 exporters:

@@ -1,7 +1,8 @@
 apiVersion: waggle/v1alpha1
 name: services-restored-from-a-dump
 question: Are the indices, a table and a topic right after they were restored together with the brokers?
-cluster: { backup: { store: simulated } }
+cluster: { preset: small, costs: fast, version: generic, backup: { store: simulated } }
+anyMoment: off
 workload: [{ process: one-task, rate: 1/s, until: 1m, failures: 20%, variables: 16B, trickle: 4s }]
 services:
   - { id: es, type: search }

@@ -4,7 +4,8 @@ apiVersion: waggle/v1alpha1
 name: forced-change-is-stored-without-a-response
 question: Does a change of exporters wait for a broker that died with a forced change?
 verify: brief
-cluster: { brokers: 4, partitions: 1, replicationFactor: 4 }
+cluster: { preset: small, costs: fast, version: generic, brokers: 4, partitions: 1, replicationFactor: 4 }
+anyMoment: off
 exporters: [{ id: recorder, type: recorder }]
 workload: [{ process: one-task, rate: 2/s, until: 30s }]
 steps:

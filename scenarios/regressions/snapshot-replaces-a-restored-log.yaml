@@ -6,11 +6,15 @@ apiVersion: waggle/v1alpha1
 name: snapshot-replaces-a-restored-log
 question: Does a replica withdraw its last flushed index before a snapshot replaces its restored log?
 cluster:
+  preset: small
+  costs: fast
+  version: generic
   brokers: 3
   partitions: 1
   replicationFactor: 3
   logSegmentSize: 64KiB
   backup: { store: simulated }
+anyMoment: off
 workload: [{ process: one-task, rate: 3/s, until: 70s }]
 steps:
   - { at: 5s, do: takeBackup, backup: 1 }

@@ -53,7 +53,7 @@ def test_the_template_passes_and_is_packaged(size):
     run = Maven(folder, "package", option, "-Dwaggle.options=-j 1 --no-code-coverage")
     assert run.code == 0 and set(run.tests.values()) == {"passed"}, run.printed[-3000:]
     assert {"steady", case, "summary"} < set(run.tests), run.tests
-    assert "tested with Zeebe 8.10" in run.printed
+    assert "tested with Zeebe 8.10" in run.printed and "incomplete" not in run.printed
     assert (folder / "target/waggle/example.ReportCardTest.card/card.html").exists()
     shorter = ["--set", "verify=brief"] if is_smoke else []
     done = waggle_in_jar("run", "scenario.yaml", *shorter, cwd=folder)

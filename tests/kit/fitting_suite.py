@@ -76,9 +76,9 @@ class Card(Bench):
         self.assertTrue(mark["applies"], mark["happened"])
         self.assertRegex(f"{mark['happened']}; {mark['option']}", message)
 
-    def counters(self, target, more=""):
+    def counters(self, target, more="", code=0):
         path = self.scenario(json.dumps({"type": "stdio", **target})[1:-1], more)
-        return self.json(0, "run", path, "--seed", 1, "--repeat", 0)["runs"][0]["counters"]
+        return self.json(code, "run", path, "--seed", 1, "--repeat", 0)["runs"][0]["counters"]
 
     def replays(self, name, code):
         """Without the exporter, from a recording of the case's scenario."""
@@ -123,8 +123,10 @@ class RareFlushes(Card):
     @pytest.mark.slow
     def test_the_headline_says_if_no_fault_hit_a_write(self):
         for types, has_missed in ((["PROCESS"], True), (["JOB"], False)):
-            done = self.waggle(0, *self.words("steady,sink-down", in_files(types=types)))
+            target = in_files(types=types)
+            done = self.waggle(4 * has_missed, *self.words("steady,sink-down", target))
             self.assertEqual("no fault hit a write" in done.stdout, has_missed, done.stdout)
+            self.assertEqual("--workload" in done.stdout, has_missed, done.stdout)
 
 
 class Filters(Card):
@@ -174,7 +176,9 @@ class Outages(Card):
         faults = ["refused, service: it", "refused, service: other", "refused, times: 1", "slow"]
         for fault in faults:
             more = f"{keys}\nfaults: [{{ at: 2s, for: 4s, fault: service.{fault} }}]"
-            is_timed = "exposed.outagesByLibraryClocks" in self.counters(in_service(**JOBS), more)
+            code = 4 if "other" in fault else 0  # that one hits nothing
+            counters = self.counters(in_service(**JOBS), more, code)
+            is_timed = "exposed.outagesByLibraryClocks" in counters
             self.assertEqual(is_timed, fault == faults[0], fault)
 
     def test_a_bounded_recursion_passes(self):

@@ -9,12 +9,13 @@ import shutil
 from pathlib import Path
 
 import pytest
-from harness import WAGGLE, execute, must, new_folder
+from harness import ROOT, WAGGLE, execute, must, new_folder
 
 PROJECTS = {
     "c": ("make", ["--language", "c"]),
     "c-sqlite": ("make", ["--language", "c", "--sink", "sqlite"]),
     "python": ("python3", ["--language", "python"]),
+    "python-sqlite": ("python3", ["--language", "python", "--sink", "sqlite"]),
     "javascript": ("node", ["--language", "javascript"]),
     "go": ("go", ["--language", "go"]),
 }
@@ -33,7 +34,9 @@ def created(name):
 
 
 def verdicts(folder, command, options):
-    """Of the cases that apply. The command finds a `waggle` that adds the options."""
+    """Of the cases that apply, which must have no incomplete check.
+
+    The command finds a `waggle` that adds the options."""
     wrapper = new_folder() / "waggle"
     wrapper.write_text(
         f'#!/bin/sh\nexec {shlex.quote(WAGGLE)} "$@" {options} --format json >card\n'
@@ -46,7 +49,9 @@ def verdicts(folder, command, options):
         cwd=folder,
         variables={"PATH": f"{wrapper.parent}:{os.environ['PATH']}"},
     )
-    cases = json.loads(Path(folder, "card").read_text())["situations"]
+    card = json.loads(Path(folder, "card").read_text())
+    assert [each for each in card["notices"] if each["kind"] != "remark"] == []
+    cases = card["situations"]
     return {case["name"]: case["verdict"] for case in cases if case.get("applies", True)}
 
 
@@ -68,6 +73,16 @@ def test_each_case_of_the_whole_card_passes(name):
     whole = command.removesuffix(" --smoke")
     assert set(verdicts(folder, whole, "--require-complete").values()) == {"passed"}
     must(WAGGLE, "run", "scenario.yaml", "--seeds", 1, cwd=folder)
+
+
+@pytest.mark.slow
+def test_each_case_of_the_smoke_test_passes_with_the_exporter_in_cpp():
+    folder, template = new_folder(), ROOT / "exporters/template"
+    words = ["-std=c++17", "-fPIC", "-shared", f"-I{ROOT}/engine/include"]
+    must("c++", *words, template / "exporter.cpp", "-o", folder / "libmine.so")
+    shutil.copy(template / "scenario.yaml", folder)
+    found = verdicts(folder, "waggle test scenario.yaml", "--smoke -j 1")
+    assert set(found.values()) == {"passed"}, found
 
 
 def test_nothing_is_overwritten_or_half_written():

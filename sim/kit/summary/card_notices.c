@@ -121,6 +121,10 @@ char *kit_untested_remedy(const struct kit_card *card, const struct kit_case_res
     if (result->runs_own_scenario) {
         return sim_must_copy("correct or remove the scenario");
     }
+    if (kit_card_missed_all_writes(card)) {
+        return cli_text("give it more records that it stores with %s",
+                        sim_caller_is_junit() ? "workload(file)" : "--workload FILE");
+    }
     return sim_caller_is_junit() ? cli_text("leave it out with options(\"--skip\", \"%s\")", names)
                                  : cli_text("leave it out with `--skip %s`", names);
 }

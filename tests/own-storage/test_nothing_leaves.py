@@ -342,6 +342,21 @@ def test_secrets_are_masked_in_kept_storage(end):
     assert Path("mine.txt").read_text() == TOKEN
 
 
+def test_secrets_are_masked_in_a_read_only_folder():
+    os.environ["DEPLOY"] = TOKEN
+    code = """
+os.makedirs(args["folder"] + "/keys")
+with open(args["folder"] + "/keys/login", "w") as login:
+    login.write(args["password"])
+os.chmod(args["folder"] + "/keys", 0o500)
+os._exit(1)"""
+    args = {"folder": "${run.folder}", "password": "${env.DEPLOY}"}
+    run(scenario(program(code, args=args), {}), code=1)
+    keys = Path("out/runs/s/1/storage/keys")
+    assert (keys / "login").read_text() == "*" * len(TOKEN)
+    assert keys.stat().st_mode & 0o777 == 0o700  # root would not need that
+
+
 def test_secrets_are_masked_in_appended_files():
     code = """static void note(const struct instance *it, int64_t position) {
         struct wg_exporter_str name = {"log.txt", 7};

@@ -1,6 +1,7 @@
 /* See masked_files.h. A file is replaced, because it may be a hard link to one of the user's. */
 #include "sim/os/secrets/masked_files.h"
 
+#include "sim/base/memory.h"
 #include "sim/os/files.h"
 
 #include <errno.h>
@@ -17,9 +18,9 @@
 /* Returns whether there was a secret. Windows overlap, and are searched in the original. */
 static bool mask_bytes(const struct sim_secrets *secrets, int fd, char *bytes, size_t len) {
     size_t room = MIN(len, WINDOW_BYTES + sim_secrets_longest(secrets));
-    char *window = malloc(room);
+    char *window = sim_must_alloc(room);
     bool has_any = false;
-    for (size_t at = 0; window != NULL && at < len; at += WINDOW_BYTES) {
+    for (size_t at = 0; at < len; at += WINDOW_BYTES) {
         struct sim_secret_match *matches;
         ssize_t got = pread(fd, window, MIN(room, len - at), (off_t)at);
         size_t count = sim_secrets_extract(secrets, window, got > 0 ? (size_t)got : 0, &matches);
@@ -60,6 +61,9 @@ void sim_secrets_mask_files(const struct sim_secrets *secrets, const char *path,
         return;
     }
     if (S_ISDIR(status.st_mode)) {
+        if ((status.st_mode & S_IRWXU) != S_IRWXU && status.st_ctime >= since) {
+            chmod(path, (status.st_mode & 07777) | S_IRWXU); /* or its files cannot be replaced */
+        }
         struct sim_listing listing = sim_list_folder(path, SIM_BY_BYTES);
         for (size_t i = 0; i < listing.count; i++) {
             char *entry = cli_text("%s/%s", path, listing.names[i]);

@@ -5,6 +5,7 @@
 #include "reports/overview/overview_runs.h"
 #include "reports/report.h"
 #include "reports/verdict/run_notices.h"
+#include "reports/verdict/run_verdict.h"
 #include "reports/scenario_line.h"
 #include "reports/text.h"
 #include "sim/base/text.h"
@@ -81,7 +82,7 @@ static void put_notices(const struct wg_report *report, FILE *out) {
             const struct wg_notice *notice = &notices.all[i];
             char *text = notice->kind == kind ? wg_notice_sentence(&notices, notice) : NULL;
             bool is_grave = wg_notice_is_any_gap(notice) || kind == WG_NOTICE_WARNING;
-            bool fails = wg_notice_is_gap(notice) && !report->is_shard;
+            bool fails = wg_notice_is_gap(notice) && !wg_leaves_gaps_to_merge(report);
             const char *level = fails ? "error" : is_grave ? "warning" : "notice";
             if (text != NULL && text[0] != '\0') {
                 put_command(level, notice->label, text, out);

@@ -224,7 +224,8 @@ static void list_requirements(struct requirements *all, const struct wg_report *
         add_requirement(all, WG_FAILED, "requirement", unmet.items[i].option,
                         unmet.items[i].reason.text);
     }
-    if (!report->is_shard && report->unmet.skipped_runs + report->unmet.other_gaps == 0) {
+    if (!wg_leaves_gaps_to_merge(report) &&
+        report->unmet.skipped_runs + report->unmet.other_gaps == 0) {
         add_gaps(all, report);
     }
     if (report->trouble != NULL) {

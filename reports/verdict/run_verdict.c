@@ -25,6 +25,14 @@ enum wg_overview_verdict wg_verdict_of_runs(const struct wg_report *report) {
     return verdict;
 }
 
+bool wg_leaves_gaps_to_merge(const struct wg_report *report) {
+    bool leaves = report->is_shard;
+    for (uint32_t i = 0; leaves && i < report->run_count; i++) {
+        leaves = report->runs[i].verdict != WG_SKIPPED || report->runs[i].is_skipped_on_request;
+    }
+    return leaves;
+}
+
 int wg_exit_code_of_runs(const struct wg_report *report) {
-    return wg_exit_code(wg_verdict_of_runs(report), report->is_shard);
+    return wg_exit_code(wg_verdict_of_runs(report), wg_leaves_gaps_to_merge(report));
 }

@@ -9,6 +9,8 @@
 enum wg_overview_verdict wg_verdict_with(const struct wg_report *report,
                                          const struct wg_notices *notices);
 enum wg_overview_verdict wg_verdict_of_runs(const struct wg_report *report);
+/* Whether it is a shard that did not break off. No other shard makes the runs of one that did. */
+bool wg_leaves_gaps_to_merge(const struct wg_report *report);
 int wg_exit_code_of_runs(const struct wg_report *report);
 
 #endif

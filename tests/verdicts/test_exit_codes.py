@@ -71,6 +71,13 @@ def test_a_killed_sweep_is_incomplete(runs):
     waggle("report", "whole", "--out", "-")
 
 
+def test_a_killed_shard_is_incomplete():
+    waggle("run", scenario(), "--seeds", 20, "--shard", "1/2", "--out", "shard")
+    waggle("report", "shard", "--out", "-")
+    as_if_killed("shard", 2)
+    waggle("report", "shard", "--out", "-", code=4)
+
+
 def test_runs_that_an_option_skips_are_no_gap():
     words = ["run", scenario(), "--seeds", 1_000_000, "-j1", "--time-budget", "500ms"]
     limited = answer(*words, "--out", "out")

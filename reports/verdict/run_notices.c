@@ -230,9 +230,17 @@ static void add_nemesis(struct reading *reading) {
 }
 
 const char *wg_idle_fault_remedy(const char *fault) {
-    return strcmp(fault, "sink.down") == 0
-               ? "check its time and target, and use file.error for local files"
-               : "check its time and target";
+    static const char *const remedies[][2] = {
+        {"sink.down", "check its time and target, and use file.error for local files"},
+        {"disk.tornWrites", "add a power loss during it, and disk.slow to keep writes unsynced"},
+        {"disk.readError", "restart the broker during it, so that it reads its files"},
+        {"cluster.rebalance", "let an earlier fault move a leader"}};
+    for (size_t i = 0; i < sizeof remedies / sizeof *remedies; i++) {
+        if (strcmp(fault, remedies[i][0]) == 0) {
+            return remedies[i][1];
+        }
+    }
+    return "check its time and target";
 }
 
 static void add_idle_fault(struct reading *reading, const char *counter) {

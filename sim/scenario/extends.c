@@ -174,6 +174,7 @@ static void inherit_nodes(struct sim_diagnostics *file, const yaml_node *key,
     }
     const yaml_node *own = tree->root;
     sim_inherit_limits(file, own, base->root);
+    sim_drop_stale_tolerations(own, base->root);
     tree->root = sim_yaml_merged(tree, sim_yaml_without(tree, base->root, NOT_INHERITED),
                                  sim_yaml_without(tree, own, "extends " SIM_INHERITED_EXPECT));
     tree->root->line = own->line;

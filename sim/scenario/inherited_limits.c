@@ -62,15 +62,31 @@ static void keep(yaml_node *own, const yaml_node *inherited) {
     }
 }
 
-static yaml_node *list_in(const yaml_node *root) {
-    const yaml_node *list = root != NULL ? sim_find_key(root, "expect") : NULL;
+static yaml_node *list_in(const yaml_node *root, const char *key) {
+    const yaml_node *list = sim_key_in(root, key);
     return list != NULL && list->kind == SIM_YAML_SEQUENCE ? (yaml_node *)(uintptr_t)list : NULL;
 }
 
+void sim_drop_stale_tolerations(const yaml_node *own, const yaml_node *base) {
+    yaml_node *list = list_in(base, "tolerate");
+    uint32_t kept = 0;
+    for (uint32_t i = 0; list != NULL && i < list->item_count; i++) {
+        yaml_node *entry = list->items[i];
+        if ((sim_key_in(entry, "fault") == NULL || sim_key_in(own, "faults") == NULL) &&
+            (sim_key_in(entry, "step") == NULL || sim_key_in(own, "steps") == NULL)) {
+            list->items[kept++] = entry;
+        }
+    }
+    if (list != NULL) {
+        list->item_count = kept;
+    }
+}
+
 void sim_inherit_limits(struct sim_diagnostics *file, const yaml_node *own, const yaml_node *base) {
-    const yaml_node *key = sim_find_key(own, SIM_INHERITED_EXPECT), *inherited = list_in(base);
+    const yaml_node *key = sim_find_key(own, SIM_INHERITED_EXPECT);
+    const yaml_node *inherited = list_in(base, "expect");
     const char *choice = text_at(own, SIM_INHERITED_EXPECT);
-    yaml_node *list = list_in(own);
+    yaml_node *list = list_in(own, "expect");
     bool keeps = strcmp(choice, names[KEEP]) == 0;
     if (key != NULL && !keeps && strcmp(choice, names[DROP]) != 0) {
         sim_diagnostics_add(file, SIM_WG_UNKNOWN_VALUE, key->line, key->column,

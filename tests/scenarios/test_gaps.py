@@ -164,6 +164,33 @@ def test_a_load_of_a_whole_snapshot_period_decides_a_limit_on_the_disk(waggle):
     assert "above its limit" in run(waggle, code=1)
 
 
+def on_leader(fault, at="2s", **keys):
+    return {"at": at, "fault": fault, "target": {"broker": 0}, "for": "4s", **keys}
+
+
+@pytest.mark.parametrize(
+    ("fault", "remedy", "added"),
+    [
+        (
+            on_leader("disk.tornWrites", probability="100%"),
+            "add a power loss",
+            [on_leader("disk.slow", latency="1s"), on_leader("broker.powerLoss", "4s")],
+        ),
+        (
+            on_leader("disk.readError", probability="100%"),
+            "restart the broker",
+            [on_leader("broker.kill", "3s") | {"for": "1s"}],
+        ),
+        ({"at": "14s", "fault": "cluster.rebalance"}, "move a leader", [on_leader("broker.kill")]),
+    ],
+)
+def test_a_fault_that_needs_another_names_it(waggle, fault, remedy, added):
+    write(faults=[fault])
+    assert remedy in run(waggle, code=4)
+    write(faults=[fault, *added])
+    run(waggle, "--seeds", "1..5")
+
+
 def test_a_slow_exporter_without_a_limit_is_a_result(waggle):
     write(**slow("50/s"))
     assert "a does not keep up" in run(waggle)
@@ -185,6 +212,16 @@ def test_a_tolerated_gap_is_kept_in_the_results(waggle):
     assert "no incidents" in Path("all/report.html").read_text()
     assert "no incidents" in waggle("diff", "all", "all").stdout
     waggle("run", "shards/1/scenarios/s.yaml", "--seed", 1)
+
+
+def test_an_inherited_toleration_does_not_pass_to_another_fault(waggle):
+    entry = {"untested": "idle-fault", "fault": 1, "reason": "it only reads at its start"}
+    write(faults=[on_leader("disk.readError")], tolerate=[entry])
+    Path("s.yaml").rename("base.yaml")
+    write(extends="base.yaml")
+    assert entry["reason"] in run(waggle)
+    write(extends="base.yaml", faults=[on_leader("disk.tornWrites")])
+    run(waggle, code=4)
 
 
 def test_a_toleration_keeps_to_its_scope(waggle):

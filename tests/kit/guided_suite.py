@@ -179,7 +179,7 @@ class WithDefaultSink(Guided):
             self.assertNotRegex(said, "coverage|delivery")  # only libFuzzer's stage has them
         never = "faults: [{ after: { event: exporter.export, nth: 999999 }, fault: broker.kill }]"
         saved.write_text(IMPOSSIBLE.partition("expect")[0] + never)
-        said = self.waggle(0, *replay).stdout
+        said = self.waggle(4, *replay).stdout
         self.assertRegex(said, "(?s)^INCOMPLETE.*not checked.*not injected")
         saved.write_text(IMPOSSIBLE)
         self.assertIn("could not check", self.waggle(4, *replay).stderr)
@@ -347,7 +347,7 @@ class WithLibraries(Guided):
         exporter += f"sink: {{ url: 'http://127.0.0.1:{server.server_port}' }}, "
         target = self.scenario(exporter + "args: { url: '${sink.url}/jobs' }")
         (self.folder / "a.life").write_text(f"waggle-life 1\n{JOB}")
-        self.waggle(0, "fuzz", target, "--replay", "a.life")
+        self.waggle(4, "fuzz", target, "--replay", "a.life")  # Waggle cannot read that sink
         self.assertIn(b"only-in-this-input", b"".join(server.bodies))
 
     def start_redis(self):

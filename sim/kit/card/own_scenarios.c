@@ -22,6 +22,8 @@
 
 #define EXPECTED "passes this scenario"
 
+static const char stale_finding[] = "no fault of this saved finding hit anything";
+
 struct kit_own_scenario {
     char *name; /* of its case */
     struct sim_scenario *scenario;
@@ -161,6 +163,17 @@ static bool has_only_idle_faults(const struct wg_run_result *run) {
     return wg_action_find(run, WG_ACTION_FAULT) != NULL;
 }
 
+/* A finding that was not shrunk has faults that it does not need, and those may miss. */
+const char *kit_what_scenario_missed(const struct cli_job *job) {
+    const struct wg_result_violation *other = wg_failure_cause(&job->result);
+    bool is_finding = job->scenario->finding_seed != 0;
+    if (is_finding && has_only_idle_faults(&job->result)) {
+        return stale_finding;
+    }
+    bool may_miss = is_finding && other != NULL && strcmp(other->invariant, "fault-target") == 0;
+    return other != NULL && !may_miss ? other->message : NULL;
+}
+
 static void decide_run(const struct kit_test *test, const struct kit_own_scenario *own,
                        struct kit_case_result *result) {
     static const struct kit_case row = {.requirement = KIT_REQUIRES_STORED};
@@ -168,17 +181,10 @@ static void decide_run(const struct kit_test *test, const struct kit_own_scenari
     target.exporter = &own->scenario->exporters[own->exporter];
     kit_result_decide(result, &row, &target);
     kit_result_bypassed_case(test, result);
-    /* Such as a fault that never began, which the card does not hold against an exporter. */
-    const struct wg_result_violation *other = wg_failure_cause(&result->job.result);
-    /* A finding that was not shrunk has faults that it does not need, and they may miss. */
-    bool is_finding = !result->runs_own_scenario;
-    bool may_miss = is_finding && other != NULL && strcmp(other->invariant, "fault-target") == 0;
-    result->is_stale_finding =
-        result->verdict == WG_PASSED && is_finding && has_only_idle_faults(&result->job.result);
-    if (result->is_stale_finding) {
-        kit_result_not_tested(result, "no fault of this saved finding hit anything", NULL);
-    } else if (result->verdict == WG_PASSED && other != NULL && !may_miss) {
-        kit_result_not_tested(result, other->message, NULL);
+    const char *missed = kit_what_scenario_missed(&result->job);
+    result->is_stale_finding = result->verdict == WG_PASSED && missed == stale_finding;
+    if (result->verdict == WG_PASSED && missed != NULL) {
+        kit_result_not_tested(result, missed, NULL);
     }
 }
 

@@ -20,6 +20,9 @@ bool kit_saved_scenarios_load(const struct kit_target *target, const char *path,
 /* The run of a finding's seed, or else the first one. */
 bool kit_own_scenario_job(struct kit_command *command, const struct kit_own_scenarios *scenarios,
                           uint32_t index, struct cli_job *ret_job);
+/* Why a run that has not failed the exporter did not test its scenario, such as a fault that never
+ * began, or NULL. */
+const char *kit_what_scenario_missed(const struct cli_job *job);
 /* Adds them to the card, which borrows their names, and runs them. */
 void kit_own_scenarios_run(struct kit_test *test, const struct kit_own_scenarios *scenarios);
 void kit_own_scenarios_done(struct kit_own_scenarios *scenarios);

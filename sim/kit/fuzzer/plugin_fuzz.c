@@ -4,7 +4,6 @@
  * fuzzing (libfuzzer/guided.h), and with runs of the inputs that have reached new code. */
 #include "sim/kit/target/command.h"
 
-#include "reports/findings/failure.h"
 #include "reports/text.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
@@ -271,13 +270,12 @@ static bool take_saved(struct kit_test *test, const struct kit_trials *trials,
     (void)test;
     kit_plan_done(&fuzz->plan);
     fuzz->guided.inputs++;
-    /* Such as a fault that never began. An unshrunk finding may not have needed it. */
-    const struct wg_result_violation *other = wg_failure_cause(&trial->job.result);
-    if (kit_outcome_of(&trial->job) == KIT_NOTHING_SEEN && other != NULL &&
+    const char *missed = kit_what_scenario_missed(&trial->job);
+    if (kit_outcome_of(&trial->job) == KIT_NOTHING_SEEN && missed != NULL &&
         reason_if_unchecked(&fuzz->command->target, &trial->job) == NULL) {
         fuzz->unchecked_runs++;
         fuzz->why_unchecked =
-            fuzz->why_unchecked != NULL ? fuzz->why_unchecked : sim_must_copy(other->message);
+            fuzz->why_unchecked != NULL ? fuzz->why_unchecked : sim_must_copy(missed);
     }
     fuzz->has_unchecked_saved |=
         is_unfit(&trial->job) || kit_outcome_of(&trial->job) == KIT_TOO_SLOW;

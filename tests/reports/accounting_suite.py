@@ -121,7 +121,7 @@ class Accounting(Runs):
     def test_a_restore_with_external_storage(self) -> None:
         command = [sys.executable, "-S", str(HERE / "drawn_exporter.py"), "file", "1"]
         mine = {"id": "mine", "type": "stdio", "command": command}
-        run = self.simulate(cluster=STORE, steps=[BACKUP, RESTORE], exporters=[mine])
+        run = self.simulate(code=4, cluster=STORE, steps=[BACKUP, RESTORE], exporters=[mine])
         self.assertEqual(fates(run)["in_sink"], 0)
         self.assertIn("still had an unknown number of these", self.said)
         listed = {**mine, "sink": CONTENTS}

@@ -115,9 +115,10 @@ class Audit(Case):
             (zdb(plain), "log_holes"),
         ):
             broken = text.replace('"position": 9,', '"position": ?,')
-            self.assertEqual(self.of(broken, codes=(4,)), {"broken": 1, gap: 1})
+            code = 1 if gap == "log_holes" else 4
+            self.assertEqual(self.of(broken, codes=(code,)), {"broken": 1, gap: 1})
             cut = text[: text.index('"position": 9,')]
-            self.assertEqual(self.of(cut, codes=(4,)), {"broken": 1})
+            self.assertEqual(self.of(cut, codes=(0 if gap == "log_holes" else 4,)), {"broken": 1})
             self.assertEqual(self.report["records"], 8)
 
     def test_text_as_people_bring_it(self):

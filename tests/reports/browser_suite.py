@@ -69,7 +69,7 @@ class InChromium(Case):
 
     @pytest.mark.costly
     def test_pages(self):
-        self.waggle("report", STORED, "--out", "sweep.html")
+        self.waggle("report", STORED, "--out", "sweep.html", codes=(1,))
         dump = self.write("dump", lines(map(record, [*range(1, 50), *range(40, 90, 2)])))
         self.waggle("audit", dump, "--reporter", "html=audit.html")
         with Browser(CHROMIUM) as browser:
@@ -83,8 +83,6 @@ class InChromium(Case):
                 self.waggle(
                     "run",
                     scenario,
-                    "--seeds",
-                    1,
                     "--timelines",
                     "all",
                     "--reporter",

@@ -30,8 +30,8 @@ def capacity(waggle):
     return run
 
 
-def estimate(capacity, text, *words):
-    return json.loads(capacity(text, "--format", "json", *words).stdout)
+def estimate(capacity, text, *words, code=0):
+    return json.loads(capacity(text, "--format", "json", *words, code=code).stdout)
 
 
 def test_a_search_engine_that_fills_up_decides_the_verdict(capacity):
@@ -99,7 +99,8 @@ def test_errors_name_the_users_file(capacity, text, words, message):
 def test_growth_that_speeds_up_gets_no_estimate(capacity, crashes, speeds_up):
     workers = f"workers: {{ timeout: 20s, crash: {crashes} }}"
     load = f"workload: [{{ process: one-task, rate: 1000/d, until: 4h, {workers} }}]\n"
-    answer = estimate(capacity, HEAD + load + "exporters: [{ id: mine, type: recorder }]\n")
+    text = HEAD + load + "exporters: [{ id: mine, type: recorder }]\n"
+    answer = estimate(capacity, text, code=4 if speeds_up else 0)
     assert ("open jobs accumulate" in (answer["growth_speeds_up"] or "")) == speeds_up
     assert (answer["longest_outage_ns"] is None) == speeds_up
 

@@ -77,7 +77,7 @@ class Capacity(CapacityCase):
     def test_what_it_cannot_extrapolate_is_unknown(self):
         write = "write: { enabled: true, throttling: { enabled: true } }"
         cluster = f"cluster: {{ exportRate: 150/s, flowControl: {{ {write} }} }}\n"
-        said = self.capacity(cluster + LOAD + SEARCH)
+        said = self.capacity(cluster + LOAD + SEARCH, codes=(4,))
         self.assertRegex(said, r"longest outage +unknown\n")
         self.assertIn("note 1: write throttling", said)
 
@@ -123,7 +123,8 @@ class Capacity(CapacityCase):
         )[: None if cases.CAMPAIGN else 3]:
             with self.subTest(cluster):
                 text = f"{one}{cluster} }}\n{LOAD}{exporter}"
-                said = self.capacity(text, "--outage", "1m", "--reporter", "html=p.html")
+                words = ("--outage", "1m", "--reporter", "html=p.html")
+                said = self.capacity(text, *words, codes=(4,))
                 self.assertRegex(said, f"It is unknown whether .* because .*{reason}")
                 self.assertRegex(said, f"note .*{reason}.*\n +.*The real (disk use|figures)")
                 self.assertIn("Page: p.html", said)

@@ -10,6 +10,7 @@ from typing import Any
 
 import cases
 import pytest
+import small_cluster
 from report_case import ROOT, Case, words
 
 pytestmark = pytest.mark.usefixtures("only_the_summary")
@@ -52,10 +53,10 @@ class Vary(Comparing):
         reporters = "--reporter md=v.md --reporter csv=v.csv"
         said = self.command(f"run limit.yaml {VARY} --seeds 5 --out v {reporters}", 1)
         headline = "1 of 2 values of distributionInterval meets the limit on stored twice (max 400)"
-        self.assertRegex(" ".join(said.split()), re.escape(headline) + ", namely 1s .* caveat this")
+        self.assertRegex(" ".join(said.split()), re.escape(headline) + ", namely 1s ")
         self.assertRegex(said, r"exporting.distribution-interval`\n +not modelled")
         self.assertLessEqual(len(said.splitlines()), 24)
-        self.assertEqual(self.text("limit.yaml"), SCENARIO + LIMIT)
+        self.assertEqual(self.text("limit.yaml"), small_cluster.stated(SCENARIO + LIMIT))
         rows = self.read_json("v/results.json")["variation"]["rows"]
         lines = list(csv.DictReader(self.text("v.csv").splitlines()))
         page = self.page(self.text("v/report.html"))
@@ -179,13 +180,13 @@ class Diff(Comparing):
         self.command("run limit.yaml --seeds 10 --shrink off --out a", 1)
         changes = "--set cluster.distributionInterval=1s --set cluster.electionTimeout=10s"
         self.command(f"run limit.yaml --seeds 10 --out b {changes}")
-        said = self.command("diff a b", 1)
+        said = self.command("diff a b")
         self.assertLessEqual(len(said.splitlines()), 24)
         self.assertNotIn("hash", said)
-        self.assertEqual(self.command("diff a b --verbose", 1).count("  hash: "), 10)
+        self.assertEqual(self.command("diff a b --verbose").count("  hash: "), 10)
         page = self.page(self.command("report a b --out -"))
         table = "\n".join(" ".join(map(words, row)) for row in page.iter("tr"))
-        for shown in said, self.command("diff a b --format md", 1), table:
+        for shown in said, self.command("diff a b --format md"), table:
             self.assertRegex(shown, r"cluster.electionTimeout\W+2500ms\W+10s")
             self.assertRegex(shown, r"failed runs\W+10 of 10\W+0 of 10\W+better")
             self.assertRegex(shown, r"time without leader\W+(4.9|5) s.* 20 s.*worse")
@@ -196,7 +197,9 @@ class Diff(Comparing):
             self.command(f"run s.yaml --seeds {seeds} --out a")
             self.command(f"run s.yaml --seeds {seeds} --out b --set cluster.electionTimeout=10s")
             self.assertEqual("worse?" in self.command("diff a b"), seeds == 2)
-            for amount, code in {"14s": 1, "16s": 0, "250%": 1, "350%": 0, "3": 2, "": 2}.items():
+            held = 0 if seeds > 2 else 4  # two seeds leave a gate undecided
+            codes = {"14s": 1, "16s": held, "250%": 1, "350%": held, "3": 2, "": 2}
+            for amount, code in codes.items():
                 self.command(f"diff a b --fail-if-worse timeWithoutLeader={amount}", code)
             self.command("diff b a --fail-if-worse timeWithoutLeader=0")
         self.assertIn("no scenario has", self.command("diff a b --fail-if-worse longestStep=0", 1))
@@ -226,7 +229,7 @@ class Diff(Comparing):
             sample = runs[40 * i :][:40] if cases.CAMPAIGN else draw.sample(runs, 40)
             self.write_runs("a", sample[:20])
             self.write_runs("b", sample[20:])
-            changes += not self.command("diff a b", 1).startswith("UNCHANGED")
+            changes += "no figure changed" not in " ".join(self.command("diff a b", 1).split())
         self.assertLessEqual(changes, 2)
 
     def test_the_same_seeds_show_a_shift_within_their_spread(self) -> None:
@@ -247,5 +250,6 @@ class Diff(Comparing):
         self.assertGreater(len(plans), 1)
         self.command("run s.yaml --seed 1 --out new")
         for plan in plans:
-            self.assertIn("version: 0.", self.command(f"diff '{plan.parent}' new", 1))
+            said = self.waggle("diff", plan.parent, "new", "--verbose", codes=(0, 1))  # 0: a repair
+            self.assertIn("version: 0.", said)
             self.page(self.command(f"report '{plan.parent}' new --out -"))

@@ -182,7 +182,7 @@ class MissingRecords(Case):
         self.write("late.py", ACKNOWLEDGES_IN_TIMER)
         command = json.dumps([sys.executable, "late.py"])
         exporters = f"exporters: [{{id: mine, type: stdio, command: {command}}}]\n"
-        out = self.run_scenario(SMALL + "verify: brief\n" + exporters)
+        out = self.run_scenario(SMALL + "verify: brief\n" + exporters, code=4)
         self.assertIn("lost: mine unknown\n", out)
         (row,) = self.read_json("out/results.json")["runs"][0]["duplicates"]
         self.assertEqual(row["delivered"], row["accepted"] - 1)

@@ -88,7 +88,7 @@ class Figures(Case):
         self.assertEqual(story["partitions"][0]["exporters"][0]["unstored"][-1], len(lost))
         self.assertIn("report: out/report.html\n", said)
         page = (self.folder / "out/report.html").read_text()
-        self.assertEqual(page, self.waggle("report", "out", "--out", "-"))
+        self.assertEqual(page, self.waggle("report", "out", "--out", "-", codes=(1,)))
         self.assertIn(f"; {len(lost):,} records were lost", words(self.page(page).find("h1")))
         self.run_scenario(LOAD + exporter(""))
         self.assertFalse((self.folder / "out/report.html").exists())

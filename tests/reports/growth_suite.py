@@ -103,7 +103,7 @@ class Growth(Case):
         apps = {"apps": ("camunda", {"history": {"waitPeriodBeforeArchiving": "1s"}})}
         calm = self.simulate(apps)["apps"]
         kill = {"at": "25s", "fault": "broker.kill", "target": {"broker": 0}, "for": "1s"}
-        sink = self.simulate(apps, faults=[kill])["apps"]
+        sink = self.simulate(apps, faults=[kill | {"idleCluster": True}])["apps"]
         self.assertGreater(len(self.log), 1.5 * len({r["position"] for r in self.log}))
         self.close(sink["bytes_per_day"], calm["bytes_per_day"])
         self.close(sink["task"]["demand_per_day"], calm["task"]["demand_per_day"])

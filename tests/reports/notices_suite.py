@@ -166,7 +166,7 @@ class Matrix(Case):
         self.assertRegex(plain(text), pattern, f"in the format {name}")
 
     def check_options(self, example, command, options=STRICT):
-        """The exit code and the label agree, and a gap fails without any option, unless it is asked for."""
+        """The exit code and the label agree. A gap needs no option to fail."""
         is_asked_for = example is EXAMPLES["not_run"] and "card" not in command  # by a budget
         for given in ((), *((option,) for option in options)):
             is_unmet = example.fails in given or example.also_fails in given
@@ -256,7 +256,7 @@ class Matrix(Case):
             self.has("html", (self.folder / "page.html").read_text(), words)
             if example.fails != "always":
                 self.check_options(example, ("diff", "after", "after"))
-            is_comparable = example.fails not in ("always", COMPLETE) or kind == "missing_load"
+            is_comparable = example.fails not in ("always", COMPLETE) or kind == "not_run"
             gate = self.status("diff", "before", "after", "--fail-if-worse", "lost=0")
             self.assertEqual(gate == 0, is_comparable)
 

@@ -28,7 +28,7 @@ def test_a_sink_that_has_stopped(waggle):
     assert lag in Path("page.html").read_text("utf-8").split("</h1>")[0]
     said = audit(waggle, [one, two], one[:10] + two[:35], code=4)
     assert "in 2 partitions, the sink is 35 records and up to 30 min behind the log" in said
-    said = audit(waggle, [one, two], one + two[:35], "--format", "json", code=4)
+    said = audit(waggle, [one, two], one + two[:35], "--format", "json")
     first, second = json.loads(said)["partitions"]
     assert "records_behind" not in first
     assert (second["records_behind"], second["behind_ms"]) == (5, 5 * MINUTE)

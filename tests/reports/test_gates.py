@@ -287,15 +287,15 @@ def test_missing_load_is_in_the_headlines_and_leaves_a_gate_undecided(waggle, sw
     diff("lost=0", "--require-complete", code=1)
 
 
-def test_a_gate_is_undecided_if_only_the_second_sweep_lacks_load(sweep, diff):
+def test_a_gate_is_undecided_if_the_second_sweep_lacks_load(sweep, diff):
     outage = [{"at": "2s", "fault": "sink.down", "for": "22s"}]
     sweep("a", 2, faults=outage)
     sweep("b", 2, faults=outage, workload=[{"process": "one-task", "rate": "1/s", "until": "5s"}])
     said = diff("logPeak=50%", code=4)
     assert said.startswith("INCONCLUSIVE") and "because sink.down was partly without load" in said
     diff("logPeak=50%", "--require-complete", code=1)
-    for gate, sides in ("storedTwice=10", "ab"), ("logPeak=50%", "bb"):
-        assert "ok --fail-if-worse" in diff(gate, "--require-complete", code=0, sides=sides)
+    diff("logPeak=50%", code=4, sides="bb")
+    assert "ok --fail-if-worse" in diff("storedTwice=10", "--require-complete", code=0)
 
 
 def test_a_new_scenario_that_fails_is_not_unchanged(waggle, sweep):

@@ -331,7 +331,8 @@ static void processes_are_read_and_dumped(void **state) {
              "        output: results\n"
              "        result: one\n"
              "        boundary: [{ message: g, key: k, interrupting: false, steps: [{ task: h }] }]\n"
-             "workload: [{ process: p, rate: 1/s, until: 1m, retryBackoff: 2s }]\n");
+             "workload: [{ process: p, rate: 1/s, until: 1m, failures: 5%,\n"
+             "             retryBackoff: 2s }]\n");
     assert_int_equal(s->process_count, 1);
     assert_int_equal(s->workloads[0].process, 1);
     assert_true(s->workloads[0].retry_backoff == 2 * WG_SECOND);

@@ -94,6 +94,9 @@ FIVE = {"cluster": {"brokers": 5}}
 PURGE = {"contract": "purge"}
 UNREAD = {"expect": [{"that": "service", "service": "r", "figure": "mostUnread", "max": 1000}]}
 DELAY = limit("timeUntilStored", "5m")
+LAST_FAULT = {"expect": DELAY, "faults": [KILL | {"at": "52s", "target": {"broker": 2}}]}
+BULK = {"args": {"bulk": {"size": 5000, "delay": 30}}}
+LARGE_BULKS = {"expect": DELAY, "exporters": [RECORDER | BULK]}
 SNAPSHOTS = {"expect": limit("snapshotPeak", "1GiB"), "anyMoment": "off"}
 LATE = KILL | {"at": "20s", "target": {"leaderOf": 1}}
 # The gap as its row names it, a scenario that has it, and a similar one that is complete.
@@ -116,6 +119,8 @@ GAPS = [
     ("missing-load", {"faults": [LATE]}, {"faults": [LATE | {"idleCluster": True}]}),
     ("growing-backlog, exporter: a", slow("50/s", expect=DELAY), slow("100/s", expect=DELAY)),
     ("growing-backlog, exporter: a", catching_up(LOAD | {"until": "45s"}), catching_up(LOAD)),
+    ("growing-backlog, exporter: a", slow("50/s", **LAST_FAULT), slow("100/s", **LAST_FAULT)),
+    ("growing-backlog, exporter: a", slow("50/s", **LARGE_BULKS), slow("100/s", **LARGE_BULKS)),
     ("growing-backlog", ring(30), ring(200)),
     ("growing-backlog", large_log("12MiB"), large_log("48MiB")),
     ("idle-limit, exporter: a", expiring(), expiring(duration="20m")),

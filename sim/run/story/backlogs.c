@@ -31,7 +31,7 @@ struct stream {
     wg_position read;  /* the last record that the director has passed to it or filtered out */
     bool was_reading;  /* in the last second, without getting to the end of the log */
     uint64_t busy_records, busy_ticks; /* in whole seconds of such reading */
-    struct sim_pace pace;
+    struct sim_pace pace, reading; /* the second also moves between large bulks */
 };
 
 /* Seconds in which an exporter did not catch up in a partition, and for whom it waited then. */
@@ -95,12 +95,14 @@ uint64_t sim_backlogs_records_late(const struct sim_backlogs *backlogs) {
     return records;
 }
 
-/* Positions in the sink move by whole bulks, so the rate is taken from the director's reading. */
-static void measure_rate(struct stream *stream, const struct wg_node *leader, wg_partition_id p,
-                         uint32_t e, wg_position committed_before) {
+static wg_position last_read(const struct wg_node *leader, wg_partition_id p, uint32_t e) {
     const struct wg_exporter_metrics *metrics =
         leader == NULL ? NULL : wg_node_exporter_metrics(leader, p);
-    wg_position read = metrics == NULL ? 0 : metrics->last_exported[e];
+    return metrics == NULL ? 0 : metrics->last_exported[e];
+}
+
+/* Positions in the sink move by whole bulks, so the rate is taken from the director's reading. */
+static void measure_rate(struct stream *stream, wg_position read, wg_position committed_before) {
     bool is_reading = stream->read != 0 && read > stream->read && read < committed_before;
     if (is_reading && stream->was_reading) {
         stream->busy_records += (uint64_t)(read - stream->read);
@@ -160,7 +162,9 @@ static char *waited_for(const struct sim_cluster *c, uint32_t e, const struct wa
 static void follow_pace(const struct sim_backlogs *backlogs, struct sim_pace *pace,
                         struct sim_pace_sample sample) {
     if (backlogs->is_under_load) {
-        pace->count = backlogs->is_disturbed ? 0 : pace->count;
+        if (backlogs->is_disturbed) {
+            sim_pace_interrupt(pace);
+        }
         sim_pace_add(pace, sample);
     }
 }
@@ -180,6 +184,9 @@ static uint64_t follow_stream(struct sim_backlogs *backlogs, uint32_t e, wg_part
     wg_position left = sim_judges_owes(c->judges, p, e) ? done : committed[0];
     follow_pace(backlogs, &stream->pace,
                 (struct sim_pace_sample){(uint64_t)committed[0], left > 0 ? (uint64_t)left : 0});
+    wg_position read = is_late ? last_read(c->brokers[gauge.node]->node, p, e) : committed[0];
+    follow_pace(backlogs, &stream->reading,
+                (struct sim_pace_sample){(uint64_t)committed[0], read > 0 ? (uint64_t)read : 0});
     if (is_late != (stream->late_ticks > 0)) {
         sim_availability_late(c->availability, e, p, is_late, backlogs->partitions[p - 1].idle);
     }
@@ -193,7 +200,7 @@ static uint64_t follow_stream(struct sim_backlogs *backlogs, uint32_t e, wg_part
         note_wait(backlogs, e, p, committed[0] - done);
     }
     stream->behind = committed[0] - done;
-    measure_rate(stream, c->brokers[gauge.node]->node, p, e, committed[1]);
+    measure_rate(stream, read, committed[1]);
     return (uint64_t)(committed[0] - done);
 }
 
@@ -329,7 +336,8 @@ void sim_backlogs_add_warnings(const struct sim_backlogs *backlogs, struct wg_wa
     struct sim_shortfall rates;
     for (uint32_t i = 0; i < c->scenario->exporter_count * c->partition_count; i++) {
         const char *id = c->exporters[i / c->partition_count].id;
-        if (sim_pace_falls_behind(&backlogs->streams[i].pace, &rates)) {
+        if (sim_pace_falls_behind(&backlogs->streams[i].pace, &rates) ||
+            sim_pace_falls_behind(&backlogs->streams[i].reading, &rates)) {
             struct wg_phrase text = wg_phrase(
                 "the backlog of %s was still growing when the load ended: it exported %s of "
                 "partition %u's %s records/s",

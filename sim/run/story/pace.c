@@ -28,6 +28,10 @@ static uint64_t trough_of(const struct sim_pace_sample *samples, uint32_t count)
 }
 
 bool sim_pace_falls_behind(const struct sim_pace *pace, struct sim_shortfall *ret_shortfall) {
+    if (pace->count < PARTS * SHORTEST_PART) {
+        *ret_shortfall = pace->earlier;
+        return pace->earlier.arriving > 0;
+    }
     uint32_t start = 0; /* after an outage, it may still be backing off */
     while (start + 1 < pace->count && pace->samples[start + 1].left == pace->samples[0].left) {
         start++;
@@ -51,4 +55,10 @@ bool sim_pace_falls_behind(const struct sim_pace *pace, struct sim_shortfall *re
                                             (first[count - 1].left - first->left) / (count - 1)};
     return trough > LEAST_SECONDS_BEHIND * ret_shortfall->arriving &&
            ret_shortfall->leaving < ret_shortfall->arriving;
+}
+
+void sim_pace_interrupt(struct sim_pace *pace) {
+    struct sim_shortfall rates;
+    pace->earlier = sim_pace_falls_behind(pace, &rates) ? rates : (struct sim_shortfall){0};
+    pace->count = 0;
 }

@@ -481,8 +481,15 @@ static bool was_always_skipped(const struct reading *reading,
     return true;
 }
 
+static bool is_missed_file_fault(const struct wg_result_not_checked *entry) {
+    return entry->code == SIM_UNCHECKED_FILE_FAULTS && strstr(entry->reason, " hit no ") != NULL;
+}
+
 static void add_entry(struct reading *reading, const struct wg_result_not_checked *entry,
                       bool is_excused) {
+    if (reading->is_generated && is_missed_file_fault(entry)) {
+        return; /* a drawn fault may miss, and a test case decides whether its faults were enough */
+    }
     struct wg_phrase subject = entry->exporter == NULL || reading->is_trial
                                    ? wg_phrase("%s", entry->check)
                                    : wg_phrase("%s for %s", entry->check, entry->exporter);

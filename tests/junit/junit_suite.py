@@ -132,7 +132,8 @@ def test_the_released_template_keeps_working():
     shutil.copy(HERE / "released/pom.xml", folder)
     options = "--only restart,power-loss,slow-sink --shrink off --no-code-coverage -j 1"
     run = Maven(folder, "verify", f"-Dwaggle.options={options}")
-    assert run.tests == {"restart": "passed", "power-loss": "failure", "slow-sink": "skipped"}
+    expected = {"restart": "passed", "power-loss": "failure", "slow-sink": "skipped"}
+    assert run.tests == {f"MyExporter.{name}": expected[name] for name in expected}
 
 
 @pytest.fixture(scope="module")

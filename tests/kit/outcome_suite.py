@@ -50,8 +50,8 @@ class UncheckedSink(Card):
             self.assertEqual(verdicts(marks), {"close-without-open": "passed"})
             self.assertIn("same output", card["unchecked_sink"])
             self.assertFalse(card["complete"])
-        for sink in (CONTENTS, []):
-            self.assertIsNone(self.card(0, *planted(), *sink, *only)[0]["unchecked_sink"])
+        for code, sink in (0, CONTENTS), (4, []):
+            self.assertIsNone(self.card(code, *planted(), *sink, *only)[0]["unchecked_sink"])
 
     @pytest.mark.slow
     def test_a_failure_of_steady_counts_although_it_is_not_selected(self):

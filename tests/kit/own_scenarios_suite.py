@@ -5,6 +5,7 @@ import json
 import pytest
 import small_cluster
 from bench import ROOT, Bench
+from storage_card_suite import CONTENTS, PROGRAM, planted
 
 MAILING = ROOT / "scenarios/processes/mailing.bpmn"
 TEMPLATE = ROOT / "exporters/template/python/exporter.py"
@@ -131,6 +132,15 @@ class Cases(WithScenario):
             self.write(seeds={"finding": 5}, faults=[fault])
             said = " ".join(self.waggle(4, "test", *words).stdout.split())
             self.assertIn("scenario-own: no fault of this saved finding hit anything; delete", said)
+
+    @pytest.mark.slow
+    def test_a_drawn_file_fault_that_misses_is_no_incomplete_check(self):
+        idle = {"at": "30s", "fault": "file.error", "for": "1ms"}
+        kill = {"at": "1s", "fault": "broker.kill", "for": "1s"}
+        path = self.write(seeds={"finding": 5, "demo": 1}, faults=[kill, idle])
+        words = [*planted(), *CONTENTS, "--scenario", path, "--no-code-coverage", *PROGRAM]
+        card = self.json(0, "test", "--skip", "steady", *words)
+        self.assertEqual([one for one in card["notices"] if one["kind"] == "skipped_check"], [])
 
     def test_wrong_selections_are_rejected(self):
         words = ["plugin", "test", *CORRECT, "--out", ".out", "--scenario"]

@@ -106,7 +106,7 @@ class Protocol(Bench):
             log = self.folder / f"{version}-{seed}.ndjson"
             words = ["--only", CASES, "--zeebe-version", version, "--seed", seed, "-j1"]
             words += ["--records", "log", "--args", f"log: {log}"]
-            self.waggle(0, "plugin", "test", *words, *LOGGER)
+            self.waggle(4, "plugin", "test", *words, *LOGGER)  # it has no sink
             LOGS[version, seed] = log.read_text()
         return [json.loads(line) for line in LOGS[version, seed].splitlines()]
 

@@ -126,7 +126,7 @@ class Shards(Bench):
     def test_a_program_with_a_relative_path_is_merged(self) -> None:
         (self.folder / "mine.py").write_text(CATCHING)
         options = ("--only", "huge-record", "--no-code-coverage")
-        self.assertEqual(self.merged(0, 2, *options, "--", sys.executable, "mine.py")["failed"], 0)
+        self.assertEqual(self.merged(4, 2, *options, "--", sys.executable, "mine.py")["failed"], 0)
 
     @pytest.mark.slow
     @pytest.mark.costly

@@ -46,9 +46,9 @@ class Storage(Bench):
         names = ("junit", "md", "json")
         reporters = [word for name in names for word in ("--reporter", f"{name}={name}.out")]
         reporters += ["--reporter", "github"]
-        said = self.waggle(0, "run", self.failover("isolate: none"), "--seed", "1", *reporters)
+        said = self.waggle(4, "run", self.failover("isolate: none"), "--seed", "1", *reporters)
         self.assertIn("s, exporter mine: sink not seen", said.stdout)
-        self.assertIn("::warning title=waggle::not checked: what mine stored: its", said.stderr)
+        self.assertIn("::error title=waggle::not checked: what mine stored: its", said.stderr)
         for name in names:
             self.assertIn("not seen", (self.folder / f"{name}.out").read_text(), name)
 
@@ -65,8 +65,8 @@ class Storage(Bench):
     @pytest.mark.slow
     def test_a_correct_one_passes_many_seeds_with_and_without_a_listing(self):
         seeds = 100 if cases.CAMPAIGN else 3
-        for keys in (f"sink: {{ contents: '{ROWS}' }}", "isolate: none"):
-            said = self.waggle(0, "run", self.failover(keys), "--seeds", seeds).stdout
+        for code, keys in (0, f"sink: {{ contents: '{ROWS}' }}"), (4, "isolate: none"):
+            said = self.waggle(code, "run", self.failover(keys), "--seeds", seeds).stdout
             self.assertIn(f"{seeds} passed, 0 failed", said)
 
     def test_one_that_acknowledges_first_is_red_within_twenty(self):

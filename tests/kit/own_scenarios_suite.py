@@ -136,7 +136,7 @@ class Cases(WithScenario):
     @pytest.mark.slow
     def test_a_drawn_file_fault_that_misses_is_no_incomplete_check(self):
         idle = {"at": "30s", "fault": "file.error", "for": "1ms"}
-        kill = {"at": "1s", "fault": "broker.kill", "for": "1s"}
+        kill = {"at": "1s", "fault": "broker.kill", "target": "all", "for": "1s"}
         path = self.write(seeds={"finding": 5, "demo": 1}, faults=[kill, idle])
         words = [*planted(), *CONTENTS, "--scenario", path, "--no-code-coverage", *PROGRAM]
         card = self.json(0, "test", "--skip", "steady", *words)

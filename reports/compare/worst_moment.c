@@ -143,7 +143,6 @@ void wg_add_moment_ranges(struct wg_overview *overview, const struct wg_report *
     }
 }
 
-/* false if there are none. */
 void wg_add_worst_moments(struct wg_overview *overview, const struct wg_report *group) {
     const struct wg_run_result *example = wg_run_with_moments(group);
     int priority = WG_ROW_PRIORITY(WG_ROW_COMMAND);

@@ -84,7 +84,7 @@ static bool is_in_headline(const struct wg_notice *notice) {
 
 /* It keeps its words among several results. The rows have all of them. */
 static void add_with_places(struct clauses *clauses, const struct wg_notices *notices,
-                             const struct wg_notice *notice, uint32_t earlier) {
+                            const struct wg_notice *notice, uint32_t earlier) {
     struct wg_phrase places = places_of(notices, notice);
     if (earlier < GAPS_NAMED) {
         add_clause(clauses, wg_phrase("%s%s%s", notice->brief, places.text[0] != '\0' ? " " : "",

@@ -49,8 +49,7 @@ static bool compile(struct search *s, const char *bytes, size_t len, const char 
     for (enum wg_zeebe_version v = 0; sim_bpmn_version() != NULL && v < WG_ZEEBE_NEWEST; v++) {
         version = strcmp(sim_bpmn_version(), wg_zeebe_version_names[v]) == 0 ? v : version;
     }
-    bool fine = sim_bpmn_compile(bytes, len, id, version, &s->bpmn);
-    return fine;
+    return sim_bpmn_compile(bytes, len, id, version, &s->bpmn);
 }
 
 /* Those that the process calls which was compiled last. */

@@ -8,8 +8,8 @@
 #define SIM_RECONNECT_LIMIT (10 * WG_SECOND)
 
 /* HOST:PORT, into a struct sim_exporter_options, which becomes isolated. */
-SIM_READER(sim_read_addresses); /* struct sim_patterns */
 SIM_READER(sim_read_proxy);
+SIM_READER(sim_read_addresses); /* struct sim_patterns */
 /* After all keys of the exporter at `node` were read: checks those that concern the proxy. */
 void sim_check_proxy(struct sim_loader *loader, const struct sim_yaml_node *node,
                      const struct sim_exporter_options *exporter);

@@ -11,6 +11,7 @@
 #include "sim/run/load_cover.h"
 #include "sim/run/operator/operator.h"
 #include "sim/world/spec/step_table.h"
+#include "sim/world/spec/load_end.h"
 
 #include <string.h>
 
@@ -82,8 +83,7 @@ static void add_workload(const struct sim_cluster *c, struct wg_run_result *resu
     struct wg_action action = {.kind = WG_ACTION_WORKLOAD,
                                .name = "workload",
                                .acted = sim_workload_has_run(c->workload)};
-    /* A saved finding has just the load that its bug needed, which may be a deployment alone. */
-    if (!action.acted && scenario->finding_seed != 0) {
+    if (!action.acted && sim_has_minimal_load(scenario)) {
         return;
     }
     if (scenario->workload_count > 0) {

@@ -64,5 +64,6 @@ bool sim_faults_miss_load(const struct sim_cluster *c, wg_time *ret_first, wg_ti
         }
     }
     return are_timed && *ret_first != WG_TIME_NEVER && *ret_load_end > 0 &&
-           *ret_first > *ret_load_end + SIM_AFTER_LOAD && needs_effects(c);
+           *ret_first > *ret_load_end + SIM_AFTER_LOAD && needs_effects(c) &&
+           !sim_has_minimal_load(scenario);
 }

@@ -196,6 +196,22 @@ def test_a_fault_that_needs_another_names_it(waggle, fault, remedy, added):
     run(waggle, "--seeds", "1..5")
 
 
+@pytest.mark.parametrize("mode", ["acks-early", "loses"])
+def test_a_shrunk_scenario_passes_once_its_bug_is_fixed(waggle, mode):
+    write(exporters=[{"id": "a", "type": "faulty", "args": {"mode": mode}}])
+    run(waggle, "--seed", 1, "--shrink", "off", code=1)
+    waggle("shrink", "s.yaml", "--seed", 1, "--out", "shrunk.yaml")
+    seed = re.search(r"--seed (\d+)", Path("shrunk.yaml").read_text())[1]
+    words = ["shrunk.yaml", "--seed", seed, "--set", "exporters.a.args.mode=none"]
+    waggle("run", *words)
+    assert "missing-load" in waggle("run", *words, "--set", "name=mine", code=4).stdout
+
+
+def test_a_shrunk_scenario_may_have_its_fault_after_the_load(waggle):
+    write(name="s-shrunk", faults=[LATE])
+    run(waggle)
+
+
 def test_a_slow_exporter_without_a_limit_is_a_result(waggle):
     write(**slow("50/s"))
     assert "a does not keep up" in run(waggle)

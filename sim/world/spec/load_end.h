@@ -6,6 +6,8 @@
 #include "sim/world/spec/scenario.h"
 
 bool sim_has_open_load(const struct sim_scenario *scenario);
+/* A saved finding or a shrunk scenario has just the load that its bug needed, which may be none. */
+bool sim_has_minimal_load(const struct sim_scenario *scenario);
 /* For how long open-ended load continues at least, after a fault or step has ended. */
 wg_time sim_load_tail(const struct sim_scenario *scenario);
 /* The same after the start of a fault that lasts until all are healed. */

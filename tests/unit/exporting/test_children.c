@@ -1,6 +1,7 @@
 /* Programs and sink commands leave no process and no descriptor behind. */
 #define _GNU_SOURCE /* prlimit, closefrom */
 #include "sim/exporter_host/isolation/program_pipe.h"
+#include "sim/exporter_host/plugin_port.h"
 #include "sim/exporter_host/sink_access/sink_command.h"
 
 #include <fcntl.h>
@@ -37,7 +38,8 @@ static void a_background_process_ends_if_the_simulator_is_killed_at_the_start(vo
     pid_t simulator = fork();
     if (simulator == 0) {
         struct sim_child_options wrapper = {.program = "sh", .argv = argv, .err = output[1]};
-        _exit(sim_program_pipe_start(&(struct sim_program_pipe){0}, wrapper));
+        const struct sim_plugin_port_options run = {0};
+        _exit(sim_program_pipe_start(&(struct sim_program_pipe){.run = &run}, wrapper));
     }
     assert_true(simulator > 0);
     close(output[1]);

@@ -85,6 +85,14 @@ def test_each_case_of_the_smoke_test_passes_with_the_exporter_in_cpp():
     assert set(found.values()) == {"passed"}, found
 
 
+@pytest.mark.slow
+@pytest.mark.costly
+def test_drawn_plans_whose_faults_or_records_miss_are_no_incomplete_check():
+    folder, _ = created("python-sqlite")
+    options = "--quick --only chaos --no-code-coverage"
+    assert verdicts(folder, "waggle test scenario.yaml", options) == {"chaos": "passed"}
+
+
 def test_nothing_is_overwritten_or_half_written():
     folder = new_folder()
     (folder / "scenario.yaml").write_text("mine")

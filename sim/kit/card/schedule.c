@@ -138,12 +138,19 @@ static struct kit_trial *due_trial(struct queue *queue) {
     return NULL;
 }
 
+/* A narrow filter leaves some drawn runs without a record. Their case does not count them. */
+static bool is_empty_plan(const struct kit_test *test, const struct kit_trials *trials,
+                          const struct wg_run_result *run) {
+    return !trials->result->runs_own_scenario &&
+           kit_totals_of(run, &test->command->target).delivered == 0;
+}
+
 /* A case with several runs, or a search, keeps at most one of them. */
 static void keep_notices(struct kit_test *test, const struct kit_trials *trials,
                          const struct wg_run_result *run) {
     if (test->is_search) {
         kit_notices_add_run(&test->notices, run, false);
-    } else if (trials->result != NULL && trials->count > 1) {
+    } else if (trials->result != NULL && trials->count > 1 && !is_empty_plan(test, trials, run)) {
         kit_notices_add_run(&trials->result->notices, run, trials->result->runs_own_scenario);
     }
 }

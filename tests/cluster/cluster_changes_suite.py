@@ -37,7 +37,9 @@ def statuses(run):
 
 class Live(Case):
     def serve(self, **cluster):
-        file = self.write(brief("8.10", cluster=cluster))
+        reason = {"reason": "the script asks for errors"}
+        gaps = [{"untested": name} | reason for name in ("failed-step", "unsimulated-step")]
+        file = self.write(brief("8.10", cluster=cluster) | {"tolerate": gaps})
         self.server = subprocess.Popen(
             [WAGGLE, "live-api", file, "--seed", "1", "--format", "json", "--out", "live"],
             cwd=self.folder,

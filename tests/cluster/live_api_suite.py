@@ -89,7 +89,8 @@ def back_up(live: Session) -> list[Answer]:
 
 @pytest.mark.slow
 def test_like_8_6(folder: Path) -> None:
-    live = Session(folder, "new", SCENARIO.format(behaviour="zeebe-8.6", store=STORE, faults=""))
+    scenario = SCENARIO.format(behaviour="zeebe-8.6", store=STORE, faults=ERRORS)
+    live = Session(folder, "new", scenario)
     answers = back_up(live)
     paused = {"body": None, "status": 204, "contentType": None}
     states = [body["state"] for status, body in answers[2:-1] if status == 200]

@@ -244,7 +244,8 @@ class Api(Case):
             "8.10": [200, 404, 200, 200, 400, 404, 200],
         }.items():
             with self.subTest(version):
-                self.assertEqual([status for status, _ in self.ask(version, *calls)], statuses)
+                got = self.ask(version, *calls, verdict=GAP)
+                self.assertEqual([status for status, _ in got], statuses)
 
     def test_the_backup_guide(self):
         for version, path in ("8.6", "/backups"), ("8.8", "/backupRuntime"):
@@ -284,6 +285,7 @@ class Api(Case):
             *("DELETE /backupRuntime/2", state, "DELETE /backupRuntime/state", state),
             "POST /backupRuntime/state/sync",
             backup={**STORE, "continuous": True},
+            verdict=GAP,
         )
         self.assertEqual([got[0][0], *(got[i][1]["backupId"] for i in (1, 3, 5))], [400, 1, 2, 3])
 
@@ -312,7 +314,8 @@ class Api(Case):
             post + "[",
             "GET /flowControl",
         ) + requests("GET /flowControl", start=45)
-        got = self.responses(scenario("8.8", steps, until="45s", rate="1/s", faults=restarts(10)))
+        document = scenario("8.8", steps, until="45s", rate="1/s", faults=restarts(10))
+        got = self.responses(document, GAP)
         self.assertEqual([status for status, _ in got], [200, 400, 500, 501, 400, 200, 200])
         changed, restarted = (got[i][1]["1"]["writeRateLimit"] for i in (5, 6))
         self.assertEqual(
@@ -386,6 +389,7 @@ class Upgrade(Case):
         document = scenario(
             "8.8", steps, until="70s", rate="10/m", exporters=exporters, verify="brief"
         )
+        document["tolerate"] = [{"untested": "unchecked-output", "reason": "it has only metadata"}]
         return document if verdict is None else self.run_one(document, verdict)
 
     @pytest.mark.slow
@@ -393,7 +397,7 @@ class Upgrade(Case):
         steps = [{"at": "2s", "do": "upgrade", "version": "8.8"}]
         steps += requests("GET /backupRuntime") + requests("GET /backupRuntime", start=30)
         document = scenario("8.7", steps, cluster={"backup": STORE})
-        self.assertEqual([status for status, _ in self.responses(document)], [200, 404, 200])
+        self.assertEqual([status for status, _ in self.responses(document, GAP)], [200, 404, 200])
         trace = self.waggle("replay", "s.yaml", "--seed", "1", "--trace").stdout
         lines = [line.split("]")[1].split() for line in trace.splitlines() if " BROKER_" in line]
         events = [
@@ -506,7 +510,7 @@ class Purge(Case):
         steps += requests("POST /exporters/off/enable", start=40)
         document = scenario("8.8", steps, until="20s", rate="5/s")
         document["exporters"].append({"id": "off", "type": "recorder"})
-        got = self.responses(document)
+        got = self.responses(document, GAP)
         statuses = [202, 200, 200, 202, 202, 409, 200, 409, 200, 200, 200, 202]
         self.assertEqual([status for status, _ in got], statuses)
         disabled, purged, enabled = (got[i][1]["changeId"] for i in (0, 4, 11))
@@ -558,7 +562,7 @@ class Purge(Case):
 
     @pytest.mark.slow
     def test_an_exporter_without_purge_is_not_checked(self):
-        unchecked = [entry["check"] for entry in self.purge_files("absent")["not_checked"]]
+        unchecked = [entry["check"] for entry in self.purge_files("absent", GAP)["not_checked"]]
         self.assertIn("exporter-purge", unchecked)
 
     @pytest.mark.slow
@@ -566,16 +570,16 @@ class Purge(Case):
         purge = [{"at": "5s", "do": "purge"}]
         self.assert_rejected(scenario("8.7", purge), "version 8.7 has no `purge`")
         self.assertEqual(
-            self.responses(scenario("8.7", requests("POST /cluster/purge")))[0][0], 404
+            self.responses(scenario("8.7", requests("POST /cluster/purge")), GAP)[0][0], 404
         )
         service = {
             "services": [{"id": "t", "type": "ring"}],
             "exporters": [{"id": "r", "type": "recorder", "sink": {"service": "t"}}],
         }
         self.assert_rejected(scenario("8.8", purge, **service), "`purge` is not simulated")
-        got = self.responses(scenario("8.8", requests("POST /cluster/purge"), **service))
+        got = self.responses(scenario("8.8", requests("POST /cluster/purge"), **service), GAP)
         self.assertEqual(got[0][0], 501)
         backup = [{"at": "2s", "do": "takeBackup", "backup": 1}, *purge]
         backup.append({"at": "20s", "do": "restoreBackup", "backup": 1})
-        got = self.responses(scenario("8.8", backup, cluster={"backup": STORE}))
+        got = self.responses(scenario("8.8", backup, cluster={"backup": STORE}), GAP)
         self.assertEqual(got[2], (500, "restoring a backup from before a purge is not simulated"))

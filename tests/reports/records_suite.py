@@ -148,7 +148,8 @@ class Records(Case):
         run["violations"] = [v for v in run["violations"] if v["invariant"] != "expectation"]
         run["verdict"] = "failed" if run["violations"] else "passed"
         self.write("plain/results.json", json.dumps(results))
-        self.write("r.html", self.waggle("report", "plain", "--out", "-"))
+        codes = (1,) if run["violations"] else (0, 4)  # its sink may be unseen
+        self.write("r.html", self.waggle("report", "plain", "--out", "-", codes=codes))
 
     def check_drawn(self, sink, seed):
         rng = random.Random(seed)
@@ -201,7 +202,7 @@ class Records(Case):
         self.assertEqual(in_lines(self.waggle("merge", 1, 2, "--out", "m", codes=(1,))), total)
         self.assertEqual(in_json(self.read_json("m/results.json")["summary"][0]), total)
         self.play(scenario("contents", "1", faults=[KILL]), "--seeds", 3, "--out", "fixed")
-        changes = self.waggle("diff", "all", "fixed", codes=(1,))
+        changes = self.waggle("diff", "all", "fixed")
         for label, before in zip(LABELS[2:], in_json(runs[0])[2:], strict=True):
             self.assertIn(f"  {label}: {before} -> 0\n", changes)
 
@@ -248,7 +249,8 @@ class Records(Case):
         lost = results["runs"][0]["figures"]["lost"]
         results["runs"].append(crashed | {"seed": 2})
         self.write("mixed/results.json", json.dumps(results))
-        page = words(self.page(self.waggle("report", "mixed", "--out", "-")).find(FIGURES))
+        html = self.waggle("report", "mixed", "--out", "-", codes=(1,))
+        page = words(self.page(html).find(FIGURES))
         self.assertRegex(page, f"twice ?unknown.*Lost ?at least {lost:,}")
         self.play({"workload": LOAD, "exporters": [{"id": "mine", "type": "recorder"}]})
         stopped = self.waggle("replay", "s.yaml", "--seed", 1, "--until", "record:50")

@@ -87,8 +87,8 @@ def test_capacity_has_a_row_for_each_estimate(waggle):
 @pytest.mark.slow
 def test_a_given_size_replaces_an_unknown_one(waggle):
     Path("values.yaml").write_text('zeebe:\n  clusterSize: "3"\n  pvcSize: ${SIZE}\n')
-    capacity = "capacity", "values.yaml", "--rate", "1/s"
-    assert "their size is unknown" in waggle(*capacity).stdout
+    capacity = "capacity", "values.yaml", "--rate", "1/s", "--time-budget", "10m"
+    assert "their size is unknown" in waggle(*capacity, code=4).stdout
     varied = waggle(*capacity, "--outage", "24h", "--vary", "pvcSize=32Gi,64Gi").stdout
     assert "the disks are large enough for an outage of 24 h with 2 of 2" in " ".join(
         varied.split()

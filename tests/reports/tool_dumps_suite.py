@@ -174,15 +174,15 @@ def rounded(records):
 
 
 class ToolDumps(Case):
-    def audit(self, *args):
-        said = self.waggle("audit", "--format", "json", *args, codes=(0, 1))
+    def audit(self, *args, codes=(0, 1)):
+        said = self.waggle("audit", "--format", "json", *args, codes=codes)
         self.report = json.loads(said)
         self.unknown = " ".join(self.report["cannot_say"])
         found = self.report["findings"] | {"broken": self.report["broken"]}
         return {kind: one["count"] for kind, one in found.items() if one["count"]}
 
-    def of(self, content, *args):
-        return self.audit(self.write("dump", content), *args)
+    def of(self, content, *args, **more):
+        return self.audit(self.write("dump", content), *args, **more)
 
     def test_each_format_shows_exactly_the_planted_defects(self):
         for seed in SEEDS:
@@ -270,10 +270,10 @@ class ToolDumps(Case):
             (search(some, total=30), "have 28 hits, but it found 30"),
             (whole.replace('"eq"', '"gte"'), "at least 28"),
         ):
-            self.assertEqual(self.of(text, log), {"not_returned": 2})
+            self.assertEqual(self.of(text, log, codes=(4,)), {"not_returned": 2})
             self.assertIn(cause, self.unknown)
-            self.assertEqual(self.of(text, "--unfiltered"), {"not_returned": 2})
-        self.assertIn("losses are unknown", self.waggle("audit", "dump", log))
+            self.assertEqual(self.of(text, "--unfiltered", codes=(4,)), {"not_returned": 2})
+        self.assertIn("losses are unknown", self.waggle("audit", "dump", log, codes=(4,)))
         twice = hit(CLEAN[0], **address(CLEAN[0], date="2026-01-02"))
         self.assertEqual(self.of(search([*hits, twice], total=99)), {"split_by_date": 1})
 
@@ -281,9 +281,9 @@ class ToolDumps(Case):
         log, some = self.write("log", zdb(CLEAN)), [hit(one) for one in CLEAN[:10] + CLEAN[12:]]
         pages = [self.write(f"p{i}", search(some[i::3], total=28)) for i in range(3)]
         self.assertEqual(self.audit(*pages, log), {"missing": 2})
-        self.assertEqual(set(self.audit(*pages[:2], log)), {"not_returned"})
+        self.assertEqual(set(self.audit(*pages[:2], log, codes=(4,))), {"not_returned"})
         other = self.write("other", search([hit(record(i, 2)) for i in range(1, 60)]))
-        self.assertEqual(set(self.audit(*pages[:2], other, log)), {"not_returned"})
+        self.assertEqual(set(self.audit(*pages[:2], other, log, codes=(4,))), {"not_returned"})
 
     def test_two_searches_with_the_same_total_are_not_pages_of_one(self):
         files = []
@@ -291,7 +291,7 @@ class ToolDumps(Case):
             log = [record(i, partition) for i in range(1, 31)]
             page = search([hit(one) for one in log[:10] + log[-10:]], total=30)
             files.append(self.write(f"search{partition}", page))
-        self.assertEqual(self.audit(*files, "--unfiltered"), {"not_returned": 20})
+        self.assertEqual(self.audit(*files, "--unfiltered", codes=(4,)), {"not_returned": 20})
 
     def test_rounded_numbers_are_not_reused_ones(self):
         for partition in (4, 5, 9, 40):
@@ -412,5 +412,7 @@ class ToolDumps(Case):
             (["fields-only.json"], {}),
             (["listing.txt"], {}),
         ):
-            self.assertEqual(self.audit(*(folder / name for name in names)), wanted, names)
+            codes = (4,) if "not_returned" in wanted else (0, 1)
+            found = self.audit(*(folder / name for name in names), codes=codes)
+            self.assertEqual(found, wanted, names)
             self.assertEqual(self.report["records"], 6)

@@ -13,7 +13,7 @@ void wg_audit_html(const struct wg_audit *audit, const char *version, FILE *out)
 /* How many kinds of defects were found. */
 uint32_t wg_audit_defects(const struct wg_audit *audit);
 
-/* shortfall.c: what to do about input that leaves a loss or a copy in doubt; NULL if nothing does. */
+/* shortfall.c: the remedy for input that leaves a loss or a copy in doubt; otherwise NULL. */
 const char *wg_audit_remedy(const struct wg_audit *audit);
 /* PASSED, FAILED or INCOMPLETE. */
 enum wg_overview_verdict wg_audit_result(const struct wg_audit *audit);

@@ -1,6 +1,6 @@
 /* The cold storage of a run (waggle/cold.h), in scratch storage. Journals, disks and their
- * excerpts each seal the buffers they hold. A sealed buffer remembers its place, so all who share it
- * also share its block. Sealed bytes never change: a fault loads them and damages a copy. */
+ * excerpts each seal the buffers they hold. A sealed buffer remembers its place, so all who share
+ * it also share its block. Sealed bytes never change: a fault loads them and damages a copy. */
 #ifndef SIM_WORLD_COLD_STORE_H
 #define SIM_WORLD_COLD_STORE_H
 

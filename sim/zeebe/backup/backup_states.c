@@ -123,7 +123,8 @@ static bool is_under_way(const struct cli_backup *backup) {
     bool is_recent = false;
     for (uint32_t i = 0; i < backup->partitions; i++) {
         const struct wg_backup_manifest *copy = backup->best[i];
-        is_recent |= copy != NULL && copy->modified_at.seconds > time(NULL) - LONGEST_BACKUP_SECONDS;
+        is_recent |=
+            copy != NULL && copy->modified_at.seconds > time(NULL) - LONGEST_BACKUP_SECONDS;
     }
     return is_recent &&
            (strcmp(backup->state, "IN_PROGRESS") == 0 || strcmp(backup->state, "INCOMPLETE") == 0);

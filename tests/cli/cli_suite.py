@@ -413,7 +413,7 @@ steps:
   - { at: 5s, do: pauseExporting }
   - { at: 6s, do: restoreBackup, backup: 7 }
 """)
-    out, _ = real.run("replay", scenario, "--seed", "1")
+    out, _ = real.run("replay", scenario, "--seed", "1", expect=4)  # the restore fails
     assert re.search(r"\n  step 1, pauseExporting at \S+: 204\n  step 2, restoreBackup at \S+: 500 .*no backup 7", out), out
 
 
@@ -443,7 +443,7 @@ def real_scenarios_are_kept_as_they_were_understood(b, real):
     """Of every scenario there is: what a run directory keeps loads, and is kept the same again."""
     for source, out in ((os.path.join(ROOT, "scenarios"), "once"), ("once/scenarios", "twice")):
         options = ["--seeds", "1", "--time-budget", "1ms", "-j", "1", "--quiet", "--out", out]
-        real.run("run", source, *options, expect=(0, 1))  # 1 if the time sufficed for no run
+        real.run("run", source, *options, expect=4)  # most scenarios get no run
     real.run("check", "once/scenarios")
     names = sorted(os.listdir(os.path.join(b.folder, "once", "scenarios")))
     assert len(names) > 100 and names == sorted(os.listdir(os.path.join(b.folder, "twice", "scenarios")))
@@ -683,8 +683,8 @@ def diff_says_what_changed(b):
     out, _ = b.run("diff", "one", "same", "--verbose", expect=1)
     assert "  verdict: passed -> failed\n" in out and "  violations of keys: 0 -> 1\n" in out, out
     assert f"{gone['scenario']}, seed {gone['seed']}\n  only in the first: passed\n" in out
-    out, _ = b.run("diff", "same", "one", expect=1)
-    assert "1 new\n" in out
+    out, _ = b.run("diff", "same", "one")
+    assert "  verdict: failed -> passed\n" in out and "1 new\n" in out
 
 
 @case

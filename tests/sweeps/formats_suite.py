@@ -37,7 +37,7 @@ class Faked(Case):
         jsonschema.validate(yaml.safe_load(shrunk), json.loads(self.waggle("schema")))
         suites = junitparser.JUnitXml.fromfile(str(self.folder / "o/junit.xml"))
         kinds = [[type(r).__name__ for r in case.result] for suite in suites for case in suite]
-        self.assertEqual(kinds, [[], ["Failure"], ["Error"], ["Skipped"]])
+        self.assertEqual(kinds, [[], ["Failure"], ["Error"], ["Skipped"], ["Error"]])
 
     def test_diff_reads_lines(self):
         self.scenario("good")

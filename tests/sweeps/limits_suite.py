@@ -15,6 +15,7 @@ for line in sys.stdin:
     print(json.dumps({"call": call["call"], "result": "ok", "actions": acks}), flush=True)
 """
 PROGRAM = SMALL + LOAD + "exporters: [{ id: mine, type: stdio, command: [python3, mine.py] }]\n"
+PROGRAM += "tolerate: [{ untested: unchecked-output, reason: the program stores nothing }]\n"
 
 
 class EarlyEnd(Case):
@@ -23,9 +24,9 @@ class EarlyEnd(Case):
     def test_a_sweep_without_a_completed_run_fails_and_says_why(self):
         self.scenario("hang")
         line = "run scenarios --seed 1 --out o --run-timeout 1h --time-budget 1s"
-        said = self.waggle(line, 1, "1 of 1 runs were skipped because of --time-budget")
+        said = self.waggle(line, 4, "1 of 1 runs were skipped because of --time-budget")
         self.assertTrue(said.endswith("0 passed, 0 failed, 1 skipped\n"))
-        self.waggle("merge o --out all", 1, "no run was completed")
+        self.waggle("merge o --out all", 4, "no run was completed")
 
     def test_diff_does_not_count_skipped_runs_as_the_same(self):
         self.scenario("fails")

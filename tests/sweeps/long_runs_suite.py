@@ -36,8 +36,8 @@ class LongRuns(Case):
         files = self.tree("o/runs/s/1")
         self.assertIn("timeline.ndjson", files)
         self.assertNotIn("choices.txt", files)  # only a repetition records them
-        self.waggle("report o --out page.html")
+        self.waggle("report o --out page.html", 1)
         self.assertIn('class="chart"', self.read("page.html"))
         self.shell("rm -r o/runs")
-        self.waggle("report o --out bare.html")
+        self.waggle("report o --out bare.html", 1)
         self.assertLess(len(self.read("bare.html")), len(self.read("page.html")))

@@ -85,7 +85,7 @@ class Inputs(Case):
         self.rejected("report o/results.json --out o/results.json")
         self.rejected("merge o --out .", "not part of a run directory")
         self.rejected("shrink scenarios/mine.yaml --seed 1 --out scenarios/mine.yaml")
-        self.waggle("report o --out o/report.html")
+        self.waggle("report o --out o/report.html", 1)
 
     def test_audit(self):
         self.write("dump/a.ndjson", '{"partitionId":1,"position":1}\n')

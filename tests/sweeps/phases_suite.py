@@ -113,7 +113,8 @@ class LivenessPhase(Timelines):
         [timeline] = self.timelines(f"""{CORE}faults:
   - {{ at: 5s, fault: network.clog, target: all }}
   - {{ at: 5s, fault: sink.down }}
-steps: [{{ at: 2s, do: pauseProcessing }}, {{ at: 2s, do: pauseExporting }}]""")
+steps: [{{ at: 2s, do: pauseProcessing }}, {{ at: 2s, do: pauseExporting }}]
+tolerate: [{{ untested: idle-fault, fault: 2, reason: exporting is paused }}]""")
         begin, end = liveness_phase(timeline)
         self.assertEqual(times(timeline, kind="fault.end", fault="sink.down"), [begin])
         self.assertEqual(times(timeline, kind="fault.end", fault="network.clog"), [end])
@@ -139,7 +140,7 @@ steps: [{{ at: 2s, do: pauseProcessing }}, {{ at: 2s, do: pauseExporting }}]""")
     def test_without_an_intact_majority_it_is_not_checked(self):
         body = "duration: 2s\nheal: coreFirst\nverify: brief\nbudget: exceed\n"
         body += "faults: [{ at: 1s, fault: disk.bitRot, file: snapshot, target: all }]"
-        [timeline] = self.timelines(body)
+        [timeline] = self.timelines(body, code=4)
         self.assertEqual(times(timeline, phase="liveness"), [])
         self.assertIn("left no stable core", str(self.runs("o")[0]["not_checked"]))
 
@@ -150,7 +151,8 @@ cluster: { partitions: 1 }
 steps: [{ at: 2s, do: request, request: POST /cluster/brokers, body: "[0,1,3]" }]
 faults:
   - { at: 2002ms, fault: broker.kill, target: { broker: 0 }, for: 1m }
-  - { at: 2500ms, fault: broker.kill, target: { broker: 1 }, for: 1m }"""
+  - { at: 2500ms, fault: broker.kill, target: { broker: 1 }, for: 1m }
+tolerate: [{ untested: failed-step, step: 1, reason: the coordinator dies before it responds }]"""
         self.timelines(body, 8)
         self.assertIn("began after the stable core was chosen", str(self.runs("o")))
 
@@ -192,14 +194,15 @@ cluster:
 
 
 class DelayPoints(Timelines):
-    def nemesis(self, keys):
+    def nemesis(self, keys, code=0):
         """Snapshots are requested at whole seconds, and random faults are rare."""
         steps = ", ".join(f"{{ at: {at}s, do: takeSnapshot }}" for at in range(1, 20))
         rest = "until: 20s, every: { mean: 1h }, weights: { sink.slow: 1 }"
-        return self.timelines(f"{BASE}steps: [{steps}]\nnemesis: {{ {keys}, {rest} }}", 6)
+        return self.timelines(f"{BASE}steps: [{steps}]\nnemesis: {{ {keys}, {rest} }}", 6, code)
 
     def test_only_the_listed_points_stall(self):
-        for timeline in self.nemesis("delayPoints: [start, close, roleChange, install, backup]"):
+        never_reached = "delayPoints: [start, close, roleChange, install, backup]"
+        for timeline in self.nemesis(never_reached, code=4):
             self.assertEqual(times(timeline, fault="broker.threadStall"), [])
 
     def test_faults_are_aimed_into_the_gap(self):

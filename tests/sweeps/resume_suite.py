@@ -39,7 +39,7 @@ class Faked(Case):
             while sweep.poll() is None and not (results.exists() and results.stat().st_size):
                 time.sleep(0.02)
             sweep.kill()
-        self.assertIn("1 same", self.waggle("diff o o"))
+        self.assertIn("1 same", self.waggle("diff o o", 4))
         with open(self.folder / "o/ledger.ndjson") as ledger:
             fcntl.flock(ledger, fcntl.LOCK_EX)
             self.waggle(f"{line} 1h", 2, "in use by another sweep")

@@ -75,7 +75,8 @@ verify: brief
     def test_a_fault_that_keeps_the_budget_spares_the_last_copy(self):
         wipe = "faults: [{ at: 3s, fault: broker.wipe, target: all, for: 10s%s }]\n"
         self.waggle(f"run {self.scenario('a', GREEN + wipe % '')} --seed 1", 1)
-        self.waggle(f"run {self.scenario('a', GREEN + wipe % ', budget: keep')} --seed 1 --out o")
+        spared = self.scenario("a", GREEN + wipe % ", budget: keep")
+        self.assertIn("wipe was never injected", self.waggle(f"run {spared} --seed 1 --out o", 4))
         self.assertEqual(self.runs("o")[0]["counters"]["fault.skipped.broker.wipe"], 1)
 
     @pytest.mark.slow

@@ -61,8 +61,8 @@ class Sweep(Case):
         job = self.shell(
             f"'{ROOT}/packaging/sweeps/slurm-sweep' 2 idle scenarios/idle.yaml --seeds 2"
         )
-        self.assertEqual(self.finish(job), 1)
-        self.assertIn("--require-complete", self.read("idle/logs/merge.txt"))
+        self.assertEqual(self.finish(job), 4)
+        self.assertIn("idle-fault", self.read("idle/logs/merge.txt"))
 
 
 class ImitatedSlurm(Sweep):

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="waggle" tests="4" failures="1" errors="1" time="0.000">
+<testsuites name="waggle" tests="5" failures="1" errors="2" time="0.000">
   <testsuite name="a-good" tests="1" failures="0" errors="0" skipped="0" time="0.000">
     <testcase classname="a-good" name="seed 1" time="0.000"/>
     <system-out>PASSED  a-good, seed 1: no invariant was violated&#10;  duplicates  delivered again: 3&#10;  estimate    duplicates and retention: `waggle capacity scenarios/a-good.yaml`&#10;</system-out>
@@ -25,6 +25,11 @@ not counted: 1 run that ended early
     <testcase classname="d-never-run" name="seed 1" time="0.000">
       <skipped/>
     </testcase>
-    <system-out>NOT TESTED  no run was completed&#10;  not run  1 of 1 run skipped&#10;</system-out>
+    <system-out>NOT TESTED  no run was completed&#10;  not run  1 of 1 run skipped because of the limits of the shards&#10;</system-out>
+  </testsuite>
+  <testsuite name="requirements" tests="1" failures="0" errors="1" skipped="0" time="0.000">
+    <testcase classname="requirements" name="evidence for d-never-run" time="0.000">
+      <error type="incomplete" message="no run was completed">evidence for d-never-run: no run was completed</error>
+    </testcase>
   </testsuite>
 </testsuites>

@@ -3,6 +3,6 @@
 # waggle replay shrunk.yaml --seed 1
 apiVersion: waggle/v1alpha1
 name: b-fails-shrunk
-cluster: { preset: small, costs: fast, version: generic, brokers: 1, replicationFactor: 1 }
-anyMoment: off
+cluster: { preset: small, brokers: 1, replicationFactor: 1, version: generic, costs: fast }
 workload: [{ process: one-task, rate: 6/m, until: 1s }]
+anyMoment: off

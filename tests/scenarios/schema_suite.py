@@ -147,7 +147,8 @@ def examples(schema):
         yield [next(examples(schema["items"]), "JOB")]
     elif schema.get("type") == "object":
         for key, value in schema["properties"].items():
-            for example in examples(value):
+            # The schema has no enum for these types, because their case does not matter.
+            for example in [["String"]] if key.startswith("variableValueType") else examples(value):
                 yield {key: example}
 
 

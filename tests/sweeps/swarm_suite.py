@@ -88,7 +88,9 @@ class Swarm(Case):
         seed = next(seed for seed, text in texts.items() if "bpmn: " in text)
         self.waggle(f"swarm --seed {seed} --print", says="--out DIR writes them")
         self.waggle(f"swarm --seed {seed} --print --out p")  # later seeds replaced its BPMN files
-        self.waggle(f"run p/{seed}.yaml --seed {seed} --out printed")
+        # Some drawn steps fail, which is a gap in a user's file but not in a swarm.
+        said = self.waggle(f"run p/{seed}.yaml --seed {seed} --out printed", 4)
+        self.assertIn("failed-step", said)
         self.waggle(f"swarm --seed {seed} --out drawn")
         self.assertEqual(self.runs("printed")[0]["hash"], self.runs("drawn")[0]["hash"])
         self.assertEqual(self.read(f"drawn/runs/swarm/{seed}/scenario.yaml"), texts[seed])

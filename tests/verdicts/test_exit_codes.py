@@ -135,8 +135,9 @@ def test_an_old_failure_hides_no_new_one_from_diff():
 
 
 def test_a_gate_on_faults_that_met_no_load_is_undecided():
+    late = scenario(faults=[KILL | {"at": "1m"}])
     for folder in "before", "after":
-        waggle("run", scenario(faults=[KILL | {"at": "1m"}]), "--seeds", 3, "--out", folder, code=None)
+        waggle("run", late, "--seeds", 3, "--out", folder, code=None)
     printed = waggle("diff", "before", "after", "--fail-if-worse", "storedTwice=500", code=4).stdout
     assert printed.startswith("INCONCLUSIVE") and "undecided" in printed
 
@@ -158,7 +159,8 @@ def test_a_run_whose_files_were_not_written_is_repeated():
     choices = Path("out/runs/lossy/1/choices.txt").resolve()
     filled = Path("filled").resolve()
     fill = f"test -e {filled} || {{ touch {filled}; ln -s /dev/full {choices}; }}; echo FAIL; false"
-    file = scenario("lossy", exporters=[{"id": "mine", "type": "recorder", "sink": {"assert": fill}}])
+    exporter = {"id": "mine", "type": "recorder", "sink": {"assert": fill}}
+    file = scenario("lossy", exporters=[exporter])
     words = ["run", file, "--seed", 1, "--out", "out"]
     assert "--resume" in waggle(*words, code=3).stdout
     choices.unlink(missing_ok=True)

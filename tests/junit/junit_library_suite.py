@@ -112,9 +112,10 @@ def test_no_selection_of_tests_hides_the_exit_code(cards):
 def test_no_selection_of_tests_hides_a_gap(cards):
     program = StandIn(case("steady", "skipped"), case("pause"), case("kill"), code=4)
     cards.run("scenario", program=program).expect(1, "skipped passed passed error")
-    for number, outcomes in enumerate(["skipped error", "error", "error", "error"], 1):
+    # The first test has ended before it turns out to be alone, so its container has the error.
+    for number, outcome in enumerate(["skipped", "error", "error", "error"], 1):
         run = cards.run("scenario", number=number, program=program)
-        run.expect(1, outcomes, "The card is incomplete (exit code 4)")
+        run.expect(1, outcome, "The card is incomplete (exit code 4)")
 
 
 def test_a_sink_that_was_not_checked_fails_the_build_also_with_one_test(cards):

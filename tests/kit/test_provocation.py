@@ -139,7 +139,8 @@ def test_a_fault_lasts_until_it_has_hit_within_its_limit(waggle, limit, hits):
     load |= {"from": "30s", "until": "35s"}
     fault = {"at": "1s", "fault": "file.error", "for": "2s", "untilHit": limit}
     target = sets_aside("none", workload=[load], faults=[fault])
-    (run,) = json.loads(waggle("run", target, "--seed", 1, "--format", "json").stdout)["runs"]
+    done = waggle("run", target, "--seed", 1, "--format", "json", code=0 if hits else 4)
+    (run,) = json.loads(done.stdout)["runs"]
     assert (run["counters"].get("fault.effect.file.error", 0) > 0) == hits
 
 

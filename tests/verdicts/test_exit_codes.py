@@ -2,6 +2,7 @@
 
 import json
 import os
+import shutil
 import signal
 import subprocess
 import time
@@ -206,3 +207,42 @@ def test_cards_and_searches_of_two_exporters_have_different_junit_names():
 def test_a_short_card_tries_the_varied_values(extent):
     words = ["test", "faulty", extent, "--shrink", "off", "--vary"]
     assert "acks-early" in waggle(*words, "mode=none,acks-early", code=1).stdout
+
+
+def dump(name, positions, seconds_apart, **more):
+    fields = {"partitionId": 1, "recordType": "EVENT", "valueType": "JOB", "intent": "CREATED"}
+    lines = [
+        fields | {"position": n, "key": 2**51 + n, "timestamp": 10**12 + n * seconds_apart * 1000}
+        for n in positions
+    ]
+    Path(name).write_text("".join(json.dumps(line | more) + "\n" for line in lines))
+
+
+@pytest.mark.parametrize(
+    ("in_sink", "seconds_apart", "code"),
+    [(range(1, 99), 1, 0), (range(1, 29), 3600, 4), (range(200, 300), 1, 4)],
+)
+def test_an_audit_needs_a_sink_that_covers_the_log(in_sink, seconds_apart, code):
+    dump("log.ndjson", range(1, 101), seconds_apart, index=1, term=1, value={})
+    dump("sink.ndjson", in_sink, seconds_apart, value={})
+    printed = waggle("audit", "sink.ndjson", "log.ndjson", code=code).stdout
+    assert ("to complete it" in printed) == (code == 4) != ("no defect found" in printed)
+    result = waggle("audit", "sink.ndjson", "log.ndjson", "--format", "json", code=code).stdout
+    assert json.loads(result)["verdict"] == ("incomplete" if code == 4 else "passed")
+
+
+@pytest.mark.parametrize(
+    ("state", "hours_ago", "code"), [("FAILED", 0, 1), ("IN_PROGRESS", 0, 0), ("IN_PROGRESS", 3, 4)]
+)
+def test_verify_needs_the_newest_backup(state, hours_ago, code):
+    shutil.copytree(built.ROOT / "packaging/sample-backup", "store")
+    then = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() - 3600 * hours_ago))
+    for partition in 1, 2:
+        manifest = json.loads(Path(f"store/manifests/{partition}/7/0/manifest.json").read_text())
+        manifest["id"]["checkpointId"] = 8
+        folder = Path(f"store/manifests/{partition}/8/0")
+        folder.mkdir(parents=True)
+        changes = {"statusCode": state, "createdAt": then, "modifiedAt": then}
+        (folder / "manifest.json").write_text(json.dumps(manifest | changes))
+    assert f"is {state}" in waggle("backup", "verify", "--store", "store", code=code).stdout
+    waggle("backup", "verify", 7, "--store", "store")

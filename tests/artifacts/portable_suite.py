@@ -94,7 +94,7 @@ class AnotherCheckout(Project):
             again = self.result(f"replay {folder}/scenarios/s.yaml --seed 1", 1)
             self.assertEqual(again["hash"], run["hash"])
             self.waggle(f"replay {folder}/runs/s/1/shrunk.yaml --seed 1", 1)
-            self.waggle(f"report {folder}", 0)
+            self.waggle(f"report {folder}", 1)
         kept = (self.root / "a/b/merged/runs/s/1/shrunk.yaml").read_text()
         self.assertIn('"../../../../../../build/leaky.so"', kept)
         self.waggle("shrink a/b/merged", 0)
@@ -118,7 +118,7 @@ class AnotherCheckout(Project):
             copy = shutil.copy(path, self.root / "tests/copy.yaml")
             for scenario in (path, copy):
                 done = self.shell(f"waggle replay {scenario} --seed 1")
-                self.assertIn(done.returncode, (0, 1), done.stderr)
+                self.assertIn(done.returncode, (1, 4), done.stderr)  # its sink is not seen
                 self.assertIn(str(self.root / "build/leaky.so"), done.stderr)
 
     @pytest.mark.slow
@@ -132,9 +132,9 @@ class AnotherCheckout(Project):
     @pytest.mark.slow
     def test_exporters_from(self):
         self.scenario(**self.broker_file({}, "pass"))
-        run = self.run_it(0)
+        run = self.run_it(4)  # its sink is not seen
         self.move_checkout()
-        self.assertEqual(self.result("run out/scenarios/s.yaml --seed 1", 0)["hash"], run["hash"])
+        self.assertEqual(self.result("run out/scenarios/s.yaml --seed 1", 4)["hash"], run["hash"])
 
     @pytest.mark.slow
     def test_absolute_paths_outside_the_project_stay(self):

@@ -91,7 +91,7 @@ class Secrets(Project):
         self.run_it(1, "--shrink off --timelines all --history --resume")
         for command in ("check tests/s.yaml", "list tests/s.yaml", "plugin info tests/s.yaml"):
             self.waggle(command, 0)
-        self.waggle("report out -o later.html", 0)
+        self.waggle("report out -o later.html", 1)
         self.assert_clean()
 
     @pytest.mark.slow
@@ -263,7 +263,7 @@ class Behaviour(Project):
         )
         other = {"id": "h", "type": "webhook", "args": {"token": "${env.OTHER}"}}
         self.scenario(exporter, other)
-        self.run_it(0)
+        self.run_it(4)
         sent = {request.headers["X-A"] for request in requests}
         self.assertEqual(sent, {marker("own") + " ${env.OTHER} ${env.UNSET}"})
 
@@ -274,13 +274,13 @@ class Behaviour(Project):
             self.program(args={"useToken": False, "password": "${env.P}"}, sink={"url": url})
         )
         self.waggle("check tests/s.yaml", 0)
-        self.assertIn("variable P is not set", self.waggle("run tests/s.yaml --seed 1", 0).stderr)
+        self.assertIn("variable P is not set", self.waggle("run tests/s.yaml --seed 1", 4).stderr)
 
     @pytest.mark.slow
     def test_a_reference_to_a_missing_variable_stays(self):
         keep = "json.dump([args['a'], sys.argv[1]], open('seen', 'w'))"
         self.scenario(self.program(keep, words=["${env.B}"], args={"a": "${env.A}"}))
-        self.run_it(0)
+        self.run_it(4)
         seen = json.loads((self.root / "tests/seen").read_text())
         self.assertEqual(seen, ["${env.A}", "${env.B}"])
         self.assertRegex(self.printed, "(?s)variable A is not set.*variable B is not set")
@@ -318,7 +318,7 @@ class Redirects(Project):
         args = {"followRedirects": True, "strategy": "retry", "token": "${env.T}"}
         exporter = {"id": "h", "type": "webhook", "sink": {"url": url}, "args": args}
         self.scenario(exporter, workload=INCIDENTS)
-        self.run_it(0)
+        self.run_it(4)  # only the test sees what the server got
         return requests
 
     def test_see_other_is_followed_with_get(self):

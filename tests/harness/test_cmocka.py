@@ -77,10 +77,10 @@ def run_folders():
 
 
 @pytest.mark.parametrize("header", HEADERS)
-def test_a_plain_test_takes_any_seed_and_prints_its_notices(cmocka, header):
+def test_a_plain_test_takes_any_seed_and_fails_on_a_gap(cmocka, header):
     assert "OK ] plain_failover" in cmocka("plain_failover", header=header)
     assert len(run_folders()) == 1
-    assert "no backup 9" in cmocka("plain_ignored_step", header=header)
+    assert "no backup 9" in cmocka("plain_ignored_step", code=1, header=header)
 
 
 @pytest.mark.parametrize("header", HEADERS)

@@ -45,6 +45,7 @@ verify: brief
 FURTHER_SINK_FAULTS = ["file.shortWrite", "file.syncError", "file.locked", "tcp.refuse"]
 FURTHER_SINK_FAULTS += ["tcp.responseLoss", "tcp.lateRequest", "db.readOnly", "db.shutdown"]
 KILL = "{ fault: broker.kill, target: { leaderOf: 1 }, for: 10s }"
+SNAPSHOT_AT_LEADER = "{ do: takeSnapshot, target: { leaderOf: 1 } }"
 FINISH = ("finish", "")
 
 
@@ -77,8 +78,9 @@ def run_of(saved):
 
 def assert_replays(waggle, saved):
     driven = run_of(saved)
-    done = waggle("run", saved, "--seed", driven["seed"], "--format", "json", code=(0, 1))
+    done = waggle("run", saved, "--seed", driven["seed"], "--format", "json", code=(0, 1, 4))
     replayed = json.loads(done.stdout)["runs"][0]
+    assert json.loads(done.stdout)["summary"] == results_of(saved)["summary"]
     for key in ("hash", "sim_ns", "verdict", "records", "actions", "usage"):
         assert replayed.get(key) == driven.get(key), saved.read_text()
     checks = json.loads(done.stdout)["reached"]["judges"]
@@ -195,7 +197,7 @@ def test_an_outage_lasts_until_the_disk_is_full(drive, waggle):
 
 def test_readings_follow_the_run_and_do_not_change_it(drive):
     kill = KILL.replace("10s", "30s")
-    operations = ["for", "10s", "inject", kill, "for", "25s", "step", "{ do: takeSnapshot }"]
+    operations = ["for", "10s", "inject", kill, "for", "25s", "step", SNAPSHOT_AT_LEADER]
     plain = drive(*operations, *FINISH)
     pairs = zip(operations[::2], operations[1::2], strict=True)
     with_reads = [word for pair in pairs for word in (*pair, "read", "mine")]
@@ -304,8 +306,8 @@ def test_a_test_that_is_killed_during_a_long_wait_leaves_no_process(program, fol
         wait_for(lambda: not processes_in(folder))
 
 
-def test_an_idle_fault_is_printed(drive):
-    done = drive("inject", "{ fault: store.away, for: 1s }", *FINISH)
+def test_an_idle_fault_fails_the_run(drive):
+    done = drive("inject", "{ fault: store.away, for: 1s }", *FINISH, code=3)
     assert re.search(r"idle_fault: .*store\.away", done.stderr), done.stderr
 
 
@@ -563,8 +565,9 @@ def test_the_routes_over_http(waggle):
     ("fault", "options", "verdict", "code"),
     [
         ("sink.down", [], "failed", 1),
-        ("store.away", [], "incomplete", 0),
+        ("store.away", [], "incomplete", 4),
         ("store.away", ["--require-complete"], "failed", 1),
+        ("store.away", ["--allow", "idle_fault"], "passed", 0),
         ("store.away", ["--require-complete", "--allow", "idle_fault"], "passed", 0),
     ],
 )

@@ -194,7 +194,7 @@ def junit(setup):
     args = {"design": row.design, "folder": "${run.folder}"}
     keys["exporters"][0] |= {"args": args, "sink": sink}
     keys["seeds"]["demo"] = row.seeds if row.seeds > 2 else 1
-    (project.folder / FILE).write_text(json.dumps(keys))
+    (project.folder / FILE).write_text(small_cluster.stated(json.dumps(keys)))
     method = "scenario" if is_about_the_scenario(row) else "card"
     options = " ".join(["--no-code-coverage", *card_options(row)])
     launch = project.run("knownFailure" if setup.known_failures() else method, options=options)

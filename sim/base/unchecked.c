@@ -16,6 +16,7 @@ static const struct {
     [SIM_UNCHECKED_LOSS_WITHOUT_REFERENCE] = {"loss-without-reference", "ack-soundness"},
     [SIM_UNCHECKED_NOT_SELECTED] = {"not-selected", "ack-soundness"},
     [SIM_UNCHECKED_FILE_FAULTS] = {"file-faults", "ack-soundness"},
+    [SIM_UNCHECKED_UNSYNCED_KEPT] = {"unsynced-kept", "ack-soundness"},
     [SIM_UNCHECKED_CRASH_NOT_READ] = {"crash-not-read", "ack-soundness"},
     [SIM_UNCHECKED_PROXY_BYPASSED] = {"proxy-bypassed", "tcp-faults"},
     [SIM_UNCHECKED_DB_FAULT_IMPOSSIBLE] = {"db-fault-impossible", "db-faults"},

@@ -15,6 +15,7 @@ enum sim_unchecked {
     SIM_UNCHECKED_LOSS_WITHOUT_REFERENCE,  /* missing records may be omitted on purpose */
     SIM_UNCHECKED_NOT_SELECTED,            /* they are omitted on purpose */
     SIM_UNCHECKED_FILE_FAULTS,             /* they had no effect, or not on all files */
+    SIM_UNCHECKED_UNSYNCED_KEPT,           /* a power loss could not drop unsynced writes */
     SIM_UNCHECKED_CRASH_NOT_READ,          /* what survived a crash could not be read */
     SIM_UNCHECKED_PROXY_BYPASSED,          /* the exporter has another way to its server */
     SIM_UNCHECKED_DB_FAULT_IMPOSSIBLE,     /* for example, because of TLS */

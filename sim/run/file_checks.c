@@ -14,6 +14,13 @@ static void note(struct sim_cluster *c, const char *reason, uint64_t count) {
     sim_judges_not_checked_because(c->judges, SIM_UNCHECKED_FILE_FAULTS, -1, reason, count);
 }
 
+/* An exporter that never syncs would pass a power loss that this reason has spoilt. */
+static void note_of_power(struct sim_cluster *c, bool spoils, const char *reason, uint64_t count) {
+    sim_judges_not_checked_because(
+        c->judges, spoils ? SIM_UNCHECKED_UNSYNCED_KEPT : SIM_UNCHECKED_FILE_FAULTS, -1, reason,
+        count);
+}
+
 static bool is_untraced(const struct sim_files_report *report) {
     return report != NULL && (report->is_refused || report->is_switched_off);
 }
@@ -68,9 +75,10 @@ static void note_direct_connections(struct sim_cluster *c, bool is_refused) {
 }
 
 static void note_power_losses(struct sim_cluster *c, const struct sim_files_report *report) {
-    note(c, NOT_TESTED "a power loss dropped nothing, because the exporter of another broker "
-                       "was still running (use cluster.powerLoss)",
-         report->under_living);
+    note_of_power(c, report->power_losses == 0 && !has_proxy(c->scenario),
+                  NOT_TESTED "a power loss dropped nothing, because the exporter of another broker "
+                             "was still running (use cluster.powerLoss)",
+                  report->under_living);
     sim_judges_not_checked_because(
         c->judges, SIM_UNCHECKED_CRASH_NOT_READ, -1,
         "sink.contents failed after a crash, although the exporter had been opened again",
@@ -95,17 +103,21 @@ void sim_file_checks_finish(struct sim_cluster *c) {
     }
     c->plugins.files = *report;
     bool is_wanted = errors + report->power_failures + waiting_for_files(c->scenario) > 0;
+    bool has_lost_power = report->power_failures > 0 && !has_proxy(c->scenario);
     if (is_untraced(report)) {
-        note(c, report->is_refused ? NOT_TESTED "ptrace was not permitted"
-                                   : NOT_TESTED "sink.fileTracing is off",
-             is_wanted);
+        note_of_power(c, has_lost_power,
+                      report->is_refused ? NOT_TESTED "ptrace was not permitted"
+                                         : NOT_TESTED "sink.fileTracing is off",
+                      is_wanted);
         note_direct_connections(c, report->is_refused);
         return;
     }
     note_power_losses(c, report);
     note(c, NOT_TESTED "writes to a memory-mapped file cannot be failed or interrupted",
          is_wanted && report->has_mapping);
-    note(c, NOT_TESTED "the exporter uses asynchronous I/O", is_wanted && report->has_async_io);
-    note(c, NOT_TESTED "a RENAME_EXCHANGE with a path outside ${run.folder} cannot be undone",
-         report->power_failures > 0 && report->swaps_outside);
+    note_of_power(c, has_lost_power, NOT_TESTED "the exporter uses asynchronous I/O",
+                  is_wanted && report->has_async_io);
+    note_of_power(c, has_lost_power,
+                  NOT_TESTED "a RENAME_EXCHANGE with a path outside ${run.folder} cannot be undone",
+                  report->power_failures > 0 && report->swaps_outside);
 }

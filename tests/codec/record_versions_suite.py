@@ -126,6 +126,7 @@ def test_the_identity_setup_happens_once_despite_failovers(bench):
         "faults:\n"
         "  - { at: 0s, fault: broker.kill, target: { leaderOf: 1 }, for: 1s }\n"
         "  - { at: 8s, fault: cluster.powerLoss, for: 1s }\n"
+        "tolerate: [{ untested: missing-load, reason: the setup is the load }]\n"
     )
     cluster = (
         "partitions: 2, flowControl: { append: { fixed: { limit: 1 } } }, "

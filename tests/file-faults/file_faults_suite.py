@@ -291,8 +291,8 @@ class Operations(Case):
 
 
 class NotTested(Case):
-    def says(self, run, *words):
-        self.assertEqual(run.code, 0, run)
+    def says(self, run, *words, code=4):
+        self.assertEqual(run.code, code, run)
         self.assertEqual(len(run.untested), 1, run)
         for word in ("file faults not tested: ", *words):
             self.assertIn(word, run.untested[0])
@@ -335,7 +335,7 @@ class NotTested(Case):
 
     @pytest.mark.slow
     def test_a_file_is_mapped(self):
-        self.says(Run(python("Mapped"), [LATE_POWER_LOSS]), "memory-mapped")
+        self.says(Run(python("Mapped"), [LATE_POWER_LOSS]), "memory-mapped", code=0)
 
     @pytest.mark.slow
     def test_keep_drops_nothing(self):

@@ -40,17 +40,17 @@ class Commands(Case):
         exporter = python("Selective")
         exporter["sink"] = {"state": 'cat "${run.folder}/1.txt"'}
         run = Run(exporter)
-        self.assertEqual(run.code, 0, run)
+        self.assertEqual(run.code, 4, run)
         self.assertIn("No such file", " ".join(run.untested))
 
     @pytest.mark.slow
     def test_a_sink_that_was_never_created_differs_from_a_mistyped_script(self):
         no_table = """echo 'ERROR: %s "jobs" does not exist' >&2; false"""
         for code, sink in (
-            (0, {"state": 'cat "${run.folder}/1.txt"'}),
-            (0, {"state": "cat jobs-${run.id}"}),
-            (0, {"state": "cat ./jobs.txt", "clear": "rm -f jobs.txt"}),
-            (0, {"state": no_table % "relation", "clear": "true"}),
+            (4, {"state": 'cat "${run.folder}/1.txt"'}),
+            (4, {"state": "cat jobs-${run.id}"}),
+            (4, {"state": "cat ./jobs.txt", "clear": "rm -f jobs.txt"}),
+            (4, {"state": no_table % "relation", "clear": "true"}),
             (2, {"state": no_table % "role", "clear": "true"}),
             (2, {"state": "cat ./mistyped.txt", "clear": "rm -f ./jobs.txt"}),
             (2, {"state": f'"{sys.executable}" mistyped.py "${{run.folder}}"'}),
@@ -58,7 +58,7 @@ class Commands(Case):
             with self.subTest(sink):
                 run = Run({**python("Selective", marker="lock"), "sink": sink})
                 self.assertEqual(run.code, code, run)
-                self.assertIn("reference run failed" if code == 0 else "must succeed", str(run))
+                self.assertIn("reference run failed" if code == 4 else "must succeed", str(run))
 
     @pytest.mark.slow
     def test_state_that_misses_a_lost_file_is_quoted(self):

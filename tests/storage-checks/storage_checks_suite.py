@@ -84,7 +84,7 @@ class Case(unittest.TestCase):
     def play(self, args, sink, code=0, options=("--seed", "1"), **more):
         self.write(args, sink, **more)
         self.waggle("run", "case.yaml", "--out", "out", *options, code=code)
-        if code > 1:
+        if code in (2, 3):
             return None
         return json.loads((self.folder / "out/results.ndjson").read_text().splitlines()[-1])
 
@@ -100,8 +100,8 @@ class Case(unittest.TestCase):
         self.assertNotIn("sink not seen", self.said)
         return result
 
-    def not_checked(self, args, sink, **more):
-        result = self.play(args, sink, **more)
+    def not_checked(self, args, sink, code=4, **more):
+        result = self.play(args, sink, code, **more)
         return " ".join(entry["reason"] for entry in result["not_checked"])
 
 
@@ -219,7 +219,7 @@ class State(Case):
             "partitions-collide",
             partitions=2,
         )
-        self.play({"design": "latest"}, sink, partitions=2)
+        self.play({"design": "latest"}, sink, code=4, partitions=2)  # depends on their order
 
     def test_state_that_shows_nothing_is_not_a_check(self):
         self.assertIn(

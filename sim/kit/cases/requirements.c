@@ -15,7 +15,8 @@
 #define NO_TRACING SIM_FILES_NOT_TESTED "ptrace was not permitted"
 
 static const char *file_excuse(const struct wg_run_result *run) {
-    return kit_excuse(run, SIM_UNCHECKED_FILE_FAULTS);
+    const char *kept = kit_excuse(run, SIM_UNCHECKED_UNSYNCED_KEPT);
+    return kept != NULL ? kept : kit_excuse(run, SIM_UNCHECKED_FILE_FAULTS);
 }
 
 static bool is_untraced(const struct wg_run_result *run) {

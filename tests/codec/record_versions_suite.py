@@ -303,16 +303,16 @@ def test_a_scenario_without_a_version_may_name_later_intents(bench):
 
 @pytest.mark.slow
 def test_nemesis_scenarios_pass_with_later_versions(bench):
-    for version, only in (
-        ("8.8", "nemesis-restore.yaml"),
-        ("8.10", "nemesis-everything.yaml"),
-        ("8.10", "nemesis-calls.yaml"),
-        ("8.10", "nemesis-messages.yaml"),
+    for version, only, runs in (
+        ("8.8", "nemesis-restore.yaml", "3"),  # the nemesis spoils a backup in some of them
+        ("8.10", "nemesis-everything.yaml", "1"),
+        ("8.10", "nemesis-calls.yaml", "1"),
+        ("8.10", "nemesis-messages.yaml", "1"),
     ):
         out = bench.path(only)
         script = [sys.executable, cases.ROOT / "script" / "nemesis", version, "--only", only]
-        options = ["--runs", "1", "--waggle", bench.binary, "--out", out, *ONCE]
+        options = ["--runs", runs, "--waggle", bench.binary, "--out", out, *ONCE]
         done = subprocess.run([*script, *options], capture_output=True, text=True, check=False)
-        assert done.returncode == 0 and "1 passed" in done.stdout, done.stdout + done.stderr
+        assert done.returncode == 0 and f"{runs} passed" in done.stdout, done.stdout + done.stderr
         (copy,) = glob.glob(f"{out}/scenarios/**/{only}", recursive=True)
         assert yaml.safe_load(Path(copy).read_text())["cluster"]["version"] == version

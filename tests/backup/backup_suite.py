@@ -13,6 +13,7 @@ import os
 import shlex
 import shutil
 import subprocess
+import time
 import zlib
 from collections.abc import Callable
 from pathlib import Path
@@ -203,10 +204,10 @@ def test_the_verdict_names_backups_that_were_not_verified(bench: Bench) -> None:
     write_manifest(bench, manifest(5, 1, statusCode="FAILED", failureReason="no space"))
     assert backup(bench, "verify")[0].endswith("; not verified: backup 5 is FAILED\n")
     write_manifest(bench, manifest(9, 1, statusCode="FAILED", failureReason="no space"))
-    assert backup(bench, "verify")[0].endswith(
+    assert backup(bench, "verify", expect=1)[0].endswith(
         ": backup 9 (the newest) is FAILED, and 1 older backup is not completed\n"
     )
-    listed = json.loads(backup(bench, "verify", "--format", "json")[0])["notVerified"]
+    listed = json.loads(backup(bench, "verify", "--format", "json", expect=1)[0])["notVerified"]
     assert listed == [{"backupId": number, "state": "FAILED"} for number in (5, 9)]
     assert backup(bench, "verify", "7")[0].endswith(" 0 findings\n")
     assert backup(bench, "verify", "9", expect=1)[0].endswith(": backup 9 is FAILED\n")
@@ -217,6 +218,9 @@ def test_the_verdict_names_backups_that_were_not_verified(bench: Bench) -> None:
 def test_verifies_a_sound_backup(bench: Bench) -> None:
     make_backup(bench, 7)
     write_manifest(bench, manifest(8, 1, statusCode="IN_PROGRESS"))
+    assert "backup 8 has not completed in time" in backup(bench, "verify", expect=4)[1]
+    now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+    write_manifest(bench, manifest(8, 1, statusCode="IN_PROGRESS", modifiedAt=now))
     out, err = backup(bench, "verify")
     assert out.startswith("1 completed backup, 2 partition copies") and out.endswith(
         " 0 findings; not verified: backup 8 (the newest) is INCOMPLETE\n"

@@ -61,7 +61,9 @@ def said(waggle):
 def test_a_run_equals_the_scenario_with_the_chosen_times(said):
     def write(kill, pause):
         scenario(
-            f"faults: [{{ at: {kill}, {KILL} }}]", f"steps: [{{ at: {pause}, do: takeSnapshot }}]"
+            f"faults: [{{ at: {kill}, {KILL} }}]",
+            f"steps: [{{ at: {pause}, do: takeSnapshot }}]",
+            "tolerate: [{ untested: failed-step, reason: a broker may be down }]",
         )
 
     write("2s..12s", "1s .. 19s")

@@ -134,7 +134,7 @@ class Versions(Case):
     @pytest.mark.slow
     def test_a_run_and_a_finding_of_0_6_0_still_fail_for_their_reason(self):
         shutil.copytree(HERE / "stored-0.6.0", self.folder / "old")
-        self.waggle("report old/run")
+        self.waggle("report old/run", 1)
         self.assertIn("ack-soundness", self.read("old/run/report.html"))
         finding = "--scenario old/findings --only scenario-ack-soundness-3605ee37 --shrink off"
         said = self.waggle(f"test faulty --args 'mode: acks-early' {finding}", 1)

@@ -122,7 +122,8 @@ class Honesty(Card):
         self.assertRegex(said, r"(?s)\nFAILED .*not tested +re-delivery: .*--state\s+COMMAND")
         self.assertEqual(said.splitlines()[-1], "1 passed, 0 failed, 1 skipped")
         failed = ElementTree.parse(self.folder / "j.xml").iterfind(".//testcase[failure]")
-        self.assertEqual([test.get("classname") for test in failed], ["--require-complete"])
+        names = [test.get("classname") for test in failed]
+        self.assertEqual(names, ["planted_store.py.--require-complete"])
 
     def test_documents_for_only_some_records_do_not_show_the_state(self):
         some = QUERY % "iif(position % 2, json, part || ' ' || position) FROM seen"

@@ -141,9 +141,10 @@ def test_an_exporter_that_loses_everything_does_not_pass(waggle, plugin, replay)
 
 def test_a_sink_that_is_not_seen_gives_no_plain_pass(waggle, plugin, replay):
     unseen = ("--args", 'path: "${run.folder}/x.db"')
-    assert replay(life("a.life"), *unseen).stdout.startswith("INCOMPLETE")
+    assert replay(life("a.life"), *unseen, code=4).stdout.startswith("INCOMPLETE")
     replay("a.life", *unseen, *STRICT, code=1)
-    assert "\nINCOMPLETE" in waggle("test", plugin, *unseen, "--only", "close-without-open").stdout
+    done = waggle("test", plugin, *unseen, "--only", "close-without-open", code=4)
+    assert "\nINCOMPLETE" in done.stdout
 
 
 def test_a_constant_state_is_no_evidence(card, plugin):

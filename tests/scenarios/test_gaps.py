@@ -245,6 +245,13 @@ def test_an_inherited_toleration_does_not_pass_to_another_fault(waggle):
     run(waggle, code=4)
 
 
+def test_the_exact_run_of_capacity_keeps_a_tolerated_gap(waggle):
+    entry = {"untested": "idle-exporter", "exporter": "b", "reason": "no incidents"}
+    write(exporters=[RECORDER, INCIDENTS], tolerate=[entry])
+    waggle("capacity", "s.yaml", "--outage", "20s", "--out", "exact.yaml")
+    assert "no incidents" in " ".join(waggle("run", "exact.yaml").stdout.split())
+
+
 def test_a_toleration_keeps_to_its_scope(waggle):
     entry = {"untested": "idle-exporter", "exporter": "a", "reason": "another one"}
     write(exporters=[RECORDER, INCIDENTS], tolerate=[entry])

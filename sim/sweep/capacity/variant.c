@@ -64,6 +64,20 @@ static void take_workloads(struct sim_scenario *scenario, const struct sim_scena
     }
 }
 
+/* A variant has the same exporters and load, but other faults and steps. */
+static void take_tolerated_gaps(struct sim_scenario *scenario,
+                                const struct sim_scenario *original) {
+    scenario->tolerates =
+        sim_must_zeros((original->tolerate_count + 1) * sizeof *scenario->tolerates);
+    scenario->tolerate_count = 0;
+    for (uint32_t i = 0; i < original->tolerate_count; i++) {
+        const struct sim_tolerate_options *own = &original->tolerates[i];
+        if (own->invariant == NULL && own->step == 0 && own->fault == 0) {
+            scenario->tolerates[scenario->tolerate_count++] = *own;
+        }
+    }
+}
+
 void capacity_variant_init(struct capacity_variant *variant, const struct sim_scenario *original,
                            const char *suffix) {
     struct sim_scenario *scenario = &variant->scenario;
@@ -75,7 +89,7 @@ void capacity_variant_init(struct capacity_variant *variant, const struct sim_sc
     scenario->faults = &variant->fault;
     scenario->steps = variant->steps;
     scenario->fault_count = scenario->step_count = 0;
-    scenario->expect_count = scenario->tolerate_count = 0;
+    scenario->expect_count = 0;
     scenario->nemesis.on = false;
     scenario->duration = scenario->any_moment = 0;
     scenario->has_any_phase = false;
@@ -83,11 +97,13 @@ void capacity_variant_init(struct capacity_variant *variant, const struct sim_sc
     scenario->verify = SIM_VERIFY_BRIEF;
     scenario->seeds_demo = scenario->seeds_ci = scenario->seeds_nightly = 1;
     take_workloads(scenario, original);
+    take_tolerated_gaps(scenario, original);
 }
 
 void capacity_variant_done(struct capacity_variant *variant) {
     free(variant->scenario.name);
     free(variant->scenario.workloads);
+    free(variant->scenario.tolerates);
 }
 
 double capacity_variant_rate(const struct capacity_variant *variant) {

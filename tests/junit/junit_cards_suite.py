@@ -130,8 +130,7 @@ def test_the_version_is_that_of_the_scenario_or_else_of_the_api(cards):
 def test_each_card_has_its_own_folder(cards):
     parallel = "--config=junit.jupiter.execution.parallel."
     settings = [f"{parallel}enabled=true", f"{parallel}mode.default=concurrent"]
-    run = cards.run("twoCards", *settings, options=only("close-without-open"))
-    run.expect(1, "passed error " * 2, "the sink was not seen")
+    cards.run("twoCards", *settings, options=only("close-without-open")).expect(0, "passed " * 4)
     for name, batch in ("twoCards", 31), ("twoCards-2", 32):
         folder = cards.out / f"example.CardsTest.{name}"
         assert re.search(rf"batch\W+{batch}\b", (folder / "target.yaml").read_text())

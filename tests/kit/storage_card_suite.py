@@ -112,7 +112,7 @@ class Honesty(Card):
     def test_a_claim_that_cannot_be_checked_names_its_option(self):
         positions = ["--contents", QUERY % "part || ' ' || position FROM seen"]
         words = [*planted(), *positions, "--only", "restart,re-delivery", "--junit", "j.xml"]
-        card, marks = self.card(0, *words)
+        card, marks = self.card(4, *words)
         self.assertEqual(marks["re-delivery"]["verdict"], "skipped")
         self.assertEqual(marks["re-delivery"]["option"], "--state COMMAND")
         self.assertFalse(card["complete"])
@@ -196,7 +196,7 @@ class Honesty(Card):
         self.assertIn("none of the generated records", marks["content"]["happened"])
 
     def test_a_neighbour_does_not_make_the_sink_visible(self):
-        self.assertFalse(self.card(0, *planted(), "--only", "neighbour-refuses")[0]["sink_seen"])
+        self.assertFalse(self.card(4, *planted(), "--only", "neighbour-refuses")[0]["sink_seen"])
 
     def test_an_interrupted_card_is_not_complete(self):
         program = ["--", sys.executable, "-BS", ROOT / "tests/kit/planted_store.py", "s3cret"]

@@ -31,7 +31,8 @@ final class CardsTest {
 
   @TestFactory
   List<DynamicNode> twoCards() {
-    return Stream.of(31, 32).map(batch -> shared().arg("batch", batch).tests()).toList();
+    return Stream.of(31, 32)
+        .map(batch -> Waggle.card(Path.of("scenario.yaml")).arg("batch", batch).tests()).toList();
   }
 
   @TestFactory

@@ -184,7 +184,7 @@ class Honesty(Card):
             keys = {"command": command, "sink": sink, "args": args}
             target = self.scenario("type: stdio, " + json.dumps(keys)[1:-1])
             words = ["--only", "each-acknowledgement", "--quick", "-j1"]
-            card = self.json(0, "plugin", "test", target, *words)
+            card = self.json(4, "plugin", "test", target, *words)
             self.assertEqual(card["situations"][-1]["verdict"], "skipped")
             self.assertIn(reason, card["situations"][-1]["happened"])
             self.assertNotIn("--proxy", json.dumps(card["situations"][-1]))

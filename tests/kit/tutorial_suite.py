@@ -85,7 +85,7 @@ class Guides(Installed):
     @pytest.mark.slow
     def test_report_card(self):
         def wanted(line):  # the whole card of a program takes a minute
-            return cases.CAMPAIGN or "--require-complete" not in line
+            return cases.CAMPAIGN or "--junit card.xml" not in line
 
         self.follow("docs/guides/test-an-exporter.md", 4, wanted=wanted)
 

@@ -33,14 +33,11 @@ def test_its_project_passes_with_its_corpus_and_its_driven_scenario():
     assert "broker.kill" in Path("driven.yaml").read_text()
     assert "1 passed" in waggle("run", "driven.yaml", "--seed", 1, "--require-complete").stdout
 
-    # A search takes over the inputs that this release had saved, under both kinds of name.
-    old = set(os.listdir("corpus"))
+    # A search keeps the inputs that this release had saved, under both kinds of name.
     words = ("--args", "batch: 10", "--corpus", "corpus", "--runs", 300, "-j", 1)
     waggle("fuzz", "build/libmine-fuzz.so", *words)
-    assert {len(name) for name in old - set(os.listdir("corpus"))} == {
-        len("seed-01234567.life"),
-        40,
-    }
+    for saved in (SAVED / "corpus").iterdir():
+        assert Path("corpus", saved.name).read_bytes() == saved.read_bytes()
 
 
 def test_its_run_directory_opens():

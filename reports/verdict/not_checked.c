@@ -168,8 +168,8 @@ const char *wg_remedy_for_skipped(const struct wg_result_not_checked *entry) {
         [SIM_UNCHECKED_STATE_WITHOUT_REFERENCE] = "let the exporter pass a run without faults",
         [SIM_UNCHECKED_LOSS_WITHOUT_REFERENCE] = "let the exporter pass a run without faults",
         [SIM_UNCHECKED_CRASH_NOT_READ] = "let the sink's command read the files after a crash",
-        [SIM_UNCHECKED_UNSYNCED_KEPT] = "remove the obstacle that the row names, or set "
-                                        "`sink.powerLoss: keep`",
+        [SIM_UNCHECKED_UNSYNCED_KEPT] =
+            "remove the obstacle that the row names, or set `sink.powerLoss: keep`",
         [SIM_UNCHECKED_PROXY_BYPASSED] = "connect only to `${sink.host}` and `${sink.port}`",
         [SIM_UNCHECKED_NOT_PURGED] = "use a version and an exporter that have `purge`",
         [SIM_UNCHECKED_PURGE_UNSEEN] = "let Waggle see the sink's records before the purge",

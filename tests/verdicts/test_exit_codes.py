@@ -200,6 +200,8 @@ def test_cards_and_searches_of_two_exporters_have_different_junit_names():
             waggle(words[0], exporter, *words[1:], "--junit", "junit.xml")
             classes.append(Path("junit.xml").read_text().split('classname="')[1].split('"')[0])
     assert classes == ["recorder.steady", "recorder.fuzz", "ndjson.steady", "ndjson.fuzz"]
+    waggle("test", scenario("orders"), "--only", "steady", "--junit", "junit.xml")
+    assert 'classname="orders.steady"' in Path("junit.xml").read_text()
 
 
 @pytest.mark.slow

@@ -115,10 +115,14 @@ struct wg_notices kit_search_notices(const struct kit_command *command,
         struct wg_phrase brief = wg_phrase("parts of %s were not checked", runs.text);
         struct wg_phrase text =
             wg_phrase("parts of %s; in the first, %s", runs.text, outcome->why_unchecked);
+        /* The runs are samples, and the others are evidence. */
+        bool are_few = command->replay == NULL && 2 * outcome->unchecked_runs < outcome->runs;
         wg_notices_add(&own, (struct wg_notice){.kind = WG_NOTICE_NOT_RUN,
                                                 .label = "not checked",
                                                 .text = text.text,
-                                                .brief = brief.text});
+                                                .brief = brief.text,
+                                                .remedy = "run `waggle test`, which shows why",
+                                                .is_accepted = are_few});
     }
     if (is_cut_short(command, outcome)) {
         wg_notices_add(&own, (struct wg_notice){.kind = WG_NOTICE_NOT_RUN,

@@ -33,7 +33,7 @@ static void put_attribute(const char *name, const char *value, FILE *out) {
 
 /* Readers of JUnit files merge tests of one name, so the class tells exporters apart. */
 static void put_class(const struct kit_naming *naming, const char *name, FILE *out) {
-    char *class_name = cli_text("%s.%s", naming->name, name);
+    char *class_name = cli_text("%s.%s", naming->package, name);
     put_attribute("classname", class_name, out);
     free(class_name);
 }

@@ -40,6 +40,8 @@ struct kit_naming kit_naming_of(const struct kit_target_words *given,
              class_name != NULL              ? after_last(class_name, '.')
              : kit_target_is_scenario(given) ? naming.id
                                              : after_last(main_word(given), '/'));
+    snprintf(naming.package, sizeof naming.package, "%s",
+             class_name == NULL && naming.is_scenario ? target->source->name : naming.name);
     json_decref(program);
     return naming;
 }

@@ -39,6 +39,9 @@ static bool read_settings(struct merge *merge, json_t *settings) {
         return false;
     }
     snprintf(card->naming.name, sizeof card->naming.name, "%s", name);
+    const char *package = json_string_value(json_object_get(settings, "package"));
+    snprintf(card->naming.package, sizeof card->naming.package, "%s",
+             package != NULL ? package : name);
     card->seed = (uint64_t)seed;
     card->skip = json_string_value(json_object_get(settings, "skip"));
     card->is_scenario = card->naming.is_scenario = flag(settings, "is_scenario");

@@ -117,7 +117,8 @@ static json_t *known_failures_of(const struct kit_known_failures *known) {
 static json_t *settings_of(const struct kit_test *test) {
     const struct kit_card *card = &test->card;
     return json_pack(
-        "{ss so ss so ss sI sb sb sb sb sb sb sb}", "id", card->naming.id, "name",
+        "{so ss so ss so ss sI sb sb sb sb sb sb sb}", "package",
+        wg_json_text(card->naming.package), "id", card->naming.id, "name",
         wg_json_text(card->naming.name), "extent", card->extent, "skip", wg_json_text(card->skip),
         "zeebe_version", card->zeebe_version, "seed", (json_int_t)card->seed, "is_scenario",
         card->is_scenario, "has_state", card->has_state, "is_exhaustive", card->is_exhaustive,

@@ -291,8 +291,13 @@ wg_status wg_log_truncate_after(struct wg_log *log, wg_index index) {
     return shorter ? segment_cut(log, tail) : WG_OK;
 }
 
+uint32_t wg_log_resets(const struct wg_log *log) {
+    return log->resets;
+}
+
 wg_status wg_log_reset(struct wg_log *log, wg_index next_index) {
     WG_ASSERT(log->env, next_index > 0);
+    log->resets++;
     log->settled = 0;
     wg_status status = store_last_flushed(log, 0);
     if (status == WG_OK && log->has_next) {

@@ -42,6 +42,7 @@ struct wg_log {
 
     uint64_t next_id;      /* of the next file */
     uint64_t deletions;    /* distinguishes names of deleted files */
+    uint32_t resets;       /* that were begun */
     bool names_pending;    /* a deletion is not durable: before anything else is promised */
     uint32_t opened_epoch; /* env->disk_epoch when recovery had read everything */
 

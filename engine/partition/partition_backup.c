@@ -1,10 +1,12 @@
 /* The backup service of a replica that leads, and what operators ask of it. The service lives as
- * long as the stream processor that tells it of checkpoints. */
+ * long as the stream processor that tells it of checkpoints, and the log that it saves. */
 #include "partition/partition_internal.h"
 
 static void hold_for_backup(void *ctx, int64_t id) {
     struct wg_partition *p = ctx;
-    wg_backups_hold(p->backups, id);
+    if (p->backups != NULL) {
+        wg_backups_hold(p->backups, id);
+    }
 }
 
 void wg_partition_open_backups(struct wg_partition *p) {
@@ -14,6 +16,7 @@ void wg_partition_open_backups(struct wg_partition *p) {
     }
     p->backups = wg_backups_new(s->env, &s->options, p->options->id, p->dir, p->snapshots,
                                 &s->backup_tasks);
+    p->log_resets = wg_log_resets(wg_raft_log(p->raft));
     wg_processor_use_backups(p->processor, hold_for_backup, p);
 }
 
@@ -22,12 +25,23 @@ void wg_partition_close_backups(struct wg_partition *p) {
     p->backups = NULL;
 }
 
+/* A deposed leader's services close one after another, and Raft may install a snapshot meanwhile.
+ * No reservation protects a backup from that: it would go on to save segments of the new log. */
+static void close_if_log_was_reset(struct wg_partition *p) {
+    if (p->backups != NULL && wg_log_resets(wg_raft_log(p->raft)) != p->log_resets) {
+        wg_partition_close_backups(p);
+    }
+}
+
 /* Whatever is for a service that is gone is dropped: the next leader looks at the store itself. */
 bool wg_partition_backup_step(struct wg_partition *p, const struct wg_event *event) {
     bool is_post = event->kind == WG_EVENT_POST;
     bool takes = is_post && event->u.post.what == WG_POST_TAKE_BACKUP;
     bool recovers = is_post && event->u.post.what == WG_POST_OLD_BACKUPS;
     bool goes_on = event->kind == WG_EVENT_STORE_ANSWER || wg_backups_is_timer(event);
+    if (takes || recovers || goes_on) {
+        close_if_log_was_reset(p);
+    }
     if (p->backups != NULL && takes) {
         wg_backups_take(p->backups, (int64_t)event->u.post.value,
                         (wg_position)event->u.post.value2);
@@ -41,6 +55,7 @@ bool wg_partition_backup_step(struct wg_partition *p, const struct wg_event *eve
 
 void wg_partition_ask_backups(struct wg_partition *p, const struct wg_admin_request *request) {
     bool all = request->kind == WG_ADMIN_LIST_BACKUPS;
+    close_if_log_was_reset(p);
     if (p->shared->options.backup.store == WG_BACKUPS_NOWHERE) {
         wg_partition_admin_reply(p, request->request_id, WG_UNSUPPORTED);
     } else if (p->backups == NULL) {

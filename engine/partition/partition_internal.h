@@ -49,6 +49,7 @@ struct wg_partition {
 
     struct wg_snapshots *snapshots;
     struct wg_backups *backups; /* of a leader that has a store; else NULL */
+    uint32_t log_resets;        /* when that service was opened */
     enum wg_actor closing;
     enum wg_install_step step;
     enum wg_role target; /* being installed */

@@ -78,6 +78,8 @@ WG_MUST_USE uint32_t wg_log_append_frames(struct wg_log *log, const struct wg_lo
 WG_MUST_USE wg_status wg_log_truncate_after(struct wg_log *log, wg_index index);
 /* Drops everything; the next entry will be `next_index`. */
 WG_MUST_USE wg_status wg_log_reset(struct wg_log *log, wg_index next_index);
+/* Rises with each reset, also a failed one. Segment files then reuse the names of earlier ones. */
+uint32_t wg_log_resets(const struct wg_log *log);
 /* fsync of all unsynced segments in order, then stores the last flushed index. */
 WG_MUST_USE wg_status wg_log_flush(struct wg_log *log);
 wg_index wg_log_last_flushed(const struct wg_log *log);

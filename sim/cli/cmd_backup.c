@@ -1,6 +1,9 @@
 /* `waggle backup list|status|verify`: reads the backups in a store, also those of real brokers, and
  * changes nothing in it. */
+#include "reports/fields.h"
+#include "reports/result_json.h"
 #include "reports/verdict/verdict.h"
+#include "sim/base/memory.h"
 #include "sim/cli/cli.h"
 #include "sim/os/host_env.h"
 #include "sim/zeebe/backup/backup_states.h"
@@ -120,6 +123,8 @@ static int show(const struct source *source, const struct cli_backup *backup, bo
 
 struct verification {
     json_t *findings; /* NULL: they are printed */
+    json_t *pending;  /* those about the backup that is being read */
+    json_t *deleted;  /* the IDs of the backups that went meanwhile */
     uint32_t copies, found;
     uint64_t bytes;
 };
@@ -129,21 +134,38 @@ static void on_finding(void *ctx, const struct wg_backup_manifest *manifest, str
     struct verification *verification = ctx;
     char name[WG_MANIFEST_MAX_NAME + 1];
     snprintf(name, sizeof name, "%.*s", (int)file.len, file.len > 0 ? (const char *)file.ptr : "");
-    verification->found++;
-    if (verification->findings != NULL) {
-        json_t *finding = json_pack("{s:I,s:i,s:i,s:s,s:s}", "backupId",
+    json_array_append_new(verification->pending,
+                          json_pack("{s:I,s:i,s:i,s:o,s:o}", "backupId",
                                     (json_int_t)manifest->checkpoint_id, "partitionId",
-                                    (int)manifest->partition_id, "brokerId",
-                                    (int)manifest->node_id, "file", name, "what", what);
-        json_array_append_new(verification->findings, finding);
-        return;
-    }
-    printf("backup %" PRId64 ", partition %" PRIu32 ", broker %" PRIu32 ": ",
-           manifest->checkpoint_id, manifest->partition_id, manifest->node_id);
+                                    (int)manifest->partition_id, "brokerId", (int)manifest->node_id,
+                                    "file", wg_json_text(name), "what", wg_json_text(what)));
+}
+
+static void print_finding(const json_t *finding) {
+    const char *name = wg_text_field(finding, "file");
+    printf("backup %" PRIu64 ", partition %" PRIu64 ", broker %" PRIu64 ": ",
+           wg_count_field(finding, "backupId"), wg_count_field(finding, "partitionId"),
+           wg_count_field(finding, "brokerId"));
     wg_print_safe(name, stdout);
     printf("%s", name[0] == 0 ? "" : ": ");
-    wg_print_safe(what, stdout);
+    wg_print_safe(wg_text_field(finding, "what"), stdout);
     putchar('\n');
+}
+
+/* A store changes while it is read. If it cannot be asked again, the findings stand. */
+static bool was_deleted(const struct source *source, int64_t id) {
+    struct store_catalog now = {.store = source->catalog.store,
+                                .env = source->catalog.env,
+                                .layout = source->catalog.layout};
+    struct wg_backup_key key = {WG_BACKUP_ANY, WG_BACKUP_ANY, (uint64_t)id};
+    bool is_read = store_catalog_add(&now, key) == WG_OK;
+    struct cli_backups backups = cli_backups_of(now.manifests, now.count);
+    const struct cli_backup *backup = cli_backup_by_id(&backups, (uint64_t)id);
+    bool is_gone = backup == NULL || strcmp(backup->state, "DELETED") == 0 ||
+                   strcmp(backup->state, "INCOMPLETE") == 0;
+    cli_backups_free(&backups);
+    store_catalog_free(&now);
+    return is_read && is_gone;
 }
 
 /* Every copy of a partition counts: a restore may take any of them. */
@@ -161,6 +183,28 @@ static void verify_copies(struct source *source, int64_t id, struct verification
             verification->bytes += check.bytes;
         }
     }
+}
+
+/* Returns false if the backup was deleted while it was read. Nothing of it counts then. */
+static bool verify_backup(struct source *source, int64_t id, struct verification *all) {
+    struct verification own = {.pending = sim_must(json_array())};
+    verify_copies(source, id, &own);
+    size_t found = json_array_size(own.pending);
+    bool is_deleted = found > 0 && was_deleted(source, id);
+    if (is_deleted) {
+        fprintf(stderr, "waggle: backup %" PRId64 " was deleted while it was read\n", id);
+        json_array_append_new(all->deleted, json_integer(id));
+    } else {
+        for (size_t i = 0; all->findings == NULL && i < found; i++) {
+            print_finding(json_array_get(own.pending, i));
+        }
+        json_array_extend(all->findings, own.pending);
+        all->found += (uint32_t)found;
+        all->copies += own.copies;
+        all->bytes += own.bytes;
+    }
+    json_decref(own.pending);
+    return !is_deleted;
 }
 
 /* Whether the backup was asked for, but cannot be verified because it is not completed. */
@@ -215,7 +259,14 @@ static int sum_up(const struct source *source, const struct cli_backup *only,
                                  (int)verification->copies, "bytes",
                                  (json_int_t)verification->bytes, "findings",
                                  verification->findings);
-        json_object_set_new(json, "notVerified", unverified_json(&source->backups, only));
+        json_t *unverified = unverified_json(&source->backups, only);
+        for (size_t i = 0; i < json_array_size(verification->deleted); i++) {
+            json_array_append_new(unverified,
+                                  json_pack("{s:O,s:s}", "backupId",
+                                            json_array_get(verification->deleted, i), "state",
+                                            "DELETED"));
+        }
+        json_object_set_new(json, "notVerified", unverified);
         return print_json(json, status);
     }
     char bytes[32];
@@ -255,24 +306,26 @@ static int stop(struct verification *verification, const char *failure) {
 
 /* One backup, which then has to be complete, or all that are. */
 static int verify(struct source *source, const struct cli_backup *only, bool json) {
-    struct verification verification = {.findings = json ? json_array() : NULL};
     struct wg_env env = cli_host_env();
     uint32_t backups = 0;
     if (!cli_scratch_open(&source->scratch, &env)) {
         return CLI_USAGE;
     }
+    struct verification verification = {.findings = json ? json_array() : NULL,
+                                        .deleted = sim_must(json_array())};
     for (uint32_t i = 0; i < source->backups.count && source->scratch.failure[0] == 0; i++) {
         const struct cli_backup *backup = &source->backups.items[i];
         if (is_unverified(backup, only)) {
             fprintf(stderr, "waggle: backup %" PRId64 " is %s\n", backup->id, backup->state);
         } else if (only == NULL || only == backup) {
-            verify_copies(source, backup->id, &verification);
-            backups++;
+            backups += verify_backup(source, backup->id, &verification);
         }
     }
     cli_scratch_close(&source->scratch);
-    return source->scratch.failure[0] != 0 ? stop(&verification, source->scratch.failure)
-                                           : sum_up(source, only, &verification, backups);
+    int status = source->scratch.failure[0] != 0 ? stop(&verification, source->scratch.failure)
+                                                 : sum_up(source, only, &verification, backups);
+    json_decref(verification.deleted);
+    return status;
 }
 
 /* --- the store -------------------------------------------------------------------------------- */

@@ -347,6 +347,25 @@ zeebe.broker.data.backup:
     assert "no backup store" in with_s3(bench, {}, "list", expect=2)[1]
 
 
+@pytest.mark.parametrize("keeps_manifests", [False, True])
+def test_a_backup_that_is_deleted_while_it_is_read(bench: Bench, keeps_manifests: bool) -> None:
+    """Files that go while their manifests stay are damage."""
+    make_bucket(bench)
+
+    def delete(path: str) -> None:
+        for file in Path(bench.path("bucket")).rglob("*") if "/segments/" in path else []:
+            if file.is_file() and not (keeps_manifests and file.name == "manifest.json"):
+                file.unlink(missing_ok=True)
+
+    server = fake_s3.FakeS3(bench.path("bucket"))
+    server.on_request = delete
+    words = ("verify", "7", "--format", "json")
+    out, err = with_s3(bench, server.environment(), *words, expect=1 if keeps_manifests else 4)
+    result = json.loads(out)
+    assert bool(result["findings"]) == keeps_manifests != ("deleted while it was read" in err)
+    assert result["notVerified"] == [{"backupId": 7, "state": "DELETED"}] * (not keeps_manifests)
+
+
 def test_says_why_a_bucket_cannot_be_read(bench: Bench) -> None:
     make_bucket(bench)
     server = fake_s3.FakeS3(bench.path("bucket"))

@@ -11,6 +11,7 @@ import re
 import ssl
 import threading
 import xml.sax.saxutils
+from collections.abc import Callable
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 from urllib.parse import parse_qsl, quote, unquote, urlsplit
@@ -33,6 +34,7 @@ class FakeS3(ThreadingHTTPServer):
         self.denied: str | None = None  # objects with this in their name get a 403
         self.empty_pages = 0  # so many come before each page of a list
         self.folder = folder
+        self.on_request: Callable[[str], object] = lambda _: None  # gets its path
         self.faults: list[Any] = []
         self.requests: list[str] = []
         self.signed_headers = ""  # of the last request
@@ -119,6 +121,7 @@ class Handler(BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         self.server.requests.append(self.path)
+        self.server.on_request(unquote(self.path))
         if self.server.faults:
             fault = self.server.faults.pop(0)
             if fault == "drop":

@@ -209,6 +209,10 @@ void swarm_draw_cluster(struct swarm_draw *d) {
     }
     size_t before = w->out.len;
     swarm_options(w, general);
+    if (d->needs.has_rare_snapshots &&
+        strstr(text_terminate(&w->out) + before, "snapshotPeriod:") == NULL) {
+        swarm_put(w, "snapshotPeriod", "3m");
+    }
     if (strstr(text_terminate(&w->out) + before, "costs:") == NULL) {
         swarm_put(w, "costs", "fast");
     }

@@ -48,6 +48,7 @@ struct swarm_needs {
     bool has_large_batches;       /* one can hold hundreds of jobs */
     bool distributes;             /* deployments */
     bool has_small_chunks;        /* of snapshots */
+    bool has_rare_snapshots;      /* mostly only those of steps */
     bool has_twin_exporters;      /* the first two are of one type */
     bool has_nemesis, has_no_nemesis;
     bool keeps_data;              /* there may be too few replicas to lose one */

@@ -8,7 +8,7 @@ static const struct swarm_plot none = {0};
 static const struct swarm_plot *choose(struct swarm_draw *d) {
     static const struct swarm_plot *const tables[] = {swarm_absence_plots, swarm_quantity_plots,
                                                       swarm_operation_plots, swarm_rdbms_plots,
-                                                      swarm_change_plots};
+                                                      swarm_change_plots, swarm_repetition_plots};
     uint32_t point = swarm_below(&d->w, 1000);
     for (size_t i = 0; i < sizeof tables / sizeof tables[0] && d->given == NULL; i++) {
         for (const struct swarm_plot *plot = tables[i]; plot->per_mille > 0; plot++) {

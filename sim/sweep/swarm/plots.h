@@ -18,6 +18,7 @@ struct swarm_plot {
 };
 
 extern const struct swarm_plot swarm_operation_plots[], swarm_rdbms_plots[];
+extern const struct swarm_plot swarm_repetition_plots[];
 extern const struct swarm_plot swarm_absence_plots[], swarm_quantity_plots[], swarm_change_plots[];
 
 /* Sets d->plot, to an empty one for most scenarios. */

@@ -7,6 +7,8 @@
  * Memory: 32 bytes per replica. */
 #include "sim/judges/rule.h"
 
+#include <stdio.h>
+
 #define LOOK_EVERY (5 * WG_SECOND)
 #define LIMIT WG_MINUTE
 
@@ -37,15 +39,18 @@ static void look_at(struct sim_judges *b, wg_partition_id p, wg_node_id leader, 
     bool is_damaged =
         judge_mirror(b, node, p)->damaged != 0 || judge_mirror(b, leader, p)->damaged != 0;
     if (b->now - since >= LIMIT && !progress->told) {
+        char state[48] = "is empty";
+        if (judge_mirror(b, node, p)->frames.count > 0) {
+            snprintf(state, sizeof state, "ends at entry %llu", (unsigned long long)end);
+        }
         progress->told = judge_violate(
             b, RULE_REPLICATION_PROGRESS,
             JUDGE_WHERE(sim_reason_entry("follower-stalled", end), judge_at_link(leader, node, p),
                         b->now - LIMIT, .marks = is_damaged ? SIM_BY(CORRUPTED) : 0),
             SIM_BLAME_ENGINE, p, -1,
             "broker %u has received nothing for %lld s from its leader, broker %u, "
-            "although they are connected: its log ends at entry %llu, and the commit "
-            "index is %llu",
-            node, (long long)((b->now - since) / WG_SECOND), leader, (unsigned long long)end,
+            "although they are connected: its log %s, and the commit index is %llu",
+            node, (long long)((b->now - since) / WG_SECOND), leader, state,
             (unsigned long long)judge_replica(b, leader, p)->commit);
     }
 }

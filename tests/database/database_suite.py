@@ -395,9 +395,7 @@ def test_credentials_appear_nowhere():
     server = redis().server
     server.query("ACL", "SETUSER", "default", f">{PASSWORD}")
     try:
-        args = json.dumps(
-            {"url": "${sink.url}", "defect": "loses-one", "types": ["JOB"], "batch": 2}
-        )
+        args = json.dumps({"url": "${sink.url}", "defect": "loses-one", "batch": 10})
         for password, code in ((ENCODED, 1), (ENCODED + "x", 2)):
             out = harness.new_folder()
             options = ["--database", f"redis://:{password}@{server.address}", "--args", args]

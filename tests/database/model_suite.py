@@ -158,7 +158,7 @@ def test_a_kill_during_a_second_delivery_may_leave_an_earlier_state():
 def test_rows_that_wait_in_the_metadata_are_not_lost():
     mine = job_exporter(design="buffers-in-metadata")
     done, _ = card(mine, "steady,kill-at-acknowledge")
-    assert done.returncode == 0 and "1 passed, 0 failed, 1 skipped" in done.stdout, done
+    assert done.returncode == 4 and "no failure in 1 case" in done.stdout, done
     assert "keeps it in its metadata" in " ".join(done.stdout.split()), done
     assert LINE in done.stdout, done
 

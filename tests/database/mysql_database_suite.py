@@ -53,6 +53,10 @@ CREATE VIEW a_view AS SELECT what FROM shop.inner_view;
 ZONES = """SELECT md5(group_concat(concat_ws(' ', id, hex(name), share + 0e0, flags + 0, hex(raw),
     at, hex(place), twice))) FROM zones"""
 RECONNECT = "reconnect"
+NO_RECORDS = [
+    {"untested": gap, "reason": "a conversation stores no record"}
+    for gap in ("idle-exporter", "unchecked-output", "skipped-check")
+]
 # With these, Waggle needs no further runs to find out which tables of `shop` the exporter writes.
 DECIDED = {"emptyTables": ["records"], "keepTables": ["audit", "zones", "schema_migrations"]}
 
@@ -115,7 +119,7 @@ def conversation(*requests, login=None, **sink):
 def converse(*requests, **options):
     exporter, out = conversation(*requests, **options)
     with nothing_changes():
-        run = Run(exporter, options=["--repeat", 0])
+        run = Run(exporter, options=["--repeat", 0], tolerate=NO_RECORDS)
     run.errors += run.result.get("error") or ""
     return run, out
 

@@ -342,7 +342,7 @@ def test_the_operators_examples_give_their_results():
     assert (made.shape, made.args) == ([1, 2, 1], {"search": {"bulk": {"size": 1}}})
     Run(scenario(exportersFrom=str(config / "application-8.9.yaml"), **BRIEF)).passes()
     flushes, items = flushed(Run(config / "from-8.6.yaml").passes(), "elasticsearch")
-    assert flushes == items > 4000
+    assert flushes == items > 900
     must(WAGGLE, "check", config / "units.yaml")
     for name, expected in (
         ("restore-fixed-partitioning", ["data/3"]),

@@ -62,12 +62,12 @@ def ignored(made):
     return " ".join(one["text"] for one in made.keys["caveats"] if one.get("ignored"))
 
 
-def capacity(made, *options):
+def capacity(made, *options, code=0):
     """The text, the page and the JSON."""
     folder = made.path.parent
     words = (WAGGLE, "capacity", made.path, "--out", folder / "exact.yaml", *options)
     done = execute(*words, "--reporter", f"html={folder}/page.html")
-    assert done.returncode == 0, done.stderr
+    assert done.returncode == code, done.stderr
     answer = json.loads(execute(*words, "--format", "json").stdout)
     return done.stdout, (folder / "page.html").read_text(), answer
 
@@ -126,7 +126,7 @@ def test_the_disk_has_the_size_of_the_claim_around_the_data_folder():
 @pytest.mark.slow
 def test_an_ignored_setting_withholds_the_verdict_until_its_caveat_is_deleted():
     made = Made(compose(environment=["ZEEBE_DEBUG=true"]), "--rate=1/s")
-    text, page, answer = capacity(made)
+    text, page, answer = capacity(made, code=4)
     assert "large enough" not in text + page and "ZEEBE_DEBUG" in text.splitlines()[3], text
     assert answer["steady_bytes"] is None and len(answer["ignored_settings"]) == 1
     assert "unknown because of note 1\n" in text and "steady_bytes" not in answer["ranges"], text
@@ -140,7 +140,7 @@ def test_an_ignored_setting_withholds_the_verdict_until_its_caveat_is_deleted():
 def test_brokers_without_a_volume_get_a_steady_size_but_no_verdict():
     single = {"clusterSize": "1", "partitionCount": "1", "replicationFactor": "1"}
     made = Made(values(persistenceType="memory", **single), "--rate=2/s", "--variables=2KiB")
-    text, page, answer = capacity(made, "--outage", "14d")
+    text, page, answer = capacity(made, "--outage", "14d", code=4)
     assert "It is unknown whether the disks suffice" in text and answer["steady_bytes"] > 0
     assert answer["needed_disk_bytes"] > answer["disk_bytes"], text
     for phrase in ("pvcSize", "32.0 GiB", "are full", "fills the disks"):

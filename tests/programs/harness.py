@@ -17,6 +17,7 @@ ROOT = HERE.parent.parent
 WAGGLE = str(built.WAGGLE)
 SCRATCH = tempfile.TemporaryDirectory()
 KILL = {"at": "10s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"}
+UNSEEN = {"untested": "unchecked-output", "reason": "the test reads the output itself"}
 ONE_BROKER = {"brokers": 1, "replicationFactor": 1}
 # For the database cases, after the whole card has run with one seed. Each takes a minute or more.
 FURTHER_SEEDS = range(2, 2 + int(os.environ.get("WAGGLE_CARD_SEEDS", "0")))

@@ -11,7 +11,7 @@ import zipfile
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from harness import HERE, KILL, ONE_BROKER, WAGGLE, Run, execute, must, new_folder, scenario
+from harness import HERE, KILL, ONE_BROKER, UNSEEN, WAGGLE, Run, execute, must, new_folder, scenario
 from java_tools import HOST, SOURCE, fetch, host, host_jars, javac, jdk, jdk_without_archives
 
 pytestmark = pytest.mark.slow
@@ -171,7 +171,8 @@ def test_a_new_jar_must_read_the_metadata_of_its_predecessor():
         steps = [{"at": "5s", "do": "takeSnapshot"}]
         steps.append({"at": "10s", "do": "upgrade", "exporter": "mine", "build": build})
         workload = [{"process": "one-task", "rate": "10/m", "until": "40s"}]
-        return Run(under("8.8", exporter, steps=steps, workload=workload), "--shrink", "off")
+        path = under("8.8", exporter, steps=steps, workload=workload, tolerate=[UNSEEN])
+        return Run(path, "--shrink", "off")
 
     run = upgraded(readsAnyFormat=True).passes()
     assert "exporter-upgrade" not in str(run.result.get("not_checked")), run
@@ -193,7 +194,7 @@ def test_a_jar_of_the_oldest_api_runs_under_each_version(version):
     folder = new_folder() / "classes"
     javac(f"{fetch('api-8.0')}/*:{host()}", folder, HERE / "java/old/Early.java")
     exporter = {"id": "mine", "className": "old.Early", "jarPath": pack(folder)}
-    run = Run(under(version, exporter)).passes()
+    run = Run(under(version, exporter, tolerate=[UNSEEN])).passes()
     assert "job with 3 retries" in str(run.result["logs"]), run
 
 

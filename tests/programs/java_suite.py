@@ -11,7 +11,7 @@ from unittest import SkipTest
 
 import cases
 import pytest
-from harness import HERE, KILL, ONE_BROKER, WAGGLE, Run, execute, must, new_folder, scenario
+from harness import HERE, KILL, ONE_BROKER, UNSEEN, WAGGLE, Run, execute, must, new_folder, scenario
 from java_tools import QUICK, fetch, host, host_jar, host_jars, java, javac, jdk
 
 pytestmark = pytest.mark.slow
@@ -192,7 +192,8 @@ def test_an_exporter_of_a_brokers_file_sees_what_a_broker_shows():
     )
     more = {"id": "looking", "environment": {"DECLARED": 1}}
     cluster = {**ONE_BROKER, "partitions": 2, "deployments": "distributed"}
-    path = briefly(more, folder=folder, cluster=cluster, exportersFrom="config/application.yaml")
+    keys = {"cluster": cluster, "exportersFrom": "config/application.yaml", "tolerate": [UNSEEN]}
+    path = briefly(more, folder=folder, **keys)
     variable = "ZEEBE_BROKER_EXPORTERS_LOOKING_ARGS_MAXSIZE"
     run = Run(path, variables={variable: "9"}).passes()
     seen = json.loads(run.stored("configured")[-1])
@@ -209,10 +210,12 @@ def test_an_exporter_of_a_brokers_file_sees_what_a_broker_shows():
 
 
 def card_of_looking(*options):
-    """It must pass. Returns the lines that the exporter has written in all its runs."""
+    """Each case must pass. Returns the lines that the exporter has written in all its runs."""
     folder = new_folder()
     options += ("--args", json.dumps({"folder": str(folder)}), "--no-code-coverage", "-j", 1)
-    must(WAGGLE, "plugin", "test", probe_jar(), "--class", "probe.Looking", *options)
+    words = ["plugin", "test", probe_jar(), "--class", "probe.Looking", *options]
+    said = execute(WAGGLE, *words, code=4).stdout  # Waggle does not see the folder
+    assert "0 failed, 0 skipped" in said, said
     return (folder / "records").read_text().split("\n")[:-1]
 
 

@@ -26,7 +26,6 @@ FAULTS = {  # each with the event at which it acts
     "tcp.lateRequest": "tcp.request",
     "tcp.halfOpen": "tcp.request",
 }
-NO_OUTPUT = {"untested": "unchecked-output", "reason": "the test reads the server itself"}
 
 
 def once(fault, nth, **keys):
@@ -96,7 +95,7 @@ def converse(server, protocol, requests, fault):
         "args": args | {"requests": str(script)},
         "sink": {"proxy": server.address},
     }
-    run = Run(exporter, fault, options=["--repeat", 0], tolerate=[NO_OUTPUT]).passes()
+    run = Run(exporter, fault, options=["--repeat", 0], tolerate=[harness.UNSEEN]).passes()
     assert run.count(f"fault.effect.{fault['fault']}") == fault["times"], run.result["counters"]
     return ast.literal_eval(out.read_text())
 

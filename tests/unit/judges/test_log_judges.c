@@ -843,6 +843,21 @@ static void judge_replication_progress_waits_for_the_common_entry(void **state) 
     }
 }
 
+static void judge_replication_progress_says_that_a_wiped_log_is_empty(void **state) {
+    (void)state;
+    struct world *w = world_new();
+    world_claim(w, 0, WG_CLAIM_ROLE, WG_ROLE_LEADER, 1, 0, 0);
+    world_director(w, 0, 1);
+    world_commands(w, 1, 2);
+    world_end(w, 2, SIM_END_KILL);
+    world_wipe(w, 2, 1);
+    world_start(w, 2);
+    ask(w, 1, 70);
+    world_expect_only(w, "replication-progress");
+    assert_non_null(strstr(sim_judges_violation(w->judges, 0)->message, "its log is empty,"));
+    world_free(w);
+}
+
 static void judge_durable_log_fires_when_a_disk_holds_other_bytes(void **state) {
     (void)state;
     struct world *w = world_new();
@@ -1019,6 +1034,7 @@ int main(void) {
         cmocka_unit_test(judge_snapshot_fires_when_its_index_lies_above_what_is_exported),
         cmocka_unit_test(judge_snapshot_stays_silent_on_growing_ids),
         cmocka_unit_test(judge_replication_progress_waits_for_the_common_entry),
+        cmocka_unit_test(judge_replication_progress_says_that_a_wiped_log_is_empty),
         cmocka_unit_test(judge_durable_log_fires_when_a_disk_holds_other_bytes),
         cmocka_unit_test(judge_durable_log_fires_when_a_majority_lost_an_entry),
         cmocka_unit_test(judge_giving_up_fires_when_the_disk_did_its_duty),

@@ -353,7 +353,8 @@ def test_a_backup_that_is_deleted_while_it_is_read(bench: Bench, keeps_manifests
     make_bucket(bench)
 
     def delete(path: str) -> None:
-        for file in Path(bench.path("bucket")).rglob("*") if "/segments/" in path else []:
+        reads_a_segment = "/segments/" in path.partition("?")[0]
+        for file in Path(bench.path("bucket")).rglob("*") if reads_a_segment else []:
             if file.is_file() and not (keeps_manifests and file.name == "manifest.json"):
                 file.unlink(missing_ok=True)
 

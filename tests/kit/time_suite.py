@@ -65,7 +65,8 @@ class PythonClocks(Bench):
         command = [sys.executable, "-B", *words, str(readings)]
         keys = {"command": command, "environment": environment}
         pause = "faults: [{ at: 2s, fault: broker.pause, target: all, for: 2h }]\nverify: brief"
-        path = self.scenario("type: stdio, " + json.dumps(keys)[1:-1], pause)
+        unseen = "\ntolerate: [{ untested: unchecked-output, reason: it only reads clocks }]"
+        path = self.scenario("type: stdio, " + json.dumps(keys)[1:-1], pause + unseen)
         self.waggle(0, "run", path, "--seed", 1)
         first, *_, last = map(json.loads, readings.read_text().splitlines())
         self.assertEqual(round((last[0] - first[0]) / 3600), 2)

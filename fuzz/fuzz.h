@@ -72,13 +72,4 @@ static inline bool fuzz_same_record(const struct wg_record *a, const struct wg_r
            wg_bytes_equal(a->value, b->value);
 }
 
-/* The protocol version selects the layout to write, so it must have room for what was read. */
-static inline void fuzz_raise_protocol_version(struct wg_record *record) {
-    if (record->protocol_version < WG_METADATA_WITH_CHANNEL &&
-        (record->request_channel_type != WG_CHANNEL_NULL || record->agent.len > 0 ||
-         record->request_tool_name.len > 0)) {
-        record->protocol_version = WG_METADATA_WITH_CHANNEL;
-    }
-}
-
 #endif

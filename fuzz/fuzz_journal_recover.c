@@ -2,10 +2,14 @@
  * every entry that lies before the first damaged byte, refuses exactly when something promised is
  * gone, and agrees with the offline reader on all of it. What it kept opens again as the same. */
 #include "fuzz/journal_world.h"
+#include "fuzz/oracle/plain_frame.h"
 
 static struct wg_bytes content(void *ctx, uint32_t file) {
     struct journal_world *world = ctx;
-    return wg_bytes_of(world->files[file].ptr, world->files[file].len);
+    struct wg_bytes bytes = wg_bytes_of(world->files[file].ptr, world->files[file].len);
+    struct wg_segment_descriptor descriptor;
+    check_descriptor(bytes, &descriptor);
+    return bytes;
 }
 
 static void check_entries(const struct wg_log *log) {
@@ -13,8 +17,11 @@ static void check_entries(const struct wg_log *log) {
         const struct wg_log_entry *entry = wg_log_entry(log, i);
         struct wg_frame frame;
         struct wg_bytes bytes = wg_bytes_of(entry->frame->bytes, entry->frame->len);
-        FUZZ_CHECK(wg_frame_decode(bytes, true, &frame) == WG_OK);
+        FUZZ_CHECK(check_frame(bytes, true, &frame) == WG_OK);
         FUZZ_CHECK(frame.index == i && frame.total == bytes.len && frame.term == entry->term);
+        FUZZ_CHECK(entry->index == i && entry->kind == frame.kind);
+        FUZZ_CHECK(entry->lowest == frame.lowest && entry->highest == frame.highest);
+        FUZZ_CHECK(entry->checksum == frame.checksum);
     }
 }
 

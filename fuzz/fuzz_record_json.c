@@ -1,7 +1,8 @@
 /* A record's JSON. Bytes: value type, intent, record type, rejection type, length of what follows as
- * authorization, authorization, value. What the writer accepts is JSON that jansson reads; what the
- * importer takes back gives the same JSON from then on; the exact form gives back the record. */
-#include "fuzz/fuzz.h"
+ * authorization, authorization, value. The JSON is that of the reference, and jansson reads it;
+ * what the importer takes back gives the same JSON from then on; the exact form gives back the
+ * record. */
+#include "fuzz/oracle/plain_json.h"
 
 #include "reports/import/import_exact.h"
 #include "reports/import/import_record.h"
@@ -58,6 +59,7 @@ static void check_fixpoint(struct wg_env *env, const struct wg_text *text) {
 
 static void check_record(struct wg_env *env, const struct wg_record *record) {
     struct wg_text text = {.env = env};
+    check_record_json(record);
     if (wg_record_json(record, 1, &text) == WG_OK) {
         check_fixpoint(env, &text);
         check_exact(env, record);
@@ -70,6 +72,7 @@ static void check_record(struct wg_env *env, const struct wg_record *record) {
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     struct wg_bytes input = wg_bytes_of(data, size > UINT16_MAX ? UINT16_MAX : size);
     struct wg_record record;
+    draw_begin(data, size);
     wg_record_init(&record);
     record.value_type = fuzz_byte(&input);
     record.intent = fuzz_byte(&input);
@@ -87,5 +90,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     record.agent = record.request_tool_name = record.authorization;
     check_record(env, &record);
     test_env_free(env);
+    draw_end();
     return 0;
 }

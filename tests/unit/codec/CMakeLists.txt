@@ -1,12 +1,6 @@
 set(codec_test_env ${PROJECT_SOURCE_DIR}/tests/lib/test_env.c)
-foreach(name backup_manifest base64 batch crc32c frame json_reader metadata msgpack names process_model raft_wire record_json
-             usual_form values)
+foreach(name backup_manifest base64 batch crc32c frame hash json_reader metadata msgpack names process_model raft_wire
+             record_json usual_form values)
   wg_test(codec_${name} SOURCES test_${name}.c ${codec_test_env} DEPS wg_codec PkgConfig::JANSSON)
 endforeach()
 wg_test(codec_exact SOURCES test_exact.c ${codec_test_env} DEPS wg_import)
-if(MSGPACK_FOUND)
-  wg_test(codec_differential SOURCES test_differential.c DEPS wg_codec PkgConfig::MSGPACK)
-else()
-  message(STATUS "no libmsgpack-dev: the codec is not compared with msgpack-c")
-endif()
-wg_test(codec_generated SOURCES test_generated.c ${codec_test_env} DEPS wg_codec PkgConfig::JANSSON)

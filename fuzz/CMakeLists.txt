@@ -3,12 +3,13 @@
 # that begins with values has SEEDS in place of a corpus: the number of inputs in a campaign.
 set(wg_fuzz_lib ${PROJECT_SOURCE_DIR}/tests/lib/test_env.c ${PROJECT_SOURCE_DIR}/tests/lib/mem_disk.c)
 
-# Only the code under test guides the fuzzer, which is several times faster.
+# Only the code under test guides the fuzzer, which is several times faster. The preset asan-ubsan
+# checks the oracle itself.
 set(without_feedback $<$<BOOL:${WG_FUZZ}>:-fno-sanitize=fuzzer-no-link>)
 add_library(codec_oracle STATIC EXCLUDE_FROM_ALL oracle/draw.c oracle/plain_entry.c oracle/plain_frame.c
             oracle/plain_json.c oracle/plain_msgpack.c oracle/plain_record_json.c oracle/plain_value.c)
 target_link_libraries(codec_oracle PUBLIC wg_codec m)
-target_compile_options(codec_oracle PRIVATE ${without_feedback})
+target_compile_options(codec_oracle PRIVATE $<$<BOOL:${WG_FUZZ}>:-fno-sanitize=all>)
 
 function(wg_fuzz name)
   cmake_parse_arguments(ARG "" "SEEDS" "SOURCES;DEPS" ${ARGN})
@@ -38,16 +39,16 @@ wg_fuzz(log_entry_batch DEPS codec_oracle)
 wg_fuzz(msgpack DEPS codec_oracle)
 wg_fuzz(record_json DEPS codec_oracle wg_import)
 if(MSGPACK_FOUND)
-  wg_fuzz(msgpack_values SEEDS 20000 DEPS codec_oracle PkgConfig::MSGPACK)
+  wg_fuzz(msgpack_values SEEDS 80000 DEPS codec_oracle PkgConfig::MSGPACK)
 else()
   message(STATUS "no libmsgpack-dev: the codec is not compared with msgpack-c")
 endif()
-wg_fuzz(json_values SEEDS 40000 DEPS codec_oracle PkgConfig::JANSSON)
-wg_fuzz(json_reading SEEDS 40000 DEPS codec_oracle PkgConfig::JANSSON)
-wg_fuzz(record_values SEEDS 40000 DEPS codec_oracle)
-wg_fuzz(entry_values SEEDS 20000 DEPS codec_oracle)
-wg_fuzz(frame_values SEEDS 20000 DEPS codec_oracle wg_journal)
-wg_fuzz(journal_model SEEDS 4000 SOURCES modelled_log.c DEPS codec_oracle wg_journal)
+wg_fuzz(json_values SEEDS 80000 DEPS codec_oracle PkgConfig::JANSSON)
+wg_fuzz(json_reading SEEDS 80000 DEPS codec_oracle PkgConfig::JANSSON)
+wg_fuzz(record_values SEEDS 80000 DEPS codec_oracle)
+wg_fuzz(entry_values SEEDS 80000 DEPS codec_oracle)
+wg_fuzz(frame_values SEEDS 80000 DEPS codec_oracle wg_journal)
+wg_fuzz(journal_model SEEDS 20000 SOURCES modelled_log.c DEPS codec_oracle wg_journal)
 wg_fuzz(meta_values SEEDS 8000 DEPS codec_oracle wg_journal)
 wg_fuzz(zdb_line DEPS wg_import)
 wg_fuzz(audit_dump DEPS wg_audit wg_base)

@@ -139,19 +139,6 @@ static void append_many(struct model *m) {
 
 /* --- other steps ----------------------------------------------------------------------------- */
 
-static void flush(struct model *m) {
-    bool may_fail = draw_one_in(6);
-    mem_disk_arm(m->env->disk, may_fail ? MEM_DISK_SYNC : 0, draw_below(2), 1);
-    wg_status status = wg_log_flush(m->log);
-    mem_disk_arm(m->env->disk, 0, 0, 0);
-    if (status == WG_OK) {
-        m->flushed = m->last >= m->first ? m->last : m->flushed;
-    } else {
-        FUZZ_CHECK(may_fail && status == WG_IO && m->stored >= m->flushed && m->stored <= m->last);
-        m->flushed = m->stored;
-    }
-}
-
 static void drop_after(struct model *m, wg_index index) {
     m->last = index;
     while (m->segment_count > 1 && m->segments[m->segment_count - 1] > index) {
@@ -211,8 +198,24 @@ static void lose_power(struct model *m, wg_index durable) {
 
 static void restart(struct model *m) {
     recover(m, m->last);
-    if (draw_one_in(3)) { /* recovery has made durable what it found */
+    if (draw_one_in(2)) { /* recovery has made durable what it found */
         lose_power(m, m->last);
+    }
+}
+
+static void flush(struct model *m) {
+    bool may_fail = draw_one_in(6);
+    mem_disk_arm(m->env->disk, may_fail ? MEM_DISK_SYNC : 0, draw_below(2), 1);
+    wg_status status = wg_log_flush(m->log);
+    mem_disk_arm(m->env->disk, 0, 0, 0);
+    if (status == WG_OK) {
+        m->flushed = m->last >= m->first ? m->last : m->flushed;
+    } else {
+        FUZZ_CHECK(may_fail && status == WG_IO && m->stored >= m->flushed && m->stored <= m->last);
+        m->flushed = m->stored;
+        if (draw_one_in(3)) { /* the disk has forgotten what it was to write */
+            restart(m);
+        }
     }
 }
 
@@ -225,7 +228,8 @@ static void damage(struct model *m) {
     }
     wg_index index = m->segments[segment] + draw_below(end - m->segments[segment]);
     /* Some of the first nine bytes are versions, which no reader compares. */
-    uint32_t at = model_offset(m, segment, index) + 9 + draw_below(model_at(m, index)->frame.len - 9);
+    uint32_t at = model_offset(m, segment, index) + 9;
+    at += draw_below(model_at(m, index)->frame.len - 9);
     struct wg_path path = model_path(m, ids[segment]);
     mem_disk_flip(m->env->disk, path.text, at, (uint8_t)(1U << draw_below(8)));
     bool is_cached = segment + 1 == m->segment_count;

@@ -175,8 +175,8 @@ static struct wg_bytes draw_authorization(const char *format, struct wg_bytes cl
 }
 
 static void check_claims(void) {
-    static const char *const names[] = {CLAIM, CLAIM, "authorized\\u005ftenants", CLAIM "2",
-                                        "authorized"};
+    static const char *const names[] = {CLAIM, CLAIM, "authorized\\u005ftenants",
+                                        "authorized_tenants2", "authorized"};
     struct output claims = {0};
     put_text(&claims, "{");
     for (uint32_t left = draw_below(4); left > 0; left--) {

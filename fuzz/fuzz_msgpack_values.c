@@ -148,7 +148,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         check_reading(token, each * (uint32_t)token.number);
     }
     struct output out = {0};
-    if (draw_one_in(300)) {
+    if (draw_one_in(64)) {
         draw_deep_value(&out);
     } else {
         draw_value(&out, 3);

@@ -7,9 +7,10 @@
 
 struct drawing {
     uint32_t protocol;
-    uint32_t oddity;  /* one in so many things is unusual; 0 = none */
-    uint32_t budget;  /* of nested maps */
-    uint8_t command;  /* the value type of a command inside the value */
+    uint32_t oddity; /* one in so many things is unusual; 0 = none */
+    uint32_t budget; /* of nested maps */
+    uint8_t command; /* the value type of a command inside the value */
+    bool is_sparse;  /* most numbers and strings are left out, in favour of nested maps */
 };
 
 static void draw_typed_map(struct drawing *d, struct output *out, struct wg_layout layout);
@@ -21,7 +22,7 @@ static uint8_t draw_type(uint32_t protocol) {
     static const uint8_t special[] = {
         WG_VT_JOB,      WG_VT_JOB_BATCH,  WG_VT_PROCESS_INSTANCE,     WG_VT_DEPLOYMENT,
         WG_VT_VARIABLE, WG_VT_CHECKPOINT, WG_VT_COMMAND_DISTRIBUTION, WG_VT_INCIDENT,
-        WG_VT_PROCESS_INSTANCE_MODIFICATION};
+        WG_VT_PROCESS_INSTANCE_MODIFICATION, WG_VT_DECISION_EVALUATION};
     uint8_t type = draw_one_in(2) ? DRAW_FROM(special) : (uint8_t)draw_below(80);
     while (plain_layout(protocol, type).count == 0 && !draw_one_in(32)) {
         type = (uint8_t)draw_below(80);
@@ -45,7 +46,8 @@ static void draw_payload(struct output *out, const struct wg_property *p) {
 static void draw_array(struct drawing *d, struct output *out, const struct wg_property *p,
                        uint8_t kind) {
     uint32_t count = kind != WG_P_MAP && draw_one_in(8) ? draw_below(18) : draw_below(3);
-    count = kind == WG_P_MAP && d->budget == 0 ? 0 : count;
+    count = kind == WG_P_MAP && d->budget == 0 ? 0 : count + d->is_sparse;
+    int64_t number = draw_int();
     plain_write(out, number_token(WG_MP_ARRAY, count), is_odd(d));
     for (uint32_t i = 0; i < count; i++) {
         if (is_odd(d)) {
@@ -57,7 +59,8 @@ static void draw_array(struct drawing *d, struct output *out, const struct wg_pr
         } else if (kind == WG_P_STR) {
             plain_write(out, bytes_token(WG_MP_STR, draw_text(40)), false);
         } else {
-            plain_write(out, number_token(WG_MP_INT, draw_int()), false);
+            number = draw_one_in(4) ? number : draw_int();
+            plain_write(out, number_token(WG_MP_INT, number), false);
         }
     }
 }
@@ -81,6 +84,9 @@ static struct wg_mp_token draw_simple(const struct drawing *d, const struct wg_p
 static void draw_property(struct drawing *d, struct output *out, const struct wg_property *p) {
     if (is_odd(d)) {
         draw_value(out, 1);
+    } else if (p->kind <= WG_P_INT32 && draw_one_in(100)) { /* too large to be signed */
+        put_text(out, "\xcf");
+        put_be(out, (uint64_t)draw_int() | (uint64_t)1 << 63, 8);
     } else if (p->kind <= WG_P_ENUM) {
         struct wg_mp_token token = draw_simple(d, p);
         plain_write(out, token, is_odd(d));
@@ -104,6 +110,9 @@ static void draw_typed_map(struct drawing *d, struct output *out, struct wg_layo
     uint32_t count = 0;
     d->budget -= d->budget > 0;
     for (uint32_t i = 0; i < layout.count; i++) {
+        if (d->is_sparse && layout.properties[i]->kind <= WG_P_STR && !draw_one_in(6)) {
+            continue;
+        }
         for (uint32_t left = is_odd(d) ? draw_below(2) * 2 : 1; left > 0; left--, count++) {
             const struct wg_property *p =
                 layout.properties[left > 1 ? draw_below(layout.count) : i];
@@ -124,7 +133,8 @@ static void draw_typed_map(struct drawing *d, struct output *out, struct wg_layo
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     static const uint32_t oddities[] = {0, 100, 40, 40, 12};
     draw_begin(data, size);
-    struct drawing d = {.budget = 4};
+    struct drawing d = {.is_sparse = draw_one_in(3)};
+    d.budget = d.is_sparse ? 10 : 4;
     d.protocol = draw_one_in(3) ? WG_ZEEBE_8_6 : DRAW_FROM(wg_zeebe_traits).protocol;
     d.oddity = DRAW_FROM(oddities);
     uint8_t type = draw_type(d.protocol);
@@ -134,7 +144,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     struct wg_bytes bytes = draw_one_in(12) ? draw_damaged(bytes_in(&value), UINT32_MAX)
                                             : scratch_copy(bytes_in(&value));
     check_typed_value(type, bytes);
-    if (draw_one_in(2)) {
+    if (draw_one_in(d.is_sparse ? 4 : 2)) {
         check_draft(DRAW_FROM(wg_zeebe_traits).protocol, type, bytes);
     } else {
         struct wg_record record = draw_record(20);

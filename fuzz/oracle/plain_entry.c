@@ -26,6 +26,8 @@ static uint8_t draw_enum(uint32_t count) {
     return (uint8_t)(draw_one_in(4) ? (uint64_t)draw_int() : draw_below(count));
 }
 
+static struct wg_bytes draw_field(uint32_t most) { return draw_text(draw_one_in(3) ? 0 : most); }
+
 struct wg_record draw_record(uint32_t most) {
     struct wg_record r;
     wg_record_init(&r);
@@ -50,11 +52,11 @@ struct wg_record draw_record(uint32_t most) {
         int32_t part = (int32_t)draw_int();
         r.broker_version[draw_below(3)] = part;
     }
-    struct wg_bytes *texts[] = {&r.rejection_reason, &r.authorization, &r.value, &r.agent,
-                                &r.request_tool_name};
-    for (size_t i = 0; i < COUNT_OF(texts); i++) {
-        *texts[i] = draw_text(draw_one_in(3) ? 0 : most);
-    }
+    r.rejection_reason = draw_field(most);
+    r.authorization = draw_field(most);
+    r.value = draw_field(most);
+    r.agent = draw_field(most);
+    r.request_tool_name = draw_field(most);
     return r;
 }
 

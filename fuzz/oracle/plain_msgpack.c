@@ -45,7 +45,9 @@ bool same_token(const struct wg_mp_token *a, const struct wg_mp_token *b) {
 }
 
 bool node_is_text(const struct node *node, const char *text) {
-    return node->token.kind == WG_MP_STR && wg_bytes_equal(node->token.bytes, wg_bytes_str(text));
+    struct wg_bytes bytes = node->token.bytes;
+    return node->token.kind == WG_MP_STR && (bytes.len == 0 || bytes.ptr[0] == (uint8_t)text[0]) &&
+           wg_bytes_equal(bytes, wg_bytes_str(text));
 }
 
 /* --- reading --------------------------------------------------------------------------------- */

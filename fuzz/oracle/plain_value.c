@@ -6,7 +6,8 @@
 /* The last one of that name, or NULL. */
 static const struct node *member(const struct node *map, const struct wg_property *p) {
     for (uint32_t i = map->count; i > 0; i -= 2) {
-        if (node_is_text(&map->children[i - 2], p->name)) {
+        if (map->children[i - 2].token.bytes.len == p->name_len &&
+            node_is_text(&map->children[i - 2], p->name)) {
             return &map->children[i - 1];
         }
     }
@@ -162,6 +163,24 @@ static void check_written(const struct wg_writer *w, struct wg_bytes expected) {
     FUZZ_CHECK(w->failed || wg_bytes_equal(wg_writer_bytes(w), expected));
 }
 
+/* Names are compared a word at a time: whichever letter differs, the property is an unknown one. */
+static void check_misspellings(uint8_t type, const struct node *map) {
+    uint8_t *copy = memcpy(scratch(map->raw.len), map->raw.ptr, map->raw.len);
+    struct wg_bytes name = map->children[(size_t)2 * draw_below(map->count / 2)].token.bytes;
+    for (uint32_t i = 0; i < name.len && name.ptr[i] < 0x80; i++) {
+        uint8_t *letter = copy + (name.ptr - map->raw.ptr) + i;
+        union wg_any_typed_value value;
+        *letter ^= 0x80;
+        if (wg_value_decode(type, wg_bytes_of(copy, map->raw.len), &value) == WG_OK) {
+            const struct wg_bytes *unknown =
+                (const void *)((const uint8_t *)&value + wg_value_schemas[type].unknown_offset);
+            FUZZ_CHECK(unknown->len > 0 && letter > unknown->ptr &&
+                       letter < unknown->ptr + unknown->len);
+        }
+        *letter ^= 0x80;
+    }
+}
+
 void check_typed_value(uint8_t type, struct wg_bytes bytes) {
     const struct wg_schema *schema = &wg_value_schemas[type];
     union wg_any_typed_value value;
@@ -174,6 +193,9 @@ void check_typed_value(uint8_t type, struct wg_bytes bytes) {
     const struct node *map = plain_parse(bytes);
     bool is_valid = map != NULL && map->height <= WG_MP_MAX_DEPTH && map_fits(schema, map);
     FUZZ_CHECK(status == (is_valid ? WG_OK : WG_CORRUPT));
+    if (is_valid && map->count > 0 && draw_one_in(2)) {
+        check_misspellings(type, map);
+    }
     if (!is_valid) {
         map = plain_parse(wg_bytes_str("\x80"));
         FUZZ_CHECK(map != NULL && wg_value_init(type, &value) == WG_OK);

@@ -2,7 +2,8 @@
 
 The targets run side by side from the committed corpus, and share one budget of CPU time. In
 tests/mutants/results.tsv, `scenario` is the first target that failed, and `seeds` is the CPU time
-that all targets had used by then. A finding counts only if the unchanged target passes its input."""
+that all targets had used by then. A finding counts only if the unchanged target passes its input.
+"""
 
 from __future__ import annotations
 
@@ -20,8 +21,8 @@ FROM_VALUES = [
 ]
 FROM_BYTES = ["msgpack", "record_json", "record_metadata", "log_entry_batch", "journal_recover"]
 TARGETS = FROM_VALUES + FROM_BYTES
-# Those with a smaller space of cases, or a slower way through it, get a third of the others' share.
-NICENESS = dict.fromkeys([*FROM_BYTES, "meta_values"], 5)
+# The targets with the most cases get the largest share: three steps of niceness halve it.
+NICENESS = dict.fromkeys(TARGETS, 6) | {"record_values": 0, "journal_model": 2, "json_values": 3}
 # Looking up names takes longer than most findings do.
 QUIET = {"ASAN_OPTIONS": "symbolize=0", "UBSAN_OPTIONS": "symbolize=0"}
 
@@ -79,7 +80,7 @@ class Fuzzers:
         (self.out / target).mkdir(parents=True)
         folders = [self.source / "fuzz" / kind / target for kind in ("corpus", "regressions")]
         command = [
-            *("nice", "-n", str(NICENESS.get(target, 0)), str(self.programs / f"fuzz_{target}")),
+            *("nice", "-n", str(NICENESS[target]), str(self.programs / f"fuzz_{target}")),
             *("-print_funcs=0", "-entropic_scale_per_exec_time=1"),
             f"-exact_artifact_path={self.out / target}.input",
             *(str(folder) for folder in [self.out / target, *folders] if folder.is_dir()),

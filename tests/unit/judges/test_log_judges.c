@@ -850,7 +850,7 @@ static void judge_replication_progress_says_that_a_wiped_log_is_empty(void **sta
     world_director(w, 0, 1);
     world_commands(w, 1, 2);
     world_end(w, 2, SIM_END_KILL);
-    world_remove_segment(w, 2, 0);
+    world_remove_segment(w, 2, 1);
     world_wipe(w, 2, 1);
     world_start(w, 2);
     w->late = 3;

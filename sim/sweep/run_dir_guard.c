@@ -6,10 +6,10 @@
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
 #include "sim/os/own_files.h"
-#include "sim/os/secrets/masked_files.h"
 #include "sim/run/cluster/run_folder.h"
 #include "sim/scenario/scenario_dump.h"
 #include "sim/sweep/earlier_output.h"
+#include "sim/sweep/masked_files.h"
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/sweep_ledger.h"
 

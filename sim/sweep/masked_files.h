@@ -1,6 +1,6 @@
 /* Masks secrets in files that an exporter has written. */
-#ifndef SIM_SECRETS_MASKED_FILES_H
-#define SIM_SECRETS_MASKED_FILES_H
+#ifndef SIM_SWEEP_MASKED_FILES_H
+#define SIM_SWEEP_MASKED_FILES_H
 
 #include "sim/os/secrets/secrets.h"
 

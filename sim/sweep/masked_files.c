@@ -1,5 +1,5 @@
 /* See masked_files.h. A file is replaced, because it may be a hard link to one of the user's. */
-#include "sim/os/secrets/masked_files.h"
+#include "sim/sweep/masked_files.h"
 
 #include "sim/base/memory.h"
 #include "sim/os/files.h"

@@ -58,4 +58,4 @@ steps:
   - { at: 80s, do: deleteBackup, backup: 6 }
   - { at: 108s, do: deleteBackup, backup: 8 }
   - { at: 170s, do: listBackups }
-seeds: { demo: 2, ci: 50, nightly: 5000 }
+seeds: { demo: 3, ci: 50, nightly: 5000 }

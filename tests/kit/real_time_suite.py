@@ -102,6 +102,7 @@ class FailedReference(Card):
     @pytest.mark.slow
     def test_the_card_does_not_pass_the_case_and_shows_the_exception(self):
         words = [*in_files("events-only small-messages"), "--only", "steady"]
+        words += ["--zeebe-version", "8.6"]  # later versions exceed its limit in the run itself
         mark = self.marks(None, *words)["steady"]
         self.assertEqual(mark["verdict"], "failed")
         self.assertRegex(mark["happened"], "faults, but kept failing: .*ValueError: a message of")

@@ -48,7 +48,9 @@ class SlowServer(socketserver.BaseRequestHandler):
 
 class Threads(Native):
     def ends(self, code, exporter, *words):
-        words = ("run", self.scenario(exporter), "--seed", "1", *BRIEF, *words)
+        unseen = "tolerate: [{ untested: unchecked-output, reason: a program has no sink here }]"
+        path = self.scenario(exporter, unseen if "type: stdio" in exporter else "")
+        words = ("run", path, "--seed", "1", *BRIEF, *words)
         return self.json(code, *words)["runs"][0]
 
     def expect_places(self, text, *names):

@@ -285,14 +285,15 @@ class Selection(Case):
             ("processes", "bpmnElementType SERVICE_TASK"),
         ):
             self.assertIn(
-                kind, self.not_checked({"design": "select", "keep": keep}, {"contents": SEEN})
+                kind, self.not_checked({"design": "select", "keep": keep}, {"contents": SEEN}, 0)
             )
 
     @pytest.mark.slow
     def test_a_rule_holds_with_an_unusual_process_id(self):
         rewrite = [{"change": "text", "name": "one-task", "json": '"Z\\u00fcrich"'}]
         args, sink = {"design": "select", "keep": "processes"}, {"contents": SEEN}
-        self.assertIn("bpmnElementType SERVICE_TASK", self.not_checked(args, sink, rewrite=rewrite))
+        named = self.not_checked(args, sink, 0, rewrite=rewrite)
+        self.assertIn("bpmnElementType SERVICE_TASK", named)
         args["keep"] = "ascii"
         self.fails(args, sink, "ack-soundness", "acked-record-lost", rewrite=rewrite)
 

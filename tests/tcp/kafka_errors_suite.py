@@ -101,7 +101,7 @@ def injected(kind, arguments, fault):
         "args": {"kind": kind, "arguments": [PROXY, *arguments], "out": str(out)},
         "sink": {"proxy": broker().address},
     }
-    run = Run(program, fault, options=["--repeat", 0]).passes()
+    run = Run(program, fault, options=["--repeat", 0], tolerate=[harness.UNSEEN]).passes()
     assert run.count(f"fault.effect.{fault['fault']}") == 1, run.result["counters"]
     return ast.literal_eval(out.read_text())
 

@@ -54,7 +54,8 @@ def start(script, fault, options, on=server):
         "args": {"url": url, "script": script, "out": str(out)},
         "sink": {"proxy": on().address},
     }
-    run = Run(exporter, fault, options=["--repeat", 0]).survives(fault["fault"], fault["times"])
+    run = Run(exporter, fault, options=["--repeat", 0], tolerate=[harness.UNSEEN])
+    run.survives(fault["fault"], fault["times"])
     return run, ast.literal_eval(out.read_text())
 
 

@@ -180,7 +180,8 @@ def test_an_exporter_changes_only_the_listed_topics():
     before = everything_else(theirs)
     steps = ["CreateTopics", "Produce", "JoinGroup", "OffsetCommit", "CreatePartitions"]
     steps += ["IncrementalAlterConfigs", "DeleteRecords", "DeleteTopics"]
-    administer("own-topic", *steps).passes()
+    done = administer("own-topic", *steps)  # the last step deletes what it has written
+    assert done.code == 4 and not done.violations and "a sink stayed empty" in done.errors, done
     for step in steps:
         rejects(administer(theirs, step), f"its {step} request could create or change the topic")
     rejects(administer("any", "ConfigureBroker"), "IncrementalAlterConfigs request is not known")

@@ -200,8 +200,8 @@ def not_checked(run):
 
 
 def test_several_brokers_are_reported():
-    run = Run(through_proxy(cluster()[0], "librdkafka"), options=["--repeat", 0]).passes()
-    assert "several servers" in not_checked(run)["tcp-faults"]
+    run = Run(through_proxy(cluster()[0], "librdkafka"), options=["--repeat", 0])
+    assert run.code == 4 and "several servers" in not_checked(run)["tcp-faults"], run
 
 
 def test_a_disk_fails():
@@ -273,5 +273,5 @@ def test_a_broker_that_advertises_proxy_port_still_works():
     sink = {"proxy": advertising_listener(), "proxyPort": advertised_port()}
     program = exporter("kafka-python", sink, "created-on-demand", settings=PATIENT)
     fault = SECOND_WRITE | {"fault": "db.error", "error": "timeout"}
-    run = Run(program, fault, options=["--repeat", 0]).passes()
+    run = Run(program, fault, options=["--repeat", 0], tolerate=[harness.UNSEEN]).passes()
     assert run.count("fault.effect.db.error") == 1 and "tcp-faults" not in not_checked(run)

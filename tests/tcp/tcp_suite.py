@@ -118,7 +118,9 @@ def test_postgres_optional_tls_is_declined_only_for_database_faults():
         exporter["args"]["connect"] += f" sslmode={mode}"
         server = database(*sink_servers.postgres_tls())
         exporter["sink"] = postgres_sink(server, exporter["args"]["run"])
-        return Run(exporter, fault).passes()
+        done = Run(exporter, fault)
+        assert done.code == (4 if mode == "require" else 0), done
+        return done
 
     assert run("prefer", once("tcp.reset", 6)).hits[0]["operation"].endswith("(TLS)")
     run("prefer", DEADLOCK).survives("db.error", 1)
@@ -136,7 +138,8 @@ def test_postgres_card_tests_a_database_unless_tls_is_required():
         exporter["sink"] = postgres_sink(server, "${run.id}")
         path = scenario(exporter)
         options = ["--only", "each-db-overload", "--out", f"{path}.card"]
-        said = harness.must(harness.WAGGLE, "plugin", "test", path, *options)
+        code = 4 if mode == "require" else 0
+        said = harness.execute(harness.WAGGLE, "plugin", "test", path, *options, code=code).stdout
         assert re.search(words, said), said
 
 
@@ -176,7 +179,8 @@ def test_postgres_workers_share_a_fixed_port():
     exporter = postgres(proxyPort=sink_servers.free_port())
     del exporter["sink"]["contents"]
     options = ["--seeds", "1..4", "-j", 2, "--out", harness.new_folder() / "out"]
-    harness.must(harness.WAGGLE, "run", scenario(exporter, once("tcp.reset", 3)), *options)
+    path = scenario(exporter, once("tcp.reset", 3), tolerate=[harness.UNSEEN])
+    harness.must(harness.WAGGLE, "run", path, *options)
 
 
 @pytest.mark.slow

@@ -421,7 +421,9 @@ def test_redis_over_ipv6():
 def test_redis_without_the_proxy_is_not_checked():
     def reasons(*exporters):
         path = harness.scenario(*exporters, cluster=harness.ONE_BROKER, verify="brief")
-        return [one["reason"] for one in harness.Run(path).passes().result["not_checked"]]
+        run = harness.Run(path)
+        assert run.code == 4, run
+        return [one["reason"] for one in run.result["not_checked"]]
 
     direct = {"environment": {"SINK_PORT": str(sink_servers.redis().port)}}
     assert "never connected" in reasons({"id": "a", **redis(), **direct})[0]
@@ -432,7 +434,8 @@ def test_redis_without_the_proxy_is_not_checked():
 def test_redis_records_stored_during_an_outage_show_a_bypass():
     for fault in ("sink.down", "tcp.refuse"):
         exporter = redis(writes_directly=sink_servers.redis().port)
-        run = Run(exporter, {"at": "2s", "fault": fault, "for": "3s"}).passes()
+        run = Run(exporter, {"at": "2s", "fault": fault, "for": "3s"})
+        assert run.code == 4, run
         assert "stored records during an outage" in run.result["not_checked"][0]["reason"]
 
 

@@ -85,6 +85,8 @@ def card_command(
         command += ["--only", ",".join(description["cases"])]
     for entry in drawn_expectations.known_failures(description):
         command += ["--known-failure", entry]
+    if "version" in description:
+        command += ["--zeebe-version", description["version"]]
     command += ["--seed", str(description["seed"]), "--shrink", "off", "--no-code-coverage"]
     command += ["-j", "1", "--quiet", "--format", "json", "--out", str(folder / "card")]
     if description["defect"]:

@@ -75,7 +75,7 @@ DECIDED_BY_ROWS = {
         "no row for VARIABLE",
     ),
     "a_variable_is_expected_among_the_fields_of_its_scope": (
-        lambda: chosen(9266, "redis", DROPS),
+        lambda: chosen(9266, "redis", DROPS) | {"version": "8.6"},  # the plans depend on it
         "no row for VARIABLE",
     ),
     "a_variable_is_found_among_the_fields_of_its_scope": (

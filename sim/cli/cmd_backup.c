@@ -124,7 +124,7 @@ static int show(const struct source *source, const struct cli_backup *backup, bo
 struct verification {
     json_t *findings; /* NULL: they are printed */
     json_t *pending;  /* those about the backup that is being read */
-    json_t *deleted;  /* the IDs of the backups that went meanwhile */
+    bool has_deleted; /* a backup went meanwhile */
     uint32_t copies, found;
     uint64_t bytes;
 };
@@ -186,14 +186,17 @@ static void verify_copies(struct source *source, int64_t id, struct verification
 }
 
 /* Returns false if the backup was deleted while it was read. Nothing of it counts then. */
-static bool verify_backup(struct source *source, int64_t id, struct verification *all) {
+static bool verify_backup(struct source *source, struct cli_backup *backup,
+                          struct verification *all) {
+    int64_t id = backup->id;
     struct verification own = {.pending = sim_must(json_array())};
     verify_copies(source, id, &own);
     size_t found = json_array_size(own.pending);
     bool is_deleted = found > 0 && was_deleted(source, id);
     if (is_deleted) {
         fprintf(stderr, "waggle: backup %" PRId64 " was deleted while it was read\n", id);
-        json_array_append_new(all->deleted, json_integer(id));
+        backup->state = "DELETED";
+        all->has_deleted = true;
     } else {
         for (size_t i = 0; all->findings == NULL && i < found; i++) {
             print_finding(json_array_get(own.pending, i));
@@ -248,8 +251,9 @@ static int sum_up(const struct source *source, const struct cli_backup *only,
                   struct verification *verification, uint32_t backups) {
     const struct cli_backup *due = only != NULL ? only : cli_newest_due_backup(&source->backups);
     bool is_missed = due != NULL && is_unverified(due, due);
+    bool is_refused = only != NULL && !verification->has_deleted;
     bool failed = source->unreadable || verification->found > 0 ||
-                  (is_missed && (only != NULL || strcmp(due->state, "FAILED") == 0));
+                  (is_missed && (is_refused || strcmp(due->state, "FAILED") == 0));
     int status = wg_exit_code(failed                      ? WG_OVERVIEW_FAILED
                               : backups == 0 || is_missed ? WG_OVERVIEW_INCOMPLETE
                                                           : WG_OVERVIEW_PASSED,
@@ -259,14 +263,7 @@ static int sum_up(const struct source *source, const struct cli_backup *only,
                                  (int)verification->copies, "bytes",
                                  (json_int_t)verification->bytes, "findings",
                                  verification->findings);
-        json_t *unverified = unverified_json(&source->backups, only);
-        for (size_t i = 0; i < json_array_size(verification->deleted); i++) {
-            json_array_append_new(unverified,
-                                  json_pack("{s:O,s:s}", "backupId",
-                                            json_array_get(verification->deleted, i), "state",
-                                            "DELETED"));
-        }
-        json_object_set_new(json, "notVerified", unverified);
+        json_object_set_new(json, "notVerified", unverified_json(&source->backups, only));
         return print_json(json, status);
     }
     char bytes[32];
@@ -311,21 +308,18 @@ static int verify(struct source *source, const struct cli_backup *only, bool jso
     if (!cli_scratch_open(&source->scratch, &env)) {
         return CLI_USAGE;
     }
-    struct verification verification = {.findings = json ? json_array() : NULL,
-                                        .deleted = sim_must(json_array())};
+    struct verification verification = {.findings = json ? json_array() : NULL};
     for (uint32_t i = 0; i < source->backups.count && source->scratch.failure[0] == 0; i++) {
-        const struct cli_backup *backup = &source->backups.items[i];
+        struct cli_backup *backup = &source->backups.items[i];
         if (is_unverified(backup, only)) {
             fprintf(stderr, "waggle: backup %" PRId64 " is %s\n", backup->id, backup->state);
         } else if (only == NULL || only == backup) {
-            backups += verify_backup(source, backup->id, &verification);
+            backups += verify_backup(source, backup, &verification);
         }
     }
     cli_scratch_close(&source->scratch);
-    int status = source->scratch.failure[0] != 0 ? stop(&verification, source->scratch.failure)
-                                                 : sum_up(source, only, &verification, backups);
-    json_decref(verification.deleted);
-    return status;
+    return source->scratch.failure[0] != 0 ? stop(&verification, source->scratch.failure)
+                                           : sum_up(source, only, &verification, backups);
 }
 
 /* --- the store -------------------------------------------------------------------------------- */

@@ -365,6 +365,10 @@ def test_a_backup_that_is_deleted_while_it_is_read(bench: Bench, keeps_manifests
     result = json.loads(out)
     assert bool(result["findings"]) == keeps_manifests != ("deleted while it was read" in err)
     assert result["notVerified"] == [{"backupId": 7, "state": "DELETED"}] * (not keeps_manifests)
+    if not keeps_manifests:
+        make_bucket(bench)
+        out, _ = with_s3(bench, server.environment(), "verify", expect=4)
+        assert "not verified: backup 7 (the newest) is DELETED" in out, out
 
 
 def test_says_why_a_bucket_cannot_be_read(bench: Bench) -> None:

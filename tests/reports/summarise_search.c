@@ -10,12 +10,17 @@
 #include <stdio.h>
 #include <string.h>
 
+enum { SCREENED_INPUTS = 1000 }; /* of libFuzzer: they make up for no run that was not checked */
+
 static int summarise(struct kit_command *command, const struct wg_result_file *file) {
     struct wg_notices notices = {0};
     struct kit_case_result finding = {.name = "chaos"};
     static const struct kit_guided unguided;
-    struct kit_search_outcome outcome = {
-        .has_checked = true, .runs = file->run_count, .notices = &notices, .guided = &unguided};
+    struct kit_search_outcome outcome = {.has_checked = true,
+                                         .runs = SCREENED_INPUTS + file->run_count,
+                                         .cluster_runs = file->run_count,
+                                         .notices = &notices,
+                                         .guided = &unguided};
     for (uint32_t i = 0; i < file->run_count && outcome.finding == NULL; i++) {
         kit_notices_add_run(&notices, &file->runs[i], false);
         finding.job.result = file->runs[i];

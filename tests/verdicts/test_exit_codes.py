@@ -202,6 +202,9 @@ def test_cards_and_searches_of_two_exporters_have_different_junit_names():
     assert classes == ["recorder.steady", "recorder.fuzz", "ndjson.steady", "ndjson.fuzz"]
     waggle("test", scenario("orders"), "--only", "steady", "--junit", "junit.xml")
     assert 'classname="orders.steady"' in Path("junit.xml").read_text()
+    both = scenario("both", exporters=[{"id": name, "type": "recorder"} for name in "ab"])
+    waggle("test", both, "--exporter", "b", "--only", "steady", "--junit", "junit.xml")
+    assert 'classname="both.b.steady"' in Path("junit.xml").read_text()
 
 
 @pytest.mark.slow

@@ -308,6 +308,8 @@ int kit_fuzz_report(const struct kit_fuzz *fuzz, int status) {
                                          .has_checked = status == CLI_OK,
                                          .is_sink_unseen = fuzz->sink_unseen,
                                          .runs = fuzz->guided.inputs + kit_fuzz_cluster_runs(fuzz),
+                                         .cluster_runs =
+                                             kit_fuzz_cluster_runs(fuzz) - fuzz->unfit_runs,
                                          .guided = &fuzz->guided,
                                          .why_unguided = fuzz->why_unguided,
                                          .asserted_runs = fuzz->asserted_runs,

@@ -116,7 +116,8 @@ struct wg_notices kit_search_notices(const struct kit_command *command,
         struct wg_phrase text =
             wg_phrase("parts of %s; in the first, %s", runs.text, outcome->why_unchecked);
         /* The runs are samples, and the others are evidence. */
-        bool are_few = command->replay == NULL && 2 * outcome->unchecked_runs < outcome->runs;
+        bool are_few =
+            command->replay == NULL && 2 * outcome->unchecked_runs < outcome->cluster_runs;
         wg_notices_add(&own, (struct wg_notice){.kind = WG_NOTICE_NOT_RUN,
                                                 .label = "not checked",
                                                 .text = text.text,

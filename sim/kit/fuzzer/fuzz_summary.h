@@ -16,6 +16,7 @@ struct kit_search_outcome {
     bool has_checked;               /* any run */
     bool is_sink_unseen;
     uint64_t runs, asserted_runs, empty_runs, unchecked_runs;
+    uint64_t cluster_runs; /* those that were fit to be checked; `runs` includes libFuzzer's */
     const struct wg_notices *notices; /* of its runs */
     const char *why_unchecked; /* of the first such run */
     const char *no_evidence;   /* why nothing was read from a sink that is visible; or NULL */

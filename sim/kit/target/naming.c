@@ -40,8 +40,11 @@ struct kit_naming kit_naming_of(const struct kit_target_words *given,
              class_name != NULL              ? after_last(class_name, '.')
              : kit_target_is_scenario(given) ? naming.id
                                              : after_last(main_word(given), '/'));
-    snprintf(naming.package, sizeof naming.package, "%s",
-             class_name == NULL && naming.is_scenario ? target->source->name : naming.name);
+    bool takes_scenario_name = class_name == NULL && naming.is_scenario;
+    bool is_one_of_several = takes_scenario_name && target->source->exporter_count > 1;
+    snprintf(naming.package, sizeof naming.package, "%s%s%s",
+             takes_scenario_name ? target->source->name : naming.name, is_one_of_several ? "." : "",
+             is_one_of_several ? naming.id : "");
     json_decref(program);
     return naming;
 }

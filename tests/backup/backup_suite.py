@@ -351,6 +351,7 @@ zeebe.broker.data.backup:
 def test_a_backup_that_is_deleted_while_it_is_read(bench: Bench, keeps_manifests: bool) -> None:
     """Files that go while their manifests stay are damage."""
     make_bucket(bench)
+    shutil.copytree(bench.path("bucket"), bench.path("whole"))
 
     def delete(path: str) -> None:
         reads_a_segment = "/segments/" in path.partition("?")[0]
@@ -366,7 +367,7 @@ def test_a_backup_that_is_deleted_while_it_is_read(bench: Bench, keeps_manifests
     assert bool(result["findings"]) == keeps_manifests != ("deleted while it was read" in err)
     assert result["notVerified"] == [{"backupId": 7, "state": "DELETED"}] * (not keeps_manifests)
     if not keeps_manifests:
-        make_bucket(bench)
+        shutil.copytree(bench.path("whole"), bench.path("bucket"), dirs_exist_ok=True)
         out, _ = with_s3(bench, server.environment(), "verify", expect=4)
         assert "not verified: backup 7 (the newest) is DELETED" in out, out
 

@@ -148,8 +148,8 @@ def h2_task(project, mode, tables, only):
 @pytest.mark.costly
 def test_h2_gets_the_model_and_tcp_faults_but_no_protocol_errors(project):
     task = h2_task(project, "correct", "jobs", "steady,kill,sink-down,each-db-error")
-    task.has(0, "sink-down", "passed", "jobs: one row for each JOB key", "STATE <- intent")
-    task.has(0, "each-db-error", "skipped", "does not know the server's protocol")
+    task.has(1, "sink-down", "passed", "jobs: one row for each JOB key", "STATE <- intent")
+    task.has(1, "each-db-error", "skipped", "does not know the server's protocol")
 
 
 def test_h2_shows_the_loss_after_a_swallowed_error(project):

@@ -111,7 +111,7 @@ class Concurrency(Bench):
         self.assertEqual([mark["verdict"] for mark in card["situations"]], ["passed"])
         handlers = card["code_coverage"]["handlers"]
         self.assertEqual([one["caught"] for one in handlers], [["java.io.IOException"], [], []])
-        logs = json.dumps(self.run_with_threads(0, in_files("calls-collide", {}))["logs"])
+        logs = json.dumps(self.run_with_threads(4, in_files("calls-collide", {}))["logs"])
         for handler in ("open", "export"):
             self.assertIn(f"{handler} failed in partition", logs)
 
@@ -150,7 +150,7 @@ class Concurrency(Bench):
     @pytest.mark.costly
     def test_a_state_that_always_varies_is_no_race(self):
         varying = {"state": f'{LIST_LINES} | sed "s/$/ $$/"'}
-        run = self.run_with_threads(0, in_files("none", varying, onlyJobs=True))
+        run = self.run_with_threads(4, in_files("none", varying, onlyJobs=True))
         self.assertIn("two fault-free runs", json.dumps(run["not_checked"]))
 
     # CI has these races with all processors.

@@ -174,7 +174,7 @@ class Java(Bench):
 
     @pytest.mark.costly
     def test_invalid_values_and_secrets_are_not_fed_back(self):
-        self.fuzz(0, "impossible", "--runs", 12, "--skip", MORE_JVMS)
+        self.fuzz(4, "impossible", "--runs", 12, "--skip", MORE_JVMS)  # only the sink is unseen
 
     @pytest.mark.costly
     def test_settings_are_varied_but_addresses_are_not(self):

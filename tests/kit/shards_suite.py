@@ -134,7 +134,7 @@ class Shards(Bench):
         (self.folder / "mine.py").write_text(CATCHING)
         self.environment["PYTHONPATH"] = str(python_packages.install("coverage==7.18.0"))
         options = ("--only", "two-partitions,huge-record", "--require-handlers")
-        card = self.merged(0, 3, *options, "--", sys.executable, "mine.py")
+        card = self.merged(4, 3, *options, "--", sys.executable, "mine.py")  # it has no sink
         self.assertEqual(len(card["code_coverage"]["handlers"]), 2)
         for number in (1, 2, 3):
             handlers = self.stored(number)["coverage"]["handlers"]

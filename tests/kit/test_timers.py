@@ -138,6 +138,7 @@ def test_three_bugs_cost_at_most_half_a_quick_card_more(waggle):
     def count_runs(code, *names):
         words = ["--quick", "-j", 1, "--max-backlog", 500, "--format", "json"]
         words += ["--leaks", "ignore"]  # saves one run, and LeakSanitizer in all others
+        words += ["--zeebe-version", "8.6"]  # the number of runs depends on the version
         card = json.loads(waggle("test", *bugs(*names), *words, code=code).stdout)
         assert card["findings"] == len(names)
         return card["work"]["total"]["runs"]

@@ -265,7 +265,7 @@ static void put_default(struct output *out, uint32_t protocol, const struct wg_p
     }
 }
 
-/* Sometimes sets the property anew. Writes to `out` what the draft should write for it. */
+/* Sometimes sets the property again. Writes to `out` what the draft should write for it. */
 static void check_entry(struct wg_draft *draft, const struct wg_property *p,
                         const struct node *node, struct output *out) {
     struct wg_mp_token token = node != NULL ? node->token : number_token(WG_MP_NIL, 0);

@@ -18,7 +18,7 @@ void sim_story_fact(struct sim_story *story, const struct sim_fact *fact);
 void sim_story_claim(struct sim_story *story, wg_node_id node, const struct wg_claim *claim);
 /* Once a second. */
 void sim_story_tick(struct sim_story *story);
-/* WG_STORY_FILE and, of a red run, WG_MOMENTS_FILE. false after a message. */
+/* WG_STORY_FILE and, of a failed run, WG_MOMENTS_FILE. false after a message. */
 bool sim_story_write(struct sim_story *story, const struct wg_run_result *result,
                      const char *folder);
 

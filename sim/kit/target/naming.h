@@ -8,7 +8,7 @@
 struct kit_naming {
     const char *id; /* in scenarios, and so in the messages of a run */
     char name[128]; /* the simple name of its class, its file or type, or else the ID */
-    char package[128]; /* of its tests in JUnit: that name, but a scenario's in place of the ID */
+    char package[256]; /* of its tests in JUnit: that name, but a scenario's in place of the ID */
     bool is_scenario; /* it is declared in one, so its options are keys */
 };
 

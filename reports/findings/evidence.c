@@ -2,6 +2,7 @@
 #include "reports/findings/evidence.h"
 
 #include "reports/findings/failure.h"
+#include "reports/findings/traits.h"
 #include "reports/result_json.h"
 #include "sim/base/text.h"
 
@@ -172,12 +173,6 @@ bool wg_is_stall(const struct wg_result_violation *violation) {
            is_same(violation->blame, "plugin") && violation->exporter != NULL &&
            !is_same(violation->reason, WG_REASON_NO_TIMEOUT) &&
            !is_same(violation->reason, WG_REASON_RECORD_PENDING);
-}
-
-bool wg_is_loss(const struct wg_result_violation *violation) {
-    return is_same(violation->invariant, "ack-soundness") ||
-           is_same(violation->invariant, "export-at-least-once") ||
-           is_same(violation->invariant, "sink-loss");
 }
 
 const struct wg_evidence *wg_evidence_of(const struct wg_run_result *run,

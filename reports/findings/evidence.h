@@ -103,8 +103,6 @@ void wg_evidence_edit(struct wg_evidence *evidence, void (*edit)(const void *ctx
 
 /* Whether the violation says that an exporter has stopped making progress. Accepts NULL. */
 bool wg_is_stall(const struct wg_result_violation *violation);
-/* Whether it says that acknowledged records are not in the sink. */
-bool wg_is_loss(const struct wg_result_violation *violation);
 /* The run's evidence if it is about that violation, or else an empty one. Never NULL. */
 const struct wg_evidence *wg_evidence_of(const struct wg_run_result *run,
                                          const struct wg_result_violation *violation);

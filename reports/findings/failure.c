@@ -3,6 +3,7 @@
 
 #include "reports/findings/assertion.h"
 #include "reports/findings/evidence.h"
+#include "reports/findings/traits.h"
 
 #include <string.h>
 

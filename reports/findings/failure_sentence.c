@@ -6,66 +6,10 @@
 #include "reports/figures/figures.h"
 #include "reports/findings/state_difference.h"
 #include "reports/figures/step_times.h"
+#include "reports/findings/traits.h"
 #include "reports/wording.h"
 
 #include <string.h>
-
-/* What an exporter did. The first matching row applies; a NULL reason matches all. */
-static const struct deed {
-    const char *invariant, *reason, *text;
-} deeds[] = {
-    {"ack-soundness", "stored-record-disappeared", "stored records that later disappeared"},
-    {"ack-soundness", NULL, "acknowledged records that were not in its sink"},
-    {"export-at-least-once", NULL, "did not store all records"},
-    {"export-committed", NULL, "stored different contents for the same record"},
-    {"exporter-filter", NULL, "accepted a record at one time and filtered it out at another"},
-    {"exporter-purge", NULL, "did not delete all its records when it was purged"},
-    {"liveness", WG_REASON_NO_TIMEOUT, "waited for a response without a timeout"},
-    {"liveness", NULL, "got stuck, and did not catch up although no fault was active"},
-    {"plugin-contract", "backlog-unbounded", "kept accepting records that it could not store"},
-    {"plugin-contract", "retry-grows", "sent a larger request with each retry"},
-    {"plugin-contract", "returned-fatal", "failed in a way that a broker does not retry"},
-    {"plugin-contract", "database-forgotten", "wrote to another database after reconnecting"},
-    {"plugin-contract", "stack-grows", "retried recursively, so its stack grew with each attempt"},
-    {"plugin-contract", "close-blocks", "did not return from close in time"},
-    {"plugin-contract", "memory-grows", "used more memory with every record"},
-    {"plugin-contract", "resources-outlive-close", "left threads or files open after close"},
-    {"plugin-contract", WG_REASON_NO_TIMEOUT, "waited for a response without a timeout"},
-    {"plugin-contract", NULL, "broke a rule of the exporter interface"},
-    {"plugin-crash", NULL, "crashed"},
-    {"plugin-hang", NULL, "never returned from a call"},
-    {"plugin-memory", NULL, "leaked or exhausted memory"},
-    {"sink-content", NULL, "stored a record with the wrong content"},
-    {"sink-duplicates", NULL, "stored records twice in a sink that must not have duplicates"},
-    {"sink-loss", NULL, "caused stored records to disappear from its sink"},
-    {"sink-state", "partitions-collide", "confused the records of different partitions"},
-    {"sink-state", "batch-ends", "stored data that depends on where its batches end"},
-    {"sink-state", "partition-order", "stored data that depends on which partition lags"},
-    {"sink-state", "wrong-expiry", "deleted its data at once, as if it had expired"},
-    {"sink-state", "timestamp-order", "lost data when timestamps repeated or went backwards"},
-    {"sink-state", "incomplete", "stored only some of several equal records or entities"},
-    {"sink-state", "swapped-columns", "stored two fields in each other's columns"},
-    {"sink-state", "changed-by-command", "changed an entity for a rejected command"},
-    {"sink-state", "wrong-copy", "stored another value than the record has"},
-    {"sink-state", "missing-parent", "stored a foreign key without its parent"},
-    {"sink-state", "left-open", "shows an entity as open although it has ended"},
-    {"sink-state", "fails-without-faults", "failed although no fault was injected"},
-    {"sink-state", "not-repeatable", "stored different rows when it got the same records again"},
-    {"sink-state", "acked-entity-lost", "acknowledged records whose rows were not in its sink"},
-    {"sink-state", "out-of-order", "stored records out of order"},
-    {"sink-state", "split-instance", "spread an instance over several partitions of a topic"},
-    {"sink-state", "retry-grows", "added a record to its batch again with each retry"},
-    {"sink-state", "empty-messages", "stored empty messages in place of records"},
-    {"sink-state", "shared-dead-letter", "lost one of two dead letters of an entity"},
-    {"sink-state", "needless-dead-letter", "moved an ordinary record to its dead letters"},
-    {"sink-state", "assertion", "failed an assertion about its sink"},
-    {"sink-state", "differs-from-approved", "stored something other than the approved state"},
-    {"sink-state", "not-approved", "has no approved state yet"},
-    {"sink-state", "blocking-record", "could not export a record of the stored history"},
-    {"sink-state", "lost-in-upgrade", "lost data when it was upgraded"},
-    {"sink-state", "dropped-by-upgrade", "no longer stores what its previous build stored"},
-    {"sink-state", NULL, "left wrong rows in its sink"},
-};
 
 static bool is(const char *text, const char *wanted) {
     return text != NULL && strcmp(text, wanted) == 0;
@@ -123,11 +67,11 @@ static struct wg_phrase blame_exporter(const struct wg_result_violation *violati
         return wg_phrase(difference.is_missing ? "%s lost %s" : "%s stored %s too many", who.text,
                          wg_state_difference_rows(&difference).text);
     }
-    for (const struct deed *deed = deeds; deed < deeds + sizeof deeds / sizeof *deeds; deed++) {
-        if (is(violation->invariant, deed->invariant) &&
-            (deed->reason == NULL || is(violation->reason, deed->reason))) {
-            return wg_phrase("%s %s", who.text, deed->text);
-        }
+    const char *deed =
+        sim_reason_row(sim_reason_named(violation->invariant, violation->reason))->deed;
+    deed = deed != NULL ? deed : sim_invariant_row(sim_invariant_named(violation->invariant))->deed;
+    if (deed != NULL) {
+        return wg_phrase("%s %s", who.text, deed);
     }
     return wg_phrase("%s is at fault: %s", who.text, wg_rule_phrase(violation->invariant).text);
 }

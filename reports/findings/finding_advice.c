@@ -2,6 +2,7 @@
 #include "reports/findings/advice.h"
 
 #include "reports/findings/evidence.h"
+#include "reports/findings/traits.h"
 
 #include <ctype.h>
 #include <string.h>

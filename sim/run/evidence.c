@@ -3,6 +3,7 @@
 
 #include "reports/findings/evidence.h"
 #include "reports/findings/failure.h"
+#include "reports/findings/traits.h"
 #include "sim/exporter_host/clock/waiter.h"
 #include "sim/exporter_host/evidence/native_report.h"
 #include "sim/exporter_host/evidence/observer.h"

@@ -12,15 +12,6 @@
 #define WG_DRAWN_FILE "scenario.yaml"
 #define WG_SWARM_NAME "swarm" /* of scenarios that are drawn with their exporters */
 
-/* Reasons that more than one module uses. */
-#define WG_REASON_UNLISTED "unlisted"
-#define WG_REASON_ASSERTION "assertion-failed"
-#define WG_REASON_NEVER_ACKNOWLEDGES "never-acknowledges"
-#define WG_REASON_RECORD_REJECTED "record-rejected"
-#define WG_REASON_RECORD_PENDING "record-pending"
-#define WG_REASON_CALL_FAILS "call-fails"
-#define WG_REASON_RECORDS_LOST "records-lost"
-#define WG_REASON_NO_TIMEOUT "no-timeout"
 #define WG_CAUSE_DATABASE_FAILOVER "database-failover"
 
 enum wg_verdict { WG_PASSED, WG_FAILED, WG_ERROR, WG_SKIPPED };

@@ -1,6 +1,7 @@
 /* The notices of two sweeps, as one list that says which of them has each. */
 #include "reports/compare/comparison.h"
 
+#include "reports/findings/traits.h"
 #include "reports/verdict/action_notices.h"
 #include "reports/verdict/avoided_faults.h"
 #include "reports/verdict/run_notices.h"
@@ -47,7 +48,7 @@ static bool violates_invariant(const struct wg_report *side) {
     for (const struct wg_run_result *run = side->runs; run < side->runs + side->run_count; run++) {
         for (uint32_t i = 0; i < run->violation_count; i++) {
             found |= wg_violation_counts(&run->violations[i]) &&
-                     strcmp(run->violations[i].invariant, "expectation") != 0;
+                     !wg_violates(&run->violations[i], INVARIANT_EXPECTATION);
         }
     }
     return found;

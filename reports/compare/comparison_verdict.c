@@ -2,6 +2,7 @@
 #include "reports/compare/comparison.h"
 
 #include "reports/findings/finding.h"
+#include "reports/findings/traits.h"
 #include "reports/verdict/limits.h"
 
 #include <string.h>
@@ -13,7 +14,7 @@ struct changes {
 
 /* Exporters, causes and lines may change in a branch, so wg_violations_alike is too strict. */
 static bool violates(const struct wg_report *side, const struct wg_result_violation *violation) {
-    bool is_expectation = strcmp(violation->invariant, "expectation") == 0;
+    bool is_expectation = wg_violates(violation, INVARIANT_EXPECTATION);
     for (const struct wg_run_result *run = side->runs; run < side->runs + side->run_count; run++) {
         for (uint32_t i = 0; i < run->violation_count; i++) {
             const struct wg_result_violation *own = &run->violations[i];

@@ -1,6 +1,8 @@
 /* See assertion.h. */
 #include "reports/findings/assertion.h"
 
+#include "reports/findings/traits.h"
+
 #include <ctype.h>
 #include <fnmatch.h>
 #include <string.h>
@@ -9,8 +11,7 @@
 enum { LABEL_MAX = 50 };
 
 bool wg_is_user_assertion(const struct wg_result_violation *violation) {
-    return violation->reason != NULL && strcmp(violation->reason, "assertion") == 0 &&
-           strcmp(violation->invariant, "sink-state") == 0 && violation->message != NULL;
+    return wg_has_reason(violation, REASON_ASSERTION) && violation->message != NULL;
 }
 
 /* Without numbers and quotation marks. The user's own text follows the first colon. */

@@ -169,22 +169,21 @@ struct wg_evidence *wg_evidence_from_text(const char *text, size_t len) {
 /* --- comparing -------------------------------------------------------------------------------- */
 
 bool wg_is_stall(const struct wg_result_violation *violation) {
-    return violation != NULL && is_same(violation->invariant, "liveness") &&
-           is_same(violation->blame, "plugin") && violation->exporter != NULL &&
-           !is_same(violation->reason, WG_REASON_NO_TIMEOUT) &&
-           !is_same(violation->reason, WG_REASON_RECORD_PENDING);
+    return wg_violates(violation, INVARIANT_LIVENESS) && wg_blames(violation, WG_BLAME_PLUGIN) &&
+           violation->exporter != NULL && !wg_has_reason(violation, REASON_LIVENESS_NO_TIMEOUT) &&
+           !wg_has_reason(violation, REASON_RECORD_PENDING);
 }
 
 const struct wg_evidence *wg_evidence_of(const struct wg_run_result *run,
                                          const struct wg_result_violation *violation) {
     static const struct wg_evidence none;
     const struct wg_evidence *evidence = run->evidence;
-    if (evidence == NULL || violation == NULL || !is_same(violation->blame, "plugin") ||
+    if (evidence == NULL || !wg_blames(violation, WG_BLAME_PLUGIN) ||
         !is_same(violation->exporter, evidence->exporter)) {
         return &none;
     }
     bool fits = evidence->stall == WG_STALL_NONE || wg_is_stall(violation) ||
-                is_same(violation->reason, "fails-without-faults");
+                wg_has_reason(violation, REASON_FAILS_WITHOUT_FAULTS);
     return fits ? evidence : &none;
 }
 

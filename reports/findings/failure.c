@@ -12,29 +12,18 @@ static bool is_same(const char *a, const char *b) {
 }
 
 bool wg_is_side_issue(const struct wg_result_violation *violation) {
-    static const char *const reasons[] = {"close-without-open-fails", "resources-outlive-close",
-                                          "memory-grows", "license-key-logged",
-                                          "unknown-argument-accepted"};
-    bool is_listed = false;
-    for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++) {
-        is_listed |= is_same(violation->reason, reasons[i]);
-    }
-    return is_listed;
+    return wg_has_trait(violation, TRAIT_SIDE_ISSUE);
 }
 
 bool wg_is_plain_damage(const struct wg_result_violation *violation) {
-    return wg_is_loss(violation) || is_same(violation->reason, "lines-missing") ||
-           is_same(violation->reason, "lines-extra") ||
-           is_same(violation->reason, "acked-entity-lost");
+    return wg_has_trait(violation, TRAIT_PLAIN_DAMAGE);
 }
 
 bool wg_may_follow_from(const struct wg_result_violation *other,
                         const struct wg_result_violation *cause) {
-    bool is_symptom = wg_is_plain_damage(other) || is_same(other->invariant, "liveness") ||
-                      is_same(other->reason, "fails-without-faults") ||
-                      is_same(other->reason, "backlog-unbounded");
-    bool is_isolated = wg_is_side_issue(cause) || is_same(cause->invariant, "sink-content");
-    return (is_symptom && !is_isolated) || is_same(other->reason, WG_REASON_UNLISTED) ||
+    bool is_symptom = wg_has_trait(other, TRAIT_PLAIN_DAMAGE | TRAIT_SYMPTOM);
+    bool is_isolated = wg_has_trait(cause, TRAIT_SIDE_ISSUE | TRAIT_ISOLATED);
+    return (is_symptom && !is_isolated) || wg_has_reason(other, REASON_UNLISTED) ||
            (is_same(other->invariant, cause->invariant) && is_same(other->reason, cause->reason));
 }
 
@@ -46,8 +35,8 @@ const struct wg_result_violation *wg_failure_cause(const struct wg_run_result *r
             continue;
         }
         /* A stuck exporter is noticed later than the faults that have waited for it in vain. */
-        if (first == NULL || (is_same(each->blame, "plugin") &&
-                              (is_same(first->invariant, "fault-target") ||
+        if (first == NULL || (wg_blames(each, WG_BLAME_PLUGIN) &&
+                              (wg_violates(first, INVARIANT_FAULT_TARGET) ||
                                (wg_is_side_issue(first) && !wg_is_side_issue(each))))) {
             first = each;
         }
@@ -66,7 +55,7 @@ bool wg_violations_alike(const struct wg_result_violation *a, const struct wg_re
            is_same(a->blame, b->blame) && !wg_assertions_differ(a, b) &&
            (a->table == NULL || b->table == NULL || is_same(a->table, b->table)) &&
            break_same_limit(&a->bound, &b->bound) &&
-           (is_same(a->blame, "engine") || is_same(a->exporter, b->exporter));
+           (wg_blames(a, WG_BLAME_ENGINE) || is_same(a->exporter, b->exporter));
 }
 
 static const char *after_character_or_path(const char *text) {

@@ -4,6 +4,7 @@
 #include "reports/findings/failure.h"
 #include "reports/figures/figures.h"
 #include "reports/findings/finding.h"
+#include "reports/findings/traits.h"
 #include "sim/base/memory.h"
 
 #include <inttypes.h>
@@ -48,7 +49,7 @@ static void add_run(struct wg_failure_groups *groups, const struct wg_run_result
 }
 
 static bool is_shown(const struct wg_failure_group *group, const struct wg_result_violation *v) {
-    bool is_summary = is_same_text(v->reason, WG_REASON_UNLISTED);
+    bool is_summary = wg_has_reason(v, REASON_UNLISTED);
     for (uint32_t i = 0; i < group->shown_count; i++) {
         const struct wg_result_violation *shown = group->shown[i].violation;
         bool same_subject = is_same_text(shown->exporter, v->exporter) && shown->line == v->line;

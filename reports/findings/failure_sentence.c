@@ -34,7 +34,7 @@ struct wg_phrase wg_bound_amount(const struct wg_result_bound *bound, uint64_t v
 struct wg_phrase wg_violation_phrase(const struct wg_result_violation *violation, bool is_worst) {
     const struct wg_result_bound *bound = &violation->bound;
     if (bound->subject == NULL) {
-        return is(violation->invariant, "expectation") && violation->line > 0 &&
+        return wg_violates(violation, INVARIANT_EXPECTATION) && violation->line > 0 &&
                        violation->message != NULL
                    ? wg_phrase("%s", violation->message)
                    : wg_rule_phrase(violation->invariant);
@@ -94,25 +94,25 @@ static bool has_rolled_over_in_upgrade(const struct wg_run_result *run) {
 static struct wg_phrase blame_other(const struct wg_run_result *run,
                                     const struct wg_result_violation *violation) {
     struct wg_phrase what = wg_rule_phrase(violation->invariant);
-    const char *who = is(violation->blame, "engine")    ? "Waggle's simulated broker"
-                      : is(violation->blame, "harness") ? "Waggle itself"
-                      : is(violation->blame, "sink")    ? "The sink"
-                                                        : "The scenario's configuration";
+    const char *who = wg_blames(violation, WG_BLAME_ENGINE)    ? "Waggle's simulated broker"
+                      : wg_blames(violation, WG_BLAME_HARNESS) ? "Waggle itself"
+                      : wg_blames(violation, WG_BLAME_SINK)    ? "The sink"
+                                                               : "The scenario's configuration";
     if (violation->defect_of != NULL) {
         return wg_phrase("A known defect of %s was reproduced (%s): %s", violation->defect_of,
                          violation->cause, what.text);
     }
-    if (is(violation->reason, "indices-of-two-versions") ||
-        (is(violation->reason, "index-rolled-over") && has_rolled_over_in_upgrade(run))) {
+    if (wg_has_reason(violation, REASON_INDICES_OF_TWO_VERSIONS) ||
+        (wg_has_reason(violation, REASON_INDEX_ROLLED_OVER) && has_rolled_over_in_upgrade(run))) {
         return wg_phrase("After the upgrade, repeated records are in the indices of two versions");
     }
-    if (is(violation->reason, "index-rolled-over")) {
+    if (wg_has_reason(violation, REASON_INDEX_ROLLED_OVER)) {
         return wg_phrase("After a rollover, repeated records are in two indices");
     }
-    if (is(violation->reason, "work-limit")) {
+    if (wg_has_reason(violation, REASON_WORK_LIMIT)) {
         return wg_phrase("The run did not finish within its limit on work");
     }
-    if (is(violation->invariant, "expectation")) {
+    if (wg_violates(violation, INVARIANT_EXPECTATION)) {
         if (violation->bound.subject != NULL) {
             wg_phrase_add(&what, ": %s", wg_violation_phrase(violation, false).text);
         }
@@ -126,7 +126,8 @@ static struct wg_phrase blame_other(const struct wg_run_result *run,
 
 struct wg_phrase wg_failure_sentence(const struct wg_run_result *run,
                                      const struct wg_result_violation *violation) {
-    bool is_exporter = is(violation->blame, "plugin") && !is(violation->invariant, "expectation");
+    bool is_exporter =
+        wg_blames(violation, WG_BLAME_PLUGIN) && !wg_violates(violation, INVARIANT_EXPECTATION);
     struct wg_phrase sentence = is_exporter
                                     ? blame_exporter(violation, wg_evidence_of(run, violation))
                                     : blame_other(run, violation);

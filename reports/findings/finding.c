@@ -1,11 +1,13 @@
 /* Chooses the violation that reports show first. */
 #include "reports/findings/finding.h"
 
+#include "reports/findings/traits.h"
+
 #include <string.h>
 
 static const struct wg_result_export *loss_of(const struct wg_run_result *run,
                                               const struct wg_result_violation *violation) {
-    if (strcmp(violation->invariant, "export-at-least-once") != 0) {
+    if (!wg_violates(violation, INVARIANT_EXPORT_AT_LEAST_ONCE)) {
         return NULL;
     }
     for (uint32_t i = 0; i < run->export_count; i++) {

@@ -159,20 +159,21 @@ static const struct setting {
   state_ignore = {"stateIgnore", "--state-ignore", cell_pattern};
 
 static const struct design {
-    const char *reason, *condition;
+    enum sim_reason_code reason;
+    const char *condition;
     const struct setting *setting;
 } designs[] = {
-    {"wrong-copy", "If the exporter changes this field on purpose", &content_ignore},
-    {"erased-value", "Keep the stored value if an event has none. If it is erased on purpose",
+    {REASON_WRONG_COPY, "If the exporter changes this field on purpose", &content_ignore},
+    {REASON_ERASED_VALUE, "Keep the stored value if an event has none. If it is erased on purpose",
      &content_ignore},
-    {"incomplete", "If the exporter filters by this field on purpose", &selects_by},
-    {"shared-row", "Identify a row by its entity's key. If the row is shared on purpose",
+    {REASON_INCOMPLETE, "If the exporter filters by this field on purpose", &selects_by},
+    {REASON_SHARED_ROW, "Identify a row by its entity's key. If the row is shared on purpose",
      &selects_by},
-    {"partition-order",
+    {REASON_PARTITION_ORDER,
      "Several partitions write this row, each at its own pace. If the column only names the last "
      "writer",
      &state_ignore},
-    {"batch-ends", "If the column only describes the batch", &state_ignore},
+    {REASON_BATCH_ENDS, "If the column only describes the batch", &state_ignore},
 };
 
 static struct wg_phrase declare(const struct design *design, const char *value,
@@ -194,8 +195,8 @@ static struct wg_phrase declare(const struct design *design, const char *value,
 
 struct wg_phrase wg_declaration(const struct wg_result_violation *violation,
                                 enum wg_option_style style) {
-    for (size_t i = 0; violation->reason != NULL && i < sizeof designs / sizeof *designs; i++) {
-        if (strcmp(violation->reason, designs[i].reason) == 0) {
+    for (size_t i = 0; i < sizeof designs / sizeof *designs; i++) {
+        if (wg_has_reason(violation, designs[i].reason)) {
             struct wg_phrase value = designs[i].setting->value(violation);
             return value.text[0] != '\0' ? declare(&designs[i], value.text, style) : value;
         }
@@ -223,25 +224,14 @@ static bool has_counter(const struct wg_run_result *run, const char *prefix) {
     return is_found;
 }
 
-static bool has_reason(const struct wg_result_violation *violation, const char *reason) {
-    return violation->reason != NULL && strcmp(violation->reason, reason) == 0;
-}
-
-/* These say more about the cause than the way of a record does. */
-static bool has_own_advice(const struct wg_result_violation *violation) {
-    return has_reason(violation, "assertion") || has_reason(violation, "needless-dead-letter") ||
-           strcmp(violation->invariant, "sink-duplicates") == 0 ||
-           strcmp(violation->invariant, "export-committed") == 0;
-}
-
 /* Whether the run shows the mistake that the checker's own advice is about. Built-in exporters have
  * no observer, so their checker says what they did. */
 static bool is_observed(const struct wg_result_violation *violation,
                         const struct wg_evidence *evidence) {
-    return strcmp(violation->invariant, "sink-duplicates") == 0
+    return wg_violates(violation, INVARIANT_SINK_DUPLICATES)
                ? evidence->fate == WG_FATE_REPEATED && violation->table == NULL
-               : evidence->exporter == NULL && strcmp(violation->invariant, "ack-soundness") == 0 &&
-                     !has_reason(violation, "stored-record-disappeared");
+               : evidence->exporter == NULL && wg_violates(violation, INVARIANT_ACK_SOUNDNESS) &&
+                     !wg_has_reason(violation, REASON_STORED_RECORD_DISAPPEARED);
 }
 
 const char *wg_finding_advice(const struct wg_run_result *run,
@@ -261,14 +251,17 @@ const char *wg_finding_advice(const struct wg_run_result *run,
     if (wg_finding_declaration(run, violation, WG_AS_KEY).text[0] != '\0') {
         return "";
     }
-    bool lacks_rows = is_loss || has_reason(violation, "acked-entity-lost") ||
-                      (has_reason(violation, "lines-missing") && violation->column == NULL);
+    bool has_wrong_cell =
+        wg_has_reason(violation, REASON_LINES_MISSING) && violation->column != NULL;
+    bool lacks_rows = wg_has_trait(violation, TRAIT_MISSING_DATA) && !has_wrong_cell;
     bool may_lack_sync = evidence->fate == WG_FATE_UNKNOWN && evidence->uses_sqlite;
     if (lacks_rows && may_lack_sync && has_counter(run, "file.powerLosses")) {
         return UNSAFE_SQLITE;
     }
-    bool shares_ids = is_loss && has_reason(violation, "overwritten") && evidence->began_at_ns == 0;
-    if (!has_own_advice(violation) && !shares_ids && advice_on_way(evidence, is_loss) != NULL) {
+    bool shares_ids =
+        wg_has_reason(violation, REASON_LOSS_OVERWRITTEN) && evidence->began_at_ns == 0;
+    bool has_own_advice = shares_ids || wg_has_trait(violation, TRAIT_OWN_ADVICE);
+    if (!has_own_advice && advice_on_way(evidence, is_loss) != NULL) {
         return advice_on_way(evidence, is_loss);
     }
     return !wg_advice_is_guess(violation) || is_observed(violation, evidence) ? wg_advice(violation)

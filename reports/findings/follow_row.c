@@ -1,17 +1,14 @@
 /* See follow_row.h. */
 #include "reports/findings/follow_row.h"
 
+#include "reports/findings/traits.h"
+
 #include <inttypes.h>
 #include <string.h>
 
 static bool is_about_one_record(const struct wg_result_violation *violation) {
-    static const char *const invariants[] = {"ack-soundness", "export-at-least-once", "sink-loss",
-                                             "duplicates", "sink-duplicates"};
-    bool is_listed = false;
-    for (size_t i = 0; i < sizeof invariants / sizeof *invariants; i++) {
-        is_listed |= strcmp(violation->invariant, invariants[i]) == 0;
-    }
-    return is_listed && violation->partition > 0 && violation->position > 0;
+    return wg_has_trait(violation, TRAIT_ONE_RECORD) && violation->partition > 0 &&
+           violation->position > 0;
 }
 
 void wg_add_follow_command(struct wg_overview *overview,

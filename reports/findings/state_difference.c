@@ -1,13 +1,16 @@
 /* See state_difference.h. */
 #include "reports/findings/state_difference.h"
 
+#include "reports/findings/traits.h"
+
 bool wg_state_difference_of(const struct wg_result_violation *violation,
                             struct wg_state_difference *ret) {
-    if (violation->row == NULL || strncmp(violation->reason, "lines-", strlen("lines-")) != 0) {
+    if (violation->row == NULL || !(wg_has_reason(violation, REASON_LINES_MISSING) ||
+                                    wg_has_reason(violation, REASON_LINES_EXTRA))) {
         return false;
     }
     *ret = (struct wg_state_difference){
-        violation->rows, strcmp(violation->reason, "lines-missing") == 0,
+        violation->rows, wg_has_reason(violation, REASON_LINES_MISSING),
         violation->table != NULL ? text_of(violation->table) : TEXT_NONE, text_of(violation->row)};
     return true;
 }

@@ -3,6 +3,7 @@
 #include "reports/findings/stored_violation.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/reasons.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -27,13 +28,16 @@ static int64_t position_in(const char *message) {
 }
 
 static const char *liveness_reason(const char *message) {
-    static const char *const rows[][2] = {{"never acknowledges", WG_REASON_NEVER_ACKNOWLEDGES},
-                                          {"it refuses record", WG_REASON_RECORD_REJECTED},
-                                          {"has not completed", WG_REASON_RECORD_PENDING},
-                                          {"call fails", WG_REASON_CALL_FAILS}};
+    static const struct {
+        const char *words;
+        enum sim_reason_code reason;
+    } rows[] = {{"never acknowledges", REASON_NEVER_ACKNOWLEDGES},
+                {"it refuses record", REASON_RECORD_REJECTED},
+                {"has not completed", REASON_RECORD_PENDING},
+                {"call fails", REASON_CALL_FAILS}};
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
-        if (strstr(message, rows[i][0]) != NULL) {
-            return rows[i][1];
+        if (strstr(message, rows[i].words) != NULL) {
+            return sim_reason_name(rows[i].reason);
         }
     }
     return "unknown";
@@ -48,19 +52,19 @@ static char *location_in(const char *message) {
 void wg_violation_derive_fields(struct wg_result_violation *violation) {
     static const char unlisted[] = " further violations";
     const char *message = violation->message == NULL ? "" : violation->message;
-    const char *invariant = violation->invariant == NULL ? "" : violation->invariant;
+    enum sim_invariant_code invariant = sim_invariant_named(violation->invariant);
     const char *reason = "unknown";
     char *rest;
     uint64_t count = strtoull(message, &rest, 10);
     if (strncmp(rest, unlisted, sizeof unlisted - 1) == 0) {
-        reason = WG_REASON_UNLISTED;
+        reason = sim_reason_name(REASON_UNLISTED);
         violation->count = count;
-    } else if (strcmp(invariant, "liveness") == 0) {
+    } else if (invariant == INVARIANT_LIVENESS) {
         reason = liveness_reason(message);
-    } else if (strcmp(invariant, "assertion") == 0) {
-        reason = WG_REASON_ASSERTION;
+    } else if (invariant == INVARIANT_ASSERTION) {
+        reason = sim_reason_name(REASON_ASSERTION_FAILED);
         violation->location = location_in(message);
-    } else if (strcmp(invariant, "expectation") == 0 || strcmp(invariant, "fault-target") == 0) {
+    } else if (invariant == INVARIANT_EXPECTATION || invariant == INVARIANT_FAULT_TARGET) {
         violation->line = (uint32_t)number_after(message, " in line ");
     }
     violation->reason = sim_must_copy(reason);

@@ -4,6 +4,7 @@
 #include "reports/findings/failure.h"
 #include "reports/findings/failure_sentence.h"
 #include "reports/findings/finding.h"
+#include "reports/findings/traits.h"
 #include "reports/html/html.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
@@ -15,7 +16,7 @@
 #define RARE_ONE_IN 50u
 
 static const char *culprit_of(const struct wg_result_violation *violation) {
-    bool own = strcmp(violation->blame, "plugin") == 0 || strcmp(violation->blame, "sink") == 0;
+    bool own = wg_blames(violation, WG_BLAME_PLUGIN) || wg_blames(violation, WG_BLAME_SINK);
     return own && violation->exporter != NULL ? violation->exporter : "";
 }
 
@@ -23,7 +24,7 @@ struct wg_phrase wg_blame_phrase(const struct wg_result_violation *violation) {
     if (violation == NULL || culprit_of(violation)[0] == '\0') {
         return wg_phrase("%s", violation == NULL ? "unknown" : violation->blame);
     }
-    return wg_phrase("%s %s", strcmp(violation->blame, "sink") == 0 ? "sink of" : "exporter",
+    return wg_phrase("%s %s", wg_blames(violation, WG_BLAME_SINK) ? "sink of" : "exporter",
                      violation->exporter);
 }
 
@@ -47,7 +48,7 @@ static bool is_same_kind(const struct wg_result_violation *a, const struct wg_re
         return a == b;
     }
     bool are_expectations =
-        strcmp(a->invariant, "expectation") == 0 && strcmp(b->invariant, "expectation") == 0;
+        wg_violates(a, INVARIANT_EXPECTATION) && wg_violates(b, INVARIANT_EXPECTATION);
     return are_expectations ? is_same_expectation(a, b) : wg_violations_alike(a, b);
 }
 

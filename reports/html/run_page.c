@@ -2,6 +2,7 @@
 #include "reports/html/run_page.h"
 
 #include "reports/findings/failure.h"
+#include "reports/findings/traits.h"
 #include "reports/html/accounts.h"
 #include "reports/html/availability.h"
 #include "reports/html/head.h"
@@ -101,7 +102,7 @@ static void put_charts(const struct wg_run_view *view) {
 /* The last moments before an unmet expectation are only the end of the run. */
 static bool has_relevant_moments(const struct wg_run_result *run) {
     const struct wg_result_violation *cause = wg_failure_cause(run);
-    return cause == NULL || strcmp(cause->invariant, "expectation") != 0;
+    return !wg_violates(cause, INVARIANT_EXPECTATION);
 }
 
 static void put_story(const struct wg_run_view *view) {

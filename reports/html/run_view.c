@@ -3,6 +3,7 @@
 #include "reports/html/run_view.h"
 
 #include "reports/findings/failure.h"
+#include "reports/findings/traits.h"
 #include "reports/step_label.h"
 #include "reports/wording.h"
 #include "sim/base/memory.h"
@@ -247,7 +248,7 @@ uint32_t wg_view_marks(const struct wg_run_view *view,
     const struct wg_result_violation *found = view->finding.violation;
     uint32_t count = 0;
     /* Expectations are checked after the run, so their time says nothing. */
-    if (found == NULL || strcmp(found->invariant, "expectation") == 0) {
+    if (found == NULL || wg_violates(found, INVARIANT_EXPECTATION)) {
         return 0;
     }
     if (first != NULL && first->at_ns != found->at_ns) {

@@ -2,6 +2,7 @@
 #include "reports/overview/overview_parts.h"
 
 #include "reports/figures/figures.h"
+#include "reports/findings/traits.h"
 #include "reports/verdict/limits.h"
 #include "reports/wording.h"
 
@@ -30,8 +31,8 @@ static const struct wg_result_violation *excuse_for_loss(const struct wg_run_res
             wg_run_figures(run, each->exporter).of[WG_FIGURE_LOST].value == 0) {
             continue;
         }
-        if (strcmp(each->invariant, "sink-loss") == 0 ||
-            strcmp(each->invariant, "export-at-least-once") == 0) {
+        if (wg_violates(each, INVARIANT_SINK_LOSS) ||
+            wg_violates(each, INVARIANT_EXPORT_AT_LEAST_ONCE)) {
             return each;
         }
         found = found == NULL ? each : found;

@@ -3,6 +3,7 @@
 
 #include "reports/findings/failure_sentence.h"
 #include "reports/figures/leading_cause.h"
+#include "reports/findings/traits.h"
 #include "reports/scenario_line.h"
 #include "reports/verdict/sometimes.h"
 #include "sim/base/memory.h"
@@ -63,7 +64,7 @@ static struct outcomes outcomes_of(const struct wg_report *part) {
 
 static bool breaks(const struct wg_result_violation *violation, const struct wg_limit *limit) {
     return violation->line == limit->line && !wg_limit_held(limit) &&
-           wg_violation_counts(violation) && strcmp(violation->invariant, "expectation") == 0 &&
+           wg_violation_counts(violation) && wg_violates(violation, INVARIANT_EXPECTATION) &&
            (violation->bound.subject != NULL) == limit->value.known;
 }
 

@@ -6,11 +6,11 @@
 #include "reports/text.h"
 #include "reports/tolerated.h"
 #include "sim/base/memory.h"
+#include "sim/base/reasons.h"
 
 #include <inttypes.h>
 #include <jansson.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define EXCUSES_SHOWN 5u
 
@@ -54,7 +54,8 @@ static bool keep(struct selection *selection, enum kind kind, const char *invari
     bool concerns_users = report->shows_excused == NULL || report->shows_excused(invariant);
     if (!wg_has_drawn_exporters(report->runs) &&
         ((exporter != NULL && kind != EXCUSED) ||
-         (concerns_users && (exporter != NULL || strcmp(invariant, "liveness") != 0)))) {
+         (concerns_users &&
+          (exporter != NULL || sim_invariant_named(invariant) != INVARIANT_LIVENESS)))) {
         return true;
     }
     json_object_set_new_nocheck(selection->omitted[kind],

@@ -3,6 +3,7 @@
 
 #include "reports/figures/expiry.h"
 #include "reports/findings/failure.h"
+#include "reports/findings/traits.h"
 #include "reports/overview/headline.h"
 #include "reports/verdict/action_notices.h"
 #include "reports/verdict/avoided_faults.h"
@@ -287,7 +288,7 @@ void wg_notices_weigh_idle_faults(struct wg_notices *notices, uint32_t runs) {
 static void add_missed_faults(struct reading *reading, const struct wg_run_result *run) {
     for (uint32_t i = 0; i < run->violation_count; i++) {
         const struct wg_result_violation *own = &run->violations[i];
-        if (wg_violation_counts(own) && strcmp(own->invariant, "fault-target") == 0) {
+        if (wg_violation_counts(own) && wg_violates(own, INVARIANT_FAULT_TARGET)) {
             add(reading, (struct wg_notice){.kind = WG_NOTICE_IDLE_FAULT,
                                             .effect = effect_of_gap(reading),
                                             .topic = own->invariant,

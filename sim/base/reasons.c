@@ -1,7 +1,9 @@
 /* Builds the two tables of reasons.h, and looks names up in them. */
 #include "sim/base/reasons.h"
 
-#include <stdio.h>
+#include "sim/base/text.h"
+
+#include <stdlib.h>
 #include <string.h>
 
 /* Advice that several rows share. */
@@ -45,6 +47,14 @@ const char *sim_invariant_name(enum sim_invariant_code invariant) {
 }
 
 const char *sim_reason_name(enum sim_reason_code reason) { return reason_rows[reason].name; }
+
+char *sim_reason_in_call(enum sim_reason_code reason, const char *call) {
+    const char *name = reason_rows[reason].name, *place = strstr(name, "CALL");
+    struct text whole = {0};
+    text_put(&whole, place == NULL ? text_of(name) : (text_view){name, (size_t)(place - name)});
+    text_put(&whole, text_of(place == NULL ? "" : call));
+    return text_terminate(&whole);
+}
 
 enum sim_invariant_code sim_invariant_named(const char *invariant) {
     for (enum sim_invariant_code code = 1; invariant != NULL && code < INVARIANT_CODES; code++) {
@@ -104,13 +114,10 @@ bool sim_reason_is_declared(const char *invariant, const char *reason) {
 
 void sim_reason_walk_names(enum sim_reason_code reason, void (*each)(void *ctx, const char *name),
                            void *ctx) {
-    const char *name = reason_rows[reason].name, *call = strstr(name, "CALL");
-    if (call == NULL) {
+    size_t count = strstr(reason_rows[reason].name, "CALL") != NULL ? EXPORTER_CALLS : 1;
+    for (size_t i = 0; i < count; i++) {
+        char *name = sim_reason_in_call(reason, exporter_calls[i]);
         each(ctx, name);
-    }
-    for (size_t i = 0; call != NULL && i < EXPORTER_CALLS; i++) {
-        char whole[80];
-        snprintf(whole, sizeof whole, "%.*s%s", (int)(call - name), name, exporter_calls[i]);
-        each(ctx, whole);
+        free(name);
     }
 }

@@ -63,6 +63,8 @@ const struct sim_invariant_row *sim_invariant_row(enum sim_invariant_code invari
 const struct sim_reason_row *sim_reason_row(enum sim_reason_code reason);
 const char *sim_invariant_name(enum sim_invariant_code invariant);
 const char *sim_reason_name(enum sim_reason_code reason);
+/* The name, with `call` in place of CALL if it has that. The caller frees it. */
+char *sim_reason_in_call(enum sim_reason_code reason, const char *call);
 
 /* Lookups by name. Each name may be NULL or unknown. */
 enum sim_invariant_code sim_invariant_named(const char *invariant);

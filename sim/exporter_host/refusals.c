@@ -5,6 +5,7 @@
 #include "reports/result.h"
 #include "reports/text.h"
 #include "sim/base/memory.h"
+#include "sim/base/reasons.h"
 #include "sim/exporter_host/plugin_port.h"
 #include "sim/judges/judge.h"
 
@@ -117,13 +118,15 @@ struct sim_reason sim_refusals_reason(const struct sim_refusals *refusals, uint3
                                       uint32_t partition, const char *otherwise) {
     const struct stream *stream = &refusals->streams[index_of(refusals, exporter, partition)];
     const struct call *call = &stream->refused;
-    struct sim_reason reason = sim_reason(stream->tries > 0 ? WG_REASON_CALL_FAILS : otherwise);
+    struct sim_reason reason =
+        sim_reason(stream->tries > 0 ? sim_reason_name(REASON_CALL_FAILS) : otherwise);
     if (stream->tries > 0 && call->kind == WG_PLUGIN_EXPORT) {
-        const char *id = stream->pending ? WG_REASON_RECORD_PENDING : WG_REASON_RECORD_REJECTED;
+        const char *id = stream->pending ? sim_reason_name(REASON_RECORD_PENDING)
+                                         : sim_reason_name(REASON_RECORD_REJECTED);
         reason = sim_reason_record(id, call->position, call->record_type);
     }
     if (never_acknowledges(stream)) {
-        reason.id = WG_REASON_NEVER_ACKNOWLEDGES;
+        reason.id = sim_reason_name(REASON_NEVER_ACKNOWLEDGES);
     }
     return reason;
 }
@@ -181,7 +184,7 @@ char *sim_refusals_explain(const struct sim_refusals *refusals,
     FILE *out = sim_must(open_memstream(&text, &len));
     fputs(violation->message, out);
     if (violation->exporter >= 0 && violation->partition != 0 &&
-        strcmp(violation->invariant, "liveness") == 0) {
+        sim_invariant_named(violation->invariant) == INVARIANT_LIVENESS) {
         size_t index = index_of(refusals, (uint64_t)violation->exporter, violation->partition);
         print_stream(&refusals->streams[index], t0, out);
     }

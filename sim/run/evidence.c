@@ -99,12 +99,12 @@ static void report_damage(const struct sim_cluster *c, uint32_t exporter,
     enum { FOLLOWING = 20000 };
     struct sim_observer *observer = c->plugins.exporters[exporter].observer;
     struct sim_damage damage = {SIM_MISSING, cause->partition, cause->position, 0};
-    if (strcmp(cause->invariant, "sink-state") == 0) {
+    if (wg_violates(cause, INVARIANT_SINK_STATE)) {
         sim_storage_checks_damage(c->plugins.storage_checks, exporter, observer);
-    } else if (strcmp(cause->invariant, "sink-duplicates") == 0) {
+    } else if (wg_violates(cause, INVARIANT_SINK_DUPLICATES)) {
         damage.kind = SIM_STORED_TWICE;
         sim_observe_damage(observer, damage);
-    } else if (strcmp(cause->invariant, "export-committed") == 0) {
+    } else if (wg_violates(cause, INVARIANT_EXPORT_COMMITTED)) {
         damage.kind = SIM_CHANGED;
         sim_observe_damage(observer, damage);
     } else if (wg_is_loss(cause) && cause->partition > 0 && cause->position > 0) {
@@ -137,19 +137,19 @@ void sim_evidence_fill(const struct sim_cluster *c, struct wg_run_result *result
     if (observer == NULL || (result->evidence = take_recorded(folder->tape)) != NULL) {
         return;
     }
-    if (strcmp(cause->reason, "fails-without-faults") == 0) { /* recorded with the findings */
+    if (wg_has_reason(cause, REASON_FAILS_WITHOUT_FAULTS)) { /* recorded with the findings */
         result->evidence = wg_evidence_from_text(of_reference, strlen(of_reference));
         return;
     }
     result->evidence = sim_observer_evidence(observer, cause);
-    if (strcmp(cause->invariant, "sink-state") == 0) {
+    if (wg_violates(cause, INVARIANT_SINK_STATE)) {
         sim_storage_checks_history(c->plugins.storage_checks, exporter, result->evidence);
     }
     if (folder->printed >= 0) {
         sim_masked_pipe_flush(folder->masked);
         sim_evidence_add_printed(result, c->run->output_dir);
     }
-    if (folder->printed >= 0 && strcmp(cause->reason, "leak") == 0) { /* for the recording */
+    if (folder->printed >= 0 && wg_has_reason(cause, REASON_LEAK)) { /* for the recording */
         char *output = sim_read_printed(folder->printed);
         sim_evidence_add_native(result->evidence, output, path);
         free(output);

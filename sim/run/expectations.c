@@ -8,10 +8,12 @@
 #include "reports/figures/availability.h"
 #include "reports/fields.h"
 #include "reports/figures/leading_cause.h"
+#include "reports/findings/traits.h"
 #include "reports/verdict/limits.h"
 #include "reports/verdict/untested.h"
 #include "reports/scenario_line.h"
 #include "reports/text.h"
+#include "sim/base/reasons.h"
 #include "sim/exporter_host/plugin_metrics.h"
 #include "sim/run/operator/operator.h"
 #include "sim/run/operator/response_match.h"
@@ -501,13 +503,10 @@ static bool is_loss_decided(const struct sim_cluster *c, const struct wg_run_res
     }
     for (uint32_t i = 0; i < r->violation_count; i++) {
         const struct wg_result_violation *own = &r->violations[i];
-        bool is_loss = strcmp(own->invariant, "sink-loss") == 0 ||
-                       strcmp(own->invariant, "export-at-least-once") == 0 ||
-                       strcmp(own->invariant, "ack-soundness") == 0;
         is_decided |= own->exporter == NULL
-                          ? is_loss
+                          ? wg_is_loss(own)
                           : strcmp(own->exporter, c->exporters[exporter].id) == 0 &&
-                                (is_loss || strcmp(own->blame, "plugin") == 0);
+                                (wg_is_loss(own) || wg_blames(own, WG_BLAME_PLUGIN));
     }
     return is_decided;
 }
@@ -528,7 +527,7 @@ static void expect_no_loss(const struct sim_cluster *c, struct wg_run_result *r,
         sim_must_realloc(r->violations, (r->violation_count + 1) * sizeof *r->violations);
     r->violations[r->violation_count++] =
         (struct wg_result_violation){.invariant = copy_text("expectation"),
-                                     .reason = copy_text(WG_REASON_RECORDS_LOST),
+                                     .reason = copy_text(sim_reason_name(REASON_RECORDS_LOST)),
                                      .blame = copy_text("configuration"),
                                      .exporter = copy_text(id),
                                      .message = copy_text(text.text)};

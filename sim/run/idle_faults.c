@@ -1,19 +1,18 @@
 /* See idle_faults.h. */
 #include "sim/run/idle_faults.h"
 
+#include "sim/base/reasons.h"
 #include "sim/run/faults/fault.h"
 #include "sim/run/faults/plan.h"
 #include "sim/run/faults/spans.h"
 #include "sim/run/load_cover.h"
 #include "sim/world/spec/load_end.h"
 
-#include <string.h>
-
 bool sim_faults_may_be_idle(const struct sim_scenario *scenario) {
     bool may_be = false;
     for (uint32_t i = 0; i < scenario->tolerate_count; i++) {
         const char *invariant = scenario->tolerates[i].invariant;
-        may_be = may_be || (invariant != NULL && strcmp(invariant, "fault-target") == 0);
+        may_be = may_be || sim_invariant_named(invariant) == INVARIANT_FAULT_TARGET;
     }
     return may_be;
 }

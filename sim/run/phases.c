@@ -13,6 +13,7 @@
  *
  * Warm-up and convergence are bounded in virtual time. The clock of a scenario starts at the end of
  * warm-up. */
+#include "sim/base/reasons.h"
 #include "sim/exporter_host/clock/flush_timers.h"
 #include "sim/run/cluster/contract_checks.h"
 #include "sim/run/evidence.h"
@@ -226,7 +227,7 @@ static bool ends_probe_early(struct sim_cluster *c) {
     if (!c->run->is_probe || !sim_run_is_undisturbed(c) || !sim_probe_keeps_failing(c)) {
         return false;
     }
-    struct sim_wait_reason why = {.id = WG_REASON_CALL_FAILS,
+    struct sim_wait_reason why = {.id = sim_reason_name(REASON_CALL_FAILS),
                                   .blame = SIM_BLAME_PLUGIN,
                                   .partition = c->partition_count == 1 ? 1 : 0,
                                   .text = "it keeps failing without any fault"};

@@ -1,5 +1,6 @@
 /* Fills the result of a run: counts, duplicates, retention, violations, and the verdict after the
  * scenario's expectations. */
+#include "sim/base/reasons.h"
 #include "sim/run/idle_faults.h"
 #include "sim/run/result.h"
 
@@ -74,8 +75,7 @@ static void fill_place(const struct sim_place *place, struct wg_result_violation
 }
 
 static bool is_lack_of_progress(const struct sim_violation *violation) {
-    return strcmp(violation->invariant, "liveness") == 0 ||
-           (violation->reason.id != NULL && strcmp(violation->reason.id, "missing-at-end") == 0);
+    return (sim_traits_of(violation->invariant, violation->reason.id) & TRAIT_NO_PROGRESS) != 0;
 }
 
 /* An exporter is not blamed for what follows from a limit of a simulated service. A full disk

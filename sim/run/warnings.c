@@ -1,6 +1,7 @@
 /* See warnings.h. */
 #include "sim/run/warnings.h"
 
+#include "reports/findings/traits.h"
 #include "reports/verdict/warnings.h"
 #include "sim/judges/gauges.h"
 #include "sim/run/faults/fault.h"
@@ -19,7 +20,7 @@ static void attribute(enum wg_quirk quirk, const char *version, struct wg_run_re
     const char *violates = sim_quirk_releases_of(quirk)->violates;
     for (uint32_t i = 0; violates != NULL && i < result->violation_count; i++) {
         struct wg_result_violation *own = &result->violations[i];
-        if (own->cause == NULL && strcmp(own->blame, "engine") == 0 &&
+        if (own->cause == NULL && wg_blames(own, WG_BLAME_ENGINE) &&
             strstr(violates, wg_phrase(" %s ", own->invariant).text) != NULL) {
             own->cause = sim_must_copy(wg_quirk_name(quirk));
             own->defect_of = sim_must_copy(version);

@@ -2,6 +2,7 @@
 #include "sim/scenario/load_scaling.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/reasons.h"
 #include "sim/base/sort.h"
 #include "sim/scenario/disk_room.h"
 #include "sim/world/spec/cluster_request.h"
@@ -11,7 +12,6 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 static const struct sim_yaml_node *child(const struct sim_yaml_node *node, const char *key) {
     return node != NULL && node->kind == SIM_YAML_MAPPING ? sim_find_key(node, key) : NULL;
@@ -124,7 +124,7 @@ static void warn_of_small_disk(struct sim_loader *loader, uint32_t step,
 static void warn_of_loss(struct sim_loader *loader, uint32_t step, struct sim_removal_risk risk) {
     for (uint32_t i = 0; i < loader->scenario->expect_count; i++) {
         const char *invariant = loader->scenario->expects[i].invariant;
-        if (invariant != NULL && strcmp(invariant, "membership-change") == 0) {
+        if (sim_invariant_named(invariant) == INVARIANT_MEMBERSHIP_CHANGE) {
             return;
         }
     }

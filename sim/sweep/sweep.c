@@ -5,6 +5,7 @@
  * exporter code was running is the plugin's failure (the black box says whose and where); any
  * other is an error of ours. */
 #include "reports/findings/evidence.h"
+#include "sim/base/reasons.h"
 #include "sim/exporter_host/evidence/printed.h"
 #include "sim/sweep/idle_processors.h"
 #include "sim/sweep/sweep.h"
@@ -344,7 +345,7 @@ static void blame_engine(struct wg_run_result *result, const struct sim_black_bo
                                                            .message = sim_must_copy(message),
                                                            .at_ns = box->assertion_at,
                                                            .partition = box->assertion_partition};
-    result->violations->reason = sim_must_copy(WG_REASON_ASSERTION);
+    result->violations->reason = sim_must_copy(sim_reason_name(REASON_ASSERTION_FAILED));
     result->violations->location =
         sim_must(strndup(box->assertion_location, sizeof box->assertion_location));
 }

@@ -6,6 +6,7 @@
 
 #include "reports/phrase.h"
 #include "sim/base/memory.h"
+#include "sim/base/reasons.h"
 #include "sim/os/files.h"
 #include "sim/os/real_time.h"
 #include "sim/os/secrets/secrets.h"
@@ -168,7 +169,8 @@ void cli_time_explain(const struct cli_time_watch *watch, enum cli_time_verdict 
         return;
     }
     const char *id = scenario->exporters[watch->keeps_failing ? watch->last_error.exporter : 0].id;
-    const char *reason = watch->keeps_failing ? WG_REASON_CALL_FAILS : "exporter-lags";
+    const char *reason =
+        sim_reason_name(watch->keeps_failing ? REASON_CALL_FAILS : REASON_EXPORTER_LAGS);
     add_violation(result,
                   (struct wg_result_violation){.invariant = sim_must_copy("liveness"),
                                                .reason = sim_must_copy(reason),

@@ -1,6 +1,7 @@
 /* The shrinker against made-up bugs, whose smallest scenario is known; no run is simulated. */
 #include "reports/findings/failure.h"
 #include "sim/base/memory.h"
+#include "sim/base/reasons.h"
 #include "sim/run/faults/fault.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/sweep/shrink/document.h"
@@ -191,8 +192,10 @@ static void numbers_make_no_other_failure_but_places_do(void **state) {
     (void)state;
     assert_true(alike("key-reused", NULL, "key-reused", NULL));
     assert_false(alike("key-reused", NULL, "wrong-partition", NULL));
-    assert_true(alike(WG_REASON_ASSERTION, "raft.c:7", WG_REASON_ASSERTION, "raft.c:7"));
-    assert_false(alike(WG_REASON_ASSERTION, "raft.c:7", WG_REASON_ASSERTION, "raft.c:70"));
+    assert_true(alike(sim_reason_name(REASON_ASSERTION_FAILED), "raft.c:7",
+                      sim_reason_name(REASON_ASSERTION_FAILED), "raft.c:7"));
+    assert_false(alike(sim_reason_name(REASON_ASSERTION_FAILED), "raft.c:7",
+                       sim_reason_name(REASON_ASSERTION_FAILED), "raft.c:70"));
 }
 
 int main(void) {

@@ -3,6 +3,7 @@
 #include "sim/exporter_host/evidence/observations.h"
 
 #include "reports/findings/failure.h"
+#include "reports/findings/traits.h"
 #include "sim/os/files.h"
 
 #include <inttypes.h>
@@ -159,7 +160,7 @@ static bool explain_record(struct explanation *all, struct subject subject) {
     struct wg_evidence *evidence = all->evidence;
     struct sim_fate fate = sim_fate_of(all->observer, subject.stream, subject.record);
     if (fate.kind != WG_FATE_FILE_REPLACED &&
-        is(all->violation->reason, "stored-record-disappeared")) {
+        wg_has_reason(all->violation, REASON_STORED_RECORD_DISAPPEARED)) {
         return false;
     }
     evidence->observed = fate.words.text[0] != '\0' ? sim_must_copy(fate.words.text) : NULL;
@@ -259,7 +260,7 @@ static void explain_by_episode(struct explanation *all, uint64_t since) {
     if (choice.event == NULL) {
         return;
     }
-    if (is(all->violation->reason, "stored-record-disappeared")) {
+    if (wg_has_reason(all->violation, REASON_STORED_RECORD_DISAPPEARED)) {
         choice.pattern = WG_FATE_UNKNOWN; /* how it was written does not matter */
     }
     evidence->fate = choice.pattern;
@@ -354,12 +355,12 @@ void sim_observe_damage(struct sim_observer *observer, struct sim_damage damage)
 
 /* Otherwise it was found in other runs, or has nothing to do with the order of events. */
 static bool may_follow_fault(const struct wg_result_violation *violation) {
-    if (is(violation->invariant, "sink-state")) {
+    if (wg_violates(violation, INVARIANT_SINK_STATE)) {
         return violation->reason == NULL || wg_is_plain_damage(violation) ||
-               is(violation->reason, "assertion") || is(violation->reason, "needless-dead-letter");
+               wg_has_reason(violation, REASON_ASSERTION) ||
+               wg_has_reason(violation, REASON_NEEDLESS_DEAD_LETTER);
     }
-    return is(violation->blame, "plugin") && !is(violation->invariant, "sink-content") &&
-           strncmp(violation->invariant, "exporter-", strlen("exporter-")) != 0;
+    return wg_blames(violation, WG_BLAME_PLUGIN) && !wg_has_trait(violation, TRAIT_WITHOUT_FAULT);
 }
 
 void sim_explain_damage(struct sim_observer *observer, const struct wg_result_violation *violation,
@@ -372,16 +373,16 @@ void sim_explain_damage(struct sim_observer *observer, const struct wg_result_vi
     if (is_located && subject.record->damage == SIM_MISSING) {
         sim_contrast_mark_clean_ups(observer, evidence);
     }
-    if (strncmp(violation->invariant, "plugin-", strlen("plugin-")) == 0) {
+    if (wg_has_trait(violation, TRAIT_IN_CALL)) {
         explain_breach(&all);
     } else if (may_follow_fault(violation) && !(is_located && explain_record(&all, subject))) {
         explain_by_episode(&all, is_located ? subject.record->received : 0);
     }
-    if (is(violation->reason, "batch-ends") && observer->damage_of_totals == SIM_MISSING) {
+    if (wg_has_reason(violation, REASON_BATCH_ENDS) && observer->damage_of_totals == SIM_MISSING) {
         evidence->fate = WG_FATE_LOST_IN_LARGE_BATCH;
     }
     if (!has_fault && may_follow_fault(violation) && evidence->fate == WG_FATE_UNKNOWN &&
-        is(violation->invariant, "sink-state")) {
+        wg_violates(violation, INVARIANT_SINK_STATE)) {
         explain_by_gap(&all);
     }
     evidence->uses_sqlite = observer->sqlite_file[0] != '\0';

@@ -3,6 +3,7 @@
 
 #include "reports/findings/evidence.h"
 #include "reports/findings/failure.h"
+#include "reports/findings/traits.h"
 #include "sim/exporter_host/isolation/stack_trace.h"
 #include "sim/os/files.h"
 
@@ -73,7 +74,7 @@ void sim_evidence_add_printed(struct wg_run_result *run, const char *folder) {
             run->evidence->exporter = sim_must_copy(cause->exporter);
         }
         add_stacks(run->evidence, output);
-        bool has_ended = wg_is_stall(cause) || strcmp(cause->invariant, "plugin-crash") == 0;
+        bool has_ended = wg_is_stall(cause) || wg_violates(cause, INVARIANT_PLUGIN_CRASH);
         sim_evidence_add_exception(run->evidence, output, has_ended);
     }
     free(output);

@@ -3,6 +3,7 @@
 
 #include "sim/base/capabilities.h"
 #include "sim/base/memory.h"
+#include "sim/base/reasons.h"
 #include "sim/judges/models/models.h"
 #include "waggle/exporter.h"
 
@@ -32,8 +33,8 @@ void judge_missing_note(struct sim_judges *b, const struct sim_fact *fact) {
 
 /* Whether the violation follows from calls that the exporter keeps failing. */
 static bool is_stuck(const struct sim_judges *b, const struct sim_violation *violation) {
-    bool is_lack_of_progress = strcmp(violation->invariant, "liveness") == 0 ||
-                               strcmp(violation->reason.id, "missing-at-end") == 0;
+    bool is_lack_of_progress =
+        (sim_traits_of(violation->invariant, violation->reason.id) & TRAIT_NO_PROGRESS) != 0;
     bool fails = false;
     for (wg_partition_id p = 1; p <= b->partition_count; p++) {
         fails = fails || judge_ledger(b, p, (uint32_t)violation->exporter)->refused_at != 0;
@@ -52,7 +53,7 @@ static void amend(const struct sim_judges *b, struct sim_violation *violation) {
         snprintf(violation->message + len, room, "; %s", clause);
         if (is_stuck(b, violation)) {
             violation->blame = SIM_BLAME_CONFIGURATION;
-            violation->reason.id = "capability-missing";
+            violation->reason.id = sim_reason_name(REASON_LIVENESS_CAPABILITY_MISSING);
         }
     }
 }

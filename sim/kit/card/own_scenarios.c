@@ -2,6 +2,7 @@
 #include "sim/kit/card/own_scenarios.h"
 
 #include "reports/findings/failure.h"
+#include "reports/findings/traits.h"
 #include "reports/verdict/actions.h"
 #include "reports/verdict/run_notices.h"
 #include "sim/base/memory.h"
@@ -170,7 +171,7 @@ const char *kit_what_scenario_missed(const struct cli_job *job) {
     if (is_finding && has_only_idle_faults(&job->result)) {
         return stale_finding;
     }
-    bool may_miss = is_finding && other != NULL && strcmp(other->invariant, "fault-target") == 0;
+    bool may_miss = is_finding && wg_violates(other, INVARIANT_FAULT_TARGET);
     return other != NULL && !may_miss ? other->message : NULL;
 }
 

@@ -1,5 +1,6 @@
 /* `waggle plugin approve`: runs the case `approved-state` on a folder that has only the records,
  * and installs the state that this run proposes. */
+#include "reports/findings/traits.h"
 #include "reports/text.h"
 #include "sim/base/verbose.h"
 #include "sim/storage_checks/approved_check.h"
@@ -181,7 +182,7 @@ static int conclude(const struct approval *a, struct kit_case_result *result) {
     if (violation == NULL || result->job.result.verdict == WG_ERROR) {
         return cli_usage_error("nothing was approved: %s", result->happened);
     }
-    if (strcmp(violation->reason, "not-approved") != 0) {
+    if (!wg_has_reason(violation, REASON_NOT_APPROVED)) {
         kit_approved_case->diagnose(&(struct kit_test){.command = command}, kit_approved_case,
                                     result, &kit_reruns);
         print_failure(command, result);

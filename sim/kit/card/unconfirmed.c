@@ -1,6 +1,7 @@
 /* See unconfirmed.h. */
 #include "sim/kit/card/unconfirmed.h"
 
+#include "reports/findings/traits.h"
 #include "sim/exporter_host/contract.h"
 #include "sim/kit/target/advice.h"
 #include "sim/kit/findings/confirmation.h"
@@ -22,7 +23,7 @@ void kit_announce_failure(struct kit_test *test, const struct cli_job *job) {
     const struct wg_result_violation *violation = kit_main_violation(&job->result);
     const char *first = kit_case_at(0)->name;
     if (violation == NULL || test->has_announced || !sim_scenario_is_isolated(job->scenario) ||
-        (test->is_search && strcmp(violation->blame, "configuration") == 0) ||
+        (test->is_search && wg_blames(violation, WG_BLAME_CONFIGURATION)) ||
         (strcmp(job->scenario->name, first) == 0 && !kit_test_wants(test, first))) {
         return;
     }
@@ -38,7 +39,7 @@ void kit_announce_failure(struct kit_test *test, const struct cli_job *job) {
 
 static bool timed_out(const struct kit_test *test, const struct cli_job *job) {
     const struct wg_result_violation *violation = kit_main_violation(&job->result);
-    return violation != NULL && strcmp(violation->invariant, "plugin-hang") == 0 &&
+    return wg_violates(violation, INVARIANT_PLUGIN_HANG) &&
            job->result.wall_ns >= test->command->run_timeout_ns;
 }
 
@@ -80,7 +81,8 @@ static bool needs_confirmation(const struct kit_test *test, struct kit_trial *tr
         return false;
     }
     const struct wg_result_violation *violation = kit_main_violation(&job->result);
-    if (violation != NULL && strcmp(violation->reason, WG_REASON_NO_TIMEOUT) == 0 &&
+    if ((wg_has_reason(violation, REASON_LIVENESS_NO_TIMEOUT) ||
+         wg_has_reason(violation, REASON_CONTRACT_NO_TIMEOUT)) &&
         job->result.wall_ns >= target->exporter->stall_limit) {
         return false; /* it would take another half a minute to see the same */
     }

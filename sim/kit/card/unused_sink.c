@@ -1,6 +1,7 @@
 /* See unused_sink.h. */
 #include "sim/kit/card/unused_sink.h"
 
+#include "reports/findings/traits.h"
 #include "sim/base/text.h"
 #include "sim/exporter_host/sink_access/sink_use.h"
 #include "sim/kit/target/advice.h"
@@ -48,8 +49,7 @@ struct attempts {
 static bool has_broken_down(const struct cli_job *job) {
     const struct wg_result_violation *violation = kit_main_violation(&job->result);
     return violation == NULL ? kit_outcome_of(job) != KIT_NOTHING_SEEN
-                             : strcmp(violation->invariant, "ack-soundness") != 0 &&
-                                   strncmp(violation->invariant, "sink-", strlen("sink-")) != 0;
+                             : !wg_has_trait(violation, TRAIT_IN_SINK);
 }
 
 static void take(const struct kit_target *target, const struct cli_job *job, struct attempts *all) {

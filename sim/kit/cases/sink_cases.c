@@ -2,6 +2,7 @@
  * exporter's sink (kit_fault_for). */
 #include "reports/figures/figures.h"
 #include "reports/figures/usage.h"
+#include "reports/findings/traits.h"
 #include "sim/base/counter_names.h"
 #include "sim/kit/target/advice.h"
 #include "sim/kit/cases/cases.h"
@@ -281,7 +282,7 @@ static void decide_flood(struct kit_case_result *result, const struct kit_case *
 }
 
 static bool shows_damage(const struct wg_result_violation *violation) {
-    return !kit_is_backlog(violation) && strcmp(violation->invariant, "liveness") != 0;
+    return !kit_is_backlog(violation) && !wg_violates(violation, INVARIANT_LIVENESS);
 }
 
 /* During an outage, dropping records looks like buffering them. Only letting the exporter catch up

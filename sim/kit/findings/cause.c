@@ -2,6 +2,7 @@
 #include "sim/kit/findings/cause.h"
 
 #include "reports/findings/evidence.h"
+#include "reports/findings/traits.h"
 #include "sim/exporter_host/contract.h"
 #include "sim/exporter_host/sequence.h"
 #include "sim/kit/target/advice.h"
@@ -72,16 +73,7 @@ static uint64_t error_of(const struct wg_run_result *run) {
 static bool fails_on_redelivery(const struct kit_case_result *result) {
     const struct wg_result_violation *violation = kit_result_violation(result);
     return result->job.result.duplicates > 0 && result->job.result.hit_count == 0 &&
-           (is_equal(violation->invariant, "export-committed") ||
-            is_equal(violation->invariant, "sink-duplicates") ||
-            is_equal(violation->reason, "lines-extra"));
-}
-
-/* Most reasons describe damage, which many bugs can do. These describe the bug. */
-static bool names_its_cause(const struct wg_result_violation *violation) {
-    return is_equal(violation->reason, "partitions-collide") ||
-           is_equal(violation->reason, "needless-dead-letter") ||
-           is_equal(violation->reason, "database-forgotten");
+           wg_has_trait(violation, TRAIT_REWRITTEN);
 }
 
 static bool agree(const char *one, const char *other) {
@@ -128,9 +120,9 @@ static bool is_same_stall(const struct wg_evidence *one, const struct wg_evidenc
 }
 
 static bool lacks_rows(const struct wg_result_violation *violation) {
-    return is_equal(violation->reason, "acked-entity-lost") ||
-           is_equal(violation->reason, "lines-missing") ||
-           is_equal(violation->invariant, "ack-soundness");
+    return wg_has_reason(violation, REASON_ACKED_ENTITY_LOST) ||
+           wg_has_reason(violation, REASON_LINES_MISSING) ||
+           wg_violates(violation, INVARIANT_ACK_SOUNDNESS);
 }
 
 /* Whether a defect that needs no fault accounts for this damage too. */
@@ -138,9 +130,9 @@ static bool explains_damage(const struct kit_case_result *earlier,
                             const struct kit_case_result *result, struct kit_inputs inputs) {
     const struct wg_result_violation *known = kit_result_violation(earlier);
     const struct wg_result_violation *damage = kit_result_violation(result);
-    if (is_equal(known->reason, "partitions-collide")) {
+    if (wg_has_reason(known, REASON_PARTITIONS_COLLIDE)) {
         return inputs.needs_partitions && agree(known->table, damage->table) &&
-               (lacks_rows(damage) || is_equal(damage->reason, "partition-order"));
+               (lacks_rows(damage) || wg_has_reason(damage, REASON_PARTITION_ORDER));
     }
     const char *letters = kit_result_evidence(earlier)->set_aside_in;
     if (letters != NULL && is_equal(letters, damage->table)) {
@@ -151,7 +143,8 @@ static bool explains_damage(const struct kit_case_result *earlier,
         return false;
     }
     return (known->column != NULL && is_equal(known->column, damage->column)) ||
-           (is_equal(known->reason, "incomplete") && is_equal(damage->reason, "acked-entity-lost"));
+           (wg_has_reason(known, REASON_INCOMPLETE) &&
+            wg_has_reason(damage, REASON_ACKED_ENTITY_LOST));
 }
 
 /* The fault that has provoked it does not matter, nor the checker that has noticed it. Without a
@@ -222,7 +215,7 @@ static bool has_same_cause(const struct kit_case_result *result, struct kit_inpu
     if (!wg_same_symptom(&result->job.result, &earlier->job.result) || inputs.has_history) {
         return false;
     }
-    if (names_its_cause(kit_result_violation(result)) ||
+    if (wg_has_trait(kit_result_violation(result), TRAIT_NAMES_CAUSE) ||
         kit_mixes_any(result->name, earlier->name)) {
         return true;
     }
@@ -298,9 +291,7 @@ static bool is_too_slow(const struct kit_command *command, const struct cli_job 
     if (!command->counts_shrinking) {
         return wall_ns >= MAX(command->run_timeout_ns, command->shrink_ns / FEWEST_USEFUL_RUNS);
     }
-    return cause != NULL && wall_ns >= command->run_timeout_ns &&
-           (is_equal(cause->invariant, "plugin-hang") || is_equal(cause->invariant, "liveness") ||
-            is_equal(cause->reason, WG_REASON_NO_TIMEOUT));
+    return wall_ns >= command->run_timeout_ns && wg_has_trait(cause, TRAIT_WAITS);
 }
 
 static uint32_t most_runs(const struct kit_test *test) {

@@ -2,6 +2,7 @@
  * and the acknowledgement. An index of `count` means that there is no such step. */
 #include "sim/kit/findings/steps.h"
 
+#include "reports/findings/traits.h"
 #include "sim/exporter_host/sequence.h"
 
 #include <string.h>
@@ -43,19 +44,15 @@ static void include(struct kit_steps *steps, size_t index) {
     }
 }
 
-static bool is(const char *text, const char *wanted) {
-    return text != NULL && strcmp(text, wanted) == 0;
-}
-
 static bool begins_with(const char *text, const char *start) {
     return strncmp(text, start, strlen(start)) == 0;
 }
 
 /* Whether an early acknowledgement can explain the violation. */
 static bool is_loss(const struct wg_result_violation *violation) {
-    return is(violation->invariant, "ack-soundness") ||
-           is(violation->invariant, "export-at-least-once") ||
-           is(violation->reason, "lines-missing");
+    return wg_violates(violation, INVARIANT_ACK_SOUNDNESS) ||
+           wg_violates(violation, INVARIANT_EXPORT_AT_LEAST_ONCE) ||
+           wg_has_reason(violation, REASON_LINES_MISSING);
 }
 
 /* The one that the evidence blames. If it explains nothing, the nearest one to the record. */
@@ -154,8 +151,8 @@ void kit_steps_choose_story(struct kit_steps *steps, const struct wg_result_viol
     if (is_loss(violation) && evidence->fate != WG_FATE_FORMER_LEADER &&
         evidence->fate != WG_FATE_REPEATED) {
         include(steps, acknowledgement);
-    } else if (is(violation->invariant, "plugin-crash") ||
-               is(violation->invariant, "plugin-hang")) {
+    } else if (wg_violates(violation, INVARIANT_PLUGIN_CRASH) ||
+               wg_violates(violation, INVARIANT_PLUGIN_HANG)) {
         include_last_call(steps);
     } else {
         size_t last = evidence->fate != WG_FATE_UNKNOWN ? acknowledgement : none;

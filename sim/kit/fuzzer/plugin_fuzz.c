@@ -4,6 +4,7 @@
  * fuzzing (libfuzzer/guided.h), and with runs of the inputs that have reached new code. */
 #include "sim/kit/target/command.h"
 
+#include "reports/findings/traits.h"
 #include "reports/text.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
@@ -44,7 +45,7 @@ static const char nothing_stored[] = "the exporter stored no record";
 /* What a generated scenario is to blame for says nothing about the exporter. */
 static bool is_unfit(const struct cli_job *job) {
     const struct wg_result_violation *violation = kit_main_violation(&job->result);
-    return violation != NULL && strcmp(violation->blame, "configuration") == 0;
+    return wg_blames(violation, WG_BLAME_CONFIGURATION);
 }
 
 /* Returns whether the search continues. */

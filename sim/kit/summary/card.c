@@ -2,6 +2,7 @@
 #include "sim/kit/summary/card.h"
 
 #include "reports/findings/failure_sentence.h"
+#include "reports/findings/traits.h"
 #include "reports/logs.h"
 #include "reports/result_json.h"
 #include "reports/text.h"
@@ -34,7 +35,7 @@ bool kit_results_read_alike(const struct kit_case_result *a, const struct kit_ca
 static bool is_effect_of_leak(const struct kit_case_result *first,
                               const struct kit_case_result *later) {
     return first->name == kit_case_at(0)->name && first->verdict == WG_FAILED &&
-           strcmp(kit_result_violation(first)->invariant, "plugin-memory") == 0 &&
+           wg_violates(kit_result_violation(first), INVARIANT_PLUGIN_MEMORY) &&
            later->verdict == WG_ERROR && later->job.has_reached_limit;
 }
 
@@ -100,7 +101,7 @@ void kit_card_note_steady(struct kit_card *card, const struct kit_case_result *s
         card->sink_model = sim_must_copy(steady->job.result.sink_model);
     }
     /* The selected cases may all be ones in which assertions do not run. */
-    bool fails_assertion = violation != NULL && strcmp(violation->reason, "assertion") == 0;
+    bool fails_assertion = wg_has_reason(violation, REASON_ASSERTION);
     if (kit_target_names_sink(target) || fails_assertion) {
         card->unchecked_sink = describe_unchecked_sink(card, steady);
     }

@@ -4,6 +4,7 @@
 #include "reports/findings/failure_sentence.h"
 #include "reports/figures/figures.h"
 #include "reports/findings/follow_row.h"
+#include "reports/findings/traits.h"
 #include "reports/logs.h"
 #include "reports/findings/state_difference.h"
 #include "reports/findings/table_row.h"
@@ -134,7 +135,7 @@ static const char *message_of(const struct story *story) {
 static const struct kit_step *early_acknowledgement(const struct story *story) {
     const struct kit_steps *steps = &story->result->cause.steps;
     const struct wg_result_violation *violation = story->violation;
-    bool is_early = violation != NULL && strcmp(violation->reason, "ack-before-durable") == 0 &&
+    bool is_early = wg_has_reason(violation, REASON_ACK_BEFORE_DURABLE) &&
                     strcmp(message_of(story), violation->message) == 0;
     for (size_t i = 0; is_early && i < steps->count; i++) {
         const struct kit_step *step = &steps->items[i];
@@ -312,7 +313,7 @@ void kit_story_add_others(struct wg_overview *overview, const struct kit_naming 
     for (uint32_t i = 0; cause != NULL && i < run->violation_count; i++) {
         const struct wg_result_violation *other = &run->violations[i];
         struct wg_phrase name = wg_phrase("%s/%s:", other->invariant, other->reason);
-        if (wg_violation_counts(other) && strcmp(other->blame, "plugin") == 0 &&
+        if (wg_violation_counts(other) && wg_blames(other, WG_BLAME_PLUGIN) &&
             !wg_may_follow_from(other, cause) && strstr(text_terminate(told), name.text) == NULL &&
             (result->cause.first == NULL || wg_is_side_issue(other))) {
             char *text = cli_text("%s %s", name.text, other->message);

@@ -2,6 +2,7 @@
 #include "sim/kit/target/advice.h"
 
 #include "reports/findings/failure.h"
+#include "reports/findings/traits.h"
 #include "sim/base/junit_caller.h"
 #include "sim/base/text.h"
 #include "sim/kit/target/junit_wording.h"
@@ -13,26 +14,25 @@
 static bool is_unobserved(const struct wg_run_result *run,
                           const struct wg_result_violation *violation) {
     if (kit_not_checked(run, SIM_UNCHECKED_SENDER_UNKNOWN) != NULL) {
-        return strncmp(violation->invariant, "plugin-", strlen("plugin-")) != 0;
+        return !wg_has_trait(violation, TRAIT_IN_CALL);
     }
-    return strcmp(violation->invariant, "liveness") == 0 &&
-           strcmp(violation->reason, WG_REASON_NO_TIMEOUT) == 0 &&
+    return wg_has_reason(violation, REASON_LIVENESS_NO_TIMEOUT) &&
            kit_excuse_like(run, SIM_UNCHECKED_LONGER_TIMEOUT) != NULL;
 }
 
 bool kit_is_backlog(const struct wg_result_violation *violation) {
-    return violation != NULL && strcmp(violation->reason, "backlog-unbounded") == 0;
+    return wg_has_reason(violation, REASON_BACKLOG_UNBOUNDED);
 }
 
 /* A failure of the reference run quotes the error that keeps the exporter from acknowledging. */
 static bool is_explained(const struct wg_run_result *run,
                          const struct wg_result_violation *violation) {
-    if (violation->exporter == NULL || strcmp(violation->reason, "never-acknowledges") != 0) {
+    if (violation->exporter == NULL || !wg_has_reason(violation, REASON_NEVER_ACKNOWLEDGES)) {
         return false;
     }
     for (uint32_t i = 0; i < run->violation_count; i++) {
         const struct wg_result_violation *other = &run->violations[i];
-        if (wg_violation_counts(other) && strcmp(other->reason, "fails-without-faults") == 0 &&
+        if (wg_violation_counts(other) && wg_has_reason(other, REASON_FAILS_WITHOUT_FAULTS) &&
             other->exporter != NULL && strcmp(other->exporter, violation->exporter) == 0) {
             return true;
         }
@@ -52,10 +52,10 @@ const struct wg_result_violation *kit_main_violation(const struct wg_run_result 
             minor = minor == NULL || wg_is_side_issue(minor) > wg_is_side_issue(violation)
                         ? violation
                         : minor;
-        } else if (strcmp(violation->blame, "plugin") == 0) {
+        } else if (wg_blames(violation, WG_BLAME_PLUGIN)) {
             return violation;
         }
-        if (first == NULL && strcmp(violation->invariant, "fault-target") != 0) {
+        if (first == NULL && !wg_violates(violation, INVARIANT_FAULT_TARGET)) {
             first = violation;
         }
     }

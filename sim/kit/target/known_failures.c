@@ -4,6 +4,7 @@
 #include "reports/findings/assertion.h"
 #include "reports/findings/evidence.h"
 #include "reports/findings/failure.h"
+#include "reports/findings/traits.h"
 #include "reports/result_json.h"
 #include "sim/base/text.h"
 #include "sim/kit/target/advice.h"
@@ -80,7 +81,7 @@ bool kit_known_covers(const struct kit_known_failure *entry, const char *case_na
 }
 
 bool kit_is_unlisted(const struct wg_result_violation *violation) {
-    return strcmp(violation->reason, WG_REASON_UNLISTED) == 0;
+    return wg_has_reason(violation, REASON_UNLISTED);
 }
 
 /* An assertion has an entry of its own, because one without its label would accept them all. */
@@ -96,7 +97,7 @@ char *kit_known_entry_for(const char *case_name, const struct wg_run_result *run
         const struct wg_result_violation *each = &run->violations[i];
         char *name = cli_text("%s/%s", each->invariant, each->reason);
         if (wg_violation_counts(each) && (!kit_is_unlisted(each) || list.len == 0) &&
-            strcmp(each->invariant, "fault-target") != 0 && !wg_is_user_assertion(each) &&
+            !wg_violates(each, INVARIANT_FAULT_TARGET) && !wg_is_user_assertion(each) &&
             !kit_has_item(text_terminate(&list), name)) {
             text_format(&list, "%s%s", list.len > 0 ? "," : "", name);
         }

@@ -1,6 +1,7 @@
 /* Decides which log lines belong to a streak of errors (error_streak.h). */
 #include "sim/run/cluster/error_streak.h"
 
+#include "sim/base/reasons.h"
 #include "sim/exporter_host/isolation/stack_trace.h"
 #include "sim/judges/stored.h"
 #include "sim/world/spec/verdict_rules.h"
@@ -56,8 +57,8 @@ static bool is_accepted(const struct sim_cluster *c, const struct sim_violation 
 /* A reference run at the end may show that the exporter omits a missing record on purpose. */
 static bool may_be_withdrawn(const struct sim_cluster *c, const struct sim_violation *v) {
     const struct sim_exporter_options *exporter = &c->scenario->exporters[v->exporter];
-    bool is_missing = strcmp(v->reason.id, "acked-record-lost") == 0 ||
-                      strcmp(v->reason.id, "stored-record-disappeared") == 0;
+    bool is_missing = sim_reason_is(REASON_ACKED_RECORD_LOST, v->invariant, v->reason.id) ||
+                      sim_reason_is(REASON_STORED_RECORD_DISAPPEARED, v->invariant, v->reason.id);
     return is_missing && (exporter->sink.lists_records || exporter->service != 0);
 }
 

@@ -2,6 +2,7 @@
 #include "sim/run/cluster/proxy_hooks.h"
 
 #include "reports/result.h"
+#include "sim/base/reasons.h"
 #include "sim/run/cluster/cluster.h"
 
 #include <stdio.h>
@@ -32,7 +33,8 @@ static void no_timeout(void *ctx, uint32_t exporter, const struct sim_proxy_wait
              "no timeout seen: exporter \"%s\" waited %s for %g s %s%s; Waggle then reset it",
              c->exporters[exporter].id, where, (double)wait->limit / (double)WG_SECOND, how,
              wait->stack);
-    sim_judges_report(c->judges, sim_reason(WG_REASON_NO_TIMEOUT), &violation);
+    sim_judges_report(c->judges, sim_reason(sim_reason_name(REASON_LIVENESS_NO_TIMEOUT)),
+                      &violation);
     if (wait->stack[0] == '\0' || wait->has_deadline) {
         sim_judges_not_checked_because(c->judges, SIM_UNCHECKED_LONGER_TIMEOUT, violation.exporter,
                                        "the client may have a timeout above sink.stallLimit", 1);

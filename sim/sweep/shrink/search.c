@@ -3,6 +3,7 @@
 #include "sim/sweep/shrink/search.h"
 
 #include "reports/findings/evidence.h"
+#include "reports/findings/traits.h"
 #include "sim/base/memory.h"
 #include "sim/scenario/scenario_load.h"
 #include "reports/findings/failure.h"
@@ -49,7 +50,7 @@ void shrink_set_text(struct shrink_search *search, struct shrink_node *node, con
 
 static bool misses_a_target(const struct wg_run_result *run) {
     for (uint32_t i = 0; i < run->violation_count; i++) {
-        if (strcmp(run->violations[i].invariant, "fault-target") == 0) {
+        if (wg_violates(&run->violations[i], INVARIANT_FAULT_TARGET)) {
             return true;
         }
     }

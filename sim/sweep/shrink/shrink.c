@@ -3,6 +3,7 @@
  * fails any more. The best candidate has always been seen to fail in the way of the first run. */
 #include "sim/sweep/shrink/shrink.h"
 
+#include "reports/findings/traits.h"
 #include "reports/verdict/actions.h"
 #include "sim/base/memory.h"
 #include "sim/run/faults/fault.h"
@@ -13,7 +14,6 @@
 #include "sim/world/spec/upgrades.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #define FEW_SEEDS 3
 #define MANY_SEEDS 48
@@ -39,7 +39,7 @@ static struct sim_expect_options *exceeded_bound(const struct sim_scenario *scen
 }
 
 static bool is_expectation(const struct wg_result_violation *cause) {
-    return strcmp(cause->invariant, "expectation") == 0;
+    return wg_violates(cause, INVARIANT_EXPECTATION);
 }
 
 const char *shrink_obstacle(const struct sim_scenario *scenario, const struct wg_run_result *run) {
@@ -47,10 +47,10 @@ const char *shrink_obstacle(const struct sim_scenario *scenario, const struct wg
     if (cause == NULL) {
         return "the run does not fail";
     }
-    if (cause->reason != NULL && strcmp(cause->reason, "work-limit") == 0) {
+    if (wg_has_reason(cause, REASON_WORK_LIMIT)) {
         return "the run only reaches its limit on work, and so would every candidate that is kept";
     }
-    if (strcmp(cause->invariant, "fault-target") == 0 ||
+    if (wg_violates(cause, INVARIANT_FAULT_TARGET) ||
         (is_expectation(cause) && exceeded_bound(scenario, cause) == NULL)) {
         return "the run only misses an expectation, which an empty scenario would miss too";
     }

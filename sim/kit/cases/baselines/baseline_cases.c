@@ -1,4 +1,5 @@
 /* The test cases for an approved state, real records and the previous release. */
+#include "reports/findings/traits.h"
 #include "sim/storage_checks/approved_check.h"
 #include "sim/storage_checks/history_run.h"
 #include "sim/kit/cases/baselines/baselines.h"
@@ -54,11 +55,12 @@ static void decide_history(struct kit_case_result *result, const struct kit_case
 static void name_file(struct kit_test *test, const struct kit_case *failed,
                       struct kit_case_result *result, const struct kit_reruns *reruns) {
     (void)reruns;
-    const char *reason = kit_result_violation(result)->reason,
-               *id = test->command->target.exporter->id;
+    const struct wg_result_violation *violation = kit_result_violation(result);
+    const char *id = test->command->target.exporter->id;
     char *folder = cli_run_dir_of_run(test->command->folder, &result->job.result);
-    char *path = strcmp(reason, "blocking-record") == 0 ? cli_text(SIM_BLOCKING_FILE, folder, id)
-                 : strcmp(reason, "differs-from-approved") == 0
+    char *path = wg_has_reason(violation, REASON_BLOCKING_RECORD)
+                     ? cli_text(SIM_BLOCKING_FILE, folder, id)
+                 : wg_has_reason(violation, REASON_DIFFERS_FROM_APPROVED)
                      ? cli_text(SIM_DIFFERENCES_FILE, folder, id)
                      : NULL;
     (void)failed;

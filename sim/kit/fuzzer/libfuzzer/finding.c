@@ -6,6 +6,7 @@
 #include "reports/findings/evidence.h"
 #include "sim/base/limit.h"
 #include "sim/base/memory.h"
+#include "sim/base/reasons.h"
 #include "sim/exporter_host/evidence/native_report.h"
 #include "sim/exporter_host/plugin_port.h"
 #include "sim/kit/fuzzer/libfuzzer/fields.h"
@@ -260,27 +261,27 @@ static bool shrink(struct kit_keepers *keepers, struct kit_life_finding *finding
 /* --- the result ------------------------------------------------------------------------------- */
 
 static void set_violation(struct wg_run_result *result, struct ending *ending) {
-    static const char *const names[KIT_ENDED_BY_SETUP][2] = {
-        [KIT_ENDED_IN_INPUT] = {"plugin-crash", "crash-in-"},
-        [KIT_ENDED_BY_LEAK] = {"plugin-memory", "leak"},
-        [KIT_ENDED_BY_MEMORY] = {"plugin-memory", "limit-exceeded"},
-        [KIT_ENDED_BY_RESOURCES] = {"plugin-contract", "resources-outlive-close"},
-        [KIT_ENDED_BY_BREACH] = {"plugin-contract", "host-misused"},
-        [KIT_ENDED_BY_HANG] = {"plugin-hang", "timeout-in-"},
-        [KIT_ENDED_BY_EARLY_ACK] = {"ack-soundness", "ack-before-durable"},
-        [KIT_ENDED_BY_FUTURE_ACK] = {"ack-soundness", "ack-before-delivery"},
-        [KIT_ENDED_BY_LOSS] = {"ack-soundness", "acked-record-lost"},
-        [KIT_ENDED_BY_LOST_ROWS] = {"sink-state", "acked-entity-lost"},
-        [KIT_ENDED_BY_FAILING_OPEN] = {"liveness", WG_REASON_CALL_FAILS},
-        [KIT_ENDED_BY_REJECTION] = {"liveness", WG_REASON_RECORD_REJECTED},
-        [KIT_ENDED_BY_SILENCE] = {"liveness", WG_REASON_NEVER_ACKNOWLEDGES}};
-    const char *reason = names[ending->kind][1];
+    static const enum sim_reason_code reasons[KIT_ENDED_BY_SETUP] = {
+        [KIT_ENDED_IN_INPUT] = REASON_CRASH_IN_CALL,
+        [KIT_ENDED_BY_LEAK] = REASON_LEAK,
+        [KIT_ENDED_BY_MEMORY] = REASON_MEMORY_LIMIT_EXCEEDED,
+        [KIT_ENDED_BY_RESOURCES] = REASON_RESOURCES_OUTLIVE_CLOSE,
+        [KIT_ENDED_BY_BREACH] = REASON_HOST_MISUSED,
+        [KIT_ENDED_BY_HANG] = REASON_TIMEOUT_IN_CALL,
+        [KIT_ENDED_BY_EARLY_ACK] = REASON_ACK_BEFORE_DURABLE,
+        [KIT_ENDED_BY_FUTURE_ACK] = REASON_ACK_BEFORE_DELIVERY,
+        [KIT_ENDED_BY_LOSS] = REASON_ACKED_RECORD_LOST,
+        [KIT_ENDED_BY_LOST_ROWS] = REASON_ACKED_ENTITY_LOST,
+        [KIT_ENDED_BY_FAILING_OPEN] = REASON_CALL_FAILS,
+        [KIT_ENDED_BY_REJECTION] = REASON_RECORD_REJECTED,
+        [KIT_ENDED_BY_SILENCE] = REASON_NEVER_ACKNOWLEDGES};
+    enum sim_reason_code reason = reasons[ending->kind];
     result->verdict = WG_FAILED;
     result->violation_count = 1;
     result->violations = sim_must_alloc(sizeof *result->violations);
     *result->violations = (struct wg_result_violation){
-        .invariant = sim_must_copy(names[ending->kind][0]),
-        .reason = cli_text("%s%s", reason, reason[strlen(reason) - 1] == '-' ? ending->call : ""),
+        .invariant = sim_must_copy(sim_invariant_name(sim_reason_row(reason)->invariant)),
+        .reason = sim_reason_in_call(reason, ending->call),
         .blame = sim_must_copy("plugin"),
         .message = sim_must_copy(ending->message.text),
         .exporter = sim_must_copy(ending->evidence->exporter)};

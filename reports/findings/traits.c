@@ -30,3 +30,8 @@ bool wg_has_trait(const struct wg_result_violation *violation, uint32_t traits) 
 bool wg_is_loss(const struct wg_result_violation *violation) {
     return wg_has_trait(violation, TRAIT_MISSING_DATA) && wg_has_trait(violation, TRAIT_ONE_RECORD);
 }
+
+bool wg_may_be_acknowledged_early(const struct wg_result_violation *violation) {
+    return wg_has_trait(violation, TRAIT_MISSING_DATA) &&
+           !wg_violates(violation, INVARIANT_SINK_LOSS);
+}

@@ -21,5 +21,8 @@ bool wg_blames(const struct wg_result_violation *violation, enum wg_blame blame)
 bool wg_has_trait(const struct wg_result_violation *violation, uint32_t traits);
 /* Whether records are missing that its checker knows by their positions, as opposed to rows. */
 bool wg_is_loss(const struct wg_result_violation *violation);
+/* Whether data is missing that the sink is not known to have stored, so that the acknowledgement
+ * is a part of the explanation. */
+bool wg_may_be_acknowledged_early(const struct wg_result_violation *violation);
 
 #endif

@@ -31,8 +31,7 @@ static const struct wg_result_violation *excuse_for_loss(const struct wg_run_res
             wg_run_figures(run, each->exporter).of[WG_FIGURE_LOST].value == 0) {
             continue;
         }
-        if (wg_violates(each, INVARIANT_SINK_LOSS) ||
-            wg_violates(each, INVARIANT_EXPORT_AT_LEAST_ONCE)) {
+        if (wg_is_loss(each)) {
             return each;
         }
         found = found == NULL ? each : found;

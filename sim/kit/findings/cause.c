@@ -119,12 +119,6 @@ static bool is_same_stall(const struct wg_evidence *one, const struct wg_evidenc
            have_same_place(one->place, other->place);
 }
 
-static bool lacks_rows(const struct wg_result_violation *violation) {
-    return wg_has_reason(violation, REASON_ACKED_ENTITY_LOST) ||
-           wg_has_reason(violation, REASON_LINES_MISSING) ||
-           wg_violates(violation, INVARIANT_ACK_SOUNDNESS);
-}
-
 /* Whether a defect that needs no fault accounts for this damage too. */
 static bool explains_damage(const struct kit_case_result *earlier,
                             const struct kit_case_result *result, struct kit_inputs inputs) {
@@ -132,7 +126,8 @@ static bool explains_damage(const struct kit_case_result *earlier,
     const struct wg_result_violation *damage = kit_result_violation(result);
     if (wg_has_reason(known, REASON_PARTITIONS_COLLIDE)) {
         return inputs.needs_partitions && agree(known->table, damage->table) &&
-               (lacks_rows(damage) || wg_has_reason(damage, REASON_PARTITION_ORDER));
+               (wg_has_trait(damage, TRAIT_MISSING_DATA) ||
+                wg_has_reason(damage, REASON_PARTITION_ORDER));
     }
     const char *letters = kit_result_evidence(earlier)->set_aside_in;
     if (letters != NULL && is_equal(letters, damage->table)) {

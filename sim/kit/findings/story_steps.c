@@ -48,13 +48,6 @@ static bool begins_with(const char *text, const char *start) {
     return strncmp(text, start, strlen(start)) == 0;
 }
 
-/* Whether an early acknowledgement can explain the violation. */
-static bool is_loss(const struct wg_result_violation *violation) {
-    return wg_violates(violation, INVARIANT_ACK_SOUNDNESS) ||
-           wg_violates(violation, INVARIANT_EXPORT_AT_LEAST_ONCE) ||
-           wg_has_reason(violation, REASON_LINES_MISSING);
-}
-
 /* The one that the evidence blames. If it explains nothing, the nearest one to the record. */
 static size_t find_hit(const struct kit_steps *steps, size_t record, size_t acknowledgement,
                        const struct wg_evidence *evidence) {
@@ -138,7 +131,7 @@ void kit_steps_choose_story(struct kit_steps *steps, const struct wg_result_viol
     if (record == none) {
         acknowledgement = first_of(steps, SIM_SEQUENCE_ACKNOWLEDGEMENT, hit, none);
     }
-    size_t end = is_loss(violation) && hit < none ? acknowledgement : none;
+    size_t end = wg_may_be_acknowledged_early(violation) && hit < none ? acknowledgement : none;
     size_t disruption = find_event(steps, is_disruption, start, end);
     size_t fault = find_fault(steps, start, hit < none ? hit : end);
     if (hit == none || (fault < none && precedes(&steps->items[fault], &steps->items[hit]))) {
@@ -148,7 +141,7 @@ void kit_steps_choose_story(struct kit_steps *steps, const struct wg_result_viol
     include(steps, hit < none ? none : record);
     include(steps, disruption);
     include(steps, kit_steps_new_handler(steps, start, acknowledgement));
-    if (is_loss(violation) && evidence->fate != WG_FATE_FORMER_LEADER &&
+    if (wg_may_be_acknowledged_early(violation) && evidence->fate != WG_FATE_FORMER_LEADER &&
         evidence->fate != WG_FATE_REPEATED) {
         include(steps, acknowledgement);
     } else if (wg_violates(violation, INVARIANT_PLUGIN_CRASH) ||

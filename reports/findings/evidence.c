@@ -78,7 +78,9 @@ static const char *const fate_names[WG_FATES] = {NULL,
                                                  "after-gap",
                                                  "lost-in-large-batch",
                                                  "deleted",
-                                                 "set-aside"};
+                                                 "set-aside",
+                                                 "not-synced",
+                                                 "removed"};
 
 void wg_evidence_edit(struct wg_evidence *evidence, void (*edit)(const void *ctx, char *text),
                       const void *ctx) {

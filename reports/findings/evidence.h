@@ -43,6 +43,8 @@ enum wg_fate {
     WG_FATE_LOST_IN_LARGE_BATCH,
     WG_FATE_DELETED, /* by a clean-up */
     WG_FATE_SET_ASIDE,
+    WG_FATE_NOT_SYNCED,
+    WG_FATE_REMOVED, /* by a request of the exporter */
     WG_FATES
 };
 

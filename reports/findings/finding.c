@@ -1,6 +1,7 @@
 /* Chooses the violation that reports show first. */
 #include "reports/findings/finding.h"
 
+#include "reports/findings/damaged_record.h"
 #include "reports/findings/traits.h"
 
 #include <string.h>
@@ -30,8 +31,15 @@ struct wg_finding wg_finding_of(const struct wg_run_result *run) {
         }
         const struct wg_result_export *loss = loss_of(run, violation);
         if (finding.violation == NULL || loss != NULL) {
-            finding = (struct wg_finding){violation, loss, violation->position, violation->index};
+            finding = (struct wg_finding){violation, loss, violation->position, violation->index,
+                                          violation->partition};
         }
+    }
+    struct wg_damaged_record record = wg_damaged_record(run, finding.violation);
+    if (record.position > 0) {
+        finding.violation = record.violation;
+        finding.position = record.position;
+        finding.partition = record.partition;
     }
     return finding;
 }

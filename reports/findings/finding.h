@@ -8,7 +8,8 @@
 struct wg_finding {
     const struct wg_result_violation *violation; /* NULL = none counts */
     const struct wg_result_export *loss;         /* if it tells of lost records, else NULL */
-    int64_t position, index; /* of the record or the entry that it names; 0 = none */
+    int64_t position, index; /* of the damaged record, or the entry that it names; 0 = none */
+    uint32_t partition;
 };
 
 /* A loss of records if there is one, else the first violation that counts. */

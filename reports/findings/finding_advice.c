@@ -97,6 +97,8 @@ static const char *const advice_on_fate[WG_FATES] = {
         "the stored position in the same transaction or statement.",
     [WG_FATE_FILE_REPLACED] = "Never reuse the name of a file with acknowledged records, and do "
                               "not empty or remove it: append, or choose a new name.",
+    [WG_FATE_NOT_SYNCED] = "Sync a file before you rename it or acknowledge its records, and sync "
+                           "its folder after you create or rename it.",
     [WG_FATE_DEMOTED_PRIMARY] = "Reconnect after this error: close the connection, and those in "
                                 "its pool. Only a new one reaches the new primary.",
     [WG_FATE_AFTER_GAP] = "Positions are not consecutive. Look for code that expects the next "

@@ -57,11 +57,14 @@ static void add_faults(struct story *story, const struct wg_availability *all, i
     }
 }
 
-/* The last operation that a fault hit before `until_ns`. */
-static void add_hit(struct story *story, const struct wg_run_result *run, int64_t until_ns) {
+/* The last operation that a fault hit in that period and partition; 0 stands for any partition. */
+static void add_hit(struct story *story, const struct wg_run_result *run, uint32_t partition,
+                    int64_t from_ns, int64_t until_ns) {
     const struct wg_result_hit *hit = NULL;
     for (uint32_t i = 0; i < run->hit_count; i++) {
-        hit = run->hits[i].at_ns <= until_ns ? &run->hits[i] : hit;
+        const struct wg_result_hit *each = &run->hits[i];
+        bool is_elsewhere = partition != 0 && each->partition != 0 && each->partition != partition;
+        hit = each->at_ns >= from_ns && each->at_ns <= until_ns && !is_elsewhere ? each : hit;
     }
     if (hit != NULL) {
         add_step(story, (struct step){.at_ns = hit->at_ns,
@@ -87,25 +90,35 @@ static void add_log(struct story *story, const struct wg_run_result *run, const 
     }
 }
 
+/* Those that touched the record, if the evidence has followed it; otherwise the last ones. */
+static void add_disturbances(struct story *story, const struct wg_run_result *run,
+                             struct wg_damaged_record record, const struct wg_evidence *evidence) {
+    bool is_located = evidence->began_at_ns != 0 && !evidence->is_one_of_several;
+    int64_t until_ns = is_located ? evidence->began_at_ns : record.violation->at_ns;
+    if (!run->shrunk_without_faults) {
+        add_faults(story, run->availability, until_ns);
+    }
+    add_hit(story, run, record.position > 0 ? record.partition : 0,
+            is_located ? until_ns : INT64_MIN, until_ns);
+}
+
 static void add_steps(struct wg_overview *overview, const struct wg_run_result *run,
                       const struct wg_result_violation *cause) {
     struct story story = {.count = 0};
-    if (!run->shrunk_without_faults) {
-        add_faults(&story, run->availability, cause->at_ns);
-    }
-    add_hit(&story, run, cause->at_ns);
+    struct wg_damaged_record record = wg_damaged_record(run, cause);
     const struct wg_evidence *evidence = wg_evidence_of(run, cause);
+    add_disturbances(&story, run, record, evidence);
     if (evidence->error == NULL) {
         add_log(&story, run, cause->exporter, cause->at_ns);
     }
-    add_step(&story, (struct step){.at_ns = cause->at_ns, .is_essential = true});
+    add_step(&story, (struct step){.at_ns = record.violation->at_ns, .is_essential = true});
     for (const struct step *step = story.steps; step < story.steps + story.count; step++) {
         if (step->is_essential && evidence->stall != WG_STALL_NONE && wg_is_stall(cause)) {
             wg_overview_add(overview, WG_ROW_STEP, "checker", "%s/%s (blame: %s)", cause->invariant,
                             cause->reason, cause->blame);
         } else if (step->is_essential) {
             wg_overview_add_step(overview, step->at_ns, "%s (%s, blame: %s)",
-                                 cause->message == NULL ? "violation" : cause->message,
+                                 cause->message == NULL ? "violation" : record.violation->message,
                                  cause->invariant, cause->blame)
                 ->priority = ESSENTIAL;
         } else {
@@ -271,6 +284,7 @@ void wg_add_story(struct wg_overview *overview, const struct wg_report *part,
     }
     wg_add_repeat(overview, part, run);
     char *command = repeat_command(part, run);
-    wg_add_follow_command(overview, wg_failure_cause(run), command, WG_ROW_PRIORITY(WG_ROW_ADVICE));
+    wg_add_follow_command(overview, wg_damaged_record(run, cause), command,
+                          WG_ROW_PRIORITY(WG_ROW_ADVICE));
     free(command);
 }

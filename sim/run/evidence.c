@@ -1,6 +1,7 @@
 /* See evidence.h. */
 #include "sim/run/evidence.h"
 
+#include "reports/findings/damaged_record.h"
 #include "reports/findings/evidence.h"
 #include "reports/findings/failure.h"
 #include "reports/findings/traits.h"
@@ -95,10 +96,12 @@ static struct wg_evidence *take_recorded(struct sim_plugin_tape *tape) {
 
 /* A checker of records names the first damaged one, and knows the other lost ones. */
 static void report_damage(const struct sim_cluster *c, uint32_t exporter,
-                          const struct wg_result_violation *cause) {
+                          const struct wg_run_result *result) {
     enum { FOLLOWING = 20000 };
     struct sim_observer *observer = c->plugins.exporters[exporter].observer;
-    struct sim_damage damage = {SIM_MISSING, cause->partition, cause->position, 0};
+    const struct wg_result_violation *cause = wg_failure_cause(result);
+    struct wg_damaged_record first = wg_damaged_record(result, cause);
+    struct sim_damage damage = {SIM_MISSING, first.partition, first.position, 0};
     if (wg_violates(cause, INVARIANT_SINK_STATE)) {
         sim_storage_checks_damage(c->plugins.storage_checks, exporter, observer);
     } else if (wg_violates(cause, INVARIANT_SINK_DUPLICATES)) {
@@ -107,9 +110,9 @@ static void report_damage(const struct sim_cluster *c, uint32_t exporter,
     } else if (wg_violates(cause, INVARIANT_EXPORT_COMMITTED)) {
         damage.kind = SIM_CHANGED;
         sim_observe_damage(observer, damage);
-    } else if (wg_is_loss(cause) && cause->partition > 0 && cause->position > 0) {
-        for (; damage.position < cause->position + FOLLOWING; damage.position++) {
-            if (damage.position == cause->position ||
+    } else if (wg_is_loss(cause) && first.position > 0) {
+        for (; damage.position < first.position + FOLLOWING; damage.position++) {
+            if (damage.position == first.position ||
                 sim_judges_is_lost(c->judges, exporter, damage.partition, damage.position)) {
                 sim_observe_damage(observer, damage);
             }
@@ -129,7 +132,7 @@ void sim_evidence_fill(const struct sim_cluster *c, struct wg_run_result *result
             path = c->plugins.exporters[i].path;
             exporter = i;
             if (observer != NULL) {
-                report_damage(c, i, cause);
+                report_damage(c, i, result);
             }
             of_reference = sim_storage_checks_evidence(c->plugins.storage_checks, i);
         }

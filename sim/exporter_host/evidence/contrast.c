@@ -103,25 +103,14 @@ void sim_contrast_mark(struct sim_observer *observer, enum sim_passing_part part
     evidence->usual_errors = lines.len > 0 ? text_terminate(&lines) : NULL;
 }
 
-/* In SQL, a failed statement may take its transaction with it. */
-static bool only_removes(const char *request) {
-    static const char *const commands[] = {
-        "XTRIM",          "XDEL", "LTRIM", "UNLINK", "DEL", "EXPIRE", "PEXPIRE", "ZREMRANGEBYSCORE",
-        "ZREMRANGEBYRANK"};
-    bool removes = strstr(request, "_delete_by_query") != NULL || strcmp(request, "DELETE") == 0;
-    for (size_t i = 0; i < sizeof commands / sizeof *commands; i++) {
-        removes |= text_is((text_view){request, strcspn(request, " ")}, commands[i]);
-    }
-    return removes;
-}
-
 void sim_contrast_mark_clean_ups(struct sim_observer *observer, struct wg_evidence *evidence) {
     const char *response = NULL; /* the exporter may repeat it in its log */
     for (size_t i = 0; i < observer->event_count; i++) {
         struct sim_observed_event *each = &observer->events[i];
         if (each->kind == SIM_SAW_REJECTION) {
             bool is_injected = i > 0 && each[-1].kind == SIM_SAW_FAULT;
-            each->is_usual |= each->subject != NULL && only_removes(each->subject) && !is_injected;
+            each->is_usual |=
+                each->subject != NULL && sim_only_removes(each->subject) && !is_injected;
             response = each->is_usual ? each->text + strcspn(each->text, " ") : NULL;
         } else if ((each->kind & SIM_SAW_ANY_ERROR) != 0 && response != NULL && *response != '\0' &&
                    strstr(each->text, response + 1) != NULL) {

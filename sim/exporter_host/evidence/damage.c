@@ -41,7 +41,7 @@ static void blame(struct explanation *all, const struct sim_observed_event *even
     const struct sim_observed_event *error = sim_episode_first(whole, REPORTED);
     const struct sim_observed_event *rejection = sim_episode_first(episode, SIM_SAW_REJECTION);
     all->evidence->began_at_ns = event->at - *all->observer->options.t0;
-    if ((event->kind & (SIM_SAW_FORMER_LEADER | SIM_SAW_REPLACEMENT)) != 0) {
+    if ((event->kind & (SIM_SAW_FORMER_LEADER | SIM_SAW_REPLACEMENT | SIM_SAW_UNSYNCED)) != 0) {
         return;
     }
     if (error == NULL && !sim_is_new_instance(event)) {
@@ -150,7 +150,9 @@ static void put_way(struct explanation *all, struct subject subject,
     text_format(&all->operations, "receives %" PRId64, subject.record->position);
     sim_episode_put(event == NULL ? with_next_requests(batch) : batch,
                     is_inside ? event : &events[batch.end - 1], &all->operations);
-    if (event != NULL && !is_inside) {
+    if (event != NULL && event->kind == SIM_SAW_UNSYNCED) {
+        text_add(&all->operations, " > ... > [power loss]");
+    } else if (event != NULL && !is_inside) {
         put_around(all, event);
     }
 }
@@ -158,20 +160,18 @@ static void put_way(struct explanation *all, struct subject subject,
 /* Returns whether the record's way explains the damage. */
 static bool explain_record(struct explanation *all, struct subject subject) {
     struct wg_evidence *evidence = all->evidence;
-    struct sim_fate fate = sim_fate_of(all->observer, subject.stream, subject.record);
-    if (fate.kind != WG_FATE_FILE_REPLACED &&
-        wg_has_reason(all->violation, REASON_STORED_RECORD_DISAPPEARED)) {
-        return false;
-    }
+    struct sim_fate fate =
+        sim_fate_of(all->observer, subject.stream, subject.record, all->violation);
     evidence->observed = fate.words.text[0] != '\0' ? sim_must_copy(fate.words.text) : NULL;
     if (fate.kind == WG_FATE_UNKNOWN && fate.event == NULL) {
         return false;
     }
     evidence->fate = fate.kind;
-    evidence->position = subject.record->position;
-    evidence->partition = subject.stream->partition;
     evidence->acknowledged_after_failure = fate.is_given_up;
     put_way(all, subject, fate.event);
+    if (fate.event != NULL && (fate.event->kind & (SIM_SAW_REQUEST | SIM_SAW_WRITE)) != 0) {
+        return true; /* its own request, and no fault */
+    }
     if (fate.event != NULL) {
         blame(all, fate.event);
         evidence->repeated_committed_write =
@@ -370,6 +370,10 @@ void sim_explain_damage(struct sim_observer *observer, const struct wg_result_vi
     bool is_located = subject.record != NULL, has_fault = observer->last_fault_at != 0;
     sim_contrast_mark(
         observer, is_located || has_fault ? SIM_UNDAMAGED_PASSED : SIM_ONLY_OPEN_PASSED, evidence);
+    if (is_located && may_follow_fault(violation)) {
+        evidence->partition = subject.stream->partition;
+        evidence->position = subject.record->position;
+    }
     if (is_located && subject.record->damage == SIM_MISSING) {
         sim_contrast_mark_clean_ups(observer, evidence);
     }

@@ -2,6 +2,7 @@
  * of the other records (observations.h). */
 #include "sim/exporter_host/evidence/observations.h"
 
+#include "reports/findings/traits.h"
 #include "sim/exporter_host/evidence/record_text.h"
 
 #include <inttypes.h>
@@ -13,6 +14,7 @@ struct way {
     const struct sim_observer *observer;
     const struct sim_observed_stream *stream;
     const struct sim_trail_record *record;
+    const struct wg_result_violation *violation;
     struct sim_episode batch; /* from its delivery to its acknowledgement */
     struct sim_episode rest;  /* of the run */
     int64_t number;           /* by which requests show such records; 0 = they do not */
@@ -153,6 +155,54 @@ static struct sim_fate lost_without_error(const struct way *way) {
                        : "was in a batch that was written, but is not in the sink");
 }
 
+/* --- a record that was stored, and then destroyed --------------------------------------------- */
+
+static bool was_seen_in_sink(const struct wg_result_violation *violation) {
+    return wg_has_reason(violation, REASON_STORED_RECORD_DISAPPEARED) ||
+           wg_has_reason(violation, REASON_DELETED);
+}
+
+static struct sim_fate not_synced(const struct sim_observed_event *power_loss) {
+    return (struct sim_fate){
+        .kind = WG_FATE_NOT_SYNCED,
+        .event = power_loss,
+        .words = wg_phrase("was acknowledged before %s was synced, and a power loss undid %s",
+                           power_loss->text,
+                           sim_undoes_name(power_loss) ? "that name" : "that write")};
+}
+
+static struct sim_fate missing(const struct way *way, const struct sim_observed_event *failure) {
+    const struct sim_observed_event *power_loss = sim_files_unsynced(way->batch);
+    const struct sim_observed_event *replacement = sim_files_replacement(way->batch);
+    struct sim_removal removal =
+        sim_find_removal(way->observer, way->stream, way->record, way->violation->table);
+    if (power_loss != NULL) {
+        return not_synced(power_loss);
+    }
+    if (replacement != NULL && (failure == NULL || replacement->tick > way->record->acknowledged)) {
+        struct sim_fate fate = {.kind = WG_FATE_FILE_REPLACED, .event = replacement};
+        fate.words =
+            wg_phrase("was in a batch whose file was later lost in the %s", replacement->text);
+        return fate;
+    }
+    if (removal.event != NULL && (removal.names_record || was_seen_in_sink(way->violation))) {
+        struct sim_fate fate = {.kind = WG_FATE_REMOVED, .event = removal.event};
+        fate.words = wg_phrase("was written, and is missing after the exporter's own %s",
+                               removal.event->text);
+        return fate;
+    }
+    if (wg_has_reason(way->violation, REASON_STORED_RECORD_DISAPPEARED)) {
+        return (struct sim_fate){0}; /* how it was written does not matter */
+    }
+    struct sim_fate fate = failure != NULL ? lost_after(way, failure) : lost_without_error(way);
+    if (removal.event != NULL && fate.event == NULL &&
+        (fate.kind == WG_FATE_IGNORED_BY_SINK || fate.kind == WG_FATE_LEFT_OUT)) {
+        wg_phrase_add(&fate.words, "; the exporter also sent %s", removal.event->text);
+        fate.event = removal.event;
+    }
+    return fate;
+}
+
 /* --- the whole -------------------------------------------------------------------------------- */
 
 static struct sim_fate repeated(const struct way *way) {
@@ -196,7 +246,6 @@ static const struct sim_observed_event *stale_write(const struct way *way) {
 static struct sim_fate follow(const struct way *way) {
     enum sim_damage_kind damage = way->record->damage;
     const struct sim_observed_event *stale = stale_write(way), *failure = last_failure(way->batch);
-    const struct sim_observed_event *replacement = sim_files_replacement(way->batch);
     if (stale != NULL && damage != SIM_MISSING) {
         return fate_of(WG_FATE_FORMER_LEADER, stale,
                        damage == SIM_STORED_TWICE
@@ -210,19 +259,14 @@ static struct sim_fate follow(const struct way *way) {
     if (damage == SIM_CHANGED) {
         return failure != NULL ? changed_after(way, failure) : (struct sim_fate){0};
     }
-    if (replacement != NULL && (failure == NULL || replacement->tick > way->record->acknowledged)) {
-        struct sim_fate fate = {.kind = WG_FATE_FILE_REPLACED, .event = replacement};
-        fate.words =
-            wg_phrase("was in a batch whose file was later lost in the %s", replacement->text);
-        return fate;
-    }
-    return failure != NULL ? lost_after(way, failure) : lost_without_error(way);
+    return missing(way, failure);
 }
 
 struct sim_fate sim_fate_of(const struct sim_observer *observer,
                             const struct sim_observed_stream *stream,
-                            const struct sim_trail_record *record) {
-    struct way way = {observer, stream, record, sim_batch_of(observer, stream, record),
+                            const struct sim_trail_record *record,
+                            const struct wg_result_violation *violation) {
+    struct way way = {observer, stream, record, violation, sim_batch_of(observer, stream, record),
                       .number = sim_trail_number(stream, record, false)};
     way.key = sim_trail_number(stream, record, true);
     way.number = way.number != 0 ? way.number : way.key;

@@ -54,12 +54,15 @@ static bool observe_sqlite(struct sim_observer *observer, enum sim_file_kind kin
 }
 
 static void add_file_event(struct sim_observer *observer, enum sim_event_kind kind,
-                           const char *text, const char *file, const char *former_name) {
+                           const char *text, const struct sim_file_operation *operation) {
     struct sim_observed_event *event = sim_events_add(observer, kind, text_of(text));
     if (event->times == 1) {
-        event->subject = sim_must_copy(file);
-        event->place = former_name[0] != '\0' ? sim_must_copy(former_name) : NULL;
+        event->subject = sim_must_copy(operation->path);
+        event->place = operation->from[0] != '\0' ? sim_must_copy(operation->from) : NULL;
     }
+    event->bytes += kind == SIM_SAW_WRITE ? operation->bytes : 0;
+    event->syncs = operation->kind == SIM_FILE_SYNC ||
+                   (kind == SIM_SAW_WRITE && operation->is_synchronous);
 }
 
 void sim_observe_file(struct sim_observer *observer, const struct sim_file_operation *operation,
@@ -81,7 +84,15 @@ void sim_observe_file(struct sim_observer *observer, const struct sim_file_opera
                    : discards             ? SIM_SAW_REPLACEMENT
                                           : SIM_SAW_REQUEST,
                    kind == SIM_FILE_WRITE ? wg_phrase("write to %s", name).text : description,
-                   operation->path, operation->from);
+                   operation);
+}
+
+void sim_observe_unsynced(struct sim_observer *observer, const char *path, bool is_name) {
+    if (observer != NULL && observer->sqlite_file[0] == '\0') {
+        struct wg_phrase text = wg_phrase("%s%s", is_name ? SIM_UNSYNCED_NAME : "", base_name(path));
+        sim_events_add(observer, SIM_SAW_UNSYNCED, text_of(text.text))->subject =
+            sim_must_copy(path);
+    }
 }
 
 /* The removal or replacement of the file that this write went to, under any later name. */
@@ -122,6 +133,42 @@ const struct sim_observed_event *sim_files_replacement(struct sim_episode batch)
         if (end != NULL && !is_replaced_routinely(batch.observer, end->subject)) {
             return end;
         }
+    }
+    return NULL;
+}
+
+/* A smaller write may be that of a position or of a log. */
+static const struct sim_observed_event *largest_write(struct sim_episode batch) {
+    const struct sim_observed_event *largest = NULL;
+    for (size_t i = batch.start; i < batch.end; i++) {
+        const struct sim_observed_event *each = &batch.observer->events[i];
+        if (sim_episode_has(batch, i, SIM_SAW_WRITE) && each->subject != NULL &&
+            (largest == NULL || each->bytes >= largest->bytes)) {
+            largest = each;
+        }
+    }
+    return largest;
+}
+
+/* The file's contents come first: without them, its name is of no use. */
+const struct sim_observed_event *sim_files_unsynced(struct sim_episode batch) {
+    const struct sim_observed_event *events = batch.observer->events, *write = largest_write(batch);
+    const char *file = write != NULL ? write->subject : NULL;
+    bool is_synced = false;
+    for (const struct sim_observed_event *each = write;
+         each != NULL && each < events + batch.observer->event_count; each++) {
+        bool is_own = each->subject != NULL && strcmp(each->subject, file) == 0;
+        if (each->kind == SIM_SAW_REPLACEMENT && each->place != NULL &&
+            strcmp(each->place, file) == 0) {
+            file = each->subject;
+        } else if (each->kind == SIM_SAW_REPLACEMENT && is_own) {
+            return NULL;
+        } else if (each->kind == SIM_SAW_UNSYNCED && is_own &&
+                   (!is_synced || sim_undoes_name(each))) {
+            return each >= events + batch.end ? each : NULL;
+        }
+        is_synced |= each->syncs && (each == write || each->kind != SIM_SAW_WRITE) &&
+                     (is_own || each->subject[0] == '\0');
     }
     return NULL;
 }

@@ -20,12 +20,15 @@ enum sim_event_kind {
     SIM_SAW_REPLACEMENT = 1024,   /* of a file, or its removal */
     SIM_SAW_FORMER_LEADER = 2048, /* it begins to write after its successor has written */
     SIM_SAW_DEMOTION = 4096,      /* a write is rejected on a connection to a former primary */
+    SIM_SAW_UNSYNCED = 8192,      /* a power loss undoes a file's writes, or its name */
     SIM_SAW_ANY_REQUEST = SIM_SAW_REQUEST | SIM_SAW_WRITE | SIM_SAW_COMMIT | SIM_SAW_REPLACEMENT,
     SIM_SAW_ANY_ERROR = SIM_SAW_CAUGHT | SIM_SAW_ERROR | SIM_SAW_EXPORT_ERROR | SIM_SAW_THREAD_DEATH
 };
 /* The texts of such faults. */
 #define SIM_RESTART "restart"
 #define SIM_NEW_LEADER "new leader"
+/* Precedes the file in the text of SIM_SAW_UNSYNCED, if its contents are not what is undone. */
+#define SIM_UNSYNCED_NAME "the name of "
 
 struct sim_observed_event {
     enum sim_event_kind kind;
@@ -39,6 +42,8 @@ struct sim_observed_event {
     wg_partition_id partition; /* ... and its partition */
     wg_position position;      /* that was acknowledged, or else offered last */
     uint64_t signature;
+    int64_t bytes; /* of writes to a file */
+    bool syncs;    /* its file, or all files */
     char *text;
     char *place;   /* of an error, or the former name of a file, or NULL */
     char *subject; /* the rejected request, the dead thread or the file, or NULL */
@@ -121,6 +126,10 @@ static inline uint64_t sim_intent_bit(const struct wg_record *record) {
     return UINT64_C(1) << record->intent % 64;
 }
 
+static inline bool sim_undoes_name(const struct sim_observed_event *event) {
+    return strncmp(event->text, SIM_UNSYNCED_NAME, strlen(SIM_UNSYNCED_NAME)) == 0;
+}
+
 static inline bool sim_is_new_instance(const struct sim_observed_event *event) {
     return strcmp(event->text, SIM_RESTART) == 0 || strcmp(event->text, SIM_NEW_LEADER) == 0;
 }
@@ -155,7 +164,7 @@ struct sim_episode sim_episode_around(const struct sim_observer *observer,
 bool sim_episode_has(struct sim_episode episode, size_t index, uint32_t kinds);
 const struct sim_observed_event *sim_episode_first(struct sim_episode episode, uint32_t kinds);
 const struct sim_observed_event *sim_episode_last(struct sim_episode episode, uint32_t kinds);
-/* Continues the line with the operations near `focus`, and the last ones. */
+/* Continues the line with the operations near `focus`, the first failures, and the last ones. */
 void sim_episode_put(struct sim_episode episode, const struct sim_observed_event *focus,
                      struct text *out);
 /* The operations with which a stall began. To be freed; may be NULL. */
@@ -175,8 +184,25 @@ int64_t sim_trail_number(const struct sim_observed_stream *stream,
 const struct sim_mention *sim_trail_mention(const struct sim_observed_stream *stream,
                                             int64_t number, uint64_t from, uint64_t end);
 
-/* files.c: the event that has discarded a file which the batch wrote to, or NULL. */
+/* files.c */
+
+/* The event that has discarded a file which the batch wrote to, or NULL. */
 const struct sim_observed_event *sim_files_replacement(struct sim_episode batch);
+/* The power loss that has undone the batch's file before any sync of it, or NULL. */
+const struct sim_observed_event *sim_files_unsynced(struct sim_episode batch);
+
+/* removals.c */
+
+/* Not in SQL, where a failed statement may take its transaction with it. */
+bool sim_only_removes(const char *request);
+struct sim_removal {
+    const struct sim_observed_event *event; /* NULL = none */
+    bool names_record;                      /* by its position or key */
+};
+/* A successful request after the record's delivery that removes data. `table` may be NULL. */
+struct sim_removal sim_find_removal(const struct sim_observer *observer,
+                                    const struct sim_observed_stream *stream,
+                                    const struct sim_trail_record *record, const char *table);
 
 /* contrast.c */
 enum sim_passing_part {
@@ -200,7 +226,8 @@ struct sim_fate {
 };
 struct sim_fate sim_fate_of(const struct sim_observer *observer,
                             const struct sim_observed_stream *stream,
-                            const struct sim_trail_record *record);
+                            const struct sim_trail_record *record,
+                            const struct wg_result_violation *violation);
 /* From the record's delivery to its acknowledgement. */
 struct sim_episode sim_batch_of(const struct sim_observer *observer,
                                 const struct sim_observed_stream *stream,

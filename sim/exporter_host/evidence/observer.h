@@ -51,6 +51,8 @@ void sim_observe_payload(struct sim_observer *observer, text_view bytes);
 /* `folder` is that of the run. */
 void sim_observe_file(struct sim_observer *observer, const struct sim_file_operation *operation,
                       const char *folder, const char *description);
+/* A power loss undoes the file's last writes, or else its creation or renaming. */
+void sim_observe_unsynced(struct sim_observer *observer, const char *path, bool is_name);
 /* `protocol`: the name of a wire protocol, or NULL. `request` is NULL if it is unknown. */
 void sim_observe_rejection(struct sim_observer *observer, const char *protocol, const char *request,
                            text_view response);

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-enum { BEFORE = 5, AFTER = 4, LAST = 5, OPERATION_WIDTH = 60 };
+enum { BEFORE = 5, AFTER = 4, LAST = 5, FAILURES = 4, OPERATION_WIDTH = 60 };
 #define LISTED                                                                                     \
     (SIM_SAW_ANY_REQUEST | SIM_SAW_ACKNOWLEDGEMENT | SIM_SAW_FAULT | SIM_SAW_REJECTION |           \
      SIM_SAW_FORMER_LEADER)
@@ -104,9 +104,11 @@ void sim_episode_put(struct sim_episode episode, const struct sim_observed_event
     size_t middle = 0, count = list_items(episode, focus, items, &middle);
     bool has_end = sim_episode_first(episode, SIM_SAW_ACKNOWLEDGEMENT) != NULL;
     bool was_shown = out->len > 0 && out->ptr[out->len - 1] != '\n', is_first = !was_shown;
-    for (size_t i = 0; i < count; i++) {
-        bool is_shown =
-            (i + BEFORE >= middle && i <= middle + AFTER) || (has_end && i + LAST >= count);
+    for (size_t i = 0, failures = 0; i < count; i++) {
+        bool is_failure = (items[i].event->kind & (SIM_SAW_FAULT | SIM_SAW_REJECTION)) != 0;
+        failures += is_failure;
+        bool is_shown = (i + BEFORE >= middle && i <= middle + AFTER) ||
+                        (has_end && i + LAST >= count) || (is_failure && failures <= FAILURES);
         if (is_shown) {
             text_add(out, is_first ? "" : " > ");
             put_item(items[i], out);

@@ -303,6 +303,10 @@ static void explain_stall(const struct stall *stall, struct wg_evidence *evidenc
     if (evidence->signature == NULL || observer->last_fault_at != 0) {
         evidence->operations = sim_operations_before_stall(observer, stream);
     }
+    if (stream->record_count > 0) {
+        evidence->partition = stream->partition;
+        evidence->position = stream->records->record.position;
+    }
     evidence->stacks = observer->stacks != NULL ? sim_must_copy(observer->stacks) : NULL;
     evidence->last_record = observer->options.is_probe ? sim_pending_last_json(stream) : NULL;
 }

@@ -401,6 +401,15 @@ static bool has_open_instances(const struct sim_traced_files *files) {
     return false;
 }
 
+static void observe_loss(void *ctx, const char *path, bool is_name) {
+    struct sim_plugin_port *port = ctx;
+    for (uint32_t i = 0; i < port->options.exporter_count; i++) {
+        if (port->options.exporters[i].has_files) {
+            sim_observe_unsynced(sim_plugin_observer(port, i), path, is_name);
+        }
+    }
+}
+
 /* A cluster loses power broker by broker, at one moment. The folder is rolled back once, as soon as
  * only such processes are left that have had nothing to do with it, like those of followers. */
 static void roll_back(struct sim_traced_files *files, struct sim_crash crash, wg_time now) {
@@ -422,6 +431,8 @@ static void roll_back(struct sim_traced_files *files, struct sim_crash crash, wg
     files->is_rolled_back = true;
     files->report.power_losses++;
     files->report.is_disturbed = true;
+    crash.on_loss = observe_loss;
+    crash.ctx = files->port;
     sim_crash_model_power_loss(&tracer->model, tracer->folder, crash);
 }
 

@@ -18,6 +18,10 @@ const struct wg_evidence *kit_result_evidence(const struct kit_case_result *resu
     return wg_evidence_of(&result->job.result, kit_result_violation(result));
 }
 
+struct wg_damaged_record kit_result_record(const struct kit_case_result *result) {
+    return wg_damaged_record(&result->job.result, kit_result_violation(result));
+}
+
 bool kit_has_history(const struct sim_scenario *scenario) {
     return scenario->exporters->approved != NULL || scenario->exporters->history != NULL;
 }

@@ -2,6 +2,7 @@
 #ifndef SIM_KIT_CASES_CASE_RESULT_H
 #define SIM_KIT_CASES_CASE_RESULT_H
 
+#include "reports/findings/damaged_record.h"
 #include "reports/findings/evidence.h"
 #include "reports/findings/failure.h"
 #include "reports/verdict/notices.h"
@@ -74,6 +75,7 @@ struct wg_phrase kit_result_flakiness(const struct kit_case_result *result);
 const struct wg_result_violation *kit_result_violation(const struct kit_case_result *result);
 /* About that violation; never NULL. */
 const struct wg_evidence *kit_result_evidence(const struct kit_case_result *result);
+struct wg_damaged_record kit_result_record(const struct kit_case_result *result);
 /* Whether it exports a stored history, which the run itself shrinks. */
 bool kit_has_history(const struct sim_scenario *scenario);
 /* These set the verdict. `reason` is copied. */

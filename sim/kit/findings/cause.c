@@ -320,7 +320,7 @@ void kit_read_steps(const char *card_folder, struct kit_case_result *result) {
     /* Otherwise the file would be that of an earlier card, or about other records. */
     if (result->job.has_sequence && !result->cause.inputs.has_history) {
         result->cause.steps =
-            kit_steps_read(folder, kit_result_violation(result), kit_result_evidence(result));
+            kit_steps_read(folder, &result->job.result, kit_result_violation(result));
     }
     free(folder);
 }

@@ -1,6 +1,7 @@
 /* See steps.h. */
 #include "sim/kit/findings/steps.h"
 
+#include "reports/findings/damaged_record.h"
 #include "sim/base/text.h"
 #include "sim/exporter_host/sequence.h"
 #include "sim/os/files.h"
@@ -126,12 +127,15 @@ static void choose(struct kit_steps *steps, int64_t position) {
     show_cluster(steps);
 }
 
-struct kit_steps kit_steps_read(const char *folder, const struct wg_result_violation *given,
-                                const struct wg_evidence *evidence) {
+struct kit_steps kit_steps_read(const char *folder, const struct wg_run_result *run,
+                                const struct wg_result_violation *given) {
+    const struct wg_evidence *evidence = wg_evidence_of(run, given);
+    struct wg_damaged_record record = wg_damaged_record(run, given);
     struct wg_result_violation located = *given, *violation = &located;
-    if (given->position == 0 && evidence->position > 0) {
-        located.position = evidence->position;
-        located.partition = (uint32_t)evidence->partition;
+    if (record.position > 0 && !wg_names_record(given, record)) {
+        located.position = record.position;
+        located.partition = record.partition;
+        located.at_ns = wg_is_loss(given) ? INT64_MAX : given->at_ns; /* it may be lost later */
     }
     char *path = cli_text("%s/" SIM_SEQUENCE_FILE, folder), *rest;
     size_t len = 0;

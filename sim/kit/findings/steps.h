@@ -10,8 +10,8 @@
 struct kit_naming;
 
 /* `folder` is that of the run. Without the file, they are empty. */
-struct kit_steps kit_steps_read(const char *folder, const struct wg_result_violation *given,
-                                const struct wg_evidence *evidence);
+struct kit_steps kit_steps_read(const char *folder, const struct wg_run_result *run,
+                                const struct wg_result_violation *given);
 bool kit_steps_share_handler(const struct kit_steps *one, const struct kit_steps *other);
 /* story_steps.c: sets `is_in_story`. */
 void kit_steps_choose_story(struct kit_steps *steps, const struct wg_result_violation *violation,

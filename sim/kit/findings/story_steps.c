@@ -143,6 +143,7 @@ void kit_steps_choose_story(struct kit_steps *steps, const struct wg_result_viol
     include(steps, kit_steps_new_handler(steps, start, acknowledgement));
     if (wg_may_be_acknowledged_early(violation) && evidence->fate != WG_FATE_FORMER_LEADER &&
         evidence->fate != WG_FATE_REPEATED) {
+        include(steps, first_of(steps, SIM_SEQUENCE_FAILED_CALL, record, acknowledgement));
         include(steps, acknowledgement);
     } else if (wg_violates(violation, INVARIANT_PLUGIN_CRASH) ||
                wg_violates(violation, INVARIANT_PLUGIN_HANG)) {

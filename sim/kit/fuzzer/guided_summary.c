@@ -4,17 +4,76 @@
 #include "sim/kit/target/coverage/coverage.h"
 #include "sim/run/sanitizer.h"
 
-enum { SHOWN_STEPS = 6, STEP_PRIORITY = WG_ROW_PRIORITY(WG_ROW_NOT_CHECKED) + 78 };
+#include <inttypes.h>
+
+enum { SHOWN_STEPS = 8, STEP_PRIORITY = WG_ROW_PRIORITY(WG_ROW_NOT_CHECKED) + 78 };
+
+/* In ascending order of what a step says about the failure. */
+enum relevance { ORDINARY, DISTURBS_EARLIER, DISTURBS, HAS_RECORD, RELEVANCES };
+
+/* The step that appends the damaged record; without one, the last step. */
+static uint32_t step_of_damage(const struct kit_life_finding *finding) {
+    const struct kit_life *life = &finding->life;
+    wg_position last = 0;
+    uint32_t index = 0;
+    for (; index + 1 < life->count; index++) {
+        const struct kit_life_step *step = &life->steps[index];
+        last += step->verb == KIT_LIFE_RECORD               ? 1
+                : step->verb == KIT_LIFE_REPEAT && last > 0 ? step->count
+                                                            : 0;
+        if (finding->damaged > 0 && last >= finding->damaged) {
+            break;
+        }
+    }
+    return index;
+}
+
+/* A failure also hits the steps that follow it, so the last one before the record counts too. */
+static enum relevance relevance_of(const struct kit_life *life, uint32_t index, uint32_t damage) {
+    enum kit_life_verb verb = life->steps[index].verb;
+    bool is_superseded = verb != KIT_LIFE_FAIL && index < damage;
+    for (uint32_t i = index + 1; i < damage; i++) {
+        is_superseded |= life->steps[i].verb == KIT_LIFE_FAIL;
+    }
+    return index == damage        ? HAS_RECORD
+           : verb < KIT_LIFE_FAIL ? ORDINARY
+           : is_superseded        ? DISTURBS_EARLIER
+                                  : DISTURBS;
+}
+
+/* The most relevant steps, and among equal ones those from the record on, and then back from it. */
+static void choose_steps(const struct kit_life *life, uint32_t damage, bool *is_chosen) {
+    uint32_t chosen = 0;
+    for (int relevance = RELEVANCES; relevance-- > 0;) {
+        for (uint32_t i = 0; i < life->count && chosen < SHOWN_STEPS; i++) {
+            uint32_t index = damage + i < life->count ? damage + i : life->count - 1 - i;
+            if ((int)relevance_of(life, index, damage) == relevance) {
+                is_chosen[index] = true;
+                chosen++;
+            }
+        }
+    }
+}
+
+/* The other steps are shown if the screen has space for them, and with --verbose. */
+static void add_life_steps(struct wg_overview *summary, const struct kit_life_finding *finding) {
+    const struct kit_life *life = &finding->life;
+    bool is_chosen[KIT_LIFE_STEPS] = {false};
+    uint32_t damage = step_of_damage(finding);
+    choose_steps(life, damage, is_chosen);
+    for (uint32_t i = 0; i < life->count; i++) {
+        struct wg_phrase text = kit_describe_life_step(&life->steps[i]);
+        if (i == damage && finding->damaged > 0 && finding->damaged != damage + 1) {
+            wg_phrase_add(&text, " (record %" PRId64 ")", finding->damaged);
+        }
+        wg_overview_add(summary, WG_ROW_STEP, wg_phrase("step %u", i + 1).text, "%s", text.text)
+            ->priority = is_chosen[i] ? STEP_PRIORITY : WG_ROW_PRIORITY(WG_ROW_LIMIT_HELD);
+    }
+}
 
 void kit_add_life_story(struct wg_overview *summary, const struct kit_life_finding *finding,
                         const char *repeat) {
-    const struct kit_life *life = &finding->life;
-    uint32_t first = life->count > SHOWN_STEPS ? life->count - SHOWN_STEPS : 0;
-    for (uint32_t i = first; i < life->count; i++) {
-        wg_overview_add(summary, WG_ROW_STEP, wg_phrase("step %u", i + 1).text, "%s",
-                        kit_describe_life_step(&life->steps[i]).text)
-            ->priority = STEP_PRIORITY;
-    }
+    add_life_steps(summary, finding);
     wg_overview_add(summary, WG_ROW_STEP, "then", "%s%s",
                     finding->restarts_at_end ? "the exporter is closed, and any failure ends"
                                              : "any failure ends, and the timers run",

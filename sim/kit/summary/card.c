@@ -305,6 +305,12 @@ static json_t *cause_json(const struct kit_cause *cause) {
                      "same_cause_as", cause->first != NULL ? cause->first->name : NULL);
 }
 
+static json_t *record_json(struct wg_damaged_record record) {
+    return record.position == 0 ? json_null()
+                                : json_pack("{sIsI}", "partition", (json_int_t)record.partition,
+                                            "position", (json_int_t)record.position);
+}
+
 json_t *kit_flaky_json(const struct kit_case_result *result) {
     const struct wg_run_result *run = &result->job.result;
     return result->verdict != WG_FAILED || !wg_is_flaky(run)
@@ -327,6 +333,7 @@ json_t *kit_result_json(const struct kit_card *card, const struct kit_case_resul
         json_object_update_new(one, cause_json(&result->cause));
         json_object_set_new(one, "failure", wg_json_text(result->failure));
         json_object_set_new(one, "evidence", wg_evidence_to_json(kit_result_evidence(result)));
+        json_object_set_new(one, "record", record_json(kit_result_record(result)));
         json_object_set_new(one, "unconfirmed", json_boolean(result->is_unconfirmed));
         json_object_set_new(one, "flaky", kit_flaky_json(result));
         char *headline = kit_story_headline(&card->naming, result);

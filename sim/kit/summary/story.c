@@ -35,6 +35,7 @@ struct story {
     const struct kit_case_result *result;
     const struct wg_result_violation *violation; /* NULL after an error */
     const struct wg_evidence *evidence;
+    struct wg_damaged_record record;
     int essential, supporting;                   /* priorities */
     int sequence;                                /* that of the steps and the advice */
 };
@@ -140,15 +141,22 @@ static const struct kit_step *early_acknowledgement(const struct story *story) {
     for (size_t i = 0; is_early && i < steps->count; i++) {
         const struct kit_step *step = &steps->items[i];
         if (step->is_in_story && step->kind == SIM_SEQUENCE_ACKNOWLEDGEMENT) {
-            return step->position >= violation->position ? step : NULL;
+            return step->position >= story->record.position ? step : NULL;
         }
     }
     return NULL;
 }
 
+/* If another record is known to cause the stall, the first one says nothing. */
+static bool starts_stall(const struct story *story, const struct kit_step *step) {
+    return story->evidence->stall != WG_STALL_NONE && story->evidence->record == NULL &&
+           step->kind == SIM_SEQUENCE_RECORD && step->position == story->record.position &&
+           !step->is_delivered_again;
+}
+
 /* Such as the record that met the full buffer. */
 static bool is_symptom_of_stall(const struct story *story, const struct kit_step *step) {
-    return story->evidence->stall != WG_STALL_NONE &&
+    return story->evidence->stall != WG_STALL_NONE && !starts_stall(story, step) &&
            (step->kind == SIM_SEQUENCE_FAILED_CALL ||
             (step->kind == SIM_SEQUENCE_RECORD && !step->is_delivered_again));
 }
@@ -165,7 +173,9 @@ static bool add_steps(const struct story *story) {
             struct wg_phrase text = describe_step(story->naming->name, step);
             if (step == early) {
                 wg_phrase_add(&text, ", but record %" PRId64 " is not durable in its sink",
-                              story->violation->position);
+                              story->record.position);
+            } else if (starts_stall(story, step)) {
+                wg_phrase_add(&text, ", the first that it leaves unacknowledged");
             }
             add_step(story, step->at_ns, text);
             has_fault |= step->kind == SIM_SEQUENCE_HIT || step->kind == SIM_SEQUENCE_CLUSTER;
@@ -212,7 +222,9 @@ static void add_damage(const struct story *story) {
     } else if (early_acknowledgement(story) != NULL) {
         add_loss(story);
     } else {
-        char *message = kit_word_options(message_of(story), false);
+        const struct wg_result_violation *named = story->record.violation;
+        char *message =
+            kit_word_options(named != violation ? named->message : message_of(story), false);
         add_quote(story, "happened", message, MESSAGE_WIDTH, story->essential);
         free(message);
     }
@@ -332,6 +344,7 @@ void kit_story_add(struct wg_overview *overview, const struct kit_naming *naming
                           .result = result,
                           .violation = kit_result_violation(result),
                           .evidence = kit_result_evidence(result),
+                          .record = kit_result_record(result),
                           .essential = is_first ? FIRST_ESSENTIAL : LATER_ESSENTIAL,
                           .supporting = is_first ? FIRST_SUPPORTING : LATER_SUPPORTING,
                           .sequence = is_first ? FIRST_ESSENTIAL - 2 : LATER_SUPPORTING};
@@ -363,6 +376,6 @@ void kit_story_add(struct wg_overview *overview, const struct kit_naming *naming
         wg_overview_add(overview, WG_ROW_COMMAND, "replay", "%s", result->replay)->priority =
             story.essential;
     }
-    wg_add_follow_command(overview, story.violation,
-                          result->replay != NULL ? result->replay : repeat, story.supporting - 1);
+    wg_add_follow_command(overview, story.record, result->replay != NULL ? result->replay : repeat,
+                          story.supporting - 1);
 }

@@ -33,7 +33,7 @@ static struct sim_focus focus_of(const struct sim_cluster *c, const struct wg_ru
     }
     focus.known = true;
     focus.at = finding.violation->at_ns;
-    focus.partition = c->partition_count == 1 ? 1 : finding.violation->partition;
+    focus.partition = c->partition_count == 1 ? 1 : finding.partition;
     focus.position = finding.position;
     focus.index = finding.position == 0 ? (wg_index)finding.index : 0;
     focus.is_loss = finding.loss != NULL;

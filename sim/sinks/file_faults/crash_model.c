@@ -185,9 +185,28 @@ static void crash_file(void *ctx, const char *path, const struct stat *inode) {
     }
 }
 
+static void report_changes(void *ctx, const char *path, const struct stat *inode) {
+    const struct crashing *crashing = ctx;
+    if (S_ISREG(inode->st_mode) && sim_unsynced_has_changes(crashing->data, inode)) {
+        crashing->crash->on_loss(crashing->crash->ctx, path, false);
+    }
+}
+
+/* Before any name is undone, so that each file has the name that its writer has given it. */
+static void report_losses(struct sim_crash_model *model, const char *folder,
+                          struct sim_crash *crash, size_t kept_names) {
+    sim_image_walk(folder, report_changes, &(struct crashing){&model->data, crash});
+    for (size_t i = kept_names; i < model->pending_count; i++) {
+        crash->on_loss(crash->ctx, model->pending[i].path, true);
+    }
+}
+
 void sim_crash_model_power_loss(struct sim_crash_model *model, const char *folder,
                                 struct sim_crash crash) {
     size_t kept = (size_t)sim_crash_choose(&crash, model->pending_count);
+    if (crash.on_loss != NULL) {
+        report_losses(model, folder, &crash, kept);
+    }
     while (model->pending_count > kept) {
         struct sim_name_change *change = &model->pending[--model->pending_count];
         undo(model, change);

@@ -87,6 +87,15 @@ static bool detach(struct sim_unsynced_data *data, const char *path) {
     return is_copied;
 }
 
+bool sim_unsynced_has_changes(const struct sim_unsynced_data *data, const struct stat *inode) {
+    const struct sim_unsynced_file *file = sim_unsynced_find(data, inode);
+    bool has_changes = file != NULL && file->durable != inode->st_size;
+    for (int64_t i = 0; file != NULL && i < file->sector_count; i++) {
+        has_changes |= file->sectors[i].is_changed;
+    }
+    return has_changes;
+}
+
 void sim_unsynced_crash(struct sim_unsynced_data *data, const char *path, struct sim_crash *crash) {
     struct stat inode;
     struct sim_unsynced_file *file =

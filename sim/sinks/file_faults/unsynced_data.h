@@ -25,6 +25,9 @@ struct sim_unsynced_data {
 struct sim_crash {
     bool tears; /* false: everything that is not synced is lost */
     uint64_t seed, draws;
+    /* Learns of each file with unsynced writes, and of each name that is undone. May be NULL. */
+    void (*on_loss)(void *ctx, const char *path, bool is_name);
+    void *ctx;
 };
 
 /* How much survives: a number from 0 to `most`, and always 0 unless the crash tears. */
@@ -62,6 +65,8 @@ void sim_unsynced_forget(struct sim_unsynced_data *data, const struct stat *inod
 void sim_unsynced_move(struct sim_unsynced_data *data, const struct stat *from,
                        const struct stat *to);
 
+/* Whether it has been written since its last sync. */
+bool sim_unsynced_has_changes(const struct sim_unsynced_data *data, const struct stat *inode);
 /* Applies a power loss to one file. What is left of it is durable. */
 void sim_unsynced_crash(struct sim_unsynced_data *data, const char *path, struct sim_crash *crash);
 /* The length of a file without an append that may be unfinished: up to its last complete line if

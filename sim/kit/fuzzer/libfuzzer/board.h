@@ -88,6 +88,7 @@ struct kit_worker {
     _Atomic enum kit_ending ending;
     atomic_bool is_mutating; /* it has run the corpus */
     char problem[PATH_MAX];
+    wg_position damaged;              /* the record that `problem` is about, or 0 */
     struct sim_stack_request threads; /* where they wait, after a hang or a stall */
     atomic_uint_fast64_t calls, exports, inputs;
     struct kit_input_counts counts;

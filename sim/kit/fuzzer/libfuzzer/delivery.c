@@ -150,11 +150,17 @@ static void report_stall(const struct kit_delivery *d, const struct kit_outcome_
     static const enum kit_ending endings[] = {[KIT_DOES_NOT_OPEN] = KIT_ENDED_BY_FAILING_OPEN,
                                               [KIT_REJECTS] = KIT_ENDED_BY_REJECTION,
                                               [KIT_DOES_NOT_ACKNOWLEDGE] = KIT_ENDED_BY_SILENCE};
-    struct wg_phrase record = kit_name_record(&outcome->record);
     struct wg_phrase text =
-        outcome->stall == KIT_DOES_NOT_OPEN ? wg_phrase("it keeps failing to open")
-        : outcome->stall == KIT_REJECTS     ? wg_phrase("it keeps rejecting %s", record.text)
-                                            : wg_phrase("it never acknowledges %s", record.text);
+        outcome->stall == KIT_DOES_NOT_OPEN
+            ? wg_phrase("it keeps failing to open")
+            : wg_phrase("it never acknowledges %s", kit_name_record(&outcome->first).text);
+    if (outcome->stall == KIT_REJECTS) {
+        struct wg_phrase rejected = kit_name_record(&outcome->record);
+        text = outcome->first.position == outcome->position
+                   ? wg_phrase("it keeps rejecting %s", rejected.text)
+                   : wg_phrase("%s, and keeps rejecting %s", text.text, rejected.text);
+    }
+    d->worker->damaged = outcome->first.position;
     wg_phrase_add(&text, ", although %s",
                   outcome->was_hit ? "the failures have ended" : "no failure was injected");
     if (outcome->last_log.text[0] != '\0') {

@@ -32,6 +32,7 @@ struct ending {
     const char *call;
     char *output;
     bool restarts_at_end;
+    wg_position damaged;
 };
 
 static void ending_done(struct ending *ending) {
@@ -72,6 +73,7 @@ static struct ending ending_of(const struct kit_keepers *keepers, const struct k
         ending.output[i] = (char)(ending.output[i] != '\0' ? ending.output[i] : ' ');
     }
     ending.restarts_at_end = worker->restarts_at_end;
+    ending.damaged = worker->problem[0] != '\0' ? worker->damaged : 0;
     ending.message = message_of(keepers, worker, ending.call);
     ending.evidence->exporter = sim_must_copy(exporter->id);
     bool has_report = sim_evidence_add_native(ending.evidence, ending.output,
@@ -392,6 +394,7 @@ void kit_examine_ending(struct kit_keepers *keepers, const struct kit_worker *wo
         confirm_and_shrink(keepers, ret_finding, &ending);
         save_files(keepers->command, ret_finding, ending.output);
         ret_finding->restarts_at_end = ending.restarts_at_end;
+        ret_finding->damaged = ending.damaged;
         set_violation(result, &ending);
     }
     ending_done(&ending);
@@ -424,16 +427,22 @@ static void add_field(struct wg_phrase *phrase, const char *name, const json_t *
 
 static struct wg_phrase describe_record(const struct kit_life_step *step) {
     json_t *record = kit_life_json_in(step), *edited = json_object_get(record, KIT_EDITED);
+    json_t *value = json_object_get(record, "value"), *member;
+    const char *name;
     struct wg_phrase phrase =
         wg_phrase("record %s %s", kit_text_in(record, "valueType"), kit_text_in(record, "intent"));
     if (strcmp(kit_text_in(record, "recordType"), "COMMAND_REJECTION") == 0) {
         wg_phrase_add(&phrase, " (a rejection)");
     }
     for (size_t i = 0; i < json_array_size(edited) && i < SHOWN_FIELDS; i++) {
-        const char *name =
-            json_string_value(json_array_get(edited, json_array_size(edited) - 1 - i));
-        const json_t *value = json_object_get(json_object_get(record, "value"), name);
-        add_field(&phrase, name, value != NULL ? value : json_object_get(record, name));
+        name = json_string_value(json_array_get(edited, json_array_size(edited) - 1 - i));
+        member = json_object_get(value, name);
+        add_field(&phrase, name, member != NULL ? member : json_object_get(record, name));
+    }
+    if (edited == NULL && json_object_size(value) <= SHOWN_FIELDS) { /* written by hand */
+        json_object_foreach(value, name, member) {
+            add_field(&phrase, name, member);
+        }
     }
     json_decref(record);
     return phrase;

@@ -67,6 +67,7 @@ static void take_acknowledgement(const struct player *p, wg_position position) {
     }
     struct wg_record record = kit_log_record(&p->log, unsound);
     wg_phrase_add(&text, " while %s was not durable in its sink", kit_name_record(&record).text);
+    p->worker->damaged = unsound;
     kit_worker_end(p->worker, KIT_ENDED_BY_EARLY_ACK, text.text);
 }
 
@@ -323,6 +324,14 @@ static uint32_t await_progress(struct player *p) {
     return rounds;
 }
 
+static wg_position first_unacknowledged(const struct player *p, wg_position last) {
+    wg_position first = MAX(sim_director_acknowledged(&p->director, PARTITION), 0) + 1;
+    while (first < last && (p->ledger->marks[first] & KIT_EXCUSED) != 0) {
+        first++;
+    }
+    return MIN(first, last);
+}
+
 static void catch_up(struct player *p) {
     struct kit_outcome_of_play *outcome = &p->play->outcome;
     sim_threads_let_work(p->director.port);
@@ -344,6 +353,9 @@ static void catch_up(struct player *p) {
     outcome->is_delivered_again = outcome->position <= p->earlier;
     if (outcome->position > 0) {
         outcome->record = kit_log_record(&p->log, outcome->position);
+    }
+    if (outcome->stall == KIT_REJECTS || outcome->stall == KIT_DOES_NOT_ACKNOWLEDGE) {
+        outcome->first = kit_log_record(&p->log, first_unacknowledged(p, outcome->position));
     }
 }
 

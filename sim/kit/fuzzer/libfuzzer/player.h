@@ -20,6 +20,7 @@ struct kit_play {
         enum kit_stall stall;
         wg_position position;      /* of the record that it rejects, or else the last one due */
         struct wg_record record;   /* that one */
+        struct wg_record first;    /* that it owes an acknowledgement; all-zero without a stall */
         uint32_t rounds;           /* the most that it has needed for some progress */
         bool was_hit;              /* by a failure */
         bool was_refused;          /* see struct kit_ledger */

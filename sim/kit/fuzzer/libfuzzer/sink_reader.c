@@ -143,6 +143,7 @@ bool kit_sink_reader_compare(struct kit_sink_reader *reader) {
                                      result.reference_runs * COST_OF_REFERENCE_RUN};
     if (result.outcome == SIM_VIOLATED) {
         describe_loss(&result, &worker->reading);
+        worker->damaged = result.lost != NULL ? result.lost->record.position : 0;
     }
     sim_offered_done(&owed);
     return result.reference_runs > 0;

@@ -76,7 +76,7 @@ INVARIANT(EXPORT_COMMITTED, "export-committed",
           .phrase = "an exported record differs from the committed one",
           .deed = "stored different contents for the same record",
           .advice = "Store the same document each time a record is delivered.",
-          .traits = TRAIT_REWRITTEN | TRAIT_OWN_ADVICE)
+          .traits = TRAIT_ONE_RECORD | TRAIT_REWRITTEN | TRAIT_OWN_ADVICE)
 INVARIANT(EXPORT_ORDER, "export-order", .phrase = "records were exported out of order")
 INVARIANT(EXPORT_POSITION, "export-position",
           .phrase = "an exporter's stored position changed incorrectly")
@@ -244,7 +244,7 @@ INVARIANT(SINK_CONTENT, "sink-content",
           .deed = "stored a record with the wrong content",
           .advice = "Store each value as it is in the record, also when the record is delivered "
                     "again.",
-          .traits = TRAIT_IN_SINK | TRAIT_ISOLATED | TRAIT_WITHOUT_FAULT)
+          .traits = TRAIT_ONE_RECORD | TRAIT_IN_SINK | TRAIT_ISOLATED | TRAIT_WITHOUT_FAULT)
 INVARIANT(SINK_DUPLICATES, "sink-duplicates",
           .phrase = "a service contains a record twice",
           .deed = "stored records twice in a sink that must not have duplicates",

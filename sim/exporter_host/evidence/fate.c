@@ -166,9 +166,8 @@ static struct sim_fate not_synced(const struct sim_observed_event *power_loss) {
     return (struct sim_fate){
         .kind = WG_FATE_NOT_SYNCED,
         .event = power_loss,
-        .words = wg_phrase("was acknowledged before %s was synced, and a power loss undid %s",
-                           power_loss->text,
-                           sim_undoes_name(power_loss) ? "that name" : "that write")};
+        .words = wg_phrase("was acknowledged while %s was not synced, and a power loss undid %s",
+                           power_loss->text, sim_undoes_name(power_loss) ? "it" : "that write")};
 }
 
 static struct sim_fate missing(const struct way *way, const struct sim_observed_event *failure) {

@@ -2,6 +2,7 @@
 #include "sim/kit/findings/steps.h"
 
 #include "reports/findings/damaged_record.h"
+#include "reports/findings/traits.h"
 #include "sim/base/text.h"
 #include "sim/exporter_host/sequence.h"
 #include "sim/os/files.h"

@@ -10,6 +10,7 @@
 #include "sim/storage_checks/checks/letter_reasons.h"
 #include "sim/storage_checks/checks/roles.h"
 #include "sim/storage_checks/clean_ups.h"
+#include "sim/storage_checks/row_parts.h"
 
 #include <sys/param.h>
 
@@ -372,7 +373,10 @@ bool sim_report_history(const struct sim_study *study, size_t earlier) {
         return end > 0;
     }
     h.key = sim_is_key(text_of(h.place.key)) ? scan_int_or(text_of(h.place.key), 0) : 0;
-    if (can_be_replayed(&h)) {
+    struct text parts = {0};
+    if (h.key > 0 && sim_describe_row_parts(study, &h.place, &parts)) {
+        tell(&h, WG_FATE_UNKNOWN, &parts);
+    } else if (can_be_replayed(&h)) {
         follow_row(&h);
     }
     if (h.how != SIM_MISMATCH_DEAD_LETTER) {

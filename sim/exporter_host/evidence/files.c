@@ -150,7 +150,7 @@ static const struct sim_observed_event *largest_write(struct sim_episode batch) 
     return largest;
 }
 
-/* The file's contents come first: without them, its name is of no use. */
+/* A file that replaces an unsynced one may carry its records on. */
 const struct sim_observed_event *sim_files_unsynced(struct sim_episode batch) {
     const struct sim_observed_event *events = batch.observer->events, *write = largest_write(batch);
     const char *file = write != NULL ? write->subject : NULL;
@@ -161,7 +161,7 @@ const struct sim_observed_event *sim_files_unsynced(struct sim_episode batch) {
         if (each->kind == SIM_SAW_REPLACEMENT && each->place != NULL &&
             strcmp(each->place, file) == 0) {
             file = each->subject;
-        } else if (each->kind == SIM_SAW_REPLACEMENT && is_own) {
+        } else if (each->kind == SIM_SAW_REPLACEMENT && is_own && is_synced) {
             return NULL;
         } else if (each->kind == SIM_SAW_UNSYNCED && is_own &&
                    (!is_synced || sim_undoes_name(each))) {

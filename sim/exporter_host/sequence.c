@@ -89,7 +89,7 @@ void sim_sequence_fact(const struct sim_fact *fact) {
     } else if (fact->kind == SIM_FACT_PLUGIN_ACK) {
         put(SIM_SEQUENCE_ACKNOWLEDGEMENT, fact->partition, fact->c, "");
     } else if (fact->kind == SIM_FACT_SINK_DURABLE) {
-        put(SIM_SEQUENCE_REQUEST, fact->partition, 0, "stores a record");
+        put(SIM_SEQUENCE_REQUEST, fact->partition, fact->b, "stores a record");
     } else if (fact->kind == SIM_FACT_PLUGIN_RETURN && (fact->c & 0xff) == WG_PLUGIN_FAILED) {
         sim_sequence_note(SIM_SEQUENCE_FAILED_CALL, 0, fact->partition, "%s fails",
                           sim_plugin_call_name((uint32_t)(fact->c >> 8)));

@@ -162,7 +162,7 @@ class Findings(Summary):
         lines = self.screen(1, "test", *EARLY, "--only", "sink-down").splitlines()
         lost = re.search(r"; (\d+) records were lost", lines[0])[1]
         self.assertRegex(lines[1], r"^  needs +no fault \(found by shrinking sink-down")
-        self.assertRegex(lines[3], "acknowledges position 1, but record 1 is not durable")
+        self.assertRegex(lines[3], r"acknowledges position (\d\d+), but record \1 is not durable")
         self.assertRegex(lines[4], f"^  lost +at the end .* lacks {lost} acknowledged records$")
 
     @pytest.mark.slow

@@ -90,6 +90,21 @@ class Bugs(Courier):
     def test_a_timer_that_stops_after_a_failure(self):
         self.fails("projection", "stops_timer", OUTAGE, "never-acknowledges")
 
+    def test_a_stall_begins_with_the_first_record_that_is_not_acknowledged(self):
+        life = [JOB, "wait 2000", "fail down 0 1", VARIABLE, "wait 2000", record(key=10)]
+        said = self.fails("default", "stops_timer", life, "never-acknowledges")
+        self.assertIn("never acknowledges record 2 (VARIABLE CREATED)", said)
+
+    def test_a_long_input_shows_its_failure_and_the_lost_record_with_its_value(self):
+        later = [record(key=key) for key in range(10, 40)]
+        self.save([["wait 1", "fail down 0 1", VARIABLE, "wait 1000", *later]])
+        target = self.target(built(NATIVE / "courier.c", "-ljansson", "-lsqlite3"), "files", "drops")
+        self.environment["WAGGLE_VERBOSE"] = "0"
+        said = self.waggle(1, "fuzz", *target, "--replay", "lives", "--leaks", "ignore").stdout
+        self.assertRegex(said, "step 2 +the sink is down")
+        self.assertRegex(said, r'step 3 +record VARIABLE CREATED, name: "total".* \(record 1\)')
+        self.assertRegex(said, r"more +\d+ steps")
+
     def test_a_batch_that_is_stored_but_not_acknowledged(self):
         life = ["fail busy 0 1", JOB, "wait 1000"]
         self.fails("files", "short_write", life, "never-acknowledges")

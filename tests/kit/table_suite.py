@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 import cases
 import commands
+import followed_record
 import pytest
 import small_cluster
 import table_targets as targets
@@ -111,7 +112,11 @@ class Table(Bench):
         words += ["--max-backlog", backlog, "--format", "json", *OPTIONS]
         done = self.waggle(None, "plugin", "test", "target.yaml", *words)
         self.assertIn(done.returncode, (0, 1, 4), done.stderr)
-        return commands.cases_of(json.loads(done.stdout))
+        marks = commands.cases_of(json.loads(done.stdout))
+        for mark in marks.values():  # while the files of its run exist
+            if mark["verdict"] == "failed":
+                mark["doubt"] = followed_record.doubt(mark, self.folder, exporter["sink"])
+        return marks
 
     def fails(self, row):
         rows = rows_with_the_defect_of(row)
@@ -126,6 +131,7 @@ class Table(Bench):
         mark = marks[row.case]
         self.assertEqual(mark["verdict"], "failed", mark["happened"])
         self.assertIn(f"{row.invariant} (blame: plugin)", mark["happened"])
+        self.assertIsNone(mark["doubt"], (mark["record"], mark["happened"]))
         if steady := marks.get("steady"):
             self.assertEqual(steady["verdict"], "failed" if row.always else "passed", steady)
 

@@ -28,7 +28,8 @@ static bool continues(const struct kit_step *last, const struct kit_step *step, 
     return step->kind == SIM_SEQUENCE_RECORD
                ? step->position > last->last_position && step->position != subject &&
                      last->position != subject
-               : last->position == step->position && strcmp(last->text, step->text) == 0;
+               : (last->position == step->position || step->kind == SIM_SEQUENCE_REQUEST) &&
+                     strcmp(last->text, step->text) == 0;
 }
 
 static void add(struct kit_steps *steps, const struct kit_step *step, int64_t subject) {

@@ -1,0 +1,83 @@
+"""Checks that the record which a finding follows is damaged. It reads the files of the failed run,
+and not the figures from which Waggle chooses that record."""
+
+import json
+import re
+from pathlib import Path
+
+import commands
+
+NO_RECORD = ("liveness/call-fails",)  # the exporter does not open
+
+
+class Run:
+    def __init__(self, mark, folder, sink):
+        scenario = Path(re.search(r"\S+\.yaml", mark["repeat"].replace("'", " "))[0])
+        (self.files,) = folder.glob(f"waggle-out/*/runs/{scenario.stem}/*")
+        self.mark, self.sink = mark, sink
+        self.partition, self.position = mark["record"]["partition"], mark["record"]["position"]
+
+    def positions(self, kind):
+        """Of the records that were delivered (r), acknowledged (a) or stored (q)."""
+        lines = (self.files / "sequence.tsv").read_text(errors="replace").splitlines()
+        steps = (line.split("\t") for line in lines)
+        return [int(at) for it, _, part, at, *_ in steps if (it, int(part)) == (kind, self.partition)]
+
+    def is_named(self):
+        return re.search(rf"\b(record|position) {self.position}\b", self.mark["happened"])
+
+    def is_listed(self):
+        listing = self.sink["contents"].replace("${run.folder}", str(self.files / "storage"))
+        for line in commands.execute("sh", "-c", listing).stdout.splitlines():
+            if re.search(rf'"position": ?{self.position}\b', line):
+                record = json.loads(line)
+                if record.get("partitionId", record.get("partition")) == self.partition:
+                    return True
+            elif re.fullmatch(rf"{self.partition}\W{self.position}", line):
+                return True
+        return False
+
+    def is_lost(self):
+        if self.position > max(self.positions("a")):
+            return False
+        if "${run.folder}" in self.sink.get("contents", "") and (self.files / "storage").exists():
+            return not self.is_listed()
+        if "contents" in self.sink or "database" in self.sink:
+            return self.is_named()  # by the checker that has listed the server
+        stored = self.positions("q")
+        return any(stored) and self.position not in stored
+
+    def is_first_unacknowledged(self):
+        acknowledged = max(self.positions("a"), default=0)
+        return self.position == min(at for at in self.positions("r") if at > acknowledged)
+
+    def is_stored_twice(self):
+        return self.positions("q").count(self.position) > 1
+
+    def has_wrong_row(self):
+        """Rows have the record's position, or only the key of its entity."""
+        differences = (each.read_text() for each in self.files.glob("state-*.diff"))
+        difference = next(differences, self.mark["happened"])
+        return self.position in self.positions("r") and re.search(
+            rf"\b({self.position}|\d{{16}})\b", difference
+        )
+
+
+CHECKS = {
+    "ack-soundness": Run.is_lost,
+    "liveness": Run.is_first_unacknowledged,
+    "sink-duplicates": Run.is_stored_twice,
+    "sink-content": Run.is_named,
+    "sink-state": Run.has_wrong_row,
+}
+
+
+def doubt(mark, folder, sink):
+    """None if the case's record is damaged, or if its violation may be about no single record."""
+    invariant = mark["invariant"]
+    if mark["record"] is None:
+        needs_one = invariant in CHECKS and invariant != "sink-state"
+        is_excused = mark["failure"].split()[-1].startswith(NO_RECORD)
+        return "it follows no record" if needs_one and not is_excused else None
+    check = CHECKS[invariant]
+    return None if check(Run(mark, folder, sink)) else f"not {check.__name__}"

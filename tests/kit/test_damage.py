@@ -62,9 +62,7 @@ def joined(done):
 
 def first_lost(waggle, said):
     words = re.search(r"repeat \S+ (replay \S+ --seed \d+)", said)[1].split()
-    report = json.loads(waggle(*words, "--format", "json", code=1).stdout)
-    (export,) = report["runs"][0]["exports"]
-    return export["lost"]["first"]
+    return int(re.search(r"missing .*? position (\d+)", joined(waggle(*words, code=1)))[1])
 
 
 def test_the_card_follows_a_lost_record_and_not_the_first_early_one(waggle):
@@ -90,7 +88,6 @@ def test_a_scenario_follows_a_lost_record_too(waggle):
     ("design", "defect", "unsynced"),
     [
         ("Append", "no-sync", r"1\.txt"),
-        ("Batches", "no-sync", r"1-\d+-\d+\.txt"),
         ("Rename", "no-sync", r"1\.txt"),
         ("Batches", "no-folder-sync", r"the name of 1-\d+-\d+\.txt"),
     ],

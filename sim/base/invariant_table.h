@@ -87,6 +87,7 @@ INVARIANT(EXPORTER_CONTROLLER, "exporter-controller",
 INVARIANT(EXPORTER_FILTER, "exporter-filter",
           .phrase = "an exporter's filter was not applied consistently",
           .deed = "accepted a record at one time and filtered it out at another",
+          .advice = SAME_FILTER,
           .traits = TRAIT_WITHOUT_FAULT)
 INVARIANT(EXPORTER_ISOLATION, "exporter-isolation",
           .phrase = "an exporter received the wrong metadata")

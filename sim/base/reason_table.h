@@ -40,8 +40,7 @@ REASON(NOT_COMMITTED, EXPORT_COMMITTED, "not-committed",
 REASON(ACCEPTED_RECORD_FILTERED, EXPORTER_FILTER, "accepted-record-filtered",
        .meaning = "The exporter's filter rejected a record that it had accepted before, and that "
                   "was not yet stored.",
-       .advice = "Let acceptRecord depend only on the record, so that every instance decides "
-                 "alike.")
+       .advice = SAME_FILTER)
 REASON(REJECTED_INTENT_DELIVERED, EXPORTER_FILTER, "rejected-intent-delivered",
        .meaning = "A broker delivered a record whose intent the exporter's filter rejects.")
 

@@ -3,6 +3,7 @@
 
 #include "sim/base/text.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -13,6 +14,8 @@
 #define BACKLOG                                                                                    \
     "The load exceeds what the sinks or disks of this scenario can handle. Lower the rate, or "    \
     "make them faster or larger."
+#define SAME_FILTER                                                                                \
+    "Let acceptRecord depend only on the record, so that every instance decides alike."
 #define NEWER_ZEEBE                                                                                \
     "The exporter needs a newer version of Zeebe. Set `cluster.version`, or --zeebe-version."
 
@@ -110,6 +113,13 @@ bool sim_reason_is_declared(const char *invariant, const char *reason) {
     }
     return of != INVARIANT_NONE &&
            (!lists_reasons || sim_reason_named(invariant, reason) != REASON_NONE);
+}
+
+void sim_reason_require(const char *invariant, const char *reason) {
+    if (WG_DEBUG_BUILD && !sim_reason_is_declared(invariant, reason)) {
+        fprintf(stderr, "waggle: %s/%s has no row in sim/base/reason_table.h\n", invariant, reason);
+        abort();
+    }
 }
 
 void sim_reason_walk_names(enum sim_reason_code reason, void (*each)(void *ctx, const char *name),

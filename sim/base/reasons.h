@@ -75,6 +75,9 @@ uint32_t sim_traits_of(const char *invariant, const char *reason);
 /* Whether Waggle can report this pair. Invariants that check only the engine have no rows of
  * reasons, and accept every name. */
 bool sim_reason_is_declared(const char *invariant, const char *reason);
+/* Called where a violation is raised. A debug build, which the tests use, aborts if the pair is
+ * not declared. A release build reports the violation with the words of its invariant. */
+void sim_reason_require(const char *invariant, const char *reason);
 /* Passes on the name of a reason, or one name for each call that CALL can stand for. */
 void sim_reason_walk_names(enum sim_reason_code reason, void (*each)(void *ctx, const char *name),
                            void *ctx);

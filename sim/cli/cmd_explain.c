@@ -5,6 +5,7 @@
 #include "sim/cli/cli.h"
 #include "sim/cli/explain_results.h"
 #include "sim/cli/reference/explain_errors.h"
+#include "sim/cli/reference/reasons_text.h"
 #include "sim/cli/reference/schema.h"
 #include "sim/cli/words.h"
 #include "sim/judges/invariants.h"
@@ -63,6 +64,7 @@ static bool explain_invariant(const char *word, FILE *out) {
     }
     fprintf(out, "- Blame: %s.\n", one.blame);
     fprintf(out, "- Next step: %s\n", wg_advice_for_invariant(word));
+    cli_list_reasons(word, out);
     return true;
 }
 
@@ -258,9 +260,9 @@ static int refuse(const char *word) {
     }
     int status =
         nearest == NULL
-            ? cli_usage_error("%s is not a figure, test case, error code, invariant, coverage "
-                              "point, fault, event, exporter type, quirk or scenario key; see "
-                              "`waggle list`",
+            ? cli_usage_error("%s is not a figure, test case, error code, invariant, reason, "
+                              "coverage point, fault, event, exporter type, quirk or scenario key; "
+                              "see `waggle list`",
                               word)
             : cli_usage_error("unknown name %s; did you mean %s?", word, nearest);
     for (size_t i = 0; i < vocabulary.count; i++) {
@@ -272,9 +274,9 @@ static int refuse(const char *word) {
 /* Some words mean several things. The meanings that users meet in results come first. */
 static int explain(const char *word) {
     static bool (*const kinds[])(const char *word, FILE *out) = {
-        cli_explain_figure, cli_explain_case, explain_error, explain_invariant,
-        explain_fault,      explain_event,    explain_exporter, explain_quirk,
-        explain_situation,  explain_excused,  explain_key};
+        cli_explain_figure, cli_explain_case,  explain_error,   explain_invariant,
+        cli_explain_reason, explain_fault,     explain_event,   explain_exporter,
+        explain_quirk,      explain_situation, explain_excused, explain_key};
     bool found = false;
     for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
         char *text = NULL;
@@ -305,7 +307,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
 const struct cli_command cli_command_explain = {
     "explain",
     "WORD",
-    "Describe a figure, test case, error code, invariant, fault, scenario key or other name",
+    "Describe a figure, test case, error code, invariant, reason, fault, key or other name",
     NULL,
     0,
     run};

@@ -6,6 +6,7 @@
 #include "sim/cli/cmd_run.h"
 #include "sim/cli/help.h"
 #include "sim/kit/card/known_cases.h"
+#include "sim/kit/card/known_reasons.h"
 #include "sim/kit/card/out_folder.h"
 #include "sim/sweep/progress.h"
 #include "sim/kit/cases/case_names.h"
@@ -591,7 +592,8 @@ static int run_verb(struct arguments *arguments) {
         arguments->command.debugs_replay = arguments->command.debug;
         arguments->command.debug = false;
     }
-    if (choose_coverage(arguments) != CLI_OK || !kit_known_are_cases(&arguments->command.known)) {
+    if (choose_coverage(arguments) != CLI_OK || !kit_known_are_cases(&arguments->command.known) ||
+        !kit_known_have_reasons(&arguments->command.known)) {
         return CLI_USAGE;
     }
     return verb->run == cli_plugin_info ? run_in_scratch(verb, &arguments->command)

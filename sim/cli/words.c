@@ -1,5 +1,6 @@
 /* Goes through the tables that name things: judges, faults, situations, quirks, events, exporters
  * and the keys of a scenario. */
+#include "sim/base/reasons.h"
 #include "sim/cli/words.h"
 #include "sim/cli/explain_results.h"
 #include "sim/cli/reference/schema.h"
@@ -24,6 +25,9 @@ void cli_words_walk(void (*each)(void *ctx, const char *word), void *ctx) {
     struct walk walk = {each, ctx};
     for (uint32_t i = 0; i < sim_invariant_count(); i++) {
         each(ctx, sim_invariant_id(i));
+    }
+    for (enum sim_reason_code code = 1; code < REASON_CODES; code++) {
+        sim_reason_walk_names(code, each, ctx);
     }
     for (uint32_t i = 0; i < sim_fault_count(); i++) {
         each(ctx, sim_fault_row(i)->name);

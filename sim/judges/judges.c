@@ -7,6 +7,7 @@
 #include "sim/judges/judge.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/reasons.h"
 #include "sim/judges/restored.h"
 #include "sim/judges/elements.h"
 #include "sim/judges/rule.h"
@@ -69,6 +70,7 @@ bool judge_violate(struct sim_judges *b, enum judge_rule_number rule, struct sim
         filed->exporter = first || filed->exporter == exporter ? exporter : -1;
         return true;
     }
+    sim_reason_require(judge_rules[rule]->id, reason.id);
     struct sim_violation *violation = new_violation(b);
     violation->invariant = judge_rules[rule]->id;
     violation->reason = with_record_type(b, partition, reason);
@@ -134,6 +136,7 @@ bool sim_judges_report(struct sim_judges *judges, struct sim_reason reason,
     if (judge_is_exempt(judges, judge_rule_named(violation->invariant), reason)) {
         return false;
     }
+    sim_reason_require(violation->invariant, reason.id);
     struct sim_violation *filed = new_violation(judges);
     *filed = *violation;
     filed->reason = with_record_type(judges, violation->partition, reason);

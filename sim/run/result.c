@@ -762,6 +762,7 @@ void sim_outcome_fill(struct sim_cluster *c, int status, const char *message,
     }
     r->verdict = WG_PASSED;
     for (uint32_t i = 0; i < r->violation_count; i++) {
+        sim_reason_require(r->violations[i].invariant, r->violations[i].reason);
         if (wg_violation_counts(&r->violations[i])) {
             r->verdict = WG_FAILED;
         }

@@ -325,6 +325,7 @@ static void blame_plugin(struct wg_run_result *result, const struct sim_black_bo
                  (int)sizeof box->not_simulated, box->not_simulated);
         blame = "configuration";
     }
+    sim_reason_require(invariant, reason);
     int64_t position = box->position > 0 ? box->position : 0;
     *only_violation(result) = (struct wg_result_violation){.invariant = sim_must_copy(invariant),
                                                            .reason = sim_must_copy(reason),

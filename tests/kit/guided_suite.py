@@ -207,7 +207,7 @@ class WithDefaultSink(Guided):
 
     def test_the_command_of_a_finding_has_the_options_that_it_may_need(self):
         (self.folder / "a.life").write_text(f"waggle-life 1\nfail down 0 9\n{JOB}")
-        options = "--run-timeout 20s --leaks ignore --known-failure 'chaos no-loss because it is'"
+        options = "--run-timeout 20s --leaks ignore --known-failure 'chaos sink-loss because it is'"
         line = f"'{WAGGLE}' fuzz '{self.ledger('closed')}' --replay a.life {options} --format json"
         repeat = json.loads(self.shell(1, line).stdout)["finding"]["repeat"]
         self.assertIn(options, repeat)

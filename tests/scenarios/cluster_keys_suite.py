@@ -26,9 +26,7 @@ def keys_of(page: str) -> list[str]:
 
 
 def judges_of(page: str) -> set[str]:
-    return set(re.findall(r"^### ([a-z-]+)$", page, re.M)) | set(
-        re.findall(r"^\| ([a-z-]+) \|", page, re.M)
-    )
+    return set(re.findall(r"^### ([a-z-]+)$", page, re.M))
 
 
 def tests_in(source: Path) -> set[str]:

@@ -1,0 +1,114 @@
+"""The table of reasons: the sources agree with it, and the commands use it."""
+
+import html
+import json
+import re
+import subprocess
+
+import pytest
+from built import WAGGLE
+from report_case import ROOT, STORED
+
+ROWS = re.findall(
+    r'^REASON\((\w+), (\w+), "([^"]+)"', (ROOT / "sim/base/reason_table.h").read_text(), re.M
+)
+SOURCES = {
+    str(path.relative_to(ROOT)): path.read_text()
+    for folder in ("sim", "reports")
+    for path in (ROOT / folder).rglob("*.[ch]")
+    if not path.name.endswith(("reason_table.h", "invariant_table.h"))
+}
+OLD_FILES = set((ROOT / "tests/tidy/old_files.txt").read_text().split())
+CHECKERS = "sim/judges/rules/exporting/"
+# These files raise only invariants that list their reasons.
+RAISING = (
+    *(CHECKERS + name for name in ("ack_", "export_at", "export_committed", "plugin_", "sink_")),
+    *(CHECKERS + "exporter_" + name for name in ("filter", "purge", "upgrade")),
+    *("sim/sinks/", "sim/exporter_host/", "sim/storage_checks/", "sim/run/", "sim/sweep/"),
+)
+RAISED = (
+    r"\b(?:(?:sim|judge)_reason(?:_position|_record|_entry)?\(|why(?:->|\.)id = "
+    r'|(?:layout_report|complain|add_expectation)\(\w+, )\s*"([^"]*)"'
+)
+
+
+def waggle(*words):
+    return subprocess.run([WAGGLE, *words], capture_output=True, text=True, check=False)
+
+
+def test_each_reason_that_the_sources_raise_has_a_row():
+    """A debug build checks those that a test provokes; this also finds the others."""
+    raised = {
+        reason
+        for path, text in SOURCES.items()
+        if path.startswith(RAISING)
+        for reason in re.findall(RAISED, text)
+    }
+    assert len(raised) > 100
+    assert raised <= {name for _, _, name in ROWS}
+
+
+def test_each_row_is_used():
+    text = "".join(SOURCES.values())
+    used = {name for code, _, name in ROWS if f'"{name}"' in text or f"REASON_{code}" in text}
+    assert used == {name for _, _, name in ROWS}
+
+
+def test_only_old_files_compare_a_violation_with_a_literal():
+    comparison = r'\b(?:strn?cmp|is\w*)\([^,;]*(?:->|\.)(?:invariant|reason|reason\.id), "[a-z]'
+    found = {path for path, text in SOURCES.items() if re.search(comparison, text)}
+    assert found - OLD_FILES == set()
+
+
+@pytest.mark.parametrize(
+    ("word", "parts"),
+    [
+        ("lines-missing", ["lines-missing (reason of sink-state)", "sink-state/lines-missing"]),
+        ("needless-dead-letter", ["The exporter moved an ordinary record", "Next step: Give up"]),
+        ("no-timeout", ["(reason of liveness)", "Another meaning: no-timeout (reason of plugin-"]),
+        ("plugin-crash/crash-in-open", ["crash-in-open (reason of plugin-crash)"]),
+        ("sink-loss", ["Reasons: overwritten, deleted,"]),
+    ],
+)
+def test_explain_describes_a_reason(word, parts):
+    done = waggle("explain", word)
+    assert done.returncode == 0, done.stderr
+    assert [part for part in parts if part not in done.stdout] == []
+
+
+def test_explain_rejects_a_wrong_reason():
+    assert "did you mean lines-missing?" in waggle("explain", "line-missing").stderr
+    assert waggle("explain", "liveness/lines-missing").returncode == 2
+
+
+@pytest.mark.parametrize("command", [("plugin", "test"), ("fuzz",)])
+@pytest.mark.parametrize(
+    ("failures", "message"),
+    [
+        ("sink-state/line-missing", "did you mean sink-state/lines-missing?"),
+        ("liveness,plugin-crash/crash-in-exprot", "did you mean plugin-crash/crash-in-export?"),
+        ("needless-dead-letter", "did you mean sink-state/needless-dead-letter?"),
+        ("liveness/leak", "did you mean plugin-memory/leak?"),
+        ("sinkstate/lines-missing", "did you mean sink-state?"),
+        ("sink-state/qqqq", "`waggle explain sink-state` lists its reasons"),
+        ("sink-state/", "unknown reason '' of sink-state"),
+        ("qqqq", "see `waggle list --invariants`"),
+    ],
+)
+def test_a_known_failure_with_an_unknown_name_is_a_usage_error(command, failures, message):
+    done = waggle(*command, "recorder", "--known-failure", f"* {failures} because of a typo")
+    assert done.returncode == 2
+    assert message in done.stderr
+
+
+@pytest.mark.parametrize("key", ["reason", "invariant"])
+def test_a_stored_result_with_an_unknown_name_opens(key, tmp_path):
+    results = json.loads((STORED / "results.json").read_text())
+    violations = [each for run in results["runs"] for each in run["violations"]]
+    assert violations
+    for violation in violations:
+        violation[key] = "of-a-later-version"
+    (tmp_path / "results.json").write_text(json.dumps(results))
+    done = waggle("report", tmp_path, "--out", "-")
+    assert done.returncode == 1, done.stderr  # the verdict of the stored runs
+    assert html.escape(violations[0]["message"][:40], quote=False) in done.stdout

@@ -43,10 +43,10 @@ static void note_missed(struct sim_cluster *c) {
     static const struct {
         uint32_t kind;
         const char *reason;
-    } faults[] = {{SIM_KIND_FILE_ERROR, NOT_TESTED "file.error hit no operation"},
-                  {SIM_KIND_FILE_SHORT_WRITE, NOT_TESTED "file.shortWrite hit no write"},
-                  {SIM_KIND_FILE_SYNC_ERROR, NOT_TESTED "file.syncError hit no sync"},
-                  {SIM_KIND_FILE_LOCKED, NOT_TESTED "file.locked hit no lock of SQLite"}};
+    } faults[] = {{SIM_FAULT_FILE_ERROR, NOT_TESTED "file.error hit no operation"},
+                  {SIM_FAULT_FILE_SHORT_WRITE, NOT_TESTED "file.shortWrite hit no write"},
+                  {SIM_FAULT_FILE_SYNC_ERROR, NOT_TESTED "file.syncError hit no sync"},
+                  {SIM_FAULT_FILE_LOCKED, NOT_TESTED "file.locked hit no lock of SQLite"}};
     const struct sim_fault_counters *counters = sim_fault_plan_counters(c->faults);
     for (size_t i = 0; i < sizeof faults / sizeof faults[0]; i++) {
         uint32_t kind = faults[i].kind;
@@ -93,8 +93,8 @@ static void note_power_losses(struct sim_cluster *c, const struct sim_files_repo
 void sim_file_checks_finish(struct sim_cluster *c) {
     const struct sim_files_report *report = sim_plugin_port_files(c->port);
     const uint64_t *fired = sim_fault_plan_counters(c->faults)->fired;
-    uint64_t errors = fired[SIM_KIND_FILE_ERROR] + fired[SIM_KIND_FILE_SHORT_WRITE] +
-                      fired[SIM_KIND_FILE_SYNC_ERROR] + fired[SIM_KIND_FILE_LOCKED];
+    uint64_t errors = fired[SIM_FAULT_FILE_ERROR] + fired[SIM_FAULT_FILE_SHORT_WRITE] +
+                      fired[SIM_FAULT_FILE_SYNC_ERROR] + fired[SIM_FAULT_FILE_LOCKED];
     if (!is_untraced(report)) {
         note_missed(c);
     }

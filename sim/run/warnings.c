@@ -41,7 +41,7 @@ static bool may_decide_run(const struct sim_scenario *scenario, enum wg_quirk qu
     bool returns = false;
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         const struct sim_fault_options *fault = &scenario->faults[i];
-        returns |= (int)fault->kind == sim_fault_find("exporter.unconfigure") &&
+        returns |= fault->kind == SIM_FAULT_EXPORTER_UNCONFIGURE &&
                    fault->duration > 0;
     }
     return quirk == WG_QUIRK_RETURNED_STAYS_DISABLED ? returns

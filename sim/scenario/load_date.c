@@ -89,7 +89,7 @@ static wg_time planned_length(const struct sim_scenario *scenario) {
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         const struct sim_fault_options *fault = &scenario->faults[i];
         end = later(end, fault->at + fault->at_range + fault->delay + fault->duration);
-        if (fault->kind == (uint32_t)sim_fault_find("clock.jump")) {
+        if (fault->kind == SIM_FAULT_CLOCK_JUMP) {
             jump = later(jump, (wg_time)fault->params[0]);
         }
     }

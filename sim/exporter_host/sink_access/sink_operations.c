@@ -140,8 +140,8 @@ const uint64_t *sim_sink_fault_hits(struct wg_exporter_ctx *ctx, uint32_t fault_
     const uint64_t *params = port->hooks->hits(port->ctx, fault_kind, &operation);
     ctx->flush_timer.has_failed |= params != NULL;
     uint32_t kind = SIM_HIT_KIND(fault_kind);
-    if (params != NULL && (kind == SIM_KIND_FILE_ERROR || kind == SIM_KIND_FILE_SYNC_ERROR ||
-                           kind == SIM_KIND_FILE_LOCKED)) {
+    if (params != NULL && (kind == SIM_FAULT_FILE_ERROR || kind == SIM_FAULT_FILE_SYNC_ERROR ||
+                           kind == SIM_FAULT_FILE_LOCKED)) {
         sim_retry_note_failure(ctx);
     }
     return params;

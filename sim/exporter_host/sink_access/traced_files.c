@@ -92,19 +92,19 @@ static int injected_error(struct wg_exporter_ctx *caller,
                           const struct sim_file_operation *operation) {
     if (operation->kind == SIM_FILE_LOCK) {
         uint32_t other = operation->excludes_readers ? SIM_LOCKED_BY_WRITER : SIM_LOCKED_BY_READER;
-        uint32_t fault = SIM_KIND_FILE_LOCKED | SIM_HIT_EXCEPT(other);
+        uint32_t fault = SIM_FAULT_FILE_LOCKED | SIM_HIT_EXCEPT(other);
         return sim_sink_fault_hits(caller, fault) != NULL ? EAGAIN : 0;
     }
     if (!operation->can_fail) {
         return 0;
     }
     uint32_t except = operation->needs_space ? 0 : SIM_HIT_EXCEPT(SIM_FILE_ENOSPC);
-    const uint64_t *params = sim_sink_fault_hits(caller, SIM_KIND_FILE_ERROR | except);
+    const uint64_t *params = sim_sink_fault_hits(caller, SIM_FAULT_FILE_ERROR | except);
     if (params != NULL) {
         return params[0] == SIM_FILE_ENOSPC ? ENOSPC : EIO;
     }
     bool is_sync = operation->kind == SIM_FILE_SYNC;
-    return is_sync && sim_sink_fault_hits(caller, SIM_KIND_FILE_SYNC_ERROR) != NULL ? EIO : 0;
+    return is_sync && sim_sink_fault_hits(caller, SIM_FAULT_FILE_SYNC_ERROR) != NULL ? EIO : 0;
 }
 
 /* false: the broker was killed at this operation. */
@@ -137,7 +137,7 @@ static void release(struct sim_traced_files *files, struct wg_exporter_ctx *call
     if (sim_tracer_is_waiting(&files->tracer, stop)) {
         int error = injected_error(caller, &stop->operation);
         bool is_short = error == 0 && stop->operation.can_be_short &&
-                        sim_sink_fault_hits(caller, SIM_KIND_FILE_SHORT_WRITE) != NULL;
+                        sim_sink_fault_hits(caller, SIM_FAULT_FILE_SHORT_WRITE) != NULL;
         files->report.is_disturbed |= (error != 0 && error != EAGAIN) || is_short;
         caller->port->jumps.file_errors += error != 0;
         sim_tracer_release(&files->tracer, stop, error, is_short);

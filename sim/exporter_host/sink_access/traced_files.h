@@ -6,12 +6,10 @@
 #ifndef SIM_EXPORTER_HOST_TRACED_FILES_H
 #define SIM_EXPORTER_HOST_TRACED_FILES_H
 
+#include "sim/base/fault_kinds.h"
 #include "sim/exporter_host/plugin_port.h"
 #include "sim/os/child_process.h"
 
-/* The numbers of the faults in sim/run/faults/file.c. */
-enum { SIM_KIND_FILE_ERROR = 70, SIM_KIND_FILE_SHORT_WRITE, SIM_KIND_FILE_SYNC_ERROR };
-enum { SIM_KIND_FILE_LOCKED = 94 };
 /* The parameters of file.error and file.locked. */
 enum { SIM_FILE_EIO, SIM_FILE_ENOSPC };
 enum { SIM_LOCKED_BY_WRITER, SIM_LOCKED_BY_READER };

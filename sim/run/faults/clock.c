@@ -25,7 +25,7 @@ static void add_drift(struct sim_conditions *sum, const struct sim_active_fault 
 static uint64_t felt_drift(const struct sim_cluster *c) { return c->felt.drifted_jobs; }
 
 const struct sim_fault_row sim_faults_of_clock[] = {
-    {.kind = 25,
+    {.kind = SIM_FAULT_CLOCK_JUMP,
      .name = "clock.jump",
      .effect = "The broker's wall clock jumps; its monotonic clock does not.",
      .healing = "The wall clock jumps back, or with `then: stays` keeps its offset until the chaos "
@@ -38,7 +38,7 @@ const struct sim_fault_row sim_faults_of_clock[] = {
      .end = end_jump,
      .add = add_jump,
      .felt = felt_jump},
-    {.kind = 26,
+    {.kind = SIM_FAULT_CLOCK_DRIFT,
      .name = "clock.drift",
      .effect = "The broker's clocks and timers run fast, or slow if the value is negative.",
      .healing = "The clocks run at normal speed again; the wall clock is corrected when the chaos "

@@ -26,7 +26,7 @@ static void send_unknown_key(struct sim_cluster *c, struct sim_active_fault *fau
 }
 
 const struct sim_fault_row sim_faults_of_commands[] = {
-    {.kind = 82,
+    {.kind = SIM_FAULT_PROCESSING_ERROR,
      .name = "processing.error",
      .effect = "Commands that the broker processes fail unexpectedly after part of their effects. "
                "They are rolled back and rejected, and may ban their process instance.",
@@ -36,7 +36,7 @@ const struct sim_fault_row sim_faults_of_commands[] = {
      .by_name = true,
      .add = add_failures,
      .felt = felt_failures},
-    {.kind = 83,
+    {.kind = SIM_FAULT_CLIENT_UNKNOWN_KEYS,
      .name = "client.unknownKeys",
      .effect =
          "Clients send the broker's partitions commands with keys that never existed, or that "

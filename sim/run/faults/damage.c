@@ -203,7 +203,7 @@ static uint64_t felt_misdirect(const struct sim_cluster *c) {
 }
 
 const struct sim_fault_row sim_faults_of_damage[] = {
-    {.kind = 17,
+    {.kind = SIM_FAULT_BROKER_WIPE,
      .name = "broker.wipe",
      .effect = "The broker's process is killed and its data directory is wiped.",
      .healing = "The broker restarts empty and replicates everything from the other brokers.",
@@ -213,7 +213,7 @@ const struct sim_fault_row sim_faults_of_damage[] = {
      .begin = begin_wipe,
      .end = end_wipe,
      .felt = felt_wipe},
-    {.kind = 23,
+    {.kind = SIM_FAULT_DISK_BIT_ROT,
      .name = "disk.bitRot",
      .effect =
          "Bits flip in the broker's stored files, while the process is either down or running.",
@@ -229,7 +229,7 @@ const struct sim_fault_row sim_faults_of_damage[] = {
      .begin = begin_rot,
      .end = end_rot,
      .felt = felt_rot},
-    {.kind = 24,
+    {.kind = SIM_FAULT_DISK_MISDIRECTED_WRITE,
      .name = "disk.misdirectedWrite",
      .effect = "A write is misdirected to another offset in its file or to another file.",
      .healing =

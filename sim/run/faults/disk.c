@@ -127,7 +127,7 @@ static uint64_t felt_tearing(const struct sim_cluster *c) {
 }
 
 const struct sim_fault_row sim_faults_of_disk[] = {
-    {.kind = 9,
+    {.kind = SIM_FAULT_DISK_TORN_WRITES,
      .name = "disk.tornWrites",
      .effect = "A power loss during this fault more often keeps only individual sectors or pages "
                "of unsynced writes.",
@@ -137,7 +137,7 @@ const struct sim_fault_row sim_faults_of_disk[] = {
      .params = {SIM_PARAM_PROBABILITY(75, 100)},
      .add = add_tearing,
      .felt = felt_tearing},
-    {.kind = 18,
+    {.kind = SIM_FAULT_DISK_SLOW,
      .name = "disk.slow",
      .effect = "Each operation of the selected kind on the broker's disk takes longer.",
      .healing = "Disk latency returns to normal.",
@@ -148,7 +148,7 @@ const struct sim_fault_row sim_faults_of_disk[] = {
      .uses_end = true,
      .add = add_slowness,
      .felt = felt_slowness},
-    {.kind = 19,
+    {.kind = SIM_FAULT_DISK_FULL,
      .name = "disk.full",
      .effect = "Another process fills the broker's disk until only the given space is free.",
      .healing = "The space is freed.",
@@ -157,7 +157,7 @@ const struct sim_fault_row sim_faults_of_disk[] = {
      .begin = take_space,
      .add = add_taken,
      .felt = felt_full},
-    {.kind = 20,
+    {.kind = SIM_FAULT_DISK_WRITE_ERROR,
      .name = "disk.writeError",
      .effect = "Writes, resizes, renames and removals of files fail with an I/O error.",
      .healing = "Writes work again.",
@@ -165,7 +165,7 @@ const struct sim_fault_row sim_faults_of_disk[] = {
      .params = {SIM_PARAM_PROBABILITY(10, 100)},
      .add = add_write_errors,
      .felt = felt_write_errors},
-    {.kind = 21,
+    {.kind = SIM_FAULT_DISK_SYNC_ERROR,
      .name = "disk.syncError",
      .effect = "Syncs fail with an I/O error, and the data that they should have made durable may "
                "be lost.",
@@ -174,7 +174,7 @@ const struct sim_fault_row sim_faults_of_disk[] = {
      .params = {SIM_PARAM_PROBABILITY(10, 100)},
      .add = add_sync_errors,
      .felt = felt_sync_errors},
-    {.kind = 22,
+    {.kind = SIM_FAULT_DISK_READ_ERROR,
      .name = "disk.readError",
      .effect = "Opening and reading files fails with an I/O error.",
      .healing = "Reads work again.",

@@ -5,7 +5,6 @@
 #include "sim/run/faults/active.h"
 #include "sim/run/faults/plan_internal.h"
 
-enum { CALL_ERROR = 84, CRASH_AT_CALL };
 enum { SITE_HIT = 0x6463 };
 
 static const char *const crashes[] = {"kill", "powerLoss"};
@@ -18,8 +17,8 @@ static bool can_crash(const struct sim_broker *broker, enum sim_disk_call call) 
 
 static bool hits(struct sim_cluster *c, const struct sim_active_fault *fault,
                  enum sim_disk_call call, uint32_t visit) {
-    bool applies = fault->action.kind == CALL_ERROR ||
-                   (fault->action.kind == CRASH_AT_CALL &&
+    bool applies = fault->action.kind == SIM_FAULT_DISK_CALL_ERROR ||
+                   (fault->action.kind == SIM_FAULT_BROKER_CRASH_AT_CALL &&
                     can_crash(c->brokers[fault->action.node], call));
     return applies && sim_chance(&c->faults->nemesis_draw, SITE_HIT,
                                  (uint32_t)(fault->action.params[0] / visit / visit));
@@ -37,7 +36,7 @@ static enum sim_call_fate decide(void *ctx, wg_node_id node, enum sim_disk_call 
             continue;
         }
         sim_fault_felt(c, fault);
-        if (fault->action.kind == CALL_ERROR) {
+        if (fault->action.kind == SIM_FAULT_DISK_CALL_ERROR) {
             return SIM_CALL_FAILS;
         }
         broker->crashing = true;
@@ -72,7 +71,7 @@ static void crash_is_due(struct sim_cluster *c, struct sim_active_fault *fault) 
 }
 
 const struct sim_fault_row sim_faults_of_disk_calls[] = {
-    {.kind = CALL_ERROR,
+    {.kind = SIM_FAULT_DISK_CALL_ERROR,
      .name = "disk.callError",
      .effect = "Single disk calls fail with an I/O error, rare ones about as often as frequent "
                "ones.",
@@ -82,7 +81,7 @@ const struct sim_fault_row sim_faults_of_disk_calls[] = {
      .by_name = true,
      .longest = 60 * WG_SECOND,
      .add = add_decision},
-    {.kind = CRASH_AT_CALL,
+    {.kind = SIM_FAULT_BROKER_CRASH_AT_CALL,
      .name = "broker.crashAtCall",
      .effect = "The broker crashes between two disk calls, at rare ones about as often as at "
                "frequent ones, and restarts at once.",

@@ -41,7 +41,7 @@ static uint64_t felt_sink_slow(const struct sim_cluster *c) {
 }
 
 const struct sim_fault_row sim_faults_of_exporter[] = {
-    {.kind = 10,
+    {.kind = SIM_FAULT_EXPORTER_ERROR,
      .name = "exporter.error",
      .effect = "The exporter's export calls fail, so the exporter director retries them.",
      .healing = "Export calls reach the exporter again.",

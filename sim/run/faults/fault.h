@@ -1,10 +1,11 @@
-/* A fault is one row with its functions, in the file of its family: process.c, damage.c, disk.c,
- * clock.c, network.c, exporter.c, management.c, work.c, store.c, service.c, file.c. Everybody
- * else (scenario reader, help, docs, nemesis, plan, result) knows a fault by its row only; none of
- * them names one. */
+/* A fault is one row with its functions, in the file of its family, such as disk.c or network.c.
+ * The scenario loader, the help, the reference and the nemesis read these rows. Code that depends
+ * on a particular fault uses its constant (sim/base/fault_kinds.h), or its name in a scenario or
+ * a stored result. */
 #ifndef SIM_FAULTS_FAULT_H
 #define SIM_FAULTS_FAULT_H
 
+#include "sim/base/fault_kinds.h"
 #include "sim/world/spec/scenario.h"
 
 struct sim_cluster;
@@ -59,9 +60,7 @@ struct sim_fault_param {
 
 /* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): members are grouped by meaning */
 struct sim_fault_row {
-    /* Its number for good. Numbers order what the nemesis draws from, and stand in facts and so in
-     * run hashes: a new fault takes the next one. tests/lib/fault_kinds.h lists them all. */
-    uint32_t kind;
+    uint32_t kind;       /* enum sim_fault_kind */
     const char *name;    /* "broker.kill" */
     const char *effect;  /* one sentence for help and docs */
     const char *healing; /* one sentence */

@@ -12,6 +12,8 @@ static const struct sim_fault_row *const families[] = {
 
 #define FAMILIES (sizeof families / sizeof families[0])
 
+_Static_assert(SIM_FAULT_KIND_COUNT <= SIM_FAULT_KINDS_MAX, "raise SIM_FAULT_KINDS_MAX");
+
 uint32_t sim_fault_count(void) {
     uint32_t count = 0;
     for (size_t family = 0; family < FAMILIES; family++) {
@@ -19,7 +21,7 @@ uint32_t sim_fault_count(void) {
             count++;
         }
     }
-    SIM_ASSERT(count <= SIM_FAULT_KINDS_MAX);
+    SIM_ASSERT(count == SIM_FAULT_KIND_COUNT); /* each number has one row */
     return count;
 }
 

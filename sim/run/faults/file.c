@@ -9,7 +9,7 @@ static const char *const holders[] = {[SIM_LOCKED_BY_WRITER] = "writer",
                                       [SIM_LOCKED_BY_READER] = "reader"};
 
 const struct sim_fault_row sim_faults_of_file[] = {
-    {.kind = SIM_KIND_FILE_ERROR,
+    {.kind = SIM_FAULT_FILE_ERROR,
      .name = "file.error",
      .effect = "Operations on the exporter's files in the run's folder fail and have no effect.",
      .healing = "File operations succeed again.",
@@ -17,7 +17,7 @@ const struct sim_fault_row sim_faults_of_file[] = {
      .params = {SIM_PARAM_WORD("errno", errors)},
      .by_name = true,
      .hits_operations = true},
-    {.kind = SIM_KIND_FILE_SHORT_WRITE,
+    {.kind = SIM_FAULT_FILE_SHORT_WRITE,
      .name = "file.shortWrite",
      .effect = "Writes to the exporter's files store at most half of their bytes, and return "
                "that number.",
@@ -25,14 +25,14 @@ const struct sim_fault_row sim_faults_of_file[] = {
      .targets = SIM_TARGETS_EXPORTER,
      .by_name = true,
      .hits_operations = true},
-    {.kind = SIM_KIND_FILE_SYNC_ERROR,
+    {.kind = SIM_FAULT_FILE_SYNC_ERROR,
      .name = "file.syncError",
      .effect = "Syncs of the exporter's files fail with EIO, and the data stays unsynced.",
      .healing = "Syncs succeed again, but do not write the data of those that failed.",
      .targets = SIM_TARGETS_EXPORTER,
      .by_name = true,
      .hits_operations = true},
-    {.kind = SIM_KIND_FILE_LOCKED,
+    {.kind = SIM_FAULT_FILE_LOCKED,
      .name = "file.locked",
      .effect = "Another client holds a lock on the exporter's SQLite file for longer than its busy "
                "timeout. A `writer` blocks transactions, and a `reader` blocks commits without a "

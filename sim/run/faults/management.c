@@ -113,7 +113,7 @@ static void add_unconfigured(struct sim_conditions *sum, const struct sim_active
 static uint64_t felt_unconfigured(const struct sim_cluster *c) { return c->felt.unconfigured; }
 
 const struct sim_fault_row sim_faults_of_management[] = {
-    {.kind = 27,
+    {.kind = SIM_FAULT_EXPORTING_PAUSE,
      .name = "exporting.pause",
      .effect = "An operator pauses exporting on all replicas that are up.",
      .healing = "The operator resumes exporting; replicas that were down are resumed when all "
@@ -123,7 +123,7 @@ const struct sim_fault_row sim_faults_of_management[] = {
      .end = resume,
      .add = add_pause,
      .felt = felt_pause},
-    {.kind = 28,
+    {.kind = SIM_FAULT_EXPORTING_SOFT_PAUSE,
      .name = "exporting.softPause",
      .effect = "An operator soft-pauses exporting on all replicas that are up: records are "
                "exported, but exporter positions do not advance.",
@@ -134,7 +134,7 @@ const struct sim_fault_row sim_faults_of_management[] = {
      .end = resume,
      .add = add_soft_pause,
      .felt = felt_soft_pause},
-    {.kind = 29,
+    {.kind = SIM_FAULT_PROCESSING_PAUSE,
      .name = "processing.pause",
      .effect = "An operator pauses processing on all replicas that are up.",
      .healing = "The operator resumes processing; replicas that were down are resumed when all "
@@ -144,7 +144,7 @@ const struct sim_fault_row sim_faults_of_management[] = {
      .end = resume_processing,
      .add = add_processing_pause,
      .felt = felt_processing_pause},
-    {.kind = 30,
+    {.kind = SIM_FAULT_CLUSTER_REBALANCE,
      .name = "cluster.rebalance",
      .effect = "An operator asks every leader that is not its partition's primary to step down.",
      .healing = "None is needed: new leaders are elected.",
@@ -152,7 +152,7 @@ const struct sim_fault_row sim_faults_of_management[] = {
      .is_momentary = true,
      .begin = rebalance,
      .felt = felt_rebalance},
-    {.kind = 32,
+    {.kind = SIM_FAULT_EXPORTER_DISABLE,
      .name = "exporter.disable",
      .effect = "An operator disables the exporter on one broker after another; brokers that are "
                "down follow when they restart.",
@@ -163,7 +163,7 @@ const struct sim_fault_row sim_faults_of_management[] = {
      .end = enable,
      .add = add_disabled,
      .felt = felt_disabled},
-    {.kind = 33,
+    {.kind = SIM_FAULT_EXPORTER_UNCONFIGURE,
      .name = "exporter.unconfigure",
      .effect = "The exporter is removed from the brokers' configuration, which takes effect when "
                "each broker restarts. From version 8.8 its position still holds the log.",

@@ -105,7 +105,7 @@ static uint64_t felt_flap(const struct sim_cluster *c) { return counted(c).lost_
 static uint64_t felt_message_loss(const struct sim_cluster *c) { return counted(c).lost_kind; }
 
 const struct sim_fault_row sim_faults_of_network[] = {
-    {.kind = 4,
+    {.kind = SIM_FAULT_NETWORK_PARTITION,
      .name = "network.partition",
      .effect =
          "Messages between two groups of brokers, or between the target and the rest, are lost.",
@@ -115,7 +115,7 @@ const struct sim_fault_row sim_faults_of_network[] = {
      .begin = cut,
      .end = mend,
      .felt = felt_cut},
-    {.kind = 5,
+    {.kind = SIM_FAULT_NETWORK_LOSS,
      .name = "network.loss",
      .effect = "Individual messages on the target's links, or on all links, are lost.",
      .healing = "Message loss returns to normal; lost messages are not resent.",
@@ -124,7 +124,7 @@ const struct sim_fault_row sim_faults_of_network[] = {
      .begin = lose,
      .end = mend,
      .felt = felt_loss},
-    {.kind = 6,
+    {.kind = SIM_FAULT_NETWORK_DUPLICATE,
      .name = "network.duplicate",
      .effect = "Individual messages on the target's links, or on all links, are delivered a second "
                "time later.",
@@ -134,7 +134,7 @@ const struct sim_fault_row sim_faults_of_network[] = {
      .begin = duplicate,
      .end = mend,
      .felt = felt_duplicate},
-    {.kind = 7,
+    {.kind = SIM_FAULT_NETWORK_REORDER,
      .name = "network.reorder",
      .effect = "Individual messages on the target's links, or on all links, are delayed and arrive "
                "out of order.",
@@ -145,7 +145,7 @@ const struct sim_fault_row sim_faults_of_network[] = {
      .begin = reorder,
      .end = mend,
      .felt = felt_reorder},
-    {.kind = 8,
+    {.kind = SIM_FAULT_NETWORK_LATENCY,
      .name = "network.latency",
      .effect = "Every message on the target's links, or on all links, is delayed.",
      .healing = "Network latency returns to normal.",
@@ -154,7 +154,7 @@ const struct sim_fault_row sim_faults_of_network[] = {
      .begin = slow_down,
      .end = mend,
      .felt = felt_latency},
-    {.kind = 13,
+    {.kind = SIM_FAULT_NETWORK_CLOG,
      .name = "network.clog",
      .effect = "The target's links, or those between two groups, hold back all messages without "
                "losing any.",
@@ -164,7 +164,7 @@ const struct sim_fault_row sim_faults_of_network[] = {
      .begin = clog_links,
      .end = unclog_links,
      .felt = felt_clog},
-    {.kind = 14,
+    {.kind = SIM_FAULT_NETWORK_FLAP,
      .name = "network.flap",
      .effect =
          "The target's links, or those between two groups, repeatedly go down and come back up.",
@@ -178,7 +178,7 @@ const struct sim_fault_row sim_faults_of_network[] = {
      .end = mend,
      .tick = flap,
      .felt = felt_flap},
-    {.kind = 34,
+    {.kind = SIM_FAULT_NETWORK_MESSAGE_LOSS,
      .name = "network.messageLoss",
      .effect = "One kind of message between brokers is lost on the target's links, or on all "
                "links; other kinds are delivered.",

@@ -102,7 +102,7 @@ static void end_second_process(struct sim_cluster *c, const struct sim_active_fa
 static uint64_t felt_second(const struct sim_cluster *c) { return c->felt.doubles; }
 
 const struct sim_fault_row sim_faults_of_process[] = {
-    {.kind = 0,
+    {.kind = SIM_FAULT_BROKER_KILL,
      .name = "broker.kill",
      .effect = "The broker's process is killed; its unsynced writes survive in the page cache.",
      .healing = "The broker restarts on the same disk.",
@@ -110,7 +110,7 @@ const struct sim_fault_row sim_faults_of_process[] = {
      .takes_down = true,
      .begin = kill,
      .felt = felt_kill},
-    {.kind = 1,
+    {.kind = SIM_FAULT_BROKER_STOP,
      .name = "broker.stop",
      .effect = "The broker closes its partitions and shuts down gracefully.",
      .healing = "The broker restarts on the same disk.",
@@ -118,7 +118,7 @@ const struct sim_fault_row sim_faults_of_process[] = {
      .takes_down = true,
      .begin = stop,
      .felt = felt_stop},
-    {.kind = 2,
+    {.kind = SIM_FAULT_BROKER_POWER_LOSS,
      .name = "broker.powerLoss",
      .effect =
          "The broker's machine loses power; writes that were not synced may be lost, torn or kept.",
@@ -128,7 +128,7 @@ const struct sim_fault_row sim_faults_of_process[] = {
      .takes_down = true,
      .begin = cut_power,
      .felt = felt_power_loss},
-    {.kind = 3,
+    {.kind = SIM_FAULT_CLUSTER_POWER_LOSS,
      .name = "cluster.powerLoss",
      .effect =
          "All machines lose power at the same moment; writes that were not synced may be lost.",
@@ -138,7 +138,7 @@ const struct sim_fault_row sim_faults_of_process[] = {
      .takes_down = true,
      .begin = cut_power,
      .felt = felt_power_loss},
-    {.kind = 15,
+    {.kind = SIM_FAULT_BROKER_PAUSE,
      .name = "broker.pause",
      .effect =
          "The broker's process is frozen; its connections stay open and buffer incoming messages.",
@@ -147,7 +147,7 @@ const struct sim_fault_row sim_faults_of_process[] = {
      .holds_up = true,
      .add = add_pause,
      .felt = felt_pause},
-    {.kind = 16,
+    {.kind = SIM_FAULT_BROKER_SLOW,
      .name = "broker.slow",
      .effect = "All of the broker's work, including exporter calls, is slowed down by a factor.",
      .healing = "The broker runs at normal speed again.",
@@ -157,7 +157,7 @@ const struct sim_fault_row sim_faults_of_process[] = {
      .uses_end = true,
      .add = add_slowness,
      .felt = felt_slowness},
-    {.kind = 31,
+    {.kind = SIM_FAULT_BROKER_DUPLICATE,
      .name = "broker.duplicate",
      .effect = "A second broker process is started repeatedly while the old one still runs on the "
                "same data directory.",
@@ -167,7 +167,7 @@ const struct sim_fault_row sim_faults_of_process[] = {
      .begin = start_second,
      .end = end_second_process,
      .felt = felt_second},
-    {.kind = 36,
+    {.kind = SIM_FAULT_BROKER_LATE_NOTES,
      .name = "broker.lateNotes",
      .effect = "Messages between the broker's threads are delayed, as under CPU starvation; "
                "network messages and timers may overtake them.",
@@ -181,7 +181,7 @@ const struct sim_fault_row sim_faults_of_process[] = {
      .begin = hold_notes_up,
      .add = add_lateness,
      .felt = felt_lateness},
-    {.kind = 81,
+    {.kind = SIM_FAULT_BROKER_THREAD_STALL,
      .name = "broker.threadStall",
      .effect = "One thread of the broker stalls for all its partitions, while the others continue.",
      .healing = "The thread resumes and handles the messages and timers that have waited.",

@@ -60,7 +60,7 @@ void sim_work_begins(const struct sim_actor *actor) {
 }
 
 const struct sim_fault_row sim_faults_of_work[] = {
-    {.kind = 35,
+    {.kind = SIM_FAULT_BROKER_POWER_LOSS_AT_WORK,
      .name = "broker.powerLossAtWork",
      .effect = "The broker's machine loses power in the middle of the next operation of the "
                "selected kind, if one starts during the fault.",

@@ -31,7 +31,7 @@ static wg_time longest_wait(const struct sim_scenario *scenario, const struct wg
 static void plan_failure(struct capacity_variant *variant, wg_time at) {
     struct sim_cluster_options *cluster = &variant->scenario.cluster;
     double rate = capacity_variant_rate(variant);
-    uint32_t kind = (uint32_t)sim_fault_find("broker.kill");
+    uint32_t kind = SIM_FAULT_BROKER_KILL;
     cluster->brokers = cluster->replication_factor = cluster->replication_factor < 3 ? 1 : 3;
     cluster->partitions = 1;
     cluster->write_limit.enabled = 0;

@@ -67,7 +67,7 @@ static bool breaks_schema(const struct swarm_draw *d, const struct sim_fault_row
     }
     return d->has_camunda_exporter &&
            (restores || (strcmp(row->name, "service.expire") == 0 &&
-                         weights[sim_fault_find("service.templateLoss")] > 0));
+                         weights[SIM_FAULT_SERVICE_TEMPLATE_LOSS] > 0));
 }
 
 /* Faults whose names begin with this are frequent, so that they overlap on one component. */
@@ -202,7 +202,7 @@ static void tolerate_small_disks(struct swarm_draw *d) {
 
 /* An exporter that waits for the replicas rewrites what a failover lost, unless it is disabled. */
 static void tolerate_failover(struct swarm_draw *d, const uint32_t *weights) {
-    bool may_stop_any = weights[sim_fault_find("exporter.disable")] > 0;
+    bool may_stop_any = weights[SIM_FAULT_EXPORTER_DISABLE] > 0;
     uint32_t safe = may_stop_any ? 0 : d->waiting_exporters & ~d->stopped_exporters;
     for (uint32_t i = 0; i < d->exporter_count; i++) {
         if (((d->replicated_exporters & ~safe) >> i & 1) != 0) {
@@ -225,13 +225,13 @@ static void put_tolerated(struct swarm_draw *d, const uint32_t *weights) {
             tolerate_data_loss(d, destructive[i].fault, destructive[i].invariant);
         }
     }
-    if (d->syncs_late && weights[sim_fault_find("service.restart")] > 0) {
+    if (d->syncs_late && weights[SIM_FAULT_SERVICE_RESTART] > 0) {
         tolerate_data_loss(d, "service.restart", "sink-loss");
         tolerate_data_loss(d, "service.restart", "operator-view");
-    } else if (weights[sim_fault_find("service.restart")] > 0) {
+    } else if (weights[SIM_FAULT_SERVICE_RESTART] > 0) {
         tolerate_failover(d, weights);
     }
-    if (weights[sim_fault_find("service.rollover")] > 0) {
+    if (weights[SIM_FAULT_SERVICE_ROLLOVER] > 0) {
         tolerate_rollover(d);
     }
     if (d->given != NULL) {

@@ -3,7 +3,7 @@
 #ifndef TESTS_RUN_WORLD_H
 #define TESTS_RUN_WORLD_H
 
-#include "lib/fault_kinds.h"
+#include "sim/base/fault_kinds.h"
 #include "sim/run/cluster/cluster.h"
 
 #include <stdarg.h>

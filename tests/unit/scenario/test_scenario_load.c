@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "lib/fault_kinds.h"
+#include "sim/base/fault_kinds.h"
 #include "sim/scenario/scenario_dump.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/yaml_tree.h"

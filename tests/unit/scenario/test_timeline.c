@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "lib/fault_kinds.h"
+#include "sim/base/fault_kinds.h"
 #include "sim/run/story/timeline.h"
 
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* The fault plan against a small driver: timers in a list, brokers that go down and come up. */
 #include "world_env.h"
 
-#include "lib/fault_kinds.h"
+#include "lib/released_faults.h"
 #include "sim/run/faults/fault.h"
 #include "sim/run/faults/plan.h"
 
@@ -701,15 +701,10 @@ static void test_heal_all_ends_everything(void **state) {
 }
 
 static void test_numbers_stay(void **state) {
-    static const char *const names[] = {
-#define FAULT_KIND(kind, name) name,
-        FAULT_KINDS(FAULT_KIND)
-#undef FAULT_KIND
-    };
     (void)state;
     assert_int_equal(sim_fault_count(), SIM_FAULT_KIND_COUNT);
-    for (uint32_t kind = 0; kind < SIM_FAULT_KIND_COUNT; kind++) {
-        assert_string_equal(sim_fault_row(kind)->name, names[kind]);
+    for (uint32_t kind = 0; kind < sizeof released_faults / sizeof *released_faults; kind++) {
+        assert_string_equal(sim_fault_row(kind)->name, released_faults[kind]);
     }
 }
 

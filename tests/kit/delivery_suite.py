@@ -244,7 +244,7 @@ class Searches(Courier):
 
 
 class WithPostgresql(Courier):
-    """Each input and each retry has a new connection, which gets the session of an earlier one."""
+    """Each input and each retry has a new connection."""
 
     def replay_with(self, code, bug, *lives):
         self.save(lives)
@@ -253,14 +253,25 @@ class WithPostgresql(Courier):
         words = ("--replay", "lives", "--leaks", "ignore", "--out", "out")
         return self.json(code, "fuzz", plugin, *POSTGRESQL, *words)
 
-    def test_sessions_are_reused_but_keep_no_state(self):
-        kinds = ("down", "error", "lost", "garbled")
-        lives = [[f"fail {kind} {n} 1", JOB, "wait 1000"] for kind in kinds for n in range(13)]
-        delivery = self.replay_with(0, "marks_session", *lives)["delivery"]
-        self.assertEqual(delivery, {"acknowledged": 52, "compared": 52, "undecided": 0})
-        sessions = re.findall(r"session (\d+)", (self.folder / "out/replay.txt").read_text())
-        self.assertGreater(len(sessions), 52)
-        self.assertLess(len(set(sessions)), 10)
+    def sessions(self, log):
+        return re.findall(r"session (\d+)", (self.folder / "out" / log).read_text())
+
+    def test_a_search_reuses_sessions_which_keep_no_state(self):
+        self.fuzz(0, 60, instrumented("with_libpq.c", "marks_session"), *POSTGRESQL)
+        self.assertGreater(len(self.sessions("libfuzzer.txt")), 30)
+        self.assertLess(len(set(self.sessions("libfuzzer.txt"))), 10)
+
+    def test_a_replay_gets_new_sessions(self):
+        life = [JOB, "wait 1000", "fail down 0 1", JOB, "wait 1000"]
+        self.replay_with(0, "marks_session", life)
+        sessions = self.sessions("replay.txt")
+        self.assertGreater(len(sessions), 1)
+        self.assertEqual(len(set(sessions)), len(sessions))
+        finding = self.replay_with(1, "forgets_setting", life)["finding"]
+        self.assertIn("plugin-crash", finding["failure"])
+
+    def test_a_search_drops_a_failure_that_needs_a_reused_session(self):
+        self.fuzz(0, 40, instrumented("with_libpq.c", "needs_new_session"), *POSTGRESQL)
 
     def test_a_loss_is_not_hidden_by_the_rows_of_earlier_inputs(self):
         failing = ["wait 1", "fail error 0 2", JOB, "wait 1000"]

@@ -18,7 +18,7 @@ struct batch {
     void *client;
     char *documents[BATCH];
     int64_t positions[BATCH];
-    int count;
+    int count, connections;
 };
 
 static int store(struct batch *batch);

@@ -3,7 +3,7 @@
 
 #include <libpq-fe.h>
 
-enum { none, lost_result, stale_message, ignores_error, marks_session };
+enum { none, lost_result, stale_message, ignores_error, marks_session, needs_new_session, forgets_setting };
 #ifndef BUG
 #define BUG none
 #endif
@@ -43,11 +43,32 @@ static void mark_session(struct batch *batch) {
     fprintf(stderr, "session %d\n", PQbackendPID(batch->client));
 }
 
+/* A setting is unknown in a new session, but empty after DISCARD ALL. */
+static int knows_tenant(struct batch *batch) {
+    return execute(batch, "DO $$ BEGIN PERFORM current_setting('app.tenant'); END $$", 0, NULL);
+}
+
+/* With needs_new_session, which is no bug, it rejects a reused session. With forgets_setting, only
+ * its first session is set up. */
+static void set_up_session(struct batch *batch) {
+    if (BUG == needs_new_session && knows_tenant(batch)) {
+        abort();
+    }
+    if (BUG == needs_new_session || batch->connections++ == 0) {
+        execute(batch, "SET app.tenant = 'shop'", 0, NULL);
+    } else if (!knows_tenant(batch)) {
+        abort();
+    }
+}
+
 static int store(struct batch *batch) {
     if (batch->client == NULL) {
         batch->client = PQconnectdb(batch->url);
         if (BUG == marks_session && PQstatus(batch->client) == CONNECTION_OK) {
             mark_session(batch);
+        }
+        if (BUG >= needs_new_session && PQstatus(batch->client) == CONNECTION_OK) {
+            set_up_session(batch);
         }
     }
     int is_done = execute(batch, "BEGIN", 0, NULL);

@@ -60,6 +60,7 @@ struct kit_worker {
     char path[PATH_MAX];
     uint64_t seed, most_inputs;
     uint64_t skipped_inputs; /* of a replay; an earlier process has run them */
+    bool may_reuse_sessions;
     atomic_bool must_stop;
 
     /* From its keeper. */
@@ -67,6 +68,7 @@ struct kit_worker {
     uint16_t server_port, proxy_port;
     char door_url[32]; /* that ${sink.url} has become, or empty */
     int reset_socket;  /* for an enum kit_request; -1 = the sink is always empty */
+    bool reuses_sessions; /* of the database, which are not quite like new ones */
     bool can_read_sink, lists_records;
     bool is_sink_new;      /* for each input, so that the plugin finds no position in it */
     bool may_need_history; /* the plugin may rightly reject a record that contradicts others */

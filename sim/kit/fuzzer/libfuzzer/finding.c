@@ -379,10 +379,11 @@ static void set_error(const struct kit_keepers *keepers, const struct kit_worker
     free(log);
 }
 
-void kit_examine_ending(struct kit_keepers *keepers, const struct kit_worker *worker,
+bool kit_examine_ending(struct kit_keepers *keepers, const struct kit_worker *worker,
                         struct kit_life_finding *ret_finding) {
     struct ending ending = ending_of(keepers, worker);
     struct wg_run_result *result = &ret_finding->job.result;
+    bool is_found = true, had_reused_session = worker->reuses_sessions;
     *ret_finding = (struct kit_life_finding){.job.done = true};
     result->scenario = sim_must_copy("chaos");
     if (ending.kind == KIT_ENDED_BY_GUARD) {
@@ -392,12 +393,16 @@ void kit_examine_ending(struct kit_keepers *keepers, const struct kit_worker *wo
     } else {
         take_input(&keepers->command->target, worker, ret_finding);
         confirm_and_shrink(keepers, ret_finding, &ending);
-        save_files(keepers->command, ret_finding, ending.output);
-        ret_finding->restarts_at_end = ending.restarts_at_end;
-        ret_finding->damaged = ending.damaged;
-        set_violation(result, &ending);
+        is_found = !had_reused_session || result->retries_alike > 0 || result->retries == 0;
+        if (is_found) {
+            save_files(keepers->command, ret_finding, ending.output);
+            ret_finding->restarts_at_end = ending.restarts_at_end;
+            ret_finding->damaged = ending.damaged;
+            set_violation(result, &ending);
+        }
     }
     ending_done(&ending);
+    return is_found;
 }
 
 void kit_life_finding_done(struct kit_life_finding *finding) {

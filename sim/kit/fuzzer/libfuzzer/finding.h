@@ -20,8 +20,9 @@ struct kit_life_finding {
     bool restarts_at_end; /* see struct kit_play */
 };
 
-/* If Waggle or the set-up has failed, the job has ended in an error. */
-void kit_examine_ending(struct kit_keepers *keepers, const struct kit_worker *worker,
+/* If Waggle or the set-up has failed, the job has ended in an error. Returns false, and no finding,
+ * if the input failed only with a reused database session. */
+bool kit_examine_ending(struct kit_keepers *keepers, const struct kit_worker *worker,
                         struct kit_life_finding *ret_finding);
 void kit_life_finding_done(struct kit_life_finding *finding);
 /* Such as "record VARIABLE CREATED with name "total"". */

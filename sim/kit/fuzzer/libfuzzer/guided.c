@@ -123,11 +123,16 @@ static bool run_workers(struct kit_guided *guided, uint32_t count) {
         guided->exports += keepers->board->workers[i].exports;
         add_counts(&guided->counts, &keepers->board->workers[i].counts);
     }
-    if (failed != NULL) {
-        kit_life_finding_done(&guided->finding);
-        kit_examine_ending(keepers, failed, &guided->finding);
+    if (failed == NULL) {
+        return false;
     }
-    return failed != NULL;
+    kit_life_finding_done(&guided->finding);
+    if (kit_examine_ending(keepers, failed, &guided->finding)) {
+        return true;
+    }
+    kit_life_finding_done(&guided->finding);
+    keepers->needs_new_sessions = true;
+    return false;
 }
 
 static char *queued_path(const struct kit_guided *guided, uint32_t number) {

@@ -343,7 +343,8 @@ void kit_keepers_assign(const struct kit_keepers *keepers, uint32_t worker, enum
     snprintf(w->path, sizeof w->path, "%s", path);
     w->seed = seed;
     w->most_inputs = most_inputs;
-    w->must_stop = w->is_mutating = false;
+    w->may_reuse_sessions = task == KIT_FUZZ && !keepers->needs_new_sessions;
+    w->must_stop = w->is_mutating = w->reuses_sessions = false;
     w->skipped_inputs = 0;
     w->exports = w->inputs = 0;
     w->counts = (struct kit_input_counts){0};

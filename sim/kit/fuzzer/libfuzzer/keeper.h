@@ -15,6 +15,7 @@ struct kit_keepers {
     size_t board_bytes;
     int board_file, hook_file, input_file;
     bool debugs;    /* the plugin's process runs in gdb */
+    bool needs_new_sessions; /* of the database, also in a search */
     int64_t cpu_ns; /* of all keepers and their processes so far */
     /* Called many times a second while workers run. May be NULL. */
     void (*tick)(void *ctx);

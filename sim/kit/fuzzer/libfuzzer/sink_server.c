@@ -81,7 +81,9 @@ static bool open_proxy(struct kit_sink_server *server, char **args) {
         if (!url->server->has_heartbeats) {
             sim_tcp_proxy_expect_no_heartbeats(server->proxy);
         }
-        if (strcmp(url->server->schemes[0], "postgresql") == 0) {
+        server->worker->reuses_sessions = server->worker->may_reuse_sessions &&
+                                          strcmp(url->server->schemes[0], "postgresql") == 0;
+        if (server->worker->reuses_sessions) {
             sim_tcp_proxy_keep_sessions(server->proxy);
         }
     }

@@ -1,0 +1,124 @@
+"""Plugins with an event loop follow virtual time, and meet each fault for as long as it lasts."""
+
+import functools
+import http.server
+import json
+import signal
+import subprocess
+import threading
+import urllib.request
+
+import pytest
+from bench import WAGGLE
+from native_evidence_suite import built
+
+pytestmark = pytest.mark.slow
+
+LIBRARIES = {"epoll": (), "libuv": ("-luv",), "libcurl": ("-lcurl",)}
+each_loop = pytest.mark.parametrize("loop", LIBRARIES)
+ONE_BROKER = {"brokers": 1, "partitions": 1, "replicationFactor": 1}
+
+
+def plugin(loop, bug="none"):
+    return built(f"loops/on_{loop}.c", f"-DBUG={bug}", *LIBRARIES[loop])
+
+
+def scenario(folder, path, url="${sink.url}/?onConflict=ignore", sink=None, **keys):
+    exporter = {"id": "mine", "path": str(path), "args": {"url": url}}
+    content = {
+        "apiVersion": "waggle/v1alpha1",
+        "name": "loop",
+        "cluster": ONE_BROKER,
+        "workload": [{"process": "one-task", "rate": "2/s", "until": "45s"}],
+        "exporters": [{**exporter, "sink": sink or {"service": "events"}}],
+        **({} if sink else {"services": [{"id": "events", "type": "table"}]}),
+        **keys,
+    }
+    (folder / "loop.yaml").write_text(json.dumps(content))
+    return folder / "loop.yaml"
+
+
+@pytest.fixture(params=["idle", "loaded"])
+def load(request):
+    count = 4 if request.param == "loaded" else 0
+    busy = [subprocess.Popen(["sh", "-c", "while :; do :; done"]) for _ in range(count)]
+    yield
+    for process in busy:
+        process.kill()
+        process.wait()
+
+
+@each_loop
+@pytest.mark.usefixtures("load")
+def test_it_tries_once_in_each_second_of_an_outage(waggle, tmp_path, loop):
+    attempts = {"that": "service", "service": "events", "figure": "failedRequests"}
+    recovery = {"that": "figure", "name": "exportingRecoveryAfterEnd", "max": "2s"}
+    outage = {"at": "5s", "fault": "service.error", "for": "30s"}
+    limits = [{**attempts, "min": 29, "max": 30}, recovery]
+    path = scenario(tmp_path, plugin(loop), faults=[outage], expect=limits)
+    waggle("run", path, "--seed", 1, "--shrink", "off")
+
+
+@each_loop
+def test_it_passes_the_quick_card(waggle, tmp_path, loop):
+    waggle("test", scenario(tmp_path, plugin(loop)), "--quick", "--no-code-coverage")
+
+
+@each_loop
+@pytest.mark.parametrize(
+    ("bug", "case", "words"),
+    [("ignores_error", "sink-down", "not in its sink"), ("no_timeout", "service-silent", "no timeout")],
+)
+def test_its_broken_twin_fails(waggle, tmp_path, loop, bug, case, words):
+    path = scenario(tmp_path, plugin(loop, bug))
+    brief = ("--quick", "--only", case, "--shrink", "off", "--no-code-coverage")
+    assert words in " ".join(waggle("test", path, *brief, code=1).stdout.split())
+
+
+class Counter(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        self.rfile.read(int(self.headers["Content-Length"]))
+        self.server.requests += 1
+        self.send_response(204)
+        self.end_headers()
+
+    def log_message(self, *_):
+        pass
+
+
+@pytest.fixture
+def server():
+    with http.server.HTTPServer(("127.0.0.1", 0), Counter) as counting:
+        counting.requests = 0
+        threading.Thread(target=counting.serve_forever, daemon=True).start()
+        yield counting
+        counting.shutdown()
+
+
+def ask(address, route, body):
+    direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+    direct.open(f"{address}/waggle/{route}", body.encode(), 200).close()
+
+
+@pytest.mark.parametrize("fault", ["sink.down", "tcp.refuse"])
+def test_no_request_of_any_broker_passes_an_outage(tmp_path, server, fault):
+    sink = {"proxy": f"127.0.0.1:{server.server_port}"}
+    cluster = {"brokers": 3, "partitions": 3, "replicationFactor": 3}
+    url = "http://${sink.host}:${sink.port}/"
+    path = scenario(tmp_path, plugin("epoll"), url, sink, cluster=cluster)
+    words = [WAGGLE, "live-api", path, "--seed", "1"]
+    with subprocess.Popen(words, stdout=subprocess.PIPE, text=True, cwd=tmp_path) as live:
+        try:
+            address = next(word for word in live.stdout.readline().split() if "http://" in word)
+            post = functools.partial(ask, address.split("/waggle")[0].rstrip("/.,;"))
+            post("run-for", "5s")
+            post("inject", f"{{ fault: {fault}, for: 30s }}")
+            post("run-for", "1s")  # for requests that the server has not read yet
+            before = server.requests
+            post("run-for", "28s")
+            assert server.requests == before > 0
+            post("run-for", "10s")
+            assert server.requests > before
+        finally:
+            live.send_signal(signal.SIGINT)
+            live.communicate()

@@ -135,6 +135,7 @@ struct wg_exporter_ctx {
     struct sim_plugin_http *http; /* NULL before its first request */
     struct sim_retries retries;
     struct sim_flush_timer flush_timer;
+    struct sim_silence_backlog silence;
     struct sim_proxy_call proxy_call;
     struct sim_proxy_progress proxy_progress;
     pid_t pid;                    /* of the process in which it lives; 0 = the simulator's */

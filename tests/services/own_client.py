@@ -4,8 +4,10 @@ HABITS names what it does differently; TIMEOUT is in seconds, and empty for none
 
 import gzip
 import http.client
+import itertools
 import json
 import os
+import select
 import sys
 import threading
 import zlib
@@ -76,6 +78,46 @@ class Background(threading.Thread):
         return finished.is_stored
 
 
+class Parallel:
+    """A connection for each request, of which none is ever closed. It has no thread."""
+
+    def __init__(self):
+        self.under_way = {}  # by position: the connection, and the calls that have seen it waiting
+        self.unacknowledged = {}
+        self.abandoned = []
+
+    def begin(self, record):
+        own = http.client.HTTPConnection(connection.host, connection.port)
+        own.request("POST", "/", json.dumps(record))
+        self.under_way[record["position"]] = own, itertools.count()
+
+    def collect(self):
+        """Returns the actions of this call."""
+        for position, (own, calls) in list(self.under_way.items()):
+            if select.select([own.sock], [], [], 0.02)[0]:
+                del self.under_way[position]
+                try:
+                    own.getresponse()
+                except OSError:
+                    print("closed by the server", file=sys.stderr, flush=True)
+                    self.begin(self.unacknowledged[position])
+            elif TIMEOUT and next(calls) >= int(TIMEOUT):
+                self.abandoned.append(own)
+                self.begin(self.unacknowledged[position])
+        stored = [*itertools.takewhile(lambda p: p not in self.under_way, self.unacknowledged)]
+        for position in stored:
+            del self.unacknowledged[position]
+        return [{"do": "ack", "position": position} for position in stored[-1:]]
+
+    def answer(self, call):
+        if call["do"] == "export":
+            self.unacknowledged[call["record"]["position"]] = call["record"]
+            self.begin(call["record"])
+            return self.collect()
+        return [*self.collect(), {"do": "schedule", "timer": 1, "delayNs": 10**9}]
+
+
+parallel = Parallel()
 send = Background.post if "background" in HABITS else post
 for line in sys.stdin:
     call = json.loads(line)
@@ -83,6 +125,8 @@ for line in sys.stdin:
     if call["do"] == "configure":
         answer["features"] = ["instances"]
         answer["actions"] = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["JOB"]}]
+    elif "parallel" in HABITS and call["do"] in ("open", "export", "timer"):
+        answer["actions"] = parallel.answer(call)
     elif call["do"] == "export" and send(call["record"]):
         answer["actions"] = [{"do": "ack", "position": call["record"]["position"]}]
     elif call["do"] == "export":

@@ -578,6 +578,19 @@ class Silence(Case):
             self.replays(run)
 
     @pytest.mark.slow
+    def test_another_request_does_not_end_a_silence(self):
+        sink = {"service": "s", "stallLimit": "1500ms"}
+        self.write(own_client(sink, TIMEOUT="", HABITS="parallel"), once("blackHole"))
+        (run,) = self.runs("case.yaml", "--shrink", "off")
+        self.assertEqual([v["reason"] for v in run["violations"]], ["no-timeout"])
+
+    @pytest.mark.slow
+    def test_a_client_may_give_up_without_closing(self):
+        client = own_client({"service": "s", "stallLimit": "1500ms"}, HABITS="parallel")
+        self.recorded(client, once("blackHole"), duration="3m")
+        self.assertNotIn("closed by the server", self.printed())
+
+    @pytest.mark.slow
     def test_clock_jumps_allow_a_production_timeout(self):
         for habits in ("", "background"):
             self.passes(own_client(TIMEOUT="120", HABITS=habits), once("blackHole"))

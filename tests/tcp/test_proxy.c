@@ -291,6 +291,32 @@ static void a_dead_owner_loses_only_a_request_that_was_handed_out(void **state) 
     }
 }
 
+static bool always(void *self) {
+    (void)self;
+    return true;
+}
+
+static void no_request_passes_an_outage(void **state) {
+    (void)state;
+    enum { WITHOUT_OWNER, OF_DEAD_OWNER, DELAYED, WAYS };
+    for (int way = 0; way < WAYS; way++) {
+        struct fixture f = open_all();
+        put(f.client, "late");
+        if (way == DELAYED) {
+            act(&f, SIM_TCP_REQUEST, SIM_TCP_DELAY);
+        }
+        sim_tcp_proxy_set_outage(f.proxy, (struct sim_tcp_outage){.refuses = always});
+        if (way == OF_DEAD_OWNER) {
+            sim_tcp_proxy_end_owner(f.proxy, OWNER);
+        } else if (way == DELAYED) {
+            sim_tcp_proxy_deliver_delayed(f.proxy);
+        }
+        expect(&f, f.server, way == WITHOUT_OWNER ? NULL : "");
+        assert_int_equal(sim_tcp_proxy_forwarded(f.proxy), 0);
+        close_all(&f);
+    }
+}
+
 static void a_server_that_is_gone_is_an_error(void **state) {
     (void)state;
     struct fixture f = open_all();
@@ -315,6 +341,7 @@ int main(void) {
         cmocka_unit_test(a_known_protocol_shows_that_a_retry_lacks_part_of_its_response),
         cmocka_unit_test(unattended_traffic_does_not_postpone_a_delayed_request),
         cmocka_unit_test(a_dead_owner_loses_only_a_request_that_was_handed_out),
+        cmocka_unit_test(no_request_passes_an_outage),
         cmocka_unit_test(a_server_that_is_gone_is_an_error)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -114,7 +114,9 @@ static void record(const struct wg_exporter_ctx *ctx, struct wg_exporter_http_re
 }
 
 static void note_outcome(struct wg_exporter_ctx *ctx, int64_t status) {
-    if (status == 0 || status == TOO_MANY_REQUESTS || status >= SERVER_ERROR) {
+    bool has_failed = status == 0 || status == TOO_MANY_REQUESTS || status >= SERVER_ERROR;
+    sim_silence_note_request(ctx, has_failed);
+    if (has_failed) {
         sim_jumps_note_fault(ctx);
     } else {
         sim_jumps_note_response(&ctx->port->jumps);
@@ -133,7 +135,6 @@ static void pass_on(struct wg_exporter_ctx *ctx, struct http_door *server,
         .body = {came->body, came->body_bytes}};
     sim_door_of(ctx)->client_has_left = http_door_client_has_left(came);
     record(ctx, request);
-    sim_silence_note_request(ctx);
     sim_plugin_http(ctx, &request, &response);
     note_outcome(ctx, response.status);
     if (ctx->wait.is_cut_off || (sim_plugin_http_was_silenced(ctx) && sim_silence_begin(ctx))) {

@@ -133,6 +133,7 @@ static bool start(struct sim_plugin_proxy *proxy, char *why, size_t size) {
         sim_tcp_proxy_observe(proxy->tcp, counter);
     }
     sim_proxy_observe(proxy);
+    sim_proxy_follow_outages(proxy);
     /* The other half is for the client to recover. */
     sim_tcp_proxy_repeat_errors(proxy->tcp, options->reconnect_limit / 2);
     proxy->watcher = (struct sim_watcher){

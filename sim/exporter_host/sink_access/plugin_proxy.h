@@ -42,17 +42,21 @@ struct sim_proxy_hooks {
     void (*no_timeout)(void *ctx, uint32_t exporter, const struct sim_proxy_wait *wait);
     /* `reason` is a literal. */
     void (*not_checked)(void *ctx, enum sim_unchecked code, uint32_t exporter, const char *reason);
-    /* These two are NULL for a run without faults. The first: whether the scenario has a `db.*`
+    /* The others are NULL for a run without faults. The first: whether the scenario has a `db.*`
      * fault for the exporter, or a fault that waits for a `db.*` event. */
     bool (*has_database_faults)(void *ctx, uint32_t exporter);
     /* At the end of the run. Bits by index into sim_wire_protocols. */
     void (*saw_protocols)(void *ctx, uint32_t protocols);
+    /* As sim_sink_fault_hits, but only for a fault that hits every operation, and without any
+     * effect on the run. */
+    const uint64_t *(*always_hits)(void *ctx, uint32_t fault_kind, uint32_t exporter);
 };
 
 /* What the proxy has seen of one call of an instance. */
 struct sim_proxy_call {
     uint64_t id;
     bool has_begun, was_slowed, was_blocked, had_response;
+    bool is_spared;    /* it came before `open` or after `close` */
     bool was_rejected; /* a database operation in its latest request */
     uint32_t hits;
     int64_t began_at; /* sim_jumps_time_of */

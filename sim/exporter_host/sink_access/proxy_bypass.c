@@ -24,14 +24,15 @@ static void note_forwarding(struct sim_plugin_proxy *proxy) {
     }
 }
 
-void sim_proxy_note_offer(struct sim_plugin_proxy *proxy, const struct wg_plugin_call *call) {
+void sim_proxy_note_call(struct sim_plugin_proxy *proxy, const struct wg_plugin_call *call) {
     if (proxy->offers == NULL) {
         proxy->offers =
             sim_must_zeros((proxy->port->options.partition_count + 1u) * sizeof *proxy->offers);
     }
     note_forwarding(proxy);
     struct sim_proxy_offers *offers = &proxy->offers[call->partition];
-    if (call->record->position > offers->highest) {
+    offers->acknowledged = call->last_position;
+    if (call->kind == WG_PLUGIN_EXPORT && call->record->position > offers->highest) {
         offers->highest = call->record->position;
     }
 }

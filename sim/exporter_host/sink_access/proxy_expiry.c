@@ -24,6 +24,29 @@ static bool holds_up_a_call(struct sim_plugin_proxy *proxy, const struct wg_expo
     return now - proxy->last_call_seen_at >= limit / 2;
 }
 
+void sim_proxy_mark_offers(struct sim_plugin_proxy *proxy) {
+    for (wg_partition_id p = 1; proxy->offers != NULL && p <= proxy->port->options.partition_count;
+         p++) {
+        proxy->offers[p].before_silence = proxy->offers[p].highest;
+    }
+}
+
+/* A request on another connection is not enough, because a client may have several under way. One
+ * that has given up acknowledges what it had, or keeps trying: the silent connection may hold a
+ * lock in the server. */
+static bool has_moved_on(struct sim_plugin_proxy *proxy, const struct sim_tcp_expiry *expiry) {
+    bool keeps_trying = expiry->count > 1 && proxy->operations > proxy->operations_at_expiry;
+    bool has_caught_up = true;
+    if (expiry->count == 1) {
+        proxy->operations_at_expiry = proxy->operations;
+    }
+    for (wg_partition_id p = 1; proxy->offers != NULL && p <= proxy->port->options.partition_count;
+         p++) {
+        has_caught_up &= proxy->offers[p].acknowledged >= proxy->offers[p].before_silence;
+    }
+    return expiry->was_replaced && (has_caught_up || keeps_trying);
+}
+
 bool sim_proxy_check_expiry(struct sim_plugin_proxy *proxy, const struct wg_exporter_ctx *ctx,
                             const struct wg_exporter_ctx *caller) {
     const struct sim_plugin_port *port = proxy->port;
@@ -33,13 +56,14 @@ bool sim_proxy_check_expiry(struct sim_plugin_proxy *proxy, const struct wg_expo
     }
     wg_time limit = sim_jumps_limit(port, proxy->exporter);
     bool is_in_the_way = holds_up_a_call(proxy, caller, limit);
+    bool is_abandoned = has_moved_on(proxy, &expiry);
     if (expiry.count * port->options.exporters[proxy->exporter].stall_limit < limit) {
         return false;
     }
     struct sim_waiter waiter = sim_waiter_of_connection(&port->jumps, expiry.client_port);
     /* The peer of a half-open connection is gone, which a keep-alive probe finds out. */
     bool may_wait = !proxy->has_no_timeout && !(expiry.is_half_open && waiter.has_keep_alive);
-    bool is_undecided = may_wait && (!expiry.was_replaced || waiter.thread != 0);
+    bool is_undecided = may_wait && (!is_abandoned || waiter.thread != 0);
     bool is_blocked = may_wait && ctx != NULL &&
                       (expiry.owner == ctx->broker || expiry.owner == SIM_TCP_SHARED) &&
                       sim_jumps_time_of(ctx) - ctx->proxy_call.began_at >= limit / 2;

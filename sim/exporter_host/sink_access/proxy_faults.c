@@ -58,13 +58,9 @@ static bool hits(struct wg_exporter_ctx *ctx, enum sim_proxy_fault fault) {
     return sim_sink_fault_hits(ctx, fault) != NULL;
 }
 
-static bool is_refused(struct wg_exporter_ctx *ctx) {
-    return hits(ctx, SIM_PROXY_REFUSE) || hits(ctx, SIM_PROXY_SINK_DOWN);
-}
-
 static enum sim_tcp_action action_for_request(struct sim_plugin_proxy *proxy,
                                               struct wg_exporter_ctx *ctx, uint32_t connection) {
-    if (is_refused(ctx)) {
+    if (sim_proxy_is_refused(proxy, ctx)) {
         return SIM_TCP_RESET;
     }
     const uint64_t *params = sim_sink_fault_hits(ctx, SIM_PROXY_RESET);
@@ -87,7 +83,7 @@ static enum sim_tcp_action action_for_request(struct sim_plugin_proxy *proxy,
 static enum sim_tcp_action action_for(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
                                       const struct sim_tcp_operation *operation) {
     if (operation->kind == SIM_TCP_CONNECT) {
-        return is_refused(ctx) ? SIM_TCP_RESET : SIM_TCP_PASS;
+        return sim_proxy_is_refused(proxy, ctx) ? SIM_TCP_RESET : SIM_TCP_PASS;
     }
     if (operation->kind == SIM_TCP_REQUEST) {
         return action_for_request(proxy, ctx, operation->connection);
@@ -205,11 +201,23 @@ static void handle(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
     }
 }
 
+/* Faults spare the connections that a call such as `configure` opens. Older ones belong to the
+ * threads of other instances. */
+static void decide_outside_work(struct sim_plugin_proxy *proxy,
+                                const struct sim_tcp_operation *operation) {
+    if (operation->connection > proxy->last_before_call) {
+        sim_tcp_proxy_decide(proxy->tcp, operation->id, SIM_TCP_PASS);
+    } else {
+        sim_tcp_proxy_leave_to_outage(proxy->tcp, operation->id);
+    }
+}
+
 void sim_proxy_check_silence(struct sim_plugin_proxy *proxy) {
     const struct sim_plugin_port *port = proxy->port;
     bool is_any_silent = false;
     if (proxy->is_silent != sim_tcp_proxy_is_silent(proxy->tcp)) {
         proxy->is_silent = !proxy->is_silent;
+        sim_proxy_mark_offers(proxy);
         for (uint32_t i = 0; i < port->options.exporter_count; i++) {
             is_any_silent = is_any_silent || port->proxies[i].is_silent;
         }
@@ -253,7 +261,7 @@ void sim_proxy_serve(void *self, struct wg_exporter_ctx *caller) {
     sim_tcp_proxy_decline_tls(proxy->tcp, proxy->has_database_faults && (is_running || !is_own));
     while (sim_tcp_proxy_next(proxy->tcp, is_own ? caller->broker : SIM_TCP_NOBODY, &operation)) {
         if (!is_running) {
-            sim_tcp_proxy_decide(proxy->tcp, operation.id, SIM_TCP_PASS);
+            decide_outside_work(proxy, &operation);
             continue;
         }
         handle(proxy, caller, &operation);
@@ -282,11 +290,22 @@ static void check_blocked_call(const struct sim_plugin_proxy *proxy, struct wg_e
     }
 }
 
+static void begin_spared_call(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx) {
+    if (!ctx->proxy_call.is_spared) {
+        ctx->proxy_call.is_spared = true;
+        sim_proxy_serve(proxy, NULL);
+        proxy->last_before_call = sim_tcp_proxy_accepted(proxy->tcp);
+    }
+}
+
 void sim_proxy_begin_call(struct wg_exporter_ctx *ctx) {
     struct sim_plugin_proxy *proxy = &ctx->port->proxies[ctx->exporter];
     struct sim_proxy_call *call = &ctx->proxy_call;
-    if (proxy->tcp == NULL || ctx->call == NULL || (ctx->phase & SIM_IN_RUNNING) == 0 ||
-        ctx->wait.is_cut_off) {
+    if (proxy->tcp == NULL || ctx->call == NULL || ctx->wait.is_cut_off) {
+        return;
+    }
+    if ((ctx->phase & SIM_IN_RUNNING) == 0) {
+        begin_spared_call(proxy, ctx);
         return;
     }
     if (call->has_begun && call->id == ctx->call->call_id) {
@@ -300,12 +319,11 @@ void sim_proxy_begin_call(struct wg_exporter_ctx *ctx) {
         proxy->has_delayed = false;
         sim_tcp_proxy_deliver_delayed(proxy->tcp);
     }
+    sim_proxy_count_hit(proxy, ctx);
     uint64_t operations = proxy->operations;
     sim_proxy_serve(proxy, ctx); /* what was sent since the last call */
     proxy->pacing.sends_between_calls |= proxy->operations != operations;
     sim_proxy_pace(proxy, ctx, had_response);
     sim_tcp_proxy_end_requests(proxy->tcp, ctx->broker);
-    if (ctx->call->kind == WG_PLUGIN_EXPORT) {
-        sim_proxy_note_offer(proxy, ctx->call);
-    }
+    sim_proxy_note_call(proxy, ctx->call);
 }

@@ -19,7 +19,8 @@ struct sim_proxy_pacing {
 
 /* The positions that the exporter has been given of one partition. */
 struct sim_proxy_offers {
-    wg_position highest;
+    wg_position highest, acknowledged;
+    wg_position before_silence; /* the highest when a connection last fell silent */
     wg_position forwardable; /* the highest when the proxy last sent something to the server */
 };
 
@@ -34,6 +35,8 @@ struct sim_plugin_proxy {
     uint16_t server_port;
     int port_lock;             /* held while a fixed port is in use, or -1 */
     uint32_t last_old, last_demoted; /* see sim_proxies_mark_connections */
+    uint32_t uncounted_hit;          /* a kind of fault, or 0; see proxy_outage.c */
+    uint32_t last_before_call;       /* connection, before a call that faults spare */
     bool has_database_faults;
     uint64_t calls_until_late; /* calls with a response, before delayed requests are delivered */
     bool has_delayed;
@@ -50,6 +53,7 @@ struct sim_plugin_proxy {
     wg_time down_since;   /* virtual: every operation since then was reset; 0 = the last was not */
     wg_time granted;      /* real time since the last progress */
     uint64_t operations;  /* announced so far */
+    uint64_t operations_at_expiry;
     struct sim_proxy_pacing pacing;
     struct sim_proxy_offers *offers; /* by partition; NULL before the first record */
     uint64_t forwarded;              /* bytes, when `offers` was last updated */
@@ -80,12 +84,21 @@ enum sim_proxy_flag {
 
 /* Records the note; in a replay, replaces it with the recorded one. False: none is next there. */
 bool sim_proxy_exchange_note(struct sim_plugin_port *port, struct sim_proxy_note *note);
-/* Before the exporter gets the record of this call. */
-void sim_proxy_note_offer(struct sim_plugin_proxy *proxy, const struct wg_plugin_call *call);
-/* The fault that hits the SIM_TCP_DATABASE operation that was announced last. */
-enum sim_wire_fault sim_proxy_database_fault(const struct sim_plugin_proxy *proxy,
+/* A connection has fallen silent: sets `before_silence`. */
+void sim_proxy_mark_offers(struct sim_plugin_proxy *proxy);
+/* Updates `offers`, before the exporter gets this call. */
+void sim_proxy_note_call(struct sim_plugin_proxy *proxy, const struct wg_plugin_call *call);
+/* These three ask for the faults that hit the operation that `ctx` has announced last. `ctx` is NULL
+ * for an operation that no call has taken. */
+const uint64_t *sim_proxy_fault_hits(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
+                                     uint32_t fault_kind);
+bool sim_proxy_is_refused(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx);
+enum sim_wire_fault sim_proxy_database_fault(struct sim_plugin_proxy *proxy,
                                              struct wg_exporter_ctx *ctx,
                                              const struct sim_tcp_operation *operation);
+void sim_proxy_follow_outages(struct sim_plugin_proxy *proxy);
+/* At the start of a call: counts a hit of an operation that no call has taken. */
+void sim_proxy_count_hit(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx);
 /* Lets the exporter's observer see its statements and the server's errors. */
 void sim_proxy_observe(struct sim_plugin_proxy *proxy);
 /* At the end of a run: what to record about protocols, and how to report it. */

@@ -11,6 +11,8 @@
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/os/http_door.h"
 
+#include <sys/param.h>
+
 #define GRACE_MS 2000 /* a timeout may equal the limit, and some clients check once a second */
 #define VIRTUAL_GRACE (30 * WG_SECOND)
 #define CHECK_EVERY_MS 20
@@ -35,14 +37,17 @@ bool sim_silence_begin(struct wg_exporter_ctx *ctx) {
     http_door_withhold(door->server);
     door->silence = (struct sim_silence){.is_on = true,
                                          .began_at = ctx->now,
+                                         .failed_at = ctx->now,
                                          .call_at = ctx->now,
                                          .waiting_since_ms = client_ms(ctx)};
     door->silence.watched_ms = door->silence.waiting_since_ms;
     return true;
 }
 
-void sim_silence_note_request(struct wg_exporter_ctx *ctx) {
-    sim_door_of(ctx)->silence.has_sent_again = true;
+void sim_silence_note_request(struct wg_exporter_ctx *ctx, bool has_failed) {
+    struct sim_silence *silence = &sim_door_of(ctx)->silence;
+    silence->has_sent_again = true;
+    silence->failed_at = has_failed ? ctx->now : silence->failed_at;
 }
 
 static void report(struct wg_exporter_ctx *ctx) {
@@ -100,21 +105,36 @@ static void check(struct wg_exporter_ctx *ctx, struct sim_plugin_door *door) {
     end(door);
 }
 
-/* An exporter that abandons a request without closing its connection shows that by the next. */
+/* Until the silence has ended, or another request needs a response. */
 static void await_background(struct wg_exporter_ctx *ctx, struct sim_plugin_door *door) {
     for (check(ctx, door); door->silence.is_on; check(ctx, door)) {
         sim_jumps_wait(ctx->port, ctx, -1, 0, CHECK_EVERY_MS);
-        if (ctx->wait.is_cut_off || http_door_next(door->server, 0) != NULL) {
+        if (ctx->wait.is_cut_off) {
             end(door);
+        } else if (http_door_next(door->server, 0) != NULL) {
             return;
         }
     }
 }
 
+/* Another request is not enough, because a client may have several under way. */
+static bool has_moved_on(struct wg_exporter_ctx *ctx, const struct sim_silence *silence) {
+    struct sim_silence_backlog *backlog = &ctx->silence;
+    if (backlog->began_at != silence->began_at) {
+        backlog->began_at = silence->began_at;
+        backlog->before_silence = backlog->offered;
+    }
+    if (ctx->call->kind == WG_PLUGIN_EXPORT) {
+        backlog->offered = ctx->call->record->position;
+    }
+    return silence->has_sent_again &&
+           MAX(ctx->call->last_position, 0) >= backlog->before_silence;
+}
+
 void sim_silence_watch(struct wg_exporter_ctx *ctx) {
     struct sim_plugin_door *door = sim_door_of(ctx);
     struct sim_silence *silence = &door->silence;
-    if (!silence->is_on) {
+    if (ctx->call == NULL || has_moved_on(ctx, silence) || !silence->is_on) {
         return;
     }
     bool is_new_call = silence->call_at != ctx->now;
@@ -127,11 +147,7 @@ void sim_silence_watch(struct wg_exporter_ctx *ctx) {
     silence->watched_ms = now_ms;
     check(ctx, door);
     wg_time patience = limit_of(ctx) + VIRTUAL_GRACE;
-    if (silence->is_on && is_new_call && ctx->now - silence->began_at >= patience) {
-        if (silence->has_sent_again) {
-            end(door);
-        } else {
-            await_background(ctx, door);
-        }
+    if (silence->is_on && is_new_call && ctx->now - silence->failed_at >= patience) {
+        await_background(ctx, door);
     }
 }

@@ -4,6 +4,7 @@
 #include "reports/result.h"
 #include "sim/base/reasons.h"
 #include "sim/run/cluster/cluster.h"
+#include "sim/run/faults/active.h"
 
 #include <stdio.h>
 
@@ -74,5 +75,9 @@ static void saw_protocols(void *ctx, uint32_t protocols) {
     ((struct sim_cluster *)ctx)->plugins.protocols |= protocols;
 }
 
-const struct sim_proxy_hooks sim_cluster_proxy_hooks = {expect_delay, no_timeout, not_checked,
-                                                        has_database_faults, saw_protocols};
+static const uint64_t *always_hits(void *ctx, uint32_t fault_kind, uint32_t exporter) {
+    return sim_fault_always_hits(ctx, fault_kind, exporter);
+}
+
+const struct sim_proxy_hooks sim_cluster_proxy_hooks = {
+    expect_delay, no_timeout, not_checked, has_database_faults, saw_protocols, always_hits};

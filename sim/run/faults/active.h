@@ -45,6 +45,10 @@ bool sim_fault_has_hits_left(const struct sim_active_fault *fault);
 const uint64_t *sim_fault_hits(struct sim_cluster *c, uint32_t kind,
                                const struct sim_operation *operation);
 
+/* As `always_hits` of struct sim_proxy_hooks. */
+const uint64_t *sim_fault_always_hits(const struct sim_cluster *c, uint32_t kind,
+                                      uint32_t exporter);
+
 /* rare_requests.c */
 /* As `awaits_hit` of struct sim_fault_ports. */
 bool sim_fault_awaits_hit(void *ctx, const struct sim_fault_action *action);

@@ -473,6 +473,12 @@ bool sim_tcp_connection_is_idle(const struct sim_tcp_connection *connection, int
                : now - MAX(connection->since, connection->responded_at) >= OPAQUE_QUIET;
 }
 
+bool sim_tcp_connection_has_request(const struct sim_tcp_connection *connection) {
+    char byte;
+    return held(&connection->client) > 0 || connection->wire.has_operation ||
+           recv(connection->client.fd, &byte, 1, MSG_PEEK) > 0;
+}
+
 void sim_tcp_connection_decide(struct sim_tcp_connection *connection, enum sim_tcp_action action) {
     struct sim_tcp_side *client = &connection->client;
     connection->is_pending = false;

@@ -79,6 +79,8 @@ void sim_tcp_connection_free(struct sim_tcp_connection *connection);
 int64_t sim_tcp_connection_step(struct sim_tcp_connection *connection, int64_t now);
 /* See sim_tcp_proxy_is_idle. */
 bool sim_tcp_connection_is_idle(const struct sim_tcp_connection *connection, int64_t now);
+/* Whether the client has sent something that is not on its way to the server yet. */
+bool sim_tcp_connection_has_request(const struct sim_tcp_connection *connection);
 void sim_tcp_connection_decide(struct sim_tcp_connection *connection, enum sim_tcp_action action);
 void sim_tcp_connection_decide_database(struct sim_tcp_connection *connection,
                                         enum sim_wire_fault fault);

@@ -35,6 +35,7 @@ struct sim_tcp_proxy {
     int64_t timer_at, silence_limit, decided_at;
     bool timer_has_fired, expects_no_heartbeats, has_prompt_user;
     struct sim_warm_pool pool;
+    struct sim_tcp_outage outage;
     struct listener *listeners;
     struct sim_tcp_connection *connections; /* the oldest first */
     struct sim_tcp_habits habits;
@@ -222,10 +223,44 @@ static int64_t deadline_of(const struct sim_tcp_proxy *proxy,
     return has_delayed ? blocked_at(proxy, connection) : NEVER;
 }
 
+static bool is_refusing(const struct sim_tcp_proxy *proxy) {
+    return proxy->outage.refuses != NULL && proxy->outage.refuses(proxy->outage.self);
+}
+
+static enum sim_wire_fault rejection_of(const struct sim_tcp_proxy *proxy,
+                                        const struct sim_tcp_operation *operation) {
+    return operation->kind == SIM_TCP_DATABASE && proxy->outage.rejects != NULL
+               ? proxy->outage.rejects(proxy->outage.self, operation)
+               : SIM_WIRE_NO_FAULT;
+}
+
+static void decide_without_owner(struct sim_tcp_proxy *proxy,
+                                 struct sim_tcp_connection *connection) {
+    enum sim_wire_fault fault = rejection_of(proxy, &connection->operation);
+    if (fault != SIM_WIRE_NO_FAULT) {
+        sim_tcp_connection_decide_database(connection, fault);
+    } else if (connection->operation.kind != SIM_TCP_RESPONSE && is_refusing(proxy)) {
+        decide(proxy, connection, SIM_TCP_RESET);
+    } else {
+        decide(proxy, connection, SIM_TCP_PASS);
+    }
+}
+
+/* Nobody decides the operations of a closing connection, so any outage drops them. */
+static bool can_deliver(const struct sim_tcp_proxy *proxy,
+                        const struct sim_tcp_connection *connection) {
+    struct sim_tcp_operation write = {
+        .kind = SIM_TCP_DATABASE,
+        .connection = connection->operation.connection,
+        .database = {.request = SIM_WIRE_WRITE, .faults = ~SIM_WIRE_BIT(SIM_WIRE_OVERLOADED)}};
+    return !sim_tcp_connection_has_request(connection) ||
+           (!is_refusing(proxy) && rejection_of(proxy, &write) == SIM_WIRE_NO_FAULT);
+}
+
 static void act_on_deadline(struct sim_tcp_proxy *proxy, struct sim_tcp_connection *connection) {
     if (connection->is_pending) {
         connection->is_unattended = true;
-        decide(proxy, connection, SIM_TCP_PASS);
+        decide_without_owner(proxy, connection);
     } else if (!is_silent(connection)) {
         sim_tcp_proxy_deliver_delayed(proxy);
     } else if (!proxy->has_expiry) {
@@ -317,6 +352,18 @@ void sim_tcp_proxy_decide_database(struct sim_tcp_proxy *proxy, uint64_t operati
     }
 }
 
+void sim_tcp_proxy_leave_to_outage(struct sim_tcp_proxy *proxy, uint64_t operation) {
+    struct sim_tcp_connection *connection = find(proxy, operation);
+    if (connection != NULL) {
+        decide_without_owner(proxy, connection);
+        continue_soon(proxy, connection);
+    }
+}
+
+void sim_tcp_proxy_set_outage(struct sim_tcp_proxy *proxy, struct sim_tcp_outage outage) {
+    proxy->outage = outage;
+}
+
 void sim_tcp_proxy_expect_no_heartbeats(struct sim_tcp_proxy *proxy) {
     proxy->expects_no_heartbeats = true;
 }
@@ -351,7 +398,7 @@ void sim_tcp_proxy_set_route(struct sim_tcp_proxy *proxy, struct sim_wire_route 
 void sim_tcp_proxy_deliver_delayed(struct sim_tcp_proxy *proxy) {
     EACH_CONNECTION(each, proxy) {
         if (is_delayed(each)) {
-            sim_tcp_connection_finish(each, true);
+            sim_tcp_connection_finish(each, can_deliver(proxy, each));
         }
     }
 }
@@ -389,7 +436,7 @@ void sim_tcp_proxy_end_owner(struct sim_tcp_proxy *proxy, uint32_t owner) {
                                                   sim_tcp_wait(each->client.fd, POLLRDHUP, 0));
         if (is_orphan && !is_delayed(each)) {
             bool is_held = each->is_pending && each->operation.id != 0;
-            sim_tcp_connection_finish(each, !is_held);
+            sim_tcp_connection_finish(each, !is_held && can_deliver(proxy, each));
         }
     }
     remove_closed(proxy);

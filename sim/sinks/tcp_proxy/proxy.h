@@ -63,6 +63,13 @@ struct sim_tcp_sightings {
     uint32_t shutdowns, reloaded_after;      /* the same */
 };
 
+/* The state of the server for operations that no owner takes. All zero: it is always available. */
+struct sim_tcp_outage {
+    bool (*refuses)(void *self);
+    enum sim_wire_fault (*rejects)(void *self, const struct sim_tcp_operation *operation);
+    void *self;
+};
+
 struct sim_tcp_proxy;
 
 /* Connects to the server once to check it. NULL: that failed, and `message` says why.
@@ -84,14 +91,15 @@ int sim_tcp_proxy_fd(const struct sim_tcp_proxy *proxy);
 /* Listens on 127.0.0.1; `port` 0 = any. Returns the port, or 0 with errno set. */
 uint16_t sim_tcp_proxy_listen(struct sim_tcp_proxy *proxy, uint32_t owner, uint16_t port);
 /* The owner's processes are dead. Closes its listener and connections, and waits briefly until the
- * server has closed its side. A request that was handed out and not decided is lost. */
+ * server has closed its side. A request that was handed out and not decided is lost, and so is any
+ * during an outage. */
 void sim_tcp_proxy_end_owner(struct sim_tcp_proxy *proxy, uint32_t owner);
 /* What the owner sends from now on is a new request, even if the last one had no response. */
 void sim_tcp_proxy_end_requests(struct sim_tcp_proxy *proxy, uint32_t owner);
 
 /* Forwards what can be forwarded, and hands out the next operation of `caller`, if there is one.
- * Operations of other owners wait 20 ms for their owner's call and then pass: the caller may be
- * waiting for a lock that they hold in the server. */
+ * Operations of other owners wait 20 ms for their owner's call, and then pass unless there is an
+ * outage: the caller may be waiting for a lock that they hold in the server. */
 bool sim_tcp_proxy_next(struct sim_tcp_proxy *proxy, uint32_t caller,
                         struct sim_tcp_operation *ret_operation);
 /* Whether an operation that was handed out still waits for its decision. */
@@ -102,6 +110,9 @@ void sim_tcp_proxy_decide(struct sim_tcp_proxy *proxy, uint64_t operation,
 /* The same for SIM_TCP_DATABASE. */
 void sim_tcp_proxy_decide_database(struct sim_tcp_proxy *proxy, uint64_t operation,
                                    enum sim_wire_fault fault);
+/* Decides it like an operation that no owner has taken. */
+void sim_tcp_proxy_leave_to_outage(struct sim_tcp_proxy *proxy, uint64_t operation);
+void sim_tcp_proxy_set_outage(struct sim_tcp_proxy *proxy, struct sim_tcp_outage outage);
 /* Whether to decline offers of TLS from now on. Once a login has failed after that, the client or
  * the server is taken to require TLS, and it passes again. */
 void sim_tcp_proxy_decline_tls(struct sim_tcp_proxy *proxy, bool declines);
@@ -111,7 +122,8 @@ void sim_tcp_proxy_repeat_errors(struct sim_tcp_proxy *proxy, int64_t limit_ns);
 void sim_tcp_proxy_set_route(struct sim_tcp_proxy *proxy, struct sim_wire_route *route);
 void sim_tcp_proxy_set_listener(struct sim_tcp_proxy *proxy, struct sim_wire_listener *listener);
 /* Sends the delayed requests to the server, and waits briefly for its responses. This also happens
- * when the server leaves another request unanswered for long, as it may wait for them. */
+ * when the server leaves another request unanswered for long, as it may wait for them. They are
+ * lost while it refuses requests. */
 void sim_tcp_proxy_deliver_delayed(struct sim_tcp_proxy *proxy);
 
 /* Whether a connection is stalled or half-open. */

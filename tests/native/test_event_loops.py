@@ -16,6 +16,10 @@ pytestmark = pytest.mark.slow
 
 LIBRARIES = {"epoll": (), "libuv": ("-luv",), "libcurl": ("-lcurl",)}
 each_loop = pytest.mark.parametrize("loop", LIBRARIES)
+TWINS = {  # the case that each bug fails, and words of its finding
+    "ignores_error": ("sink-down", "not in its sink"),
+    "no_timeout": ("service-silent", "no timeout"),
+}
 ONE_BROKER = {"brokers": 1, "partitions": 1, "replicationFactor": 1}
 
 
@@ -65,11 +69,9 @@ def test_it_passes_the_quick_card(waggle, tmp_path, loop):
 
 
 @each_loop
-@pytest.mark.parametrize(
-    ("bug", "case", "words"),
-    [("ignores_error", "sink-down", "not in its sink"), ("no_timeout", "service-silent", "no timeout")],
-)
-def test_its_broken_twin_fails(waggle, tmp_path, loop, bug, case, words):
+@pytest.mark.parametrize("bug", TWINS)
+def test_its_broken_twin_fails(waggle, tmp_path, loop, bug):
+    case, words = TWINS[bug]
     path = scenario(tmp_path, plugin(loop, bug))
     brief = ("--quick", "--only", case, "--shrink", "off", "--no-code-coverage")
     assert words in " ".join(waggle("test", path, *brief, code=1).stdout.split())

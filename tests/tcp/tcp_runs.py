@@ -18,6 +18,8 @@ import harness  # type: ignore  # noqa: E402
 import sink_servers  # type: ignore  # noqa: E402
 
 NAMES = (f"run{number}" for number in itertools.count())
+# A run with a server begins in the current minute, which is part of its records and its hash.
+TODAY = time.strftime("%Y-%m-%dT%H:%M:00Z", time.gmtime())
 FAULTS = {  # each with the event at which it acts
     "tcp.refuse": "tcp.connect",
     "tcp.reset": "tcp.request",
@@ -57,6 +59,7 @@ def scenario(exporter, *faults, brokers=1, **keys):
 
 class Run(harness.Run):
     def __init__(self, exporter, *faults, options=(), variables=None, **keys):
+        variables = {"WAGGLE_TODAY": TODAY, **(variables or {})}
         super().__init__(scenario(exporter, *faults, **keys), *options, variables=variables)
         self.hits = self.result.get("fault_hits", [])
 

@@ -11,6 +11,7 @@ import statistics
 import subprocess
 import sys
 import tempfile
+import time
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -18,7 +19,7 @@ from typing import Any
 import correct_exporters as exporters
 
 Row = Callable[..., None]
-PARTS = ("rate", "bugs", "delivery", "sinks", "memory")
+PARTS = ("rate", "bugs", "delivery", "sinks", "loops", "memory")
 LEDGER = "tests/native/ledger.c"
 LIBRARIES = ["-w", "-ljansson", "-lsqlite3"]
 SQLITE = ["--database", "sqlite", "--args", 'path: "${sink.database}"']
@@ -44,6 +45,18 @@ SINKS = {
     "SQLite": (LEDGER, [], SQLITE, 3000, 0.8),
     "PostgreSQL": ("tests/native/with_libpq.c", ["-lpq"], POSTGRESQL, 1000, 3),
 }
+LOOPS = {"libuv": ["-luv"], "libcurl": ["-lcurl"], "epoll": []}
+LOOP_SCENARIO = """apiVersion: waggle/v1alpha1
+name: loop
+workload: [{ process: one-task, rate: 2/s }]
+services: [{ id: events, type: table }]
+exporters:
+  - id: mine
+    path: %s
+    args: { url: "${sink.url}/?onConflict=ignore" }
+    sink: { service: events }
+"""
+LOOP_INPUTS = 300
 RATE_INPUTS = 6000
 MOST_INPUTS = 60000
 LIBFUZZER_LIMIT_MIB = 2048
@@ -145,9 +158,7 @@ def has_line(finding: dict[str, Any], bug: str) -> bool:
     return place.isdigit() and f"/* {bug} */" in lines[int(place) - 1]
 
 
-def measure_bug(
-    programs: dict[str, str], search: Search, bug: str, seeds: range, row: Row
-) -> None:
+def measure_bug(programs: dict[str, str], search: Search, bug: str, seeds: range, row: Row) -> None:
     """Only a sanitizer's report has a line."""
     line_of = bug if bug in CPU_LIMITS and bug != "early" else None
     times: dict[str, list[float]] = {name: [] for name in programs}
@@ -196,6 +207,39 @@ def measure_sink(programs: dict[str, str], folder: Path, sink: str, seeds: range
         row(name, 100 * statistics.median(ratios), "%", round(100 * least))
 
 
+def real_seconds(command: list[str], folder: Path) -> tuple[float, str]:
+    began = time.monotonic()
+    done = cpu_of([*command, "-j", "1", "--shrink", "off", "--format", "json"], folder)[1]
+    return time.monotonic() - began, done.stdout
+
+
+def measure_loop(programs: dict[str, str], folder: Path, loop: str, row: Row) -> None:
+    """In real time and with one seed, because waiting is what an event loop can cost."""
+    source = f"tests/native/loops/on_{loop}.c"
+    own = Path(tempfile.mkdtemp(dir=folder))
+    plain = exporters.compile_plugin("cc", source, own / "plain.so", *LOOPS[loop])
+    (own / "plain.yaml").write_text(LOOP_SCENARIO % plain)
+    (own / "guided.yaml").write_text(LOOP_SCENARIO % Search(own, source, LOOPS[loop], []).plugin)
+    for name, waggle in programs.items():
+        whose = "" if name == "this" else ", older program"
+        limits = ["--seed", "1", "--runs", str(LOOP_INPUTS), "--time-budget", "1m"]
+        seconds, printed = real_seconds(
+            [waggle, "fuzz", "guided.yaml", *limits, "--out", name], own
+        )
+        rate = json.loads(printed)["libfuzzer_runs"] / seconds
+        row(f"{loop}: waggle fuzz{whose}", rate, "inputs/s")
+        card = [
+            waggle,
+            "test",
+            "plain.yaml",
+            "--quick",
+            "--no-code-coverage",
+            "--out",
+            f"{name}-card",
+        ]
+        row(f"{loop}: quick card{whose}", real_seconds(card, own)[0], "s")
+
+
 def measure(programs: dict[str, str], row: Row, parts: list[str], is_quick: bool) -> None:
     """An older program takes the place of the plain target."""
     seeds = range(1, 2 if is_quick else 6)
@@ -214,6 +258,8 @@ def measure(programs: dict[str, str], row: Row, parts: list[str], is_quick: bool
             measure_bug(programs, Search(folder, COURIER, [], DELIVERY_BUGS[bug]), bug, seeds, row)
         for sink in SINKS if "sinks" in parts else ():
             measure_sink(programs, folder, sink, seeds, row)
+        for loop in LOOPS if "loops" in parts else ():
+            measure_loop(programs, folder, loop, row)
         if "memory" in parts:
             _, result = Fuzzers(folder, "none").run(waggle, 1, "--time", "10m")
             peak = result["timing"]["libfuzzer_peak_bytes"] / 2**20

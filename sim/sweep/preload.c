@@ -49,7 +49,7 @@ static bool preload(char *path) {
 static void set_options(void) {
     static const char *const variables[] = {"ASAN_OPTIONS", "UBSAN_OPTIONS", "TSAN_OPTIONS"};
     cli_prepend_variable("ASAN_OPTIONS", "detect_odr_violation=0:verify_asan_link_order=0");
-    cli_prepend_variable("UBSAN_OPTIONS", "print_stacktrace=1");
+    cli_append_variable("UBSAN_OPTIONS", "print_stacktrace=1"); /* which identifies its report */
     cli_prepend_variable("LSAN_OPTIONS", "leak_check_at_exit=0");
     cli_append_variable("LSAN_OPTIONS", "log_path=stderr:color=never:" SIM_FRAME_FORMAT_OPTION);
     cli_append_variable("ASAN_OPTIONS", "poison_heap=1:poison_partial=1:replace_str=1:"

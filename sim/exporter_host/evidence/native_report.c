@@ -11,6 +11,8 @@
 #include <fnmatch.h>
 #include <stdlib.h>
 
+#define UBSAN_MARK ": runtime error: "
+
 enum { REPORT_BYTES = 48 << 10, STACK_BYTES = 8 << 10, ERROR_BYTES = 400, SHOWN_CALLERS = 3 };
 
 struct line {
@@ -36,12 +38,37 @@ static const char *after(const char *text, const char *part) {
 
 /* --- where a report begins and ends ----------------------------------------------------------- */
 
-static bool is_heading(const char *line) {
+static bool is_marked_heading(const char *line) {
     return matches(line, "*==[0-9]*==*ERROR: *Sanitizer: *") ||
            matches(line, "*==[0-9]*==*ERROR: libFuzzer: *") ||
            matches(line, "*==[0-9]*==ERROR: Waggle: *") ||
-           matches(line, "*WARNING: ThreadSanitizer: *") ||
-           matches(line, "*:[0-9]*:[0-9]*: runtime error: *");
+           matches(line, "*WARNING: ThreadSanitizer: *");
+}
+
+/* UBSan does not name itself in its heading, and interpreters and loggers print the same words. So
+ * the line counts only with UBSan's stack trace or summary, which may follow a few notes. */
+static bool is_heading_of_ubsan(const char *line, text_view rest) {
+    enum { MOST_NOTE_LINES = 12 };
+    struct sim_frame frame;
+    if (!matches(line, "*:[0-9]*:[0-9]*" UBSAN_MARK "*")) {
+        return false;
+    }
+    for (int i = 0; i <= MOST_NOTE_LINES && rest.len > 0; i++) {
+        struct line next = take_line(&rest);
+        if (sim_frame_parse(text_of(next.text), &frame) ||
+            matches(next.text, "SUMMARY: UndefinedBehaviorSanitizer: *")) {
+            return true;
+        }
+        if (!matches(next.text, "*: note: *") && next.text[0] != ' ' && next.text[0] != '<') {
+            break;
+        }
+    }
+    return false;
+}
+
+/* `rest` follows the line. */
+static bool is_heading(const char *line, text_view rest) {
+    return is_marked_heading(line) || is_heading_of_ubsan(line, rest);
 }
 
 /* The allocator's reasons begin in lower case, unlike those of a plugin's `perror("malloc()")`. */
@@ -70,7 +97,7 @@ const char *sim_native_report_in(const char *output) {
     for (text_view rest = text_of(output); rest.len > 0;) {
         const char *start = rest.ptr;
         struct line line = take_line(&rest);
-        if (is_heading(line.text) || is_reason_to_abort(line.text)) {
+        if (is_heading(line.text, rest) || is_reason_to_abort(line.text)) {
             return start;
         }
     }
@@ -85,10 +112,10 @@ static text_view extent_of(const char *start) {
     while (rest.len > 0) {
         size_t left = rest.len;
         struct line line = take_line(&rest);
-        if (has_heading && is_heading(line.text)) {
+        if (has_heading && is_heading(line.text, rest)) {
             break;
         }
-        has_heading = has_heading || is_heading(line.text);
+        has_heading = has_heading || is_heading(line.text, rest);
         end += left - rest.len;
         if (matches(line.text, "SUMMARY: *")) {
             break;
@@ -116,8 +143,8 @@ static char *error_of_heading(const char *heading, const char *report) {
     static const char *const details[] = {
         " on address", " on unknown address", " on 0x",      " (pc ",
         " (pid=",      ": memory ranges",     " in thread T"};
-    if (strstr(heading, ": runtime error: ") != NULL) {
-        return cli_text("UndefinedBehaviorSanitizer: %s", after(heading, ": runtime error: "));
+    if (!is_marked_heading(heading)) {
+        return cli_text("UndefinedBehaviorSanitizer: %s", after(heading, UBSAN_MARK));
     }
     const char *what = after(heading, "ERROR: Waggle: ");
     what = what != NULL ? what : after(heading, "ERROR: ");
@@ -136,11 +163,13 @@ static char *error_of_heading(const char *heading, const char *report) {
 
 static char *error_of(const char *report) {
     text_view rest = text_of(report);
-    struct line first = take_line(&rest), second = take_line(&rest);
+    struct line first = take_line(&rest);
+    bool has_heading = is_heading(first.text, rest);
+    struct line second = take_line(&rest);
     const char *type = after(first.text, "after throwing an instance of '");
     const char *assertion = after(first.text, "Assertion ");
     const char *message = after(second.text, "  what():  ");
-    if (is_heading(first.text)) {
+    if (has_heading) {
         return error_of_heading(first.text, report);
     }
     if (type != NULL) {

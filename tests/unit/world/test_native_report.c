@@ -40,9 +40,13 @@ static const struct sample {
      "\nDirect leak of 8 byte(s) in 2 object(s) allocated from:\n"
      "    #1 0x7f66bed74992 in fail /src/a.c:71" IN_PLUGIN,
      "memory leak of 8 byte(s) in 2 object(s)", "a.c:71, in fail", NULL, NULL},
-    {"src/a.c:14:9: runtime error: load of misaligned address 0x602000000011 for type 'int'\n",
+    {"src/a.c:14:9: runtime error: load of misaligned address 0x602000000011 for type 'int'\n"
+     "0x602000000011: note: pointer points here\n 00 00\n    ^\n"
+     "SUMMARY: UndefinedBehaviorSanitizer: undefined-behavior src/a.c:14:9\n",
      "UndefinedBehaviorSanitizer: load of misaligned address 0x... for type 'int'", "a.c:14", NULL,
      NULL},
+    {"a.c:4:2: runtime error: division by zero\n    #0 0x7f17f21a1a40 in mean /src/a.c:4" IN_PLUGIN,
+     "UndefinedBehaviorSanitizer: division by zero", "a.c:4, in mean", NULL, NULL},
     {"waggle: a.c:15: flush: Assertion `count > 0' failed.\n==7== ERROR: libFuzzer: deadly "
      "signal\n" IN_LIBC "    #1 0x7f355940db3e in fuzzer::Fuzzer::CrashCallback() <null>" IN_PLUGIN
      "    #2 0x7f355940db3e in flush /src/a.c:15" IN_PLUGIN,
@@ -67,6 +71,8 @@ static const char *const other_lines[] = {"\n",
                                           "ERROR: the sink is down\n",
                                           "#12\tNEW cov: 5\n",
                                           "runtime error: none\n",
+                                          "12:00:01 worker: runtime error: no reply\n",
+                                          "rules.lua:3:7: runtime error: no rule\n",
                                           "Assertion holds\n",
                                           "malloc(): Cannot allocate memory\n"};
 

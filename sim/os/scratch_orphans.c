@@ -1,6 +1,7 @@
 /* Finds and removes the temporary folders of processes that have ended (scratch_orphans.h). */
 #include "sim/os/scratch_orphans.h"
 
+#include "sim/base/memory.h"
 #include "sim/os/files.h"
 #include "sim/os/scratch.h"
 #include "waggle/base/hash.h"
@@ -48,6 +49,17 @@ static pid_t creator_of(const char *name, const char *mark) {
     long pid = strtol(tag + tag_len + strlen(mark), &end, 10);
     bool has_usual_end = *end == '-' && strlen(end + 1) == RANDOM_LETTERS;
     return has_usual_end && pid > 0 && pid <= INT32_MAX ? (pid_t)pid : 0;
+}
+
+bool sim_is_in_scratch_folder(const char *path) {
+    char *mark = cli_text(CREATOR_MARK, pid_space()), *copy = sim_must_copy(path);
+    bool is_inside = false;
+    for (char *rest = copy, *name; !is_inside && (name = strsep(&rest, "/")) != NULL;) {
+        is_inside = creator_of(name, mark) != 0;
+    }
+    free(copy);
+    free(mark);
+    return is_inside;
 }
 
 static bool has_lost_creator(const char *name, const char *mark) {

@@ -7,6 +7,7 @@
 
 #include "sim/exporter_host/sink_access/sink_use.h"
 #include "sim/os/files.h"
+#include "sim/os/scratch_orphans.h"
 #include "sim/os/shared_values.h"
 #include "sim/sinks/database/database.h"
 #include "sim/sinks/database/driver.h"
@@ -123,6 +124,7 @@ char *sim_file_guard_objection(const char *id, const char *folder,
                     id, path);
 }
 
+/* Files in Waggle's other scratch folders are those of its own code in the exporter's process. */
 static void note_use(const struct sim_plugin_exporter *exporter, const char *folder,
                      const struct sim_file_access *access) {
     bool is_guarded = sim_database_file(exporter->database) != NULL;
@@ -133,7 +135,8 @@ static void note_use(const struct sim_plugin_exporter *exporter, const char *fol
     if (is_sink(exporter, name)) {
         sim_sink_note_use(exporter->id);
     } else if (((is_guarded && name == NULL) || !sim_sink_was_used(exporter->id)) &&
-               access->kind != SIM_ACCESS_DISCARD && would_change(part, access)) {
+               access->kind != SIM_ACCESS_DISCARD && would_change(part, access) &&
+               (name != NULL || !sim_is_in_scratch_folder(path))) {
         sim_sink_note_file(exporter->id, is_database(path) ? SIM_PLACE_DATABASE : SIM_PLACE_FILE,
                            path);
     }

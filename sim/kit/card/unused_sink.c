@@ -48,8 +48,11 @@ struct attempts {
 /* As opposed to a run at whose end records are missing. */
 static bool has_broken_down(const struct cli_job *job) {
     const struct wg_result_violation *violation = kit_main_violation(&job->result);
-    return violation == NULL ? kit_outcome_of(job) != KIT_NOTHING_SEEN
-                             : !wg_has_trait(violation, TRAIT_IN_SINK);
+    if (violation == NULL) {
+        return kit_outcome_of(job) != KIT_NOTHING_SEEN;
+    }
+    return !wg_has_trait(violation, TRAIT_IN_SINK) ||
+           wg_has_reason(violation, REASON_FAILS_WITHOUT_FAULTS);
 }
 
 static void take(const struct kit_target *target, const struct cli_job *job, struct attempts *all) {

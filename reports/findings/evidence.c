@@ -4,6 +4,7 @@
 #include "reports/findings/failure.h"
 #include "reports/findings/traits.h"
 #include "reports/result_json.h"
+#include "reports/verdict/actions.h"
 #include "sim/base/text.h"
 
 #include <ctype.h>
@@ -236,7 +237,24 @@ bool wg_is_usual_error(const struct wg_evidence *evidence, const char *line) {
     return is_usual;
 }
 
+/* `first_error` may end with its place, and the line may have words around the error. */
+static void withdraw_first_error(struct wg_evidence *evidence, const char *line) {
+    const char *first = evidence->first_error;
+    if (first == NULL) {
+        return;
+    }
+    const char *place = first[0] != '\0' && first[strlen(first) - 1] == ')' ? strrchr(first, '(')
+                                                                            : NULL;
+    int len = (int)(place != NULL && place > first ? (size_t)(place - first) : strlen(first));
+    struct wg_phrase words = wg_error_signature(wg_phrase("%.*s", len, first).text);
+    if (words.text[0] != '\0' && strstr(wg_error_signature(line).text, words.text) != NULL) {
+        free(evidence->first_error);
+        evidence->first_error = NULL;
+    }
+}
+
 void wg_evidence_add_usual(struct wg_evidence *evidence, const char *error) {
+    withdraw_first_error(evidence, error);
     if (!wg_is_usual_error(evidence, error)) {
         struct text lines = {0};
         text_format(&lines, "%s%s%s", evidence->usual_errors != NULL ? evidence->usual_errors : "",
@@ -249,6 +267,18 @@ void wg_evidence_add_usual(struct wg_evidence *evidence, const char *error) {
         free(evidence->error);
         free(evidence->place);
         evidence->error = evidence->place = NULL;
+    }
+}
+
+void wg_evidence_contrast(struct wg_evidence *evidence, const struct wg_run_result *other) {
+    bool has_faults = wg_action_find(other, WG_ACTION_FAULT) != NULL;
+    for (uint32_t i = 0; evidence != NULL && other->verdict == WG_PASSED && i < other->log_count;
+         i++) {
+        const struct wg_result_log *line = &other->logs[i];
+        if (is_same(line->exporter, evidence->exporter) &&
+            (is_same(line->level, "error") || is_same(line->level, "warn"))) {
+            (has_faults ? withdraw_first_error : wg_evidence_add_usual)(evidence, line->text);
+        }
     }
 }
 

@@ -114,6 +114,10 @@ struct wg_phrase wg_error_signature(const char *error);
 bool wg_is_usual_error(const struct wg_evidence *evidence, const char *line);
 /* Adds an error of a passing run to those, and withdraws it unless a stall keeps repeating it. */
 void wg_evidence_add_usual(struct wg_evidence *evidence, const char *error);
+/* If `other` has passed, withdraws what this exporter has logged there too. The errors of a run
+ * with faults only lose their place as `first_error`, as the failed run may have mishandled the
+ * same error. Accepts NULL for `evidence`. */
+void wg_evidence_contrast(struct wg_evidence *evidence, const struct wg_run_result *other);
 /* Like wg_fail_alike, but stalls are compared by their evidence. Their reasons depend on the load,
  * for example on whether it fills the exporter's buffer. */
 bool wg_same_symptom(const struct wg_run_result *a, const struct wg_run_result *b);

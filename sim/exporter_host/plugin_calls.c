@@ -249,6 +249,40 @@ static void note_for_outage(struct wg_exporter_ctx *ctx, const struct sim_plugin
     }
 }
 
+/* A replay sees neither faults nor rejections, so it takes the delay from the recording. */
+static wg_time back_off_of(const struct wg_exporter_ctx *ctx, struct sim_observer *observer) {
+    struct sim_plugin_tape *tape = ctx->process != NULL ? ctx->port->options.tape : NULL;
+    wg_time delay = 0;
+    enum sim_tape_kind kind;
+    const uint8_t *bytes;
+    size_t len;
+    if (!sim_plugin_tape_replays(tape)) {
+        /* The clocks of native threads move in calls, and would fall behind with fewer of them. */
+        delay = sim_threads_have_native(ctx->port) ? 0 : sim_observer_back_off(observer);
+        sim_plugin_tape_put(delay > 0 ? tape : NULL, SIM_TAPE_BACK_OFF, &delay, sizeof delay);
+    } else if (sim_plugin_tape_next_is(tape, SIM_TAPE_BACK_OFF) &&
+               sim_plugin_tape_take(tape, &kind, &bytes, &len) && len == sizeof delay) {
+        memcpy(&delay, bytes, len);
+    }
+    return delay;
+}
+
+static void back_off(struct wg_exporter_ctx *ctx, struct sim_observer *observer) {
+    if (ctx->call->kind != WG_PLUGIN_TIMER || ctx->call->timer == SIM_IDLE_TIMER ||
+        ctx->port->options.hooks == NULL) { /* a reference run has its own limit */
+        return;
+    }
+    wg_time least = back_off_of(ctx, observer);
+    ctx->flush_timer.has_failed |= least > 0; /* so it is not just waiting for its batch to age */
+    for (uint32_t i = 0; i < ctx->action_count; i++) {
+        struct wg_plugin_action *action = &ctx->actions[i];
+        if (action->kind == WG_PLUGIN_SCHEDULE && action->timer != SIM_IDLE_TIMER &&
+            action->delay < least) {
+            action->delay = least;
+        }
+    }
+}
+
 static void leave_plugin(struct wg_exporter_ctx *ctx, bool has_returned,
                          struct sim_plugin_outcome *outcome) {
     ctx->phase = SIM_IN_OFF;
@@ -270,6 +304,7 @@ static void leave_plugin(struct wg_exporter_ctx *ctx, bool has_returned,
     struct sim_observer *observer = sim_plugin_observer(ctx->port, ctx->exporter);
     if (observer != NULL && !ctx->hangs) {
         sim_observe_return(observer, ctx->call, &outcome->returned);
+        back_off(ctx, observer);
     }
     ctx->call = NULL;
 }

@@ -1,5 +1,6 @@
 /* What `run` and `replay` share. */
 #include "sim/sweep/outcome.h"
+#include "reports/findings/evidence.h"
 #include "reports/overview/overview.h"
 #include "sim/base/junit_caller.h"
 #include "sim/base/memory.h"
@@ -242,9 +243,25 @@ int cli_validate_exporters(const struct cli_selection *selection, uint32_t worke
                             : cli_try_exporters(selection, workers, run_timeout_ns, only_built_in);
 }
 
+/* A few passing seeds show what the exporter logs anyway. */
+static void contrast_with_passed(const struct cli_sweep *sweep, const struct cli_job *failed) {
+    enum { COMPARED = 4, SEARCHED = 200 };
+    uint32_t compared = 0;
+    for (uint32_t i = 0; i < sweep->job_count && i < SEARCHED && compared < COMPARED; i++) {
+        const struct cli_job *other = &sweep->jobs[i];
+        if (other->scenario == failed->scenario && other->result.verdict == WG_PASSED) {
+            wg_evidence_contrast(failed->result.evidence, &other->result);
+            compared++;
+        }
+    }
+}
+
 struct wg_report cli_report_of(const struct cli *cli, const struct cli_sweep *sweep) {
     struct wg_run_result *runs = sim_must(calloc(sweep->job_count + 1, sizeof *runs));
     for (uint32_t i = 0; i < sweep->job_count; i++) {
+        if (sweep->jobs[i].result.evidence != NULL) {
+            contrast_with_passed(sweep, &sweep->jobs[i]);
+        }
         runs[i] = sweep->jobs[i].result;
     }
     return (struct wg_report){.version = CLI_VERSION,

@@ -38,7 +38,7 @@ static struct sim_episode with_rest_of_call(struct sim_episode episode) {
 static void blame(struct explanation *all, const struct sim_observed_event *event) {
     struct sim_episode episode = sim_episode_from(all->observer, event);
     struct sim_episode whole = with_rest_of_call(episode);
-    const struct sim_observed_event *error = sim_episode_first(whole, REPORTED);
+    const struct sim_observed_event *error = sim_episode_error(whole, REPORTED);
     const struct sim_observed_event *rejection = sim_episode_first(episode, SIM_SAW_REJECTION);
     all->evidence->began_at_ns = event->at - *all->observer->options.t0;
     if ((event->kind & (SIM_SAW_FORMER_LEADER | SIM_SAW_REPLACEMENT | SIM_SAW_UNSYNCED)) != 0) {

@@ -90,6 +90,11 @@ struct sim_observed_stream {
     size_t timer_count, timer_capacity;
     wg_time last_timer_at; /* 0 = none has run since open */
     uint64_t opened_tick;
+    struct sim_failing_timers { /* with the same error, since the last fault or acknowledgement */
+        uint64_t signature, first_tick;
+        wg_time since;
+        uint32_t count;
+    } failing;
     wg_node_id leader; /* the broker that has opened it last */
     bool has_leader_written, is_former_leader_writing;
     struct sim_trail_record *trail; /* all records, by position */
@@ -164,6 +169,9 @@ struct sim_episode sim_episode_around(const struct sim_observer *observer,
 bool sim_episode_has(struct sim_episode episode, size_t index, uint32_t kinds);
 const struct sim_observed_event *sim_episode_first(struct sim_episode episode, uint32_t kinds);
 const struct sim_observed_event *sim_episode_last(struct sim_episode episode, uint32_t kinds);
+/* The first error of these kinds. A library may log a remark in the same call, so an exception that
+ * has passed through the exporter's own code in that call comes first. */
+const struct sim_observed_event *sim_episode_error(struct sim_episode episode, uint32_t kinds);
 /* Continues the line with the operations near `focus`, the first failures, and the last ones. */
 void sim_episode_put(struct sim_episode episode, const struct sim_observed_event *focus,
                      struct text *out);

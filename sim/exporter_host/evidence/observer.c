@@ -331,6 +331,10 @@ void sim_observe_http_response(struct sim_observer *observer, const char *reques
     text_free(&response);
 }
 
+bool sim_observer_has_seen_fault(const struct sim_observer *observer) {
+    return observer != NULL && observer->last_fault_tick != 0;
+}
+
 void sim_observe_fault(struct sim_observer *observer, const char *fault) {
     if (observer != NULL) {
         observer->last_fault_at = *observer->options.now;

@@ -79,6 +79,9 @@ void sim_observe_damage(struct sim_observer *observer, struct sim_damage damage)
 
 /* --- conclusions ------------------------------------------------------------------------------ */
 
+/* Including a restart or a new leader. Accepts NULL. */
+bool sim_observer_has_seen_fault(const struct sim_observer *observer);
+
 /* The state of the partition in which it has owed an acknowledgement for the longest time. */
 struct sim_standstill {
     wg_time duration;      /* since the last acknowledgement or fault; 0 = it owes none */
@@ -89,6 +92,10 @@ struct sim_standstill {
     bool had_fault;        /* at any time of the run */
 };
 struct sim_standstill sim_observer_standstill(const struct sim_observer *observer);
+/* After each return from a timer. If that has failed as hundreds before it, without a fault or an
+ * acknowledgement in between, returns the least delay for the timers that it has scheduled; else 0.
+ * The exporter then has as much time to recover as before, but needs far fewer calls to use it. */
+wg_time sim_observer_back_off(struct sim_observer *observer);
 /* `violation`: NULL for a stall that is still going on. */
 struct wg_evidence *sim_observer_evidence(struct sim_observer *observer,
                                           const struct wg_result_violation *violation);

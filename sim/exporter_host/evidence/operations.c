@@ -33,6 +33,18 @@ const struct sim_observed_event *sim_episode_last(struct sim_episode episode, ui
     return NULL;
 }
 
+const struct sim_observed_event *sim_episode_error(struct sim_episode episode, uint32_t kinds) {
+    const struct sim_observed_event *events = episode.observer->events;
+    const struct sim_observed_event *first = sim_episode_first(episode, kinds);
+    for (size_t i = episode.start; first != NULL && first->place == NULL && i < episode.end; i++) {
+        if (sim_episode_has(episode, i, kinds | SIM_SAW_CAUGHT) && events[i].place != NULL &&
+            events[i].call == first->call && &events[i] > first) {
+            return &events[i];
+        }
+    }
+    return first;
+}
+
 struct sim_episode sim_episode_from(const struct sim_observer *observer,
                                     const struct sim_observed_event *first) {
     struct sim_episode episode = {observer, first->partition, (size_t)(first - observer->events),

@@ -89,6 +89,35 @@ struct sim_standstill sim_observer_standstill(const struct sim_observer *observe
                                    .had_fault = observer->last_fault_at != 0};
 }
 
+/* The first error or rejection of the latest call, or NULL. */
+static const struct sim_observed_event *failure_of_call(const struct sim_observer *observer) {
+    const struct sim_observed_event *events = observer->events, *failure = NULL;
+    for (size_t i = observer->event_count; i-- > 0 && events[i].call == observer->calls;) {
+        bool has_failed = (events[i].kind & (SIM_SAW_ERROR | SIM_SAW_REJECTION)) != 0;
+        failure = has_failed ? &events[i] : failure;
+    }
+    return failure;
+}
+
+/* A timer of one second gets all its attempts within the five minutes that a run waits. A late
+ * timer adds at most a tenth to the time that the exporter has been failing. */
+wg_time sim_observer_back_off(struct sim_observer *observer) {
+    enum { PUNCTUAL_ATTEMPTS = 300, SHARE = 10 };
+    const wg_time longest = 10 * WG_SECOND; /* like the broker's pause before a retry */
+    const struct sim_observed_event *failure = failure_of_call(observer);
+    struct sim_observed_stream *stream = observer->current;
+    struct sim_failing_timers *failing = &stream->failing;
+    if (failure == NULL || stream->record_count == 0) {
+        return 0;
+    }
+    if (failing->signature != failure->signature || stream->since > failing->since ||
+        observer->last_fault_tick > failing->first_tick) {
+        *failing = (struct sim_failing_timers){failure->signature, failure->tick, failure->at, 0};
+    }
+    wg_time duration = *observer->options.now - failing->since;
+    return ++failing->count > PUNCTUAL_ATTEMPTS ? MIN(duration / SHARE, longest) : 0;
+}
+
 /* --- stalls with an error --------------------------------------------------------------------- */
 
 /* The first error of these kinds after the fault with which the stall began, or NULL. */
@@ -99,12 +128,39 @@ static const struct sim_observed_event *reaction_to_fault(const struct stall *st
     return fault != NULL ? sim_events_first(stall->observer, kinds, fault->at) : NULL;
 }
 
+/* The events before `cause` in its partition, back to the last sign that the exporter worked: an
+ * acknowledgement, or a call that wrote without any trouble. */
+static struct sim_episode trouble_before(const struct sim_observer *observer,
+                                         const struct sim_observed_event *cause) {
+    const struct sim_observed_event *events = observer->events;
+    struct sim_episode all = sim_episode_around(observer, cause), call = all;
+    all.end = (size_t)(cause - events);
+    for (call.end = all.end; call.end > all.start; call.end = call.start) {
+        uint64_t number = events[call.end - 1].call;
+        call.start = call.end - 1;
+        while (call.start > all.start && events[call.start - 1].call == number) {
+            call.start--;
+        }
+        if (number != cause->call && sim_episode_first(call, SIM_SAW_WRITE | SIM_SAW_COMMIT) &&
+            !sim_episode_first(call, SIM_SAW_FAULT | SIM_SAW_REJECTION | SIM_SAW_ANY_ERROR)) {
+            all.start = call.end;
+        }
+    }
+    return all;
+}
+
 static void add_first_error(const struct stall *stall, const struct sim_observed_event *cause,
                             struct wg_evidence *evidence) {
-    const struct sim_observed_event *first =
-        reaction_to_fault(stall, SIM_SAW_ERROR | SIM_SAW_EXPORT_ERROR);
+    struct sim_episode trouble = trouble_before(stall->observer, cause);
+    const struct sim_observed_event *fault =
+        sim_episode_first(trouble, SIM_SAW_FAULT | SIM_SAW_REJECTION);
+    if (fault == NULL) {
+        return;
+    }
+    trouble.start = (size_t)(fault - stall->observer->events);
     struct wg_evidence *earlier = sim_must_zeros(sizeof *earlier);
-    sim_events_quote(stall->observer, first != NULL && first < cause ? first : NULL, earlier);
+    sim_events_quote(stall->observer,
+                     sim_episode_error(trouble, SIM_SAW_ERROR | SIM_SAW_EXPORT_ERROR), earlier);
     if (earlier->error != NULL &&
         (evidence->error == NULL || strcmp(wg_error_signature(earlier->error).text,
                                            wg_error_signature(evidence->error).text) != 0)) {

@@ -139,7 +139,8 @@ void sim_plugin_tape_put(struct sim_plugin_tape *tape, enum sim_tape_kind kind, 
                          size_t len) {
     /* Contents are only numbers, and last words have been masked before. */
     bool has_text = len > 0 && kind != SIM_TAPE_CONTENTS && kind != SIM_TAPE_DEATH &&
-                    kind != SIM_TAPE_FILES && kind != SIM_TAPE_PROXY && kind != SIM_TAPE_OUTAGE;
+                    kind != SIM_TAPE_FILES && kind != SIM_TAPE_PROXY && kind != SIM_TAPE_OUTAGE &&
+                    kind != SIM_TAPE_BACK_OFF;
     if (tape == NULL || tape->is_paused) {
         return;
     }

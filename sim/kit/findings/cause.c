@@ -405,15 +405,12 @@ static void shrink(struct kit_test *test, struct kit_case_result *result) {
 }
 
 /* The failed run may have no passing part, for example if its first batch is damaged. */
-static void contrast_with(const struct cli_job *steady, struct wg_run_result *failed) {
-    if (steady == NULL || steady->result.verdict != WG_PASSED || failed->evidence == NULL) {
-        return;
+static void contrast_with_earlier(const struct kit_test *test, struct wg_run_result *failed) {
+    if (test->steady != NULL) {
+        wg_evidence_contrast(failed->evidence, &test->steady->result);
     }
-    for (uint32_t i = 0; i < steady->result.log_count; i++) {
-        const struct wg_result_log *line = &steady->result.logs[i];
-        if (strcmp(line->level, "error") == 0 || strcmp(line->level, "warn") == 0) {
-            wg_evidence_add_usual(failed->evidence, line->text);
-        }
+    for (uint32_t i = 0; i < test->printed; i++) {
+        wg_evidence_contrast(failed->evidence, &test->card.results[i].job.result);
     }
 }
 
@@ -423,7 +420,7 @@ void kit_find_cause(struct kit_test *test, struct kit_case_result *result) {
         can_shrink(test, &result->job)) {
         shrink(test, result);
     }
-    contrast_with(test->steady, &result->job.result);
+    contrast_with_earlier(test, &result->job.result);
     result->cause.inputs.needs_partitions =
         result->job.scenario->cluster.partitions > 1 &&
         (result->cause.is_minimal || !result->cause.inputs.has_faults);

@@ -250,7 +250,8 @@ static void add_output(const struct story *story) {
     for (uint32_t i = 0; i < run->log_count; i++) {
         const struct wg_result_log *line = &run->logs[i];
         bool is_problem = strcmp(line->level, "error") == 0 || strcmp(line->level, "warn") == 0;
-        if (is_problem && wg_log_is_shown(run, i, 1) &&
+        bool is_over = line->at_ns < story->evidence->began_at_ns; /* before the failure began */
+        if (is_problem && !is_over && wg_log_is_shown(run, i, 1) &&
             !wg_evidence_covers(story->evidence, line->text) &&
             strstr(story->result->happened, line->text) == NULL) {
             add_quote(story, "logged", line->text, LOG_WIDTH, story->supporting);

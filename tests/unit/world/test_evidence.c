@@ -425,6 +425,83 @@ static void an_error_of_a_passing_run_is_withdrawn(void **state) {
     assert_true(wg_evidence_covers(seen, "slow: 99 ms"));
 }
 
+static void fail_in_timer(const char *error) {
+    begin(WG_PLUGIN_TIMER, NULL);
+    sim_observe_log(observer, WARNING, text_of(error));
+    end(WG_PLUGIN_OK, true);
+}
+
+static void get_stuck(void) {
+    for (int i = 0; i < 20; i++) {
+        fail_in_timer("SQLException: too many parameters (Mine.java:9)");
+    }
+    conclude(NULL);
+}
+
+static void meet_outage(void) {
+    offer(2, WG_VT_JOB, NO_VALUE, NULL);
+    idle(1);
+    sim_observe_fault(observer, "sink.down");
+    sim_observe_log(observer, WARNING, text_of("Version mismatch: 15 is old"));
+    sim_observe_log(observer, WARNING, text_of("SocketException: reset (Mine.java:7)"));
+}
+
+static void a_stall_does_not_begin_with_the_remark_of_a_library(void **state) {
+    (void)state;
+    meet_outage();
+    get_stuck();
+    assert_string_equal(seen->first_error, "SocketException: reset (Mine.java:7)");
+}
+
+static void nor_with_an_error_from_which_the_exporter_recovered(void **state) {
+    (void)state;
+    meet_outage();
+    idle(1);
+    send_write("INSERT");
+    get_stuck();
+    assert_non_null(seen->error);
+    assert_null(seen->first_error);
+}
+
+static void nor_with_one_that_a_passing_run_has(void **state) {
+    char id[] = "mine", level[] = "warn", text[] = "the flush failed: SocketException: reset";
+    struct wg_result_log line = {.exporter = id, .level = level, .text = text};
+    struct wg_run_result other = {.verdict = WG_FAILED, .logs = &line, .log_count = 1};
+    (void)state;
+    meet_outage();
+    get_stuck();
+    wg_evidence_contrast(seen, &other);
+    assert_non_null(seen->first_error);
+    other.verdict = WG_PASSED;
+    wg_evidence_contrast(seen, &other);
+    assert_null(seen->first_error);
+    assert_non_null(seen->error);
+}
+
+static wg_time back_off_after(int attempts, const char *error) {
+    wg_time delay = 0;
+    for (int i = 0; i < attempts; i++) {
+        fail_in_timer(error);
+        delay = sim_observer_back_off(observer);
+    }
+    return delay;
+}
+
+static void only_hundreds_of_equal_failures_delay_a_timer(void **state) {
+    (void)state;
+    offer(2, WG_VT_JOB, NO_VALUE, NULL);
+    assert_int_equal(back_off_after(300, "too large"), 0);
+    assert_int_equal(back_off_after(1, "too large"), 10 * WG_SECOND);
+    idle(1);
+    assert_int_equal(sim_observer_back_off(observer), 0);
+    assert_int_equal(back_off_after(300, "too old"), 0);
+    sim_observe_fault(observer, "sink.down");
+    assert_int_equal(back_off_after(300, "too old"), 0);
+    offer(3, WG_VT_JOB, NO_VALUE, NULL);
+    sim_observe_acknowledgement(observer, 1, 2);
+    assert_int_equal(back_off_after(300, "too old"), 0);
+}
+
 static void signatures_leave_out_values_but_keep_names(void **state) {
     (void)state;
     assert_string_equal(wg_error_signature("1292 Bad: 'it's' for `db_3f`.`due` at row 2").text,
@@ -529,6 +606,10 @@ int main(void) {
         OBSERVED(a_total_that_is_too_high_points_to_the_lost_response),
         OBSERVED(a_column_is_not_to_be_ignored_if_large_batches_lose_rows),
         OBSERVED(an_error_of_a_passing_run_is_withdrawn),
+        OBSERVED(a_stall_does_not_begin_with_the_remark_of_a_library),
+        OBSERVED(nor_with_an_error_from_which_the_exporter_recovered),
+        OBSERVED(nor_with_one_that_a_passing_run_has),
+        OBSERVED(only_hundreds_of_equal_failures_delay_a_timer),
         cmocka_unit_test(a_trace_gives_no_place_if_the_exporter_has_reported_no_error),
         cmocka_unit_test(a_filter_is_declared_only_if_its_field_is_known),
         cmocka_unit_test(the_suggested_pattern_hides_only_its_column),

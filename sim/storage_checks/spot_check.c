@@ -287,7 +287,7 @@ static void check_rows(struct sim_spot_check *check, const struct sim_feed *feed
     if (status == SIM_READ_OK && check->has_expected &&
         sim_rows_equal(&check->expected, &study.state)) {
         result->outcome = SIM_HELD;
-    } else if (status == SIM_READ_OK || status == SIM_READ_CORRUPT ||
+    } else if (status == SIM_READ_OK || status == SIM_READ_CORRUPT || status == SIM_READ_EXITED ||
                sim_read_may_be_empty(status)) {
         provide_fixed_log(check);
         result->outcome = compare_rows(&study, result);

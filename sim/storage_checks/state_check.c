@@ -62,8 +62,18 @@ static bool has_lost_records(struct sim_study *study, const struct sim_judges *j
     return sim_check_result(study->subject, plain) == SIM_HELD && has_lost;
 }
 
-/* Sets `error` if `state` or `assert` has failed, unless a missing table, a race, corruption or a
- * loss of records explains that. The assertions come first: a reference run may empty the sink. */
+/* Whether `state` has failed after a fault, and succeeds after a run without faults. */
+static bool is_broken_by_fault(struct sim_study *study, enum sim_read_status status) {
+    if (status != SIM_READ_EXITED || !sim_is_disturbed(study)) {
+        return false;
+    }
+    const struct sim_reference *plain = sim_study_run(study, SIM_REFERENCE_PLAIN);
+    return plain->problem[0] == '\0' && plain->state_changed;
+}
+
+/* Sets `error` if `state` or `assert` has failed, unless a missing table, a race, corruption, a
+ * fault or a loss of records explains that. The assertions come first: a reference run may empty
+ * the sink. */
 static void run_assertions(struct sim_study *study, const struct sim_state_check *check,
                            enum sim_read_status status, char *why, size_t size) {
     bool is_corrupt = status == SIM_READ_CORRUPT;
@@ -73,7 +83,8 @@ static void run_assertions(struct sim_study *study, const struct sim_state_check
     if (has_asserted && !is_unexplained) {
         return;
     }
-    if (study->absence == NULL || !(is_corrupt || has_lost_records(study, check->judges))) {
+    if (study->absence == NULL || !(is_corrupt || has_lost_records(study, check->judges) ||
+                                    is_broken_by_fault(study, status))) {
         if (is_unexplained) {
             snprintf(why, size, "%s", study->absence);
         }

@@ -6,7 +6,11 @@
  *
  * A torn line may be repaired even later, and may hide the lines behind it from the command. So the
  * command also gets a copy without unfinished appends, and a record counts as stored if either copy
- * has it. Neither can have a record that was lost. */
+ * has it. Neither can have a record that was lost.
+ *
+ * A command that fails after a fault is either wrong, or meets files that the exporter has damaged.
+ * A copy from an early acknowledgement tells these apart. It is only read if that question arises.
+ */
 #include "sim/exporter_host/sink_access/crash_contents.h"
 
 #include "sim/base/memory.h"
@@ -114,6 +118,44 @@ static bool read_both(const struct reading *reading, bool is_final,
     return good;
 }
 
+/* Whether the command, which has these flaws now, has worked earlier in the run. */
+static bool has_worked(const struct reading *reading, struct sim_contents_flaws flaws) {
+    struct sim_traced_files *files = reading->files;
+    struct sim_contents_options options = reading->options;
+    struct listing sample = {NULL, 0, {false, false}};
+    char why[400];
+    if (files->has_listed || files->sample == NULL) {
+        return files->has_listed;
+    }
+    options.command.folder = files->sample;
+    options.document = NULL;
+    options.status = NULL;
+    options.flaws = &sample.flaws;
+    bool is_read = sim_contents_read(&options, &sample.entries, &sample.count, why, sizeof why);
+    free(sample.entries);
+    files->has_listed = sample.count > 0;
+    return files->has_listed || (is_read && !sample.flaws.has_failed && !flaws.has_wrong_line);
+}
+
+/* A kill or a restart may damage files too, although no operation on them has failed. */
+static bool read_after_fault(struct reading *reading, bool is_final,
+                             struct sim_image_summary summary, struct listing *listing) {
+    const struct sim_plugin_port *port = reading->files->port;
+    bool follows_fault = !is_final;
+    for (uint32_t i = 0; i < port->options.exporter_count; i++) {
+        follows_fault |= sim_observer_has_seen_fault(sim_plugin_observer(port, i));
+    }
+    if (read_both(reading, is_final, summary, listing)) {
+        return true;
+    }
+    if (reading->is_lenient || !follows_fault || !summary.has_bytes ||
+        !has_worked(reading, (struct sim_contents_flaws){true, true})) {
+        return false;
+    }
+    reading->is_lenient = reading->files->report.is_disturbed = true;
+    return read_both(reading, is_final, summary, listing);
+}
+
 bool sim_crash_contents_read(struct sim_traced_files *files,
                              const struct sim_contents_options *options, bool is_final,
                              struct sim_stored **ret_list, size_t *ret_count, char *message,
@@ -125,15 +167,15 @@ bool sim_crash_contents_read(struct sim_traced_files *files,
         sim_image_summarize(files->tracer.folder, &files->tracer.model.data);
     files->report.is_disturbed |= !is_final && summary.has_unfinished_text; /* by a kill */
     bool is_lenient = files->report.is_disturbed || options->flaws != NULL;
-    const struct reading reading = {files, *options, is_lenient, message, size};
+    struct reading reading = {files, *options, is_lenient, message, size};
     struct listing listing = {NULL, 0, {false, false}};
-    if (!read_both(&reading, is_final, summary, &listing)) {
+    if (!read_after_fault(&reading, is_final, summary, &listing)) {
         return false;
     }
     files->has_listed |= listing.count > 0;
     /* A command that has never listed a record may simply be wrong, which the end will show. */
-    bool is_doubtful =
-        !files->has_listed && (listing.flaws.has_failed || listing.flaws.has_wrong_line);
+    bool is_doubtful = (listing.flaws.has_failed || listing.flaws.has_wrong_line) &&
+                       !has_worked(&reading, listing.flaws);
     if (is_final && is_doubtful) {
         free(listing.entries);
         return sim_contents_read(options, ret_list, ret_count, message, size);
@@ -188,10 +230,24 @@ bool sim_crash_contents_cover(const struct sim_traced_files *files, uint32_t exp
     return files == NULL || !partition_of(files, exporter, partition)->awaits_repair;
 }
 
+/* The first acknowledgements may be those of records that are not stored. */
+static void take_sample(struct sim_traced_files *files, const char *command) {
+    if (files->sample != NULL || files->has_listed || !files->is_live || command == NULL) {
+        return;
+    }
+    files->acks++;
+    bool is_power_of_two = (files->acks & (files->acks - 1)) == 0;
+    if (is_power_of_two &&
+        sim_image_summarize(files->tracer.folder, &files->tracer.model.data).has_bytes) {
+        files->sample = sim_image_copy_into(files->tracer.folder, NULL, cli_scratch_folder());
+    }
+}
+
 void sim_crash_contents_note_ack(struct sim_traced_files *files,
                                  const struct wg_exporter_ctx *ctx) {
     if (files != NULL) {
         partition_of(files, ctx->exporter, (wg_partition_id)ctx->partition)->has_ack = true;
+        take_sample(files, files->port->options.exporters[ctx->exporter].contents);
     }
 }
 

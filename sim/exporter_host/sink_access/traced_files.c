@@ -12,6 +12,7 @@
 #include "sim/exporter_host/sink_access/sink_use.h"
 #include "sim/exporter_host/sink_access/traced_files_internal.h"
 #include "sim/os/real_time.h"
+#include "sim/os/scratch.h"
 #include "sim/os/work.h"
 #include "sim/sinks/file_faults/connect_watch.h"
 #include "waggle/base/hash.h"
@@ -241,6 +242,10 @@ void sim_traced_files_free(struct sim_traced_files *files) {
         sim_watchers_remove(&files->port->watchers, &files->watcher);
         sim_tracer_done(&files->tracer);
     }
+    if (files->sample != NULL) {
+        cli_remove_folder(files->sample);
+    }
+    free(files->sample);
     free(files->partitions);
     free(files->exported);
     free(files);

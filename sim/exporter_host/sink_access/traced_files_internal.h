@@ -31,6 +31,8 @@ struct sim_traced_files {
     struct sim_stored_partition *partitions; /* by exporter, then by partition */
     wg_position *exported; /* by partition: the highest position that an exporter was given */
     bool has_listed;       /* `contents` has printed a record */
+    uint64_t acks;         /* until there is a sample */
+    char *sample;          /* a copy of the folder at an early acknowledgement, or NULL */
     const struct wg_exporter_ctx *resuming; /* whose first export after a crash comes next */
 };
 

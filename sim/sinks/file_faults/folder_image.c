@@ -102,19 +102,28 @@ static void copy_one(void *ctx, const char *path, const struct stat *inode) {
     close(from);
 }
 
+char *sim_image_copy_into(const char *folder, const struct sim_unsynced_data *data, char *to) {
+    struct copying copying = {.folder_len = strlen(folder), .to = to, .data = data};
+    if (to == NULL) {
+        return NULL;
+    }
+    sim_image_walk(folder, copy_one, &copying);
+    if (copying.error == 0) {
+        return to;
+    }
+    cli_remove_folder(to);
+    free(to);
+    errno = copying.error;
+    return NULL;
+}
+
 char *sim_image_copy(const char *folder, const struct sim_unsynced_data *data) {
     char *to = cli_text("%s-copy-XXXXXX", folder);
-    struct copying copying = {.folder_len = strlen(folder), .to = to, .data = data};
-    if (mkdtemp(to) != NULL) {
-        sim_image_walk(folder, copy_one, &copying);
-        if (copying.error == 0) {
-            return to;
-        }
-        cli_remove_folder(to);
-        errno = copying.error;
+    if (mkdtemp(to) == NULL) {
+        free(to);
+        return NULL;
     }
-    free(to);
-    return NULL;
+    return sim_image_copy_into(folder, data, to);
 }
 
 struct summarizing {

@@ -14,6 +14,8 @@ bool sim_image_copy_entry(int from, const char *to, int64_t length);
 /* Copies `folder` to a new folder beside it, whose path the caller frees; NULL after an error.
  * With `data`, unfinished appends are left out, and so are files that hold nothing else. */
 char *sim_image_copy(const char *folder, const struct sim_unsynced_data *data);
+/* The same into the empty folder `to`, which it takes over and returns. Accepts NULL. */
+char *sim_image_copy_into(const char *folder, const struct sim_unsynced_data *data, char *to);
 
 struct sim_image_summary {
     bool has_bytes;           /* some file is not empty */

@@ -53,6 +53,8 @@ bool sim_study_agrees(struct sim_study *study, const struct sim_rowset *one,
                       const struct sim_rowset *other);
 /* The words after a value that the plain run has stored. */
 const char *sim_expectation(const struct sim_study *study);
+/* Whether the scenario has faults, steps or a nemesis. */
+bool sim_is_disturbed(const struct sim_study *study);
 /* Takes the set `names` over, and reports them as not checked if there are any. */
 void sim_report_names(const struct sim_subject *subject, enum sim_unchecked code,
                       const char *reason, json_t *names);

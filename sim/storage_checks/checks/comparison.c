@@ -122,10 +122,13 @@ static enum sim_outcome report_match(struct sim_study *study) {
     return SIM_HELD;
 }
 
-const char *sim_expectation(const struct sim_study *study) {
+bool sim_is_disturbed(const struct sim_study *study) {
     const struct sim_scenario *scenario = study->subject->scenario;
-    bool is_disturbed = scenario->fault_count + scenario->step_count > 0 || scenario->nemesis.on;
-    return is_disturbed ? "without faults" : "if the records arrive at once";
+    return scenario->fault_count + scenario->step_count > 0 || scenario->nemesis.on;
+}
+
+const char *sim_expectation(const struct sim_study *study) {
+    return sim_is_disturbed(study) ? "without faults" : "if the records arrive at once";
 }
 
 static enum sim_outcome report_difference(const struct sim_study *study) {

@@ -24,11 +24,12 @@ struct wg_outage {
     atomic_int kind;      /* enum wg_outage_kind */
     atomic_int spared;    /* operations that still succeed */
     atomic_int left;      /* operations that then fail */
-    atomic_uint hits;
+    atomic_uint hits, operations;
 };
 
 /* Counts one operation, and returns whether it fails. */
 static inline bool wg_outage_strikes(struct wg_outage *outage) {
+    outage->operations++;
     if (!outage->is_armed || outage->left <= 0 || outage->spared-- > 0) {
         return false;
     }

@@ -607,7 +607,8 @@ void sim_scenario_dump_step(const struct sim_scenario *scenario, uint32_t index,
 static bool top_key(struct sim_writer *writer, const struct sim_field *field, const void *source) {
     const struct sim_scenario *scenario = source;
     if (writer->nested) {
-        return is(field, "finding") && scenario->finding_seed == 0;
+        return (is(field, "finding") && scenario->finding_seed == 0) ||
+               (is(field, "replays") && scenario->finding_replays == 0);
     }
     writer->first = "\n";
     if (is(field, "anyMoment")) {

@@ -90,6 +90,8 @@ static const struct sim_field seed_rows[] = {
     {"finding", sim_read_count64, SCENARIO(finding_seed), 1, (UINT64_C(1) << 53) - 1, false, NULL,
      "The seed of a saved finding, with which `waggle test --scenario` begins.", NULL, NULL,
      0},
+    {"replays", sim_read_count, SCENARIO(finding_replays), 1, 10000, false, NULL,
+     "Number of runs with that seed, for a finding that does not always recur.", NULL, NULL, 0},
 };
 static SIM_TABLE(seed_keys, seed_rows);
 

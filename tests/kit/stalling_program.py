@@ -7,6 +7,9 @@ import urllib.request
 
 from host import SECOND, serve
 
+# These retry ten times a second, and fail for so long.
+QUICK = {"quick-retries": float("inf"), "recovers-late": 240 * SECOND}
+
 
 class Stalling:
     def configure(self, call):
@@ -17,6 +20,7 @@ class Stalling:
 
     def open(self, call):
         self.batch, self.seen, self.stored = {}, 0, 0
+        self.opened = call.given["now"]
         self.lock, self.work = threading.Lock(), queue.Queue()
         if self.defect.startswith("thread"):
             threading.Thread(target=self.confirm, name="confirmer", daemon=True).start()
@@ -46,6 +50,10 @@ class Stalling:
         return json.dumps(record) + "\n"
 
     def flush(self):
+        if self.defect == "discards":
+            self.batch.clear()
+        if self.batch and self.defect in QUICK and self.elapsed < QUICK[self.defect]:
+            raise ValueError("the circuit is open")
         if self.defect == "large-batch" and len(self.batch) > 20:
             raise ValueError("too many parameters")
         if body := "".join(map(self.encode, self.batch.values())):
@@ -62,6 +70,7 @@ class Stalling:
             self.stored = position
 
     def timer(self, call):
+        self.elapsed = (call.given["now"] - self.opened) * SECOND // 1000
         if self.defect == "slow-rejection":
             call.do("spend", ns=50 * SECOND)
         try:
@@ -78,7 +87,7 @@ class Stalling:
             self.stored = self.seen
         if self.stored > 0:
             call.do("ack", position=self.stored)
-        call.do("schedule", timer=1, delayNs=SECOND)
+        call.do("schedule", timer=1, delayNs=SECOND // 10 if self.defect in QUICK else SECOND)
 
     def close(self, call):
         pass

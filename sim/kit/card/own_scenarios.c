@@ -133,21 +133,31 @@ void kit_own_scenarios_done(struct kit_own_scenarios *scenarios) {
 
 /* --- running ---------------------------------------------------------------------------------- */
 
+/* The runs with a finding's seed, or else the first one. */
+static uint32_t replays_of(const struct sim_scenario *scenario) {
+    return scenario->finding_seed != 0 && scenario->finding_replays > 1 ? scenario->finding_replays
+                                                                        : 1;
+}
+
 static bool make_job(struct kit_command *command, const struct kit_own_scenario *own,
                      uint64_t index, struct cli_job *ret_job) {
     const struct sim_scenario *scenario = own->scenario;
     char *name = cli_text("%.64s-%" PRIu64, own->name, own->first_run + index);
     bool is_made = kit_command_job_of_copy(command, *scenario, name, true, ret_job);
-    bool is_finding = index == 0 && scenario->finding_seed != 0;
+    bool is_finding = index < replays_of(scenario) && scenario->finding_seed != 0;
     ret_job->seed = is_finding ? scenario->finding_seed : command->seed + index;
     ret_job->is_fresh = is_finding || scenario->checks_leaks != 0;
     free(name);
     return is_made;
 }
 
+uint32_t kit_own_scenario_replays(const struct kit_own_scenarios *scenarios, uint32_t index) {
+    return replays_of(scenarios->items[index].scenario);
+}
+
 bool kit_own_scenario_job(struct kit_command *command, const struct kit_own_scenarios *scenarios,
-                          uint32_t index, struct cli_job *ret_job) {
-    return make_job(command, &scenarios->items[index], 0, ret_job);
+                          uint32_t index, uint32_t replay, struct cli_job *ret_job) {
+    return make_job(command, &scenarios->items[index], replay, ret_job);
 }
 
 static bool make_run(struct kit_test *test, const struct kit_trials *trials,
@@ -226,6 +236,7 @@ void kit_own_scenarios_run(struct kit_test *test, const struct kit_own_scenarios
         if (!kit_test_wants(test, own->name)) {
             continue;
         }
+        seeds += replays_of(own->scenario) - 1;
         own->first_run = runs + 1;
         runs += seeds;
         if (kit_shard_has(test->command, i)) {

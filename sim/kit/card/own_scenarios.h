@@ -17,9 +17,10 @@ bool kit_own_scenarios_load(const struct kit_command *command, struct kit_own_sc
  * none. The same as above otherwise. */
 bool kit_saved_scenarios_load(const struct kit_target *target, const char *path,
                               struct kit_own_scenarios *ret);
-/* The run of a finding's seed, or else the first one. */
+/* The runs of a finding's seed, of which a flaky one has several, or else the first one. */
+uint32_t kit_own_scenario_replays(const struct kit_own_scenarios *scenarios, uint32_t index);
 bool kit_own_scenario_job(struct kit_command *command, const struct kit_own_scenarios *scenarios,
-                          uint32_t index, struct cli_job *ret_job);
+                          uint32_t index, uint32_t replay, struct cli_job *ret_job);
 /* Why a run that has not failed the exporter did not test its scenario, such as a fault that never
  * began, or NULL. */
 const char *kit_what_scenario_missed(const struct cli_job *job);

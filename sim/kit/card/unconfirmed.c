@@ -16,13 +16,14 @@
 /* After this many, only a failure of a new kind is confirmed. */
 enum { CONFIRMATIONS_FOR_CARD = 8 };
 
-/* The card of an exporter that is not isolated ends within seconds. `steady` runs even if it does
- * not count. */
+/* The card of an exporter that is not isolated ends within seconds, but a search shrinks for
+ * longer. `steady` runs even if it does not count. */
 void kit_announce_failure(struct kit_test *test, const struct cli_job *job) {
     const struct kit_command *command = test->command;
     const struct wg_result_violation *violation = kit_main_violation(&job->result);
     const char *first = kit_case_at(0)->name;
-    if (violation == NULL || test->has_announced || !sim_scenario_is_isolated(job->scenario) ||
+    if (violation == NULL || test->has_announced ||
+        !(test->is_search || sim_scenario_is_isolated(job->scenario)) ||
         (test->is_search && wg_blames(violation, WG_BLAME_CONFIGURATION)) ||
         (strcmp(job->scenario->name, first) == 0 && !kit_test_wants(test, first))) {
         return;

@@ -1,6 +1,7 @@
 /* See saved.h. */
 #include "sim/kit/findings/saved.h"
 
+#include "reports/findings/failure.h"
 #include "sim/base/text.h"
 #include "sim/kit/findings/needs.h"
 #include "sim/os/files.h"
@@ -14,6 +15,9 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <unistd.h>
+
+/* A failure that one run in four has is then missed by one replay in a thousand. */
+enum { FLAKY_REPLAYS = 24 };
 
 static void remove_unchanged(json_t *args, json_t *usual) {
     const char *name;
@@ -83,6 +87,7 @@ char *kit_save_finding(const struct kit_command *command, const struct cli_job *
     found.origin = NULL;
     found.cluster.date_ms = command->target.source->cluster.date_ms; /* it must not age */
     found.finding_seed = job->seed;
+    found.finding_replays = wg_is_flaky(&job->result) ? FLAKY_REPLAYS : found.finding_replays;
     char *unnamed = text_of_finding(&found, &command->target);
     found.name = cli_text("%s-%08" PRIx32, invariant,
                           (uint32_t)wg_hash_bytes(unnamed, strlen(unnamed), 0));

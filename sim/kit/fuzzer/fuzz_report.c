@@ -28,6 +28,8 @@
 
 #define PRINTED_SHOWN 12u
 #define LOGS_SHOWN 3u
+#define ADVICE_ON_CORRUPTION                                                                       \
+    "The exporter may have corrupted memory: build it with AddressSanitizer."
 
 /* --- the finding ------------------------------------------------------------------------------ */
 
@@ -139,8 +141,10 @@ void kit_fuzz_explain(struct kit_fuzz *fuzz) {
             free(result->printed);
             result->printed = sim_must(strndup(report, strcspn(report, "\n")));
         }
-        result->remedy = sim_must_copy(
-            "The exporter may have corrupted memory: build it with AddressSanitizer.");
+        /* The C library has reported corruption, or a signal has ended Waggle's own code. */
+        const char *error = result->job.result.error;
+        bool has_crashed = report != NULL || (error != NULL && strstr(error, "signal") != NULL);
+        result->remedy = sim_must_copy(has_crashed ? ADVICE_ON_CORRUPTION : "");
     }
 }
 
@@ -149,7 +153,8 @@ static char *save_finding(const struct kit_fuzz *fuzz, const char *invariant) {
     if (fuzz->finding.job.scenario != NULL) {
         return kit_save_finding(fuzz->command, &fuzz->finding.job, invariant);
     }
-    char *path = kit_store_life(folder, invariant, &fuzz->guided.finding.life);
+    const struct kit_life_finding *found = &fuzz->guided.finding;
+    char *path = kit_store_life(folder, invariant, &found->life, found->replays);
     if (path == NULL) {
         fprintf(stderr, "waggle: cannot save the finding in %s: %s\n", folder, strerror(errno));
     }

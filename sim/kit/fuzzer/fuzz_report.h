@@ -18,6 +18,7 @@ struct kit_fuzz {
     int64_t cluster_credit_ns; /* that the rounds of libFuzzer have earned it */
     struct kit_series *series;
     struct kit_own_scenarios saved; /* beside the inputs of --replay */
+    uint32_t repeated;              /* the index of the one whose further replays are running */
     uint64_t started_runs, seeded_runs, unfit_runs, asserted_runs, records;
     uint64_t unchecked_runs; /* see reason_if_unchecked */
     uint64_t empty_runs;     /* of those, the ones that have only stored nothing */

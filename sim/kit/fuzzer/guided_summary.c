@@ -79,6 +79,12 @@ void kit_add_life_story(struct wg_overview *summary, const struct kit_life_findi
                                              : "any failure ends, and the timers run",
                     finding->is_minimal ? "; it needs all these steps" : "")
         ->priority = STEP_PRIORITY;
+    if (finding->replays > 1) {
+        wg_overview_add(summary, WG_ROW_STEP, "note",
+                        "the input may pass by chance, so a replay runs it up to %s",
+                        wg_counted(finding->replays, "time").text)
+            ->priority = STEP_PRIORITY;
+    }
     if (repeat != NULL) {
         wg_overview_add(summary, WG_ROW_COMMAND, "repeat", "%s", repeat)->priority =
             STEP_PRIORITY + 2;

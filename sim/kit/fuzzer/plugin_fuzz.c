@@ -262,7 +262,15 @@ static bool make_queued(struct kit_test *test, const struct kit_trials *trials,
 static bool make_saved(struct kit_test *test, const struct kit_trials *trials,
                        struct kit_trial *trial) {
     const struct kit_fuzz *fuzz = trials->ctx;
-    return kit_own_scenario_job(test->command, &fuzz->saved, (uint32_t)trial->index, &trial->job);
+    return kit_own_scenario_job(test->command, &fuzz->saved, (uint32_t)trial->index, 0,
+                                &trial->job);
+}
+
+static bool make_again(struct kit_test *test, const struct kit_trials *trials,
+                       struct kit_trial *trial) {
+    const struct kit_fuzz *fuzz = trials->ctx;
+    return kit_own_scenario_job(test->command, &fuzz->saved, fuzz->repeated,
+                                (uint32_t)trial->index + 1, &trial->job);
 }
 
 static bool take_saved(struct kit_test *test, const struct kit_trials *trials,
@@ -281,6 +289,15 @@ static bool take_saved(struct kit_test *test, const struct kit_trials *trials,
     fuzz->has_unchecked_saved |=
         is_unfit(&trial->job) || kit_outcome_of(&trial->job) == KIT_TOO_SLOW;
     return take_run(fuzz, &trial->job);
+}
+
+static void replay_scenarios(struct kit_fuzz *fuzz) {
+    run_cluster(fuzz, (struct kit_trials){.make = make_saved, .take = take_saved},
+                fuzz->saved.count, 0);
+    for (fuzz->repeated = 0; fuzz->repeated < fuzz->saved.count; fuzz->repeated++) {
+        run_cluster(fuzz, (struct kit_trials){.make = make_again, .take = take_unseeded},
+                    kit_own_scenario_replays(&fuzz->saved, fuzz->repeated) - 1, 0);
+    }
 }
 
 static void take_life_finding(struct kit_fuzz *fuzz) {
@@ -342,8 +359,7 @@ static int64_t search_guided(struct kit_fuzz *fuzz) {
     } else if (command->replay != NULL) {
         replay_inputs(fuzz);
     }
-    run_cluster(fuzz, (struct kit_trials){.make = make_saved, .take = take_saved},
-                fuzz->saved.count, 0);
+    replay_scenarios(fuzz);
     for (uint32_t round = 0;
          command->replay == NULL && !is_over(fuzz) && fuzz->why_unguided == NULL &&
          runs_left(fuzz) > 0 && (round == 0 || cli_monotonic_ns() + WG_SECOND < deadline_ns);

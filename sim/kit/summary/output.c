@@ -65,7 +65,7 @@ void kit_output_unconfirmed(const struct kit_naming *naming, const struct kit_ca
     char *headline = kit_story_headline(naming, result);
     wg_overview_set_subject(&finding, "%s", result->name);
     wg_overview_set_answer(&finding, "%s", headline);
-    if (!sim_caller_is_junit()) {
+    if (result->repeat != NULL && !sim_caller_is_junit()) {
         wg_overview_add(&finding, WG_ROW_COMMAND, "repeat", "%s", result->repeat);
     }
     FILE *out = sim_must(open_memstream(&text.ptr, &text.len));

@@ -2,7 +2,10 @@
 #include "sim/sweep/shrink/sweep_shrink.h"
 
 #include "reports/findings/failure.h"
+#include "reports/findings/failure_sentence.h"
+#include "reports/overview/overview.h"
 #include "sim/base/exit_codes.h"
+#include "sim/base/text.h"
 #include "sim/base/verbose.h"
 #include "sim/os/files.h"
 #include "sim/scenario/scenario_load.h"
@@ -10,6 +13,7 @@
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/shrink/shrink.h"
 #include "sim/sweep/shrink/shrinking.h"
+#include "sim/run/cluster/run_folder.h"
 
 #include <inttypes.h>
 #include <limits.h>
@@ -52,6 +56,19 @@ static struct sim_scenario *load_drawn(const char *run_dir, const struct wg_run_
     return scenario;
 }
 
+static void announce(const struct wg_run_result *run) {
+    struct wg_overview finding = {.verdict = WG_OVERVIEW_FAILED};
+    struct text text = {0};
+    wg_overview_set_subject(&finding, "%s, seed %" PRIu64, run->scenario, run->seed);
+    wg_overview_set_answer(&finding, "%s", wg_failure_sentence(run, wg_failure_cause(run)).text);
+    FILE *out = sim_must(open_memstream(&text.ptr, &text.len));
+    wg_overview_print_headline(&finding, "SHRINKING", out);
+    fclose(out);
+    cli_progress_line(text.ptr);
+    text_free(&text);
+    wg_overview_done(&finding);
+}
+
 static void shrink_job(struct cli_sweep *sweep, struct cli_job *job, int64_t budget_ns) {
     struct sim_scenario *drawn = load_drawn(sweep->worker.run_dir, &job->result);
     if (job->result.drawn && drawn == NULL) {
@@ -65,6 +82,10 @@ static void shrink_job(struct cli_sweep *sweep, struct cli_job *job, int64_t bud
                                 .budget_ns = budget_ns,
                                 .run_timeout_ns = sweep->run_timeout_ns,
                                 .assertions_report = sweep->worker.assertions_report};
+    /* With a real process, each attempt takes seconds, and the report comes only afterwards. */
+    if (!sweep->quiet && sim_scenario_is_isolated(shrink.scenario)) {
+        announce(&job->result);
+    }
     if (!sweep->quiet) {
         cli_progress_status(wg_phrase("looking for a smaller scenario that fails like %s, seed "
                                       "%" PRIu64 " (%s)",

@@ -497,6 +497,7 @@ struct sim_scenario {
     bool has_any_phase; /* the seed chooses the phase of the cluster's timers instead */
     uint32_t seeds_demo, seeds_ci, seeds_nightly;
     uint64_t finding_seed;
+    uint32_t finding_replays; /* 0 = one run */
 };
 
 /* How long the load after healing lasts: until every replica has taken two snapshots. */

@@ -93,6 +93,8 @@ struct kit_worker {
     wg_position damaged;              /* the record that `problem` is about, or 0 */
     struct sim_stack_request threads; /* where they wait, after a hang or a stall */
     atomic_uint_fast64_t calls, exports, inputs;
+    uint32_t replays; /* of the latest input, so far */
+    bool had_threads; /* the plugin, in some input */
     struct kit_input_counts counts;
     struct kit_ledger ledger;
     bool restarts_at_end; /* of the latest input; see struct kit_play */

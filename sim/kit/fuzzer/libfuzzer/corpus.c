@@ -23,9 +23,10 @@ struct wg_phrase kit_life_file_name(const char *prefix, text_view bytes) {
                      (uint32_t)wg_hash_bytes(bytes.ptr, bytes.len, 0));
 }
 
-char *kit_store_life(const char *folder, const char *prefix, const struct kit_life *life) {
+char *kit_store_life(const char *folder, const char *prefix, const struct kit_life *life,
+                     uint32_t replays) {
     struct text text = {0};
-    kit_life_write(life, &text);
+    kit_life_write_replayed(life, replays, &text);
     char *path = cli_text("%s/%s", folder, kit_life_file_name(prefix, text_all(&text)).text);
     bool is_there = access(path, F_OK) == 0 ||
                     (cli_make_folders(folder) && cli_create_file(path, text.ptr, text.len));
@@ -49,7 +50,7 @@ struct seeder {
 };
 
 static void store(struct seeder *seeder, const struct kit_life *life) {
-    char *path = kit_store_life(seeder->folder, KIT_SEED_PREFIX, life);
+    char *path = kit_store_life(seeder->folder, KIT_SEED_PREFIX, life, 1);
     seeder->error = path == NULL ? errno : seeder->error;
     free(path);
 }

@@ -4,6 +4,7 @@
 
 #include "exporters/fuzz-hook/outage.h"
 #include "reports/findings/evidence.h"
+#include "reports/findings/failure.h"
 #include "sim/base/limit.h"
 #include "sim/base/memory.h"
 #include "sim/base/reasons.h"
@@ -11,6 +12,7 @@
 #include "sim/exporter_host/plugin_port.h"
 #include "sim/kit/fuzzer/libfuzzer/fields.h"
 #include "sim/kit/fuzzer/libfuzzer/records.h"
+#include "sim/kit/summary/output.h"
 #include "sim/os/files.h"
 #include "sim/os/full_disk.h"
 #include "sim/os/own_files.h"
@@ -20,6 +22,7 @@
 
 #include <errno.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <sys/wait.h>
 
 enum { CONFIRMATIONS = 3, SHOWN_VALUE = 40, SHOWN_FIELDS = 3 };
@@ -105,16 +108,21 @@ static struct wg_phrase signature_of(const struct ending *ending) {
                      is_leak || error == NULL ? "" : wg_error_signature(error).text);
 }
 
-/* Runs the life in a new process. If it fails in the same way, that replaces `*known`, unless it
- * has only been tried. */
-static bool recurs(struct kit_keepers *keepers, const struct kit_life *life, enum kit_task task,
-                   struct ending *known) {
+/* In a new process. Returns its worker if that has not ended well. */
+static const struct kit_worker *run_life(struct kit_keepers *keepers, const struct kit_life *life,
+                                         enum kit_task task, uint32_t replays) {
     struct text text = {0};
-    kit_life_write(life, &text);
+    kit_life_write_replayed(life, replays, &text);
     kit_keepers_assign_input(keepers, task, text_all(&text));
     text_free(&text);
-    const struct kit_worker *failed =
-        keepers->command->stopped == 0 ? kit_keepers_run(keepers, 1) : NULL;
+    return keepers->command->stopped == 0 ? kit_keepers_run(keepers, 1) : NULL;
+}
+
+/* Runs the life once. If it fails in the same way, that replaces `*known`, unless it has only been
+ * tried. */
+static bool recurs(struct kit_keepers *keepers, const struct kit_life *life, enum kit_task task,
+                   struct ending *known) {
+    const struct kit_worker *failed = run_life(keepers, life, task, 1);
     if (failed == NULL) {
         return false;
     }
@@ -260,6 +268,45 @@ static bool shrink(struct kit_keepers *keepers, struct kit_life_finding *finding
     return is_complete && is_confirmed;
 }
 
+/* --- flaky failures --------------------------------------------------------------------------- */
+
+#define TIME_TO_RECUR (20 * WG_SECOND)
+enum { FLAKY_REPLAYS = 200, TRIED_REPLAYS = 2000, SAFETY_FACTOR = 30 };
+
+struct time_limit {
+    struct kit_worker *worker;
+    int64_t deadline_ns;
+};
+
+static void stop_in_time(void *ctx) {
+    const struct time_limit *limit = ctx;
+    limit->worker->must_stop = cli_monotonic_ns() >= limit->deadline_ns;
+}
+
+/* Many times as many as the failure now takes to recur in one process. */
+static uint32_t replays_to_recur(struct kit_keepers *keepers, const struct kit_life *life) {
+    struct time_limit limit = {keepers->board->workers, cli_monotonic_ns() + TIME_TO_RECUR};
+    keepers->tick = stop_in_time;
+    keepers->ctx = &limit;
+    limit.worker->replays = 0;
+    bool has_recurred = run_life(keepers, life, KIT_TRY, TRIED_REPLAYS) != NULL;
+    keepers->tick = NULL;
+    uint32_t replays = (limit.worker->replays + has_recurred) * (has_recurred ? SAFETY_FACTOR : 1);
+    return MIN(replays, KIT_MOST_REPLAYS);
+}
+
+/* With threads, a race may have confirmed the failure by chance. Another hang would take long. */
+static void choose_replays(struct kit_keepers *keepers, struct kit_life_finding *finding,
+                           const struct ending *ending) {
+    bool is_new = finding->path == NULL, is_hang = ending->kind == KIT_ENDED_BY_HANG;
+    bool is_flaky = wg_is_flaky(&finding->job.result);
+    finding->replays = is_new ? 1 : kit_life_replays(text_all(&finding->text));
+    if (is_new && (is_flaky || keepers->board->workers[0].had_threads)) {
+        finding->replays = is_hang ? FLAKY_REPLAYS : replays_to_recur(keepers, &finding->life);
+    }
+    finding->replays = MAX(finding->replays, is_flaky ? FLAKY_REPLAYS : 1);
+}
+
 /* --- the result ------------------------------------------------------------------------------- */
 
 static void set_violation(struct wg_run_result *result, struct ending *ending) {
@@ -289,6 +336,17 @@ static void set_violation(struct wg_run_result *result, struct ending *ending) {
         .exporter = sim_must_copy(ending->evidence->exporter)};
     result->evidence = ending->evidence;
     ending->evidence = NULL;
+}
+
+/* Confirming and shrinking a stall or a hang may take minutes. */
+static void announce(const struct kit_keepers *keepers, const struct kit_worker *worker) {
+    struct kit_naming naming = kit_naming_of(&keepers->command->given, &keepers->command->target);
+    struct kit_case_result result = {.name = "fuzzing", .verdict = WG_FAILED};
+    struct ending ending = ending_of(keepers, worker);
+    set_violation(&result.job.result, &ending);
+    kit_output_unconfirmed(&naming, &result);
+    wg_run_result_done(&result.job.result);
+    ending_done(&ending);
 }
 
 static void confirm_and_shrink(struct kit_keepers *keepers, struct kit_life_finding *finding,
@@ -326,7 +384,7 @@ static void save_files(struct kit_command *command, struct kit_life_finding *fin
                        const char *output) {
     if (finding->path == NULL) {
         struct text text = {0};
-        kit_life_write(&finding->life, &text);
+        kit_life_write_replayed(&finding->life, finding->replays, &text);
         finding->path = save(command, KIT_FINDING_FILE, text_all(&text));
         if (finding->path == NULL) {
             fprintf(stderr, "waggle: this is the input that failed:\n%s", text_terminate(&text));
@@ -392,9 +450,13 @@ bool kit_examine_ending(struct kit_keepers *keepers, const struct kit_worker *wo
         set_error(keepers, worker, result, &ending);
     } else {
         take_input(&keepers->command->target, worker, ret_finding);
+        if (worker->task == KIT_FUZZ) {
+            announce(keepers, worker);
+        }
         confirm_and_shrink(keepers, ret_finding, &ending);
         is_found = !had_reused_session || result->retries_alike > 0 || result->retries == 0;
         if (is_found) {
+            choose_replays(keepers, ret_finding, &ending);
             save_files(keepers->command, ret_finding, ending.output);
             ret_finding->restarts_at_end = ending.restarts_at_end;
             ret_finding->damaged = ending.damaged;

@@ -16,6 +16,7 @@ struct kit_life_finding {
     char *path;       /* of the file with that life; NULL if it could not be written */
     char *log;        /* likewise, of the file with the report */
     wg_position damaged; /* the record that was lost or not acknowledged, or 0 */
+    uint32_t replays; /* that its regression test needs */
     bool is_minimal;
     bool restarts_at_end; /* see struct kit_play */
 };

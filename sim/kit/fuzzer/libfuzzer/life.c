@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #define FORMAT "waggle-life" /* the first word of the header */
+#define REPLAYS "# replays "
 
 static const char *const verbs[KIT_LIFE_VERBS] = {"record", "repeat",  "wait",
                                                   "fail",   "restart", "rewind"};
@@ -147,6 +148,25 @@ void kit_life_write(const struct kit_life *life, struct text *out) {
         kit_life_write_step(&life->steps[i], out);
         text_add(out, "\n");
     }
+}
+
+void kit_life_write_replayed(const struct kit_life *life, uint32_t replays, struct text *out) {
+    if (replays > 1) {
+        text_format(out, REPLAYS "%u\n", replays);
+    }
+    kit_life_write(life, out);
+}
+
+uint32_t kit_life_replays(text_view text) {
+    uint32_t replays = 1, number;
+    while (text.len > 0) {
+        text_view line = take_line(&text);
+        if (line.len > strlen(REPLAYS) && memcmp(line.ptr, REPLAYS, strlen(REPLAYS)) == 0) {
+            line = (text_view){line.ptr + strlen(REPLAYS), line.len - strlen(REPLAYS)};
+            replays = take_number(&line, UINT32_MAX, &number) ? number : replays;
+        }
+    }
+    return replays < 1 ? 1 : replays < KIT_MOST_REPLAYS ? replays : KIT_MOST_REPLAYS;
 }
 
 void kit_life_insert(struct kit_life *life, uint32_t at, struct kit_life_step step) {

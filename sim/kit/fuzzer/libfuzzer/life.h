@@ -10,6 +10,8 @@
 enum { KIT_LIFE_STEPS = 256, KIT_LIFE_BYTES = 512 << 10, KIT_LIFE_WHY_BYTES = 240 };
 enum { KIT_LONGEST_WAIT_MS = 86400000, KIT_MOST_REPEATS = 2000, KIT_MOST_OPERATIONS = 1000 };
 
+enum { KIT_MOST_REPLAYS = 10000 };
+
 enum kit_life_verb {
     KIT_LIFE_RECORD,  /* `json` is appended to the log */
     KIT_LIFE_REPEAT,  /* so are `count` copies of the last record */
@@ -39,6 +41,10 @@ bool kit_resembles_life(text_view text);
 /* Does not look into the JSON of records. false: `why` has the line and the cause. */
 bool kit_life_parse(text_view text, struct kit_life *ret_life, char why[static KIT_LIFE_WHY_BYTES]);
 void kit_life_write(const struct kit_life *life, struct text *out);
+/* A comment may ask a replay for more than one run. This writes that comment, if it is needed, and
+ * then the life. */
+void kit_life_write_replayed(const struct kit_life *life, uint32_t replays, struct text *out);
+uint32_t kit_life_replays(text_view text);
 /* Without its line break. */
 void kit_life_write_step(const struct kit_life_step *step, struct text *out);
 

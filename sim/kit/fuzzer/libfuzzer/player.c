@@ -8,6 +8,7 @@
 #include "sim/exporter_host/clock/own_clock.h"
 #include "sim/exporter_host/director.h"
 #include "sim/exporter_host/plugin_internal.h"
+#include "sim/kit/fuzzer/libfuzzer/complaints.h"
 #include "sim/kit/fuzzer/libfuzzer/web.h"
 
 #include <inttypes.h>
@@ -19,8 +20,9 @@
 #define BACK_OFF (2 * WG_SECOND)
 #define LONGEST_JUMP (10 * WG_MINUTE)
 enum { PARTITION = 1, TIMERS_OF_WAIT = 6, EXPORT_ATTEMPTS = 2, LOG_WARNING = 1 };
-/* While it catches up. A round with a retry may cost as much as many timers. */
-enum { PUNCTUAL_ROUNDS = 6, MOST_ROUNDS = 4000, MOST_RETRIES = 100 };
+/* While it catches up. A round is cheap if a timer only counts or looks at the clock. It is an
+ * attempt if the plugin also uses its sink or logs an error, and a retry if it calls `export`. */
+enum { PUNCTUAL_ROUNDS = 6, MOST_ROUNDS = 4000, MOST_ATTEMPTS = 400, MOST_RETRIES = 100 };
 
 struct player {
     struct kit_worker *worker;
@@ -33,6 +35,7 @@ struct player {
     wg_position next;             /* that the instance gets */
     wg_position due;              /* the last record that it has accepted and not skipped */
     wg_position offered, earlier; /* the last ones of any instance, and of the earlier ones */
+    struct kit_complaints complaints;
 };
 
 void kit_worker_end(struct kit_worker *worker, enum kit_ending ending, const char *problem) {
@@ -73,11 +76,12 @@ static void take_acknowledgement(const struct player *p, wg_position position) {
 
 /* After FATAL, the broker tries again, so it counts as a rejection. */
 static void take_fact(void *ctx, const struct sim_fact *fact) {
-    const struct player *p = ctx;
+    struct player *p = ctx;
     if (fact->kind == SIM_FACT_PLUGIN_BREACH && fact->more != SIM_BREACH_FATAL) {
         kit_worker_end(p->worker, KIT_ENDED_BY_BREACH, fact->ptr);
     } else if (fact->kind == SIM_FACT_PLUGIN_ACK) {
         take_acknowledgement(p, (wg_position)fact->c);
+        kit_complaints_note_progress(&p->complaints, (wg_position)fact->c);
     } else if (fact->kind == SIM_FACT_PLUGIN_SKIP) {
         kit_ledger_mark(p->ledger, (wg_position)fact->c, KIT_EXCUSED);
     } else if (fact->kind == SIM_FACT_SINK_PUT) {
@@ -89,21 +93,23 @@ static void take_fact(void *ctx, const struct sim_fact *fact) {
 
 static void take_log(void *ctx, wg_node_id node, wg_partition_id partition, uint32_t exporter,
                      int32_t level, const char *text, size_t len) {
-    struct wg_phrase *last = &((struct player *)ctx)->play->outcome.last_log;
+    struct player *p = ctx;
     (void)node;
     (void)partition;
     (void)exporter;
     if (level <= LOG_WARNING && text != NULL) {
-        snprintf(last->text, sizeof last->text, "%.*s", (int)MIN(len, sizeof last->text), text);
+        kit_complaints_add(&p->complaints, (text_view){text, len}, p->worker->outage.hits);
     }
 }
 
 static void before_call(void *ctx, wg_node_id node, const struct wg_plugin_call *call,
                         wg_time now) {
-    struct kit_worker *worker = ((struct player *)ctx)->worker;
+    const struct player *p = ctx;
+    struct kit_worker *worker = p->worker;
     (void)node;
     (void)now;
     worker->calls++;
+    worker->had_threads |= sim_threads_have_native(p->director.port);
     worker->exports += call->kind == WG_PLUGIN_EXPORT;
     worker->call_kind = call->kind;
     worker->outage.is_armed = call->kind == WG_PLUGIN_OPEN || call->kind == WG_PLUGIN_EXPORT ||
@@ -174,6 +180,7 @@ static bool ensure_open(struct player *p) {
         end_instance(p);
     }
     bool is_new = p->state == ABSENT;
+    uint32_t complaints = p->complaints.count;
     if (is_new) {
         p->state = CONFIGURED;
         p->next = MAX(sim_director_acknowledged(director, PARTITION), 0) + 1;
@@ -182,6 +189,7 @@ static bool ensure_open(struct player *p) {
         bool is_configured = !is_new || call(p, WG_PLUGIN_CONFIGURE);
         if (is_configured && call(p, WG_PLUGIN_OPEN)) {
             p->state = OPEN;
+            kit_complaints_note_open(&p->complaints, complaints);
             bool replays = director->replay_after != WG_POSITION_NONE;
             p->next = replays ? MIN(p->next, director->replay_after + 1) : p->next;
         } else if (!is_new || !is_configured ||
@@ -284,12 +292,18 @@ static void jump(struct player *p, uint32_t round) {
     }
 }
 
+static uint32_t activity_of(const struct player *p) {
+    return p->worker->outage.operations + p->complaints.count;
+}
+
 /* Returns how many rounds it took until the plugin had made some progress, or 0 if it made none. */
 static uint32_t run_rounds(struct player *p, uint32_t most) {
     struct sim_director *director = &p->director;
     wg_position next = p->next, acknowledged = sim_director_acknowledged(director, PARTITION);
-    uint32_t retries = 0;
+    wg_time skipped = director->port->jumps.skipped;
+    uint32_t retries = 0, attempts = 0;
     for (uint32_t round = 1; round <= most; round++) {
+        uint32_t activity = activity_of(p);
         bool must_retry = stall_of(p) != KIT_DOES_NOT_ACKNOWLEDGE || director->has_failed;
         jump(p, round);
         bool has_fired = sim_director_fire_timer(director, director->now + SIM_LONGEST_FLUSH);
@@ -300,7 +314,11 @@ static uint32_t run_rounds(struct player *p, uint32_t most) {
             sim_director_acknowledged(director, PARTITION) > acknowledged) {
             return round;
         }
-        if (must_retry ? ++retries >= MOST_RETRIES : !has_fired) {
+        attempts += activity_of(p) != activity;
+        /* A thread's attempts may leave no trace, but no deadline is further away than this. */
+        bool has_waited = director->port->jumps.skipped - skipped > SIM_LONGEST_FLUSH;
+        if ((must_retry ? ++retries >= MOST_RETRIES : !has_fired) ||
+            (has_waited ? round : attempts) >= MOST_ATTEMPTS) {
             break;
         }
     }
@@ -349,6 +367,7 @@ static void catch_up(struct player *p) {
         outcome->rounds = MAX(outcome->rounds, rounds);
     }
     outcome->stall = stall_of(p);
+    outcome->last_log = p->complaints.last;
     outcome->position = outcome->stall == KIT_REJECTS ? p->next : p->due;
     outcome->is_delivered_again = outcome->position <= p->earlier;
     if (outcome->position > 0) {
@@ -364,6 +383,7 @@ static void play_steps(struct player *p) {
     struct wg_outage *outage = &p->worker->outage;
     uint32_t hits = outage->hits;
     p->play->outcome = (struct kit_outcome_of_play){0};
+    p->complaints.hits_at_start = hits;
     kit_ledger_clear(p->ledger);
     outage->left = 0;
     if (!sim_director_start(&p->director)) {

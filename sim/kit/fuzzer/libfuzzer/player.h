@@ -26,7 +26,7 @@ struct kit_play {
         bool was_refused;          /* see struct kit_ledger */
         bool had_work_left;        /* after the last step */
         bool is_delivered_again;   /* an earlier instance has had that record too */
-        struct wg_phrase last_log; /* its last error or warning */
+        struct wg_phrase last_log; /* see complaints.h */
     } outcome;
 };
 

@@ -178,7 +178,16 @@ static bool replay(void *ctx, const char *path, text_view input) {
         return true;
     }
     snprintf(fuzzer.worker->input_path, sizeof fuzzer.worker->input_path, "%s", path);
-    return run_input((const uint8_t *)input.ptr, input.len) == 0;
+    struct kit_worker *worker = fuzzer.worker;
+    struct kit_input_counts counts = worker->counts;
+    uint64_t inputs = worker->inputs;
+    uint32_t replays = kit_life_replays(input);
+    for (worker->replays = 0; worker->replays < replays; worker->replays++) {
+        worker->counts = counts; /* the input counts once */
+        worker->inputs = inputs;
+        run_input((const uint8_t *)input.ptr, input.len);
+    }
+    return true;
 }
 
 /* The keeper watches time and memory, leaks.c watches leaks, and sanitizers report signals. */

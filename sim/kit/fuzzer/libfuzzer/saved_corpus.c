@@ -57,7 +57,7 @@ static bool keep_life(struct kit_saved_corpus *corpus, const struct kit_life *li
     if (json_object_get(corpus->known, key_of(life).text) != NULL) {
         return true;
     }
-    char *path = kit_store_life(corpus->folder, OWN_PREFIX, life);
+    char *path = kit_store_life(corpus->folder, OWN_PREFIX, life, 1);
     bool is_stored = path != NULL || cannot_write(corpus);
     free(path);
     return is_stored;

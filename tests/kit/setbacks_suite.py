@@ -1,0 +1,151 @@
+"""A finding comes early, can be replayed, and quotes only what belongs to it."""
+
+import json
+import re
+import shlex
+import sys
+
+import pytest
+from bench import built
+from guided_suite import JOB, NATIVE, Guided, instrumented, place_of
+from stalls_suite import Stalls
+
+pytestmark = pytest.mark.slow
+
+SOURCE = "with_setbacks.c"
+ORDINARY = JOB.replace("only-in-this-input", "task")
+# Like many readers of archives, it prints nothing if a file is incomplete.
+LIST = """for f in "$1"/*.batch; do [ "$(tail -n 1 "$f")" = end ] || exit 1; done
+grep -hv '^end$' "$1"/*.batch
+"""
+CONTENTS = 'sh list.sh "${run.folder}"'
+SINK = ("--args", 'url: "${run.folder}"', "--contents", CONTENTS)
+POWER_LOSS = "faults: [{ at: 5s, fault: cluster.powerLoss, for: 2s }]"
+
+
+def plain(bug):
+    return built(NATIVE / SOURCE, "-w", f"-DBUG={bug}", "-Wl,--no-as-needed", "-ljansson")
+
+
+class WithFiles(Guided):
+    def setUp(self):
+        super().setUp()
+        (self.folder / "list.sh").write_text(LIST)
+        self.environment["ATTEMPTS_FILE"] = str(self.folder / "attempts")
+
+    def replay(self, code, bug, steps=JOB):
+        (self.folder / "a.life").write_text("waggle-life 1\n" + steps)
+        (self.folder / "attempts").write_text("")
+        result = self.json(code, "fuzz", plain(bug), *SINK, "--replay", "a.life", "--leaks=ignore")
+        return result, len((self.folder / "attempts").read_text())
+
+
+class Listings(WithFiles):
+    def after_power_loss(self, code, bug, reader=f"contents: '{CONTENTS}'"):
+        keys = f"path: {plain(bug)}, args: {{ url: '${{run.folder}}' }}"
+        path = self.scenario(f"{keys}, sink: {{ {reader} }}", POWER_LOSS)
+        return self.waggle(code, "run", path, "--seed", 1, "--shrink", "off").stdout
+
+    def test_a_listing_that_fails_only_after_a_fault_is_a_finding(self):
+        self.assertIn("FAILED", self.after_power_loss(1, "no_sync"))
+        self.after_power_loss(0, "none")
+
+    def test_so_is_a_state_command(self):
+        said = self.after_power_loss(1, "no_sync", f"state: '{CONTENTS}'")
+        self.assertIn("because sink.state failed", " ".join(said.split()))
+
+    def test_a_command_that_never_works_stays_a_usage_error(self):
+        (self.folder / "list.sh").write_text("exit 1")
+        self.after_power_loss(2, "no_sync")
+        self.after_power_loss(2, "no_sync", f"state: '{CONTENTS}'")
+
+    def test_a_search_saves_it(self):
+        words = (*SINK, "--leaks=ignore")
+        result = self.fuzz(1, 200, plain("no_sync"), *words, "--save", "saved")
+        self.assertEqual(result["finding"]["blame"], "plugin")
+        self.waggle(1, "fuzz", plain("no_sync"), *words, "--replay", "saved")
+        self.waggle(0, "fuzz", plain("none"), *words, "--replay", "saved")
+
+
+class Inputs(WithFiles):
+    def test_equal_failures_end_early_but_a_late_recovery_passes(self):
+        result, attempts = self.replay(1, "blocked")
+        self.assertIn("it last logged: the type is unknown", result["finding"]["happened"])
+        self.assertLess(attempts, 2000)  # two in each call, and all twice to confirm it
+        self.assertGreater(self.replay(0, "recovers_late")[1], 600)
+
+    def test_a_warning_that_comes_with_every_batch_is_not_quoted(self):
+        result, _ = self.replay(1, "silent", ORDINARY + "wait 2000\n" + JOB)
+        self.assertNotIn("deprecated", result["finding"]["happened"])
+
+    def test_a_printed_runtime_error_does_not_hide_a_crash(self):
+        evidence = self.replay(1, "noisy_crash")[0]["finding"]["evidence"]
+        self.assertIn("SEGV", evidence["error"])
+        self.assertIn(evidence["place"].split(",")[0], place_of(SOURCE, "noisy_crash"))
+
+    def test_a_replay_counts_a_repeated_input_once(self):
+        result, attempts = self.replay(0, "none", "# replays 20\n" + JOB)
+        self.assertEqual((result["libfuzzer_runs"], result["delivery"]["acknowledged"]), (1, 1))
+        self.assertEqual(attempts, 20 * self.replay(0, "none")[1])
+
+    def test_a_race_is_printed_at_once_and_its_regression_test_always_fails(self):
+        (self.folder / "corpus").mkdir()
+        (self.folder / "corpus/a.life").write_text("waggle-life 1\n" + JOB)
+        words = (*SINK, "--leaks=ignore", "-j1")
+        search = ("--corpus", "corpus", "--save", "saved", "--runs", 3000, "--shrink", "off")
+        done = self.waggle(1, "fuzz", instrumented(SOURCE, "race"), *words, *search)
+        self.assertRegex(done.stderr, "UNCONFIRMED +fuzzing: .*crash")
+        (saved,) = (self.folder / "saved").iterdir()
+        self.assertGreaterEqual(int(re.match(r"# replays (\d+)\n", saved.read_text())[1]), 30)
+        for _ in range(6):
+            self.waggle(1, "fuzz", plain("race"), *words, "--replay", "saved")
+
+
+class SavedScenarios(WithFiles):
+    def test_each_replay_has_the_seed_of_the_finding(self):
+        path = self.scenario("type: recorder", "seeds: { demo: 1, finding: 77, replays: 5 }")
+        text = (self.folder / path).read_text()
+        (self.folder / path).write_text(text.replace(", type: recorder", ""))
+        words = (plain("none"), *SINK, "--leaks=ignore")
+        result = self.json(0, "fuzz", *words, "--replay", path)
+        self.assertEqual(result["seeded_runs"], 1 + 4)  # one without faults; the first is an input
+        card = self.json(0, "test", *words, "--scenario", path, "--only", "scenario-s")
+        (case,) = [one for one in card["situations"] if one["name"] == "scenario-s"]
+        self.assertIn("5 of 5", case["happened"])
+        self.assertIn("--seed 77", case["repeat"])
+
+
+class Retries(Stalls):
+    def run_of(self, code, defect):
+        words = ("run", self.target(defect, ["JOB"]), "--seed", 1, "--shrink", "off")
+        return self.json(code, *words)["runs"][0]
+
+    def test_equal_failures_are_retried_less_often_and_replay_alike(self):
+        run = self.run_of(1, "quick-retries")
+        self.assertIn(run["evidence"]["attempts"], range(300, 500))
+        again = self.json(1, "replay", *shlex.split(run["replay"])[2:])
+        self.assertEqual(again["runs"][0]["hash"], run["hash"])
+
+    def test_an_exporter_that_recovers_after_four_minutes_passes(self):
+        self.run_of(0, "recovers-late")
+
+
+class OwnFiles(Guided):
+    def reason(self, defect):
+        """The program is given a database, which it never opens."""
+        command = [sys.executable, "-B", str(NATIVE.parent / "kit/stalling_program.py")]
+        args = f"defect: {defect}, path: '${{sink.database}}'"
+        exporter = f"type: stdio, command: {json.dumps(command)}, args: {{ {args} }}"
+        path = self.scenario(exporter + ", sink: { database: sqlite }")
+        words = ("test", path, "--only", "steady", "--shrink", "off", "-j1", "--format", "json")
+        done = self.waggle(None, *words)
+        self.assertNotEqual(done.returncode, 2, done.stderr)
+        return json.loads(done.stdout)["unchecked_sink"]
+
+    def test_the_files_of_the_coverage_tool_are_not_the_exporters(self):
+        reason = self.reason("discards")
+        self.assertIn("never used the sink", reason)
+        self.assertNotIn("It wrote to", reason)
+
+    def test_an_exporter_that_keeps_failing_gets_no_advice_on_its_arguments(self):
+        self.assertIsNone(self.reason("quick-retries"))

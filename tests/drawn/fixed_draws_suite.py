@@ -75,7 +75,7 @@ DECIDED_BY_ROWS = {
         "no row for VARIABLE",
     ),
     "a_variable_is_expected_among_the_fields_of_its_scope": (
-        lambda: chosen(9266, "redis", DROPS) | {"version": "8.6"},  # the plans depend on it
+        lambda: chosen(9266, "redis", DROPS),
         "no row for VARIABLE",
     ),
     "a_variable_is_found_among_the_fields_of_its_scope": (
@@ -123,7 +123,6 @@ def test_the_rows_decide(name):
 
 
 @pytest.mark.parametrize("name", NOT_RECORDED)
-@pytest.mark.costly
 def test_the_rows_decide_without_a_recording(name):
     description, finding = DECIDED_BY_ROWS[name]
     expect(description(), finding or "^passed")

@@ -41,7 +41,20 @@ bool sim_is_member(struct sim_log *log, const struct sim_rules *source, const js
            has_plain_value(log, subject);
 }
 
+/* A hash with many different fields is read as one row for each, which has the name in a cell. */
+static bool is_row_of_member(json_t *row, const char *name) {
+    const char *column;
+    json_t *unused;
+    json_object_foreach(row, column, unused) {
+        if (text_is(sim_only_value(row, column), name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool sim_row_lacks_member(struct sim_log *log, const struct sim_rules *source, json_t *row,
                           const json_t *subject) {
-    return sim_is_member(log, source, subject) && !has_member(row, name_of(log, subject));
+    return sim_is_member(log, source, subject) && !has_member(row, name_of(log, subject)) &&
+           !is_row_of_member(row, name_of(log, subject));
 }

@@ -98,7 +98,8 @@ class Bugs(Courier):
     def test_a_long_input_shows_its_failure_and_the_lost_record_with_its_value(self):
         later = [record(key=key) for key in range(10, 40)]
         self.save([["wait 1", "fail down 0 1", VARIABLE, "wait 1000", *later]])
-        target = self.target(built(NATIVE / "courier.c", "-ljansson", "-lsqlite3"), "files", "drops")
+        plugin = built(NATIVE / "courier.c", "-ljansson", "-lsqlite3")
+        target = self.target(plugin, "files", "drops")
         self.environment["WAGGLE_VERBOSE"] = "0"
         said = self.waggle(1, "fuzz", *target, "--replay", "lives", "--leaks", "ignore").stdout
         self.assertRegex(said, "step 2 +the sink is down")

@@ -21,7 +21,8 @@ class Run:
         """Of the records that were delivered (r), acknowledged (a) or stored (q)."""
         lines = (self.files / "sequence.tsv").read_text(errors="replace").splitlines()
         steps = (line.split("\t") for line in lines)
-        return [int(at) for it, _, part, at, *_ in steps if (it, int(part)) == (kind, self.partition)]
+        wanted = kind, self.partition
+        return [int(at) for it, _, part, at, *_ in steps if (it, int(part)) == wanted]
 
     def is_named(self):
         return re.search(rf"\b(record|position) {self.position}\b", self.mark["happened"])

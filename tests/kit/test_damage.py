@@ -114,4 +114,4 @@ def test_the_two_indices_that_each_hold_a_part_of_an_entity(card):
         exporter | {"sink": {"service": "es"}}, services=[{"id": "es", "type": "search"}]
     )
     history = card(target, "--only", "new-year", "-j", 1, code=1)["new-year"]["evidence"]["history"]
-    assert re.search(r"instances-2023\S+ with started, and one in instances-2024\S+ with ended", history)
+    assert re.search(r"-2023\S+ with started, and one in instances-2024\S+ with ended", history)

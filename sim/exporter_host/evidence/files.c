@@ -89,7 +89,8 @@ void sim_observe_file(struct sim_observer *observer, const struct sim_file_opera
 
 void sim_observe_unsynced(struct sim_observer *observer, const char *path, bool is_name) {
     if (observer != NULL && observer->sqlite_file[0] == '\0') {
-        struct wg_phrase text = wg_phrase("%s%s", is_name ? SIM_UNSYNCED_NAME : "", base_name(path));
+        struct wg_phrase text =
+            wg_phrase("%s%s", is_name ? SIM_UNSYNCED_NAME : "", base_name(path));
         sim_events_add(observer, SIM_SAW_UNSYNCED, text_of(text.text))->subject =
             sim_must_copy(path);
     }

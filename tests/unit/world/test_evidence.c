@@ -388,6 +388,62 @@ static void a_replaced_file_is_found_under_its_later_name(void **state) {
     assert_non_null(strstr(seen->observed, "rename of new to b"));
 }
 
+static void a_power_loss_explains_only_the_writes_after_the_last_sync(void **state) {
+    (void)state;
+    for (wg_position position = 100; position <= 101; position++) {
+        offer(position, WG_VT_JOB, NO_VALUE, NULL);
+        touch(SIM_FILE_WRITE, "", "/run/log");
+        touch(SIM_FILE_SYNC, "", position == 100 ? "/run/log" : "/run");
+        sim_observe_acknowledgement(observer, 1, position);
+    }
+    sim_observe_unsynced(observer, "/run/log", false);
+    assert_non_null(strstr(conclude_damage(SIM_MISSING, 101, "lines-missing"), "Sync a file"));
+    assert_non_null(strstr(seen->observed, "acknowledged while log was not synced"));
+    conclude_damage(SIM_MISSING, 100, "lines-missing");
+    assert_int_equal(seen->position, 100);
+    assert_int_not_equal(seen->fate, WG_FATE_NOT_SYNCED);
+}
+
+static void a_statement_that_deletes_the_record_is_found_much_later(void **state) {
+    (void)state;
+    store(100, 105);
+    send_write("DELETE FROM other");
+    store(105, 140);
+    sim_observe_payload(observer, text_of("DELETE FROM mine WHERE position = 102"));
+    send_write("DELETE FROM mine");
+    conclude_damage(SIM_MISSING, 102, "lines-missing");
+    assert_int_equal(seen->fate, WG_FATE_REMOVED);
+    assert_non_null(strstr(seen->operations, "DELETE FROM mine"));
+    assert_null(strstr(seen->operations, "DELETE FROM other"));
+}
+
+static void a_clean_up_that_does_not_name_the_record_is_shown_but_not_blamed(void **state) {
+    (void)state;
+    store(100, 140);
+    send_write("DELETE FROM other");
+    conclude_damage(SIM_MISSING, 102, "lines-missing");
+    assert_null(strstr(seen->observed, "DELETE"));
+    send_write("DELETE FROM mine");
+    conclude_damage(SIM_MISSING, 102, "lines-missing");
+    assert_int_equal(seen->fate, WG_FATE_IGNORED_BY_SINK);
+    assert_non_null(strstr(seen->observed, "also sent DELETE FROM mine"));
+}
+
+static void a_fault_in_the_middle_of_a_long_batch_is_shown(void **state) {
+    (void)state;
+    offer(100, WG_VT_JOB, NO_VALUE, NULL);
+    for (int i = 0; i < 60; i++) {
+        send_write(i % 2 == 0 ? "INSERT" : "UPDATE");
+        if (i == 10 || i == 30) {
+            sim_observe_fault(observer, i == 10 ? "db.error" : "tcp.reset");
+        }
+    }
+    sim_observe_acknowledgement(observer, 1, 100);
+    conclude_damage(SIM_MISSING, 100, "lines-missing");
+    assert_non_null(strstr(seen->operations, "[db.error]"));
+    assert_non_null(strstr(seen->operations, "... > [tcp.reset] > ..."));
+}
+
 static void a_total_that_is_too_high_points_to_the_lost_response(void **state) {
     (void)state;
     static const char *const faults[] = {"db.error", "tcp.responseLoss", "db.shutdown"};
@@ -603,6 +659,10 @@ int main(void) {
         OBSERVED(advice_needs_more_than_the_checker),
         OBSERVED(a_record_is_not_called_unsent_if_requests_show_none),
         OBSERVED(a_replaced_file_is_found_under_its_later_name),
+        OBSERVED(a_power_loss_explains_only_the_writes_after_the_last_sync),
+        OBSERVED(a_statement_that_deletes_the_record_is_found_much_later),
+        OBSERVED(a_clean_up_that_does_not_name_the_record_is_shown_but_not_blamed),
+        OBSERVED(a_fault_in_the_middle_of_a_long_batch_is_shown),
         OBSERVED(a_total_that_is_too_high_points_to_the_lost_response),
         OBSERVED(a_column_is_not_to_be_ignored_if_large_batches_lose_rows),
         OBSERVED(an_error_of_a_passing_run_is_withdrawn),

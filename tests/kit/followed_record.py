@@ -1,6 +1,7 @@
 """Checks that the record which a finding follows is damaged. It reads the files of the failed run,
 and not the figures from which Waggle chooses that record."""
 
+import contextlib
 import json
 import re
 from pathlib import Path
@@ -10,12 +11,23 @@ import commands
 NO_RECORD = ("liveness/call-fails",)  # the exporter does not open
 
 
+def record_in(line):
+    """The partition and position in a line of a listing. A damaged line has none."""
+    if numbers := re.fullmatch(r"(\d+)\W(\d+)", line):
+        return int(numbers[1]), int(numbers[2])
+    with contextlib.suppress(ValueError):
+        record = json.loads(line)
+        return record.get("partitionId", record.get("partition")), record["position"]
+    return None
+
+
 class Run:
     def __init__(self, mark, folder, sink):
         scenario = Path(re.search(r"\S+\.yaml", mark["repeat"].replace("'", " "))[0])
         (self.files,) = folder.glob(f"waggle-out/*/runs/{scenario.stem}/*")
         self.mark, self.sink = mark, sink
-        self.partition, self.position = mark["record"]["partition"], mark["record"]["position"]
+        self.record = mark["record"]["partition"], mark["record"]["position"]
+        self.partition, self.position = self.record
 
     def positions(self, kind):
         """Of the records that were delivered (r), acknowledged (a) or stored (q)."""
@@ -30,26 +42,28 @@ class Run:
     def is_listed(self):
         listing = self.sink["contents"].replace("${run.folder}", str(self.files / "storage"))
         for line in commands.execute("sh", "-c", listing).stdout.splitlines():
-            if re.search(rf'"position": ?{self.position}\b', line):
-                record = json.loads(line)
-                if record.get("partitionId", record.get("partition")) == self.partition:
-                    return True
-            elif re.fullmatch(rf"{self.partition}\W{self.position}", line):
+            if re.search(rf"\b{self.position}\b", line) and record_in(line) == self.record:
                 return True
         return False
 
     def is_lost(self):
-        if self.position > max(self.positions("a")):
+        """If a later write has repaired every loss, the checker's record is the damaged one."""
+        if not re.search(r"(was|were) lost", self.mark["headline"]):
+            return self.is_named()
+        if self.position not in self.positions("r") or self.position > max(self.positions("a")):
             return False
+        if "contents" not in self.sink and "database" not in self.sink:
+            return any(self.positions("q")) and self.position not in self.positions("q")
         if "${run.folder}" in self.sink.get("contents", "") and (self.files / "storage").exists():
             return not self.is_listed()
-        if "contents" in self.sink or "database" in self.sink:
-            return self.is_named()  # by the checker that has listed the server
-        stored = self.positions("q")
-        return any(stored) and self.position not in stored
+        # The sink is gone. The checker has listed it, but a new instance may have got its record.
+        named = int(re.search(r"\brecord (\d+)", self.mark["happened"])[1])
+        return self.position == named or self.positions("r").count(named) > 1
 
     def is_first_unacknowledged(self):
-        acknowledged = max(self.positions("a"), default=0)
+        """By the position that the broker has, which a restart may have set back."""
+        pattern = rf"has acknowledged position (\d+) in partition {self.partition}\b"
+        acknowledged = int((re.findall(pattern, self.mark["happened"]) or [0])[0])
         return self.position == min(at for at in self.positions("r") if at > acknowledged)
 
     def is_stored_twice(self):

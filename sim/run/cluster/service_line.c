@@ -7,6 +7,7 @@
 
 #include "sim/base/text.h"
 #include "sim/exporter_host/isolation/plugin_tape.h"
+#include "sim/exporter_host/sequence.h"
 #include "sim/storage_checks/storage_checks.h"
 #include "sim/judges/controller.h"
 #include "sim/run/cluster/cluster.h"
@@ -150,6 +151,11 @@ static void keep_not_simulated(void *ctx, uint32_t exporter, const char *what) {
              c->scenario->exporters[exporter].id);
 }
 
+static void take_service_fact(void *ctx, const struct sim_fact *fact) {
+    sim_sequence_fact(fact);
+    sim_cluster_fact(ctx, fact);
+}
+
 void sim_service_line_open(struct sim_cluster *c) {
     c->run->black_box->not_simulated[0] = '\0';
     struct sim_services_ports ports = {.scenario = c->scenario,
@@ -160,7 +166,7 @@ void sim_service_line_open(struct sim_cluster *c) {
                                        .now = &c->now,
                                        .ctx = c,
                                        .wall_ms = wall_ms,
-                                       .fact = sim_cluster_fact,
+                                       .fact = take_service_fact,
                                        .document = take_document,
                                        .holds_records = holds_records,
                                        .set_timer = set_timer,

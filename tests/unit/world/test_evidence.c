@@ -613,7 +613,7 @@ static void a_trace_gives_no_place_if_the_exporter_has_reported_no_error(void **
 static void a_filter_is_declared_only_if_its_field_is_known(void **state) {
     (void)state;
     char reason[] = "incomplete", field[] = "JOB.type";
-    struct wg_result_violation violation = {.reason = reason};
+    struct wg_result_violation violation = {.invariant = "sink-state", .reason = reason};
     assert_string_equal(wg_declaration(&violation, WG_AS_OPTION).text, "");
     violation.field = field;
     assert_non_null(strstr(wg_declaration(&violation, WG_AS_KEY).text, "selectsBy: ['JOB.type']"));
@@ -622,7 +622,8 @@ static void a_filter_is_declared_only_if_its_field_is_known(void **state) {
 static void the_suggested_pattern_hides_only_its_column(void **state) {
     (void)state;
     char reason[] = "partition-order", table[] = "jobs", column[] = "by";
-    struct wg_result_violation violation = {.reason = reason, .table = table, .column = column};
+    struct wg_result_violation violation = {
+        .invariant = "sink-state", .reason = reason, .table = table, .column = column};
     assert_non_null(strstr(wg_declaration(&violation, WG_AS_JUNIT_CALL).text,
                            "options(\"--state-ignore\", \"\\\\bby="));
     struct wg_phrase advice = wg_declaration(&violation, WG_AS_OPTION);

@@ -112,7 +112,7 @@ static bool begins_between_bursts(const struct sim_cluster *c,
  * other hits. But a fault of the sink cannot reach an exporter's own local storage. */
 static bool can_reach_target(const struct sim_cluster *c, const struct wg_run_result *result,
                              const struct sim_fault_options *fault) {
-    if ((fault->kind != SIM_PROXY_SINK_DOWN && fault->kind != SIM_PROXY_SINK_SLOW) ||
+    if ((fault->kind != SIM_FAULT_SINK_DOWN && fault->kind != SIM_FAULT_SINK_SLOW) ||
         fault->exporter < 0) {
         return true;
     }

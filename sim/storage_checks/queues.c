@@ -51,7 +51,7 @@ struct sim_queues {
 static bool has_only_outages(const struct sim_scenario *scenario) {
     bool has_only = scenario->fault_count > 0 && !scenario->nemesis.on;
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
-        has_only &= scenario->faults[i].kind == SIM_PROXY_SINK_DOWN;
+        has_only &= scenario->faults[i].kind == SIM_FAULT_SINK_DOWN;
     }
     return has_only;
 }

@@ -196,11 +196,12 @@ bool sim_proxy_start_broker(struct sim_plugin_port *port, wg_node_id process, ui
 }
 
 void sim_proxies_mark_connections(struct sim_plugin_port *port, int32_t exporter,
-                                  enum sim_proxy_fault fault) {
+                                  enum sim_fault_kind fault) {
     for (uint32_t i = 0; i < count_of(port); i++) {
         struct sim_plugin_proxy *proxy = &port->proxies[i];
         if (proxy->tcp != NULL && (exporter < 0 || (uint32_t)exporter == i)) {
-            uint32_t *last = fault == SIM_PROXY_HALF_OPEN ? &proxy->last_old : &proxy->last_demoted;
+            uint32_t *last =
+                fault == SIM_FAULT_TCP_HALF_OPEN ? &proxy->last_old : &proxy->last_demoted;
             *last = sim_tcp_proxy_accepted(proxy->tcp);
         }
     }

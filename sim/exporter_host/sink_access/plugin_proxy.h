@@ -10,23 +10,6 @@
 #include "sim/base/unchecked.h"
 #include "sim/exporter_host/plugin_port.h"
 
-/* The faults that act through a proxy. */
-enum sim_proxy_fault {
-    SIM_PROXY_SINK_DOWN = SIM_FAULT_SINK_DOWN,
-    SIM_PROXY_SINK_SLOW = SIM_FAULT_SINK_SLOW,
-    SIM_PROXY_REFUSE = SIM_FAULT_TCP_REFUSE,
-    SIM_PROXY_RESET = SIM_FAULT_TCP_RESET,
-    SIM_PROXY_RESPONSE_LOSS = SIM_FAULT_TCP_RESPONSE_LOSS,
-    SIM_PROXY_STALL = SIM_FAULT_TCP_STALL,
-    SIM_PROXY_LATE_REQUEST = SIM_FAULT_TCP_LATE_REQUEST,
-    SIM_PROXY_HALF_OPEN = SIM_FAULT_TCP_HALF_OPEN,
-    SIM_PROXY_DB_ERROR = SIM_FAULT_DB_ERROR,
-    SIM_PROXY_DB_READ_ONLY = SIM_FAULT_DB_READ_ONLY,
-    SIM_PROXY_DB_SHUTDOWN = SIM_FAULT_DB_SHUTDOWN,
-    SIM_PROXY_DB_OVERLOADED = SIM_FAULT_DB_OVERLOADED,
-    SIM_PROXY_DB_REWIND = SIM_FAULT_DB_REWIND
-};
-
 /* An exporter has not given up on a silent connection. */
 struct sim_proxy_wait {
     const struct wg_plugin_call *call; /* may be NULL */
@@ -103,6 +86,6 @@ const struct sim_wire_route *sim_proxies_first_route(const struct sim_plugin_por
 /* The connections that are open now are those that `fault`, which is `tcp.halfOpen` or
  * `db.readOnly`, can hit. `exporter` -1 = all. */
 void sim_proxies_mark_connections(struct sim_plugin_port *port, int32_t exporter,
-                                  enum sim_proxy_fault fault);
+                                  enum sim_fault_kind fault);
 
 #endif

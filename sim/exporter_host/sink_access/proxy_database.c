@@ -4,7 +4,7 @@
 
 static bool can_hit(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
                     const struct sim_wire_operation *operation, enum sim_wire_fault fault,
-                    enum sim_proxy_fault kind) {
+                    enum sim_fault_kind kind) {
     return (operation->faults & SIM_WIRE_BIT(fault)) != 0 &&
            sim_proxy_fault_hits(proxy, ctx, kind) != NULL;
 }
@@ -16,19 +16,19 @@ enum sim_wire_fault sim_proxy_database_fault(struct sim_plugin_proxy *proxy,
     if (!proxy->has_database_faults) {
         return SIM_WIRE_NO_FAULT;
     }
-    if (can_hit(proxy, ctx, wire, SIM_WIRE_SHUTDOWN, SIM_PROXY_DB_SHUTDOWN)) {
+    if (can_hit(proxy, ctx, wire, SIM_WIRE_SHUTDOWN, SIM_FAULT_DB_SHUTDOWN)) {
         return SIM_WIRE_SHUTDOWN;
     }
-    if (can_hit(proxy, ctx, wire, SIM_WIRE_OVERLOADED, SIM_PROXY_DB_OVERLOADED)) {
+    if (can_hit(proxy, ctx, wire, SIM_WIRE_OVERLOADED, SIM_FAULT_DB_OVERLOADED)) {
         return SIM_WIRE_OVERLOADED;
     }
     if ((operation->connection <= proxy->last_demoted &&
-         can_hit(proxy, ctx, wire, SIM_WIRE_READ_ONLY, SIM_PROXY_DB_READ_ONLY)) ||
+         can_hit(proxy, ctx, wire, SIM_WIRE_READ_ONLY, SIM_FAULT_DB_READ_ONLY)) ||
         wire->is_doomed) {
         return SIM_WIRE_READ_ONLY;
     }
     uint32_t impossible = (SIM_WIRE_ERRORS & ~wire->faults) * SIM_HIT_EXCEPT(0);
-    const uint64_t *params = sim_proxy_fault_hits(proxy, ctx, SIM_PROXY_DB_ERROR | impossible);
+    const uint64_t *params = sim_proxy_fault_hits(proxy, ctx, SIM_FAULT_DB_ERROR | impossible);
     return params == NULL ? SIM_WIRE_NO_FAULT : (enum sim_wire_fault)params[0];
 }
 

@@ -54,7 +54,7 @@ bool sim_proxy_replay_next(struct wg_exporter_ctx *ctx) {
 
 /* --- which fault hits ------------------------------------------------------------------------- */
 
-static bool hits(struct wg_exporter_ctx *ctx, enum sim_proxy_fault fault) {
+static bool hits(struct wg_exporter_ctx *ctx, enum sim_fault_kind fault) {
     return sim_sink_fault_hits(ctx, fault) != NULL;
 }
 
@@ -63,14 +63,14 @@ static enum sim_tcp_action action_for_request(struct sim_plugin_proxy *proxy,
     if (sim_proxy_is_refused(proxy, ctx)) {
         return SIM_TCP_RESET;
     }
-    const uint64_t *params = sim_sink_fault_hits(ctx, SIM_PROXY_RESET);
+    const uint64_t *params = sim_sink_fault_hits(ctx, SIM_FAULT_TCP_RESET);
     if (params != NULL) {
         return params[0] == 0 ? SIM_TCP_RESET : SIM_TCP_RESET_INSIDE;
     }
-    if (connection <= proxy->last_old && hits(ctx, SIM_PROXY_HALF_OPEN)) {
+    if (connection <= proxy->last_old && hits(ctx, SIM_FAULT_TCP_HALF_OPEN)) {
         return proxy->has_no_timeout ? SIM_TCP_RESET : SIM_TCP_HALF_OPEN;
     }
-    params = sim_sink_fault_hits(ctx, SIM_PROXY_LATE_REQUEST);
+    params = sim_sink_fault_hits(ctx, SIM_FAULT_TCP_LATE_REQUEST);
     if (params != NULL) {
         proxy->has_delayed = true;
         proxy->calls_until_late = params[0];
@@ -88,10 +88,10 @@ static enum sim_tcp_action action_for(struct sim_plugin_proxy *proxy, struct wg_
     if (operation->kind == SIM_TCP_REQUEST) {
         return action_for_request(proxy, ctx, operation->connection);
     }
-    if (hits(ctx, SIM_PROXY_RESPONSE_LOSS)) {
+    if (hits(ctx, SIM_FAULT_TCP_RESPONSE_LOSS)) {
         return SIM_TCP_RESET;
     }
-    if (hits(ctx, SIM_PROXY_STALL)) {
+    if (hits(ctx, SIM_FAULT_TCP_STALL)) {
         return proxy->has_no_timeout ? SIM_TCP_RESET : SIM_TCP_STALL;
     }
     if (proxy->calls_until_late > 0 && !ctx->proxy_call.had_response) {
@@ -107,7 +107,7 @@ static wg_time delay_after(struct wg_exporter_ctx *ctx, enum sim_tcp_operation_k
     struct sim_proxy_call *call = &ctx->proxy_call;
     if (action == SIM_TCP_PASS) {
         bool can_slow = kind == SIM_TCP_REQUEST && !call->was_slowed;
-        const uint64_t *params = can_slow ? sim_sink_fault_hits(ctx, SIM_PROXY_SINK_SLOW) : NULL;
+        const uint64_t *params = can_slow ? sim_sink_fault_hits(ctx, SIM_FAULT_SINK_SLOW) : NULL;
         call->was_slowed = call->was_slowed || params != NULL;
         return params == NULL ? 0 : (wg_time)params[0];
     }

@@ -21,8 +21,8 @@ const uint64_t *sim_proxy_fault_hits(struct sim_plugin_proxy *proxy, struct wg_e
 }
 
 bool sim_proxy_is_refused(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx) {
-    return sim_proxy_fault_hits(proxy, ctx, SIM_PROXY_REFUSE) != NULL ||
-           sim_proxy_fault_hits(proxy, ctx, SIM_PROXY_SINK_DOWN) != NULL;
+    return sim_proxy_fault_hits(proxy, ctx, SIM_FAULT_TCP_REFUSE) != NULL ||
+           sim_proxy_fault_hits(proxy, ctx, SIM_FAULT_SINK_DOWN) != NULL;
 }
 
 static bool refuses(void *proxy) { return sim_proxy_is_refused(proxy, NULL); }

@@ -53,7 +53,7 @@ static void not_checked(void *ctx, enum sim_unchecked code, uint32_t exporter, c
 }
 
 static bool is_database_fault(uint32_t kind) {
-    return kind >= SIM_PROXY_DB_ERROR && kind <= SIM_PROXY_DB_OVERLOADED;
+    return kind >= SIM_FAULT_DB_ERROR && kind <= SIM_FAULT_DB_OVERLOADED;
 }
 
 static bool has_database_faults(void *ctx, uint32_t exporter) {

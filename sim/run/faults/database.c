@@ -18,7 +18,7 @@ static const char *const errors[SIM_WIRE_READ_ONLY] = {
     [SIM_WIRE_UNCONFIRMED] = "unconfirmed"};
 
 static void mark_connections(struct sim_cluster *c, struct sim_active_fault *fault) {
-    sim_proxies_mark_connections(c->port, fault->action.exporter, SIM_PROXY_DB_READ_ONLY);
+    sim_proxies_mark_connections(c->port, fault->action.exporter, SIM_FAULT_DB_READ_ONLY);
 }
 
 static bool rewinds(const struct sim_cluster *c, const struct sim_active_fault *fault,
@@ -45,24 +45,24 @@ static void fail_over(struct sim_cluster *c, const struct sim_active_fault *faul
 }
 
 const struct sim_fault_row sim_faults_of_database[] = {
-    {OF_DATABASE(SIM_PROXY_DB_ERROR, "db.error"),
+    {OF_DATABASE(SIM_FAULT_DB_ERROR, "db.error"),
      .effect = "The exporter's database rejects a statement, command or commit with a transient "
                "`error`. With `partialBatch`, only a part of a batch fails; with `unconfirmed`, "
                "the operation takes effect despite the error.",
      .healing = "The database accepts requests again.",
      .params = {SIM_PARAM_WORD("error", errors)}},
-    {OF_DATABASE(SIM_PROXY_DB_READ_ONLY, "db.readOnly"),
+    {OF_DATABASE(SIM_FAULT_DB_READ_ONLY, "db.readOnly"),
      .effect = "Connections that were open when the fault began lead to a demoted primary, which "
                "rejects writes; new ones work.",
      .healing = "None for the connections that were hit.", .begin = mark_connections},
-    {OF_DATABASE(SIM_PROXY_DB_SHUTDOWN, "db.shutdown"),
+    {OF_DATABASE(SIM_FAULT_DB_SHUTDOWN, "db.shutdown"),
      .effect = "The database is shutting down: it ends each connection at its next operation, and "
                "rejects new ones.",
      .healing = "The database accepts connections again."},
-    {OF_DATABASE(SIM_PROXY_DB_OVERLOADED, "db.overloaded"),
+    {OF_DATABASE(SIM_FAULT_DB_OVERLOADED, "db.overloaded"),
      .effect = "The database rejects new connections because it has too many; open ones work.",
      .healing = "The database accepts connections again."},
-    {.kind = SIM_PROXY_DB_REWIND, .name = "db.rewind", .targets = SIM_TARGETS_EXPORTER,
+    {.kind = SIM_FAULT_DB_REWIND, .name = "db.rewind", .targets = SIM_TARGETS_EXPORTER,
      .by_name = true, .needs_proxy = true,
      .effect = "A replica of `sink.database` stops following; `for` is its lag at the failover.",
      .healing = "The replica takes over: all connections are reset, and later writes are lost.",

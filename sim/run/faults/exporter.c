@@ -27,17 +27,17 @@ static uint64_t felt_error(const struct sim_cluster *c) {
     return sim_plugin_port_counters(c->port).injected_errors;
 }
 
-static uint64_t hits_in_proxies(const struct sim_cluster *c, enum sim_proxy_fault kind) {
+static uint64_t hits_in_proxies(const struct sim_cluster *c, enum sim_fault_kind kind) {
     return sim_fault_plan_counters(c->faults)->effect[kind];
 }
 
 static uint64_t felt_sink_down(const struct sim_cluster *c) {
     return sim_plugin_port_counters(c->port).sink_refusals +
-           hits_in_proxies(c, SIM_PROXY_SINK_DOWN);
+           hits_in_proxies(c, SIM_FAULT_SINK_DOWN);
 }
 
 static uint64_t felt_sink_slow(const struct sim_cluster *c) {
-    return sim_plugin_port_counters(c->port).sink_slowed + hits_in_proxies(c, SIM_PROXY_SINK_SLOW);
+    return sim_plugin_port_counters(c->port).sink_slowed + hits_in_proxies(c, SIM_FAULT_SINK_SLOW);
 }
 
 const struct sim_fault_row sim_faults_of_exporter[] = {
@@ -48,7 +48,7 @@ const struct sim_fault_row sim_faults_of_exporter[] = {
      .targets = SIM_TARGETS_EXPORTER,
      .add = add_error,
      .felt = felt_error},
-    {.kind = SIM_PROXY_SINK_DOWN,
+    {.kind = SIM_FAULT_SINK_DOWN,
      .name = "sink.down",
      .effect = "The exporter's sink rejects documents and flushes.",
      .healing = "The sink accepts writes again; its durable data is intact.",
@@ -56,7 +56,7 @@ const struct sim_fault_row sim_faults_of_exporter[] = {
      .add = add_sink_down,
      .end = end_sink_down,
      .felt = felt_sink_down},
-    {.kind = SIM_PROXY_SINK_SLOW,
+    {.kind = SIM_FAULT_SINK_SLOW,
      .name = "sink.slow",
      .effect = "Flushes of the exporter's sink take longer.",
      .healing = "Sink latency returns to normal.",

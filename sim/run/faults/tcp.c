@@ -11,7 +11,7 @@
 static const char *const points[] = {"before", "inside"};
 
 static void mark_connections(struct sim_cluster *c, struct sim_active_fault *fault) {
-    sim_proxies_mark_connections(c->port, fault->action.exporter, SIM_PROXY_HALF_OPEN);
+    sim_proxies_mark_connections(c->port, fault->action.exporter, SIM_FAULT_TCP_HALF_OPEN);
 }
 
 static void end_outage(struct sim_cluster *c, const struct sim_active_fault *fault) {
@@ -20,20 +20,20 @@ static void end_outage(struct sim_cluster *c, const struct sim_active_fault *fau
 }
 
 const struct sim_fault_row sim_faults_of_tcp[] = {
-    {OF_TCP(SIM_PROXY_REFUSE, "tcp.refuse"),
+    {OF_TCP(SIM_FAULT_TCP_REFUSE, "tcp.refuse"),
      .effect = "New connections to the exporter's server are reset at once, and open ones at their "
                "next request.",
      .healing = "The server accepts connections again.", .end = end_outage},
-    {OF_TCP(SIM_PROXY_RESET, "tcp.reset"),
+    {OF_TCP(SIM_FAULT_TCP_RESET, "tcp.reset"),
      .effect = "The connection is reset before a request reaches the server, or after half of it.",
      .healing = "Requests reach the server again.", .params = {SIM_PARAM_WORD("point", points)}},
-    {OF_TCP(SIM_PROXY_RESPONSE_LOSS, "tcp.responseLoss"),
+    {OF_TCP(SIM_FAULT_TCP_RESPONSE_LOSS, "tcp.responseLoss"),
      .effect = "The server handles a request, and the connection is reset instead of its response.",
      .healing = "Responses arrive again."},
-    {OF_TCP(SIM_PROXY_STALL, "tcp.stall"),
+    {OF_TCP(SIM_FAULT_TCP_STALL, "tcp.stall"),
      .effect = "The server handles a request, and its response is held until the client gives up.",
      .healing = "New responses arrive again."},
-    {OF_TCP(SIM_PROXY_LATE_REQUEST, "tcp.lateRequest"),
+    {OF_TCP(SIM_FAULT_TCP_LATE_REQUEST, "tcp.lateRequest"),
      .effect = "The client's connection is reset, and its request reaches the server after that "
                "many later `calls` of the exporter have had responses.",
      .healing = "New requests are on time again.",
@@ -44,7 +44,7 @@ const struct sim_fault_row sim_faults_of_tcp[] = {
                  .standard = 2,
                  .mild = 1,
                  .harsh = 10}}},
-    {OF_TCP(SIM_PROXY_HALF_OPEN, "tcp.halfOpen"),
+    {OF_TCP(SIM_FAULT_TCP_HALF_OPEN, "tcp.halfOpen"),
      .effect = "Connections that were open when the fault began drop requests and stay silent; new "
                "ones work.",
      .healing = "None for the connections that were hit.", .begin = mark_connections},

@@ -112,3 +112,18 @@ def test_a_stored_result_with_an_unknown_name_opens(key, tmp_path):
     done = waggle("report", tmp_path, "--out", "-")
     assert done.returncode == 1, done.stderr  # the verdict of the stored runs
     assert html.escape(violations[0]["message"][:40], quote=False) in done.stdout
+
+
+@pytest.mark.parametrize("loss", ["ack-soundness", "export-at-least-once", "sink-loss"])
+def test_an_accepted_loss_is_explained_by_the_violation_that_reports_it(loss, tmp_path):
+    results = json.loads((STORED / "results.json").read_text())
+    run = next(run for run in results["runs"] if run["violations"])
+    accepted = run["violations"][0] | {"reason": "unknown"}
+    run["verdict"] = "passed"
+    run["violations"] = [
+        accepted | {"invariant": "liveness", "tolerated": "it is slow"},
+        accepted | {"invariant": loss, "tolerated": "it drops a batch"},
+    ]
+    (tmp_path / "results.json").write_text(json.dumps(results | {"runs": [run]}))
+    page = waggle("report", tmp_path, "--out", "-").stdout
+    assert re.findall(r"tolerates the loss: ([\w ]+)", page)[:1] == ["it drops a batch"]

@@ -101,6 +101,7 @@ nav:
       - contributing/extending.md
       - contributing/testing.md
       - contributing/report-card.md
+      - contributing/clocks.md
       - contributing/database-safeguards.md
       - contributing/fuzzing.md
       - contributing/benchmarks.md

@@ -58,27 +58,46 @@ clockid_t hook_clock_of(const struct timespec *deadline) {
     return deadline->tv_sec > EARLIEST_DATE ? CLOCK_REALTIME : CLOCK_MONOTONIC;
 }
 
-int64_t hook_offset_of(clockid_t clock) {
-    if (!hook_is_followed()) {
-        return 0;
-    }
+/* NULL for the clocks of processor time. */
+static _Atomic int64_t *offset_for(clockid_t clock) {
     switch (clock) {
     case CLOCK_REALTIME:
     case CLOCK_REALTIME_COARSE:
-        return hook_shared->wall_offset;
+    case CLOCK_REALTIME_ALARM:
+    case CLOCK_TAI:
+        return &hook_shared->wall_offset;
     case CLOCK_MONOTONIC:
     case CLOCK_MONOTONIC_COARSE:
     case CLOCK_MONOTONIC_RAW:
     case CLOCK_BOOTTIME:
-        return hook_shared->offset;
+    case CLOCK_BOOTTIME_ALARM:
+        return &hook_shared->offset;
     default:
-        return 0;
+        return NULL;
     }
 }
 
-WRAPPER int clock_gettime(clockid_t clock, struct timespec *time) {
+bool hook_is_moved(clockid_t clock) {
+    return offset_for(clock) != NULL;
+}
+
+int64_t hook_offset_of(clockid_t clock) {
+    return hook_is_followed() && hook_is_moved(clock) ? *offset_for(clock) : 0;
+}
+
+static int read_real_clock(clockid_t clock, struct timespec *time) {
     FIND_REAL(clock_gettime);
-    int result = real(clock, time);
+    return real(clock, time);
+}
+
+int64_t hook_real_now(clockid_t clock) {
+    struct timespec now = {0};
+    read_real_clock(clock, &now);
+    return hook_nanoseconds(&now);
+}
+
+WRAPPER int clock_gettime(clockid_t clock, struct timespec *time) {
+    int result = read_real_clock(clock, time);
     int64_t offset = hook_offset_of(clock);
     if (result == 0 && offset != 0) {
         *time = hook_timespec(hook_nanoseconds(time) + offset);

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <linux/futex.h>
+#include <mqueue.h>
 #include <pthread.h>
 #include <semaphore.h>
 #include <stdarg.h>
@@ -11,14 +12,14 @@
 #include <unistd.h>
 
 /* The body of a wrapper. The arguments use UNTIL in place of the parameter `deadline`. */
-#define UNTIL(clock) hook_begin_until(clock, deadline)
+#define UNTIL(clock) hook_begin_until(__func__, clock, deadline)
 #define WAIT(name, ...)                                                                            \
     FIND_REAL(name);                                                                               \
-    int result;                                                                                    \
+    ssize_t result;                                                                                \
     do {                                                                                           \
         result = real(__VA_ARGS__);                                                                \
     } while (hook_end(result < 0 && errno == EINTR));                                              \
-    return result
+    return (int)result
 
 WRAPPER int pthread_cond_timedwait(pthread_cond_t *restrict condition,
                                    pthread_mutex_t *restrict mutex,
@@ -57,6 +58,17 @@ WRAPPER int pthread_rwlock_timedwrlock(pthread_rwlock_t *restrict lock,
 WRAPPER int pthread_timedjoin_np(pthread_t thread, void **ret_value,
                                  const struct timespec *deadline) {
     WAIT(pthread_timedjoin_np, thread, ret_value, UNTIL(CLOCK_REALTIME));
+}
+
+WRAPPER int mq_timedsend(mqd_t queue, const char *message, size_t len, unsigned priority,
+                         const struct timespec *deadline) {
+    WAIT(mq_timedsend, queue, message, len, priority, UNTIL(CLOCK_REALTIME));
+}
+
+WRAPPER ssize_t mq_timedreceive(mqd_t queue, char *restrict message, size_t room,
+                                unsigned *restrict ret_priority,
+                                const struct timespec *restrict deadline) {
+    WAIT(mq_timedreceive, queue, message, room, ret_priority, UNTIL(CLOCK_REALTIME));
 }
 
 #ifdef __GLIBC__
@@ -102,6 +114,9 @@ WRAPPER long syscall(long number, ...) {
         a[i] = va_arg(arguments, long);
     }
     va_end(arguments);
+    if (number == SYS_clock_gettime && hook_offset_of((clockid_t)a[0]) != 0) {
+        return clock_gettime((clockid_t)a[0], (struct timespec *)a[1]);
+    }
     int operation = number == SYS_futex ? (int)a[1] & FUTEX_CMD_MASK : -1;
     const struct timespec *time = (const struct timespec *)a[3];
     if ((operation != FUTEX_WAIT && operation != FUTEX_WAIT_BITSET) || !hook_is_followed() ||
@@ -116,7 +131,8 @@ WRAPPER long syscall(long number, ...) {
         a[5] = FUTEX_BITSET_MATCH_ANY;
     }
     do {
-        result = real(number, a[0], a[1], a[2], hook_begin_until(clock, &deadline), a[4], a[5]);
+        time = hook_begin_until("futex", clock, &deadline);
+        result = real(number, a[0], a[1], a[2], time, a[4], a[5]);
     } while (hook_end(result < 0 && errno == EINTR));
     return result;
 }

@@ -41,8 +41,11 @@ void *hook_find(struct hook_real *real);
  * may be waiting for the thread that searches. */
 void hook_find_all(void);
 int64_t hook_offset_of(clockid_t clock);
-/* With the offset. */
+/* Whether an offset applies to it. */
+bool hook_is_moved(clockid_t clock);
+/* With the offset, and without it. */
 int64_t hook_now(clockid_t clock);
+int64_t hook_real_now(clockid_t clock);
 /* Times of more than a century are shortened, so that sums cannot overflow. */
 int64_t hook_nanoseconds(const struct timespec *time);
 /* A negative time becomes 0. */
@@ -57,16 +60,30 @@ void hook_attach(struct wg_clock_shared *shared, bool follows_all);
 /* Whether the hook applies to this thread now. If not, a wrapper only passes its call on. */
 bool hook_is_followed(void);
 
+/* For a thread that the C library has started on behalf of a followed one. */
+void hook_adopt_thread(void);
+/* From now on, something other than the caller's own sleeps may have a deadline. */
+void hook_expect_company(void);
+void hook_raise(_Atomic int32_t *count, int32_t least);
+
+/* In the signal's handler, and after a fork. */
+void hook_move_timers(void);
+void hook_forget_timers(void);
+
 /* The mask, or a copy of it, that does not block WG_CLOCK_SIGNAL. */
 const sigset_t *hook_without_signal(const sigset_t *mask, sigset_t *copy);
 
-/* Lists a wait. `due` and `fd` are as in wg_clock_wait. */
-void hook_begin(int64_t due, int fd);
+/* Lists a wait. The parameters are as in wg_clock_wait. */
+void hook_begin(const char *call, int64_t due, int fd);
+void hook_name_wait(struct wg_clock_wait *wait, const char *call);
 /* The same for a deadline. Returns it on the real clock, where a jump corrects it in place. */
-const struct timespec *hook_begin_until(clockid_t clock, const struct timespec *deadline);
+const struct timespec *hook_begin_until(const char *call, clockid_t clock,
+                                        const struct timespec *deadline);
 /* Returns whether the wait must be repeated; it then stays listed. */
 bool hook_end(bool was_interrupted);
 /* A negative span never ends. */
 int64_t hook_due_after(int64_t nanoseconds);
+/* Like `ppoll` for one descriptor, in the name of `call`. */
+int hook_await(const char *call, int fd, short events, int64_t nanoseconds);
 
 #endif

@@ -9,7 +9,7 @@
 
 /* For an observer in the same process. They run on followed threads, which they leave meanwhile. */
 struct wg_clock_listener {
-    void (*before_thread)(void);
+    void (*before_thread)(void); /* or a timer in the kernel */
     void (*before_wait)(int64_t due, int fd); /* only one with a timeout */
 };
 

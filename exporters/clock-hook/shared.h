@@ -1,7 +1,7 @@
 /* The memory that Waggle shares with the clock hook, which it preloads into programs and
  * contains itself for shared objects (linked.h). The hook adds an offset to the clocks, and lists
- * the process's timed waits and sockets.
- * Waggle alone decides when the offset grows (sim/exporter_host/clock/jumps.h). */
+ * the process's timed waits, timers and sockets.
+ * Waggle alone decides when the offset grows (docs/contributing/clocks.md). */
 #ifndef WG_CLOCK_HOOK_SHARED_H
 #define WG_CLOCK_HOOK_SHARED_H
 
@@ -15,12 +15,15 @@
 
 enum { WG_CLOCK_THREADS = 512, WG_CLOCK_SOCKETS = 1024, WG_CLOCK_STACK_BYTES = 8 << 10 };
 enum { WG_CLOCK_NO_DESCRIPTOR = -1, WG_CLOCK_DESCRIPTORS = -2 };
+enum { WG_CLOCK_CALL_BYTES = 32 };
 
 struct wg_clock_wait {
     _Atomic int32_t thread; /* 0 = the entry is free */
     _Atomic int32_t fd;     /* the only descriptor that it polls, or one of the values above */
     _Atomic int64_t due;    /* on the process's monotonic clock; 0 = it is not waiting */
     _Atomic int64_t offset; /* from which the kernel's timeout was computed */
+    _Atomic int64_t since;  /* the real time at which it began */
+    char call[WG_CLOCK_CALL_BYTES]; /* the function's name */
 };
 
 /* Closing is not tracked: an entry is valid while its descriptor has that inode. */
@@ -50,6 +53,11 @@ struct wg_clock_shared {
     _Atomic int32_t stack_of;
     char stack[WG_CLOCK_STACK_BYTES];
 
+    /* The earliest expiry of its timers in the kernel. Any thread updates it at the signal. */
+    struct wg_clock_wait timers;
+    _Atomic bool is_notifying; /* one has expired, and its thread has not started yet */
+
+    _Atomic int32_t wait_count, socket_count; /* later entries have never been used */
     struct wg_clock_wait waits[WG_CLOCK_THREADS];
     struct wg_clock_socket sockets[WG_CLOCK_SOCKETS]; /* by descriptor */
 };

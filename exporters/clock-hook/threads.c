@@ -73,6 +73,7 @@ static void on_signal(int number) {
     if (self.deadline != 0) {
         apply_offset();
     }
+    hook_move_timers();
     if (hook_shared->stack_of != 0 && hook_shared->stack_of == gettid()) {
         write_stack();
     }
@@ -132,6 +133,12 @@ static bool is_housekeeper(void) {
     return is_named;
 }
 
+void hook_raise(_Atomic int32_t *count, int32_t least) {
+    int32_t seen = *count;
+    while (seen < least && !atomic_compare_exchange_weak(count, &seen, least)) {
+    }
+}
+
 /* Waggle does not jump over a wait that has found no entry. */
 static void claim_entry(void) {
     int32_t thread = gettid();
@@ -140,6 +147,7 @@ static void claim_entry(void) {
         int32_t nobody = 0;
         if (atomic_compare_exchange_strong(&hook_shared->waits[i].thread, &nobody, thread)) {
             self.entry = &hook_shared->waits[i];
+            hook_raise(&hook_shared->wait_count, i + 1);
             self.is_housekeeper = is_housekeeper();
             unblock_signal();
         }
@@ -155,6 +163,7 @@ static void detach(void) {
     hook_shared = &detached;
     is_listing = false;
     observer = NULL;
+    hook_forget_timers();
     self.entry = &self.unlisted;
 }
 
@@ -199,17 +208,28 @@ void wg_clock_begin_call(void) {
     wg_clock_follow(true);
 }
 
-bool wg_clock_expect_thread(void) {
-    if (!self.is_followed || !is_listing) {
-        return false;
-    }
-    hook_shared->threads++;
+void hook_expect_company(void) {
     if (observer != NULL) {
         self.is_followed = false;
         observer->before_thread();
         self.is_followed = true;
     }
+}
+
+bool wg_clock_expect_thread(void) {
+    if (!self.is_followed || !is_listing) {
+        return false;
+    }
+    hook_shared->threads++;
+    hook_expect_company();
     return true;
+}
+
+void hook_adopt_thread(void) {
+    if (!is_preloaded && !self.is_followed) {
+        hook_shared->threads++;
+        wg_clock_add_thread();
+    }
 }
 
 void wg_clock_add_thread(void) {
@@ -223,7 +243,12 @@ void wg_clock_cancel_thread(void) {
 
 /* --- one wait --------------------------------------------------------------------------------- */
 
-void hook_begin(int64_t due, int fd) {
+void hook_name_wait(struct wg_clock_wait *wait, const char *call) {
+    for (int i = 0; i < WG_CLOCK_CALL_BYTES - 1 && (wait->call[i] = call[i]) != '\0'; i++) {
+    }
+}
+
+void hook_begin(const char *call, int64_t due, int fd) {
     if (self.entry == NULL) {
         claim_entry();
     }
@@ -235,6 +260,10 @@ void hook_begin(int64_t due, int fd) {
         errno = error;
     }
     self.was_signalled = false;
+    if (self.entry->due == 0) {
+        self.entry->since = hook_real_now(CLOCK_MONOTONIC);
+        hook_name_wait(self.entry, call);
+    }
     self.entry->fd = fd;
     self.entry->offset = hook_shared->offset;
     self.entry->due = due;
@@ -253,13 +282,14 @@ int64_t hook_due_after(int64_t nanoseconds) {
     return nanoseconds < 0 ? WG_CLOCK_NEVER : hook_now(CLOCK_MONOTONIC) + nanoseconds;
 }
 
-const struct timespec *hook_begin_until(clockid_t clock, const struct timespec *deadline) {
+const struct timespec *hook_begin_until(const char *call, clockid_t clock,
+                                        const struct timespec *deadline) {
     if (!hook_is_followed() || !hook_is_valid(deadline)) {
         self.was_signalled = false;
         return deadline;
     }
     int64_t at = hook_nanoseconds(deadline), left = at - hook_now(clock);
-    hook_begin(hook_due_after(left < 0 ? 0 : left), WG_CLOCK_NO_DESCRIPTOR);
+    hook_begin(call, hook_due_after(left < 0 ? 0 : left), WG_CLOCK_NO_DESCRIPTOR);
     self.deadline = at - hook_offset_of(clock) + hook_shared->offset;
     apply_offset();
     if (self.is_housekeeper) {

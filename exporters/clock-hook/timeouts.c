@@ -15,7 +15,7 @@
 #define REPEAT(due, fd, call)                                                                      \
     int result;                                                                                    \
     do {                                                                                           \
-        hook_begin(due, fd);                                                                       \
+        hook_begin(__func__, due, fd);                                                             \
         result = call;                                                                             \
     } while (hook_end(result < 0 && errno == EINTR));                                              \
     return result
@@ -43,43 +43,53 @@ static int64_t due_of(const struct timespec *span) {
 
 /* --- sleeps ----------------------------------------------------------------------------------- */
 
-WRAPPER int clock_nanosleep(clockid_t clock, int flags, const struct timespec *time,
-                            struct timespec *ret_left) {
+/* Returns an error number. */
+static int sleep_as(const char *call, clockid_t clock, int flags, const struct timespec *time,
+                    struct timespec *ret_left) {
     FIND_REAL(clock_nanosleep);
-    if ((clock != CLOCK_MONOTONIC && clock != CLOCK_REALTIME && clock != CLOCK_BOOTTIME) ||
-        time == NULL || passes_on(time)) {
+    if (!hook_is_moved(clock) || time == NULL || passes_on(time)) {
         return real(clock, flags, time, ret_left);
     }
     bool is_absolute = (flags & TIMER_ABSTIME) != 0;
     int64_t span = hook_nanoseconds(time) - (is_absolute ? hook_now(clock) : 0);
     int64_t due = hook_due_after(span < 0 ? 0 : span);
     struct timespec left;
-    int result;
+    int result = 0;
     do {
-        hook_begin(due, WG_CLOCK_NO_DESCRIPTOR);
-        result = real(CLOCK_MONOTONIC, 0, time_until(due, &left), is_absolute ? NULL : ret_left);
+        hook_begin(call, due, WG_CLOCK_NO_DESCRIPTOR);
+        bool is_over = hook_nanoseconds(time_until(due, &left)) == 0 && result == EINTR;
+        result = is_over ? 0 : real(CLOCK_MONOTONIC, 0, &left, is_absolute ? NULL : ret_left);
     } while (hook_end(result == EINTR));
     return result;
 }
 
-WRAPPER int nanosleep(const struct timespec *span, struct timespec *ret_left) {
-    int error = clock_nanosleep(CLOCK_MONOTONIC, 0, span, ret_left);
+static int sleep_for(const char *call, const struct timespec *span, struct timespec *ret_left) {
+    int error = sleep_as(call, CLOCK_MONOTONIC, 0, span, ret_left);
     errno = error != 0 ? error : errno;
     return error != 0 ? -1 : 0;
 }
 
+WRAPPER int clock_nanosleep(clockid_t clock, int flags, const struct timespec *time,
+                            struct timespec *ret_left) {
+    return sleep_as(__func__, clock, flags, time, ret_left);
+}
+
+WRAPPER int nanosleep(const struct timespec *span, struct timespec *ret_left) {
+    return sleep_for(__func__, span, ret_left);
+}
+
 WRAPPER int usleep(useconds_t microseconds) {
     struct timespec span = hook_timespec(microseconds * INT64_C(1000));
-    return nanosleep(&span, NULL);
+    return sleep_for(__func__, &span, NULL);
 }
 
 WRAPPER unsigned sleep(unsigned seconds) {
     struct timespec left = {seconds, 0};
-    return nanosleep(&left, &left) == 0 ? 0 : (unsigned)left.tv_sec;
+    return sleep_for(__func__, &left, &left) == 0 ? 0 : (unsigned)left.tv_sec;
 }
 
 WRAPPER int thrd_sleep(const struct timespec *span, struct timespec *ret_left) {
-    int error = clock_nanosleep(CLOCK_MONOTONIC, 0, span, ret_left);
+    int error = sleep_as(__func__, CLOCK_MONOTONIC, 0, span, ret_left);
     return error == 0 ? 0 : error == EINTR ? -1 : -2;
 }
 
@@ -99,8 +109,8 @@ WRAPPER int poll(struct pollfd *fds, nfds_t count, int milliseconds) {
     REPEAT(due, descriptor_of(fds, count), real(fds, count, milliseconds_until(due)));
 }
 
-WRAPPER int ppoll(struct pollfd *fds, nfds_t count, const struct timespec *span,
-                  const sigset_t *mask) {
+static int poll_as(const char *call, struct pollfd *fds, nfds_t count, const struct timespec *span,
+                   const sigset_t *mask) {
     FIND_REAL(ppoll);
     if (passes_on(span)) {
         return real(fds, count, span, mask);
@@ -108,8 +118,22 @@ WRAPPER int ppoll(struct pollfd *fds, nfds_t count, const struct timespec *span,
     int64_t due = due_of(span);
     struct timespec left;
     sigset_t copy;
-    REPEAT(due, descriptor_of(fds, count),
-           real(fds, count, time_until(due, &left), hook_without_signal(mask, &copy)));
+    int result;
+    do {
+        hook_begin(call, due, descriptor_of(fds, count));
+        result = real(fds, count, time_until(due, &left), hook_without_signal(mask, &copy));
+    } while (hook_end(result < 0 && errno == EINTR));
+    return result;
+}
+
+WRAPPER int ppoll(struct pollfd *fds, nfds_t count, const struct timespec *span,
+                  const sigset_t *mask) {
+    return poll_as(__func__, fds, count, span, mask);
+}
+
+int hook_await(const char *call, int fd, short events, int64_t nanoseconds) {
+    struct timespec span = hook_timespec(nanoseconds);
+    return poll_as(call, &(struct pollfd){fd, events, 0}, 1, &span, NULL);
 }
 
 #ifdef __GLIBC__
@@ -143,6 +167,21 @@ WRAPPER int epoll_pwait(int fd, struct epoll_event *events, int capacity, int mi
     REPEAT(due, WG_CLOCK_DESCRIPTORS,
            real(fd, events, capacity, milliseconds_until(due), hook_without_signal(mask, &copy)));
 }
+
+#if defined __GLIBC__ && __GLIBC_MINOR__ >= 35
+WRAPPER int epoll_pwait2(int fd, struct epoll_event *events, int capacity,
+                         const struct timespec *span, const sigset_t *mask) {
+    FIND_REAL(epoll_pwait2);
+    if (passes_on(span)) {
+        return real(fd, events, capacity, span, mask);
+    }
+    int64_t due = due_of(span);
+    struct timespec left;
+    sigset_t copy;
+    REPEAT(due, WG_CLOCK_DESCRIPTORS,
+           real(fd, events, capacity, time_until(due, &left), hook_without_signal(mask, &copy)));
+}
+#endif
 
 static struct timeval *update(struct timeval *timeout, int64_t due) {
     struct timespec left;
@@ -178,4 +217,19 @@ WRAPPER int pselect(int count, fd_set *restrict reads, fd_set *restrict writes,
     REPEAT(due, count > 0 ? WG_CLOCK_DESCRIPTORS : WG_CLOCK_NO_DESCRIPTOR,
            real(count, reads, writes, errors, time_until(due, &left),
                 hook_without_signal(mask, &copy)));
+}
+
+/* --- waits for signals ------------------------------------------------------------------------ */
+
+WRAPPER int sigtimedwait(const sigset_t *restrict set, siginfo_t *restrict ret_info,
+                         const struct timespec *restrict span) {
+    FIND_REAL(sigtimedwait);
+    if (passes_on(span) || !hook_shared->is_native) {
+        return real(set, ret_info, span);
+    }
+    int64_t due = due_of(span);
+    struct timespec left;
+    sigset_t copy;
+    REPEAT(due, WG_CLOCK_NO_DESCRIPTOR,
+           real(hook_without_signal(set, &copy), ret_info, time_until(due, &left)));
 }

@@ -5,6 +5,7 @@
 #include "reports/figures/shown_figures.h"
 #include "reports/figures/summary.h"
 #include "reports/overview/headline.h"
+#include "reports/verdict/not_checked.h"
 
 #include <string.h>
 
@@ -61,7 +62,8 @@ struct wg_phrase wg_lateness_phrase(const struct wg_report *part) {
     struct wg_summary summary = wg_summary_of(part->runs, part->run_count);
     const struct wg_backlog *backlog = summary.usage.backlog;
     struct wg_phrase text = {""};
-    if (wg_usage_backlog_stands_out(&summary.usage)) {
+    if (wg_usage_backlog_stands_out(&summary.usage) &&
+        wg_slow_clock_of(summary.usage.slowest) == NULL) {
         const struct wg_run_result *run = summary.usage.slowest;
         struct wg_figure late =
             wg_figure_read(wg_figure_named("timeUntilStored"), run, backlog->exporter);

@@ -163,6 +163,16 @@ bool wg_check_is_capability(const char *check) {
     return found;
 }
 
+struct wg_result_not_checked *wg_slow_clock_of(const struct wg_run_result *r) {
+    for (uint32_t i = 0; i < r->not_checked_count; i++) {
+        if (r->not_checked[i].code == SIM_UNCHECKED_CLOCK_BEHIND ||
+            r->not_checked[i].code == SIM_UNCHECKED_CLOCK_STALLED) {
+            return &r->not_checked[i];
+        }
+    }
+    return NULL;
+}
+
 const char *wg_remedy_for_skipped(const struct wg_result_not_checked *entry) {
     static const char *const remedies[SIM_UNCHECKED_COUNT] = {
         [SIM_UNCHECKED_STATE_WITHOUT_REFERENCE] = "let the exporter pass a run without faults",

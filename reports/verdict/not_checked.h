@@ -31,5 +31,7 @@ struct json_t *wg_excused_json(const struct wg_run_result *runs, uint32_t count)
 bool wg_any_excused(const struct wg_run_result *runs, uint32_t count);
 /* Of a skipped check that the scenario asks for, or without which a loss could pass; else NULL. */
 const char *wg_remedy_for_skipped(const struct wg_result_not_checked *entry);
+/* The entry which says that an exporter's clock fell behind virtual time, or NULL. */
+struct wg_result_not_checked *wg_slow_clock_of(const struct wg_run_result *r);
 
 #endif

@@ -518,6 +518,13 @@ static void add_entry(struct reading *reading, const struct wg_result_not_checke
             notice.brief = "a stored value may be wrong";
             notice.remedy = "correct the exporter, or tolerate the value if it is intended";
         }
+    } else if (entry->code == SIM_UNCHECKED_CLOCK_STALLED ||
+               entry->code == SIM_UNCHECKED_CLOCK_BEHIND) {
+        const char *remedy = strstr(entry->reason, "; ");
+        notice.is_gap = entry->code == SIM_UNCHECKED_CLOCK_STALLED || !reading->is_trial;
+        notice.gap.name = WG_GAP_SKIPPED_CHECK;
+        notice.brief = "an exporter's clock fell behind";
+        notice.remedy = remedy != NULL ? remedy + strlen("; ") : NULL;
     } else if (wg_check_is_capability(entry->check)) {
         notice.effect = WG_EFFECT_ROW;
     } else if (wg_remedy_for_skipped(entry) != NULL && !reading->is_trial &&

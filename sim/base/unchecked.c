@@ -29,6 +29,8 @@ static const struct {
     [SIM_UNCHECKED_KEEP_ALIVE] = {"keep-alive", "client-timeout"},
     [SIM_UNCHECKED_ASSERTION] = {"not-asserted", "assertions"},
     [SIM_UNCHECKED_UPGRADE] = {"builds-differ", "upgraded-state"},
+    [SIM_UNCHECKED_CLOCK_BEHIND] = {"clock-behind", "exporter-timing"},
+    [SIM_UNCHECKED_CLOCK_STALLED] = {"clock-stalled", "exporter-timing"},
 };
 
 const char *sim_unchecked_name(enum sim_unchecked code) { return codes[code].name; }

@@ -28,6 +28,8 @@ enum sim_unchecked {
     SIM_UNCHECKED_KEEP_ALIVE,              /* it would notice a dead server, but not a hung one */
     SIM_UNCHECKED_ASSERTION,               /* the sink need not be complete */
     SIM_UNCHECKED_UPGRADE,                 /* some lines differ between the builds */
+    SIM_UNCHECKED_CLOCK_BEHIND,            /* an exporter's clock could not follow virtual time */
+    SIM_UNCHECKED_CLOCK_STALLED,           /* and so the exporter has not finished */
     SIM_UNCHECKED_COUNT
 };
 

@@ -3,7 +3,9 @@
 #include "sim/exporter_host/plugin_instance.h"
 
 #include "sim/base/memory.h"
+#include "sim/exporter_host/clock/follow.h"
 #include "sim/exporter_host/clock/native_threads.h"
+#include "sim/exporter_host/clock/own_clock.h"
 #include "sim/exporter_host/sink_access/crash_contents.h"
 #include "sim/exporter_host/sink_access/database_rewind.h"
 #include "sim/exporter_host/sink_access/plugin_http.h"
@@ -119,7 +121,7 @@ static int32_t dispatch(struct wg_exporter_ctx *ctx) {
 
 static int32_t enter_plugin(struct wg_exporter_ctx *ctx) {
     if (ctx->process == NULL && ctx->port->options.exporters[ctx->exporter].path != NULL) {
-        sim_threads_before_own_call(ctx);
+        sim_follow_before_call(ctx, sim_own_clock());
     }
     errno = 0;
     int32_t answer = dispatch(ctx);

@@ -140,7 +140,8 @@ struct wg_exporter_ctx {
     struct sim_proxy_progress proxy_progress;
     pid_t pid;                    /* of the process in which it lives; 0 = the simulator's */
     wg_time skipped;              /* by clock jumps while its calls were awaited */
-    wg_time idle_at;              /* its latest call at which it owed nothing */
+    bool is_catching_up;          /* its clock, at the start of this call (clock/follow.h) */
+    bool has_followed;            /* so its threads need no other wait */
     bool was_opened, was_closed;
     struct sim_close_watch close_watch;
     struct sim_contract contract;

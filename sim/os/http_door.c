@@ -11,6 +11,7 @@
 #include <dlfcn.h>
 #include <microhttpd.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -186,8 +187,16 @@ static enum MHD_Result send_response(struct visit *visit) {
                                                         BLOCK_BYTES, read_truncated, visit, NULL));
 }
 
+/* Until this acknowledgement, the client's kernel may hold back the rest of a request. */
+static void acknowledge_at_once(struct MHD_Connection *connection) {
+    const union MHD_ConnectionInfo *info =
+        http.MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD);
+    setsockopt(info->connect_fd, IPPROTO_TCP, TCP_QUICKACK, &(int){1}, sizeof(int));
+}
+
 static void *begin(void *ctx, const char *uri, struct MHD_Connection *connection) {
     struct visit *visit = sim_must(calloc(1, sizeof *visit));
+    acknowledge_at_once(connection);
     visit->door = ctx;
     visit->connection = connection;
     visit->request.uri = sim_must(strdup(uri));
@@ -252,6 +261,7 @@ static enum MHD_Result receive(void *ctx, struct MHD_Connection *connection, con
         request->body_bytes += *size;
         request->body[request->body_bytes] = '\0';
         *size = 0;
+        acknowledge_at_once(connection);
         return MHD_YES;
     }
     if (visit->state == ANSWERED) {

@@ -1,6 +1,7 @@
 /* Checks `expect` and `tolerate`. A violation that `expect: violation` asks for is shown but does
  * not fail the run; one that was asked for and did not occur does. An expectation about a figure
  * that is unknown is not met. */
+#include "reports/verdict/not_checked.h"
 #include "sim/run/expectations.h"
 
 #include "reports/figures/figure_table.h"
@@ -533,9 +534,22 @@ static void expect_no_loss(const struct sim_cluster *c, struct wg_run_result *r,
                                      .message = copy_text(text.text)};
 }
 
+/* If an exporter's clock has fallen behind, nearly every other figure may be off. */
+static bool is_timeless(const struct sim_scenario *scenario, const struct sim_expect_options *e) {
+    bool is_on_loss = false;
+    for (uint32_t x = 0; x < scenario->exporter_count; x++) {
+        is_on_loss |= is_limit_on_loss(scenario, e, x);
+    }
+    return is_on_loss || e->kind == SIM_EXPECT_ANSWER;
+}
+
 void sim_expectations_check(const struct sim_cluster *c, struct wg_run_result *r) {
     for (uint32_t i = 0; i < c->scenario->expect_count; i++) {
-        (c->scenario->expects[i].in_some_seed != 0 ? check_sometimes : check)(c, r, i);
+        const struct sim_expect_options *e = &c->scenario->expects[i];
+        bool finds_violation = e->kind == SIM_EXPECT_VIOLATION && r->violation_count > 0;
+        if (wg_slow_clock_of(r) == NULL || is_timeless(c->scenario, e) || finds_violation) {
+            (e->in_some_seed != 0 ? check_sometimes : check)(c, r, i);
+        }
     }
 }
 

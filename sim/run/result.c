@@ -24,6 +24,7 @@
 #include "sim/run/operator/operator.h"
 #include "sim/run/repeats.h"
 #include "sim/run/scenario_end.h"
+#include "sim/run/slow_clocks.h"
 #include "sim/run/story/delays.h"
 #include "sim/run/story/incident_marks.h"
 #include "sim/run/story/log_sizes.h"
@@ -732,6 +733,7 @@ void sim_outcome_fill(struct sim_cluster *c, int status, const char *message,
     fill_violations(c, r);
     fill_not_checked(c, r);
     fill_measurements(c, r);
+    sim_slow_clocks_withdraw(r);
     fill_counters(c, r);
     fill_instance_counters(c, r);
     fill_figures(c, r);

@@ -3,7 +3,7 @@
  * before each batch, which the timer then gives to the default sink.
  *
  * -DFIRST=NAME names a function that the worker calls once, and -DLATER=NAME one for a special
- * record. -DPROGRAM makes it a program that stores nothing. */
+ * record. -DPROGRAM makes it a program that stores nothing. With -DCANCELS, `close` ends a wait. */
 #define _GNU_SOURCE
 #include "waits.h"
 
@@ -331,6 +331,9 @@ static int32_t close_it(void *instance) {
         w->is_closing = 1;
         pthread_cond_signal(&w->changed);
         pthread_mutex_unlock(&w->lock);
+#ifdef CANCELS
+        pthread_cancel(w->thread);
+#endif
         w->is_lost ? pthread_detach(w->thread) : pthread_join(w->thread, NULL);
         w->is_started = 0;
     }

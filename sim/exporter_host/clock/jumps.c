@@ -6,7 +6,7 @@
 #include "sim/exporter_host/clock/jumps.h"
 
 #include "exporters/loader/debugger.h"
-#include "sim/exporter_host/clock/sleepers.h"
+#include "sim/exporter_host/clock/native_threads.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/os/real_time.h"
 #include "sim/os/work.h"
@@ -18,10 +18,10 @@
 #define LONGEST_JUMP (5 * WG_SECOND) /* limits are checked between jumps */
 /* Servers reject signed requests from a clock that is a quarter of an hour ahead. */
 #define MAX_SKIPPED_WITHOUT_FAULT (10 * WG_MINUTE)
-/* Threads that tick quickly would make a long wait slow. So a thread may wake late by this part of
- * the time waited so far, up to COARSE_JUMP. */
-#define COARSENESS 32
-#define COARSE_JUMP (2 * WG_SECOND)
+/* The threads of a JVM or Python may wake late by this part of the time waited so far. Those of
+ * native code are never late. */
+#define RUNTIME_LATENESS 32
+#define MOST_LATENESS (2 * WG_SECOND)
 #define SHORTEST_PAUSE (100 * WG_US)
 #define FIRST_PAUSE WG_MS
 #define LONGEST_PAUSE (16 * WG_MS)
@@ -30,8 +30,17 @@ enum { POLLS = 8 };
 
 /* Of all runs, because a reused process may still have sockets of earlier ones. */
 static bool is_own_port[UINT16_MAX + 1];
+static struct {
+    uint16_t port;
+    const _Atomic int *state;
+} keeper;
 
 void sim_jumps_note_own_port(uint16_t number) { is_own_port[number] = number != 0; }
+
+void sim_jumps_note_keepers_port(uint16_t number, const _Atomic int *state) {
+    keeper.port = number;
+    keeper.state = state;
+}
 
 wg_time sim_jumps_now(const struct sim_jumps *jumps) { return cli_monotonic_ns() + jumps->skipped; }
 
@@ -59,7 +68,10 @@ void sim_jumps_note_response(struct sim_jumps *jumps) {
     jumps->responses++;
 }
 
-void sim_jumps_note_progress(struct sim_jumps *jumps) { jumps->idle_polls = 0; }
+void sim_jumps_note_progress(struct sim_jumps *jumps) {
+    jumps->idle_polls = 0;
+    jumps->progress++;
+}
 
 int64_t sim_jumps_unexplained_polling(const struct sim_jumps *jumps) {
     bool is_unexplained = jumps->idle_polls >= POLLS && jumps->faults == 0 && jumps->opens == 1;
@@ -80,9 +92,13 @@ void sim_jumps_join(struct sim_jumps *jumps, struct sim_program_clock *clock) {
         clock->next->link = &clock->next;
     }
     jumps->clocks = clock;
-    if (clock->shared != NULL) {
+    jumps->is_off = wg_debugger_is_enabled() || sim_program_clocks_are_off();
+    clock->follower = (struct sim_follower){.skipped = jumps->followed};
+    bool is_own = clock->kind == SIM_CLOCK_OF_WAGGLE; /* a reference run may have borrowed it */
+    if (clock->shared != NULL && !(is_own && jumps->has_own_clock)) {
         clock->shared->wall_offset = jumps->skipped;
     }
+    jumps->has_own_clock |= is_own;
 }
 
 void sim_jumps_begin_call(struct sim_jumps *jumps, struct sim_program_clock *clock, bool is_close) {
@@ -146,14 +162,14 @@ bool sim_jumps_show_hang(struct sim_plugin_port *port, wg_time lasted) {
 /* --- one jump --------------------------------------------------------------------------------- */
 
 static bool may_grant(const struct sim_plugin_port *port) {
-    return port->jumps.idle_polls < POLLS && sim_jumps_allowance(port) > 0;
+    return port->jumps.idle_polls < POLLS && sim_jumps_allowance(port, false) > 0;
 }
 
 static bool has_reason(const struct sim_plugin_port *port) {
     const struct sim_jumps *jumps = &port->jumps;
     return ((jumps->faults > 0 || jumps->is_closing) && jumps->polls_left > 0) ||
            (jumps->is_granting && jumps->idle_polls < POLLS &&
-            (jumps->faults > 0 || jumps->skipped < MAX_SKIPPED_WITHOUT_FAULT)) ||
+            (jumps->faults > 0 || jumps->skipped - jumps->followed < MAX_SKIPPED_WITHOUT_FAULT)) ||
            (sim_jumps_now(jumps) < jumps->skips_until && may_grant(port));
 }
 
@@ -167,7 +183,7 @@ static bool is_possible(const struct sim_plugin_port *port) {
             return false;
         }
     }
-    return !wg_debugger_is_enabled() && !sim_program_clocks_are_off();
+    return !jumps->is_off;
 }
 
 static bool is_allowed(const struct sim_plugin_port *port) {
@@ -176,10 +192,14 @@ static bool is_allowed(const struct sim_plugin_port *port) {
 
 /* Native code may also wait for a response by trying to read between short sleeps. */
 bool sim_jumps_may_await_server(const struct sim_program_clock *clock, bool polls) {
-    for (int fd = 0; fd < WG_CLOCK_SOCKETS; fd++) {
+    for (int fd = 0; fd < MIN(clock->shared->socket_count, WG_CLOCK_SOCKETS); fd++) {
         const struct wg_clock_socket *socket = &clock->shared->sockets[fd];
-        if (socket->inode != 0 && (socket->has_kernel_timeout || !is_own_port[socket->peer_port]) &&
-            (polls || socket->awaits_response || !clock->shared->is_native) &&
+        bool is_keepers = keeper.port != 0 && socket->peer_port == keeper.port;
+        int state = is_keepers ? *keeper.state : SIM_SERVER_UNKNOWN;
+        bool may_get_more = state == SIM_SERVER_BUSY ||
+                            (state == SIM_SERVER_UNKNOWN && polls && !socket->sends_datagrams);
+        if (socket->inode != 0 && (is_keepers || !is_own_port[socket->peer_port]) &&
+            (may_get_more || socket->awaits_response || !clock->shared->is_native) &&
             sim_program_clock_socket(clock, fd) != NULL) {
             return true;
         }
@@ -211,12 +231,12 @@ static wg_time time_to_deadline(const struct sim_plugin_port *port) {
 static wg_time length_of_jump(const struct sim_plugin_port *port) {
     const struct sim_jumps *jumps = &port->jumps;
     wg_time length = time_to_deadline(port);
-    if (length <= 0 ||
-        (length > WG_SECOND && cli_monotonic_ns() - jumps->http_at < SIM_NAGLE_DELAY)) {
-        return 0;
+    bool may_be_late = length > 0;
+    for (const struct sim_program_clock *each = jumps->clocks; each != NULL; each = each->next) {
+        may_be_late &= !sim_threads_are_native(each) && !each->is_called;
     }
     wg_time waited = sim_jumps_now(jumps) - jumps->quiet_since;
-    length = MAX(length, MIN(waited / COARSENESS, COARSE_JUMP));
+    length = may_be_late ? MAX(length, MIN(waited / RUNTIME_LATENESS, MOST_LATENESS)) : length;
     for (uint32_t i = 0; i < port->options.exporter_count; i++) {
         length = MIN(length, stall_limit(port, i) / 4);
     }
@@ -244,9 +264,7 @@ static void jump(struct sim_plugin_port *port, struct wg_exporter_ctx *caller, w
     jumps->first_poll = jumps->idle_polls == 0 ? cli_monotonic_ns() : jumps->first_poll;
     jumps->idle_polls += jumps->had_response;
     jumps->had_response = false;
-    if (port->options.heartbeats != NULL) {
-        __atomic_fetch_add(port->options.heartbeats, 1, __ATOMIC_RELAXED);
-    }
+    sim_threads_show_life(port);
 }
 
 static bool wait_or_jump(struct sim_plugin_port *port, struct wg_exporter_ctx *caller, int fd,
@@ -308,17 +326,18 @@ bool sim_jumps_skip(struct wg_exporter_ctx *ctx, wg_time most) {
     return true;
 }
 
-__attribute__((noinline))
-wg_time sim_jumps_follow(struct wg_exporter_ctx *ctx, wg_time most) {
-    struct sim_plugin_port *port = ctx->port;
-    wg_time length = may_grant(port) && is_possible(port) ? time_to_deadline(port) : 0;
-    if (length <= 0 || !sim_watchers_stay_idle(&port->watchers, -1, 0, 0)) {
-        return 0;
+/* Client time is that of the clock which has come furthest. */
+void sim_jumps_follow(struct sim_plugin_port *port, struct sim_program_clock *clock,
+                      wg_time length) {
+    struct sim_jumps *jumps = &port->jumps;
+    sim_program_clock_step(clock, length);
+    clock->follower.skipped += length;
+    wg_time lead = clock->follower.skipped - jumps->followed;
+    if (lead > 0) {
+        jumps->followed += lead;
+        jumps->skipped += lead;
+        sim_proxies_skip(port, lead);
     }
-    wg_time last_jump_at = port->jumps.last_jump_at;
-    jump(port, NULL, MIN(length, most));
-    port->jumps.last_jump_at = last_jump_at; /* it says nothing about the waits of a call */
-    return MIN(length, most);
 }
 
 bool sim_jumps_can_move(const struct sim_plugin_port *port, bool polls) {
@@ -334,14 +353,18 @@ bool sim_jumps_can_force(const struct sim_plugin_port *port) {
     return sim_jumps_can_move(port, true);
 }
 
-wg_time sim_jumps_allowance(const struct sim_plugin_port *port) {
-    bool has_server = port->proxies != NULL;
+/* Only HTTP requests are signed with the time. */
+wg_time sim_jumps_allowance(const struct sim_plugin_port *port, bool is_to_follow) {
+    const struct sim_jumps *jumps = &port->jumps;
+    bool has_http_server = false;
     for (uint32_t i = 0; i < port->options.exporter_count; i++) {
-        has_server |= port->options.exporters[i].sink == SIM_SINK_REAL;
+        has_http_server |= port->options.exporters[i].sink == SIM_SINK_REAL;
     }
-    return port->jumps.faults > 0 || !has_server
-               ? WG_TIME_NEVER
-               : MAX(MAX_SKIPPED_WITHOUT_FAULT - port->jumps.skipped, 0);
+    if (jumps->faults > 0 || !(has_http_server || (port->proxies != NULL && !is_to_follow))) {
+        return WG_TIME_NEVER;
+    }
+    wg_time counted = jumps->skipped - (has_http_server ? 0 : jumps->followed);
+    return MAX(MAX_SKIPPED_WITHOUT_FAULT - counted, 0);
 }
 
 void sim_jumps_force(struct sim_plugin_port *port, wg_time length) { advance(port, NULL, length); }

@@ -18,7 +18,6 @@ struct sim_jumps {
     wg_time skipped, skipped_in_calls;
     wg_time last_jump_at;
     wg_time quiet_since; /* the latest fault or response, or the start of `close` */
-    int64_t http_at;     /* real time of the latest transfer at a loopback port */
     int64_t pause;       /* real time before the next attempt */
     uint32_t polls_left; /* sleeps after a response that may still be skipped */
     uint32_t idle_polls; /* such sleeps that were skipped since the last acknowledgement */
@@ -26,20 +25,21 @@ struct sim_jumps {
     uint32_t timer_rounds; /* of library_timers.h, since the last progress */
     wg_time granted;       /* real time that it has waited instead */
     wg_time skips_until;   /* the current call's sleeps are skipped up to then, without a fault */
-    wg_time followed_at;   /* virtual time when the clocks last caught up (native_threads.h) */
-    uint32_t overruns;     /* waits in a row after which a thread was still at work */
+    wg_time followed;      /* the part of `skipped` that only keeps up with virtual time */
+    uint64_t wakes;        /* of threads, for that purpose */
+    uint64_t progress;     /* acknowledgements of new positions */
     uint64_t faults, file_errors, responses, opens;
     bool had_response; /* since the last jump */
     bool is_granting;  /* Waggle waits only in case a thread of the exporter needs the time */
     bool is_racing;    /* calls do not wait for threads that are at work; set by the user */
-    bool is_closing, has_hang;
+    bool is_closing, has_hang, has_own_clock;
+    bool is_off;       /* by the user, or for a debugger */
     bool has_late_request; /* of a thread that follows real time, in one of the timer_rounds */
+    char behind[240];      /* why a clock has fallen behind (behind.h), or empty */
 };
 
 /* Without a fault, so much of the sleeps in one call of native code is skipped. */
 #define SIM_SKIPPED_IN_CALL (10 * WG_MINUTE)
-/* For so long, the kernel may hold back the rest of a request. */
-#define SIM_NAGLE_DELAY (50 * WG_MS)
 
 /* From now on, that process jumps with the others of the run. */
 void sim_jumps_join(struct sim_jumps *jumps, struct sim_program_clock *clock);
@@ -48,6 +48,9 @@ void sim_jumps_begin_call(struct sim_jumps *jumps, struct sim_program_clock *clo
 void sim_jumps_done(struct sim_jumps *jumps);
 /* Waggle itself listens on that port of the loopback interface. */
 void sim_jumps_note_own_port(uint16_t number);
+/* So does another process of Waggle, which keeps `state` up to date. */
+enum sim_server_state { SIM_SERVER_IDLE, SIM_SERVER_BUSY, SIM_SERVER_UNKNOWN };
+void sim_jumps_note_keepers_port(uint16_t number, const _Atomic int *state);
 /* An operation on the sink has met a fault, or has got its response. */
 void sim_jumps_note_fault(struct wg_exporter_ctx *ctx);
 void sim_jumps_note_response(struct sim_jumps *jumps);
@@ -83,18 +86,19 @@ wg_time sim_jumps_time_asleep(const struct wg_exporter_ctx *ctx, bool *ret_is_ru
 /* Between two calls: skips up to `most` of a sleep, if a jump is allowed. The caller limits the
  * sum, so this counts neither as a poll nor as a recent jump. */
 bool sim_jumps_skip(struct wg_exporter_ctx *ctx, wg_time most);
-/* Between two calls: moves the clocks to the next deadline, by at most `most`, if all threads
- * sleep. Returns by how much. */
-wg_time sim_jumps_follow(struct wg_exporter_ctx *ctx, wg_time most);
-/* Whether the process may be waiting for a server that Waggle cannot see, or with a timeout that it
- * cannot shorten. `polls` is that of sleepers.h. It may be called on any thread. */
+/* Moves one clock after virtual time (follow.h). It needs a sim_program_clock_advance after
+ * the last step. */
+void sim_jumps_follow(struct sim_plugin_port *port, struct sim_program_clock *clock,
+                      wg_time length);
+/* Whether the process may be waiting for a server that Waggle cannot see. `polls` is that of
+ * sleepers.h. It may be called on any thread. */
 bool sim_jumps_may_await_server(const struct sim_program_clock *clock, bool polls);
 /* While the sink is down, no response can be overtaken, so the clocks may move at any moment. */
 bool sim_jumps_can_force(const struct sim_plugin_port *port);
 /* The same for threads that were seen asleep. */
 bool sim_jumps_can_move(const struct sim_plugin_port *port, bool polls);
-/* How much more may be skipped in this run. */
-wg_time sim_jumps_allowance(const struct sim_plugin_port *port);
+/* How much more may be skipped in this run, in order to follow virtual time or otherwise. */
+wg_time sim_jumps_allowance(const struct sim_plugin_port *port, bool is_to_follow);
 void sim_jumps_force(struct sim_plugin_port *port, wg_time length);
 /* Takes a process that is cut off from all servers out of its run, and skips its current sleep. */
 void sim_jumps_hurry(struct sim_program_clock *clock);

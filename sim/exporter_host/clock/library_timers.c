@@ -1,6 +1,7 @@
 /* See library_timers.h. */
 #include "sim/exporter_host/clock/library_timers.h"
 
+#include "sim/exporter_host/clock/follow.h"
 #include "sim/exporter_host/clock/native_threads.h"
 #include "sim/exporter_host/isolation/plugin_tape.h"
 #include "sim/exporter_host/plugin_internal.h"
@@ -52,6 +53,21 @@ static bool wait_in_real_time(struct sim_plugin_port *port) {
     return may_wake || (is_first && sim_threads_have_native(port));
 }
 
+/* Native threads wake at each of their deadlines, until a request needs a call. Once the run cannot
+ * afford that any more, they wake late. */
+static void skip_ahead(struct sim_plugin_port *port, wg_time length, struct sim_sleepers seen) {
+    while (length > 0 && seen.left > 0 && seen.left != WG_CLOCK_NEVER &&
+           !sim_threads_have_request(port) && sim_jumps_can_move(port, seen.polls)) {
+        bool is_exact = sim_follow_has_budget(&port->jumps);
+        wg_time step = is_exact ? MIN(length, seen.left) : length;
+        sim_jumps_force(port, step);
+        port->jumps.wakes++;
+        length -= step;
+        sim_threads_show_life(port);
+        seen = sim_threads_let_work(port);
+    }
+}
+
 static bool run_round(struct sim_plugin_port *port, bool may_wait) {
     struct sim_jumps *jumps = &port->jumps;
     if (port->proxies != NULL || jumps->clocks == NULL || jumps->timer_rounds >= ROUNDS) {
@@ -67,8 +83,11 @@ static bool run_round(struct sim_plugin_port *port, bool may_wait) {
     }
     bool has_any = seen.left != WG_CLOCK_NEVER, has_request = sim_threads_have_request(port);
     wg_time length = WG_SECOND << MIN(jumps->timer_rounds, DOUBLINGS);
-    if (has_any && !has_request) {
-        sim_jumps_force(port, MIN(length, sim_jumps_allowance(port)));
+    length = MIN(length, sim_jumps_allowance(port, false));
+    if (sim_threads_have_native(port)) {
+        skip_ahead(port, length, seen);
+    } else if (has_any && !has_request) {
+        sim_jumps_force(port, length);
         sim_threads_let_work(port);
     }
     jumps->timer_rounds += has_any || has_request;

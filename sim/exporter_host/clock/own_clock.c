@@ -8,7 +8,6 @@
 #include "sim/exporter_host/clock/sleepers.h"
 #include "sim/exporter_host/clock/waiter.h"
 #include "sim/exporter_host/plugin_internal.h"
-#include "sim/os/real_time.h"
 
 #include <limits.h>
 #include <linux/futex.h>
@@ -25,8 +24,6 @@
 #define IDLE_PAUSE (200 * WG_MS) /* while no thread is in a timed wait */
 /* The hook tells the two clocks of a condition variable apart by their values. */
 #define LARGEST_OFFSET (100000000 * WG_SECOND)
-/* As in jumps.c: a thread that ticks quickly may wake late by this part of the time skipped. */
-#define COARSENESS 32
 
 enum { KEEPER_STACK_BYTES = 512 << 10 };
 
@@ -55,20 +52,14 @@ static bool skip(wg_time left, bool polls) {
         shared.is_unsafe || sim_jumps_may_await_server(&own.clock, polls)) {
         return false;
     }
-    wg_time length = MIN(MAX(left, own.skipped / COARSENESS), SIM_SKIPPED_IN_CALL - own.skipped);
+    wg_time length = MIN(left, SIM_SKIPPED_IN_CALL - own.skipped);
     own.skipped += length;
     sim_program_clock_advance(&own.clock, length);
     return true;
 }
 
 static bool has_timed_wait(void) {
-    for (int i = 0; i < WG_CLOCK_THREADS; i++) {
-        int64_t due = shared.waits[i].due;
-        if (due != 0 && due != WG_CLOCK_NEVER) {
-            return true;
-        }
-    }
-    return false;
+    return sim_program_clock_next_wait(&own.clock) != NULL;
 }
 
 void sim_own_clock_show_threads(struct sim_stack_request *request) {
@@ -133,13 +124,13 @@ static void start_keeper(void) {
 }
 
 static void before_wait(int64_t due, int fd) {
-    if (shared.threads > 0) {
+    if (shared.threads > 0 || shared.timers.due != 0) {
         if (atomic_exchange(&own.is_idle, false)) {
             syscall(SYS_futex, &own.is_idle, FUTEX_WAKE_PRIVATE, 1, NULL, NULL, 0);
         }
     } else if (fd == WG_CLOCK_NO_DESCRIPTOR && shared.is_in_plugin &&
                !sim_sleepers_may_have_child(own.clock.pid, shared.waits[0].thread)) {
-        skip(due - cli_monotonic_ns() - shared.offset, false);
+        skip(due - sim_program_clock_now(&own.clock), false);
     }
 }
 
@@ -164,11 +155,12 @@ void sim_own_clock_prepare(struct sim_plugin_port *port, const char *path) {
     if (own.clock.pid != getpid()) {
         start();
     }
-    if (shared.threads == 0) { /* nobody is left who could notice */
-        shared.wall_offset = port->jumps.skipped;
+    if (!port->jumps.has_own_clock && shared.threads == 0 && shared.timers.due == 0) {
+        /* Nothing is left of earlier runs. */
         shared.offset = shared.offset < LARGEST_OFFSET ? shared.offset : 0;
-        shared.is_unsafe &= port->broker_count > 1; /* a new run has none of the old timers */
+        shared.is_unsafe = false;
     }
+    sim_jumps_join(&port->jumps, &own.clock);
     own.printed = port->options.printed;
     own.request = port->options.stack_request;
     if (strcmp(own.path, path) != 0) {

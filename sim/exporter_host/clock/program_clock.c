@@ -4,6 +4,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/os/files.h"
+#include "sim/os/real_time.h"
 
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -11,6 +12,7 @@
 #include <string.h>
 #include <sys/auxv.h>
 #include <sys/mman.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -184,15 +186,48 @@ const struct wg_clock_socket *sim_program_clock_socket(const struct sim_program_
     return stat(path, &status) == 0 && status.st_ino == socket->inode ? socket : NULL;
 }
 
-void sim_program_clock_advance(const struct sim_program_clock *clock, int64_t nanoseconds) {
+int64_t sim_program_clock_now(const struct sim_program_clock *clock) {
+    return cli_monotonic_ns() + clock->shared->offset;
+}
+
+static bool has_end(const struct wg_clock_wait *wait) {
+    int64_t due = wait->due;
+    return due != 0 && due != WG_CLOCK_NEVER;
+}
+
+const struct wg_clock_wait *sim_program_clock_next_wait(const struct sim_program_clock *clock) {
+    const struct wg_clock_shared *shared = clock->shared;
+    const struct wg_clock_wait *first = has_end(&shared->timers) ? &shared->timers : NULL;
+    for (int i = 0; i < MIN(shared->wait_count, WG_CLOCK_THREADS); i++) {
+        const struct wg_clock_wait *each = &shared->waits[i];
+        first = has_end(each) && (first == NULL || each->due < first->due) ? each : first;
+    }
+    return first;
+}
+
+static void move_offset(const struct sim_program_clock *clock, int64_t nanoseconds,
+                        bool signals_all) {
     struct wg_clock_shared *shared = clock->shared;
     shared->wall_offset += nanoseconds;
     shared->offset += nanoseconds;
-    for (const struct wg_clock_wait *wait = shared->waits; wait < shared->waits + WG_CLOCK_THREADS;
-         wait++) {
-        int64_t due = wait->due;
-        if (due != 0 && due != WG_CLOCK_NEVER && wait->offset != shared->offset) {
+    for (int i = 0; i < MIN(shared->wait_count, WG_CLOCK_THREADS); i++) {
+        const struct wg_clock_wait *wait = &shared->waits[i];
+        if (has_end(wait) && wait->offset != shared->offset &&
+            (signals_all || wait->due <= sim_program_clock_now(clock))) {
             syscall(SYS_tgkill, clock->pid, (pid_t)wait->thread, WG_CLOCK_SIGNAL);
         }
     }
+    if (has_end(&shared->timers) && (shared->timers.offset != shared->offset ||
+                                     shared->timers.due <= sim_program_clock_now(clock))) {
+        pid_t caller = clock->kind == SIM_CLOCK_OF_PROGRAM ? clock->pid : shared->waits[0].thread;
+        syscall(SYS_tgkill, clock->pid, caller, WG_CLOCK_SIGNAL);
+    }
+}
+
+void sim_program_clock_advance(const struct sim_program_clock *clock, int64_t nanoseconds) {
+    move_offset(clock, nanoseconds, true);
+}
+
+void sim_program_clock_step(const struct sim_program_clock *clock, int64_t nanoseconds) {
+    move_offset(clock, nanoseconds, false);
 }

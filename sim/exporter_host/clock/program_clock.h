@@ -5,6 +5,7 @@
 
 #include "exporters/clock-hook/shared.h"
 #include "exporters/loader/launch.h"
+#include "waggle/ids.h"
 
 #include <sys/types.h>
 
@@ -14,6 +15,21 @@ enum sim_clock_kind {
     SIM_CLOCK_OF_WAGGLE    /* this process, for the shared objects in it */
 };
 
+/* How a clock follows virtual time in one run (follow.h). */
+struct sim_follower {
+    bool has_begun, was_hindered;
+    wg_time at;              /* the virtual time of its latest call */
+    int64_t offset;          /* the clock's offset then */
+    int64_t real_at;         /* when its threads were last seen asleep */
+    wg_time unchecked;       /* virtual time since its latest catch-up */
+    wg_time lag;             /* that it has yet to follow */
+    wg_time skipped;         /* in order to follow */
+    wg_time in_vain;         /* followed since the latest acknowledgement or fault */
+    uint32_t polls;          /* timer calls since then before which its server has responded */
+    uint32_t overruns;       /* waits in a row after which a thread was still at work */
+    uint64_t events, responses; /* the run's counts at its latest catch-up */
+};
+
 struct sim_program_clock {
     enum sim_clock_kind kind;
     struct wg_clock_shared *shared; /* NULL = the program has no hook */
@@ -21,6 +37,7 @@ struct sim_program_clock {
     bool is_java, was_seen_attached;
     bool is_called;                         /* a shared object has the turn; set by the user */
     pid_t pid;                              /* set by the user */
+    struct sim_follower follower;
     struct sim_program_clock *next, **link; /* in the list of a run; `link` is NULL outside */
 };
 
@@ -42,6 +59,12 @@ const struct wg_clock_socket *sim_program_clock_socket(const struct sim_program_
                                                        int fd);
 /* Moves the clocks, and signals each thread whose timeout does not take that into account yet. */
 void sim_program_clock_advance(const struct sim_program_clock *clock, int64_t nanoseconds);
+/* Signals only those whose waits have ended. The last step needs a sim_program_clock_advance. */
+void sim_program_clock_step(const struct sim_program_clock *clock, int64_t nanoseconds);
+/* The listed wait or timer that ends first, or NULL if none has an end. */
+const struct wg_clock_wait *sim_program_clock_next_wait(const struct sim_program_clock *clock);
+/* Its monotonic clock. */
+int64_t sim_program_clock_now(const struct sim_program_clock *clock);
 
 extern const unsigned char sim_clock_library[];
 extern const size_t sim_clock_library_size;

@@ -3,7 +3,6 @@
 #include "sim/exporter_host/clock/sleepers.h"
 
 #include "sim/os/files.h"
-#include "sim/os/real_time.h"
 
 #include <ctype.h>
 #include <fcntl.h>
@@ -13,6 +12,7 @@
 #include <string.h>
 #include <sys/param.h>
 #include <sys/syscall.h>
+#include <time.h>
 #include <unistd.h>
 
 #define BRIEF_NS INT64_C(10000000000) /* some libraries wait for ever, in short steps */
@@ -22,7 +22,8 @@ enum { LINE_BYTES = 200, FUTEX_OPERATION = 1, FUTEX_TIMEOUT = 3, ARGUMENTS };
 struct sleep {
     int64_t due; /* 0 = it is not known to sleep */
     int fd;
-    bool is_running, is_busy;
+    bool is_running, is_busy, is_unknown;
+    long call;
 };
 
 /* Not through `open`, which sanitizers and the fuzzer watch. */
@@ -52,6 +53,22 @@ static bool waits_for_peer(long call, uint64_t fd) {
            call == SYS_accept || call == SYS_accept4 || (sends && fd > STDERR_FILENO);
 }
 
+static bool waits_for_signal(long call, const uint64_t arguments[static ARGUMENTS]) {
+#ifdef SYS_pause
+    if (call == SYS_pause) {
+        return true;
+    }
+#endif
+    return call == SYS_rt_sigsuspend || (call == SYS_rt_sigtimedwait && arguments[2] == 0);
+}
+
+/* The hook lists such a wait, unless the C library has called the kernel itself. */
+static bool has_kernel_timeout(const struct sim_program_clock *clock, uint64_t fd) {
+    return clock->shared != NULL && fd < WG_CLOCK_SOCKETS &&
+           clock->shared->sockets[fd].has_kernel_timeout &&
+           sim_program_clock_socket(clock, (int)fd) != NULL;
+}
+
 static const struct wg_clock_wait *listed_wait(const struct wg_clock_shared *shared, pid_t thread) {
     for (int i = 0; shared != NULL && i < WG_CLOCK_THREADS; i++) {
         if (shared->waits[i].thread == thread) {
@@ -62,11 +79,11 @@ static const struct wg_clock_wait *listed_wait(const struct wg_clock_shared *sha
 }
 
 static struct sleep sleep_of(const struct sim_program_clock *clock, pid_t thread) {
-    const struct sleep unknown = {.fd = -1}, busy = {.fd = -1, .is_busy = true};
+    const struct sleep busy = {.fd = -1, .is_busy = true};
     char line[LINE_BYTES], *at;
     uint64_t arguments[ARGUMENTS];
     if (!read_line(clock->pid, thread, "syscall", line)) {
-        return unknown;
+        return (struct sleep){.fd = -1};
     }
     if (!isdigit((unsigned char)line[0])) { /* "running", or -1 in a page fault */
         return (struct sleep){.fd = -1, .is_running = true};
@@ -82,15 +99,17 @@ static struct sleep sleep_of(const struct sim_program_clock *clock, pid_t thread
     const struct wg_clock_wait *wait = listed_wait(clock->shared, thread);
     if (wait != NULL) {
         int64_t due = wait->due;
-        bool is_current = due == WG_CLOCK_NEVER || wait->offset == clock->shared->offset;
-        return is_current && due != 0 ? (struct sleep){.due = due, .fd = wait->fd} : busy;
+        return due != 0 ? (struct sleep){.due = due, .fd = wait->fd} : busy;
     }
     if (!is_interruptible(clock->pid, thread)) {
         return busy;
     }
-    return waits_for_peer(call, arguments[0])
+    if (waits_for_signal(call, arguments)) {
+        return (struct sleep){.due = WG_CLOCK_NEVER, .fd = -1};
+    }
+    return waits_for_peer(call, arguments[0]) && !has_kernel_timeout(clock, arguments[0])
                ? (struct sleep){.due = WG_CLOCK_NEVER, .fd = (int)arguments[0]}
-               : unknown;
+               : (struct sleep){.fd = -1, .is_unknown = true, .call = call};
 }
 
 /* --- all threads ------------------------------------------------------------------------------ */
@@ -111,7 +130,7 @@ static void list_followed(const struct sim_program_clock *clock, struct sim_thre
     struct wg_clock_shared *shared = clock->shared;
     int32_t ending = shared->last_ending;
     char line[LINE_BYTES];
-    for (int i = clock->is_called ? 0 : 1; i < WG_CLOCK_THREADS; i++) {
+    for (int i = clock->is_called ? 0 : 1; i < MIN(shared->wait_count, WG_CLOCK_THREADS); i++) {
         threads->ids[threads->count] = shared->waits[i].thread;
         threads->count += threads->ids[threads->count] != 0;
     }
@@ -162,37 +181,51 @@ static bool may_be_socket(const struct wg_clock_shared *shared, int fd) {
            (shared != NULL && fd >= 0 && fd < WG_CLOCK_SOCKETS && shared->sockets[fd].inode != 0);
 }
 
+/* When the first timer in the kernel expires; long ago, if the hook has yet to deal with one. */
+static int64_t due_of_timers(const struct wg_clock_shared *shared) {
+    int64_t due = shared != NULL ? shared->timers.due : 0;
+    if (shared != NULL &&
+        (shared->is_notifying || (due != 0 && shared->timers.offset != shared->offset))) {
+        return 1;
+    }
+    return due != 0 ? due : WG_CLOCK_NEVER;
+}
+
 /* A thread may wake one that was already seen asleep, but not without using processor time. */
 __attribute__((noinline))
 struct sim_sleepers sim_sleepers_observe(const struct sim_program_clock *clock) {
     struct sim_threads threads, afterwards;
     struct sim_sleepers seen = {0};
     struct sleep last = {0};
+    int64_t timers = due_of_timers(clock->shared), due = timers;
     sim_sleepers_list(clock, &threads);
-    bool is_program = clock->kind == SIM_CLOCK_OF_PROGRAM;
-    if (!threads.is_complete || threads.count == 0) {
-        seen.is_busy = seen.is_running = !is_program && !threads.is_complete;
-        seen.left = threads.is_complete ? WG_CLOCK_NEVER : 0;
+    if (!threads.is_complete) {
+        seen.is_busy = seen.is_running = clock->kind != SIM_CLOCK_OF_PROGRAM;
         return seen;
     }
-    int64_t used = processor_time(clock, &threads), due = WG_CLOCK_NEVER;
+    int64_t used = processor_time(clock, &threads);
     for (size_t i = threads.count; i > 0 && due != 0; i--) { /* the runtime's own are the oldest */
         last = sleep_of(clock, threads.ids[i - 1]);
         due = MIN(due, last.due);
         seen.polls |= may_be_socket(clock->shared, last.fd);
     }
     for (size_t i = 0; i < threads.count && due != 0; i++) {
-        due = sim_sleepers_may_have_child(clock->pid, threads.ids[i]) ? 0 : due;
+        seen.has_child = sim_sleepers_may_have_child(clock->pid, threads.ids[i]);
+        due = seen.has_child ? 0 : due;
     }
     if (due != 0) { /* one may have started another before it fell asleep */
         sim_sleepers_list(clock, &afterwards);
-        last.is_running = !afterwards.is_complete || afterwards.count != threads.count;
+        last.is_running = !afterwards.is_complete || afterwards.count != threads.count ||
+                          timers != due_of_timers(clock->shared);
     }
-    seen.is_running = last.is_running || used != processor_time(clock, &threads);
+    seen.is_running =
+        last.is_running || (threads.count > 0 && used != processor_time(clock, &threads));
     seen.used = used;
+    seen.is_unknown = last.is_unknown;
+    seen.call = last.call;
     bool is_asleep = due != 0 && used >= 0 && !seen.is_running;
     if (is_asleep) {
-        seen.left = due == WG_CLOCK_NEVER ? due : due - cli_monotonic_ns() - clock->shared->offset;
+        seen.left = due == WG_CLOCK_NEVER ? due : due - sim_program_clock_now(clock);
     }
     seen.is_busy = seen.is_running || last.is_busy || (is_asleep && seen.left <= 0);
     return seen;
@@ -200,7 +233,7 @@ struct sim_sleepers sim_sleepers_observe(const struct sim_program_clock *clock) 
 
 pid_t sim_sleepers_blocked_on(const struct sim_program_clock *clock, int fd, bool *ret_is_timed) {
     struct sim_threads threads;
-    int64_t soon = cli_monotonic_ns() + clock->shared->offset + BRIEF_NS;
+    int64_t soon = sim_program_clock_now(clock) + BRIEF_NS;
     pid_t found = 0;
     sim_sleepers_list(clock, &threads);
     for (size_t i = 0; i < threads.count && found == 0; i++) {

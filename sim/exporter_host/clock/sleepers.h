@@ -12,6 +12,9 @@ struct sim_sleepers {
     bool is_running; /* a thread runs, or waits only for a processor */
     bool is_busy;    /* or it waits for a disk or its tracer, or is about to wake */
     bool polls;      /* a thread may be waiting for a socket */
+    bool has_child;
+    bool is_unknown; /* a thread is blocked in `call`, a system call whose end is not known */
+    long call;
 };
 
 /* With shared objects, it does not allocate, and may be called on any thread. */

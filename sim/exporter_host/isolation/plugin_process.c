@@ -14,7 +14,7 @@
 #include "exporters/process/messages.h"
 #include "exporters/process/sanitizer_setup.h"
 #include "sim/base/memory.h"
-#include "sim/exporter_host/clock/native_threads.h"
+#include "sim/exporter_host/clock/follow.h"
 #include "sim/exporter_host/clock/waiter.h"
 #include "sim/exporter_host/evidence/native_report.h"
 #include "sim/exporter_host/evidence/printed.h"
@@ -343,7 +343,7 @@ static struct wg_ask converse(struct sim_plugin_process *process, struct remote 
     process->is_called = true;
     if (remote != NULL && process->pid != 0) {
         struct wg_exporter_ctx *ctx = remote->ctx;
-        sim_threads_catch_up(ctx, &process->clock);
+        sim_follow_before_call(ctx, &process->clock);
         sim_jumps_begin_call(&ctx->port->jumps, &process->clock, ctx->phase == SIM_IN_CLOSE);
     }
     for (;;) {

@@ -3,7 +3,7 @@
 
 #include "exporters/loader/debugger.h"
 #include "exporters/loader/launch.h"
-#include "sim/exporter_host/clock/native_threads.h"
+#include "sim/exporter_host/clock/follow.h"
 #include "sim/exporter_host/isolation/plugin_tape.h"
 #include "sim/exporter_host/isolation/stack_trace.h"
 #include "sim/exporter_host/plugin_internal.h"
@@ -184,7 +184,7 @@ bool sim_program_talk_ask(struct sim_program_talk *talk, struct stdio_call *call
     struct stdio_error error;
     size_t len;
     if (call->kind != STDIO_RESULTS && call->kind != STDIO_HEAP) {
-        sim_threads_catch_up(talk->pipe.caller, talk->pipe.clock);
+        sim_follow_before_call(talk->pipe.caller, talk->pipe.clock);
     }
     if (!sim_door_serve(talk->pipe.caller)) { /* what its threads have sent since the last call */
         return false;

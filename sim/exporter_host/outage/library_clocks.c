@@ -75,12 +75,18 @@ static void await_threads(struct wg_exporter_ctx *ctx) {
              sim_watchers_stay_idle(&ctx->port->watchers, -1, 0, SETTLE_PAUSE));
 }
 
-void sim_outage_catch_up(struct wg_exporter_ctx *ctx) {
+static void move_clocks(struct wg_exporter_ctx *ctx) {
     struct sim_plugin_port *port = ctx->port;
     wg_time lag = is_in_outage(ctx) && has_network_client(port) ? lag_at(port, ctx->now) : 0;
     if (lag > STEP && sim_jumps_can_force(port)) {
         await_threads(ctx);
         sim_jumps_force(port, lag);
+    }
+}
+
+void sim_outage_catch_up(struct wg_exporter_ctx *ctx) {
+    if (!ctx->has_followed) {
+        move_clocks(ctx);
     }
 }
 
@@ -113,7 +119,8 @@ bool sim_outage_pace_attempt(struct wg_exporter_ctx *ctx) {
         clocks->began = ctx->now;
         clocks->client_began = sim_jumps_now(&ctx->port->jumps);
     }
-    if (clocks->attempts == 0 || clocks->call != ctx->call->call_id) {
+    if (clocks->attempts == 0 || clocks->call != ctx->call->call_id ||
+        (ctx->is_catching_up && ctx->has_followed)) {
         clocks->call = ctx->call->call_id;
         clocks->attempts = clocks->depth = 0;
         clocks->real_began = cli_monotonic_ns();
@@ -130,7 +137,7 @@ bool sim_outage_pace_attempt(struct wg_exporter_ctx *ctx) {
         note.was_too_slow = cli_monotonic_ns() - clocks->real_began >= REAL_LIMIT;
         check_stack(ctx, &note);
         sim_outage_apply(ctx, &note);
-        sim_outage_catch_up(ctx);
+        move_clocks(ctx);
     }
     clocks->attempt_at = ctx->now + ctx->spent;
     clocks->client_attempt_at = sim_jumps_time_of(ctx);

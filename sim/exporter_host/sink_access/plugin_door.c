@@ -8,11 +8,11 @@
 #include "exporters/process/http_parcel.h"
 #include "sim/base/references.h"
 #include "sim/base/text.h"
+#include "sim/exporter_host/clock/behind.h"
 #include "sim/exporter_host/isolation/plugin_tape.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/sink_access/plugin_http.h"
 #include "sim/os/http_door.h"
-#include "sim/os/real_time.h"
 #include "sim/os/secrets/masked_pipe.h"
 #include "sim/sinks/services/gateway.h"
 #include "sim/sinks/services/services.h"
@@ -34,9 +34,7 @@ static char *with_url(const char *text, const char *url) {
 
 /* It only receives: a request waits for sim_door_serve, in a call of its own exporter. */
 static void transfer(void *server, struct wg_exporter_ctx *caller) {
-    if (caller != NULL) {
-        caller->port->jumps.http_at = cli_monotonic_ns();
-    }
+    (void)caller;
     http_door_transfer(server);
 }
 
@@ -196,7 +194,8 @@ static void serve_recorded(struct wg_exporter_ctx *ctx, struct sim_plugin_tape *
     while (!ctx->wait.is_cut_off &&
            (serve_recorded_request(ctx, tape) || sim_sink_replay_next(ctx) ||
             sim_proxy_replay_next(ctx) || sim_silence_replay_next(ctx) ||
-            sim_close_limit_replay_next(ctx) || sim_outage_replay_next(ctx))) {
+            sim_close_limit_replay_next(ctx) || sim_outage_replay_next(ctx) ||
+            sim_behind_replay_next(ctx))) {
     }
 }
 

@@ -261,7 +261,8 @@ static wg_time time_to_grant(struct sim_plugin_proxy *proxy) {
     if (proxy->granted == 0) {
         proxy->responses = jumps->responses;
     }
-    wg_time skipped = jumps->faults > 0 ? jumps->skipped_in_calls : jumps->skipped;
+    wg_time skipped =
+        jumps->faults > 0 ? jumps->skipped_in_calls : jumps->skipped - jumps->followed;
     wg_time lag = jumps->responses > proxy->responses ? skipped : 0;
     return options_of(proxy)->reconnect_limit + MIN(lag, CATCH_UP_LIMIT);
 }

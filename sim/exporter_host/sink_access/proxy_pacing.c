@@ -180,7 +180,7 @@ void sim_proxy_pace(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
         progress->records++;
     } else if (call->kind == WG_PLUGIN_TIMER && progress->offered > progress->acknowledged) {
         uint32_t idle_timers = progress->idle_timers++;
-        if (!proxy->is_silent) {
+        if (!proxy->is_silent && !ctx->has_followed) {
             pace_timer(proxy, ctx, idle_timers);
         }
     }

@@ -77,9 +77,13 @@ static void fail(struct kit_case_result *result) {
 
 bool kit_result_outcome(struct kit_case_result *result) {
     const struct wg_run_result *run = &result->job.result;
+    const char *slow_clock = kit_excuse(run, SIM_UNCHECKED_CLOCK_STALLED);
     switch (kit_outcome_of(&result->job)) {
     case KIT_NOTHING_SEEN:
-        return false;
+        if (slow_clock != NULL) {
+            kit_result_not_tested(result, slow_clock, NULL);
+        }
+        return slow_clock != NULL;
     case KIT_TOO_SLOW:
         kit_result_not_tested(result, run->error, "a higher --case-timeout D");
         return true;

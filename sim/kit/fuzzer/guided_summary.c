@@ -176,6 +176,13 @@ void kit_add_guidance_notices(struct wg_notices *notices, const struct kit_comma
                   "`$(pkg-config --cflags --libs waggle-fuzz)`, or with `waggle_add_fuzzer` in "
                   "CMake");
     }
+    if (guided->slow_clock.text[0] != '\0') {
+        wg_notices_add(notices, (struct wg_notice){.kind = WG_NOTICE_NOT_RUN,
+                                                   .label = "not checked",
+                                                   .subject = "an input that did not finish",
+                                                   .text = guided->slow_clock.text,
+                                                   .brief = "the plugin's clock fell behind"});
+    }
     if (guided->inputs > 0 && guided->keepers.board->is_unguarded) {
         add_limit(notices, "not guarded", "your own SQLite files were not guarded",
                   "your own SQLite files: the system does not allow seccomp notifications");

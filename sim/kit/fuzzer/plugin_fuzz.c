@@ -61,7 +61,7 @@ static bool take_finding(struct kit_fuzz *fuzz, struct cli_job *job) {
 static const char *reason_if_unchecked(const struct kit_target *target, const struct cli_job *job) {
     static const enum sim_unchecked codes[] = {
         SIM_UNCHECKED_LOSS_WITHOUT_REFERENCE, SIM_UNCHECKED_STATE_WITHOUT_REFERENCE,
-        SIM_UNCHECKED_LONGER_TIMEOUT, SIM_UNCHECKED_KEEP_ALIVE};
+        SIM_UNCHECKED_LONGER_TIMEOUT, SIM_UNCHECKED_KEEP_ALIVE, SIM_UNCHECKED_CLOCK_STALLED};
     const struct wg_result_not_checked *entry = NULL;
     for (size_t i = 0; entry == NULL && i < KIT_COUNT(codes); i++) {
         entry = kit_not_checked(&job->result, codes[i]);

@@ -65,7 +65,8 @@ struct kit_worker {
 
     /* From its keeper. */
     char args_json[KIT_ARGS_BYTES], folder[PATH_MAX];
-    uint16_t server_port, proxy_port;
+    uint16_t server_port, proxy_port, door_port;
+    _Atomic int server_state; /* enum sim_server_state, of the proxy or the door */
     char door_url[32]; /* that ${sink.url} has become, or empty */
     int reset_socket;  /* for an enum kit_request; -1 = the sink is always empty */
     bool reuses_sessions; /* of the database, which are not quite like new ones */
@@ -96,6 +97,7 @@ struct kit_worker {
     uint32_t replays; /* of the latest input, so far */
     bool had_threads; /* the plugin, in some input */
     struct kit_input_counts counts;
+    struct wg_phrase slow_clock; /* why an input could not finish, or empty */
     struct kit_ledger ledger;
     bool restarts_at_end; /* of the latest input; see struct kit_play */
     uint32_t call_kind; /* enum wg_plugin_call_kind of the latest call */

@@ -248,10 +248,10 @@ static bool examine_stall(struct kit_delivery *d, struct kit_play play, bool *is
         play.outcome = outcome; /* it has taken the record after all */
         return examine_stall(d, play, is_compared);
     }
-    if (outcome.stall != KIT_CAUGHT_UP) {
+    if (outcome.stall != KIT_CAUGHT_UP && !outcome.had_slow_clock) {
         report_stall(d, &outcome);
     }
-    return true;
+    return outcome.stall == KIT_CAUGHT_UP;
 }
 
 /* --- one input -------------------------------------------------------------------------------- */

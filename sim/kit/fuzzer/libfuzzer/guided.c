@@ -122,6 +122,9 @@ static bool run_workers(struct kit_guided *guided, uint32_t count) {
         guided->peak_bytes = MAX(guided->peak_bytes, keepers->board->workers[i].peak_bytes);
         guided->exports += keepers->board->workers[i].exports;
         add_counts(&guided->counts, &keepers->board->workers[i].counts);
+        if (keepers->board->workers[i].slow_clock.text[0] != '\0') {
+            guided->slow_clock = keepers->board->workers[i].slow_clock;
+        }
     }
     if (failed == NULL) {
         return false;

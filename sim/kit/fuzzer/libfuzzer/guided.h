@@ -15,6 +15,7 @@ struct kit_guided {
     uint64_t inputs, exports, peak_bytes;
     struct kit_input_counts counts;
     uint64_t inputs_in_cluster; /* of those with new coverage */
+    struct wg_phrase slow_clock; /* as in struct kit_worker */
     struct kit_life_finding finding;
     struct kit_lines lines; /* after kit_guided_measure */
     /* Private. */

@@ -316,7 +316,8 @@ static uint32_t run_rounds(struct player *p, uint32_t most) {
         }
         attempts += activity_of(p) != activity;
         /* A thread's attempts may leave no trace, but no deadline is further away than this. */
-        bool has_waited = director->port->jumps.skipped - skipped > SIM_LONGEST_FLUSH;
+        bool has_waited = sim_threads_have_native(director->port) &&
+                          director->port->jumps.skipped - skipped > SIM_LONGEST_FLUSH;
         if ((must_retry ? ++retries >= MOST_RETRIES : !has_fired) ||
             (has_waited ? round : attempts) >= MOST_ATTEMPTS) {
             break;
@@ -368,6 +369,11 @@ static void catch_up(struct player *p) {
     }
     outcome->stall = stall_of(p);
     outcome->last_log = p->complaints.last;
+    const char *behind = p->director.port->jumps.behind;
+    outcome->had_slow_clock = behind[0] != '\0';
+    if (outcome->had_slow_clock && outcome->stall != KIT_CAUGHT_UP && p->play->rounds == 0) {
+        p->worker->slow_clock = wg_phrase("%s", behind);
+    }
     outcome->position = outcome->stall == KIT_REJECTS ? p->next : p->due;
     outcome->is_delivered_again = outcome->position <= p->earlier;
     if (outcome->position > 0) {
@@ -433,6 +439,8 @@ void kit_play_life(const struct kit_target *target, struct kit_worker *worker,
                                            .sink = p.web != NULL ? SIM_SINK_REAL : SIM_SINK_OWN};
     struct sim_plugin_port_options port;
     options.service = 0;
+    sim_jumps_note_keepers_port(worker->proxy_port != 0 ? worker->proxy_port : worker->door_port,
+                                &worker->server_state);
     sim_plugin_port_options_init(&port);
     port.exporters = &exporter;
     port.exporter_count = port.partition_count = 1;

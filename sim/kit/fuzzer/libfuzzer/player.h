@@ -26,6 +26,7 @@ struct kit_play {
         bool was_refused;          /* see struct kit_ledger */
         bool had_work_left;        /* after the last step */
         bool is_delivered_again;   /* an earlier instance has had that record too */
+        bool had_slow_clock;       /* so that a stall shows nothing */
         struct wg_phrase last_log; /* see complaints.h */
     } outcome;
 };

@@ -3,6 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/references.h"
+#include "sim/exporter_host/clock/jumps.h"
 #include "sim/exporter_host/sink_access/database_guard.h"
 #include "sim/storage_checks/empty_sink.h"
 #include "sim/kit/fuzzer/libfuzzer/sink_reader.h"
@@ -106,6 +107,7 @@ static bool open_door(struct kit_sink_server *server, char **args) {
     }
     snprintf(server->worker->door_url, sizeof server->worker->door_url, "http://127.0.0.1:%u",
              port);
+    server->worker->door_port = port;
     replace(args, SIM_DATABASE_URL, server->worker->door_url);
     return true;
 }
@@ -298,10 +300,20 @@ static void serve_door(struct kit_sink_server *server) {
     http_door_transfer(server->door);
 }
 
+static enum sim_server_state state_of(const struct kit_sink_server *server) {
+    if (server->proxy == NULL || sim_tcp_proxy_is_idle(server->proxy)) {
+        return SIM_SERVER_IDLE;
+    }
+    struct sim_tcp_sightings seen = sim_tcp_proxy_sightings(server->proxy);
+    return seen.has_encrypted || seen.has_unknown ? SIM_SERVER_UNKNOWN : SIM_SERVER_BUSY;
+}
+
 void kit_sink_server_serve(struct kit_sink_server *server) {
+    server->worker->server_state = SIM_SERVER_BUSY;
     if (server->proxy != NULL) {
         serve_proxy(server);
     } else if (server->door != NULL) {
         serve_door(server);
     }
+    server->worker->server_state = state_of(server);
 }

@@ -1,4 +1,4 @@
-/* Notes what a jump could overtake: the peers of sockets, and timers in the kernel (shared.h). */
+/* Notes the peers and options of sockets (shared.h). */
 #undef _GNU_SOURCE /* it would give `connect` a union as its parameter */
 #include "exporters/clock-hook/hook.h"
 #include "exporters/clock-hook/linked.h"
@@ -9,7 +9,6 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/time.h>
-#include <sys/timerfd.h>
 #include <unistd.h>
 
 static bool is_set(int fd, int level, int option) {
@@ -52,6 +51,7 @@ static void note_socket(int fd, const struct sockaddr *peer, bool is_connected) 
     hook_shared->sockets[fd].sends_datagrams = type == SOCK_DGRAM;
     hook_shared->sockets[fd].awaits_response = !is_connected;
     note_options(fd);
+    hook_raise(&hook_shared->socket_count, fd + 1);
 }
 
 int (*wg_connect_check)(int fd, const void *address, size_t len);
@@ -78,60 +78,4 @@ WRAPPER int setsockopt(int fd, int level, int option, const void *value, socklen
         note_options(fd);
     }
     return result;
-}
-
-static void note_timer(void) {
-    if (hook_is_followed()) {
-        hook_shared->is_unsafe = true;
-    }
-}
-
-/* The clocks may have jumped before the timer was created. */
-static struct itimerspec on_real_clock(struct itimerspec value, bool is_absolute) {
-    int64_t offset = hook_offset_of(hook_clock_of(&value.it_value));
-    if (is_absolute && hook_is_valid(&value.it_value) && hook_nanoseconds(&value.it_value) > 0) {
-        int64_t at = hook_nanoseconds(&value.it_value) - offset;
-        value.it_value = hook_timespec(at > 0 ? at : 1); /* 0 would disarm it */
-    }
-    return value;
-}
-
-WRAPPER int timerfd_settime(int fd, int flags, const struct itimerspec *value,
-                            struct itimerspec *ret_old) {
-    FIND_REAL(timerfd_settime);
-    struct itimerspec moved = on_real_clock(*value, (flags & TFD_TIMER_ABSTIME) != 0);
-    return real(fd, flags, &moved, ret_old);
-}
-
-WRAPPER int timer_settime(timer_t timer, int flags, const struct itimerspec *restrict value,
-                          struct itimerspec *restrict ret_old) {
-    FIND_REAL(timer_settime);
-    struct itimerspec moved = on_real_clock(*value, (flags & TIMER_ABSTIME) != 0);
-    return real(timer, flags, &moved, ret_old);
-}
-
-WRAPPER int timerfd_create(clockid_t clock, int flags) {
-    FIND_REAL(timerfd_create);
-    note_timer();
-    return real(clock, flags);
-}
-
-WRAPPER int timer_create(clockid_t clock, struct sigevent *restrict event,
-                         timer_t *restrict ret_timer) {
-    FIND_REAL(timer_create);
-    note_timer();
-    return real(clock, event, ret_timer);
-}
-
-WRAPPER int setitimer(int which, const struct itimerval *restrict value,
-                      struct itimerval *restrict ret_old) {
-    FIND_REAL(setitimer);
-    note_timer();
-    return real(which, value, ret_old);
-}
-
-WRAPPER unsigned alarm(unsigned seconds) {
-    FIND_REAL(alarm);
-    note_timer();
-    return real(seconds);
 }

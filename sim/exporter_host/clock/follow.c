@@ -1,0 +1,321 @@
+/* See follow.h. A catch-up alternates between two things until no virtual time is left: it serves
+ * the process until all its threads wait, and it moves the clock to their next deadline. */
+#include "sim/exporter_host/clock/follow.h"
+
+#include "sim/exporter_host/clock/behind.h"
+#include "sim/exporter_host/clock/native_threads.h"
+#include "sim/exporter_host/sink_access/proxy_internal.h"
+#include "sim/os/real_time.h"
+
+#include <sys/param.h>
+
+#define LONGEST_LAG WG_SECOND /* before other calls than timers catch up too */
+#define TOLERATED_LATENESS (2 * WG_SECOND)
+/* A run waits that long for an acknowledgement. An exporter whose clock has followed is stuck. */
+#define ENOUGH_IN_VAIN (5 * WG_MINUTE)
+#define FIRST_PAUSE (10 * WG_US)
+#define LONGEST_PAUSE (2 * WG_MS)
+
+/* Each wake-up costs real time, and a failed attempt as much as several. Beyond the budget of a
+ * run, each call still gets a few. */
+enum { WAKES_IN_RUN = 30000, WAKES_PER_FAILURE = 4, WAKES_IN_CALL = 8 };
+enum { FAILURES_PER_THREAD = 8 }; /* without a pause, and so until virtual time ends the fault */
+enum { MOST_OVERRUNS = 2 };       /* then calls stop waiting, until the threads are seen asleep */
+enum { MOST_POLLS = 8 };
+
+struct catch_up {
+    struct wg_exporter_ctx *ctx;
+    struct sim_program_clock *clock;
+    wg_time owed_for; /* since when the process has owed an acknowledgement; negative = nothing */
+    struct sim_sleepers seen;
+};
+
+bool sim_follow_has_budget(const struct sim_jumps *jumps) {
+    return jumps->wakes < WAKES_IN_RUN;
+}
+
+static uint64_t failures_of(const struct sim_plugin_port *port) {
+    return port->jumps.faults + port->jumps.file_errors;
+}
+
+/* --- waiting until the process waits ---------------------------------------------------------- */
+
+/* Where the protocol is unknown, only a thread that waits for a socket can expect more. */
+static bool awaits_proxy(const struct catch_up *up) {
+    const struct sim_plugin_port *port = up->ctx->port;
+    for (uint32_t i = 0; port->proxies != NULL && i < port->options.exporter_count; i++) {
+        const struct sim_tcp_proxy *tcp = port->proxies[i].tcp;
+        enum sim_tcp_traffic traffic =
+            tcp != NULL ? sim_tcp_proxy_traffic(tcp, up->ctx->broker) : SIM_TCP_NO_TRAFFIC;
+        if (traffic == SIM_TCP_POSSIBLE_TRAFFIC) {
+            struct sim_tcp_sightings sightings = sim_tcp_proxy_sightings(tcp);
+            if (up->seen.polls || !(sightings.has_encrypted || sightings.has_unknown)) {
+                return true;
+            }
+        } else if (traffic == SIM_TCP_RESPONSE_DUE) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static enum sim_obstacle observe(struct catch_up *up) {
+    struct sim_plugin_port *port = up->ctx->port;
+    sim_program_clock_step(up->clock, 0); /* a signal may have come just before a wait */
+    up->seen = sim_sleepers_observe(up->clock);
+    if (up->seen.is_busy || up->seen.has_child ||
+        !sim_watchers_stay_idle(&port->watchers, -1, 0, 0)) {
+        return up->seen.has_child ? SIM_OBSTACLE_CHILD : SIM_OBSTACLE_WORK;
+    }
+    if (up->seen.left <= 0) {
+        return SIM_OBSTACLE_UNKNOWN_WAIT;
+    }
+    if (sim_jumps_may_await_server(up->clock, up->seen.polls)) {
+        bool will_read = up->seen.polls || up->seen.left < WG_SECOND;
+        bool is_due = will_read && sim_program_clock_is_native(up->clock) &&
+                      sim_jumps_may_await_server(up->clock, false);
+        return is_due ? SIM_OBSTACLE_RESPONSE : SIM_OBSTACLE_OTHER_SERVER;
+    }
+    if (up->ctx->process != NULL && awaits_proxy(up)) {
+        return SIM_OBSTACLE_RESPONSE;
+    }
+    return sim_threads_have_request_of(port, up->ctx->broker) ? SIM_OBSTACLE_REQUEST
+                                                              : SIM_OBSTACLE_NONE;
+}
+
+/* Returns whether there was anything to serve within `pause`. */
+static bool serve_process(struct wg_exporter_ctx *ctx, wg_time pause) {
+    struct sim_watchers *watchers = &ctx->port->watchers;
+    if (sim_watchers_stay_idle(watchers, -1, 0, pause)) {
+        return false;
+    }
+    /* A call in this process cannot take the operations of another one. */
+    sim_watchers_wait(watchers, ctx->process != NULL ? ctx : NULL, -1, 0, 0);
+    if (ctx->process != NULL && !ctx->wait.is_cut_off) {
+        sim_door_serve(ctx);
+    }
+    return true;
+}
+
+static bool passes_in_real_time(const struct catch_up *up, enum sim_obstacle obstacle) {
+    return obstacle == SIM_OBSTACLE_WORK ||
+           (up->owed_for >= 0 &&
+            (obstacle == SIM_OBSTACLE_RESPONSE || obstacle == SIM_OBSTACLE_CHILD));
+}
+
+static enum sim_obstacle await_sleep(struct catch_up *up, bool has_woken) {
+    struct sim_plugin_port *port = up->ctx->port;
+    struct sim_follower *follower = &up->clock->follower;
+    struct sim_work_budget budget = {0};
+    int threads = MAX(up->clock->shared->wait_count - 1, 1);
+    uint64_t most_failures = failures_of(port) + FAILURES_PER_THREAD * (uint64_t)threads;
+    if (has_woken) {
+        serve_process(up->ctx, FIRST_PAUSE);
+    }
+    for (wg_time pause = FIRST_PAUSE; !up->ctx->wait.is_cut_off;) {
+        enum sim_obstacle obstacle = observe(up);
+        if (!passes_in_real_time(up, obstacle)) {
+            follower->overruns = obstacle == SIM_OBSTACLE_NONE ? 0 : follower->overruns;
+            return obstacle;
+        }
+        if (failures_of(port) >= most_failures || (port->jumps.is_racing && pause > FIRST_PAUSE)) {
+            break;
+        }
+        if (follower->overruns >= MOST_OVERRUNS || sim_threads_spend(&budget, port, up->seen)) {
+            follower->overruns += follower->overruns < MOST_OVERRUNS;
+            return obstacle;
+        }
+        pause = serve_process(up->ctx, pause) ? FIRST_PAUSE : MIN(2 * pause, LONGEST_PAUSE);
+    }
+    return SIM_OBSTACLE_INTENDED;
+}
+
+/* --- moving the clock ------------------------------------------------------------------------- */
+
+/* The real time during which all threads have waited is on their clock already. */
+static void credit_real_time(const struct sim_program_clock *clock, struct sim_follower *follower) {
+    int64_t since = follower->real_at;
+    for (int i = 0; i < MIN(clock->shared->wait_count, WG_CLOCK_THREADS); i++) {
+        const struct wg_clock_wait *wait = &clock->shared->waits[i];
+        since = wait->due != 0 ? MAX(since, wait->since) : since;
+    }
+    follower->real_at = cli_monotonic_ns();
+    follower->lag = MAX(follower->lag - MAX(follower->real_at - since, 0), 0);
+}
+
+static bool may_wake(const struct catch_up *up, uint32_t wakes) {
+    if (up->owed_for < 0) {
+        return wakes == 0;
+    }
+    return wakes < WAKES_IN_CALL ||
+           (sim_program_clock_is_native(up->clock) && up->clock->follower.in_vain < ENOUGH_IN_VAIN &&
+            sim_follow_has_budget(&up->ctx->port->jumps));
+}
+
+static enum sim_obstacle follow_deadlines(struct catch_up *up) {
+    struct sim_plugin_port *port = up->ctx->port;
+    struct sim_follower *follower = &up->clock->follower;
+    for (uint32_t wakes = 0;; wakes++) {
+        uint64_t failures = failures_of(port);
+        enum sim_obstacle obstacle = await_sleep(up, wakes > 0);
+        port->jumps.wakes += (failures_of(port) - failures) * WAKES_PER_FAILURE;
+        if (obstacle != SIM_OBSTACLE_NONE) {
+            return obstacle;
+        }
+        credit_real_time(up->clock, follower);
+        wg_time length = MIN(follower->lag, up->seen.left);
+        bool wakes_thread = length == up->seen.left;
+        if (follower->polls >= MOST_POLLS) {
+            return SIM_OBSTACLE_INTENDED;
+        }
+        if (length > sim_jumps_allowance(port, true)) {
+            return SIM_OBSTACLE_SIGNATURES;
+        }
+        if (wakes_thread && !may_wake(up, wakes)) {
+            return SIM_OBSTACLE_TICKS;
+        }
+        sim_jumps_follow(port, up->clock, length);
+        follower->lag -= length;
+        follower->in_vain += length;
+        port->jumps.last_jump_at = sim_jumps_now(&port->jumps);
+        if (!wakes_thread) {
+            return SIM_OBSTACLE_NONE;
+        }
+        port->jumps.wakes += up->owed_for >= 0;
+        up->ctx->proxy_call.hits = 0; /* the next attempt comes after its own pause */
+        sim_threads_show_life(port);
+    }
+}
+
+/* --- one call --------------------------------------------------------------------------------- */
+
+static wg_time debt_of(const struct wg_exporter_ctx *instance, wg_time now) {
+    const struct sim_flush_timer *timer = &instance->flush_timer;
+    return timer->offered > timer->acknowledged ? MAX(now - timer->waiting_since, 0) : -1;
+}
+
+/* Shared objects in this process have one clock for all brokers. */
+static wg_time debt_of_process(const struct wg_exporter_ctx *ctx) {
+    const struct sim_plugin_port *port = ctx->port;
+    wg_time longest = ctx->call->kind == WG_PLUGIN_OPEN ? 0 : debt_of(ctx, ctx->now);
+    for (uint32_t b = 0; b < port->broker_count; b++) {
+        for (uint32_t i = 0; i < port->brokers[b].instance_capacity; i++) {
+            const struct wg_exporter_ctx *each = port->brokers[b].instances[i];
+            if (each != NULL && each->pid == ctx->pid && !each->was_closed) {
+                longest = MAX(longest, debt_of(each, ctx->now));
+            }
+        }
+    }
+    return longest;
+}
+
+/* A client that keeps getting responses, and acknowledges nothing, may be waiting for a lease. That
+ * expires by the server's clock, so its own must not run away. */
+static void note_events(const struct catch_up *up) {
+    const struct sim_plugin_port *port = up->ctx->port;
+    struct sim_follower *follower = &up->clock->follower;
+    const struct sim_plugin_exporter *options = &port->options.exporters[up->ctx->exporter];
+    uint64_t events = port->jumps.progress + failures_of(port);
+    if (events != follower->events || up->owed_for < 0) {
+        follower->in_vain = follower->polls = 0;
+    } else if (up->ctx->call->kind != WG_PLUGIN_EXPORT) {
+        follower->polls += (options->has_proxy || options->sink == SIM_SINK_REAL) &&
+                           port->jumps.responses != follower->responses;
+    }
+    follower->events = events;
+    follower->responses = up->ctx->call->kind != WG_PLUGIN_EXPORT ? port->jumps.responses
+                                                                  : follower->responses;
+}
+
+/* Time that was not followed is kept for as long as a record has been waiting. It matters if a
+ * thread should have woken in it. */
+static void keep_lag(const struct catch_up *up, enum sim_obstacle obstacle) {
+    struct sim_follower *follower = &up->clock->follower;
+    bool is_native = sim_program_clock_is_native(up->clock);
+    bool is_kept = is_native && obstacle != SIM_OBSTACLE_INTENDED &&
+                   follower->in_vain < ENOUGH_IN_VAIN;
+    follower->lag = is_kept ? MIN(follower->lag, MAX(up->owed_for, 0)) : 0;
+    const struct wg_clock_wait *next = sim_program_clock_next_wait(up->clock);
+    wg_time left = obstacle == SIM_OBSTACLE_UNKNOWN_WAIT ? 0
+                   : next != NULL ? next->due - sim_program_clock_now(up->clock)
+                                  : follower->lag;
+    if (follower->lag - MAX(left, 0) > TOLERATED_LATENESS) {
+        sim_behind_report(up->ctx, obstacle, next, up->seen);
+    }
+}
+
+static void catch_up(struct wg_exporter_ctx *ctx, struct sim_program_clock *clock) {
+    struct catch_up up = {ctx, clock, debt_of_process(ctx), {0}};
+    if (up.owed_for < 0 && !sim_program_clock_is_native(clock)) {
+        clock->follower.lag = 0;
+        return;
+    }
+    ctx->is_catching_up = true;
+    ctx->has_followed = sim_program_clock_is_native(clock) && !clock->follower.was_hindered;
+    if (ctx->process == NULL || sim_door_serve(ctx)) {
+        note_events(&up);
+        enum sim_obstacle obstacle =
+            clock->shared->is_unsafe ? SIM_OBSTACLE_TOO_MANY : follow_deadlines(&up);
+        if (!ctx->wait.is_cut_off) { /* or its process has gone, with its clock */
+            sim_program_clock_advance(clock, 0);
+            keep_lag(&up, obstacle);
+            clock->follower.was_hindered = obstacle > SIM_OBSTACLE_TICKS;
+            clock->follower.offset = clock->shared->offset;
+        }
+    }
+    ctx->is_catching_up = false;
+}
+
+/* The threads of a JVM or Python follow only until an outage has hit one of their requests. */
+static bool follows(const struct sim_plugin_port *port, const struct sim_program_clock *clock) {
+    return sim_program_clock_is_native(clock) ||
+           (port->outage.clocks.is_down && port->jumps.faults == 0 && clock->link != NULL);
+}
+
+/* Other jumps have moved the clock too, such as those over the sleeps of a call. */
+static void add_lag(struct sim_follower *follower, wg_time now, int64_t offset) {
+    if (follower->has_begun) {
+        wg_time passed = MAX(now - follower->at, 0);
+        follower->lag = MAX(follower->lag + passed - (offset - follower->offset), 0);
+    } else {
+        follower->real_at = cli_monotonic_ns();
+    }
+    follower->has_begun = true;
+    follower->at = now;
+    follower->offset = offset;
+}
+
+__attribute__((noinline))
+void sim_follow_before_call(struct wg_exporter_ctx *ctx, struct sim_program_clock *clock) {
+    struct sim_plugin_port *port = ctx->port;
+    if (clock == NULL || clock->shared == NULL || ctx->call == NULL || port->options.is_concurrent) {
+        return;
+    }
+    struct sim_follower *follower = &clock->follower;
+    if (!follows(port, clock)) {
+        follower->lag = 0;
+        follower->at = ctx->now;
+        return;
+    }
+    sim_jumps_join(&port->jumps, clock);
+    wg_time before = follower->has_begun ? follower->at : ctx->now;
+    add_lag(follower, ctx->now, clock->shared->offset);
+    uint8_t kind = ctx->call->kind;
+    if (port->jumps.is_off || !sim_program_clock_is_attached(clock)) {
+        return;
+    }
+    if (clock->kind != SIM_CLOCK_OF_PROGRAM && !sim_threads_are_native(clock) &&
+        clock->shared->socket_count == 0) { /* there is nothing to wait for */
+        sim_jumps_follow(port, clock, MIN(follower->lag, sim_jumps_allowance(port, true)));
+        follower->lag = 0;
+        follower->offset = clock->shared->offset;
+        return;
+    }
+    follower->unchecked += ctx->now - before;
+    bool may_wait = kind == WG_PLUGIN_OPEN || kind == WG_PLUGIN_EXPORT || kind == WG_PLUGIN_TIMER;
+    bool is_urgent = kind == WG_PLUGIN_TIMER && debt_of(ctx, ctx->now) >= 0;
+    if (may_wait && (is_urgent || follower->unchecked >= LONGEST_LAG)) {
+        follower->unchecked = 0;
+        catch_up(ctx, clock);
+    }
+}

@@ -1,0 +1,137 @@
+"""Native code has one clock, which follows virtual time (docs/contributing/clocks.md).
+
+The tests count attempts and virtual time. Their waits are far longer than a test may take."""
+
+import json
+
+import pytest
+from bench import built
+from guided_suite import FILES, JOB
+from native_evidence_suite import BOTH, BRIEF, HERE, Native
+from threads_suite import program, worker
+
+pytestmark = pytest.mark.slow
+
+WAITS = HERE / "clock_waits.c"
+WAYS = ("sleeping", "event_loop", "relative_timerfd", "periodic_timerfd", "timer_thread")
+WAYS += ("socket_timeout", "signal_timeout")
+IN_SERVICE = "args: { url: '${sink.url}' }, sink: { service: it }"
+OUTAGE = """services: [{ id: it, type: topic }]
+faults: [{ at: 2s, fault: service.error, for: 60s }]
+tolerate: [{ untested: missing-load, reason: the worker retries without new records }]
+expect:
+  - { that: service, service: it, figure: failedRequests, min: %d, max: %d }
+  - { that: figure, name: exportingRecoveryAfterEnd, max: 5s }"""
+THREE = "brokers: 3, replicationFactor: 3"
+TICKS = ("-DWAY=counted_ticks", "-DTICK_US=1000", "-DMS=1000000", "-DCANCELS")
+
+
+def waiting(way, ms, *flags):
+    return worker(WAITS, f"-DWAY={way}", f"-DMS={ms}", *flags)
+
+
+def checking(name, *flags):
+    return built(HERE / "with_snippet.c", "-w", WAITS, f"-DCHECK={name}", *flags)
+
+
+class Clocks(Native):
+    def run_with(self, code, exporter, more="", *words, **cluster):
+        path = self.scenario(exporter, more, **cluster)
+        return self.json(code, "run", path, "--seed", "1", *BRIEF, *words)["runs"][0]
+
+    def first_acknowledgement(self, exporter):
+        """In virtual seconds."""
+        trace = self.waggle(0, "replay", self.scenario(exporter), "--seed", "1", "--trace").stdout
+        lines = trace.splitlines()
+        first = next(each for each in lines if " EXPORTER_POSITION " in each and " -1 " not in each)
+        return float(first[1 : first.index("]")])
+
+
+class Following(Clocks):
+    def test_each_way_to_wait_retries_at_its_own_pace(self):
+        for way in WAYS:
+            with self.subTest(way):
+                self.run_with(0, f"path: {waiting(way, 3000)}, {IN_SERVICE}", OUTAGE % (19, 21))
+
+    def test_many_attempts_between_two_calls(self):
+        plugin = waiting("event_loop", 100)
+        self.run_with(0, f"path: {plugin}, {IN_SERVICE}", OUTAGE % (590, 610))
+
+    def test_each_broker_follows_on_its_own(self):
+        exporter = f"path: {waiting('relative_timerfd', 3000)}, {IN_SERVICE}"
+        self.run_with(0, exporter, OUTAGE % (57, 63), cluster=f"{THREE}, partitions: 3")
+
+    def test_a_minute_takes_a_virtual_minute(self):
+        for way in "relative_timerfd", "timer_thread", "counted_ticks":
+            with self.subTest(way):
+                at = self.first_acknowledgement(f"path: {waiting(way, 60000, '-DONCE')}")
+                self.assertIn(round(at), range(58, 66))
+
+    def test_the_timers_of_a_program(self):
+        unseen = "tolerate: [{ untested: unchecked-output, reason: a program has no sink here }]"
+        for way in "periodic_timerfd", "timer_thread":
+            command = program(WAITS, f"-DWAY={way}", "-DMS=60000")
+            keys = f"type: stdio, command: [{command}], sink: {{ reconnectLimit: 0s }}"
+            self.run_with(0, keys, unseen)
+
+    def test_a_clock_follows_without_threads_and_never_goes_backwards(self):
+        faults = "faults: [{ at: 3s, fault: broker.kill, target: all, for: 2s }]"
+        for i, keys in enumerate(BOTH):
+            notes = self.folder.parent / f"{self.folder.name[-8:]}-{i}"
+            plugin = checking("one_sleep", f'-DNOTES="{notes}"')
+            self.run_with(0, f"path: {plugin}{keys}", faults, cluster=THREE)
+            times = [int(each) for each in notes.read_text().split()]
+            self.assertEqual(times, sorted(times))
+            self.assertGreater(times[-1] - times[0], 120000 + 7000, "a sleep, and the workload")
+
+
+class InCalls(Clocks):
+    def holds(self, check):
+        for keys in BOTH:
+            with self.subTest(keys):
+                self.run_with(0, f"path: {checking(check)}{keys}", "", "--run-timeout", "40s")
+
+    def test_short_sleeps_end_before_a_long_timeout(self):
+        self.holds("short_sleeps_end_first")
+        (self.folder / "one.life").write_text(f"waggle-life 1\n{JOB}")
+        self.json(0, "fuzz", checking("short_sleeps_end_first"), "--replay", "one.life", *BRIEF)
+
+    def test_timers_fire_and_their_threads_have_the_same_clock(self):
+        self.holds("timers_fire")
+
+    def test_an_alarm(self):
+        self.holds("an_alarm_ends_a_sleep")
+
+    def test_the_unread_ticks_of_a_timerfd_add_up(self):
+        self.holds("unread_ticks_add_up")
+
+    def test_a_deadline_that_has_passed_ends_a_wait(self):
+        self.holds("a_past_deadline_ends_a_wait")
+
+    def test_files_age_with_the_clock(self):
+        self.holds("files_age_with_the_clock")
+
+
+class Behind(Clocks):
+    def test_a_wait_that_cannot_be_followed_is_a_gap_and_misses_no_limit(self):
+        exporter = f"path: {waiting('raw_sleep', 1000)}, {IN_SERVICE}"
+        words = ("run", self.scenario(exporter, OUTAGE % (59, 61)), "--seed", "1", "--out", "out")
+        said = self.rows(4, *words, "--keep-storage")
+        self.assertIn("its clock fell behind virtual time in nanosleep", said)
+        self.assertIn("to complete it, wait with `poll`", said)
+        self.assertNotRegex(said, r"\d (s|min) (behind|after the end)")
+        (answers,) = self.folder.rglob("answers.bin")
+        again = self.waggle(None, "replay", "s.yaml", "--seed", "1", "--answers", answers, "--format", "json")
+        (run,) = json.loads(again.stdout)["runs"]
+        self.assertEqual(run["violations"], [])
+        self.assertIn("in nanosleep", str(run["not_checked"]))
+
+    def test_a_thread_that_ticks_too_often_is_not_stuck(self):
+        run = self.run_with(4, f"path: {worker(WAITS, *TICKS)}, sink: {{ reconnectLimit: 0s }}")
+        self.assertEqual(run["violations"], [])
+        self.assertIn("in usleep, because its threads wake too often", str(run["not_checked"]))
+
+    def test_a_thread_whose_clock_has_followed_is_stuck(self):
+        plugin = waiting("counted_ticks", 10**9, "-DTICK_US=900000", "-DCANCELS")
+        run = self.run_with(1, f"path: {plugin}")
+        self.assertEqual(run["violations"][0]["reason"], "never-acknowledges")

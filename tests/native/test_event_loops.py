@@ -23,8 +23,8 @@ TWINS = {  # the case that each bug fails, and words of its finding
 ONE_BROKER = {"brokers": 1, "partitions": 1, "replicationFactor": 1}
 
 
-def plugin(loop, bug="none"):
-    return built(f"loops/on_{loop}.c", f"-DBUG={bug}", *LIBRARIES[loop])
+def plugin(loop, bug="none", *flags):
+    return built(f"loops/on_{loop}.c", f"-DBUG={bug}", *flags, *LIBRARIES[loop])
 
 
 def scenario(folder, path, url="${sink.url}/?onConflict=ignore", sink=None, **keys):
@@ -59,7 +59,8 @@ def test_it_tries_once_in_each_second_of_an_outage(waggle, tmp_path, loop):
     recovery = {"that": "figure", "name": "exportingRecoveryAfterEnd", "max": "2s"}
     outage = {"at": "5s", "fault": "service.error", "for": "30s"}
     limits = [{**attempts, "min": 29, "max": 30}, recovery]
-    path = scenario(tmp_path, plugin(loop), faults=[outage], expect=limits)
+    large = "-DBATCH_BYTES=4000000"  # so that one request takes the whole backlog
+    path = scenario(tmp_path, plugin(loop, "none", large), faults=[outage], expect=limits)
     waggle("run", path, "--seed", 1, "--shrink", "off")
 
 

@@ -19,7 +19,10 @@
 #endif
 
 enum bug { none, ignores_error, no_timeout };
-enum { TICK_MS = 1000, TIMEOUT_MS = 10000, ACKNOWLEDGE_NS = 250000000, BATCH_BYTES = 1 << 18 };
+enum { TICK_MS = 1000, TIMEOUT_MS = 10000, ACKNOWLEDGE_NS = 250000000 };
+#ifndef BATCH_BYTES
+#define BATCH_BYTES (1 << 18)
+#endif
 
 struct batch {
     char *lines;

@@ -79,8 +79,9 @@ static void ring(union sigval value) {
 
 static void timer_thread(int ms) {
     struct alarm alarm;
-    struct sigevent event = {
-        .sigev_notify = SIGEV_THREAD, .sigev_notify_function = ring, .sigev_value.sival_ptr = &alarm};
+    struct sigevent event = {.sigev_notify = SIGEV_THREAD,
+                             .sigev_notify_function = ring,
+                             .sigev_value.sival_ptr = &alarm};
     timer_t timer;
     int64_t began = ms_on(CLOCK_MONOTONIC);
     sem_init(&alarm.has_rung, 0, 0);

@@ -2,19 +2,17 @@
 
 The tests count attempts and virtual time. Their waits are far longer than a test may take."""
 
-import json
-
 import pytest
 from bench import built
-from guided_suite import FILES, JOB
+from guided_suite import JOB
 from native_evidence_suite import BOTH, BRIEF, HERE, Native
 from threads_suite import program, worker
 
 pytestmark = pytest.mark.slow
 
 WAITS = HERE / "clock_waits.c"
-WAYS = ("sleeping", "event_loop", "relative_timerfd", "periodic_timerfd", "timer_thread")
-WAYS += ("socket_timeout", "signal_timeout")
+WAYS = ["sleeping", "event_loop", "relative_timerfd", "periodic_timerfd", "timer_thread"]
+WAYS += ["socket_timeout", "signal_timeout"]
 IN_SERVICE = "args: { url: '${sink.url}' }, sink: { service: it }"
 OUTAGE = """services: [{ id: it, type: topic }]
 faults: [{ at: 2s, fault: service.error, for: 60s }]
@@ -121,8 +119,7 @@ class Behind(Clocks):
         self.assertIn("to complete it, wait with `poll`", said)
         self.assertNotRegex(said, r"\d (s|min) (behind|after the end)")
         (answers,) = self.folder.rglob("answers.bin")
-        again = self.waggle(None, "replay", "s.yaml", "--seed", "1", "--answers", answers, "--format", "json")
-        (run,) = json.loads(again.stdout)["runs"]
+        (run,) = self.json(4, "replay", "s.yaml", "--seed", "1", "--answers", answers)["runs"]
         self.assertEqual(run["violations"], [])
         self.assertIn("in nanosleep", str(run["not_checked"]))
 

@@ -148,7 +148,8 @@ static bool may_wake(const struct catch_up *up, uint32_t wakes) {
         return wakes == 0;
     }
     return wakes < WAKES_IN_CALL ||
-           (sim_program_clock_is_native(up->clock) && up->clock->follower.in_vain < ENOUGH_IN_VAIN &&
+           (sim_program_clock_is_native(up->clock) &&
+            up->clock->follower.in_vain < ENOUGH_IN_VAIN &&
             sim_follow_has_budget(&up->ctx->port->jumps));
 }
 
@@ -288,7 +289,8 @@ static void add_lag(struct sim_follower *follower, wg_time now, int64_t offset) 
 __attribute__((noinline))
 void sim_follow_before_call(struct wg_exporter_ctx *ctx, struct sim_program_clock *clock) {
     struct sim_plugin_port *port = ctx->port;
-    if (clock == NULL || clock->shared == NULL || ctx->call == NULL || port->options.is_concurrent) {
+    if (clock == NULL || clock->shared == NULL || ctx->call == NULL ||
+        port->options.is_concurrent) {
         return;
     }
     struct sim_follower *follower = &clock->follower;

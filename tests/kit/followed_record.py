@@ -80,6 +80,8 @@ class Run:
 
 CHECKS = {
     "ack-soundness": Run.is_lost,
+    "export-at-least-once": Run.is_lost,
+    "sink-loss": Run.is_named,
     "liveness": Run.is_first_unacknowledged,
     "sink-duplicates": Run.is_stored_twice,
     "sink-content": Run.is_named,
@@ -94,5 +96,5 @@ def doubt(mark, folder, sink):
         needs_one = invariant in CHECKS and invariant != "sink-state"
         is_excused = mark["failure"].split()[-1].startswith(NO_RECORD)
         return "it follows no record" if needs_one and not is_excused else None
-    check = CHECKS[invariant]
+    check = CHECKS.get(invariant, Run.is_named)
     return None if check(Run(mark, folder, sink)) else f"not {check.__name__}"

@@ -256,7 +256,8 @@ const char *wg_finding_advice(const struct wg_run_result *run,
     bool has_wrong_cell =
         wg_has_reason(violation, REASON_LINES_MISSING) && violation->column != NULL;
     bool lacks_rows = wg_has_trait(violation, TRAIT_MISSING_DATA) && !has_wrong_cell;
-    bool may_lack_sync = evidence->fate == WG_FATE_UNKNOWN && evidence->uses_sqlite;
+    bool may_lack_sync = evidence->uses_sqlite && (evidence->fate == WG_FATE_UNKNOWN ||
+                                                   evidence->fate == WG_FATE_NOT_SYNCED);
     if (lacks_rows && may_lack_sync && has_counter(run, "file.powerLosses")) {
         return UNSAFE_SQLITE;
     }

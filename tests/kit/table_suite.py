@@ -192,6 +192,13 @@ class Table(Bench):
             done = self.waggle(code, "plugin", "test", "target.yaml", *words)
         self.assertIn("are stored only if timestamps rise", done.stdout)
 
+    def test_a_database_that_was_not_synced_is_said_to_be_so(self):
+        (row,) = (each for each in ROWS if each.case == "power-loss")
+        self.fails(row)
+        mark = FAILED_CARDS[rows_with_the_defect_of(row)][row.case]
+        self.assertIn("while sink.db was not synced", mark["evidence"]["observed"])
+        self.assertIn("synchronous = EXTRA", mark["advice"])
+
     def test_redis_loses_its_scripts_in_a_shutdown(self):
         row = Row("each-db-shutdown", "redis", "loads-script-once", "liveness")
         self.fails(row)

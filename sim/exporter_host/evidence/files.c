@@ -43,6 +43,7 @@ static bool observe_sqlite(struct sim_observer *observer, enum sim_file_kind kin
     if ((journal > 0 && kind == SIM_FILE_CREATE) || (log > 0 && kind == SIM_FILE_WRITE)) {
         observer->transaction_tick = observer->ticks;
     }
+    observer->last_sync_tick = kind == SIM_FILE_SYNC ? observer->ticks : observer->last_sync_tick;
     if (journal > 0 ? kind == SIM_FILE_UNLINK || kind == SIM_FILE_TRUNCATE
                     : log > 0 && kind == SIM_FILE_SYNC) {
         end_transaction(observer);
@@ -88,11 +89,13 @@ void sim_observe_file(struct sim_observer *observer, const struct sim_file_opera
 }
 
 void sim_observe_unsynced(struct sim_observer *observer, const char *path, bool is_name) {
-    if (observer != NULL && observer->sqlite_file[0] == '\0') {
+    if (observer != NULL) {
         struct wg_phrase text =
             wg_phrase("%s%s", is_name ? SIM_UNSYNCED_NAME : "", base_name(path));
-        sim_events_add(observer, SIM_SAW_UNSYNCED, text_of(text.text))->subject =
-            sim_must_copy(path);
+        struct sim_observed_event *event =
+            sim_events_add(observer, SIM_SAW_UNSYNCED, text_of(text.text));
+        event->subject = sim_must_copy(path);
+        event->last_sync_tick = observer->last_sync_tick;
     }
 }
 
@@ -151,8 +154,27 @@ static const struct sim_observed_event *largest_write(struct sim_episode batch) 
     return largest;
 }
 
+/* An open transaction has unsynced writes too, so SQLite must have synced nothing since. */
+static const struct sim_observed_event *unsynced_database(struct sim_episode batch) {
+    const struct sim_observer *observer = batch.observer;
+    const struct sim_observed_event *write =
+        sim_episode_first(batch, SIM_SAW_WRITE | SIM_SAW_COMMIT);
+    for (size_t i = batch.end; write != NULL && i < observer->event_count; i++) {
+        const struct sim_observed_event *each = &observer->events[i];
+        if (each->kind == SIM_SAW_UNSYNCED && each->last_sync_tick + 1 < write->tick &&
+            (strcmp(each->text, observer->sqlite_file) == 0 ||
+             length_before(each->text, "-wal") > 0)) {
+            return each;
+        }
+    }
+    return NULL;
+}
+
 /* A file that replaces an unsynced one may carry its records on. */
 const struct sim_observed_event *sim_files_unsynced(struct sim_episode batch) {
+    if (batch.observer->sqlite_file[0] != '\0') {
+        return unsynced_database(batch);
+    }
     const struct sim_observed_event *events = batch.observer->events, *write = largest_write(batch);
     const char *file = write != NULL ? write->subject : NULL;
     bool is_synced = false;

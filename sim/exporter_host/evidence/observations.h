@@ -44,6 +44,7 @@ struct sim_observed_event {
     uint64_t signature;
     int64_t bytes; /* of writes to a file */
     bool syncs;    /* its file, or all files */
+    uint64_t last_sync_tick; /* of SQLite, at a power loss */
     char *text;
     char *place;   /* of an error, or the former name of a file, or NULL */
     char *subject; /* the rejected request, the dead thread or the file, or NULL */
@@ -116,6 +117,7 @@ struct sim_observer {
     uint8_t call_kind;
     wg_node_id caller;                          /* the broker */
     uint64_t last_fault_tick, transaction_tick; /* the latter: when SQLite began its last one */
+    uint64_t last_sync_tick;                    /* of one of SQLite's files */
     char sqlite_file[64];                       /* empty if none was seen */
     struct sim_observed_stream *current;
     wg_time last_fault_at, last_write_at, longest_delay;

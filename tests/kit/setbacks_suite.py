@@ -78,6 +78,11 @@ class Inputs(WithFiles):
         result, _ = self.replay(1, "silent", ORDINARY + "wait 2000\n" + JOB)
         self.assertNotIn("deprecated", result["finding"]["happened"])
 
+    def test_nor_is_an_error_from_which_it_has_recovered(self):
+        steps = ORDINARY + "wait 2000\nfail down 0 1\n" + ORDINARY + "wait 4000\n" + JOB
+        said = self.replay(1, "silent", steps)[0]["finding"]["happened"]
+        self.assertRegex(said, "although the failures have ended$")
+
     def test_a_printed_runtime_error_does_not_hide_a_crash(self):
         evidence = self.replay(1, "noisy_crash")[0]["finding"]["evidence"]
         self.assertIn("SEGV", evidence["error"])

@@ -84,7 +84,14 @@ static int store(struct batch *batch) {
     if (BUG == silent) {
         warn(batch, "this format is deprecated");
     }
-    return (!is_special || accepts_special(batch)) && write_file(batch);
+    if (is_special && !accepts_special(batch)) {
+        return 0;
+    }
+    int is_written = write_file(batch);
+    if (!is_written) {
+        warn(batch, "the disk has failed");
+    }
+    return is_written;
 }
 
 static void disconnect(struct batch *batch) {

@@ -23,13 +23,14 @@ void kit_complaints_add(struct kit_complaints *complaints, text_view line, uint3
     }
     complaints->count++;
     complaints->last = text;
+    complaints->has_progressed = false;
 }
 
 void kit_complaints_note_progress(struct kit_complaints *complaints, wg_position acknowledged) {
     if (acknowledged > complaints->acknowledged) {
         complaints->acknowledged = acknowledged;
         complaints->usual = complaints->kept;
-        complaints->last.text[0] = '\0';
+        complaints->has_progressed = true;
     }
 }
 

@@ -1,6 +1,6 @@
 /* The errors and warnings that a plugin logs during one life, and the one that may explain a stall.
- * A line explains nothing if the plugin has made progress since, or if it has logged the same
- * before any failure and made progress then. */
+ * A line explains nothing if the plugin has logged the same before any failure, and made progress
+ * then, or if it belongs to an `open` that succeeded. */
 #ifndef SIM_KIT_GUIDED_COMPLAINTS_H
 #define SIM_KIT_GUIDED_COMPLAINTS_H
 
@@ -14,6 +14,7 @@ struct kit_complaints {
     uint32_t hits_at_start; /* of failures, which are counted across lives */
     uint32_t count;
     struct wg_phrase last; /* empty if no line is relevant */
+    bool has_progressed;   /* since that line */
     /* Private. */
     uint64_t signatures[KIT_KEPT_COMPLAINTS]; /* of the lines before the first failure */
     uint32_t kept, usual;                     /* the first `usual` of them preceded progress */

@@ -249,6 +249,12 @@ static bool examine_stall(struct kit_delivery *d, struct kit_play play, bool *is
         return examine_stall(d, play, is_compared);
     }
     if (outcome.stall != KIT_CAUGHT_UP && !outcome.had_slow_clock) {
+        /* An error from which it has recovered matters only if the stall needs the failures. */
+        play.outcome = outcome;
+        if (outcome.has_outlived_log && outcome.last_log.text[0] != '\0' &&
+            !is_caused_by_failures(d, play)) {
+            outcome.last_log.text[0] = '\0';
+        }
         report_stall(d, &outcome);
     }
     return outcome.stall == KIT_CAUGHT_UP;

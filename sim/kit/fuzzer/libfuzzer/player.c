@@ -369,6 +369,7 @@ static void catch_up(struct player *p) {
     }
     outcome->stall = stall_of(p);
     outcome->last_log = p->complaints.last;
+    outcome->has_outlived_log = p->complaints.has_progressed;
     const char *behind = p->director.port->jumps.behind;
     outcome->had_slow_clock = behind[0] != '\0';
     if (outcome->had_slow_clock && outcome->stall != KIT_CAUGHT_UP && p->play->rounds == 0) {

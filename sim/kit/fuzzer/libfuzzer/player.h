@@ -28,6 +28,7 @@ struct kit_play {
         bool is_delivered_again;   /* an earlier instance has had that record too */
         bool had_slow_clock;       /* so that a stall shows nothing */
         struct wg_phrase last_log; /* see complaints.h */
+        bool has_outlived_log;     /* it has acknowledged more records since */
     } outcome;
 };
 

@@ -152,7 +152,8 @@ static bool read_after_fault(struct reading *reading, bool is_final,
         !has_worked(reading, (struct sim_contents_flaws){true, true})) {
         return false;
     }
-    reading->is_lenient = reading->files->report.is_disturbed = true;
+    reading->files->report.is_disturbed = true;
+    reading->is_lenient = true;
     return read_both(reading, is_final, summary, listing);
 }
 

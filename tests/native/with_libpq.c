@@ -3,7 +3,15 @@
 
 #include <libpq-fe.h>
 
-enum { none, lost_result, stale_message, ignores_error, marks_session, needs_new_session, forgets_setting };
+enum {
+    none,
+    lost_result,
+    stale_message,
+    ignores_error,
+    marks_session,
+    needs_new_session,
+    forgets_setting
+};
 #ifndef BUG
 #define BUG none
 #endif

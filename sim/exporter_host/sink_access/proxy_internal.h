@@ -88,8 +88,8 @@ bool sim_proxy_exchange_note(struct sim_plugin_port *port, struct sim_proxy_note
 void sim_proxy_mark_offers(struct sim_plugin_proxy *proxy);
 /* Updates `offers`, before the exporter gets this call. */
 void sim_proxy_note_call(struct sim_plugin_proxy *proxy, const struct wg_plugin_call *call);
-/* These three ask for the faults that hit the operation that `ctx` has announced last. `ctx` is NULL
- * for an operation that no call has taken. */
+/* These three ask for the faults that hit the operation that `ctx` has announced last. `ctx` is
+ * NULL for an operation that no call has taken. */
 const uint64_t *sim_proxy_fault_hits(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
                                      uint32_t fault_kind);
 bool sim_proxy_is_refused(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx);

@@ -4,7 +4,6 @@
 #include "reports/result.h"
 #include "sim/base/reasons.h"
 #include "sim/run/cluster/cluster.h"
-#include "sim/run/faults/active.h"
 
 #include <stdio.h>
 
@@ -76,7 +75,8 @@ static void saw_protocols(void *ctx, uint32_t protocols) {
 }
 
 static const uint64_t *always_hits(void *ctx, uint32_t fault_kind, uint32_t exporter) {
-    return sim_fault_always_hits(ctx, fault_kind, exporter);
+    const struct sim_cluster *c = ctx;
+    return c->hooks->fault_always_hits(c, fault_kind, exporter);
 }
 
 const struct sim_proxy_hooks sim_cluster_proxy_hooks = {

@@ -40,7 +40,9 @@ class Flaky(Unsteady):
 
     @pytest.mark.slow
     def test_the_fuzzer_reports_it_too(self):
-        finding = self.plugin(1, "fuzz", "loses-once", "--runs", 9, "--records", "log")["finding"]
+        words = ("--runs", 9, "--records", "log", "--save", "saved")
+        finding = self.plugin(1, "fuzz", "loses-once", *words)["finding"]
+        self.assertIn("replays: 24", (self.folder / finding["saved"]).read_text())
         self.assertEqual(finding["flaky"]["failed"], 1)
         self.assertIn(finding["invariant"], self.shell(1, finding["flaky"]["replay"]).stdout)
 

@@ -20,7 +20,8 @@ grep -hv '^end$' "$1"/*.batch
 """
 CONTENTS = 'sh list.sh "${run.folder}"'
 SINK = ("--args", 'url: "${run.folder}"', "--contents", CONTENTS)
-POWER_LOSS = "faults: [{ at: 5s, fault: cluster.powerLoss, for: 2s }]"
+# In the middle of an operation, so that the sink is not listed until the exporter has reopened.
+POWER_LOSS = "faults: [{ after: { event: file.sync, nth: 8 }, fault: cluster.powerLoss, for: 2s }]"
 
 
 def plain(bug):
@@ -61,7 +62,7 @@ class Listings(WithFiles):
 
     def test_a_search_saves_it(self):
         words = (*SINK, "--leaks=ignore")
-        result = self.fuzz(1, 200, plain("no_sync"), *words, "--save", "saved")
+        result = self.fuzz(1, 30, plain("no_sync"), *words, "--seed", 2, "--save", "saved")
         self.assertEqual(result["finding"]["blame"], "plugin")
         self.waggle(1, "fuzz", plain("no_sync"), *words, "--replay", "saved")
         self.waggle(0, "fuzz", plain("none"), *words, "--replay", "saved")
@@ -143,7 +144,7 @@ class OwnFiles(Guided):
         exporter = f"type: stdio, command: {json.dumps(command)}, args: {{ {args} }}"
         path = self.scenario(exporter + ", sink: { database: sqlite }")
         words = ("test", path, "--only", "steady", "--shrink", "off", "-j1", "--format", "json")
-        done = self.waggle(None, *words)
+        done = self.waggle(None, *words, "--code-coverage")
         self.assertNotEqual(done.returncode, 2, done.stderr)
         return json.loads(done.stdout)["unchecked_sink"]
 

@@ -56,9 +56,10 @@ static int accepts_special(struct batch *batch) {
 
 static int write_file(const struct batch *batch) {
     char draft[600], path[600];
-    snprintf(draft, sizeof draft, "%s/draft", batch->url);
-    snprintf(path, sizeof path, "%s/%lld-%lld.batch", batch->url, (long long)batch->positions[0],
-             (long long)batch->positions[batch->count - 1]);
+    int partition = batch->host->partition_id(batch->ctx);
+    snprintf(draft, sizeof draft, "%s/%d-%d.draft", batch->url, partition, (int)getpid());
+    snprintf(path, sizeof path, "%s/%d-%lld-%lld.batch", batch->url, partition,
+             (long long)batch->positions[0], (long long)batch->positions[batch->count - 1]);
     FILE *out = fopen(draft, "w");
     int is_good = out != NULL, folder = open(batch->url, O_RDONLY);
     for (int i = 0; is_good && i < batch->count; i++) {

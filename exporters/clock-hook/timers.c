@@ -275,6 +275,7 @@ static void note_setting(struct timer *timer, const struct itimerspec *value, bo
     int64_t left = first - (is_absolute ? hook_now(timer->clock) : 0);
     int64_t due = hook_real_now(CLOCK_MONOTONIC) + hook_shared->timers.offset + left;
     timer->due = first == 0 ? 0 : due > 0 ? due : 1;
+    timer->is_starting = false; /* the kernel may have dropped its signal */
     timer->interval = hook_nanoseconds(&value->it_interval);
     update_timers();
 }

@@ -119,7 +119,9 @@ static void counted_ticks(int ms) {
 /* The hook cannot see this one. */
 static void raw_sleep(int ms) {
     struct timespec span = span_of(ms);
-    syscall(SYS_nanosleep, &span, NULL);
+    while (syscall(SYS_nanosleep, &span, &span) != 0) {
+    }
+    pthread_testcancel();
 }
 
 #ifdef WAY

@@ -73,7 +73,7 @@ class Following(Clocks):
             self.run_with(0, keys, unseen)
 
     def test_a_clock_follows_without_threads_and_never_goes_backwards(self):
-        faults = "faults: [{ at: 3s, fault: broker.kill, target: all, for: 2s }]"
+        faults = "faults: [{ at: 6s, fault: broker.kill, target: { leaderOf: 1 }, for: 2s }]"
         for i, keys in enumerate(BOTH):
             notes = self.folder.parent / f"{self.folder.name[-8:]}-{i}"
             plugin = checking("one_sleep", f'-DNOTES="{notes}"')
@@ -127,6 +127,15 @@ class Behind(Clocks):
         run = self.run_with(4, f"path: {worker(WAITS, *TICKS)}, sink: {{ reconnectLimit: 0s }}")
         self.assertEqual(run["violations"], [])
         self.assertIn("in usleep, because its threads wake too often", str(run["not_checked"]))
+
+    def test_the_card_and_the_fuzzer_have_the_gap_too(self):
+        plugin = waiting("raw_sleep", 200, "-DFIRST=each_wait", "-DCANCELS")
+        scenario = self.scenario(f"path: {plugin}, sink: {{ reconnectLimit: 0s }}")
+        (self.folder / "one.life").write_text(f"waggle-life 1\n{JOB}")
+        said = self.rows(4, "test", scenario, "--only", "steady", "--no-code-coverage")
+        self.assertIn("its clock fell behind virtual time in nanosleep", said)
+        said = self.rows(4, "fuzz", scenario, "--replay", "one.life", "--leaks", "ignore")
+        self.assertIn("its clock fell behind virtual time in nanosleep", said)
 
     def test_a_thread_whose_clock_has_followed_is_stuck(self):
         plugin = waiting("counted_ticks", 10**9, "-DTICK_US=900000", "-DCANCELS")

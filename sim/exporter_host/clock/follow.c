@@ -163,7 +163,9 @@ static enum sim_obstacle follow_deadlines(struct catch_up *up) {
         if (obstacle != SIM_OBSTACLE_NONE) {
             return obstacle;
         }
-        credit_real_time(up->clock, follower);
+        if (sim_threads_are_native(up->clock)) {
+            credit_real_time(up->clock, follower);
+        }
         wg_time length = MIN(follower->lag, up->seen.left);
         bool wakes_thread = length == up->seen.left;
         if (follower->polls >= MOST_POLLS) {
@@ -217,6 +219,12 @@ static void note_events(const struct catch_up *up) {
     struct sim_follower *follower = &up->clock->follower;
     const struct sim_plugin_exporter *options = &port->options.exporters[up->ctx->exporter];
     uint64_t events = port->jumps.progress + failures_of(port);
+    if (follower->excuse != SIM_OBSTACLE_NONE && port->jumps.progress != follower->progress) {
+        /* It was not stuck after all. */
+        sim_behind_report(up->ctx, (enum sim_obstacle)follower->excuse,
+                          sim_program_clock_next_wait(up->clock), up->seen);
+        follower->excuse = SIM_OBSTACLE_NONE;
+    }
     if (events != follower->events || up->owed_for < 0) {
         follower->in_vain = follower->polls = 0;
     } else if (up->ctx->call->kind != WG_PLUGIN_EXPORT) {
@@ -224,24 +232,30 @@ static void note_events(const struct catch_up *up) {
                            port->jumps.responses != follower->responses;
     }
     follower->events = events;
+    follower->progress = port->jumps.progress;
     follower->responses = up->ctx->call->kind != WG_PLUGIN_EXPORT ? port->jumps.responses
                                                                   : follower->responses;
 }
 
 /* Time that was not followed is kept for as long as a record has been waiting. It matters if a
- * thread should have woken in it. */
+ * thread should have woken in it, unless the exporter is stuck anyway. */
 static void keep_lag(const struct catch_up *up, enum sim_obstacle obstacle) {
     struct sim_follower *follower = &up->clock->follower;
     bool is_native = sim_program_clock_is_native(up->clock);
-    bool is_kept = is_native && obstacle != SIM_OBSTACLE_INTENDED &&
-                   follower->in_vain < ENOUGH_IN_VAIN;
+    bool is_kept = is_native && obstacle != SIM_OBSTACLE_INTENDED;
     follower->lag = is_kept ? MIN(follower->lag, MAX(up->owed_for, 0)) : 0;
     const struct wg_clock_wait *next = sim_program_clock_next_wait(up->clock);
     wg_time left = obstacle == SIM_OBSTACLE_UNKNOWN_WAIT ? 0
                    : next != NULL ? next->due - sim_program_clock_now(up->clock)
                                   : follower->lag;
-    if (follower->lag - MAX(left, 0) > TOLERATED_LATENESS) {
+    if (follower->lag - MAX(left, 0) <= TOLERATED_LATENESS) {
+        return;
+    }
+    if (follower->in_vain < ENOUGH_IN_VAIN) {
         sim_behind_report(up->ctx, obstacle, next, up->seen);
+    } else {
+        follower->lag = 0;
+        follower->excuse = obstacle;
     }
 }
 
@@ -273,16 +287,23 @@ static bool follows(const struct sim_plugin_port *port, const struct sim_program
            (port->outage.clocks.is_down && port->jumps.faults == 0 && clock->link != NULL);
 }
 
-/* Other jumps have moved the clock too, such as those over the sleeps of a call. */
-static void add_lag(struct sim_follower *follower, wg_time now, int64_t offset) {
+/* Other jumps have moved the clock too, such as those over the sleeps of a call. A broker that
+ * takes over must also reach the time that the others have seen. */
+static void add_lag(const struct wg_exporter_ctx *ctx, struct sim_program_clock *clock) {
+    struct sim_follower *follower = &clock->follower;
+    int64_t offset = clock->shared->offset;
     if (follower->has_begun) {
-        wg_time passed = MAX(now - follower->at, 0);
+        wg_time passed = MAX(ctx->now - follower->at, 0);
         follower->lag = MAX(follower->lag + passed - (offset - follower->offset), 0);
-    } else {
+        follower->unchecked += passed;
+    }
+    if (!follower->has_begun || ctx->call->kind == WG_PLUGIN_OPEN) {
+        follower->lag = MAX(follower->lag, ctx->port->jumps.followed - follower->skipped);
+        follower->unchecked = MAX(follower->unchecked, follower->lag > 0 ? LONGEST_LAG : 0);
         follower->real_at = cli_monotonic_ns();
     }
     follower->has_begun = true;
-    follower->at = now;
+    follower->at = ctx->now;
     follower->offset = offset;
 }
 
@@ -295,13 +316,14 @@ void sim_follow_before_call(struct wg_exporter_ctx *ctx, struct sim_program_cloc
     }
     struct sim_follower *follower = &clock->follower;
     if (!follows(port, clock)) {
-        follower->lag = 0;
-        follower->at = ctx->now;
+        *follower = (struct sim_follower){.has_begun = true,
+                                          .at = ctx->now,
+                                          .offset = clock->shared->offset,
+                                          .skipped = port->jumps.followed};
         return;
     }
     sim_jumps_join(&port->jumps, clock);
-    wg_time before = follower->has_begun ? follower->at : ctx->now;
-    add_lag(follower, ctx->now, clock->shared->offset);
+    add_lag(ctx, clock);
     uint8_t kind = ctx->call->kind;
     if (port->jumps.is_off || !sim_program_clock_is_attached(clock)) {
         return;
@@ -313,7 +335,6 @@ void sim_follow_before_call(struct wg_exporter_ctx *ctx, struct sim_program_cloc
         follower->offset = clock->shared->offset;
         return;
     }
-    follower->unchecked += ctx->now - before;
     bool may_wait = kind == WG_PLUGIN_OPEN || kind == WG_PLUGIN_EXPORT || kind == WG_PLUGIN_TIMER;
     bool is_urgent = kind == WG_PLUGIN_TIMER && debt_of(ctx, ctx->now) >= 0;
     if (may_wait && (is_urgent || follower->unchecked >= LONGEST_LAG)) {

@@ -27,7 +27,8 @@ struct sim_follower {
     wg_time in_vain;         /* followed since the latest acknowledgement or fault */
     uint32_t polls;          /* timer calls since then before which its server has responded */
     uint32_t overruns;       /* waits in a row after which a thread was still at work */
-    uint64_t events, responses; /* the run's counts at its latest catch-up */
+    uint32_t excuse;         /* enum sim_obstacle, if it fell behind while it seemed stuck */
+    uint64_t events, progress, responses; /* the run's counts at its latest catch-up */
 };
 
 struct sim_program_clock {

@@ -212,6 +212,14 @@ bool sim_director_fire_timer(struct sim_director *d, wg_time limit) {
     return true;
 }
 
+wg_time sim_director_next_delay(const struct sim_director *d, wg_time most) {
+    for (size_t i = 0; i < d->timer_count; i++) {
+        wg_time left = d->timers[i].at - d->now;
+        most = left > 0 && left < most ? left : most;
+    }
+    return most;
+}
+
 enum wg_plugin_result sim_director_try_export(struct sim_director *d, wg_partition_id partition,
                                               const struct wg_record *record) {
     struct sim_director_instance *instance = &d->instances[partition];

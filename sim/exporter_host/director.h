@@ -52,6 +52,8 @@ enum wg_plugin_result sim_director_call(struct sim_director *d, struct wg_plugin
 /* Fires the earliest timer, and among equal ones the first that was set. False if none is due by
  * `limit`. */
 bool sim_director_fire_timer(struct sim_director *d, wg_time limit);
+/* The time until the next timer that is not due yet, but at most `most`. */
+wg_time sim_director_next_delay(const struct sim_director *d, wg_time most);
 /* Offers a record once, and waits for a pending result. Returns OK, FILTERED or FAILED. */
 enum wg_plugin_result sim_director_try_export(struct sim_director *d, wg_partition_id partition,
                                               const struct wg_record *record);

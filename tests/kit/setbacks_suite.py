@@ -75,6 +75,9 @@ class Inputs(WithFiles):
         self.assertLess(attempts, 2000)  # two in each call, and all twice to confirm it
         self.assertGreater(self.replay(0, "recovers_late")[1], 600)
 
+    def test_a_quick_timer_may_count_out_a_pause_and_log_in_each_call(self):
+        self.assertGreater(self.replay(0, "counts_ticks")[1], 4000)
+
     def test_a_warning_that_comes_with_every_batch_is_not_quoted(self):
         result, _ = self.replay(1, "silent", ORDINARY + "wait 2000\n" + JOB)
         self.assertNotIn("deprecated", result["finding"]["happened"])
@@ -134,6 +137,9 @@ class Retries(Stalls):
 
     def test_an_exporter_that_recovers_after_four_minutes_passes(self):
         self.run_of(0, "recovers-late")
+
+    def test_so_does_one_that_counts_its_pause_in_timer_calls(self):
+        self.run_of(0, "counts-ticks")
 
 
 class OwnFiles(Guided):

@@ -8,7 +8,8 @@ import urllib.request
 from host import SECOND, serve
 
 # These retry ten times a second, and fail for so long.
-QUICK = {"quick-retries": float("inf"), "recovers-late": 240 * SECOND}
+QUICK = {"quick-retries": float("inf"), "recovers-late": 240 * SECOND, "counts-ticks": 0}
+PAUSED_TICKS = 2000
 
 
 class Stalling:
@@ -20,6 +21,7 @@ class Stalling:
 
     def open(self, call):
         self.batch, self.seen, self.stored = {}, 0, 0
+        self.pause = PAUSED_TICKS if self.defect == "counts-ticks" else 0
         self.opened = call.given["now"]
         self.lock, self.work = threading.Lock(), queue.Queue()
         if self.defect.startswith("thread"):
@@ -53,6 +55,10 @@ class Stalling:
         if self.defect == "discards":
             self.batch.clear()
         if self.batch and self.defect in QUICK and self.elapsed < QUICK[self.defect]:
+            urllib.request.urlopen(self.args["url"] + "/records", b"", 10).close()
+            raise ValueError("the circuit is open")
+        if self.batch and self.pause > 0:
+            self.pause -= 1
             raise ValueError("the circuit is open")
         if self.defect == "large-batch" and len(self.batch) > 20:
             raise ValueError("too many parameters")

@@ -10,6 +10,9 @@
 #include <unistd.h>
 
 enum { BATCH = 20, ATTEMPTS = 2, RETRY_US = 20000, FLUSH_TIMER = 1, SECOND = 1000000000 };
+#ifndef FLUSH_DELAY
+#define FLUSH_DELAY SECOND
+#endif
 
 struct batch {
     const struct wg_exporter_host *host;
@@ -74,7 +77,7 @@ static int32_t flush(void *instance) {
 
 static int32_t open_it(void *instance) {
     struct batch *batch = instance;
-    return batch->host->schedule(batch->ctx, FLUSH_TIMER, SECOND);
+    return batch->host->schedule(batch->ctx, FLUSH_TIMER, FLUSH_DELAY);
 }
 
 static int32_t export_record(void *instance, const struct wg_exporter_record *record) {
@@ -91,7 +94,7 @@ static int32_t export_record(void *instance, const struct wg_exporter_record *re
 static int32_t on_timer(void *instance, uint32_t timer) {
     struct batch *batch = instance;
     flush(batch);
-    return batch->host->schedule(batch->ctx, timer, SECOND);
+    return batch->host->schedule(batch->ctx, timer, FLUSH_DELAY);
 }
 
 const struct wg_exporter_plugin *waggle_exporter(uint32_t major, uint32_t minor) {

@@ -1,6 +1,11 @@
 /* Stores each batch as a file in the folder `url`, with a last line that marks it as complete.
  * -DBUG chooses what goes wrong, mostly for a special record. Each
  * attempt with that record adds a byte to the file that ATTEMPTS_FILE names. */
+enum { none, no_sync, blocked, silent, recovers_late, counts_ticks, race, noisy_crash };
+#ifndef BUG
+#define BUG none
+#endif
+#define FLUSH_DELAY (BUG == counts_ticks ? SECOND / 10 : SECOND)
 #include "batching.h"
 
 #include <assert.h>
@@ -8,11 +13,8 @@
 #include <pthread.h>
 #include <sys/random.h>
 
-enum { none, no_sync, blocked, silent, recovers_late, race, noisy_crash };
-#ifndef BUG
-#define BUG none
-#endif
-enum { FAILURES_BEFORE_RECOVERY = 600 }; /* each call makes two attempts */
+/* Each call makes two attempts. */
+enum { FAILURES_BEFORE_RECOVERY = BUG == counts_ticks ? 4000 : 600 };
 
 static int failures; /* in a row */
 
@@ -46,7 +48,8 @@ static int accepts_special(struct batch *batch) {
     if (BUG == race) {
         meet_thread();
     }
-    if (BUG == blocked || (BUG == recovers_late && failures++ < FAILURES_BEFORE_RECOVERY)) {
+    int recovers = BUG == recovers_late || BUG == counts_ticks;
+    if (BUG == blocked || (recovers && failures++ < FAILURES_BEFORE_RECOVERY)) {
         warn(batch, "the type is unknown");
         return 0;
     }

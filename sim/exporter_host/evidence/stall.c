@@ -99,8 +99,18 @@ static const struct sim_observed_event *failure_of_call(const struct sim_observe
     return failure;
 }
 
-/* A timer of one second gets all its attempts within the five minutes that a run waits. A late
- * timer adds at most a tenth to the time that the exporter has been failing. */
+static bool has_call_used_sink(const struct sim_observer *observer) {
+    const struct sim_observed_event *events = observer->events;
+    bool has_used = false;
+    for (size_t i = observer->event_count; i-- > 0 && events[i].call == observer->calls;) {
+        has_used |= (events[i].kind & (SIM_SAW_ANY_REQUEST | SIM_SAW_REJECTION)) != 0;
+    }
+    return has_used;
+}
+
+/* A timer of one second gets all its attempts within the five minutes that a run waits. So does one
+ * that leaves the sink alone, because a circuit breaker may measure its pause in timer calls. A
+ * late timer adds at most a tenth to the time that the exporter has been failing. */
 wg_time sim_observer_back_off(struct sim_observer *observer) {
     enum { PUNCTUAL_ATTEMPTS = 300, SHARE = 10 };
     const wg_time longest = 10 * WG_SECOND; /* like the broker's pause before a retry */
@@ -115,7 +125,8 @@ wg_time sim_observer_back_off(struct sim_observer *observer) {
         *failing = (struct sim_failing_timers){failure->signature, failure->tick, failure->at, 0};
     }
     wg_time duration = *observer->options.now - failing->since;
-    return ++failing->count > PUNCTUAL_ATTEMPTS ? MIN(duration / SHARE, longest) : 0;
+    bool is_attempt = duration >= PUNCTUAL_ATTEMPTS * WG_SECOND || has_call_used_sink(observer);
+    return ++failing->count > PUNCTUAL_ATTEMPTS && is_attempt ? MIN(duration / SHARE, longest) : 0;
 }
 
 /* --- stalls with an error --------------------------------------------------------------------- */

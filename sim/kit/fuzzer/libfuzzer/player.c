@@ -292,8 +292,13 @@ static void jump(struct player *p, uint32_t round) {
     }
 }
 
-static uint32_t activity_of(const struct player *p) {
-    return p->worker->outage.operations + p->complaints.count;
+/* How much of an attempt the last round was, in parts of WG_SECOND. A circuit breaker may measure
+ * its pause in timer calls and log in each, so ten such calls a second count as one attempt. */
+static wg_time share_of_attempt(const struct player *p, uint32_t operations, uint32_t complaints) {
+    if (p->worker->outage.operations != operations) {
+        return WG_SECOND;
+    }
+    return p->complaints.count != complaints ? sim_director_next_delay(&p->director, WG_SECOND) : 0;
 }
 
 /* Returns how many rounds it took until the plugin had made some progress, or 0 if it made none. */
@@ -301,9 +306,10 @@ static uint32_t run_rounds(struct player *p, uint32_t most) {
     struct sim_director *director = &p->director;
     wg_position next = p->next, acknowledged = sim_director_acknowledged(director, PARTITION);
     wg_time skipped = director->port->jumps.skipped;
-    uint32_t retries = 0, attempts = 0;
+    wg_time attempts = 0;
+    uint32_t retries = 0;
     for (uint32_t round = 1; round <= most; round++) {
-        uint32_t activity = activity_of(p);
+        uint32_t operations = p->worker->outage.operations, complaints = p->complaints.count;
         bool must_retry = stall_of(p) != KIT_DOES_NOT_ACKNOWLEDGE || director->has_failed;
         jump(p, round);
         bool has_fired = sim_director_fire_timer(director, director->now + SIM_LONGEST_FLUSH);
@@ -314,12 +320,12 @@ static uint32_t run_rounds(struct player *p, uint32_t most) {
             sim_director_acknowledged(director, PARTITION) > acknowledged) {
             return round;
         }
-        attempts += activity_of(p) != activity;
+        attempts += share_of_attempt(p, operations, complaints);
         /* A thread's attempts may leave no trace, but no deadline is further away than this. */
         bool has_waited = sim_threads_have_native(director->port) &&
                           director->port->jumps.skipped - skipped > SIM_LONGEST_FLUSH;
         if ((must_retry ? ++retries >= MOST_RETRIES : !has_fired) ||
-            (has_waited ? round : attempts) >= MOST_ATTEMPTS) {
+            (has_waited ? round : attempts / WG_SECOND) >= MOST_ATTEMPTS) {
             break;
         }
     }

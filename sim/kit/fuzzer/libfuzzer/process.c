@@ -135,6 +135,7 @@ static int run_input(const uint8_t *bytes, size_t len) {
     }
     worker->inputs++;
     worker->threads.response[0] = '\0';
+    worker->damaged = 0;
     worker->ending = KIT_ENDED_IN_INPUT;
     fuzzer.is_new = false;
     bool is_decided = kit_check_delivery(&fuzzer.delivery, &fuzzer.life, fuzzer.valid_records);

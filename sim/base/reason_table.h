@@ -77,7 +77,7 @@ REASON(LIVENESS_NO_TIMEOUT, LIVENESS, "no-timeout",
 REASON(EXPORTER_LAGS, LIVENESS, "exporter-lags",
        .meaning = "The exporter had not acknowledged all records when the run ended.")
 REASON(RECORDS_MISSING, LIVENESS, "records-missing",
-       .meaning = "Records were still missing from the sink when the run ended.")
+       .meaning = "Records had not reached the exporter or its sink in time.")
 REASON(FAILURE_WITHOUT_CAUSE, LIVENESS, "failure-without-cause",
        .meaning = "A built-in search exporter failed a call although no fault or limit explains "
                   "it.")
@@ -120,9 +120,11 @@ REASON(CONTRACT_LIMIT_EXCEEDED, PLUGIN_CONTRACT, "limit-exceeded",
        .meaning = "The exporter exceeded a limit of the exporter interface.")
 REASON(INVALID_ARGUMENT, PLUGIN_CONTRACT, "invalid-argument",
        .meaning = "The exporter passed an invalid argument to a host function.")
-REASON(FORKED, PLUGIN_CONTRACT, "forked", .meaning = "The exporter forked its process.")
+REASON(FORKED, PLUGIN_CONTRACT, "forked",
+       .meaning = "The exporter called fork() in Waggle's own process.")
 REASON(TOO_MANY_ACTIONS, PLUGIN_CONTRACT, "too-many-actions",
-       .meaning = "The exporter scheduled more tasks than the interface allows.")
+       .meaning = "The exporter acknowledged or scheduled more often in one call than the "
+                  "interface allows.")
 REASON(METADATA_TOO_LARGE, PLUGIN_CONTRACT, "metadata-too-large",
        .meaning = "The exporter's metadata exceeded the size limit.")
 REASON(INVALID_FILTER, PLUGIN_CONTRACT, "invalid-filter",
@@ -130,7 +132,7 @@ REASON(INVALID_FILTER, PLUGIN_CONTRACT, "invalid-filter",
 REASON(INVALID_DELAY, PLUGIN_CONTRACT, "invalid-delay",
        .meaning = "The exporter scheduled a task with an invalid delay.")
 REASON(NOTHING_PENDING, PLUGIN_CONTRACT, "nothing-pending",
-       .meaning = "The exporter completed a record although none was pending.")
+       .meaning = "The exporter completed a position that was not pending.")
 REASON(WRONG_RECORD_SKIPPED, PLUGIN_CONTRACT, "wrong-record-skipped",
        .meaning = "The exporter skipped a record other than the one that it was given.")
 REASON(WRONG_RECORD_JSON, PLUGIN_CONTRACT, "wrong-record-json",
@@ -141,9 +143,11 @@ REASON(INVALID_FILE_NAME, PLUGIN_CONTRACT, "invalid-file-name",
 REASON(INVALID_HTTP_REQUEST, PLUGIN_CONTRACT, "invalid-http-request",
        .meaning = "The exporter passed an invalid HTTP request to the host.")
 REASON(INVALID_HTTP_RESPONSE, PLUGIN_CONTRACT, "invalid-http-response",
-       .meaning = "The exporter passed an invalid HTTP response to the host.")
+       .meaning = "The exporter asked for an HTTP response without setting the size of its "
+                  "structure.")
 REASON(EXCHANGE_IN_USE, PLUGIN_CONTRACT, "exchange-in-use",
-       .meaning = "The exporter reused an HTTP exchange that had not finished.")
+       .meaning = "The exporter reused the number of an HTTP exchange before it had collected "
+                  "the response.")
 REASON(TOO_MANY_METRICS, PLUGIN_CONTRACT, "too-many-metrics",
        .meaning = "The exporter registered more metrics than the interface allows.")
 REASON(INVALID_METRIC, PLUGIN_CONTRACT, "invalid-metric",
@@ -272,6 +276,8 @@ REASON(LINES_EXTRA, SINK_STATE, "lines-extra",
        .meaning = "The sink has rows that a run without faults does not store.",
        .traits = TRAIT_PLAIN_DAMAGE | TRAIT_REWRITTEN)
 REASON(ACKED_ENTITY_LOST, SINK_STATE, "acked-entity-lost",
+       .meaning = "The entity of an acknowledged record lacks its row or its final state. This "
+                  "is checked when the exporter's process ends, and at some acknowledgements.",
        .deed = "acknowledged records whose rows were not in its sink",
        .traits = TRAIT_MISSING_DATA | TRAIT_PLAIN_DAMAGE)
 REASON(ASSERTION, SINK_STATE, "assertion",
@@ -294,6 +300,7 @@ REASON(DROPPED_BY_UPGRADE, SINK_STATE, "dropped-by-upgrade",
        .advice = "If the new build filters on purpose, name the field in `sink.selectsBy` "
                  "(--selects-by), or accept this as a known failure.")
 REASON(FAILS_WITHOUT_FAULTS, SINK_STATE, "fails-without-faults",
+       .meaning = "The exporter crashed or kept failing in a reference run or in the sample log.",
        .deed = "failed although no fault was injected",
        .traits = TRAIT_SYMPTOM)
 REASON(OUT_OF_ORDER, SINK_STATE, "out-of-order",
@@ -305,60 +312,90 @@ REASON(SPLIT_INSTANCE, SINK_STATE, "split-instance",
        .advice = "Choose a message's partition by its process instance key, or by its Zeebe "
                  "partition.")
 REASON(STATE_RETRY_GROWS, SINK_STATE, "retry-grows",
+       .meaning = "The exporter added a record to its batch again with each retry. If its "
+                  "requests show that, the invariant is `plugin-contract`.",
        .deed = "added a record to its batch again with each retry",
        .advice = ADD_ONCE)
 REASON(EMPTY_MESSAGES, SINK_STATE, "empty-messages",
+       .meaning = "An empty message, such as `{}`, or a constant placeholder is stored in place "
+                  "of an omitted record.",
        .deed = "stored empty messages in place of records",
        .advice = "Check that the converter knows this kind of record. To omit it, send nothing.")
 REASON(PARTITIONS_COLLIDE, SINK_STATE, "partitions-collide",
+       .meaning = "The exporter stores less if partitions use the same positions.",
        .deed = "confused the records of different partitions",
        .advice = "Identify a record by its partition and its position.",
        .traits = TRAIT_NAMES_CAUSE)
 REASON(PARTITION_ORDER, SINK_STATE, "partition-order",
+       .meaning = "With `contract: partitionOrder`, the rows depend on which partition exports "
+                  "first.",
        .deed = "stored data that depends on which partition lags",
        .advice = "Several partitions write this row, each at its own pace. If the column only "
                  "names the last writer, exclude it with `sink.stateIgnore` (--state-ignore).")
 REASON(BATCH_ENDS, SINK_STATE, "batch-ends",
+       .meaning = "With `contract: batchEnds`, the rows depend on where batches end.",
        .deed = "stored data that depends on where its batches end")
 REASON(TIMESTAMP_ORDER, SINK_STATE, "timestamp-order",
+       .meaning = "The exporter stores less if timestamps repeat or go backwards, as a broker's "
+                  "can. Numbers are not compared.",
        .deed = "lost data when timestamps repeated or went backwards",
        .advice = "Timestamps do not rise with positions: order and deduplicate records by "
                  "position.")
 REASON(NOT_REPEATABLE, SINK_STATE, "not-repeatable",
+       .meaning = "Two equal runs without faults left different rows.",
        .deed = "stored different rows when it got the same records again")
 REASON(WRONG_EXPIRY, SINK_STATE, "wrong-expiry",
+       .meaning = "With today's date, the exporter's data expires at once.",
        .deed = "deleted its data at once, as if it had expired")
 REASON(INCOMPLETE, SINK_STATE, "incomplete",
+       .meaning = "The exporter stores less for some instances than for similar ones: other "
+                  "rows, text values or counts.",
        .deed = "stored only some of several equal records or entities",
        .advice = "If the exporter filters on purpose, name the field in `sink.selectsBy` "
                  "(--selects-by).")
 REASON(SWAPPED_COLUMNS, SINK_STATE, "swapped-columns",
+       .meaning = "Judging by their names, two columns hold each other's fields.",
        .deed = "stored two fields in each other's columns",
        .advice = "Compare the order of the statement's columns with that of its parameters. If "
                  "the names are intended, list both fields in `sink.contentIgnore` "
                  "(--content-ignore).")
 REASON(CHANGED_BY_COMMAND, SINK_STATE, "changed-by-command",
+       .meaning = "A rejected command changed an entity's row, which does not show the "
+                  "rejection.",
        .deed = "changed an entity for a rejected command",
        .advice = "Change entities only for records of the type EVENT: a command may be rejected.")
 REASON(WRONG_COPY, SINK_STATE, "wrong-copy",
+       .meaning = "A column lacks its predicted value, or keeps only the low 32 bits of keys.",
        .deed = "stored another value than the record has",
        .advice = "If the exporter changes the field on purpose, name it in `sink.contentIgnore` "
                  "(--content-ignore).")
-REASON(LEFT_OPEN, SINK_STATE, "left-open", .deed = "shows an entity as open although it has ended")
+REASON(LEFT_OPEN, SINK_STATE, "left-open",
+       .meaning = "One way of ending a job, user task, timer, element or instance leaves its row "
+                  "open, although another changes or deletes it.",
+       .deed = "shows an entity as open although it has ended")
 REASON(WRONG_PARENT, SINK_STATE, "wrong-parent",
-       .meaning = "A row refers to the wrong parent row.",
+       .meaning = "A foreign key refers to a row of an unrelated instance, but to its own "
+                  "instance once the others are gone.",
        .advice = "Look up the parent row by its entity's key.")
 REASON(SHARED_ROW, SINK_STATE, "shared-row",
-       .meaning = "Two entities share one row, so only one of them is kept.",
+       .meaning = "Two entities of an instance overwrite each other's row, such as variables "
+                  "with one name in two scopes. `selectsBy: [VARIABLE.key]`, or the same for "
+                  "their type, declares that this is intended.",
        .advice = "Identify a row by its entity's key.")
 REASON(ERASED_VALUE, SINK_STATE, "erased-value",
-       .meaning = "An event without a value erased the stored value.",
+       .meaning = "An event without a value overwrote the stored one, as VARIABLE MIGRATED does "
+                  "with `null`. `sink.contentIgnore` lists deliberate exceptions.",
        .advice = "Keep the stored value if an event has none.")
 REASON(MISSING_PARENT, SINK_STATE, "missing-parent",
+       .meaning = "At the end of a run, a declared foreign key without nulls has no parent. "
+                  "SQLite enforces foreign keys only with `PRAGMA foreign_keys = ON`. This is "
+                  "not checked if the exporter has missed records, or got generated ones.",
        .deed = "stored a foreign key without its parent",
        .advice = "Keep a parent's ID when you update it, and have the database enforce foreign "
                  "keys.")
 REASON(NEEDLESS_DEAD_LETTER, SINK_STATE, "needless-dead-letter",
+       .meaning = "A record is in the dead letters, although the reference run exports it, or "
+                  "other batches do.",
        .deed = "moved an ordinary record to its dead letters",
        .advice = "Give up on a record only if the sink rejects that record itself, and for good.",
        .traits = TRAIT_NAMES_CAUSE | TRAIT_OWN_ADVICE)
@@ -400,13 +437,14 @@ REASON(ARCHIVED_EARLY, OPERATOR_VIEW, "archived-early",
 REASON(ARCHIVED_BEFORE_DUE, OPERATOR_VIEW, "archived-before-due",
        .meaning = "A document was archived before the waiting period had passed.")
 REASON(ARCHIVED_APART, OPERATOR_VIEW, "archived-apart",
-       .meaning = "A document is in another archive than its instance.")
+       .meaning = "A document is archived and its instance is not, or the other way round.")
 REASON(ARCHIVED_OUTDATED, OPERATOR_VIEW, "archived-outdated",
        .meaning = "A document was archived in an outdated state.")
 REASON(WRONG_ARCHIVE, OPERATOR_VIEW, "wrong-archive",
        .meaning = "A document is in an archive that does not match the end of its instance.")
 REASON(INCIDENT_MARK_WRONG, OPERATOR_VIEW, "incident-mark-wrong",
-       .meaning = "A document is marked as having an incident, but the log has none.")
+       .meaning = "A document is marked as having an incident, although its entity has ended or "
+                  "never had one.")
 REASON(INCIDENT_MARK_LOST, OPERATOR_VIEW, "incident-mark-lost",
        .meaning = "A document lost its incident mark although no incident was resolved.")
 REASON(INCIDENT_TASK_AHEAD, OPERATOR_VIEW, "incident-task-ahead",

@@ -12,6 +12,7 @@
 #include "sim/run/observers/situations.h"
 #include "sim/scenario/exporter_table.h"
 #include "sim/scenario/fault_synonyms.h"
+#include "sim/scenario/reason_suggestion.h"
 #include "sim/world/spec/quirk_releases.h"
 #include "sim/world/spec/trigger_table.h"
 #include "waggle/quirks.h"
@@ -245,6 +246,18 @@ static void add_owner(void *ctx, const char *path, const struct sim_field *field
     }
 }
 
+/* For a word of the form INVARIANT/REASON; otherwise NULL. The caller frees it. */
+static char *reason_meant_by(const char *word) {
+    const char *slash = strchr(word, '/');
+    if (slash == NULL) {
+        return NULL;
+    }
+    char *invariant = sim_must(strndup(word, (size_t)(slash - word)));
+    char *meant = sim_suggest_reason(invariant, slash + 1);
+    free(invariant);
+    return meant;
+}
+
 static int refuse(const char *word) {
     struct vocabulary vocabulary = {.count = 0};
     struct owners owners = {.word = word};
@@ -254,7 +267,8 @@ static int refuse(const char *word) {
                                owners.first);
     }
     cli_words_walk(add_word, &vocabulary);
-    const char *nearest = sim_fault_by_synonym(word);
+    char *reason = reason_meant_by(word);
+    const char *nearest = reason != NULL ? reason : sim_fault_by_synonym(word);
     if (nearest == NULL) {
         nearest = sim_nearest(word, (const char *const *)vocabulary.words, vocabulary.count);
     }
@@ -268,6 +282,7 @@ static int refuse(const char *word) {
     for (size_t i = 0; i < vocabulary.count; i++) {
         free(vocabulary.words[i]);
     }
+    free(reason);
     return status;
 }
 

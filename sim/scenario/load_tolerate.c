@@ -1,8 +1,11 @@
 /* `tolerate:` known violations, each within a scope and a bound, and gaps; all with a reason. */
 #include "reports/verdict/untested.h"
+#include "sim/base/reasons.h"
 #include "sim/scenario/extends.h"
 #include "sim/scenario/loader.h"
+#include "sim/scenario/reason_suggestion.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #define TOLERATES_MAX 64
@@ -81,6 +84,28 @@ static void check_keys(struct sim_loader *loader, const struct sim_yaml_node *no
     }
 }
 
+/* Only a warning, because recordings and stored results contain their scenarios. */
+static void check_reason(struct sim_loader *loader, const struct sim_yaml_node *node,
+                         const struct sim_tolerate_options *tolerate) {
+    const char *invariant = tolerate->invariant, *reason = tolerate->reason_id;
+    if (invariant == NULL || reason == NULL || sim_reason_is_declared(invariant, reason)) {
+        return;
+    }
+    size_t length = sim_path_push_key(loader, "reasonId");
+    struct sim_diagnostic *entry = sim_load_error(
+        loader, sim_find_key(node, "reasonId"), SIM_WG_UNKNOWN_VALUE,
+        "`%s` has no reason `%s`, so this entry tolerates nothing", invariant, reason);
+    char *meant = sim_suggest_reason(invariant, reason);
+    if (meant != NULL) {
+        sim_diagnostic_help(entry, "did you mean `%s`?", meant);
+    } else {
+        sim_diagnostic_help(entry, "`waggle explain %s` lists its reasons", invariant);
+    }
+    free(meant);
+    sim_diagnostics_only_warn(loader->diagnostics, entry);
+    sim_path_pop(loader, length);
+}
+
 static void read_one(struct sim_loader *loader, const struct sim_yaml_node *node,
                      const struct sim_field *field, void *target) {
     struct sim_tolerate_options *tolerate = target;
@@ -93,6 +118,7 @@ static void read_one(struct sim_loader *loader, const struct sim_yaml_node *node
         return;
     }
     check_keys(loader, node);
+    check_reason(loader, node, tolerate);
     uint32_t partitions = loader->scenario->cluster.partitions;
     const struct sim_yaml_node *partition = sim_find_key(node, "partition");
     if (partition != NULL && tolerate->partition > partitions) {

@@ -64,9 +64,11 @@ def test_only_old_files_compare_a_violation_with_a_literal():
     ("word", "parts"),
     [
         ("lines-missing", ["lines-missing (reason of sink-state)", "sink-state/lines-missing"]),
-        ("needless-dead-letter", ["The exporter moved an ordinary record", "Next step: Give up"]),
+        ("shared-dead-letter", ["The exporter lost one of two", "Next step: Identify a dead"]),
         ("no-timeout", ["(reason of liveness)", "Another meaning: no-timeout (reason of plugin-"]),
         ("plugin-crash/crash-in-open", ["crash-in-open (reason of plugin-crash)"]),
+        ("crash-in-CALL", ["plugin-crash/crash-in-CALL, with the name of the call"]),
+        ("too-many-actions", ["acknowledged or scheduled more often in one call"]),
         ("sink-loss", ["Reasons: overwritten, deleted,"]),
     ],
 )
@@ -78,7 +80,33 @@ def test_explain_describes_a_reason(word, parts):
 
 def test_explain_rejects_a_wrong_reason():
     assert "did you mean lines-missing?" in waggle("explain", "line-missing").stderr
-    assert waggle("explain", "liveness/lines-missing").returncode == 2
+    for word in ("liveness/lines-missing", "sink-state/line-missing"):
+        done = waggle("explain", word)
+        assert done.returncode == 2
+        assert "did you mean sink-state/lines-missing?" in done.stderr
+
+
+@pytest.mark.parametrize(
+    ("reason", "help_text"),
+    [
+        ("disks-full", None),
+        ("disk-full", "did you mean `liveness/disks-full`?"),
+        ("leak", "did you mean `plugin-memory/leak`?"),
+        ("qqqq", "`waggle explain liveness` lists its reasons"),
+    ],
+)
+def test_a_scenario_that_tolerates_an_unknown_reason_gets_a_warning(reason, help_text, tmp_path):
+    (tmp_path / "s.yaml").write_text(
+        "apiVersion: waggle/v1alpha1\nname: s\n"
+        "workload: [{ process: one-task, rate: 1/s, until: 5s }]\n"
+        "exporters: [{ id: archive, type: recorder }]\n"
+        f"tolerate: [{{ invariant: liveness, blame: plugin, reasonId: {reason}, max: 1,"
+        " reason: x }]\n"
+    )
+    done = waggle("check", tmp_path / "s.yaml")
+    assert done.returncode == 0, done.stderr
+    assert ("tolerates nothing" in done.stderr) == (help_text is not None)
+    assert (help_text or "") in done.stderr
 
 
 @pytest.mark.parametrize("command", [("plugin", "test"), ("fuzz",)])

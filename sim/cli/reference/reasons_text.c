@@ -35,7 +35,8 @@ static void explain(const struct sim_reason_row *row, const char *name, FILE *ou
             fprintf(out, "- Next step: %s\n", row->advice);
         }
         fprintf(out, "- Invariant: see `waggle explain %s`.\n", invariant);
-        fprintf(out, "- In a known failure: %s/%s\n", invariant, name);
+        fprintf(out, "- In a known failure: %s/%s%s\n", invariant, name,
+                strstr(name, "CALL") != NULL ? ", with the name of the call" : "");
     }
 }
 

@@ -5,78 +5,39 @@
 #include "sim/base/reasons.h"
 #include "sim/base/text.h"
 #include "sim/scenario/diagnostics.h"
+#include "sim/scenario/reason_suggestion.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-struct names {
-    char **items;
-    size_t count;
-};
-
-static void add_name(void *ctx, const char *name) {
-    struct names *names = ctx;
-    names->items = sim_must_realloc(names->items, (names->count + 1) * sizeof *names->items);
-    names->items[names->count++] = sim_must_copy(name);
-}
-
-/* Prints the nearest name and frees them all. false if none is near. */
-static bool suggest_nearest(const char *word, const char *invariant, struct names *names) {
-    const char *nearest = sim_nearest(word, (const char *const *)names->items, names->count);
-    bool is_found = nearest != NULL;
-    if (is_found) {
-        fprintf(stderr, "; did you mean %s%s%s?\n", invariant, *invariant != '\0' ? "/" : "",
-                nearest);
-    }
-    for (size_t i = 0; i < names->count; i++) {
-        free(names->items[i]);
-    }
-    free(names->items);
-    return is_found;
-}
-
-/* For a reason that was given with the wrong invariant, or with none. */
-static bool suggest_owner(const char *reason) {
-    for (enum sim_invariant_code code = 1; code < INVARIANT_CODES; code++) {
-        enum sim_reason_code found = sim_reason_named(sim_invariant_name(code), reason);
-        if (sim_reason_row(found)->invariant == code) {
-            fprintf(stderr, "; did you mean %s/%s?\n", sim_invariant_name(code), reason);
-            return true;
-        }
-    }
-    return false;
-}
-
+/* The word may also be a reason without its invariant. */
 static void reject_invariant(const char *invariant) {
-    fprintf(stderr, "waggle: unknown invariant '%s' in a known failure", invariant);
-    if (suggest_owner(invariant)) {
-        return;
-    }
-    struct names names = {0};
+    const char *names[INVARIANT_CODES - 1];
     for (enum sim_invariant_code code = 1; code < INVARIANT_CODES; code++) {
-        add_name(&names, sim_invariant_name(code));
+        names[code - 1] = sim_invariant_name(code);
     }
-    if (!suggest_nearest(invariant, "", &names)) {
+    char *reason = sim_suggest_reason(NULL, invariant);
+    const char *meant =
+        reason != NULL ? reason : sim_nearest(invariant, names, INVARIANT_CODES - 1);
+    fprintf(stderr, "waggle: unknown invariant '%s' in a known failure", invariant);
+    if (meant != NULL) {
+        fprintf(stderr, "; did you mean %s?\n", meant);
+    } else {
         fputs("; see `waggle list --invariants`\n", stderr);
     }
+    free(reason);
 }
 
 static void reject_reason(const char *invariant, const char *reason) {
+    char *meant = sim_suggest_reason(invariant, reason);
     fprintf(stderr, "waggle: unknown reason '%s' of %s in a known failure", reason, invariant);
-    if (suggest_owner(reason)) {
-        return;
-    }
-    struct names names = {0};
-    enum sim_invariant_code of = sim_invariant_named(invariant);
-    for (enum sim_reason_code code = 1; code < REASON_CODES; code++) {
-        if (sim_reason_row(code)->invariant == of) {
-            sim_reason_walk_names(code, add_name, &names);
-        }
-    }
-    if (!suggest_nearest(reason, invariant, &names)) {
+    if (meant != NULL) {
+        fprintf(stderr, "; did you mean %s?\n", meant);
+    } else {
         fprintf(stderr, "; `waggle explain %s` lists its reasons\n", invariant);
     }
+    free(meant);
 }
 
 /* INVARIANT or INVARIANT/REASON */

@@ -109,6 +109,16 @@ class Inputs(WithFiles):
         for _ in range(6):
             self.waggle(1, "fuzz", plain("race"), *words, "--replay", "saved")
 
+    def test_a_known_failure_is_not_printed_as_a_finding(self):
+        (self.folder / "corpus").mkdir()
+        (self.folder / "corpus/a.life").write_text("waggle-life 1\n" + JOB)
+        words = (*SINK, "--leaks=ignore", "-j1", "--corpus", "corpus", "--shrink", "off")
+        known = ("--known-failure", "* plugin-crash because it is being fixed")
+        known += ("--time-budget", "8s")
+        done = self.waggle(None, "fuzz", instrumented(SOURCE, "noisy_crash"), *words, *known)
+        self.assertIn("it is being fixed", done.stdout)
+        self.assertNotIn("UNCONFIRMED", done.stderr)
+
 
 class SavedScenarios(WithFiles):
     def test_each_replay_has_the_seed_of_the_finding(self):

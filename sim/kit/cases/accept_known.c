@@ -51,13 +51,32 @@ static bool matches_unlisted(const struct kit_known_failure *entry, const struct
     return is_found && entry->text[0] == '\0';
 }
 
+static bool applies_to(const struct kit_known_failure *entry, const char *case_name) {
+    return kit_known_covers(entry, case_name) || kit_mixes_any(case_name, entry->cases);
+}
+
+static char *case_of_run(const struct kit_known_failures *known, const char *scenario) {
+    return case_of(known->only_case != NULL ? known->only_case : scenario);
+}
+
+bool kit_is_known(const struct kit_known_failures *known, const char *scenario,
+                  const struct wg_result_violation *violation) {
+    char *name = case_of_run(known, scenario);
+    bool is_known = false;
+    for (size_t i = 0; i < known->count; i++) {
+        is_known |= applies_to(&known->items[i], name) && matches(&known->items[i], violation);
+    }
+    free(name);
+    return is_known;
+}
+
 /* Two entries may match the same violation, and it has then occurred for both. A mixed case
  * accepts the entries of its parts, and then replaces none of them. */
 static void accept(const struct kit_known_failures *known, const char *name,
                    const struct wg_run_result *run, struct wg_result_violation *violation) {
     for (size_t i = 0; i < known->count; i++) {
         const struct kit_known_failure *entry = &known->items[i];
-        if ((kit_known_covers(entry, name) || kit_mixes_any(name, entry->cases)) &&
+        if (applies_to(entry, name) &&
             (matches(entry, violation) || matches_unlisted(entry, run, violation))) {
             free(violation->tolerated);
             violation->tolerated = sim_must_copy(entry->reason);
@@ -80,7 +99,7 @@ void kit_known_accept(const void *known_failures, struct wg_run_result *run) {
     if (known->count == 0 || run->violation_count == 0) {
         return;
     }
-    char *name = case_of(known->only_case != NULL ? known->only_case : run->scenario);
+    char *name = case_of_run(known, run->scenario);
     const struct wg_result_violation *cause = wg_failure_cause(run);
     for (uint32_t i = 0; i < run->violation_count; i++) {
         if (wg_violation_counts(&run->violations[i])) {

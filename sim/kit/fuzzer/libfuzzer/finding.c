@@ -10,6 +10,7 @@
 #include "sim/base/reasons.h"
 #include "sim/exporter_host/evidence/native_report.h"
 #include "sim/exporter_host/plugin_port.h"
+#include "sim/kit/cases/accept_known.h"
 #include "sim/kit/fuzzer/libfuzzer/fields.h"
 #include "sim/kit/fuzzer/libfuzzer/records.h"
 #include "sim/kit/summary/output.h"
@@ -339,12 +340,15 @@ static void set_violation(struct wg_run_result *result, struct ending *ending) {
 }
 
 /* Confirming and shrinking a stall or a hang may take minutes. */
-static void announce(const struct kit_keepers *keepers, const struct kit_worker *worker) {
+static void announce(const struct kit_keepers *keepers, const struct kit_worker *worker,
+                     const char *scenario) {
     struct kit_naming naming = kit_naming_of(&keepers->command->given, &keepers->command->target);
     struct kit_case_result result = {.name = "fuzzing", .verdict = WG_FAILED};
     struct ending ending = ending_of(keepers, worker);
     set_violation(&result.job.result, &ending);
-    kit_output_unconfirmed(&naming, &result);
+    if (!kit_is_known(&keepers->command->known, scenario, result.job.result.violations)) {
+        kit_output_unconfirmed(&naming, &result);
+    }
     wg_run_result_done(&result.job.result);
     ending_done(&ending);
 }
@@ -451,7 +455,7 @@ bool kit_examine_ending(struct kit_keepers *keepers, const struct kit_worker *wo
     } else {
         take_input(&keepers->command->target, worker, ret_finding);
         if (worker->task == KIT_FUZZ) {
-            announce(keepers, worker);
+            announce(keepers, worker, result->scenario);
         }
         confirm_and_shrink(keepers, ret_finding, &ending);
         is_found = !had_reused_session || result->retries_alike > 0 || result->retries == 0;

@@ -77,12 +77,21 @@ def test_an_ordinary_dump_has_no_warning():
     dump = f"""SET future_timeout = 0; DROP TABLE zeebe.jobs; CREATE SCHEMA zeebe; {IN_ZEEBE}
         ALTER TABLE zeebe.jobs OWNER TO exporter; GRANT SELECT ON zeebe.jobs TO analyst;
         CREATE INDEX ON zeebe.jobs (state) TABLESPACE fast;
-        ALTER DATABASE shop SET statement_timeout = '9s';
+        ALTER DATABASE waggle SET statement_timeout = '9s';
         ALTER ROLE exporter SET search_path = zeebe;"""
     with prepared(script(dump)) as server:
         assert not server.warnings and "privileges are not tested" in server.notes, server.notes
         assert "search path zeebe, public, from the role exporter" in server.notes, server.notes
         assert server.query("SHOW statement_timeout") == "9s"
+
+
+def test_a_setting_of_another_database_is_left_out_and_named():
+    sql = f"{JOBS}\nALTER DATABASE reports SET default_transaction_read_only = on;"
+    with prepared(script(sql)) as server:
+        assert server.query("SHOW default_transaction_read_only") == "off"
+        server.warns_once_of_each(
+            "this ALTER DATABASE is skipped", "does not create the database reports"
+        )
 
 
 def test_the_path_with_the_tables_comes_first_and_all_else_is_named():

@@ -87,8 +87,9 @@ static void differences_between_servers_are_repaired(void **state) {
     expect_repair(POSTGRESQL, "CREATE TABLE t (a int UNIQUE USING INDEX TABLESPACE Fast)",
                   "tablespace \"fast\" does not exist", "CREATE TABLE t (a int UNIQUE )");
     expect_repair(POSTGRESQL, "ALTER DATABASE shop SET search_path = shop",
-                  "database \"shop\" does not exist",
-                  "ALTER DATABASE \"run\" SET search_path = shop");
+                  "database \"shop\" does not exist", "");
+    expect_repair(POSTGRESQL, "GRANT CONNECT ON DATABASE shop TO a",
+                  "database \"shop\" does not exist", "GRANT CONNECT ON DATABASE \"run\" TO a");
     expect_repair(POSTGRESQL, "CREATE DATABASE d ENCODING = 'LATIN1' LOCALE = 'de_CH'",
                   "invalid locale name: \"de_CH\"",
                   "CREATE DATABASE d TEMPLATE template0 ENCODING 'LATIN1'");

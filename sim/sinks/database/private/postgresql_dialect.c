@@ -63,6 +63,14 @@ static bool use_current_database(struct sim_repair *repair) {
     return true;
 }
 
+/* It may be meant for another application's database. */
+static bool skip_other_database(struct sim_repair *repair) {
+    text_format(&repair->note, "the schema does not create the database %.*s; to change the "
+                "exporter's own, write `ALTER DATABASE %s`", TEXT_ARG(repair->subject),
+                repair->database);
+    return sim_repair_skip(repair);
+}
+
 /* The clause is [USING INDEX] TABLESPACE [=] name. */
 static bool remove_tablespace(struct sim_repair *repair) {
     size_t at = 0;
@@ -171,6 +179,7 @@ static const struct sim_repair_rule rules[] = {
     {MISSING("role"), "*", create_role, NULL},
     {MISSING("schema"), "@(CREATE|GRANT|ALTER DEFAULT) *", create_schema, NULL},
     {"no schema has been selected *", "*", create_first_schema_of_path, NULL},
+    {MISSING("database"), "ALTER DATABASE !(* OWNER TO *)", skip_other_database, NULL},
     {MISSING("database"), "*", use_current_database, NULL},
     {MISSING("tablespace"), "* @(SET|ON) TABLESPACE *", sim_repair_skip, NULL},
     {MISSING("tablespace"), "*", remove_tablespace, NULL},

@@ -58,15 +58,19 @@ static bool run_builder(char *script) {
     return cli_progress_await(pid, NULL, "building", "the Java host") == 0;
 }
 
-bool cli_prepare_java_host(const struct cli_selection *selection) {
+bool cli_build_java_host(void) {
     char path[PATH_MAX], message[256];
+    /* If Java or the host is missing, its first use says so. */
+    return !wg_java_find(path, message, sizeof message) || !wg_java_find_builder(path) ||
+           run_builder(path);
+}
+
+bool cli_prepare_java_host(const struct cli_selection *selection) {
     for (uint32_t i = 0; i < selection->count; i++) {
         warn_about_debug_agent(selection->scenarios[i]);
         cli_warn_about_bundled_api(selection->scenarios[i]);
     }
-    /* If Java or the host is missing, the start of the exporter says so. */
-    return !has_java_exporter(selection) || !wg_java_find(path, message, sizeof message) ||
-           !wg_java_find_builder(path) || run_builder(path);
+    return !has_java_exporter(selection) || cli_build_java_host();
 }
 
 bool cli_start_debugging(const struct cli_selection *selection, int64_t *ret_run_timeout_ns) {

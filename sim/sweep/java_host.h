@@ -4,6 +4,8 @@
 
 #include "sim/sweep/selection.h"
 
+/* Unless it is up to date. False after a message on standard error. */
+bool cli_build_java_host(void);
 /* Call it before any worker starts, so that the build counts towards no time limit. Does nothing
  * unless a scenario has a Java exporter. False after a message on standard error. */
 bool cli_prepare_java_host(const struct cli_selection *selection);

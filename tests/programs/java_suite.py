@@ -74,6 +74,22 @@ def steady(name, *options):
     return execute(WAGGLE, "plugin", "test", probe_jar(), *words)
 
 
+def test_a_jar_needs_no_class_if_it_has_one_exporter():
+    def describe(*names):
+        path = new_folder() / "some.jar"
+        with zipfile.ZipFile(probe_jar()) as whole, zipfile.ZipFile(path, "w") as jar:
+            for entry in whole.namelist():
+                if any(name in entry for name in names):
+                    jar.writestr(entry, whole.read(entry))
+        return execute(WAGGLE, "plugin", "info", path)
+
+    one, several, none = describe("Poisoned"), describe("Poisoned", "Posting"), describe("Strings")
+    assert one.returncode == 0 and "Poisoned" in one.stdout + one.stderr, one
+    assert several.returncode == 2, several
+    assert "--class:\n  probe.Poisoned\n  probe.Posting\n" in several.stderr
+    assert none.returncode == 2 and "no public class that implements" in none.stderr, none
+
+
 @pytest.mark.costly
 def test_an_exporter_that_keeps_printing_an_exception_fails_the_card_with_it():
     done = steady("Poisoned", "--case-timeout", "60s")

@@ -7,6 +7,7 @@
 #include "sim/kit/cases/baselines/baselines.h"
 #include "sim/kit/cases/generator/feedback.h"
 #include "sim/kit/cases/generator/variants.h"
+#include "sim/kit/target/jar_class.h"
 #include "sim/kit/target/own_load.h"
 #include "sim/kit/target/run_timeout.h"
 #include "sim/os/elf_symbols.h"
@@ -185,7 +186,7 @@ static bool measures_coverage(const struct kit_command *command) {
 
 int kit_command_open(struct kit_command *command) {
     command->revise = kit_revise_result;
-    if (!kit_target_load(&command->given, &command->target)) {
+    if (!kit_choose_class(&command->given) || !kit_target_load(&command->given, &command->target)) {
         return CLI_USAGE;
     }
     cli_exporter_files_add_as_input(command->target.source);

@@ -250,11 +250,10 @@ static bool load_source(const struct kit_target_words *given, const uint32_t *ve
     const char *only = given->count == 1 ? given->words[0] : "";
     bool is_scenario = kit_target_is_scenario(given);
     if (given->class_path != NULL && given->class_name == NULL && !is_scenario) {
-        return refuse("--class-path needs --class, or a scenario");
+        return refuse("--class-path needs --class, a JAR or a scenario");
     }
     if (is_java_code(given) != (given->class_name != NULL)) {
-        return refuse("a JAR needs --class with the exporter's class name; --class applies only to "
-                      "JARs and existing folders of classes");
+        return refuse("--class applies only to JARs and existing folders of classes");
     }
     if (!is_scenario && given->own_workload) {
         return refuse("--workload own needs a scenario as the target");

@@ -40,6 +40,10 @@ public final class Host {
       CoverageReport.write(Path.of(arguments[1]));
       return;
     }
+    if (arguments.length == 2 && arguments[0].equals("--list-exporters")) {
+      JarExporters.of(Path.of(arguments[1])).forEach(System.out::println);
+      return;
+    }
     var calls = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     var answers = new FileOutputStream(FileDescriptor.out);
     Conversation.connect(calls, answers);

@@ -61,6 +61,7 @@ class Maven:
         variables = install() | {"PATH": path} if "verify" in words else install()
         done = execute("mvn", "-B", *words, cwd=folder, variables=variables)
         self.code, self.printed = done.returncode, done.stdout + done.stderr
-        reports = list(folder.glob("target/*-reports/TEST-*.xml"))
+        reports = folder.glob("target/*-reports/TEST-*.xml")
+        reports = [each for each in reports if not each.stem.endswith("-jar")]
         assert len(reports) == 1, self.printed[-3000:]
         self.tests = outcomes(reports[0])

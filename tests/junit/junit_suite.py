@@ -7,6 +7,7 @@ import shlex
 import shutil
 import subprocess
 import time
+import zipfile
 from pathlib import Path
 from unittest import SkipTest
 
@@ -75,10 +76,31 @@ def test_the_tutorial_works_with_only_the_maven_repository_in_the_home_folder(si
     folder = harness.new_folder()
     left_out = ["mvn -B -q test -Dwaggle.whole=true"] + ["mvn -B -q test"] * (size == "smoke")
     followed = manual_pages.follow(page, folder, clean, lambda line: line not in left_out)
-    assert followed == 6 - len(left_out)
+    assert followed == 7 - len(left_out)
     assert (home / ".cache/waggle/java-host/host.jar").exists()
     card = folder / "target/waggle/example.ReportCardTest.card"
     assert covered_files(card) == ["MyExporter", "Store"]
+
+
+SLF4J_PROVIDER = """<dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId>
+<version>2.0.17</version></dependency></dependencies>"""
+
+
+def test_the_build_merges_services_and_fails_if_the_jar_lacks_a_file():
+    folder, service = template(), "META-INF/services/org.slf4j.spi.SLF4JServiceProvider"
+    files = {f"src/main/resources/{service}": "# ours\n", "src/test/resources/needed.txt": ""}
+    for name, text in files.items():
+        (folder / name).parent.mkdir(parents=True)
+        (folder / name).write_text(text)
+    replace(folder / "pom.xml", "</dependencies>", SLF4J_PROVIDER)
+    needs_file = 'java.util.Objects.requireNonNull(getClass().getResource("/needed.txt"));'
+    opening = "this.controller = controller;"
+    replace(folder / "src/main/java/example/MyExporter.java", opening, opening + needs_file)
+    run = Maven(folder, "package", "-Dwaggle.options=--only steady -j 1 --no-code-coverage")
+    assert run.code != 0 and set(run.tests.values()) == {"passed"}, run.printed[-3000:]
+    assert "-Dwaggle.jar=target/exporter.jar" in run.printed, run.printed[-3000:]
+    with zipfile.ZipFile(folder / "target/exporter.jar") as jar:
+        assert b"NOPServiceProvider" in jar.read(service)
 
 
 @pytest.mark.costly

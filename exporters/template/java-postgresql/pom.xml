@@ -1,5 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- `mvn test` runs Waggle's report card. `mvn package` also builds target/exporter.jar. -->
+<!-- `mvn test` runs Waggle's report card. `mvn package` also builds target/exporter.jar,
+     and tests that it works alone. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>example</groupId>
@@ -62,10 +63,6 @@
         <version>3.14.0</version>
       </plugin>
       <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
-      </plugin>
-      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <version>3.4.2</version>
         <configuration><forceCreation>true</forceCreation></configuration>
@@ -76,9 +73,35 @@
         <version>3.6.1</version>
         <configuration>
           <createDependencyReducedPom>false</createDependencyReducedPom>
+          <!-- Merges the files in META-INF/services; otherwise only one of each name is kept. -->
+          <transformers>
+            <transformer
+                implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"
+            />
+          </transformers>
         </configuration>
         <executions>
           <execution><goals><goal>shade</goal></goals></execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <version>3.5.4</version>
+        <executions>
+          <!-- Runs one case again, on that JAR instead of the class path. It must follow `shade`. -->
+          <execution>
+            <id>packaged-jar</id>
+            <phase>package</phase>
+            <goals><goal>test</goal></goals>
+            <configuration>
+              <test>ReportCardTest#card</test>
+              <reportNameSuffix>jar</reportNameSuffix>
+              <systemPropertyVariables>
+                <waggle.jar>target/exporter.jar</waggle.jar>
+                <waggle.options>--only steady</waggle.options>
+              </systemPropertyVariables>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

@@ -46,6 +46,7 @@ record NextCommands(BuildTool tool) {
   private static Map<String, String> program() {
     Map<String, String> settings = new LinkedHashMap<>();
     putUnlessEmpty(settings, "waggle.program", Program.setting("waggle.program"));
+    putUnlessEmpty(settings, "waggle.jar", TestProject.jar());
     return settings;
   }
 

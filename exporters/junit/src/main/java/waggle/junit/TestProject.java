@@ -50,8 +50,17 @@ final class TestProject {
     return testClass.getName();
   }
 
-  /** A launcher may load the tests and the exporter from outside the JVM's own class path. */
+  /** The packaged JAR alone, as in a broker, if {@code waggle.jar} names it. */
   String classPath() {
+    return jar().isEmpty() ? classPathOfTest() : Path.of(jar()).toAbsolutePath().toString();
+  }
+
+  static String jar() {
+    return Program.setting("waggle.jar");
+  }
+
+  /** A launcher may load the tests and the exporter from outside the JVM's own class path. */
+  private String classPathOfTest() {
     String modules = System.getProperty("jdk.module.path", "");
     String entries = modules + File.pathSeparator + System.getProperty("java.class.path");
     return Stream.concat(
@@ -92,7 +101,7 @@ final class TestProject {
       build = build.getParent();
     }
     Path folder = build.getNameCount() > 0 ? build.resolve("waggle") : Path.of("waggle-out");
-    return folder.resolve(testClass.getName() + "." + testMethod);
+    return folder.resolve(testClass.getName() + "." + testMethod + (jar().isEmpty() ? "" : "-jar"));
   }
 
   /** Whether the test is inherited, but RunningTest was not loaded to name the subclass. */

@@ -68,7 +68,7 @@ final class Store {
     if (connection == null) {
       final Properties defaults = new Properties();
       defaults.setProperty("socketTimeout", "60"); // seconds; the driver would wait for ever
-      // In a broker, DriverManager does not find a driver in the exporter's JAR.
+      // DriverManager misses this JAR's driver if anything else in the broker has used it first.
       connection = new org.postgresql.Driver().connect(url, defaults);
       if (connection == null) {
         throw new SQLException("The url must start with jdbc:postgresql:");

@@ -51,6 +51,10 @@ class Following(Clocks):
             with self.subTest(way):
                 self.run_with(0, f"path: {waiting(way, 3000)}, {IN_SERVICE}", OUTAGE % (19, 21))
 
+    def test_an_idle_connection_with_a_timeout_does_not_stop_the_clock(self):
+        plugin = waiting("event_loop", 3000, "-DFIRST=open_idle_connection")
+        self.run_with(0, f"path: {plugin}, {IN_SERVICE}", OUTAGE % (19, 21))
+
     def test_many_attempts_between_two_calls(self):
         plugin = waiting("event_loop", 100)
         self.run_with(0, f"path: {plugin}, {IN_SERVICE}", OUTAGE % (590, 610))

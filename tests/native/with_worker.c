@@ -123,6 +123,14 @@ static void send_metric(struct worker *w) {
     close(fd);
 }
 
+/* As a client library keeps one in its pool. */
+static void open_idle_connection(struct worker *w) {
+    struct sockaddr_in server = {AF_INET, htons(w->port), {htonl(INADDR_LOOPBACK)}};
+    int fd = socket(AF_INET, SOCK_STREAM, 0);
+    setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){10}, sizeof(struct timeval));
+    assert(connect(fd, (struct sockaddr *)&server, sizeof server) == 0);
+}
+
 static void *take_other_lock(void *instance) {
     pthread_mutex_lock(&((struct worker *)instance)->other); /* helper */
     return NULL;

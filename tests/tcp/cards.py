@@ -13,7 +13,6 @@ DATABASE_CASES = ("each-db-error", "db-failover", "each-db-shutdown", "each-db-o
 BROKEN_CONNECTIONS = ("each-reset", "each-lost-response", "each-request-kill")
 TIMEOUTS = ("each-stall", "each-late-request", "each-half-open")
 OUTAGES = ("sink-down", "sink-down-for-long", "db-rewind")
-WITHOUT_CLOCK_JUMPS = ("sink-down-for-long",)  # not tested for a client in C
 CLIENT_CASES = ("steady", *OUTAGES, *DATABASE_CASES, *BROKEN_CONNECTIONS, *TIMEOUTS)
 SMOKE_CASES = {"steady", "sample-log", "mixed-sink-faults", "mixed-restarts", "mixed-values"}
 SMOKE_CASES |= {"mixed-histories", "mixed-operations"}

@@ -6,7 +6,7 @@ from unittest import SkipTest
 
 import built
 import pytest
-from cards import WITHOUT_CLOCK_JUMPS, passes_client_cases, passes_whole_card, run_card
+from cards import passes_client_cases, passes_whole_card, run_card
 from tcp_runs import HERE, harness, sink_servers
 
 # isort: split
@@ -66,7 +66,7 @@ def test_libpq_passes():
     args = {"connect": "${sink.url}", "run": "", "timeout": "1", "bug": "none"}
     library = str(built.file("tests/tcp/libpostgres_exporter.so"))
     exporter = {"path": library, "isolate": "process", "args": args, "sink": postgres()}
-    passes_client_cases(card, exporter, WITHOUT_CLOCK_JUMPS)
+    passes_client_cases(card, exporter)
 
 
 def test_jdbc_without_a_pool_passes():

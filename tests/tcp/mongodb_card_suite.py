@@ -53,7 +53,7 @@ def card(exporter, *options, only=()):
 
 
 def test_libmongoc_passes():
-    skips = ["content", *cards.WITHOUT_CLOCK_JUMPS]  # it stores no documents
+    skips = ["content"]  # it stores no documents
     cards.passes_whole_card(card, with_libmongoc(), skips)
 
 

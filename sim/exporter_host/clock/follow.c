@@ -10,6 +10,7 @@
 #include <sys/param.h>
 
 #define LONGEST_LAG WG_SECOND /* before other calls than timers catch up too */
+#define SHORTEST_TIMEOUT (1500 * WG_MS)
 #define TOLERATED_LATENESS (2 * WG_SECOND)
 /* A run waits that long for an acknowledgement. An exporter whose clock has followed is stuck. */
 #define ENOUGH_IN_VAIN (5 * WG_MINUTE)
@@ -40,7 +41,18 @@ static uint64_t failures_of(const struct sim_plugin_port *port) {
 
 /* --- waiting until the process waits ---------------------------------------------------------- */
 
-/* Where the protocol is unknown, only a thread that waits for a socket can expect more. */
+/* In an unknown protocol, only a long silence shows that a response is complete. Waiting for that
+ * is needless if no thread waits for a socket, or if the next jump is too short for a timeout. */
+static bool may_miss_rest(const struct catch_up *up) {
+    struct sim_follower *follower = &up->clock->follower;
+    if (follower->latest_response != up->ctx->port->jumps.responses) {
+        follower->latest_response = up->ctx->port->jumps.responses;
+        follower->skipped_by_then = follower->skipped;
+    }
+    wg_time since = follower->skipped - follower->skipped_by_then;
+    return up->seen.polls && since + MIN(follower->lag, up->seen.left) > SHORTEST_TIMEOUT;
+}
+
 static bool awaits_proxy(const struct catch_up *up) {
     const struct sim_plugin_port *port = up->ctx->port;
     for (uint32_t i = 0; port->proxies != NULL && i < port->options.exporter_count; i++) {
@@ -49,7 +61,7 @@ static bool awaits_proxy(const struct catch_up *up) {
             tcp != NULL ? sim_tcp_proxy_traffic(tcp, up->ctx->broker) : SIM_TCP_NO_TRAFFIC;
         if (traffic == SIM_TCP_POSSIBLE_TRAFFIC) {
             struct sim_tcp_sightings sightings = sim_tcp_proxy_sightings(tcp);
-            if (up->seen.polls || !(sightings.has_encrypted || sightings.has_unknown)) {
+            if (!(sightings.has_encrypted || sightings.has_unknown) || may_miss_rest(up)) {
                 return true;
             }
         } else if (traffic == SIM_TCP_RESPONSE_DUE) {

@@ -29,6 +29,8 @@ struct sim_follower {
     uint32_t overruns;       /* waits in a row after which a thread was still at work */
     uint32_t excuse;         /* enum sim_obstacle, if it fell behind while it seemed stuck */
     uint64_t events, progress, responses; /* the run's counts at its latest catch-up */
+    uint64_t latest_response;             /* by the same count */
+    wg_time skipped_by_then;
 };
 
 struct sim_program_clock {

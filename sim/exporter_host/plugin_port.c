@@ -58,6 +58,7 @@ struct sim_plugin_port *sim_plugin_port_new(const struct sim_plugin_port_options
     uint32_t count = options->exporter_count;
     port->options = *options;
     port->options.watchers = &port->watchers;
+    port->jumps.lead = options->clock_lead;
     port->options.files = sim_traced_files_new(port);
     port->options.network = sim_network_guard_new(port);
     port->exporters = sim_must(calloc(count + 1u, sizeof *port->exporters));

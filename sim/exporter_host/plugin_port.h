@@ -72,6 +72,7 @@ struct sim_sink_hooks {
 /* Everything is borrowed for the life of the port. */
 struct sim_plugin_port_options {
     struct sim_observer *reference_observer; /* of the only exporter in a reference run */
+    wg_time clock_lead; /* with which the wall clock of shared objects starts */
     const struct sim_plugin_exporter *exporters;
     uint32_t exporter_count;
     struct sim_choices *choices;

@@ -2,10 +2,13 @@
 #include "sim/run/slow_clocks.h"
 
 #include "reports/figures/availability.h"
+#include "reports/figures/latency.h"
 #include "reports/findings/traits.h"
 #include "reports/verdict/not_checked.h"
 #include "sim/base/memory.h"
 #include "sim/base/unchecked.h"
+
+#include <stdlib.h>
 
 static void withdraw_violations(struct wg_run_result *r, struct wg_result_not_checked *entry) {
     struct wg_run_result withdrawn = {0};
@@ -31,6 +34,10 @@ void sim_slow_clocks_withdraw(struct wg_run_result *r) {
         return;
     }
     withdraw_violations(r, entry);
+    for (uint32_t i = 0; i < r->latency_count; i++) {
+        free(r->latencies[i].histogram);
+        wg_latency_store(&(struct wg_latency){0}, &r->latencies[i]);
+    }
     for (uint32_t i = 0; r->availability != NULL && i < r->availability->recovery_count; i++) {
         struct wg_recovery *recovery = &r->availability->recoveries[i];
         recovery->after_ns[WG_OF_EXPORTING] = WG_UNKNOWN_TIME;

@@ -44,5 +44,5 @@ def test_pymysql_passes():
 
 
 def test_libmariadb_passes():
-    # It stores no documents, and its clocks cannot jump.
-    passes_whole_card(card, libmariadb(url()), skips=["content", "sink-down-for-long"])
+    # It stores no documents.
+    passes_whole_card(card, libmariadb(url()), skips=["content"])

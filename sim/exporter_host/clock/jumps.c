@@ -96,7 +96,8 @@ void sim_jumps_join(struct sim_jumps *jumps, struct sim_program_clock *clock) {
     clock->follower = (struct sim_follower){.skipped = jumps->followed};
     bool is_own = clock->kind == SIM_CLOCK_OF_WAGGLE; /* a reference run may have borrowed it */
     if (clock->shared != NULL && !(is_own && jumps->has_own_clock)) {
-        clock->shared->wall_offset = jumps->skipped;
+        bool is_program = clock->kind == SIM_CLOCK_OF_PROGRAM;
+        clock->shared->wall_offset = jumps->skipped + (is_program ? 0 : jumps->lead);
     }
     jumps->has_own_clock |= is_own;
 }

@@ -677,6 +677,8 @@ static enum sim_feed_end direct(const struct sim_feed_options *options, struct s
     port.run_id = options->run_id;
     port.printed = memfd_create("printed", MFD_CLOEXEC); /* for the cause of a crash */
     port.secrets = alone.secrets;
+    /* So that a column with the exporter's own time differs, even if both runs take no time. */
+    port.clock_lead = (options->delivery & SIM_OTHER_CLOCK) != 0 ? WG_SECOND : 0;
     port.reference_observer = sim_reference_observer(options, &feeder.director);
     sim_run_id_export(options->run_id);
     feeder.port = &port;

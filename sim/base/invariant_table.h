@@ -247,7 +247,7 @@ INVARIANT(SINK_CONTENT, "sink-content",
                     "again.",
           .traits = TRAIT_ONE_RECORD | TRAIT_IN_SINK | TRAIT_ISOLATED | TRAIT_WITHOUT_FAULT)
 INVARIANT(SINK_DUPLICATES, "sink-duplicates",
-          .phrase = "a service contains a record twice",
+          .phrase = "a sink contains a record twice",
           .deed = "stored records twice in a sink that must not have duplicates",
           .advice = "Give each document an ID made of partition and position, so that a repeated "
                     "write replaces the first.",

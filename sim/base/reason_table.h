@@ -247,6 +247,10 @@ REASON(STORED_TWICE, SINK_DUPLICATES, "stored-twice",
 REASON(WAS_STORED_TWICE, SINK_DUPLICATES, "was-stored-twice",
        .meaning = "The sink contained a record more than once, until retention, a fault or a "
                   "restore removed the copies.")
+REASON(COPY_WITHOUT_CAUSE, SINK_DUPLICATES, "copy-without-cause",
+       .deed = "stored records twice without any fault, error or second delivery",
+       .advice = "Empty a batch once it is stored. If a record has several rows on purpose, let "
+                 "`sink.contents` list it once.")
 REASON(INDEX_ROLLED_OVER, SINK_DUPLICATES, "index-rolled-over",
        .meaning = "A repeated record reached another index after a rollover.")
 REASON(INDICES_OF_TWO_VERSIONS, SINK_DUPLICATES, "indices-of-two-versions",

@@ -44,11 +44,14 @@ struct sim_sink_count {
     uint64_t stored_twice, skipped, lost, missed;
     uint64_t skipped_by_configuration;
     bool stored_twice_known, lost_known;
+    bool forbids_duplicates; /* its service */
     uint64_t extra_copies; /* of the records that are stored twice, if those are known */
     uint64_t added_rows, added_copies; /* in `sink.contents`, of records after the scenario's end */
     uint64_t lost_acknowledged;
     wg_position first_lost, last_lost;
 };
+/* The first record that is stored twice, or 0. */
+wg_position sim_gauge_first_copy(const struct sim_judges *b, wg_partition_id p, uint32_t exporter);
 struct sim_sink_count sim_gauge_sink(const struct sim_judges *b, wg_partition_id p,
                                      uint32_t exporter);
 

@@ -30,6 +30,7 @@
 #include "sim/run/faults/active.h"
 #include "sim/run/file_checks.h"
 #include "sim/run/liveness.h"
+#include "sim/run/needless_copies.h"
 #include "sim/run/open_load.h"
 #include "sim/run/operator/operator.h"
 #include "sim/run/overload.h"
@@ -91,6 +92,7 @@ void sim_phases_run(struct sim_cluster *c) {
     if (c->failed_start) {
         return;
     }
+    sim_needless_copies_check(c);
     sim_judges_finish(c->judges, c->now);
     sim_operator_report_mistakes(c);
     if (c->scenario->checks_leaks != 0) {

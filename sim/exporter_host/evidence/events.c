@@ -83,7 +83,7 @@ struct sim_observed_event *sim_events_add(struct sim_observer *observer, enum si
     if ((kind & (SIM_SAW_ANY_REQUEST | SIM_SAW_ACKNOWLEDGEMENT)) == 0) {
         struct wg_phrase signature = wg_error_signature(event->text);
         event->signature = wg_hash_bytes(signature.text, strlen(signature.text), 0);
-        observer->has_trouble = true;
+        observer->has_trouble = observer->had_trouble = true;
     } else if (kind == SIM_SAW_ACKNOWLEDGEMENT && observer->has_trouble) {
         observer->has_trouble = false;
         observer->kept = observer->event_count + RECENT_EVENTS; /* for the other partitions */

@@ -112,6 +112,7 @@ struct sim_observer {
     size_t event_count, event_capacity;
     size_t kept;      /* the events before this index stay */
     bool has_trouble; /* since the last acknowledgement */
+    bool had_trouble; /* at any time; also a failed call */
     uint64_t writes;
     uint64_t calls, ticks;
     uint8_t call_kind;

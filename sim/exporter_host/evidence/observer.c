@@ -137,6 +137,7 @@ void sim_observe_return(struct sim_observer *observer, const struct wg_plugin_ca
     }
     size_t count = stream->record_count;
     stream->is_in_call = false;
+    observer->had_trouble |= returned->result == WG_PLUGIN_FAILED;
     if (call->kind == WG_PLUGIN_OPEN) {
         stream->fails_to_open = returned->result == WG_PLUGIN_FAILED;
     } else if (call->kind == WG_PLUGIN_EXPORT) {
@@ -329,6 +330,10 @@ void sim_observe_http_response(struct sim_observer *observer, const char *reques
         sim_observe_rejection(observer, NULL, request, text_all(&response));
     }
     text_free(&response);
+}
+
+bool sim_observer_has_seen_trouble(const struct sim_observer *observer) {
+    return observer->had_trouble;
 }
 
 bool sim_observer_has_seen_fault(const struct sim_observer *observer) {

@@ -79,6 +79,8 @@ void sim_observe_damage(struct sim_observer *observer, struct sim_damage damage)
 
 /* --- conclusions ------------------------------------------------------------------------------ */
 
+/* A fault, a failed call, an error of its sink, or one that it has reported. */
+bool sim_observer_has_seen_trouble(const struct sim_observer *observer);
 /* Including a restart or a new leader. Accepts NULL. */
 bool sim_observer_has_seen_fault(const struct sim_observer *observer);
 

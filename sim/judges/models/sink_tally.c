@@ -244,6 +244,15 @@ static struct stream stream_of(const struct sim_judges *b, wg_partition_id p, ui
                   ledger->stats.delivered > 0};
 }
 
+wg_position sim_gauge_first_copy(const struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
+    for (wg_position at = 1; at <= judge_canon(b, p)->last_position; at++) {
+        if (is_stored_twice(judge_ledger(b, p, exporter), at)) {
+            return at;
+        }
+    }
+    return 0;
+}
+
 struct sim_sink_count sim_gauge_sink(const struct sim_judges *b, wg_partition_id p,
                                      uint32_t exporter) {
     const struct judge_ledger *ledger = judge_ledger(b, p, exporter);
@@ -253,6 +262,7 @@ struct sim_sink_count sim_gauge_sink(const struct sim_judges *b, wg_partition_id
         .added_rows = tally->added_rows,
         .added_copies = tally->added_copies,
         .stored_twice_known = !stream.unseen,
+        .forbids_duplicates = ledger->holdings.forbids_duplicates,
         .lost_known = !stream.unseen && !tally->late_sink && !b->setup->budget_exceeded};
     wg_position last = judge_canon(b, p)->last_position;
     for (wg_position at = 1; at <= last; at++) {

@@ -194,7 +194,7 @@ static void add_model(struct wg_overview *summary, const struct kit_card *card) 
     json_decref(lines);
 }
 
-/* Duplicates in the sink fail no case by themselves. */
+/* Duplicates that have a cause fail no case by themselves. */
 static void add_stored_twice(struct wg_overview *summary, const struct kit_card *card) {
     const char *name = NULL;
     uint64_t most = 0;

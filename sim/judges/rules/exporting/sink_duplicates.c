@@ -70,10 +70,11 @@ static void on_finish(struct sim_judges *b) {
 
 const struct judge_rule judge_sink_duplicates_rule = {
     .id = "sink-duplicates",
-    .demand = "A service never contains a record twice, however often the record was sent.",
-    .scope = "Simulated services with `duplicates: forbidden`; other services only count "
-             "duplicates. An exporter that deletes documents may be moving them, so only the end "
-             "of its run is checked.",
+    .demand = "A service never contains a record twice, however often the record was sent. "
+              "Nor does any other sink, if the run had no fault, error or second delivery.",
+    .scope = "The first applies to simulated services with `duplicates: forbidden`, and the "
+             "second to your own exporters. An exporter that deletes documents may be moving "
+             "them, so only the end of its run is checked.",
     .blame = "plugin; configuration if the copies have the same ID, and an upgrade or a rollover "
              "put them into different indices",
     .on = {.finish = on_finish},

@@ -7,6 +7,8 @@
 
 #include "sim/exporter_host/clock/waiter.h"
 
+#include <sys/param.h>
+
 enum { EXPIRIES_MAX = 100 };
 
 /* Whether the same call has been waiting since an earlier expiry, perhaps for a lock that the
@@ -42,7 +44,7 @@ static bool has_moved_on(struct sim_plugin_proxy *proxy, const struct sim_tcp_ex
     }
     for (wg_partition_id p = 1; proxy->offers != NULL && p <= proxy->port->options.partition_count;
          p++) {
-        has_caught_up &= proxy->offers[p].acknowledged >= proxy->offers[p].before_silence;
+        has_caught_up &= MAX(proxy->offers[p].acknowledged, 0) >= proxy->offers[p].before_silence;
     }
     return expiry->was_replaced && (has_caught_up || keeps_trying);
 }

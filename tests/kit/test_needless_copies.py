@@ -1,4 +1,4 @@
-"""A record that is stored twice fails, unless a fault, an error or a second delivery explains it."""
+"""A copy of a record fails, unless a fault, an error or a second delivery explains it."""
 
 import json
 import sys

@@ -24,6 +24,9 @@ static const struct {
 };
 
 static struct wg_phrase label_of(const json_t *answer, const json_t *trial) {
+    if (trial == json_object_get(answer, "without_any")) {
+        return wg_phrase("Without any fault or step");
+    }
     return wg_phrase("Without %s", wg_why_trial_name(answer, trial).text);
 }
 
@@ -48,6 +51,8 @@ static void put_bars(FILE *out, const json_t *answer) {
         uint64_t value = wg_count_field(json_array_get(trials, i), "value");
         most = value > most ? value : most;
     }
+    const json_t *calm = json_object_get(answer, "without_any");
+    most = wg_count_field(calm, "value") > most ? wg_count_field(calm, "value") : most;
     put_bar(out, answer, answer, (double)most);
     for (size_t i = 0; i < count && shown < BARS_SHOWN; i++) {
         const json_t *trial = json_array_get(trials, i);
@@ -55,6 +60,9 @@ static void put_bars(FILE *out, const json_t *answer) {
             put_bar(out, answer, trial, (double)most);
             shown++;
         }
+    }
+    if (calm != NULL) {
+        put_bar(out, answer, calm, (double)most);
     }
     if (shown < count) {
         wg_html(out, "<p><small>And %s, in " WG_WHY_FILE ".</small></p>\n",

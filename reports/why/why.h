@@ -22,6 +22,7 @@ struct wg_why_subject {
     const struct wg_limit *limit;         /* that measures it, or NULL */
     const struct wg_named_figure *figure; /* NULL if only the limit measures it */
     const char *exporter;                 /* NULL = all, or none */
+    uint32_t partition;                   /* 0 = all */
 };
 
 #define WG_WHY_SUBJECTS_MAX 12u
@@ -33,7 +34,7 @@ struct wg_why_subjects {
 /* For the runs of one scenario, the most important first. `has_headline`: the summary is about
  * this scenario only. */
 struct wg_why_subjects wg_why_subjects_of(const struct wg_report *part, bool has_headline);
-/* Its value in any run of the scenario. */
+/* Its value in any run of the scenario, at the subject's place. */
 struct wg_figure wg_why_value(const struct wg_why_subject *subject,
                               const struct wg_run_result *run);
 
@@ -44,8 +45,13 @@ struct json_t *wg_why_new(const struct wg_why_subject *subject);
 /* `trial` says what was left out, and is taken over. `without` is NULL if it proves nothing. */
 void wg_why_add_trial(struct json_t *answer, struct json_t *trial,
                       const struct wg_why_subject *subject, const struct wg_run_result *without);
-/* Marks the trials whose effect is large. */
+/* Marks the trials whose effect is large, or that meet the missed limit. */
 void wg_why_conclude(struct json_t *answer, const struct wg_why_subject *subject);
+/* Afterwards: there are several trials, and none is a cause. The run without any fault or step
+ * then tells whether they are the cause together. */
+bool wg_why_needs_calm_trial(const struct json_t *answer);
+void wg_why_add_calm_trial(struct json_t *answer, const struct wg_why_subject *subject,
+                           const struct wg_run_result *without);
 bool wg_why_is_cause(const struct json_t *trial);
 enum wg_unit wg_why_unit(const struct json_t *answer);
 /* The answers about all runs in one new list. */

@@ -2,7 +2,6 @@
 #include "reports/why/why.h"
 
 #include "reports/fields.h"
-#include "reports/figures/availability.h"
 #include "reports/result_json.h"
 #include "sim/base/memory.h"
 
@@ -10,6 +9,7 @@
 
 /* Leaving anything out changes the rest of a run a little, which can move a figure by a quarter. */
 #define LEAST_EFFECT (1.0 / 3)
+#define SLIGHT_EFFECT 0.1
 #define LEAST_SHARE_OF_LARGEST 0.5
 
 static json_t *value_json(struct wg_figure value) {
@@ -18,14 +18,6 @@ static json_t *value_json(struct wg_figure value) {
 
 static struct wg_phrase hash_of(const struct wg_run_result *run) {
     return wg_phrase("%016" PRIx64, run->hash);
-}
-
-static void set_partition(json_t *answer, const struct wg_availability *all) {
-    uint32_t worst = 0;
-    for (uint32_t i = 1; i < all->partition_count; i++) {
-        worst = all->leaderless_ns[i] > all->leaderless_ns[worst] ? i : worst;
-    }
-    json_object_set_new(answer, "partition", json_integer(worst + 1));
 }
 
 json_t *wg_why_new(const struct wg_why_subject *subject) {
@@ -40,11 +32,15 @@ json_t *wg_why_new(const struct wg_why_subject *subject) {
         "exporter", wg_json_text(subject->exporter), "unit",
         wg_unit_key(limit != NULL ? limit->unit : subject->figure->unit), "value",
         value_json(wg_why_value(subject, run))));
-    if (wg_field_is(answer, "figure", "timeWithoutLeader") && run->availability != NULL) {
-        set_partition(answer, run->availability);
+    if (subject->partition != 0) {
+        json_object_set_new(answer, "partition", json_integer(subject->partition));
     }
     json_object_set_new(answer, "span_ns", json_integer(run->scenario_end_ns));
     return answer;
+}
+
+static json_t *value_in(const struct wg_why_subject *subject, const struct wg_run_result *run) {
+    return run != NULL ? value_json(wg_why_value(subject, run)) : json_null();
 }
 
 void wg_why_add_trial(json_t *answer, json_t *trial, const struct wg_why_subject *subject,
@@ -52,8 +48,7 @@ void wg_why_add_trial(json_t *answer, json_t *trial, const struct wg_why_subject
     if (json_object_get(answer, "without") == NULL) {
         json_object_set_new(answer, "without", json_array());
     }
-    json_object_set_new(trial, "value",
-                        without != NULL ? value_json(wg_why_value(subject, without)) : json_null());
+    json_object_set_new(trial, "value", value_in(subject, without));
     json_array_append_new(json_object_get(answer, "without"), trial);
 }
 
@@ -73,6 +68,21 @@ static double effect_of(const json_t *trial, const struct wg_why_subject *subjec
     return high > low ? (double)(high - low) / (double)high : 0;
 }
 
+static bool meets_missed_limit(const json_t *trial, const struct wg_why_subject *subject) {
+    const struct wg_limit *limit = subject->limit;
+    uint64_t value = wg_count_field(trial, "value");
+    return limit != NULL && !wg_limit_held(limit) &&
+           json_is_integer(json_object_get(trial, "value")) && value >= limit->min &&
+           value <= limit->max;
+}
+
+static void mark(json_t *trial, const struct wg_why_subject *subject, double largest_effect) {
+    double effect = effect_of(trial, subject);
+    bool is_large = effect >= LEAST_EFFECT && effect >= LEAST_SHARE_OF_LARGEST * largest_effect;
+    json_object_set_new(trial, "is_cause",
+                        json_boolean(is_large || meets_missed_limit(trial, subject)));
+}
+
 void wg_why_conclude(json_t *answer, const struct wg_why_subject *subject) {
     const json_t *trials = json_object_get(answer, "without");
     double largest = 0;
@@ -81,11 +91,30 @@ void wg_why_conclude(json_t *answer, const struct wg_why_subject *subject) {
         largest = effect > largest ? effect : largest;
     }
     for (size_t i = 0; i < json_array_size(trials); i++) {
-        json_t *trial = json_array_get(trials, i);
-        double effect = effect_of(trial, subject);
-        bool is_large = effect >= LEAST_EFFECT && effect >= LEAST_SHARE_OF_LARGEST * largest;
-        json_object_set_new(trial, "is_cause", json_boolean(is_large));
+        mark(json_array_get(trials, i), subject, largest);
     }
+}
+
+bool wg_why_needs_calm_trial(const json_t *answer) {
+    const json_t *trials = json_object_get(answer, "without");
+    bool is_needed = json_array_size(trials) > 1;
+    for (size_t i = 0; i < json_array_size(trials); i++) {
+        is_needed = is_needed && !wg_why_is_cause(json_array_get(trials, i));
+    }
+    return is_needed;
+}
+
+void wg_why_add_calm_trial(json_t *answer, const struct wg_why_subject *subject,
+                           const struct wg_run_result *without) {
+    const json_t *trials = json_object_get(answer, "without");
+    json_t *calm = sim_must(json_pack("{s:o}", "value", value_in(subject, without)));
+    mark(calm, subject, 0);
+    bool is_each_enough = wg_why_is_cause(calm) && json_array_size(trials) == 2;
+    for (size_t i = 0; i < json_array_size(trials); i++) {
+        is_each_enough &= effect_of(json_array_get(trials, i), subject) <= SLIGHT_EFFECT;
+    }
+    json_object_set_new(calm, "is_each_enough", json_boolean(is_each_enough));
+    json_object_set_new(answer, "without_any", calm);
 }
 
 bool wg_why_is_cause(const json_t *trial) {

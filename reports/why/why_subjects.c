@@ -3,6 +3,7 @@
 #include "reports/why/why.h"
 
 #include "reports/compare/worst_moment.h"
+#include "reports/figures/availability.h"
 #include "reports/figures/figures.h"
 #include "reports/figures/shown_figures.h"
 #include "reports/overview/headline.h"
@@ -42,6 +43,12 @@ static struct wg_figure read_figure(const struct wg_named_figure *figure,
 
 struct wg_figure wg_why_value(const struct wg_why_subject *subject,
                               const struct wg_run_result *run) {
+    const struct wg_availability *all = run->availability;
+    if (subject->partition != 0) {
+        bool is_known = all != NULL && subject->partition <= all->partition_count;
+        int64_t time = is_known ? all->leaderless_ns[subject->partition - 1] : 0;
+        return (struct wg_figure){(uint64_t)time, is_known};
+    }
     if (subject->limit == NULL) {
         return read_figure(subject->figure, run, subject->exporter);
     }
@@ -60,6 +67,27 @@ static bool was_disturbed(const struct wg_run_result *run) {
     return found && !run->drawn && run->verdict != WG_ERROR;
 }
 
+/* Another place may be the worst in an experiment, and would hide its effect on this one. */
+static struct wg_why_subject at_worst_place(struct wg_why_subject subject) {
+    const struct wg_run_result *run = subject.run;
+    const struct wg_availability *all = run->availability;
+    if (all != NULL && subject.figure == wg_figure_named("timeWithoutLeader")) {
+        uint32_t worst = 0;
+        for (uint32_t i = 1; i < all->partition_count; i++) {
+            worst = all->leaderless_ns[i] > all->leaderless_ns[worst] ? i : worst;
+        }
+        subject.partition = worst + 1;
+    }
+    struct wg_figure whole = wg_why_value(&subject, run);
+    bool has_choice = subject.limit == NULL && subject.figure->source->is_per_exporter &&
+                      wg_has_several_exporters(run);
+    for (uint32_t i = 0; has_choice && subject.exporter == NULL && i < run->export_count; i++) {
+        struct wg_figure own = wg_figure_read(subject.figure, run, run->exports[i].exporter);
+        subject.exporter = own.known && own.value == whole.value ? run->exports[i].exporter : NULL;
+    }
+    return subject;
+}
+
 static void add(struct wg_why_subjects *subjects, struct wg_why_subject subject) {
     for (uint32_t i = 0; subject.figure != NULL && i < subjects->count; i++) {
         const struct wg_why_subject *known = &subjects->all[i];
@@ -71,7 +99,7 @@ static void add(struct wg_why_subjects *subjects, struct wg_why_subject subject)
     }
     if (subject.run != NULL && was_disturbed(subject.run) &&
         subjects->count < WG_WHY_SUBJECTS_MAX) {
-        subjects->all[subjects->count++] = subject;
+        subjects->all[subjects->count++] = at_worst_place(subject);
     }
 }
 
@@ -97,7 +125,7 @@ static void add_limit(struct wg_why_subjects *subjects, const struct wg_report *
             return;
         }
     }
-    struct wg_why_subject worst = {first, limit, figure_of(limit), limit->exporter};
+    struct wg_why_subject worst = {first, limit, figure_of(limit), limit->exporter, 0};
     for (const struct wg_run_result *run = first; run < part->runs + part->run_count; run++) {
         const struct wg_limit *own = limit_in(run, limit);
         if (own != NULL && is_missed(run, own) && wg_limit_is_worse(own, worst.limit)) {
@@ -178,7 +206,7 @@ static void add_worst_moment(struct wg_why_subjects *subjects, const struct wg_r
     if (series != NULL && series->figure != NULL && series->samples->min < series->samples->max) {
         struct wg_moment_point worst = wg_worst_point(series, part);
         add(subjects,
-            (struct wg_why_subject){worst.run, worst.limit, series->figure, series->exporter});
+            (struct wg_why_subject){worst.run, worst.limit, series->figure, series->exporter, 0});
     }
     wg_series_done(&set);
 }

@@ -111,6 +111,42 @@ static struct wg_phrase causes_phrase(const json_t *answer) {
     return text;
 }
 
+/* "sink.down and exporting.pause" */
+static struct wg_phrase all_trials_phrase(const json_t *answer) {
+    const json_t *trials = json_object_get(answer, "without");
+    uint32_t count = (uint32_t)json_array_size(trials);
+    struct wg_phrase text = {""};
+    for (uint32_t i = 0; i < count && i < CAUSES_NAMED; i++) {
+        wg_phrase_add(&text, "%s%s", wg_joint(i, count),
+                      wg_why_trial_name(answer, json_array_get(trials, i)).text);
+    }
+    if (count > CAUSES_NAMED) {
+        wg_phrase_add(&text, " and %u more", count - CAUSES_NAMED);
+    }
+    return text;
+}
+
+/* No single trial is a cause, so the run without all of them decides. */
+static struct wg_phrase joint_cause_phrase(const json_t *answer) {
+    const json_t *trials = json_object_get(answer, "without");
+    size_t count = json_array_size(trials);
+    const json_t *calm =
+        count == 1 ? json_array_get(trials, 0) : json_object_get(answer, "without_any");
+    struct wg_phrase amount = wg_why_amount(answer, calm), all = all_trials_phrase(answer);
+    if (!json_is_integer(json_object_get(calm, "value"))) {
+        return wg_phrase("no single fault or step explains it");
+    }
+    if (!wg_why_is_cause(calm)) {
+        return wg_phrase("the load and the settings cause it; %s without any fault or step",
+                         amount.text);
+    }
+    if (json_is_true(json_object_get(calm, "is_each_enough"))) {
+        return wg_phrase("%s are each enough; %s without both", all.text, amount.text);
+    }
+    return wg_phrase("several of %s cause it, and removing one is not enough; %s without all",
+                     all.text, amount.text);
+}
+
 static struct wg_phrase no_cause_phrase(const json_t *answer) {
     const json_t *trials = json_object_get(answer, "without"), *unknown = NULL;
     uint32_t unknowns = 0;
@@ -121,7 +157,7 @@ static struct wg_phrase no_cause_phrase(const json_t *answer) {
         }
     }
     if (unknown == NULL) {
-        return wg_phrase("no single fault or step explains it");
+        return joint_cause_phrase(answer);
     }
     return wg_phrase("no cause was found; it cannot be measured without %s%s",
                      wg_why_trial_name(answer, unknown).text,

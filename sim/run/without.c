@@ -37,6 +37,9 @@ static wg_time start_of_step(const struct wg_run_result *run, uint32_t index) {
 }
 
 wg_time sim_without_start(const struct sim_without *without) {
+    if (without->what == SIM_OMIT_ALL) {
+        return 0;
+    }
     if (without->what != SIM_OMIT_DRAWN_KIND) {
         return (without->what == SIM_OMIT_FAULT ? start_of_fault : start_of_step)(
             without->original, without->index);
@@ -119,7 +122,8 @@ static void pin_nemesis(struct sim_scenario *scenario, const struct sim_without 
     scenario->nemesis.replaced_at = from;
     for (uint32_t i = 0; i < without->drawn_count; i++) {
         struct sim_fault_options fault = without->drawn[i];
-        bool is_omitted = without->what == SIM_OMIT_DRAWN_KIND && fault.kind == without->index;
+        bool is_omitted = without->what == SIM_OMIT_ALL ||
+                          (without->what == SIM_OMIT_DRAWN_KIND && fault.kind == without->index);
         if (fault.at >= from && !is_omitted) {
             fault.keeps_budget = 1;
             scenario->faults[scenario->fault_count++] = fault;
@@ -146,6 +150,15 @@ static void drop_expected_answers(struct sim_scenario *scenario) {
     scenario->expect_count = count;
 }
 
+static void omit_all(struct sim_scenario *scenario, const struct wg_run_result *original) {
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        omit_fault(&scenario->faults[i], start_of_fault(original, i));
+    }
+    while (scenario->step_count > 0) {
+        omit_step(scenario, scenario->step_count - 1);
+    }
+}
+
 void sim_omit(struct sim_scenario *fixed, const struct sim_without *without) {
     wg_time from = later(sim_without_start(without), 0);
     keep_end_of_load(fixed, without->original);
@@ -155,6 +168,9 @@ void sim_omit(struct sim_scenario *fixed, const struct sim_without *without) {
     pin_faults(fixed, without->original, from);
     pin_steps(fixed, without->original, from);
     pin_nemesis(fixed, without, from);
+    if (without->what == SIM_OMIT_ALL) {
+        omit_all(fixed, without->original);
+    }
     if (without->what == SIM_OMIT_STEP && without->index < fixed->step_count) {
         omit_step(fixed, without->index);
     }

@@ -1,12 +1,12 @@
-/* A run that repeats an earlier one without one fault, one step, or one kind of fault that the
- * nemesis drew. Everything else keeps its moment, and the load keeps its end. */
+/* A run that repeats an earlier one without one fault, one step, one kind of fault that the
+ * nemesis drew, or all of them. Everything else keeps its moment, and the load its end. */
 #ifndef SIM_RUN_WITHOUT_H
 #define SIM_RUN_WITHOUT_H
 
 #include "reports/result.h"
 #include "sim/world/spec/scenario.h"
 
-enum sim_omitted { SIM_OMIT_FAULT, SIM_OMIT_STEP, SIM_OMIT_DRAWN_KIND };
+enum sim_omitted { SIM_OMIT_FAULT, SIM_OMIT_STEP, SIM_OMIT_DRAWN_KIND, SIM_OMIT_ALL };
 
 struct sim_without {
     enum sim_omitted what;

@@ -97,6 +97,10 @@ static void add_trials(json_t *answer, const struct wg_why_subject *subject,
     }
 }
 
+static int64_t time_left_of(const struct search *search) {
+    return search->deadline_ns == 0 ? 0 : search->deadline_ns - cli_monotonic_ns();
+}
+
 /* One set of trials answers all subjects of a run. */
 static void explain(struct search *search, const struct wg_why_subjects *subjects,
                     const struct wg_run_result *run) {
@@ -106,7 +110,7 @@ static void explain(struct search *search, const struct wg_why_subjects *subject
         return;
     }
     struct cli_trials trials = {.original = job};
-    int64_t time_left = search->deadline_ns == 0 ? 0 : search->deadline_ns - cli_monotonic_ns();
+    int64_t time_left = time_left_of(search);
     bool is_done =
         time_left >= 0 && may_run(search, job) && cli_trials_run(&trials, search->sweep, time_left);
     job->result.why = sim_must(json_array());
@@ -120,6 +124,10 @@ static void explain(struct search *search, const struct wg_why_subjects *subject
             add_trials(answer, &subjects->all[i], &trials);
         } else {
             set_command(answer, run);
+        }
+        if (is_done && wg_why_needs_calm_trial(answer) && (time_left = time_left_of(search)) >= 0) {
+            wg_why_add_calm_trial(answer, &subjects->all[i],
+                                  cli_trials_calm(&trials, search->sweep, time_left));
         }
         json_array_append_new(job->result.why, answer);
     }

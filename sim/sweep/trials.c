@@ -211,25 +211,40 @@ static bool prepare(struct cli_trials *trials, struct cli_sweep *sweep, int64_t 
     return good;
 }
 
-bool cli_trials_run(struct cli_trials *trials, struct cli_sweep *sweep, int64_t time_budget_ns) {
-    trials->scratch = cli_scratch_folder();
-    if (trials->scratch == NULL || !prepare(trials, sweep, time_budget_ns)) {
-        return false;
+static bool run_trials(const struct cli_job *original, struct cli_trial *all, uint32_t count,
+                       struct cli_sweep *sweep, int64_t time_budget_ns) {
+    struct cli_job *jobs = sim_must_zeros((count + 1) * sizeof *jobs);
+    for (uint32_t i = 0; i < count; i++) {
+        jobs[i] = job_like(original);
+        jobs[i].trial = cli_text("%u %u %s", (unsigned)all[i].what, all[i].index, all[i].folder);
     }
-    struct cli_job *jobs = sim_must_zeros((trials->count + 1) * sizeof *jobs);
-    for (uint32_t i = 0; i < trials->count; i++) {
-        const struct cli_trial *trial = &trials->all[i];
-        jobs[i] = job_like(trials->original);
-        jobs[i].trial = cli_text("%u %u %s", (unsigned)trial->what, trial->index, trial->folder);
-    }
-    struct cli_sweep own = {.jobs = jobs, .job_count = trials->count};
-    bool is_done = trials->count == 0 || run_jobs(&own, sweep, time_budget_ns);
-    for (uint32_t i = 0; i < trials->count; i++) {
-        trials->all[i].result = jobs[i].result;
+    struct cli_sweep own = {.jobs = jobs, .job_count = count};
+    bool is_done = count == 0 || run_jobs(&own, sweep, time_budget_ns);
+    for (uint32_t i = 0; i < count; i++) {
+        all[i].result = jobs[i].result;
         free(jobs[i].trial);
     }
     free(jobs);
     return is_done;
+}
+
+bool cli_trials_run(struct cli_trials *trials, struct cli_sweep *sweep, int64_t time_budget_ns) {
+    trials->scratch = cli_scratch_folder();
+    return trials->scratch != NULL && prepare(trials, sweep, time_budget_ns) &&
+           run_trials(trials->original, trials->all, trials->count, sweep, time_budget_ns);
+}
+
+const struct wg_run_result *cli_trials_calm(struct cli_trials *trials, struct cli_sweep *sweep,
+                                            int64_t time_budget_ns) {
+    struct cli_trial *calm = &trials->calm;
+    if (calm->folder == NULL) {
+        *calm = (struct cli_trial){.what = SIM_OMIT_ALL,
+                                   .folder = cli_text("%s/calm", trials->scratch)};
+        if (cli_make_folders(calm->folder)) {
+            run_trials(trials->original, calm, 1, sweep, time_budget_ns);
+        }
+    }
+    return cli_trial_result(trials, calm);
 }
 
 void cli_trials_done(struct cli_trials *trials) {
@@ -237,6 +252,8 @@ void cli_trials_done(struct cli_trials *trials) {
         wg_run_result_done(&trials->all[i].result);
         free(trials->all[i].folder);
     }
+    wg_run_result_done(&trials->calm.result);
+    free(trials->calm.folder);
     if (trials->scratch != NULL) {
         cli_remove_folder(trials->scratch);
     }

@@ -18,6 +18,7 @@ struct cli_trials {
     const struct cli_job *original;
     struct cli_trial *all; /* in the order of their times */
     uint32_t count;
+    struct cli_trial calm; /* see cli_trials_calm */
     char *scratch;
 };
 
@@ -26,6 +27,9 @@ uint32_t cli_trials_needed(const struct cli_job *original);
 /* Takes its workers' settings from `sweep`, and notes an interruption there. A `time_budget_ns` of
  * 0 is none. False unless all were run; call cli_trials_done in any case. */
 bool cli_trials_run(struct cli_trials *trials, struct cli_sweep *sweep, int64_t time_budget_ns);
+/* Afterwards: the run without any fault or step, which the first call makes. NULL as below. */
+const struct wg_run_result *cli_trials_calm(struct cli_trials *trials, struct cli_sweep *sweep,
+                                            int64_t time_budget_ns);
 /* A new object that says what the trial left out. */
 struct json_t *cli_trial_json(const struct cli_trials *trials, const struct cli_trial *trial);
 /* NULL if it proves nothing. */

@@ -82,9 +82,8 @@ def test_two_faults_are_needed_together(run):
     kills = [{**KILL, "at": "5s", "target": {"broker": n}, "for": "40s"} for n in (0, 1)]
     cluster = {"brokers": 4, "partitions": 3, "replicationFactor": 3}
     said = run(cluster=cluster, workload=load("50s"), faults=kills)
-    assert re.search(
-        r"why partition 1 had no leader for 4\d s: \d(\.\d)? s without either broker.kill", said
-    )
+    without = r"\d(\.\d)? s without broker.kill \(fault \d\)"
+    assert re.search(rf"why partition 1 had no leader for 4\d s: {without}, and {without}", said)
     assert max(answers()[0]["without"][0]["curves"]["without_leader"]) <= 1
 
 
@@ -108,9 +107,53 @@ def test_a_figure_that_was_asked_for_is_explained_first(run):
     assert re.search(r"why time until stored .* why [\d,]+ stored twice", said)
 
 
-def test_no_single_fault_explains_what_each_would_cause(run):
+def test_two_faults_that_are_each_enough_are_both_named(run):
     said = run(code=1, faults=[OUTAGE, OUTAGE], expect=limit("timeUntilStored", max="5s"))
-    assert re.search(r"why time until stored \d+(\.\d)? s: no single fault or step explains", said)
+    assert " s: sink.down (fault 1) and sink.down (fault 2) are each enough; " in said
+
+
+def test_an_experiment_compares_the_partition_that_its_row_names(run):
+    kills = [{**KILL, "at": "5s", "target": {"broker": 0}, "for": "20s"}]
+    kills += [{**KILL, "at": "40s", "target": {"broker": 2}, "for": "17s"}]
+    cluster = {"brokers": 3, "partitions": 3, "replicationFactor": 1}
+    expect = limit("timeWithoutLeader", max="10s")
+    said = run("--why", code=1, cluster=cluster, workload=load("70s"), faults=kills, expect=expect)
+    assert re.search(r"why partition 1 had no leader for \d+ s: 0 s without broker.kill at 5", said)
+
+
+def outage(start, length, fault="sink.down"):
+    return {"at": f"{start}s", "fault": fault, "for": f"{length}s"}
+
+
+def with_known_cause(kind, draw):
+    """Returns the keys of a scenario that misses its limit, and the conclusion that is true."""
+    start, length = draw.randint(5, 15), draw.randint(20, 30)
+    late = {"workload": load("70s"), "expect": limit("timeUntilStored", max=f"{length - 2}s")}
+    blip = {**BLIP, "at": f"{draw.randint(1, 60)}s"}
+    if kind == "each":
+        faults = [outage(start, length), outage(start, length, "exporting.pause")]
+        return {**late, "faults": faults}, "sink.down and exporting.pause are each enough; "
+    if kind == "several":
+        faults = [outage(start, length), outage(start, length, "exporting.pause"), blip]
+        return {**late, "faults": faults}, r"several of .*sink.down.* cause it, and removing one"
+    if kind == "load":
+        slow = {"cluster": {"exportRate": "10/s"}, "faults": [blip, {**blip, "at": "2s"}]}
+        return {**late, **slow}, "the load and the settings cause it; .* without any fault or step"
+    if kind == "narrow":  # the shorter outage alone is better by less than a third
+        faults = [outage(start, length), outage(start + length + 10, length - 5, "exporting.pause")]
+        return {**late, "faults": faults}, r"[\d.]+ s without sink.down (?!and)"
+    busy = {"workload": load("60s", "4/s"), "expect": limit("committed", min=7700)}
+    faults = [outage(start + 10, 24, "processing.pause"), blip]
+    return {**busy, "faults": faults}, r"[\d,]+ without processing.pause (?!and)"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("kind", ["each", "several", "load", "narrow", "minimum"])
+def test_the_conclusion_names_the_cause_that_was_built_in(run, kind):
+    for seed in range(1, 4):
+        keys, conclusion = with_known_cause(kind, random.Random(seed))
+        said = run("--seed", seed, "--why", code=1, **keys)
+        assert re.search(rf" why [^:]+: {conclusion}", said), said
 
 
 def test_a_missed_minimum_has_a_cause_too(run):

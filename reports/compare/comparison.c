@@ -12,6 +12,7 @@
 #include <jansson.h>
 #include <math.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #define LEAST_CHANGE 0.01
 #define LEAST_UNCONFIRMED_CHANGE 0.1
@@ -98,9 +99,14 @@ static enum wg_change_kind kind_of(const struct wg_figure_change *change, double
 static void note_damaged_seeds(struct wg_figure_change *change) {
     const struct wg_sample *samples = change->series->samples;
     change->regression = wg_damage_of(change->series, &samples[0], &samples[1]);
-    if (change->regression.kind == WG_NEW_LOSS) {
+    change->recovery = wg_damage_of(change->series, &samples[1], &samples[0]);
+    if (wg_is_removed_exporter(change->pair, change->series->exporter)) {
+        change->recovery = (struct wg_regression){0};
+    }
+    enum wg_regression_kind gravest = MAX(change->regression.kind, change->recovery.kind);
+    if (gravest == WG_NEW_LOSS) {
         change->kind = WG_CHANGE_SIGNIFICANT;
-    } else if (change->regression.kind > WG_UNDECIDED && change->kind == WG_CHANGE_NONE) {
+    } else if (gravest > WG_UNDECIDED && change->kind == WG_CHANGE_NONE) {
         change->kind = WG_CHANGE_UNCONFIRMED;
     }
 }
@@ -181,10 +187,28 @@ void wg_comparison_done(struct wg_comparison *comparison) {
     wg_overview_done(&comparison->gates);
 }
 
-bool wg_is_change_of_some_seeds(const struct wg_figure_change *change) {
-    const struct wg_regression *found = &change->regression;
+static bool is_of_some_seeds(const struct wg_regression *found) {
     return found->kind > WG_UNDECIDED && found->kind != WG_WORSE_TYPICALLY &&
            found->worse_seeds < found->seeds;
+}
+
+bool wg_is_change_of_some_seeds(const struct wg_figure_change *change) {
+    return is_of_some_seeds(&change->regression);
+}
+
+static bool is_gain_of_some_seeds(const struct wg_figure_change *change) {
+    return !change->fails_gate && !wg_is_change_of_some_seeds(change) &&
+           is_of_some_seeds(&change->recovery);
+}
+
+/* Counts every common seed that has moved that way. A gate counts only those beyond its amount. */
+static struct wg_phrase seeds_phrase(const struct wg_figure_change *change, bool has_risen,
+                                     const struct wg_regression *found) {
+    const struct wg_shift *shift = &change->shift;
+    bool is_paired = shift->pairs > 0 && !(change->fails_gate && found->kind > WG_UNDECIDED);
+    uint32_t moved = !is_paired ? found->worse_seeds : has_risen ? shift->rises : shift->falls;
+    uint32_t all = is_paired ? shift->pairs : found->seeds;
+    return moved == all ? wg_phrase(" in every seed") : wg_phrase(" in %u of %u seeds", moved, all);
 }
 
 bool wg_is_change_of_unknown_runs(const struct wg_figure_change *change) {
@@ -197,6 +221,8 @@ int wg_figure_change_direction(const struct wg_figure_change *change) {
     double worsening = change->shift.amount * change->series->worse;
     return change->fails_gate || wg_is_change_of_some_seeds(change)
                ? 1
+           : is_gain_of_some_seeds(change)
+               ? -1
                : (worsening > 0) - (worsening < 0);
 }
 
@@ -207,8 +233,10 @@ struct wg_phrase wg_figure_change_phrase(const struct wg_figure_change *change) 
         return wg_phrase("new exporter");
     }
     if (wg_is_change_of_some_seeds(change)) {
-        return wg_phrase("worse in %u of %u seeds", change->regression.worse_seeds,
-                         change->regression.seeds);
+        return wg_phrase("worse%s", seeds_phrase(change, true, &change->regression).text);
+    }
+    if (is_gain_of_some_seeds(change) && !wg_pair_voids_gains(change->pair)) {
+        return wg_phrase("better%s", seeds_phrase(change, false, &change->recovery).text);
     }
     if (wg_is_change_of_unknown_runs(change)) {
         return wg_phrase("more often unknown");
@@ -229,11 +257,13 @@ struct wg_phrase wg_figure_change_phrase(const struct wg_figure_change *change) 
     if (worsening < 0 && wg_pair_voids_gains(change->pair)) {
         return wg_phrase("not comparable");
     }
+    struct wg_phrase seeds = seeds_phrase(change, shift->amount > 0,
+                                          worsening < 0 ? &change->recovery : &change->regression);
     return wg_phrase("%s%s%s%s", shift->is_of_means ? "mean " : "", amount.text,
                      worsening > 0   ? ", worse"
                      : worsening < 0 ? ", better"
                                      : "",
                      change->kind != WG_CHANGE_UNCONFIRMED || change->fails_gate ? ""
                      : change->lacks_seeds                                       ? "?"
-                                           : " in every seed");
+                                                                                 : seeds.text);
 }

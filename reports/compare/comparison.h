@@ -35,6 +35,7 @@ struct wg_figure_change {
     struct wg_shift shift;
     enum wg_change_kind kind;
     struct wg_regression regression; /* by a gate, or else if only some seeds got far worse */
+    struct wg_regression recovery;   /* the latter, if the sweeps were swapped */
     bool has_gate, fails_gate, is_undecided;
     bool lacks_seeds; /* for any test to confirm it */
 };

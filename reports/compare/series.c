@@ -307,6 +307,9 @@ struct wg_shift wg_shift_of(const struct wg_sample *from, const struct wg_sample
     shift.size = shift.amount == 0 ? 0 : fabs(shift.amount) / (shift.base + fmax(0, shift.amount));
     shift.p = fmin(1, tests * fmin(unpaired, wg_sign_p(rises, falls)));
     shift.least_p = fmin(1, tests * wg_least_p(from->count, to->count));
+    shift.pairs = pairs;
+    shift.rises = rises;
+    shift.falls = falls;
     shift.is_consistent = pairs > 0 && (rises == pairs || falls == pairs);
     return shift;
 }

@@ -53,6 +53,7 @@ struct wg_shift {
     bool is_of_means;
     double size;       /* the amount as a share of the larger value, from 0 to 1 */
     double p, least_p; /* the second is the lowest that so many seeds can give */
+    uint32_t pairs, rises, falls; /* of the seeds that both have */
     bool is_consistent; /* every seed that both have moved in the same direction */
 };
 

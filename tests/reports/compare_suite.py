@@ -6,6 +6,7 @@ import random
 import re
 import shlex
 import statistics
+from itertools import permutations
 from typing import Any
 
 import cases
@@ -253,3 +254,45 @@ class Diff(Comparing):
             said = self.waggle("diff", plan.parent, "new", "--verbose", codes=(0, 1))  # 0: a repair
             self.assertIn("version: 0.", said)
             self.page(self.command(f"report '{plan.parent}' new --out -"))
+
+
+def with_value(run: Any, seed: int, value: int) -> Any:
+    """A copy of a run with another seed, that stored so many records twice."""
+    copy = json.loads(json.dumps(run)) | {"seed": seed}
+    for holder in (copy, *copy["duplicates"]):
+        holder["figures"]["stored_twice"] = value
+    return copy
+
+
+class BothDirections(Comparing):
+    def change(self, before: str, after: str) -> str:
+        said = str(self.waggle("diff", before, after, codes=(0, 1)))
+        row = re.search(r"^  stored twice .*  (\S.*)$", said, re.M)
+        return row[1] if row else ""
+
+    def test_swapped_sweeps_show_the_same_change_and_count_seeds_truly(self) -> None:
+        self.command("run s.yaml --seed 1 --out one")
+        (run,), seen = self.runs("one"), set()
+        for trial in range(60):
+            draw = random.Random(trial)
+            count, share = draw.choice([6, 12, 20]), draw.choice([0.3, 0.6, 0.8, 1])
+            low = [draw.randint(0, draw.choice([0, 300])) for _ in range(count)]
+            high = [
+                value + draw.randint(700, 3000)
+                if draw.random() < share
+                else max(0, value + draw.choice([0, 0, -9, 9]))
+                for value in low
+            ]
+            for name, values in ("low.ndjson", low), ("high.ndjson", high):
+                self.write_runs(name, [with_value(run, *pair) for pair in enumerate(values, 1)])
+            up, down = (
+                self.change(*files) for files in permutations(["low.ndjson", "high.ndjson"])
+            )
+            self.assertEqual(("worse" in up, "better" in down), (bool(up), bool(up)), (up, down))
+            self.assertEqual(bool(up), bool(down), (up, down))
+            risen = sum(after > before for before, after in zip(low, high, strict=True))
+            true = "in every seed" if risen == count else f"in {risen} of {count} seeds"
+            for phrase in up, down:
+                self.assertTrue("seed" not in phrase or phrase.endswith(true), (phrase, true))
+            seen.add("counted" if "seeds" in up else "changed" if up else "same")
+        self.assertEqual(seen, {"counted", "changed", "same"})

@@ -87,14 +87,90 @@ static void merge_documents(struct compose *compose, json_t *documents) {
     }
 }
 
-/* A new service with all that `service` inherits from others in these files. */
-static json_t *extended(struct compose *compose, json_t *service, int depth) {
+/* --- extends ---------------------------------------------------------------------------------- */
+
+static json_t *read_host_file(struct compose *compose, const char *name, bool is_required);
+
+/* The services of one file, and its folder as seen from the first file: empty, or "sub/". */
+struct origin {
+    json_t *services;
+    const char *folder;
+};
+
+/* A new value. Of a mount, only a source that begins with a dot is a relative path. */
+static json_t *rebased(json_t *entry, const char *folder, bool is_mount) {
+    const char *key = is_mount ? "source" : "path", *path = json_string_value(entry);
+    if (json_object_get(entry, key) != NULL) {
+        json_t *copy = json_copy(entry);
+        json_object_set_new(copy, key, rebased(json_object_get(entry, key), folder, is_mount));
+        return copy;
+    }
+    bool is_relative = path != NULL && (is_mount ? path[0] == '.' : strchr("/$", path[0]) == NULL);
+    return is_relative ? json_sprintf("%s%s", folder, path) : json_incref(entry);
+}
+
+static void rebase_list(json_t *list, const char *folder, bool is_mount) {
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        json_array_set_new(list, i, rebased(json_array_get(list, i), folder, is_mount));
+    }
+}
+
+/* A new object with the services of a file, whose paths become relative to the first file. */
+static json_t *services_in(struct compose *compose, const char *name, const char *folder) {
+    json_t *content = read_host_file(compose, name, true), *documents = NULL, *service;
+    json_t *services = json_object();
+    const char *key;
+    char why[200];
+    if (content != NULL &&
+        (documents = sim_lenient_yaml_documents(
+             json_string_value(content), json_string_length(content), why, sizeof why)) == NULL) {
+        sim_deployment_note(compose->container->deployment, SIM_NOTE_UNREAD, "%.100s: %s", name,
+                            why);
+    }
+    json_object_foreach(sim_tree_at(json_array_get(documents, 0), "services"), key, service) {
+        json_t *own = json_object();
+        merge_service(own, service);
+        rebase_list(json_object_get(own, "volumes"), folder, true);
+        rebase_list(json_object_get(own, "env_file"), folder, false);
+        json_object_set_new(services, key, own);
+    }
+    json_decref(documents);
+    json_decref(content);
+    return services;
+}
+
+static json_t *extended(struct compose *compose, struct origin origin, json_t *service, int depth);
+
+static json_t *base_in_file(struct compose *compose, struct origin origin, json_t *service,
+                            int depth) {
+    char *file = sim_compose_interpolate(&compose->scope, sim_tree_text(service, "extends.file"));
+    char *name = cli_text("%s%s", file[0] == '/' ? "" : origin.folder, file);
+    const char *slash = strrchr(name, '/');
+    char *folder = cli_text("%.*s", slash == NULL ? 0 : (int)(slash - name) + 1, name);
+    struct origin other = {services_in(compose, name, folder), folder};
+    json_t *base = json_object_get(other.services, sim_tree_text(service, "extends.service"));
+    if (base == NULL && json_object_size(other.services) > 0) {
+        sim_deployment_note(compose->container->deployment, SIM_NOTE_UNREAD,
+                            "the service %.60s under `extends`, which %.100s lacks",
+                            sim_tree_text(service, "extends.service"), name);
+    }
+    base = extended(compose, other, base, depth + 1);
+    json_decref(other.services);
+    free(folder);
+    free(name);
+    free(file);
+    return base;
+}
+
+/* A new service with all that `service` inherits from others. */
+static json_t *extended(struct compose *compose, struct origin origin, json_t *service, int depth) {
     const char *base = sim_tree_text(service, "extends");
     base = base != NULL ? base : sim_tree_text(service, "extends.service");
-    bool is_here = base != NULL && sim_tree_at(service, "extends.file") == NULL;
-    json_t *result = is_here && depth < EXTENDS_MAX
-                         ? extended(compose, json_object_get(compose->services, base), depth + 1)
-                         : json_object();
+    json_t *result =
+        base == NULL || depth >= EXTENDS_MAX ? json_object()
+        : sim_tree_at(service, "extends.file") != NULL
+            ? base_in_file(compose, origin, service, depth)
+            : extended(compose, origin, json_object_get(origin.services, base), depth + 1);
     merge_service(result, service);
     return result;
 }
@@ -145,7 +221,7 @@ static json_t *find_broker(struct compose *compose) {
     const char *name, *chosen = NULL;
     int best = 0;
     json_object_foreach(compose->services, name, service) {
-        json_t *whole = extended(compose, service, 0);
+        json_t *whole = extended(compose, (struct origin){compose->services, ""}, service, 0);
         int rank = rank_service(compose, name, whole);
         if (rank > best) {
             best = rank;
@@ -192,11 +268,11 @@ static json_t *read_host_file(struct compose *compose, const char *name, bool is
         text = sim_read_file(path, SIM_SPRING_MAX_BYTES + 1, &len);
     }
     json_t *content = text == NULL ? NULL : json_stringn_nocheck(text, len);
-    if (content != NULL) {
+    if (content != NULL && json_object_get(deployment->texts, path) == NULL) {
         sim_input_add(path);
         json_object_set_nocheck(deployment->texts, path, content);
         json_array_append_new(deployment->files, json_string_nocheck(path));
-    } else if (is_required) {
+    } else if (content == NULL && is_required) {
         sim_deployment_note(deployment, SIM_NOTE_UNREAD,
                             "%.150s, which was not found beside the Compose file", name);
     }
@@ -367,9 +443,6 @@ static void add_broker(struct compose *compose, json_t *broker) {
     sim_deployment_note_names(container->deployment, SIM_NOTE_UNREAD,
                               "variables that are set neither here nor in .env",
                               compose->scope.unset);
-    if (sim_tree_at(broker, "extends.file") != NULL) {
-        sim_deployment_note(container->deployment, SIM_NOTE_UNREAD, "the file under `extends`");
-    }
 }
 
 /* Compose adds it unless the files are named with -f. */

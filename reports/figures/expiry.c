@@ -52,12 +52,13 @@ const char *wg_expiry_better_period(const struct wg_growth *sink) {
     return NULL;
 }
 
+/* That keeps every record for the age that was set. It less than doubles the data, which is a
+ * smaller change than 24 or 60 times as many indices. */
 int64_t wg_expiry_better_age_ms(const struct wg_growth *sink) {
-    struct wg_expiry longer = sink->expiry;
-    longer.minimum_age_ms += longer.index_period_ms;
-    return is_far_short(&sink->expiry, longer.index_period_ms) &&
-                   !is_far_short(&longer, longer.index_period_ms)
-               ? longer.minimum_age_ms
+    const struct wg_expiry *expiry = &sink->expiry;
+    return is_far_short(expiry, expiry->index_period_ms) &&
+                   expiry->index_period_ms < expiry->minimum_age_ms
+               ? expiry->minimum_age_ms + expiry->index_period_ms
                : 0;
 }
 
@@ -67,7 +68,13 @@ static struct wg_phrase remedy(const struct wg_growth *sink) {
                                                           : "index.indexSuffixDatePattern";
     int64_t age_ms = wg_expiry_better_age_ms(sink);
     if (age_ms > 0) {
-        return wg_phrase("raise `minimumAge` to %s", wg_age_phrase(age_ms).text);
+        struct wg_expiry longer = {.minimum_age_ms = age_ms};
+        struct wg_phrase text = wg_phrase("raise `minimumAge` to %s", wg_age_phrase(age_ms).text);
+        if (value != NULL && is_far_short(&longer, sink->expiry.index_period_ms)) {
+            wg_phrase_add(&text, " to keep them for %s, or change `%s` to %s",
+                          wg_age_phrase(sink->expiry.minimum_age_ms).text, key, value);
+        }
+        return text;
     }
     return value != NULL ? wg_phrase("change `%s` to %s", key, value)
                          : wg_phrase("raise `minimumAge`");

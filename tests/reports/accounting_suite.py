@@ -185,6 +185,7 @@ class Expiry(Runs):
             (search("7d", "yyyy-MM"), "current index is deleted 7 days .* to yyyy-MM-dd "),
             (search("10d", "YYYY-'d'ww"), "only 3 days old"),
             (search("1d"), "current index .* to yyyy-MM-dd-HH "),
+            (search("2h", "yyyy-MM-dd_HH"), "`minimumAge` to 3 h to keep them for 2 h, or change"),
             (archiver("1M"), "current index .*rolloverInterval` to 1d"),
             (search("7d"), None),
             (archiver("1w", "90d"), None),

@@ -110,6 +110,7 @@ static void reads_can_ask_for_parts_of_documents(void **unused) {
     assert_true(response_has("GET /p/_doc/1?_source=false", "", "\"found\":true}"));
     assert_true(response_has("GET /p/_source/1?_source=b", "", "{\"b\":3}"));
     assert_true(response_has("GET /p/_search?_source_excludes=b", "", only_a));
+    assert_true(response_has("GET /p/_search?_source=a", "{\"_source\":[\"b\"]}", only_a));
     assert_true(response_has("GET /p/_search", "{\"version\":true}", "\"_version\":2"));
     assert_true(
         response_has("POST /p/_mget", "{\"docs\":[{\"_id\":1,\"_source\":[\"a\"]}]}", only_a));

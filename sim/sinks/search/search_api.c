@@ -71,7 +71,8 @@ static bool read_page(struct search_call *call, struct page *page) {
         .fields = scan_get(body, "_source"),
         .with_version = text_is(scan_get(body, "version"), "true"),
         .with_seq_no = text_is(scan_get(body, "seq_no_primary_term"), "true")};
-    page->fields = page->fields.len > 0 ? page->fields : search_source_parameters(call);
+    text_view in_url = search_source_parameters(call);
+    page->fields = in_url.len > 0 ? in_url : page->fields;
     int64_t window = window_of(call);
     if (page->from < 0 || page->size < 0 || page->from > window - page->size) {
         return search_refuse(&call->refusal, 400, ILLEGAL, "from + size must be at most [%lld]",

@@ -14,6 +14,7 @@
 #define TOLERATED_LATENESS (2 * WG_SECOND)
 /* A run waits that long for an acknowledgement. An exporter whose clock has followed is stuck. */
 #define ENOUGH_IN_VAIN (5 * WG_MINUTE)
+#define RESERVED_LEAD (8 * WG_MINUTE)
 #define FIRST_PAUSE (10 * WG_US)
 #define LONGEST_PAUSE (2 * WG_MS)
 
@@ -155,6 +156,11 @@ static void credit_real_time(const struct sim_program_clock *clock, struct sim_f
     follower->lag = MAX(follower->lag - MAX(follower->real_at - since, 0), 0);
 }
 
+/* Where the clock's lead is limited, time in which nothing is owed must not use it all. */
+static wg_time allowance_of(const struct sim_plugin_port *port, bool is_owed) {
+    return MAX(sim_jumps_allowance(port, true) - (is_owed ? 0 : RESERVED_LEAD), 0);
+}
+
 static bool may_wake(const struct catch_up *up, uint32_t wakes) {
     if (up->owed_for < 0) {
         return wakes == 0;
@@ -183,7 +189,7 @@ static enum sim_obstacle follow_deadlines(struct catch_up *up) {
         if (follower->polls >= MOST_POLLS) {
             return SIM_OBSTACLE_INTENDED;
         }
-        if (length > sim_jumps_allowance(port, true)) {
+        if (length > allowance_of(port, up->owed_for >= 0)) {
             return SIM_OBSTACLE_SIGNATURES;
         }
         if (wakes_thread && !may_wake(up, wakes)) {
@@ -342,7 +348,8 @@ void sim_follow_before_call(struct wg_exporter_ctx *ctx, struct sim_program_cloc
     }
     if (clock->kind != SIM_CLOCK_OF_PROGRAM && !sim_threads_are_native(clock) &&
         clock->shared->socket_count == 0) { /* there is nothing to wait for */
-        sim_jumps_follow(port, clock, MIN(follower->lag, sim_jumps_allowance(port, true)));
+        wg_time allowance = allowance_of(port, debt_of(ctx, ctx->now) >= 0);
+        sim_jumps_follow(port, clock, MIN(follower->lag, allowance));
         follower->lag = 0;
         follower->offset = clock->shared->offset;
         return;

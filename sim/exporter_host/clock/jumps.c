@@ -359,7 +359,7 @@ wg_time sim_jumps_allowance(const struct sim_plugin_port *port, bool is_to_follo
     const struct sim_jumps *jumps = &port->jumps;
     bool has_http_server = false;
     for (uint32_t i = 0; i < port->options.exporter_count; i++) {
-        has_http_server |= port->options.exporters[i].sink == SIM_SINK_REAL;
+        has_http_server |= port->options.exporters[i].sink == SIM_SINK_REAL && !jumps->is_simulated;
     }
     if (jumps->faults > 0 || !(has_http_server || (port->proxies != NULL && !is_to_follow))) {
         return WG_TIME_NEVER;

@@ -33,6 +33,7 @@ struct sim_jumps {
     bool had_response; /* since the last jump */
     bool is_granting;  /* Waggle waits only in case a thread of the exporter needs the time */
     bool is_racing;    /* calls do not wait for threads that are at work; set by the user */
+    bool is_simulated; /* what the port takes for a real HTTP server; set by the user */
     bool is_closing, has_hang, has_own_clock;
     bool is_off;       /* by the user, or for a debugger */
     bool has_late_request; /* of a thread that follows real time, in one of the timer_rounds */

@@ -466,6 +466,7 @@ void kit_play_life(const struct kit_target *target, struct kit_worker *worker,
                                        .services = port.services,
                                        .partition_count = 1,
                                        .wall_offset_ms = alone.cluster.epoch_offset_ms};
+    p.director.port->jumps.is_simulated = options.url == NULL;
     sim_sink_set_gate(p.director.port->exporters[0].sink, sink_fails, &worker->outage);
     play_steps(&p);
     sim_plugin_port_cut_off(p.director.port, WG_NODE_NONE);

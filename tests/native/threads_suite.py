@@ -165,6 +165,15 @@ class Waits(Threads):
         finding = self.json(1, "fuzz", plugin, "--replay", "1001.life", *BRIEF)["finding"]
         self.assertIn(line("race", "with_worker.c"), finding["evidence"]["place"])
 
+    def test_a_timer_waits_for_a_thread_that_has_just_been_woken(self):
+        self.need("clang")
+        (self.folder / "lives").mkdir()
+        for i in range(150):
+            steps = f"{JOB}wait {1000 + 2 * i}\n" * 20
+            (self.folder / f"lives/{i}.life").write_text(f"waggle-life 1\n{steps}")
+        plugin = instrumented("with_worker.c", "none", "-DLATER=brief_work", "-DRACE", "-DMS=1")
+        self.json(0, "fuzz", plugin, "--replay", "lives", *BRIEF)
+
 
 class WithoutTheHook(Threads):
     def test_go_gets_a_bounded_real_time(self):

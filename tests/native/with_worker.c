@@ -131,6 +131,10 @@ static void open_idle_connection(struct worker *w) {
     assert(connect(fd, (struct sockaddr *)&server, sizeof server) == 0);
 }
 
+static void brief_work(struct worker *w) {
+    w->is_exposed = 0;
+}
+
 static void *take_other_lock(void *instance) {
     pthread_mutex_lock(&((struct worker *)instance)->other); /* helper */
     return NULL;

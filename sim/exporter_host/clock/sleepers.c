@@ -92,6 +92,10 @@ static struct sleep sleep_of(const struct sim_program_clock *clock, pid_t thread
     for (int i = 0; i < ARGUMENTS; i++) {
         arguments[i] = strtoull(at, &at, 16);
     }
+    /* That file still shows the wait of a woken thread until its processor has taken it over. */
+    if (sim_program_clock_is_native(clock) && !is_interruptible(clock->pid, thread)) {
+        return busy;
+    }
     if (call == SYS_futex && arguments[FUTEX_TIMEOUT] == 0) {
         bool wakes = (arguments[FUTEX_OPERATION] & (unsigned)FUTEX_CMD_MASK) == FUTEX_WAKE;
         return wakes ? busy : (struct sleep){.due = WG_CLOCK_NEVER, .fd = -1};

@@ -157,6 +157,13 @@ static uint64_t events_in(const struct wg_run_result *run, const struct kit_inje
     return kit_counter(run, counter);
 }
 
+uint64_t kit_events_in_steady(const struct kit_injection *injection,
+                              const struct kit_target *target) {
+    const struct wg_run_result *steady = target->steady;
+    bool applies = steady != NULL && kit_injection_may_apply(injection, target, steady);
+    return applies ? events_in(steady, injection) : 0;
+}
+
 static void add_groups(struct kit_points *points, const struct kit_family *family,
                        const struct kit_injection *injection,
                        const struct wg_run_result *const runs[KIT_LOG_COUNT]) {

@@ -76,6 +76,10 @@ bool kit_family_may_apply(const struct kit_family *family, const struct kit_targ
 bool kit_injection_may_apply(const struct kit_injection *injection, const struct kit_target *target,
                              const struct wg_run_result *run);
 
+/* How often `steady` had its event; 0 if it does not apply. */
+uint64_t kit_events_in_steady(const struct kit_injection *injection,
+                              const struct kit_target *target);
+
 /* All points of one injection on one log. */
 struct kit_point_group {
     const struct kit_family *family;

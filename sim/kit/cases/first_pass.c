@@ -1,6 +1,7 @@
 /* Builds the run of a mixed case from its parts (first_pass.h). */
 #include "sim/kit/cases/first_pass.h"
 
+#include "reports/findings/traits.h"
 #include "sim/base/units.h"
 #include "sim/kit/target/advice.h"
 #include "sim/kit/target/fitting.h"
@@ -12,22 +13,21 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-enum { MIN_EVENTS = 10 }; /* in `steady`; a fault at a rarer event would hold up the others */
+enum { MANY_EVENTS = 10 }; /* in `steady` */
+enum { LONGER_RUNS = 2 };  /* each has twice the load of the one before */
 enum { LOAD_SECONDS = 20, MAX_INSTANCES = 400, MAX_SWEEP = 12 };
 enum { LAST_FAULT_SECONDS = 4 }; /* until the instances of the last burst have ended */
 enum { ACTIVE_PERIODS = 3 }; /* of the load for faults in the sink, with quiet ones between them */
 
-static uint64_t events_in_steady(const struct kit_injection *injection,
-                                 const struct kit_target *target) {
-    return kit_counter(target->steady, wg_phrase("reached.%s", injection->event).text);
-}
-
+/* An exporter that batches by its own timer has few requests, but also few acknowledgements. A
+ * fault at an event that most batches lack would hold up the others. */
 static bool can_inject(const struct kit_injection *injection, const struct kit_target *target) {
     if (strcmp(injection->event, "exporter.export") == 0) {
         return true;
     }
-    return target->steady != NULL && kit_injection_may_apply(injection, target, target->steady) &&
-           events_in_steady(injection, target) >= MIN_EVENTS;
+    uint64_t events = kit_events_in_steady(injection, target);
+    return events >= MANY_EVENTS ||
+           (events > 0 && 4 * events >= kit_counter(target->steady, "reached.exporter.ack"));
 }
 
 static bool is_of_any(const struct kit_part *part, const char *list) {
@@ -39,11 +39,25 @@ static bool is_of_any(const struct kit_part *part, const char *list) {
     return is_found;
 }
 
-static bool is_included(const struct kit_part *part, const struct kit_target *target) {
+static bool is_wanted(const struct kit_part *part, const struct kit_target *target) {
     const struct kit_case *single = kit_case_named(part->name);
     return (target->skipped == NULL || !is_of_any(part, target->skipped)) &&
-           (single == NULL || kit_case_fit(single, target).kind == KIT_FITS) &&
+           (single == NULL || kit_case_fit(single, target).kind == KIT_FITS);
+}
+
+static bool is_included(const struct kit_part *part, const struct kit_target *target) {
+    return is_wanted(part, target) &&
            (part->injection.event == NULL || can_inject(&part->injection, target));
+}
+
+/* The faults that fit the sink, but whose events are too rare. */
+static uint32_t count_left_out(const struct kit_case *mixed, const struct kit_target *target) {
+    uint32_t count = 0;
+    for (const struct kit_part *part = mixed->parts; part->name != NULL; part++) {
+        count += is_wanted(part, target) && !is_included(part, target) &&
+                 kit_events_in_steady(&part->injection, target) > 0;
+    }
+    return count;
 }
 
 struct kit_fit kit_mixed_fit(const struct kit_case *mixed, const struct kit_target *target) {
@@ -111,7 +125,7 @@ static void add_sweep(struct kit_chain *chain, const struct kit_part *part,
         return;
     }
     uint64_t batches = MAX(kit_counter(target->steady, "reached.exporter.ack"), 1);
-    uint64_t span = 2 * (events_in_steady(&part->injection, target) / batches + 1);
+    uint64_t span = 2 * (kit_events_in_steady(&part->injection, target) / batches + 1);
     for (uint64_t i = 0, count = MIN(span, MAX_SWEEP); i < count; i++) {
         kit_chain_add(chain, &part->injection, 1 + i * span / count);
     }
@@ -135,6 +149,7 @@ json_t *kit_mixed_keys(const struct kit_case *mixed, const struct kit_target *ta
         }
     }
     if (chain.count > 0) {
+        chain.length <<= mixed->round;
         return keys_of_chain(chain, last, target);
     }
     struct wg_phrase load = load_for(target, count_records(mixed, target));
@@ -145,6 +160,20 @@ json_t *kit_mixed_keys(const struct kit_case *mixed, const struct kit_target *ta
 /* Ordinary records follow the generated ones, of which a filter may have dropped any number. */
 static bool has_placed_all_records(const struct wg_run_result *run) {
     return 10 * kit_counter(run, KIT_GENERATED_RECORDS) < 9 * run->exported;
+}
+
+static bool has_tolerated_unused_faults(const struct wg_run_result *run) {
+    bool any = false;
+    for (uint32_t i = 0; i < run->violation_count; i++) {
+        any |= wg_violates(&run->violations[i], INVARIANT_FAULT_TARGET);
+    }
+    return any;
+}
+
+bool kit_mixed_again(struct kit_case *next, const struct kit_target *target,
+                     const struct wg_run_result *run) {
+    return next->round <= LONGER_RUNS && kit_target_can_repeat(target) &&
+           kit_faults_begun(run) > 0 && has_tolerated_unused_faults(run);
 }
 
 void kit_mixed_decide(struct kit_case_result *result, const struct kit_case *mixed,
@@ -162,11 +191,18 @@ void kit_mixed_decide(struct kit_case_result *result, const struct kit_case *mix
         return;
     }
     kit_decide_by_conditions(result, mixed, target);
-    result->is_partial =
-        kit_faults_begun(run) < result->job.scenario->fault_count || !has_placed_all_records(run);
-    if (result->job.scenario->fault_count > 0) {
-        kit_result_add_to_pass(result, cli_text("; %u of %u faults injected", kit_faults_begun(run),
-                                                result->job.scenario->fault_count));
+    struct kit_case next = *mixed;
+    next.round++;
+    if (result->verdict == WG_PASSED && mixed->next_run != NULL &&
+        mixed->next_run(&next, target, run)) {
+        kit_result_not_tested(result, "the load ended before its last faults", NULL);
+        return;
+    }
+    uint32_t faults = result->job.scenario->fault_count + count_left_out(mixed, target);
+    result->is_partial = kit_faults_begun(run) < faults || !has_placed_all_records(run);
+    if (faults > 0) {
+        kit_result_add_to_pass(
+            result, cli_text("; %u of %u faults injected", kit_faults_begun(run), faults));
     }
 }
 

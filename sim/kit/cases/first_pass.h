@@ -23,6 +23,9 @@ json_t *kit_mixed_keys(const struct kit_case *mixed, const struct kit_target *ta
 json_t *kit_mixed_records(const struct kit_case *mixed, const struct kit_target *target);
 void kit_mixed_decide(struct kit_case_result *result, const struct kit_case *mixed,
                       const struct kit_target *target);
+/* Asks for a longer load if an exporter with few requests has not met all chained faults. */
+bool kit_mixed_again(struct kit_case *next, const struct kit_target *target,
+                     const struct wg_run_result *run);
 
 /* Whether `mixed` names a mixed case with an input of some case in `list`, as for --only. */
 bool kit_mixes_any(const char *mixed, const char *list);

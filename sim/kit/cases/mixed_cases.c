@@ -107,9 +107,11 @@ static const struct kit_part operations[] = {
 static const struct kit_case rows[] = {
     {.name = "mixed-sink-faults",
      MIXES(sink_faults),
+     .next_run = kit_mixed_again,
      .expected = "loses nothing when its sink fails in one way after another",
      .limits = "Two quiet periods of two minutes, in which only timers run, come between the "
-               "faults. The last fault hits the last write, after which no record follows.",
+               "faults. The last fault hits the last write, after which no record follows. If "
+               "the exporter sends too few requests for all faults, a longer run follows.",
      .conditions = {KIT_NEEDS("reached.exporter.export", KIT_NO_RECORDS),
                     KIT_EXPOSED("outagesThatHit", NULL)}},
     {.name = "mixed-restarts",

@@ -172,8 +172,8 @@ REASON(BACKLOG_UNBOUNDED, PLUGIN_CONTRACT, "backlog-unbounded",
        .deed = "kept accepting records that it could not store",
        .advice = "Limit the buffer and fail export when it is full. Otherwise a long outage "
                  "exhausts the broker's memory or loses records. Pass records that the exporter "
-                 "never stores to skip. If its buffer has a higher limit by design, give that as "
-                 "`maxBacklog` (--max-backlog).",
+                 "never stores to skip. If its buffer holds more than 64 MiB of records by design, "
+                 "give their number as `maxBacklog` (--max-backlog).",
        .traits = TRAIT_SYMPTOM)
 REASON(DATABASE_FORGOTTEN, PLUGIN_CONTRACT, "database-forgotten",
        .deed = "wrote to another database after reconnecting",

@@ -238,7 +238,7 @@ static const struct cli_option options[] = {
                           "Fail if an error handler of the exporter never ran", CLI_ON_VERDICT,
                           "test"},
     [MAX_BACKLOG] = {"max-backlog", 0, "N",
-                     "Records that the exporter may buffer during an outage (default: 20000)",
+                     "Records that the exporter may buffer in an outage (default: those in 64 MiB)",
                      CLI_ON_VERDICT, "test"},
     [DEBUG] = {"debug", 0, NULL,
                "Stop a shared object in gdb, or make JVMs wait for a debugger (port 5005); no time "

@@ -246,7 +246,7 @@ static enum wg_plugin_result report_return(struct sim_plugin_port *port,
 }
 
 static void note_for_outage(struct wg_exporter_ctx *ctx, const struct sim_plugin_outcome *outcome) {
-    if (ctx->port->options.outage_check == SIM_OUTAGE_MEMORY) {
+    if (ctx->port->options.max_backlog != 0) {
         sim_outage_note_call(ctx, outcome);
     }
 }

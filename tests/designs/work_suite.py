@@ -11,6 +11,7 @@ from designs_suite import one_in_ci
 pytestmark = [pytest.mark.slow, pytest.mark.costly, pytest.mark.usefixtures("own_servers")]
 
 SHORT_LOGS = 5  # the workloads of the case short-logs
+CATCH_UP_RUNS = 1  # the case long-outage has it besides its flood
 RECONNECT_LIMIT_MS = 10_000  # what a single wait for a stuck client costs without clock jumps
 # Once in a card: the model, its relations, the omitted kinds of records, and clean-ups.
 LEARNING_RUNS = 2 + 3 + 2 + 2
@@ -75,7 +76,7 @@ def tried(result):
         elif case.get("applies", True) and case["name"] not in ("sample-log", "short-logs"):
             singles += 1
     assert points <= 44 and plans == 16, (points, plans)
-    return singles + SHORT_LOGS + plans + points, points
+    return singles + SHORT_LOGS + CATCH_UP_RUNS + plans + points, points
 
 
 @pytest.mark.parametrize("name", one_in_ci("jdbc", RECORDS_PER_RUN))

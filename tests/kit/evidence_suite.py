@@ -106,7 +106,7 @@ class CorrectExporters(Card):
     def test_an_outage_does_not_keep_records_from_the_exporter(self):
         target = python_targets.redis(self.folder)
         case = self.case(0, "long-outage", target, "--max-backlog", "500")
-        self.assertRegex(case["happened"], r"^accepted [1-4]\d records")
+        self.assertRegex(case["happened"], r"^caught up, with up to [1-9]\d records")
 
     @pytest.mark.slow
     def test_listed_documents_stand_in_for_the_state(self):

@@ -144,5 +144,5 @@ def test_three_bugs_cost_at_most_half_a_quick_card_more(waggle):
         return card["work"]["total"]["runs"]
 
     passing = count_runs(0)
-    assert passing <= 63
+    assert passing <= 64
     assert count_runs(1, "ignores-errors", "expects-no-gaps", "rejects-nul") <= 1.5 * passing

@@ -55,7 +55,7 @@ void sim_outage_set_down(struct sim_plugin_port *port, bool is_down, wg_time now
     }
     if (!is_down && port->options.outage_check == SIM_OUTAGE_CLOCKS) {
         port->outage.counters.timed += end_outage(port, now);
-    } else if (!is_down && port->options.outage_check == SIM_OUTAGE_MEMORY) {
+    } else if (!is_down && port->options.max_backlog != 0) {
         port->outage.counters.not_accepting = sim_outage_time_not_accepting(&port->outage, now);
     }
     *clocks = (struct sim_outage_clocks){.is_down = is_down};

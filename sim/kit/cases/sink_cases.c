@@ -1,14 +1,9 @@
 /* Test cases in which the sink fails. `sink.down` and `sink.slow` stand for the faults that fit the
  * exporter's sink (kit_fault_for). */
 #include "reports/figures/figures.h"
-#include "reports/figures/usage.h"
-#include "reports/findings/traits.h"
 #include "sim/base/counter_names.h"
-#include "sim/kit/target/advice.h"
 #include "sim/kit/cases/cases.h"
-#include "sim/kit/target/fitting.h"
-#include "sim/kit/cases/trial.h"
-#include "sim/os/files.h"
+#include "sim/kit/cases/long_outage.h"
 
 #include <inttypes.h>
 
@@ -138,167 +133,6 @@ static bool stop_with_outage(struct kit_case *next, const struct kit_target *tar
     return true;
 }
 
-/* --- long-outage ------------------------------------------------------------------------------ */
-
-#define FLOOD_SECONDS 50u
-#define TAIL_SECONDS 12u /* of the outage, after the load */
-#define WITH_RECOVERY "steps: []" /* the exporter is not disabled, and catches up */
-
-/* A projection may keep only a few records of each instance, so its limit is multiplied. */
-static uint64_t projection_factor(const struct kit_target *target) {
-    enum { KEPT_OF_INSTANCE = 3, LARGEST = 8 };
-    uint64_t factor = kit_records_kept(target) / (target->steady_instances + 1) / KEPT_OF_INSTANCE;
-    return factor < 1 ? 1 : factor > LARGEST ? LARGEST : factor;
-}
-
-static bool is_projection(const struct kit_target *target) {
-    return target->steady != NULL && target->exporter->sink.has_state &&
-           target->has_external_storage && !kit_totals_of(target->steady, target).is_listed;
-}
-
-/* Offers a quarter more than the exporter may buffer, unless that would take too many instances. */
-static json_t *sized_flood_keys(const struct kit_case *test, const struct kit_target *target,
-                                uint64_t factor) {
-    uint64_t wanted = factor * (target->max_backlog + target->max_backlog / 4);
-    uint64_t kept = kit_records_kept(target);
-    uint64_t offered = kept == 0 ? wanted : wanted * target->steady_records / kept;
-    uint64_t instances = kit_instances_for(target, offered);
-    bool is_feasible = instances <= KIT_INSTANCES_MAX;
-    uint64_t needed = is_feasible ? kit_seconds_for(target, instances) : 0;
-    uint64_t seconds = needed > FLOOD_SECONDS ? needed : FLOOD_SECONDS;
-    char load[80];
-    snprintf(load, sizeof load, "rate: %" PRIu64 "/s, until: %" PRIu64 "s",
-             is_feasible ? instances / seconds + 1 : 1, seconds);
-    struct kit_case flood = *test;
-    flood.workload = load;
-    json_t *keys = kit_case_keys(&flood, target);
-    if (is_feasible && is_projection(target) && test->yaml == NULL) {
-        KIT_SET(keys, "outage: memory, maxBacklog: %" PRIu64,
-                projection_factor(target) * kit_backlog_limit(target));
-    } else if (is_feasible && !is_projection(target)) {
-        KIT_SET(keys, "maxBacklog: %" PRIu64, kit_backlog_limit(target));
-    }
-    KIT_ADD(keys, "faults", "at: 0s, fault: sink.down, for: %" PRIu64 "s", seconds + TAIL_SECONDS);
-    if (json_object_get(keys, "steps") == NULL) {
-        KIT_ADD(keys, "steps", "at: %" PRIu64 "s, do: disableExporter, exporter: tested",
-                seconds + TAIL_SECONDS - 1);
-    }
-    return keys;
-}
-
-/* The first run has the usual size, because most projections stop accepting records within it. */
-static json_t *flood_keys(const struct kit_case *test, const struct kit_target *target) {
-    return sized_flood_keys(test, target, 1);
-}
-
-static json_t *large_flood_keys(const struct kit_case *test, const struct kit_target *target) {
-    return sized_flood_keys(test, target, projection_factor(target));
-}
-
-/* Whether the load gave the exporter more to store than it may buffer. */
-static bool is_flood(const struct wg_run_result *run, const struct kit_target *target) {
-    return kit_counter(run, KIT_INSTANCES) * kit_records_kept(target) >
-           target->max_backlog * target->steady_instances;
-}
-
-/* Instances then stay unfinished, and have fewer records than is_flood assumes. */
-static bool was_overloaded(const struct wg_run_result *run) {
-    bool any = false;
-    for (uint32_t kind = 0; run->usage != NULL && kind < WG_REJECTED_NOT_LEADER; kind++) {
-        any |= run->usage->requests.rejected[kind] > 0;
-    }
-    return any;
-}
-
-/* Whether a projection has neither rejected records nor blocked. The size of the load is only an
- * estimate, so staying just below the limit shows nothing. */
-static bool kept_accepting(const struct wg_run_result *run, const struct kit_target *target) {
-    return is_projection(target) &&
-           kit_counter(run, "exposed.batchRecords") > kit_backlog_limit(target) / 2 &&
-           kit_counter(run, sim_counter_seconds_not_accepting) <=
-               (TAIL_SECONDS + 1) * kit_time_factor(target);
-}
-
-static void decide_unmeasured(struct kit_case_result *result, const struct kit_case *test,
-                              const struct kit_target *target) {
-    (void)test;
-    (void)target;
-    kit_result_not_tested(result,
-                          "it accepted every record during the outage, and its memory was not "
-                          "measured, so its buffer may have no limit",
-                          "the feature `heap` (built in for JARs and Python) with --max-backlog "
-                          "10000 or more, or --skip long-outage");
-}
-
-/* A projection whose memory stays flat either adds records up or drops them, which its recovery
- * shows. Otherwise a larger flood looks for the end of its buffer, but the quick card starts a slow
- * one only after seeing the memory grow. */
-static bool flood_again(struct kit_case *next, const struct kit_target *target,
-                        const struct wg_run_result *run) {
-    enum { QUICK_RECORDS = 20000 };
-    if (next->yaml != NULL || !kept_accepting(run, target)) {
-        return false;
-    }
-    bool is_flat = kit_counter(run, sim_counter_flat_backlog) > 0;
-    bool grows = kit_counter(run, sim_counter_growing_backlog) > 0;
-    bool is_affordable = !target->is_on_quick_card ||
-                         target->max_backlog * projection_factor(target) <= QUICK_RECORDS;
-    if (next->round == 1 && !is_flat && (grows || is_affordable)) {
-        next->keys = large_flood_keys;
-        return true;
-    }
-    next->yaml = WITH_RECOVERY;
-    next->requirement = KIT_REQUIRES_STORED;
-    next->decide = is_flat ? next->decide : decide_unmeasured;
-    return !grows;
-}
-
-/* Here, an exporter that accepts no record at all is correct. */
-static void decide_flood(struct kit_case_result *result, const struct kit_case *test,
-                         const struct kit_target *target) {
-    if (!kit_result_meets_conditions(result, test, target)) {
-        return;
-    }
-    if (was_overloaded(&result->job.result)) {
-        kit_result_not_tested(result, "the simulated broker rejected a part of the load",
-                              "a lower --max-backlog N");
-        return;
-    }
-    if (!is_flood(&result->job.result, target)) {
-        kit_result_not_tested(result, "the exporter stores too few of the load's records",
-                              "a lower --max-backlog N");
-        return;
-    }
-    if (test->yaml == NULL && kept_accepting(&result->job.result, target)) {
-        kit_result_not_tested(result, "the load did not fill its buffer",
-                              "a higher --max-backlog N");
-        return;
-    }
-    struct kit_totals totals = kit_totals_of(&result->job.result, target);
-    char *summary = cli_text("accepted %" PRIu64 " records%s", totals.delivered - totals.duplicates,
-                             test->yaml != NULL ? " without using more memory" : "");
-    kit_result_conclude(result, test, target, summary);
-    free(summary);
-}
-
-static bool shows_damage(const struct wg_result_violation *violation) {
-    return !kit_is_backlog(violation) && !wg_violates(violation, INVARIANT_LIVENESS);
-}
-
-/* During an outage, dropping records looks like buffering them. Only letting the exporter catch up
- * tells them apart, which takes too long to do for every exporter. */
-static void try_with_recovery(struct kit_test *test, const struct kit_case *failed,
-                              struct kit_case_result *result, const struct kit_reruns *reruns) {
-    struct kit_variant recovery = {WITH_RECOVERY, "and-recovery", shows_damage};
-    const struct kit_target *target = &test->command->target;
-    if (kit_is_backlog(kit_result_violation(result)) && kit_target_can_repeat(target) &&
-        !target->is_on_quick_card) {
-        struct kit_case usual = *failed;
-        usual.keys = flood_keys;
-        reruns->try_variant(test, &usual, recovery, result);
-    }
-}
-
 /* --- service-size-limit ----------------------------------------------------------------------- */
 
 /* An exporter that is stuck on a batch has accepted records that the service does not hold. */
@@ -398,18 +232,19 @@ static const struct kit_case rows[] = {
      .applies = if_sink_is_simulated},
     {.name = "long-outage",
      .rank = 322,
-     .expected = "stops accepting records when its sink is down for long",
-     .limits = "The exporter is offered more records than `--max-backlog` (20,000 by default); "
-               "raise that if it deliberately buffers more. See [Buffers](outages.md#buffers).",
+     .expected = "stops accepting records in a long outage, and then catches up",
+     .limits = "The buffer may hold about 64 MiB of records, or as many as `--max-backlog` says. "
+               "The exporter then catches up from its full buffer, while later transactions of "
+               "that flush fail. See [Buffers](outages.md#buffers).",
      .cluster = KIT_ONE_BROKER ", disk: { size: 1GiB }", /* a full disk would end the load */
      .neighbour = "mode: none",
      .conditions = {KIT_HIT("sink.down")},
      .requirement = KIT_REQUIRES_CALLS,
      .workers = KIT_PATIENT_WORKERS,
-     .keys = flood_keys,
-     .next_run = flood_again,
-     .decide = decide_flood,
-     .diagnose = try_with_recovery},
+     .keys = kit_flood_keys,
+     .next_run = kit_flood_again,
+     .decide = kit_decide_flood,
+     .diagnose = kit_diagnose_flood},
 
     {.name = "answer-lost",
      .rank = 440,

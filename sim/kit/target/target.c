@@ -470,6 +470,7 @@ bool kit_target_load(const struct kit_target_words *given, struct kit_target *re
     }
     ret_target->exporter = exporter;
     ret_target->max_backlog = given->max_backlog == 0 ? DEFAULT_MAX_BACKLOG : given->max_backlog;
+    ret_target->has_max_backlog = given->max_backlog != 0;
     kit_target_set_folder(ret_target, NULL);
     /* What these two store is compared with the log, so they have to get the log. */
     const char *type = exporter->type != NULL ? exporter->type : "";

@@ -47,6 +47,7 @@ struct kit_target {
     bool log_only;            /* it gets no made-up records */
     json_t *workload;         /* the source's `processes` and `workload`, if it uses them */
     uint64_t max_backlog;
+    bool has_max_backlog;     /* from --max-backlog; else it is the default */
     struct kit_traits traits; /* after kit_probe */
     char *feedback;           /* the folder of generator/feedback.h, or NULL */
     json_t *settings;         /* of a JAR's configuration class: other values by name */

@@ -1,0 +1,80 @@
+"""The end of a long outage, the limit of a buffer, and exporters that send few requests."""
+
+import json
+import re
+import sys
+from pathlib import Path
+
+import pytest
+import python_targets
+from bench import buggy
+
+HERE = Path(__file__).resolve().parent
+pytestmark = pytest.mark.slow
+
+
+def long_outage(card, *options, **args):
+    args["file"] = "${sink.database}"
+    words = ["--quick", "--only", "steady,long-outage", "--database", "sqlite", "-j", 1, *options]
+    program = [sys.executable, "-B", HERE / "buffering.py"]
+    cases = card(*words, "--args", json.dumps(args), "--", *program)
+    assert cases["steady"]["verdict"] == "passed", cases["steady"]["happened"]
+    return cases["long-outage"]
+
+
+def buffered(case):
+    assert case["verdict"] == "passed", case["happened"]
+    return int(re.match(r"caught up, with up to (\d+) records buffered", case["happened"])[1])
+
+
+def test_an_exporter_catches_up_from_its_full_buffer(card):
+    assert buffered(long_outage(card, "--max-backlog", 5000, records=4200)) == 4200
+
+
+def test_a_full_buffer_must_fit_the_limits_of_the_sink(card):
+    case = long_outage(card, "--max-backlog", 5000, records=4200, defect="one-statement")
+    assert (case["verdict"], case["invariant"]) == ("failed", "liveness")
+    assert "too many SQL variables" in json.dumps(case)
+
+
+@pytest.mark.parametrize(
+    ("version", "seed"), [("8.6", 1), pytest.param("8.10", 2, marks=pytest.mark.campaign)]
+)
+def test_a_later_transaction_of_a_flush_fails(card, version, seed):
+    options = ["--max-backlog", 1000, "--zeebe-version", version, "--seed", seed]
+    case = long_outage(card, *options, records=700, defect="starts-again")
+    assert (case["verdict"], case["invariant"]) == ("failed", "sink-state")
+    assert "row(s) extra" in case["happened"]
+
+
+@pytest.mark.costly
+def test_a_limit_in_bytes_passes_with_any_number_of_records(card):
+    assert buffered(long_outage(card, bytes=21 << 20)) > 20_000
+
+
+@pytest.mark.costly
+def test_a_buffer_without_a_limit_fails_when_it_exceeds_the_memory(card):
+    words = ["--quick", "--only", "steady,long-outage", "--leaks", "ignore", "-j", 1]
+    happened = card(*buggy("completes_all"), *words, code=1)["long-outage"]["happened"]
+    assert int(re.search(r"accepted more than (\d+) records", happened)[1]) > 64 * 1024
+
+
+def sink_faults(card, defect, **args):
+    args |= {"url": "${sink.url}", "defect": defect}
+    services = [{"id": "search", "type": "search"}]
+    sink = {"service": "search"}
+    target = python_targets.write(".", "slow_ingester.py", args, sink, services=services)
+    return card(target, "--only", "steady,mixed-sink-faults", "-j", 1)["mixed-sink-faults"]
+
+
+def test_an_exporter_with_few_requests_gets_every_kind_of_fault(card):
+    case = sink_faults(card, "none")
+    assert case["verdict"] == "passed", case["happened"]
+    assert "13 of 13 faults injected" in case["happened"]
+    assert sink_faults(card, "items-unread")["verdict"] == "failed"
+
+
+def test_a_fault_that_was_left_out_is_not_counted_as_injected(card):
+    """Two faults need a write to a file, and the exporter makes only one."""
+    case = sink_faults(card, "none", marker="${run.folder}/marker")
+    assert "13 of 15 faults injected" in case["happened"]

@@ -2,9 +2,10 @@
 #include "sim/kit/target/jar_class.h"
 
 #include "exporters/loader/java.h"
+#include "reports/phrase.h"
+#include "reports/text.h"
 #include "sim/base/text.h"
 #include "sim/os/child_process.h"
-#include "sim/sinks/model/cell.h"
 #include "sim/sweep/java_host.h"
 
 #include <errno.h>
@@ -12,8 +13,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-
-enum { LONGEST_NAME = 200 };
 
 /* One name in each line. NULL after a message. */
 static char *exporters_in(const char *jar) {
@@ -48,8 +47,10 @@ static void ask_for_class(const char *jar, text_view names) {
     }
     struct text list = {0};
     while (names.len > 0) {
-        text_add(&list, "\n  ");
-        sim_put_printable(&list, text_cut(&names, '\n'), LONGEST_NAME);
+        text_view line = text_cut(&names, '\n');
+        char *name = wg_safe_copy(wg_phrase("%.*s", TEXT_ARG(line)).text);
+        text_format(&list, "\n  %s", name);
+        free(name);
     }
     fprintf(stderr, "waggle: %s has several exporters; choose one with --class:%s\n", jar,
             text_terminate(&list));

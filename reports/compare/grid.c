@@ -13,7 +13,7 @@
 void wg_grid_add(struct wg_grid *grid, const char *text, const char *detail, enum wg_tone tone) {
     grid->cells = sim_must_realloc(grid->cells, (grid->cell_count + 1) * sizeof *grid->cells);
     grid->cells[grid->cell_count++] =
-        (struct wg_cell){wg_safe_copy(text), wg_safe_copy(detail), tone};
+        (struct wg_cell){wg_safe_copy(text), wg_safe_copy(detail), tone, 0};
 }
 
 void wg_grid_add_sample(struct wg_grid *grid, const struct wg_series *series,
@@ -22,6 +22,7 @@ void wg_grid_add_sample(struct wg_grid *grid, const struct wg_series *series,
     struct wg_phrase median = wg_median_phrase(series, sample);
     wg_grid_add(grid, wg_phrase("%s%s", is_broken ? "! " : "", median.text).text,
                 wg_spread_phrase(series, sample).text, is_broken ? WG_TONE_BAD : WG_TONE_PLAIN);
+    grid->cells[grid->cell_count - 1].broken = sample->broken;
 }
 
 void wg_grid_done(struct wg_grid *grid) {

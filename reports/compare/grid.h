@@ -10,6 +10,7 @@ enum wg_tone { WG_TONE_PLAIN, WG_TONE_GOOD, WG_TONE_BAD };
 struct wg_cell {
     char *text, *detail; /* the detail may be empty */
     enum wg_tone tone;
+    uint32_t broken; /* runs that missed the figure's limit */
 };
 
 struct wg_grid {

@@ -23,7 +23,7 @@ void wg_put_recoveries(const struct wg_run_result *run, FILE *out) {
         return;
     }
     fputs("<h2>Time until recovery from each fault</h2>\n", out);
-    struct wg_html_table table = wg_html_table(out, "Fault|>At|~>Lasted|>Processing|>Exporting");
+    struct wg_html_table table = wg_html_table(out, "Fault|>At|>Lasted|>Processing|>Exporting");
     uint32_t shown = 0;
     for (; shown < all->recovery_count && shown < FAULTS_SHOWN; shown++) {
         const struct wg_recovery *own = &all->recoveries[shown];
@@ -39,7 +39,7 @@ void wg_put_availability_table(const struct wg_availability_summary *summary, FI
     if (!summary->is_eventful) {
         return;
     }
-    struct wg_html_table table = wg_html_table(out, "Figure|>Median|>p99|>Worst|~>Worst seed");
+    struct wg_html_table table = wg_html_table(out, "Figure|>Median|>p99|>Worst|>Worst seed");
     for (uint32_t kind = 0; kind < WG_AVAILABILITY_FIGURES; kind++) {
         const struct wg_distribution *all = &summary->of[kind];
         struct wg_phrase cells[5] = {

@@ -95,6 +95,16 @@ void wg_chart_base(FILE *out, int y) {
     wg_html(out, "<line class=\"mid\" x2=\"100%%\" y1=\"%f\" y2=\"%f\"/>", y - 0.5, y - 0.5);
 }
 
+void wg_chart_scale(FILE *out, struct wg_scale scale, const char *high) {
+    if (scale.high > scale.low) {
+        wg_html(out,
+                "<line class=\"idle dashed\" x2=\"100%%\" y1=\"%d\" y2=\"%d\"/>"
+                "<text class=\"top halo\" x=\"2\" y=\"%d\">%s</text>",
+                HEADROOM, HEADROOM, HEADROOM + 12, high);
+    }
+    wg_chart_base(out, scale.height);
+}
+
 void wg_chart_upright(FILE *out, const char *style, double x) {
     wg_html(out, "<line class=\"%s\" x1=\"%f%%\" x2=\"%f%%\" y2=\"100%%\"/>", style, x, x);
 }
@@ -159,6 +169,6 @@ double wg_chart_step(double range, uint32_t most) {
 }
 
 const char *wg_chart_colour(int64_t exporter) {
-    static const char *const colours[] = {"e0", "e1", "e2", "e3"};
-    return exporter >= 0 && exporter < 4 ? colours[exporter] : "soft";
+    static const char *const colours[] = {"e0", "e1", "e2", "e3", "e4", "e5", "e6", "e7"};
+    return exporter >= 0 && exporter < 8 ? colours[exporter] : "soft";
 }

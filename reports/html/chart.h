@@ -44,6 +44,8 @@ void wg_chart_area(FILE *out, const char *style, const struct wg_curve *curve,
 void wg_chart_line(FILE *out, const char *style, const struct wg_curve *curve,
                    struct wg_scale scale);
 void wg_chart_base(FILE *out, int y);
+/* The base, and a line at the top of the scale with its value in words. */
+void wg_chart_scale(FILE *out, struct wg_scale scale, const char *high);
 void wg_chart_upright(FILE *out, const char *style, double x);
 /* Wide enough to be seen. `tip` shows under the pointer; NULL = none. */
 void wg_chart_bar(FILE *out, const char *style, double from, double to, double y, double height,

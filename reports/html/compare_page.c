@@ -29,9 +29,13 @@ static void put_table(const struct wg_grid *grid, FILE *out) {
         const struct wg_cell *cell = &grid->cells[i];
         fputs(i % grid->columns == 0 ? "<tr>" : "", out);
         const char *tag = i < grid->columns ? "th" : "td";
-        bool is_on_phone = i % grid->columns < grid->key_columns + 2; /* plots show the others */
-        wg_html(out, "<%s class=\"%s%s\">%s <small>%s</small></%s>", tag, classes[cell->tone],
-                is_on_phone ? "" : " wide", cell->text, cell->detail, tag);
+        wg_html(out, "<%s class=\"%s\">%s <small>%s</small>", tag, classes[cell->tone], cell->text,
+                cell->detail);
+        if (cell->broken > 0) {
+            wg_html(out, "<small class=\"bad\">limit missed in %s</small>",
+                    wg_counted(cell->broken, "run").text);
+        }
+        wg_html(out, "</%s>", tag);
         fputs((i + 1) % grid->columns == 0 ? "</tr>\n" : "", out);
     }
     wg_html_table_end(&(struct wg_html_table){out, ""}, (grid->cell_count - i) / grid->columns);

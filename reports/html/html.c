@@ -146,12 +146,10 @@ void wg_html_figure(FILE *out, const char *name, const char *value, const char *
 /* Writes the cell of the first of the headings, with the heading itself if `text` is NULL. Returns
  * the other headings. */
 static const char *put_cell(FILE *out, const char *headings, const char *text) {
-    static const char *const classes[2][2] = {{"", " class=\"n\""},
-                                              {" class=\"wide\"", " class=\"wide n\""}};
-    bool wide = headings[0] == '~', number = headings[wide] == '>';
-    const char *name = headings + wide + number, *tag = text == NULL ? "th" : "td";
+    bool number = headings[0] == '>';
+    const char *name = headings + number, *tag = text == NULL ? "th" : "td";
     size_t len = strcspn(name, "|");
-    fprintf(out, "<%s%s>", tag, classes[wide][number]);
+    fprintf(out, "<%s%s>", tag, number ? " class=\"n\"" : "");
     if (text == NULL) {
         put_escaped(name, len, out);
     } else {

@@ -26,8 +26,7 @@ void wg_html_fold_end(FILE *out);
 /* One of the large numbers in <dl class="figures">. */
 void wg_html_figure(FILE *out, const char *name, const char *value, const char *detail);
 
-/* Headings are separated by '|'. One that begins with '>' is of numbers; with '~' before that, its
- * column is left out on a phone. */
+/* Headings are separated by '|'. One that begins with '>' is of numbers. */
 struct wg_html_table {
     FILE *out;
     const char *headings;

@@ -27,6 +27,11 @@ for (const chart of document.querySelectorAll('[data-seconds]')) {
   };
 }
 
+// A link to a run unfolds it.
+const unfold = () => document.querySelector('details:target')?.setAttribute('open', '');
+addEventListener('hashchange', unfold);
+addEventListener('load', unfold);
+
 addEventListener('beforeprint', () => {
   for (const details of document.querySelectorAll('details')) details.open = true;
 });

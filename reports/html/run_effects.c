@@ -25,8 +25,8 @@ static struct wg_scale scale_of(const struct wg_run_view *view, const json_t *ro
     return (struct wg_scale){0, wg_curve_most(&curve), WG_CHART_HEIGHT};
 }
 
-static void end_row(const struct wg_run_view *view) {
-    wg_chart_base(view->out, WG_CHART_HEIGHT);
+static void end_row(const struct wg_run_view *view, struct wg_scale scale, struct wg_phrase high) {
+    wg_chart_scale(view->out, scale, high.text);
     wg_view_row_end(view);
 }
 
@@ -46,7 +46,7 @@ static void put_positions(const struct wg_run_view *view, const json_t *exporter
         struct wg_curve curve = wg_view_curve(view, json_array_get(exporters, e), "position");
         wg_chart_line(view->out, wg_phrase("%s thick", wg_chart_colour(e)).text, &curve, scale);
     }
-    end_row(view);
+    end_row(view, scale, records(scale.high));
 }
 
 static void put_exporter(const struct wg_run_view *view, const json_t *row, const char *key,
@@ -55,7 +55,7 @@ static void put_exporter(const struct wg_run_view *view, const json_t *row, cons
     struct wg_phrase most = wg_phrase("up to %s %s", records(wg_curve_most(&curve)).text, key);
     wg_view_row(view, wg_text_field(row, "exporter"), most.text, scale.height, most.text);
     wg_chart_area(view->out, style, &curve, scale);
-    end_row(view);
+    end_row(view, scale, records(scale.high));
 }
 
 static void put_lag(const struct wg_run_view *view, const json_t *exporters) {
@@ -215,7 +215,7 @@ static void put_logs(const struct wg_run_view *view, const json_t *replicas, int
         wg_chart_area(view->out, "idle", &used, scale);
         wg_chart_line(view->out, "mid", &top, scale);
         put_holds(view, replica, r, scale);
-        end_row(view);
+        end_row(view, scale, size(scale.high));
     }
 }
 

@@ -177,7 +177,9 @@ bool wg_run_article(const struct wg_page *page, const struct wg_run_result *run,
         wg_html_overview_rows(&overview, out);
         wg_overview_done(&overview);
     }
-    put_story(&view);
+    if (is_summarised || ftell(out) < WG_PAGE_ROOM) {
+        put_story(&view);
+    }
     if (!wg_run_is_red(run)) {
         put_replay(&view);
     }
@@ -185,4 +187,10 @@ bool wg_run_article(const struct wg_page *page, const struct wg_run_result *run,
     bool has_charts = view.files.timeline != NULL;
     wg_run_view_done(&view);
     return has_charts;
+}
+
+void wg_run_timeline(const struct wg_page *page, FILE *out) {
+    struct wg_run_view view = wg_run_view_of(page, page->runs.all, out);
+    put_charts(&view);
+    wg_run_view_done(&view);
 }

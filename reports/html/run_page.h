@@ -11,6 +11,8 @@ void wg_run_page(const struct wg_page *page, FILE *out);
  * Returns whether the run has charts. */
 bool wg_run_article(const struct wg_page *page, const struct wg_run_result *run, bool is_summarised,
                     FILE *out);
+/* Only the charts of the page's only run. */
+void wg_run_timeline(const struct wg_page *page, FILE *out);
 
 /* run_causes.c */
 void wg_run_faults_heading(const struct wg_run_view *view);

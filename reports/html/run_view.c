@@ -11,6 +11,7 @@
 #include <stdlib.h>
 
 #define TICKS 10
+#define TICKS_ON_PHONE 8 /* of which every second has room for its label */
 #define PHASE_HEIGHT 24
 
 static void begin_fault(struct wg_run_view *view, const json_t *event) {
@@ -197,12 +198,13 @@ const json_t *wg_view_highest(const struct wg_run_view *view, const json_t *rows
 
 void wg_view_axis(const struct wg_run_view *view) {
     bool hours = view->shown >= 3600 * WG_SECOND_NS;
+    int64_t on_phone = view->shown / view->tick > TICKS_ON_PHONE ? 3 : 2;
     wg_chart_axis(view->out, hours ? "hours" : "minutes");
     for (int64_t i = 0; i * view->tick <= view->shown; i++) {
         long long minutes = i * view->tick / (60 * WG_SECOND_NS);
         struct wg_phrase label =
             hours ? wg_phrase("%lld:%02lld", minutes / 60, minutes % 60) : wg_clock(i * view->tick);
-        wg_chart_tick(view->out, wg_view_x(view, i * view->tick), i % 2 == 0, label.text);
+        wg_chart_tick(view->out, wg_view_x(view, i * view->tick), i % on_phone == 0, label.text);
     }
     wg_chart_row_end(view->out);
 }

@@ -17,26 +17,51 @@
 #define KINDS_SHOWN 40u
 #define SEEDS_SHOWN 100u
 #define SCENARIOS_SHOWN 200u
-#define RUNS_IN_FULL 3u
+#define ROOM_FOR_RUNS (WG_PAGE_ROOM * 3 / 2) /* beyond WG_PAGE_ROOM, each has only its summary */
+#define RUNS_IN_FULL 3u /* and one of each further scenario that failed */
 
 struct sweep {
     const struct wg_page *page;
     FILE *out;
     struct wg_kinds kinds;
     uint32_t scenarios, red;
-    const struct wg_run_result *in_full[RUNS_IN_FULL];
+    const struct wg_run_result *in_full[RUNS_IN_FULL + SCENARIOS_SHOWN];
     uint32_t in_full_count;
 };
 
-static void show_in_full(struct sweep *sweep, const struct wg_run_result *run) {
+static bool is_in_full(const struct sweep *sweep, const struct wg_run_result *run) {
+    bool found = false;
     for (uint32_t i = 0; i < sweep->in_full_count; i++) {
-        if (sweep->in_full[i] == run) {
-            return;
-        }
+        found |= sweep->in_full[i] == run;
     }
-    if (sweep->in_full_count < RUNS_IN_FULL) {
+    return found;
+}
+
+static void show_in_full(struct sweep *sweep, const struct wg_run_result *run) {
+    if (!is_in_full(sweep, run) && sweep->in_full_count < RUNS_IN_FULL) {
         sweep->in_full[sweep->in_full_count++] = run;
     }
+}
+
+/* The first failure of each scenario of which none is shown yet. */
+static void show_failing_scenarios(struct sweep *sweep) {
+    struct wg_runs runs = sweep->page->runs, own;
+    for (uint32_t i = 0; i < runs.count; i += own.count) {
+        const struct wg_run_result *first = NULL;
+        bool is_shown = false;
+        own = wg_runs_of(runs, runs.all[i].scenario);
+        for (const struct wg_run_result *run = own.all; run < own.all + own.count; run++) {
+            first = first == NULL && wg_run_is_red(run) ? run : first;
+            is_shown = is_shown || (wg_run_is_red(run) && is_in_full(sweep, run));
+        }
+        if (first != NULL && !is_shown && sweep->in_full_count < RUNS_IN_FULL + SCENARIOS_SHOWN) {
+            sweep->in_full[sweep->in_full_count++] = first;
+        }
+    }
+}
+
+static struct wg_phrase anchor_of(const struct wg_run_result *run) {
+    return wg_phrase("%s-%" PRIu64, run->scenario, run->seed);
 }
 
 static void show_if_named(struct sweep *sweep, const struct wg_overview_row *row) {
@@ -76,6 +101,7 @@ static void survey(struct sweep *sweep, const struct wg_overview *overview) {
     if (sweep->in_full_count == 0 && most != NULL) {
         show_in_full(sweep, most);
     }
+    show_failing_scenarios(sweep);
 }
 
 static void put_kinds(const struct sweep *sweep) {
@@ -127,13 +153,18 @@ static void put_red_seeds(const struct sweep *sweep) {
         const struct wg_run_result *run = &runs.all[i];
         if (wg_run_is_red(run)) {
             struct wg_kind kind = {.violation = wg_finding_of(run).violation};
-            wg_html(sweep->out, "<li>%s%s<code class=\"soft\">%s</code></li>\n",
-                    wg_sentence(wg_kind_phrase(&kind).text).text,
-                    run->retries_alike < run->retries ? " (flaky)" : "", run->replay);
+            wg_html(sweep->out, "<li>%s%s", wg_sentence(wg_kind_phrase(&kind).text).text,
+                    run->retries_alike < run->retries ? " (flaky)" : "");
+            if (is_in_full(sweep, run)) {
+                wg_html(sweep->out, " (<a href=\"#%s\">details</a>)", anchor_of(run).text);
+            }
+            wg_html(sweep->out, "<code class=\"soft\">%s</code></li>\n", run->replay);
             shown++;
         }
     }
-    fputs("</ol>\n", sweep->out);
+    fputs("</ol>\n<p class=\"soft\">For the details of another run, use <code>waggle report</code> "
+          "with <code>--scenario</code> and <code>--seed</code>.</p>\n",
+          sweep->out);
 }
 
 static void put_scenario(const struct wg_html_table *table, struct wg_runs runs) {
@@ -196,7 +227,7 @@ static void put_scenarios(const struct sweep *sweep) {
     wg_html_fold(sweep->out, "Results by scenario");
     fputs("<p class=\"soft\">The columns count the records of one run.</p>\n", sweep->out);
     struct wg_html_table table =
-        wg_html_table(sweep->out, "Scenario|>Failed|~>Delivered again|~>Stored twice|~>Skipped|"
+        wg_html_table(sweep->out, "Scenario|>Failed|>Delivered again|>Stored twice|>Skipped|"
                                   ">Lost|>Largest log");
     for (uint32_t i = 0; i < runs.count && shown < SCENARIOS_SHOWN; shown++) {
         struct wg_runs own = wg_runs_of(runs, runs.all[i].scenario);
@@ -219,14 +250,15 @@ static void put_tables(const struct sweep *sweep, const struct wg_summary *summa
 }
 
 static void put_runs(struct sweep *sweep) {
-    for (uint32_t i = 0; i < sweep->in_full_count && ftell(sweep->out) < WG_PAGE_ROOM; i++) {
+    for (uint32_t i = 0; i < sweep->in_full_count && ftell(sweep->out) < ROOM_FOR_RUNS; i++) {
         const struct wg_run_result *run = sweep->in_full[i];
         const char *what = wg_run_is_red(run)    ? "A run that failed"
                            : run->why != NULL    ? "The worst run"
                            : run->duplicates > 0 ? "The run with the most duplicates"
                                                  : "One of the runs";
         bool is_main = i == 0 && sweep->scenarios == 1 && (sweep->red > 0 || !run->drawn);
-        wg_html(sweep->out, "<details%s><summary>%s</summary>\n", is_main ? " open" : "",
+        wg_html(sweep->out, "<details%s id=\"%s\"><summary>%s</summary>\n", is_main ? " open" : "",
+                anchor_of(run).text,
                 wg_phrase("%s: %s, seed %" PRIu64, what, run->scenario, run->seed).text);
         bool has_charts = wg_run_article(sweep->page, run, is_main, sweep->out);
         wg_html_fold_end(sweep->out);

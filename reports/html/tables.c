@@ -191,7 +191,7 @@ void wg_put_repeats(const struct wg_summary *summary, const json_t *bursts, FILE
                 wg_causes_phrase(summary->causes).text);
     }
     struct wg_html_table table = wg_html_table(
-        out, complete ? "Exporter|Cause|>Delivered again|~>Per delivery|>Bursts|>At most"
+        out, complete ? "Exporter|Cause|>Delivered again|>Per delivery|>Bursts|>At most"
                       : "Exporter|Cause|>Delivered again|>Per delivery");
     uint32_t rows = 0;
     for (uint32_t i = 0; i < summary->exporter_count * WG_CAUSE_COUNT; i++) {
@@ -248,7 +248,7 @@ void wg_put_replicas(const struct wg_run_result *run, FILE *out) {
     wg_html(out, "<h2>At the end of the run, no log was larger than %s</h2>\n",
             wg_size(run->log_bytes_final).text);
     struct wg_html_table table =
-        wg_html_table(out, logs->peak.known ? "Replica|~>Final|>Peak|>Used at peak|~>At|Cause"
+        wg_html_table(out, logs->peak.known ? "Replica|>Final|>Peak|>Used at peak|>At|Cause"
                                             : "Replica|>Final|>Peak");
     for (uint32_t i = 0; i < run->retention_count && i < ROWS_SHOWN; i++) {
         const struct wg_result_retention *log = &logs[i];

@@ -42,7 +42,7 @@ static void put_brokers(const struct wg_usage_summary *summary, FILE *out) {
             wg_size(usage->brokers[summary->largest_broker].disk.peak).text,
             wg_size(usage->disk_bytes).text, with_seed(summary, summary->largest).text);
     struct wg_html_table table =
-        wg_html_table(out, "Broker|>Disk peak|~>At|~>Final|>Log|>Snapshots|~>State");
+        wg_html_table(out, "Broker|>Disk peak|>At|>Final|>Log|>Snapshots|>State");
     for (uint32_t i = 0; i < usage->broker_count && i < ROWS_SHOWN; i++) {
         const struct wg_broker_usage *broker = &usage->brokers[i];
         struct wg_phrase cells[] = {
@@ -78,7 +78,7 @@ static void put_backlogs(const struct wg_usage_summary *summary, FILE *out) {
     wg_html(out, "<h2>Exporter %s%s</h2>\n", wg_backlog_phrase(summary->backlog).text,
             with_seed(summary, summary->slowest).text);
     struct wg_html_table table =
-        wg_html_table(out, "Exporter|~>Behind from|>Until|>Records behind|>Catch-up");
+        wg_html_table(out, "Exporter|>Behind from|>Until|>Records behind|>Catch-up");
     for (uint32_t i = 0; i < usage->backlog_count && i < ROWS_SHOWN; i++) {
         const struct wg_backlog *backlog = &usage->backlogs[i];
         struct wg_phrase cells[] = {
@@ -132,7 +132,7 @@ void wg_put_growth_table(const struct wg_growth_summary *summary, FILE *out) {
         wg_html(out, "<p class=\"soft\">%s.</p>\n", wg_sentence(note.text).text);
     }
     struct wg_html_table table =
-        wg_html_table(out, "Exporter|~>Instances/s|~>Documents per day|Growth|Steady size");
+        wg_html_table(out, "Exporter|>Instances/s|>Documents per day|Growth|Steady size");
     for (uint32_t i = 0; i < summary->count && i < ROWS_SHOWN; i++) {
         put_sink(&table, &summary->sinks[i]);
     }
@@ -172,7 +172,7 @@ static void put_disk(const struct wg_run_view *view, const json_t *row, struct w
     wg_chart_area(view->out, "mid", &used, scale);
     wg_chart_area(view->out, "idle", &log, scale);
     put_full_periods(view, wg_int_field(row, "broker"));
-    wg_chart_base(view->out, scale.height);
+    wg_chart_scale(view->out, scale, wg_size((uint64_t)scale.high << 10).text);
     wg_view_row_end(view);
 }
 
@@ -206,9 +206,9 @@ static void put_rejections(const struct wg_run_view *view) {
     wg_html(view->out, "<h3>%s.</h3>\n",
             wg_sentence(wg_usage_rejected_line(&view->summary.usage).text).text);
     wg_view_row(view, "Rejected", most.text, WG_CHART_HEIGHT, most.text);
-    wg_chart_area(view->out, "bad", &curve,
-                  (struct wg_scale){0, wg_curve_most(&curve), WG_CHART_HEIGHT});
-    wg_chart_base(view->out, WG_CHART_HEIGHT);
+    struct wg_scale scale = {0, wg_curve_most(&curve), WG_CHART_HEIGHT};
+    wg_chart_area(view->out, "bad", &curve, scale);
+    wg_chart_scale(view->out, scale, wg_phrase("%s/s", wg_count((uint64_t)scale.high).text).text);
     wg_view_row_end(view);
 }
 

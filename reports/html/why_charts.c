@@ -85,6 +85,10 @@ static struct wg_curve curve_of(const struct row *row, const char *key) {
     return curve;
 }
 
+static struct wg_phrase amount_of(size_t kind, uint64_t value) {
+    return kinds[kind].is_kib ? wg_size(value << 10) : wg_count(value);
+}
+
 static void put_curves(const struct wg_run_view *axis, size_t kind, const struct row *rows,
                        uint32_t count) {
     struct wg_scale scale = {.height = CURVE_HEIGHT};
@@ -99,11 +103,11 @@ static void put_curves(const struct wg_run_view *axis, size_t kind, const struct
     for (uint32_t i = 0; i < count; i++) {
         struct wg_curve curve = curve_of(&rows[i], kinds[kind].key);
         uint64_t most = (uint64_t)wg_curve_most(&curve);
-        struct wg_phrase amount = kinds[kind].is_kib ? wg_size(most << 10) : wg_count(most);
+        struct wg_phrase amount = amount_of(kind, most);
         struct wg_phrase peak = most == 0 ? wg_phrase("none") : wg_phrase("up to %s", amount.text);
         wg_chart_row(axis->out, rows[i].label.text, peak.text, scale.height, peak.text);
         wg_chart_area(axis->out, i == 0 ? "ink" : "e0", &curve, scale);
-        wg_chart_base(axis->out, scale.height);
+        wg_chart_scale(axis->out, scale, amount_of(kind, (uint64_t)scale.high).text);
         wg_chart_row_end(axis->out);
     }
     wg_view_axis(axis);

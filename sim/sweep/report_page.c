@@ -417,15 +417,3 @@ bool cli_page_of_sweep(const struct wg_report *report) {
     }
     return cli_page_write(&(struct cli_page_request){.run = report->run_dir}) == CLI_OK;
 }
-
-char *cli_page_of_run(char *run_dir, const struct wg_run_result *run) {
-    char *folder = cli_run_dir_of_run(run_dir, run);
-    struct wg_run_result shown = *run;
-    shown.replay = wg_replay_line_in(run, run_dir);
-    struct wg_page page = page_of(CLI_VERSION, (struct wg_runs){&shown, 1}, run_dir);
-    bool is_written = render(&(struct cli_page_request){0}, &page, folder) == CLI_OK;
-    char *path = is_written ? cli_text("%s/" WG_PAGE_FILE, folder) : NULL;
-    free(shown.replay);
-    free(folder);
-    return path;
-}

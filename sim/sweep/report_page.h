@@ -29,7 +29,5 @@ int cli_page_put(const char *path, const char *text, size_t len);
 void cli_page_note_earlier(const struct wg_report *report);
 /* Writes WG_PAGE_FILE if a run is red; else removes that of an earlier sweep. False if it fails. */
 bool cli_page_of_sweep(const struct wg_report *report);
-/* Writes the page of one run into its folder. Returns the path, to be freed, or NULL. */
-char *cli_page_of_run(char *run_dir, const struct wg_run_result *run);
 
 #endif

@@ -86,10 +86,9 @@ class Shards(Bench):
         self.assertTrue(self.stored(1)["unshrunk"] and self.stored(2)["unshrunk"])
         self.assertLess(card["findings"], card["failed"])
         shutil.rmtree(self.folder / "shards")
-        pages = [path.read_text() for path in self.folder.glob("card/runs/*/*/report.html")]
-        self.assertEqual(len(pages), card["findings"])
-        for page in pages:
-            self.assertEqual(set(re.findall(r"waggle replay (\w+)/", page)), {"card"})
+        page = (self.folder / "card/card.html").read_text()
+        self.assertEqual(page.count('<div class="chart" data-seconds'), card["findings"])
+        self.assertEqual(page.count("<summary>Its scenario"), card["findings"])
         for case in card["situations"]:
             if case["verdict"] == "failed":
                 self.assertIn(case["invariant"], self.shell(1, case["repeat"]).stdout)

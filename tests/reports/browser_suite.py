@@ -1,5 +1,6 @@
 """Pages in Chromium, at the width of a desktop and of a phone, light and dark."""
 
+import json
 import shutil
 
 import cases
@@ -21,7 +22,9 @@ LOOK = """(() => {
   return {
     charts: all('svg[role=img]').length,
     empty: all('svg[role=img]').filter(svg => box(svg).width < 200 || !svg.getBBox().width).length,
-    sideways: all('html, .table').filter(e => e.scrollWidth > e.clientWidth).map(e => e.innerText),
+    sideways: all(innerWidth > 640 ? 'html, .table' : 'html')
+      .filter(e => e.scrollWidth > e.clientWidth).map(e => e.innerText),
+    hidden: all('td').filter(cell => cell.innerText && !box(cell).width).map(e => e.innerText),
     cut: labels.filter(l => l[1].left < 0 || l[1].right > innerWidth).map(l => l[0]),
     crowded: labels.filter(a => labels.some(b => a !== b && meet(a[1], b[1]))).map(l => l[0]),
     paper: colour(document.body, 'backgroundColor'),
@@ -47,7 +50,7 @@ class InChromium(Case):
                 browser.show(width, scheme)
                 seen = browser.value(LOOK)
                 self.assertGreaterEqual(seen["charts"], charts)
-                flaws = ("empty", "sideways", "cut", "crowded")
+                flaws = ("empty", "sideways", "hidden", "cut", "crowded")
                 self.assertEqual({key: seen[key] for key in flaws if seen[key]}, {})
                 self.assertEqual(seen["paper"][0] < 128, scheme == "dark")
                 self.assertGreater(min(contrast(ink, seen["paper"]) for ink in seen["inks"]), 4.5)
@@ -66,6 +69,27 @@ class InChromium(Case):
             self.look_at(browser, "v/report.html", 4)
             self.look_at(browser, "diff.html", 4)
             self.look_at(browser, "moments.html", 2)
+
+    def test_eight_partitions_and_six_exporters(self):
+        names = ("es", "kafka", "s3", "metrics", "search", "audit")
+        outage = {"at": "20s", "fault": "sink.down", "exporter": "audit", "for": "30s"}
+        scenario = {
+            "apiVersion": "waggle/v1alpha1",
+            "name": "wide",
+            "cluster": {"brokers": 8, "partitions": 8, "replicationFactor": 1},
+            "workload": [{"process": "one-task", "rate": "4/s", "until": "100s"}],
+            "exporters": [{"id": name, "type": "recorder"} for name in names],
+            "faults": [outage, {"at": "70s", "fault": "broker.kill", "target": {"leaderOf": 8}}],
+            "verify": "brief",
+        }
+        path = self.write("wide.yaml", json.dumps(scenario))
+        self.waggle("run", path, "--seed", "1", "--reporter", "html=wide.html")
+        with Browser(CHROMIUM) as browser:
+            self.look_at(browser, "wide.html", 12)
+            keys = "[...document.querySelector('.key:has(.e0.stroke)').querySelectorAll('path')]"
+            colours = browser.value(f"{keys}.map(path => getComputedStyle(path).stroke)")
+            self.assertEqual(len(set(colours)), len(names))
+            self.assertGreater(browser.value("document.querySelectorAll('text.top').length"), 6)
 
     @pytest.mark.costly
     def test_pages(self):

@@ -128,7 +128,7 @@ void kit_result_done(struct kit_case_result *result) {
     free(result->repeat);
     free(result->replay);
     free(result->cause.needs);
-    free(result->cause.page);
+    free(result->cause.folder);
     kit_steps_done(&result->cause.steps);
 }
 

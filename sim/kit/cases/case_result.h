@@ -27,7 +27,7 @@ struct kit_cause {
     bool is_unrelated;            /* it does not need what its case is about */
     struct kit_inputs inputs;
     struct kit_steps steps;
-    char *page; /* the path of its run's page, or NULL */
+    char *folder; /* with its run's timeline, or NULL */
 };
 
 struct kit_case_result {

@@ -15,7 +15,6 @@
 #include "sim/run/cluster/run_folder.h"
 #include "sim/run/faults/fault.h"
 #include "sim/sweep/fingerprint.h"
-#include "sim/sweep/report_page.h"
 #include "sim/sweep/run_dir.h"
 #include "waggle/base/hash.h"
 #include "sim/kit/findings/steps.h"
@@ -428,6 +427,6 @@ void kit_find_cause(struct kit_test *test, struct kit_case_result *result) {
         kit_join_group(&test->card, result, result->cause.inputs);
     }
     if (result->cause.first == NULL && result->job.has_sequence) {
-        result->cause.page = cli_page_of_run(test->command->folder, &result->job.result);
+        result->cause.folder = cli_run_dir_of_run(test->command->folder, &result->job.result);
     }
 }

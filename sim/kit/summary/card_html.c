@@ -1,6 +1,7 @@
 /* The report card as one HTML page: the summary, a diagram of each finding, then every case. */
 #include "reports/html/html.h"
 #include "reports/html/overview.h"
+#include "reports/html/run_page.h"
 #include "reports/logs.h"
 #include "reports/report.h"
 #include "sim/base/text.h"
@@ -9,8 +10,13 @@
 #include "sim/kit/summary/story.h"
 #include "sim/os/files.h"
 #include "sim/kit/findings/steps.h"
+#include "sim/os/secrets/secrets.h"
+#include "sim/scenario/scenario_load.h"
+#include "sim/sweep/run_files.h"
 
 #include <inttypes.h>
+
+enum { LONGEST_SCENARIO = 256 << 10 };
 
 static void put_summary(const struct kit_card *card, FILE *out) {
     struct wg_overview summary = kit_card_summary(card, NULL);
@@ -68,16 +74,45 @@ static void put_situation(const struct kit_card *card, const struct kit_case_res
     free(names);
 }
 
-/* A card that was written elsewhere may be published without the runs. */
-static void put_link(const struct kit_card *card, const struct kit_case_result *result, FILE *out) {
-    if (result->cause.page != NULL && card->html == NULL) {
-        wg_html(out,
-                "<dt>Run</dt><dd><a href=\"runs/%s/%s/%s\">Its timeline and figures</a></dd>\n",
-                result->job.result.scenario, wg_phrase("%" PRIu64, result->job.seed).text,
-                WG_PAGE_FILE);
-    } else if (result->cause.page != NULL) {
-        put_entry("Run", result->cause.page, out);
+static struct wg_run_files files_in(void *folder, const struct wg_run_result *run) {
+    (void)run;
+    return cli_files_in(folder);
+}
+
+static void put_timeline(const struct kit_card *card, const struct kit_case_result *result,
+                         FILE *out) {
+    struct wg_page page = {
+        .runs = {&result->job.result, 1}, .files_of = files_in, .ctx = result->cause.folder};
+    if (result->cause.folder == NULL || ftell(out) >= WG_PAGE_ROOM) {
+        return;
     }
+    wg_html_fold(out, "Its timeline");
+    if (strcmp(card->naming.id, card->naming.name) != 0) {
+        wg_html(out, "<p class=\"soft\">%s has the ID %s here and in the scenario.</p>\n",
+                card->naming.name, card->naming.id);
+    }
+    wg_run_timeline(&page, out);
+    wg_html_fold_end(out);
+}
+
+/* It is loaded for its secrets, which the scenarios of a merged card lack. */
+static void put_scenario(const struct kit_case_result *result, FILE *out) {
+    const char *path = result->job.scenario != NULL ? result->job.scenario->path : NULL;
+    struct sim_diagnostics diagnostics = {0};
+    struct sim_scenario *scenario = NULL;
+    size_t len = 0;
+    char *text = path != NULL && sim_scenario_load(path, &scenario, &diagnostics) == 0
+                     ? cli_file_bytes(path, &len)
+                     : NULL;
+    if (text != NULL && len < LONGEST_SCENARIO) {
+        sim_secrets_mask(scenario->secrets, text, len);
+        wg_html_fold(out, wg_phrase("Its scenario, %s", basename(path)).text);
+        wg_html_copy(out, text);
+        wg_html_fold_end(out);
+    }
+    free(text);
+    sim_scenario_free(scenario);
+    sim_diagnostics_done(&diagnostics);
 }
 
 static void put_evidence(const struct kit_card *card, const struct kit_case_result *result,
@@ -115,12 +150,16 @@ static void put_finding(const struct kit_card *card, const struct kit_case_resul
     put_situation(card, result, out);
     put_evidence(card, result, out);
     if (result->failure != NULL) {
-        put_entry("Failure", result->failure, out);
+        wg_html(out,
+                "<dt>Failure</dt><dd><code>%s</code>, its name for <code>--known-failure</code>%s"
+                "</dd>\n",
+                result->failure, result->failure[0] == '*' ? "; the * stands for any case" : "");
     }
-    put_link(card, result, out);
     fputs("</dl>\n", out);
     wg_html_stacks(kit_result_evidence(result), out);
     kit_all_steps_html(&result->cause.steps, &card->naming, out);
+    put_timeline(card, result, out);
+    put_scenario(result, out);
     free(headline);
 }
 

@@ -8,7 +8,6 @@
 #include "sim/os/input_files.h"
 #include "sim/os/own_files.h"
 #include "sim/scenario/move_copy.h"
-#include "sim/sweep/report_page.h"
 #include "sim/sweep/reporters.h"
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/run_dir_guard.h"
@@ -113,19 +112,6 @@ static bool copy_scenario(const struct kit_command *command, const char *shard,
     return good;
 }
 
-/* Returns its path, to be freed, or NULL. */
-static char *write_page(const struct kit_command *command, const struct cli_job *job) {
-    struct wg_run_result run = job->result;
-    const char *options = run.replay != NULL ? strstr(run.replay, " --seed ") : NULL;
-    char *scenario = wg_shell_word(job->scenario->path), *folder = sim_must_copy(command->folder);
-    run.replay = options != NULL ? cli_text("waggle replay %s%s", scenario, options) : NULL;
-    char *page = cli_page_of_run(folder, &run);
-    free(run.replay);
-    free(folder);
-    free(scenario);
-    return page;
-}
-
 static bool copy_run(const struct kit_command *command, const char *shard,
                      struct kit_case_result *result) {
     char *from = cli_run_dir_of_run(shard, &result->job.result);
@@ -137,7 +123,7 @@ static bool copy_run(const struct kit_command *command, const char *shard,
     cli_remove_files(to, WG_PAGE_FILE); /* its commands name the shard's folder */
     if (good && result->verdict == WG_FAILED && result->cause.first == NULL &&
         result->job.has_sequence) {
-        result->cause.page = write_page(command, &result->job);
+        result->cause.folder = sim_must_copy(to);
     }
     free(to);
     free(from);

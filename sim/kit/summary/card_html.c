@@ -83,7 +83,7 @@ static void put_timeline(const struct kit_card *card, const struct kit_case_resu
                          FILE *out) {
     struct wg_page page = {
         .runs = {&result->job.result, 1}, .files_of = files_in, .ctx = result->cause.folder};
-    if (result->cause.folder == NULL || ftell(out) >= WG_PAGE_ROOM) {
+    if (result->cause.folder == NULL) {
         return;
     }
     wg_html_fold(out, "Its timeline");

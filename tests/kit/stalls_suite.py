@@ -48,7 +48,7 @@ class Scenarios(Stalls):
         seen = self.run_of(1, "no-task", faults=OUTAGE)["evidence"]
         self.assertEqual(seen["stall"], "no-task")
         self.assertIn("since the one that failed", seen["tasks"])
-        self.assertEqual(seen["place"], place_of("urlopen") + ", in flush")
+        self.assertEqual(seen["place"], place_of("body.encode(), 10") + ", in flush")
 
     @pytest.mark.slow
     @pytest.mark.costly

@@ -1,6 +1,7 @@
 /* The JSON writers: one object, its timing apart, one line per run. */
 #include "reports/compare/variation.h"
 #include "reports/compare/worst_moment.h"
+#include "reports/figures/place.h"
 #include "reports/verdict/not_checked.h"
 #include "reports/report.h"
 #include "reports/report_table.h"
@@ -83,6 +84,8 @@ static json_t *summaries(const struct wg_report *report) {
         struct wg_report part = wg_report_part(report, i);
         add_notices(object, &part, true);
         wg_set_worst_moments(object, &part);
+        json_object_set_new(object, "worst_places",
+                            wg_worst_places_json(part.runs, part.run_count));
         json_array_append_new(list, object);
         wg_summary_done(&summary);
     }

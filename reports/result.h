@@ -96,6 +96,7 @@ struct wg_result_export { /* per exporter and partition */
     uint32_t sink;      /* enum wg_sink */
     uint64_t stored, stored_again; /* TOLD: entries at the end, and those that are there already */
     struct wg_result_loss lost;
+    uint64_t largest_backlog; /* in records; 0 also in older results */
     struct { /* the part of those counts that came after the end of the scenario */
         uint64_t delivered, duplicates, stored, stored_again;
     } added;

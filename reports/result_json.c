@@ -238,6 +238,9 @@ static json_t *duplicates(const struct wg_run_result *result) {
         set(object, "ratio", json_string(text));
         set(object, "bursts", number(export->bursts));
         set(object, "longest_burst", number(export->longest_burst));
+        if (export->largest_backlog > 0) {
+            set(object, "largest_backlog", number(export->largest_backlog));
+        }
         set(object, "causes", wg_causes_to_json(export->causes));
         if (export->lost.count > 0) {
             set(object, "lost", loss(&export->lost));

@@ -141,6 +141,7 @@ static void parse_exports(const json_t *list, struct wg_run_result *result) {
         export->duplicates = number_of(object, "count");
         export->bursts = number_of(object, "bursts");
         export->longest_burst = number_of(object, "longest_burst");
+        export->largest_backlog = number_of(object, "largest_backlog");
         const json_t *added = json_object_get(object, "added");
         export->added.delivered = part_of(export->delivered, added, "delivered");
         export->added.duplicates = part_of(export->duplicates, added, "count");

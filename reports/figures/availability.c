@@ -37,6 +37,12 @@ static json_t *recovery_to_json(const struct wg_recovery *recovery) {
         null_if_negative(recovery->after_ns[WG_OF_PROCESSING]), "exporting_ns",
         null_if_negative(recovery->after_ns[WG_OF_EXPORTING])));
     wg_line_to_json(recovery->line, object);
+    if (recovery->target != NULL) {
+        json_object_set_new(object, "target", wg_json_text(recovery->target));
+    }
+    if (recovery->leader_of != 0) {
+        json_object_set_new(object, "leader_of", json_integer(recovery->leader_of));
+    }
     for (uint32_t i = 0; i < WG_ACTIVITIES; i++) {
         json_object_set_new(object, after_end_keys[i], null_if_negative(recovery->after_end_ns[i]));
     }
@@ -81,6 +87,9 @@ static struct wg_recovery recovery_of(const json_t *object) {
                                    .for_ns = wg_int_field(object, "for_ns"),
                                    .after_ns = {negative_if_null(object, "processing_ns"),
                                                 negative_if_null(object, "exporting_ns")}};
+    const char *target = json_string_value(json_object_get(object, "target"));
+    recovery.target = target == NULL ? NULL : sim_must_copy(target);
+    recovery.leader_of = (uint32_t)wg_count_field(object, "leader_of");
     for (uint32_t i = 0; i < WG_ACTIVITIES; i++) {
         int64_t ns = recovery.after_ns[i]; /* before 0.6, always from the start of the fault */
         int64_t derived = ns < 0 ? ns : ns > recovery.for_ns ? ns - recovery.for_ns : 0;
@@ -132,6 +141,7 @@ void wg_availability_free(struct wg_availability *availability) {
     }
     for (uint32_t i = 0; i < availability->recovery_count; i++) {
         free(availability->recoveries[i].fault);
+        free(availability->recoveries[i].target);
     }
     free(availability->leader_loss);
     free(availability->restarts);

@@ -15,6 +15,8 @@ struct wg_recovery {
     char *fault;
     uint32_t line;  /* in the scenario; 0 = drawn by the nemesis */
     int32_t broker; /* -1 = none, or several */
+    char *target;   /* an exporter or service; NULL = none, or several */
+    uint32_t leader_of; /* the partition, if the scenario aimed the fault at its leader; or 0 */
     int64_t at_ns, for_ns;
     /* From the start of the outage, and from the end of the fault. 0 = unaffected, or recovered
      * before that end; or WG_UNKNOWN_TIME. */

@@ -96,6 +96,9 @@ struct wg_phrase wg_worst_phrase(const struct wg_distribution *distribution) {
 }
 
 struct wg_phrase wg_recovery_fault_phrase(const struct wg_recovery *recovery) {
+    if (recovery->broker < 0 && recovery->target != NULL) {
+        return wg_phrase("%s on %s", recovery->fault, recovery->target);
+    }
     return recovery->broker < 0 ? wg_phrase("%s", recovery->fault)
                                 : wg_phrase("%s on broker %d", recovery->fault, recovery->broker);
 }

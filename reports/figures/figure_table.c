@@ -238,7 +238,7 @@ static struct wg_figure read_discards(const struct wg_run_result *run, const cha
     return (struct wg_figure){values[which], is_whole && !wg_restore_has_failed(run)};
 }
 
-static struct wg_figure read_counter(const struct wg_run_result *run, const char *name) {
+struct wg_figure wg_run_counter(const struct wg_run_result *run, const char *name) {
     for (uint32_t i = 0; i < run->counter_count; i++) {
         if (strcmp(run->counters[i].name, name) == 0) {
             return (struct wg_figure){run->counters[i].value, true};
@@ -254,7 +254,7 @@ static struct wg_figure read_order(const struct wg_run_result *run, const char *
     char name[160];
     snprintf(name, sizeof name, "queue.%s.%s", exporter,
              which == OUT_OF_ORDER ? "outOfOrder" : "splitInstances");
-    return read_counter(run, name);
+    return wg_run_counter(run, name);
 }
 
 enum { COMPLETED, CANCELLED, OPEN, OPEN_INCIDENTS };
@@ -264,7 +264,17 @@ static struct wg_figure read_instances(const struct wg_run_result *run, const ch
     static const char *const counters[] = {"bpmn.completed", "bpmn.terminated", "bpmn.open",
                                            "bpmn.openIncidents"};
     (void)exporter;
-    return read_counter(run, counters[which]);
+    return wg_run_counter(run, counters[which]);
+}
+
+/* A run has the counter if a client retried. Older results have only the number of retries. */
+static struct wg_figure read_retried(const struct wg_run_result *run, const char *exporter,
+                                     uint32_t which) {
+    struct wg_figure count = wg_run_counter(run, "instances.createdTwice");
+    (void)exporter, (void)which;
+    count.known = count.known ? !wg_run_counter(run, "instances.untraced").known
+                              : !wg_run_counter(run, "client.retries").known;
+    return count;
 }
 
 static const struct wg_figure_source
@@ -293,6 +303,7 @@ static const struct wg_figure_source
     steady_sizes = {read_sink, true, "the size is unbounded, or could not be measured"},
     tasks = {read_sink, true,
              "the exporter has no such task, or nothing became due in the scenario"},
+    retried = {read_retried, false, "a client retried a message or signal that starts an instance"},
     instances = {read_instances, false, "the workload has no general BPMN model"};
 
 const struct wg_named_figure wg_named_figures[] = {
@@ -363,6 +374,8 @@ const struct wg_named_figure wg_named_figures[] = {
      "largest backlog of the archiver or history cleanup"},
     {"cleanupDelay", WG_UNIT_NS, &tasks, TASK_DELAY,
      "longest delay of the archiver or history cleanup"},
+    {"createdTwice", WG_UNIT_COUNT, &retried, 0,
+     "number of extra instances that retried requests created"},
     {"completedInstances", WG_UNIT_COUNT, &instances, COMPLETED, "number of completed instances"},
     {"cancelledInstances", WG_UNIT_COUNT, &instances, CANCELLED, "number of cancelled instances"},
     {"openInstances", WG_UNIT_COUNT, &instances, OPEN, "number of open instances at the end"},

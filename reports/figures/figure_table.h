@@ -34,6 +34,8 @@ const struct wg_named_figure *wg_figure_named(const char *name);
 const char *wg_record_figure_name(enum wg_figure_kind kind);
 struct wg_figure wg_figure_read(const struct wg_named_figure *figure,
                                 const struct wg_run_result *run, const char *exporter);
+/* One of the run's `counters`; unknown if it has none of that name. */
+struct wg_figure wg_run_counter(const struct wg_run_result *run, const char *name);
 /* Whether it is unknown because it grows without a limit. */
 bool wg_figure_is_unbounded(const struct wg_named_figure *figure, const struct wg_run_result *run,
                             const char *exporter);

@@ -57,6 +57,7 @@ struct wg_backlog {
     bool after_outage;   /* `recovery_ns` is the end of a fault or pause */
     bool caught_up;
     uint64_t records;     /* the most in one partition */
+    uint32_t partition;   /* that one; 0 in older results */
     uint64_t export_rate; /* records per second of the slowest partition; 0 = not measured */
 };
 

@@ -46,6 +46,9 @@ static bool is_slower(const struct wg_backlog *a, const struct wg_backlog *b) {
     if (is_notable(a) != is_notable(b)) {
         return is_notable(a);
     }
+    if ((a->waited_for == NULL) != (b->waited_for == NULL)) {
+        return a->waited_for == NULL; /* the cause, not those that it held up */
+    }
     return a->until_ns - a->recovery_ns > b->until_ns - b->recovery_ns;
 }
 

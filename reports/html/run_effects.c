@@ -3,6 +3,7 @@
 #include "reports/html/run_page.h"
 
 #include <inttypes.h>
+#include <math.h>
 
 #define BURSTS_WITH_TIP 40u
 #define LABELS_APART 10.0 /* percent */
@@ -52,7 +53,8 @@ static void put_positions(const struct wg_run_view *view, const json_t *exporter
 static void put_exporter(const struct wg_run_view *view, const json_t *row, const char *key,
                          const char *style, struct wg_scale scale) {
     struct wg_curve curve = wg_view_curve(view, row, key);
-    struct wg_phrase most = wg_phrase("up to %s %s", records(wg_curve_most(&curve)).text, key);
+    struct wg_phrase most = wg_phrase("%s %s %s", strcmp(key, "behind") == 0 ? "up to" : "at least",
+                                      records(wg_curve_most(&curve)).text, key);
     wg_view_row(view, wg_text_field(row, "exporter"), most.text, scale.height, most.text);
     wg_chart_area(view->out, style, &curve, scale);
     end_row(view, scale, records(scale.high));
@@ -85,7 +87,7 @@ static void put_unstored(const struct wg_run_view *view, const json_t *row) {
         return;
     }
     wg_html(view->out,
-            "<h3>Exporter %s had acknowledged up to %s that its sink had not stored%s.</h3>\n",
+            "<h3>Exporter %s had acknowledged at least %s that its sink had not stored%s.</h3>\n",
             wg_text_field(row, "exporter"),
             wg_counted((uint64_t)wg_curve_most(&curve), "record").text,
             left == 0 ? "" : wg_phrase("; in the end %s", wg_number(left).text).text);
@@ -114,13 +116,20 @@ static struct wg_curve held_by(const struct wg_run_view *view, const json_t *rep
     return held;
 }
 
-/* The curves are sampled; the result has the exact peak. */
-static uint64_t peak_of(const struct wg_run_result *run, int64_t partition) {
-    uint64_t peak = 0;
+struct peak {
+    uint64_t allocated, used;
+};
+
+/* The curves are sampled; the result has the exact peak. `broker` -1: of any replica. */
+static struct peak peak_of(const struct wg_run_result *run, int64_t partition, int64_t broker) {
+    struct peak peak = {0, 0};
     for (uint32_t i = 0; i < run->retention_count; i++) {
         const struct wg_result_retention *log = &run->retention[i];
-        peak = log->partition == partition && log->log_bytes_peak > peak ? log->log_bytes_peak
-                                                                         : peak;
+        if (log->partition == partition && (broker < 0 || log->broker == broker)) {
+            peak.allocated =
+                log->log_bytes_peak > peak.allocated ? log->log_bytes_peak : peak.allocated;
+            peak.used = log->peak.used_bytes > peak.used ? log->peak.used_bytes : peak.used;
+        }
     }
     return peak;
 }
@@ -131,14 +140,15 @@ static void put_logs_heading(const struct wg_run_view *view, const json_t *repli
     struct wg_curve held = wg_view_curve(view, replica, "held_kib");
     struct wg_curve holders = wg_view_curve(view, replica, "holder");
     double holder = holders.values[wg_curve_peak(&held)];
-    double used = scale_of(view, replicas, "used_kib").high;
+    struct peak peak = peak_of(view->run, partition, -1);
+    double used = fmax(scale_of(view, replicas, "used_kib").high, (double)(peak.used >> 10));
     wg_html(view->out, "<h3>The log grew to %s, of which entries used %s. ",
-            wg_size(peak_of(view->run, partition)).text, size(used).text);
+            wg_size(peak.allocated).text, size(used).text);
     if (replica == NULL || holder > view->summary.exporter_count) {
         fputs("No exporter delayed compaction.</h3>\n", view->out);
         return;
     }
-    wg_html(view->out, "The backlog of %s reached %s at %s%s.</h3>\n",
+    wg_html(view->out, "The backlog of %s reached about %s at %s%s.</h3>\n",
             holder_name(view, (uint32_t)holder), size(wg_curve_most(&held)).text,
             peak_time(view, &held).text,
             wg_curve_most(&held) < used / 2 ? "; most of the log only waited for a snapshot" : "");
@@ -170,11 +180,10 @@ static void put_logs_key(const struct wg_run_view *view, const json_t *replicas,
     fputs("</ul>\n", view->out);
 }
 
-/* Each row names another holder beside its largest hold: colours do not stand alone, and names do
- * not lie on each other. */
-static void put_holds(const struct wg_run_view *view, const json_t *replica, uint32_t row,
+/* Each row names the holder of its largest hold, so that colours do not stand alone. */
+static void put_holds(const struct wg_run_view *view, const json_t *replica,
                       struct wg_scale scale) {
-    uint32_t holders = 0;
+    double most = scale.high / 20;
     const char *name = NULL;
     double x = 0, y = 0;
     for (uint32_t e = 0; e <= view->summary.exporter_count; e++) {
@@ -182,7 +191,8 @@ static void put_holds(const struct wg_run_view *view, const json_t *replica, uin
         if (wg_curve_most(&held) > 0) {
             wg_chart_area(view->out, holder_style(view, e), &held, scale);
         }
-        if (wg_curve_most(&held) > scale.high / 20 && holders++ == row) {
+        if (wg_curve_most(&held) > most) {
+            most = wg_curve_most(&held);
             name = holder_name(view, e);
             x = wg_curve_peak(&held) * held.step;
             y = wg_scale_y(scale, wg_curve_most(&held)) - 4;
@@ -206,7 +216,9 @@ static void put_logs(const struct wg_run_view *view, const json_t *replicas, int
         const json_t *replica = json_array_get(replicas, r);
         struct wg_curve used = wg_view_curve(view, replica, "used_kib");
         struct wg_curve top = segments ? wg_view_curve(view, replica, "allocated_kib") : used;
-        struct wg_phrase most = wg_phrase("up to %s", size(wg_curve_most(&top)).text);
+        struct peak peak = peak_of(view->run, partition, wg_int_field(replica, "broker"));
+        double exact = (double)((segments ? peak.allocated : peak.used) >> 10);
+        struct wg_phrase most = wg_phrase("up to %s", size(fmax(wg_curve_most(&top), exact)).text);
         wg_view_row(view, wg_phrase("Broker %" PRId64, wg_int_field(replica, "broker")).text,
                     most.text, scale.height, wg_phrase("log of %s", most.text).text);
         if (segments) {
@@ -214,7 +226,7 @@ static void put_logs(const struct wg_run_view *view, const json_t *replicas, int
         }
         wg_chart_area(view->out, "idle", &used, scale);
         wg_chart_line(view->out, "mid", &top, scale);
-        put_holds(view, replica, r, scale);
+        put_holds(view, replica, scale);
         end_row(view, scale, size(scale.high));
     }
 }

@@ -1,6 +1,7 @@
 /* The order of the parts of a run's page, and which of them are folded away. */
 #include "reports/html/run_page.h"
 
+#include "reports/figures/place.h"
 #include "reports/findings/failure.h"
 #include "reports/findings/traits.h"
 #include "reports/html/accounts.h"
@@ -8,6 +9,7 @@
 #include "reports/html/head.h"
 #include "reports/html/kinds.h"
 #include "reports/html/overview.h"
+#include "reports/html/places.h"
 #include "reports/html/tables.h"
 #include "reports/html/usage.h"
 #include "reports/findings/replay_line.h"
@@ -26,10 +28,9 @@ static void put_replay(const struct wg_run_view *view) {
 
 static int64_t first_partition(const struct wg_run_view *view) {
     const json_t *first = json_array_get(json_object_get(view->files.story, "partitions"), 0);
-    const struct wg_result_violation *violation = view->finding.violation;
-    return first != NULL                                    ? wg_int_field(first, "partition")
-           : violation == NULL || violation->partition == 0 ? 1
-                                                            : violation->partition;
+    uint32_t notable = 1;
+    wg_notable_partitions(view->run, &notable, 1);
+    return first != NULL ? wg_int_field(first, "partition") : notable;
 }
 
 /* Whether the summary reports duplicates, a loss, a backlog or a log that was held. */
@@ -106,6 +107,7 @@ static bool has_relevant_moments(const struct wg_run_result *run) {
 }
 
 static void put_story(const struct wg_run_view *view) {
+    wg_put_places(view->run, view->out);
     wg_put_why_charts(view);
     wg_put_accounts(view->run, view->out);
     put_charts(view);

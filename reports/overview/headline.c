@@ -2,49 +2,8 @@
 #include "reports/overview/headline.h"
 
 #include "reports/figures/availability_summary.h"
+#include "reports/figures/place.h"
 #include "reports/figures/usage.h"
-
-#include <string.h>
-
-static uint64_t share_of_broker(const char *figure, const struct wg_broker_usage *broker) {
-    return strcmp(figure, "diskPeak") == 0        ? broker->disk.peak
-           : strcmp(figure, "brokerLogPeak") == 0 ? broker->log.peak
-           : strcmp(figure, "snapshotPeak") == 0  ? broker->snapshots.peak
-           : strcmp(figure, "statePeak") == 0     ? broker->state.peak
-           : strcmp(figure, "diskFullTime") == 0  ? (uint64_t)broker->full.total_ns
-                                                  : 0;
-}
-
-struct highest {
-    uint64_t value;
-    struct wg_phrase place; /* empty if several have it */
-};
-
-static void consider(struct highest *highest, uint64_t value, struct wg_phrase place) {
-    if (value >= highest->value) {
-        highest->place = value > highest->value ? place : (struct wg_phrase){""};
-        highest->value = value;
-    }
-}
-
-struct wg_phrase wg_place_of_figure(const char *figure, const struct wg_run_result *run) {
-    const struct wg_availability *times = run->availability;
-    struct highest highest = {0, {""}};
-    bool is_leaderless = times != NULL && strcmp(figure, "timeWithoutLeader") == 0;
-    for (uint32_t i = 0; is_leaderless && i < times->partition_count; i++) {
-        consider(&highest, (uint64_t)times->leaderless_ns[i], wg_phrase("partition %u", i + 1));
-    }
-    for (uint32_t i = 0; strcmp(figure, "logPeak") == 0 && i < run->retention_count; i++) {
-        const struct wg_result_retention *log = &run->retention[i];
-        consider(&highest, log->log_bytes_peak,
-                 wg_phrase("partition %u on broker %u", log->partition, log->broker));
-    }
-    for (uint32_t i = 0; run->usage != NULL && i < run->usage->broker_count; i++) {
-        consider(&highest, share_of_broker(figure, &run->usage->brokers[i]),
-                 wg_phrase("broker %u", i));
-    }
-    return highest.place;
-}
 
 /* The only broker whose disk was full in any of the runs; otherwise empty. */
 static struct wg_phrase only_full_disk(const struct wg_run_result *runs, uint32_t count) {
@@ -95,12 +54,9 @@ static bool has_long_disruption(const struct wg_run_result *runs, uint32_t count
 
 struct wg_phrase wg_leaderless_clause(const struct wg_run_result *runs, uint32_t count) {
     uint64_t leaderless = worst_of("timeWithoutLeader", runs, count);
-    struct wg_phrase place = {""};
-    for (uint32_t i = count; i-- > 0;) {
-        if (worst_of("timeWithoutLeader", &runs[i], 1) == leaderless) {
-            place = wg_place_of_figure("timeWithoutLeader", &runs[i]);
-        }
-    }
+    struct wg_worst_place worst =
+        wg_worst_place_of(wg_figure_named("timeWithoutLeader"), runs, count, NULL);
+    struct wg_phrase place = wg_place_phrase(&worst);
     return leaderless < WG_NOTABLE_OUTAGE_NS
                ? (struct wg_phrase){""}
                : wg_phrase("%s had no leader for %s%s",

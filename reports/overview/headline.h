@@ -11,8 +11,4 @@ struct wg_phrase wg_failed_requests_clause(const struct wg_run_result *runs, uin
 /* For runs in which a disk was full. */
 struct wg_phrase wg_full_disk_clause(const struct wg_run_result *runs, uint32_t count);
 
-/* "partition 1" or "broker 0", if the figure is the highest value of such a place, and no other
- * has it too. Otherwise empty. */
-struct wg_phrase wg_place_of_figure(const char *figure, const struct wg_run_result *run);
-
 #endif

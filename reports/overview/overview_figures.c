@@ -2,6 +2,7 @@
 #include "reports/overview/overview_parts.h"
 
 #include "reports/figures/cluster_changes.h"
+#include "reports/figures/place.h"
 #include "reports/findings/replay_line.h"
 #include "reports/figures/summary.h"
 
@@ -269,7 +270,11 @@ static void add_disk(struct wg_overview *overview, const struct wg_report *part,
     bool is_held = wg_peak_is_held(&summary->largest->peak);
     if (is_held || !shows_disk) {
         add(overview, is_held ? HELD_LOG : MINOR, "log",
-            wg_phrase("%s at most in one replica; %s", size(summary->largest->log_bytes_peak).text,
+            wg_phrase("%s at most in one replica%s; %s",
+                      size(summary->largest->log_bytes_peak).text,
+                      is_held && wg_partition_count(wg_first_completed(part)) > 1
+                          ? wg_phrase(" of partition %u", summary->largest->partition).text
+                          : "",
                       wg_holder_phrase(&summary->largest->peak).text));
     }
 }
@@ -277,6 +282,10 @@ static void add_disk(struct wg_overview *overview, const struct wg_report *part,
 static void add_instances(struct wg_overview *overview, const struct wg_report *part,
                           const struct wg_summary *summary) {
     struct wg_range completed = wg_named_range(part, "completedInstances");
+    struct wg_phrase fates = wg_instance_fates_phrase(part);
+    if (fates.text[0] != '\0') {
+        add(overview, CHANGE, "instances", fates);
+    }
     if (summary->instances.version == NULL) {
         return;
     }
@@ -293,13 +302,32 @@ static void add_instances(struct wg_overview *overview, const struct wg_report *
     }
 }
 
+static bool waited_for(const struct wg_backlog *backlog, const char *exporter) {
+    return backlog->waited_for != NULL && strcmp(backlog->waited_for, exporter) == 0;
+}
+
+/* One row for all exporters that waited for the same one. */
 static void add_waiting(struct wg_overview *overview, const struct wg_usage *usage) {
-    for (uint32_t i = 0; i < usage->backlog_count; i++) {
-        const struct wg_backlog *own = &usage->backlogs[i];
-        if (own->waited_for != NULL) {
+    const struct wg_backlog *all = usage->backlogs, *end = all + usage->backlog_count;
+    for (const struct wg_backlog *first = all; first < end; first++) {
+        uint32_t count = 0, named = 0;
+        uint64_t most = 0;
+        bool is_first = first->waited_for != NULL;
+        for (const struct wg_backlog *own = all; is_first && own < end; own++) {
+            is_first = own >= first || !waited_for(own, first->waited_for);
+            count += waited_for(own, first->waited_for);
+        }
+        struct wg_phrase names = {""};
+        for (const struct wg_backlog *own = first; is_first && own < end; own++) {
+            if (waited_for(own, first->waited_for)) {
+                wg_phrase_add(&names, "%s%s", wg_joint(named++, count), own->exporter);
+                most = own->records > most ? own->records : most;
+            }
+        }
+        if (is_first) {
             add(overview, HELD_LOG, "blocked",
-                wg_phrase("%s waited for %s, and fell %s behind", own->exporter, own->waited_for,
-                          wg_counted(own->records, "record").text));
+                wg_phrase("%s waited for %s, and fell %s%s behind", names.text, first->waited_for,
+                          count > 1 ? "up to " : "", wg_counted(most, "record").text));
         }
     }
 }

@@ -81,6 +81,22 @@ struct wg_phrase wg_shown_figures_phrase(const struct wg_report *part);
 /* "archive was up to 69,664 records and 12 min behind" */
 struct wg_phrase wg_lateness_phrase(const struct wg_report *part);
 
+/* --- overview_places.c */
+
+/* " in partition 5", " for audit" or both, if nothing else in any run has a share of the count. */
+struct wg_phrase wg_only_place(const struct wg_report *part, enum wg_figure_kind kind);
+/* Whether a count of records in the headline is a sum over exporters. */
+bool wg_counts_several_exporters(const struct wg_report *part);
+/* Where broken limits and the headline's figures were worst, unless the headline says so. */
+void wg_add_places(struct wg_overview *overview, const struct wg_report *part);
+
+/* --- overview_instances.c: each is empty if there is nothing to say */
+
+/* "3 instances were created twice" */
+struct wg_phrase wg_created_twice_phrase(const struct wg_report *part);
+/* "2 banned after an error; 1 cancelled by Waggle in an endless loop" */
+struct wg_phrase wg_instance_fates_phrase(const struct wg_report *part);
+
 /* --- overview_removals.c */
 
 /* For the headline: discarded records and premature expiry. Empty if there was neither. */

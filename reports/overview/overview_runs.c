@@ -38,9 +38,9 @@ static void add_count(struct wg_phrase *text, const struct wg_report *part,
     struct wg_range range = wg_records_range(part, kind, NULL);
     if (range.most > 0) {
         add_clause(text, ", ",
-                   wg_phrase("%s %s %s%s", wg_range_phrase(range).text,
+                   wg_phrase("%s %s %s%s%s", wg_range_phrase(range).text,
                              range.most == 1 ? "record" : "records", wg_figure_label(kind),
-                             wg_per_run(range))
+                             wg_per_run(range), wg_only_place(part, kind).text)
                        .text);
     } else if (range.unknown_runs == 0) {
         add_clause(text, ", ", if_zero);
@@ -59,8 +59,7 @@ static const char *no_loss_phrase(bool is_certain, bool has_removals) {
 }
 
 static struct wg_phrase of_all_exporters(const struct wg_report *part, struct wg_phrase text) {
-    if (wg_has_several_exporters(wg_first_completed(part)) &&
-        strpbrk(text.text, "0123456789") != NULL) {
+    if (wg_counts_several_exporters(part) && strpbrk(text.text, "0123456789") != NULL) {
         wg_phrase_add(&text, " (all exporters together)");
     }
     return text;
@@ -81,8 +80,9 @@ static struct wg_phrase duplicates_answer(const struct wg_report *part, bool has
     struct wg_range again = wg_records_range(part, WG_FIGURE_DELIVERED_AGAIN, NULL);
     struct wg_phrase text = {""};
     if (has_question && is_same_range(again, twice)) {
-        return wg_phrase("%s %s delivered again and stored twice%s", wg_range_phrase(again).text,
-                         again.most == 1 ? "record" : "records", wg_per_run(again));
+        return wg_phrase("%s %s delivered again and stored twice%s%s", wg_range_phrase(again).text,
+                         again.most == 1 ? "record" : "records", wg_per_run(again),
+                         wg_only_place(part, WG_FIGURE_STORED_TWICE).text);
     }
     add_count(&text, part, WG_FIGURE_STORED_TWICE, "nothing stored twice");
     if (has_question) {
@@ -164,6 +164,7 @@ static struct answer figures_answer(const struct wg_report *part) {
     struct wg_phrase removals = wg_removals_answer(part);
     add_clause(&answer.first, "; ", removals.text);
     add_records(&answer, part, has_question, removals.text[0] != '\0');
+    add_clause(&answer.first, "; ", wg_created_twice_phrase(part).text);
     add_clause(&answer.rest, "; ", wg_lateness_phrase(part).text);
     if (!has_outage(part)) {
         add_clause(&answer.first, "; ", answer.rest.text);
@@ -298,6 +299,9 @@ static uint32_t describe_scenario(struct wg_overview *overview, const struct wg_
         wg_add_worst_moments(overview, part);
     }
     wg_add_removals(overview, part);
+    if (stories == 0) {
+        wg_add_places(overview, part);
+    }
     uint32_t first_notice = overview->row_count;
     wg_add_rejected_load(overview, part);
     if (stories == 0) { /* the figures also explain a broken limit */

@@ -2,27 +2,21 @@
 #include "reports/overview/overview_parts.h"
 
 #include "reports/compare/series.h"
+#include "reports/figures/place.h"
 #include "reports/figures/shown_figures.h"
 #include "reports/figures/summary.h"
-#include "reports/overview/headline.h"
 #include "reports/verdict/not_checked.h"
 
 #include <string.h>
 
-static const struct wg_run_result *run_with_most(const struct wg_report *part,
-                                                 const struct wg_series *series) {
-    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
-        if (run->verdict != WG_SKIPPED &&
-            wg_figure_read(series->figure, run, series->exporter).value == series->samples->max) {
-            return run;
-        }
-    }
-    return part->runs;
-}
-
 static struct wg_phrase describe(const struct wg_report *part, const struct wg_series *series) {
     struct wg_phrase spread = wg_spread_phrase(series, series->samples);
-    struct wg_phrase place = wg_place_of_figure(series->name, run_with_most(part, series));
+    struct wg_worst_place worst =
+        wg_worst_place_of(series->figure, part->runs, part->run_count, series->exporter);
+    struct wg_phrase place =
+        worst.place.exporter == NULL || wg_partition_count(worst.run) > 1
+            ? wg_place_phrase(&worst)
+            : (struct wg_phrase){""};
     struct wg_phrase text =
         wg_phrase("%s %s", series->label.text, wg_median_phrase(series, series->samples).text);
     if (spread.text[0] != '\0') {

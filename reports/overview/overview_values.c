@@ -112,6 +112,19 @@ bool wg_has_several_exporters(const struct wg_run_result *run) {
     return false;
 }
 
+/* The leader of a partition is another broker in each seed. */
+static struct wg_phrase with_target(const struct wg_recovery *fault, bool names_broker) {
+    if (fault->target != NULL && fault->broker >= 0 && names_broker) {
+        return wg_phrase("%s on broker %d", wg_fault_phrase(fault->fault, -1, fault->target).text,
+                         fault->broker);
+    }
+    if (fault->target == NULL && fault->leader_of != 0 && !names_broker) {
+        return wg_fault_phrase(fault->fault, -1,
+                               wg_phrase("leader of partition %u", fault->leader_of).text);
+    }
+    return wg_fault_phrase(fault->fault, names_broker ? fault->broker : -1, fault->target);
+}
+
 struct wg_phrase wg_simultaneous_faults(const struct wg_availability *all, uint32_t first,
                                         bool names_brokers, uint32_t *ret_next) {
     const struct wg_recovery *faults = all->recoveries;
@@ -129,10 +142,10 @@ struct wg_phrase wg_simultaneous_faults(const struct wg_availability *all, uint3
             wg_phrase_add(&text, " and %u more", end - i);
             break;
         }
-        int32_t broker = names_brokers && next == i + 1 ? faults[i].broker : -1;
         wg_phrase_add(&text, "%s%s%s", i == first ? "" : next == end ? " and " : ", ",
                       next > i + 1 ? wg_phrase("%u x ", next - i).text : "",
-                      wg_fault_phrase(faults[i].fault, broker, NULL).text);
+                      next > i + 1 ? faults[i].fault
+                                   : with_target(&faults[i], names_brokers).text);
     }
     if (last_alike && faults[first].for_ns > 0) {
         wg_phrase_add(&text, " for %s", wg_span(faults[first].for_ns).text);

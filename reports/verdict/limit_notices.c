@@ -20,6 +20,10 @@ static const char *const on_export_speed[] = {"catch up", "exporting recovery", 
                                               "time until", NULL};
 static const char *const on_space[] = {
     "disk ", "log peak", "log size at the peak", "broker log", "failed request", "rejected ", NULL};
+static const char *const on_load[] = {
+    "disk ",     "log ",     "broker log",      "failed request", "rejected ",      "timed out",
+    "catch up",  "backlog",  "time until",      "sink ",          "open instances", "exporting ",
+    "committed", "exported", "delivered again", "stored twice",   "duplicate",      NULL};
 static const char *const on_cleanup[] = {"cleanup ", NULL};
 static const char *const on_expiry[] = {"expired", NULL};
 static const char *const on_snapshots[] = {"snapshot peak", NULL};
@@ -195,6 +199,26 @@ static void add_fast_exporter(struct wg_notices *notices, const struct wg_run_re
                        .remedy = "set `cluster.exportRate` to a measured rate"});
 }
 
+/* --- instances that never end ----------------------------------------------------------------- */
+
+/* A real broker runs the loop until somebody cancels it, and writes records all that time. */
+static void add_endless_loop(struct wg_notices *notices, const struct wg_run_result *run,
+                             const struct wg_warning *warning) {
+    const struct wg_limit *limit = met_limit(run, on_load, NULL);
+    struct doubt doubt = {.gap = {.name = WG_GAP_UNREALISTIC_FIGURE},
+                          .brief = wg_phrase("an instance did not end"),
+                          .detail = warning->message,
+                          .remedy = "set the variables that end the loop in `answers`"};
+    add(notices, limit, doubt);
+    if (limit == NULL) {
+        struct wg_phrase text = wg_phrase("%s; a real broker would continue", warning->message);
+        wg_notices_add(notices, (struct wg_notice){.kind = WG_NOTICE_WARNING,
+                                                   .topic = doubt.brief.text,
+                                                   .text = text.text,
+                                                   .brief = doubt.brief.text});
+    }
+}
+
 /* --- the whole -------------------------------------------------------------------------------- */
 
 static void add_of_run(struct wg_notices *notices, const struct wg_run_result *run) {
@@ -204,6 +228,8 @@ static void add_of_run(struct wg_notices *notices, const struct wg_run_result *r
             add_slow_exporter(notices, run, own);
         } else if (strcmp(own->kind, WG_WARNING_FAST_EXPORTER) == 0) {
             add_fast_exporter(notices, run, own->subject);
+        } else if (strcmp(own->kind, WG_WARNING_ENDLESS_LOOP) == 0) {
+            add_endless_loop(notices, run, own);
         }
     }
     for (uint32_t i = 0; run->usage != NULL && i < run->usage->backlog_count; i++) {

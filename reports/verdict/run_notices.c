@@ -398,6 +398,7 @@ static void add_stored_warnings(struct reading *reading, const struct wg_run_res
     for (uint32_t i = 0; i < run->warnings.count; i++) {
         const struct wg_warning *own = &run->warnings.all[i];
         bool is_of_limits = strcmp(own->kind, WG_WARNING_SLOW_EXPORTER) == 0 ||
+                            strcmp(own->kind, WG_WARNING_ENDLESS_LOOP) == 0 ||
                             strcmp(own->kind, WG_WARNING_FAST_EXPORTER) == 0;
         if (!is_of_limits && (!reading->is_generated || !wg_warning_is_about_cluster(own)) &&
             (reading->are_faults_late || strcmp(own->kind, WG_WARNING_LATE_FAULTS) != 0)) {

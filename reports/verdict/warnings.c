@@ -47,6 +47,7 @@ bool wg_warning_is_about_cluster(const struct wg_warning *warning) {
     return strcmp(warning->kind, WG_WARNING_UNSAFE_REMOVAL) == 0 ||
            strcmp(warning->kind, WG_WARNING_KNOWN_DEFECT) == 0 ||
            strcmp(warning->kind, WG_WARNING_SLOW_READER) == 0 ||
+           strcmp(warning->kind, WG_WARNING_ENDLESS_LOOP) == 0 ||
            strcmp(warning->kind, WG_WARNING_LATE_FAULTS) == 0;
 }
 

@@ -59,6 +59,9 @@ struct sim_sink_count sim_gauge_sink(const struct sim_judges *b, wg_partition_id
 uint64_t sim_gauge_jobs_completed(const struct sim_judges *b, wg_partition_id p);
 /* How many process instances are open in it. */
 uint64_t sim_gauge_open_instances(const struct sim_judges *b, wg_partition_id p);
+uint64_t sim_gauge_banned_instances(const struct sim_judges *b, wg_partition_id p);
+/* Whether that request has created an instance there. Known only with `clients_retry`. */
+bool sim_gauge_has_created(const struct sim_judges *b, wg_partition_id p, uint64_t request_id);
 
 /* When the leader last sent a follower a chunk of a snapshot for the first time; 0 = never. */
 wg_time sim_gauge_transfer_advanced(const struct sim_judges *b, wg_partition_id p);

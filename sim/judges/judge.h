@@ -112,6 +112,7 @@ struct sim_judge_setup {
     /* Told every committed event then, for the clients; may be NULL. */
     void (*committed)(void *ctx, wg_partition_id partition, const struct wg_record *event);
     void *committed_ctx;
+    bool clients_retry; /* requests to create an instance */
     bool distributes;            /* partition 1 hands deployments on to the others */
     bool budget_exceeded;        /* durability beyond the fault budget is not promised */
     /* Names for verdicts; NULL, or NULL returned: the number is told. */
@@ -187,6 +188,10 @@ wg_index sim_judges_last_index(const struct sim_judges *judges, wg_partition_id 
 bool sim_judges_all_delivered(const struct sim_judges *judges, wg_partition_id partition, uint32_t exporter);
 /* Whether the exporter gets every record: it is enabled on all replicas, and the operator wants that. */
 bool sim_judges_owes(const struct sim_judges *judges, wg_partition_id partition, uint32_t exporter);
+/* The most records by which the exporter's position was behind the committed log just before it
+ * changed, since the previous call. */
+wg_position sim_judges_take_most_behind(struct sim_judges *judges, wg_partition_id partition,
+                                        uint32_t exporter);
 /* Whether some replica holds its log for the exporter, which is not in its configuration. */
 bool sim_judges_is_held_for(const struct sim_judges *judges, wg_partition_id partition,
                             uint32_t exporter);

@@ -25,6 +25,7 @@
 #include "sim/run/repeats.h"
 #include "sim/run/scenario_end.h"
 #include "sim/run/slow_clocks.h"
+#include "sim/run/story/backlogs.h"
 #include "sim/run/story/delays.h"
 #include "sim/run/story/incident_marks.h"
 #include "sim/run/story/log_sizes.h"
@@ -220,6 +221,8 @@ static void fill_exports(struct sim_cluster *c, struct wg_run_result *r) {
                                        .longest_burst = stats.longest_burst,
                                        .stored = stats.stored,
                                        .stored_again = stats.stored_again};
+        e->largest_backlog =
+            sim_backlogs_peaks(sim_usage_backlogs(c->usage), exporter, partition).backlog;
         for (uint32_t cause = 0; cause < SIM_DUP_CAUSES; cause++) {
             e->causes[cause] = stats.by_cause[cause];
         }
@@ -502,6 +505,21 @@ static void fill_instance_counters(const struct sim_cluster *c, struct wg_run_re
         add_counter(r, "bpmn.", "terminated", n.terminated);
         add_counter(r, "bpmn.", "open", n.open);
         add_counter(r, "bpmn.", "openIncidents", n.open_incidents);
+    }
+    const struct {
+        const char *name;
+        uint64_t value;
+    } fates[] = {{"looping", n.looping},
+                 {"waiting", n.waiting},
+                 {"banned", c->scenario_end->banned},
+                 {"untraced", c->scenario_end->untraced_retries}};
+    for (size_t i = 0; i < sizeof fates / sizeof *fates; i++) {
+        if (fates[i].value > 0) {
+            add_counter(r, "instances.", fates[i].name, fates[i].value);
+        }
+    }
+    if (sim_workload_retry(c->workload, 0) != NULL) {
+        add_counter(r, "instances.", "createdTwice", c->scenario_end->created_twice);
     }
     for (uint32_t i = 0; i < c->scenario_end->incident_count; i++) {
         count_incident(r, c->scenario_end->incident_causes[i]);

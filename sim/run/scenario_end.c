@@ -3,6 +3,7 @@
 
 #include "sim/exporter_host/plugin_metrics.h"
 #include "sim/judges/gauges.h"
+#include "sim/judges/lookup.h"
 #include "sim/run/operator/operator.h"
 #include "sim/run/story/availability.h"
 #include "sim/run/story/delays.h"
@@ -36,6 +37,26 @@ static void take_metrics(const struct sim_cluster *c, struct sim_scenario_end *e
     }
 }
 
+/* Each instance after the first one for the same original request is an extra one. */
+static void count_instances(const struct sim_cluster *c, struct sim_scenario_end *end) {
+    struct judge_map served = {0};
+    const struct sim_retry *retry;
+    for (uint32_t i = 0; (retry = sim_workload_retry(c->workload, i)) != NULL; i++) {
+        uint64_t ignored;
+        end->untraced_retries += retry->is_indirect;
+        if (sim_gauge_has_created(c->judges, retry->partition, retry->request)) {
+            end->created_twice +=
+                judge_map_get(&served, retry->first_request, &ignored) ||
+                sim_gauge_has_created(c->judges, retry->first_partition, retry->first_request);
+            judge_map_put(&served, retry->first_request, 1);
+        }
+    }
+    judge_map_free(&served);
+    for (wg_partition_id p = 1; p <= c->partition_count; p++) {
+        end->banned += sim_gauge_banned_instances(c->judges, p);
+    }
+}
+
 void sim_end_scenario(struct sim_cluster *c) {
     if (c->scenario_end != NULL) {
         return;
@@ -45,6 +66,7 @@ void sim_end_scenario(struct sim_cluster *c) {
     end->committed = sim_judges_committed(c->judges, 0);
     end->deliveries = deliveries_of(c);
     take_metrics(c, end);
+    count_instances(c, end);
     end->has_instances = sim_workload_instances(c->workload, &end->instances);
     if (end->has_instances) {
         end->incident_causes = sim_must_alloc((end->instances.open_incidents + 1) * sizeof(char *));

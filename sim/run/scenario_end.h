@@ -16,6 +16,8 @@ struct sim_scenario_end {
     struct sim_deliveries *deliveries; /* by exporter, then by partition */
     bool has_instances;                /* of general processes */
     struct sim_instance_counts instances;
+    uint64_t banned, created_twice;    /* instances of any process */
+    uint64_t untraced_retries;         /* which may have created further ones */
     char **incident_causes; /* one for each open incident */
     uint32_t incident_count;
     uint64_t *metrics; /* the values of sim_plugin_metric */

@@ -123,6 +123,10 @@ void sim_warnings_fill(struct sim_cluster *c, struct wg_run_result *result) {
             add_schema_warnings(&c->scenario->exporters[i], result);
         }
     }
+    const char *loop = sim_workload_endless_loop(c->workload);
+    if (loop != NULL) {
+        wg_warnings_add(&result->warnings, WG_WARNING_ENDLESS_LOOP, "workload", loop);
+    }
     add_late_faults(c, result);
     add_unused_services(c->scenario, result);
     /* `version: generic` is not about a release. */

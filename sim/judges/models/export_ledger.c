@@ -629,11 +629,32 @@ void judge_ledger_call(struct sim_judges *b, const struct sim_fact *fact) {
     }
 }
 
+/* The lag is largest just before the leader's position changes. */
+static void note_lag(const struct sim_judges *b, const struct wg_claim *claim,
+                     struct judge_ledger *ledger) {
+    const struct judge_slot *slot = &ledger->slots[ledger->last_node];
+    wg_position behind =
+        judge_canon(b, claim->partition)->last_position - (slot->stored > 0 ? slot->stored : 0);
+    if (behind > ledger->most_behind && slot->has_start &&
+        sim_judges_owes(b, claim->partition, (uint32_t)claim->a)) {
+        ledger->most_behind = behind;
+    }
+}
+
+wg_position sim_judges_take_most_behind(struct sim_judges *judges, wg_partition_id partition,
+                                        uint32_t exporter) {
+    struct judge_ledger *ledger = judge_ledger(judges, partition, exporter);
+    wg_position most = ledger->most_behind;
+    ledger->most_behind = 0;
+    return most;
+}
+
 void judge_ledger_start(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
     if (claim->a >= b->setup->exporter_count) {
         return;
     }
     struct judge_ledger *ledger = judge_ledger(b, claim->partition, (uint32_t)claim->a);
+    note_lag(b, claim, ledger);
     struct judge_slot *slot = slot_of(b, node, ledger, claim->c);
     slot->has_start = true;
     slot->start = (wg_position)claim->b;
@@ -644,6 +665,9 @@ void judge_ledger_stored(struct sim_judges *b, wg_node_id node, const struct wg_
     if (claim->a < b->setup->exporter_count) {
         struct judge_ledger *ledger = judge_ledger(b, claim->partition, (uint32_t)claim->a);
         wg_position position = (wg_position)claim->b;
+        if (node == ledger->last_node) {
+            note_lag(b, claim, ledger);
+        }
         ledger->slots[node].stored = position;
         ledger->moved_at = position > ledger->stored_highest ? b->now : ledger->moved_at;
     }

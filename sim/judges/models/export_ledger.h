@@ -101,6 +101,7 @@ struct judge_ledger {
     wg_position max_ack;      /* -1 = none */
     wg_position stored_highest; /* highest EXPORTER_POSITION of any replica, -1 = none */
     wg_position put_highest;  /* highest position that the plugin gave to its sink, -1 = none */
+    wg_position most_behind;  /* the largest lag that has ended since it was last taken */
     wg_time moved_at;         /* when max_ack or stored_highest rose last */
     wg_time refused_at;       /* a call but close failed then; 0 = an open or export since was good */
     wg_position rejected;     /* the last record whose export failed, 0 = none */

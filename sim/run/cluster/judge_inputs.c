@@ -213,6 +213,9 @@ struct sim_judges *sim_judge_inputs_init(struct sim_cluster *c) {
                   c->scenario->cluster.store.latency.base +
                       c->scenario->cluster.store.latency.jitter},
         .budget_exceeded = c->scenario->budget_exceed};
+    for (uint32_t i = 0; i < c->scenario->workload_count; i++) {
+        inputs->setup.clients_retry |= c->scenario->workloads[i].retries > 0;
+    }
     add_upgrades(c->scenario, inputs);
     sim_model_timers(c->scenario, &inputs->setup);
     sim_general_setup(c, &inputs->setup);

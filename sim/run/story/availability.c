@@ -63,6 +63,21 @@ static void end_fault(struct sim_availability *all, uint32_t number) {
     }
 }
 
+static const char *target_of(const struct sim_cluster *c, const struct sim_fault_action *action) {
+    return action->exporter >= 0  ? c->exporters[action->exporter].id
+           : action->service != 0 ? c->scenario->services[action->service - 1].id
+                                  : NULL;
+}
+
+static wg_partition_id led_partition(const struct sim_cluster *c,
+                                     const struct sim_fault_action *action) {
+    if (action->entry == 0 || action->entry > c->scenario->fault_count) {
+        return 0;
+    }
+    const struct sim_fault_options *fault = &c->scenario->faults[action->entry - 1];
+    return fault->target_kind == SIM_TARGET_LEADER_OF ? fault->target : 0;
+}
+
 void sim_availability_fault(struct sim_availability *all, const struct sim_fault_action *action) {
     if (action->number > all->faults.count) {
         SIM_ASSERT(action->number == all->faults.count + 1);
@@ -70,7 +85,9 @@ void sim_availability_fault(struct sim_availability *all, const struct sim_fault
             (struct sim_timed_fault){{.from = action->begin, .until = WG_TIME_NEVER},
                                      action->kind,
                                      action->line,
-                                     action->node};
+                                     action->node,
+                                     target_of(all->c, action),
+                                     led_partition(all->c, action)};
         all->lasting_faults++;
     }
     if (sim_fault_row(action->kind)->is_momentary) {
@@ -231,6 +248,8 @@ static struct sim_timed_fault take_fault(const struct sim_availability *all, uin
             break;
         }
         fault.node = WG_NODE_NONE;
+        fault.target = other->target == fault.target ? fault.target : NULL;
+        fault.leader_of = 0;
     }
     return fault;
 }
@@ -256,6 +275,8 @@ static void fill_recoveries(const struct sim_availability *all, struct wg_availa
         bool is_listed = fault.line != 0 || random++ < RANDOM_FAULTS_LISTED;
         if (raise_slowest(slowest, &recovery) || is_listed) {
             recovery.fault = sim_must_copy(sim_fault_row(fault.kind)->name);
+            recovery.target = fault.target == NULL ? NULL : sim_must_copy(fault.target);
+            recovery.leader_of = fault.leader_of;
             result->recoveries[result->recovery_count++] = recovery;
         } else {
             result->unlisted++;

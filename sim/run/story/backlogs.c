@@ -28,6 +28,8 @@ struct partition {
 struct stream {
     uint32_t late_ticks;
     wg_position behind; /* a second ago */
+    struct sim_lag_peaks peaks;
+    uint32_t instances_at_position; /* a second ago; 0 = the sink was ahead of the position */
     wg_position read;  /* the last record that the director has passed to it or filtered out */
     bool was_reading;  /* in the last second, without getting to the end of the log */
     uint64_t busy_records, busy_ticks; /* in whole seconds of such reading */
@@ -41,7 +43,8 @@ struct waits {
 
 struct exporter {
     struct wg_backlog current, longest; /* `records` is 0 if there is none; cluster time */
-    wg_time peak_at;                    /* of the current one */
+    uint64_t sampled_peak;              /* of the current one */
+    wg_time peak_at;
     struct waits current_waits, longest_waits;
 };
 
@@ -93,6 +96,11 @@ uint64_t sim_backlogs_records_late(const struct sim_backlogs *backlogs) {
         records += backlogs->streams[i].late_ticks > 0 ? (uint64_t)backlogs->streams[i].behind : 0;
     }
     return records;
+}
+
+struct sim_lag_peaks sim_backlogs_peaks(const struct sim_backlogs *backlogs, uint32_t exporter,
+                                        wg_partition_id p) {
+    return stream_of(backlogs, exporter, p)->peaks;
 }
 
 static wg_position last_read(const struct wg_node *leader, wg_partition_id p, uint32_t e) {
@@ -204,6 +212,18 @@ static uint64_t follow_stream(struct sim_backlogs *backlogs, uint32_t e, wg_part
     return (uint64_t)(committed[0] - done);
 }
 
+/* A backlog peaks between two samples. The peak of the position's lag is that of the backlog,
+ * unless the sink was ahead of the position, or a new instance has gone back. */
+static uint64_t peak_between_samples(struct sim_backlogs *backlogs, uint32_t e, wg_partition_id p) {
+    struct stream *stream = stream_of(backlogs, e, p);
+    struct sim_export_gauge gauge = sim_gauge_export(backlogs->c->judges, p, e);
+    bool applies = stream->late_ticks >= SIM_BACKLOG_SECONDS &&
+                   stream->instances_at_position == gauge.instances;
+    stream->peaks.recent = (uint64_t)sim_judges_take_most_behind(backlogs->c->judges, p, e);
+    stream->instances_at_position = gauge.complete <= gauge.position ? gauge.instances : 0;
+    return applies ? stream->peaks.recent : 0;
+}
+
 static uint64_t slowest_rate(const struct sim_backlogs *backlogs, uint32_t e) {
     uint64_t slowest = 0;
     for (wg_partition_id p = 1; p <= backlogs->c->partition_count; p++) {
@@ -246,24 +266,36 @@ static void end_backlog(struct sim_backlogs *backlogs, uint32_t e) {
         exporter->longest_waits = exporter->current_waits;
     }
     exporter->current_waits = (struct waits){0};
+    exporter->sampled_peak = 0;
     *backlog = (struct wg_backlog){0};
 }
 
 static void follow_exporter(struct sim_backlogs *backlogs, uint32_t e) {
     struct exporter *exporter = &backlogs->exporters[e];
     struct wg_backlog *backlog = &exporter->current;
-    uint64_t most = 0;
+    uint64_t most = 0, peak = 0;
+    wg_partition_id worst = 0;
     for (wg_partition_id p = 1; p <= backlogs->c->partition_count; p++) {
-        uint64_t behind = follow_stream(backlogs, e, p);
-        if (stream_of(backlogs, e, p)->late_ticks >= SIM_BACKLOG_SECONDS && behind > most) {
-            most = behind;
+        struct stream *stream = stream_of(backlogs, e, p);
+        uint64_t own = peak_between_samples(backlogs, e, p), behind = follow_stream(backlogs, e, p);
+        behind = stream->late_ticks >= SIM_BACKLOG_SECONDS ? behind : 0;
+        most = behind > most ? behind : most;
+        own = behind > own ? behind : own;
+        worst = own > peak ? p : worst;
+        peak = own > peak ? own : peak;
+        if (own > stream->peaks.backlog && backlogs->c->scenario_end == NULL) {
+            stream->peaks.backlog = own;
         }
     }
     if (most > 0 && backlog->records == 0) {
         begin_backlog(backlogs, e);
     }
-    if (most > 0 && most >= backlog->records) {
-        backlog->records = most;
+    if (peak > backlog->records) {
+        backlog->records = peak;
+        backlog->partition = worst;
+    }
+    if (most > 0 && most >= exporter->sampled_peak) {
+        exporter->sampled_peak = most;
         exporter->peak_at = backlogs->c->now;
     }
     if (backlog->records > 0) {

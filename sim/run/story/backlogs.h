@@ -23,6 +23,13 @@ void sim_backlogs_fact(struct sim_backlogs *backlogs, const struct sim_fact *fac
 void sim_backlogs_tick(struct sim_backlogs *backlogs);
 /* By how many records the exporters that are late are behind, in total. */
 uint64_t sim_backlogs_records_late(const struct sim_backlogs *backlogs);
+/* `recent` is the largest lag of the exporter's position that ended between the last two ticks.
+ * `backlog` is its largest backlog in that partition so far. */
+struct sim_lag_peaks {
+    uint64_t recent, backlog;
+};
+struct sim_lag_peaks sim_backlogs_peaks(const struct sim_backlogs *backlogs, uint32_t exporter,
+                                        wg_partition_id p);
 /* Of each exporter the backlog that it still has, or else its longest. */
 void sim_backlogs_fill(const struct sim_backlogs *backlogs, struct wg_usage *usage);
 /* Of the exporters and readers that were falling behind when the load ended (pace.h). */

@@ -2,16 +2,20 @@
  * the disks of the first brokers, and for rejected requests. */
 #include "sim/run/story/curves.h"
 
+#include "reports/figures/place.h"
 #include "reports/result_json.h"
 #include "sim/judges/gauges.h"
 #include "sim/run/cluster/cluster.h"
+#include "sim/run/story/backlogs.h"
 #include "sim/run/story/log_sizes.h"
 #include "sim/run/story/usage.h"
 
 #include <jansson.h>
 #include <stdlib.h>
+#include <string.h>
 
 #define POINTS 720u
+#define FOLLOWED_PARTITIONS 256u /* which of them matter is known only at the end */
 #define PARTITIONS 3u
 #define EXPORTERS 8u
 #define REPLICAS 5u
@@ -41,7 +45,7 @@ struct row {
 
 struct sim_curves {
     const struct sim_cluster *c;
-    struct row rows[PARTITIONS * (EXPORTERS + REPLICAS + DISKS) + DISKS + 1];
+    struct row *rows;
     uint32_t row_count, point_count;
     wg_time step;
 };
@@ -54,7 +58,7 @@ static void add_row(struct sim_curves *curves, wg_partition_id p, enum row_kind 
 
 static void add_partition(struct sim_curves *curves, wg_partition_id p) {
     const struct wg_partition_options *partition = &curves->c->partitions[p - 1];
-    for (uint32_t e = 0; e < curves->c->scenario->exporter_count && e < EXPORTERS; e++) {
+    for (uint32_t e = 0; e < curves->c->scenario->exporter_count; e++) {
         add_row(curves, p, EXPORTER, e);
     }
     for (wg_node_id node = 0; node < curves->c->broker_count; node++) {
@@ -69,12 +73,15 @@ struct sim_curves *sim_curves_new(const struct sim_cluster *c, wg_partition_id f
     struct sim_curves *curves = sim_must_zeros(sizeof *curves);
     curves->c = c;
     curves->step = WG_SECOND;
-    if (first == 0) { /* partition 1 is never added, and rarely moves */
-        first = c->scenario->cluster.can_change ? c->partition_count : 1;
+    uint32_t followed =
+        c->partition_count < FOLLOWED_PARTITIONS ? c->partition_count : FOLLOWED_PARTITIONS;
+    size_t rows = (size_t)(followed + 1) * (c->scenario->exporter_count + REPLICAS + DISKS);
+    curves->rows = sim_must_alloc((rows + DISKS + 1) * sizeof *curves->rows);
+    for (wg_partition_id p = 1; p <= followed; p++) {
+        add_partition(curves, p);
     }
-    add_partition(curves, first);
-    for (wg_partition_id p = 1; p < c->partition_count && p < PARTITIONS; p++) {
-        add_partition(curves, p < first ? p : p + 1);
+    if (first > followed) {
+        add_partition(curves, first);
     }
     for (wg_node_id node = 0; node < c->broker_count && node < DISKS; node++) {
         add_row(curves, 0, DISK, node);
@@ -87,6 +94,7 @@ void sim_curves_free(struct sim_curves *curves) {
     for (uint32_t i = 0; i < curves->row_count; i++) {
         free(curves->rows[i].points);
     }
+    free(curves->rows);
     free(curves);
 }
 
@@ -107,8 +115,9 @@ static struct point measure(const struct sim_cluster *c, const struct row *row) 
     }
     wg_position position = sim_gauge_export(c->judges, p, row->who).position;
     wg_position behind = sim_judges_last_position(c->judges, p) - position;
+    int64_t peak = (int64_t)sim_backlogs_peaks(sim_usage_backlogs(c->usage), row->who, p).recent;
     return (struct point){{position,
-                           behind > 0 && sim_judges_owes(c->judges, p, row->who) ? behind : 0,
+                           behind > peak && sim_judges_owes(c->judges, p, row->who) ? behind : peak,
                            (int64_t)sim_gauge_unstored(c->judges, p, row->who)}};
 }
 
@@ -177,29 +186,61 @@ static bool has_never_existed(const struct sim_curves *curves, const struct row 
     return is_empty;
 }
 
-void sim_curves_tell(const struct sim_curves *curves, json_t *story) {
-    json_t *partitions = json_array(), *partition = NULL, *disks = json_array();
-    for (uint32_t r = 0; r < curves->row_count; r++) {
+/* Of many exporters, the notable one takes the last place. */
+static bool is_shown(const struct sim_cluster *c, uint32_t exporter, const char *notable) {
+    uint32_t last = EXPORTERS - 1;
+    for (uint32_t e = EXPORTERS; notable != NULL && e < c->scenario->exporter_count; e++) {
+        last = strcmp(c->exporters[e].id, notable) == 0 ? e : last;
+    }
+    return exporter < EXPORTERS - 1 || exporter == last;
+}
+
+/* Does nothing if the list is full or has that partition, or if the partition has no rows. */
+static void append_partition(const struct sim_curves *curves, wg_partition_id p,
+                             const char *notable_exporter, json_t *list) {
+    bool is_wanted = json_array_size(list) < PARTITIONS;
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        is_wanted &= json_integer_value(json_object_get(json_array_get(list, i), "partition")) != p;
+    }
+    json_t *partition = NULL;
+    for (uint32_t r = 0; is_wanted && r < curves->row_count; r++) {
         const struct row *row = &curves->rows[r];
-        if (row->kind == DISK) {
-            json_array_append_new(disks, row_json(curves, row));
+        if (row->partition != p || has_never_existed(curves, row) ||
+            (row->kind == EXPORTER && !is_shown(curves->c, row->who, notable_exporter))) {
             continue;
         }
-        if (row->kind == REQUESTS) {
-            json_object_set_new(story, "requests", row_json(curves, row));
-            continue;
-        }
-        if (has_never_existed(curves, row)) {
-            continue;
-        }
-        if (row->partition != json_integer_value(json_object_get(partition, "partition"))) {
-            partition = json_pack("{s:i, s:[], s:[]}", "partition", (int)row->partition,
-                                  "exporters", "replicas");
-            json_array_append_new(partitions, partition);
+        if (partition == NULL) {
+            partition =
+                json_pack("{s:i, s:[], s:[]}", "partition", (int)p, "exporters", "replicas");
+            json_array_append_new(list, partition);
         }
         json_array_append_new(
             json_object_get(partition, row->kind == REPLICA ? "replicas" : "exporters"),
             row_json(curves, row));
+    }
+}
+
+void sim_curves_tell(const struct sim_curves *curves, const struct wg_run_result *result,
+                     json_t *story) {
+    const struct sim_cluster *c = curves->c;
+    json_t *partitions = json_array(), *disks = json_array();
+    const char *exporter = wg_notable_exporter(result);
+    uint32_t notable[PARTITIONS], count = wg_notable_partitions(result, notable, PARTITIONS);
+    for (uint32_t i = 0; i < count; i++) {
+        append_partition(curves, notable[i], exporter, partitions);
+    }
+    if (c->scenario->cluster.can_change) { /* partition 1 is never added, and rarely moves */
+        append_partition(curves, c->partition_count, exporter, partitions);
+    }
+    for (wg_partition_id p = 1; p <= PARTITIONS; p++) {
+        append_partition(curves, p, exporter, partitions);
+    }
+    for (const struct row *row = curves->rows; row < curves->rows + curves->row_count; row++) {
+        if (row->kind == DISK) {
+            json_array_append_new(disks, row_json(curves, row));
+        } else if (row->kind == REQUESTS) {
+            json_object_set_new(story, "requests", row_json(curves, row));
+        }
     }
     json_object_set_new(story, "step_ns", json_integer(curves->step));
     json_object_set_new(story, "partitions", partitions);

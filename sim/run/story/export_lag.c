@@ -10,6 +10,7 @@
 #define LATE_TICKS 3u
 #define OUTDATED_TICKS 30u
 #define TICKS_KEPT 64u
+#define CLEARLY_BUSIER 2 /* times */
 
 struct tick {
     struct sim_lag_sample sample;
@@ -48,13 +49,16 @@ static wg_position position_of(const struct sim_cluster *c, wg_partition_id p, u
 }
 
 /* Exporters of a partition take turns, so all fall behind with one that fails or is slow. Of those
- * that are about as far behind as the last, that one is the cause. */
-static int32_t cause_of(const struct sim_cluster *c, wg_partition_id p, wg_position lowest) {
+ * that are about as far behind as the last, that one is the cause. While they catch up together,
+ * the `previous` cause remains it, unless another exporter is clearly busier. */
+static int32_t cause_of(const struct sim_cluster *c, wg_partition_id p, wg_position lowest,
+                        int32_t previous) {
     wg_position up_to = lowest + (sim_judges_last_position(c->judges, p) - lowest) / 4;
     int32_t refuser = sim_judges_refuser(c->judges, p), cause = -1;
     wg_time most = -1;
     for (uint32_t e = 0; e < c->scenario->exporter_count; e++) {
         wg_time busy = (int32_t)e == refuser ? WG_TIME_NEVER : sim_delays_busy(c->delays, p, e);
+        busy = (int32_t)e == previous && previous != refuser ? CLEARLY_BUSIER * busy + 1 : busy;
         if (position_of(c, p, e) <= up_to && busy > most) {
             cause = (int32_t)e;
             most = busy;
@@ -104,7 +108,7 @@ static void sample_partition(struct sim_export_lag *lag, wg_partition_id p) {
         now->sample.removed = true;
         return;
     }
-    exporter = cause_of(lag->c, p, now->sample.lowest);
+    exporter = cause_of(lag->c, p, now->sample.lowest, before->sample.exporter);
     const struct wg_exporter_metrics *director = director_of(lag->c, p, (uint32_t)exporter);
     bool changes_leader = director == NULL || now->instances != earlier->instances;
     bool refuses = sim_judges_refuser(lag->c->judges, p) == exporter;

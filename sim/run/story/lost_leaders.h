@@ -10,6 +10,8 @@ struct sim_timed_fault {
     struct sim_period span;
     uint32_t kind, line;
     wg_node_id node;
+    const char *target; /* the ID of the only exporter or service that it is aimed at, or NULL */
+    wg_partition_id leader_of; /* if the scenario chose the broker that way */
 };
 
 struct sim_leader_loss {

@@ -100,7 +100,7 @@ bool sim_story_write(struct sim_story *story, const struct wg_run_result *result
     json_object_set_new(object, "disk_bytes",
                         json_integer((json_int_t)c->scenario->cluster.disk_bytes));
     json_object_set_new(object, "partition_count", json_integer(c->partition_count));
-    sim_curves_tell(story->curves, object);
+    sim_curves_tell(story->curves, result, object);
     sim_bursts_tell(story->bursts, object);
     const struct wg_result_violation *violation = wg_finding_of(result).violation;
     if (violation != NULL) {

@@ -198,6 +198,10 @@ void sim_usage_tick(struct sim_usage *usage) {
     sim_sink_growth_tick(usage->growth);
 }
 
+const struct sim_backlogs *sim_usage_backlogs(const struct sim_usage *usage) {
+    return usage->backlogs;
+}
+
 uint64_t sim_usage_records_late(const struct sim_usage *usage) {
     return sim_backlogs_records_late(usage->backlogs);
 }

@@ -78,13 +78,15 @@ void workload_guide_done(struct sim_workload *w) {
 
 /* --- when ------------------------------------------------------------------------------------- */
 
-void guide_cancel(struct sim_workload *w, wg_key root, wg_time at) {
+bool guide_cancel(struct sim_workload *w, wg_key root, wg_time at) {
     struct thing *instance = guide_find(w->guide, root);
-    if (instance != NULL && !instance->ending) {
-        instance->ending = true;
-        w->counters.cancellations++;
-        workload_job_add(w, PURPOSE_CANCEL, wg_key_partition(root), root, at);
+    if (instance == NULL || instance->ending) {
+        return false;
     }
+    instance->ending = true;
+    w->counters.cancellations++;
+    workload_job_add(w, PURPOSE_CANCEL, wg_key_partition(root), root, at);
+    return true;
 }
 
 static bool is_sent(struct guide *g, const struct thing *event) {

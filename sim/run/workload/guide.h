@@ -94,6 +94,8 @@ struct guide {
     wg_time quiesced;
     uint32_t leaps;
     bool giving_up; /* what still waits is cancelled */
+    uint64_t looping, waiting; /* as in struct sim_instance_counts */
+    char loop[400];            /* see sim_workload_endless_loop */
     bool has_start_timers; /* now or earlier */
     struct shared_value *last_shared; /* holds no reference; may be NULL */
     uint8_t *feel_memory;
@@ -175,6 +177,7 @@ void guide_follow_script(struct sim_workload *w, wg_partition_id partition,
 void guide_attend_ad_hoc(struct sim_workload *w, struct thing *ad_hoc, wg_time now);
 /* A thing has come that somebody may have to answer. */
 void guide_attend(struct sim_workload *w, struct thing *thing, wg_time now);
-void guide_cancel(struct sim_workload *w, wg_key root, wg_time at);
+/* False if the instance is unknown, or is being cancelled already. */
+bool guide_cancel(struct sim_workload *w, wg_key root, wg_time at);
 
 #endif

@@ -41,7 +41,7 @@ static void end_idle_ad_hocs(struct sim_workload *w, wg_time now) {
     struct thing *each;
     TAILQ_FOREACH(each, &w->guide->all, in_order) {
         if (guide_is_idle_ad_hoc(w, each) && (w->guide->giving_up || !each->planned)) {
-            guide_cancel(w, each->root, now + 1);
+            w->guide->waiting += guide_cancel(w, each->root, now + 1);
         }
     }
 }
@@ -56,7 +56,7 @@ static void end_the_endless(struct sim_workload *w, wg_time now) {
             workload_job_add(w, PURPOSE_GUIDED, wg_key_partition(each->key), each->key, now + 1);
         } else if (g->giving_up && each->value_type != WG_VT_PROCESS_INSTANCE &&
                    each->value_type != WG_VT_INCIDENT) {
-            guide_cancel(w, each->root, now + 1);
+            g->waiting += guide_cancel(w, each->root, now + 1);
         }
     }
 }

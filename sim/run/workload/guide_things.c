@@ -5,6 +5,7 @@
 #include "sim/run/workload/guide.h"
 #include "waggle/codec/msgpack.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -199,9 +200,22 @@ static void hear_element(const struct heard *h) {
         return;
     }
     struct thing *scope = guide_find(h->g, h->value.process_instance.flow_scope_key);
-    if (scope != NULL && ++scope->flows > FLOWS_MOST) {
-        guide_cancel(h->w, scope->root, h->now + 1);
+    if (scope != NULL && ++scope->flows > FLOWS_MOST &&
+        guide_cancel(h->w, scope->root, h->now + 1) && h->g->looping++ == 0) {
+        struct wg_bytes process = h->value.process_instance.bpmn_process_id;
+        const struct wg_model *model = &h->g->models[scope->process];
+        uint32_t flow = wg_model_find_instance(model, &h->value.process_instance) % model->count;
+        struct wg_bytes name = wg_model_id(model, wg_model_at(model, flow).target);
+        snprintf(h->g->loop, sizeof h->g->loop,
+                 "an instance of %.*s did not end, and Waggle cancelled it after %u,%03u flows, in "
+                 "the loop through %.*s",
+                 (int)process.len, (const char *)process.ptr, FLOWS_MOST / 1000, FLOWS_MOST % 1000,
+                 (int)name.len, (const char *)name.ptr);
     }
+}
+
+const char *sim_workload_endless_loop(const struct sim_workload *w) {
+    return w->guide != NULL && w->guide->looping > 0 ? w->guide->loop : NULL;
 }
 
 /* Those of a process instance come before it does. */
@@ -469,6 +483,8 @@ bool sim_workload_instances(const struct sim_workload *w, struct sim_instance_co
         ret_counts->completed += w->guide->partitions[p].completed;
         ret_counts->terminated += w->guide->partitions[p].terminated;
     }
+    ret_counts->looping = w->guide->looping;
+    ret_counts->waiting = w->guide->waiting;
     TAILQ_FOREACH(each, &w->guide->all, in_order) {
         ret_counts->open += each->key == each->root;
         ret_counts->open_incidents += each->value_type == WG_VT_INCIDENT || each->incident != 0;

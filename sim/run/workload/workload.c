@@ -90,6 +90,7 @@ void sim_workload_free(struct sim_workload *w) {
     workload_done_processes(w);
     workload_clients_done(w);
     workload_messages_done(w);
+    judge_deque_free(&w->retries);
     free(w->types);
     free(w->pollers);
     free(w->clients);

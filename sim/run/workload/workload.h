@@ -12,14 +12,10 @@
 #define SIM_WORKLOAD_WORKLOAD_H
 
 #include "sim/base/facts.h"
+#include "sim/base/request_ids.h"
 #include "sim/world/kernel/choice.h"
 #include "sim/world/spec/scenario.h"
 #include "waggle/node.h"
-
-#define REQUEST_SLOT_BITS 16u /* of a request's ID */
-
-/* Requests are numbered consecutively from 1, in the order in which they are sent. */
-static inline uint64_t sim_request_number(uint64_t id) { return id >> REQUEST_SLOT_BITS; }
 
 struct sim_workload_ports {
     void *ctx;
@@ -49,6 +45,14 @@ struct sim_workload_counters {
  * those of the instances that they call. */
 struct sim_instance_counts {
     uint64_t completed, terminated, open, open_incidents;
+    uint64_t looping, waiting; /* that Waggle has cancelled, because they would never end */
+};
+
+/* A repeated request to create an instance. */
+struct sim_retry {
+    uint64_t first_request, request;
+    wg_partition_id first_partition, partition;
+    bool is_indirect; /* it sends a message or signal, which starts the instance */
 };
 
 struct sim_workload;
@@ -76,6 +80,10 @@ bool sim_workload_instances(const struct sim_workload *w, struct sim_instance_co
 /* Only if that is true. Visits each open incident; its cause is "ERROR_TYPE.elementId". */
 void sim_workload_open_incidents(const struct sim_workload *w,
                                  void (*visit)(void *ctx, const char *cause), void *ctx);
+/* A sentence that names the loop of the first instance that was cancelled in one; or NULL. */
+const char *sim_workload_endless_loop(const struct sim_workload *w);
+/* In the order in which they were sent; NULL after the last. */
+const struct sim_retry *sim_workload_retry(const struct sim_workload *w, uint32_t i);
 /* A client sends that partition one command with a key that names nothing of its kind. False if
  * there are no clients. */
 bool sim_workload_send_unknown_key(struct sim_workload *w, wg_partition_id partition, wg_time now);

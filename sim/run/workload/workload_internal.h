@@ -2,6 +2,7 @@
 #ifndef SIM_WORKLOAD_WORKLOAD_INTERNAL_H
 #define SIM_WORKLOAD_WORKLOAD_INTERNAL_H
 
+#include "sim/base/grow.h"
 #include "sim/run/workload/workload.h"
 #include "waggle/base/bytes.h"
 #include "waggle/cluster_change.h"
@@ -188,6 +189,7 @@ struct order {
     uint32_t client; /* who waits for it, or NO_SLOT */
     uint32_t attempts;
     uint64_t first_request;
+    wg_partition_id first_partition;
     wg_time wake; /* next attempt */
     uint32_t next_free;
 };
@@ -212,6 +214,7 @@ struct sim_workload {
     struct order *orders;
     struct poller *pollers; /* [worker * (partitions + 1) + partition] */
     uint32_t worker_count;
+    struct judge_deque retries; /* struct sim_retry */
     struct guide *guide; /* NULL unless a process is a general one */
     struct workload_process *processes;
     uint32_t process_count;

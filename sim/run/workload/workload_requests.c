@@ -15,13 +15,30 @@
 #define BACKOFF_MOST (1600 * WG_MS)
 #define QUICK_ATTEMPTS 300u /* enough for an election, and for asking every broker */
 
+static void note_attempt(struct sim_workload *w, struct order *order, const struct request_slot *r,
+                         uint8_t value_type) {
+    if (order->first_request == 0) {
+        order->first_request = r->id;
+        order->first_partition = r->partition;
+        return;
+    }
+    w->retries.elem = sizeof(struct sim_retry);
+    *(struct sim_retry *)judge_deque_push(&w->retries) =
+        (struct sim_retry){order->first_request, r->id, order->first_partition, r->partition,
+                           value_type != WG_VT_PROCESS_INSTANCE_CREATION};
+}
+
+const struct sim_retry *sim_workload_retry(const struct sim_workload *w, uint32_t i) {
+    return i < w->retries.count ? judge_deque_at(&w->retries, i) : NULL;
+}
+
 static void tell(struct sim_workload *w, const struct request_slot *r, uint8_t value_type,
                  uint8_t intent, wg_key key) {
     uint64_t about = (uint64_t)key;
     if (r->purpose == PURPOSE_CREATE && r->job != NO_SLOT) {
         struct order *order = &w->orders[r->job];
         about = order->first_request == 0 ? about : order->first_request;
-        order->first_request = order->first_request == 0 ? r->id : order->first_request;
+        note_attempt(w, order, r, value_type);
     }
     struct sim_fact fact = {.kind = SIM_FACT_REQUEST,
                             .node = WG_NODE_NONE,

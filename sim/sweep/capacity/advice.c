@@ -56,6 +56,11 @@ static struct capacity_verdict verdict_on_brokers(const struct capacity_answer *
     if (!answer->rates.known) {
         return unknown(wg_phrase("Nothing could be measured"));
     }
+    if (answer->rates.endless_loop.text[0] != '\0') {
+        return unknown(wg_phrase("It is unknown whether the disks suffice, because %s. A real "
+                                 "broker would continue until its disk is full",
+                                 answer->rates.endless_loop.text));
+    }
     if (answer->rates.accelerates != NULL) {
         return unknown(wg_phrase("The log grows faster and faster, because %s; only a run can tell "
                                  "when the disks are full",

@@ -1,4 +1,5 @@
 /* Runs a variant in a worker process, from a scratch folder and within the time limit. */
+#include "reports/verdict/warnings.h"
 #include "sim/sweep/capacity/probe.h"
 
 #include "reports/findings/failure.h"
@@ -24,6 +25,11 @@ static bool accept_result(struct capacity_bench *bench, const struct cli_job *jo
         rates->problem = wg_phrase("the short runs did not finish in %s; --time-budget allows more",
                                    wg_span(bench->budget).text);
         return false;
+    }
+    const struct wg_warning *loop =
+        wg_warning_find(&job->result.warnings, WG_WARNING_ENDLESS_LOOP, "workload");
+    if (loop != NULL) {
+        rates->endless_loop = wg_phrase("%s", loop->message);
     }
     const struct wg_result_violation *cause = wg_failure_cause(&job->result);
     if (cause != NULL) {

@@ -35,6 +35,7 @@ struct capacity_rates {
     double lifetime;    /* of instances that wait for long timers; 0 = there are none */
     bool keeps_waiting; /* that is beyond the horizon, so the rates are those before the timers */
     const char *accelerates; /* why the log grows faster and faster; NULL if it does not */
+    struct wg_phrase endless_loop; /* the warning of a short run about one, or empty */
     struct capacity_exporter_rates *exporters; /* as in the scenario */
     /* With the seed of the exact run, by partition and then by replica; NULL = not measured. */
     double *first_snapshots;
@@ -58,7 +59,7 @@ bool capacity_has_known_service(const struct sim_scenario *scenario,
 
 /* Whether the rates can be extrapolated. */
 static inline bool capacity_is_linear(const struct capacity_rates *rates) {
-    return rates->known && rates->accelerates == NULL;
+    return rates->known && rates->accelerates == NULL && rates->endless_loop.text[0] == '\0';
 }
 
 static inline bool capacity_is_at_write_limit(const struct sim_cluster_options *cluster,

@@ -29,6 +29,7 @@
 #include "sim/judges/gauges.h"
 #include "sim/judges/models/jobs.h"
 #include "sim/judges/rule.h"
+#include "sim/judges/rules/process/creations.h"
 #include "waggle/intents.h"
 
 #define COPIES 4u
@@ -66,6 +67,7 @@ struct client_model {
     struct judge_map jobs;      /* open ones, timers too -> instance */
     struct judge_map banned;    /* instances */
     struct judge_map available; /* jobs that wait for a worker -> since when */
+    struct judge_creations requested; /* if clients retry */
     wg_time polled_at;          /* when a worker's poll was last committed */
     uint64_t creations, created, jobs_completed;
     uint64_t stuck;             /* open instances that wait for nothing */
@@ -85,6 +87,7 @@ static void release(void *state) {
     judge_map_free(&model->instances);
     judge_map_free(&model->jobs);
     judge_map_free(&model->banned);
+    judge_creations_free(&model->requested);
     judge_map_free(&model->available);
 }
 
@@ -482,6 +485,9 @@ static void note_deferred_cancel(struct sim_judges *b, wg_partition_id p,
 static void on_record(struct sim_judges *b, wg_partition_id p,
                              const struct judge_record *record) {
     struct client_model *model = model_of(b, p);
+    if (record->value_type == WG_VT_PROCESS_INSTANCE_CREATION && b->setup->clients_retry) {
+        judge_creations_note(&model->requested, record);
+    }
     if (record->record_type == WG_COMMAND) {
         if (record->request_id != UINT64_MAX) {
             note_command(model, record);
@@ -585,6 +591,14 @@ uint64_t sim_gauge_jobs_completed(const struct sim_judges *b, wg_partition_id p)
 
 uint64_t sim_gauge_open_instances(const struct sim_judges *b, wg_partition_id p) {
     return model_of(b, p)->instances.count;
+}
+
+uint64_t sim_gauge_banned_instances(const struct sim_judges *b, wg_partition_id p) {
+    return model_of(b, p)->banned.count;
+}
+
+bool sim_gauge_has_created(const struct sim_judges *b, wg_partition_id p, uint64_t request_id) {
+    return judge_creations_have(&model_of(b, p)->requested, request_id);
 }
 
 uint64_t sim_judges_abandoned_jobs(const struct sim_judges *judges, wg_partition_id partition) {

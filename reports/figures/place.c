@@ -156,11 +156,16 @@ struct wg_figure wg_figure_at(const struct wg_named_figure *figure, const struct
 
 /* --- the worst -------------------------------------------------------------------------------- */
 
+bool wg_only_waited(const struct wg_run_result *run, const char *exporter) {
+    const struct wg_backlog *own = backlog_of(run, exporter);
+    const struct wg_backlog *other =
+        own != NULL && own->waited_for != NULL ? backlog_of(run, own->waited_for) : NULL;
+    return other != NULL && other->waited_for == NULL;
+}
+
 static bool only_waited(const struct wg_named_figure *figure, const struct wg_run_result *run,
                         const char *exporter) {
-    const struct wg_backlog *own = is_about_lateness(figure) ? backlog_of(run, exporter) : NULL;
-    return own != NULL && own->waited_for != NULL && backlog_of(run, own->waited_for) != NULL &&
-           backlog_of(run, own->waited_for)->waited_for == NULL;
+    return is_about_lateness(figure) && wg_only_waited(run, exporter);
 }
 
 static void compare_with_others(const struct wg_named_figure *figure, const char *exporter,

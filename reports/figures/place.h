@@ -35,6 +35,8 @@ struct wg_figure wg_figure_at(const struct wg_named_figure *figure, const struct
 /* "partition 1", "partition 1 on broker 0" or "broker 0". Empty if others have as much. */
 struct wg_phrase wg_place_phrase(const struct wg_worst_place *worst);
 
+/* Whether the exporter's backlog was due to another exporter, which did not wait itself. */
+bool wg_only_waited(const struct wg_run_result *run, const char *exporter);
 uint32_t wg_partition_count(const struct wg_run_result *run);
 /* Fills in up to `most` different partitions that a reader should see, the most important first:
  * that of the failure, then the worst of each figure. Returns their number, which can be 0. */

@@ -12,7 +12,7 @@
 #include <string.h>
 
 #define ROWS_SHOWN 64u
-#define ROWS_UNFOLDED 12u
+#define ROWS_UNFOLDED 8u
 
 /* In the order in which they rank the rows. */
 static const struct {
@@ -30,18 +30,20 @@ static const struct {
 
 struct row {
     struct wg_place place;
-    bool is_notable; /* its exporter is the one that the summary names */
+    bool has_waited; /* its exporter was only held up by another one */
     struct wg_figure values[COLUMNS];
 };
 
+static bool is_backlog(uint32_t column) { return strcmp(columns[column].figure, "backlog") == 0; }
+
 static struct row row_of(const struct wg_run_result *run, struct wg_place place,
                          uint64_t backlog) {
-    struct row row = {.place = place};
+    struct row row = {.place = place,
+                      .has_waited = place.exporter != NULL && wg_only_waited(run, place.exporter)};
     for (uint32_t k = 0; k < COLUMNS; k++) {
         const struct wg_named_figure *figure = wg_figure_named(columns[k].figure);
-        bool is_backlog = strcmp(figure->name, "backlog") == 0;
         row.values[k] =
-            is_backlog ? (struct wg_figure){backlog, true} : wg_figure_at(figure, run, place);
+            is_backlog(k) ? (struct wg_figure){backlog, true} : wg_figure_at(figure, run, place);
     }
     return row;
 }
@@ -56,10 +58,10 @@ static bool has_damage(const struct row *row) {
 
 static bool is_worse(const void *left, const void *right) {
     const struct row *a = left, *b = right;
-    if (a->is_notable != b->is_notable) {
-        return a->is_notable;
-    }
     for (uint32_t k = 0; k < COLUMNS; k++) {
+        if (is_backlog(k) && a->has_waited != b->has_waited) {
+            return b->has_waited;
+        }
         if (a->values[k].value != b->values[k].value) {
             return a->values[k].value > b->values[k].value;
         }
@@ -98,26 +100,28 @@ void wg_put_places(const struct wg_run_result *run, FILE *out) {
     uint32_t places = run->export_count > 0 ? run->export_count : wg_partition_count(run);
     uint32_t count = 0;
     struct row *rows = sim_must_alloc((places + 1) * sizeof *rows);
-    const char *notable = wg_notable_exporter(run);
     for (uint32_t i = 0; i < places && places > 1; i++) {
         const struct wg_result_export *own = run->export_count > 0 ? &run->exports[i] : NULL;
         rows[count] = own == NULL
                           ? row_of(run, (struct wg_place){i + 1, -1, NULL}, 0)
                           : row_of(run, (struct wg_place){own->partition, -1, own->exporter},
                                    own->largest_backlog);
-        rows[count].is_notable =
-            own != NULL && notable != NULL && strcmp(own->exporter, notable) == 0;
         count += has_damage(&rows[count]);
     }
     if (count > 0) {
         sim_sort(rows, count, sizeof *rows, is_worse);
-        wg_html_fold_or_open(out, "Figures by partition and exporter", count <= ROWS_UNFOLDED);
-        put_table(rows, count, out);
+        wg_html_fold_or_open(out, "Figures by partition and exporter", true);
+        put_table(rows, count < ROWS_UNFOLDED ? count : ROWS_UNFOLDED, out);
+        if (count > ROWS_UNFOLDED) {
+            wg_html_fold(out, wg_counted(count - ROWS_UNFOLDED, "further row").text);
+            put_table(rows + ROWS_UNFOLDED, count - ROWS_UNFOLDED, out);
+            wg_html_fold_end(out);
+        }
         if (count < places) {
             wg_html(out,
-                    "<p><small>%u of %u rows are shown. No loss, duplicate, backlog or time "
-                    "without a leader was found in the others.</small></p>\n",
-                    count, places);
+                    "<p><small>%u of %u rows are left out: no loss, duplicate, backlog or time "
+                    "without a leader was found there.</small></p>\n",
+                    places - count, places);
         }
         wg_html_fold_end(out);
     }

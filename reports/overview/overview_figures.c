@@ -177,18 +177,24 @@ static void add_changes(struct wg_overview *overview, const struct wg_report *pa
 static struct wg_phrase by_exporter(const struct wg_report *part, const struct wg_summary *summary,
                                     enum wg_figure_kind kind) {
     struct wg_range all = wg_records_range(part, kind, NULL);
-    if (summary->exporter_count <= 1 || summary->exporter_count > EXPORTERS_NAMED ||
-        all.most == 0) {
-        return wg_phrase("%s%s", wg_range_phrase(all).text,
-                         summary->exporter_count > 1 && all.most > 0 ? " in all exporters" : "");
+    uint32_t count = summary->exporter_count, affected = 0;
+    if (count <= 1 || all.most == 0) {
+        return wg_range_phrase(all);
     }
     struct wg_phrase text = {""};
-    for (uint32_t i = 0; i < summary->exporter_count; i++) {
+    for (uint32_t i = 0; i < count; i++) {
         const char *id = summary->exporters[i].id;
-        wg_phrase_add(&text, "%s%s (%s)", i == 0 ? "" : ", ",
-                      wg_range_phrase(wg_records_range(part, kind, id)).text, id);
+        struct wg_range own = wg_records_range(part, kind, id);
+        affected += own.most > 0;
+        if (own.most > 0 || own.unknown_runs > 0 || count <= EXPORTERS_NAMED) {
+            wg_phrase_add(&text, "%s%s (%s)", text.text[0] == '\0' ? "" : ", ",
+                          wg_range_phrase(own).text, id);
+        }
     }
-    return text;
+    return affected <= EXPORTERS_NAMED ? text
+           : affected == count
+               ? wg_phrase("%s in all exporters", wg_range_phrase(all).text)
+               : wg_phrase("%s in %u of %u exporters", wg_range_phrase(all).text, affected, count);
 }
 
 static void add_duplicates(struct wg_overview *overview, const struct wg_report *part,

@@ -79,7 +79,8 @@ static struct wg_phrase describe(const struct wg_worst_place *worst) {
 
 static bool is_broken(const struct wg_report *part, const char *name) {
     for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
-        for (const struct wg_limit *own = run->limits; own < run->limits + run->limit_count; own++) {
+        for (uint32_t i = 0; i < run->limit_count; i++) {
+            const struct wg_limit *own = &run->limits[i];
             if (own->value.value > own->max && strcmp(own->name, name) == 0) {
                 return true;
             }

@@ -113,6 +113,17 @@ def test_a_backlog_names_the_exporter_that_caused_it(waggle, others):
     assert table_rows()[1].startswith(f"1 audit {place['value']:,} ")
 
 
+def test_the_table_begins_with_the_damaged_rows(waggle):
+    types = ["elasticsearch"] * 3 + ["recorder"]
+    exporters = [{"id": f"e{number}", "type": each} for number, each in enumerate(types)]
+    write(cluster=FIVE, faults=[KILL], exporters=exporters)
+    said, results = run(waggle, "--reporter", "html=page.html")
+    count = results["summary"][0]["figures"]["stored_twice"]
+    assert f"{count:,} records stored twice for e3 in partition 5" in said
+    assert f"stored twice: {count:,} (e3)" in words(page())
+    assert [row[:4] for row in table_rows()[1:]] == ["5 e3", "5 e0", "5 e1", "5 e2"]
+
+
 def test_the_chart_of_a_failover_has_the_true_lag(waggle):
     """Whatever is delivered again lies between the new leader's position and the log's end."""
     write(cluster={"brokers": 3}, faults=[KILL | {"target": {"leaderOf": 1}}])
@@ -165,7 +176,8 @@ def test_a_retry_of_a_request_without_effect_creates_nothing_twice(waggle):
 
 
 def test_banned_instances_are_counted(waggle):
-    write({"until": "10s", "poison": "30%"})
+    fault = {"at": "2s", "fault": "processing.error", "target": "all", "for": "8s"}
+    write({"until": "10s"}, faults=[fault | {"probability": "30%"}])
     said, results = run(waggle)
     banned = results["runs"][0]["counters"]["instances.banned"]
     assert 1 < banned < 50

@@ -13,6 +13,7 @@ pytestmark = pytest.mark.usefixtures("only_the_summary")
 ONE_BROKER = {"brokers": 1, "replicationFactor": 1}
 FIVE = {"brokers": 5, "partitions": 5, "replicationFactor": 3}
 KILL = {"at": "12s", "fault": "broker.kill", "target": {"leaderOf": 5}, "for": "5s"}
+IDLE = {"untested": "idle-exporter", "reason": "three exporters receive nothing"}
 LOOP = """<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL"
     xmlns:zeebe="http://camunda.org/schema/zeebe/1.0">
   <process id="spin" isExecutable="true">
@@ -114,9 +115,10 @@ def test_a_backlog_names_the_exporter_that_caused_it(waggle, others):
 
 
 def test_the_table_begins_with_the_damaged_rows(waggle):
-    types = ["elasticsearch"] * 3 + ["recorder"]
-    exporters = [{"id": f"e{number}", "type": each} for number, each in enumerate(types)]
-    write(cluster=FIVE, faults=[KILL], exporters=exporters)
+    nothing = {"filter": {"valueTypes": ["INCIDENT"]}}
+    exporters = [{"id": f"e{number}", "type": "recorder", "args": nothing} for number in range(3)]
+    exporters += [{"id": "e3", "type": "recorder"}]
+    write(cluster=FIVE, faults=[KILL], exporters=exporters, tolerate=[IDLE])
     said, results = run(waggle, "--reporter", "html=page.html")
     count = results["summary"][0]["figures"]["stored_twice"]
     assert f"{count:,} records stored twice for e3 in partition 5" in said
@@ -176,11 +178,13 @@ def test_a_retry_of_a_request_without_effect_creates_nothing_twice(waggle):
 
 
 def test_banned_instances_are_counted(waggle):
-    fault = {"at": "2s", "fault": "processing.error", "target": "all", "for": "8s"}
-    write({"until": "10s"}, faults=[fault | {"probability": "30%"}])
-    said, results = run(waggle)
-    banned = results["runs"][0]["counters"]["instances.banned"]
-    assert 1 < banned < 50
+    processes = [{"id": "timed", "steps": [{"timer": "wait", "after": "900ms"}]}]
+    load = {"process": "timed", "until": "10s", "poison": "30%"}
+    write(load, processes=processes, exporters=[{"id": "archive", "type": "ndjson"}])
+    said, _ = run(waggle, "--keep-storage")
+    records = "".join(file.read_text() for file in Path("out/runs").glob("*/*/*/*.ndjson"))
+    banned = records.count('"valueType":"ERROR"')
+    assert banned > 1
     assert f"{banned} banned after a processing error" in said
 
 

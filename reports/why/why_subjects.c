@@ -3,8 +3,8 @@
 #include "reports/why/why.h"
 
 #include "reports/compare/worst_moment.h"
-#include "reports/figures/availability.h"
 #include "reports/figures/figures.h"
+#include "reports/figures/place.h"
 #include "reports/figures/shown_figures.h"
 #include "reports/overview/headline.h"
 #include "reports/overview/overview_parts.h"
@@ -43,11 +43,8 @@ static struct wg_figure read_figure(const struct wg_named_figure *figure,
 
 struct wg_figure wg_why_value(const struct wg_why_subject *subject,
                               const struct wg_run_result *run) {
-    const struct wg_availability *all = run->availability;
     if (subject->partition != 0) {
-        bool is_known = all != NULL && subject->partition <= all->partition_count;
-        int64_t time = is_known ? all->leaderless_ns[subject->partition - 1] : 0;
-        return (struct wg_figure){(uint64_t)time, is_known};
+        return wg_figure_at(subject->figure, run, (struct wg_place){subject->partition, -1, NULL});
     }
     if (subject->limit == NULL) {
         return read_figure(subject->figure, run, subject->exporter);
@@ -67,23 +64,22 @@ static bool was_disturbed(const struct wg_run_result *run) {
     return found && !run->drawn && run->verdict != WG_ERROR;
 }
 
-/* Another place may be the worst in an experiment, and would hide its effect on this one. */
+/* Another place may be the worst in an experiment, and would hide its effect on this one. The row
+ * names a partition only for the time without a leader, and an exporter that has the whole
+ * value. */
 static struct wg_why_subject at_worst_place(struct wg_why_subject subject) {
-    const struct wg_run_result *run = subject.run;
-    const struct wg_availability *all = run->availability;
-    if (all != NULL && subject.figure == wg_figure_named("timeWithoutLeader")) {
-        uint32_t worst = 0;
-        for (uint32_t i = 1; i < all->partition_count; i++) {
-            worst = all->leaderless_ns[i] > all->leaderless_ns[worst] ? i : worst;
-        }
-        subject.partition = worst + 1;
+    if (subject.figure == NULL) {
+        return subject;
     }
-    struct wg_figure whole = wg_why_value(&subject, run);
-    bool has_choice = subject.limit == NULL && subject.figure->source->is_per_exporter &&
-                      wg_has_several_exporters(run);
-    for (uint32_t i = 0; has_choice && subject.exporter == NULL && i < run->export_count; i++) {
-        struct wg_figure own = wg_figure_read(subject.figure, run, run->exports[i].exporter);
-        subject.exporter = own.known && own.value == whole.value ? run->exports[i].exporter : NULL;
+    struct wg_place worst =
+        wg_worst_place_of(subject.figure, subject.run, 1, subject.exporter).place;
+    if (subject.figure == wg_figure_named("timeWithoutLeader")) {
+        subject.partition = worst.partition;
+    } else if (subject.limit == NULL && worst.exporter != NULL &&
+               wg_has_several_exporters(subject.run) &&
+               read_figure(subject.figure, subject.run, worst.exporter).value ==
+                   wg_why_value(&subject, subject.run).value) {
+        subject.exporter = worst.exporter;
     }
     return subject;
 }

@@ -12,6 +12,8 @@ pytestmark = [pytest.mark.slow, pytest.mark.costly, pytest.mark.usefixtures("own
 
 SHORT_LOGS = 5  # the workloads of the case short-logs
 CATCH_UP_RUNS = 1  # the case long-outage has it besides its flood
+# That run and its reference each get up to one and a half times the 5,000 that fill the buffer.
+CATCH_UP_RECORDS = 2 * 7_500
 RECONNECT_LIMIT_MS = 10_000  # what a single wait for a stuck client costs without clock jumps
 # Once in a card: the model, its relations, the omitted kinds of records, and clean-ups.
 LEARNING_RUNS = 2 + 3 + 2 + 2
@@ -91,7 +93,7 @@ def test_the_quick_card_stays_within_its_budget(name):
     expect_work(result, "references", runs=runs + points + FURTHER_REFERENCES)
     expect_work(result, "confirmation", runs=0)
     total = result["work"]["total"]["runs"]
-    records = RECORDS_PER_RUN[name] * total
+    records = RECORDS_PER_RUN[name] * total + CATCH_UP_RECORDS
     expect_work(result, process_starts=10, opens=2.05 * total, records=records)
 
 

@@ -5,7 +5,6 @@
 #include <link.h>
 #include <string.h>
 
-#define CALLER ((uintptr_t)__builtin_return_address(0))
 /* Declares a function before its definition, which only the sanitizers' headers would do. */
 #define CALLBACK(name, ...)                                                                        \
     EXPORTED void name(__VA_ARGS__);                                                               \
@@ -47,13 +46,17 @@ static int find_image(struct dl_phdr_info *image, size_t size, void *inside) {
     return 1;
 }
 
+void wg_fuzz_hook_find_plugin(void *inside) {
+    dl_iterate_phdr(find_image, inside);
+}
+
 /* The plugin comes last, after any instrumented library that it needs. */
 CALLBACK(__sanitizer_cov_8bit_counters_init, uint8_t *from, uint8_t *to) {
     FIND_REAL(__sanitizer_cov_8bit_counters_init)
     if (wg_hook.outage == NULL) {
         wg_hook.counters = from;
         wg_hook.edge_count = (size_t)(to - from);
-        dl_iterate_phdr(find_image, from);
+        wg_fuzz_hook_find_plugin(from);
     }
     if (real != NULL) {
         real(from, to);
@@ -71,10 +74,6 @@ CALLBACK(__sanitizer_cov_pcs_init, const uintptr_t *from, const uintptr_t *to) {
 }
 
 /* --- comparisons ------------------------------------------------------------------------------ */
-
-static bool is_in_plugin(uintptr_t address) {
-    return address >= wg_hook.start && address < wg_hook.end;
-}
 
 /* Threads may garble a slot, which only makes a mutation useless. */
 static struct wg_comparison *slot_for(uint64_t identity) {

@@ -1,5 +1,5 @@
-/* The library that is preloaded in front of a plugin that is fuzzed. It makes file calls fail,
- * and sees the plugin's coverage and comparisons. */
+/* The library that is preloaded in front of a plugin that is fuzzed. It makes file calls and
+ * allocations fail, and sees the plugin's coverage and comparisons. */
 #ifndef WG_FUZZ_HOOK_HOOK_H
 #define WG_FUZZ_HOOK_HOOK_H
 
@@ -30,6 +30,7 @@ struct wg_fuzz_hook {
     /* Set by the program. */
     atomic_bool is_active; /* an input is running */
     struct wg_outage *outage;
+    struct wg_scarcity *scarcity;
     const char *folder;               /* the files below it are the sink; may be NULL */
     uint16_t server_port, proxy_port; /* of a database; both 0 without one */
     uint32_t checked_write;           /* SIM_SYSCALL_CHECKED_WRITE, or 0 without a guard */
@@ -52,5 +53,7 @@ struct wg_fuzz_hook {
 
 /* NULL in a process without the hook. */
 struct wg_fuzz_hook *wg_fuzz_hook(void) __attribute__((weak, visibility("default")));
+/* Sets `start` and `end`, which happens by itself for an instrumented plugin. */
+void wg_fuzz_hook_find_plugin(void *inside) __attribute__((weak, visibility("default")));
 
 #endif

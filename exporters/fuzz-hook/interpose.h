@@ -7,6 +7,7 @@
 #include <dlfcn.h>
 
 #define EXPORTED __attribute__((visibility("default")))
+#define CALLER ((uintptr_t)__builtin_return_address(0))
 
 /* Declares `real`, the function that the enclosing one hides. Other libraries' constructors may run
  * before ours, so it is looked up at its first use. */
@@ -17,5 +18,9 @@
     }
 
 extern struct wg_fuzz_hook wg_hook __attribute__((visibility("hidden")));
+
+static inline bool is_in_plugin(uintptr_t address) {
+    return address >= wg_hook.start && address < wg_hook.end;
+}
 
 #endif

@@ -27,6 +27,15 @@ struct wg_outage {
     atomic_uint hits, operations;
 };
 
+enum { WG_FATAL_SITES = 256 };
+
+/* A failure of the plugin's allocations. A site is the offset of a call in the plugin's image. */
+struct wg_scarcity {
+    struct wg_outage outage;       /* its operations are allocations */
+    _Atomic uint32_t aborted_site; /* not 0: the plugin has called abort after a failure there */
+    uint32_t fatal_sites[WG_FATAL_SITES], fatal_count; /* such sites, which fail no more */
+};
+
 /* Counts one operation, and returns whether it fails. */
 static inline bool wg_outage_strikes(struct wg_outage *outage) {
     outage->operations++;

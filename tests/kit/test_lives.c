@@ -32,7 +32,7 @@ static void draw_life(struct kit_input *random) {
     life.count = 0;
     for (uint32_t left = kit_choose(random, 20); left > 0; left--) {
         struct kit_life_step step = {.verb = kit_choose(random, KIT_LIFE_VERBS)};
-        step.failure = kit_choose(random, WG_OUTAGE_KINDS);
+        step.failure = kit_choose(random, KIT_FAILURES);
         step.spared = kit_below(random, KIT_MOST_OPERATIONS + 1);
         step.count = kit_below(random, KIT_MOST_OPERATIONS + 1);
         step.json = text_of(VARIABLE);

@@ -88,6 +88,7 @@ struct kit_worker {
         int64_t key;
     } extra;
     struct wg_outage outage;
+    struct wg_scarcity scarcity;
     _Atomic enum kit_ending ending;
     atomic_bool is_mutating; /* it has run the corpus */
     char problem[PATH_MAX];
@@ -104,6 +105,15 @@ struct kit_worker {
     uint32_t input_len;
     char input[KIT_LIFE_BYTES], input_path[PATH_MAX]; /* the latest one; a path only in a replay */
 };
+
+static inline uint32_t kit_failures_hit(const struct kit_worker *worker) {
+    return worker->outage.hits + worker->scarcity.outage.hits;
+}
+
+static inline void kit_end_failures(struct kit_worker *worker) {
+    worker->outage.left = 0;
+    worker->scarcity.outage.left = 0;
+}
 
 struct kit_board {
     struct wg_record_filter filter;

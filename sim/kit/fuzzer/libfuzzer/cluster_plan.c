@@ -130,7 +130,8 @@ bool kit_plan_add_life(struct kit_plan *plan, const struct kit_target *target,
         enum kit_life_verb verb = life->steps[i].verb;
         if (verb == KIT_LIFE_RECORD) {
             has_added |= takes_records && add_record(plan, target, &life->steps[i]);
-        } else if (verb >= KIT_LIFE_FAIL && (added_verbs >> verb & 1) == 0) {
+        } else if (verb >= KIT_LIFE_FAIL && (added_verbs >> verb & 1) == 0 &&
+                   life->steps[i].failure != KIT_FAILS_MEMORY) {
             added_verbs |= 1u << verb;
             has_added |= add_fault(plan, &draw, verb, json_array_size(plan->records) + 1);
         }

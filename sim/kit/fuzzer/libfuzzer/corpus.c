@@ -147,10 +147,13 @@ static void store_kinds(struct seeder *seeder) {
     }
 }
 
+static struct kit_life_step usual_step(const struct seeder *seeder) {
+    return record_step(seeder->usual != NULL ? seeder->usual : json_array_get(seeder->opening, 0));
+}
+
 /* Each failure while it opens, flushes and closes; and a full batch. */
 static void store_failures(struct seeder *seeder) {
-    struct kit_life_step record =
-        record_step(seeder->usual != NULL ? seeder->usual : json_array_get(seeder->opening, 0));
+    struct kit_life_step record = usual_step(seeder);
     struct kit_life_step wait = {KIT_LIFE_WAIT, .count = FLUSH_MS},
                          again = {.verb = KIT_LIFE_REWIND};
     for (uint32_t kind = 0; kind < WG_OUTAGE_KINDS; kind++) {
@@ -164,6 +167,17 @@ static void store_failures(struct seeder *seeder) {
     struct kit_life_step outage = {KIT_LIFE_FAIL, WG_OUTAGE_DOWN, .count = 3};
     if (!seeder->target->log_only) {
         store(seeder, &(struct kit_life){{wait, outage, record, batch, wait, wait}, 6});
+    }
+}
+
+/* Each of the first allocations of a new instance, and of an open one. */
+static void store_failed_allocations(struct seeder *seeder) {
+    enum { FIRST_ALLOCATIONS = 4 };
+    struct kit_life_step record = usual_step(seeder), wait = {KIT_LIFE_WAIT, .count = FLUSH_MS};
+    for (uint32_t spared = 0; spared < FIRST_ALLOCATIONS; spared++) {
+        struct kit_life_step once = {KIT_LIFE_FAIL, KIT_FAILS_MEMORY, spared, .count = 1};
+        store(seeder, &(struct kit_life){{once, record, wait}, 3});
+        store(seeder, &(struct kit_life){{wait, once, record, wait, wait}, 5});
     }
 }
 
@@ -191,6 +205,7 @@ bool kit_seed_corpus(const struct kit_command *command, const char *folder) {
     }
     if (json_array_size(seeder.opening) > 0) {
         store_failures(&seeder);
+        store_failed_allocations(&seeder);
         store_openings(&seeder);
     }
     json_decref(seeder.kinds);

@@ -528,6 +528,8 @@ struct wg_phrase kit_describe_life_step(const struct kit_life_step *step) {
         "fails to confirm (no response, or a failed sync)",
         "denies access",
         "misbehaves (a long error page, a shutdown, or a failed write)"};
+    struct wg_phrase after = step->spared > 0 ? wg_phrase(", after %u without error", step->spared)
+                                              : (struct wg_phrase){""};
     switch (step->verb) {
     case KIT_LIFE_RECORD:
         return describe_record(step);
@@ -536,10 +538,12 @@ struct wg_phrase kit_describe_life_step(const struct kit_life_step *step) {
     case KIT_LIFE_WAIT:
         return wg_phrase("timers run for %s", wg_span(step->count * WG_MS).text);
     case KIT_LIFE_FAIL:
+        if (step->failure == KIT_FAILS_MEMORY) {
+            return wg_phrase("memory runs out for %s%s", wg_counted(step->count, "allocation").text,
+                             after.text);
+        }
         return wg_phrase("the sink %s for %s%s", failures[step->failure],
-                         wg_counted(step->count, "operation").text,
-                         step->spared > 0 ? wg_phrase(", after %u without error", step->spared).text
-                                          : "");
+                         wg_counted(step->count, "operation").text, after.text);
     default:
         return wg_phrase("the exporter is closed, and a new instance gets %s",
                          step->verb == KIT_LIFE_RESTART ? "what was not acknowledged"

@@ -169,7 +169,7 @@ static void check_limits(struct keeper *k, int64_t now) {
     } else if (now - k->progress_ns > limit && worker->ending == KIT_ENDED_IN_INPUT) {
         end_for(k, KIT_ENDED_BY_HANG, SIGABRT);
     } else if (now - k->progress_ns > LONGEST_OUTAGE) {
-        worker->outage.left = 0;
+        kit_end_failures(worker);
     }
     __atomic_store_n(&worker->threads.is_open, now - k->progress_ns > limit / 2, __ATOMIC_RELAXED);
     if (worker->ending == KIT_ENDED_IN_INPUT && exceeds_memory(k->child)) {
@@ -278,6 +278,32 @@ static void start_and_watch(struct keeper *k, uint32_t index) {
         k->worker->ending = KIT_ENDED_BY_GUARD;
     }
     sim_masked_pipe_free(k->output);
+    const int descriptors[] = {plugin, ends[0], ends[1], k->files.fd};
+    for (size_t i = 0; i < KIT_COUNT(descriptors); i++) {
+        close(descriptors[i]);
+    }
+}
+
+/* To abort without memory is a policy, and no bug. That allocation succeeds in the next process,
+ * which repeats the inputs of this one unless they were mutations. */
+static void run_processes(struct keeper *k, uint32_t index) {
+    struct kit_worker *worker = k->worker;
+    struct wg_scarcity *scarcity = &worker->scarcity;
+    uint64_t skipped_inputs = worker->skipped_inputs, inputs = worker->inputs;
+    struct kit_input_counts counts = worker->counts;
+    for (;;) {
+        scarcity->aborted_site = 0;
+        start_and_watch(k, index);
+        if (scarcity->aborted_site == 0 || scarcity->fatal_count >= WG_FATAL_SITES ||
+            worker->ending != KIT_ENDED_IN_INPUT || ftruncate(k->log, 0) != 0) {
+            return;
+        }
+        scarcity->fatal_sites[scarcity->fatal_count++] = scarcity->aborted_site;
+        worker->ending = KIT_ENDED_OUTSIDE;
+        worker->skipped_inputs = skipped_inputs;
+        worker->inputs = inputs = worker->is_mutating ? worker->inputs - 1 : inputs;
+        worker->counts = counts = worker->is_mutating ? worker->counts : counts;
+    }
 }
 
 static void become_keeper(const struct kit_keepers *keepers, uint32_t index) {
@@ -293,7 +319,7 @@ static void become_keeper(const struct kit_keepers *keepers, uint32_t index) {
     }
     k.log = open(log, O_WRONLY | O_CREAT | O_TRUNC | O_APPEND | O_CLOEXEC, 0666);
     if (kit_sink_server_open(&keepers->command->target, k.worker, &k.server)) {
-        start_and_watch(&k, index);
+        run_processes(&k, index);
     } else {
         k.worker->ending = KIT_ENDED_BY_SETUP;
     }

@@ -1,8 +1,6 @@
 /* Reads and writes lives (life.h). */
 #include "sim/kit/fuzzer/libfuzzer/life.h"
 
-#include "exporters/fuzz-hook/outage.h"
-
 #include <stdio.h>
 
 #define FORMAT "waggle-life" /* the first word of the header */
@@ -10,8 +8,8 @@
 
 static const char *const verbs[KIT_LIFE_VERBS] = {"record", "repeat",  "wait",
                                                   "fail",   "restart", "rewind"};
-static const char *const failures[WG_OUTAGE_KINDS] = {"down", "error",  "busy",   "full",
-                                                      "lost", "denied", "garbled"};
+static const char *const failures[KIT_FAILURES] = {"down", "error",  "busy",    "full",
+                                                   "lost", "denied", "garbled", "memory"};
 
 /* Git may have changed the line breaks. */
 static text_view take_line(text_view *rest) {
@@ -61,13 +59,13 @@ static const char *parse_step(text_view rest, struct kit_life_step *step) {
                    ? NULL
                    : "`wait MILLISECONDS`, with at most a day";
     case KIT_LIFE_FAIL:
-        step->failure = take_word(&rest, failures, WG_OUTAGE_KINDS);
-        return step->failure < WG_OUTAGE_KINDS &&
+        step->failure = take_word(&rest, failures, KIT_FAILURES);
+        return step->failure < KIT_FAILURES &&
                        take_number(&rest, KIT_MOST_OPERATIONS, &step->spared) &&
                        take_number(&rest, KIT_MOST_OPERATIONS, &step->count) && rest.len == 0
                    ? NULL
-                   : "`fail down|error|busy|full|lost|denied|garbled SPARED COUNT`, with at most "
-                     "1000 each";
+                   : "`fail down|error|busy|full|lost|denied|garbled|memory SPARED COUNT`, with "
+                     "at most 1000 each";
     case KIT_LIFE_RESTART:
     case KIT_LIFE_REWIND:
         return rest.len == 0 ? NULL : "nothing after `restart` or `rewind`";

@@ -3,6 +3,7 @@
 #ifndef SIM_KIT_GUIDED_LIFE_H
 #define SIM_KIT_GUIDED_LIFE_H
 
+#include "exporters/fuzz-hook/outage.h"
 #include "reports/phrase.h"
 #include "sim/base/text.h"
 
@@ -12,11 +13,14 @@ enum { KIT_LONGEST_WAIT_MS = 86400000, KIT_MOST_REPEATS = 2000, KIT_MOST_OPERATI
 
 enum { KIT_MOST_REPLAYS = 10000 };
 
+/* What a step can make fail, besides the sink. */
+enum { KIT_FAILS_MEMORY = WG_OUTAGE_KINDS, KIT_FAILURES };
+
 enum kit_life_verb {
     KIT_LIFE_RECORD,  /* `json` is appended to the log */
     KIT_LIFE_REPEAT,  /* so are `count` copies of the last record */
     KIT_LIFE_WAIT,    /* `count` milliseconds pass */
-    KIT_LIFE_FAIL,    /* `count` operations fail, after `spared` ones */
+    KIT_LIFE_FAIL,    /* `count` operations or allocations fail, after `spared` ones */
     KIT_LIFE_RESTART, /* a new instance continues after the acknowledged position */
     KIT_LIFE_REWIND,  /* a new instance gets the whole log again */
     KIT_LIFE_VERBS
@@ -24,7 +28,7 @@ enum kit_life_verb {
 
 struct kit_life_step {
     enum kit_life_verb verb;
-    uint32_t failure; /* enum wg_outage_kind */
+    uint32_t failure; /* enum wg_outage_kind, or KIT_FAILS_MEMORY */
     uint32_t spared, count;
     text_view json; /* borrowed */
 };

@@ -61,7 +61,7 @@ static struct kit_life_step *draw_step(struct mutation *m) {
 
 static bool add_failure(struct mutation *m) {
     static const uint32_t counts[] = {1, 1, 1, 2, 3, 5, 12, 40};
-    struct kit_life_step step = {KIT_LIFE_FAIL, .failure = kit_choose(&m->random, WG_OUTAGE_KINDS)};
+    struct kit_life_step step = {KIT_LIFE_FAIL, .failure = kit_choose(&m->random, KIT_FAILURES)};
     step.spared = kit_one_in(&m->random, 3) ? 0 : kit_magnitude(&m->random, 5);
     step.count = KIT_PICK(&m->random, counts);
     return insert(m, step);
@@ -99,7 +99,7 @@ static bool vary_failure(struct mutation *m) {
     }
     uint32_t spared = step->spared + kit_choose(&m->random, 7);
     if (kit_one_in(&m->random, 3)) {
-        step->failure = kit_choose(&m->random, WG_OUTAGE_KINDS);
+        step->failure = kit_choose(&m->random, KIT_FAILURES);
     } else {
         step->spared = spared < 3 ? 0 : (spared - 3) % KIT_MOST_OPERATIONS;
     }

@@ -98,7 +98,7 @@ static void take_log(void *ctx, wg_node_id node, wg_partition_id partition, uint
     (void)partition;
     (void)exporter;
     if (level <= LOG_WARNING && text != NULL) {
-        kit_complaints_add(&p->complaints, (text_view){text, len}, p->worker->outage.hits);
+        kit_complaints_add(&p->complaints, (text_view){text, len}, kit_failures_hit(p->worker));
     }
 }
 
@@ -244,8 +244,9 @@ static void deliver(struct player *p) {
 
 static void take_step(struct player *p, const struct kit_life_step *step,
                       const struct wg_record *record) {
-    struct wg_outage *outage = &p->worker->outage;
     if (step->verb == KIT_LIFE_FAIL) {
+        struct wg_outage *outage =
+            step->failure == KIT_FAILS_MEMORY ? &p->worker->scarcity.outage : &p->worker->outage;
         outage->kind = (int)step->failure;
         outage->spared = (int)step->spared;
         outage->left = p->play->skips_failures ? 0 : (int)step->count;
@@ -360,11 +361,12 @@ static wg_position first_unacknowledged(const struct player *p, wg_position last
 static void catch_up(struct player *p) {
     struct kit_outcome_of_play *outcome = &p->play->outcome;
     sim_threads_let_work(p->director.port);
-    outcome->had_work_left = stall_of(p) != KIT_CAUGHT_UP || p->worker->outage.left > 0;
+    outcome->had_work_left = stall_of(p) != KIT_CAUGHT_UP || p->worker->outage.left > 0 ||
+                             p->worker->scarcity.outage.left > 0;
     if (p->play->restarts_at_end) {
         end_instance(p);
     }
-    p->worker->outage.left = 0;
+    kit_end_failures(p->worker);
     kit_log_take_step(&p->log, &(struct kit_life_step){.verb = KIT_LIFE_RECORD}, p->play->extra);
     if (stall_of(p) != KIT_CAUGHT_UP) {
         deliver(p);
@@ -393,12 +395,12 @@ static void catch_up(struct player *p) {
 
 static void play_steps(struct player *p) {
     const struct kit_life *life = p->play->life;
-    struct wg_outage *outage = &p->worker->outage;
-    uint32_t hits = outage->hits;
+    uint32_t hits = kit_failures_hit(p->worker);
     p->play->outcome = (struct kit_outcome_of_play){0};
     p->complaints.hits_at_start = hits;
     kit_ledger_clear(p->ledger);
-    outage->left = 0;
+    kit_end_failures(p->worker);
+    p->worker->scarcity.outage.is_armed = true;
     if (!sim_director_start(&p->director)) {
         stop(p, "the plugin cannot be loaded or configured in the process of the fuzzer");
     }
@@ -407,8 +409,8 @@ static void play_steps(struct player *p) {
     }
     catch_up(p);
     end_instance(p);
-    outage->is_armed = false;
-    p->play->outcome.was_hit = outage->hits != hits;
+    p->worker->outage.is_armed = false;
+    p->play->outcome.was_hit = kit_failures_hit(p->worker) != hits;
     p->play->outcome.was_refused = p->ledger->was_refused;
     p->ledger->clock_ms = sim_director_wall_ms(&p->director);
 }

@@ -14,6 +14,7 @@
 #include "sim/run/sanitizer.h"
 #include "sim/sinks/file_faults/syscall_table.h"
 
+#include <dlfcn.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <signal.h>
@@ -223,7 +224,11 @@ static void connect_hook(void) {
     struct kit_worker *worker = fuzzer.worker;
     uint32_t count =
         hook->edge_count < KIT_MOST_EDGES ? (uint32_t)hook->edge_count : KIT_MOST_EDGES;
+    if (hook->end == 0) {
+        wg_fuzz_hook_find_plugin(dlsym(RTLD_DEFAULT, WG_EXPORTER_SYMBOL));
+    }
     hook->outage = &worker->outage;
+    hook->scarcity = &worker->scarcity;
     hook->folder = worker->folder;
     hook->server_port = worker->server_port;
     hook->proxy_port = worker->proxy_port;

@@ -36,6 +36,7 @@ static const struct field {
     FIELD(thread, STRING),
     FIELD(tasks, STRING),
     FIELD(unacknowledged, STRING),
+    FIELD(growth, STRING),
     FIELD(operations, STRING),
     FIELD(stacks, STRING),
     FIELD(is_native, FLAG),

@@ -70,6 +70,7 @@ struct wg_evidence {
     char *thread;                      /* that has died, or those that wait, and where */
     char *tasks;                       /* the state of its timers */
     char *unacknowledged;              /* the records that it has accepted */
+    char *growth;                      /* threads or descriptors that it may leak */
     char *operations;                  /* lines with those around the record or the fault */
     char *stacks;
     bool is_native;               /* it is from the report of a sanitizer, or of a fatal signal */

@@ -91,6 +91,7 @@ void wg_add_evidence(struct wg_overview *overview, const struct wg_evidence *evi
         add(overview, "record", text.text, priority);
     }
     add(overview, "tasks", evidence->tasks, priority);
+    add(overview, "may leak", evidence->growth, priority);
     add(overview, "pending", evidence->unacknowledged, priority);
 }
 

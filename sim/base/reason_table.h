@@ -202,6 +202,9 @@ REASON(RESOURCES_OUTLIVE_CLOSE, PLUGIN_CONTRACT, "resources-outlive-close",
        .advice = "Release threads and connections in close: a broker opens a new instance at "
                  "every change of leader.",
        .traits = TRAIT_SIDE_ISSUE)
+REASON(LEAK_AT_ERRORS, PLUGIN_CONTRACT, "leak-at-errors",
+       .deed = "leaked a connection, file or thread at each error of its sink",
+       .advice = "Release what an attempt has opened or borrowed also when it fails.")
 REASON(CLOSE_WITHOUT_OPEN_FAILS, PLUGIN_CONTRACT, "close-without-open-fails",
        .meaning = "The exporter's close failed for an instance that was never opened.",
        .advice = "Make close succeed when open was never called. The broker logs this error at "

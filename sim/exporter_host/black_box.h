@@ -53,6 +53,7 @@ struct sim_black_box {
      * whenever the exporter acknowledges something. */
     int64_t stall_mark;
     uint64_t acknowledgements; /* of new positions by that exporter */
+    uint64_t fault_hits;       /* operations of any exporter that faults have hit */
     struct sim_error_streak errors;
     struct sim_stack_request stack_request;
     struct sim_boxed_violation violation;

@@ -238,6 +238,7 @@ static enum wg_plugin_result report_return(struct sim_plugin_port *port,
     }
     if (port->options.exporters[ctx->exporter].path != NULL) {
         sim_flush_note_return(ctx);
+        sim_leaks_report(ctx);
     }
     if (!ctx->hangs) {
         sim_plugin_return_fact(ctx, (uint64_t)call->kind << 8 | (uint64_t)result, position);

@@ -93,6 +93,7 @@ void sim_instance_free(struct wg_exporter_ctx *ctx) {
     }
     sim_plugin_actions_clear(ctx);
     free(ctx->actions);
+    sim_leaks_done(&ctx->leaks);
     sim_sink_session_done(&ctx->session);
     sim_plugin_files_free(&ctx->files);
     sim_plugin_http_free(ctx);

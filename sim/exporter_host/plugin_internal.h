@@ -6,6 +6,7 @@
 #include "sim/exporter_host/clock/flush_timers.h"
 #include "sim/exporter_host/clock/jumps.h"
 #include "sim/exporter_host/close_limit.h"
+#include "sim/exporter_host/error_leaks.h"
 #include "sim/exporter_host/outage/outage.h"
 #include "sim/exporter_host/evidence/observer.h"
 #include "sim/exporter_host/sink_access/plugin_door.h"
@@ -144,6 +145,7 @@ struct wg_exporter_ctx {
     bool has_followed;            /* so its threads need no other wait */
     bool was_opened, was_closed;
     struct sim_close_watch close_watch;
+    struct sim_error_leaks leaks;
     struct sim_contract contract;
     wg_position acknowledged;     /* the highest position */
     uint64_t backlog;             /* records accepted since then, if the scenario limits them */

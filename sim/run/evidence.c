@@ -6,6 +6,7 @@
 #include "reports/findings/failure.h"
 #include "reports/findings/traits.h"
 #include "sim/exporter_host/clock/waiter.h"
+#include "sim/exporter_host/error_leaks.h"
 #include "sim/exporter_host/evidence/native_report.h"
 #include "sim/exporter_host/evidence/observer.h"
 #include "sim/exporter_host/evidence/printed.h"
@@ -31,6 +32,9 @@ enum { PROBE_GRANTS = 7 }; /* of real time, which add up to about half a second 
 void sim_evidence_note_threads(const struct sim_cluster *c, uint32_t exporter) {
     struct sim_observer *observer = c->plugins.exporters[exporter].observer;
     struct sim_standstill standstill = sim_observer_standstill(observer);
+    if (standstill.duration > 0) {
+        sim_observe_growth(observer, sim_leaks_describe_growth(c->port, exporter));
+    }
     if (standstill.duration > 0 && standstill.errors + standstill.rejections == 0) {
         char *stacks, *waiting = sim_waiting_threads(c->port, exporter, &stacks);
         sim_observe_threads(observer, waiting, stacks);

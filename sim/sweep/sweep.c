@@ -588,7 +588,7 @@ static bool give_job(struct state *state, struct slot *slot, struct cli_job *job
     slot->progress_ns = slot->working_ns = slot->started_ns;
     slot->seen_sim_ns = 0;
     slot->process.printed.len = 0;
-    slot->time_watch = (struct cli_time_watch){0};
+    slot->time_watch = (struct cli_time_watch){.worker = slot->process.pid};
     memset(slot->process.box, 0, sizeof *slot->process.box);
     send_setting(slot, "trial", job->trial);
     send_setting(slot, "set", job->scenario->overrides);
@@ -721,9 +721,11 @@ static void on_readable(struct state *state, struct slot *slot) {
 }
 
 /* The worker may wait for the response for half of the notice, which must not cause a timeout. */
-static void request_stack(struct sim_stack_request *request, int64_t waited_ns, int64_t limit_ns) {
+static void request_stack(const struct slot *slot, int64_t waited_ns, int64_t limit_ns) {
+    struct sim_stack_request *request = &slot->process.box->stack_request;
     const int64_t notice_ns = 10 * WG_SECOND;
-    bool is_open = limit_ns > notice_ns && waited_ns >= limit_ns - notice_ns;
+    bool is_open = (limit_ns > notice_ns && waited_ns >= limit_ns - notice_ns) ||
+                   slot->time_watch.due != CLI_IN_TIME;
     __atomic_store_n(&request->is_open, is_open, __ATOMIC_RELAXED);
     if (!is_open) {
         request->response[0] = '\0';
@@ -742,8 +744,7 @@ static void check_progress(struct state *state, struct slot *slot) {
         slot->progress_ns = now;
     }
     slot->working_ns = is_stalled(slot) ? slot->working_ns : now;
-    request_stack(&slot->process.box->stack_request, now - slot->progress_ns,
-                  state->sweep->run_timeout_ns);
+    request_stack(slot, now - slot->progress_ns, state->sweep->run_timeout_ns);
     if (heartbeats == SIM_HEARTBEATS_ENDED) {
         cli_worker_reap(&slot->process, true);
         fail_job(state, slot, true, "nothing happened for 15 minutes or more, with clock jumps,");
@@ -761,7 +762,7 @@ static void check_time_limit(struct state *state, struct slot *slot) {
     const struct sim_black_box *box = slot->process.box;
     job->time_verdict = cli_time_check(&slot->time_watch, state->sweep->run_limit_ns,
                                        state->sweep->run_timeout_ns, job->scenario, box);
-    job->was_stopped_for_pace = job->time_verdict == CLI_IN_TIME &&
+    job->was_stopped_for_pace = slot->time_watch.due == CLI_IN_TIME &&
                                 cli_time_is_slow(&slot->time_watch, job->pace_limit_ns, box);
     if (job->was_stopped_for_pace) {
         job->time_verdict = CLI_TOO_SLOW;

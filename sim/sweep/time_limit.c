@@ -1,12 +1,15 @@
 /* See time_limit.h. Real time alone blames nobody, because the machine may be busy. An exporter is
  * stuck only if it also owes acknowledgements for a long stretch of fault-free virtual time, and
  * the real time went into single slow calls that gave it no new record; or if it keeps
- * reporting errors in a run without faults. */
+ * reporting errors in a run without faults; or if it reports an error that no fault has caused, and
+ * only sleeps. */
 #include "sim/sweep/time_limit.h"
 
 #include "reports/phrase.h"
 #include "sim/base/memory.h"
 #include "sim/base/reasons.h"
+#include "sim/base/text.h"
+#include "sim/exporter_host/isolation/resources.h"
 #include "sim/os/files.h"
 #include "sim/os/real_time.h"
 #include "sim/os/secrets/secrets.h"
@@ -14,11 +17,51 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #define SLOW_CALL (100 * WG_MS)
 #define STALL_LEAST (30 * WG_SECOND) /* of virtual time */
 #define STUCK_AFTER_PART 5           /* of the limit */
 #define ERRORS_LEAST 5
+#define REACTION (2 * WG_SECOND) /* an error within this time belongs to the last fault */
+#define SAMPLE_PERIOD (250 * WG_MS)
+#define IDLE_LEAST (10 * WG_SECOND)
+#define STACK_NOTICE (3 * WG_SECOND)
+
+enum { LEVEL_OF_WARNING = 1, ANY_LEVEL = INT32_MAX }; /* as in exporter.h */
+
+/* Of the first exporter, or NULL. Exporters can overwrite the box. */
+static const struct sim_log_line *last_line(const struct sim_black_box *box, int32_t level) {
+    for (uint32_t i = MIN(box->log.count, SIM_LOG_LINES); i-- > 0;) {
+        if (box->log.lines[i].exporter == 0 && box->log.lines[i].level <= level) {
+            return &box->log.lines[i];
+        }
+    }
+    return NULL;
+}
+
+/* A busy machine only delays this verdict, because a thread that waits for a processor works. */
+static bool only_sleeps(struct cli_time_watch *watch, int64_t allowed_ns,
+                        const struct sim_black_box *box) {
+    struct cli_idle_stretch *stretch = &watch->stretch;
+    uint64_t progress = box->acknowledgements + box->fault_hits;
+    int64_t now = watch->checked_ns;
+    if (stretch->began_ns == 0 || progress != stretch->progress || box->is_stalled != 0 ||
+        box->waits != 0 || box->is_ending != 0) {
+        *stretch = (struct cli_idle_stretch){progress, .began_ns = now, .sampled_ns = now};
+    }
+    if (now - stretch->began_ns < REACTION || now - stretch->sampled_ns < SAMPLE_PERIOD) {
+        return false;
+    }
+    stretch->settled_at = stretch->settled_at != 0 ? stretch->settled_at : box->sim_ns;
+    if (!sim_process_is_working(watch->worker)) {
+        stretch->idle_ns += MIN(now - stretch->sampled_ns, 2 * SAMPLE_PERIOD);
+    }
+    stretch->sampled_ns = now;
+    const struct sim_log_line *error = last_line(box, LEVEL_OF_WARNING);
+    return stretch->idle_ns >= MAX(allowed_ns, IDLE_LEAST) && error != NULL &&
+           error->last_at > stretch->settled_at;
+}
 
 static void follow_call(struct cli_time_watch *watch, const struct sim_black_box *box,
                         int64_t elapsed) {
@@ -63,9 +106,9 @@ bool cli_waits_for_sink(const struct sim_black_box *box) {
     return box->waits != 0 && box->sim_ns == 0;
 }
 
-enum cli_time_verdict cli_time_check(struct cli_time_watch *watch, int64_t limit_ns,
-                                     int64_t run_timeout_ns, const struct sim_scenario *scenario,
-                                     const struct sim_black_box *box) {
+static enum cli_time_verdict judge(struct cli_time_watch *watch, int64_t limit_ns,
+                                   int64_t run_timeout_ns, const struct sim_scenario *scenario,
+                                   const struct sim_black_box *box) {
     int64_t now = cli_monotonic_ns(), mark = box->stall_mark;
     int64_t elapsed = watch->checked_ns == 0 ? 0 : now - watch->checked_ns;
     watch->checked_ns = now;
@@ -89,7 +132,21 @@ enum cli_time_verdict cli_time_check(struct cli_time_watch *watch, int64_t limit
     if (watch->wasted_ns >= part && box->sim_ns - watch->stall_began_at >= STALL_LEAST) {
         return CLI_STUCK;
     }
-    return watch->used_ns >= limit_ns ? CLI_TOO_SLOW : CLI_IN_TIME;
+    watch->is_idle = only_sleeps(watch, part, box);
+    return watch->is_idle ? CLI_STUCK : watch->used_ns >= limit_ns ? CLI_TOO_SLOW : CLI_IN_TIME;
+}
+
+enum cli_time_verdict cli_time_check(struct cli_time_watch *watch, int64_t limit_ns,
+                                     int64_t run_timeout_ns, const struct sim_scenario *scenario,
+                                     const struct sim_black_box *box) {
+    if (watch->due == CLI_IN_TIME) {
+        watch->due = judge(watch, limit_ns, run_timeout_ns, scenario, box);
+        watch->due_ns = watch->checked_ns;
+    }
+    bool awaits_stack = !watch->keeps_failing && box->in_call != 0 &&
+                        box->stack_request.response[0] == '\0' &&
+                        cli_monotonic_ns() - watch->due_ns < STACK_NOTICE;
+    return awaits_stack ? CLI_IN_TIME : watch->due;
 }
 
 bool cli_time_is_slow(const struct cli_time_watch *watch, int64_t limit_ns,
@@ -99,6 +156,26 @@ bool cli_time_is_slow(const struct cli_time_watch *watch, int64_t limit_ns,
     return limit_ns != 0 && watch->used_ns >= limit_ns && !may_show_bug;
 }
 
+/* Takes `message` over, and adds where the exporter is and what it has last said. */
+static char *with_last_signs(char *message, const struct sim_scenario *scenario,
+                             const struct sim_black_box *box) {
+    const char *stack = box->stack_request.response;
+    const struct sim_log_line *line = last_line(box, LEVEL_OF_WARNING);
+    struct text text = {0};
+    text_add(&text, message);
+    free(message);
+    if (strncmp(stack, "at ", strlen("at ")) == 0) {
+        text_format(&text, "; it waits %.*s", (int)sizeof box->stack_request.response, stack);
+    }
+    if (line != NULL || (line = last_line(box, ANY_LEVEL)) != NULL) {
+        text_view rest = {line->text, strnlen(line->text, SIM_LOG_TEXT)};
+        text_view first = text_cut(&rest, '\n');
+        text_format(&text, "; it last logged \"%.*s\"", TEXT_ARG(first));
+    }
+    sim_secrets_mask_text(scenario->secrets, text_terminate(&text));
+    return text.ptr;
+}
+
 static char *describe_stuck(const struct cli_time_watch *watch, const char *id, int64_t sim_ns) {
     if (watch->keeps_failing) {
         return cli_text("exporter \"%s\" keeps failing without any fault: \"%.*s\"; it reported %u "
@@ -106,6 +183,12 @@ static char *describe_stuck(const struct cli_time_watch *watch, const char *id, 
                         "stopped early",
                         id, (int)SIM_LOG_TEXT, watch->last_error.text, watch->errors,
                         wg_span(watch->checked_ns - watch->streak_began_ns).text);
+    }
+    if (watch->is_idle) {
+        return cli_text("exporter \"%s\" reports errors that no fault causes, acknowledges nothing "
+                        "and was idle for %s of real time; the run was stopped early (a higher "
+                        "--case-timeout waits longer)",
+                        id, wg_span(watch->stretch.idle_ns).text);
     }
     return cli_text("exporter \"%s\" has records but acknowledged none during %s without "
                     "faults, while its calls waited for %s of real time; the run was "
@@ -166,16 +249,19 @@ void cli_time_explain(const struct cli_time_watch *watch, enum cli_time_verdict 
         result->error = cli_text("stopped at the limit of %s of real time, after %s of virtual "
                                  "time: the exporter, its sink or this machine is slow",
                                  wg_span(watch->used_ns).text, wg_span(at).text);
+        result->error = with_last_signs(result->error, scenario, box);
         return;
     }
     const char *id = scenario->exporters[watch->keeps_failing ? watch->last_error.exporter : 0].id;
     const char *reason =
         sim_reason_name(watch->keeps_failing ? REASON_CALL_FAILS : REASON_EXPORTER_LAGS);
+    char *message = describe_stuck(watch, id, box->sim_ns);
+    message = watch->keeps_failing ? message : with_last_signs(message, scenario, box);
     add_violation(result,
                   (struct wg_result_violation){.invariant = sim_must_copy("liveness"),
                                                .reason = sim_must_copy(reason),
                                                .exporter = sim_must_copy(id),
                                                .at_ns = at,
-                                               .message = describe_stuck(watch, id, box->sim_ns)});
+                                               .message = message});
     excuse_if_not_simulated(box, &result->violations[result->violation_count - 1]);
 }

@@ -6,14 +6,29 @@
 #include "sim/exporter_host/black_box.h"
 #include "sim/world/spec/scenario.h"
 
+#include <sys/types.h>
+
 enum cli_time_verdict {
     CLI_IN_TIME,
     CLI_STUCK,   /* an exporter keeps failing or waiting in real time, and acknowledges nothing */
     CLI_TOO_SLOW /* the limit was reached, which says nothing about the exporter */
 };
 
-/* All zero at the start of a run. */
+/* Real time without an acknowledgement of the first exporter, or an operation that a fault hits. */
+struct cli_idle_stretch {
+    uint64_t progress;            /* the number of those, at its start */
+    int64_t began_ns, sampled_ns; /* real time */
+    int64_t idle_ns;              /* the part in which no thread of the run has worked */
+    int64_t settled_at;           /* virtual time after the reaction to the last fault; 0 before */
+};
+
+/* All zero at the start of a run, but for `worker`. */
 struct cli_time_watch {
+    pid_t worker;
+    struct cli_idle_stretch stretch;
+    bool is_idle;                /* that stretch is the reason for CLI_STUCK */
+    enum cli_time_verdict due;   /* the verdict, while the run is asked for a stack */
+    int64_t due_ns;              /* since when */
     int64_t checked_ns, used_ns; /* real time */
     int64_t stall_mark;          /* of the black box, at the last check */
     uint64_t acknowledgements;   /* likewise */
@@ -32,7 +47,7 @@ struct cli_time_watch {
 /* Whether the run waits for a sink that another one is using. */
 bool cli_waits_for_sink(const struct sim_black_box *box);
 /* To be called several times a second while the run lasts. `limit_ns` is for the whole run, and
- * may be 0 for none. */
+ * may be 0 for none. While `due` is set, the caller asks the run where its exporter waits. */
 enum cli_time_verdict cli_time_check(struct cli_time_watch *watch, int64_t limit_ns,
                                      int64_t run_timeout_ns, const struct sim_scenario *scenario,
                                      const struct sim_black_box *box);

@@ -126,6 +126,7 @@ struct sim_observer {
     enum sim_damage_kind damage_of_totals;
     const char *server;
     char *waiting, *stacks;
+    char *growth; /* see sim_observe_growth */
     uint64_t acknowledged_intents[UINT8_MAX + 1]; /* by value type */
     struct sim_observed_stream streams[];
 };

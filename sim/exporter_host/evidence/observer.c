@@ -41,6 +41,7 @@ void sim_observer_free(struct sim_observer *observer) {
     }
     sim_events_remove(observer, 0, observer->event_count);
     sim_observe_threads(observer, NULL, NULL);
+    free(observer->growth);
     free(observer->events);
     free(observer);
 }
@@ -228,6 +229,11 @@ void sim_observe_threads(struct sim_observer *observer, char *waiting, char *sta
     free(observer->stacks);
     observer->waiting = waiting;
     observer->stacks = stacks;
+}
+
+void sim_observe_growth(struct sim_observer *observer, char *growth) {
+    free(observer->growth);
+    observer->growth = growth;
 }
 
 /* --- the sink --------------------------------------------------------------------------------- */

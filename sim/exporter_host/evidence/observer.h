@@ -65,6 +65,8 @@ void sim_observe_http_response(struct sim_observer *observer, const char *reques
 void sim_observe_fault(struct sim_observer *observer, const char *fault);
 /* Takes over both, which may be NULL: a line for each waiting thread, and the whole stacks. */
 void sim_observe_threads(struct sim_observer *observer, char *waiting, char *stacks);
+/* Takes it over: what the exporter may leak, or NULL. */
+void sim_observe_growth(struct sim_observer *observer, char *growth);
 
 /* In the order in which they explain each other. Recordings hold these numbers. */
 enum sim_damage_kind { SIM_UNDAMAGED, SIM_MISSING, SIM_STORED_TWICE, SIM_CHANGED };

@@ -374,6 +374,7 @@ static void explain_stall(const struct stall *stall, struct wg_evidence *evidenc
         evidence->partition = stream->partition;
         evidence->position = stream->records->record.position;
     }
+    evidence->growth = observer->growth != NULL ? sim_must_copy(observer->growth) : NULL;
     evidence->stacks = observer->stacks != NULL ? sim_must_copy(observer->stacks) : NULL;
     evidence->last_record = observer->options.is_probe ? sim_pending_last_json(stream) : NULL;
 }

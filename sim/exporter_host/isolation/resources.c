@@ -112,11 +112,22 @@ static void add_process(struct sim_resources *sample, pid_t pid, bool with_child
     add_descriptors(sample, pid, is_jvm);
 }
 
+struct sim_resources sim_resources_of(pid_t pid) {
+    struct sim_resources sample = {0};
+    add_process(&sample, pid == 0 ? getpid() : pid, pid != 0);
+    return sample;
+}
+
+uint32_t sim_resources_count(const struct sim_resources *sample, const char *name) {
+    const struct sim_resource_kind *kind = find(sample, name);
+    return kind != NULL ? kind->count : 0;
+}
+
 /* Returns a kind that has leaked, or NULL. */
 static const struct sim_resource_kind *take_sample(struct sim_resources *sample, pid_t pid,
                                                    const struct sim_resources *history) {
     const struct sim_resource_kind *leaked = NULL;
-    add_process(sample, pid == 0 ? getpid() : pid, pid != 0);
+    *sample = sim_resources_of(pid);
     for (uint32_t i = 0; i < sample->count; i++) {
         struct sim_resource_kind *kind = &sample->kinds[i];
         const struct sim_resource_kind *before = find(history, kind->name);
@@ -175,4 +186,22 @@ static int64_t resident_kib(pid_t pid) {
 int64_t sim_resident_bytes(pid_t pid) {
     int64_t kib = resident_kib(pid);
     return kib > 0 ? kib * 1024 : -1;
+}
+
+bool sim_process_is_working(pid_t pid) {
+    struct sim_listing threads = list_of(pid, "task");
+    bool is_working = false;
+    for (size_t i = 0; i < threads.count && !is_working; i++) {
+        char *stat = read_of_thread(pid, threads.names[i], "stat");
+        char *children = read_of_thread(pid, threads.names[i], "children");
+        const char *state = stat != NULL ? strrchr(stat, ')') : NULL;
+        is_working = state != NULL && state[1] == ' ' && (state[2] == 'R' || state[2] == 'D');
+        for (char *at = children; at != NULL && isdigit((unsigned char)*at); at += *at == ' ') {
+            is_working |= sim_process_is_working((pid_t)strtol(at, &at, 10));
+        }
+        free(children);
+        free(stat);
+    }
+    free(threads.names);
+    return is_working;
 }

@@ -28,8 +28,13 @@ struct sim_resources {
 /* Takes a sample after an instance was closed and destroyed: of process `pid` and its descendants,
  * or of this process alone if it is 0. true: there is a leak, and `what` names it. */
 bool sim_resources_sample(struct sim_resources *history, pid_t pid, char *what, size_t size);
+/* A sample by itself, of the same processes. */
+struct sim_resources sim_resources_of(pid_t pid);
+uint32_t sim_resources_count(const struct sim_resources *sample, const char *name);
 void sim_resources_done(struct sim_resources *history);
 /* The memory that the process and its descendants have written to; -1 = unknown. */
 int64_t sim_resident_bytes(pid_t pid);
+/* Whether a thread of the process or of its descendants runs, or waits for a processor or disk. */
+bool sim_process_is_working(pid_t pid);
 
 #endif

@@ -116,6 +116,7 @@ static void note_outcome(struct wg_exporter_ctx *ctx, int64_t status) {
     sim_silence_note_request(ctx, has_failed);
     if (has_failed) {
         sim_jumps_note_fault(ctx);
+        sim_leaks_note_error(ctx);
     } else {
         sim_jumps_note_response(&ctx->port->jumps);
     }

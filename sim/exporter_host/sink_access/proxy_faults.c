@@ -140,6 +140,7 @@ static wg_time decide_tcp(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx
     if (action != SIM_TCP_PASS) {
         proxy->was_hit = true;
         sim_jumps_note_fault(ctx);
+        sim_leaks_note_error(ctx);
     } else if (operation->kind == SIM_TCP_RESPONSE) {
         sim_jumps_note_response(&ctx->port->jumps);
     }
@@ -163,6 +164,7 @@ static wg_time decide_database(struct sim_plugin_proxy *proxy, struct wg_exporte
     if (fault == SIM_WIRE_NO_FAULT || ctx->proxy_call.was_rejected) {
         return 0;
     }
+    sim_leaks_note_error(ctx);
     ctx->proxy_call.was_rejected = true;
     return sim_close_limit_retry_delay(ctx, ctx->proxy_call.hits++);
 }

@@ -43,6 +43,7 @@ void sim_proxy_count_hit(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx 
         snprintf(ctx->operation, sizeof ctx->operation, "an operation between two calls");
         sim_sink_fault_hits(ctx, fault_kind);
         sim_jumps_note_fault(ctx);
+        sim_leaks_note_error(ctx);
     }
     proxy->uncounted_hit = 0;
 }

@@ -143,6 +143,7 @@ const uint64_t *sim_sink_fault_hits(struct wg_exporter_ctx *ctx, uint32_t fault_
     if (params != NULL && (kind == SIM_FAULT_FILE_ERROR || kind == SIM_FAULT_FILE_SYNC_ERROR ||
                            kind == SIM_FAULT_FILE_LOCKED)) {
         sim_retry_note_failure(ctx);
+        sim_leaks_note_error(ctx);
     }
     return params;
 }

@@ -3,6 +3,7 @@
 #include "reports/figures/figures.h"
 #include "sim/base/counter_names.h"
 #include "sim/kit/cases/cases.h"
+#include "sim/kit/cases/fault_points.h"
 #include "sim/kit/cases/long_outage.h"
 
 #include <inttypes.h>
@@ -78,11 +79,31 @@ static struct kit_fit if_run_has_own_database(const struct kit_target *target) {
 
 /* --- sink-down-for-long ----------------------------------------------------------------------- */
 
+/* Errors that leave a connection usable. The first that fits the sink is used. */
+static const struct kit_injection rejections[] = {
+    {"db.write", "db.error, error: timeout", .database = {SIM_WIRE_WRITE, SIM_WIRE_TIMEOUT}},
+    {"db.write", "db.error, error: outOfMemory",
+     .database = {SIM_WIRE_WRITE, SIM_WIRE_OUT_OF_MEMORY}},
+    {.event = "http.sent", .fault = "service.error, status: internal"}};
+
+/* More of them than a usual pool has connections, also with the broker's back-off of 10 s. */
+static void add_rejections(json_t *keys, const struct kit_target *target, uint64_t at_seconds) {
+    for (size_t i = 0; target->steady != NULL && i < KIT_COUNT(rejections); i++) {
+        if (kit_counter(target->steady, wg_phrase("reached.%s", rejections[i].event).text) > 0 &&
+            kit_injection_may_apply(&rejections[i], target, target->steady)) {
+            KIT_ADD(keys, "faults", "at: %" PRIu64 "s, fault: %s, times: 72, for: 12m", at_seconds,
+                    rejections[i].fault);
+            return;
+        }
+    }
+}
+
 /* The ten minutes count from the first flush that can meet the outage. */
 static json_t *ten_minute_keys(const struct kit_case *test, const struct kit_target *target) {
     json_t *keys = kit_case_keys(test, target);
     KIT_ADD(keys, "faults", "at: 5s, fault: sink.down, for: %" PRIu64 "s",
             600 + target->flush_seconds);
+    add_rejections(keys, target, 5 + 600 + target->flush_seconds);
     return keys;
 }
 
@@ -175,7 +196,8 @@ static const struct kit_case rows[] = {
      .expected = "keeps retrying for ten minutes, and then catches up",
      .workload = "rate: 1/s, until: 10s",
      .limits = "The outage also lasts [ten minutes for client libraries](outages.md#long-outages), "
-               "and retries must not be recursive.",
+               "and retries must not be recursive. A server then rejects up to 72 requests, which "
+               "must not [leak connections](outages.md#leaks-at-errors).",
      .yaml = "outage: clocks",
      .keeps_its_times = true,
      .keys = ten_minute_keys,

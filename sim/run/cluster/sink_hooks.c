@@ -76,6 +76,7 @@ void sim_cluster_note_hit(struct sim_cluster *c, const char *name,
     snprintf(hit.operation, sizeof hit.operation, "%s", operation->description);
     describe_call(operation->call, hit.call, sizeof hit.call);
     sim_hit_log_add(&log->hits, &hit);
+    c->run->black_box->fault_hits++;
     sim_observe_fault(c->plugins.exporters[hit.exporter].observer, name);
     sim_sequence_note(SIM_SEQUENCE_HIT, hit.exporter, partition, "%s: %s", name, hit.operation);
     if (c->exposure != NULL) {

@@ -61,6 +61,8 @@ static const char *reason_id(enum sim_breach breach) {
         return "backlog-unbounded";
     case SIM_BREACH_RESOURCES:
         return "resources-outlive-close";
+    case SIM_BREACH_ERROR_LEAK:
+        return "leak-at-errors";
     case SIM_BREACH_UNOPENED_CLOSE:
         return "close-without-open-fails";
     case SIM_BREACH_UNKNOWN_ARGUMENT:

@@ -1,0 +1,99 @@
+"""What an exporter leaks at the errors of its sink, and what it does without memory."""
+
+import shlex
+
+import pytest
+import python_targets
+from bench import VERDICT_ONLY, Bench, built
+from guided_suite import JOB, NATIVE, Guided, instrumented
+
+pytestmark = pytest.mark.slow
+
+SOURCE = "with_allocations.c"
+
+
+def errors(times):
+    return [{"at": "1500ms", "fault": "service.error", "times": times, "for": "90s"}]
+
+
+class Pools(Bench):
+    def target(self, defect, **keys):
+        keys |= {
+            "services": [{"id": "events", "type": "topic"}],
+            "cluster": {"brokers": 1, "replicationFactor": 1},
+            "workload": [{"process": "one-task", "rate": "1/s", "until": "3s"}],
+        }
+        args, sink = {"defect": defect, "url": "${sink.url}"}, {"service": "events"}
+        return python_targets.write(self.folder, "pooling_program.py", args, sink, **keys)
+
+    def run_of(self, code, defect, times):
+        target = self.target(defect, faults=errors(times), verify="brief")
+        (run,) = self.json(code, "run", target, "--seed", 1, "--shrink", "off")["runs"]
+        return run
+
+    def card(self, code, defect, *words):
+        words = ("test", self.target(defect), *VERDICT_ONLY, *words)
+        return " ".join(self.waggle(code, *words).stdout.split())
+
+    def test_the_card_finds_a_connection_that_each_error_leaks(self):
+        said = self.card(1, "connection", "--only", "sink-down-for-long")
+        self.assertIn("leaks a descriptor `socket:[N]` at errors", said)
+
+    def test_a_pool_of_fifty_may_fill_with_the_errors(self):
+        self.card(0, "none", "--only", "sink-down-for-long", "--require-complete")
+
+    def test_a_leak_of_threads_is_found_and_replayed(self):
+        run = self.run_of(1, "thread", 72)
+        (violation,) = run["violations"]
+        self.assertEqual(violation["reason"], "leak-at-errors")
+        self.assertIn("leaks a thread", violation["message"])
+        (replayed,) = self.json(1, *shlex.split(run["replay"])[1:])["runs"]
+        self.assertEqual(replayed["violations"][0]["message"], violation["message"])
+
+    def test_the_stall_of_an_empty_pool_names_the_leak(self):
+        run = self.run_of(1, "pool", 72)
+        self.assertRegex(run["evidence"]["growth"], r"socket.* grew by 9, .* during 10 errors")
+        self.run_of(0, "pool", 9)
+
+    def test_an_idle_exporter_is_stopped_early_and_shows_where_it_waits(self):
+        words = ("--only", "sink-down-for-long", "--case-timeout", "50s")
+        said = self.card(1, "pool-in-real-time", *words)
+        self.assertIn("was idle for 10", said)
+        self.assertRegex(said, r"it waits at .*borrow\(pooling_program.py:\d+\)")
+        self.assertIn('it last logged "the flush failed: the pool has no connection"', said)
+
+
+class Allocations(Guided):
+    def replay(self, code, bug, steps):
+        (self.folder / "a.life").write_text("waggle-life 1\n" + steps)
+        plugin = built(NATIVE / SOURCE, "-w", f"-DBUG={bug}")
+        return self.json(code, "fuzz", plugin, "--replay", "a.life", "--leaks=ignore")
+
+    def test_a_search_finds_an_unchecked_allocation_and_shrinks_it(self):
+        plugin = instrumented(SOURCE, "unchecked")
+        result = self.fuzz(1, 300, plugin, shrink="1m")
+        self.expect_line(result, SOURCE, "unchecked", "null")
+        steps = (self.folder / "out/finding.life").read_text().splitlines()[1:]
+        self.assertRegex(steps[0], r"^fail memory \d+ 1$")
+        self.assertLessEqual(len(steps), 3)
+
+    def test_an_error_and_a_deliberate_abort_pass(self):
+        for bug in ("none", "aborts"):
+            result = self.fuzz(0, 300, instrumented(SOURCE, bug))
+            self.assertGreater(result["libfuzzer_runs"], 270)
+
+    def test_a_leak_after_a_failed_allocation_is_found(self):
+        self.need_leak_sanitizer()
+        result = self.fuzz(1, 300, instrumented(SOURCE, "forgets_batch"))
+        self.assertIn("memory leak", result["finding"]["evidence"]["error"])
+
+    def test_a_step_counts_only_the_allocations_of_the_plugin(self):
+        """They are the instance, the batch and the copy of the record."""
+        for spared, code in enumerate((0, 1, 1, 0)):
+            result = self.replay(code, "drops_record", f"fail memory {spared} 1\n{JOB}")
+            if code == 1:
+                self.assertIn("was not durable", result["finding"]["happened"])
+
+    def test_an_abort_with_another_cause_stays_a_finding(self):
+        self.replay(0, "aborts", f"fail memory 0 9\n{JOB}")
+        self.replay(1, "aborts_anyway", f"fail memory 2 1\n{JOB}")

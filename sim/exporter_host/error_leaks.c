@@ -9,7 +9,7 @@
 #include <string.h>
 
 enum { SAMPLE_EVERY = 8 };
-enum { LARGEST_POOL = 50, SPARE = 5, NOTABLE_GROWTH = 4 };
+enum { LARGEST_POOL = 50, SPARE = 2, NOTABLE_GROWTH = 4 };
 enum { LINGER_MS = 3000, LINGER_STEP_MS = 50 }; /* a thread may only be waiting to retry */
 
 struct growth {

@@ -2,6 +2,7 @@
  * exporter's sink (kit_fault_for). */
 #include "reports/figures/figures.h"
 #include "sim/base/counter_names.h"
+#include "sim/base/memory.h"
 #include "sim/kit/cases/cases.h"
 #include "sim/kit/cases/fault_points.h"
 #include "sim/kit/cases/long_outage.h"
@@ -86,16 +87,35 @@ static const struct kit_injection rejections[] = {
      .database = {SIM_WIRE_WRITE, SIM_WIRE_OUT_OF_MEMORY}},
     {.event = "http.sent", .fault = "service.error, status: internal"}};
 
-/* More of them than a usual pool has connections, also with the broker's back-off of 10 s. */
-static void add_rejections(json_t *keys, const struct kit_target *target, uint64_t at_seconds) {
+static const struct kit_injection *fitting_rejection(const struct kit_target *target) {
     for (size_t i = 0; target->steady != NULL && i < KIT_COUNT(rejections); i++) {
         if (kit_counter(target->steady, wg_phrase("reached.%s", rejections[i].event).text) > 0 &&
             kit_injection_may_apply(&rejections[i], target, target->steady)) {
-            KIT_ADD(keys, "faults", "at: %" PRIu64 "s, fault: %s, times: 72, for: 12m", at_seconds,
-                    rejections[i].fault);
-            return;
+            return &rejections[i];
         }
     }
+    return NULL;
+}
+
+/* More of them than a usual pool has connections, also with the broker's back-off of 10 s. They
+ * hit new records, so that no batch fails for more than ten minutes. */
+static void add_rejections(json_t *keys, const struct kit_target *target, uint64_t at_seconds) {
+    enum { LOAD_SECONDS = 3, LONGEST_FLUSH_SECONDS = 10 };
+    const struct kit_injection *rejection = fitting_rejection(target);
+    json_t *loads = json_object_get(keys, "workload");
+    size_t count = json_array_size(loads);
+    if (rejection == NULL || count == 0 || target->flush_seconds > LONGEST_FLUSH_SECONDS) {
+        return;
+    }
+    for (size_t i = 0; i < count; i++) {
+        json_t *again = sim_must(json_deep_copy(json_array_get(loads, i)));
+        json_object_del(json_object_get(again, "workers"), "until");
+        KIT_SET(again, "from: %" PRIu64 "s, until: %" PRIu64 "s", at_seconds,
+                at_seconds + LOAD_SECONDS);
+        json_array_append_new(loads, again);
+    }
+    KIT_ADD(keys, "faults", "at: %" PRIu64 "s, fault: %s, times: 72, for: 10m", at_seconds,
+            rejection->fault);
 }
 
 /* The ten minutes count from the first flush that can meet the outage. */
@@ -103,7 +123,7 @@ static json_t *ten_minute_keys(const struct kit_case *test, const struct kit_tar
     json_t *keys = kit_case_keys(test, target);
     KIT_ADD(keys, "faults", "at: 5s, fault: sink.down, for: %" PRIu64 "s",
             600 + target->flush_seconds);
-    add_rejections(keys, target, 5 + 600 + target->flush_seconds);
+    add_rejections(keys, target, 5 + 600 + target->flush_seconds + 60);
     return keys;
 }
 
@@ -196,8 +216,8 @@ static const struct kit_case rows[] = {
      .expected = "keeps retrying for ten minutes, and then catches up",
      .workload = "rate: 1/s, until: 10s",
      .limits = "The outage also lasts [ten minutes for client libraries](outages.md#long-outages), "
-               "and retries must not be recursive. A server then rejects up to 72 requests, which "
-               "must not [leak connections](outages.md#leaks-at-errors).",
+               "and retries must not be recursive. A server later rejects up to 72 requests, "
+               "which must not [leak connections](outages.md#leaks-at-errors).",
      .yaml = "outage: clocks",
      .keeps_its_times = true,
      .keys = ten_minute_keys,

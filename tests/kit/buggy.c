@@ -47,6 +47,9 @@ static const char *behind(struct wg_exporter_str in, const char *part) {
 static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx *ctx) {
     static const char *const names[] = {BUGS(AS_TEXT)};
     struct buggy *b = malloc(sizeof *b);
+    if (b == NULL) {
+        return NULL;
+    }
     *b = (struct buggy){.host = host, .ctx = ctx, .last = -1};
     for (enum bug bug = 0; bug < BUG_COUNT; bug++) {
         b->bug = behind(host->args_json(ctx), names[bug]) != NULL ? bug : b->bug;
@@ -122,7 +125,9 @@ static bool refuses(const struct buggy *b, const struct wg_exporter_record *r,
 static void misbehave(struct buggy *b, int64_t position, struct wg_exporter_str json) {
     char line[64];
     if (b->bug == BUG_overflow) {
-        scratch = malloc(WORKER_ROOM);
+        if ((scratch = malloc(WORKER_ROOM)) == NULL) {
+            abort();
+        }
         copy_worker(json, scratch, WORKER_ROOM); /* by one byte, which only a sanitizer notices */
         free(scratch);
     } else if (b->bug == BUG_chatty || b->bug == BUG_last_words) {

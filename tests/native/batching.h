@@ -33,6 +33,9 @@ static void warn(const struct batch *batch, const char *text) {
 
 static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx *ctx) {
     struct batch *batch = calloc(1, sizeof *batch);
+    if (batch == NULL) {
+        return NULL;
+    }
     *batch = (struct batch){.host = host, .ctx = ctx};
     return batch;
 }
@@ -59,7 +62,7 @@ static int32_t configure(void *instance) {
     batch->url = strdup(url != NULL ? url : "");
     json_decref(args);
     struct wg_exporter_filter events = {sizeof events, 0, 1, {~0ull, ~0ull, ~0ull, ~0ull}};
-    return batch->host->set_filter(batch->ctx, &events);
+    return batch->url != NULL ? batch->host->set_filter(batch->ctx, &events) : WG_EXPORTER_RETRY;
 }
 
 static int32_t flush(void *instance) {
@@ -87,7 +90,10 @@ static int32_t export_record(void *instance, const struct wg_exporter_record *re
     }
     struct wg_exporter_str json = batch->host->record_json(batch->ctx, record);
     batch->positions[batch->count] = record->position;
-    batch->documents[batch->count++] = strndup(json.ptr, json.len);
+    if ((batch->documents[batch->count] = strndup(json.ptr, json.len)) == NULL) {
+        return WG_EXPORTER_RETRY;
+    }
+    batch->count++;
     return WG_EXPORTER_OK;
 }
 

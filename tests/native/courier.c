@@ -198,6 +198,9 @@ static int32_t flush(void *instance) {
 
 static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx *ctx) {
     struct courier *c = calloc(1, sizeof *c);
+    if (c == NULL) {
+        return NULL;
+    }
     c->host = host;
     c->ctx = ctx;
     return c;
@@ -254,8 +257,11 @@ static int32_t export_record(void *instance, const struct wg_exporter_record *re
     }
     c->last = record->position + (is(c, "acks_ahead") && json.len > LARGE);
     if (!is(c, "drops_large") || json.len <= LARGE) {
-        c->events[c->count++] =
-            (struct event){record->position, record->key, strndup(json.ptr, json.len)};
+        char *copy = strndup(json.ptr, json.len);
+        if (copy == NULL) {
+            abort();
+        }
+        c->events[c->count++] = (struct event){record->position, record->key, copy};
     }
     return WG_EXPORTER_OK;
 }

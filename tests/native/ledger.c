@@ -73,6 +73,9 @@ static int32_t configure(void *instance) {
     const char *path = json_string_value(json_object_get(args, "path"));
     l->path = strdup(path ? path : ":memory:");
     json_decref(args);
+    if (!l->path) {
+        return WG_EXPORTER_RETRY;
+    }
     struct wg_exporter_filter events = {sizeof events, 0, 1, {~0ull, ~0ull, ~0ull, ~0ull}};
 #ifdef ONLY_JOBS
     events.value_types[0] = 1; /* the bit of JOB */
@@ -82,8 +85,11 @@ static int32_t configure(void *instance) {
 
 static int32_t fail(struct ledger *l) {
     char *message = malloc(512); /* leak */
-    snprintf(message, 512, "write failed: %s", l->db ? sqlite3_errmsg(l->db) : "the sink is down");
-    l->host->log(l->ctx, 0, text(message));
+    if (message) {
+        snprintf(message, 512, "write failed: %s",
+                 l->db ? sqlite3_errmsg(l->db) : "the sink is down");
+        l->host->log(l->ctx, 0, text(message));
+    }
     if (BUG != leak) {
         free(message);
     }
@@ -159,7 +165,7 @@ static int32_t open_it(void *instance) {
     if (!l->rows) {
         l->rows = calloc(BATCH, sizeof *l->rows);
     }
-    if (!connect_db(l)) {
+    if (!l->rows || !connect_db(l)) {
         return fail(l);
     }
     return l->host->schedule(l->ctx, FLUSH_TIMER, SECOND);
@@ -200,11 +206,17 @@ static int32_t export_record(void *instance, const struct wg_exporter_record *re
         return WG_EXPORTER_OK;
     }
     struct wg_exporter_str json = l->host->record_json(l->ctx, record);
+    char *copy = strndup(json.ptr, json.len);
+    char *wire = BUG != borrowed ? malloc(record->value.len + 1) : NULL;
+    if (!copy || (!wire && BUG != borrowed)) {
+        free(copy);
+        free(wire);
+        return WG_EXPORTER_RETRY;
+    }
     struct row *r = &l->rows[l->count++];
-    *r = (struct row){record->position, record->key, strndup(json.ptr, json.len), record->value.ptr,
-                      record->value.len};
+    *r = (struct row){record->position, record->key, copy, record->value.ptr, record->value.len};
     if (BUG != borrowed) {
-        r->wire = memcpy(malloc(r->wire_length + 1), r->wire, r->wire_length);
+        r->wire = memcpy(wire, r->wire, r->wire_length);
     }
     l->last = record->position;
     audit(l, r->json);

@@ -58,6 +58,9 @@ static bool touch_own_database(void) {
 
 static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx *ctx) {
     struct store *store = calloc(1, sizeof *store);
+    if (store == NULL) {
+        return NULL;
+    }
     struct wg_exporter_str args = host->args_json(ctx);
     char text[1100];
     snprintf(text, sizeof text, "%.*s", (int)args.len, args.ptr);

@@ -264,6 +264,9 @@ static void *work(void *instance) {
 
 static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx *ctx) {
     struct worker *w = calloc(1, sizeof *w);
+    if (w == NULL) {
+        return NULL;
+    }
     w->host = host;
     w->ctx = ctx;
     return w;
@@ -273,6 +276,9 @@ static int32_t configure(void *instance) {
     struct worker *w = instance;
     struct wg_exporter_str given = w->host->args_json(w->ctx);
     char *args = strndup(given.ptr, given.len);
+    if (args == NULL) {
+        return WG_EXPORTER_RETRY;
+    }
     const char *host = strstr(args, "127.0.0.1:");
     if (host != NULL) {
         w->port = strtol(strchr(host, ':') + 1, NULL, 10);
@@ -295,7 +301,9 @@ static int enqueue(struct worker *w, int64_t position, struct wg_exporter_str js
     int has_room = w->accepted - w->acknowledged < ROOM;
     if (has_room) {
         free(w->lines[w->accepted % ROOM]);
-        w->lines[w->accepted % ROOM] = strndup(json.ptr, json.len);
+        if ((w->lines[w->accepted % ROOM] = strndup(json.ptr, json.len)) == NULL) {
+            abort();
+        }
         w->positions[w->accepted++ % ROOM] = position;
     }
 #ifdef RACE

@@ -135,6 +135,9 @@ static int insert_all(struct courier *c, const char *path) {
 /* Through a link beside the database, to the file `beside` or else to a new one. */
 static void write_note(const struct courier *c) {
     char path[4096], *note = strdup("note");
+    if (note == NULL) {
+        abort();
+    }
     snprintf(path, sizeof path, "%s.note", argument(c, "database"));
     int fd = argument(c, "beside") == NULL || symlink(argument(c, "beside"), path) == 0
                  ? open(path, O_WRONLY | O_CREAT, 0644)

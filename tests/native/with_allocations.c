@@ -6,6 +6,9 @@
 #include <string.h>
 
 enum bug { none, aborts, aborts_anyway, unchecked, forgets_batch, drops_record };
+#ifndef BUG
+#define BUG none
+#endif
 enum { FLUSH_TIMER = 1, FLUSH_NS = 500000000, MOST_RECORDS = 100 };
 
 struct entry {

@@ -11,74 +11,50 @@ static void on_return(struct sim_judges *b, const struct sim_fact *fact) {
     judge_weigh(b, RULE_PLUGIN_CONTRACT);
 }
 
+static const struct {
+    enum sim_breach breach;
+    const char *id;
+} breach_ids[] = {
+    {SIM_BREACH_PHASE, "call-not-allowed"},
+    {SIM_BREACH_RESULT, "invalid-result"},
+    {SIM_BREACH_FATAL, "returned-fatal"},
+    {SIM_BREACH_ACK, "negative-position"},
+    {SIM_BREACH_LIMIT, "limit-exceeded"},
+    {SIM_BREACH_ARGUMENT, "invalid-argument"},
+    {SIM_BREACH_FORK, "forked"},
+    {SIM_BREACH_TOO_MANY_ACTIONS, "too-many-actions"},
+    {SIM_BREACH_METADATA_TOO_LARGE, "metadata-too-large"},
+    {SIM_BREACH_INVALID_FILTER, "invalid-filter"},
+    {SIM_BREACH_INVALID_DELAY, "invalid-delay"},
+    {SIM_BREACH_NOTHING_PENDING, "nothing-pending"},
+    {SIM_BREACH_WRONG_RECORD_SKIPPED, "wrong-record-skipped"},
+    {SIM_BREACH_WRONG_RECORD_JSON, "wrong-record-json"},
+    {SIM_BREACH_INVALID_FILE_NAME, "invalid-file-name"},
+    {SIM_BREACH_INVALID_HTTP_REQUEST, "invalid-http-request"},
+    {SIM_BREACH_INVALID_HTTP_RESPONSE, "invalid-http-response"},
+    {SIM_BREACH_EXCHANGE_IN_USE, "exchange-in-use"},
+    {SIM_BREACH_TOO_MANY_METRICS, "too-many-metrics"},
+    {SIM_BREACH_INVALID_METRIC, "invalid-metric"},
+    {SIM_BREACH_NO_TIMEOUT, "no-timeout"},
+    {SIM_BREACH_MISCONFIGURED, "misconfigured"},
+    {SIM_BREACH_BACKLOG, "backlog-unbounded"},
+    {SIM_BREACH_RESOURCES, "resources-outlive-close"},
+    {SIM_BREACH_ERROR_LEAK, "leak-at-errors"},
+    {SIM_BREACH_UNOPENED_CLOSE, "close-without-open-fails"},
+    {SIM_BREACH_UNKNOWN_ARGUMENT, "unknown-argument-accepted"},
+    {SIM_BREACH_LICENSE_KEY, "license-key-logged"},
+    {SIM_BREACH_DATABASE_FORGOTTEN, "database-forgotten"},
+    {SIM_BREACH_STACK_GROWS, "stack-grows"},
+    {SIM_BREACH_RETRY_GROWS, "retry-grows"},
+    {SIM_BREACH_CLOSE_BLOCKS, "close-blocks"},
+    {SIM_BREACH_MEMORY_GROWS, "memory-grows"},
+};
+
 static const char *reason_id(enum sim_breach breach) {
-    switch (breach) {
-    case SIM_BREACH_PHASE:
-        return "call-not-allowed";
-    case SIM_BREACH_RESULT:
-        return "invalid-result";
-    case SIM_BREACH_FATAL:
-        return "returned-fatal";
-    case SIM_BREACH_ACK:
-        return "negative-position";
-    case SIM_BREACH_LIMIT:
-        return "limit-exceeded";
-    case SIM_BREACH_ARGUMENT:
-        return "invalid-argument";
-    case SIM_BREACH_FORK:
-        return "forked";
-    case SIM_BREACH_TOO_MANY_ACTIONS:
-        return "too-many-actions";
-    case SIM_BREACH_METADATA_TOO_LARGE:
-        return "metadata-too-large";
-    case SIM_BREACH_INVALID_FILTER:
-        return "invalid-filter";
-    case SIM_BREACH_INVALID_DELAY:
-        return "invalid-delay";
-    case SIM_BREACH_NOTHING_PENDING:
-        return "nothing-pending";
-    case SIM_BREACH_WRONG_RECORD_SKIPPED:
-        return "wrong-record-skipped";
-    case SIM_BREACH_WRONG_RECORD_JSON:
-        return "wrong-record-json";
-    case SIM_BREACH_INVALID_FILE_NAME:
-        return "invalid-file-name";
-    case SIM_BREACH_INVALID_HTTP_REQUEST:
-        return "invalid-http-request";
-    case SIM_BREACH_INVALID_HTTP_RESPONSE:
-        return "invalid-http-response";
-    case SIM_BREACH_EXCHANGE_IN_USE:
-        return "exchange-in-use";
-    case SIM_BREACH_TOO_MANY_METRICS:
-        return "too-many-metrics";
-    case SIM_BREACH_INVALID_METRIC:
-        return "invalid-metric";
-    case SIM_BREACH_NO_TIMEOUT:
-        return "no-timeout";
-    case SIM_BREACH_MISCONFIGURED:
-        return "misconfigured";
-    case SIM_BREACH_BACKLOG:
-        return "backlog-unbounded";
-    case SIM_BREACH_RESOURCES:
-        return "resources-outlive-close";
-    case SIM_BREACH_ERROR_LEAK:
-        return "leak-at-errors";
-    case SIM_BREACH_UNOPENED_CLOSE:
-        return "close-without-open-fails";
-    case SIM_BREACH_UNKNOWN_ARGUMENT:
-        return "unknown-argument-accepted";
-    case SIM_BREACH_LICENSE_KEY:
-        return "license-key-logged";
-    case SIM_BREACH_DATABASE_FORGOTTEN:
-        return "database-forgotten";
-    case SIM_BREACH_STACK_GROWS:
-        return "stack-grows";
-    case SIM_BREACH_RETRY_GROWS:
-        return "retry-grows";
-    case SIM_BREACH_CLOSE_BLOCKS:
-        return "close-blocks";
-    case SIM_BREACH_MEMORY_GROWS:
-        return "memory-grows";
+    for (size_t i = 0; i < sizeof breach_ids / sizeof *breach_ids; i++) {
+        if (breach_ids[i].breach == breach) {
+            return breach_ids[i].id;
+        }
     }
     return "unknown";
 }

@@ -108,7 +108,7 @@ void kit_add_guided_figures(struct wg_overview *summary, const struct kit_comman
     struct kit_lines lines = guided->lines;
     if (command->replay == NULL) {
         wg_overview_add(summary, WG_ROW_FIGURE, "libFuzzer",
-                        "%s, %s of them with a failure of the sink; %s also ran in the cluster",
+                        "%s, %s of them with an injected failure; %s also ran in the cluster",
                         wg_counted(guided->inputs, "input").text,
                         wg_count(guided->counts.with_failures).text,
                         wg_count(guided->inputs_in_cluster).text);

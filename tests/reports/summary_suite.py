@@ -89,7 +89,9 @@ class Summary(Case):
             f"delivered again {max(self.duplicates()):,} at worst", self.fits(out, FAILURE)
         )
         self.assertRegex(self.fits(out, FAILURE), "due to failover .* due to broker.kill")
-        self.assertRegex(self.fits(out, FAILURE), "This is the time from .* fault broker.kill for")
+        self.assertRegex(
+            self.fits(out, FAILURE), "This is the time from .* fault leader of partition 1 killed"
+        )
         self.formats_agree(out)
         checked = 0
         for rows, command in zip(re.split(r"(?m)^  repeat .*", out), commands(out), strict=False):

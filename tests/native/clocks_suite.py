@@ -139,6 +139,7 @@ class Behind(Clocks):
         said = self.rows(4, "test", scenario, "--only", "steady", "--no-code-coverage")
         self.assertIn("its clock fell behind virtual time in nanosleep", said)
         said = self.rows(4, "fuzz", scenario, "--replay", "one.life", "--leaks", "ignore")
+        self.assertNotRegex(said, "contradict|consistent records")
         self.assertIn("its clock fell behind virtual time in nanosleep", said)
 
     def test_a_thread_whose_clock_has_followed_is_stuck(self):

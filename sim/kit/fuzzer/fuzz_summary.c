@@ -137,8 +137,10 @@ struct wg_notices kit_search_notices(const struct kit_command *command,
                                     is_scenario);
     }
     if (outcome->finding == NULL) {
-        kit_add_delivery_notices(&notices, command, &outcome->guided->counts,
-                                 !outcome->is_sink_unseen);
+        if (outcome->guided->slow_clock.text[0] == '\0') { /* or its gap is the explanation */
+            kit_add_delivery_notices(&notices, command, &outcome->guided->counts,
+                                     !outcome->is_sink_unseen);
+        }
         kit_add_guidance_notices(&notices, command, outcome->guided, outcome->why_unguided);
         kit_add_input_notices(&notices, command, outcome->census);
     }

@@ -11,6 +11,7 @@ import urllib.request
 import pytest
 from bench import WAGGLE
 from native_evidence_suite import built
+from threads_suite import worker
 
 pytestmark = pytest.mark.slow
 
@@ -96,6 +97,39 @@ def server():
         threading.Thread(target=counting.serve_forever, daemon=True).start()
         yield counting
         counting.shutdown()
+
+
+def reports_rarely(folder, server, partitions, *flags, ms=20000):
+    """Posts each record at once, but acknowledges only every `ms`, by its own clock."""
+    return scenario(
+        folder,
+        worker(f"-DREPORT_MS={ms}", *flags),
+        "${sink.url}",
+        {"url": f"http://127.0.0.1:{server.server_port}", "reconnectLimit": "0s"},
+        cluster={**ONE_BROKER, "partitions": partitions},
+        workload=[{"process": "one-task", "rate": "1/s", "until": "15s", "trickle": "4s"}],
+        expect=[{"that": "figure", "name": "catchUp", "max": "60s"}],
+        tolerate=[{"untested": "unchecked-output", "reason": "the server only counts"}],
+        verify="brief",
+    )
+
+
+@pytest.mark.parametrize("setup", [(2,), (1, "-DPINGS")], ids=["stores", "pings-alone"])
+def test_a_worker_that_acknowledges_rarely_passes(waggle, tmp_path, server, setup):
+    waggle("run", reports_rarely(tmp_path, server, *setup), "--seed", 1, "--shrink", "off")
+
+
+def test_a_clock_that_is_held_for_a_lease_is_a_gap(waggle, tmp_path, server):
+    path = reports_rarely(tmp_path, server, 2, "-DPINGS", ms=180000)  # long after the load
+    said = waggle("run", path, "--seed", 1, "--shrink", "off", code=4).stdout
+    assert "as if it waited for a lease" in " ".join(said.split())
+
+
+def test_a_worker_that_polls_and_never_acknowledges_is_stuck(waggle, tmp_path, server):
+    path = reports_rarely(tmp_path, server, 2, "-DPINGS", ms=10**12)
+    said = waggle("run", path, "--seed", 1, "--shrink", "off", code=1).stdout
+    assert "never-acknowledges" in said
+    assert server.requests < 4000
 
 
 def ask(address, route, body):

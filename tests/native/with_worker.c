@@ -3,7 +3,8 @@
  * before each batch, which the timer then gives to the default sink.
  *
  * -DFIRST=NAME names a function that the worker calls once, and -DLATER=NAME one for a special
- * record. -DPROGRAM makes it a program that stores nothing. With -DCANCELS, `close` ends a wait. */
+ * record. -DPROGRAM makes it a program that stores nothing. With -DCANCELS, `close` ends a wait.
+ * With -DREPORT_MS=N, the timer learns only that often what is finished. */
 #define _GNU_SOURCE
 #include "waits.h"
 
@@ -31,7 +32,8 @@ struct worker {
     pthread_cond_t changed;
     char *lines[ROOM]; /* a ring */
     int64_t positions[ROOM];
-    long accepted, finished, acknowledged;
+    long accepted, finished, reported, acknowledged;
+    int64_t reported_at;
     int is_closing;
     _Atomic int is_exposed; /* with -DRACE, a timer must not come now */
     _Atomic int is_lost; /* the worker is in a deadlock, and is not waited for */
@@ -226,6 +228,27 @@ static int stores_itself(const struct worker *w) {
     return w->port != 0 || w->folder[0] != '\0';
 }
 
+/* With -DPINGS, an idle worker posts its latest record again each second. */
+static void await_records(struct worker *w) {
+#ifdef REPORT_MS
+    struct timespec until = after(CLOCK_REALTIME, 1000);
+    int is_idle = pthread_cond_timedwait(&w->changed, &w->lock, &until) != 0;
+    if (now_ms() - w->reported_at >= REPORT_MS) {
+        w->reported = w->finished;
+        w->reported_at = now_ms();
+    }
+#ifdef PINGS
+    pthread_mutex_unlock(&w->lock);
+    if (is_idle && w->finished > 0) {
+        post(w, w->lines[(w->finished - 1) % ROOM]);
+    }
+    pthread_mutex_lock(&w->lock);
+#endif
+#else
+    pthread_cond_wait(&w->changed, &w->lock);
+#endif
+}
+
 static void *work(void *instance) {
     struct worker *w = instance;
     sigset_t all;
@@ -238,7 +261,7 @@ static void *work(void *instance) {
     while (!w->is_closing) {
         long from = w->finished, to = w->accepted;
         if (from == to) {
-            pthread_cond_wait(&w->changed, &w->lock);
+            await_records(w);
             continue;
         }
         pthread_mutex_unlock(&w->lock);
@@ -322,7 +345,11 @@ static int32_t export_record(void *instance, const struct wg_exporter_record *re
 
 static long finished(struct worker *w) {
     pthread_mutex_lock(&w->lock); /* caller */
+#ifdef REPORT_MS
+    long count = w->reported;
+#else
     long count = w->finished;
+#endif
     pthread_mutex_unlock(&w->lock);
     return count;
 }

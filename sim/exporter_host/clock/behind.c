@@ -11,6 +11,8 @@
 static const struct {
     const char *cause, *remedy;
 } obstacles[SIM_OBSTACLES] = {
+    [SIM_OBSTACLE_LEASE] = {"it polls its server as if it waited for a lease",
+                            "acknowledge sooner, or send no heartbeats in tests"},
     [SIM_OBSTACLE_TICKS] = {"its threads wake too often",
                             "wait once for the whole delay, or use a longer tick in tests"},
     [SIM_OBSTACLE_WORK] = {"a thread does not stop working", "let it block while it has no work"},

@@ -9,7 +9,8 @@
 /* Why a clock cannot move now. */
 enum sim_obstacle {
     SIM_OBSTACLE_NONE,
-    SIM_OBSTACLE_INTENDED, /* the process races, retries without a pause, or polls its server */
+    SIM_OBSTACLE_INTENDED, /* the process races, or retries without a pause */
+    SIM_OBSTACLE_LEASE,    /* it polls its server, whose clock does not jump */
     SIM_OBSTACLE_TICKS,    /* the budget of wake-ups is spent */
     /* With the following ones, Waggle does not know that the threads have done all they can. */
     SIM_OBSTACLE_WORK,

@@ -116,6 +116,7 @@ void sim_flush_note_return(struct wg_exporter_ctx *ctx) {
     bool is_in_timer = ctx->call->kind == WG_PLUGIN_TIMER && !timer->is_idle_call;
     timer->has_failed |= ctx->error[0] != '\0';
     if (ctx->call->kind == WG_PLUGIN_EXPORT) {
+        ctx->port->jumps.offers += timer->offered != ctx->call->record->position;
         timer->offered = ctx->call->record->position;
     } else if (is_in_timer) {
         note_timer(ctx, habits);

@@ -15,6 +15,7 @@
 /* A run waits that long for an acknowledgement. An exporter whose clock has followed is stuck. */
 #define ENOUGH_IN_VAIN (5 * WG_MINUTE)
 #define RESERVED_LEAD (8 * WG_MINUTE)
+#define LONGEST_HOLD WG_MINUTE /* of a clock whose process may be waiting for a lease */
 #define FIRST_PAUSE (10 * WG_US)
 #define LONGEST_PAUSE (2 * WG_MS)
 
@@ -171,6 +172,13 @@ static bool may_wake(const struct catch_up *up, uint32_t wakes) {
             sim_follow_has_budget(&up->ctx->port->jumps));
 }
 
+/* Native code then gets the time back, because it may only be waiting for a deadline of its own. */
+static bool is_held_for_lease(const struct catch_up *up) {
+    const struct sim_follower *follower = &up->clock->follower;
+    return follower->polls >= MOST_POLLS && (!sim_program_clock_is_native(up->clock) ||
+                                             up->ctx->now - follower->polled_at < LONGEST_HOLD);
+}
+
 static enum sim_obstacle follow_deadlines(struct catch_up *up) {
     struct sim_plugin_port *port = up->ctx->port;
     struct sim_follower *follower = &up->clock->follower;
@@ -186,8 +194,8 @@ static enum sim_obstacle follow_deadlines(struct catch_up *up) {
         }
         wg_time length = MIN(follower->lag, up->seen.left);
         bool wakes_thread = length == up->seen.left;
-        if (follower->polls >= MOST_POLLS) {
-            return SIM_OBSTACLE_INTENDED;
+        if (is_held_for_lease(up)) {
+            return SIM_OBSTACLE_LEASE;
         }
         if (length > allowance_of(port, up->owed_for >= 0)) {
             return SIM_OBSTACLE_SIGNATURES;
@@ -230,12 +238,22 @@ static wg_time debt_of_process(const struct wg_exporter_ctx *ctx) {
     return longest;
 }
 
-/* A client that keeps getting responses, and acknowledges nothing, may be waiting for a lease. That
- * expires by the server's clock, so its own must not run away. */
+/* A client that keeps getting responses without new records, and acknowledges nothing, may be
+ * waiting for a lease. That expires by the server's clock, so its own must not run away. Only
+ * another instance or a lost connection can hold one. */
+static bool has_polled(const struct catch_up *up) {
+    const struct sim_plugin_port *port = up->ctx->port;
+    const struct sim_follower *follower = &up->clock->follower;
+    const struct sim_plugin_exporter *options = &port->options.exporters[up->ctx->exporter];
+    return (options->has_proxy || options->sink == SIM_SINK_REAL) &&
+           (port->jumps.faults > 0 || port->jumps.opens > 1) &&
+           port->jumps.responses != follower->responses;
+}
+
 static void note_events(const struct catch_up *up) {
     const struct sim_plugin_port *port = up->ctx->port;
     struct sim_follower *follower = &up->clock->follower;
-    const struct sim_plugin_exporter *options = &port->options.exporters[up->ctx->exporter];
+    bool is_export = up->ctx->call->kind == WG_PLUGIN_EXPORT;
     uint64_t events = port->jumps.progress + failures_of(port);
     if (follower->excuse != SIM_OBSTACLE_NONE && port->jumps.progress != follower->progress) {
         /* It was not stuck after all. */
@@ -245,14 +263,16 @@ static void note_events(const struct catch_up *up) {
     }
     if (events != follower->events || up->owed_for < 0) {
         follower->in_vain = follower->polls = 0;
-    } else if (up->ctx->call->kind != WG_PLUGIN_EXPORT) {
-        follower->polls += (options->has_proxy || options->sink == SIM_SINK_REAL) &&
-                           port->jumps.responses != follower->responses;
+    } else if (port->jumps.offers != follower->offers) {
+        follower->polls = 0;
+    } else if (!is_export && follower->polls < MOST_POLLS && has_polled(up)) {
+        follower->polls++;
+        follower->polled_at = up->ctx->now;
     }
     follower->events = events;
     follower->progress = port->jumps.progress;
-    follower->responses = up->ctx->call->kind != WG_PLUGIN_EXPORT ? port->jumps.responses
-                                                                  : follower->responses;
+    follower->offers = port->jumps.offers;
+    follower->responses = is_export ? follower->responses : port->jumps.responses;
 }
 
 /* Time that was not followed is kept for as long as a record has been waiting. It matters if a
@@ -269,7 +289,9 @@ static void keep_lag(const struct catch_up *up, enum sim_obstacle obstacle) {
     if (follower->lag - MAX(left, 0) <= TOLERATED_LATENESS) {
         return;
     }
-    if (follower->in_vain < ENOUGH_IN_VAIN) {
+    if (obstacle == SIM_OBSTACLE_LEASE) {
+        follower->excuse = obstacle;
+    } else if (follower->in_vain < ENOUGH_IN_VAIN) {
         sim_behind_report(up->ctx, obstacle, next, up->seen);
     } else {
         follower->lag = 0;

@@ -29,6 +29,7 @@ struct sim_jumps {
     wg_time followed;      /* the part of `skipped` that only keeps up with virtual time */
     uint64_t wakes;        /* of threads, for that purpose */
     uint64_t progress;     /* acknowledgements of new positions */
+    uint64_t offers;       /* of records, without the retries */
     uint64_t faults, file_errors, responses, opens;
     bool had_response; /* since the last jump */
     bool is_granting;  /* Waggle waits only in case a thread of the exporter needs the time */

@@ -25,11 +25,12 @@ struct sim_follower {
     wg_time lag;             /* that it has yet to follow */
     wg_time skipped;         /* in order to follow */
     wg_time in_vain;         /* followed since the latest acknowledgement or fault */
-    uint32_t polls;          /* timer calls since then before which its server has responded */
+    uint32_t polls;          /* timer calls after a response, since then or a new record */
+    wg_time polled_at;       /* the virtual time of the latest that was counted */
     uint32_t overruns;       /* waits in a row after which a thread was still at work */
     uint32_t excuse;         /* enum sim_obstacle, if it fell behind while it seemed stuck */
-    uint64_t events, progress, responses; /* the run's counts at its latest catch-up */
-    uint64_t latest_response;             /* by the same count */
+    uint64_t events, progress, responses, offers; /* the run's counts at its latest catch-up */
+    uint64_t latest_response;                     /* by the same count */
     wg_time skipped_by_then;
 };
 

@@ -4,6 +4,7 @@
 
 #include "reports/figures/figures.h"
 #include "reports/figures/place.h"
+#include "reports/figures/usage.h"
 #include "reports/html/html.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
@@ -96,6 +97,15 @@ static void put_table(const struct row *rows, uint32_t count, FILE *out) {
     wg_html_table_end(&table, count > ROWS_SHOWN ? count - ROWS_SHOWN : 0);
 }
 
+/* The results of earlier releases have an exporter's backlog, but not that of each partition. */
+static bool knows_backlogs(const struct wg_run_result *run) {
+    bool is_known = run->usage != NULL && run->usage->backlog_count == 0;
+    for (uint32_t i = 0; i < run->export_count; i++) {
+        is_known = is_known || run->exports[i].largest_backlog > 0;
+    }
+    return is_known;
+}
+
 void wg_put_places(const struct wg_run_result *run, FILE *out) {
     uint32_t places = run->export_count > 0 ? run->export_count : wg_partition_count(run);
     uint32_t count = 0;
@@ -119,9 +129,9 @@ void wg_put_places(const struct wg_run_result *run, FILE *out) {
         }
         if (count < places) {
             wg_html(out,
-                    "<p><small>%u of %u rows are left out: no loss, duplicate, backlog or time "
+                    "<p><small>%u of %u rows are left out: no loss, duplicate%s or time "
                     "without a leader was found there.</small></p>\n",
-                    places - count, places);
+                    places - count, places, knows_backlogs(run) ? ", backlog" : "");
         }
         wg_html_fold_end(out);
     }

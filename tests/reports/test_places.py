@@ -77,6 +77,16 @@ def test_duplicates_name_their_partition(waggle):
     assert (place["partition"], place["exporter"], place["value"]) == (5, "archive", count)
 
 
+def test_a_result_without_the_backlogs_of_partitions_denies_none(waggle):
+    write(cluster=FIVE, faults=[KILL, {"at": "2s", "fault": "sink.down", "for": "8s"}])
+    _, results = run(waggle)
+    assert results["runs"][0]["usage"]["backlogs"]
+    for path in Path("out").glob("*json"):
+        path.write_text(path.read_text().replace('"largest_backlog"', '"of_a_later_release"'))
+    waggle("report", "out", "--out", "page.html")
+    assert "rows are left out: no loss, duplicate or time without a leader" in words(page())
+
+
 def test_a_sweep_names_the_worst_seed_and_the_target_of_the_fault(waggle):
     write(cluster=FIVE, faults=[KILL | {"at": "5s..14s"}])
     said, results = run(waggle, seeds=("--seeds", 3))

@@ -62,9 +62,18 @@ static bool has_lost_records(struct sim_study *study, const struct sim_judges *j
     return sim_check_result(study->subject, plain) == SIM_HELD && has_lost;
 }
 
+/* A command that fails only now and then says nothing about the sink. */
+static bool fails_again(struct sim_subject *subject) {
+    struct sim_rowset rows = {0};
+    char why[256];
+    bool fails = sim_sink_read(subject, subject->run, &rows, why, sizeof why) == SIM_READ_EXITED;
+    sim_rows_free(&rows);
+    return fails;
+}
+
 /* Whether `state` has failed after a fault, and succeeds after a run without faults. */
-static bool is_broken_by_fault(struct sim_study *study, enum sim_read_status status) {
-    if (status != SIM_READ_EXITED || !sim_is_disturbed(study)) {
+static bool is_broken_by_fault(struct sim_study *study) {
+    if (!sim_is_disturbed(study)) {
         return false;
     }
     const struct sim_reference *plain = sim_study_run(study, SIM_REFERENCE_PLAIN);
@@ -79,12 +88,13 @@ static void run_assertions(struct sim_study *study, const struct sim_state_check
     bool is_corrupt = status == SIM_READ_CORRUPT;
     bool is_unexplained = status != SIM_READ_OK && !sim_read_may_be_empty(status) &&
                           !sim_subject_is_concurrent(study->subject);
+    bool is_lasting = status == SIM_READ_EXITED && fails_again(study->subject);
     bool has_asserted = sim_run_assertions(study->subject, check->asserted, why, size);
     if (has_asserted && !is_unexplained) {
         return;
     }
     if (study->absence == NULL || !(is_corrupt || has_lost_records(study, check->judges) ||
-                                    is_broken_by_fault(study, status))) {
+                                    (is_lasting && is_broken_by_fault(study)))) {
         if (is_unexplained) {
             snprintf(why, size, "%s", study->absence);
         }

@@ -252,7 +252,7 @@ class Usage(Bench):
             (2, ["test"], "test needs an exporter"),
             (2, ["try", "recorder"], 'unknown subcommand "try"'),
             (5, ["info", "missing.so"], "No such file"),
-            (2, ["info", "mine.jar"], "--class"),
+            (2, ["info", "mine.jar"], "cannot read mine.jar"),
             (2, ["info", template, "--args", "batch: 0"], "a number from 1 to 1000"),
             (2, ["info", "recorder", "--args", "{ bulk"], "WG0101"),
             (2, ["info", gallery, "--exporter", "x"], "bad"),

@@ -233,12 +233,17 @@ class Interruption(Card):
         wait_until(lambda: list(temporary.glob("*/records")))
         return process
 
+    def records(self):
+        """The run's own file. Waggle soon copies it into a newer folder."""
+        files = self.folder.glob("tmp/*/records")
+        return min(files, key=lambda path: path.parent.stat().st_mtime_ns)
+
     def test_a_later_run_removes_only_the_folders_of_a_killed_one(self):
         temporary = self.folder / "tmp"
         self.environment["TMPDIR"] = str(temporary)
         later = ["run", self.scenario("type: recorder"), "--seed", 1]
         process = self.start(stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        (records,) = temporary.glob("*/records")
+        records = self.records()
         start, space, end = records.parent.name.split("_", 2)
         creator = int(end.split("-")[0])
         self.waggle(0, *later)
@@ -277,7 +282,7 @@ class Interruption(Card):
     def outlives(self, process, pid):
         process.kill()
         process.wait()
-        records = next(self.folder.glob("tmp/*/records"))
+        records = self.records()
         for _ in range(2):  # each flush takes a second
             size = records.stat().st_size
             wait_until(lambda size=size: records.stat().st_size > size)

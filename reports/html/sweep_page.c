@@ -250,7 +250,8 @@ static void put_tables(const struct sweep *sweep, const struct wg_summary *summa
 }
 
 static void put_runs(struct sweep *sweep) {
-    for (uint32_t i = 0; i < sweep->in_full_count && ftell(sweep->out) < ROOM_FOR_RUNS; i++) {
+    uint32_t i = 0;
+    for (; i < sweep->in_full_count && ftell(sweep->out) < ROOM_FOR_RUNS; i++) {
         const struct wg_run_result *run = sweep->in_full[i];
         const char *what = wg_run_is_red(run)    ? "A run that failed"
                            : run->why != NULL    ? "The worst run"
@@ -266,6 +267,7 @@ static void put_runs(struct sweep *sweep) {
             show_in_full(sweep, sweep->kinds.all->run); /* its files are more likely to be kept */
         }
     }
+    sweep->in_full_count = i; /* no link leads to the others */
 }
 
 void wg_sweep_page(const struct wg_page *page, FILE *out) {

@@ -61,7 +61,7 @@ static struct wg_run_result full_result(void) {
         .reason = copy("key-reused")};
     result.exports = zeroed(1, sizeof *result.exports);
     result.exports[0] = (struct wg_result_export){
-        copy("mine"), 2, 1000, 1100, 100, 3, 60, {40, 0, 0, 60}, WG_SINK_UNSEEN, 0, 0, {0}, {0}};
+        copy("mine"), 2, 1000, 1100, 100, 3, 60, {40, 0, 0, 60}, WG_SINK_UNSEEN, 0, 0, {0}, 0, {0}};
     result.retention = zeroed(2, sizeof *result.retention);
     result.retention[0] =
         (struct wg_result_retention){0, 2, 5 << 20, 1 << 20, 950, copy("mine"), 0, {0}};

@@ -86,6 +86,16 @@ static void names_what_changed(void **state) {
     text_free(&text);
 }
 
+static void finds_json_without_its_end(void **state) {
+    char cut[41], difference[64];
+    (void)state;
+    memcpy(cut, RECORD, sizeof cut - 1);
+    cut[sizeof cut - 1] = '\0';
+    snprintf(difference, sizeof difference, "the JSON is cut off after 40 of %zu bytes",
+             strlen(RECORD));
+    expect(cut, SIM_DOCUMENT_DIFFERS, difference);
+}
+
 /* Whatever bytes and surrogates a string holds, the members around it are read. */
 static void lenient_reader_keeps_the_rest(void **state) {
     static const char *const pieces[] = {"a",        "\\ud83d", "\\ude00", "\xC3",  "\xBC", "\\\\",
@@ -116,6 +126,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(accepts_other_encodings), cmocka_unit_test(finds_damage),
         cmocka_unit_test(identity_alone_is_no_comparison), cmocka_unit_test(names_what_changed),
+        cmocka_unit_test(finds_json_without_its_end),
         cmocka_unit_test(lenient_reader_keeps_the_rest)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

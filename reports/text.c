@@ -95,65 +95,6 @@ void wg_format_count(uint64_t count, char *out, size_t size) {
     out[used] = '\0';
 }
 
-size_t wg_utf8_length(const char *text, size_t len) {
-    const unsigned char *bytes = (const unsigned char *)text;
-    if (len == 0 || bytes[0] < 0x80) {
-        return len == 0 ? 0 : 1;
-    }
-    size_t need = bytes[0] >= 0xf0 ? 4 : (bytes[0] >= 0xe0 ? 3 : 2);
-    if (bytes[0] < 0xc2 || bytes[0] > 0xf4 || need > len) {
-        return 0;
-    }
-    for (size_t i = 1; i < need; i++) {
-        if ((bytes[i] & 0xc0) != 0x80) {
-            return 0;
-        }
-    }
-    /* Overlong forms, surrogates and what lies above U+10FFFF. */
-    bool bad = (bytes[0] == 0xe0 && bytes[1] < 0xa0) || (bytes[0] == 0xed && bytes[1] > 0x9f) ||
-               (bytes[0] == 0xf0 && bytes[1] < 0x90) || (bytes[0] == 0xf4 && bytes[1] > 0x8f);
-    return bad ? 0 : need;
-}
-
-/* `n` is the result of wg_utf8_length. */
-static bool is_unsafe(const char *character, size_t n) {
-    unsigned char c = (unsigned char)character[0];
-    /* C1 controls are two bytes in UTF-8 and move cursors as well. */
-    bool c1 = n == 2 && c == 0xc2 && (unsigned char)character[1] < 0xa0;
-    return n == 0 || c1 || c < 0x20 || c == 0x7f;
-}
-
-char *wg_safe_copy(const char *text) {
-    size_t len = strlen(text), used = 0;
-    char *copy = sim_must_alloc(len + 1);
-    for (size_t i = 0; i < len;) {
-        size_t n = wg_utf8_length(text + i, len - i);
-        if (is_unsafe(text + i, n)) {
-            copy[used++] = strchr("\t\n\r", text[i]) != NULL ? ' ' : '?';
-        } else {
-            memcpy(copy + used, text + i, n);
-            used += n;
-        }
-        i += n == 0 ? 1 : n;
-    }
-    copy[used] = '\0';
-    return copy;
-}
-
-void wg_print_safe(const char *text, FILE *out) {
-    size_t len = strlen(text);
-    for (size_t i = 0; i < len;) {
-        size_t n = wg_utf8_length(text + i, len - i);
-        if (is_unsafe(text + i, n)) {
-            fputc('?', out);
-            i += n == 0 ? 1 : n;
-            continue;
-        }
-        fwrite(text + i, 1, n, out);
-        i += n;
-    }
-}
-
 char *wg_shell_word(const char *text) {
     static const char harmless[] =
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./,:@%+=";

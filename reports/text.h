@@ -1,8 +1,9 @@
-/* Small helpers of the writers: names of enums, numbers as people read them, UTF-8. */
+/* Small helpers of the writers: names of enums, numbers as people read them, shell words. */
 #ifndef WG_REPORTS_TEXT_H
 #define WG_REPORTS_TEXT_H
 
 #include "reports/result.h"
+#include "sim/base/safe_text.h"
 
 #include <stddef.h>
 #include <stdio.h>
@@ -27,12 +28,6 @@ void wg_format_ratio(uint64_t per_million, char *out, size_t size);
 void wg_format_bytes(uint64_t bytes, char *out, size_t size);
 void wg_format_time(int64_t ns, char *out, size_t size);
 void wg_format_count(uint64_t count, char *out, size_t size);
-/* Length of the UTF-8 character at `text` (at most `len` bytes), or 0 if it is not one. */
-size_t wg_utf8_length(const char *text, size_t len);
-/* Text safe for a terminal: control characters and bytes that are not UTF-8 become '?'. */
-void wg_print_safe(const char *text, FILE *out);
-/* The same as a string, in which tabs and line breaks become spaces. To be freed. */
-char *wg_safe_copy(const char *text);
 /* One word of a command line: in single quotes unless all its characters are harmless. To be freed.
  */
 char *wg_shell_word(const char *text);

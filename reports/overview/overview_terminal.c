@@ -283,7 +283,9 @@ static char *rendered(const struct wg_overview *overview, const char *label,
     layout.style.columns = style.columns < LEAST_COLUMNS ? LEAST_COLUMNS : style.columns;
     lay_out(&layout);
     free(layout.hidden);
-    return text_terminate(&layout.out);
+    char *text = text_terminate(&layout.out);
+    sim_defuse_workflow_commands(text);
+    return text;
 }
 
 struct wg_overview_style wg_overview_style_for(FILE *out, uint32_t lines) {

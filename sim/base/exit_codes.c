@@ -1,6 +1,8 @@
 /* Ranks exit codes and reports invalid input. */
 #include "sim/base/exit_codes.h"
 
+#include "sim/base/safe_text.h"
+
 #include <stdarg.h>
 
 int cli_worse(int a, int b) {
@@ -18,7 +20,7 @@ int cli_usage_error(const char *format, ...) {
     va_list args;
     va_start(args, format);
     fputs("waggle: ", stderr);
-    vfprintf(stderr, format, args);
+    sim_vprint_lines(stderr, format, args);
     fputc('\n', stderr);
     va_end(args);
     return CLI_USAGE;

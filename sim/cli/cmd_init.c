@@ -1,4 +1,5 @@
 /* `waggle init`: a scenario or a project to begin with. */
+#include "reports/text.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/deployment_options.h"
 #include "sim/cli/init_project.h"
@@ -106,7 +107,9 @@ static int write_starter(const char *path, const char *version) {
     char *text = cli_text(starter, path, version);
     int status = write_file(path, text);
     if (status == CLI_OK) {
-        printf("created %s; next: waggle run %s\n", path, path);
+        char *word = wg_shell_word(path);
+        sim_print_lines(stdout, "created %s; next: waggle run %s\n", path, word);
+        free(word);
     }
     free(text);
     return status;
@@ -132,6 +135,16 @@ static int write_scenarios(const char *path, const char *text, const char *failo
     return status;
 }
 
+/* `failover_path` may be NULL. */
+static void print_next_steps(const char *path, const char *failover_path) {
+    char *first = wg_shell_word(path);
+    char *second = failover_path != NULL ? wg_shell_word(failover_path) : NULL;
+    sim_print_lines(stdout, "next: waggle capacity %s%s%s\n", first,
+                    second != NULL ? ", or waggle run " : "", second != NULL ? second : "");
+    free(first);
+    free(second);
+}
+
 static int write_from(const struct cli_deployment_options *given, const char *path) {
     struct cli_deployment_scenario made;
     char *failover_path = failover_path_of(path), *failover = NULL;
@@ -150,8 +163,7 @@ static int write_from(const struct cli_deployment_options *given, const char *pa
                    1 - made.deployment.region);
         }
         sim_deployment_print_notes(&made.deployment, "", stdout);
-        printf("next: waggle capacity %s%s%s\n", path, failover != NULL ? ", or waggle run " : "",
-               failover != NULL ? failover_path : "");
+        print_next_steps(path, failover != NULL ? failover_path : NULL);
     }
     cli_deployment_scenario_done(&made);
     free(failover_path);

@@ -4,6 +4,7 @@
 #include "reports/overview/overview.h"
 #include "sim/base/junit_caller.h"
 #include "sim/base/memory.h"
+#include "sim/base/safe_text.h"
 #include "sim/base/verbose.h"
 #include "sim/base/version.h"
 #include "sim/os/files.h"
@@ -55,7 +56,8 @@ static bool announces_code(void) { return !sim_caller_is_junit() || sim_is_verbo
 static void announce(const struct sim_scenario *scenario, char *line) {
     static struct text printed;
     if (scenario->overrides == NULL || strstr(text_terminate(&printed), line) == NULL) {
-        count_announcement(fprintf(stderr, "%s", line));
+        sim_print_lines(stderr, "%s", line);
+        count_announcement((int)strlen(line));
         text_add(&printed, scenario->overrides == NULL ? "" : line);
     }
     free(line);
@@ -153,8 +155,8 @@ static int explain(const struct cli_job *job) {
     if (!job->done || job->status == SIM_RUN_OK) {
         /* A crash or hang while the exporter was being looked at. */
         if (job->done && job->result.violation_count > 0) {
-            fprintf(stderr, "waggle: %s: %s\n", job->scenario->path,
-                    job->result.violations[0].message);
+            sim_print_lines(stderr, "waggle: %s: %s\n", job->scenario->path,
+                            job->result.violations[0].message);
             return CLI_FOREIGN;
         }
         return CLI_OK;
@@ -163,8 +165,8 @@ static int explain(const struct cli_job *job) {
         cli_explain_refusal(job->scenario, job->result.error, stderr)) {
         return CLI_USAGE;
     }
-    fprintf(stderr, "waggle: %s: %s\n", job->scenario->path,
-            job->result.error == NULL ? "the exporters cannot be used" : job->result.error);
+    sim_print_lines(stderr, "waggle: %s: %s\n", job->scenario->path,
+                    job->result.error == NULL ? "the exporters cannot be used" : job->result.error);
     cli_native_print_startup_crash(job, stderr);
     switch (job->status) {
     case SIM_RUN_FOREIGN_CODE:
@@ -184,7 +186,8 @@ bool cli_start_private_servers(const struct sim_scenario *scenario) {
         good =
             sim_database_prepare(exporter->database, exporter->schema, scenario->secrets, &error);
         if (!good) {
-            fprintf(stderr, "waggle: exporter %s: %s\n", exporter->id, text_terminate(&error));
+            sim_print_lines(stderr, "waggle: exporter %s: %s\n", exporter->id,
+                            text_terminate(&error));
         }
     }
     text_free(&error);

@@ -127,6 +127,10 @@ static bool take_values(const char *text, size_t len, const char *path, struct w
         json_error_t error;
         json_t *value = json_loadb(text + at, len - at,
                                    JSON_REJECT_DUPLICATES | JSON_DISABLE_EOF_CHECK, &error);
+        if (value == NULL && error.line < 0) { /* Jansson gives no line or text for this cause */
+            snprintf(message, size, "%s: there is not enough memory to read it", path);
+            return false;
+        }
         if (value == NULL) {
             return fail_at(message, size, path, count_lines(text, at) + (size_t)error.line,
                            wg_json_problem(&error));

@@ -143,7 +143,7 @@ wg_status wg_handle_batch_activate(struct wg_step *step) {
                               "', but their body has met its completion condition");
     }
     while (status == WG_OK && batch.index > 0) {
-        if (step->results->bytes + RESERVED_BYTES > step->results->limit) {
+        if (!wg_results_have_room(step->results, RESERVED_BYTES)) {
             return batch_command(step, body.key, batch.process_instance_key, batch.index);
         }
         status = activate_next(step, &body.model, body.row.element, body.key, &body.value);

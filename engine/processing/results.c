@@ -13,6 +13,8 @@
 #define CHUNK_BYTES (64u * 1024u)
 #define FIRST_VALUE_BYTES 512u
 
+#define FRAMING_BYTES 32u /* that the log counts for each record */
+
 struct chunk {
     struct chunk *older;
     uint32_t capacity;
@@ -24,6 +26,11 @@ void wg_results_init(struct wg_results *results, struct wg_env *env, uint64_t li
     results->env = env;
     results->limit = limit;
     results->cluster.partitions = 1;
+}
+
+bool wg_results_have_room(const struct wg_results *results, uint64_t bytes) {
+    uint64_t framing = ((uint64_t)results->count + 1) * FRAMING_BYTES;
+    return results->bytes + framing + bytes <= results->limit;
 }
 
 static struct chunk *drop_newest(struct wg_results *results) {

@@ -11,6 +11,8 @@ void wg_results_done(struct wg_results *results);
 /* Empties; what records pointed to is gone. */
 void wg_results_reset(struct wg_results *results);
 
+/* Whether one batch can take another record of `bytes`, with the log's framing of each record. */
+bool wg_results_have_room(const struct wg_results *results, uint64_t bytes);
 /* A new record at the end, set to defaults. Valid until the next one is added. */
 struct wg_record *wg_results_add(struct wg_results *results);
 /* `len` bytes that live as long as the results. */

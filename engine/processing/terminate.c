@@ -8,6 +8,7 @@
 #include "processing/message.h"
 #include "processing/timer.h"
 #include "processing/listener.h"
+#include "processing/results.h"
 #include "processing/start_event.h"
 
 /* Room that is left for the batch's next command and what else its end needs. */
@@ -129,7 +130,7 @@ wg_status wg_handle_batch_terminate(struct wg_step *step) {
     wg_key key;
     while (status == WG_OK && wg_element_child(step->state, &scope, from, &key)) {
         struct wg_element child;
-        if (step->results->bytes + RESERVED_BYTES > step->results->limit) {
+        if (!wg_results_have_room(step->results, RESERVED_BYTES)) {
             return terminate_children(step, scope.key, batch.process_instance_key, key);
         }
         status = wg_element_load(step, key, &child);

@@ -99,7 +99,9 @@ static struct wg_bytes content(void *ctx, uint32_t file) {
 
 static void on_finding(void *ctx, const struct wg_verify_finding *finding) {
     struct reading *reading = ctx;
-    cli_journal_print_finding(&reading->files, finding, reading->findings);
+    if (!reading->files.failed) { /* an unread file would pass for an empty one */
+        cli_journal_print_finding(&reading->files, finding, reading->findings);
+    }
 }
 
 static void on_entry(void *ctx, const struct wg_verify_entry *entry) {
@@ -187,7 +189,7 @@ static int verify(const struct arguments *arguments) {
     wg_index flushed = reading.files.last_flushed;
     wg_journal_verify(&source, flushed, &result);
     bool good = result.findings == 0 && !result.refused;
-    if (!good || !arguments->quiet) {
+    if (!reading.files.failed && (!good || !arguments->quiet)) {
         printf("%" PRIu32 " files, %" PRIu64 " entries, %" PRIu64 " records, %" PRIu32
                " findings\n",
                reading.files.count, result.entries, result.records, result.findings);

@@ -1,6 +1,7 @@
 /* The parts of a scenario that describe what runs: cluster, exporters (load_workload.c: workload).
  */
 #include "sim/base/memory.h"
+#include "sim/base/share.h"
 #include "sim/scenario/disk_room.h"
 #include "sim/scenario/exporter_table.h"
 #include "sim/scenario/load_database.h"
@@ -22,6 +23,7 @@
 #define KIB UINT64_C(1024)
 #define MIB (1024 * KIB)
 #define GIB (1024 * MIB)
+#define PIB (UINT64_C(1) << 50)
 #define NS(time) ((uint64_t)(time))
 #define HOUR (60 * WG_MINUTE)
 #define DAY (24 * HOUR)
@@ -38,11 +40,11 @@ static void scale_watermarks(struct sim_cluster_options *cluster) {
     cluster->min_free_replication = watermark(cluster->disk_bytes, GIB, 16);
     if (cluster->free_share_processing != 0) {
         cluster->min_free_processing =
-            cluster->disk_bytes * cluster->free_share_processing / 1000000;
+            sim_share_of(cluster->disk_bytes, cluster->free_share_processing);
     }
     if (cluster->free_share_replication != 0) {
         cluster->min_free_replication =
-            cluster->disk_bytes * cluster->free_share_replication / 1000000;
+            sim_share_of(cluster->disk_bytes, cluster->free_share_replication);
     }
 }
 
@@ -129,17 +131,17 @@ static void read_free_space(struct sim_loader *loader, const struct sim_yaml_nod
 }
 
 static const struct sim_field free_space_rows[] = {
-    {"processing", read_free_space, CLUSTER(min_free_processing), 0, 1024 * GIB, false, NULL,
+    {"processing", read_free_space, CLUSTER(min_free_processing), 0, PIB, false, NULL,
      "Below this much free space, commands are rejected and processing pauses; 0B means no limit.",
      "an eighth of the disk, at most 2GiB", NULL, SIM_SHAPE_DISK_PART},
-    {"replication", read_free_space, CLUSTER(min_free_replication), 0, 1024 * GIB, false, NULL,
+    {"replication", read_free_space, CLUSTER(min_free_replication), 0, PIB, false, NULL,
      "Below this much free space, no new log segment is created.",
      "a sixteenth of the disk, at most 1GiB", NULL, SIM_SHAPE_DISK_PART},
 };
 static SIM_TABLE(free_space_keys, free_space_rows);
 
 static const struct sim_field disk_rows[] = {
-    {"size", sim_read_size, CLUSTER(disk_bytes), MIB, 1024 * GIB, false, NULL,
+    {"size", sim_read_size, CLUSTER(disk_bytes), MIB, PIB, false, NULL,
      "Capacity of each broker's disk.", "100GiB (small: 64MiB)", NULL, 0},
     {"freeSpace", sim_read_mapping, 0, 0, 0, false, NULL,
      "Free space thresholds, as in Zeebe's data.disk.freeSpace.", NULL,

@@ -45,6 +45,7 @@ def test_values_of_a_new_chart_give_both_exporters():
         {"id": "search", "type": "search", "flavor": "opensearch", "indexPrefix": "eu"}
     ]
     assert made.cluster["snapshotPeriod"] == "10m"
+    assert made.cluster["disk"]["size"] == "1319413953331B"  # 1.2Ti
     throttling = {"enabled": True, "minimumLimit": 100, "resolution": "30s"}
     write = {"enabled": True, "limit": 4000, "throttling": throttling}
     assert made.cluster["flowControl"] == {"write": write}
@@ -57,7 +58,6 @@ def test_values_of_a_new_chart_give_both_exporters():
         "bulk": {"size": 250},
     }
     made.says(
-        "disk.size 1024GiB instead of",
         "ZEEBE_BROKER_CLUSTER_PARTITIONSCOUNT, because camunda.cluster.partition-count overrides",
         "AUTHENTICATION_PASSWORD, which comes from `valueFrom`",
     )

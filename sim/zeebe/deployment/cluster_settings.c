@@ -1,6 +1,7 @@
 /* See cluster_settings.h. */
 #include "sim/zeebe/deployment/cluster_settings.h"
 
+#include "sim/base/share.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/world/spec/scenario.h"
@@ -14,6 +15,7 @@
 
 #define MIB (UINT64_C(1) << 20)
 #define GIB (UINT64_C(1) << 30)
+#define PIB (UINT64_C(1) << 50)
 #define SECOND UINT64_C(1000000000)
 #define MINUTE (60 * SECOND)
 #define YEAR (MINUTE * 60 * 24 * 366)
@@ -95,13 +97,13 @@ static const struct row {
     [PROCESSING] = {"disk.freeSpace.processing",
                     SIZE,
                     0,
-                    1024 * GIB,
+                    PIB,
                     2 * GIB,
                     {DISK "free-space.processing", OLD "data.disk.free-space.processing"}},
     [REPLICATION] = {"disk.freeSpace.replication",
                      SIZE,
                      0,
-                     1024 * GIB,
+                     PIB,
                      GIB,
                      {DISK "free-space.replication", OLD "data.disk.free-space.replication"}},
     [MONITORING] = {"disk monitoring",
@@ -185,7 +187,7 @@ static const struct row {
     [CONTINUOUS] = {"backup.continuous", FLAG, 0, 1, UNSET, {BACKUP("continuous")}},
     [BACKUP_EVERY] = {"backup.every", SCHEDULE, SECOND, YEAR, UNSET, {BACKUP("schedule")}},
     [BACKUP_KEEP] = {"backup.keep", DURATION, SECOND, YEAR, UNSET, {BACKUP("retention.window")}}};
-static const struct row disk_row = {"disk.size", SIZE, MIB, 1024 * GIB, 32 * GIB, {NULL}};
+static const struct row disk_row = {"disk.size", SIZE, MIB, PIB, 32 * GIB, {NULL}};
 
 struct cluster {
     struct sim_deployment *deployment;
@@ -346,7 +348,7 @@ static bool read_watermark(struct cluster *cluster, enum row_id id, const char *
     }
     uint64_t per_million = (uint64_t)((1 - share) * 1e6 + 0.5);
     cluster->shares[id] = per_million < 1000000 ? per_million : 999999;
-    cluster->values[id] = cluster->disk * cluster->shares[id] / 1000000;
+    cluster->values[id] = sim_share_of(cluster->disk, cluster->shares[id]);
     *winner = key;
     return true;
 }
@@ -565,7 +567,7 @@ json_t *sim_deployment_cluster(struct sim_deployment *deployment, uint32_t versi
             put(tree, &disk_row, format(SIZE, cluster.disk, text));
         }
         if (cluster.shares[id] != 0 &&
-            cluster.values[id] == cluster.disk * cluster.shares[id] / 1000000) {
+            cluster.values[id] == sim_share_of(cluster.disk, cluster.shares[id])) {
             snprintf(text, sizeof text, "%g%%", (double)cluster.shares[id] / 10000);
             put(tree, &rows[id], text);
         } else if (cluster.values[id] != UNSET) {

@@ -352,7 +352,8 @@ enum sim_comparison sim_document_compare(text_view record, text_view document,
         memmem(document.ptr, document.len, record.ptr + 1, record.len - 2) != NULL) {
         return SIM_DOCUMENT_AGREES;
     }
-    if (document.len < record.len && memcmp(document.ptr, record.ptr, document.len) == 0) {
+    if (ignore->count == 0 && document.len < record.len &&
+        memcmp(document.ptr, record.ptr, document.len) == 0) {
         text_format(ret_text, "the JSON is cut off after %zu of %zu bytes", document.len,
                     record.len);
         return SIM_DOCUMENT_DIFFERS;

@@ -15,7 +15,7 @@ enum sim_comparison {
 
 /* Properties may be added, dropped or encoded differently (docs/reference/sink-checks.md). For
  * the first one that differs, appends "PROPERTY: expected VALUE, stored VALUE". A record's JSON
- * without its end differs too. */
+ * without its end differs too, unless something is ignored. */
 enum sim_comparison sim_document_compare(text_view record, text_view document,
                                          const struct sim_matchers *ignore,
                                          const struct sim_secrets *secrets, struct text *ret_text);

@@ -39,7 +39,7 @@ static json_t *late_keys(const struct kit_case *test, const struct kit_target *t
 
 static struct kit_fit if_memory_is_measured(const struct kit_target *target) {
     struct kit_fit fit = kit_require(target->exporter->program_json != NULL, KIT_UNRELATED,
-                                     "only for programs and JARs; in shared objects, only leaks are found");
+                                     "only for programs and JARs; `leaks` finds lost memory");
     return fit.kind == KIT_FITS ? kit_unless_leaks_are_ignored(target) : fit;
 }
 

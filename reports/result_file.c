@@ -125,9 +125,10 @@ static bool take_values(const char *text, size_t len, const char *path, struct w
     bool good = true;
     for (size_t at = blanks(text, len); good && at < len; at += blanks(text + at, len - at)) {
         json_error_t error;
+        errno = 0;
         json_t *value = json_loadb(text + at, len - at,
                                    JSON_REJECT_DUPLICATES | JSON_DISABLE_EOF_CHECK, &error);
-        if (value == NULL && error.line < 0) { /* Jansson gives no line or text for this cause */
+        if (value == NULL && errno == ENOMEM) { /* Jansson gives no reason, or a wrong one */
             snprintf(message, size, "%s: there is not enough memory to read it", path);
             return false;
         }

@@ -64,11 +64,16 @@ def test_an_unread_segment_gets_no_verdict(waggle):
     assert done.stdout == "" and "File too large" in done.stderr
 
 
-def test_a_result_that_exceeds_the_memory_says_so():
-    def limit():
-        resource.setrlimit(resource.RLIMIT_AS, (200 << 20, 200 << 20))
+@pytest.mark.parametrize("mib", [190, 195, 200, 205])
+def test_a_result_that_exceeds_the_memory_says_so(mib):
+    if b"__asan_report_load" in built.WAGGLE.read_bytes():
+        pytest.skip("platform: sanitized builds have no limit of address space")
 
-    Path("results.json").write_text('{"runs": [' + "{}," * 3_000_000 + "{}]}")
+    def limit():
+        resource.setrlimit(resource.RLIMIT_AS, (mib << 20, mib << 20))
+
+    run = '{"verdict":"passed","scenario":"abc","seed":1},'
+    Path("results.json").write_text('{"runs": [' + run * 700_000 + "{}]}")
     done = subprocess.run(
         [built.WAGGLE, "report", "results.json"], preexec_fn=limit, capture_output=True, text=True
     )

@@ -1,7 +1,6 @@
 """A failure is shrunk before it is explained, and cases with one cause are one finding."""
 
 import json
-import re
 
 import pytest
 import python_targets
@@ -31,8 +30,8 @@ class Findings(Bench):
         page = (self.folder / "out/card.html").read_text()
         self.assertIn("2 findings in 3 of 3 cases", page)
         self.assertRegex(page, "(?s)Broker 0 was killed.*>open, on broker 0<.*>acknowledges ")
-        links = re.findall('href="(runs/.*?)"', page)
-        self.assertEqual([(self.folder / "out" / link).exists() for link in links], [True, True])
+        self.assertEqual(page.count("Its timeline"), 2)
+        self.assertNotIn('href="runs/', page)
 
     @pytest.mark.slow
     def test_advice_on_values_is_left_out_if_they_do_not_matter(self):

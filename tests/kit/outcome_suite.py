@@ -80,8 +80,10 @@ class Errors(Card):
         names = "steady,two-partitions,gaps,each-restart"
         marks = self.card(2, *planted(), *listing_that("exit 1"), "--only", names)[1]
         expected = dict.fromkeys(["steady", "gaps"], "passed") | {"each-restart": "skipped"}
-        expected |= dict.fromkeys(["short-logs", "two-partitions"], "error")
+        expected |= {"short-logs": "error", "two-partitions": "skipped"}
         self.assertEqual(verdicts(marks), expected)
+        # Its kill might have broken the listing, but a run without faults fails too.
+        self.assertRegex(marks["two-partitions"]["happened"], "reference run failed: .* code 1")
 
     @pytest.mark.slow
     def test_a_card_that_ends_early_lists_the_enumerated_cases_of_its_sink(self):

@@ -133,7 +133,8 @@ def test_a_sanitized_library_of_a_plain_plugin_is_checked():
 
 
 def test_a_suppression_may_name_any_function_of_the_stack():
-    code = "void lose(int n) { if (n > 0) lose(n - 1); else *(volatile char *)malloc(9) = 1; }"
+    code = "void touch(volatile char *lost) { if (lost) *lost = 1; }\n"
+    code += "void lose(int n) { if (n > 0) lose(n - 1); else touch(malloc(9)); }"
     path = fuzzable(code + "\nvoid on_record(void) { lose(8); }")
     assert "memory leak" in replay(path, code=1).stdout
     Path("lsan.supp").write_text("leak:on_record\n")

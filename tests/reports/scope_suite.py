@@ -61,6 +61,12 @@ processes: [{{ bpmn: "{ROOT}/scenarios/processes/claim.bpmn" }}]
 workload: [{{ process: claim, rate: 1/s, until: 10s, cancels: 30% }}]
 """
     + RECORDER,
+    "retried requests": """
+cluster: { brokers: 3, partitions: 3 }
+workload: [{ process: one-task, rate: 10/s, until: 15s, timeout: 2s, retries: 3 }]
+faults: [{ at: 5s, fault: broker.pause, target: { leaderOf: 1 }, for: 3s }]
+"""
+    + RECORDER,
     "random faults": load()
     + RECORDER
     + """nemesis:

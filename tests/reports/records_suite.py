@@ -171,7 +171,10 @@ class Records(Case):
         # In a search engine, the sample log shows a dropped record even if this run has none.
         is_incomplete = sink == "search" and "only some of several equal" in self.headline()
         self.assertTrue(not is_incomplete or {"0", "s"} & set(plan), plan)
-        is_intact = wanted[2:] == [0, 0] and not is_incomplete
+        reasons = {each["reason"] for each in self.read_json("r.json")["runs"][0]["violations"]}
+        has_needless_copy = "copy-without-cause" in reasons  # that finding takes the headline
+        self.assertTrue(not has_needless_copy or {"2", "3"} & set(plan), plan)
+        is_intact = wanted[2:] == [0, 0] and not is_incomplete and not has_needless_copy
         self.assertEqual("nothing lost" in self.headline(), is_intact)
         if wanted[3]:
             self.assertRegex(self.headline(), f" {wanted[3]:,} records? (was |were )?lost")

@@ -98,7 +98,7 @@ def result_of(output: Output) -> dict[str, Any]:
 
 
 def run_card(waggle: str, words: Sequence[str], limit: float | None = None) -> Card:
-    output = execute([waggle, "plugin", "test", "--format", "json", *words], limit)
+    output = execute([waggle, "test", "--format", "json", *words], limit)
     result = result_of(output)
     failed, errors = {}, []
     for case in result.get("situations", []):
@@ -112,7 +112,7 @@ def run_card(waggle: str, words: Sequence[str], limit: float | None = None) -> C
 
 def fuzz_rate(waggle: str, target: Sequence[str]) -> float:
     """Checked runs per CPU minute."""
-    output = execute([waggle, "plugin", "fuzz", "--format", "json", "--time", "1m", *target])
+    output = execute([waggle, "fuzz", "--format", "json", "--time-budget", "1m", *target])
     result = result_of(output)
     if output.exit_code != 0:
         print(f"{waggle}: the fuzzer did not pass: {result.get('headline')}", file=sys.stderr)

@@ -22,7 +22,7 @@ FUZZ_SECONDS = 20
 
 
 def timed(waggle: str, verb: str, out: Path, words: list[str]) -> tuple[float, dict[str, Any]]:
-    command = [waggle, "plugin", verb, "--format", "json", "--out", str(out / verb), *words]
+    command = [waggle, verb, "--format", "json", "--out", str(out / verb), *words]
     began = time.monotonic()
     done = subprocess.run(command, capture_output=True, text=True, check=False)
     if done.returncode != 0:
@@ -33,7 +33,7 @@ def timed(waggle: str, verb: str, out: Path, words: list[str]) -> tuple[float, d
 def measure_java(label: str, waggle: str, out: Path, words: list[str], row: Row) -> None:
     name = f"Java with PostgreSQL, {label}"
     bench_cards.prepare(waggle, words)
-    row(f"plugin fuzz, {name}", bench_cards.fuzz_rate(waggle, words), "runs/CPU min", 228)
+    row(f"fuzz, {name}", bench_cards.fuzz_rate(waggle, words), "runs/CPU min", 228)
     row(f"default card, {name}", timed(waggle, "test", out, words)[0], "s", 120, True)
 
 
@@ -69,9 +69,9 @@ def measure(waggle: str, row: Row) -> None:
             except unittest.SkipTest as reason:
                 print(f"{name}: not measured: {reason}", file=sys.stderr)
         for name, build, least in fuzzers:
-            words = ["--time", f"{FUZZ_SECONDS}s", *build(out)]
+            words = ["--time-budget", f"{FUZZ_SECONDS}s", *build(out)]
             seconds, result = timed(waggle, "fuzz", out, words)
             runs = result["libfuzzer_runs"] + result["seeded_runs"]
-            row(f"plugin fuzz, {name}", runs / seconds, "runs/s", least)
+            row(f"fuzz, {name}", runs / seconds, "runs/s", least)
     compare_java({"this": waggle}, row)
     bench_defects.measure({"this": waggle}, row)

@@ -91,13 +91,13 @@ class Search:
         return seconds, json.loads(done.stdout)
 
     def passing(self, waggle: str, seed: int, inputs: int) -> tuple[float, dict[str, Any]]:
-        seconds, result = self.run(waggle, seed, "--runs", str(inputs), "--time", "1h")
+        seconds, result = self.run(waggle, seed, "--runs", str(inputs), "--time-budget", "1h")
         if result["finding"] is not None:
             sys.exit(f"the correct plugin did not pass with seed {seed}: {result['headline']}")
         return seconds, result
 
     def time_to_find(self, waggle: str, seed: int, line_of: str | None) -> float:
-        seconds, result = self.run(waggle, seed, "--runs", str(MOST_INPUTS), "--time", "1h")
+        seconds, result = self.run(waggle, seed, "--runs", str(MOST_INPUTS), "--time-budget", "1h")
         finding = result["finding"]
         is_found = finding is not None and (line_of is None or has_line(finding, line_of))
         return seconds if is_found else math.inf
@@ -261,6 +261,6 @@ def measure(programs: dict[str, str], row: Row, parts: list[str], is_quick: bool
         for loop in LOOPS if "loops" in parts else ():
             measure_loop(programs, folder, loop, row)
         if "memory" in parts:
-            _, result = Fuzzers(folder, "none").run(waggle, 1, "--time", "10m")
+            _, result = Fuzzers(folder, "none").run(waggle, 1, "--time-budget", "10m")
             peak = result["timing"]["libfuzzer_peak_bytes"] / 2**20
             row("libFuzzer's process in ten minutes", peak, "MiB", LIBFUZZER_LIMIT_MIB, True)

@@ -109,8 +109,8 @@ class AnotherCheckout(Project):
     def test_scenarios_of_the_plugin_commands(self):
         self.scenario(self.library())
         options = "-j 1 --leaks ignore"
-        self.waggle(f"plugin test tests/s.yaml {options} --only steady --out out/test", 1)
-        self.waggle(f"plugin fuzz build/leaky.so {options} --runs 2 --out out/fuzz", 1)
+        self.waggle(f"test tests/s.yaml {options} --only steady --out out/test", 1)
+        self.waggle(f"fuzz build/leaky.so {options} --runs 2 --out out/fuzz", 1)
         self.move_checkout()
         written = list((self.root / "out").glob("*/*.yaml"))
         self.assertGreaterEqual(len(written), 4)

@@ -79,7 +79,7 @@ class Secrets(Project):
             sink={"contents": contents},
         )
         self.scenario(exporter)
-        run = self.run_it(1, "--shrink off --timelines all --history")
+        run = self.run_it(1, "--shrink off --timelines all --save-requests")
         self.assertEqual(self.seen(), [expected, {"password": 90817263}])
         (self.root / "tests/seen").unlink()
         kept = "out/scenarios/s.yaml"
@@ -88,7 +88,7 @@ class Secrets(Project):
         self.assertEqual(self.seen(), [expected, {"password": 90817263}])
         self.assertEqual(again["hash"], run["hash"])
         self.waggle(f"replay {kept} --seed 1 --answers out/runs/s/1/answers.bin --trace", 1)
-        self.run_it(1, "--shrink off --timelines all --history --resume")
+        self.run_it(1, "--shrink off --timelines all --save-requests --resume")
         for command in ("check tests/s.yaml", "list tests/s.yaml", "plugin info tests/s.yaml"):
             self.waggle(command, 0)
         self.waggle("report out -o later.html", 1)
@@ -133,9 +133,9 @@ class Secrets(Project):
         self.assertIn("****", self.waggle("run tests/s.yaml --seed 1", 2).stderr)
         given = f"build/leaky.so --args 'password: {marker('b')}'"
         self.assertIn("*" * len(marker("b")), self.waggle(f"plugin info {given}", 0).stderr)
-        self.waggle(f"plugin fuzz {given} --runs 2 --leaks ignore -j 1 --out fuzzed", 1)
+        self.waggle(f"fuzz {given} --runs 2 --leaks ignore -j 1 --out fuzzed", 1)
         self.scenario(self.library(args={"password": marker("a")}))
-        self.waggle("plugin test tests/s.yaml -j 1 --only steady --leaks ignore --out tested", 1)
+        self.waggle("test tests/s.yaml -j 1 --only steady --leaks ignore --out tested", 1)
         self.assertNotIn("not available", self.printed)
         self.assert_clean()
 
@@ -297,7 +297,7 @@ class Behaviour(Project):
     def test_the_name_of_a_field_is_not_a_secret(self):
         given = "build/leaky.so --args 'partitionKey: processInstanceKey'"
         self.library()
-        self.waggle(f"plugin test {given} -j 1 --only steady --leaks ignore --out out", 1)
+        self.waggle(f"test {given} -j 1 --only steady --leaks ignore --out out", 1)
         self.assertIn("processInstanceKey", (self.root / "out/target.yaml").read_text())
 
     @pytest.mark.slow

@@ -270,7 +270,7 @@ class ExternalStorage(Case):
 
     def card(self, mode, *options, only="power-loss,re-delivery"):
         options += ("--only", only, "--shrink", "off", "-j", "1")
-        text = self.waggle("plugin", "test", *options, "--", "python3", "store.py", mode, "JOB")
+        text = self.waggle("test", *options, "--", "python3", "store.py", mode, "JOB")
         return {line[11:].split()[0]: line for line in text.splitlines() if line[11:].strip()}
 
     @pytest.mark.slow

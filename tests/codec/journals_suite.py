@@ -356,7 +356,7 @@ def test_generated_records_have_the_types_and_properties_of_their_version(bench:
         rows, properties = table(f"{version}.0"), properties_in(f"{version}.0")
         out = bench.path(f"card-{version}")
         options = ("--only", "every-type", "--zeebe-version", version, "--out", out)
-        bench.run("plugin", "test", "ndjson", *options)
+        bench.run("test", "ndjson", *options)
         (scenario,) = Path(out).rglob("every-type.yaml")
         records = exported(bench, str(scenario))[1]
         # A distributed command must agree with its content, so that none is generated.

@@ -68,7 +68,7 @@ def test_a_scenario_says_if_its_assertions_did_not_run():
     target = scenario(exporter({"assert": "true"}))
     cluster = harness.ONE_BROKER | {"skipRecords": [1]}
     own = harness.scenario({"id": "mine"}, cluster=cluster, seeds={"demo": 1}, verify="brief")
-    card = harness.must(harness.WAGGLE, "plugin", "test", target, "--scenario", own, cwd=own.parent)
+    card = harness.must(harness.WAGGLE, "test", target, "--scenario", own, cwd=own.parent)
     assert "1 of 1 seeds checked, without assertions" in card, card
 
 

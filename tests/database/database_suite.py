@@ -200,7 +200,7 @@ def test_redis_a_forgotten_select_fails_after_a_fault():
 def test_fuzzing_leaves_other_data_alone(start):
     path = scenario(job_exporter(start().url))
     runs, seeds = (3, 2) if cases.CAMPAIGN else (1, 1)
-    for words in (("plugin", "fuzz", path, "--runs", runs), ("swarm", path, "--seeds", seeds)):
+    for words in (("fuzz", path, "--runs", runs), ("swarm", path, "--seeds", seeds)):
         harness.must(harness.WAGGLE, *words, "-j", 1, "--out", harness.new_folder() / "out")
         assert start().is_as_before()
 
@@ -430,5 +430,5 @@ def test_orphans_are_removed_and_the_databases_of_others_stay():
 
 
 def card_of(*arguments):
-    command = [harness.WAGGLE, "plugin", "test", "--quiet", "-j", 1, "--shrink", "off", *arguments]
+    command = [harness.WAGGLE, "test", "--quiet", "-j", 1, "--shrink", "off", *arguments]
     return harness.execute(*command, cwd=harness.new_folder())

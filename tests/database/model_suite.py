@@ -54,7 +54,7 @@ def violates(done, reason, evidence):
 
 def card(mine, only, *options):
     out = harness.new_folder() / "out"
-    words = ["plugin", "test", scenario(mine), "--only", only, "-j", 1, "--out", out, *options]
+    words = ["test", scenario(mine), "--only", only, "-j", 1, "--out", out, *options]
     return harness.execute(harness.WAGGLE, *words), out
 
 

@@ -81,7 +81,7 @@ def run(path):
 
 def card(code, path, only, *words):
     options = ["--only", only, "--shrink", "off", "-j", 1, "--out", new_folder() / "card"]
-    done = execute(WAGGLE, "plugin", "test", path, *options, *words)
+    done = execute(WAGGLE, "test", path, *options, *words)
     assert done.returncode == code, done
     return " ".join(done.stdout.split())
 

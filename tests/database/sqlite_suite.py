@@ -84,7 +84,7 @@ class Project:
         return " ".join(done.stdout.split())
 
     def waggle(self, *words):
-        return execute(WAGGLE, "plugin", *words, "scenario.yaml", "--quiet", cwd=self.folder)
+        return execute(WAGGLE, *words, "scenario.yaml", "--quiet", cwd=self.folder)
 
 
 def kill_at(event, nth):

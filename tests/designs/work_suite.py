@@ -28,7 +28,7 @@ RECORDS_PER_RUN = {"jdbc": 1060, "jpa": 865}
 def card(path, *options, code=0, out=None):
     usual = ["--no-code-coverage", "--shrink", "off", "--run-timeout", "2m", "--format", "json"]
     usual += ["--out", out or harness.new_folder() / "out"]
-    done = harness.execute(harness.WAGGLE, "plugin", "test", path, *usual, *options)
+    done = harness.execute(harness.WAGGLE, "test", path, *usual, *options)
     assert done.returncode == code, done.stdout + done.stderr
     return json.loads(done.stdout)
 

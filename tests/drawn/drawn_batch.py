@@ -80,7 +80,7 @@ def card_command(
     waggle: str, description: Json, folder: Path, sink: drawn_sinks.Setup
 ) -> list[str]:
     options, args = sink
-    command = [waggle, "plugin", "test", "--quick"]
+    command = [waggle, "test", "--quick"]
     if not description.get("whole_card"):
         command += ["--only", ",".join(description["cases"])]
     for entry in drawn_expectations.known_failures(description):

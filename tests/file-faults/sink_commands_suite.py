@@ -111,7 +111,7 @@ class FullDisk(Case):
     def test_a_card(self):
         folder, wrapper = self.small_disk()
         path = scenario(python("Padded"))
-        command = [*wrapper, WAGGLE, "plugin", "test", path, "--out", path.parent / "out"]
+        command = [*wrapper, WAGGLE, "test", path, "--out", path.parent / "out"]
         variables = {**os.environ, "TMPDIR": str(folder)}
         done = subprocess.run(command, env=variables, capture_output=True, text=True, check=False)
         self.is_named(done.returncode, done.stdout + done.stderr, folder)

@@ -158,7 +158,7 @@ def test_a_search_fails_with_its_finding(cards):
     run = cards.run("search", fuzz="5m", program=program)
     run.fails("fuzz", "AssertionError: It lost a row.")
     assert run.printed.count("the whole summary") == 1, run.printed
-    assert re.match(r"plugin fuzz .* --save \S.* --time 5m --seed \d+ ", program.calls()[0])
+    assert re.match(r"fuzz .* --save \S.* --time-budget 5m --seed \d+ ", program.calls()[0])
     cards.run("search", fuzz="5m", program=StandIn(code=3)).has(1, "fuzz", "error", "exit code 3")
     cards.run("search", program=program).has(0, "fuzz", "skipped", "-Dwaggle.fuzz=1m")
 

@@ -227,7 +227,7 @@ def test_gradle_runs_a_test_that_has_passed_again_if_the_advice_is_followed(grad
         (arguments,) = build(line)[1].splitlines()
         return arguments
 
-    assert re.match("plugin test .* -j1 .*--quick", follow("WAGGLE_OPTIONS", ".card"))
+    assert re.match("test .* -j1 .*--quick", follow("WAGGLE_OPTIONS", ".card"))
     assert follow("WAGGLE_APPROVE", ".state").startswith("plugin approve")
     (results,) = module.glob("build/test-results/test/*.xml")
     assert outcomes(results) == {"approve": "passed"}
@@ -235,7 +235,7 @@ def test_gradle_runs_a_test_that_has_passed_again_if_the_advice_is_followed(grad
     if cases.CAMPAIGN:
         assert "--quick" not in follow("WAGGLE_WHOLE", ".card")
         advice = [one.replace(".card", ".fuzz").replace("-j1", "5m") for one in advice]
-        assert re.match("plugin fuzz .* --time 5m", follow("WAGGLE_FUZZ", ".fuzz"))
+        assert re.match("fuzz .* --time-budget 5m", follow("WAGGLE_FUZZ", ".fuzz"))
     (module / "build.gradle").write_text(script)
     assert build("WAGGLE_OPTIONS=-j1 gradle test")[1] and build("gradle test")[1]
     assert "plugin approve" in build("WAGGLE_APPROVE=true gradle test")[1]

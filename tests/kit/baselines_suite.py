@@ -38,7 +38,7 @@ class Jobs(Bench):
     def plugin(self, code, verb, mode, *words, state=STATE):
         options = ["--args", args(mode), "--out", "out", *words]
         options = ["--state", state, *options] if state else options
-        return self.waggle(code, "plugin", verb, *options, "--", *COMMAND)
+        return self.waggle(code, *verb.split(), *options, "--", *COMMAND)
 
     def card(self, code, mode, only, *words, state=STATE):
         mode += "" if only == "history" else " filters"
@@ -59,7 +59,7 @@ class Jobs(Bench):
         return " ".join((done.stdout + done.stderr).split())
 
     def approve(self, code=0, mode="", *words):
-        return self.plugin(code, "approve", mode, "--approved", "approved", "-j1", *words)
+        return self.plugin(code, "plugin approve", mode, "--approved", "approved", "-j1", *words)
 
 
 class Assertions(Jobs):
@@ -240,7 +240,7 @@ class RealRecords(Jobs):
     def imported(self, code, *paths):
         words = [word for path in paths for word in ("--history", path)]
         words += ["--only", "history", "--out", "out"]
-        done = self.waggle(code, "plugin", "test", "recorder", *words)
+        done = self.waggle(code, "test", "recorder", *words)
         self.assertIn("production data", done.stderr)
         return done.stderr if code else records_in(self.folder / "out/imported-history.ndjson")
 
@@ -283,7 +283,7 @@ class RealRecords(Jobs):
         with (self.folder / "dump").open("w") as dump:
             for position in range(2000, 0, -1):
                 print(json.dumps(record | {"position": position}), file=dump)
-        words = ["plugin", "test", "recorder", "--only", "history", "--history", "dump"]
+        words = ["test", "recorder", "--only", "history", "--history", "dump"]
         output = self.command(0, *shlex.split(commands.WITH_PEAK), WAGGLE, *words).stdout
         self.assertIn("(2000 records)", output)
         self.assertLess(int((self.folder / "peak-kib").read_text()), 45_000)
@@ -292,7 +292,7 @@ class RealRecords(Jobs):
         with (self.folder / "dump").open("w") as dump:
             dump.write('{"position":1,"value":{"name":"')
             dump.writelines("x" * 2**20 for _ in range(66))
-        words = ["plugin", "test", "recorder", "--only", "history", "--history", "dump"]
+        words = ["test", "recorder", "--only", "history", "--history", "dump"]
         self.assertIn("dump:1: a value is too large", self.waggle(2, *words).stderr)
 
     @pytest.mark.slow
@@ -382,7 +382,7 @@ class Upgrades(Jobs):
         shutil.copy(JOBS, self.folder / "old.py")
         words = ["--only", "upgrade", "--previous", "old.py", "--previous-args", args("")]
         words += ["--args", args("only-signals"), "-j1", "--", *COMMAND]
-        done = self.waggle(4, "plugin", "test", *words)
+        done = self.waggle(4, "test", *words)
         self.assertIn("the new build got no record", " ".join(done.stdout.split()))
 
     def test_a_missing_release_is_an_error(self):
@@ -441,5 +441,5 @@ class KnownFailures(Jobs):
             "kill liveness because ",
             "kil a because x",
         ):
-            done = self.waggle(2, "plugin", "test", "recorder", "--known-failure", entry)
+            done = self.waggle(2, "test", "recorder", "--known-failure", entry)
             self.assertRegex(done.stderr, "--known-failure takes 'CASE|unknown test case 'kil'")

@@ -179,7 +179,7 @@ class Card(Bench):
     def test_a_case_in_which_nothing_is_stored_does_not_hide_the_service(self):
         target = self.poster("whole", 20, "JOB")
         words = [target, "--only", "steady,long-outage", "--max-backlog", "100"]
-        self.assertTrue(self.json(0, "plugin", "test", *words, "-j1")["sink_seen"])
+        self.assertTrue(self.json(0, "test", *words, "-j1")["sink_seen"])
 
     @pytest.mark.slow
     def test_pending_records_count_toward_the_backlog_once_they_are_completed(self):
@@ -233,7 +233,7 @@ class Usage(Bench):
     @pytest.mark.slow
     def test_a_failure_says_what_to_do_and_its_line_can_be_pasted(self):
         words = ["--only", "gaps", "--out", "it's out", "--junit", "j.xml"]
-        card = self.waggle(1, "plugin", "test", *buggy("gap"), *words).stdout
+        card = self.waggle(1, "test", *buggy("gap"), *words).stdout
         self.assertRegex(
             card, r"(?s)expected: it accepts.*happened: liveness.*log of mine.*a gap of 4"
         )
@@ -242,7 +242,7 @@ class Usage(Bench):
         self.assertEqual(len(ElementTree.parse(self.folder / "j.xml").findall(".//failure")), 1)
 
     def test_what_did_not_come_about_is_not_passed(self):
-        card = self.waggle(4, "plugin", "test", "recorder", "--only", "metadata-round-trip").stdout
+        card = self.waggle(4, "test", "recorder", "--only", "metadata-round-trip").stdout
         self.assertRegex(card, "n/a +metadata-round-trip +the exporter stores no metadata")
 
     def test_wrong_input_is_named(self):
@@ -250,15 +250,15 @@ class Usage(Bench):
         gallery = ROOT / "scenarios/gallery/loses.yaml"
         for code, words, complaint in (
             (2, ["test"], "test needs an exporter"),
-            (2, ["try", "recorder"], 'unknown subcommand "try"'),
-            (5, ["info", "missing.so"], "No such file"),
-            (2, ["info", "mine.jar"], "cannot read mine.jar"),
-            (2, ["info", template, "--args", "batch: 0"], "a number from 1 to 1000"),
-            (2, ["info", "recorder", "--args", "{ bulk"], "WG0101"),
-            (2, ["info", gallery, "--exporter", "x"], "bad"),
+            (2, ["plugin", "try", "recorder"], 'unknown subcommand "try"'),
+            (5, ["plugin", "info", "missing.so"], "No such file"),
+            (2, ["plugin", "info", "mine.jar"], "cannot read mine.jar"),
+            (2, ["plugin", "info", template, "--args", "batch: 0"], "a number from 1 to 1000"),
+            (2, ["plugin", "info", "recorder", "--args", "{ bulk"], "WG0101"),
+            (2, ["plugin", "info", gallery, "--exporter", "x"], "bad"),
             (2, ["test", "recorder", "--only", "kil"], "did you mean kill?"),
             (2, ["test", "recorder", "--time", "1s"], "no option --time"),
             (2, ["fuzz", "recorder", "--runs", "0"], "--runs takes"),
         ):
             with self.subTest(words):
-                self.assertIn(complaint, self.waggle(code, "plugin", *words).stderr)
+                self.assertIn(complaint, self.waggle(code, *words).stderr)

@@ -87,7 +87,7 @@ class Summary(Bench):
         self.environment["WAGGLE_VERBOSE"] = "0"
 
     def screen(self, code, verb, *words):
-        done = self.waggle(code, "plugin", verb, "--out", "out", "-j", 1, *words)
+        done = self.waggle(code, *verb.split(), "--out", "out", "-j", 1, *words)
         said = re.sub(r"(?ms)^UNCONFIRMED .*?\n\n", "", done.stderr)  # the summary replaces these
         # A slow card prints a confirmed finding early too.
         said = re.sub(r"(?m)^FAILED .*\n(  .*\n)*", "", said)
@@ -124,7 +124,7 @@ class Findings(Summary):
         self.assertLess(page.index('class="sequence"'), page.index("<dt>Expected"))
         self.assertEqual(re.findall(r"<dt>(Passed|Failed|Not tested)</dt>", page), ["Failed"])
 
-        stream = self.waggle(1, "plugin", "test", *words, "--out", "out", "--format", "ndjson")
+        stream = self.waggle(1, "test", *words, "--out", "out", "--format", "ndjson")
         *marks, last = map(json.loads, stream.stdout.splitlines())
         self.assertEqual(["story" in mark for mark in marks], [True, False, False])
         self.assertEqual((last["text"], last["findings"]), (text, 1))
@@ -198,7 +198,7 @@ class Findings(Summary):
         self.assertRegex(self.row(text, "finding 2"), "^odd-texts: ")
 
     def test_verbose_adds_a_line_for_each_case_before_the_summary(self):
-        words = ["plugin", "test", "recorder", "--only", "steady", "--verbose"]
+        words = ["test", "recorder", "--only", "steady", "--verbose"]
         self.assertRegex(self.waggle(0, *words).stdout, r"(?s)\Apassed +steady .*\nPASSED  ")
 
 
@@ -243,7 +243,7 @@ class Limits(Summary):
         script = 'mount -t tmpfs -o size=4k none small && "$@"; echo "left: $(ls small)."'
         if self.shell(None, "unshare -rm mount -t tmpfs none small").returncode != 0:
             self.skipTest("platform: unshare cannot mount a file system")
-        words = ["plugin", "test", "recorder", "--only", "steady", "--html", "small/card.html"]
+        words = ["test", "recorder", "--only", "steady", "--html", "small/card.html"]
         done = self.command(0, "unshare", "-rm", "sh", "-c", script, "sh", WAGGLE, *words)
         self.assertIn("cannot write small/card.html: No space left", done.stderr)
         self.assertIn("left: .", done.stdout)
@@ -251,12 +251,12 @@ class Limits(Summary):
     def test_a_card_that_ends_early_leaves_no_empty_report(self):
         (self.folder / "out/steady.yaml").mkdir(parents=True)
         words = ["recorder", "--only", "steady", "--out", "out", "--junit", "j.xml"]
-        self.assertIn("cannot write", self.waggle(3, "plugin", "test", *words).stderr)
+        self.assertIn("cannot write", self.waggle(3, "test", *words).stderr)
         self.assertFalse((self.folder / "j.xml").exists())
 
     def test_handlers_that_are_required_are_a_test_in_junit_xml(self):
         words = ["recorder", "--only", "steady", "--require-handlers", "--junit", "j.xml"]
-        self.waggle(1, "plugin", "test", *words)
+        self.waggle(1, "test", *words)
         suites = ElementTree.parse(self.folder / "j.xml").getroot()
         failed = [test.get("classname") for test in suites.iterfind(".//testcase[failure]")]
         self.assertEqual((suites.get("failures"), failed), ("1", ["recorder.--require-handlers"]))
@@ -301,7 +301,7 @@ class Fuzzer(Summary):
         text = self.screen(0, "fuzz", "recorder", "--runs", 1)
         self.assertIn("unusual records", self.row(text, "not tried"))
         self.assertIn("waggle test", self.row(text, "next"))
-        words = ["plugin", "fuzz", "recorder", "--runs", 1, "--format", "ndjson"]
+        words = ["fuzz", "recorder", "--runs", 1, "--format", "ndjson"]
         self.assertEqual(json.loads(self.waggle(0, *words).stdout)["text"], text)
 
 
@@ -309,20 +309,20 @@ class Approval(Summary):
     @pytest.mark.slow
     def test_a_failure_is_a_finding(self):
         target = [*buggy("last_words"), "--leaks", "ignore", "--clear", "true"]
-        text = self.screen(1, "approve", *target, "--approved", "kept", "--state", "echo a")
+        text = self.screen(1, "plugin approve", *target, "--approved", "kept", "--state", "echo a")
         self.assertRegex(text, r"\AFAILED  nothing was approved: libmine.so ")
         self.assertFalse((self.folder / "kept").exists())
 
 
 class Mistakes(Summary):
     def test_a_misspelt_case_gets_the_nearest_name(self):
-        said = self.waggle(2, "plugin", "test", "recorder", "--only", "steady,sink-dwon").stderr
+        said = self.waggle(2, "test", "recorder", "--only", "steady,sink-dwon").stderr
         self.assertEqual(said, "waggle: unknown test case 'sink-dwon'; did you mean sink-down?\n")
 
     def test_a_script_that_is_not_executable_gets_its_interpreter(self):
         for name, interpreter in ("mine.py", "python3"), ("mine.js", "node"):
             (self.folder / name).write_text("")
-            said = self.waggle(5, "plugin", "test", name).stderr
+            said = self.waggle(5, "test", name).stderr
             self.assertIn(f"`-- {interpreter} {name}`", said)
 
 

@@ -26,7 +26,7 @@ class Card:
         self.out = harness.new_folder()
         path = harness.scenario({"id": "mine", **exporter})
         usual = ["--only", only, "--out", self.out, "--format", form, "-j", 1]
-        done = harness.execute(harness.WAGGLE, "plugin", "test", path, *usual, *options)
+        done = harness.execute(harness.WAGGLE, "test", path, *usual, *options)
         self.code, self.text = done.returncode, done.stdout + done.stderr
         self.json = json.loads(done.stdout) if form == "json" and done.stdout else {}
         self.coverage = self.json.get("code_coverage")

@@ -16,7 +16,7 @@ class Concurrency(Bench):
     def card(self, keys, *before, options=VERDICT_ONLY):
         head = {"apiVersion": "waggle/v1alpha1", "name": "sharing", "duration": "1s"}
         (self.folder / "target.yaml").write_text(small_cluster.stated(json.dumps(head | keys)))
-        words = ["plugin", "test", "target.yaml", "--only", "concurrency", "--format", "json"]
+        words = ["test", "target.yaml", "--only", "concurrency", "--format", "json"]
         done = self.command(None, *before, WAGGLE, *words, "-j1", *options)
         self.assertIn(done.returncode, (0, 1, 4), done.stderr)
         return json.loads(done.stdout)

@@ -25,7 +25,7 @@ class Runs(Bench):
 
 class Conditions(Bench):
     def marks(self, code, args):
-        words = ["plugin", "test", built(SEGMENTS), "--args", args, "--only", "steady,burst"]
+        words = ["test", built(SEGMENTS), "--args", args, "--only", "steady,burst"]
         done = self.waggle(code, *words, "--require-complete", "--format", "json")
         return {mark["name"]: mark for mark in json.loads(done.stdout)["situations"]}
 

@@ -17,7 +17,7 @@ class Unsteady(Bench):
     def plugin(self, code, command, bugs, *words):
         args = {"file": FILE, "bugs": bugs.split(), "marker": str(self.folder / "marker")}
         usual = ["--args", json.dumps(args), "--contents", CONTENTS, "--out", "out", "-j1"]
-        done = self.waggle(code, "plugin", command, "--format", "json", *usual, *words, *PROGRAM)
+        done = self.waggle(code, command, "--format", "json", *usual, *words, *PROGRAM)
         self.messages = done.stderr
         return json.loads(done.stdout)
 

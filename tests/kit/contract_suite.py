@@ -23,7 +23,7 @@ class Contract(Bench):
     def marks(self, code, version, only, *words):
         usual = ("--leaks", "ignore", "--shrink", "off", "-j1")
         words = ("--zeebe-version", version, "--only", only, *usual, *words)
-        return {one["name"]: one for one in self.json(code, "plugin", "test", *words)["situations"]}
+        return {one["name"]: one for one in self.json(code, "test", *words)["situations"]}
 
     def verdicts(self, *words):
         return {one["verdict"] for one in self.marks(0, "8.10", CASES, *words).values()}
@@ -215,7 +215,7 @@ class PurgeOfSinks(Bench):
 
 class VersionOption(Bench):
     def card_version(self, *words):
-        card = self.json(0, "plugin", "test", *words, "--only", "steady", "--out", "out")
+        card = self.json(0, "test", *words, "--only", "steady", "--out", "out")
         written = (self.folder / "out/steady.yaml").read_text()
         return card["zeebe_version"], f'version: "{card["zeebe_version"]}"' in written
 

@@ -14,7 +14,7 @@ REJECTED_OPTIONS = r"--(contents|state|clear|proxy|content-ignore|class-path)\b"
 
 class Card(Bench):
     def case(self, code, name, *target):
-        card = self.json(code, "plugin", "test", "--only", name, "-j", 1, *target)
+        card = self.json(code, "test", "--only", name, "-j", 1, *target)
         return next(one for one in card["situations"] if one["name"] == name)
 
     def rows(self, design, **sink):
@@ -23,7 +23,7 @@ class Card(Bench):
 
     def everything_said(self, code, names, target):
         """The card as text, JSON and HTML."""
-        words = ["plugin", "test", "--only", names, "-j", 1, "--out", "out", target]
+        words = ["test", "--only", names, "-j", 1, "--out", "out", target]
         stream = self.waggle(code, *words, *VERDICT_ONLY, "--format", "ndjson").stdout
         text = "".join(json.loads(line)["text"] for line in stream.splitlines())
         return text + stream + (self.folder / "out/card.html").read_text()
@@ -77,7 +77,7 @@ class Losses(Card):
     @pytest.mark.slow
     def test_the_card_names_the_call_and_leaves_out_empty_figures(self):
         target = python_targets.http(self.folder, "500-permanent", ["JOB"])
-        words = ["plugin", "test", "--only", "service-errors", "--out", "out", target]
+        words = ["test", "--only", "service-errors", "--out", "out", target]
         said = self.waggle(1, *words, *VERDICT_ONLY, "-j", 1).stdout
         call = r"(\w+ call|export of record \d+)"
         self.assertRegex(said, rf"injected: \S+ at \S+ during the exporter's {call} in partition")
@@ -111,14 +111,14 @@ class CorrectExporters(Card):
     @pytest.mark.slow
     def test_listed_documents_stand_in_for_the_state(self):
         target = python_targets.redis(self.folder, types=["JOB"])
-        words = ["plugin", "test", target, "--require-complete", "-j", 1]
+        words = ["test", target, "--require-complete", "-j", 1]
         said = self.waggle(0, *words, "--only", "re-delivery").stdout
         self.assertIn("state besides the listed documents", said)
 
     @pytest.mark.slow
     def test_listed_documents_suffice_for_enumerated_cases(self):
         target = python_targets.redis(self.folder, types=["JOB"])
-        words = ["plugin", "test", target, "--require-complete", "-j", 1]
+        words = ["test", target, "--require-complete", "-j", 1]
         self.waggle(0, *words, "--only", "each-late-flush,each-late-request", "--quick")
 
     @pytest.mark.slow

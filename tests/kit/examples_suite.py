@@ -30,7 +30,7 @@ DEFECTS = {
 
 class Examples(Bench):
     def mark(self, code, name, *words):
-        card = self.json(code, "plugin", "test", "--only", name, *VERDICT_ONLY, *words)
+        card = self.json(code, "test", "--only", name, *VERDICT_ONLY, *words)
         return next(one for one in card["situations"] if one["name"] == name)
 
 
@@ -60,7 +60,7 @@ class Python(Examples):
             with self.subTest(name):
                 path = self.copy_of(name, True)
                 self.assertNotEqual(self.mark(0, case, path)["verdict"], "skipped")
-                self.waggle(0, "plugin", "test", path, *["--quick"] * (name != "partial-bulk"))
+                self.waggle(0, "test", path, *["--quick"] * (name != "partial-bulk"))
 
 
 def guard_timer(source):
@@ -146,11 +146,11 @@ class Java(Examples):
         happened = self.mark(1, "steady", *files("NEW_GETTER"))["happened"]
         self.assertIn("(blame: configuration)", happened)
         self.assertIn("exporter API 8.6 has no ProcessInstanceRecordValue.getElement", happened)
-        refused = self.waggle(2, "plugin", "test", *files("NEW_VALUE_TYPE"))
+        refused = self.waggle(2, "test", *files("NEW_VALUE_TYPE"))
         self.assertIn("exporter API 8.6 has no ValueType.RESOURCE", refused.stderr)
 
     def test_a_provided_library_is_named_in_the_class_path(self):
-        refused = self.waggle(2, "plugin", "test", *files("PROVIDED_LIBRARY"))
+        refused = self.waggle(2, "test", *files("PROVIDED_LIBRARY"))
         self.assertRegex(refused.stderr, "JavaTimeModule .* to classPath")
         library = ["--class-path", f"{fetch('java-time')}/*"]
         mark = self.mark(0, "steady", *files("PROVIDED_LIBRARY"), *library)

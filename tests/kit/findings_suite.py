@@ -12,7 +12,7 @@ class Findings(Bench):
         args = {"defects": defects, "valueTypes": ["JOB", "ERROR"]}
         target = python_targets.write(self.folder, "picky_program.py", args, {})
         options = ["--only", names, "--shrink", shrink, "--format", "json", "--out", "out"]
-        card = json.loads(self.waggle(1, "plugin", "test", target, *options, "-j", 1).stdout)
+        card = json.loads(self.waggle(1, "test", target, *options, "-j", 1).stdout)
         return {one["name"]: one for one in card["situations"] if one["verdict"] == "failed"}
 
     @pytest.mark.slow

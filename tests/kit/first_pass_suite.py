@@ -20,7 +20,7 @@ def verdicts(card):
 
 class Cards(Bench):
     def card(self, code, *words):
-        return self.json(code, "plugin", "test", "--shrink", "off", *words)
+        return self.json(code, "test", "--shrink", "off", *words)
 
     def target(self, exporter, defect, only_jobs=True):
         scenario = table_targets.scenario(exporter, defect)
@@ -39,7 +39,7 @@ class Smoke(Cards):
         self.assertEqual(card["work"]["cases"]["runs"], 6)
 
     def test_it_cannot_be_exhaustive(self):
-        done = self.waggle(2, "plugin", "test", "recorder", "--smoke", "--exhaustive")
+        done = self.waggle(2, "test", "recorder", "--smoke", "--exhaustive")
         self.assertIn("contradicts --exhaustive", done.stderr)
 
     @pytest.mark.slow
@@ -78,7 +78,7 @@ class Failures(Cards):
     @pytest.mark.slow
     def test_a_finding_is_announced_and_confirmed_once(self):
         target = self.target("topic", "drops-on-500")
-        command = ["plugin", "test", target, "--shrink", "off", "--format", "json", "--only"]
+        command = ["test", target, "--shrink", "off", "--format", "json", "--only"]
         alone = json.loads(self.waggle(1, *command, "service-errors").stdout)
         done = self.waggle(1, *command, "service-errors,mixed-sink-faults")
         card = json.loads(done.stdout)
@@ -90,7 +90,7 @@ class Failures(Cards):
     @pytest.mark.slow
     def test_a_failure_is_printed_before_the_card_ends_and_survives_an_interruption(self):
         # With all records, the signal has time to arrive before the failure is confirmed.
-        command = [WAGGLE, "plugin", "test", self.target("topic", "drops-on-500", only_jobs=False)]
+        command = [WAGGLE, "test", self.target("topic", "drops-on-500", only_jobs=False)]
         pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
         with subprocess.Popen([*command, "--format", "json"], cwd=self.folder, **pipes) as child:
             line = next(line for line in child.stderr if line.startswith(b"UNCONFIRMED"))

@@ -60,7 +60,7 @@ class Card(Bench):
         more = "services: [{ id: it, type: topic }]" if "service" in target["sink"] else ""
         path = self.scenario(json.dumps({"type": "stdio", **target})[1:-1], more)
         options = ["--only", names, "--quick", "--shrink", "off", "--out", "o", "-j1"]
-        return ["plugin", "test", path, *options]
+        return ["test", path, *options]
 
     def passes(self, names, target, *more):
         for mark in self.json(0, *self.words(names, target), *more)["situations"]:
@@ -140,7 +140,7 @@ class Filters(Card):
 
     def test_the_first_fuzzed_run_has_user_tasks(self):
         path = self.words("steady", in_files(types=["USER_TASK"]))[2]
-        self.assertGreater(self.json(0, "plugin", "fuzz", path, "--runs", 1)["records"], 0)
+        self.assertGreater(self.json(0, "fuzz", path, "--runs", 1)["records"], 0)
 
     @pytest.mark.slow
     @pytest.mark.costly

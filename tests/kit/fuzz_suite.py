@@ -1,4 +1,4 @@
-"""`waggle plugin fuzz` by seeds. Searches end by their number of runs, never by the clock."""
+"""`waggle fuzz` by seeds. Searches end by their number of runs, never by the clock."""
 
 import json
 import re
@@ -12,7 +12,7 @@ SAMPLE = ("acks-early", "changes-content", "crashes-in-close", "hangs", "loses",
 
 class Fuzz(Bench):
     def fuzz(self, code, *words):
-        return self.json(code, "plugin", "fuzz", "--time", "20m", "--runs", "200", *words)
+        return self.json(code, "fuzz", "--time-budget", "20m", "--runs", "200", *words)
 
     def test_every_fault_of_the_gallery_is_found(self):
         searched = 0
@@ -64,9 +64,10 @@ class Fuzz(Bench):
 
     @pytest.mark.slow
     def test_a_plugin_with_the_sanitizer_of_gcc_is_traced_to_its_line(self):
-        words = [built(BUGGY, "-fsanitize=address"), "--args", "bug: overflow", "--time", "20m"]
+        words = [built(BUGGY, "-fsanitize=address"), "--args", "bug: overflow"]
+        words += ["--time-budget", "20m"]
         words += ["--shrink", "off"]
-        said = self.waggle(1, "plugin", "fuzz", *words, "--runs", "200").stdout
+        said = self.waggle(1, "fuzz", *words, "--runs", "200").stdout
         self.assertRegex(said, r"(?s)heap-buffer-overflow.*in copy_worker .*buggy\.c:\d+")
 
     @pytest.mark.campaign  # more exporters and seeds

@@ -76,7 +76,7 @@ class Gateway(Bench):
     def verdicts(self, code, target, names=CASES, seed=1):
         words = ["--only", ",".join(names), "--seed", seed, "--format", "json", target]
         words += [*VERDICT_ONLY, "-j", 1]
-        marks = json.loads(self.waggle(code, "plugin", "test", *words).stdout)["situations"]
+        marks = json.loads(self.waggle(code, "test", *words).stdout)["situations"]
         return {mark["name"]: mark["verdict"] for mark in marks if mark["name"] in names}
 
     def assert_logged(self, run, patterns):
@@ -160,6 +160,6 @@ class Card(Gateway):
     @pytest.mark.slow
     def test_the_fuzzer_finds_a_redirect_that_counts_as_a_success(self):
         target = python_targets.http(self.folder, "redirect-as-success", ["JOB"])
-        limits = ["--runs", 300, "--time", "20m", "--shrink", "off", "-j", 1]
-        said = self.waggle(1, "plugin", "fuzz", target, *limits).stdout
+        limits = ["--runs", 300, "--time-budget", "20m", "--shrink", "off", "-j", 1]
+        said = self.waggle(1, "fuzz", target, *limits).stdout
         self.assertRegex(said, r"(?s)FOUND ack-soundness.*injected: service\.redirect")

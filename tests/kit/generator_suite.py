@@ -91,14 +91,15 @@ class Rewrite(Bench):
 
 class Card(Bench):
     def case(self, code, name, *words):
-        card = self.json(code, "plugin", "test", "--leaks", "ignore", "--only", name, *words)
+        card = self.json(code, "test", "--leaks", "ignore", "--only", name, *words)
         return card["situations"][-1]
 
     @pytest.mark.slow
     def test_the_fuzzer_runs_the_plans_of_the_card(self):
         self.case(1, "chaos", *buggy("long_worker"), "--shrink", "off", "--out", "card", "-j3")
-        words = [*buggy("long_worker"), "--leaks", "ignore", "--shrink", "off", "--time", "20m"]
-        runs = self.json(1, "plugin", "fuzz", *words, "--out", "fuzz", "-j1")["seeded_runs"]
+        words = [*buggy("long_worker"), "--leaks", "ignore", "--shrink", "off"]
+        words += ["--time-budget", "20m"]
+        runs = self.json(1, "fuzz", *words, "--out", "fuzz", "-j1")["seeded_runs"]
         paths = f"card/chaos-{runs}.yaml", f"fuzz/trial-{runs}.yaml"
         one, other = ((self.folder / path).read_text().split("\ncluster:")[1] for path in paths)
         self.assertEqual(one, other)
@@ -116,9 +117,9 @@ class Card(Bench):
             program = "--", sys.executable, "-BS", SELECTIVE
             return "-j1", "--shrink", "off", "--args", args, "--contents", listing, *program
 
-        self.waggle(0, "plugin", "fuzz", "--runs", 4, *target("INCIDENT"))
+        self.waggle(0, "fuzz", "--runs", 4, *target("INCIDENT"))
         self.case(0, "ignored-records", *target("INCIDENT"))
-        self.waggle(1, "plugin", "fuzz", "--runs", 1, *target("NONE"))
+        self.waggle(1, "fuzz", "--runs", 1, *target("NONE"))
         mark = self.case(4, "arguments", "--quick", "--vary", "valueType=NONE", *target("JOB"))
         self.assertIn('no plan with valueType="NONE" was checked', mark["happened"])
 
@@ -128,7 +129,7 @@ class Card(Bench):
         self.assertEqual(self.case(4, "arguments", *words, "mode=x")["verdict"], "skipped")
         mark = self.case(1, "arguments", *words, "mode=pending,acks-early")
         self.assertIn('with mode="acks-early": ack-soundness', mark["happened"])
-        found = self.json(1, "plugin", "fuzz", *words[:3], "--vary", "mode=acks-early")
+        found = self.json(1, "fuzz", *words[:3], "--vary", "mode=acks-early")
         self.assertEqual(found["finding"]["args"], {"mode": "acks-early"})
 
     def test_invalid_options_are_explained(self):
@@ -138,7 +139,7 @@ class Card(Bench):
             (["--vary-settings"], "needs a Java exporter"),
             (["--skip", "nothing"], "unknown test case"),
         ):
-            self.assertIn(message, self.waggle(2, "plugin", "fuzz", "recorder", *words).stderr)
+            self.assertIn(message, self.waggle(2, "fuzz", "recorder", *words).stderr)
 
 
 @functools.cache
@@ -155,8 +156,8 @@ def picky(defect, folder="${run.folder}"):
 @pytest.mark.slow
 class Java(Bench):
     def fuzz(self, code, defect, *words, folder="${run.folder}"):
-        limits = ["--runs", 100, "--time", "20m", "--shrink", "off", "--out", "out", "-j1"]
-        return self.json(code, "plugin", "fuzz", *picky(defect, folder), *limits, *words)
+        limits = ["--runs", 100, "--time-budget", "20m", "--shrink", "off", "--out", "out", "-j1"]
+        return self.json(code, "fuzz", *picky(defect, folder), *limits, *words)
 
     @pytest.mark.costly
     def test_compared_values_reach_the_records_alike_with_any_number_of_workers(self):
@@ -181,7 +182,7 @@ class Java(Bench):
         words = ["--only", "arguments", "--quick", "--no-code-coverage", "--format", "json"]
         words += ["--vary-settings", "--vary", "batch-size=1", "--vary", "defect="]
         words += ["--shrink", "off", "-j1"]
-        done = self.waggle(1, "plugin", "test", *picky("combination"), *words)
+        done = self.waggle(1, "test", *picky("combination"), *words)
         self.assertRegex(done.stderr, 'output.format="PARQUET" is left out: .*not supported')
         card = json.loads(done.stdout)
         self.assertIn('output.format="CSV" output.header=true: ', card["situations"][0]["happened"])
@@ -194,17 +195,17 @@ class Java(Bench):
         words += ["--vary-settings", *VERDICT_ONLY, "--format", "json", "-j1"]
         args = {"folder": "${run.folder}"}
         # No run fails, but the case cannot pass either, because nothing is stored.
-        done = self.waggle(4, "plugin", "test", *words, "--args", json.dumps(args))
+        done = self.waggle(4, "test", *words, "--args", json.dumps(args))
         self.assertRegex(done.stderr, 'target="alias" is left out: .*needs a name')
         unvaried = ["alias", "defect", "folder", "protocol", "target"]
         self.assertEqual(json.loads(done.stdout)["unvaried_settings"], unvaried)
         args["defect"] = "unchecked"
         words += [f"--vary={name}=" for name in ("compression", "layout", "keys", "level")]
-        done = self.waggle(1, "plugin", "test", *words, "--args", json.dumps(args))
+        done = self.waggle(1, "test", *words, "--args", json.dumps(args))
         self.assertIn('with target="alias": ', json.loads(done.stdout)["situations"][0]["happened"])
 
     def test_misspelt_settings_and_shared_sinks_are_rejected(self):
-        done = self.waggle(2, "plugin", "fuzz", *picky("none"), "--vary", "batchSise=1")
+        done = self.waggle(2, "fuzz", *picky("none"), "--vary", "batchSise=1")
         self.assertIn("neither a setting", done.stderr)
-        done = self.waggle(2, "plugin", "fuzz", *picky("none", "shared"), "--vary-settings")
+        done = self.waggle(2, "fuzz", *picky("none", "shared"), "--vary-settings")
         self.assertIn("a sink for each run", done.stderr)

@@ -65,7 +65,7 @@ expect: [{ that: figure, name: committed, max: 1 }]
 
 class Guided(Bench):
     def fuzz(self, code, inputs, *words, shrink="off"):
-        limits = ("--runs", inputs, "--time", "25m", "-j", 1, "--shrink", shrink)
+        limits = ("--runs", inputs, "--time-budget", "25m", "-j", 1, "--shrink", shrink)
         return self.json(code, "fuzz", *words, *limits, "--out", "out")
 
     def passes(self, inputs, *words):

@@ -21,7 +21,7 @@ class Histories(Bench):
         args = json.dumps({"folder": "${run.folder}", "design": design, **more})
         code = {"passed": 0, "failed": 1, "skipped": 4}[verdict]
         words = ["--only", case, "--args", args, "--state", STATE, *VERDICT_ONLY, *words, *PROGRAM]
-        marks = self.json(code, "plugin", "test", "-j1", *words)["situations"]
+        marks = self.json(code, "test", "-j1", *words)["situations"]
         self.assertCountEqual([mark["name"] for mark in marks], case.split(","))
         for mark in marks:
             self.assertEqual(mark["verdict"], verdict)
@@ -36,7 +36,7 @@ class Histories(Bench):
             log = self.folder / f"{seed}.ndjson"
             args = json.dumps({"log": str(log)})
             words = ["--only", "partition-order", "--seed", seed, "--args", args]
-            self.waggle(None, "plugin", "test", *words, *LOGGER)
+            self.waggle(None, "test", *words, *LOGGER)
             events = log.read_text().splitlines()
             self.assertEqual(HISTORY - set(events), set(), f"seed {seed}")
             self.assertEqual(events.count("PROCESS DELETED 2"), 2, "one in each partition")

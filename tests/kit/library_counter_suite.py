@@ -43,7 +43,7 @@ def kill_on_the_quick_card(counts):
     skipped = ",".join(sorted(names - {"steady", "kill"}))
     options = ["--quick", "--skip", skipped, "-j", 1, "--shrink", "off", "--no-code-coverage"]
     options += ["--format", "json", "--out", folder / "card"]
-    done = execute(WAGGLE, "plugin", "test", scenario(mine, folder=folder), *options)
+    done = execute(WAGGLE, "test", scenario(mine, folder=folder), *options)
     assert done.stdout, done
     return {mark["name"]: mark for mark in json.loads(done.stdout)["situations"]}["kill"]
 

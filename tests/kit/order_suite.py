@@ -13,7 +13,7 @@ ACKS_EARLY = ["faulty", "--args", "{ mode: acks-early }"]
 
 class Order(Bench):
     def card(self, code, *words):
-        return self.json(code, "plugin", "test", *words)
+        return self.json(code, "test", *words)
 
     @pytest.mark.slow
     def test_the_quick_cases_are_the_first_of_the_whole_card(self):
@@ -62,7 +62,7 @@ class Order(Bench):
     @pytest.mark.slow
     def test_the_total_on_a_terminal_stays_the_same(self):
         ours, theirs = pty.openpty()
-        command = [WAGGLE, "plugin", "test", "recorder", "--quick", "-j", "1"]
+        command = [WAGGLE, "test", "recorder", "--quick", "-j", "1"]
         shown = b""
         with subprocess.Popen(command, cwd=self.folder, stdout=subprocess.DEVNULL, stderr=theirs):
             os.close(theirs)

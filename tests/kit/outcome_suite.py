@@ -9,7 +9,7 @@ from bench import WAGGLE
 from storage_card_suite import CONTENTS, PROGRAM, QUERY, Card, planted
 
 BLIND = [*planted(), "--state", "echo always the same"]
-TEST = ["plugin", "test", "--out", "out"]
+TEST = ["test", "--out", "out"]
 
 
 def verdicts(marks):

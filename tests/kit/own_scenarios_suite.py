@@ -30,7 +30,7 @@ class WithScenario(Bench):
         return f"{name}.yaml"
 
     def verdicts(self, code, *words):
-        card = self.json(code, "plugin", "test", "--out", ".card", *words)
+        card = self.json(code, "test", "--out", ".card", *words)
         return {each["name"]: each["verdict"] for each in card["situations"]}
 
 
@@ -45,7 +45,7 @@ class Overlay(WithScenario):
         mine = {"id": "own", "type": "stdio", "command": LOGS_CALLS, "args": args}
         path = self.write(exporters=[{"id": "log", "type": "recorder"}, mine])
         options = ["--args", "{ a: { c: 3 }, password: hunter22 }"]
-        for words in ["run", path, "--seed", 1], ["plugin", "test", path, "--only", "steady"]:
+        for words in ["run", path, "--seed", 1], ["test", path, "--only", "steady"]:
             (self.folder / "calls").write_text("")
             self.waggle(0, *words, *options, "--out", words[0])
             self.assertEqual(self.given_args(), {'{"a": {"b": 1, "c": 3}, "password": "hunter22"}'})
@@ -143,14 +143,14 @@ class Cases(WithScenario):
         self.assertEqual([one for one in card["notices"] if one["kind"] == "skipped_check"], [])
 
     def test_wrong_selections_are_rejected(self):
-        words = ["plugin", "test", *CORRECT, "--out", ".out", "--scenario"]
+        words = ["test", *CORRECT, "--out", ".out", "--scenario"]
         self.assertIn("no .yaml file", self.waggle(2, *words, ".").stderr)
         path = self.write()
         self.assertIn("two scenarios", self.waggle(2, *words, path, "--scenario", path).stderr)
         self.assertIn("scenario-own", self.waggle(2, *words, path, "--only", "own").stderr)
 
     def saved(self, *words):
-        self.waggle(1, "plugin", "fuzz", *words, "--time", "20m", "--save", "found")
+        self.waggle(1, "fuzz", *words, "--time-budget", "20m", "--save", "found")
         (file,) = (self.folder / "found").glob("*.yaml")
         return f"scenario-{file.stem}"
 

@@ -17,7 +17,7 @@ class Pace(Bench):
         args = json.dumps({"file": FILE, "perRecord": seconds, **more})
         words = ["--only", "steady,pause", "--case-timeout", "100s", "--out", "out", *words]
         words += ["--args", args, "--contents", f'cat "{FILE}" 2>/dev/null || true']
-        return self.json(code, "plugin", "test", *words, "--", *PROGRAM)
+        return self.json(code, "test", *words, "--", *PROGRAM)
 
     def test_a_slow_exporter_passes_with_a_smaller_load_and_the_card_says_so(self):
         card = self.card(0.01, "--shard", "1/1")  # the full `steady` would take over 30 s

@@ -26,7 +26,7 @@ class Packs(Bench):
 
     def marks(self, code, defect, *words, only=FAMILY):
         words = ("--quick", "--only", only, "--out", "card", *words)
-        card = self.json(code, "plugin", "test", self.target(defect), *words)
+        card = self.json(code, "test", self.target(defect), *words)
         return {mark["name"]: mark for mark in card["situations"]}
 
     def run_two_faults(self, code, defect, since, *words):

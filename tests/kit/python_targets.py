@@ -1,4 +1,4 @@
-"""Scenarios that make to_http.py and to_redis.py the target of `waggle plugin test`."""
+"""Scenarios that make to_http.py and to_redis.py the target of `waggle test`."""
 
 import json
 import shlex

@@ -70,7 +70,7 @@ class SimulatedTopic(Runs):
         self.fails(strict, "out-of-order", "follows position")
 
     def test_the_card_has_an_option_for_the_order(self):
-        words = ["plugin", "test", self.write(topic("sends-newest-first")), "--only", "quiet-log"]
+        words = ["test", self.write(topic("sends-newest-first")), "--only", "quiet-log"]
         done = self.waggle(0, *words, "--order", "any")
         self.assertRegex(done.stdout, r"order +up to \d+ records out of order in one run")
         self.waggle(2, *words, "--order", "sometimes")

@@ -47,7 +47,7 @@ def is_alive(pid):
 
 class Card(Bench):
     def marks(self, code, *words):
-        card = self.json(code, "plugin", "test", "--out", "out", *words, "--", *PROGRAM)
+        card = self.json(code, "test", "--out", "out", *words, "--", *PROGRAM)
         return {one["name"]: one for one in card["situations"]}
 
 
@@ -122,7 +122,7 @@ class OwnWorkload(Bench):
                 f"workload: [{{ process: one-task, rate: 1/s, from: 1m, until: 1h, {keys} }}]\n"
             )
         )
-        return self.waggle(0, "plugin", *words, "s.yaml", "--workload", "own", "--out", "out")
+        return self.waggle(0, *words, "s.yaml", "--workload", "own", "--out", "out")
 
     def test_versions_are_deployed_and_deleted_within_each_case(self):
         versions = ("deployments: distributed", "redeploy: 10m, deleteAfter: 5m")
@@ -151,7 +151,7 @@ class OwnWorkload(Bench):
                 f"processes: [{{ bpmn: {model} }}]\nworkload: [{{ process: canary, until: 5m }}]\n"
             )
         )
-        done = self.waggle(0, "plugin", "test", "s.yaml", "--workload", "own", "--only", "kill")
+        done = self.waggle(0, "test", "s.yaml", "--workload", "own", "--only", "kill")
         self.assertIn("1 passed", done.stdout)
 
     def test_other_times_of_the_scenario_are_replaced(self):
@@ -170,7 +170,7 @@ class RealTime(Card):
         self.assertEqual(marks["kill"]["happened"], "not run")
 
     def slow_card(self, *words):
-        words = ["plugin", "test", "--only", "steady", "--case-timeout", "18s", *words]
+        words = ["test", "--only", "steady", "--case-timeout", "18s", *words]
         words += ["--require-complete"]  # keeps the full load
         return self.waggle(None, *words, *in_files("slow", seconds=0.25), "--", *PROGRAM)
 
@@ -188,7 +188,7 @@ class RealTime(Card):
         self.assertNotRegex(done.stderr, "still running|runs, ")
 
     def test_fuzzing_does_not_count_a_run_that_was_stopped(self):
-        words = ["plugin", "fuzz", "--runs", 1, "--case-timeout", "1s"]
+        words = ["fuzz", "--runs", 1, "--case-timeout", "1s"]
         done = self.waggle(None, *words, *in_files("slow", seconds=2), "--", *PROGRAM)
         self.assertRegex(done.stdout, r"not checked  parts of \d+ runs; in the first, stopped at")
         self.assertIn("no run could check the exporter", done.stderr)
@@ -220,7 +220,7 @@ class Interruption(Card):
         """A slow card, which is in its first run when this returns."""
         temporary = self.folder / "tmp"
         temporary.mkdir()
-        words = [WAGGLE, "plugin", "test", "--out", "out", "--only", "steady,kill"]
+        words = [WAGGLE, "test", "--out", "out", "--only", "steady,kill"]
         process = subprocess.Popen(
             [*before, *words, *in_files("slow", seconds=1), "--", *PROGRAM],
             cwd=self.folder,
@@ -359,7 +359,7 @@ class Blocking(Bench):
 @pytest.mark.slow
 class OwnClocksAndDefects(Bench):
     def mark(self, code, name, target):
-        return self.json(code, "plugin", "test", target, "--only", name, *VERDICT_ONLY)[
+        return self.json(code, "test", target, "--only", name, *VERDICT_ONLY)[
             "situations"
         ][0]
 

@@ -106,7 +106,7 @@ class Protocol(Bench):
             log = self.folder / f"{version}-{seed}.ndjson"
             words = ["--only", CASES, "--zeebe-version", version, "--seed", seed, "-j1"]
             words += ["--records", "log", "--args", f"log: {log}"]
-            self.waggle(4, "plugin", "test", *words, *LOGGER)  # it has no sink
+            self.waggle(4, "test", *words, *LOGGER)  # it has no sink
             LOGS[version, seed] = log.read_text()
         return [json.loads(line) for line in LOGS[version, seed].splitlines()]
 
@@ -162,12 +162,12 @@ class Findings(Bench):
     def test_a_finding_keeps_only_the_history_that_it_needs(self):
         words = ["--only", "every-element", "--zeebe-version", "8.8", "--out", "out", "--args"]
         words += ["{ log: /dev/null, encoding: ascii, types: [INCIDENT, JOB] }"]
-        (mark,) = self.json(1, "plugin", "test", *words, *LOGGER)["situations"]
+        (mark,) = self.json(1, "test", *words, *LOGGER)["situations"]
         self.assertEqual(mark["inputs"], "no fault; the process `events`")
 
     @pytest.mark.slow
     def test_the_fuzzer_finds_an_error_message_that_is_not_ascii(self):
         for seed in (1, 2, 3) if cases.CAMPAIGN else (1,):
             words = ["--records", "log", "--seed", seed, "--runs", 100, "--shrink", "off"]
-            found = self.json(1, "plugin", "fuzz", *words, *self.ARGS, *LOGGER)
+            found = self.json(1, "fuzz", *words, *self.ARGS, *LOGGER)
             self.assertIn("UnicodeEncodeError", json.dumps(found))

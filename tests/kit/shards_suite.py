@@ -1,4 +1,4 @@
-"""`waggle plugin test --shard` and `waggle merge` give the card that one command gives."""
+"""`waggle test --shard` and `waggle merge` give the card that one command gives."""
 
 import json
 import re
@@ -39,7 +39,7 @@ for call in map(json.loads, sys.stdin):
 class Shards(Bench):
     def shard(self, part: str, *words: str | Path, out: str = "") -> int:
         options = ["--shard", part, "--out", out or f"shards/{part[0]}"]
-        return int(self.waggle(None, "plugin", "test", *options, *words).returncode)
+        return int(self.waggle(None, "test", *options, *words).returncode)
 
     def outputs(self, code: int, command: str, *words: str | Path) -> dict[str, Any]:
         card = self.folder / "card"
@@ -51,7 +51,7 @@ class Shards(Bench):
         return found
 
     def merged(self, code: int, count: int, *words: str | Path) -> Any:
-        whole = self.outputs(code, "plugin", "test", *words)
+        whole = self.outputs(code, "test", *words)
         for number in range(1, count + 1):
             self.assertIn(self.shard(f"{number}/{count}", *words), (0, code))
         merged = self.outputs(code, "merge", "shards")

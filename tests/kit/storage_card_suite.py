@@ -27,7 +27,7 @@ def planted(bug="none", **more):
 
 class Card(Bench):
     def card(self, code, *words):
-        card = self.json(code, "plugin", "test", "--out", "out", *VERDICT_ONLY, *words, *PROGRAM)
+        card = self.json(code, "test", "--out", "out", *VERDICT_ONLY, *words, *PROGRAM)
         return card, {one["name"]: one for one in card["situations"]}
 
     def finds(self, bug, name, *words, **args):
@@ -118,7 +118,7 @@ class Honesty(Card):
         self.assertFalse(card["complete"])
         self.assertEqual(len(ElementTree.parse(self.folder / "j.xml").findall(".//skipped")), 1)
         self.assertIn("1 case could not be tested", (self.folder / "out/card.html").read_text())
-        said = self.waggle(1, "plugin", "test", "--require-complete", *words, *PROGRAM).stdout
+        said = self.waggle(1, "test", "--require-complete", *words, *PROGRAM).stdout
         self.assertRegex(said, r"(?s)\nFAILED .*not tested +re-delivery: .*--state\s+COMMAND")
         self.assertEqual(said.splitlines()[-1], "1 passed, 0 failed, 1 skipped")
         failed = ElementTree.parse(self.folder / "j.xml").iterfind(".//testcase[failure]")
@@ -143,7 +143,7 @@ class Honesty(Card):
         )
         mistyped = ["--contents", strict.replace("seen", "sen"), "--only", "steady"]
         self.assertIn(
-            "sen", self.waggle(2, "plugin", "test", *planted(), *mistyped, *PROGRAM).stderr
+            "sen", self.waggle(2, "test", *planted(), *mistyped, *PROGRAM).stderr
         )
 
     def test_a_state_command_with_a_mistyped_table_passes_nothing(self):
@@ -152,7 +152,7 @@ class Honesty(Card):
         mark = self.card(4, *words, "--only", "restart")[1]["restart"]
         self.assertIn("no such table: lates", mark["happened"])
         self.assertIsNone(mark["option"])
-        done = self.waggle(2, "plugin", "test", *words, *CONTENTS, "--only", "restart", *PROGRAM)
+        done = self.waggle(2, "test", *words, *CONTENTS, "--only", "restart", *PROGRAM)
         self.assertIn("no such table: lates", done.stderr)
 
     def test_one_undefined_state_does_not_hide_the_sink(self):
@@ -169,7 +169,7 @@ class Honesty(Card):
         sink = {"contents": CONTENTS[1], "fileTracing": "off"}
         keys = {"command": [str(word) for word in PROGRAM[1:]], "sink": sink}
         target = self.scenario("type: stdio, " + json.dumps(keys)[1:-1])
-        card = self.json(4, "plugin", "test", target, "--only", "power-loss")
+        card = self.json(4, "test", target, "--only", "power-loss")
         self.assertIn("sink.fileTracing is off", card["situations"][0]["happened"])
 
     @pytest.mark.costly
@@ -184,7 +184,7 @@ class Honesty(Card):
             keys = {"command": command, "sink": sink, "args": args}
             target = self.scenario("type: stdio, " + json.dumps(keys)[1:-1])
             words = ["--only", "each-acknowledgement", "--quick", "-j1"]
-            card = self.json(4, "plugin", "test", target, *words)
+            card = self.json(4, "test", target, *words)
             self.assertEqual(card["situations"][-1]["verdict"], "skipped")
             self.assertIn(reason, card["situations"][-1]["happened"])
             self.assertNotIn("--proxy", json.dumps(card["situations"][-1]))
@@ -200,7 +200,7 @@ class Honesty(Card):
 
     def test_an_interrupted_card_is_not_complete(self):
         program = ["--", sys.executable, "-BS", ROOT / "tests/kit/planted_store.py", "s3cret"]
-        words = ["plugin", "test", "--format", "json", "--out", "out", *planted(), *CONTENTS]
+        words = ["test", "--format", "json", "--out", "out", *planted(), *CONTENTS]
         pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
         words += ["--only", "burst,each-restart", "--clear", "touch began; sleep 1"]
         with subprocess.Popen([WAGGLE, *words, *program], cwd=self.folder, **pipes) as child:
@@ -219,7 +219,7 @@ class Honesty(Card):
         words = [*planted(folder=str(shared)), "--only", "steady,restart", "--contents"]
         words.append(CONTENTS[1].replace("${run.folder}", str(shared)))
         self.card(0, *words, "--clear", f'rm -f "{shared}/sink.db"')
-        said = self.waggle(2, "plugin", "test", "--out", "out", *words, *PROGRAM).stderr
+        said = self.waggle(2, "test", "--out", "out", *words, *PROGRAM).stderr
         self.assertIn("not empty", said)
         self.assertIn("not empty", (self.folder / "out/card.html").read_text())
 
@@ -229,7 +229,7 @@ class Honesty(Card):
             tally = self.folder / f"{bug}.txt"
             program = ["--", "sh", "-c", f'echo >> "{tally}"; exec "$@"', "sh", *PROGRAM[1:]]
             words = ["--only", "batch-ends", "-j1", *planted(bug), *STATE]
-            card = self.json(0, "plugin", "test", *words, *program)
+            card = self.json(0, "test", *words, *program)
             self.assertEqual([one["verdict"] for one in card["situations"]], ["passed"], card)
             starts[bug] = len(tally.read_text())
         self.assertGreater(starts["remembers"], starts["none"])
@@ -238,7 +238,7 @@ class Honesty(Card):
     def test_globals_that_affect_a_run_and_its_reference_run_alike_are_noticed(self):
         words = [*planted("caches-before-commit"), *STATE]
         words += ["--only", "gaps,pause", "-j1"]
-        done = self.waggle(0, "plugin", "test", "--out", "out", *words, *PROGRAM)
+        done = self.waggle(0, "test", "--out", "out", *words, *PROGRAM)
         self.assertRegex(done.stderr, r"keeps something from one run to the next.* missing")
 
     def crash_is_unconfirmed(self, bug):
@@ -259,7 +259,7 @@ class Honesty(Card):
         listing = f'test -e "${{run.folder}}/sink.db" || {{ {complaint} >&2; exit 5; }}; '
         words = [*planted("creates-folder", folder=""), "--only", "gaps"]
         words += ["--contents", listing + CONTENTS[1], "--out", "out", "-j1"]
-        done = self.waggle(code, "plugin", "test", *words, *PROGRAM)
+        done = self.waggle(code, "test", *words, *PROGRAM)
         self.assertRegex(done.stderr, f"keeps something from one run to the next.*code 5: {shown}")
 
     def test_an_error_that_only_a_reused_process_causes_is_no_finding(self):
@@ -281,7 +281,7 @@ class Honesty(Card):
             )
         )
         words = ["s.yaml", "--only", "kill,each-acknowledgement", "--out", "out", "--quick"]
-        self.waggle(0, "plugin", "test", *words, "--workload", "own")
+        self.waggle(0, "test", *words, "--workload", "own")
         for name in ("kill", "log-short"):
             self.assertRegex(
                 (self.folder / f"out/{name}.yaml").read_text(), "process: .shipping.*200"
@@ -297,5 +297,5 @@ class Honesty(Card):
             )
         )
         words = ["s.yaml", "--workload", "own", "--shrink", "off"]
-        path = self.json(1, "plugin", "fuzz", *words)["finding"]["scenario"]
+        path = self.json(1, "fuzz", *words)["finding"]["scenario"]
         self.assertRegex((self.folder / path).read_text(), "process: .shipping")

@@ -36,7 +36,7 @@ class Storage(Bench):
 
     @pytest.mark.slow
     def test_the_card_finds_an_early_acknowledgement_only_where_it_can_see(self):
-        words = ["plugin", "test", sqlite(), "--only", "kill-at-acknowledge", "--shrink", "off"]
+        words = ["test", sqlite(), "--only", "kill-at-acknowledge", "--shrink", "off"]
         words += ["--args"]
         early = f"{{ {ARGS}, acks: early }}"
         self.assertIn("sink not seen", self.waggle(4, *words, early).stdout)

@@ -86,7 +86,7 @@ def rows_with_the_defect_of(row):
 
 class Completeness(Bench):
     def test_the_table_has_one_row_for_each_case(self):
-        listing = self.waggle(2, "plugin", "test", "recorder", "--only", "?").stderr
+        listing = self.waggle(2, "test", "recorder", "--only", "?").stderr
         names = re.findall(r"[\w-]+", listing.split("The cases are:")[1])
         self.assertGreaterEqual(len(names), 94)
         names.remove("arguments")  # it needs an option; see generator_suite.py
@@ -110,7 +110,7 @@ class Table(Bench):
             words += ["--leaks", "ignore"]  # LeakSanitizer is slow, and no C defect is a leak
         backlog = 500 if row.target == "topic" and not cases.CAMPAIGN else 2000
         words += ["--max-backlog", backlog, "--format", "json", *OPTIONS]
-        done = self.waggle(None, "plugin", "test", "target.yaml", *words)
+        done = self.waggle(None, "test", "target.yaml", *words)
         self.assertIn(done.returncode, (0, 1, 4), done.stderr)
         marks = commands.cases_of(json.loads(done.stdout))
         for mark in marks.values():  # while the files of its run exist
@@ -179,7 +179,7 @@ class Table(Bench):
             target["exporters"][0]["args"]["valueTypes"] = FEW_TYPES
             (self.folder / "target.yaml").write_text(small_cluster.stated(json.dumps(target)))
             words = ["--only", "clock-jumps", *VERDICT_ONLY, "-j", 1]
-            done = self.waggle(code, "plugin", "test", "target.yaml", *words)
+            done = self.waggle(code, "test", "target.yaml", *words)
         self.assertIn("ack-soundness (blame: plugin)", done.stdout)
 
     def test_a_state_alone_shows_what_is_dropped_for_its_timestamp(self):
@@ -189,7 +189,7 @@ class Table(Bench):
             target["exporters"][0]["args"] |= JOBS
             (self.folder / "target.yaml").write_text(small_cluster.stated(json.dumps(target)))
             words = ["--only", "clock-jumps", *VERDICT_ONLY, "-j", 1]
-            done = self.waggle(code, "plugin", "test", "target.yaml", *words)
+            done = self.waggle(code, "test", "target.yaml", *words)
         self.assertIn("are stored only if timestamps rise", done.stdout)
 
     def test_a_database_that_was_not_synced_is_said_to_be_so(self):
@@ -210,7 +210,7 @@ class Table(Bench):
         target["exporters"][0]["args"]["valueTypes"] = FEW_TYPES
         (self.folder / "target.yaml").write_text(small_cluster.stated(json.dumps(target)))
         words = ["--only", "each-db-error", "--quick", "--fail-fast", "--seed", SEED, *OPTIONS]
-        done = self.waggle(1, "plugin", "test", "target.yaml", *words)
+        done = self.waggle(1, "test", "target.yaml", *words)
         self.assertRegex(done.stdout, r"FAILED +each-db-error\n(.*\n)*.*ack-soundness")
 
 

@@ -48,7 +48,7 @@ class Card(Bench):
         if isinstance(target, dict):
             target = self.scenario(json.dumps(target)[1:-1])
         words = ["--only", name, "--out", "out", "-j1", *VERDICT_ONLY, *words]
-        card = self.json(code, "plugin", "test", target, *words)
+        card = self.json(code, "test", target, *words)
         return next(one for one in card["situations"] if one["name"] == name)
 
     def loses_records(self, name, **args):
@@ -110,7 +110,7 @@ class Blocking(Card):
     def passes(self, target, *names):
         words = ["--only", ",".join(names), "--require-complete", "--out", "out", "-j1"]
         path = self.scenario(json.dumps(target)[1:-1])
-        card = self.json(0, "plugin", "test", path, *words, *VERDICT_ONLY)
+        card = self.json(0, "test", path, *words, *VERDICT_ONLY)
         self.assertEqual([one["verdict"] for one in card["situations"]], ["passed"] * len(names))
 
     def java_must_outlast_long_and_late_outages(self, sink, *others):

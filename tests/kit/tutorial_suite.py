@@ -159,8 +159,8 @@ class Guides(Installed):
 
 class LibFuzzer(Installed):
     def finding(self, plugin, bug):
-        words = ["--args", f"bug: {bug}", "--time", "25m", "--shrink", "off"]
-        said = self.waggle(1, "plugin", "fuzz", plugin, *words).stdout
+        words = ["--args", f"bug: {bug}", "--time-budget", "25m", "--shrink", "off"]
+        said = self.waggle(1, "fuzz", plugin, *words).stdout
         self.assertIn("libFuzzer runs and", said)
         return said
 
@@ -175,15 +175,15 @@ class LibFuzzer(Installed):
 
     @pytest.mark.slow
     def test_inputs_without_faults_are_counted(self):
-        words = ["--runs", "60", "--time", "25m"]
-        result = self.json(0, "plugin", "fuzz", self.by_pkg_config(), *words)
+        words = ["--runs", "60", "--time-budget", "25m"]
+        result = self.json(0, "fuzz", self.by_pkg_config(), *words)
         self.assertGreater(result["screened_runs"], result["libfuzzer_runs"] / 2)
         self.assertLessEqual(result["screened_runs"], result["libfuzzer_runs"])
 
     @pytest.mark.slow
     def test_inputs_that_reach_more_of_the_plugin_join_the_corpus(self):
-        words = ["--runs", "400", "--time", "25m", "--corpus", "kept"]
-        result = self.json(0, "plugin", "fuzz", self.by_pkg_config(), *words)
+        words = ["--runs", "400", "--time-budget", "25m", "--corpus", "kept"]
+        result = self.json(0, "fuzz", self.by_pkg_config(), *words)
         self.assertGreaterEqual(result["libfuzzer_runs"], 90)
         self.assertTrue([path for path in self.folder.glob("kept/*") if "seed" not in path.name])
 

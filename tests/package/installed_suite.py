@@ -119,7 +119,7 @@ def test_a_java_exporter_runs_without_maven(prefixes, folder, kind):
     if kind == "deb":
         variables["WAGGLE_JAVA_HOME"] = str(jdk_without_archives())
     del os.environ["WAGGLE_JAVA_HOST"]  # that of the source tree
-    card = [waggle, "plugin", "test", "scenario.yaml", "--only", "steady", "-j", 1]
+    card = [waggle, "test", "scenario.yaml", "--only", "steady", "-j", 1]
     assert "\n1 passed" in must(*card, variables=variables)
     assert (folder / "cache/waggle/java-host/host.jar").exists()
     for prefix in prefixes.values():

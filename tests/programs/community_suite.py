@@ -72,7 +72,7 @@ def test_kafka_has_every_record_after_a_failover():
 
 @in_namespace
 def test_plugin_test_says_that_kafka_with_its_defaults_never_acknowledges():
-    test = [WAGGLE, "plugin", "test", kafka()["jarPath"], "--class", KAFKA, "--only", "steady"]
+    test = [WAGGLE, "test", kafka()["jarPath"], "--class", KAFKA, "--only", "steady"]
     test += ["--run-timeout", "5m"]
     done = execute(*test, "--out", new_folder() / "out")
     card = " ".join(done.stdout.split())

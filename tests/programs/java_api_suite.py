@@ -111,7 +111,7 @@ def card_args(use):
 def card(code, *words):
     options = ["--out", new_folder() / "out", "--format", "json", "-j", 1, "--no-code-coverage"]
     options += ["--shrink", "off"]
-    done = execute(WAGGLE, "plugin", "test", *words, *options)
+    done = execute(WAGGLE, "test", *words, *options)
     assert done.returncode == code, done.stdout + done.stderr
     return {one["name"]: one for one in json.loads(done.stdout)["situations"]}
 
@@ -348,7 +348,7 @@ def debugged(*words):
 def test_only_the_jvms_that_export_wait_for_the_debugger():
     assert debugged("run", scenario(modern(), verify="brief", **FAILOVER), "--seed", 1) == 2
     target = [jar(), "--class", "api.Modern", "--contents", listing()]
-    assert debugged("plugin", "test", *target, "--only", "steady", "--no-code-coverage") == 1
+    assert debugged("test", *target, "--only", "steady", "--no-code-coverage") == 1
     Run(scenario({"id": "other", "type": "recorder"}), "--debug").refuses(2, "a Java exporter")
 
 

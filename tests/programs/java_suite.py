@@ -71,7 +71,7 @@ def test_a_scheduled_task_that_throws_fails_the_run():
 def steady(name, *options):
     words = ["--class", f"probe.{name}", "--only", "steady", "--out", new_folder(), *options]
     words += ["--no-code-coverage", "--shrink", "off", "-j", 1]
-    return execute(WAGGLE, "plugin", "test", probe_jar(), *words)
+    return execute(WAGGLE, "test", probe_jar(), *words)
 
 
 def test_a_jar_needs_no_class_if_it_has_one_exporter():
@@ -124,7 +124,7 @@ def test_virtual_threads_are_waited_for():
 def test_a_virtual_thread_that_outlives_close_is_a_leak():
     def leaks(mode):
         words = ["--only", "leaks", "--no-code-coverage", "--shrink", "off", "-j", 1]
-        return execute(WAGGLE, "plugin", "test", scenario(virtual(mode)), *words)
+        return execute(WAGGLE, "test", scenario(virtual(mode)), *words)
 
     done = leaks("leaks")
     assert done.returncode == 1 and "leaks a thread `virtual thread`" in done.stdout, done
@@ -229,7 +229,7 @@ def card_of_looking(*options):
     """Each case must pass. Returns the lines that the exporter has written in all its runs."""
     folder = new_folder()
     options += ("--args", json.dumps({"folder": str(folder)}), "--no-code-coverage", "-j", 1)
-    words = ["plugin", "test", probe_jar(), "--class", "probe.Looking", *options]
+    words = ["test", probe_jar(), "--class", "probe.Looking", *options]
     said = execute(WAGGLE, *words, code=4).stdout  # Waggle does not see the folder
     assert "0 failed, 0 skipped" in said, said
     return (folder / "records").read_text().split("\n")[:-1]

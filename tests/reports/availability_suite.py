@@ -16,7 +16,7 @@ exporters: [{ id: a, type: recorder }]
 THREE = "cluster: { partitions: 3 }\n"
 KILL = "at: 10s, fault: broker.kill, target: { leaderOf: 1 }, for: 30s"
 QUORUM = [f"at: 10s, fault: broker.kill, target: {{ broker: {n} }}, for: 40s" for n in (1, 2)]
-ONE = ("--seed", 1, "--out", "out", "--history", "--timelines", "all")
+ONE = ("--seed", 1, "--out", "out", "--save-requests", "--timelines", "all")
 PAGE = ("--reporter", "html=page.html")
 
 

@@ -115,7 +115,7 @@ class Scope(Case):
     def test_added_requests_do_not_dilute_the_share_of_failed_ones(self):
         text = load() + RECORDER + NO_MAJORITY
         text += "expect: [{ that: figure, name: failedRequestShare, max: 15% }]\n"
-        run = self.play(text, "--history", "--timelines", "all", codes=(1,))
+        run = self.play(text, "--save-requests", "--timelines", "all", codes=(1,))
         lines = (self.folder / "out/runs/s/1/requests.ndjson").read_text().splitlines()
         requests = [json.loads(line) for line in lines]
         own = [r for r in requests if r["sent_ns"] <= run["scenario_end_ns"]]

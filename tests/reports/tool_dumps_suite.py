@@ -341,7 +341,7 @@ class ToolDumps(Case):
     def test_a_history_can_have_any_format_with_whole_records(self):
         def imported(text, code=0):
             words = ["--history", self.write("dump", text), "--only", "history", "--out", "out"]
-            self.waggle("plugin", "test", "recorder", *words, codes=(code,))
+            self.waggle("test", "recorder", *words, codes=(code,))
             return (self.folder / "out/imported-history.ndjson").read_text()
 
         value = {"name": "v", "value": json.dumps('a "b" | c, ' * 90)}

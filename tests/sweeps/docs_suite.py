@@ -129,7 +129,7 @@ class Docs(Case):
 
     def test_every_case_of_the_report_card_is_documented(self):
         page = (ROOT / "docs/reference/test-cases.md").read_text()
-        listing = self.waggle("plugin test recorder --only no-such-case 2>&1", 2)
+        listing = self.waggle("test recorder --only no-such-case 2>&1", 2)
         names = re.findall(r"[a-z-]+", listing.partition("The cases are:")[2])
         self.assertIn("each-restart", names)
         self.assertEqual([name for name in names if f"`{name}`" not in page], [])

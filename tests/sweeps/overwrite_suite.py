@@ -38,7 +38,7 @@ class Inputs(Case):
         os.link(self.scenario("mine", PROGRAM), self.folder / "hard-link")
         for name in ("scenarios/mine.yaml", "hard-link", "scenarios/mine.py"):
             self.rejected(f"run scenarios --reporter junit={name}")
-            self.rejected(f"plugin test scenarios/mine.yaml --junit {name}")
+            self.rejected(f"test scenarios/mine.yaml --junit {name}")
         self.rejected("run scenarios --reporter html=scenarios/helper.py")
         self.rejected("run --bpmn model.bpmn --reporter md=model.bpmn")
 
@@ -109,7 +109,7 @@ class Inputs(Case):
         for name in ("target", "re-delivery"):
             path = self.scenario(name)
             before = path.read_bytes()
-            self.waggle(f"plugin test {path} --out scenarios --only re-delivery", 2, "an input")
+            self.waggle(f"test {path} --out scenarios --only re-delivery", 2, "an input")
             self.assertEqual(path.read_bytes(), before)
             path.unlink()
 

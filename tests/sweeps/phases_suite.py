@@ -51,7 +51,7 @@ class LoadAfterHealing(Timelines):
 
     def test_every_replica_takes_a_snapshot_and_records_follow_it(self):
         self.scenario("s", self.REALISTIC % 1 + self.FAILOVER)
-        self.waggle("run scenarios/s.yaml --seeds 3 --timelines all --history --out o")
+        self.waggle("run scenarios/s.yaml --seeds 3 --timelines all --save-requests --out o")
         for run in self.runs("o"):
             timeline, requests = (
                 list(map(json.loads, self.read(f"o/runs/s/{run['seed']}/{name}").splitlines()))

@@ -24,7 +24,7 @@ def run_card(path, *options, only=(), secret=None):
     options += () if "--shrink" in options else ("--shrink", "off")
     options += ("--only", ",".join(only)) if only else ()
     usual = ["--quiet", "--format", "json", "--out", harness.new_folder() / "out"]
-    done = harness.execute(harness.WAGGLE, "plugin", "test", path, *usual, *options)
+    done = harness.execute(harness.WAGGLE, "test", path, *usual, *options)
     assert done.stdout, done.stderr
     assert not secret or secret not in done.stdout + done.stderr
     results = commands.cases_of(json.loads(done.stdout))

@@ -45,7 +45,7 @@ def card(exporter, names):
     path = scenario(exporter)
     options = ["--only", names, "--quick", "--format", "json", "--out", f"{path}.card"]
     options += ["-j", 1, "--no-code-coverage"]
-    done = harness.execute(harness.WAGGLE, "plugin", "test", path, *options)
+    done = harness.execute(harness.WAGGLE, "test", path, *options)
     return {mark["name"]: mark for mark in json.loads(done.stdout)["situations"]}
 
 

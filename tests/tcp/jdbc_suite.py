@@ -73,7 +73,7 @@ def card(bug, names):
     exporter["sink"]["clear"] = shlex.join([*database().client, "TRUNCATE records"])
     path = scenario(exporter)
     options = ["--only", names, "--format", "json", "--out", f"{path}.card"]
-    done = harness.execute(harness.WAGGLE, "plugin", "test", path, *options)
+    done = harness.execute(harness.WAGGLE, "test", path, *options)
     return {mark["name"]: mark for mark in json.loads(done.stdout)["situations"]}
 
 

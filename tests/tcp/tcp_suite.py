@@ -139,7 +139,7 @@ def test_postgres_card_tests_a_database_unless_tls_is_required():
         path = scenario(exporter)
         options = ["--only", "each-db-overload", "--out", f"{path}.card"]
         code = 4 if mode == "require" else 0
-        said = harness.execute(harness.WAGGLE, "plugin", "test", path, *options, code=code).stdout
+        said = harness.execute(harness.WAGGLE, "test", path, *options, code=code).stdout
         assert re.search(words, said), said
 
 
@@ -240,7 +240,7 @@ def test_redis_fuzzing_draws_database_faults():
     folder = harness.new_folder()
     target = python_targets.redis(folder, "oom-ignored", types=["JOB"])
     options = ["--runs", 200, "--seed", 1, "--shrink", "off", "-j", 1]
-    done = harness.execute(harness.WAGGLE, "plugin", "fuzz", target, *options, cwd=folder)
+    done = harness.execute(harness.WAGGLE, "fuzz", target, *options, cwd=folder)
     assert done.returncode == 1 and "db." in done.stdout, done.stdout + done.stderr
 
 
@@ -333,7 +333,7 @@ def test_redis_backlog_without_a_thread_is_not_waited_for() -> None:
     """Half a second of waits shows that there is no thread; waits for the backlog would add 1.2."""
     path = scenario(redis(stores_every=12))
     options = ["--only", "steady", "--quick", "--format", "json", "--out", f"{path}.card"]
-    done = harness.execute(harness.WAGGLE, "plugin", "test", path, *options)
+    done = harness.execute(harness.WAGGLE, "test", path, *options)
     assert done.returncode == 0, done.stdout + done.stderr
     work = json.loads(done.stdout)["work"]["total"]
     assert work["runs"] == 1 and 0 < work["waiting_ms"] < 1000, work
@@ -446,7 +446,7 @@ def test_redis_card_does_not_pass_a_bypass():
     exporter["sink"]["clear"] = shlex.join(clear)
     path = scenario(exporter)
     options = ["--only", "steady,slow-sink,each-half-open", "--out", f"{path}.card"]
-    done = harness.execute(harness.WAGGLE, "plugin", "test", path, *options)
+    done = harness.execute(harness.WAGGLE, "test", path, *options)
     said = done.stdout + done.stderr
     assert re.search(r"passed +steady", said), said
     for name in ("slow-sink", "each-half-open"):
@@ -463,7 +463,7 @@ def test_redis_card_tries_an_earlier_point_if_a_run_has_fewer_requests():
         path = scenario(exporter)
         options = ["--quick", "--only", "steady,each-half-open", "--out", f"{path}.card"]
         options += ["--shrink", "off"]
-        done = harness.execute(harness.WAGGLE, "plugin", "test", path, *options)
+        done = harness.execute(harness.WAGGLE, "test", path, *options)
         assert re.search(f"{expected} +each-half-open", done.stdout), done.stdout + done.stderr
     repeated = re.search(r"repeat: .* '(.*each-half-open-[2-9].*yaml)'", done.stdout)
     assert repeated and os.path.exists(repeated[1]), done.stdout

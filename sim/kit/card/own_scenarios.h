@@ -1,4 +1,4 @@
-/* `plugin test --scenario`: the user's scenarios and saved findings as test cases, with the target
+/* `waggle test --scenario`: the user's scenarios and saved findings as test cases, with the target
  * as their exporter. */
 #ifndef SIM_KIT_OWN_SCENARIOS_H
 #define SIM_KIT_OWN_SCENARIOS_H

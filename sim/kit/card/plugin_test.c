@@ -1,4 +1,4 @@
-/* `waggle plugin test`: the fault-free runs first, then the other cases, then the report. */
+/* `waggle test`: the fault-free runs first, then the other cases, then the report. */
 #include "sim/kit/target/command.h"
 
 #include "reports/figures/figures.h"

@@ -1,4 +1,4 @@
-/* The test cases of `waggle plugin test` that consist of one run each. */
+/* The test cases of `waggle test` that consist of one run each. */
 #ifndef SIM_KIT_CASES_H
 #define SIM_KIT_CASES_H
 

@@ -1,4 +1,4 @@
-/* The enumerated test cases of `waggle plugin test`: one fault at each operation of a short run.
+/* The enumerated test cases of `waggle test`: one fault at each operation of a short run.
  *
  * A fault-free run of each log counts the events at which a fault can begin. A fault point is then
  * an ordinary scenario that waits for the nth such event. */

@@ -6,7 +6,7 @@
 #include "sim/kit/target/command.h"
 #include "sim/sweep/progress.h"
 
-/* One `waggle plugin test`, or one `waggle plugin fuzz`, whose card stays empty. */
+/* One `waggle test`, or one `waggle fuzz`, whose card stays empty. */
 struct kit_test {
     struct kit_command *command;
     struct kit_card card;

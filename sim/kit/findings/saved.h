@@ -1,5 +1,5 @@
-/* `plugin fuzz --save`: a finding as a scenario that can be committed. It has no path, address or
- * secret, because `plugin test --scenario` supplies the exporter. */
+/* `waggle fuzz --save`: a finding as a scenario that can be committed. It has no path, address or
+ * secret, because `waggle test --scenario` supplies the exporter. */
 #ifndef SIM_KIT_FINDINGS_SAVED_H
 #define SIM_KIT_FINDINGS_SAVED_H
 

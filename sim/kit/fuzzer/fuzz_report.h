@@ -1,4 +1,4 @@
-/* The state of `waggle plugin fuzz`, and what becomes of it when the search has ended. */
+/* The state of `waggle fuzz`, and what becomes of it when the search has ended. */
 #ifndef SIM_KIT_FUZZ_REPORT_H
 #define SIM_KIT_FUZZ_REPORT_H
 

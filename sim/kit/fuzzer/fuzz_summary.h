@@ -1,4 +1,4 @@
-/* The summary of `waggle plugin fuzz`. */
+/* The summary of `waggle fuzz`. */
 #ifndef SIM_KIT_SUMMARY_FUZZ_SUMMARY_H
 #define SIM_KIT_SUMMARY_FUZZ_SUMMARY_H
 

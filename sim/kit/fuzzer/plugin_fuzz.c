@@ -1,4 +1,4 @@
-/* `waggle plugin fuzz`: searches until the first finding, which fuzz_report.h then explains.
+/* `waggle fuzz`: searches until the first finding, which fuzz_report.h then explains.
  *
  * Without libFuzzer, it runs the generator's plans. With it, these alternate with rounds of guided
  * fuzzing (libfuzzer/guided.h), and with runs of the inputs that have reached new code. */

@@ -1,4 +1,4 @@
-/* Counts what the first exporter of a scenario was exposed to. A test case of `waggle plugin test`
+/* Counts what the first exporter of a scenario was exposed to. A test case of `waggle test`
  * passes only if these counts show that its situation occurred. They do not affect the run. */
 #ifndef SIM_OBSERVERS_EXPOSURE_H
 #define SIM_OBSERVERS_EXPOSURE_H

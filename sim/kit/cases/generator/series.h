@@ -1,4 +1,4 @@
-/* The series of drawn plans. The card runs its beginning, and `plugin fuzz` runs it without end.
+/* The series of drawn plans. The card runs its beginning, and `waggle fuzz` runs it without end.
  *
  * Plans depend on earlier runs, but only on a fixed number of them, so that the series is the same
  * with any number of workers. */

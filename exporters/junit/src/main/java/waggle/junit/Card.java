@@ -24,9 +24,10 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.opentest4j.TestAbortedException;
 
-/** Describes an exporter and its sink to {@code waggle plugin}. */
+/** Describes an exporter and its sink to Waggle. */
 public final class Card {
   private static final String DATABASE_VARIABLE = "WAGGLE_DATABASE";
+  private static final String APPROVE = "plugin approve";
   private static final String ARGS_VARIABLE = "WAGGLE_ARGS";
   private static final String PREVIOUS_VARIABLE = "WAGGLE_PREVIOUS_ARGS";
   private static final Pattern MAY_HAVE_SECRET =
@@ -171,7 +172,7 @@ public final class Card {
     return add(ofChecks, "--fail-on-warning");
   }
 
-  /** Further options of {@code waggle plugin}, with each word as an argument. */
+  /** Further options of {@code waggle test}, with each word as an argument. */
   public Card options(String... words) {
     return add(options, words);
   }
@@ -220,7 +221,7 @@ public final class Card {
     String time = Program.setting("waggle.fuzz");
     if (!time.isEmpty() && !time.equals("false")) {
       List<String> words = joined(ofChecks, forEach("--save", findings));
-      words.addAll(time.equals("true") ? List.of() : List.of("--time", time));
+      words.addAll(time.equals("true") ? List.of() : List.of("--time-budget", time));
       return single("fuzz", folder -> CardProcess.fuzz(command("fuzz", folder, words, List.of())));
     }
     Path[] saved =
@@ -259,7 +260,7 @@ public final class Card {
     // The team may have redacted the records that it has.
     boolean hasRecords = Files.exists(approved.resolve("records.ndjson"));
     List<String> all = hasRecords ? words : joined(words, history);
-    return single("approve", folder -> command("approve", folder, all, List.of()).runAsTest());
+    return single("approve", folder -> command(APPROVE, folder, all, List.of()).runAsTest());
   }
 
   private static boolean approves() {
@@ -309,7 +310,7 @@ public final class Card {
   }
 
   private Command command(String verb, Path folder, List<String> more, List<String> selection) {
-    List<String> words = joined(List.of(verb), options);
+    List<String> words = joined(List.of(verb.split(" ")), options);
     words.addAll(Program.options());
     words.addAll(joined(more, selection));
     words.addAll(withoutUnselectedVariation(words, joined(more, selection)));
@@ -348,7 +349,7 @@ public final class Card {
     }
     words.addAll(List.of("--class-path", project.classPath(), "--out", folder.toString()));
     return new Command(words, environment,
-        new Callbacks(verb.equals("approve") ? List.of() : checks, sink), nextCommands);
+        new Callbacks(verb.equals(APPROVE) ? List.of() : checks, sink), nextCommands);
   }
 
   static boolean mayHaveSecret(String url) {

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A running {@code waggle plugin test} or {@code fuzz}, whose output is read as it is printed. */
+/** A running {@code waggle test} or {@code fuzz}, whose output is read as it is printed. */
 final class CardProcess {
   private static final int MESSAGES_KEPT = 10;
   static final int EXIT_FAILED = 1;

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** One use of {@code waggle plugin}. The words begin with its subcommand. */
+/** One use of {@code waggle}. The words begin with the command. */
 record Command(
     List<String> words, Map<String, String> environment, Callbacks callbacks, NextCommands next) {
   boolean isVerbose() {
@@ -16,7 +16,7 @@ record Command(
   }
 
   Process start(boolean mergesErrors, String... more) {
-    var builder = new ProcessBuilder(new ArrayList<>(List.of(Program.path(), "plugin")));
+    var builder = new ProcessBuilder(new ArrayList<>(List.of(Program.path())));
     builder.command().addAll(words);
     builder.command().addAll(List.of(more));
     builder.environment().putIfAbsent("WAGGLE_JAVA_HOME", System.getProperty("java.home"));
@@ -40,8 +40,8 @@ record Command(
           .peek(System.out::println).reduce("", (earlier, later) -> later);
       int exitCode = process.onExit().join().exitValue();
       if (exitCode != 0) {
-        String message =
-            "plugin %s failed (exit code %d): %s".formatted(words.get(0), exitCode, lastLine);
+        String name = String.join(" ", words.subList(0, words.get(0).equals("plugin") ? 2 : 1));
+        String message = "%s failed (exit code %d): %s".formatted(name, exitCode, lastLine);
         if (exitCode == CardProcess.EXIT_FAILED) {
           throw CaseResult.withoutStack(new AssertionError(message));
         }

@@ -165,12 +165,15 @@ bool wg_result_file_parse(const char *text, size_t len, const char *path,
 }
 
 /* Also of a pipe. It stops at a zero byte, which no JSON has. NULL with errno. */
-static char *read_all(const char *path, size_t *ret_len) {
+static char *read_all(const char *path, size_t *ret_len, const char **ret_problem) {
     FILE *file = fopen(path, "rb");
     if (file == NULL) {
         return NULL;
     }
-    FILE *in = sim_utf8_stream(file, NULL, 0, NULL);
+    char head[4];
+    size_t head_len = fread(head, 1, sizeof head, file);
+    *ret_problem = sim_encoding_problem((text_view){head, head_len});
+    FILE *in = sim_utf8_stream(file, head, head_len, NULL);
     char *text = NULL;
     size_t room = 0;
     ssize_t len = getdelim(&text, &room, '\0', in);
@@ -210,7 +213,12 @@ bool wg_result_file_read(const char *path, struct wg_result_file *ret_file, char
     const char *name = unfinished ? "/results.ndjson" : "/results.json";
     snprintf(inside, sizeof inside, "%s%s", path, S_ISDIR(info.st_mode) ? name : "");
     size_t len = 0;
-    char *text = read_all(inside, &len);
+    const char *problem = NULL;
+    char *text = read_all(inside, &len, &problem);
+    if (problem != NULL) {
+        free(text);
+        return fail_at(message, size, inside, 1, problem);
+    }
     if (text == NULL) {
         return fail(message, size, inside, strerror(errno));
     }

@@ -21,8 +21,8 @@ static bool take_malformed(void *ctx, uint64_t line, const char *why) {
 
 static void give_up(void *ctx, uint64_t line, const char *why) {
     struct wg_audit *audit = ctx;
-    audit->error = wg_phrase("%s: %s, so reading stopped. Pass only the lines that contain records",
-                             wg_audit_place_phrase(audit, wg_audit_place(audit, line)).text, why);
+    audit->error =
+        wg_phrase("%s: %s", wg_audit_place_phrase(audit, wg_audit_place(audit, line)).text, why);
 }
 
 static uint16_t intern(void *ctx, const char *name, size_t len) {

@@ -1,6 +1,8 @@
 /* See dump_reader.h. The beginning of the text decides which part reads it. */
 #include "reports/dumps/reader_internal.h"
 
+#include "sim/base/utf16.h"
+
 #include <stdlib.h>
 
 /* An input may never end, as with /dev/zero. Logs have long stretches without records. */
@@ -14,24 +16,14 @@ struct limited_source {
     const struct wg_cursor *cursor;
     uint64_t records; /* at the last read */
     uint64_t bytes;   /* read since that number changed */
-    bool has_cr_lines; /* as in a spreadsheet's "CSV (Macintosh)" */
 };
 
-static void convert_line_ends(char *text, size_t len) {
-    for (size_t i = 0; i < len; i++) {
-        if (text[i] == '\r') {
-            text[i] = '\n';
-        }
-    }
-}
+#define ADVICE ", so reading stopped. Pass only the lines that contain records"
 
-static void give_up(struct dump_reader *reader, uint64_t line) {
+static void give_up(struct dump_reader *reader, uint64_t line, const char *why) {
     const struct wg_dump_consumer *consumer = reader->consumer;
     if (consumer->gave_up != NULL) {
-        consumer->gave_up(consumer->ctx, line,
-                          reader->records == 0
-                              ? "no record was found in the first 64 MiB or 5 million lines"
-                              : "no further record was found in 1 GiB");
+        consumer->gave_up(consumer->ctx, line, why);
     }
     reader->has_ended = true;
 }
@@ -48,11 +40,13 @@ static size_t read_limited(void *ctx, char *out, size_t most) {
     bool has_many_lines = reader->records == 0 && self->cursor->keep == NULL &&
                           self->cursor->line > LINES_BEFORE_FIRST_RECORD;
     if (!reader->has_ended && (self->bytes > limit + collected || has_many_lines)) {
-        give_up(reader, self->cursor->line);
+        give_up(reader, self->cursor->line,
+                reader->records == 0
+                    ? "no record was found in the first 64 MiB or 5 million lines" ADVICE
+                    : "no further record was found in 1 GiB" ADVICE);
     }
     size_t len = reader->has_ended ? 0 : self->source.read(self->source.ctx, out, most);
     self->bytes += len;
-    convert_line_ends(out, self->has_cr_lines ? len : 0);
     return len;
 }
 
@@ -73,11 +67,12 @@ bool wg_dump_read(struct wg_byte_source source, const struct wg_dump_consumer *c
     struct wg_cursor cursor = wg_cursor_of_source((struct wg_byte_source){read_limited, &limited});
     limited.cursor = &cursor;
     wg_cursor_fill(&cursor);
-    size_t len = (size_t)(cursor.end - cursor.window);
-    limited.has_cr_lines =
-        memchr(cursor.window, '\n', len) == NULL && memchr(cursor.window, '\r', len) != NULL;
-    convert_line_ends(cursor.window, limited.has_cr_lines ? len : 0);
-    read_all(&reader, &cursor);
+    const char *problem = sim_encoding_or_line_problem(text_between(cursor.window, cursor.end));
+    if (problem != NULL) {
+        give_up(&reader, 1, problem);
+    } else {
+        read_all(&reader, &cursor);
+    }
     free(cursor.window);
     return reader.has_list;
 }

@@ -49,7 +49,8 @@ struct wg_dump_consumer {
     bool (*record)(void *ctx, const struct wg_dump_record *record);
     /* Called at most once for a line. `why` is constant text. */
     bool (*malformed)(void *ctx, uint64_t line, const char *why);
-    /* No record has come for too long, so the rest is not read. May be NULL. */
+    /* The rest is not read: no record has come for too long, or it would take a guess at the
+     * encoding or the line ends. May be NULL. */
     void (*gave_up)(void *ctx, uint64_t line, const char *why);
     void (*search)(void *ctx, const struct wg_dump_search *search);    /* may be NULL */
     uint16_t (*intern)(void *ctx, const char *name, size_t len);       /* may be NULL */

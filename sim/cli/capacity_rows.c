@@ -201,7 +201,7 @@ static bool read_files(struct cli_deployment_options *given) {
     for (size_t i = 0; i < given->file_count; i++) {
         struct sim_deployment_file *file = &given->files[i];
         sim_input_add(file->path);
-        file->text = sim_read_file(file->path, SIM_LENIENT_YAML_MAX_BYTES + 1, &file->len);
+        file->text = sim_read_text_file(file->path, SIM_LENIENT_YAML_MAX_BYTES + 1, &file->len);
         if (file->text == NULL || file->len > SIM_LENIENT_YAML_MAX_BYTES) {
             cli_usage_error("%s: %s", file->path,
                             file->text == NULL ? strerror(errno) : "the file is too large");

@@ -298,7 +298,7 @@ static bool is_deployment_file(const char *path) {
         return false;
     }
     size_t len = 0;
-    char *text = sim_read_file(path, SIM_LENIENT_YAML_MAX_BYTES + 1, &len);
+    char *text = sim_read_text_file(path, SIM_LENIENT_YAML_MAX_BYTES + 1, &len);
     bool is_deployment =
         text != NULL && (sim_deployment_form_of(text, len) != NULL ||
                          (strstr(text, "waggle/") == NULL && sim_is_malformed_yaml(text, len)));

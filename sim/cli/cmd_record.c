@@ -214,6 +214,8 @@ static int decode_file(const struct arguments *arguments, const char *path, stru
     int status = CLI_USAGE;
     if (bytes.len == 0) {
         cli_usage_error("%s: offset 0: the input is empty", path);
+    } else if (cli_encoding_problem(&bytes) != NULL) {
+        cli_usage_error("%s: offset 0: %s", path, cli_encoding_problem(&bytes));
     } else if (!cli_decode_form(&bytes, arguments->from)) {
         cli_usage_error("%s: this is %s", path, what_text_is(&bytes, arguments->from));
     } else {

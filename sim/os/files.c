@@ -2,6 +2,7 @@
 #include "sim/os/files.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/utf16.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -94,6 +95,25 @@ char *sim_read_file(const char *path, size_t limit, size_t *ret_len) {
     fclose(in);
     errno = error;
     return bytes;
+}
+
+char *sim_read_text_file(const char *path, size_t limit, size_t *ret_len) {
+    char *text = sim_read_file(path, limit, ret_len);
+    if (text != NULL && *ret_len < limit) {
+        sim_make_utf8(&text, ret_len);
+    }
+    return text;
+}
+
+char *sim_read_text_head(const char *path, size_t limit, size_t *ret_len) {
+    *ret_len = 0;
+    FILE *in = sim_utf8_open(path);
+    if (in == NULL) {
+        return NULL;
+    }
+    char *text = sim_read_stream(in, limit, ret_len);
+    fclose(in);
+    return text;
 }
 
 bool sim_is_special_file(const char *path) {

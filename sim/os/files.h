@@ -28,6 +28,10 @@ struct sim_listing sim_list_folder_at(int dir, const char *path, enum sim_name_o
  * too. The caller frees the result; after an error it is NULL and the length is 0. */
 char *sim_read_stream(FILE *in, size_t limit, size_t *ret_len);
 char *sim_read_file(const char *path, size_t limit, size_t *ret_len);
+/* The same as UTF-8 without a byte-order mark. A file that reaches the limit is not converted. */
+char *sim_read_text_file(const char *path, size_t limit, size_t *ret_len);
+/* The first `limit` bytes of the text as UTF-8, to recognise a file by. */
+char *sim_read_text_head(const char *path, size_t limit, size_t *ret_len);
 
 /* Whether it exists and is neither a regular file nor a folder, so that reading might never end. */
 bool sim_is_special_file(const char *path);

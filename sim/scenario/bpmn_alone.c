@@ -1,6 +1,7 @@
 /* The scenario around a BPMN file that is given in the place of one. The processes that it calls
  * are looked for in the .bpmn files beside it, in the order of their names. */
 #include "sim/base/memory.h"
+#include "sim/base/utf16.h"
 #include "sim/os/bpmn_version.h"
 #include "sim/os/files.h"
 #include "sim/scenario/bpmn_loading.h"
@@ -27,9 +28,12 @@ static bool is_named_bpmn(const char *name) {
 }
 
 bool sim_is_bpmn(const char *path, const char *text, size_t len) {
-    size_t at = len == 0 ? 0 : strspn(text, "\xEF\xBB\xBF \t\r\n");
-    return is_named_bpmn(path) ||
-           (at < len && text[at] == '<' && strstr(text, "/spec/BPMN/") != NULL);
+    char *copy = sim_utf8_copy((text_view){text, len}, &len);
+    const char *plain = copy != NULL ? copy : text;
+    bool is_bpmn = is_named_bpmn(path) || (len > 0 && plain[strspn(plain, " \t\r\n")] == '<' &&
+                                           strstr(plain, "/spec/BPMN/") != NULL);
+    free(copy);
+    return is_bpmn;
 }
 
 static void want(struct search *s, struct wg_bytes id) {

@@ -1,35 +1,11 @@
-/* Encodings and look-alike characters. The latter are looked for only where there is an error,
+/* Look-alike characters. They are looked for only where there is an error,
  * since in a question they are welcome. */
 #include "sim/scenario/yaml_characters.h"
 
 #include "sim/base/lookalikes.h"
-#include "sim/base/memory.h"
-#include "sim/base/utf16.h"
-#include "sim/os/files.h"
 #include "sim/scenario/extends.h"
 
-#include <stdlib.h>
-
-/* Text that cannot be converted stays as it is, and is rejected later because it is not UTF-8. */
-void sim_yaml_make_utf8(struct sim_diagnostics *diagnostics) {
-    if (sim_detect_encoding(diagnostics->source, diagnostics->source_len).mark_len == 0) {
-        return;
-    }
-    bool damaged = false;
-    size_t len;
-    FILE *bytes = sim_must(fmemopen(diagnostics->source, diagnostics->source_len, "r"));
-    FILE *in = sim_utf8_stream(bytes, NULL, 0, &damaged);
-    char *text = sim_read_stream(in, 2 * diagnostics->source_len, &len);
-    fclose(in);
-    fclose(bytes);
-    if (text == NULL || damaged) {
-        free(text);
-        return;
-    }
-    free(diagnostics->source);
-    diagnostics->source = text;
-    diagnostics->source_len = len;
-}
+#include <stdio.h>
 
 void sim_yaml_blame_character(const struct sim_diagnostics *diagnostics,
                               struct sim_diagnostic *error) {

@@ -4,9 +4,6 @@
 
 #include "sim/scenario/diagnostics.h"
 
-/* Drops the source's byte-order mark, and converts it if that says UTF-16. */
-void sim_yaml_make_utf8(struct sim_diagnostics *diagnostics);
-
 /* If a character that only looks like YAML stands in the line of a syntax error, or in the one
  * before, the error is made to name it and its place. */
 void sim_yaml_blame_character(const struct sim_diagnostics *diagnostics,

@@ -2,6 +2,7 @@
 #include "sim/scenario/yaml_tree.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/utf16.h"
 #include "sim/scenario/yaml_characters.h"
 
 #include <ctype.h>
@@ -283,7 +284,13 @@ bool sim_yaml_parse(struct sim_diagnostics *diagnostics, struct sim_yaml_tree *r
         refuse_limit(&builder, (yaml_mark_t){0}, "larger than 4 MiB");
         return false;
     }
-    sim_yaml_make_utf8(diagnostics);
+    sim_make_utf8(&diagnostics->source, &diagnostics->source_len);
+    const char *problem =
+        sim_encoding_problem((text_view){diagnostics->source, diagnostics->source_len});
+    if (problem != NULL) {
+        complain(&builder, SIM_WG_SYNTAX, (yaml_mark_t){0}, problem);
+        return false;
+    }
     yaml_parser_t parser;
     if (!yaml_parser_initialize(&parser)) {
         abort();

@@ -4,6 +4,7 @@
 #include "reports/text.h"
 #include "sim/base/sort.h"
 #include "sim/base/units.h"
+#include "sim/base/utf16.h"
 #include "sim/storage_checks/history_file.h"
 #include "sim/storage_checks/patterns.h"
 #include "sim/os/files.h"
@@ -137,14 +138,18 @@ const char *sim_approved_parse(text_view text, struct sim_approved *ret_approved
 
 bool sim_approved_load(const char *path, struct sim_approved *ret_approved, char *message,
                        size_t size) {
-    size_t len = 0, line = 0;
+    size_t len = 0, line = 1;
     char *text = cli_file_bytes(path, &len);
     *ret_approved = (struct sim_approved){0};
     if (text == NULL) {
         snprintf(message, size, "%s: %s", path, strerror(errno));
         return false;
     }
-    const char *problem = sim_approved_parse((text_view){text, len}, ret_approved, &line);
+    sim_make_utf8(&text, &len);
+    const char *problem = sim_encoding_or_line_problem((text_view){text, len});
+    if (problem == NULL) {
+        problem = sim_approved_parse((text_view){text, len}, ret_approved, &line);
+    }
     if (problem != NULL) {
         snprintf(message, size, "%s:%zu: %s", path, line, problem);
     }

@@ -3,21 +3,19 @@
 
 #include "reports/fields.h"
 #include "reports/import/import_exact.h"
+#include "sim/base/utf16.h"
 #include "sim/os/host_env.h"
 
 #include <errno.h>
 #include <stdlib.h>
 
-#define BYTE_ORDER_MARK "\xef\xbb\xbf"
 #define REPLACEMENT "\xef\xbf\xbd"
 
 text_view sim_plain_line(text_view line) {
-    size_t mark = strlen(BYTE_ORDER_MARK);
     while (line.len > 0 && (line.ptr[line.len - 1] == '\n' || line.ptr[line.len - 1] == '\r')) {
         line.len--;
     }
-    bool has_mark = line.len >= mark && memcmp(line.ptr, BYTE_ORDER_MARK, mark) == 0;
-    return has_mark ? (text_view){line.ptr + mark, line.len - mark} : line;
+    return sim_without_mark(line);
 }
 
 static bool fail(struct sim_history_file *file, const char *why) {
@@ -27,8 +25,10 @@ static bool fail(struct sim_history_file *file, const char *why) {
 
 bool sim_history_next_line(struct sim_history_file *file) {
     for (ssize_t len; (len = getline(&file->buffer, &file->capacity, file->in)) >= 0;) {
-        file->line_number++;
         file->line = sim_plain_line((text_view){file->buffer, (size_t)len});
+        if (++file->line_number == 1 && sim_encoding_or_line_problem(file->line) != NULL) {
+            return fail(file, sim_encoding_or_line_problem(file->line));
+        }
         if (strspn(file->line.ptr, " \t") < file->line.len) {
             file->count++;
             return true;

@@ -3,6 +3,7 @@
  * records without which it does not fail in the same way. */
 #include "sim/storage_checks/history_run.h"
 
+#include "sim/base/utf16.h"
 #include "sim/storage_checks/history_file.h"
 #include "sim/judges/stored.h"
 #include "sim/os/files.h"
@@ -54,7 +55,7 @@ static bool next_record(void *ctx, struct sim_offered_record *ret_record) {
 
 static struct attempt export_part(const struct sim_history_run *run, struct part part,
                                   enum sim_experiment variant, bool reads_state) {
-    struct reading reading = {{.in = fopen(run->path, "re")}, part};
+    struct reading reading = {{.in = sim_utf8_open(run->path)}, part};
     struct attempt attempt = {.stream = {.next = next_record,
                                          .ctx = &reading,
                                          .partitions = run->partitions,
@@ -146,7 +147,7 @@ static void shrink(struct search *search) {
 
 /* Writes the part to the run's folder, and returns the head of its last record. */
 static struct sim_offered_record save(const struct sim_history_run *run, struct part part) {
-    struct reading reading = {{.in = fopen(run->path, "re")}, part};
+    struct reading reading = {{.in = sim_utf8_open(run->path)}, part};
     struct sim_offered_record last = {0};
     char *path = run->output_dir == NULL
                      ? NULL
@@ -191,7 +192,7 @@ static void report_block(const struct sim_history_run *run, const struct attempt
 
 /* An error in the file must not look like its end. */
 static bool survey(struct sim_history_run *run) {
-    struct sim_history_file file = {.in = fopen(run->path, "re")};
+    struct sim_history_file file = {.in = sim_utf8_open(run->path)};
     if (file.in == NULL) {
         snprintf(run->error, sizeof run->error, "%s: %s", run->path, strerror(errno));
         return false;

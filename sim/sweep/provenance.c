@@ -79,7 +79,7 @@ bool cli_warn_about_run_dir(const char *path) {
 bool cli_is_earlier_recording(const char *answers_path, const char *choices_path) {
     size_t len = 0;
     const char *path = answers_path != NULL ? answers_path : choices_path;
-    char *head = path != NULL ? sim_read_file(path, 512, &len) : NULL;
+    char *head = path != NULL ? sim_read_text_head(path, 512, &len) : NULL;
     bool is_earlier = head != NULL && (answers_path != NULL
                                            ? strstr(head, SIM_TAPE_EARLIER_HEAD) == head
                                            : strstr(head, CHOICES_FORMAT) == NULL);
@@ -103,13 +103,11 @@ char *cli_choices_header(const struct sim_scenario *scenario, const char *run_di
 void cli_warn_about_choices(const char *path, const struct sim_scenario *scenario) {
     char head[512], version[32], build[32], name[128], file[32], copy[32];
     size_t len = 0;
-    char *bytes = cli_file_bytes(path, &len);
-    len = len < sizeof head ? len : sizeof head - 1;
+    char *bytes =
+        sim_is_special_file(path) ? NULL : sim_read_text_head(path, sizeof head - 1, &len);
     snprintf(head, sizeof head, "%.*s", (int)len, bytes == NULL ? "" : bytes);
     free(bytes);
-    const char *start = strchr(head, '#'); /* after a byte order mark, if there is one */
-    if (start == NULL ||
-        sscanf(start, "# waggle %31s build %31s # scenario %127s file %31s copy %31s", version,
+    if (sscanf(head, " # waggle %31s build %31s # scenario %127s file %31s copy %31s", version,
                build, name, file, copy) != 5) {
         if (len > 0 && !cli_warn_about_run_dir(path)) {
             fprintf(stderr,

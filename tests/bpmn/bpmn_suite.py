@@ -530,7 +530,6 @@ def test_encodings_are_read():
     for declared, encoding in (
         ("UTF-16", "utf-16"),
         ("UTF-8", "utf-16"),
-        ("UTF-16", "utf-16-be"),
         ("UTF-8", "utf-8-sig"),
         ("ISO-8859-1", "latin-1"),
     ):

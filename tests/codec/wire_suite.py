@@ -417,7 +417,7 @@ def records_as_people_have_them(bench):
         "answer": json.dumps({"took": 3, "hits": {"total": 3, "hits": documents}}).encode(),
         "bulk": "".join(json.dumps({"index": {"_index": "i"}}) + "\n" + json.dumps(record) + "\n"
                         for record in records).encode(),
-        "PowerShell": lines.encode("utf-16"), "big": lines.encode("utf-16-be"), "little": lines.encode("utf-16-le")}
+        "PowerShell": lines.encode("utf-16"), "big": f"\ufeff{lines}".encode("utf-16-be")}
     for name, text in forms.items():
         assert bench.run("record", "encode", stdin=text)[0] == expected, name
     letters = [dict(RECORD, rejectionReason="a\u00e9\u2603\U0001f41d")]

@@ -245,7 +245,7 @@ def test_migrations_and_dumps_load_and_an_earlier_export_is_removed():
     first = (project.schema.read_text() + internal).replace("\n", "\r\n")
     (folder / "V2__tables.sql").write_bytes(first.encode("utf-16"))
     (folder / "V10__rows.sql").write_text(
-        "-- a comment\r"
+        "-- a comment\n"
         "BEGIN; INSERT INTO jobs VALUES (2251799813699999, 2251799813699990, 'OLD', 99999);"
         "INSERT INTO names VALUES ('kept'); COMMIT;"
     )

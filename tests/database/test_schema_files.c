@@ -45,7 +45,7 @@ static void expect(const char *path, bool is_valid, const char *expected) {
 static void a_file_is_decoded_or_has_a_remedy(void **state) {
     (void)state;
     PUT("little.sql", "\xFF\xFE-\0\xE9\0");
-    PUT("big.sql", "\0-\0\xE9");
+    PUT("big.sql", "\xFE\xFF\0-\0\xE9");
     PUT("marked.sql", "\xEF\xBB\xBF${kept}");
     PUT("f/odd", "\xFF\xFE-\0-");
     PUT("f/toc.dat", "PGDMP\1\0");

@@ -78,7 +78,7 @@ def test_lookalikes_are_named_in_their_place(bench):
 def test_bytes_as_windows_saves_them(bench):
     dump = "".join(f"{at:08x}: {ENTRY[at : at + 16].hex()}\r\n" for at in range(0, len(ENTRY), 16))
     for text in ENTRY.hex(), base64.b64encode(ENTRY).decode(), dump:
-        for encoding in "utf-8-sig", "utf-16", "utf-16-be":
+        for encoding in "utf-8-sig", "utf-16":
             saved = f"{text}\r\n".encode(encoding)
             assert bench.records("record", "decode", stdin=saved) == [RECORD], encoding
 

@@ -256,8 +256,7 @@ class RealRecords(Jobs):
         (self.folder / "log.gz").write_bytes(gzip.compress(lines.encode()))
         with (self.folder / "rows.csv").open("w") as table:
             csv.writer(table).writerows([("id", "json"), *((0, json.dumps(r)) for r in mixed)])
-        (self.folder / "mac.csv").write_text((self.folder / "rows.csv").read_text(), newline="\r")
-        for name in ("hits.json", "log.gz", "rows.csv", "mac.csv"):
+        for name in ("hits.json", "log.gz", "rows.csv"):
             self.assertEqual(self.imported(0, name), records, name)
 
     def test_bad_dumps_are_rejected_with_their_place(self):

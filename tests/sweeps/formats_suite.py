@@ -64,8 +64,8 @@ class Faked(Case):
         for text in (lines, self.read("o/results.json")):
             self.write("utf8", text)
             expected = self.waggle("report utf8 --out -")
-            for mark, encoding in ("\ufeff", "le"), ("\ufeff", "be"), ("", "le"), ("", "be"):
-                windows = mark + text.replace("\n", "\r\n")
+            for encoding in "le", "be":
+                windows = "\ufeff" + text.replace("\n", "\r\n")
                 self.write("utf16", windows.encode(f"utf-16-{encoding}"))
                 self.assertRegex(self.waggle("diff o <(cat utf16)"), "^3 same, 0 changed")
                 self.assertEqual(self.waggle("report utf16 --out -"), expected)

@@ -4,6 +4,7 @@
 #include "sim/exporter_host/isolation/program_pipe.h"
 
 #include "exporters/stdio/protocol.h"
+#include "sim/base/utf16.h"
 #include "sim/exporter_host/clock/program_clock.h"
 #include "sim/exporter_host/clock/waiter.h"
 #include "sim/exporter_host/plugin_internal.h"
@@ -159,9 +160,9 @@ static bool next_line(struct sim_program_pipe *pipe, struct wg_exporter_str *ret
     const char *line;
     size_t len;
     while (stdio_lines_is_cut(&pipe->lines) && stdio_lines_next(&pipe->lines, &line, &len)) {
-        size_t mark = len >= 3 && memcmp(line, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
-        if (mark + strspn(line + mark, " \t\r") < len) { /* the line feed is still behind it */
-            *ret_line = (struct wg_exporter_str){line + mark, len - mark};
+        text_view plain = sim_without_mark((text_view){line, len});
+        if (strspn(plain.ptr, " \t\r") < plain.len) { /* the line feed is still behind it */
+            *ret_line = (struct wg_exporter_str){plain.ptr, plain.len};
             return true;
         }
     }

@@ -4,6 +4,7 @@
 
 #include "reports/dumps/dump_reader.h"
 #include "sim/base/sort.h"
+#include "sim/base/utf16.h"
 #include "sim/sinks/database/database.h"
 
 #include <stdio.h>
@@ -88,11 +89,18 @@ static void read_listing(struct listing *listing, struct text *out) {
                                         .malformed = take_malformed,
                                         .search = take_search,
                                         .keeps_json = listing->options->document != NULL};
-    remove_zeros(out);
-    if (strncmp(out->ptr, "\xEF\xBB\xBF", 3) == 0) {
-        out->len -= 3;
-        memmove(out->ptr, out->ptr + 3, out->len);
+    size_t len = 0;
+    char *copy = sim_utf8_copy(text_all(out), &len);
+    if (copy != NULL) {
+        text_free(out);
+        *out = (struct text){copy, len, len + 1};
     }
+    if (sim_encoding_problem(text_all(out)) != NULL) {
+        reject(listing, 1, "looks like UTF-16 without a byte-order mark");
+    } else if (sim_encoding_or_line_problem(text_all(out)) != NULL) {
+        reject(listing, 1, "ends with CR alone, and not with LF or CRLF");
+    }
+    remove_zeros(out);
     wg_dump_read_listing(out, &consumer);
     if ((uint64_t)listing->total > listing->count) {
         reject(listing, 1, "is a search that found more hits than it returned");

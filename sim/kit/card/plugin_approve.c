@@ -68,7 +68,7 @@ static bool have_same_bytes(const char *one, const char *other) {
 /* The records are never replaced, because the team may have redacted them. */
 static int check_ownership(const struct approval *a) {
     size_t len;
-    char *head = sim_read_file(a->state, HEAD_BYTES, &len);
+    char *head = sim_read_text_head(a->state, HEAD_BYTES, &len);
     bool is_ours = head != NULL && strstr(head, SIM_APPROVED_FORMAT) != NULL;
     free(head);
     if (!is_ours && access(a->state, F_OK) == 0) {

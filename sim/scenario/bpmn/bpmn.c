@@ -4,6 +4,7 @@
  * Order of building: a container, then its nodes, then events that stand at them, then the flows of
  * each node, one node after the other, which is what the compact form asks for. */
 #include "sim/base/memory.h"
+#include "sim/base/utf16.h"
 #include "sim/scenario/bpmn/bpmn_reader.h"
 
 #include <stdarg.h>
@@ -252,13 +253,20 @@ static xmlDoc *parse(const char *bytes, size_t len, struct sim_bpmn_problem *ret
                  "the file is larger than %u KiB", SIM_BPMN_SIZE_MAX >> 10);
         return NULL;
     }
+    const char *problem = sim_encoding_problem((text_view){bytes, len});
+    if (problem != NULL) {
+        ret_problem->line = 1;
+        snprintf(ret_problem->message, sizeof ret_problem->message, "%s", problem);
+        return NULL;
+    }
     if (!late_load_xml()) {
         *ret_problem = (struct sim_bpmn_problem){.message = LATE_XML_MISSING};
         return NULL;
     }
     xmlParserCtxt *parser = sim_must(late_xml.xmlNewParserCtxt());
     /* An editor that saves as UTF-16 leaves the declaration as it was. */
-    int options = PARSE_OPTIONS | (memchr(bytes, 0, len < 4 ? len : 4) ? XML_PARSE_IGNORE_ENC : 0);
+    bool is_utf16 = sim_has_utf16_mark((text_view){bytes, len});
+    int options = PARSE_OPTIONS | (is_utf16 ? XML_PARSE_IGNORE_ENC : 0);
     late_xml.xmlSetGenericErrorFunc(NULL, ignore); /* encodings complain past the options */
     xmlDoc *document = late_xml.xmlCtxtReadMemory(parser, bytes, (int)len, NULL, NULL, options);
     late_xml.xmlSetGenericErrorFunc(NULL, NULL);

@@ -75,11 +75,14 @@ static bool read_text(const char *path, char **ret_text, struct text *error) {
     *ret_text = sim_read_stream(decoded, TEXT_BYTES_MAX, &len);
     fclose(decoded);
     fclose(unpacked);
+    text_view text = {*ret_text, len};
     const char *problem = problem_of(*ret_text, len, is_damaged);
-    if (problem == NULL && strchr(*ret_text, '\n') == NULL) { /* a lone CR ends no comment */
-        for (char *at = *ret_text; (at = strchr(at, '\r')) != NULL;) {
-            *at = '\n';
-        }
+    /* A binary file has no line ends. */
+    const char *guess =
+        problem == NULL ? sim_encoding_or_line_problem(text) : sim_encoding_problem(text);
+    if (guess != NULL) {
+        text_format(error, "%s:1: %s", path, guess);
+        return false;
     }
     return problem == NULL || fail(path, problem, error);
 }

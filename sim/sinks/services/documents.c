@@ -2,6 +2,7 @@
 #include "sim/sinks/services/documents.h"
 
 #include "exporters/common/json_scan.h"
+#include "sim/base/utf16.h"
 #include "waggle/base/hash.h"
 #include "waggle/codec/json_reader.h"
 
@@ -135,9 +136,9 @@ static void read_document(struct wg_json_reader *r, const struct sim_service_req
 
 static struct wg_json_reader read_body(const struct sim_service_request *request,
                                        struct judge_deque *documents) {
-    size_t mark = strncmp(request->body, "\xEF\xBB\xBF", 3) == 0 ? 3 : 0;
-    struct wg_json_reader r = wg_json_reader_on((struct wg_bytes){
-        (const uint8_t *)request->body + mark, (uint32_t)(request->body_bytes - mark)});
+    text_view body = sim_without_mark((text_view){request->body, request->body_bytes});
+    struct wg_json_reader r =
+        wg_json_reader_on((struct wg_bytes){(const uint8_t *)body.ptr, (uint32_t)body.len});
     bool first = true;
     if (wg_json_peek(&r) == WG_JSON_ARRAY && wg_json_open_array(&r)) {
         while (wg_json_next_element(&r, &first)) {

@@ -14,6 +14,7 @@
 #include "sim/world/kernel/choice.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/utf16.h"
 #include "waggle/base/hash.h"
 
 #include <inttypes.h>
@@ -307,19 +308,21 @@ static const char *load_line(struct sim_choices *choices, const char *line) {
 }
 
 bool sim_choices_load(struct sim_choices *choices, const char *path, char *message, size_t size) {
-    FILE *file = fopen(path, "r");
+    FILE *file = sim_utf8_open(path);
     if (file == NULL) {
         snprintf(message, size, "%s: cannot be read", path);
         return false;
     }
-    char line[256];
+    char line[256] = {0};
     const char *wrong = NULL;
     unsigned long number = 0;
     while (wrong == NULL && fgets(line, sizeof line, file) != NULL) {
         number++;
         bool whole = strchr(line, '\n') != NULL;
-        size_t mark = number == 1 && strncmp(line, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
-        wrong = !whole && !feof(file) ? "line too long" : load_line(choices, line + mark);
+        wrong = number == 1 ? sim_encoding_or_line_problem((text_view){line, sizeof line}) : NULL;
+        if (wrong == NULL) {
+            wrong = !whole && !feof(file) ? "line too long" : load_line(choices, line);
+        }
         if (!whole && feof(file) && number > 1) {
             wrong = NULL; /* the file was truncated in its last line */
         }

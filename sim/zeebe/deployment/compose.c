@@ -1,6 +1,7 @@
 /* Compose files: the first service that is a broker, with its variables and the files that are
  * mounted into it. */
 #include "sim/base/text.h"
+#include "sim/base/utf16.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
 #include "sim/zeebe/deployment/compose_variables.h"
@@ -17,6 +18,7 @@ struct compose {
     struct sim_compose_scope scope;
     const char *first_path;
     json_t *services, *configs;
+    bool has_failed;
 };
 
 /* --- merging ---------------------------------------------------------------------------------- */
@@ -265,7 +267,7 @@ static json_t *read_host_file(struct compose *compose, const char *name, bool is
     size_t len = 0;
     if (!compose->container->input->opens_no_files && stat(path, &status) == 0 &&
         S_ISREG(status.st_mode)) {
-        text = sim_read_file(path, SIM_SPRING_MAX_BYTES + 1, &len);
+        text = sim_read_text_file(path, SIM_SPRING_MAX_BYTES + 1, &len);
     }
     json_t *content = text == NULL ? NULL : json_stringn_nocheck(text, len);
     if (content != NULL && json_object_get(deployment->texts, path) == NULL) {
@@ -382,7 +384,12 @@ static void add_env_file(struct compose *compose, const char *name, bool is_requ
                          json_t *variables) {
     char *path = sim_compose_interpolate(&compose->scope, name);
     json_t *content = path[0] == '\0' ? NULL : read_host_file(compose, path, is_required);
-    if (content != NULL) {
+    const char *problem = sim_encoding_or_line_problem(
+        (text_view){json_string_value(content), json_string_length(content)});
+    if (problem != NULL) {
+        compose->has_failed = true;
+        sim_deployment_fail(compose->container->deployment, "%.120s, line 1: %s", path, problem);
+    } else if (content != NULL) {
         sim_compose_read_env(&compose->scope, json_string_value(content), variables);
     }
     json_decref(content);
@@ -481,6 +488,9 @@ bool sim_read_compose(struct sim_container *container, json_t *documents, const 
     json_decref(compose.scope.unset);
     json_decref(compose.services);
     json_decref(compose.configs);
+    if (compose.has_failed) {
+        return false;
+    }
     return is_found || sim_deployment_fail(container->deployment,
                                            "no service of the Compose file is a broker: none runs "
                                            "the image camunda/zeebe or camunda/camunda");

@@ -142,7 +142,6 @@ void sim_compose_read_env(const struct sim_compose_scope *scope, const char *tex
                           json_t *variables) {
     struct sim_compose_scope inner = *scope;
     inner.earlier = variables;
-    text += strncmp(text, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
     for (; *text != '\0'; text += strcspn(text, "\n")) {
         char name[NAME_BYTES];
         text += strspn(text, " \t\r\n");

@@ -151,7 +151,7 @@ static bool add_file(struct reading *reading, const struct sim_deployment_file *
         return add_text(reading, file->path, file->text, file->len);
     }
     sim_input_add(file->path);
-    char *text = sim_read_file(file->path, SIM_LENIENT_YAML_MAX_BYTES + 1, &len);
+    char *text = sim_read_text_file(file->path, SIM_LENIENT_YAML_MAX_BYTES + 1, &len);
     if (text == NULL) {
         return sim_deployment_fail(deployment, "%s: %s", shortened(file->path), strerror(errno));
     }

@@ -111,23 +111,24 @@ const char *cli_packing_of(const void *bytes, size_t len) {
     return NULL;
 }
 
-/* Text as Windows saves it: with a byte-order mark, or ASCII in UTF-16. All of it is looked at,
- * since the length of a log entry may begin like either. */
+/* All of it is looked at, since the length of a log entry may begin like a byte-order mark. */
 static void make_plain_text(struct cli_bytes *bytes) {
-    struct sim_text_encoding encoding = sim_detect_encoding(bytes->ptr, bytes->len);
-    size_t mark = encoding.mark_len, width = encoding.is_utf16 ? 2 : 1;
-    size_t low = encoding.is_big_endian;
-    size_t count = (bytes->len - mark) / width;
-    for (size_t i = 0; i < count; i++) {
-        const uint8_t *unit = bytes->ptr + mark + i * width;
-        if ((unit[low] < ' ' && !is_space(unit[low])) || (width == 2 && unit[1 - low] != 0)) {
-            return;
-        }
+    struct cli_bytes plain = {0};
+    plain.ptr = (uint8_t *)sim_utf8_copy((text_view){(char *)bytes->ptr, bytes->len}, &plain.len);
+    if (plain.ptr != NULL && plain.len < bytes->len && is_text(&plain)) {
+        memcpy(bytes->ptr, plain.ptr, plain.len);
+        bytes->len = plain.len;
     }
-    for (size_t i = 0; i < count; i++) {
-        bytes->ptr[i] = bytes->ptr[mark + i * width + low];
+    free(plain.ptr);
+}
+
+const char *cli_encoding_problem(const struct cli_bytes *bytes) {
+    const char *problem = sim_encoding_problem((text_view){(char *)bytes->ptr, bytes->len});
+    for (size_t i = 0; problem != NULL && i < bytes->len; i += 2) {
+        bool is_character = i + 1 < bytes->len && (bytes->ptr[i] == 0) != (bytes->ptr[i + 1] == 0);
+        problem = is_character ? problem : NULL;
     }
-    bytes->len = count;
+    return problem;
 }
 
 bool cli_decode_form(struct cli_bytes *bytes, enum cli_form form) {

@@ -22,6 +22,8 @@ bool cli_read_input(const char *path, struct cli_bytes *ret_bytes);
 /* Turns text into the bytes it stands for, in place; AUTO finds out which form it is. Space between
  * the digits is skipped. False: it is not of that form. */
 bool cli_decode_form(struct cli_bytes *bytes, enum cli_form form);
+/* As sim_encoding_problem, for bytes that need not be text. */
+const char *cli_encoding_problem(const struct cli_bytes *bytes);
 /* Text forms end with a line feed. */
 void cli_print_form(const uint8_t *bytes, size_t len, enum cli_form form, FILE *out);
 /* What to tell of a file that begins so, if it is compressed; else NULL. */

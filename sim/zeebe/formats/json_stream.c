@@ -21,6 +21,7 @@ struct cli_json_stream {
     struct text scratch;
     uint64_t value_line;
     size_t budget; /* bytes that may still be read for this value; SIZE_MAX between values */
+    const char *problem; /* of the encoding */
     bool too_large;
     bool in_list, in_object; /* the list that surrounds the values, the object around it */
 };
@@ -116,6 +117,9 @@ static bool skip_to_value(struct cli_json_stream *s) {
 }
 
 enum cli_json_result cli_json_next(struct cli_json_stream *s, json_t **ret_value) {
+    if (s->problem != NULL) {
+        return complain(s, s->problem);
+    }
     if (!skip_to_value(s)) {
         return complain(s, "the input ends inside an object");
     }
@@ -151,7 +155,10 @@ struct cli_json_stream *cli_json_open(const char *path, const char *const *lists
     struct cli_json_stream *s = sim_must_alloc(sizeof *s);
     *s = (struct cli_json_stream){
         .path = path, .lists = lists, .file = in, .value_line = 1, .budget = SIZE_MAX};
-    s->in = sim_utf8_stream(in, NULL, 0, NULL);
+    char head[4];
+    size_t head_len = fread(head, 1, sizeof head, in);
+    s->problem = sim_encoding_problem((text_view){head, head_len});
+    s->in = sim_utf8_stream(in, head, head_len, NULL);
     s->cursor = wg_cursor_of_source((struct wg_byte_source){read_text, s});
     s->cursor.long_strings = true;
     return s;

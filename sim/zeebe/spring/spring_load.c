@@ -64,7 +64,7 @@ static json_t *parse_file(struct loader *loader, const char *path, const char *r
     size_t len = json_string_length(given);
     char *buffer = given != NULL || loader->in_container
                        ? NULL
-                       : sim_read_file(path, SIM_SPRING_MAX_BYTES + 1, &len);
+                       : sim_read_text_file(path, SIM_SPRING_MAX_BYTES + 1, &len);
     const char *text = given != NULL ? json_string_value(given) : buffer;
     json_t *documents = NULL;
     if (text == NULL) {

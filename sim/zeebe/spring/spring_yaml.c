@@ -5,6 +5,7 @@
 
 #include "sim/base/lookalikes.h"
 #include "sim/base/memory.h"
+#include "sim/base/utf16.h"
 
 #include <yaml.h>
 
@@ -211,10 +212,10 @@ static void blame(struct reading *reading, const struct sim_lookalike *character
 }
 
 static void explain_syntax_error(struct reading *reading) {
-    char *text = sim_must(strndup(reading->text, reading->len));
-    size_t mark = strncmp(text, "\ufeff", 3) == 0 ? 3 : 0;
+    text_view plain = sim_without_mark((text_view){reading->text, reading->len});
+    char *text = sim_must(strndup(plain.ptr, plain.len));
     uint32_t line = (uint32_t)reading->line + 1, column;
-    const struct sim_lookalike *found = sim_lookalike_near(text + mark, &line, &column);
+    const struct sim_lookalike *found = sim_lookalike_near(text, &line, &column);
     if (found != NULL) {
         blame(reading, found);
         reading->line = line - 1;
@@ -340,6 +341,11 @@ static int read_node(struct reading *reading, int depth) {
 }
 
 static json_t *documents_of(const char *text, size_t len, bool is_lenient, char *why, size_t size) {
+    const char *problem = sim_encoding_problem((text_view){text, len});
+    if (problem != NULL) {
+        snprintf(why, size, "line 1: %s", problem);
+        return NULL;
+    }
     struct reading reading = {
         .text = text, .len = len, .anchors = json_object(), .is_lenient = is_lenient};
     json_t *documents = json_array();

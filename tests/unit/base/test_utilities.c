@@ -51,11 +51,9 @@ static void random_utf16_reads_as_utf8(void **state) {
                   {"\uFFFD", {0xDC1D}}};
     (void)state;
     for (uint64_t round = 0, seed = 1; round < 64; round++) {
-        bool is_big_endian = round & 1, has_mark = round & 2, has_errors = round & 4;
+        bool is_big_endian = round & 1, has_errors = round & 2;
         struct text utf16 = {0}, utf8 = {0};
-        if (has_mark) {
-            put_unit(&utf16, 0xFEFF, is_big_endian);
-        }
+        put_unit(&utf16, 0xFEFF, is_big_endian);
         for (uint32_t i = 0, count = 100 + random_below(&seed, 30000); i < count; i++) {
             uint32_t piece = i == 0 ? 0 : random_below(&seed, has_errors ? 6 : 4);
             text_add(&utf8, pieces[piece].utf8);
@@ -65,6 +63,11 @@ static void random_utf16_reads_as_utf8(void **state) {
         }
         assert_int_equal(expect_utf8(&utf16, random_below(&seed, 9), &utf8), has_errors);
         assert_false(expect_utf8(&utf8, random_below(&seed, 9), &utf8));
+        size_t len = 0;
+        char *copy = sim_utf8_copy(text_all(&utf16), &len);
+        assert_int_equal(copy == NULL, has_errors);
+        assert_true(has_errors || text_equal((text_view){copy, len}, text_all(&utf8)));
+        free(copy);
         text_add(&utf16, "\n");
         assert_true(expect_utf8(&utf16, 0, &utf8));
         text_free(&utf16);

@@ -2,6 +2,7 @@
 #include "sim/kit/fuzzer/libfuzzer/corpus.h"
 
 #include "exporters/fuzz-hook/outage.h"
+#include "sim/base/utf16.h"
 #include "sim/exporter_host/stand_ins.h"
 #include "sim/storage_checks/history_file.h"
 #include "sim/kit/cases/baselines/history.h"
@@ -108,7 +109,7 @@ static void note_simulated(void *ctx, const struct wg_record *record, wg_partiti
 }
 
 static void read_history(struct seeder *seeder, const char *path) {
-    struct sim_history_file file = {.in = fopen(path, "r")};
+    struct sim_history_file file = {.in = sim_utf8_open(path)};
     seeder->is_set_up = true;
     while (file.in != NULL && file.count < MOST_SCANNED && sim_history_next_line(&file) &&
            sim_history_parse_line(&file)) {

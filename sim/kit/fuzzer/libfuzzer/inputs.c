@@ -2,6 +2,7 @@
 #include "sim/kit/fuzzer/libfuzzer/inputs.h"
 
 #include "sim/base/exit_codes.h"
+#include "sim/base/utf16.h"
 #include "sim/kit/fuzzer/libfuzzer/records.h"
 #include "sim/kit/target/command.h"
 #include "sim/kit/target/input.h"
@@ -33,7 +34,8 @@ static bool is_input(const char *path) {
         is_other |= fnmatch(others[i], basename(path), 0) == 0;
     }
     size_t len = 0;
-    char *start = is_other && is_regular(path) ? sim_read_file(path, KIT_LIFE_BYTES, &len) : NULL;
+    char *start =
+        is_other && is_regular(path) ? sim_read_text_head(path, KIT_LIFE_BYTES, &len) : NULL;
     bool is_life = start != NULL && kit_is_life((text_view){start, len});
     free(start);
     return !is_other || is_life;
@@ -52,7 +54,12 @@ static bool visit_file(const char *path, bool (*visit)(void *, const char *, tex
         cli_usage_error("cannot read %s: %s", path, problem != NULL ? problem : strerror(errno));
         return false;
     }
-    bool continues = visit(ctx, path, (text_view){bytes, len});
+    size_t text_len = 0;
+    char *text = sim_utf8_copy((text_view){bytes, len}, &text_len);
+    bool is_text = text != NULL && kit_resembles_life((text_view){text, text_len});
+    bool continues =
+        visit(ctx, path, is_text ? (text_view){text, text_len} : (text_view){bytes, len});
+    free(text);
     free(bytes);
     return continues;
 }
@@ -89,7 +96,9 @@ static bool check_life(const struct kit_target *target, const char *path, text_v
     struct sim_stand_in record;
     char why[KIT_LIFE_WHY_BYTES];
     if (!kit_life_parse(input, &life, why)) {
-        cli_usage_error("%s: %s", path, why);
+        const char *problem = sim_encoding_or_line_problem(input);
+        cli_usage_error("%s: %s%s", path, problem != NULL ? "line 1: " : "",
+                        problem != NULL ? problem : why);
         return false;
     }
     for (uint32_t i = 0; i < life.count; i++) {

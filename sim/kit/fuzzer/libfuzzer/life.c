@@ -1,6 +1,8 @@
 /* Reads and writes lives (life.h). */
 #include "sim/kit/fuzzer/libfuzzer/life.h"
 
+#include "sim/base/utf16.h"
+
 #include <stdio.h>
 
 #define FORMAT "waggle-life" /* the first word of the header */
@@ -78,10 +80,7 @@ static bool is_comment_or_blank(text_view line) { return line.len == 0 || line.p
 
 /* The first line that is no comment. An editor may have added a byte order mark. */
 static text_view take_header(text_view *rest, uint32_t *ret_number) {
-    static const char mark[] = "\xEF\xBB\xBF";
-    if (rest->len >= strlen(mark) && memcmp(rest->ptr, mark, strlen(mark)) == 0) {
-        *rest = (text_view){rest->ptr + strlen(mark), rest->len - strlen(mark)};
-    }
+    *rest = sim_without_mark(*rest);
     text_view line = take_line(rest);
     for (*ret_number = 1; is_comment_or_blank(line) && rest->len > 0; ++*ret_number) {
         line = take_line(rest);

@@ -320,19 +320,42 @@ int64_t wg_harness_acknowledged(struct wg_harness *h, const char *exporter, int 
     return get(h, "acknowledged/%s/%d", checked(h, exporter), partition);
 }
 
+static struct wgh_stored *stored_of(struct wg_harness *h, const char *exporter, int partition) {
+    struct wgh_stored *list = h->stored;
+    while (list != NULL &&
+           (list->partition != partition || strcmp(list->exporter, exporter) != 0)) {
+        list = list->next;
+    }
+    if (list == NULL) {
+        list = wgh_must(malloc(sizeof *list));
+        *list = (struct wgh_stored){h->stored, wgh_must(strdup(exporter)), partition,
+                                    wgh_must(malloc(sizeof *list->positions)), 0, 1};
+        h->stored = list;
+    }
+    return list;
+}
+
+/* Only the changes are transferred, so that a test may call it after each step of a long run. */
 size_t wg_harness_stored(struct wg_harness *h, const char *exporter, int partition,
                          const int64_t **ret_positions) {
-    size_t count = 0;
-    get(h, "stored/%s/%d", checked(h, exporter), partition);
-    free(h->positions);
-    h->positions = wgh_must(calloc(strlen(h->body) / 2 + 1, sizeof *h->positions));
-    for (char *at = h->body; at[0] != '\0' && at[1] >= '0' && at[1] <= '9';) {
-        h->positions[count++] = strtoll(at + 1, &at, 10);
+    get(h, "stored-changes/%s/%d", checked(h, exporter), partition);
+    struct wgh_stored *list = stored_of(h, exporter, partition);
+    char *at;
+    int64_t first_changed = strtoll(h->body + 1, &at, 10);
+    while (list->count > 0 && list->positions[list->count - 1] >= first_changed) {
+        list->count--;
+    }
+    while (at[0] == ',') {
+        if (list->count == list->capacity) {
+            list->capacity *= 2;
+            list->positions = wgh_must(realloc(list->positions, list->capacity * sizeof(int64_t)));
+        }
+        list->positions[list->count++] = strtoll(at + 1, &at, 10);
     }
     if (ret_positions != NULL) {
-        *ret_positions = h->positions;
+        *ret_positions = list->positions;
     }
-    return count;
+    return list->count;
 }
 
 const char *wg_harness_document(struct wg_harness *h, const char *exporter, int partition,

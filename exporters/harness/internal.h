@@ -18,6 +18,15 @@ struct wgh_place {
     int line;
 };
 
+/* What one exporter's sink held of one partition at the latest wg_harness_stored. */
+struct wgh_stored {
+    struct wgh_stored *next;
+    char *exporter;
+    int partition;
+    int64_t *positions;
+    size_t count, capacity;
+};
+
 struct wg_harness {
     struct wg_harness *next; /* that was started earlier */
     void (*on_error)(void);
@@ -36,7 +45,7 @@ struct wg_harness {
     char *verdict; /* the response to `check` or `finish`; NULL = not finished */
     char *report;  /* the end of the child's output, once it has ended */
     char *replay, *body, *response, *document, *contents, *database, *copy, *message;
-    int64_t *positions;
+    struct wgh_stored *stored;
 };
 
 /* --- texts.c --- */

@@ -18,6 +18,28 @@ static void read_all(struct wg_harness *h, const char *exporter) {
            wg_harness_figure(h, "storedTwice", exporter));
 }
 
+static long long bytes_received(void) {
+    char line[64] = "";
+    FILE *counts = fopen("/proc/self/io", "r");
+    if (counts != NULL) {
+        line[fread(line, 1, sizeof line - 1, counts)] = '\0';
+        fclose(counts);
+    }
+    return line[0] == '\0' ? 0 : strtoll(line + strlen("rchar:"), NULL, 10);
+}
+
+/* Prints how many bytes the call has received, or 0 if that is unknown, and then its result. */
+static void list_stored(struct wg_harness *h, int partition) {
+    const int64_t *positions;
+    long long before = bytes_received();
+    size_t count = wg_harness_stored(h, "mine", partition, &positions);
+    printf("stored %lld", bytes_received() - before);
+    for (size_t i = 0; i < count; i++) {
+        printf(" %" PRId64, positions[i]);
+    }
+    puts("");
+}
+
 static void run_command(const char *command, const char *sink) {
     setenv("SINK", sink, 1);
     fflush(stdout);
@@ -49,6 +71,8 @@ static void perform(struct wg_harness *h, const char *operation, const char *arg
         printf("step %d\n", wg_harness_step(h, argument));
     } else if (strcmp(operation, "read") == 0) {
         read_all(h, argument);
+    } else if (strcmp(operation, "stored") == 0) {
+        list_stored(h, (int)strtol(argument, NULL, 10));
     } else if (strcmp(operation, "leader") == 0) {
         wg_harness_leader(h, (int)strtol(argument, NULL, 10));
     } else if (strcmp(operation, "document") == 0) {

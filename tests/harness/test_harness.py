@@ -1,6 +1,7 @@
 """waggle/harness.h, and the routes of `waggle live-api` that drive a run."""
 
 import contextlib
+import itertools
 import json
 import os
 import random
@@ -210,6 +211,38 @@ def test_readings_follow_the_run_and_do_not_change_it(drive):
     assert 0 < killed[0] - now < 10**6 and killed[1] == -1
     assert after[1] not in (-1, leader) and after[2] > committed and after[6] > 0
     assert done.stdout.endswith("figure 0\n")
+
+
+def stored_lists(done):
+    lines = [line.split()[1:] for line in done.stdout.splitlines() if line.startswith("stored ")]
+    return [(int(line[0]), [int(word) for word in line[1:]]) for line in lines]
+
+
+def test_each_stored_position_is_transferred_once(drive):
+    done = drive(*["for", "1s", "stored", "1", "stored", "2"] * 40, *FINISH)
+    calls = stored_lists(done)
+    positions = calls[-2][1] + calls[-1][1]
+    assert len(positions) > 2000
+    if calls[-1][0] == 0:
+        pytest.skip("platform: the kernel does not count the bytes that a process reads")
+    assert sum(received for received, _ in calls) < 6 * len(positions) + 200 * len(calls)
+
+
+def test_stored_positions_follow_a_sink_that_loses_records(drive):
+    rest = """services: [{ id: pager, type: search }]
+exporters: [{ id: mine, type: elasticsearch, args: { bulk: { size: 10 } } }]
+"""
+    look = ["for", "2s", "stored", "1", "contents", "mine"]
+    operations = [*look, "inject", "{ fault: service.restore, for: 3s }", *look, *look, *look]
+    operations += ["inject", "{ fault: service.expire }", *look, "inject", KILL, *look * 4]
+    done = drive(*operations, rest=rest, code=None)
+    lists = [positions for _, positions in stored_lists(done)]
+    contents = [
+        [json.loads(line) for line in text.splitlines() if line.startswith('{"partitionId":1,')]
+        for text in done.stdout.split("contents\n")[1:]
+    ]
+    assert len(lists) == 9 and lists == [[one["position"] for one in each] for each in contents]
+    assert sum(bool(set(one) - set(later)) for one, later in itertools.pairwise(lists)) >= 2
 
 
 def test_a_condition_ends_where_a_fault_would_begin(drive):

@@ -74,21 +74,35 @@ static bool read_acknowledged(struct reading *r) {
            put(r, sim_gauge_export(r->c->judges, p, e).position);
 }
 
-static bool read_stored(struct reading *r) {
+/* With `only_changes`, the list begins with the position from which it replaces the last one. */
+static bool list_stored(struct reading *r, bool only_changes) {
     wg_partition_id p;
     uint32_t e;
     if (!take_exporter(r, &e) || !take_partition(r, &p) || !live_sees_sink(r->live, e, p, r->out)) {
         return false;
     }
+    wg_position first = only_changes ? sim_sink_take_changes(r->c->judges, p, e) : 1;
     wg_position last = sim_judges_last_position(r->c->judges, p);
     text_add(r->out, "[");
-    for (wg_position at = 1; at <= last; at++) {
+    if (only_changes) {
+        text_int(r->out, first);
+    }
+    for (wg_position at = first; at <= last; at++) {
         if (sim_sink_holds(r->c->judges, p, e, at)) {
-            text_format(r->out, "%s%" PRId64, r->out->len > 1 ? "," : "", at);
+            text_add(r->out, r->out->len > 1 ? "," : "");
+            text_int(r->out, at);
         }
     }
     text_add(r->out, "]");
     return true;
+}
+
+static bool read_stored(struct reading *r) {
+    return list_stored(r, false);
+}
+
+static bool read_stored_changes(struct reading *r) {
+    return list_stored(r, true);
 }
 
 static bool take_stored(struct reading *r, wg_partition_id p, uint32_t e, wg_position *ret_at) {
@@ -208,6 +222,7 @@ static const struct {
               {"committed", read_committed, false},
               {"acknowledged", read_acknowledged, false},
               {"stored", read_stored, false},
+              {"stored-changes", read_stored_changes, false},
               {"figure", read_figure, false},
               {"document", read_document, true},
               {"contents", read_contents, true},

@@ -66,8 +66,10 @@ void judge_holdings_note(struct sim_judges *b, const struct sim_fact *fact) {
     }
     holdings->forbids_duplicates = fact->more != 0;
     holdings->records.elem = sizeof(struct judge_holding);
+    judge_tally_note_change(&ledger->tally, (wg_position)fact->b);
     while (holdings->records.count < fact->b) {
         sim_paged_push(&holdings->records);
+        judge_tally_note_change(&ledger->tally, holdings->records.count);
     }
     struct judge_holding *holding = sim_paged_edit(&holdings->records, (uint32_t)fact->b - 1);
     if (fact->d == SIM_HOLD_ADDED || fact->d == SIM_HOLD_REPLACED) {

@@ -45,6 +45,7 @@ void judge_tally_store_again(struct judge_tally *tally, wg_position position) {
 }
 
 void judge_tally_sink_restored(struct judge_tally *tally, uint64_t next) {
+    judge_tally_note_change(tally, (wg_position)next);
     judge_bits_cut(&tally->stored, next);
     judge_bits_cut(&tally->twice, next);
     uint32_t kept = 0;
@@ -289,6 +290,15 @@ bool judge_tally_holds(const struct judge_ledger *ledger, wg_position at) {
 bool sim_sink_holds(const struct sim_judges *b, wg_partition_id p, uint32_t exporter,
                     wg_position position) {
     return judge_tally_holds(judge_ledger(b, p, exporter), position);
+}
+
+wg_position sim_sink_take_changes(struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
+    struct judge_tally *tally = &judge_ledger(b, p, exporter)->tally;
+    wg_position last = judge_canon(b, p)->last_position, next = last > 0 ? last + 1 : 1;
+    judge_tally_note_change(tally, next);
+    wg_position from = tally->changed_from > 0 ? tally->changed_from : 1;
+    tally->changed_from = next;
+    return from;
 }
 
 static bool is_filtered(const struct stream *stream, wg_position at) {

@@ -28,6 +28,7 @@ struct judge_tally {
     uint64_t orphan_count;           /* of all restores */
     wg_position bypassed_to;         /* how far that was looked for */
     wg_position added_from;          /* the first record after the scenario's end; 0 = not known */
+    wg_position changed_from;        /* see sim_sink_take_changes */
     uint64_t added_rows, added_copies; /* of the final `sink.contents`, from there on */
     bool are_orphans_unknown;
     bool listed;                     /* `stored` and `twice` come from the final `sink.contents` */
@@ -38,7 +39,11 @@ void judge_tally_init(struct judge_tally *tally);
 void judge_tally_free(struct judge_tally *tally);
 
 void judge_tally_store_again(struct judge_tally *tally, wg_position position);
+static inline void judge_tally_note_change(struct judge_tally *tally, wg_position position) {
+    tally->changed_from = position < tally->changed_from ? position : tally->changed_from;
+}
 static inline void judge_tally_store(struct judge_tally *tally, wg_position position) {
+    judge_tally_note_change(tally, position);
     if (judge_bits_set(&tally->stored, (uint64_t)position)) {
         judge_tally_store_again(tally, position);
     }

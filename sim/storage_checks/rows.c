@@ -2,51 +2,12 @@
 #include "sim/storage_checks/rows.h"
 
 #include "sim/base/sort.h"
-#include "waggle/base/hash.h"
+#include "sim/storage_checks/row_store.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
 /* --- one row ---------------------------------------------------------------------------------- */
-
-/* Texts follow the cells in the row's allocation. */
-static const char *place(char **free_space, text_view text) {
-    char *start = *free_space;
-    if (text.ptr == NULL) {
-        return NULL;
-    }
-    memcpy(start, text.ptr, text.len);
-    start[text.len] = '\0';
-    *free_space += text.len + 1;
-    return start;
-}
-
-static uint64_t hash_of(const struct sim_db_cell *cell) {
-    bool counts = (cell->flags & SIM_CELL_DETAIL) == 0;
-    return counts ? wg_hash_bytes(cell->name, strlen(cell->name), sim_value_hash(cell->value)) : 0;
-}
-
-static struct sim_row *new_row(struct sim_row_head head, const struct sim_db_cell *cells,
-                               size_t count) {
-    text_view line = head.line != NULL ? text_of(head.line) : TEXT_NONE;
-    size_t bytes = strlen(head.table) + strlen(head.kind) + line.len + 3;
-    for (size_t i = 0; i < count; i++) {
-        bytes += strlen(cells[i].name) + cells[i].value.len + 2;
-    }
-    struct sim_row *row = sim_must_alloc(sizeof *row + count * sizeof *cells + bytes);
-    char *free_space = (char *)(row->cells + count);
-    *row = (struct sim_row){.head.flags = head.flags, .count = count};
-    row->head.table = place(&free_space, text_of(head.table));
-    row->head.kind = place(&free_space, text_of(head.kind));
-    row->head.line = place(&free_space, line);
-    for (size_t i = 0; i < count; i++) {
-        row->cells[i] = cells[i];
-        row->cells[i].name = place(&free_space, text_of(cells[i].name));
-        row->cells[i].value.ptr = place(&free_space, cells[i].value);
-        row->hash += hash_of(&cells[i]);
-    }
-    return row;
-}
 
 void sim_rows_share(struct sim_rowset *rows, struct sim_row *row) {
     rows->items = sim_must_grow(rows->items, &rows->capacity, rows->count + 1, sizeof(void *));
@@ -57,7 +18,7 @@ void sim_rows_share(struct sim_rowset *rows, struct sim_row *row) {
 void sim_rows_add(struct sim_rowset *rows, struct sim_row_head head,
                   const struct sim_db_cell *cells, size_t count, const json_t *left_out) {
     if (json_object_size(left_out) == 0) {
-        sim_rows_share(rows, new_row(head, cells, count));
+        sim_rows_share(rows, sim_row_intern(head, cells, count));
         return;
     }
     struct sim_db_cell *kept = sim_must_zeros(count * sizeof *kept);
@@ -67,7 +28,7 @@ void sim_rows_add(struct sim_rowset *rows, struct sim_row_head head,
         kept[kept_count] = cells[i];
         kept_count += sim_cell_mask(&kept[kept_count], left_out, &buffers[i]);
     }
-    sim_rows_share(rows, new_row(head, kept, kept_count));
+    sim_rows_share(rows, sim_row_intern(head, kept, kept_count));
     for (size_t i = 0; i < count; i++) {
         text_free(&buffers[i]);
     }
@@ -92,9 +53,7 @@ void sim_rows_sort(struct sim_rowset *rows) {
 
 void sim_rows_free(struct sim_rowset *rows) {
     for (size_t i = 0; i < rows->count; i++) {
-        if (--rows->items[i]->references == 0) {
-            free(rows->items[i]);
-        }
+        sim_row_release(rows->items[i]);
     }
     free(rows->items);
     json_decref(rows->left_out);
@@ -117,8 +76,8 @@ void sim_rows_drop(struct sim_rowset *rows, const json_t *kinds) {
         if (kinds == NULL ||
             !(sim_set_has(kinds, row->head.kind) || sim_set_has(kinds, sim_row_name(row)))) {
             rows->items[kept++] = row;
-        } else if (--row->references == 0) {
-            free(row);
+        } else {
+            sim_row_release(row);
         }
     }
     rows->count = kept;

@@ -19,10 +19,13 @@ struct sim_row_head {
     uint32_t flags;
 };
 
-/* Rows never change, and lists share them. Values are decoded, and secrets are not masked. */
+/* Rows never change, and identical ones exist only once, so a state that equals another needs
+ * little more than its pointers. Values are decoded, and secrets are not masked. */
 struct sim_row {
     struct sim_row_head head;
     uint64_t hash; /* the order of columns and of members does not count, nor do details */
+    uint64_t identity;    /* a hash of everything */
+    struct sim_row *next; /* in its bucket of the table of all rows */
     size_t references, count;
     struct sim_db_cell cells[];
 };

@@ -19,6 +19,9 @@ struct listing {
     const char *problem; /* the first, as what follows "line 2 of its output" */
     uint64_t line;       /* of the problem */
     int64_t total;       /* the most hits that a search has found */
+    uint64_t lines_before; /* the part of the output that is being read */
+    char *message;
+    size_t size;
 };
 
 static bool reject(struct listing *listing, uint64_t line, const char *problem) {
@@ -107,7 +110,7 @@ static void read_listing(struct listing *listing, struct text *out) {
     }
 }
 
-static void complain(const struct listing *listing, struct text *out, char *message, size_t size) {
+static void complain(const struct listing *listing, struct text *out) {
     const struct sim_sink_command *command = &listing->options->command;
     char why[SHOWN + 120];
     char *line = out->ptr;
@@ -115,11 +118,23 @@ static void complain(const struct listing *listing, struct text *out, char *mess
         line = strchr(line, '\n') + 1;
     }
     size_t len = strcspn(line, "\n");
+    uint64_t number = listing->lines_before + listing->line;
     sim_secrets_mask(command->secrets, line, len);
     snprintf(why, sizeof why, ": line %llu of its output %s: %.*s",
-             (unsigned long long)listing->line, listing->problem, len < SHOWN ? (int)len : SHOWN,
-             line);
-    sim_sink_command_complain(command, why, message, size);
+             (unsigned long long)number, listing->problem, len < SHOWN ? (int)len : SHOWN, line);
+    sim_sink_command_complain(command, why, listing->message, listing->size);
+}
+
+static bool take_lines(void *ctx, struct text *lines) {
+    struct listing *listing = ctx;
+    read_listing(listing, lines);
+    if (listing->problem != NULL) {
+        complain(listing, lines);
+    }
+    for (text_view rest = text_all(lines); rest.len > 0; listing->lines_before++) {
+        text_cut(&rest, '\n');
+    }
+    return listing->problem == NULL;
 }
 
 int sim_stored_compare(const void *left, const void *right) {
@@ -134,12 +149,11 @@ static bool is_before(const void *left, const void *right) {
     return sim_stored_compare(left, right) < 0;
 }
 
-static enum sim_read_status ask_database(const struct sim_sink_command *options, struct text *out,
-                                         char *message, size_t size) {
+static enum sim_read_status ask_database(const struct sim_sink_command *options,
+                                         struct listing *listing, char *message, size_t size) {
     struct text error = {0};
     sim_database_set_run(options->database, options->folder, options->run_id);
-    bool good = sim_database_contents(options->database, out, &error);
-    text_terminate(out);
+    bool good = sim_database_contents(options->database, take_lines, listing, &error);
     if (!good) {
         snprintf(message, size, "cannot read the sink: %s", text_terminate(&error));
         sim_secrets_mask_text(options->secrets, message);
@@ -152,21 +166,20 @@ __attribute__((noinline))
 bool sim_contents_read(const struct sim_contents_options *options, struct sim_stored **ret_list,
                        size_t *ret_count, char *message, size_t size) {
     struct text out = {0};
-    struct listing listing = {.options = options};
+    struct listing listing = {.options = options, .message = message, .size = size};
     listing.records = sim_must_grow(NULL, &listing.capacity, 1, sizeof *listing.records);
     enum sim_read_status status =
         options->command.command != NULL
             ? sim_sink_command_read(&options->command, options->hints, &out, message, size)
-            : ask_database(&options->command, &out, message, size);
+            : ask_database(&options->command, &listing, message, size);
     bool good = status == SIM_READ_OK;
     if (!good && status != SIM_READ_FAILED && options->flaws != NULL) {
         good = options->flaws->has_failed = true;
     }
-    if (good) {
-        read_listing(&listing, &out);
+    if (good && options->command.command != NULL) {
+        take_lines(&listing, &out);
     }
     if (listing.problem != NULL) {
-        complain(&listing, &out, message, size);
         good = false;
         status = SIM_READ_FAILED;
     }

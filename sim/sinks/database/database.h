@@ -122,8 +122,11 @@ bool sim_database_read_all(struct sim_database *database, const struct sim_db_re
 bool sim_database_read_new(struct sim_database *database, const struct sim_db_reader *reader,
                            struct text *error);
 
-/* Appends what the command `sink.contents` would print. */
-bool sim_database_contents(struct sim_database *database, struct text *out, struct text *error);
+/* Passes on what the command `sink.contents` would print, some lines at a time. `take` may change
+ * them, and returns whether to continue. */
+bool sim_database_contents(struct sim_database *database,
+                           bool (*take)(void *ctx, struct text *lines), void *ctx,
+                           struct text *error);
 /* How many rows of entities that reading has found. */
 uint64_t sim_database_entity_rows(const struct sim_database *database);
 /* Adds the tables that keep rows about which the user has not decided. */

@@ -8,15 +8,13 @@
 #include "sim/sinks/database/database_internal.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
-enum { MOST_READINGS = 1000, PAUSE_MS = 5 };
-
-struct image {
-    struct text files[SIM_DB_MOST_FILES]; /* as `file_suffixes`; `ptr` is NULL for a missing one */
-};
+enum { MOST_READINGS = 1000, PAUSE_MS = 5, PIECE_BYTES = 64 << 10 };
 
 static bool fail(const char *action, const char *path, struct text *error) {
     sim_stop_if_no_space(errno, path);
@@ -24,40 +22,58 @@ static bool fail(const char *action, const char *path, struct text *error) {
     return false;
 }
 
-static void free_image(struct image *image) {
-    for (size_t i = 0; i < SIM_DB_MOST_FILES; i++) {
-        free(image->files[i].ptr);
+static bool write_piece(int file, const char *bytes, size_t len, off_t offset) {
+    for (ssize_t done; len > 0; bytes += done, len -= (size_t)done, offset += done) {
+        if ((done = pwrite(file, bytes, len, offset)) < 0) {
+            return false;
+        }
     }
+    return true;
 }
 
-/* Replaces `image`, and sets `*has_changed` if the new one differs. */
-static bool load_image(const struct sim_db_driver *driver, const char *path, struct image *image,
-                       bool *has_changed, struct text *error) {
-    bool good = true;
-    for (size_t i = 0; good && i < SIM_DB_MOST_FILES && driver->file_suffixes[i] != NULL; i++) {
-        char *name = cli_text("%s%s", path, driver->file_suffixes[i]);
-        struct text file = {0};
-        file.ptr = cli_file_bytes(name, &file.len);
-        good = file.ptr != NULL || errno == ENOENT || fail("read", name, error);
-        *has_changed |= !text_equal(text_all(&file), text_all(&image->files[i]));
-        free(image->files[i].ptr);
-        image->files[i] = file;
-        free(name);
+/* Writes only the pieces that differ. The original may grow meanwhile, so `size` is the limit. */
+static bool update_copy(int original, off_t size, const char *from, const char *to,
+                        bool *has_changed, struct text *error) {
+    int copy = open(to, O_RDWR | O_CREAT | O_CLOEXEC, 0666);
+    char *piece = sim_must_alloc((size_t)2 * PIECE_BYTES), *old = piece + PIECE_BYTES;
+    bool good = copy >= 0 || fail("write", to, error);
+    off_t at = 0;
+    for (ssize_t len = 1; good && len > 0 && at < size; at += len) {
+        size_t wanted = size - at < PIECE_BYTES ? (size_t)(size - at) : PIECE_BYTES;
+        len = pread(original, piece, wanted, at);
+        good = len >= 0 || fail("read", from, error);
+        if (len > 0 &&
+            (pread(copy, old, (size_t)len, at) != len || memcmp(piece, old, (size_t)len) != 0)) {
+            *has_changed = true;
+            good = write_piece(copy, piece, (size_t)len, at) || fail("write", to, error);
+        }
     }
+    if (good && lseek(copy, 0, SEEK_END) != at) {
+        *has_changed = true;
+        good = ftruncate(copy, at) == 0 || fail("write", to, error);
+    }
+    if (copy >= 0) {
+        close(copy);
+    }
+    free(piece);
     return good;
 }
 
-static bool store_image(const struct sim_db_driver *driver, const struct image *image,
-                        const char *path, struct text *error) {
-    bool good = true;
-    for (size_t i = 0; good && i < SIM_DB_MOST_FILES && driver->file_suffixes[i] != NULL; i++) {
-        char *name = cli_text("%s%s", path, driver->file_suffixes[i]);
-        const struct text *file = &image->files[i];
-        unlink(name);
-        good = file->ptr == NULL || cli_replace_file(name, file->ptr, file->len) ||
-               fail("write", name, error);
-        free(name);
+/* Makes `to` equal to `from`, which may be missing, and sets `*has_changed` unless it was. */
+static bool mirror_file(const char *from, const char *to, bool *has_changed, struct text *error) {
+    struct stat info;
+    int original = open(from, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    if (original < 0 && errno == ENOENT) {
+        *has_changed |= unlink(to) == 0;
+        return true;
     }
+    if (original < 0) {
+        return fail("read", from, error);
+    }
+    bool good = fstat(original, &info) == 0
+                    ? update_copy(original, info.st_size, from, to, has_changed, error)
+                    : fail("read", from, error);
+    close(original);
     return good;
 }
 
@@ -65,19 +81,22 @@ static bool store_image(const struct sim_db_driver *driver, const struct image *
  * as a kill would leave them. */
 static bool copy_files(const struct sim_db_driver *driver, const char *from, const char *to,
                        struct text *error) {
-    struct image image = {0};
     bool good = true, has_changed = true;
     for (int i = 0; good && has_changed && i < MOST_READINGS; i++) {
         poll(NULL, 0, i > 0 && i % 2 == 0 ? PAUSE_MS : 0);
         has_changed = false;
-        good = load_image(driver, from, &image, &has_changed, error);
+        for (size_t k = 0; good && k < SIM_DB_MOST_FILES && driver->file_suffixes[k] != NULL; k++) {
+            char *original = cli_text("%s%s", from, driver->file_suffixes[k]);
+            char *copy = cli_text("%s%s", to, driver->file_suffixes[k]);
+            good = mirror_file(original, copy, &has_changed, error);
+            free(original);
+            free(copy);
+        }
     }
     if (good && has_changed) {
         text_add(error, "the database file never stops changing");
     }
-    good = good && !has_changed && store_image(driver, &image, to, error);
-    free_image(&image);
-    return good;
+    return good && !has_changed;
 }
 
 static char *path_in_run(const struct sim_database *database) {
@@ -143,6 +162,7 @@ bool sim_database_create_file(struct sim_database *database, const char *folder,
     database->options.folder = folder;
     sim_db_new_rows_clear(&database->rows);
     char *path = path_in_run(database);
+    unlink(path); /* an earlier instance of the exporter may still have it open */
     bool good =
         copy_files(database->driver, database->url.database, path, error) &&
         (emptied.count == 0 || database->driver->empty(NULL, path, &emptied, error)) &&

@@ -63,13 +63,15 @@ uint64_t sim_database_entity_rows(const struct sim_database *database) {
     return database->entity_rows;
 }
 
-bool sim_database_contents(struct sim_database *database, struct text *out, struct text *error) {
+bool sim_database_contents(struct sim_database *database,
+                           bool (*take)(void *ctx, struct text *lines), void *ctx,
+                           struct text *error) {
     struct sim_db_records records = {.model = database->model, .caps = sim_must(json_object())};
     struct sim_db_reader reader = {.ctx = &records, .row = sim_db_records_add};
     json_decref(database->caps);
     database->caps = records.caps;
     bool good = sim_database_read_new(database, &reader, error) || database->is_corrupt;
-    database->has_listed |= good && sim_db_records_print(&records, out);
+    database->has_listed |= good && sim_db_records_print(&records, take, ctx);
     database->entity_rows = records.entity_rows;
     sim_db_records_done(&records);
     return good;

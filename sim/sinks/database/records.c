@@ -6,6 +6,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+enum { LINES_BYTES = 256 << 10 };
+
 struct sim_db_record {
     int64_t partition, position;
     const char *table;
@@ -126,7 +128,8 @@ static void print_group(const struct sim_db_records *records, struct group group
     }
 }
 
-bool sim_db_records_print(struct sim_db_records *records, struct text *out) {
+bool sim_db_records_print(struct sim_db_records *records,
+                          bool (*take)(void *ctx, struct text *lines), void *ctx) {
     size_t count = records->count;
     if (count == 0) {
         return false;
@@ -134,17 +137,24 @@ bool sim_db_records_print(struct sim_db_records *records, struct text *out) {
     qsort(records->items, count, sizeof *records->items, by_record_and_table);
     const struct sim_db_record *end = records->items + count;
     struct group best = {NULL, 0};
-    for (const struct sim_db_record *at = records->items; at < end;) {
+    struct text lines = {0};
+    bool continues = true;
+    for (const struct sim_db_record *at = records->items; continues && at < end;) {
         struct group group = {at, 0};
         for (; at < end && by_record_and_table(at, group.first) == 0; at++) {
             group.count++;
         }
         best = is_better(group, best) ? group : best;
         if (at == end || !is_same_record(at, group.first)) {
-            print_group(records, best, out);
+            print_group(records, best, &lines);
             best.first = NULL;
         }
+        if (at == end || lines.len >= LINES_BYTES) {
+            continues = take(ctx, &lines);
+            lines.len = 0;
+        }
     }
+    text_free(&lines);
     return true;
 }
 

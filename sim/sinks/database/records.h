@@ -19,8 +19,9 @@ struct sim_db_records {
 /* A function for struct sim_db_reader. */
 void sim_db_records_add(void *self, const char *table, const struct sim_db_cell *cells,
                         size_t count);
-/* Returns whether there was a record to print. */
-bool sim_db_records_print(struct sim_db_records *records, struct text *out);
+/* `take` is that of sim_database_contents. Returns whether there was a record to print. */
+bool sim_db_records_print(struct sim_db_records *records,
+                          bool (*take)(void *ctx, struct text *lines), void *ctx);
 void sim_db_records_done(struct sim_db_records *records);
 
 #endif

@@ -62,7 +62,7 @@ static void propose_fields(const struct study *study, const struct sighting *sig
     const char *field;
     json_t *unused;
     FOR_EVENTS(event, sighting) {
-        json_object_foreach(sim_log_fields(study->log, event), field, unused) {
+        json_object_foreach(study->log->records[event].fields, field, unused) {
             if (sim_functions_between(sim_log_value(study->log, event, field), cell) == 0) {
                 continue;
             }
@@ -329,7 +329,7 @@ static json_t *find_links(const struct study *study) {
         sim_set_add(keys, text_terminate(&key));
     }
     for (size_t i = 0; i < study->log->count; i++) {
-        json_object_foreach(sim_log_fields(study->log, i), field, unused) {
+        json_object_foreach(study->log->records[i].fields, field, unused) {
             text_view value = sim_log_value(study->log, i, field);
             if (study->log->records[i].record->record_type == WG_EVENT && value.ptr != NULL &&
                 strchr(field, '.') != NULL && sim_set_has(keys, value.ptr)) {

@@ -232,15 +232,15 @@ void sim_check_copies(const struct sim_table *table, struct sim_table_run run,
                                     .sources = table->sources,
                                     .source_count = table->source_count,
                                     .time = sim_sample_time(table->runs[0].seen->sample)};
-    json_t *rows = sim_must(json_array());
+    struct sim_table_rows rows = {0};
     struct sim_log log = {0};
-    struct sim_prediction prediction = {&model, &log, rows, true};
+    struct sim_prediction prediction = {&model, &log, &rows, true};
     sim_log_of_sample(run.seen->sample, &log);
     SIM_FOR_ROWS(row, run.table) {
-        json_array_append(rows, row->values);
+        sim_table_rows_add_values(&rows, &model, row->values);
     }
     sim_predict(&prediction, report_wrong_copy, &(struct unusual){&prediction, found});
     sim_log_done(&log);
-    json_decref(rows);
+    sim_table_rows_free(&rows);
     free(model.time);
 }

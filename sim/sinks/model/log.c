@@ -23,7 +23,7 @@ json_t *sim_record_fields(const struct wg_record *record, wg_partition_id partit
 
 void sim_log_add(struct sim_log *log, const struct wg_record *record, wg_partition_id partition,
                  json_t *fields) {
-    struct sim_log_record next = {record, partition, json_incref(fields)};
+    struct sim_log_record next = {record, partition, json_incref(fields), NULL};
     log->records = sim_must_grow(log->records, &log->capacity, log->count + 1, sizeof next);
     log->records[log->count++] = next;
 }
@@ -31,22 +31,28 @@ void sim_log_add(struct sim_log *log, const struct wg_record *record, wg_partiti
 void sim_log_done(struct sim_log *log) {
     for (size_t i = 0; i < log->count; i++) {
         json_decref(log->records[i].fields);
+        free(log->records[i].packed);
     }
+    sim_value_packer_done(&log->packer);
     json_decref(log->indexes);
     free(log->records);
     *log = (struct sim_log){0};
 }
 
-json_t *sim_log_fields(struct sim_log *log, size_t index) {
-    struct sim_log_record *each = &log->records[index];
-    if (each->fields == NULL) {
-        each->fields = sim_record_fields(each->record, each->partition);
-    }
-    return each->fields;
-}
-
 text_view sim_log_value(struct sim_log *log, size_t index, const char *field) {
-    return sim_only_value(sim_log_fields(log, index), field);
+    struct sim_log_record *each = &log->records[index];
+    if (each->fields != NULL) {
+        return sim_only_value(each->fields, field);
+    }
+    if (each->packed == NULL) {
+        struct wg_env env = cli_host_env();
+        struct wg_text json = {.env = &env};
+        bool is_valid = wg_record_json(each->record, each->partition, &json) == WG_OK;
+        each->packed =
+            sim_pack_values(&log->packer, is_valid ? (text_view){json.ptr, json.len} : TEXT_NONE);
+        wg_text_free(&json);
+    }
+    return sim_packed_value(&log->packer, each->packed, field);
 }
 
 const char *sim_log_type(const struct sim_log *log, size_t index) {

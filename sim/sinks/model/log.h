@@ -2,13 +2,15 @@
 #ifndef SIM_MODEL_LOG_H
 #define SIM_MODEL_LOG_H
 
+#include "sim/sinks/model/packed_values.h"
 #include "sim/sinks/model/values.h"
 #include "waggle/record.h"
 
 struct sim_log_record {
     const struct wg_record *record;
     wg_partition_id partition;
-    json_t *fields; /* see values.h; NULL until they are needed */
+    json_t *fields;   /* see values.h; only the sample log has them */
+    uint32_t *packed; /* their substitute; NULL until it is needed */
 };
 
 /* All-zero is empty. The records of each partition are in order. */
@@ -16,6 +18,7 @@ struct sim_log {
     struct sim_log_record *records;
     size_t count, capacity;
     json_t *indexes; /* the results of sim_log_subjects */
+    struct sim_value_packer packer;
 };
 
 json_t *sim_record_fields(const struct wg_record *record, wg_partition_id partition);
@@ -24,8 +27,7 @@ json_t *sim_record_fields(const struct wg_record *record, wg_partition_id partit
 void sim_log_add(struct sim_log *log, const struct wg_record *record, wg_partition_id partition,
                  json_t *fields);
 void sim_log_done(struct sim_log *log);
-json_t *sim_log_fields(struct sim_log *log, size_t index);
-/* `ptr` is NULL unless the field has exactly one value. */
+/* `ptr` is NULL unless the field has exactly one value, which lasts as long as the log. */
 text_view sim_log_value(struct sim_log *log, size_t index, const char *field);
 /* "?" for a value type or an intent of a later version. */
 const char *sim_log_type(const struct sim_log *log, size_t index);

@@ -16,40 +16,27 @@ static void report(struct walk *walk, const struct sim_miss *miss) {
     walk->is_over = walk->is_over || !walk->visit(walk->ctx, miss);
 }
 
-/* 0 = the row has none. */
-static int64_t number_in(struct sim_source source, const json_t *row) {
-    return source.column == NULL ? 0
-                                 : sim_nth_number(sim_only_value(row, source.column), source.index);
-}
-
 static bool is_by_position(const struct sim_rules *source) {
     return strcmp(source->link, "position") == 0;
 }
 
-static json_t *linked(const struct sim_prediction *prediction, const struct sim_rules *source,
-                      const json_t *row) {
-    const struct sim_table_model *table = prediction->table;
-    int64_t number = number_in(is_by_position(source) ? table->position : table->key, row);
-    return sim_log_linked(prediction->log, source->type, source->link, number);
-}
-
 /* Several partitions use the same positions. */
-static bool may_be_record(const struct sim_prediction *prediction, const json_t *row,
+static bool may_be_record(const struct sim_prediction *prediction, const struct sim_table_row *row,
                           size_t index) {
     const struct sim_log *log = prediction->log;
-    int64_t partition = number_in(prediction->table->partition, row);
-    if (partition != 0) {
-        return partition == log->records[index].partition;
+    if (row->partition != 0) {
+        return row->partition == log->records[index].partition;
     }
     return prediction->is_sample ||
            log->records[0].partition == log->records[log->count - 1].partition ||
-           number_in(prediction->table->key, row) == log->records[index].record->key;
+           row->key == log->records[index].record->key;
 }
 
 /* The subjects for which the row may stand. The caller frees the array, which may be NULL. */
 static json_t *subjects_of(const struct sim_prediction *prediction, const struct sim_rules *source,
-                           const json_t *row) {
-    json_t *all = linked(prediction, source, row);
+                           const struct sim_table_row *row) {
+    json_t *all = sim_log_linked(prediction->log, source->type, source->link,
+                                 is_by_position(source) ? row->position : row->key);
     if (all == NULL || !is_by_position(source)) {
         return json_incref(all);
     }
@@ -132,12 +119,13 @@ static void check_existence(struct walk *walk, const struct sim_rules *source,
 static void check_source(struct walk *walk, const struct sim_rules *source) {
     const struct sim_prediction *prediction = walk->prediction;
     bool *has_row = sim_must_zeros(prediction->log->count * sizeof *has_row);
-    for (size_t i = 0; !walk->is_over && i < json_array_size(prediction->rows); i++) {
-        json_t *row = json_array_get(prediction->rows, i);
-        json_t *subjects = subjects_of(prediction, source, row);
+    for (size_t i = 0; !walk->is_over && i < prediction->rows->count; i++) {
+        json_t *subjects = subjects_of(prediction, source, &prediction->rows->items[i]);
         if (subjects != NULL) {
+            json_t *row = sim_table_row_values(&prediction->rows->items[i]);
             check_row(walk, source, row, subjects);
             mark_stored(prediction, source, row, subjects, has_row);
+            json_decref(row);
         }
         json_decref(subjects);
     }
@@ -164,19 +152,18 @@ static bool has_subject(const json_t *subjects, const json_t *subject) {
     return has;
 }
 
-static bool belongs_to(const struct sim_prediction *prediction, const json_t *row,
-                       const struct sim_miss *miss) {
-    json_t *subjects = subjects_of(prediction, miss->source, row);
-    bool is_linked = has_subject(subjects, miss->subject);
-    json_decref(subjects);
-    return is_linked && sim_row_names(prediction->log, miss->source, row, miss->subject, "");
-}
-
 json_t *sim_rows_of_subject(const struct sim_prediction *prediction, const struct sim_miss *miss) {
     json_t *own = sim_must(json_array());
-    for (size_t i = 0; i < json_array_size(prediction->rows); i++) {
-        json_t *row = json_array_get(prediction->rows, i);
-        json_array_append(own, belongs_to(prediction, row, miss) ? row : NULL);
+    for (size_t i = 0; i < prediction->rows->count; i++) {
+        json_t *subjects = subjects_of(prediction, miss->source, &prediction->rows->items[i]);
+        if (has_subject(subjects, miss->subject)) {
+            json_t *row = sim_table_row_values(&prediction->rows->items[i]);
+            if (sim_row_names(prediction->log, miss->source, row, miss->subject, "")) {
+                json_array_append(own, row);
+            }
+            json_decref(row);
+        }
+        json_decref(subjects);
     }
     return own;
 }
@@ -201,13 +188,16 @@ static bool is_right(const struct sim_prediction *prediction, json_t *row,
 static size_t count_wrong_cells(const struct sim_prediction *prediction,
                                 const struct sim_miss *miss) {
     size_t count = 0;
-    for (size_t i = 0; i < json_array_size(prediction->rows); i++) {
-        struct sim_miss other = {.source = miss->source,
-                                 .row = json_array_get(prediction->rows, i),
-                                 .column = miss->column};
-        json_t *subjects = subjects_of(prediction, miss->source, other.row);
-        count += has_subject(subjects, miss->subject) &&
-                 sim_cell_is_wrong(prediction, subjects, &other) && other.kind != SIM_MISS_IGNORED;
+    for (size_t i = 0; i < prediction->rows->count; i++) {
+        json_t *subjects = subjects_of(prediction, miss->source, &prediction->rows->items[i]);
+        if (has_subject(subjects, miss->subject)) {
+            struct sim_miss other = {.source = miss->source,
+                                     .row = sim_table_row_values(&prediction->rows->items[i]),
+                                     .column = miss->column};
+            count +=
+                sim_cell_is_wrong(prediction, subjects, &other) && other.kind != SIM_MISS_IGNORED;
+            json_decref(other.row);
+        }
         json_decref(subjects);
     }
     return count;
@@ -216,16 +206,15 @@ static size_t count_wrong_cells(const struct sim_prediction *prediction,
 /* The wrong cell may be that of a sibling, and then remains beside the right one. */
 bool sim_miss_is_repaired(const struct sim_prediction *before, const struct sim_prediction *after,
                           const struct sim_miss *miss) {
-    bool has_row = false;
-    for (size_t i = 0; i < json_array_size(after->rows); i++) {
-        json_t *row = json_array_get(after->rows, i);
-        if (belongs_to(after, row, miss)) {
-            if (is_right(after, row, miss)) {
-                return miss->field == NULL ||
-                       count_wrong_cells(after, miss) < count_wrong_cells(before, miss);
-            }
-            has_row = true;
-        }
+    json_t *rows = sim_rows_of_subject(after, miss);
+    bool has_row = json_array_size(rows) > 0, has_right_row = false;
+    for (size_t i = 0; !has_right_row && i < json_array_size(rows); i++) {
+        has_right_row = is_right(after, json_array_get(rows, i), miss);
+    }
+    json_decref(rows);
+    if (has_right_row) {
+        return miss->field == NULL ||
+               count_wrong_cells(after, miss) < count_wrong_cells(before, miss);
     }
     return miss->kind == SIM_MISS_OPEN && !has_row && miss->source->deletes;
 }

@@ -2,14 +2,14 @@
 #ifndef SIM_MODEL_PREDICTION_H
 #define SIM_MODEL_PREDICTION_H
 
-#include "sim/sinks/model/learned.h"
 #include "sim/sinks/model/log.h"
+#include "sim/sinks/model/table_rows.h"
 
 struct sim_prediction {
     const struct sim_table_model *table;
     struct sim_log *log;
-    const json_t *rows; /* an array; see values.h */
-    bool is_sample;     /* rows are from any time, and values no longer than when it was learned */
+    const struct sim_table_rows *rows;
+    bool is_sample; /* rows are from any time, and values no longer than when it was learned */
 };
 
 enum sim_miss_kind {
@@ -21,7 +21,7 @@ enum sim_miss_kind {
     SIM_MISS_ROW      /* there is none */
 };
 
-/* A wrong prediction. It points into the model, the log and the rows. */
+/* A wrong prediction. It points into the model and the log; `row` and `cell` last for the visit. */
 struct sim_miss {
     enum sim_miss_kind kind;
     const struct sim_rules *source;
@@ -39,7 +39,7 @@ void sim_predict(const struct sim_prediction *prediction, sim_miss_visitor *visi
 bool sim_miss_is_repaired(const struct sim_prediction *before, const struct sim_prediction *after,
                           const struct sim_miss *miss);
 
-/* A new array. Of `miss`, only the source and the subject count. */
+/* A new array of their values. Of `miss`, only the source and the subject count. */
 json_t *sim_rows_of_subject(const struct sim_prediction *prediction, const struct sim_miss *miss);
 
 /* --- miss_text.c --- */

@@ -108,7 +108,13 @@ static json_t *normalised(json_t *value) {
     return value;
 }
 
-static json_t *normal_form(const struct sim_leaf *leaf) {
+bool sim_leaf_is_normal(const struct sim_leaf *leaf) {
+    text_view value = leaf->value;
+    return value.len == 0 || ((value.len < FRACTION_AT || value.ptr[4] != '-') &&
+                              memchr(value.ptr, '\\', value.len) == NULL);
+}
+
+json_t *sim_leaf_normal_form(const struct sim_leaf *leaf) {
     json_t *value = normalised(unescaped(leaf));
     int64_t ms;
     if (parse_date(json_string_value(value), &ms)) {
@@ -119,7 +125,7 @@ static json_t *normal_form(const struct sim_leaf *leaf) {
 }
 
 json_t *sim_normal_value(text_view text) {
-    return normal_form(&(struct sim_leaf){.value = text});
+    return sim_leaf_normal_form(&(struct sim_leaf){.value = text});
 }
 
 void sim_values_add(void *values, const struct sim_leaf *leaf) {
@@ -127,7 +133,7 @@ void sim_values_add(void *values, const struct sim_leaf *leaf) {
         json_object_set_new(values, leaf->column, json_array());
     }
     if (leaf->value.ptr != NULL) {
-        json_array_append_new(json_object_get(values, leaf->column), normal_form(leaf));
+        json_array_append_new(json_object_get(values, leaf->column), sim_leaf_normal_form(leaf));
     }
 }
 

@@ -35,6 +35,9 @@ static inline text_view sim_only_value(const json_t *values, const char *column)
 }
 /* A new string with the text in that form. */
 json_t *sim_normal_value(text_view text);
+json_t *sim_leaf_normal_form(const struct sim_leaf *leaf);
+/* If true, that function would only copy the value. */
+bool sim_leaf_is_normal(const struct sim_leaf *leaf);
 
 /* The member with that name, which is first added as an empty object if it is missing. */
 json_t *sim_member(json_t *object, const char *name);

@@ -469,20 +469,25 @@ struct sim_log sim_log_of_feed(const struct sim_feed *feed) {
     return log;
 }
 
+struct sim_table_rows sim_rows_of_table(const struct sim_rowset *state,
+                                        const struct sim_table_model *table) {
+    struct sim_table_rows rows = {0};
+    for (size_t i = 0; i < state->count; i++) {
+        const struct sim_row *row = state->items[i];
+        if (strcmp(row->head.kind, table->name) == 0) {
+            sim_table_rows_add(&rows, table, row->cells, row->count);
+        }
+    }
+    return rows;
+}
+
 json_t *sim_table_values(const struct sim_rowset *state, const char *table) {
     json_t *rows = sim_must(json_array());
     for (size_t i = 0; i < state->count; i++) {
         const struct sim_row *row = state->items[i];
-        if (strcmp(row->head.kind, table) != 0) {
-            continue;
+        if (strcmp(row->head.kind, table) == 0) {
+            json_array_append_new(rows, sim_values_of_cells(row->cells, row->count));
         }
-        json_t *values = sim_must(json_object());
-        SIM_FOR_CELLS(cell, row) {
-            if ((cell->flags & SIM_CELL_DETAIL) == 0) {
-                sim_leaves_visit(cell->name, cell->value, sim_values_add, values);
-            }
-        }
-        json_array_append_new(rows, values);
     }
     return rows;
 }

@@ -33,7 +33,10 @@ bool *sim_other_instances(struct sim_log *log, size_t index);
 uint32_t sim_generated_entry(const struct sim_scenario *scenario, const struct wg_record *record);
 
 struct sim_log sim_log_of_feed(const struct sim_feed *feed);
-/* The rows of a table, as struct sim_prediction needs them. */
+/* The rows of that table. They point into the state. */
+struct sim_table_rows sim_rows_of_table(const struct sim_rowset *state,
+                                        const struct sim_table_model *table);
+/* An array with the values of all rows (values.h), for a table that has few. */
 json_t *sim_table_values(const struct sim_rowset *state, const char *table);
 
 /* --- lost_values.c and shared_rows.c: silent losses in the rows of one source (rules.h) --- */

@@ -31,8 +31,8 @@ static bool lacks_value(const struct check *check, size_t event) {
 
 enum presence { NO_ROW, NOT_STORED, STORED };
 
-static enum presence find(const struct check *check, const json_t *all, json_t *subject,
-                          text_view value) {
+static enum presence find(const struct check *check, const struct sim_table_rows *all,
+                          json_t *subject, text_view value) {
     struct sim_prediction prediction = {check->of->prediction.table, check->log, all, false};
     json_t *rows = sim_rows_of_subject(
         &prediction, &(struct sim_miss){.source = check->of->source, .subject = subject});
@@ -90,16 +90,16 @@ static enum sim_outcome check_erased(const struct check *check, const json_t *su
     }
     const struct sim_reference *run =
         sim_run_without(check->of->study, SIM_WITHOUT_EMPTY_EVENTS, is_omitted);
-    json_t *rows = sim_table_values(&run->state, check->of->table);
+    struct sim_table_rows rows = sim_rows_of_table(&run->state, check->of->prediction.table);
     enum sim_outcome outcome = run->problem[0] == '\0' ? SIM_HELD : SIM_UNKNOWN;
     for (size_t i = 0; outcome == SIM_HELD && i < json_array_size(suspects); i++) {
         json_t *subject = json_array_get(suspects, i);
         text_view value = value_at(check, last_with_value(check, subject));
-        if (find(check, rows, subject, value) == STORED) {
+        if (find(check, &rows, subject, value) == STORED) {
             outcome = report(check, sim_last(subject), true);
         }
     }
-    json_decref(rows);
+    sim_table_rows_free(&rows);
     return outcome;
 }
 
@@ -128,7 +128,7 @@ static json_t *find_candidates(const struct check *check) {
 
 static enum sim_outcome check_field(const struct check *check) {
     json_t *candidates = find_candidates(check), *suspects = sim_must(json_array());
-    const json_t *rows = check->of->prediction.rows;
+    const struct sim_table_rows *rows = check->of->prediction.rows;
     enum sim_outcome outcome = SIM_HELD;
     for (size_t i = 0; i < json_array_size(candidates); i++) {
         json_t *subject = json_array_get(candidates, i);

@@ -47,14 +47,14 @@ static bool is_repaired(const struct check *check, const struct sim_change *chan
                         const struct sim_rowset *state) {
     bool has_all = change->feed.count == check->study->feed->count; /* or else none has changed */
     struct sim_log log = sim_log_of_feed(&change->feed);
-    json_t *rows = sim_table_values(state, check->table);
+    struct sim_table_rows rows = sim_rows_of_table(state, check->prediction.table);
     struct sim_prediction changed = {check->prediction.table,
-                                     has_all ? &log : check->prediction.log, rows, false};
+                                     has_all ? &log : check->prediction.log, &rows, false};
     bool must_grow = change->miss->kind == SIM_MISS_ROW && has_all;
     bool holds = sim_miss_is_repaired(&check->prediction, &changed, change->miss) &&
                  (!must_grow || has_grown(check, change->miss, state));
     sim_log_done(&log);
-    json_decref(rows);
+    sim_table_rows_free(&rows);
     return holds;
 }
 
@@ -103,8 +103,9 @@ static bool follows_field(const struct check *check, const struct sim_miss *miss
     struct sim_change change = {check->study, &check->prediction, .miss = miss};
     const struct sim_reference *run = sim_intervene(&change, SIM_WITH_PROBED_NUMBER);
     struct sim_prediction probed = check->prediction;
-    json_t *all = run != NULL ? sim_table_values(&run->state, check->table) : NULL;
-    probed.rows = all;
+    struct sim_table_rows all =
+        run != NULL ? sim_rows_of_table(&run->state, probed.table) : (struct sim_table_rows){0};
+    probed.rows = &all;
     json_t *rows = sim_rows_of_subject(&probed, miss);
     bool follows = false;
     for (size_t i = 0; i < json_array_size(rows); i++) {
@@ -112,7 +113,7 @@ static bool follows_field(const struct check *check, const struct sim_miss *miss
         follows |= scan_int_or(cell, 0) == number + SIM_PROBE_STEP;
     }
     json_decref(rows);
-    json_decref(all);
+    sim_table_rows_free(&all);
     sim_change_done(&change);
     return follows;
 }
@@ -216,14 +217,15 @@ static bool is_excused(const struct check *check, const struct sim_miss *miss) {
 /* Other rows have the expected text, and so has this one without the other instances. A table may
  * replace repeated or outdated texts on purpose, so that is no proof. */
 static bool is_doubtful(struct check *check, const struct sim_miss *miss, struct text *words) {
-    const json_t *rows = check->prediction.rows;
+    const struct sim_table_rows *rows = check->prediction.rows;
     bool is_stored = false;
     if (miss->kind != SIM_MISS_VALUE || sim_is_number(miss->expected) || is_borrowed(check, miss)) {
         return false;
     }
-    for (size_t i = 0; !is_stored && i < json_array_size(rows); i++) {
-        is_stored =
-            text_equal(sim_only_value(json_array_get(rows, i), miss->column), miss->expected);
+    for (size_t i = 0; !is_stored && i < rows->count; i++) {
+        json_t *row = sim_table_row_values(&rows->items[i]);
+        is_stored = text_equal(sim_only_value(row, miss->column), miss->expected);
+        json_decref(row);
     }
     return is_stored && is_right_alone(check, miss, words);
 }
@@ -283,12 +285,12 @@ enum sim_outcome sim_check_predictions(struct sim_study *study) {
         if (check.outcome != SIM_VIOLATED && table->source_count > 0 && !table->is_capped &&
             has_rows(subject, table->name)) {
             check.table = table->name;
-            json_t *rows = sim_table_values(check.state, check.table);
+            struct sim_table_rows rows = sim_rows_of_table(check.state, table);
             check.prediction.table = table;
-            check.prediction.rows = rows;
+            check.prediction.rows = &rows;
             sim_predict(&check.prediction, examine, &check);
             check_silent_losses(&check);
-            json_decref(rows);
+            sim_table_rows_free(&rows);
         }
     }
     json_decref(check.tried);

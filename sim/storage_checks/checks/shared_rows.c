@@ -57,7 +57,7 @@ static bool choose_other(struct pair *pair) {
     return false;
 }
 
-static json_t *rows_of_pair(const struct pair *pair, const json_t *all) {
+static json_t *rows_of_pair(const struct pair *pair, const struct sim_table_rows *all) {
     struct sim_prediction prediction = pair->of->prediction;
     prediction.rows = all;
     return sim_rows_of_subject(
@@ -75,10 +75,11 @@ static json_t *row_with(const struct pair *pair, const json_t *one, const json_t
     }
     const struct sim_reference *run =
         sim_run_without(pair->of->study, SIM_WITHOUT_NAMESAKES, is_omitted);
-    json_t *all = sim_table_values(&run->state, pair->of->table), *rows = rows_of_pair(pair, all);
+    struct sim_table_rows all = sim_rows_of_table(&run->state, pair->of->prediction.table);
+    json_t *rows = rows_of_pair(pair, &all);
     json_t *row = json_array_size(rows) == 1 ? json_incref(json_array_get(rows, 0)) : NULL;
     json_decref(rows);
-    json_decref(all);
+    sim_table_rows_free(&all);
     return row;
 }
 

@@ -1,9 +1,10 @@
 /* The table of experiments, their budgets and the cache of their results (experiment.h). */
 #include "sim/storage_checks/experiments/recorder.h"
+#include "sim/storage_checks/row_store.h"
 #include "sim/world/spec/storage.h"
 #include "waggle/base/hash.h"
 
-enum { RESULTS_KEPT = 32, ANY = 0 };
+enum { RESULTS_KEPT = 32, ROW_BYTES_KEPT = 32 << 20, ANY = 0 };
 
 static const struct experiment {
     const char *name;
@@ -119,8 +120,7 @@ const struct sim_reference *sim_experiment(const struct sim_subject *subject,
     return &result->reference;
 }
 
-void sim_experiments_end_run(void) {
-    size_t room = sim_is_recording() ? 0 : RESULTS_KEPT;
+static void keep_latest_results(size_t room) {
     for (struct result **link = &results, *each; (each = *link) != NULL;) {
         if (each->key != 0 && room > 0) {
             room--;
@@ -131,5 +131,13 @@ void sim_experiments_end_run(void) {
             free(each->reference.stored);
             free(each);
         }
+    }
+}
+
+void sim_experiments_end_run(void) {
+    size_t room = sim_is_recording() ? 0 : RESULTS_KEPT;
+    keep_latest_results(room);
+    while (room > 0 && sim_row_store_bytes() > ROW_BYTES_KEPT) {
+        keep_latest_results(--room);
     }
 }

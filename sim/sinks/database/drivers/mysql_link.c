@@ -13,7 +13,7 @@
     X(mysql_real_connect) X(mysql_close) X(mysql_error) X(mysql_errno) X(mysql_get_socket)         \
         X(mysql_real_query) X(mysql_store_result) X(mysql_num_rows) X(mysql_num_fields)            \
             X(mysql_fetch_row) X(mysql_fetch_lengths) X(mysql_free_result) X(mysql_thread_id)      \
-                X(mysql_next_result) X(mysql_field_count)
+                X(mysql_next_result) X(mysql_field_count) X(mysql_use_result)
 SIM_DB_FUNCTIONS(client, FUNCTIONS);
 
 const struct sim_db_library sim_mysql_library = {"libmariadb.so.3", "libmariadb3", client_names,
@@ -112,6 +112,31 @@ bool sim_mysql_select(struct sim_mysql_link *link, struct sim_mysql_rows *ret_ro
     bool is_done = send_formatted(link, error, pattern, arguments);
     va_end(arguments);
     return is_done && take_rows(link, ret_rows, error);
+}
+
+bool sim_mysql_stream(struct sim_mysql_link *link, text_view sql,
+                      void (*take)(void *ctx, const text_view *row), void *ctx,
+                      struct text *error) {
+    if (!sim_mysql_send(link, sql, error)) {
+        return false;
+    }
+    MYSQL_RES *result = client.mysql_use_result(handle_of(link));
+    if (result == NULL) {
+        return fail(link, error);
+    }
+    size_t width = client.mysql_num_fields(result);
+    text_view *values = sim_must_zeros(width * sizeof *values);
+    for (MYSQL_ROW row; (row = client.mysql_fetch_row(result)) != NULL;) {
+        const unsigned long *lengths = client.mysql_fetch_lengths(result);
+        for (size_t i = 0; i < width; i++) {
+            values[i] = (text_view){row[i], lengths[i]};
+        }
+        take(ctx, values);
+    }
+    bool is_done = client.mysql_errno(handle_of(link)) == 0 || fail(link, error);
+    client.mysql_free_result(result);
+    free(values);
+    return is_done;
 }
 
 void sim_mysql_rows_free(struct sim_mysql_rows *rows) {

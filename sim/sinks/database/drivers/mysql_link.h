@@ -32,6 +32,9 @@ bool sim_mysql_run(struct sim_mysql_link *link, struct text *error, const char *
 bool sim_mysql_select(struct sim_mysql_link *link, struct sim_mysql_rows *ret_rows,
                       struct text *error, const char *pattern, ...);
 void sim_mysql_rows_free(struct sim_mysql_rows *rows);
+/* Passes on each row of the query as it arrives. `take` must not use the link. */
+bool sim_mysql_stream(struct sim_mysql_link *link, text_view sql,
+                      void (*take)(void *ctx, const text_view *row), void *ctx, struct text *error);
 /* Selects the database, and asks the server whether the connection has arrived there. */
 bool sim_mysql_use(struct sim_mysql_link *link, const char *database, struct text *error);
 /* Whether the latest statement failed for lack of a privilege on a database. */

@@ -190,22 +190,27 @@ static bool has_table(const struct selection *s, text_view name) {
     return is_found;
 }
 
-static void pass_rows(const struct selection *s, const struct sim_mysql_rows *rows,
-                      const char *table, const struct sim_db_reader *reader) {
-    struct sim_db_cell *cells = sim_must_zeros((s->count + 1) * sizeof *cells);
-    for (size_t row = 0; row < rows->count; row++) {
-        for (size_t i = 0; i < s->count; i++) {
-            cells[i] = s->cells[i];
-            cells[i].value = sim_mysql_row(rows, row)[i];
-        }
-        reader->row(reader->ctx, table, cells, sim_keep_natural_keys(cells, s->count));
+struct streamed_table {
+    const struct selection *selection;
+    const char *name;
+    const struct sim_db_reader *reader;
+    struct sim_db_cell *cells; /* of the current row */
+};
+
+static void pass_streamed_row(void *ctx, const text_view *row) {
+    const struct streamed_table *table = ctx;
+    size_t count = table->selection->count;
+    for (size_t i = 0; i < count; i++) {
+        table->cells[i] = table->selection->cells[i];
+        table->cells[i].value = row[i];
     }
-    free(cells);
+    table->reader->row(table->reader->ctx, table->name, table->cells,
+                       sim_keep_natural_keys(table->cells, count));
 }
 
 static bool read_table(struct selection s, const char *table, const struct sim_db_reader *reader,
                        struct text *error) {
-    struct sim_mysql_rows columns, rows = {0};
+    struct sim_mysql_rows columns;
     bool is_done = sim_mysql_columns(s.link, s.database, table, &columns, error);
     s.cells = sim_must_zeros((columns.count + 1) * sizeof *s.cells);
     describe_cells(&columns, s.cells);
@@ -227,12 +232,14 @@ static bool read_table(struct selection s, const char *table, const struct sim_d
     if (reader->most_rows > 0) {
         text_format(&s.query, " LIMIT %u", reader->most_rows);
     }
-    is_done = is_done && sim_mysql_select(s.link, &rows, error, "$s", text_terminate(&s.query));
-    pass_rows(&s, &rows, table, reader);
+    struct streamed_table streamed = {&s, table, reader,
+                                      sim_must_zeros((s.count + 1) * sizeof *s.cells)};
+    is_done = is_done &&
+              sim_mysql_stream(s.link, text_all(&s.query), pass_streamed_row, &streamed, error);
+    free(streamed.cells);
     free(s.cells);
     text_free(&s.query);
     sim_db_names_free(&s.names);
-    sim_mysql_rows_free(&rows);
     sim_mysql_rows_free(&columns);
     return is_done;
 }

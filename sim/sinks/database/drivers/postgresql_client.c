@@ -166,10 +166,8 @@ bool sim_pg_run(PGconn *connection, struct text *error, const char *format, ...)
     return finish(connection, result, PGRES_COMMAND_OK, error);
 }
 
-bool sim_pg_query(PGconn *connection, const char *sql, const char *parameter,
-                  struct sim_pg_rows *ret_rows, struct text *error) {
-    PGresult *result =
-        pq.PQexecParams(connection, sql, parameter != NULL, NULL, &parameter, NULL, NULL, 0);
+static bool take_pg_rows(PGconn *connection, PGresult *result, struct sim_pg_rows *ret_rows,
+                         struct text *error) {
     *ret_rows = (struct sim_pg_rows){.result = result};
     if (pq.PQresultStatus(result) != PGRES_TUPLES_OK) {
         return fail(connection, error);
@@ -185,6 +183,18 @@ bool sim_pg_query(PGconn *connection, const char *sql, const char *parameter,
         }
     }
     return true;
+}
+
+bool sim_pg_query(PGconn *connection, const char *sql, const char *parameter,
+                  struct sim_pg_rows *ret_rows, struct text *error) {
+    PGresult *result =
+        pq.PQexecParams(connection, sql, parameter != NULL, NULL, &parameter, NULL, NULL, 0);
+    return take_pg_rows(connection, result, ret_rows, error);
+}
+
+bool sim_pg_query_last(PGconn *connection, const char *sql, struct sim_pg_rows *ret_rows,
+                       struct text *error) {
+    return take_pg_rows(connection, pq.PQexec(connection, sql), ret_rows, error);
 }
 
 bool sim_pg_query_prepared(PGconn *connection, const char *name, const char *sql,

@@ -36,6 +36,9 @@ bool sim_pg_run(PGconn *connection, struct text *error, const char *format, ...)
 /* `parameter` is $1, or NULL. The caller frees the rows in any case. */
 bool sim_pg_query(PGconn *connection, const char *sql, const char *parameter,
                   struct sim_pg_rows *ret_rows, struct text *error);
+/* The same for the last of several statements. */
+bool sim_pg_query_last(PGconn *connection, const char *sql, struct sim_pg_rows *ret_rows,
+                       struct text *error);
 /* For a query that takes longer to plan than to run. It is prepared once for each connection,
  * except through a pooler, which would pass it on to other clients. */
 bool sim_pg_query_prepared(PGconn *connection, const char *name, const char *sql,

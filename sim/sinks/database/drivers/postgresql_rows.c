@@ -8,6 +8,7 @@
 /* Of sim_pg_columns. */
 enum { NAME, LABEL, COLUMN, IS_KEY, GENERATED, IS_BINARY, IS_READABLE, SELECTION };
 enum { FOREIGN_KEY = 10, ONLY_IF_KEY, OF_LINK }; /* of a parent's column; otherwise 0 and false */
+enum { FETCHED_ROWS = 500 };
 #define OF_ORPHAN "32767" /* in place of a foreign key, for the mark of a missing parent */
 
 static uint32_t flags_of(const char *const *column) {
@@ -57,11 +58,12 @@ static void pass_rows(const struct sim_pg_rows *rows, const struct sim_pg_rows *
     free(cells);
 }
 
-/* The table's columns are those from `first` to before `end`. */
+/* The table's columns are those from `first` to before `end`. Its cursor ends with the transaction,
+ * so a small table needs only one round trip. */
 static bool read_table(PGconn *data, const struct sim_pg_rows *columns, size_t first, size_t end,
                        const struct sim_db_reader *reader, struct text *error) {
     struct text sql = {0};
-    struct sim_pg_rows rows;
+    text_format(&sql, "DECLARE waggle_%zu NO SCROLL CURSOR FOR ", first);
     for (size_t i = first; i < end; i++) {
         text_format(&sql, "%s%s", i == first ? "SELECT " : ", ", sim_pg_row(columns, i)[SELECTION]);
     }
@@ -69,11 +71,18 @@ static bool read_table(PGconn *data, const struct sim_pg_rows *columns, size_t f
     if (reader->most_rows > 0) {
         text_format(&sql, " LIMIT %u", reader->most_rows);
     }
-    bool good = sim_pg_query(data, text_terminate(&sql), NULL, &rows, error);
-    if (good) {
-        pass_rows(&rows, columns, first, reader);
+    text_add(&sql, "; ");
+    bool good = true;
+    for (bool has_more = true; has_more; sql.len = 0) {
+        struct sim_pg_rows rows;
+        text_format(&sql, "FETCH %d FROM waggle_%zu", FETCHED_ROWS, first);
+        good = sim_pg_query_last(data, text_terminate(&sql), &rows, error);
+        if (good) {
+            pass_rows(&rows, columns, first, reader);
+        }
+        has_more = good && rows.count == FETCHED_ROWS;
+        sim_pg_rows_free(&rows);
     }
-    sim_pg_rows_free(&rows);
     text_free(&sql);
     return good;
 }

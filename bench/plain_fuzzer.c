@@ -1,6 +1,6 @@
-/* A plain libFuzzer target for ledger.c, for comparison. Each line of the input is a record's JSON.
- * "!" locks or unlocks the database, and an empty line fires the timer. Only the sanitizers judge.
- */
+/* A plain libFuzzer target for ledger.c or the SQLite template, for comparison. Each line of the
+ * input is a record's JSON. "!" locks or unlocks the database, and an empty line fires the timer.
+ * Only the sanitizers judge. SCHEMA, if defined, is the SQL that creates the tables. */
 #include <waggle/exporter.h>
 
 #include <sqlite3.h>
@@ -8,10 +8,11 @@
 #include <string.h>
 
 #define URI "file:/ledger?vfs=memdb"
+#define ARGS "{\"path\":\"" URI "\",\"database\":\"" URI "\"}"
 typedef struct wg_exporter_ctx ctx;
 typedef struct wg_exporter_str str;
 static str args(ctx *c) {
-    return (str){"{\"path\":\"" URI "\"}", sizeof URI + 10};
+    return (str){ARGS, sizeof ARGS - 1};
 }
 static str json(ctx *c, const struct wg_exporter_record *r) {
     return r->value;
@@ -48,6 +49,9 @@ int LLVMFuzzerTestOneInput(const char *data, size_t size) {
     sqlite3 *other;
     sqlite3_config(SQLITE_CONFIG_URI, 1);
     sqlite3_open(URI, &other);
+#ifdef SCHEMA
+    sqlite3_exec(other, SCHEMA, 0, 0, 0);
+#endif
     void *it = plugin->create(&host, NULL);
     plugin->configure(it);
     plugin->open(it);

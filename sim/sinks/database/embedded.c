@@ -34,8 +34,8 @@ static bool write_piece(int file, const char *bytes, size_t len, off_t offset) {
 /* Writes only the pieces that differ. The original may grow meanwhile, so `size` is the limit. */
 static bool update_copy(int original, off_t size, const char *from, const char *to,
                         bool *has_changed, struct text *error) {
+    static char piece[PIECE_BYTES], old[PIECE_BYTES];
     int copy = open(to, O_RDWR | O_CREAT | O_CLOEXEC, 0666);
-    char *piece = sim_must_alloc((size_t)2 * PIECE_BYTES), *old = piece + PIECE_BYTES;
     bool good = copy >= 0 || fail("write", to, error);
     off_t at = 0;
     for (ssize_t len = 1; good && len > 0 && at < size; at += len) {
@@ -55,7 +55,6 @@ static bool update_copy(int original, off_t size, const char *from, const char *
     if (copy >= 0) {
         close(copy);
     }
-    free(piece);
     return good;
 }
 
@@ -77,6 +76,19 @@ static bool mirror_file(const char *from, const char *to, bool *has_changed, str
     return good;
 }
 
+static bool mirror_files(const struct sim_db_driver *driver, const char *from, const char *to,
+                         bool *has_changed, struct text *error) {
+    bool good = true;
+    for (size_t i = 0; good && i < SIM_DB_MOST_FILES && driver->file_suffixes[i] != NULL; i++) {
+        char *original = cli_text("%s%s", from, driver->file_suffixes[i]);
+        char *copy = cli_text("%s%s", to, driver->file_suffixes[i]);
+        good = mirror_file(original, copy, has_changed, error);
+        free(original);
+        free(copy);
+    }
+    return good;
+}
+
 /* The exporter's threads may be writing. Two equal readings in a row show the files at one moment,
  * as a kill would leave them. */
 static bool copy_files(const struct sim_db_driver *driver, const char *from, const char *to,
@@ -85,13 +97,7 @@ static bool copy_files(const struct sim_db_driver *driver, const char *from, con
     for (int i = 0; good && has_changed && i < MOST_READINGS; i++) {
         poll(NULL, 0, i > 0 && i % 2 == 0 ? PAUSE_MS : 0);
         has_changed = false;
-        for (size_t k = 0; good && k < SIM_DB_MOST_FILES && driver->file_suffixes[k] != NULL; k++) {
-            char *original = cli_text("%s%s", from, driver->file_suffixes[k]);
-            char *copy = cli_text("%s%s", to, driver->file_suffixes[k]);
-            good = mirror_file(original, copy, &has_changed, error);
-            free(original);
-            free(copy);
-        }
+        good = mirror_files(driver, from, to, &has_changed, error);
     }
     if (good && has_changed) {
         text_add(error, "the database file never stops changing");
@@ -164,7 +170,7 @@ bool sim_database_create_file(struct sim_database *database, const char *folder,
     char *path = path_in_run(database);
     unlink(path); /* an earlier instance of the exporter may still have it open */
     bool good =
-        copy_files(database->driver, database->url.database, path, error) &&
+        mirror_files(database->driver, database->url.database, path, &(bool){false}, error) &&
         (emptied.count == 0 || database->driver->empty(NULL, path, &emptied, error)) &&
         (database->survey.filled.count == 0 || sim_database_note_initial_rows(database, error));
     sim_db_names_free(&emptied);

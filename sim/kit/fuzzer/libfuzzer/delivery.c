@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 enum { USUAL_ROUNDS = 12, PATIENT_TRIES = 2, MOST_TWINS = 8 };
@@ -18,9 +19,10 @@ enum { WHOLE = 100, SHARE_WITH_FAILURE = 8, SHARE_WITHOUT = 2, HEAD_START = 60 }
 enum { COST_OF_EXPECTING = 3 };
 #define UNUSED_KEYS (INT64_C(1) << 40) /* above those of any history */
 
+/* Unlike `write`, `send` cannot change a file, so it does not wait for the guard of files. */
 void kit_ask_keeper(struct kit_worker *worker, enum kit_request request) {
     char byte = (char)request;
-    if (write(worker->reset_socket, &byte, 1) != 1 || read(worker->reset_socket, &byte, 1) != 1) {
+    if (send(worker->reset_socket, &byte, 1, 0) != 1 || read(worker->reset_socket, &byte, 1) != 1) {
         kit_worker_end(worker, KIT_ENDED_BY_SETUP, "the sink cannot be emptied or read");
     }
 }

@@ -232,19 +232,65 @@ static bool pass_rows(sqlite3 *db, const char *table, struct selection *s,
     return sim_sqlite_finish(db, row, error);
 }
 
+/* --- descriptions of the latest schema -------------------------------------------------------- */
+
+/* Describing a table takes as long as reading thousands of rows, and the fuzzer reads small
+ * databases with one schema all the time. */
+static struct {
+    struct text schema;
+    struct sim_db_names tables;
+    struct selection *selections; /* as `tables`; without cells until it is described */
+} described;
+
+static void clear_selection(struct selection *s) {
+    text_free(&s->expressions);
+    sim_db_names_free(&s->names);
+    free(s->cells);
+    *s = (struct selection){0};
+}
+
+static bool note_schema(sqlite3 *db, struct text *error) {
+    struct text schema = {0};
+    sqlite3_stmt *entry = sim_sqlite_prepare(db, error, "%s", "SELECT sql FROM sqlite_master");
+    while (has_row(entry)) {
+        const char *sql = text_at(entry, 0);
+        text_put(&schema, sql != NULL ? (text_view){sql, strlen(sql) + 1} : TEXT_NONE);
+    }
+    if (!text_equal(text_all(&schema), text_all(&described.schema))) {
+        for (size_t i = 0; i < described.tables.count; i++) {
+            clear_selection(&described.selections[i]);
+        }
+        sim_db_names_free(&described.tables);
+    }
+    text_free(&described.schema);
+    described.schema = schema;
+    return sim_sqlite_finish(db, entry, error);
+}
+
+static struct selection *selection_of(const char *table) {
+    size_t known = described.tables.count, index = sim_db_names_add(&described.tables, table);
+    if (index == known) {
+        described.selections =
+            sim_must_realloc(described.selections, (known + 1) * sizeof *described.selections);
+        described.selections[index] = (struct selection){0};
+    }
+    return &described.selections[index];
+}
+
+/* --- the database ----------------------------------------------------------------------------- */
+
 static bool read_table(sqlite3 *db, const char *table, const struct sim_db_reader *reader,
                        struct text *error) {
-    struct selection s = {0};
-    bool good = describe(db, table, &s, error) && pass_rows(db, table, &s, reader, error);
+    struct selection *s = selection_of(table);
+    bool good = (s->count > 0 || describe(db, table, s, error)) &&
+                pass_rows(db, table, s, reader, error);
     if (!good) {
+        clear_selection(s);
         text_format(error, " (table %s)", table);
         if (!sim_sqlite_found_corruption) {
             text_add(error, ". List the rows yourself, with sink.rows (--rows)");
         }
     }
-    text_free(&s.expressions);
-    sim_db_names_free(&s.names);
-    free(s.cells);
     return good;
 }
 
@@ -269,6 +315,9 @@ static bool has_intact_indexes(sqlite3 *db, struct text *error) {
 }
 
 bool sim_sqlite_read(sqlite3 *db, const struct sim_db_reader *reader, struct text *error) {
+    if (!note_schema(db, error)) {
+        return false;
+    }
     sqlite3_stmt *tables = sim_sqlite_prepare(db, error, "%s", tables_query);
     bool good = true;
     while (good && has_row(tables)) {

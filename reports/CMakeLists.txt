@@ -1,5 +1,5 @@
 wg_folder_library(wg_reports OPTIMIZE 1 SUBFOLDERS compare figures findings overview verdict why
-                  DEPS sim_base PkgConfig::JANSSON m)
+                  DEPS sim_base wg_dumps PkgConfig::JANSSON m)
 add_subdirectory(import)
 add_subdirectory(html)
 add_subdirectory(dumps)

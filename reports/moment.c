@@ -26,10 +26,8 @@ void wg_moment_add(struct wg_run_result *run, const char *name, int64_t at_ns, i
 }
 
 void wg_moments_free(struct wg_run_result *run) {
-    for (uint32_t i = 0; i < run->moment_count; i++) {
-        free(run->moments[i].name);
-    }
-    free(run->moments);
+    wg_run_result_done(
+        &(struct wg_run_result){.moments = run->moments, .moment_count = run->moment_count});
 }
 
 json_t *wg_moments_to_json(const struct wg_run_result *run) {

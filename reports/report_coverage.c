@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "reports/result_parts.h"
 #include "sim/base/memory.h"
 
 /* Summed by name. The caller frees the array; the names belong to the runs. */
@@ -15,8 +16,7 @@ static struct wg_result_counter *merge(const struct wg_report *report, uint32_t 
         most += report->runs[i].coverage_count;
     }
     struct wg_result_counter *merged = sim_must(calloc(most > 0 ? most : 1, sizeof *merged));
-    for (uint32_t i = 0; i < report->run_count; i++) {
-        const struct wg_run_result *run = &report->runs[i];
+    WG_FOR_RUNS(run, report->runs, report->run_count) {
         for (uint32_t j = 0; j < run->coverage_count; j++) {
             uint32_t at = 0;
             while (at < count && strcmp(merged[at].name, run->coverage[j].name) != 0) {

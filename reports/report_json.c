@@ -2,6 +2,7 @@
 #include "reports/compare/variation.h"
 #include "reports/compare/worst_moment.h"
 #include "reports/figures/place.h"
+#include "reports/result_parts.h"
 #include "reports/verdict/not_checked.h"
 #include "reports/report.h"
 #include "reports/report_table.h"
@@ -11,24 +12,87 @@
 #include "reports/figures/summary.h"
 #include "reports/why/why.h"
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 
 #include <jansson.h>
 #include <stdlib.h>
+#include <string.h>
 
 #define TIMING_SCHEMA "waggle.timing/1"
 
-static json_t *timing(const struct wg_report *report) {
-    json_t *runs = sim_must(json_array());
+/* Writes an object or array entry by entry, in the layout of JSON_INDENT(2), so that only one run
+ * at a time needs a tree. */
+struct container {
+    FILE *out;
+    int indent; /* of its entries */
+    bool has_entries;
+};
+
+/* `key` needs no escapes, and is NULL in an array. */
+static void begin_entry(struct container *container, const char *key) {
+    fprintf(container->out, "%s\n%*s", container->has_entries ? "," : "", container->indent, "");
+    if (key != NULL) {
+        fprintf(container->out, "\"%s\": ", key);
+    }
+    container->has_entries = true;
+}
+
+/* Takes the reference. NULL is left out. */
+static void put_entry(struct container *container, const char *key, json_t *value) {
+    if (value == NULL) {
+        return;
+    }
+    char *text = sim_must(json_dumps(value, JSON_INDENT(2) | JSON_ENCODE_ANY));
+    struct text indented = {0};
+    const char *line = text;
+    for (const char *end; (end = strchr(line, '\n')) != NULL; line = end + 1) {
+        text_put(&indented, text_between(line, end + 1));
+        text_put(&indented, (text_view){"        ", (size_t)container->indent});
+    }
+    text_add(&indented, line);
+    begin_entry(container, key);
+    fwrite(indented.ptr, 1, indented.len, container->out);
+    text_free(&indented);
+    free(text);
+    json_decref(value);
+}
+
+static struct container open_entry(struct container *parent, const char *key, char bracket) {
+    begin_entry(parent, key);
+    fputc(bracket, parent->out);
+    return (struct container){.out = parent->out, .indent = parent->indent + 2};
+}
+
+static void close_container(const struct container *container, char bracket) {
+    if (container->has_entries) {
+        fprintf(container->out, "\n%*s", container->indent - 2, "");
+    }
+    fputc(bracket, container->out);
+}
+
+static struct container open_document(FILE *out) {
+    fputc('{', out);
+    return (struct container){.out = out, .indent = 2};
+}
+
+static void close_document(const struct container *document) {
+    close_container(document, '}');
+    fputc('\n', document->out);
+}
+
+static void put_timing(struct container *object, const struct wg_report *report) {
+    put_entry(object, "started", wg_json_text(report->started));
+    put_entry(object, "wall_ns", sim_must(json_integer(report->wall_ns)));
+    put_entry(object, "jobs", sim_must(json_integer(report->jobs)));
+    struct container runs = open_entry(object, "runs", '[');
     for (uint32_t i = 0; i < report->run_count; i++) {
         const struct wg_run_result *run = &report->runs[i];
-        json_t *object =
-            sim_must(json_pack("{s:o, s:I, s:I}", "scenario", wg_json_text(run->scenario), "seed",
-                               (json_int_t)run->seed, "wall_ns", (json_int_t)run->wall_ns));
-        json_array_append_new(runs, object);
+        put_entry(&runs, NULL,
+                  sim_must(json_pack("{s:o, s:I, s:I}", "scenario", wg_json_text(run->scenario),
+                                     "seed", (json_int_t)run->seed, "wall_ns",
+                                     (json_int_t)run->wall_ns)));
     }
-    return sim_must(json_pack("{s:o, s:I, s:i, s:o}", "started", wg_json_text(report->started),
-                              "wall_ns", (json_int_t)report->wall_ns, "jobs", (int)report->jobs,
-                              "runs", runs));
+    close_container(&runs, ']');
 }
 
 static json_t *reached(const struct wg_reached *all) {
@@ -66,8 +130,8 @@ static json_t *run_json(const struct wg_run_result *run) {
     return object;
 }
 
-static json_t *summaries(const struct wg_report *report) {
-    json_t *list = sim_must(json_array());
+static void put_summaries(struct container *document, const struct wg_report *report) {
+    struct container list = open_entry(document, "summary", '[');
     for (uint32_t i = 0; i < report->run_count; i += wg_table_part(report, i)) {
         struct wg_summary summary = wg_summary_of(&report->runs[i], wg_table_part(report, i));
         json_t *object = sim_must(wg_summary_json(&summary));
@@ -86,67 +150,62 @@ static json_t *summaries(const struct wg_report *report) {
         wg_set_worst_moments(object, &part);
         json_object_set_new(object, "worst_places",
                             wg_worst_places_json(part.runs, part.run_count));
-        json_array_append_new(list, object);
+        put_entry(&list, NULL, object);
         wg_summary_done(&summary);
     }
-    return list;
+    close_container(&list, ']');
 }
 
-static void dump(json_t *object, FILE *out) {
-    if (json_dumpf(object, out, JSON_INDENT(2)) == 0) {
-        fputc('\n', out);
+static void put_runs(struct container *document, const struct wg_report *report, bool with_causes) {
+    struct container list = open_entry(document, "runs", '[');
+    WG_FOR_RUNS(run, report->runs, report->run_count) {
+        json_t *object = run_json(run);
+        if (with_causes) {
+            wg_why_set_leading_causes(run, object);
+        }
+        put_entry(&list, NULL, object);
     }
-    json_decref(object);
-}
-
-static void add_causes(json_t *object, const struct wg_report *report) {
-    json_t *answers = wg_why_of_report(report), *runs = json_object_get(object, "runs");
-    for (uint32_t i = 0; i < report->run_count; i++) {
-        wg_why_set_leading_causes(&report->runs[i], json_array_get(runs, i));
-    }
-    if (json_array_size(answers) > 0) {
-        json_object_set(object, "why", answers);
-    }
-    json_decref(answers);
+    close_container(&list, ']');
 }
 
 void wg_report_json(const struct wg_report *report, bool with_timing, FILE *out) {
-    json_t *object = sim_must(json_pack("{s:s, s:o, s:o}", "schema", WG_RESULT_SCHEMA, "version",
-                                    wg_json_text(report->version), "runs", sim_must(json_array())));
-    json_t *runs = json_object_get(object, "runs");
-    for (uint32_t i = 0; i < report->run_count; i++) {
-        json_array_append_new(runs, run_json(&report->runs[i]));
-    }
-    json_object_set_new(object, "summary", summaries(report));
+    struct container document = open_document(out);
+    put_entry(&document, "schema", wg_json_text(WG_RESULT_SCHEMA));
+    put_entry(&document, "version", wg_json_text(report->version));
+    put_runs(&document, report, with_timing);
+    put_summaries(&document, report);
     if (report->variation != NULL) {
-        json_object_set_new(object, "variation", wg_variation_json(report));
+        put_entry(&document, "variation", wg_variation_json(report));
     }
     if (report->reached != NULL) {
-        json_object_set_new(object, "reached", reached(report->reached));
+        put_entry(&document, "reached", reached(report->reached));
     }
-    json_t *unmet = wg_unmet_to_json(report->unmet);
-    if (unmet != NULL) {
-        json_object_set_new(object, WG_UNMET_KEY, unmet);
-    }
+    put_entry(&document, WG_UNMET_KEY, wg_unmet_to_json(report->unmet));
     if (with_timing) {
-        add_causes(object, report);
-        json_object_set_new(object, "timing", timing(report));
+        json_t *answers = wg_why_of_report(report);
+        put_entry(&document, "why", json_array_size(answers) > 0 ? json_incref(answers) : NULL);
+        json_decref(answers);
+        struct container timing = open_entry(&document, "timing", '{');
+        put_timing(&timing, report);
+        close_container(&timing, '}');
     }
-    dump(object, out);
+    close_document(&document);
 }
 
 void wg_report_timing(const struct wg_report *report, FILE *out) {
-    json_t *object = timing(report);
-    json_object_set_new(object, "schema", json_string(TIMING_SCHEMA));
-    dump(object, out);
+    struct container document = open_document(out);
+    put_timing(&document, report);
+    put_entry(&document, "schema", wg_json_text(TIMING_SCHEMA));
+    close_document(&document);
 }
 
 void wg_report_ndjson(const struct wg_report *report, FILE *out) {
-    for (uint32_t i = 0; i < report->run_count; i++) {
-        json_t *object = run_json(&report->runs[i]);
-        if (json_dumpf(object, out, JSON_COMPACT) == 0) {
-            fputc('\n', out);
-        }
+    WG_FOR_RUNS(run, report->runs, report->run_count) {
+        json_t *object = run_json(run);
+        char *line = sim_must(json_dumps(object, JSON_COMPACT));
+        fputs(line, out);
+        fputc('\n', out);
+        free(line);
         json_decref(object);
     }
 }

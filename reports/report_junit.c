@@ -3,6 +3,7 @@
 #include "reports/compare/folded.h"
 #include "reports/findings/failure.h"
 #include "reports/logs.h"
+#include "reports/result_parts.h"
 #include "reports/verdict/not_checked.h"
 #include "reports/overview/overview_runs.h"
 #include "reports/report.h"
@@ -162,8 +163,8 @@ static uint32_t print_suite(const struct wg_report *report, uint32_t first, FILE
     fprintf(out, " skipped=\"%u\" time=\"", wg_report_count(&part).skipped);
     print_seconds(wall_ns, out);
     fputs("\">\n", out);
-    for (uint32_t i = 0; i < part.run_count; i++) {
-        print_case(&part.runs[i], out);
+    WG_FOR_RUNS(run, part.runs, part.run_count) {
+        print_case(run, out);
     }
     print_output(&part, out);
     fputs("  </testsuite>\n", out);

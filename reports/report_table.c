@@ -2,6 +2,7 @@
 #include "reports/report_table.h"
 
 #include "reports/figures/figures.h"
+#include "reports/result_parts.h"
 #include "reports/verdict/steps.h"
 #include "reports/text.h"
 
@@ -65,8 +66,7 @@ static void fill_row(const struct wg_report *part, struct wg_table_row *row) {
     struct wg_report_totals totals = wg_report_count(part);
     struct wg_run_result sum = {0};
     uint32_t counted = 0;
-    for (uint32_t i = 0; i < part->run_count; i++) {
-        const struct wg_run_result *run = &part->runs[i];
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
         counted += wg_run_has_counts(run);
         sum.sim_ns += run->sim_ns;
         sum.wall_ns += run->wall_ns;

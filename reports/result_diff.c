@@ -2,6 +2,7 @@
 #include "reports/result_diff.h"
 
 #include "reports/figures/figures.h"
+#include "reports/result_parts.h"
 #include "reports/text.h"
 
 #include <inttypes.h>
@@ -200,16 +201,16 @@ struct wg_result_diff wg_result_diff(const struct wg_result_file *before,
                    : b == after->run_count ? -1
                                            : order(&before->runs[a], &after->runs[b]);
         if (side == 0) {
-            compare(&before->runs[a++], &after->runs[b++], &diff, out);
+            compare(wg_run_read(&before->runs[a++]), wg_run_read(&after->runs[b++]), &diff, out);
         } else if (side < 0 && before->runs[a].verdict == WG_SKIPPED) {
             a++; /* results list only some of their skipped runs */
         } else if (side > 0 && after->runs[b].verdict == WG_SKIPPED) {
             b++;
         } else if (side < 0) {
-            only(&before->runs[a++], "first", out);
+            only(wg_run_read(&before->runs[a++]), "first", out);
             diff.gone++;
         } else {
-            only(&after->runs[b++], "second", out);
+            only(wg_run_read(&after->runs[b++]), "second", out);
             diff.added++;
         }
     }

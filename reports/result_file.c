@@ -1,8 +1,10 @@
-/* Reads results back. */
+/* Reads results back, with the text and the tree of only one run in memory at a time. */
 #include "reports/result_file.h"
 
+#include "reports/dumps/json_cursor.h"
 #include "reports/fields.h"
 #include "reports/result_json.h"
+#include "reports/result_parts.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
 #include "sim/base/utf16.h"
@@ -15,6 +17,7 @@
 #include <sys/stat.h>
 
 #define PATH_ROOM 4096
+#define NO_MEMORY "there is not enough memory to read it"
 
 static bool fail(char *message, size_t size, const char *path, const char *what) {
     snprintf(message, size, "%s: %s", path, what);
@@ -54,139 +57,265 @@ bool wg_result_file_sort(struct wg_result_file *file) {
     return true;
 }
 
-static bool read_runs(const json_t *list, struct wg_result_file *file) {
-    file->runs = sim_must(calloc(json_array_size(list) + 1, sizeof *file->runs));
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        if (!read_run(json_array_get(list, i), &file->runs[i])) {
-            return false;
-        }
-        file->run_count++;
+struct reader {
+    struct wg_result_file *file;
+    const char *path;
+    char *message;
+    size_t message_size;
+    bool offloads;
+    struct wg_cursor cursor;
+    size_t capacity; /* of file->runs */
+    /* The JSON value that is being read, from its first line on. The entries of `runs` that were
+     * taken out have left a gap at `gap_at`, in which there were `gap_lines` line breaks. */
+    struct text value;
+    size_t first_line, gap_at, gap_lines;
+};
+
+static bool add_run(struct reader *reader, const json_t *object) {
+    struct wg_result_file *file = reader->file;
+    file->runs = sim_must_grow(file->runs, &reader->capacity, (size_t)file->run_count + 1,
+                               sizeof *file->runs);
+    if (!read_run(object, &file->runs[file->run_count])) {
+        return false;
     }
+    if (reader->offloads) {
+        wg_run_offload(&file->runs[file->run_count]);
+    }
+    file->run_count++;
     return true;
 }
 
-static bool take_object(const json_t *root, const char *path, struct wg_result_file *file,
-                        char *message, size_t size) {
+static bool fail_reading(const struct reader *reader, const char *what) {
+    return fail(reader->message, reader->message_size, reader->path, what);
+}
+
+static bool fail_at(const struct reader *reader, size_t line, const char *what) {
+    snprintf(reader->message, reader->message_size, "%s:%zu: %s", reader->path, line, what);
+    return false;
+}
+
+static bool take_object(struct reader *reader, const json_t *root) {
+    struct wg_result_file *file = reader->file;
     const char *schema = json_string_value(json_object_get(root, "schema"));
     const char *version = json_string_value(json_object_get(root, "version"));
     const json_t *runs = json_object_get(root, "runs");
     if (schema == NULL || strcmp(schema, WG_RESULT_SCHEMA) != 0) {
-        return fail(message, size, path, "not a result with the schema " WG_RESULT_SCHEMA);
+        return fail_reading(reader, "not a result with the schema " WG_RESULT_SCHEMA);
     }
     if (version == NULL || !json_is_array(runs)) {
-        return fail(message, size, path, "`version` or `runs` is missing");
+        return fail_reading(reader, "`version` or `runs` is missing");
     }
-    file->version = strdup(version);
+    file->version = sim_must_copy(version);
     file->reached = json_incref(json_object_get(root, "reached"));
     file->unmet = wg_unmet_from_json(json_object_get(root, WG_UNMET_KEY));
-    if (!read_runs(runs, file)) {
-        char what[80];
-        snprintf(what, sizeof what, "runs[%u] is not a run of " WG_RESULT_SCHEMA,
-                 file->run_count);
-        return fail(message, size, path, what);
+    file->runs = file->runs != NULL ? file->runs : sim_must_zeros(sizeof *file->runs);
+    for (size_t i = 0; i < json_array_size(runs); i++) {
+        if (!add_run(reader, json_array_get(runs, i))) {
+            char what[80];
+            snprintf(what, sizeof what, "runs[%u] is not a run of " WG_RESULT_SCHEMA,
+                     file->run_count);
+            return fail_reading(reader, what);
+        }
     }
     return true;
 }
 
-static bool fail_at(char *message, size_t size, const char *path, size_t line, const char *what) {
-    snprintf(message, size, "%s:%zu: %s", path, line, what);
+/* Parses the entries of the array one by one, and cuts each out of `value` together with the comma
+ * after it. The last entry stays there, and so does a wrong one with all that follow it. */
+static bool take_entries(struct reader *reader) {
+    struct wg_cursor *cursor = &reader->cursor;
+    uint64_t line = cursor->line;
+    size_t start = reader->gap_at = wg_cursor_kept(cursor);
+    bool is_cutting = true;
+    if (wg_cursor_take(cursor, ']')) {
+        return true;
+    }
+    while (wg_cursor_skip_value(cursor)) {
+        if (!wg_cursor_take(cursor, ',')) {
+            return wg_cursor_take(cursor, ']');
+        }
+        /* Without the entry before it, a surplus comma would go unnoticed. */
+        is_cutting = is_cutting && wg_cursor_next(cursor) == '{' && cursor->keep != NULL;
+        size_t end = wg_cursor_kept(cursor);
+        json_t *entry = is_cutting ? json_loadb(reader->value.ptr + start, end - start,
+                                                JSON_REJECT_DUPLICATES | JSON_DISABLE_EOF_CHECK,
+                                                NULL)
+                                   : NULL;
+        is_cutting = entry != NULL && add_run(reader, entry);
+        json_decref(entry);
+        if (is_cutting) {
+            reader->value.len = start;
+            reader->gap_lines = cursor->line - line;
+        }
+    }
     return false;
 }
 
-static size_t count_lines(const char *text, size_t len) {
-    size_t count = 0;
-    for (size_t i = 0; i < len; i++) {
-        count += text[i] == '\n';
+/* Passes the first value of the file, and takes its runs if it is the object of results.json. */
+static bool pass_first_value(struct reader *reader) {
+    struct wg_cursor *cursor = &reader->cursor;
+    if (!wg_cursor_take(cursor, '{')) {
+        return wg_cursor_skip_value(cursor);
     }
-    return count;
-}
-
-static size_t blanks(const char *text, size_t len) {
-    size_t n = 0;
-    while (n < len && (text[n] == ' ' || text[n] == '\t' || text[n] == '\r' || text[n] == '\n')) {
-        n++;
+    bool good = true;
+    for (bool is_first = true; good && !wg_cursor_take(cursor, '}'); is_first = false) {
+        struct wg_cursor_word name;
+        good = (is_first || wg_cursor_take(cursor, ',')) && wg_cursor_word(cursor, &name);
+        bool has_runs =
+            good && reader->gap_at == 0 && text_is((text_view){name.text, name.len}, "runs");
+        good = good && wg_cursor_take(cursor, ':') &&
+               (has_runs && wg_cursor_take(cursor, '[') ? take_entries(reader)
+                                                        : wg_cursor_skip_value(cursor));
     }
-    return n;
-}
-
-static bool add_run(const json_t *object, struct wg_result_file *file) {
-    size_t count = file->run_count;
-    if ((count & (count - 1)) == 0) { /* room doubles */
-        file->runs = sim_must_realloc(file->runs, (2 * count + 1) * sizeof *file->runs);
-    }
-    bool good = read_run(object, &file->runs[count]);
-    file->run_count += good;
     return good;
 }
 
+/* The cursor only finds the end of a value; Jansson judges it and words the error. NULL after a
+ * message. */
+static json_t *next_value(struct reader *reader, bool is_first) {
+    struct wg_cursor *cursor = &reader->cursor;
+    reader->first_line = cursor->line;
+    reader->gap_at = reader->gap_lines = 0;
+    wg_cursor_keep(cursor, &reader->value);
+    bool is_whole = is_first ? pass_first_value(reader) : wg_cursor_skip_value(cursor);
+    if (!is_whole) { /* Jansson needs the rest of the wrong token */
+        wg_cursor_fill(cursor);
+        cursor->at = cursor->end;
+    }
+    wg_cursor_kept(cursor);
+    cursor->keep = NULL;
+    if (cursor->is_too_large) {
+        fail_at(reader, cursor->line, WG_CURSOR_TOO_LARGE);
+        return NULL;
+    }
+    json_error_t error;
+    errno = 0;
+    json_t *value =
+        json_loadb(reader->value.ptr, reader->value.len, JSON_REJECT_DUPLICATES, &error);
+    if (value == NULL && errno == ENOMEM) { /* Jansson gives no reason, or a wrong one */
+        fail_reading(reader, NO_MEMORY);
+    } else if (value == NULL) {
+        size_t skipped = (size_t)error.position > reader->gap_at ? reader->gap_lines : 0;
+        fail_at(reader, reader->first_line - 1 + (size_t)error.line + skipped,
+                wg_json_problem(&error));
+    }
+    return value;
+}
+
 /* The one object of results.json, or runs one after another. */
-static bool take_values(const char *text, size_t len, const char *path, struct wg_result_file *file,
-                        char *message, size_t size) {
+static bool take_values(struct reader *reader) {
+    const struct wg_result_file *file = reader->file;
     bool good = true;
-    for (size_t at = blanks(text, len); good && at < len; at += blanks(text + at, len - at)) {
-        json_error_t error;
-        errno = 0;
-        json_t *value = json_loadb(text + at, len - at,
-                                   JSON_REJECT_DUPLICATES | JSON_DISABLE_EOF_CHECK, &error);
-        if (value == NULL && errno == ENOMEM) { /* Jansson gives no reason, or a wrong one */
-            snprintf(message, size, "%s: there is not enough memory to read it", path);
+    for (bool is_first = true; good && wg_cursor_next(&reader->cursor) != WG_CURSOR_END;
+         is_first = false) {
+        json_t *value = next_value(reader, is_first);
+        if (value == NULL) {
             return false;
         }
-        if (value == NULL) {
-            return fail_at(message, size, path, count_lines(text, at) + (size_t)error.line,
-                           wg_json_problem(&error));
-        }
-        if (file->runs == NULL && json_object_get(value, "verdict") == NULL) {
-            good = take_object(value, path, file, message, size);
-        } else if (file->version != NULL || !add_run(value, file)) {
-            good = fail_at(message, size, path, count_lines(text, at) + 1,
+        if (is_first && (file->runs != NULL || json_object_get(value, "verdict") == NULL)) {
+            good = take_object(reader, value);
+        } else if (file->version != NULL || !add_run(reader, value)) {
+            good = fail_at(reader, reader->first_line,
                            file->version != NULL ? "unexpected data after the end of the result"
                                                  : "not a run of " WG_RESULT_SCHEMA);
         }
         json_decref(value);
-        at += (uint32_t)error.position;
     }
     return good;
+}
+
+static bool read_source(struct reader *reader, struct wg_byte_source source) {
+    struct wg_result_file *file = reader->file;
+    *file = (struct wg_result_file){0};
+    reader->cursor = wg_cursor_of_source(source);
+    bool good = take_values(reader) &&
+                (file->runs != NULL || fail_reading(reader, "it contains no runs")) &&
+                (wg_result_file_sort(file) ||
+                 fail_reading(reader, "the same scenario and seed occur twice"));
+    if (!good) {
+        wg_result_file_done(file);
+    } else if (file->version == NULL) {
+        file->version = sim_must_copy("");
+    }
+    free(reader->cursor.window);
+    text_free(&reader->value);
+    return good;
+}
+
+static size_t read_view(void *ctx, char *out, size_t most) {
+    text_view *rest = ctx;
+    size_t len = rest->len < most ? rest->len : most;
+    if (len > 0) {
+        memcpy(out, rest->ptr, len);
+        *rest = (text_view){rest->ptr + len, rest->len - len};
+    }
+    return len;
 }
 
 bool wg_result_file_parse(const char *text, size_t len, const char *path,
                           struct wg_result_file *ret_file, char *message, size_t size) {
-    *ret_file = (struct wg_result_file){0};
-    bool good = take_values(text, len, path, ret_file, message, size) &&
-                (ret_file->runs != NULL || fail(message, size, path, "it contains no runs")) &&
-                (wg_result_file_sort(ret_file) ||
-                 fail(message, size, path, "the same scenario and seed occur twice"));
-    if (!good) {
-        wg_result_file_done(ret_file);
-    } else if (ret_file->version == NULL) {
-        ret_file->version = strdup("");
-    }
-    return good;
+    struct reader reader = {.file = ret_file, .path = path, .message_size = size};
+    reader.message = message;
+    return read_source(&reader, (struct wg_byte_source){read_view, &(text_view){text, len}});
 }
 
-/* Also of a pipe. It stops at a zero byte, which no JSON has. NULL with errno. */
-static char *read_all(const char *path, size_t *ret_len, const char **ret_problem) {
-    FILE *file = fopen(path, "rb");
-    if (file == NULL) {
-        return NULL;
+struct stream {
+    FILE *in;
+    bool has_whole_lines; /* only: a killed sweep was still writing the last one */
+    char *line;
+    size_t line_room;
+    text_view rest; /* of that line */
+    struct text *value;
+    int error;
+};
+
+/* The cursor would end the program if the text that it keeps could not grow. */
+static bool make_room_for_windows(struct text *value, size_t window) {
+    size_t needed = value->len + 2 * (window + WG_CURSOR_AHEAD);
+    char *grown = needed > value->capacity ? realloc(value->ptr, 2 * needed) : NULL;
+    if (grown != NULL) {
+        *value = (struct text){grown, value->len, 2 * needed};
     }
+    return needed <= value->capacity;
+}
+
+static size_t read_stream(void *ctx, char *out, size_t most) {
+    struct stream *stream = ctx;
+    if (!make_room_for_windows(stream->value, most)) {
+        stream->error = ENOMEM;
+        return 0;
+    }
+    if (stream->has_whole_lines && stream->rest.len == 0) {
+        ssize_t len = getline(&stream->line, &stream->line_room, stream->in);
+        bool is_whole = len > 0 && stream->line[len - 1] == '\n';
+        stream->rest = (text_view){stream->line, is_whole ? (size_t)len : 0};
+    }
+    size_t len = stream->has_whole_lines ? read_view(&stream->rest, out, most)
+                                         : fread(out, 1, most, stream->in);
+    if (len == 0 && !feof(stream->in)) {
+        stream->error = errno;
+    }
+    return len;
+}
+
+static bool read_open_file(struct reader *reader, FILE *file, bool has_whole_lines) {
     char head[4];
     size_t head_len = fread(head, 1, sizeof head, file);
-    *ret_problem = sim_encoding_problem((text_view){head, head_len});
-    FILE *in = sim_utf8_stream(file, head, head_len, NULL);
-    char *text = NULL;
-    size_t room = 0;
-    ssize_t len = getdelim(&text, &room, '\0', in);
-    int error = errno;
-    if (len < 0) {
-        free(text);
-        text = feof(in) ? strdup("") : NULL;
+    const char *problem = sim_encoding_problem((text_view){head, head_len});
+    if (problem != NULL) {
+        return fail_at(reader, 1, problem);
     }
-    fclose(in);
-    fclose(file);
-    errno = error;
-    *ret_len = len < 0 ? 0 : (size_t)len;
-    return text;
+    struct stream stream = {.in = sim_utf8_stream(file, head, head_len, NULL),
+                            .has_whole_lines = has_whole_lines,
+                            .value = &reader->value};
+    bool good = read_source(reader, (struct wg_byte_source){read_stream, &stream});
+    if (stream.error != 0) {
+        wg_result_file_done(reader->file);
+        good = fail_reading(reader, stream.error == ENOMEM ? NO_MEMORY : strerror(stream.error));
+    }
+    free(stream.line);
+    fclose(stream.in);
+    return good;
 }
 
 /* A sweep that was killed has only lines. */
@@ -212,21 +341,17 @@ bool wg_result_file_read(const char *path, struct wg_result_file *ret_file, char
     bool unfinished = S_ISDIR(info.st_mode) && is_unfinished(path);
     const char *name = unfinished ? "/results.ndjson" : "/results.json";
     snprintf(inside, sizeof inside, "%s%s", path, S_ISDIR(info.st_mode) ? name : "");
-    size_t len = 0;
-    const char *problem = NULL;
-    char *text = read_all(inside, &len, &problem);
-    if (problem != NULL) {
-        free(text);
-        return fail_at(message, size, inside, 1, problem);
-    }
-    if (text == NULL) {
+    FILE *file = fopen(inside, "rb");
+    if (file == NULL) {
         return fail(message, size, inside, strerror(errno));
     }
-    while (unfinished && len > 0 && text[len - 1] != '\n') {
-        len--; /* the line that it was writing */
-    }
-    bool good = wg_result_file_parse(text, len, inside, ret_file, message, size);
-    free(text);
+    struct reader reader = {.file = ret_file,
+                            .path = inside,
+                            .message = message,
+                            .message_size = size,
+                            .offloads = true};
+    bool good = read_open_file(&reader, file, unfinished);
+    fclose(file);
     return good;
 }
 

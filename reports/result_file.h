@@ -19,7 +19,8 @@ struct wg_result_file {
     struct wg_unmet unmet;
 };
 
-/* false with a sentence in `message`; *ret_file is empty then. */
+/* false with a sentence in `message`; *ret_file is empty then. It may be a pipe. The parts of the
+ * runs are read-only (result_parts.h). */
 bool wg_result_file_read(const char *path, struct wg_result_file *ret_file, char *message,
                          size_t size);
 /* The same from UTF-8 in memory; `path` is for the message. */

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "reports/result_parts.h"
 #include "sim/base/memory.h"
 
 static struct wg_tolerated *find(struct wg_tolerated_list *list, const char *scenario,
@@ -28,7 +29,7 @@ static struct wg_tolerated *find(struct wg_tolerated_list *list, const char *sce
 struct wg_tolerated_list wg_tolerated_of(const struct wg_report *report) {
     struct wg_tolerated_list list = {NULL, 0};
     for (uint32_t i = 0; i < report->run_count; i++) {
-        const struct wg_run_result *run = &report->runs[i];
+        const struct wg_run_result *run = wg_run_read(&report->runs[i]);
         for (uint32_t k = 0; k < run->violation_count; k++) {
             if (run->violations[k].tolerated != NULL) {
                 struct wg_tolerated *entry = find(&list, run->scenario, &run->violations[k]);

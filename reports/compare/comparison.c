@@ -4,6 +4,7 @@
 #include "reports/compare/significance.h"
 #include "reports/findings/finding.h"
 #include "reports/report_table.h"
+#include "reports/result_parts.h"
 #include "reports/verdict/run_notices.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
@@ -21,7 +22,8 @@
 static void count_verdicts(struct wg_scenario_pair *pair) {
     const struct wg_report *before = &pair->sides[0], *after = &pair->sides[1];
     for (uint32_t i = 0, j = 0; i < before->run_count && j < after->run_count;) {
-        const struct wg_run_result *a = &before->runs[i], *b = &after->runs[j];
+        const struct wg_run_result *a = wg_run_read(&before->runs[i]);
+        const struct wg_run_result *b = wg_run_read(&after->runs[j]);
         pair->newly_failed += a->seed == b->seed && a->verdict == WG_PASSED && wg_run_is_red(b);
         pair->newly_passed += a->seed == b->seed && b->verdict == WG_PASSED && wg_run_is_red(a);
         i += a->seed <= b->seed;

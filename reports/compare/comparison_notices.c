@@ -2,6 +2,7 @@
 #include "reports/compare/comparison.h"
 
 #include "reports/findings/traits.h"
+#include "reports/result_parts.h"
 #include "reports/verdict/action_notices.h"
 #include "reports/verdict/avoided_faults.h"
 #include "reports/verdict/run_notices.h"
@@ -45,7 +46,7 @@ const struct wg_notice *wg_pair_gap(const struct wg_scenario_pair *pair) {
 /* A missed limit leaves the other figures valid. */
 static bool violates_invariant(const struct wg_report *side) {
     bool found = false;
-    for (const struct wg_run_result *run = side->runs; run < side->runs + side->run_count; run++) {
+    WG_FOR_RUNS(run, side->runs, side->run_count) {
         for (uint32_t i = 0; i < run->violation_count; i++) {
             found |= wg_violation_counts(&run->violations[i]) &&
                      !wg_violates(&run->violations[i], INVARIANT_EXPECTATION);

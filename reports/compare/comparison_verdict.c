@@ -3,6 +3,7 @@
 
 #include "reports/findings/finding.h"
 #include "reports/findings/traits.h"
+#include "reports/result_parts.h"
 #include "reports/verdict/limits.h"
 
 #include <string.h>
@@ -15,7 +16,7 @@ struct changes {
 /* Exporters, causes and lines may change in a branch, so wg_violations_alike is too strict. */
 static bool violates(const struct wg_report *side, const struct wg_result_violation *violation) {
     bool is_expectation = wg_violates(violation, INVARIANT_EXPECTATION);
-    for (const struct wg_run_result *run = side->runs; run < side->runs + side->run_count; run++) {
+    WG_FOR_RUNS(run, side->runs, side->run_count) {
         for (uint32_t i = 0; i < run->violation_count; i++) {
             const struct wg_result_violation *own = &run->violations[i];
             if (wg_violation_counts(own) && strcmp(own->invariant, violation->invariant) == 0 &&
@@ -29,7 +30,7 @@ static bool violates(const struct wg_report *side, const struct wg_result_violat
 }
 
 static bool misses(const struct wg_report *side, const char *limit) {
-    for (const struct wg_run_result *run = side->runs; run < side->runs + side->run_count; run++) {
+    WG_FOR_RUNS(run, side->runs, side->run_count) {
         for (uint32_t i = 0; i < run->limit_count; i++) {
             if (!wg_limit_held(&run->limits[i]) && strcmp(run->limits[i].name, limit) == 0) {
                 return true;
@@ -62,8 +63,9 @@ static struct changes changes_of(const struct wg_scenario_pair *pair) {
     struct changes changes = {0};
     bool has_unlisted = false;
     for (uint32_t i = 0, j = 0; i < before->run_count || j < after->run_count;) {
-        const struct wg_run_result *a = i < before->run_count ? &before->runs[i] : NULL;
-        const struct wg_run_result *b = j < after->run_count ? &after->runs[j] : NULL;
+        const struct wg_run_result *a =
+            i < before->run_count ? wg_run_read(&before->runs[i]) : NULL;
+        const struct wg_run_result *b = j < after->run_count ? wg_run_read(&after->runs[j]) : NULL;
         bool is_in_first = a != NULL && (b == NULL || a->seed <= b->seed);
         bool is_in_second = b != NULL && (a == NULL || b->seed <= a->seed);
         changes.new_failures +=
@@ -83,8 +85,8 @@ struct wg_phrase wg_pair_failure(const struct wg_scenario_pair *pair) {
         return wg_phrase("%s failed only in the second sweep",
                          wg_counted(changes.new_failures, "run").text);
     }
-    for (uint32_t i = 0; i < pair->sides[1].run_count; i++) {
-        struct wg_phrase further = further_failure(&pair->sides[0], &pair->sides[1].runs[i]);
+    WG_FOR_RUNS(run, pair->sides[1].runs, pair->sides[1].run_count) {
+        struct wg_phrase further = further_failure(&pair->sides[0], run);
         if (further.text[0] != '\0') {
             return further;
         }

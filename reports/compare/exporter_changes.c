@@ -2,6 +2,7 @@
  * replaced, and their figures are compared. */
 #include "reports/compare/comparison.h"
 
+#include "reports/result_parts.h"
 #include "sim/base/memory.h"
 
 #include <stdlib.h>
@@ -20,7 +21,7 @@ static bool has_id(const struct wg_exporter_ids *list, const char *id) {
 /* The result of a run whose process crashed lists no exporter. */
 static bool lists_its_exporters(const struct wg_report *side) {
     bool lists = false;
-    for (const struct wg_run_result *run = side->runs; run < side->runs + side->run_count; run++) {
+    WG_FOR_RUNS(run, side->runs, side->run_count) {
         lists |= run->export_count > 0 || run->verdict == WG_PASSED;
     }
     return lists;
@@ -31,7 +32,7 @@ static struct wg_exporter_ids only_in(const struct wg_report *side, const struct
     if (!lists_its_exporters(other)) {
         return list;
     }
-    for (const struct wg_run_result *run = side->runs; run < side->runs + side->run_count; run++) {
+    WG_FOR_RUNS(run, side->runs, side->run_count) {
         for (uint32_t i = 0; i < run->export_count; i++) {
             const char *id = run->exports[i].exporter;
             if (!has_id(&list, id) && !wg_group_has_exporter(other, id)) {

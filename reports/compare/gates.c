@@ -2,6 +2,7 @@
  * that could not be compared fails. */
 #include "reports/compare/comparison.h"
 
+#include "reports/result_parts.h"
 #include "reports/verdict/action_notices.h"
 #include "sim/base/memory.h"
 
@@ -169,7 +170,7 @@ static struct outcome outcome_of(const struct wg_figure_change *change,
 static void add_replay(struct wg_comparison *comparison, const struct wg_figure_change *change) {
     const struct wg_report *after = &change->pair->sides[1];
     for (uint32_t i = 0; i < after->run_count && change->regression.worse_seeds > 0; i++) {
-        const struct wg_run_result *run = &after->runs[i];
+        const struct wg_run_result *run = wg_run_read(&after->runs[i]);
         if (run->seed == change->regression.worst.seed && run->replay != NULL) {
             wg_overview_add(&comparison->gates, WG_ROW_COMMAND, "repeat", "%s", run->replay);
         }

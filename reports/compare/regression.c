@@ -285,6 +285,7 @@ static struct wg_regression regression_towards(const struct wg_sample *before,
 
 struct wg_regression wg_regression_of(const struct wg_sample *before, const struct wg_sample *after,
                                       struct wg_allowance allowance) {
+    wg_samples_read(before, after);
     if (allowance.worse != 0) {
         return regression_towards(before, after, allowance, allowance.worse);
     }

@@ -5,6 +5,7 @@
 #include "reports/figures/figure_costs.h"
 #include "reports/overview/overview_parts.h"
 #include "reports/result_json.h"
+#include "reports/result_parts.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
 
@@ -72,7 +73,7 @@ static bool has_exporter(const struct wg_run_result *run, const char *id) {
 bool wg_group_has_exporter(const struct wg_report *group, const char *id) {
     bool found = false;
     for (uint32_t i = 0; i < group->run_count && !found; i++) {
-        found = has_exporter(&group->runs[i], id);
+        found = has_exporter(wg_run_read(&group->runs[i]), id);
     }
     return found;
 }
@@ -142,9 +143,9 @@ static struct wg_sample sample_of(struct wg_series *series, const struct wg_repo
     struct wg_sample sample = {.values = sim_must_zeros(group->run_count * sizeof *sample.values),
                                .by_seed = sim_must_zeros(group->run_count * sizeof *sample.by_seed),
                                .limit_max = WG_NO_MAXIMUM};
-    for (uint32_t i = 0; i < group->run_count; i++) {
-        if (group->runs[i].verdict != WG_SKIPPED) {
-            add_run(series, &sample, &group->runs[i]);
+    WG_FOR_RUNS(run, group->runs, group->run_count) {
+        if (run->verdict != WG_SKIPPED) {
+            add_run(series, &sample, run);
         }
     }
     if (sample.count == 0) {
@@ -159,6 +160,8 @@ static struct wg_sample sample_of(struct wg_series *series, const struct wg_repo
     sample.min = sample.values[0];
     sample.max = sample.values[sample.count - 1];
     sample.median = (sample.values[(sample.count - 1) / 2] + sample.values[sample.count / 2]) / 2;
+    sample.values = sim_offload_move(sample.values, sample.count * sizeof *sample.values);
+    sample.by_seed = sim_offload_move(sample.by_seed, sample.count * sizeof *sample.by_seed);
     return sample;
 }
 
@@ -166,8 +169,8 @@ static struct wg_sample sample_of(struct wg_series *series, const struct wg_repo
 
 static void free_samples(struct wg_series *series, uint32_t count) {
     for (uint32_t i = 0; i < count; i++) {
-        free(series->samples[i].values);
-        free(series->samples[i].by_seed);
+        sim_offload_free(series->samples[i].values);
+        sim_offload_free(series->samples[i].by_seed);
     }
     free(series->samples);
 }
@@ -244,28 +247,28 @@ static void note_exporters(struct exporters *all, const struct wg_run_result *ru
     }
 }
 
-struct wg_series_set wg_series_of(const struct wg_report *groups, uint32_t group_count) {
-    return wg_series_with(groups, group_count, (struct wg_renaming){0});
-}
-
-struct wg_series_set wg_series_with(const struct wg_report *groups, uint32_t group_count,
-                                    struct wg_renaming renaming) {
+/* `is_wanted` has a flag for each named figure; NULL = all. */
+static struct wg_series_set make_series(const struct wg_report *groups, uint32_t group_count,
+                                        struct wg_renaming renaming, const bool *is_wanted) {
     struct wg_series_set set = {.group_count = group_count, .renaming = renaming};
     struct exporters exporters = {.count = 0};
     for (uint32_t g = 0; g < group_count; g++) {
-        for (uint32_t i = 0; i < groups[g].run_count; i++) {
-            note_exporters(&exporters, &groups[g].runs[i], renaming.from);
+        WG_FOR_RUNS(run, groups[g].runs, groups[g].run_count) {
+            note_exporters(&exporters, run, renaming.from);
         }
     }
     for (uint32_t f = 0; f < wg_named_figure_count; f++) {
+        if (is_wanted != NULL && !is_wanted[f]) {
+            continue;
+        }
         bool per_exporter = wg_named_figures[f].source->is_per_exporter;
         for (uint32_t i = 0; i < (per_exporter ? exporters.count : 1); i++) {
             add_figure(&set, groups, &wg_named_figures[f], per_exporter ? exporters.ids[i] : NULL);
         }
     }
     for (uint32_t g = 0; g < group_count; g++) {
-        for (uint32_t i = 0; i < groups[g].run_count; i++) {
-            add_other_limits(&set, groups, &groups[g].runs[i]);
+        WG_FOR_RUNS(run, groups[g].runs, groups[g].run_count) {
+            add_other_limits(&set, groups, run);
         }
     }
     for (uint32_t i = 0; i < set.count; i++) {
@@ -277,11 +280,46 @@ struct wg_series_set wg_series_with(const struct wg_report *groups, uint32_t gro
     return set;
 }
 
+struct wg_series_set wg_series_of(const struct wg_report *groups, uint32_t group_count) {
+    return make_series(groups, group_count, (struct wg_renaming){0}, NULL);
+}
+
+struct wg_series_set wg_series_with(const struct wg_report *groups, uint32_t group_count,
+                                    struct wg_renaming renaming) {
+    return make_series(groups, group_count, renaming, NULL);
+}
+
+struct wg_series_set wg_series_of_some(const struct wg_report *group,
+                                       bool (*is_needed)(const char *figure)) {
+    bool *is_wanted = sim_must_zeros(wg_named_figure_count * sizeof *is_wanted);
+    struct wg_phrase *names = sim_must_alloc(wg_named_figure_count * sizeof *names);
+    for (uint32_t f = 0; f < wg_named_figure_count; f++) {
+        is_wanted[f] = is_needed(wg_named_figures[f].name);
+        names[f] = wg_limit_name(wg_named_figures[f].name);
+    }
+    WG_FOR_RUNS(run, group->runs, group->run_count) {
+        for (uint32_t i = 0; i < run->limit_count; i++) {
+            for (uint32_t f = 0; f < wg_named_figure_count; f++) {
+                is_wanted[f] = is_wanted[f] || strcmp(run->limits[i].name, names[f].text) == 0;
+            }
+        }
+    }
+    struct wg_series_set set = make_series(group, 1, (struct wg_renaming){0}, is_wanted);
+    free(names);
+    free(is_wanted);
+    return set;
+}
+
 void wg_series_done(struct wg_series_set *set) {
     for (uint32_t i = 0; i < set->count; i++) {
         free_samples(&set->all[i], set->group_count);
     }
     free(set->all);
+}
+
+void wg_samples_read(const struct wg_sample *one, const struct wg_sample *other) {
+    sim_offload_touch(one->by_seed);
+    sim_offload_touch(other->by_seed);
 }
 
 /* With the same seeds, the sign test also finds a shift that is smaller than their spread. Taking
@@ -292,6 +330,7 @@ struct wg_shift wg_shift_of(const struct wg_sample *from, const struct wg_sample
         return shift;
     }
     uint32_t pairs = 0, rises = 0, falls = 0;
+    wg_samples_read(from, to);
     for (uint32_t i = 0, j = 0; i < from->count && j < to->count;) {
         struct wg_seed_value a = from->by_seed[i], b = to->by_seed[j];
         pairs += a.seed == b.seed;

@@ -67,7 +67,12 @@ bool wg_group_has_exporter(const struct wg_report *group, const char *id);
 struct wg_series_set wg_series_of(const struct wg_report *groups, uint32_t group_count);
 struct wg_series_set wg_series_with(const struct wg_report *groups, uint32_t group_count,
                                     struct wg_renaming renaming);
+/* Of one group: only the figures that are needed, and those that have a limit. */
+struct wg_series_set wg_series_of_some(const struct wg_report *group,
+                                       bool (*is_needed)(const char *figure));
 void wg_series_done(struct wg_series_set *set);
+/* Call it before reading their arrays, which may be in a file (sim/base/offload.h). */
+void wg_samples_read(const struct wg_sample *one, const struct wg_sample *other);
 struct wg_shift wg_shift_of(const struct wg_sample *from, const struct wg_sample *to);
 /* Orders changes, with values below 500: lost data first, then by size. Among changes of a similar
  * size, the figure that costs an operator most comes first. */

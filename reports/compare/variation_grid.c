@@ -6,6 +6,7 @@
 #include "reports/compare/worst_moment.h"
 #include "reports/fields.h"
 #include "reports/overview/overview_parts.h"
+#include "reports/result_parts.h"
 #include "reports/verdict/avoided_faults.h"
 #include "reports/verdict/run_notices.h"
 #include "sim/base/verbose.h"
@@ -375,8 +376,7 @@ static void copy_rows(struct wg_overview *notes, const struct wg_overview *from,
 /* Whether a run failed for a reason that the table does not show. */
 static bool has_other_failure(const struct wg_report *group) {
     bool found = false;
-    for (uint32_t i = 0; i < group->run_count; i++) {
-        const struct wg_run_result *run = &group->runs[i];
+    WG_FOR_RUNS(run, group->runs, group->run_count) {
         found |= run->verdict == WG_ERROR;
         for (uint32_t k = 0; k < run->violation_count; k++) {
             found |= wg_violation_counts(&run->violations[k]) &&

@@ -4,6 +4,7 @@
 #include "reports/moment.h"
 #include "reports/overview/overview_parts.h"
 #include "reports/result_json.h"
+#include "reports/result_parts.h"
 #include "reports/why/why.h"
 
 #include <jansson.h>
@@ -54,8 +55,8 @@ static bool is_worse(const struct wg_series *series, struct wg_moment_point a,
 struct wg_moment_point wg_worst_point(const struct wg_series *series,
                                       const struct wg_report *group) {
     struct wg_moment_point worst = {0};
-    for (uint32_t i = 0; i < group->run_count; i++) {
-        struct wg_moment_point point = wg_moment_point_of(series, &group->runs[i]);
+    WG_FOR_RUNS(run, group->runs, group->run_count) {
+        struct wg_moment_point point = wg_moment_point_of(series, run);
         if (point.run != NULL && (worst.run == NULL || is_worse(series, point, worst))) {
             worst = point;
         }
@@ -64,6 +65,18 @@ struct wg_moment_point wg_worst_point(const struct wg_series *series,
 }
 
 /* --- the choice of figures -------------------------------------------------------------------- */
+
+static bool is_timed_figure(const char *name) {
+    bool found = false;
+    for (size_t i = 0; i < sizeof timed_figures / sizeof *timed_figures; i++) {
+        found |= strcmp(name, timed_figures[i]) == 0;
+    }
+    return found;
+}
+
+struct wg_series_set wg_series_by_moment(const struct wg_report *group) {
+    return wg_series_of_some(group, is_timed_figure);
+}
 
 static bool has_clear_spread(const struct wg_series *series, uint32_t groups) {
     bool found = false;
@@ -155,7 +168,7 @@ void wg_add_worst_moments(struct wg_overview *overview, const struct wg_report *
             ->priority = WG_ROW_PRIORITY(WG_ROW_LIMIT_HELD);
         return;
     }
-    struct wg_series_set set = wg_series_of(group, 1);
+    struct wg_series_set set = wg_series_by_moment(group);
     const struct wg_series *first = wg_main_by_moment(&set);
     const struct wg_run_result *worst =
         first != NULL ? add_worst(overview, first, group, priority) : NULL;
@@ -172,14 +185,6 @@ void wg_add_worst_moments(struct wg_overview *overview, const struct wg_report *
     wg_series_done(&set);
 }
 
-static bool is_timed_figure(const struct wg_series *series) {
-    bool found = false;
-    for (size_t i = 0; i < sizeof timed_figures / sizeof *timed_figures; i++) {
-        found |= strcmp(series->name, timed_figures[i]) == 0;
-    }
-    return found;
-}
-
 static json_t *amount_json(uint64_t value, bool is_known) {
     return is_known ? json_integer((json_int_t)value) : json_null();
 }
@@ -188,12 +193,12 @@ void wg_set_worst_moments(json_t *object, const struct wg_report *group) {
     if (wg_run_with_moments(group) == NULL) {
         return;
     }
-    struct wg_series_set set = wg_series_of(group, 1);
+    struct wg_series_set set = wg_series_by_moment(group);
     json_t *list = json_array();
     for (uint32_t i = 0; i < set.count; i++) {
         const struct wg_series *series = &set.all[i];
         struct wg_moment_point worst = wg_worst_point(series, group);
-        if (worst.run == NULL || !(series->has_limit || is_timed_figure(series))) {
+        if (worst.run == NULL || !(series->has_limit || is_timed_figure(series->name))) {
             continue;
         }
         json_t *entry = wg_series_json(series);

@@ -20,6 +20,8 @@ struct wg_moment_point wg_moment_point_of(const struct wg_series *series,
 struct wg_moment_point wg_worst_point(const struct wg_series *series,
                                       const struct wg_report *group);
 
+/* The series among which the functions below choose. */
+struct wg_series_set wg_series_by_moment(const struct wg_report *group);
 /* The figure whose worst moment matters most: one with a broken limit, one with a limit and a clear
  * spread, one that follows a timer and has such a spread, or any with a limit. May be NULL. */
 const struct wg_series *wg_main_by_moment(const struct wg_series_set *set);

@@ -38,13 +38,6 @@ struct wg_accounting *wg_accounting_new(uint32_t count) {
     return all;
 }
 
-void wg_accounting_free(struct wg_accounting *accounting) {
-    for (uint32_t i = 0; accounting != NULL && i < accounting->count; i++) {
-        free(accounting->accounts[i].exporter);
-    }
-    free(accounting);
-}
-
 const struct wg_account *wg_account_of(const struct wg_run_result *run, const char *exporter) {
     for (uint32_t i = 0; run->accounting != NULL && i < run->accounting->count; i++) {
         if (strcmp(run->accounting->accounts[i].exporter, exporter) == 0) {

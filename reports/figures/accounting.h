@@ -21,8 +21,6 @@ struct wg_accounting {
 
 /* All-zero, with `count` accounts. */
 struct wg_accounting *wg_accounting_new(uint32_t count);
-/* NULL is allowed. */
-void wg_accounting_free(struct wg_accounting *accounting);
 /* NULL if the run has none for that exporter. */
 const struct wg_account *wg_account_of(const struct wg_run_result *run, const char *exporter);
 

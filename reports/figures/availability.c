@@ -136,16 +136,5 @@ struct wg_availability *wg_availability_from_json(const json_t *object) {
 }
 
 void wg_availability_free(struct wg_availability *availability) {
-    if (availability == NULL) {
-        return;
-    }
-    for (uint32_t i = 0; i < availability->recovery_count; i++) {
-        free(availability->recoveries[i].fault);
-        free(availability->recoveries[i].target);
-    }
-    free(availability->leader_loss);
-    free(availability->restarts);
-    free(availability->recoveries);
-    free(availability->leaderless_ns);
-    free(availability);
+    wg_run_result_done(&(struct wg_run_result){.availability = availability});
 }

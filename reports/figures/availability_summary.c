@@ -2,6 +2,7 @@
 #include "reports/figures/availability_summary.h"
 
 #include "reports/figures/usage.h"
+#include "reports/result_parts.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
 
@@ -58,8 +59,7 @@ static struct wg_distribution distribution_of(enum wg_availability_figure kind,
                                   .title = kinds[kind].title};
     struct sample *samples = sim_must_alloc((count + 1) * sizeof *samples);
     uint32_t used = 0;
-    for (uint32_t i = 0; i < count; i++) {
-        const struct wg_run_result *run = &runs[i];
+    WG_FOR_RUNS(run, runs, count) {
         if (run->verdict != WG_SKIPPED && (!is_measured(run) || applies_to(kind, run))) {
             samples[used] = (struct sample){wg_figure_read(all.figure, run, NULL), run->seed};
             all.unknown_runs += !samples[used++].figure.known;

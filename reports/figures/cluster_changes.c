@@ -3,6 +3,7 @@
 
 #include "reports/fields.h"
 #include "reports/phrase.h"
+#include "reports/result_parts.h"
 #include "sim/base/memory.h"
 
 static const char *const keys[WG_COST_KINDS] = {
@@ -12,9 +13,9 @@ static const char *const keys[WG_COST_KINDS] = {
 uint32_t wg_next_change_cost(const struct wg_run_result *runs, uint32_t count, uint32_t after,
                              struct wg_change_cost *worst) {
     uint32_t found = 0;
-    for (uint32_t r = 0; r < count; r++) {
-        for (uint32_t i = 0; i < runs[r].cluster_change_count; i++) {
-            const struct wg_change_cost *cost = &runs[r].cluster_changes[i];
+    WG_FOR_RUNS(run, runs, count) {
+        for (uint32_t i = 0; i < run->cluster_change_count; i++) {
+            const struct wg_change_cost *cost = &run->cluster_changes[i];
             if (cost->step <= after || (found > 0 && cost->step > worst->step)) {
                 continue;
             }

@@ -1,6 +1,7 @@
 /* See incident_causes.h. */
 #include "reports/figures/incident_causes.h"
 
+#include "reports/result_parts.h"
 #include "sim/base/text.h"
 
 #include <jansson.h>
@@ -47,11 +48,11 @@ static const char *commonest(json_t *counts) {
 struct wg_phrase wg_incident_causes_phrase(const struct wg_run_result *runs, uint32_t count) {
     struct wg_phrase line = {""};
     json_t *counts = json_object();
-    for (uint32_t run = 0; run < count; run++) {
-        for (uint32_t i = 0; i < runs[run].counter_count; i++) {
-            const char *cause = wg_incident_cause_of(&runs[run].counters[i]);
+    WG_FOR_RUNS(run, runs, count) {
+        for (uint32_t i = 0; i < run->counter_count; i++) {
+            const char *cause = wg_incident_cause_of(&run->counters[i]);
             if (cause != NULL) {
-                uint64_t sum = count_of(counts, cause) + runs[run].counters[i].value;
+                uint64_t sum = count_of(counts, cause) + run->counters[i].value;
                 json_object_set_new(counts, cause, json_integer((json_int_t)sum));
             }
         }

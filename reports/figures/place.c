@@ -6,6 +6,7 @@
 #include "reports/figures/usage.h"
 #include "reports/findings/finding.h"
 #include "reports/result_json.h"
+#include "reports/result_parts.h"
 #include "reports/verdict/limits.h"
 #include "sim/base/memory.h"
 
@@ -188,11 +189,15 @@ static void compare_with_others(const struct wg_named_figure *figure, const char
     }
 }
 
+bool wg_figure_has_places(const struct wg_named_figure *figure) {
+    return splitter_of(figure) != NULL;
+}
+
 struct wg_worst_place wg_worst_place_of(const struct wg_named_figure *figure,
                                         const struct wg_run_result *runs, uint32_t count,
                                         const char *exporter) {
     struct wg_worst_place worst = {.place = nowhere};
-    for (const struct wg_run_result *run = runs; run < runs + count; run++) {
+    WG_FOR_RUNS(run, runs, count) {
         struct wg_figure all = wg_figure_at(figure, run, (struct wg_place){0, -1, exporter});
         if (run->verdict != WG_SKIPPED && (worst.run == NULL || all.value > worst.value.value)) {
             worst.run = run;
@@ -308,9 +313,10 @@ json_t *wg_worst_places_json(const struct wg_run_result *runs, uint32_t count) {
     json_t *all = sim_must(json_object());
     for (uint32_t i = 0; i < wg_named_figure_count; i++) {
         const struct wg_named_figure *figure = &wg_named_figures[i];
-        struct wg_worst_place worst = wg_worst_place_of(figure, runs, count, NULL);
+        struct wg_worst_place worst =
+            wg_worst_place_of(figure, runs, wg_figure_has_places(figure) ? count : 0, NULL);
         struct wg_place at = worst.place;
-        if (splitter_of(figure) == NULL || worst.value.value == 0) {
+        if (worst.value.value == 0) {
             continue;
         }
         json_t *own = json_pack("{s:I, s:o*, s:o*, s:o*, s:I, s:s, s:b}", "seed",

@@ -23,6 +23,8 @@ struct wg_worst_place {
     bool has_other_partitions, has_other_exporters;
 };
 
+/* Whether it has parts by partition, broker or exporter. */
+bool wg_figure_has_places(const struct wg_named_figure *figure);
 /* Of one exporter or (NULL) of all. An exporter that only waited for another one yields to it. A
  * figure that is 0, or that has no parts, has an empty place. */
 struct wg_worst_place wg_worst_place_of(const struct wg_named_figure *figure,

@@ -52,10 +52,3 @@ void wg_step_times_from_json(const json_t *list, struct wg_run_result *run) {
         run->step_times[i] = time_of(json_array_get(list, i));
     }
 }
-
-void wg_step_times_free(struct wg_run_result *run) {
-    for (uint32_t i = 0; i < run->step_time_count; i++) {
-        free(run->step_times[i].label);
-    }
-    free(run->step_times);
-}

@@ -22,6 +22,5 @@ struct wg_step_time {
 /* A new reference. */
 struct json_t *wg_step_times_to_json(const struct wg_run_result *run);
 void wg_step_times_from_json(const struct json_t *list, struct wg_run_result *run);
-void wg_step_times_free(struct wg_run_result *run);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include "reports/figures/incident_causes.h"
 #include "reports/result_json.h"
+#include "reports/result_parts.h"
 #include "sim/base/memory.h"
 
 #include <inttypes.h>
@@ -123,8 +124,8 @@ struct wg_summary wg_summary_of(const struct wg_run_result *runs, uint32_t count
                                  .availability = wg_availability_summary_of(runs, count),
                                  .figures = wg_figures_zero()};
     const struct wg_figures unknown = {0};
-    for (uint32_t i = 0; i < count; i++) {
-        add_run(&summary, &runs[i]);
+    WG_FOR_RUNS(run, runs, count) {
+        add_run(&summary, run);
     }
     for (uint32_t i = 0; i < summary.exporter_count && summary.uncounted_runs > 0; i++) {
         wg_figures_add(&summary.exporters[i].figures, &unknown);

@@ -3,6 +3,7 @@
 
 #include "reports/fields.h"
 #include "reports/result_json.h"
+#include "reports/result.h"
 #include "sim/base/memory.h"
 
 #include <stdlib.h>
@@ -23,20 +24,7 @@ uint64_t wg_rejected_total(const struct wg_request_usage *requests) {
 }
 
 void wg_usage_free(struct wg_usage *usage) {
-    if (usage == NULL) {
-        return;
-    }
-    for (uint32_t i = 0; i < usage->backlog_count; i++) {
-        free(usage->backlogs[i].exporter);
-        free(usage->backlogs[i].waited_for);
-    }
-    for (uint32_t i = 0; i < usage->sink_count; i++) {
-        free(usage->sinks[i].exporter);
-    }
-    free(usage->sinks);
-    free(usage->backlogs);
-    free(usage->brokers);
-    free(usage);
+    wg_run_result_done(&(struct wg_run_result){.usage = usage});
 }
 
 /* --- writing ---------------------------------------------------------------------------------- */

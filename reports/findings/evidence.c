@@ -84,24 +84,37 @@ static const char *const fate_names[WG_FATES] = {NULL,
                                                  "not-synced",
                                                  "removed"};
 
-void wg_evidence_edit(struct wg_evidence *evidence, void (*edit)(const void *ctx, char *text),
-                      const void *ctx) {
-    for (const struct field *each = fields; evidence != NULL && each < FIELDS_END; each++) {
+char **wg_evidence_next_string(struct wg_evidence *evidence, size_t *index) {
+    while (evidence != NULL && fields + *index < FIELDS_END) {
+        const struct field *each = &fields[(*index)++];
         void *member = (char *)evidence + each->offset;
         if (each->type == STRING && *(char **)member != NULL) {
-            edit(ctx, *(char **)member);
+            return member;
         }
+    }
+    return NULL;
+}
+
+void wg_evidence_edit(struct wg_evidence *evidence, void (*edit)(const void *ctx, char *text),
+                      const void *ctx) {
+    size_t index = 0;
+    for (char **text; (text = wg_evidence_next_string(evidence, &index)) != NULL;) {
+        edit(ctx, *text);
     }
 }
 
-static void free_string(const void *ctx, char *text) {
-    (void)ctx;
-    free(text);
+struct wg_evidence *wg_evidence_copy(const struct wg_evidence *evidence) {
+    struct wg_evidence *copy = sim_must_alloc(sizeof *copy);
+    size_t index = 0;
+    *copy = *evidence;
+    for (char **text; (text = wg_evidence_next_string(copy, &index)) != NULL;) {
+        *text = sim_must_copy(*text);
+    }
+    return copy;
 }
 
 void wg_evidence_free(struct wg_evidence *evidence) {
-    wg_evidence_edit(evidence, free_string, NULL);
-    free(evidence);
+    wg_run_result_done(&(struct wg_run_result){.evidence = evidence});
 }
 
 json_t *wg_evidence_to_json(const struct wg_evidence *evidence) {

@@ -5,6 +5,7 @@
 #include "reports/figures/figures.h"
 #include "reports/findings/finding.h"
 #include "reports/findings/traits.h"
+#include "reports/result_parts.h"
 #include "sim/base/memory.h"
 
 #include <inttypes.h>
@@ -79,16 +80,16 @@ static uint64_t show_violations(struct wg_failure_group *group, const struct wg_
 
 struct wg_failure_groups wg_failure_groups_of(const struct wg_run_result *runs, uint32_t count) {
     struct wg_failure_groups groups = {0};
-    for (uint32_t i = 0; i < count; i++) {
-        if (wg_run_is_red(&runs[i])) {
-            add_run(&groups, &runs[i]);
+    WG_FOR_RUNS(run, runs, count) {
+        if (wg_run_is_red(run)) {
+            add_run(&groups, run);
         }
     }
     for (uint32_t i = 0; i < groups.count; i++) {
         struct wg_failure_group *group = &groups.all[i];
         group->not_shown = show_violations(group, group->example);
         for (uint32_t k = 0; k < group->run_count; k++) {
-            show_violations(group, group->runs[k]);
+            show_violations(group, wg_run_read(group->runs[k]));
         }
     }
     return groups;
@@ -117,7 +118,8 @@ static uint64_t damage_of(const struct wg_run_result *run) {
 const struct wg_run_result *wg_group_worst(const struct wg_failure_group *group) {
     const struct wg_run_result *worst = group->example;
     for (uint32_t i = 0; i < group->run_count; i++) {
-        worst = damage_of(group->runs[i]) > damage_of(worst) ? group->runs[i] : worst;
+        const struct wg_run_result *run = wg_run_read(group->runs[i]);
+        worst = damage_of(run) > damage_of(worst) ? run : worst;
     }
     return worst;
 }

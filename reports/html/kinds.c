@@ -6,6 +6,7 @@
 #include "reports/findings/finding.h"
 #include "reports/findings/traits.h"
 #include "reports/html/html.h"
+#include "reports/result_parts.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
 
@@ -91,8 +92,7 @@ static void count_seed(const struct wg_page *page, struct wg_kind *kind,
 
 static void count_runs(const struct wg_page *page, struct wg_kinds *kinds, bool before) {
     struct wg_runs runs = before ? page->before : page->runs;
-    for (uint32_t r = 0; r < runs.count; r++) {
-        const struct wg_run_result *run = &runs.all[r];
+    WG_FOR_RUNS(run, runs.all, runs.count) {
         if (run->verdict == WG_ERROR) {
             count_seed(page, kind_of(page, kinds, run, NULL), run, before);
         }

@@ -4,6 +4,7 @@
 #include "reports/compare/worst_moment.h"
 #include "reports/html/chart.h"
 #include "reports/moment.h"
+#include "reports/result_parts.h"
 #include "sim/base/memory.h"
 
 #include <stdlib.h>
@@ -105,7 +106,8 @@ static void put_row(const struct plot *plot, uint32_t row, FILE *out) {
     }
     /* Consecutive seeds are spread evenly, so the first ones show the shape. */
     for (uint32_t i = 0; i < group->run_count && i < POINTS_SHOWN; i++) {
-        struct wg_moment_point point = wg_moment_point_of(plot->series, &group->runs[i]);
+        struct wg_moment_point point =
+            wg_moment_point_of(plot->series, wg_run_read(&group->runs[i]));
         if (is_plotted(plot, point) && point.run != worst.run) {
             put_point(plot, point, 3, out);
         }
@@ -176,7 +178,7 @@ void wg_put_moment_plots(struct wg_runs runs, FILE *out) {
     struct wg_report group = {.runs = runs.all, .run_count = runs.count};
     const struct wg_run_result *example = wg_run_with_moments(&group);
     if (example != NULL) {
-        struct wg_series_set set = wg_series_of(&group, 1);
+        struct wg_series_set set = wg_series_by_moment(&group);
         put_plots(&set, example, (struct plot){.groups = &group, .group_count = 1}, out);
         wg_series_done(&set);
     }

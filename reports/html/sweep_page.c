@@ -9,6 +9,7 @@
 #include "reports/html/run_page.h"
 #include "reports/html/tables.h"
 #include "reports/html/usage.h"
+#include "reports/result_parts.h"
 #include "sim/base/text.h"
 
 #include <inttypes.h>
@@ -50,7 +51,7 @@ static void show_failing_scenarios(struct sweep *sweep) {
         const struct wg_run_result *first = NULL;
         bool is_shown = false;
         own = wg_runs_of(runs, runs.all[i].scenario);
-        for (const struct wg_run_result *run = own.all; run < own.all + own.count; run++) {
+        WG_FOR_RUNS(run, own.all, own.count) {
             first = first == NULL && wg_run_is_red(run) ? run : first;
             is_shown = is_shown || (wg_run_is_red(run) && is_in_full(sweep, run));
         }
@@ -80,7 +81,7 @@ static void survey(struct sweep *sweep, const struct wg_overview *overview) {
     struct wg_runs runs = sweep->page->runs;
     const struct wg_run_result *most = NULL;
     for (uint32_t i = 0; i < runs.count; i++) {
-        const struct wg_run_result *run = &runs.all[i];
+        const struct wg_run_result *run = wg_run_read(&runs.all[i]);
         sweep->scenarios += i == 0 || strcmp(run->scenario, run[-1].scenario) != 0;
         sweep->red += wg_run_is_red(run);
         if (run->verdict == WG_PASSED && (most == NULL || run->duplicates > most->duplicates)) {
@@ -150,7 +151,7 @@ static void put_red_seeds(const struct sweep *sweep) {
             sweep->red > SEEDS_SHOWN ? "first " : "",
             wg_counted(sweep->red > SEEDS_SHOWN ? SEEDS_SHOWN : sweep->red, "seed").text);
     for (uint32_t i = 0, shown = 0; i < runs.count && shown < SEEDS_SHOWN; i++) {
-        const struct wg_run_result *run = &runs.all[i];
+        const struct wg_run_result *run = wg_run_read(&runs.all[i]);
         if (wg_run_is_red(run)) {
             struct wg_kind kind = {.violation = wg_finding_of(run).violation};
             wg_html(sweep->out, "<li>%s%s", wg_sentence(wg_kind_phrase(&kind).text).text,

@@ -6,6 +6,7 @@
 #include "reports/html/availability.h"
 #include "reports/html/chart.h"
 #include "reports/overview/overview_parts.h"
+#include "reports/result_parts.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
 
@@ -113,8 +114,7 @@ static void put_histograms(struct wg_runs runs, FILE *out) {
     struct sample *samples = sim_must(calloc(runs.count + 1, sizeof *samples));
     for (size_t m = 0, shown = 0; m < sizeof measures / sizeof *measures; m++) {
         uint32_t count = 0, left_out = 0;
-        for (uint32_t i = 0; i < runs.count; i++) {
-            const struct wg_run_result *run = &runs.all[i];
+        WG_FOR_RUNS(run, runs.all, runs.count) {
             if (run->retention_count > 0 && measures[m].of(run) >= 0) { /* it came to its end */
                 samples[count++] = (struct sample){measures[m].of(run), wg_run_is_red(run)};
             } else {

@@ -8,6 +8,7 @@
 #include "reports/html/html.h"
 #include "reports/html/kinds.h"
 #include "reports/html/usage.h"
+#include "reports/result_parts.h"
 #include "reports/verdict/not_checked.h"
 #include "reports/verdict/steps.h"
 #include "reports/wording.h"
@@ -268,9 +269,9 @@ void wg_put_replicas(const struct wg_run_result *run, FILE *out) {
 void wg_put_services(const struct wg_run_result *runs, uint32_t count, FILE *out) {
     static const char prefix[] = "service.";
     json_t *most = json_object();
-    for (uint32_t r = 0; r < count; r++) {
-        for (uint32_t i = 0; i < runs[r].counter_count; i++) {
-            const struct wg_result_counter *counter = &runs[r].counters[i];
+    WG_FOR_RUNS(run, runs, count) {
+        for (uint32_t i = 0; i < run->counter_count; i++) {
+            const struct wg_result_counter *counter = &run->counters[i];
             if (strncmp(counter->name, prefix, sizeof prefix - 1) == 0 &&
                 (int64_t)counter->value > wg_int_field(most, counter->name)) {
                 json_object_set_new(most, counter->name, json_integer((json_int_t)counter->value));

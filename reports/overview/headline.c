@@ -4,11 +4,12 @@
 #include "reports/figures/availability_summary.h"
 #include "reports/figures/place.h"
 #include "reports/figures/usage.h"
+#include "reports/result_parts.h"
 
 /* The only broker whose disk was full in any of the runs; otherwise empty. */
 static struct wg_phrase only_full_disk(const struct wg_run_result *runs, uint32_t count) {
     uint32_t found = UINT32_MAX;
-    for (const struct wg_run_result *run = runs; run < runs + count; run++) {
+    WG_FOR_RUNS(run, runs, count) {
         for (uint32_t i = 0; run->usage != NULL && i < run->usage->broker_count; i++) {
             if (run->usage->brokers[i].full.periods > 0 && found != UINT32_MAX && found != i) {
                 return (struct wg_phrase){""};
@@ -21,8 +22,8 @@ static struct wg_phrase only_full_disk(const struct wg_run_result *runs, uint32_
 
 struct wg_phrase wg_full_disk_clause(const struct wg_run_result *runs, uint32_t count) {
     int64_t full_ns = 0;
-    for (uint32_t i = 0; i < count; i++) {
-        const struct wg_usage *usage = runs[i].usage;
+    WG_FOR_RUNS(run, runs, count) {
+        const struct wg_usage *usage = run->usage;
         full_ns = usage != NULL && usage->full.total_ns > full_ns ? usage->full.total_ns : full_ns;
     }
     struct wg_phrase disk = only_full_disk(runs, count);
@@ -33,9 +34,9 @@ struct wg_phrase wg_full_disk_clause(const struct wg_run_result *runs, uint32_t 
 static uint64_t worst_of(const char *name, const struct wg_run_result *runs, uint32_t count) {
     const struct wg_named_figure *figure = wg_figure_named(name);
     struct wg_figure worst = {0};
-    for (uint32_t i = 0; i < count; i++) {
-        if (count == 1 || !runs[i].drawn) {
-            worst = wg_figure_max(worst, wg_figure_read(figure, &runs[i], NULL));
+    WG_FOR_RUNS(run, runs, count) {
+        if (count == 1 || !run->drawn) {
+            worst = wg_figure_max(worst, wg_figure_read(figure, run, NULL));
         }
     }
     return worst.value;
@@ -43,9 +44,9 @@ static uint64_t worst_of(const char *name, const struct wg_run_result *runs, uin
 
 static bool has_long_disruption(const struct wg_run_result *runs, uint32_t count) {
     bool found = false;
-    for (uint32_t i = 0; i < count; i++) {
-        if ((count == 1 || !runs[i].drawn) && runs[i].availability != NULL) {
-            int64_t ns = runs[i].availability->longest_disruption_ns;
+    WG_FOR_RUNS(run, runs, count) {
+        if ((count == 1 || !run->drawn) && run->availability != NULL) {
+            int64_t ns = run->availability->longest_disruption_ns;
             found = found || ns == WG_UNKNOWN_TIME || (uint64_t)ns >= WG_NOTABLE_OUTAGE_NS;
         }
     }

@@ -3,6 +3,7 @@
 
 #include "reports/figures/figures.h"
 #include "reports/findings/traits.h"
+#include "reports/result_parts.h"
 #include "reports/verdict/limits.h"
 #include "reports/wording.h"
 
@@ -53,7 +54,7 @@ static bool has_limit_on_loss(const struct wg_run_result *run) {
 static const struct wg_result_violation *add_loss(struct wg_overview *overview,
                                                   const struct wg_report *part) {
     struct wg_range lost = {0};
-    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
         if (run->verdict == WG_PASSED) {
             wg_range_add(&lost, run, wg_run_figures(run, NULL).of[WG_FIGURE_LOST]);
         }
@@ -84,7 +85,7 @@ static const struct wg_result_violation *add_loss(struct wg_overview *overview,
 /* Drawn scenarios tolerate too many different things for a row each. */
 static void add_tolerating_runs(struct wg_overview *overview, const struct wg_report *part) {
     uint32_t runs = 0;
-    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
         bool tolerates = false;
         for (uint32_t i = 0; i < run->violation_count; i++) {
             tolerates = tolerates || run->violations[i].tolerated != NULL;
@@ -103,9 +104,9 @@ void wg_add_accepted(struct wg_overview *overview, const struct wg_report *part)
         add_tolerating_runs(overview, part);
         return;
     }
-    for (uint32_t r = 0; r < part->run_count; r++) {
-        for (uint32_t i = 0; i < part->runs[r].violation_count; i++) {
-            const struct wg_result_violation *each = &part->runs[r].violations[i];
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
+        for (uint32_t i = 0; i < run->violation_count; i++) {
+            const struct wg_result_violation *each = &run->violations[i];
             bool is_quoted = quoted != NULL && quoted->tolerated != NULL &&
                              each->tolerated != NULL &&
                              strcmp(quoted->tolerated, each->tolerated) == 0;
@@ -132,8 +133,7 @@ static bool accepts_violation(const struct wg_run_result *run) {
 static struct wg_phrase accepting_scenarios(const struct wg_report *report) {
     const char *names[SCENARIOS_NAMED], *last = NULL;
     uint32_t count = 0;
-    for (const struct wg_run_result *run = report->runs; run < report->runs + report->run_count;
-         run++) {
+    WG_FOR_RUNS(run, report->runs, report->run_count) {
         if ((last == NULL || strcmp(last, run->scenario) != 0) && accepts_violation(run)) {
             last = run->scenario;
             if (count++ < SCENARIOS_NAMED) {

@@ -5,6 +5,7 @@
 #include "reports/figures/place.h"
 #include "reports/findings/replay_line.h"
 #include "reports/figures/summary.h"
+#include "reports/result_parts.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -75,7 +76,7 @@ static bool has_fault(const struct fault_group *faults, const struct wg_availabi
 static void add_recovery(struct wg_phrase *text, const struct wg_report *part,
                          const struct fault_group *faults, enum wg_activity activity) {
     struct wg_figure from_start = {0, true}, from_end = {0, true};
-    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
         for (uint32_t i = 0; run->availability && i < run->availability->recovery_count; i++) {
             const struct wg_recovery *own = &run->availability->recoveries[i];
             if (faults == NULL || has_fault(faults, run->availability, i)) {
@@ -117,8 +118,7 @@ static void add_outages(struct wg_overview *overview, const struct wg_report *pa
     struct wg_range faults = {0};
     uint32_t starts = 0;
     bool is_scripted = true;
-    for (const struct wg_run_result *each = part->runs; each < part->runs + part->run_count;
-         each++) {
+    WG_FOR_RUNS(each, part->runs, part->run_count) {
         const struct wg_availability *all = each->availability;
         if (all != NULL) {
             wg_range_add(&faults, each,

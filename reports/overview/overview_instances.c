@@ -1,5 +1,6 @@
 /* The parts of a summary about instances that were created twice, banned or cancelled by Waggle. */
 #include "reports/overview/overview_parts.h"
+#include "reports/result_parts.h"
 
 struct wg_phrase wg_created_twice_phrase(const struct wg_report *part) {
     struct wg_range range = wg_named_range(part, "createdTwice");
@@ -20,9 +21,9 @@ struct wg_phrase wg_instance_fates_phrase(const struct wg_report *part) {
     struct wg_phrase text = {""};
     for (size_t i = 0; i < sizeof fates / sizeof *fates; i++) {
         struct wg_range range = {0};
-        for (uint32_t r = 0; r < part->run_count; r++) {
-            uint64_t count = wg_run_counter(&part->runs[r], fates[i].counter).value;
-            wg_range_add(&range, &part->runs[r], (struct wg_figure){count, true});
+        WG_FOR_RUNS(run, part->runs, part->run_count) {
+            uint64_t count = wg_run_counter(run, fates[i].counter).value;
+            wg_range_add(&range, run, (struct wg_figure){count, true});
         }
         if (range.most > 0) {
             wg_phrase_add(&text, "%s%s%s %s", text.text[0] == '\0' ? "" : "; ",

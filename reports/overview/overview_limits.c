@@ -4,6 +4,7 @@
 #include "reports/findings/failure_sentence.h"
 #include "reports/figures/leading_cause.h"
 #include "reports/findings/traits.h"
+#include "reports/result_parts.h"
 #include "reports/scenario_line.h"
 #include "reports/verdict/sometimes.h"
 #include "sim/base/memory.h"
@@ -55,7 +56,7 @@ static void add_value(struct outcomes *outcomes, const struct wg_run_result *run
 static struct outcomes outcomes_of(const struct wg_report *part) {
     struct outcomes outcomes = {0};
     for (uint32_t r = 0; r < part->run_count && !wg_scenarios_vary(part); r++) {
-        for (uint32_t i = 0; i < part->runs[r].limit_count; i++) {
+        for (uint32_t i = 0; i < wg_run_read(&part->runs[r])->limit_count; i++) {
             add_value(&outcomes, &part->runs[r], &part->runs[r].limits[i]);
         }
     }

@@ -4,6 +4,7 @@
 #include "reports/figures/figures.h"
 #include "reports/figures/place.h"
 #include "reports/figures/usage.h"
+#include "reports/result_parts.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -19,7 +20,7 @@ static const struct wg_named_figure *figure_of_kind(enum wg_figure_kind kind) {
 static struct wg_place only_place(const struct wg_report *part,
                                   const struct wg_named_figure *figure) {
     struct wg_place only = wg_worst_place_of(figure, part->runs, part->run_count, NULL).place;
-    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
         struct wg_worst_place own = wg_worst_place_of(figure, run, 1, NULL);
         if (own.place.exporter == NULL) {
             continue;
@@ -78,7 +79,7 @@ static struct wg_phrase describe(const struct wg_worst_place *worst) {
 }
 
 static bool is_broken(const struct wg_report *part, const char *name) {
-    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
         for (uint32_t i = 0; i < run->limit_count; i++) {
             const struct wg_limit *own = &run->limits[i];
             if (own->value.value > own->max && strcmp(own->name, name) == 0) {
@@ -115,6 +116,9 @@ void wg_add_places(struct wg_overview *overview, const struct wg_report *part) {
     uint32_t listed = 0;
     for (uint32_t i = 0; i < wg_named_figure_count && !wg_scenarios_vary(part); i++) {
         const struct wg_named_figure *figure = &wg_named_figures[i];
+        if (!wg_figure_has_places(figure)) {
+            continue;
+        }
         struct wg_worst_place worst = wg_worst_place_of(figure, part->runs, part->run_count, NULL);
         struct wg_phrase place = worst.value.value > 0 ? describe(&worst) : (struct wg_phrase){""};
         if (place.text[0] == '\0' || !needs_place(overview, part, figure, place) ||

@@ -5,6 +5,7 @@
 #include "reports/figures/accounting.h"
 #include "reports/figures/expiry.h"
 #include "reports/figures/usage.h"
+#include "reports/result_parts.h"
 
 #include <string.h>
 
@@ -17,7 +18,7 @@ static const char *at_worst(const struct wg_report *part) {
 /* Of the run that discarded most; NULL if none discarded any. */
 static const struct wg_accounting *most_discarded(const struct wg_report *part) {
     struct wg_range range = {0};
-    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
         if (run->accounting != NULL) {
             wg_range_add(&range, run, (struct wg_figure){run->accounting->discards.records, true});
         }
@@ -88,8 +89,8 @@ static bool expires_sooner(const struct wg_expiry *a, const struct wg_expiry *b)
 
 const struct wg_growth *wg_worst_expiry(const struct wg_report *part, uint32_t exporter) {
     const struct wg_growth *worst = NULL;
-    for (uint32_t i = 0; i < part->run_count; i++) {
-        const struct wg_usage *usage = part->runs[i].usage;
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
+        const struct wg_usage *usage = run->usage;
         if (usage != NULL && exporter < usage->sink_count &&
             (worst == NULL || expires_sooner(&usage->sinks[exporter].expiry, &worst->expiry))) {
             worst = &usage->sinks[exporter];

@@ -5,6 +5,7 @@
 #include "reports/figures/cluster_changes.h"
 #include "reports/figures/step_times.h"
 #include "reports/figures/usage.h"
+#include "reports/result_parts.h"
 
 #define NOTABLE_STEP_NS INT64_C(2000000000)
 #define STEPS_LISTED 4u
@@ -37,7 +38,7 @@ static int64_t most_leaders(const struct wg_step_time *time) {
 static const struct wg_step_time *worst_of(const struct wg_report *part,
                                            const struct wg_step_time *worst,
                                            int64_t (*value_of)(const struct wg_step_time *)) {
-    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
         for (uint32_t i = 0; i < run->step_time_count; i++) {
             const struct wg_step_time *own = &run->step_times[i];
             worst = own->step == worst->step && value_of(own) > value_of(worst) ? own : worst;
@@ -110,7 +111,7 @@ static void add_leaders(struct wg_overview *overview, const struct wg_report *pa
 static void add_restarts(struct wg_overview *overview, const struct wg_report *part) {
     const struct wg_restart *slowest = NULL;
     bool are_several = part->run_count > 1;
-    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
         for (uint32_t i = 0; run->availability && i < run->availability->restart_count; i++) {
             const struct wg_restart *own = &run->availability->restarts[i];
             are_several = are_several || i > 0;
@@ -131,7 +132,7 @@ static void add_restarts(struct wg_overview *overview, const struct wg_report *p
 static void add_incidents(struct wg_overview *overview, const struct wg_report *part) {
     const struct wg_result_latency *slowest = NULL;
     bool are_all_marked = true;
-    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
         for (uint32_t i = 0; i < run->latency_count; i++) {
             const struct wg_result_latency *own = &run->latencies[i];
             are_all_marked = are_all_marked && own->unmarked_incidents == 0;

@@ -2,6 +2,7 @@
 #include "reports/overview/overview_parts.h"
 
 #include "reports/figures/summary.h"
+#include "reports/result_parts.h"
 #include "reports/wording.h"
 
 #include <string.h>
@@ -27,10 +28,10 @@ void wg_range_add(struct wg_range *range, const struct wg_run_result *run, struc
 struct wg_range wg_records_range(const struct wg_report *part, enum wg_figure_kind kind,
                                  const char *exporter) {
     struct wg_range range = {0};
-    for (uint32_t i = 0; i < part->run_count; i++) {
-        struct wg_figures figures = wg_run_figures(&part->runs[i], exporter);
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
+        struct wg_figures figures = wg_run_figures(run, exporter);
         figures.of[WG_FIGURE_SKIPPED].value -= figures.skipped_by_design;
-        wg_range_add(&range, &part->runs[i], figures.of[kind]);
+        wg_range_add(&range, run, figures.of[kind]);
     }
     return range;
 }
@@ -38,8 +39,8 @@ struct wg_range wg_records_range(const struct wg_report *part, enum wg_figure_ki
 struct wg_range wg_named_range(const struct wg_report *part, const char *figure) {
     const struct wg_named_figure *named = wg_figure_named(figure);
     struct wg_range range = {0};
-    for (uint32_t i = 0; i < part->run_count; i++) {
-        wg_range_add(&range, &part->runs[i], wg_figure_read(named, &part->runs[i], NULL));
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
+        wg_range_add(&range, run, wg_figure_read(named, run, NULL));
     }
     return range;
 }
@@ -72,7 +73,7 @@ struct wg_phrase wg_duplicate_causes(const struct wg_run_result *runs, uint32_t 
                                      const char *exporter) {
     bool occurred[WG_CAUSE_COUNT] = {false};
     uint32_t total = 0, named = 0;
-    for (const struct wg_run_result *run = runs; run < runs + count; run++) {
+    WG_FOR_RUNS(run, runs, count) {
         for (uint32_t i = 0; i < run->export_count; i++) {
             bool is_wanted = exporter == NULL || strcmp(exporter, run->exports[i].exporter) == 0;
             for (uint32_t cause = 0; is_wanted && cause < WG_CAUSE_COUNT; cause++) {

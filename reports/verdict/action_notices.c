@@ -1,6 +1,7 @@
 /* Turns missing evidence about faults, steps, backups and load into notices (action_notices.h). */
 #include "reports/verdict/action_notices.h"
 
+#include "reports/result_parts.h"
 #include "reports/verdict/actions.h"
 #include "reports/verdict/limits.h"
 #include "reports/verdict/run_notices.h"
@@ -48,12 +49,12 @@ static const struct wg_action *same_in(const struct wg_run_result *run,
 static struct tally tally_of(const struct wg_report *part, const struct wg_run_result *first,
                              uint32_t index, enum wg_load needed) {
     struct tally tally = {.action = &first->actions[index], .run = first};
-    for (uint32_t i = 0; i < part->run_count; i++) {
-        const struct wg_action *own = same_in(&part->runs[i], tally.action, index);
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
+        const struct wg_action *own = same_in(run, tally.action, index);
         if (own != NULL) {
             if (own->acted && tally.acted == 0) {
                 tally.action = own;
-                tally.run = &part->runs[i];
+                tally.run = run;
             }
             tally.runs++;
             tally.acted += own->acted;
@@ -268,7 +269,7 @@ bool wg_fault_hit_elsewhere(const struct wg_notice *notice, const struct wg_repo
                      strncmp(notice->topic, WG_IDLE_FAULT_COUNTERS,
                              strlen(WG_IDLE_FAULT_COUNTERS)) == 0;
     for (uint32_t i = 0; is_listed && i < other->run_count; i++) {
-        if (has_hit(&other->runs[i], notice->topic)) {
+        if (has_hit(wg_run_read(&other->runs[i]), notice->topic)) {
             return true;
         }
     }
@@ -319,7 +320,7 @@ static bool needs_load(const struct wg_action *action) {
 
 static bool has_missed_all_bursts(const struct wg_report *part, bool only_starts_count) {
     bool has_missed = false;
-    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
         for (uint32_t i = 0; i < run->action_count; i++) {
             const struct wg_action *own = &run->actions[i];
             bool missed = own->missed_bursts || (only_starts_count && own->began_between_bursts);

@@ -95,10 +95,3 @@ void wg_actions_from_json(const json_t *list, struct wg_run_result *run) {
                          json_is_true(json_object_get(object, "began_between_bursts"))});
     }
 }
-
-void wg_actions_free(struct wg_run_result *run) {
-    for (uint32_t i = 0; i < run->action_count; i++) {
-        free((void *)run->actions[i].name);
-    }
-    free(run->actions);
-}

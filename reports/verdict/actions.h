@@ -49,6 +49,5 @@ const struct wg_action *wg_action_find(const struct wg_run_result *run, enum wg_
 struct json_t *wg_actions_to_json(const struct wg_run_result *run);
 /* Leaves out entries of an unknown kind. `list` may be NULL. */
 void wg_actions_from_json(const struct json_t *list, struct wg_run_result *run);
-void wg_actions_free(struct wg_run_result *run);
 
 #endif

@@ -1,6 +1,7 @@
 /* See avoided_faults.h. */
 #include "reports/verdict/avoided_faults.h"
 
+#include "reports/result_parts.h"
 #include "reports/verdict/action_notices.h"
 #include "reports/verdict/actions.h"
 #include "reports/verdict/run_notices.h"
@@ -16,7 +17,7 @@ static bool overlaps(const struct wg_action *a, const struct wg_action *b) {
 
 /* A fault that only missed the load was not avoided. Older results cannot show that. */
 static bool had_load(const struct wg_report *part, const char *name) {
-    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
         const struct wg_action *load = wg_action_find(run, WG_ACTION_WORKLOAD);
         for (uint32_t i = 0; i < run->action_count; i++) {
             const struct wg_action *own = &run->actions[i];
@@ -36,7 +37,7 @@ static struct wg_phrase fault_of(const struct wg_notice *notice) {
 }
 
 static bool uses_simulated_sink(const struct wg_report *part) {
-    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
         for (uint32_t i = 0; i < run->export_count; i++) {
             if (run->exports[i].sink == WG_SINK_SIMULATED && run->exports[i].delivered > 0) {
                 return true;

@@ -1,6 +1,7 @@
 /* See limit_lines.h. */
 #include "reports/verdict/limit_lines.h"
 
+#include "reports/result_parts.h"
 #include "reports/verdict/not_checked.h"
 #include "reports/figures/summary.h"
 #include "reports/text.h"
@@ -119,7 +120,7 @@ void wg_print_limits(const struct wg_report *report, FILE *out) {
     struct wg_run_result *runs = sim_must_zeros(report->run_count * sizeof *runs);
     struct wg_report shown = *report;
     for (uint32_t i = 0; i < report->run_count; i++) {
-        runs[i] = with_kept_limits(&selection, &report->runs[i]);
+        runs[i] = with_kept_limits(&selection, wg_run_read(&report->runs[i]));
     }
     shown.runs = runs;
     shown.lists_limits = true;

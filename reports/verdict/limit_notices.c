@@ -5,6 +5,7 @@
 #include "reports/figures/expiry.h"
 #include "reports/figures/step_times.h"
 #include "reports/figures/usage.h"
+#include "reports/result_parts.h"
 #include "reports/verdict/actions.h"
 #include "reports/verdict/limits.h"
 #include "reports/verdict/warnings.h"
@@ -120,7 +121,7 @@ static void add_late_catch_up(struct wg_notices *notices, const struct wg_run_re
 /* --- figures that could not move -------------------------------------------------------------- */
 
 static bool has_any_expired(const struct wg_report *part, const char *exporter) {
-    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
         for (uint32_t i = 0; run->usage != NULL && i < run->usage->sink_count; i++) {
             const struct wg_growth *sink = &run->usage->sinks[i];
             if (sink->expiry.documents > 0 && strcmp(sink->exporter, exporter) == 0) {
@@ -153,7 +154,7 @@ static void add_sink(struct wg_notices *notices, const struct wg_report *part,
 }
 
 static bool has_any_snapshot(const struct wg_report *part) {
-    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
         const struct wg_limit *limit = met_limit(run, on_snapshots, NULL);
         if (limit != NULL && limit->value.value > 0) {
             return true;
@@ -243,7 +244,7 @@ static void add_of_run(struct wg_notices *notices, const struct wg_run_result *r
 
 void wg_notices_add_doubtful_limits(struct wg_notices *notices, const struct wg_report *part) {
     const struct wg_run_result *passed = NULL;
-    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
         add_of_run(notices, run);
         passed = passed == NULL && run->verdict == WG_PASSED ? run : passed;
     }

@@ -147,12 +147,3 @@ void wg_limits_from_json(const json_t *list, struct wg_run_result *run) {
                      .max = has_max ? wg_count_field(object, "max") : WG_NO_MAXIMUM});
     }
 }
-
-void wg_limits_free(struct wg_run_result *run) {
-    for (uint32_t i = 0; i < run->limit_count; i++) {
-        free(run->limits[i].name);
-        free(run->limits[i].exporter);
-        free(run->limits[i].detail);
-    }
-    free(run->limits);
-}

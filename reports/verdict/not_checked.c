@@ -3,6 +3,7 @@
 
 #include "reports/result_json.h"
 #include "reports/figures/summary.h"
+#include "reports/result_parts.h"
 #include "reports/wording.h"
 #include "sim/base/capabilities.h"
 #include "sim/base/memory.h"
@@ -50,7 +51,7 @@ static void add(struct sums *sums, const char *scenario, uint32_t run,
 static struct sums sums_of(const struct wg_run_result *runs, uint32_t count) {
     struct sums sums = {0};
     for (uint32_t r = 0; r < count; r++) {
-        for (uint32_t i = 0; i < runs[r].not_checked_count; i++) {
+        for (uint32_t i = 0; i < wg_run_read(&runs[r])->not_checked_count; i++) {
             struct wg_result_not_checked entry = runs[r].not_checked[i];
             entry.exporter = count > 1 && wg_has_drawn_exporters(&runs[r]) ? NULL : entry.exporter;
             add(&sums, runs[r].scenario, r, &entry);
@@ -107,7 +108,7 @@ static struct sums excused_in(const struct wg_run_result *runs, uint32_t count,
                               bool (*is_wanted)(const char *check)) {
     struct sums sums = {0};
     for (uint32_t r = 0; r < count; r++) {
-        for (uint32_t i = 0; i < runs[r].excused_count; i++) {
+        for (uint32_t i = 0; i < wg_run_read(&runs[r])->excused_count; i++) {
             if (is_wanted == NULL || is_wanted(runs[r].excused[i].check)) {
                 add(&sums, NULL, r, &runs[r].excused[i]);
             }
@@ -191,9 +192,9 @@ const char *wg_remedy_for_skipped(const struct wg_result_not_checked *entry) {
 
 struct wg_phrase wg_not_checked_phrase(const struct wg_run_result *runs, uint32_t count) {
     const char *only = NULL;
-    for (uint32_t r = 0; r < count; r++) {
-        for (uint32_t i = 0; i < runs[r].not_checked_count; i++) {
-            const char *check = runs[r].not_checked[i].check;
+    WG_FOR_RUNS(run, runs, count) {
+        for (uint32_t i = 0; i < run->not_checked_count; i++) {
+            const char *check = run->not_checked[i].check;
             if (wg_check_is_capability(check)) {
                 continue;
             }

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "reports/result_parts.h"
 #include "sim/base/memory.h"
 
 #define FAULT_PREFIX "fault.effect."
@@ -45,13 +46,14 @@ static void add_fault(struct wg_reached *reached, const struct wg_result_counter
 }
 
 void wg_reached_add(struct wg_reached *reached, struct wg_run_result *run) {
+    wg_run_read(run);
     for (uint32_t i = 0; i < run->counter_count; i++) {
         add_fault(reached, &run->counters[i]);
     }
     add_numbers(reached, WG_REACHED_SITUATIONS, run->situations, run->situation_count);
     add_numbers(reached, WG_REACHED_JUDGES, run->judged, run->judged_count);
-    free(run->situations);
-    free(run->judged);
+    sim_offload_free(run->situations);
+    sim_offload_free(run->judged);
     run->situations = run->judged = NULL;
     run->situation_count = run->judged_count = 0;
 }

@@ -5,6 +5,7 @@
 #include "reports/findings/failure.h"
 #include "reports/findings/traits.h"
 #include "reports/overview/headline.h"
+#include "reports/result_parts.h"
 #include "reports/verdict/action_notices.h"
 #include "reports/verdict/avoided_faults.h"
 #include "reports/verdict/actions.h"
@@ -110,7 +111,7 @@ static void add_step(void *ctx, const struct wg_step_issue *issue, const char *l
         notice.label = "step";
         notice.brief = brief.text;
     }
-    for (const struct wg_run_result *run = part->runs; run < reading->end; run++) {
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
         notice.runs += has_missed_step(run, issue->step);
     }
     add(reading, notice);
@@ -140,7 +141,7 @@ static uint64_t counter_for(const struct wg_run_result *run, const char *name,
 
 static bool has_ever_fired(const struct reading *reading, const char *fault) {
     const struct wg_run_result *run = reading->part->runs;
-    while (run < reading->end && counter_of(run, FIRED_FAULTS, fault) == 0) {
+    while (run < reading->end && counter_of(wg_run_read(run), FIRED_FAULTS, fault) == 0) {
         run++;
     }
     return run < reading->end;
@@ -186,7 +187,7 @@ static struct wg_phrase share_of(const struct reading *reading, uint32_t runs) {
 
 static uint32_t runs_with(const struct reading *reading, const char *counter) {
     uint32_t runs = 0;
-    for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
+    WG_FOR_RUNS(run, reading->part->runs, reading->part->run_count) {
         runs += counter_of(run, "", counter) > 0;
     }
     return runs;
@@ -215,7 +216,7 @@ static void add_idle_nemesis(struct reading *reading, uint32_t idle, struct wg_p
 static void add_nemesis(struct reading *reading) {
     struct wg_phrase skipped = {""};
     uint32_t idle = runs_with(reading, WG_IDLE_NEMESIS_COUNTER);
-    for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
+    WG_FOR_RUNS(run, reading->part->runs, reading->part->run_count) {
         skipped = skipped.text[0] == '\0' ? skipped_faults(reading, run, idle > 0) : skipped;
     }
     if (idle > 0) {
@@ -261,7 +262,7 @@ static void add_idle_fault(struct reading *reading, const char *counter) {
 
 /* For results without actions, which count only by kind. */
 static void add_idle_faults(struct reading *reading) {
-    for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
+    WG_FOR_RUNS(run, reading->part->runs, reading->part->run_count) {
         for (uint32_t i = 0; i < run->counter_count; i++) {
             const char *name = run->counters[i].name;
             if (strncmp(name, WG_IDLE_FAULT_COUNTERS, strlen(WG_IDLE_FAULT_COUNTERS)) == 0 &&
@@ -301,7 +302,7 @@ static void add_missed_faults(struct reading *reading, const struct wg_run_resul
 /* --- exporters -------------------------------------------------------------------------------- */
 
 static bool was_always_idle(const struct reading *reading, const char *exporter) {
-    for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
+    WG_FOR_RUNS(run, reading->part->runs, reading->part->run_count) {
         for (uint32_t i = 0; i < run->export_count; i++) {
             const struct wg_result_export *row = &run->exports[i];
             if (strcmp(row->exporter, exporter) == 0 && row->delivered > row->added.delivered) {
@@ -328,7 +329,7 @@ static void add_idle_exporter(struct reading *reading, const char *exporter,
 
 static bool was_always_empty(const struct reading *reading, const char *exporter) {
     uint32_t runs = 0;
-    for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
+    WG_FOR_RUNS(run, reading->part->runs, reading->part->run_count) {
         runs += counter_for(run, sim_counter_empty_states, exporter) > 0;
     }
     return runs == runs_made(reading);
@@ -367,7 +368,7 @@ static void add_warning(struct reading *reading, struct wg_phrase topic, struct 
 /* A notice about a limit without load says the same more precisely. */
 static bool are_faults_always_late(const struct reading *reading) {
     uint32_t late_runs = 0;
-    for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
+    WG_FOR_RUNS(run, reading->part->runs, reading->part->run_count) {
         for (uint32_t i = 0; i < run->warnings.count; i++) {
             late_runs += strcmp(run->warnings.all[i].kind, WG_WARNING_LATE_FAULTS) == 0;
         }
@@ -467,7 +468,7 @@ static struct wg_phrase first_two_words(const char *text) {
 /* Whether every run has skipped that check for that reason. A violation may be the cause. */
 static bool was_always_skipped(const struct reading *reading,
                                const struct wg_result_not_checked *entry) {
-    for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
+    WG_FOR_RUNS(run, reading->part->runs, reading->part->run_count) {
         bool is_unchecked = run->verdict == WG_SKIPPED;
         for (uint32_t i = 0; i < run->not_checked_count; i++) {
             const struct wg_result_not_checked *own = &run->not_checked[i];
@@ -551,7 +552,7 @@ static bool has_expected_failure(const struct wg_run_result *run, const char *ex
 /* By Waggle or by the user's assertions, in any run. A scenario that expects a violation of the
  * exporter or the cluster claims nothing about the output. */
 static bool was_output_read(const struct reading *reading, const char *exporter) {
-    for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
+    WG_FOR_RUNS(run, reading->part->runs, reading->part->run_count) {
         if (has_expected_failure(run, exporter) ||
             counter_for(run, sim_counter_assertions_run, exporter) > 0) {
             return true;
@@ -623,7 +624,7 @@ static bool add_checks(struct reading *reading, const struct wg_run_result *run)
 
 static void add_all_checks(struct reading *reading) {
     uint32_t incomplete = 0;
-    for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
+    WG_FOR_RUNS(run, reading->part->runs, reading->part->run_count) {
         incomplete += add_checks(reading, run);
         if (run->stopped != NULL) {
             struct wg_phrase text =
@@ -659,7 +660,7 @@ static void add_unknown(struct reading *reading, struct wg_phrase figure) {
 
 /* Those that the scenario asks about: figures with a limit, or about its steps and exporters. */
 static void add_unknown_figures(struct reading *reading) {
-    for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
+    WG_FOR_RUNS(run, reading->part->runs, reading->part->run_count) {
         for (uint32_t i = 0; i < run->limit_count; i++) {
             if (!run->limits[i].value.known && !wg_limit_held(&run->limits[i])) {
                 add_unknown(reading, wg_phrase("the %s", run->limits[i].name));

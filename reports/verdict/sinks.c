@@ -2,6 +2,8 @@
  * the first of them with that exporter tells of it. */
 #include "reports/verdict/sinks.h"
 
+#include "reports/result_parts.h"
+
 #include <string.h>
 
 static bool is_unseen(const struct wg_run_result *run, const char *exporter) {
@@ -33,7 +35,7 @@ void wg_unseen_sinks(const struct wg_report *report,
                      void (*each)(const char *scenario, const char *exporter, FILE *out),
                      FILE *out) {
     for (uint32_t i = 0; i < report->run_count; i++) {
-        const struct wg_run_result *run = &report->runs[i];
+        const struct wg_run_result *run = wg_run_read(&report->runs[i]);
         const char *last = "";
         for (uint32_t k = 0; k < run->export_count; k++) {
             const struct wg_result_export *export = &run->exports[k];

@@ -1,4 +1,5 @@
 /* See sometimes.h. */
+#include "reports/result_parts.h"
 #include "reports/scenario_line.h"
 #include "reports/verdict/sometimes.h"
 
@@ -6,7 +7,7 @@
 
 uint32_t wg_runs_meeting(const struct wg_report *part, const struct wg_limit *limit) {
     uint32_t count = 0;
-    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
         for (uint32_t i = 0; i < run->limit_count; i++) {
             count += wg_limit_is_same(&run->limits[i], limit) && run->limits[i].value.value > 0;
         }

@@ -4,6 +4,7 @@
 #include "reports/figures/cluster_changes.h"
 #include "reports/fields.h"
 #include "reports/result_json.h"
+#include "reports/result_parts.h"
 #include "sim/base/memory.h"
 
 #include <stdlib.h>
@@ -45,9 +46,9 @@ static void add(struct groups *groups, const char *scenario, const struct wg_ste
 
 static struct groups groups_of(const struct wg_run_result *runs, uint32_t count) {
     struct groups groups = {0};
-    for (uint32_t r = 0; r < count; r++) {
-        for (uint32_t i = 0; i < runs[r].step_issue_count && (count == 1 || !runs[r].drawn); i++) {
-            add(&groups, runs[r].scenario, &runs[r].step_issues[i]);
+    WG_FOR_RUNS(run, runs, count) {
+        for (uint32_t i = 0; i < run->step_issue_count && (count == 1 || !run->drawn); i++) {
+            add(&groups, run->scenario, &run->step_issues[i]);
         }
     }
     return groups;
@@ -177,12 +178,4 @@ void wg_step_issues_from_json(const json_t *list, struct wg_run_result *run) {
             }
         }
     }
-}
-
-void wg_step_issues_free(struct wg_run_result *run) {
-    for (uint32_t i = 0; i < run->step_issue_count; i++) {
-        free(run->step_issues[i].name);
-        free(run->step_issues[i].reason);
-    }
-    free(run->step_issues);
 }

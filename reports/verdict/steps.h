@@ -50,6 +50,5 @@ struct wg_phrase wg_steps_phrase(const struct wg_run_result *runs, uint32_t coun
 /* A new reference. */
 struct json_t *wg_step_issues_to_json(const struct wg_run_result *run);
 void wg_step_issues_from_json(const struct json_t *list, struct wg_run_result *run);
-void wg_step_issues_free(struct wg_run_result *run);
 
 #endif

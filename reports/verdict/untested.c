@@ -3,6 +3,7 @@
 
 #include "reports/fields.h"
 #include "reports/result_json.h"
+#include "reports/result_parts.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 
@@ -67,14 +68,6 @@ void wg_untested_from_json(const json_t *list, struct wg_run_result *run) {
     }
 }
 
-void wg_untested_free(struct wg_run_result *run) {
-    for (uint32_t i = 0; i < run->untested_count; i++) {
-        free((void *)run->untested[i].scope.exporter);
-        free((void *)run->untested[i].reason);
-    }
-    free(run->untested);
-}
-
 static bool covers(const struct wg_gap_scope *entry, const struct wg_gap_scope *gap) {
     return entry->name == gap->name && (entry->step == 0 || entry->step == gap->step) &&
            (entry->fault == 0 || entry->fault == gap->fault) &&
@@ -84,7 +77,7 @@ static bool covers(const struct wg_gap_scope *entry, const struct wg_gap_scope *
 
 /* NULL if it is not tolerated. Skipped and crashed runs have no entries. */
 static const char *reason_for(const struct wg_report *part, const struct wg_gap_scope *gap) {
-    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
         for (uint32_t i = 0; i < run->untested_count; i++) {
             if (covers(&run->untested[i].scope, gap)) {
                 return run->untested[i].reason;

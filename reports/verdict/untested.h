@@ -24,7 +24,6 @@ void wg_untested_add(struct wg_run_result *run, struct wg_untested entry);
 struct json_t *wg_untested_to_json(const struct wg_run_result *run);
 /* Leaves out entries with an unknown name. `list` may be NULL. */
 void wg_untested_from_json(const struct json_t *list, struct wg_run_result *run);
-void wg_untested_free(struct wg_run_result *run);
 
 /* Turns each gap that the scenario of `part` tolerates into a remark with the reason. The others
  * end with the entry that would tolerate them. */

@@ -4,6 +4,7 @@
 #include "reports/fields.h"
 #include "reports/figures/figures.h"
 #include "reports/result_json.h"
+#include "reports/result_parts.h"
 #include "sim/base/memory.h"
 
 #include <stdlib.h>
@@ -34,12 +35,7 @@ struct wg_warning *wg_warnings_add(struct wg_warnings *warnings, const char *kin
 }
 
 void wg_warnings_done(struct wg_warnings *warnings) {
-    for (uint32_t i = 0; i < warnings->count; i++) {
-        free(warnings->all[i].kind);
-        free(warnings->all[i].subject);
-        free(warnings->all[i].message);
-    }
-    free(warnings->all);
+    wg_run_result_done(&(struct wg_run_result){.warnings = *warnings});
     *warnings = (struct wg_warnings){0};
 }
 
@@ -73,7 +69,7 @@ static bool is_in_doubt(const struct wg_warning *warning, const struct wg_run_re
     }
     bool is_danger = strcmp(warning->kind, WG_WARNING_UNSAFE_REMOVAL) == 0 ||
                      strcmp(warning->kind, WG_WARNING_SLOW_READER) == 0;
-    for (const struct wg_run_result *run = runs; is_danger && run < runs + count; run++) {
+    WG_FOR_RUNS(run, runs, is_danger ? count : 0) {
         if (wg_warning_find(&run->warnings, warning->kind, warning->subject) != NULL &&
             (run->violation_count > 0 || wg_run_figures(run, NULL).of[WG_FIGURE_LOST].value > 0)) {
             return false;

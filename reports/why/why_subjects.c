@@ -1,5 +1,6 @@
 /* Chooses the figures to explain: missed limits, the headline's figures, and the one whose worst
  * moment the summary gives. */
+#include "reports/result_parts.h"
 #include "reports/why/why.h"
 
 #include "reports/compare/worst_moment.h"
@@ -122,7 +123,7 @@ static void add_limit(struct wg_why_subjects *subjects, const struct wg_report *
         }
     }
     struct wg_why_subject worst = {first, limit, figure_of(limit), limit->exporter, 0};
-    for (const struct wg_run_result *run = first; run < part->runs + part->run_count; run++) {
+    WG_FOR_RUNS(run, first, part->runs + part->run_count - first) {
         const struct wg_limit *own = limit_in(run, limit);
         if (own != NULL && is_missed(run, own) && wg_limit_is_worse(own, worst.limit)) {
             worst.run = run;
@@ -139,10 +140,10 @@ static bool add_figure(struct wg_why_subjects *subjects, const struct wg_report 
                        const char *name) {
     struct wg_why_subject subject = {.figure = wg_figure_named(name)};
     struct wg_range range = {0};
-    for (uint32_t i = 0; i < part->run_count; i++) {
-        struct wg_figure value = read_figure(subject.figure, &part->runs[i], NULL);
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
+        struct wg_figure value = read_figure(subject.figure, run, NULL);
         if (value.known) {
-            wg_range_add(&range, &part->runs[i], value);
+            wg_range_add(&range, run, value);
         }
     }
     subject.run = range.most > 0 ? range.worst : NULL;
@@ -164,6 +165,9 @@ static void add_outage(struct wg_why_subjects *subjects, const struct wg_report 
 
 /* Those of --show, if it is their high values that need an explanation. */
 static void add_shown(struct wg_why_subjects *subjects, const struct wg_report *part) {
+    if (wg_shown_figure(0) == NULL) {
+        return;
+    }
     struct wg_series_set set = wg_series_of(part, 1);
     for (const struct wg_series *series = set.all; series < set.all + set.count; series++) {
         if (series->figure != NULL && series->worse > 0 && wg_shown_rank(series->name) > 0) {
@@ -197,7 +201,7 @@ static void add_worst_moment(struct wg_why_subjects *subjects, const struct wg_r
     if (wg_run_with_moments(part) == NULL || wg_group_completed(part) < 2) {
         return;
     }
-    struct wg_series_set set = wg_series_of(part, 1);
+    struct wg_series_set set = wg_series_by_moment(part);
     const struct wg_series *series = wg_main_by_moment(&set);
     if (series != NULL && series->figure != NULL && series->samples->min < series->samples->max) {
         struct wg_moment_point worst = wg_worst_point(series, part);
@@ -209,7 +213,7 @@ static void add_worst_moment(struct wg_why_subjects *subjects, const struct wg_r
 
 struct wg_why_subjects wg_why_subjects_of(const struct wg_report *part, bool has_headline) {
     struct wg_why_subjects subjects = {0};
-    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
         for (uint32_t i = 0; i < run->limit_count; i++) {
             if (is_missed(run, &run->limits[i])) {
                 add_limit(&subjects, part, run, &run->limits[i]);

@@ -1,4 +1,5 @@
 /* Puts the answers of why.h into words. */
+#include "reports/result_parts.h"
 #include "reports/why/why.h"
 
 #include "reports/compare/series.h"
@@ -188,8 +189,7 @@ static void add_answer(struct wg_overview *overview, const struct wg_report *par
 void wg_add_why(struct wg_overview *overview, const struct wg_report *part) {
     const char *command = NULL;
     for (int64_t rank = 0; rank < WG_WHY_SUBJECTS_MAX; rank++) {
-        for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count;
-             run++) {
+        WG_FOR_RUNS(run, part->runs, part->run_count) {
             for (size_t i = 0; i < json_array_size(run->why); i++) {
                 const json_t *answer = json_array_get(run->why, i);
                 if (wg_int_field(answer, "rank") != rank) {

@@ -41,18 +41,26 @@ const char *sim_scratch_directory(void) {
     return avoid ? fallback : temporary;
 }
 
-static void create(void) {
+int sim_scratch_file_open(void) {
     const char *directory = sim_scratch_directory();
-    file = open(directory, O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
-    if (file < 0) { /* not every file system has O_TMPFILE */
+    int opened = open(directory, O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
+    if (opened < 0) { /* not every file system has O_TMPFILE */
         char path[PATH_MAX];
         snprintf(path, sizeof path, "%s/waggle-scratch-XXXXXX", directory);
-        file = mkostemp(path, O_CLOEXEC);
-        if (file < 0) {
-            sim_limit_reached("cannot create a scratch file in %.200s: %s. " ADVICE, directory,
-                              strerror(errno));
+        opened = mkostemp(path, O_CLOEXEC);
+        if (opened >= 0) {
+            unlink(path);
         }
-        unlink(path);
+    }
+    return opened;
+}
+
+static void create(void) {
+    file = sim_scratch_file_open();
+    if (file < 0) {
+        int error = errno;
+        sim_limit_reached("cannot create a scratch file in %.200s: %s. " ADVICE,
+                          sim_scratch_directory(), strerror(error));
     }
     struct rlimit limit = {RLIM_INFINITY, RLIM_INFINITY};
     getrlimit(RLIMIT_FSIZE, &limit);

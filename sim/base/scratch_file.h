@@ -7,6 +7,8 @@
 
 /* WAGGLE_SCRATCH; else TMPDIR or /tmp; but /var/tmp if that folder is kept in memory. */
 const char *sim_scratch_directory(void);
+/* Another such file, which belongs to the caller. Only this function returns failure, as -1. */
+int sim_scratch_file_open(void);
 /* Creates the file if necessary. */
 void sim_scratch_file_write(uint64_t offset, const void *bytes, size_t size);
 void sim_scratch_file_read(uint64_t offset, void *ret_bytes, size_t size);

@@ -147,11 +147,11 @@ static int compare(const struct arguments *arguments, const struct wg_result_fil
         fputs("waggle: a seed reproduces a run within one version only, so runs may differ\n",
               stderr);
     }
-    char *details = NULL;
-    size_t len;
-    FILE *out = sim_must(open_memstream(&details, &len));
-    struct wg_result_diff diff = wg_result_diff(&files[0], &files[1], out);
-    fclose(out);
+    bool has_details = sim_is_verbose() && !arguments->is_markdown && !arguments->is_json;
+    FILE *discarded = sim_must(fopencookie(NULL, "w", (cookie_io_functions_t){0}));
+    struct wg_result_diff diff =
+        wg_result_diff(&files[0], &files[1], has_details ? stdout : discarded);
+    fclose(discarded);
     struct wg_comparison comparison = cli_compare_sweeps(arguments->paths, files, NULL);
     wg_comparison_check(&comparison, arguments->gates, arguments->gate_count,
                         arguments->requirements.is_complete);
@@ -160,11 +160,9 @@ static int compare(const struct arguments *arguments, const struct wg_result_fil
     if (arguments->is_json) {
         print_json(&comparison, diff);
     } else {
-        fputs(sim_is_verbose() && !arguments->is_markdown ? details : "", stdout);
         print_text(arguments, &comparison, diff);
     }
     wg_comparison_done(&comparison);
-    free(details);
     return status;
 }
 

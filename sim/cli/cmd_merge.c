@@ -1,5 +1,6 @@
 /* `waggle merge`: the shards of a sweep to one run directory and its reports. Nothing of the split
  * shows in them, so they have no wall times. It runs nothing and loads no foreign code. */
+#include "reports/result_parts.h"
 #include "sim/cli/cmd_run.h"
 #include "sim/kit/card/out_folder.h"
 #include "sim/kit/card/shards/merge.h"
@@ -149,6 +150,7 @@ static bool fill_run_dir(struct merge *merge) {
     }
     for (uint32_t i = 0; good && i < merge->sweep.job_count; i++) {
         struct wg_run_result *run = &merge->sweep.jobs[i].result;
+        wg_run_read(run);
         run->wall_ns = 0;
         good = !merge->sweep.jobs[i].earlier || copy_run(merge, run, cli_kinds_add(&kinds, run));
     }

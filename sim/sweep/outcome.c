@@ -2,6 +2,7 @@
 #include "sim/sweep/outcome.h"
 #include "reports/findings/evidence.h"
 #include "reports/overview/overview.h"
+#include "reports/result_parts.h"
 #include "sim/base/junit_caller.h"
 #include "sim/base/memory.h"
 #include "sim/base/safe_text.h"
@@ -247,15 +248,23 @@ int cli_validate_exporters(const struct cli_selection *selection, uint32_t worke
 }
 
 /* A few passing seeds show what the exporter logs anyway. */
-static void contrast_with_passed(const struct cli_sweep *sweep, const struct cli_job *failed) {
+static void contrast_with_passed(const struct cli_sweep *sweep, struct cli_job *failed) {
     enum { COMPARED = 4, SEARCHED = 200 };
     uint32_t compared = 0;
+    struct wg_evidence **evidence = &failed->result.evidence;
+    bool is_offloaded = sim_is_offloaded(*evidence);
     for (uint32_t i = 0; i < sweep->job_count && i < SEARCHED && compared < COMPARED; i++) {
         const struct cli_job *other = &sweep->jobs[i];
         if (other->scenario == failed->scenario && other->result.verdict == WG_PASSED) {
-            wg_evidence_contrast(failed->result.evidence, &other->result);
+            if (sim_is_offloaded(*evidence)) {
+                *evidence = wg_evidence_copy(wg_run_read(&failed->result)->evidence);
+            }
+            wg_evidence_contrast(*evidence, wg_run_read(&other->result));
             compared++;
         }
+    }
+    if (is_offloaded) {
+        wg_run_offload(&failed->result);
     }
 }
 

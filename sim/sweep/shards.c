@@ -1,6 +1,7 @@
 /* Finds shards and sees that they are parts of one sweep, each once. */
 #include "sim/sweep/shards.h"
 
+#include "reports/result_file.h"
 #include "sim/base/memory.h"
 #include "sim/os/files.h"
 #include "sim/sweep/run_dir.h"
@@ -157,9 +158,11 @@ bool cli_shards_tell_missing(const struct cli_shards *shards) {
 
 static json_t *read_reached(const char *run_dir) {
     char *path = cli_text("%s/results.json", run_dir);
-    json_t *results = json_load_file(path, 0, NULL);
-    json_t *reached = json_incref(json_object_get(results, "reached"));
-    json_decref(results);
+    struct wg_result_file results;
+    char ignored[100];
+    wg_result_file_read(path, &results, ignored, sizeof ignored);
+    json_t *reached = json_incref(results.reached);
+    wg_result_file_done(&results);
     free(path);
     return reached;
 }

@@ -5,6 +5,7 @@
  * exporter code was running is the plugin's failure (the black box says whose and where); any
  * other is an error of ours. */
 #include "reports/findings/evidence.h"
+#include "reports/result_parts.h"
 #include "sim/base/reasons.h"
 #include "sim/exporter_host/evidence/printed.h"
 #include "sim/sweep/idle_processors.h"
@@ -229,6 +230,7 @@ static void conclude(struct state *state, struct slot *slot, struct cli_job *job
     }
     if (state->sweep->reached.counts[WG_REACHED_FAULTS] > 0) { /* else the job may be freed */
         wg_reached_add(&state->sweep->reached, &job->result);
+        wg_run_offload(&job->result);
     }
 }
 

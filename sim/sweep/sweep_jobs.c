@@ -33,7 +33,15 @@ struct range {
     uint32_t next; /* to be started */
 };
 
+/* Jobs are allocated together, so that their memory can be reused once they are collected. */
+struct job_block {
+    struct job_block *older;
+    uint32_t used;
+    struct cli_job jobs[256];
+};
+
 struct cli_planned {
+    struct job_block *blocks;
     json_t *plan;
     const struct cli_selection *selection;
     struct entry *entries;
@@ -125,6 +133,14 @@ struct cli_planned *cli_planned_new(const json_t *plan, const struct cli_selecti
     return planned;
 }
 
+static void free_job_blocks(struct cli_planned *planned) {
+    while (planned->blocks != NULL) {
+        struct job_block *block = planned->blocks;
+        planned->blocks = block->older;
+        free(block);
+    }
+}
+
 void cli_planned_free(struct cli_planned *planned) {
     if (planned == NULL) {
         return;
@@ -132,8 +148,8 @@ void cli_planned_free(struct cli_planned *planned) {
     for (uint32_t i = 0; planned->entries != NULL && i < planned->count; i++) {
         struct cli_job *job = planned->entries[i].job;
         cli_jobs_done(job, job != NULL);
-        free(job);
     }
+    free_job_blocks(planned);
     json_decref(planned->plan);
     free(planned->entries);
     free(planned->ranges);
@@ -149,10 +165,21 @@ struct cli_job *cli_planned_job_at(const struct cli_planned *planned, uint32_t i
     return planned->entries[index].job;
 }
 
-static struct cli_job *job_of(const struct cli_planned *planned, struct entry *entry) {
+static struct cli_job *new_job(struct cli_planned *planned) {
+    struct job_block *block = planned->blocks;
+    if (block == NULL || block->used == sizeof block->jobs / sizeof *block->jobs) {
+        block = sim_must_alloc(sizeof *block);
+        block->older = planned->blocks;
+        block->used = 0;
+        planned->blocks = block;
+    }
+    return &block->jobs[block->used++];
+}
+
+static struct cli_job *job_of(struct cli_planned *planned, struct entry *entry) {
     if (entry->job == NULL) {
         const struct sim_scenario *scenario = planned->selection->scenarios[entry->scenario];
-        entry->job = sim_must_zeros(sizeof *entry->job);
+        entry->job = new_job(planned);
         *entry->job = (struct cli_job){.scenario = scenario,
                                        .seed = entry->seed,
                                        .foreign = cli_is_foreign(scenario),
@@ -229,11 +256,12 @@ static void collect_range(struct cli_planned *planned, struct range range,
         bool is_skipped = !has_result(entry);
         if (is_skipped && skipped++ >= CLI_SKIPPED_LISTED) {
             last_skipped->result.more_skipped++;
+            cli_jobs_done(entry->job, entry->job != NULL);
+            entry->job = NULL;
             continue;
         }
         struct cli_job *job = &sweep->jobs[sweep->job_count++];
         *job = *job_of(planned, entry);
-        free(entry->job);
         entry->job = NULL;
         last_skipped = is_skipped ? job : last_skipped;
     }
@@ -249,5 +277,6 @@ void cli_planned_collect(struct cli_planned *planned, struct cli_sweep *sweep) {
     for (uint32_t i = 0; i < planned->selection->count; i++) {
         collect_range(planned, planned->ranges[i], sweep);
     }
+    free_job_blocks(planned);
     cli_sweep_count_rest(sweep);
 }

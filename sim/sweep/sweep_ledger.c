@@ -3,6 +3,7 @@
 #include "sim/sweep/sweep_ledger.h"
 
 #include "reports/result_json.h"
+#include "reports/result_parts.h"
 #include "sim/base/memory.h"
 #include "sim/os/files.h"
 #include "sim/sweep/run_dir.h"
@@ -47,7 +48,7 @@ bool cli_ledger_begin(struct cli_ledger *ledger, const struct cli_planned *plann
     for (uint32_t i = 0; ledger->results != NULL && i < cli_planned_count(planned); i++) {
         const struct cli_job *job = cli_planned_job_at(planned, i);
         if (job != NULL && job->earlier) {
-            put_result(ledger, wg_run_result_to_json(&job->result));
+            put_result(ledger, wg_run_result_to_json(wg_run_read(&job->result)));
         }
     }
     return ledger->results != NULL;
@@ -111,6 +112,7 @@ static const char *take_run(json_t *object, struct cli_shard shard, struct cli_p
     wg_run_result_done(&job->result);
     job->result = run;
     job->result.wall_ns = wall_ns;
+    wg_run_offload(&job->result);
     job->status = status;
     *runs += !job->earlier;
     job->earlier = true;

@@ -75,17 +75,18 @@ static bool concerns_users(const char *invariant) {
     return !sim_invariant_find(invariant, &found) || strcmp(found.blame, "engine") != 0;
 }
 
-/* Only what is written outside of the run directory names it in replay commands. */
+/* Only what is written outside of the run directory names it in replay commands. They are
+ * swapped in place, because a copy of the runs would double their memory. */
 static void write_reports(const struct cli_run_arguments *arguments, struct wg_report *report) {
     bool kept = cli_run_dir_write(report->run_dir, report) && cli_causes_write(report) &&
                 cli_page_of_sweep(report);
-    struct wg_run_result *runs = sim_must(calloc(report->run_count + 1, sizeof *runs));
+    struct wg_run_result *runs = (struct wg_run_result *)(uintptr_t)report->runs;
+    char **stored = (char **)sim_must_alloc(report->run_count * sizeof *stored);
     for (uint32_t i = 0; i < report->run_count; i++) {
-        runs[i] = report->runs[i];
+        stored[i] = runs[i].replay;
         runs[i].replay = wg_replay_line_in(&runs[i], report->run_dir);
     }
     struct wg_report located = *report;
-    located.runs = runs;
     located.trouble = kept ? report->trouble : UNWRITTEN;
     located.shows_reached =
         arguments->coverage || arguments->list_unreached || arguments->require_reached;
@@ -96,8 +97,9 @@ static void write_reports(const struct cli_run_arguments *arguments, struct wg_r
     report->trouble = located.trouble;
     for (uint32_t i = 0; i < report->run_count; i++) {
         free(runs[i].replay);
+        runs[i].replay = stored[i];
     }
-    free(runs);
+    free((void *)stored);
 }
 
 /* For --require-reached: names them all, the report may not. */

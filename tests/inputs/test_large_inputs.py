@@ -64,7 +64,7 @@ def test_an_unread_segment_gets_no_verdict(waggle):
     assert done.stdout == "" and "File too large" in done.stderr
 
 
-@pytest.mark.parametrize("mib", [190, 195, 200, 205])
+@pytest.mark.parametrize("mib", [70, 190, 195, 200, 205])
 def test_a_result_that_exceeds_the_memory_says_so(mib):
     if b"__asan_report_load" in built.WAGGLE.read_bytes():
         pytest.skip("platform: sanitized builds have no limit of address space")

@@ -1,0 +1,27 @@
+/* The arrays and strings that a result owns. A sweep moves them to a file (sim/base/offload.h), and
+ * keeps only the struct of each run in memory. */
+#ifndef WG_REPORTS_RESULT_PARTS_H
+#define WG_REPORTS_RESULT_PARTS_H
+
+#include "reports/result.h"
+#include "sim/base/offload.h"
+
+/* Makes its parts read-only, apart from `scenario`, `scenario_path`, `replay`, `sink_tables` and
+ * `why`. To change another one, replace it with a copy. It may be called again after that. */
+void wg_run_offload(struct wg_run_result *run);
+
+/* Returns the run. A loop that reads the parts of many runs must pass each through this function,
+ * or else all of them return to memory. */
+static inline const struct wg_run_result *wg_run_read(const struct wg_run_result *run) {
+    sim_offload_touch(run->counters != NULL ? (const void *)run->counters : run->violations);
+    if (run->evidence != NULL) {
+        sim_offload_touch(run->evidence);
+    }
+    return run;
+}
+
+#define WG_FOR_RUNS(run, first, count)                                                             \
+    for (const struct wg_run_result *run = (first), *run##_end = run + (count);                    \
+         run < run##_end && wg_run_read(run) != NULL; run++)
+
+#endif

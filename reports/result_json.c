@@ -220,9 +220,6 @@ static json_t *duplicates(const struct wg_run_result *result) {
     json_t *list = sim_must(json_array());
     for (uint32_t i = 0; i < result->export_count; i++) {
         const struct wg_result_export *export = &result->exports[i];
-        uint64_t ratio = wg_export_ratio(export);
-        char text[40];
-        wg_format_ratio(ratio, text, sizeof text);
         json_t *object = sim_must(json_object());
         set(object, "exporter", wg_json_text(export->exporter));
         set(object, "partition", number(export->partition));
@@ -234,8 +231,6 @@ static json_t *duplicates(const struct wg_run_result *result) {
         set(object, "accepted", number(export->accepted));
         set(object, "delivered", number(export->delivered));
         set(object, "count", number(export->duplicates));
-        set(object, "ratio_per_million", number(ratio));
-        set(object, "ratio", json_string(text));
         set(object, "bursts", number(export->bursts));
         set(object, "longest_burst", number(export->longest_burst));
         if (export->largest_backlog > 0) {

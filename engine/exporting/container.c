@@ -38,7 +38,7 @@ void wg_container_done(struct wg_container *container, struct wg_env *env) {
     container->rejected_intents = NULL;
 }
 
-void wg_container_replace(struct wg_container *container, uint32_t instance) {
+void wg_container_renew(struct wg_container *container, uint32_t instance) {
     container->instance = instance;
     container->created = false;
     container->opened = false;
@@ -48,10 +48,6 @@ void wg_container_replace(struct wg_container *container, uint32_t instance) {
     if (container->rejected_intents != NULL) {
         memset(container->rejected_intents, 0, INTENT_TABLE_BYTES);
     }
-}
-
-void wg_container_renew(struct wg_container *container, uint32_t instance) {
-    wg_container_replace(container, instance);
     container->open_failures = 0;
     container->open_at = 0;
     container->dirty = false;

@@ -53,9 +53,6 @@ void wg_container_done(struct wg_container *container, struct wg_env *env);
 /* A fresh instance: nothing created yet, every record accepted. */
 void wg_container_renew(struct wg_container *container, uint32_t instance);
 
-/* Another instance in its place, which begins where that one would have; not yet configured. */
-void wg_container_replace(struct wg_container *container, uint32_t instance);
-
 /* A row as a new beginning, if what is stored is of an older enabling than `version`: a copy of the
  * row of `source` (NULL or without a row: -1, no metadata). */
 void wg_container_initialise(struct wg_container *container, struct wg_env *env,

@@ -226,7 +226,7 @@ static void on_returned(struct wg_director *director, const struct wg_plugin_ret
     if (!ok) {
         wg_director_fail(director);
     } else if (director->pending.kind == WG_PLUGIN_CONFIGURE) {
-        wg_director_configured(director, container, returned);
+        wg_director_take_filter(director, container, returned);
     } else {
         wg_director_apply(director, index, returned);
     }

@@ -107,8 +107,6 @@ static inline void wg_director_gauge_state(struct wg_director *director, uint32_
 /* lifecycle.c */
 void wg_director_start(struct wg_director *director);
 void wg_director_configure_step(struct wg_director *director);
-void wg_director_configured(struct wg_director *director, struct wg_container *container,
-                            const struct wg_plugin_return *returned);
 void wg_director_fail(struct wg_director *director);
 /* The operator's phase, from now on. */
 void wg_director_set_exporting(struct wg_director *director, enum wg_exporting_phase phase);

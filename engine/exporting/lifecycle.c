@@ -220,16 +220,6 @@ void wg_director_configure_step(struct wg_director *director) {
     }
 }
 
-__attribute__((noinline))
-void wg_director_configured(struct wg_director *director, struct wg_container *container,
-                            const struct wg_plugin_return *returned) {
-    wg_director_take_filter(director, container, returned);
-    if (director->phase == WG_DIRECTOR_OPENING) { /* it has taken the place of another instance */
-        wg_container_load(container, director->env, director->state, director->partition->id);
-        wg_director_unite_filters(director);
-    }
-}
-
 /* --- pause --------------------------------------------------------------------------------- */
 
 /* Whether going from one phase to another lets positions move again. */

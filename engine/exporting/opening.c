@@ -4,10 +4,7 @@
  *   with WG_QUIRK_OPEN_TRIED_AGAIN   who fails is opened again after 2, 4, 8, 10, 10 .. s, the
  * others meanwhile; records flow when all are open
  *
- * Invariants
- *  1. An instance whose plugin was promised one open (wg_exporter_options.opens_again) gets one:
- * then a new instance is configured, and comes last in the order of exporters.
- *  2. Timers of exporters that are open already run while others are waited for. */
+ * Invariant: timers of exporters that are open already run while others are waited for. */
 #include "exporting/director_internal.h"
 
 /* The next that may be opened now, who has not been tried yet first; `count` = none. */
@@ -24,14 +21,6 @@ static uint32_t find_next(const struct wg_director *director) {
         due = due == director->count ? at : due;
     }
     return due;
-}
-
-static void put_last(struct wg_director *director, uint32_t at) {
-    uint32_t number = director->order[at];
-    for (; at + 1 < director->count; at++) {
-        director->order[at] = director->order[at + 1];
-    }
-    director->order[at] = number;
 }
 
 __attribute__((noinline))
@@ -52,14 +41,7 @@ wg_status wg_director_open_step(struct wg_director *director, bool *ret_more) {
     uint32_t at = find_next(director);
     *ret_more = true;
     if (at < director->count) {
-        uint32_t number = director->order[at];
-        struct wg_container *container = &director->containers[number];
-        bool fresh = !container->created;
-        container->created = true;
-        if (fresh) {
-            put_last(director, at);
-        }
-        wg_director_call(director, fresh ? WG_PLUGIN_CONFIGURE : WG_PLUGIN_OPEN, number, 0);
+        wg_director_call(director, WG_PLUGIN_OPEN, director->order[at], 0);
         return WG_OK;
     }
     if (wg_exporter_timers_next(&director->timers) <= director->env->now) {
@@ -79,12 +61,6 @@ void wg_director_put_off(struct wg_director *director, struct wg_container *cont
     container->open_at = director->env->now + wg_director_backoff(container->open_failures);
 }
 
-/* The next instance of an exporter that may not be opened twice. */
-static void replace(struct wg_director *director, struct wg_container *container) {
-    wg_director_call(director, WG_PLUGIN_DESTROY, container->exporter, 0);
-    wg_container_replace(container, (*director->next_instance)++);
-}
-
 __attribute__((noinline))
 void wg_director_opened(struct wg_director *director, struct wg_container *container,
                         const struct wg_plugin_return *returned) {
@@ -97,8 +73,5 @@ void wg_director_opened(struct wg_director *director, struct wg_container *conta
         wg_director_fail(director);
     } else {
         wg_director_put_off(director, container);
-        if (!director->options->exporters[container->exporter].opens_again) {
-            replace(director, container);
-        }
     }
 }

@@ -127,9 +127,6 @@ void wgh_throw(struct wg_harness *h) {
     wgh_append(&text, "%s", h->message);
     wgh_print_cause(text);
     free(text);
-    if (h->on_error != NULL) {
-        h->on_error();
-    }
     exit(1);
 }
 

@@ -98,7 +98,7 @@ static bool has_out(const struct words *words) {
     return has;
 }
 
-/* Returns why it cannot, or NULL. `options` may be NULL. */
+/* Returns why it cannot, or NULL. */
 static const char *list_words(struct wg_harness *h, const char *program, const char *scenario,
                               va_list *options, struct words *words) {
     char seed[24];
@@ -110,7 +110,7 @@ static const char *list_words(struct wg_harness *h, const char *program, const c
     if (h->is_of_test) {
         add_word(words, "--one-of-several");
     }
-    for (const char *option; options != NULL && (option = va_arg(*options, const char *));) {
+    for (const char *option; (option = va_arg(*options, const char *)) != NULL;) {
         const char *problem = add_option(words, option);
         if (problem != NULL) {
             return problem;
@@ -159,11 +159,6 @@ static struct wg_harness *start(struct wg_harness given, const char *program, co
     get(h, "replay");
     keep_body(h, &h->replay);
     return h;
-}
-
-struct wg_harness *wg_harness_open(const char *scenario, uint64_t seed, const char *program,
-                                   void (*on_error)(void)) {
-    return start((struct wg_harness){.on_error = on_error, .seed = seed}, program, scenario, NULL);
 }
 
 struct wg_harness *wg_harness_open_at(const char *file, int line, wg_harness_failure *on_failure,

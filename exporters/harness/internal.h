@@ -29,7 +29,6 @@ struct wgh_stored {
 
 struct wg_harness {
     struct wg_harness *next; /* that was started earlier */
-    void (*on_error)(void);
     wg_harness_failure *on_failure;
     struct wgh_place start, place;
     uint64_t seed;

@@ -11,7 +11,6 @@
 #include <unistd.h>
 
 #define JAVA_LEAST 21
-#define JAVA_OF_OLD_HOSTS 24
 #define HOST "waggle-java-host"
 
 static const char *variable(const char *name) {
@@ -150,16 +149,14 @@ bool wg_java_find_host(const char *zeebe_version, char ret_path[static PATH_MAX]
     return resolve_beside(host, name, ret_path);
 }
 
-bool wg_java_check_host(const char *java, const char *host, bool has_class_path, char *message,
-                        size_t size) {
+bool wg_java_check_host(const char *host, char *message, size_t size) {
     char classes[PATH_MAX];
-    if (resolve_beside(host, "host.jar", classes) ||
-        (!has_class_path && wg_java_version(java) >= JAVA_OF_OLD_HOSTS)) {
+    if (resolve_beside(host, "host.jar", classes)) {
         return true;
     }
     snprintf(message, size,
-             "the Java host %s is from an earlier Waggle, or was copied without its folder: build "
-             "it again, or unset WAGGLE_JAVA_HOST",
+             "the Java host %s lacks the other files of its folder: build it again, or unset "
+             "WAGGLE_JAVA_HOST",
              host);
     return false;
 }

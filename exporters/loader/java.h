@@ -15,9 +15,8 @@ long wg_java_version(const char *java);
  * the default): beside WAGGLE_JAVA_HOST, else where the host's `build` puts it. */
 bool wg_java_find_host(const char *zeebe_version, char ret_path[static PATH_MAX], char *message,
                        size_t size);
-/* A host of Waggle 0.2.0 still runs JARs, but it needs Java 24 and knows no `classPath`. */
-bool wg_java_check_host(const char *java, const char *host, bool has_class_path, char *message,
-                        size_t size);
+/* Whether the host's classes lie beside that JAR. */
+bool wg_java_check_host(const char *host, char *message, size_t size);
 /* The script that builds the host if it is missing or out of date. False if WAGGLE_JAVA_HOST names
  * a host, or if the script is not installed beside this program. */
 bool wg_java_find_builder(char ret_path[static PATH_MAX]);

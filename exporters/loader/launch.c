@@ -69,7 +69,7 @@ static bool add_java(char ***argv, const json_t *program, char *message, size_t 
     char java[PATH_MAX], host[PATH_MAX], archive[PATH_MAX + 8];
     if ((jar != NULL && !is_readable(jar, message, size)) || !wg_java_find(java, message, size) ||
         !wg_java_find_host(version, host, message, size) ||
-        !wg_java_check_host(java, host, class_path != NULL, message, size)) {
+        !wg_java_check_host(host, message, size)) {
         return false;
     }
     add(argv, "%s", java);

@@ -20,9 +20,6 @@
 #include <string.h>
 
 enum { REASON_BYTES = 512 };
-/* Up to the last function of ABI 0.1. What came later a table may lack. */
-#define TABLE_BYTES_MIN                                                                            \
-    (offsetof(struct wg_exporter_plugin, close) + sizeof(((struct wg_exporter_plugin *)0)->close))
 
 struct library {
     struct library *next;
@@ -152,9 +149,12 @@ static const char *check_table(const struct wg_exporter_plugin *plugin, char *re
                  WG_EXPORTER_ABI_MAJOR);
         return reason;
     }
-    if (plugin->struct_size < TABLE_BYTES_MIN) {
-        snprintf(reason, size, "its function table has %u bytes; at least %zu are required",
-                 plugin->struct_size, TABLE_BYTES_MIN);
+    if (plugin->struct_size < sizeof *plugin) {
+        snprintf(reason, size,
+                 "its function table (ABI %u.%u) has %u bytes, and ABI %u.%u needs %zu: build the "
+                 "plugin again with this Waggle's exporter.h",
+                 plugin->abi_major, plugin->abi_minor, plugin->struct_size, WG_EXPORTER_ABI_MAJOR,
+                 WG_EXPORTER_ABI_MINOR, sizeof *plugin);
         return reason;
     }
     const char *missing = missing_function(plugin);
@@ -180,8 +180,7 @@ static enum wg_loader_code take_table(const struct wg_exporter_spec *spec,
 }
 
 uint32_t wg_loader_offers(const struct wg_exporter_plugin *plugin) {
-    size_t end = offsetof(struct wg_exporter_plugin, purge) + sizeof plugin->purge;
-    if (plugin == NULL || plugin->struct_size < end) {
+    if (plugin == NULL) {
         return 0;
     }
     return (plugin->accept_record != NULL ? WG_EXPORTER_CAN_ACCEPT_RECORD : 0) |

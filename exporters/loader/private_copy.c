@@ -143,7 +143,9 @@ static void loader_error(const char *name, char *reason, size_t size) {
     if (strncmp(text, name, len) == 0 && strncmp(text + len, ": ", 2) == 0) {
         text += len + 2;
     }
-    snprintf(reason, size, "%s", text);
+    bool lacks_symbol = strncmp(text, "undefined symbol", strlen("undefined symbol")) == 0;
+    snprintf(reason, size, "%s%s", text,
+             lacks_symbol ? "; link the plugin with the library that defines it" : "");
 }
 
 static bool copies_are(const char *how) {
@@ -151,30 +153,10 @@ static bool copies_are(const char *how) {
     return value != NULL && strcmp(value, how) == 0;
 }
 
-/* Up to release 0.8.0, a plugin could use these without being linked with them. */
-static void offer_former_libraries(void) {
-    static const char *const names[] = {"libjansson.so.4", "libyaml-0.so.2", "libxml2.so.2"};
-    static bool is_offered;
-    for (size_t i = 0; !is_offered && i < sizeof names / sizeof *names; i++) {
-        dlopen(names[i], RTLD_NOW | RTLD_GLOBAL);
-    }
-    is_offered = true;
-}
-
-static void *open_copy(const char *name) {
-    void *handle = dlopen(name, RTLD_NOW | RTLD_LOCAL);
-    if (handle == NULL) {
-        offer_former_libraries();
-        handle = dlopen(name, RTLD_NOW | RTLD_LOCAL);
-    }
-    return handle;
-}
-
 enum wg_loader_code wg_private_copy_load(const char *path, struct wg_private_copy *ret_copy,
                                          char *reason, size_t size) {
     void *shared = copies_are(WG_COPIES_NONE) ? dlopen(path, RTLD_NOW | RTLD_NOLOAD) : NULL;
     if (shared != NULL) {
-        offer_former_libraries(); /* they come after the plugin and its own libraries */
         *ret_copy = (struct wg_private_copy){-1, shared};
         return WG_LOADER_OK;
     }
@@ -192,7 +174,7 @@ enum wg_loader_code wg_private_copy_load(const char *path, struct wg_private_cop
     char name[NAME_BYTES];
     copy_name(fd, name);
     note_origin(fd, path);
-    void *handle = open_copy(name);
+    void *handle = dlopen(name, RTLD_NOW | RTLD_LOCAL);
     if (handle == NULL) {
         loader_error(name, reason, size);
         close(fd);

@@ -164,6 +164,6 @@ const struct wg_exporter_plugin *waggle_exporter(uint32_t host_abi_major,
                                                      .on_timer = on_timer,
                                                      .close = close_it,
                                                      .purge = purge};
-    (void)host_abi_minor; /* only purge needs more than 0.1, and older hosts do not call it */
+    (void)host_abi_minor;
     return host_abi_major == WG_EXPORTER_ABI_MAJOR ? &plugin : NULL;
 }

@@ -323,9 +323,6 @@ bool sim_director_open(struct sim_director *d, wg_partition_id partition) {
         if (sim_director_call(d, request) == WG_PLUGIN_OK) {
             return true;
         }
-        if (!sim_plugin_port_opens_again(d->port, 0, 0)) {
-            break;
-        }
         sim_director_pause(d, BACK_OFF);
     }
     return false;

@@ -11,8 +11,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define OPENS_AGAIN_SINCE 3u /* exporter.h */
-
 static struct sim_plugin_broker *broker_of(struct sim_plugin_port *port, wg_node_id node) {
     if (node >= port->broker_count) {
         size_t count = (size_t)node + 1;
@@ -60,12 +58,6 @@ static enum wg_loader_code validate(struct sim_plugin_port *port, wg_node_id nod
     sim_instance_free(ctx);
     sim_plugin_after(port, node, &call);
     return code;
-}
-
-bool sim_plugin_port_opens_again(const struct sim_plugin_port *port, wg_node_id node,
-                                 uint32_t exporter) {
-    const struct wg_exporter_plugin *plugin = port->brokers[node].plugins[exporter];
-    return plugin != NULL && plugin->abi_minor >= OPENS_AGAIN_SINCE;
 }
 
 /* One process for all isolated exporters of a broker, as they would share its JVM. */

@@ -159,10 +159,6 @@ enum wg_loader_code sim_plugin_port_start_broker(struct sim_plugin_port *port, w
 /* Whether processes that start from now on also close the instances that they try: Zeebe's quirk
  * unopened-exporters-are-closed. The host refuses them everything that needs an open instance. */
 void sim_plugin_port_close_tried(struct sim_plugin_port *port, bool on);
-/* Whether that exporter's plugin may be told to open an instance a second time; of a broker that is
- * up. */
-bool sim_plugin_port_opens_again(const struct sim_plugin_port *port, wg_node_id node,
-                                 uint32_t exporter);
 /* From now on `process`, a number that is no node's, stands for a second process of `node` in the calls
  * below; facts name the node, and other instance numbers than those of the first one. */
 void sim_plugin_port_beside(struct sim_plugin_port *port, wg_node_id process, wg_node_id node);

@@ -20,7 +20,6 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/file.h>
 #include <unistd.h>
 
 #define OPEN_FOLDERS 16
@@ -35,25 +34,9 @@ static bool has_begun; /* the run directory no longer has the results of an earl
 
 /* --- output folders --------------------------------------------------------------------------- */
 
-/* A sweep of 0.8.0 or earlier locks only its ledger. */
-static bool has_older_sweep(const char *folder) {
-    char *path = cli_text("%s/" CLI_LEDGER_FILE, folder);
-    int ledger = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-    bool is_locked = ledger >= 0 && flock(ledger, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK;
-    if (ledger >= 0) {
-        close(ledger);
-    }
-    free(path);
-    return is_locked;
-}
-
 bool cli_out_folder_open(const char *folder) {
     if (sim_own_is_open()) {
         return true;
-    }
-    if (has_older_sweep(folder)) {
-        cli_usage_error("%s is in use by another sweep; give each its own --out", folder);
-        return false;
     }
     if (!sim_own_open(folder)) {
         return false;

@@ -1,5 +1,4 @@
-/* usage: cmocka_tests TEST [OPTION]. Tests of orders.yaml, many of which fail on purpose. With the
- * header of 0.8.0, there are only the plain ones. */
+/* usage: cmocka_tests TEST [OPTION]. Tests of orders.yaml, many of which fail on purpose. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -49,7 +48,6 @@ static void plain_late_assertion(void **state) {
     assert_true(wg_harness_figure(h, "timeWithoutLeader", NULL) < 1000);
 }
 
-#ifdef waggle_unit_test
 static const char *option = "--step 1s";
 
 static struct wg_harness *start(uint64_t seed) {
@@ -124,7 +122,6 @@ static void skips_after_start(uint64_t seed) {
 static void skips_at_once(uint64_t seed) {
     skip();
 }
-#endif
 
 static void plain_nothing(void **state) {}
 
@@ -143,7 +140,6 @@ int main(int count, char **words) {
         cmocka_unit_test(plain_failover),     cmocka_unit_test(plain_outage),
         cmocka_unit_test(plain_ignored_step), cmocka_unit_test(plain_typo),
         cmocka_unit_test(plain_late_assertion), cmocka_unit_test(plain_nothing),
-#ifdef waggle_unit_test
         waggle_unit_test(failover),           waggle_unit_test(outage),
         waggle_unit_test(ignored_step),       waggle_unit_test(forgets_to_finish),
         waggle_unit_test(starts_nothing),     waggle_unit_test_seeds(fails_with_seed_2, 3),
@@ -151,11 +147,8 @@ int main(int count, char **words) {
         waggle_unit_test(long_outage),        waggle_unit_test(expects_a_loss),
         waggle_unit_test(skips_after_start),  waggle_unit_test(skips_at_once),
         waggle_unit_test_seeds(seed_chooses_a_fault, 2),
-#endif
     };
-#ifdef waggle_unit_test
     option = count > 2 ? words[2] : option;
-#endif
     cmocka_set_test_filter(words[1]);
     int is_in_teardown = strcmp(words[1], "plain_nothing") == 0;
     return cmocka_run_group_tests(tests, give_a_state, is_in_teardown ? run_in_teardown : NULL);

@@ -18,9 +18,9 @@ SQLITE = f"""exporters:
 """
 
 
-def build_program(source, path, *flags, headers=HEADERS):
+def build_program(source, path, *flags):
     library = built.BUILD / "packaging/libwaggle-harness.a"
-    must("cc", f"-I{headers}", HERE / source, library, *flags, "-o", path)
+    must("cc", f"-I{HEADERS}", HERE / source, library, *flags, "-o", path)
     return path
 
 

@@ -21,27 +21,22 @@ verify: brief
 """
 LOSS = "acknowledged records that were not in its sink"
 SOURCE = driving.HERE / "cmocka_tests.c"
-HEADERS = {"current": driving.HEADERS, "0.8.0": driving.HERE / "released"}
 pytestmark = pytest.mark.usefixtures("only_the_summary")
 
 
 @pytest.fixture(scope="module")
-def programs(tmp_path_factory):
-    folder = tmp_path_factory.mktemp("cmocka")
-    return {
-        name: driving.build_program(SOURCE, folder / name, "-lcmocka", headers=headers)
-        for name, headers in HEADERS.items()
-    }
+def program(tmp_path_factory):
+    return driving.build_program(SOURCE, tmp_path_factory.mktemp("cmocka") / "tests", "-lcmocka")
 
 
 @pytest.fixture
-def cmocka(programs):
+def cmocka(program):
     """Returns all that the test prints."""
 
-    def run(*words, code=0, rest=RECORDER, header="current", **variables):
+    def run(*words, code=0, rest=RECORDER, **variables):
         Path("orders.yaml").write_text(small_cluster.stated(SCENARIO + rest))
         os.environ["WAGGLE"] = str(built.WAGGLE)
-        done = execute(programs[header], *words, code=code, variables=variables)
+        done = execute(program, *words, code=code, variables=variables)
         return done.stdout + done.stderr
 
     return run
@@ -76,18 +71,16 @@ def run_folders():
     return list(Path().glob("waggle-out/*"))
 
 
-@pytest.mark.parametrize("header", HEADERS)
-def test_a_plain_test_takes_any_seed_and_fails_on_a_gap(cmocka, header):
-    assert "OK ] plain_failover" in cmocka("plain_failover", header=header)
+def test_a_plain_test_takes_any_seed_and_fails_on_a_gap(cmocka):
+    assert "OK ] plain_failover" in cmocka("plain_failover")
     assert len(run_folders()) == 1
-    assert "no backup 9" in cmocka("plain_ignored_step", code=1, header=header)
+    assert "no backup 9" in cmocka("plain_ignored_step", code=1)
 
 
-@pytest.mark.parametrize("header", HEADERS)
-def test_a_plain_test_prints_the_command_of_a_failure(cmocka, header):
-    lost = cmocka("plain_outage", code=1, rest=driving.build_careless_exporter(), header=header)
+def test_a_plain_test_prints_the_command_of_a_failure(cmocka):
+    lost = cmocka("plain_outage", code=1, rest=driving.build_careless_exporter())
     assert "FAILED  ] plain_outage" in lost and "waggle replay" in lost
-    assert "waggle replay" in cmocka("plain_late_assertion", code=1, header=header)
+    assert "waggle replay" in cmocka("plain_late_assertion", code=1)
 
 
 def test_a_failure_in_the_teardown_of_a_group_fails_the_program(cmocka):
@@ -103,9 +96,8 @@ def test_a_test_that_ends_early_fails_the_program_if_it_has_started_a_run(cmocka
 @pytest.mark.slow
 def test_a_test_of_an_empty_sink_fails(cmocka):
     rest = driving.build_sqlite_exporter('"COMMIT"', '"ROLLBACK"')
-    for header in HEADERS:
-        printed = cmocka("plain_failover", code=1, rest=rest, header=header)
-        assert "FAILED  ] plain_failover" in printed and "empty" in printed
+    printed = cmocka("plain_failover", code=1, rest=rest)
+    assert "FAILED  ] plain_failover" in printed and "empty" in printed
 
 
 def test_a_test_that_never_sees_a_sink_fails_unless_that_is_allowed(cmocka):
@@ -148,9 +140,9 @@ def test_a_long_failure_keeps_its_commands_on_the_console(cmocka):
     assert "Exporter mine crashed" in printed and "to repeat this test with seed 1" in printed
 
 
-def test_the_xml_of_an_old_test_has_the_finding_too(failure):
-    assert LOSS in failure("plain_outage", rest=driving.build_careless_exporter(), header="0.8.0")
-    assert "sink.dwn" in failure("plain_typo", header="0.8.0")
+def test_the_xml_of_a_plain_test_has_the_finding_too(failure):
+    assert LOSS in failure("plain_outage", rest=driving.build_careless_exporter())
+    assert "sink.dwn" in failure("plain_typo")
 
 
 def test_finish_repeats_a_failed_check(cmocka):

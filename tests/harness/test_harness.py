@@ -665,8 +665,10 @@ def test_the_guide_with_an_installed_package(folder):
     environment["PKG_CONFIG_PATH"] = str(next(prefix.rglob("pkgconfig")))
     flags = must("pkg-config", "--cflags", "--libs", "waggle-harness", env=environment).split()
     Path("test.cpp").write_text(
+        "static void fail(const char *, const char *, int) { throw 1; }\n"
+        "#define WG_HARNESS_FAIL fail\n"
         "#include <waggle/harness.h>\n"
-        'int main() { try { wg_harness_open("none.yaml", 1, "waggle", [] { throw 1; }); }\n'
+        'int main() { try { (wg_harness_start)("none.yaml", 1); }\n'
         'catch (int) { auto h = wg_harness_start_with("project/orders.yaml", 1,\n'
         '"--set exporters.mine.path=build/libmine-fuzz.so", "--require-complete");\n'
         "return !wg_harness_check(h) || !*wg_harness_folder(h) || !wg_harness_finish(h); }\n"

@@ -147,17 +147,6 @@ def covered_files(folder):
     return sorted(re.findall(r"(?m)^SF:.*?(\w+)\.java$", (folder / "lcov.info").read_text()))
 
 
-def test_the_released_template_keeps_working():
-    folder = without_sync()
-    (folder / "src/test/java/example/ReportCardTest.java").unlink()
-    shutil.copy(HERE / "released/ReportCardIT.java", folder / "src/test/java/example")
-    shutil.copy(HERE / "released/pom.xml", folder)
-    options = "--only restart,power-loss,slow-sink --shrink off --no-code-coverage -j 1"
-    run = Maven(folder, "verify", f"-Dwaggle.options={options}")
-    expected = {"restart": "passed", "power-loss": "failure", "slow-sink": "skipped"}
-    assert run.tests == {f"MyExporter.{name}": expected[name] for name in expected}
-
-
 @pytest.fixture(scope="module")
 def gradle():
     """Runs a command line, and returns its exit code and output. The builds share a daemon."""

@@ -40,10 +40,9 @@ class Contract(Bench):
         self.assertEqual(self.verdicts(isolated), {"passed"})
 
     @pytest.mark.slow
-    def test_a_plugin_of_abi_0_4_runs_with_8_10_in_process_and_isolated(self):
-        old = built(BUGGY, "-include", ROOT / "tests/abi/0.4/include/waggle/exporter.h")
+    def test_a_plugin_without_purge_runs_with_8_10_in_process_and_isolated(self):
         for more in "", ", isolate: process":
-            target = self.scenario(f'path: "{old}", args: {{ bug: none }}{more}')
+            target = self.scenario(f'path: "{built(BUGGY)}", args: {{ bug: none }}{more}')
             marks = self.marks(0, "8.10", "restart,purge", target)
             self.assertEqual(marks["restart"]["verdict"], "passed")
             self.assertRegex(marks["purge"]["happened"], "does not use purge: .* outlives")

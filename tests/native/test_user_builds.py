@@ -86,9 +86,11 @@ def test_a_plugin_calls_the_functions_of_its_library():
     passes_in_every_process(plugin(f"{declared} void on_record(void) {{ {USES} }}", "-ljson"))
 
 
-def test_a_plugin_that_is_not_linked_with_jansson_still_finds_it():
+def test_a_plugin_must_link_a_library_that_waggle_uses_too():
     code = '#include <jansson.h>\nvoid on_record(void) { json_decref(json_string("a")); }'
-    passes_in_every_process(plugin(code))
+    said = waggle("plugin", "info", plugin(code), code=5).stderr
+    assert "undefined symbol: json_" in said and "link the plugin with the library" in said
+    passes_in_every_process(plugin(code, "-ljansson"))
 
 
 # --- commands

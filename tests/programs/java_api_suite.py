@@ -400,8 +400,8 @@ def test_the_build_of_the_host_names_what_is_wrong_with_its_folder():
     assert [one.name for one in folder.rglob("*")] == ["lib", "mine.jar"]
 
 
-def test_a_host_of_an_earlier_release_is_named():
+def test_a_host_without_its_folder_is_named():
     path, old = under("8.6", modern(classPath=[jar()])), new_folder() / "waggle-java-host.jar"
     old.touch()
     done = execute(WAGGLE, "run", path, cwd=new_folder(), variables={"WAGGLE_JAVA_HOST": str(old)})
-    assert done.returncode == 5 and "is from an earlier Waggle" in done.stderr, done
+    assert done.returncode == 5 and "lacks the other files" in done.stderr, done

@@ -314,7 +314,7 @@ class Records(Case):
         self.play(keys)
         row = self.read_json("r.json")["runs"][0]["duplicates"][0]
         per_delivery, per_record = (float(row[x][:-1]) for x in ("per_delivery", "per_record"))
-        self.assertEqual(row["per_delivery"], row["ratio"])
+        self.assertAlmostEqual(per_delivery, 100 * row["count"] / row["delivered"], places=3)
         records = row["accepted"] - row["added"]["delivered"]
         self.assertAlmostEqual(per_record, 100 * row["count"] / records, places=3)
         between = f"{(per_delivery + per_record) / 2:.2f}%"

@@ -1,6 +1,5 @@
 """Sweeps that are killed or out of time; retries of red runs and repeats of green ones."""
 
-import fcntl
 import json
 import subprocess
 import time
@@ -40,9 +39,6 @@ class Faked(Case):
                 time.sleep(0.02)
             sweep.kill()
         self.assertIn("1 same", self.waggle("diff o o", 4))
-        with open(self.folder / "o/ledger.ndjson") as ledger:
-            fcntl.flock(ledger, fcntl.LOCK_EX)
-            self.waggle(f"{line} 1h", 2, "in use by another sweep")
         first = self.read("o/ledger.ndjson")
         self.waggle(f"{line} 5s --resume", 1)
         causes = [run["violations"][0]["invariant"] for run in self.runs("o")]

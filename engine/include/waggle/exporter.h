@@ -14,16 +14,8 @@
  *    result, FATAL, acknowledgements of negative positions, negative delays, more than 4096
  *    acknowledgements and timers in one call, more than 1 MiB of metadata, and fork().
  *
- * Versions: members are only ever added at the end, and the minor number counts that. A plugin may
- * use a host function that came with minor n if host->abi_minor >= n. A host takes plugin tables of
- * every minor of its major: shorter ones lack functions that came later, what is behind its own
- * knowledge it does not read.
- *   0.1  first draft
- *   0.2  host->complete; PENDING has a meaning
- *   0.3  an instance whose open failed may be opened again; host->skip
- *   0.4  host->http, http_start, http_take, metric
- *   0.5  the contract of Zeebe 8.8 to 8.10: host->capabilities and what follows it;
- *        plugin->accept_record and purge; REOPEN; the last members of a record
+ * Versions: members are only ever added at the end, and the minor number counts that. A host needs
+ * the whole plugin table that it knows, and does not read what follows it.
  * This header stands alone and is valid C and C++. */
 #ifndef WAGGLE_EXPORTER_H
 #define WAGGLE_EXPORTER_H
@@ -51,11 +43,11 @@ struct wg_exporter_str {
                                  because Zeebe does, and reports it */
 #define WG_EXPORTER_PENDING 3 /* only export_record: the answer comes with host->complete, from a
                                  timer; until then no exporter of the partition gets a record */
-#define WG_EXPORTER_REOPEN 4 /* since 0.5, only export_record: as RETRY, but first this instance is
+#define WG_EXPORTER_REOPEN 4 /* only export_record: as RETRY, but first this instance is
                                 closed and opened again. Its timers, HTTP exchanges and unflushed
                                 writes to the host's sink end with the close. Records that it had
                                 accepted come again only if it requests a replay */
-#define WG_EXPORTER_FILTERED 5 /* since 0.5, only accept_record */
+#define WG_EXPORTER_FILTERED 5 /* only accept_record */
 
 /* Capabilities: parts of the contract that only newer versions of Zeebe have. A plugin may use all
  * of them with any version. The host then acts like a broker without that capability, as described
@@ -92,7 +84,7 @@ struct wg_exporter_record {
     struct wg_exporter_str rejection_reason;
     struct wg_exporter_str value; /* MessagePack map */
     const void *host_record;      /* opaque; for host->record_json */
-    /* Since 0.5. Records of older versions of Zeebe have none of these. */
+    /* Records of older versions of Zeebe have none of these. */
     int64_t batch_operation_reference; /* -1 = none */
     int32_t request_channel_type;      /* 0 gRPC, 1 MCP, 2 REST, 3 internal; -1 = none */
     uint32_t reserved;
@@ -203,54 +195,54 @@ struct wg_exporter_host {
     int32_t (*file_append)(struct wg_exporter_ctx *, struct wg_exporter_str name, int64_t position,
                            struct wg_exporter_str bytes);
     int32_t (*file_sync)(struct wg_exporter_ctx *, struct wg_exporter_str name);
-    /* Since 0.2. on_timer, while the record at `position` waits because its export_record answered
+    /* on_timer, while the record at `position` waits because its export_record answered
      * PENDING: result OK = taken over, RETRY = comes again after a back-off. FATAL if nothing waits
      * for it. */
     int32_t (*complete)(struct wg_exporter_ctx *, int64_t position, int32_t result);
-    /* Since 0.3. export_record, with the position of its record: this exporter does not store that
+    /* export_record, with the position of its record: this exporter does not store that
      * one, by its own rules, so nobody is to look for it in the sink. It still has to be
      * acknowledged, now or with later records. FATAL for another position. */
     int32_t (*skip)(struct wg_exporter_ctx *, int64_t position);
-    /* Since 0.4. Running. One exchange; OK = answered, with whatever status, RETRY = see the
+    /* Running. One exchange; OK = answered, with whatever status, RETRY = see the
      * outcome, FATAL = no valid request. It blocks in virtual time, as `spend` does, while the
      * world goes on: instances of other partitions are called meanwhile, so hold no lock across it.
      * If the broker dies meanwhile it answers RETRY, as all host functions do from then on: return,
      * and destroy follows. */
     int32_t (*http)(struct wg_exporter_ctx *, const struct wg_exporter_http_request *,
                     struct wg_exporter_http_response *);
-    /* Since 0.4. Running, but not in close. The same without waiting: on_timer is called with
+    /* Running, but not in close. The same without waiting: on_timer is called with
      * `timer` when the exchange has ended. FATAL while that number has an exchange; RETRY when the
      * instance has 1024. `cancel` forgets the exchange, but does not call the request back; if it
      * had just ended, the timer may still come. Do not cancel in close, which ends all of them. */
     int32_t (*http_start)(struct wg_exporter_ctx *, const struct wg_exporter_http_request *,
                           uint32_t timer);
-    /* Since 0.4. Running. Takes the response and frees the number; results as of `http`. PENDING =
+    /* Running. Takes the response and frees the number; results as of `http`. PENDING =
      * it has not ended yet, FATAL = the number has no exchange. */
     int32_t (*http_take)(struct wg_exporter_ctx *, uint32_t timer,
                          struct wg_exporter_http_response *);
-    /* Since 0.4. Any call. Adds to the counter `metric.ID.NAME` of the run's result, which all
+    /* Any call. Adds to the counter `metric.ID.NAME` of the run's result, which all
      * instances of this exporter share. A name is up to 63 letters, digits, "_", "." and "-"; a run
      * has up to 256; `more` is not negative. */
     void (*metric)(struct wg_exporter_ctx *, struct wg_exporter_str name, int64_t more);
-    /* Since 0.5. Any call. The WG_EXPORTER_CAN_ bits of this broker. During an upgrade, brokers
+    /* Any call. The WG_EXPORTER_CAN_ bits of this broker. During an upgrade, brokers
      * differ. */
     uint32_t (*capabilities)(struct wg_exporter_ctx *);
-    /* Since 0.5. Any call. Declares that the plugin would use these capabilities, so that the user
+    /* Any call. Declares that the plugin would use these capabilities, so that the user
      * learns of a missing one that the plugin works around. */
     void (*uses)(struct wg_exporter_ctx *, uint32_t capabilities);
-    /* Since 0.5. Any call. The text for a key; empty if the broker has none. */
+    /* Any call. The text for a key; empty if the broker has none. */
     struct wg_exporter_str (*context)(struct wg_exporter_ctx *, uint32_t key);
-    /* Since 0.5. Only in configure. Of that value type (below 256) the instance takes only these
+    /* Only in configure. Of that value type (below 256) the instance takes only these
      * intents: bit n accepts number n. Intents from 64 on pass only a mask with all bits. */
     int32_t (*accept_intents)(struct wg_exporter_ctx *, uint32_t value_type, uint64_t intents);
-    /* Since 0.5. Only in configure. Declares that unknown args are an error, and names those that
+    /* Only in configure. Declares that unknown args are an error, and names those that
      * it has found (empty = none). RETRY: there is one, and configure fails whatever it returns. */
     int32_t (*strict_args)(struct wg_exporter_ctx *, struct wg_exporter_str unknown);
-    /* Since 0.5. Only in open. OK = all records after `position` (-1 = the whole log) come again,
+    /* Only in open. OK = all records after `position` (-1 = the whole log) come again,
      * even acknowledged ones, provided that open succeeds. RETRY = refused, because some of them
      * have been compacted; nothing changes. The stored position stays where it is. */
     int32_t (*request_replay)(struct wg_exporter_ctx *, int64_t position);
-    /* Since 0.5. Only in purge. Deletes this exporter id's files, and its documents in the sink. */
+    /* Only in purge. Deletes this exporter id's files, and its documents in the sink. */
     int32_t (*sink_clear)(struct wg_exporter_ctx *);
 };
 
@@ -272,8 +264,7 @@ struct wg_exporter_plugin {
      * void. The director fails, and begins anew with other instances; or (Zeebe 8.6: quirk
      * failed-open-is-tried-again) the same instance is opened again after 2, 4, 8, 10, 10 ... s,
      * and nobody gets a record before all are open. So what open had made before it failed is to be
-     * used or released. A plugin of 0.2 or older gets one open per instance, and then a new
-     * instance. */
+     * used or released. */
     int32_t (*open)(void *instance);
     /* One record, in log order. OK = taken over (not: acknowledged). RETRY or FATAL = comes again,
      * after 2, 4, 8, 10, 10 ... s, for ever; nobody gets the next record before. */
@@ -284,11 +275,11 @@ struct wg_exporter_plugin {
      * calls neither. Later versions of Zeebe 8.6 also close instances that were never opened (quirk
      * unopened-exporters-are-closed). */
     int32_t (*close)(void *instance);
-    /* Since 0.5. May be NULL. The last filter, called before each export_record and with the same
+    /* May be NULL. The last filter, called before each export_record and with the same
      * host functions. OK = export it. FILTERED = it is skipped like a record that the filter of
      * configure rejects. Anything else counts as the result of export_record. */
     int32_t (*accept_record)(void *instance, const struct wg_exporter_record *record);
-    /* Since 0.5. May be NULL. Deletes all that this exporter has stored, in all partitions, but
+    /* May be NULL. Deletes all that this exporter has stored, in all partitions, but
      * keeps schemas; it may be repeated. The instance gets configure, purge and close, but no open.
      * Of the functions for running instances, purge and that close may use now_ms, spend,
      * http, sink_flush and sink_clear. */

@@ -450,8 +450,6 @@ struct wg_exporter_options {
     const char *id;   /* unique; borrowed for the life of the node */
     const char *type; /* what it is: one exporter may be initialised only from one of the same type;
                          NULL = unknown, fits nothing else; borrowed as well */
-    bool opens_again; /* an instance whose open failed may be opened once more, see the quirk
-                         failed-open-is-tried-again; else a new one takes its place */
     bool absent;      /* not in the configuration of this process: it does not run, and its rows go
                          unless its setting is `held` */
 };

@@ -30,11 +30,6 @@ struct wg_harness;
  *
  * Each further argument is one option of `waggle live-api`. Only a seed's low 53 bits count. */
 
-/* `program` is the path or name of `waggle`; the variable WAGGLE overrides it. After an error,
- * `on_error` may leave by longjmp or an exception; if it is NULL or returns, the program exits. */
-struct wg_harness *wg_harness_open(const char *scenario, uint64_t seed, const char *program,
-                                   void (*on_error)(void));
-
 /* Lets the scenario run to its end, heals all faults and runs every checker. Returns whether the
  * run passed, and prints its notices or, if it failed, its report. A run that checked nothing does
  * not pass. A program that exits without finishing each of its runs gets the exit code 1. */
@@ -134,7 +129,8 @@ int64_t wg_harness_metric(struct wg_harness *h, const char *name, const char *ex
 typedef void wg_harness_failure(const char *message, const char *file, int line);
 typedef void wg_harness_cmocka_test(void **state);
 
-/* The options end with NULL. */
+/* `program` is the path or name of `waggle`; the variable WAGGLE overrides it. If `on_failure` is
+ * NULL or returns, the program exits. The options end with NULL. */
 struct wg_harness *wg_harness_open_at(const char *file, int line, wg_harness_failure *on_failure,
                                       const char *program, const char *scenario, uint64_t seed,
                                       ...) __attribute__((sentinel));
@@ -152,13 +148,9 @@ int wg_harness_end_test(void **state);
 #endif
 
 #if defined(cmocka_unit_test)
-static inline void wg_harness_fail_test(void) {
-    fail();
-}
 static inline void wg_harness_fail_test_at(const char *message, const char *file, int line) {
     _assert_true(0, message, file, line);
 }
-#define WG_HARNESS_ON_ERROR wg_harness_fail_test
 #ifndef WG_HARNESS_FAIL
 #define WG_HARNESS_FAIL wg_harness_fail_test_at
 #endif
@@ -171,8 +163,6 @@ static inline void wg_harness_fail_test_at(const char *message, const char *file
      wg_harness_add_test(__FILE__, __LINE__, WG_HARNESS_FAIL, #function, function, count), NULL,   \
      wg_harness_end_test, NULL}
 #define waggle_unit_test(function) waggle_unit_test_seeds(function, 1)
-#else
-#define WG_HARNESS_ON_ERROR NULL
 #endif
 
 #ifndef WG_HARNESS_FAIL /* define it as a wg_harness_failure to use another test framework */
@@ -180,7 +170,8 @@ static inline void wg_harness_fail_test_at(const char *message, const char *file
 #endif
 
 static inline struct wg_harness *wg_harness_start(const char *scenario, uint64_t seed) {
-    return wg_harness_open(scenario, seed, WG_HARNESS_PROGRAM, WG_HARNESS_ON_ERROR);
+    return wg_harness_open_at(__FILE__, __LINE__, WG_HARNESS_FAIL, WG_HARNESS_PROGRAM, scenario,
+                              seed, NULL);
 }
 
 #ifndef WG_HARNESS_NO_MACROS

@@ -364,7 +364,6 @@ bool sim_broker_start(struct sim_broker *broker) {
     if (!sim_broker_load_exporters(broker)) {
         return false;
     }
-    sim_plugins_note(c, broker->process);
     broker->stopping = false;
     broker->stopped_partitions = 0;
     broker->free_threads[SIM_GROUP_CPU] = SIM_THREADS;

@@ -593,10 +593,3 @@ void sim_plugins_report_hang(struct sim_cluster *c, const struct sim_broker *bro
              c->exporters[call->exporter].id, broker->id, sim_plugin_call_name(call->kind), record);
     sim_judges_report(c->judges, reason, &violation);
 }
-
-void sim_plugins_note(struct sim_cluster *c, wg_node_id process) {
-    for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
-        /* An exporter that this process does not have says nothing. */
-        c->exporters[i].opens_again |= sim_plugin_port_opens_again(c->port, process, i);
-    }
-}

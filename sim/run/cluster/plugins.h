@@ -45,8 +45,6 @@ int sim_plugins_validate(struct sim_cluster *c, char *message, size_t size);
  * an error in the scenario, c->failed_start is set. */
 void sim_plugins_prepare_sinks(struct sim_cluster *c);
 void sim_plugins_check_sinks(struct sim_cluster *c);
-/* What the engine must know of the plugins that a process has loaded. */
-void sim_plugins_note(struct sim_cluster *c, wg_node_id process);
 /* A call that never returns: the exporter's fault. */
 void sim_plugins_report_hang(struct sim_cluster *c, const struct sim_broker *broker,
                              const struct wg_plugin_call *call);

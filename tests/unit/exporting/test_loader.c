@@ -65,8 +65,10 @@ static void refuses_a_table_that_is_too_small(void **state) {
     assert_int_equal(port_harness_start(&p), WG_LOADER_ABI_MISMATCH);
     snprintf(
         expected, sizeof expected,
-        CANNOT(LIBRARY("small_table")) "its function table has 40 bytes; at least %zu are required",
-        offsetof(struct wg_exporter_plugin, accept_record));
+        CANNOT(LIBRARY("small_table")) "its function table (ABI 0.4) has 88 bytes, and ABI 0.5 "
+                                       "needs %zu: build the plugin again with this Waggle's "
+                                       "exporter.h",
+        sizeof(struct wg_exporter_plugin));
     assert_string_equal(p.message, expected);
     port_harness_done(&p);
 }

@@ -24,8 +24,7 @@ static enum wg_plugin_result script(struct harness *h, const struct wg_plugin_ca
     if (call->kind == WG_PLUGIN_OPEN && call->exporter == 0) {
         harness_schedule(h, 7, WG_SECOND);
     }
-    if (call->kind == WG_PLUGIN_CONFIGURE && call->exporter == 1 && configure_fails &&
-        harness_count(h, WG_PLUGIN_OPEN) > 0) {
+    if (call->kind == WG_PLUGIN_CONFIGURE && call->exporter == 1 && configure_fails) {
         return WG_PLUGIN_FAILED;
     }
     if (call->kind == WG_PLUGIN_OPEN && call->exporter == 1 && failures_left > 0) {
@@ -35,10 +34,9 @@ static enum wg_plugin_result script(struct harness *h, const struct wg_plugin_ca
     return WG_PLUGIN_OK;
 }
 
-static struct harness *with_quirks(uint64_t quirks, uint32_t failures, bool opens_again) {
+static struct harness *with_quirks(uint64_t quirks, uint32_t failures) {
     struct harness *h = harness_new(2);
     h->options.quirks = quirks;
-    h->exporters[1].opens_again = opens_again;
     h->script = script;
     failures_left = failures;
     configure_fails = a_fails = false;
@@ -50,7 +48,7 @@ static uint64_t again(void) { return wg_quirk_bit(WG_QUIRK_OPEN_TRIED_AGAIN); }
 
 static void documented_director_starts_anew(void **state) {
     (void)state;
-    struct harness *h = with_quirks(0, 1, true);
+    struct harness *h = with_quirks(0, 1);
     harness_start(h, WG_DIRECTOR_ACTIVE);
     harness_commit(h);
     assert_string_equal(harness_trace(h), "c0 c1 o0 o1 x0 d0 d1");
@@ -64,7 +62,7 @@ static void documented_director_starts_anew(void **state) {
 /* Nobody gets a record before all are open; the timer of who is open runs meanwhile. */
 static void quirk_opens_the_same_instance_again(void **state) {
     (void)state;
-    struct harness *h = with_quirks(again(), 4, true);
+    struct harness *h = with_quirks(again(), 4);
     harness_start(h, WG_DIRECTOR_ACTIVE);
     harness_commit(h);
     assert_string_equal(harness_trace(h), "c0 c1 o0 o1");
@@ -79,29 +77,13 @@ static void quirk_opens_the_same_instance_again(void **state) {
     harness_free(h);
 }
 
-/* As plugins of ABI 0.2 are promised. */
-static void who_is_promised_one_open_gets_a_new_instance(void **state) {
-    (void)state;
-    struct harness *h = with_quirks(again(), 1, false);
-    harness_start(h, WG_DIRECTOR_ACTIVE);
-    harness_commit(h);
-    assert_string_equal(harness_trace(h), "c0 c1 o0 o1 d1");
-    harness_pass(h, 2 * WG_SECOND);
-    assert_string_equal(harness_trace(h),
-                        "c0 c1 o0 o1 d1 t0#7 c1 o1 e0:1 e1:1 e0:2 e1:2");
-    assert_int_not_equal(h->calls[3].instance, h->calls[7].instance);
-    assert_int_equal(harness_position(h, "b"), 2);
-    harness_free(h);
-}
-
 static void configure_still_ends_the_director(void **state) {
     (void)state;
-    struct harness *h =
-        with_quirks(again() | wg_quirk_bit(WG_QUIRK_DIRECTOR_STAYS_DOWN), 1, false);
+    struct harness *h = with_quirks(again() | wg_quirk_bit(WG_QUIRK_DIRECTOR_STAYS_DOWN), 0);
     configure_fails = true;
     harness_start(h, WG_DIRECTOR_ACTIVE);
     harness_pass(h, WG_MINUTE);
-    assert_string_equal(harness_trace(h), "c0 c1 o0 o1 d1 t0#7 c1 d0 d1");
+    assert_string_equal(harness_trace(h), "c0 c1 d0 d1");
     harness_free(h);
 }
 
@@ -109,7 +91,7 @@ static void close_ends_the_attempts(void **state) {
     (void)state;
     for (int closes_all = 0; closes_all < 2; closes_all++) {
         uint64_t quirk = closes_all != 0 ? wg_quirk_bit(WG_QUIRK_CLOSE_UNOPENED) : 0;
-        struct harness *h = with_quirks(again() | quirk, 100, true);
+        struct harness *h = with_quirks(again() | quirk, 100);
         harness_start(h, WG_DIRECTOR_ACTIVE);
         harness_close(h);
         harness_pass(h, WG_MINUTE);
@@ -124,7 +106,7 @@ static void followers_close_what_they_never_opened(void **state) {
     (void)state;
     for (int quirk = 0; quirk < 2; quirk++) {
         struct harness *h =
-            with_quirks(quirk != 0 ? wg_quirk_bit(WG_QUIRK_CLOSE_UNOPENED) : 0, 0, true);
+            with_quirks(quirk != 0 ? wg_quirk_bit(WG_QUIRK_CLOSE_UNOPENED) : 0, 0);
         harness_start(h, WG_DIRECTOR_PASSIVE);
         harness_close(h);
         assert_string_equal(harness_trace(h), quirk != 0 ? "c0 c1 x0 x1 d0 d1" : "c0 c1 d0 d1");
@@ -143,7 +125,7 @@ static void set(struct harness *h, bool enabled) {
 
 /* "b" is enabled beside "a" and cannot open. */
 static struct harness *enabled_in_vain(uint32_t failures) {
-    struct harness *h = with_quirks(again(), failures, true);
+    struct harness *h = with_quirks(again(), failures);
     for (uint32_t e = 0; e < 2; e++) {
         settings[e] = (struct wg_exporter_setting){e == 0, 0, WG_NO_EXPORTER, false, false};
     }
@@ -203,7 +185,6 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(documented_director_starts_anew),
         cmocka_unit_test(quirk_opens_the_same_instance_again),
-        cmocka_unit_test(who_is_promised_one_open_gets_a_new_instance),
         cmocka_unit_test(configure_still_ends_the_director),
         cmocka_unit_test(close_ends_the_attempts),
         cmocka_unit_test(followers_close_what_they_never_opened),

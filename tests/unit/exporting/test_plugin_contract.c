@@ -126,17 +126,6 @@ static void an_exporter_may_skip_the_record_that_it_is_given(void **state) {
     port_harness_done(&p);
 }
 
-static void a_plugin_built_for_abi_0_2_works(void **state) {
-    (void)state;
-    struct port_harness p;
-    start_fixture(&p, FIXTURE_DIR "/libfixture_abi_0_2.so");
-    assert_false(sim_plugin_port_opens_again(p.port, 0, 0));
-    assert_int_equal(port_harness_acked(&p), 201);
-    assert_int_equal(export(&p, 7), WG_PLUGIN_OK);
-    assert_int_equal(port_harness_call(&p, WG_PLUGIN_CLOSE, 0, 0), WG_PLUGIN_OK);
-    port_harness_done(&p);
-}
-
 /* --- answers that come later --------------------------------------------------------------- */
 
 static void a_pending_export_is_completed_from_a_timer(void **state) {
@@ -255,7 +244,6 @@ int main(void) {
         cmocka_unit_test(a_negative_delay_counts_as_a_millisecond),
         cmocka_unit_test(repeated_and_lower_acknowledgements_are_no_breach),
         cmocka_unit_test(an_exporter_may_skip_the_record_that_it_is_given),
-        cmocka_unit_test(a_plugin_built_for_abi_0_2_works),
         cmocka_unit_test(a_pending_export_is_completed_from_a_timer),
         cmocka_unit_test(a_pending_export_may_turn_out_bad),
         cmocka_unit_test(a_habit_strikes_where_and_when_it_was_told),

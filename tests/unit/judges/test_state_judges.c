@@ -398,11 +398,10 @@ static void judge_exporter_lifecycle_stays_silent_on_a_whole_life(void **state) 
 }
 
 /* `opens` times the same instance, the last one works; then it is closed, or was never opened. */
-static void live_with(uint64_t quirks, bool opens_again, uint32_t opens, bool silent) {
+static void live_with(uint64_t quirks, uint32_t opens, bool silent) {
     struct world *w = with_records(1);
     sim_judges_free(w->judges);
     w->setup.quirks = quirks;
-    w->exporters[0].opens_again = opens_again;
     world_judges(w);
     world_director(w, 0, 1);
     world_fact(w, SIM_FACT_PLUGIN_CALL, 0, 1, 0, WG_PLUGIN_CONFIGURE, 0);
@@ -425,12 +424,11 @@ static void judge_exporter_lifecycle_knows_what_zeebe_does_more(void **state) {
     (void)state;
     uint64_t again = wg_quirk_bit(WG_QUIRK_OPEN_TRIED_AGAIN);
     uint64_t unopened = wg_quirk_bit(WG_QUIRK_CLOSE_UNOPENED);
-    live_with(0, true, 1, true);
-    live_with(again, true, 3, true);
-    live_with(again, false, 3, false); /* its plugin was promised one open */
-    live_with(unopened, true, 3, false);
-    live_with(unopened, true, 0, true);
-    live_with(again, true, 0, false);
+    live_with(0, 1, true);
+    live_with(again, 3, true);
+    live_with(unopened, 3, false);
+    live_with(unopened, 0, true);
+    live_with(again, 0, false);
 }
 
 /* --- snapshot-install, recovery ------------------------------------------------------------------- */

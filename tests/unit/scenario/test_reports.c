@@ -203,8 +203,7 @@ static void json_without_timing(const struct wg_report *report, FILE *out) {
 static void json_has_the_promised_names(void **state) {
     static const char *const parts[] = {
         "\"schema\": \"waggle.result/1\"", "\"version\": \"1.2.3\"",
-        "\"hash\": \"fedcba9876543210\"",  "\"ratio_per_million\": 90909",
-        "\"ratio\": \"9.0909%\"",          "\"longest_burst\": 60",
+        "\"hash\": \"fedcba9876543210\"",  "\"longest_burst\": 60",
         "\"held_by\": \"mine\"",           "\"lowest_exporter_position\": null",
         "\"fault.broker.kill\": 2"};
     struct wg_run_result result = full_result();

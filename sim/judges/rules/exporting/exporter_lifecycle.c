@@ -27,11 +27,9 @@ static bool has_quirk(const struct sim_judges *b, enum wg_quirk quirk) {
     return (b->setup->quirks & wg_quirk_bit(quirk)) != 0;
 }
 
-static bool may_open(const struct sim_judges *b, const struct life *life, uint64_t exporter) {
-    bool again =
-        has_quirk(b, WG_QUIRK_OPEN_TRIED_AGAIN) && b->setup->exporters[exporter].opens_again;
+static bool may_open(const struct sim_judges *b, const struct life *life) {
     return life->stage == CONFIGURED || life->stage == TO_REOPEN ||
-           (life->stage == NOT_OPENED && again);
+           (life->stage == NOT_OPENED && has_quirk(b, WG_QUIRK_OPEN_TRIED_AGAIN));
 }
 
 static bool may_close(const struct sim_judges *b, const struct life *life) {
@@ -50,7 +48,7 @@ static bool fits(const struct sim_judges *b, const struct life *life, const stru
         return life->stage == FRESH;
     case WG_PLUGIN_OPEN:
         *ret_next = OPENING;
-        return may_open(b, life, call->b) && active;
+        return may_open(b, life) && active;
     case WG_PLUGIN_EXPORT:
     case WG_PLUGIN_TIMER:
         return life->stage == OPENED;

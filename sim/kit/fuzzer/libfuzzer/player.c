@@ -192,8 +192,7 @@ static bool ensure_open(struct player *p) {
             kit_complaints_note_open(&p->complaints, complaints);
             bool replays = director->replay_after != WG_POSITION_NONE;
             p->next = replays ? MIN(p->next, director->replay_after + 1) : p->next;
-        } else if (!is_new || !is_configured ||
-                   !sim_plugin_port_opens_again(director->port, 0, 0)) {
+        } else if (!is_new || !is_configured) {
             end_instance(p);
         }
     }

@@ -18,7 +18,9 @@ static const struct {
     const struct cli_command *command;
     const char *heading;
 } commands[] = {
-    {&cli_command_plugin, "Test an exporter"},
+    {&cli_command_test, "Test an exporter"},
+    {&cli_command_fuzz, NULL},
+    {&cli_command_plugin, NULL},
     {&cli_command_init, "Simulate a cluster"},
     {&cli_command_check, NULL},
     {&cli_command_run, NULL},
@@ -78,20 +80,7 @@ const char *cli_command_heading(const struct cli_command *command) {
     return NULL;
 }
 
-static const struct cli_subcommand *find_short_form(const char *name) {
-    const struct cli_subcommand *sub;
-    for (size_t i = 0; (sub = cli_short_form(i)) != NULL; i++) {
-        if (strcmp(sub->name, name) == 0) {
-            return sub;
-        }
-    }
-    return NULL;
-}
-
-/* A short form gives the command that it belongs to. */
 static const struct cli_command *find(const char *name) {
-    const struct cli_subcommand *sub = find_short_form(name);
-    name = sub != NULL ? sub->command : name;
     for (size_t i = 0; i < COMMAND_COUNT; i++) {
         if (strcmp(commands[i].command->name, name) == 0) {
             return commands[i].command;
@@ -121,7 +110,7 @@ static bool suggest_subcommands(const char *name) {
 }
 
 static int refuse(const char *name) {
-    const char *names[2 * COMMAND_COUNT];
+    const char *names[COMMAND_COUNT];
     size_t count = 0;
     if (suggest_subcommands(name)) {
         return CLI_USAGE;
@@ -129,13 +118,26 @@ static int refuse(const char *name) {
     for (const struct cli_command *command; (command = cli_command_shown(count)) != NULL;) {
         names[count++] = command->name;
     }
-    for (size_t i = 0; cli_short_form(i) != NULL; i++) {
-        names[count++] = cli_short_form(i)->name;
-    }
     const char *nearest = sim_nearest(name, names, count);
     return nearest == NULL
                ? cli_usage_error("unknown command %s; see `waggle help`", name)
                : cli_usage_error("unknown command %s; did you mean %s?", name, nearest);
+}
+
+int cli_reject_subcommand(const struct cli_command *command, const char *word) {
+    struct text expected = {0};
+    const struct cli_subcommand *sub;
+    for (size_t i = 0; (sub = cli_subcommand(command, i)) != NULL; i++) {
+        bool is_last = cli_subcommand(command, i + 1) == NULL;
+        text_format(&expected, "%s%s", i == 0 ? "" : is_last ? " or " : ", ", sub->name);
+    }
+    if (find(word) != NULL && find(word)->summary != NULL) {
+        cli_usage_error("unknown subcommand \"%s\"; did you mean `waggle %s`?", word, word);
+    } else {
+        cli_usage_error("unknown subcommand \"%s\"; expected %s", word, text_terminate(&expected));
+    }
+    text_free(&expected);
+    return CLI_USAGE;
 }
 
 static int help(int argc, char **argv) {
@@ -148,8 +150,7 @@ static int help(int argc, char **argv) {
     if (command == NULL || command->summary == NULL) {
         return refuse(argv[1]);
     }
-    int word = find_short_form(argv[1]) != NULL ? 1 : 2;
-    cli_print_help(command, argc > word ? argv[word] : NULL, is_short, stdout);
+    cli_print_help(command, argc > 2 ? argv[2] : NULL, is_short, stdout);
     return CLI_OK;
 }
 
@@ -188,9 +189,7 @@ int cli_main(int argc, char **argv) {
         sim_launcher_note();
         keep_lines_whole();
     }
-    /* A command skips its argv[0]. The name of a short form is its first argument. */
-    int skipped = find_short_form(name) != NULL ? 0 : 1;
-    int status = command->run(&cli, argc - skipped, argv + skipped);
+    int status = command->run(&cli, argc - 1, argv + 1);
     /* A full disk or a closed pipe must not look like success. */
     if (fflush(stdout) != 0 || ferror(stdout)) {
         fputs("waggle: the result could not be written to stdout\n", stderr);

@@ -31,7 +31,9 @@ struct cli_option {
     const char *argument; /* name of its argument, NULL = flag */
     const char *help;     /* NULL = for tests of waggle itself, not shown */
     enum cli_subject subject;
-    const char *subcommands; /* those that take it, as in "test, fuzz"; NULL = all */
+    /* Of the commands and subcommands that share its table, those that take it, as in
+     * "test, fuzz"; NULL = all. */
+    const char *subcommands;
 };
 
 struct cli_command {
@@ -41,6 +43,7 @@ struct cli_command {
     const struct cli_option *options;
     size_t option_count;
     int (*run)(const struct cli *cli, int argc, char **argv); /* argv[0] = its name */
+    const char *note; /* further lines of its help; may be NULL */
 };
 
 extern const struct cli_command cli_command_run, cli_command_replay, cli_command_check,
@@ -48,7 +51,8 @@ extern const struct cli_command cli_command_run, cli_command_replay, cli_command
     cli_command_doctor, cli_command_record, cli_command_journal, cli_command_backup,
     cli_command_restore, cli_command_live_api, cli_command_version, cli_command_worker,
     cli_command_exporters, cli_command_pages, cli_command_call, cli_command_server,
-    cli_command_plugin, cli_command_libfuzzer, cli_command_report, cli_command_audit;
+    cli_command_test, cli_command_fuzz, cli_command_plugin, cli_command_libfuzzer,
+    cli_command_report, cli_command_audit;
 extern const struct cli_command cli_command_shrink, cli_command_merge, cli_command_completion,
     cli_command_capacity, cli_command_swarm;
 
@@ -62,7 +66,7 @@ extern const char cli_about[], cli_exit_codes[];
 /* Runs what the arguments say; the process's exit code. */
 int cli_main(int argc, char **argv);
 
-/* By its name without dashes, or by an older spelling. NULL if the command has no such option. */
+/* By its name without dashes. NULL if the command has no such option. */
 const struct cli_option *cli_find_option(const struct cli_command *command, text_view name);
 
 /* Reads argv by the table. `take` gets each option with its value (NULL for a flag) and each other

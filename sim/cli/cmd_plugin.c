@@ -1,10 +1,11 @@
-/* `waggle plugin`: its words and options. */
+/* `waggle test`, `waggle fuzz` and `waggle plugin`: their words and their shared options. */
 #include "sim/kit/target/command.h"
 
 #include "sim/base/junit_caller.h"
 #include "sim/base/memory.h"
 #include "sim/cli/cmd_run.h"
 #include "sim/cli/help.h"
+#include "sim/cli/pages.h"
 #include "sim/kit/card/known_cases.h"
 #include "sim/kit/card/known_reasons.h"
 #include "sim/kit/card/out_folder.h"
@@ -267,10 +268,22 @@ static const struct cli_option options[] = {
 };
 
 static const struct verb {
-    const char *name;
+    const struct cli_command *command;
+    const char *name; /* of that command, or of its subcommand */
     int (*run)(struct kit_command *command);
-} verbs[] = {{"info", cli_plugin_info}, {"test", cli_plugin_test}, {"fuzz", cli_plugin_fuzz},
-             {"approve", cli_plugin_approve}};
+} verbs[] = {{&cli_command_test, "test", cli_plugin_test},
+             {&cli_command_fuzz, "fuzz", cli_plugin_fuzz},
+             {&cli_command_plugin, "info", cli_plugin_info},
+             {&cli_command_plugin, "approve", cli_plugin_approve}};
+
+static const struct verb *find_verb(const char *name) {
+    for (uint32_t i = 0; i < KIT_COUNT(verbs); i++) {
+        if (strcmp(name, verbs[i].name) == 0) {
+            return &verbs[i];
+        }
+    }
+    return NULL;
+}
 
 struct arguments {
     const struct verb *verb;
@@ -452,14 +465,12 @@ static bool take_word(struct arguments *arguments, const char *word) {
         arguments->command.given.words[arguments->command.given.count++] = word;
         return true;
     }
-    for (uint32_t i = 0; i < KIT_COUNT(verbs); i++) {
-        if (strcmp(word, verbs[i].name) == 0) {
-            arguments->verb = &verbs[i];
-            return true;
-        }
+    arguments->verb = find_verb(word);
+    if (arguments->verb == NULL || arguments->verb->command != &cli_command_plugin) {
+        cli_reject_subcommand(&cli_command_plugin, word);
+        return false;
     }
-    cli_usage_error("unknown subcommand \"%s\"; expected info, test, fuzz or approve", word);
-    return false;
+    return true;
 }
 
 static const char *dashes(const struct cli_option *option) {
@@ -569,7 +580,7 @@ static int run_verb(struct arguments *arguments) {
     if (verb == NULL || given->count == 0) {
         return cli_usage_error("%s an exporter: a .so, a .jar, a scenario, a built-in type, or -- "
                                "and a command",
-                               verb == NULL ? "plugin needs info, test, fuzz or approve, and"
+                               verb == NULL ? "plugin needs info or approve, and"
                                             : wg_phrase("%s needs", verb->name).text);
     }
     if (arguments->has[REPORTER] && arguments->has[HTML] && verb->run == cli_plugin_fuzz) {
@@ -577,7 +588,7 @@ static int run_verb(struct arguments *arguments) {
     }
     for (uint32_t i = 0; i < KIT_COUNT(options); i++) {
         if (arguments->has[i] && !cli_option_applies(&options[i], verb->name)) {
-            cli_reject_option(&cli_command_plugin, verb->name,
+            cli_reject_option(verb->command, verb->name,
                               wg_phrase("%s%s", dashes(&options[i]), options[i].name).text);
             return CLI_USAGE;
         }
@@ -620,7 +631,10 @@ static int run(const struct cli *cli, int argc, char **argv) {
     arguments.command.given.roles = words + 9 * (size_t)argc;
     arguments.command.given.connects_to = words + 10 * (size_t)argc;
     arguments.command.deciding_options = sim_must(json_object());
-    if (cli_parse(&cli_command_plugin, argc, argv, take, &arguments, &status)) {
+    arguments.verb = find_verb(argv[0]);
+    const struct cli_command *typed =
+        arguments.verb != NULL ? arguments.verb->command : &cli_command_plugin;
+    if (cli_parse(typed, argc, argv, take, &arguments, &status)) {
         status = run_verb(&arguments);
     }
     json_decref(arguments.command.deciding_options);
@@ -629,13 +643,31 @@ static int run(const struct cli *cli, int argc, char **argv) {
     return status;
 }
 
+const struct cli_command cli_command_test = {
+    .name = "test",
+    .arguments = "TARGET",
+    .summary = "Run the report card: test an exporter with faults and edge cases",
+    .options = options,
+    .option_count = KIT_COUNT(options),
+    .run = run,
+    .note = CLI_TARGET_NOTE};
+
+const struct cli_command cli_command_fuzz = {
+    .name = "fuzz",
+    .arguments = "TARGET",
+    .summary = "Search for faults and records that make an exporter fail",
+    .options = options,
+    .option_count = KIT_COUNT(options),
+    .run = run,
+    .note = CLI_TARGET_NOTE};
+
 const struct cli_command cli_command_plugin = {
-    "plugin",
-    "info|test|fuzz|approve TARGET",
-    "Inspect an exporter, or approve what it stores; also the long form of test and fuzz",
-    options,
-    KIT_COUNT(options),
-    run};
+    .name = "plugin",
+    .arguments = "info|approve TARGET",
+    .summary = "Inspect an exporter, or approve what it stores",
+    .options = options,
+    .option_count = KIT_COUNT(options),
+    .run = run};
 
 const struct cli_command cli_command_libfuzzer = {.name = CLI_LIBFUZZER_COMMAND,
                                                   .run = cli_libfuzzer_main};

@@ -38,7 +38,9 @@ static void put_first_words(const char *arguments, FILE *out) {
 static void put_options(const struct cli_command *command, FILE *out) {
     const struct cli_option *option;
     for (size_t i = 0; (option = cli_option_shown(command, i)) != NULL; i++) {
-        fprintf(out, "%s%s ", strlen(option->name) == 1 ? "-" : "--", option->name);
+        if (cli_command_takes(command, option)) {
+            fprintf(out, "%s%s ", strlen(option->name) == 1 ? "-" : "--", option->name);
+        }
     }
     fputs("--help", out);
 }
@@ -84,30 +86,21 @@ static void put_command(const struct cli_command *command, FILE *out) {
 
 void cli_bash_completion(FILE *out) {
     const struct cli_command *command;
-    const struct cli_subcommand *sub;
     fputs("# Tab completion for waggle.\n"
           "_waggle() {\n"
           "  local word=${COMP_WORDS[COMP_CWORD]} before=${COMP_WORDS[COMP_CWORD-1]} choices=''\n"
-          "  local command=${COMP_WORDS[1]} position=$COMP_CWORD\n",
-          out);
-    for (size_t i = 0; (sub = cli_short_form(i)) != NULL; i++) {
-        fprintf(out, "  if [ \"$command\" = %s ]; then command=%s position=$((position + 1)); fi\n",
-                sub->name, sub->command);
-    }
-    fputs("  if [ \"$COMP_CWORD\" -eq 1 ] || [ \"$COMP_CWORD$before\" = 2help ]; then\n"
+          "  local command=${COMP_WORDS[1]}\n"
+          "  if [ \"$COMP_CWORD\" -eq 1 ] || [ \"$COMP_CWORD$before\" = 2help ]; then\n"
           "    choices='",
           out);
     for (size_t i = 0; (command = cli_command_documented(i)) != NULL; i++) {
         put_word(out, command->name);
     }
-    for (size_t i = 0; (sub = cli_short_form(i)) != NULL; i++) {
-        put_word(out, sub->name);
-    }
     fputs("'\n  else\n    case \"$command $before\" in\n", out);
     for (size_t i = 0; (command = cli_command_documented(i)) != NULL; i++) {
         put_arguments(command, out);
     }
-    fputs("    *) case \"$command $position $word\" in\n", out);
+    fputs("    *) case \"$command $COMP_CWORD $word\" in\n", out);
     for (size_t i = 0; (command = cli_command_documented(i)) != NULL; i++) {
         put_command(command, out);
     }

@@ -1,9 +1,12 @@
 /* See help.h. */
 #include "sim/cli/help.h"
 
+#include "reports/phrase.h"
 #include "sim/cli/help_text.h"
 #include "sim/cli/pages.h"
+#include "sim/scenario/diagnostics.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #define OPTION_COLUMN 28
@@ -35,15 +38,24 @@ const char *cli_option_heading(const struct cli_option *option) {
     return headings[option->subject];
 }
 
-bool cli_option_applies(const struct cli_option *option, const char *subcommand) {
-    return option->subcommands == NULL || strstr(option->subcommands, subcommand) != NULL;
+bool cli_option_applies(const struct cli_option *option, const char *name) {
+    return option->subcommands == NULL || strstr(option->subcommands, name) != NULL;
+}
+
+bool cli_command_takes(const struct cli_command *command, const struct cli_option *option) {
+    bool takes = cli_option_applies(option, command->name);
+    const struct cli_subcommand *sub;
+    for (size_t i = 0; (sub = cli_subcommand(command, i)) != NULL; i++) {
+        takes |= cli_option_applies(option, sub->name);
+    }
+    return takes;
 }
 
 /* What the user asked about: a command, or one of its subcommands. */
 struct topic {
     const struct cli_command *command;
     const struct cli_subcommand *sub; /* may be NULL */
-    struct wg_phrase name;            /* as it is typed, in its short form if it has one */
+    struct wg_phrase name;            /* as it is typed */
 };
 
 static struct topic topic_of(const struct cli_command *command, const char *word) {
@@ -52,14 +64,15 @@ static struct topic topic_of(const struct cli_command *command, const char *word
     for (size_t i = 0; word != NULL && (sub = cli_subcommand(command, i)) != NULL; i++) {
         if (strcmp(sub->name, word) == 0) {
             topic.sub = sub;
-            topic.name = cli_subcommand_name(sub);
+            topic.name = wg_phrase("%s %s", command->name, sub->name);
         }
     }
     return topic;
 }
 
 static bool has_option(const struct topic *topic, const struct cli_option *option) {
-    return topic->sub == NULL || cli_option_applies(option, topic->sub->name);
+    return topic->sub == NULL ? cli_command_takes(topic->command, option)
+                              : cli_option_applies(option, topic->sub->name);
 }
 
 static void print_option(const struct topic *topic, const struct cli_option *option, FILE *out) {
@@ -68,7 +81,13 @@ static void print_option(const struct topic *topic, const struct cli_option *opt
                 option->argument == NULL ? "" : " ",
                 option->argument == NULL ? "" : option->argument);
     if (topic->sub == NULL && option->subcommands != NULL) {
-        text_format(&right, "%s: ", option->subcommands);
+        const struct cli_subcommand *sub;
+        for (size_t i = 0; (sub = cli_subcommand(topic->command, i)) != NULL; i++) {
+            if (cli_option_applies(option, sub->name)) {
+                text_format(&right, "%s%s", right.len > 0 ? ", " : "", sub->name);
+            }
+        }
+        text_add(&right, right.len > 0 ? ": " : "");
     }
     text_add(&right, option->help);
     cli_help_row(text_terminate(&left), OPTION_COLUMN, text_terminate(&right), out);
@@ -127,10 +146,10 @@ static void print_usage(const struct topic *topic, FILE *out) {
     cli_help_row(start.text, (int)strlen(start.text) + 1,
                  sub != NULL ? sub->arguments : topic->command->arguments, out);
     cli_help_row("", 0, sub != NULL ? sub->summary : topic->command->summary, out);
+    const char *note = sub != NULL ? sub->note : topic->command->note;
+    fputs(note != NULL ? note : "", out);
     if (sub == NULL) {
         print_subcommands(topic->command, out);
-    } else if (sub->note != NULL) {
-        fputs(sub->note, out);
     }
 }
 
@@ -147,8 +166,41 @@ void cli_print_help(const struct cli_command *command, const char *word, bool is
     }
 }
 
+/* The only option that begins with the typed words, or else the one that is spelled most alike. */
+static const char *nearest_option(const struct topic *topic, const char *typed) {
+    typed += strspn(typed, "-");
+    size_t len = strcspn(typed, "="), count = 0, longer_count = 0;
+    if (cli_find_option(topic->command, (text_view){typed, len}) != NULL) {
+        return NULL; /* it is spelled correctly, and belongs to another command */
+    }
+    const char **names = sim_must_zeros((topic->command->option_count + 1) * sizeof *names);
+    const char *longer = NULL;
+    const struct cli_option *option;
+    for (size_t i = 0; (option = cli_option_shown(topic->command, i)) != NULL; i++) {
+        if (!has_option(topic, option) || strlen(option->name) == 1) {
+            continue;
+        }
+        names[count++] = option->name;
+        if (strncmp(option->name, typed, len) == 0 && option->name[len] == '-') {
+            longer = option->name;
+            longer_count++;
+        }
+    }
+    const char *nearest =
+        longer_count == 1 ? longer
+                          : sim_nearest(wg_phrase("%.*s", (int)len, typed).text, names, count);
+    free(names);
+    return nearest;
+}
+
 void cli_reject_option(const struct cli_command *command, const char *word, const char *option) {
     struct topic topic = topic_of(command, word);
-    cli_usage_error("%s has no option %s; see `waggle help %s`", topic.name.text, option,
-                    topic.name.text);
+    const char *nearest = nearest_option(&topic, option);
+    if (nearest != NULL) {
+        cli_usage_error("%s has no option %s; did you mean --%s?", topic.name.text, option,
+                        nearest);
+    } else {
+        cli_usage_error("%s has no option %s; see `waggle help %s`", topic.name.text, option,
+                        topic.name.text);
+    }
 }

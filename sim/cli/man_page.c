@@ -47,11 +47,8 @@ static void put_option(const struct cli_option *option, FILE *out) {
 static void put_subcommands(const struct cli_command *command, FILE *out) {
     const struct cli_subcommand *sub;
     for (size_t i = 0; (sub = cli_subcommand(command, i)) != NULL; i++) {
-        fprintf(out, ".TP\n\\fBwaggle %s\\fR %s\n", cli_subcommand_name(sub).text, sub->arguments);
+        fprintf(out, ".TP\n\\fBwaggle %s %s\\fR %s\n", command->name, sub->name, sub->arguments);
         put(sub->summary, out);
-        if (sub->has_short_form) {
-            fprintf(out, "; long form: \\fBwaggle %s %s\\fR", command->name, sub->name);
-        }
         fputc('\n', out);
     }
 }
@@ -73,6 +70,11 @@ static void put_command(const struct cli_command *command, FILE *out) {
     put(command->summary, out);
     fputc('\n', out);
     put_subcommands(command, out);
+    if (cli_owner_of_options(command) != command) {
+        fprintf(out, ".PP\nIts options are listed under \\fBwaggle %s\\fR.\n",
+                cli_owner_of_options(command)->name);
+        return;
+    }
     const char *heading = NULL;
     const struct cli_option *option;
     for (size_t i = 0; (option = cli_option_shown(command, i)) != NULL; i++) {

@@ -10,28 +10,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Help does not show these. They apply where a command has no option of that name. */
-static const struct {
-    const char *old, *current;
-} old_spellings[] = {{"time", "time-budget"}, {"history", "save-requests"}};
-
-static const struct cli_option *find_long(const struct cli_command *command, text_view name) {
+const struct cli_option *cli_find_option(const struct cli_command *command, text_view name) {
     for (size_t i = 0; i < command->option_count; i++) {
         if (text_is(name, command->options[i].name)) {
             return &command->options[i];
         }
     }
     return NULL;
-}
-
-const struct cli_option *cli_find_option(const struct cli_command *command, text_view name) {
-    const struct cli_option *option = find_long(command, name);
-    for (size_t i = 0; option == NULL && i < sizeof old_spellings / sizeof old_spellings[0]; i++) {
-        if (text_is(name, old_spellings[i].old)) {
-            option = find_long(command, text_of(old_spellings[i].current));
-        }
-    }
-    return option;
 }
 
 static const struct cli_option *find_short(const struct cli_command *command, char letter) {

@@ -1,6 +1,7 @@
 /* See overview.h. */
 #include "sim/cli/overview.h"
 
+#include "reports/phrase.h"
 #include "sim/base/text.h"
 #include "sim/cli/help_text.h"
 #include "sim/cli/pages.h"
@@ -14,16 +15,10 @@ static void print_command(const char *name, const char *summary, FILE *out) {
 
 void cli_print_overview(FILE *out) {
     const struct cli_command *command;
-    const struct cli_subcommand *sub;
     fputs(cli_about, out);
     for (size_t i = 0; (command = cli_command_shown(i)) != NULL; i++) {
         if (cli_command_heading(command) != NULL) {
             fprintf(out, "\n%s:\n", cli_command_heading(command));
-        }
-        for (size_t k = 0; (sub = cli_subcommand(command, k)) != NULL; k++) {
-            if (sub->has_short_form) {
-                print_command(sub->name, sub->summary, out);
-            }
         }
         print_command(command->name, command->summary, out);
     }
@@ -37,14 +32,8 @@ static size_t print_group(size_t first, FILE *out) {
     struct text names = {0};
     const struct cli_command *command = cli_command_shown(first);
     struct wg_phrase heading = wg_phrase("  %s", cli_command_heading(command));
-    const struct cli_subcommand *sub;
     size_t next = first;
     do {
-        for (size_t k = 0; (sub = cli_subcommand(command, k)) != NULL; k++) {
-            if (sub->has_short_form) {
-                text_format(&names, "%s, ", sub->name);
-            }
-        }
         text_format(&names, "%s, ", command->name);
         command = cli_command_shown(++next);
     } while (command != NULL && cli_command_heading(command) == NULL);

@@ -3,17 +3,10 @@
 
 #include <string.h>
 
-static const char target_note[] =
-    "TARGET is a .so, a .jar, a scenario with the exporter, a built-in type, or -- COMMAND.\n";
-
 static const struct cli_subcommand subcommands[] = {
-    {"plugin", "info", "TARGET", "Load an exporter and print what it declares", target_note},
-    {"plugin", "test", "TARGET", "Run the report card: test an exporter with faults and edge cases",
-     target_note, true},
-    {"plugin", "fuzz", "TARGET", "Search for faults and records that make an exporter fail",
-     target_note, true},
+    {"plugin", "info", "TARGET", "Load an exporter and print what it declares", CLI_TARGET_NOTE},
     {"plugin", "approve", "TARGET", "Store a history and what an exporter makes of it, for review",
-     target_note},
+     CLI_TARGET_NOTE},
     {"record", "decode", "[FILES...]", "Convert binary records to the JSON that exporters see"},
     {"record", "encode", "[FILES...]", "Convert that JSON to binary records"},
     {"journal", "dump", "DIR", "Print the records in a journal's segment files"},
@@ -58,18 +51,14 @@ const struct cli_subcommand *cli_subcommand(const struct cli_command *command, s
     return NULL;
 }
 
-const struct cli_subcommand *cli_short_form(size_t index) {
-    for (size_t i = 0; i < sizeof subcommands / sizeof subcommands[0]; i++) {
-        if (subcommands[i].has_short_form && index-- == 0) {
-            return &subcommands[i];
+const struct cli_command *cli_owner_of_options(const struct cli_command *command) {
+    const struct cli_command *each;
+    for (size_t i = 0; command->option_count > 0 && (each = cli_command_shown(i)) != NULL; i++) {
+        if (each->options == command->options && each->run == command->run) {
+            return each;
         }
     }
-    return NULL;
-}
-
-struct wg_phrase cli_subcommand_name(const struct cli_subcommand *sub) {
-    return sub->has_short_form ? wg_phrase("%s", sub->name)
-                               : wg_phrase("%s %s", sub->command, sub->name);
+    return command;
 }
 
 const struct cli_exit_meaning *cli_exit_meaning(size_t index) {

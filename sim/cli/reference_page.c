@@ -11,7 +11,7 @@ static const char introduction[] =
     "`waggle help COMMAND` and `man waggle` show the same options.\n\n"
     "An option's value follows a space or `=`. Everything after `--` is an argument, even if it\n"
     "starts with a dash. `-h` shows a command's examples and common options, and `--help` all of\n"
-    "them. The older spellings `fuzz --time` and `run --history` also work.\n";
+    "them.\n";
 
 /* Text for a paragraph or a table cell. What stands between backquotes is already code. */
 static void put_text(const char *text, FILE *out) {
@@ -44,6 +44,11 @@ static void put_alternatives(const char *argument, FILE *out) {
 static void put_options(const struct cli_command *command, FILE *out) {
     const char *heading = NULL;
     const struct cli_option *option;
+    const char *owner = cli_owner_of_options(command)->name;
+    if (owner != command->name) {
+        fprintf(out, "\nIts options are listed under [waggle %s](#waggle-%s).\n", owner, owner);
+        return;
+    }
     for (size_t i = 0; (option = cli_option_shown(command, i)) != NULL; i++) {
         bool starts_group = cli_option_heading(option) != heading;
         heading = cli_option_heading(option);
@@ -67,12 +72,9 @@ static void put_options(const struct cli_command *command, FILE *out) {
 static void put_subcommands(const struct cli_command *command, FILE *out) {
     const struct cli_subcommand *sub;
     for (size_t i = 0; (sub = cli_subcommand(command, i)) != NULL; i++) {
-        fprintf(out, "%s- `waggle %s%s%s`: ", i == 0 ? "\n" : "", cli_subcommand_name(sub).text,
+        fprintf(out, "%s- `waggle %s %s%s%s`: ", i == 0 ? "\n" : "", command->name, sub->name,
                 sub->arguments[0] == '\0' ? "" : " ", sub->arguments);
         put_text(sub->summary, out);
-        if (sub->has_short_form) {
-            fprintf(out, ". Its long form is `waggle %s %s`", command->name, sub->name);
-        }
         fputs(".\n", out);
     }
 }
@@ -86,15 +88,7 @@ static void put_command(const struct cli_command *command, FILE *out) {
     put_options(command, out);
 }
 
-static void put_index_rows(const struct cli_command *command, FILE *out) {
-    const struct cli_subcommand *sub;
-    for (size_t i = 0; (sub = cli_subcommand(command, i)) != NULL; i++) {
-        if (sub->has_short_form) {
-            fprintf(out, "| [`%s`](#waggle-%s) | ", sub->name, command->name);
-            put_sentence(sub->summary, out);
-            fputs(" |\n", out);
-        }
-    }
+static void put_index_row(const struct cli_command *command, FILE *out) {
     fprintf(out, "| [`%s`](#waggle-%s) | ", command->name, command->name);
     put_sentence(command->summary, out);
     fputs(" |\n", out);
@@ -109,7 +103,7 @@ void cli_reference_page(FILE *out) {
             fprintf(out, "\n**%s**\n\n| Command | Description |\n|---|---|\n",
                     cli_command_heading(command));
         }
-        put_index_rows(command, out);
+        put_index_row(command, out);
     }
     fputs("\n## Exit codes\n\n| Code | Meaning |\n|---|---|\n", out);
     for (size_t i = 0; (status = cli_exit_meaning(i)) != NULL; i++) {

@@ -25,9 +25,8 @@ def waggle(*arguments):
     return done.stdout
 
 
-SHORT_FORMS = ["test", "fuzz"]
-LISTED = re.findall(r"(?m)^  waggle (\S+)", waggle("help"))
-COMMANDS = [name for name in LISTED if name not in SHORT_FORMS]
+SHARING = ["test", "fuzz", "plugin"]  # the pages list their options once, under the first
+COMMANDS = re.findall(r"(?m)^  waggle (\S+)", waggle("help"))
 HELP = {command: waggle("help", command) for command in COMMANDS}
 SCRIPT = waggle("completion")
 
@@ -59,7 +58,11 @@ class Pages(unittest.TestCase):
         found = sections(page, heading)
         self.assertEqual(list(found), [*COMMANDS, "help"])
         for command in COMMANDS:
-            self.assertEqual(re.findall(option_form, found[command]), options(command))
+            listed = re.findall(option_form, found[command])
+            if command == SHARING[0]:
+                self.assertCountEqual(listed, {each for name in SHARING for each in options(name)})
+            else:
+                self.assertEqual(listed, [] if command in SHARING else options(command))
             form = subcommand_form.replace("COMMAND", command)
             self.assertEqual(re.findall(form, found[command]), subcommands(command))
         header = (cases.ROOT / "sim/base/exit_codes.h").read_text()
@@ -78,11 +81,11 @@ class Pages(unittest.TestCase):
             self.assertRegex(HELP[command].split("\n\n")[-1], "^Testing Waggle itself:\n")
         self.assertIn("--require-reached", HELP["run"].split("\n\n")[-1])
 
-    def test_a_plugin_subcommand_shows_the_options_that_it_takes(self):
-        for word in subcommands("plugin"):
-            text = waggle("plugin", word, "--help")
-            self.assertEqual(text, waggle("help", "plugin", word))
-            name = word if word in SHORT_FORMS else f"plugin {word}"
+    def test_commands_that_share_options_show_those_that_they_take(self):
+        for name in "test", "fuzz", "plugin info", "plugin approve":
+            words = name.split()
+            word, text = words[-1], waggle(*words, "--help")
+            self.assertEqual(text, waggle("help", *words))
             self.assertTrue(text.startswith(f"waggle {name} TARGET\n"))
             for option, owners in (
                 ("--args={}", "info test fuzz approve"),
@@ -91,16 +94,16 @@ class Pages(unittest.TestCase):
                 ("--runs=1", "fuzz"),
             ):
                 self.assertEqual(f"  {option.split('=')[0]} " in text, word in owners)
-                errors = run("plugin", word, "missing.yaml", option).stderr
+                errors = run(*words, "missing.yaml", option).stderr
                 self.assertEqual("has no option" not in errors, word in owners)
 
     def test_the_man_page_is_complete(self):
         page = waggle("__pages", "man").replace("\\-", "-")
-        subcommand = r"\.TP\n\\fBwaggle (?:COMMAND )?([\w-]+)"
+        subcommand = r"\.TP\n\\fBwaggle COMMAND ([\w-]+)"
         self.check_page(page, r"\.SS", r"\.TP\n\\fB(-[\w-]+)", subcommand, r"\.TP\n\.B (\d+)")
 
     def test_the_reference_is_complete(self):
-        subcommand = r"(?m)^- `waggle (?:COMMAND )?([\w-]+)"
+        subcommand = r"(?m)^- `waggle COMMAND ([\w-]+)"
         forms = (r"(?m)^\| `(-[\w-]+)`", subcommand, r"(?m)^\| (\d+) \|")
         self.check_page(waggle("schema", "--format", "cli"), "##", *forms)
 
@@ -112,8 +115,8 @@ class Pages(unittest.TestCase):
         )
 
     def test_the_completion_is_complete(self):
-        self.assertEqual(complete(""), [*COMMANDS, "help", "test", "fuzz"])
-        self.assertEqual(complete("help", ""), [*COMMANDS, "help", "test", "fuzz"])
+        self.assertEqual(complete(""), [*COMMANDS, "help"])
+        self.assertEqual(complete("help", ""), [*COMMANDS, "help"])
         for command in COMMANDS:
             words = subcommands(command)
             self.assertEqual(complete(command, *words[:1], "-"), [*options(command), "--help"])
@@ -137,7 +140,7 @@ class Pages(unittest.TestCase):
 
 TOPICS = [
     [],
-    *([name] for name in LISTED),
+    *([name] for name in COMMANDS),
     *([command, word] for command in COMMANDS for word in subcommands(command)),
 ]
 
@@ -165,14 +168,8 @@ class Screens(unittest.TestCase):
                     self.assertIn(f"  {option} ", described.stdout, example)
 
     def test_the_options_of_the_card_are_grouped(self):
-        for command in SHORT_FORMS:
+        for command in "test", "fuzz":
             self.assertNotIn("\nOptions:", waggle(command, "--help"))
-
-    def test_the_manual_and_the_templates_teach_the_short_commands(self):
-        pages = [cases.ROOT / "README.md", *(cases.ROOT / "docs").rglob("*.md")]
-        for path in filter(Path.is_file, [*pages, *(cases.ROOT / "exporters/template").rglob("*")]):
-            if path.name != "cli.md":  # it lists the long ones too
-                self.assertNotRegex(path.read_bytes(), b"waggle plugin (test|fuzz)", path)
 
     def test_the_smoke_test_comes_first(self):
         self.assertEqual(re.findall(r"--[a-z]+", waggle("test", "-h"))[0], "--smoke")
@@ -206,14 +203,26 @@ class Spellings(unittest.TestCase):
             self.assertEqual(done.returncode, 2)
             self.assertIn(message, done.stderr)
 
-    def test_old_spellings_keep_working(self):
-        self.assertIn("--time-budget takes", run("fuzz", "recorder", "--time", "soon").stderr)
-        waggle("fuzz", "recorder", "--time", "1m", "--runs", "1")
-        for option in "--history", "--save-requests":
-            with tempfile.TemporaryDirectory() as folder:
-                scenario = cases.ROOT / "scenarios/quickstart.yaml"
-                waggle("run", scenario, "--seed", "1", "--out", folder, option)
-                self.assertEqual(len(list(Path(folder).rglob("requests.ndjson"))), 1)
+    def test_a_wrong_name_leads_to_the_right_one(self):
+        for line, advice in (
+            ("plugin test recorder --quick", "did you mean `waggle test`?"),
+            ("plugin fuzz recorder", "did you mean `waggle fuzz`?"),
+            ("plugin try recorder", "expected info or approve"),
+            ("fuzz recorder --time 1m", "did you mean --time-budget?"),
+            ("run --time=1m", "did you mean --time-budget?"),
+            ("run --sedes 3", "did you mean --seeds?"),
+            ("run --history", "see `waggle help run`"),
+            ("test recorder --runs 3", "see `waggle help test`"),
+        ):
+            done = run(*line.split())
+            self.assertEqual(done.returncode, 2, line)
+            self.assertIn(advice, done.stderr)
+
+    def test_requests_are_saved_on_request(self):
+        with tempfile.TemporaryDirectory() as folder:
+            scenario = cases.ROOT / "scenarios/quickstart.yaml"
+            waggle("run", scenario, "--seed", "1", "--out", folder, "--save-requests")
+            self.assertEqual(len(list(Path(folder).rglob("requests.ndjson"))), 1)
 
     def test_fail_fast_starts_no_run_after_a_failure(self):
         with tempfile.TemporaryDirectory() as folder:

@@ -25,14 +25,7 @@ class Mistakes(Case):
     def errors(self, line):
         return self.waggle(f"{line} 2>&1", 2)
 
-    def test_short_forms_are_the_plugin_commands(self):
-        self.assertIn("1 passed", self.waggle("test recorder --only steady -j 1"))
-        for name in "test", "fuzz":
-            self.assertIn(f"\n  waggle {name} ", self.waggle("help"))
-            self.assertEqual(self.waggle(f"help {name}"), self.waggle(f"plugin {name} --help"))
-            self.assertEqual(self.errors(name), self.errors(f"plugin {name}"))
-
-    def test_short_forms_are_completed(self):
+    def test_commands_and_options_are_completed(self):
         for words, wanted in ("fu", "fuzz"), ("test --qui", "--quick"), ("test inf", ""):
             said = self.shell(
                 f'eval "$(waggle completion bash)"; COMP_WORDS=(waggle {words}); '

@@ -31,7 +31,7 @@ COLUMNS = {
     "live-api": [paths.live_api, paths.harness, paths.seeded_harness],
 }
 WITHOUT_COLUMN = {
-    "plugin": "its verdicts are those of `test` and `fuzz`",
+    "plugin": "`info` and `approve` give no verdict of their own",
     "shrink": "it starts from a failure, and never reports a pass",
     "capacity": "it estimates sizes with simulated exporters",
     "audit record journal backup restore": "they read files of a real cluster, and run nothing",

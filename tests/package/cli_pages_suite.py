@@ -210,7 +210,7 @@ class Spellings(unittest.TestCase):
             ("plugin try recorder", "expected info or approve"),
             ("fuzz recorder --time 1m", "did you mean --time-budget?"),
             ("run --time=1m", "did you mean --time-budget?"),
-            ("run --sedes 3", "did you mean --seeds?"),
+            ("run --profil ci", "did you mean --profile?"),
             ("run --history", "see `waggle help run`"),
             ("test recorder --runs 3", "see `waggle help test`"),
         ):

@@ -8,6 +8,7 @@
 #include "reports/verdict/run_verdict.h"
 #include "reports/scenario_line.h"
 #include "reports/text.h"
+#include "sim/base/safe_text.h"
 #include "sim/base/text.h"
 
 #include <stdlib.h>
@@ -25,7 +26,7 @@ static void put_escaped(const char *text, bool property, FILE *out) {
             fputs("\xef\xbf\xbd", out);
         } else if (c == '%' || c == '\r' || c == '\n' || (property && (c == ':' || c == ','))) {
             fprintf(out, "%%%02X", c);
-        } else if (c < 0x20 || c == 0x7f) {
+        } else if (wg_is_control(text + i, n) || strncmp(text + i, "##[", 3) == 0) {
             fputc('?', out);
         } else {
             fwrite(text + i, 1, n, out);

@@ -4,6 +4,7 @@
 #include "reports/markdown.h"
 #include "reports/text.h"
 #include "sim/base/memory.h"
+#include "sim/base/safe_output.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -77,8 +78,10 @@ static void print_columns(const struct wg_grid *grid, uint32_t first, uint32_t e
         for (uint32_t column = 0; column < end; column++) {
             const struct wg_cell *cell = &grid->cells[row + column];
             if (column < grid->key_columns || column >= first) {
-                fprintf(out, "%*s%s%s%s", (int)padding, "", color ? colors[cell->tone] : "",
-                        whole(cell).text, color ? "\033[0m" : "");
+                fprintf(out, "%*s", (int)padding, "");
+                sim_output_put_colored(color ? colors[cell->tone] : "", out);
+                fputs(whole(cell).text, out);
+                sim_output_put_colored(color ? "\033[0m" : "", out);
                 padding = widths[column] - cell_width(cell);
             }
         }

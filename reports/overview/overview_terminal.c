@@ -4,6 +4,7 @@
 #include "reports/phrase.h"
 #include "reports/text.h"
 #include "reports/verdict/untested.h"
+#include "sim/base/safe_output.h"
 #include "sim/base/text.h"
 #include "sim/base/verbose.h"
 
@@ -283,14 +284,12 @@ static char *rendered(const struct wg_overview *overview, const char *label,
     layout.style.columns = style.columns < LEAST_COLUMNS ? LEAST_COLUMNS : style.columns;
     lay_out(&layout);
     free(layout.hidden);
-    char *text = text_terminate(&layout.out);
-    sim_defuse_workflow_commands(text);
-    return text;
+    return text_terminate(&layout.out);
 }
 
 struct wg_overview_style wg_overview_style_for(FILE *out, uint32_t lines) {
     struct winsize size;
-    int fd = fileno(out);
+    int fd = fileno(sim_output_raw(out));
     bool is_terminal = fd >= 0 && isatty(fd) == 1;
     bool has_size = is_terminal && ioctl(fd, TIOCGWINSZ, &size) == 0 && size.ws_col > 0;
     return (struct wg_overview_style){
@@ -300,7 +299,7 @@ struct wg_overview_style wg_overview_style_for(FILE *out, uint32_t lines) {
 }
 
 static void print_and_free(char *text, FILE *out) {
-    fputs(text, out);
+    sim_output_put_colored(text, out);
     free(text);
 }
 

@@ -1,9 +1,8 @@
 /* Ranks exit codes and reports invalid input. */
 #include "sim/base/exit_codes.h"
 
-#include "sim/base/safe_text.h"
-
 #include <stdarg.h>
+#include <stdio.h>
 
 int cli_worse(int a, int b) {
     static const int order[] = {CLI_INTERNAL, CLI_INTERRUPTED, CLI_TERMINATED, CLI_FAILED,
@@ -20,7 +19,7 @@ int cli_usage_error(const char *format, ...) {
     va_list args;
     va_start(args, format);
     fputs("waggle: ", stderr);
-    sim_vprint_lines(stderr, format, args);
+    vfprintf(stderr, format, args);
     fputc('\n', stderr);
     va_end(args);
     return CLI_USAGE;

@@ -1,4 +1,5 @@
 /* The table of commands. */
+#include "sim/base/safe_output.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/help.h"
 #include "sim/cli/overview.h"
@@ -11,7 +12,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 /* In the order of help. A heading starts a group. */
 static const struct {
@@ -154,17 +154,13 @@ static int help(int argc, char **argv) {
     return CLI_OK;
 }
 
-/* If both streams go to one file or pipe, a message must not land within a line of the result. */
-static void keep_lines_whole(void) {
-    struct stat out, err;
-    if (fstat(fileno(stdout), &out) == 0 && fstat(fileno(stderr), &err) == 0 &&
-        out.st_dev == err.st_dev && out.st_ino == err.st_ino) {
-        setvbuf(stdout, NULL, _IOLBF, 0);
-    }
-}
-
 int cli_main(int argc, char **argv) {
     struct cli cli = {.program = argc > 0 ? argv[0] : "waggle"};
+    /* An internal command ends with its parent, which also passes its output on. */
+    bool is_internal = argc >= 2 && strncmp(argv[1], "__", 2) == 0 && find(argv[1]) != NULL;
+    if (!is_internal) {
+        sim_output_protect();
+    }
     if (argc < 2) {
         cli_print_short_overview(stderr);
         return CLI_USAGE;
@@ -185,13 +181,12 @@ int cli_main(int argc, char **argv) {
                                SIM_MEMORY_VARIABLE, (unsigned)(SIM_MEMORY_LEAST >> 20),
                                getenv(SIM_MEMORY_VARIABLE));
     }
-    if (strncmp(name, "__", 2) != 0) { /* internal commands end with their parent anyway */
+    if (!is_internal) {
         sim_launcher_note();
-        keep_lines_whole();
     }
     int status = command->run(&cli, argc - 1, argv + 1);
     /* A full disk or a closed pipe must not look like success. */
-    if (fflush(stdout) != 0 || ferror(stdout)) {
+    if (!sim_output_finish()) {
         fputs("waggle: the result could not be written to stdout\n", stderr);
         status = cli_worse(status, CLI_INTERNAL);
     }

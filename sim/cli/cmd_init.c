@@ -1,5 +1,6 @@
 /* `waggle init`: a scenario or a project to begin with. */
 #include "reports/text.h"
+#include "sim/base/safe_text.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/deployment_options.h"
 #include "sim/cli/init_project.h"
@@ -104,13 +105,14 @@ static int write_file(const char *path, const char *text) {
 }
 
 static int write_starter(const char *path, const char *version) {
-    char *text = cli_text(starter, path, version);
+    char *word = wg_shell_word(path), *shown = wg_safe_copy(word);
+    char *text = cli_text(starter, shown, version);
     int status = write_file(path, text);
     if (status == CLI_OK) {
-        char *word = wg_shell_word(path);
-        sim_print_lines(stdout, "created %s; next: waggle run %s\n", path, word);
-        free(word);
+        printf("created %s; next: waggle run %s\n", path, word);
     }
+    free(shown);
+    free(word);
     free(text);
     return status;
 }
@@ -139,7 +141,7 @@ static int write_scenarios(const char *path, const char *text, const char *failo
 static void print_next_steps(const char *path, const char *failover_path) {
     char *first = wg_shell_word(path);
     char *second = failover_path != NULL ? wg_shell_word(failover_path) : NULL;
-    sim_print_lines(stdout, "next: waggle capacity %s%s%s\n", first,
+    printf("next: waggle capacity %s%s%s\n", first,
                     second != NULL ? ", or waggle run " : "", second != NULL ? second : "");
     free(first);
     free(second);

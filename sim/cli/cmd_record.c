@@ -3,6 +3,7 @@
  * headers. */
 #include "reports/import/import_exact.h"
 #include "reports/import/import_record.h"
+#include "sim/base/safe_output.h"
 #include "sim/cli/cli.h"
 #include "sim/os/host_env.h"
 #include "sim/zeebe/formats/bytes_io.h"
@@ -329,7 +330,7 @@ static bool complete(struct wg_imported *imported, char *why) {
 }
 
 static void print_buf(const struct arguments *arguments, struct wg_buf *buf) {
-    cli_print_form(buf->bytes, buf->len, arguments->to, stdout);
+    cli_print_form(buf->bytes, buf->len, arguments->to, sim_output_raw(stdout));
     wg_buf_unref(buf);
 }
 

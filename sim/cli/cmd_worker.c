@@ -455,9 +455,7 @@ static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const 
         settle_folder(worker, folder, result.verdict == WG_PASSED, monotonic_ns() - began);
     }
     result.seed = seed;
-    if ((fflush(stdout) != 0 || ferror(stdout)) && worker->trace) {
-        sim_limit_reached("cannot write the trace to the standard output");
-    }
+    fflush(stdout);
     answer(worker, status, wall_ns, &result);
     wg_run_result_done(&result);
 }

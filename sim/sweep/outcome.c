@@ -5,7 +5,6 @@
 #include "reports/result_parts.h"
 #include "sim/base/junit_caller.h"
 #include "sim/base/memory.h"
-#include "sim/base/safe_text.h"
 #include "sim/base/verbose.h"
 #include "sim/base/version.h"
 #include "sim/os/files.h"
@@ -57,7 +56,7 @@ static bool announces_code(void) { return !sim_caller_is_junit() || sim_is_verbo
 static void announce(const struct sim_scenario *scenario, char *line) {
     static struct text printed;
     if (scenario->overrides == NULL || strstr(text_terminate(&printed), line) == NULL) {
-        sim_print_lines(stderr, "%s", line);
+        fputs(line, stderr);
         count_announcement((int)strlen(line));
         text_add(&printed, scenario->overrides == NULL ? "" : line);
     }
@@ -156,7 +155,7 @@ static int explain(const struct cli_job *job) {
     if (!job->done || job->status == SIM_RUN_OK) {
         /* A crash or hang while the exporter was being looked at. */
         if (job->done && job->result.violation_count > 0) {
-            sim_print_lines(stderr, "waggle: %s: %s\n", job->scenario->path,
+            fprintf(stderr, "waggle: %s: %s\n", job->scenario->path,
                             job->result.violations[0].message);
             return CLI_FOREIGN;
         }
@@ -166,7 +165,7 @@ static int explain(const struct cli_job *job) {
         cli_explain_refusal(job->scenario, job->result.error, stderr)) {
         return CLI_USAGE;
     }
-    sim_print_lines(stderr, "waggle: %s: %s\n", job->scenario->path,
+    fprintf(stderr, "waggle: %s: %s\n", job->scenario->path,
                     job->result.error == NULL ? "the exporters cannot be used" : job->result.error);
     cli_native_print_startup_crash(job, stderr);
     switch (job->status) {
@@ -187,7 +186,7 @@ bool cli_start_private_servers(const struct sim_scenario *scenario) {
         good =
             sim_database_prepare(exporter->database, exporter->schema, scenario->secrets, &error);
         if (!good) {
-            sim_print_lines(stderr, "waggle: exporter %s: %s\n", exporter->id,
+            fprintf(stderr, "waggle: exporter %s: %s\n", exporter->id,
                             text_terminate(&error));
         }
     }

@@ -2,7 +2,10 @@
 #include "sim/sweep/progress.h"
 
 #include "reports/phrase.h"
+#include "sim/base/safe_output.h"
+#include "sim/base/safe_text.h"
 #include "sim/base/verbose.h"
+#include "sim/os/files.h"
 #include "sim/os/launcher.h"
 
 #include <poll.h>
@@ -64,14 +67,24 @@ void cli_progress_clear(void) {
     output.has_status = output.is_reminder = false;
 }
 
+static void put_line(const char *line) {
+    char *whole = cli_text("%s\n", line);
+    sim_output_write(output.fd, text_of(whole));
+    free(whole);
+}
+
 void cli_progress_status(const char *line) {
     if (output.is_off) {
         return;
     }
     if (sim_is_verbose()) {
-        dprintf(output.fd, "%s\n", line);
+        put_line(line);
     } else if (isatty(output.fd) == 1) {
-        dprintf(output.fd, ERASE_LINE "%.*s\r", terminal_room(), line);
+        char *safe = wg_safe_copy(line); /* one line, which is erased again */
+        dprintf(output.fd, ERASE_LINE);
+        sim_output_write(output.fd, text_of(wg_phrase("%.*s", terminal_room(), safe).text));
+        dprintf(output.fd, "\r");
+        free(safe);
         output.has_status = true;
     }
 }
@@ -83,7 +96,8 @@ void cli_progress_redirect(int fd) { output.fd = fd; }
 void cli_progress_line(const char *line) {
     output.shown_ns = cli_monotonic_ns();
     if (!output.is_off) {
-        dprintf(output.fd, "%s%s\n", isatty(output.fd) == 1 ? ERASE_LINE : "", line);
+        dprintf(output.fd, "%s", isatty(output.fd) == 1 ? ERASE_LINE : "");
+        put_line(line);
     }
 }
 
@@ -189,9 +203,10 @@ static void show_on_terminal(struct cli_progress *progress, const char *runs, co
                              const char *rest) {
     bool is_red = progress->color && progress->failed > 0;
     int room = terminal_room(), counts = (int)(strlen(runs) + strlen(failed));
-    fputc('\r', stderr);
+    FILE *raw = sim_output_raw(stderr);
+    fputc('\r', raw);
     int len = show_bar(progress, room - counts - (int)strlen(rest) - 1) + counts;
-    fprintf(stderr, "%s%s%s%s", runs, is_red ? "\033[31m" : "", failed, is_red ? "\033[0m" : "");
+    fprintf(raw, "%s%s%s%s", runs, is_red ? "\033[31m" : "", failed, is_red ? "\033[0m" : "");
     len += fprintf(stderr, "%.*s ", room - len > 1 ? room - len - 1 : 0, rest);
     int covered = progress->shown_len < room ? progress->shown_len : room;
     fprintf(stderr, "%*s", covered > len ? covered - len : 0, ""); /* the rest of a longer line */
@@ -234,7 +249,7 @@ void cli_progress_end(struct cli_progress *progress) {
         return;
     }
     if (!sim_is_verbose()) {
-        fputs(progress->shown_len > 0 ? ERASE_LINE : "", stderr);
+        fputs(progress->shown_len > 0 ? ERASE_LINE : "", sim_output_raw(stderr));
         return;
     }
     progress->running.share = 0;

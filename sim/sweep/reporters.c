@@ -1,4 +1,5 @@
 /* Sends reports to where they were asked for. */
+#include "sim/base/safe_output.h"
 #include "sim/sweep/reporters.h"
 #include "reports/compare/variation.h"
 #include "sim/base/memory.h"
@@ -141,6 +142,6 @@ bool cli_write_reporter(const struct cli_reporter *reporter, const struct wg_rep
     }
     struct wg_report located = *report;
     located.locate = path_in_repository;
-    wg_report_github(&located, stderr);
+    wg_report_github(&located, sim_output_raw(stderr));
     return append_summary(report);
 }

@@ -1,6 +1,7 @@
 /* A run in the process that was started: breakpoints are set there, and a debugger does not follow
  * into workers. Nothing limits its memory, nothing ends it while somebody reads, and a crash is his
  * to look at. The run is the same as in a worker. */
+#include "sim/base/safe_output.h"
 #include "sim/sweep/run_here.h"
 #include "sim/run/run.h"
 #include "sim/sweep/progress.h"
@@ -43,7 +44,9 @@ void cli_run_here(struct cli_sweep *sweep) {
         .until_traps = true,
         .perturb_memory = asked->perturb};
     int64_t began = cli_monotonic_ns();
+    sim_output_unprotect();
     job->status = sim_run(&run, &job->result);
+    sim_output_protect();
     job->result.wall_ns = cli_monotonic_ns() - began;
     if (job->status != SIM_RUN_OK) {
         job->result.verdict = WG_ERROR;

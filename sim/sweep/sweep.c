@@ -778,7 +778,7 @@ static void check_time_limit(struct state *state, struct slot *slot) {
 }
 
 static void wait_for_answers(struct state *state) {
-    struct pollfd fds[2 * WORKERS_MAX]; /* for answers, and then for output */
+    struct pollfd fds[3 * WORKERS_MAX]; /* for answers, and then for output */
     struct slot *slots[WORKERS_MAX];
     bool dead[WORKERS_MAX]; /* before the poll: then all that it wrote is there to be read */
     nfds_t count = 0;
@@ -793,8 +793,10 @@ static void wait_for_answers(struct state *state) {
     for (nfds_t i = 0; i < count; i++) {
         fds[count + i] =
             (struct pollfd){.fd = sim_masked_pipe_output(slots[i]->process.err), .events = POLLIN};
+        fds[2 * count + i] =
+            (struct pollfd){.fd = sim_masked_pipe_output(slots[i]->process.out), .events = POLLIN};
     }
-    if (poll(fds, 2 * count, POLL_MS) < 0 && errno != EINTR) {
+    if (poll(fds, 3 * count, POLL_MS) < 0 && errno != EINTR) {
         state->sweep->broken = true;
         return;
     }

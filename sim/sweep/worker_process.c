@@ -1,5 +1,7 @@
 /* Starts, feeds and buries workers. The parent never loads plugins nor starts threads, so that
  * fork and exec are safe and nothing of a plugin can reach it. */
+#include "sim/base/safe_output.h"
+#include "sim/base/write_all.h"
 #include "sim/sweep/worker_process.h"
 #include "sim/base/exit_codes.h"
 #include "sim/base/memory.h"
@@ -56,11 +58,10 @@ static bool place_descriptors(const struct pipes *pipes, const struct cli_worker
     int jobs = fcntl(pipes->jobs[0], F_DUPFD_CLOEXEC, 16);
     int answers = fcntl(pipes->answers[1], F_DUPFD_CLOEXEC, 16);
     int box = fcntl(pipes->box, F_DUPFD_CLOEXEC, 16);
-    /* What a plugin prints must not land in the middle of our result. */
-    bool out = options->trace || dup2(STDERR_FILENO, STDOUT_FILENO) >= 0;
+    bool out = true;
     if (options->silent) {
         int nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC);
-        out = out && dup2(nowhere, STDOUT_FILENO) >= 0 && dup2(nowhere, STDERR_FILENO) >= 0;
+        out = dup2(nowhere, STDOUT_FILENO) >= 0 && dup2(nowhere, STDERR_FILENO) >= 0;
     }
     if (options->live_step != NULL) {
         int live = fcntl(options->live_socket, F_DUPFD_CLOEXEC, 16);
@@ -167,6 +168,22 @@ void cli_worker_drain(struct cli_worker_process *worker) {
     sim_masked_pipe_drain(worker->err);
 }
 
+/* With one destination, one pipe keeps what an exporter prints at its place in the trace. */
+static void open_output(struct cli_worker_process *worker,
+                        const struct cli_worker_options *options) {
+    if (options->silent) {
+        return;
+    }
+    bool has_one = options->trace && sim_output_is_shared();
+    if (options->trace && !has_one) {
+        worker->out = sim_masked_pipe_new(worker->secrets, STDOUT_FILENO);
+    }
+    worker->err = sim_masked_pipe_new(worker->secrets, has_one ? STDOUT_FILENO : STDERR_FILENO);
+    if (worker->has_shared_object) {
+        sim_masked_pipe_keep_tail(worker->err, &worker->printed);
+    }
+}
+
 static void close_output(struct cli_worker_process *worker) {
     sim_masked_pipe_free(worker->out);
     sim_masked_pipe_free(worker->err);
@@ -181,19 +198,12 @@ bool cli_worker_spawn(struct cli_worker_process *worker, const struct cli_worker
     }
     void *box = mmap(NULL, sizeof(struct sim_black_box), PROT_READ | PROT_WRITE, MAP_SHARED,
                      pipes.box, 0);
-    if (sim_secrets_count(worker->secrets) > 0 && !options->silent) {
-        worker->out = options->trace ? sim_masked_pipe_new(worker->secrets, STDOUT_FILENO) : NULL;
-        worker->err = sim_masked_pipe_new(worker->secrets, STDERR_FILENO);
-    }
-    if (worker->has_shared_object && !options->silent) {
-        worker->err = worker->err != NULL ? worker->err : sim_masked_pipe_new(NULL, STDERR_FILENO);
-        sim_masked_pipe_keep_tail(worker->err, &worker->printed);
-    }
+    open_output(worker, options);
     pid_t parent = getpid();
     pid_t pid = box == MAP_FAILED ? -1 : fork();
     if (pid == 0) {
-        dup2(sim_masked_pipe_input(worker->out, STDOUT_FILENO), STDOUT_FILENO);
         dup2(sim_masked_pipe_input(worker->err, STDERR_FILENO), STDERR_FILENO);
+        dup2(sim_masked_pipe_input(worker->out, STDERR_FILENO), STDOUT_FILENO);
         if (worker->checks_leaks) {
             cli_prepare_leak_check();
         }
@@ -227,16 +237,7 @@ bool cli_worker_spawn(struct cli_worker_process *worker, const struct cli_worker
 }
 
 bool cli_worker_send(struct cli_worker_process *worker, const char *line) {
-    size_t len = strlen(line);
-    while (len > 0) {
-        ssize_t n = write(worker->jobs_fd, line, len);
-        if (n < 0 && errno != EINTR) {
-            return false;
-        }
-        line += n > 0 ? n : 0;
-        len -= n > 0 ? (size_t)n : 0;
-    }
-    return true;
+    return sim_write_all(worker->jobs_fd, text_of(line));
 }
 
 enum cli_worker_read cli_worker_read(struct cli_worker_process *worker) {

@@ -152,7 +152,7 @@ def test_an_unwritten_report_is_an_error_in_junit():
 def test_an_unwritten_trace_is_an_error():
     command = '"$0" replay "$1" --seed 1 --trace-format ndjson > /dev/full'
     done = execute("sh", "-c", command, built.WAGGLE, scenario(), code=3)
-    assert "cannot write the trace" in " ".join(done.stderr.split())
+    assert "could not be written to stdout" in " ".join(done.stderr.split())
 
 
 def test_a_run_whose_files_were_not_written_is_repeated():

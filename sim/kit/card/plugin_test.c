@@ -5,6 +5,7 @@
 #include "reports/verdict/verdict.h"
 #include "sim/base/junit_caller.h"
 #include "sim/base/memory.h"
+#include "sim/base/safe_output.h"
 #include "sim/base/text.h"
 #include "sim/base/verbose.h"
 #include "sim/kit/card/out_folder.h"
@@ -325,7 +326,7 @@ int kit_test_report(struct kit_test *test) {
         status = cli_worse(status, write_report(test, command->junit, put_junit));
     }
     if (test->progress.terminal) {
-        fputs("\r\033[K", stderr);
+        fputs("\r\033[K", sim_output_raw(stderr));
     }
     if (command->json) {
         fprintf(stderr, "waggle: the report card in HTML: %s\n", test->page);

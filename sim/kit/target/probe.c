@@ -3,6 +3,7 @@
 #include "sim/kit/target/target.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/safe_output.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/os/secrets/masked_pipe.h"
 #include "sim/run/assembly.h"
@@ -65,6 +66,7 @@ static bool probe(const struct sim_scenario *scenario, unsigned seconds, int des
     pid_t child = sim_run_folder_open(&folder, &run, message, sizeof message) ? fork() : -1;
     if (child == 0) {
         alarm(seconds);
+        sim_output_unprotect();
         dup2(sim_masked_pipe_input(output, -1), STDERR_FILENO);
         dup2(STDERR_FILENO, STDOUT_FILENO);
         _exit(load_and_ask(&run, shared) ? 0 : 1);

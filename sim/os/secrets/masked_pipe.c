@@ -11,7 +11,9 @@
 #include <unistd.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/safe_output.h"
 #include "sim/base/text.h"
+#include "sim/base/write_all.h"
 
 enum { READ_END, WRITE_END };
 enum { CAPACITY = 1 << 20, PIECE_BYTES = 16 << 10, TAIL_BYTES = 128 << 10, WAIT_MS = 5 };
@@ -60,6 +62,16 @@ static void add_to_tail(struct text *tail, text_view bytes) {
     text_terminate(tail);
 }
 
+static void pass_on(struct sim_masked_pipe *pipe, text_view bytes) {
+    if (pipe->destination != STDOUT_FILENO && pipe->destination != STDERR_FILENO) {
+        sim_write_all(pipe->destination, bytes);
+    } else if (!sim_output_write(pipe->destination, bytes) && errno == EPIPE &&
+               pipe->destination == STDOUT_FILENO) {
+        close(pipe->ends[READ_END]); /* the writer ends as it would without this pipe */
+        pipe->ends[READ_END] = -1;
+    }
+}
+
 /* Copies the window up to `end`, and keeps only what a later secret could overlap. */
 static void copy_out(struct sim_masked_pipe *pipe, size_t end) {
     if (end <= pipe->written) {
@@ -67,13 +79,7 @@ static void copy_out(struct sim_masked_pipe *pipe, size_t end) {
     }
     char *masked = memcpy(sim_must(malloc(pipe->len)), pipe->window, pipe->len);
     sim_secrets_mask(pipe->secrets, masked, pipe->len);
-    for (size_t at = pipe->written; at < end;) {
-        ssize_t sent = write(pipe->destination, masked + at, end - at);
-        if (sent < 0 && errno != EINTR) {
-            break;
-        }
-        at += sent > 0 ? (size_t)sent : 0;
-    }
+    pass_on(pipe, text_between(masked + pipe->written, masked + end));
     if (pipe->copy != NULL) {
         add_to_tail(pipe->copy, text_between(masked + pipe->written, masked + end));
     }

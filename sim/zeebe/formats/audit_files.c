@@ -14,6 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 /* In a folder. The logs of RocksDB, which lie near journals, have no dash in their names. */
 #define DATA_NAME "@(*.json|*.ndjson|*.jsonl|*.csv|*.tsv|*-json.log|*-+([0-9]).log)"
@@ -114,7 +115,7 @@ static void skip(const struct search *search, const char *path) {
 static bool is_own_output(const char *path) {
     struct stat file, output;
     bool is_own = false;
-    for (int fd = fileno(stdout); fd <= fileno(stderr) && stat(path, &file) == 0; fd++) {
+    for (int fd = STDOUT_FILENO; fd <= STDERR_FILENO && stat(path, &file) == 0; fd++) {
         is_own |= fstat(fd, &output) == 0 && output.st_dev == file.st_dev &&
                   output.st_ino == file.st_ino && file.st_size == 0;
     }

@@ -71,7 +71,9 @@ class Guides(Installed):
         first_screen = "\n".join((ROOT / "README.md").read_text().splitlines()[:30])
         self.assertRegex(first_screen, r"(?m)^FAILED .* records were lost")
         (test,) = re.findall(r"(?s)```c\n(.*?)```", (ROOT / "README.md").read_text())
-        for line in test.splitlines():
+        start, *rest = test.splitlines()
+        self.assertIn('wg_harness_start("orders.yaml", seed)', start)
+        for line in rest:
             self.assertIn(line, (ROOT / "exporters/template/c/cluster_test.c").read_text())
         scenario = (ROOT / "docs/examples/outage.yaml").read_text()
         self.assertIn(f"```yaml\n{scenario}```", (ROOT / "README.md").read_text())
@@ -80,7 +82,7 @@ class Guides(Installed):
 
     @pytest.mark.slow
     def test_first_run(self):
-        self.follow("docs/getting-started/first-run.md", 4)
+        self.follow("docs/getting-started/first-run.md", 3)
 
     @pytest.mark.slow
     def test_report_card(self):

@@ -104,7 +104,7 @@ static void check_odd_names(struct store *store, uint32_t flags) {
     }
 }
 
-static void check_conditions(struct store *store) {
+static void check_conditions(struct store *store, uint32_t flags) {
     char version[128];
     struct wg_store_call call = {.kind = WG_STORE_PUT, .key = "m", .if_absent = true};
     call.content = text(store, "first");
@@ -124,7 +124,9 @@ static void check_conditions(struct store *store) {
     CHECK(says(&answer, "third"));
     CHECK(drop(store, "m").result == WG_STORE_OK);
     call.content = text(store, "fifth");
-    CHECK(ask(store, call).result == WG_STORE_NOT_FOUND);
+    bool is_stored = (flags & STORE_MATCHES_MISSING) != 0;
+    CHECK(ask(store, call).result == (is_stored ? WG_STORE_OK : WG_STORE_NOT_FOUND));
+    CHECK(!is_stored || drop(store, "m").result == WG_STORE_OK);
 }
 
 /* --- lists ------------------------------------------------------------------------------------ */
@@ -228,7 +230,7 @@ void check_store(struct store *store, uint32_t flags, uint32_t most) {
     check_get(store, flags);
     check_odd_names(store, flags);
     if ((flags & STORE_KEEPS_CONDITIONS) != 0) {
-        check_conditions(store);
+        check_conditions(store, flags);
     }
     check_lists(store, flags, most);
     check_parts(store);

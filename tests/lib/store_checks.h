@@ -10,7 +10,8 @@ enum store_checks {
     STORE_KEEPS_CONDITIONS = 1u << 0, /* if_absent and if_version */
     /* Reads nothing behind the end of an object; lists & and ' as such, and all names in byte
      * order; forgets uploads. Simple servers fail in each. */
-    STORE_IS_EXACT = 1u << 1
+    STORE_IS_EXACT = 1u << 1,
+    STORE_MATCHES_MISSING = 1u << 2 /* if_version holds for a missing object, as in MinIO */
 };
 
 /* Leaves the store as empty as it was. `most` names are listed in pages. */

@@ -1,8 +1,9 @@
 /* All that our side of S3 does, against a real server on this machine.
  *
- * usage: s3_checks ENDPOINT KEY SECRET [conditions] [region]
+ * usage: s3_checks ENDPOINT KEY SECRET [conditions] [matches-missing] [region]
  *
- * The words say what the server cares for: conditions of a PUT, the region in a signature. */
+ * The words say what the server cares for: conditions of a PUT, the region in a signature. See
+ * also store_checks.h. */
 #include "sim/os/http.h"
 #include "sim/zeebe/store/aws_sign.h"
 #include "sim/zeebe/store/settings.h"
@@ -101,14 +102,15 @@ int main(int argc, char **argv) {
     struct wg_env *env = test_env_new();
     static struct store_settings settings;
     static struct store_settings wrong;
-    bool conditions = false;
+    uint32_t flags = 0;
     bool region = false;
     if (argc < 4) {
-        fputs("usage: s3_checks ENDPOINT KEY SECRET [conditions] [region]\n", stderr);
+        fputs("usage: s3_checks ENDPOINT KEY SECRET [WORD...]\n", stderr);
         return 2;
     }
     for (int i = 4; i < argc; i++) {
-        conditions = conditions || strcmp(argv[i], "conditions") == 0;
+        flags |= strcmp(argv[i], "conditions") == 0 ? STORE_KEEPS_CONDITIONS | STORE_IS_EXACT : 0;
+        flags |= strcmp(argv[i], "matches-missing") == 0 ? STORE_MATCHES_MISSING : 0;
         region = region || strcmp(argv[i], "region") == 0;
     }
     set(&settings, STORE_STORE, "S3");
@@ -120,7 +122,7 @@ int main(int argc, char **argv) {
     make_bucket(&settings);
     struct store *store = store_open_s3(env, &settings, why);
     check(store != NULL, "a store is opened");
-    check_store(store, conditions ? STORE_KEEPS_CONDITIONS | STORE_IS_EXACT : 0, NAMES);
+    check_store(store, flags, NAMES);
     check(true, "put, get, list over pages, delete, parts, odd names");
     check_backup(store, WG_MANIFEST_S3, "");
     check_backup(store, WG_MANIFEST_S3, "some/base");

@@ -1,4 +1,9 @@
-/* Signatures of requests to S3, version 4 (AWS4-HMAC-SHA256), with the hash of the body. */
+/* Signatures of requests to S3, version 4 (AWS4-HMAC-SHA256), with the hash of the body.
+ *
+ * libcurl's CURLOPT_AWS_SIGV4 is not used, because supported versions sign real requests wrongly,
+ * which MinIO then rejects. 8.14.1 (Debian 13) signs a '+' in a query as a space, and prefixes and
+ * continuation tokens may have one; it also refuses CURLOPT_PATH_AS_IS. 7.88.1 (Debian 12) signs
+ * the headers that it is told to leave out. */
 #ifndef SIM_STORE_AWS_SIGN_H
 #define SIM_STORE_AWS_SIGN_H
 

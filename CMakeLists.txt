@@ -91,13 +91,19 @@ endif()
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(YAML REQUIRED IMPORTED_TARGET yaml-0.1)
 pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson)
+pkg_check_modules(MD REQUIRED libmd)
+find_library(MD_LIBRARY NAMES libmd.a md HINTS ${MD_LIBDIR} REQUIRED)
+add_library(wg_md INTERFACE) # SHA-1, which the proxy needs without any optional library
+target_include_directories(wg_md SYSTEM INTERFACE ${MD_INCLUDE_DIRS})
+target_link_libraries(wg_md INTERFACE ${MD_LIBRARY})
+target_link_options(wg_md INTERFACE LINKER:--exclude-libs=libmd.a)
 # Headers only: these are loaded on first use (sim/os/late.h).
 pkg_check_modules(XML REQUIRED libxml-2.0)
 pkg_check_modules(CURL REQUIRED libcurl>=7.85)
 pkg_check_modules(CRYPTO REQUIRED libcrypto>=3)
 pkg_check_modules(ZSTD REQUIRED libzstd)
 pkg_check_modules(ZLIB REQUIRED zlib)
-pkg_check_modules(MICROHTTPD libmicrohttpd>=0.9.75) # `waggle live-api`; also loaded when needed
+pkg_check_modules(MICROHTTPD REQUIRED libmicrohttpd>=0.9.75)
 if(PROJECT_IS_TOP_LEVEL)
   pkg_check_modules(CMOCKA IMPORTED_TARGET cmocka)
   # Suites import what script/bootstrap installs, which another Python on the path would lack.

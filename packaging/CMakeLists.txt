@@ -84,6 +84,7 @@ install(FILES ${top}/README.md ${top}/CHANGELOG.md ${top}/CONTRIBUTING.md ${top}
         DESTINATION ${CMAKE_INSTALL_DOCDIR})
 # The notices of the libraries that are linked into the program, where Debian keeps them.
 install(FILES /usr/share/doc/libyaml-dev/copyright RENAME libyaml.copyright DESTINATION ${CMAKE_INSTALL_DOCDIR} OPTIONAL)
+install(FILES /usr/share/doc/libmd-dev/copyright RENAME libmd.copyright DESTINATION ${CMAKE_INSTALL_DOCDIR} OPTIONAL)
 install(FILES /usr/share/doc/libjansson-dev/copyright RENAME jansson.copyright DESTINATION ${CMAKE_INSTALL_DOCDIR}
         OPTIONAL)
 install(DIRECTORY ${top}/docs DESTINATION ${CMAKE_INSTALL_DOCDIR}

@@ -21,12 +21,10 @@ if(NOT WG_UNIT_TESTS) # like the other test programs, it comes from the build `c
 endif()
 
 # Tests that cannot even be built are skipped like others.
-foreach(library MICROHTTPD MSGPACK)
-  if(NOT ${library}_FOUND)
-    wg_command_test(missing_${library} sh -c
-      "printf 'tool\\t${library} is not installed\\tall that need it\\n' >>\"\${WAGGLE_SKIP_LOG:-/dev/stdout}\" && exit 77")
-  endif()
-endforeach()
+if(NOT MSGPACK_FOUND)
+  wg_command_test(missing_MSGPACK sh -c
+    "printf 'tool\\tMSGPACK is not installed\\tall that need it\\n' >>\"\${WAGGLE_SKIP_LOG:-/dev/stdout}\" && exit 77")
+endif()
 
 add_subdirectory(unit/base)
 add_subdirectory(unit/codec)

@@ -10,7 +10,7 @@ from pathlib import Path
 DEBIAN_NAMES = {"x86_64": "amd64", "aarch64": "arm64"}
 HEADERS = """libc6-dev libyaml-dev libxml2-dev libjansson-dev libcurl4-openssl-dev libssl-dev
     libzstd-dev zlib1g-dev libmicrohttpd-dev libpq-dev libhiredis-dev libmariadb-dev librdkafka-dev
-    libsqlite3-dev
+    libsqlite3-dev libmd-dev
     libmongoc-dev"""
 
 

@@ -14,7 +14,7 @@ GLIBC = re.compile(r"(ld-linux.*|lib(c|m|dl|rt|pthread|resolv))\.so\.\d+")
 # The program loads these when it needs them: for PostgreSQL, Redis, HTTP and SQLite.
 LOADED_LATER = ["libpq.so", "libhiredis.so", "libmicrohttpd.so", "libcurl.so", "libzstd.so"]
 LOADED_LATER += ["libsqlite3.so", "libxml2.so"]
-LINKED_IN = ["libyaml-dev", "libjansson-dev"]
+LINKED_IN = ["libyaml-dev", "libjansson-dev", "libmd-dev"]
 
 
 def cross_build(root: DebianRoot) -> Path:

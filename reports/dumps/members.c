@@ -1,6 +1,8 @@
 /* The names of the fields in a dump, and how the fields that were read become a record. */
 #include "reports/dumps/reader_internal.h"
 
+#include "sim/base/fnv.h"
+
 #include <ctype.h>
 
 #define NAME_BYTES 64u
@@ -117,14 +119,6 @@ enum dump_member dump_column_named(text_view name) {
 
 /* --- values ----------------------------------------------------------------------------------- */
 
-static int64_t hash_of(text_view string) {
-    uint64_t hash = UINT64_C(0xcbf29ce484222325); /* FNV-1a */
-    for (size_t i = 0; i < string.len; i++) {
-        hash = (hash ^ (unsigned char)string.ptr[i]) * UINT64_C(0x100000001b3);
-    }
-    return (int64_t)hash;
-}
-
 /* 0 unless it is one to 18 digits. */
 static int64_t number_of(text_view digits) {
     int64_t number = 0;
@@ -150,7 +144,7 @@ static int64_t value_of_string(struct dump_reader *reader, enum dump_member memb
         return text_is(string, "gte");
     case DUMP_ID:
     case DUMP_ROUTING:
-        return hash_of(string);
+        return (int64_t)sim_fnv(SIM_FNV_EMPTY, string.ptr, string.len);
     default:
         return consumer->intern == NULL ? 0
                                         : consumer->intern(consumer->ctx, string.ptr, string.len);

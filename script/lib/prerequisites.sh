@@ -27,6 +27,8 @@ missing_requirements() {
     has_library jansson || echo "libjansson-dev:Jansson"
     has_library 'libcurl >= 7.85' || echo "libcurl4-openssl-dev:libcurl 7.85 or later"
     has_library 'libcrypto >= 3' || echo "libssl-dev:OpenSSL 3"
+    has_library 'libmicrohttpd >= 0.9.75' || echo "libmicrohttpd-dev:libmicrohttpd 0.9.75 or later"
+    has_library libmd || echo "libmd-dev:libmd"
     has_library libzstd || echo "libzstd-dev:Zstandard"
     has_library zlib || echo "zlib1g-dev:zlib"
 }
@@ -34,8 +36,6 @@ missing_requirements() {
 # The same for what the program can be built without.
 missing_options() {
     command -v make >/dev/null || echo "make:GNU Make (optional, lets gcc link on all cores)"
-    has_library 'libmicrohttpd >= 0.9.75' ||
-        echo "libmicrohttpd-dev:libmicrohttpd 0.9.75 or later (optional, for serving HTTP)"
     has_library 'sqlite3 >= 3.26' ||
         echo "libsqlite3-dev:SQLite 3.26 or later (optional, for sink.database with SQLite)"
     has_library libpq || echo "libpq-dev:libpq (optional, for sink.database with PostgreSQL)"

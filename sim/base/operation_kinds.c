@@ -1,13 +1,13 @@
 /* See operation_kinds.h. */
 #include "sim/base/operation_kinds.h"
 
-#define FNV_PRIME UINT64_C(0x100000001b3)
+#include "sim/base/fnv.h"
 
 uint64_t sim_operation_kind(uint64_t kind, text_view text) {
     for (size_t i = 0; i < text.len; i++) {
         uint8_t c = (uint8_t)text.ptr[i];
         if (c < '0' || c > '9') {
-            kind = (kind ^ c) * FNV_PRIME;
+            kind = sim_fnv(kind, &c, 1);
         }
     }
     return kind;

@@ -6,6 +6,7 @@
 #include "sim/os/files.h"
 #include "sim/scenario/bpmn_loading.h"
 #include "sim/scenario/scenario_load.h"
+#include "sim/scenario/yaml_write.h"
 
 #include <ctype.h>
 #include <limits.h>
@@ -71,19 +72,11 @@ static void want_called(struct search *s) {
     }
 }
 
-static void put_quoted(const char *text, FILE *out) {
-    fputc('\'', out);
-    for (; *text != '\0'; text++) {
-        fprintf(out, *text == '\'' ? "'%c" : "%c", *text);
-    }
-    fputc('\'', out);
-}
-
 static void put_process(const char *file, const char *id, FILE *out) {
     fputs("  - { bpmn: ", out);
-    put_quoted(file, out);
+    sim_yaml_write_text(file, out);
     fputs(", process: ", out);
-    put_quoted(id, out);
+    sim_yaml_write_text(id, out);
     fputs(" }\n", out);
 }
 
@@ -140,7 +133,7 @@ static void put_scenario(struct search *s, uint32_t own, const char *path, FILE 
           out);
     for (uint32_t i = 0; i < own; i++) {
         fputs("  - { process: ", out);
-        put_quoted(s->ids[i], out);
+        sim_yaml_write_text(s->ids[i], out);
         fputs(", rate: 1/s, until: 30s, trickle: 4s }\n", out);
     }
     fputs("exporters: [{ id: out, type: ndjson }]\n"

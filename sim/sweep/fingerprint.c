@@ -1,6 +1,7 @@
 /* FNV-1a: against mistakes, not against anybody's will. */
 #include "sim/sweep/fingerprint.h"
 
+#include "sim/base/fnv.h"
 #include "sim/base/memory.h"
 #include "sim/os/attached_overlay.h"
 #include "sim/os/files.h"
@@ -11,25 +12,16 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define EMPTY UINT64_C(0xcbf29ce484222325)
-
-static uint64_t add(uint64_t hash, const void *bytes, size_t len) {
-    for (size_t i = 0; i < len; i++) {
-        hash = (hash ^ ((const unsigned char *)bytes)[i]) * UINT64_C(0x100000001b3);
-    }
-    return hash;
-}
-
 static uint64_t add_file(uint64_t hash, const char *path) {
     size_t len = 0;
     void *bytes = cli_file_bytes(path, &len);
-    hash = add(hash, bytes, len);
+    hash = sim_fnv(hash, bytes, len);
     free(bytes);
     return hash;
 }
 
 uint64_t cli_fingerprint_file(const char *path) {
-    return add_file(EMPTY, path);
+    return add_file(SIM_FNV_EMPTY, path);
 }
 
 struct files {
@@ -51,11 +43,11 @@ static void add_exporter_file(void *ctx, const char *path) {
 uint64_t cli_fingerprint_text(const struct sim_secrets *secrets, const char *text) {
     char *masked = sim_must_copy(text);
     sim_secrets_mask_text(secrets, masked);
-    uint64_t hash = EMPTY;
+    uint64_t hash = SIM_FNV_EMPTY;
     bool was_masked = false;
     for (size_t i = 0; masked[i] != '\0'; i++) {
         bool is_masked = masked[i] != text[i] || (was_masked && masked[i] == '*');
-        hash = is_masked && was_masked ? hash : add(hash, &masked[i], 1);
+        hash = is_masked && was_masked ? hash : sim_fnv(hash, &masked[i], 1);
         was_masked = is_masked;
     }
     free(masked);
@@ -65,14 +57,14 @@ uint64_t cli_fingerprint_text(const struct sim_secrets *secrets, const char *tex
 static uint64_t add_files(struct files files, const struct sim_scenario *scenario) {
     for (uint32_t i = 0; i < scenario->process_count; i++) {
         const char *text = scenario->processes[i].text;
-        files.hash = add(files.hash, text, strlen(text));
+        files.hash = sim_fnv(files.hash, text, strlen(text));
     }
     cli_exporter_files(scenario, add_exporter_file, &files);
     return files.hash;
 }
 
 uint64_t cli_fingerprint_files(const struct sim_scenario *scenario) {
-    return add_files((struct files){.hash = EMPTY}, scenario);
+    return add_files((struct files){.hash = SIM_FNV_EMPTY}, scenario);
 }
 
 uint64_t cli_fingerprint_inputs(const struct sim_scenario *scenario) {
@@ -82,12 +74,12 @@ uint64_t cli_fingerprint_inputs(const struct sim_scenario *scenario) {
 }
 
 uint64_t cli_fingerprint_tables(void) {
-    uint64_t hash = EMPTY;
+    uint64_t hash = SIM_FNV_EMPTY;
     struct wg_reached all;
     cli_reached_init(&all);
     for (uint32_t kind = 0; kind < WG_REACHED_KINDS; kind++) {
         for (uint32_t i = 0; i < all.counts[kind]; i++) {
-            hash = add(hash, all.rows[kind][i].name, strlen(all.rows[kind][i].name) + 1);
+            hash = sim_fnv(hash, all.rows[kind][i].name, strlen(all.rows[kind][i].name) + 1);
         }
     }
     wg_reached_done(&all);

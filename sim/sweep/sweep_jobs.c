@@ -2,6 +2,7 @@
  * on the other, so that every split gives the same results. */
 #include "sim/sweep/sweep_jobs.h"
 
+#include "sim/base/fnv.h"
 #include "sim/base/memory.h"
 #include "sim/scenario/scenario_load.h"
 
@@ -50,11 +51,9 @@ struct cli_planned {
     struct entry **by_seed; /* sorted when the first run is looked up */
 };
 
+/* `merge` checks stored shards against this hash, so it must not change. */
 bool cli_in_shard(struct cli_shard shard, const char *name, uint64_t seed) {
-    uint64_t hash = UINT64_C(0xcbf29ce484222325);
-    for (; *name != '\0'; name++) {
-        hash = (hash ^ (uint64_t)(unsigned char)*name) * UINT64_C(0x100000001b3);
-    }
+    uint64_t hash = sim_fnv(SIM_FNV_EMPTY, name, strlen(name));
     hash = (hash ^ seed) * UINT64_C(0xbf58476d1ce4e5b9);
     hash = (hash ^ (hash >> 29)) * UINT64_C(0x94d049bb133111eb);
     return (hash ^ (hash >> 32)) % shard.count == shard.number - 1;

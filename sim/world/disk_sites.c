@@ -1,6 +1,6 @@
 /* Tells disk calls apart by where the engine makes them, so that a fault can hit rare ones as often
  * as frequent ones. A site is the kind of call and file, with the two different ones before it in
- * the same job. Sites whose hashes collide share a count. */
+ * the same job. Sites whose hashes collide share a count, so recordings depend on the hash. */
 #include "sim/world/disk_model.h"
 
 #define FNV_PRIME 16777619u

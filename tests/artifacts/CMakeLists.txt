@@ -4,7 +4,7 @@ wg_test(scenario_round_trip SOURCES test_round_trip.c DEPS sim_shrink)
 target_compile_definitions(test_secrets PRIVATE _GNU_SOURCE)
 target_compile_definitions(test_scenario_round_trip PRIVATE _GNU_SOURCE)
 
-if(NOT WG_SANITIZE AND MICROHTTPD_FOUND)
+if(NOT WG_SANITIZE)
   add_library(artifacts_leaky MODULE leaky.c)
   target_include_directories(artifacts_leaky PRIVATE ${PROJECT_SOURCE_DIR}/engine/include)
   wg_link_as_is(artifacts_leaky)

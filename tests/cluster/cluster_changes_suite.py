@@ -50,8 +50,6 @@ class Live(Case):
         self.enterContext(self.server)
         self.addCleanup(self.server.kill)
         self.url = self.server.stdout.readline().strip()
-        if not self.url and "microhttpd" in self.waggle("live-api", file).stderr:
-            self.skipTest("there is no HTTP server")
 
     def call(self, method, path, body=None, status=200):
         data = None if body is None else json.dumps(body).encode()

@@ -1,6 +1,5 @@
 /* Which statements write, and which stay in the run's database. */
 #include "sim/sinks/wire/postgresql_scope.h"
-#include "sim/sinks/wire/sha1.h"
 #include "sim/sinks/wire/sql.h"
 
 #include <setjmp.h>
@@ -77,18 +76,9 @@ static void a_query_with_an_unknown_function_writes(void **state) {
     expect_effect("SELECT 1; SELECT put(1)", SIM_SQL_READS);
 }
 
-static void digests_are_those_of_the_standard(void **state) {
-    static const char two_blocks[] = "abcdbcdecdefdefgefghfghighijhijkijkljklmklmnlmnomnopnopq";
-    (void)state;
-    assert_int_equal(sim_sha1_start(TEXT_NONE), UINT64_C(0xda39a3ee5e6b4b0d));
-    assert_int_equal(sim_sha1_start(text_of("abc")), UINT64_C(0xa9993e364706816a));
-    assert_int_equal(sim_sha1_start(text_of(two_blocks)), UINT64_C(0x84983e441c3bd26e));
-}
-
 int main(void) {
     const struct CMUnitTest tests[] = {cmocka_unit_test(statements_of_clients_and_migrations_pass),
                                        cmocka_unit_test(statements_that_reach_further_do_not),
-                                       cmocka_unit_test(a_query_with_an_unknown_function_writes),
-                                       cmocka_unit_test(digests_are_those_of_the_standard)};
+                                       cmocka_unit_test(a_query_with_an_unknown_function_writes)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -245,3 +245,11 @@ def test_suggested_commands_are_quoted():
     suggested = [shlex.split(each) for each in commands if "$(a)" in each]
     assert len(suggested) >= 8
     assert [word for words in suggested for word in words if "$(" in word and odd not in word] == []
+
+
+def test_the_timeline_keeps_the_characters_of_a_long_reason():
+    command = talker('Prüfung "fehlgeschlagen" ' + "\u20ac\\" * 200, "export", "retry")
+    said("run", scenario_with(command), "--seed", 1, "--out", "out")
+    events = map(json.loads, next(Path("out").rglob("timeline.ndjson")).read_text().splitlines())
+    logged = [event["text"] for event in events if event["kind"] == "exporter.log"]
+    assert any('Prüfung "fehlgeschlagen" \u20ac\\\u20ac\\' in text for text in logged), logged

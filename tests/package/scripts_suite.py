@@ -56,7 +56,7 @@ class Scripts(unittest.TestCase):
         return (self.root / "asked").read_text().split()
 
     def test_without_apt_a_complete_system_is_accepted(self):
-        self.lacks("libmicrohttpd")
+        self.lacks("hiredis")
         self.assertEqual(self.script(0, "bootstrap", "--program"), "")
 
     def test_without_apt_the_missing_parts_are_named(self):
@@ -75,10 +75,11 @@ class Scripts(unittest.TestCase):
         self.assertEqual(self.installed_by("--program"), ["libyaml-dev", "make"])
 
     def test_the_tests_install_everything_without_naming_a_version(self):
-        self.lacks("yaml-0.1", "libmicrohttpd")
+        self.lacks("yaml-0.1", "libmicrohttpd", "libmd")
         packages = self.installed_by()
-        for name in ("libyaml-dev", "libmicrohttpd-dev", "clang", "libcmocka-dev", "postgresql"):
+        for name in ("libyaml-dev", "libmicrohttpd-dev", "libmd-dev", "clang", "libcmocka-dev"):
             self.assertIn(name, packages)
+        self.assertIn("postgresql", packages)
         self.assertNotRegex(" ".join(packages), r"-\d\d\b")
 
     @pytest.mark.slow

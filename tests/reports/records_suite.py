@@ -314,14 +314,16 @@ class Records(Case):
         self.play(keys)
         row = self.read_json("r.json")["runs"][0]["duplicates"][0]
         per_delivery, per_record = (float(row[x][:-1]) for x in ("per_delivery", "per_record"))
-        self.assertAlmostEqual(per_delivery, 100 * row["count"] / row["delivered"], places=3)
+        deliveries = row["delivered"] - row["added"]["delivered"]
+        self.assertAlmostEqual(per_delivery, 100 * row["count"] / deliveries, places=3)
         records = row["accepted"] - row["added"]["delivered"]
         self.assertAlmostEqual(per_record, 100 * row["count"] / records, places=3)
         between = f"{(per_delivery + per_record) / 2:.2f}%"
         bound = {"that": "duplicates.ratio", "max": between}
         self.play(keys | {"expect": [bound | {"per": "delivery"}]}, codes=(0,))
         said = self.play(keys | {"expect": [bound]}, codes=(1,))
-        self.assertIn(f"{row['per_record']} per record; `per: delivery` gives {row['ratio']}", said)
+        both = f"{row['per_record']} per record; `per: delivery` gives {row['per_delivery']}"
+        self.assertIn(both, said)
 
     @pytest.mark.slow
     def test_checks_that_were_not_made_qualify_a_pass(self):

@@ -2,6 +2,8 @@
 #include "sim/run/story/timeline.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/safe_text.h"
+#include "sim/base/text.h"
 #include "sim/run/faults/fault.h"
 #include "sim/world/spec/step_table.h"
 
@@ -246,17 +248,19 @@ static void put_line(struct writer *writer, const char *line) {
     writer->written += len + 1;
 }
 
-/* ASCII as it is, everything else as a question mark: the messages are in results.json in full. */
+/* As many whole characters as fit: the messages are in results.json in full. */
 static void escape(const char *text, char *out, size_t size) {
+    char *safe = wg_safe_copy(text);
+    struct text escaped = {0};
+    text_escaped(&escaped, text_of(safe));
     size_t used = 0;
-    for (; *text != '\0' && used + 3 < size; text++) {
-        unsigned char c = (unsigned char)*text;
-        if (c == '"' || c == '\\') {
-            out[used++] = '\\';
-        }
-        out[used++] = c < 0x20 || c >= 0x7f ? '?' : (char)c;
+    while (used < escaped.len && used + 4 < size) {
+        const char *at = escaped.ptr + used;
+        used += *at == '\\' ? 2 : wg_utf8_length(at, escaped.len - used);
     }
-    out[used] = '\0';
+    snprintf(out, size, "%.*s", (int)used, text_terminate(&escaped));
+    text_free(&escaped);
+    free(safe);
 }
 
 static void put_entry(struct writer *writer, const struct entry *entry, wg_time t0) {

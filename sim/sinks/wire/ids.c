@@ -17,10 +17,3 @@ void sim_wire_ids_add(struct sim_wire_ids *ids, text_view id) {
         memcpy(item->bytes, id.ptr, id.len);
     }
 }
-
-uint64_t sim_wire_hash(uint64_t hash, text_view bytes) {
-    for (size_t i = 0; i < bytes.len; i++) {
-        hash = (hash ^ (uint8_t)bytes.ptr[i]) * UINT64_C(0x100000001b3);
-    }
-    return hash;
-}

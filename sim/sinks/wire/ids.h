@@ -20,7 +20,5 @@ struct sim_wire_ids {
 bool sim_wire_ids_have(const struct sim_wire_ids *ids, text_view id);
 /* `id` has 1 to SIM_WIRE_ID_BYTES bytes. */
 void sim_wire_ids_add(struct sim_wire_ids *ids, text_view id);
-/* Continues an FNV-1a hash. */
-uint64_t sim_wire_hash(uint64_t hash, text_view bytes);
 
 #endif

@@ -1,6 +1,8 @@
 /* See kafka_produce.h. */
 #include "sim/sinks/wire/kafka_produce.h"
 
+#include "waggle/base/hash.h"
+
 #define BIT(fault) SIM_WIRE_BIT(SIM_WIRE_##fault)
 #define REDIRECTED UINT32_C(0x40000000) /* in the number of a partition */
 #define PARTITION_MASK UINT32_C(0xffffff)
@@ -98,12 +100,12 @@ bool kafka_produce_inspect(struct kafka_reader body, struct kafka_produce *ret_p
  * failure changes at least one of these, or the connection. */
 static uint64_t identity_of(const struct walk *walk, text_view batch) {
     enum { FIRST_TIME_AT = 27, PRODUCER_AT = 43, PRODUCER_BYTES = 8 + 2 + 4 };
-    uint64_t hash = sim_wire_hash((uint64_t)walk->partition << 8, walk->topic);
+    uint64_t hash = wg_hash_bytes(walk->topic.ptr, walk->topic.len, (uint64_t)walk->partition);
     if (walk->in.version < WITH_TRANSACTIONS || batch.len < PRODUCER_AT + PRODUCER_BYTES) {
-        return sim_wire_hash(hash, batch); /* an older format */
+        return wg_hash_bytes(batch.ptr, batch.len, hash); /* an older format */
     }
-    hash = sim_wire_hash(hash, (text_view){batch.ptr + FIRST_TIME_AT, 8});
-    return sim_wire_hash(hash, (text_view){batch.ptr + PRODUCER_AT, PRODUCER_BYTES});
+    hash = wg_hash_bytes(batch.ptr + FIRST_TIME_AT, 8, hash);
+    return wg_hash_bytes(batch.ptr + PRODUCER_AT, PRODUCER_BYTES, hash);
 }
 
 static enum sim_wire_fault fault_of_retry(struct sim_wire_session *session,

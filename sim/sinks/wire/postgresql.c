@@ -7,6 +7,7 @@
 #include "sim/sinks/wire/postgresql_route.h"
 #include "sim/sinks/wire/sql.h"
 #include "sim/sinks/wire/wire.h"
+#include "waggle/base/hash.h"
 
 #include <stdio.h>
 
@@ -151,7 +152,7 @@ static size_t response_length(const struct sim_wire_session *session, text_view 
 /* --- prepared statements ---------------------------------------------------------------------- */
 
 static uint64_t hash_of(text_view name) {
-    return sim_wire_hash(UINT64_C(0xcbf29ce484222325), name);
+    return wg_hash_bytes(name.ptr, name.len, 0);
 }
 
 static void remember(struct named *slots, size_t count, text_view name,

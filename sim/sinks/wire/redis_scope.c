@@ -2,10 +2,10 @@
 #include "sim/sinks/wire/redis_scope.h"
 
 #include "sim/sinks/wire/redis_route.h"
-#include "sim/sinks/wire/sha1.h"
 #include "sim/sinks/wire/sql.h"
 
 #include <ctype.h>
+#include <sha1.h>
 #include <stdlib.h>
 
 enum { LONGEST_LIST = 100000 }; /* that a test run fills */
@@ -101,9 +101,17 @@ static bool knows(const struct sim_wire_route *route, uint64_t digest) {
     return false;
 }
 
+/* The first 64 bits of its SHA-1, by which Redis names it. */
+static uint64_t name_of_script(text_view script) {
+    char digits[SHA1_DIGEST_STRING_LENGTH];
+    SHA1Data((const uint8_t *)script.ptr, script.len, digits);
+    digits[16] = '\0';
+    return strtoull(digits, NULL, 16);
+}
+
 static bool allows_script(struct sim_wire_session *session, text_view script) {
     struct sim_wire_route *route = session->route;
-    uint64_t digest = sim_sha1_start(script);
+    uint64_t digest = name_of_script(script);
     const char *protected_call = NULL; /* the word `call` in `pcall(redis.call, ...)` */
     for (text_view last = TEXT_NONE; script.len > 0;) {
         text_view token = next_token(&script);

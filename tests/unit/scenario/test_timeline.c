@@ -53,7 +53,7 @@ static void entries_become_lines_in_order(void **state) {
         "{\"at_ns\":10,\"kind\":\"fault.begin\",\"fault\":\"broker.kill\",\"number\":3,\"broker\":2}\n"
         "{\"at_ns\":12,\"kind\":\"role\",\"role\":\"leader\",\"term\":4,\"broker\":0,\"partition\":1}\n"
         "{\"at_ns\":9,\"kind\":\"violation\",\"invariant\":\"keys\",\"blame\":\"engine\","
-        "\"partition\":2,\"exporter\":\"mine\",\"message\":\"a \\\"b\\\"???\"}\n");
+        "\"partition\":2,\"exporter\":\"mine\",\"message\":\"a \\\"b\\\" \xc3\xa4\"}\n");
     free(text);
     sim_timeline_free(timeline);
 }

@@ -28,9 +28,6 @@ class Card(Bench):
         text = "".join(json.loads(line)["text"] for line in stream.splitlines())
         return text + stream + (self.folder / "out/card.html").read_text()
 
-    def json(self, code, *words):
-        return json.loads(self.waggle(code, *words[:2], "--format", "json", *words[2:]).stdout)
-
 
 class BrokenResponses(Card):
     @pytest.mark.slow

@@ -139,7 +139,7 @@ class Filters(Card):
         self.passes("steady,kill,clock-jumps", in_files(types=["INCIDENT"]))
 
     def test_the_first_fuzzed_run_has_user_tasks(self):
-        path = self.words("steady", in_files(types=["USER_TASK"]))[2]
+        path = self.words("steady", in_files(types=["USER_TASK"]))[1]
         self.assertGreater(self.json(0, "fuzz", path, "--runs", 1)["records"], 0)
 
     @pytest.mark.slow

@@ -109,7 +109,7 @@ def test_a_scenario_that_tolerates_an_unknown_reason_gets_a_warning(reason, help
     assert (help_text or "") in done.stderr
 
 
-@pytest.mark.parametrize("command", [("test"), ("fuzz",)])
+@pytest.mark.parametrize("command", [("test",), ("fuzz",)])
 @pytest.mark.parametrize(
     ("failures", "message"),
     [

@@ -23,6 +23,7 @@ def test_the_template_passes_with_its_corpus_and_its_driven_scenario():
     assert "0 tests failed out of 3" in must("ctest", "--test-dir", "build")
 
     shutil.copy(SAVED / "driven.yaml", ".")
+    shutil.copy("build/libmine.so", ".")  # where that scenario expects it
     assert "broker.kill" in Path("driven.yaml").read_text()
     assert "1 passed" in waggle("run", "driven.yaml", "--seed", 1, "--require-complete").stdout
 

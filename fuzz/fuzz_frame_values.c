@@ -85,9 +85,10 @@ static void check_descriptors(void) {
     }
 }
 
-static struct wg_bytes segment_content(void *segment, uint32_t file) {
+static struct wg_bytes segment_content(void *segment, uint32_t file, uint64_t offset,
+                                       uint32_t len) {
     FUZZ_CHECK(file == 0);
-    return scratch_copy(bytes_in(segment));
+    return scratch_copy(wg_verify_part(bytes_in(segment), offset, len));
 }
 
 static void check_offline_reader(void) {

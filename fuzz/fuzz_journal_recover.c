@@ -4,12 +4,14 @@
 #include "fuzz/journal_world.h"
 #include "fuzz/oracle/plain_frame.h"
 
-static struct wg_bytes content(void *ctx, uint32_t file) {
+static struct wg_bytes content(void *ctx, uint32_t file, uint64_t offset, uint32_t len) {
     struct journal_world *world = ctx;
     struct wg_bytes bytes = wg_bytes_of(world->files[file].ptr, world->files[file].len);
     struct wg_segment_descriptor descriptor;
-    check_descriptor(bytes, &descriptor);
-    return bytes;
+    if (offset == 0) {
+        check_descriptor(bytes, &descriptor);
+    }
+    return wg_verify_part(bytes, offset, len);
 }
 
 static void check_entries(const struct wg_log *log) {

@@ -152,8 +152,8 @@ static struct wg_bytes checked_file(struct model *m, uint32_t segment, uint64_t 
     return whole;
 }
 
-static struct wg_bytes content(void *files, uint32_t file) {
-    return ((const struct wg_bytes *)files)[file];
+static struct wg_bytes content(void *files, uint32_t file, uint64_t offset, uint32_t len) {
+    return wg_verify_part(((const struct wg_bytes *)files)[file], offset, len);
 }
 
 /* --- checks ---------------------------------------------------------------------------------- */

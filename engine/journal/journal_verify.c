@@ -21,14 +21,15 @@ enum {
     RECORD_AT = 21,        /* header of the record data: template 2, schema 7 */
     ENTRY_LENGTH_AT = 45,
     ENTRY_AT = 49,         /* header of the raft entry: template 1, schema 8 */
-    KIND_APPLICATION = 0
+    KIND_APPLICATION = 0,
+    PIECE_BYTES = 1 << 20 /* more than any descriptor */
 };
 
 struct verify {
     const struct wg_verify_source *source;
     struct wg_verify_result *result;
     uint32_t file;
-    struct wg_bytes bytes;   /* of that file */
+    struct wg_bytes bytes;   /* its first piece, while the descriptor is read */
     uint32_t max_bytes;      /* as its descriptor says */
     wg_index file_first;     /* likewise */
     wg_index last;           /* index of the last sound entry so far */
@@ -43,19 +44,35 @@ static void tell(struct verify *v, uint64_t offset, const char *what, bool ends_
     }
 }
 
+static struct wg_bytes part_at(const struct verify *v, uint64_t offset, uint32_t len) {
+    return v->source->content(v->source->ctx, v->file, offset, len);
+}
+
 static bool header_is(const uint8_t *at, uint16_t template_id, uint16_t schema) {
     return wg_load_le(at + 2, 2) == template_id && wg_load_le(at + 4, 2) == schema;
 }
 
 /* --- descriptor ------------------------------------------------------------------------------- */
 
-/* The file for the next segment is created ahead of time: all zeros, and last. */
-static bool is_prepared(const struct verify *v) {
-    uint32_t zeros = 0;
-    while (zeros < v->bytes.len && v->bytes.ptr[zeros] == 0) {
-        zeros++;
+static bool is_all_zero(struct wg_bytes bytes) {
+    return bytes.len == 0 ||
+           (bytes.ptr[0] == 0 && memcmp(bytes.ptr, bytes.ptr + 1, bytes.len - 1) == 0);
+}
+
+/* The file for the next segment is created ahead of time: all zeros, and last. Returns whether the
+ * file is that one, or was found to begin like it. */
+static bool begins_as_prepared(struct verify *v) {
+    if (v->file + 1 != v->source->files || !is_all_zero(v->bytes)) {
+        return false;
     }
-    return v->file + 1 == v->source->files && zeros == v->bytes.len;
+    for (uint64_t at = PIECE_BYTES; v->bytes.len == PIECE_BYTES; at += PIECE_BYTES) {
+        v->bytes = part_at(v, at, PIECE_BYTES);
+        if (!is_all_zero(v->bytes)) {
+            tell(v, 0, "no segment descriptor here", true);
+            break;
+        }
+    }
+    return true;
 }
 
 /* Why the descriptor was refused. */
@@ -137,24 +154,53 @@ static void check_records(struct verify *v, const struct wg_verify_entry *entry)
 
 /* --- frames ----------------------------------------------------------------------------------- */
 
-/* Why there is no sound frame at v->at, where `left` bytes of the file are. */
-static void explain_frame(struct verify *v, const uint8_t *frame, uint64_t left, uint64_t room) {
-    if (left < WG_FRAME_HEADER_BYTES) {
-        tell(v, v->at + left, "the file ends inside a frame", true);
-    } else if (!header_is(frame + HEADER_AT, 1, 7)) {
+/* Whether the header at v->at announces a frame that fits into the segment. Else says why not. */
+static bool has_sound_header(struct verify *v, struct wg_bytes header, uint64_t room) {
+    if (header.len < WG_FRAME_HEADER_BYTES) {
+        tell(v, v->at + (uint64_t)header.len, "the file ends inside a frame", true);
+    } else if (!header_is(header.ptr + HEADER_AT, 1, 7)) {
         tell(v, v->at + HEADER_AT, "not a frame: template 1 of schema 7 is expected", true);
-    } else if (wg_load_le(frame + HEADER_AT, 2) != 12) {
+    } else if (wg_load_le(header.ptr + HEADER_AT, 2) != 12) {
         tell(v, v->at + HEADER_AT, "the frame's metadata block is not 12 bytes long", true);
-    } else if (RECORD_AT + wg_load_le(frame + LENGTH_AT, 4) > room) {
+    } else if (RECORD_AT + wg_load_le(header.ptr + LENGTH_AT, 4) > room) {
         tell(v, v->at + LENGTH_AT, "the frame is longer than the rest of its segment", true);
-    } else if (RECORD_AT + wg_load_le(frame + LENGTH_AT, 4) > left) {
-        tell(v, v->at + left, "the file ends inside a frame", true);
-    } else if (wg_load_le(frame + CHECKSUM_AT, 8) !=
-               wg_crc32c(0, frame + RECORD_AT, wg_load_le(frame + LENGTH_AT, 4))) {
+    } else {
+        return true;
+    }
+    return false;
+}
+
+/* Whether the file has all `total` bytes of the frame, with the right checksum. Else says why not.
+ * Reads in pieces, because a damaged length may be huge. */
+static bool has_sound_data(struct verify *v, uint64_t total, uint64_t checksum) {
+    uint32_t crc = 0;
+    for (uint64_t at = RECORD_AT; at < total; at += PIECE_BYTES) {
+        uint32_t wanted = total - at < PIECE_BYTES ? (uint32_t)(total - at) : PIECE_BYTES;
+        struct wg_bytes piece = part_at(v, v->at + at, wanted);
+        if (piece.len < wanted) {
+            tell(v, v->at + at + piece.len, "the file ends inside a frame", true);
+            return false;
+        }
+        crc = wg_crc32c(crc, piece.ptr, piece.len);
+    }
+    if (crc != checksum) {
         tell(v, v->at + CHECKSUM_AT, "the checksum here does not match the record data", true);
-    } else if (!header_is(frame + RECORD_AT, 2, 7)) {
+    }
+    return crc == checksum;
+}
+
+/* Why the frame at v->at, which has a sound header, cannot be decoded. */
+static void explain_frame(struct verify *v, struct wg_bytes frame, uint64_t total) {
+    bool has_record = header_is(frame.ptr + RECORD_AT, 2, 7);
+    bool has_entry = frame.len >= ENTRY_AT + 6 && header_is(frame.ptr + ENTRY_AT, 1, 8);
+    if (!has_sound_data(v, total, wg_load_le(frame.ptr + CHECKSUM_AT, 8))) {
+        return;
+    }
+    if (total > WG_VERIFY_FRAME_MAX) {
+        v->result->is_unread = true;
+    } else if (!has_record) {
         tell(v, v->at + RECORD_AT, "not record data: template 2 of schema 7 is expected", true);
-    } else if (!header_is(frame + ENTRY_AT, 1, 8)) {
+    } else if (!has_entry) {
         tell(v, v->at + ENTRY_AT, "not a raft entry: template 1 of schema 8 is expected", true);
     } else {
         tell(v, v->at + ENTRY_LENGTH_AT, "the raft entry in the frame cannot be read", true);
@@ -164,19 +210,19 @@ static void explain_frame(struct verify *v, const uint8_t *frame, uint64_t left,
 /* false: the segment ends here. */
 static bool read_frame(struct verify *v) {
     uint64_t room = v->max_bytes - v->at;
-    uint64_t left = v->bytes.len > v->at ? v->bytes.len - v->at : 0;
-    const uint8_t *frame = v->bytes.ptr + v->at;
-    if (room < WG_FRAME_HEADER_BYTES || left == 0 || frame[0] == 0) {
+    struct wg_verify_entry entry = {.file = v->file, .offset = v->at};
+    entry.bytes = part_at(v, v->at, WG_FRAME_HEADER_BYTES);
+    if (room < WG_FRAME_HEADER_BYTES || entry.bytes.len == 0 || entry.bytes.ptr[0] == 0 ||
+        !has_sound_header(v, entry.bytes, room)) {
         return false;
     }
-    struct wg_verify_entry entry = {.file = v->file, .offset = v->at};
-    uint64_t total =
-        left < WG_FRAME_HEADER_BYTES ? 0 : RECORD_AT + wg_load_le(frame + LENGTH_AT, 4);
-    bool fits = total >= WG_FRAME_HEADER_BYTES && total <= room && total <= left;
-    entry.bytes = wg_bytes_of(frame, fits ? total : 0);
-    if (!fits || wg_frame_decode(entry.bytes, true, &entry.frame) != WG_OK ||
+    uint64_t total = RECORD_AT + wg_load_le(entry.bytes.ptr + LENGTH_AT, 4);
+    if (total >= WG_FRAME_HEADER_BYTES && total <= WG_VERIFY_FRAME_MAX) {
+        entry.bytes = part_at(v, v->at, (uint32_t)total);
+    }
+    if (entry.bytes.len != total || wg_frame_decode(entry.bytes, true, &entry.frame) != WG_OK ||
         entry.frame.total != total) {
-        explain_frame(v, frame, left, room);
+        explain_frame(v, entry.bytes, total);
         return false;
     }
     if (entry.frame.index != v->last + 1) {
@@ -197,8 +243,8 @@ static bool read_frame(struct verify *v) {
 
 /* Whether the file is part of the log. */
 static bool read_segment(struct verify *v) {
-    v->bytes = v->source->content(v->source->ctx, v->file);
-    if (is_prepared(v) || !read_descriptor(v)) {
+    v->bytes = part_at(v, 0, PIECE_BYTES);
+    if (begins_as_prepared(v) || !read_descriptor(v)) {
         return false;
     }
     if (v->file == 0) {
@@ -211,7 +257,7 @@ static bool read_segment(struct verify *v) {
     }
     while (read_frame(v)) {
     }
-    return true;
+    return !v->result->is_unread;
 }
 
 void wg_journal_verify(const struct wg_verify_source *source, wg_index last_flushed,

@@ -91,10 +91,8 @@ struct reading {
     FILE *findings; /* where they are printed, or NULL */
 };
 
-static struct wg_bytes content(void *ctx, uint32_t file) {
-    struct reading *reading = ctx;
-    struct cli_bytes bytes = cli_journal_content(&reading->files, file);
-    return wg_bytes_of(bytes.ptr, bytes.len);
+static struct wg_bytes content(void *ctx, uint32_t file, uint64_t offset, uint32_t len) {
+    return cli_journal_content(&((struct reading *)ctx)->files, file, offset, len);
 }
 
 static void on_finding(void *ctx, const struct wg_verify_finding *finding) {
@@ -150,6 +148,18 @@ static bool open_reading(const struct arguments *arguments, struct reading *read
     return true;
 }
 
+/* Marks the files as failed unless all were read. */
+static void read_journal(struct reading *reading, const struct wg_verify_source *source,
+                         wg_index flushed, struct wg_verify_result *ret_result) {
+    struct cli_journal_files *files = &reading->files;
+    wg_journal_verify(source, flushed, ret_result);
+    if (ret_result->is_unread) {
+        cli_usage_error("%s/%s: " WG_VERIFY_FRAME_TOO_LARGE, files->dir,
+                        files->files[ret_result->files].name);
+        files->failed = true;
+    }
+}
+
 static int dump(const struct arguments *arguments) {
     struct wg_env env = cli_host_env();
     struct reading reading = {.print = {.text = {.env = &env},
@@ -171,7 +181,7 @@ static int dump(const struct arguments *arguments) {
     }
     source.entry = on_entry;
     source.finding = on_finding;
-    wg_journal_verify(&source, 0, &result);
+    read_journal(&reading, &source, 0, &result);
     int status = reading.files.failed ? CLI_USAGE : result.findings > 0 ? CLI_FAILED : CLI_OK;
     wg_text_free(&reading.print.text);
     cli_journal_free(&reading.files);
@@ -187,7 +197,7 @@ static int verify(const struct arguments *arguments) {
     struct wg_verify_source source = {
         .ctx = &reading, .files = reading.files.count, .content = content, .finding = on_finding};
     wg_index flushed = reading.files.last_flushed;
-    wg_journal_verify(&source, flushed, &result);
+    read_journal(&reading, &source, flushed, &result);
     bool good = result.findings == 0 && !result.refused;
     if (!reading.files.failed && (!good || !arguments->quiet)) {
         printf("%" PRIu32 " files, %" PRIu64 " entries, %" PRIu64 " records, %" PRIu32

@@ -2,6 +2,7 @@
  * it was perhaps being written when it was saved, and a restore cuts it off. */
 #include "sim/zeebe/backup/backup_verify.h"
 
+#include "sim/base/memory.h"
 #include "waggle/base/bytes.h"
 #include "waggle/journal/journal_verify.h"
 
@@ -45,13 +46,14 @@ static int by_number(const void *a, const void *b) {
     return first < second ? -1 : first > second;
 }
 
-static struct wg_bytes content(void *ctx, uint32_t file) {
+static struct wg_bytes content(void *ctx, uint32_t file, uint64_t offset, uint32_t len) {
     struct reading *reading = ctx;
-    struct cli_scratch *scratch = reading->check->scratch;
     struct segment *segment = &reading->segments[file];
-    segment->missing = !cli_backup_map(reading->check, segment->file, false);
+    if (offset == 0) {
+        segment->missing = !cli_backup_fetch(reading->check, segment->file, false);
+    }
     return segment->missing ? wg_bytes_of(NULL, 0)
-                            : wg_bytes_of(scratch->mapped, scratch->mapped_bytes);
+                            : cli_scratch_read(reading->check->scratch, offset, len);
 }
 
 static void on_entry(void *ctx, const struct wg_verify_entry *entry) {
@@ -67,7 +69,6 @@ static void on_entry(void *ctx, const struct wg_verify_entry *entry) {
                              cut);
         }
     }
-    cli_scratch_forget(reading->check->scratch, entry->offset);
 }
 
 static void on_finding(void *ctx, const struct wg_verify_finding *finding) {
@@ -82,13 +83,9 @@ static void on_finding(void *ctx, const struct wg_verify_finding *finding) {
 
 void cli_backup_verify_journal(struct cli_backup_check *check) {
     const struct wg_backup_files *files = &check->manifest->segments;
-    struct reading reading = {.check = check,
-                              .segments = calloc(files->count + 1, sizeof *reading.segments)};
+    struct reading reading = {
+        .check = check, .segments = sim_must_zeros((files->count + 1) * sizeof *reading.segments)};
     struct wg_verify_result result = {0};
-    if (reading.segments == NULL) {
-        cli_backup_found(check, wg_bytes_of(NULL, 0), "out of memory");
-        return;
-    }
     for (uint32_t i = 0; i < files->count; i++) {
         reading.segments[i] =
             (struct segment){&files->files[i], number_of(files->files[i].name), false};
@@ -103,11 +100,15 @@ void cli_backup_verify_journal(struct cli_backup_check *check) {
                                       .entry = on_entry,
                                       .finding = on_finding};
     wg_journal_verify(&source, 0, &result);
+    if (result.is_unread) {
+        snprintf(check->scratch->failure, sizeof check->scratch->failure,
+                 WG_VERIFY_FRAME_TOO_LARGE);
+    }
     check->first = result.first;
     check->last = result.last;
     /* Reading ends where something is wrong; the other files have to be there all the same. */
     for (uint32_t i = result.files + 1; i < files->count; i++) {
-        (void)cli_backup_map(check, reading.segments[i].file, false);
+        (void)cli_backup_fetch(check, reading.segments[i].file, false);
     }
     free(reading.segments);
 }

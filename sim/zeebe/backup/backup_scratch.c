@@ -3,6 +3,7 @@
 #include "sim/zeebe/backup/backup_scratch.h"
 
 #include "sim/base/exit_codes.h"
+#include "sim/base/memory.h"
 #include "sim/os/file_disk.h"
 #include "sim/os/files.h"
 #include "sim/zeebe/store/run_task.h"
@@ -12,13 +13,10 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { FORGET_BYTES = 4 << 20 };
 static const struct wg_disk_ops *file_ops; /* of file_disk.c */
-static struct cli_scratch *open_scratch;
 static int temporary = -1;
 static const char *temporary_dir;
 static int write_error; /* errno of the last write that failed */
@@ -36,18 +34,6 @@ static wg_status write_or_skip(struct wg_disk *disk, wg_file file, uint64_t offs
                            : file_ops->write(disk, file, offset, buf, from, len);
     write_error = status == WG_OK ? write_error : errno;
     return status;
-}
-
-/* On a tmpfs, reading a hole of a mapped file takes space as well. The file is then replaced by
- * zeros, so that its reader can finish; findings in them are dropped because of `failure`. */
-static void on_bus_error(int number) {
-    static const char message[] = "cannot read the temporary file; TMPDIR is probably full";
-    struct cli_scratch *scratch = open_scratch;
-    signal(number, SIG_DFL); /* for a fault that has another cause, and therefore recurs */
-    /* NOLINTNEXTLINE(bugprone-signal-handler,cert-sig30-c): a plain system call on Linux */
-    (void)mmap((void *)(uintptr_t)scratch->mapped, scratch->mapped_bytes, PROT_READ,
-               MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0);
-    memcpy(scratch->failure, message, sizeof message);
 }
 
 /* Nothing here has to outlive the process. */
@@ -94,9 +80,7 @@ bool cli_scratch_open(struct cli_scratch *scratch, struct wg_env *env) {
         return false;
     }
     temporary_dir = dir;
-    open_scratch = scratch;
     signal(SIGXFSZ, SIG_IGN);
-    signal(SIGBUS, on_bus_error);
     file_ops = env->disk_ops;
     ops = *file_ops;
     ops.open = open_file;
@@ -109,17 +93,17 @@ bool cli_scratch_open(struct cli_scratch *scratch, struct wg_env *env) {
     return true;
 }
 
-void cli_scratch_unmap(struct cli_scratch *scratch) {
-    if (scratch->mapped_bytes > 0) {
-        munmap((void *)(uintptr_t)scratch->mapped, scratch->mapped_bytes);
+void cli_scratch_release(struct cli_scratch *scratch) {
+    if (scratch->in != NULL) {
+        fclose(scratch->in);
     }
-    scratch->mapped = NULL;
-    scratch->mapped_bytes = scratch->forgotten = 0;
+    scratch->in = NULL;
+    scratch->size = 0;
+    cli_window_free(&scratch->window);
 }
 
 void cli_scratch_close(struct cli_scratch *scratch) {
-    cli_scratch_unmap(scratch);
-    signal(SIGBUS, SIG_DFL);
+    cli_scratch_release(scratch);
     close(scratch->file);
     cli_file_disk_close(scratch->env);
 }
@@ -132,28 +116,26 @@ static const char *fail_locally(struct cli_scratch *scratch, int error) {
     return scratch->failure;
 }
 
-/* False: errno says why. */
-static bool map(struct cli_scratch *scratch, int file) {
+/* Reads through a descriptor of its own. False: errno says why. */
+static bool begin_reading(struct cli_scratch *scratch, int file) {
     struct stat info;
-    if (fstat(file, &info) != 0) {
+    if (fstat(file, &info) != 0 || lseek(file, 0, SEEK_SET) != 0) {
         return false;
     }
-    if (info.st_size > 0) {
-        size_t bytes = (size_t)info.st_size;
-        void *mapped = mmap(NULL, bytes, PROT_READ, MAP_SHARED, file, 0);
-        if (mapped == MAP_FAILED) {
-            return false;
-        }
-        scratch->mapped = mapped;
-        scratch->mapped_bytes = bytes;
+    int own = fcntl(file, F_DUPFD_CLOEXEC, 0);
+    if (own < 0) {
+        return false;
     }
+    scratch->in = sim_must(fdopen(own, "rb"));
+    scratch->size = (uint64_t)info.st_size;
+    scratch->window.source = cli_file_source(scratch->in);
     return true;
 }
 
-static const char *map_from_folder(struct cli_scratch *scratch, struct wg_bytes name) {
+static const char *open_in_folder(struct cli_scratch *scratch, struct wg_bytes name) {
     char *path = cli_text("%s%.*s", scratch->folder, (int)name.len, (const char *)name.ptr);
     int file = open(path, O_RDONLY | O_CLOEXEC);
-    bool good = file >= 0 && map(scratch, file);
+    bool good = file >= 0 && begin_reading(scratch, file);
     if (!good) {
         snprintf(scratch->failure, sizeof scratch->failure, "cannot read %.300s: %s", path,
                  strerror(errno));
@@ -171,12 +153,12 @@ const char *cli_scratch_fetch(struct cli_scratch *scratch, const struct wg_backu
     const char *why;
     one.snapshot = (struct wg_backup_files){true, file, of_snapshot ? 1 : 0};
     one.segments = (struct wg_backup_files){true, file, of_snapshot ? 0 : 1};
-    cli_scratch_unmap(scratch);
+    cli_scratch_release(scratch);
     if (scratch->failure[0] != 0) {
         return scratch->failure;
     }
     if (scratch->folder != NULL) {
-        return map_from_folder(scratch, file->name);
+        return open_in_folder(scratch, file->name);
     }
     struct wg_backup_task *task =
         wg_backup_fetch(scratch->env, &scratch->layout, &one, "temporary");
@@ -192,14 +174,14 @@ const char *cli_scratch_fetch(struct cli_scratch *scratch, const struct wg_backu
     if (status != WG_OK) {
         return reason;
     }
-    return map(scratch, scratch->file) ? NULL : fail_locally(scratch, errno);
+    return begin_reading(scratch, scratch->file) ? NULL : fail_locally(scratch, errno);
 }
 
-void cli_scratch_forget(struct cli_scratch *scratch, size_t offset) {
-    size_t end = offset - offset % FORGET_BYTES;
-    if (end > scratch->forgotten) {
-        (void)madvise((void *)(uintptr_t)(scratch->mapped + scratch->forgotten),
-                      end - scratch->forgotten, MADV_DONTNEED);
-        scratch->forgotten = end;
+struct wg_bytes cli_scratch_read(struct cli_scratch *scratch, uint64_t offset, uint32_t len) {
+    struct wg_bytes bytes = cli_window_at(&scratch->window, offset, len);
+    if (ferror(scratch->in) && scratch->failure[0] == 0) {
+        snprintf(scratch->failure, sizeof scratch->failure, "cannot read a fetched file: %s",
+                 strerror(errno));
     }
+    return bytes;
 }

@@ -3,6 +3,7 @@
 #ifndef SIM_CLI_BACKUP_SCRATCH_H
 #define SIM_CLI_BACKUP_SCRATCH_H
 
+#include "sim/zeebe/formats/stream_window.h"
 #include "sim/zeebe/store/store.h"
 #include "waggle/codec/backup_manifest.h"
 
@@ -14,8 +15,9 @@ struct cli_scratch {
     struct wg_backup_layout layout;
     const char *folder; /* not NULL: the files are read from there, and the store is not used */
     int file;
-    const uint8_t *mapped;
-    size_t mapped_bytes, forgotten;
+    FILE *in; /* the file that was fetched last, or NULL */
+    uint64_t size;
+    struct cli_window window;
     /* Not empty: the store or TMPDIR has failed, which says nothing about the backup. No further
      * file is fetched. */
     char failure[STORE_REASON_BYTES + 100];
@@ -24,13 +26,13 @@ struct cli_scratch {
 /* False after a complaint. */
 bool cli_scratch_open(struct cli_scratch *scratch, struct wg_env *env);
 void cli_scratch_close(struct cli_scratch *scratch);
-/* Fetches one file of a completed backup, which stays mapped until the next one is. NULL, or why
- * there is none; valid until the next call. */
+/* Fetches one file of a completed backup, which can be read until the next one is. NULL, or
+ * why there is none; valid until the next call. */
 const char *cli_scratch_fetch(struct cli_scratch *scratch, const struct wg_backup_manifest *backup,
                               const struct wg_backup_file *file, bool of_snapshot);
-/* Releases the file that is mapped, if any. */
-void cli_scratch_unmap(struct cli_scratch *scratch);
-/* What is before this offset is not needed in memory any more; it can still be read. */
-void cli_scratch_forget(struct cli_scratch *scratch, size_t offset);
+/* As cli_window_at, in that file. An error sets `failure`. */
+struct wg_bytes cli_scratch_read(struct cli_scratch *scratch, uint64_t offset, uint32_t len);
+/* Closes that file, if there is one. */
+void cli_scratch_release(struct cli_scratch *scratch);
 
 #endif

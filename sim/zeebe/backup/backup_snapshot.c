@@ -2,6 +2,7 @@
  * holds is older than the checkpoint. */
 #include "sim/zeebe/backup/backup_verify.h"
 
+#include "sim/base/memory.h"
 #include "waggle/base/bytes.h"
 #include "waggle/base/crc32c.h"
 
@@ -10,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { STEP_BYTES = 4 << 20, MOST_LIST_BYTES = 16 << 20 };
+enum { STEP_BYTES = 1 << 20, MOST_LIST_BYTES = 16 << 20 };
 
 struct sum {
     struct wg_bytes name;
@@ -26,18 +27,17 @@ static bool ends_in(struct wg_bytes name, const char *end) {
 static uint32_t checksum(struct cli_backup_check *check) {
     struct cli_scratch *scratch = check->scratch;
     uint32_t crc = 0;
-    for (size_t at = 0; at < scratch->mapped_bytes; at += STEP_BYTES) {
-        size_t left = scratch->mapped_bytes - at;
-        crc = wg_crc32c(crc, scratch->mapped + at, left < STEP_BYTES ? left : STEP_BYTES);
-        cli_scratch_forget(scratch, at);
+    for (uint64_t at = 0; at < scratch->size; at += STEP_BYTES) {
+        struct wg_bytes piece = cli_scratch_read(scratch, at, STEP_BYTES);
+        crc = wg_crc32c(crc, piece.ptr, piece.len);
     }
     return crc;
 }
 
 static void check_metadata(struct cli_backup_check *check, struct wg_bytes name) {
     int64_t cut = check->manifest->checkpoint_position;
-    json_t *json =
-        json_loadb((const char *)check->scratch->mapped, check->scratch->mapped_bytes, 0, NULL);
+    struct wg_bytes text = cli_scratch_read(check->scratch, 0, STEP_BYTES);
+    json_t *json = json_loadb((const char *)text.ptr, text.len, 0, NULL);
     const json_t *processed = json_object_get(json, "processedPosition");
     const json_t *followup = json_object_get(json, "lastFollowupEventPosition");
     if (!json_is_integer(processed) || !json_is_integer(followup)) {
@@ -75,19 +75,15 @@ static void check_line(struct cli_backup_check *check, const char *line, struct 
 
 static void check_list(struct cli_backup_check *check, const struct wg_backup_file *list,
                        struct sum *sums, uint32_t count) {
-    if (!cli_backup_map(check, list, true)) {
+    if (!cli_backup_fetch(check, list, true)) {
         return;
     }
-    size_t bytes = check->scratch->mapped_bytes;
-    char *text = bytes > MOST_LIST_BYTES ? NULL : malloc(bytes + 1);
-    if (text == NULL) {
+    if (check->scratch->size > MOST_LIST_BYTES) {
         cli_backup_found(check, list->name, "too large for a list of checksums");
         return;
     }
-    if (bytes > 0) {
-        memcpy(text, check->scratch->mapped, bytes);
-    }
-    text[bytes] = 0;
+    struct wg_bytes bytes = cli_scratch_read(check->scratch, 0, MOST_LIST_BYTES);
+    char *text = sim_must(strndup(bytes.len > 0 ? (const char *)bytes.ptr : "", bytes.len));
     char *rest = text;
     for (char *line = strsep(&rest, "\r\n"); line != NULL; line = strsep(&rest, "\r\n")) {
         if (line[0] != 0 && line[0] != ';') {
@@ -105,17 +101,17 @@ static void check_list(struct cli_backup_check *check, const struct wg_backup_fi
 void cli_backup_verify_snapshot(struct cli_backup_check *check) {
     const struct wg_backup_files *files = &check->manifest->snapshot;
     const struct wg_backup_file *list = NULL;
-    struct sum *sums = calloc(files->count + 1, sizeof *sums);
+    struct sum *sums = sim_must_zeros((files->count + 1) * sizeof *sums);
     uint32_t count = 0;
-    for (uint32_t i = 0; i < files->count && sums != NULL; i++) {
+    for (uint32_t i = 0; i < files->count; i++) {
         const struct wg_backup_file *file = &files->files[i];
         if (ends_in(file->name, ".checksum")) {
             list = file;
-        } else if (cli_backup_map(check, file, true)) {
-            sums[count++] = (struct sum){file->name, checksum(check), false};
+        } else if (cli_backup_fetch(check, file, true)) {
             if (ends_in(file->name, "zeebe.metadata")) {
                 check_metadata(check, file->name);
             }
+            sums[count++] = (struct sum){file->name, checksum(check), false};
         }
     }
     if (list != NULL) {

@@ -21,13 +21,13 @@ void cli_backup_found(struct cli_backup_check *check, struct wg_bytes file, cons
     check->finding(check->ctx, check->manifest, file, what);
 }
 
-bool cli_backup_map(struct cli_backup_check *check, const struct wg_backup_file *file,
-                    bool of_snapshot) {
+bool cli_backup_fetch(struct cli_backup_check *check, const struct wg_backup_file *file,
+                      bool of_snapshot) {
     const char *why = cli_scratch_fetch(check->scratch, check->manifest, file, of_snapshot);
     if (why != NULL) {
         cli_backup_found(check, file->name, "%s", why);
     }
-    check->bytes += check->scratch->mapped_bytes;
+    check->bytes += check->scratch->size;
     return why == NULL;
 }
 
@@ -96,7 +96,7 @@ wg_status cli_backup_verify_fetched(const struct wg_backup_manifest *manifest, c
         .scratch = &scratch, .manifest = manifest, .finding = keep_first_finding, .ctx = why};
     why[0] = 0;
     cli_backup_verify(&check);
-    cli_scratch_unmap(&scratch);
+    cli_scratch_release(&scratch);
     if (check.findings > 0) {
         return WG_CORRUPT;
     }

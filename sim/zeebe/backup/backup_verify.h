@@ -28,9 +28,9 @@ wg_status cli_backup_verify_fetched(const struct wg_backup_manifest *manifest, c
 /* Pieces of it. */
 void cli_backup_found(struct cli_backup_check *check, struct wg_bytes file, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-/* Maps the file; false: it was complained about. */
-bool cli_backup_map(struct cli_backup_check *check, const struct wg_backup_file *file,
-                    bool of_snapshot);
+/* Fetches the file for cli_scratch_read; false: it was complained about. */
+bool cli_backup_fetch(struct cli_backup_check *check, const struct wg_backup_file *file,
+                      bool of_snapshot);
 void cli_backup_verify_journal(struct cli_backup_check *check);
 void cli_backup_verify_snapshot(struct cli_backup_check *check);
 

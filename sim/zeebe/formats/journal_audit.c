@@ -1,22 +1,21 @@
 /* Reads a segment as `waggle journal verify` does; what that finds counts as a broken line. */
 #include "sim/zeebe/formats/journal_audit.h"
 
-#include "sim/base/memory.h"
+#include "sim/zeebe/formats/stream_window.h"
 #include "waggle/base/bytes.h"
 #include "waggle/codec/batch.h"
 #include "waggle/codec/values.h"
-#include "waggle/journal/journal_verify.h"
 
 #include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define PIECE ((size_t)4 << 20)
+#define PIECE (1u << 20)
 #define KIND_APPLICATION 0
 
 struct segment {
     const struct cli_segment_reader *reader;
-    struct wg_bytes bytes;
+    struct cli_window window;
     uint16_t partition; /* 0 = its name does not say */
 };
 
@@ -34,9 +33,9 @@ bool cli_is_segment(const char *path, const char *head) {
     return memcmp(head, "\2\10\0\4\0", 5) == 0 || partition_in(path) != 0;
 }
 
-static struct wg_bytes content(void *ctx, uint32_t file) {
+static struct wg_bytes content(void *ctx, uint32_t file, uint64_t offset, uint32_t len) {
     (void)file;
-    return ((struct segment *)ctx)->bytes;
+    return cli_window_at(&((struct segment *)ctx)->window, offset, len);
 }
 
 static void on_finding(void *ctx, const struct wg_verify_finding *finding) {
@@ -65,23 +64,15 @@ static void on_entry(void *ctx, const struct wg_verify_entry *entry) {
 
 bool cli_read_segment(const char *path, struct wg_byte_source source,
                       const struct cli_segment_reader *reader) {
-    char *bytes = NULL;
-    size_t len = 0;
-    for (size_t more = PIECE; more == PIECE && len <= INT32_MAX; len += more) {
-        char *grown = sim_must_realloc(bytes, len + PIECE);
-        bytes = grown;
-        more = source.read(source.ctx, bytes + len, PIECE);
+    struct segment segment = {reader, {.source = source}, partition_in(path)};
+    struct wg_verify_result result;
+    wg_journal_verify(&(struct wg_verify_source){&segment, 1, content, on_entry, on_finding}, 0,
+                      &result);
+    while (!segment.window.has_ended) { /* gzip's checksum comes last */
+        cli_window_at(&segment.window, segment.window.start + segment.window.len, PIECE);
     }
-    /* Brokers prepare their next segment as a file of zeros. */
-    bool blank = len == 0 || (bytes[0] == 0 && memcmp(bytes, bytes + 1, len - 1) == 0);
-    if (len <= INT32_MAX && !blank) {
-        struct segment segment = {reader, wg_bytes_of(bytes, len), partition_in(path)};
-        struct wg_verify_result result;
-        wg_journal_verify(&(struct wg_verify_source){&segment, 1, content, on_entry, on_finding}, 0,
-                          &result);
-    }
-    free(bytes);
-    return len <= INT32_MAX;
+    cli_window_free(&segment.window);
+    return !result.is_unread;
 }
 
 static void add_copy(void *audit, const struct wg_record *record, uint16_t partition,
@@ -109,7 +100,7 @@ static void add_damage(void *audit, uint64_t offset, const char *what) {
 void cli_audit_segment(struct wg_audit *audit, const char *path, struct wg_byte_source source) {
     if (!cli_read_segment(path, source,
                           &(struct cli_segment_reader){audit, add_copy, add_damage})) {
-        audit->error = wg_phrase("%s: " CLI_SEGMENT_TOO_LARGE, path);
+        audit->error = wg_phrase("%s: " WG_VERIFY_FRAME_TOO_LARGE, path);
     }
     audit->files[audit->file_count - 1].shapes |= 1u << WG_SHAPE_JOURNAL;
 }

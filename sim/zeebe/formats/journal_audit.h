@@ -3,12 +3,11 @@
 #define SIM_CLI_JOURNAL_AUDIT_H
 
 #include "reports/audit/dump_input.h"
+#include "waggle/journal/journal_verify.h"
 #include "waggle/record.h"
 
 /* By its name or by its first eight bytes. */
 bool cli_is_segment(const char *path, const char *head);
-
-#define CLI_SEGMENT_TOO_LARGE "a segment must be smaller than 2 GiB"
 
 struct cli_segment_reader {
     void *ctx;
@@ -16,7 +15,7 @@ struct cli_segment_reader {
     void (*record)(void *ctx, const struct wg_record *record, uint16_t partition, uint64_t offset);
     void (*damage)(void *ctx, uint64_t offset, const char *what);
 };
-/* Holds it in memory as a whole. false: it is too large. */
+/* Reads the source to its end. false: WG_VERIFY_FRAME_TOO_LARGE. */
 bool cli_read_segment(const char *path, struct wg_byte_source source,
                       const struct cli_segment_reader *reader);
 void cli_audit_segment(struct wg_audit *audit, const char *path, struct wg_byte_source source);

@@ -4,6 +4,7 @@
 #include "sim/zeebe/formats/journal_files.h"
 
 #include "sim/base/exit_codes.h"
+#include "sim/base/memory.h"
 #include "sim/base/units.h"
 #include "sim/os/files.h"
 #include "waggle/base/bytes.h"
@@ -104,7 +105,7 @@ static void read_meta(struct cli_journal_files *files, const char *name) {
 }
 
 bool cli_journal_list(const char *dir, struct cli_journal_files *ret_files) {
-    struct cli_journal_files files = {.dir = dir, .loaded = UINT32_MAX};
+    struct cli_journal_files files = {.dir = dir};
     struct sim_listing listing = sim_list_folder(dir, SIM_BY_BYTES);
     if (listing.names == NULL) {
         cli_usage_error("%s: %s", dir, strerror(errno));
@@ -137,18 +138,33 @@ bool cli_journal_list(const char *dir, struct cli_journal_files *ret_files) {
     return true;
 }
 
-struct cli_bytes cli_journal_content(struct cli_journal_files *files, uint32_t at) {
-    if (files->loaded != at) {
-        free(files->content.ptr);
-        files->content = (struct cli_bytes){NULL, 0};
-        char *path = join(files->dir, files->files[at].name);
-        if (path == NULL || !cli_read_input(path, &files->content)) {
-            files->failed = true;
-        }
-        free(path);
-        files->loaded = at;
+static void close_segment(struct cli_journal_files *files) {
+    if (files->in != NULL) {
+        fclose(files->in);
     }
-    return files->content;
+    files->in = NULL;
+    cli_window_free(&files->window);
+}
+
+struct wg_bytes cli_journal_content(struct cli_journal_files *files, uint32_t at, uint64_t offset,
+                                    uint32_t len) {
+    if (files->failed) {
+        return wg_bytes_of(NULL, 0);
+    }
+    if (offset == 0) {
+        char *path = sim_must(join(files->dir, files->files[at].name));
+        close_segment(files);
+        files->in = fopen(path, "rbe");
+        files->window.source = cli_file_source(files->in);
+        free(path);
+    }
+    struct wg_bytes bytes =
+        files->in == NULL ? wg_bytes_of(NULL, 0) : cli_window_at(&files->window, offset, len);
+    if (files->in == NULL || ferror(files->in)) {
+        cli_usage_error("%s/%s: %s", files->dir, files->files[at].name, strerror(errno));
+        files->failed = true;
+    }
+    return bytes;
 }
 
 void cli_journal_free(struct cli_journal_files *files) {
@@ -156,6 +172,6 @@ void cli_journal_free(struct cli_journal_files *files) {
         free(files->files[i].name);
     }
     free(files->files);
-    free(files->content.ptr);
-    *files = (struct cli_journal_files){.loaded = UINT32_MAX};
+    close_segment(files);
+    *files = (struct cli_journal_files){0};
 }

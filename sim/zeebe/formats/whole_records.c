@@ -8,6 +8,7 @@
 #include "sim/zeebe/formats/audit_files.h"
 #include "sim/zeebe/formats/dump_records.h"
 #include "sim/zeebe/formats/journal_audit.h"
+#include "sim/zeebe/formats/stream_window.h"
 
 #include <inttypes.h>
 #include <sys/stat.h>
@@ -78,8 +79,6 @@ static void take_entry(void *ctx, const struct wg_record *record, uint16_t parti
     }
 }
 
-static size_t read_bytes(void *in, char *out, size_t most) { return fread(out, 1, most, in); }
-
 static FILE *open_unpacked(const char *path, bool *is_damaged) {
     FILE *in = fopen(path, "rbe");
     return in == NULL ? NULL : cli_gunzip(in, is_damaged);
@@ -99,11 +98,11 @@ static bool read_segment(struct reading *reading) {
         return false;
     }
     struct cli_segment_reader reader = {reading, take_entry, reject_bytes};
-    bool fits = cli_read_segment(reading->path, (struct wg_byte_source){read_bytes, in}, &reader);
+    bool fits = cli_read_segment(reading->path, cli_file_source(in), &reader);
     if (reading->status == CLI_OK && (!fits || is_damaged || ferror(in))) {
         reading->status =
             cli_usage_error("%s: %s", reading->path,
-                            fits ? "it is damaged or truncated" : CLI_SEGMENT_TOO_LARGE);
+                            fits ? "it is damaged or truncated" : WG_VERIFY_FRAME_TOO_LARGE);
     }
     fclose(in);
     return true;

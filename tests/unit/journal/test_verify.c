@@ -63,9 +63,9 @@ static void seal_frame(struct bench *b, uint32_t frame) {
     wg_store_le(at + 9, wg_crc32c(0, at + 21, b->frame_bytes[frame] - 21), 8);
 }
 
-static struct wg_bytes content(void *ctx, uint32_t file) {
+static struct wg_bytes content(void *ctx, uint32_t file, uint64_t offset, uint32_t len) {
     struct bench *b = ctx;
-    return wg_bytes_of(b->files[file], b->sizes[file]);
+    return wg_verify_part(wg_bytes_of(b->files[file], b->sizes[file]), offset, len);
 }
 
 static void on_finding(void *ctx, const struct wg_verify_finding *finding) {

@@ -6,6 +6,10 @@
 
 #include "waggle/codec/frame.h"
 
+/* A frame is the most that is held in memory. This is the size of Zeebe's usual segment. */
+#define WG_VERIFY_FRAME_MAX (128u << 20)
+#define WG_VERIFY_FRAME_TOO_LARGE "an entry is larger than 128 MiB, and was not read"
+
 /* A frame whose checksum is right. */
 struct wg_verify_entry {
     uint32_t file;
@@ -26,8 +30,9 @@ struct wg_verify_finding {
 struct wg_verify_source {
     void *ctx;
     uint32_t files; /* segment files, in order of the numbers in their names */
-    /* The whole content of a file; asked for once, and valid until the next is asked for. */
-    struct wg_bytes (*content)(void *ctx, uint32_t file);
+    /* `len` bytes at `offset`, or fewer if the file ends; valid until the next call. Files are read
+     * in order, each from its start, and without going back or leaving a gap. */
+    struct wg_bytes (*content)(void *ctx, uint32_t file, uint64_t offset, uint32_t len);
     /* Either may be NULL. Entries are told as they are read: those of a segment that fails, too. */
     void (*entry)(void *ctx, const struct wg_verify_entry *entry);
     void (*finding)(void *ctx, const struct wg_verify_finding *finding);
@@ -43,7 +48,16 @@ struct wg_verify_result {
     bool refused;
     uint64_t entries, records;
     uint32_t findings;
+    bool is_unread; /* a frame with a right checksum is too large, so the rest means nothing */
 };
+
+/* `content` for a file that is in memory. */
+static inline struct wg_bytes wg_verify_part(struct wg_bytes file, uint64_t offset, uint32_t len) {
+    if (offset >= file.len) {
+        return wg_bytes_of(NULL, 0);
+    }
+    return wg_bytes_of(file.ptr + offset, file.len - offset < len ? file.len - offset : len);
+}
 
 void wg_journal_verify(const struct wg_verify_source *source, wg_index last_flushed,
                        struct wg_verify_result *ret_result);

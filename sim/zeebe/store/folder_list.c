@@ -1,5 +1,6 @@
 /* See folder.h. Folders count as their name with a '/' behind it, so that names come in the byte
  * order of whole paths: "a-b/x" stands before "a/x". */
+#include "sim/base/memory.h"
 #include "sim/os/files.h"
 #include "sim/zeebe/store/folder.h"
 
@@ -61,20 +62,33 @@ static int by_bytes(const void *a, const void *b) {
     return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-/* Files and folders in `dir`, sorted. A link is listed like a file, which cannot be read: leaving
- * it out would hide the backups behind it. Closes `dir`. */
-static bool read_folder(int dir, struct entries *entries) {
-    struct sim_listing found = sim_list_folder_at(dir, ".", SIM_BY_BYTES);
-    bool good = found.names != NULL;
-    for (size_t i = 0; i < found.count && good; i++) {
-        const char *name = found.names[i];
-        struct stat info;
-        if (!folder_is_unfinished(name) && fstatat(dir, name, &info, AT_SYMLINK_NOFOLLOW) == 0 &&
-            (S_ISREG(info.st_mode) || S_ISDIR(info.st_mode) || S_ISLNK(info.st_mode))) {
-            good = add(entries, name, S_ISDIR(info.st_mode) ? "/" : "");
+/* A link is listed like a file, which cannot be read: leaving it out would hide the backups behind
+ * it. */
+static bool add_if_listed(struct entries *entries, int dir, const char *name) {
+    struct stat info;
+    bool is_listed = !folder_is_unfinished(name) &&
+                     fstatat(dir, name, &info, AT_SYMLINK_NOFOLLOW) == 0 &&
+                     (S_ISREG(info.st_mode) || S_ISDIR(info.st_mode) || S_ISLNK(info.st_mode));
+    return !is_listed || add(entries, name, S_ISDIR(info.st_mode) ? "/" : "");
+}
+
+/* Files and folders in `dir`, sorted. `wanted` is how their paths from there must begin; if it
+ * names a folder, the others are not looked at. Closes `dir`. */
+static bool read_folder(int dir, const char *wanted, struct entries *entries) {
+    bool good = true;
+    if (strchr(wanted, '/') != NULL) {
+        char *name = sim_must(strndup(wanted, strcspn(wanted, "/")));
+        good = strcmp(name, ".") == 0 || strcmp(name, "..") == 0 ||
+               (faccessat(dir, ".", R_OK | X_OK, 0) == 0 && add_if_listed(entries, dir, name));
+        free(name);
+    } else {
+        struct sim_listing found = sim_list_folder_at(dir, ".", SIM_BY_BYTES);
+        good = found.names != NULL;
+        for (size_t i = 0; i < found.count && good; i++) {
+            good = add_if_listed(entries, dir, found.names[i]);
         }
+        free(found.names);
     }
-    free(found.names);
     close(dir);
     if (entries->count > 0) {
         qsort(entries->names, entries->count, sizeof *entries->names, by_bytes);
@@ -123,7 +137,8 @@ static bool walk(struct listing *listing, int dir) {
     struct entries entries = {0};
     size_t len = strlen(listing->path);
     int here = fcntl(dir, F_DUPFD_CLOEXEC, 0);
-    bool good = read_folder(dir, &entries) && here >= 0;
+    const char *wanted = listing->prefix + strnlen(listing->prefix, len);
+    bool good = read_folder(dir, wanted, &entries) && here >= 0;
     for (size_t i = 0; i < entries.count && good && !listing->page->more; i++) {
         if (len + strlen(entries.names[i]) < sizeof listing->path) {
             memcpy(listing->path + len, entries.names[i], strlen(entries.names[i]) + 1);

@@ -128,6 +128,8 @@ static void queries_find_the_same_after_any_change(void **unused) {
         }
         add_random_query(&query, count, 0);
         compare(&world, text_terminate(&query), "\"size\":20");
+        /* The same query each time, so that counts of earlier searches are used. */
+        compare(&world, "{\"range\":{\"end\":{\"gte\":5}}}", "\"sort\":[{\"key\":\"desc\"}]");
         text_free(&query);
     }
     world_end(&world);
@@ -232,7 +234,8 @@ static uint64_t cost_of_a_round(uint32_t archived, uint32_t live) {
     put_instances(&world, "old", 0, archived);
     put_instances(&world, "live", archived, archived + live);
     archive(&world, archived); /* the first search of a field reads all documents */
-    uint64_t visited = archive(&world, archived + 1);
+    archive(&world, archived + 1); /* a new field has dropped the counts of earlier searches */
+    uint64_t visited = archive(&world, archived + 2);
     world_end(&world);
     return visited;
 }
@@ -243,11 +246,19 @@ static void archiving_does_not_visit_more_as_indices_grow(void **unused) {
     assert_in_range(late, 1, early + 500);
 }
 
+/* Below WINDOW hits, a response has their exact number. */
+static void a_small_archive_is_not_read_again_to_count_it(void **unused) {
+    (void)unused;
+    uint64_t early = cost_of_a_round(1000, 1000), late = cost_of_a_round(9000, 1000);
+    assert_in_range(late, 1, early + 500);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(queries_find_the_same_after_any_change),
         cmocka_unit_test(pages_of_many_hits_are_the_same),
         cmocka_unit_test(now_equals_the_current_time),
+        cmocka_unit_test(a_small_archive_is_not_read_again_to_count_it),
         cmocka_unit_test(archiving_does_not_visit_more_as_indices_grow)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

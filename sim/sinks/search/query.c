@@ -7,6 +7,7 @@
 #include "exporters/common/json_scan.h"
 #include "sim/base/sort.h"
 #include "sim/sinks/search/date_formats.h"
+#include "waggle/base/hash.h"
 
 #include <stdlib.h>
 #include <strings.h>
@@ -478,14 +479,39 @@ static bool add_if_matching(void *ctx, uint32_t document, uint32_t serial) {
     if (finder->root->parts != NULL) {
         search_index_load(finder->index, document, serial, &finder->candidate);
     }
-    if (matches(finder->root, finder->candidate.id, finder->candidate.source)) {
+    const struct search_limits *limits = &finder->hits->limits;
+    bool is_hit = matches(finder->root, finder->candidate.id, finder->candidate.source);
+    if (limits->only_counts) {
+        finder->hits->uncollected += is_hit;
+        return finder->hits->uncollected < limits->total;
+    }
+    if (is_hit) {
         *(struct place *)sim_paged_push_blank(&finder->hits->places) =
             (struct place){finder->index, document, serial};
         finder->found++;
     }
-    const struct search_limits *limits = &finder->hits->limits;
     return limits->total == 0 || search_hit_count(finder->hits) < limits->total ||
            finder->found < limits->per_index;
+}
+
+static uint64_t hash_text(uint64_t hash, text_view text) {
+    return wg_hash_bytes(text.len > 0 ? text.ptr : "", text.len, hash);
+}
+
+/* Of all that decides which documents match. The mapping and the time are compiled in. */
+static uint64_t hash_clause(uint64_t hash, const struct clause *clause) {
+    const uint64_t numbers[] = {clause->test, clause->indexing.type, clause->count,
+                                clause->indexing.ignore_above};
+    hash = wg_hash_bytes(numbers, sizeof numbers, hash);
+    hash = hash_text(hash_text(hash, clause->path), clause->indexing.format);
+    for (size_t i = 0; i < clause->count; i++) {
+        hash = wg_hash_bytes(&clause->terms[i].number, sizeof(int64_t), hash);
+        hash = hash_text(hash, clause->terms[i].text);
+    }
+    for (const struct clause *part = clause->parts; part != NULL; part = part->next) {
+        hash = hash_clause(hash, part);
+    }
+    return hash_text(hash, text_of(")"));
 }
 
 static void add_matches(const struct search_call *call, struct search_index *index,
@@ -502,13 +528,17 @@ static void add_matches(const struct search_call *call, struct search_index *ind
             text_is(path, "_id") ? SEARCH_NO_FIELD : search_summarize_field(index, path, &indexing);
     }
     summarize_fields(index, root);
+    bool reuses_counts = hits->limits.only_counts && !finder.skips_failed_shards;
     bool can_skip = root->parts != NULL || finder.limited_field != SEARCH_NO_FIELD;
     hits->places.elem = sizeof(struct place);
-    search_index_scan(index, &(struct search_scan){.refreshed_at = call->engine->refreshed_at,
-                                                   .is_backward = hits->limits.is_backward,
-                                                   .may_match = can_skip ? may_be_wanted : NULL,
-                                                   .visit = add_if_matching,
-                                                   .ctx = &finder});
+    const struct search_scan scan = {.refreshed_at = call->engine->refreshed_at,
+                                     .is_backward = hits->limits.is_backward,
+                                     .may_match = can_skip ? may_be_wanted : NULL,
+                                     .visit = add_if_matching,
+                                     .ctx = &finder,
+                                     .count = reuses_counts ? &hits->uncollected : NULL,
+                                     .query = reuses_counts ? hash_clause(0, root) : 0};
+    search_index_scan(index, &scan);
     text_free(&finder.candidate.buffer);
 }
 

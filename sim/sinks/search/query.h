@@ -32,6 +32,7 @@ struct search_limits {
     /* Those after the first `total`, though each index adds `per_index`. 0 = no limit. */
     uint32_t total, per_index;
     bool is_backward; /* each index is read from its end */
+    bool only_counts; /* all of them: they are counted in `uncollected` */
     /* Those that have no value of a numeric field in that range. */
     text_view field;
     struct search_range range;
@@ -41,6 +42,7 @@ struct search_limits {
 struct search_hits {
     struct sim_paged_deque places; /* the caller frees them */
     struct search_limits limits;   /* the caller may set them */
+    uint32_t uncollected;
 };
 static inline uint32_t search_hit_count(const struct search_hits *hits) {
     return hits->places.count;

@@ -7,7 +7,7 @@
 
 #define ILLEGAL "illegal_argument_exception"
 
-enum { USUAL_SIZE = 10, WINDOW = 10000, MOST_KEYS = 3, SAMPLE_MARGIN = 100 };
+enum { USUAL_SIZE = 10, WINDOW = 10000, MOST_KEYS = 3, SAMPLE_MARGIN = 100, FEW_HITS = 300 };
 
 struct page {
     int64_t from, size;
@@ -227,6 +227,7 @@ static void put_page(struct text *out, const struct page *page, const struct sea
 static bool find(struct search_call *call, struct search_limits limits, struct search_hits *hits) {
     sim_paged_free(&hits->places);
     hits->limits = limits;
+    hits->uncollected = 0;
     return search_find(call, call->names[0], scan_get(call->body, "query"), hits);
 }
 
@@ -245,17 +246,25 @@ static struct search_limits limits_from(const struct page *page, const struct se
     return limits;
 }
 
-/* Finds at least the hits of the page. Above WINDOW their number is not reported, so others may be
- * missing if *ret_is_capped. */
-static bool find_page(struct search_call *call, const struct page *page, struct search_hits *hits,
-                      bool *ret_is_capped) {
+/* Finds at least the hits of the page, and their number, which is exact up to WINDOW or if the
+ * request asks for that. */
+static bool find_page(struct search_call *call, const struct page *page, bool counts_all,
+                      struct search_hits *hits, uint32_t *ret_count) {
     int64_t wanted = page->from + page->size;
-    bool counts_all = text_is(scan_get(call->body, "track_total_hits"), "true");
     bool stops = !counts_all && wanted <= WINDOW && (page->key_count > 0 || page->after.len == 0);
-    bool found = find(call, (struct search_limits){.total = stops ? WINDOW + 1 : 0}, hits);
-    *ret_is_capped = !counts_all && search_hit_count(hits) > WINDOW;
-    if (!found || !stops || !*ret_is_capped || page->key_count == 0 || wanted == 0) {
+    uint32_t enough = wanted + FEW_HITS < WINDOW ? (uint32_t)wanted + FEW_HITS : WINDOW + 1;
+    bool found = find(call, (struct search_limits){.total = stops ? enough : 0}, hits);
+    *ret_count = search_hit_count(hits);
+    if (!found || !stops || *ret_count < enough) {
         return found;
+    }
+    if (*ret_count <= WINDOW) {
+        struct search_hits all = {.places = {.count = 0}};
+        find(call, (struct search_limits){.total = WINDOW + 1, .only_counts = true}, &all);
+        *ret_count = all.uncollected;
+    }
+    if (page->key_count == 0 || wanted == 0) {
+        return true;
     }
     if (page->descends[0]) { /* values tend to rise, so the best are near the end of an index */
         uint32_t sample = (uint32_t)wanted + SAMPLE_MARGIN;
@@ -269,19 +278,20 @@ bool search_serve_search(struct search_call *call) {
     struct text *out = &call->engine->out;
     struct search_hits hits = {.places = {.count = 0}};
     struct page page;
-    bool is_capped = false;
+    uint32_t count = 0;
+    bool counts_all = text_is(scan_get(call->body, "track_total_hits"), "true");
     call->engine->late_searches += call->engine->refreshes_late;
     search_choose_failed_shards(call, call->names[0]);
     bool found = read_page(call, &page) && search_has_working_shard(call) &&
-                 find_page(call, &page, &hits, &is_capped);
+                 find_page(call, &page, counts_all, &hits, &count);
     if (found) {
-        size_t count = search_hit_count(&hits);
+        bool is_capped = !counts_all && count > WINDOW;
         text_add(out, "{\"took\":1,\"timed_out\":false,");
         search_put_shards(call, true);
         text_format(out,
                     ",\"hits\":{\"total\":{\"value\":%zu,\"relation\":\"%s\"},"
                     "\"max_score\":%s,\"hits\":[",
-                    is_capped ? (size_t)WINDOW : count, is_capped ? "gte" : "eq",
+                    is_capped ? (size_t)WINDOW : (size_t)count, is_capped ? "gte" : "eq",
                     count > 0 ? "1.0" : "null");
         put_page(out, &page, &hits);
         text_add(out, "]}}");

@@ -7,12 +7,19 @@
 
 #include <stdlib.h>
 
-enum { LEAF_SHIFT = 7, NODE_SHIFT = 4, SMALL_INDEX = 2 << LEAF_SHIFT };
+enum { LEAF_SHIFT = 7, NODE_SHIFT = 4, SMALL_INDEX = 2 << LEAF_SHIFT, COUNTS_KEPT = 32 };
+
+struct known_count {
+    uint64_t query;
+    uint32_t matches;
+};
 
 struct node {
     /* A row for each writer: a range with only its partition, and then one for each field. */
     struct search_range *rows;
     uint32_t row_count;
+    struct known_count *counts; /* of the latest queries that counted; a ring of COUNTS_KEPT */
+    uint32_t counts_added;
     bool is_current; /* never while it covers a write that searches do not see yet */
 };
 
@@ -23,7 +30,9 @@ static uint32_t shift_of(uint32_t level) { return LEAF_SHIFT + NODE_SHIFT * leve
 static void drop_nodes(struct search_summaries *summaries) {
     for (uint32_t level = 0; level < SEARCH_SUMMARY_LEVELS; level++) {
         for (uint32_t i = 0; i < summaries->levels[level].count; i++) {
-            free(((struct node *)judge_deque_at(&summaries->levels[level], i))->rows);
+            struct node *node = judge_deque_at(&summaries->levels[level], i);
+            free(node->rows);
+            free(node->counts);
         }
         judge_deque_free(&summaries->levels[level]);
     }
@@ -198,6 +207,7 @@ static const struct node *update(struct walk *walk, uint32_t level, uint32_t num
         return node;
     }
     free(node->rows);
+    free(node->counts);
     *node = (struct node){.is_current = true};
     if (level == 0) {
         for (uint32_t i = start_of(walk, 0, number); i < start_of(walk, 0, number + 1); i++) {
@@ -228,8 +238,10 @@ static bool visit_documents(const struct walk *walk, uint32_t first, uint32_t en
     return true;
 }
 
-static bool visit_node(const struct walk *walk, uint32_t level, uint32_t number) {
-    const struct node *node = judge_deque_at(&walk->index->summaries.levels[level], number);
+static bool visit_node(const struct walk *walk, uint32_t level, uint32_t number);
+
+static bool visit_contents(const struct walk *walk, const struct node *node, uint32_t level,
+                           uint32_t number) {
     bool may_match = false;
     for (uint32_t i = 0; i < node->row_count && !may_match; i++) {
         may_match = walk->scan->may_match(walk->scan->ctx, &node->rows[i * walk->width + 1]);
@@ -246,6 +258,31 @@ static bool visit_node(const struct walk *walk, uint32_t level, uint32_t number)
             return false;
         }
     }
+    return true;
+}
+
+static bool visit_node(const struct walk *walk, uint32_t level, uint32_t number) {
+    const struct search_scan *scan = walk->scan;
+    struct node *node = judge_deque_at(&walk->index->summaries.levels[level], number);
+    if (scan->count == NULL || !node->is_current) {
+        return visit_contents(walk, node, level, number);
+    }
+    uint32_t kept = node->counts_added < COUNTS_KEPT ? node->counts_added : COUNTS_KEPT;
+    for (uint32_t i = 0; i < kept; i++) {
+        if (node->counts[i].query == scan->query) {
+            *scan->count += node->counts[i].matches;
+            return true;
+        }
+    }
+    uint32_t before = *scan->count;
+    if (!visit_contents(walk, node, level, number)) {
+        return false;
+    }
+    if (kept < COUNTS_KEPT) {
+        node->counts = sim_must_realloc(node->counts, (kept + 1) * sizeof *node->counts);
+    }
+    node->counts[node->counts_added++ % COUNTS_KEPT] =
+        (struct known_count){scan->query, *scan->count - before};
     return true;
 }
 

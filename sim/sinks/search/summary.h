@@ -49,6 +49,10 @@ struct search_scan {
     bool (*may_match)(void *ctx, const struct search_range *by_field);
     bool (*visit)(void *ctx, uint32_t document, uint32_t serial); /* false ends the scan */
     void *ctx;
+    /* For a scan that only counts: `visit` adds the matches to *count, and `query` stands for what
+     * matches. Documents that have not changed since such a scan are added without a visit. */
+    uint32_t *count;
+    uint64_t query;
 };
 /* Visits the documents that a search sees, by number, except some that cannot match. */
 void search_index_scan(struct search_index *index, const struct search_scan *scan);

@@ -8,8 +8,8 @@
 
 struct play {
     struct wg_model model;
-    uint32_t waiting[WG_MODEL_ELEMENTS_MAX]; /* flows that have come to a join */
-    uint32_t ended[WG_MODEL_ELEMENTS_MAX];   /* paths of a scope */
+    uint32_t waiting[WG_MODEL_SMALL_ELEMENTS_MAX]; /* flows that have come to a join */
+    uint32_t ended[WG_MODEL_SMALL_ELEMENTS_MAX];   /* paths of a scope */
     uint32_t visits;
     uint64_t draws;
 };
@@ -56,7 +56,7 @@ static void pass_events(struct play *play, uint32_t activity) {
 
 static void enter(struct play *play, uint32_t node) {
     struct wg_model_element e = wg_model_at(&play->model, node);
-    FUZZ_CHECK(play->visits++ < WG_MODEL_ELEMENTS_MAX); /* each node once: nothing goes in circles */
+    FUZZ_CHECK(play->visits++ < WG_MODEL_SMALL_ELEMENTS_MAX); /* nothing goes in circles */
     if (e.kind == WG_MODEL_PARALLEL && ++play->waiting[node] < e.in_count) {
         play->visits--;
         return;
@@ -144,7 +144,7 @@ static size_t make_document(struct wg_bytes input, char *out, size_t room) {
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     static struct sim_bpmn bpmn;
-    static uint8_t form[WG_MODEL_BYTES_MAX];
+    static uint8_t form[sizeof bpmn];
     static struct wg_model_builder plain;
     char made[8192];
     const char *text = (const char *)data;
@@ -161,7 +161,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     struct wg_writer out = wg_writer_on(form, sizeof form);
     FUZZ_CHECK(wg_model_finish(&bpmn.model, &out) == WG_OK);
     struct wg_model model = wg_model_on(wg_writer_bytes(&out));
-    memset(&plain, 0, sizeof plain);
     if (sim_bpmn_make_plain(&model, &plain)) {
         out = wg_writer_on(form, sizeof form);
         FUZZ_CHECK(wg_model_finish(&plain, &out) == WG_OK);

@@ -2,7 +2,9 @@
  * has indexes, texts and flow ranges in bounds, so that the engine needs no further checks. */
 #include "waggle/codec/process_model.h"
 #include "codec/process_general.h"
+#include "codec/process_large.h"
 
+#include <stddef.h>
 #include <string.h>
 
 #define MAGIC "WGM1"
@@ -11,7 +13,7 @@
 #define MULTI_TYPE "MULTI_INSTANCE_BODY"
 
 _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "elements are copied as in memory");
-_Static_assert(sizeof(struct wg_model_element) == 24, "no padding");
+_Static_assert(sizeof(struct wg_small_element) == 24, "no padding");
 
 #define WORD(text)                                                                                 \
     { (const uint8_t *)(text), sizeof(text) - 1 }
@@ -75,10 +77,13 @@ static const struct wg_bytes guise_names[WG_AS_COUNT] = {
 /* --- reading --------------------------------------------------------------------------------- */
 
 struct wg_model wg_model_on(struct wg_bytes checked) {
+    if (checked.ptr[3] == WG_LARGE_MAGIC[3]) {
+        return wg_large_on(checked);
+    }
     uint32_t count = checked.ptr[4];
     return (struct wg_model){
         .elements = checked.ptr + HEADER,
-        .texts = (const char *)checked.ptr + HEADER + count * sizeof(struct wg_model_element),
+        .texts = (const char *)checked.ptr + HEADER + count * sizeof(struct wg_small_element),
         .count = count,
         .properties = checked.ptr[3] == '1' ? 0 : (uint32_t)wg_load_le(checked.ptr + 6, 2)};
 }
@@ -92,7 +97,24 @@ static bool is_boundary(const struct wg_model_element *e) {
            e->kind == WG_MODEL_BOUNDARY_MESSAGE;
 }
 
+uint32_t wg_model_next_in(const struct wg_model *model, uint32_t node, uint32_t after) {
+    if (model->is_large) {
+        return after == 0 ? wg_large_at(model, node).first_in : wg_large_at(model, after).next_in;
+    }
+    for (uint32_t i = after + 1; i < model->count; i++) {
+        struct wg_model_element e = wg_model_at(model, i);
+        if (e.target == node && wg_model_leads_on(&e)) {
+            return i;
+        }
+    }
+    return 0;
+}
+
 uint32_t wg_model_next_attached(const struct wg_model *model, uint32_t holder, uint32_t after) {
+    if (model->is_large) {
+        return after == 0 ? wg_large_at(model, holder).first_attached
+                          : wg_large_at(model, after).next_attached;
+    }
     if (wg_model_at(model, holder).boundaries == 0) {
         return 0;
     }
@@ -112,13 +134,16 @@ struct wg_bytes wg_model_id(const struct wg_model *model, uint32_t element) {
 
 struct wg_bytes wg_model_text(const struct wg_model *model, uint32_t element) {
     if (wg_model_is_general(model)) {
-        return wg_model_nth(model, element, WG_PROP_NAME, 0);
+        return wg_model_property(model, element, WG_PROP_NAME);
     }
     struct wg_model_element e = wg_model_at(model, element);
     return wg_bytes_of(model->texts + e.text_at, e.text_len);
 }
 
 uint32_t wg_model_find(const struct wg_model *model, struct wg_bytes id) {
+    if (model->is_large) {
+        return wg_large_find(model, id);
+    }
     uint32_t i = 0;
     while (i < model->count && (!wg_bytes_equal(wg_model_id(model, i), id) ||
                                 wg_model_at(model, i).kind == WG_MODEL_MULTI)) {
@@ -153,7 +178,7 @@ static struct packed unpack(int64_t number) {
 
 struct wg_bytes wg_model_second(const struct wg_model *model, uint32_t element) {
     if (wg_model_is_general(model)) {
-        return wg_model_nth(model, element, WG_PROP_ITEM, 0);
+        return wg_model_property(model, element, WG_PROP_ITEM);
     }
     struct packed packed = unpack(wg_model_at(model, element).number);
     return wg_bytes_of(model->texts + packed.second_at, packed.second_len);
@@ -161,7 +186,7 @@ struct wg_bytes wg_model_second(const struct wg_model *model, uint32_t element) 
 
 struct wg_bytes wg_model_output(const struct wg_model *model, uint32_t body) {
     if (wg_model_is_general(model)) {
-        return wg_model_nth(model, body, WG_PROP_RESULT_VARIABLE, 0);
+        return wg_model_property(model, body, WG_PROP_RESULT_VARIABLE);
     }
     struct packed packed = unpack(wg_model_at(model, body).number);
     return wg_bytes_of(model->texts + packed.output_at, packed.output_len);
@@ -169,7 +194,7 @@ struct wg_bytes wg_model_output(const struct wg_model *model, uint32_t body) {
 
 struct wg_bytes wg_model_result(const struct wg_model *model, uint32_t body) {
     if (wg_model_is_general(model)) {
-        return wg_model_variable_in(wg_model_nth(model, body, WG_PROP_RESULT, 0), true);
+        return wg_model_variable_in(wg_model_property(model, body, WG_PROP_RESULT), true);
     }
     struct packed packed = unpack(wg_model_at(model, body).number);
     return wg_bytes_of(model->texts + packed.output_at + packed.output_len, packed.result_len);
@@ -358,7 +383,7 @@ static bool element_is_right(const struct wg_model *model, uint32_t at, uint32_t
 /* A circle without a wait would be run through for ever; none is allowed at all. Flows are followed
  * as often as there are elements: longer paths exist only in circles. */
 static bool has_circle(const struct wg_model *model) {
-    uint8_t depth[WG_MODEL_ELEMENTS_MAX] = {0};
+    uint8_t depth[WG_MODEL_SMALL_ELEMENTS_MAX] = {0};
     for (uint32_t round = 0; round <= model->count; round++) {
         bool changed = false;
         for (uint32_t i = 0; i < model->count; i++) {
@@ -367,7 +392,7 @@ static bool has_circle(const struct wg_model *model) {
             if ((e.kind == WG_MODEL_FLOW || is_boundary(&e)) && depth[target] <= depth[e.source]) {
                 depth[target] = (uint8_t)(depth[e.source] + 1);
                 changed = true;
-                if (depth[target] >= WG_MODEL_ELEMENTS_MAX) {
+                if (depth[target] >= WG_MODEL_SMALL_ELEMENTS_MAX) {
                     return true;
                 }
             }
@@ -380,14 +405,17 @@ static bool has_circle(const struct wg_model *model) {
 }
 
 wg_status wg_model_read(struct wg_bytes bytes, struct wg_model *ret_model) {
+    if (bytes.len >= HEADER && memcmp(bytes.ptr, WG_LARGE_MAGIC, 4) == 0) {
+        return wg_large_read(bytes, ret_model) ? WG_OK : WG_CORRUPT;
+    }
     bool general = bytes.len >= HEADER && memcmp(bytes.ptr, GENERAL_MAGIC, 4) == 0;
     if (bytes.len < HEADER || (!general && memcmp(bytes.ptr, MAGIC, 4) != 0)) {
         return WG_CORRUPT;
     }
     uint32_t count = bytes.ptr[4];
     uint32_t text_len = (uint32_t)wg_load_le(bytes.ptr + 6, 2);
-    uint32_t plain_len = HEADER + count * (uint32_t)sizeof(struct wg_model_element) + text_len;
-    if (count == 0 || count > WG_MODEL_ELEMENTS_MAX || bytes.ptr[5] != 0 ||
+    uint32_t plain_len = HEADER + count * (uint32_t)sizeof(struct wg_small_element) + text_len;
+    if (count == 0 || count > WG_MODEL_SMALL_ELEMENTS_MAX || bytes.ptr[5] != 0 ||
         (general ? bytes.len < plain_len : bytes.len != plain_len)) {
         return WG_CORRUPT;
     }
@@ -460,7 +488,14 @@ uint32_t wg_model_extract(struct wg_bytes resource, uint8_t *out, uint32_t room)
 
 /* --- building -------------------------------------------------------------------------------- */
 
-static uint16_t keep_text(struct wg_model_builder *builder, struct wg_bytes text) {
+void wg_model_begin(struct wg_model_builder *builder, uint8_t *properties, size_t room) {
+    memset(builder, 0, offsetof(struct wg_model_builder, elements[1]));
+    if (properties != NULL) {
+        builder->properties = wg_writer_on(properties, room);
+    }
+}
+
+static uint32_t keep_text(struct wg_model_builder *builder, struct wg_bytes text) {
     uint32_t at = builder->text_len;
     uint32_t most = builder->properties.at != NULL ? WG_MODEL_GENERAL_NAME_MAX : WG_MODEL_NAME_MAX;
     if (text.len > most || text.len > WG_MODEL_TEXTS_MAX - at) {
@@ -471,7 +506,7 @@ static uint16_t keep_text(struct wg_model_builder *builder, struct wg_bytes text
         memcpy(builder->texts + at, text.ptr, text.len);
     }
     builder->text_len += text.len;
-    return (uint16_t)at;
+    return at;
 }
 
 uint32_t wg_model_add(struct wg_model_builder *builder, enum wg_model_kind kind, struct wg_bytes id,
@@ -480,8 +515,8 @@ uint32_t wg_model_add(struct wg_model_builder *builder, enum wg_model_kind kind,
         builder->failed = true;
         return 0;
     }
-    uint16_t id_at = keep_text(builder, id);
-    uint16_t text_at = keep_text(builder, text);
+    uint32_t id_at = keep_text(builder, id);
+    uint32_t text_at = keep_text(builder, text);
     builder->elements[builder->count] = (struct wg_model_element){
         .kind = (uint8_t)kind,
         .id_at = id_at,
@@ -489,13 +524,13 @@ uint32_t wg_model_add(struct wg_model_builder *builder, enum wg_model_kind kind,
         .text_at = text_at,
         .text_len = (uint8_t)text.len,
         .number = number,
-        .scope = (uint8_t)builder->scope,
+        .scope = (uint16_t)builder->scope,
     };
     struct wg_model_element *scope = &builder->elements[builder->scope];
     if (kind == WG_MODEL_START && builder->scope == 0) {
-        scope->first_out = (uint8_t)builder->count;
+        scope->first_out = (uint16_t)builder->count;
     } else if (kind == WG_MODEL_START || scope->kind == WG_MODEL_MULTI) {
-        scope->target = (uint8_t)builder->count;
+        scope->target = (uint16_t)builder->count;
     }
     return builder->count++;
 }
@@ -515,7 +550,7 @@ void wg_model_add_output(struct wg_model_builder *builder, uint32_t body, struct
 }
 
 void wg_model_attach(struct wg_model_builder *builder, uint32_t element, uint32_t activity) {
-    builder->elements[element].source = (uint8_t)activity;
+    builder->elements[element].source = (uint16_t)activity;
     builder->elements[activity].boundaries++;
 }
 
@@ -527,29 +562,69 @@ uint32_t wg_model_connect(struct wg_model_builder *builder, struct wg_bytes id, 
     }
     struct wg_model_element *from = &builder->elements[source];
     builder->elements[flow].scope = from->scope;
-    builder->elements[flow].source = (uint8_t)source;
-    builder->elements[flow].target = (uint8_t)target;
+    builder->elements[flow].source = (uint16_t)source;
+    builder->elements[flow].target = (uint16_t)target;
     builder->elements[target].in_count++;
-    from->first_out = from->out_count == 0 ? (uint8_t)flow : from->first_out;
+    from->first_out = from->out_count == 0 ? (uint16_t)flow : from->first_out;
     from->out_count++;
     return flow;
+}
+
+static bool is_small(const struct wg_model_builder *builder) {
+    return builder->count <= WG_MODEL_SMALL_ELEMENTS_MAX &&
+           builder->text_len <= WG_MODEL_SMALL_TEXTS_MAX &&
+           (builder->properties.at == NULL || wg_general_fits_small(builder));
+}
+
+static void write_small(const struct wg_model_builder *builder, struct wg_writer *out) {
+    wg_write_bytes(out, builder->properties.at != NULL ? GENERAL_MAGIC : MAGIC, 4);
+    wg_write_le(out, builder->count, 2);
+    wg_write_le(out, builder->text_len, 2);
+    for (uint32_t i = 0; i < builder->count; i++) {
+        const struct wg_model_element *e = &builder->elements[i];
+        const struct wg_small_element small = {.number = e->number,
+                                               .id_at = (uint16_t)e->id_at,
+                                               .text_at = (uint16_t)e->text_at,
+                                               .id_len = e->id_len,
+                                               .text_len = e->text_len,
+                                               .kind = e->kind,
+                                               .in_count = (uint8_t)e->in_count,
+                                               .first_out = (uint8_t)e->first_out,
+                                               .out_count = (uint8_t)e->out_count,
+                                               .source = (uint8_t)e->source,
+                                               .target = (uint8_t)e->target,
+                                               .scope = (uint8_t)e->scope,
+                                               .boundaries = (uint8_t)e->boundaries,
+                                               .flags = e->flags,
+                                               .event = e->event,
+                                               .guise = e->guise};
+        wg_write_bytes(out, &small, sizeof small);
+    }
+}
+
+uint32_t wg_model_size(const struct wg_model_builder *builder) {
+    return wg_large_head_size(builder->count) + builder->text_len + 4 * (builder->count + 1) +
+           wg_writer_bytes(&builder->properties).len;
 }
 
 wg_status wg_model_finish(const struct wg_model_builder *builder, struct wg_writer *out) {
     struct wg_model checked;
     uint32_t from = wg_writer_bytes(out).len;
     bool general = builder->properties.at != NULL;
-    wg_write_bytes(out, general ? GENERAL_MAGIC : MAGIC, 4);
-    wg_write_le(out, builder->count, 2);
-    wg_write_le(out, builder->text_len, 2);
-    wg_write_bytes(out, builder->elements, builder->count * (uint32_t)sizeof *builder->elements);
-    wg_write_bytes(out, builder->texts, builder->text_len);
-    if (general && !builder->failed) {
-        wg_general_write(builder, out);
-    }
-    struct wg_bytes all = wg_writer_bytes(out);
-    if (builder->failed || out->failed) {
+    bool small = !builder->failed && is_small(builder);
+    if (builder->failed || (!small && !general)) {
         return WG_FULL;
     }
-    return wg_model_read(wg_bytes_of(all.ptr + from, all.len - from), &checked);
+    if (small) {
+        write_small(builder, out);
+    } else {
+        wg_large_write(builder, out);
+    }
+    wg_write_bytes(out, builder->texts, builder->text_len);
+    if (general) {
+        wg_general_write(builder, !small, out);
+    }
+    struct wg_bytes all = wg_writer_bytes(out);
+    return out->failed ? WG_FULL
+                       : wg_model_read(wg_bytes_of(all.ptr + from, all.len - from), &checked);
 }

@@ -33,8 +33,10 @@ static wg_status give_result(struct wg_step *step, const struct wg_element *task
 static struct wg_bytes pick_answer(const struct wg_element *task) {
     struct wg_bytes picked = {NULL, 0};
     uint64_t total = 0;
+    struct wg_model_values answers =
+        wg_model_values_of(&task->model, task->row.element, WG_PROP_ANSWER);
     for (uint32_t i = 0;; i++) {
-        struct wg_bytes answer = wg_model_nth(&task->model, task->row.element, WG_PROP_ANSWER, i);
+        struct wg_bytes answer = wg_model_next_value(&answers);
         if (answer.len < 2 || answer.ptr[0] == 0) {
             return picked;
         }

@@ -26,12 +26,14 @@ bool wg_ad_hoc_is_undecided(const struct wg_element *element) {
 
 /* 0 = there is none of that id that can be activated. */
 static uint32_t find_activatable(const struct wg_element *ad_hoc, struct wg_bytes id) {
-    for (uint32_t i = ad_hoc->row.element + 1u; i < ad_hoc->model.count; i++) {
-        if (wg_bytes_equal(wg_model_id(&ad_hoc->model, i), id)) {
-            return wg_model_is_activatable(&ad_hoc->model, ad_hoc->row.element, i) ? i : 0;
-        }
+    const struct wg_model *model = &ad_hoc->model;
+    uint32_t element = wg_model_find(model, id);
+    if (element == model->count) {
+        return 0;
     }
-    return 0;
+    uint32_t around = wg_model_at(model, element).scope;
+    element = wg_model_at(model, around).kind == WG_MODEL_MULTI ? around : element;
+    return wg_model_is_activatable(model, ad_hoc->row.element, element) ? element : 0;
 }
 
 static wg_status start(struct wg_step *step, const struct wg_element *ad_hoc, struct wg_bytes id,

@@ -62,22 +62,14 @@ static void use_up_flows(struct wg_state *state, const struct wg_model *model, u
         return;
     }
     if (!counts_flows(model, &e)) {
-        scope_row->flows = (uint8_t)(scope_row->flows - (scope_row->flows > 0));
+        scope_row->flows = (uint16_t)(scope_row->flows - (scope_row->flows > 0));
         return;
     }
-    uint8_t into[WG_MODEL_ELEMENTS_MAX]; /* the model is gone with the first change */
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < model->count; i++) {
-        struct wg_model_element flow = wg_model_at(model, i);
-        if (flow.target == element && wg_model_leads_on(&flow)) {
-            into[count++] = (uint8_t)i;
-        }
-    }
-    for (uint32_t i = 0; i < count; i++) {
-        uint64_t taken = wg_taken_get(state, scope, into[i]);
+    for (uint32_t flow = 0; (flow = wg_model_next_in(model, element, flow)) != 0;) {
+        uint64_t taken = wg_taken_get(state, scope, flow);
         if (taken > 0) {
-            wg_taken_set(state, scope, into[i], taken - 1);
-            scope_row->flows = (uint8_t)(scope_row->flows - (scope_row->flows > 0));
+            wg_taken_set(state, scope, flow, taken - 1);
+            scope_row->flows = (uint16_t)(scope_row->flows - (scope_row->flows > 0));
             if (!wg_model_is_join(&e)) {
                 return;
             }
@@ -97,7 +89,9 @@ static wg_status pass_trigger(struct wg_env *env, struct wg_state *state, wg_key
     memcpy(key, prefix, 8);
     while (wg_state_next(state, WG_CF_SCOPE_TRIGGER, wg_bytes_of(prefix, 8),
                          wg_bytes_of(key, key_len), false, key, &key_len, &row)) {
-        if (wg_row_tagged(row, &event_key, &row) && row.len > 0 && row.ptr[0] == start) {
+        struct wg_bytes number = wg_row_tagged(row, &event_key, &row) ? row : wg_bytes_str("");
+        uint32_t event;
+        if (wg_element_number_take(&number, &event) && event == start) {
             wg_row_put_tagged(env, state, WG_CF_BOUNDARY_TRIGGER, wg_bytes_of(target, 8), event_key,
                               row);
             wg_state_remove(state, WG_CF_SCOPE_TRIGGER, wg_bytes_of(key, key_len));
@@ -130,7 +124,7 @@ static wg_status enter_model(struct wg_env *env, struct wg_state *state, wg_key 
     if (element == model.count) {
         return WG_CORRUPT;
     }
-    ret_row->element = (uint8_t)element;
+    ret_row->element = (uint16_t)element;
     struct wg_model_element e = wg_model_at(&model, element);
     if (e.kind == WG_MODEL_MULTI) {
         ret_row->job_key = 0; /* instances activated so far */
@@ -159,7 +153,7 @@ static wg_status flow_taken(struct wg_state *state, const struct wg_value_proces
         return WG_CORRUPT;
     }
     uint32_t flow = wg_model_find(&model, value->element_id);
-    if (flow == model.count || scope.flows == UINT8_MAX) {
+    if (flow == model.count || scope.flows >= wg_pending_flows_max(&model)) {
         return WG_CORRUPT;
     }
     struct wg_model_element target = wg_model_at(&model, wg_model_at(&model, flow).target);
@@ -193,7 +187,7 @@ static wg_status element_activating(struct wg_env *env, struct wg_state *state, 
     }
     if (wg_is_one_task(value->bpmn_process_id)) {
         struct wg_model model = wg_one_task_model();
-        row.element = (uint8_t)wg_model_find(&model, value->element_id);
+        row.element = (uint16_t)wg_model_find(&model, value->element_id);
     } else {
         row.modelled = 1;
         wg_status status = enter_model(env, state, key, value, &row);
@@ -312,12 +306,12 @@ static wg_key holder_of(const struct wg_value_process_event *value) {
 /* An event sub-process that is to come keeps its scope from completing, as a flow does. In a banned
  * instance none ever comes, so there is no bound on their number. */
 static wg_status expect_sub_process(struct wg_state *state, wg_key key,
-                                    struct wg_element_row *scope,
+                                    struct wg_element_row *scope, const struct wg_model *model,
                                     const struct wg_model_element *start) {
     if ((start->flags & WG_MODEL_NON_INTERRUPTING) == 0) {
         interrupt(state, key, scope, start->scope);
     }
-    if (scope->flows < UINT8_MAX) {
+    if (scope->flows < wg_pending_flows_max(model)) {
         scope->flows++;
     } else if (!wg_is_banned(state, scope->process_instance_key)) {
         return WG_CORRUPT;
@@ -349,19 +343,20 @@ static wg_status triggering(struct wg_env *env, struct wg_state *state, wg_key k
     struct wg_model_element e = wg_model_at(&model, event);
     uint8_t family = WG_CF_BOUNDARY_TRIGGER;
     if (e.kind == WG_MODEL_START && e.scope != 0) {
-        WG_TRY(expect_sub_process(state, holder, &row, &e));
+        WG_TRY(expect_sub_process(state, holder, &row, &model, &e));
         family = WG_CF_SCOPE_TRIGGER;
         wg_state_key_u64(bytes + 8, (uint64_t)key);
         scope.len = 16;
     }
-    size_t len = 1 + (size_t)value->variables.len;
-    uint8_t *tail = wg_alloc(env, len);
-    tail[0] = (uint8_t)event;
+    size_t room = WG_ELEMENT_NUMBER_BYTES + (size_t)value->variables.len;
+    uint8_t *tail = wg_alloc(env, room);
+    size_t len = wg_element_number_put(tail, event);
     if (value->variables.len > 0) {
-        memcpy(tail + 1, value->variables.ptr, value->variables.len);
+        memcpy(tail + len, value->variables.ptr, value->variables.len);
     }
-    wg_row_put_tagged(env, state, family, scope, key, wg_bytes_of(tail, len));
-    wg_free(env, tail, len);
+    wg_row_put_tagged(env, state, family, scope, key,
+                      wg_bytes_of(tail, len + value->variables.len));
+    wg_free(env, tail, room);
     return WG_OK;
 }
 

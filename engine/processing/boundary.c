@@ -37,12 +37,11 @@ bool wg_boundary_read_trigger(struct wg_step *step, wg_key holder,
     struct wg_bytes row;
     struct wg_bytes bytes;
     if (!wg_row_get(step->state, WG_CF_BOUNDARY_TRIGGER, holder, &row) ||
-        !wg_row_tagged(row, &ret_trigger->event_key, &bytes) || bytes.len < 1) {
+        !wg_row_tagged(row, &ret_trigger->event_key, &bytes) ||
+        !wg_element_number_take(&bytes, &ret_trigger->event)) {
         return false;
     }
-    bytes = wg_step_keep(step, bytes);
-    ret_trigger->event = bytes.ptr[0];
-    ret_trigger->variables = wg_bytes_of(bytes.ptr + 1, bytes.len - 1);
+    ret_trigger->variables = wg_step_keep(step, bytes);
     return true;
 }
 

@@ -31,8 +31,8 @@ static wg_status find_called(struct wg_step *step, const struct wg_element *call
         return wg_trouble(step, type, "The call activity has reached the maximum depth of %.",
                           &most);
     }
-    WG_TRY(wg_model_load(step->results, step->state, ret_process->key, !wg_is_one_task(id),
-                         ret_model));
+    WG_TRY(wg_model_get(step->state, ret_process->key, !wg_is_one_task(id),
+                        ret_model));
     return wg_model_at(ret_model, 0).first_out != 0
                ? WG_OK
                : wg_trouble(step, type,

@@ -17,9 +17,18 @@ struct wait {
 };
 
 struct waits {
-    struct wait each[WG_MODEL_ELEMENTS_MAX + 1];
+    struct wait *each;
     uint32_t count;
 };
+
+/* With room for the holder itself and its events. */
+static struct waits no_waits(struct wg_step *step, const struct wg_element *holder) {
+    uint32_t most = 1, own = holder->row.element;
+    for (uint32_t i = 0; (i = wg_model_next_attached(&holder->model, own, i)) != 0;) {
+        most++;
+    }
+    return (struct waits){wg_step_array(step, most, sizeof(struct wait)), 0};
+}
 
 /* Subscriptions are told apart by holder and name. */
 static bool has_message(const struct wg_state *state, wg_key holder, const struct waits *waits,
@@ -77,8 +86,7 @@ static wg_status subscribe(struct wg_step *step, const struct wg_element *holder
 wg_status wg_events_subscribe(struct wg_step *step, const struct wg_element *holder, bool starts) {
     uint8_t kind = wg_element_of(holder).kind;
     uint32_t own = holder->row.element;
-    struct waits waits;
-    waits.count = 0;
+    struct waits waits = no_waits(step, holder);
     for (uint32_t i = 0; (i = wg_model_next_attached(&holder->model, own, i)) != 0;) {
         if ((wg_model_at(&holder->model, i).kind == WG_MODEL_START) == starts ||
             kind == WG_MODEL_AD_HOC) {
@@ -143,8 +151,7 @@ wg_status wg_event_reached(struct wg_step *step, const struct wg_element *holder
 wg_status wg_events_subscribe_except(struct wg_step *step, const struct wg_element *holder,
                                      const bool *skipped) {
     const struct wg_model *model = &holder->model;
-    struct waits waits;
-    waits.count = 0;
+    struct waits waits = no_waits(step, holder);
     for (uint32_t i = 0; (i = wg_model_next_attached(model, holder->row.element, i)) != 0;) {
         bool is_over = holder->row.interrupted && wg_model_at(model, i).kind == WG_MODEL_START;
         WG_TRY(skipped[i] || is_over ? WG_OK : add_wait(step, holder, i, &waits));

@@ -71,7 +71,7 @@ wg_status wg_handle_creation_create(struct wg_step *step) {
     }
     bool modelled = !wg_is_one_task(value.bpmn_process_id) &&
                     wg_model_is_stored(step->state, process.key);
-    status = wg_model_load(step->results, step->state, process.key, modelled, &model);
+    status = wg_model_get(step->state, process.key, modelled, &model);
     if (status != WG_OK) {
         return status;
     }

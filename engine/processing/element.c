@@ -50,8 +50,8 @@ wg_status wg_element_load(struct wg_step *step, wg_key key, struct wg_element *r
     }
     ret_element->key = key;
     wg_status status =
-        wg_model_load(step->results, step->state, ret_element->row.process_key,
-                      ret_element->row.modelled != 0, &ret_element->model);
+        wg_model_get(step->state, ret_element->row.process_key,
+                     ret_element->row.modelled != 0, &ret_element->model);
     if (status == WG_OK) {
         wg_element_value(&ret_element->model, ret_element->row.element, &ret_element->row,
                          &ret_element->value);
@@ -213,8 +213,8 @@ wg_status wg_handle_activate_element(struct wg_step *step) {
     struct wg_model model;
     wg_status status = wg_value_decode(WG_VT_PROCESS_INSTANCE, step->command->value, &value);
     if (status == WG_OK) {
-        status = wg_model_load(step->results, step->state, value.process_definition_key,
-                               !wg_is_one_task(value.bpmn_process_id), &model);
+        status = wg_model_get(step->state, value.process_definition_key,
+                              !wg_is_one_task(value.bpmn_process_id), &model);
     }
     if (status != WG_OK) {
         return status;
@@ -234,7 +234,7 @@ wg_status wg_handle_activate_element(struct wg_step *step) {
                               "', but its throw event was terminated");
     }
     if (wg_model_is_join(&e) &&
-        !wg_join_is_ready(step->state, &model, element, value.flow_scope_key)) {
+        !wg_join_is_ready(step, &model, element, value.flow_scope_key)) {
         const struct wg_bytes parts[] = {
             wg_bytes_str("Expected to be able to activate "),
             wg_bytes_str(e.kind == WG_MODEL_PARALLEL ? "parallel" : "inclusive"),

@@ -79,7 +79,7 @@ WG_MUST_USE wg_status wg_flows_follow(struct wg_step *step, const struct wg_mode
 /* Trouble: the conditions of a gateway fail, or leave no way. */
 WG_MUST_USE wg_status wg_flows_check(struct wg_step *step, const struct wg_element *gateway);
 /* Whether a gateway that joins has all that it waits for. */
-bool wg_join_is_ready(const struct wg_state *state, const struct wg_model *model, uint32_t gateway,
+bool wg_join_is_ready(struct wg_step *step, const struct wg_model *model, uint32_t gateway,
                       wg_key scope);
 
 /* activation.c: wg_element_go_on for a general process. */

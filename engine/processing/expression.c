@@ -124,10 +124,12 @@ wg_status wg_evaluate_mappings(struct wg_step *step, const struct wg_site *site,
     enum wg_model_property target = output ? WG_PROP_OUTPUT_TARGET : WG_PROP_INPUT_TARGET;
     struct wg_feel_mapping mappings[WG_MODEL_MAPPINGS_MAX];
     struct evaluation e;
+    struct wg_model_values sources = wg_model_values_of(site->model, site->element, source);
+    struct wg_model_values targets = wg_model_values_of(site->model, site->element, target);
     uint32_t count = 0;
     for (; count < WG_MODEL_MAPPINGS_MAX; count++) {
-        mappings[count].source = wg_model_nth(site->model, site->element, source, count);
-        mappings[count].target = wg_model_nth(site->model, site->element, target, count);
+        mappings[count].source = wg_model_next_value(&sources);
+        mappings[count].target = wg_model_next_value(&targets);
         if (mappings[count].target.len == 0) {
             break;
         }

@@ -64,7 +64,7 @@ wg_status wg_change_load_instance(struct wg_step *step, wg_key key,
 uint32_t wg_flows_at_joins(const struct wg_state *state, const struct wg_model *model,
                            wg_key scope) {
     uint32_t count = 0;
-    for (uint32_t i = 1; i < model->count; i++) {
+    for (uint32_t i = 0; (i = wg_taken_next(state, scope, i)) != 0 && i < model->count;) {
         struct wg_model_element flow = wg_model_at(model, i);
         struct wg_model_element target = wg_model_at(model, flow.target);
         if (flow.kind == WG_MODEL_FLOW && wg_model_is_join(&target)) {

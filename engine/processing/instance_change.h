@@ -53,9 +53,9 @@ wg_key wg_item_key(struct wg_bytes item);
 struct wg_migration {
     struct wg_step *step;
     struct wg_model source, target;
-    struct wg_process_row process;          /* of the target */
-    uint8_t targets[WG_MODEL_ELEMENTS_MAX]; /* by source element; 0 = not mapped */
-    bool is_target[WG_MODEL_ELEMENTS_MAX];
+    struct wg_process_row process; /* of the target */
+    uint16_t *targets;             /* by source element; 0 = not mapped */
+    bool *is_target;
 };
 
 /* migration_events.c. Before an element is migrated: checks the mappings of its catch events, and

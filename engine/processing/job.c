@@ -49,7 +49,7 @@ void wg_job_new(const struct wg_model *model, uint32_t element, wg_key key,
         .process_instance_key = value->process_instance_key,
         .process_key = value->process_definition_key,
         .version = value->version,
-        .element = (uint8_t)element,
+        .element = (uint16_t)element,
     };
     row.kind = element == 0 ? WG_JOB_OF_LISTENER : WG_JOB_OF_ELEMENT; /* a process has no other */
     wg_job_value(model, &row, &no_texts, ret_job);
@@ -61,8 +61,8 @@ wg_status wg_job_load(struct wg_step *step, wg_key key, struct wg_stored_job *re
     if (!wg_job_get(step->state, key, &ret_job->row, &ret_job->texts)) {
         return WG_NOT_FOUND;
     }
-    wg_status status = wg_model_load(step->results, step->state, ret_job->row.process_key,
-                                     is_modelled(&ret_job->row), &model);
+    wg_status status = wg_model_get(step->state, ret_job->row.process_key,
+                                    is_modelled(&ret_job->row), &model);
     if (status == WG_OK) {
         wg_job_value(&model, &ret_job->row, &ret_job->texts, &ret_job->value);
     }

@@ -20,8 +20,8 @@ static wg_status load_target(struct wg_migration *m, wg_key key) {
                                  wg_step_number(step, key));
     }
     memcpy(&m->process, row.ptr, sizeof m->process);
-    WG_TRY(wg_model_load(step->results, step->state, key, wg_model_is_stored(step->state, key),
-                         &m->target));
+    WG_TRY(wg_model_get(step->state, key, wg_model_is_stored(step->state, key),
+                        &m->target));
     return wg_model_is_general(&m->target)
                ? WG_OK
                : wg_change_problem(step, WG_REJECT_INVALID_STATE,
@@ -46,7 +46,7 @@ static wg_status read_mapping(struct wg_migration *m, struct wg_bytes instructio
         return wg_change_problem(m->step, WG_REJECT_INVALID_ARGUMENT,
                                  "the source element '%' is mapped more than once", source_id);
     }
-    m->targets[source] = (uint8_t)target;
+    m->targets[source] = (uint16_t)target;
     m->is_target[target] = true;
     return WG_OK;
 }
@@ -207,7 +207,7 @@ static bool can_move_flow(const struct wg_migration *m, const struct wg_element 
     return wg_step_has_intent(m->step, WG_VT_PROCESS_INSTANCE, WG_PI_SEQUENCE_FLOW_DELETED) &&
            moved.kind == WG_MODEL_FLOW && moved.target == m->targets[gateway] &&
            to.kind == from.kind && to.in_count >= from.in_count && to.scope == target_scope &&
-           !wg_join_is_ready(m->step->state, &m->source, gateway, scope->key);
+           !wg_join_is_ready(m->step, &m->source, gateway, scope->key);
 }
 
 static wg_status flow_event(struct wg_step *step, const struct wg_element *scope, uint32_t flow,
@@ -221,7 +221,7 @@ static wg_status flow_event(struct wg_step *step, const struct wg_element *scope
 /* They are deleted before their scope is migrated. `ret_flows` gets their targets, to be taken
  * afterwards. */
 static wg_status delete_flows(const struct wg_migration *m, const struct wg_element *scope,
-                              uint32_t target_scope, uint8_t ret_flows[static UINT8_MAX]) {
+                              uint32_t target_scope, uint16_t *ret_flows) {
     for (uint32_t flow = 1, count = 0; flow < m->source.count && count < scope->row.flows; flow++) {
         uint64_t taken = wg_taken_get(m->step->state, scope->key, flow);
         if (taken > 0 && !can_move_flow(m, scope, flow, target_scope)) {
@@ -265,11 +265,11 @@ static wg_status migrate_element(const struct wg_migration *m, wg_key key, uint3
     uint32_t target = element.row.element == 0 ? 0 : target_of(m, element.row.element);
     WG_TRY(check_element(m, &element, target, scope));
     WG_TRY(wg_migration_close_events(m, &element, target));
-    uint8_t flows[UINT8_MAX] = {0};
+    uint16_t *flows = wg_step_array(step, element.row.flows, sizeof *flows);
     WG_TRY(delete_flows(m, &element, target, flows));
 
     element.model = m->target;
-    element.row.element = (uint8_t)target;
+    element.row.element = (uint16_t)target;
     element.row.process_key = m->process.key;
     element.row.version = m->process.version;
     wg_element_value(&m->target, target, &element.row, &element.value);
@@ -306,6 +306,8 @@ static wg_status migrate(struct wg_step *step,
     WG_TRY(wg_change_load_instance(step, value->process_instance_key, &process));
     m.source = process.model;
     WG_TRY(load_target(&m, value->target_process_definition_key));
+    m.targets = wg_step_array(step, m.source.count, sizeof *m.targets);
+    m.is_target = wg_step_array(step, m.target.count, sizeof *m.is_target);
     for (struct wg_bytes instruction; wg_items_next(&mappings, &instruction);) {
         WG_TRY(read_mapping(&m, instruction));
     }
@@ -342,7 +344,7 @@ wg_status wg_apply_element_migrated(struct wg_state *state, wg_key key,
         scope.job_key = element;
         wg_element_put(state, row.flow_scope_key, &scope);
     }
-    row.element = (uint8_t)element;
+    row.element = (uint16_t)element;
     row.process_key = value->process_definition_key;
     row.version = value->version;
     wg_element_put(state, key, &row);

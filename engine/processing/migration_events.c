@@ -165,7 +165,8 @@ static const char *mapping_problem(const struct wg_migration *m, uint32_t event,
 
 wg_status wg_migration_close_events(const struct wg_migration *m, const struct wg_element *holder,
                                     uint32_t target) {
-    bool used[WG_MODEL_ELEMENTS_MAX] = {false};
+    bool has_events = wg_element_of(holder).boundaries > 0;
+    bool *used = wg_step_array(m->step, has_events ? m->target.count : 0, sizeof *used);
     for (uint32_t i = 0; (i = wg_model_next_attached(&m->source, holder->row.element, i)) != 0;) {
         const char *problem = m->targets[i] == 0 ? NULL : mapping_problem(m, i, target, used);
         if (problem != NULL) {

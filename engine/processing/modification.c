@@ -48,7 +48,7 @@ struct activation {
     wg_key ancestor;
     uint32_t element;
     uint32_t depth;                   /* of its flow scope; 0 = the process */
-    uint8_t path[WG_MODEL_DEPTH_MAX]; /* the scopes by depth */
+    uint16_t path[WG_MODEL_DEPTH_MAX]; /* the scopes by depth */
     uint32_t ancestor_depth;          /* and those that the client has chosen: */
     wg_key chosen[WG_MODEL_DEPTH_MAX];
 };
@@ -80,7 +80,7 @@ static wg_status find_path(const struct modification *m, struct activation *a) {
     }
     a->depth = depth_of(model, e.scope);
     for (uint32_t scope = e.scope, i = a->depth; i > 0; scope = wg_model_at(model, scope).scope) {
-        a->path[i--] = (uint8_t)scope;
+        a->path[i--] = (uint16_t)scope;
         if (wg_model_at(model, scope).kind == WG_MODEL_AD_HOC) {
             return invalid(m, "the element '%' is in an ad-hoc sub-process", a->id);
         }
@@ -350,7 +350,7 @@ static wg_status restore_flows(struct wg_state *state, struct wg_bytes instructi
     struct wg_model model;
     for (struct wg_bytes item; wg_items_next(&scopes, &item);) {
         WG_TRY(load_scope(state, wg_item_key(item), &scope, &model));
-        scope.flows = (uint8_t)wg_flows_at_joins(state, &model, wg_item_key(item));
+        scope.flows = (uint16_t)wg_flows_at_joins(state, &model, wg_item_key(item));
         wg_element_put(state, wg_item_key(item), &scope);
     }
     return WG_OK;
@@ -380,7 +380,6 @@ static wg_status take_flows(struct wg_state *state, struct wg_bytes instruction)
                                                       .flow_scope_key = key};
             wg_model_describe(&model, i, &taken);
             WG_TRY(wg_apply_element(NULL, state, WG_PI_SEQUENCE_FLOW_TAKEN, WG_KEY_NONE, &taken));
-            WG_TRY(load_scope(state, key, &scope, &model)); /* the model is gone with a change */
             left--;
         }
     }

@@ -23,7 +23,7 @@ enum { PROCESS, START, TO_TASK, TASK, TO_END, END, COUNT };
     .id_at = offsetof(struct texts, member), .id_len = sizeof((struct texts *)0)->member
 
 static const struct texts texts = {"one-task", "start", "to-task", "task", "to-end", "end", "work"};
-static const struct wg_model_element elements[COUNT] = {
+static const struct wg_small_element elements[COUNT] = {
     [PROCESS] = {ID(process), .kind = WG_MODEL_PROCESS, .first_out = START},
     [START] = {ID(start), .kind = WG_MODEL_START, .first_out = TO_TASK, .out_count = 1},
     [TO_TASK] = {ID(to_task), .kind = WG_MODEL_FLOW, .source = START, .target = TASK},
@@ -34,5 +34,6 @@ static const struct wg_model_element elements[COUNT] = {
 };
 
 struct wg_model wg_one_task_model(void) {
-    return (struct wg_model){(const uint8_t *)elements, (const char *)&texts, COUNT, 0};
+    return (struct wg_model){(const uint8_t *)elements, (const char *)&texts, COUNT, 0,
+                             false};
 }

@@ -32,8 +32,6 @@ struct wg_results {
     uint32_t count, capacity;
     uint8_t *arena;           /* free room of the newest chunk; see processing/results.h */
     void *chunks;
-    struct wg_bytes model;    /* copy of the model last asked for; empty = none, see models.h */
-    wg_key model_key;
     struct wg_input_collections *collections; /* see input_collection.h; NULL = none yet */
     uint64_t bytes;           /* metadata and values so far */
     uint64_t limit;           /* what one batch may take of them; a job batch is cut to fit */

@@ -58,7 +58,6 @@ void wg_results_reset(struct wg_results *results) {
         chunk = drop_newest(results);
     }
     results->arena = chunk == NULL ? NULL : chunk->bytes;
-    results->model = wg_bytes_of(NULL, 0);
     results->count = 0;
     results->outgoing_count = 0;
     results->bytes = 0;

@@ -11,11 +11,13 @@
 
 _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "rows are copied as they are in memory");
 _Static_assert(sizeof(struct wg_process_row) == 32, "no padding");
-_Static_assert(sizeof(struct wg_element_row) == 64, "no padding");
-_Static_assert(sizeof(struct wg_job_row) == 64, "no padding");
+_Static_assert(sizeof(struct wg_element_row) == 72, "no padding");
+_Static_assert(offsetof(struct wg_job_row, element) == 64, "no padding");
 _Static_assert(sizeof(struct wg_incident_row) == 40, "no padding");
 
 #define UNCALLED_BYTES offsetof(struct wg_element_row, parent_instance_key)
+#define CALLED_BYTES offsetof(struct wg_element_row, element)
+#define JOB_BYTES offsetof(struct wg_job_row, element)
 
 bool wg_row_get(const struct wg_state *state, uint8_t cf, wg_key key, struct wg_bytes *ret_value) {
     uint8_t bytes[8];
@@ -44,28 +46,45 @@ bool wg_element_get(const struct wg_state *state, wg_key key, struct wg_element_
         memcpy(ret_row, value.ptr, sizeof *ret_row);
         return true;
     }
-    memcpy(ret_row, value.ptr, UNCALLED_BYTES);
-    ret_row->parent_instance_key = ret_row->parent_element_key = 0;
+    if (value.len == CALLED_BYTES) {
+        memcpy(ret_row, value.ptr, CALLED_BYTES);
+    } else {
+        memcpy(ret_row, value.ptr, UNCALLED_BYTES);
+        ret_row->parent_instance_key = ret_row->parent_element_key = 0;
+    }
+    ret_row->element = ret_row->low_element;
+    ret_row->flows = ret_row->low_flows;
+    ret_row->unused = 0;
     return true;
 }
 
 void wg_element_put(struct wg_state *state, wg_key key, const struct wg_element_row *row) {
-    wg_row_put(state, WG_CF_ELEMENT_INSTANCE, key, row,
-               row->parent_element_key > 0 ? sizeof *row : UNCALLED_BYTES);
+    struct wg_element_row stored = *row;
+    stored.low_element = (uint8_t)row->element;
+    stored.low_flows = (uint8_t)row->flows;
+    size_t len = CALLED_BYTES;
+    if (row->parent_element_key <= 0) {
+        stored.parent_instance_key = stored.parent_element_key = 0;
+        len = UNCALLED_BYTES;
+    }
+    wg_row_put(state, WG_CF_ELEMENT_INSTANCE, key, &stored,
+               (row->element | row->flows) > UINT8_MAX ? sizeof stored : len);
 }
 
 bool wg_job_get(const struct wg_state *state, wg_key key, struct wg_job_row *ret_row,
                 struct wg_job_texts *ret_texts) {
     struct wg_bytes value;
-    if (!wg_row_get(state, WG_CF_JOB, key, &value) || value.len < sizeof *ret_row) {
+    if (!wg_row_get(state, WG_CF_JOB, key, &value) || value.len < JOB_BYTES) {
         return false;
     }
-    memcpy(ret_row, value.ptr, sizeof *ret_row);
-    if (value.len !=
-        sizeof *ret_row + ret_row->worker_len + ret_row->error_len + ret_row->type_len) {
+    memcpy(ret_row, value.ptr, JOB_BYTES);
+    size_t len = JOB_BYTES + ret_row->worker_len + ret_row->error_len + ret_row->type_len;
+    if (value.len != len && value.len != len + 1) {
         return false;
     }
-    const uint8_t *text = value.ptr + sizeof *ret_row;
+    uint32_t high = value.len > len ? value.ptr[len] : 0;
+    ret_row->element = (uint16_t)(high << 8 | ret_row->low_element);
+    const uint8_t *text = value.ptr + JOB_BYTES;
     memcpy(ret_texts->worker, text, ret_row->worker_len);
     memcpy(ret_texts->error, text + ret_row->worker_len, ret_row->error_len);
     memcpy(ret_texts->type, text + ret_row->worker_len + ret_row->error_len, ret_row->type_len);
@@ -124,9 +143,9 @@ static void unindex_stored(struct wg_state *state, wg_key key) {
     struct wg_bytes value;
     struct wg_job_row row;
     uint8_t type[WG_ROW_TEXT_MAX];
-    if (wg_row_get(state, WG_CF_JOB, key, &value) && value.len >= sizeof row) {
-        memcpy(&row, value.ptr, sizeof row);
-        memcpy(type, value.ptr + value.len - row.type_len, row.type_len);
+    if (wg_row_get(state, WG_CF_JOB, key, &value) && value.len >= JOB_BYTES) {
+        memcpy(&row, value.ptr, JOB_BYTES);
+        memcpy(type, value.ptr + JOB_BYTES + row.worker_len + row.error_len, row.type_len);
         index_job(state, key, &row, type, false);
     }
 }
@@ -136,10 +155,14 @@ void wg_job_put(struct wg_state *state, wg_key key, const struct wg_job_row *row
     uint8_t bytes[sizeof *row + 3 * WG_ROW_TEXT_MAX];
     unindex_stored(state, key);
     struct wg_writer out = wg_writer_on(bytes, sizeof bytes);
-    wg_write_bytes(&out, row, sizeof *row);
+    wg_write_bytes(&out, row, JOB_BYTES);
+    bytes[offsetof(struct wg_job_row, low_element)] = (uint8_t)row->element;
     wg_write_bytes(&out, texts->worker, row->worker_len);
     wg_write_bytes(&out, texts->error, row->error_len);
     wg_write_bytes(&out, texts->type, row->type_len);
+    if (row->element > UINT8_MAX) {
+        wg_write_le(&out, row->element >> 8, 1);
+    }
     struct wg_bytes all = wg_writer_bytes(&out);
     wg_row_put(state, WG_CF_JOB, key, all.ptr, all.len);
     index_job(state, key, row, texts->type, true);

@@ -9,7 +9,7 @@
  * PROCESS_BY_ID     bpmn process id, 0, version  struct wg_process_row; version 0 = the latest
  * ELEMENT_INSTANCE  element instance key         struct wg_element_row
  * PROCESS_MODEL     process key                  codec/process_model.h; none for the built-in one
- * TAKEN_FLOW        scope key, u8 flow           u64 times taken into a gateway that joins
+ * TAKEN_FLOW        scope key, flow              u64 times taken into a gateway that joins
  * JOB               job key                      struct wg_job_row, worker, error message, type
  * JOB_ACTIVATABLE   job key                      empty; jobs of the type "work"
  * JOB_ACTIVATABLE_TYPE  type, 0, job key         empty; jobs of other types
@@ -22,7 +22,7 @@
  * INCIDENT_BY_JOB   job key                      i64 incident key
  * INCIDENT_BY_ELEMENT  element instance key      i64 incident key; those without a job
  * EVENT_TRIGGER     element instance key         i64 event key, variables
- * BOUNDARY_TRIGGER  element instance key         i64 event key, u8 boundary event, variables
+ * BOUNDARY_TRIGGER  element instance key         i64 event key, boundary event, variables
  * CHILD             scope key, child's key       empty; not of the built-in process
  * TIMER_OF          element key, timer key       empty
  * USER_TASK         user task key                struct user_task_row (user_task.c)
@@ -57,13 +57,17 @@ struct wg_element_row {
                       * interrupted scope: number of the event sub-process that did it */
     int32_t children;  /* active element instances inside */
     uint8_t state;     /* enum wg_intent_process_instance of the last transition */
-    uint8_t element;   /* number in the process's model */
+    uint8_t low_element; /* the low byte of `element`; only for rows.c */
     uint8_t modelled : 1;    /* 1 = the process has a row of its model, 0 = the built-in one */
     uint8_t interrupted : 1; /* by an event sub-process or a terminate end event */
     uint8_t listeners : 5;   /* completed in this state, or in this transition of its user task */
     uint8_t fulfilled : 1;   /* a body or ad-hoc sub-process whose completion is decided */
-    uint8_t flows;     /* flows taken inside that lead to nothing active yet; 0 if not modelled */
+    uint8_t low_flows;       /* as `low_element` */
     int64_t parent_instance_key, parent_element_key; /* who called; 0 = nobody, and not stored */
+    /* The rest is stored only if a number needs more than its low byte. */
+    uint16_t element; /* number in the process's model */
+    uint16_t flows;   /* flows taken inside that lead to nothing active yet; 0 if not modelled */
+    uint32_t unused;
 };
 
 enum wg_job_state {
@@ -92,10 +96,13 @@ struct wg_job_row {
     uint8_t state; /* enum wg_job_state */
     uint8_t worker_len, error_len;
     uint8_t type_len; /* 0 = "work" */
-    uint8_t element;  /* number in the process's model; 0 and OF_ELEMENT = the built-in task */
+    uint8_t low_element; /* the low byte of `element`; only for rows.c */
     uint8_t has_headers;
     uint8_t kind;           /* enum wg_job_kind */
     uint8_t listener_event; /* enum wg_listener_event */
+    /* Number in the process's model; 0 and OF_ELEMENT = the built-in task. The stored row ends
+     * before it, and a high byte other than 0 follows the texts. */
+    uint16_t element;
 };
 
 struct wg_job_texts {

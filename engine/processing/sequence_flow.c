@@ -31,7 +31,7 @@ static wg_status holds(struct wg_step *step, const struct wg_site *flow, bool *r
 }
 
 struct choice {
-    uint8_t flows[WG_MODEL_ELEMENTS_MAX];
+    uint16_t *flows;
     uint32_t count;
 };
 
@@ -41,7 +41,7 @@ static wg_status choose(struct wg_step *step, const struct wg_model *model, uint
                         struct choice *ret_choice) {
     struct wg_model_element e = wg_model_at(model, element);
     bool decides = e.kind == WG_MODEL_EXCLUSIVE || e.kind == WG_MODEL_INCLUSIVE;
-    ret_choice->count = 0;
+    *ret_choice = (struct choice){wg_step_array(step, e.out_count, sizeof *ret_choice->flows), 0};
     for (uint32_t flow = e.first_out; flow < (uint32_t)e.first_out + e.out_count; flow++) {
         bool taken = true;
         if (decides) {
@@ -55,7 +55,7 @@ static wg_status choose(struct wg_step *step, const struct wg_model *model, uint
             WG_TRY(holds(step, &site, &taken));
         }
         if (taken) {
-            ret_choice->flows[ret_choice->count++] = (uint8_t)flow;
+            ret_choice->flows[ret_choice->count++] = (uint16_t)flow;
         }
     }
     return ret_choice->count > 0 || e.out_count == 0
@@ -72,67 +72,94 @@ wg_status wg_flows_check(struct wg_step *step, const struct wg_element *gateway)
                   &choice);
 }
 
-/* Adds all from where a way leads to what is marked, other than through the gateway. */
-static void mark_upstream(const struct wg_model *model, uint32_t gateway, bool *marked) {
-    for (bool grew = true; grew;) {
-        grew = false;
-        for (uint32_t i = 1; i < model->count; i++) {
-            struct wg_model_element e = wg_model_at(model, i);
-            bool has_source = e.kind == WG_MODEL_FLOW || (e.flags & WG_MODEL_ATTACHED) != 0;
-            if (!marked[i] && wg_model_leads_on(&e) && marked[e.target]) {
-                marked[i] = grew = true;
-            }
-            if (marked[i] && has_source && e.source != gateway && !marked[e.source]) {
-                marked[e.source] = grew = true;
-            }
+/* Which incoming flows of a gateway an element can reach: one without a token, or one with. */
+enum { TO_MISSING = 1, TO_COME = 2 };
+
+struct upstream {
+    uint32_t gateway, pending_count;
+    uint16_t *pending; /* marked, but what leads to them is not yet */
+    uint8_t *marks;
+};
+
+static void mark(struct upstream *up, uint32_t element, uint8_t how) {
+    if ((up->marks[element] & how) == 0) {
+        up->marks[element] |= how;
+        up->pending[up->pending_count++] = (uint16_t)element;
+    }
+}
+
+/* Marks the flow and all from where a way leads to it, other than through the gateway. */
+static void mark_upstream(const struct wg_model *model, struct upstream *up, uint32_t flow,
+                          uint8_t how) {
+    mark(up, flow, how);
+    while (up->pending_count > 0) {
+        uint32_t at = up->pending[--up->pending_count];
+        struct wg_model_element e = wg_model_at(model, at);
+        bool has_source = e.kind == WG_MODEL_FLOW || (e.flags & WG_MODEL_ATTACHED) != 0;
+        if (has_source && e.source != up->gateway) {
+            mark(up, e.source, how);
+        }
+        for (uint32_t i = 0; e.in_count > 0 && (i = wg_model_next_in(model, at, i)) != 0;) {
+            mark(up, i, how);
         }
     }
 }
 
-static bool has_token_on(const struct wg_state *state, const struct wg_model *model, wg_key scope,
-                         const bool *marked) {
+/* As BPMN has it: a path that may also come where one has come belongs to the next round. */
+static bool has_path_under_way(struct wg_step *step, const struct wg_model *model, uint32_t gateway,
+                               wg_key scope) {
     const struct wg_element around = {.key = scope, .row = {.modelled = 1}};
+    size_t bytes = (size_t)model->count * (sizeof(uint16_t) + 1);
+    struct upstream up = {.gateway = gateway, .pending = wg_alloc(step->env, bytes)};
     struct wg_element_row row;
-    for (wg_key child = 0; wg_element_child(state, &around, child + 1, &child);) {
-        if (wg_element_get(state, child, &row) && marked[row.element]) {
-            return true;
-        }
+    bool found = false;
+    up.marks = memset(up.pending + model->count, 0, model->count);
+    for (uint32_t i = 0; (i = wg_model_next_in(model, gateway, i)) != 0;) {
+        bool has_come = wg_taken_get(step->state, scope, i) > 0;
+        mark_upstream(model, &up, i, has_come ? TO_COME : TO_MISSING);
     }
-    for (uint32_t i = 1; i < model->count; i++) {
-        if (marked[i] && wg_taken_get(state, scope, i) > 0) {
-            return true;
-        }
+    for (wg_key child = 0; !found && wg_element_child(step->state, &around, child + 1, &child);) {
+        found = wg_element_get(step->state, child, &row) && up.marks[row.element] == TO_MISSING;
     }
-    return false;
+    for (uint32_t i = 0; !found && (i = wg_taken_next(step->state, scope, i)) != 0;) {
+        found = up.marks[i] == TO_MISSING;
+    }
+    wg_free(step->env, up.pending, bytes);
+    return found;
 }
 
-bool wg_join_is_ready(const struct wg_state *state, const struct wg_model *model, uint32_t gateway,
+bool wg_join_is_ready(struct wg_step *step, const struct wg_model *model, uint32_t gateway,
                       wg_key scope) {
-    bool needs_all = wg_model_at(model, gateway).kind == WG_MODEL_PARALLEL;
-    bool missing[WG_MODEL_ELEMENTS_MAX] = {false};
-    bool come[WG_MODEL_ELEMENTS_MAX] = {false};
-    bool some = false;
-    for (uint32_t i = 0; i < model->count; i++) {
-        struct wg_model_element e = wg_model_at(model, i);
-        if (e.kind == WG_MODEL_FLOW && e.target == gateway) {
-            missing[i] = wg_taken_get(state, scope, i) == 0;
-            if (missing[i] && needs_all) {
-                return false;
-            }
-            come[i] = !missing[i];
-            some |= come[i];
+    struct wg_model_element e = wg_model_at(model, gateway);
+    struct wg_element_row around;
+    bool needs_all = e.kind == WG_MODEL_PARALLEL;
+    if (!wg_element_get(step->state, scope, &around) || (needs_all && around.flows < e.in_count)) {
+        return false;
+    }
+    uint32_t come = 0;
+    for (uint32_t i = 0; (i = wg_model_next_in(model, gateway, i)) != 0;) {
+        come += wg_taken_get(step->state, scope, i) > 0;
+    }
+    if (needs_all || come == 0 || come == e.in_count) {
+        return come > 0 && come == e.in_count;
+    }
+    bool is_all_here = around.children == 0 && around.flows == come;
+    return is_all_here || !has_path_under_way(step, model, gateway, scope);
+}
+
+/* The first inclusive join above `after` at which a flow of the scope waits; 0 = none. */
+static uint32_t next_waiting_join(const struct wg_state *state, const struct wg_model *model,
+                                  wg_key scope, uint32_t after) {
+    uint32_t first = 0;
+    for (uint32_t flow = 0; (flow = wg_taken_next(state, scope, flow)) != 0;) {
+        uint32_t target = wg_model_at(model, flow).target;
+        struct wg_model_element e = wg_model_at(model, target);
+        if (e.kind == WG_MODEL_INCLUSIVE && wg_model_is_join(&e) && target > after &&
+            (first == 0 || target < first)) {
+            first = target;
         }
     }
-    if (needs_all || !some) {
-        return some;
-    }
-    mark_upstream(model, gateway, missing);
-    /* As BPMN has it: a path that may also come where one has come belongs to the next round. */
-    mark_upstream(model, gateway, come);
-    for (uint32_t i = 0; i < model->count; i++) {
-        missing[i] = missing[i] && !come[i];
-    }
-    return !has_token_on(state, model, scope, missing);
+    return first;
 }
 
 /* A path that an inclusive gateway waited for may just have turned away from it. */
@@ -140,13 +167,13 @@ static wg_status release_joins(struct wg_step *step, const struct wg_model *mode
                                const struct choice *taken,
                                const struct wg_value_process_instance *value) {
     struct wg_element_row row = wg_element_row_of(value);
-    for (uint32_t i = 1; i < model->count; i++) {
-        struct wg_model_element e = wg_model_at(model, i);
-        bool unasked = e.kind == WG_MODEL_INCLUSIVE && wg_model_is_join(&e);
+    wg_key scope = value->flow_scope_key;
+    for (uint32_t i = 0; (i = next_waiting_join(step->state, model, scope, i)) != 0;) {
+        bool unasked = true;
         for (uint32_t j = 0; unasked && j < taken->count; j++) {
             unasked = wg_model_at(model, taken->flows[j]).target != i;
         }
-        if (unasked && wg_join_is_ready(step->state, model, i, value->flow_scope_key)) {
+        if (unasked && wg_join_is_ready(step, model, i, scope)) {
             WG_TRY(activate(step, model, i, &row));
         }
     }

@@ -35,14 +35,14 @@ wg_status wg_start_events_renew(struct wg_step *step, struct wg_bytes id, wg_key
         return WG_OK;
     }
     if (before >= 0) {
-        WG_TRY(wg_model_load(step->results, step->state, before, true, &model));
+        WG_TRY(wg_model_get(step->state, before, true, &model));
         WG_TRY(wg_timers_cancel(step, before, &model, false));
         WG_TRY(wg_listeners_close(step, before, &model, false));
     }
     if (latest < 0) {
         return WG_OK;
     }
-    WG_TRY(wg_model_load(step->results, step->state, latest, true, &model));
+    WG_TRY(wg_model_get(step->state, latest, true, &model));
     struct wg_site site = {.model = &model, .scope = {WG_KEY_NONE, WG_KEY_NONE, latest, id}};
     for (; site.element < model.count; site.element++) {
         struct wg_model_element e = wg_model_at(&model, site.element);
@@ -60,7 +60,7 @@ wg_status wg_process_start(struct wg_step *step, wg_key process, wg_key instance
                                      .flow_scope_key = WG_KEY_NONE,
                                      .process_key = process}};
     struct wg_process_row latest;
-    WG_TRY(wg_model_load(step->results, step->state, process, true, &new.model));
+    WG_TRY(wg_model_get(step->state, process, true, &new.model));
     uint32_t event = wg_model_find(&new.model, start_event);
     if (event == new.model.count ||
         !wg_process_get(step->state, wg_model_id(&new.model, 0), 0, &latest)) {

@@ -204,6 +204,12 @@ static uint32_t write_number(char *out, int64_t number) {
     return len;
 }
 
+void *wg_step_array(struct wg_step *step, uint32_t count, uint32_t item_bytes) {
+    enum { ALIGNMENT = _Alignof(max_align_t) };
+    uint8_t *room = wg_results_room(step->results, count * item_bytes + ALIGNMENT);
+    return memset(room + -(uintptr_t)room % ALIGNMENT, 0, (size_t)count * item_bytes);
+}
+
 struct wg_bytes wg_step_number(struct wg_step *step, int64_t number) {
     char *text = (char *)wg_results_room(step->results, 20);
     return wg_bytes_of(text, write_number(text, number));

@@ -84,6 +84,8 @@ static inline struct wg_bytes wg_step_keep(struct wg_step *step, struct wg_bytes
 static inline struct wg_writer wg_step_writer(struct wg_step *step, uint32_t room) {
     return wg_writer_on(wg_results_room(step->results, room), room);
 }
+/* Zeroed and aligned, in the results' memory. */
+void *wg_step_array(struct wg_step *step, uint32_t count, uint32_t item_bytes);
 /* The number in digits, in the results' memory. */
 struct wg_bytes wg_step_number(struct wg_step *step, int64_t number);
 static inline bool wg_step_has_quirk(const struct wg_step *step, enum wg_quirk quirk) {

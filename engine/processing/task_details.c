@@ -35,12 +35,15 @@ static bool is_overridden(struct wg_bytes key, struct wg_bytes pairs, const stru
 static struct wg_bytes headers_of(struct wg_step *step, const struct wg_site *site,
                                   const struct header *more, uint32_t more_count) {
     struct wg_bytes pairs = site->listener != NULL ? site->listener->headers : wg_bytes_str("");
-    uint32_t own = 0, count = count_pairs(pairs, wg_bytes_str("")), room = TEXT_HEAD + pairs.len;
+    uint32_t count = count_pairs(pairs, wg_bytes_str("")), room = TEXT_HEAD + pairs.len;
+    const struct wg_model_values
+        all_keys = wg_model_values_of(site->model, site->element, WG_PROP_HEADER_KEY),
+        all_values = wg_model_values_of(site->model, site->element, WG_PROP_HEADER_VALUE);
+    struct wg_model_values keys = all_keys, values = all_values;
     struct wg_bytes key;
-    while ((key = wg_model_nth(site->model, site->element, WG_PROP_HEADER_KEY, own)).len > 0) {
+    while ((key = wg_model_next_value(&keys)).len > 0) {
         count += !is_overridden(key, pairs, more, more_count);
-        room += 2 * TEXT_HEAD + key.len +
-                wg_model_nth(site->model, site->element, WG_PROP_HEADER_VALUE, own++).len;
+        room += 2 * TEXT_HEAD + key.len + wg_model_next_value(&values).len;
     }
     for (uint32_t i = 0; i < more_count; i++) {
         count += more[i].value.len > 0;
@@ -48,12 +51,11 @@ static struct wg_bytes headers_of(struct wg_step *step, const struct wg_site *si
     }
     struct wg_writer out = wg_step_writer(step, room);
     wg_mp_write_map(&out, count);
-    for (uint32_t i = 0; i < own; i++) {
-        key = wg_model_nth(site->model, site->element, WG_PROP_HEADER_KEY, i);
+    for (keys = all_keys, values = all_values; (key = wg_model_next_value(&keys)).len > 0;) {
+        struct wg_bytes value = wg_model_next_value(&values);
         if (!is_overridden(key, pairs, more, more_count)) {
             wg_mp_write_str(&out, key);
-            wg_mp_write_str(&out,
-                            wg_model_nth(site->model, site->element, WG_PROP_HEADER_VALUE, i));
+            wg_mp_write_str(&out, value);
         }
     }
     wg_write_bytes(&out, pairs.ptr, pairs.len);

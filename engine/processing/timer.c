@@ -50,7 +50,7 @@ wg_status wg_timer_set(struct wg_step *step, const struct wg_site *site,
         .element_instance_key = site->scope.scope,
         .process_instance_key = site->scope.process_instance_key,
         .process_key = site->scope.process_key,
-        .element = (uint8_t)site->element,
+        .element = (uint16_t)site->element,
         .further = due->repetitions == 0 ? 0 : due->repetitions - 1,
     };
     WG_TRY(to_value(&row, site->model, &timer));
@@ -129,7 +129,7 @@ static wg_status created(struct wg_state *state, wg_key key, const struct wg_val
         .element_instance_key = value->element_instance_key,
         .process_instance_key = value->process_instance_key,
         .process_key = value->process_definition_key,
-        .element = (uint8_t)wg_model_find(&model, value->target_element_id),
+        .element = (uint16_t)wg_model_find(&model, value->target_element_id),
         .further = (int32_t)(value->repetitions - 1),
     };
     if (row.element >= model.count) {
@@ -194,7 +194,7 @@ static wg_status trigger_command(struct wg_step *step, wg_key key,
                                  const struct wg_timer_row *row) {
     struct wg_value_timer value;
     struct wg_model model;
-    wg_status status = wg_model_load(step->results, step->state, row->process_key, true, &model);
+    wg_status status = wg_model_get(step->state, row->process_key, true, &model);
     if (status == WG_OK) {
         status = to_value(row, &model, &value);
     }
@@ -254,7 +254,7 @@ static wg_status repeat(struct wg_step *step, const struct wg_timer_row *row,
 static wg_status start_process(struct wg_step *step, const struct wg_timer_row *row) {
     struct wg_value_timer value;
     struct wg_model model;
-    WG_TRY(wg_model_load(step->results, step->state, row->process_key, true, &model));
+    WG_TRY(wg_model_get(step->state, row->process_key, true, &model));
     WG_TRY(to_value(row, &model, &value));
     value.process_instance_key = wg_step_next_key(step);
     WG_TRY(wg_step_event(step, step->command->key, WG_VT_TIMER, WG_TIMER_TRIGGERED, &value));

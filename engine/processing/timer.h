@@ -8,8 +8,8 @@
 
 struct wg_timer_row {
     int64_t due, element_instance_key, process_instance_key, process_key;
-    uint8_t element; /* number in the model: of the event, while the instance may be an activity's */
-    uint8_t unused[3];
+    uint16_t element; /* number in the model: of the event; the instance may be an activity's */
+    uint8_t unused[2];
     int32_t further; /* repetitions - 1 */
 };
 

@@ -13,11 +13,12 @@
 
 struct user_task_row {
     int64_t element_instance_key, process_instance_key, process_key, version, created_ms;
-    uint8_t element; /* number in the model */
+    uint8_t low_element; /* the low byte of its number in the model */
     uint8_t has_details;
     uint8_t has_listeners; /* without any, no transition is ever pending */
     uint8_t transition;    /* enum wg_listener_event of the pending one */
-    uint8_t unused[4];
+    uint8_t high_element;
+    uint8_t unused[3];
 };
 
 _Static_assert(sizeof(struct user_task_row) == 48, "no padding");
@@ -330,7 +331,8 @@ static wg_status new_row(const struct wg_state *state, const struct wg_element_r
         .process_key = value->process_definition_key,
         .version = value->process_definition_version,
         .created_ms = value->creation_timestamp,
-        .element = element->element,
+        .low_element = (uint8_t)element->element,
+        .high_element = (uint8_t)(element->element >> 8),
         .has_details = wg_model_is_general(&model),
     };
     for (enum wg_listener_event at = WG_AT_CREATING; at < WG_AT_COUNT; at++) {

@@ -16,8 +16,8 @@ WORKER = (
 )
 
 
-def per_record(waggle: str, runs: dict[int, Path]) -> float:
-    """`runs` has the scenario of each seed. Start-up and final checks are included."""
+def count(waggle: str, runs: dict[int, Path]) -> tuple[int, int]:
+    """The instructions and records of `runs`, which has the scenario of each seed."""
     jobs = "".join(f"run {seed} {path}\n" for seed, path in runs.items())
     with tempfile.TemporaryDirectory() as folder:
         command = ["sh", "-c", WORKER, waggle]
@@ -27,7 +27,13 @@ def per_record(waggle: str, runs: dict[int, Path]) -> float:
     if done.stdout.count('"verdict":"passed"') != len(runs):
         sys.exit(f"a run of {waggle} did not pass; the figure would mean nothing")
     records = sum(map(int, re.findall(r'"records":\{"committed":(\d+)', done.stdout)))
-    return int(re.findall(r"I +refs: +([\d,]+)", done.stderr)[0].replace(",", "")) / records
+    return int(re.findall(r"I +refs: +([\d,]+)", done.stderr)[0].replace(",", "")), records
+
+
+def per_record(waggle: str, runs: dict[int, Path]) -> float:
+    """Start-up and final checks are included."""
+    instructions, records = count(waggle, runs)
+    return instructions / records
 
 
 def draw(waggle: str, seed: int, folder: Path) -> Path:

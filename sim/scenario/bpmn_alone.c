@@ -18,7 +18,7 @@
 
 struct search {
     struct sim_bpmn bpmn;
-    uint8_t form[WG_MODEL_BYTES_MAX];
+    size_t largest; /* bytes of the largest deployment */
     char ids[SIM_PROCESSES_MAX][ID_ROOM]; /* those of the file, then those that are called */
     uint32_t count;
 };
@@ -58,10 +58,13 @@ static bool compile(struct search *s, const char *bytes, size_t len, const char 
 }
 
 /* Those that the process calls which was compiled last. */
-static void want_called(struct search *s) {
-    struct wg_writer out = wg_writer_on(s->form, sizeof s->form);
-    if (wg_model_finish(&s->bpmn.model, &out) == WG_OK) {
-        struct wg_model model = wg_model_on(wg_writer_bytes(&out));
+static void want_called(struct search *s, size_t file_bytes) {
+    struct sim_process process = {0};
+    if (sim_process_take_form(&process, &s->bpmn.model)) {
+        const struct sim_cluster_options cluster = {.distribute_deployments = true};
+        size_t bytes = sim_deployment_bytes(&cluster, &process, file_bytes);
+        s->largest = bytes > s->largest ? bytes : s->largest;
+        struct wg_model model = sim_process_model(&process);
         for (uint32_t i = 1; i < model.count; i++) {
             struct wg_bytes id = wg_model_text(&model, i);
             if (wg_model_at(&model, i).kind == WG_MODEL_CALL &&
@@ -70,6 +73,7 @@ static void want_called(struct search *s) {
             }
         }
     }
+    free(process.form);
 }
 
 static void put_process(const char *file, const char *id, FILE *out) {
@@ -90,7 +94,7 @@ static void put_called(struct search *s, const char *folder, const char *id, FIL
         char *bytes = found || !is_named_bpmn(path) ? NULL : sim_bpmn_read_file(path, &len);
         if (bytes != NULL && compile(s, bytes, len, id)) {
             put_process(files.names[i], id, out);
-            want_called(s);
+            want_called(s, len);
             found = true;
         }
         free(bytes);
@@ -129,8 +133,10 @@ static void put_scenario(struct search *s, uint32_t own, const char *path, FILE 
     if (sim_bpmn_version() != NULL) {
         fprintf(out, "version: \"%s\", ", sim_bpmn_version());
     }
-    fputs("logSegmentSize: 8MiB, disk: { size: 1GiB }, distributionInterval: 1s }\nworkload:\n",
-          out);
+    size_t segment_mib = s->largest > (4u << 20) ? (s->largest >> 19) + 3 : 8;
+    fprintf(out, "logSegmentSize: %zuMiB, disk: { size: %zuGiB }, distributionInterval: 1s }\n",
+            segment_mib, segment_mib / 8);
+    fputs("workload:\n", out);
     for (uint32_t i = 0; i < own; i++) {
         fputs("  - { process: ", out);
         sim_yaml_write_text(s->ids[i], out);
@@ -142,7 +148,9 @@ static void put_scenario(struct search *s, uint32_t own, const char *path, FILE 
 }
 
 char *sim_scenario_around_bpmn(const char *path, struct sim_diagnostics *diagnostics) {
-    struct search *s = sim_must_zeros(sizeof *s);
+    struct search *s = sim_must_alloc(sizeof *s);
+    s->count = 0;
+    s->largest = 0;
     size_t len = 0, text_len = 0;
     char *bytes = sim_bpmn_read_file(path, &len), *text = NULL;
     uint32_t own = 1;
@@ -159,7 +167,7 @@ char *sim_scenario_around_bpmn(const char *path, struct sim_diagnostics *diagnos
                 problem->line > 0 ? problem->line : 1, 1, "", "%s", problem->message);
         }
         if (fine) {
-            want_called(s);
+            want_called(s, len);
         }
     }
     FILE *out = diagnostics->errors > 0 ? NULL : open_memstream(&text, &text_len);

@@ -1,4 +1,5 @@
 /* `answers:` of a BPMN process: what clients, workers, users and decisions say. */
+#include "sim/base/memory.h"
 #include "sim/scenario/bpmn_loading.h"
 #include "waggle/feel/feel.h"
 
@@ -133,8 +134,8 @@ static bool check_listeners(struct sim_loader *loader, const struct sim_yaml_nod
 
 static void check_answer(struct sim_loader *loader, const struct sim_yaml_node *node,
                          const struct sim_answer *answer, const struct wg_model *model) {
-    char texts[2 * WG_MODEL_ELEMENTS_MAX][WG_MODEL_GENERAL_NAME_MAX + 1];
-    const char *known[2 * WG_MODEL_ELEMENTS_MAX];
+    char(*texts)[WG_MODEL_GENERAL_NAME_MAX + 1] = sim_must_alloc(2 * sizeof *texts * model->count);
+    const char **known = sim_must_alloc(2 * sizeof *known * model->count);
     uint32_t count = 0;
     bool found = false;
     for (uint32_t i = 0; i < model->count; i++) {
@@ -161,6 +162,8 @@ static void check_answer(struct sim_loader *loader, const struct sim_yaml_node *
                            "no element that accepts a response is named `%.60s`", answer->subject);
         sim_help_nearest(entry, answer->subject, known, count);
     }
+    free(known);
+    free(texts);
 }
 
 void sim_check_answers(struct sim_loader *loader, const struct sim_yaml_node *list,

@@ -16,6 +16,7 @@
 
 #define PATH_SHOWN 300u
 #define RECORD_ROOM 2048u
+#define ANSWERS_ROOM (1u << 20) /* for the results of decisions, which a run adds to the form */
 
 /* Beside the scenario, unless the path is absolute. */
 static char *path_of(const char *scenario, const char *file) {
@@ -61,8 +62,8 @@ static wg_time wait_of(const struct wg_model_builder *model) {
 }
 
 bool sim_process_take_form(struct sim_process *process, const struct wg_model_builder *builder) {
-    uint8_t *form = sim_must_alloc(WG_MODEL_BYTES_MAX);
-    struct wg_writer out = wg_writer_on(form, WG_MODEL_BYTES_MAX);
+    uint8_t *form = sim_must_alloc(wg_model_size(builder));
+    struct wg_writer out = wg_writer_on(form, wg_model_size(builder));
     if (wg_model_finish(builder, &out) != WG_OK) {
         free(form);
         return false;
@@ -80,7 +81,7 @@ static char *copy_of(struct wg_bytes text) {
 
 static void take_process(struct sim_process *process) {
     struct wg_model model = sim_process_model(process);
-    struct wg_model_builder *plain = sim_must_zeros(sizeof *plain);
+    struct wg_model_builder *plain = sim_must_alloc(sizeof *plain);
     process->id = copy_of(wg_model_id(&model, 0));
     for (uint32_t i = 0; i < model.count; i++) {
         struct wg_model_element e = wg_model_at(&model, i);
@@ -136,12 +137,20 @@ size_t sim_deployment_bytes(const struct sim_cluster_options *cluster,
            (cluster->distribute_deployments ? 3 : 2);
 }
 
-/* A run without the deployment would pass with nothing in it. */
+/* A run without the deployment would pass with nothing in it. The estimate is generous, so a plain
+ * process is refused only if its text alone is too much. */
 static void check_size(struct sim_loader *loader, const struct sim_yaml_node *node,
                        const struct sim_process *process, size_t len) {
-    const struct sim_cluster_options *cluster = &loader->scenario->cluster;
+    struct sim_cluster_options *cluster = &loader->scenario->cluster;
     size_t bytes = sim_deployment_bytes(cluster, process, len);
-    if (process->general && bytes > sim_max_message_bytes(cluster)) {
+    size_t copies = cluster->distribute_deployments && cluster->partitions > 1 ? 3 : 2;
+    if (process->form == NULL) {
+        return;
+    }
+    if (bytes > (4u << 20) && bytes + ANSWERS_ROOM > cluster->deployment_bytes) {
+        cluster->deployment_bytes = (uint32_t)(bytes + ANSWERS_ROOM);
+    }
+    if ((process->general ? bytes : copies * len) > sim_max_message_bytes(cluster)) {
         struct sim_diagnostic *entry = sim_load_error(
             loader, node, SIM_WG_RANGE, "%s: its deployment is larger than half a log segment",
             shown(process->file));
@@ -152,7 +161,7 @@ static void check_size(struct sim_loader *loader, const struct sim_yaml_node *no
 
 void sim_load_bpmn(struct sim_loader *loader, const struct sim_yaml_node *node,
                    struct sim_process *process) {
-    struct sim_bpmn *bpmn = sim_must_zeros(sizeof *bpmn);
+    struct sim_bpmn *bpmn = sim_must_alloc(sizeof *bpmn);
     size_t len = 0;
     char *path = path_of(loader->scenario->path, process->file);
     errno = 0;
@@ -173,7 +182,7 @@ void sim_load_bpmn(struct sim_loader *loader, const struct sim_yaml_node *node,
 
 void sim_load_bpmn_as_general(struct sim_loader *loader, const struct sim_yaml_node *node,
                               struct sim_process *process) {
-    struct sim_bpmn *bpmn = sim_must_zeros(sizeof *bpmn);
+    struct sim_bpmn *bpmn = sim_must_alloc(sizeof *bpmn);
     size_t len = strlen(process->text);
     sim_bpmn_compile(process->text, len, process->pick, loader->scenario->cluster.version, bpmn);
     if (bpmn->fault == SIM_BPMN_FINE && sim_process_take_form(process, &bpmn->model)) {
@@ -223,7 +232,7 @@ static struct sim_process *add_process(struct sim_loader *loader, const struct s
 
 static void add_siblings(struct sim_loader *loader, const struct sim_yaml_node *node,
                          const struct sim_process *first) {
-    struct sim_bpmn *bpmn = sim_must_zeros(sizeof *bpmn);
+    struct sim_bpmn *bpmn = sim_must_alloc(sizeof *bpmn);
     sim_bpmn_compile(first->text, strlen(first->text), NULL, WG_ZEEBE_NEWEST, bpmn);
     for (uint32_t i = 1; i < bpmn->process_count; i++) {
         struct sim_process *sibling = add_process(loader, node, wg_bytes_str(bpmn->processes[i]));
@@ -238,10 +247,10 @@ static void add_siblings(struct sim_loader *loader, const struct sim_yaml_node *
 }
 
 static void make_stand_in(struct sim_process *process, struct wg_bytes id) {
-    struct wg_model_builder *b = sim_must_zeros(sizeof *b);
+    struct wg_model_builder *b = sim_must_alloc(sizeof *b);
     struct wg_bytes none = wg_bytes_str("");
     uint8_t properties[64];
-    b->properties = wg_writer_on(properties, sizeof properties);
+    wg_model_begin(b, properties, sizeof properties);
     wg_model_add(b, WG_MODEL_PROCESS, id, none, 0);
     uint32_t start = wg_model_add(b, WG_MODEL_START, wg_bytes_str("stand-in:start"), none, 0);
     uint32_t task = wg_model_add(b, WG_MODEL_TASK, wg_bytes_str("stand-in:task"), none, 0);

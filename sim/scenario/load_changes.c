@@ -31,7 +31,7 @@ static void rename_elements(struct wg_model_builder *builder, const struct wg_mo
         struct wg_model_element *e = &builder->elements[i];
         struct wg_bytes id = wg_model_id(model, i);
         struct wg_bytes suffix = wg_bytes_str(keeps_id(model, i) ? "" : SUFFIX);
-        e->id_at = e->text_at = (uint16_t)wg_writer_bytes(&texts).len;
+        e->id_at = e->text_at = wg_writer_bytes(&texts).len;
         e->id_len = (uint8_t)(id.len + suffix.len);
         wg_write_bytes(&texts, id.ptr, id.len);
         wg_write_bytes(&texts, suffix.ptr, suffix.len);
@@ -66,9 +66,9 @@ static void copy_answers(struct sim_process *copy, const struct sim_process *sou
 
 static bool make_copy(struct sim_process *copy, const struct sim_process *source) {
     struct wg_model model = sim_process_model(source);
-    struct wg_model_builder *builder = sim_must_zeros(sizeof *builder);
-    uint8_t *properties = sim_must_alloc(2 * (size_t)WG_MODEL_PROPERTIES_MAX);
-    builder->properties = wg_writer_on(properties, 2 * (size_t)WG_MODEL_PROPERTIES_MAX);
+    struct wg_model_builder *builder = sim_must_alloc(sizeof *builder);
+    uint8_t *properties = sim_must_alloc(WG_MODEL_PROPERTIES_MAX);
+    wg_model_begin(builder, properties, WG_MODEL_PROPERTIES_MAX);
     wg_model_reopen(builder, &model);
     rename_elements(builder, &model);
     copy->id = with_suffix(source->id);

@@ -24,9 +24,11 @@ static void add_mappings(const struct wg_model *model, uint32_t at, bool output,
     enum wg_model_property targets = output ? WG_PROP_OUTPUT_TARGET : WG_PROP_INPUT_TARGET;
     uint32_t first = row->mapping_count;
     struct wg_bytes target;
-    for (uint32_t i = 0; (target = wg_model_nth(model, at, targets, i)).len > 0; i++) {
+    struct wg_model_values all_sources = wg_model_values_of(model, at, sources);
+    struct wg_model_values all_targets = wg_model_values_of(model, at, targets);
+    for (uint32_t i = 0; (target = wg_model_next_value(&all_targets)).len > 0; i++) {
         const uint8_t *dot = memchr(target.ptr, '.', target.len);
-        struct wg_bytes copies = wg_model_variable_in(wg_model_nth(model, at, sources, i), false);
+        struct wg_bytes copies = wg_model_variable_in(wg_model_next_value(&all_sources), false);
         target.len = dot == NULL ? target.len : (uint32_t)(dot - target.ptr);
         copies.len = dot == NULL ? copies.len : 0;
         row->mappings = sim_must_realloc(row->mappings, (first + i + 1) * sizeof *row->mappings);
@@ -111,10 +113,11 @@ static struct sim_judge_properties properties_of(const struct wg_model *model, u
         .priority = text_of_property(model, at, WG_PROP_PRIORITY),
         .correlation_key = text_of_property(model, at, WG_PROP_CORRELATION_KEY)};
     struct wg_bytes name;
-    for (uint32_t i = 0; (name = wg_model_nth(model, at, WG_PROP_HEADER_KEY, i)).len > 0; i++) {
+    struct wg_model_values keys = wg_model_values_of(model, at, WG_PROP_HEADER_KEY);
+    struct wg_model_values values = wg_model_values_of(model, at, WG_PROP_HEADER_VALUE);
+    for (uint32_t i = 0; (name = wg_model_next_value(&keys)).len > 0; i++) {
         p.headers = sim_must_realloc(p.headers, (i + 1) * sizeof *p.headers);
-        p.headers[p.header_count++] =
-            (struct sim_judge_header){name, wg_model_nth(model, at, WG_PROP_HEADER_VALUE, i)};
+        p.headers[p.header_count++] = (struct sim_judge_header){name, wg_model_next_value(&values)};
     }
     return p;
 }

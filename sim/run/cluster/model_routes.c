@@ -127,12 +127,10 @@ static void add_ad_hoc(const struct wg_model *model, uint32_t at, struct sim_jud
     ad_hoc->keeps_remaining = (e.flags & WG_MODEL_KEEPS_REMAINING) != 0;
     ad_hoc->has_literal =
         read_ids(wg_model_property(model, at, WG_PROP_COLLECTION), &ad_hoc->literal_ids);
-    for (uint32_t i = at + 1; i < model->count; i++) {
-        if (wg_model_is_activatable(model, at, i)) {
-            rows[i].next_activatable = ad_hoc->first_activatable;
-            rows[i].is_activatable = true;
-            ad_hoc->first_activatable = &rows[i];
-        }
+    for (uint32_t i = at; (i = wg_model_next_activatable(model, at, i)) != 0;) {
+        rows[i].next_activatable = ad_hoc->first_activatable;
+        rows[i].is_activatable = true;
+        ad_hoc->first_activatable = &rows[i];
     }
 }
 

@@ -15,6 +15,7 @@
 #define CALLS_DEEP_MAX 3u
 #define CALLS_MAX 32u
 #define FIXED_MAX 512u
+#define NODES_MAX 300u /* that one walk enters, which bounds its time and its depth */
 #define TEXTS_ROOM (128u << 10)
 
 enum { SITE_FLOW = 100, SITE_FURTHER_FLOW, SITE_ENOUGH, SITE_TOOL_COUNT, SITE_TOOL };
@@ -44,8 +45,14 @@ struct walk {
     struct plan *plan;
     const struct wg_model *model;
     uint32_t calls_deep;
-    bool entered[WG_MODEL_ELEMENTS_MAX], left[WG_MODEL_ELEMENTS_MAX];
+    uint32_t nodes;
+    bool *entered, *left; /* one allocation */
 };
+
+static struct walk new_walk(struct plan *plan, const struct wg_model *model, uint32_t calls_deep) {
+    bool *marks = sim_must_zeros(2 * sizeof *marks * model->count);
+    return (struct walk){plan, model, calls_deep, 0, marks, marks + model->count};
+}
 
 static void put(struct plan *plan, const char *before, struct wg_bytes text, const char *behind) {
     wg_write_bytes(&plan->texts, before, strlen(before));
@@ -187,15 +194,16 @@ static void wish_parameters(struct plan *plan, struct wg_bytes text) {
 
 static void pass_mappings(struct walk *walk, uint32_t element, enum wg_model_property sources,
                           enum wg_model_property targets) {
-    struct wg_bytes source;
-    for (uint32_t i = 0; (source = wg_model_nth(walk->model, element, sources, i)).len > 0; i++) {
+    struct wg_model_values all_sources = wg_model_values_of(walk->model, element, sources);
+    struct wg_model_values all_targets = wg_model_values_of(walk->model, element, targets);
+    for (struct wg_bytes source; (source = wg_model_next_value(&all_sources)).len > 0;) {
         struct wg_bytes text = wg_bytes_str("\"text\"");
         if (wg_model_is_expression(source)) {
             text = wg_bytes_of(source.ptr + 1, source.len - 1);
             wish_parameters(walk->plan, text);
             wish(walk->plan, text, WG_FEEL_ANY, false);
         }
-        bind_to(walk->plan, wg_model_nth(walk->model, element, targets, i), text);
+        bind_to(walk->plan, wg_model_next_value(&all_targets), text);
     }
 }
 
@@ -310,11 +318,9 @@ static void move_on(struct walk *walk, const struct wg_model_element *e) {
 
 uint32_t workload_draw_tools(struct sim_stream *stream, const struct wg_model *model,
                              uint32_t ad_hoc, uint32_t ret_tools[WORKLOAD_TOOLS_MAX]) {
-    uint32_t all[WG_MODEL_ELEMENTS_MAX], left = 0, count = 0;
-    for (uint32_t i = ad_hoc + 1; i < model->count; i++) {
-        if (wg_model_is_activatable(model, ad_hoc, i)) {
-            all[left++] = i;
-        }
+    uint32_t *all = sim_must_alloc(model->count * sizeof *all), left = 0, count = 0;
+    for (uint32_t i = ad_hoc; (i = wg_model_next_activatable(model, ad_hoc, i)) != 0;) {
+        all[left++] = i;
     }
     uint32_t wanted = 1 + sim_choose(stream, SITE_TOOL_COUNT, WORKLOAD_TOOLS_MAX);
     while (count < wanted && left > 0) {
@@ -322,6 +328,7 @@ uint32_t workload_draw_tools(struct sim_stream *stream, const struct wg_model *m
         ret_tools[count++] = all[at];
         all[at] = all[--left];
     }
+    free(all);
     return count;
 }
 
@@ -369,10 +376,9 @@ static void enter_ad_hoc(struct walk *walk, uint32_t ad_hoc) {
     plan->filter = filter == ALL_GOALS && (collection.len == 0 || reads_tool_call(collection))
                        ? NO_TOOL_CALLS
                        : filter;
-    for (uint32_t i = ad_hoc + 1; i < walk->model->count && filter != ONLY_TOOL_CALLS; i++) {
-        if (wg_model_is_activatable(walk->model, ad_hoc, i)) {
-            enter(walk, i);
-        }
+    for (uint32_t i = ad_hoc; filter != ONLY_TOOL_CALLS &&
+                              (i = wg_model_next_activatable(walk->model, ad_hoc, i)) != 0;) {
+        enter(walk, i);
     }
     plan->filter = filter;
 }
@@ -475,9 +481,10 @@ static void call(const struct walk *caller, uint32_t element) {
         if (model->count > 0 &&
             wg_bytes_equal(wg_model_id(model, 0), wg_model_text(caller->model, element)) &&
             plan->calls++ < CALLS_MAX) {
-            struct walk walk = {.plan = plan, .model = model, .calls_deep = caller->calls_deep + 1};
+            struct walk walk = new_walk(plan, model, caller->calls_deep + 1);
             wish_properties(&walk, 0);
             enter(&walk, wg_model_at(model, 0).first_out);
+            free(walk.entered);
         }
     }
 }
@@ -502,9 +509,10 @@ static void enter(struct walk *walk, uint32_t element) {
     struct wg_model_element e = wg_model_at(walk->model, element);
     struct plan *plan = walk->plan;
     uint32_t bindings = plan->binding_count;
-    if (element == 0 || walk->entered[element]) {
+    if (element == 0 || walk->entered[element] || walk->nodes == NODES_MAX) {
         return;
     }
+    walk->nodes++;
     walk->entered[element] = true;
     pass_mappings(walk, element, WG_PROP_INPUT_SOURCE, WG_PROP_INPUT_TARGET);
     if (e.kind == WG_MODEL_CALL) {
@@ -576,9 +584,10 @@ static void fix_unread(struct wg_feel *feel, struct plan *plan, struct wg_bytes 
     }
     for (; path != NULL; path = path->next) {
         struct wg_bytes source;
-        uint32_t i = 0;
+        struct wg_model_values sources =
+            wg_model_values_of(guess->model, guess->element, WG_PROP_OUTPUT_SOURCE);
         do {
-            source = wg_model_nth(guess->model, guess->element, WG_PROP_OUTPUT_SOURCE, i++);
+            source = wg_model_next_value(&sources);
         } while (source.len > 0 && !mentions(source, path->names[0]));
         if (source.len == 0) {
             fix(plan, path->names[0]);
@@ -623,7 +632,7 @@ struct wg_bytes workload_guess(struct wg_feel *feel, const struct workload_guess
     fix(plan, wg_bytes_str("numberOfActiveInstances"));
     fix(plan, wg_bytes_str("numberOfCompletedInstances"));
     fix(plan, wg_bytes_str("loopCounter"));
-    struct walk walk = {.plan = plan, .model = guess->model};
+    struct walk walk = new_walk(plan, guess->model, 0);
     if (plan->answers) {
         respond(&walk, guess->element);
     } else if (guess->occasion == GUESS_START_LISTENER) {
@@ -636,6 +645,7 @@ struct wg_bytes workload_guess(struct wg_feel *feel, const struct workload_guess
         enter(&walk, guess->element);
     }
     struct wg_bytes document = solve(feel, plan);
+    free(walk.entered);
     free(plan);
     return document;
 }

@@ -211,18 +211,19 @@ static void add_results(struct sim_workload *w, struct wg_model_builder *builder
     }
 }
 
-struct wg_bytes workload_guide_form(struct sim_workload *w, uint32_t process, uint8_t *out) {
+struct wg_bytes workload_guide_form(struct sim_workload *w, uint32_t process, uint8_t **ret_room) {
     const struct wg_model *model = &w->guide->models[process];
     const struct sim_process *source = w->processes[process].source;
-    struct wg_model_builder *builder = sim_must_zeros(sizeof *builder + WG_MODEL_PROPERTIES_MAX);
-    struct wg_writer form = wg_writer_on(out, WG_MODEL_BYTES_MAX);
-    builder->properties = wg_writer_on(builder + 1, WG_MODEL_PROPERTIES_MAX);
+    struct wg_model_builder *builder = sim_must_alloc(sizeof *builder + WG_MODEL_PROPERTIES_MAX);
+    wg_model_begin(builder, (uint8_t *)(builder + 1), WG_MODEL_PROPERTIES_MAX);
     wg_model_reopen(builder, model);
     for (uint32_t i = 1; i < model->count; i++) {
         if (wg_model_at(model, i).kind == WG_MODEL_DECISION) {
             add_results(w, builder, &(struct thing){.process = process, .element = i});
         }
     }
+    *ret_room = sim_must_alloc(wg_model_size(builder));
+    struct wg_writer form = wg_writer_on(*ret_room, wg_model_size(builder));
     bool fits = wg_model_finish(builder, &form) == WG_OK; /* else decisions raise incidents */
     free(builder);
     return fits ? wg_writer_bytes(&form) : wg_bytes_of(source->form, source->form_len);

@@ -1,7 +1,10 @@
 /* The command that migrates an instance. Its plan maps every element that has a counterpart in the
  * target, whether it is active or not, as a plan for many instances does. */
+#include "sim/base/memory.h"
 #include "sim/run/workload/guide.h"
 #include "waggle/codec/msgpack.h"
+
+#include <stdlib.h>
 
 #define RENEWED 200000u /* per million timer and signal events, which then start again */
 
@@ -18,9 +21,11 @@ enum mistake {
     MISTAKES
 };
 
+#define MAPPING_BYTES_MAX (2 * WG_MODEL_GENERAL_NAME_MAX + 48)
+
 struct plan {
     const struct wg_model *source, *target;
-    uint32_t targets[WG_MODEL_ELEMENTS_MAX]; /* by source element; 0 = none */
+    uint32_t *targets; /* by source element; 0 = none */
 };
 
 static bool has_same_shape(const struct plan *plan) {
@@ -85,8 +90,8 @@ static void write_mapping(struct wg_writer *out, struct wg_bytes source, struct 
     wg_mp_write_str(out, target);
 }
 
-static struct wg_bytes write_plan(struct guide *g, const struct plan *plan, enum mistake mistake) {
-    struct wg_writer out = wg_writer_on(g->activations, GUIDE_DOCUMENT_MAX);
+static struct wg_bytes write_plan(struct wg_writer out, const struct plan *plan,
+                                  enum mistake mistake) {
     const struct wg_bytes unknown = wg_bytes_str("no-such-element");
     uint32_t count = 0, last = 0;
     for (uint32_t i = 1; i < plan->source->count && mistake != NOTHING_MAPPED; i++) {
@@ -128,7 +133,10 @@ bool guide_send_migration(struct sim_workload *w, uint32_t slot, wg_time now) {
     const struct job_slot *j = &w->jobs[slot];
     const struct thing *instance = guide_find(g, j->job);
     uint32_t target = target_process(w, instance);
-    struct plan plan = {&g->models[instance->process], &g->models[target], {0}};
+    struct plan plan = {&g->models[instance->process], &g->models[target], NULL};
+    plan.targets = sim_must_zeros(plan.source->count * sizeof *plan.targets);
+    size_t room = (plan.source->count + 1) * (size_t)MAPPING_BYTES_MAX;
+    uint8_t *mappings = sim_must_alloc(room);
     enum mistake mistake = (enum mistake)guide_draw_mistake(w, MISTAKES);
     find_counterparts(&plan);
     leave_out(g, &plan);
@@ -136,9 +144,12 @@ bool guide_send_migration(struct sim_workload *w, uint32_t slot, wg_time now) {
     struct wg_value_process_instance_migration value = {
         .process_instance_key = mistake == UNKNOWN_INSTANCE ? definition : instance->key,
         .target_process_definition_key = mistake == UNKNOWN_TARGET ? instance->key : definition,
-        .mapping_instructions = write_plan(g, &plan, mistake),
+        .mapping_instructions = write_plan(wg_writer_on(mappings, room), &plan, mistake),
     };
+    struct wg_bytes encoded = workload_encoded(w, WG_VT_PROCESS_INSTANCE_MIGRATION, &value);
+    free(mappings);
+    free(plan.targets);
     return workload_send(w, now, PURPOSE_MIGRATE, j->partition, slot,
                          WG_VT_PROCESS_INSTANCE_MIGRATION, WG_MIGRATE, value.process_instance_key,
-                         workload_encoded(w, WG_VT_PROCESS_INSTANCE_MIGRATION, &value));
+                         encoded);
 }

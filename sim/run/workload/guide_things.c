@@ -9,8 +9,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* An instance that takes more flows in one scope runs in circles, perhaps as fast as it can. */
+/* An instance that takes more flows in one scope runs in circles, perhaps as fast as it can.
+ * In a large process, it may also take each flow several times. */
 #define FLOWS_MOST 1000u
+#define FLOWS_PER_ELEMENT 4u
 #define CAUSE_ID_BYTES 80u
 #define SHARED_FROM 256u /* bytes of a value */
 
@@ -200,16 +202,20 @@ static void hear_element(const struct heard *h) {
         return;
     }
     struct thing *scope = guide_find(h->g, h->value.process_instance.flow_scope_key);
-    if (scope != NULL && ++scope->flows > FLOWS_MOST &&
-        guide_cancel(h->w, scope->root, h->now + 1) && h->g->looping++ == 0) {
+    if (scope == NULL) {
+        return;
+    }
+    const struct wg_model *model = &h->g->models[scope->process];
+    uint32_t most = model->is_large ? FLOWS_MOST + FLOWS_PER_ELEMENT * model->count : FLOWS_MOST;
+    if (++scope->flows > most && guide_cancel(h->w, scope->root, h->now + 1) &&
+        h->g->looping++ == 0) {
         struct wg_bytes process = h->value.process_instance.bpmn_process_id;
-        const struct wg_model *model = &h->g->models[scope->process];
         uint32_t flow = wg_model_find_instance(model, &h->value.process_instance) % model->count;
         struct wg_bytes name = wg_model_id(model, wg_model_at(model, flow).target);
         snprintf(h->g->loop, sizeof h->g->loop,
                  "an instance of %.*s did not end, and Waggle cancelled it after %u,%03u flows, in "
                  "the loop through %.*s",
-                 (int)process.len, (const char *)process.ptr, FLOWS_MOST / 1000, FLOWS_MOST % 1000,
+                 (int)process.len, (const char *)process.ptr, most / 1000, most % 1000,
                  (int)name.len, (const char *)name.ptr);
     }
 }

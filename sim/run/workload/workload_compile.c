@@ -157,7 +157,8 @@ static uint32_t build_list(struct wg_model_builder *b, const struct sim_process_
 }
 
 struct wg_bytes workload_compile(const struct sim_process *process, uint8_t *out, uint32_t room) {
-    struct wg_model_builder *b = sim_must_zeros(sizeof *b);
+    struct wg_model_builder *b = sim_must_alloc(sizeof *b);
+    wg_model_begin(b, NULL, 0);
     wg_model_add(b, WG_MODEL_PROCESS, name(process->id), name(""), 0);
     uint32_t end = wg_model_add(b, WG_MODEL_END, name("end"), name(""), 0);
     uint32_t first = build_list(b, &process->steps, end);

@@ -376,8 +376,8 @@ void workload_guide_restored(struct sim_workload *w, wg_time now);
 /* From the end of the load on, again and again. */
 void workload_guide_ending(struct sim_workload *w, wg_time now);
 void workload_guide_resume(struct sim_workload *w);
-/* The compact form with the results of its decisions; `out` has WG_MODEL_BYTES_MAX. */
-struct wg_bytes workload_guide_form(struct sim_workload *w, uint32_t process, uint8_t *out);
+/* The compact form with the results of its decisions; the caller frees *ret_room. */
+struct wg_bytes workload_guide_form(struct sim_workload *w, uint32_t process, uint8_t **ret_room);
 /* Draws the start event of a new instance, 0 = only timers start it, and its variables. */
 uint32_t workload_guide_start(struct sim_workload *w, uint32_t process,
                               struct wg_bytes *ret_variables);

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TEXTS_ROOM (2 * WG_MODEL_TEXTS_MAX)
+#define TEXTS_ROOM (2 * WG_MODEL_SMALL_TEXTS_MAX)
 
 static struct wg_bytes name(const char *text) {
     return wg_bytes_str(text);
@@ -37,9 +37,10 @@ static uint32_t make_resource(struct workload_process *p, const struct sim_proce
 static void make_resources(struct sim_workload *w) {
     for (uint32_t i = 0; i < w->process_count; i++) {
         struct workload_process *p = &w->processes[i];
-        uint8_t *room = workload_is_general(p) ? sim_must_alloc(WG_MODEL_BYTES_MAX) : NULL;
+        uint8_t *room = NULL;
         if (p->source != NULL) {
-            struct wg_bytes form = room != NULL ? workload_guide_form(w, i, room) : p->form;
+            struct wg_bytes form =
+                workload_is_general(p) ? workload_guide_form(w, i, &room) : p->form;
             p->resource_len = make_resource(p, p->source, form);
         }
         w->longest_resource =
@@ -159,7 +160,8 @@ static void note_form(struct sim_workload *w, struct workload_process *p,
         struct wg_model_element e = wg_model_at(&model, i);
         struct wg_bytes text = wg_model_text(&model, i);
         if (process->general) { /* the rest is learned from records */
-            if (e.event == WG_ON_ERROR && (e.flags & WG_MODEL_ATTACHED) != 0 && text.len > 0) {
+            if (e.event == WG_ON_ERROR && (e.flags & WG_MODEL_ATTACHED) != 0 && text.len > 0 &&
+                p->text_used + text.len < TEXTS_ROOM) {
                 note_code(w, keep(p, text));
             }
             continue;
@@ -242,7 +244,7 @@ static void use_all(struct sim_workload *w, const struct sim_process *processes,
 void workload_use_processes(struct sim_workload *w, const struct sim_process *processes,
                             uint32_t count, struct sim_choices *choices) {
     w->processes = sim_must_zeros((count + 1) * sizeof *w->processes);
-    w->types = sim_must_zeros((size_t)(count + 1) * WG_MODEL_ELEMENTS_MAX * sizeof *w->types);
+    w->types = sim_must_zeros((size_t)(count + 1) * WG_MODEL_SMALL_ELEMENTS_MAX * sizeof *w->types);
     for (uint32_t i = 0; i < w->generator_count; i++) {
         const struct sim_workload_options *options = w->generators[i].options;
         use(w, processes, options->process);

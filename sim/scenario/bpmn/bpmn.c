@@ -7,6 +7,7 @@
 #include "sim/base/utf16.h"
 #include "sim/scenario/bpmn/bpmn_reader.h"
 
+#include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -59,12 +60,11 @@ uint32_t bpmn_add(struct bpmn_reader *r, const xmlNode *node, enum wg_model_kind
                      WG_MODEL_GENERAL_NAME_MAX);
         return 0;
     }
-    for (uint32_t i = 0; i < r->model->count && !r->model->failed; i++) {
-        if (r->nodes[i] != node && strcmp(bpmn_id(r, i), id) == 0) {
-            bpmn_problem(r, node, "duplicate element id `%s`; the first is on line %u", id,
-                         sim_bpmn_line(r->nodes[i]));
-            return 0;
-        }
+    struct bpmn_entry *first = bpmn_entry_of(r, BPMN_IDS, 0, id);
+    if (first->node != NULL && first->node != node) {
+        bpmn_problem(r, node, "duplicate element id `%s`; the first is on line %u", id,
+                     sim_bpmn_line(first->node));
+        return 0;
     }
     if (r->model->failed || r->model->count == WG_MODEL_ELEMENTS_MAX) {
         r->model->failed = true;
@@ -73,18 +73,18 @@ uint32_t bpmn_add(struct bpmn_reader *r, const xmlNode *node, enum wg_model_kind
     uint32_t element = wg_model_add(r->model, kind, wg_bytes_str(id), wg_bytes_str(""), 0);
     r->nodes[element] = node;
     r->names[element] = "";
+    r->first_flows[element] = NULL;
+    if (first->node == NULL) {
+        first->node = node;
+        first->element = element;
+    }
     return element;
 }
 
-uint32_t bpmn_find(const struct bpmn_reader *r, const xmlNode *node, const char *attribute) {
-    const char *id = sim_bpmn_attribute(node, attribute);
-    for (uint32_t i = 1; i < r->model->count; i++) {
-        if (r->elements[i].kind != WG_MODEL_FLOW && r->elements[i].scope == r->model->scope &&
-            strcmp(bpmn_id(r, i), id) == 0) {
-            return i;
-        }
-    }
-    return 0;
+uint32_t bpmn_find(struct bpmn_reader *r, const xmlNode *node, const char *attribute) {
+    uint32_t found = bpmn_entry_of(r, BPMN_IDS, 0, sim_bpmn_attribute(node, attribute))->element;
+    const struct wg_model_element *e = &r->elements[found];
+    return e->kind != WG_MODEL_FLOW && e->scope == r->model->scope ? found : 0;
 }
 
 /* --- containers -------------------------------------------------------------------------------- */
@@ -152,7 +152,7 @@ static void check_starts(struct bpmn_reader *r, uint32_t scope) {
         }
     }
     if (scope == 0) {
-        r->elements[0].first_out = (uint8_t)first_plain;
+        r->elements[0].first_out = (uint16_t)first_plain;
     }
     if (all == 0 || plain > 1 || (scope != 0 && all > 1)) {
         bpmn_problem(r, r->nodes[scope], "`%s` needs one start event%s", bpmn_id(r, scope),
@@ -178,6 +178,7 @@ void bpmn_read_container(struct bpmn_reader *r, uint32_t scope) {
         }
     }
     bpmn_read_flows(r);
+    bpmn_index_associations(r, r->nodes[scope]);
     if (e->kind != WG_MODEL_AD_HOC && e->kind != WG_MODEL_AD_HOC_INNER) {
         check_starts(r, scope);
     }
@@ -216,6 +217,11 @@ static void read_document(struct bpmn_reader *r, const xmlNode *root, const char
         bpmn_problem(r, root, "the file has no BPMN 2.0 `definitions`");
         return;
     }
+    BPMN_EACH(child, root) {
+        struct bpmn_entry *entry =
+            bpmn_entry_of(r, BPMN_DEFINITIONS, 0, sim_bpmn_attribute(child, "id"));
+        entry->node = entry->node != NULL ? entry->node : child;
+    }
     const xmlNode *process = find_process(r, root, wanted);
     if (process != NULL) {
         bpmn_add(r, process, WG_MODEL_PROCESS);
@@ -226,6 +232,7 @@ static void read_document(struct bpmn_reader *r, const xmlNode *root, const char
             wg_model_add_property(r->model, 0, WG_PROP_VERSION_TAG, wg_bytes_str(tag));
         }
         bpmn_read_container(r, 0);
+        bpmn_index_associations(r, root);
         bpmn_check_circles(r);
     }
     for (uint32_t i = 0; i < r->model->count; i++) {
@@ -235,10 +242,10 @@ static void read_document(struct bpmn_reader *r, const xmlNode *root, const char
     if (r->model->failed) {
         r->model->failed = false;
         bpmn_problem(r, process,
-                     "the process has more than %u nodes and flows, %u KiB of ids or %u KiB of "
-                     "expressions and headers",
-                     WG_MODEL_ELEMENTS_MAX, WG_MODEL_TEXTS_MAX >> 10,
-                     WG_MODEL_PROPERTIES_MAX >> 10);
+                     "the process has more than %u,%03u nodes and flows, or %u MiB of expressions "
+                     "and headers",
+                     WG_MODEL_ELEMENTS_MAX / 1000, WG_MODEL_ELEMENTS_MAX % 1000,
+                     WG_MODEL_PROPERTIES_MAX >> 20);
     }
 }
 
@@ -246,11 +253,42 @@ static void ignore(void *ctx, const char *format, ...) {
     (void)ctx, (void)format;
 }
 
+/* libxml2 compares each attribute of an element with all others. Returns the line of the first tag
+ * with too many; 0 = none. */
+static uint32_t line_of_crowded_tag(const char *at, const char *end) {
+    uint32_t line = 1, attributes = 0;
+    bool in_tag = false;
+    for (const char *closer = NULL; at < end; at++) {
+        size_t left = (size_t)(end - at);
+        line += *at == '\n';
+        if (closer != NULL) {
+            bool closes = left >= strlen(closer) && memcmp(at, closer, strlen(closer)) == 0;
+            closer = closes ? NULL : closer;
+        } else if (left > 2 && memcmp(at, "<!", 2) == 0) {
+            closer = at[2] == '-' ? "-->" : at[2] == '[' ? "]]>" : ">";
+        } else if (*at == '<' || *at == '>') {
+            in_tag = *at == '<';
+            attributes = 0;
+        } else if (in_tag && (*at == '"' || *at == '\'')) {
+            closer = *at == '"' ? "\"" : "'";
+        } else if (in_tag && *at == '=' && ++attributes > SIM_BPMN_ATTRIBUTES_MAX) {
+            return line;
+        }
+    }
+    return 0;
+}
+
 static xmlDoc *parse(const char *bytes, size_t len, struct sim_bpmn_problem *ret_problem) {
     *ret_problem = (struct sim_bpmn_problem){.message = "not valid XML"};
     if (len > SIM_BPMN_SIZE_MAX) {
         snprintf(ret_problem->message, sizeof ret_problem->message,
-                 "the file is larger than %u KiB", SIM_BPMN_SIZE_MAX >> 10);
+                 "the file is larger than %u MiB", SIM_BPMN_SIZE_MAX >> 20);
+        return NULL;
+    }
+    ret_problem->line = line_of_crowded_tag(bytes, bytes + len);
+    if (ret_problem->line > 0) {
+        snprintf(ret_problem->message, sizeof ret_problem->message,
+                 "an element has more than %u attributes", SIM_BPMN_ATTRIBUTES_MAX);
         return NULL;
     }
     const char *problem = sim_encoding_problem((text_view){bytes, len});
@@ -268,9 +306,14 @@ static xmlDoc *parse(const char *bytes, size_t len, struct sim_bpmn_problem *ret
     bool is_utf16 = sim_has_utf16_mark((text_view){bytes, len});
     int options = PARSE_OPTIONS | (is_utf16 ? XML_PARSE_IGNORE_ENC : 0);
     late_xml.xmlSetGenericErrorFunc(NULL, ignore); /* encodings complain past the options */
+    errno = 0;
     xmlDoc *document = late_xml.xmlCtxtReadMemory(parser, bytes, (int)len, NULL, NULL, options);
+    bool ran_out = document == NULL && errno == ENOMEM; /* libxml2 may blame the file */
     late_xml.xmlSetGenericErrorFunc(NULL, NULL);
     const xmlError *error = late_xml.xmlCtxtGetLastError(parser);
+    if (ran_out || (error != NULL && error->code == XML_ERR_NO_MEMORY)) {
+        sim_out_of_memory();
+    }
     if (document == NULL && error != NULL && error->message != NULL) {
         const char *why = error->message;
         const char *advice = strstr(why, " use XML_PARSE_HUGE"); /* for whoever calls the library */
@@ -290,7 +333,8 @@ static xmlDoc *parse(const char *bytes, size_t len, struct sim_bpmn_problem *ret
 bool sim_bpmn_compile(const char *bytes, size_t len, const char *process,
                       enum wg_zeebe_version version, struct sim_bpmn *ret_bpmn) {
     struct sim_bpmn_problem problem;
-    memset(ret_bpmn, 0, sizeof *ret_bpmn);
+    memset(ret_bpmn, 0, offsetof(struct sim_bpmn, model));
+    wg_model_begin(&ret_bpmn->model, ret_bpmn->properties, sizeof ret_bpmn->properties);
     xmlDoc *document = parse(bytes, len, &problem);
     if (document == NULL) {
         note(ret_bpmn, SIM_BPMN_NO_XML, &problem);
@@ -301,8 +345,9 @@ bool sim_bpmn_compile(const char *bytes, size_t len, const char *process,
     r->version = version;
     r->model = &ret_bpmn->model;
     r->elements = r->model->elements;
-    r->model->properties = wg_writer_on(ret_bpmn->properties, sizeof ret_bpmn->properties);
+    r->index = NULL;
     read_document(r, late_xml.xmlDocGetRootElement(document), process);
+    bpmn_index_free(r);
     free(r);
     late_xml.xmlFreeDoc(document);
     return ret_bpmn->fault == SIM_BPMN_FINE;

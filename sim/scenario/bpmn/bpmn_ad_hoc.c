@@ -93,11 +93,11 @@ static void describe_element(struct bpmn_reader *r, struct wg_writer *out, const
 }
 
 static void describe_elements(struct bpmn_reader *r, uint32_t ad_hoc) {
-    const struct wg_model model = {.elements = (const uint8_t *)r->elements};
     struct wg_writer out = wg_writer_on(r->scratch, sizeof r->scratch);
     struct group list = open_group(&out);
     for (uint32_t i = ad_hoc + 1; i < r->model->count; i++) {
-        if (wg_model_is_activatable(&model, ad_hoc, i)) {
+        if (r->elements[i].scope == r->elements[ad_hoc].target &&
+            wg_model_starts_ad_hoc(&r->elements[i])) {
             describe_element(r, &out, r->nodes[i]);
             list.count++;
         }
@@ -159,7 +159,7 @@ static uint32_t add_inner(struct bpmn_reader *r, uint32_t ad_hoc) {
         r->nodes[inner] = r->nodes[ad_hoc];
         r->names[inner] = "";
     }
-    r->elements[ad_hoc].target = (uint8_t)inner;
+    r->elements[ad_hoc].target = (uint16_t)inner;
     return inner;
 }
 

@@ -1,52 +1,37 @@
 /* Connects compensation events of a BPMN file to their handlers and activities. */
 #include "sim/scenario/bpmn/bpmn_reader.h"
 
-/* Modelers put an association into any scope around its ends. */
-static const xmlNode *association_from(const xmlNode *boundary) {
-    const char *id = sim_bpmn_attribute(boundary, "id");
-    for (const xmlNode *scope = boundary->parent; scope->type == XML_ELEMENT_NODE;
-         scope = scope->parent) {
-        BPMN_EACH(child, scope) {
-            const char *target = sim_bpmn_attribute(child, "targetRef");
-            if (!sim_bpmn_is(child, "association") ||
-                strcmp(sim_bpmn_attribute(child, "sourceRef"), id) != 0) {
-                continue;
-            }
-            BPMN_EACH(node, boundary->parent) { /* others lead to annotations */
-                if (sim_bpmn_flag(node, "isForCompensation", false) &&
-                    strcmp(sim_bpmn_attribute(node, "id"), target) == 0) {
-                    return child;
-                }
-            }
+/* Modelers put an association into any scope around its ends. Others lead to annotations. */
+void bpmn_index_associations(struct bpmn_reader *r, const xmlNode *scope) {
+    BPMN_EACH(child, scope) {
+        if (!sim_bpmn_is(child, "association")) {
+            continue;
+        }
+        const char *id = sim_bpmn_attribute(child, "sourceRef");
+        const xmlNode *source = bpmn_entry_of(r, BPMN_IDS, 0, id)->node;
+        const xmlNode *target =
+            bpmn_entry_of(r, BPMN_IDS, 0, sim_bpmn_attribute(child, "targetRef"))->node;
+        if (source != NULL && sim_bpmn_flag(target, "isForCompensation", false) &&
+            target->parent == source->parent) {
+            struct bpmn_entry *first = bpmn_entry_of(r, BPMN_HANDLERS, 0, id);
+            first->node = first->node != NULL ? first->node : child;
         }
     }
-    return NULL;
 }
 
-static uint32_t boundary_of(const struct bpmn_reader *r, uint32_t activity) {
-    for (uint32_t i = activity + 1; i < r->model->count; i++) {
-        const struct wg_model_element *e = &r->elements[i];
-        if (e->kind == WG_MODEL_BOUNDARY && e->event == WG_ON_COMPENSATION &&
-            e->source == activity) {
-            return i;
-        }
-    }
-    return 0;
+static uint32_t boundary_of(struct bpmn_reader *r, uint32_t activity) {
+    return bpmn_entry_of(r, BPMN_COMPENSATIONS, activity, "")->element;
 }
 
-static bool has_boundary_event(const struct bpmn_reader *r, uint32_t activity) {
-    for (uint32_t i = activity + 1; i < r->model->count; i++) {
-        if (r->elements[i].source == activity && sim_bpmn_is(r->nodes[i], "boundaryEvent")) {
-            return true;
-        }
-    }
-    return false;
+static bool has_boundary_event(struct bpmn_reader *r, uint32_t activity) {
+    return bpmn_entry_of(r, BPMN_BOUNDARIES, activity, "")->count > 0;
 }
 
 static void connect_boundary(struct bpmn_reader *r, uint32_t element) {
     struct wg_model_element *e = &r->elements[element];
     const xmlNode *node = r->nodes[element];
-    e->target = (uint8_t)bpmn_find(r, association_from(node), "targetRef");
+    const xmlNode *association = bpmn_entry_of(r, BPMN_HANDLERS, 0, bpmn_id(r, element))->node;
+    e->target = (uint16_t)bpmn_find(r, association, "targetRef");
     r->elements[0].flags |= WG_MODEL_COMPENSATES;
     if ((r->elements[e->target].flags & WG_MODEL_FOR_COMPENSATION) == 0 || e->out_count > 0) {
         bpmn_problem(r, node,
@@ -73,7 +58,7 @@ static void connect_thrower(struct bpmn_reader *r, uint32_t element) {
         r->model->scope = scope->scope;
         activity = bpmn_find(r, definition, "activityRef");
     }
-    r->elements[element].target = (uint8_t)activity;
+    r->elements[element].target = (uint16_t)activity;
     if (activity == 0 || (boundary_of(r, activity) == 0 &&
                           strstr((const char *)r->nodes[activity]->name, "ubProcess") == NULL)) {
         bpmn_problem(r, definition,

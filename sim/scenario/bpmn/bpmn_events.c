@@ -69,12 +69,19 @@ static bool starts_process(const struct wg_model_element *e) {
     return e->kind == WG_MODEL_START && e->scope == 0;
 }
 
+/* The child of the root that `definition` refers to, or NULL. */
+static const xmlNode *referred_to(struct bpmn_reader *r, const xmlNode *definition,
+                                  enum wg_model_event on) {
+    const char *id = sim_bpmn_attribute(definition, events[on].reference);
+    const xmlNode *node = *id == '\0' ? NULL : bpmn_entry_of(r, BPMN_DEFINITIONS, 0, id)->node;
+    return node != NULL && sim_bpmn_is(node, events[on].word) ? node : NULL;
+}
+
 /* Returns where the name stands, or NULL. What catches without a code catches any. */
 static const xmlNode *read_name(struct bpmn_reader *r, uint32_t element, enum wg_model_event on,
                                 const xmlNode *definition) {
     const char *reference = events[on].reference, *attribute = events[on].attribute;
-    const xmlNode *named =
-        reference == NULL ? definition : sim_bpmn_reference(definition, reference, events[on].word);
+    const xmlNode *named = reference == NULL ? definition : referred_to(r, definition, on);
     bool catches_code = (FROM_INSIDE >> on & 1) != 0 && !throws(&r->elements[element]);
     r->names[element] = sim_bpmn_attribute(named, attribute);
     if (reference != NULL && named == NULL) {
@@ -135,16 +142,16 @@ static void read_definition(struct bpmn_reader *r, uint32_t element, const xmlNo
 void bpmn_attach(struct bpmn_reader *r, uint32_t event, uint32_t holder) {
     struct wg_model_element *e = &r->elements[event];
     bool has_code = (FROM_INSIDE >> e->event & 1) != 0;
-    for (uint32_t i = 1; i < r->model->count && (has_code || *r->names[event] != '\0'); i++) {
-        const struct wg_model_element *other = &r->elements[i];
-        bool beside =
-            i == holder || ((other->flags & WG_MODEL_ATTACHED) && other->source == holder);
-        if (beside && other->event == e->event && (!has_code || other->kind == e->kind) &&
-            strcmp(r->names[i], r->names[event]) == 0) {
-            bpmn_problem(r, r->nodes[event], "the event on line %u catches the same %ss",
-                         sim_bpmn_line(r->nodes[i]), events[e->event].word);
-        }
+    uint32_t owner = holder << 16 | (uint32_t)e->event << 8 | (has_code ? e->kind : 0u);
+    struct bpmn_entry *first = bpmn_entry_of(r, BPMN_CATCHERS, owner, r->names[event]);
+    bool holder_catches = !has_code && r->elements[holder].event == e->event &&
+                          strcmp(r->names[holder], r->names[event]) == 0;
+    const xmlNode *other = holder_catches ? r->nodes[holder] : first->node;
+    if (other != NULL && (has_code || *r->names[event] != '\0')) {
+        bpmn_problem(r, r->nodes[event], "the event on line %u catches the same %ss",
+                     sim_bpmn_line(other), events[e->event].word);
     }
+    first->node = first->node != NULL ? first->node : r->nodes[event];
     e->flags |= WG_MODEL_ATTACHED;
     wg_model_attach(r->model, event, holder);
 }
@@ -156,8 +163,13 @@ static void attach_to_activity(struct bpmn_reader *r, uint32_t event) {
         r->elements[activity].kind == WG_MODEL_EVENT_SUBPROCESS) {
         bpmn_problem(r, r->nodes[event],
                      "attachedToRef must refer to an activity in the same scope as the event");
-    } else if (r->elements[event].event == WG_ON_COMPENSATION) {
-        r->elements[event].source = (uint8_t)activity; /* the activity does not wait for it */
+        return;
+    }
+    bpmn_entry_of(r, BPMN_BOUNDARIES, activity, "")->count++;
+    if (r->elements[event].event == WG_ON_COMPENSATION) {
+        struct bpmn_entry *first = bpmn_entry_of(r, BPMN_COMPENSATIONS, activity, "");
+        first->element = first->element != 0 ? first->element : event;
+        r->elements[event].source = (uint16_t)activity; /* the activity does not wait for it */
     } else {
         bpmn_attach(r, event, activity);
     }
@@ -185,6 +197,11 @@ static void read_event(struct bpmn_reader *r, uint32_t element, const struct pla
         }
     }
     read_definition(r, element, definition);
+    if (e->kind == WG_MODEL_CATCH && on == WG_ON_LINK) {
+        struct bpmn_entry *link = bpmn_entry_of(r, BPMN_LINKS, e->scope, r->names[element]);
+        link->element = element;
+        link->count++;
+    }
     if (boundary) {
         attach_to_activity(r, element);
     } else if (awaited) {

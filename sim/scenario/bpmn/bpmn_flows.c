@@ -1,5 +1,8 @@
 /* Sequence flows and links of a BPMN file. */
+#include "sim/base/memory.h"
 #include "sim/scenario/bpmn/bpmn_reader.h"
+
+#include <stdlib.h>
 
 static bool decides(const struct wg_model_element *e) {
     return e->kind == WG_MODEL_EXCLUSIVE || e->kind == WG_MODEL_INCLUSIVE;
@@ -30,10 +33,10 @@ static uint32_t add_flow(struct bpmn_reader *r, const xmlNode *node, uint32_t so
     }
     uint32_t flow = bpmn_add(r, node, WG_MODEL_FLOW);
     if (flow != 0) {
-        r->elements[flow].source = (uint8_t)source;
-        r->elements[flow].target = (uint8_t)target;
+        r->elements[flow].source = (uint16_t)source;
+        r->elements[flow].target = (uint16_t)target;
         to->in_count++;
-        from->first_out = from->out_count++ == 0 ? (uint8_t)flow : from->first_out;
+        from->first_out = from->out_count++ == 0 ? (uint16_t)flow : from->first_out;
     }
     return flow;
 }
@@ -56,11 +59,7 @@ static void read_conditions(struct bpmn_reader *r, uint32_t gateway) {
 static void connect_node(struct bpmn_reader *r, uint32_t source) {
     const char *standard = sim_bpmn_attribute(r->nodes[source], "default");
     const xmlNode *last = NULL;
-    BPMN_EACH(node, r->nodes[r->model->scope]) {
-        if (!sim_bpmn_is(node, "sequenceFlow") ||
-            strcmp(sim_bpmn_attribute(node, "sourceRef"), bpmn_id(r, source)) != 0) {
-            continue;
-        }
+    for (const xmlNode *node = r->first_flows[source]; node != NULL; node = node->_private) {
         if (last == NULL && strcmp(sim_bpmn_attribute(node, "id"), standard) == 0) {
             last = node;
         } else {
@@ -82,19 +81,16 @@ static void connect_node(struct bpmn_reader *r, uint32_t source) {
 }
 
 static void connect_link(struct bpmn_reader *r, uint32_t link) {
-    uint32_t found = 0;
-    for (uint32_t i = 1; i < r->model->count; i++) {
-        if (is_link_catch(&r->elements[i]) && r->elements[i].scope == r->model->scope &&
-            strcmp(r->names[i], r->names[link]) == 0) {
-            r->elements[link].target = (uint8_t)i;
-            r->elements[i].in_count++;
-            found++;
-        }
+    const struct bpmn_entry *catchers =
+        bpmn_entry_of(r, BPMN_LINKS, r->model->scope, r->names[link]);
+    if (catchers->count > 0) {
+        r->elements[link].target = (uint16_t)catchers->element;
+        r->elements[catchers->element].in_count++;
     }
-    if (found != 1) {
+    if (catchers->count != 1) {
         bpmn_problem(r, r->nodes[link],
                      "the link `%s` needs exactly one catch event in the same scope, not %u",
-                     r->names[link], found);
+                     r->names[link], catchers->count);
     }
 }
 
@@ -120,6 +116,13 @@ static void attach_events(struct bpmn_reader *r, uint32_t gateway) {
 
 void bpmn_read_flows(struct bpmn_reader *r) {
     uint32_t scope = r->model->scope;
+    for (xmlNode *node = r->nodes[scope]->last; node != NULL; node = node->prev) {
+        if (sim_bpmn_is(node, "sequenceFlow")) {
+            uint32_t source = bpmn_find(r, node, "sourceRef");
+            node->_private = r->first_flows[source];
+            r->first_flows[source] = node;
+        }
+    }
     BPMN_EACH(node, r->nodes[scope]) {
         if (sim_bpmn_is(node, "sequenceFlow") && bpmn_find(r, node, "sourceRef") == 0) {
             bpmn_problem(r, node, "sourceRef of a flow must refer to an element in the same scope");
@@ -157,30 +160,48 @@ static bool changes_nothing(const struct bpmn_reader *r, uint32_t element) {
 
 enum visit { UNSEEN, ON_THE_WAY, DONE };
 
-static void follow(struct bpmn_reader *r, uint32_t element, uint8_t *visits) {
-    const struct wg_model_element *e = &r->elements[element];
-    if (visits[element] == ON_THE_WAY) {
+/* The path of a depth-first search, which may be as long as the process. */
+struct loop_search {
+    struct {
+        uint16_t element, exits_tried;
+    } path[WG_MODEL_ELEMENTS_MAX];
+    uint32_t depth;
+    uint8_t visits[];
+};
+
+static void step_to(struct bpmn_reader *r, struct loop_search *search, uint32_t element) {
+    if (search->visits[element] == ON_THE_WAY) {
         bpmn_problem(
             r, r->nodes[element],
             "`%s` is part of an infinite loop: nothing in the loop waits or changes a variable",
             bpmn_id(r, element));
     }
-    if (visits[element] != UNSEEN || !changes_nothing(r, element)) {
-        return;
+    if (search->visits[element] == UNSEEN && changes_nothing(r, element)) {
+        search->visits[element] = ON_THE_WAY;
+        search->path[search->depth].element = (uint16_t)element;
+        search->path[search->depth++].exits_tried = 0;
     }
-    visits[element] = ON_THE_WAY;
-    if (wg_model_leads_on(e)) {
-        follow(r, e->target, visits);
-    }
-    for (uint32_t i = 0; i < e->out_count; i++) {
-        follow(r, e->first_out + i, visits);
-    }
-    visits[element] = DONE;
 }
 
 void bpmn_check_circles(struct bpmn_reader *r) {
-    uint8_t visits[WG_MODEL_ELEMENTS_MAX] = {UNSEEN};
+    struct loop_search *search = sim_must_alloc(sizeof *search + r->model->count);
+    search->depth = 0;
+    memset(search->visits, UNSEEN, r->model->count);
     for (uint32_t i = 1; i < r->model->count; i++) {
-        follow(r, i, visits);
+        step_to(r, search, i);
+        while (search->depth > 0) {
+            uint32_t element = search->path[search->depth - 1].element;
+            uint32_t tried = search->path[search->depth - 1].exits_tried++;
+            const struct wg_model_element *e = &r->elements[element];
+            if (tried < e->out_count) {
+                step_to(r, search, e->first_out + tried);
+            } else if (tried == e->out_count && wg_model_leads_on(e)) {
+                step_to(r, search, e->target);
+            } else {
+                search->visits[element] = DONE;
+                search->depth--;
+            }
+        }
     }
+    free(search);
 }

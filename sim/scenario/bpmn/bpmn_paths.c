@@ -10,7 +10,7 @@
 struct paths {
     uint32_t count;
     const struct wg_model_element *elements;
-    bool seen[WG_MODEL_ELEMENTS_MAX];
+    bool seen[WG_MODEL_SMALL_ELEMENTS_MAX];
 };
 
 /* Where ways meet, and how many flows have come there; NOWHERE = they end. */
@@ -95,7 +95,7 @@ static bool is_boundary(const struct wg_model_element *e) {
 
 static bool pass(struct paths *p, uint32_t node, struct meeting *ret_meeting) {
     const struct wg_model_element *e = &p->elements[node];
-    uint32_t targets[WG_MODEL_ELEMENTS_MAX];
+    uint32_t targets[WG_MODEL_SMALL_ELEMENTS_MAX];
     uint32_t count = 0;
     if (p->seen[node]) {
         return false;

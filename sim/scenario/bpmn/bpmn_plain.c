@@ -166,7 +166,11 @@ static bool add_element(struct source *s, struct wg_model_builder *plain) {
 }
 
 bool sim_bpmn_make_plain(const struct wg_model *general, struct wg_model_builder *plain) {
-    uint8_t form[2 * WG_MODEL_TEXTS_MAX];
+    uint8_t form[2 * WG_MODEL_SMALL_TEXTS_MAX];
+    wg_model_begin(plain, NULL, 0);
+    if (general->is_large) {
+        return false;
+    }
     for (uint32_t i = 0; i < general->count; i++) {
         struct source s = {.model = general, .element = i};
         if (!add_element(&s, plain)) {

@@ -12,6 +12,9 @@ struct bpmn_reader {
     struct wg_model_element *elements;           /* the model's */
     const xmlNode *nodes[WG_MODEL_ELEMENTS_MAX]; /* of the elements */
     const char *names[WG_MODEL_ELEMENTS_MAX];    /* of events: their WG_PROP_NAME; else "" */
+    /* The first flow that leaves each node; a flow's `_private` is the next one. */
+    xmlNode *first_flows[WG_MODEL_ELEMENTS_MAX];
+    void *index; /* see bpmn_entry_of */
     enum wg_zeebe_version version;
     uint8_t scratch[UINT16_MAX]; /* for one property */
     _Alignas(max_align_t) uint8_t feel_memory[4u << 20];
@@ -20,6 +23,28 @@ struct bpmn_reader {
 #define BPMN_EACH(child, node)                                                                     \
     for (const xmlNode *child = (node) == NULL ? NULL : (node)->children; (child) != NULL;         \
          (child) = (child)->next)
+
+/* bpmn_index.c: what was read so far, by name. Each table says what its owner and name are. */
+enum bpmn_table {
+    BPMN_IDS,          /* 0, id: the first element */
+    BPMN_DEFINITIONS,  /* 0, id: a child of the root, such as a message */
+    BPMN_LINKS,        /* scope, name: the catch events */
+    BPMN_CATCHERS,     /* see bpmn_attach */
+    BPMN_HANDLERS,     /* 0, sourceRef: the association that leads to a compensation handler */
+    BPMN_BOUNDARIES,   /* activity, "": its boundary events */
+    BPMN_COMPENSATIONS /* activity, "": the first of them that compensates */
+};
+struct bpmn_entry {
+    enum bpmn_table table;
+    uint32_t owner;
+    const char *name; /* borrowed */
+    const xmlNode *node;
+    uint32_t element, count;
+};
+/* A new entry has no node, element or count. */
+struct bpmn_entry *bpmn_entry_of(struct bpmn_reader *r, enum bpmn_table table, uint32_t owner,
+                                 const char *name);
+void bpmn_index_free(struct bpmn_reader *r);
 
 /* bpmn.c */
 void bpmn_problem(struct bpmn_reader *r, const xmlNode *node, const char *format, ...)
@@ -31,7 +56,7 @@ void bpmn_needs(struct bpmn_reader *r, const xmlNode *node, enum wg_zeebe_versio
 uint32_t bpmn_add(struct bpmn_reader *r, const xmlNode *node, enum wg_model_kind kind);
 /* The node of the present scope that an attribute names, a body before what it repeats; 0 = none.
  */
-uint32_t bpmn_find(const struct bpmn_reader *r, const xmlNode *node, const char *attribute);
+uint32_t bpmn_find(struct bpmn_reader *r, const xmlNode *node, const char *attribute);
 static inline const char *bpmn_id(const struct bpmn_reader *r, uint32_t element) {
     return sim_bpmn_attribute(r->nodes[element], "id");
 }
@@ -67,6 +92,8 @@ void bpmn_check_circles(struct bpmn_reader *r);
 
 /* bpmn_ad_hoc.c */
 void bpmn_read_ad_hoc(struct bpmn_reader *r, uint32_t element);
+/* bpmn_compensation.c: for a scope whose nodes are all there, and at last for the root. */
+void bpmn_index_associations(struct bpmn_reader *r, const xmlNode *scope);
 /* bpmn_compensation.c and bpmn_listeners.c: for each element, when all of them are there. */
 void bpmn_read_compensation(struct bpmn_reader *r, uint32_t element);
 void bpmn_read_listeners(struct bpmn_reader *r, uint32_t element);

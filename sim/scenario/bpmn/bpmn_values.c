@@ -65,14 +65,3 @@ bool sim_bpmn_flag(const xmlNode *node, const char *name, bool standard) {
 bool sim_bpmn_is_zeebe(const xmlNode *node, const char *name) {
     return is_of(node, ZEEBE_NAMESPACE, name);
 }
-
-const xmlNode *sim_bpmn_reference(const xmlNode *node, const char *attribute, const char *name) {
-    const char *wanted = sim_bpmn_attribute(node, attribute);
-    const xmlNode *child =
-        *wanted == '\0' ? NULL : late_xml.xmlDocGetRootElement(node->doc)->children;
-    while (child != NULL &&
-           !(sim_bpmn_is(child, name) && strcmp(sim_bpmn_attribute(child, "id"), wanted) == 0)) {
-        child = child->next;
-    }
-    return child;
-}

@@ -14,8 +14,6 @@ bool sim_bpmn_is(const xmlNode *node, const char *name);
 const xmlNode *sim_bpmn_child(const xmlNode *node, const char *name);
 /* The same among what Zeebe added below extensionElements. */
 const xmlNode *sim_bpmn_extension(const xmlNode *node, const char *name);
-/* The element of the file that an attribute names by its id. */
-const xmlNode *sim_bpmn_reference(const xmlNode *node, const char *attribute, const char *name);
 /* An attribute's text; "" if there is none, or no node. */
 const char *sim_bpmn_attribute(const xmlNode *node, const char *name);
 bool sim_bpmn_flag(const xmlNode *node, const char *name, bool standard);

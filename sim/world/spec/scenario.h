@@ -49,6 +49,7 @@ struct sim_cluster_options {
     uint32_t behaviour; /* enum wg_behaviour */
     uint64_t quirks;    /* bits of wg_quirk_bit that are on besides */
     uint32_t segment_bytes;
+    uint32_t deployment_bytes; /* for the largest process, if that needs more than 4 MiB; else 0 */
     uint32_t snapshot_chunk_bytes;
     uint32_t max_commands_in_batch;
     uint64_t disk_bytes; /* capacity per broker */
@@ -76,14 +77,17 @@ struct sim_cluster_options {
 };
 enum { SIM_DATE_TODAY = -1, SIM_DATE_FIXED = -2 };
 
+#define SIM_DISK_BYTES_MAX (UINT64_C(1) << 50)
+
 /* What brokers are told, where that is not one of the settings itself. */
 static inline uint32_t sim_append_limit(const struct sim_cluster_options *cluster) {
     return cluster->append_limited != 0 ? cluster->append_limit : WG_APPEND_LIMIT_MAX;
 }
-/* Zeebe's 4 MiB, and never more than half a segment. */
+/* Zeebe's 4 MiB or what a deployment needs, and never more than half a segment. */
 static inline uint32_t sim_max_message_bytes(const struct sim_cluster_options *cluster) {
     uint32_t half = cluster->segment_bytes / 2;
-    return half < 4u << 20 ? half : 4u << 20;
+    uint32_t wanted = cluster->deployment_bytes > 0 ? cluster->deployment_bytes : 4u << 20;
+    return half < wanted ? half : wanted;
 }
 
 /* A disk with less free space is full: it is below a watermark, or has no room for a segment. */

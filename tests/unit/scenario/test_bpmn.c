@@ -48,7 +48,6 @@ static struct wg_model compiled(const char *text) {
     struct wg_writer out = wg_writer_on(bytes, sizeof bytes);
     assert_int_equal(wg_model_finish(&bpmn.model, &out), WG_OK);
     struct wg_model model = wg_model_on(wg_writer_bytes(&out));
-    memset(&plain, 0, sizeof plain);
     if (sim_bpmn_make_plain(&model, &plain)) {
         out = wg_writer_on(bytes, sizeof bytes);
         assert_int_equal(wg_model_finish(&plain, &out), WG_OK);
@@ -328,7 +327,7 @@ static void two_events_for_the_same_are_refused(void **unused) {
 }
 
 /* Each element once, then one too many. */
-static void elements_have_a_limit(void **unused) {
+static void a_long_chain_is_a_large_general_process(void **unused) {
     (void)unused;
     static char text[1u << 18];
     size_t len = (size_t)sprintf(text, OPEN START);
@@ -338,7 +337,9 @@ static void elements_have_a_limit(void **unused) {
         len += (size_t)sprintf(text + len, TASK("t%d") FLOW("f%d", "%s", "t%d"), i, i, before, i);
     }
     len += (size_t)sprintf(text + len, END("e") FLOW("last", "t129", "e") CLOSE);
-    refused(text, "more than");
+    struct wg_model model = compiled(text);
+    assert_true(model.is_large && wg_model_is_general(&model));
+    assert_int_equal(model.count, 4 + 2 * 130);
 }
 
 int main(void) {
@@ -356,7 +357,7 @@ int main(void) {
         cmocka_unit_test(what_changes_a_node_is_refused),
         cmocka_unit_test(scopes_have_a_limit),
         cmocka_unit_test(two_events_for_the_same_are_refused),
-        cmocka_unit_test(elements_have_a_limit),
+        cmocka_unit_test(a_long_chain_is_a_large_general_process),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -21,7 +21,7 @@ static void flow(struct wg_model_builder *b, uint32_t from, uint32_t to) {
 }
 
 static void begin(struct wg_model_builder *b, const char *id) {
-    memset(b, 0, sizeof *b);
+    wg_model_begin(b, NULL, 0);
     add(b, WG_MODEL_PROCESS, id, "", 0);
     add(b, WG_MODEL_START, "start", "", 0);
     add(b, WG_MODEL_END, "end", "", 0);

@@ -7,12 +7,16 @@
  * Zeebe.
  *
  * Bytes: "WGM1", u8 number of elements, u8 0, u16 length of the texts, the elements (struct
- * wg_model_element as it is in memory, little-endian), the texts.
+ * wg_small_element as it is in memory, little-endian), the texts.
  *
  * That is a plain process: no circles, no expressions, the kinds up to BOUNDARY_MESSAGE. A general
  * one begins with "WGM2", has no text or number in its elements, and properties behind the texts:
  * u32 for each element where its properties begin, u32 where the last end, then for each property
- * u8 name, u16 length, bytes. */
+ * u8 name, u16 length, bytes.
+ *
+ * A general process that exceeds those numbers is a large one: "WGM3", u32 number of elements, u32
+ * length of the texts, the elements (struct wg_large_element), a hash table of their ids
+ * (process_large.c), the texts, and the properties as above but with u32 lengths. */
 #ifndef WG_CODEC_PROCESS_MODEL_H
 #define WG_CODEC_PROCESS_MODEL_H
 
@@ -20,13 +24,14 @@
 #include "waggle/codec/values.h"
 #include "waggle/status.h"
 
-#define WG_MODEL_ELEMENTS_MAX 250u
-#define WG_MODEL_TEXTS_MAX 32768u
+#define WG_MODEL_ELEMENTS_MAX 65000u
+#define WG_MODEL_TEXTS_MAX (4u << 20)
+#define WG_MODEL_SMALL_ELEMENTS_MAX 250u
+#define WG_MODEL_SMALL_TEXTS_MAX 32768u
 #define WG_MODEL_NAME_MAX 60u /* bytes of an id, job type or variable */
 #define WG_MODEL_GENERAL_NAME_MAX 200u
-#define WG_MODEL_MAPPINGS_MAX 200u           /* inputs of an element, or outputs, or headers */
-#define WG_MODEL_PROPERTIES_MAX (256u << 10) /* bytes */
-#define WG_MODEL_BYTES_MAX (2 * WG_MODEL_TEXTS_MAX + WG_MODEL_PROPERTIES_MAX)
+#define WG_MODEL_MAPPINGS_MAX 200u         /* inputs of an element, or outputs, or headers */
+#define WG_MODEL_PROPERTIES_MAX (6u << 20) /* bytes */
 #define WG_MODEL_TIMER_MAX_MS 3600000
 #define WG_MODEL_RETRIES_MAX 100
 /* Begins the last line of a resource that holds a process, before the compact form in hex. In BPMN
@@ -176,19 +181,42 @@ struct wg_model_listener {
 
 struct wg_model_element {
     int64_t number; /* FLOW with a text: the constant that the variable has to equal */
-    uint16_t id_at, text_at; /* in the texts */
+    uint32_t id_at, text_at; /* in the texts */
     uint8_t id_len, text_len; /* FLOW: the text names the condition's variable, empty = none */
     uint8_t kind;             /* enum wg_model_kind */
-    uint8_t in_count;
-    uint8_t first_out, out_count; /* flows that leave: their numbers; PROCESS: the start event
-                                   * that waits for nothing, 0 = none */
-    uint8_t source, target;       /* FLOW; see the kinds for others */
-    uint8_t scope;      /* the process, sub-process or body around it; PROCESS: 0 */
-    uint8_t boundaries; /* events that stand at it */
+    uint16_t in_count;
+    uint16_t first_out, out_count; /* flows that leave: their numbers; PROCESS: the start event
+                                    * that waits for nothing, 0 = none */
+    uint16_t source, target;       /* FLOW; see the kinds for others */
+    uint16_t scope;      /* the process, sub-process or body around it; PROCESS: 0 */
+    uint16_t boundaries; /* events that stand at it */
     uint8_t flags;
     uint8_t event : 4; /* enum wg_model_event; 0 in plain processes, see wg_model_event_of */
     uint8_t guise : 4; /* enum wg_model_guise */
 };
+
+/* The two stored forms of an element. */
+struct wg_small_element {
+    int64_t number;
+    uint16_t id_at, text_at;
+    uint8_t id_len, text_len, kind, in_count, first_out, out_count, source, target, scope;
+    uint8_t boundaries, flags, event : 4, guise : 4;
+};
+
+struct wg_large_element {
+    uint32_t id_at;
+    uint8_t id_len, kind, flags, event : 4, guise : 4;
+    uint16_t in_count, first_out, out_count, source, target, scope, boundaries;
+    /* Lists in ascending order that end with 0; a small process is searched instead. */
+    uint16_t first_in, next_in, first_attached, next_attached;
+    uint16_t compensation;
+};
+
+#define WG_MODEL_SHARED_FIELDS(e)                                                                  \
+    .id_at = (e).id_at, .id_len = (e).id_len, .kind = (e).kind, .flags = (e).flags,                \
+    .event = (e).event, .guise = (e).guise, .in_count = (e).in_count, .first_out = (e).first_out,  \
+    .out_count = (e).out_count, .source = (e).source, .target = (e).target, .scope = (e).scope,    \
+    .boundaries = (e).boundaries
 
 /* Borrows the bytes. */
 struct wg_model {
@@ -196,6 +224,7 @@ struct wg_model {
     const char *texts;
     uint32_t count;
     uint32_t properties; /* where they begin, counted from `texts`; 0 = a plain process */
+    bool is_large;
 };
 
 /* Checks everything that readers rely on. CORRUPT. */
@@ -203,20 +232,36 @@ WG_MUST_USE wg_status wg_model_read(struct wg_bytes bytes, struct wg_model *ret_
 /* The same for bytes that were checked before: only places are worked out. */
 struct wg_model wg_model_on(struct wg_bytes checked);
 static inline struct wg_model_element wg_model_at(const struct wg_model *model, uint32_t element) {
-    struct wg_model_element read;
-    memcpy(&read, model->elements + (size_t)element * sizeof read, sizeof read);
-    return read;
+    if (model->is_large) {
+        struct wg_large_element e;
+        memcpy(&e, model->elements + (size_t)element * sizeof e, sizeof e);
+        return (struct wg_model_element){WG_MODEL_SHARED_FIELDS(e)};
+    }
+    struct wg_small_element e;
+    memcpy(&e, model->elements + (size_t)element * sizeof e, sizeof e);
+    return (struct wg_model_element){WG_MODEL_SHARED_FIELDS(e), .number = e.number,
+                                     .text_at = e.text_at, .text_len = e.text_len};
 }
 static inline bool wg_model_is_general(const struct wg_model *model) {
     return model->properties != 0;
 }
-/* The property of that name, counted from 0 among those with it; empty = none. */
-struct wg_bytes wg_model_nth(const struct wg_model *model, uint32_t element,
-                             enum wg_model_property name, uint32_t nth);
+/* An element's properties of one name, in their order. */
+struct wg_model_values {
+    struct wg_reader in;
+    uint8_t name, length_bytes;
+};
+struct wg_model_values wg_model_values_of(const struct wg_model *model, uint32_t element,
+                                          enum wg_model_property name);
+/* Empty after the last one. */
+struct wg_bytes wg_model_next_value(struct wg_model_values *values);
+/* The first property of that name; empty = none. */
 static inline struct wg_bytes wg_model_property(const struct wg_model *model, uint32_t element,
                                                 enum wg_model_property name) {
-    return wg_model_is_general(model) ? wg_model_nth(model, element, name, 0)
-                                      : wg_bytes_of(NULL, 0);
+    if (!wg_model_is_general(model)) {
+        return wg_bytes_of(NULL, 0);
+    }
+    struct wg_model_values values = wg_model_values_of(model, element, name);
+    return wg_model_next_value(&values);
 }
 static inline bool wg_model_is_expression(struct wg_bytes text) {
     return text.len > 0 && text.ptr[0] == '=';
@@ -224,7 +269,9 @@ static inline bool wg_model_is_expression(struct wg_bytes text) {
 /* The variable that an expression such as "= a" or, with `paths`, "= a.b" reads; else empty. */
 struct wg_bytes wg_model_variable_in(struct wg_bytes text, bool paths);
 enum wg_model_event wg_model_event_of(const struct wg_model_element *e);
-/* The next event after number `after` that `holder` waits for; 0 = none. */
+/* The next flow or link that leads to `node`; `after` is 0 or the previous result. 0 = none. */
+uint32_t wg_model_next_in(const struct wg_model *model, uint32_t node, uint32_t after);
+/* The same for the events that `holder` waits for. */
 uint32_t wg_model_next_attached(const struct wg_model *model, uint32_t holder, uint32_t after);
 /* Whether it leads to `target`: a flow or a link. */
 static inline bool wg_model_leads_on(const struct wg_model_element *e) {
@@ -246,6 +293,10 @@ bool wg_model_listener(const struct wg_model *model, uint32_t element, enum wg_l
 uint32_t wg_model_compensation_of(const struct wg_model *model, uint32_t activity);
 /* Whether the ad-hoc sub-process can start that element (the body, if it is multi-instance). */
 bool wg_model_is_activatable(const struct wg_model *model, uint32_t ad_hoc, uint32_t element);
+/* The same for an element that is known to be in the right scope. */
+bool wg_model_starts_ad_hoc(const struct wg_model_element *e);
+/* The next such element after `after`, which is at first `ad_hoc` itself; 0 = none. */
+uint32_t wg_model_next_activatable(const struct wg_model *model, uint32_t ad_hoc, uint32_t after);
 struct wg_bytes wg_model_id(const struct wg_model *model, uint32_t element);
 /* Of a general process: WG_PROP_NAME. */
 struct wg_bytes wg_model_text(const struct wg_model *model, uint32_t element);
@@ -269,16 +320,19 @@ uint32_t wg_model_extract(struct wg_bytes resource, uint8_t *out, uint32_t room)
 /* How long the compact form behind `resource` is at most; 0 = there is no mark. */
 uint32_t wg_model_extract_room(struct wg_bytes resource);
 
-/* Builds the compact form: nodes in any order, then for each node its flows. */
+/* Builds the compact form: nodes in any order, then for each node its flows. It has several MiB,
+ * of which only the used part is touched. */
 struct wg_model_builder {
     uint32_t scope; /* of what is added next: set by the caller, 0 = the process */
+    uint32_t count, text_len;
+    bool failed;                 /* too large, or a name too long */
+    struct wg_writer properties; /* room from the caller, which makes the process a general one */
     struct wg_model_element elements[WG_MODEL_ELEMENTS_MAX];
     char texts[WG_MODEL_TEXTS_MAX];
-    uint32_t count, text_len;
-    bool failed; /* too large, or a name too long */
-    struct wg_writer properties; /* room from the caller, which makes the process a general one */
 };
 
+/* Empties the builder. `properties` is NULL for a plain process. */
+void wg_model_begin(struct wg_model_builder *builder, uint8_t *properties, size_t room);
 /* The number of the new element; `id` and `text` are copied. */
 uint32_t wg_model_add(struct wg_model_builder *builder, enum wg_model_kind kind, struct wg_bytes id,
                       struct wg_bytes text, int64_t number);
@@ -299,6 +353,8 @@ void wg_model_attach(struct wg_model_builder *builder, uint32_t element, uint32_
 /* A flow; those of one source have to be added one after the other. */
 uint32_t wg_model_connect(struct wg_model_builder *builder, struct wg_bytes id, uint32_t source,
                           uint32_t target, struct wg_bytes variable, int64_t constant);
+/* An upper bound of what wg_model_finish writes. */
+uint32_t wg_model_size(const struct wg_model_builder *builder);
 /* FULL: the builder failed or `out` is too small; CORRUPT: not a process. */
 WG_MUST_USE wg_status wg_model_finish(const struct wg_model_builder *builder,
                                       struct wg_writer *out);

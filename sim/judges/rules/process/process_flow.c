@@ -4,11 +4,14 @@
  * every command that the engine wrote for an instance has had its turn. Evidence: committed
  * records with their values; flows and joins of the scenario's models. Memory: about 100 bytes per
  * open element instance. */
+#include "sim/base/memory.h"
 #include "sim/judges/models/instance_changes.h"
 #include "sim/judges/models/jobs.h"
 #include "sim/judges/models/scopes.h"
 #include "sim/judges/rule.h"
 #include "waggle/intents.h"
+
+#include <stdlib.h>
 
 struct row {
     struct judge_scope scope;
@@ -112,45 +115,66 @@ static uint64_t count_open(const struct seen *s, const struct row *scope,
     return count;
 }
 
-enum { TO_EMPTY_FLOW = 1, TO_TAKEN_FLOW = 2, MARKS = 256 }; /* a process has fewer elements */
+enum { TO_EMPTY_FLOW = 1, TO_TAKEN_FLOW = 2 };
 
 /* Which incoming flows of a gateway can be reached from each element. */
 struct upstream {
-    const struct sim_judge_element *gateway, *elements[MARKS];
-    uint8_t marks[MARKS];
+    const struct sim_judge_element *all, *gateway;
+    uint32_t *found, count; /* an element is there once for each of its marks */
+    uint8_t *marks;
 };
 
-static size_t place_of(const struct seen *s, const struct sim_judge_element *e) {
-    return (size_t)(e - s->b->setup->elements) % MARKS;
+static void mark_element(struct upstream *up, const struct sim_judge_element *e, uint8_t mark) {
+    if (e != NULL && e != up->gateway && (up->marks[e - up->all] & mark) == 0) {
+        up->marks[e - up->all] |= mark;
+        up->found[up->count++] = (uint32_t)(e - up->all);
+    }
 }
 
-static void mark_upstream(const struct seen *s, struct upstream *up,
-                          const struct sim_judge_element *e, uint8_t mark) {
-    if (e == NULL || e == up->gateway || (up->marks[place_of(s, e)] & mark) != 0) {
-        return;
+static void mark_upstream(struct upstream *up, const struct sim_judge_element *from, uint8_t mark) {
+    uint32_t next = up->count;
+    for (mark_element(up, from, mark); next < up->count; next++) {
+        const struct sim_judge_element *e = &up->all[up->found[next]];
+        mark_element(up, e->source != NULL ? e->source : e->holder, mark);
+        for (const struct sim_judge_element *in = e->first_in; in != NULL; in = in->next_in) {
+            mark_element(up, in, mark);
+        }
     }
-    up->marks[place_of(s, e)] |= mark;
-    up->elements[place_of(s, e)] = e;
-    mark_upstream(s, up, e->source != NULL ? e->source : e->holder, mark);
-    for (const struct sim_judge_element *flow = e->first_in; flow != NULL; flow = flow->next_in) {
-        mark_upstream(s, up, flow, mark);
+}
+
+/* Whether the scope holds more than the tokens at the gateway. */
+static bool has_other_paths(const struct seen *s, const struct row *scope,
+                            const struct sim_judge_element *gateway) {
+    uint32_t come = 0;
+    for (const struct sim_judge_element *in = gateway->first_in; in != NULL; in = in->next_in) {
+        come += has_token(s, scope, in);
     }
+    return scope->flows != come || scope->children > 0;
 }
 
 /* As BPMN defines it: a path that can also reach a taken flow belongs to the next round. */
 static bool __attribute__((noinline)) must_wait(const struct seen *s, const struct row *scope,
                                                 const struct sim_judge_element *gateway) {
-    struct upstream up = {.gateway = gateway};
+    if (!has_other_paths(s, scope, gateway)) {
+        return false;
+    }
+    size_t count = s->b->setup->element_count;
+    struct upstream up = {.all = s->b->setup->elements,
+                          .gateway = gateway,
+                          .found = sim_must_alloc(2 * count * sizeof *up.found),
+                          .marks = sim_must_zeros(count)};
+    bool waits = false;
     for (const struct sim_judge_element *in = gateway->first_in; in != NULL; in = in->next_in) {
-        mark_upstream(s, &up, in, has_token(s, scope, in) ? TO_TAKEN_FLOW : TO_EMPTY_FLOW);
+        mark_upstream(&up, in, has_token(s, scope, in) ? TO_TAKEN_FLOW : TO_EMPTY_FLOW);
     }
-    for (uint32_t i = 0; i < MARKS; i++) {
-        if (up.marks[i] == TO_EMPTY_FLOW &&
-            (has_token(s, scope, up.elements[i]) || count_open(s, scope, up.elements[i], 0) > 0)) {
-            return true;
-        }
+    for (uint32_t i = 0; i < up.count && !waits; i++) {
+        const struct sim_judge_element *e = &up.all[up.found[i]];
+        waits = up.marks[up.found[i]] == TO_EMPTY_FLOW &&
+                (has_token(s, scope, e) || count_open(s, scope, e, 0) > 0);
     }
-    return false;
+    free(up.found);
+    free(up.marks);
+    return waits;
 }
 
 static void use_flows(const struct seen *s, struct row *scope, const struct sim_judge_element *e) {

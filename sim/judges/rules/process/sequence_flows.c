@@ -3,12 +3,18 @@
  * Sound: an element's flows are taken right after its ELEMENT_COMPLETED, in the same batch.
  * Evidence: committed records with their values; the scenario's models.
  * Memory: about 100 bytes per open element instance, 40 per variable. */
+#include "sim/base/memory.h"
 #include "sim/judges/models/instance_changes.h"
 #include "sim/judges/models/scope_values.h"
 #include "sim/judges/rule.h"
 #include "waggle/intents.h"
 
-#define FLOWS_MAX 256
+#include <stdlib.h>
+
+struct sequence_flows {
+    struct judge_scopes scopes;
+    bool *due; /* by the place among an element's flows; see struct choice */
+};
 
 struct row {
     struct judge_valued_scope at;
@@ -19,16 +25,17 @@ struct row {
 struct choice {
     const struct judge_record *cause; /* NULL = none is being checked */
     const struct sim_judge_element *element;
-    enum judge_outcome outcome; /* JUDGE_YES: it takes `flows`; JUDGE_FAILS: an incident */
+    enum judge_outcome outcome; /* JUDGE_YES: it takes those in `due`; JUDGE_FAILS: an incident */
     bool has_no_flow;           /* it fails because no condition holds */
     uint32_t count;
-    bool flows[FLOWS_MAX];
+    uint32_t tested; /* flows whose entry in `due` is set */
 };
 
 struct seen {
     struct sim_judges *b;
     wg_partition_id p;
     struct judge_scopes *scopes;
+    bool *due;
     const struct judge_record *record;
     struct choice choice;
 };
@@ -43,8 +50,8 @@ static void demand(const struct seen *s, const struct judge_record *record, bool
     }
 }
 
-/* The default flow is the last one. */
-static struct choice choose(const struct seen *s, const struct judge_scope *row) {
+/* The default flow is the last one. `ret_due` may be NULL. */
+static struct choice choose(const struct seen *s, const struct judge_scope *row, bool *ret_due) {
     const struct sim_judge_element *e = row->element;
     struct choice choice = {.cause = s->record, .element = e, .outcome = JUDGE_YES};
     for (uint32_t i = 0; i < e->out_count && e->exit != SIM_LEFT_BY_NONE; i++) {
@@ -61,7 +68,9 @@ static struct choice choose(const struct seen *s, const struct judge_scope *row)
         if (outcome >= JUDGE_FAILS) {
             return (struct choice){.outcome = outcome};
         }
-        choice.flows[i] = outcome == JUDGE_YES;
+        if (ret_due != NULL) {
+            ret_due[choice.tested++] = outcome == JUDGE_YES;
+        }
         choice.count += outcome == JUDGE_YES;
     }
     bool is_stuck = choice.count == 0 && e->out_count > 0 && e->exit != SIM_LEFT_BY_NONE;
@@ -81,11 +90,12 @@ static void flow_taken(struct seen *s) {
     if (s->choice.cause == NULL) {
         return;
     }
-    bool is_due =
-        flow->source == s->choice.element && s->choice.flows[flow - flow->source->first_out];
+    bool is_due = flow->source == s->choice.element &&
+                  flow - flow->source->first_out < s->choice.tested &&
+                  s->due[flow - flow->source->first_out];
     demand(s, s->record, is_due, "wrong-flow", "takes a sequence flow that must not be taken");
     if (is_due) {
-        s->choice.flows[flow - flow->source->first_out] = false;
+        s->due[flow - flow->source->first_out] = false;
         s->choice.count--;
     }
 }
@@ -105,7 +115,7 @@ static void element_event(struct seen *s) {
         return;
     }
     if (intent == WG_PI_ELEMENT_COMPLETED && row->element->parent != NULL) {
-        s->choice = choose(s, row);
+        s->choice = choose(s, row, s->due);
         demand(s, s->record, s->choice.outcome != JUDGE_FAILS, "gateway-without-incident",
                "completes a gateway although a condition fails or none holds");
     }
@@ -126,7 +136,7 @@ static void incident_created(const struct seen *s) {
     bool has_listened = row->jobs_done >= e->listeners_at[SIM_AT_START];
     row->jobs_done = 0;
     if (has_listened && (e->exit == SIM_LEFT_BY_FIRST || e->exit == SIM_LEFT_BY_MATCHING)) {
-        struct choice choice = choose(s, &row->at.scope);
+        struct choice choice = choose(s, &row->at.scope, NULL);
         struct wg_bytes type = {NULL, 0};
         judge_map_text(s->record->value, "errorType", &type);
         bool names_condition = type.len == 15 && memcmp(type.ptr, "CONDITION_ERROR", 15) == 0;
@@ -139,7 +149,11 @@ static void incident_created(const struct seen *s) {
 
 static void __attribute__((noinline)) check_entry(struct sim_judges *b, wg_partition_id p,
                                                   const struct judge_entry *entry) {
-    struct seen s = {.b = b, .p = p, .scopes = judge_state(b, RULE_SEQUENCE_FLOWS, p - 1)};
+    struct sequence_flows *own = judge_state(b, RULE_SEQUENCE_FLOWS, p - 1);
+    if (own->due == NULL) {
+        own->due = sim_must_alloc(b->setup->element_count + (size_t)1);
+    }
+    struct seen s = {.b = b, .p = p, .scopes = &own->scopes, .due = own->due};
     for (uint32_t i = 0; i < entry->count; i++) {
         const struct judge_record *record = s.record = &entry->records[i];
         if (judge_follow_migration(b, s.scopes, record)) {
@@ -166,6 +180,12 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
     }
 }
 
+static void release(void *state) {
+    struct sequence_flows *own = state;
+    judge_valued_scopes_free(&own->scopes);
+    free(own->due);
+}
+
 const struct judge_rule judge_sequence_flows_rule = {
     .id = "sequence-flows",
     .demand = "An exclusive gateway takes the first flow whose condition holds, and an inclusive "
@@ -176,7 +196,7 @@ const struct judge_rule judge_sequence_flows_rule = {
              "alone or compared by `=`, and comparisons of a variable with an integer by `=`, "
              "`!=`, `<` or `>`.",
     .copies = JUDGE_PER_PARTITION,
-    .bytes = sizeof(struct judge_scopes),
-    .release = judge_valued_scopes_free,
+    .bytes = sizeof(struct sequence_flows),
+    .release = release,
     .on = {.entry = on_entry},
 };

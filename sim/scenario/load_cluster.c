@@ -23,7 +23,7 @@
 #define KIB UINT64_C(1024)
 #define MIB (1024 * KIB)
 #define GIB (1024 * MIB)
-#define PIB (UINT64_C(1) << 50)
+#define PIB SIM_DISK_BYTES_MAX
 #define NS(time) ((uint64_t)(time))
 #define HOUR (60 * WG_MINUTE)
 #define DAY (24 * HOUR)

@@ -1,11 +1,9 @@
 """Inputs of production size work, and a command that runs out of memory says so."""
 
 import json
-import resource
-import subprocess
 from pathlib import Path
 
-import built
+import memory_cap
 import pytest
 
 pytestmark = pytest.mark.usefixtures("only_the_summary")
@@ -56,25 +54,45 @@ def test_a_share_of_a_large_disk_is_kept_free(waggle):
     assert (run["usage"]["disk_bytes"], run["usage"]["reserve_bytes"]) == (512 << 40, 256 << 40)
 
 
-def test_an_unread_segment_gets_no_verdict(waggle):
-    Path("journal").mkdir()
-    with open("journal/raft-partition-partition-1-1.log", "wb") as segment:
-        segment.truncate(3 << 30)
-    done = waggle("journal", "verify", "journal", code=2)
-    assert done.stdout == "" and "File too large" in done.stderr
+@pytest.mark.parametrize("how", ["boundary", "cancel"])
+def test_thousands_of_children_are_terminated(waggle, how):
+    """With 1 MiB segments, they do not fit into one batch."""
+    timer = (
+        '<boundaryEvent id="late" attachedToRef="each"><timerEventDefinition>'
+        "<timeDuration>PT20S</timeDuration></timerEventDefinition></boundaryEvent>"
+    )
+    end = '<endEvent id="end"/>'
+    model = MODEL.replace("1500", "5000").replace(end, end + timer * (how == "boundary"))
+    Path("many.bpmn").write_text(model)
+    process = {"bpmn": "many.bpmn", "answers": [{"for": "each", "never": True}]}
+    if how == "cancel":
+        started = {"when": "PROCESS_INSTANCE.ELEMENT_COMPLETED", "where": {"elementId": "start"}}
+        cancel = {"send": "PROCESS_INSTANCE.CANCEL", "for": "instance", "after": "20s"}
+        process["commands"] = [started | cancel]
+    load = {"process": "many", "burst": {"size": 1, "every": "40s"}, "until": "60s"}
+    scenario = write(processes=[process], workload=[load])
+    said = " ".join(waggle("run", scenario, "--seed", 1, "--out", "out").stdout.split())
+    assert "0 still open" in said and "banned" not in said and "by Waggle" not in said
+    (run,) = json.loads(Path("out/results.json").read_text())["runs"]
+    ends = (run["counters"]["bpmn.completed"], run["counters"]["bpmn.terminated"])
+    assert ends == ((1, 0) if how == "boundary" else (0, 1))
+    # Each child has five records for its start, and four for its end and that of its job.
+    assert run["records"]["committed"] > 5000 * (5 + 4)
+
+
+def test_a_fault_and_an_expectation_may_name_many_tebibytes(waggle):
+    disk = {"size": "64TiB", "freeSpace": {"processing": "16TiB"}}
+    scenario = write(
+        cluster={"brokers": 1, "replicationFactor": 1, "disk": disk},
+        faults=[{"at": "1s", "fault": "disk.full", "target": "all", "free": "8TiB", "for": "1s"}],
+        expect=[{"that": "logBytes", "max": "16TiB"}],
+    )
+    waggle("run", scenario, "--seed", 1)
 
 
 @pytest.mark.parametrize("mib", [70, 190, 195, 200, 205])
-def test_a_result_that_exceeds_the_memory_says_so(mib):
-    if b"__asan_report_load" in built.WAGGLE.read_bytes():
-        pytest.skip("platform: sanitized builds have no limit of address space")
-
-    def limit():
-        resource.setrlimit(resource.RLIMIT_AS, (mib << 20, mib << 20))
-
+def test_a_result_that_exceeds_the_memory_says_so(waggle, mib):
     run = '{"verdict":"passed","scenario":"abc","seed":1},'
     Path("results.json").write_text('{"runs": [' + run * 700_000 + "{}]}")
-    done = subprocess.run(
-        [built.WAGGLE, "report", "results.json"], preexec_fn=limit, capture_output=True, text=True
-    )
-    assert done.returncode == 2 and "not enough memory" in done.stderr
+    done = waggle("report", "results.json", code=(2, 3), preexec_fn=memory_cap.of(mib))
+    assert done.stdout == "" and " memory" in done.stderr

@@ -90,7 +90,7 @@ static bool write_unlimited(const struct capacity_variant *variant, const char *
     struct sim_cluster_options *cluster = &copy.scenario.cluster;
     uint32_t count = copy.scenario.exporter_count;
     struct sim_exporter_options *exporters = sim_must_zeros((count + 1) * sizeof *exporters);
-    cluster->disk_bytes = UINT64_C(1024) << 30;
+    cluster->disk_bytes = SIM_DISK_BYTES_MAX;
     cluster->min_free_processing = cluster->min_free_replication = 0;
     cluster->free_share_processing = cluster->free_share_replication = 0;
     cluster->store.every = cluster->store.keep = cluster->write_limit.ramp_up = 0;

@@ -189,12 +189,9 @@ static json_t *next_value(struct reader *reader, bool is_first) {
         return NULL;
     }
     json_error_t error;
-    errno = 0;
     json_t *value =
         json_loadb(reader->value.ptr, reader->value.len, JSON_REJECT_DUPLICATES, &error);
-    if (value == NULL && errno == ENOMEM) { /* Jansson gives no reason, or a wrong one */
-        fail_reading(reader, NO_MEMORY);
-    } else if (value == NULL) {
+    if (value == NULL) {
         size_t skipped = (size_t)error.position > reader->gap_at ? reader->gap_lines : 0;
         fail_at(reader, reader->first_line - 1 + (size_t)error.line + skipped,
                 wg_json_problem(&error));

@@ -3,6 +3,7 @@
 #include "reports/findings/replay_line.h"
 
 #include "reports/text.h"
+#include "sim/base/memory.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -16,7 +17,7 @@ static char *locate(char *line, const struct wg_run_result *run, const char *run
     if (asprintf(&stored, WG_STORED_ANSWERS "%s/%" PRIu64 "/%s", run->scenario, run->seed, file) <
             0 ||
         asprintf(&path, "%s/%s", run_dir, stored) < 0) {
-        abort();
+        sim_out_of_memory();
     }
     const char *option =
         strcmp(file, WG_ANSWERS_FILE) == 0 ? strstr(line, WG_ANSWERS_OPTION) : NULL;
@@ -25,7 +26,7 @@ static char *locate(char *line, const struct wg_run_result *run, const char *run
         char *word = wg_shell_word(path);
         if (asprintf(&located, "%.*s%s%s", (int)(from - line), line, word,
                      option != NULL ? "" : from + strlen(stored)) < 0) {
-            abort();
+            sim_out_of_memory();
         }
         free(word);
         free(line);

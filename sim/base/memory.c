@@ -5,12 +5,18 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 
 __attribute__((noinline))
 void sim_out_of_memory(void) {
     sim_memory_limit_reached();
-    fputs("waggle: out of memory\n", stderr);
-    abort();
+    struct rlimit space = {RLIM_INFINITY, RLIM_INFINITY};
+    getrlimit(RLIMIT_AS, &space);
+    if (space.rlim_cur != RLIM_INFINITY) {
+        sim_limit_reached("out of memory: the system allows %ju MiB. Raise that with `ulimit -v`",
+                          (uintmax_t)space.rlim_cur >> 20);
+    }
+    sim_limit_reached("out of memory");
 }
 
 void *sim_must_alloc(size_t size) { return sim_must(malloc(size > 0 ? size : 1)); }

@@ -6,10 +6,12 @@
 #include "sim/cli/pages.h"
 #include "sim/scenario/diagnostics.h"
 #include "sim/base/limit.h"
+#include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/os/launcher.h"
 #include "sim/os/own_files.h"
 
+#include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -183,6 +185,7 @@ int cli_main(int argc, char **argv) {
     }
     if (!is_internal) {
         sim_launcher_note();
+        json_set_alloc_funcs(sim_must_alloc, free); /* else Jansson blames the input */
     }
     int status = command->run(&cli, argc - 1, argv + 1);
     /* A full disk or a closed pipe must not look like success. */

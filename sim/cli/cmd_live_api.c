@@ -1,6 +1,7 @@
 /* `waggle live-api`: one run whose management API answers over HTTP. The socket is opened here, so
  * that clients may come at once; who serves it is the worker that runs the scenario. */
 #include "sim/cli/cmd_run.h"
+#include "sim/base/memory.h"
 #include "sim/cli/live/channel.h"
 #include "sim/cli/live/live_session.h"
 #include "sim/os/http_door.h"
@@ -239,7 +240,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
     struct cli_selection selection = {0};
     int status;
     if (arguments == NULL) {
-        abort();
+        sim_out_of_memory();
     }
     cli_run_defaults(&arguments->run);
     arguments->host = "127.0.0.1";

@@ -189,7 +189,7 @@ char *sim_refusals_explain(const struct sim_refusals *refusals,
         print_stream(&refusals->streams[index], t0, out);
     }
     if (fclose(out) != 0) {
-        abort();
+        sim_out_of_memory();
     }
     return text;
 }

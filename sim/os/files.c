@@ -25,7 +25,7 @@ char *cli_text(const char *format, ...) {
     int len = vasprintf(&text, format, args);
     va_end(args);
     if (len < 0) {
-        abort();
+        sim_out_of_memory();
     }
     return text;
 }

@@ -32,7 +32,7 @@ static ssize_t read_packed(void *ctx, char *out, size_t most) {
         }
         if (!packed->in_member &&
             late.inflateInit2_(stream, WITH_GZIP_HEADER, ZLIB_VERSION, sizeof *stream) != Z_OK) {
-            abort();
+            sim_out_of_memory();
         }
         int status = late.inflate(stream, Z_NO_FLUSH);
         packed->in_member = status == Z_OK;

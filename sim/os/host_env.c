@@ -2,17 +2,13 @@
 #include "sim/os/host_env.h"
 
 #include "sim/base/exit_codes.h"
+#include "sim/base/memory.h"
 
 #include <stdlib.h>
 
 static void *host_alloc(struct wg_env *env, size_t size) {
     (void)env;
-    void *ptr = malloc(size == 0 ? 1 : size);
-    if (ptr == NULL) {
-        fputs("waggle: out of memory\n", stderr);
-        exit(CLI_INTERNAL);
-    }
-    return ptr;
+    return sim_must_alloc(size);
 }
 
 static void host_free(struct wg_env *env, void *ptr, size_t size) {

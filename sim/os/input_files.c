@@ -56,7 +56,7 @@ static void add(const struct stat *info, const char *path) {
                             .next = list};
     list = input;
     if (tsearch(input, &tree, compare_inputs) == NULL) {
-        abort();
+        sim_out_of_memory();
     }
 }
 
@@ -86,7 +86,7 @@ static char *descend(char *path, const char *name) {
         return path;
     }
     if (asprintf(&joined, "%s/%s", path, name) < 0) {
-        abort();
+        sim_out_of_memory();
     }
     free(path);
     char *real = realpath(joined, NULL);

@@ -57,5 +57,7 @@ extern struct late late;
 bool late_load(const char **ret_why);
 bool late_load_zstd(void);
 bool late_load_zlib(void);
+/* The library, or NULL if it is not installed. Ends the program if there is no memory for it. */
+void *late_open(const char *name);
 
 #endif

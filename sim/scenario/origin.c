@@ -210,7 +210,7 @@ char *sim_copy_path(struct sim_copy *copy, const char *path) {
     char *up = way_up(copy, here), *down = sim_path_relative(clean, here), *whole;
     bool is_here = strcmp(down, ".") == 0;
     if (asprintf(&whole, "%s%s%s", up, is_here ? "" : "/", is_here ? "" : down) < 0) {
-        abort();
+        sim_out_of_memory();
     }
     copy->has_relative_paths = true;
     free(down);

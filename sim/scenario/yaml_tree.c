@@ -268,6 +268,9 @@ static void parse_events(struct builder *builder, yaml_parser_t *parser) {
     while (!end && !builder->stop) {
         yaml_event_t event;
         if (!yaml_parser_parse(parser, &event)) {
+            if (parser->error == YAML_MEMORY_ERROR) {
+                sim_out_of_memory();
+            }
             complain_syntax(builder, parser);
             return;
         }
@@ -293,7 +296,7 @@ bool sim_yaml_parse(struct sim_diagnostics *diagnostics, struct sim_yaml_tree *r
     }
     yaml_parser_t parser;
     if (!yaml_parser_initialize(&parser)) {
-        abort();
+        sim_out_of_memory();
     }
     yaml_parser_set_input_string(&parser, (const unsigned char *)diagnostics->source,
                                  diagnostics->source_len);

@@ -19,7 +19,7 @@ struct cli_selection cli_plan_selection(const json_t *plan) {
         const char *name = json_string_value(json_object_get(json_array_get(list, i), "name"));
         struct sim_scenario *scenario = calloc(1, sizeof *scenario);
         if (selection.scenarios == NULL || scenario == NULL) {
-            abort();
+            sim_out_of_memory();
         }
         scenario->name = cli_text("%s", name);
         scenario->path = cli_text("scenarios/%s.yaml", name); /* for runs that nobody made */

@@ -118,7 +118,7 @@ json_t *cli_plan_new(const struct cli_run_arguments *arguments,
                              (json_int_t)arguments->shards, "options", options_of(arguments),
                              "scenarios", scenarios);
     if (plan == NULL || json_array_size(scenarios) != selection->count) {
-        abort();
+        sim_out_of_memory();
     }
     cli_plan_set_requirements(plan, arguments);
     if (selection->variation != NULL) {

@@ -26,13 +26,13 @@
 
 static void set(json_t *object, const char *key, json_t *value) {
     if (json_object_set_new(object, key, sim_must(value)) != 0) {
-        abort();
+        sim_out_of_memory();
     }
 }
 
 static void add(json_t *array, json_t *value) {
     if (json_array_append_new(array, sim_must(value)) != 0) {
-        abort();
+        sim_out_of_memory();
     }
 }
 

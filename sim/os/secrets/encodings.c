@@ -173,7 +173,7 @@ char *sim_encode(const char *value, uint32_t encoding) {
         write_base64(value, (encoding - FIRST_BASE64) % 3, encoding - FIRST_BASE64 >= 3, out);
     }
     if (fclose(out) != 0) {
-        abort();
+        sim_out_of_memory();
     }
     return text;
 }

@@ -257,7 +257,7 @@ char *sim_process_text(const struct sim_process *process) {
     put_list(&process->steps, out);
     fputs(" }", out);
     if (fclose(out) != 0) {
-        abort();
+        sim_out_of_memory();
     }
     return text;
 }

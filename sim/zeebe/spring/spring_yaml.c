@@ -200,7 +200,7 @@ static json_t *value_of(struct reading *reading, int number, uint32_t depth) {
 
 static int must(int result) {
     if (result == 0) {
-        abort();
+        sim_out_of_memory();
     }
     return result;
 }
@@ -253,6 +253,7 @@ static bool next_event(struct reading *reading, yaml_event_t *event) {
         reading->line = event->start_mark.line;
         return event->type != YAML_NO_EVENT;
     }
+    must(parser->error != YAML_MEMORY_ERROR);
     reading->problem = parser->problem != NULL ? parser->problem : "not valid YAML";
     reading->line = parser->problem_mark.line;
     for (size_t i = 0; i < parser->problem_offset && i < reading->len; i++) {
@@ -280,6 +281,7 @@ static int node_of(struct reading *reading, const yaml_event_t *event) {
     yaml_document_t *document = &reading->document;
     const yaml_char_t *anchor;
     int number;
+    errno = 0;
     switch (event->type) {
     case YAML_ALIAS_EVENT:
         number = (int)json_integer_value(
@@ -304,6 +306,7 @@ static int node_of(struct reading *reading, const yaml_event_t *event) {
         return 0;
     }
     if (number == 0) {
+        must(errno != ENOMEM);
         reading->problem = "not valid UTF-8";
         return 0;
     }

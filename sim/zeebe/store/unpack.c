@@ -47,7 +47,7 @@ static struct wg_unpack *begin(struct wg_bytes name) {
         good = late.inflateInit2_(&unpack->zlib, window, ZLIB_VERSION, sizeof unpack->zlib) == Z_OK;
     }
     if (!good) {
-        abort(); /* out of memory */
+        sim_out_of_memory();
     }
     return unpack;
 }

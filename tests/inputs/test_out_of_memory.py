@@ -1,0 +1,66 @@
+"""Under any `ulimit -v`, a command either works or names the memory as the cause."""
+
+import json
+from pathlib import Path
+
+import large_models
+import memory_cap
+import pytest
+
+pytestmark = pytest.mark.usefixtures("only_the_summary")
+
+RECORD = {
+    "partitionId": 1,
+    "position": 1,
+    "key": 7,
+    "timestamp": 1_700_000_000_000,
+    "sourceRecordPosition": -1,
+    "recordType": "EVENT",
+    "valueType": "VARIABLE",
+    "intent": "CREATED",
+    "brokerVersion": "8.6.0",
+    "value": {"name": "order", "value": json.dumps("x" * 3_000_000)},
+}
+SCENARIO = {
+    "apiVersion": "waggle/v1alpha1",
+    "name": "s",
+    "cluster": {"brokers": 1, "replicationFactor": 1},
+    "workload": [{"process": "one-task", "rate": "20/s", "until": "3s"}],
+    "exporters": [{"id": "archive", "type": "recorder"}],
+    "verify": "brief",
+}
+VALUES = {"zeebe": {"clusterSize": "3"}, "other": {f"key{i}": i for i in range(30_000)}}
+FILES = {
+    "s.yaml": lambda: json.dumps(SCENARIO),
+    "large.bpmn": lambda: large_models.diagram(2 << 20),
+    "record.json": lambda: json.dumps(RECORD),
+    "log.json": lambda: json.dumps({"index": 1, "term": 1, "entries": [RECORD]}),
+    "values.yaml": lambda: json.dumps(VALUES, indent=1),
+}
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        "run s.yaml --seed 1",
+        "check large.bpmn",
+        "test ndjson --only steady",
+        "audit record.json",
+        "record encode record.json",
+        "journal import log.json journal{mib} --segment-bytes 8000000",
+        "init new{mib}.yaml --from values.yaml",
+    ],
+)
+def test_too_little_memory_is_not_blamed_on_the_input(waggle, command):
+    for name in FILES.keys() & command.split():
+        Path(name).write_text(FILES[name]())
+    failures = 0
+    for mib in range(16, 400, 4):
+        words = command.format(mib=mib).split()
+        done = waggle(*words, code=(0, 2, 3), preexec_fn=memory_cap.of(mib))
+        if done.returncode == 0:
+            break
+        said = done.stdout + done.stderr
+        assert " memory" in said and "PASSED" not in said and "FAILED" not in said, (mib, said)
+        failures += 1
+    assert done.returncode == 0 and failures > 0

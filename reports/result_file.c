@@ -17,6 +17,7 @@
 #include <sys/stat.h>
 
 #define PATH_ROOM 4096
+#define GAPS_MAX 8u
 #define NO_MEMORY "there is not enough memory to read it"
 
 static bool fail(char *message, size_t size, const char *path, const char *what) {
@@ -65,10 +66,12 @@ struct reader {
     bool offloads;
     struct wg_cursor cursor;
     size_t capacity; /* of file->runs */
-    /* The JSON value that is being read, from its first line on. The entries of `runs` that were
-     * taken out have left a gap at `gap_at`, in which there were `gap_lines` line breaks. */
-    struct text value;
-    size_t first_line, gap_at, gap_lines;
+    struct text value; /* the JSON value that is being read, without the entries that were cut */
+    size_t first_line; /* of that value */
+    struct gap {
+        size_t at, lines; /* its place in `value`, and the line breaks that were in it */
+    } gaps[GAPS_MAX];
+    size_t gap_count;
 };
 
 static bool add_run(struct reader *reader, const json_t *object) {
@@ -120,12 +123,13 @@ static bool take_object(struct reader *reader, const json_t *root) {
     return true;
 }
 
-/* Parses the entries of the array one by one, and cuts each out of `value` together with the comma
+/* Parses the entries of an array one by one, and cuts each out of `value` together with the comma
  * after it. The last entry stays there, and so does a wrong one with all that follow it. */
-static bool take_entries(struct reader *reader) {
+static bool cut_entries(struct reader *reader, bool are_runs) {
     struct wg_cursor *cursor = &reader->cursor;
     uint64_t line = cursor->line;
-    size_t start = reader->gap_at = wg_cursor_kept(cursor);
+    struct gap *gap = &reader->gaps[reader->gap_count++];
+    *gap = (struct gap){.at = wg_cursor_kept(cursor)};
     bool is_cutting = true;
     if (wg_cursor_take(cursor, ']')) {
         return true;
@@ -136,38 +140,55 @@ static bool take_entries(struct reader *reader) {
         }
         /* Without the entry before it, a surplus comma would go unnoticed. */
         is_cutting = is_cutting && wg_cursor_next(cursor) == '{' && cursor->keep != NULL;
-        size_t end = wg_cursor_kept(cursor);
-        json_t *entry = is_cutting ? json_loadb(reader->value.ptr + start, end - start,
-                                                JSON_REJECT_DUPLICATES | JSON_DISABLE_EOF_CHECK,
-                                                NULL)
-                                   : NULL;
-        is_cutting = entry != NULL && add_run(reader, entry);
+        size_t len = wg_cursor_kept(cursor) - gap->at;
+        json_t *entry = is_cutting
+                            ? json_loadb(reader->value.ptr + gap->at, len,
+                                         JSON_REJECT_DUPLICATES | JSON_DISABLE_EOF_CHECK, NULL)
+                            : NULL;
+        is_cutting = entry != NULL && (!are_runs || add_run(reader, entry));
         json_decref(entry);
         if (is_cutting) {
-            reader->value.len = start;
-            reader->gap_lines = cursor->line - line;
+            reader->value.len = gap->at;
+            gap->lines = cursor->line - line;
         }
     }
     return false;
 }
 
-/* Passes the first value of the file, and takes its runs if it is the object of results.json. */
-static bool pass_first_value(struct reader *reader) {
+/* The arrays of results.json that grow with a sweep. Nothing reads those other than `runs`. */
+static bool is_long_list(text_view name) {
+    return text_is(name, "runs") || text_is(name, "summary") || text_is(name, "rows");
+}
+
+/* Passes a value. If it is the object of results.json, its runs are taken on the way. */
+static bool pass_and_cut(struct reader *reader, bool is_root) {
     struct wg_cursor *cursor = &reader->cursor;
     if (!wg_cursor_take(cursor, '{')) {
         return wg_cursor_skip_value(cursor);
     }
     bool good = true;
     for (bool is_first = true; good && !wg_cursor_take(cursor, '}'); is_first = false) {
-        struct wg_cursor_word name;
-        good = (is_first || wg_cursor_take(cursor, ',')) && wg_cursor_word(cursor, &name);
-        bool has_runs =
-            good && reader->gap_at == 0 && text_is((text_view){name.text, name.len}, "runs");
-        good = good && wg_cursor_take(cursor, ':') &&
-               (has_runs && wg_cursor_take(cursor, '[') ? take_entries(reader)
-                                                        : wg_cursor_skip_value(cursor));
+        struct wg_cursor_word word;
+        if (!(is_first || wg_cursor_take(cursor, ',')) || !wg_cursor_word(cursor, &word)) {
+            return false;
+        }
+        text_view name = {word.text, word.len};
+        bool are_runs = is_root && text_is(name, "runs");
+        bool may_cut = is_long_list(name) && reader->gap_count < GAPS_MAX;
+        good = wg_cursor_take(cursor, ':') &&
+               (may_cut && wg_cursor_take(cursor, '[') ? cut_entries(reader, are_runs)
+                : is_root                              ? pass_and_cut(reader, false)
+                                                       : wg_cursor_skip_value(cursor));
     }
     return good;
+}
+
+static size_t line_of_error(const struct reader *reader, const json_error_t *error) {
+    size_t line = reader->first_line - 1 + (size_t)error->line;
+    for (size_t i = 0; i < reader->gap_count; i++) {
+        line += (size_t)error->position > reader->gaps[i].at ? reader->gaps[i].lines : 0;
+    }
+    return line;
 }
 
 /* The cursor only finds the end of a value; Jansson judges it and words the error. NULL after a
@@ -175,9 +196,9 @@ static bool pass_first_value(struct reader *reader) {
 static json_t *next_value(struct reader *reader, bool is_first) {
     struct wg_cursor *cursor = &reader->cursor;
     reader->first_line = cursor->line;
-    reader->gap_at = reader->gap_lines = 0;
+    reader->gap_count = 0;
     wg_cursor_keep(cursor, &reader->value);
-    bool is_whole = is_first ? pass_first_value(reader) : wg_cursor_skip_value(cursor);
+    bool is_whole = is_first ? pass_and_cut(reader, true) : wg_cursor_skip_value(cursor);
     if (!is_whole) { /* Jansson needs the rest of the wrong token */
         wg_cursor_fill(cursor);
         cursor->at = cursor->end;
@@ -192,9 +213,7 @@ static json_t *next_value(struct reader *reader, bool is_first) {
     json_t *value =
         json_loadb(reader->value.ptr, reader->value.len, JSON_REJECT_DUPLICATES, &error);
     if (value == NULL) {
-        size_t skipped = (size_t)error.position > reader->gap_at ? reader->gap_lines : 0;
-        fail_at(reader, reader->first_line - 1 + (size_t)error.line + skipped,
-                wg_json_problem(&error));
+        fail_at(reader, line_of_error(reader, &error), wg_json_problem(&error));
     }
     return value;
 }
@@ -229,6 +248,9 @@ static bool read_source(struct reader *reader, struct wg_byte_source source) {
                 (file->runs != NULL || fail_reading(reader, "it contains no runs")) &&
                 (wg_result_file_sort(file) ||
                  fail_reading(reader, "the same scenario and seed occur twice"));
+    for (uint32_t i = 0; good && reader->offloads && i < file->run_count; i++) {
+        wg_run_offload(&file->runs[i]); /* in their new order */
+    }
     if (!good) {
         wg_result_file_done(file);
     } else if (file->version == NULL) {

@@ -20,8 +20,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The heap blocks of a result, each after those that it points to. */
+/* The blocks of a result, each after those that it points to. */
 struct owned {
+    bool is_only_heap; /* what an offloaded block points to is offloaded too */
     struct owned_block {
         void *member; /* the address of the pointer to it */
         void *block;
@@ -30,15 +31,14 @@ struct owned {
     size_t count, capacity, bytes;
 };
 
-/* What an offloaded block points to is offloaded too. */
-static bool is_on_heap(const void *block) {
-    return block != NULL && !sim_is_offloaded(block);
+static bool is_listed(const struct owned *owned, const void *block) {
+    return block != NULL && !(owned->is_only_heap && sim_is_offloaded(block));
 }
 
 static void own(struct owned *owned, void *member, size_t size, size_t alignment) {
     void *block;
     memcpy((void *)&block, member, sizeof block);
-    if (is_on_heap(block)) {
+    if (is_listed(owned, block)) {
         size_t offset = (owned->bytes + alignment - 1) / alignment * alignment;
         owned->all =
             sim_must_grow(owned->all, &owned->capacity, owned->count + 1, sizeof *owned->all);
@@ -48,13 +48,13 @@ static void own(struct owned *owned, void *member, size_t size, size_t alignment
 }
 
 #define OWN_TEXT(text)                                                                             \
-    own(owned, (void *)&(text), is_on_heap(text) ? strlen(text) + 1 : 0, sizeof(char))
+    own(owned, (void *)&(text), is_listed(owned, text) ? strlen(text) + 1 : 0, sizeof(char))
 #define OWN_ARRAY(array, count)                                                                    \
     own(owned, (void *)&(array), (count) * sizeof *(array), sizeof(uint64_t))
 /* Runs its body for each element, and then adds the array itself. */
 #define OWN_EACH(array, count, ...)                                                                \
     do {                                                                                           \
-        for (uint32_t i = 0, end = is_on_heap(array) ? (count) : 0; i < end; i++) {                \
+        for (uint32_t i = 0, end = is_listed(owned, array) ? (count) : 0; i < end; i++) {          \
             __typeof__(array) each = &(array)[i];                                                  \
             __VA_ARGS__;                                                                           \
         }                                                                                          \
@@ -138,7 +138,7 @@ static void own_availability(struct owned *owned, struct wg_availability *availa
 }
 
 static void own_accounting(struct owned *owned, struct wg_run_result *run) {
-    uint32_t count = is_on_heap(run->accounting) ? run->accounting->count : 0;
+    uint32_t count = is_listed(owned, run->accounting) ? run->accounting->count : 0;
     for (uint32_t i = 0; i < count; i++) {
         OWN_TEXT(run->accounting->accounts[i].exporter);
     }
@@ -166,8 +166,8 @@ static void own_counters(struct owned *owned, struct wg_run_result *run) {
     OWN_ARRAY(run->judged, run->judged_count);
 }
 
-static struct owned owned_by(struct wg_run_result *run) {
-    struct owned owned = {0};
+static struct owned owned_by(struct wg_run_result *run, bool is_only_heap) {
+    struct owned owned = {.is_only_heap = is_only_heap};
     own_checks(&owned, run);
     own_events(&owned, run);
     own_figures(&owned, run);
@@ -177,13 +177,13 @@ static struct owned owned_by(struct wg_run_result *run) {
 
 static void free_owned(struct owned *owned) {
     for (size_t i = 0; i < owned->count; i++) {
-        free(owned->all[i].block);
+        sim_offload_free(owned->all[i].block);
     }
     free(owned->all);
 }
 
 void wg_run_result_done(struct wg_run_result *result) {
-    struct owned owned = owned_by(result);
+    struct owned owned = owned_by(result, true);
     free_owned(&owned);
     free(result->scenario);
     free(result->scenario_path);
@@ -193,24 +193,40 @@ void wg_run_result_done(struct wg_run_result *result) {
     memset(result, 0, sizeof *result);
 }
 
-/* A block is copied after its pointers have been redirected. */
-static bool move_owned(const struct owned *owned, char *target) {
+static void point_at(void *member, const char *target) {
+    memcpy(member, (const void *)&target, sizeof target);
+}
+
+/* Changes the run only if the copy was written. */
+static bool move_owned(const struct owned *owned, const char *target) {
     char *copy = sim_must_zeros(owned->bytes + 1);
-    for (const struct owned_block *each = owned->all; each < owned->all + owned->count; each++) {
-        char *moved = target + each->offset;
-        memcpy(copy + each->offset, each->block, each->size);
-        memcpy(each->member, (const void *)&moved, sizeof moved);
+    size_t *orphans = sim_must_alloc(owned->count * sizeof *orphans); /* their parents come later */
+    size_t orphan_count = 0;
+    for (size_t i = 0; i < owned->count; i++) {
+        const struct owned_block *parent = &owned->all[i];
+        memcpy(copy + parent->offset, parent->block, parent->size);
+        for (; orphan_count > 0; orphan_count--) {
+            const struct owned_block *child = &owned->all[orphans[orphan_count - 1]];
+            size_t at = (uintptr_t)child->member - (uintptr_t)parent->block;
+            if (at >= parent->size) {
+                break;
+            }
+            point_at(copy + parent->offset + at, target + child->offset);
+        }
+        orphans[orphan_count++] = i;
     }
     bool is_written = sim_offload_write(copy, owned->bytes + 1);
-    for (size_t i = 0; !is_written && i < owned->count; i++) {
-        memcpy(owned->all[i].member, (const void *)&owned->all[i].block, sizeof(void *));
+    for (size_t i = 0; is_written && i < orphan_count; i++) { /* members of the run itself */
+        point_at(owned->all[orphans[i]].member, target + owned->all[orphans[i]].offset);
     }
+    free(orphans);
     free(copy);
     return is_written;
 }
 
 void wg_run_offload(struct wg_run_result *run) {
-    struct owned owned = owned_by(run);
+    wg_run_read(run);
+    struct owned owned = owned_by(run, false);
     /* One more byte, so that an empty array at the end lies in the file too. */
     char *target = owned.count == 0 ? NULL : sim_offload_reserve(owned.bytes + 1);
     if (target == NULL || !move_owned(&owned, target)) {

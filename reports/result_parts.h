@@ -7,16 +7,16 @@
 #include "sim/base/offload.h"
 
 /* Makes its parts read-only, apart from `scenario`, `scenario_path`, `replay`, `sink_tables` and
- * `why`. To change another one, replace it with a copy. It may be called again after that. */
+ * `why`. To change another one, replace it with a copy.
+ *
+ * Each call moves the parts to the end of the file. Call it again for runs that have been sorted:
+ * reports pass over them hundreds of times, and every jump in the file costs a page fault. */
 void wg_run_offload(struct wg_run_result *run);
 
 /* Returns the run. A loop that reads the parts of many runs must pass each through this function,
  * or else all of them return to memory. */
 static inline const struct wg_run_result *wg_run_read(const struct wg_run_result *run) {
     sim_offload_touch(run->counters != NULL ? (const void *)run->counters : run->violations);
-    if (run->evidence != NULL) {
-        sim_offload_touch(run->evidence);
-    }
     return run;
 }
 

@@ -251,7 +251,6 @@ static void contrast_with_passed(const struct cli_sweep *sweep, struct cli_job *
     enum { COMPARED = 4, SEARCHED = 200 };
     uint32_t compared = 0;
     struct wg_evidence **evidence = &failed->result.evidence;
-    bool is_offloaded = sim_is_offloaded(*evidence);
     for (uint32_t i = 0; i < sweep->job_count && i < SEARCHED && compared < COMPARED; i++) {
         const struct cli_job *other = &sweep->jobs[i];
         if (other->scenario == failed->scenario && other->result.verdict == WG_PASSED) {
@@ -262,7 +261,7 @@ static void contrast_with_passed(const struct cli_sweep *sweep, struct cli_job *
             compared++;
         }
     }
-    if (is_offloaded) {
+    if (compared > 0) {
         wg_run_offload(&failed->result);
     }
 }

@@ -2,6 +2,7 @@
  * on the other, so that every split gives the same results. */
 #include "sim/sweep/sweep_jobs.h"
 
+#include "reports/result_parts.h"
 #include "sim/base/fnv.h"
 #include "sim/base/memory.h"
 #include "sim/scenario/scenario_load.h"
@@ -262,6 +263,7 @@ static void collect_range(struct cli_planned *planned, struct range range,
         struct cli_job *job = &sweep->jobs[sweep->job_count++];
         *job = *job_of(planned, entry);
         entry->job = NULL;
+        wg_run_offload(&job->result); /* runs end, and shards list them, in another order */
         last_skipped = is_skipped ? job : last_skipped;
     }
 }

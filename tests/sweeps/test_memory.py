@@ -35,6 +35,22 @@ def test_ten_times_the_seeds_need_little_more_memory(partitions, exporters, keys
     assert {name: (few[name], peak) for name, peak in many.items() if peak > few[name] + 3} == {}
 
 
+@pytest.mark.slow
+def test_shards_are_read_in_the_order_of_the_file(waggle):
+    """Their runs interleave. Without a second move, each of hundreds of passes would jump."""
+    file = write_scenario(8, RECORDERS[:2])
+    waggle("run", file, "--seeds", 100, "--out", "whole")
+    for shard in range(1, 21):
+        waggle("run", file, "--seeds", 100, "--shard", f"{shard}/20", "--out", f"shards/{shard}")
+
+    def page_faults(source):
+        before = resource.getrusage(resource.RUSAGE_CHILDREN).ru_minflt
+        waggle("merge", source, "--out", "merged")
+        return resource.getrusage(resource.RUSAGE_CHILDREN).ru_minflt - before
+
+    assert page_faults("shards") < 1.3 * page_faults("whole")
+
+
 @pytest.fixture
 def results(waggle):
     waggle("run", write_scenario(), "--seeds", 12, "--out", "out")
@@ -81,6 +97,14 @@ def test_damage_is_named_with_its_line(waggle, results, damage):
     line = before.count("\n") + 1
     said = waggle("report", "damaged.json", code=2).stderr
     assert f"damaged.json:{line}: {problem}" in said
+
+
+def test_damage_after_several_long_lists_is_named_with_its_line(waggle, results):
+    printed = waggle("merge", "out", "--out", "merged", "--format", "json").stdout
+    before, _, after = printed.rpartition('"wall_ns"')
+    Path("damaged.json").write_text(f'{before}"seed"{after}')
+    line = before.count("\n") + 1
+    assert f":{line}: duplicate object key" in waggle("report", "damaged.json", code=2).stderr
 
 
 def test_a_wrong_run_and_a_cut_are_named(waggle, results):

@@ -18,7 +18,6 @@
 
 #define PATH_ROOM 4096
 #define GAPS_MAX 8u
-#define NO_MEMORY "there is not enough memory to read it"
 
 static bool fail(char *message, size_t size, const char *path, const char *what) {
     snprintf(message, size, "%s: %s", path, what);
@@ -284,26 +283,11 @@ struct stream {
     char *line;
     size_t line_room;
     text_view rest; /* of that line */
-    struct text *value;
     int error;
 };
 
-/* The cursor would end the program if the text that it keeps could not grow. */
-static bool make_room_for_windows(struct text *value, size_t window) {
-    size_t needed = value->len + 2 * (window + WG_CURSOR_AHEAD);
-    char *grown = needed > value->capacity ? realloc(value->ptr, 2 * needed) : NULL;
-    if (grown != NULL) {
-        *value = (struct text){grown, value->len, 2 * needed};
-    }
-    return needed <= value->capacity;
-}
-
 static size_t read_stream(void *ctx, char *out, size_t most) {
     struct stream *stream = ctx;
-    if (!make_room_for_windows(stream->value, most)) {
-        stream->error = ENOMEM;
-        return 0;
-    }
     if (stream->has_whole_lines && stream->rest.len == 0) {
         ssize_t len = getline(&stream->line, &stream->line_room, stream->in);
         bool is_whole = len > 0 && stream->line[len - 1] == '\n';
@@ -325,12 +309,11 @@ static bool read_open_file(struct reader *reader, FILE *file, bool has_whole_lin
         return fail_at(reader, 1, problem);
     }
     struct stream stream = {.in = sim_utf8_stream(file, head, head_len, NULL),
-                            .has_whole_lines = has_whole_lines,
-                            .value = &reader->value};
+                            .has_whole_lines = has_whole_lines};
     bool good = read_source(reader, (struct wg_byte_source){read_stream, &stream});
     if (stream.error != 0) {
         wg_result_file_done(reader->file);
-        good = fail_reading(reader, stream.error == ENOMEM ? NO_MEMORY : strerror(stream.error));
+        good = fail_reading(reader, strerror(stream.error));
     }
     free(stream.line);
     fclose(stream.in);

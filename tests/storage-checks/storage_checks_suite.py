@@ -431,6 +431,12 @@ class Content(Case):
         sink = {"contents": r"printf '\357\273\277'; " + DOCUMENTS}
         self.passes({"design": "keys"}, sink, "sink.documentsCompared")
 
+    def test_listing_in_utf16_needs_its_mark(self):
+        listing = f"({DOCUMENTS}) | iconv -f UTF-8 -t "
+        self.passes({"design": "keys"}, {"contents": listing + "UTF-16"}, "sink.documentsCompared")
+        self.play({"design": "keys"}, {"contents": listing + "UTF-16LE"}, code=4)
+        self.assertIn("UTF-16 without a byte-order mark", " ".join(self.said.split()))
+
     @pytest.mark.slow
     def test_deliberate_change(self):
         self.fails(

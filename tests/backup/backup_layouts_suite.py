@@ -251,8 +251,7 @@ class DamageTest(BackupTest):
             output = self.waggle(*command, expect=2, preexec_fn=small_files, **FOLDER)
             self.assertRegex(output, r"\Awaggle: verification stopped: .*TMPDIR.*\n\Z")
 
-    def test_a_tmpfs_that_fills_up_while_a_file_is_read(self):
-        """Zeros are stored as holes, for which a tmpfs needs space only when they are read."""
+    def test_a_tmpfs_that_fills_up_while_a_file_is_fetched(self):
         mount = ["unshare", "-rm", "sh", "-c", 'mount -t tmpfs -o size=64k none "$0" && exec "$@"']
         mount.append(str(self.folder / "tmp"))
         (self.folder / "tmp").mkdir()
@@ -262,7 +261,7 @@ class DamageTest(BackupTest):
             self.skipTest("platform: user namespaces are not permitted")
         self.back_up()
         self.add_snapshot(0)
-        self.write("store/contents/2/7/0/snapshot/CURRENT", bytes(1 << 20))
+        self.write("store/contents/2/7/0/snapshot/CURRENT", b"x" * (1 << 20))
         command = [*mount, "env", "TMPDIR=tmp", WAGGLE, "backup", "verify", "--store", "store"]
         for damaged in (False, True):
             if damaged:

@@ -80,6 +80,12 @@ def test_thousands_of_children_are_terminated(waggle, how):
     assert run["records"]["committed"] > 5000 * (5 + 4)
 
 
+def test_capacity_keeps_the_size_of_a_large_disk(waggle):
+    cluster = {"brokers": 1, "replicationFactor": 1, "disk": {"size": "64TiB"}}
+    said = waggle("capacity", write(cluster=cluster)).stdout
+    assert "The 64.0 TiB disks are large enough" in said
+
+
 def test_a_fault_and_an_expectation_may_name_many_tebibytes(waggle):
     disk = {"size": "64TiB", "freeSpace": {"processing": "16TiB"}}
     scenario = write(

@@ -93,6 +93,11 @@ def test_a_large_file_runs_without_a_scenario(waggle):
     waggle("run", "--bpmn", "large.bpmn", "--seed", 1)
 
 
+def test_the_card_takes_a_large_file_as_its_workload(card):
+    Path("large.bpmn").write_text(large_models.diagram(LIMIT))
+    card("ndjson", "--workload", "large.bpmn", "--only", "steady", code=0)
+
+
 @pytest.mark.parametrize(
     "name",
     [

@@ -14,11 +14,19 @@ static struct {
 
 static text_view view_or_none(const char *text) { return text != NULL ? text_of(text) : TEXT_NONE; }
 
+/* The last cell of a line is often most of it, and needs no copy of its own. */
+static bool ends_line(text_view value, text_view line) {
+    return value.len > 0 && value.len <= line.len &&
+           memcmp(value.ptr, line.ptr + line.len - value.len, value.len) == 0;
+}
+
 static size_t bytes_of_row(struct sim_row_head head, const struct sim_db_cell *cells,
                            size_t count) {
-    size_t bytes = strlen(head.table) + strlen(head.kind) + view_or_none(head.line).len + 3;
+    text_view line = view_or_none(head.line);
+    size_t bytes = strlen(head.table) + strlen(head.kind) + line.len + 3;
     for (size_t i = 0; i < count; i++) {
-        bytes += strlen(cells[i].name) + cells[i].value.len + 2;
+        bytes += strlen(cells[i].name) + 1;
+        bytes += ends_line(cells[i].value, line) ? 0 : cells[i].value.len + 1;
         bytes += cells[i].generated != NULL ? strlen(cells[i].generated) + 1 : 0;
     }
     return sizeof(struct sim_row) + count * sizeof *cells + bytes;
@@ -49,11 +57,14 @@ static struct sim_row *new_row(struct sim_row_head head, const struct sim_db_cel
     *row = (struct sim_row){.head.flags = head.flags, .count = count};
     row->head.table = place(&free_space, text_of(head.table));
     row->head.kind = place(&free_space, text_of(head.kind));
-    row->head.line = place(&free_space, view_or_none(head.line));
+    text_view line = view_or_none(head.line);
+    row->head.line = place(&free_space, line);
     for (size_t i = 0; i < count; i++) {
         row->cells[i] = cells[i];
         row->cells[i].name = place(&free_space, text_of(cells[i].name));
-        row->cells[i].value.ptr = place(&free_space, cells[i].value);
+        row->cells[i].value.ptr = ends_line(cells[i].value, line)
+                                      ? row->head.line + line.len - cells[i].value.len
+                                      : place(&free_space, cells[i].value);
         row->cells[i].generated = place(&free_space, view_or_none(cells[i].generated));
         row->hash += hash_of(&cells[i]);
     }

@@ -119,6 +119,19 @@ static void an_equal_state_needs_no_further_rows(void **state) {
     assert_int_equal(sim_row_store_bytes(), 0);
 }
 
+static void the_document_of_a_line_is_kept_once(void **state) {
+    (void)state;
+    char line[4096];
+    struct sim_rowset rows = {0};
+    int len = snprintf(line, sizeof line, "1|7|{\"text\":\"%04000d\"}", 7);
+    sim_rows_split(&rows, line, true);
+    assert_in_range(sim_row_store_bytes(), len, len + 500);
+    assert_string_equal(rows.items[0]->head.line, line);
+    assert_string_equal(rows.items[0]->cells[1].value.ptr, "7");
+    assert_string_equal(rows.items[0]->cells[2].value.ptr, line + strlen("1|7|"));
+    sim_rows_free(&rows);
+}
+
 /* Several of these have the same hash for comparisons, but are printed differently. */
 static void rows_that_differ_in_any_way_stay_apart(void **state) {
     (void)state;
@@ -148,6 +161,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {cmocka_unit_test(packed_values_equal_those_of_a_tree),
                                        cmocka_unit_test(rows_are_linked_as_their_values_are),
                                        cmocka_unit_test(an_equal_state_needs_no_further_rows),
+                                       cmocka_unit_test(the_document_of_a_line_is_kept_once),
                                        cmocka_unit_test(rows_that_differ_in_any_way_stay_apart)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -19,7 +19,7 @@ from typing import Any
 import correct_exporters as exporters
 
 Row = Callable[..., None]
-PARTS = ("rate", "bugs", "delivery", "sinks", "loops", "memory")
+PARTS = ("bugs", "delivery", "sinks", "loops", "memory")
 LEDGER = "tests/native/ledger.c"
 LIBRARIES = ["-w", "-ljansson", "-lsqlite3"]
 SQLITE = ["--database", "sqlite", "--args", 'path: "${sink.database}"']
@@ -57,7 +57,6 @@ exporters:
     sink: { service: events }
 """
 LOOP_INPUTS = 300
-RATE_INPUTS = 6000
 MOST_INPUTS = 60000
 LIBFUZZER_LIMIT_MIB = 2048
 
@@ -106,9 +105,9 @@ class Search:
 class Fuzzers(Search):
     """Waggle and the plain target, with the same compiler, optimisation and sanitizers."""
 
-    def __init__(self, folder: Path, bug: str) -> None:
-        super().__init__(folder, LEDGER, [f"-DBUG={bug}"], SQLITE)
-        sources = [str(exporters.ROOT / name) for name in (LEDGER, "bench/plain_fuzzer.c")]
+    def __init__(self, folder: Path, source: str, flags: list[str], options: list[str]) -> None:
+        super().__init__(folder, source, flags, options)
+        sources = [str(exporters.ROOT / name) for name in (source, "bench/plain_fuzzer.c")]
         flags = [*self.flags, "-O1", "-g", f"-I{exporters.ROOT}/engine/include"]
         command = ["clang", "-fsanitize=fuzzer,address,undefined", *sources, *flags, "-o", "plain"]
         subprocess.run(command, cwd=self.folder, check=True)
@@ -132,24 +131,8 @@ class Fuzzers(Search):
         return [text for text in inputs if len(text) <= 4096]
 
 
-def measure_rate(waggle: str, fuzzers: Fuzzers, seeds: range, row: Row) -> None:
-    figures = []
-    for seed in seeds:
-        seconds, result = fuzzers.passing(waggle, seed, RATE_INPUTS)
-        inputs = result["libfuzzer_runs"]
-        ours = inputs * 1000 / result["timing"]["libfuzzer_cpu_ms"]
-        alike = RATE_INPUTS / fuzzers.plain(seed, fuzzers.usual_inputs(seed), RATE_INPUTS)[0]
-        short = RATE_INPUTS / fuzzers.plain(seed, list(PLAIN_CORPUS), RATE_INPUTS)[0]
-        records = result["libfuzzer_records"] / inputs
-        figures.append((ours, inputs / seconds, records, alike, short, ours / alike * 100))
-    columns = zip(*figures, strict=True)
-    ours, whole, records, alike, short, share = map(statistics.median, columns)
-    row("waggle fuzz: libFuzzer's stage", ours, "inputs/CPU s")
-    row("waggle fuzz: with the cluster's stage", whole, "inputs/CPU s")
-    row("waggle fuzz: export calls", records, "per input")
-    row("plain target, from the same records", alike, "inputs/CPU s")
-    row("plain target, from its own two short records", short, "inputs/CPU s")
-    row("libFuzzer's stage against the same records", share, "%", 50)
+def ledger_fuzzers(folder: Path, bug: str) -> Fuzzers:
+    return Fuzzers(folder, LEDGER, [f"-DBUG={bug}"], SQLITE)
 
 
 def has_line(finding: dict[str, Any], bug: str) -> bool:
@@ -244,13 +227,11 @@ def measure(programs: dict[str, str], row: Row, parts: list[str], is_quick: bool
     """An older program takes the place of the plain target."""
     seeds = range(1, 2 if is_quick else 6)
     waggle, has_older = programs["this"], "older" in programs
-    parts = parts or [part for part in PARTS[:-1] if part != "rate" or not has_older]
+    parts = parts or list(PARTS[:-1])
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
-        if "rate" in parts:
-            measure_rate(waggle, Fuzzers(folder, "none"), seeds, row)
         for bug in CPU_LIMITS if "bugs" in parts else ():
-            fuzzers = Fuzzers(folder, bug)
+            fuzzers = ledger_fuzzers(folder, bug)
             measure_bug(programs, fuzzers, bug, seeds, row)
             if bug != "early" and not has_older:  # the plain target cannot judge that
                 measure_plain_bug(fuzzers, bug, seeds, row)
@@ -261,6 +242,6 @@ def measure(programs: dict[str, str], row: Row, parts: list[str], is_quick: bool
         for loop in LOOPS if "loops" in parts else ():
             measure_loop(programs, folder, loop, row)
         if "memory" in parts:
-            _, result = Fuzzers(folder, "none").run(waggle, 1, "--time-budget", "10m")
+            _, result = ledger_fuzzers(folder, "none").run(waggle, 1, "--time-budget", "10m")
             peak = result["timing"]["libfuzzer_peak_bytes"] / 2**20
             row("libFuzzer's process in ten minutes", peak, "MiB", LIBFUZZER_LIMIT_MIB, True)

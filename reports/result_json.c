@@ -17,6 +17,7 @@
 #include "reports/verdict/untested.h"
 #include "reports/verdict/warnings.h"
 #include "sim/base/memory.h"
+#include "sim/base/offload.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -488,6 +489,7 @@ json_t *wg_run_result_to_json(const struct wg_run_result *result) {
         set(object, "situations", numbers(result->situations, result->situation_count));
         set(object, "judged", numbers(result->judged, result->judged_count));
     }
+    sim_offload_touch(result->metrics);
     set(object, "metrics", counters(result->metrics, result->metric_count));
     set_steps(object, result);
     if (result->question != NULL) {

@@ -161,6 +161,12 @@ static void own_figures(struct owned *owned, struct wg_run_result *run) {
 static void own_counters(struct owned *owned, struct wg_run_result *run) {
     OWN_EACH(run->counters, run->counter_count, OWN_TEXT(each->name));
     OWN_EACH(run->coverage, run->coverage_count, OWN_TEXT(each->name));
+}
+
+/* These are up to half of a result, and no summary reads them. They stay where they were moved
+ * first, which keeps them out of the pages that each pass maps. */
+static void own_rarely_read(struct owned *owned, struct wg_run_result *run) {
+    owned->is_only_heap = true;
     OWN_EACH(run->metrics, run->metric_count, OWN_TEXT(each->name));
     OWN_ARRAY(run->situations, run->situation_count);
     OWN_ARRAY(run->judged, run->judged_count);
@@ -172,6 +178,7 @@ static struct owned owned_by(struct wg_run_result *run, bool is_only_heap) {
     own_events(&owned, run);
     own_figures(&owned, run);
     own_counters(&owned, run);
+    own_rarely_read(&owned, run);
     return owned;
 }
 

@@ -14,7 +14,8 @@
 void wg_run_offload(struct wg_run_result *run);
 
 /* Returns the run. A loop that reads the parts of many runs must pass each through this function,
- * or else all of them return to memory. */
+ * or else all of them return to memory. `metrics`, `situations` and `judged` lie apart from the
+ * rest, and need a sim_offload_touch of their own. */
 static inline const struct wg_run_result *wg_run_read(const struct wg_run_result *run) {
     sim_offload_touch(run->counters != NULL ? (const void *)run->counters : run->violations);
     return run;

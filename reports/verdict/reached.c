@@ -47,6 +47,7 @@ static void add_fault(struct wg_reached *reached, const struct wg_result_counter
 
 void wg_reached_add(struct wg_reached *reached, struct wg_run_result *run) {
     wg_run_read(run);
+    sim_offload_touch(run->situations);
     for (uint32_t i = 0; i < run->counter_count; i++) {
         add_fault(reached, &run->counters[i]);
     }

@@ -62,6 +62,11 @@ static bool parse_one(const struct cli_command *command, const char *first_word,
         }
         value = argv[++*i];
     }
+    /* Workers get the paths of scenarios as lines, and so do the lists of Waggle's own files. */
+    if (value != NULL && strcmp(option->argument, "DIR") == 0 && strchr(value, '\n') != NULL) {
+        cli_usage_error("--%s: the path has a line break", option->name);
+        return false;
+    }
     if (strcmp(option->name, "verbose") == 0) {
         sim_set_verbose();
         return true;

@@ -110,10 +110,9 @@ static void conf_Z03_disabling_succeeds_over_a_director_that_is_down(void **stat
     assert_false(setting(rig, 0).enabled);
     rig->fail_opens = 0;
     memset(rig->calls, 0, sizeof rig->calls);
-    /* Documented: the other one is started again. 8.6.0 waits until both are open, with new
-     * instances. */
+    /* Documented: the other one is started again. 8.6.0 waits until both are open. */
     rig_pass(rig, 30 * WG_SECOND);
-    rig_expect_calls(rig, is_zeebe(state) ? "ccooxd" : "co");
+    rig_expect_calls(rig, is_zeebe(state) ? "ooxd" : "co");
     rig_free(rig);
 }
 

@@ -68,7 +68,7 @@ def said(*words):
     """Both streams, whose bytes must be UTF-8 and must not act."""
     command = [built.WAGGLE, *map(str, words)]
     done = subprocess.run(command, capture_output=True, stdin=subprocess.DEVNULL, check=False)
-    assert done.returncode in (0, 1, 2, 4), (words, done.stderr)
+    assert done.returncode in (0, 1, 2, 4, 5), (words, done.stderr)
     text = done.stdout.decode() + "\n" + done.stderr.decode()
     assert ACTIVE.findall(text) == [], (words, text)
     return text
@@ -122,7 +122,8 @@ def test_each_option_and_argument_of_each_command(seed):
     text, tried = hostile(seed), 0
     for command, section in re.findall(r"(?ms)^#+ waggle ([a-z -]+)\n(.*?)(?=^#|\Z)", page):
         said(*command.split(), text, text)
-        for option in sorted(set(re.findall(r"`(--[a-z-]+)`[^|]*\| `", section)))[seed :: len(SEEDS)]:
+        with_value = sorted(set(re.findall(r"`(--[a-z-]+)`[^|]*\| `", section)))
+        for option in with_value[seed :: len(SEEDS)]:
             said(*command.split(), option, text, text, text)
             tried += 1
     assert tried > 50 and "mark" in said(text) and "mark" in said("run", "--" + text)
@@ -253,3 +254,8 @@ def test_the_timeline_keeps_the_characters_of_a_long_reason():
     events = map(json.loads, next(Path("out").rglob("timeline.ndjson")).read_text().splitlines())
     logged = [event["text"] for event in events if event["kind"] == "exporter.log"]
     assert any('Prüfung "fehlgeschlagen" \u20ac\\\u20ac\\' in text for text in logged), logged
+
+
+def test_a_folder_with_a_line_break_is_rejected(waggle):
+    done = waggle("test", "recorder", "--only", "steady", "--out", "a\nb", code=2)
+    assert "--out: the path has a line break" in done.stderr

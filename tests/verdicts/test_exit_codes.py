@@ -155,6 +155,13 @@ def test_an_unwritten_trace_is_an_error():
     assert "could not be written to stdout" in " ".join(done.stderr.split())
 
 
+@pytest.mark.parametrize("closing", [">&-", "<&- >&-", "<&- >&- 2>&-"])
+def test_no_file_takes_the_place_of_a_closed_standard_output(closing):
+    for words in 'run "$1" --seeds 2 --out out', "diff out out":
+        execute("sh", "-c", f'"$0" {words} {closing}', built.WAGGLE, scenario(), code=3)
+    assert waggle("diff", "out", "out").stdout.startswith("2 same, 0 changed")
+
+
 def test_a_run_whose_files_were_not_written_is_repeated():
     """The exporter's check leaves a link to a full disk where the run then writes its choices."""
     choices = Path("out/runs/lossy/1/choices.txt").resolve()

@@ -141,6 +141,7 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
         worker->twice = true;
     } else {
         worker->trace = true;
+        setvbuf(stdout, NULL, _IOLBF, 0); /* a crash must not lose the events that led to it */
     }
     return true;
 }

@@ -33,8 +33,12 @@ static void watch_exit(void) {
 }
 
 void wgh_print(const char *text) {
+    char *line = NULL;
+    wgh_append(&line, "waggle: %s\n", text);
+    wgh_make_printable(line);
     fflush(stdout);
-    fprintf(stderr, "waggle: %s\n", text);
+    fputs(line, stderr);
+    free(line);
 }
 
 bool wgh_add_to_failure(char *text) {

@@ -53,7 +53,8 @@ void *wgh_must(void *memory);
 void wgh_append(char **text, const char *format, ...) WGH_PRINTF(2);
 /* Appends the word as a shell needs it. */
 void wgh_append_quoted(char **text, const char *word);
-/* Replaces what a CDATA section of XML cannot contain. */
+/* Replaces what a CDATA section of XML cannot contain, or a terminal or GitHub's runner would act
+ * on. */
 void wgh_make_printable(char *text);
 
 /* --- child.c --- */

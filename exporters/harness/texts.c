@@ -40,11 +40,11 @@ void wgh_append_quoted(char **text, const char *word) {
     wgh_append(text, "'");
 }
 
-/* 0 unless a character that XML allows begins there. */
+/* 0 unless a character begins there that XML allows and that a terminal does not act on. */
 static size_t length_of_character(const unsigned char *at) {
-    static const uint32_t least[] = {0, 0, 0x80, 0x800, 0x10000};
+    static const uint32_t least[] = {0, 0, 0xA0, 0x800, 0x10000};
     if (at[0] < 0x80) {
-        return at[0] >= ' ' || at[0] == '\n' || at[0] == '\t';
+        return (at[0] >= ' ' && at[0] != 0x7F) || at[0] == '\n' || at[0] == '\t';
     }
     size_t len = at[0] >= 0xF8 ? 0 : at[0] >= 0xF0 ? 4 : at[0] >= 0xE0 ? 3 : at[0] >= 0xC0 ? 2 : 0;
     uint32_t code = at[0] & (0x7Fu >> len);
@@ -58,12 +58,21 @@ static size_t length_of_character(const unsigned char *at) {
     return code < least[len] || code > 0x10FFFF || is_excluded ? 0 : len;
 }
 
+/* The end of XML's CDATA, or a command for GitHub's runner. */
+static bool begins_markup(const char *at, bool is_in_indent) {
+    return strncmp(at, "]]>", 3) == 0 || strncmp(at, "##[", 3) == 0 ||
+           (is_in_indent && strncmp(at, "::", 2) == 0 && (at[2] < '0' || at[2] > '9'));
+}
+
 void wgh_make_printable(char *text) {
-    while (*text != '\0') {
-        size_t len = strncmp(text, "]]>", 3) == 0 ? 0 : length_of_character((unsigned char *)text);
+    for (bool is_in_indent = true; *text != '\0';) {
+        size_t len =
+            begins_markup(text, is_in_indent) ? 0 : length_of_character((unsigned char *)text);
         if (len == 0) {
             *text = '?';
         }
+        /* The runner also trims spaces outside ASCII. */
+        is_in_indent = *text == '\n' || (is_in_indent && (len > 1 || strchr(" \t", *text) != NULL));
         text += len == 0 ? 1 : len;
     }
 }

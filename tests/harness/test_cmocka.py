@@ -145,6 +145,12 @@ def test_the_xml_of_a_plain_test_has_the_finding_too(failure):
     assert "sink.dwn" in failure("plain_typo")
 
 
+def test_a_message_cannot_control_the_terminal_or_githubs_runner(cmocka):
+    printed = cmocka("plain_typo", code=1)
+    assert "sink.dwn" in printed and "[error]" in printed
+    assert "##[" not in printed and "\x9b" not in printed
+
+
 def test_finish_repeats_a_failed_check(cmocka):
     assert LOSS in cmocka("expects_a_loss", rest=driving.build_careless_exporter())
     assert not run_folders()

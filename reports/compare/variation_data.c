@@ -5,6 +5,7 @@
 #include "reports/compare/worst_moment.h"
 #include "reports/fields.h"
 #include "reports/text.h"
+#include "sim/base/safe_output.h"
 #include "sim/base/text.h"
 
 #include <stdlib.h>
@@ -104,7 +105,8 @@ static void put_line(const struct wg_variation *variation, uint32_t row, const j
         put_text(notices, out);
     }
     free(notices);
-    fputs("\r\n", out);
+    fputc('\r', sim_output_raw(out)); /* CSV's own line end */
+    fputc('\n', out);
 }
 
 void wg_variation_csv(const struct wg_report *report, FILE *out) {

@@ -118,7 +118,7 @@ static int check_out(const char *path, enum sim_output_format format, bool named
                    ? CLI_OK
                    : cli_usage_error("cannot write %s: %s", path, strerror(errno));
     }
-    if (!S_ISREG(info.st_mode)) {
+    if (!S_ISREG(info.st_mode) || sim_output_is_descriptor(path)) {
         return cli_usage_error("cannot write %s, which is not a regular file", path);
     }
     size_t len = 0;

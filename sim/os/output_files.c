@@ -35,8 +35,7 @@ static bool matches_any(const char *const *patterns, const char *path) {
     return *patterns != NULL;
 }
 
-/* The caller has opened these for the command, possibly to append to a log. */
-static bool is_descriptor(const char *path) {
+bool sim_output_is_descriptor(const char *path) {
     static const char *const names[] = {"/dev/stdout", "/dev/stderr", "/dev/fd/*", "/proc/*/fd/*",
                                         NULL};
     return matches_any(names, path);
@@ -58,7 +57,7 @@ bool sim_output_may_replace(const char *path, enum sim_output_format format) {
     if (!sim_input_allows_writing(path)) {
         return false;
     }
-    if (is_descriptor(path) || matches_any(formats[format].names, path)) {
+    if (sim_output_is_descriptor(path) || matches_any(formats[format].names, path)) {
         return true;
     }
     char *resolved = sim_output_path(path);
@@ -97,7 +96,7 @@ static bool is_report(const char *path, enum sim_output_format format) {
 
 void sim_output_discard_report(const char *path, enum sim_output_format format) {
     struct stat info;
-    if (is_descriptor(path) || stat(path, &info) != 0 || !S_ISREG(info.st_mode) ||
+    if (sim_output_is_descriptor(path) || stat(path, &info) != 0 || !S_ISREG(info.st_mode) ||
         info.st_size == 0 || !is_report(path, format) || is_stored_result(path)) {
         return;
     }

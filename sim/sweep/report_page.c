@@ -12,6 +12,7 @@
 #include "sim/base/version.h"
 #include "sim/os/browser.h"
 #include "sim/os/files.h"
+#include "sim/os/whole_file.h"
 #include "sim/os/own_files.h"
 #include "sim/run/observers/situations.h"
 #include "sim/sweep/causes.h"
@@ -244,9 +245,9 @@ static bool put_bytes(const char *path, const char *text, size_t len) {
     if (lstat(path, &info) != 0 || S_ISREG(info.st_mode)) {
         return cli_make_parent_folders(path) && cli_replace_file(path, text, len);
     }
-    FILE *out = fopen(path, "w");
+    FILE *out = sim_open_report(path);
     bool good = out != NULL && fwrite(text, 1, len, out) == len;
-    return out != NULL && fclose(out) == 0 && good;
+    return sim_close_or_remove(out, path) && good;
 }
 
 int cli_page_put(const char *path, const char *text, size_t len) {

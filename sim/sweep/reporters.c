@@ -39,7 +39,7 @@ static bool complain(const char *path) {
 }
 
 static bool write_file(const struct cli_reporter *reporter, const struct wg_report *report) {
-    FILE *out = fopen(reporter->path, "w");
+    FILE *out = sim_open_report(reporter->path);
     if (out == NULL) {
         return complain(reporter->path);
     }

@@ -223,6 +223,48 @@ def test_a_terminal_gets_only_waggles_own_colours():
     assert ACTIVE.findall(re.sub(own, "", shown.decode())) == []
 
 
+@pytest.mark.parametrize("kind", ["junit", "json", "md", "html"])
+@pytest.mark.parametrize("stream", ["/dev/stdout", "/dev/fd/2"])
+def test_a_report_that_is_sent_to_a_standard_stream(kind, stream):
+    scenario = save("##[error]mark.yaml", {**SCENARIO, "question": hostile(0)})
+    plain = said("run", scenario, "--seed", 1)
+    report = said("run", scenario, "--seed", 1, "--reporter", f"{kind}={stream}")
+    assert report.count("error]mark") > plain.count("error]mark")
+
+
+def test_the_reports_of_the_card_on_standard_output():
+    command = talker(hostile(0), "export", "retry")
+    reporters = ["--reporter", "junit=/dev/stdout", "--reporter", "html=/dev/stdout"]
+    text = said("test", "--only", "steady", *reporters, "--", *command)
+    assert "</testsuites>" in text and "</html>" in text
+
+
+def logged(*words):
+    """Appends standard output to a log, as `>>` does."""
+    Path("log").write_text("earlier\n")
+    with Path("log").open("a") as log:
+        done = subprocess.run([built.WAGGLE, *words], stdout=log, stderr=subprocess.PIPE, check=False)
+    return Path("log").read_bytes().decode(), done
+
+
+def test_a_report_on_standard_output_keeps_the_log_and_its_line_ends():
+    varied = ["--vary", "cluster.distributionInterval=1s,5s", "--reporter", "csv=/dev/stdout"]
+    log, _ = logged("run", save("s.yaml", SCENARIO), "--seed", "1", *varied)
+    assert log.startswith("earlier\n") and ",notices\r\n" in log and "FAILED" in log
+
+
+def test_capacity_does_not_replace_the_name_of_a_descriptor():
+    log, done = logged("capacity", save("s.yaml", SCENARIO), "--out", "/dev/fd/1")
+    assert (log, done.returncode) == ("earlier\n", 2) and b"not a regular file" in done.stderr
+
+
+def test_the_trace_reaches_the_call_that_crashes():
+    exporters = [{"id": "mine", "type": "faulty", "args": {"mode": "crashes"}}]
+    scenario = save("s.yaml", {**SCENARIO, "exporters": exporters})
+    events = re.findall(r"(?m)^\[ .*", said("replay", scenario, "--seed", 1, "--trace"))
+    assert "PLUGIN_CALL" in events[-1]
+
+
 def test_suggested_commands_are_quoted():
     odd = "it's $(a) b"
     scenario, out = save(f"{odd}.yaml", SCENARIO), f"{odd} out"

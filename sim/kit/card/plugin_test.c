@@ -265,7 +265,7 @@ static void put_summary(const struct kit_test *test, FILE *out) {
 
 static int write_report(struct kit_test *test, const char *path,
                         void (*put)(const struct kit_test *test, FILE *out)) {
-    FILE *out = fopen(path, "w");
+    FILE *out = sim_open_report(path);
     if (out != NULL) {
         put(test, out);
     }

@@ -285,7 +285,7 @@ static json_t *search_json(const struct kit_fuzz *fuzz, json_t *finding) {
 /* One test, which has the summary. false after a message. */
 static bool write_junit(const struct kit_fuzz *fuzz, const struct wg_overview *summary) {
     const char *path = fuzz->command->junit;
-    FILE *out = fopen(path, "w");
+    FILE *out = sim_open_report(path);
     if (out != NULL) {
         const struct wg_result_violation *violation = kit_result_violation(&fuzz->finding);
         struct kit_naming naming = kit_naming_of(&fuzz->command->given, &fuzz->command->target);

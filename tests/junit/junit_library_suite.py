@@ -67,8 +67,17 @@ def test_each_verdict_has_its_outcome(cards):
     run.shows("It lost a row.", "Same cause as kill.", "not tested: no sink; use --contents")
 
 
+def test_text_cannot_control_the_terminal_or_githubs_runner(cards):
+    text = "a\x1b[2K\x9b\r ###[error]b\n \u00a0::error::c\n::1 is down in std::map\n"
+    program = StandIn(case("kill", "failed", happened="d ##[error]e", text=text), code=1)
+    run = cards.run("scenario", program=program)
+    run.shows(r"a\u001b[2K\u009b\u000d ###\u005berror]b", r":\u003aerror::c", r"d ##\u005berror]e")
+    run.shows("::1 is down in std::map")
+    assert "##[" not in run.printed
+
+
 def test_verdicts_come_from_the_fields_of_the_stream(cards):
-    text = 'passed     kill "caf\x01e" \\u0041 $1 {[:,' + "\\" * 20000 + "\n"
+    text = 'passed     kill "caf\u00e9" \\u0041 $1 {[:,' + "\\" * 20000 + "\n"
     failed = case("kill", "failed", happened="a loss", hits=[{"verdict": "passed"}], text=text)
     program = StandIn({"type": "new"}, failed, code=1, first="echo from a wrapper")
     run = cards.run("scenario", program=program)

@@ -13,6 +13,9 @@ record CardEvent(Map<String, String> fields) {
   private static final Pattern TOKEN =
       Pattern.compile("\"((?:[^\"\\\\]++|\\\\.)*+)\"|[\\[\\]{}:,]|[\\w.+-]++");
   private static final Pattern ESCAPE = Pattern.compile("\\\\(?:u(\\p{XDigit}{4})|.)");
+  private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}&&[^\\n\\t]]");
+  private static final Pattern WORKFLOW_COMMAND =
+      Pattern.compile("(?md)##\\[|^[ \\t\\P{ASCII}]*+::(?!\\d)");
 
   /** A line that is not a whole object, such as one of a wrapper script, has only its text. */
   static CardEvent parse(String line) {
@@ -37,9 +40,19 @@ record CardEvent(Map<String, String> fields) {
     return new CardEvent(line.startsWith("{") && depth == 0 ? fields : Map.of("text", line + "\n"));
   }
 
-  /** Empty if the field is missing or null. */
+  /**
+   * Empty if the field is missing or null. Whatever a terminal or GitHub's runner would act on is
+   * escaped, as in the program's own output.
+   */
   String get(String name) {
-    return fields.getOrDefault(name, "");
+    return escapeEnds(WORKFLOW_COMMAND, escapeEnds(CONTROL, fields.getOrDefault(name, "")));
+  }
+
+  /** Replaces the last character of each match with its JSON escape. */
+  private static String escapeEnds(Pattern pattern, String text) {
+    return pattern.matcher(text).replaceAll(match -> Matcher.quoteReplacement(
+        text.substring(match.start(), match.end() - 1)
+            + "\\u%04x".formatted((int) text.charAt(match.end() - 1))));
   }
 
   private static String unescaped(String text) {

@@ -118,6 +118,12 @@ def mappings(count: int) -> str:
     return document(sequence(1, lambda name: task(name, both + "</zeebe:taskHeaders>")))
 
 
+def migrated(count: int) -> str:
+    """A few service tasks, and tasks that are never reached but that a migration plan maps."""
+    unreached = "".join(f'<task id="unreached{i}"/>' for i in range(count))
+    return document(sequence(5, task) + unreached)
+
+
 def diagram(size: int) -> str:
     """One task, and shapes up to that many bytes."""
     shape = '<di:BPMNShape bpmnElement="t0"><di:BPMNLabel/></di:BPMNShape>\n'

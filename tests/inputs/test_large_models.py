@@ -18,7 +18,7 @@ LIMIT = 4 << 20
 PADDING = "".join(f'<task xmlns="{large_models.BPMN}" id="padding{i}"/>' for i in range(300))
 
 
-def scenario_of(model, **cluster):
+def scenario_of(model, load=None, **cluster):
     """One instance, with time to complete."""
     Path("large.bpmn").write_text(model)
     scenario = {
@@ -30,6 +30,7 @@ def scenario_of(model, **cluster):
         "exporters": [{"id": "archive", "type": "recorder"}],
         "verify": "brief",
     }
+    scenario["workload"][0].update(load or {})
     Path("s.yaml").write_text(json.dumps(scenario))
     return "s.yaml"
 
@@ -129,6 +130,7 @@ def test_every_kind_of_element_works_with_a_number_above_255(waggle, name):
         pytest.param("inclusive", 100, 1.25, marks=pytest.mark.costly),
         pytest.param("nested", 30, 1.25, marks=pytest.mark.costly),
         pytest.param("events", 100, 1.25, marks=pytest.mark.costly),
+        pytest.param("migrated", 260, 1.25, marks=pytest.mark.slow),
         # FEEL's contexts and the checkers search an element's variables, of which there are 200.
         pytest.param("mappings", 20, 2, marks=pytest.mark.slow),
     ],
@@ -141,7 +143,8 @@ def test_the_work_for_a_model_is_linear(shape, size, most):
     commands.must("objcopy", "--strip-debug", built.WAGGLE, "stripped")
 
     def cost(count):
-        scenario = Path(scenario_of(getattr(large_models, shape)(count))).resolve()
+        load = {"migrations": "100%"} if shape == "migrated" else None
+        scenario = Path(scenario_of(getattr(large_models, shape)(count), load)).resolve()
         return bench_instructions.count(str(Path("stripped").resolve()), {1: scenario})[0]
 
     small, double, large = cost(size), cost(2 * size), cost(10 * size)

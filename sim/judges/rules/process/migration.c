@@ -33,6 +33,13 @@ struct migration {
     struct judge_backlog backlog;
 };
 
+/* The mapping instructions, of which a large process has thousands. IDs are hashed. */
+struct plan {
+    struct judge_map targets; /* by source */
+    struct judge_map sources; /* by target */
+    uint64_t count;
+};
+
 struct seen {
     struct sim_judges *b;
     wg_partition_id p;
@@ -40,6 +47,7 @@ struct seen {
     const struct judge_record *record;
     const struct judge_record *result; /* of the migration that is under way, or NULL */
     struct wg_bytes mappings;
+    struct plan plan;
     wg_position began;
 };
 
@@ -71,32 +79,26 @@ static uint64_t hash_in(struct wg_bytes value, const char *name) {
 
 /* --- the plan --------------------------------------------------------------------------------- */
 
-struct lookup {
-    const char *by, *wanted;
-    uint64_t id, found;
-    uint32_t count;
-};
-
-static void match_mapping(void *ctx, uint64_t index, struct wg_bytes mapping) {
-    struct lookup *lookup = ctx;
+static void add_mapping(void *ctx, uint64_t index, struct wg_bytes mapping) {
+    struct plan *plan = ctx;
+    uint64_t source = hash_in(mapping, "sourceElementId");
+    uint64_t target = hash_in(mapping, "targetElementId");
+    judge_map_put(&plan->targets, source, target);
+    judge_map_put(&plan->sources, target, source);
     (void)index;
-    if (hash_in(mapping, lookup->by) == lookup->id) {
-        lookup->found = hash_in(mapping, lookup->wanted);
-        lookup->count++;
-    }
+    plan->count++;
 }
 
-static struct lookup mappings_from(const struct seen *s, uint64_t id) {
-    struct lookup lookup = {"sourceElementId", "targetElementId", id, 0, 0};
-    judge_array_items(s->mappings, match_mapping, &lookup);
-    return lookup;
+/* 0 = it is not mapped. */
+static uint64_t target_id_of(const struct seen *s, uint64_t source) {
+    uint64_t target = 0;
+    judge_map_get(&s->plan.targets, source, &target);
+    return target;
 }
 
 static bool is_mapped_to(const struct seen *s, const struct sim_judge_element *target) {
-    struct lookup lookup = {"targetElementId", "sourceElementId", judge_text_hash(target->id), 0,
-                            0};
-    judge_array_items(s->mappings, match_mapping, &lookup);
-    return lookup.count > 0;
+    uint64_t source;
+    return judge_map_get(&s->plan.sources, judge_text_hash(target->id), &source);
 }
 
 /* --- the result that is due ------------------------------------------------------------------- */
@@ -114,7 +116,7 @@ static const struct sim_judge_element *element_of(const struct verdict *v, uint6
 
 static const struct sim_judge_element *target_of(const struct verdict *v,
                                                  const struct sim_judge_element *e) {
-    uint64_t id = e->parent == NULL ? v->target : mappings_from(v->s, judge_text_hash(e->id)).found;
+    uint64_t id = e->parent == NULL ? v->target : target_id_of(v->s, judge_text_hash(e->id));
     return element_of(v, v->target, id, e->body);
 }
 
@@ -124,8 +126,7 @@ static void check_ids(void *ctx, uint64_t index, struct wg_bytes mapping) {
     (void)index;
     v->has_wrong_id |=
         element_of(v, v->source, source, false) == NULL ||
-        element_of(v, v->target, hash_in(mapping, "targetElementId"), false) == NULL ||
-        mappings_from(v->s, source).count > 1;
+        element_of(v, v->target, hash_in(mapping, "targetElementId"), false) == NULL;
 }
 
 /* A new subscription may be impossible, and two events may have the same target. */
@@ -175,7 +176,7 @@ static uint32_t due_result(const struct seen *s) {
     }
     v.source = judge_text_hash(instance->scope.element->process);
     judge_array_items(s->mappings, check_ids, &v);
-    if (v.has_wrong_id) {
+    if (v.has_wrong_id || s->plan.targets.count < s->plan.count) { /* or a source is repeated */
         return JUDGE_REJECTED(INVALID_ARGUMENT);
     }
     v.may_refuse = own->backlog.last_deferred > s->result->source || own->banned.count > 0;
@@ -223,7 +224,7 @@ static void element_migrated(const struct seen *s, struct row *row) {
     const struct sim_judge_element *from = row->scope.element;
     demand(s, row->migrated < s->began, "migrated-twice", "migrates an element instance again");
     if (s->record->intent == WG_PI_ELEMENT_MIGRATED) {
-        uint64_t id = mappings_from(s, judge_text_hash(from->id)).found;
+        uint64_t id = target_id_of(s, judge_text_hash(from->id));
         demand(s,
                row->instance == s->result->key && names_target(s) &&
                    (from->parent == NULL || id == hash_in(s->record->value, "elementId")),
@@ -244,7 +245,7 @@ static void flow_event(const struct seen *s) {
     scope->may_refuse |= flow->leads_to != NULL && flow->leads_to->entry > SIM_ENTERED_BY_ONE;
     if (s->record->intent == WG_PI_SEQUENCE_FLOW_DELETED) {
         demand(s, s->result != NULL, "migrated-without-command", "is part of no migration");
-        scope->flows += mappings_from(s, id).found;
+        scope->flows += target_id_of(s, id);
     } else if (s->result != NULL) {
         scope->flows -= id;
     }
@@ -300,7 +301,7 @@ static void catch_event(const struct seen *s, struct row *row, uint64_t id, bool
     uint64_t key = (uint64_t)s->record->key, before = 0;
     judge_map_get(&s->own->events, key, &before);
     if (s->result != NULL && !opens) {
-        demand(s, mappings_from(s, before).found == (closes ? 0 : id), "wrong-catch-event",
+        demand(s, target_id_of(s, before) == (closes ? 0 : id), "wrong-catch-event",
                "closes or migrates a timer or subscription against the plan");
     }
     row->subscribed += opens ? id : 0;
@@ -426,6 +427,7 @@ check_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *e
         bool is_accepted = s.result->record_type == WG_EVENT;
         s.began = entry->records[0].position;
         s.mappings = judge_raw_in(s.result->value, "mappingInstructions");
+        judge_array_items(s.mappings, add_mapping, &s.plan);
         demand(&s, judge_is_due_result(s.result, due_result(&s)), "wrong-result",
                is_accepted ? "accepts a migration that must be rejected"
                            : "rejects a migration that is valid, or for another reason");
@@ -447,6 +449,10 @@ check_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *e
         } else {
             other_event(&s);
         }
+    }
+    if (s.result != NULL) {
+        judge_map_free(&s.plan.targets);
+        judge_map_free(&s.plan.sources);
     }
 }
 

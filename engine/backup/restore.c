@@ -418,6 +418,10 @@ static void put_in_place(struct wg_restore *restore) {
     struct wg_log_cut cut;
     const char *finding = "";
     wg_status checked = check_fetched(restore, &finding); /* before files are moved and cut */
+    if (checked == WG_IO) { /* the copy was not read, so it cannot be called damaged */
+        reject_copy(restore, checked, finding);
+        return;
+    }
     wg_status status = move_files(restore, &m->snapshot, true);
     if (status == WG_OK) {
         status = move_files(restore, &m->segments, false);

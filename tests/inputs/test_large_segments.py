@@ -15,7 +15,7 @@ pytestmark = pytest.mark.usefixtures("only_the_summary")
 
 SEGMENT = Path("journal/raft-1.log")
 RECORDS, CAP_MIB = 50, 128
-DESCRIPTOR_BYTES, LENGTH_AT = 57, 17
+DESCRIPTOR_BYTES, CHECKSUM_AT, LENGTH_AT, DATA_AT = 57, 9, 17, 21
 
 
 def make_journal(segment_bytes, file_bytes=None, records=RECORDS, text="x"):
@@ -59,6 +59,30 @@ def add_backup(number, copy=shutil.copy):
     (manifests / "manifest.json").write_text(json.dumps(manifest))
 
 
+def configure_restore():
+    backup = {"store": "FILESYSTEM", "filesystem": {"basePath": str(Path("store").resolve())}}
+    data = {"directory": str(Path("data").resolve()), "backup": backup}
+    Path("application.yaml").write_text(json.dumps({"zeebe": {"broker": {"data": data}}}))
+    return "restore", "--backupId=1", "--config", "application.yaml"
+
+
+def checksum_with_zeros(checksum, count):
+    """The CRC-32C after that many more zero bytes, each of which multiplies the state by x^8."""
+
+    def product(left, right):
+        result = 0
+        for bit in reversed(range(32)):
+            result ^= right if left >> bit & 1 else 0
+            right = right >> 1 ^ (0x82F63B78 if right & 1 else 0)
+        return result
+
+    state, factor = checksum ^ 0xFFFFFFFF, 1 << 23
+    for bit in range(count.bit_length()):
+        state = product(state, factor) if count >> bit & 1 else state
+        factor = product(factor, factor)
+    return state ^ 0xFFFFFFFF
+
+
 def capped(*words, code=0):
     return commands.waggle(*words, code=code, preexec_fn=memory_cap.of(CAP_MIB))
 
@@ -87,6 +111,29 @@ def test_a_damaged_length_is_a_finding_and_needs_no_memory():
     assert f":{DESCRIPTOR_BYTES + 9}: the checksum here does not match" in said
 
 
+@pytest.mark.parametrize(
+    "command", ["journal verify", "journal dump", "audit", "backup", "restore"]
+)
+def test_an_entry_above_the_limit_gets_no_verdict(command):
+    """The entry is extended over the zeros behind it, and keeps a right checksum."""
+    make_journal(130 << 20, records=1)
+    length = (128 << 20) + 1 - DATA_AT
+    with SEGMENT.open("r+b") as segment:
+        segment.seek(DESCRIPTOR_BYTES + CHECKSUM_AT)
+        checksum, before = struct.unpack("<QI", segment.read(12))
+        segment.seek(DESCRIPTOR_BYTES + CHECKSUM_AT)
+        segment.write(struct.pack("<QI", checksum_with_zeros(checksum, length - before), length))
+    add_backup(1, copy=os.link)
+    words = {
+        "audit": ["audit", SEGMENT],
+        "backup": ["backup", "verify", "--store", "store"],
+        "restore": configure_restore(),
+    }.get(command, [*command.split(), "journal"])
+    done = capped(*words, code=1 if command == "restore" else 2)
+    assert "an entry is larger than 128 MiB" in done.stderr and "damaged" not in done.stderr
+    assert done.stdout == "" and not list(Path("data").rglob("*.log"))
+
+
 def test_a_prepared_segment_is_blank_to_its_end():
     make_journal(1 << 20)
     with open("journal/raft-2.log", "wb") as prepared:
@@ -110,10 +157,7 @@ def test_a_backup_of_a_large_segment_is_verified_and_restored_with_little_memory
     make_journal(256 << 20)
     add_backup(1, copy=os.link)
     capped("backup", "verify", "--store", "store")
-    backup = {"store": "FILESYSTEM", "filesystem": {"basePath": str(Path("store").resolve())}}
-    data = {"directory": str(Path("data").resolve()), "backup": backup}
-    Path("application.yaml").write_text(json.dumps({"zeebe": {"broker": {"data": data}}}))
-    capped("restore", "--backupId=1", "--config", "application.yaml")
+    capped(*configure_restore())
     assert len(list(Path("data").rglob("*.log"))) == 1
 
 

@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(waggle VERSION 0.9.0 LANGUAGES C
+project(waggle VERSION 0.10.0 LANGUAGES C
         DESCRIPTION "deterministic chaos simulator for Zeebe-style record exporters")
 
 set(CMAKE_C_STANDARD 11)

@@ -141,7 +141,6 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
         worker->twice = true;
     } else {
         worker->trace = true;
-        setvbuf(stdout, NULL, _IOLBF, 0); /* a crash must not lose the events that led to it */
     }
     return true;
 }
@@ -407,6 +406,9 @@ static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const 
     if (worker->reuses) {
         sim_program_pool_enable(verb == FRESH);
         sim_database_enable_reuse();
+    }
+    if (worker->trace && cli_has_shared_object(worker->scenario)) {
+        setvbuf(stdout, NULL, _IOLBF, 0); /* its crash must not lose the events that led to it */
     }
     memset(worker->box, 0, sizeof *worker->box);
     worker->box->seed = seed;

@@ -83,7 +83,7 @@ void wg_state_rollback(struct wg_state *state);
 
 /* Copies key and value. Replaces an existing value. */
 void wg_state_put(struct wg_state *state, uint8_t cf, struct wg_bytes key, struct wg_bytes value);
-/* true and the value (valid until the next change of the store), or false. */
+/* true and the value (valid until that row is replaced, removed or rolled back), or false. */
 bool wg_state_get(const struct wg_state *state, uint8_t cf, struct wg_bytes key,
                   struct wg_bytes *ret_value);
 /* Whether there was one. */

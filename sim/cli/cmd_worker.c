@@ -395,6 +395,15 @@ static void settle_folder(const struct worker *worker, const char *folder, bool 
     rmdir(folder); /* stays if something was written into it */
 }
 
+static bool may_crash(const struct sim_scenario *scenario) {
+    bool has_faulty = false;
+    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
+        const char *type = scenario->exporters[i].type;
+        has_faulty |= type != NULL && strcmp(type, "faulty") == 0;
+    }
+    return has_faulty || cli_has_shared_object(scenario);
+}
+
 static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const char *path) {
     struct wg_run_result result = {0};
     if (!load(worker, path)) {
@@ -407,8 +416,8 @@ static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const 
         sim_program_pool_enable(verb == FRESH);
         sim_database_enable_reuse();
     }
-    if (worker->trace && cli_has_shared_object(worker->scenario)) {
-        setvbuf(stdout, NULL, _IOLBF, 0); /* its crash must not lose the events that led to it */
+    if (worker->trace && may_crash(worker->scenario)) {
+        setvbuf(stdout, NULL, _IOLBF, 0); /* a crash must not lose the events that led to it */
     }
     memset(worker->box, 0, sizeof *worker->box);
     worker->box->seed = seed;

@@ -88,7 +88,13 @@ bool sim_migrate(struct sim_yaml_tree *tree, struct sim_diagnostics *file) {
         return true;
     }
     struct text missing = missing_from(tree->root);
+    const struct sim_yaml_node *own = tree->all;
     bool good = sim_overrides_apply(missing.ptr, tree, file);
+    for (struct sim_yaml_node *added = tree->all; added != own; added = added->next) {
+        if (added->column == SIM_COLUMN_OF_OPTION) {
+            added->column = 1; /* it counts as a part of the file, which an option may change */
+        }
+    }
     text_free(&missing);
     return good;
 }

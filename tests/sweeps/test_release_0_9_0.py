@@ -68,6 +68,18 @@ def test_recordings_are_replayed_with_the_earlier_defaults(waggle):
     assert "887a6a2b0470fd1f" in choices.stdout
 
 
+def test_a_shrunk_scenario_is_replayed_with_its_recording(waggle):
+    """Both the file and the recording ask for the earlier defaults."""
+    Path("shrunk-too.yaml").write_text(Path("recorded.yaml").read_text() + "# Shrunk from one\n")
+    said = waggle("replay", "shrunk-too.yaml", "--seed", 1, "--answers", "answers.bin", code=1)
+    assert "e3bcffcca105f5fa" in said.stdout
+
+
+def test_an_option_changes_a_setting_that_the_migration_added(waggle):
+    waggle("run", "shrunk.yaml", "--seed", 1, "--set", "cluster.version=8.8", "--out", "o", code=1)
+    assert settings_in("o") == ({**EARLIER, "version": "8.8"}, False)
+
+
 def test_the_copy_in_a_run_directory_gives_its_figures(waggle):
     waggle("run", "run/scenarios", "--out", "new")
     assert runs_in("new") == runs_in("run")

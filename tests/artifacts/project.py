@@ -106,6 +106,7 @@ class Project(unittest.TestCase):
         home = self.top / "java"
         (home / "bin").mkdir(parents=True)
         (home / "release").write_text('JAVA_VERSION="24.0.1"\n')
+        (home / "host.jar").touch()
         command = shlex.join(self.program(on_open)["command"])
         (home / "bin/java").write_text(f"#!/bin/sh\nexec {command}\n")
         (home / "bin/java").chmod(0o755)

@@ -21,8 +21,14 @@ static inline const struct wg_run_result *wg_run_read(const struct wg_run_result
     return run;
 }
 
+/* `first` may be NULL if there are no runs. */
+static inline const struct wg_run_result *wg_runs_end(const struct wg_run_result *first,
+                                                      size_t count) {
+    return count == 0 ? first : first + count;
+}
+
 #define WG_FOR_RUNS(run, first, count)                                                             \
-    for (const struct wg_run_result *run = (first), *run##_end = run + (count);                    \
-         run < run##_end && wg_run_read(run) != NULL; run++)
+    for (const struct wg_run_result *run = (first), *run##_end = wg_runs_end(run, count);          \
+         run != run##_end && wg_run_read(run) != NULL; run++)
 
 #endif

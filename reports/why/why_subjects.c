@@ -123,7 +123,7 @@ static void add_limit(struct wg_why_subjects *subjects, const struct wg_report *
         }
     }
     struct wg_why_subject worst = {first, limit, figure_of(limit), limit->exporter, 0};
-    WG_FOR_RUNS(run, first, part->runs + part->run_count - first) {
+    WG_FOR_RUNS(run, first, (size_t)(part->runs + part->run_count - first)) {
         const struct wg_limit *own = limit_in(run, limit);
         if (own != NULL && is_missed(run, own) && wg_limit_is_worse(own, worst.limit)) {
             worst.run = run;

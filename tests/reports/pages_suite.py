@@ -68,7 +68,10 @@ class Pages(Case):
         for violation in again["runs"][0]["violations"]:  # derived when the file is read
             for key in ("reason", "position", "index", "count"):
                 violation.pop(key, None)
-        self.assertEqual({key: again["runs"][0][key] for key in RUN}, RUN)
+        stored = json.loads(json.dumps(RUN))
+        for row in stored["duplicates"]:  # they follow from `count` and `delivered`
+            del row["ratio"], row["ratio_per_million"]
+        self.assertEqual({key: again["runs"][0][key] for key in RUN}, stored)
         one, sweep = self.report(STORED, "--seed", FIRST_SEED), self.report(STORED)
         self.golden("run.html", one)
         self.golden("sweep.html", re.sub("(?s)<article>.*?</article>", "", sweep))

@@ -177,11 +177,12 @@ def test_an_endless_value_is_rejected(bench):
     # In the first record, a triple-quoted string reaches the limit for input without records.
     after_a_record = json.dumps(RECORD) + '\n{"a":"""'
     too_large = b"a value is too large"
+    advice = b", so reading stopped. Pass only the lines that contain records"
     for beginning, error in [
         ('{"a":"', b"1: " + too_large),
         ('{"a":', b"1: " + too_large),
         ("{\u201ca\u201d:", b"1: " + too_large),
-        ('{"a":"""', b"1: no record was found in the first 64 MiB or 5 million lines"),
+        ('{"a":"""', b"1: no record was found in the first 64 MiB or 5 million lines" + advice),
         (after_a_record, b"2: " + too_large),
     ]:
         command = ["sh", "-c", feed, bench.binary, beginning]

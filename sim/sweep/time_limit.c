@@ -253,8 +253,9 @@ void cli_time_explain(const struct cli_time_watch *watch, enum cli_time_verdict 
         return;
     }
     const char *id = scenario->exporters[watch->keeps_failing ? watch->last_error.exporter : 0].id;
-    const char *reason =
-        sim_reason_name(watch->keeps_failing ? REASON_CALL_FAILS : REASON_EXPORTER_LAGS);
+    /* Either rule may stop an exporter that sleeps between errors. Its reason must not vary. */
+    bool fails = watch->keeps_failing || (watch->is_idle && watch->errors >= ERRORS_LEAST);
+    const char *reason = sim_reason_name(fails ? REASON_CALL_FAILS : REASON_EXPORTER_LAGS);
     char *message = describe_stuck(watch, id, box->sim_ns);
     message = watch->keeps_failing ? message : with_last_signs(message, scenario, box);
     add_violation(result,

@@ -136,6 +136,24 @@ static void a_request_that_is_not_simulated_excuses_a_stopped_run(void **state) 
     wg_run_result_done(&result);
 }
 
+static void either_rule_gives_an_exporter_that_keeps_failing_one_reason(void **state) {
+    static char id[] = "mine";
+    static struct sim_black_box box;
+    struct sim_scenario scenario = {.exporters = &(struct sim_exporter_options){.id = id},
+                                    .exporter_count = 1};
+    static const struct cli_time_watch watches[] = {{.keeps_failing = true, .errors = 13},
+                                                    {.is_idle = true, .errors = 13},
+                                                    {.is_idle = true, .errors = 1}};
+    static const char *const reasons[] = {"call-fails", "call-fails", "exporter-lags"};
+    (void)state;
+    for (size_t i = 0; i < sizeof watches / sizeof *watches; i++) {
+        struct wg_run_result result = {0};
+        cli_time_explain(&watches[i], CLI_STUCK, &scenario, &box, &result);
+        assert_string_equal(result.violations->reason, reasons[i]);
+        wg_run_result_done(&result);
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_a_copy_makes_a_request_grow),
@@ -146,6 +164,7 @@ int main(void) {
         cmocka_unit_test(copies_must_follow_the_retries_of_both_outages),
         cmocka_unit_test(a_slow_run_is_given_up_only_after_a_new_acknowledgement),
         cmocka_unit_test(a_request_that_is_not_simulated_excuses_a_stopped_run),
+        cmocka_unit_test(either_rule_gives_an_exporter_that_keeps_failing_one_reason),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

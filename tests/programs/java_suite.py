@@ -94,7 +94,8 @@ def test_a_jar_needs_no_class_if_it_has_one_exporter():
 def test_an_exporter_that_keeps_printing_an_exception_fails_the_card_with_it():
     done = steady("Poisoned", "--case-timeout", "60s")
     cause = "IOException: The first record of the batch is too large (Poisoned.java:"
-    assert done.returncode == 1 and f'it last logged "{cause}' in done.stdout, done
+    assert done.returncode == 1 and f'"{cause}' in done.stdout, done
+    assert "liveness/call-fails" in done.stdout, done
 
 
 def test_a_slow_start_is_explained_in_terms_of_a_jvm():

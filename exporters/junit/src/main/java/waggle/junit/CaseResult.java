@@ -45,7 +45,7 @@ record CaseResult(CardEvent event, Command command, String sameCauseAs) {
       throw withoutStack(new TestAbortedException(kind + event.get("happened") + remedy));
     }
     String message = sameCauseAs.isEmpty()
-        ? event.fields().getOrDefault("headline", event.get("happened"))
+        ? event.get(event.fields().containsKey("headline") ? "headline" : "happened")
         : "Same cause as " + sameCauseAs + ".";
     if (event.get("verdict").equals("error")) {
       throw withoutStack(new IllegalStateException(message));

@@ -22,6 +22,7 @@ void sim_fatal(const char *format, ...) {
     if (shared_message != NULL) {
         snprintf(shared_message, shared_size, "%s", text);
     }
+    fflush(stdout); /* the end of a trace */
     fprintf(stderr, "waggle: internal error: %s\n", text);
     abort();
 }

@@ -36,6 +36,7 @@ void sim_assertion_failed(const char *file, int line, const char *what, wg_node_
     if (current != NULL && current->words != NULL) {
         snprintf(current->words, current->size, "%s", text);
     }
+    fflush(stdout); /* the end of a trace */
     fprintf(stderr, "waggle: internal error: %s\n", text);
     abort();
 }

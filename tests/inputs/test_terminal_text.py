@@ -243,7 +243,8 @@ def logged(*words):
     """Appends standard output to a log, as `>>` does."""
     Path("log").write_text("earlier\n")
     with Path("log").open("a") as log:
-        done = subprocess.run([built.WAGGLE, *words], stdout=log, stderr=subprocess.PIPE, check=False)
+        command = [built.WAGGLE, *words]
+        done = subprocess.run(command, stdout=log, stderr=subprocess.PIPE, check=False)
     return Path("log").read_bytes().decode(), done
 
 

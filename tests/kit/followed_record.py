@@ -15,7 +15,7 @@ def record_in(line):
     """The partition and position in a line of a listing. A damaged line has none."""
     if numbers := re.fullmatch(r"(\d+)\W(\d+)", line):
         return int(numbers[1]), int(numbers[2])
-    with contextlib.suppress(ValueError):
+    with contextlib.suppress(ValueError, KeyError):  # threads can garble a key and leave valid JSON
         record = json.loads(line)
         return record.get("partitionId", record.get("partition")), record["position"]
     return None

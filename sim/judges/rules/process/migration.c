@@ -450,10 +450,8 @@ check_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *e
             other_event(&s);
         }
     }
-    if (s.result != NULL) {
-        judge_map_free(&s.plan.targets);
-        judge_map_free(&s.plan.sources);
-    }
+    judge_map_free(&s.plan.targets);
+    judge_map_free(&s.plan.sources);
 }
 
 static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {

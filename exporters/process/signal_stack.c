@@ -36,6 +36,7 @@ struct start {
 
 static bool is_enabled;
 static pthread_key_t stack_key;
+static atomic_bool had_threads, *thread_flag = &had_threads;
 
 static void *new_stack(void) {
     void *stack = mmap(NULL, STACK_BYTES, PROT_READ | PROT_WRITE,
@@ -110,12 +111,14 @@ static int create_with_stack(pthread_t *thread, const pthread_attr_t *attributes
 EXPORTED int pthread_create(pthread_t *thread, const pthread_attr_t *attributes,
                             void *(*function)(void *), void *argument) {
     struct start start = {function, NULL, argument, wg_clock_expect_thread()};
+    *thread_flag = true;
     return is_enabled || start.is_followed ? create_with_stack(thread, attributes, start)
                                            : next_creator()(thread, attributes, function, argument);
 }
 
 EXPORTED int thrd_create(thrd_t *thread, thrd_start_t function, void *argument) {
     struct start start = {NULL, function, argument, wg_clock_expect_thread()};
+    *thread_flag = true;
     int error = create_with_stack(thread, NULL, start);
     return error == 0 ? thrd_success : thrd_error;
 }
@@ -127,4 +130,9 @@ void wg_signal_stacks_enable(void) {
         use_stack(new_stack());
         is_enabled = true;
     }
+}
+
+void wg_flag_threads(atomic_bool *flag) {
+    *flag = *flag || had_threads;
+    thread_flag = flag;
 }

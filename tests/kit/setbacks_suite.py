@@ -1,7 +1,6 @@
 """A finding comes early, can be replayed, and quotes only what belongs to it."""
 
 import json
-import re
 import shlex
 import sys
 
@@ -97,17 +96,25 @@ class Inputs(WithFiles):
         self.assertEqual((result["libfuzzer_runs"], result["delivery"]["acknowledged"]), (1, 1))
         self.assertEqual(attempts, 20 * self.replay(0, "none")[1])
 
-    def test_a_race_is_printed_at_once_and_its_regression_test_always_fails(self):
+    def find_race(self, bug):
         (self.folder / "corpus").mkdir()
         (self.folder / "corpus/a.life").write_text("waggle-life 1\n" + JOB)
         words = (*SINK, "--leaks=ignore", "-j1")
         search = ("--corpus", "corpus", "--save", "saved", "--runs", 3000, "--shrink", "off")
-        done = self.waggle(1, "fuzz", instrumented(SOURCE, "race"), *words, *search)
-        self.assertRegex(done.stderr, "UNCONFIRMED +fuzzing: .*crash")
+        done = self.waggle(1, "fuzz", instrumented(SOURCE, bug), *words, *search)
         (saved,) = (self.folder / "saved").iterdir()
-        self.assertGreaterEqual(int(re.match(r"# replays (\d+)\n", saved.read_text())[1]), 30)
+        return done.stderr, saved.read_text()
+
+    def test_a_race_is_printed_at_once_and_its_regression_test_always_fails(self):
+        said, saved = self.find_race("race")
+        self.assertRegex(said, "UNCONFIRMED +fuzzing: .*crash")
+        self.assertRegex(saved, r"^# replays \d+\n")
+        self.assertGreaterEqual(int(saved.split()[2]), 30)
         for _ in range(6):
-            self.waggle(1, "fuzz", plain("race"), *words, "--replay", "saved")
+            self.waggle(1, "fuzz", plain("race"), *SINK, "--leaks=ignore", "--replay", "saved")
+
+    def test_a_thread_counts_even_if_the_call_that_starts_it_never_returns(self):
+        self.assertRegex(self.find_race("lost_race")[1], r"^# replays 30\n")
 
     def test_a_known_failure_is_not_printed_as_a_finding(self):
         (self.folder / "corpus").mkdir()

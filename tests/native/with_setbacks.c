@@ -1,7 +1,7 @@
 /* Stores each batch as a file in the folder `url`, with a last line that marks it as complete.
  * -DBUG chooses what goes wrong, mostly for a special record. Each
  * attempt with that record adds a byte to the file that ATTEMPTS_FILE names. */
-enum { none, no_sync, blocked, silent, recovers_late, counts_ticks, race, noisy_crash };
+enum { none, no_sync, blocked, silent, recovers_late, counts_ticks, race, lost_race, noisy_crash };
 #ifndef BUG
 #define BUG none
 #endif
@@ -47,6 +47,10 @@ static int accepts_special(struct batch *batch) {
     }
     if (BUG == race) {
         meet_thread();
+    }
+    if (BUG == lost_race) { /* by chance every time, and in the call that starts the thread */
+        start_thread();
+        abort();
     }
     int recovers = BUG == recovers_late || BUG == counts_ticks;
     if (BUG == blocked || (recovers && failures++ < FAILURES_BEFORE_RECOVERY)) {

@@ -95,8 +95,8 @@ struct kit_worker {
     wg_position damaged;              /* the record that `problem` is about, or 0 */
     struct sim_stack_request threads; /* where they wait, after a hang or a stall */
     atomic_uint_fast64_t calls, exports, inputs;
-    uint32_t replays; /* of the latest input, so far */
-    bool had_threads; /* the plugin, in some input */
+    uint32_t replays;        /* of the latest input, so far */
+    atomic_bool had_threads; /* in any of its processes */
     struct kit_input_counts counts;
     struct wg_phrase slow_clock; /* why an input could not finish, or empty */
     struct kit_ledger ledger;

@@ -109,7 +109,6 @@ static void before_call(void *ctx, wg_node_id node, const struct wg_plugin_call 
     (void)node;
     (void)now;
     worker->calls++;
-    worker->had_threads |= sim_threads_have_native(p->director.port);
     worker->exports += call->kind == WG_PLUGIN_EXPORT;
     worker->call_kind = call->kind;
     worker->outage.is_armed = call->kind == WG_PLUGIN_OPEN || call->kind == WG_PLUGIN_EXPORT ||

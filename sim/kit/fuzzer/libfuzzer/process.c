@@ -2,6 +2,7 @@
  * is linked into the plugin by its author's compiler, so Waggle needs no build of its own for it:
  * the hook and the plugin are preloaded, and only the plugin is instrumented. */
 #include "exporters/process/crash_report.h"
+#include "exporters/process/signal_stack.h"
 #include "sim/base/memory.h"
 #include "sim/kit/fuzzer/libfuzzer/delivery.h"
 #include "sim/kit/fuzzer/libfuzzer/inputs.h"
@@ -277,6 +278,7 @@ int cli_libfuzzer_main(const struct cli *cli, int argc, char **argv) {
     }
     signal(SIGXFSZ, SIG_IGN);
     signal(SIGPIPE, SIG_IGN); /* as in a broker */
+    wg_flag_threads(&worker->had_threads);
     connect_hook();
     if (worker->task == KIT_FUZZ) {
         fuzz();

@@ -30,6 +30,7 @@
 #include "sim/sweep/worker_process.h"
 #include "waggle/env.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <jansson.h>
@@ -547,6 +548,9 @@ static int run(const struct cli *cli, int argc, char **argv) {
     void *box = mmap(NULL, sizeof *worker.box, PROT_READ | PROT_WRITE, MAP_SHARED, BOX_FD, 0);
     worker.answers = fdopen(ANSWERS_FD, "w");
     if (box == MAP_FAILED || worker.answers == NULL) {
+        if (errno == ENOMEM) {
+            sim_out_of_memory();
+        }
         return cli_usage_error("__worker is an internal command");
     }
     worker.box = box;

@@ -14,8 +14,9 @@ def is_sanitized() -> bool:
     return b"__asan_report_load" in built.WAGGLE.read_bytes()
 
 
-def of(mib: int) -> Callable[[], None]:
+def of(mib: float) -> Callable[[], None]:
     """The `preexec_fn` for that limit. Skips the test if the build cannot run with one."""
     if is_sanitized():
         pytest.skip("platform: sanitized builds have no limit of address space")
-    return lambda: resource.setrlimit(resource.RLIMIT_AS, (mib << 20, mib << 20))
+    limit = int(mib * (1 << 20))
+    return lambda: resource.setrlimit(resource.RLIMIT_AS, (limit, limit))

@@ -1,8 +1,10 @@
 """Under any `ulimit -v`, a command either works or names the memory as the cause."""
 
 import json
+import subprocess
 from pathlib import Path
 
+import built
 import large_models
 import memory_cap
 import pytest
@@ -39,6 +41,16 @@ FILES = {
 }
 
 
+def run_within(mib, *words):
+    cap = memory_cap.of(mib)
+    return subprocess.run([built.WAGGLE, *words], capture_output=True, preexec_fn=cap, check=False)
+
+
+def least_mib():
+    """With less, the program itself does not fit."""
+    return next(mib for mib in range(8, 64) if run_within(mib, "--version").returncode == 0)
+
+
 @pytest.mark.parametrize(
     "command",
     [
@@ -55,7 +67,7 @@ def test_too_little_memory_is_not_blamed_on_the_input(waggle, command):
     for name in FILES.keys() & command.split():
         Path(name).write_text(FILES[name]())
     failures = 0
-    for mib in range(16, 400, 4):
+    for mib in range(least_mib(), 400, 4):
         words = command.format(mib=mib).split()
         done = waggle(*words, code=(0, 2, 3), preexec_fn=memory_cap.of(mib))
         if done.returncode == 0:
@@ -64,3 +76,11 @@ def test_too_little_memory_is_not_blamed_on_the_input(waggle, command):
         assert " memory" in said and "PASSED" not in said and "FAILED" not in said, (mib, said)
         failures += 1
     assert done.returncode == 0 and failures > 0
+
+
+def test_a_worker_that_cannot_start_names_the_memory():
+    Path("s.yaml").write_text(FILES["s.yaml"]())
+    least = least_mib()
+    errors = [run_within(least + step / 16, "check", "s.yaml").stderr for step in range(-16, 32)]
+    assert [each for each in errors if b"internal command" in each] == []
+    assert any(b"out of memory" in each and b"s.yaml" in each for each in errors)

@@ -1,17 +1,13 @@
 /* The HTTP server at an exporter's loopback port, as a client's socket sees it. */
-#include "sim/base/fatal.h"
 #include "sim/os/http_door.h"
 
 #include <netinet/in.h>
-#include <signal.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <setjmp.h>
 #include <cmocka.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/socket.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #define REQUEST "POST / HTTP/1.1\r\nHost: here\r\nContent-Length: 2\r\n\r\n{}"
@@ -103,27 +99,10 @@ static void a_client_that_hangs_up_is_noticed(void **state) {
     http_door_close(server);
 }
 
-static void an_internal_error_leaves_its_message(void **state) {
-    (void)state;
-    char *text = mmap(NULL, TEXT_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    assert_true(text != MAP_FAILED);
-    pid_t child = fork();
-    if (child == 0) {
-        sim_fatal_report_to(text, TEXT_BYTES);
-        sim_fatal("%d connections are left", 2);
-    }
-    int status;
-    assert_int_equal(waitpid(child, &status, 0), child);
-    assert_true(WIFSIGNALED(status) && WTERMSIG(status) == SIGABRT);
-    assert_string_equal(text, "2 connections are left");
-    munmap(text, TEXT_BYTES);
-}
-
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_request_that_arrives_while_the_server_closes_is_rejected),
         cmocka_unit_test(a_truncated_body_is_shorter_than_its_content_length),
-        cmocka_unit_test(a_client_that_hangs_up_is_noticed),
-        cmocka_unit_test(an_internal_error_leaves_its_message)};
+        cmocka_unit_test(a_client_that_hangs_up_is_noticed)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

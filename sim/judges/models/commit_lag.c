@@ -54,13 +54,17 @@ void judge_pace_look(struct sim_judges *b, wg_partition_id p) {
 }
 
 /* A batch reaches the disk when Raft has time for it, and those before it may be committed by then,
- * always where there is one replica. Its timestamp tells when it was admitted. */
+ * always where there is one replica. Its timestamp tells when it was admitted, but
+ * not within this millisecond. There, a batch that has waited follows the commit at once. */
 static bool took_last_place(const struct sim_judges *b, wg_node_id node,
                             const struct judge_pace *pace, const struct judge_entry *entry) {
     uint32_t limit = b->setup->append_limit;
-    return entry->count > 0 && limit <= JUDGE_PACE_COMMITS &&
-           pace->committed_at[(entry->index + 1 - limit) % JUDGE_PACE_COMMITS] >
-               judge_dated(b, node, entry->records[0].timestamp_ms);
+    if (entry->count == 0 || limit > JUDGE_PACE_COMMITS) {
+        return false;
+    }
+    wg_time freed = pace->committed_at[(entry->index + 1 - limit) % JUDGE_PACE_COMMITS];
+    return freed > judge_dated(b, node, entry->records[0].timestamp_ms) ||
+           (freed == b->now && b->now % WG_MS != 0);
 }
 
 void judge_pace_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,

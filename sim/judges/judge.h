@@ -345,9 +345,10 @@ void sim_judges_report_failed_upgrades(struct sim_judges *judges);
 bool sim_judges_report(struct sim_judges *judges, struct sim_reason reason,
                        const struct sim_violation *violation);
 
-/* The exporter was handed everything at least once, or told not to by an acknowledgement: then what
- * is missing is its own doing. Unlike the statistics, this does not count the whole backlog. */
+/* The exporter was handed everything up to that position at least once, or told not to by an
+ * acknowledgement: then what is missing is its own doing. Unlike the statistics, this does not
+ * count the whole backlog. */
 bool sim_judges_had_all(const struct sim_judges *judges, wg_partition_id partition,
-                        uint32_t exporter);
+                        uint32_t exporter, wg_position up_to);
 
 #endif

@@ -182,7 +182,8 @@ static bool not_exported(const struct sim_cluster *c, wg_partition_id p,
         }
         why->partition = p;
         why->exporter = (int32_t)e;
-        why->blame = sim_judges_had_all(c->judges, p, e) ? SIM_BLAME_PLUGIN : SIM_BLAME_ENGINE;
+        why->blame =
+            sim_judges_had_all(c->judges, p, e, INT64_MAX) ? SIM_BLAME_PLUGIN : SIM_BLAME_ENGINE;
         wg_position owed = last_owed(c, p, e, last);
         if (wg_node_exporter_position(leader->node, p, e, &stored) != WG_OK || stored < owed) {
             why->id = "exporter-lags";

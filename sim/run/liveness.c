@@ -105,7 +105,7 @@ static bool exports(const struct replica *r) {
         sum += lower(gauge.delivered, progress->committed);
         sum += lower(gauge.position, progress->committed);
         if (gauge.delivered < progress->committed && (r->leader->unconfigured >> e & 1) == 0 &&
-            !sim_judges_had_all(r->c->judges, r->p, e)) {
+            !sim_judges_had_all(r->c->judges, r->p, e, progress->committed)) {
             reached = missing(r, "records-missing",
                               "exporter \"%s\" has not received partition %u up to position %lld",
                               r->c->exporters[e].id, r->p, (long long)progress->committed);

@@ -278,9 +278,11 @@ void judge_ledger_count(const struct sim_judges *b, wg_partition_id p, uint32_t 
     }
 }
 
-bool sim_judges_had_all(const struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
+bool sim_judges_had_all(const struct sim_judges *b, wg_partition_id p, uint32_t exporter,
+                        wg_position up_to) {
     const struct judge_ledger *ledger = judge_ledger(b, p, exporter);
     wg_position last = judge_canon(b, p)->last_position;
+    last = up_to < last ? up_to : last;
     if (!judge_enabled_owes(b, p, exporter) ||
         judge_ledger_is_vouched(ledger, ledger->prefix + 1)) {
         return true;

@@ -379,7 +379,8 @@ static void judge_ack_soundness_compares_with_what_a_storage_holds(void **state)
     world_expect_silence(w);
     struct sim_export_stats stats;
     sim_judges_export_stats(w->judges, E, 1, &stats);
-    assert_true(sim_judges_had_all(w->judges, 1, E) == (stats.missing == 0 || stats.acked_missing));
+    assert_true(sim_judges_had_all(w->judges, 1, E, INT64_MAX) ==
+                (stats.missing == 0 || stats.acked_missing));
     assert_int_equal(stats.stored, 4);
     assert_int_equal(stats.stored_again, 1);
     tell_storage(w, (const wg_position[]){1, 3}, 2);
@@ -945,7 +946,8 @@ static void judge_duplicates_stays_silent_and_counts_causes_and_bursts(void **st
     world_expect_silence(w);
     struct sim_export_stats stats;
     sim_judges_export_stats(w->judges, E, 1, &stats);
-    assert_true(sim_judges_had_all(w->judges, 1, E) == (stats.missing == 0 || stats.acked_missing));
+    assert_true(sim_judges_had_all(w->judges, 1, E, INT64_MAX) ==
+                (stats.missing == 0 || stats.acked_missing));
     assert_int_equal(stats.accepted, 6);
     assert_int_equal(stats.delivered, 17);
     assert_int_equal(stats.duplicates, 11);

@@ -1,6 +1,6 @@
 # Question: has an exporter caught up if its filter passes none of the records so far?
 #
-# A slow exporter keeps both behind the end of the log, where there always are records for the filtered one.
+# A slow exporter keeps both behind the end of the log, and a record counts as owed until the filter has rejected it.
 apiVersion: waggle/v1alpha1
 name: filtered-exporter-beside-a-backlog
 question: Has an exporter caught up if its filter passes none of the records so far?

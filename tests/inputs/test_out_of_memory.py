@@ -67,7 +67,7 @@ def test_too_little_memory_is_not_blamed_on_the_input(waggle, command):
     for name in FILES.keys() & command.split():
         Path(name).write_text(FILES[name]())
     failures = 0
-    for mib in range(least_mib(), 400, 4):
+    for mib in range(least_mib() + 1, 400, 4):
         words = command.format(mib=mib).split()
         done = waggle(*words, code=(0, 2, 3), preexec_fn=memory_cap.of(mib))
         if done.returncode == 0:

@@ -54,17 +54,18 @@ void judge_pace_look(struct sim_judges *b, wg_partition_id p) {
 }
 
 /* A batch reaches the disk when Raft has time for it, and those before it may be committed by then,
- * always where there is one replica. Its timestamp tells when it was admitted, but
- * not within this millisecond. There, a batch that has waited follows the commit at once. */
+ * always where there is one replica. Its timestamp tells in which millisecond it was admitted.
+ * A burst of new commands can fill the log within one, so they count from its start. Follow-ups do
+ * not: they always come just after the commit of their command, without having waited. */
 static bool took_last_place(const struct sim_judges *b, wg_node_id node,
                             const struct judge_pace *pace, const struct judge_entry *entry) {
     uint32_t limit = b->setup->append_limit;
     if (entry->count == 0 || limit > JUDGE_PACE_COMMITS) {
         return false;
     }
-    wg_time freed = pace->committed_at[(entry->index + 1 - limit) % JUDGE_PACE_COMMITS];
-    return freed > judge_dated(b, node, entry->records[0].timestamp_ms) ||
-           (freed == b->now && b->now % WG_MS != 0);
+    wg_time admitted = judge_dated(b, node, entry->records[0].timestamp_ms);
+    admitted -= entry->records[0].source < 0 ? b->now % WG_MS : 0;
+    return pace->committed_at[(entry->index + 1 - limit) % JUDGE_PACE_COMMITS] > admitted;
 }
 
 void judge_pace_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,

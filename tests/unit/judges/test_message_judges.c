@@ -415,6 +415,24 @@ static void batches_that_wait_for_raft_take_room(void **unused) {
     }
 }
 
+static void within_a_millisecond_only_new_commands_have_waited(void **unused) {
+    (void)unused;
+    for (int is_follow_up = 0; is_follow_up <= 1; is_follow_up++) {
+        struct rig *r = rig_new();
+        r->setup.append_limit = 2;
+        instance(r, WG_PROCESS_SUBSCRIPTION_CREATING, 1, -1);
+        commit(r, HOME);
+        r->now += 100 * WG_SECOND + 10 * WG_US;
+        commit(r, HOME);
+        r->records[0].timestamp_ms = judge_wall_ms(r->judges, 0);
+        r->records[0].source = is_follow_up ? 1 : WG_POSITION_NONE;
+        struct judge_entry next = {.index = 1, .count = 1, .records = r->records};
+        judge_pace_written(r->judges, 0, HOME, &next);
+        assert_int_equal(at_the_end(r, 0, "message-correlation"), is_follow_up);
+        rig_free(r);
+    }
+}
+
 static void expire(struct rig *r, wg_key message, int64_t at_ms) {
     look(r, at_ms);
     record(r, WG_VT_MESSAGE, WG_MESSAGE_EXPIRED, message, (struct judge_detail){.message = -1});
@@ -820,6 +838,7 @@ int main(void) {
         cmocka_unit_test(questions_are_answered_in_the_end),
         cmocka_unit_test(questions_that_found_no_room_are_no_fault),
         cmocka_unit_test(batches_that_wait_for_raft_take_room),
+        cmocka_unit_test(within_a_millisecond_only_new_commands_have_waited),
         cmocka_unit_test(overdue_messages_wait_for_their_turn),
         cmocka_unit_test(subscription_has_one_message_on_its_way),
         cmocka_unit_test(taken_message_is_not_freed),

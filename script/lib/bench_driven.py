@@ -17,6 +17,7 @@ def extra_ms(waggle: str, driver: str, cpu: Callable[[list[str]], tuple[float, s
     with tempfile.TemporaryDirectory() as folder, contextlib.chdir(folder):
         for _ in range(PAIRS):
             driven, command = cpu([driver, str(SCENARIO)])
-            saved, _ = cpu([waggle, "run", *shlex.split(command)[2:], "-j", "1"])
+            once = ["env", "WAGGLE_WHY=off", waggle, "run", "-j", "1", "--repeat", "0"]
+            saved, _ = cpu([*once, *shlex.split(command)[2:]])
             differences.append(1000 * (driven - saved))
     return statistics.median(differences)

@@ -56,7 +56,7 @@ void judge_pace_look(struct sim_judges *b, wg_partition_id p) {
 /* A batch reaches the disk when Raft has time for it, and those before it may be committed by then,
  * always where there is one replica. Its timestamp tells in which millisecond it was admitted.
  * A burst of new commands can fill the log within one, so they count from its start. Follow-ups do
- * not: they always come just after the commit of their command, without having waited. */
+ * not: they often come just after the commit of their command, which would look like waiting. */
 static bool took_last_place(const struct sim_judges *b, wg_node_id node,
                             const struct judge_pace *pace, const struct judge_entry *entry) {
     uint32_t limit = b->setup->append_limit;

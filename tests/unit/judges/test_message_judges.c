@@ -415,22 +415,30 @@ static void batches_that_wait_for_raft_take_room(void **unused) {
     }
 }
 
+/* The violations after a batch with this source, which is admitted `delay` after a commit. */
+static uint32_t violations_after_a_commit(wg_position source, wg_time delay) {
+    struct rig *r = rig_new();
+    r->setup.append_limit = 2;
+    instance(r, WG_PROCESS_SUBSCRIPTION_CREATING, 1, -1);
+    commit(r, HOME);
+    r->now += 100 * WG_SECOND + 10 * WG_US;
+    commit(r, HOME);
+    r->now += delay;
+    r->judges->now = r->now;
+    r->records[0].timestamp_ms = judge_wall_ms(r->judges, 0);
+    r->records[0].source = source;
+    struct judge_entry next = {.index = 1, .count = 1, .records = r->records};
+    judge_pace_written(r->judges, 0, HOME, &next);
+    uint32_t found = at_the_end(r, 0, "message-correlation");
+    rig_free(r);
+    return found;
+}
+
 static void within_a_millisecond_only_new_commands_have_waited(void **unused) {
     (void)unused;
-    for (int is_follow_up = 0; is_follow_up <= 1; is_follow_up++) {
-        struct rig *r = rig_new();
-        r->setup.append_limit = 2;
-        instance(r, WG_PROCESS_SUBSCRIPTION_CREATING, 1, -1);
-        commit(r, HOME);
-        r->now += 100 * WG_SECOND + 10 * WG_US;
-        commit(r, HOME);
-        r->records[0].timestamp_ms = judge_wall_ms(r->judges, 0);
-        r->records[0].source = is_follow_up ? 1 : WG_POSITION_NONE;
-        struct judge_entry next = {.index = 1, .count = 1, .records = r->records};
-        judge_pace_written(r->judges, 0, HOME, &next);
-        assert_int_equal(at_the_end(r, 0, "message-correlation"), is_follow_up);
-        rig_free(r);
-    }
+    assert_int_equal(violations_after_a_commit(WG_POSITION_NONE, 0), 0);
+    assert_int_equal(violations_after_a_commit(WG_POSITION_NONE, WG_MS), 1);
+    assert_int_equal(violations_after_a_commit(1, 0), 1);
 }
 
 static void expire(struct rig *r, wg_key message, int64_t at_ms) {

@@ -8,7 +8,7 @@ import pytest
 from designs import harness, postgres
 from work_suite import RECONNECT_LIMIT_MS, expect_work
 
-pytestmark = [pytest.mark.slow, pytest.mark.costly, pytest.mark.usefixtures("own_servers")]
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
 
 def exporter(name, defect, **args):
@@ -33,6 +33,7 @@ def expect(found, **patterns):
     assert all(re.search(text, found.get(key, "")) for key, text in patterns.items()), found
 
 
+@pytest.mark.costly
 def test_a_rejected_date():
     found = finding("audit", "zoned-date", "every-element", "10m", valueTypes=["USER_TASK"])
     expect(found, headline="MariaDB rejects REPLACE INTO audit", response="^1292 .*`due`")
@@ -41,6 +42,7 @@ def test_a_rejected_date():
 
 @pytest.mark.campaign  # another value; CI has test_a_rejected_date and tests/kit/stalls_suite.py
 @pytest.mark.details
+@pytest.mark.costly
 def test_a_control_character():
     found = finding("audit", "control-characters", "odd-texts", "10m")
     expect(found, response="details", field="^errorMessage", value=r"\\u00[01]")
@@ -48,6 +50,7 @@ def test_a_control_character():
 
 @pytest.mark.campaign  # another language; CI has `no-task` in tests/kit/stalls_suite.py
 @pytest.mark.details
+@pytest.mark.costly
 def test_a_timer_that_is_not_renewed():
     keys = {"cluster": harness.ONE_BROKER, "verify": "brief"}
     keys["workload"] = [{"process": "one-task", "rate": "1/s", "until": "5s"}]
@@ -57,23 +60,27 @@ def test_a_timer_that_is_not_renewed():
     expect(run.result["evidence"], stall="no-task", tasks="the one that failed")
 
 
+@pytest.mark.costly
 def test_ignored_records_are_named_and_not_waited_for_in_real_time():
     found = finding("tally", "ignored-not-acknowledged", "steady")
     expect(found, stall="ignores-records", unacknowledged="JOB_BATCH ACTIVATED")
     expect_work(found, "cases", waiting_ms=RECONNECT_LIMIT_MS)
 
 
+@pytest.mark.costly
 def test_a_position_in_its_own_transaction():
     found = finding("tally", "position-apart", "each-db-error", "10m")
     expect(found, operations=r"INTO tally[^>]*> COMMIT > UPDATE progress (> COMMIT )?> \[db.error")
     expect(found, advice="one transaction", inputs="^db.error[^;]*$")
 
 
+@pytest.mark.costly
 def test_a_gap_that_ends_the_paging():
     expect(finding("tally", "gap-ends-paging", "gaps"), observed=r"a gap of at least \d\d+")
     expect(finding("tally", "gap-ends-paging", "mixed-histories"), fate="lost-in-large-batch")
 
 
+@pytest.mark.costly
 def test_a_conflict_that_is_retried():
     expect(finding("creates", "conflict-retried", "short-logs"), response="^409 .*version_conflict")
 

@@ -192,6 +192,10 @@ class Outages(Card):
         self.is_not_tested("many-retries", in_redis(batch=100, hex=True), "cannot read")
         self.waggle(0, *self.words("steady,many-retries", in_redis(hex=True)), "--require-complete")
 
+    def test_a_recursion_that_is_deeper_than_python_shows(self):
+        target = in_service(pause=1, defect="recursive", **JOBS)
+        self.fails("sink-down-for-long", target, "recursively")
+
     @pytest.mark.costly
     def test_retries_may_loop_but_not_recurse(self):
         for sink in SINKS:

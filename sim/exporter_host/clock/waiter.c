@@ -8,6 +8,7 @@
 #include "sim/exporter_host/clock/sleepers.h"
 #include "sim/exporter_host/isolation/plugin_tape.h"
 #include "sim/exporter_host/plugin_internal.h"
+#include "sim/exporter_host/sink_access/reach_guard.h"
 #include "sim/os/files.h"
 #include "sim/os/real_time.h"
 #include "sim/os/secrets/masked_pipe.h"
@@ -24,7 +25,6 @@
 #define PAUSE_LIMIT WG_SECOND
 
 enum { STACK_BYTES = 16 << 10, CHECK_EVERY_MS = 10 };
-#define PYTHON_TRUNCATION "\n  ...\n" /* after the innermost 100 frames */
 enum { MOST_THREADS = 16, THREADS_SHOWN = 3 };
 enum request { ONE_THREAD = 1, OWN_THREADS }; /* its length in bytes; the second is for Java */
 
@@ -84,6 +84,7 @@ static void receive(struct sim_plugin_port *port, const struct sim_program_clock
     int64_t deadline = cli_monotonic_ns() + RESPONSE_LIMIT;
     for (bool is_complete = false; !is_complete && cli_monotonic_ns() < deadline;) {
         sim_traced_files_wait(port->options.files, CHECK_EVERY_MS);
+        sim_reach_guard_serve(port->options.reach); /* the Java host opens the file */
         size_t before = strlen(stack);
         is_complete = before > 0 && (clock->is_java || sim_sleepers_observe(clock).left > 0);
         ssize_t len = pread(clock->stack_file, stack, STACK_BYTES - 1, request);
@@ -161,19 +162,37 @@ static bool read_stack(struct sim_plugin_port *port, struct sim_waiter waiter,
     return strstr(stack, "\n ") != NULL;
 }
 
+static uint32_t occurrences(const char *text, const char *part) {
+    uint32_t count = 0;
+    for (const char *at = text; at != NULL && (at = strstr(at, part)) != NULL; at++) {
+        count++;
+    }
+    return count;
+}
+
+/* Python shows only the innermost frames, and not every version says so. A whole stack ends with
+ * a frame that occurs once. */
+static bool ends_within_recursion(const char *stack) {
+    const char *last = NULL;
+    for (const char *at = stack; (at = strstr(at, PYTHON_FRAME)) != NULL; at++) {
+        last = at;
+    }
+    char *frame = last != NULL ? sim_must(strndup(last, strcspn(last, "\n"))) : NULL;
+    bool is_repeated = frame != NULL && occurrences(stack, frame) > 1;
+    free(frame);
+    return is_repeated;
+}
+
 struct sim_recursion sim_waiter_recursion(struct sim_plugin_port *port, struct sim_waiter waiter) {
     char stack[STACK_BYTES] = "", *rest;
     if (!read_stack(port, waiter, stack)) {
         return (struct sim_recursion){.depth = 0};
     }
     struct sim_recursion found = {.is_truncated = strlen(stack) == STACK_BYTES - 1 ||
-                                                  strstr(stack, PYTHON_TRUNCATION) != NULL};
+                                                  ends_within_recursion(stack)};
     for (char *line = strtok_r(stack, "\n", &rest); line != NULL;
          line = strtok_r(NULL, "\n", &rest)) {
-        uint32_t count = 1;
-        for (const char *at = rest; at != NULL && (at = strstr(at, line)) != NULL; at++) {
-            count++;
-        }
+        uint32_t count = 1 + occurrences(rest, line);
         if (count > found.depth && !is_of_library(line)) {
             found.depth = count;
             found.frame.text[0] = '\0';

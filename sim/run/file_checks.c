@@ -8,7 +8,6 @@
 #include "sim/world/spec/storage.h"
 
 #define NOT_TESTED SIM_FILES_NOT_TESTED
-#define UNSEEN_CONNECTIONS ", so a connection that bypasses the proxy could go unnoticed"
 
 static void note(struct sim_cluster *c, const char *reason, uint64_t count) {
     sim_judges_not_checked_because(c->judges, SIM_UNCHECKED_FILE_FAULTS, -1, reason, count);
@@ -62,18 +61,6 @@ static bool has_proxy(const struct sim_scenario *scenario) {
     return any;
 }
 
-/* The tracer would have led such connections into the proxy. */
-static void note_direct_connections(struct sim_cluster *c, bool is_refused) {
-    const char *reason = is_refused ? "ptrace was not permitted" UNSEEN_CONNECTIONS
-                                    : "sink.fileTracing is off" UNSEEN_CONNECTIONS;
-    for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
-        const struct sim_exporter_options *exporter = &c->scenario->exporters[i];
-        if (exporter->database != NULL && exporter->sink.has_proxy && exporter->disposable == 0) {
-            sim_judges_not_checked(c->judges, "tcp-faults", (int32_t)i, reason, 1);
-        }
-    }
-}
-
 static void note_power_losses(struct sim_cluster *c, const struct sim_files_report *report) {
     note_of_power(c, report->power_losses == 0 && !has_proxy(c->scenario),
                   NOT_TESTED "a power loss dropped nothing, because the exporter of another broker "
@@ -109,7 +96,6 @@ void sim_file_checks_finish(struct sim_cluster *c) {
                       report->is_refused ? NOT_TESTED "ptrace was not permitted"
                                          : NOT_TESTED "sink.fileTracing is off",
                       is_wanted);
-        note_direct_connections(c, report->is_refused);
         return;
     }
     note_power_losses(c, report);

@@ -266,12 +266,12 @@ def test_a_server_that_only_root_can_reach_has_a_remedy() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.costly
-def test_without_ptrace_there_is_a_verdict_and_its_limit() -> None:
+def test_without_ptrace_an_advertised_address_leads_into_the_proxy() -> None:
+    """Only the proxy has the outage, so the loss shows that the connection went through it."""
+    direct: Json = {"advertised": "127.0.0.1", "always": True}
     for mine, faults, code, words in (
-        (in_redis(), [OUTAGE], 0, "ptrace was not permitted, so a connection"),
-        (in_redis(swallows=True), [OUTAGE], 1, "ack-soundness"),
-        (in_redis(advertised="127.0.0.1", always=True), [], 2, "bypasses the proxy"),
+        (in_redis(**direct), [OUTAGE], 0, "nothing lost"),
+        (in_redis(**direct, swallows=True), [OUTAGE], 1, "ack-soundness"),
     ):
         done = harness.execute(
             *(

@@ -166,7 +166,7 @@ class Records(Case):
         self.assertEqual(self.read_json("r.json")["runs"][0]["figures"]["extra_copies"], extra)
         self.assertEqual(in_lines(trace), wanted)
         said = [re.search(f'records: {x} by exporter "mine": ([\\w,]+)', trace) for x in LABELS]
-        self.assertEqual([number(match[1]) for match in said], wanted)
+        self.assertEqual([match and number(match[1]) for match in said], wanted)
         self.drop_expectations()
         # In a search engine, the sample log shows a dropped record even if this run has none.
         is_incomplete = sink == "search" and "only some of several equal" in self.headline()

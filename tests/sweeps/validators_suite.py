@@ -11,7 +11,7 @@ from sweep_case import HERE, RED, ROOT, Case
 pytestmark = pytest.mark.slow
 
 TOOLS = ROOT / "build" / "validators"
-PACKAGES = ["check-jsonschema==0.39.0", "kubernetes-validate==1.37.0", "xmlschema==3.4.3"]
+PACKAGES = ["check-jsonschema==0.39.0", "kubernetes-validate==1.37.0", "xmlschema==4.3.2"]
 PYTEST = "8.3.3"
 # pip needs these to download the sources, and would otherwise build another environment for them.
 BUILD_TOOLS = ["setuptools", "setuptools-scm==8.1.0", "wheel==0.45.1"]

@@ -329,6 +329,7 @@ struct owed {
 
 struct sim_patience {
     wg_time began, ends, ends_for_good, look_at;
+    wg_time rested_at; /* see sim_patience_note_rest; 0 = never */
     wg_time overdue;  /* spent on waiting for a flush before real time was granted */
     uint64_t backlog; /* of all partitions */
     bool shrinks;
@@ -454,6 +455,15 @@ bool sim_patience_is_worn_out(const struct sim_cluster *c, struct sim_patience *
         patience->ends = c->now + SIM_AFTER_REAL_TIME;
     }
     return c->now >= patience->ends;
+}
+
+void sim_patience_note_rest(const struct sim_cluster *c, struct sim_patience *patience) {
+    patience->rested_at = c->now;
+}
+
+bool sim_patience_saw_recent_rest(const struct sim_cluster *c,
+                                  const struct sim_patience *patience) {
+    return patience->rested_at != 0 && c->now - patience->rested_at < CONVERGE_LIMIT;
 }
 
 static void add_story(struct sim_wait_reason *why, const char *story) {

@@ -359,6 +359,14 @@ static bool finish_scenario(struct sim_cluster *c) {
     return continues;
 }
 
+static bool is_hopeless(struct sim_cluster *c, const struct sim_wait_reason *why,
+                        struct sim_patience *patience) {
+    if (strcmp(why->id, "service-unsettled") == 0) { /* which limits itself */
+        sim_patience_note_rest(c, patience);
+    }
+    return sim_patience_is_worn_out(c, patience) && !sim_patience_saw_recent_rest(c, patience);
+}
+
 /* Waits until everything has converged, or for as long as there is hope. */
 static void converge(struct sim_cluster *c) {
     struct sim_wait_reason why = {.exporter = -1};
@@ -368,9 +376,7 @@ static void converge(struct sim_cluster *c) {
         bool has_ended = ends_scenario(c);
         if (!sim_has_not_converged(c, &why)) {
             continues = !has_ended && wait_a_second(c);
-        } else if (ends_probe(c, &why) ||
-                   (sim_patience_is_worn_out(c, patience) &&
-                    strcmp(why.id, "service-unsettled") != 0)) { /* which limits itself */
+        } else if (ends_probe(c, &why) || is_hopeless(c, &why, patience)) {
             sim_end_scenario(c);
             sim_give_up(c, &why, patience);
             continues = false;

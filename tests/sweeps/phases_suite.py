@@ -193,6 +193,15 @@ cluster:
         )
 
 
+class Convergence(Case):
+    def test_an_election_during_the_wait_for_a_service_is_no_failure(self):
+        """The cluster is at rest from about 480 s; a slow network then costs a leader its role."""
+        path, seed = ROOT / "tests/sweeps/late-election/installing.yaml", 8838268563444903
+        self.waggle(f"run '{path}' --seed {seed} --timelines all --out o")
+        lines = self.read(f"o/runs/swarm-shrunk/{seed}/timeline.ndjson").splitlines()
+        self.assertGreater(times(map(json.loads, lines), role="leader")[-1], 770 * SECOND)
+
+
 class DelayPoints(Timelines):
     def nemesis(self, keys, code=0):
         """Snapshots are requested at whole seconds, and random faults are rare."""

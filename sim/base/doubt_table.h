@@ -150,6 +150,11 @@ DOUBT(FAST_EXPORTER, "fast-exporter", WARNING, .untested = WG_GAP_UNREALISTIC_FI
       .warns = WG_WARNS_OF_LIMITS,
       .meaning = "A limit was met by an exporter that is faster than a real one.",
       .remedy = "set `cluster.exportRate` to a measured rate")
+DOUBT(FIXED_FLUSH, "fixed-flush", WARNING, .untested = WG_GAP_UNREALISTIC_FIGURE,
+      .warns = WG_WARNS_OF_LIMITS,
+      .meaning = "A limit on duplicates was met, but a fault met an exporter's rare flushes at "
+                 "the same phase in every seed.",
+      .remedy = "set `anyMoment` to the exporter's flush interval")
 DOUBT(LIMIT_ON_ENDLESS_LOOP, "limit-on-endless-loop", WARNING,
       .untested = WG_GAP_UNREALISTIC_FIGURE,
       .meaning = "A limit was met although a real broker would continue an endless loop.",

@@ -20,6 +20,7 @@ static const char *const on_load[] = {
     "disk ",     "log ",     "broker log",      "failed request", "rejected ",      "timed out",
     "catch up",  "backlog",  "time until",      "sink ",          "open instances", "exporting ",
     "committed", "exported", "delivered again", "stored twice",   "duplicate",      nullptr};
+static const char *const on_duplicates[] = {"delivered again", "stored twice", "duplicate", nullptr};
 static const char *const on_steps[] = {"longest step", nullptr};
 static const char *const on_outages[] = {
     "longest disruption", "time without leader", "failed request", "rejected ", "timed out",
@@ -71,6 +72,19 @@ static void find_fast_exporter(const struct search *search, const char *exporter
     }
 }
 
+static void find_fixed_flush(const struct search *search, const struct wg_warning *warning) {
+    const struct wg_limit *limit = search->limit;
+    if (wg_limit_is_one_of(limit, on_duplicates) &&
+        (limit->exporter == nullptr || strcmp(limit->exporter, warning->subject) == 0)) {
+        struct wg_limit_doubt doubt = {
+            .doubt = DOUBT_FIXED_FLUSH,
+            .gap.exporter = warning->subject,
+            .brief = wg_phrase("the flushes of %s had one phase", warning->subject),
+            .detail = warning->message};
+        search->visit(search->ctx, limit, &doubt);
+    }
+}
+
 /* A real broker runs the loop until somebody cancels it, and writes records all that time. */
 static void find_endless_loop(const struct search *search, const char *message) {
     if (wg_limit_is_one_of(search->limit, on_load)) {
@@ -89,6 +103,8 @@ void wg_each_unrealistic_cause(const struct wg_run_result *run, const struct wg_
         const struct wg_warning *own = &run->warnings.all[i];
         if (wg_warning_kind(own) == DOUBT_FAST_EXPORTER) {
             find_fast_exporter(&search, own->subject);
+        } else if (wg_warning_kind(own) == DOUBT_FIXED_FLUSH) {
+            find_fixed_flush(&search, own);
         } else if (wg_warning_kind(own) == DOUBT_ENDLESS_LOOP) {
             find_endless_loop(&search, own->message);
         }

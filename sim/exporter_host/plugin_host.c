@@ -8,6 +8,7 @@
  *  4. What a plugin must not do is refused, or bent into what exporter.h says, and told as a
  *     breach: nobody has to guess why nothing happened. */
 #include "sim/base/text.h"
+#include "sim/exporter_host/clock/flush_phase.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/plugin_metrics.h"
 #include "sim/exporter_host/sink_access/crash_contents.h"
@@ -209,7 +210,7 @@ static int32_t schedule(struct wg_exporter_ctx *ctx, uint32_t timer, int64_t del
     }
     /* Timers have milliseconds, or a plugin could stop virtual time. */
     action->timer = timer;
-    action->delay = delay_ns < WG_MS ? WG_MS : delay_ns;
+    action->delay = delay_ns < WG_MS ? WG_MS : sim_flush_phase_schedule(ctx, delay_ns);
     ctx->stale_timers &= ~sim_timer_bit(timer);
     return WG_EXPORTER_OK;
 }

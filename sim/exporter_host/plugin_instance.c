@@ -31,6 +31,7 @@ struct wg_exporter_ctx *sim_instance_new(struct sim_plugin_port *port, wg_node_i
     ctx->instance = broker->is_beside ? instance | BESIDE : instance;
     ctx->partition = partition;
     ctx->waits_for = WG_POSITION_NONE;
+    ctx->flush_timer.phase = port->flush_phase;
     ctx->contract.available = sim_contract_of_version(broker->zeebe_version);
     if (broker->zeebe_version >= WG_ZEEBE_8_9 &&
         sim_services_has_position(port->options.services, exporter)) {

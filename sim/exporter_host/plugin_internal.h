@@ -74,6 +74,7 @@ struct sim_plugin_port {
     uint64_t acknowledgements; /* of new positions, by the first exporter */
     uint8_t leak_outcome; /* enum wg_leak_outcome: the highest of all isolated processes */
     bool has_real_clocks;
+    uint32_t flush_phase; /* of new instances (clock/flush_phase.h) */
     struct sim_contract_counters contract;
     struct wg_env json_env; /* memory of `json` */
     struct wg_text json;    /* answer of record_json, reused */

@@ -150,6 +150,15 @@ static bool run_to_check(struct sim_cluster *c, wg_time interval) {
     return !sim_operator_has_lost_log(c) && !stop_at_work_limit(c);
 }
 
+static bool idle(struct sim_cluster *c, wg_time length) {
+    for (wg_time end = c->now + length; c->now < end;) {
+        if (!run_to_check(c, end - c->now < CHECK_EVERY ? end - c->now : CHECK_EVERY)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool warm_up(struct sim_cluster *c) {
     struct sim_wait_reason why = {.exporter = -1};
     enter(c, SIM_PHASE_WARMUP);
@@ -162,8 +171,7 @@ static bool warm_up(struct sim_cluster *c) {
             return false;
         }
         if (!sim_cluster_is_unsettled(c, &why)) {
-            sim_timer_phases_end(c);
-            return true;
+            return idle(c, sim_timer_phases_end(c));
         }
     }
     char cause[sizeof why.text];

@@ -18,6 +18,7 @@
 #include "sim/judges/gauges.h"
 #include "sim/judges/models/discards.h"
 #include "sim/run/actions.h"
+#include "sim/run/cluster/timer_phases.h"
 #include "sim/run/expectations.h"
 #include "sim/run/faults/active.h"
 #include "sim/run/faults/spans.h"
@@ -752,6 +753,7 @@ static void fill_measurements(struct sim_cluster *c, struct wg_run_result *r) {
         end->availability = NULL;
     }
     sim_model_limits_fill(c->scenario, r);
+    sim_timer_phases_warn(c, r);
     fill_cluster(c->scenario, &r->cluster);
 }
 

@@ -211,9 +211,10 @@ static const struct sim_field top_fields[] = {
      "step.",
      NULL, NULL, 0},
     {"anyMoment", read_any_moment, SCENARIO(any_moment), NS(WG_SECOND), NS(MONTH), false, NULL,
-     "`timers`: the seed chooses the phase of the cluster's timers. `off`: they start with the "
-     "cluster. With a duration they do too, but the seed delays all faults and steps together by "
-     "up to that time, and the load lasts that much longer (docs/reference/moments.md).",
+     "`timers`: the seed chooses the phase of the cluster's timers and of exporters' flushes. "
+     "`off`: they start with the cluster. With a duration they do too, but the seed delays all "
+     "faults and steps together by up to that time, and the load lasts that much longer "
+     "(docs/reference/moments.md).",
      "timers", NULL, SIM_SHAPE_MOMENT},
     {"seeds", sim_read_mapping, 0, 0, 0, false, NULL, "How many seeds each profile runs.", NULL,
      &seed_keys, 0},

@@ -164,10 +164,17 @@ static void add_caveats(json_t *changes, const char *side, const node *root) {
     wg_time any_moment = window != NULL && window->text != NULL
                              ? sim_quantity_value(&sim_durations, window->text)
                              : 0;
+    bool has_any_phase =
+        (window == NULL || (window->text != NULL && strcmp(window->text, "timers") == 0)) &&
+        !least_free_entry(root).follows_event;
     json_t *change;
     size_t i;
     json_array_foreach(changes, i, change) {
-        wg_time period = sim_period_of(wg_text_field(change, "key"), wg_text_field(change, side));
+        const char *key = wg_text_field(change, "key");
+        if (has_any_phase && sim_period_has_any_phase(key, sim_release_of(root))) {
+            continue;
+        }
+        wg_time period = sim_period_of(key, wg_text_field(change, side));
         struct wg_phrase caveat =
             sim_moment_caveat(least_free_entry(root), any_moment > 0 ? any_moment : 0, period);
         if (caveat.text[0] != '\0') {

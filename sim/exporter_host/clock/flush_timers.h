@@ -21,6 +21,7 @@ struct sim_flush_timer {
         wg_time delay; /* 0 = unused */
     } pending[SIM_SLOW_TIMERS];
     wg_time fired_delay, fired_at; /* a slow timer that found records waiting */
+    uint32_t phase;                /* of its first flush (flush_phase.h) */
     bool is_idle_call;             /* the current call is Waggle's timer, not the exporter's */
     bool has_used_sink;            /* in the current call */
     bool has_failed;               /* or met a fault, since its last acknowledgement */
@@ -31,11 +32,13 @@ struct sim_flush_habits {
     wg_time interval;      /* the longest between rare flushes; 0 = none was seen */
     wg_time own_interval;  /* the same without those that waited for a library's timer */
     wg_time longest_delay; /* of its slow timers, without those that may be a back-off */
+    wg_time delay_in_open; /* the longest for which a cluster may idle (flush_phase.h) */
     wg_time last_tick;     /* a timer call that neither used the sink nor reported an error */
     uint32_t ticks;        /* all calls of its timers */
     bool has_quick_ack;    /* a quick timer has acknowledged, whether rarely or not */
     bool has_quick_flush;  /* and has used the sink in the same call */
     bool is_synchronous;   /* a slow timer has stored and acknowledged within its call */
+    bool record_starts_timer; /* an export call has scheduled a slow one */
 };
 
 /* When a call of a user's exporter returns. */

@@ -3,10 +3,16 @@
 #ifndef SIM_RUN_CLUSTER_TIMER_PHASES_H
 #define SIM_RUN_CLUSTER_TIMER_PHASES_H
 
-struct sim_cluster;
+#include "waggle/ids.h"
 
-/* Around the warm-up. Timers that start later, such as a new leader's, have their full period. */
+struct sim_cluster;
+struct wg_run_result;
+
+/* Around the warm-up. Timers that start later, such as a new leader's, have their full period. The
+ * end returns how long the cluster must still idle for the timers of users' exporters. */
 void sim_timer_phases_begin(struct sim_cluster *c);
-void sim_timer_phases_end(struct sim_cluster *c);
+wg_time sim_timer_phases_end(struct sim_cluster *c);
+/* Adds a warning for each exporter whose flushes every seed meets at the same phase. */
+void sim_timer_phases_warn(const struct sim_cluster *c, struct wg_run_result *result);
 
 #endif

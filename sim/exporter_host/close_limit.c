@@ -26,8 +26,11 @@ static bool is_closing(const struct wg_exporter_ctx *ctx) {
 static struct sim_close_watch *watch_of(struct wg_exporter_ctx *ctx, int64_t now) {
     struct sim_close_watch *watch = &ctx->close_watch;
     if (!watch->is_on || watch->call_id != ctx->call->call_id) {
-        *watch = (struct sim_close_watch){
-            .is_on = true, .call_id = ctx->call->call_id, .began = now, .skipped = ctx->skipped};
+        *watch = (struct sim_close_watch){.is_on = true,
+                                          .call_id = ctx->call->call_id,
+                                          .began = now,
+                                          .skipped = ctx->skipped,
+                                          .withheld = ctx->port->jumps.withheld};
     }
     return watch;
 }
@@ -75,7 +78,9 @@ void sim_close_limit_watch(struct wg_exporter_ctx *ctx) {
     }
     int64_t now = sim_real_time_ms();
     const struct sim_close_watch *watch = watch_of(ctx, now);
-    wg_time real = (now - watch->began) * WG_MS - GRACE, skipped = ctx->skipped - watch->skipped;
+    wg_time withheld = ctx->port->jumps.withheld - watch->withheld;
+    wg_time real = (now - watch->began) * WG_MS - withheld - GRACE;
+    wg_time skipped = ctx->skipped - watch->skipped;
     wg_time limit = sim_jumps_long_limit(ctx->port, ctx->exporter);
     struct sim_waiter waiter = sim_waiter_of_call(ctx);
     wg_time with_sleeps =

@@ -13,6 +13,7 @@ struct sim_close_watch {
     uint64_t call_id;
     int64_t began; /* real milliseconds if the exporter is isolated, otherwise virtual time */
     wg_time skipped; /* the instance's total when it began */
+    wg_time withheld; /* likewise that of the run (clock/jumps.h) */
     wg_time slept;   /* in virtual time, by a program */
     uint32_t failures; /* of its operations on the sink */
 };

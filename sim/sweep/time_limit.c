@@ -86,12 +86,13 @@ static void follow_call(struct cli_time_watch *watch, const struct sim_black_box
  * fail for `reconnectLimit`. Expectations can be checked only in a complete run. */
 static bool keeps_failing(struct cli_time_watch *watch, int64_t allowed_ns,
                           const struct sim_scenario *scenario, struct sim_error_streak streak) {
-    if (streak.number != watch->streak) {
+    if (streak.number != watch->streak || streak.count == 0) {
         watch->streak = streak.number;
-        watch->streak_began_ns = watch->checked_ns;
+        watch->streak_time = sim_own_time_begin(watch->checked_ns);
     }
+    sim_own_time_update(&watch->streak_time, watch->worker, watch->checked_ns);
     bool has_grown = streak.count > watch->errors;
-    int64_t lasted = watch->checked_ns - watch->streak_began_ns;
+    int64_t lasted = watch->streak_time.had_ns;
     watch->errors = streak.count;
     if (!has_grown || streak.count < ERRORS_LEAST || scenario->expect_count > 0 ||
         streak.last.exporter >= scenario->exporter_count) {
@@ -186,7 +187,7 @@ static char *describe_stuck(const struct cli_time_watch *watch, const char *id, 
                         "errors and acknowledged nothing in %s of real time, so the run was "
                         "stopped early",
                         id, (int)SIM_LOG_TEXT, watch->last_error.text, watch->errors,
-                        wg_span(watch->checked_ns - watch->streak_began_ns).text);
+                        wg_span(watch->streak_time.had_ns).text);
     }
     if (watch->is_idle) {
         return cli_text("exporter \"%s\" reports errors that no fault causes, acknowledges nothing "

@@ -4,6 +4,7 @@
 
 #include "reports/result.h"
 #include "sim/exporter_host/black_box.h"
+#include "sim/os/own_time.h"
 #include "sim/world/spec/scenario.h"
 
 #include <sys/types.h>
@@ -39,7 +40,7 @@ struct cli_time_watch {
     int64_t call_position;       /* of the last export call that was seen */
     bool is_first_delivery;      /* the current call exports a record for the first time */
     uint32_t streak, errors;     /* number and count of the streak of errors, at the last check */
-    int64_t streak_began_ns;     /* real time */
+    struct sim_own_time streak_time;
     bool keeps_failing;          /* that streak is the reason for CLI_STUCK */
     struct sim_log_line last_error;
 };

@@ -111,7 +111,8 @@ void sim_jumps_begin_call(struct sim_jumps *jumps, struct sim_program_clock *clo
     jumps->skips_until = is_native ? jumps->quiet_since + SIM_SKIPPED_IN_CALL : 0;
     jumps->pause = jumps->is_granting ? 2 * SHORTEST_PAUSE : FIRST_PAUSE;
     jumps->is_closing = is_close;
-    jumps->has_hang = false;
+    jumps->has_hang = jumps->is_held_up = false;
+    jumps->awaited = 0;
     if (is_close) {
         sim_jumps_expect_wait(jumps);
     }
@@ -287,9 +288,26 @@ static bool wait_or_jump(struct sim_plugin_port *port, struct wg_exporter_ctx *c
     return sim_watchers_wait(&port->watchers, caller, fd, events, 0);
 }
 
+static void measure_own_time(struct sim_jumps *jumps, pid_t pid) {
+    int64_t now = cli_monotonic_ns(), had = jumps->awaited_time.had_ns;
+    if (pid != jumps->awaited) {
+        jumps->awaited = pid;
+        jumps->awaited_time = sim_own_time_begin(now);
+        return;
+    }
+    int64_t withheld = sim_own_time_update(&jumps->awaited_time, pid, now);
+    jumps->withheld += withheld;
+    if (jumps->awaited_time.sampled_ns == now) {
+        jumps->is_held_up = jumps->awaited_time.had_ns == had;
+    }
+}
+
 __attribute__((noinline))
 bool sim_jumps_wait(struct sim_plugin_port *port, struct wg_exporter_ctx *caller, int fd,
                     short events, int limit_ms) {
+    if (caller != NULL && caller->pid != 0) {
+        measure_own_time(&port->jumps, caller->pid);
+    }
     if (!port->jumps.is_granting) {
         return wait_or_jump(port, caller, fd, events, limit_ms);
     }

@@ -4,6 +4,7 @@
 #ifndef SIM_EXPORTER_HOST_JUMPS_H
 #define SIM_EXPORTER_HOST_JUMPS_H
 
+#include "sim/os/own_time.h"
 #include "waggle/exporter.h"
 #include "waggle/ids.h"
 
@@ -36,6 +37,10 @@ struct sim_jumps {
     bool is_closing, has_hang, has_own_clock;
     bool is_off;       /* by the user, or for a debugger */
     bool has_late_request; /* of a thread that follows real time, in one of the timer_rounds */
+    bool is_held_up;       /* the awaited process had no time at all, when it was last looked at */
+    pid_t awaited;         /* that process; 0 = there was no wait in this call */
+    struct sim_own_time awaited_time;
+    wg_time withheld; /* real time that the machine has kept from awaited processes */
     char behind[240];      /* why a clock has fallen behind (behind.h), or empty */
 };
 

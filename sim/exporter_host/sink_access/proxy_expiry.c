@@ -49,6 +49,14 @@ static bool has_moved_on(struct sim_plugin_proxy *proxy, const struct sim_tcp_ex
     return expiry->was_replaced && (has_caught_up || keeps_trying);
 }
 
+/* Each expiry has a margin of a thirtieth, which also covers short delays by the machine. */
+static bool has_had_its_time(const struct sim_plugin_proxy *proxy, uint32_t expiries,
+                             wg_time limit) {
+    wg_time silent = expiries * proxy->port->options.exporters[proxy->exporter].stall_limit;
+    wg_time withheld = proxy->port->jumps.withheld - proxy->withheld_before;
+    return silent - MAX(withheld - silent / 30, 0) >= limit;
+}
+
 bool sim_proxy_check_expiry(struct sim_plugin_proxy *proxy, const struct wg_exporter_ctx *ctx,
                             const struct wg_exporter_ctx *caller) {
     const struct sim_plugin_port *port = proxy->port;
@@ -59,7 +67,7 @@ bool sim_proxy_check_expiry(struct sim_plugin_proxy *proxy, const struct wg_expo
     wg_time limit = sim_jumps_limit(port, proxy->exporter);
     bool is_in_the_way = holds_up_a_call(proxy, caller, limit);
     bool is_abandoned = has_moved_on(proxy, &expiry);
-    if (expiry.count * port->options.exporters[proxy->exporter].stall_limit < limit) {
+    if (!has_had_its_time(proxy, expiry.count, limit)) {
         return false;
     }
     struct sim_waiter waiter = sim_waiter_of_connection(&port->jumps, expiry.client_port);

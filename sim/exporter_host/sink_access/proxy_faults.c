@@ -219,6 +219,7 @@ void sim_proxy_check_silence(struct sim_plugin_proxy *proxy) {
     bool is_any_silent = false;
     if (proxy->is_silent != sim_tcp_proxy_is_silent(proxy->tcp)) {
         proxy->is_silent = !proxy->is_silent;
+        proxy->withheld_before = port->jumps.withheld;
         sim_proxy_mark_offers(proxy);
         for (uint32_t i = 0; i < port->options.exporter_count; i++) {
             is_any_silent = is_any_silent || port->proxies[i].is_silent;

@@ -42,6 +42,7 @@ struct sim_plugin_proxy {
     bool has_delayed;
     bool was_hit;        /* by a fault, at any time of the run */
     bool is_silent;      /* a connection is stalled or half-open */
+    wg_time withheld_before; /* the run's total when that began (clock/jumps.h) */
     bool has_no_timeout; /* that was reported; no further real time is spent on it */
     bool is_stuck;       /* set by sim_proxies_grant_time while it waits */
     bool ignored_silence; /* `expiry` came while it was stuck, and is not reported yet */

@@ -22,7 +22,7 @@ static wg_time limit_of(const struct wg_exporter_ctx *ctx) {
 }
 
 static int64_t client_ms(const struct wg_exporter_ctx *ctx) {
-    return sim_jumps_now(&ctx->port->jumps) / WG_MS;
+    return (sim_jumps_now(&ctx->port->jumps) - ctx->port->jumps.withheld) / WG_MS;
 }
 
 static bool is_decided(const struct wg_exporter_ctx *ctx) {
@@ -89,7 +89,7 @@ static void end(struct sim_plugin_door *door) {
 /* Ends the silence if the client has given up, or if it has had its time. */
 static void check(struct wg_exporter_ctx *ctx, struct sim_plugin_door *door) {
     const struct sim_plugin_port_options *port = &ctx->port->options;
-    if (port->heartbeats != NULL) {
+    if (port->heartbeats != NULL && !ctx->port->jumps.is_held_up) { /* else the sweep gives up */
         __atomic_fetch_add(port->heartbeats, 1, __ATOMIC_RELAXED);
     }
     if (!is_decided(ctx) && !http_door_has_hangup(door->server)) {

@@ -2,26 +2,79 @@
  *
  * A record that the exporter first received after the proxy had forwarded its last byte cannot have
  * passed through the proxy. If it is stored, it has taken another route. A request that was
- * forwarded before an outage may take effect at any later time, but it holds only older records. */
+ * forwarded before an outage may take effect at any later time, but it holds only older records.
+ *
+ * If only `state` shows the sink, the evidence is that it changes while nothing is forwarded, after
+ * such a record was acknowledged. An exporter acknowledges none while an older request is open. */
 #include "sim/exporter_host/sink_access/proxy_internal.h"
 
+#include "sim/base/fnv.h"
 #include "sim/base/memory.h"
 #include "sim/exporter_host/sink_access/database_guard.h"
 #include "sim/exporter_host/sink_access/plugin_contents.h"
+#include "sim/exporter_host/sink_access/sink_command.h"
 #include "sim/sinks/database/database.h"
 #include "sim/sinks/tcp_proxy/bypass.h"
 #include "sim/world/spec/storage.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 static void note_forwarding(struct sim_plugin_proxy *proxy) {
     uint64_t forwarded = sim_tcp_proxy_forwarded(proxy->tcp);
     if (forwarded != proxy->forwarded) {
         proxy->forwarded = forwarded;
+        proxy->has_outage_state = false;
         for (wg_partition_id p = 1; p <= proxy->port->options.partition_count; p++) {
             proxy->offers[p].forwardable = proxy->offers[p].highest;
         }
     }
+}
+
+/* A command that reads the run's folder may show a local spool. */
+static const char *state_of_server(const struct sim_plugin_exporter *exporter) {
+    const char *state = exporter->entry != NULL ? exporter->entry->state : NULL;
+    return state != NULL && !exporter->lists_records && !sim_names_run_folder(state) ? state : NULL;
+}
+
+/* A command that fails is reported where its output is needed. */
+static bool hash_state(const struct sim_plugin_proxy *proxy, uint64_t *ret_hash) {
+    const struct sim_plugin_port_options *run = &proxy->port->options;
+    const struct sim_plugin_exporter *exporter = &run->exporters[proxy->exporter];
+    struct text output = {}, errors = {};
+    const struct sim_sink_command command = {.command = state_of_server(exporter),
+                                             .place = exporter->place,
+                                             .folder = run->folder,
+                                             .run_id = run->run_id,
+                                             .secrets = run->secrets,
+                                             .errors = &errors};
+    char message[512];
+    bool is_read = sim_sink_command_run(&command, &output, message, sizeof message);
+    *ret_hash = sim_fnv(SIM_FNV_EMPTY, output.ptr, output.len);
+    text_free(&errors);
+    text_free(&output);
+    return is_read;
+}
+
+static bool is_in_outage(const struct sim_plugin_proxy *proxy) {
+    const struct sim_plugin_port_options *run = &proxy->port->options;
+    auto hits = run->proxy_hooks->always_hits;
+    return hits != NULL && (hits(run->ctx, SIM_FAULT_TCP_REFUSE, proxy->exporter) != NULL ||
+                            hits(run->ctx, SIM_FAULT_SINK_DOWN, proxy->exporter) != NULL);
+}
+
+static void remember_state(struct sim_plugin_proxy *proxy, const struct sim_proxy_offers *offers) {
+    if (!proxy->has_outage_state && !proxy->stored_unforwarded &&
+        MIN(offers->acknowledged, offers->highest) > offers->forwardable &&
+        state_of_server(&proxy->port->options.exporters[proxy->exporter]) != NULL &&
+        is_in_outage(proxy)) {
+        proxy->has_outage_state = hash_state(proxy, &proxy->outage_state);
+    }
+}
+
+static bool has_state_changed(const struct sim_plugin_proxy *proxy) {
+    uint64_t state = 0;
+    return proxy->has_outage_state && hash_state(proxy, &state) && state != proxy->outage_state;
 }
 
 void sim_proxy_note_call(struct sim_plugin_proxy *proxy, const struct wg_plugin_call *call) {
@@ -32,6 +85,7 @@ void sim_proxy_note_call(struct sim_plugin_proxy *proxy, const struct wg_plugin_
     note_forwarding(proxy);
     struct sim_proxy_offers *offers = &proxy->offers[call->partition];
     offers->acknowledged = call->last_position;
+    remember_state(proxy, offers);
     if (call->kind == WG_PLUGIN_EXPORT && call->record->position > offers->highest) {
         offers->highest = call->record->position;
     }
@@ -76,10 +130,12 @@ static bool lists_only_server(const struct sim_plugin_exporter *exporter) {
 void sim_proxies_end_outage(struct sim_plugin_port *port) {
     for (uint32_t i = 0; port->proxies != NULL && i < port->options.exporter_count; i++) {
         struct sim_plugin_proxy *proxy = &port->proxies[i];
-        if (proxy->offers != NULL && !proxy->stored_unforwarded &&
-            lists_only_server(&port->options.exporters[i])) {
+        if (proxy->offers != NULL && !proxy->stored_unforwarded) {
             note_forwarding(proxy);
-            proxy->stored_unforwarded = has_unforwarded(proxy) && lists_unforwarded(proxy);
+            proxy->stored_unforwarded = lists_only_server(&port->options.exporters[i])
+                                            ? has_unforwarded(proxy) && lists_unforwarded(proxy)
+                                            : has_state_changed(proxy);
+            proxy->has_outage_state = false;
         }
     }
 }

@@ -59,6 +59,8 @@ struct sim_plugin_proxy {
     struct sim_proxy_offers *offers; /* by partition; NULL before the first record */
     uint64_t forwarded;              /* bytes, when `offers` was last updated */
     bool stored_unforwarded;
+    bool has_outage_state; /* `outage_state` was read after the last forwarded byte */
+    uint64_t outage_state; /* a hash of the output of `sink.state` */
 };
 
 /* An entry of kind SIM_TAPE_PROXY. */

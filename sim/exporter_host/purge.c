@@ -1,8 +1,10 @@
 /* See purge.h. */
 #include "sim/exporter_host/purge.h"
 
+#include "sim/exporter_host/isolation/plugin_tape.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/sinks/services/services.h"
+#include "sim/world/spec/scenario.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -34,6 +36,15 @@ static bool is_simulated(const struct purge *purge) {
            sim_services_can_purge(options->services, purge->exporter);
 }
 
+/* With only commands, `connectsTo` may name the sink itself. Older recordings have such purges. */
+static bool may_use_second_server(const struct purge *purge) {
+    const struct sim_plugin_port_options *options = &purge->port->options;
+    const struct sim_exporter_options *entry = options->exporters[purge->exporter].entry;
+    return entry != NULL && entry->connects_to.count > 0 &&
+           (entry->service != 0 || entry->database != NULL || entry->proxy != NULL) &&
+           sim_plugin_tape_exchange_mark(options->tape, SIM_TAPE_PURGE_WITHHELD);
+}
+
 /* A lower bound: of the simulated sink, only the last record of each partition is known. */
 static uint64_t count_records(const struct purge *purge) {
     const struct sim_plugin_port_options *options = &purge->port->options;
@@ -57,6 +68,8 @@ static enum sim_purge_outcome purge_once(struct purge *purge, bool may_call) {
         outcome = SIM_PURGE_NOT_OFFERED;
     } else if (is_configured && !is_simulated(purge)) {
         outcome = SIM_PURGE_NOT_SIMULATED;
+    } else if (is_configured && may_use_second_server(purge)) {
+        outcome = SIM_PURGE_SECOND_SERVER;
     } else if (is_configured && !may_call) {
         outcome = SIM_PURGE_UNSEEN;
     } else if (is_configured) {
@@ -119,6 +132,9 @@ const char *sim_purge_excuse(enum sim_purge_outcome outcome) {
         return "this version of Zeebe never calls purge";
     case SIM_PURGE_NOT_OFFERED:
         return "the exporter does not implement purge";
+    case SIM_PURGE_SECOND_SERVER:
+        return "purge was not called, because it might also empty a server in sink.connectsTo; "
+               "test it without that key";
     case SIM_PURGE_NOT_SIMULATED:
         return "purge is not simulated with sink.url, a ring or a receiver";
     default:

@@ -14,6 +14,7 @@ enum sim_purge_outcome {
     /* purge was not called: */
     SIM_PURGE_NOT_IN_VERSION,
     SIM_PURGE_NOT_OFFERED,  /* by the exporter, or this process does not have the exporter */
+    SIM_PURGE_SECOND_SERVER, /* which it might empty too */
     SIM_PURGE_NOT_SIMULATED /* its sink is a real URL, a ring or a receiver */
 };
 

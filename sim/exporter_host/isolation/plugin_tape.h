@@ -65,7 +65,8 @@ enum sim_tape_kind {
     SIM_TAPE_LIBRARY_FLUSH,     /* an acknowledgement has waited for one of them */
     SIM_TAPE_BACK_OFF,          /* the least delay of the timers that a call has scheduled */
     SIM_TAPE_CLOCK_BEHIND,      /* why a clock could not follow virtual time */
-    SIM_TAPE_ERROR_LEAK         /* threads or descriptors grow with the errors of a sink */
+    SIM_TAPE_ERROR_LEAK,        /* threads or descriptors grow with the errors of a sink */
+    SIM_TAPE_PURGE_WITHHELD     /* because the exporter may use a second server */
 };
 
 void sim_plugin_tape_put(struct sim_plugin_tape *tape, enum sim_tape_kind kind, const void *bytes,

@@ -47,6 +47,7 @@ void search_identify(const struct search_call *call, const struct search_index *
                                  call->request->partition, position);
     }
     if (is_entity || partition < 1 || partition > call->engine->partitions || position < 1) {
+        sim_service_note_other_document(call->engine->service, call->request->exporter);
         return;
     }
     version->record = (struct sim_held_record){call->request->exporter, (wg_partition_id)partition,

@@ -31,6 +31,21 @@ bool sim_service_exceeds_budget(const struct sim_service *service) {
     return service->all->ports.scenario->budget_exceed;
 }
 
+void sim_service_note_other_document(struct sim_service *service, uint32_t exporter) {
+    const struct sim_services_ports *ports = &service->all->ports;
+    if (ports->judges == NULL || exporter >= ports->scenario->exporter_count) {
+        return;
+    }
+    const struct sim_exporter_options *entry = &ports->scenario->exporters[exporter];
+    if (entry->path != NULL && !entry->sink.has_state) {
+        sim_judges_not_checked_because(
+            ports->judges, SIM_UNCHECKED_STATE_NOT_COMPARED, (int32_t)exporter,
+            "it shares its search engine, so only documents that are records are checked; give "
+            "it a service of its own",
+            1);
+    }
+}
+
 void sim_service_weigh(struct sim_service *service, uint32_t rule) {
     judge_weigh(service->all->ports.judges, rule);
 }

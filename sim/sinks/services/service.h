@@ -248,6 +248,8 @@ struct sim_held_record {
  * that it overwrites, if the service has kept that; else empty. */
 void sim_service_show_document(struct sim_service *service, const struct sim_held_record *record,
                                struct wg_exporter_str text, struct wg_exporter_str replaced);
+/* The exporter has written a document that is no record. */
+void sim_service_note_other_document(struct sim_service *service, uint32_t exporter);
 /* Whether a document in that index stands for the record whose partition and position it has. If
  * not, it is a row that later records may change, and only the storage checks look at it.
  * `is_whole`: the document also has a `valueType`. */

@@ -101,8 +101,8 @@ static bool resume(struct cli_sweep *sweep, const json_t *plan, struct cli_ledge
         fprintf(stderr, "resuming: %u of %u runs are done\n", done, count);
     }
     if (done > 0 && has_foreign_code(selection)) {
-        fputs("waggle: stored results are reused: the exporters' own files are unchanged; "
-              "installed packages, libraries and the environment were not compared\n",
+        fputs("waggle: stored results are reused: the exporters' files are unchanged; "
+              "the system's libraries and the environment were not compared\n",
               stderr);
     }
     return cli_ledger_begin(ledger, planned, state.bytes);

@@ -105,6 +105,28 @@ bool sim_file_imports(const char *path, const char *name) {
     return imports;
 }
 
+void sim_file_dynamic_texts(const char *path, int64_t tag, struct text *list) {
+    text_view image = map(path), sections = sections_of(image);
+    Elf64_Shdr table, strings;
+    Elf64_Dyn entry;
+    for (uint64_t i = 0; read_entry(sections, i, &table, sizeof table); i++) {
+        if (table.sh_type != SHT_DYNAMIC ||
+            !read_entry(sections, table.sh_link, &strings, sizeof strings)) {
+            continue;
+        }
+        text_view entries = part_of(image, table.sh_offset, table.sh_size);
+        text_view names = part_of(image, strings.sh_offset, strings.sh_size);
+        for (uint64_t k = 0; read_entry(entries, k, &entry, sizeof entry); k++) {
+            if (entry.d_tag == tag && entry.d_un.d_val < names.len) {
+                text_view rest = part_of(names, entry.d_un.d_val, names.len - entry.d_un.d_val);
+                text_format(list, "%.*s:", (int)strnlen(rest.ptr, rest.len), rest.ptr);
+            }
+        }
+        break; /* a file has only one */
+    }
+    unmap(image);
+}
+
 bool sim_file_has_text(const char *path, const char *text) {
     text_view image = map(path);
     bool is_found = memmem(image.ptr, image.len, text, strlen(text)) != NULL;

@@ -19,6 +19,9 @@ enum sim_symbol sim_symbol_in_file(const char *path, const char *name);
 bool sim_file_imports(const char *path, const char *name);
 /* Whether the text is anywhere in the file. Unlike hidden symbols, constants survive `strip`. */
 bool sim_file_has_text(const char *path, const char *text);
+/* Appends the values of the file's dynamic entries with that tag, such as DT_NEEDED, each followed
+ * by a colon. */
+void sim_file_dynamic_texts(const char *path, int64_t tag, struct text *list);
 /* The major version of the clang that has compiled a part of the file, or 0. */
 unsigned sim_clang_version_of(const char *path);
 

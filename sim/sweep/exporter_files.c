@@ -1,12 +1,14 @@
 /* Modules are found without knowing the language: a file with the script's extension, or a folder,
- * that lies beside a script and whose name occurs in it as a word. That finds more than is
- * imported, which is harmless, and misses installed packages and names that are computed. */
+ * that lies beside a script or in its search path, and whose name occurs in it as a word. That finds
+ * more than is imported, which is harmless, and misses names that are computed. The imports of
+ * installed packages are not followed; their metadata stands for them. */
 #include "sim/sweep/exporter_files.h"
 
 #include "sim/storage_checks/approved_file.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
 #include "sim/sinks/database/schema_files.h"
+#include "sim/sweep/search_paths.h"
 #include "sim/world/spec/upgrades.h"
 
 #include <ctype.h>
@@ -23,6 +25,8 @@ struct search {
     void (*visit)(void *ctx, const char *path);
     void *ctx;
     json_t *seen; /* real paths */
+    /* While the files of a program are added, else NULL. */
+    const json_t *program, *python_path, *site_packages;
 };
 
 static bool is_new(struct search *search, const char *path) {
@@ -91,9 +95,32 @@ static void list_modules(const char *folder, const char *extension, const char *
     free(listing.names);
 }
 
-static void add_with_modules(struct search *search, const char *first) {
-    json_t *queue = json_array();
-    json_array_append_new(queue, json_string_nocheck(first));
+/* Takes the array over. */
+static void add_each(struct search *search, json_t *paths) {
+    for (size_t i = 0; i < json_array_size(paths); i++) {
+        const char *path = json_string_value(json_array_get(paths, i));
+        if (is_new(search, path)) {
+            search->visit(search->ctx, path);
+        }
+    }
+    json_decref(paths);
+}
+
+static void list_in_folders(const json_t *folders, const char *text, json_t *found) {
+    for (size_t i = 0; i < json_array_size(folders); i++) {
+        list_modules(json_string_value(json_array_get(folders, i)), ".py", text, 0, found);
+    }
+}
+
+static void add_python_imports(struct search *search, const char *text, json_t *queue) {
+    json_t *installed = json_array();
+    list_in_folders(search->python_path, text, queue);
+    list_in_folders(search->site_packages, text, installed);
+    add_each(search, installed);
+}
+
+/* Takes the array over. */
+static void add_all_with_modules(struct search *search, json_t *queue) {
     for (size_t i = 0; i < json_array_size(queue); i++) {
         const char *path = json_string_value(json_array_get(queue, i));
         struct stat info;
@@ -106,10 +133,23 @@ static void add_with_modules(struct search *search, const char *first) {
             char *folder = cli_text("%.*s.", (int)(basename(path) - path), path);
             list_modules(folder, extension_of(path), text, 0, queue);
             free(folder);
+        } else {
+            json_t *libraries = sim_own_libraries(path, search->program);
+            json_array_extend(queue, libraries);
+            json_decref(libraries);
+        }
+        if (text != NULL && strcmp(extension_of(path), ".py") == 0) {
+            add_python_imports(search, text, queue);
         }
         free(text);
     }
     json_decref(queue);
+}
+
+static void add_with_modules(struct search *search, const char *first) {
+    json_t *queue = json_array();
+    json_array_append_new(queue, json_string_nocheck(first));
+    add_all_with_modules(search, queue);
 }
 
 static void add_word(struct search *search, const char *folder, const char *word, size_t len) {
@@ -156,14 +196,52 @@ static void add_class_path_entry(struct search *search, const char *entry) {
     free(folder);
 }
 
+/* `text` is what follows `-m`, or the script of an installed command. */
+static void add_started_module(struct search *search, const char *folder, const char *text) {
+    json_t *queue = json_array();
+    list_modules(folder, ".py", text, 0, queue);
+    add_python_imports(search, text, queue);
+    add_all_with_modules(search, queue);
+}
+
+static void add_installed_command(struct search *search, const char *folder) {
+    enum { LONGEST_SCRIPT = 4096 };
+    size_t len = 0;
+    char *file = json_array_size(search->site_packages) > 0 ? sim_command_file(search->program)
+                                                            : NULL;
+    char *text = file != NULL ? sim_read_text_head(file, LONGEST_SCRIPT, &len) : NULL;
+    if (text != NULL && strncmp(text, "#!", 2) == 0) {
+        add_started_module(search, folder, text + strcspn(text, "\n"));
+    }
+    free(text);
+    free(file);
+}
+
+static void add_command(struct search *search, const char *folder, const json_t *command) {
+    const char *previous = "";
+    for (size_t i = 0; i < json_array_size(command); i++) {
+        const char *word = json_string_value(json_array_get(command, i));
+        add_word(search, folder, word, strlen(word));
+        if (strcmp(previous, "-m") == 0) {
+            add_started_module(search, folder, word);
+        }
+        previous = word;
+    }
+    add_installed_command(search, folder);
+    add_each(search, sim_package_lists(search->program, search->site_packages));
+}
+
 static void add_program(struct search *search, const char *program_json) {
     json_t *program = json_loads(program_json, 0, NULL);
+    json_t *python_path = sim_python_path(program), *site_packages = sim_site_packages(program);
+    search->program = program;
+    search->python_path = python_path;
+    search->site_packages = site_packages;
     const json_t *command = json_object_get(program, "command");
     const char *folder = json_string_value(json_object_get(program, "directory"));
     const char *jar = json_string_value(json_object_get(program, "jarPath"));
-    for (size_t i = 0; folder != NULL && i < json_array_size(command); i++) {
-        const char *word = json_string_value(json_array_get(command, i));
-        add_word(search, folder, word, strlen(word));
+    if (folder != NULL && command != NULL) {
+        add_command(search, folder, command);
     }
     if (jar != NULL) {
         add_with_modules(search, jar);
@@ -172,6 +250,9 @@ static void add_program(struct search *search, const char *program_json) {
     for (size_t i = 0; i < json_array_size(class_path); i++) {
         add_class_path_entry(search, json_string_value(json_array_get(class_path, i)));
     }
+    search->program = search->python_path = search->site_packages = NULL;
+    json_decref(site_packages);
+    json_decref(python_path);
     json_decref(program);
 }
 
@@ -214,7 +295,7 @@ static void add_sink_files(struct search *search, const struct sim_exporter_opti
 
 void cli_exporter_files(const struct sim_scenario *scenario,
                         void (*visit)(void *ctx, const char *path), void *ctx) {
-    struct search search = {visit, ctx, json_object()};
+    struct search search = {.visit = visit, .ctx = ctx, .seen = json_object()};
     for (uint32_t i = 0; sim_build_at(scenario, i) != NULL; i++) {
         const struct sim_exporter_options *exporter = sim_build_at(scenario, i);
         if (exporter->program_json != NULL) {

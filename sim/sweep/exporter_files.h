@@ -6,7 +6,8 @@
 #include "sim/world/spec/scenario.h"
 
 /* Calls `visit` once for each, in an order that does not depend on where the project lies: shared
- * objects, JARs, files that a command or `sink.contents` names, and the modules of scripts. */
+ * objects and their own libraries, JARs, files that a command or `sink.contents` names, the modules
+ * of scripts, and the metadata of installed packages. */
 void cli_exporter_files(const struct sim_scenario *scenario,
                         void (*visit)(void *ctx, const char *path), void *ctx);
 /* Registers them as input (input_files.h). */

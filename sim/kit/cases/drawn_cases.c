@@ -1,5 +1,6 @@
 /* The test cases that run plans of the generator (generator/series.h). */
 #include "sim/kit/target/advice.h"
+#include "sim/kit/cases/generator/controls.h"
 #include "sim/kit/cases/generator/series.h"
 #include "sim/kit/cases/generator/variants.h"
 #include "sim/kit/cases/trial.h"
@@ -15,16 +16,25 @@ struct drawn {
     uint64_t checked; /* plans that met the case's condition, and whose sink was checked */
     json_t *variants; /* whether each has had such a plan, by its text */
     bool is_decided;
+    uint64_t plans;   /* of the series; the case's further runs are controls */
+    uint64_t made, pending;
+    struct kit_controls controls;
 };
 
 static bool must_wait(const struct kit_trials *trials) {
-    return kit_series_must_wait(((const struct drawn *)trials->ctx)->series);
+    const struct drawn *drawn = trials->ctx;
+    return drawn->made < drawn->plans ? kit_series_must_wait(drawn->series) : drawn->pending > 0;
 }
 
 static bool make_plan(struct kit_test *test, const struct kit_trials *trials,
                       struct kit_trial *trial) {
-    (void)test;
-    return kit_series_next(((struct drawn *)trials->ctx)->series, &trial->job);
+    struct drawn *drawn = trials->ctx;
+    bool is_made = drawn->made++ < drawn->plans
+                       ? kit_series_next(drawn->series, &trial->job)
+                       : kit_controls_next(&drawn->controls, test->command, trials->result->name,
+                                           &trial->job);
+    drawn->pending += is_made;
+    return is_made;
 }
 
 static bool is_checked(struct kit_case_result *result, const struct kit_case *row,
@@ -49,9 +59,20 @@ static bool has_stored(struct kit_case_result *result, const struct kit_target *
     return !is_empty;
 }
 
+static bool take_control(const struct kit_trials *trials, struct kit_trial *trial) {
+    struct drawn *drawn = trials->ctx;
+    kit_controls_take(&drawn->controls, &trial->job.result);
+    drawn->is_decided = kit_result_take(trials->result, &trial->job);
+    return !drawn->is_decided;
+}
+
 static bool take_plan(struct kit_test *test, const struct kit_trials *trials,
                       struct kit_trial *trial) {
     struct drawn *drawn = trials->ctx;
+    drawn->pending--;
+    if (trial->index >= drawn->plans) {
+        return take_control(trials, trial);
+    }
     struct kit_plan plan = kit_series_take(drawn->series, &trial->job.result);
     trials->result->variant = kit_outcome_of(&trial->job) >= KIT_ERROR ? plan.variant : NULL;
     drawn->is_decided = kit_result_take(trials->result, &trial->job);
@@ -66,7 +87,7 @@ static bool take_plan(struct kit_test *test, const struct kit_trials *trials,
         test->card.variants_tried++;
         free(text);
     }
-    kit_plan_done(&plan);
+    kit_controls_add(&drawn->controls, plan, &trial->job.result);
     return !drawn->is_decided;
 }
 
@@ -84,6 +105,18 @@ static bool has_checked_each_variant(const struct drawn *drawn, struct kit_case_
     return true;
 }
 
+static bool has_no_idle_argument(const struct drawn *drawn, struct kit_case_result *result) {
+    const char *idle = kit_controls_idle_argument(&drawn->controls);
+    if (idle != NULL) {
+        char *reason = cli_text("no value of `%s` changed any run, so the exporter may ignore it; "
+                                "check its name, or do not vary it",
+                                idle);
+        kit_result_not_tested(result, reason, NULL);
+        free(reason);
+    }
+    return idle == NULL;
+}
+
 static void add_count(struct kit_case_result *result, uint64_t count, const char *what) {
     if (count > 0) {
         kit_result_add_to_pass(result, cli_text("; %" PRIu64 " %s", count, what));
@@ -95,12 +128,12 @@ static void add_count(struct kit_case_result *result, uint64_t count, const char
 static void end_plans(struct kit_test *test, const struct kit_trials *trials) {
     const struct drawn *drawn = trials->ctx;
     struct kit_case_result *result = trials->result;
-    if (drawn->is_decided || drawn->checked <= trials->count / 10 ||
-        !has_checked_each_variant(drawn, result)) {
+    if (drawn->is_decided || drawn->checked <= drawn->plans / 10 ||
+        !has_checked_each_variant(drawn, result) || !has_no_idle_argument(drawn, result)) {
         return;
     }
-    kit_result_passed(result, cli_text("%" PRIu64 " drawn plans", trials->count));
-    add_count(result, trials->count - drawn->checked, "without a check of the sink");
+    kit_result_passed(result, cli_text("%" PRIu64 " drawn plans", drawn->plans));
+    add_count(result, drawn->plans - drawn->checked, "without a check of the sink");
     add_count(result, kit_series_hints_used(drawn->series), "value(s) from its comparisons");
     if (json_object_size(drawn->variants) > 0) {
         add_count(result, test->command->rejected_variants, "configuration(s) rejected");
@@ -110,6 +143,7 @@ static void end_plans(struct kit_test *test, const struct kit_trials *trials) {
 static void release(void *ctx) {
     kit_series_free(((struct drawn *)ctx)->series);
     json_decref(((struct drawn *)ctx)->variants);
+    kit_controls_done(&((struct drawn *)ctx)->controls);
     free(ctx);
 }
 
@@ -117,6 +151,7 @@ static void use_series(struct kit_test *test, struct kit_trials *trials,
                        enum kit_variation variation, uint64_t count) {
     struct drawn *drawn = sim_must_zeros(sizeof *drawn);
     drawn->variants = sim_must(json_object());
+    drawn->plans = count;
     drawn->series = kit_series_new(test->command, trials->result->name, variation);
     *trials = (struct kit_trials){.result = trials->result,
                                   .count = count,
@@ -133,6 +168,10 @@ static void plan_arguments(struct kit_test *test, struct kit_trials *trials) {
     uint64_t each = test->command->is_quick ? QUICK_PLANS_OF_VARIANT : PLANS_OF_VARIANT;
     use_series(test, trials, KIT_VARY_ALL,
                1 + each * json_array_size(test->command->target.variants));
+    if (kit_controls_apply(&test->command->target)) {
+        trials->optional = trials->count - 1;
+        trials->count += trials->optional;
+    }
 }
 
 static void plan_chaos(struct kit_test *test, struct kit_trials *trials) {

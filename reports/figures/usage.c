@@ -69,7 +69,7 @@ json_t *wg_request_usage_to_json(const struct wg_request_usage *requests) {
 json_t *wg_backlog_to_json(const struct wg_backlog *backlog) {
     int64_t catch_up = backlog->until_ns - backlog->recovery_ns;
     return sim_must(json_pack(
-        "{s:o, s:I, s:I, s:I, s:b, s:I, s:b, s:o?, s:o?, s:o*, s:o*}", "exporter",
+        "{s:o, s:I, s:I, s:I, s:b, s:I, s:b, s:o?, s:o?, s:o*, s:o*, s:o*}", "exporter",
         wg_json_text(backlog->exporter), "records", (json_int_t)backlog->records, "from_ns",
         (json_int_t)backlog->from_ns, "recovery_ns", (json_int_t)backlog->recovery_ns,
         "after_outage", backlog->after_outage, "until_ns", (json_int_t)backlog->until_ns,
@@ -77,7 +77,8 @@ json_t *wg_backlog_to_json(const struct wg_backlog *backlog) {
         backlog->caught_up ? json_integer(catch_up) : NULL, "export_rate",
         backlog->export_rate > 0 ? json_integer((json_int_t)backlog->export_rate) : NULL,
         "waited_for", backlog->waited_for == NULL ? NULL : wg_json_text(backlog->waited_for),
-        "partition", backlog->partition == 0 ? NULL : json_integer(backlog->partition)));
+        "partition", backlog->partition == 0 ? NULL : json_integer(backlog->partition),
+        "after_pause", backlog->after_pause ? json_true() : NULL));
 }
 
 json_t *wg_sinks_to_json(const struct wg_growth *sinks, uint32_t count) {
@@ -154,6 +155,7 @@ static struct wg_backlog backlog_of(const json_t *object) {
                                .recovery_ns = wg_int_field(object, "recovery_ns"),
                                .until_ns = wg_int_field(object, "until_ns"),
                                .after_outage = flag_of(object, "after_outage"),
+                               .after_pause = flag_of(object, "after_pause"),
                                .caught_up = flag_of(object, "caught_up"),
                                .records = wg_count_field(object, "records"),
                                .partition = (uint32_t)wg_count_field(object, "partition"),

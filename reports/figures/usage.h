@@ -54,6 +54,7 @@ struct wg_backlog {
     int64_t recovery_ns; /* the end of the fault or pause, or else the peak of the backlog */
     int64_t until_ns;    /* when it had caught up, or else the end of the run */
     bool after_outage;   /* `recovery_ns` is the end of a fault or pause */
+    bool after_pause;    /* it is the latter */
     bool caught_up;
     uint64_t records;     /* the most in one partition */
     uint32_t partition;   /* that one; 0 in older results */

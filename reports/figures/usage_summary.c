@@ -145,7 +145,9 @@ struct wg_phrase wg_backlog_phrase(const struct wg_backlog *backlog) {
     }
     return wg_phrase("%s caught up %s after %s at %s", backlog->exporter,
                      wg_span(backlog->until_ns - backlog->recovery_ns).text,
-                     backlog->after_outage ? "the outage ended" : "its backlog peaked",
+                     backlog->after_pause    ? "the pause ended"
+                     : backlog->after_outage ? "the outage ended"
+                                             : "its backlog peaked",
                      wg_clock(backlog->recovery_ns).text);
 }
 

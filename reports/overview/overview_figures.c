@@ -2,6 +2,7 @@
 #include "reports/overview/overview_parts.h"
 
 #include "reports/figures/cluster_changes.h"
+#include "reports/figures/figure_table.h"
 #include "reports/figures/place.h"
 #include "reports/findings/replay_line.h"
 #include "reports/figures/summary.h"
@@ -362,6 +363,23 @@ static void add_waiting(struct wg_overview *overview, const struct wg_usage *usa
     }
 }
 
+/* No step has their responses. The run with the most failures is shown. */
+static void add_scheduled_backups(struct wg_overview *overview, const struct wg_report *part) {
+    uint64_t most = 0, begun = 0;
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
+        uint64_t own = wg_run_counter(run, "schedule.begun").value;
+        uint64_t failed = own > 0 ? wg_run_counter(run, "reached.backup.failed").value : 0;
+        begun = failed > most ? own : begun;
+        most = failed > most ? failed : most;
+    }
+    if (most > 0) {
+        add(overview, OUTAGE, "backups",
+            wg_phrase("the schedule began %s, and a partition's backup failed %s%s",
+                      wg_counted(begun, "backup").text, wg_counted(most, "time").text,
+                      part->run_count > 1 ? " (at worst)" : ""));
+    }
+}
+
 void wg_add_figures(struct wg_overview *overview, const struct wg_report *part) {
     if (wg_scenarios_vary(part)) {
         add(overview, USUAL, "scenarios", wg_drawn_phrase(wg_first_completed(part)));
@@ -370,6 +388,7 @@ void wg_add_figures(struct wg_overview *overview, const struct wg_report *part) 
     struct wg_summary summary = wg_summary_of(part->runs, part->run_count);
     add_outages(overview, part);
     add_changes(overview, part);
+    add_scheduled_backups(overview, part);
     wg_add_times(overview, part);
     add_instances(overview, part, &summary);
     add_disk(overview, part, &summary);

@@ -72,7 +72,9 @@ struct wg_phrase wg_lateness_phrase(const struct wg_report *part) {
         struct wg_figure late = highest(part, "timeUntilStored", backlog->exporter);
         uint64_t records = highest(part, "backlog", backlog->exporter).value;
         text = wg_phrase("%s was up to %s", backlog->exporter, wg_counted(records, "record").text);
-        if (late.value > 0) {
+        /* The time leaves out records that were never stored. */
+        if (late.value > 0 && highest(part, "missed", backlog->exporter).value == 0 &&
+            highest(part, "lost", backlog->exporter).value == 0) {
             wg_phrase_add(&text, " and %s", wg_short_amount(WG_UNIT_NS, late).text);
         }
         wg_phrase_add(&text, " behind");

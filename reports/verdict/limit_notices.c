@@ -39,11 +39,14 @@ static const char *brief_of(const struct wg_limit_doubt *doubt) {
 
 static void add_gap(struct wg_notices *notices, const struct wg_limit_doubt *doubt,
                     const char *text) {
-    struct wg_phrase row = wg_phrase("%s; %s", text, wg_doubt_row(doubt->doubt)->remedy);
+    const char *remedy =
+        doubt->remedy.text[0] != '\0' ? doubt->remedy.text : wg_doubt_row(doubt->doubt)->remedy;
+    struct wg_phrase row = wg_phrase("%s; %s", text, remedy);
     wg_notices_add(notices, (struct wg_notice){.doubt = doubt->doubt,
                                                .topic = brief_of(doubt),
                                                .text = row.text,
                                                .brief = brief_of(doubt),
+                                               .remedy = remedy,
                                                .gap = doubt->gap});
 }
 

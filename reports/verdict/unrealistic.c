@@ -38,6 +38,8 @@ static void report_fast_step(const struct search *search, uint32_t step, const c
                                    .brief = wg_phrase("step %u is unrealistically fast", step)};
     struct wg_phrase detail = wg_phrase("%s (%s)", doubt.brief.text, reason);
     doubt.detail = detail.text;
+    doubt.remedy = wg_phrase("remove the limit on \"%s\", and time the step in a real cluster",
+                             search->limit->name);
     search->visit(search->ctx, search->limit, &doubt);
 }
 

@@ -11,6 +11,7 @@ struct wg_limit_doubt {
     enum wg_doubt doubt;
     struct wg_gap_scope gap;
     struct wg_phrase brief; /* empty for that of the doubt */
+    struct wg_phrase remedy; /* likewise */
     const char *detail; /* replaces `brief` in the row, or is NULL */
 };
 

@@ -160,9 +160,10 @@ static struct wg_phrase no_cause_phrase(const json_t *answer) {
     if (unknown == NULL) {
         return joint_cause_phrase(answer);
     }
-    return wg_phrase("no cause was found; it cannot be measured without %s%s",
+    return wg_phrase("it cannot be measured without %s%s%s",
                      wg_why_trial_name(answer, unknown).text,
-                     unknowns > 1 ? wg_phrase(" and %u more", unknowns - 1).text : "");
+                     unknowns > 1 ? wg_phrase(" and %u more", unknowns - 1).text : "",
+                     unknowns < json_array_size(trials) ? ", and no other cause was found" : "");
 }
 
 static void add_command(struct wg_overview *overview, const struct wg_report *part,

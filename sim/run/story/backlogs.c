@@ -56,6 +56,7 @@ struct sim_backlogs {
     struct exporter *exporters;
     struct sim_pace *readers; /* by service */
     wg_time outage_ended_at;
+    bool was_pause; /* that outage */
     bool is_under_load, is_disturbed; /* in this second */
 };
 
@@ -82,6 +83,7 @@ void sim_backlogs_free(struct sim_backlogs *backlogs) {
 void sim_backlogs_fact(struct sim_backlogs *backlogs, const struct sim_fact *fact) {
     if (fact->kind == SIM_FACT_FAULT_END || fact->b == WG_ADMIN_RESUME_EXPORTING) {
         backlogs->outage_ended_at = backlogs->c->now;
+        backlogs->was_pause = fact->kind != SIM_FACT_FAULT_END;
     }
 }
 
@@ -241,6 +243,7 @@ static void find_recovery(const struct sim_backlogs *backlogs, struct exporter *
     struct wg_backlog *backlog = &exporter->current;
     if (backlogs->c->now <= exporter->peak_at + WG_SECOND) {
         backlog->after_outage = backlogs->outage_ended_at > backlog->from_ns;
+        backlog->after_pause = backlog->after_outage && backlogs->was_pause;
         backlog->recovery_ns =
             backlog->after_outage ? backlogs->outage_ended_at : exporter->peak_at;
     }

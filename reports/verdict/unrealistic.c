@@ -20,7 +20,8 @@ static const char *const on_load[] = {
     "disk ",     "log ",     "broker log",      "failed request", "rejected ",      "timed out",
     "catch up",  "backlog",  "time until",      "sink ",          "open instances", "exporting ",
     "committed", "exported", "delivered again", "stored twice",   "duplicate",      nullptr};
-static const char *const on_duplicates[] = {"delivered again", "stored twice", "duplicate", nullptr};
+static const char *const on_duplicates[] = {"delivered again", "stored twice", "duplicate",
+                                            nullptr};
 static const char *const on_steps[] = {"longest step", nullptr};
 static const char *const on_outages[] = {
     "longest disruption", "time without leader", "failed request", "rejected ", "timed out",

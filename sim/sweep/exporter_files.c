@@ -1,7 +1,7 @@
 /* Modules are found without knowing the language: a file with the script's extension, or a folder,
- * that lies beside a script or in its search path, and whose name occurs in it as a word. That finds
- * more than is imported, which is harmless, and misses names that are computed. The imports of
- * installed packages are not followed; their metadata stands for them. */
+ * that lies beside a script or in its search path, and whose name occurs in it as a word. That
+ * finds more than is imported, which is harmless, and misses names that are computed. The imports
+ * of installed packages are not followed; their metadata stands for them. */
 #include "sim/sweep/exporter_files.h"
 
 #include "sim/storage_checks/approved_file.h"

@@ -288,17 +288,23 @@ static bool wait_or_jump(struct sim_plugin_port *port, struct wg_exporter_ctx *c
     return sim_watchers_wait(&port->watchers, caller, fd, events, 0);
 }
 
-static void measure_own_time(struct sim_jumps *jumps, pid_t pid) {
+wg_time sim_jumps_withheld(struct sim_jumps *jumps) {
     int64_t now = cli_monotonic_ns(), had = jumps->awaited_time.had_ns;
-    if (pid != jumps->awaited) {
-        jumps->awaited = pid;
-        jumps->awaited_time = sim_own_time_begin(now);
-        return;
+    if (jumps->awaited != 0) {
+        jumps->withheld += sim_own_time_update(&jumps->awaited_time, jumps->awaited, now);
+        if (jumps->awaited_time.sampled_ns == now) {
+            jumps->is_held_up = jumps->awaited_time.had_ns == had;
+        }
     }
-    int64_t withheld = sim_own_time_update(&jumps->awaited_time, pid, now);
-    jumps->withheld += withheld;
-    if (jumps->awaited_time.sampled_ns == now) {
-        jumps->is_held_up = jumps->awaited_time.had_ns == had;
+    return jumps->withheld;
+}
+
+static void measure_own_time(struct sim_jumps *jumps, pid_t pid) {
+    if (pid == jumps->awaited) {
+        sim_jumps_withheld(jumps);
+    } else {
+        jumps->awaited = pid;
+        jumps->awaited_time = sim_own_time_begin(cli_monotonic_ns());
     }
 }
 

@@ -74,6 +74,8 @@ void sim_jumps_keep_going(struct sim_jumps *jumps);
 wg_time sim_jumps_now(const struct sim_jumps *jumps);
 /* Real time plus what was skipped while the calls of that instance were awaited. */
 wg_time sim_jumps_time_of(const struct wg_exporter_ctx *ctx);
+/* Brings `withheld` up to date, and returns it. */
+wg_time sim_jumps_withheld(struct sim_jumps *jumps);
 /* Whether the clocks have jumped within the exporter's `sink.stallLimit`. */
 bool sim_jumps_are_recent(const struct sim_plugin_port *port, uint32_t exporter);
 /* The client time for which the exporter may wait if the clocks jump; and as things stand. */

@@ -53,7 +53,7 @@ static bool has_moved_on(struct sim_plugin_proxy *proxy, const struct sim_tcp_ex
 static bool has_had_its_time(const struct sim_plugin_proxy *proxy, uint32_t expiries,
                              wg_time limit) {
     wg_time silent = expiries * proxy->port->options.exporters[proxy->exporter].stall_limit;
-    wg_time withheld = proxy->port->jumps.withheld - proxy->withheld_before;
+    wg_time withheld = sim_jumps_withheld(&proxy->port->jumps) - proxy->withheld_before;
     return silent - MAX(withheld - silent / 30, 0) >= limit;
 }
 

@@ -83,6 +83,11 @@ class Evidence(Unsteady):
         self.assertRegex(mark["happened"], "keeps failing.*the message is too large")
 
     @pytest.mark.slow
+    def test_an_argument_that_changes_no_run_is_not_tested(self):
+        mark = self.marks(4, "none", "arguments", "--quick", "--vary", "batchSise=1")["arguments"]
+        self.assertIn("no value of `batchSise` changed any run", mark["happened"])
+
+    @pytest.mark.slow
     def test_fault_points_show_a_new_failure_beside_that_of_steady(self):
         words = "steady,each-file-error", "--quick", "--assert", "echo FAIL: a wrong value"
         marks = self.marks(1, "drops", *words)

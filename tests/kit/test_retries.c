@@ -11,7 +11,10 @@
 #include "sim/sinks/services/request_contents.h"
 #include "sim/sweep/time_limit.h"
 
+#include <signal.h>
 #include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #define LATEST 18
 #define KEY(digit) "225179981368525" #digit " "
@@ -121,6 +124,33 @@ static void a_slow_run_is_given_up_only_after_a_new_acknowledgement(void **state
     assert_true(cli_time_is_slow(&watch, WG_MINUTE, &box));
 }
 
+/* Each error follows a second in which the worker was stopped, or in which it slept. */
+static bool keeps_failing(int signal_number) {
+    static struct sim_black_box box;
+    struct sim_exporter_options exporter = {};
+    struct sim_scenario scenario = {.exporters = &exporter, .exporter_count = 1};
+    struct cli_time_watch watch = {.worker = fork()};
+    while (watch.worker == 0) {
+        pause();
+    }
+    kill(watch.worker, signal_number);
+    for (box.errors = (struct sim_error_streak){.number = 1};
+         box.errors.count < 20 && !watch.keeps_failing; box.errors.count++) {
+        usleep(5000);
+        watch.streak_time.sampled_ns -= WG_SECOND;
+        cli_time_check(&watch, 0, 8 * WG_SECOND, &scenario, &box);
+    }
+    kill(watch.worker, SIGKILL);
+    waitpid(watch.worker, nullptr, 0);
+    return watch.keeps_failing;
+}
+
+static void a_streak_of_errors_counts_only_the_exporters_own_time(void **state) {
+    (void)state;
+    assert_false(keeps_failing(SIGSTOP));
+    assert_true(keeps_failing(0));
+}
+
 static void a_request_that_is_not_simulated_excuses_a_stopped_run(void **state) {
     static char id[] = "mine";
     static struct sim_black_box box = {.not_simulated = "prefix", .not_simulated_for = "mine"};
@@ -163,6 +193,7 @@ int main(void) {
         cmocka_unit_test(positions_are_counted_in_text_and_in_binary),
         cmocka_unit_test(copies_must_follow_the_retries_of_both_outages),
         cmocka_unit_test(a_slow_run_is_given_up_only_after_a_new_acknowledgement),
+        cmocka_unit_test(a_streak_of_errors_counts_only_the_exporters_own_time),
         cmocka_unit_test(a_request_that_is_not_simulated_excuses_a_stopped_run),
         cmocka_unit_test(either_rule_gives_an_exporter_that_keeps_failing_one_reason),
     };

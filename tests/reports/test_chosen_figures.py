@@ -47,6 +47,43 @@ def test_the_headline_has_the_largest_backlog_of_all_seeds(waggle):
     assert len(backlogs) > 1 and f"up to {max(backlogs):,} records" in said
 
 
+def test_a_pause_is_not_called_an_outage(waggle):
+    assert "after the pause ended at 1:02" in waggle("run", write(steps=PAUSE), "--seed", 1).stdout
+
+
+def test_the_delay_is_left_out_if_late_records_were_never_stored(waggle):
+    down = [{"at": "2s", "fault": "sink.down", "exporter": "archive"}]
+    steps = [{"at": "62s", "do": "disableExporter", "exporter": "archive"}]
+    said = headline(waggle("run", write(faults=down, steps=steps), "--seed", 1))
+    assert re.search(r"archive was up to [\d,]+ records behind", said)
+
+
+def test_failed_scheduled_backups_are_counted(waggle):
+    cluster = ONE_BROKER | {"backup": {"store": "simulated", "every": "10s"}}
+    denied = [{"at": "15s", "fault": "store.denied", "for": "30s"}]
+    said = waggle("run", write(cluster=cluster, faults=denied), "--seed", 1).stdout
+    assert "a partition's backup failed 3 times" in said
+    assert "backup failed" not in waggle("run", write(cluster=cluster), "--seed", 1).stdout
+
+
+def test_a_remedy_names_its_limit(waggle):
+    cluster = ONE_BROKER | {"backup": {"store": "simulated"}}
+    steps = [{"at": "3s", "do": "takeBackup", "backup": 1}, {"at": "10s", "do": "restoreBackup"}]
+    limit = [{"that": "figure", "name": "longestStep", "max": "1h"}]
+    scenario = write(until="12s", cluster=cluster, steps=steps, expect=limit)
+    said = headline(waggle("run", scenario, "--seed", 1, code=4))
+    assert 'remove the limit on "longest step"' in said
+
+
+@pytest.mark.finds_causes
+def test_a_figure_that_needs_the_only_fault_does_not_lack_a_cause(waggle):
+    stop = [{"at": "2s", "fault": "broker.stop", "target": {"broker": 0}, "for": "5s"}]
+    limit = [{"that": "figure", "name": "processingRecovery", "max": "1ms"}]
+    scenario = write(until="12s", faults=stop, expect=limit)
+    said = " ".join(waggle("run", scenario, "--seed", 1, "--why", code=1).stdout.split())
+    assert "cannot be measured without broker.stop" in said and "no cause" not in said
+
+
 def test_the_worst_fault_stays_on_a_full_screen(waggle):
     stops = [
         {"at": f"{at}s", "fault": "broker.stop", "target": {"broker": 0}, "for": f"{length}s"}

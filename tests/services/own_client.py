@@ -28,6 +28,8 @@ def request(record):
             headers["Content-Encoding"] = name
             body = compress(body)
     path = os.environ.get("TARGET", "/")
+    if path.endswith("/_doc"):
+        headers["Content-Type"] = "application/json"
     connection.request("POST", path, iter([body]) if "chunked" in HABITS else body, headers)
 
 
@@ -49,6 +51,8 @@ def post(record):
         return is_confirmed(connection.getresponse(), record)
     except OSError as error:
         print(type(error).__name__, file=sys.stderr, flush=True)
+        if "held-up" in HABITS:
+            os.system("kill -STOP $PPID; sleep 3; kill -CONT $PPID")
         connection.close()
         return False
 

@@ -556,6 +556,16 @@ class Hits(Case):
         )
 
 
+class SharedEngine(Case):
+    @pytest.mark.slow
+    def test_documents_that_are_no_records_are_reported_as_unchecked(self):
+        for body, is_reported in (("RECORD", False), ('{"state": "active"}', True)):
+            mine = own_client(TARGET="/mine/_doc", BODY=body, HABITS="careless")
+            both = [mine, built_in("elasticsearch") | {"id": "other"}]
+            run = self.play(mine, service={"type": "search"}, exporters=both)
+            self.assertEqual("shares its search engine" in str(run.get("not_checked")), is_reported)
+
+
 class Silence(Case):
     def printed(self):
         return next((self.folder / "out").rglob("exporters.txt")).read_text()
@@ -576,6 +586,12 @@ class Silence(Case):
             self.violates(run, "plugin-contract", "plugin", r"1\.5 s .*stallLimit.*no timeout seen")
             self.assertEqual([v["reason"] for v in run["violations"]], ["no-timeout"])
             self.replays(run)
+
+    @pytest.mark.slow
+    def test_a_client_that_is_held_up_does_not_lack_a_timeout(self):
+        variables = {"TIMEOUT": "0.1", "HABITS": "held-up", "WAGGLE_CLOCK_JUMPS": "off"}
+        client = own_client({"service": "s", "stallLimit": "200ms"}, **variables)
+        self.passes(client, once("blackHole"))
 
     @pytest.mark.slow
     def test_another_request_does_not_end_a_silence(self):

@@ -101,7 +101,7 @@ class Real(Case):
         line = "run scenarios --seed 1 --out o --resume"
         self.waggle(line)
         self.write("scenarios/unrelated.py", "")
-        self.waggle(line, 0, "installed packages, libraries and the environment were not compared")
+        self.waggle(line, 0, "the system's libraries and the environment were not compared")
         self.write("scenarios/tools/deep.py", "x = 2\n")
         self.waggle(line, 2, "cannot resume")
 

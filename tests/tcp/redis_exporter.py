@@ -17,6 +17,7 @@ usage: redis_exporter.py HOST, with the port in SINK_PORT. Args:
   password    sent with ECHO first, so that tests can look for it in reports
   opens_directly  a port to which it opens a second connection, as to an advertised address
   writes_directly  a port to which it sends each batch, after a PING through the proxy
+  held_up     seconds for which it is stopped before its first timeout takes effect
   remembers   a folder; a record that no earlier run has noted there costs a further request
   bug         no-timeout, acks-without-response, loses-next-on-timeout, drops-batch-on-timeout,
               purges-nothing"""
@@ -101,6 +102,8 @@ class Exporter:
                 self.receive()
         except OSError as error:
             is_timeout = isinstance(error, TimeoutError)
+            if is_timeout and "held_up" in self.args:
+                os.system(f"kill -STOP $PPID; sleep {self.args.pop('held_up')}; kill -CONT $PPID")
             if self.bug == "loses-next-on-timeout" and is_timeout and len(self.queue) > BATCH:
                 del self.queue[BATCH]
             if self.bug == "drops-batch-on-timeout" and is_timeout:

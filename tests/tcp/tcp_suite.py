@@ -255,6 +255,22 @@ def test_redis_is_purged_through_the_proxy():
     Run(redis(bug="purges-nothing"), **keys).finds("exporter-purge", "still holds").replays()
 
 
+@pytest.mark.slow
+def test_an_exporter_with_a_second_server_is_not_purged():
+    cluster = {"version": "8.8", "brokers": 1, "replicationFactor": 1}
+    exporter = redis({"connectsTo": [f"127.0.0.1:{sink_servers.free_port()}"]})
+    run = Run(exporter, contract="purge", cluster=cluster)
+    assert run.code == 4 and "might also empty" in str(run.result["not_checked"]), run
+    assert positions(exporter) != []
+
+
+@pytest.mark.slow
+def test_a_client_that_is_held_up_does_not_lack_a_timeout():
+    exporter = redis({"stallLimit": "1s", "fileTracing": "off"}, timeout=SHORT, held_up=2)
+    exporter["environment"]["WAGGLE_CLOCK_JUMPS"] = "off"
+    Run(exporter, once("tcp.stall", 2)).survives("tcp.stall", 1)
+
+
 def test_redis_gets_a_late_request_after_newer_ones():
     exporter = redis()
     Run(exporter, once("tcp.lateRequest", 2)).survives("tcp.lateRequest", 1)
@@ -438,6 +454,19 @@ def test_redis_records_stored_during_an_outage_show_a_bypass():
         run = Run(exporter, {"at": "2s", "fault": fault, "for": "3s"})
         assert run.code == 4, run
         assert "stored records during an outage" in run.result["not_checked"][0]["reason"]
+
+
+@pytest.mark.slow
+def test_redis_state_that_changes_during_an_outage_shows_a_bypass():
+    def bypasses(**args):
+        exporter = redis(**args)
+        exporter["sink"]["state"] = exporter["sink"].pop("contents")
+        run = Run(exporter, {"at": "1500ms", "fault": "sink.down", "for": "4s"})
+        assert run.code in (0, 4), run
+        return "stored records during an outage" in str(run.result.get("not_checked"))
+
+    assert bypasses(writes_directly=sink_servers.redis().port)
+    assert not bypasses()
 
 
 @pytest.mark.slow

@@ -1,0 +1,77 @@
+"""--resume notices a change in the code that an exporter loads."""
+
+import json
+import sys
+from pathlib import Path
+
+import built
+import pytest
+import small_cluster
+from commands import must, waggle
+
+pytestmark = pytest.mark.slow
+PROGRAM = """import json, sys
+for line in sys.stdin:
+    call = json.loads(line)
+    acks = [{"do": "ack", "position": call["record"]["position"]}] if "record" in call else []
+    print(json.dumps({"call": call["call"], "result": "ok", "actions": acks}), flush=True)
+"""
+SITE = "venv/lib/python{}.{}/site-packages".format(*sys.version_info)
+
+
+def put(path, text):
+    Path(path).parent.mkdir(parents=True, exist_ok=True)
+    Path(path).write_text(text)
+
+
+def resume(exporter, code=0):
+    scenario = {
+        "apiVersion": "waggle/v1alpha1",
+        "name": "s",
+        "cluster": {"brokers": 1, "replicationFactor": 1},
+        "workload": [{"process": "one-task", "rate": "2/s", "until": "1s"}],
+        "exporters": [{"id": "mine", **exporter}],
+        "verify": "brief",
+    }
+    if "command" in exporter:
+        scenario["tolerate"] = [{"untested": "unchecked-output", "reason": "it stores nothing"}]
+    put("s.yaml", small_cluster.stated(json.dumps(scenario)))
+    done = waggle("run", "s.yaml", "--seed", 1, "--out", "out", "--resume", code=code)
+    assert ("cannot resume" in done.stderr) == (code == 2)
+
+
+def test_a_changed_library_of_a_shared_object():
+    def library(value):
+        put("lib/own.c", f"int own = {value};")
+        must("cc", "-shared", "-fPIC", "lib/own.c", "-o", "lib/libown.so")
+
+    library(1)
+    put("mine.c", "extern int own; void on_record(void) { own++; }")
+    flags = [f"-I{built.ROOT}/engine/include", "-Llib", "-lown", f"-Wl,-rpath,{Path.cwd()}/lib"]
+    snippet = built.ROOT / "tests/native/with_snippet.c"
+    must("cc", "-shared", "-fPIC", "mine.c", snippet, *flags, "-o", "libmine.so")
+    resume({"path": "./libmine.so"})
+    library(2)
+    resume({"path": "./libmine.so"}, code=2)
+
+
+def test_a_changed_python_module_or_package():
+    put("venv/pyvenv.cfg", f"home = {Path(sys.executable).resolve().parent}\n")
+    Path("venv/bin").mkdir()
+    Path("venv/bin/python").symlink_to(Path(sys.executable).resolve())
+    files = {
+        "src/mine/__main__.py": "import installed\n" + PROGRAM,
+        f"{SITE}/installed/__init__.py": "",
+        f"{SITE}/other-1.0.dist-info/METADATA": "",
+    }
+    for path, text in files.items():
+        put(path, text)
+    command = ["venv/bin/python", "-B", "-m", "mine"]
+    exporter = {"type": "stdio", "command": command, "environment": {"PYTHONPATH": "src"}}
+    resume(exporter)
+    for path, text in files.items():
+        put(path, text + "# changed\n")
+        resume(exporter, code=2)
+        put(path, text)
+    put("src/unrelated.py", "")
+    resume(exporter)

@@ -104,6 +104,7 @@ nav:
       - contributing/testing.md
       - contributing/report-card.md
       - contributing/clocks.md
+      - contributing/evidence.md
       - contributing/database-safeguards.md
       - contributing/fuzzing.md
       - contributing/benchmarks.md

@@ -86,6 +86,7 @@ class Evidence(Unsteady):
     def test_an_argument_that_changes_no_run_is_not_tested(self):
         mark = self.marks(4, "none", "arguments", "--quick", "--vary", "batchSise=1")["arguments"]
         self.assertIn("no value of `batchSise` changed any run", mark["happened"])
+        self.marks(0, "none", "arguments", "--quick", "--vary", "marker=in-its-code")
 
     @pytest.mark.slow
     def test_fault_points_show_a_new_failure_beside_that_of_steady(self):

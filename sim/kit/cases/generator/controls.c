@@ -2,9 +2,12 @@
 #include "sim/kit/cases/generator/controls.h"
 
 #include "sim/base/memory.h"
+#include "sim/os/elf_symbols.h"
 #include "sim/os/files.h"
+#include "sim/sweep/exporter_files.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 struct kit_control {
     struct kit_plan plan;
@@ -34,10 +37,34 @@ static bool has_effect(const struct kit_controls *controls, const char *argument
     return json_is_true(json_object_get(controls->effects, argument));
 }
 
+struct mention {
+    const char *name;
+    bool is_found;
+};
+
+static void look_in_file(void *ctx, const char *path) {
+    struct mention *mention = ctx;
+    mention->is_found = mention->is_found || sim_file_has_text(path, mention->name);
+}
+
+/* A run's hash omits the content of external storage, which may be all that an argument changes. */
+static bool may_change_content(const struct kit_target *target, const char *argument) {
+    const char *dot = strrchr(argument, '.');
+    struct mention mention = {.name = dot != nullptr ? dot + 1 : argument};
+    if (target->exporter->sink.is_readable) {
+        cli_exporter_files(target->source, look_in_file, &mention);
+    }
+    return mention.is_found;
+}
+
 bool kit_controls_next(struct kit_controls *controls, struct kit_command *command,
                        const char *name, struct cli_job *ret_job) {
     while (controls->next < controls->count) {
         const struct kit_control *control = &controls->all[controls->next++];
+        if (!has_effect(controls, control->argument) &&
+            may_change_content(&command->target, control->argument)) {
+            json_object_set_new(controls->effects, control->argument, json_true());
+        }
         if (!has_effect(controls, control->argument)) {
             char *own = cli_text("%s-control-%zu", name, controls->next);
             bool is_made = kit_command_job(command, &control->plan, own, true, ret_job);

@@ -153,6 +153,28 @@ static bool copies_are(const char *how) {
     return value != NULL && strcmp(value, how) == 0;
 }
 
+static bool mentions_own_folder(int fd) {
+    size_t size = (size_t)lseek(fd, 0, SEEK_END);
+    void *image = mmap(nullptr, size, PROT_READ, MAP_PRIVATE, fd, 0);
+    if (image == MAP_FAILED) {
+        return false;
+    }
+    bool is_found = memmem(image, size, "$ORIGIN", strlen("$ORIGIN")) != nullptr ||
+                    memmem(image, size, "${ORIGIN}", strlen("${ORIGIN}")) != nullptr;
+    munmap(image, size);
+    return is_found;
+}
+
+/* A copy is in no folder, so it cannot find libraries relative to $ORIGIN. The original can, and
+ * stays loaded so that the copies share them. If it fails, the copy fails too, and says why. */
+static void load_neighbours(const char *path) {
+    char *absolute = realpath(path, nullptr);
+    if (absolute != nullptr) {
+        (void)dlopen(absolute, RTLD_LAZY | RTLD_LOCAL);
+    }
+    free(absolute);
+}
+
 enum wg_loader_code wg_private_copy_load(const char *path, struct wg_private_copy *ret_copy,
                                          char *reason, size_t size) {
     void *shared = copies_are(WG_COPIES_NONE) ? dlopen(path, RTLD_NOW | RTLD_NOLOAD) : NULL;
@@ -174,6 +196,9 @@ enum wg_loader_code wg_private_copy_load(const char *path, struct wg_private_cop
     char name[NAME_BYTES];
     copy_name(fd, name);
     note_origin(fd, path);
+    if (mentions_own_folder(fd)) {
+        load_neighbours(path);
+    }
     void *handle = dlopen(name, RTLD_NOW | RTLD_LOCAL);
     if (handle == NULL) {
         loader_error(name, reason, size);

@@ -9,6 +9,7 @@
 #include "reports/figures/figures.h"
 #include "reports/verdict/actions.h"
 #include "reports/verdict/limits.h"
+#include "reports/verdict/not_checked.h"
 #include "reports/scenario_line.h"
 #include "reports/figures/step_times.h"
 #include "reports/verdict/steps.h"
@@ -123,6 +124,7 @@ static void parse_scope(const json_t *object, struct wg_run_result *result) {
     parse_cluster(json_object_get(object, "cluster"), &result->cluster);
     const json_t *caveats = json_object_get(object, "caveats");
     result->warnings = wg_warnings_from_json(json_object_get(object, "warnings"));
+    wg_add_missing_codes(result);
     wg_untested_from_json(json_object_get(object, "untested"), result);
     wg_moments_from_json(json_object_get(object, "moments"), result);
     wg_actions_from_json(json_object_get(object, "actions"), result);

@@ -12,6 +12,7 @@ from unittest import mock
 import built
 import cases
 import commands
+import doubt_rows
 import pytest
 import skips
 import wire_suite
@@ -77,6 +78,19 @@ def pytest_runtest_setup(item):
         os.environ.pop(name, None)
         if value is not None:
             os.environ[name] = value
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_call(item):
+    """A test that is the example of a doubt, or its correct neighbour, must remain that."""
+    if not doubt_rows.is_named(item.nodeid):
+        return (yield)
+    with tempfile.NamedTemporaryFile() as log:
+        os.environ["WAGGLE_DOUBT_LOG"] = log.name  # the fixture `folder` removes it
+        result = yield
+        if not getattr(item, "_excinfo", None):  # unittest keeps failures and skips there
+            doubt_rows.check_log(item.nodeid, log.name)
+    return result
 
 
 @pytest.hookimpl(hookwrapper=True)

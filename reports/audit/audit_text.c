@@ -1,6 +1,7 @@
 /* The words of an audit, and its text for the terminal. */
 #include "reports/audit/audit_report.h"
 #include "reports/text.h"
+#include "reports/verdict/doubts.h"
 
 #include <inttypes.h>
 
@@ -135,6 +136,16 @@ struct wg_phrase wg_audit_unread_suffix(const struct wg_audit *audit) {
     return text;
 }
 
+static void add_limits_of_pass(const struct wg_audit *audit, struct wg_phrase *text) {
+    struct wg_audit_limits limits = wg_audit_limits(audit);
+    for (uint32_t i = 0; i < limits.count; i++) {
+        const char *brief = wg_doubt_row(limits.doubts[i])->brief;
+        if (brief != NULL && strstr(text->text, brief) == NULL) {
+            wg_phrase_add(text, "; %s", brief);
+        }
+    }
+}
+
 struct wg_phrase wg_audit_verdict(const struct wg_audit *audit) {
     struct wg_phrase text = empty_files_phrase(audit);
     uint32_t defects = wg_audit_defects(audit);
@@ -158,6 +169,9 @@ struct wg_phrase wg_audit_verdict(const struct wg_audit *audit) {
     wg_phrase_add(&text, "%s", wg_audit_unread_suffix(audit).text);
     if (audit->incomplete.text[0] != '\0') {
         wg_phrase_add(&text, "; losses are unknown because a search was incomplete");
+    }
+    if (defects == 0 && !is_incomplete) {
+        add_limits_of_pass(audit, &text);
     }
     if (is_incomplete) {
         wg_phrase_add(&text, "; to complete it, %s", wg_audit_remedy(audit).text);

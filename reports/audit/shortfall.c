@@ -243,5 +243,17 @@ struct wg_phrase wg_audit_remedy(const struct wg_audit *audit) {
 }
 
 enum wg_overview_verdict wg_audit_result(const struct wg_audit *audit) {
-    return wg_verdict_of_doubt(wg_audit_defects(audit) > 0 ? DOUBT_FAILURE : first_gap(audit));
+    struct wg_audit_limits limits = wg_audit_limits(audit);
+    enum wg_doubt gravest = wg_audit_defects(audit) > 0 ? DOUBT_FAILURE : first_gap(audit);
+    struct wg_notices notices = {0};
+    for (uint32_t i = 0; i < limits.count; i++) {
+        wg_notices_add(&notices, (struct wg_notice){.doubt = limits.doubts[i],
+                                                    .text = limits.all[i].text});
+    }
+    if (gravest != DOUBT_NONE) {
+        wg_notices_add(&notices, (struct wg_notice){.doubt = gravest});
+    }
+    enum wg_overview_verdict verdict = wg_verdict_of(&notices, (struct wg_unmet){0});
+    wg_notices_done(&notices);
+    return verdict;
 }

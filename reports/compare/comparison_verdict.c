@@ -128,10 +128,19 @@ const char *wg_pair_likely_name(const struct wg_comparison *comparison,
     return name;
 }
 
+static bool has_common_scenario(const struct wg_comparison *comparison) {
+    bool has_any = false;
+    for (uint32_t i = 0; i < comparison->pair_count; i++) {
+        const struct wg_report *sides = comparison->pairs[i].sides;
+        has_any |= sides[0].run_count > 0 && sides[1].run_count > 0;
+    }
+    return has_any;
+}
+
 enum wg_overview_verdict wg_comparison_verdict(const struct wg_comparison *comparison) {
     bool has_failed =
         comparison->gates.verdict == WG_OVERVIEW_FAILED || wg_is_any_unmet(comparison->unmet);
-    enum wg_doubt doubt = comparison->pair_count == 0      ? DOUBT_NOTHING_COMPARED
+    enum wg_doubt doubt = !has_common_scenario(comparison) ? DOUBT_NOTHING_COMPARED
                           : comparison->has_undecided_gate ? DOUBT_UNDECIDED_GATE
                                                            : DOUBT_NONE;
     for (uint32_t i = 0; i < comparison->pair_count; i++) {

@@ -11,6 +11,7 @@
 #include "reports/verdict/run_notices.h"
 #include "reports/text.h"
 #include "reports/verdict/run_verdict.h"
+#include "reports/verdict/sinks.h"
 #include "reports/why/why.h"
 
 #include <inttypes.h>
@@ -70,6 +71,9 @@ static void add_losses(struct wg_phrase *text, const struct wg_report *part, boo
                       wg_records_range(part, WG_FIGURE_SKIPPED, NULL).most == 0 &&
                       wg_records_range(part, WG_FIGURE_MISSED, NULL).most == 0;
     add_count(text, part, WG_FIGURE_LOST, no_loss_phrase(is_certain, has_removals));
+    if (text->text[0] == '\0' && wg_states_stand_for_records(part)) {
+        add_clause(text, "", "the sink matches a run without faults");
+    }
     add_count(text, part, WG_FIGURE_MISSED, "");
     add_count(text, part, WG_FIGURE_SKIPPED, "");
 }

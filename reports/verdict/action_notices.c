@@ -5,11 +5,9 @@
 #include "reports/verdict/actions.h"
 #include "reports/verdict/doubts.h"
 #include "reports/verdict/limits.h"
-#include "reports/verdict/run_notices.h"
 
 #include <string.h>
 
-#define SKIPPED_TOPIC "fault.skipped."
 #define MISSING_LOADS_NAMED 3u
 
 /* One action in all runs that have it. */
@@ -30,8 +28,6 @@ static const struct wg_run_result *first_with_actions(const struct wg_report *pa
     }
     return NULL;
 }
-
-bool wg_has_actions(const struct wg_report *part) { return first_with_actions(part) != NULL; }
 
 /* It has the same index in every run, unless a step has failed. */
 static const struct wg_action *same_in(const struct wg_run_result *run,
@@ -81,12 +77,10 @@ static uint32_t faults_like(const struct wg_run_result *run, const struct wg_act
     return count;
 }
 
-/* The first of a kind has the topic that older results get from their counters. */
-static struct wg_phrase topic_of_fault(const struct wg_run_result *run, const char *prefix,
+/* The same in another sweep, even if faults of other kinds were added. */
+static struct wg_phrase topic_of_fault(const struct wg_run_result *run,
                                        const struct wg_action *fault) {
-    uint32_t place = faults_like(run, fault, fault->number);
-    return place <= 1 ? wg_phrase("%s%s", prefix, fault->name)
-                      : wg_phrase("%s%s %u", prefix, fault->name, place);
+    return wg_phrase("%s %u", fault->name, faults_like(run, fault, fault->number));
 }
 
 static struct wg_phrase name_of(const struct wg_run_result *run, const struct wg_action *action) {
@@ -121,12 +115,25 @@ static struct wg_gap_scope scope_of(const struct wg_action *action) {
                                  .fault = action->kind == WG_ACTION_FAULT ? action->number : 0};
 }
 
+static const char *idle_fault_remedy(const char *fault) {
+    static const char *const remedies[][2] = {
+        {"sink.down", "check its time and target, and use file.error for local files"},
+        {"disk.tornWrites", "add a power loss during it, and disk.slow to keep writes unsynced"},
+        {"disk.readError", "restart the broker during it, so that it reads its files"},
+        {"cluster.rebalance", "let an earlier fault move a leader"}};
+    for (size_t i = 0; i < sizeof remedies / sizeof *remedies; i++) {
+        if (strcmp(fault, remedies[i][0]) == 0) {
+            return remedies[i][1];
+        }
+    }
+    return wg_doubt_row(DOUBT_IDLE_FAULT)->remedy;
+}
+
 static void add_idle_fault(struct wg_notices *notices, const struct wg_run_result *run,
                            struct tally tally) {
     bool is_skipped = tally.skipped == tally.runs;
     struct wg_phrase name = name_of(run, tally.action);
-    struct wg_phrase topic =
-        topic_of_fault(run, is_skipped ? SKIPPED_TOPIC : WG_IDLE_FAULT_COUNTERS, tally.action);
+    struct wg_phrase topic = topic_of_fault(run, tally.action);
     struct wg_phrase brief =
         tally.acted > 0 ? wg_phrase("%s hit %s", name.text, share_of(tally.acted, tally.runs).text)
                         : wg_phrase("%s %s", name.text,
@@ -144,7 +151,7 @@ static void add_idle_fault(struct wg_notices *notices, const struct wg_run_resul
     } else if (is_skipped) {
         add_gap(notices, notice, NULL);
     } else {
-        notice.remedy = wg_idle_fault_remedy(tally.action->name);
+        notice.remedy = idle_fault_remedy(tally.action->name);
         add_gap(notices, notice, wg_phrase("%s hit nothing", name.text).text);
     }
 }
@@ -229,13 +236,7 @@ static bool has_hit(const struct wg_run_result *run, const char *topic) {
     for (uint32_t i = 0; i < run->action_count; i++) {
         const struct wg_action *own = &run->actions[i];
         if (own->kind == WG_ACTION_FAULT && own->acted &&
-            strcmp(topic_of_fault(run, WG_IDLE_FAULT_COUNTERS, own).text, topic) == 0) {
-            return true;
-        }
-    }
-    struct wg_phrase effects = wg_phrase("fault.effect.%s", topic + strlen(WG_IDLE_FAULT_COUNTERS));
-    for (uint32_t i = 0; run->action_count == 0 && i < run->counter_count; i++) {
-        if (run->counters[i].value > 0 && strcmp(run->counters[i].name, effects.text) == 0) {
+            strcmp(topic_of_fault(run, own).text, topic) == 0) {
             return true;
         }
     }
@@ -412,7 +413,7 @@ struct wg_phrase wg_load_missing_for(const struct wg_report *part, const char *f
     struct wg_phrase name = wg_limit_name(figure), found = {""};
     struct wg_limit limit = {.name = name.text};
     struct wg_notices notices = {0};
-    if (wg_has_actions(part)) {
+    if (first_with_actions(part) != NULL) {
         add_missing_load(&notices, part, &limit, is_on_duplicates(&limit) ? &limit : NULL);
     }
     for (uint32_t i = 0; i < notices.count && found.text[0] == '\0'; i++) {

@@ -8,8 +8,6 @@
 
 #define WG_NEMESIS_TOPIC "nemesis"
 
-/* Whether any run of `part` has actions. Older results have only counters. */
-bool wg_has_actions(const struct wg_report *part);
 /* A notice for each action that did nothing, or only in some runs. */
 void wg_notices_add_idle_actions(struct wg_notices *notices, const struct wg_report *part);
 /* A notice for each fault and step that lacked the load which a limit depends on. */

@@ -6,6 +6,7 @@
 #include "sim/base/memory.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 static const char *const kind_keys[WG_ACTION_KINDS] = {
     "workload", "fault", "nemesis", "drawn_fault", "step", "backups", "bursts"};
@@ -71,7 +72,30 @@ static int64_t time_of(const json_t *object, const char *key) {
     return time < INT64_MAX / 2 ? (int64_t)time : INT64_MAX / 2;
 }
 
+static const char *after(const char *prefix, const char *name) {
+    return strncmp(name, prefix, strlen(prefix)) == 0 ? name + strlen(prefix) : NULL;
+}
+
+static void migrate_counters(struct wg_run_result *run) {
+    for (uint32_t i = 0; i < run->counter_count; i++) {
+        const char *name = run->counters[i].name;
+        const char *idle = after("fault.idle.", name), *hit = after("fault.effect.", name);
+        if (strcmp(name, "nemesis.idle") == 0) {
+            wg_action_add(run, (struct wg_action){.kind = WG_ACTION_NEMESIS,
+                                                  .name = "nemesis",
+                                                  .was_skipped = true});
+        } else if (idle != NULL || (hit != NULL && run->counters[i].value > 0)) {
+            wg_action_add(run, (struct wg_action){.kind = WG_ACTION_FAULT,
+                                                  .name = idle != NULL ? idle : hit,
+                                                  .acted = idle == NULL});
+        }
+    }
+}
+
 void wg_actions_from_json(const json_t *list, struct wg_run_result *run) {
+    if (list == NULL && run->violation_count == 0 && run->stopped == NULL) {
+        migrate_counters(run);
+    }
     for (size_t i = 0; i < json_array_size(list); i++) {
         const json_t *object = json_array_get(list, i);
         uint32_t kind = index_of(object, "kind", kind_keys, WG_ACTION_KINDS);

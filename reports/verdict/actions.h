@@ -1,6 +1,5 @@
 /* The evidence that the workload, faults, steps and scheduled backups of a run acted, and under
- * which load. This is `actions` in results. Those of 0.8.0 and earlier have none, and neither has
- * a run that ended early. */
+ * which load. This is `actions` in results. A run that ended early has none. */
 #ifndef WG_REPORTS_ACTIONS_H
 #define WG_REPORTS_ACTIONS_H
 
@@ -12,7 +11,7 @@ enum wg_action_kind {
     WG_ACTION_WORKLOAD,    /* all entries together */
     WG_ACTION_FAULT,       /* an entry of `faults` */
     WG_ACTION_NEMESIS,     /* all of its faults together */
-    WG_ACTION_DRAWN_FAULT, /* a kind with a weight, which the fault budget may rule out */
+    WG_ACTION_DRAWN_FAULT, /* a kind with a weight that the nemesis could not inject */
     WG_ACTION_STEP,        /* one that disturbs the cluster, and has not failed */
     WG_ACTION_BACKUPS,     /* the schedule */
     WG_ACTION_BURSTS,      /* of an entry of `workload` that has an end */
@@ -34,7 +33,7 @@ struct wg_action {
     int64_t at_ns, for_ns;
     bool acted;
     bool was_skipped; /* it was never injected, or never due */
-    bool is_optional; /* the scenario tolerates `fault-target` */
+    bool is_optional; /* the scenario tolerates `fault-target`, or only chance was against it */
     enum wg_load load;
     bool missed_bursts; /* it fell between the bursts of a workload */
     bool began_between_bursts; /* only of a fault that can cause a failover */
@@ -47,7 +46,8 @@ const struct wg_action *wg_action_find(const struct wg_run_result *run, enum wg_
 
 /* A new reference. */
 struct json_t *wg_actions_to_json(const struct wg_run_result *run);
-/* Leaves out entries of an unknown kind. `list` may be NULL. */
+/* Leaves out entries of an unknown kind. `list` may be NULL, as in results of 0.8.0 and earlier;
+ * the run's counters then provide its faults. */
 void wg_actions_from_json(const struct json_t *list, struct wg_run_result *run);
 
 #endif

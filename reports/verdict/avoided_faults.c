@@ -5,7 +5,6 @@
 #include "reports/verdict/action_notices.h"
 #include "reports/verdict/actions.h"
 #include "reports/verdict/doubts.h"
-#include "reports/verdict/run_notices.h"
 
 #include <string.h>
 
@@ -27,13 +26,12 @@ static bool had_load(const struct wg_report *part, const char *name) {
             }
         }
     }
-    return !wg_has_actions(part);
+    return false;
 }
 
-/* The topic continues with the kind of the fault, and may end with its place among those. */
+/* The topic is the kind of the fault, and its place among those. */
 static struct wg_phrase fault_of(const struct wg_notice *notice) {
-    const char *name = notice->topic + strlen(WG_IDLE_FAULT_COUNTERS);
-    return wg_phrase("%.*s", (int)strcspn(name, " "), name);
+    return wg_phrase("%.*s", (int)strcspn(notice->topic, " "), notice->topic);
 }
 
 static bool uses_simulated_sink(const struct wg_report *part) {

@@ -1,6 +1,10 @@
 /* Looks up the rows of the table of doubts (doubts.h). */
 #include "reports/verdict/doubts.h"
 
+#include <string.h>
+
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Woverride-init" /* a SKIPPED row may state another kind */
 static const struct wg_doubt_row rows[DOUBTS] = {
     [DOUBT_NONE] = {.name = "", .kind = WG_NOTICE_NOT_RUN},
 #define DOUBT(constant, own_name, own_kind, ...) \
@@ -10,6 +14,7 @@ static const struct wg_doubt_row rows[DOUBTS] = {
 #undef SKIPPED
 #undef DOUBT
 };
+#pragma GCC diagnostic pop
 
 const struct wg_doubt_row *wg_doubt_row(enum wg_doubt doubt) { return &rows[doubt]; }
 
@@ -18,8 +23,16 @@ bool wg_doubt_is_finding(enum wg_doubt doubt) {
 }
 
 bool wg_doubt_is_gap(enum wg_doubt doubt) {
-    return !wg_doubt_is_finding(doubt) && rows[doubt].harmless == nullptr &&
-           !rows[doubt].is_unproven;
+    return !wg_doubt_is_finding(doubt) && rows[doubt].harmless == nullptr;
+}
+
+enum wg_doubt wg_doubt_named(const char *name) {
+    for (enum wg_doubt doubt = 1; name != nullptr && doubt < DOUBTS; doubt++) {
+        if (strcmp(rows[doubt].name, name) == 0) {
+            return doubt;
+        }
+    }
+    return DOUBT_NONE;
 }
 
 /* The switch has no default, so the compiler rejects a code without a row. */

@@ -24,15 +24,21 @@ enum wg_warns : uint8_t {
     WG_WARNS_OF_LIMITS /* limit_notices.h weighs it */
 };
 
+/* Which runs must have skipped a check before that is a gap. */
+enum wg_gap_after : uint8_t {
+    WG_ALL_RUNS, /* of a user's scenario or a swarm */
+    WG_ONE_RUN,  /* of those, because the skip may hide a defect that only this run had */
+    WG_ANY_RUN   /* even one that a card or the fuzzer wrote */
+};
+
 struct wg_doubt_row {
     const char *name, *meaning;
     const char *harmless; /* why it cannot overturn a pass */
-    bool is_unproven;     /* no gap, although nobody has shown it to be harmless */
     enum wg_notice_kind kind;
     enum wg_notice_effect effect;
     enum wg_gap untested;               /* the name by which a scenario tolerates it, if it can */
     const char *label, *brief, *remedy; /* defaults for its notices; each may be NULL */
-    const char *check;                  /* it stands for every skip of this check */
+    enum wg_gap_after gap_after;
     enum wg_warns warns;
 };
 
@@ -41,5 +47,7 @@ const struct wg_doubt_row *wg_doubt_row(enum wg_doubt doubt);
 bool wg_doubt_is_finding(enum wg_doubt doubt);
 bool wg_doubt_is_gap(enum wg_doubt doubt);
 enum wg_doubt wg_doubt_of_code(enum sim_unchecked code);
+/* DOUBT_NONE if no row has that name, which may be NULL. */
+enum wg_doubt wg_doubt_named(const char *name);
 
 #endif

@@ -8,7 +8,6 @@
 #include <stdio.h>
 
 struct json_t;
-enum wg_doubt : uint8_t;
 
 /* Runs of one scenario follow each other. Calls `put` with one unescaped line per sum, as in
  * "not checked in orders: record-sequence for exporter es, 12 times in 2 runs: REASON". */
@@ -30,8 +29,8 @@ void wg_excused_lines(const struct wg_run_result *runs, uint32_t count, uint32_t
 /* The sums as a list, a new reference. */
 struct json_t *wg_excused_json(const struct wg_run_result *runs, uint32_t count);
 bool wg_any_excused(const struct wg_run_result *runs, uint32_t count);
-/* What it means if every run of a scenario skips that check. */
-enum wg_doubt wg_doubt_of_skipped(const struct wg_result_not_checked *entry);
+/* For stored results: until 0.10.0, some skipped checks were known only by their name. */
+void wg_add_missing_codes(struct wg_run_result *run);
 /* The entry which says that an exporter's clock fell behind virtual time, or NULL. */
 struct wg_result_not_checked *wg_slow_clock_of(const struct wg_run_result *r);
 

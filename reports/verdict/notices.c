@@ -222,23 +222,23 @@ json_t *wg_notices_store(const struct wg_notices *notices) {
                                               wg_json_text(own->topic), wg_json_text(own->label),
                                               wg_json_text(own->subject), wg_json_text(own->text)));
         json_array_append_new(json_array_get(list, i),
-                              json_pack("{s:o, s:o, s:b, s:b}", "brief", wg_json_text(own->brief),
-                                        "remedy", wg_json_text(own->remedy), "gap",
-                                        wg_notice_outweighs_kind(own), "accepted",
-                                        own->is_accepted));
+                              json_pack("{s:s, s:o, s:o, s:b}", "name",
+                                        wg_doubt_row(own->doubt)->name, "brief",
+                                        wg_json_text(own->brief), "remedy",
+                                        wg_json_text(own->remedy), "accepted", own->is_accepted));
     }
     return list;
 }
 
-/* A shard stores what the doubt's row decided, but not its name. */
-static enum wg_doubt stored_doubt(const struct wg_notice *notice, bool is_gap) {
-    const struct wg_doubt_row *delay = wg_doubt_row(DOUBT_DELAYED_STEP);
-    if (is_gap || kinds[notice->kind].is_gap) {
-        return DOUBT_STORED_GAP;
-    }
-    return notice->kind == delay->kind && strcmp(notice->label, delay->label) == 0
-               ? DOUBT_DELAYED_STEP
-               : DOUBT_STORED_NOTICE;
+/* Shards of 0.10.0 and earlier have no names. */
+static enum wg_doubt stored_doubt(const struct wg_notice *notice, const json_t *more) {
+    enum wg_doubt doubt = wg_doubt_named(json_string_value(json_object_get(more, "name")));
+    bool is_gap = kinds[notice->kind].is_gap || json_is_true(json_object_get(more, "gap"));
+    bool is_delay = strcmp(notice->label, wg_doubt_row(DOUBT_DELAYED_STEP)->label) == 0;
+    return doubt != DOUBT_NONE ? doubt
+           : is_gap            ? DOUBT_STORED_GAP
+           : is_delay          ? DOUBT_DELAYED_STEP
+                               : DOUBT_STORED_NOTICE;
 }
 
 bool wg_notices_load(json_t *list, struct wg_notices *notices) {
@@ -261,7 +261,7 @@ bool wg_notices_load(json_t *list, struct wg_notices *notices) {
         const json_t *more = json_array_get(json_array_get(list, i), STORED_FIELDS);
         notice.brief = json_string_value(json_object_get(more, "brief"));
         notice.remedy = json_string_value(json_object_get(more, "remedy"));
-        notice.doubt = stored_doubt(&notice, json_is_true(json_object_get(more, "gap")));
+        notice.doubt = stored_doubt(&notice, more);
         notice.is_accepted = json_is_true(json_object_get(more, "accepted"));
         wg_notices_copy(notices, notice, NULL);
     }

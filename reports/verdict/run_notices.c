@@ -15,6 +15,7 @@
 #include "reports/verdict/not_checked.h"
 #include "reports/overview/overview_parts.h"
 #include "reports/report_table.h"
+#include "reports/verdict/sinks.h"
 #include "reports/verdict/sometimes.h"
 #include "reports/verdict/steps.h"
 #include "reports/figures/summary.h"
@@ -27,7 +28,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SKIPPED_FAULTS "fault.skipped."
 #define FIRED_FAULTS "fault.fired."
 #define SCENARIOS_NAMED 2u
 #define ROWS_PER_KIND 3u
@@ -145,27 +145,16 @@ static bool has_ever_fired(const struct reading *reading, const char *fault) {
     return run < reading->end;
 }
 
-static bool has_action(const struct wg_run_result *run, const char *fault) {
-    bool found = false;
-    for (uint32_t i = 0; i < run->action_count; i++) {
-        found = found || strcmp(run->actions[i].name, fault) == 0;
-    }
-    return found;
-}
-
-/* The faults that the nemesis has drawn in this run, but that no run has injected. Those with an
- * action get a notice of their own. */
+/* The kinds of fault that this run's nemesis has skipped, and that no run has injected. Those that
+ * never fit the budget get a notice of their own, unless the whole nemesis was idle. */
 static struct wg_phrase skipped_faults(const struct reading *reading,
                                        const struct wg_run_result *run, bool names_all) {
     struct wg_phrase names = {""};
-    for (uint32_t i = 0; i < run->counter_count; i++) {
-        const char *name = run->counters[i].name;
-        if (run->counters[i].value > 0 &&
-            strncmp(name, SKIPPED_FAULTS, strlen(SKIPPED_FAULTS)) == 0 &&
-            !has_ever_fired(reading, name + strlen(SKIPPED_FAULTS)) &&
-            (names_all || !has_action(run, name + strlen(SKIPPED_FAULTS)))) {
-            wg_phrase_add(&names, "%s%s", names.text[0] != '\0' ? ", " : "",
-                          name + strlen(SKIPPED_FAULTS));
+    for (uint32_t i = 0; i < run->action_count; i++) {
+        const struct wg_action *own = &run->actions[i];
+        if (own->kind == WG_ACTION_DRAWN_FAULT && (names_all || own->is_optional) &&
+            !has_ever_fired(reading, own->name)) {
+            wg_phrase_add(&names, "%s%s", names.text[0] != '\0' ? ", " : "", own->name);
         }
     }
     return names;
@@ -181,14 +170,6 @@ static struct wg_phrase share_of(const struct reading *reading, uint32_t runs) {
     uint32_t all = runs_made(reading);
     return runs < all ? wg_phrase(" in %s of %s", wg_count(runs).text, wg_counted(all, "run").text)
                       : (struct wg_phrase){""};
-}
-
-static uint32_t runs_with(const struct reading *reading, const char *counter) {
-    uint32_t runs = 0;
-    WG_FOR_RUNS(run, reading->part->runs, reading->part->run_count) {
-        runs += counter_of(run, "", counter) > 0;
-    }
-    return runs;
 }
 
 static void add_idle_nemesis(struct reading *reading, uint32_t idle, struct wg_phrase skipped) {
@@ -213,7 +194,11 @@ static void add_idle_nemesis(struct reading *reading, uint32_t idle, struct wg_p
 
 static void add_nemesis(struct reading *reading) {
     struct wg_phrase skipped = {""};
-    uint32_t idle = runs_with(reading, WG_IDLE_NEMESIS_COUNTER);
+    uint32_t idle = 0;
+    WG_FOR_RUNS(run, reading->part->runs, reading->part->run_count) {
+        const struct wg_action *nemesis = wg_action_find(run, WG_ACTION_NEMESIS);
+        idle += nemesis != NULL && nemesis->was_skipped && !nemesis->is_optional;
+    }
     WG_FOR_RUNS(run, reading->part->runs, reading->part->run_count) {
         skipped = skipped.text[0] == '\0' ? skipped_faults(reading, run, idle > 0) : skipped;
     }
@@ -227,53 +212,14 @@ static void add_nemesis(struct reading *reading) {
     }
 }
 
-const char *wg_idle_fault_remedy(const char *fault) {
-    static const char *const remedies[][2] = {
-        {"sink.down", "check its time and target, and use file.error for local files"},
-        {"disk.tornWrites", "add a power loss during it, and disk.slow to keep writes unsynced"},
-        {"disk.readError", "restart the broker during it, so that it reads its files"},
-        {"cluster.rebalance", "let an earlier fault move a leader"}};
-    for (size_t i = 0; i < sizeof remedies / sizeof *remedies; i++) {
-        if (strcmp(fault, remedies[i][0]) == 0) {
-            return remedies[i][1];
-        }
-    }
-    return wg_doubt_row(DOUBT_IDLE_FAULT)->remedy;
-}
-
-static void add_idle_fault(struct reading *reading, const char *counter) {
-    uint32_t idle = runs_with(reading, counter);
-    const char *fault = counter + strlen(WG_IDLE_FAULT_COUNTERS);
-    struct wg_phrase brief = wg_phrase("%s had no effect%s", fault, share_of(reading, idle).text);
-    struct wg_phrase text = wg_phrase("%s hit nothing%s; %s", fault, share_of(reading, idle).text,
-                                      wg_idle_fault_remedy(fault));
-    add(reading, (struct wg_notice){.doubt = DOUBT_IDLE_FAULT,
-                                    .topic = counter,
-                                    .remedy = wg_idle_fault_remedy(fault),
-                                    .text = text.text,
-                                    .brief = brief.text,
-                                    .runs = idle});
-}
-
-/* For results without actions, which count only by kind. */
-static void add_idle_faults(struct reading *reading) {
-    WG_FOR_RUNS(run, reading->part->runs, reading->part->run_count) {
-        for (uint32_t i = 0; i < run->counter_count; i++) {
-            const char *name = run->counters[i].name;
-            if (strncmp(name, WG_IDLE_FAULT_COUNTERS, strlen(WG_IDLE_FAULT_COUNTERS)) == 0 &&
-                wg_notices_find(&reading->notices, WG_NOTICE_IDLE_FAULT, name) == NULL) {
-                add_idle_fault(reading, name);
-            }
-        }
-    }
-}
-
 void wg_notices_weigh_idle_faults(struct wg_notices *notices, uint32_t runs) {
     for (uint32_t i = 0; i < notices->count; i++) {
         struct wg_notice *notice = &notices->all[i];
         bool may_miss =
             notice->kind == WG_NOTICE_IDLE_FAULT || notice->kind == WG_NOTICE_MISSING_LOAD ||
-            notice->kind == WG_NOTICE_FAILED_STEP || notice->kind == WG_NOTICE_UNSIMULATED_STEP;
+            notice->kind == WG_NOTICE_FAILED_STEP || notice->kind == WG_NOTICE_UNSIMULATED_STEP ||
+            (notice->kind == WG_NOTICE_SKIPPED_CHECK &&
+             wg_doubt_row(notice->doubt)->gap_after == WG_ALL_RUNS);
         if (may_miss && notice->effect == WG_EFFECT_VERDICT && notice->runs < runs) {
             notice->effect = WG_EFFECT_HEADLINE;
         }
@@ -371,10 +317,11 @@ static bool are_faults_always_late(const struct reading *reading) {
 static void add_stored_warning(struct reading *reading, const struct wg_warning *warning) {
     struct wg_phrase topic = wg_phrase("%s %s", warning->kind, warning->subject);
     struct wg_phrase text = wg_phrase("%s", warning->message);
-    enum wg_doubt doubt = DOUBT_OTHER_WARNING; /* which only counts, if it was already weighed */
-    if (wg_notices_find(&reading->notices, WG_NOTICE_WARNING, topic.text) == NULL) {
-        doubt = wg_warning_weigh(warning, reading->part->runs, reading->part->run_count);
-    }
+    const struct wg_notice *known =
+        wg_notices_find(&reading->notices, WG_NOTICE_WARNING, topic.text);
+    enum wg_doubt doubt =
+        known != NULL ? known->doubt
+                      : wg_warning_weigh(warning, reading->part->runs, reading->part->run_count);
     if (wg_doubt_is_gap(doubt)) {
         wg_phrase_add(&text, "; %s", wg_doubt_row(doubt)->remedy);
     }
@@ -452,7 +399,18 @@ static struct wg_phrase first_two_words(const char *text) {
     return wg_phrase("%.*s", (int)len, text);
 }
 
-/* Whether every run has skipped that check for that reason. A violation may be the cause. */
+/* `exporter` may be NULL for any. */
+static bool has_expected_failure(const struct wg_run_result *run, const char *exporter) {
+    bool found = false;
+    for (uint32_t i = 0; i < run->violation_count; i++) {
+        const struct wg_result_violation *own = &run->violations[i];
+        found |= own->expected && (own->exporter == NULL || exporter == NULL ||
+                                   strcmp(own->exporter, exporter) == 0);
+    }
+    return found;
+}
+
+/* Whether a gap has hindered that check in every run. */
 static bool was_always_skipped(const struct reading *reading,
                                const struct wg_result_not_checked *entry) {
     WG_FOR_RUNS(run, reading->part->runs, reading->part->run_count) {
@@ -460,42 +418,48 @@ static bool was_always_skipped(const struct reading *reading,
         for (uint32_t i = 0; i < run->not_checked_count; i++) {
             const struct wg_result_not_checked *own = &run->not_checked[i];
             is_unchecked |=
-                own->code == entry->code && strcmp(own->check, entry->check) == 0 &&
+                wg_doubt_is_gap(wg_doubt_of_code(own->code)) &&
+                strcmp(own->check, entry->check) == 0 &&
                 (entry->exporter == NULL ||
                  (own->exporter != NULL && strcmp(own->exporter, entry->exporter) == 0));
         }
-        if (!is_unchecked || run->violation_count > 0) {
+        if (!is_unchecked) {
             return false;
         }
     }
     return true;
 }
 
-static bool is_missed_file_fault(const struct wg_result_not_checked *entry) {
-    return entry->code == SIM_UNCHECKED_FILE_FAULTS && strstr(entry->reason, " hit no ") != NULL;
-}
-
-/* Most skipped checks are gaps only if every run of the user's scenario has skipped them. */
-static enum wg_doubt weigh_entry(const struct reading *reading,
+/* The row of its code, unless the circumstances make that gap harmless. */
+static enum wg_doubt weigh_entry(const struct reading *reading, const struct wg_run_result *run,
                                  const struct wg_result_not_checked *entry) {
-    enum wg_doubt doubt = wg_doubt_of_skipped(entry);
-    if (doubt == DOUBT_DOUBTFUL_VALUE) {
-        return reading->is_generated ? DOUBT_DOUBTFUL_VALUE_IN_TEST : doubt;
-    }
+    enum wg_doubt doubt = wg_doubt_of_code(entry->code);
+    enum wg_gap_after gap_after = wg_doubt_row(doubt)->gap_after;
     if (doubt == DOUBT_CLOCK_BEHIND) {
-        return reading->is_trial ? DOUBT_CLOCK_BEHIND_IN_TEST : doubt;
+        return reading->is_trial || run->drawn ? DOUBT_CLOCK_BEHIND_IN_TEST : doubt;
     }
-    if (!wg_doubt_is_gap(doubt) || doubt == DOUBT_SPENT_BUDGET || doubt == DOUBT_CLOCK_STALLED) {
+    if (!wg_doubt_is_gap(doubt)) {
         return doubt;
     }
-    return reading->is_trial || reading->is_generated ? DOUBT_CHECK_SKIPPED_IN_TEST
-           : was_always_skipped(reading, entry)       ? doubt
-                                                      : DOUBT_OCCASIONAL_CHECK;
+    if (run->drawn && wg_has_drawn_exporters(run)) {
+        return DOUBT_DRAWN_CHECKS;
+    }
+    if (gap_after == WG_ANY_RUN) {
+        return doubt;
+    }
+    if (reading->is_trial && (reading->is_generated || doubt == DOUBT_ASSERTION)) {
+        return DOUBT_CHECK_SKIPPED_IN_TEST;
+    }
+    if (run->verdict == WG_FAILED || has_expected_failure(run, entry->exporter)) {
+        return DOUBT_CHECK_AFTER_FAILURE;
+    }
+    return gap_after == WG_ONE_RUN || was_always_skipped(reading, entry) ? doubt
+                                                                         : DOUBT_OCCASIONAL_CHECK;
 }
 
 static void add_entry(struct reading *reading, const struct wg_result_not_checked *entry,
-                      bool is_excused) {
-    if (reading->is_generated && is_missed_file_fault(entry)) {
+                      enum wg_doubt doubt) {
+    if (reading->is_generated && doubt == DOUBT_FILE_FAULT_MISSED) {
         return; /* a drawn fault may miss, and a test case decides whether its faults were enough */
     }
     struct wg_phrase subject = entry->exporter == NULL || reading->is_trial
@@ -504,7 +468,6 @@ static void add_entry(struct reading *reading, const struct wg_result_not_checke
     struct wg_phrase topic = reading->is_trial ? subject
                                                : wg_phrase("%s: %s", subject.text, entry->reason);
     struct wg_phrase brief = wg_phrase("%s was not checked", subject.text);
-    enum wg_doubt doubt = is_excused ? DOUBT_EXCUSED : weigh_entry(reading, entry);
     const struct wg_doubt_row *row = wg_doubt_row(doubt);
     struct wg_notice notice = {.doubt = doubt,
                                .topic = topic.text,
@@ -514,22 +477,14 @@ static void add_entry(struct reading *reading, const struct wg_result_not_checke
     if (row->kind == WG_NOTICE_WARNING) {
         notice.subject = reading->is_trial ? NULL : entry->exporter;
         topic = wg_phrase("%s: %s", subject.text, first_two_words(entry->reason).text);
-    } else if (row->untested == WG_GAP_SKIPPED_CHECK && row->remedy == NULL) {
+    } else if (wg_doubt_is_gap(doubt) && row->remedy == NULL) {
         const char *remedy = strstr(entry->reason, "; "); /* that of a clock depends on the call */
         notice.remedy = remedy != NULL ? remedy + strlen("; ") : NULL;
-    } else if (row->untested == WG_GAP_SKIPPED_CHECK) {
+    } else if (wg_doubt_is_gap(doubt) && row->kind == WG_NOTICE_SKIPPED_CHECK &&
+               row->brief == NULL) {
         notice.brief = brief.text;
     }
     add(reading, notice);
-}
-
-static bool has_expected_failure(const struct wg_run_result *run, const char *exporter) {
-    bool found = false;
-    for (uint32_t i = 0; i < run->violation_count; i++) {
-        const struct wg_result_violation *own = &run->violations[i];
-        found |= own->expected && (own->exporter == NULL || strcmp(own->exporter, exporter) == 0);
-    }
-    return found;
 }
 
 /* By Waggle or by the user's assertions, in any run. A scenario that expects a violation of the
@@ -584,8 +539,10 @@ static bool add_checks(struct reading *reading, const struct wg_run_result *run)
     bool vary = wg_scenarios_vary(reading->part), left_out = false;
     bool are_own = !vary || !wg_has_drawn_exporters(run);
     for (uint32_t i = 0; i < run->not_checked_count; i++) {
-        if (!vary || (are_own && run->not_checked[i].exporter != NULL)) {
-            add_entry(reading, &run->not_checked[i], false);
+        const struct wg_result_not_checked *entry = &run->not_checked[i];
+        if (!vary || (are_own && (entry->exporter != NULL ||
+                                  wg_doubt_is_gap(wg_doubt_of_code(entry->code))))) {
+            add_entry(reading, entry, weigh_entry(reading, run, entry));
         } else {
             left_out = true;
         }
@@ -597,7 +554,7 @@ static bool add_checks(struct reading *reading, const struct wg_run_result *run)
     if (are_own && !reading->is_trial) {
         for (uint32_t i = 0; i < run->excused_count; i++) {
             if (run->excused[i].exporter != NULL) {
-                add_entry(reading, &run->excused[i], true);
+                add_entry(reading, &run->excused[i], DOUBT_EXCUSED);
             }
         }
         add_unseen_sinks(reading, run);
@@ -651,7 +608,8 @@ static void add_unknown_figures(struct reading *reading) {
         }
     }
     struct wg_range lost = wg_records_range(reading->part, WG_FIGURE_LOST, NULL);
-    if (lost.most == 0 && lost.unknown_runs > 0 && !reading->is_trial) {
+    if (lost.most == 0 && lost.unknown_runs > 0 && !reading->is_trial &&
+        !wg_states_stand_for_records(reading->part)) {
         add_unknown(reading, wg_phrase("the number of lost records"));
     }
 }
@@ -663,9 +621,6 @@ static void add_details(struct reading *reading) {
     if (!reading->is_generated) {
         wg_each_unexpected_step(part->runs, part->run_count, add_step, reading);
         add_troubles(reading);
-    }
-    if (!reading->is_generated && !wg_has_actions(part)) {
-        add_idle_faults(reading);
     }
     if (!wg_scenarios_vary(part)) {
         add_nemesis(reading);
@@ -689,8 +644,9 @@ static void add_details(struct reading *reading) {
 static void excuse_drawn_gaps(struct wg_notices *notices) {
     for (uint32_t i = 0; i < notices->count; i++) {
         struct wg_notice *own = &notices->all[i];
-        if (wg_notice_is_gap(own) && own->gap.name != WG_GAP_NONE &&
-            own->gap.name != WG_GAP_UNCHECKED_OUTPUT && own->gap.name != WG_GAP_SPENT_BUDGET) {
+        bool is_of_exporter = own->kind == WG_NOTICE_SKIPPED_CHECK ||
+                              wg_doubt_row(own->doubt)->gap_after == WG_ANY_RUN;
+        if (wg_notice_is_gap(own) && own->gap.name != WG_GAP_NONE && !is_of_exporter) {
             own->effect = WG_EFFECT_HEADLINE;
         }
     }

@@ -5,9 +5,6 @@
 #include "reports/verdict/notices.h"
 #include "reports/report.h"
 
-#define WG_IDLE_NEMESIS_COUNTER "nemesis.idle"
-#define WG_IDLE_FAULT_COUNTERS "fault.idle." /* followed by the kind of fault */
-
 /* Of the runs of one scenario, or of a single run. */
 struct wg_notices wg_notices_of_scenario(const struct wg_report *part);
 /* Of any runs. Their scenarios are the places, if there are several. */
@@ -20,10 +17,8 @@ struct wg_unmet_list wg_unmet_of_report(const struct wg_report *report);
 enum wg_author { WG_BY_USER, WG_BY_WAGGLE };
 /* For a run that tests an exporter. The caller decides what its verdict means. */
 struct wg_notices wg_notices_of_trial(const struct wg_run_result *run, enum wg_author author);
-/* With some seeds, a step may fail, and a fault may miss its target or the load. That is a gap only
- * if it happens in all `runs` of a scenario. */
+/* With some seeds, a step may fail, a check may be skipped, and a fault may miss its target or the
+ * load. That is a gap only if it happens in all `runs` of a scenario. */
 void wg_notices_weigh_idle_faults(struct wg_notices *notices, uint32_t runs);
-/* What to do about a fault of that kind which hits nothing. */
-const char *wg_idle_fault_remedy(const char *fault);
 
 #endif

@@ -2,6 +2,7 @@
  * the first of them with that exporter tells of it. */
 #include "reports/verdict/sinks.h"
 
+#include "reports/figures/figures.h"
 #include "reports/result_parts.h"
 
 #include <string.h>
@@ -46,4 +47,17 @@ void wg_unseen_sinks(const struct wg_report *report,
             }
         }
     }
+}
+
+bool wg_states_stand_for_records(const struct wg_report *part) {
+    bool is_so = true;
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
+        is_so &= run->verdict != WG_ERROR && run->violation_count == 0 && run->stopped == NULL;
+        for (uint32_t i = 0; i < run->export_count; i++) {
+            const struct wg_result_export *own = &run->exports[i];
+            is_so &= own->sink == WG_SINK_COMPARED || own->delivered == 0 ||
+                     wg_export_figures(run, i).of[WG_FIGURE_LOST].known;
+        }
+    }
+    return is_so;
 }

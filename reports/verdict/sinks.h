@@ -13,5 +13,8 @@
 void wg_unseen_sinks(const struct wg_report *report,
                      void (*each)(const char *scenario, const char *exporter, FILE *out),
                      FILE *out);
+/* Whether every sink whose lost records cannot be counted, such as a table of entities, had the
+ * same state as without faults. */
+bool wg_states_stand_for_records(const struct wg_report *part);
 
 #endif

@@ -115,7 +115,7 @@ static void add_unmet(struct wg_overview *overview, const struct wg_notices *not
     }
 }
 
-enum wg_overview_verdict wg_verdict_of(const struct wg_notices *notices, struct wg_unmet unmet) {
+static enum wg_overview_verdict weigh(const struct wg_notices *notices, struct wg_unmet unmet) {
     if (wg_notices_count(notices, WG_NOTICE_ERROR) > 0) {
         return WG_OVERVIEW_ERROR;
     }
@@ -123,6 +123,18 @@ enum wg_overview_verdict wg_verdict_of(const struct wg_notices *notices, struct 
         return WG_OVERVIEW_FAILED;
     }
     return wg_notices_first_gap(notices) != NULL ? WG_OVERVIEW_INCOMPLETE : WG_OVERVIEW_PASSED;
+}
+
+static wg_verdict_observer *observer;
+
+void wg_observe_verdicts(wg_verdict_observer *observe) { observer = observe; }
+
+enum wg_overview_verdict wg_verdict_of(const struct wg_notices *notices, struct wg_unmet unmet) {
+    enum wg_overview_verdict verdict = weigh(notices, unmet);
+    if (observer != NULL) {
+        observer(notices, verdict);
+    }
+    return verdict;
 }
 
 enum wg_overview_verdict wg_verdict_of_doubt(enum wg_doubt doubt) {

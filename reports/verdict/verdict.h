@@ -9,6 +9,10 @@
 enum wg_overview_verdict wg_verdict_of(const struct wg_notices *notices, struct wg_unmet unmet);
 /* The same for a command that describes its gravest doubt itself. DOUBT_NONE is a pass. */
 enum wg_overview_verdict wg_verdict_of_doubt(enum wg_doubt doubt);
+/* `observe` then gets every verdict of this process, with the notices that gave it. */
+typedef void wg_verdict_observer(const struct wg_notices *notices,
+                                 enum wg_overview_verdict verdict);
+void wg_observe_verdicts(wg_verdict_observer *observe);
 /* Whether nothing has failed, but the result does not show that everything holds. */
 bool wg_verdict_lacks_evidence(enum wg_overview_verdict verdict);
 /* The exit code for every command that gives a verdict. A shard leaves its gaps to `merge`, because

@@ -51,13 +51,8 @@ void wg_warnings_done(struct wg_warnings *warnings) {
 }
 
 enum wg_doubt wg_warning_kind(const struct wg_warning *warning) {
-    for (enum wg_doubt doubt = 1; doubt < DOUBTS; doubt++) {
-        const struct wg_doubt_row *row = wg_doubt_row(doubt);
-        if (row->warns != WG_WARNS_NEVER && strcmp(row->name, warning->kind) == 0) {
-            return doubt;
-        }
-    }
-    return DOUBT_OTHER_WARNING;
+    enum wg_doubt doubt = wg_doubt_named(warning->kind);
+    return wg_doubt_row(doubt)->warns != WG_WARNS_NEVER ? doubt : DOUBT_OTHER_WARNING;
 }
 
 enum wg_doubt wg_warning_weigh(const struct wg_warning *warning, const struct wg_run_result *runs,

@@ -1,11 +1,14 @@
 /* Every doubt about a result (reports/verdict/doubts.h). Included once for each use of
  *
  *   DOUBT(constant, name, kind of notice, members of struct wg_doubt_row...)
- *   SKIPPED(code of unchecked.h, name, check, members...)
+ *   SKIPPED(code of unchecked.h, name, check or nullptr for several, members...)
  *
- * Results store the names of skipped checks and warnings, so those never change. */
+ * Results and shards store the names, so those never change. */
 
 #define A_RESULT "It is a measured result, on which a limit can fail the run."
+#define BY_RECORD                                                                                \
+    "Stored records are still checked one by one. If none is visible, `unseen-sink` or "         \
+    "`empty-sink` is the gap."
 
 /* --- runs and steps --------------------------------------------------------------------------- */
 
@@ -17,8 +20,10 @@ DOUBT(SKIPPED_RUNS, "skipped-runs", NOT_RUN,
       .meaning = "Runs were skipped. If an option skipped them and each scenario had a run, only "
                  "`--require-complete` rejects this.",
       .remedy = "run the rest, for example with `--resume`")
-DOUBT(STOPPED_RUN, "stopped-run", SKIPPED_CHECK, .effect = WG_EFFECT_ROW, .is_unproven = true,
-      .meaning = "A run was stopped early, so `expect` was not checked.")
+DOUBT(STOPPED_RUN, "stopped-run", SKIPPED_CHECK,
+      .meaning = "`--until` stopped a run early, so `expect` was not checked.",
+      .brief = "the run was stopped early",
+      .harmless = "The headline says so, and is only about the part that ran.")
 DOUBT(FAILED_STEP, "failed-step", FAILED_STEP, .untested = WG_GAP_FAILED_STEP,
       .meaning = "A step failed in every run.",
       .remedy = "correct the step, or expect its `answer`")
@@ -33,8 +38,10 @@ DOUBT(DELAYED_STEP, "delayed-step", REMARK, .label = "step",
 DOUBT(TOLERATED, "tolerated", REMARK,
       .meaning = "The scenario tolerates a gap.",
       .harmless = "The scenario gives the reason, and every summary lists it.")
-DOUBT(CAVEAT, "caveat", REMARK, .label = "caveat", .is_unproven = true,
-      .meaning = "The scenario's `caveats` name a difference from its deployment.")
+DOUBT(CAVEAT, "caveat", REMARK, .label = "caveat",
+      .meaning = "The scenario's `caveats` name a difference from its deployment.",
+      .harmless = "A pass is about the scenario as it is written, and the summary lists the "
+                  "difference.")
 
 /* --- faults and load -------------------------------------------------------------------------- */
 
@@ -64,8 +71,10 @@ DOUBT(FUTILE_NEMESIS, "futile-nemesis", IDLE_FAULT, .untested = WG_GAP_IDLE_FAUL
 DOUBT(BARRED_FAULT, "barred-fault", IDLE_FAULT, .untested = WG_GAP_IDLE_FAULT,
       .meaning = "No partition can spare a replica for a fault of the nemesis.",
       .remedy = "add replicas, set `budget: exceed`, or remove its weight")
-DOUBT(SKIPPED_DRAW, "skipped-draw", IDLE_FAULT, .effect = WG_EFFECT_ROW, .is_unproven = true,
-      .meaning = "The nemesis drew a kind of fault that no run injected.")
+DOUBT(SKIPPED_DRAW, "skipped-draw", IDLE_FAULT, .effect = WG_EFFECT_ROW,
+      .meaning = "The nemesis drew a kind of fault that no run injected.",
+      .harmless = "A pass claims only the faults that were injected. A kind that can never fit "
+                  "the budget is `barred-fault`.")
 DOUBT(IDLE_BACKUPS, "idle-backups", IDLE_FAULT, .untested = WG_GAP_IDLE_FAULT, .label = "backups",
       .meaning = "No scheduled backup completed under load.",
       .brief = "no scheduled backup completed under load",
@@ -160,9 +169,11 @@ DOUBT(LIMIT_ON_ENDLESS_LOOP, "limit-on-endless-loop", WARNING,
       .meaning = "A limit was met although a real broker would continue an endless loop.",
       .brief = "an instance did not end",
       .remedy = "set the variables that end the loop in `answers`")
-DOUBT(UNKNOWN_VALUE, "unknown-value", UNKNOWN_FIGURE, .is_unproven = true,
+DOUBT(UNKNOWN_VALUE, "unknown-value", UNKNOWN_FIGURE,
       .meaning = "The number of lost records, the time that a failed restore discarded, or a "
-                 "figure that missed its limit is unknown.")
+                 "figure that missed its limit is unknown.",
+      .harmless = "The headline says so instead of claiming a value. Its cause, such as an unseen "
+                  "sink or a failed step, has its own gap.")
 DOUBT(NEVER_MET, "never-met", REMARK, .label = "not met",
       .meaning = "No run met an expectation with `seeds: some`.",
       .harmless = "Only a whole sweep must meet it, and fails otherwise.")
@@ -215,10 +226,14 @@ DOUBT(UNTIMELY_EXPIRY, "untimely-expiry", WARNING,
 DOUBT(LONG_OUTAGE, "long-outage", REMARK,
       .meaning = "A partition had no leader for long, or requests failed.",
       .harmless = A_RESULT)
-DOUBT(SCHEMA, "schema", WARNING, .warns = WG_WARNS_OF_SET_UP, .is_unproven = true,
-      .meaning = "Waggle has a warning about a sink's schema.")
-DOUBT(OTHER_WARNING, "other-warning", WARNING, .is_unproven = true,
-      .meaning = "A stored result has a warning that this version does not know.")
+DOUBT(SCHEMA, "schema", WARNING, .warns = WG_WARNS_OF_SET_UP,
+      .meaning = "Waggle has skipped or changed a part of a sink's schema.",
+      .brief = "the schema was not applied exactly",
+      .harmless = "A pass is about the schema as it was applied, and the headline says that it "
+                  "differs.")
+DOUBT(OTHER_WARNING, "other-warning", WARNING,
+      .meaning = "A stored result has a warning that this version does not know.",
+      .remedy = "read it with the version that wrote it")
 
 /* --- exporters and their checks --------------------------------------------------------------- */
 
@@ -235,25 +250,40 @@ DOUBT(OCCASIONAL_SINK, "occasional-sink", SKIPPED_CHECK,
       .meaning = "A run did not see an exporter's sink.",
       .harmless = "Another run or an assertion read the output, the scenario expects a violation, "
                   "or the sink is reported as empty.")
-DOUBT(SPENT_BUDGET, "spent-budget", SPENT_BUDGET, .untested = WG_GAP_SPENT_BUDGET,
-      .check = "sink-experiments",
-      .meaning = "A storage check needed more experiments than a run gets.",
-      .remedy = "list the columns that differ on purpose in `sink.contentIgnore`")
-DOUBT(DOUBTFUL_VALUE, "doubtful-value", WARNING, .untested = WG_GAP_DOUBTFUL_VALUE,
-      .check = "sink-prediction",
-      .meaning = "A stored value may be wrong.",
-      .brief = "a stored value may be wrong",
-      .remedy = "correct the exporter, or tolerate the value if it is intended")
-DOUBT(UNCHECKED_LEAKS, "unchecked-leaks", SKIPPED_CHECK, .untested = WG_GAP_SKIPPED_CHECK,
-      .check = "plugin-memory",
-      .meaning = "No run could check for leaks, although the scenario asks for it.",
-      .remedy = "build the exporter with AddressSanitizer, or remove `leaks: check`")
+SKIPPED(SPENT_BUDGET, "spent-budget", "sink-experiments", .kind = WG_NOTICE_SPENT_BUDGET,
+        .untested = WG_GAP_SPENT_BUDGET, .gap_after = WG_ANY_RUN,
+        .meaning = "A storage check needed more experiments than a run gets.",
+        .remedy = "list the columns that differ on purpose in `sink.contentIgnore`")
+SKIPPED(DOUBTFUL_VALUE, "doubtful-value", "sink-prediction", .kind = WG_NOTICE_WARNING,
+        .untested = WG_GAP_DOUBTFUL_VALUE, .gap_after = WG_ANY_RUN,
+        .meaning = "A stored value may be wrong.",
+        .brief = "a stored value may be wrong",
+        .remedy = "correct the exporter, or if the value is intended, exclude its column with "
+                  "sink.stateIgnore (--state-ignore)")
+SKIPPED(UNCHECKED_LEAKS, "unchecked-leaks", "plugin-memory", .untested = WG_GAP_SKIPPED_CHECK,
+        .meaning = "No run could check for leaks, although the scenario asks for it.",
+        .remedy = "build the exporter with AddressSanitizer, or remove `leaks: check`")
+SKIPPED(UNKNOWN_GROWTH, "unknown-growth", "plugin-contract", .untested = WG_GAP_SKIPPED_CHECK,
+        .meaning = "The memory of a program was still growing, or was measured over too few "
+                   "records.",
+        .remedy = "let the load last longer, or remove `leaks: check`")
+SKIPPED(CONTRACT_UNCHECKED, "contract-unchecked", "plugin-contract",
+        .untested = WG_GAP_SKIPPED_CHECK,
+        .meaning = "The scenario's `contract` does not apply to this exporter or version.",
+        .remedy = "remove `contract`")
+SKIPPED(METADATA_UNREAD, "metadata-unread", "exporter-upgrade", .untested = WG_GAP_SKIPPED_CHECK,
+        .meaning = "The new build of an upgrade never opened with its predecessor's metadata.",
+        .remedy = "let the new build export after the old one has stored metadata")
+SKIPPED(REUSED_POSITIONS, "reused-positions", "ack-soundness", .untested = WG_GAP_SKIPPED_CHECK,
+        .meaning = "After a restore, the sink does not show whether a position holds the new "
+                   "record or the discarded one.",
+        .remedy = "let `sink.contents` print whole records")
 SKIPPED(STATE_WITHOUT_REFERENCE, "state-without-reference", "sink-state",
         .untested = WG_GAP_SKIPPED_CHECK,
         .meaning = "The sink was not compared, because the run without faults failed.",
         .remedy = "let the exporter pass a run without faults")
 SKIPPED(LOSS_WITHOUT_REFERENCE, "loss-without-reference", "ack-soundness",
-        .untested = WG_GAP_SKIPPED_CHECK,
+        .untested = WG_GAP_SKIPPED_CHECK, .gap_after = WG_ONE_RUN,
         .meaning = "Records are missing, and no run without faults shows whether that is "
                    "intended.",
         .remedy = "let the exporter pass a run without faults")
@@ -261,9 +291,11 @@ SKIPPED(UNSYNCED_KEPT, "unsynced-kept", "ack-soundness", .untested = WG_GAP_SKIP
         .meaning = "A power loss could not drop unsynced writes.",
         .remedy = "remove the obstacle that the row names, or set `sink.powerLoss: keep`")
 SKIPPED(CRASH_NOT_READ, "crash-not-read", "ack-soundness", .untested = WG_GAP_SKIPPED_CHECK,
+        .gap_after = WG_ONE_RUN,
         .meaning = "The data that survived a crash could not be read.",
         .remedy = "let the sink's command read the files after a crash")
 SKIPPED(PROXY_BYPASSED, "proxy-bypassed", "tcp-faults", .untested = WG_GAP_SKIPPED_CHECK,
+        .gap_after = WG_ONE_RUN,
         .meaning = "The exporter reached its server past the proxy.",
         .remedy = "connect only to `${sink.host}` and `${sink.port}`")
 SKIPPED(NOT_PURGED, "not-purged", "exporter-purge", .untested = WG_GAP_SKIPPED_CHECK,
@@ -277,53 +309,127 @@ SKIPPED(ASSERTION, "not-asserted", "assertions", .untested = WG_GAP_UNCHECKED_OU
         .brief = "the assertions checked nothing",
         .remedy = "let `sink.assert` run at least one test")
 SKIPPED(CLOCK_BEHIND, "clock-behind", "exporter-timing", .untested = WG_GAP_SKIPPED_CHECK,
+        .gap_after = WG_ONE_RUN,
         .meaning = "An exporter's clock could not follow virtual time.",
         .brief = "an exporter's clock fell behind")
 SKIPPED(CLOCK_STALLED, "clock-stalled", "exporter-timing", .untested = WG_GAP_SKIPPED_CHECK,
+        .gap_after = WG_ANY_RUN,
         .meaning = "An exporter did not finish, because its clock fell behind.",
         .brief = "an exporter's clock fell behind")
-SKIPPED(STATE_NOT_COMPARED, "state-not-compared", "sink-state", .is_unproven = true,
-        .meaning = "The sink was not compared with a run without faults.")
-SKIPPED(STATE_VARIES, "state-varies", "sink-state", .is_unproven = true,
-        .meaning = "The sink's content varies between runs without faults.")
-SKIPPED(DOCUMENTS_VARY, "documents-vary", "sink-state", .is_unproven = true,
-        .meaning = "Documents vary when they are sent again.")
-SKIPPED(TIMESTAMP_ORDER, "timestamp-order", "sink-state", .is_unproven = true,
-        .meaning = "The sink's content may depend on the order of timestamps.")
-SKIPPED(REWOUND, "rewound", "sink-state", .is_unproven = true,
-        .meaning = "The sink was not compared after `db.rewind`.")
-SKIPPED(SENDER_UNKNOWN, "sender-unknown", "sink-state", .is_unproven = true,
-        .meaning = "It is unknown which of several instances sent a document.")
+SKIPPED(STATE_NOT_COMPARED, "state-not-compared", "sink-state", .untested = WG_GAP_UNCHECKED_OUTPUT,
+        .meaning = "The sink could not be compared with a run without faults, for example because "
+                   "it is not emptied between runs.",
+        .remedy = "remove the obstacle that the row names")
+SKIPPED(STATE_UNDEFINED, "state-undefined", "sink-state",
+        .meaning = "No run without faults gives the same state, for example after a restore, with "
+                   "retention, or while records are unacknowledged.",
+        .harmless = BY_RECORD)
+SKIPPED(STATE_VARIES, "state-varies", "sink-state", .untested = WG_GAP_UNCHECKED_OUTPUT,
+        .meaning = "The sink's content varies between runs without faults.",
+        .remedy = "exclude generated IDs and times with sink.stateIgnore (--state-ignore)")
+SKIPPED(STATE_REGROUPED, "state-regrouped", "sink-state",
+        .meaning = "Runs without faults group the same keys into different rows, such as a "
+                   "document for each batch.",
+        .harmless = BY_RECORD)
+SKIPPED(DOCUMENTS_VARY, "documents-vary", "sink-state", .untested = WG_GAP_SKIPPED_CHECK,
+        .gap_after = WG_ANY_RUN,
+        .meaning = "Documents vary when they are sent again.",
+        .remedy = "correct the race, or exclude generated IDs and times with sink.contentIgnore "
+                  "(--content-ignore)")
+SKIPPED(TIMESTAMP_ORDER, "timestamp-order", "sink-state", .untested = WG_GAP_SKIPPED_CHECK,
+        .gap_after = WG_ANY_RUN,
+        .meaning = "The sink's content may depend on the order of timestamps.",
+        .remedy = "order by position, or exclude times with sink.stateIgnore (--state-ignore)")
+SKIPPED(REWOUND, "rewound", "sink-state",
+        .meaning = "The sink was not compared after a fault had removed data from it.",
+        .harmless = "The fault itself has removed data, and the result counts those records as "
+                    "lost.")
+SKIPPED(SENDER_UNKNOWN, "sender-unknown", "sink-state", .untested = WG_GAP_SKIPPED_CHECK,
+        .meaning = "It is unknown which of several instances sent a document.",
+        .remedy = "store `partitionId` in each document")
 SKIPPED(NOT_SELECTED, "not-selected", "ack-soundness",
         .meaning = "The exporter does not store some records.",
         .harmless = "It also omits them in a run without faults.")
-SKIPPED(FILE_FAULTS, "file-faults", "ack-soundness", .is_unproven = true,
-        .meaning = "File faults had no effect, or not on all files.")
-SKIPPED(DB_FAULT_IMPOSSIBLE, "db-fault-impossible", "db-faults", .is_unproven = true,
-        .meaning = "A database fault could not be injected, for example because of TLS.")
-SKIPPED(DB_ERROR_HIDDEN, "db-error-hidden", "db-faults", .is_unproven = true,
-        .meaning = "The client library's retries hid an injected error.")
-SKIPPED(NO_MODEL, "no-model", "sink-model", .is_unproven = true,
-        .meaning = "The sample log could not be exported, so no value was predicted.")
-SKIPPED(CELLS, "cells-left-out", "sink-model", .is_unproven = true,
-        .meaning = "Some cells were left out of the comparison.")
-SKIPPED(LONGER_TIMEOUT, "longer-timeout", "client-timeout", .is_unproven = true,
-        .meaning = "A client still waited, and may have a longer timeout.")
-SKIPPED(KEEP_ALIVE, "keep-alive", "client-timeout", .is_unproven = true,
-        .meaning = "A client would notice a dead server, but not a hung one.")
-SKIPPED(UPGRADE, "builds-differ", "upgraded-state", .is_unproven = true,
-        .meaning = "Some lines differ between the two builds of an upgrade.")
-DOUBT(UNCHECKED_COLUMNS, "unchecked-columns", SKIPPED_CHECK, .check = "sink-columns",
-      .is_unproven = true,
-      .meaning = "Waggle cannot predict the values of some columns.")
-DOUBT(OTHER_CHECK, "other-check", SKIPPED_CHECK, .is_unproven = true,
-      .meaning = "A check was skipped for a reason that has no code.")
-DOUBT(OCCASIONAL_CHECK, "occasional-check", SKIPPED_CHECK, .is_unproven = true,
-      .meaning = "A check whose absence is a gap was skipped in only some runs, or a run had a "
-                 "violation, even a tolerated one.")
-DOUBT(MISSING_CAPABILITY, "missing-capability", SKIPPED_CHECK, .effect = WG_EFFECT_ROW,
-      .meaning = "The simulated version lacks a feature that the exporter uses.",
-      .harmless = "This leaves no invariant unchecked.")
+SKIPPED(FILE_FAULTS, "file-faults", "ack-soundness",
+        .meaning = "File faults did not reach all of an exporter's files or operations.",
+        .harmless = "A pass claims only the operations that were hit. A listed fault that hit "
+                    "none is `idle-fault`, and a spoilt power loss is `unsynced-kept`.")
+SKIPPED(FILE_FAULT_MISSED, "file-fault-missed", "ack-soundness",
+        .meaning = "A file fault hit no operation in a run.",
+        .harmless = "A listed fault that misses in every run is `idle-fault`, and a test case "
+                    "whose faults miss is `untested-case`.")
+SKIPPED(DB_FAULT_IMPOSSIBLE, "db-fault-impossible", "db-faults", .untested = WG_GAP_IDLE_FAULT,
+        .meaning = "A database fault could not be injected, for example because of TLS.",
+        .remedy = "remove the obstacle that the row names, or the fault")
+SKIPPED(DB_ERROR_HIDDEN, "db-error-hidden", "db-faults", .untested = WG_GAP_IDLE_FAULT,
+        .meaning = "The client library's retries hid an injected error.",
+        .remedy = "raise `sink.reconnectLimit` above twice the client's delivery timeout")
+SKIPPED(NO_MODEL, "no-model", "sink-model", .untested = WG_GAP_SKIPPED_CHECK,
+        .meaning = "The sample log could not be exported, so no value was predicted.",
+        .remedy = "correct the failure that the row names")
+SKIPPED(CELLS, "cells-left-out", "sink-model",
+        .meaning = "Some cells were left out of the comparison.",
+        .harmless = "The others were compared, and a pass claims only those. A count among them "
+                    "is `doubtful-value`.")
+SKIPPED(LONGER_TIMEOUT, "longer-timeout", "client-timeout",
+        .meaning = "A client still waited, and may have a longer timeout.",
+        .harmless = "It only qualifies a violation.")
+SKIPPED(KEEP_ALIVE, "keep-alive", "client-timeout",
+        .meaning = "A client would notice a dead server, but not a hung one.",
+        .harmless = "It only qualifies a violation.")
+SKIPPED(UPGRADE, "builds-differ", "upgraded-state",
+        .meaning = "Some lines differ between the two builds of an upgrade.",
+        .harmless = "A new build may store other rows. The keys and rows that both builds store "
+                    "were compared.")
+SKIPPED(UNCHECKED_COLUMNS, "unchecked-columns", "sink-columns",
+        .meaning = "Waggle cannot predict the values of some columns.",
+        .harmless = "A pass claims only that faults do not change them, and that was compared.")
+SKIPPED(VIEW, "view-in-part", "operator-view",
+        .meaning = "Some documents of the operator's view were compared only at the end, or not "
+                   "at all.",
+        .harmless = "A fault, a restore or unfinished archiving leaves them without an expected "
+                    "value. The others were compared.")
+SKIPPED(SEQUENCE, "sequence-in-part", "record-sequence",
+        .meaning = "Some sequence numbers were not checked.",
+        .harmless = "After lost documents or a restart of the numbering, a correct exporter may "
+                    "have any. Losses are checked by position.")
+SKIPPED(FAILBACK, "failback-not-compared", "safe-operations",
+        .meaning = "The order of a failback, or the documents of two regions, were not checked.",
+        .harmless = "The headline then does not claim that the regions are equal, and each sink "
+                    "is still checked for losses.")
+SKIPPED(NO_GUARANTEE, "no-guarantee", nullptr,
+        .meaning = "The scenario may exceed the fault budget, or two processes share a data "
+                   "directory.",
+        .harmless = "The scenario asks for conditions under which Zeebe does not promise these "
+                    "invariants, and the headline does not claim them.")
+SKIPPED(ENDED_BY_LOSS, "ended-by-loss", "export-at-least-once",
+        .meaning = "The run ended when a log was lost or forked.",
+        .harmless = "It only qualifies a violation.")
+SKIPPED(NO_STABLE_CORE, "no-stable-core", "liveness",
+        .meaning = "Progress was not checked while a minority was still faulty.",
+        .harmless = "Zeebe promises it only with an intact majority. Progress is still checked "
+                    "after all faults are healed.")
+SKIPPED(UNFINISHED_WORK, "unfinished-work", nullptr,
+        .meaning = "A backup or a distribution had just begun when the run ended.",
+        .harmless = "It was within its deadline, and one that misses it is a violation.")
+SKIPPED(UNKNOWN_ORIGIN, "unknown-origin", "backup-cut",
+        .meaning = "The sender of a command between partitions is unknown.",
+        .harmless = "It is not in the simulated history. All other commands were checked.")
+DOUBT(OTHER_CHECK, "other-check", SKIPPED_CHECK,
+      .meaning = "A stored result has a skipped check without a known code.",
+      .harmless = "It was no gap in the release that stored it, and the headline does not claim "
+                  "that check.")
+DOUBT(OCCASIONAL_CHECK, "occasional-check", SKIPPED_CHECK,
+      .meaning = "A check was skipped in only some runs.",
+      .harmless = "Nothing hindered it in the others, and the headline says that it was "
+                  "incomplete. A sign of a defect is a gap even in one run.")
+DOUBT(CHECK_AFTER_FAILURE, "check-after-failure", SKIPPED_CHECK,
+      .meaning = "A check was skipped in a run that failed, or had the violation that its "
+                 "scenario expects.",
+      .harmless = "Such a run does not claim that the output is right.")
+SKIPPED(MISSING_CAPABILITY, "missing-capability", nullptr, .effect = WG_EFFECT_ROW,
+        .meaning = "The simulated version lacks a feature that the exporter uses.",
+        .harmless = "This leaves no invariant unchecked.")
 DOUBT(EXCUSED, "excused-violation", REMARK, .label = "excused",
       .meaning = "A checker excused something that would violate its invariant.",
       .harmless = "A fault or a limit explains it.")
@@ -339,22 +445,26 @@ DOUBT(REDUCED_LOAD, "reduced-load", NOT_RUN, .label = "load",
 DOUBT(UNSEEN_SINK_IN_TEST, "unseen-sink-in-test", SKIPPED_CHECK,
       .meaning = "A card or the fuzzer did not see the sink.",
       .brief = "the sink was not seen")
-DOUBT(ONLY_DOCUMENTS, "only-documents", SKIPPED_CHECK, .is_unproven = true,
-      .meaning = "A card saw the sink's documents, but not its other state.")
-DOUBT(CHECK_SKIPPED_IN_TEST, "check-skipped-in-test", SKIPPED_CHECK, .is_unproven = true,
-      .meaning = "A card, a swarm or the fuzzer skipped a check whose absence is a gap in `run`.")
-DOUBT(DOUBTFUL_VALUE_IN_TEST, "doubtful-value-in-test", WARNING, .is_unproven = true,
-      .meaning = "A stored value may be wrong in a scenario that Waggle wrote.")
-DOUBT(CLOCK_BEHIND_IN_TEST, "clock-behind-in-test", SKIPPED_CHECK, .untested = WG_GAP_SKIPPED_CHECK,
-      .is_unproven = true,
-      .meaning = "An exporter's clock fell behind on a card or in the fuzzer.",
-      .brief = "an exporter's clock fell behind")
-DOUBT(DRAWN_CHECKS, "drawn-checks", SKIPPED_CHECK, .is_unproven = true,
-      .meaning = "Runs of a swarm skipped checks that concern no exporter of yours.")
+DOUBT(ONLY_DOCUMENTS, "only-documents", SKIPPED_CHECK,
+      .meaning = "A card saw the sink's documents, but not its other state.",
+      .harmless = "A pass is about the sink that was named, and the headline says that a check "
+                  "was incomplete.")
+DOUBT(CHECK_SKIPPED_IN_TEST, "check-skipped-in-test", SKIPPED_CHECK,
+      .meaning = "A run of a card or the fuzzer has skipped a check.",
+      .harmless = "A case that needs the check is `untested-case`, and a search that needs it has "
+                  "`unchecked-runs`.")
+DOUBT(CLOCK_BEHIND_IN_TEST, "clock-behind-in-test", SKIPPED_CHECK,
+      .meaning = "An exporter's clock fell behind on a card, in a swarm or in the fuzzer.",
+      .brief = "an exporter's clock fell behind",
+      .harmless = "Its delays are withheld, so a limit on one is `limit-not-shown`. An exporter "
+                  "that cannot finish is `clock-stalled`.")
+DOUBT(DRAWN_CHECKS, "drawn-checks", SKIPPED_CHECK,
+      .meaning = "Runs of a swarm skipped checks that concern no exporter of yours.",
+      .harmless = "They concern only the simulated cluster and the exporters that the swarm drew.")
 DOUBT(STORED_GAP, "stored-gap", NOT_RUN,
-      .meaning = "A shard of a card has stored a gap.")
+      .meaning = "A shard of 0.10.0 or earlier has stored a gap without its name.")
 DOUBT(STORED_NOTICE, "stored-notice", REMARK,
-      .meaning = "A shard of a card has stored a notice that is no gap.",
+      .meaning = "Such a shard has stored a notice that is no gap.",
       .harmless = "It keeps the effect that it had in its shard.")
 DOUBT(EMPTY_SEARCH, "empty-search", IDLE_EXPORTER, .label = "not checked",
       .meaning = "No run of the fuzzer found records in the sink.",
@@ -388,24 +498,28 @@ DOUBT(UNCOMPARED_INPUTS, "uncompared-inputs", SKIPPED_CHECK,
                  "enough.",
       .brief = "some inputs were not compared with the sink",
       .remedy = "add an input with consistent records")
-DOUBT(UNDECIDED_SAMPLES, "undecided-samples", SKIPPED_CHECK, .is_unproven = true,
+DOUBT(UNDECIDED_SAMPLES, "undecided-samples", SKIPPED_CHECK,
       .meaning = "The exporter did not catch up with generated inputs whose records may "
                  "contradict each other.",
-      .brief = "some inputs had no verdict on delivery")
+      .brief = "some inputs had no verdict on delivery",
+      .harmless = "No broker writes such records. The runs in a cluster check delivery.")
 DOUBT(NO_SINK_FAILURES, "no-sink-failures", SKIPPED_CHECK, .label = "not tried",
-      .is_unproven = true,
       .meaning = "libFuzzer saw no operation on a sink that it could fail.",
-      .brief = "the sink never failed under libFuzzer")
-DOUBT(NO_GUIDANCE, "no-guidance", SKIPPED_CHECK, .label = "not guided", .is_unproven = true,
+      .brief = "the sink never failed under libFuzzer",
+      .harmless = "The runs in a cluster inject the faults of the sink.")
+DOUBT(NO_GUIDANCE, "no-guidance", SKIPPED_CHECK, .label = "not guided",
       .meaning = "The plugin is not instrumented for libFuzzer.",
-      .brief = "libFuzzer was not used")
+      .brief = "libFuzzer was not used",
+      .harmless = "A search is a sample, and its headline counts only the runs that were made.")
 DOUBT(UNFINISHED_GUIDANCE, "unfinished-guidance", SKIPPED_CHECK, .label = "not guided",
-      .is_unproven = true,
       .meaning = "libFuzzer did not finish.",
-      .brief = "libFuzzer did not finish")
-DOUBT(UNGUARDED, "unguarded", SKIPPED_CHECK, .label = "not guarded", .is_unproven = true,
+      .brief = "libFuzzer did not finish",
+      .harmless = "A search is a sample, and its headline counts only the runs that were made. A "
+                  "replay must run all inputs.")
+DOUBT(UNGUARDED, "unguarded", SKIPPED_CHECK, .label = "not guarded",
       .meaning = "The system did not let the fuzzer guard other servers and files.",
-      .brief = "other servers and files were not fully guarded")
+      .brief = "other servers and files were not fully guarded",
+      .harmless = "The guard protects other data. No check depends on it.")
 DOUBT(OLD_INPUTS, "old-inputs", REMARK, .effect = WG_EFFECT_ROW,
       .meaning = "Inputs without a header stood for the records that Waggle 0.7 generated.",
       .harmless = "They were replayed.")
@@ -455,29 +569,44 @@ DOUBT(UNEXPLAINED_ABSENCE, "unexplained-absence", NOT_RUN,
       .meaning = "The audited sink lacks the log's start or a type of events, and neither "
                  "`--trimmed` nor `--filtered` explains that.",
       .remedy = "dump the whole sink")
-DOUBT(ONLY_LOG, "only-log", SKIPPED_CHECK, .is_unproven = true,
-      .meaning = "`audit` got no sink, so it cannot tell which records were exported.")
-DOUBT(ONLY_SINK, "only-sink", SKIPPED_CHECK, .is_unproven = true,
-      .meaning = "`audit` got no log, so it cannot tell whether records were lost.")
-DOUBT(OUTSIDE_SINK, "outside-sink", SKIPPED_CHECK, .is_unproven = true,
-      .meaning = "The audited log has records before the sink's first or after its last.")
+DOUBT(ONLY_LOG, "only-log", SKIPPED_CHECK,
+      .meaning = "`audit` got no sink, so it cannot tell which records were exported.",
+      .brief = "no sink was checked",
+      .harmless = "The last line says so, and claims only what the files show.")
+DOUBT(ONLY_SINK, "only-sink", SKIPPED_CHECK,
+      .meaning = "`audit` got no log, so it cannot tell whether records were lost.",
+      .brief = "only the log can rule out losses",
+      .harmless = "The last line says so, and claims only what the files show.")
+DOUBT(OUTSIDE_SINK, "outside-sink", SKIPPED_CHECK,
+      .meaning = "The audited log has records before the sink's first or after its last.",
+      .harmless = "A missing start is `unexplained-absence`, and a long lag is `sink-far-behind`. "
+                  "The last line names a short one.")
 DOUBT(FILTERED_TYPES, "filtered-types", SKIPPED_CHECK,
       .meaning = "The audited sink has no record of some types.",
       .harmless = "A missing type of events is a gap, unless it is usually filtered or "
                   "`--filtered` names it.")
-DOUBT(UNKNOWN_ORDER, "unknown-order", SKIPPED_CHECK, .is_unproven = true,
-      .meaning = "An index or a table does not show `audit` the order in which records arrived.")
-DOUBT(UNKNOWN_VERSIONS, "unknown-versions", SKIPPED_CHECK, .is_unproven = true,
-      .meaning = "Search hits without `_version` do not show `audit` their duplicates.")
-DOUBT(UNKNOWN_KEYS, "unknown-keys", SKIPPED_CHECK, .is_unproven = true,
+DOUBT(UNKNOWN_ORDER, "unknown-order", SKIPPED_CHECK,
+      .meaning = "An index or a table does not show `audit` the order in which records arrived.",
+      .harmless = "Readers of an index or a table cannot see that order either.")
+DOUBT(UNKNOWN_VERSIONS, "unknown-versions", SKIPPED_CHECK,
+      .meaning = "Search hits without `_version` do not show `audit` their duplicates.",
+      .harmless = "A record that is written again to the same document is no defect.")
+DOUBT(UNKNOWN_KEYS, "unknown-keys", SKIPPED_CHECK,
       .meaning = "`audit` cannot tell whether keys are unique, because they are rounded or "
-                 "records lack their type.")
+                 "records lack their type.",
+      .brief = "keys were not fully checked",
+      .harmless = "The last line says so, and claims only what the files show.")
 DOUBT(UNORDERED_LINES, "unordered-lines", SKIPPED_CHECK,
       .meaning = "Lines that `audit` reports as unordered may not be in order of arrival.",
       .harmless = "It only qualifies a finding.")
-DOUBT(MALFORMED_LINES, "malformed-lines", SKIPPED_CHECK, .is_unproven = true,
-      .meaning = "`audit` could not read some lines, and counts their records as absent.")
-DOUBT(UNSEEN_PARTITION, "unseen-partition", SKIPPED_CHECK, .is_unproven = true,
-      .meaning = "`audit` cannot tell whether the sink should have records of a partition.")
+DOUBT(MALFORMED_LINES, "malformed-lines", SKIPPED_CHECK,
+      .meaning = "`audit` could not read some lines, and counts their records as absent.",
+      .harmless = "A file that is being written has one. More are `damaged-dump`, unless the log "
+                  "accounts for every position.")
+DOUBT(UNSEEN_PARTITION, "unseen-partition", SKIPPED_CHECK,
+      .meaning = "`audit` cannot tell whether the sink should have records of a partition.",
+      .brief = "a partition was not checked",
+      .harmless = "The last line says so, and claims only what the files show.")
 
 #undef A_RESULT
+#undef BY_RECORD

@@ -2,38 +2,59 @@
 #ifndef SIM_BASE_UNCHECKED_H
 #define SIM_BASE_UNCHECKED_H
 
-/* Recordings hold these numbers: add new ones at the end. */
+/* Each has a row in doubt_table.h. Recordings hold these numbers: add new ones at the end. */
 enum sim_unchecked {
-    SIM_UNCHECKED_OTHER, /* no decision depends on it */
-    SIM_UNCHECKED_STATE_NOT_COMPARED,      /* for a reason without a code of its own */
-    SIM_UNCHECKED_STATE_VARIES,            /* between fault-free runs */
-    SIM_UNCHECKED_STATE_WITHOUT_REFERENCE, /* the reference run failed */
-    SIM_UNCHECKED_DOCUMENTS_VARY,          /* when they are sent again */
-    SIM_UNCHECKED_TIMESTAMP_ORDER,         /* the state may depend on it */
-    SIM_UNCHECKED_REWOUND,                 /* by db.rewind */
-    SIM_UNCHECKED_SENDER_UNKNOWN,          /* of a document, among concurrent instances */
-    SIM_UNCHECKED_LOSS_WITHOUT_REFERENCE,  /* missing records may be omitted on purpose */
-    SIM_UNCHECKED_NOT_SELECTED,            /* they are omitted on purpose */
-    SIM_UNCHECKED_FILE_FAULTS,             /* they had no effect, or not on all files */
-    SIM_UNCHECKED_UNSYNCED_KEPT,           /* a power loss could not drop unsynced writes */
-    SIM_UNCHECKED_CRASH_NOT_READ,          /* what survived a crash could not be read */
-    SIM_UNCHECKED_PROXY_BYPASSED,          /* the exporter has another way to its server */
-    SIM_UNCHECKED_DB_FAULT_IMPOSSIBLE,     /* for example, because of TLS */
-    SIM_UNCHECKED_DB_ERROR_HIDDEN,         /* by the client library's retries */
-    SIM_UNCHECKED_NOT_PURGED,              /* purge was not called */
-    SIM_UNCHECKED_PURGE_UNSEEN,            /* no record was visible before it */
-    SIM_UNCHECKED_NO_MODEL,                /* the sample log could not be exported */
-    SIM_UNCHECKED_CELLS,                   /* some were left out, and the others were compared */
-    SIM_UNCHECKED_LONGER_TIMEOUT,          /* a client that still waited may have one */
-    SIM_UNCHECKED_KEEP_ALIVE,              /* it would notice a dead server, but not a hung one */
-    SIM_UNCHECKED_ASSERTION,               /* the sink need not be complete */
-    SIM_UNCHECKED_UPGRADE,                 /* some lines differ between the builds */
-    SIM_UNCHECKED_CLOCK_BEHIND,            /* an exporter's clock could not follow virtual time */
-    SIM_UNCHECKED_CLOCK_STALLED,           /* and so the exporter has not finished */
+    SIM_UNCHECKED_OTHER, /* only in stored results, and for excused violations */
+    SIM_UNCHECKED_STATE_NOT_COMPARED,
+    SIM_UNCHECKED_STATE_VARIES,
+    SIM_UNCHECKED_STATE_WITHOUT_REFERENCE,
+    SIM_UNCHECKED_DOCUMENTS_VARY,
+    SIM_UNCHECKED_TIMESTAMP_ORDER,
+    SIM_UNCHECKED_REWOUND,
+    SIM_UNCHECKED_SENDER_UNKNOWN,
+    SIM_UNCHECKED_LOSS_WITHOUT_REFERENCE,
+    SIM_UNCHECKED_NOT_SELECTED,
+    SIM_UNCHECKED_FILE_FAULTS,
+    SIM_UNCHECKED_UNSYNCED_KEPT,
+    SIM_UNCHECKED_CRASH_NOT_READ,
+    SIM_UNCHECKED_PROXY_BYPASSED,
+    SIM_UNCHECKED_DB_FAULT_IMPOSSIBLE,
+    SIM_UNCHECKED_DB_ERROR_HIDDEN,
+    SIM_UNCHECKED_NOT_PURGED,
+    SIM_UNCHECKED_PURGE_UNSEEN,
+    SIM_UNCHECKED_NO_MODEL,
+    SIM_UNCHECKED_CELLS,
+    SIM_UNCHECKED_LONGER_TIMEOUT,
+    SIM_UNCHECKED_KEEP_ALIVE,
+    SIM_UNCHECKED_ASSERTION,
+    SIM_UNCHECKED_UPGRADE,
+    SIM_UNCHECKED_CLOCK_BEHIND,
+    SIM_UNCHECKED_CLOCK_STALLED,
+    SIM_UNCHECKED_STATE_UNDEFINED,
+    SIM_UNCHECKED_FILE_FAULT_MISSED,
+    SIM_UNCHECKED_SPENT_BUDGET,
+    SIM_UNCHECKED_DOUBTFUL_VALUE,
+    SIM_UNCHECKED_UNCHECKED_COLUMNS,
+    SIM_UNCHECKED_UNCHECKED_LEAKS,
+    SIM_UNCHECKED_MISSING_CAPABILITY,
+    SIM_UNCHECKED_NO_GUARANTEE,
+    SIM_UNCHECKED_ENDED_BY_LOSS,
+    SIM_UNCHECKED_NO_STABLE_CORE,
+    SIM_UNCHECKED_UNFINISHED_WORK,
+    SIM_UNCHECKED_UNKNOWN_ORIGIN,
+    SIM_UNCHECKED_REUSED_POSITIONS,
+    SIM_UNCHECKED_METADATA_UNREAD,
+    SIM_UNCHECKED_CONTRACT_UNCHECKED,
+    SIM_UNCHECKED_UNKNOWN_GROWTH,
+    SIM_UNCHECKED_FAILBACK,
+    SIM_UNCHECKED_VIEW,
+    SIM_UNCHECKED_SEQUENCE,
+    SIM_UNCHECKED_STATE_REGROUPED,
     SIM_UNCHECKED_COUNT
 };
 
-/* Its name in results, and the check that it belongs to. Both are NULL for SIM_UNCHECKED_OTHER. */
+/* Its name in results, and the check that it belongs to. Both are NULL for SIM_UNCHECKED_OTHER, and
+ * the check is NULL if there are several. */
 const char *sim_unchecked_name(enum sim_unchecked code);
 const char *sim_unchecked_check(enum sim_unchecked code);
 /* SIM_UNCHECKED_OTHER if `name` is NULL or unknown. */

@@ -321,11 +321,11 @@ struct sim_not_checked {
     enum sim_unchecked code;
 };
 #define SIM_BUDGET_EXCEEDED "the scenario may exceed the fault budget"
-/* Adds `count` to the entry with this check, exporter and reason; a count of 0 adds no entry. Both
- * strings are borrowed for the life of the judges. */
-void sim_judges_not_checked(struct sim_judges *judges, const char *check, int32_t exporter,
-                            const char *reason, uint64_t count);
-/* The same with a reason code, which implies the check. The report card needs it to decide. */
+/* Adds `count` to the entry with this code, check, exporter and reason; a count of 0 adds no entry.
+ * Both strings are borrowed for the life of the judges. */
+void sim_judges_not_checked(struct sim_judges *judges, enum sim_unchecked code, const char *check,
+                            int32_t exporter, const char *reason, uint64_t count);
+/* The same for a code whose row names the check. */
 void sim_judges_not_checked_because(struct sim_judges *judges, enum sim_unchecked code,
                                     int32_t exporter, const char *reason, uint64_t count);
 /* A fault or a limit explains what would otherwise violate `check`, or suspends it while it lasts.

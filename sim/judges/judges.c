@@ -459,7 +459,8 @@ static void note_exceeded_budget(struct sim_judges *b) {
     static const enum judge_rule_number rules[] = {RULE_COMMITTED_DURABLE, RULE_COMMITTED_STABLE,
                                                    RULE_DURABLE_LOG, RULE_EXPORT_AT_LEAST_ONCE};
     for (size_t i = 0; b->setup->budget_exceeded && i < sizeof rules / sizeof rules[0]; i++) {
-        sim_judges_not_checked(b, judge_rules[rules[i]]->id, -1, SIM_BUDGET_EXCEEDED, 1);
+        sim_judges_not_checked(
+            b, SIM_UNCHECKED_NO_GUARANTEE, judge_rules[rules[i]]->id, -1, SIM_BUDGET_EXCEEDED, 1);
     }
 }
 
@@ -469,8 +470,9 @@ static void note_shared_directory(struct sim_judges *b) {
         RULE_LEADER_STABILITY, RULE_ROLE_TRANSITION,  RULE_FOLLOWER_PROGRESS,
         RULE_SNAPSHOT_PROGRESS, RULE_DISK_LEAKS, RULE_SNAPSHOT_TRANSFER};
     for (size_t i = 0; b->shares_directory && i < sizeof rules / sizeof rules[0]; i++) {
-        sim_judges_not_checked(b, judge_rules[rules[i]]->id, -1,
-                               "two processes shared a data directory", 1);
+        sim_judges_not_checked(
+            b, SIM_UNCHECKED_NO_GUARANTEE, judge_rules[rules[i]]->id, -1,
+            "two processes shared a data directory", 1);
     }
 }
 

@@ -26,18 +26,16 @@ __attribute__((noinline)) static void add(struct sim_judges *judges, struct sim_
     *(struct sim_not_checked *)judge_deque_push(&judges->not_checked) = new;
 }
 
-void sim_judges_not_checked(struct sim_judges *judges, const char *check, int32_t exporter,
-                            const char *reason, uint64_t count) {
+void sim_judges_not_checked(struct sim_judges *judges, enum sim_unchecked code, const char *check,
+                            int32_t exporter, const char *reason, uint64_t count) {
+    assert(code != SIM_UNCHECKED_OTHER && check != NULL);
     assert(exporter >= -1 && exporter < (int32_t)judges->exporter_count);
-    add(judges,
-        (struct sim_not_checked){check, exporter, reason, count, false, SIM_UNCHECKED_OTHER});
+    add(judges, (struct sim_not_checked){check, exporter, reason, count, false, code});
 }
 
 void sim_judges_not_checked_because(struct sim_judges *judges, enum sim_unchecked code,
                                     int32_t exporter, const char *reason, uint64_t count) {
-    const char *check = sim_unchecked_check(code);
-    assert(check != NULL && exporter >= -1 && exporter < (int32_t)judges->exporter_count);
-    add(judges, (struct sim_not_checked){check, exporter, reason, count, false, code});
+    sim_judges_not_checked(judges, code, sim_unchecked_check(code), exporter, reason, count);
 }
 
 void sim_judges_excused(struct sim_judges *judges, const char *check, const char *reason,

@@ -154,7 +154,7 @@ static bool is_beyond_budget(const struct sim_scenario *scenario, const struct s
 }
 
 /* Which kinds a seed draws is chance, so the nemesis counts as one action. Only a kind that it
- * cannot afford has an entry of its own. */
+ * cannot afford, or has always skipped, has an entry of its own. */
 static void add_nemesis(struct sim_cluster *c, struct wg_run_result *result) {
     const struct sim_nemesis_options *nemesis = &c->scenario->nemesis;
     const struct sim_fault_counters *counters = sim_fault_plan_counters(c->faults);
@@ -164,10 +164,13 @@ static void add_nemesis(struct sim_cluster *c, struct wg_run_result *result) {
         const struct sim_fault_row *row = sim_fault_row(kind);
         bool has_fired = counters->fired[kind] > 0;
         all.acted |= !all.was_skipped && has_fired && sim_fault_effects(c, kind) > 0;
-        if (nemesis->weights[kind] > 0 && is_beyond_budget(c->scenario, row)) {
+        bool is_barred = is_beyond_budget(c->scenario, row);
+        if (nemesis->weights[kind] > 0 &&
+            (is_barred || (!has_fired && counters->skipped[kind] > 0))) {
             struct wg_action own = {.kind = WG_ACTION_DRAWN_FAULT,
                                     .name = row->name,
                                     .was_skipped = !has_fired,
+                                    .is_optional = !is_barred,
                                     .acted = has_fired};
             add(c, result, own, false);
         }

@@ -9,12 +9,8 @@
 
 #define NOT_TESTED SIM_FILES_NOT_TESTED
 
-static void note(struct sim_cluster *c, const char *reason, uint64_t count) {
-    sim_judges_not_checked_because(c->judges, SIM_UNCHECKED_FILE_FAULTS, -1, reason, count);
-}
-
 /* An exporter that never syncs would pass a power loss that this reason has spoilt. */
-static void note_of_power(struct sim_cluster *c, bool spoils, const char *reason, uint64_t count) {
+static void note(struct sim_cluster *c, bool spoils, const char *reason, uint64_t count) {
     sim_judges_not_checked_because(
         c->judges, spoils ? SIM_UNCHECKED_UNSYNCED_KEPT : SIM_UNCHECKED_FILE_FAULTS, -1, reason,
         count);
@@ -49,7 +45,9 @@ static void note_missed(struct sim_cluster *c) {
     const struct sim_fault_counters *counters = sim_fault_plan_counters(c->faults);
     for (size_t i = 0; i < sizeof faults / sizeof faults[0]; i++) {
         uint32_t kind = faults[i].kind;
-        note(c, faults[i].reason, counters->effect[kind] == 0 ? counters->fired[kind] : 0);
+        sim_judges_not_checked_because(c->judges, SIM_UNCHECKED_FILE_FAULT_MISSED, -1,
+                                       faults[i].reason,
+                                       counters->effect[kind] == 0 ? counters->fired[kind] : 0);
     }
 }
 
@@ -61,18 +59,29 @@ static bool has_proxy(const struct sim_scenario *scenario) {
     return any;
 }
 
+/* Whether Waggle reads a sink that is neither simulated nor known to be on a server. */
+static bool has_local_sink(const struct sim_scenario *scenario) {
+    bool any = false;
+    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
+        const struct sim_exporter_options *own = &scenario->exporters[i];
+        any = any || (own->sink.is_readable && !own->sink.is_remote && own->service == 0);
+    }
+    return any;
+}
+
 static void note_power_losses(struct sim_cluster *c, const struct sim_files_report *report) {
-    note_of_power(c, report->power_losses == 0 && !has_proxy(c->scenario),
-                  NOT_TESTED "a power loss dropped nothing, because the exporter of another broker "
-                             "was still running (use cluster.powerLoss)",
-                  report->under_living);
+    note(c, report->power_losses == 0 && !has_proxy(c->scenario),
+         NOT_TESTED "a power loss dropped nothing, because the exporter of another broker "
+                    "was still running (use cluster.powerLoss)",
+         report->under_living);
     sim_judges_not_checked_because(
         c->judges, SIM_UNCHECKED_CRASH_NOT_READ, -1,
         "sink.contents failed after a crash, although the exporter had been opened again",
         report->unread);
     if (report->operations == 0 && !has_proxy(c->scenario)) {
-        note(c, NOT_TESTED "a power loss dropped nothing, because no file was written under "
-                           "${run.folder}",
+        note(c, has_local_sink(c->scenario),
+             NOT_TESTED "a power loss dropped nothing, because no file was written under "
+                        "${run.folder}",
              report->power_failures);
     }
 }
@@ -92,18 +101,18 @@ void sim_file_checks_finish(struct sim_cluster *c) {
     bool is_wanted = errors + report->power_failures + waiting_for_files(c->scenario) > 0;
     bool has_lost_power = report->power_failures > 0 && !has_proxy(c->scenario);
     if (is_untraced(report)) {
-        note_of_power(c, has_lost_power,
-                      report->is_refused ? NOT_TESTED "ptrace was not permitted"
-                                         : NOT_TESTED "sink.fileTracing is off",
-                      is_wanted);
+        note(c, has_lost_power,
+             report->is_refused ? NOT_TESTED "ptrace was not permitted"
+                                : NOT_TESTED "sink.fileTracing is off",
+             is_wanted);
         return;
     }
     note_power_losses(c, report);
-    note(c, NOT_TESTED "writes to a memory-mapped file cannot be failed or interrupted",
+    note(c, false, NOT_TESTED "writes to a memory-mapped file cannot be failed or interrupted",
          is_wanted && report->has_mapping);
-    note_of_power(c, has_lost_power, NOT_TESTED "the exporter uses asynchronous I/O",
-                  is_wanted && report->has_async_io);
-    note_of_power(c, has_lost_power,
-                  NOT_TESTED "a RENAME_EXCHANGE with a path outside ${run.folder} cannot be undone",
-                  report->power_failures > 0 && report->swaps_outside);
+    note(c, has_lost_power, NOT_TESTED "the exporter uses asynchronous I/O",
+         is_wanted && report->has_async_io);
+    note(c, has_lost_power,
+         NOT_TESTED "a RENAME_EXCHANGE with a path outside ${run.folder} cannot be undone",
+         report->power_failures > 0 && report->swaps_outside);
 }

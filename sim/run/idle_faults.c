@@ -3,7 +3,6 @@
 
 #include "sim/base/reasons.h"
 #include "sim/run/faults/fault.h"
-#include "sim/run/faults/plan.h"
 #include "sim/run/faults/spans.h"
 #include "sim/run/load_cover.h"
 #include "sim/world/spec/load_end.h"
@@ -15,37 +14,6 @@ bool sim_faults_may_be_idle(const struct sim_scenario *scenario) {
         may_be = may_be || sim_invariant_named(invariant) == INVARIANT_FAULT_TARGET;
     }
     return may_be;
-}
-
-static bool needs_effects(const struct sim_cluster *c) {
-    return c->phase == SIM_PHASE_END && !sim_faults_may_be_idle(c->scenario);
-}
-
-bool sim_nemesis_was_idle(struct sim_cluster *c) {
-    return c->scenario->nemesis.on && sim_fault_plan_counters(c->faults)->drawn == 0 &&
-           needs_effects(c);
-}
-
-static bool is_listed(const struct sim_scenario *scenario, uint32_t kind) {
-    bool is_found = false;
-    for (uint32_t i = 0; i < scenario->fault_count; i++) {
-        is_found |= scenario->faults[i].kind == kind;
-    }
-    return is_found;
-}
-
-static bool has_any_effect(struct sim_cluster *c) {
-    bool has_any = false;
-    for (uint32_t kind = 0; kind < sim_fault_count() && !has_any; kind++) {
-        has_any =
-            sim_fault_plan_counters(c->faults)->fired[kind] > 0 && sim_fault_effects(c, kind) > 0;
-    }
-    return has_any;
-}
-
-bool sim_fault_was_idle(struct sim_cluster *c, uint32_t kind) {
-    return sim_fault_plan_counters(c->faults)->fired[kind] > 0 && sim_fault_effects(c, kind) == 0 &&
-           needs_effects(c) && (is_listed(c->scenario, kind) || !has_any_effect(c));
 }
 
 bool sim_faults_miss_load(const struct sim_cluster *c, wg_time *ret_first, wg_time *ret_load_end) {
@@ -63,6 +31,6 @@ bool sim_faults_miss_load(const struct sim_cluster *c, wg_time *ret_first, wg_ti
         }
     }
     return are_timed && *ret_first != WG_TIME_NEVER && *ret_load_end > 0 &&
-           *ret_first > *ret_load_end + SIM_AFTER_LOAD && needs_effects(c) &&
-           !sim_has_minimal_load(scenario);
+           *ret_first > *ret_load_end + SIM_AFTER_LOAD && c->phase == SIM_PHASE_END &&
+           !sim_faults_may_be_idle(scenario) && !sim_has_minimal_load(scenario);
 }

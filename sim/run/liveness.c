@@ -295,8 +295,9 @@ bool sim_liveness_is_over(struct sim_liveness *phase) {
     struct progress *last = NULL; /* the partition that has reached the fewest goals */
     /* A coordinator that crashed while it stored a change reveals it only when it restarts. */
     if (sim_judges_change_is_pending(c->judges)) {
-        sim_judges_not_checked(c->judges, "liveness", -1,
-                               "a change of the cluster began after the stable core was chosen", 1);
+        sim_judges_not_checked_because(
+            c->judges, SIM_UNCHECKED_NO_STABLE_CORE, -1,
+            "a change of the cluster began after the stable core was chosen", 1);
         return true;
     }
     sim_core_start_brokers(c, &phase->core);

@@ -299,11 +299,12 @@ static bool liveness(struct sim_cluster *c) {
         return true;
     }
     if (!sim_core_is_possible(c)) {
-        sim_judges_not_checked(c->judges, "liveness", -1,
-                               sim_judges_change_is_pending(c->judges)
-                                   ? "an unfinished change of the cluster left no stable core"
-                                   : "damaged disks, a restore or a purge left no stable core",
-                               1);
+        sim_judges_not_checked_because(
+            c->judges, SIM_UNCHECKED_NO_STABLE_CORE, -1,
+            sim_judges_change_is_pending(c->judges)
+                ? "an unfinished change of the cluster left no stable core"
+                : "damaged disks, a restore or a purge left no stable core",
+            1);
         return true;
     }
     enter(c, SIM_PHASE_LIVENESS);

@@ -2,13 +2,11 @@
  * scenario's expectations. */
 #include "sim/base/reasons.h"
 #include "sim/base/release.h"
-#include "sim/run/idle_faults.h"
 #include "sim/run/result.h"
 
 #include "reports/figures/figure_table.h"
 #include "reports/figures/accounting.h"
 #include "reports/figures/incident_causes.h"
-#include "reports/verdict/run_notices.h"
 #include "sim/base/counter_names.h"
 #include "sim/base/pages.h"
 #include "sim/base/scratch.h"
@@ -563,12 +561,6 @@ static void fill_fault_counters(struct sim_cluster *c, struct wg_run_result *r) 
         add_counter(r, "fault.fired.", row->name, f->fired[kind]);
         add_counter(r, "fault.effect.", row->name, sim_fault_effects(c, kind));
         add_counter(r, "fault.skipped.", row->name, f->skipped[kind]);
-        if (sim_fault_was_idle(c, kind)) {
-            add_counter(r, WG_IDLE_FAULT_COUNTERS, row->name, 1);
-        }
-    }
-    if (sim_nemesis_was_idle(c)) {
-        add_counter(r, "", WG_IDLE_NEMESIS_COUNTER, 1);
     }
 }
 

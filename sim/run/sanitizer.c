@@ -50,8 +50,9 @@ static void judge(struct sim_cluster *c, bool is_isolated) {
     if (outcome == WG_LEAKS_FOUND) {
         sim_judges_report(c->judges, sim_reason("leak"), &violation);
     }
-    sim_judges_not_checked(c->judges, "plugin-memory", violation.exporter, SIM_LEAKS_NOT_CHECKED,
-                           outcome == WG_LEAKS_UNCHECKED);
+    sim_judges_not_checked_because(
+        c->judges, SIM_UNCHECKED_UNCHECKED_LEAKS, violation.exporter, SIM_LEAKS_NOT_CHECKED,
+        outcome == WG_LEAKS_UNCHECKED);
 }
 
 void sim_sanitizer_judge(struct sim_cluster *c) {

@@ -34,7 +34,7 @@ static void report_tables(const struct sim_subject *subject, const struct sim_ro
         sim_set_add(unread, sink.unread.items[i]);
     }
     bool has_others = state->count > json_object_size(capped);
-    sim_report_names(subject, has_others ? SIM_UNCHECKED_CELLS : SIM_UNCHECKED_STATE_NOT_COMPARED,
+    sim_report_names(subject, has_others ? SIM_UNCHECKED_CELLS : SIM_UNCHECKED_STATE_UNDEFINED,
                      "these capped queues have lost their oldest entries: ", capped);
     sim_report_names(subject, SIM_UNCHECKED_CELLS,
                      "these large tables keep their rows, and were not read: ", unread);

@@ -370,7 +370,10 @@ static bool check_with_reference(struct sim_state_check check, struct sim_subjec
         sim_requested_variant(subject) != SIM_REFERENCE_PLAIN && !subject->skips_rows;
     if (why_not != NULL && (has_state || has_contract)) {
         find(subject, SIM_FOUND_STATE_NOT_CHECKED,
-             subject->gap != NULL ? SIM_UNCHECKED_REWOUND : 0, why_not);
+             subject->gap != NULL        ? SIM_UNCHECKED_REWOUND
+             : allows_reference(subject) ? SIM_UNCHECKED_STATE_UNDEFINED
+                                         : SIM_UNCHECKED_STATE_NOT_COMPARED,
+             why_not);
     }
     bool good = has_state && why_not == NULL
                     ? sim_check_state(subject, &check, message, size)
@@ -432,7 +435,7 @@ static void survey_documents(struct sim_subject *subject) {
     if (state == SIM_LISTING_DAMAGED) {
         subject->gap = DAMAGED;
     } else if (state == SIM_LISTING_EXPIRED || subject->offered.has_dropped) {
-        sim_unknown(subject, SIM_UNCHECKED_STATE_NOT_COMPARED,
+        sim_unknown(subject, SIM_UNCHECKED_STATE_UNDEFINED,
                     "documents that are not records were not compared: %s",
                     state == SIM_LISTING_EXPIRED ? "a retention policy has deleted an index"
                                                  : "the run is too long");
@@ -621,7 +624,8 @@ static void tell(struct sim_storage_checks *checks, struct sim_judges *judges,
     case SIM_FOUND_EVIDENCE:
         break;
     case SIM_FOUND_BUDGET_SPENT:
-        sim_judges_not_checked(judges, "sink-experiments", (int32_t)f->exporter, text, 1);
+        sim_judges_not_checked_because(
+            judges, SIM_UNCHECKED_SPENT_BUDGET, (int32_t)f->exporter, text, 1);
         break;
     case SIM_FOUND_TABLE:
         text_format(&checks->model, "%s\n", text);
@@ -643,9 +647,11 @@ static void tell(struct sim_storage_checks *checks, struct sim_judges *judges,
         break;
     case SIM_FOUND_UNKNOWN_COLUMNS:
     case SIM_FOUND_UNCONFIRMED_MISS:
-        sim_judges_not_checked(
-            judges, f->kind == SIM_FOUND_UNKNOWN_COLUMNS ? "sink-columns" : "sink-prediction",
-            (int32_t)f->exporter, text, 1);
+        sim_judges_not_checked_because(judges,
+                                       f->kind == SIM_FOUND_UNKNOWN_COLUMNS
+                                           ? SIM_UNCHECKED_UNCHECKED_COLUMNS
+                                           : SIM_UNCHECKED_DOUBTFUL_VALUE,
+                                       (int32_t)f->exporter, text, 1);
         break;
     default:
         tell_role(checks, judges, f, text);

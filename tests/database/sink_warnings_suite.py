@@ -49,11 +49,11 @@ def counting(is_correct):
     return project_with(COUNT.format(is_correct=is_correct), "state, events INTEGER, position")
 
 
-def test_a_lost_count_fails_with_fail_on_warning_until_it_is_declared():
+def test_a_lost_count_is_a_gap_until_it_is_declared():
     folder = counting(is_correct=False)
-    code, result = card(folder, "sample-log,batch-ends", "--fail-on-warning")
-    assert result["failed"] == 0 and "there is 1 warning" in result["headline"], result["headline"]
-    assert code == 1 and "`events` differs" in json.dumps(result["notices"]), result["summary"]
+    code, result = card(folder, "sample-log,batch-ends")
+    assert result["failed"] == 0 and "may be wrong" in result["headline"], result["headline"]
+    assert code == 4 and "`events` differs" in json.dumps(result["notices"]), result["summary"]
     scenario = folder / "scenario.yaml"
     declared = "schema.sql, stateIgnore: ['events=[^ ]*']"
     scenario.write_text(scenario.read_text().replace("schema.sql", declared))

@@ -168,4 +168,4 @@ class Concurrency(Bench):
         keys = {"exporters": [{"id": "mine", "type": "recorder"}]}
         self.assertFalse(self.check(keys, "skipped", "not a JAR")["applies"])
         scenario = self.scenario("type: recorder", "contract: concurrency")
-        self.assertIn("only the instances of a JAR", self.waggle(0, "run", scenario).stdout)
+        self.assertIn("only the instances of a JAR", self.waggle(4, "run", scenario).stdout)

@@ -186,8 +186,8 @@ def test_each_record_that_is_set_aside_has_its_own_letter(defect, words):
     assert words in cases["mixed-values"]["happened"]
 
 
-def test_a_letter_that_cannot_be_replayed_is_a_warning():
-    _, result = cases_of(sets_aside("payload-cut"), "mixed-values")
+def test_a_letter_that_cannot_be_replayed_is_a_gap():
+    _, result = cases_of(sets_aside("payload-cut"), "mixed-values", code=4)
     assert "aside: payload has the first 4000 bytes of a record" in json.dumps(result["notices"])
 
 

@@ -174,7 +174,7 @@ class Memory(Card):
     def test_a_short_run_says_that_it_could_not_check(self):
         keys = python() | {"args": {"attempts": 1}}
         path = self.scenario(json.dumps(keys)[1:-1], "leaks: check\nverify: brief")
-        run = self.json(0, "run", path, "--seed", 1)["runs"][0]
+        run = self.json(4, "run", path, "--seed", 1)["runs"][0]
         self.assertIn("not measured over enough records", json.dumps(run["not_checked"]))
 
     @pytest.mark.costly

@@ -209,7 +209,8 @@ class Audit(Case):
 
     def test_input_that_was_not_read_is_in_the_verdict_and_listed(self):
         self.write("in/a.ndjson", lines(CLEAN))
-        self.assertTrue(self.waggle("audit", "in").endswith(": no defect found\n"))
+        last_line = ": no defect found; only the log can rule out losses\n"
+        self.assertTrue(self.waggle("audit", "in").endswith(last_line))
         other = lines(record(position, 2) for position in range(1, 9))
         unread = {
             self.write("in/cut.ndjson.gz", gzip.compress(other.encode())[:-6]): True,

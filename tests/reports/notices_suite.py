@@ -85,7 +85,10 @@ EXAMPLES = {
     "unsimulated_step": Example(step("not_simulated"), "marker", "not simulated", COMPLETE),
     "failed_step": Example(step("failed"), "marker", r"step.* fail", COMPLETE),
     "idle_fault": Example(
-        {"counters": {"nemesis.idle": 1}}, "nemesis drew no fault", "injected|no effect", COMPLETE
+        {"actions": [{"kind": "nemesis", "name": "nemesis", "skipped": True}]},
+        "nemesis drew no fault",
+        "injected|no effect",
+        COMPLETE,
     ),
     "idle_exporter": Example(
         {"duplicates": [{"exporter": "marker", "partition": 1, "sink": "simulated"}]},
@@ -102,7 +105,7 @@ EXAMPLES = {
         also_fails="--fail-on-warning",
     ),
     "remark": Example({"caveats": ["marker"]}, "marker", "^PASSED|^UNCHANGED"),
-    "warning": Example({"warnings": [WARNING]}, "marker", "1 warning", "--fail-on-warning"),
+    "warning": Example({"warnings": [WARNING]}, "marker", "1 warn|schema", "--fail-on-warning"),
     "skipped_check": Example(unchecked("record-sequence"), "marker", "1 check was incomplete"),
     "unknown_figure": Example(
         {"limits": [UNKNOWN]}, "marker.{0,30}unknown|figure is unk", "unknown"

@@ -273,7 +273,7 @@ class Records(Case):
         keys = scenario("contents", "1", **more)
         for way, lost in (("file", 0), ("upsert", None)):
             keys["exporters"][0]["command"][-2] = way
-            self.play(keys, codes=(0,))
+            self.play(keys, codes=(0 if lost == 0 else 4,))
             row = self.read_json("r.json")["runs"][0]["duplicates"][0]
             again = row["causes"]["restore"]
             self.assertGreater(again, 0)

@@ -6,10 +6,9 @@ import subprocess
 
 import pytest
 from built import WAGGLE
+from doubt_rows import ROWS, TABLE
 from report_case import ROOT
 
-TABLE = (ROOT / "sim/base/doubt_table.h").read_text()
-ROWS = re.findall(r'^(DOUBT|SKIPPED)\((\w+), "([^"]+)", "?([\w-]+)"?,(.*?)\)$', TABLE, re.M | re.S)
 SCENARIO = """apiVersion: waggle/v1alpha1
 name: s
 verify: brief
@@ -23,14 +22,13 @@ def waggle(*words, cwd=None):
 
 
 def is_gap(members):
-    return ".harmless" not in members and ".is_unproven" not in members
+    return ".harmless" not in members
 
 
 def test_each_row_has_its_own_name_a_meaning_and_one_weight():
     assert len({name for _, _, name, _, _ in ROWS}) == len(re.findall(r"^[A-Z]+\(", TABLE, re.M))
     for _, _, name, _, members in ROWS:
         assert ".meaning" in members, name
-        assert ".harmless" not in members or ".is_unproven" not in members, name
         assert not is_gap(members) or ".effect" not in members, f"{name} could never be a gap"
 
 
@@ -38,9 +36,7 @@ def test_each_row_is_raised():
     paths = [path for folder in ("sim", "reports") for path in (ROOT / folder).rglob("*.c")]
     text = "".join(path.read_text() for path in paths)
     used = set(re.findall(r"\b(?:DOUBT|SIM_UNCHECKED)_(\w+)", text))
-    for _, constant, _, _, members in ROWS:
-        check = re.search(r'\.check = ("[^"]+")', members)
-        assert constant in used or (check and check[1] in text), constant
+    assert [constant for _, constant, *_ in ROWS if constant not in used] == []
 
 
 @pytest.fixture(scope="module")
@@ -68,7 +64,6 @@ def test_the_row_of_a_skipped_check_decides_the_exit_code(passed, tmp_path):
         ("idle-limit", "no-snapshot (gap)"),
         ("proxy-bypassed", "{ untested: skipped-check, reason: ... }"),
         ("avoided-fault", "Why it is no gap: It hits with the other settings"),
-        ("state-varies", "although it may hide a defect"),
     ],
 )
 def test_explain_describes_a_row(word, expected):

@@ -295,6 +295,7 @@ def test_results_without_actions_still_show_an_idle_fault(run, waggle):
     ledger = Path("out/ledger.ndjson")
     lines = [json.loads(line) for line in ledger.read_text().splitlines()]
     del lines[0]["actions"]
+    lines[0]["counters"]["fault.idle.store.away"] = 1  # as 0.8.0 wrote it
     ledger.write_text("".join(json.dumps(line) + "\n" for line in lines))
     said = waggle("merge", "out", "--out", "merged", code=4).stdout
     assert said.startswith("INCOMPLETE  s, seed 1: store.away had no effect")

@@ -1,9 +1,120 @@
 """Applies the remedies that a summary prints."""
 
+import json
 import re
+from pathlib import Path
 
+import doubt_rows
 import pytest
-from test_gaps import KILL, LOAD, limit, run, write
+import test_gaps as gaps
+from test_gaps import KILL, LOAD, RECORDER, limit, run, write
+
+ONE_BROKER = {"cluster": {"brokers": 1, "replicationFactor": 1}}
+ENDLESS = {"workload": [LOAD]}
+DISK = {"expect": limit("diskPeak", "10GiB")}
+BURSTS = {"process": "one-task", "burst": {"size": 5, "every": "20s"}}
+UNKNOWN_BACKUP = {"at": "1s", "do": "backupStatus", "backup": 7}
+STORE = {"cluster": {"backup": {"store": "simulated"}}}
+
+
+def nemesis(until="15s", every="3s", **weights):
+    weights = {name.replace("_", "."): weight for name, weight in weights.items()}
+    return {"nemesis": {"until": until, "every": {"mean": every}, "weights": weights}}
+
+
+def case(name, scenario, **remedy):
+    """`remedy` replaces keys of the scenario, and None removes one."""
+    return pytest.param(name, scenario, remedy, id=name)
+
+
+CASES = [
+    case(
+        "failed-step",
+        STORE | {"steps": [UNKNOWN_BACKUP]},
+        expect=[{"that": "answer", "step": 1, "status": 404}],
+    ),
+    case(
+        "unsimulated-step",
+        {"steps": [{"at": "1s", "do": "request", "request": "PUT /cluster/zones"}]},
+        steps=None,
+    ),
+    case("idle-nemesis", nemesis("1ms", "1m", sink_down=1), **nemesis(sink_down=1)),
+    case("futile-nemesis", STORE | nemesis(store_away=1), **nemesis(sink_down=1)),
+    case("barred-fault", ONE_BROKER | nemesis(broker_kill=1, sink_down=1), budget="exceed"),
+    case("no-workload", {"workload": None, "duration": "3s"}, **ENDLESS),
+    case(
+        "idle-workload",
+        {"workload": [LOAD | {"rate": "1/h", "until": "5s"}]},
+        workload=[LOAD | {"until": "5s"}],
+    ),
+    case(
+        "idle-bursts",
+        {"workload": [LOAD | {"until": "5s"}, BURSTS | {"until": "5s"}]},
+        workload=[LOAD | {"until": "5s"}, BURSTS],
+    ),
+    case("unloaded-action", DISK | {"faults": [gaps.LATE]}, **ENDLESS),
+    case("late-faults", {"faults": [gaps.LATE]}, **ENDLESS),
+    case("limit-not-shown", {"expect": limit("outOfOrder", 0)}, expect=None),
+    case("limit-never-applied", gaps.CATCHING_UP, expect=None),
+    case("nothing-expired", gaps.expiring(), duration="20m"),
+    case("no-snapshot", gaps.SNAPSHOTS, duration="3m"),
+    case(
+        "unused-service",
+        gaps.ring(200) | gaps.UNREAD | {"exporters": [RECORDER]},
+        exporters=gaps.ring(200)["exporters"],
+    ),
+    case("limit-on-slow-exporter", gaps.slow("50/s", expect=gaps.DELAY), cluster=None),
+    case("late-catch-up", gaps.catching_up(LOAD | {"until": "45s"}), **ENDLESS),
+    case(
+        "growing-log",
+        gaps.large_log("12MiB"),
+        **gaps.large_log("48MiB", duration="1m"),
+    ),
+    case("slow-reader", gaps.ring(30), services=gaps.ring(200)["services"]),
+    case("fast-step", gaps.scaling("30s"), expect=None),
+    case("fast-exporter", gaps.remote_database(), cluster={"exportRate": "100/s"}),
+    case(
+        "known-defect",
+        gaps.pauses(version="8.8"),
+        cluster={"version": "8.8", "behaviour": "documented"},
+    ),
+    case("unsafe-removal", gaps.forced("[0]", 3), **gaps.forced("[0,2]", 4)),
+    case("idle-setting", {"workload": [LOAD | {"retryBackoff": "1s"}]}, **ENDLESS),
+    case("not-purged", gaps.PURGE | {"cluster": {"version": "8.6"}}, cluster=None),
+    case("contract-unchecked", {"contract": "strictConfiguration"}, contract=None),
+]
+# Their remedies are applied by the tests that tests/verdicts/examples.tsv names.
+APPLIED_ELSEWHERE = """doubtful-value state-varies unsynced-kept unseen-sink unknown-growth
+unchecked-leaks state-not-compared fixed-flush"""
+# Their remedies need a change to the user's code or data, or a choice that only the user can make.
+NOT_MECHANICAL = """skipped-runs idle-fault skipped-fault idle-backups missed-bursts
+limit-on-slow-task limit-on-endless-loop idle-argument other-warning idle-exporter empty-sink
+spent-budget metadata-unread reused-positions state-without-reference
+loss-without-reference crash-not-read proxy-bypassed purge-unseen not-asserted
+documents-vary timestamp-order sender-unknown db-fault-impossible db-error-hidden no-model
+unchecked-runs undecided-inputs uncompared-inputs incomplete-search damaged-dump sink-far-behind
+no-common-positions unexplained-absence"""
+
+
+def write_without_none(keys):
+    write(**keys)
+    scenario = json.loads(Path("s.yaml").read_text())
+    Path("s.yaml").write_text(json.dumps({k: v for k, v in scenario.items() if v is not None}))
+
+
+@pytest.mark.no_extra_runs
+@pytest.mark.parametrize(("name", "scenario", "remedy"), CASES)
+def test_the_printed_remedy_closes_the_gap(waggle, name, scenario, remedy):
+    write_without_none(scenario)
+    said = run(waggle, code=4).replace('the limit on "longest step"', "that limit")
+    assert doubt_rows.REMEDIES[name] in said
+    write_without_none(scenario | remedy)
+    assert "untested" not in run(waggle)
+
+
+def test_each_remedy_is_applied_or_needs_the_user():
+    names = [each.id for each in CASES] + f"{APPLIED_ELSEWHERE} {NOT_MECHANICAL}".split()
+    assert sorted(names) == sorted(doubt_rows.REMEDIES)
 
 
 def test_exceeding_the_budget_with_kills_still_counts_losses(waggle):

@@ -244,8 +244,8 @@ def test_a_producer_that_keeps_retrying_is_reported():
     fault = SECOND_WRITE | {"fault": "db.error", "error": "noReplicas"}
     program = through_proxy(broker(), "kafka-python", **keys)
     in_real_time = {"WAGGLE_CLOCK_JUMPS": "off"}
-    run = Run(program, fault, options=["--repeat", 0], variables=in_real_time).passes()
-    assert "delivery.timeout.ms" in not_checked(run)["db-faults"]
+    run = Run(program, fault, options=["--repeat", 0], variables=in_real_time)
+    assert run.code == 4 and "delivery.timeout.ms" in not_checked(run)["db-faults"], run
 
 
 # The campaign varies the client.

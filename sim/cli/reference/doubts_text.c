@@ -15,11 +15,6 @@ static const char opening[] =
     "under `untested`. Where no remedy is listed, follow the summary.\n\n"
     "| Name | `untested` | Meaning | Usual remedy |\n|---|---|---|---|\n";
 
-static const char unproven[] =
-    "\n## Limits of a pass\n\n"
-    "These notices leave the exit code at 0, although they may hide a defect.\n\n"
-    "| Name | Meaning |\n|---|---|\n";
-
 static const char harmless[] = "\n## Harmless notices\n\n"
                                "| Name | Meaning | Why it is no gap |\n|---|---|---|\n";
 
@@ -34,8 +29,6 @@ static void explain(enum wg_doubt doubt, FILE *out) {
     fprintf(out, "%s (%s)\n\n%s\n", row->name, is_gap ? "gap" : "notice", row->meaning);
     if (row->harmless != nullptr) {
         fprintf(out, "- Why it is no gap: %s\n", row->harmless);
-    } else if (row->is_unproven) {
-        fputs("- It is no gap, although it may hide a defect.\n", out);
     } else if (row->remedy != nullptr) {
         fprintf(out, "- Usual remedy: %s.\n", row->remedy);
     }
@@ -73,13 +66,6 @@ void cli_doubts_page(FILE *out) {
     for (enum wg_doubt doubt = 1; doubt < DOUBTS; doubt++) {
         if (wg_doubt_is_gap(doubt)) {
             put_gap(doubt, out);
-        }
-    }
-    fputs(unproven, out);
-    for (enum wg_doubt doubt = 1; doubt < DOUBTS; doubt++) {
-        const struct wg_doubt_row *row = wg_doubt_row(doubt);
-        if (row->is_unproven) {
-            fprintf(out, "| `%s` | %s |\n", row->name, row->meaning);
         }
     }
     fputs(harmless, out);

@@ -27,7 +27,9 @@ void judge_missing_note(struct sim_judges *b, const struct sim_fact *fact) {
     if (clause[0] == '\0') {
         snprintf(clause, sizeof b->missing->clauses[0], "%.*s", (int)fact->len,
                  (const char *)fact->ptr);
-        sim_judges_not_checked(b, sim_capability_names[fact->d], (int32_t)fact->b, clause, 1);
+        sim_judges_not_checked(
+            b, SIM_UNCHECKED_MISSING_CAPABILITY, sim_capability_names[fact->d], (int32_t)fact->b,
+            clause, 1);
     }
 }
 

@@ -289,26 +289,22 @@ static const char *missed_handlers(const struct kit_command *command) {
                         : NULL;
 }
 
-static int exit_of_case(struct kit_case_result *result) {
-    if (result->verdict != WG_ERROR) {
-        return result->verdict == WG_FAILED ? CLI_FAILED : CLI_OK;
-    }
-    int status = cli_sweep_exit(&(struct cli_sweep){.jobs = &result->job, .job_count = 1});
-    return status == CLI_USAGE ? status : cli_worse(status, CLI_FAILED);
-}
-
-/* That of the verdict, unless a case gives a more specific one. */
+/* An error counts even beside a failure. A set-up that Waggle rejected is no verdict. */
 static int exit_of(const struct kit_test *test) {
-    int status = CLI_OK;
+    struct kit_card_totals totals = kit_card_totals(&test->card);
+    uint32_t rejected = 0;
     for (uint32_t i = 0; i < test->card.count; i++) {
-        status = cli_worse(status, exit_of_case(&test->card.results[i]));
+        const struct kit_case_result *own = &test->card.results[i];
+        rejected += own->verdict == WG_ERROR && own->job.status == SIM_RUN_BAD_INPUT;
     }
     struct wg_overview summary = kit_card_summary(&test->card, NULL);
+    enum wg_overview_verdict verdict =
+        totals.errors > rejected ? WG_OVERVIEW_ERROR : summary.verdict;
+    wg_overview_done(&summary);
     /* No other shard can see a sink that this one could not check. */
     bool leaves_gaps = test->command->shard.count > 0 && test->card.unchecked_sink == NULL;
-    status = status != CLI_OK ? status : wg_exit_code(summary.verdict, leaves_gaps);
-    wg_overview_done(&summary);
-    return status;
+    return rejected > 0 && rejected == totals.failed ? CLI_USAGE
+                                                     : wg_exit_code(verdict, leaves_gaps);
 }
 
 static int write_card(struct kit_test *test) {

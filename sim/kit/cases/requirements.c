@@ -15,8 +15,14 @@
 #define NO_TRACING SIM_FILES_NOT_TESTED "ptrace was not permitted"
 
 static const char *file_excuse(const struct wg_run_result *run) {
-    const char *kept = kit_excuse(run, SIM_UNCHECKED_UNSYNCED_KEPT);
-    return kept != NULL ? kept : kit_excuse(run, SIM_UNCHECKED_FILE_FAULTS);
+    const char *excuse = kit_excuse(run, SIM_UNCHECKED_UNSYNCED_KEPT);
+    excuse = excuse != NULL ? excuse : kit_excuse(run, SIM_UNCHECKED_FILE_FAULT_MISSED);
+    return excuse != NULL ? excuse : kit_excuse(run, SIM_UNCHECKED_FILE_FAULTS);
+}
+
+static bool varies(const struct wg_run_result *run) {
+    return kit_excuse(run, SIM_UNCHECKED_STATE_VARIES) != NULL ||
+           kit_excuse(run, SIM_UNCHECKED_STATE_REGROUPED) != NULL;
 }
 
 static bool is_untraced(const struct wg_run_result *run) {
@@ -56,13 +62,12 @@ static bool can_check_state(struct kit_case_result *result, const struct kit_tar
     }
     if (excuse != NULL || kit_counter(run, "sink.statesCompared") == 0) {
         bool is_shared = target->exporter->sink.storage == SIM_STORAGE_SHARED;
-        bool varies = kit_excuse(run, SIM_UNCHECKED_STATE_VARIES) != NULL;
         excuse = is_shared ? "a reference run needs an empty sink" : excuse;
         return reject(result,
                       excuse != NULL ? excuse : "there was no fault-free run to compare with",
-                      is_shared ? KIT_EMPTIES_SINK(target)
-                      : varies  ? "--state-ignore REGEX"
-                                : NULL);
+                      is_shared     ? KIT_EMPTIES_SINK(target)
+                      : varies(run) ? "--state-ignore REGEX"
+                                    : NULL);
     }
     return true;
 }
@@ -82,8 +87,8 @@ static bool can_check_sameness(struct kit_case_result *result, const struct kit_
     uint64_t twice = kit_totals_of(run, target).stored_twice;
     const char *excuse = kit_excuse_like(run, SIM_UNCHECKED_STATE_NOT_COMPARED);
     if (!exporter->sink.has_state && excuse != NULL) { /* listings were to be compared */
-        bool varies = kit_excuse(run, SIM_UNCHECKED_STATE_VARIES) != NULL;
-        return reject(result, excuse, varies ? "--state COMMAND and --state-ignore REGEX" : NULL);
+        return reject(result, excuse,
+                      varies(run) ? "--state COMMAND and --state-ignore REGEX" : NULL);
     }
     result->saw_only_documents = !exporter->sink.has_state && lists_documents(target, run);
     bool is_visible =

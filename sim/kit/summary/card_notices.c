@@ -55,8 +55,8 @@ static struct wg_notices notices_of_case(const struct kit_case_result *result) {
 
 void kit_result_if_budget_spent(struct kit_case_result *result) {
     struct wg_notices notices = notices_of_case(result);
-    const struct wg_doubt_row *row = wg_doubt_row(DOUBT_SPENT_BUDGET);
-    const struct wg_notice *spent = wg_notices_find(&notices, row->kind, row->check);
+    const struct wg_notice *spent = wg_notices_find(
+        &notices, WG_NOTICE_SPENT_BUDGET, sim_unchecked_check(SIM_UNCHECKED_SPENT_BUDGET));
     if (spent != NULL && result->verdict == WG_PASSED) {
         kit_result_not_tested(result, spent->text,
                               "--state-ignore REGEX for the columns that differ on purpose");

@@ -15,26 +15,29 @@ static void check_exporter(struct sim_cluster *c, uint32_t exporter) {
         return;
     }
     const char *excuse = sim_plugin_check_strict_args(c->port, 0, exporter, wall_ms);
-    sim_judges_not_checked(c->judges, "plugin-contract", (int32_t)exporter, excuse, excuse != NULL);
+    sim_judges_not_checked_because(
+        c->judges, SIM_UNCHECKED_CONTRACT_UNCHECKED, (int32_t)exporter, excuse, excuse != NULL);
 }
 
 static void note_unknown_growth(struct sim_cluster *c) {
     for (uint32_t i = 0; c->scenario->checks_leaks != 0 && i < c->scenario->exporter_count; i++) {
         enum sim_growth_verdict verdict = sim_plugin_port_growth(c->port, i).verdict;
         bool is_unknown = verdict == SIM_GROWTH_UNMEASURED || verdict == SIM_GROWTH_RISING;
-        sim_judges_not_checked(c->judges, "plugin-contract", (int32_t)i,
-                               verdict == SIM_GROWTH_RISING
-                                   ? "its memory was still growing, which may be a leak"
-                                   : "its memory was not measured over enough records",
-                               is_unknown && c->scenario->exporters[i].program_json != NULL);
+        sim_judges_not_checked_because(
+            c->judges, SIM_UNCHECKED_UNKNOWN_GROWTH, (int32_t)i,
+            verdict == SIM_GROWTH_RISING
+                ? "its memory was still growing, which may be a leak"
+                : "its memory was not measured over enough records",
+            is_unknown && c->scenario->exporters[i].program_json != NULL);
     }
 }
 
 static void note_sequential_exporters(struct sim_cluster *c) {
     for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
-        sim_judges_not_checked(c->judges, "plugin-contract", (int32_t)i,
-                               "only the instances of a JAR can run on parallel threads",
-                               c->scenario->exporters[i].bound_args_json == NULL);
+        sim_judges_not_checked_because(
+            c->judges, SIM_UNCHECKED_CONTRACT_UNCHECKED, (int32_t)i,
+            "only the instances of a JAR can run on parallel threads",
+            c->scenario->exporters[i].bound_args_json == NULL);
     }
 }
 

@@ -162,10 +162,11 @@ void sim_failback_exporter_changes(struct sim_cluster *c, uint32_t step, uint32_
         sink->delivered = delivered_to(c, exporter);
         sink->twin_delivered = delivered_to(c, (uint32_t)sink->twin);
     } else if (c->operator->scaling->failback->lost_brokers != 0) {
-        sim_judges_not_checked(c->judges, "safe-operations", (int32_t)exporter,
-                               "the order of a failback is checked only after a forced removal of "
-                               "half of the brokers, for two exporters of one type on two services",
-                               1);
+        sim_judges_not_checked_because(
+            c->judges, SIM_UNCHECKED_FAILBACK, (int32_t)exporter,
+            "the order of a failback is checked only after a forced removal of "
+            "half of the brokers, for two exporters of one type on two services",
+            1);
     }
 }
 
@@ -267,11 +268,12 @@ static struct wg_phrase compare_sinks(struct sim_cluster *c, uint32_t exporter, 
     }
     if (failback_of(c)->sinks[twin].is_disabled ||
         !sim_services_compare(c->services, exporter, twin, &documents)) {
-        sim_judges_not_checked(c->judges, "safe-operations", (int32_t)exporter,
-                               "the documents of two regions are compared only in search engines "
-                               "that are both in use, and that have lost nothing to faults or "
-                               "retention",
-                               1);
+        sim_judges_not_checked_because(
+            c->judges, SIM_UNCHECKED_FAILBACK, (int32_t)exporter,
+            "the documents of two regions are compared only in search engines "
+            "that are both in use, and that have lost nothing to faults or "
+            "retention",
+            1);
     } else if (documents > 0) {
         wg_phrase_add(&text, "%sthe two sinks differ in %s", missed > 0 ? ", and " : "",
                       wg_counted(documents, "document").text);

@@ -147,7 +147,8 @@ bool sim_operator_has_lost_log(struct sim_cluster *c) {
     sim_judges_withdraw_from(c->judges, volumes->violations_seen);
     sim_mistake_begin(c, volumes->line, volumes->action);
     sim_mistake_harms(c, SIM_REPLICAS_DELETED);
-    sim_judges_not_checked(c->judges, "export-at-least-once", -1,
-                           "the run ended when the replicas were deleted", 1);
+    sim_judges_not_checked_because(
+        c->judges, SIM_UNCHECKED_ENDED_BY_LOSS, -1, "the run ended when the replicas were deleted",
+        1);
     return true;
 }

@@ -347,10 +347,11 @@ static void choose_cases(struct operator_view *view) {
     for (uint32_t i = 0; i < view->truth.entities.count; i++) {
         const struct truth_entity *whole = truth_at(&view->truth, i);
         if (whole->family != TRUTH_CASE) {
-            sim_service_not_checked(service, VIEW_INVARIANT, view->exporter,
-                                    "the search engine kept documents of records that a restore "
-                                    "discarded",
-                                    truth_is_stale(&view->truth, i));
+            sim_service_not_checked(
+                service, SIM_UNCHECKED_VIEW, view->exporter,
+                "the search engine kept documents of records that a restore "
+                "discarded",
+                truth_is_stale(&view->truth, i));
             continue;
         }
         const char *reason = view_why_not_comparable(view, whole);
@@ -358,7 +359,7 @@ static void choose_cases(struct operator_view *view) {
                           whole->last_position <=
                               sim_service_acknowledged(service, view->exporter, whole->partition);
         if (reason != NULL) {
-            sim_service_not_checked(service, VIEW_INVARIANT, view->exporter, reason, 1);
+            sim_service_not_checked(service, SIM_UNCHECKED_VIEW, view->exporter, reason, 1);
         }
         truth_edit(&view->truth, i)->is_awaited = is_awaited;
         whole = truth_at(&view->truth, i);
@@ -451,12 +452,12 @@ void operator_view_finish(struct operator_view *view) {
         }
     }
     sim_paged_free(&processes.places);
-    sim_service_not_checked(service, VIEW_INVARIANT, view->exporter,
-                            "the archiver had not caught up when the run ended",
-                            view_awaits_archiver(view));
-    sim_service_not_checked(service, VIEW_INVARIANT, view->exporter,
-                            "an upgrade may change the pace of the background tasks",
-                            !view->pace.is_known);
+    sim_service_not_checked(
+        service, SIM_UNCHECKED_VIEW, view->exporter,
+        "the archiver had not caught up when the run ended", view_awaits_archiver(view));
+    sim_service_not_checked(
+        service, SIM_UNCHECKED_VIEW, view->exporter,
+        "an upgrade may change the pace of the background tasks", !view->pace.is_known);
     sim_service_figure(service, "instances", view->instances);
     sim_service_figure(service, "archivedInstances", view->archived);
     sim_service_figure(service, "differentFromLog", view->wrong - view->wrong_added);

@@ -80,14 +80,15 @@ static bool check_step(const struct search_engine *engine, const struct stream *
         return true;
     }
     if (before->origin.numbering != next->origin.numbering) {
-        sim_service_not_checked(engine->service, INVARIANT, stream->exporter,
-                                "sequence counters may differ after the exporter was enabled again "
-                                "or its filter changed",
-                                stream->is_final);
+        sim_service_not_checked(
+            engine->service, SIM_UNCHECKED_SEQUENCE, stream->exporter,
+            "sequence counters may differ after the exporter was enabled again "
+            "or its filter changed",
+            stream->is_final);
     } else if (next->origin.is_acknowledged && step > 1 && may_have_gap(engine, stream, earlier)) {
-        sim_service_not_checked(engine->service, INVARIANT, stream->exporter,
-                                "a gap may be caused by documents that were lost or expired",
-                                stream->is_final);
+        sim_service_not_checked(
+            engine->service, SIM_UNCHECKED_SEQUENCE, stream->exporter,
+            "a gap may be caused by documents that were lost or expired", stream->is_final);
     } else if (next->origin.is_acknowledged) {
         sim_service_weigh(engine->service, RULE_RECORD_SEQUENCE);
         if (step == 1) {
@@ -154,8 +155,9 @@ static void check_all(struct search_engine *engine, bool is_final) {
     }
     for (struct stream *stream = streams; stream < streams + count; stream++) {
         if (sim_service_exceeds_budget(engine->service)) {
-            sim_service_not_checked(engine->service, INVARIANT, stream->exporter,
-                                    SIM_BUDGET_EXCEEDED, is_final ? stream->items.count : 0);
+            sim_service_not_checked(
+                engine->service, SIM_UNCHECKED_SEQUENCE, stream->exporter, SIM_BUDGET_EXCEEDED,
+                is_final ? stream->items.count : 0);
         } else if (stream->items.count > 0) {
             judge(engine, stream);
         }

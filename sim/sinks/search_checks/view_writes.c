@@ -257,12 +257,13 @@ void view_on_change(void *ctx, const struct search_call *call, const struct sear
                            source.len == 0 || view_is_archive(write->target));
     }
     if (is_disturbed(view)) {
-        sim_service_not_checked(view->engine->service, VIEW_INVARIANT, view->exporter,
-                                view->is_shared ? "another exporter writes the same documents, so "
-                                                  "they are compared only at the end"
-                                                : "the search engine lost documents, so the others "
-                                                  "are compared only at the end",
-                                1);
+        sim_service_not_checked(
+            view->engine->service, SIM_UNCHECKED_VIEW, view->exporter,
+            view->is_shared ? "another exporter writes the same documents, so "
+            "they are compared only at the end"
+                : "the search engine lost documents, so the others "
+            "are compared only at the end",
+            1);
     }
     uint32_t number = truth_find(&view->truth, family, write->id);
     if (number == SEARCH_NO_ID) {

@@ -50,9 +50,10 @@ void sim_service_weigh(struct sim_service *service, uint32_t rule) {
     judge_weigh(service->all->ports.judges, rule);
 }
 
-void sim_service_not_checked(struct sim_service *service, const char *invariant, uint32_t exporter,
-                             const char *reason, uint64_t count) {
-    sim_judges_not_checked(service->all->ports.judges, invariant, (int32_t)exporter, reason, count);
+void sim_service_not_checked(struct sim_service *service, enum sim_unchecked code,
+                             uint32_t exporter, const char *reason, uint64_t count) {
+    sim_judges_not_checked_because(service->all->ports.judges, code, (int32_t)exporter, reason,
+                                   count);
 }
 
 void sim_service_excused(struct sim_service *service, const char *invariant, const char *reason,

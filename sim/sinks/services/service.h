@@ -224,8 +224,8 @@ bool sim_service_exceeds_budget(const struct sim_service *service);
 /* As judge_weigh; `rule` is an enum judge_rule_number. */
 void sim_service_weigh(struct sim_service *service, uint32_t rule);
 /* As sim_judges_not_checked. */
-void sim_service_not_checked(struct sim_service *service, const char *invariant, uint32_t exporter,
-                             const char *reason, uint64_t count);
+void sim_service_not_checked(struct sim_service *service, enum sim_unchecked code,
+                             uint32_t exporter, const char *reason, uint64_t count);
 /* As sim_judges_excused. */
 void sim_service_excused(struct sim_service *service, const char *invariant, const char *reason,
                          uint64_t count);

@@ -84,11 +84,11 @@ static bool leaves_some_cell(const struct sim_study *study) {
 static enum sim_outcome report_regrouped(const struct sim_study *study) {
     const char *table = json_object_iter_key(json_object_iter(study->mask.regrouped));
     if (table[0] == '\0') { /* the lines of a command */
-        return sim_unknown(study->subject, SIM_UNCHECKED_STATE_VARIES,
+        return sim_unknown(study->subject, SIM_UNCHECKED_STATE_REGROUPED,
                            "two fault-free runs store the same keys in different rows, such as "
                            "files or messages; sink.stateIgnore can exclude those");
     }
-    return sim_unknown(study->subject, SIM_UNCHECKED_STATE_VARIES,
+    return sim_unknown(study->subject, SIM_UNCHECKED_STATE_REGROUPED,
                        "two fault-free runs store the same keys in different rows of %s; if it "
                        "is only housekeeping, add `%s=housekeeping` to sink.roles (--role)",
                        table, table);
@@ -108,9 +108,11 @@ static enum sim_outcome report_match(struct sim_study *study) {
         return SIM_UNKNOWN;
     }
     if (sim_state_is_constant(study)) {
-        sim_subject_find(study->subject, SIM_FOUND_EMPTY_STATE,
-                         !study->subject->options->sink.lists_records, "");
-        return sim_unknown(study->subject, SIM_UNCHECKED_STATE_NOT_COMPARED,
+        bool is_empty = !study->subject->options->sink.lists_records;
+        sim_subject_find(study->subject, SIM_FOUND_EMPTY_STATE, is_empty, "");
+        return sim_unknown(study->subject,
+                           is_empty ? SIM_UNCHECKED_STATE_UNDEFINED
+                                    : SIM_UNCHECKED_STATE_NOT_COMPARED,
                            "the sink shows the same after one record as after all of them: the "
                            "exporter stores none, or sink.state does not print them");
     }
@@ -160,7 +162,7 @@ static enum sim_outcome compare_unsettled(struct sim_study *study) {
     SIM_REQUIRE(sim_check_result(study->subject, study->plain));
     return study->plain->state_changed && sim_study_matches(study)
                ? report_match(study)
-               : sim_unknown(study->subject, SIM_UNCHECKED_STATE_NOT_COMPARED,
+               : sim_unknown(study->subject, SIM_UNCHECKED_STATE_UNDEFINED,
                              "the exporter received records that it never acknowledged, so its "
                              "state is not defined");
 }
@@ -221,13 +223,13 @@ enum sim_outcome sim_compare_state(struct sim_study *study) {
     SIM_REQUIRE(sim_check_expiry(study));
     sim_subject_find(study->subject, SIM_FOUND_EMPTY_STATE, is_match, "");
     if (study->subject->options->roles.count > 0) {
-        return sim_unknown(study->subject, SIM_UNCHECKED_STATE_NOT_COMPARED,
+        return sim_unknown(study->subject, SIM_UNCHECKED_STATE_UNDEFINED,
                            "the exporter stores none of these records, unless in a table that "
                            "sink.roles (--role) declares as housekeeping");
     }
     struct sim_sink_description sink = sim_sink_describe(study->subject);
     enum sim_outcome outcome =
-        sim_unknown(study->subject, SIM_UNCHECKED_STATE_NOT_COMPARED, "%s", sink.emptiness);
+        sim_unknown(study->subject, SIM_UNCHECKED_STATE_UNDEFINED, "%s", sink.emptiness);
     sim_sink_description_done(&sink);
     return outcome;
 }

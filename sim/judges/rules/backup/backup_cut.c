@@ -54,8 +54,9 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
         *(struct cut *)judge_deque_push(&own->cuts) =
             (struct cut){p, judge_entry_detail(entry, record)->checkpoint, record->source};
     } else if (needs_origin(record)) {
-        sim_judges_not_checked(b, judge_backup_cut_rule.id, -1,
-                               "the sender of a command between partitions is unknown", 1);
+        sim_judges_not_checked(
+            b, SIM_UNCHECKED_UNKNOWN_ORIGIN, judge_backup_cut_rule.id, -1,
+            "the sender of a command between partitions is unknown", 1);
     }
 }
 

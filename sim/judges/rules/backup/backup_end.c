@@ -15,8 +15,9 @@ static void on_manifest(struct sim_judges *b, const struct judge_manifest *manif
 static void on_finish(struct sim_judges *b) {
     for (uint32_t i = 0; i < b->backups.count; i++) {
         if (judge_backup_is_slow(b, judge_deque_at(&b->backups, i))) {
-            sim_judges_not_checked(b, judge_backup_end_rule.id, -1,
-                                   "a backup was still being uploaded when the run ended", 1);
+            sim_judges_not_checked(
+                b, SIM_UNCHECKED_UNFINISHED_WORK, judge_backup_end_rule.id, -1,
+                "a backup was still being uploaded when the run ended", 1);
         }
     }
     const struct judge_backup *backup = judge_backup_under_way(b);

@@ -283,10 +283,11 @@ static void on_finish(struct sim_judges *b) {
     for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
         for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
             const struct judge_ledger *ledger = judge_ledger(b, p, e);
-            sim_judges_not_checked(b, judge_ack_soundness_rule.id, (int32_t)e,
-                                   "positions were reused after a restore, and sink.contents "
-                                   "cannot distinguish a new record from the discarded one",
-                                   judge_stale_rows_undecided(&ledger->stale_rows, &ledger->owed));
+            sim_judges_not_checked_because(
+                b, SIM_UNCHECKED_REUSED_POSITIONS, (int32_t)e,
+                "positions were reused after a restore, and sink.contents "
+                "cannot distinguish a new record from the discarded one",
+                judge_stale_rows_undecided(&ledger->stale_rows, &ledger->owed));
         }
     }
 }

@@ -194,9 +194,10 @@ static void on_finish(struct sim_judges *b) {
             was_given |= own->reader == newest || own->reported;
             is_undecided |= has_only_failed(own) && !own->reported;
         }
-        sim_judges_not_checked(b, judge_exporter_upgrade_rule.id, (int32_t)e,
-                               "the new build never opened with its predecessor's metadata",
-                               newest > 0 && has_metadata && (!was_given || is_undecided));
+        sim_judges_not_checked_because(
+            b, SIM_UNCHECKED_METADATA_UNREAD, (int32_t)e,
+            "the new build never opened with its predecessor's metadata",
+            newest > 0 && has_metadata && (!was_given || is_undecided));
     }
 }
 

@@ -232,8 +232,9 @@ static void check_part(struct sim_judges *b, const struct distribution *own, str
                         judge_map_get(&own->received, at(part->key, part->partition), &known));
     if (part->is_settled || b->now < part->since + SLACK) {
         if (is_finishing && !part->is_settled) {
-            sim_judges_not_checked(b, judge_distribution_rule.id, -1,
-                                   "a distribution had only just begun when the run ended", 1);
+            sim_judges_not_checked(
+                b, SIM_UNCHECKED_UNFINISHED_WORK, judge_distribution_rule.id, -1,
+                "a distribution had only just begun when the run ended", 1);
         }
         return;
     }

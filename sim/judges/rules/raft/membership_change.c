@@ -105,8 +105,9 @@ static void report_forcing(struct sim_judges *b, wg_partition_id p, const char *
         "cluster change %llu forced the members from %s to %s, and %s",
         (unsigned long long)own->epoch, judge_list_members(&own->replaced).text,
         judge_list_members(&own->survivors).text, result);
-    sim_judges_not_checked(b, "export-at-least-once", -1,
-                           "the run ended when a forced change lost or forked a log", 1);
+    sim_judges_not_checked_because(
+        b, SIM_UNCHECKED_ENDED_BY_LOSS, -1,
+        "the run ended when a forced change lost or forked a log", 1);
 }
 
 static void report_fork(struct sim_judges *b, wg_node_id node, wg_partition_id p) {

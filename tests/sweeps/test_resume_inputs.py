@@ -40,15 +40,15 @@ def resume(exporter, code=0):
     assert ("cannot resume" in done.stderr) == (code == 2)
 
 
-@pytest.mark.parametrize("folder", ["{}/lib", "$ORIGIN/lib"])
-def test_a_changed_library_of_a_shared_object(folder):
+@pytest.mark.parametrize("place", ["{}/lib", "$ORIGIN/lib"])
+def test_a_changed_library_of_a_shared_object(place):
     def library(value):
         put("lib/own.c", f"int own = {value};")
         must("cc", "-shared", "-fPIC", "lib/own.c", "-o", "lib/libown.so")
 
     library(1)
     put("mine.c", "extern int own; void on_record(void) { own++; }")
-    run_path = folder.format(Path.cwd())
+    run_path = place.format(Path.cwd())
     flags = [f"-I{built.ROOT}/engine/include", "-Llib", "-lown", f"-Wl,-rpath,{run_path}"]
     snippet = built.ROOT / "tests/native/with_snippet.c"
     must("cc", "-shared", "-fPIC", "mine.c", snippet, *flags, "-o", "libmine.so")

@@ -43,7 +43,7 @@ wg_status wg_log_entry_decode(struct wg_buf *frame, struct wg_log_entry *ret_ent
 }
 
 static inline bool has_room(const struct wg_log *log, uint64_t bytes) {
-    return log->segment_count > 0 && !log_tail(log)->cut_pending &&
+    return log->segment_count > 0 && !log_tail(log)->cut_pending && !log_tail(log)->is_ended &&
            bytes <= log_tail(log)->max_bytes - log_tail(log)->used &&
            bytes <= log->options.segment_bytes - WG_SEGMENT_DESCRIPTOR_BYTES;
 }
@@ -64,7 +64,7 @@ static wg_status make_room(struct wg_log *log, uint32_t bytes) {
             return status;
         }
     }
-    if (bytes <= tail->max_bytes - tail->used) {
+    if (!tail->is_ended && bytes <= tail->max_bytes - tail->used) {
         return WG_OK;
     }
     /* A segment that is still empty (of an older, smaller size) stays, as it has a place in the
@@ -74,6 +74,12 @@ static wg_status make_room(struct wg_log *log, uint32_t bytes) {
         segment_prepare(log);
     }
     return status;
+}
+
+void wg_log_end_segment(struct wg_log *log) {
+    if (log->segment_count > 0 && log_tail(log)->first_index <= log->last) {
+        log_tail(log)->is_ended = true;
+    }
 }
 
 static inline wg_time cost_of(const struct wg_log *log, uint32_t bytes) {

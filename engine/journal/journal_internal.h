@@ -17,6 +17,7 @@ struct wg_segment {
     bool sync_failed;     /* what is durable is unknown: write again before the next sync */
     bool unnamed;         /* deleted, though maybe not durably: no part of the log any more */
     bool cut_pending;     /* bytes behind `used` are old: cut before the next append */
+    bool is_ended;        /* it counts as full (wg_log_end_segment) */
     /* journal_damage.c */
     uint32_t checked_epoch; /* env->disk_epoch at which it was compared with its file */
     uint32_t damage;        /* wg_status of reading entries from damaged_from on; OK = sound */

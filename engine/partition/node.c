@@ -173,6 +173,12 @@ uint64_t wg_node_last_change(const struct wg_node *node) {
     return wg_exporter_settings_last_change(node->exporter_settings);
 }
 
+void wg_node_end_segment(struct wg_node *node, wg_partition_id id) {
+    if (find_replica(node, id) != nullptr) {
+        wg_partition_end_segment(node->by_id[id]);
+    }
+}
+
 void wg_node_set_write_limit(struct wg_node *node, const struct wg_write_limit_options *limit) {
     node->shared.options.write_limit = *limit;
     for (wg_partition_id id = 1; id <= node->highest; id++) {

@@ -321,6 +321,12 @@ void wg_partition_step(struct wg_partition *p, const struct wg_event *event) {
     }
 }
 
+void wg_partition_end_segment(struct wg_partition *p) {
+    if (p->raft != nullptr) {
+        wg_log_end_segment(wg_raft_log(p->raft));
+    }
+}
+
 void wg_partition_glance(const struct wg_partition *p, struct wg_partition_view *ret_view) {
     *ret_view = (struct wg_partition_view){.role = WG_ROLE_INACTIVE,
                                            .failed = p->transition == WG_DEAD,

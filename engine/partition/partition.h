@@ -43,6 +43,7 @@ bool wg_partition_exists(const struct wg_partition *p);
 WG_MUST_USE wg_status wg_partition_status(const struct wg_partition *partition,
                                           struct wg_partition_status *ret_status);
 void wg_partition_write_limit_changed(struct wg_partition *p);
+void wg_partition_end_segment(struct wg_partition *p);
 void wg_partition_glance(const struct wg_partition *p, struct wg_partition_view *ret_view);
 void wg_partition_add_positions(const struct wg_partition *p, struct wg_partition_view *ret_view);
 const struct wg_exporter_metrics *

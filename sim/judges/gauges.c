@@ -157,6 +157,16 @@ uint64_t sim_gauge_log_behind(const struct sim_judges *b, wg_node_id node, wg_pa
     return bytes_from(judge_mirror(b, node, p), low);
 }
 
+struct sim_log_extent sim_gauge_log_extent(const struct sim_judges *b, wg_node_id node,
+                                           wg_partition_id p) {
+    const struct judge_mirror *mirror = judge_mirror(b, node, p);
+    if (mirror->frames.count == 0) {
+        return (struct sim_log_extent){};
+    }
+    return (struct sim_log_extent){mirror->first, judge_mirror_second_segment(mirror),
+                                   judge_mirror_last(mirror)};
+}
+
 wg_partition_id sim_gauge_segment_partition(const char *path) {
     struct judge_path read = judge_path_read(path, (uint32_t)strlen(path));
     return read.kind == JUDGE_PATH_SEGMENT ? read.partition : 0;

@@ -81,6 +81,12 @@ wg_time sim_gauge_services_since(const struct sim_judges *b, wg_node_id node, wg
 uint64_t sim_gauge_log_used(const struct sim_judges *b, wg_node_id node, wg_partition_id p);
 uint64_t sim_gauge_log_behind(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
                               wg_position position);
+/* The indexes with which its log and the second segment begin, and the last one; 0 = none. */
+struct sim_log_extent {
+    wg_index first, second_segment, last;
+};
+struct sim_log_extent sim_gauge_log_extent(const struct sim_judges *b, wg_node_id node,
+                                           wg_partition_id p);
 /* The partition whose log segment that path names, 0 = it is another file. */
 wg_partition_id sim_gauge_segment_partition(const char *path);
 bool sim_gauge_backup_holds(const struct sim_judges *b, wg_node_id node, wg_partition_id p);

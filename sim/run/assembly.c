@@ -7,6 +7,7 @@
 #include "sim/run/observers/named_trace.h"
 #include "sim/run/operator/operator.h"
 #include "sim/run/scenario_end.h"
+#include "sim/run/segment_ends.h"
 #include "sim/run/story/availability.h"
 #include "sim/run/story/delays.h"
 #include "sim/run/story/incident_marks.h"
@@ -28,6 +29,7 @@ static void open_parts(struct sim_cluster *c) {
     c->timeline = c->run->timeline ? sim_timeline_new() : NULL;
     c->delays = sim_delays_new(c);
     c->log_sizes = sim_log_sizes_new(c);
+    c->segment_ends = sim_segment_ends_new(c);
     c->usage = sim_usage_new(c);
     c->availability = sim_availability_new(c);
     c->incident_marks = sim_incident_marks_new(c);
@@ -50,6 +52,7 @@ static void close_parts(struct sim_cluster *c) {
     sim_story_free(c->story);
     sim_delays_free(c->delays);
     sim_log_sizes_free(c->log_sizes);
+    sim_segment_ends_free(c->segment_ends);
     sim_usage_free(c->usage);
     sim_availability_free(c->availability);
     sim_incident_marks_free(c->incident_marks);

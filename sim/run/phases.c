@@ -6,8 +6,8 @@
  * VERIFY first waits without load until the cluster has converged, and then takes the figures. Up
  * to there, a run does not depend on `verify`. Unless that is `brief`, a trickle of load follows
  * for two snapshot periods, and the cluster must converge again. Only the checks of compaction need
- * that much. The others need one more snapshot, with a few instances before and after it, and that
- * is all that `light` adds while no log can be compacted.
+ * that much, and only if it fills segments. Otherwise `light` ends a segment (segment_ends.h), and
+ * waits for one more snapshot, with a few instances before and after it.
  *
  * With `heal: coreFirst`, CHAOS does not wait for faults to end, and LIVENESS comes before HEAL.
  *
@@ -37,6 +37,7 @@
 #include "sim/run/story/availability.h"
 #include "sim/run/sanitizer.h"
 #include "sim/run/scenario_end.h"
+#include "sim/run/segment_ends.h"
 #include "sim/run/stable_core.h"
 #include "sim/run/story/delays.h"
 #include "sim/run/story/incident_marks.h"
@@ -262,6 +263,7 @@ static bool chaos(struct sim_cluster *c) {
         if (!run_to_check(c, CHECK_EVERY) || ends_probe_early(c)) {
             return false;
         }
+        sim_segment_ends_tick(c->segment_ends);
         sim_open_load_tick(&load, c);
         sim_faults_await_requests(c);
     }
@@ -395,6 +397,41 @@ static void converge(struct sim_cluster *c) {
     sim_patience_free(patience);
 }
 
+static bool wait_while(struct sim_cluster *c, bool (*is_pending)(const struct sim_segment_ends *),
+                       wg_time limit) {
+    for (wg_time until = c->now + limit; c->now < until && is_pending(c->segment_ends);) {
+        if (!wait_a_second(c)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Gives each replica a segment that it can delete after its next snapshot. */
+static bool prepare_compaction(struct sim_cluster *c) {
+    sim_segment_ends_demand_compaction(c->segment_ends);
+    wg_time pace = sim_workload_thin_trickle(c->workload, 0);
+    bool continues =
+        wait_while(c, sim_segment_ends_lack_entries, c->scenario->cluster.snapshot_period);
+    sim_workload_thin_trickle(c->workload, pace);
+    return continues;
+}
+
+/* A late compaction gets the full load: some exporters acknowledge only full batches, and the
+ * checker `retention` needs steady commits. */
+static bool await_compaction(struct sim_cluster *c, wg_time due) {
+    if (!wait_while(c, sim_segment_ends_await_compaction, due - c->now)) {
+        return false;
+    }
+    if (!sim_segment_ends_await_compaction(c->segment_ends)) {
+        return true;
+    }
+    sim_workload_thin_trickle(c->workload, 0);
+    sim_workload_resume(c->workload, c->now);
+    return wait_while(c, sim_segment_ends_await_compaction,
+                      sim_verify_duration(&c->scenario->cluster));
+}
+
 static bool add_load(struct sim_cluster *c) {
     const struct sim_cluster_options *cluster = &c->scenario->cluster;
     wg_time until = c->now + sim_verify_duration(cluster);
@@ -404,12 +441,16 @@ static bool add_load(struct sim_cluster *c) {
     } else if (c->scenario->verify == SIM_VERIFY_LIGHT) {
         sim_workload_thin_trickle(c->workload, 0); /* the log may have grown since healing */
     }
+    if (!prepare_compaction(c)) {
+        return false;
+    }
+    wg_time compaction_due = c->now + cluster->snapshot_period + LIGHT_SLACK;
     while (c->now < until) {
         if (!wait_a_second(c)) {
             return false;
         }
     }
-    return true;
+    return await_compaction(c, compaction_due);
 }
 
 /* Up to 0.5.0, the load continued without a pause. Its recordings fit only such a run. */

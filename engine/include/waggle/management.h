@@ -157,6 +157,8 @@ void wg_node_topology_json(const struct wg_node *node, const struct wg_managemen
                            struct wg_json_out *out);
 /* Of broker 0: the number of the change of exporters that it accepted last. */
 uint64_t wg_node_last_change(const struct wg_node *node);
+/* The current segment of that replica's log, if the broker has one, takes no further entry. */
+void wg_node_end_segment(struct wg_node *node, wg_partition_id partition);
 /* Replaces the write limit of this broker's partitions until its process ends. */
 void wg_node_set_write_limit(struct wg_node *node, const struct wg_write_limit_options *limit);
 const struct wg_write_limit_options *wg_node_write_limit(const struct wg_node *node);

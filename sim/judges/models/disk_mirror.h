@@ -58,6 +58,13 @@ void judge_mirror_free(struct judge_mirror *mirror);
 static inline wg_index judge_mirror_last(const struct judge_mirror *mirror) {
     return mirror->first + mirror->frames.count - 1;
 }
+/* First index of the second segment: all before it could go; 0 = there is none yet. */
+static inline wg_index judge_mirror_second_segment(const struct judge_mirror *mirror) {
+    if (mirror->segments.count < 2) {
+        return 0;
+    }
+    return ((const struct judge_mirror_segment *)judge_deque_at(&mirror->segments, 1))->first;
+}
 /* NULL if the log does not hold it. */
 static inline const struct judge_mirror_frame *judge_mirror_at(const struct judge_mirror *mirror,
                                                                wg_index index) {

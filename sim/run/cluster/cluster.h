@@ -80,6 +80,7 @@ struct sim_cluster {
     wg_time work_planned_until; /* no actor step that a fault may have slowed ends later */
     struct sim_command_failures *command_failures;
     struct sim_held_items held;
+    struct sim_segment_ends *segment_ends; /* NULL = segments end only when they are full */
 
     /* who hears of what happens */
     struct sim_judges *judges;

@@ -101,8 +101,9 @@ void sim_workload_set_leader(struct sim_workload *w, wg_partition_id partition, 
 void sim_workload_set_brokers(struct sim_workload *w, uint64_t brokers);
 /* And to the first `count` partitions. */
 void sim_workload_set_partitions(struct sim_workload *w, uint32_t count, wg_time now);
-/* Sets the trickle's interval after its first ten seconds; 0 = it keeps its pace. */
-void sim_workload_thin_trickle(struct sim_workload *w, wg_time every);
+/* Sets the trickle's interval after its first ten seconds; 0 = it keeps its pace. Returns the
+ * previous value. */
+wg_time sim_workload_thin_trickle(struct sim_workload *w, wg_time every);
 /* For `verify: sparse`: true in nine of ten runs, unless a workload sets the trickle. */
 bool sim_workload_draws_thin_trickle(struct sim_workload *w);
 /* No new instances; workers go on until nothing has come for longer than a job's timeout. */

@@ -335,8 +335,10 @@ void workload_clients_trickle(struct sim_workload *w, wg_time now) {
     w->ports.set_timer(w->ports.ctx, TIMER_ID(TIMER_GENERATOR, GENERATOR_TRICKLE), w->trickle_next);
 }
 
-void sim_workload_thin_trickle(struct sim_workload *w, wg_time every) {
+wg_time sim_workload_thin_trickle(struct sim_workload *w, wg_time every) {
+    wg_time before = w->thin_trickle_every;
     w->thin_trickle_every = every;
+    return before;
 }
 
 bool sim_workload_draws_thin_trickle(struct sim_workload *w) {

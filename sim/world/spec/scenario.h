@@ -518,6 +518,12 @@ static inline bool sim_verify_may_compact(const struct sim_cluster_options *clus
     return log_bytes + added >= cluster->segment_bytes;
 }
 
+/* Whether the log waits for a continuous backup that the load after healing will not see. */
+static inline bool sim_backups_hold_log(const struct sim_cluster_options *cluster) {
+    return cluster->store.continuous != 0 &&
+           (cluster->store.every == 0 || cluster->store.every > cluster->snapshot_period);
+}
+
 /* Expectations may depend on the number of records, so the seed must not choose the load. */
 static inline enum sim_verify sim_default_verify(const struct sim_scenario *scenario) {
     if (!sim_verify_may_compact(&scenario->cluster, 0)) {

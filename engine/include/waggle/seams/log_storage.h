@@ -85,6 +85,9 @@ WG_MUST_USE wg_status wg_log_flush(struct wg_log *log);
 wg_index wg_log_last_flushed(const struct wg_log *log);
 /* Deletes whole segments that lie entirely below the segment holding `index` (engine 2.5). */
 void wg_log_compact(struct wg_log *log, wg_index index);
+/* The next entry begins a new segment, as if the last one were full. An empty one does not end, and
+ * a log that is opened again has forgotten the call. */
+void wg_log_end_segment(struct wg_log *log);
 /* Bytes of live segments, preallocated ones included. */
 uint64_t wg_log_bytes(const struct wg_log *log);
 /* Index of the last APPLICATION entry with lowest <= position, or 0 if none is in the log. */

@@ -17,14 +17,6 @@ struct retention {
     uint64_t complained;  /* bit per seat: told already */
 };
 
-/* First index of the second segment: all before it could go; 0 = there is none yet. */
-static wg_index second_segment(const struct judge_mirror *mirror) {
-    if (mirror->segments.count < 2) {
-        return 0;
-    }
-    return ((const struct judge_mirror_segment *)judge_deque_at(&mirror->segments, 1))->first;
-}
-
 /* Until a change has reached all brokers, the leader sends no position for such an exporter. */
 static bool has_exporter_of_its_own(const struct sim_judges *b, wg_node_id node,
                                     wg_partition_id p) {
@@ -68,7 +60,7 @@ static void look_at(struct sim_judges *b, wg_partition_id p, struct retention *r
     judge_weigh(b, RULE_RETENTION);
     wg_node_id node = judge_members(b, p)->members[member];
     const struct judge_mirror *mirror = judge_mirror(b, node, p);
-    wg_index second = second_segment(mirror);
+    wg_index second = judge_mirror_second_segment(mirror);
     uint64_t bit = UINT64_C(1) << judge_seat(b, p, node);
     wg_index kept = judge_kept_from(b, node, p, sample->at);
     wg_index due = kept < sample->index ? kept : sample->index;

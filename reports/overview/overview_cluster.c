@@ -1,6 +1,8 @@
-/* The row that says which version of Camunda and which preset the runs had. */
+/* The row that says which version of Camunda and which preset the runs had, and whether they
+ * compacted their logs. */
 #include "reports/overview/overview_parts.h"
 
+#include "reports/figures/figure_table.h"
 #include "reports/result_parts.h"
 #include "sim/base/text.h"
 
@@ -14,6 +16,14 @@ static struct wg_phrase cluster_phrase(struct wg_result_cluster cluster) {
         wg_phrase_add(&phrase, ", defaults of Waggle %s", cluster.written_for);
     }
     return phrase;
+}
+
+uint32_t wg_compacting_runs(const struct wg_report *report) {
+    uint32_t runs = 0;
+    WG_FOR_RUNS(run, report->runs, report->run_count) {
+        runs += wg_run_counter(run, "reached.log.compacted").value > 0;
+    }
+    return runs;
 }
 
 void wg_add_clusters(struct wg_overview *overview, const struct wg_report *report) {
@@ -36,6 +46,11 @@ void wg_add_clusters(struct wg_overview *overview, const struct wg_report *repor
             wg_phrase_add(&text, "%s%s", count > 0 ? "; " : "", own.text);
             named[count++] = own;
         }
+    }
+    /* The purpose of the other preset is to fill segments. */
+    if (count == 1 && strstr(text.text, "preset zeebe") != nullptr &&
+        wg_compacting_runs(report) == report->run_count) {
+        wg_phrase_add(&text, "; the log was compacted");
     }
     if (count > 0) {
         wg_overview_add(overview, WG_ROW_FIGURE, "cluster", "%s", text.text)->priority =

@@ -279,6 +279,13 @@ static struct wg_phrase size(uint64_t bytes) {
     return wg_short_amount(WG_UNIT_BYTES, (struct wg_figure){bytes, true});
 }
 
+static struct wg_phrase compaction_phrase(const struct wg_report *part, uint32_t runs_made) {
+    uint32_t runs = wg_compacting_runs(part);
+    return runs == 0          ? wg_phrase("and never compacted")
+           : runs < runs_made ? wg_phrase("then compacted in %u of %u runs", runs, runs_made)
+                              : wg_phrase("then compacted");
+}
+
 static void add_disk(struct wg_overview *overview, const struct wg_report *part,
                      const struct wg_summary *summary) {
     const struct wg_run_result *run = summary->usage.largest;
@@ -301,12 +308,13 @@ static void add_disk(struct wg_overview *overview, const struct wg_report *part,
     bool is_held = wg_peak_is_held(&summary->largest->peak);
     if (is_held || !shows_disk) {
         add(overview, is_held ? HELD_LOG : MINOR, "log",
-            wg_phrase("%s at most in one replica%s; %s",
+            wg_phrase("%s at most in one replica%s; %s, %s",
                       size(summary->largest->log_bytes_peak).text,
                       is_held && wg_partition_count(wg_first_completed(part)) > 1
                           ? wg_phrase(" of partition %u", summary->largest->partition).text
                           : "",
-                      wg_holder_phrase(&summary->largest->peak).text));
+                      wg_holder_phrase(&summary->largest->peak).text,
+                      compaction_phrase(part, summary->runs).text));
     }
 }
 

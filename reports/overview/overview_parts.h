@@ -120,5 +120,7 @@ void wg_add_accepting_scenarios(struct wg_overview *overview, const struct wg_re
 /* --- overview_cluster.c ----------------------------------------------------------------------- */
 
 void wg_add_clusters(struct wg_overview *overview, const struct wg_report *report);
+/* How many runs compacted a log. */
+uint32_t wg_compacting_runs(const struct wg_report *report);
 
 #endif

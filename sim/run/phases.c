@@ -377,14 +377,15 @@ static bool is_hopeless(struct sim_cluster *c, const struct sim_wait_reason *why
     return sim_patience_is_worn_out(c, patience) && !sim_patience_saw_recent_rest(c, patience);
 }
 
-/* Waits until everything has converged, or for as long as there is hope. */
-static void converge(struct sim_cluster *c) {
+/* Waits until everything has converged, or for as long as there is hope. Returns whether it has. */
+static bool converge(struct sim_cluster *c) {
     struct sim_wait_reason why = {.exporter = -1};
     struct sim_patience *patience = sim_patience_new(c);
-    bool continues = true;
+    bool continues = true, has_converged = false;
     while (continues) {
         bool has_ended = ends_scenario(c);
         if (!sim_has_not_converged(c, &why)) {
+            has_converged = has_ended;
             continues = !has_ended && wait_a_second(c);
         } else if (ends_probe(c, &why) || is_hopeless(c, &why, patience)) {
             sim_end_scenario(c);
@@ -395,6 +396,7 @@ static void converge(struct sim_cluster *c) {
         }
     }
     sim_patience_free(patience);
+    return has_converged;
 }
 
 static bool wait_while(struct sim_cluster *c, bool (*is_pending)(const struct sim_segment_ends *),
@@ -428,8 +430,9 @@ static bool await_compaction(struct sim_cluster *c, wg_time due) {
     }
     sim_workload_thin_trickle(c->workload, 0);
     sim_workload_resume(c->workload, c->now);
-    return wait_while(c, sim_segment_ends_await_compaction,
-                      sim_verify_duration(&c->scenario->cluster));
+    wg_time limit = sim_verify_duration(&c->scenario->cluster);
+    return wait_while(c, sim_segment_ends_lack_entries, limit) &&
+           wait_while(c, sim_segment_ends_await_compaction, limit);
 }
 
 static bool add_load(struct sim_cluster *c) {
@@ -441,7 +444,7 @@ static bool add_load(struct sim_cluster *c) {
     } else if (c->scenario->verify == SIM_VERIFY_LIGHT) {
         sim_workload_thin_trickle(c->workload, 0); /* the log may have grown since healing */
     }
-    if (!prepare_compaction(c)) {
+    if (!sim_has_small_segments(cluster) && !prepare_compaction(c)) {
         return false;
     }
     wg_time compaction_due = c->now + cluster->snapshot_period + LIGHT_SLACK;
@@ -449,6 +452,9 @@ static bool add_load(struct sim_cluster *c) {
         if (!wait_a_second(c)) {
             return false;
         }
+    }
+    if (sim_has_small_segments(cluster) && !sim_has_compacted(c)) {
+        sim_segment_ends_demand_compaction(c->segment_ends);
     }
     return await_compaction(c, compaction_due);
 }
@@ -467,11 +473,22 @@ static bool pause_load(struct sim_cluster *c) {
     return true;
 }
 
+/* An exporter that rarely flushes has released the log only now. */
+static void await_last_snapshot(struct sim_cluster *c) {
+    if (sim_segment_ends_await_compaction(c->segment_ends) &&
+        wait_while(c, sim_segment_ends_await_compaction,
+                   sim_verify_duration(&c->scenario->cluster))) {
+        converge(c);
+    }
+}
+
 static void verify(struct sim_cluster *c) {
     enter(c, SIM_PHASE_VERIFY);
     bool is_brief = c->run->brief || c->scenario->verify == SIM_VERIFY_BRIEF;
     if (is_brief || ((replays_continuous_load(c) || pause_load(c)) && add_load(c))) {
         sim_workload_quiesce(c->workload, c->now);
-        converge(c);
+        if (converge(c)) {
+            await_last_snapshot(c);
+        }
     }
 }

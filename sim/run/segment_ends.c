@@ -9,7 +9,6 @@
 #include <stdlib.h>
 
 constexpr uint32_t ROOM_STREAM = 0x5e9e0000;
-constexpr uint32_t SMALL_SEGMENT_BYTES = 1U << 20; /* any load after healing fills it */
 constexpr uint32_t SCALES = 8;
 /* A compaction keeps 100 entries before the snapshot, which is a few entries behind the log. */
 constexpr wg_index ENTRIES_NEEDED = 110;
@@ -22,8 +21,8 @@ struct sim_segment_ends {
     wg_index *firsts;    /* by replica: where its log began at the demand; 0 = none was made */
 };
 
-/* The room is measured in the time that the load takes to fill it. It is independent of the load and
- * the faults, so that it stays when a scenario is shrunk. Most loads are much shorter than a
+/* The room is measured in the time that the load takes to fill it. It is independent of the load
+ * and the faults, so that it stays when a scenario is shrunk. Most loads are much shorter than a
  * snapshot period, so short times are the most likely. */
 static wg_time *choose_rooms(struct sim_cluster *c) {
     wg_time *rooms = sim_must_alloc(c->partition_count * sizeof *rooms);
@@ -39,14 +38,14 @@ static wg_time *choose_rooms(struct sim_cluster *c) {
 
 struct sim_segment_ends *sim_segment_ends_new(struct sim_cluster *c) {
     const struct sim_scenario *scenario = c->scenario;
-    if (scenario->written_for <= SIM_RELEASE_0_10 ||
-        scenario->cluster.segment_bytes <= SMALL_SEGMENT_BYTES) {
+    if (scenario->written_for <= SIM_RELEASE_0_10) {
         return nullptr;
     }
+    bool is_partly_used = scenario->has_any_phase && !sim_has_small_segments(&scenario->cluster);
     struct sim_segment_ends *ends = sim_must_alloc(sizeof *ends);
     *ends = (struct sim_segment_ends){
         .c = c,
-        .full_after = scenario->has_any_phase ? choose_rooms(c) : nullptr,
+        .full_after = is_partly_used ? choose_rooms(c) : nullptr,
         .firsts = sim_must_zeros((size_t)c->broker_count * c->partition_count * sizeof(wg_index))};
     return ends;
 }
@@ -87,9 +86,10 @@ void sim_segment_ends_tick(struct sim_segment_ends *ends) {
     }
 }
 
+/* Nobody takes a backup after healing, so with continuous ones the new entries stay. */
 void sim_segment_ends_demand_compaction(struct sim_segment_ends *ends) {
     if (ends == nullptr || ends->c->scenario->workload_count == 0 ||
-        sim_backups_hold_log(&ends->c->scenario->cluster)) {
+        ends->c->scenario->cluster.store.continuous != 0) {
         return;
     }
     const struct sim_cluster *c = ends->c;
@@ -127,4 +127,8 @@ bool sim_segment_ends_lack_entries(const struct sim_segment_ends *ends) {
 
 bool sim_segment_ends_await_compaction(const struct sim_segment_ends *ends) {
     return ends != nullptr && has_uncompacted_log(ends, UINT64_MAX);
+}
+
+bool sim_has_compacted(const struct sim_cluster *c) {
+    return sim_judges_evaluations(c->judges, "compaction") > 0;
 }

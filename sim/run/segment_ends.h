@@ -9,8 +9,8 @@
 struct sim_cluster;
 struct sim_segment_ends;
 
-/* NULL, which the other functions accept, if segments are small, or the scenario was written for a
- * release in which they ended only when they were full. */
+/* NULL, which the other functions accept, if the scenario was written for a release in which
+ * segments ended only when they were full. */
 struct sim_segment_ends *sim_segment_ends_new(struct sim_cluster *c);
 void sim_segment_ends_free(struct sim_segment_ends *ends);
 /* Each second of the chaos phase. */
@@ -22,5 +22,7 @@ void sim_segment_ends_demand_compaction(struct sim_segment_ends *ends);
 bool sim_segment_ends_lack_entries(const struct sim_segment_ends *ends);
 /* Whether a replica has deleted none since the demand. */
 bool sim_segment_ends_await_compaction(const struct sim_segment_ends *ends);
+
+bool sim_has_compacted(const struct sim_cluster *c);
 
 #endif

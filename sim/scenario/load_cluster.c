@@ -395,7 +395,7 @@ static void read_skip_records(struct sim_loader *loader, const struct sim_yaml_n
 static const struct sim_field cluster_rows[] = {
     {"preset", sim_read_word, CLUSTER(preset), 0, 0, false, &presets,
      "Sets the defaults of the other keys: Zeebe's own (docs/reference/defaults.md), or `small` "
-     "ones, with which a short run fills and compacts log segments.",
+     "ones, with which a short run fills many log segments.",
      "zeebe", NULL, 0}, /* sim_set_defaults has applied it */
     {"brokers", sim_read_count, CLUSTER(brokers), 1, SIM_BROKERS_MAX, false, NULL,
      "Number of brokers.", "3", NULL, 0},

@@ -181,9 +181,9 @@ static const struct sim_field top_fields[] = {
      "The load that follows the scenario, which is checked but not measured. `full`: one instance "
      "per partition every 1 or 2 seconds, for two snapshot periods. `sparse`: in nine of ten "
      "seeds, only one every 15 seconds after the first 10 seconds. `light`: as `full` if a log "
-     "has, or is about to get, a second segment; otherwise nothing can be compacted, and that "
-     "load runs for 10 seconds, and once more a snapshot period later. `brief`: none; log "
-     "compaction is then not checked.",
+     "fills, or is about to fill, a segment; otherwise that load runs until each log can be "
+     "compacted, and once more a snapshot period later. `brief`: none; retention is then checked "
+     "only if a log is compacted during the scenario.",
      "light if the load of full cannot fill a segment; else sparse with a nemesis and without "
      "expect; else full", NULL, 0},
     {"faults", sim_read_faults, 0, 0, 0, false, NULL,
@@ -211,10 +211,10 @@ static const struct sim_field top_fields[] = {
      "step.",
      NULL, NULL, 0},
     {"anyMoment", read_any_moment, SCENARIO(any_moment), NS(WG_SECOND), NS(MONTH), false, NULL,
-     "`timers`: the seed chooses the phase of the cluster's timers and of exporters' flushes. "
-     "`off`: they start with the cluster. With a duration they do too, but the seed delays all "
-     "faults and steps together by up to that time, and the load lasts that much longer "
-     "(docs/reference/moments.md).",
+     "`timers`: the seed chooses the phase of the cluster's timers and of exporters' flushes, and "
+     "the room left in each log segment. `off`: timers start with the cluster, and segments are "
+     "empty. With a duration that holds too, but the seed delays all faults and steps together by "
+     "up to that time, and the load lasts that much longer (docs/reference/moments.md).",
      "timers", NULL, SIM_SHAPE_MOMENT},
     {"seeds", sim_read_mapping, 0, 0, 0, false, NULL, "How many seeds each profile runs.", NULL,
      &seed_keys, 0},

@@ -35,9 +35,9 @@ def test_tolerating_a_fault_that_never_began(waggle, missed):
     assert "this is rare" in run(waggle)
 
 
-def test_a_log_that_is_never_compacted_needs_smaller_segments(waggle):
-    keys = {"workload": [LOAD | {"rate": "5/s", "until": "15s"}]}
-    keys |= {"expect": [{"that": "reached", "event": "log.compacted"}]}
+def test_many_compactions_need_smaller_segments(waggle):
+    keys = {"workload": [LOAD | {"rate": "5/s", "until": "2m"}]}
+    keys |= {"expect": [{"that": "reached", "event": "log.compacted", "min": 7}]}
     write({"preset": "zeebe"}, **keys)
     assert "each holds 128 MiB: set `cluster.preset: small`" in run(waggle, code=1)
     write({"preset": "small"}, **keys)

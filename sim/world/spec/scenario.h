@@ -518,10 +518,9 @@ static inline bool sim_verify_may_compact(const struct sim_cluster_options *clus
     return log_bytes + added >= cluster->segment_bytes;
 }
 
-/* Whether the log waits for a continuous backup that the load after healing will not see. */
-static inline bool sim_backups_hold_log(const struct sim_cluster_options *cluster) {
-    return cluster->store.continuous != 0 &&
-           (cluster->store.every == 0 || cluster->store.every > cluster->snapshot_period);
+/* Most loads fill these. */
+static inline bool sim_has_small_segments(const struct sim_cluster_options *cluster) {
+    return cluster->segment_bytes <= 1U << 20;
 }
 
 /* Expectations may depend on the number of records, so the seed must not choose the load. */

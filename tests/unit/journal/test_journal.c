@@ -229,6 +229,23 @@ static void journal_keeps_segment_of_index_when_compacted(void **state) {
     assert_int_equal(wg_log_last_index(b->log), 100);
 }
 
+static void journal_rolls_over_once_when_a_segment_is_ended(void **state) {
+    struct bench *b = *state;
+    wg_log_end_segment(b->log); /* it is empty */
+    append_many(b, 2, 1, 100);
+    assert_int_equal(wg_log_bytes(b->log), 2 * BENCH_SEGMENT_BYTES);
+    wg_log_end_segment(b->log);
+    append_many(b, 3, 1, 100);
+    assert_int_equal(wg_log_flush(b->log), WG_OK);
+    assert_int_equal(bench_crash(b, MEM_DISK_LOSE_ALL, 0), WG_OK);
+    assert_int_equal(wg_log_bytes(b->log), 3 * BENCH_SEGMENT_BYTES);
+    for (wg_index i = 1; i <= 5; i++) {
+        bench_expect_entry(b, i, 1, 100);
+    }
+    wg_log_compact(b->log, 5);
+    assert_int_equal(wg_log_first_index(b->log), 3);
+}
+
 static wg_index slow_index_of_position(struct bench *b, wg_position position) {
     wg_index found = 0;
     for (wg_index i = wg_log_first_index(b->log); i <= wg_log_last_index(b->log); i++) {
@@ -547,6 +564,7 @@ int main(void) {
         TEST(journal_reads_no_old_entry_when_truncated_and_appended),
         TEST(journal_begins_at_next_index_when_reset),
         TEST(journal_keeps_segment_of_index_when_compacted),
+        TEST(journal_rolls_over_once_when_a_segment_is_ended),
         TEST(journal_finds_entry_of_position_when_asked),
         TEST(journal_flushes_its_end_when_segments_have_gone),
         TEST(journal_grows_its_index_when_compacted_and_filled),

@@ -190,7 +190,8 @@ struct wg_phrase wg_not_checked_phrase(const struct wg_run_result *runs, uint32_
     WG_FOR_RUNS(run, runs, count) {
         for (uint32_t i = 0; i < run->not_checked_count; i++) {
             const char *check = run->not_checked[i].check;
-            if (wg_check_is_capability(check)) {
+            if (wg_check_is_capability(check) ||
+                run->not_checked[i].code == SIM_UNCHECKED_COMPACTION_OFF) {
                 continue;
             }
             if (only != NULL && strcmp(only, check) != 0) {

@@ -19,4 +19,5 @@ steps:
 tolerate:
   - { untested: failed-step, step: 1, reason: the backup is deleted before it completes }
   - { untested: failed-step, step: 3, reason: the run ends while this backup waits for its turn }
+  - { untested: skipped-check, reason: the slow uploads hold the log until the end }
 seeds: { demo: 1, ci: 1, nightly: 10 }

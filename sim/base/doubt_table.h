@@ -266,6 +266,14 @@ SKIPPED(CRASH_NOT_READ, "crash-not-read", "ack-soundness", .untested = WG_GAP_SK
 SKIPPED(PROXY_BYPASSED, "proxy-bypassed", "tcp-faults", .untested = WG_GAP_SKIPPED_CHECK,
         .meaning = "The exporter reached its server past the proxy.",
         .remedy = "connect only to `${sink.host}` and `${sink.port}`")
+SKIPPED(NOT_COMPACTED, "not-compacted", "retention", .untested = WG_GAP_SKIPPED_CHECK,
+        .meaning = "No log was compacted, although there was load.",
+        .remedy = "release what holds the log")
+SKIPPED(COMPACTION_OFF, "compaction-off", "retention", .effect = WG_EFFECT_ROW,
+        .meaning = "No log was compacted, because of `verify: brief`, a `writtenFor` before 0.11, "
+                   "or continuous backups, which are not taken after healing.",
+        .harmless = "The scenario asks for that, and the summary says that retention was not "
+                    "checked.")
 SKIPPED(NOT_PURGED, "not-purged", "exporter-purge", .untested = WG_GAP_SKIPPED_CHECK,
         .meaning = "The exporter's `purge` was not called.",
         .remedy = "use a version and an exporter that have `purge`")

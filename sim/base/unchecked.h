@@ -30,6 +30,8 @@ enum sim_unchecked {
     SIM_UNCHECKED_UPGRADE,                 /* some lines differ between the builds */
     SIM_UNCHECKED_CLOCK_BEHIND,            /* an exporter's clock could not follow virtual time */
     SIM_UNCHECKED_CLOCK_STALLED,           /* and so the exporter has not finished */
+    SIM_UNCHECKED_NOT_COMPACTED,           /* something held every log until the end */
+    SIM_UNCHECKED_COMPACTION_OFF,          /* the scenario rules a compaction out */
     SIM_UNCHECKED_COUNT
 };
 

@@ -96,6 +96,7 @@ void sim_phases_run(struct sim_cluster *c) {
     }
     sim_needless_copies_check(c);
     sim_judges_finish(c->judges, c->now);
+    sim_note_missing_compaction(c);
     sim_operator_report_mistakes(c);
     if (c->scenario->checks_leaks != 0) {
         sim_sanitizer_judge(c);

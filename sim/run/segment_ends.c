@@ -132,3 +132,31 @@ bool sim_segment_ends_await_compaction(const struct sim_segment_ends *ends) {
 bool sim_has_compacted(const struct sim_cluster *c) {
     return sim_judges_evaluations(c->judges, "compaction") > 0;
 }
+
+/* NULL if the scenario allows a compaction. */
+static const char *why_compaction_is_off(const struct sim_cluster *c) {
+    const struct sim_scenario *scenario = c->scenario;
+    if (c->run->brief || scenario->verify == SIM_VERIFY_BRIEF) {
+        return "no log was compacted, because `verify` is `brief`";
+    }
+    if (scenario->written_for <= SIM_RELEASE_0_10) {
+        return "no log was compacted; with a `writtenFor` from 0.11.0 on, every run compacts";
+    }
+    return scenario->cluster.store.continuous != 0
+               ? "the log waited for a continuous backup; let the load outlast one"
+               : nullptr;
+}
+
+void sim_note_missing_compaction(const struct sim_cluster *c) {
+    if (sim_has_compacted(c) || sim_workload_counters(c->workload).instances_created == 0 ||
+        sim_judges_violation_count(c->judges) > 0) {
+        return;
+    }
+    const char *reason = why_compaction_is_off(c);
+    if (reason == nullptr) {
+        sim_judges_not_checked_because(c->judges, SIM_UNCHECKED_NOT_COMPACTED, -1,
+                                       "no log was compacted", 1);
+    } else if (c->scenario->cluster.preset != SIM_PRESET_SMALL) { /* not a card's short cases */
+        sim_judges_not_checked_because(c->judges, SIM_UNCHECKED_COMPACTION_OFF, -1, reason, 1);
+    }
+}

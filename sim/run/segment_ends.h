@@ -24,5 +24,7 @@ bool sim_segment_ends_lack_entries(const struct sim_segment_ends *ends);
 bool sim_segment_ends_await_compaction(const struct sim_segment_ends *ends);
 
 bool sim_has_compacted(const struct sim_cluster *c);
+/* At the end of a run: records that retention was not checked, if it had load and no compaction. */
+void sim_note_missing_compaction(const struct sim_cluster *c);
 
 #endif

@@ -12,7 +12,7 @@ pytestmark = pytest.mark.no_extra_runs
 SEGMENT = 128 << 20
 LOAD = {"process": "one-task", "rate": "2/s", "until": "40s"}
 RARE_LOAD = LOAD | {"rate": "1/s", "until": "3s"}
-RARE_BULK = {"delay": "280s", "size": 100_000, "memoryLimit": 1 << 30}
+RARE_BULK = {"delay": "295s", "size": 100_000, "memoryLimit": 1 << 30}
 RARE_FLUSH = {"id": "archive", "type": "recorder", "args": {"bulk": RARE_BULK}}
 EARLY_SNAPSHOT = {"at": "35s", "do": "takeSnapshot"}
 
@@ -63,11 +63,15 @@ def test_fixed_timers_start_with_empty_segments(moment):
         {"verify": "full"},
         {"workload": [RARE_LOAD | {"trickle": "4s"}]},
         {"exporters": [RARE_FLUSH]},
-        {"exporters": [RARE_FLUSH], "cluster": {"snapshotPeriod": "1m"}, "anyMoment": "off"},
+        {
+            "exporters": [RARE_FLUSH],
+            "cluster": {"snapshotPeriod": "1m", "distributionInterval": "1s"},
+            "anyMoment": "off",
+        },
         {"cluster": {"logSegmentSize": "16MiB"}},
         {"cluster": {"preset": "small"}},
     ],
-    ids=["default", "full", "slow-trickle", "rare-flush", "rarer-flush", "medium", "small"],
+    ids=["default", "full", "slow-trickle", "rare-flush", "flush-after-the-load", "medium", "small"],
 )
 def test_each_replica_compacts_after_a_short_load(keys):
     for run in runs_of(2, **{"workload": [RARE_LOAD]} | keys):

@@ -21,7 +21,7 @@ def summary(code, **keys):
         "exporters": [{"id": "archive", "type": "recorder"}],
     }
     Path("s.yaml").write_text(json.dumps(scenario | keys))
-    return " ".join(waggle("run", "s.yaml", "--seed", 1, code=code).stdout.split())
+    return " ".join(waggle("run", "s.yaml", "--seeds", 1, code=code).stdout.split())
 
 
 def backups(every):

@@ -71,7 +71,15 @@ def test_fixed_timers_start_with_empty_segments(moment):
         {"cluster": {"logSegmentSize": "16MiB"}},
         {"cluster": {"preset": "small"}},
     ],
-    ids=["default", "full", "slow-trickle", "rare-flush", "flush-after-the-load", "medium", "small"],
+    ids=[
+        "default",
+        "full",
+        "slow-trickle",
+        "rare-flush",
+        "flush-after-the-load",
+        "medium",
+        "small",
+    ],
 )
 def test_each_replica_compacts_after_a_short_load(keys):
     for run in runs_of(2, **{"workload": [RARE_LOAD]} | keys):

@@ -454,7 +454,8 @@ static bool add_load(struct sim_cluster *c) {
             return false;
         }
     }
-    if (sim_has_small_segments(cluster) && !sim_has_compacted(c)) {
+    if (sim_has_small_segments(cluster) && !sim_has_compacted(c) &&
+        sim_judges_violation_count(c->judges) == 0) {
         sim_segment_ends_demand_compaction(c->segment_ends);
     }
     return await_compaction(c, compaction_due);

@@ -518,6 +518,11 @@ static inline bool sim_verify_may_compact(const struct sim_cluster_options *clus
     return log_bytes + added >= cluster->segment_bytes;
 }
 
+/* Most loads fill these. */
+static inline bool sim_has_small_segments(const struct sim_cluster_options *cluster) {
+    return cluster->segment_bytes <= 1U << 20;
+}
+
 /* Expectations may depend on the number of records, so the seed must not choose the load. */
 static inline enum sim_verify sim_default_verify(const struct sim_scenario *scenario) {
     if (!sim_verify_may_compact(&scenario->cluster, 0)) {

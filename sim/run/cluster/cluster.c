@@ -1,4 +1,5 @@
 /* Setting up the cluster of a run, and taking it down. What happens in between begins in loop.c. */
+#include "sim/base/release.h"
 #include "sim/run/cluster/cluster.h"
 
 #include "sim/base/epoch.h"
@@ -114,6 +115,9 @@ static void make_clients(struct sim_cluster *c) {
     c->workload = sim_workload_new(c->scenario->workloads, c->scenario->workload_count,
                                    c->scenario->processes, c->scenario->process_count,
                                    &c->scenario->cluster, c->choices, &ports);
+    if (c->scenario->written_for >= SIM_RELEASE_OF_DEFAULTS) { /* older recordings would not fit */
+        sim_workload_pace_ending(c->workload);
+    }
 }
 
 static void make_brokers(struct sim_cluster *c) {

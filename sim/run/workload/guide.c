@@ -67,6 +67,7 @@ void workload_guide_done(struct sim_workload *w) {
     }
     judge_map_free(&w->guide->by_key);
     judge_map_free(&w->guide->matches);
+    judge_map_free(&w->guide->late);
     judge_map_free(&w->guide->definitions);
     free(w->guide->partitions);
     free(w->guide->feel_memory);
@@ -107,11 +108,18 @@ static bool is_sent(struct guide *g, const struct thing *event) {
     return true;
 }
 
-static void plan(struct sim_workload *w, const struct thing *thing, enum request_purpose purpose,
+/* A late answer is delayed only once. */
+static wg_time delay_of(const struct sim_answer *answer) {
+    return answer == NULL || guide_is_late(answer) ? 0 : answer->after;
+}
+
+static void plan(struct sim_workload *w, struct thing *thing, enum request_purpose purpose,
                  wg_partition_id partition, wg_time now) {
     wg_time delay = sim_between(&w->guide->stream, SITE_DELAY, 10 * WG_MS, 2 * WG_SECOND);
-    if (thing->answer == NULL || !thing->answer->never) {
-        delay = thing->answer != NULL && thing->answer->after > 0 ? thing->answer->after : delay;
+    if (guide_still_waits(thing)) {
+        guide_plan_late(w, thing, now);
+    } else if (thing->answer == NULL || !thing->answer->never) {
+        delay = delay_of(thing->answer) > 0 ? delay_of(thing->answer) : delay;
         workload_job_add(w, purpose, partition, thing->key, now + delay);
     }
 }
@@ -138,6 +146,11 @@ void guide_attend(struct sim_workload *w, struct thing *thing, wg_time now) {
                          now + sim_between(&g->stream, SITE_DELAY, 1, 6 * WG_SECOND));
         }
         guide_attend_ad_hoc(w, thing, now);
+        break;
+    case WG_VT_JOB:
+        if (guide_still_waits(thing)) {
+            guide_plan_late(w, thing, now);
+        }
         break;
     case WG_VT_USER_TASK:
         if (!thing->planned) {
@@ -173,6 +186,10 @@ void workload_guide_restored(struct sim_workload *w, wg_time now) {
     struct thing *thing;
     TAILQ_FOREACH(thing, &w->guide->all, in_order) {
         thing->ending = thing->planned = false;
+        if (thing->has_waited) { /* the restore has discarded its answer */
+            thing->has_waited = false;
+            thing->due_ms = 0;
+        }
         if (thing->incident != 0) {
             workload_job_add(w, PURPOSE_RETRIES, wg_key_partition(thing->key), thing->key, now + 1);
         }
@@ -216,6 +233,9 @@ wg_time workload_guide_before(struct sim_workload *w, struct job_slot *j, wg_tim
     if (answer == NULL) {
         return now;
     }
+    if (guide_still_waits(thing)) {
+        return WG_TIME_NEVER;
+    }
     if (answer->incident && thing->incidents == 0) {
         j->purpose = PURPOSE_FAIL;
         j->backoff = 0;
@@ -224,7 +244,7 @@ wg_time workload_guide_before(struct sim_workload *w, struct job_slot *j, wg_tim
         j->purpose = PURPOSE_THROW;
         j->code = answer->error;
     }
-    return answer->never ? WG_TIME_NEVER : now + answer->after;
+    return answer->never ? WG_TIME_NEVER : now + delay_of(answer);
 }
 
 void workload_guide_error_rejected(struct sim_workload *w, wg_key key) {

@@ -47,7 +47,8 @@ struct thing {
     uint32_t element;
     const struct sim_answer *answer; /* of the scenario, or NULL */
     struct variable *variables; /* of a job: its type as a name; of a subscription: name and key */
-    int64_t due_ms;
+    int64_t due_ms;             /* of a timer, or of a late answer */
+    wg_time since;              /* when that wait began */
     uint32_t flows, incidents; /* taken inside it, and raised for it */
     uint32_t children, jobs;   /* that are open in an ad-hoc sub-process */
     /* Commands for a user task, denials for its element, activations in an ad-hoc sub-process. */
@@ -59,6 +60,7 @@ struct thing {
     bool ready;                /* a job that can be activated */
     bool ending;               /* a client has asked for that */
     bool banned;
+    bool has_waited;           /* the time of its late answer has come */
     const struct sim_workload_options *changed_by; /* of a root instance; NULL = by nobody */
     struct change migration, modification;
     TAILQ_ENTRY(thing) in_order, in_ready;
@@ -93,6 +95,12 @@ struct guide {
     wg_time moved;  /* when an instance did so last */
     wg_time quiesced;
     uint32_t leaps;
+    bool may_pace;          /* see sim_workload_pace_ending */
+    bool is_crowded;        /* many timers were open at once since the load ended */
+    int64_t round_until_ms; /* timers that are due by then belong to the last counted leap */
+    wg_time root_ended;     /* when one did so last */
+    struct judge_map late;  /* the time of a late answer -> the key of its thing */
+    uint64_t roots, ended_elements; /* so far */
     bool giving_up; /* what still waits is cancelled */
     uint64_t looping, waiting; /* as in struct sim_instance_counts */
     char loop[400];            /* see sim_workload_endless_loop */
@@ -172,6 +180,18 @@ static inline bool guide_is_scripted(const struct sim_workload *w, uint32_t proc
 /* Plans the commands that this event triggers. */
 void guide_follow_script(struct sim_workload *w, wg_partition_id partition,
                          const struct wg_record *event, wg_time now);
+
+/* guide_late.c: answers that take longer than a minute. Like timers, they need no job slot while
+ * they wait, and clocks leap to them once the load has ended. */
+static inline bool guide_is_late(const struct sim_answer *answer) {
+    return answer != NULL && answer->after > WG_MINUTE;
+}
+static inline bool guide_still_waits(const struct thing *thing) {
+    return guide_is_late(thing->answer) && !thing->has_waited;
+}
+void guide_plan_late(struct sim_workload *w, struct thing *thing, wg_time now);
+/* The clocks have leapt to that time. */
+void guide_advance_late(struct sim_workload *w, int64_t wall_ms, wg_time now);
 
 /* guide.c */
 void guide_attend_ad_hoc(struct sim_workload *w, struct thing *ad_hoc, wg_time now);

@@ -35,7 +35,8 @@ static struct thing *add(struct guide *g, wg_key key, uint8_t value_type) {
 }
 
 static void set_ready(struct guide *g, struct thing *job, bool ready) {
-    if (job == NULL || job->ready == ready || (job->answer != NULL && job->answer->never)) {
+    if (job == NULL || job->ready == ready || (job->answer != NULL && job->answer->never) ||
+        guide_still_waits(job)) {
         return;
     }
     struct things *queue = &g->partitions[wg_key_partition(job->key)].ready;
@@ -169,6 +170,7 @@ static void element_begins(const struct heard *h) {
         scope->children++;
     }
     if (thing->key == thing->root) {
+        h->g->roots++;
         guide_choose_changes(h->w, thing, h->now);
     }
     guide_attend(h->w, thing, h->now);
@@ -376,6 +378,7 @@ static void hear_timer(const struct heard *h) {
     if (timer != NULL) {
         h->g->has_start_timers |= starts;
         timer->due_ms = value->due_date;
+        timer->since = h->now;
         timer->definition = starts ? definition->key : 0;
         timer->process = starts ? definition->process : timer->process;
     }
@@ -458,9 +461,11 @@ static void (*const hearers[UINT8_MAX + 1])(const struct heard *h) = {
 };
 
 static void element_ends(struct guide *g, wg_partition_id partition,
-                         const struct wg_record *event) {
+                         const struct wg_record *event, wg_time now) {
     const struct thing *thing = guide_find(g, event->key);
+    g->ended_elements += thing != NULL;
     if (thing != NULL && thing->key == thing->root) {
+        g->root_ended = now;
         g->partitions[partition].completed += event->intent == WG_PI_ELEMENT_COMPLETED;
         g->partitions[partition].terminated += event->intent == WG_PI_ELEMENT_TERMINATED;
     }
@@ -534,7 +539,7 @@ void sim_workload_committed(struct sim_workload *w, wg_partition_id partition,
             follow_ad_hoc(w, event, now);
         }
         if (event->intent == WG_PI_ELEMENT_COMPLETED || event->intent == WG_PI_ELEMENT_TERMINATED) {
-            element_ends(g, partition, event);
+            element_ends(g, partition, event, now);
         }
     } else if (hearers[event->value_type] != NULL && wg_key_partition(event->key) == partition) {
         h = (struct heard){w, g, event->key, event->value_type, event->intent, .now = now};

@@ -458,6 +458,9 @@ void sim_workload_on_timer(struct sim_workload *w, uint32_t id, wg_time now) {
     case TIMER_ENDING:
         workload_guide_ending(w, now);
         break;
+    case TIMER_LATE_ANSWER:
+        workload_guide_late_answer(w, now);
+        break;
     case TIMER_BURST:
         workload_burst_timer(w, slot, now);
         break;
@@ -579,6 +582,9 @@ void sim_workload_describe_pending(const struct sim_workload *w, wg_time now, ch
 
 bool sim_workload_lingers(const struct sim_workload *w, wg_time now) {
     wg_time beyond = now - w->last_work - QUIET_FOR(w);
+    if (workload_guide_is_pacing(w)) {
+        return true;
+    }
     if (w->silent_partition != 0 && w->silent_partition <= w->partitions &&
         !have_workers_left(w, now)) {
         beyond = -1; /* each poll without a response would begin the wait again */

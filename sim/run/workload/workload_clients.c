@@ -162,7 +162,8 @@ static void trickle(struct sim_workload *w, wg_time now) {
     if (w->thin_trickle_every > 0 && now >= w->trickle_from + THIN_TRICKLE_AFTER) {
         w->trickle_every = w->thin_trickle_every;
     }
-    w->trickle_next = now + w->trickle_every;
+    wg_time pause = workload_guide_trickle_pause(w);
+    w->trickle_next = now + (pause > w->trickle_every ? pause : w->trickle_every);
     w->ports.set_timer(w->ports.ctx, TIMER_ID(TIMER_GENERATOR, GENERATOR_TRICKLE), w->trickle_next);
 }
 

@@ -44,7 +44,8 @@ enum timer_sort {
     TIMER_MESSAGE,
     TIMER_VERSION,
     TIMER_USER_TASKS,
-    TIMER_ENDING
+    TIMER_ENDING,
+    TIMER_LATE_ANSWER
 };
 #define TIMER_ID(sort, slot) ((uint32_t)(sort) << 24 | (slot))
 
@@ -376,6 +377,11 @@ void workload_guide_restored(struct sim_workload *w, wg_time now);
 /* From the end of the load on, again and again. */
 void workload_guide_ending(struct sim_workload *w, wg_time now);
 void workload_guide_resume(struct sim_workload *w);
+/* Whether the end of the run waits for many timers, which fire at their own pace. */
+bool workload_guide_is_pacing(const struct sim_workload *w);
+void workload_guide_late_answer(struct sim_workload *w, wg_time now);
+/* The least time between two instances of the trickle; 0 unless instances are very long. */
+wg_time workload_guide_trickle_pause(const struct sim_workload *w);
 /* The compact form with the results of its decisions; the caller frees *ret_room. */
 struct wg_bytes workload_guide_form(struct sim_workload *w, uint32_t process, uint8_t **ret_room);
 /* Draws the start event of a new instance, 0 = only timers start it, and its variables. */

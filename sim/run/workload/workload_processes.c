@@ -1,6 +1,6 @@
 /* Processes for the clients: what is deployed, and what clients have to know of them (job types,
  * deciding variables, collections, error codes, waits). */
-#include "sim/run/workload/workload_internal.h"
+#include "sim/run/workload/guide.h"
 
 #include "sim/base/memory.h"
 #include "waggle/codec/msgpack.h"
@@ -184,6 +184,16 @@ static void note_form(struct sim_workload *w, struct workload_process *p,
     }
 }
 
+static bool has_late_answers(const struct sim_process *processes, uint32_t count) {
+    bool found = false;
+    for (uint32_t i = 0; i < count; i++) {
+        for (uint32_t k = 0; k < processes[i].answer_count; k++) {
+            found |= guide_is_late(&processes[i].answers[k]);
+        }
+    }
+    return found;
+}
+
 static void use(struct sim_workload *w, const struct sim_process *processes, uint32_t number) {
     for (uint32_t i = 0; i < w->process_count; i++) {
         if (w->processes[i].number == number) {
@@ -264,7 +274,8 @@ void workload_use_processes(struct sim_workload *w, const struct sim_process *pr
     make_resources(w);
     w->longest_wait += w->user_tasks ? USER_TASK_WAIT : 0;
     if (w->type_count == 0) {
-        note_type(w, "work"); /* workers ask for something, and find nothing */
+        /* Workers ask for something, and must not find the jobs that are answered late. */
+        note_type(w, has_late_answers(processes, count) ? "nothing" : "work");
     }
 }
 

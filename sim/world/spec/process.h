@@ -17,6 +17,7 @@
 #define SIM_PROCESS_ELEMENTS_MAX 250 /* nodes and sequence flows of a process, and itself */
 #define SIM_PROCESS_NAME_MAX 50     /* bytes of ids, types and variables */
 #define SIM_PROCESS_WAIT_MAX (60 * WG_SECOND) /* of all timers of a process together */
+#define SIM_LONGEST_LIFETIME (WG_MINUTE * 60 * 24 * 3650) /* that a scenario can state */
 
 enum sim_step_kind {
     SIM_STEP_NONE,

@@ -1,5 +1,6 @@
 /* The parts of a scenario that describe what runs: cluster, exporters (load_workload.c: workload).
  */
+#include "sim/base/release.h"
 #include "sim/base/memory.h"
 #include "sim/base/share.h"
 #include "sim/scenario/camunda_defaults.h"
@@ -30,15 +31,23 @@
 #define DAY (24 * HOUR)
 #define SKIP_RECORDS_MAX 1000
 #define SMALL_SEGMENT MIB
+#define ZEEBE_SEGMENT (128 * MIB)
 
-/* Zeebe's 2 GiB and 1 GiB, and on a disk that is small for that an eighth and a sixteenth of it. */
-static uint64_t watermark(uint64_t disk_bytes, uint64_t upstream, uint64_t share) {
-    return disk_bytes / share < upstream ? disk_bytes / share : upstream;
+static uint64_t watermark(const struct sim_cluster_options *cluster, uint64_t upstream,
+                          uint64_t share) {
+    uint64_t scaled = cluster->disk_bytes / share;
+    return cluster->scales_free_space && scaled < upstream ? scaled : upstream;
 }
 
-static void scale_watermarks(struct sim_cluster_options *cluster) {
-    cluster->min_free_processing = watermark(cluster->disk_bytes, 2 * GIB, 8);
-    cluster->min_free_replication = watermark(cluster->disk_bytes, GIB, 16);
+/* Zeebe's 2 GiB and 1 GiB. A scale model keeps an eighth and a sixteenth of a small disk, as every
+ * cluster did in earlier releases. */
+static void scale_watermarks(struct sim_cluster_options *cluster, uint32_t release) {
+    cluster->scales_free_space = cluster->preset == SIM_PRESET_SMALL ||
+                                 release < SIM_RELEASE_OF_DEFAULTS ||
+                                 (cluster->segment_bytes < ZEEBE_SEGMENT &&
+                                  cluster->disk_bytes <= 2 * GIB);
+    cluster->min_free_processing = watermark(cluster, 2 * GIB, 8);
+    cluster->min_free_replication = watermark(cluster, GIB, 16);
     if (cluster->free_share_processing != 0) {
         cluster->min_free_processing =
             sim_share_of(cluster->disk_bytes, cluster->free_share_processing);
@@ -86,7 +95,7 @@ void sim_cluster_defaults(struct sim_cluster_options *cluster, enum sim_preset p
     if (preset == SIM_PRESET_SMALL) {
         apply_small_preset(cluster);
     }
-    scale_watermarks(cluster);
+    scale_watermarks(cluster, release);
 }
 
 /* --- cluster ---------------------------------------------------------------------------------- */
@@ -134,10 +143,10 @@ static void read_free_space(struct sim_loader *loader, const struct sim_yaml_nod
 static const struct sim_field free_space_rows[] = {
     {"processing", read_free_space, CLUSTER(min_free_processing), 0, PIB, false, NULL,
      "Below this much free space, commands are rejected and processing pauses; 0B means no limit.",
-     "an eighth of the disk, at most 2GiB", NULL, SIM_SHAPE_DISK_PART},
+     "2GiB; in a scale model, at most an eighth of the disk", NULL, SIM_SHAPE_DISK_PART},
     {"replication", read_free_space, CLUSTER(min_free_replication), 0, PIB, false, NULL,
      "Below this much free space, no new log segment is created.",
-     "a sixteenth of the disk, at most 1GiB", NULL, SIM_SHAPE_DISK_PART},
+     "1GiB; in a scale model, at most a sixteenth of the disk", NULL, SIM_SHAPE_DISK_PART},
 };
 static SIM_TABLE(free_space_keys, free_space_rows);
 
@@ -145,8 +154,9 @@ static const struct sim_field disk_rows[] = {
     {"size", sim_read_size, CLUSTER(disk_bytes), MIB, PIB, false, NULL,
      "Capacity of each broker's disk.", "100GiB (small: 64MiB)", NULL, 0},
     {"freeSpace", sim_read_mapping, 0, 0, 0, false, NULL,
-     "Free space thresholds, as in Zeebe's data.disk.freeSpace.", NULL,
-     &free_space_keys, 0},
+     "Free space thresholds, as in Zeebe's data.disk.freeSpace. A scale model has `preset: small`, "
+     "or smaller segments than Zeebe on a disk of up to 2GiB.",
+     NULL, &free_space_keys, 0},
     {"sync", sim_read_duration, CLUSTER(disk_sync), 0, NS(10 * WG_SECOND), false, NULL,
      "Latency of a flush.", "1ms", NULL, 0},
     {"writePerKiB", sim_read_duration, CLUSTER(disk_write_per_kib), 0, NS(WG_SECOND), false, NULL,
@@ -510,6 +520,16 @@ static void fit_segments(struct sim_loader *loader, const struct sim_yaml_node *
     }
 }
 
+static void keep_given_watermarks(struct sim_cluster_options *cluster, uint64_t processing,
+                                  uint64_t replication) {
+    if (processing != UINT64_MAX) {
+        cluster->min_free_processing = processing;
+    }
+    if (replication != UINT64_MAX) {
+        cluster->min_free_replication = replication;
+    }
+}
+
 void sim_read_cluster(struct sim_loader *loader, const struct sim_yaml_node *node,
                       const struct sim_field *field, void *target) {
     (void)field;
@@ -527,14 +547,11 @@ void sim_read_cluster(struct sim_loader *loader, const struct sim_yaml_node *nod
     }
     uint64_t processing = cluster->min_free_processing;
     uint64_t replication = cluster->min_free_replication;
-    scale_watermarks(cluster); /* to the size that was read, unless they were given */
-    if (processing != UINT64_MAX) {
-        cluster->min_free_processing = processing;
-    }
-    if (replication != UINT64_MAX) {
-        cluster->min_free_replication = replication;
-    }
+    scale_watermarks(cluster, SIM_RELEASE_0_10); /* as for a scale model, which it may become */
+    keep_given_watermarks(cluster, processing, replication);
     fit_segments(loader, node, cluster);
+    scale_watermarks(cluster, loader->scenario->written_for);
+    keep_given_watermarks(cluster, processing, replication);
 }
 
 /* --- exporters -------------------------------------------------------------------------------- */

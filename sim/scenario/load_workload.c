@@ -184,6 +184,11 @@ static const struct sim_field workload_rows[] = {
      "0%", NULL, 0},
     {"variables", sim_read_size32, WORKLOAD(variable_bytes), 0, 2 * MIB, false, NULL,
      "Size of an initial variable; 0B means none.", "0B", NULL, 0},
+    {"lifetime", sim_read_duration, WORKLOAD(lifetime), NS(WG_SECOND), NS(SIM_LONGEST_LIFETIME),
+     false, NULL,
+     "How long a real instance stays open on average. It sizes the state for `waggle capacity` and "
+     "for limits on disks, and does not change the run (docs/reference/capacity.md).",
+     "as in the run", NULL, 0},
     {"workers", sim_read_mapping, 0, 0, 0, false, NULL,
      "Job worker settings; if several workloads are active, those of the first apply.", NULL,
      &worker_keys, 0},

@@ -110,7 +110,7 @@ def test_growth_that_speeds_up_gets_no_estimate(capacity, crashes, speeds_up):
 )
 def test_the_size_of_backups_agrees_with_a_run(capacity, waggle, continuous, every, period):
     backup = f"{{ store: simulated, continuous: {continuous}, every: {every}s, keep: 6m }}"
-    cluster = "brokers: 1, replicationFactor: 1, partitions: 2, disk: { size: 1GiB }"
+    cluster = "brokers: 1, replicationFactor: 1, partitions: 2, disk: { size: 4GiB }"
     cluster += f', version: "8.9", snapshotPeriod: {period}m, backup: {backup}'
     load = "workload: [{ process: one-task, rate: 1/s, until: 1150s, variables: 8KiB }]\n"
     backups = estimate(capacity, f"{HEAD}cluster: {{ {cluster} }}\n{load}")["backups"]

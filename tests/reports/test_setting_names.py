@@ -20,8 +20,8 @@ NAMES = {
     "camunda.data.export.distribution-interval=PT2S": "cluster.distributionInterval",
     "zeebe.broker.data.snapshotPeriod=2m": "cluster.snapshotPeriod",
     "ZEEBE_BROKER_CLUSTER_ELECTIONTIMEOUT=2s": "cluster.electionTimeout",
-    "pvcSize=1Gi": "cluster.disk.size",
-    "zeebe.pvcSize=1Gi": "cluster.disk.size",
+    "pvcSize=8Gi": "cluster.disk.size",
+    "zeebe.pvcSize=8Gi": "cluster.disk.size",
     "orchestration.partitionCount=2": "cluster.partitions",
     "clusterSize=4": "cluster.brokers",
     "zeebe.broker.exporters.web.args.bulk.size=7": "exporters.web.args.bulk.size",
@@ -66,19 +66,19 @@ def test_wrong_names_are_rejected(waggle):
 
 @pytest.mark.slow
 def test_capacity_has_a_row_for_each_estimate(waggle):
-    """Two instances a second write about 115 MiB an hour, so a day needs between 2 and 4 GiB."""
+    """Two instances a second write about 115 MiB an hour, so a day needs between 4 and 8 GiB."""
     Path("s.yaml").write_text(SCENARIO)
     capacity = "capacity", "s.yaml", "--outage", "24h"
-    vary = *capacity, "--vary", "zeebe.pvcSize=2Gi,4Gi"
+    vary = *capacity, "--vary", "zeebe.pvcSize=4Gi,8Gi"
     text = " ".join(waggle(*vary, "--reporter", "html=page.html").stdout.split())
-    assert "large enough for an outage of 24 h with 1 of 2 values, namely 4Gi" in text
-    assert " 2Gi too small " in text and "too small" in Path("page.html").read_text()
+    assert "large enough for an outage of 24 h with 1 of 2 values, namely 8Gi" in text
+    assert " 4Gi too small " in text and "too small" in Path("page.html").read_text()
     assert not list(Path().glob("*-exact.yaml"))
     rows = json.loads(waggle(*vary, "--format", "json").stdout)["rows"]
     assert [row["disks_suffice"] for row in rows] == [False, True]
-    alone = json.loads(waggle(*capacity, "--set", "pvcSize=4Gi", "--format", "json").stdout)
+    alone = json.loads(waggle(*capacity, "--set", "pvcSize=8Gi", "--format", "json").stdout)
     assert alone | {"exact_run": None} == rows[1]["estimate"] | {"exact_run": None}
-    assert "size: 4GiB" in Path("s-exact.yaml").read_text()
+    assert "size: 8GiB" in Path("s-exact.yaml").read_text()
     assert "use --set" in waggle(*vary, "--out", "exact.yaml", code=2).stderr
 
 

@@ -54,6 +54,7 @@ struct sim_cluster_options {
     uint64_t disk_bytes; /* capacity per broker */
     uint64_t min_free_processing, min_free_replication; /* watermarks */
     uint32_t free_share_processing, free_share_replication; /* per million; 0 = given as a size */
+    bool scales_free_space; /* their defaults shrink with the disk */
     struct wg_limit_options request_limit;
     struct wg_write_limit_options write_limit;
     uint32_t append_limited, append_limit; /* 0: as high as can be */
@@ -140,6 +141,7 @@ struct sim_workload_options {
     uint32_t fail_per_million; /* of jobs: fail with no retries, then incident, resolve, complete */
     wg_time retry_backoff;     /* 0 = as above; else they fail with one retry and this back-off */
     uint32_t variable_bytes;   /* size of an initial variable, 0 = none */
+    wg_time lifetime;          /* of an instance, for the model of growth; 0 = as simulated */
     uint32_t cancel_per_million; /* of instances: cancelled by a client */
     uint32_t migration_per_million, modification_per_million; /* of instances */
     uint32_t migrate_to;       /* as `process`; 0 = the scenario names none */

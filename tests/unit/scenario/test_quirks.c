@@ -99,7 +99,11 @@ static void watermarks_follow_the_disk_unless_given(void **state) {
     expect_watermarks("cluster: { preset: small }\n", 8 * MIB, 4 * MIB);
     expect_watermarks("cluster: { preset: small, disk: { size: 16MiB } }\n", 2 * MIB, MIB);
     expect_watermarks("cluster: { preset: zeebe }\n", 2048 * MIB, 1024 * MIB);
-    expect_watermarks("cluster: { preset: zeebe, disk: { size: 8GiB } }\n", 1024 * MIB, 512 * MIB);
+    expect_watermarks("cluster: { preset: zeebe, disk: { size: 8GiB } }\n", 2048 * MIB, 1024 * MIB);
+    expect_watermarks("writtenFor: 0.10.0\ncluster: { disk: { size: 8GiB } }\n", 1024 * MIB,
+                      512 * MIB);
+    expect_watermarks("cluster: { logSegmentSize: 1MiB, disk: { size: 1GiB } }\n", 128 * MIB,
+                      64 * MIB);
     expect_watermarks("cluster: { preset: small, disk: { freeSpace: { processing: 5MiB } } }\n",
                       5 * MIB, 4 * MIB);
     expect_watermarks(

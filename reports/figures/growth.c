@@ -105,7 +105,7 @@ struct wg_phrase wg_growth_phrase(const struct wg_growth *growth) {
         return wg_phrase("unknown (%s)", why_unknown(growth));
     }
     return wg_phrase("%s%s per day%s", at_least(growth), wg_size(growth->bytes_per_day).text,
-                     growth->is_lower_bound ? " (many instances outlasted the load)" : "");
+                     growth->is_lower_bound ? " (many instances never ended)" : "");
 }
 
 static struct wg_phrase steady_size(const struct wg_growth *growth) {

@@ -57,7 +57,7 @@ struct wg_expiry {
 struct wg_growth {
     char *exporter;
     enum wg_growth_state state; /* the rates, also the task's demand, are 0 unless MEASURED */
-    bool is_lower_bound;        /* of those rates: many instances outlasted the load */
+    bool is_lower_bound;        /* of those rates: many instances never ended */
     uint64_t instances_per_day; /* the load at which they were measured */
     uint64_t bytes_per_day, documents_per_day; /* that are added, before any retention */
     enum wg_steady retention;                  /* if the task keeps up */

@@ -89,6 +89,14 @@ json_t *wg_sinks_to_json(const struct wg_growth *sinks, uint32_t count) {
     return array;
 }
 
+static json_t *instances_to_json(const struct wg_instance_usage *own) {
+    return sim_must(json_pack(
+        "{s:I, s:I, s:I, s:I, s:I, s:I, s:I}", "started", (json_int_t)own->started, "endless",
+        (json_int_t)own->endless, "open_ms", (json_int_t)own->open_ms, "longest_ms",
+        (json_int_t)own->longest_ms, "bytes_each", (json_int_t)own->bytes_each, "empty_bytes",
+        (json_int_t)own->empty_bytes, "leftover_bytes", (json_int_t)own->leftover_bytes));
+}
+
 json_t *wg_usage_to_json(const struct wg_usage *usage) {
     json_t *brokers = sim_must(json_array()), *backlogs = sim_must(json_array());
     for (uint32_t i = 0; i < usage->broker_count; i++) {
@@ -97,13 +105,15 @@ json_t *wg_usage_to_json(const struct wg_usage *usage) {
     for (uint32_t i = 0; i < usage->backlog_count; i++) {
         json_array_append_new(backlogs, wg_backlog_to_json(&usage->backlogs[i]));
     }
-    return sim_must(json_pack("{s:I, s:I, s:o, s:o, s:o, s:o, s:b, s:o}", "disk_bytes",
+    return sim_must(json_pack("{s:I, s:I, s:o, s:o, s:o, s:o, s:b, s:o, s:o*}", "disk_bytes",
                               (json_int_t)usage->disk_bytes, "reserve_bytes",
                               (json_int_t)usage->reserve_bytes, "brokers", brokers, "full",
                               wg_full_time_to_json(&usage->full), "requests",
                               wg_request_usage_to_json(&usage->requests), "backlogs", backlogs,
                               "optimistic_costs", usage->optimistic_costs, "sinks",
-                              wg_sinks_to_json(usage->sinks, usage->sink_count)));
+                              wg_sinks_to_json(usage->sinks, usage->sink_count), "instances",
+                              usage->instances.started > 0 ? instances_to_json(&usage->instances)
+                                                           : NULL));
 }
 
 /* --- reading ---------------------------------------------------------------------------------- */
@@ -162,6 +172,16 @@ static struct wg_backlog backlog_of(const json_t *object) {
                                .export_rate = wg_count_field(object, "export_rate")};
 }
 
+static struct wg_instance_usage instances_of(const json_t *object) {
+    return (struct wg_instance_usage){.started = wg_count_field(object, "started"),
+                                      .endless = wg_count_field(object, "endless"),
+                                      .open_ms = wg_count_field(object, "open_ms"),
+                                      .longest_ms = wg_count_field(object, "longest_ms"),
+                                      .bytes_each = wg_count_field(object, "bytes_each"),
+                                      .empty_bytes = wg_count_field(object, "empty_bytes"),
+                                      .leftover_bytes = wg_count_field(object, "leftover_bytes")};
+}
+
 struct wg_usage *wg_usage_from_json(const json_t *object) {
     if (!json_is_object(object)) {
         return NULL;
@@ -176,6 +196,7 @@ struct wg_usage *wg_usage_from_json(const json_t *object) {
                                .full = full_time_of(object),
                                .requests = requests_of(json_object_get(object, "requests")),
                                .backlog_count = (uint32_t)json_array_size(backlogs)};
+    usage->instances = instances_of(json_object_get(object, "instances"));
     usage->brokers = sim_must_zeros((usage->broker_count + 1) * sizeof *usage->brokers);
     usage->backlogs = sim_must_zeros((usage->backlog_count + 1) * sizeof *usage->backlogs);
     for (uint32_t i = 0; i < usage->broker_count; i++) {

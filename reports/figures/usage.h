@@ -61,6 +61,18 @@ struct wg_backlog {
     uint64_t export_rate; /* records per second of the slowest partition; 0 = not measured */
 };
 
+/* What the process instances of a run kept in the state of one replica of each partition. Called
+ * instances count too, and times include jumps of the clocks. All-zero in older results. */
+struct wg_instance_usage {
+    uint64_t started;
+    uint64_t endless;        /* of these: open at the end, banned, or cancelled by Waggle */
+    uint64_t open_ms;        /* the sum of their lifetimes */
+    uint64_t longest_ms;     /* from the last start to the last end */
+    uint64_t bytes_each;     /* while it was open */
+    uint64_t empty_bytes;    /* without any open instance */
+    uint64_t leftover_bytes; /* of these, what the load has added, such as messages and versions */
+};
+
 struct wg_usage {
     uint64_t disk_bytes;    /* the capacity of each disk */
     uint64_t reserve_bytes; /* a disk with less free space is full */
@@ -73,6 +85,7 @@ struct wg_usage {
     uint32_t backlog_count;
     struct wg_growth *sinks; /* by exporter; none in older results */
     uint32_t sink_count;
+    struct wg_instance_usage instances;
 };
 
 /* "disk_full" */

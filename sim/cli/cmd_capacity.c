@@ -179,8 +179,7 @@ static int estimate(const struct arguments *arguments, wg_time asked,
     outage = outage >= WG_SECOND ? outage : DEFAULT_OUTAGE;
     outage = asked > 0 ? asked : outage;
     outage = outage < CLI_LONGEST_OUTAGE ? outage : CLI_LONGEST_OUTAGE;
-    wg_time horizon = capacity_load_end(answer->scenario) + outage;
-    int status = capacity_measure(answer->scenario, horizon, arguments->budget, &answer->rates);
+    int status = capacity_measure(answer->scenario, arguments->budget, &answer->rates);
     if (status == CLI_OK) {
         answer->forecast =
             capacity_forecast_of(answer->scenario, &answer->rates, (double)outage / 1e9);

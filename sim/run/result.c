@@ -22,12 +22,12 @@
 #include "sim/run/expectations.h"
 #include "sim/run/faults/active.h"
 #include "sim/run/faults/spans.h"
-#include "sim/run/log_growth.h"
 #include "sim/run/model_limits.h"
 #include "sim/run/operator/operator.h"
 #include "sim/run/repeats.h"
 #include "sim/run/scenario_end.h"
 #include "sim/run/slow_clocks.h"
+#include "sim/run/steady_state.h"
 #include "sim/run/story/backlogs.h"
 #include "sim/run/story/delays.h"
 #include "sim/run/story/incident_marks.h"
@@ -746,6 +746,7 @@ static void fill_measurements(struct sim_cluster *c, struct wg_run_result *r) {
     sim_usage_finish(c->usage, end->usage);
     r->usage = end->usage;
     end->usage = NULL;
+    sim_steady_state_fill(c, r);
     expire_merged_records(r);
     doubt_damaged_views(r);
     if (c->phase == SIM_PHASE_END) {
@@ -798,7 +799,7 @@ void sim_outcome_fill(struct sim_cluster *c, int status, const char *message,
     uint32_t judged = r->violation_count;
     if (c->until.reached[0] == '\0') {
         sim_expectations_check(c, r);
-        sim_log_growth_check(c->scenario, r);
+        sim_steady_state_check(c, r);
     } else {
         r->stopped = copy_text(c->until.reached); /* expectations are about whole runs */
     }

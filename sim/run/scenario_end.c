@@ -75,6 +75,7 @@ void sim_end_scenario(struct sim_cluster *c) {
     struct sim_scenario_end *end = sim_must_zeros(sizeof *end);
     end->at = c->now;
     end->committed = sim_judges_committed(c->judges, 0);
+    end->created = sim_workload_counters(c->workload).instances_created;
     end->deliveries = deliveries_of(c);
     take_metrics(c, end);
     count_instances(c, end);

@@ -13,6 +13,7 @@ struct sim_deliveries {
 struct sim_scenario_end {
     wg_time at;
     uint64_t committed;
+    uint64_t created; /* instances, by clients */
     struct sim_deliveries *deliveries; /* by exporter, then by partition */
     bool has_instances;                /* of general processes */
     struct sim_instance_counts instances;

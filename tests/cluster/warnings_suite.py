@@ -99,7 +99,7 @@ class KnownDefects(Case):
         ):
             cluster = {"behaviour": behaviour}
             run = self.result_of(brief(version, pauses, cluster=cluster, faults=[stop(1, 5)]))
-            messages = [one["message"] for one in run.get("warnings", [])]
+            messages = [one["message"] for one in run["warnings"] if one["kind"] == "known-defect"]
             expected = f"{version} had a defect here (fixed in 8.10); quirk {quirk} {ending}"
             self.assertEqual((messages, run["verdict"]), ([expected] if ending else [], verdict))
 

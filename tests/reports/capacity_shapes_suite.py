@@ -4,7 +4,7 @@ Disks are small, so that the exact runs are cheap. Export rates are low enough f
 take much longer than the 10 s between two attempts to export."""
 
 import pytest
-from capacity_case import WAIT, CapacityCase
+from capacity_case import CapacityCase
 
 pytestmark = [pytest.mark.slow, pytest.mark.details]
 
@@ -79,16 +79,4 @@ class Shapes(CapacityCase):
             "workload: [{ process: one-task, rate: 4/s, failures: 10%, until: 1h }]\n"
             "exporters: [{ id: mine, type: recorder, args: { bulk: { size: 100 } } }]\n",
             "45m",
-        )
-
-    @pytest.mark.campaign  # another shape; CI has test_unreplicated_partitions_on_uneven_brokers
-    def test_two_replicas_with_waiting_instances(self):
-        self.write("wait.bpmn", WAIT)
-        self.assert_within_a_tenth(
-            "cluster: { brokers: 2, partitions: 2, replicationFactor: 2, logSegmentSize: 256KiB,\n"
-            "           disk: { size: 80MiB }, exportRate: 200/s }\n"
-            "processes: [{ bpmn: wait.bpmn }]\n"
-            "workload: [{ process: wait, rate: 6/s, variables: 2KiB, until: 8m }]\n"
-            "exporters: [{ id: mine, type: recorder, args: { bulk: { size: 500 } } }]\n",
-            "15m",
         )

@@ -93,12 +93,16 @@ class Growth(Case):
         self.assertEqual(purged["log"]["state"], "interrupted")
 
     @pytest.mark.details
-    def test_instances_that_outlast_the_load_give_a_lower_bound(self):
+    def test_only_instances_that_never_end_give_a_lower_bound(self):
         apps = {"apps": ("camunda", {"history": {"retention": {"enabled": True}}})}
+        quick = self.simulate(apps)["apps"]
         slow = LOAD | {"workers": {"slow": "100%", "slowBy": "10s"}}
         sink = self.simulate(apps, workload=[slow])["apps"]
+        self.assertFalse(sink["lower_bound"])
+        self.assertAlmostEqual(sink["bytes_per_day"] / quick["bytes_per_day"], 1, delta=0.2)
+        sink = self.simulate(apps, workload=[LOAD | {"workers": {"until": "3s"}}])["apps"]
         self.assertEqual((sink["lower_bound"], sink["task"]["keeps_up"]), (True, None))
-        self.assertRegex(self.output, "apps at least .* outlasted the load.* steady size at least")
+        self.assertRegex(self.output, "apps at least .* never ended.* steady size at least")
         self.assertIn("may not keep up: at least", self.waggle("report", "out", "--out", "-"))
 
     @pytest.mark.slow

@@ -82,6 +82,7 @@ LAYERS = {
     "sim/run/cluster": None,
     "sim/run/faults": None,
     "sim/run/operator": None,
+    "sim/run/growth": None,
     "sim/run/story": None,
     "sim/run": None,
     "sim/zeebe/spring": None,

@@ -4,6 +4,9 @@
 
 #include "sim/run/cluster/actor.h"
 
+/* Camunda measured 160 to 274 instances of one task a second, with three partitions. */
+#define PUBLISHED_RATE (274.0 / 3)
+
 /* Partitions that one broker leads share its exporter threads. A measured rate already includes
  * that, so each record gets only its share of the time. */
 static wg_time cost_of_rate(const struct sim_cluster_options *cluster) {
@@ -31,4 +34,15 @@ uint64_t sim_costs_export_limit(const struct sim_cluster_options *cluster) {
     uint64_t cost = options.costs.export_record > 0 ? (uint64_t)options.costs.export_record : 1;
     uint64_t rate = (uint64_t)WG_SECOND / cost;
     return led > SIM_THREADS ? rate * SIM_THREADS / led : rate;
+}
+
+bool sim_exceeds_published_rate(const struct sim_cluster_options *cluster, double instances) {
+    return instances > PUBLISHED_RATE * cluster->partitions;
+}
+
+struct wg_phrase sim_published_rate_phrase(const struct sim_cluster_options *cluster) {
+    return wg_phrase("the load is above published measurements, by which real brokers take at most "
+                     "%.0f instances/s with %s",
+                     PUBLISHED_RATE * cluster->partitions,
+                     wg_counted(cluster->partitions, "partition").text);
 }

@@ -20,6 +20,8 @@ void sim_operator_free(const struct sim_cluster *c);
 void sim_operator_start(struct sim_cluster *c);
 /* Chaos ends: there are no more steps, and pauses are resumed. */
 void sim_operator_resume(struct sim_cluster *c);
+/* Whether that has ended a pause of exporting which the scenario's steps had left in place. */
+bool sim_operator_left_exporting_paused(const struct sim_cluster *c);
 /* Whether a restore or a purge has stopped the whole cluster. */
 bool sim_operator_needs_all_brokers(const struct sim_cluster *c);
 /* The first partition whose replica on that running broker has failed; 0 = none. */

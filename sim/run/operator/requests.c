@@ -27,6 +27,7 @@ struct wish {
 
 struct sim_requests {
     uint64_t last_request;
+    bool has_ended_pause; /* healing has resumed exporting, which no step did */
     struct wish *wishes;       /* [(broker * partitions + partition - 1) * TOPIC_COUNT + topic] */
 };
 
@@ -179,12 +180,25 @@ void sim_operator_repeat_requests(struct sim_cluster *c) {
     }
 }
 
+/* A restore also ends a pause. */
+static bool may_be_paused(const struct sim_broker *broker, wg_partition_id p) {
+    struct wg_partition_status status;
+    return sim_broker_replicates(broker, p) &&
+           (broker->node == NULL || wg_node_partition_status(broker->node, p, &status) != WG_OK ||
+            status.exporting != WG_EXPORTING);
+}
+
+bool sim_operator_left_exporting_paused(const struct sim_cluster *c) {
+    return c->operator->requests->has_ended_pause;
+}
+
 void sim_requests_heal(struct sim_cluster *c) {
     for (wg_node_id node = 0; node < c->broker_count; node++) {
         for (wg_partition_id p = 1; p <= c->partition_count; p++) {
             const struct wish *exporting = wish_of(c, node, p, WG_ADMIN_RESUME_EXPORTING);
             const struct wish *processing = wish_of(c, node, p, WG_ADMIN_RESUME_PROCESSING);
             if (exporting->asked && exporting->kind != WG_ADMIN_RESUME_EXPORTING) {
+                c->operator->requests->has_ended_pause |= may_be_paused(c->brokers[node], p);
                 sim_operator_request(c, node, p, WG_ADMIN_RESUME_EXPORTING);
             }
             if (processing->asked && processing->kind != WG_ADMIN_RESUME_PROCESSING) {

@@ -1,4 +1,5 @@
-/* The window starts one second into the load, which leaves out deployments, and ends with it. */
+/* The window starts one second into the load, which leaves out deployments, and ends with it. If
+ * many instances outlast the load, it also takes in the records of the rest of their lives. */
 #include "sim/run/story/sink_growth.h"
 
 #include "sim/judges/gauges.h"
@@ -12,7 +13,7 @@
 
 enum { FEW_INSTANCES = 3, NOTABLE_PERCENT = 10 };
 
-enum stage { BEFORE_LOAD, UNDER_LOAD, AFTER_LOAD, CLOSED };
+enum stage { BEFORE_LOAD, UNDER_LOAD, DRAINING, AFTER_LOAD, CLOSED };
 
 /* One end of the window. */
 struct boundary {
@@ -93,13 +94,18 @@ static void enter(struct sim_sink_growth *growth, enum stage stage) {
     }
 }
 
-static void set_boundary(const struct sim_cluster *c, struct boundary *boundary) {
-    boundary->at = c->now;
-    boundary->instances = sim_workload_counters(c->workload).instances_created;
+static void set_positions(const struct sim_cluster *c, struct boundary *boundary) {
+    boundary->open = 0;
     for (wg_partition_id p = 1; p <= c->partition_count; p++) {
         boundary->committed[p - 1] = sim_judges_last_position(c->judges, p);
         boundary->open += sim_gauge_open_instances(c->judges, p);
     }
+}
+
+static void set_boundary(const struct sim_cluster *c, struct boundary *boundary) {
+    boundary->at = c->now;
+    boundary->instances = sim_workload_counters(c->workload).instances_created;
+    set_positions(c, boundary);
 }
 
 /* Under a steady load, older instances make up for the records that new ones write after the
@@ -134,6 +140,10 @@ static void note_disabled_exporters(struct sim_sink_growth *growth) {
 static void end_load(struct sim_sink_growth *growth) {
     bool is_short = is_too_short(growth);
     set_boundary(growth->c, &growth->end);
+    if (!is_short && instances_accumulate(growth)) {
+        growth->stage = DRAINING;
+        return;
+    }
     enter(growth, is_short ? CLOSED : AFTER_LOAD);
     for (uint32_t e = 0; is_short && e < growth->c->scenario->exporter_count; e++) {
         growth->states[e] = WG_GROWTH_NO_LOAD;
@@ -183,7 +193,14 @@ static bool ignores_sink_setting(const struct sim_scenario *scenario) {
     return found;
 }
 
-void sim_sink_growth_note_tasks(struct sim_sink_growth *growth) {
+void sim_sink_growth_end_scenario(struct sim_sink_growth *growth) {
+    if (growth->stage == DRAINING) {
+        struct sim_instance_counts general;
+        (void)sim_workload_instances(growth->c->workload, &general);
+        set_positions(growth->c, &growth->end);
+        growth->end.open += general.waiting; /* which would never have ended */
+        enter(growth, AFTER_LOAD);
+    }
     for (uint32_t e = 0; e < growth->c->scenario->exporter_count; e++) {
         struct wg_growth so_far = {0};
         sim_meter_read(growth->meters[e], 0, &so_far);

@@ -16,7 +16,7 @@ void sim_sink_growth_tick(struct sim_sink_growth *growth);
 /* A restore or purge is about to make positions recur. */
 void sim_sink_growth_restored(struct sim_sink_growth *growth);
 /* At the end of the scenario: keeps the backlogs and delays of the background tasks. */
-void sim_sink_growth_note_tasks(struct sim_sink_growth *growth);
+void sim_sink_growth_end_scenario(struct sim_sink_growth *growth);
 void sim_sink_growth_fill(struct sim_sink_growth *growth, struct wg_usage *usage);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include "sim/run/cluster/cluster.h"
 #include "sim/run/story/backlogs.h"
+#include "sim/run/story/footprint.h"
 #include "sim/run/story/sink_growth.h"
 #include "sim/run/story/timeline.h"
 
@@ -33,6 +34,7 @@ struct sim_usage {
     uint64_t just_rejected;
     struct sim_backlogs *backlogs;
     struct sim_sink_growth *growth;
+    struct sim_footprint *footprint;
 };
 
 struct sim_usage *sim_usage_new(const struct sim_cluster *c) {
@@ -42,6 +44,7 @@ struct sim_usage *sim_usage_new(const struct sim_cluster *c) {
     usage->reserve = sim_disk_reserve(&c->scenario->cluster);
     usage->backlogs = sim_backlogs_new(c);
     usage->growth = sim_sink_growth_new(c);
+    usage->footprint = sim_footprint_new(c);
     return usage;
 }
 
@@ -50,6 +53,7 @@ void sim_usage_attach(struct sim_usage *usage) { sim_sink_growth_attach(usage->g
 void sim_usage_free(struct sim_usage *usage) {
     sim_backlogs_free(usage->backlogs);
     sim_sink_growth_free(usage->growth);
+    sim_footprint_free(usage->footprint);
     free(usage->brokers);
     free(usage);
 }
@@ -188,8 +192,13 @@ uint64_t sim_usage_just_rejected(const struct sim_usage *usage) {
 /* --- all together ----------------------------------------------------------------------------- */
 
 void sim_usage_tick(struct sim_usage *usage) {
+    uint64_t state_bytes = 0;
     for (wg_node_id node = 0; node < usage->c->broker_count; node++) {
         measure_broker(usage, node);
+        state_bytes += usage->brokers[node].usage.state.final;
+    }
+    if (usage->c->phase != SIM_PHASE_WARMUP && usage->c->scenario_end == NULL) {
+        sim_footprint_tick(usage->footprint, state_bytes);
     }
     if (usage->c->timeline != NULL) {
         follow_rejections(usage, false);
@@ -200,6 +209,10 @@ void sim_usage_tick(struct sim_usage *usage) {
 
 const struct sim_backlogs *sim_usage_backlogs(const struct sim_usage *usage) {
     return usage->backlogs;
+}
+
+const struct sim_footprint *sim_usage_footprint(const struct sim_usage *usage) {
+    return usage->footprint;
 }
 
 uint64_t sim_usage_records_late(const struct sim_usage *usage) {
@@ -235,8 +248,9 @@ struct wg_usage *sim_usage_take(struct sim_usage *usage) {
     }
     result->full = since_start(usage->full, c->t0);
     result->requests = requests_of(c);
+    result->instances = sim_footprint_instances(usage->footprint);
     sim_backlogs_fill(usage->backlogs, result);
-    sim_sink_growth_note_tasks(usage->growth);
+    sim_sink_growth_end_scenario(usage->growth);
     return result;
 }
 

@@ -8,6 +8,7 @@
 
 struct sim_cluster;
 struct sim_backlogs;
+struct sim_footprint;
 struct sim_usage;
 
 struct sim_usage *sim_usage_new(const struct sim_cluster *c);
@@ -26,6 +27,7 @@ uint64_t sim_usage_just_rejected(const struct sim_usage *usage);
 /* As sim_backlogs_records_late. */
 uint64_t sim_usage_records_late(const struct sim_usage *usage);
 const struct sim_backlogs *sim_usage_backlogs(const struct sim_usage *usage);
+const struct sim_footprint *sim_usage_footprint(const struct sim_usage *usage);
 /* Once, at the end of the scenario. The caller owns the result. */
 struct wg_usage *sim_usage_take(struct sim_usage *usage);
 /* At the end of the run: adds the final sizes, and the growth of sinks. */

@@ -2,7 +2,7 @@
  * happens if work stays open and keeps writing records. A load that lasts twice as long then writes
  * more for each instance. So does a short load whose instances wait before they do their work, so
  * a longer pair of samples must confirm it. */
-#include "sim/sweep/capacity/numbers.h"
+#include "sim/run/growth/numbers.h"
 #include "sim/sweep/capacity/probe.h"
 
 #define SHORTEST 300.0
@@ -61,7 +61,7 @@ static const char *cause_in(struct capacity_bench *bench, double seconds, double
 void capacity_measure_acceleration(struct capacity_bench *bench,
                                    const struct capacity_probe *first) {
     struct capacity_rates *rates = bench->rates;
-    bool may_stay_open = rates->snapshot_growth > 0 || rates->keeps_waiting ||
+    bool may_stay_open = rates->state.growth > 0 || rates->state.settles_after > LONGEST ||
                          capacity_counter(first, "client.jobsLost") > 0;
     if (!may_stay_open || first->rate == 0) {
         return;

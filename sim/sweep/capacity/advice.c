@@ -51,6 +51,40 @@ static struct wg_phrase when_full(const struct capacity_forecast *f) {
     return wg_phrase("are full after %s to %s", earliest.text, capacity_time(f->full_latest).text);
 }
 
+/* ", because ..." if the cause is more than the usual log, or else nothing. */
+static struct wg_phrase cause_of_growth(const struct capacity_answer *answer) {
+    const struct capacity_state *state = &answer->rates.state;
+    const struct capacity_forecast *f = &answer->forecast;
+    if (answer->rates.stays_paused ||
+        (state->growth > 0 && !f->is_overloaded && f->held[CAPACITY_BACKUPS] != CAPACITY_NEVER)) {
+        return wg_phrase(", because %s", capacity_unbounded_cause(answer).text);
+    }
+    return f->steady > 0 && state->steady > f->steady / 4
+               ? wg_phrase(", because %s instances stay open", capacity_count(state->open).text)
+               : (struct wg_phrase){""};
+}
+
+/* If everything levels off below the size of the disks. */
+static struct capacity_verdict verdict_on_room(const struct capacity_answer *answer,
+                                               const char *purpose) {
+    const struct sim_cluster_options *cluster = &answer->scenario->cluster;
+    const char *doubt = doubt_of(answer);
+    if (capacity_note_against_disks(answer) != 0) {
+        return unknown(DOUBT_IGNORED_SETTING,
+                       wg_phrase("It is unknown whether the disks suffice for %s, because the "
+                                 "estimate ignores a setting", purpose));
+    }
+    if (doubt != NULL) {
+        return unknown(answer->rates.problem.text[0] != '\0' ? DOUBT_UNMEASURED_RATES
+                                                             : DOUBT_INEXACT_ESTIMATE,
+                       wg_phrase("It is unknown whether the %s disks suffice for %s, because %s",
+                                 wg_size(cluster->disk_bytes).text, purpose, doubt));
+    }
+    return (struct capacity_verdict){
+        .text = wg_phrase("The %s disks are large enough for %s",
+                          wg_size(cluster->disk_bytes).text, purpose)};
+}
+
 static struct capacity_verdict verdict_on_brokers(const struct capacity_answer *answer) {
     const struct capacity_forecast *f = &answer->forecast;
     const struct sim_cluster_options *cluster = &answer->scenario->cluster;
@@ -75,7 +109,8 @@ static struct capacity_verdict verdict_on_brokers(const struct capacity_answer *
     const char *purpose = f->outage > 0 ? outage.text : "normal operation";
     if (capacity_note_against_size(answer) != 0) {
         return f->steady == CAPACITY_NEVER
-                   ? bad(wg_phrase("The log grows without limit, even without an outage"))
+                   ? bad(wg_phrase("The %s grows without limit, even without an outage",
+                                   answer->rates.state.growth > 0 ? "state" : "log"))
                    : unknown(DOUBT_UNKNOWN_DISK_SIZE,
                              wg_phrase("It is unknown whether the disks suffice for %s, because "
                                        "their size is unknown", purpose));
@@ -86,7 +121,8 @@ static struct capacity_verdict verdict_on_brokers(const struct capacity_answer *
                              wg_size(sim_disk_reserve(cluster)).text));
     }
     if (f->full_without_outage >= 0) {
-        return bad(wg_phrase("%s %s, without any outage", disks.text, when_full(f).text));
+        return bad(wg_phrase("%s %s, without any outage%s", disks.text, when_full(f).text,
+                             cause_of_growth(answer).text));
     }
     if (f->steady_at_most > room) {
         return bad(wg_phrase("%s can fill up even without an outage", disks.text));
@@ -98,20 +134,11 @@ static struct capacity_verdict verdict_on_brokers(const struct capacity_answer *
     if (f->peak > room) {
         return bad(wg_phrase("%s can fill up just after %s", disks.text, outage.text));
     }
-    const char *doubt = doubt_of(answer);
-    if (capacity_note_against_disks(answer) != 0) {
-        return unknown(DOUBT_IGNORED_SETTING,
-                       wg_phrase("It is unknown whether the disks suffice for %s, because the "
-                                 "estimate ignores a setting", purpose));
+    if (f->full_in_years > 0) {
+        return bad(wg_phrase("%s are full after %s%s", disks.text,
+                             capacity_time(f->full_in_years).text, cause_of_growth(answer).text));
     }
-    if (doubt != NULL) {
-        return unknown(answer->rates.problem.text[0] != '\0' ? DOUBT_UNMEASURED_RATES
-                                                             : DOUBT_INEXACT_ESTIMATE,
-                       wg_phrase("It is unknown whether the %s disks suffice for %s, because %s",
-                                 wg_size(cluster->disk_bytes).text, purpose, doubt));
-    }
-    return (struct capacity_verdict){
-        .text = wg_phrase("%s are large enough for %s", disks.text, purpose)};
+    return verdict_on_room(answer, purpose);
 }
 
 /* A full search engine starts an outage that does not end. */

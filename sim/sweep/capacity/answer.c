@@ -49,6 +49,7 @@ static void print_rates(const struct capacity_answer *answer, FILE *out) {
               wg_phrase("%s instances/s; %s records/s per partition",
                         capacity_count(rates->instances).text, capacity_count(rates->records).text),
               out);
+    print_row("open instances", capacity_instances_phrase(answer), out);
     print_row("log growth",
               wg_phrase("%s an hour per broker%s, for %s",
                         capacity_size(3600 * rates->log_bytes * rates->replicas).text,
@@ -81,6 +82,14 @@ static void print_exporters(const struct capacity_answer *answer, FILE *out) {
     uint32_t count = answer->scenario->exporter_count;
     for (uint32_t e = 0; e < count; e++) {
         print_row(e == 0 ? "delivered again" : "", duplicates_phrase(answer, e), out);
+    }
+    for (uint32_t e = 0; e < count; e++) {
+        double records = capacity_duplicates_of(answer->scenario, &answer->rates, e).full_restart;
+        if (records >= 0) {
+            print_row("", wg_phrase("%s: up to %s records if all brokers restart",
+                                    answer->scenario->exporters[e].id,
+                                    capacity_count(records).text), out);
+        }
     }
     for (uint32_t e = 0; e < count; e++) {
         const char *copies = capacity_copies_phrase(answer->rates.exporters[e].copies);

@@ -76,6 +76,10 @@ uint32_t capacity_figures_of(const struct capacity_answer *answer,
                              struct capacity_figure figures[static CAPACITY_FIGURES]);
 struct wg_phrase capacity_steady_sink_phrase(const struct capacity_answer *answer,
                                              const struct wg_growth *sink);
+/* Why no disk is large enough, if that is so. */
+struct wg_phrase capacity_unbounded_cause(const struct capacity_answer *answer);
+/* How many instances are open and for how long, or what is assumed about that. */
+struct wg_phrase capacity_instances_phrase(const struct capacity_answer *answer);
 /* How many records are stored twice, in words. */
 const char *capacity_copies_phrase(enum capacity_copies copies);
 /* "if a broker that leads 2 partitions fails" */

@@ -23,8 +23,19 @@ static json_t *rates_json(const struct capacity_rates *rates) {
                      rates->instances, "records_per_second", rates->records, "export_rate",
                      whole(rates->exported > 0 ? rates->exported : CAPACITY_UNKNOWN),
                      "log_bytes_per_hour", whole(3600 * rates->log_bytes * rates->replicas),
-                     "snapshot_bytes_per_hour", whole(3600 * rates->snapshot_growth), "replicas",
+                     "snapshot_bytes_per_hour", whole(3600 * rates->state.growth), "replicas",
                      (int)rates->replicas, "rejected_share", rates->rejected);
+}
+
+static json_t *instances_json(const struct capacity_rates *rates) {
+    const struct capacity_state *state = &rates->state;
+    if (!rates->known) {
+        return json_null();
+    }
+    return json_pack("{s:o, s:o, s:o, s:b, s:f, s:o}", "count", whole(state->open), "lifetime_ns",
+                     nanoseconds(state->lifetime), "bytes_each", whole(state->bytes_each), "stated",
+                     state->is_stated, "endless_share", state->endless_share,
+                     "unsimulated_bytes", whole(state->unsimulated));
 }
 
 static json_t *full_range_json(const struct capacity_forecast *f) {
@@ -84,11 +95,11 @@ static json_t *duplicates_json(const struct capacity_answer *answer) {
                                    ? json_null()
                                    : json_boolean(copies == CAPACITY_STORES_TWICE);
         json_array_append_new(
-            list, json_pack("{s:o, s:o, s:o, s:o, s:o}", "exporter",
+            list, json_pack("{s:o, s:o, s:o, s:o, s:o, s:o}", "exporter",
                             wg_json_text(answer->scenario->exporters[e].id), "min",
                             whole(range.most < 0 ? range.most : 0), "typical",
-                            whole(range.typical), "max", whole(range.most), "stores_twice",
-                            stores_twice));
+                            whole(range.typical), "max", whole(range.most), "full_restart_max",
+                            whole(range.full_restart), "stores_twice", stores_twice));
     }
     return list;
 }
@@ -202,13 +213,15 @@ json_t *capacity_json(const struct capacity_answer *answer) {
                   {"extrapolated_from", json_pack("{s:i, s:o}", "runs", (int)answer->rates.runs,
                                                   "load_ns", nanoseconds(answer->rates.load_time))},
                   {"measured", rates_json(&answer->rates)},
+                  {"open_instances", instances_json(&answer->rates)},
                   {"disk_bytes", json_integer((json_int_t)answer->scenario->cluster.disk_bytes)},
                   {"steady_bytes", has_steady ? whole(f->steady) : json_null()},
                   {"steady_max_bytes", has_steady ? whole(f->steady_at_most) : json_null()},
                   {"snapshot_bytes", whole(f->snapshots)},
                   {"longest_outage_ns", nanoseconds(f->longest_outage)},
                   {"safe_outage_ns", nanoseconds(f->safe_outage)},
-                  {"full_without_outage_ns", nanoseconds(f->full_without_outage)},
+                  {"full_without_outage_ns",
+                   nanoseconds(f->full_in_years > 0 ? f->full_in_years : f->full_without_outage)},
                   {"full_without_outage_range", full_range_json(f)},
                   {"outage", outage_json(answer, f)},
                   {"peak_bytes", whole(f->peak)},

@@ -1,5 +1,5 @@
 /* How long exporters need for the backlog of an outage, also one that has filled the disks. */
-#include "sim/sweep/capacity/model.h"
+#include "sim/sweep/capacity/forecast.h"
 
 #include "sim/base/memory.h"
 #include "sim/base/quorum.h"

@@ -2,20 +2,14 @@
 #include "sim/sweep/capacity/forecast.h"
 
 #include "sim/run/cluster/costs.h"
-#include "sim/sweep/capacity/variant.h"
 
 #define MIB 1048576.0
 #define DAY 86400.0
 #define LONGEST_RUN (30 * DAY) /* that a scenario can describe */
-#define LONGEST_OUTAGE (36500 * DAY)
+#define LONGEST_OUTAGE CAPACITY_HORIZON
 #define AFTER_SNAPSHOT 5.0 /* at which the outage of the exact run ends */
 #define MOST_CYCLES 12.0
 #define PREDICTABLE_SEGMENTS 7.0 /* after more, it is unknown when a segment ends */
-
-/* A replica deletes its old snapshot only after it has written the new one. */
-static double snapshots_peak(const struct capacity_model *m, double time) {
-    return capacity_snapshots_at(m, time) * (1 + 1.0 / m->rates->replicas);
-}
 
 static struct capacity_model with_outage(const struct capacity_model *m, double at, double outage) {
     struct capacity_model copy = *m;
@@ -90,10 +84,10 @@ double capacity_disk_for(const struct sim_cluster_options *cluster, uint32_t rep
     double reserve =
         most(kept_free(cluster->min_free_processing, cluster->free_share_processing, peak),
              kept_free(cluster->min_free_replication, cluster->free_share_replication, peak));
-    if (cluster->min_free_processing == cluster->disk_bytes / 8) {
+    if (cluster->scales_free_space && cluster->min_free_processing == cluster->disk_bytes / 8) {
         reserve = most(reserve, least(2048 * MIB, peak / 7));
     }
-    if (cluster->min_free_replication == cluster->disk_bytes / 16) {
+    if (cluster->scales_free_space && cluster->min_free_replication == cluster->disk_bytes / 16) {
         reserve = most(reserve, least(1024 * MIB, peak / 15));
     }
     return round_up(most(peak + most(reserve, segment), 4 * segment * replicas) / MIB) * MIB;
@@ -101,7 +95,7 @@ double capacity_disk_for(const struct sim_cluster_options *cluster, uint32_t rep
 
 static double peak_at_most(const struct capacity_model *m, double at, double outage) {
     double end = outage > 0 ? at + outage + aftermath_of(m, outage) : at;
-    return capacity_logs_at_most(m, outage) + snapshots_peak(m, end);
+    return capacity_logs_at_most(m, outage) + capacity_snapshots_peak(m, end);
 }
 
 static double safe_outage(const struct capacity_model *m, const struct capacity_forecast *f) {
@@ -144,10 +138,11 @@ static double steady_logs(const struct capacity_model *m, double warm_up, double
 static void forecast_steady(const struct capacity_model *m, struct capacity_forecast *f) {
     double warm_up = warm_up_time(m);
     f->outage_at = worst_outage_start(m, most(warm_up, f->sized_at), f->outage);
-    f->steady = steady_logs(m, warm_up, f->outage_at) + snapshots_peak(m, f->sized_at);
+    f->steady = steady_logs(m, warm_up, f->outage_at) + capacity_snapshots_peak(m, f->sized_at);
     f->steady_at_most = most(f->steady, peak_at_most(m, f->sized_at, 0));
-    double full = capacity_first_full(m, 0, f->outage_at);
-    if (f->steady > m->room && full < f->outage_at) {
+    double until = f->outage_at + (f->sized_at > m->period ? 2 * m->period : 0);
+    double full = capacity_first_full(m, 0, until);
+    if (f->steady > m->room && full < until) {
         f->full_without_outage = full;
     }
 }
@@ -161,7 +156,8 @@ static void forecast_outage(const struct capacity_model *m, struct capacity_fore
         double end = hit.outage_end + aftermath_of(m, f->outage);
         logs = capacity_logs_between(&hit, hit.outage_end, end, CAPACITY_EVEN_LOAD);
     }
-    f->exact_peak = most(f->steady, logs + snapshots_peak(m, hit.outage_end + m->period));
+    double snapshots = capacity_snapshots_peak(m, hit.outage_end + m->period);
+    f->exact_peak = most(f->steady, logs + snapshots);
     f->peak = most(f->exact_peak, peak_at_most(m, f->outage_at, f->outage));
     f->disk_needed = capacity_disk_for(m->cluster, m->rates->replicas, f->peak);
     f->longest_outage =
@@ -194,7 +190,8 @@ static void forecast_holders(const struct capacity_model *m, struct capacity_for
     double blocked = round_up(capacity_upload_time(m, 0) / m->period); /* snapshots, by a backup */
     f->held[CAPACITY_SNAPSHOTS] = (1 + blocked) * m->period;
     f->held[CAPACITY_EXPORTERS] =
-        f->is_overloaded ? CAPACITY_NEVER : round_up(m->lag + m->wait + m->distribution);
+        f->is_overloaded || m->rates->stays_paused ? CAPACITY_NEVER
+                                                   : round_up(m->lag + m->wait + m->distribution);
     if (m->continuous) {
         double gap = capacity_backup_gap(m);
         f->held[CAPACITY_BACKUPS] = gap > 0 ? gap + capacity_upload_time(m, 0) : CAPACITY_NEVER;
@@ -210,7 +207,10 @@ static void forecast(const struct capacity_model *m, struct capacity_forecast *f
     f->is_overloaded = m->speed <= 1;
     f->is_unguarded = m->cluster->min_free_processing < m->cluster->segment_bytes;
     forecast_holders(m, f);
-    if ((f->is_overloaded && !throttles) || f->held[CAPACITY_BACKUPS] == CAPACITY_NEVER) {
+    double state_fills = m->rates->state.growth > 0 ? capacity_first_full(m, 0, LONGEST_OUTAGE) : 0;
+    f->full_in_years = state_fills >= CAPACITY_YEAR ? state_fills : 0;
+    if ((f->is_overloaded && !throttles) || capacity_log_is_unbounded(m) ||
+        (m->rates->state.growth > 0 && f->full_in_years == 0)) {
         forecast_unbounded(m, f);
         return;
     }
@@ -241,8 +241,7 @@ struct capacity_forecast capacity_forecast_of(const struct sim_scenario *scenari
         .peak = unknown, .exact_peak = unknown, .disk_needed = unknown, .outage_at = 2 * aftermath};
     if (capacity_is_linear(rates)) {
         struct capacity_model m = capacity_model_of(scenario, rates);
-        f.sized_at = most(rates->snapshot_growth > 0 ? in_seconds(capacity_load_end(scenario)) : 0,
-                          rates->keeps_waiting ? 0 : rates->lifetime);
+        f.sized_at = capacity_sized_at(&m);
         forecast(&m, &f);
         if (f.full_without_outage > 0 && !f.rejects_from_start) {
             capacity_forecast_full_range(&m, &f);
@@ -258,6 +257,11 @@ struct capacity_forecast capacity_forecast_of(const struct sim_scenario *scenari
     return f;
 }
 
+/* The records of that time. Arrivals are random, so it allows for three standard deviations. */
+static double at_most(const struct capacity_rates *rates, double time, double records) {
+    return round_down(time * records * (1 + 3 / square_root(most(1, time * rates->instances))));
+}
+
 /* A follower that takes over starts at the position that was distributed last. With fewer than
  * three replicas, all the broker's partitions lose their leaders, and resume from a snapshot.
  * Either position was itself behind the records that the exporter had received. */
@@ -268,15 +272,18 @@ struct capacity_duplicates capacity_duplicates_of(const struct sim_scenario *sce
     const struct capacity_exporter_rates *own = &rates->exporters[exporter];
     bool needs_restart = cluster->replication_factor < 3;
     if (!rates->known || (rates->exported > 0 && rates->exported <= rates->records)) {
-        return (struct capacity_duplicates){CAPACITY_UNKNOWN, CAPACITY_UNKNOWN, needs_restart};
+        return (struct capacity_duplicates){CAPACITY_UNKNOWN, CAPACITY_UNKNOWN, CAPACITY_UNKNOWN,
+                                            needs_restart};
     }
     double age =
         in_seconds(needs_restart ? cluster->snapshot_period : cluster->distribution_interval);
     double records = own->records * (needs_restart ? rates->replicas : sim_partitions_led(cluster));
     double longest = age + own->lag + own->wait;
     double typical = longest - (age + own->lag + own->poll) / 2;
-    /* Arrivals are random: allow for three standard deviations. */
-    double margin = 1 + 3 / square_root(most(1, longest * rates->instances));
-    return (struct capacity_duplicates){round_down(typical * records),
-                                        round_down(longest * records * margin), needs_restart};
+    /* After a full restart, the leader may be a follower whose snapshot has an old position. */
+    wg_time distribution = cluster->replication_factor > 1 ? cluster->distribution_interval : 0;
+    double oldest = in_seconds(cluster->snapshot_period + distribution) + own->lag + own->wait;
+    return (struct capacity_duplicates){
+        round_down(typical * records), at_most(rates, longest, records),
+        at_most(rates, oldest, own->records * cluster->partitions), needs_restart};
 }

@@ -3,7 +3,8 @@
 #ifndef SIM_CAPACITY_FORECAST_H
 #define SIM_CAPACITY_FORECAST_H
 
-#include "sim/sweep/capacity/model.h"
+#include "sim/run/growth/model.h"
+#include "sim/sweep/capacity/rates.h"
 
 enum capacity_holder {
     CAPACITY_BACKUPS,   /* continuous ones */
@@ -29,12 +30,13 @@ struct capacity_range {
 
 struct capacity_forecast {
     double outage;       /* that was asked about; 0 if there is no exporter */
-    double sized_at;     /* how long the load has run before; matters only if the state grows */
+    double sized_at;     /* how long the load has run before */
     double steady, steady_at_most; /* without an outage: in the exact run, and with any seed */
     double snapshots;    /* of `steady` */
     double longest_outage; /* until commands are rejected */
     double safe_outage;  /* after which a snapshot frees space before that happens */
     double full_without_outage; /* when that happens anyway */
+    double full_in_years; /* the same if a growing state takes over a year for that; or 0 */
     bool rejects_from_start;    /* even empty logs leave too little free space */
     bool is_overloaded;         /* exporting is slower than the load */
     bool has_slow_backups;      /* each upload enlarges the next, which is not modelled */
@@ -55,6 +57,7 @@ struct capacity_forecast {
 
 struct capacity_duplicates {
     double typical, most; /* the least is 0 */
+    double full_restart;  /* the most if all brokers restart */
     bool needs_restart;   /* there are too few replicas for a follower to take over */
 };
 
@@ -62,6 +65,10 @@ struct capacity_forecast capacity_forecast_of(const struct sim_scenario *scenari
                                               const struct capacity_rates *rates, double outage);
 /* The smallest disk of which `peak` bytes can be used. */
 double capacity_disk_for(const struct sim_cluster_options *cluster, uint32_t replicas, double peak);
+/* catch_up.c. `backlog`: seconds of load; none is added for `idle` seconds after the outage. */
+double capacity_catch_up(const struct capacity_model *m, double backlog, double idle);
+/* For the slowest partition, if a disk is full `first_full` seconds after the outage began. */
+double capacity_catch_up_from_full(const struct capacity_model *m, double first_full);
 /* ranges.c: sets `is_borderline` and the range from `full_without_outage`. */
 void capacity_forecast_full_range(const struct capacity_model *m, struct capacity_forecast *f);
 /* Sets `ranges` from the figures. */

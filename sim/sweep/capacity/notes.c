@@ -2,13 +2,15 @@
 #include "sim/sweep/capacity/answer.h"
 
 #include "sim/base/memory.h"
+#include "sim/run/cluster/costs.h"
 #include "sim/sweep/capacity/variant.h"
 
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define NOTABLE_LOAD 0.8 /* of the export rate */
+#define NOTABLE_LOAD 0.8   /* of the export rate */
+#define NOTABLE_STATE 0.02 /* of the steady disk use */
 
 constexpr enum sim_caveat_effect SAME = SIM_EFFECT_NONE;
 constexpr enum sim_caveat_effect UP = SIM_EFFECT_HIGHER;
@@ -71,22 +73,23 @@ static void add_measurement_notes(struct capacity_answer *answer) {
             wg_phrase("backpressure rejects %.0f %% of new instances even without an outage; the "
                       "figures are for the load that is accepted", 100 * rates->rejected).text);
     }
-    if (rates->snapshot_growth > 0) {
-        add(answer, more_disk,
-            wg_phrase("instances keep waiting, so snapshots grow by %s an hour; the figures are "
-                      "for the state after %s of load",
-                      capacity_size(3600 * rates->snapshot_growth).text,
-                      capacity_time(answer->forecast.sized_at).text).text);
+    if (sim_exceeds_published_rate(&answer->scenario->cluster, rates->instances)) {
+        add(answer, less_load, sim_published_rate_phrase(&answer->scenario->cluster).text);
     }
-    if (rates->snapshot_growth > 0 || rates->lifetime > 0) {
-        add(answer, more_disk,
-            "snapshot sizes are the simulator's; published measurements give 6 to 7 KB for each "
-            "waiting instance, which you should add");
+}
+
+static void add_state_notes(struct capacity_answer *answer) {
+    const struct capacity_state *state = &answer->rates.state;
+    if (answer->forecast.full_in_years > 0) {
+        add(answer, more_disk, "the state never levels off; the figures are for the first year");
     }
-    if (rates->keeps_waiting) {
-        add(answer, (effects){UP, DOWN, UP, UP, SAME},
-            wg_phrase("the work that instances do after their timers, about %s later, is not "
-                      "included", capacity_time(rates->lifetime).text).text);
+    if (state->unsimulated > NOTABLE_STATE * answer->forecast.steady &&
+        answer->forecast.steady > 0) {
+        add(answer, no_effect,
+            wg_phrase("the exact run has %s less state per broker, because %s",
+                      capacity_size(state->unsimulated).text,
+                      state->is_stated ? "it does not simulate the stated lifetime"
+                                       : "a simulated instance is smaller than a real one").text);
     }
 }
 
@@ -99,7 +102,7 @@ static void add_workload_notes(struct capacity_answer *answer) {
         differs = differs || one->from != scenario->workloads[0].from ||
                   one->until != scenario->workloads[0].until;
         bursts = bursts || one->burst_size > 0;
-        changes = changes || one->workers.until > 0 || one->redeploy > 0;
+        changes = changes || one->redeploy > 0;
     }
     if (ramps) {
         add(answer, less_load, "a workload with `ramp` always runs at its highest rate");
@@ -114,7 +117,7 @@ static void add_workload_notes(struct capacity_answer *answer) {
     }
     if (changes) {
         add(answer, any_effect,
-            "`workers.until` and `redeploy` count only as far as they occur in the short runs");
+            "`redeploy` counts only as far as it occurs in the short runs");
     }
 }
 
@@ -257,6 +260,7 @@ void capacity_add_notes(struct capacity_answer *answer) {
         answer->notes[answer->note_count - 1].caveat = caveat;
     }
     add_measurement_notes(answer);
+    add_state_notes(answer);
     add_workload_notes(answer);
     add_event_notes(answer);
     if (capacity_note_against_size(answer) == 0) {

@@ -32,9 +32,10 @@ static void put_head(const struct capacity_answer *answer, FILE *out) {
     }
     wg_html(out,
             "<p class=\"lead\">Estimated from a short simulation of %s, at %s process "
-            "instances per second.%s</p>\n"
+            "instances per second. Open instances: %s.%s</p>\n"
             "<dl class=\"figures\">\n",
             sim_cluster_phrase(scenario).text, capacity_count(answer->rates.instances).text,
+            capacity_instances_phrase(answer).text,
             scenario->exporter_count > 0 ? " In an outage, nothing can be exported." : "");
     for (uint32_t i = 0, count = capacity_figures_of(answer, figures); i < count; i++) {
         wg_html(out, "<div><dt>%s</dt><dd><b>%s</b>%s", wg_sentence(figures[i].label).text,
@@ -197,7 +198,8 @@ static void put_holders(const struct capacity_answer *answer, FILE *out) {
 static void put_duplicates(const struct capacity_answer *answer, FILE *out) {
     wg_html(out, "<h2>Duplicates</h2>\n<p>The records that an exporter receives again %s.</p>\n",
             capacity_failure_phrase(answer).text);
-    struct wg_html_table table = wg_html_table(out, "Exporter|>Typically|>At most|Stored twice");
+    struct wg_html_table table =
+        wg_html_table(out, "Exporter|>Typically|>At most|>If all brokers restart|Stored twice");
     for (uint32_t e = 0; e < answer->scenario->exporter_count; e++) {
         struct capacity_duplicates range =
             capacity_duplicates_of(answer->scenario, &answer->rates, e);
@@ -205,6 +207,7 @@ static void put_duplicates(const struct capacity_answer *answer, FILE *out) {
             wg_phrase("%s", answer->scenario->exporters[e].id),
             range.most < 0 ? wg_phrase("unknown") : capacity_count(range.typical),
             range.most < 0 ? wg_phrase("unknown") : capacity_count(range.most),
+            range.most < 0 ? wg_phrase("unknown") : capacity_count(range.full_restart),
             wg_phrase("%s", capacity_copies_phrase(answer->rates.exporters[e].copies))};
         wg_html_row(&table, cells, NULL);
     }

@@ -5,12 +5,22 @@
 
 #define HOUR 3600.0
 #define DAY (24 * HOUR)
-#define YEAR (365 * DAY)
+#define YEAR CAPACITY_YEAR
+#define BRIEF_LIFETIME 60.0
 #define DAYS_FROM (3 * DAY)
 
 struct wg_phrase capacity_size(double bytes) {
     return bytes < 0 ? wg_phrase("%s", bytes == CAPACITY_NEVER ? "unbounded" : "unknown")
                      : wg_size((uint64_t)bytes);
+}
+
+/* For a size that must suffice: rounded up to what capacity_size shows. */
+static struct wg_phrase need_of(double bytes) {
+    double unit = 1;
+    while (bytes >= 1024 * unit && unit < 0x1p40) {
+        unit *= 1024;
+    }
+    return capacity_size(bytes < 1024 ? bytes : round_up(round_up(10 * bytes / unit) * unit / 10));
 }
 
 /* With a decimal where whole units would be too coarse. */
@@ -59,12 +69,40 @@ static struct wg_phrase range_phrase(const struct capacity_forecast *f, enum cap
                : (struct wg_phrase){""};
 }
 
+struct wg_phrase capacity_unbounded_cause(const struct capacity_answer *answer) {
+    if (answer->rates.stays_paused) {
+        return wg_phrase("no step resumes exporting");
+    }
+    if (answer->forecast.is_overloaded) {
+        return wg_phrase("exporting is slower than the load");
+    }
+    return answer->forecast.held[CAPACITY_BACKUPS] == CAPACITY_NEVER
+               ? wg_phrase("continuous backups have no schedule")
+               : capacity_growth_cause(&answer->rates.state);
+}
+
+struct wg_phrase capacity_instances_phrase(const struct capacity_answer *answer) {
+    const struct capacity_state *state = &answer->rates.state;
+    if (state->growth > 0) {
+        return wg_phrase("%s, so the state grows by %s a day per broker",
+                         capacity_growth_cause(state).text,
+                         capacity_size(DAY * state->growth).text);
+    }
+    if (!state->is_stated && state->lifetime < BRIEF_LIFETIME) {
+        return wg_phrase("assumed to end within %s, without waiting for users or messages; if "
+                         "they stay open, set --lifetime or `workload.lifetime`",
+                         state->lifetime < 10 ? "seconds" : "a minute");
+    }
+    return wg_phrase("%s, each with %s of state for %s (%s)", capacity_count(state->open).text,
+                     capacity_size(state->bytes_each).text, capacity_time(state->lifetime).text,
+                     state->is_stated ? "as stated" : "by timers and `answers`");
+}
+
 static struct capacity_figure steady_figure(const struct capacity_answer *answer) {
     const struct capacity_forecast *f = &answer->forecast;
     struct wg_phrase detail = {""};
     if (f->steady == CAPACITY_NEVER) {
-        detail = wg_phrase("because %s", f->is_overloaded ? "exporting is slower than the load"
-                                                          : "continuous backups have no schedule");
+        detail = wg_phrase("because %s", capacity_unbounded_cause(answer).text);
     } else if (f->steady >= 0 && capacity_note_against_size(answer) != 0) {
         detail = wg_phrase("per broker (snapshots: %s)", capacity_size(f->snapshots).text);
     } else if (f->steady >= 0) {
@@ -138,7 +176,7 @@ static struct capacity_figure needed_figure(const struct capacity_forecast *f) {
                       capacity_size(f->exact_peak).text,
                       range_phrase(f, CAPACITY_EXACT_PEAK, capacity_size).text);
     }
-    return (struct capacity_figure){"disk size needed", capacity_size(f->disk_needed), detail};
+    return (struct capacity_figure){"disk size needed", need_of(f->disk_needed), detail};
 }
 
 static struct capacity_figure volume_figure(const struct capacity_volume *volume) {
@@ -146,18 +184,19 @@ static struct capacity_figure volume_figure(const struct capacity_volume *volume
                        : volume->needed == CAPACITY_NEVER ? "growth"
                                                           : "size";
     struct wg_phrase detail =
-        wg_phrase("%s; the volumes of the service %s hold %s", what, volume->service->id,
+        wg_phrase("%s%s; the volumes of the service %s hold %s", what,
+                  volume->has_replicas ? " with their replicas" : "", volume->service->id,
                   wg_size(volume->service->disk_bytes).text);
     if (volume->full_after >= 0) {
         wg_phrase_add(&detail, ", and are full after %s", capacity_time(volume->full_after).text);
     }
-    return (struct capacity_figure){"search engine", capacity_size(volume->needed), detail};
+    return (struct capacity_figure){"search engine", need_of(volume->needed), detail};
 }
 
 static struct capacity_figure backups_figure(const struct capacity_backups *backups) {
     struct wg_phrase each = capacity_size(backups->each);
     return (struct capacity_figure){
-        "backup store", capacity_size(backups->all),
+        "backup store", need_of(backups->all),
         backups->kept < 0
             ? wg_phrase("because no backup is deleted; each has about %s", each.text)
             : wg_phrase("for up to %s of about %s each, without compression",

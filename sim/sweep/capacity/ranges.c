@@ -6,7 +6,7 @@
 #define TOLERANCE 0.15   /* of a figure that has no range */
 #define SPEED_ERROR 0.03 /* of the measured export rate over the load */
 #define BACKPRESSURE_ERROR 0.1
-#define HORIZON (36500 * 86400.0)
+#define HORIZON CAPACITY_HORIZON
 #define SNAPSHOT_TIMINGS 10 /* that are tried at most */
 
 /* Under backpressure, the load that is accepted changes as unfinished instances accumulate. */
@@ -33,7 +33,7 @@ static double first_full_with(const struct capacity_model *m, double load_factor
 /* Whose arrivals fill the disks: those that are still in the logs, or all if a backlog grows. */
 static double deciding_time(const struct capacity_model *m, const struct capacity_forecast *f) {
     double full = f->full_without_outage;
-    double logs = m->room - capacity_snapshots_at(m, full - m->period / 2);
+    double logs = m->room - capacity_snapshots_peak(m, full - m->period / 2);
     return f->is_overloaded ? full : least(full, logs / m->rates->replicas / m->rates->log_bytes);
 }
 

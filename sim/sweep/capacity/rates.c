@@ -2,20 +2,18 @@
  *
  * The first is undisturbed, and gives the exporters' lag and the size of the state. The second is
  * longer and has exporting paused; it gives the growth of the log and, once exporting resumes, the
- * export rate. A run lets all its instances end, however long their timers are. If they would still
- * be waiting at the horizon, a third run therefore stops when its load does. Further runs give
- * the growth of the sinks, and how much exporters buffer during an outage.
+ * export rate. A run lets all its instances end, however long their timers are.
+ * Further runs give the growth of the sinks, and how much exporters buffer during an outage.
  *
  * The lengths of the runs follow from counts, not from wall time, so answers are reproducible. */
 #include "sim/sweep/capacity/rates.h"
 
-#include "exporters/rdbms/options.h"
 #include "reports/figures/usage.h"
 #include "sim/base/exit_codes.h"
 #include "sim/base/memory.h"
 #include "sim/os/files.h"
 #include "sim/run/cluster/costs.h"
-#include "sim/sweep/capacity/numbers.h"
+#include "sim/run/growth/numbers.h"
 #include "sim/sweep/capacity/probe.h"
 #include "sim/sweep/progress.h"
 #include "sim/sweep/selection.h"
@@ -32,13 +30,10 @@
 #define REPLICA_SECONDS 10800.0 /* of load in a run; idle replicas take time to simulate too */
 #define DRAIN_SECONDS 5.0       /* the export rate is sampled in whole seconds */
 #define LATE_SECONDS 15         /* a shorter pause would not count as a backlog */
-#define QUIET_SECONDS 45.0      /* for which a run goes on after its last instance has ended */
-#define TIMER_LEAD 5.0          /* between the end of the load and the first jump of the clocks */
 #define ENOUGH_INSTANCES 100.0  /* to scale a run to the average rate of arrivals */
 #define ENOUGH_SEGMENTS 15.0    /* to tell how much of a segment stays unused */
 #define BUFFER_INSTANCES 1200.0 /* more than fit into the default bulk of any built-in exporter */
 #define SINK_SECONDS 12.0       /* of load, from which a run reports the growth of its sinks */
-#define LEFT_PER_INSTANCE 20.0  /* bytes of state; less is noise */
 
 /* --- the runs --------------------------------------------------------------------------------- */
 
@@ -50,14 +45,6 @@ static bool run_variant(struct capacity_bench *bench, struct capacity_variant *v
     return capacity_probe_run(bench, variant, probe);
 }
 
-static double largest_payload(const struct sim_scenario *scenario) {
-    double payload = 1;
-    for (uint32_t i = 0; i < scenario->workload_count; i++) {
-        payload = most(payload, scenario->workloads[i].variable_bytes);
-    }
-    return payload;
-}
-
 static double longest_load(const struct sim_cluster_options *cluster) {
     double replicas = most(9, (double)cluster->partitions * cluster->replication_factor);
     return round_up(most(SHORTEST_LOAD, REPLICA_SECONDS / replicas));
@@ -66,16 +53,14 @@ static double longest_load(const struct sim_cluster_options *cluster) {
 static bool run_undisturbed(struct capacity_bench *bench, struct capacity_probe *probe) {
     struct capacity_variant variant;
     capacity_variant_init(&variant, bench->scenario, "steady");
-    double rate = capacity_variant_rate(&variant), payload = largest_payload(&variant.scenario);
+    double rate = capacity_variant_rate(&variant);
+    double payload = capacity_largest_payload(&variant.scenario);
     double instances = least(FIRST_INSTANCES, FIRST_BYTES / (4 * payload));
     double seconds = rate > 0 ? most(SHORTEST_LOAD, instances / rate) : SHORTEST_LOAD;
     probe->load_time = round_up(least(seconds, longest_load(&variant.scenario.cluster)));
     wg_time until = (wg_time)probe->load_time * WG_SECOND;
     capacity_variant_load(&variant, until, 1);
     capacity_variant_step(&variant, until, WG_ADMIN_TAKE_SNAPSHOT);
-    if (probe->until != NULL) {
-        capacity_variant_step(&variant, until + WG_SECOND, WG_ADMIN_PAUSE_PROCESSING);
-    }
     bool ran = run_variant(bench, &variant, probe);
     capacity_variant_done(&variant);
     return ran;
@@ -150,7 +135,7 @@ static double log_of_partition(const struct sim_scenario *scenario,
     if (used / replicas >= ENOUGH_SEGMENTS * segment) {
         return most(used, allocated) / replicas;
     }
-    return used / replicas * (1 + largest_payload(scenario) / segment);
+    return capacity_with_segment_ends(scenario, used / replicas);
 }
 
 static void read_load(const struct sim_scenario *scenario, const struct capacity_probe *probe,
@@ -173,61 +158,17 @@ static void read_load(const struct sim_scenario *scenario, const struct capacity
     }
 }
 
-/* Records wait for their bulk for anything up to twice the median. The longest wait of the run may
- * be that of its last bulk, which no load filled. */
-static void read_lags(const struct capacity_probe *probe, struct capacity_rates *rates) {
-    for (uint32_t e = 0; e < probe->result.latency_count; e++) {
-        const struct wg_result_latency *latency = &probe->result.latencies[e];
-        if (latency->records > 0) {
-            rates->exporters[e].lag =
-                least(2.0 * (double)latency->median_ns, (double)latency->max_ns) / 1e9;
-        }
-    }
-}
-
-static uint32_t most_replicas(const struct wg_run_result *result) {
-    uint32_t counts[SIM_BROKERS_MAX] = {0}, highest = 1;
-    for (uint32_t i = 0; i < result->retention_count; i++) {
-        uint32_t count = ++counts[result->retention[i].broker % SIM_BROKERS_MAX];
-        highest = count > highest ? count : highest;
-    }
-    return highest;
-}
-
-struct state {
-    double peak, final, snapshot; /* the most of any broker */
-};
-
-static struct state state_of(const struct capacity_probe *probe) {
-    struct state state = {0, 0, 0};
-    for (uint32_t i = 0; i < probe->result.usage->broker_count; i++) {
-        const struct wg_broker_usage *broker = &probe->result.usage->brokers[i];
-        state.peak = most(state.peak, (double)broker->state.peak);
-        state.final = most(state.final, (double)broker->state.final);
-        state.snapshot = most(state.snapshot, (double)broker->snapshots.peak);
-    }
-    return state;
-}
-
-/* Instances that outlast the load but end before the run does pile up for as long as they live.
- * Those that never end show as more state at the end of the longer run. `second` may be NULL. */
-static void read_state(const struct capacity_probe *first, const struct capacity_probe *second,
-                       struct capacity_rates *rates) {
-    struct state one = state_of(first);
-    double per_state_byte = most(1, one.snapshot / most(1, one.peak));
-    double tail = (double)first->result.sim_ns / 1e9 - first->load_time - QUIET_SECONDS;
-    double lifetime = rates->lifetime > 0 ? rates->lifetime : tail;
-    double per_second = (one.peak - one.final) / seconds_of_load(first);
-    double passing = rates->keeps_waiting ? 0 : per_second * most(first->load_time, lifetime);
-    double left = 0;
-    if (second != NULL && instances_of(second) > instances_of(first)) {
-        left = (state_of(second).final - one.final) / (instances_of(second) - instances_of(first));
-        left = left >= LEFT_PER_INSTANCE ? left : 0;
-    }
-    rates->snapshot_growth =
-        (left * rates->instances + (rates->keeps_waiting ? per_second : 0)) * per_state_byte;
-    rates->snapshot_bytes =
-        (most(0, one.final - left * instances_of(first)) + passing) * per_state_byte;
+/* The longer run has more instances, so it shows rare paths better. `second` may be NULL. */
+static void read_state(const struct sim_scenario *scenario, const struct capacity_probe *first,
+                       const struct capacity_probe *second, struct capacity_rates *rates) {
+    const struct capacity_probe *probe = second != NULL ? second : first;
+    struct capacity_variant variant;
+    capacity_variant_init(&variant, scenario, "state");
+    capacity_variant_load(&variant, WG_MINUTE, 1);
+    rates->state = capacity_state_of(
+        &variant.scenario, &probe->result.usage->instances,
+        (struct capacity_load){rates->instances, instances_of(probe), rates->replicas});
+    capacity_variant_done(&variant);
 }
 
 static double export_rate_of(const struct wg_usage *usage) {
@@ -237,16 +178,6 @@ static double export_rate_of(const struct wg_usage *usage) {
         slowest = rate > 0 && (slowest == 0 || rate < slowest) ? rate : slowest;
     }
     return slowest;
-}
-
-static void measure_waiting(struct capacity_bench *bench) {
-    struct capacity_probe stopped = {.until = "event:processing.paused"};
-    bench->rates->known = run_undisturbed(bench, &stopped);
-    if (bench->rates->known) {
-        read_load(bench->scenario, &stopped, bench->rates);
-        read_lags(&stopped, bench->rates);
-    }
-    wg_run_result_done(&stopped.result);
 }
 
 /* The part of a single partition's log that was delivered but not stored. */
@@ -318,7 +249,8 @@ static void read_sinks(struct capacity_bench *bench, const struct wg_usage *usag
  * the load is raised. */
 static void measure_sinks(struct capacity_bench *bench, const struct capacity_probe *first) {
     read_sinks(bench, first->result.usage);
-    double wanted = least(ENOUGH_INSTANCES, FIRST_BYTES / (4 * largest_payload(bench->scenario)));
+    double payload = capacity_largest_payload(bench->scenario);
+    double wanted = least(ENOUGH_INSTANCES, FIRST_BYTES / (4 * payload));
     double seconds = most(first->load_time, first->rate > 0 ? wanted / first->rate : 0);
     bool suffices = first->load_time >= most(SINK_SECONDS, seconds);
     if (suffices || bench->scenario->exporter_count == 0) {
@@ -336,23 +268,7 @@ static void measure_sinks(struct capacity_bench *bench, const struct capacity_pr
     capacity_variant_done(&variant);
 }
 
-static void read_wait(const struct sim_scenario *scenario,
-                      const struct sim_exporter_options *exporter,
-                      struct capacity_exporter_rates *own) {
-    if (!capacity_is_rdbms(exporter)) {
-        return;
-    }
-    struct rdbms_options options = rdbms_options_parse(exporter->args_json);
-    if (options.wait == RDBMS_WAIT_REPLICAS) {
-        wg_time lag = scenario->services[exporter->service - 1].replication_lag;
-        own->poll = in_seconds(options.polling_interval);
-        own->wait = in_seconds(lag) + own->poll;
-    } else if (options.wait == RDBMS_WAIT_DELAY) {
-        own->wait = in_seconds(options.delay);
-    }
-}
-
-static void measure(struct capacity_bench *bench, double horizon, struct capacity_probe *first,
+static void measure(struct capacity_bench *bench, struct capacity_probe *first,
                     struct capacity_probe *second) {
     struct capacity_rates *rates = bench->rates;
     double factor = 1;
@@ -360,8 +276,8 @@ static void measure(struct capacity_bench *bench, double horizon, struct capacit
         return;
     }
     read_load(bench->scenario, first, rates);
-    read_lags(first, rates);
-    rates->replicas = most_replicas(&first->result);
+    capacity_read_lags(&first->result, rates);
+    rates->replicas = capacity_most_replicas(&first->result);
     rates->known = rates->records > 0 && rates->log_bytes > 0;
     if (!rates->known) {
         rates->problem = wg_phrase("the short run wrote no records");
@@ -372,13 +288,7 @@ static void measure(struct capacity_bench *bench, double horizon, struct capacit
         read_load(bench->scenario, second, rates);
     }
     rates->exported = ran ? export_rate_of(second->result.usage) : 0;
-    double skipped = capacity_counter(first, "client.skippedMs") / 1000;
-    rates->lifetime = skipped > 0 ? most(first->load_time, skipped + TIMER_LEAD) : 0;
-    rates->keeps_waiting = rates->lifetime > horizon;
-    if (rates->keeps_waiting) {
-        measure_waiting(bench);
-    }
-    read_state(first, ran ? second : NULL, rates);
+    read_state(bench->scenario, first, ran && factor == 1 ? second : NULL, rates);
     capacity_measure_acceleration(bench, first);
     measure_sinks(bench, first);
     if (rates->exported > 0 && capacity_has_known_service(bench->scenario, rates)) {
@@ -386,7 +296,7 @@ static void measure(struct capacity_bench *bench, double horizon, struct capacit
     }
 }
 
-int capacity_measure(const struct sim_scenario *scenario, wg_time horizon, int64_t budget_ns,
+int capacity_measure(const struct sim_scenario *scenario, int64_t budget_ns,
                      struct capacity_rates *ret_rates) {
     struct capacity_bench bench = {.scenario = scenario,
                                    .folder = cli_scratch_folder(),
@@ -402,10 +312,9 @@ int capacity_measure(const struct sim_scenario *scenario, wg_time horizon, int64
                 strerror(errno));
         return CLI_INTERNAL;
     }
-    for (uint32_t e = 0; e < scenario->exporter_count; e++) {
-        read_wait(scenario, &scenario->exporters[e], &ret_rates->exporters[e]);
-    }
-    measure(&bench, (double)horizon / 1e9, &first, &second);
+    capacity_read_waits(scenario, ret_rates);
+    ret_rates->stays_paused = scenario->exporter_count > 0 && capacity_stays_paused(scenario);
+    measure(&bench, &first, &second);
     if (ret_rates->known && bench.status == CLI_OK) {
         capacity_find_snapshot_times(&bench);
         capacity_measure_copies(&bench, &first.result);

@@ -1,13 +1,23 @@
 /* See stores.h. */
 #include "sim/sweep/capacity/stores.h"
 
-#include "sim/sweep/capacity/variant.h"
+#include "reports/fields.h"
+
+#include <jansson.h>
 
 #define DAY 86400.0
-#define YEAR (365 * DAY)
+#define YEAR CAPACITY_YEAR
 
 bool capacity_is_too_small(const struct capacity_volume *volume) {
     return volume->full_after >= 0 && (volume->needed >= 0 || volume->full_after < YEAR);
+}
+
+/* How often a search engine stores each document of that exporter. */
+static double copies_in(const struct sim_exporter_options *exporter) {
+    json_t *args = json_loads(exporter->args_json, 0, NULL);
+    int64_t replicas = wg_int_field(json_object_get(args, "index"), "numberOfReplicas");
+    json_decref(args);
+    return 1 + most(0, (double)replicas);
 }
 
 /* What the exporters of a service hold after that time. A sink without a known bound grows. */
@@ -19,7 +29,8 @@ static double held_after(const struct sim_scenario *scenario, const struct capac
         double grown = (double)sink->bytes_per_day * time / DAY;
         if (scenario->exporters[e].service == service + 1) {
             bool is_bounded = wg_growth_steady(sink) == WG_STEADY_BOUNDED;
-            bytes += is_bounded ? least(grown, (double)wg_growth_steady_bytes(sink)) : grown;
+            double once = is_bounded ? least(grown, (double)wg_growth_steady_bytes(sink)) : grown;
+            bytes += once * copies_in(&scenario->exporters[e]);
         }
     }
     return bytes;
@@ -38,7 +49,8 @@ static double needed_by(const struct sim_scenario *scenario, const struct capaci
             return CAPACITY_UNKNOWN;
         }
         is_unbounded |= wg_growth_steady(sink) == WG_STEADY_UNBOUNDED;
-        bytes += is_unbounded ? 0 : (double)wg_growth_steady_bytes(sink);
+        double once = is_unbounded ? 0 : (double)wg_growth_steady_bytes(sink);
+        bytes += once * copies_in(&scenario->exporters[e]);
     }
     return is_unbounded ? CAPACITY_NEVER : bytes;
 }
@@ -46,8 +58,12 @@ static double needed_by(const struct sim_scenario *scenario, const struct capaci
 static struct capacity_volume volume_of(const struct sim_scenario *scenario,
                                         const struct capacity_rates *rates, uint32_t service) {
     struct capacity_volume volume = {&scenario->services[service],
-                                     needed_by(scenario, rates, service), CAPACITY_NEVER};
+                                     needed_by(scenario, rates, service), CAPACITY_NEVER, false};
     double size = (double)volume.service->disk_bytes, early = 0, late = 100 * YEAR;
+    for (uint32_t e = 0; e < scenario->exporter_count; e++) {
+        volume.has_replicas |=
+            scenario->exporters[e].service == service + 1 && copies_in(&scenario->exporters[e]) > 1;
+    }
     if (volume.needed == CAPACITY_UNKNOWN) {
         volume.full_after = CAPACITY_UNKNOWN;
     } else if (held_after(scenario, rates, service, late) > size) {
@@ -71,7 +87,7 @@ static struct capacity_backups backups_of(const struct sim_scenario *scenario,
     struct capacity_model m = capacity_model_of(scenario, rates);
     double keep = in_seconds(m.cluster->store.keep), every = m.backup_every;
     double span = m.continuous ? most(every, (m.period + every) / 2) : m.period / 2 + m.lag;
-    double snapshot = capacity_snapshots_at(&m, in_seconds(capacity_load_end(scenario)));
+    double snapshot = capacity_snapshots_at(&m, capacity_sized_at(&m));
     struct capacity_backups backups = {
         .each = m.cluster->partitions *
                 (span * rates->log_bytes + m.segment + snapshot / rates->replicas),

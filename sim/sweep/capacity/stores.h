@@ -9,6 +9,7 @@ struct capacity_volume {
     const struct sim_service_options *service; /* that has a `diskSize` */
     double needed;     /* by all its exporters, once their retention has begun */
     double full_after; /* since it was empty */
+    bool has_replicas; /* of indices, which both figures include */
 };
 
 struct capacity_backups {

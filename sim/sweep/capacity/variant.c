@@ -9,7 +9,7 @@
 #include "sim/scenario/scenario_dump.h"
 #include "sim/scenario/setting_names.h"
 #include "sim/sweep/run_dir.h"
-#include "sim/world/spec/load_end.h"
+#include "sim/world/spec/step_table.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -133,10 +133,6 @@ void capacity_variant_step(struct capacity_variant *variant, wg_time at,
         (struct sim_step_options){.at = at, .action = action, .exporter = -1, .source = -1};
 }
 
-bool capacity_is_rdbms(const struct sim_exporter_options *exporter) {
-    return exporter->type != NULL && strcmp(exporter->type, "rdbms") == 0;
-}
-
 void capacity_variant_outage(struct capacity_variant *variant, bool has_service, wg_time at,
                              wg_time duration) {
     uint32_t kind = (uint32_t)sim_fault_find(has_service ? "service.refused" : "exporter.error");
@@ -201,7 +197,28 @@ wg_time capacity_outage_of(const struct sim_scenario *scenario) {
     return longest;
 }
 
-wg_time capacity_load_end(const struct sim_scenario *scenario) { return sim_load_end(scenario); }
+static bool is_request_to(const struct sim_step_options *step, const char *gateway,
+                          const char *broker) {
+    return step->request != NULL &&
+           (strstr(step->request, gateway) != NULL || strcasestr(step->request, broker) != NULL);
+}
+
+bool capacity_stays_paused(const struct sim_scenario *scenario) {
+    wg_time paused_at = -1, resumed_at = -1;
+    for (uint32_t i = 0; i < scenario->step_count; i++) {
+        const struct sim_step_options *step = &scenario->steps[i];
+        if (step->action == WG_ADMIN_RESUME_EXPORTING ||
+            is_request_to(step, "/exporting/resume", "resumeExporting")) {
+            resumed_at = step->at > resumed_at ? step->at : resumed_at;
+        } else if (step->action == WG_ADMIN_PAUSE_EXPORTING ||
+                   step->action == WG_ADMIN_SOFT_PAUSE_EXPORTING ||
+                   step->action == SIM_STEP_PREPARE_UPGRADE ||
+                   is_request_to(step, "/exporting/pause", "pauseExporting")) {
+            paused_at = step->at > paused_at ? step->at : paused_at;
+        }
+    }
+    return paused_at > resumed_at;
+}
 
 static bool sets_disk_size(const char *overrides) {
     bool found = false;

@@ -33,13 +33,12 @@ void capacity_variant_outage(struct capacity_variant *variant, bool has_service,
 bool capacity_variant_write(const struct capacity_variant *variant, const char *heading,
                             const char *path);
 
-bool capacity_is_rdbms(const struct sim_exporter_options *exporter);
 /* Not faults that only slow a sink down, or that reject only some requests or documents. */
 bool capacity_is_outage(const struct sim_fault_options *fault);
 /* The longest outage of a sink or pause of exporting in the scenario; 0 if it has none. */
 wg_time capacity_outage_of(const struct sim_scenario *scenario);
-/* When its last workload ends. */
-wg_time capacity_load_end(const struct sim_scenario *scenario);
+/* Whether its steps pause exporting, and do not resume it. */
+bool capacity_stays_paused(const struct sim_scenario *scenario);
 /* Removes the doubts about the size of the volume if an option has set it. */
 void capacity_drop_resolved_caveats(struct sim_scenario *scenario);
 

@@ -44,4 +44,14 @@ void sim_read_search_volumes(struct chart *chart) {
     for (size_t i = 0; !is_done && i < sizeof groups / sizeof groups[0]; i++) {
         is_done = add_group(chart, &groups[i]);
     }
+    if (sim_deployment_flag(sim_tree_text(chart->values, "optimize.enabled")) == 1) {
+        /* It withholds a verdict on the search engine, if there would be one. */
+        struct sim_deployment *deployment = chart->container->deployment;
+        bool has_volumes = deployment->search_bytes > 0;
+        const char *note = sim_deployment_note(
+            deployment, has_volumes ? SIM_NOTE_IGNORED : SIM_NOTE_ASSUMED,
+            "%s, with which Camunda measured 3.6 times as much data",
+            has_volumes ? "the indices of Optimize" : "no indices of Optimize");
+        sim_deployment_set_impact(deployment, note, SIM_IMPACT_SINK);
+    }
 }

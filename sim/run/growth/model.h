@@ -4,11 +4,14 @@
 #ifndef SIM_CAPACITY_MODEL_H
 #define SIM_CAPACITY_MODEL_H
 
-#include "sim/sweep/capacity/numbers.h"
-#include "sim/sweep/capacity/rates.h"
+#include "sim/run/growth/numbers.h"
+#include "sim/run/growth/rates.h"
 
 #define CAPACITY_RETRY 10.0 /* the interval at which the director repeats a failing export */
 #define CAPACITY_EVEN_LOAD (-1.0) /* as `deviations`: segments end where they do on average */
+
+#define CAPACITY_YEAR (365 * 86400.0)
+#define CAPACITY_HORIZON (100 * CAPACITY_YEAR)
 
 struct capacity_replica {
     uint32_t broker;
@@ -42,6 +45,12 @@ void capacity_align_snapshots(struct capacity_model *m, double first);
 /* Not rounded. */
 double capacity_segments_in(const struct capacity_model *m, double time);
 double capacity_snapshots_at(const struct capacity_model *m, double time);
+/* A replica deletes its old snapshot only after it has written the new one. */
+double capacity_snapshots_peak(const struct capacity_model *m, double time);
+/* When the state has its steady size; after a year if it never does. */
+double capacity_sized_at(const struct capacity_model *m);
+/* Whether nothing ever releases the log, however fast exporters are. */
+bool capacity_log_is_unbounded(const struct capacity_model *m);
 /* Of a backup, while exporters are that far behind. */
 double capacity_upload_time(const struct capacity_model *m, double behind);
 /* The longest time between two backups that release the log. */
@@ -62,10 +71,5 @@ double capacity_logs_between(const struct capacity_model *m, double from, double
 double capacity_logs_at_most(const struct capacity_model *m, double outage);
 /* The first time from `from` on at which a disk is full; `to` if none is before. */
 double capacity_first_full(const struct capacity_model *m, double from, double to);
-
-/* catch_up.c. `backlog`: seconds of load; none is added for `idle` seconds after the outage. */
-double capacity_catch_up(const struct capacity_model *m, double backlog, double idle);
-/* For the slowest partition, if a disk is full `first_full` seconds after the outage began. */
-double capacity_catch_up_from_full(const struct capacity_model *m, double first_full);
 
 #endif

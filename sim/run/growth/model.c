@@ -1,7 +1,7 @@
 /* Every log grows at the same constant rate. A snapshot deletes the whole segments before the
  * exported position that its replica knows, and before the last continuous backup. A log has the
  * segment that it writes to, and an empty one in reserve. */
-#include "sim/sweep/capacity/model.h"
+#include "sim/run/growth/model.h"
 
 #include "sim/base/memory.h"
 #include "sim/run/cluster/costs.h"
@@ -79,7 +79,23 @@ double capacity_segments_in(const struct capacity_model *m, double time) {
 }
 
 double capacity_snapshots_at(const struct capacity_model *m, double time) {
-    return m->rates->snapshot_bytes + m->rates->snapshot_growth * most(0, time);
+    const struct capacity_state *state = &m->rates->state;
+    double ramp = state->open > 0 ? state->lifetime : 0;
+    double settled = time >= ramp ? 1 : most(0, time) / most(ramp, INSTANT);
+    return state->empty + (state->steady * settled) + (state->growth * most(0, time));
+}
+
+double capacity_snapshots_peak(const struct capacity_model *m, double time) {
+    return capacity_snapshots_at(m, time) * (1 + (1.0 / m->rates->replicas));
+}
+
+double capacity_sized_at(const struct capacity_model *m) {
+    const struct capacity_state *state = &m->rates->state;
+    return state->growth > 0 ? most(CAPACITY_YEAR, state->settles_after) : state->settles_after;
+}
+
+bool capacity_log_is_unbounded(const struct capacity_model *m) {
+    return m->rates->stays_paused || (m->continuous && m->backup_every == 0);
 }
 
 /* --- what a replica keeps --------------------------------------------------------------------- */
@@ -114,7 +130,8 @@ double capacity_upload_time(const struct capacity_model *m, double behind) {
         return 0;
     }
     double kept = most(behind + m->period, m->continuous ? m->backup_every : 0);
-    double bytes = kept * m->rates->log_bytes + m->rates->snapshot_bytes / m->rates->replicas;
+    const struct capacity_state *state = &m->rates->state;
+    double bytes = kept * m->rates->log_bytes + (state->empty + state->steady) / m->rates->replicas;
     const struct sim_store_options *store = &m->cluster->store;
     bytes *= UPLOAD_OVERHEAD * sim_partitions_led(m->cluster);
     return bytes / (double)store->bytes_per_second +
@@ -134,6 +151,7 @@ static double released_at(const struct capacity_model *m, const struct capacity_
         saved = last_tick(0, m->backup_every, snapshot - upload);
     }
     double exported = acknowledged_at(m, known_at(m, replica, snapshot));
+    exported = m->rates->stays_paused ? 0 : exported;
     return most(0, m->continuous ? least(exported, saved) : exported);
 }
 
@@ -174,7 +192,7 @@ static double logs_at(const struct capacity_model *m, double time, double deviat
 }
 
 static double use_at(const struct capacity_model *m, double time) {
-    return logs_at(m, time, CAPACITY_EVEN_LOAD) + capacity_snapshots_at(m, time - m->period / 2);
+    return logs_at(m, time, CAPACITY_EVEN_LOAD) + capacity_snapshots_peak(m, time - m->period / 2);
 }
 
 double capacity_next_peak(const struct capacity_model *m, double time) {
@@ -201,7 +219,7 @@ double capacity_logs_between(const struct capacity_model *m, double from, double
 
 double capacity_use_between(const struct capacity_model *m, double from, double to) {
     return capacity_logs_between(m, from, to, CAPACITY_EVEN_LOAD) +
-           capacity_snapshots_at(m, to - m->period / 2);
+           capacity_snapshots_peak(m, to - m->period / 2);
 }
 
 double capacity_first_full(const struct capacity_model *m, double from, double to) {

@@ -48,7 +48,8 @@ static bool take_setting(struct row *row, bool is_deployment, const char *name, 
     if (strcmp(name, "outage") == 0) {
         return cli_take_outage(text, &row->outage);
     }
-    if (is_deployment && (strcmp(name, "rate") == 0 || strcmp(name, "variables") == 0)) {
+    if (is_deployment && (strcmp(name, "rate") == 0 || strcmp(name, "variables") == 0 ||
+                          strcmp(name, "lifetime") == 0)) {
         return cli_take_deployment_option(&row->given, &(struct cli_option){.name = name}, text);
     }
     if (is_deployment && !is_scenario_key(name)) {

@@ -45,6 +45,8 @@ static const struct cli_option options[] = {
      "For a deployment: new process instances, as in 50/s (required)"},
     {"variables", 0, "SIZE",
      "For a deployment: size of each instance's variables (default: " SIM_DEFAULT_VARIABLES ")"},
+    {"lifetime", 0, "D",
+     "For a deployment: how long an instance stays open, as in 5d (default: what its timers take)"},
     {"zeebe-version", 0, CLI_ZEEBE_VERSIONS,
      "For a deployment: version of Zeebe (default: that of its files)"},
     {"from", 0, "FILE", "Read FILE as a deployment, even if it is a pipe; - is standard input"},
@@ -139,7 +141,9 @@ static int write_exact_run(const struct capacity_answer *answer, wg_time outage)
     fclose(out);
     capacity_variant_init(&variant, answer->scenario, CAPACITY_EXACT);
     capacity_variant_load(&variant, (wg_time)answer->forecast.load_until * WG_SECOND, 1);
-    if (answer->scenario->exporter_count > 0) {
+    if (answer->rates.stays_paused) {
+        capacity_variant_step(&variant, 0, WG_ADMIN_SOFT_PAUSE_EXPORTING);
+    } else if (answer->scenario->exporter_count > 0) {
         bool has_service = capacity_has_known_service(answer->scenario, &answer->rates);
         capacity_variant_outage(&variant, has_service,
                                 (wg_time)answer->forecast.outage_at * WG_SECOND, outage);
@@ -305,25 +309,32 @@ static bool is_deployment_file(const char *path) {
 }
 
 static int size_given(const struct cli *cli, struct arguments *arguments) {
-    const struct cli_deployment_options *given = &arguments->input.given;
-    if (given->file_count == 0) {
+    struct cli_deployment_options *given = &arguments->input.given;
+    if (given->file_count == 0 && given->model_count != 1) {
         return cli_usage_error("capacity needs a scenario file, or Helm values");
+    }
+    if (given->file_count == 0) { /* it stands for a scenario, as in `waggle run` */
+        given->files[given->file_count++].path = given->models[--given->model_count];
     }
     if (arguments->out != NULL && arguments->input.variants.values != NULL) {
         return cli_usage_error("--out writes the exact run of one estimate; use --set, not --vary");
     }
     arguments->path = given->files[0].path;
-    bool has_options =
-        given->wishes.rate != NULL || given->wishes.variables != NULL || given->version != NULL;
+    bool has_options = given->wishes.rate != NULL || given->wishes.variables != NULL ||
+                       given->wishes.lifetime != NULL || given->version != NULL;
     bool is_deployment = arguments->input.is_deployment || is_deployment_file(arguments->path);
     if (!is_deployment && given->file_count > 1) {
         return cli_usage_error("capacity takes one scenario file, but %s is a second one",
                                given->files[1].path);
     }
+    if (!is_deployment && given->model_count > 0) {
+        return cli_usage_error("%s is a scenario, so list %s under its `processes`",
+                               arguments->path, given->models[0]);
+    }
     if (!is_deployment && has_options && access(arguments->path, R_OK) == 0) {
-        return cli_usage_error("--rate, --variables and --zeebe-version apply to a deployment, but "
-                               "%s was not recognised as one; a scenario sets them in `workload` "
-                               "and `cluster`",
+        return cli_usage_error("--rate, --variables, --lifetime and --zeebe-version apply to a "
+                               "deployment, but %s was not recognised as one; a scenario sets them "
+                               "in `workload` and `cluster`",
                                arguments->path);
     }
     struct cli_capacity_rows rows;
@@ -346,7 +357,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
 
 const struct cli_command cli_command_capacity = {
     "capacity",
-    "SCENARIO | DEPLOYMENT-FILES...",
+    "SCENARIO | DEPLOYMENT-FILES... [BPMN-FILES...]",
     "Estimate disk use and the longest sink outage, from a scenario or from Helm values",
     options,
     sizeof options / sizeof options[0],

@@ -53,7 +53,7 @@ static const char starter[] =
     "  - { that: figure, name: timeWithoutLeader, max: 30s }\n\n"
     "seeds: { demo: 3, ci: 50, nightly: 5000 }\n";
 
-enum { LANGUAGE, SINK, VERSION, FROM, RATE, VARIABLES };
+enum { LANGUAGE, SINK, VERSION, FROM, RATE, VARIABLES, LIFETIME };
 static const struct cli_option options[] = {
     [LANGUAGE] = {"language", 0, CLI_PROJECT_LANGUAGES,
                   "Create an exporter project in the folder PATH (default: the current one)"},
@@ -64,9 +64,11 @@ static const struct cli_option options[] = {
                  "Version of Zeebe (default: the newest, or that of --from)"},
     [FROM] = {"from", 0, "FILE",
               "Start from Helm values, manifests, a Compose file or an application.yaml; later "
-              "files override earlier ones, and - is standard input"},
+              "files override earlier ones, and - is standard input. A BPMN file gives the "
+              "process"},
     [RATE] = {"rate", 0, "RATE", "With --from: new process instances, as in 50/s or 2000000/d"},
     [VARIABLES] = {"variables", 0, "SIZE", "With --from: size of each instance's variables"},
+    [LIFETIME] = {"lifetime", 0, "D", "With --from: how long an instance stays open, as in 5d"},
 };
 
 struct arguments {
@@ -195,8 +197,13 @@ static int run(const struct cli *cli, int argc, char **argv) {
                    ? cli_usage_error("--from and --language cannot be combined")
                    : write_from(given, path == NULL ? "scenario.yaml" : path);
     }
-    if (given->wishes.rate != NULL || given->wishes.variables != NULL) {
-        return cli_usage_error("--rate and --variables need --from");
+    if (given->model_count > 0) {
+        return cli_usage_error("%s describes no cluster; add --from with Helm values or a "
+                               "broker's configuration", given->models[0]);
+    }
+    if (given->wishes.rate != NULL || given->wishes.variables != NULL ||
+        given->wishes.lifetime != NULL) {
+        return cli_usage_error("--rate, --variables and --lifetime need --from");
     }
     const char *version =
         given->version != NULL ? given->version : wg_zeebe_version_names[WG_ZEEBE_NEWEST];

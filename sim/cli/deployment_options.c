@@ -4,10 +4,15 @@
 #include "reports/text.h"
 #include "sim/base/memory.h"
 #include "sim/os/files.h"
+#include "sim/os/input_files.h"
+#include "sim/scenario/bpmn_loading.h"
+#include "sim/scenario/paths.h"
 #include "sim/scenario/region_rehearsal.h"
 #include "sim/scenario/scenario_load.h"
+#include "sim/scenario/yaml_write.h"
 
 #include <ctype.h>
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -27,10 +32,17 @@ static bool require(bool is_met, const char *message) {
 
 bool cli_is_deployment_option(const struct cli_option *option) {
     return is(option, "from") || is(option, "zeebe-version") || is(option, "rate") ||
-           is(option, "variables");
+           is(option, "variables") || is(option, "lifetime");
 }
 
 bool cli_add_deployment_file(struct cli_deployment_options *options, const char *path) {
+    if (sim_is_named_bpmn(path)) {
+        bool fits = require(options->model_count < SIM_PROCESSES_MAX, "at most 64 BPMN files fit");
+        if (fits) {
+            options->models[options->model_count++] = path;
+        }
+        return fits;
+    }
     if (!require(options->file_count < CLI_DEPLOYMENT_FILES_MAX && path[0] != '\0',
                  "--from takes the name of a file, and at most 64 of them")) {
         return false;
@@ -55,6 +67,12 @@ bool cli_take_deployment_option(struct cli_deployment_options *options,
         options->wishes.variables = value;
         return require(sim_quantity_value(&sim_sizes, value) >= 0,
                        "--variables takes a size such as 4KiB");
+    }
+    if (is(option, "lifetime")) {
+        int64_t ns = sim_quantity_value(&sim_durations, value);
+        options->wishes.lifetime = value;
+        return require(ns >= WG_SECOND && ns <= SIM_LONGEST_LIFETIME,
+                       "--lifetime takes a duration from 1s to 3650d, such as 5d");
     }
     return cli_add_deployment_file(options, value);
 }
@@ -83,6 +101,49 @@ static bool is_valid(const char *path, const char *text) {
     return good;
 }
 
+/* The ID of the first executable process of a BPMN file, to be freed; NULL after a message. */
+static char *first_process_of(const char *path) {
+    size_t len = 0;
+    char *bytes = sim_bpmn_read_file(path, &len);
+    if (bytes == NULL) {
+        cli_usage_error("%s: %s", path, strerror(errno));
+        return NULL;
+    }
+    sim_input_add(path);
+    struct sim_bpmn *bpmn = sim_must_alloc(sizeof *bpmn);
+    bool is_fine = sim_bpmn_compile(bytes, len, NULL, WG_ZEEBE_NEWEST, bpmn);
+    char *id = is_fine ? sim_must_copy(bpmn->processes[0]) : NULL;
+    if (!is_fine) {
+        cli_usage_error("%s: %s", path, bpmn->problems[0].message);
+    }
+    free(bpmn);
+    free(bytes);
+    return id;
+}
+
+/* A file that the user keeps names its models relative to itself. A derived scenario, which is
+ * named after its input, lies in a scratch folder. */
+static bool take_models(const struct cli_deployment_options *options, const char *path,
+                        bool is_derived, struct cli_deployment_scenario *ret) {
+    size_t len;
+    FILE *out = sim_must(open_memstream(&ret->processes, &len));
+    char *here = sim_path_folder_of("."), *folder = sim_path_folder_of(path);
+    for (size_t i = 0; i < options->model_count; i++) {
+        char *file = sim_path_join(here, options->models[i]);
+        char *shown = is_derived ? sim_must_copy(file) : sim_path_relative(file, folder);
+        fputs("  - { bpmn: ", out);
+        sim_yaml_write_text(shown, out);
+        fputs(" }\n", out);
+        free(shown);
+        free(file);
+    }
+    fclose(out);
+    free(folder);
+    free(here);
+    ret->process = first_process_of(options->models[0]);
+    return ret->process != NULL;
+}
+
 bool cli_deployment_scenario_of(const struct cli_deployment_options *options, const char *path,
                                 struct cli_deployment_scenario *ret) {
     const char *version = options->version;
@@ -96,24 +157,32 @@ bool cli_deployment_scenario_of(const struct cli_deployment_options *options, co
     char name[NAME_BYTES];
     name_after(path, name);
     wishes.name = name;
-    ret->summary = NULL;
-    ret->text = sim_deployment_read(&ret->deployment, &input)
-                    ? sim_deployment_scenario(&ret->deployment, &wishes, &ret->summary)
-                    : NULL;
+    bool is_input = path == options->files[0].path; /* whose lines are not the scenario's */
+    ret->text = ret->summary = ret->processes = ret->process = NULL;
+    bool is_read = sim_deployment_read(&ret->deployment, &input);
+    if (is_read && options->model_count > 0 && !take_models(options, path, is_input, ret)) {
+        return false;
+    }
+    wishes.processes = ret->processes;
+    wishes.process = ret->process;
+    ret->text = is_read ? sim_deployment_scenario(&ret->deployment, &wishes, &ret->summary) : NULL;
     if (ret->text == NULL) {
         fputs("waggle: ", stderr);
         wg_print_safe(ret->deployment.why, stderr);
         fputc('\n', stderr);
         return false;
     }
-    bool is_input = path == options->files[0].path; /* whose lines are not the scenario's */
     return require(is_valid(is_input ? "(derived scenario)" : path, ret->text),
                    "the scenario would be invalid; nothing was written");
 }
 
 static char *failover_text(const struct cli_deployment_options *options, const char *path,
-                           struct sim_deployment *deployment, const struct sim_scenario *scenario) {
+                           struct cli_deployment_scenario *made,
+                           const struct sim_scenario *scenario) {
+    struct sim_deployment *deployment = &made->deployment;
     struct sim_scenario_wishes wishes = options->wishes;
+    wishes.processes = made->processes;
+    wishes.process = made->process;
     char name[NAME_BYTES], *steps, *summary;
     size_t len;
     FILE *out = sim_must(open_memstream(&steps, &len));
@@ -145,7 +214,7 @@ char *cli_failover_scenario_of(const struct cli_deployment_options *options, con
                                 "is twice the StatefulSet's replicas");
         }
         bool is_even = scenario->cluster.brokers % 2 == 0;
-        text = is_even ? failover_text(options, path, &made->deployment, scenario) : NULL;
+        text = is_even ? failover_text(options, path, made, scenario) : NULL;
         if (text == NULL || !is_valid(path, text)) {
             fprintf(stderr, "waggle: warning: no failover is written, because %s\n",
                     is_even ? "its scenario would be invalid"
@@ -159,6 +228,8 @@ char *cli_failover_scenario_of(const struct cli_deployment_options *options, con
 }
 
 void cli_deployment_scenario_done(struct cli_deployment_scenario *scenario) {
+    free(scenario->processes);
+    free(scenario->process);
     free(scenario->text);
     free(scenario->summary);
     sim_deployment_done(&scenario->deployment);

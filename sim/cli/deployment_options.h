@@ -5,18 +5,21 @@
 
 #include "sim/cli/cli.h"
 #include "sim/scenario/deployment_scenario.h"
+#include "sim/world/spec/process.h"
 
 #define CLI_DEPLOYMENT_FILES_MAX 64
 
 struct cli_deployment_options {
     struct sim_deployment_file files[CLI_DEPLOYMENT_FILES_MAX];
     size_t file_count;
+    const char *models[SIM_PROCESSES_MAX]; /* BPMN files; the load starts the first */
+    size_t model_count;
     const char *version; /* or NULL */
     struct sim_scenario_wishes wishes;
     json_t *edits; /* as in struct sim_deployment_input */
 };
 
-/* Whether it is --from, --zeebe-version, --rate or --variables. */
+/* Whether it is --from, --zeebe-version, --rate, --variables or --lifetime. */
 bool cli_is_deployment_option(const struct cli_option *option);
 /* These two return false after an error message. */
 bool cli_take_deployment_option(struct cli_deployment_options *options,
@@ -25,6 +28,7 @@ bool cli_add_deployment_file(struct cli_deployment_options *options, const char 
 
 struct cli_deployment_scenario {
     struct sim_deployment deployment;
+    char *processes, *process; /* for struct sim_scenario_wishes */
     char *text;    /* a valid scenario */
     char *summary; /* one line about the cluster and its exporters */
 };

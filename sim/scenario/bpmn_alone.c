@@ -23,7 +23,7 @@ struct search {
     uint32_t count;
 };
 
-static bool is_named_bpmn(const char *name) {
+bool sim_is_named_bpmn(const char *name) {
     const char *dot = strrchr(name, '.');
     return dot != NULL && strcasecmp(dot, ".bpmn") == 0;
 }
@@ -31,8 +31,9 @@ static bool is_named_bpmn(const char *name) {
 bool sim_is_bpmn(const char *path, const char *text, size_t len) {
     char *copy = sim_utf8_copy((text_view){text, len}, &len);
     const char *plain = copy != NULL ? copy : text;
-    bool is_bpmn = is_named_bpmn(path) || (len > 0 && plain[strspn(plain, " \t\r\n")] == '<' &&
-                                           strstr(plain, "/spec/BPMN/") != NULL);
+    bool is_bpmn = sim_is_named_bpmn(path) ||
+                   (len > 0 && plain[strspn(plain, " \t\r\n")] == '<' &&
+                    strstr(plain, "/spec/BPMN/") != NULL);
     free(copy);
     return is_bpmn;
 }
@@ -91,7 +92,7 @@ static void put_called(struct search *s, const char *folder, const char *id, FIL
         char path[2 * PATH_MAX];
         size_t len = 0;
         snprintf(path, sizeof path, "%s/%s", folder, files.names[i]);
-        char *bytes = found || !is_named_bpmn(path) ? NULL : sim_bpmn_read_file(path, &len);
+        char *bytes = found || !sim_is_named_bpmn(path) ? NULL : sim_bpmn_read_file(path, &len);
         if (bytes != NULL && compile(s, bytes, len, id)) {
             put_process(files.names[i], id, out);
             want_called(s, len);

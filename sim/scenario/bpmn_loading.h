@@ -35,6 +35,7 @@ void sim_check_answers(struct sim_loader *loader, const struct sim_yaml_node *li
                        const struct sim_process *process);
 
 /* bpmn_alone.c: a BPMN file in the place of a scenario. */
+bool sim_is_named_bpmn(const char *name);
 bool sim_is_bpmn(const char *path, const char *text, size_t len);
 /* The scenario around it, malloced; NULL after errors, which have the lines of the file. */
 char *sim_scenario_around_bpmn(const char *path, struct sim_diagnostics *diagnostics);

@@ -268,11 +268,13 @@ static void note_replication_lag(struct sim_deployment *deployment, const json_t
 }
 
 /* Filters name the user's processes and variables, which the generated load does not have. */
-static void fit_filters_to_load(struct sim_deployment *deployment, json_t *index, const char *id) {
+static void fit_filters_to_load(struct sim_deployment *deployment, json_t *index, const char *id,
+                                bool has_own_process) {
     const char *key;
     json_t *list;
     json_object_foreach(index, key, list) {
-        if (json_array_size(list) == 0) {
+        if (json_array_size(list) == 0 ||
+            (has_own_process && fnmatch("bpmnProcessId*", key, 0) == 0)) {
             continue;
         }
         const char *effect = "sees only one variable, a String named payload";
@@ -289,7 +291,8 @@ static void fit_filters_to_load(struct sim_deployment *deployment, json_t *index
 }
 
 static void put_exporter(struct sim_deployment *deployment,
-                         const struct sim_broker_exporter *exporter, json_t *ids, FILE *out) {
+                         const struct sim_broker_exporter *exporter, json_t *ids,
+                         const char *process, FILE *out) {
     char id[ID_BYTES], what[2 * ID_BYTES];
     choose_id(exporter->id, ids, id);
     fprintf(out, "%s  - id: \"%s\"\n    type: %s\n",
@@ -306,7 +309,7 @@ static void put_exporter(struct sim_deployment *deployment,
     fputs("    sink: { service: ", out);
     put_service_id(exporter, out);
     fputs(json_object_size(exporter->args) > 0 ? " }\n    args:\n" : " }\n", out);
-    fit_filters_to_load(deployment, json_object_get(exporter->args, "index"), id);
+    fit_filters_to_load(deployment, json_object_get(exporter->args, "index"), id, process != NULL);
     put_mapping(exporter->args, 6, true, out);
     snprintf(what, sizeof what, "arguments of %s that are invalid or not simulated", id);
     sim_note_ignored_by_impact(deployment, what, exporter->dropped);
@@ -314,7 +317,8 @@ static void put_exporter(struct sim_deployment *deployment,
 }
 
 static void put_exporters(struct sim_deployment *deployment,
-                          const struct sim_broker_exporters *exporters, json_t *ids, FILE *out) {
+                          const struct sim_broker_exporters *exporters, json_t *ids,
+                          const char *process, FILE *out) {
     if (put_services(exporters, deployment->search_bytes, out)) {
         sim_deployment_note(deployment, SIM_NOTE_IGNORED,
                             "the exporters' URLs and credentials; their services are simulated");
@@ -322,7 +326,7 @@ static void put_exporters(struct sim_deployment *deployment,
     for (size_t i = 0; i < exporters->count; i++) {
         const struct sim_broker_exporter *exporter = &exporters->items[i];
         if (exporter->class_name != NULL) {
-            put_exporter(deployment, exporter, ids, out);
+            put_exporter(deployment, exporter, ids, process, out);
         } else {
             const char *note =
                 sim_deployment_note(deployment, SIM_NOTE_IGNORED,
@@ -350,16 +354,29 @@ static void put_workload(struct sim_deployment *deployment,
                          const struct sim_scenario_wishes *wishes, FILE *out) {
     const char *rate = wishes->rate != NULL ? wishes->rate : SIM_DEFAULT_RATE;
     const char *variables = wishes->variables != NULL ? wishes->variables : SIM_DEFAULT_VARIABLES;
-    fputs("\nworkload:\n  - { process: one-task, rate: ", out);
+    if (wishes->processes != NULL) {
+        fprintf(out, "\nprocesses:\n%s", wishes->processes);
+    }
+    fputs("\nworkload:\n  - { process: ", out);
+    if (wishes->processes != NULL) {
+        sim_yaml_write_text(wishes->process, out);
+    }
+    fputs(wishes->processes != NULL ? ", rate: " : "one-task, rate: ", out);
     put_without_commas(rate, out);
     fputs(", variables: ", out);
     put_without_commas(variables, out);
+    if (wishes->lifetime != NULL) {
+        fputs(", lifetime: ", out);
+        put_without_commas(wishes->lifetime, out);
+    }
     if (wishes->load_seconds > 0) {
         fprintf(out, ", until: %us", wishes->load_seconds);
     }
     fputs(" }\n", out);
     const char *note = sim_deployment_note(
-        deployment, SIM_NOTE_ASSUMED, "instances of a process with one task%s%s",
+        deployment, SIM_NOTE_ASSUMED, "instances of %s%s%s",
+        wishes->processes != NULL ? "your process, with generated responses"
+                                  : "a process with one task",
         wishes->rate != NULL ? "" : "; " SIM_DEFAULT_RATE " of them (--rate)",
         wishes->variables != NULL ? "" : "; " SIM_DEFAULT_VARIABLES " of variables (--variables)");
     sim_deployment_set_impact(
@@ -431,7 +448,7 @@ static char *write_scenario(struct sim_deployment *deployment,
             sim_release_name(sim_release()).text, wishes->name, wg_zeebe_version_names[version]);
     put_mapping(cluster, 2, false, out);
     put_workload(deployment, wishes, out);
-    put_exporters(deployment, exporters, ids, out);
+    put_exporters(deployment, exporters, ids, wishes->process, out);
     put_caveats(deployment, out);
     fclose(out);
     char *text = with_notes(deployment, body);

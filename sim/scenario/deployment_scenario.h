@@ -12,7 +12,9 @@
 /* What a deployment's files do not say. */
 struct sim_scenario_wishes {
     const char *name;             /* a valid name */
-    const char *rate, *variables; /* valid quantities, or NULL */
+    const char *rate, *variables, *lifetime; /* valid quantities, or NULL */
+    const char *processes; /* the entries of that list in YAML; NULL = `one-task` */
+    const char *process;   /* the ID of the one that the load starts */
     uint32_t load_seconds;        /* 0 = open-ended */
 };
 

@@ -137,7 +137,7 @@ class Guides(Installed):
 
     @pytest.mark.slow
     def test_disk_size(self):
-        self.follow("docs/guides/disk-size.md", 7, wanted=lambda line: "run planned" not in line)
+        self.follow("docs/guides/disk-size.md", 8, wanted=lambda line: "run planned" not in line)
 
     @pytest.mark.slow
     @pytest.mark.costly
@@ -146,6 +146,7 @@ class Guides(Installed):
         segments = "    - { name: ZEEBE_BROKER_DATA_LOGSEGMENTSIZE, value: 256KB }\n"
         period = "    - { name: ZEEBE_BROKER_DATA_SNAPSHOTPERIOD, value: 1m }\n"
         page = page.replace("  env:\n", "  env:\n" + period + segments)
+        page = re.sub(r"(?s)Neither file describes.*## 2\.", "", page)
         page = page.replace("--rate 20/s", "--rate 3/s").replace("--outage 24h", "--outage 20m")
         page = re.sub(r"(?m)^(  - |log growth|steady|longest|disk | +disk\.).*", "", page)
         self.assertEqual(manual_pages.follow(page, self.folder, self.environment), 5)

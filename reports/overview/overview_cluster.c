@@ -29,6 +29,7 @@ uint32_t wg_compacting_runs(const struct wg_report *report) {
 void wg_add_clusters(struct wg_overview *overview, const struct wg_report *report) {
     struct wg_phrase named[CLUSTERS_NAMED], text = {""};
     uint32_t count = 0;
+    bool is_realistic = false;
     WG_FOR_RUNS(run, report->runs, report->run_count) {
         if (run->cluster.version == nullptr) {
             continue;
@@ -45,11 +46,11 @@ void wg_add_clusters(struct wg_overview *overview, const struct wg_report *repor
         if (known == count) {
             wg_phrase_add(&text, "%s%s", count > 0 ? "; " : "", own.text);
             named[count++] = own;
+            is_realistic = strcmp(run->cluster.preset, "zeebe") == 0;
         }
     }
     /* The purpose of the other preset is to fill segments. */
-    if (count == 1 && strstr(text.text, "preset zeebe") != nullptr &&
-        wg_compacting_runs(report) == report->run_count) {
+    if (count == 1 && is_realistic && wg_compacting_runs(report) == report->run_count) {
         wg_phrase_add(&text, "; the log was compacted");
     }
     if (count > 0) {

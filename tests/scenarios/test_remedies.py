@@ -85,7 +85,8 @@ CASES = [
 ]
 # Their remedies are applied by the tests that tests/verdicts/examples.tsv names.
 APPLIED_ELSEWHERE = """doubtful-value state-varies unsynced-kept unseen-sink unknown-growth
-unchecked-leaks state-not-compared fixed-flush"""
+unchecked-leaks state-not-compared fixed-flush growing-state limit-on-pause fast-cluster
+not-compacted"""
 # Their remedies need a change to the user's code or data, or a choice that only the user can make.
 NOT_MECHANICAL = """skipped-runs idle-fault skipped-fault idle-backups missed-bursts
 limit-on-slow-task limit-on-endless-loop idle-argument other-warning idle-exporter empty-sink

@@ -52,6 +52,8 @@ void sim_service_holds(struct sim_service *service, const struct sim_held_record
     service->told[how]++;
 }
 
+void sim_service_note_other_document(struct sim_service *, uint32_t) {}
+
 void sim_service_note_written(struct sim_service *service, uint32_t exporter,
                               wg_partition_id partition, wg_position position) {
     (void)service;

@@ -7,10 +7,32 @@
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/run/cluster/cluster.h"
 
+#include <errno.h>
+#include <sys/ptrace.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+/* A child tries it. _Fork runs no handlers, which would count it as the plugin's fork. */
+static bool may_use_ptrace(void) {
+    pid_t child = _Fork();
+    if (child == 0) {
+        _exit(ptrace(PTRACE_TRACEME, 0, nullptr, nullptr) == 0 ? 0 : 1);
+    }
+    int status = 1;
+    while (child > 0 && waitpid(child, &status, 0) < 0 && errno == EINTR) {
+    }
+    return status == 0;
+}
+
+/* LeakSanitizer stops the process as a debugger does, so there cannot be both. If it may not use
+ * ptrace, it ends the process. */
 static enum wg_leak_outcome find_leaks_here(const struct sim_cluster *c) {
-    /* It stops the process as a debugger does, so there cannot be both. */
-    return c->run->until_traps || wg_debugger_is_enabled() ? WG_LEAKS_UNCHECKED
-                                                           : wg_sanitizer_find_leaks();
+    static bool is_permitted;
+    if (c->run->until_traps || wg_debugger_is_enabled()) {
+        return WG_LEAKS_UNCHECKED;
+    }
+    is_permitted = is_permitted || may_use_ptrace();
+    return is_permitted ? wg_sanitizer_find_leaks() : WG_LEAKS_UNCHECKED;
 }
 
 /* Recordings of earlier releases have no outcome. */

@@ -137,6 +137,9 @@ def test_leaks_that_cannot_be_checked_are_a_gap(plugin):
     said = without_ptrace("run", scenario(**keys, leaks="check"), "--seed", 1, code=4)
     assert doubt_rows.REMEDIES["unchecked-leaks"] in said
     without_ptrace("run", scenario(**keys), "--seed", 1)
+    shared = scenario(exporters=[{"id": "mine", "path": str(plugin)}], leaks="check")
+    said = without_ptrace("run", shared, "--seed", 1, code=4)
+    assert doubt_rows.REMEDIES["unchecked-leaks"] in said
     write_inputs("corpus/a")
     assert "--leaks ignore" in without_ptrace("fuzz", plugin, "--replay", "corpus", code=4)
     without_ptrace("fuzz", plugin, "--replay", "corpus", "--leaks", "ignore")

@@ -133,6 +133,17 @@ static struct wg_phrase missing_in(const char *runtime, const char *plugin) {
     return missing;
 }
 
+/* The handlers of -fsanitize-minimal-runtime have a runtime of their own. */
+static char *unlinked_runtime(const char *plugin, const char *file, enum sim_sanitizer sanitizer) {
+    char *runtime = runtime_of_compiler(file, sanitizers[sanitizer].in_clang);
+    if (runtime == NULL || sanitizer != SIM_UNDEFINED ||
+        strstr(missing_in(runtime, plugin).text, "_minimal") == NULL) {
+        return runtime;
+    }
+    free(runtime);
+    return runtime_of_compiler(file, "libclang_rt.ubsan_minimal");
+}
+
 /* Why the runtime cannot be used, with the remedy; or NULL. To be freed. */
 static char *problem_of(const char *runtime, const char *plugin) {
     if (runtime == NULL) {
@@ -168,7 +179,7 @@ char *sim_find_runtime(const struct sim_sanitized *all, enum sim_sanitizer sanit
     } else {
         runtime = runtime != NULL  ? runtime
                   : of_gcc != NULL ? sim_must_copy(of_gcc)
-                                   : runtime_of_compiler(file, sanitizers[sanitizer].in_clang);
+                                   : unlinked_runtime(plugin, file, sanitizer);
         problem = problem_of(runtime, plugin);
     }
     if (problem != NULL) {

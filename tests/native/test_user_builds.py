@@ -122,6 +122,14 @@ def test_the_minimal_runtime_stops_at_its_first_report():
         assert "mine.c:3" in failed.stdout
 
 
+def test_the_minimal_runtime_need_not_be_linked():
+    flags = ["-fsanitize=undefined", "-fsanitize-minimal-runtime"]
+    code = "volatile int n = %d; void on_record(void) { volatile int sum = n + 1; }"
+    run(plugin(code % 1, *flags, "-fno-sanitize-recover=all", compiler=toolchain.CLANG))
+    path = plugin(code % (2**31 - 1), *flags, compiler=toolchain.CLANG)
+    assert "mine.c:3" in run(path, code=1).stdout
+
+
 def test_the_fuzzer_saves_no_finding_for_what_the_machine_does():
     code = """#include <signal.h>
     #include <string.h>

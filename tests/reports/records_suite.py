@@ -313,6 +313,23 @@ class Records(Case):
         keys = {"cluster": {"skipRecords": [20, 30]}, "workload": LOAD, "exporters": [mine]}
         self.assert_every_format(self.play(keys, codes=(0,)), [0, 0, 2, 0])
 
+    def test_records_after_a_loss_still_count_once_the_exporter_is_enabled_again(self):
+        steps = [
+            {"at": at, "do": do, "exporter": "mine"}
+            for at, do in (("6s", "disableExporter"), ("12s", "enableExporter"))
+        ]
+        mine = {"id": "mine", "type": "faulty", "args": {"mode": "loses", "nth": 5, "times": 7}}
+        tolerate = [
+            {"invariant": name, "exporter": "mine", "max": 20, "reason": "it loses records"}
+            for name in ("ack-soundness", "export-at-least-once")
+        ]
+        keys = {"workload": LOAD, "exporters": [mine], "steps": steps, "tolerate": tolerate}
+        self.play(keys | {"cluster": {"partitions": 1}, "verify": "brief"})
+        (run,) = self.read_json("r.json")["runs"]
+        (row,) = run["duplicates"]
+        self.assertGreaterEqual(run["figures"]["lost"], 7)
+        self.assertEqual(row["accepted"], row["delivered"] - row["count"])
+
     @pytest.mark.details
     def test_the_two_ratios_have_their_own_names(self):
         keys = {"workload": LOAD, "exporters": [{"id": "mine", "type": "recorder"}]}

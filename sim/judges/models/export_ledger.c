@@ -252,6 +252,11 @@ void judge_ledger_excuse(struct sim_judges *b, wg_partition_id p, uint32_t expor
                          wg_position up_to) {
     struct judge_ledger *ledger = judge_ledger(b, p, exporter);
     judge_ledger_bypass(b, p, exporter, up_to);
+    /* The prefix stops at the first gap in the sink, but what was delivered after it counts too. */
+    for (wg_position at = ledger->prefix + 1; at <= up_to && at <= ledger->reached; at++) {
+        ledger->stats.accepted +=
+            judge_bits_get(&ledger->delivered, (uint64_t)at) && takes(b, p, ledger, at);
+    }
     if (up_to > ledger->prefix) {
         ledger->prefix = up_to;
     }

@@ -57,6 +57,15 @@ def test_a_table_shows_the_size_of_the_sink_if_it_differs(capacity):
     assert "sink size" in capacity(VALUES, *words).stdout
 
 
+def test_an_exporter_keeps_its_column_where_it_is_alone(capacity):
+    keys = dict.fromkeys(["clusterSize", "partitionCount", "replicationFactor"], 1)
+    keys |= {"image": {"tag": "8.8.3"}, "exporters": {"zeebe": {"enabled": True}}}
+    values = json.dumps({"orchestration": keys})
+    words = ["--rate", "1/s", "--vary", "orchestration.exporters.zeebe.enabled=true,false"]
+    printed = capacity(values, *words, "--show", "sinkSteadySize").stdout
+    assert "size of camundaexporter" in printed and "sink size" not in printed, printed
+
+
 def test_a_variable_of_a_compose_file_can_be_set(capacity):
     prefix = "ZEEBE_BROKER_EXPORTERS_ELASTICSEARCH"
     variables = [

@@ -52,7 +52,17 @@ static bool are_equal(json_t *cells, uint32_t rows) {
     return is_equal;
 }
 
-static void set_sink_cells(json_t *columns, const struct capacity_answer *answer, uint32_t row) {
+static bool has_row_with_several_sinks(const struct capacity_table *table) {
+    bool has_several = false;
+    for (uint32_t row = 0; row < table->count; row++) {
+        has_several |= table->answers[row].scenario->exporter_count > 1;
+    }
+    return has_several;
+}
+
+static void set_sink_cells(json_t *columns, const struct capacity_table *table, uint32_t row) {
+    const struct capacity_answer *answer = &table->answers[row];
+    bool is_alone = !has_row_with_several_sinks(table);
     for (uint32_t e = 0; answer->rates.known && e < answer->scenario->exporter_count; e++) {
         const struct wg_growth *sink = &answer->rates.exporters[e].sink;
         enum wg_steady steady = wg_growth_steady(sink);
@@ -60,7 +70,6 @@ static void set_sink_cells(json_t *columns, const struct capacity_answer *answer
                            ? CAPACITY_UNKNOWN
                        : steady == WG_STEADY_BOUNDED ? (double)wg_growth_steady_bytes(sink)
                                                      : CAPACITY_NEVER;
-        bool is_alone = answer->scenario->exporter_count == 1;
         set_cell(columns, is_alone ? "sink size" : wg_phrase("size of %s", sink->exporter).text,
                  row, capacity_size(bytes).text);
     }
@@ -108,7 +117,7 @@ json_t *capacity_columns_of(const struct capacity_table *table, bool only_shown)
         if (answer->scenario->exporter_count > 0) {
             set_cell(columns, "duplicates", row, most_duplicates(answer).text);
         }
-        set_sink_cells(sinks, answer, row);
+        set_sink_cells(sinks, table, row);
     }
     json_object_foreach(sinks, label, cells) {
         if (!are_equal(cells, table->count) &&

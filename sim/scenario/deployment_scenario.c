@@ -7,6 +7,7 @@
 #include "sim/os/files.h"
 #include "sim/scenario/broker_exporters.h"
 #include "sim/scenario/caveats.h"
+#include "sim/scenario/exporter_pitfalls.h"
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/yaml_write.h"
@@ -290,14 +291,25 @@ static void fit_filters_to_load(struct sim_deployment *deployment, json_t *index
     }
 }
 
+static void begin_exporter(const char *wanted, const char *type, json_t *ids,
+                           char id[static ID_BYTES], FILE *out) {
+    choose_id(wanted, ids, id);
+    fprintf(out, "%s  - id: \"%s\"\n    type: %s\n",
+            json_object_size(ids) == 1 ? "\nexporters:\n" : "", id, type);
+}
+
+static void put_debug_exporter(const char *wanted, json_t *ids, FILE *out) {
+    char id[ID_BYTES];
+    begin_exporter(wanted, "faulty", ids, id, out);
+    fputs("    args: { mode: never-acks }\n", out);
+}
+
 static void put_exporter(struct sim_deployment *deployment,
                          const struct sim_broker_exporter *exporter, json_t *ids,
                          const char *process, FILE *out) {
     char id[ID_BYTES], what[2 * ID_BYTES];
-    choose_id(exporter->id, ids, id);
-    fprintf(out, "%s  - id: \"%s\"\n    type: %s\n",
-            json_object_size(ids) == 1 ? "\nexporters:\n" : "", id,
-            exporter->type != NULL ? exporter->type : "recorder");
+    begin_exporter(exporter->id, exporter->type != NULL ? exporter->type : "recorder", ids, id,
+                   out);
     if (exporter->type == NULL) {
         const char *note = sim_deployment_note(deployment, SIM_NOTE_ASSUMED,
                                                "a recorder stands in for the exporter %s, without "
@@ -325,7 +337,9 @@ static void put_exporters(struct sim_deployment *deployment,
     }
     for (size_t i = 0; i < exporters->count; i++) {
         const struct sim_broker_exporter *exporter = &exporters->items[i];
-        if (exporter->class_name != NULL) {
+        if (sim_is_debug_exporter(exporter->class_name)) {
+            put_debug_exporter(exporter->id, ids, out);
+        } else if (exporter->class_name != NULL) {
             put_exporter(deployment, exporter, ids, process, out);
         } else {
             const char *note =
@@ -333,6 +347,9 @@ static void put_exporters(struct sim_deployment *deployment,
                                     "the exporter %.80s, which has no className", exporter->id);
             sim_deployment_set_impact(deployment, note, SIM_IMPACT_ANY);
         }
+    }
+    if (sim_debug_variable(deployment) != NULL) {
+        put_debug_exporter("debug", ids, out);
     }
     if (json_object_size(ids) == 0) {
         sim_deployment_note(deployment, SIM_NOTE_ASSUMED, "no exporters, as the files have none");
@@ -532,7 +549,7 @@ char *sim_deployment_scenario(struct sim_deployment *deployment,
     }
     uint32_t version = version_of(deployment);
     if (sim_broker_exporters_of(&exporters, deployment, version)) {
-        if (exporters.count > SIM_EXPORTERS_MAX) {
+        if (exporters.count + (sim_debug_variable(deployment) != NULL) > SIM_EXPORTERS_MAX) {
             sim_deployment_fail(deployment, "more than %d exporters", SIM_EXPORTERS_MAX);
         } else {
             text = write_scenario(deployment, wishes, version, &exporters, ret_summary);

@@ -19,24 +19,32 @@ static bool is_set(struct sim_deployment *deployment, const char *key) {
 }
 
 static void warn_of_debug_exporter(struct sim_deployment *deployment, const char *setting) {
-    const char *note = sim_deployment_note(
-        deployment, SIM_NOTE_WARNING,
-        "%.80s loads a debug exporter, which never acknowledges a record: the log is never "
-        "compacted, and fills disks of any size; the scenario does not simulate that",
-        setting);
-    sim_deployment_set_impact(deployment, note, SIM_IMPACT_MORE_DISK_USE);
+    sim_deployment_note(deployment, SIM_NOTE_WARNING,
+                        "%.80s loads a debug exporter, which never acknowledges a record: the log "
+                        "is never compacted, and fills disks of any size",
+                        setting);
+}
+
+bool sim_is_debug_exporter(const char *class_name) {
+    return class_name != NULL && fnmatch("io.*.exporter.debug.Debug*", class_name, 0) == 0;
+}
+
+const char *sim_debug_variable(struct sim_deployment *deployment) {
+    struct sim_spring_property debug = sim_spring_find(deployment->config, "zeebe.debug");
+    return debug.source != NULL && debug.source->is_environment && is_set(deployment, "zeebe.debug")
+               ? debug.name
+               : NULL;
 }
 
 void sim_note_debug_exporter(struct sim_deployment *deployment, json_t *bound) {
-    struct sim_spring_property debug = sim_spring_find(deployment->config, "zeebe.debug");
-    if (debug.source != NULL && debug.source->is_environment && is_set(deployment, "zeebe.debug")) {
-        warn_of_debug_exporter(deployment, debug.name);
+    const char *variable = sim_debug_variable(deployment);
+    if (variable != NULL) {
+        warn_of_debug_exporter(deployment, variable);
     }
     const char *id;
     json_t *exporter;
     json_object_foreach(bound, id, exporter) {
-        const char *class_name = json_string_value(sim_spring_get(exporter, "className"));
-        if (class_name != NULL && fnmatch("io.*.exporter.debug.Debug*", class_name, 0) == 0) {
+        if (sim_is_debug_exporter(json_string_value(sim_spring_get(exporter, "className")))) {
             warn_of_debug_exporter(deployment, id);
         }
     }

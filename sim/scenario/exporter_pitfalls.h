@@ -4,6 +4,10 @@
 
 #include "sim/zeebe/deployment/deployment.h"
 
+/* `class_name` may be NULL. */
+bool sim_is_debug_exporter(const char *class_name);
+/* The name of the variable that makes a broker add such an exporter, or NULL. */
+const char *sim_debug_variable(struct sim_deployment *deployment);
 /* `bound` has the exporters as configured, by ID. */
 void sim_note_debug_exporter(struct sim_deployment *deployment, json_t *bound);
 /* For the Camunda exporter of 8.8. `args` are its own, without those of the secondary storage;

@@ -74,10 +74,7 @@ def capacity(made, *options, code=0):
 
 def test_settings_that_keep_more_data_are_marked_as_ignored():
     exporter_flag = "ZEEBE_BROKER_EXPORTERS_CAMUNDAEXPORTER_ARGS_HISTORY_RETENTION_ENABLED"
-    debug = {"ZEEBE_BROKER_EXPORTERS_D_CLASSNAME": DEBUG}
     for file, phrase in (
-        (compose(environment=["ZEEBE_DEBUG=true"]), "ZEEBE_DEBUG loads a debug exporter"),
-        (compose(environment=debug), "loads a debug exporter"),
         (compose(tmpfs=["/usr/local/zeebe/data:size=1g"]), "no volume"),
         (values(persistenceType="memory"), "no volume"),
         (values(persistenceType="local", pvcSize="1Ti"), "no volume"),
@@ -117,6 +114,59 @@ def test_their_correct_forms_are_not():
     Made(compose(environment=["ZEEBE_UNHEARD_OF=1"])).says("ZEEBE_UNHEARD_*")
 
 
+@pytest.mark.slow
+def test_a_debug_exporter_fills_any_disk():
+    made = Made(compose(environment=["ZEEBE_DEBUG=true"])).says("ZEEBE_DEBUG loads a debug")
+    assert made.args == {"debug": {"mode": "never-acks"}}
+    env = [{"name": "ZEEBE_BROKER_EXPORTERS_D_CLASSNAME", "value": DEBUG}]
+    made = Made(values(env=env, clusterSize=1, partitionCount=1, replicationFactor=1), "--rate=1/s")
+    done = execute(WAGGLE, "capacity", made.path, "--out", made.path.with_name("exact.yaml"))
+    said = " ".join(done.stdout.split())
+    assert done.returncode == 0 and "disks are full after" in said, said
+    assert "because the exporter d never acknowledges" in said and "violated" not in said, said
+
+
+def test_a_key_that_lacks_a_section_gets_a_suggestion():
+    key = "zeebe.broker.data.disk.free-space.processing"
+    for file in (
+        written({"zeebe.broker.data.freeSpace.processing": "4GB"}),
+        compose(environment=["ZEEBE_BROKER_DATA_FREESPACE_PROCESSING=4GB"]),
+    ):
+        assert f"may be meant as {key}" in ignored(Made(file))
+    assert "may be meant" not in Made(written({key: "4GB", "zeebe.broker.data.novelty": 1})).said
+
+
+def test_an_image_with_an_exporter_is_a_broker_and_others_get_a_remedy():
+    made = Made(compose(image="hub/zeebe-with-redis-exporter:8.7.2"))
+    assert made.cluster["version"] == "8.7" and "zeebe-with-redis-exporter" in ignored(made)
+    variable = "ZEEBE_BROKER_CLUSTER_NODEID=0"
+    _, done = attempt(compose(image="shop/engine:1"))
+    assert done.returncode == 2 and variable in done.stderr
+    Made(compose(image="shop/engine:1", environment=[variable]))
+
+
+def flux(*references, namespace="shop"):
+    data = {"values.yaml": "zeebe: { clusterSize: 9, partitionCount: 4, replicationFactor: 1 }"}
+    data |= {"more": "zeebe: { clusterSize: 5 }", "tag": "global: { image: { tag: 8.7.1 } }"}
+    spec = {"chart": {"spec": {"chart": "camunda-platform"}}}
+    spec["values"] = {"zeebe": {"replicationFactor": 2}}
+    spec["valuesFrom"] = [{"kind": "ConfigMap", "name": "own", **each} for each in references]
+    objects = [
+        {"kind": "HelmRelease", "metadata": {"name": "a", "namespace": "shop"}, "spec": spec},
+        {"kind": "ConfigMap", "metadata": {"name": "own", "namespace": namespace}, "data": data},
+    ]
+    return Made(written(yaml.safe_dump_all(objects)))
+
+
+def test_the_config_maps_of_a_helm_release_are_read_in_its_order():
+    references = [{}, {"valuesKey": "more"}, {"valuesKey": "tag"}]
+    made = flux(*references)
+    assert (made.shape, made.cluster["version"], ignored(made)) == ([5, 4, 2], "8.7", "")
+    for unread in {"name": "other"}, {"kind": "Secret"}, {"valuesKey": "b"}, {"targetPath": "a"}:
+        assert "further values" in ignored(flux(*references, unread)), unread
+    assert not ignored(flux(*references, namespace="replaced-later"))
+
+
 def test_the_disk_has_the_size_of_the_claim_around_the_data_folder():
     mounts = {"data": HOME, "other": "/mnt"}
     moved = [{"name": "ZEEBE_BROKER_DATA_DIRECTORY", "value": "/mnt/zeebe"}]
@@ -127,11 +177,11 @@ def test_the_disk_has_the_size_of_the_claim_around_the_data_folder():
 @pytest.mark.slow
 @pytest.mark.details
 def test_an_ignored_setting_withholds_the_verdict_until_its_caveat_is_deleted():
-    made = Made(compose(environment=["ZEEBE_DEBUG=true"]), "--rate=1/s")
+    made = Made(compose(environment=["ZEEBE_BROKER_DATA_NOVELTY=1"]), "--rate=1/s")
     text, page, answer = capacity(made, code=4)
-    assert "large enough" not in text + page and "ZEEBE_DEBUG" in text.splitlines()[3], text
+    assert "large enough" not in text + page and "DATA_NOVELTY" in text.splitlines()[3], text
     assert answer["steady_bytes"] is None and len(answer["ignored_settings"]) == 1
-    assert "unknown because of note 1\n" in text and "steady_bytes" not in answer["ranges"], text
+    assert "unknown because of note 5\n" in text and "steady_bytes" not in answer["ranges"], text
     made.keys["caveats"] = [one for one in made.keys["caveats"] if not one.get("ignored")]
     made.path.write_text(json.dumps(made.keys))
     text, page, answer = capacity(made)

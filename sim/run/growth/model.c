@@ -95,7 +95,7 @@ double capacity_sized_at(const struct capacity_model *m) {
 }
 
 bool capacity_log_is_unbounded(const struct capacity_model *m) {
-    return m->rates->stays_paused || (m->continuous && m->backup_every == 0);
+    return capacity_log_is_held(m->rates) || (m->continuous && m->backup_every == 0);
 }
 
 /* --- what a replica keeps --------------------------------------------------------------------- */
@@ -151,7 +151,7 @@ static double released_at(const struct capacity_model *m, const struct capacity_
         saved = last_tick(0, m->backup_every, snapshot - upload);
     }
     double exported = acknowledged_at(m, known_at(m, replica, snapshot));
-    exported = m->rates->stays_paused ? 0 : exported;
+    exported = capacity_log_is_held(m->rates) ? 0 : exported;
     return most(0, m->continuous ? least(exported, saved) : exported);
 }
 

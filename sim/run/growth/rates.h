@@ -35,6 +35,7 @@ struct capacity_rates {
     uint32_t replicas; /* on the broker that has most */
     struct capacity_state state;
     bool stays_paused; /* no step resumes exporting */
+    const char *never_acknowledges; /* the ID of such an exporter, or NULL */
     const char *accelerates; /* why the log grows faster and faster; NULL if it does not */
     struct wg_phrase endless_loop; /* the warning of a short run about one, or empty */
     struct capacity_exporter_rates *exporters; /* as in the scenario */
@@ -53,6 +54,11 @@ double capacity_largest_payload(const struct sim_scenario *scenario);
 /* What a log takes for that many bytes of entries, if a payload is unused in each segment. */
 double capacity_with_segment_ends(const struct sim_scenario *scenario, double bytes);
 bool capacity_is_rdbms(const struct sim_exporter_options *exporter);
+
+/* Whether the exporters' position never advances. */
+static inline bool capacity_log_is_held(const struct capacity_rates *rates) {
+    return rates->stays_paused || rates->never_acknowledges != nullptr;
+}
 
 /* Whether the rates can be extrapolated. */
 static inline bool capacity_is_linear(const struct capacity_rates *rates) {

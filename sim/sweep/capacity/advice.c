@@ -55,7 +55,7 @@ static struct wg_phrase when_full(const struct capacity_forecast *f) {
 static struct wg_phrase cause_of_growth(const struct capacity_answer *answer) {
     const struct capacity_state *state = &answer->rates.state;
     const struct capacity_forecast *f = &answer->forecast;
-    if (answer->rates.stays_paused ||
+    if (capacity_log_is_held(&answer->rates) ||
         (state->growth > 0 && !f->is_overloaded && f->held[CAPACITY_BACKUPS] != CAPACITY_NEVER)) {
         return wg_phrase(", because %s", capacity_unbounded_cause(answer).text);
     }

@@ -189,9 +189,9 @@ static void forecast_unbounded(const struct capacity_model *m, struct capacity_f
 static void forecast_holders(const struct capacity_model *m, struct capacity_forecast *f) {
     double blocked = round_up(capacity_upload_time(m, 0) / m->period); /* snapshots, by a backup */
     f->held[CAPACITY_SNAPSHOTS] = (1 + blocked) * m->period;
-    f->held[CAPACITY_EXPORTERS] =
-        f->is_overloaded || m->rates->stays_paused ? CAPACITY_NEVER
-                                                   : round_up(m->lag + m->wait + m->distribution);
+    f->held[CAPACITY_EXPORTERS] = f->is_overloaded || capacity_log_is_held(m->rates)
+                                      ? CAPACITY_NEVER
+                                      : round_up(m->lag + m->wait + m->distribution);
     if (m->continuous) {
         double gap = capacity_backup_gap(m);
         f->held[CAPACITY_BACKUPS] = gap > 0 ? gap + capacity_upload_time(m, 0) : CAPACITY_NEVER;

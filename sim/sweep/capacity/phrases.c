@@ -73,6 +73,9 @@ struct wg_phrase capacity_unbounded_cause(const struct capacity_answer *answer) 
     if (answer->rates.stays_paused) {
         return wg_phrase("no step resumes exporting");
     }
+    if (answer->rates.never_acknowledges != nullptr) {
+        return wg_phrase("the exporter %s never acknowledges", answer->rates.never_acknowledges);
+    }
     if (answer->forecast.is_overloaded) {
         return wg_phrase("exporting is slower than the load");
     }

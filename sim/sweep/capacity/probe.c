@@ -78,9 +78,28 @@ static bool run_loaded(struct capacity_bench *bench, const struct sim_scenario *
     return true;
 }
 
+bool capacity_never_acknowledges(const struct sim_exporter_options *exporter) {
+    if (exporter->type == nullptr || strcmp(exporter->type, "faulty") != 0) {
+        return false;
+    }
+    json_t *args = json_loads(exporter->args_json, 0, nullptr);
+    const char *mode = json_string_value(json_object_get(args, "mode"));
+    bool never = mode != nullptr && strcmp(mode, "never-acks") == 0 && json_object_size(args) == 1;
+    json_decref(args);
+    return never;
+}
+
+/* The argument with which it delays acknowledgements, or NULL. The model accounts for those. */
+static const char *delaying_argument(const struct sim_exporter_options *exporter) {
+    if (capacity_is_rdbms(exporter)) {
+        return "asyncReplication";
+    }
+    return capacity_never_acknowledges(exporter) ? "mode" : nullptr;
+}
+
 static char *args_without_waiting(const struct sim_exporter_options *exporter) {
     json_t *args = sim_must(json_loads(exporter->args_json, 0, NULL));
-    json_object_del(args, "asyncReplication");
+    json_object_del(args, delaying_argument(exporter));
     char *text = sim_must(json_dumps(args, JSON_COMPACT));
     json_decref(args);
     return text;
@@ -98,7 +117,7 @@ static bool write_unlimited(const struct capacity_variant *variant, const char *
     cluster->store.continuous = cluster->write_limit.throttled = 0;
     for (uint32_t e = 0; e < count; e++) {
         exporters[e] = variant->scenario.exporters[e];
-        if (capacity_is_rdbms(&exporters[e])) {
+        if (delaying_argument(&exporters[e]) != nullptr) {
             exporters[e].args_json = args_without_waiting(&exporters[e]);
         }
     }
@@ -111,7 +130,8 @@ static bool write_unlimited(const struct capacity_variant *variant, const char *
     copy.scenario.services = services;
     bool written = capacity_variant_write(&copy, "", path);
     for (uint32_t e = 0; e < count; e++) {
-        free(capacity_is_rdbms(&exporters[e]) ? exporters[e].args_json : NULL);
+        bool is_copy = exporters[e].args_json != variant->scenario.exporters[e].args_json;
+        free(is_copy ? exporters[e].args_json : NULL);
     }
     free(exporters);
     return written;

@@ -28,6 +28,8 @@ struct capacity_probe {
  * False if there is no result with a usage; `problem` in the rates then says why. */
 bool capacity_probe_run(struct capacity_bench *bench, const struct capacity_variant *variant,
                         struct capacity_probe *probe);
+/* Whether it is `faulty` with the mode `never-acks`, and no other argument that could limit it. */
+bool capacity_never_acknowledges(const struct sim_exporter_options *exporter);
 double capacity_counter(const struct capacity_probe *probe, const char *name);
 
 /* acceleration.c: sets `accelerates` in the rates. `first` is the undisturbed run. */

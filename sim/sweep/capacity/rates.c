@@ -314,6 +314,11 @@ int capacity_measure(const struct sim_scenario *scenario, int64_t budget_ns,
     }
     capacity_read_waits(scenario, ret_rates);
     ret_rates->stays_paused = scenario->exporter_count > 0 && capacity_stays_paused(scenario);
+    for (uint32_t e = 0; e < scenario->exporter_count; e++) {
+        if (capacity_never_acknowledges(&scenario->exporters[e])) {
+            ret_rates->never_acknowledges = scenario->exporters[e].id;
+        }
+    }
     measure(&bench, &first, &second);
     if (ret_rates->known && bench.status == CLI_OK) {
         capacity_find_snapshot_times(&bench);

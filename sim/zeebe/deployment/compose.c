@@ -493,5 +493,7 @@ bool sim_read_compose(struct sim_container *container, json_t *documents, const 
     }
     return is_found || sim_deployment_fail(container->deployment,
                                            "no service of the Compose file is a broker: none runs "
-                                           "the image camunda/zeebe or camunda/camunda");
+                                           "the image camunda/zeebe or camunda/camunda. For any "
+                                           "other image, add a variable such as "
+                                           "ZEEBE_BROKER_CLUSTER_NODEID=0 to its `environment`");
 }

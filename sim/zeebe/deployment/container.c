@@ -39,10 +39,15 @@ static const char *image_name(const char *image) {
     return strrchr(image, '/') == NULL ? image : strrchr(image, '/') + 1;
 }
 
+/* As the community names its images, such as zeebe-with-redis-exporter. */
+static bool has_added_exporter(const char *name) {
+    return strncmp(name, "zeebe-with-", strlen("zeebe-with-")) == 0;
+}
+
 bool sim_is_broker_image(const char *image) {
     const char *start = image == NULL ? "" : image_name(image);
     text_view name = {start, strcspn(start, ":@")};
-    return text_is(name, "zeebe") || text_is(name, "camunda");
+    return text_is(name, "zeebe") || text_is(name, "camunda") || has_added_exporter(start);
 }
 
 void sim_container_take_version(struct sim_container *container, const char *tag) {
@@ -58,6 +63,12 @@ void sim_container_take_image(struct sim_container *container, const char *image
     sim_container_take_version(container, start[name.len] == ':' ? start + name.len + 1 : NULL);
     if (text_is(name, "camunda")) {
         container->deployment->likely_minor = 8;
+    }
+    if (has_added_exporter(start)) {
+        const char *note =
+            sim_deployment_note(container->deployment, SIM_NOTE_UNREAD,
+                                "the exporter that the image %.*s configures", TEXT_ARG(name));
+        sim_deployment_set_impact(container->deployment, note, SIM_IMPACT_OTHER_EXPORTER);
     }
 }
 

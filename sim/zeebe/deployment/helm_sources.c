@@ -213,6 +213,74 @@ static void note_patches(struct search *search, json_t *release) {
     }
 }
 
+/* The index of the ConfigMap that an entry of Flux's `valuesFrom` names, or SIZE_MAX. The
+ * namespace only decides between several, because Kustomize may replace it. */
+static size_t referenced_map(json_t *documents, json_t *release, json_t *reference) {
+    const char *name = sim_tree_text(reference, "name");
+    const char *space = sim_tree_text(release, "metadata.namespace");
+    if (name == NULL || !sim_tree_is(reference, "kind", "ConfigMap") ||
+        sim_tree_at(reference, "targetPath") != NULL) {
+        return SIZE_MAX;
+    }
+    size_t found = SIZE_MAX, index;
+    json_t *map;
+    json_array_foreach(documents, index, map) {
+        bool is_beside = space != NULL && sim_tree_is(map, "metadata.namespace", space);
+        if (sim_tree_is(map, "kind", "ConfigMap") && sim_tree_is(map, "metadata.name", name) &&
+            (found == SIZE_MAX || is_beside)) {
+            found = index;
+        }
+    }
+    return found;
+}
+
+/* Moves the texts that a release refers to in front of its own values. It changes only `copies`,
+ * because another release may refer to the same text. */
+static void inline_references(json_t *documents, json_t *copies, json_t *release) {
+    json_t *spec = sim_tree_at(release, "spec"), *texts = json_array(), *others = json_array();
+    json_t *references = sim_tree_at(spec, "valuesFrom"), *reference;
+    size_t index;
+    json_array_foreach(references, index, reference) {
+        const char *key = sim_tree_text(reference, "valuesKey");
+        key = key != NULL ? key : "values.yaml";
+        size_t map = referenced_map(documents, release, reference);
+        json_t *text = json_object_get(sim_tree_at(json_array_get(documents, map), "data"), key);
+        if (json_is_string(text)) {
+            json_array_append(texts, text);
+            json_object_del(sim_tree_at(json_array_get(copies, map), "data"), key);
+        } else {
+            json_array_append(others, reference);
+        }
+    }
+    if (json_array_size(texts) > 0) {
+        json_array_append(texts, sim_tree_at(spec, "values"));
+        json_object_set(spec, "values", texts);
+        json_object_del(spec, "valuesFrom");
+    }
+    if (json_array_size(others) > 0) {
+        json_object_set(spec, "valuesFrom", others);
+    }
+    json_decref(texts);
+    json_decref(others);
+}
+
+/* A new list. */
+static json_t *with_inlined_references(json_t *documents) {
+    json_t *copies = json_array(), *root;
+    size_t index;
+    json_array_foreach(documents, index, root) {
+        bool may_change =
+            sim_tree_is(root, "kind", "ConfigMap") || sim_tree_is(root, "kind", "HelmRelease");
+        json_array_append_new(copies, may_change ? json_deep_copy(root) : json_incref(root));
+    }
+    json_array_foreach(copies, index, root) {
+        if (sim_tree_is(root, "kind", "HelmRelease") && names_chart(sim_tree_at(root, "spec"))) {
+            inline_references(documents, copies, root);
+        }
+    }
+    return copies;
+}
+
 /* --- searching -------------------------------------------------------------------------------- */
 
 static void visit(struct search *search, json_t *node, json_t *parent, int depth);
@@ -436,8 +504,9 @@ json_t *sim_find_helm_values(struct sim_container *container, const char *file, 
     json_t *values = json_array(), *releases = json_array(), *release_name = NULL;
     size_t count = has_other_form(documents) ? 0 : json_array_size(documents);
     note_ambiguity(container, documents);
+    json_t *resolved = with_inlined_references(documents);
     for (size_t i = 0; i < count; i++) {
-        json_t *root = json_array_get(documents, i);
+        json_t *root = json_array_get(resolved, i);
         json_t *name = json_pack("[O?O?]", sim_tree_at(root, "metadata.name"),
                                  sim_tree_at(root, "metadata.namespace"));
         search.found = NULL;
@@ -451,6 +520,7 @@ json_t *sim_find_helm_values(struct sim_container *container, const char *file, 
     json_array_extend(values, releases); /* a release overrides the ConfigMaps that it refers to */
     json_decref(releases);
     json_decref(release_name);
+    json_decref(resolved);
     text_free(&search.path);
     if (container->deployment->why[0] != '\0') {
         json_decref(values);

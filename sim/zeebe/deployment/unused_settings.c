@@ -28,9 +28,28 @@ static bool is_used(const struct sim_spring_source *source, const char *name, js
     return is_below_any(source, name, of_exporters);
 }
 
+/* The known key that `name` would be with one more section, or NULL. */
+static const char *intended_key(const struct sim_spring_source *source, const char *name,
+                                json_t *used) {
+    const char *key;
+    json_t *value;
+    json_object_foreach(used, key, value) {
+        for (const char *dot = strchr(key, '.'), *next;
+             dot != NULL && (next = strchr(dot + 1, '.')) != NULL; dot = next) {
+            char shorter[256];
+            snprintf(shorter, sizeof shorter, "%.*s%s", (int)(dot - key), key, next);
+            const char *rest = sim_spring_below(source, name, shorter);
+            if (rest != NULL && *rest == '\0') {
+                return key;
+            }
+        }
+    }
+    return NULL;
+}
+
 /* Sections that could change disk use or throughput are listed key by key, others as a whole. */
-static void add_name(const struct sim_deployment *deployment,
-                     const struct sim_spring_source *source, const char *name, json_t *names) {
+static void add_name(struct sim_deployment *deployment, const struct sim_spring_source *source,
+                     const char *name, json_t *names) {
     static const char *const detailed[] = {"zeebe.broker.cluster",      "zeebe.broker.data",
                                            "zeebe.broker.flow-control", "zeebe.broker.experimental",
                                            "zeebe.broker.exporting",    "zeebe.broker.processing",
@@ -46,6 +65,14 @@ static void add_name(const struct sim_deployment *deployment,
         sim_setting_impact(name, is_detailed ? SIM_IMPACT_ANY : SIM_IMPACT_NONE);
     if (rest == NULL || *rest == '\0' ||
         (impact == SIM_IMPACT_NONE && strcmp(source->label, SIM_CHART_VALUES) == 0)) {
+        return;
+    }
+    const char *key =
+        impact != SIM_IMPACT_NONE ? intended_key(source, name, deployment->used) : NULL;
+    if (key != NULL) {
+        const char *note = sim_deployment_note(deployment, SIM_NOTE_IGNORED,
+                                               "%.100s, which may be meant as %s", name, key);
+        sim_deployment_set_impact(deployment, note, impact);
         return;
     }
     char shown[120];

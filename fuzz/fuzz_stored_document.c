@@ -19,7 +19,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     if (sim_document_compare(record, document, &none, NULL, &description) == SIM_DOCUMENT_DIFFERS) {
         check_description(&description);
     }
-    sim_document_change(record, document, NULL, &description);
+    sim_document_change(record, document, &none, NULL, &description);
     check_description(&description);
     FUZZ_CHECK(sim_document_compare(record, record, &none, NULL, &description) !=
                SIM_DOCUMENT_DIFFERS);

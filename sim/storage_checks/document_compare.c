@@ -381,10 +381,31 @@ static const char *changed_member(json_t *one, json_t *other) {
     return NULL;
 }
 
-void sim_document_change(text_view before, text_view after, const struct sim_secrets *secrets,
-                         struct text *ret_text) {
-    struct walk walk = {.secrets = secrets, .report = ret_text};
+/* Returns whether it has removed any. */
+static bool remove_ignored_members(struct walk *walk, json_t *object) {
+    bool has_removed = false;
+    const char *name;
+    json_t *value;
+    void *next;
+    json_object_foreach_safe(object, next, name, value) {
+        size_t len = enter(walk, name);
+        if (sim_matchers_find(walk->ignore, text_terminate(&walk->path))) {
+            has_removed |= json_object_del(object, name) == 0;
+        } else {
+            has_removed |= remove_ignored_members(walk, value);
+        }
+        walk->path.len = len;
+    }
+    return has_removed;
+}
+
+bool sim_document_change(text_view before, text_view after, const struct sim_matchers *ignore,
+                         const struct sim_secrets *secrets, struct text *ret_text) {
+    struct walk walk = {.ignore = ignore, .secrets = secrets, .report = ret_text};
     json_t *first = sim_json_lenient(before, 0), *second = sim_json_lenient(after, 0);
+    bool has_ignored = remove_ignored_members(&walk, first);
+    has_ignored |= remove_ignored_members(&walk, second);
+    bool has_changed = !has_ignored || !json_equal(first, second);
     if (first != NULL && second != NULL && !json_equal(first, second)) {
         json_t *old = first, *new = second;
         while (json_is_object(old) && json_is_object(new)) {
@@ -395,7 +416,7 @@ void sim_document_change(text_view before, text_view after, const struct sim_sec
             new = json_object_get(new, name);
         }
         report(&walk, "was", old, "now", new);
-    } else {
+    } else if (has_changed) {
         struct text old = {0}, new = {0};
         text_put(&old, before);
         text_put(&new, after);
@@ -408,4 +429,5 @@ void sim_document_change(text_view before, text_view after, const struct sim_sec
     json_decref(first);
     json_decref(second);
     text_free(&walk.path);
+    return has_changed;
 }

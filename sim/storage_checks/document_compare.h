@@ -20,8 +20,9 @@ enum sim_comparison sim_document_compare(text_view record, text_view document,
                                          const struct sim_matchers *ignore,
                                          const struct sim_secrets *secrets, struct text *ret_text);
 
-/* Appends the first difference between two versions of a document. */
-void sim_document_change(text_view before, text_view after, const struct sim_secrets *secrets,
-                         struct text *ret_text);
+/* Appends the first difference between two versions of a document. Returns false if they differ
+ * only in ignored properties. */
+bool sim_document_change(text_view before, text_view after, const struct sim_matchers *ignore,
+                         const struct sim_secrets *secrets, struct text *ret_text);
 
 #endif

@@ -192,12 +192,14 @@ static void note_change(struct sim_storage_checks *checks,
                         const struct sim_stored_document *document, text_view before) {
     if (before.len > 0 && checks->change_count < CHANGES_KEPT &&
         !text_equal(before, document->text)) {
-        checks->change_count++;
         checks->description.len = 0;
-        sim_document_change(before, document->text, checks->options.scenario->secrets,
-                            &checks->description);
-        sim_findings_add(&checks->changes, finding_about(document),
-                         text_terminate(&checks->description));
+        if (sim_document_change(before, document->text,
+                                &checks->subjects[document->exporter].content_ignore,
+                                checks->options.scenario->secrets, &checks->description)) {
+            checks->change_count++;
+            sim_findings_add(&checks->changes, finding_about(document),
+                             text_terminate(&checks->description));
+        }
     }
 }
 

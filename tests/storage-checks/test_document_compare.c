@@ -78,10 +78,11 @@ static void identity_alone_is_no_comparison(void **state) {
 }
 
 static void names_what_changed(void **state) {
+    struct sim_matchers none = {0};
     struct text text = {0};
     (void)state;
     sim_document_change(text_of("{\"a\":1,\"b\":{\"c\":2}}"), text_of("{\"a\":1,\"b\":{\"c\":3}}"),
-                        NULL, &text);
+                        &none, NULL, &text);
     assert_string_equal(text_terminate(&text), "b.c: was 2, now 3");
     text_free(&text);
 }

@@ -550,13 +550,8 @@ static bool add_checks(struct reading *reading, const struct wg_run_result *run)
     if (are_own) {
         add_stored_warnings(reading, run);
     }
-    /* A card tells from all of its runs whether it sees the sink, and its faults are excuses. */
+    /* A card tells from all of its runs whether it sees the sink. */
     if (are_own && !reading->is_trial) {
-        for (uint32_t i = 0; i < run->excused_count; i++) {
-            if (run->excused[i].exporter != NULL) {
-                add_entry(reading, &run->excused[i], DOUBT_EXCUSED);
-            }
-        }
         add_unseen_sinks(reading, run);
     }
     return left_out;

@@ -456,9 +456,6 @@ DOUBT(CHECK_AFTER_FAILURE, "check-after-failure", SKIPPED_CHECK,
 SKIPPED(MISSING_CAPABILITY, "missing-capability", nullptr, .effect = WG_EFFECT_ROW,
         .meaning = "The simulated version lacks a feature that the exporter uses.",
         .harmless = "This leaves no invariant unchecked.")
-DOUBT(EXCUSED, "excused-violation", REMARK, .label = "excused",
-      .meaning = "A checker excused something that would violate its invariant.",
-      .harmless = "A fault or a limit explains it.")
 
 /* --- report cards, swarms and the fuzzer ------------------------------------------------------ */
 

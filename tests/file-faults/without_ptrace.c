@@ -1,5 +1,5 @@
-/* Runs a command as a container does whose seccomp profile does not allow ptrace, or with
- * --memory only process_vm_readv. */
+/* Runs a command as a container does whose seccomp profile does not allow ptrace, with --memory
+ * only process_vm_readv, or with --seccomp only further filters. */
 #include <errno.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
@@ -11,8 +11,11 @@
 #include <unistd.h>
 
 int main(int argc, char **argv) {
-    int skipped = argc > 1 && strcmp(argv[1], "--memory") == 0;
-    unsigned denied = skipped ? SYS_process_vm_readv : SYS_ptrace;
+    const char *option = argc > 1 ? argv[1] : "";
+    unsigned denied = strcmp(option, "--memory") == 0    ? SYS_process_vm_readv
+                      : strcmp(option, "--seccomp") == 0 ? SYS_seccomp
+                                                         : SYS_ptrace;
+    int skipped = denied != SYS_ptrace;
     argc -= skipped;
     argv += skipped;
     struct sock_filter steps[] = {

@@ -244,6 +244,14 @@ static int32_t open_it(void *instance) {
 static int32_t export_record(void *instance, const struct wg_exporter_record *record) {
     struct courier *c = instance;
     struct wg_exporter_str json = c->host->record_json(c->ctx, record);
+#ifdef KEEPS /* only the records that contain this text */
+    if (memmem(json.ptr, json.len, KEEPS, strlen(KEEPS)) == NULL) {
+        c->host->skip(c->ctx, record->position);
+        c->last = record->position;
+        return c->count > 0 ? WG_EXPORTER_OK
+                            : c->host->acknowledge(c->ctx, c->last, (struct wg_exporter_str){0});
+    }
+#endif
     int is_variable = memmem(json.ptr, json.len, "\"valueType\":\"VARIABLE\"", 22) != NULL;
     if ((is(c, "gives_up") && c->has_failed) || (is(c, "rejects_large") && json.len > LARGE) ||
         (c->count == BATCH && flush(c) != WG_EXPORTER_OK)) {

@@ -86,13 +86,13 @@ CASES = [
 # Their remedies are applied by the tests that tests/verdicts/examples.tsv names.
 APPLIED_ELSEWHERE = """doubtful-value state-varies unsynced-kept unseen-sink unknown-growth
 unchecked-leaks state-not-compared fixed-flush growing-state limit-on-pause fast-cluster
-not-compacted"""
+not-compacted limit-on-slow-task metadata-unread crash-not-read purge-unseen documents-vary
+timestamp-order sender-unknown"""
 # Their remedies need a change to the user's code or data, or a choice that only the user can make.
 NOT_MECHANICAL = """skipped-runs idle-fault skipped-fault idle-backups missed-bursts
-limit-on-slow-task limit-on-endless-loop idle-argument other-warning idle-exporter empty-sink
-spent-budget metadata-unread reused-positions state-without-reference
-loss-without-reference crash-not-read proxy-bypassed purge-unseen not-asserted
-documents-vary timestamp-order sender-unknown db-fault-impossible db-error-hidden no-model
+limit-on-endless-loop idle-argument other-warning idle-exporter empty-sink
+spent-budget reused-positions state-without-reference
+loss-without-reference proxy-bypassed not-asserted db-fault-impossible db-error-hidden no-model
 unchecked-runs undecided-inputs uncompared-inputs incomplete-search damaged-dump sink-far-behind
 no-common-positions unexplained-absence"""
 

@@ -1,6 +1,7 @@
 """An exporter that appends a line for each record to a file, and syncs it before it acknowledges.
 
-With the argument `salt`, each line ends with a generated value."""
+With the argument `salt`, each line ends with a generated value. With `index`, it also writes the
+last position to that file, which it never syncs."""
 
 import json
 import os
@@ -20,5 +21,8 @@ for line in sys.stdin:
         folder = os.open(os.path.dirname(args["file"]), os.O_RDONLY)
         os.fsync(folder)
         os.close(folder)
+        if "index" in args:
+            with open(args["index"], "w") as index:
+                print(record["position"], file=index)
         actions = [{"do": "ack", "position": record["position"]}]
     print(json.dumps({"call": call["call"], "result": "ok", "actions": actions}), flush=True)

@@ -22,12 +22,7 @@ FILE = "${run.folder}/lines"
 LISTED = {"contents": f"cut -d' ' -f1,2 {FILE}"}
 POWER_LOSS = {"faults": [{"at": "2s", "fault": "cluster.powerLoss", "for": "1s"}]}
 # Rows for which no example is known. The list may only get shorter.
-WITHOUT_EXAMPLE = """
-limit-on-slow-task metadata-unread crash-not-read purge-unseen documents-vary timestamp-order
-sender-unknown longer-timeout unchecked-columns failback-not-compared unfinished-work
-unknown-origin excused-violation reduced-load clock-behind-in-test empty-runs undecided-samples
-no-sink-failures unguarded unsteady-load ignored-setting unknown-sink-growth
-"""
+WITHOUT_EXAMPLE = ["unknown-origin"]
 
 
 def functions_in(path):
@@ -36,7 +31,7 @@ def functions_in(path):
 
 
 def test_each_row_has_an_example_and_a_neighbour():
-    names = [name for name, _, _ in doubt_rows.EXAMPLES] + WITHOUT_EXAMPLE.split()
+    names = [name for name, _, _ in doubt_rows.EXAMPLES] + WITHOUT_EXAMPLE
     assert sorted(names) == sorted(name for _, _, name, _, _ in doubt_rows.ROWS)
     for test in {test for _, *tests in doubt_rows.EXAMPLES for test in tests}:
         path, *_, name = test.partition("[")[0].split("::")

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +27,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Appends one JSON line per record to a file per partition, or posts the lines to `url`. Except for
- * `shared-position`, no defect does harm as long as the instances are called one after another.
+ * `shared-position` and `generated-id`, no defect does harm as long as the instances are called one
+ * after another.
  */
 public class SharingExporter implements Exporter, Context.RecordFilter {
   private static final StringBuilder SHARED_BUFFER = new StringBuilder();
@@ -157,6 +159,9 @@ public class SharingExporter implements Exporter, Context.RecordFilter {
     }
     line.append("{\"").append(config.partitionKey).append("\":").append(partition);
     line.append(",\"position\":").append(row.position()).append(",\"key\":").append(row.key());
+    if (has("generated-id")) {
+      line.append(",\"id\":\"").append(UUID.randomUUID()).append('"');
+    }
     line.append(",\"time\":\"").append(timeOf(row)).append("\"}\n");
     return line.toString();
   }

@@ -166,13 +166,15 @@ static bool mentions_own_folder(int fd) {
 }
 
 /* A copy is in no folder, so it cannot find libraries relative to $ORIGIN. The original can, and
- * stays loaded so that the copies share them. If it fails, the copy fails too, and says why. */
-static void load_neighbours(const char *path) {
+ * stays loaded so that the copies share them. */
+static bool load_original(const char *path, char *reason, size_t size) {
     char *absolute = realpath(path, nullptr);
-    if (absolute != nullptr) {
-        (void)dlopen(absolute, RTLD_LAZY | RTLD_LOCAL);
+    bool is_loaded = absolute == nullptr || dlopen(absolute, RTLD_NOW | RTLD_LOCAL) != nullptr;
+    if (!is_loaded) {
+        loader_error(absolute, reason, size);
     }
     free(absolute);
+    return is_loaded;
 }
 
 enum wg_loader_code wg_private_copy_load(const char *path, struct wg_private_copy *ret_copy,
@@ -196,8 +198,9 @@ enum wg_loader_code wg_private_copy_load(const char *path, struct wg_private_cop
     char name[NAME_BYTES];
     copy_name(fd, name);
     note_origin(fd, path);
-    if (mentions_own_folder(fd)) {
-        load_neighbours(path);
+    if (mentions_own_folder(fd) && !load_original(path, reason, size)) {
+        close(fd);
+        return WG_LOADER_NOT_SHARED_OBJECT;
     }
     void *handle = dlopen(name, RTLD_NOW | RTLD_LOCAL);
     if (handle == NULL) {

@@ -57,6 +57,17 @@ def test_a_changed_library_of_a_shared_object(place):
     resume({"path": "./libmine.so"}, code=2)
 
 
+def test_a_missing_library_is_named_beside_one_that_is_found():
+    for name in "found", "gone":
+        put(f"lib/{name}.c", f"int {name};")
+        must("cc", "-shared", "-fPIC", f"lib/{name}.c", "-o", f"lib/lib{name}.so")
+    put("mine.c", "extern int found, gone; int sum(void) { return found + gone; }")
+    flags = "-Llib", "-lfound", "-lgone", "-Wl,-rpath,$ORIGIN/lib"
+    must("cc", "-shared", "-fPIC", "mine.c", *flags, "-o", "libmine.so")
+    Path("lib/libgone.so").unlink()
+    assert "libgone.so" in waggle("plugin", "info", "./libmine.so", code=5).stderr
+
+
 def test_a_changed_python_module_or_package():
     put("venv/pyvenv.cfg", f"home = {Path(sys.executable).resolve().parent}\n")
     Path("venv/bin").mkdir()

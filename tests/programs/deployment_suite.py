@@ -419,7 +419,8 @@ def test_random_cron_schedules_agree_with_the_calendar():
 @pytest.mark.slow
 @pytest.mark.details
 def test_a_small_volume_keeps_its_free_space_and_gets_a_warning():
-    for size, rejects in (("1Gi", True), ("2700Mi", True), ("2900Mi", False), ("3e9", False)):
+    """Besides 2 GiB, three replicas need two segments each to start, and three to compact."""
+    for size, rejects in (("1Gi", True), ("2700Mi", True), ("3300Mi", False), ("4e9", False)):
         made = Made(written({"orchestration": {"pvcSize": size}}))
         assert made.cluster["disk"]["freeSpace"] == {"processing": "2GiB", "replication": "1GiB"}
         assert made.cluster["logSegmentSize"] == "128MiB"
@@ -429,6 +430,8 @@ def test_a_small_volume_keeps_its_free_space_and_gets_a_warning():
         else:
             done = execute(WAGGLE, "run", made.path, "--seed=1", cwd=made.path.parent)
             assert "liveness (blame: configuration)" in done.stdout, done.stdout
+    tight = Made(written({"orchestration": {"pvcSize": "2900Mi"}}))
+    assert "reject every command" not in execute(WAGGLE, "check", tight.path).stderr
     crowded = written({"orchestration": {"pvcSize": "10Gi", "partitionCount": 36}})
     assert "reject every command" in attempt(crowded)[1].stderr
 

@@ -113,6 +113,13 @@ def test_a_backup_that_is_still_being_uploaded_is_no_violation():
     run(**backing_up("1MiB"))
 
 
+def test_a_file_that_takes_minutes_to_upload_is_no_violation():
+    backup = {"store": "simulated", "bandwidth": "1KiB"}
+    keys = {"cluster": ONE_BROKER | {"backup": backup}, "workload": load("5/s", until="4s")}
+    said = run(**keys, steps=[step(3, "takeBackup", backup=1)], code=4)
+    assert "a backup was still being uploaded" in said
+
+
 def jobs(**args):
     command = [sys.executable, "-IS", str(Path(__file__).with_name("jobs.py"))]
     exporter = {"id": "mine", "type": "stdio", "command": command, "sink": {"database": "sqlite"}}

@@ -189,10 +189,17 @@ static bool is_taken_again(const struct sim_judges *b, const struct judge_backup
     return false;
 }
 
+/* A single file can take longer than a minute. */
+static bool is_uploading(const struct sim_judges *b, wg_node_id node) {
+    const struct sim_store_reader *store = &b->setup->store;
+    return b->now - b->brokers[node].uploaded < WG_MINUTE ||
+           (store->busy_for != NULL && store->busy_for(store->ctx, node) >= WG_MINUTE);
+}
+
 bool judge_backup_is_slow(const struct sim_judges *b, const struct judge_backup *backup) {
     return backup->state == WG_BACKUP_IN_PROGRESS &&
            b->now - backup->since >= JUDGE_BACKUP_PATIENCE &&
-           (b->now - b->brokers[backup->node].uploaded < WG_MINUTE || is_taken_again(b, backup));
+           (is_uploading(b, backup->node) || is_taken_again(b, backup));
 }
 
 const struct judge_backup *judge_backup_under_way(const struct sim_judges *b) {

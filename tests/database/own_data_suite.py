@@ -160,7 +160,7 @@ def test_another_server_ends_the_card_and_the_fuzzer_and_is_named():
         assert done.returncode == 4 and f"connected to 127.0.0.1:{own}" in project.said, done
         assert json.loads(done.stdout)["seeded_runs"] == 1
         project.waggle("run", "--seed", 1)
-        assert "so it was not purged" in project.said, project.said
+        assert "purge was not called" in project.said, project.said
         assert received and not any(b"DELETE" in line for line in received)
         project = Project({"usual": own, "port": "${sink.port}"}, sink)
         project.card("close-without-open")

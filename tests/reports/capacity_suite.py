@@ -114,9 +114,9 @@ class Capacity(CapacityCase):
         one = 'cluster: { version: "8.9", brokers: 1, replicationFactor: 1, exportRate: '
         backup = "backup: { store: simulated, continuous: true, every: 5m, bandwidth: 16KiB }"
         write = "flowControl: { write: { enabled: true, throttling: { enabled: true } } }"
-        late = SEARCH.replace("100", "100000, delay: 1200, memoryLimit: 100000000")
+        faulty = "exporters: [{ id: f, type: faulty, args: { mode: acks-ahead, nth: 200 } }]"
         for cluster, exporter, reason in (
-            ("150/s", late, "short run"),
+            ("150/s", faulty, "short run"),
             (f"150/s, {backup}", SEARCH, "backup"),
             (f"150/s, {write}", SEARCH, "write throttling"),
             (f"50/s, {write}", SEARCH, "write throttling"),

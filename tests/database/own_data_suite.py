@@ -159,7 +159,7 @@ def test_another_server_ends_the_card_and_the_fuzzer_and_is_named():
         done = project.waggle("fuzz", "--runs", 20, "--workload", "own", "--format", "json")
         assert done.returncode == 4 and f"connected to 127.0.0.1:{own}" in project.said, done
         assert json.loads(done.stdout)["seeded_runs"] == 1
-        project.waggle("run", "--seed", 1)
+        project.waggle("run", "--seed", 1, "--verbose")
         assert "purge was not called" in project.said, project.said
         assert received and not any(b"DELETE" in line for line in received)
         project = Project({"usual": own, "port": "${sink.port}"}, sink)

@@ -114,7 +114,7 @@ class Capacity(CapacityCase):
         one = 'cluster: { version: "8.9", brokers: 1, replicationFactor: 1, exportRate: '
         backup = "backup: { store: simulated, continuous: true, every: 5m, bandwidth: 16KiB }"
         write = "flowControl: { write: { enabled: true, throttling: { enabled: true } } }"
-        faulty = "exporters: [{ id: f, type: faulty, args: { mode: acks-ahead, nth: 200 } }]"
+        faulty = "exporters: [{ id: f, type: faulty, args: { mode: never-acks, nth: 200 } }]"
         for cluster, exporter, reason in (
             ("150/s", faulty, "short run"),
             (f"150/s, {backup}", SEARCH, "backup"),

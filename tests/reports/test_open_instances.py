@@ -79,6 +79,16 @@ def test_a_run_and_an_estimate_agree_on_whether_the_disks_fill(waggle, keys, ver
     run(waggle, code=4 if keys else 0)
 
 
+def test_the_chart_reaches_the_day_on_which_the_disks_are_full(waggle):
+    Path("values.yaml").write_text(VALUES)
+    load = ["--rate", "20000/d", "--variables", "8KiB", "--lifetime", "300d"]
+    said = capacity(waggle, "values.yaml", *load, *CHEAP, "--reporter", "html=p.html")
+    full = float(re.search(r"are full after ([\d.]+) days", said)[1])
+    ticks = re.findall(r'<text x="([\d.]+)%" y="14"[^>]*>(\d+)<', Path("p.html").read_text())
+    percent, day = map(float, ticks[1])
+    assert full < 100 * day / percent
+
+
 def test_an_operator_asks_in_one_command(waggle):
     Path("values.yaml").write_text(VALUES)
     Path("models").mkdir()

@@ -94,7 +94,7 @@ def test_a_jar_needs_no_class_if_it_has_one_exporter():
 def test_an_exporter_that_keeps_printing_an_exception_fails_the_card_with_it():
     done = steady("Poisoned", "--case-timeout", "60s")
     cause = "IOException: The first record of the batch is too large (Poisoned.java:"
-    assert done.returncode == 1 and f'"{cause}' in done.stdout, done
+    assert done.returncode == 1 and f'"{cause}' in " ".join(done.stdout.split()), done
     assert "liveness/call-fails" in done.stdout, done
 
 

@@ -45,24 +45,32 @@ static enum sim_symbol kind_of(const Elf64_Sym *symbol, bool is_dynamic) {
     return is_dynamic ? SIM_SYMBOL_EXPORTED : SIM_SYMBOL_HIDDEN;
 }
 
-/* In the tables of that type. */
-static enum sim_symbol find(text_view image, uint32_t type, const char *name) {
+struct table {
+    text_view entries, names;
+};
+
+/* A file has at most one of each type. Empty if it has none. */
+static struct table table_of(text_view image, uint32_t type) {
     text_view sections = sections_of(image);
-    enum sim_symbol found = SIM_SYMBOL_ABSENT;
     Elf64_Shdr table, strings;
-    Elf64_Sym symbol;
     for (uint64_t i = 0; read_entry(sections, i, &table, sizeof table); i++) {
-        if (table.sh_type != type ||
-            !read_entry(sections, table.sh_link, &strings, sizeof strings)) {
-            continue;
+        if (table.sh_type == type &&
+            read_entry(sections, table.sh_link, &strings, sizeof strings)) {
+            return (struct table){part_of(image, table.sh_offset, table.sh_size),
+                                  part_of(image, strings.sh_offset, strings.sh_size)};
         }
-        text_view symbols = part_of(image, table.sh_offset, table.sh_size);
-        text_view names = part_of(image, strings.sh_offset, strings.sh_size);
-        for (uint64_t k = 0; read_entry(symbols, k, &symbol, sizeof symbol); k++) {
-            enum sim_symbol kind = kind_of(&symbol, type == SHT_DYNSYM);
-            found = kind > found && is_named(names, symbol.st_name, name) ? kind : found;
-        }
-        break; /* a file has only one */
+    }
+    return (struct table){text_of(""), text_of("")};
+}
+
+/* In the table of that type. */
+static enum sim_symbol find(text_view image, uint32_t type, const char *name) {
+    struct table table = table_of(image, type);
+    enum sim_symbol found = SIM_SYMBOL_ABSENT;
+    Elf64_Sym symbol;
+    for (uint64_t k = 0; read_entry(table.entries, k, &symbol, sizeof symbol); k++) {
+        enum sim_symbol kind = kind_of(&symbol, type == SHT_DYNSYM);
+        found = kind > found && is_named(table.names, symbol.st_name, name) ? kind : found;
     }
     return found;
 }
@@ -106,23 +114,15 @@ bool sim_file_imports(const char *path, const char *name) {
 }
 
 void sim_file_dynamic_texts(const char *path, int64_t tag, struct text *list) {
-    text_view image = map(path), sections = sections_of(image);
-    Elf64_Shdr table, strings;
+    text_view image = map(path);
+    struct table table = table_of(image, SHT_DYNAMIC);
     Elf64_Dyn entry;
-    for (uint64_t i = 0; read_entry(sections, i, &table, sizeof table); i++) {
-        if (table.sh_type != SHT_DYNAMIC ||
-            !read_entry(sections, table.sh_link, &strings, sizeof strings)) {
-            continue;
+    for (uint64_t k = 0; read_entry(table.entries, k, &entry, sizeof entry); k++) {
+        uint64_t at = entry.d_un.d_val;
+        if (entry.d_tag == tag && at < table.names.len) {
+            text_view rest = part_of(table.names, at, table.names.len - at);
+            text_format(list, "%.*s:", (int)strnlen(rest.ptr, rest.len), rest.ptr);
         }
-        text_view entries = part_of(image, table.sh_offset, table.sh_size);
-        text_view names = part_of(image, strings.sh_offset, strings.sh_size);
-        for (uint64_t k = 0; read_entry(entries, k, &entry, sizeof entry); k++) {
-            if (entry.d_tag == tag && entry.d_un.d_val < names.len) {
-                text_view rest = part_of(names, entry.d_un.d_val, names.len - entry.d_un.d_val);
-                text_format(list, "%.*s:", (int)strnlen(rest.ptr, rest.len), rest.ptr);
-            }
-        }
-        break; /* a file has only one */
     }
     unmap(image);
 }

@@ -58,7 +58,8 @@ struct sim_store {
     struct objects uploads; /* by number */
     uint64_t last_number;
     struct line {
-        wg_time busy_since, busy_until, slowed_until;
+        wg_time busy_until, slowed_until;
+        wg_time long_until; /* when the last transfer of a minute or more arrives */
     } * lines; /* by broker */
     void (*fact)(void *ctx, const struct sim_fact *fact);
     void *ctx;
@@ -485,19 +486,20 @@ static wg_time travel(struct sim_store *store, struct sim_errand *errand, uint64
                             now + needed + latency); /* on its own connection */
     }
     wg_time start = line->busy_until > now ? line->busy_until : now;
-    line->busy_since = start == now ? now : line->busy_since;
     wg_time healed = store->faults.slow_until > start ? store->faults.slow_until : start;
     wg_time usual = (wg_time)(bytes * (uint64_t)WG_SECOND / store->options.bytes_per_second);
     bool outlasts_fault = store->faults.slow_until != 0 && start + needed - usual > healed;
     line->busy_until = outlasts_fault ? healed + usual : start + needed;
+    if (line->busy_until + latency - start >= WG_MINUTE) {
+        line->long_until = line->busy_until + latency;
+    }
     line->slowed_until = slow ? line->busy_until : line->slowed_until;
     return note_trouble(store, errand, slow || line->slowed_until > now,
                         line->busy_until + latency);
 }
 
-wg_time sim_store_busy_for(const struct sim_store *store, wg_node_id node, wg_time now) {
-    const struct line *line = &store->lines[node];
-    return line->busy_until > now ? now - line->busy_since : 0;
+bool sim_store_has_long_transfer(const struct sim_store *store, wg_node_id node, wg_time now) {
+    return store->lines[node].long_until >= now;
 }
 
 static const char *copy(char **at, const char *text) {

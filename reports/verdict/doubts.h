@@ -40,6 +40,7 @@ struct wg_doubt_row {
     const char *label, *brief, *remedy; /* defaults for its notices; each may be NULL */
     enum wg_gap_after gap_after;
     enum wg_warns warns;
+    bool voids_random_run; /* a run of the fuzzer with it is among the `unchecked-runs` */
 };
 
 const struct wg_doubt_row *wg_doubt_row(enum wg_doubt doubt);

@@ -67,7 +67,12 @@ static bool are_skips_requested(const struct reading *reading) {
 static void add_verdicts(struct reading *reading) {
     struct wg_report_totals totals = wg_report_count(reading->part);
     bool has_run = totals.passed + totals.failed + totals.errors > 0;
+    uint32_t flaky = 0;
+    for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
+        flaky += wg_is_flaky(run);
+    }
     const struct wg_notice all[] = {{.doubt = DOUBT_RUN_ERROR, .runs = totals.errors},
+                                    {.doubt = DOUBT_FLAKY_FAILURE, .topic = "flaky", .runs = flaky},
                                     {.doubt = DOUBT_FAILURE, .runs = totals.failed},
                                     {.doubt = DOUBT_SKIPPED_RUNS,
                                      .runs = totals.skipped,

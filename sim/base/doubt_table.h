@@ -16,6 +16,9 @@ DOUBT(RUN_ERROR, "run-error", ERROR,
       .meaning = "A run or test case could not be completed.")
 DOUBT(FAILURE, "failure", VIOLATION,
       .meaning = "An invariant, an expectation or another check failed.")
+DOUBT(FLAKY_FAILURE, "flaky-failure", ERROR,
+      .meaning = "A failed run did not fail in the same way in all of its `--retries`.",
+      .brief = "a failure is flaky")
 DOUBT(SKIPPED_RUNS, "skipped-runs", NOT_RUN,
       .meaning = "Runs were skipped. If an option skipped them and each scenario had a run, only "
                  "`--require-complete` rejects this.",
@@ -297,11 +300,11 @@ SKIPPED(REUSED_POSITIONS, "reused-positions", "ack-soundness", .untested = WG_GA
                    "record or the discarded one.",
         .remedy = "let `sink.contents` print whole records")
 SKIPPED(STATE_WITHOUT_REFERENCE, "state-without-reference", "sink-state",
-        .untested = WG_GAP_SKIPPED_CHECK,
+        .untested = WG_GAP_SKIPPED_CHECK, .voids_random_run = true,
         .meaning = "The sink was not compared, because the run without faults failed.",
         .remedy = "let the exporter pass a run without faults")
 SKIPPED(LOSS_WITHOUT_REFERENCE, "loss-without-reference", "ack-soundness",
-        .untested = WG_GAP_SKIPPED_CHECK, .gap_after = WG_ONE_RUN,
+        .untested = WG_GAP_SKIPPED_CHECK, .gap_after = WG_ONE_RUN, .voids_random_run = true,
         .meaning = "Records are missing, and no run without faults shows whether that is "
                    "intended.",
         .remedy = "let the exporter pass a run without faults")
@@ -339,7 +342,7 @@ SKIPPED(CLOCK_BEHIND, "clock-behind", "exporter-timing", .untested = WG_GAP_SKIP
         .meaning = "An exporter's clock could not follow virtual time.",
         .brief = "an exporter's clock fell behind")
 SKIPPED(CLOCK_STALLED, "clock-stalled", "exporter-timing", .untested = WG_GAP_SKIPPED_CHECK,
-        .gap_after = WG_ANY_RUN,
+        .gap_after = WG_ANY_RUN, .voids_random_run = true,
         .meaning = "An exporter did not finish, because its clock fell behind.",
         .brief = "an exporter's clock fell behind")
 SKIPPED(STATE_NOT_COMPARED, "state-not-compared", "sink-state", .untested = WG_GAP_UNCHECKED_OUTPUT,
@@ -397,10 +400,10 @@ SKIPPED(CELLS, "cells-left-out", "sink-model",
         .meaning = "Some cells were left out of the comparison.",
         .harmless = "The others were compared, and a pass claims only those. A count among them "
                     "is `doubtful-value`.")
-SKIPPED(LONGER_TIMEOUT, "longer-timeout", "client-timeout",
+SKIPPED(LONGER_TIMEOUT, "longer-timeout", "client-timeout", .voids_random_run = true,
         .meaning = "A client still waited, and may have a longer timeout.",
         .harmless = "It only qualifies a violation.")
-SKIPPED(KEEP_ALIVE, "keep-alive", "client-timeout",
+SKIPPED(KEEP_ALIVE, "keep-alive", "client-timeout", .voids_random_run = true,
         .meaning = "A client would notice a dead server, but not a hung one.",
         .harmless = "It only qualifies a violation.")
 SKIPPED(UPGRADE, "builds-differ", "upgraded-state",
@@ -499,6 +502,13 @@ DOUBT(UNCHECKED_RUNS, "unchecked-runs", NOT_RUN, .label = "not checked",
       .meaning = "Parts of the fuzzer's runs were not checked. In fewer than half of the runs of "
                  "a search, only `--require-complete` rejects this.",
       .remedy = "run `waggle test`, which shows why")
+DOUBT(UNCHECKED_SEARCH, "unchecked-search", NOT_RUN, .label = "not checked",
+      .meaning = "No run of the fuzzer could check the exporter.",
+      .brief = "no run was checked")
+DOUBT(INCOMPLETE_REPLAY, "incomplete-replay", NOT_RUN, .label = "not checked",
+      .meaning = "A replay had no input, did not run all of them, or has a scenario that could "
+                 "not check the exporter.",
+      .brief = "the replay is incomplete")
 DOUBT(INTERRUPTED_SEARCH, "interrupted-search", NOT_RUN,
       .meaning = "The fuzzer was interrupted.",
       .brief = "the search was interrupted")

@@ -1017,28 +1017,3 @@ void cli_jobs_done(struct cli_job *jobs, uint32_t count) {
         wg_run_result_done(&jobs[i].result);
     }
 }
-
-static int exit_of(const struct cli_job *job) {
-    if (job->status == SIM_RUN_FOREIGN_CODE) {
-        return CLI_FOREIGN;
-    }
-    if (job->status == SIM_RUN_BAD_INPUT) {
-        return CLI_USAGE;
-    }
-    if (job->result.verdict == WG_ERROR || wg_is_flaky(&job->result)) {
-        return CLI_INTERNAL;
-    }
-    return job->result.verdict == WG_FAILED ? CLI_FAILED : CLI_OK;
-}
-
-int cli_sweep_exit(const struct cli_sweep *sweep) {
-    int status = sweep->broken ? CLI_INTERNAL : CLI_OK;
-    if (sweep->interrupted != 0) {
-        status = cli_worse(status,
-                           sweep->interrupted == SIGINT ? CLI_INTERRUPTED : CLI_TERMINATED);
-    }
-    for (uint32_t i = 0; i < sweep->job_count; i++) {
-        status = cli_worse(status, exit_of(&sweep->jobs[i]));
-    }
-    return status;
-}

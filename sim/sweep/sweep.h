@@ -86,7 +86,5 @@ void cli_sweep_count(struct cli_sweep *sweep, struct cli_job *job);
 void cli_sweep_count_rest(struct cli_sweep *sweep);
 /* Frees the results in the jobs, not the array. */
 void cli_jobs_done(struct cli_job *jobs, uint32_t count);
-/* The exit code that the results ask for. */
-int cli_sweep_exit(const struct cli_sweep *sweep);
 
 #endif

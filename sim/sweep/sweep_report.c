@@ -1,6 +1,7 @@
 /* Writes the reports of a sweep and works out its exit code. */
 #include "sim/sweep/sweep_report.h"
 
+#include "reports/findings/finding.h"
 #include "reports/findings/replay_line.h"
 #include "reports/overview/overview_runs.h"
 #include "reports/verdict/run_notices.h"
@@ -10,6 +11,7 @@
 #include "sim/base/verbose.h"
 #include "sim/judges/invariants.h"
 #include "sim/os/input_files.h"
+#include "sim/run/run.h"
 #include "sim/sweep/causes.h"
 #include "sim/sweep/provenance.h"
 #include "sim/sweep/report_page.h"
@@ -18,6 +20,7 @@
 #include "sim/sweep/run_dir_guard.h"
 
 #include <jansson.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -163,9 +166,31 @@ static void tell_verdict(const struct wg_report *report, int status) {
     }
 }
 
+/* An exporter or a set-up that Waggle rejected has an exit code, but no verdict. */
+static int rejection_of(const struct cli_job *job) {
+    return job->status == SIM_RUN_FOREIGN_CODE ? CLI_FOREIGN
+           : job->status == SIM_RUN_BAD_INPUT  ? CLI_USAGE
+                                               : CLI_OK;
+}
+
 int cli_sweep_status(const struct cli_sweep *sweep, const struct wg_report *report) {
-    int cause = report->trouble == NULL ? cli_sweep_exit(sweep) : CLI_OK;
-    return cause != CLI_OK ? cause : wg_exit_code_of_runs(report);
+    const struct cli_job *end = sweep->jobs + sweep->job_count;
+    int status = CLI_OK;
+    for (const struct cli_job *job = sweep->jobs; job < end; job++) {
+        status = cli_worse(status, rejection_of(job));
+    }
+    bool has_rejection = status != CLI_OK && report->trouble == NULL;
+    for (const struct cli_job *job = sweep->jobs; has_rejection && job < end; job++) {
+        if (rejection_of(job) == CLI_OK && wg_run_is_red(&job->result)) {
+            struct wg_report own = {.runs = &job->result, .run_count = 1};
+            status = cli_worse(status, wg_exit_code_of_runs(&own));
+        }
+    }
+    status = has_rejection ? status : wg_exit_code_of_runs(report);
+    if (sweep->interrupted != 0) {
+        status = cli_worse(status, sweep->interrupted == SIGINT ? CLI_INTERRUPTED : CLI_TERMINATED);
+    }
+    return sweep->broken ? CLI_INTERNAL : status;
 }
 
 int cli_sweep_report(const struct cli_run_arguments *arguments, const struct cli_sweep *sweep,

@@ -186,7 +186,7 @@ class WithDefaultSink(Guided):
         said = self.waggle(4, *replay).stdout
         self.assertRegex(said, "(?s)^INCOMPLETE.*not checked.*not injected")
         saved.write_text(IMPOSSIBLE)
-        self.assertIn("could not check", self.waggle(4, *replay).stderr)
+        self.assertIn("a saved scenario could not check", self.waggle(4, *replay).stdout)
 
     def test_a_saved_corpus_replays_also_with_inputs_of_version_0_7(self):
         (self.folder / "kept").mkdir()

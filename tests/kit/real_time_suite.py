@@ -196,7 +196,7 @@ class RealTime(Card):
         words = ["fuzz", "--runs", 1, "--case-timeout", "1s"]
         done = self.waggle(None, *words, *in_files("slow", seconds=2), "--", *PROGRAM)
         self.assertRegex(done.stdout, r"not checked  parts of \d+ runs; in the first, stopped at")
-        self.assertIn("no run could check the exporter", done.stderr)
+        self.assertIn("no run could check the exporter", done.stdout)
 
 
 class Progress(Card):

@@ -119,7 +119,10 @@ def test_a_replay_says_what_it_has_converted_or_left_out(replay):
 
 def test_a_replay_of_nothing_does_not_succeed(replay):
     os.mkdir("corpus")
-    assert "corpus has no inputs" in replay("corpus", code=4).stderr
+    said = replay("corpus", code=4).stdout
+    assert said.startswith("NOT TESTED") and "corpus has no inputs" in said
+    said = replay("corpus", "--require-complete", code=1).stdout
+    assert said.startswith("FAILED") and "--require-complete: the replay is incomplete" in said
 
 
 def test_a_replay_continues_after_a_known_failure(replay):

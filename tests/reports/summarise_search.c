@@ -16,8 +16,7 @@ static int summarise(struct kit_command *command, const struct wg_result_file *f
     struct wg_notices notices = {0};
     struct kit_case_result finding = {.name = "chaos"};
     static const struct kit_guided unguided;
-    struct kit_search_outcome outcome = {.has_checked = true,
-                                         .runs = SCREENED_INPUTS + file->run_count,
+    struct kit_search_outcome outcome = {.runs = SCREENED_INPUTS + file->run_count,
                                          .cluster_runs = file->run_count,
                                          .notices = &notices,
                                          .guided = &unguided};

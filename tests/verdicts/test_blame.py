@@ -97,6 +97,14 @@ def test_a_kill_is_not_retried_as_a_flaky_failure(halting):
     assert not only_run().get("retries")
 
 
+def test_a_flaky_failure_is_an_error_for_the_sweep_and_for_its_report():
+    once = plugin(f'if (symlink("x", "{Path.cwd()}/crashed") == 0) raise(SIGABRT);')
+    words = run_words({"path": once, "isolate": "none"}, "--retries", "2", "--shrink", "off")
+    assert waggle(*words, code=3).stdout.startswith("ERROR  s, seed 1: Exporter mine crashed")
+    waggle("report", "out", code=3)
+    waggle(*run_words({"type": "recorder"}, "--retries", "2"))
+
+
 def test_a_plugin_that_closes_the_pipes_of_its_worker_is_still_blamed():
     path = plugin("closefrom(3); pause();")
     assert finding_of(run_words({"path": path})) == "plugin-crash"

@@ -13,6 +13,7 @@ import pytest
 from commands import execute, waggle
 from verdict_paths import answer
 
+BAD_INPUT = 3  # the status of a run whose set-up was rejected
 KILL = {"at": "1s", "fault": "broker.kill", "target": "all", "for": "1s"}
 # The template, but it says when it has got a record, and never answers.
 WAITING = """import json, pathlib, runpy, sys, time
@@ -256,3 +257,23 @@ def test_verify_needs_the_newest_backup(state, hours_ago, code):
         (folder / "manifest.json").write_text(json.dumps(manifest | changes))
     assert f"is {state}" in waggle("backup", "verify", "--store", "store", code=code).stdout
     waggle("backup", "verify", 7, "--store", "store")
+
+
+@pytest.mark.no_extra_runs
+@pytest.mark.parametrize(
+    ("change", "headline", "code"),
+    [({"status": 0}, "ERROR", 3), ({"status": BAD_INPUT}, "FAILED", 1)],
+    ids=["error", "rejected"],
+)
+def test_a_card_with_a_failure_and_an_error_has_one_verdict(change, headline, code):
+    words = ("--args", "{mode: loses, position: 20}", "--only", "steady,kill", "--shard", "1/1")
+    waggle("test", "faulty", *words, "--out", "shard", code=1)
+    path = Path("shard/card-shard.json")
+    shard = json.loads(path.read_text())
+    broken = shard["cases"][-1]
+    run = json.loads(broken["run"]) | {"verdict": "error", "error": "broke", "violations": []}
+    broken |= change | {"verdict": 2, "run": json.dumps(run), "same_cause_as": None}
+    shard["unshrunk"].pop(broken["name"], None)
+    path.write_text(json.dumps(shard))
+    assert waggle("merge", "shard", "--out", "card", code=code).stdout.startswith(headline)
+    waggle("report", "card", code=code)

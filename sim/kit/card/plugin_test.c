@@ -289,22 +289,15 @@ static const char *missed_handlers(const struct kit_command *command) {
                         : NULL;
 }
 
-/* An error counts even beside a failure. A set-up that Waggle rejected is no verdict. */
+/* A set-up that Waggle rejected is no verdict. */
 static int exit_of(const struct kit_test *test) {
     struct kit_card_totals totals = kit_card_totals(&test->card);
-    uint32_t rejected = 0;
-    for (uint32_t i = 0; i < test->card.count; i++) {
-        const struct kit_case_result *own = &test->card.results[i];
-        rejected += own->verdict == WG_ERROR && own->job.status == SIM_RUN_BAD_INPUT;
-    }
     struct wg_overview summary = kit_card_summary(&test->card, NULL);
-    enum wg_overview_verdict verdict =
-        totals.errors > rejected ? WG_OVERVIEW_ERROR : summary.verdict;
-    wg_overview_done(&summary);
     /* No other shard can see a sink that this one could not check. */
     bool leaves_gaps = test->command->shard.count > 0 && test->card.unchecked_sink == NULL;
-    return rejected > 0 && rejected == totals.failed ? CLI_USAGE
-                                                     : wg_exit_code(verdict, leaves_gaps);
+    int status = wg_exit_code(summary.verdict, leaves_gaps);
+    wg_overview_done(&summary);
+    return totals.rejected > 0 && totals.rejected == totals.failed ? CLI_USAGE : status;
 }
 
 static int write_card(struct kit_test *test) {

@@ -299,7 +299,7 @@ static bool write_junit(const struct kit_fuzz *fuzz, const struct wg_overview *s
     return is_written;
 }
 
-int kit_fuzz_report(const struct kit_fuzz *fuzz, int status) {
+int kit_fuzz_report(const struct kit_fuzz *fuzz) {
     json_t *finding = fuzz->found ? describe_finding(fuzz) : NULL;
     struct text details = {0};
     FILE *out = sim_must(open_memstream(&details.ptr, &details.len));
@@ -310,7 +310,7 @@ int kit_fuzz_report(const struct kit_fuzz *fuzz, int status) {
     struct kit_search_outcome outcome = {.finding = fuzz->found ? &fuzz->finding : NULL,
                                          .saved =
                                              json_string_value(json_object_get(finding, "saved")),
-                                         .has_checked = status == CLI_OK,
+                                         .why_untested = fuzz->why_untested,
                                          .is_sink_unseen = fuzz->sink_unseen,
                                          .runs = fuzz->guided.inputs + kit_fuzz_cluster_runs(fuzz),
                                          .cluster_runs =
@@ -329,7 +329,8 @@ int kit_fuzz_report(const struct kit_fuzz *fuzz, int status) {
     json_t *fields = search_json(fuzz, finding);
     json_object_set_new(fields, "notices", wg_notices_json(&notices));
     kit_output_overview(fuzz->command, &summary, fields, details.ptr, closing_line_of(fuzz).text);
-    status = status != CLI_OK ? status : wg_exit_code(summary.verdict, false);
+    bool is_rejected = fuzz->found && kit_result_is_rejected(&fuzz->finding); /* no verdict */
+    int status = is_rejected ? CLI_USAGE : wg_exit_code(summary.verdict, false);
     if (fuzz->command->junit != NULL && !write_junit(fuzz, &summary)) {
         status = CLI_INTERNAL;
     }

@@ -28,6 +28,7 @@ struct kit_fuzz {
     char *why_unread;        /* in the first run that has a reason */
     const char *no_evidence; /* why no run has, although Waggle can read the sink; or NULL */
     uint32_t plain_loads;    /* that were tried to find some */
+    struct wg_phrase why_untested; /* any other reason why it has shown nothing, or empty */
     int64_t told_ns;
     bool has_status_line; /* on a terminal */
     bool found, sink_unseen, sink_seen;
@@ -43,8 +44,7 @@ static inline uint64_t kit_fuzz_cluster_runs(const struct kit_fuzz *fuzz) {
 
 /* Shrinks the finding, and adds advice and the command that repeats it. */
 void kit_fuzz_explain(struct kit_fuzz *fuzz);
-/* Prints the summary and writes the files. Returns the exit code, which a requirement may worsen.
- */
-int kit_fuzz_report(const struct kit_fuzz *fuzz, int status);
+/* Prints the summary and writes the files. Returns the exit code. */
+int kit_fuzz_report(const struct kit_fuzz *fuzz);
 
 #endif

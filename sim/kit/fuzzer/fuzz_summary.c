@@ -22,7 +22,6 @@ static void describe_finding(struct wg_overview *summary, const struct kit_namin
                    : sim_caller_is_junit() && outcome->saved != NULL
                        ? sim_junit_command(SIM_JUNIT_TEST, "")
                        : sim_must_copy(result->repeat);
-    summary->verdict = result->verdict == WG_FAILED ? WG_OVERVIEW_FAILED : WG_OVERVIEW_ERROR;
     wg_overview_set_answer(summary, "%s", headline);
     kit_story_add(summary, naming, result, result->job.scenario != NULL ? repeat : NULL, true);
     struct text told = {0};
@@ -47,19 +46,25 @@ static bool has_known_failure(const struct kit_known_failures *known) {
     return has_occurred;
 }
 
+static bool has_checked(const struct kit_search_outcome *outcome) {
+    return outcome->finding == NULL && outcome->why_untested.text[0] == '\0' &&
+           outcome->no_evidence == NULL;
+}
+
 /* A search has no natural end, so its inputs so far are evidence. */
 static bool is_cut_short(const struct kit_command *command,
                          const struct kit_search_outcome *outcome) {
-    return command->stopped == CLI_INTERRUPTED && command->replay == NULL && outcome->has_checked;
+    return command->stopped == CLI_INTERRUPTED && command->replay == NULL && has_checked(outcome);
 }
 
 static void describe_search(struct wg_overview *summary, const struct kit_command *command,
                             const struct kit_naming *naming,
-                            const struct kit_search_outcome *outcome) {
+                            const struct kit_search_outcome *outcome, bool is_unmet) {
     bool has_passed =
-        (outcome->has_checked && command->stopped == 0) || is_cut_short(command, outcome);
+        (has_checked(outcome) && command->stopped == 0) || is_cut_short(command, outcome);
     const char *pass = has_known_failure(&command->known) ? "no new failure in" : "no failure in";
-    summary->verdict = has_passed ? WG_OVERVIEW_PASSED : WG_OVERVIEW_NOT_TESTED;
+    bool has_verdict = has_passed || (is_unmet && command->stopped == 0);
+    summary->verdict = has_verdict ? WG_OVERVIEW_PASSED : WG_OVERVIEW_NOT_TESTED;
     wg_overview_set_subject(summary, "%s, Zeebe %s, fuzzing", naming->name,
                             kit_target_version(&command->target));
     wg_overview_set_answer(summary, "%s %s",
@@ -119,6 +124,12 @@ struct wg_notices kit_search_notices(const struct kit_command *command,
                                                 .brief = brief.text,
                                                 .is_accepted = are_few});
     }
+    if (outcome->why_untested.text[0] != '\0') {
+        enum wg_doubt doubt =
+            command->replay != NULL ? DOUBT_INCOMPLETE_REPLAY : DOUBT_UNCHECKED_SEARCH;
+        wg_notices_add(&own,
+                       (struct wg_notice){.doubt = doubt, .text = outcome->why_untested.text});
+    }
     if (is_cut_short(command, outcome)) {
         wg_notices_add(&own, (struct wg_notice){.doubt = DOUBT_INTERRUPTED_SEARCH,
                                                 .text = "the rest of the search"});
@@ -158,16 +169,16 @@ static void add_limits(struct wg_overview *summary, const struct kit_command *co
 struct wg_overview kit_fuzz_summary(const struct kit_command *command,
                                     const struct kit_search_outcome *outcome) {
     struct kit_naming naming = kit_naming_of(&command->given, &command->target);
+    struct wg_notices notices = kit_search_notices(command, outcome);
+    struct wg_unmet unmet = wg_unmet_of(&notices, kit_command_requirements(command));
     struct wg_overview summary = {0};
     kit_set_verbose_hint(&summary);
     if (outcome->finding != NULL) {
         describe_finding(&summary, &naming, outcome);
     } else {
-        describe_search(&summary, command, &naming, outcome);
+        describe_search(&summary, command, &naming, outcome, wg_is_any_unmet(unmet));
     }
-    struct wg_notices notices = kit_search_notices(command, outcome);
-    wg_conclude(&summary, &notices, wg_unmet_of(&notices, kit_command_requirements(command)),
-                summary.row_count);
+    wg_conclude(&summary, &notices, unmet, summary.row_count);
     wg_notices_done(&notices);
     add_limits(&summary, command, outcome);
     if (outcome->finding == NULL && command->replay == NULL) {

@@ -13,7 +13,7 @@ struct kit_search_outcome {
     const char *saved;              /* the file of --save, or NULL */
     const struct kit_guided *guided;
     const char *why_unguided;       /* although it is instrumented; or NULL */
-    bool has_checked;               /* any run */
+    struct wg_phrase why_untested;  /* empty if it has checked the exporter */
     bool is_sink_unseen;
     uint64_t runs, asserted_runs, empty_runs, unchecked_runs;
     uint64_t cluster_runs; /* those that were fit to be checked; `runs` includes libFuzzer's */

@@ -6,6 +6,7 @@
 
 #include "reports/findings/traits.h"
 #include "reports/text.h"
+#include "reports/verdict/doubts.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/base/verbose.h"
@@ -60,15 +61,14 @@ static bool take_finding(struct kit_fuzz *fuzz, struct cli_job *job) {
 }
 
 static const char *reason_if_unchecked(const struct kit_target *target, const struct cli_job *job) {
-    static const enum sim_unchecked codes[] = {
-        SIM_UNCHECKED_LOSS_WITHOUT_REFERENCE, SIM_UNCHECKED_STATE_WITHOUT_REFERENCE,
-        SIM_UNCHECKED_LONGER_TIMEOUT, SIM_UNCHECKED_KEEP_ALIVE, SIM_UNCHECKED_CLOCK_STALLED};
-    const struct wg_result_not_checked *entry = NULL;
-    for (size_t i = 0; entry == NULL && i < KIT_COUNT(codes); i++) {
-        entry = kit_not_checked(&job->result, codes[i]);
+    for (uint32_t i = 0; i < job->result.not_checked_count; i++) {
+        const struct wg_result_not_checked *entry = &job->result.not_checked[i];
+        if (wg_doubt_row(wg_doubt_of_code(entry->code))->voids_random_run) {
+            return entry->reason;
+        }
     }
-    if (entry != NULL || kit_outcome_of(job) == KIT_TOO_SLOW) {
-        return entry != NULL ? entry->reason : job->result.error;
+    if (kit_outcome_of(job) == KIT_TOO_SLOW) {
+        return job->result.error;
     }
     struct kit_totals totals = kit_totals_of(&job->result, target);
     return totals.is_listed && totals.listed == 0 ? nothing_stored : NULL;
@@ -375,43 +375,38 @@ static int64_t search_guided(struct kit_fuzz *fuzz) {
 
 /* --- the command ------------------------------------------------------------------------------ */
 
-static bool has_replayed_all(const struct kit_fuzz *fuzz) {
+/* These two return an empty phrase if there is no such doubt. */
+static struct wg_phrase doubt_about_replay(const struct kit_fuzz *fuzz) {
     uint64_t all = fuzz->census.count + fuzz->saved.count;
     if (fuzz->has_unchecked_saved) {
-        fputs("waggle: a saved scenario could not check the exporter; `waggle test --scenario` "
-              "shows why\n",
-              stderr);
-    } else if (all == 0) {
-        fprintf(stderr, "waggle: %s has no inputs\n", fuzz->command->replay);
-    } else if (fuzz->guided.inputs < all && fuzz->command->stopped == 0) {
-        fprintf(stderr, "waggle: only %" PRIu64 " of %s ran\n", fuzz->guided.inputs,
-                wg_counted(all, "input").text);
+        return wg_phrase("a saved scenario could not check the exporter; `waggle test --scenario` "
+                         "shows why");
     }
-    return all > 0 && fuzz->guided.inputs >= all && !fuzz->has_unchecked_saved;
+    return all == 0 ? wg_phrase("%s has no inputs", fuzz->command->replay)
+           : fuzz->guided.inputs < all
+               ? wg_phrase("only %" PRIu64 " of %s ran", fuzz->guided.inputs,
+                           wg_counted(all, "input").text)
+               : (struct wg_phrase){""};
 }
 
-static bool has_searched(const struct kit_fuzz *fuzz) {
+static struct wg_phrase doubt_about_search(const struct kit_fuzz *fuzz) {
     uint64_t wasted = fuzz->unfit_runs + fuzz->unchecked_runs;
-    bool tried = fuzz->records > 0 && wasted < kit_fuzz_cluster_runs(fuzz);
-    tried &= fuzz->asserted_runs > 0 || fuzz->command->target.exporter->assertion == NULL;
-    if (!tried && fuzz->command->stopped == 0) {
-        fputs("waggle: no run could check the exporter; `waggle test` shows why\n", stderr);
-    }
-    return tried;
+    bool has_tried = fuzz->records > 0 && wasted < kit_fuzz_cluster_runs(fuzz) &&
+                     (fuzz->asserted_runs > 0 || fuzz->command->target.exporter->assertion == NULL);
+    return has_tried ? (struct wg_phrase){""}
+                     : wg_phrase("no run could check the exporter; `waggle test` shows why");
 }
 
-static int exit_of(struct kit_fuzz *fuzz) {
-    if (fuzz->found && fuzz->finding.verdict == WG_ERROR) {
-        return fuzz->finding.job.status == SIM_RUN_BAD_INPUT ? CLI_USAGE : CLI_INTERNAL;
-    }
-    if (fuzz->found) {
-        return CLI_FAILED;
-    }
-    bool has_run = fuzz->command->replay != NULL ? has_replayed_all(fuzz) : has_searched(fuzz);
-    if (lacks_evidence(fuzz) && !fuzz->is_sink_unused && fuzz->command->stopped == 0) {
+static void note_missing_evidence(struct kit_fuzz *fuzz) {
+    fuzz->why_untested =
+        fuzz->command->replay != NULL ? doubt_about_replay(fuzz) : doubt_about_search(fuzz);
+    /* An unused sink has its own explanation, and a search that was stopped may find records. */
+    bool is_explained = fuzz->is_sink_unused || fuzz->command->stopped != 0;
+    if (lacks_evidence(fuzz) && !is_explained) {
         fuzz->no_evidence = fuzz->why_unread != NULL ? fuzz->why_unread : nothing_stored;
+    } else if (lacks_evidence(fuzz) && fuzz->why_untested.text[0] == '\0') {
+        fuzz->why_untested = wg_phrase("no run found records in the sink");
     }
-    return has_run && !lacks_evidence(fuzz) ? CLI_OK : CLI_NOTHING;
 }
 
 static int check_options(const struct kit_command *command, struct kit_input_census *ret_census) {
@@ -473,12 +468,14 @@ int cli_plugin_fuzz(struct kit_command *command) {
     look_for_evidence(&fuzz);
     if (fuzz.found) {
         kit_fuzz_explain(&fuzz);
+    } else {
+        note_missing_evidence(&fuzz);
     }
     if (fuzz.is_sink_unused && command->stopped == 0) {
         fprintf(stderr, "waggle: %s\n", fuzz.why_unchecked);
     }
     fuzz.sink_unseen &= !fuzz.sink_seen;
-    int status = kit_fuzz_report(&fuzz, exit_of(&fuzz));
+    int status = kit_fuzz_report(&fuzz);
     wg_notices_done(&fuzz.test.notices);
     kit_guided_close(&fuzz.guided);
     kit_own_scenarios_done(&fuzz.saved);

@@ -11,6 +11,7 @@
 #include "sim/kit/cases/fault_points.h"
 #include "sim/kit/summary/story.h"
 #include "sim/os/files.h"
+#include "sim/run/run.h"
 
 #include <stdlib.h>
 
@@ -19,6 +20,10 @@
 bool kit_result_is_not_tested(const struct kit_case_result *result) {
     return result->verdict == WG_SKIPPED && !result->does_not_apply &&
            result->known_failure == NULL;
+}
+
+bool kit_result_is_rejected(const struct kit_case_result *result) {
+    return result->verdict == WG_ERROR && result->job.status == SIM_RUN_BAD_INPUT;
 }
 
 bool kit_results_read_alike(const struct kit_case_result *a, const struct kit_case_result *b) {
@@ -64,6 +69,9 @@ struct kit_card_totals kit_card_totals(const struct kit_card *card) {
         totals.not_tested += kit_result_is_not_tested(result);
         totals.known += result->known_failure != NULL;
         totals.errors += result->verdict == WG_ERROR;
+        totals.rejected += kit_result_is_rejected(result);
+        totals.induced +=
+            !kit_result_is_rejected(result) && is_effect_of_leak(card->results, result);
         totals.findings += kit_result_is_finding(card, result);
     }
     totals.not_applicable = totals.skipped - totals.not_tested - totals.known;

@@ -12,6 +12,8 @@
 struct kit_card_totals {
     uint32_t passed, failed, skipped;
     uint32_t errors;   /* of the failed ones */
+    uint32_t rejected; /* of the errors, those of the user's set-up */
+    uint32_t induced;  /* of the errors, those that follow from a failure */
     uint32_t findings; /* the distinct causes of the failed ones */
     uint32_t left_out; /* by --quick; they are not among the skipped */
     uint32_t not_tested, not_applicable, known; /* together, the skipped ones */
@@ -26,6 +28,8 @@ bool kit_card_sees_sink(const struct kit_card *card);
 const char *kit_result_word(const struct kit_case_result *result);
 /* Whether it is skipped although it applies, and has no known failure. */
 bool kit_result_is_not_tested(const struct kit_case_result *result);
+/* Whether one of the user's commands or settings has ended it with an error. */
+bool kit_result_is_rejected(const struct kit_case_result *result);
 /* Whether their `happened` differs at most in numbers. */
 bool kit_results_read_alike(const struct kit_case_result *a, const struct kit_case_result *b);
 /* Whether it is the first case that fails, or ends in an error, for its cause. */

@@ -140,7 +140,13 @@ struct wg_notices kit_card_notices(const struct kit_card *card) {
     struct kit_card_totals totals = kit_card_totals(card);
     struct wg_notices notices = {0};
     char *remedy = remedy_for_untested(card);
-    add_count(&notices, (struct wg_notice){.doubt = DOUBT_RUN_ERROR, .runs = totals.errors},
+    /* A failure outranks a rejected set-up and its own effects, but no other error. */
+    bool is_outranked =
+        totals.errors == totals.rejected + totals.induced && totals.failed > totals.errors;
+    add_count(&notices,
+              (struct wg_notice){.doubt = DOUBT_RUN_ERROR,
+                                 .effect = is_outranked ? WG_EFFECT_HEADLINE : WG_EFFECT_VERDICT,
+                                 .runs = totals.errors},
               "ended in an error");
     add_count(
         &notices,
@@ -151,6 +157,11 @@ struct wg_notices kit_card_notices(const struct kit_card *card) {
         (struct wg_notice){.doubt = DOUBT_UNTESTED, .runs = totals.not_tested, .remedy = remedy},
         "could not be tested");
     free(remedy);
+    if (card->missed_handlers != NULL && !card->is_interrupted) {
+        wg_notices_add(&notices, (struct wg_notice){.doubt = DOUBT_FAILURE,
+                                                    .topic = "handlers",
+                                                    .brief = card->missed_handlers});
+    }
     if (card->has_reduced_load) { /* shards that ran without --require-complete may have that */
         struct wg_notice notice = {.doubt = DOUBT_REDUCED_LOAD,
                                    .text = "reduced, because steady was slow, so it did not check "

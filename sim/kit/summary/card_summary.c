@@ -89,7 +89,6 @@ static void add_story(struct wg_overview *summary, const struct kit_card *card,
 static void describe_finding(struct wg_overview *summary, const struct kit_card *card,
                              const struct kit_case_result *result, const char *after) {
     char *headline = kit_story_headline(&card->naming, result);
-    summary->verdict = result->verdict == WG_FAILED ? WG_OVERVIEW_FAILED : WG_OVERVIEW_ERROR;
     wg_overview_set_subject(summary, "%s", result->name);
     wg_overview_set_answer(summary, "%s%s", headline, after);
     add_story(summary, card, result, true);
@@ -98,7 +97,8 @@ static void describe_finding(struct wg_overview *summary, const struct kit_card 
 
 struct wg_overview kit_case_summary(const struct kit_card *card,
                                     const struct kit_case_result *result) {
-    struct wg_overview summary = {0};
+    struct wg_overview summary = {.verdict = result->verdict == WG_FAILED ? WG_OVERVIEW_FAILED
+                                                                          : WG_OVERVIEW_ERROR};
     describe_finding(&summary, card, result, "");
     return summary;
 }
@@ -130,7 +130,6 @@ static void describe_findings(struct wg_overview *summary, const struct kit_card
             add_finding(summary, card, result, ++number);
         }
     }
-    summary->verdict = totals.failed > totals.errors ? WG_OVERVIEW_FAILED : WG_OVERVIEW_ERROR;
     wg_overview_set_answer(summary, "%u findings in %u of %u cases%s", totals.findings,
                            totals.failed, card->count, errors.text);
 }
@@ -154,7 +153,6 @@ static void describe_outcome(struct wg_overview *summary, const struct kit_card 
     if (card->is_interrupted) {
         answer = wg_phrase("interrupted; %s", answer.text);
     } else if (card->missed_handlers != NULL) {
-        summary->verdict = WG_OVERVIEW_FAILED;
         wg_overview_set_answer(summary, "%s; --require-handlers fails the card",
                                card->missed_handlers);
         return;

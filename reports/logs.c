@@ -2,36 +2,33 @@
 #include "reports/logs.h"
 
 #include "reports/findings/failure.h"
+#include "reports/phrase.h"
 #include "reports/text.h"
+#include "sim/base/text.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
-static void print_time(const char *word, int64_t ns, FILE *out) {
-    char time[32] = "the start";
+static struct wg_phrase time_of(int64_t ns) {
+    struct wg_phrase time = {"the start"};
     if (ns >= 0) {
-        wg_format_time(ns, time, sizeof time);
+        wg_format_time(ns, time.text, sizeof time.text);
     }
-    fprintf(out, " %s %s", word, time);
+    return time;
 }
 
-static void print_line(const struct wg_result_log *line, int indent, FILE *out) {
-    fprintf(out, "%*slog of ", indent, "");
-    wg_print_safe(line->exporter, out);
-    print_time("at", line->at_ns, out);
-    fprintf(out, ", broker %u", line->broker);
+static void add_log_line(struct wg_overview *overview, const struct wg_result_log *line) {
+    struct wg_phrase place = wg_phrase("%s, broker %u", time_of(line->at_ns).text, line->broker);
     if (line->partition != 0) {
-        fprintf(out, ", partition %u", line->partition);
+        wg_phrase_add(&place, ", partition %u", line->partition);
     }
     if (line->times > 1) {
-        fprintf(out, ", %" PRIu64 " times", line->times);
-        print_time("since", line->first_ns, out);
+        wg_phrase_add(&place, ", %" PRIu64 " times since %s", line->times,
+                      time_of(line->first_ns).text);
     }
-    fputs(": ", out);
-    wg_print_safe(line->level, out);
-    fputs(": ", out);
-    wg_print_safe(line->text, out);
-    fputc('\n', out);
+    wg_overview_add_detail(overview, "log of %s at %s: %s: %s", line->exporter, place.text,
+                           line->level, line->text);
 }
 
 /* Errors come first. What was first logged after the violation cannot explain it. */
@@ -52,39 +49,36 @@ bool wg_log_is_shown(const struct wg_run_result *run, uint32_t index, uint32_t m
     return preferred < most;
 }
 
-void wg_hit_print(const struct wg_result_hit *hit, FILE *out) {
-    wg_print_safe(hit->fault, out);
-    print_time("at", hit->at_ns, out);
+char *wg_hit_text(const struct wg_result_hit *hit) {
+    struct text text = {0};
+    text_format(&text, "%s at %s", hit->fault, time_of(hit->at_ns).text);
     if (hit->call[0] != '\0') {
-        fputs(" during the exporter's ", out);
-        wg_print_safe(hit->call, out);
-        fputs(strchr(hit->call, ' ') == NULL ? " call" : "", out); /* not "export of record 7" */
+        text_format(&text, " during the exporter's %s%s", hit->call,
+                    strchr(hit->call, ' ') == NULL ? " call" : ""); /* not "export of record 7" */
     }
     if (hit->partition != 0) {
-        fprintf(out, " in partition %u", hit->partition);
+        text_format(&text, " in partition %u", hit->partition);
     }
-    fputs(": ", out);
-    wg_print_safe(hit->operation, out);
+    text_format(&text, ": %s", hit->operation);
+    return text_terminate(&text);
 }
 
-void wg_hits_print(const struct wg_run_result *run, int indent, FILE *out) {
+void wg_add_hits_and_logs(struct wg_overview *overview, const struct wg_run_result *run,
+                          uint32_t most) {
     for (uint32_t i = 0; i < run->hit_count; i++) {
-        fprintf(out, "%*sinjected: ", indent, "");
-        wg_hit_print(&run->hits[i], out);
-        fputc('\n', out);
+        char *hit = wg_hit_text(&run->hits[i]);
+        wg_overview_add_detail(overview, "injected: %s", hit);
+        free(hit);
     }
-}
-
-void wg_logs_print(const struct wg_run_result *run, uint32_t most, int indent, FILE *out) {
     uint64_t hidden = run->logs_dropped;
     for (uint32_t i = 0; i < run->log_count; i++) {
         if (wg_log_is_shown(run, i, most)) {
-            print_line(&run->logs[i], indent, out);
+            add_log_line(overview, &run->logs[i]);
         } else {
             hidden += run->logs[i].times;
         }
     }
     if (hidden > 0) {
-        fprintf(out, "%*slog: %" PRIu64 " more in replay --trace\n", indent, "", hidden);
+        wg_overview_add_detail(overview, "log: %" PRIu64 " more in replay --trace", hidden);
     }
 }

@@ -61,9 +61,9 @@ void wg_report_markdown(const struct wg_report *report, FILE *out);
 void wg_report_github(const struct wg_report *report, FILE *out);
 /* "3 passed, 0 failed, 0 skipped" */
 struct wg_phrase wg_closing_line(const struct wg_report *report);
-/* The summary and the closing line; with --verbose, after a table and all details. */
+/* The summary and the closing line; with --verbose, also a table and all details. */
 void wg_report_human(const struct wg_report *report, FILE *out);
-/* The summary of the only run; with --verbose, after everything that is known about it. */
+/* The summary of the only run; with --verbose, also everything that is known about it. */
 void wg_report_replay(const struct wg_report *report, FILE *out);
 
 #endif

@@ -1,20 +1,16 @@
-/* JUnit XML by the schema of Jenkins: one suite per scenario, one case per seed, and in it at most
- * one failure (violations) or error (what the harness could not do). */
+/* Runs as JUnit XML: one suite per scenario, one test per seed, and in it at most one failure
+ * (violations) or error (what Waggle could not do). */
 #include "reports/compare/folded.h"
 #include "reports/findings/failure.h"
-#include "reports/logs.h"
+#include "reports/findings/finding.h"
+#include "reports/junit.h"
 #include "reports/result_parts.h"
-#include "reports/verdict/not_checked.h"
+#include "reports/overview/details.h"
 #include "reports/overview/overview_runs.h"
 #include "reports/report.h"
 #include "reports/verdict/run_notices.h"
 #include "reports/report_table.h"
 #include "reports/verdict/run_verdict.h"
-#include "reports/verdict/sinks.h"
-#include "reports/verdict/steps.h"
-#include "reports/figures/summary.h"
-#include "reports/text.h"
-#include "reports/xml.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/base/verbose.h"
@@ -22,175 +18,81 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#define VIOLATIONS_SHOWN 10u
-#define LOGS_SHOWN 10u
-
-static void print_escaped(const char *text, FILE *out) { wg_xml_text(text, out); }
-
-static void print_seconds(int64_t ns, FILE *out) {
-    fprintf(out, "%" PRId64 ".%03" PRId64, ns / 1000000000, ns / 1000000 % 1000);
-}
-
-static void describe_violation(const struct wg_result_violation *violation, FILE *out) {
-    char at[32];
-    wg_format_time(violation->at_ns, at, sizeof at);
-    fprintf(out, "%s (blame: %s) at %s", violation->invariant, violation->blame, at);
-    if (violation->partition != 0) {
-        fprintf(out, ", partition %" PRIu32, violation->partition);
-    }
-    if (violation->exporter != NULL) {
-        fprintf(out, ", exporter %s", violation->exporter);
-    }
-    fprintf(out, ": %s\n", violation->message == NULL ? "" : violation->message);
-}
-
-/* All of it, as some readers do not show the attribute `message`. */
-static void describe(const struct wg_run_result *run, FILE *out) {
-    uint32_t count = 0;
-    char *overview = wg_overview_text_of_run(run);
-    fputs(overview, out);
-    free(overview);
-    if (!sim_is_verbose()) {
-        return;
-    }
-    for (uint32_t i = 0; i < run->violation_count; i++) {
-        if (wg_violation_counts(&run->violations[i]) && count++ < VIOLATIONS_SHOWN) {
-            describe_violation(&run->violations[i], out);
-        }
-    }
-    if (count > VIOLATIONS_SHOWN) {
-        fprintf(out, "and %u more\n", count - VIOLATIONS_SHOWN);
-    }
-    wg_hits_print(run, 0, out);
-    wg_logs_print(run, LOGS_SHOWN, 0, out);
-}
-
-static void print_red(const struct wg_run_result *run, FILE *out) {
-    const struct wg_result_violation *cause = wg_failure_cause(run);
-    const char *element = run->verdict == WG_ERROR ? "error" : "failure";
-    char *text = NULL;
-    size_t len = 0;
-    FILE *memory = sim_must(open_memstream(&text, &len));
-    describe(run, memory);
-    fclose(memory);
-    fprintf(out, "      <%s type=\"", element);
-    print_escaped(cause == NULL ? element : cause->invariant, out);
-    fputs("\" message=\"", out);
-    print_escaped(cause == NULL ? run->error : cause->message, out);
-    fputs("\">", out);
-    print_escaped(text, out);
-    fprintf(out, "</%s>\n", element);
-    free(text);
-}
-
-static void print_case(const struct wg_run_result *run, FILE *out) {
-    fputs("    <testcase classname=\"", out);
-    print_escaped(run->scenario, out);
-    fprintf(out, "\" name=\"seed %" PRIu64 "\" time=\"", run->seed);
-    print_seconds(run->wall_ns, out);
-    if (run->verdict == WG_PASSED) {
-        fputs("\"/>\n", out);
-        return;
-    }
-    fputs("\">\n", out);
-    if (run->more_skipped > 0) {
-        fprintf(out, "      <skipped>and %u more seeds, which are not listed</skipped>\n",
-                run->more_skipped);
-    } else if (run->verdict == WG_SKIPPED && run->error != NULL) {
-        fputs("      <skipped message=\"", out);
-        print_escaped(run->error, out);
-        fputs("\"/>\n", out);
-    } else if (run->verdict == WG_SKIPPED) {
-        fputs("      <skipped/>\n", out);
-    } else {
-        print_red(run, out);
-    }
-    fputs("    </testcase>\n", out);
-}
-
-static void print_counts(struct wg_report_totals totals, FILE *out) {
-    fprintf(out, " tests=\"%u\" failures=\"%u\" errors=\"%u\"",
-            totals.passed + totals.failed + totals.errors + totals.skipped, totals.failed,
-            totals.errors);
-}
-
-static void print_line(const char *line, FILE *out) {
-    print_escaped(line, out);
-    fputc('\n', out);
-}
-
-static void print_unseen(const char *scenario, const char *exporter, FILE *out) {
-    (void)scenario;
-    print_line(wg_phrase("exporter %s: " WG_SINK_NOT_SEEN, exporter).text, out);
-}
-
-static void print_details(const struct wg_report *part, FILE *out) {
-    struct wg_summary summary = wg_summary_of(part->runs, part->run_count);
-    wg_unseen_sinks(part, print_unseen, out);
-    wg_summary_figure_lines(&summary, print_line, out);
-    wg_growth_lines(&summary.growth, print_line, out);
-    wg_step_lines(part->runs, part->run_count, print_line, out);
-    wg_not_checked_lines(part->runs, part->run_count, print_line, out);
-    wg_summary_done(&summary);
-}
-
-static void print_output(const struct wg_report *part, FILE *out) {
-    struct wg_overview overview = wg_overview_of_runs(part);
-    char *text = wg_overview_plain(&overview);
-    fputs("    <system-out>", out);
-    print_escaped(text, out);
-    free(text);
-    wg_overview_done(&overview);
-    print_escaped(part->runs->sink_model != NULL ? part->runs->sink_model : "", out);
+/* All of it, as some readers do not show the attribute `message`. To be freed. */
+static char *describe_failure(const struct wg_run_result *run) {
+    struct wg_overview overview =
+        wg_overview_of_runs(&(struct wg_report){.runs = run, .run_count = 1});
     if (sim_is_verbose()) {
-        print_details(part, out);
+        wg_add_details_of_failed_run(&overview, run);
     }
-    fputs("</system-out>\n", out);
+    return wg_overview_into_plain(overview);
 }
 
-/* Runs of one scenario follow each other; prints those from `first` and returns the next first. */
-static uint32_t print_suite(const struct wg_report *report, uint32_t first, FILE *out) {
-    struct wg_report part = wg_report_part(report, first);
+static void put_run(const struct wg_run_result *run, FILE *out) {
+    const struct wg_result_violation *cause = wg_failure_cause(run);
+    struct wg_phrase name = wg_phrase("seed %" PRIu64, run->seed);
+    struct wg_phrase more = wg_phrase("and %u more seeds, which are not listed", run->more_skipped);
+    char *text = wg_run_is_red(run) ? describe_failure(run) : NULL;
+    wg_junit_put((struct wg_junit_test){.class_name = run->scenario,
+                                        .name = name.text,
+                                        .verdict = run->verdict,
+                                        .wall_ns = run->wall_ns,
+                                        .type = cause != NULL ? cause->invariant : NULL,
+                                        .message = cause != NULL ? cause->message : run->error,
+                                        .text = run->more_skipped > 0 ? more.text : text},
+                 out);
+    free(text);
+}
+
+static struct wg_junit_totals totals_of(const struct wg_report *report) {
+    struct wg_report_totals runs = wg_report_count(report);
+    struct wg_junit_totals totals = {.tests =
+                                         runs.passed + runs.failed + runs.errors + runs.skipped,
+                                     .failures = runs.failed,
+                                     .errors = runs.errors,
+                                     .skipped = runs.skipped};
+    for (uint32_t i = 0; i < report->run_count; i++) {
+        totals.wall_ns += report->runs[i].wall_ns;
+    }
+    return totals;
+}
+
+static void put_scenario(struct wg_report part, FILE *out) {
     part.program = part.run_dir = NULL; /* the file may be read on another machine */
-    int64_t wall_ns = 0;
-    for (uint32_t i = 0; i < part.run_count; i++) {
-        wall_ns += part.runs[i].wall_ns;
-    }
-    fputs("  <testsuite name=\"", out);
-    print_escaped(part.runs[0].scenario, out);
-    fputs("\"", out);
-    print_counts(wg_report_count(&part), out);
-    fprintf(out, " skipped=\"%u\" time=\"", wg_report_count(&part).skipped);
-    print_seconds(wall_ns, out);
-    fputs("\">\n", out);
+    wg_junit_begin_suite(part.runs->scenario, totals_of(&part), out);
     WG_FOR_RUNS(run, part.runs, part.run_count) {
-        print_case(run, out);
+        put_run(run, out);
     }
-    print_output(&part, out);
-    fputs("  </testsuite>\n", out);
-    return first + part.run_count;
+    struct wg_overview overview = wg_overview_of_runs(&part);
+    wg_add_sink_model(&overview, part.runs->sink_model);
+    if (sim_is_verbose()) {
+        wg_add_details_for_file(&overview, &part);
+    }
+    char *output = wg_overview_into_plain(overview);
+    wg_junit_end_suite(output, out);
+    free(output);
 }
 
 /* Tests of the whole command. Without them, a reader would see only passed and skipped runs. */
 struct requirements {
     struct text cases;
     FILE *out; /* writes `cases` */
-    struct wg_report_totals totals;
+    struct wg_junit_totals totals;
 };
 
 static void add_requirement(struct requirements *all, enum wg_verdict verdict, const char *type,
                             const char *name, const char *reason) {
-    const char *element = verdict == WG_ERROR ? "error" : "failure";
-    *(verdict == WG_ERROR ? &all->totals.errors : &all->totals.failed) += 1;
-    fputs("    <testcase classname=\"requirements\" name=\"", all->out);
-    print_escaped(name, all->out);
-    fprintf(all->out, "\" time=\"0.000\">\n      <%s type=\"%s\" message=\"", element, type);
-    print_escaped(reason, all->out);
-    fputs("\">", all->out);
-    print_escaped(name, all->out);
-    fputs(": ", all->out);
-    print_escaped(reason, all->out);
-    fprintf(all->out, "</%s>\n    </testcase>\n", element);
+    struct text text = {0};
+    text_format(&text, "%s: %s", name, reason);
+    wg_junit_count(&all->totals, verdict, 0);
+    wg_junit_put((struct wg_junit_test){.class_name = "requirements",
+                                        .name = name,
+                                        .verdict = verdict,
+                                        .type = type,
+                                        .message = reason,
+                                        .text = text_terminate(&text)},
+                 all->out);
+    text_free(&text);
 }
 
 static void add_if_incomplete(struct requirements *all, struct wg_report part) {
@@ -238,22 +140,20 @@ static void list_requirements(struct requirements *all, const struct wg_report *
 void wg_report_junit(const struct wg_report *report, FILE *out) {
     struct requirements requirements = {0};
     list_requirements(&requirements, report);
-    struct wg_report_totals totals = wg_report_count(report);
-    totals.failed += requirements.totals.failed;
+    struct wg_junit_totals totals = totals_of(report);
+    totals.tests += requirements.totals.tests;
+    totals.failures += requirements.totals.failures;
     totals.errors += requirements.totals.errors;
-    fputs("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"waggle\"", out);
-    print_counts(totals, out);
-    fputs(" time=\"", out);
-    print_seconds(report->wall_ns, out);
-    fputs("\">\n", out);
-    for (uint32_t i = 0; i < report->run_count;) {
-        i = print_suite(report, i, out);
+    totals.wall_ns = report->wall_ns;
+    wg_junit_begin(totals, out);
+    for (uint32_t i = 0; i < report->run_count; i += wg_table_part(report, i)) {
+        put_scenario(wg_report_part(report, i), out);
     }
-    if (requirements.cases.len > 0) {
-        fputs("  <testsuite name=\"requirements\"", out);
-        print_counts(requirements.totals, out);
-        fprintf(out, " skipped=\"0\" time=\"0.000\">\n%s  </testsuite>\n", requirements.cases.ptr);
+    if (requirements.totals.tests > 0) {
+        wg_junit_begin_suite("requirements", requirements.totals, out);
+        fputs(requirements.cases.ptr, out);
+        wg_junit_end_suite(NULL, out);
     }
     text_free(&requirements.cases);
-    fputs("</testsuites>\n", out);
+    wg_junit_end(out);
 }

@@ -2,21 +2,14 @@
  * truncate comments far below a megabyte. */
 #include "reports/compare/variation.h"
 #include "reports/markdown.h"
-#include "reports/verdict/not_checked.h"
+#include "reports/overview/details.h"
 #include "reports/overview/overview_runs.h"
 #include "reports/report.h"
 #include "reports/report_table.h"
-#include "reports/verdict/sinks.h"
-#include "reports/verdict/steps.h"
-#include "reports/figures/summary.h"
-#include "reports/text.h"
-#include "reports/tolerated.h"
 #include "sim/base/verbose.h"
 
-#include <inttypes.h>
 #include <string.h>
 
-#define EXCUSES_SHOWN 10u
 #define ROWS_SHOWN 500u
 #define SCENARIOS_SHOWN 100u
 
@@ -44,51 +37,6 @@ static void put_table(const struct wg_report *report, FILE *out) {
     if (i < report->run_count) {
         fprintf(out, "\n%u more runs are not shown.\n", report->run_count - i);
     }
-}
-
-static void put_item(const char *line, FILE *out) {
-    fputs("- ", out);
-    wg_markdown_prose(line, out);
-    fputc('\n', out);
-}
-
-static void put_summaries(const struct wg_report *report, FILE *out) {
-    uint32_t shown = 0;
-    for (uint32_t i = 0; i < report->run_count && shown < ROWS_SHOWN;
-         i += wg_table_part(report, i)) {
-        struct wg_summary summary = wg_summary_of(&report->runs[i], wg_table_part(report, i));
-        if (summary.largest != NULL || summary.uncounted_runs > 0) {
-            fputs(shown++ == 0 ? "\n## Duplicates and retention\n\n**" : "\n**", out);
-            wg_markdown_text(summary.scenario, out);
-            fputs("**\n\n", out);
-            wg_summary_lines(&summary, put_item, out);
-        }
-        wg_summary_done(&summary);
-    }
-}
-
-static void put_tolerated(const struct wg_report *report, FILE *out) {
-    struct wg_tolerated_list list = wg_tolerated_of(report);
-    fputs(list.count > 0 ? "\n## Tolerated\n\n" : "", out);
-    for (uint32_t i = 0; i < list.count; i++) {
-        const struct wg_tolerated *entry = &list.entries[i];
-        fputs("- ", out);
-        wg_markdown_text(entry->scenario, out);
-        fprintf(out, ": %" PRIu64 " of ", entry->violations);
-        wg_markdown_text(entry->invariant, out);
-        fprintf(out, " in %u %s: ", entry->runs, entry->runs == 1 ? "run" : "runs");
-        wg_markdown_text(entry->reason, out);
-        fputc('\n', out);
-    }
-    wg_tolerated_done(&list);
-}
-
-static void put_unseen(const char *scenario, const char *exporter, FILE *out) {
-    fputs("\n", out);
-    wg_markdown_text(scenario, out);
-    fputs(", exporter ", out);
-    wg_markdown_text(exporter, out);
-    fputs(": " WG_SINK_NOT_SEEN ".\n", out);
 }
 
 static void put_unreached(const struct wg_reached *reached, uint32_t kind, FILE *out) {
@@ -122,21 +70,10 @@ static void put_details(const struct wg_report *report, FILE *out) {
         fputs("\n## Totals\n\n", out);
         put_table(report, out);
     }
-    if (wg_any_step_issue(report->runs, report->run_count)) {
-        fputs("\n## Steps that did not go as planned\n\n", out);
-        wg_step_lines(report->runs, report->run_count, put_item, out);
-    }
-    put_summaries(report, out);
-    if (wg_not_checked_phrase(report->runs, report->run_count).text[0] != '\0') {
-        fputs("\n## Not checked\n\n", out);
-        wg_not_checked_lines(report->runs, report->run_count, put_item, out);
-    }
-    if (wg_any_excused(report->runs, report->run_count)) {
-        fputs("\n## Explained by faults or limits\n\n", out);
-        wg_excused_lines(report->runs, report->run_count, EXCUSES_SHOWN, NULL, put_item, out);
-    }
-    put_tolerated(report, out);
-    wg_unseen_sinks(report, put_unseen, out);
+    struct wg_overview overview = {0};
+    wg_add_details_for_file(&overview, report);
+    wg_overview_markdown_details(&overview, out);
+    wg_overview_done(&overview);
 }
 
 static void put_overview(struct wg_report report, uint32_t level, FILE *out) {

@@ -10,8 +10,6 @@
 #include <jansson.h>
 #include <stdlib.h>
 
-#define FAULTS_SHOWN 4u
-
 static const struct {
     const char *name, *key, *title;
 } kinds[WG_AVAILABILITY_FIGURES] = {
@@ -175,50 +173,6 @@ struct wg_phrase wg_availability_detail(const struct wg_availability_summary *su
     return kind == WG_WITHOUT_LEADER    ? leaders_detail(run->availability)
            : kind == WG_FAILED_REQUESTS ? requests_detail(&run->usage->requests)
                                         : recovery_detail(run->availability, activity);
-}
-
-struct wg_phrase wg_availability_line(const struct wg_availability_summary *summary,
-                                      enum wg_availability_figure kind) {
-    return wg_phrase("%s: %s %s", summary->of[kind].title, wg_worst_phrase(&summary->of[kind]).text,
-                     wg_availability_detail(summary, kind).text);
-}
-
-static void put_recoveries(const struct wg_availability *all,
-                           void (*put)(const char *line, FILE *out), FILE *out) {
-    for (uint32_t i = 0; i < all->recovery_count; i++) {
-        const struct wg_recovery *own = &all->recoveries[i];
-        struct wg_phrase line =
-            wg_phrase("recovery from %s at %s (for %s): processing %s, exporting %s",
-                      wg_recovery_fault_phrase(own).text, wg_clock(own->at_ns).text,
-                      wg_span(own->for_ns).text, wg_recovery_phrase(own, WG_OF_PROCESSING).text,
-                      wg_recovery_phrase(own, WG_OF_EXPORTING).text);
-        put(line.text, out);
-    }
-}
-
-void wg_availability_lines(const struct wg_availability_summary *summary,
-                           void (*put)(const char *line, FILE *out), FILE *out) {
-    if (!summary->is_eventful) {
-        return;
-    }
-    const struct wg_run_result *run = summary->only;
-    bool lists_faults = run != NULL && run->availability->recovery_count <= FAULTS_SHOWN;
-    for (uint32_t kind = 0; kind < WG_AVAILABILITY_FIGURES; kind++) {
-        const struct wg_distribution *all = &summary->of[kind];
-        if (all->applies && (kind < WG_PROCESSING_RECOVERY || !lists_faults)) {
-            put(wg_availability_line(summary, kind).text, out);
-        }
-    }
-    if (lists_faults) {
-        put_recoveries(run->availability, put, out);
-    }
-}
-
-void wg_recovery_lines(const struct wg_run_result *run, void (*put)(const char *line, FILE *out),
-                       FILE *out) {
-    if (run->availability != NULL && run->availability->recovery_count > FAULTS_SHOWN) {
-        put_recoveries(run->availability, put, out);
-    }
 }
 
 /* --- JSON ------------------------------------------------------------------------------------- */

@@ -5,8 +5,6 @@
 #include "reports/figures/availability.h"
 #include "reports/figures/figure_table.h"
 
-#include <stdio.h>
-
 /* From here on, an outage is mentioned even where there is little space. */
 #define WG_NOTABLE_OUTAGE_NS UINT64_C(30000000000)
 
@@ -43,19 +41,10 @@ struct wg_phrase wg_worst_phrase(const struct wg_distribution *distribution);
 /* What follows that value: "of 5,120 (1,236 timed out, 3 rejected)", or the seed and quantiles. */
 struct wg_phrase wg_availability_detail(const struct wg_availability_summary *summary,
                                         enum wg_availability_figure kind);
-/* Its title, value and detail. */
-struct wg_phrase wg_availability_line(const struct wg_availability_summary *summary,
-                                      enum wg_availability_figure kind);
 /* "broker.kill on broker 1" */
 struct wg_phrase wg_recovery_fault_phrase(const struct wg_recovery *recovery);
 /* "12 s", "unaffected" or "unknown" */
 struct wg_phrase wg_recovery_phrase(const struct wg_recovery *recovery, enum wg_activity activity);
-/* Calls `put` with each line, which is not escaped. */
-void wg_availability_lines(const struct wg_availability_summary *summary,
-                           void (*put)(const char *line, FILE *out), FILE *out);
-/* A line for each fault of the run, if they were too many for the summary. */
-void wg_recovery_lines(const struct wg_run_result *run, void (*put)(const char *line, FILE *out),
-                       FILE *out);
 /* A new reference, or NULL if no run has these figures. */
 struct json_t *wg_availability_summary_json(const struct wg_availability_summary *summary);
 

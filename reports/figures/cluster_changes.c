@@ -81,8 +81,8 @@ static struct wg_phrase line_of(const char *scenario, const struct wg_change_cos
     return line;
 }
 
-void wg_change_cost_lines(const struct wg_run_result *runs, uint32_t count,
-                          void (*put)(const char *line, FILE *out), FILE *out) {
+void wg_add_change_details(struct wg_overview *overview, const struct wg_run_result *runs,
+                           uint32_t count) {
     if (!wg_any_change_cost(runs, count)) {
         return;
     }
@@ -93,10 +93,12 @@ void wg_change_cost_lines(const struct wg_run_result *runs, uint32_t count,
             end++;
         }
         while ((found = wg_next_change_cost(runs + first, end - first, worst.step, &worst)) > 0) {
-            put(line_of(runs[first].scenario, &worst, found).text, out);
+            wg_overview_add_detail(overview, "%s",
+                                   line_of(runs[first].scenario, &worst, found).text);
             if (worst.sinks_equal && found == end - first) {
-                put(wg_phrase("after the failback in %s, both sinks hold the same documents",
-                              runs[first].scenario).text, out);
+                wg_overview_add_detail(
+                    overview, "after the failback in %s, both sinks hold the same documents",
+                    runs[first].scenario);
             }
         }
     }

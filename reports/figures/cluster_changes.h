@@ -3,6 +3,7 @@
 #ifndef WG_REPORTS_CLUSTER_CHANGES_H
 #define WG_REPORTS_CLUSTER_CHANGES_H
 
+#include "reports/overview/overview.h"
 #include "reports/phrase.h"
 #include "reports/result.h"
 
@@ -49,9 +50,9 @@ const char *wg_change_caveat(const struct wg_change_cost *cost);
 /* The worst figures of the first step after `after`. Returns how many runs have that step. */
 uint32_t wg_next_change_cost(const struct wg_run_result *runs, uint32_t count, uint32_t after,
                              struct wg_change_cost *worst);
-/* As wg_step_lines: a line for each step, with its worst figures in any of the runs. */
-void wg_change_cost_lines(const struct wg_run_result *runs, uint32_t count,
-                          void (*put)(const char *line, FILE *out), FILE *out);
+/* Adds a detail for each step, with its worst figures in any of the runs. */
+void wg_add_change_details(struct wg_overview *overview, const struct wg_run_result *runs,
+                           uint32_t count);
 bool wg_any_change_cost(const struct wg_run_result *runs, uint32_t count);
 
 /* A new reference. */

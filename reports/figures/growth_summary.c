@@ -1,4 +1,4 @@
-/* Finds the largest growth of each sink among runs, and gives it in lines. */
+/* Finds the largest growth of each sink among runs. */
 #include "reports/figures/growth_summary.h"
 
 #include "sim/base/memory.h"
@@ -65,32 +65,4 @@ const struct wg_growth *wg_growth_first_behind(const struct wg_growth_summary *s
 struct wg_phrase wg_task_pace_line(const struct wg_growth *growth) {
     return wg_phrase("%s of %s %s", wg_task_name(growth), growth->exporter,
                      wg_task_pace_phrase(growth).text);
-}
-
-static struct wg_phrase growth_line(const struct wg_growth *growth) {
-    struct wg_phrase line =
-        wg_phrase("sink growth: %s %s", growth->exporter, wg_growth_phrase(growth).text);
-    if (growth->state == WG_GROWTH_MEASURED) {
-        wg_phrase_add(&line, " at %s instances/s; steady size %s",
-                      wg_per_second_phrase(growth->instances_per_day).text,
-                      wg_steady_phrase(growth).text);
-    }
-    return line;
-}
-
-void wg_growth_lines(const struct wg_growth_summary *summary,
-                     void (*put)(const char *line, FILE *out), FILE *out) {
-    for (uint32_t i = 0; i < summary->count; i++) {
-        const struct wg_growth *growth = &summary->sinks[i];
-        put(growth_line(growth).text, out);
-        if (growth->task.kind != WG_TASK_NONE) {
-            put(wg_task_pace_line(growth).text, out);
-            put(wg_phrase("%s of %s: %s", wg_task_name(growth), growth->exporter,
-                          wg_task_backlog_phrase(growth).text).text, out);
-        }
-    }
-    struct wg_phrase note = wg_growth_note(summary);
-    if (note.text[0] != '\0') {
-        put(note.text, out);
-    }
 }

@@ -5,8 +5,6 @@
 
 #include "reports/figures/usage.h"
 
-#include <stdio.h>
-
 /* All-zero is empty. It borrows the exporters' names; the owner frees `sinks`. */
 struct wg_growth_summary {
     struct wg_growth *sinks;
@@ -21,8 +19,5 @@ struct wg_phrase wg_growth_note(const struct wg_growth_summary *summary);
 const struct wg_growth *wg_growth_first_behind(const struct wg_growth_summary *summary);
 /* "the archiver of webapps cannot keep up: ..." */
 struct wg_phrase wg_task_pace_line(const struct wg_growth *growth);
-/* Calls `put` with each line, which is not escaped. */
-void wg_growth_lines(const struct wg_growth_summary *summary,
-                     void (*put)(const char *line, FILE *out), FILE *out);
 
 #endif

@@ -1,4 +1,4 @@
-/* Adds up runs by exporter, and says the sums in lines and as JSON. */
+/* Adds up runs by exporter, and gives the sums as JSON and in phrases. */
 #include "reports/figures/summary.h"
 
 #include "reports/figures/incident_causes.h"
@@ -198,37 +198,6 @@ struct wg_phrase wg_summary_figure_line(const struct wg_summary *summary,
     return line;
 }
 
-bool wg_summary_stands_out(const struct wg_summary *summary, enum wg_figure_kind kind) {
-    for (uint32_t i = 0; i < summary->exporter_count; i++) {
-        const struct wg_figure *of = summary->exporters[i].figures.of;
-        bool is_duplicate = kind == WG_FIGURE_DELIVERED_AGAIN || kind == WG_FIGURE_STORED_TWICE;
-        if (of[kind].value > (is_duplicate ? of[WG_FIGURE_DELIVERED_AGAIN].value : 0)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-void wg_summary_figure_lines(const struct wg_summary *summary,
-                             void (*put)(const char *line, FILE *out), FILE *out) {
-    if (summary->exporter_count == 0 && summary->uncounted_runs == 0) {
-        return;
-    }
-    if (summary->runs > 1) {
-        put(wg_phrase("counts of records are sums over %s runs", wg_count(summary->runs).text).text,
-            out);
-    }
-    for (uint32_t kind = 0; kind < WG_FIGURE_KINDS; kind++) {
-        if (wg_figure_is_shown(&summary->figures, kind)) {
-            put(wg_summary_figure_line(summary, kind).text, out);
-        }
-    }
-    if (summary->uncounted_runs > 0) {
-        struct wg_phrase runs = wg_counted(summary->uncounted_runs, "run");
-        put(wg_phrase("not counted: %s that ended early", runs.text).text, out);
-    }
-}
-
 static bool is_explained(uint32_t cause) {
     const char *name = wg_cause_name(cause);
     return name != NULL && strcmp(name, "unexplained") != 0;
@@ -296,7 +265,7 @@ struct wg_phrase wg_refusal_phrase(const struct wg_summary *summary) {
     return phrase;
 }
 
-static struct wg_phrase log_line(const struct wg_result_retention *log) {
+struct wg_phrase wg_largest_log_line(const struct wg_result_retention *log) {
     struct wg_phrase line =
         wg_phrase("largest log: %s (%s used) on broker %u, partition %u, at %s; "
                   "old records were %s",
@@ -310,56 +279,6 @@ static struct wg_phrase log_line(const struct wg_result_retention *log) {
                           : "");
     }
     return line;
-}
-
-static struct wg_phrase latency_line(const struct wg_exporter_sum *sum) {
-    return wg_phrase(
-        "time until a committed record is %s: %s median %s, 99%% within %s, max %s",
-        sum->unseen ? "acknowledged" : "stored", sum->id,
-        wg_span(wg_latency_quantile(&sum->latency, 50)).text,
-        wg_span(wg_latency_quantile(&sum->latency, 99)).text, wg_span(sum->latency.max_ns).text);
-}
-
-static struct wg_phrase instances_line(const struct wg_instance_sum *sum) {
-    return wg_phrase("BPMN instances (Zeebe %s): %s started, %s completed, %s cancelled, "
-                     "%s still open; %s",
-                     sum->version, wg_count(sum->completed + sum->terminated + sum->open).text,
-                     wg_count(sum->completed).text, wg_count(sum->terminated).text,
-                     wg_count(sum->open).text,
-                     wg_counted(sum->open_incidents, "open incident").text);
-}
-
-void wg_summary_lines(const struct wg_summary *summary, void (*put)(const char *line, FILE *out),
-                      FILE *out) {
-    if (summary->refusal != NULL) {
-        put(wg_refusal_phrase(summary).text, out);
-    }
-    if (summary->drawn != NULL) {
-        put(wg_drawn_phrase(summary->drawn).text, out);
-    }
-    wg_summary_figure_lines(summary, put, out);
-    if (summary->exporters_vary) {
-        return;
-    }
-    if (summary->drawn == NULL) {
-        wg_availability_lines(&summary->availability, put, out);
-    }
-    if (summary->instances.version != NULL) {
-        put(instances_line(&summary->instances).text, out);
-    }
-    if (summary->instances.incident_causes.text[0] != '\0') {
-        put(summary->instances.incident_causes.text, out);
-    }
-    if (summary->largest != NULL && summary->largest->peak.known) {
-        put(log_line(summary->largest).text, out);
-    }
-    for (uint32_t i = 0; i < summary->exporter_count; i++) {
-        if (summary->exporters[i].latency.count > 0) {
-            put(latency_line(&summary->exporters[i]).text, out);
-        }
-    }
-    wg_usage_lines(&summary->usage, put, out);
-    wg_growth_lines(&summary->growth, put, out);
 }
 
 /* --- JSON ------------------------------------------------------------------------------------- */

@@ -1,5 +1,5 @@
 /* Who and why, summed over the runs of one scenario: duplicates, losses, the largest log, the time
- * to the sink, refused restores. Every writer says it in these words. */
+ * to the sink, refused restores. JSON has the sums; summaries and pages share the phrases. */
 #ifndef WG_REPORTS_SUMMARY_H
 #define WG_REPORTS_SUMMARY_H
 
@@ -65,8 +65,6 @@ struct wg_phrase wg_drawn_phrase(const struct wg_run_result *run);
 struct wg_phrase wg_summary_by_exporter(const struct wg_summary *summary, enum wg_figure_kind kind);
 /* "lost: mine 239 of 2,393 records", "delivered again: mine 20; all due to failover" */
 struct wg_phrase wg_summary_figure_line(const struct wg_summary *summary, enum wg_figure_kind kind);
-/* Whether a figure tells more than the table's column of duplicates does. */
-bool wg_summary_stands_out(const struct wg_summary *summary, enum wg_figure_kind kind);
 /* "all due to failover", "20 due to failover and 3 due to restart" */
 struct wg_phrase wg_causes_phrase(const uint64_t causes[WG_CAUSE_COUNT]);
 /* "power loss" */
@@ -75,14 +73,11 @@ struct wg_phrase wg_cause_phrase(uint32_t cause);
 bool wg_peak_is_held(const struct wg_result_peak *peak);
 /* "up to 7.2 MiB held by slow", "kept until the next snapshot" */
 struct wg_phrase wg_holder_phrase(const struct wg_result_peak *peak);
+/* "largest log: 14.0 MiB (12.0 MiB used) on broker 1, ..." */
+struct wg_phrase wg_largest_log_line(const struct wg_result_retention *log);
 /* "restore rejected at 1:00: no backup is complete"; there must be a refusal. */
 struct wg_phrase wg_refusal_phrase(const struct wg_summary *summary);
 
-/* Call `put` with each line, which is not escaped: those that count records, or all. */
-void wg_summary_figure_lines(const struct wg_summary *summary,
-                             void (*put)(const char *line, FILE *out), FILE *out);
-void wg_summary_lines(const struct wg_summary *summary, void (*put)(const char *line, FILE *out),
-                      FILE *out);
 /* A new reference. */
 struct json_t *wg_summary_json(const struct wg_summary *summary);
 

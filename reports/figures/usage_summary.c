@@ -1,4 +1,4 @@
-/* Finds the worst usage among runs, and gives it in lines and as JSON. */
+/* Finds the worst usage among runs, and gives it as JSON and in phrases. */
 #include "reports/figures/usage_summary.h"
 
 #include "reports/text.h"
@@ -12,7 +12,6 @@
 #define NOTABLE_STATE_BYTES (UINT64_C(1) << 20)
 #define NOTABLE_BACKLOG_NS INT64_C(30000000000)
 #define NOTABLE_BACKLOG_RECORDS 1000u
-#define BROKERS_NAMED 9u
 
 static const struct wg_broker_usage *largest_of(const struct wg_usage_summary *summary) {
     return &summary->largest->usage->brokers[summary->largest_broker];
@@ -151,8 +150,8 @@ struct wg_phrase wg_backlog_phrase(const struct wg_backlog *backlog) {
                      wg_clock(backlog->recovery_ns).text);
 }
 
-static struct wg_phrase seed_of(const struct wg_usage_summary *summary,
-                                const struct wg_run_result *run) {
+struct wg_phrase wg_usage_seed_phrase(const struct wg_usage_summary *summary,
+                                      const struct wg_run_result *run) {
     return summary->runs > 1 ? wg_phrase("; seed %" PRIu64, run->seed) : wg_phrase("%s", "");
 }
 
@@ -176,7 +175,7 @@ struct wg_phrase wg_usage_full_line(const struct wg_usage_summary *summary) {
     }
     wg_phrase_add(&line, " on %s %s%s", full_brokers(usage).text,
                   wg_full_time_phrase(&usage->full).text,
-                  seed_of(summary, summary->longest_full).text);
+                  wg_usage_seed_phrase(summary, summary->longest_full).text);
     return line;
 }
 
@@ -194,96 +193,6 @@ struct wg_phrase wg_usage_rejected_line(const struct wg_usage_summary *summary) 
         wg_phrase_add(&line, "; %s more timed out", wg_count(requests->timed_out).text);
     }
     return line;
-}
-
-static struct wg_phrase disk_line(const struct wg_usage_summary *summary) {
-    const struct wg_usage *usage = summary->largest->usage;
-    struct wg_phrase line = wg_phrase("peak use of each %s disk:", wg_size(usage->disk_bytes).text);
-    bool all = usage->broker_count <= BROKERS_NAMED;
-    for (uint32_t i = 0; i < usage->broker_count; i++) {
-        if (all || i == summary->largest_broker) {
-            wg_phrase_add(&line, "%s broker %u %s", all && i > 0 ? "," : "", i,
-                          wg_size(usage->brokers[i].disk.peak).text);
-        }
-    }
-    if (!all) {
-        wg_phrase_add(&line, ", the most of %u brokers", usage->broker_count);
-    }
-    wg_phrase_add(&line, "%s", seed_of(summary, summary->largest).text);
-    return line;
-}
-
-static struct wg_phrase contents_line(const struct wg_usage_summary *summary) {
-    return wg_phrase("per broker: log up to %s, snapshots up to %s, state up to %s",
-                     wg_size(largest_of(summary)->log.peak).text,
-                     wg_size(summary->snapshot_bytes).text, wg_size(summary->state_bytes).text);
-}
-
-static struct wg_phrase backlog_line(const struct wg_backlog *backlog) {
-    return wg_phrase("%s (up to %s behind in a partition)", wg_backlog_phrase(backlog).text,
-                     wg_counted(backlog->records, "record").text);
-}
-
-static void put_backlog(const struct wg_usage_summary *summary,
-                        void (*put)(const char *line, FILE *out), FILE *out) {
-    struct wg_phrase label = wg_phrase("%scatch-up", summary->runs > 1 ? "slowest " : "");
-    if (summary->runs > 1 && summary->behind_runs > 0) {
-        label = wg_phrase("catch-up unfinished in %u of %u runs", summary->behind_runs,
-                          summary->runs);
-    }
-    put(wg_phrase("%s: %s%s", label.text, backlog_line(summary->backlog).text,
-                  seed_of(summary, summary->slowest).text).text, out);
-}
-
-void wg_usage_lines(const struct wg_usage_summary *summary,
-                    void (*put)(const char *line, FILE *out), FILE *out) {
-    if (wg_usage_disk_stands_out(summary)) {
-        put(disk_line(summary).text, out);
-        put(contents_line(summary).text, out);
-    }
-    if (summary->full_runs > 0) {
-        put(wg_usage_full_line(summary).text, out);
-    }
-    if (wg_usage_rejects_load(summary)) {
-        put(wg_usage_rejected_line(summary).text, out);
-    }
-    if (wg_usage_backlog_stands_out(summary)) {
-        put_backlog(summary, put, out);
-    }
-}
-
-static struct wg_phrase broker_line(const struct wg_broker_usage *broker, uint32_t id) {
-    struct wg_phrase line = wg_phrase(
-        "broker %u: disk %s at most, %s at the end; log %s, snapshots %s, state %s at most", id,
-        wg_size(broker->disk.peak).text, wg_size(broker->disk.final).text,
-        wg_size(broker->log.peak).text, wg_size(broker->snapshots.peak).text,
-        wg_size(broker->state.peak).text);
-    if (broker->full.periods > 0) {
-        wg_phrase_add(&line, "; full %s", wg_full_time_phrase(&broker->full).text);
-    }
-    return line;
-}
-
-void wg_usage_detail_lines(const struct wg_usage_summary *summary,
-                           void (*put)(const char *line, FILE *out), FILE *out) {
-    if (summary->largest == NULL) {
-        return;
-    }
-    const struct wg_usage *usage = summary->largest->usage;
-    for (uint32_t i = 0; i < usage->broker_count; i++) {
-        put(broker_line(&usage->brokers[i], i).text, out);
-    }
-    if (!wg_usage_rejects_load(summary) && wg_rejected_total(&usage->requests) > 0) {
-        put(wg_usage_rejected_line(summary).text, out);
-    }
-    if (summary->backlog != NULL && !wg_usage_backlog_stands_out(summary)) {
-        put_backlog(summary, put, out);
-    }
-    for (uint32_t i = 0; i < usage->backlog_count; i++) {
-        if (&usage->backlogs[i] != summary->backlog) {
-            put(wg_phrase("catch-up: %s", backlog_line(&usage->backlogs[i]).text).text, out);
-        }
-    }
 }
 
 /* --- JSON ------------------------------------------------------------------------------------- */

@@ -7,8 +7,6 @@
 #include "reports/result.h"
 #include "reports/figures/usage.h"
 
-#include <stdio.h>
-
 /* Borrows from the runs. Pointers are NULL if no run has such a thing. */
 struct wg_usage_summary {
     uint32_t runs; /* that have a usage */
@@ -39,16 +37,13 @@ const char *wg_rejection_phrase(enum wg_rejection kind);
 struct wg_phrase wg_rejections_phrase(const struct wg_request_usage *requests);
 /* "es caught up 18 s after the outage ended at 2:00" */
 struct wg_phrase wg_backlog_phrase(const struct wg_backlog *backlog);
+/* "; seed 7", or empty if there is only that run. */
+struct wg_phrase wg_usage_seed_phrase(const struct wg_usage_summary *summary,
+                                      const struct wg_run_result *run);
 /* "disk full on all 3 brokers from 3:15 to 10:00 (6.8 min)"; one must have been full. */
 struct wg_phrase wg_usage_full_line(const struct wg_usage_summary *summary);
 struct wg_phrase wg_usage_rejected_line(const struct wg_usage_summary *summary);
 
-/* These call `put` with each line, which is not escaped. The first gives what stands out; the
- * second gives what that has left out about one run. */
-void wg_usage_lines(const struct wg_usage_summary *summary,
-                    void (*put)(const char *line, FILE *out), FILE *out);
-void wg_usage_detail_lines(const struct wg_usage_summary *summary,
-                           void (*put)(const char *line, FILE *out), FILE *out);
 /* A new reference, or NULL if no run has a usage. */
 struct json_t *wg_usage_summary_json(const struct wg_usage_summary *summary);
 

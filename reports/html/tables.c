@@ -24,42 +24,25 @@ static uint32_t beyond_shown(uint32_t rows) {
     return rows > ROWS_SHOWN ? rows - ROWS_SHOWN : 0;
 }
 
-static void put_item(const char *line, FILE *out) {
-    if (ftell(out) < WG_PAGE_ROOM) {
-        wg_html(out, "<li>%-s</li>\n", wg_sentence(line).text);
-    }
-}
-
-static void begin_list(const char *title, FILE *out) {
-    wg_html_fold(out, title);
-    fputs("<ul class=\"notes\">\n", out);
-}
-
-static void end_list(FILE *out) {
-    fputs("</ul>\n", out);
-    wg_html_fold_end(out);
-}
-
 void wg_put_not_checked(const struct wg_run_result *runs, uint32_t count, FILE *out) {
-    bool lacks_checks = false;
-    for (uint32_t i = 0; i < count; i++) {
-        lacks_checks = lacks_checks || runs[i].not_checked_count > 0;
+    struct wg_overview all = {0};
+    wg_add_step_details(&all, runs, count);
+    wg_add_not_checked_details(&all, runs, count);
+    wg_add_excused_details(&all, runs, count, ROWS_SHOWN, NULL);
+    for (uint32_t i = 0; i < all.detail_count; i++) {
+        if (wg_overview_begins_section(&all, i)) {
+            wg_html_fold(out, all.details[i].section);
+            fputs("<ul class=\"notes\">\n", out);
+        }
+        if (ftell(out) < WG_PAGE_ROOM) {
+            wg_html(out, "<li>%-s</li>\n", wg_sentence(all.details[i].text).text);
+        }
+        if (i + 1 == all.detail_count || wg_overview_begins_section(&all, i + 1)) {
+            fputs("</ul>\n", out);
+            wg_html_fold_end(out);
+        }
     }
-    if (wg_any_step_issue(runs, count)) {
-        begin_list("The operator's steps", out);
-        wg_step_lines(runs, count, put_item, out);
-        end_list(out);
-    }
-    if (lacks_checks) {
-        begin_list("All checks that were not made", out);
-        wg_not_checked_lines(runs, count, put_item, out);
-        end_list(out);
-    }
-    if (wg_any_excused(runs, count)) {
-        begin_list("Deviations that faults or limits explain", out);
-        wg_excused_lines(runs, count, ROWS_SHOWN, NULL, put_item, out);
-        end_list(out);
-    }
+    wg_overview_done(&all);
 }
 
 /* The exporter whose slowest records took longest, or NULL. */

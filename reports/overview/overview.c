@@ -92,6 +92,44 @@ struct wg_overview_row *wg_overview_add_limit(struct wg_overview *overview, bool
                   sim_must_copy(name), value, bound);
 }
 
+void wg_overview_set_section(struct wg_overview *overview, const char *format, ...) {
+    va_list arguments;
+    va_start(arguments, format);
+    free(overview->section);
+    overview->section = formatted(format, arguments);
+    va_end(arguments);
+}
+
+void wg_overview_add_detail(struct wg_overview *overview, const char *format, ...) {
+    va_list arguments;
+    va_start(arguments, format);
+    struct wg_overview_detail detail = {
+        .section = sim_must_copy(overview->section != NULL ? overview->section : ""),
+        .text = formatted(format, arguments)};
+    va_end(arguments);
+    overview->details =
+        sim_must_realloc(overview->details, (overview->detail_count + 1) * sizeof detail);
+    overview->details[overview->detail_count++] = detail;
+}
+
+void wg_overview_add_if_new(struct wg_overview *overview, const char *label, const char *text) {
+    bool is_new = text != NULL && text[0] != '\0' &&
+                  (overview->answer == NULL || strstr(overview->answer, text) == NULL);
+    for (uint32_t i = 0; is_new && i < overview->row_count; i++) {
+        const struct wg_overview_row *row = &overview->rows[i];
+        is_new = row->kind == WG_ROW_COMMAND ? strcmp(row->text, text) != 0
+                                             : strstr(row->text, text) == NULL;
+    }
+    if (is_new) {
+        wg_overview_add_detail(overview, "%s: %s", label, text);
+    }
+}
+
+bool wg_overview_begins_section(const struct wg_overview *overview, uint32_t detail) {
+    const struct wg_overview_detail *own = &overview->details[detail];
+    return detail == 0 || strcmp(own->section, own[-1].section) != 0;
+}
+
 void wg_overview_remove(struct wg_overview *overview, uint32_t index) {
     struct wg_overview_row *row = &overview->rows[index];
     free(row->label);
@@ -105,6 +143,12 @@ void wg_overview_done(struct wg_overview *overview) {
     while (overview->row_count > 0) {
         wg_overview_remove(overview, overview->row_count - 1);
     }
+    for (uint32_t i = 0; i < overview->detail_count; i++) {
+        free(overview->details[i].section);
+        free(overview->details[i].text);
+    }
+    free(overview->details);
+    free(overview->section);
     free(overview->rows);
     free(overview->subject);
     free(overview->answer);

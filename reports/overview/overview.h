@@ -4,6 +4,9 @@
  *   FAILED  prod: 2 of 3 seeds broke a limit                 verdict, subject, answer
  *     FAIL    delivered again  1,144  limit 1,000 (a.yaml:9) label, text, value, bound
  *     repeat  waggle replay a.yaml --seed 7                  label, text
+ *
+ *   Figures of prod                                          section
+ *     delivered again: mine 2,132; all due to failover       detail
  */
 #ifndef WG_REPORTS_OVERVIEW_H
 #define WG_REPORTS_OVERVIEW_H
@@ -49,12 +52,21 @@ struct wg_overview_row {
     bool describes_table; /* a figure that is counted apart if it is left out */
 };
 
+/* A line that follows the rows if the user asks for it, usually with --verbose. It is never wrapped
+ * or left out, and JSON has its facts in other fields. */
+struct wg_overview_detail {
+    char *section, *text;
+};
+
 /* All-zero is an empty summary of a pass. Owns its strings, except for `verbose_hint`. */
 struct wg_overview {
     enum wg_overview_verdict verdict;
     char *subject, *answer; /* either may be NULL; the answer has no full stop */
     struct wg_overview_row *rows;
     uint32_t row_count;
+    struct wg_overview_detail *details;
+    uint32_t detail_count;
+    char *section; /* of the details that are added next */
     const char *verbose_hint; /* how to see rows that were left out; NULL = "add --verbose" */
 };
 
@@ -72,6 +84,13 @@ struct wg_overview_row *wg_overview_add_step(struct wg_overview *overview, int64
 struct wg_overview_row *wg_overview_add_limit(struct wg_overview *overview, bool held,
                                               const char *name, const char *value,
                                               const char *bound);
+/* Names the section of the following details. One without details is not shown. */
+void wg_overview_set_section(struct wg_overview *overview, const char *format, ...) WG_PRINTF(2);
+void wg_overview_add_detail(struct wg_overview *overview, const char *format, ...) WG_PRINTF(2);
+/* Adds "label: text", unless `text` is NULL or empty, or the headline or a row contains it. */
+void wg_overview_add_if_new(struct wg_overview *overview, const char *label, const char *text);
+/* Whether that detail is the first of its section. */
+bool wg_overview_begins_section(const struct wg_overview *overview, uint32_t detail);
 void wg_overview_remove(struct wg_overview *overview, uint32_t index);
 void wg_overview_done(struct wg_overview *overview);
 
@@ -112,6 +131,8 @@ void wg_overview_render(const struct wg_overview *overview, struct wg_overview_s
 void wg_overview_print(const struct wg_overview *overview, uint32_t lines, FILE *out);
 /* All rows, unwrapped and without colours or control characters, as for JUnit XML. To be freed. */
 char *wg_overview_plain(const struct wg_overview *overview);
+/* The same; frees the summary. */
+char *wg_overview_into_plain(struct wg_overview overview);
 /* All rows, under a heading of this level. */
 void wg_overview_markdown(const struct wg_overview *overview, uint32_t level, FILE *out);
 
@@ -119,5 +140,6 @@ void wg_overview_markdown(const struct wg_overview *overview, uint32_t level, FI
 void wg_overview_print_headline(const struct wg_overview *overview, const char *label, FILE *out);
 void wg_overview_print_rows(const struct wg_overview *overview, FILE *out);
 void wg_overview_markdown_rows(const struct wg_overview *overview, FILE *out);
+void wg_overview_markdown_details(const struct wg_overview *overview, FILE *out);
 
 #endif

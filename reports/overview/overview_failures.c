@@ -204,8 +204,7 @@ struct wg_phrase wg_group_finding(const struct wg_failure_group *group) {
     return text;
 }
 
-/* To be freed; NULL if the run has none. */
-static char *repeat_command(const struct wg_report *part, const struct wg_run_result *run) {
+char *wg_repeat_command(const struct wg_report *part, const struct wg_run_result *run) {
     if (run->replay == NULL) {
         return NULL;
     }
@@ -218,7 +217,7 @@ static char *repeat_command(const struct wg_report *part, const struct wg_run_re
 
 void wg_add_repeat(struct wg_overview *overview, const struct wg_report *part,
                    const struct wg_run_result *run) {
-    char *command = repeat_command(part, run);
+    char *command = wg_repeat_command(part, run);
     if (command == NULL) {
         return;
     }
@@ -283,7 +282,7 @@ void wg_add_story(struct wg_overview *overview, const struct wg_report *part,
         }
     }
     wg_add_repeat(overview, part, run);
-    char *command = repeat_command(part, run);
+    char *command = wg_repeat_command(part, run);
     wg_add_follow_command(overview, wg_damaged_record(run, cause), command,
                           WG_ROW_PRIORITY(WG_ROW_ADVICE));
     free(command);

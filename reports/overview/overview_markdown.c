@@ -50,3 +50,16 @@ void wg_overview_markdown_rows(const struct wg_overview *overview, FILE *out) {
         fprintf(out, "\n%u more lines are not shown.\n", overview->row_count - ROWS_SHOWN);
     }
 }
+
+void wg_overview_markdown_details(const struct wg_overview *overview, FILE *out) {
+    for (uint32_t i = 0; i < overview->detail_count; i++) {
+        if (wg_overview_begins_section(overview, i)) {
+            fputs("\n## ", out);
+            wg_markdown_text(overview->details[i].section, out);
+            fputs("\n\n", out);
+        }
+        fputs("- ", out);
+        wg_markdown_prose(overview->details[i].text, out);
+        fputc('\n', out);
+    }
+}

@@ -65,6 +65,8 @@ void wg_add_story(struct wg_overview *overview, const struct wg_report *part,
 /* Whether the failure is flaky, and its shrunk scenario. */
 void wg_add_extra_runs(struct wg_overview *overview, const struct wg_report *part,
                        const struct wg_failure_group *group);
+/* To be freed; NULL if the run has none. */
+char *wg_repeat_command(const struct wg_report *part, const struct wg_run_result *run);
 /* If the last command of the summary is the same, it moves to the end instead. */
 void wg_add_repeat(struct wg_overview *overview, const struct wg_report *part,
                    const struct wg_run_result *run);

@@ -433,9 +433,6 @@ struct wg_overview wg_overview_of_runs(const struct wg_report *report) {
 }
 
 char *wg_overview_text_of_run(const struct wg_run_result *run) {
-    struct wg_report report = {.runs = run, .run_count = 1};
-    struct wg_overview overview = wg_overview_of_runs(&report);
-    char *text = wg_overview_plain(&overview);
-    wg_overview_done(&overview);
-    return text;
+    return wg_overview_into_plain(
+        wg_overview_of_runs(&(struct wg_report){.runs = run, .run_count = 1}));
 }

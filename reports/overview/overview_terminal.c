@@ -237,6 +237,21 @@ static void lay_out(struct layout *layout) {
     put_omissions(layout);
 }
 
+static void put_details(struct layout *layout) {
+    for (uint32_t i = 0; i < layout->overview->detail_count; i++) {
+        const struct wg_overview_detail *detail = &layout->overview->details[i];
+        if (wg_overview_begins_section(layout->overview, i)) {
+            end_line(layout);
+            put_safe(layout, detail->section, NULL);
+            end_line(layout);
+        }
+        pad(layout, GAP);
+        put_safe(layout, detail->text, NULL);
+        end_line(layout);
+    }
+    text_add(&layout->out, layout->overview->detail_count > 0 ? "\n" : "");
+}
+
 /* false if no row is left. */
 static bool hide_least_important(struct layout *layout) {
     bool seen[WG_ROW_KINDS] = {[WG_ROW_FIGURE] = true};
@@ -283,6 +298,7 @@ static char *rendered(const struct wg_overview *overview, const char *label,
     layout.style = style;
     layout.style.columns = style.columns < LEAST_COLUMNS ? LEAST_COLUMNS : style.columns;
     lay_out(&layout);
+    put_details(&layout);
     free(layout.hidden);
     return text_terminate(&layout.out);
 }
@@ -310,7 +326,7 @@ void wg_overview_render(const struct wg_overview *overview, struct wg_overview_s
 
 void wg_overview_print_headline(const struct wg_overview *overview, const char *label, FILE *out) {
     struct wg_overview headline = *overview;
-    headline.row_count = 0;
+    headline.row_count = headline.detail_count = 0;
     print_and_free(rendered(&headline, label, wg_overview_style_for(out, WG_LINES_UNLIMITED)), out);
 }
 
@@ -325,4 +341,10 @@ void wg_overview_print(const struct wg_overview *overview, uint32_t lines, FILE 
 char *wg_overview_plain(const struct wg_overview *overview) {
     return rendered(overview, wg_overview_label(overview),
                     (struct wg_overview_style){.columns = UINT32_MAX});
+}
+
+char *wg_overview_into_plain(struct wg_overview overview) {
+    char *text = wg_overview_plain(&overview);
+    wg_overview_done(&overview);
+    return text;
 }

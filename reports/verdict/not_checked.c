@@ -60,8 +60,9 @@ static struct sums sums_of(const struct wg_run_result *runs, uint32_t count) {
     return sums;
 }
 
-void wg_not_checked_lines(const struct wg_run_result *runs, uint32_t count,
-                          void (*put)(const char *line, FILE *out), FILE *out) {
+void wg_add_not_checked_details(struct wg_overview *overview, const struct wg_run_result *runs,
+                                uint32_t count) {
+    wg_overview_set_section(overview, "All checks that were not made");
     struct sums sums = sums_of(runs, count);
     for (uint32_t i = 0; i < sums.count; i++) {
         const struct sum *sum = &sums.all[i];
@@ -75,7 +76,7 @@ void wg_not_checked_lines(const struct wg_run_result *runs, uint32_t count,
             wg_phrase_add(&line, ". For these, it is unknown whether %s",
                           wg_rule_phrase(sum->total.check).text);
         }
-        put(line.text, out);
+        wg_overview_add_detail(overview, "%s", line.text);
     }
     free(sums.all);
 }
@@ -118,9 +119,9 @@ static struct sums excused_in(const struct wg_run_result *runs, uint32_t count,
     return sums;
 }
 
-void wg_excused_lines(const struct wg_run_result *runs, uint32_t count, uint32_t most,
-                      bool (*is_wanted)(const char *check),
-                      void (*put)(const char *line, FILE *out), FILE *out) {
+void wg_add_excused_details(struct wg_overview *overview, const struct wg_run_result *runs,
+                            uint32_t count, uint32_t most, bool (*is_wanted)(const char *check)) {
+    wg_overview_set_section(overview, "Deviations that faults or limits explain");
     struct sums sums = excused_in(runs, count, is_wanted);
     uint32_t shown = sums.count <= most ? sums.count : most - 1;
     for (uint32_t i = 0; i < shown; i++) {
@@ -133,12 +134,12 @@ void wg_excused_lines(const struct wg_run_result *runs, uint32_t count, uint32_t
             wg_phrase_add(&line, " in %s", wg_counted(sum->total.evaluations, "check").text);
         }
         wg_phrase_add(&line, ")");
-        put(line.text, out);
+        wg_overview_add_detail(overview, "%s", line.text);
     }
     if (shown < sums.count) {
         struct wg_phrase line = wg_phrase(
             "excused: %u more reasons, listed under `excused` in results.json", sums.count - shown);
-        put(line.text, out);
+        wg_overview_add_detail(overview, "%s", line.text);
     }
     free(sums.all);
 }

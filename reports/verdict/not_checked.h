@@ -2,17 +2,16 @@
 #ifndef WG_REPORTS_NOT_CHECKED_H
 #define WG_REPORTS_NOT_CHECKED_H
 
+#include "reports/overview/overview.h"
 #include "reports/phrase.h"
 #include "reports/result.h"
 
-#include <stdio.h>
-
 struct json_t;
 
-/* Runs of one scenario follow each other. Calls `put` with one unescaped line per sum, as in
+/* Runs of one scenario follow each other. Adds a section with one line per sum, as in
  * "not checked in orders: record-sequence for exporter es, 12 times in 2 runs: REASON". */
-void wg_not_checked_lines(const struct wg_run_result *runs, uint32_t count,
-                          void (*put)(const char *line, FILE *out), FILE *out);
+void wg_add_not_checked_details(struct wg_overview *overview, const struct wg_run_result *runs,
+                                uint32_t count);
 /* The sums as a list, a new reference. */
 struct json_t *wg_not_checked_json(const struct wg_run_result *runs, uint32_t count);
 /* One that the broker's version lacks leaves no invariant unchecked. */
@@ -23,9 +22,8 @@ struct wg_phrase wg_not_checked_phrase(const struct wg_run_result *runs, uint32_
 /* Failures that faults and limits explain, added up per check and reason over all the runs, those
  * of the most runs first: "excused: answers reported no failure, because ...". At most `most`
  * lines, the last of which then counts the rest. `is_wanted` selects checks, and may be NULL. */
-void wg_excused_lines(const struct wg_run_result *runs, uint32_t count, uint32_t most,
-                      bool (*is_wanted)(const char *check),
-                      void (*put)(const char *line, FILE *out), FILE *out);
+void wg_add_excused_details(struct wg_overview *overview, const struct wg_run_result *runs,
+                            uint32_t count, uint32_t most, bool (*is_wanted)(const char *check));
 /* The sums as a list, a new reference. */
 struct json_t *wg_excused_json(const struct wg_run_result *runs, uint32_t count);
 bool wg_any_excused(const struct wg_run_result *runs, uint32_t count);

@@ -32,9 +32,8 @@ static bool is_told(const struct wg_report *report, uint32_t run, const char *ex
     return false;
 }
 
-void wg_unseen_sinks(const struct wg_report *report,
-                     void (*each)(const char *scenario, const char *exporter, FILE *out),
-                     FILE *out) {
+void wg_add_unseen_sink_details(struct wg_overview *overview, const struct wg_report *report) {
+    wg_overview_set_section(overview, "Sinks that were not seen");
     for (uint32_t i = 0; i < report->run_count; i++) {
         const struct wg_run_result *run = wg_run_read(&report->runs[i]);
         const char *last = "";
@@ -42,7 +41,8 @@ void wg_unseen_sinks(const struct wg_report *report,
             const struct wg_result_export *export = &run->exports[k];
             if (export->sink == WG_SINK_UNSEEN && strcmp(last, export->exporter) != 0 &&
                 !is_told(report, i, export->exporter)) {
-                each(run->scenario, export->exporter, out);
+                wg_overview_add_detail(overview, "%s, exporter %s: " WG_SINK_NOT_SEEN,
+                                       run->scenario, export->exporter);
                 last = export->exporter;
             }
         }

@@ -71,24 +71,25 @@ static struct wg_phrase line_of(const struct group *group, bool has_many_runs) {
     return line;
 }
 
-void wg_step_lines(const struct wg_run_result *runs, uint32_t count,
-                   void (*put)(const char *line, FILE *out), FILE *out) {
+void wg_add_step_details(struct wg_overview *overview, const struct wg_run_result *runs,
+                         uint32_t count) {
+    wg_overview_set_section(overview, "The operator's steps");
     struct groups groups = groups_of(runs, count);
     uint32_t shown = 0;
     for (uint32_t outcome = 0; outcome < WG_STEP_OUTCOMES; outcome++) {
         for (uint32_t i = 0; i < groups.count && shown < LINES_SHOWN; i++) {
             if (groups.all[i].issue->outcome == outcome) {
-                put(line_of(&groups.all[i], count > 1).text, out);
+                wg_overview_add_detail(overview, "%s", line_of(&groups.all[i], count > 1).text);
                 shown++;
             }
         }
     }
     if (shown < groups.count) {
-        put(wg_phrase("`step_issues` in results.json lists %s",
-                      wg_counted(groups.count - shown, "more step").text).text, out);
+        wg_overview_add_detail(overview, "`step_issues` in results.json lists %s",
+                      wg_counted(groups.count - shown, "more step").text);
     }
     free(groups.all);
-    wg_change_cost_lines(runs, count, put, out);
+    wg_add_change_details(overview, runs, count);
 }
 
 void wg_each_unexpected_step(const struct wg_run_result *runs, uint32_t count,
@@ -120,12 +121,6 @@ bool wg_step_has_failed(const struct wg_run_result *run) { return has_failed(run
 
 bool wg_restore_has_failed(const struct wg_run_result *run) {
     return has_failed(run, "restoreBackup");
-}
-
-bool wg_any_step_issue(const struct wg_run_result *runs, uint32_t count) {
-    struct groups groups = groups_of(runs, count);
-    free(groups.all);
-    return groups.count > 0 || wg_any_change_cost(runs, count);
 }
 
 struct wg_phrase wg_steps_phrase(const struct wg_run_result *runs, uint32_t count,

@@ -3,10 +3,9 @@
 #ifndef WG_REPORTS_STEPS_H
 #define WG_REPORTS_STEPS_H
 
+#include "reports/overview/overview.h"
 #include "reports/phrase.h"
 #include "reports/result.h"
-
-#include <stdio.h>
 
 struct json_t;
 
@@ -30,10 +29,9 @@ struct wg_step_issue {
 /* The functions below take runs in the order of their scenarios. They leave out sweeps in which
  * each seed has drawn its own steps. */
 
-/* Calls `put` with a line for each step and outcome, and for the cost of each cluster change. The
- * lines are not escaped. */
-void wg_step_lines(const struct wg_run_result *runs, uint32_t count,
-                   void (*put)(const char *line, FILE *out), FILE *out);
+/* Adds a section with each step and outcome, and the cost of each cluster change. */
+void wg_add_step_details(struct wg_overview *overview, const struct wg_run_result *runs,
+                         uint32_t count);
 /* The same lines about steps, without those whose outcome the scenario expects. */
 void wg_each_unexpected_step(const struct wg_run_result *runs, uint32_t count,
                              void (*each)(void *ctx, const struct wg_step_issue *issue,
@@ -42,7 +40,6 @@ void wg_each_unexpected_step(const struct wg_run_result *runs, uint32_t count,
 /* Whether any step, or a restore, has failed although the scenario does not expect that. */
 bool wg_step_has_failed(const struct wg_run_result *run);
 bool wg_restore_has_failed(const struct wg_run_result *run);
-bool wg_any_step_issue(const struct wg_run_result *runs, uint32_t count);
 /* "1 step was not simulated", "2 steps failed"; empty if there are only expected ones, or none. */
 struct wg_phrase wg_steps_phrase(const struct wg_run_result *runs, uint32_t count,
                                  enum wg_step_outcome outcome);

@@ -670,7 +670,7 @@ def test_the_summary_counts_instances_and_open_incidents():
     assert (
         f"BPMN instances (Zeebe 8.6): {started} started, {completed} completed, 0 cancelled, "
         f"{started - completed} still open; {started - completed} open incidents\n"
-        f"open incidents: {started - completed} at `t` (an expression fails)\n"
+        f"  open incidents: {started - completed} at `t` (an expression fails)\n"
     ) in waggle("run", file, *ONCE, "--out", "again")
 
 

@@ -154,7 +154,7 @@ def the_last_line_has_the_sums_and_the_table_all_columns(b):
 def replay_lines_quote_odd_paths(b):
     path = b.write("fails", file="it's $HOME/fails.yaml")
     out, _ = b.run("run", path, "--seed", "4", expect=1)
-    line = re.search(r"  replay: (.*)", out).group(1)
+    line = re.search(r"(?m)^  repeat +(.*)", out).group(1)
     again = subprocess.run(line, shell=True, cwd=b.folder, capture_output=True, check=False)
     assert again.returncode == 1, again
 
@@ -369,7 +369,8 @@ def interrupts_end_with_a_partial_result(b):
 def replay_writes_the_trace_before_the_result(b):
     path = b.write("good")
     out, err = b.run("replay", path, "--seed", "7", "--trace")
-    assert out.startswith("0 start\n1 call 0\ngood, seed 7: passed\n") and err == "", out
+    assert out.startswith("0 start\n1 call 0\nPASSED  good, seed 7: ") and err == "", out
+    assert "\ngood, seed 7: passed\n" in out, out
     b.nothing_ran()
 
 

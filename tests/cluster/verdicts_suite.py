@@ -273,7 +273,8 @@ class ExternalStorage(Case):
     def card(self, mode, *options, only="power-loss,re-delivery"):
         options += ("--only", only, "--shrink", "off", "-j", "1")
         text = self.waggle("test", *options, "--", "python3", "store.py", mode, "JOB")
-        return {line[11:].split()[0]: line for line in text.splitlines() if line[11:].strip()}
+        cases = [line for line in text.splitlines() if line[:1].strip() and line[11:].strip()]
+        return {line[11:].split()[0].rstrip(":"): line for line in reversed(cases)}
 
     @pytest.mark.slow
     @pytest.mark.details

@@ -110,7 +110,7 @@ def test_a_finding_of_the_fuzzer_becomes_a_regression_test(project):
     task("swallow=true").has(0, "fuzz", "skipped")
     # As on a machine that has no time to shrink: the plan has a fault that never begins.
     options = "waggle.options=-j 1 --seed 1 --shrink off"
-    task("swallow=true", "waggle.fuzz=20m", options).fails("fuzz", "saved: ")
+    task("swallow=true", "waggle.fuzz=20m", options).fails("fuzz", "\n  saved  ")
     (saved,) = resources(project, "fuzz").iterdir()
     assert not re.search("redis|classPath|swallow", saved.read_text()), saved.read_text()
     task("swallow=true").fails(f"scenario-{saved.stem}")

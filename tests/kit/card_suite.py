@@ -239,7 +239,7 @@ class Usage(Bench):
         self.assertRegex(
             card, r"(?s)expected: it accepts.*happened: liveness.*log of mine.*a gap of 4"
         )
-        line = card.split("repeat:")[1].splitlines()[0]
+        line = card.split("\n  repeat ")[1].splitlines()[0]
         self.assertIn("rejecting record 24 ", self.shell(1, line).stdout)
         self.assertEqual(len(ElementTree.parse(self.folder / "j.xml").findall(".//failure")), 1)
 

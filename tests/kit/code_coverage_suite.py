@@ -105,7 +105,7 @@ def test_java_fills_the_file_of_the_users_agent():
 @pytest.mark.details
 def test_java_handlers_can_be_required():
     card = Card(java_exporter(), "--require-handlers", only="steady", form="human")
-    assert card.code == 1 and "\n3 of 4 error handlers never ran\n" in card.text, card.text
+    assert card.code == 1 and "\n  3 of 4 error handlers never ran\n" in card.text, card.text
     assert "example/Work.java:20 catches IOException\n" in card.text, card.text
     card = Card(java_exporter(), "--require-handlers", "--own-code", "other", only="steady")
     assert card.code == 1 and "check --own-code" in card.coverage["problem"], card.text

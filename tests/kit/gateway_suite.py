@@ -163,4 +163,4 @@ class Card(Gateway):
         target = python_targets.http(self.folder, "redirect-as-success", ["JOB"])
         limits = ["--runs", 300, "--time-budget", "20m", "--shrink", "off", "-j", 1]
         said = self.waggle(1, "fuzz", target, *limits).stdout
-        self.assertRegex(said, r"(?s)FOUND ack-soundness.*injected: service\.redirect")
+        self.assertRegex(said, r"(?s)happened: ack-soundness.*injected: service\.redirect")

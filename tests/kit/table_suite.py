@@ -213,7 +213,7 @@ class Table(Bench):
         (self.folder / "target.yaml").write_text(small_cluster.stated(json.dumps(target)))
         words = ["--only", "each-db-error", "--quick", "--fail-fast", "--seed", SEED, *OPTIONS]
         done = self.waggle(1, "test", "target.yaml", *words)
-        self.assertRegex(done.stdout, r"FAILED +each-db-error\n(.*\n)*.*ack-soundness")
+        self.assertRegex(done.stdout, r"FAILED +each-db-error: .*\n(.*\n)*.*ack-soundness")
 
 
 def add_test(name, check, *rows):

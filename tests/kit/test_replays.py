@@ -224,7 +224,7 @@ def test_a_full_disk_is_named_and_makes_no_crash_flaky(plugin):
         done = execute("unshare", "-rm", "sh", "-c", script, size, *words, code=(1, 2, 3))
         assert "flaky" not in done.stdout
         assert done.returncode == 1 or "is full" in done.stderr or "No space" in done.stderr
-        findings += "FOUND plugin-crash" in done.stdout and done.returncode == 3
+        findings += "happened: plugin-crash" in done.stdout and done.returncode == 3
     assert findings > 0
 
 

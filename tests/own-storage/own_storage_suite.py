@@ -187,10 +187,10 @@ def test_the_line_to_repeat_it_can_be_pasted() -> None:
     out = str(Path(run.folder.name) / "with a space")
     command = [waggle, "run", str(run.scenario), "--seed", "7", "--quiet", "--out", out]
     said = subprocess.run(command, capture_output=True, text=True, check=False).stdout
-    line = re.search(r"^  replay: (.*)$", said, re.MULTILINE)
+    line = re.search(r"^  repeat +(.*)$", said, re.MULTILINE)
     assert line is not None, said
     again = subprocess.run(["sh", "-c", line[1]], capture_output=True, text=True, check=False)
-    assert again.returncode == 1 and line[0] in again.stdout, again
+    assert again.returncode == 1 and f"  {line[1]}\n" in again.stdout, again
 
 
 def test_who_blocks_is_given_up() -> None:

@@ -4,6 +4,7 @@ import json
 import re
 import sys
 import xml.etree.ElementTree as ET
+from pathlib import Path
 
 import pytest
 from report_case import RENDER, Case, words
@@ -49,17 +50,18 @@ class Grouping(Case):
         seeds = ", ".join(str(run["seed"]) for run in self.read_json("out/results.json")["runs"])
         lines = out[out.index("FAILED s, ") :].splitlines()
         self.assertEqual(lines[0], f"FAILED s, 3 seeds: {seeds}")
-        self.assertRegex(lines.pop(1), r"^  Exporter mine got stuck")
+        self.assertRegex(out, r"(?m)^FAILED  s, 3 of 3 seeds: Exporter mine got stuck")
         self.assertRegex(lines[1], r"^  liveness .*rejecting record 50 ")
-        self.assertRegex(lines[2], r"^  next step: A rejected record is retried")
-        self.assertRegex(lines[3], r"^  also: export-at-least-once ")
-        self.assertEqual(out.count("replay: "), 1)
+        self.assertRegex(lines[2], r"^  also: export-at-least-once ")
+        (advice,) = re.findall(r"\n  advice:? (.*(?:\n {5}.*)*)", out)
+        advice = " ".join(advice.split())
+        self.assertRegex(advice, "^A rejected record is retried")
+        self.assertEqual(len(re.findall(r"(?m)^  repeat\b", out)), 1)
         self.assertEqual(lines[-1], "0 passed, 3 failed, 0 skipped")
         markdown = (self.folder / "r.md").read_text()
         self.assertEqual(
             re.findall(r"^#+ FAILED [^\\]*", markdown, re.M), ["# FAILED s, 3 of 3 seeds"]
         )
-        advice = lines[2].removeprefix("  next step: ")
         failures = [failure.text for failure in ET.parse(self.folder / "r.xml").iter("failure")]
         self.assertEqual([advice in text for text in failures], [True] * 3)
         self.assertIn(advice, markdown)
@@ -81,11 +83,36 @@ class Grouping(Case):
         self.assertIn(f"  also, with seed {third['seed']}: sink-loss ", out)
 
     @pytest.mark.details
+    def test_details_have_the_advice_for_a_failure_whose_story_is_not_told(self):
+        results = json.loads((Path(__file__).parent / "stored/results.json").read_text())
+        for run, reason in zip(results["runs"], ("a", "b", "c"), strict=True):
+            run["violations"] = [run["violations"][0] | {"reason": reason}]
+        out = self.render(results)
+        self.assertEqual(len(re.findall(r"(?m)^  advice  ", out)), 2)
+        self.assertRegex(out, rf"seed {run['seed']}\n  ack-soundness .*\n  advice: Acknowledge ")
+        self.assertNotIn("repeat: ", out)
+
+    def test_verbose_adds_the_same_details_to_the_first_screen_in_every_format(self):
+        lossy = faulty("mode: loses, position: 20")
+        given = (lossy, "--seed", 1, "--shrink", "off", "--out", "out", *REPORTERS)
+        screen = self.run_scenario(*given, code=1)
+        rows = re.search(r"(?m)^FAILED .*\n(  .*\n)+", screen)[0]
+        self.assertNotIn("largest log", (self.folder / "r.xml").read_text())
+        out = self.run_scenario(*given, "--verbose", code=1)
+        _, details = out.split(rows + "\nFigures of s\n")
+        figures = details.partition("\n\n")[0]
+        self.assertRegex(figures, "(?s)lost: mine 1 of .*largest log: ")
+        self.assertIn(figures, ET.parse(self.folder / "r.xml").find(".//system-out").text)
+        markdown = (self.folder / "r.md").read_text().replace("\\", "")
+        self.assertIn(re.sub("(?m)^  ", "- ", figures), markdown)
+
+    @pytest.mark.details
     def test_a_failure_starts_with_a_sentence_in_every_format(self):
         lossy = faulty("mode: loses, position: 20")
         out = self.run_scenario(lossy, "--seed", 1, *REPORTERS, code=1)
         sentence = r"Exporter \w+ acknowledged records that were not in its sink; 1 record was lost"
-        self.assertRegex(out, rf"(?m)^FAILED .*\n  {sentence}\.\n  ack-soundness \(blame: plugin\)")
+        self.assertRegex(" ".join(out.split()), f" FAILED s, seed 1: {sentence}")
+        self.assertRegex(out, r"(?m)^FAILED s, seed 1\n  ack-soundness \(blame: plugin\)")
         self.assertRegex((self.folder / "r.md").read_text(), sentence)
         self.assertRegex(
             ET.parse(self.folder / "r.xml").find(".//failure").text, f"^.*: {sentence}"

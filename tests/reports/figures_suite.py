@@ -50,7 +50,8 @@ class Figures(Case):
             )
         self.assertAlmostEqual(latency["max_ns"] / 1e9, delays[-1], delta=0.001)
         self.assertIn(
-            f"\ndelivered again: mine {run['records']['duplicates']:,}; all due to failover\n", said
+            f"\n  delivered again: mine {run['records']['duplicates']:,}; all due to failover\n",
+            said,
         )
 
     def test_sums_over_seeds(self):
@@ -88,7 +89,7 @@ class Figures(Case):
         self.assertEqual(story["moments"][-1]["at_ns"], violation["at_ns"])
         self.assertEqual(sum(b["count"] for b in story["bursts"]), run["records"]["duplicates"])
         self.assertEqual(story["partitions"][0]["exporters"][0]["unstored"][-1], len(lost))
-        self.assertIn("report: out/report.html\n", said)
+        self.assertRegex(said, r"\n  page +out/report\.html\n")
         page = (self.folder / "out/report.html").read_text()
         self.assertEqual(page, self.waggle("report", "out", "--out", "-", codes=(1,)))
         self.assertIn(f"; {len(lost):,} records were lost", words(self.page(page).find("h1")))
@@ -101,7 +102,7 @@ class Figures(Case):
         said = self.run_scenario(
             LOAD + KILL + exporter("mode: crashes, position: 3000"), "--seed", 1, code=1
         )
-        out = self.folder / re.search("run directory: (.*)", said)[1]
+        out = self.folder / re.search(r"\n  page +(.*)/report\.html", said)[1]
         text = (out / "runs/s/1/last-moments.txt").read_text()
         self.assertRegex(
             text, "(?s)0:20.000 +Broker 0 was killed.*became the leader.*! plugin-crash"
@@ -123,7 +124,7 @@ class Figures(Case):
         ):
             faults = f"faults: [{{ at: 5s, for: 100s, fault: {fault} }}]\n"
             said = self.run_scenario(LOAD.replace("40s", "100s") + two + faults)
-            self.assertRegex(said, rf"\nlargest log: \d.0 MiB .*; old records were {holder}\b")
+            self.assertRegex(said, rf"\n  largest log: \d.0 MiB .*; old records were {holder}\b")
             for log in self.read_json("out/results.json")["runs"][0]["retention"]:
                 unused = log["log_bytes"]["peak"] - log["used_bytes"]["peak"]
                 self.assertTrue(1 << 20 < unused < 2.1 * (1 << 20), log)  # the next is prepared

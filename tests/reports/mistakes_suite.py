@@ -99,7 +99,7 @@ class Restores(Mistakes):
             "faults": [{"at": "40s", "fault": "service.restart", "for": "5s"}],
         }
         self.play(code=1, exporters=one("rdbms"), **keys)
-        self.assertRegex(self.output, "next step: .*`asyncReplication.enabled: true`")
+        self.assertRegex(self.output, r"\n  advice .*(\n {5}.*)*`asyncReplication.enabled: true`")
         keys["cluster"]["version"] = "8.9"  # which cannot reopen an exporter
         self.play(exporters=one("rdbms", args={"asyncReplication": {"enabled": True}}), **keys)
         self.assertRegex(self.headline(), "^Passed: nothing lost")

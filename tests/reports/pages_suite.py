@@ -81,7 +81,8 @@ class Pages(Case):
 
     @pytest.mark.details
     def test_markdown_says_what_the_terminal_says(self):
-        lines = self.call(RENDER, STORED, "human").split("\n\n")[1].splitlines()
+        section = self.call(RENDER, STORED, "human").split("\n\n")[2]
+        lines = [line.strip() for line in section.splitlines()[1:]]
         tree = self.markdown(STORED)
         self.assertEqual([words(item) for item in tree.findall("{*}list")[-1]], lines)
         self.assertEqual(len(tree.findall(".//{*}table_cell")), 18)

@@ -250,7 +250,7 @@ class Records(Case):
         crashed = self.read_json("r.json")["runs"][0]
         self.assertEqual(in_json(crashed), [None] * 4)
         self.assertEqual(in_page(self.page(self.text("r.html"))), [None] * 4)
-        self.assertRegex(said, r"(?s) unknown +unknown +unknown.*\nlost: unknown\n")
+        self.assertRegex(said, r"(?s) unknown +unknown +unknown.*\n  lost: unknown\n")
         self.play(scenario("contents", "10"), codes=(1,))
         results = self.read_json("r.json")
         lost = results["runs"][0]["figures"]["lost"]
@@ -436,8 +436,8 @@ class Records(Case):
         for path in self.folder.glob("2/*.*json"):
             path.write_text(re.sub(r'"figures": ?\{[^}]*\}', '"x": 0', path.read_text()))
         merged = self.waggle("merge", 1, 2, "--out", "mixed")
-        self.assertRegex(merged, rf"again: mine {again:,};.*\nstored twice: mine at least \d")
-        self.assertIn("\nlost: mine unknown\n", merged)
+        self.assertRegex(merged, rf"again: mine {again:,};.*\n  stored twice: mine at least \d")
+        self.assertIn("\n  lost: mine unknown\n", merged)
         summary = self.read_json("mixed/results.json")["summary"][0]
         self.assertEqual(in_json(summary), [again, None, None, None])
 

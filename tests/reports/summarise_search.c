@@ -31,7 +31,7 @@ static int summarise(struct kit_command *command, const struct wg_result_file *f
     finding.remedy = sim_must_copy("");
     finding.repeat = sim_must_copy("waggle replay");
     struct wg_overview summary = kit_fuzz_summary(command, &outcome);
-    kit_output_overview(command, &summary, json_object(), "", "");
+    kit_output_overview(command, &summary, json_object(), "");
     int status = summary.verdict == WG_OVERVIEW_PASSED ? 0 : 1;
     wg_overview_done(&summary);
     wg_notices_done(&notices);

@@ -249,6 +249,6 @@ class Summary(Case):
         out = self.run_scenario(GOOD.replace(KILL, f"faults: {json.dumps(kills)}\n"))
         self.assertRegex(out, r"at 0:03: no interruption\n.* at 0:08: processing back")
 
-    def test_details_come_before_the_summary_on_request(self):
+    def test_details_follow_the_summary_on_request(self):
         out = self.run_scenario(GOOD, *SEEDS, "--verbose")
-        self.assertRegex(out, r"(?s)^scenario .*sums over 3 runs.*\nPASSED .*\n3 passed, ")
+        self.assertRegex(out, r"(?s)^scenario .*\nPASSED .*sums over 3 runs.*\n3 passed, ")

@@ -39,11 +39,12 @@ class Swarm(Case):
         self.assertTrue(said.endswith("40 passed, 0 failed, 0 skipped\n"))
         self.assertIn("each seed drew its own exporters", said)
         self.assertNotIn("recorder-1", said)
-        self.assertLessEqual(len(said[said.index("PASSED  ") :].splitlines()), 13)
-        self.assertNotRegex(said, "(?m)^(tolerated|not checked|excused)")
+        rows = said[said.index("PASSED  ") :].partition("\n\n")[0]
+        self.assertLessEqual(len(rows.splitlines()), 12)  # the closing line makes 13
+        self.assertNotRegex(said, "(?m)^  (tolerated in|not checked in|excused:) ")
         counts = re.search(r"(\d+) tolerated, (\d+) not checked, (\d+) excused \(--list-", said)
         listed = self.waggle("swarm --seeds 40 --out o --resume --list-limits")
-        kinds = ("\ntolerated in ", "\nnot checked in ", "\nexcused: ")
+        kinds = ("\n  tolerated in ", "\n  not checked in ", "\n  excused: ")
         self.assertEqual(tuple(str(listed.count(kind)) for kind in kinds), counts.groups())
         self.waggle("report o")
         self.assertIn("each seed drew its own exporters", self.read("o/report.html"))
@@ -59,7 +60,7 @@ class Swarm(Case):
         self.assertRegex(
             said, "not checked in mine-swarm: (operator-view|reopen) for exporter mine"
         )
-        self.assertIn("\nother limits of the checks, by kind: ", said)
+        self.assertIn("\n  other limits of the checks, by kind: ", said)
 
     @pytest.mark.slow
     def test_the_work_limit_grows_with_the_partitions(self):
@@ -104,8 +105,8 @@ class Swarm(Case):
         run = next(run for run in self.runs("o o") if run["verdict"] == "failed")
         self.assertEqual((run["scenario"], run["path"]), ("mine-swarm", "scenarios/mine.yaml"))
         self.assertEqual(run["violations"][0]["exporter"], "mine")
-        replay = next(line for line in said.split("\n") if line.startswith("  replay: "))
-        command = replay.removeprefix("  replay: ")
+        replay = next(line for line in said.split("\n") if line.startswith("  repeat  "))
+        command = replay.removeprefix("  repeat").strip()
         self.assertIn(run["hash"], self.shell(f"{command} --format json", 1))
         shrunk = self.folder / f"o o/runs/mine-swarm/{run['seed']}/shrunk.yaml"
         self.assertNotIn("nemesis", shrunk.read_text())

@@ -497,7 +497,7 @@ def test_redis_card_tries_an_earlier_point_if_a_run_has_fewer_requests():
         options += ["--shrink", "off"]
         done = harness.execute(harness.WAGGLE, "test", path, *options)
         assert re.search(f"{expected} +each-half-open", done.stdout), done.stdout + done.stderr
-    repeated = re.search(r"repeat: .* '(.*each-half-open-[2-9].*yaml)'", done.stdout)
+    repeated = re.search(r"repeat  .* '(.*each-half-open-[2-9].*yaml)'", done.stdout)
     assert repeated and os.path.exists(repeated[1]), done.stdout
 
 

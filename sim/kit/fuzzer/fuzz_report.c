@@ -1,20 +1,20 @@
 /* See fuzz_report.h. */
 #include "sim/kit/fuzzer/fuzz_report.h"
 
-#include "reports/logs.h"
 #include "reports/result_json.h"
 #include "reports/text.h"
 #include "reports/verdict/verdict.h"
 #include "sim/base/memory.h"
+#include "sim/base/verbose.h"
 #include "sim/exporter_host/evidence/native_report.h"
 #include "sim/exporter_host/evidence/printed.h"
 #include "sim/kit/fuzzer/guided_summary.h"
 #include "sim/kit/target/advice.h"
 #include "sim/kit/findings/confirmation.h"
 #include "sim/kit/findings/saved.h"
-#include "sim/kit/cases/generator/variants.h"
 #include "sim/kit/fuzzer/libfuzzer/corpus.h"
 #include "sim/kit/summary/output.h"
+#include "sim/kit/summary/story.h"
 #include "sim/kit/target/run_timeout.h"
 #include "sim/kit/fuzzer/fuzz_summary.h"
 #include "sim/os/files.h"
@@ -27,7 +27,6 @@
 #include <stdlib.h>
 
 #define PRINTED_SHOWN 12u
-#define LOGS_SHOWN 3u
 #define ADVICE_ON_CORRUPTION                                                                       \
     "The exporter may have corrupted memory: build it with AddressSanitizer."
 
@@ -188,51 +187,18 @@ static json_t *describe_finding(const struct kit_fuzz *fuzz) {
     return finding;
 }
 
-static void print_line(const char *label, const char *text, FILE *out) {
-    fputs(label, out);
-    wg_print_safe(text, out);
-    fputc('\n', out);
-}
-
-static void print_changes(const struct kit_case_result *result, FILE *out) {
-    const struct sim_rewrites *rewrites =
-        result->job.scenario != NULL ? result->job.scenario->rewrites : NULL;
-    if (result->variant != NULL) {
-        char *args = kit_variant_text(result->variant);
-        print_line("  with: ", args, out);
-        free(args);
-    }
+static void add_details_of_finding(struct wg_overview *summary, const struct kit_fuzz *fuzz) {
+    const struct sim_scenario *scenario = fuzz->finding.job.scenario;
+    const struct sim_rewrites *rewrites = scenario != NULL ? scenario->rewrites : NULL;
+    kit_story_add_details(summary, &fuzz->finding);
     for (uint32_t i = 0; rewrites != NULL && i < rewrites->count; i++) {
         char *change = sim_rewrite_describe(&rewrites->items[i]);
-        print_line("  with: ", change, out);
+        wg_overview_add_detail(summary, "with: %s", change);
         free(change);
     }
-}
-
-/* The details for --verbose. */
-static void print_finding(const struct kit_fuzz *fuzz, const json_t *finding, FILE *out) {
-    const struct kit_case_result *result = &fuzz->finding;
-    fprintf(out, "FOUND %s (blame: %s)", kit_text_in(finding, "invariant"),
-            kit_text_in(finding, "blame"));
-    print_line(": ", kit_text_in(finding, "happened"), out);
-    print_changes(result, out);
-    wg_hits_print(&result->job.result, 2, out);
-    wg_logs_print(&result->job.result, LOGS_SHOWN, 2, out);
     for (text_view rest = text_all(&fuzz->printed); rest.len > 0;) {
         text_view line = text_cut(&rest, '\n');
-        print_line("  | ", wg_phrase("%.*s", TEXT_ARG(line)).text, out);
-    }
-    if (result->failure != NULL) {
-        fprintf(out, "  failure: %s\n", result->failure);
-    }
-    if (result->remedy[0] != '\0') {
-        fprintf(out, "  advice: %s\n", result->remedy);
-    }
-    if (result->repeat != NULL) {
-        fprintf(out, "  repeat: %s\n", result->repeat);
-    }
-    if (json_is_string(json_object_get(finding, "saved"))) {
-        fprintf(out, "  saved: %s\n", kit_text_in(finding, "saved"));
+        wg_overview_add_detail(summary, "| %s", wg_phrase("%.*s", TEXT_ARG(line)).text);
     }
 }
 
@@ -301,12 +267,6 @@ static bool write_junit(const struct kit_fuzz *fuzz, const struct wg_overview *s
 
 int kit_fuzz_report(const struct kit_fuzz *fuzz) {
     json_t *finding = fuzz->found ? describe_finding(fuzz) : NULL;
-    struct text details = {0};
-    FILE *out = sim_must(open_memstream(&details.ptr, &details.len));
-    if (fuzz->found) {
-        print_finding(fuzz, finding, out);
-    }
-    fclose(out);
     struct kit_search_outcome outcome = {.finding = fuzz->found ? &fuzz->finding : NULL,
                                          .saved =
                                              json_string_value(json_object_get(finding, "saved")),
@@ -325,10 +285,13 @@ int kit_fuzz_report(const struct kit_fuzz *fuzz) {
                                          .notices = &fuzz->test.notices,
                                          .why_unchecked = fuzz->why_unchecked};
     struct wg_overview summary = kit_fuzz_summary(fuzz->command, &outcome);
+    if (fuzz->found && sim_is_verbose()) {
+        add_details_of_finding(&summary, fuzz);
+    }
     struct wg_notices notices = kit_search_notices(fuzz->command, &outcome);
     json_t *fields = search_json(fuzz, finding);
     json_object_set_new(fields, "notices", wg_notices_json(&notices));
-    kit_output_overview(fuzz->command, &summary, fields, details.ptr, closing_line_of(fuzz).text);
+    kit_output_overview(fuzz->command, &summary, fields, closing_line_of(fuzz).text);
     bool is_rejected = fuzz->found && kit_result_is_rejected(&fuzz->finding); /* no verdict */
     int status = is_rejected ? CLI_USAGE : wg_exit_code(summary.verdict, false);
     if (fuzz->command->junit != NULL && !write_junit(fuzz, &summary)) {
@@ -336,7 +299,6 @@ int kit_fuzz_report(const struct kit_fuzz *fuzz) {
     }
     wg_notices_done(&notices);
     wg_overview_done(&summary);
-    text_free(&details);
     json_decref(finding);
     return status;
 }

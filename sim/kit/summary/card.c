@@ -1,7 +1,6 @@
-/* The report card as text and as JSON. */
+/* The totals of a report card, and its JSON. */
 #include "sim/kit/summary/card.h"
 
-#include "reports/findings/failure_sentence.h"
 #include "reports/findings/traits.h"
 #include "reports/logs.h"
 #include "reports/result_json.h"
@@ -14,8 +13,6 @@
 #include "sim/run/run.h"
 
 #include <stdlib.h>
-
-#define INDENT 11
 
 bool kit_result_is_not_tested(const struct kit_case_result *result) {
     return result->verdict == WG_SKIPPED && !result->does_not_apply &&
@@ -202,93 +199,6 @@ char *kit_result_group(const struct kit_card *card, const struct kit_case_result
         }
     }
     return text_terminate(&names);
-}
-
-/* --- text ------------------------------------------------------------------------------------- */
-
-static void print_line(const char *line, FILE *out) {
-    wg_print_safe(line, out);
-    fputc('\n', out);
-}
-
-static void print_labelled(const char *label, const char *text, FILE *out) {
-    fprintf(out, "%*s%-10s", INDENT, "", label);
-    print_line(text, out);
-}
-
-static void print_failure(const struct kit_case_result *result, FILE *out) {
-    const struct wg_result_violation *violation = kit_result_violation(result);
-    fprintf(out, "%s\n%*s", result->name, INDENT, "");
-    if (violation != NULL) {
-        print_line(wg_failure_sentence(&result->job.result, violation).text, out);
-        fprintf(out, "%*s", INDENT, "");
-    }
-    fprintf(out, "expected: it %s\n", result->expected);
-    if (result->cause.needs != NULL) {
-        print_labelled(result->cause.is_minimal ? "needs:" : "inputs:", result->cause.needs, out);
-    }
-    wg_hits_print(&result->job.result, INDENT, out);
-    if (result->cause.steps.handler != NULL) {
-        print_labelled("handler:", result->cause.steps.handler, out);
-    }
-    print_labelled("happened:", result->happened, out);
-    if (kit_result_flakiness(result).text[0] != '\0') {
-        print_labelled("rate:", kit_result_flakiness(result).text, out);
-    }
-    if (result->printed != NULL) {
-        print_labelled("printed:", result->printed, out);
-    }
-    wg_logs_print(&result->job.result, KIT_LOGS_SHOWN, INDENT, out);
-    if (result->verdict == WG_FAILED) {
-        if (result->remedy[0] != '\0') {
-            print_labelled("advice:", result->remedy, out);
-        }
-        print_labelled("failure:", result->failure, out);
-    }
-    print_labelled("repeat:", result->repeat, out);
-    if (result->replay != NULL) {
-        print_labelled("replay:", result->replay, out);
-    }
-}
-
-void kit_card_print_unchecked_sink(const struct kit_card *card, FILE *out) {
-    if (card->unchecked_sink != NULL) {
-        fputs("This card cannot pass: ", out);
-        print_line(card->unchecked_sink, out);
-    }
-}
-
-void kit_card_print_result(const struct kit_case_result *result, FILE *out) {
-    fprintf(out, "%-*s", INDENT, kit_result_word(result));
-    if (result->verdict == WG_PASSED) {
-        fprintf(out, "%-21s %s (%s)\n", result->name, result->expected, result->happened);
-    } else if (result->verdict == WG_SKIPPED) {
-        fprintf(out, "%-21s ", result->name);
-        wg_print_safe(result->happened, out);
-        fprintf(out, "%s%s\n", result->option == NULL ? "" : "; use ",
-                result->option == NULL ? "" : result->option);
-    } else if (result->cause.first != NULL) {
-        fprintf(out, "%-21s %s, as in %s\n", result->name, kit_result_violation(result)->invariant,
-                result->cause.first->name);
-    } else {
-        print_failure(result, out);
-    }
-}
-
-static void print_model(const struct kit_card *card, FILE *out) {
-    json_t *lines = kit_card_model(card);
-    for (size_t i = 0; i < json_array_size(lines); i++) {
-        fputs(i == 0 ? "what the exporter stores:\n  " : "  ", out);
-        print_line(json_string_value(json_array_get(lines, i)), out);
-    }
-    json_decref(lines);
-}
-
-void kit_card_print_end(const struct kit_card *card, FILE *out) {
-    fprintf(out, "\ntested with Zeebe %s\n", card->zeebe_version);
-    print_model(card, out);
-    kit_coverage_print(card->coverage, out);
-    fputc('\n', out);
 }
 
 /* --- JSON ------------------------------------------------------------------------------------- */

@@ -1,4 +1,4 @@
-/* The totals of a report card, and its text, JSON and HTML forms. */
+/* The totals of a report card, and its JSON, HTML and JUnit forms. */
 #ifndef SIM_KIT_CARD_H
 #define SIM_KIT_CARD_H
 
@@ -41,11 +41,6 @@ char *kit_result_group(const struct kit_card *card, const struct kit_case_result
 json_t *kit_card_model(const struct kit_card *card);
 /* Those of all its runs. The caller frees them. */
 struct wg_sink_tables kit_card_tables(const struct kit_card *card);
-
-/* The details that --verbose prints before the summary. */
-void kit_card_print_unchecked_sink(const struct kit_card *card, FILE *out);
-void kit_card_print_result(const struct kit_case_result *result, FILE *out);
-void kit_card_print_end(const struct kit_card *card, FILE *out);
 
 /* NULL unless it has failed as flaky. */
 json_t *kit_flaky_json(const struct kit_case_result *result);

@@ -120,12 +120,9 @@ static void put_evidence(const struct kit_card *card, const struct kit_case_resu
     const struct wg_run_result *run = &result->job.result;
     /* The diagram has the hit that caused the damage; the result has only the last ones. */
     for (uint32_t i = 0; i < run->hit_count && result->cause.steps.count == 0; i++) {
-        struct text hit = {0};
-        FILE *memory = sim_must(open_memstream(&hit.ptr, &hit.len));
-        wg_hit_print(&run->hits[i], memory);
-        fclose(memory);
-        put_entry("Injected", hit.ptr, out);
-        text_free(&hit);
+        char *hit = wg_hit_text(&run->hits[i]);
+        put_entry("Injected", hit, out);
+        free(hit);
     }
     if (result->cause.steps.handler != NULL) {
         put_entry("Handler", result->cause.steps.handler, out);

@@ -1,119 +1,73 @@
 /* The report card as JUnit XML: a suite with one test for each case. The first suite has the card's
  * summary as its output. */
+#include "reports/junit.h"
 #include "reports/verdict/verdict.h"
-#include "reports/xml.h"
-#include "sim/base/text.h"
 #include "sim/kit/summary/card_notices.h"
 #include "sim/kit/summary/card_summary.h"
 #include "sim/kit/summary/story.h"
 #include "sim/os/files.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
 enum { OWN_TESTS = 4 };
-enum { UNWRAPPED = 1 << 20 }; /* columns; readers of XML wrap lines themselves */
-
-struct counts {
-    uint32_t tests, failures, errors;
-    int64_t wall_ns;
-};
-
-static void add_case(struct counts *counts, enum wg_verdict verdict, int64_t wall_ns) {
-    counts->tests++;
-    counts->failures += verdict == WG_FAILED;
-    counts->errors += verdict == WG_ERROR;
-    counts->wall_ns += wall_ns;
-}
-
-static void put_attribute(const char *name, const char *value, FILE *out) {
-    fprintf(out, " %s=\"", name);
-    wg_xml_text(value, out);
-    fputc('"', out);
-}
 
 /* Readers of JUnit files merge tests of one name, so the class tells exporters apart. */
-static void put_class(const struct kit_naming *naming, const char *name, FILE *out) {
-    char *class_name = cli_text("%s.%s", naming->package, name);
-    put_attribute("classname", class_name, out);
+static void put_suite(const struct kit_naming *naming, uint64_t seed, struct wg_junit_test test,
+                      const char *output, FILE *out) {
+    struct wg_junit_totals totals = {0};
+    struct wg_phrase name = wg_phrase("seed %" PRIu64, seed);
+    char *class_name = cli_text("%s.%s", naming->package, test.name);
+    wg_junit_count(&totals, test.verdict, test.wall_ns);
+    wg_junit_begin_suite(test.name, totals, out);
+    test.class_name = class_name;
+    test.name = name.text;
+    wg_junit_put(test, out);
+    wg_junit_end_suite(output, out);
     free(class_name);
 }
 
-static void put_time(int64_t ns, FILE *out) {
-    fprintf(out, " time=\"%" PRId64 ".%03" PRId64 "\"", ns / WG_SECOND, ns / 1000000 % 1000);
-}
-
-static void put_counts(struct counts counts, FILE *out) {
-    fprintf(out, " tests=\"%u\" failures=\"%u\" errors=\"%u\"", counts.tests, counts.failures,
-            counts.errors);
-    put_time(counts.wall_ns, out);
-}
-
-/* Frees the summary. */
-static void put_summary(struct wg_overview summary, FILE *out) {
-    struct text text = {0};
-    FILE *memory = sim_must(open_memstream(&text.ptr, &text.len));
-    wg_overview_render(&summary, (struct wg_overview_style){.columns = UNWRAPPED}, memory);
-    fclose(memory);
-    wg_xml_text(text.ptr, out);
-    text_free(&text);
-    wg_overview_done(&summary);
-}
-
-static void put_problem(const struct kit_card *card, const struct kit_case_result *result,
-                        FILE *out) {
+/* These two are about a failure or an error. To be freed. */
+static char *message_of(const struct kit_card *card, const struct kit_case_result *result) {
     const struct wg_result_violation *violation = kit_result_violation(result);
-    const char *element = result->verdict == WG_FAILED ? "failure" : "error";
     char *message = kit_result_evidence(result)->stall != WG_STALL_NONE
                         ? kit_story_headline(&card->naming, result)
                         : kit_with_name(&card->naming,
                                         violation != NULL ? violation->message : result->happened);
-    fprintf(out, "      <%s", element);
-    put_attribute("type", violation != NULL ? violation->invariant : element, out);
     struct wg_phrase rate = kit_result_flakiness(result);
     char *rated = cli_text("%s%s%s", rate.text, rate.text[0] != '\0' ? ": " : "", message);
-    put_attribute("message", rated, out);
-    fputc('>', out);
-    if (result->cause.first != NULL) {
-        wg_xml_text(wg_phrase("The same finding as in %s.", result->cause.first->name).text, out);
-    } else if (result->job.scenario != NULL) {
-        put_summary(kit_case_summary(card, result), out);
-    }
-    fprintf(out, "</%s>\n", element);
-    free(rated);
     free(message);
+    return rated;
 }
 
-static void put_suite(const struct kit_card *card, const struct kit_case_result *result,
-                      const char *page, FILE *out) {
-    struct counts counts = {0};
-    add_case(&counts, result->verdict, result->job.result.wall_ns);
-    fputs("  <testsuite", out);
-    put_attribute("name", result->name, out);
-    put_counts(counts, out);
-    fprintf(out, " skipped=\"%d\">\n    <testcase", result->verdict == WG_SKIPPED);
-    put_class(&card->naming, result->name, out);
-    fprintf(out, " name=\"seed %" PRIu64 "\"", card->seed);
-    put_time(counts.wall_ns, out);
-    fputs(">\n", out);
-    if (result->verdict == WG_SKIPPED) {
-        fputs("      <skipped", out);
-        put_attribute("message", result->happened, out);
-        fputs("/>\n", out);
-    } else if (result->verdict != WG_PASSED) {
-        put_problem(card, result, out);
+static char *text_of_problem(const struct kit_card *card, const struct kit_case_result *result) {
+    if (result->cause.first != NULL) {
+        return cli_text("The same finding as in %s.", result->cause.first->name);
     }
-    fputs("    </testcase>\n", out);
-    if (page != NULL) {
-        fputs("    <system-out>", out);
-        put_summary(kit_card_summary(card, page), out);
-        fputs("</system-out>\n", out);
-    }
-    fputs("  </testsuite>\n", out);
+    return result->job.scenario != NULL ? wg_overview_into_plain(kit_case_summary(card, result))
+                                        : NULL;
+}
+
+static void put_case(const struct kit_card *card, const struct kit_case_result *result,
+                     const char *output, FILE *out) {
+    const struct wg_result_violation *violation = kit_result_violation(result);
+    bool has_problem = result->verdict == WG_FAILED || result->verdict == WG_ERROR;
+    char *message = has_problem ? message_of(card, result) : NULL;
+    char *text = has_problem ? text_of_problem(card, result) : NULL;
+    struct wg_junit_test test = {.name = result->name,
+                                 .verdict = result->verdict,
+                                 .wall_ns = result->job.result.wall_ns,
+                                 .type = violation != NULL ? violation->invariant : NULL,
+                                 .message = has_problem ? message : result->happened,
+                                 .text = text};
+    put_suite(&card->naming, card->seed, test, output, out);
+    free(message);
+    free(text);
 }
 
 void kit_card_junit(const struct kit_card *card, const char *page, FILE *out) {
     struct wg_unmet_list unmet = kit_card_unmet(card);
-    struct wg_overview summary = kit_card_summary(card, NULL);
+    struct wg_overview summary = kit_card_summary(card, page);
     bool lacks_evidence = wg_verdict_lacks_evidence(summary.verdict) &&
                           card->shard.text[0] == '\0' && card->unchecked_sink == NULL;
     struct wg_phrase unwritten =
@@ -135,52 +89,45 @@ void kit_card_junit(const struct kit_card *card, const char *page, FILE *out) {
                                                       .verdict = WG_FAILED,
                                                       .happened = unmet.items[i].reason.text};
     }
-    const size_t own_count = sizeof own / sizeof *own;
-    struct counts counts = {0};
-    for (size_t i = 0; i < own_count; i++) {
+    struct wg_junit_totals totals = {0};
+    for (size_t i = 0; i < KIT_COUNT(own); i++) {
         if (own[i].happened != NULL) {
-            add_case(&counts, own[i].verdict, 0);
+            wg_junit_count(&totals, own[i].verdict, 0);
         }
     }
     for (uint32_t i = 0; i < card->count; i++) {
-        add_case(&counts, card->results[i].verdict, card->results[i].job.result.wall_ns);
+        wg_junit_count(&totals, card->results[i].verdict, card->results[i].job.result.wall_ns);
     }
-    fputs("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"waggle\"", out);
-    put_counts(counts, out);
-    fputs(">\n", out);
-    for (size_t i = 0; i < own_count + card->count; i++) {
-        if (i >= own_count || own[i].happened != NULL) {
-            put_suite(card, i < own_count ? &own[i] : &card->results[i - own_count], page, out);
-            page = NULL;
+    char *rows = wg_overview_plain(&summary);
+    const char *output = rows;
+    wg_junit_begin(totals, out);
+    for (size_t i = 0; i < KIT_COUNT(own) + card->count; i++) {
+        if (i >= KIT_COUNT(own) || own[i].happened != NULL) {
+            put_case(card, i < KIT_COUNT(own) ? &own[i] : &card->results[i - KIT_COUNT(own)],
+                     output, out);
+            output = NULL;
         }
     }
-    fputs("</testsuites>\n", out);
+    wg_junit_end(out);
+    free(rows);
     wg_overview_done(&summary);
 }
 
 void kit_search_junit(const struct wg_overview *summary, const struct kit_naming *naming,
                       const char *name, uint64_t seed, const char *type, FILE *out) {
-    bool has_failed = summary->verdict == WG_OVERVIEW_FAILED;
-    bool is_error = !has_failed && summary->verdict != WG_OVERVIEW_PASSED;
-    const char *element = has_failed ? "failure" : is_error ? "error" : NULL;
     char *headline = wg_overview_headline(summary), *rows = wg_overview_plain(summary);
-    struct counts counts = {1, has_failed, is_error, 0};
-    fputs("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"waggle\"", out);
-    put_counts(counts, out);
-    fprintf(out, ">\n  <testsuite name=\"%s\"", name);
-    put_counts(counts, out);
-    fputs(" skipped=\"0\">\n    <testcase", out);
-    put_class(naming, name, out);
-    fprintf(out, " name=\"seed %" PRIu64 "\">\n", seed);
-    fprintf(out, "      <%s", element != NULL ? element : "system-out");
-    if (element != NULL) {
-        put_attribute("type", type != NULL ? type : element, out);
-        put_attribute("message", headline, out);
-    }
-    fputc('>', out);
-    wg_xml_text(rows, out);
-    fprintf(out, "</%s>\n    </testcase>\n  </testsuite>\n</testsuites>\n",
-            element != NULL ? element : "system-out");
+    struct wg_junit_test test = {.name = name,
+                                 .verdict = summary->verdict == WG_OVERVIEW_PASSED   ? WG_PASSED
+                                            : summary->verdict == WG_OVERVIEW_FAILED ? WG_FAILED
+                                                                                     : WG_ERROR,
+                                 .type = type,
+                                 .message = headline,
+                                 .text = rows};
+    struct wg_junit_totals totals = {0};
+    wg_junit_count(&totals, test.verdict, 0);
+    wg_junit_begin(totals, out);
+    put_suite(naming, seed, test, NULL, out);
+    wg_junit_end(out);
     free(rows);
     free(headline);
 }

@@ -3,12 +3,16 @@
 #include "sim/kit/summary/output.h"
 
 #include "reports/result_json.h"
+#include "reports/text.h"
 #include "sim/base/junit_caller.h"
 #include "sim/base/text.h"
 #include "sim/base/verbose.h"
 #include "sim/kit/summary/card_summary.h"
 #include "sim/kit/summary/story.h"
+#include "sim/os/files.h"
 #include "sim/sweep/progress.h"
+
+enum { VERDICT_WIDTH = 11 };
 
 /* Frees `fields` and `text`, which people get only with --verbose. */
 static void put_part(const struct kit_command *command, const char *type, json_t *fields,
@@ -29,34 +33,57 @@ static void put_part(const struct kit_command *command, const char *type, json_t
 }
 
 void kit_output_unchecked_sink(const struct kit_command *command, const struct kit_card *card) {
-    if (card->unchecked_sink == NULL) {
-        return;
+    if (card->unchecked_sink != NULL) {
+        char *reason = wg_safe_copy(card->unchecked_sink);
+        json_t *fields = json_pack("{so}", "reason", wg_json_text(card->unchecked_sink));
+        put_part(command, "unchecked_sink", fields,
+                 cli_text("This card cannot pass: %s\n", reason));
+        free(reason);
     }
-    struct text text = {0};
-    FILE *out = sim_must(open_memstream(&text.ptr, &text.len));
-    kit_card_print_unchecked_sink(card, out);
-    fclose(out);
-    json_t *fields = json_pack("{so}", "reason", wg_json_text(card->unchecked_sink));
-    put_part(command, "unchecked_sink", fields, text.ptr);
+}
+
+/* Its summary with all details. The verdict is as wide as that of other cases. To be freed. */
+static char *text_of_finding(const struct kit_card *card, const struct kit_case_result *result) {
+    struct wg_overview finding = kit_case_summary(card, result);
+    const char *label = wg_overview_label(&finding);
+    kit_story_add_details(&finding, result);
+    char *rows = wg_overview_into_plain(finding), *rest = rows + strlen(label);
+    char *text = cli_text("%-*s%s", VERDICT_WIDTH, label, rest + strspn(rest, " "));
+    free(rows);
+    return text;
+}
+
+/* To be freed. */
+static char *text_of_case(const struct kit_card *card, const struct kit_case_result *result) {
+    char *outcome;
+    if (result->verdict == WG_PASSED) {
+        outcome = cli_text("%s (%s)", result->expected, result->happened);
+    } else if (result->verdict == WG_SKIPPED) {
+        outcome = cli_text("%s%s%s", result->happened, result->option == NULL ? "" : "; use ",
+                           result->option == NULL ? "" : result->option);
+    } else if (result->cause.first != NULL) {
+        outcome = cli_text("%s, as in %s", kit_result_violation(result)->invariant,
+                           result->cause.first->name);
+    } else {
+        return text_of_finding(card, result);
+    }
+    char *safe = wg_safe_copy(outcome);
+    char *text =
+        cli_text("%-*s%-21s %s\n", VERDICT_WIDTH, kit_result_word(result), result->name, safe);
+    free(safe);
+    free(outcome);
+    return text;
 }
 
 void kit_output_case(const struct kit_command *command, const struct kit_card *card,
                      const struct kit_case_result *result, bool has_text) {
-    struct text text = {0};
     json_t *fields = kit_result_json(card, result);
     if (command->ndjson && kit_result_is_finding(card, result)) {
-        struct wg_overview finding = kit_case_summary(card, result);
-        char *story = wg_overview_plain(&finding);
+        char *story = wg_overview_into_plain(kit_case_summary(card, result));
         json_object_set_new(fields, "story", wg_json_text(story));
         free(story);
-        wg_overview_done(&finding);
     }
-    FILE *out = sim_must(open_memstream(&text.ptr, &text.len));
-    if (has_text) {
-        kit_card_print_result(result, out);
-    }
-    fclose(out);
-    put_part(command, "case", fields, text.ptr);
+    put_part(command, "case", fields, has_text ? text_of_case(card, result) : sim_must_copy(""));
 }
 
 void kit_output_unconfirmed(const struct kit_naming *naming, const struct kit_case_result *result) {
@@ -112,15 +139,13 @@ static void print_summary(const struct wg_overview *summary, FILE *out) {
     free(brief.rows);
 }
 
-static void print_end(const struct wg_overview *summary, const char *details,
-                      const char *closing_line, FILE *out) {
-    fputs(sim_is_verbose() ? details : "", out);
+static void print_end(const struct wg_overview *summary, const char *closing_line, FILE *out) {
     print_summary(summary, out);
     fprintf(out, "%s\n", closing_line);
 }
 
 void kit_output_overview(const struct kit_command *command, const struct wg_overview *summary,
-                         json_t *fields, const char *details, const char *closing_line) {
+                         json_t *fields, const char *closing_line) {
     char *headline = wg_overview_headline(summary);
     json_object_set_new(fields, "headline", wg_json_text(headline));
     json_object_set_new(fields, "summary", wg_overview_json(summary));
@@ -131,11 +156,11 @@ void kit_output_overview(const struct kit_command *command, const struct wg_over
     } else if (command->ndjson) {
         struct text text = {0};
         FILE *out = sim_must(open_memstream(&text.ptr, &text.len));
-        print_end(summary, details, closing_line, out);
+        print_end(summary, closing_line, out);
         fclose(out);
         put_part(command, "summary", fields, text.ptr);
     } else {
-        print_end(summary, details, closing_line, stdout);
+        print_end(summary, closing_line, stdout);
         json_decref(fields);
     }
     fflush(stdout);
@@ -147,29 +172,33 @@ static struct wg_phrase closing_line_of(const struct kit_card *card) {
                      totals.skipped);
 }
 
-/* To be freed. */
-static char *details_of(const struct kit_card *card) {
-    struct text text = {0};
-    FILE *out = sim_must(open_memstream(&text.ptr, &text.len));
-    kit_card_print_end(card, out);
-    fclose(out);
-    return text.ptr;
+static struct wg_overview summary_with_details(const struct kit_card *card, const char *page) {
+    struct wg_overview summary = kit_card_summary(card, page);
+    if (!sim_is_verbose()) {
+        return summary;
+    }
+    json_t *model = kit_card_model(card);
+    wg_overview_set_section(&summary, "The exporter");
+    wg_overview_add_detail(&summary, "tested with Zeebe %s", card->zeebe_version);
+    for (size_t i = 0; i < json_array_size(model); i++) {
+        wg_overview_add_if_new(&summary, "stores", json_string_value(json_array_get(model, i)));
+    }
+    json_decref(model);
+    kit_coverage_add_details(&summary, card->coverage);
+    return summary;
 }
 
 void kit_output_end(const struct kit_card *card, const char *page, FILE *out) {
-    struct wg_overview summary = kit_card_summary(card, page);
-    char *details = details_of(card);
-    print_end(&summary, details, closing_line_of(card).text, out);
-    free(details);
+    struct wg_overview summary = summary_with_details(card, page);
+    print_end(&summary, closing_line_of(card).text, out);
     wg_overview_done(&summary);
 }
 
 void kit_output_summary(const struct kit_command *command, const struct kit_card *card,
                         const char *page) {
     struct kit_card_totals totals = kit_card_totals(card);
-    struct wg_overview summary = kit_card_summary(card, page);
+    struct wg_overview summary = summary_with_details(card, page);
     json_t *fields = kit_card_json(card);
-    char *details = details_of(card);
     if (command->ndjson) {
         json_object_del(fields, "situations");
     }
@@ -179,7 +208,6 @@ void kit_output_summary(const struct kit_command *command, const struct kit_card
                           (int)totals.not_tested, "not_applicable", (int)totals.not_applicable,
                           "known", (int)totals.known, "left_out", (int)totals.left_out, "findings",
                           (int)totals.findings));
-    kit_output_overview(command, &summary, fields, details, closing_line_of(card).text);
-    free(details);
+    kit_output_overview(command, &summary, fields, closing_line_of(card).text);
     wg_overview_done(&summary);
 }

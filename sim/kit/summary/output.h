@@ -18,7 +18,7 @@ void kit_output_end(const struct kit_card *card, const char *page, FILE *out);
 /* Ends the output of a card or a search in the command's format. Frees `fields`, which are those of
  * its JSON. */
 void kit_output_overview(const struct kit_command *command, const struct wg_overview *summary,
-                         json_t *fields, const char *details, const char *closing_line);
+                         json_t *fields, const char *closing_line);
 /* Prints the headline of a failure that has just been seen, like progress. */
 void kit_output_unconfirmed(const struct kit_naming *naming, const struct kit_case_result *result);
 

@@ -11,6 +11,7 @@
 #include "sim/base/verbose.h"
 #include "sim/exporter_host/sequence.h"
 #include "sim/kit/target/advice.h"
+#include "sim/kit/summary/card.h"
 #include "sim/kit/findings/needs.h"
 #include "sim/kit/cases/generator/variants.h"
 #include "sim/os/files.h"
@@ -379,4 +380,20 @@ void kit_story_add(struct wg_overview *overview, const struct kit_naming *naming
     }
     wg_add_follow_command(overview, story.record, result->replay != NULL ? result->replay : repeat,
                           story.supporting - 1);
+}
+
+void kit_story_add_details(struct wg_overview *overview, const struct kit_case_result *result) {
+    wg_overview_set_section(overview, "Details of %s", result->name);
+    if (result->expected != NULL) {
+        wg_overview_add_detail(overview, "expected: it %s", result->expected);
+    }
+    wg_overview_add_detail(overview, "happened: %s", result->happened);
+    wg_overview_add_if_new(overview, label_of_inputs(&result->cause), result->cause.needs);
+    wg_overview_add_if_new(overview, "handler", result->cause.steps.handler);
+    wg_overview_add_if_new(overview, "printed", result->printed);
+    wg_add_hits_and_logs(overview, &result->job.result, KIT_LOGS_SHOWN);
+    if (result->failure != NULL) {
+        wg_overview_add_detail(overview, "failure: %s", result->failure);
+    }
+    wg_overview_add_if_new(overview, "repeat", result->repeat);
 }

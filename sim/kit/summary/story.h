@@ -15,5 +15,7 @@ void kit_story_add(struct wg_overview *overview, const struct kit_naming *naming
 /* A row for each other violation, unless `told` has its "INVARIANT/REASON:". Adds those. */
 void kit_story_add_others(struct wg_overview *overview, const struct kit_naming *naming,
                           const struct kit_case_result *result, struct text *told);
+/* A section with what the rows have left out. */
+void kit_story_add_details(struct wg_overview *overview, const struct kit_case_result *result);
 
 #endif

@@ -180,16 +180,16 @@ static void human_report_ends_with_failures_and_sums(void **state) {
     runs[1].scenario = copy("quiet");
     char *text = render(wg_report_human, runs, 2);
     assert_non_null(strstr(text, "leader-killed"));
-    assert_non_null(strstr(text, "\nrun directory: waggle-out/x\n"));
+    assert_non_null(strstr(text, "  waggle-out/x/report.html\n"));
+    assert_non_null(strstr(text, "\n\nFAILED  1 of 2 scenarios: 1 of 2 runs failed\n"));
+    assert_non_null(strstr(text, "Exporter mine is at fault: the invariant"));
+    assert_non_null(strstr(text, "  Run `waggle explain` with the name of the invariant to see "));
+    assert_non_null(strstr(text, "  build/release/waggle replay scenarios/leader.yaml --seed "
+                                 "9007199254740991\n"));
     assert_non_null(strstr(
-        text, "FAILED leader-killed, seed 9007199254740991\n"
-              "  Exporter mine is at fault: the invariant at-least-once was violated.\n"
+        text, "\nFAILED leader-killed, seed 9007199254740991\n"
               "  at-least-once (blame: plugin) at 0.000s, partition 2, exporter mine: "
-              "<b>&\"'?[31m ? ?]]>\n"
-              "  next step: Run `waggle explain` with the name of the invariant to see what it "
-              "requires.\n"
-              "  replay: build/release/waggle replay scenarios/leader.yaml --seed "
-              "9007199254740991\n\nFAILED  1 of 2 scenarios: 1 of 2 runs failed\n"));
+              "<b>&\"'?[31m ?  ]]>\n\n"));
     assert_string_equal(strstr(text, "\n1 passed"), "\n1 passed, 1 failed, 0 skipped\n");
     free(text);
     wg_run_result_done(&runs[0]);
@@ -256,8 +256,8 @@ static void markdown_cannot_be_broken_out_of(void **state) {
     assert_non_null(strstr(text, "\\[x\\]\\(http\\://y\\) &#64;all &#60;script&#62; \\| \\`a\\` \\*b\\* "
                                  "\\# c \xef\xbf\xbd \\(at-least-once, blame\\: plugin\\)\n"));
     assert_non_null(strstr(text, "\n````sh\nwaggle replay 'a```b' --seed 1\n````\n"));
-    assert_non_null(strstr(text, "## Tolerated\n\n- leader-killed: 1 of keys in 1 run: known "
-                                 "\\| \\*bug\\*\n"));
+    assert_non_null(strstr(text, "## Tolerated\n\n- tolerated in leader-killed\\: 1 of keys in 1 "
+                                 "run\\: known \\| \\*bug\\*\n"));
     assert_null(strstr(text, "**keys**")); /* tolerated ones are no failures */
     assert_null(strstr(text, "<script>"));
     free(text);

@@ -2,6 +2,7 @@
 #ifndef SIM_KIT_COVERAGE_COVERAGE_H
 #define SIM_KIT_COVERAGE_COVERAGE_H
 
+#include "reports/overview/overview.h"
 #include "sim/base/text.h"
 #include "sim/kit/target/coverage/lcov.h"
 #include "sim/kit/target/target.h"
@@ -34,7 +35,7 @@ size_t kit_coverage_unreached_handlers(const struct kit_coverage *coverage);
 void kit_coverage_list_unreached(const struct kit_coverage *coverage, struct text *out);
 /* Without the current folder in front. */
 const char *kit_coverage_short_path(const char *path);
-void kit_coverage_print(const struct kit_coverage *coverage, FILE *out);
+void kit_coverage_add_details(struct wg_overview *overview, const struct kit_coverage *coverage);
 /* NULL unless it was wanted. */
 json_t *kit_coverage_json(const struct kit_coverage *coverage);
 

@@ -2,7 +2,6 @@
 #include "sim/kit/target/coverage/coverage.h"
 
 #include "reports/result_json.h"
-#include "reports/text.h"
 #include "sim/os/files.h"
 
 #include <limits.h>
@@ -40,56 +39,48 @@ const char *kit_coverage_short_path(const char *path) {
     return len > 1 && strncmp(path, here, len) == 0 && path[len] == '/' ? path + len + 1 : path;
 }
 
-static void print_owned(char *line, FILE *out) {
-    wg_print_safe(line, out);
-    fputc('\n', out);
-    free(line);
-}
-
-static void print_handler(const json_t *handler, FILE *out) {
-    const char *file = json_string_value(json_object_get(handler, "file"));
-    print_owned(cli_text("  %s:%d catches %s", kit_coverage_short_path(file),
-                         (int)json_integer_value(json_object_get(handler, "line")),
-                         json_string_value(json_object_get(handler, "catches"))),
-                out);
-}
-
-static void print_handlers(const struct kit_coverage *coverage, FILE *out) {
+static void add_handlers(struct wg_overview *overview, const struct kit_coverage *coverage) {
     size_t all = json_array_size(coverage->handlers), shown = 0;
     size_t unreached = kit_coverage_unreached_handlers(coverage);
     if (all == 0) {
-        fputs("the exporter has no error handlers\n", out);
+        wg_overview_add_detail(overview, "the exporter has no error handlers");
     } else {
-        fprintf(out, "%zu of %zu error handlers never ran\n", unreached, all);
+        wg_overview_add_detail(overview, "%zu of %zu error handlers never ran", unreached, all);
     }
     for (size_t i = 0; i < all && shown < HANDLERS_SHOWN; i++) {
-        if (!has_run(json_array_get(coverage->handlers, i))) {
-            print_handler(json_array_get(coverage->handlers, i), out);
+        const json_t *handler = json_array_get(coverage->handlers, i);
+        const char *file = json_string_value(json_object_get(handler, "file"));
+        if (!has_run(handler)) {
+            wg_overview_add_detail(overview, "  %s:%d catches %s", kit_coverage_short_path(file),
+                                   (int)json_integer_value(json_object_get(handler, "line")),
+                                   json_string_value(json_object_get(handler, "catches")));
             shown++;
         }
     }
     if (shown < unreached) {
-        fprintf(out, "  and %zu more, which the HTML card lists\n", unreached - shown);
+        wg_overview_add_detail(overview, "  and %zu more, which the HTML card lists",
+                               unreached - shown);
     }
 }
 
-void kit_coverage_print(const struct kit_coverage *coverage, FILE *out) {
+void kit_coverage_add_details(struct wg_overview *overview, const struct kit_coverage *coverage) {
     struct kit_line_totals lines = kit_lcov_totals(coverage->lines.files, coverage->lines.count);
     if (coverage->problem != NULL) {
-        print_owned(cli_text("code coverage was not measured: %s", coverage->problem), out);
+        wg_overview_add_detail(overview, "code coverage was not measured: %s", coverage->problem);
     }
     if (coverage->problem != NULL || !coverage->is_wanted) {
         return;
     }
     for (size_t i = 0; i < json_array_size(coverage->unmeasured); i++) {
-        print_owned(cli_text("code coverage leaves out %s, which JaCoCo cannot instrument",
-                             json_string_value(json_array_get(coverage->unmeasured, i))),
-                    out);
+        wg_overview_add_detail(overview,
+                               "code coverage leaves out %s, which JaCoCo cannot instrument",
+                               json_string_value(json_array_get(coverage->unmeasured, i)));
     }
-    fprintf(out, "%u of %u lines of the exporter never ran; the HTML card marks them\n",
-            lines.unreached, lines.all);
+    wg_overview_add_detail(overview,
+                           "%u of %u lines of the exporter never ran; the HTML card marks them",
+                           lines.unreached, lines.all);
     if (coverage->handlers != NULL) {
-        print_handlers(coverage, out);
+        add_handlers(overview, coverage);
     }
 }
 

@@ -1,10 +1,9 @@
-/* See limit_lines.h. */
-#include "reports/verdict/limit_lines.h"
+/* The details of a summary that give the limits of its verdict. */
+#include "reports/overview/details.h"
 
 #include "reports/result_parts.h"
 #include "reports/verdict/not_checked.h"
 #include "reports/figures/summary.h"
-#include "reports/text.h"
 #include "reports/tolerated.h"
 #include "sim/base/memory.h"
 #include "sim/base/reasons.h"
@@ -22,30 +21,20 @@ struct selection {
     json_t *omitted[KINDS]; /* sets of invariants with their reasons */
 };
 
-static void print_line(const char *line, FILE *out) {
-    wg_print_safe(line, out);
-    fputc('\n', out);
-}
-
-static void print_tolerated(const struct wg_report *report, FILE *out) {
+static void add_each_limit(struct wg_overview *overview, const struct wg_report *report) {
     struct wg_tolerated_list list = wg_tolerated_of(report);
+    wg_overview_set_section(overview, "Tolerated");
     for (uint32_t i = 0; i < list.count; i++) {
         const struct wg_tolerated *entry = &list.entries[i];
-        fprintf(out, "tolerated in %s: %" PRIu64 " of %s in %u %s: ", entry->scenario,
-                entry->violations, entry->invariant, entry->runs,
-                entry->runs == 1 ? "run" : "runs");
-        wg_print_safe(entry->reason, out);
-        fputc('\n', out);
+        wg_overview_add_detail(overview, "tolerated in %s: %" PRIu64 " of %s in %s: %s",
+                               entry->scenario, entry->violations, entry->invariant,
+                               wg_counted(entry->runs, "run").text, entry->reason);
     }
     wg_tolerated_done(&list);
-}
-
-static void print_each(const struct wg_report *report, FILE *out) {
-    print_tolerated(report, out);
-    wg_not_checked_lines(report->runs, report->run_count, print_line, out);
-    wg_excused_lines(report->runs, report->run_count,
-                     report->lists_limits ? UINT32_MAX : EXCUSES_SHOWN, report->shows_excused,
-                     print_line, out);
+    wg_add_not_checked_details(overview, report->runs, report->run_count);
+    wg_add_excused_details(overview, report->runs, report->run_count,
+                           report->lists_limits ? UINT32_MAX : EXCUSES_SHOWN,
+                           report->shows_excused);
 }
 
 /* Counts the limit if it is left out. Without an exporter, `liveness` is about the cluster. */
@@ -98,22 +87,23 @@ static struct wg_run_result with_kept_limits(struct selection *selection,
     return copy;
 }
 
-static void print_count(const struct selection *selection, FILE *out) {
+static void count_omitted_limits(struct wg_overview *overview, const struct selection *selection) {
     size_t tolerated = json_object_size(selection->omitted[TOLERATED]);
     size_t not_checked = json_object_size(selection->omitted[NOT_CHECKED]);
     size_t excused = json_object_size(selection->omitted[EXCUSED]);
     if (tolerated + not_checked + excused > 0) {
-        fprintf(out,
+        wg_overview_set_section(overview, "Not listed");
+        wg_overview_add_detail(overview,
                 "%slimits of the checks, by kind: %zu tolerated, %zu not checked, %zu excused "
-                "(--list-limits lists them)\n",
+                "(--list-limits lists them)",
                 wg_has_drawn_exporters(selection->report->runs) ? "" : "other ", tolerated,
                 not_checked, excused);
     }
 }
 
-void wg_print_limits(const struct wg_report *report, FILE *out) {
+void wg_add_limit_details(struct wg_overview *overview, const struct wg_report *report) {
     if (report->lists_limits || report->run_count < 2 || !report->runs[0].drawn) {
-        print_each(report, out);
+        add_each_limit(overview, report);
         return;
     }
     struct selection selection = {report, {json_object(), json_object(), json_object()}};
@@ -124,8 +114,8 @@ void wg_print_limits(const struct wg_report *report, FILE *out) {
     }
     shown.runs = runs;
     shown.lists_limits = true;
-    print_each(&shown, out);
-    print_count(&selection, out);
+    add_each_limit(overview, &shown);
+    count_omitted_limits(overview, &selection);
     for (uint32_t i = 0; i < report->run_count; i++) {
         free(runs[i].not_checked);
         free(runs[i].excused);

@@ -79,11 +79,20 @@ def test_a_run_and_an_estimate_agree_on_whether_the_disks_fill(waggle, keys, ver
     run(waggle, code=4 if keys else 0)
 
 
-def test_the_chart_reaches_the_day_on_which_the_disks_are_full(waggle):
-    Path("values.yaml").write_text(VALUES)
-    load = ["--rate", "20000/d", "--variables", "8KiB", "--lifetime", "300d"]
-    said = capacity(waggle, "values.yaml", *load, *CHEAP, "--reporter", "html=p.html")
-    full = float(re.search(r"are full after ([\d.]+) days", said)[1])
+@pytest.mark.parametrize(
+    ("load", "days"),
+    [
+        ({"rate": "20000/d", "lifetime": "900d"}, 10),
+        ({"rate": "1/m", "workers": {"until": "1s"}}, 365),
+    ],
+    ids=["levels-off", "endless"],
+)
+def test_the_chart_reaches_the_day_on_which_the_disks_are_full(waggle, load, days):
+    cluster = ONE | {"disk": {"size": "16GiB"}}
+    write(cluster=cluster, workload=[{"process": "one-task", "until": "1h"} | load])
+    answer = estimate(waggle, "s.yaml", *CHEAP, "--reporter", "html=p.html")
+    full = answer["full_without_outage_ns"] / 1e9 / DAY
+    assert full > days
     ticks = re.findall(r'<text x="([\d.]+)%" y="14"[^>]*>(\d+)<', Path("p.html").read_text())
     percent, day = map(float, ticks[1])
     assert full < 100 * day / percent

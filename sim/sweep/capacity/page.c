@@ -114,7 +114,8 @@ static void put_chart(const struct capacity_answer *answer, struct capacity_mode
     bool has_outage = f->exact_peak >= 0;
     double end = f->steady < 0 ? 1.25 * f->full_without_outage + m->period
                                : most(1.1 * f->load_until, 2.2 * f->held[CAPACITY_BACKUPS]);
-    end = most(end, 1.25 * f->full_without_outage); /* the exact run may end before that */
+    /* The exact run may end before the disks are full. */
+    end = most(end, 1.25 * most(f->full_without_outage, f->full_in_years));
     struct wg_curve usual = curve_of(m, end);
     m->outage_at = f->outage_at;
     m->outage_end = f->outage_at + (has_outage ? f->outage : 0);

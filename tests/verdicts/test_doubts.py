@@ -21,8 +21,6 @@ pytestmark = pytest.mark.no_extra_runs
 FILE = "${run.folder}/lines"
 LISTED = {"contents": f"cut -d' ' -f1,2 {FILE}"}
 POWER_LOSS = {"faults": [{"at": "2s", "fault": "cluster.powerLoss", "for": "1s"}]}
-# Rows for which no example is known. The list may only get shorter.
-WITHOUT_EXAMPLE = ["unknown-origin"]
 
 
 def functions_in(path):
@@ -31,7 +29,7 @@ def functions_in(path):
 
 
 def test_each_row_has_an_example_and_a_neighbour():
-    names = [name for name, _, _ in doubt_rows.EXAMPLES] + WITHOUT_EXAMPLE
+    names = [name for name, _, _ in doubt_rows.EXAMPLES]
     assert sorted(names) == sorted(name for _, _, name, _, _ in doubt_rows.ROWS)
     for test in {test for _, *tests in doubt_rows.EXAMPLES for test in tests}:
         path, *_, name = test.partition("[")[0].split("::")
@@ -183,6 +181,7 @@ STORED = {
     "for two reasons": (4, skipped("state-varies"), skipped("state-not-compared")),
     "a sign of a defect": (4, skipped("loss-without-reference", "ack-soundness"), {}),
     "beside a tolerated violation": (4, skipped("state-varies") | TOLERATED),
+    "an unknown sender": (0, skipped("unknown-origin", "backup-cut")),
     "without a code": (0, skipped(None, "liveness")),
     "known by its check": (4, skipped(None, "sink-experiments")),
     "an unknown warning": (4, {"warnings": [{"kind": "new", "subject": "", "message": "m"}]}),

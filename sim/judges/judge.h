@@ -50,7 +50,7 @@ struct sim_store_reader {
                  void *each_ctx);
     uint64_t (*read)(void *ctx, const char *name, uint64_t offset, void *out, uint64_t len);
     wg_time latency; /* of a call, on average */
-    bool (*has_long_transfer)(void *ctx, wg_node_id node); /* as in sim_store.h; may be NULL */
+    bool (*has_long_upload)(void *ctx, wg_node_id node); /* as in sim_store.h; may be NULL */
 };
 
 /* What the simulator sees of a broker right now. Checkers that need it, or the content of messages,

@@ -59,7 +59,7 @@ struct sim_store {
     uint64_t last_number;
     struct line {
         wg_time busy_until, slowed_until;
-        wg_time long_until; /* when the last transfer of a minute or more arrives */
+        wg_time long_until; /* when the last upload of a minute or more arrives */
     } * lines; /* by broker */
     void (*fact)(void *ctx, const struct sim_fact *fact);
     void *ctx;
@@ -490,7 +490,8 @@ static wg_time travel(struct sim_store *store, struct sim_errand *errand, uint64
     wg_time usual = (wg_time)(bytes * (uint64_t)WG_SECOND / store->options.bytes_per_second);
     bool outlasts_fault = store->faults.slow_until != 0 && start + needed - usual > healed;
     line->busy_until = outlasts_fault ? healed + usual : start + needed;
-    if (line->busy_until + latency - start >= WG_MINUTE) {
+    bool is_upload = errand->call.content != NULL; /* a response has none */
+    if (is_upload && line->busy_until + latency - start >= WG_MINUTE) {
         line->long_until = line->busy_until + latency;
     }
     line->slowed_until = slow ? line->busy_until : line->slowed_until;
@@ -498,7 +499,7 @@ static wg_time travel(struct sim_store *store, struct sim_errand *errand, uint64
                         line->busy_until + latency);
 }
 
-bool sim_store_has_long_transfer(const struct sim_store *store, wg_node_id node, wg_time now) {
+bool sim_store_has_long_upload(const struct sim_store *store, wg_node_id node, wg_time now) {
     return store->lines[node].long_until >= now;
 }
 

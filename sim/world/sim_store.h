@@ -22,8 +22,8 @@ void sim_store_set_faults(struct sim_store *store, const struct sim_store_faults
 uint64_t sim_store_count(const struct sim_store *store, enum sim_store_mishap mishap);
 /* When the last call ends that a fault has made fail, corrupted or delayed; 0 = there was none. */
 wg_time sim_store_troubled_until(const struct sim_store *store);
-/* Whether that broker has a single transfer under way that takes a minute or more. */
-bool sim_store_has_long_transfer(const struct sim_store *store, wg_node_id node, wg_time now);
+/* Whether that broker has a single upload under way that takes a minute or more. */
+bool sim_store_has_long_upload(const struct sim_store *store, wg_node_id node, wg_time now);
 
 /* For judges: objects as the store was given them, before any damage of its own. */
 void sim_store_look(const struct sim_store *store, const char *prefix,

@@ -193,7 +193,7 @@ static bool is_taken_again(const struct sim_judges *b, const struct judge_backup
 static bool is_uploading(const struct sim_judges *b, wg_node_id node) {
     const struct sim_store_reader *store = &b->setup->store;
     return b->now - b->brokers[node].uploaded < WG_MINUTE ||
-           (store->has_long_transfer != NULL && store->has_long_transfer(store->ctx, node));
+           (store->has_long_upload != NULL && store->has_long_upload(store->ctx, node));
 }
 
 bool judge_backup_is_slow(const struct sim_judges *b, const struct judge_backup *backup) {

@@ -139,9 +139,9 @@ static void store_look(void *ctx, const char *prefix,
     sim_store_look(((const struct sim_cluster *)ctx)->store, prefix, each, each_ctx);
 }
 
-static bool store_has_long_transfer(void *ctx, wg_node_id node) {
+static bool store_has_long_upload(void *ctx, wg_node_id node) {
     const struct sim_cluster *c = ctx;
-    return c->store != NULL && sim_store_has_long_transfer(c->store, node, c->now);
+    return c->store != NULL && sim_store_has_long_upload(c->store, node, c->now);
 }
 
 static uint64_t store_read(void *ctx, const char *name, uint64_t offset, void *out, uint64_t len) {
@@ -223,7 +223,7 @@ struct sim_judges *sim_judge_inputs_init(struct sim_cluster *c) {
         .store = {c, c->scenario->cluster.store.on != 0 ? store_look : NULL, store_read,
                   c->scenario->cluster.store.latency.base +
                       c->scenario->cluster.store.latency.jitter,
-                  store_has_long_transfer},
+                  store_has_long_upload},
         .budget_exceeded = inputs->setup.budget_exceeded};
     for (uint32_t i = 0; i < c->scenario->workload_count; i++) {
         inputs->setup.clients_retry |= c->scenario->workloads[i].retries > 0;

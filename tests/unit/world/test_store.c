@@ -266,6 +266,25 @@ static void damage_is_stored_or_read(void **unused) {
     end(&w);
 }
 
+static void only_a_single_upload_of_a_minute_is_long(void **unused) {
+    (void)unused;
+    static char minute[70001], seconds[20001];
+    memset(minute, 'x', sizeof minute - 1);
+    memset(seconds, 'x', sizeof seconds - 1);
+    struct world w;
+    begin(&w);
+    for (int i = 0; i < 5; i++) {
+        put(&w, "a", seconds);
+        assert_false(sim_store_has_long_upload(w.store, 0, w.now - WG_SECOND));
+    }
+    put(&w, "b", minute);
+    assert_true(sim_store_has_long_upload(w.store, 0, w.now - WG_SECOND));
+    assert_false(sim_store_has_long_upload(w.store, 1, w.now - WG_SECOND));
+    expect_content(&w, "b", 0, sizeof minute, minute);
+    assert_false(sim_store_has_long_upload(w.store, 0, w.now - WG_SECOND));
+    end(&w);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(faults_refuse_calls),
@@ -277,6 +296,7 @@ int main(void) {
         cmocka_unit_test(lists_are_ordered_and_go_on),
         cmocka_unit_test(listings_have_pages_of_the_chosen_size),
         cmocka_unit_test(bytes_take_their_time),
+        cmocka_unit_test(only_a_single_upload_of_a_minute_is_long),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -324,7 +324,7 @@ SKIPPED(NOT_COMPACTED, "not-compacted", "retention", .untested = WG_GAP_SKIPPED_
         .remedy = "release what holds the log")
 SKIPPED(COMPACTION_OFF, "compaction-off", "retention", .effect = WG_EFFECT_ROW,
         .meaning = "No log was compacted, because of `verify: brief`, a `writtenFor` before 0.11, "
-                   "or continuous backups, which are not taken after healing.",
+                   "or continuous backups without a schedule.",
         .harmless = "The scenario asks for that, and the summary says that retention was not "
                     "checked.")
 SKIPPED(NOT_PURGED, "not-purged", "exporter-purge", .untested = WG_GAP_SKIPPED_CHECK,

@@ -413,11 +413,16 @@ static bool wait_while(struct sim_cluster *c, bool (*is_pending)(const struct si
 
 /* Gives each replica a segment that it can delete after its next snapshot. */
 static bool prepare_compaction(struct sim_cluster *c) {
-    sim_segment_ends_demand_compaction(c->segment_ends);
+    if (!sim_segment_ends_demand_compaction(c->segment_ends)) {
+        return true;
+    }
     wg_time pace = sim_workload_thin_trickle(c->workload, 0);
     bool continues =
         wait_while(c, sim_segment_ends_lack_entries, c->scenario->cluster.snapshot_period);
     sim_workload_thin_trickle(c->workload, pace);
+    if (continues && c->scenario->cluster.store.continuous != 0) {
+        sim_schedule_release_log(c);
+    }
     return continues;
 }
 
@@ -456,8 +461,9 @@ static bool add_load(struct sim_cluster *c) {
         }
     }
     if (sim_has_small_segments(cluster) && !sim_has_compacted(c) &&
-        sim_judges_violation_count(c->judges) == 0) {
-        sim_segment_ends_demand_compaction(c->segment_ends);
+        sim_judges_violation_count(c->judges) == 0 &&
+        sim_segment_ends_demand_compaction(c->segment_ends) && cluster->store.continuous != 0) {
+        sim_schedule_release_log(c);
     }
     return await_compaction(c, compaction_due);
 }

@@ -86,13 +86,21 @@ void sim_segment_ends_tick(struct sim_segment_ends *ends) {
     }
 }
 
-/* Nobody takes a backup after healing, so with continuous ones the new entries stay. */
-void sim_segment_ends_demand_compaction(struct sim_segment_ends *ends) {
-    if (ends == nullptr || ends->c->scenario->workload_count == 0 ||
-        ends->c->scenario->cluster.store.continuous != 0) {
-        return;
+static bool backups_never_release(const struct sim_store_options *store) {
+    return store->continuous != 0 && store->every == 0;
+}
+
+/* With continuous backups it takes another backup, so an earlier compaction must do. */
+bool sim_segment_ends_demand_compaction(struct sim_segment_ends *ends) {
+    if (ends == nullptr) {
+        return false;
     }
     const struct sim_cluster *c = ends->c;
+    const struct sim_store_options *store = &c->scenario->cluster.store;
+    if (c->scenario->workload_count == 0 || backups_never_release(store) ||
+        (store->continuous != 0 && sim_has_compacted(c))) {
+        return false;
+    }
     for (wg_partition_id p = 1; p <= sim_cluster_partitions(c); p++) {
         const struct wg_partition_options *o = &c->partitions[p - 1];
         for (uint32_t m = 0; m < o->member_count; m++) {
@@ -101,6 +109,7 @@ void sim_segment_ends_demand_compaction(struct sim_segment_ends *ends) {
             end_only_segment(c, node, p);
         }
     }
+    return true;
 }
 
 /* Whether a replica has not compacted since the demand, and has fewer entries than that after its
@@ -142,8 +151,8 @@ static const char *why_compaction_is_off(const struct sim_cluster *c) {
     if (scenario->written_for <= SIM_RELEASE_0_10) {
         return "no log was compacted; with a `writtenFor` from 0.11.0 on, every run compacts";
     }
-    return scenario->cluster.store.continuous != 0
-               ? "the log waited for a continuous backup; let the load outlast one"
+    return backups_never_release(&scenario->cluster.store)
+               ? "the log waited for a continuous backup; set `cluster.backup.every`"
                : nullptr;
 }
 

@@ -16,8 +16,9 @@ void sim_segment_ends_free(struct sim_segment_ends *ends);
 /* Each second of the chaos phase. */
 void sim_segment_ends_tick(struct sim_segment_ends *ends);
 
-/* After healing: ends the segment of each replica that has only one. */
-void sim_segment_ends_demand_compaction(struct sim_segment_ends *ends);
+/* After healing: ends the segment of each replica that has only one. Returns false if the scenario
+ * needs or allows no further compaction. */
+bool sim_segment_ends_demand_compaction(struct sim_segment_ends *ends);
 /* Whether a replica needs more entries before it may delete a segment. */
 bool sim_segment_ends_lack_entries(const struct sim_segment_ends *ends);
 /* Whether a replica has deleted none since the demand. */

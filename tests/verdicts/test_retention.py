@@ -24,8 +24,8 @@ def summary(code, **keys):
     return " ".join(waggle("run", "s.yaml", "--seeds", 1, code=code).stdout.split())
 
 
-def backups(every):
-    return {"backup": {"store": "simulated", "continuous": True, "every": every}}
+def backups(**more):
+    return {"backup": {"store": "simulated", "continuous": True, **more}}
 
 
 def test_a_log_that_is_never_compacted_is_a_gap():
@@ -43,9 +43,9 @@ def test_a_log_that_is_never_compacted_is_a_gap():
     [
         ({"verify": "brief"}, {"verify": "light"}, "`verify` is `brief`"),
         ({"writtenFor": "0.10.0"}, {"writtenFor": "0.11.0"}, "`writtenFor` from 0.11.0"),
-        ({"cluster": backups("1h")}, {"cluster": backups("10s")}, "a continuous backup"),
+        ({"cluster": backups()}, {"cluster": backups(every="1h")}, "a continuous backup"),
     ],
-    ids=["brief", "earlier-release", "rare-backups"],
+    ids=["brief", "earlier-release", "no-schedule"],
 )
 def test_a_scenario_that_rules_out_a_compaction_does_not_claim_retention(off, on, reason):
     said = summary(0, **off)

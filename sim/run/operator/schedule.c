@@ -22,6 +22,7 @@ struct sim_schedule {
     int64_t first_id; /* of the backups that it has begun; 0 = none */
     wg_time begun_at; /* of the latest, until one is known to be complete */
     bool has_complete;
+    bool is_over; /* only the backup of sim_schedule_release_log follows, which no figure counts */
     struct sim_schedule_counters counters;
 };
 
@@ -33,7 +34,7 @@ struct sim_schedule_counters sim_schedule_counters(const struct sim_cluster *c) 
 
 wg_time sim_schedule_first_complete(struct sim_cluster *c) {
     struct sim_schedule *schedule = c->operator->schedule;
-    if (schedule->first_id != 0 && !schedule->has_complete) {
+    if (schedule->first_id != 0 && !schedule->has_complete && !schedule->is_over) {
         struct sim_points points = sim_points_look(c);
         for (uint32_t i = 0; i < points.count; i++) {
             const struct sim_point *point = &points.list[i];
@@ -72,6 +73,13 @@ static void ask(struct sim_cluster *c) {
                        SIM_BACKUP_PLAIN, "");
 }
 
+void sim_schedule_release_log(struct sim_cluster *c) {
+    struct sim_schedule *schedule = c->operator->schedule;
+    (void)sim_schedule_first_complete(c);
+    schedule->is_over = true;
+    sim_backup_request(c, SIM_NO_STEP, WG_ADMIN_TAKE_BACKUP, sim_past_next(c), SIM_BACKUP_PLAIN, "");
+}
+
 static void is_due(struct sim_cluster *c) {
     struct sim_schedule *schedule = c->operator->schedule;
     push(c, c->scenario->cluster.store.every, BACKUP_DUE);
@@ -104,6 +112,9 @@ static void take_answered(struct sim_cluster *c, int64_t id, uint32_t status, in
 
 void sim_schedule_answered(struct sim_cluster *c, enum wg_admin_kind kind, int64_t id,
                            uint32_t status, int64_t latest) {
+    if (c->operator->schedule->is_over) {
+        return;
+    }
     if (kind == WG_ADMIN_TAKE_BACKUP) {
         take_answered(c, id, status, latest);
     } else {
@@ -112,7 +123,7 @@ void sim_schedule_answered(struct sim_cluster *c, enum wg_admin_kind kind, int64
 }
 
 void sim_schedule_rejected(struct sim_cluster *c) {
-    c->operator->schedule->counters.refused++;
+    c->operator->schedule->counters.refused += !c->operator->schedule->is_over;
     c->operator->schedule->id = 0;
 }
 

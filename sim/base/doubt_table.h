@@ -312,11 +312,11 @@ SKIPPED(UNSYNCED_KEPT, "unsynced-kept", "ack-soundness", .untested = WG_GAP_SKIP
         .meaning = "A power loss could not drop unsynced writes.",
         .remedy = "remove the obstacle that the row names, or set `sink.powerLoss: keep`")
 SKIPPED(CRASH_NOT_READ, "crash-not-read", "ack-soundness", .untested = WG_GAP_SKIPPED_CHECK,
-        .gap_after = WG_ONE_RUN,
+        .gap_after = WG_ONE_RUN, .voids_random_run = true,
         .meaning = "The data that survived a crash could not be read.",
         .remedy = "let the sink's command read the files after a crash")
 SKIPPED(PROXY_BYPASSED, "proxy-bypassed", "tcp-faults", .untested = WG_GAP_SKIPPED_CHECK,
-        .gap_after = WG_ONE_RUN,
+        .gap_after = WG_ONE_RUN, .voids_random_run = true,
         .meaning = "The exporter reached its server past the proxy.",
         .remedy = "connect only to `${sink.host}` and `${sink.port}`")
 SKIPPED(NOT_COMPACTED, "not-compacted", "retention", .untested = WG_GAP_SKIPPED_CHECK,

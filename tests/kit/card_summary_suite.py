@@ -171,7 +171,7 @@ class Findings(Summary):
         """Which runs end in an error depends on the allocation that fails first."""
         self.environment["WAGGLE_MEMORY"] = "256MiB"
         words = ["faulty", "--args", "mode: leaks", "--quick", "--junit", "j.xml"]
-        text = self.screen(None, "test", *words, "--shrink", "off")
+        text = self.screen(1, "test", *words, "--shrink", "off")
         self.assertRegex(text, r"\AFAILED  steady: faulty leaked ")
         errors = len(ElementTree.parse(self.folder / "j.xml").findall(".//error"))
         shown = re.search(r"(\d+) cases? ended in an error", text)

@@ -2,6 +2,7 @@
 
 examples.tsv names them, and conftest.py checks that they raise their rows."""
 
+import socket
 import sys
 from pathlib import Path
 
@@ -247,3 +248,10 @@ def test_capacity_needs_documents_to_size_a_search_engine():
     unknown = "it is unknown whether the search engine's"
     assert unknown in capacity(**exporting(False), version="8.7", code=4)
     assert unknown not in capacity(**exporting(True), version="8.7")
+
+
+def test_a_search_whose_faults_never_reach_the_exporter_is_no_pass():
+    with socket.create_server(("127.0.0.1", 0)) as unused:
+        path = scenario(**lines(LISTED | {"proxy": f"127.0.0.1:{unused.getsockname()[1]}"}))
+        done = waggle("fuzz", path, "--runs", 4, "--workload", "own", "-j1", "--seed", 1, code=4)
+    assert "never connected to the proxy" in " ".join(done.stdout.split())

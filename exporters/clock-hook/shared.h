@@ -22,6 +22,7 @@ struct wg_clock_wait {
     _Atomic int64_t due;    /* on the process's monotonic clock; 0 = it is not waiting */
     _Atomic int64_t offset; /* from which the kernel's timeout was computed */
     _Atomic int64_t since;  /* the real time at which it began */
+    _Atomic int32_t woken;  /* the thread, from when Waggle sends it the signal until it takes it */
     char call[WG_CLOCK_CALL_BYTES]; /* the function's name */
 };
 
@@ -42,8 +43,8 @@ struct wg_clock_shared {
     bool awaits_runtime;                 /* whatever precedes a JVM or Python only starts it */
     _Atomic bool is_native;              /* the hook is attached to any other process */
 
-    /* For shared objects. `waits` has all their threads, and first the one that calls them. */
-    _Atomic bool is_in_plugin;   /* that first thread */
+    /* For shared objects. `waits` has all their threads. */
+    _Atomic bool is_in_plugin;   /* the thread that calls them */
     _Atomic uint32_t calls;      /* that have begun */
     _Atomic uint32_t threads;    /* of their own, also those without an entry yet */
     _Atomic int32_t last_ending; /* a thread that has left its entry */
@@ -57,6 +58,7 @@ struct wg_clock_shared {
     _Atomic bool is_notifying; /* one has expired, and its thread has not started yet */
 
     _Atomic int32_t wait_count, socket_count; /* later entries have never been used */
+    /* The first is that of the main thread, or of the one that calls the shared objects. */
     struct wg_clock_wait waits[WG_CLOCK_THREADS];
     struct wg_clock_socket sockets[WG_CLOCK_SOCKETS]; /* by descriptor */
 };

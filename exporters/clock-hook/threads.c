@@ -70,6 +70,9 @@ static void on_signal(int number) {
     int error = errno;
     (void)number;
     self.was_signalled = true;
+    if (self.entry != NULL) {
+        self.entry->woken = 0; /* before the offset is read, so that no later move is missed */
+    }
     if (self.deadline != 0) {
         apply_offset();
     }
@@ -178,6 +181,7 @@ void hook_attach(struct wg_clock_shared *shared, bool follows_all) {
     is_preloaded = follows_all;
     is_listing = is_set_up;
     shared->is_unsafe = !is_set_up;
+    claim_entry();
 }
 
 bool hook_is_followed(void) {
@@ -191,7 +195,6 @@ void wg_clock_start(struct wg_clock_shared *shared, const struct wg_clock_listen
     shared->is_native = true;
     observer = listener;
     self.is_caller = true;
-    claim_entry();
 }
 
 bool wg_clock_follow(bool is_followed) {

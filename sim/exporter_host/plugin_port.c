@@ -147,7 +147,8 @@ struct sim_plugin_counters sim_plugin_port_counters(const struct sim_plugin_port
     for (uint32_t i = 0; i < port->options.exporter_count; i++) {
         struct sim_sink_counters sink = sim_sink_counters(port->exporters[i].sink);
         counters.first_refusals += i == 0 ? sink.refusals : 0;
-        counters.flush_interval += i == 0 ? port->exporters[i].flushes.own_interval : 0;
+        bool is_measured = i == 0 && port->jumps.behind[0] == '\0';
+        counters.flush_interval += is_measured ? port->exporters[i].flushes.own_interval : 0;
         counters.sink_refusals += sink.refusals;
         counters.sink_slowed += sink.slowed;
     }

@@ -8,6 +8,7 @@
 
 #include <dlfcn.h>
 #include <fcntl.h>
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/auxv.h>
@@ -205,22 +206,30 @@ const struct wg_clock_wait *sim_program_clock_next_wait(const struct sim_program
     return first;
 }
 
+/* The kernel would queue further signals, and each costs a traced thread a stop. */
+static void wake(const struct sim_program_clock *clock, struct wg_clock_wait *wait) {
+    pid_t thread = wait->thread;
+    if (thread != 0 && atomic_exchange(&wait->woken, thread) != thread &&
+        syscall(SYS_tgkill, clock->pid, thread, WG_CLOCK_SIGNAL) != 0) {
+        wait->woken = 0;
+    }
+}
+
 static void move_offset(const struct sim_program_clock *clock, int64_t nanoseconds,
                         bool signals_all) {
     struct wg_clock_shared *shared = clock->shared;
     shared->wall_offset += nanoseconds;
     shared->offset += nanoseconds;
     for (int i = 0; i < MIN(shared->wait_count, WG_CLOCK_THREADS); i++) {
-        const struct wg_clock_wait *wait = &shared->waits[i];
+        struct wg_clock_wait *wait = &shared->waits[i];
         if (has_end(wait) && wait->offset != shared->offset &&
             (signals_all || wait->due <= sim_program_clock_now(clock))) {
-            syscall(SYS_tgkill, clock->pid, (pid_t)wait->thread, WG_CLOCK_SIGNAL);
+            wake(clock, wait);
         }
     }
     if (has_end(&shared->timers) && (shared->timers.offset != shared->offset ||
                                      shared->timers.due <= sim_program_clock_now(clock))) {
-        pid_t caller = clock->kind == SIM_CLOCK_OF_PROGRAM ? clock->pid : shared->waits[0].thread;
-        syscall(SYS_tgkill, clock->pid, caller, WG_CLOCK_SIGNAL);
+        wake(clock, &shared->waits[0]);
     }
 }
 

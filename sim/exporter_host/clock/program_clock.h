@@ -63,7 +63,8 @@ bool sim_program_clocks_are_off(void);
 /* NULL unless that descriptor is a socket that the process has connected. */
 const struct wg_clock_socket *sim_program_clock_socket(const struct sim_program_clock *clock,
                                                        int fd);
-/* Moves the clocks, and signals each thread whose timeout does not take that into account yet. */
+/* Moves the clocks, and signals each thread whose timeout does not take that into account yet,
+ * unless it has yet to take an earlier signal. */
 void sim_program_clock_advance(const struct sim_program_clock *clock, int64_t nanoseconds);
 /* Signals only those whose waits have ended. The last step needs a sim_program_clock_advance. */
 void sim_program_clock_step(const struct sim_program_clock *clock, int64_t nanoseconds);

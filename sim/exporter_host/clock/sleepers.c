@@ -41,11 +41,16 @@ static bool read_line(pid_t pid, pid_t thread, const char *file, char line[stati
     return len >= 0;
 }
 
-/* It waits neither for a disk nor for its tracer. */
-static bool is_interruptible(pid_t pid, pid_t thread) {
+/* The letter that `ps` shows, or 0 if the thread has gone. */
+static char state_of(pid_t pid, pid_t thread) {
     char line[LINE_BYTES];
     const char *name_end = read_line(pid, thread, "stat", line) ? strrchr(line, ')') : NULL;
-    return name_end != NULL && strncmp(name_end, ") S", 3) == 0;
+    return name_end != NULL && name_end[1] == ' ' ? name_end[2] : '\0';
+}
+
+/* It waits neither for a disk nor for its tracer. */
+static bool is_interruptible(pid_t pid, pid_t thread) {
+    return state_of(pid, thread) == 'S';
 }
 
 static bool waits_for_peer(long call, uint64_t fd) {
@@ -197,6 +202,21 @@ static int64_t due_of_timers(const struct wg_clock_shared *shared) {
     return due != 0 ? due : WG_CLOCK_NEVER;
 }
 
+/* A thread that sleeps on has blocked the signal, and will not take it. */
+bool sim_sleepers_are_waking(const struct sim_program_clock *clock) {
+    const struct wg_clock_shared *shared = clock->shared;
+    for (int i = 0; shared != NULL && i < MIN(shared->wait_count, WG_CLOCK_THREADS); i++) {
+        pid_t thread = shared->waits[i].woken;
+        char state = thread != 0 && thread == shared->waits[i].thread
+                         ? state_of(clock->pid, thread)
+                         : '\0';
+        if (state == 'R' || state == 't') {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A thread may wake one that was already seen asleep, but not without using processor time. */
 __attribute__((noinline))
 struct sim_sleepers sim_sleepers_observe(const struct sim_program_clock *clock) {
@@ -210,6 +230,9 @@ struct sim_sleepers sim_sleepers_observe(const struct sim_program_clock *clock) 
         return seen;
     }
     int64_t used = processor_time(clock, &threads);
+    if (sim_sleepers_are_waking(clock)) {
+        return (struct sim_sleepers){.used = used, .is_running = true, .is_busy = true};
+    }
     for (size_t i = threads.count; i > 0 && due != 0; i--) { /* the runtime's own are the oldest */
         last = sleep_of(clock, threads.ids[i - 1]);
         due = MIN(due, last.due);

@@ -9,7 +9,7 @@ struct sim_sleepers {
      * thread is busy, has a child process, or is in a wait that a jump would overtake. */
     int64_t left;
     int64_t used;    /* processor time; only differences mean something */
-    bool is_running; /* a thread runs, or waits only for a processor */
+    bool is_running; /* a thread runs, waits only for a processor, or has a wake-up to take */
     bool is_busy;    /* or it waits for a disk or its tracer, or is about to wake */
     bool polls;      /* a thread may be waiting for a socket */
     bool has_child;
@@ -19,6 +19,8 @@ struct sim_sleepers {
 
 /* With shared objects, it does not allocate, and may be called on any thread. */
 struct sim_sleepers sim_sleepers_observe(const struct sim_program_clock *clock);
+/* Whether a thread has yet to take the signal of the last move. */
+bool sim_sleepers_are_waking(const struct sim_program_clock *clock);
 /* The thread that waits for that descriptor alone, and not just briefly; or 0. */
 pid_t sim_sleepers_blocked_on(const struct sim_program_clock *clock, int fd, bool *ret_is_timed);
 bool sim_sleepers_may_have_child(pid_t pid, pid_t thread);

@@ -6,7 +6,7 @@ foreach(property COMPILE_OPTIONS LINK_OPTIONS)
   set_directory_properties(PROPERTIES ${property} "${options}")
 endforeach()
 add_library(wg_clock_objects OBJECT clocks.c threads.c deadlines.c timeouts.c timers.c
-            sockets.c transfers.c file_times.c)
+            signals.c sockets.c transfers.c file_times.c)
 set_target_properties(wg_clock_objects PROPERTIES POSITION_INDEPENDENT_CODE ON)
 # For programs. Waggle embeds this file.
 add_library(wg_clock_hook MODULE preloaded.c $<TARGET_OBJECTS:wg_clock_objects>)

@@ -70,8 +70,19 @@ void hook_raise(_Atomic int32_t *count, int32_t least);
 void hook_move_timers(void);
 void hook_forget_timers(void);
 
-/* The mask, or a copy of it, that does not block WG_CLOCK_SIGNAL. */
-const sigset_t *hook_without_signal(const sigset_t *mask, sigset_t *copy);
+/* A thread's signal masks around a wait, and in it. */
+struct hook_masks {
+    sigset_t before, asleep;
+};
+/* With every signal that can wait; a fault of the processor cannot. */
+void hook_fill_mask(sigset_t *mask);
+/* Blocks those. `wanted` is the caller's mask for the wait, or NULL. */
+void hook_hold_signals(const sigset_t *wanted, struct hook_masks *ret_masks);
+void hook_release_signals(const struct hook_masks *masks);
+/* In the handler of WG_CLOCK_SIGNAL, with its third argument. */
+void hook_note_signal(const void *context);
+/* Whether that signal alone has ended a wait with the mask `asleep`, which returned `result`. */
+bool hook_was_only_woken(int result);
 
 /* Lists a wait. The parameters are as in wg_clock_wait. */
 void hook_begin(const char *call, int64_t due, int fd);
@@ -83,6 +94,12 @@ const struct timespec *hook_begin_until(const char *call, clockid_t clock,
 bool hook_end(bool was_interrupted);
 /* A negative span never ends. */
 int64_t hook_due_after(int64_t nanoseconds);
+/* The same, where NULL never ends. */
+int64_t hook_due_of(const struct timespec *span);
+/* Returns `left`, or NULL if there is no end. */
+struct timespec *hook_time_until(int64_t due, struct timespec *left);
+/* Whether a wait for that span, which may be NULL, is none of the hook's business. */
+bool hook_passes_on(const struct timespec *span);
 /* Like `ppoll` for one descriptor, in the name of `call`. */
 int hook_await(const char *call, int fd, short events, int64_t nanoseconds);
 

@@ -66,9 +66,9 @@ static void write_stack(void) {
 }
 
 /* A relative timeout may already have been computed, so only an absolute one is corrected here. */
-static void on_signal(int number) {
+static void on_signal(int, siginfo_t *, void *context) {
     int error = errno;
-    (void)number;
+    hook_note_signal(context);
     self.was_signalled = true;
     if (self.entry != NULL) {
         self.entry->woken = 0; /* before the offset is read, so that no later move is missed */
@@ -81,28 +81,6 @@ static void on_signal(int number) {
         write_stack();
     }
     errno = error;
-}
-
-const sigset_t *hook_without_signal(const sigset_t *mask, sigset_t *copy) {
-    if (mask == NULL || !hook_is_followed()) {
-        return mask;
-    }
-    *copy = *mask;
-    sigdelset(copy, WG_CLOCK_SIGNAL);
-    return copy;
-}
-
-/* A worker often blocks all signals. */
-WRAPPER int pthread_sigmask(int how, const sigset_t *restrict mask, sigset_t *restrict ret_old) {
-    FIND_REAL(pthread_sigmask);
-    sigset_t copy;
-    return real(how, how == SIG_UNBLOCK ? mask : hook_without_signal(mask, &copy), ret_old);
-}
-
-WRAPPER int sigprocmask(int how, const sigset_t *restrict mask, sigset_t *restrict ret_old) {
-    FIND_REAL(sigprocmask);
-    sigset_t copy;
-    return real(how, how == SIG_UNBLOCK ? mask : hook_without_signal(mask, &copy), ret_old);
 }
 
 static void unblock_signal(void) {
@@ -172,7 +150,9 @@ static void detach(void) {
 
 void hook_attach(struct wg_clock_shared *shared, bool follows_all) {
     static bool is_set_up;
-    struct sigaction action = {.sa_handler = on_signal, .sa_flags = SA_RESTART | SA_ONSTACK};
+    struct sigaction action = {.sa_sigaction = on_signal,
+                               .sa_flags = SA_SIGINFO | SA_RESTART | SA_ONSTACK};
+    hook_fill_mask(&action.sa_mask);
     hook_find_all();
     is_set_up = is_set_up || (pthread_atfork(NULL, NULL, detach) == 0 &&
                               pthread_key_create(&entry_key, release_entry) == 0 &&
@@ -255,7 +235,8 @@ void hook_begin(const char *call, int64_t due, int fd) {
     if (self.entry == NULL) {
         claim_entry();
     }
-    if (observer != NULL && due != WG_CLOCK_NEVER && due > hook_now(CLOCK_MONOTONIC)) {
+    bool is_first = self.entry->due == 0; /* before a later attempt, a signal may be pending */
+    if (is_first && observer != NULL && due != WG_CLOCK_NEVER && due > hook_now(CLOCK_MONOTONIC)) {
         int error = errno;
         self.is_followed = false;
         observer->before_wait(due, fd);
@@ -263,7 +244,7 @@ void hook_begin(const char *call, int64_t due, int fd) {
         errno = error;
     }
     self.was_signalled = false;
-    if (self.entry->due == 0) {
+    if (is_first) {
         self.entry->since = hook_real_now(CLOCK_MONOTONIC);
         hook_name_wait(self.entry, call);
     }

@@ -1,5 +1,5 @@
 /* Sleeps, and waits for descriptors. The C library's functions do not call each other through these
- * wrappers, so each needs its own. */
+ * wrappers, so each needs its own. They all use the variants that take a mask (signals.c). */
 #include "exporters/clock-hook/hook.h"
 
 #include <errno.h>
@@ -11,35 +11,87 @@
 
 #define MILLISECOND (SECOND / 1000)
 
-/* The end of a wrapper. `call` is evaluated for each attempt. */
-#define REPEAT(due, fd, call)                                                                      \
+/* The end of a function. `attempt` is evaluated for each one, and passes ASLEEP as its mask. */
+#define ASLEEP (&masks.asleep)
+#define REPEAT(call, due, fd, mask, attempt)                                                       \
+    struct hook_masks masks;                                                                       \
     int result;                                                                                    \
+    hook_hold_signals(mask, &masks);                                                               \
     do {                                                                                           \
-        hook_begin(__func__, due, fd);                                                             \
-        result = call;                                                                             \
-    } while (hook_end(result < 0 && errno == EINTR));                                              \
+        hook_begin(call, due, fd);                                                                 \
+        result = attempt;                                                                          \
+    } while (hook_end(hook_was_only_woken(result)));                                               \
+    hook_release_signals(&masks);                                                                  \
     return result
 
-/* Returns `left`, or NULL if there is no end. */
-static struct timespec *time_until(int64_t due, struct timespec *left) {
+struct timespec *hook_time_until(int64_t due, struct timespec *left) {
     *left = hook_timespec(due - hook_now(CLOCK_MONOTONIC));
     return due != WG_CLOCK_NEVER ? left : NULL;
 }
 
 static int milliseconds_until(int64_t due) {
     struct timespec left;
-    return time_until(due, &left) == NULL
+    return hook_time_until(due, &left) == NULL
                ? -1
                : (int)((hook_nanoseconds(&left) + MILLISECOND - 1) / MILLISECOND);
 }
 
-static bool passes_on(const struct timespec *span) {
-    return !hook_is_followed() || (span != NULL && !hook_is_valid(span));
+bool hook_passes_on(const struct timespec *span) {
+    return !hook_is_followed() ||
+           (span != NULL && (!hook_is_valid(span) || hook_nanoseconds(span) == 0));
 }
 
-static int64_t due_of(const struct timespec *span) {
+int64_t hook_due_of(const struct timespec *span) {
     return hook_due_after(span != NULL ? hook_nanoseconds(span) : -1);
 }
+
+/* --- poll ------------------------------------------------------------------------------------- */
+
+static int descriptor_of(struct pollfd *fds, nfds_t count) {
+    struct pollfd *volatile polled = fds; /* some C libraries declare it as write-only */
+    return count == 0 ? WG_CLOCK_NO_DESCRIPTOR : count == 1 ? polled->fd : WG_CLOCK_DESCRIPTORS;
+}
+
+static int poll_once(struct pollfd *fds, nfds_t count, const struct timespec *span,
+                     const sigset_t *mask) {
+    FIND_REAL(ppoll);
+    return real(fds, count, span, mask);
+}
+
+static int poll_until(const char *call, struct pollfd *fds, nfds_t count, int64_t due,
+                      const sigset_t *mask) {
+    struct timespec left;
+    REPEAT(call, due, descriptor_of(fds, count), mask,
+           poll_once(fds, count, hook_time_until(due, &left), ASLEEP));
+}
+
+WRAPPER int poll(struct pollfd *fds, nfds_t count, int milliseconds) {
+    FIND_REAL(poll);
+    return !hook_is_followed() || milliseconds == 0
+               ? real(fds, count, milliseconds)
+               : poll_until(__func__, fds, count, hook_due_after(milliseconds * MILLISECOND), NULL);
+}
+
+WRAPPER int ppoll(struct pollfd *fds, nfds_t count, const struct timespec *span,
+                  const sigset_t *mask) {
+    return hook_passes_on(span) ? poll_once(fds, count, span, mask)
+                                : poll_until(__func__, fds, count, hook_due_of(span), mask);
+}
+
+int hook_await(const char *call, int fd, short events, int64_t nanoseconds) {
+    return poll_until(call, &(struct pollfd){fd, events, 0}, 1, hook_due_after(nanoseconds), NULL);
+}
+
+#ifdef __GLIBC__
+FORTIFIED(int, poll, struct pollfd *fds, nfds_t count, int milliseconds, size_t size) {
+    return count <= size / sizeof *fds ? poll(fds, count, milliseconds) : hook_report_overflow();
+}
+
+FORTIFIED(int, ppoll, struct pollfd *fds, nfds_t count, const struct timespec *span,
+          const sigset_t *mask, size_t size) {
+    return count <= size / sizeof *fds ? ppoll(fds, count, span, mask) : hook_report_overflow();
+}
+#endif
 
 /* --- sleeps ----------------------------------------------------------------------------------- */
 
@@ -47,20 +99,18 @@ static int64_t due_of(const struct timespec *span) {
 static int sleep_as(const char *call, clockid_t clock, int flags, const struct timespec *time,
                     struct timespec *ret_left) {
     FIND_REAL(clock_nanosleep);
-    if (!hook_is_moved(clock) || time == NULL || passes_on(time)) {
+    if (!hook_is_moved(clock) || time == NULL || hook_passes_on(time)) {
         return real(clock, flags, time, ret_left);
     }
     bool is_absolute = (flags & TIMER_ABSTIME) != 0;
     int64_t span = hook_nanoseconds(time) - (is_absolute ? hook_now(clock) : 0);
     int64_t due = hook_due_after(span < 0 ? 0 : span);
-    struct timespec left;
-    int result = 0;
-    do {
-        hook_begin(call, due, WG_CLOCK_NO_DESCRIPTOR);
-        bool is_over = hook_nanoseconds(time_until(due, &left)) == 0 && result == EINTR;
-        result = is_over ? 0 : real(CLOCK_MONOTONIC, 0, &left, is_absolute ? NULL : ret_left);
-    } while (hook_end(result == EINTR));
-    return result;
+    int earlier = errno, error = poll_until(call, NULL, 0, due, NULL) < 0 ? errno : 0;
+    if (error != 0 && !is_absolute && ret_left != NULL) {
+        hook_time_until(due, ret_left);
+    }
+    errno = earlier;
+    return error;
 }
 
 static int sleep_for(const char *call, const struct timespec *span, struct timespec *ret_left) {
@@ -93,143 +143,76 @@ WRAPPER int thrd_sleep(const struct timespec *span, struct timespec *ret_left) {
     return error == 0 ? 0 : error == EINTR ? -1 : -2;
 }
 
-/* --- waits for descriptors -------------------------------------------------------------------- */
+/* --- epoll ------------------------------------------------------------------------------------ */
 
-static int descriptor_of(struct pollfd *fds, nfds_t count) {
-    struct pollfd *volatile polled = fds; /* some C libraries declare it as write-only */
-    return count == 0 ? WG_CLOCK_NO_DESCRIPTOR : count == 1 ? polled->fd : WG_CLOCK_DESCRIPTORS;
-}
-
-WRAPPER int poll(struct pollfd *fds, nfds_t count, int milliseconds) {
-    FIND_REAL(poll);
-    if (!hook_is_followed()) {
-        return real(fds, count, milliseconds);
+static int epoll_as(const char *call, int fd, struct epoll_event *events, int capacity,
+                    int milliseconds, const sigset_t *mask) {
+    FIND_REAL(epoll_pwait);
+    if (!hook_is_followed() || milliseconds == 0) {
+        return real(fd, events, capacity, milliseconds, mask);
     }
     int64_t due = hook_due_after(milliseconds * MILLISECOND);
-    REPEAT(due, descriptor_of(fds, count), real(fds, count, milliseconds_until(due)));
+    REPEAT(call, due, WG_CLOCK_DESCRIPTORS, mask,
+           real(fd, events, capacity, milliseconds_until(due), ASLEEP));
 }
-
-static int poll_as(const char *call, struct pollfd *fds, nfds_t count, const struct timespec *span,
-                   const sigset_t *mask) {
-    FIND_REAL(ppoll);
-    if (passes_on(span)) {
-        return real(fds, count, span, mask);
-    }
-    int64_t due = due_of(span);
-    struct timespec left;
-    sigset_t copy;
-    int result;
-    do {
-        hook_begin(call, due, descriptor_of(fds, count));
-        result = real(fds, count, time_until(due, &left), hook_without_signal(mask, &copy));
-    } while (hook_end(result < 0 && errno == EINTR));
-    return result;
-}
-
-WRAPPER int ppoll(struct pollfd *fds, nfds_t count, const struct timespec *span,
-                  const sigset_t *mask) {
-    return poll_as(__func__, fds, count, span, mask);
-}
-
-int hook_await(const char *call, int fd, short events, int64_t nanoseconds) {
-    struct timespec span = hook_timespec(nanoseconds);
-    return poll_as(call, &(struct pollfd){fd, events, 0}, 1, &span, NULL);
-}
-
-#ifdef __GLIBC__
-FORTIFIED(int, poll, struct pollfd *fds, nfds_t count, int milliseconds, size_t size) {
-    return count <= size / sizeof *fds ? poll(fds, count, milliseconds) : hook_report_overflow();
-}
-
-FORTIFIED(int, ppoll, struct pollfd *fds, nfds_t count, const struct timespec *span,
-          const sigset_t *mask, size_t size) {
-    return count <= size / sizeof *fds ? ppoll(fds, count, span, mask) : hook_report_overflow();
-}
-#endif
 
 WRAPPER int epoll_wait(int fd, struct epoll_event *events, int capacity, int milliseconds) {
-    FIND_REAL(epoll_wait);
-    if (!hook_is_followed()) {
-        return real(fd, events, capacity, milliseconds);
-    }
-    int64_t due = hook_due_after(milliseconds * MILLISECOND);
-    REPEAT(due, WG_CLOCK_DESCRIPTORS, real(fd, events, capacity, milliseconds_until(due)));
+    return epoll_as(__func__, fd, events, capacity, milliseconds, NULL);
 }
 
 WRAPPER int epoll_pwait(int fd, struct epoll_event *events, int capacity, int milliseconds,
                         const sigset_t *mask) {
-    FIND_REAL(epoll_pwait);
-    if (!hook_is_followed()) {
-        return real(fd, events, capacity, milliseconds, mask);
-    }
-    int64_t due = hook_due_after(milliseconds * MILLISECOND);
-    sigset_t copy;
-    REPEAT(due, WG_CLOCK_DESCRIPTORS,
-           real(fd, events, capacity, milliseconds_until(due), hook_without_signal(mask, &copy)));
+    return epoll_as(__func__, fd, events, capacity, milliseconds, mask);
 }
 
 #if defined __GLIBC__ && __GLIBC_MINOR__ >= 35
 WRAPPER int epoll_pwait2(int fd, struct epoll_event *events, int capacity,
                          const struct timespec *span, const sigset_t *mask) {
     FIND_REAL(epoll_pwait2);
-    if (passes_on(span)) {
+    if (hook_passes_on(span)) {
         return real(fd, events, capacity, span, mask);
     }
-    int64_t due = due_of(span);
+    int64_t due = hook_due_of(span);
     struct timespec left;
-    sigset_t copy;
-    REPEAT(due, WG_CLOCK_DESCRIPTORS,
-           real(fd, events, capacity, time_until(due, &left), hook_without_signal(mask, &copy)));
+    REPEAT(__func__, due, WG_CLOCK_DESCRIPTORS, mask,
+           real(fd, events, capacity, hook_time_until(due, &left), ASLEEP));
 }
 #endif
 
-static struct timeval *update(struct timeval *timeout, int64_t due) {
-    struct timespec left;
-    if (timeout != NULL && due != WG_CLOCK_NEVER) {
-        time_until(due + 999, &left);
-        *timeout = (struct timeval){left.tv_sec, left.tv_nsec / 1000};
+/* --- select ----------------------------------------------------------------------------------- */
+
+static int select_as(const char *call, int count, fd_set *reads, fd_set *writes, fd_set *errors,
+                     const struct timespec *span, const sigset_t *mask) {
+    FIND_REAL(pselect);
+    if (hook_passes_on(span)) {
+        return real(count, reads, writes, errors, span, mask);
     }
-    return timeout;
+    int64_t due = hook_due_of(span);
+    struct timespec left;
+    REPEAT(call, due, count > 0 ? WG_CLOCK_DESCRIPTORS : WG_CLOCK_NO_DESCRIPTOR, mask,
+           real(count, reads, writes, errors, hook_time_until(due, &left), ASLEEP));
 }
 
 WRAPPER int select(int count, fd_set *restrict reads, fd_set *restrict writes,
                    fd_set *restrict errors, struct timeval *restrict timeout) {
     FIND_REAL(select);
-    if (!hook_is_followed()) {
+    if (!hook_is_followed() || (timeout != NULL && (timeout->tv_sec < 0 || timeout->tv_usec < 0))) {
         return real(count, reads, writes, errors, timeout);
     }
-    int64_t due = due_of(
-        timeout != NULL ? &(struct timespec){timeout->tv_sec, timeout->tv_usec * 1000} : NULL);
-    REPEAT(due, count > 0 ? WG_CLOCK_DESCRIPTORS : WG_CLOCK_NO_DESCRIPTOR,
-           real(count, reads, writes, errors, update(timeout, due)));
+    if (timeout == NULL) {
+        return select_as(__func__, count, reads, writes, errors, NULL, NULL);
+    }
+    struct timespec span = hook_timespec(
+        hook_nanoseconds(&(struct timespec){timeout->tv_sec, timeout->tv_usec * 1000}));
+    int64_t due = hook_due_of(&span);
+    int result = select_as(__func__, count, reads, writes, errors, &span, NULL);
+    hook_time_until(due, &span);
+    *timeout = (struct timeval){span.tv_sec, span.tv_nsec / 1000};
+    return result;
 }
 
 WRAPPER int pselect(int count, fd_set *restrict reads, fd_set *restrict writes,
                     fd_set *restrict errors, const struct timespec *restrict span,
                     const sigset_t *restrict mask) {
-    FIND_REAL(pselect);
-    if (passes_on(span)) {
-        return real(count, reads, writes, errors, span, mask);
-    }
-    int64_t due = due_of(span);
-    struct timespec left;
-    sigset_t copy;
-    REPEAT(due, count > 0 ? WG_CLOCK_DESCRIPTORS : WG_CLOCK_NO_DESCRIPTOR,
-           real(count, reads, writes, errors, time_until(due, &left),
-                hook_without_signal(mask, &copy)));
-}
-
-/* --- waits for signals ------------------------------------------------------------------------ */
-
-WRAPPER int sigtimedwait(const sigset_t *restrict set, siginfo_t *restrict ret_info,
-                         const struct timespec *restrict span) {
-    FIND_REAL(sigtimedwait);
-    if (passes_on(span) || !hook_shared->is_native) {
-        return real(set, ret_info, span);
-    }
-    int64_t due = due_of(span);
-    struct timespec left;
-    sigset_t copy;
-    REPEAT(due, WG_CLOCK_NO_DESCRIPTOR,
-           real(hook_without_signal(set, &copy), ret_info, time_until(due, &left)));
+    return select_as(__func__, count, reads, writes, errors, span, mask);
 }

@@ -47,9 +47,11 @@ void sim_busy_wait_begin(struct sim_busy_wait *wait, bool is_for_commit) {
 /* In nanoseconds; negative if the call is no sleep between two attempts. */
 static int64_t sleep_of(pid_t tid, const struct sim_syscall *call) {
     bool has_clock = call->number == SYS_clock_nanosleep;
+    bool is_of_hook = call->number == SYS_ppoll && call->args[1] == 0; /* the clock hook's sleep */
+    bool is_plain = call->number == SYS_nanosleep;
     struct timespec span;
-    bool is_sleep = (has_clock ? call->args[1] != TIMER_ABSTIME : call->number == SYS_nanosleep) &&
-                    sim_tracee_read(tid, call->args[has_clock ? 2 : 0], &span, sizeof span) &&
+    bool is_sleep = (has_clock ? call->args[1] != TIMER_ABSTIME : is_plain || is_of_hook) &&
+                    sim_tracee_read(tid, call->args[is_plain ? 0 : 2], &span, sizeof span) &&
                     (span.tv_sec == 0 ? span.tv_nsec < SECOND_NS
                                       : span.tv_sec == 1 && span.tv_nsec == 0);
     return is_sleep ? (int64_t)span.tv_sec * SECOND_NS + span.tv_nsec : -1;

@@ -3,6 +3,7 @@
 #include "sim/exporter_host/clock/follow.h"
 
 #include "sim/exporter_host/clock/behind.h"
+#include "sim/exporter_host/clock/move.h"
 #include "sim/exporter_host/clock/native_threads.h"
 #include "sim/exporter_host/sink_access/proxy_internal.h"
 #include "sim/os/real_time.h"
@@ -75,7 +76,6 @@ static bool awaits_proxy(const struct catch_up *up) {
 
 static enum sim_obstacle observe(struct catch_up *up) {
     struct sim_plugin_port *port = up->ctx->port;
-    sim_program_clock_step(up->clock, 0); /* a signal may have come just before a wait */
     up->seen = sim_sleepers_observe(up->clock);
     if (up->seen.is_busy || up->seen.has_child ||
         !sim_watchers_stay_idle(&port->watchers, -1, 0, 0)) {
@@ -203,11 +203,13 @@ static enum sim_obstacle follow_deadlines(struct catch_up *up) {
         if (wakes_thread && !may_wake(up, wakes)) {
             return SIM_OBSTACLE_TICKS;
         }
-        sim_jumps_follow(port, up->clock, length);
+        struct sim_move move = {
+            .purpose = SIM_MOVE_FOLLOW, .most = length, .clock = up->clock, .seen = &up->seen};
+        length = sim_move_clocks(port, move);
         follower->lag -= length;
         follower->in_vain += length;
         port->jumps.last_jump_at = sim_jumps_now(&port->jumps);
-        if (!wakes_thread) {
+        if (!wakes_thread || length == 0) {
             return SIM_OBSTACLE_NONE;
         }
         port->jumps.wakes += up->owed_for >= 0;
@@ -312,7 +314,7 @@ static void catch_up(struct wg_exporter_ctx *ctx, struct sim_program_clock *cloc
         enum sim_obstacle obstacle =
             clock->shared->is_unsafe ? SIM_OBSTACLE_TOO_MANY : follow_deadlines(&up);
         if (!ctx->wait.is_cut_off) { /* or its process has gone, with its clock */
-            sim_program_clock_advance(clock, 0);
+            sim_program_clock_wake(clock, SIM_WAKE_ALL);
             keep_lag(&up, obstacle);
             clock->follower.was_hindered = obstacle > SIM_OBSTACLE_TICKS;
             clock->follower.offset = clock->shared->offset;
@@ -371,7 +373,9 @@ void sim_follow_before_call(struct wg_exporter_ctx *ctx, struct sim_program_cloc
     if (clock->kind != SIM_CLOCK_OF_PROGRAM && !sim_threads_are_native(clock) &&
         clock->shared->socket_count == 0) { /* there is nothing to wait for */
         wg_time allowance = allowance_of(port, debt_of(ctx, ctx->now) >= 0);
-        sim_jumps_follow(port, clock, MIN(follower->lag, allowance));
+        sim_move_clocks(port, (struct sim_move){.purpose = SIM_MOVE_FOLLOW,
+                                                .most = MIN(follower->lag, allowance),
+                                                .clock = clock});
         follower->lag = 0;
         follower->offset = clock->shared->offset;
         return;

@@ -1,4 +1,4 @@
-/* Decides when the clocks jump, and how far (jumps.h).
+/* Decides when a run asks for its clocks to jump (jumps.h).
  *
  * A server's clock does not jump. So a run jumps only once a fault has hit its sink, in `close`,
  * while Waggle grants time to threads, or in a call of native code. It stops when the client seems
@@ -6,6 +6,7 @@
 #include "sim/exporter_host/clock/jumps.h"
 
 #include "exporters/loader/debugger.h"
+#include "sim/exporter_host/clock/move.h"
 #include "sim/exporter_host/clock/native_threads.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/os/real_time.h"
@@ -15,13 +16,8 @@
 
 #define USUAL_LIMIT (30 * WG_SECOND) /* a lower `sink.stallLimit` also holds with jumps */
 #define LONG_LIMIT (10 * WG_MINUTE)
-#define LONGEST_JUMP (5 * WG_SECOND) /* limits are checked between jumps */
 /* Servers reject signed requests from a clock that is a quarter of an hour ahead. */
 #define MAX_SKIPPED_WITHOUT_FAULT (10 * WG_MINUTE)
-/* The threads of a JVM or Python may wake late by this part of the time waited so far. Those of
- * native code are never late. */
-#define RUNTIME_LATENESS 32
-#define MOST_LATENESS (2 * WG_SECOND)
 #define SHORTEST_PAUSE (100 * WG_US)
 #define FIRST_PAUSE WG_MS
 #define LONGEST_PAUSE (16 * WG_MS)
@@ -167,29 +163,12 @@ static bool may_grant(const struct sim_plugin_port *port) {
     return port->jumps.idle_polls < POLLS && sim_jumps_allowance(port, false) > 0;
 }
 
-static bool has_reason(const struct sim_plugin_port *port) {
+bool sim_jumps_have_reason(const struct sim_plugin_port *port) {
     const struct sim_jumps *jumps = &port->jumps;
     return ((jumps->faults > 0 || jumps->is_closing) && jumps->polls_left > 0) ||
            (jumps->is_granting && jumps->idle_polls < POLLS &&
             (jumps->faults > 0 || jumps->skipped - jumps->followed < MAX_SKIPPED_WITHOUT_FAULT)) ||
            (sim_jumps_now(jumps) < jumps->skips_until && may_grant(port));
-}
-
-static bool is_possible(const struct sim_plugin_port *port) {
-    const struct sim_jumps *jumps = &port->jumps;
-    if (jumps->clocks == NULL || port->options.is_concurrent || jumps->has_hang) {
-        return false;
-    }
-    for (struct sim_program_clock *each = jumps->clocks; each != NULL; each = each->next) {
-        if (each->shared == NULL || each->shared->is_unsafe) {
-            return false;
-        }
-    }
-    return !jumps->is_off;
-}
-
-static bool is_allowed(const struct sim_plugin_port *port) {
-    return has_reason(port) && is_possible(port);
 }
 
 /* Native code may also wait for a response by trying to read between short sleeps. */
@@ -209,58 +188,8 @@ bool sim_jumps_may_await_server(const struct sim_program_clock *clock, bool poll
     return false;
 }
 
-/* These three return 0 if there must be no jump now. */
-static wg_time safe_length(struct sim_program_clock *clock) {
-    sim_program_clock_advance(clock, 0); /* a signal may have come just before a wait */
-    struct sim_sleepers seen = sim_sleepers_observe(clock);
-    bool is_safe = seen.left > 0 && !clock->shared->is_unsafe &&
-                   !sim_jumps_may_await_server(clock, seen.polls) &&
-                   sim_program_clock_is_attached(clock);
-    return is_safe ? MIN(seen.left, LONGEST_JUMP) : 0;
-}
-
-static wg_time time_to_deadline(const struct sim_plugin_port *port) {
-    const struct sim_jumps *jumps = &port->jumps;
-    wg_time length = sim_proxies_are_idle(port) ? LONGEST_JUMP : 0;
-    for (struct sim_program_clock *each = jumps->clocks; each != NULL && length > 0;
-         each = each->next) {
-        wg_time left = safe_length(each);
-        length = MIN(length, left);
-    }
-    return length;
-}
-
-static wg_time length_of_jump(const struct sim_plugin_port *port) {
-    const struct sim_jumps *jumps = &port->jumps;
-    wg_time length = time_to_deadline(port);
-    bool may_be_late = length > 0;
-    for (const struct sim_program_clock *each = jumps->clocks; each != NULL; each = each->next) {
-        may_be_late &= !sim_threads_are_native(each) && !each->is_called;
-    }
-    wg_time waited = sim_jumps_now(jumps) - jumps->quiet_since;
-    length = may_be_late ? MAX(length, MIN(waited / RUNTIME_LATENESS, MOST_LATENESS)) : length;
-    for (uint32_t i = 0; i < port->options.exporter_count; i++) {
-        length = MIN(length, stall_limit(port, i) / 4);
-    }
-    return length;
-}
-
-static void advance(struct sim_plugin_port *port, struct wg_exporter_ctx *caller, wg_time length) {
+static void note_jump(struct sim_plugin_port *port) {
     struct sim_jumps *jumps = &port->jumps;
-    for (const struct sim_program_clock *each = jumps->clocks; each != NULL; each = each->next) {
-        sim_program_clock_advance(each, length);
-    }
-    sim_proxies_skip(port, length);
-    jumps->skipped += length;
-    if (caller != NULL) {
-        caller->skipped += length;
-        jumps->skipped_in_calls += length;
-    }
-}
-
-static void jump(struct sim_plugin_port *port, struct wg_exporter_ctx *caller, wg_time length) {
-    struct sim_jumps *jumps = &port->jumps;
-    advance(port, caller, length);
     jumps->last_jump_at = sim_jumps_now(jumps);
     jumps->polls_left -= jumps->had_response && jumps->polls_left > 0;
     jumps->first_poll = jumps->idle_polls == 0 ? cli_monotonic_ns() : jumps->first_poll;
@@ -272,14 +201,14 @@ static void jump(struct sim_plugin_port *port, struct wg_exporter_ctx *caller, w
 static bool wait_or_jump(struct sim_plugin_port *port, struct wg_exporter_ctx *caller, int fd,
                          short events, int limit_ms) {
     struct sim_jumps *jumps = &port->jumps;
-    if (!is_allowed(port)) {
+    if (!sim_jumps_have_reason(port) || !sim_move_is_enabled(port)) {
         return sim_watchers_wait(&port->watchers, caller, fd, events, limit_ms);
     }
     if (sim_watchers_stay_idle(&port->watchers, fd, events, jumps->pause)) {
-        wg_time length = length_of_jump(port);
-        /* A thread may have sent something before it fell asleep. */
-        if (length > 0 && sim_watchers_stay_idle(&port->watchers, fd, events, 0)) {
-            jump(port, caller, length);
+        struct sim_move move = {
+            .most = WG_TIME_NEVER, .caller = caller, .fd = fd, .events = events};
+        if (sim_move_clocks(port, move) > 0) {
+            note_jump(port);
             jumps->pause = SHORTEST_PAUSE;
         } else {
             jumps->pause = MIN(2 * jumps->pause, LONGEST_PAUSE);
@@ -334,48 +263,9 @@ wg_time sim_jumps_time_asleep(const struct wg_exporter_ctx *ctx, bool *ret_is_ru
     if (clock == NULL || clock->shared == NULL || !sim_program_clock_is_attached(clock)) {
         return 0;
     }
-    sim_program_clock_advance(clock, 0);
     struct sim_sleepers seen = sim_sleepers_observe(clock);
     *ret_is_running = seen.is_running;
-    bool is_safe = !clock->shared->is_unsafe && !sim_jumps_may_await_server(clock, seen.polls);
-    return seen.left > 0 && is_safe ? seen.left : 0;
-}
-
-bool sim_jumps_skip(struct wg_exporter_ctx *ctx, wg_time most) {
-    struct sim_plugin_port *port = ctx->port;
-    wg_time length = port->jumps.faults > 0 && is_allowed(port) ? length_of_jump(port) : 0;
-    if (length <= 0 || !sim_watchers_stay_idle(&port->watchers, -1, 0, 0)) {
-        return false;
-    }
-    advance(port, ctx, MIN(length, most));
-    return true;
-}
-
-/* Client time is that of the clock which has come furthest. */
-void sim_jumps_follow(struct sim_plugin_port *port, struct sim_program_clock *clock,
-                      wg_time length) {
-    struct sim_jumps *jumps = &port->jumps;
-    sim_program_clock_step(clock, length);
-    clock->follower.skipped += length;
-    wg_time lead = clock->follower.skipped - jumps->followed;
-    if (lead > 0) {
-        jumps->followed += lead;
-        jumps->skipped += lead;
-        sim_proxies_skip(port, lead);
-    }
-}
-
-bool sim_jumps_can_move(const struct sim_plugin_port *port, bool polls) {
-    bool can = is_possible(port);
-    for (struct sim_program_clock *each = port->jumps.clocks; can && each != NULL;
-         each = each->next) {
-        can = sim_program_clock_is_attached(each) && !sim_jumps_may_await_server(each, polls);
-    }
-    return can;
-}
-
-bool sim_jumps_can_force(const struct sim_plugin_port *port) {
-    return sim_jumps_can_move(port, true);
+    return sim_move_room(clock, seen);
 }
 
 /* Only HTTP requests are signed with the time. */
@@ -390,14 +280,4 @@ wg_time sim_jumps_allowance(const struct sim_plugin_port *port, bool is_to_follo
     }
     wg_time counted = jumps->skipped - (has_http_server ? 0 : jumps->followed);
     return MAX(MAX_SKIPPED_WITHOUT_FAULT - counted, 0);
-}
-
-void sim_jumps_force(struct sim_plugin_port *port, wg_time length) { advance(port, NULL, length); }
-
-void sim_jumps_hurry(struct sim_program_clock *clock) {
-    sim_program_clock_unlink(clock);
-    wg_time length = clock->shared != NULL ? safe_length(clock) : 0;
-    if (length > 0) {
-        sim_program_clock_advance(clock, length);
-    }
 }

@@ -85,30 +85,18 @@ wg_time sim_jumps_limit(const struct sim_plugin_port *port, uint32_t exporter);
  * Jumps then stop until the next call. */
 bool sim_jumps_show_hang(struct sim_plugin_port *port, wg_time lasted);
 
-/* Like sim_watchers_wait, but it may make one jump instead of waiting. */
+/* Like sim_watchers_wait, but it may ask for one move (move.h) instead of waiting. */
 bool sim_jumps_wait(struct sim_plugin_port *port, struct wg_exporter_ctx *caller, int fd,
                     short events, int limit_ms);
 /* For how long the instance's process will do nothing unless Waggle wakes it. Not positive if that
  * is unknown, or if a thread is running. */
 wg_time sim_jumps_time_asleep(const struct wg_exporter_ctx *ctx, bool *ret_is_running);
-/* Between two calls: skips up to `most` of a sleep, if a jump is allowed. The caller limits the
- * sum, so this counts neither as a poll nor as a recent jump. */
-bool sim_jumps_skip(struct wg_exporter_ctx *ctx, wg_time most);
-/* Moves one clock after virtual time (follow.h). It needs a sim_program_clock_advance after
- * the last step. */
-void sim_jumps_follow(struct sim_plugin_port *port, struct sim_program_clock *clock,
-                      wg_time length);
+/* Whether the run has a reason to skip a sleep that is not part of virtual time. */
+bool sim_jumps_have_reason(const struct sim_plugin_port *port);
 /* Whether the process may be waiting for a server that Waggle cannot see. `polls` is that of
  * sleepers.h. It may be called on any thread. */
 bool sim_jumps_may_await_server(const struct sim_program_clock *clock, bool polls);
-/* While the sink is down, no response can be overtaken, so the clocks may move at any moment. */
-bool sim_jumps_can_force(const struct sim_plugin_port *port);
-/* The same for threads that were seen asleep. */
-bool sim_jumps_can_move(const struct sim_plugin_port *port, bool polls);
 /* How much more may be skipped in this run, in order to follow virtual time or otherwise. */
 wg_time sim_jumps_allowance(const struct sim_plugin_port *port, bool is_to_follow);
-void sim_jumps_force(struct sim_plugin_port *port, wg_time length);
-/* Takes a process that is cut off from all servers out of its run, and skips its current sleep. */
-void sim_jumps_hurry(struct sim_program_clock *clock);
 
 #endif

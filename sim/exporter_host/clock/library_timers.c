@@ -2,6 +2,7 @@
 #include "sim/exporter_host/clock/library_timers.h"
 
 #include "sim/exporter_host/clock/follow.h"
+#include "sim/exporter_host/clock/move.h"
 #include "sim/exporter_host/clock/native_threads.h"
 #include "sim/exporter_host/isolation/plugin_tape.h"
 #include "sim/exporter_host/plugin_internal.h"
@@ -56,11 +57,13 @@ static bool wait_in_real_time(struct sim_plugin_port *port) {
 /* Native threads wake at each of their deadlines, until a request needs a call. Once the run cannot
  * afford that any more, they wake late. */
 static void skip_ahead(struct sim_plugin_port *port, wg_time length, struct sim_sleepers seen) {
-    while (length > 0 && seen.left > 0 && seen.left != WG_CLOCK_NEVER &&
-           !sim_threads_have_request(port) && sim_jumps_can_move(port, seen.polls)) {
-        bool is_exact = sim_follow_has_budget(&port->jumps);
-        wg_time step = is_exact ? MIN(length, seen.left) : length;
-        sim_jumps_force(port, step);
+    while (seen.left > 0 && seen.left != WG_CLOCK_NEVER && !sim_threads_have_request(port)) {
+        struct sim_move move = {.most = length, .seen = &seen};
+        move.purpose = sim_follow_has_budget(&port->jumps) ? SIM_MOVE_SKIP : SIM_MOVE_OVERTAKE;
+        wg_time step = sim_move_clocks(port, move);
+        if (step == 0) {
+            return;
+        }
         port->jumps.wakes++;
         length -= step;
         sim_threads_show_life(port);
@@ -73,12 +76,13 @@ static bool run_round(struct sim_plugin_port *port, bool may_wait) {
     if (port->proxies != NULL || jumps->clocks == NULL || jumps->timer_rounds >= ROUNDS) {
         return false;
     }
-    if (!sim_jumps_can_move(port, false)) {
+    if (!sim_move_is_possible(port, false)) {
         return may_wait && wait_in_real_time(port);
     }
     struct sim_sleepers seen = sim_threads_let_work(port);
     if (sim_threads_have_native(port) &&
-        (seen.left <= 0 || seen.left == WG_CLOCK_NEVER || !sim_jumps_can_move(port, seen.polls))) {
+        (seen.left <= 0 || seen.left == WG_CLOCK_NEVER ||
+         !sim_move_is_possible(port, seen.polls))) {
         return may_wait && wait_in_real_time(port);
     }
     bool has_any = seen.left != WG_CLOCK_NEVER, has_request = sim_threads_have_request(port);
@@ -87,7 +91,7 @@ static bool run_round(struct sim_plugin_port *port, bool may_wait) {
     if (sim_threads_have_native(port)) {
         skip_ahead(port, length, seen);
     } else if (has_any && !has_request) {
-        sim_jumps_force(port, length);
+        sim_move_clocks(port, (struct sim_move){.purpose = SIM_MOVE_OVERTAKE, .most = length});
         sim_threads_let_work(port);
     }
     jumps->timer_rounds += has_any || has_request;

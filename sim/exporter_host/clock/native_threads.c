@@ -41,9 +41,6 @@ bool sim_threads_spend(struct sim_work_budget *budget, const struct sim_plugin_p
 static struct sim_sleepers observe_all(const struct sim_plugin_port *port) {
     struct sim_sleepers all = {.left = WG_CLOCK_NEVER};
     for (struct sim_program_clock *each = port->jumps.clocks; each != NULL; each = each->next) {
-        if (each->shared != NULL) {
-            sim_program_clock_advance(each, 0); /* a signal may have come just before a wait */
-        }
         struct sim_sleepers seen = sim_sleepers_observe(each);
         all.left = MIN(all.left, seen.left);
         all.used += seen.used;

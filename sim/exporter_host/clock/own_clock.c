@@ -5,7 +5,7 @@
 #include "exporters/clock-hook/linked.h"
 #include "exporters/loader/debugger.h"
 #include "sim/exporter_host/black_box.h"
-#include "sim/exporter_host/clock/sleepers.h"
+#include "sim/exporter_host/clock/move.h"
 #include "sim/exporter_host/clock/waiter.h"
 #include "sim/exporter_host/plugin_internal.h"
 
@@ -44,18 +44,18 @@ static struct {
 /* --- in a call -------------------------------------------------------------------------------- */
 
 /* A call that sleeps for longer is left to the watchdog. */
-static bool skip(wg_time left, bool polls) {
+static bool skip(struct sim_sleepers seen) {
     if (atomic_exchange(&own.call, shared.calls) != shared.calls) {
         own.skipped = 0;
     }
-    if (left <= 0 || left == WG_CLOCK_NEVER || own.skipped >= SIM_SKIPPED_IN_CALL || own.is_off ||
-        shared.is_unsafe || sim_jumps_may_await_server(&own.clock, polls)) {
+    if (seen.left == WG_CLOCK_NEVER || own.is_off) {
         return false;
     }
-    wg_time length = MIN(left, SIM_SKIPPED_IN_CALL - own.skipped);
+    wg_time most = SIM_SKIPPED_IN_CALL - own.skipped;
+    struct sim_move move = {.most = most, .clock = &own.clock, .seen = &seen};
+    wg_time length = sim_move_clocks(nullptr, move);
     own.skipped += length;
-    sim_program_clock_advance(&own.clock, length);
-    return true;
+    return length > 0;
 }
 
 static bool has_timed_wait(void) {
@@ -102,9 +102,7 @@ static void *keep_time(void *unused) {
         bool is_idle = pause >= LONGEST_PAUSE && !has_timed_wait();
         bool is_woken = pause_keeper(is_idle ? IDLE_PAUSE : pause), has_skipped = false;
         if (!is_woken && call == shared.calls && shared.is_in_plugin && has_timed_wait()) {
-            sim_program_clock_advance(&own.clock, 0); /* a signal may have come before a wait */
-            struct sim_sleepers seen = sim_sleepers_observe(&own.in_call);
-            has_skipped = skip(seen.left, seen.polls);
+            has_skipped = skip(sim_sleepers_observe(&own.in_call));
         }
         pause = is_woken || has_skipped ? FIRST_PAUSE : MIN(2 * pause, LONGEST_PAUSE);
         serve_stack_request(&is_served);
@@ -130,7 +128,7 @@ static void before_wait(int64_t due, int fd) {
         }
     } else if (fd == WG_CLOCK_NO_DESCRIPTOR && shared.is_in_plugin &&
                !sim_sleepers_may_have_child(own.clock.pid, shared.waits[0].thread)) {
-        skip(due - sim_program_clock_now(&own.clock), false);
+        skip((struct sim_sleepers){.left = due - sim_program_clock_now(&own.clock)});
     }
 }
 

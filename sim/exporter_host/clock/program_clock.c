@@ -207,7 +207,7 @@ const struct wg_clock_wait *sim_program_clock_next_wait(const struct sim_program
 }
 
 /* The kernel would queue further signals, and each costs a traced thread a stop. */
-static void wake(const struct sim_program_clock *clock, struct wg_clock_wait *wait) {
+static void signal_once(const struct sim_program_clock *clock, struct wg_clock_wait *wait) {
     pid_t thread = wait->thread;
     if (thread != 0 && atomic_exchange(&wait->woken, thread) != thread &&
         syscall(SYS_tgkill, clock->pid, thread, WG_CLOCK_SIGNAL) != 0) {
@@ -215,28 +215,17 @@ static void wake(const struct sim_program_clock *clock, struct wg_clock_wait *wa
     }
 }
 
-static void move_offset(const struct sim_program_clock *clock, int64_t nanoseconds,
-                        bool signals_all) {
+void sim_program_clock_wake(const struct sim_program_clock *clock, enum sim_wake which) {
     struct wg_clock_shared *shared = clock->shared;
-    shared->wall_offset += nanoseconds;
-    shared->offset += nanoseconds;
     for (int i = 0; i < MIN(shared->wait_count, WG_CLOCK_THREADS); i++) {
         struct wg_clock_wait *wait = &shared->waits[i];
         if (has_end(wait) && wait->offset != shared->offset &&
-            (signals_all || wait->due <= sim_program_clock_now(clock))) {
-            wake(clock, wait);
+            (which == SIM_WAKE_ALL || wait->due <= sim_program_clock_now(clock))) {
+            signal_once(clock, wait);
         }
     }
     if (has_end(&shared->timers) && (shared->timers.offset != shared->offset ||
                                      shared->timers.due <= sim_program_clock_now(clock))) {
-        wake(clock, &shared->waits[0]);
+        signal_once(clock, &shared->waits[0]);
     }
-}
-
-void sim_program_clock_advance(const struct sim_program_clock *clock, int64_t nanoseconds) {
-    move_offset(clock, nanoseconds, true);
-}
-
-void sim_program_clock_step(const struct sim_program_clock *clock, int64_t nanoseconds) {
-    move_offset(clock, nanoseconds, false);
 }

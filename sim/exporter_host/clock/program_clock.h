@@ -63,11 +63,10 @@ bool sim_program_clocks_are_off(void);
 /* NULL unless that descriptor is a socket that the process has connected. */
 const struct wg_clock_socket *sim_program_clock_socket(const struct sim_program_clock *clock,
                                                        int fd);
-/* Moves the clocks, and signals each thread whose timeout does not take that into account yet,
- * unless it has yet to take an earlier signal. */
-void sim_program_clock_advance(const struct sim_program_clock *clock, int64_t nanoseconds);
-/* Signals only those whose waits have ended. The last step needs a sim_program_clock_advance. */
-void sim_program_clock_step(const struct sim_program_clock *clock, int64_t nanoseconds);
+/* Signals the threads whose timeouts in the kernel are older than the last move (move.h): all, or
+ * those whose waits it has ended. A thread that has yet to take a signal gets no second one. */
+enum sim_wake : uint8_t { SIM_WAKE_DUE, SIM_WAKE_ALL };
+void sim_program_clock_wake(const struct sim_program_clock *clock, enum sim_wake which);
 /* The listed wait or timer that ends first, or NULL if none has an end. */
 const struct wg_clock_wait *sim_program_clock_next_wait(const struct sim_program_clock *clock);
 /* Its monotonic clock. */

@@ -223,6 +223,9 @@ struct sim_sleepers sim_sleepers_observe(const struct sim_program_clock *clock) 
     struct sim_threads threads, afterwards;
     struct sim_sleepers seen = {0};
     struct sleep last = {0};
+    if (clock->shared != NULL) { /* real time may have ended a wait that a move has shortened */
+        sim_program_clock_wake(clock, SIM_WAKE_DUE);
+    }
     int64_t timers = due_of_timers(clock->shared), due = timers;
     sim_sleepers_list(clock, &threads);
     if (!threads.is_complete) {

@@ -2,7 +2,7 @@
 #include "sim/exporter_host/isolation/program_reset.h"
 
 #include "sim/base/text.h"
-#include "sim/exporter_host/clock/jumps.h"
+#include "sim/exporter_host/clock/move.h"
 #include "sim/exporter_host/sink_access/watchers.h"
 #include "sim/os/real_time.h"
 
@@ -12,6 +12,7 @@
 #define REQUEST "reset\n"
 #define RESPONSE "reset done"
 #define LIMIT (2 * WG_SECOND) /* about the cost of a new JVM */
+#define LONGEST_SKIP (5 * WG_SECOND)
 enum { POLL_MS = 1 };
 
 static bool has_response(struct stdio_lines *lines) {
@@ -37,7 +38,8 @@ bool sim_program_reset(struct sim_program_talk *talk) {
             ssize_t got = read(pipe->from, bytes, sizeof bytes);
             is_alive = got > 0 && stdio_lines_feed(&pipe->lines, bytes, (size_t)got);
         } else {
-            sim_jumps_hurry(pipe->clock);
+            sim_program_clock_unlink(pipe->clock); /* it is cut off from the run's servers */
+            sim_move_clocks(nullptr, (struct sim_move){.most = LONGEST_SKIP, .clock = pipe->clock});
         }
     }
     return is_alive;

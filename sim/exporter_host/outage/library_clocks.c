@@ -4,6 +4,7 @@
  * client's pauses lead, and virtual time follows them. */
 #include "sim/exporter_host/outage/outage.h"
 
+#include "sim/exporter_host/clock/move.h"
 #include "sim/exporter_host/clock/waiter.h"
 #include "sim/exporter_host/isolation/plugin_tape.h"
 #include "sim/exporter_host/plugin_internal.h"
@@ -39,10 +40,11 @@ static bool has_network_client(const struct sim_plugin_port *port) {
 static bool end_outage(struct sim_plugin_port *port, wg_time now) {
     struct sim_plugin_tape *tape = port->options.tape;
     if (!sim_plugin_tape_replays(tape) && has_network_client(port)) {
-        if (!sim_jumps_can_force(port)) {
+        if (!sim_move_is_possible(port, true)) {
             return false;
         }
-        sim_jumps_force(port, MAX(lag_at(port, now), 0));
+        sim_move_clocks(port,
+                        (struct sim_move){.purpose = SIM_MOVE_OVERTAKE, .most = lag_at(port, now)});
     }
     return !port->outage.counters.was_too_slow &&
            sim_plugin_tape_exchange_mark(tape, SIM_TAPE_OUTAGE_TIMED);
@@ -78,9 +80,9 @@ static void await_threads(struct wg_exporter_ctx *ctx) {
 static void move_clocks(struct wg_exporter_ctx *ctx) {
     struct sim_plugin_port *port = ctx->port;
     wg_time lag = is_in_outage(ctx) && has_network_client(port) ? lag_at(port, ctx->now) : 0;
-    if (lag > STEP && sim_jumps_can_force(port)) {
+    if (lag > STEP && sim_move_is_possible(port, true)) {
         await_threads(ctx);
-        sim_jumps_force(port, lag);
+        sim_move_clocks(port, (struct sim_move){.purpose = SIM_MOVE_OVERTAKE, .most = lag});
     }
 }
 
@@ -128,7 +130,8 @@ bool sim_outage_pace_attempt(struct wg_exporter_ctx *ctx) {
     clocks->attempts++;
     bool is_paced = clocks->attempts > 1 && !clocks->is_recursive &&
                     !ctx->port->outage.counters.was_too_slow &&
-                    ctx->now - clocks->began < LONGEST_OUTAGE && sim_jumps_can_force(ctx->port);
+                    ctx->now - clocks->began < LONGEST_OUTAGE &&
+                    sim_move_is_possible(ctx->port, true);
     if (is_paced) {
         wg_time pause = sim_jumps_time_of(ctx) - clocks->client_attempt_at;
         wg_time wanted = MAX((pause + STEP / 10) / STEP, 1) * STEP;

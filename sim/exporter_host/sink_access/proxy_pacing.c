@@ -10,6 +10,7 @@
  * however busy the machine is, and ends as soon as none can act within it. */
 #include "sim/exporter_host/sink_access/proxy_internal.h"
 
+#include "sim/exporter_host/clock/move.h"
 #include "sim/os/work.h"
 #include "sim/sinks/tcp_proxy/sockets.h"
 
@@ -106,7 +107,10 @@ static void wait_for_threads(struct sim_plugin_proxy *proxy, struct wg_exporter_
         }
         if (idle > 0) {
             pause = FIRST_PAUSE;
-            serve(proxy, ctx, wait, (sim_jumps_skip(ctx, left) ? 0 : MIN(idle, left)) + pause);
+            bool has_skipped =
+                ctx->port->jumps.faults > 0 && sim_jumps_have_reason(ctx->port) &&
+                sim_move_clocks(ctx->port, (struct sim_move){.most = left, .caller = ctx}) > 0;
+            serve(proxy, ctx, wait, (has_skipped ? 0 : MIN(idle, left)) + pause);
         } else {
             bool has_served = serve(proxy, ctx, wait, left > 0 ? MIN(pause, left) : pause);
             pause = has_served ? FIRST_PAUSE : MIN(2 * pause, LONGEST_PAUSE);

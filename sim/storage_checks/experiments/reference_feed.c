@@ -56,7 +56,7 @@ struct shared {
     size_t steps_read;
     int64_t read_at_ms;
     struct sim_feed_counts counts;
-    bool is_stopped, has_stalled, omits_a_kind, is_not_simulated;
+    bool is_stopped, has_stalled, omits_a_kind, is_not_simulated, is_clock_behind;
     int documents; /* a file in memory */
 };
 
@@ -543,12 +543,9 @@ static void note_no_timeout(void *ctx, uint32_t exporter, const struct sim_proxy
 }
 
 /* The run itself has reported whether the exporter uses its proxy. */
-static void drop_not_checked(void *ctx, enum sim_unchecked code, uint32_t exporter,
-                             const char *reason) {
-    (void)code;
-    (void)ctx;
-    (void)exporter;
-    (void)reason;
+static void note_not_checked(void *ctx, enum sim_unchecked code, uint32_t, const char *) {
+    struct feeder *feeder = ctx;
+    feeder->shared->is_clock_behind |= code == SIM_UNCHECKED_CLOCK_BEHIND;
 }
 
 static void note_not_simulated(void *ctx, uint32_t exporter, const char *what) {
@@ -672,7 +669,7 @@ static enum sim_feed_end direct(const struct sim_feed_options *options, struct s
     port.wake = wake;
     port.proxy_hooks = &(struct sim_proxy_hooks){
         .expect_delay = expect_delay, .no_timeout = note_no_timeout,
-        .not_checked = drop_not_checked};
+        .not_checked = note_not_checked};
     port.ctx = &feeder;
     port.partition_count = alone.cluster.partitions;
     port.folder = options->folder;
@@ -754,6 +751,10 @@ enum sim_feed_end sim_reference_feed(const struct sim_feed_options *options,
     end = shared->is_not_simulated && (end == SIM_FEED_REJECTED || end == SIM_FEED_CRASHED)
               ? SIM_FEED_NOT_SIMULATED
               : end;
+    if (shared->is_clock_behind && (end == SIM_FEED_REJECTED || shared->has_stalled)) {
+        end = SIM_FEED_CLOCK_BEHIND;
+        shared->has_stalled = false;
+    }
     *options->omits_a_kind = shared->omits_a_kind;
     load_documents(options, shared);
     close(shared->documents);
@@ -781,6 +782,7 @@ const char *sim_feed_problem(enum sim_feed_end end) {
         [SIM_FEED_STOPPED] = "was stopped",
         [SIM_FEED_NOT_STARTED] = "did not start",
         [SIM_FEED_NOT_SIMULATED] = "needs a request that is not simulated",
+        [SIM_FEED_CLOCK_BEHIND] = "did not finish while its clock was behind virtual time",
         [SIM_FEED_REJECTED] = "kept failing",
         [SIM_FEED_UNACKNOWLEDGED] = "did not acknowledge every record"};
     return problems[end];

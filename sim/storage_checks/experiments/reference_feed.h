@@ -13,6 +13,7 @@ enum sim_feed_end {
     SIM_FEED_STOPPED,   /* by a safeguard or a setting; the error says which */
     SIM_FEED_NOT_STARTED,
     SIM_FEED_NOT_SIMULATED, /* it failed after a request that a simulated service cannot handle */
+    SIM_FEED_CLOCK_BEHIND,  /* it did not finish, but its clock had not followed virtual time */
     SIM_FEED_REJECTED,
     SIM_FEED_UNACKNOWLEDGED
 };

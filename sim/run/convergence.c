@@ -7,6 +7,7 @@
 
 #include "sim/exporter_host/clock/flush_timers.h"
 #include "sim/exporter_host/refusals.h"
+#include "sim/exporter_host/clock/library_timers.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/judges/gauges.h"
 #include "sim/run/evidence.h"
@@ -450,7 +451,7 @@ bool sim_patience_is_worn_out(const struct sim_cluster *c, struct sim_patience *
     if (sim_flush_is_awaited(c->port, c->now, c->now - patience->ends + patience->overdue)) {
         return false;
     }
-    if (sim_proxies_grant_time(c->port)) {
+    if (sim_library_timers_await(c->port)) {
         patience->overdue += c->now - patience->ends;
         patience->ends = c->now + SIM_AFTER_REAL_TIME;
     }

@@ -4,6 +4,7 @@
 #include "sim/run/liveness.h"
 
 #include "sim/base/text.h"
+#include "sim/exporter_host/clock/library_timers.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/judges/gauges.h"
 #include "sim/run/convergence.h"
@@ -324,7 +325,7 @@ bool sim_liveness_is_over(struct sim_liveness *phase) {
     if (c->now < phase->deadline + 2 * compaction_time(c)) {
         return false;
     }
-    if (sim_proxies_grant_time(c->port)) { /* a client library may back off in real time */
+    if (sim_library_timers_await(c->port)) { /* a client library may back off in real time */
         phase->deadline += SIM_AFTER_REAL_TIME;
         return false;
     }

@@ -1,11 +1,13 @@
 /* See library_timers.h. */
 #include "sim/exporter_host/clock/library_timers.h"
 
+#include "sim/exporter_host/clock/behind.h"
 #include "sim/exporter_host/clock/follow.h"
 #include "sim/exporter_host/clock/move.h"
 #include "sim/exporter_host/clock/native_threads.h"
 #include "sim/exporter_host/isolation/plugin_tape.h"
 #include "sim/exporter_host/plugin_internal.h"
+#include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/os/real_time.h"
 #include "sim/os/work.h"
 
@@ -17,6 +19,7 @@
 #define MOST_HURRIED (5 * WG_MINUTE)
 
 enum { ROUNDS = 12, DOUBLINGS = 6 }; /* from one second: over seven minutes in all */
+constexpr uint32_t VIRTUAL_ROUNDS = 42; /* as long as those, with the virtual time between them */
 
 /* The Java host waits for its threads itself. */
 static wg_time real_limit(const struct sim_plugin_port *port) {
@@ -104,6 +107,31 @@ bool sim_library_timers_run(struct sim_plugin_port *port) {
     port->jumps.has_late_request |=
         has_run && !sim_threads_have_native(port) && sim_threads_have_request(port);
     return (sim_plugin_tape_replays(tape) || has_run) &&
+           sim_plugin_tape_exchange_mark(tape, SIM_TAPE_LIBRARY_TIMERS);
+}
+
+/* Whether virtual time alone will bring the next deadline. */
+static bool follows_to_deadline(struct sim_plugin_port *port) {
+    const struct sim_jumps *jumps = &port->jumps;
+    bool follows = port->proxies == nullptr && jumps->behind[0] == '\0' &&
+                   sim_threads_have_native(port) && sim_follow_has_budget(jumps);
+    for (auto each = jumps->clocks; follows && each != nullptr; each = each->next) {
+        follows = sim_program_clock_is_native(each) && !each->follower.was_hindered &&
+                  each->follower.excuse == SIM_OBSTACLE_NONE;
+    }
+    if (!follows || !sim_move_is_possible(port, false)) {
+        return false;
+    }
+    wg_time left = sim_threads_let_work(port).left;
+    return left > 0 && left != WG_CLOCK_NEVER;
+}
+
+bool sim_library_timers_await(struct sim_plugin_port *port) {
+    struct sim_plugin_tape *tape = port->options.tape;
+    if (sim_plugin_tape_replays(tape) || !follows_to_deadline(port)) {
+        return sim_proxies_grant_time(port);
+    }
+    return port->jumps.timer_rounds++ < VIRTUAL_ROUNDS &&
            sim_plugin_tape_exchange_mark(tape, SIM_TAPE_LIBRARY_TIMERS);
 }
 

@@ -9,6 +9,9 @@ struct sim_plugin_port;
  * threads work. Where that is impossible, it waits in real time, up to `sink.reconnectLimit` in
  * all. If it returns true, the exporter needs more calls to show their results. */
 bool sim_library_timers_run(struct sim_plugin_port *port);
+/* In a wait whose end is a figure of the run. Clocks that follow virtual time get that instead, so
+ * each call stands for SIM_AFTER_REAL_TIME; others get sim_proxies_grant_time. */
+bool sim_library_timers_await(struct sim_plugin_port *port);
 /* Only moves the clocks, until a request waits for the next call. It is not recorded. Returns
  * whether a jump has brought one. */
 bool sim_library_timers_hurry(struct sim_plugin_port *port);

@@ -7,6 +7,7 @@
 #include <pthread.h>
 #include <semaphore.h>
 #include <stdarg.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <threads.h>
 #include <unistd.h>
@@ -117,6 +118,11 @@ WRAPPER long syscall(long number, ...) {
     if (number == SYS_clock_gettime && hook_offset_of((clockid_t)a[0]) != 0) {
         return clock_gettime((clockid_t)a[0], (struct timespec *)a[1]);
     }
+#ifdef __GLIBC__
+    if (number == SYS_statx && hook_is_followed()) { /* as in libuv */
+        return statx((int)a[0], (const char *)a[1], (int)a[2], (unsigned)a[3], (void *)a[4]);
+    }
+#endif
     int operation = number == SYS_futex ? (int)a[1] & FUTEX_CMD_MASK : -1;
     const struct timespec *time = (const struct timespec *)a[3];
     if ((operation != FUTEX_WAIT && operation != FUTEX_WAIT_BITSET) || !hook_is_followed() ||

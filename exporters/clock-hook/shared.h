@@ -14,7 +14,7 @@
 
 enum { WG_CLOCK_THREADS = 512, WG_CLOCK_SOCKETS = 1024, WG_CLOCK_STACK_BYTES = 8 << 10 };
 enum { WG_CLOCK_NO_DESCRIPTOR = -1, WG_CLOCK_DESCRIPTORS = -2 };
-enum { WG_CLOCK_CALL_BYTES = 32 };
+enum { WG_CLOCK_CALL_BYTES = 32, WG_CLOCK_PERIODS = 4096 };
 
 struct wg_clock_wait {
     _Atomic int32_t thread; /* 0 = the entry is free */
@@ -34,6 +34,11 @@ struct wg_clock_socket {
     bool has_keep_alive, has_kernel_timeout;
     bool sends_datagrams;         /* such as metrics, to which nobody responds */
     _Atomic bool awaits_response; /* it has received nothing since it last sent something */
+};
+
+/* Files whose real times are in this period were written at that offset, or slightly below. */
+struct wg_clock_period {
+    _Atomic int64_t end, wall_offset;
 };
 
 struct wg_clock_shared {
@@ -56,6 +61,12 @@ struct wg_clock_shared {
     /* The earliest expiry of its timers in the kernel. Any thread updates it at the signal. */
     struct wg_clock_wait timers;
     _Atomic bool is_notifying; /* one has expired, and its thread has not started yet */
+
+    /* A ring of the periods that have ended. The next move ends the current one if it was read. */
+    struct wg_clock_period periods[WG_CLOCK_PERIODS];
+    _Atomic uint32_t period_count;
+    _Atomic int64_t period_began; /* at that wall offset */
+    _Atomic bool is_period_read;
 
     _Atomic int32_t wait_count, socket_count; /* later entries have never been used */
     /* The first is that of the main thread, or of the one that calls the shared objects. */

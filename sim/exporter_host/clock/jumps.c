@@ -94,6 +94,7 @@ void sim_jumps_join(struct sim_jumps *jumps, struct sim_program_clock *clock) {
     if (clock->shared != NULL && !(is_own && jumps->has_own_clock)) {
         bool is_program = clock->kind == SIM_CLOCK_OF_PROGRAM;
         clock->shared->wall_offset = jumps->skipped + (is_program ? 0 : jumps->lead);
+        clock->shared->period_count = 0;
     }
     jumps->has_own_clock |= is_own;
 }

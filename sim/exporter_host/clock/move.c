@@ -2,6 +2,7 @@
  * and there is no further move until they have taken those signals. */
 #include "sim/exporter_host/clock/move.h"
 
+#include "sim/exporter_host/clock/file_history.h"
 #include "sim/exporter_host/clock/native_threads.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/os/real_time.h"
@@ -145,6 +146,8 @@ wg_time sim_move_clocks(struct sim_plugin_port *port, struct sim_move move) {
     }
     for (auto each = move.clock != nullptr ? move.clock : port->jumps.clocks; each != nullptr;
          each = next_of(&move, each)) {
+        wg_time lead = port != nullptr ? port->jumps.followed - each->follower.skipped : 0;
+        sim_file_history_note_move(each->shared, length, lead);
         each->shared->wall_offset += length;
         each->shared->offset += length;
         sim_program_clock_wake(each, move.purpose == SIM_MOVE_FOLLOW ? SIM_WAKE_DUE : SIM_WAKE_ALL);

@@ -13,6 +13,7 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <sys/epoll.h>
+#include <sys/select.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -20,6 +21,12 @@
 #include <sys/timerfd.h>
 #include <time.h>
 #include <unistd.h>
+
+#ifdef __x86_64__
+#define STAT_VERSION 1
+#else
+#define STAT_VERSION 0
+#endif
 
 #ifndef TICK_US
 #define TICK_US 10000
@@ -114,6 +121,12 @@ static void counted_ticks(int ms) {
     for (int64_t i = 0; i < ms * INT64_C(1000) / TICK_US; i++) {
         usleep(TICK_US);
     }
+}
+
+/* A back-off without a limit, from `ms`. */
+static void doubling(int ms) {
+    static _Thread_local int doublings;
+    event_loop(ms << doublings++);
 }
 
 /* The hook cannot see this one. */
@@ -215,6 +228,128 @@ static void files_age_with_the_clock(void) {
     fstat(fileno(file), &later);
     assert(later.st_mtime == first.st_mtime);
     fclose(file);
+}
+
+static int64_t ms_of(struct timespec time) {
+    return time.tv_sec * 1000 + time.tv_nsec / 1000000;
+}
+
+int old_fstat(int version, int fd, struct stat *status) __asm__("__fxstat");
+
+/* libuv calls the kernel itself, and older code calls __fxstat. */
+static void each_function_gives_a_new_file_the_present(void) {
+    struct statx extended;
+    struct stat status;
+    sleep(200);
+    FILE *file = tmpfile();
+    assert(syscall(SYS_statx, fileno(file), "", AT_EMPTY_PATH, STATX_MTIME, &extended) == 0);
+    assert(time(NULL) - extended.stx_mtime.tv_sec < 100);
+    assert(old_fstat(STAT_VERSION, fileno(file), &status) == 0);
+    assert(status.st_mtime == extended.stx_mtime.tv_sec);
+    fclose(file);
+}
+
+static void a_time_that_was_set_stays(void) {
+    FILE *file = tmpfile();
+    struct stat status;
+    sleep(200);
+    struct timespec times[2] = {{time(NULL) - 100000, 1}, {time(NULL) - 200000, 2}};
+    assert(futimens(fileno(file), times) == 0 && fstat(fileno(file), &status) == 0);
+    assert(status.st_atime == times[0].tv_sec && status.st_mtime == times[1].tv_sec);
+    fclose(file);
+}
+
+/* Before Linux 6.13, files that are written within one tick of the kernel have the same time. */
+static void await_tick(void) {
+    for (int64_t began = ms_on(CLOCK_MONOTONIC); ms_on(CLOCK_MONOTONIC) - began < 25;) {
+    }
+}
+
+static void files_keep_their_order(void) {
+    struct stat older, newer;
+    FILE *first = tmpfile();
+    await_tick();
+    sleep(100);
+    FILE *second = tmpfile();
+    fstat(fileno(second), &newer);
+    sleep(100);
+    fstat(fileno(first), &older);
+    int64_t between = ms_of(newer.st_mtim) - ms_of(older.st_mtim);
+    assert(between >= 99000 && between < 130000);
+    fclose(first);
+    fclose(second);
+}
+
+static void *interrupt(void *thread) {
+    sleep(1);
+    pthread_kill(*(pthread_t *)thread, SIGUSR1);
+    return NULL;
+}
+
+/* Each signal comes together with that of a jump. */
+static void a_signal_ends_each_wait(void) {
+    sigaction(SIGUSR1, &(struct sigaction){.sa_handler = note_alarm}, NULL);
+    for (int i = 0; i < 120; i++) {
+        pthread_t self = pthread_self(), thread;
+        struct timespec left = {100};
+        struct timeval limit = {100};
+        int loop = epoll_create1(0);
+        pthread_create(&thread, NULL, interrupt, &self);
+        int result = i % 4 == 0   ? nanosleep(&left, &left)
+                     : i % 4 == 1 ? poll(NULL, 0, 100000)
+                     : i % 4 == 2 ? select(0, NULL, NULL, NULL, &limit)
+                                  : epoll_wait(loop, &(struct epoll_event){0}, 1, 100000);
+        assert(result < 0 && errno == EINTR && left.tv_sec > 50 && limit.tv_sec > 50);
+        pthread_join(thread, NULL);
+        close(loop);
+    }
+}
+
+/* The signal for a timer in the kernel goes to this thread. */
+static void a_jump_ends_no_wait_for_a_signal(void) {
+    int timer = timerfd_create(CLOCK_MONOTONIC, 0);
+    sigset_t none, wanted;
+    sigemptyset(&none);
+    sigemptyset(&wanted);
+    sigaddset(&wanted, SIGUSR1);
+    sigaction(SIGUSR1, &(struct sigaction){.sa_handler = note_alarm}, NULL);
+    timerfd_settime(timer, 0, &(struct itimerspec){span_of(300), span_of(300)}, NULL);
+    for (int i = 0; i < 3; i++) {
+        pthread_t self = pthread_self(), thread;
+        int64_t began = ms_on(CLOCK_MONOTONIC);
+        pthread_sigmask(i == 0 ? SIG_BLOCK : SIG_UNBLOCK, &wanted, NULL);
+        pthread_create(&thread, NULL, interrupt, &self);
+        assert(i == 0 ? sigwaitinfo(&wanted, NULL) == SIGUSR1
+                      : (i == 1 ? pause() : sigsuspend(&none)) < 0);
+        assert(ms_on(CLOCK_MONOTONIC) - began >= 1000);
+        pthread_join(thread, NULL);
+    }
+    close(timer);
+}
+
+/* It cannot take its wake-ups, as if it got no processor. */
+static void *count_wake_ups(void *is_done) {
+    uint64_t wake_up = UINT64_C(1) << (SIGRTMAX - 5 - 1);
+    struct timespec until = span_of(ms_on(CLOCK_REALTIME) + 3600000);
+    intptr_t count = 0;
+    syscall(SYS_rt_sigprocmask, SIG_BLOCK, &wake_up, NULL, sizeof wake_up);
+    assert(sem_timedwait(is_done, &until) == 0);
+    while (syscall(SYS_rt_sigtimedwait, &wake_up, NULL, &(struct timespec){0}, sizeof wake_up) > 0) {
+        count++;
+    }
+    return (void *)count;
+}
+
+static void one_wake_up_is_outstanding(void) {
+    pthread_t thread;
+    sem_t is_done;
+    void *count;
+    sem_init(&is_done, 0, 0);
+    pthread_create(&thread, NULL, count_wake_ups, &is_done);
+    counted_ticks(1000);
+    sem_post(&is_done);
+    pthread_join(thread, &count);
+    assert((intptr_t)count == 1);
 }
 
 static void one_sleep(void) {

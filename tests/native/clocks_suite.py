@@ -69,6 +69,14 @@ class Following(Clocks):
                 at = self.first_acknowledgement(f"path: {waiting(way, 60000, '-DONCE')}")
                 self.assertIn(round(at), range(58, 66))
 
+    def test_a_late_retry_is_awaited_in_virtual_time(self):
+        """The eleventh attempt comes 1,023 s after the first, and 7.5 minutes after the outage."""
+        outage = """services: [{ id: it, type: topic }]
+faults: [{ at: 2s, fault: service.error, for: 570s }]
+tolerate: [{ untested: missing-load, reason: the worker retries without new records }]
+expect: [{ that: figure, name: exportingRecoveryAfterEnd, min: 440s, max: 470s }]"""
+        self.run_with(0, f"path: {waiting('doubling', 1000)}, {IN_SERVICE}", outage)
+
     def test_the_timers_of_a_program(self):
         unseen = "tolerate: [{ untested: unchecked-output, reason: a program has no sink here }]"
         for way in "periodic_timerfd", "timer_thread":
@@ -112,6 +120,20 @@ class InCalls(Clocks):
 
     def test_files_age_with_the_clock(self):
         self.holds("files_age_with_the_clock")
+
+    def test_each_function_gives_a_new_file_the_present(self):
+        self.holds("each_function_gives_a_new_file_the_present")
+
+    def test_files_keep_their_order_and_the_times_that_were_set(self):
+        self.holds("files_keep_their_order")
+        self.holds("a_time_that_was_set_stays")
+
+    def test_a_signal_ends_a_wait_and_a_jump_does_not(self):
+        self.holds("a_signal_ends_each_wait")
+        self.holds("a_jump_ends_no_wait_for_a_signal")
+
+    def test_a_thread_has_at_most_one_wake_up_outstanding(self):
+        self.holds("one_wake_up_is_outstanding")
 
 
 class Behind(Clocks):

@@ -60,6 +60,8 @@ void hook_attach(struct wg_clock_shared *shared, bool follows_all);
 /* Whether the hook applies to this thread now. If not, a wrapper only passes its call on. */
 bool hook_is_followed(void);
 
+/* Lists the thread, unless it is listed, and lets it receive WG_CLOCK_SIGNAL. */
+void hook_list_thread(void);
 /* For a thread that the C library has started on behalf of a followed one. */
 void hook_adopt_thread(void);
 /* From now on, something other than the caller's own sleeps may have a deadline. */

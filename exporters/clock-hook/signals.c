@@ -60,6 +60,9 @@ void hook_fill_mask(sigset_t *mask) {
 
 void hook_hold_signals(const sigset_t *wanted, struct hook_masks *ret_masks) {
     sigset_t all;
+    if (hook_is_followed()) {
+        hook_list_thread(); /* which changes the mask */
+    }
     hook_fill_mask(&all);
     sigemptyset(&ret_masks->before); /* the kernel fills only its start */
     set_mask(SIG_BLOCK, &all, &ret_masks->before);

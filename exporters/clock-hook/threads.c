@@ -138,6 +138,12 @@ static void claim_entry(void) {
     }
 }
 
+void hook_list_thread(void) {
+    if (self.entry == NULL) {
+        claim_entry();
+    }
+}
+
 static void detach(void) {
     detached.offset = hook_shared->offset;
     detached.wall_offset = hook_shared->wall_offset;
@@ -232,9 +238,7 @@ void hook_name_wait(struct wg_clock_wait *wait, const char *call) {
 }
 
 void hook_begin(const char *call, int64_t due, int fd) {
-    if (self.entry == NULL) {
-        claim_entry();
-    }
+    hook_list_thread();
     bool is_first = self.entry->due == 0; /* before a later attempt, a signal may be pending */
     if (is_first && observer != NULL && due != WG_CLOCK_NEVER && due > hook_now(CLOCK_MONOTONIC)) {
         int error = errno;

@@ -1,5 +1,6 @@
 /* Adds the offsets to the clocks (shared.h). */
 #include "exporters/clock-hook/hook.h"
+#include "exporters/clock-hook/linked.h"
 
 #include <dlfcn.h>
 #include <string.h>
@@ -81,8 +82,18 @@ bool hook_is_moved(clockid_t clock) {
     return offset_for(clock) != NULL;
 }
 
+static thread_local bool was_read __attribute__((tls_model("initial-exec")));
+
 int64_t hook_offset_of(clockid_t clock) {
-    return hook_is_followed() && hook_is_moved(clock) ? *offset_for(clock) : 0;
+    bool applies = hook_is_followed() && hook_is_moved(clock);
+    was_read |= applies;
+    return applies ? *offset_for(clock) : 0;
+}
+
+bool wg_clock_was_read(void) {
+    bool was = was_read;
+    was_read = false;
+    return was;
 }
 
 static int read_real_clock(clockid_t clock, struct timespec *time) {

@@ -20,6 +20,8 @@ void wg_clock_start(struct wg_clock_shared *shared, const struct wg_clock_listen
 /* The thread enters a shared object's code, or leaves it. Returns the earlier state. */
 bool wg_clock_follow(bool is_followed);
 void wg_clock_begin_call(void);
+/* Whether the thread has read a clock in a shared object's code since it last asked. */
+bool wg_clock_was_read(void);
 
 /* Before a thread is created. If it returns true, the new thread has to call wg_clock_add_thread
  * first, or else its creator calls wg_clock_cancel_thread. */

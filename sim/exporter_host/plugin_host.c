@@ -305,6 +305,7 @@ static struct wg_exporter_str metadata(struct wg_exporter_ctx *ctx) {
 
 static int64_t now_ms(struct wg_exporter_ctx *ctx) {
     int64_t lag_ms = ctx->port->options.exporters[ctx->exporter].clock_lag_ms;
+    ctx->flush_timer.has_read_clock = true;
     return allowed(ctx, SIM_IN_RUNNING | SIM_IN_CONFIGURE | SIM_IN_PURGE, "now_ms")
                ? ctx->wall_ms + ctx->spent / WG_MS - lag_ms
                : 0;

@@ -22,6 +22,7 @@ expect:
   - { that: figure, name: exportingRecoveryAfterEnd, max: 5s }"""
 THREE = "brokers: 3, replicationFactor: 3"
 TICKS = ("-DWAY=counted_ticks", "-DTICK_US=1000", "-DMS=1000000", "-DCANCELS")
+RARE_TIMER = "-DTICK_NS=5000000000"
 
 
 def waiting(way, ms, *flags):
@@ -76,6 +77,14 @@ faults: [{ at: 2s, fault: service.error, for: 570s }]
 tolerate: [{ untested: missing-load, reason: the worker retries without new records }]
 expect: [{ that: figure, name: exportingRecoveryAfterEnd, min: 440s, max: 470s }]"""
         self.run_with(0, f"path: {waiting('doubling', 1000)}, {IN_SERVICE}", outage)
+
+    def test_a_run_waits_for_a_thread_that_flushes_rarely(self):
+        plugin = waiting("event_loop", 3300000, "-DCANCELS", RARE_TIMER)
+        self.run_with(0, f"path: {plugin}", "verify: brief")
+
+    def test_a_run_waits_for_a_timer_that_checks_the_age_of_its_batch(self):
+        plugin = worker("-DMS=1", "-DAGE_MS=2700000", RARE_TIMER)
+        self.run_with(0, f"path: {plugin}", "verify: brief")
 
     def test_the_timers_of_a_program(self):
         unseen = "tolerate: [{ untested: unchecked-output, reason: a program has no sink here }]"

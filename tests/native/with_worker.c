@@ -4,7 +4,8 @@
  *
  * -DFIRST=NAME names a function that the worker calls once, and -DLATER=NAME one for a special
  * record. -DPROGRAM makes it a program that stores nothing. With -DCANCELS, `close` ends a wait.
- * With -DREPORT_MS=N, the timer learns only that often what is finished. */
+ * With -DREPORT_MS=N, the timer learns only that often what is finished, and with -DAGE_MS=N it asks
+ * only that often. With -DIDLE_MS=N, an idle worker wakes that often, as that of libev does. */
 #define _GNU_SOURCE
 #include "waits.h"
 
@@ -19,7 +20,11 @@
 
 #define SPECIAL "only-in-this-input"
 
-enum { ROOM = 512, TICK = 1, TICK_NS = 250000000 };
+#ifndef TICK_NS
+#define TICK_NS 250000000
+#endif
+
+enum { ROOM = 512, TICK = 1 };
 
 struct worker {
     const struct wg_exporter_host *host;
@@ -244,6 +249,9 @@ static void await_records(struct worker *w) {
     }
     pthread_mutex_lock(&w->lock);
 #endif
+#elif defined IDLE_MS
+    struct timespec until = after(CLOCK_REALTIME, IDLE_MS);
+    pthread_cond_timedwait(&w->changed, &w->lock, &until);
 #else
     pthread_cond_wait(&w->changed, &w->lock);
 #endif
@@ -347,6 +355,10 @@ static long finished(struct worker *w) {
     pthread_mutex_lock(&w->lock); /* caller */
 #ifdef REPORT_MS
     long count = w->reported;
+#elif defined AGE_MS
+    w->reported_at = w->reported_at != 0 ? w->reported_at : now_ms();
+    long count = now_ms() - w->reported_at >= AGE_MS ? w->finished : w->acknowledged;
+    w->reported_at = count > w->acknowledged ? 0 : w->reported_at;
 #else
     long count = w->finished;
 #endif

@@ -2,6 +2,7 @@
  * checks the age of its batch. The first shows in advance, and the second only at its flush. */
 #include "sim/exporter_host/clock/flush_timers.h"
 
+#include "exporters/clock-hook/linked.h"
 #include "sim/exporter_host/isolation/plugin_tape.h"
 #include "sim/exporter_host/plugin_internal.h"
 
@@ -73,6 +74,7 @@ static void note_timer(struct wg_exporter_ctx *ctx, struct sim_flush_habits *hab
         timer->fired_at = ctx->now;
     }
     habits->ticks++;
+    habits->reads_clock = timer->has_read_clock;
     habits->last_tick = timer->has_used_sink || timer->has_failed ? 0 : ctx->now;
 }
 
@@ -115,6 +117,7 @@ void sim_flush_note_return(struct wg_exporter_ctx *ctx) {
     bool had_backlog = has_backlog(timer);
     bool is_in_timer = ctx->call->kind == WG_PLUGIN_TIMER && !timer->is_idle_call;
     timer->has_failed |= ctx->error[0] != '\0';
+    timer->has_read_clock |= wg_clock_was_read();
     if (ctx->call->kind == WG_PLUGIN_EXPORT) {
         ctx->port->jumps.offers += timer->offered != ctx->call->record->position;
         timer->offered = ctx->call->record->position;
@@ -126,7 +129,7 @@ void sim_flush_note_return(struct wg_exporter_ctx *ctx) {
         note_acknowledgement(ctx, habits, is_in_timer);
     }
     note_actions(ctx, habits, had_backlog && has_backlog(timer));
-    timer->is_idle_call = timer->has_used_sink = false;
+    timer->is_idle_call = timer->has_used_sink = timer->has_read_clock = false;
 }
 
 /* Recordings of versions that did not wait for flushes must replay as they ran. */
@@ -148,9 +151,9 @@ static wg_time extra_wait(const struct sim_plugin_port *port, uint32_t exporter,
     if (habits->has_quick_flush) {
         return AWAITED_FLUSHES * habits->interval;
     }
-    bool may_check_age = port->options.exporters[exporter].isolated && habits->last_tick != 0 &&
-                         now - habits->last_tick <= WG_MINUTE && !habits->has_quick_ack &&
-                         habits->ticks < MOST_TICKS;
+    bool may_check_age = (port->options.exporters[exporter].isolated || habits->reads_clock) &&
+                         habits->last_tick != 0 && now - habits->last_tick <= WG_MINUTE &&
+                         !habits->has_quick_ack && habits->ticks < MOST_TICKS;
     return MAX(AWAITED_FLUSHES * habits->longest_delay, may_check_age ? SIM_LONGEST_FLUSH : 0);
 }
 

@@ -24,6 +24,7 @@ struct sim_flush_timer {
     uint32_t phase;                /* of its first flush (flush_phase.h) */
     bool is_idle_call;             /* the current call is Waggle's timer, not the exporter's */
     bool has_used_sink;            /* in the current call */
+    bool has_read_clock;           /* the same; only known for a shared object in this process */
     bool has_failed;               /* or met a fault, since its last acknowledgement */
 };
 
@@ -35,6 +36,7 @@ struct sim_flush_habits {
     wg_time delay_in_open; /* the longest for which a cluster may idle (flush_phase.h) */
     wg_time last_tick;     /* a timer call that neither used the sink nor reported an error */
     uint32_t ticks;        /* all calls of its timers */
+    bool reads_clock;      /* as the latest of those calls has shown */
     bool has_quick_ack;    /* a quick timer has acknowledged, whether rarely or not */
     bool has_quick_flush;  /* and has used the sink in the same call */
     bool is_synchronous;   /* a slow timer has stored and acknowledged within its call */

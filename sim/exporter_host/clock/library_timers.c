@@ -20,6 +20,9 @@
 
 enum { ROUNDS = 12, DOUBLINGS = 6 }; /* from one second: over seven minutes in all */
 constexpr uint32_t VIRTUAL_ROUNDS = 42; /* as long as those, with the virtual time between them */
+/* A thread with such a distant deadline may flush rarely, so it gets that many times the rounds. */
+constexpr wg_time DISTANT = 2 * WG_MINUTE;
+constexpr uint32_t DISTANT_FACTOR = 8;
 
 /* The Java host waits for its threads itself. */
 static wg_time real_limit(const struct sim_plugin_port *port) {
@@ -110,8 +113,8 @@ bool sim_library_timers_run(struct sim_plugin_port *port) {
            sim_plugin_tape_exchange_mark(tape, SIM_TAPE_LIBRARY_TIMERS);
 }
 
-/* Whether virtual time alone will bring the next deadline. */
-static bool follows_to_deadline(struct sim_plugin_port *port) {
+/* The time to the next deadline, if virtual time alone will bring it; otherwise 0. */
+static wg_time time_to_follow(struct sim_plugin_port *port) {
     const struct sim_jumps *jumps = &port->jumps;
     bool follows = port->proxies == nullptr && jumps->behind[0] == '\0' &&
                    sim_threads_have_native(port) && sim_follow_has_budget(jumps);
@@ -120,18 +123,23 @@ static bool follows_to_deadline(struct sim_plugin_port *port) {
                   each->follower.excuse == SIM_OBSTACLE_NONE;
     }
     if (!follows || !sim_move_is_possible(port, false)) {
-        return false;
+        return 0;
     }
     wg_time left = sim_threads_let_work(port).left;
-    return left > 0 && left != WG_CLOCK_NEVER;
+    return left != WG_CLOCK_NEVER ? MAX(left, 0) : 0;
 }
 
 bool sim_library_timers_await(struct sim_plugin_port *port) {
     struct sim_plugin_tape *tape = port->options.tape;
-    if (sim_plugin_tape_replays(tape) || !follows_to_deadline(port)) {
+    struct sim_jumps *jumps = &port->jumps;
+    wg_time left = sim_plugin_tape_replays(tape) ? 0 : time_to_follow(port);
+    if (left == 0) {
         return sim_proxies_grant_time(port);
     }
-    return port->jumps.timer_rounds++ < VIRTUAL_ROUNDS &&
+    bool may_be_back_off = jumps->faults + jumps->file_errors > 0;
+    bool may_be_flush = left > DISTANT && left <= SIM_LONGEST_FLUSH && !may_be_back_off;
+    jumps->timer_rounds += may_be_flush ? 1 : DISTANT_FACTOR;
+    return jumps->timer_rounds <= VIRTUAL_ROUNDS * DISTANT_FACTOR &&
            sim_plugin_tape_exchange_mark(tape, SIM_TAPE_LIBRARY_TIMERS);
 }
 

@@ -175,6 +175,19 @@ class Behind(Clocks):
         self.assertNotRegex(said, "contradict|consistent records")
         self.assertIn("its clock fell behind virtual time in nanosleep", said)
 
+    def test_no_flush_interval_is_measured(self):
+        run = self.run_with(4, f"path: {waiting('raw_sleep', 200, '-DCANCELS')}", "verify: brief")
+        self.assertNotIn("exporter.flushIntervalSeconds", run["counters"])
+
+    def test_a_queue_that_fills_in_the_reference_run_is_no_failure(self):
+        plugin = waiting("raw_sleep", 20, "-DFIRST=each_wait", "-DCANCELS", "-DROOM=32")
+        files = "cat ${run.folder}/*.ndjson"
+        sink = f"sink: {{ reconnectLimit: 0s, contents: '{files}', state: '{files} | sort -u' }}"
+        exporter = f"path: {plugin}, args: {{ folder: '${{run.folder}}' }}, {sink}"
+        run = self.run_with(4, exporter, "verify: brief")
+        self.assertEqual(run["violations"], [])
+        self.assertIn("did not finish while its clock was behind", str(run["not_checked"]))
+
     def test_a_thread_whose_clock_has_followed_is_stuck(self):
         plugin = waiting("counted_ticks", 10**9, "-DTICK_US=900000", "-DCANCELS")
         run = self.run_with(1, f"path: {plugin}")

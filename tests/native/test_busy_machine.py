@@ -25,13 +25,15 @@ def one_processor():
 
 
 @contextlib.contextmanager
-def competition():
-    loops = [subprocess.Popen(["sh", "-c", "while :; do :; done"]) for _ in range(COMPETITORS)]
+def competition(seconds=0):
+    """With 0 seconds, it lasts until the block ends."""
+    words = ["timeout", str(seconds), "sh", "-c", "while :; do :; done"]
+    loops = [subprocess.Popen(words) for _ in range(COMPETITORS)]
     try:
         yield
     finally:
         for each in loops:
-            each.kill()
+            each.terminate()
             each.wait()
 
 
@@ -55,10 +57,21 @@ def processor_seconds(waggle, *words):
     return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
 
 
-def test_a_worker_with_an_idle_timeout_passes_a_case(waggle, tmp_path):
-    words = ("test", *traced("worker", tmp_path), *SMOKE, "--only", "steady")
-    with competition():
-        waggle(*words)
+def test_a_worker_that_rarely_gets_a_processor_makes_each_attempt(waggle, tmp_path):
+    """Its low priority stands for a longer queue."""
+    path = worker("-DMS=3000", "-DIDLE_MS=59000", "-DFIRST=lower_priority")
+    args = {"url": "${sink.url}", "folder": "${run.folder}"}
+    attempts = {"that": "service", "service": "events", "figure": "failedRequests"}
+    keys = {
+        "exporters": [{"id": "mine", "path": str(path), "args": args, "sink": {"service": "events"}}],
+        "services": [{"id": "events", "type": "topic"}],
+        "workload": [{"process": "one-task", "rate": "15/m", "until": "40s"}],
+        "faults": [{"at": "5s", "fault": "service.error", "for": "30s"}],
+        "expect": [{**attempts, "min": 9, "max": 11}],
+        "verify": "brief",
+    }
+    with competition(3):
+        waggle("run", scenario(tmp_path, path, **keys), "--seed", 1, "--shrink", "off")
 
 
 @pytest.mark.costly

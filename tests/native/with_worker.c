@@ -17,14 +17,18 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 
 #define SPECIAL "only-in-this-input"
 
 #ifndef TICK_NS
 #define TICK_NS 250000000
 #endif
+#ifndef ROOM
+#define ROOM 512
+#endif
 
-enum { ROOM = 512, TICK = 1 };
+enum { TICK = 1 };
 
 struct worker {
     const struct wg_exporter_host *host;
@@ -136,6 +140,10 @@ static void open_idle_connection(struct worker *w) {
     int fd = socket(AF_INET, SOCK_STREAM, 0);
     setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){10}, sizeof(struct timeval));
     assert(connect(fd, (struct sockaddr *)&server, sizeof server) == 0);
+}
+
+static void lower_priority(struct worker *w) {
+    setpriority(PRIO_PROCESS, gettid(), 19);
 }
 
 static void brief_work(struct worker *w) {

@@ -334,7 +334,8 @@ static void *count_wake_ups(void *is_done) {
     intptr_t count = 0;
     syscall(SYS_rt_sigprocmask, SIG_BLOCK, &wake_up, NULL, sizeof wake_up);
     assert(sem_timedwait(is_done, &until) == 0);
-    while (syscall(SYS_rt_sigtimedwait, &wake_up, NULL, &(struct timespec){0}, sizeof wake_up) > 0) {
+    struct timespec none = {0};
+    while (syscall(SYS_rt_sigtimedwait, &wake_up, NULL, &none, sizeof wake_up) > 0) {
         count++;
     }
     return (void *)count;

@@ -61,9 +61,10 @@ def test_a_worker_that_rarely_gets_a_processor_makes_each_attempt(waggle, tmp_pa
     """Its low priority stands for a longer queue."""
     path = worker("-DMS=3000", "-DIDLE_MS=59000", "-DFIRST=lower_priority")
     args = {"url": "${sink.url}", "folder": "${run.folder}"}
+    exporter = {"id": "mine", "path": str(path), "args": args, "sink": {"service": "events"}}
     attempts = {"that": "service", "service": "events", "figure": "failedRequests"}
     keys = {
-        "exporters": [{"id": "mine", "path": str(path), "args": args, "sink": {"service": "events"}}],
+        "exporters": [exporter],
         "services": [{"id": "events", "type": "topic"}],
         "workload": [{"process": "one-task", "rate": "15/m", "until": "40s"}],
         "faults": [{"at": "5s", "fault": "service.error", "for": "30s"}],

@@ -4,8 +4,8 @@
  *
  * -DFIRST=NAME names a function that the worker calls once, and -DLATER=NAME one for a special
  * record. -DPROGRAM makes it a program that stores nothing. With -DCANCELS, `close` ends a wait.
- * With -DREPORT_MS=N, the timer learns only that often what is finished, and with -DAGE_MS=N it asks
- * only that often. With -DIDLE_MS=N, an idle worker wakes that often, as that of libev does. */
+ * With -DREPORT_MS=N, the timer learns only that often what is finished, and with -DAGE_MS=N it
+ * asks only that often. With -DIDLE_MS=N, an idle worker wakes that often, as libev's does. */
 #define _GNU_SOURCE
 #include "waits.h"
 

@@ -1,4 +1,4 @@
-/* Lets the clock hook find the offset at which a file was written (exporters/clock-hook/shared.h). */
+/* Lets the clock hook find the offset at which a file was written (its shared.h). */
 #ifndef SIM_EXPORTER_HOST_FILE_HISTORY_H
 #define SIM_EXPORTER_HOST_FILE_HISTORY_H
 

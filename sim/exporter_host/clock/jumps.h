@@ -23,6 +23,7 @@ struct sim_jumps {
     uint32_t idle_polls; /* such sleeps that were skipped since the last acknowledgement */
     int64_t first_poll;  /* the real time of the first of those */
     uint32_t timer_rounds; /* of library_timers.h, since the last progress */
+    uint32_t virtual_rounds; /* the same, for clocks that follow */
     wg_time granted;       /* real time that it has waited instead */
     wg_time skips_until;   /* the current call's sleeps are skipped up to then, without a fault */
     wg_time followed;      /* the part of `skipped` that only keeps up with virtual time */

@@ -138,8 +138,8 @@ bool sim_library_timers_await(struct sim_plugin_port *port) {
     }
     bool may_be_back_off = jumps->faults + jumps->file_errors > 0;
     bool may_be_flush = left > DISTANT && left <= SIM_LONGEST_FLUSH && !may_be_back_off;
-    jumps->timer_rounds += may_be_flush ? 1 : DISTANT_FACTOR;
-    return jumps->timer_rounds <= VIRTUAL_ROUNDS * DISTANT_FACTOR &&
+    jumps->virtual_rounds += may_be_flush ? 1 : DISTANT_FACTOR;
+    return jumps->virtual_rounds <= VIRTUAL_ROUNDS * DISTANT_FACTOR &&
            sim_plugin_tape_exchange_mark(tape, SIM_TAPE_LIBRARY_TIMERS);
 }
 

@@ -311,7 +311,7 @@ bool sim_proxies_grant_time(struct sim_plugin_port *port) {
 }
 
 void sim_proxies_note_progress(struct sim_plugin_port *port) {
-    port->jumps.timer_rounds = 0;
+    port->jumps.timer_rounds = port->jumps.virtual_rounds = 0;
     port->jumps.granted = 0;
     for (uint32_t i = 0; i < count_of(port); i++) {
         port->proxies[i].granted = 0;

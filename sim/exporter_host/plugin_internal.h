@@ -3,6 +3,7 @@
 #define SIM_WORLD_PLUGIN_INTERNAL_H
 
 #include "sim/base/operation_kinds.h"
+#include "sim/exporter_host/clock/behind.h"
 #include "sim/exporter_host/clock/flush_timers.h"
 #include "sim/exporter_host/clock/jumps.h"
 #include "sim/exporter_host/close_limit.h"
@@ -85,6 +86,7 @@ struct sim_plugin_port {
     uint32_t metric_count;
     struct sim_watchers watchers;
     struct sim_jumps jumps;
+    struct sim_suspicion suspicion;
     int64_t latest_wall_ms; /* of any call */
     struct sim_outage outage;
     struct sim_operation_kinds file_kinds, statement_kinds;
@@ -144,6 +146,7 @@ struct wg_exporter_ctx {
     wg_time skipped;              /* by clock jumps while its calls were awaited */
     bool is_catching_up;          /* its clock, at the start of this call (clock/follow.h) */
     bool has_followed;            /* so its threads need no other wait */
+    uint32_t suspect_calls;       /* since its last acknowledgement (clock/behind.h) */
     bool was_opened, was_closed;
     struct sim_close_watch close_watch;
     struct sim_error_leaks leaks;

@@ -773,6 +773,7 @@ void sim_outcome_fill(struct sim_cluster *c, int status, const char *message,
     r->events = c->events;
     r->committed = sim_judges_committed(c->judges, 0);
     fill_violations(c, r);
+    sim_slow_clocks_excuse(c->port, r);
     fill_not_checked(c, r);
     fill_measurements(c, r);
     sim_slow_clocks_withdraw(r);

@@ -7,15 +7,28 @@
 #include "reports/verdict/not_checked.h"
 #include "sim/base/memory.h"
 #include "sim/base/unchecked.h"
+#include "sim/exporter_host/clock/behind.h"
 
 #include <stdlib.h>
+
+static bool blames_progress(const struct wg_result_violation *violation) {
+    return violation->exporter != NULL && wg_has_trait(violation, TRAIT_NO_PROGRESS);
+}
+
+void sim_slow_clocks_excuse(struct sim_plugin_port *port, const struct wg_run_result *r) {
+    for (uint32_t i = 0; port != NULL && i < r->violation_count; i++) {
+        if (blames_progress(&r->violations[i])) {
+            sim_behind_note_stall(port);
+        }
+    }
+}
 
 static void withdraw_violations(struct wg_run_result *r, struct wg_result_not_checked *entry) {
     struct wg_run_result withdrawn = {0};
     uint32_t kept = 0;
     for (uint32_t i = 0; i < r->violation_count; i++) {
         struct wg_result_violation violation = r->violations[i];
-        if (violation.exporter == NULL || !wg_has_trait(&violation, TRAIT_NO_PROGRESS)) {
+        if (!blames_progress(&violation)) {
             r->violations[kept++] = violation;
             continue;
         }

@@ -178,19 +178,23 @@ class Waits(Threads):
 
 
 class WithoutTheHook(Threads):
+    def falls_behind(self, exporter, notice):
+        run = self.ends(4, exporter)
+        self.assertEqual(run["violations"], [])
+        self.assertIn(notice, str(run["not_checked"]))
+
     def test_go_gets_a_bounded_real_time(self):
         self.need("go")
         self.environment["CGO_ENABLED"] = "0"
         self.command(0, "go", "build", "-o", "slow", HERE / "slow_worker.go")
         exporter = "type: stdio, command: [./slow], environment: { DELAY: %s }"
-        self.ends(0, exporter % "3s")
-        run = self.ends(1, exporter % "1h" + ", sink: { reconnectLimit: 1s }")
-        self.assertEqual(run["violations"][0]["reason"], "never-acknowledges")
+        self.falls_behind(exporter % "3s", "clock-behind")
+        self.falls_behind(exporter % "1h" + ", sink: { reconnectLimit: 1s }", "clock-stalled")
 
     def test_so_does_a_plugin_whose_clock_is_turned_off(self):
         self.environment["WAGGLE_CLOCK_JUMPS"] = "off"
-        self.ends(0, f"path: {worker('-DMS=200')}")
-        self.ends(1, f"path: {worker()}{NO_REAL_TIME}")
+        self.falls_behind(f"path: {worker('-DMS=200')}", "clock-behind")
+        self.falls_behind(f"path: {worker()}{NO_REAL_TIME}", "clock-stalled")
 
 
 class Deadlocks(Threads):

@@ -6,6 +6,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/syscall.h>
 
 static const struct {
@@ -27,7 +28,11 @@ static const struct {
                                    "wait with `poll`, a condition variable or a sleep instead"},
     [SIM_OBSTACLE_SIGNATURES] = {"it may be only 10 minutes ahead of a real HTTP server",
                                  "shorten the scenario, or use a simulated service"},
-    [SIM_OBSTACLE_TOO_MANY] = {"it has over 1,024 descriptors or 256 timers", "use fewer"}};
+    [SIM_OBSTACLE_TOO_MANY] = {"it has over 1,024 descriptors or 256 timers", "use fewer"},
+    [SIM_OBSTACLE_NO_HOOK] = {"Waggle cannot move the clocks of its process",
+                              "wait with the protocol's timers, or start it without a launcher"},
+    [SIM_OBSTACLE_OFF] = {"clock jumps are off", "unset WAGGLE_CLOCK_JUMPS"},
+    [SIM_OBSTACLE_RUNTIME] = {"its runtime waits in real time", "wait with the broker's timers"}};
 
 static void name_system_call(long number, char name[static WG_CLOCK_CALL_BYTES]) {
     static const struct {
@@ -49,38 +54,106 @@ static void name_system_call(long number, char name[static WG_CLOCK_CALL_BYTES])
 }
 
 /* The exporter's process can write anything into its list, and a recording may be damaged. */
-static void tell(struct wg_exporter_ctx *ctx, const char *text, size_t len) {
-    struct sim_plugin_port *port = ctx->port;
-    char *reason = port->jumps.behind;
-    if (reason[0] != '\0') {
+static void copy_printable(char to[static SIM_BEHIND_TEXT_BYTES], const char *text, size_t len) {
+    len = MIN(len, SIM_BEHIND_TEXT_BYTES - 1);
+    for (size_t i = 0; i < len; i++) {
+        to[i] = (char)(text[i] >= ' ' && text[i] <= '~' ? text[i] : '?');
+    }
+    to[len] = '\0';
+}
+
+static void tell(struct sim_plugin_port *port, uint32_t exporter, const char *text, size_t len) {
+    static_assert(sizeof port->jumps.behind == SIM_BEHIND_TEXT_BYTES);
+    if (port->jumps.behind[0] != '\0') {
         return;
     }
-    for (size_t i = 0; i < len && i < sizeof port->jumps.behind - 1; i++) {
-        reason[i] = (char)(text[i] >= ' ' && text[i] <= '~' ? text[i] : '?');
-    }
+    copy_printable(port->jumps.behind, text, len);
     if (port->options.proxy_hooks != NULL) {
         port->options.proxy_hooks->not_checked(port->options.ctx, SIM_UNCHECKED_CLOCK_BEHIND,
-                                               ctx->exporter, reason);
+                                               exporter, port->jumps.behind);
     }
+}
+
+static void take_note(struct wg_exporter_ctx *ctx, enum sim_tape_kind kind, const char *text,
+                      size_t len) {
+    if (kind == SIM_TAPE_CLOCK_BEHIND) {
+        tell(ctx->port, ctx->exporter, text, len);
+    } else {
+        copy_printable(ctx->port->suspicion.of_stall, text, len);
+        ctx->port->suspicion.stalled_exporter = ctx->exporter;
+    }
+}
+
+static void record_note(struct wg_exporter_ctx *ctx, enum sim_tape_kind kind, const char *text) {
+    if (ctx->process != NULL) { /* a replay runs the other shared objects again */
+        sim_plugin_tape_put(ctx->port->options.tape, kind, text, strlen(text));
+    }
+    take_note(ctx, kind, text, strlen(text));
+}
+
+/* Returns false if there is nothing to report. */
+static bool describe(const struct wg_exporter_ctx *ctx, enum sim_obstacle obstacle,
+                     const struct wg_clock_wait *overdue, struct sim_sleepers seen,
+                     char text[static SIM_BEHIND_TEXT_BYTES]) {
+    char call[WG_CLOCK_CALL_BYTES] = "a wait";
+    if (ctx->port->jumps.behind[0] != '\0' || obstacles[obstacle].cause == nullptr) {
+        return false;
+    }
+    if (obstacle == SIM_OBSTACLE_UNKNOWN_WAIT && seen.is_unknown) {
+        name_system_call(seen.call, call);
+    } else if (obstacle != SIM_OBSTACLE_UNKNOWN_WAIT && overdue != nullptr) {
+        memcpy(call, overdue->call, sizeof call - 1);
+    }
+    snprintf(text, SIM_BEHIND_TEXT_BYTES,
+             "its clock fell behind virtual time in %s, because %s; %s", call,
+             obstacles[obstacle].cause, obstacles[obstacle].remedy);
+    return true;
 }
 
 void sim_behind_report(struct wg_exporter_ctx *ctx, enum sim_obstacle obstacle,
                        const struct wg_clock_wait *overdue, struct sim_sleepers seen) {
-    char call[WG_CLOCK_CALL_BYTES] = "a wait", text[sizeof ctx->port->jumps.behind];
-    if (ctx->port->jumps.behind[0] != '\0' || obstacles[obstacle].cause == NULL) {
-        return;
+    char text[SIM_BEHIND_TEXT_BYTES];
+    if (describe(ctx, obstacle, overdue, seen, text)) {
+        record_note(ctx, SIM_TAPE_CLOCK_BEHIND, text);
     }
-    if (obstacle == SIM_OBSTACLE_UNKNOWN_WAIT && seen.is_unknown) {
-        name_system_call(seen.call, call);
-    } else if (obstacle != SIM_OBSTACLE_UNKNOWN_WAIT && overdue != NULL) {
-        memcpy(call, overdue->call, sizeof call - 1);
+}
+
+void sim_behind_suspect(struct wg_exporter_ctx *ctx, enum sim_obstacle obstacle,
+                        const struct wg_clock_wait *overdue, struct sim_sleepers seen) {
+    ctx->suspect_calls += describe(ctx, obstacle, overdue, seen, ctx->port->suspicion.latest);
+}
+
+void sim_behind_excuse_stall(struct wg_exporter_ctx *ctx, enum sim_obstacle obstacle,
+                             const struct wg_clock_wait *overdue, struct sim_sleepers seen) {
+    char text[SIM_BEHIND_TEXT_BYTES];
+    if (ctx->port->suspicion.of_stall[0] == '\0' && describe(ctx, obstacle, overdue, seen, text)) {
+        record_note(ctx, SIM_TAPE_CLOCK_EXCUSE, text);
     }
-    snprintf(text, sizeof text, "its clock fell behind virtual time in %s, because %s; %s", call,
-             obstacles[obstacle].cause, obstacles[obstacle].remedy);
-    if (ctx->process != NULL) { /* a replay runs the other shared objects again */
-        sim_plugin_tape_put(ctx->port->options.tape, SIM_TAPE_CLOCK_BEHIND, text, strlen(text));
+}
+
+/* A program that lets its own timers pass without a fault may be reading its real clock. */
+static bool has_waited_for_clock(const struct wg_exporter_ctx *ctx) {
+    return ctx->port->suspicion.has_background_work ||
+           (ctx->port->has_real_clocks && ctx->suspect_calls > 1 && !ctx->flush_timer.has_failed);
+}
+
+void sim_behind_note_acknowledgement(struct wg_exporter_ctx *ctx) {
+    struct sim_plugin_port *port = ctx->port;
+    port->suspicion.has_background_work |= ctx->flush_timer.is_idle_call || port->jumps.granted > 0;
+    if (ctx->process != nullptr && sim_plugin_tape_replays(port->options.tape)) {
+        sim_behind_replay_next(ctx);
+    } else if (ctx->suspect_calls > 0 && has_waited_for_clock(ctx) &&
+               port->jumps.behind[0] == '\0') {
+        record_note(ctx, SIM_TAPE_CLOCK_BEHIND, port->suspicion.latest);
     }
-    tell(ctx, text, strlen(text));
+    ctx->suspect_calls = 0;
+}
+
+void sim_behind_note_stall(struct sim_plugin_port *port) {
+    const struct sim_suspicion *suspicion = &port->suspicion;
+    if (suspicion->of_stall[0] != '\0') {
+        tell(port, suspicion->stalled_exporter, suspicion->of_stall, strlen(suspicion->of_stall));
+    }
 }
 
 bool sim_behind_replay_next(struct wg_exporter_ctx *ctx) {
@@ -88,10 +161,11 @@ bool sim_behind_replay_next(struct wg_exporter_ctx *ctx) {
     enum sim_tape_kind kind;
     const uint8_t *bytes;
     size_t len;
-    if (!sim_plugin_tape_next_is(tape, SIM_TAPE_CLOCK_BEHIND) ||
+    if (!(sim_plugin_tape_next_is(tape, SIM_TAPE_CLOCK_BEHIND) ||
+          sim_plugin_tape_next_is(tape, SIM_TAPE_CLOCK_EXCUSE)) ||
         !sim_plugin_tape_take(tape, &kind, &bytes, &len)) {
         return false;
     }
-    tell(ctx, (const char *)bytes, len);
+    take_note(ctx, kind, (const char *)bytes, len);
     return true;
 }

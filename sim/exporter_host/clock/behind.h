@@ -1,10 +1,15 @@
 /* Reports a clock that could not follow virtual time, which is a gap (docs/contributing/clocks.md).
- * Only the first such event of a run is reported, and it is recorded. */
+ * Only the first such event of a run is reported, and it is recorded.
+ *
+ * If it is unknown whether the exporter depends on that clock, the gap waits for evidence: an
+ * acknowledgement that its threads have prepared, or a finding that it has made no progress. */
 #ifndef SIM_EXPORTER_HOST_BEHIND_H
 #define SIM_EXPORTER_HOST_BEHIND_H
 
 #include "sim/exporter_host/clock/sleepers.h"
 #include "waggle/exporter.h"
+
+struct sim_plugin_port;
 
 /* Why a clock cannot move now. */
 enum sim_obstacle : uint32_t {
@@ -21,13 +26,36 @@ enum sim_obstacle : uint32_t {
     SIM_OBSTACLE_UNKNOWN_WAIT,
     SIM_OBSTACLE_SIGNATURES, /* a real HTTP server would reject them */
     SIM_OBSTACLE_TOO_MANY,   /* sockets or timers for the hook's tables */
+    SIM_OBSTACLE_NO_HOOK,
+    SIM_OBSTACLE_OFF,
+    SIM_OBSTACLE_RUNTIME,
     SIM_OBSTACLES
+};
+
+constexpr size_t SIM_BEHIND_TEXT_BYTES = 240;
+
+/* Of a run; all zero at its start. */
+struct sim_suspicion {
+    char latest[SIM_BEHIND_TEXT_BYTES];   /* of sim_behind_suspect */
+    char of_stall[SIM_BEHIND_TEXT_BYTES]; /* of sim_behind_excuse_stall, or empty */
+    uint32_t stalled_exporter;
+    bool has_background_work; /* an exporter has worked between its calls, or needed real time */
 };
 
 /* `overdue` is the wait that should have ended, or NULL. */
 void sim_behind_report(struct wg_exporter_ctx *ctx, enum sim_obstacle obstacle,
                        const struct wg_clock_wait *overdue, struct sim_sleepers seen);
-/* In a replay: repeats the next recorded entry if it is such a report. */
+/* The same, but only if the instance's next acknowledgement depends on background work. */
+void sim_behind_suspect(struct wg_exporter_ctx *ctx, enum sim_obstacle obstacle,
+                        const struct wg_clock_wait *overdue, struct sim_sleepers seen);
+/* The same, but only if the run ends with a finding that an exporter has made no progress. */
+void sim_behind_excuse_stall(struct wg_exporter_ctx *ctx, enum sim_obstacle obstacle,
+                             const struct wg_clock_wait *overdue, struct sim_sleepers seen);
+/* When a call that has acknowledged more returns. */
+void sim_behind_note_acknowledgement(struct wg_exporter_ctx *ctx);
+/* After such a finding. */
+void sim_behind_note_stall(struct sim_plugin_port *port);
+/* In a replay: repeats the next recorded entry if it is one of this file. */
 bool sim_behind_replay_next(struct wg_exporter_ctx *ctx);
 
 #endif

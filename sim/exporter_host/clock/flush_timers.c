@@ -98,6 +98,7 @@ static void note_acknowledgement(struct wg_exporter_ctx *ctx, struct sim_flush_h
     bool is_own_work = is_in_timer && timer->has_used_sink;
     timer->acknowledged = ctx->acknowledged;
     sim_jumps_note_progress(&ctx->port->jumps);
+    sim_behind_note_acknowledgement(ctx);
     if (has_just_fired(timer, ctx->now)) {
         note_interval(habits, timer->fired_delay, true);
         habits->is_synchronous = is_own_work && timer->fired_at == ctx->now && !has_backlog(timer);

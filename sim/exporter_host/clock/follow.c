@@ -2,6 +2,7 @@
  * the process until all its threads wait, and it moves the clock to their next deadline. */
 #include "sim/exporter_host/clock/follow.h"
 
+#include "exporters/loader/debugger.h"
 #include "sim/exporter_host/clock/behind.h"
 #include "sim/exporter_host/clock/move.h"
 #include "sim/exporter_host/clock/native_threads.h"
@@ -277,6 +278,26 @@ static void note_events(const struct catch_up *up) {
     follower->responses = is_export ? follower->responses : port->jumps.responses;
 }
 
+/* A request that is waiting before a call was not sent by that call. */
+static void note_background_work(const struct wg_exporter_ctx *ctx) {
+    struct sim_plugin_port *port = ctx->port;
+    port->suspicion.has_background_work =
+        port->suspicion.has_background_work || ctx->flush_timer.has_used_sink ||
+        (port->proxies != nullptr && port->proxies[ctx->exporter].pacing.sends_between_calls) ||
+        sim_threads_have_request_of(port, ctx->broker);
+}
+
+/* No deadline is overdue, but the exporter may be a child of this process, or read its clock. */
+static void note_unseen_waits(const struct catch_up *up, enum sim_obstacle obstacle) {
+    if (obstacle == SIM_OBSTACLE_CHILD && up->clock->kind == SIM_CLOCK_OF_PROGRAM) {
+        note_background_work(up->ctx);
+        sim_behind_suspect(up->ctx, obstacle, nullptr, up->seen);
+    }
+    if (obstacle == SIM_OBSTACLE_CHILD || obstacle >= SIM_OBSTACLE_OTHER_SERVER) {
+        sim_behind_excuse_stall(up->ctx, obstacle, nullptr, up->seen);
+    }
+}
+
 /* Time that was not followed is kept for as long as a record has been waiting. It matters if a
  * thread should have woken in it, unless the exporter is stuck anyway. */
 static void keep_lag(const struct catch_up *up, enum sim_obstacle obstacle) {
@@ -289,6 +310,9 @@ static void keep_lag(const struct catch_up *up, enum sim_obstacle obstacle) {
                    : next != NULL ? next->due - sim_program_clock_now(up->clock)
                                   : follower->lag;
     if (follower->lag - MAX(left, 0) <= TOLERATED_LATENESS) {
+        if (follower->lag > TOLERATED_LATENESS && obstacle >= SIM_OBSTACLE_CHILD) {
+            note_unseen_waits(up, obstacle);
+        }
         return;
     }
     if (obstacle == SIM_OBSTACLE_LEASE) {
@@ -349,11 +373,33 @@ static void add_lag(const struct wg_exporter_ctx *ctx, struct sim_program_clock 
     follower->offset = offset;
 }
 
-__attribute__((noinline))
+/* Nothing shows what the process waits for. One that takes its time from the calls, and has no
+ * background work, does not need its clock. */
+static void leave_behind(struct wg_exporter_ctx *ctx, const struct sim_program_clock *clock,
+                         enum sim_obstacle obstacle) {
+    const struct sim_plugin_port *port = ctx->port;
+    if (debt_of(ctx, ctx->now) <= TOLERATED_LATENESS || wg_debugger_is_enabled()) {
+        return;
+    }
+    note_background_work(ctx);
+    if (ctx->call->kind == WG_PLUGIN_TIMER || port->suspicion.has_background_work) {
+        sim_behind_suspect(ctx, obstacle, nullptr, (struct sim_sleepers){});
+    }
+    if (port->suspicion.has_background_work || port->has_real_clocks ||
+        (ctx->flush_timer.is_idle_call && !clock->is_java) || sim_threads_are_native(clock)) {
+        sim_behind_excuse_stall(ctx, obstacle, nullptr, (struct sim_sleepers){});
+    }
+}
+
+[[gnu::noinline]]
 void sim_follow_before_call(struct wg_exporter_ctx *ctx, struct sim_program_clock *clock) {
     struct sim_plugin_port *port = ctx->port;
-    if (clock == NULL || clock->shared == NULL || ctx->call == NULL ||
-        port->options.is_concurrent) {
+    if (clock == NULL || ctx->call == NULL || port->options.is_concurrent) {
+        return;
+    }
+    if (clock->shared == NULL) {
+        leave_behind(ctx, clock,
+                     sim_program_clocks_are_off() ? SIM_OBSTACLE_OFF : SIM_OBSTACLE_NO_HOOK);
         return;
     }
     struct sim_follower *follower = &clock->follower;
@@ -362,12 +408,15 @@ void sim_follow_before_call(struct wg_exporter_ctx *ctx, struct sim_program_cloc
                                           .at = ctx->now,
                                           .offset = clock->shared->offset,
                                           .skipped = port->jumps.followed};
+        bool has_hook = sim_program_clock_is_attached(clock);
+        leave_behind(ctx, clock, has_hook ? SIM_OBSTACLE_RUNTIME : SIM_OBSTACLE_NO_HOOK);
         return;
     }
     sim_jumps_join(&port->jumps, clock);
     add_lag(ctx, clock);
     uint8_t kind = ctx->call->kind;
     if (port->jumps.is_off || !sim_program_clock_is_attached(clock)) {
+        leave_behind(ctx, clock, port->jumps.is_off ? SIM_OBSTACLE_OFF : SIM_OBSTACLE_NO_HOOK);
         return;
     }
     if (clock->kind != SIM_CLOCK_OF_PROGRAM && !sim_threads_are_native(clock) &&

@@ -1,0 +1,110 @@
+package runtimes;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.camunda.zeebe.exporter.api.Exporter;
+import io.camunda.zeebe.exporter.api.context.Context;
+import io.camunda.zeebe.exporter.api.context.Controller;
+import io.camunda.zeebe.protocol.record.Record;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+
+/** A worker posts the records, and waits after each failure in the way that the args name. */
+public final class Retrying implements Exporter {
+  /** The args. */
+  public static final class Settings {
+    public String url;
+    public String way;
+    public int seconds;
+  }
+
+  private record Line(long position, String json) {}
+
+  private final BlockingQueue<Line> queue = new LinkedBlockingQueue<>();
+  private Settings settings;
+  private Thread worker;
+
+  @Override
+  public void configure(Context context) {
+    settings = context.getConfiguration().instantiate(Settings.class);
+  }
+
+  @Override
+  public void open(Controller controller) {
+    var kind = settings.way.equals("virtual-thread") ? Thread.ofVirtual() : Thread.ofPlatform();
+    worker = kind.start(() -> work(controller));
+  }
+
+  @Override
+  public void export(Record<?> record) {
+    queue.add(new Line(record.getPosition(), record.toJson()));
+  }
+
+  @Override
+  public void close() {
+    if (worker != null) {
+      worker.interrupt();
+    }
+  }
+
+  private void work(Controller controller) {
+    try {
+      while (true) {
+        List<Line> batch = new ArrayList<>(List.of(queue.take()));
+        queue.drainTo(batch);
+        while (!post(batch)) {
+          pause(settings.seconds);
+        }
+        controller.updateLastExportedRecordPosition(batch.getLast().position());
+      }
+    } catch (InterruptedException | ExecutionException closed) {
+      // The broker delivers the rest again.
+    }
+  }
+
+  private void pause(int seconds) throws InterruptedException, ExecutionException {
+    switch (settings.way) {
+      case "sleep" -> SECONDS.sleep(seconds);
+      case "latch", "virtual-thread" -> new CountDownLatch(1).await(seconds, SECONDS);
+      case "future" -> new CompletableFuture<>().completeOnTimeout("", seconds, SECONDS).get();
+      case "ticks" -> {
+        for (int i = 0; i < 10 * seconds; i++) {
+          new CountDownLatch(1).await(100, MILLISECONDS);
+        }
+      }
+      case "executor" -> {
+        try (var executor = Executors.newSingleThreadScheduledExecutor()) {
+          executor.schedule(() -> "", seconds, SECONDS).get();
+        }
+      }
+      case "library" -> library.Pauses.sleep(seconds);
+      default -> throw new IllegalArgumentException(settings.way);
+    }
+  }
+
+  private boolean post(List<Line> batch) {
+    try {
+      var request = (HttpURLConnection) URI.create(settings.url).toURL().openConnection();
+      request.setDoOutput(true);
+      request.setReadTimeout(30_000);
+      for (Line line : batch) {
+        request.getOutputStream().write((line.json() + "\n").getBytes(StandardCharsets.UTF_8));
+      }
+      request.getInputStream().close();
+      return true;
+    } catch (IOException failure) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,57 @@
+"""The same correct exporter has the same figures in every language, however it waits."""
+
+import functools
+import json
+import sys
+
+import pytest
+from bench import ROOT, SCRATCH
+from clocks_suite import Clocks, waiting
+from native_evidence_suite import HERE
+
+sys.path.append(str(ROOT / "tests/programs"))
+from java_tools import host, javac  # type: ignore
+
+pytestmark = pytest.mark.slow
+
+SOURCES = HERE / "runtimes"
+BACK_OFF = 14
+# Attempts fail after 2, 16, 30, 44 and 58 s. The next one comes 10 s after the outage.
+ATTEMPTS, RECOVERY = 5, 10
+OUTAGE = """verify: brief
+services: [{ id: it, type: topic }]
+faults: [{ at: 2s, fault: service.error, for: 60s }]
+tolerate: [{ untested: missing-load, reason: the worker retries without new records }]"""
+FAILS = "{ that: service, service: it, figure: failedRequests, min: %d, max: %d }"
+RECOVERS = "{ that: figure, name: exportingRecoveryAfterEnd, min: %ds, max: %ds }"
+
+
+@functools.cache
+def classes():
+    javac(host(), SCRATCH / "runtimes", *SOURCES.glob("*.java"))
+    return str(SCRATCH / "runtimes")
+
+
+def exporter(language, way, seconds=BACK_OFF, **more):
+    args = {"url": "${sink.url}", "way": way, "seconds": seconds}
+    if language == "c":
+        keys = {"path": str(waiting(way, 1000 * seconds))}
+    elif language == "java":
+        keys = {"className": "runtimes.Retrying", "classPath": [classes()]}
+    elif language == "python":
+        keys = {"type": "stdio", "command": [sys.executable, "-B", str(SOURCES / "retrying.py")]}
+    else:
+        keys = {"type": "stdio", "command": ["node", str(SOURCES / "retrying.mjs")]}
+    return json.dumps(keys | {"args": args, "sink": {"service": "it"}} | more)[1:-1]
+
+
+class Behind(Clocks):
+    def test_a_clock_that_cannot_follow_misses_no_limit(self):
+        keys = exporter("python", "event", 1, environment={"WAGGLE_CLOCK_JUMPS": "off"})
+        path = self.scenario(keys, f"{OUTAGE}\nexpect: [{RECOVERS % (0, 3)}]")
+        run = self.json(4, "run", path, "--seed", 1, "--out", "out", "--keep-storage")["runs"][0]
+        (answers,) = self.folder.rglob("answers.bin")
+        (again,) = self.json(4, "replay", path, "--seed", 1, "--answers", answers)["runs"]
+        for each in run, again:
+            self.assertEqual(each["violations"], [])
+            self.assertIn("its clock fell behind virtual time", str(each["not_checked"]))

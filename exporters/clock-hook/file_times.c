@@ -64,7 +64,7 @@ static void move_time(struct timespec *time, uint64_t inode) {
 }
 
 static bool applies(int result) {
-    return result == 0 && hook_is_followed() && hook_shared->is_native;
+    return result == 0 && hook_is_followed();
 }
 
 /* The body of a wrapper whose result is in `status`. */

@@ -10,11 +10,6 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-static bool is_runtime(void) {
-    return dlsym(RTLD_DEFAULT, "JLI_Launch") != NULL ||
-           dlsym(RTLD_DEFAULT, "Py_IsInitialized") != NULL;
-}
-
 /* It may replace itself with the exporter. A script's process has the name of its interpreter. */
 static bool is_launcher(void) {
     static const char *const names[] = {"env", "sh", "bash", "dash", "nice", "stdbuf"};
@@ -55,7 +50,9 @@ __attribute__((constructor)) static void attach(void) {
     if (shared == NULL) {
         return;
     }
-    bool is_go = false, has_runtime = is_runtime();
+    bool is_java = dlsym(RTLD_DEFAULT, "JLI_Launch") != NULL;
+    bool is_python = dlsym(RTLD_DEFAULT, "Py_IsInitialized") != NULL;
+    bool is_go = false, has_runtime = is_java || is_python;
     bool comes_before = !has_runtime && (shared->awaits_runtime || is_launcher());
     dl_iterate_phdr(find_go_note, &is_go);
     if (!comes_before) {
@@ -66,6 +63,7 @@ __attribute__((constructor)) static void attach(void) {
         munmap(shared, sizeof *shared);
         return;
     }
-    shared->is_native = !has_runtime;
+    shared->is_native = !is_java;
+    shared->is_python = is_python;
     hook_attach(shared, true);
 }

@@ -46,7 +46,8 @@ struct wg_clock_shared {
     _Atomic int64_t offset, wall_offset; /* nanoseconds; the first never shrinks */
     _Atomic bool is_unsafe;              /* it has a timer or socket that the hook cannot follow */
     bool awaits_runtime;                 /* whatever precedes a JVM or Python only starts it */
-    _Atomic bool is_native;              /* the hook is attached to any other process */
+    _Atomic bool is_native;              /* the hook is attached, and not to a JVM */
+    _Atomic bool is_python;
 
     /* For shared objects. `waits` has all their threads. */
     _Atomic bool is_in_plugin;   /* the thread that calls them */

@@ -104,7 +104,7 @@ static void release_entry(void *unused) {
 /* The JVM's own periodic tasks would make each jump very short. */
 static bool is_housekeeper(void) {
     static const char *const names[] = {"VM Thread", "VM Periodic Tas", "Monitor Deflati",
-                                        "C1 CompilerThre"};
+                                        "C1 CompilerThre", "Common-Cleaner", "waggle-stacks"};
     char name[16] = "";
     bool is_named = false;
     prctl(PR_GET_NAME, name);

@@ -24,15 +24,9 @@ constexpr uint32_t VIRTUAL_ROUNDS = 42; /* as long as those, with the virtual ti
 constexpr wg_time DISTANT = 2 * WG_MINUTE;
 constexpr uint32_t DISTANT_FACTOR = 8;
 
-/* The Java host waits for its threads itself. */
 static wg_time real_limit(const struct sim_plugin_port *port) {
     wg_time limit = 0;
-    bool has_other = false;
-    for (const struct sim_program_clock *each = port->jumps.clocks; each != NULL;
-         each = each->next) {
-        has_other |= !each->is_java;
-    }
-    for (uint32_t i = 0; has_other && i < port->options.exporter_count; i++) {
+    for (uint32_t i = 0; i < port->options.exporter_count; i++) {
         limit = MAX(limit, port->options.exporters[i].reconnect_limit);
     }
     return limit;

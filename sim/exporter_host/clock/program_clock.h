@@ -20,6 +20,7 @@ enum sim_clock_kind {
 /* How a clock follows virtual time in one run (follow.h). */
 struct sim_follower {
     bool has_begun, was_hindered;
+    bool is_passive;          /* its only thread was last seen waiting for nothing but a call */
     wg_time at;               /* the virtual time of its latest call */
     int64_t offset;           /* the clock's offset then */
     int64_t real_at;          /* when its threads were last seen asleep */
@@ -56,7 +57,7 @@ void sim_program_clock_free(struct sim_program_clock *clock);
 
 /* Whether the process has the hook. A launcher may have replaced itself, and lost it. */
 bool sim_program_clock_is_attached(struct sim_program_clock *clock);
-/* Whether it has the hook, and is neither a JVM nor Python, whose own code has other clocks. */
+/* Whether it has the hook, and is not a JVM, whose exporters' own code has other clocks. */
 bool sim_program_clock_is_native(const struct sim_program_clock *clock);
 /* Whether the user has turned jumps off for all exporters. */
 bool sim_program_clocks_are_off(void);

@@ -99,7 +99,7 @@ static struct sleep sleep_of(const struct sim_program_clock *clock, pid_t thread
         arguments[i] = strtoull(at, &at, 16);
     }
     /* That file still shows the wait of a woken thread until its processor has taken it over. */
-    if (sim_program_clock_is_native(clock) && !is_interruptible(clock->pid, thread)) {
+    if (clock->shared != NULL && !is_interruptible(clock->pid, thread)) {
         return busy;
     }
     if (call == SYS_futex && arguments[FUTEX_TIMEOUT] == 0) {

@@ -64,9 +64,13 @@ static bool catches(pid_t pid, int signal) {
     return (caught >> (signal - 1) & 1) != 0;
 }
 
+static bool has_native_stacks(const struct sim_program_clock *clock) {
+    return sim_program_clock_is_native(clock) && !clock->shared->is_python;
+}
+
 static bool ask(struct sim_waiter waiter, enum request request) {
     const struct sim_program_clock *clock = waiter.clock;
-    if (clock == NULL || sim_program_clock_is_native(clock) ||
+    if (clock == NULL || has_native_stacks(clock) ||
         ftruncate(clock->stack_file, 0) != 0 ||
         pwrite(clock->stack_file, "\n\n", request, 0) != (ssize_t)request) {
         return false;
@@ -328,7 +332,7 @@ char *sim_waiting_threads(struct sim_plugin_port *port, uint32_t exporter, char 
         struct sim_waiter waiter = {.clock = each};
         if (ctx != NULL && each->is_java) {
             add_response(port, waiter, &threads);
-        } else if (ctx != NULL && sim_program_clock_is_native(each)) {
+        } else if (ctx != NULL && has_native_stacks(each)) {
             add_native_threads(waiter, port->options.exporters[exporter].path, &threads);
         } else if (ctx != NULL) {
             add_python_threads(port, waiter, ctx->call != NULL, &threads);
@@ -343,7 +347,7 @@ char *sim_waiting_threads(struct sim_plugin_port *port, uint32_t exporter, char 
 __attribute__((noinline))
 struct sim_stack_summary sim_waiter_stack(struct sim_plugin_port *port, struct sim_waiter waiter) {
     char stack[STACK_BYTES] = "", *all = NULL;
-    bool is_native = waiter.clock != NULL && sim_program_clock_is_native(waiter.clock);
+    bool is_native = waiter.clock != NULL && has_native_stacks(waiter.clock);
     struct sim_stack_summary native = {""};
     if (is_native) {
         struct threads threads = {.files = port->options.files};

@@ -33,9 +33,12 @@ struct sim_follower {
     uint32_t overruns;        /* waits in a row after which a thread was still at work */
     enum sim_obstacle excuse; /* if it fell behind while it seemed stuck */
     uint64_t events, progress, responses, offers; /* the run's counts at its latest catch-up */
+    uint64_t failures;                            /* at its latest acknowledgement */
     uint64_t latest_response;                     /* by the same count */
     wg_time skipped_by_then;
 };
+
+constexpr uint32_t SIM_MOST_SERVICES = 16;
 
 struct sim_program_clock {
     enum sim_clock_kind kind;
@@ -44,6 +47,8 @@ struct sim_program_clock {
     bool is_java, was_seen_attached;
     bool is_called;                         /* a shared object has the turn; set by the user */
     pid_t pid;                              /* set by the user */
+    pid_t services[SIM_MOST_SERVICES];      /* see sim_sleepers_find_services */
+    uint32_t service_count;
     struct sim_follower follower;
     struct sim_program_clock *next, **link; /* in the list of a run; `link` is NULL outside */
 };

@@ -124,15 +124,43 @@ static struct sleep sleep_of(const struct sim_program_clock *clock, pid_t thread
 
 /* --- all threads ------------------------------------------------------------------------------ */
 
-static void list_all(pid_t pid, struct sim_threads *threads) {
-    char path[64];
-    snprintf(path, sizeof path, "/proc/%ld/task", (long)pid);
-    struct sim_listing all = sim_list_folder(path, SIM_BY_VERSION);
-    for (; threads->count < MIN(all.count, WG_CLOCK_THREADS); threads->count++) {
-        threads->ids[threads->count] = (pid_t)strtol(all.names[threads->count], NULL, 10);
+static bool is_service(const struct sim_program_clock *clock, pid_t thread) {
+    bool is_listed = false;
+    for (uint32_t i = 0; i < clock->service_count; i++) {
+        is_listed |= clock->services[i] == thread;
     }
-    threads->is_complete = all.count > 0 && all.count == threads->count;
+    return is_listed;
+}
+
+static void list_all(const struct sim_program_clock *clock, struct sim_threads *threads) {
+    char path[64];
+    snprintf(path, sizeof path, "/proc/%ld/task", (long)clock->pid);
+    struct sim_listing all = sim_list_folder(path, SIM_BY_VERSION);
+    for (size_t i = 0; i < MIN(all.count, WG_CLOCK_THREADS); i++) {
+        threads->ids[threads->count] = (pid_t)strtol(all.names[i], NULL, 10);
+        threads->count += !is_service(clock, threads->ids[threads->count]);
+    }
+    threads->is_complete = all.count > 0 && all.count <= WG_CLOCK_THREADS;
     free(all.names);
+}
+
+/* The first thread only waits for the one that it has started. "VM Thread" is not among these,
+ * because all others wait while it collects garbage. */
+void sim_sleepers_find_services(struct sim_program_clock *clock) {
+    static const char names[] = "Reference Handl\nFinalizer\nSignal Dispatch\nService Thread\n"
+                                "Monitor Deflati\nC1 CompilerThre\nNotification Th\n"
+                                "VM Periodic Tas\nCommon-Cleaner\nwaggle-stacks\n";
+    struct sim_threads threads = {};
+    list_all(clock, &threads);
+    for (uint32_t i = 0; i < threads.count && clock->service_count < SIM_MOST_SERVICES; i++) {
+        char name[LINE_BYTES];
+        const char *found =
+            read_line(clock->pid, threads.ids[i], "comm", name) ? strstr(names, name) : nullptr;
+        if (threads.ids[i] == clock->pid ||
+            (found != nullptr && (found == names || found[-1] == '\n'))) {
+            clock->services[clock->service_count++] = threads.ids[i];
+        }
+    }
 }
 
 /* The others belong to Waggle or a sanitizer. Between calls, so does the first one. */
@@ -154,7 +182,7 @@ static void list_followed(const struct sim_program_clock *clock, struct sim_thre
 void sim_sleepers_list(const struct sim_program_clock *clock, struct sim_threads *ret_threads) {
     ret_threads->count = 0;
     if (clock->kind == SIM_CLOCK_OF_PROGRAM) {
-        list_all(clock->pid, ret_threads);
+        list_all(clock, ret_threads);
     } else {
         list_followed(clock, ret_threads);
     }

@@ -25,6 +25,10 @@ bool sim_sleepers_are_waking(const struct sim_program_clock *clock);
 pid_t sim_sleepers_blocked_on(const struct sim_program_clock *clock, int fd, bool *ret_is_timed);
 bool sim_sleepers_may_have_child(pid_t pid, pid_t thread);
 
+/* Once a JVM has responded: notes the threads that never work for an exporter, which are most of
+ * them. They are not observed or listed from then on. */
+void sim_sleepers_find_services(struct sim_program_clock *clock);
+
 /* The oldest first. With shared objects, these are only the threads that the hook follows. */
 struct sim_threads {
     pid_t ids[WG_CLOCK_THREADS];

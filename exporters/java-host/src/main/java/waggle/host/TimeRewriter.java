@@ -19,7 +19,8 @@ final class TimeRewriter extends ClassVisitor {
   private static final String ZONE = "(Ljava/time/ZoneId;)";
   private static final Set<String> OWNERS = Set.of("java/lang/System", THREAD, "java/time/Clock",
       "java/time/Instant", "java/time/InstantSource", "java/util/concurrent/TimeUnit",
-      "java/util/concurrent/Executors");
+      "java/util/concurrent/Executors", "java/io/File", "java/nio/file/Files",
+      "java/nio/file/attribute/BasicFileAttributes");
   private static final Map<String, String> SUBCLASSES = Map.of(
       "java/util/Timer", Type.getInternalName(VirtualTimer.class),
       "java/util/concurrent/ScheduledThreadPoolExecutor",
@@ -68,6 +69,12 @@ final class TimeRewriter extends ClassVisitor {
         && (descriptor.startsWith("()") || descriptor.startsWith(ZONE));
   }
 
+  /** All other constructors and factories of calendars take the date as numbers. */
+  private static boolean createsPresentCalendar(String owner, String name, String descriptor) {
+    return owner.matches("java/util/(Gregorian)?Calendar") && !descriptor.startsWith("(I")
+        && (name.equals("getInstance") || name.equals("<init>"));
+  }
+
   /** A subclass of the exporter's own has to call the constructor of what it extends. */
   private String typeToCreate(String type) {
     String created = type.equals(superclass) ? type : SUBCLASSES.getOrDefault(type, type);
@@ -109,6 +116,11 @@ final class TimeRewriter extends ClassVisitor {
       } else if (isConstructor && owner.equals("java/util/Date") && descriptor.equals("()V")) {
         callTwin("currentTimeMillis", "()J");
         super.visitMethodInsn(opcode, owner, name, "(J)V", false);
+      } else if (createsPresentCalendar(owner, name, descriptor)
+          && !(isConstructor && owner.equals(superclass))) {
+        super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
+        super.visitInsn(Opcodes.DUP); // after a constructor, this is the copy that NEW has left
+        callTwin("setToPresent", "(Ljava/util/Calendar;)V");
       } else if (readsSystemClock(owner, name, descriptor)) {
         boolean hasZone = descriptor.startsWith(ZONE);
         callTwin(hasZone ? "system" : "systemDefaultZone", (hasZone ? ZONE : "()") + CLOCK);

@@ -1,11 +1,19 @@
 package waggle.host;
 
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.Calendar;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +51,31 @@ public final class VirtualTime {
 
   public static Clock systemDefaultZone() {
     return system(ZoneId.systemDefault());
+  }
+
+  public static long lastModified(File file) {
+    return FileTimes.onOwnClock(FileTime.fromMillis(file.lastModified())).toMillis();
+  }
+
+  public static FileTime getLastModifiedTime(Path path, LinkOption... options) throws IOException {
+    return FileTimes.onOwnClock(Files.getLastModifiedTime(path, options));
+  }
+
+  public static FileTime lastModifiedTime(BasicFileAttributes attributes) {
+    return FileTimes.onOwnClock(attributes.lastModifiedTime());
+  }
+
+  public static FileTime lastAccessTime(BasicFileAttributes attributes) {
+    return FileTimes.onOwnClock(attributes.lastAccessTime());
+  }
+
+  public static FileTime creationTime(BasicFileAttributes attributes) {
+    return FileTimes.onOwnClock(attributes.creationTime());
+  }
+
+  /** Follows each call that creates a calendar for the present. */
+  public static void setToPresent(Calendar calendar) {
+    calendar.setTimeInMillis(Alarms.wallMillis());
   }
 
   public static void sleep(long millis) throws InterruptedException {

@@ -1,8 +1,9 @@
-"""Lets the clocks of a Python exporter follow virtual time, and reports its heap and exceptions.
+"""Reports the heap and exceptions of a Python exporter, and backs up the clock hook.
 
 Python imports this file as `sitecustomize`, from the side channel that Waggle puts on PYTHONPATH
 (sim/exporter_host/isolation/side_channel.h). The exporter's own modules get a twin of the module
-`time`. Libraries keep the real one, because their timeouts must fit the real network."""
+`time`. It adds the virtual time that the process's clock could not follow, which is usually none.
+Libraries keep the real module, because their timeouts and signatures must then fit the network."""
 
 import builtins
 import mmap
@@ -15,7 +16,7 @@ MONOTONIC_AHEAD, WALL_AHEAD, HAS_CLOCK, FIRST_PROCESS, LAST_PROCESS = range(5)
 MEASURES, ASKED, HEAP, TRACES, NOTES, WORDS = range(5, 11)
 NOTE_SLOTS, NOTE_BYTES = 8, 1024
 NO_ERRORS = ("Empty", "QueueEmpty", "StopIteration", "StopAsyncIteration", "GeneratorExit")
-SIGPWR = 30  # importing `signal` would take long
+SIGURG, SIGPWR = 23, 30  # importing `signal` would take long
 NAMED = os.environ.get("WAGGLE_OWN_PACKAGES")
 LIBRARIES = ("/site-packages/", "/dist-packages/", os.path.dirname(os.__file__) + "/")
 SCRIPT = "" if sys.argv[0] in ("", "-", "-c", "-m") else os.path.realpath(sys.argv[0])
@@ -65,6 +66,18 @@ class Clock:
         return nanoseconds / self.unit if self.unit else nanoseconds
 
 
+class AtPresent:
+    """A function whose argument at `index` is a time that defaults to the present."""
+
+    def __init__(self, real: "Callable[..., object]", now: "Callable[[], object]", index: int):
+        self.real, self.now, self.index = real, now, index
+
+    def __call__(self, *arguments: object) -> object:
+        if arguments[self.index :] in ((), (None,)):
+            return self.real(*arguments[: self.index], self.now())
+        return self.real(*arguments)
+
+
 def make_twin() -> None:
     members = vars(twin)
     members["__getattr__"] = lambda name: getattr(time, name)
@@ -74,6 +87,10 @@ def make_twin() -> None:
         ahead = WALL_AHEAD if name == "time" else MONOTONIC_AHEAD
         members[name] = Clock(real_ns, ahead, 1e9)
         members[f"{name}_ns"] = Clock(real_ns, ahead, None)
+    for name in ("gmtime", "localtime", "ctime"):
+        members[name] = AtPresent(getattr(time, name), twin.time, 0)
+    members["asctime"] = AtPresent(time.asctime, twin.localtime, 0)
+    members["strftime"] = AtPresent(time.strftime, twin.localtime, 1)
 
 
 def replace_method(kind: type, name: str, virtual: "Callable[..., object]") -> None:
@@ -199,20 +216,19 @@ def import_lazily(name: str, *more: "Any") -> object:
 
 
 def start_measuring() -> None:
-    import _thread  # noqa: PLC0415
+    import _signal  # type: ignore[import-not-found]  # noqa: PLC0415
     import gc  # noqa: PLC0415
     import tracemalloc  # noqa: PLC0415
 
-    def respond(sleep: "Callable[[float], None]") -> None:
-        while True:
-            sleep(0.01)
-            if words[ASKED] == os.getpid():
-                gc.collect()
-                words[HEAP] = tracemalloc.get_traced_memory()[0] or -1  # 0: it was stopped
-                words[ASKED] = 0
+    def respond(_number: int, _frame: object) -> None:
+        if words[ASKED] == os.getpid():
+            words[ASKED] = -1
+            gc.collect()
+            words[HEAP] = tracemalloc.get_traced_memory()[0] or -1  # 0: it was stopped
+            words[ASKED] = 0
 
     tracemalloc.start()
-    _thread.start_new_thread(respond, (time.sleep,))  # `threading` would list it
+    _signal.signal(SIGURG, respond)  # a thread that polls would keep the clock busy
 
 
 def offer_stack(path: str) -> None:

@@ -87,6 +87,7 @@ struct sim_plugin_port {
     struct sim_watchers watchers;
     struct sim_jumps jumps;
     struct sim_suspicion suspicion;
+    wg_time clock_shortfall; /* see sim_side_channel_add_shortfall */
     int64_t latest_wall_ms; /* of any call */
     struct sim_outage outage;
     struct sim_operation_kinds file_kinds, statement_kinds;

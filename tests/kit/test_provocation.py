@@ -108,8 +108,8 @@ def test_a_library_that_drops_failed_batches_fails(case):
     assert cases[case]["invariant"] == "ack-soundness"
 
 
-def test_the_wait_for_a_librarys_timer_is_no_flush_interval(waggle):
-    """The card would stretch its cases to many hours, with a timer call in each second."""
+def test_a_librarys_timer_has_its_true_flush_interval(waggle):
+    """Were it the time for which a run waits, the card would last for many hours."""
     args, sink = {"interval": 90, "waits": True, "url": "${sink.url}"}, {"service": "it"}
     args["ticks"] = str(Path("ticks").resolve())
     sink["assert"] = "echo FAIL"  # only a failed run keeps its recording
@@ -117,7 +117,7 @@ def test_the_wait_for_a_librarys_timer_is_no_flush_interval(waggle):
     target = scenario(HERE / "clock/ingester.py", sink, args, services=services)
     words = (target, "--seed", 1, "--format", "json")
     (run,) = json.loads(waggle("run", *words, "--out", "out", code=1).stdout)["runs"]
-    assert run["counters"].get("exporter.flushIntervalSeconds", 0) == 0
+    assert run["counters"]["exporter.flushIntervalSeconds"] in range(88, 92)
     assert Path("ticks").stat().st_size < 10 * 3600  # the storage checks would wait as long
     (recording,) = Path("out").glob("**/answers.bin")
     again = json.loads(waggle("replay", *words, "--answers", recording, code=1).stdout)

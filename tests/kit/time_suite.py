@@ -17,6 +17,7 @@ from java_tools import host, javac  # type: ignore
 HERE = ROOT / "tests/kit/time"
 BLOCKING = str(ROOT / "tests/kit/blocking_program.py")
 FILE = "${run.folder}/records"
+NO_JUMPS = {"WAGGLE_CLOCK_JUMPS": "off"}
 JOBS = {"types": ["JOB"]}
 SHORT_OUTAGES = ("sink-flaps", "open-fails", "close-with-sink-down")
 
@@ -72,8 +73,11 @@ class PythonClocks(Bench):
         self.assertEqual(round((last[0] - first[0]) / 3600), 2)
         return [{round((last[i][key] - first[i][key]) / 3600) for key in last[i]} for i in (1, 2)]
 
-    def test_only_its_own_clocks_follow_virtual_time(self):
-        self.assertEqual(self.advances(str(HERE / "reads_clocks.py")), [{2}, {0}])
+    def test_all_its_clocks_follow_virtual_time(self):
+        self.assertEqual(self.advances(str(HERE / "reads_clocks.py")), [{2}, {2}])
+
+    def test_without_jumps_only_its_own_do(self):
+        self.assertEqual(self.advances(str(HERE / "reads_clocks.py"), **NO_JUMPS), [{2}, {0}])
 
     @pytest.mark.slow
     def test_an_installed_package_is_its_own_with_m(self):
@@ -81,12 +85,13 @@ class PythonClocks(Bench):
         package.mkdir(parents=True)
         shutil.copy(HERE / "reads_clocks.py", package)
         (package / "__main__.py").write_text("from .reads_clocks import main\nmain()\n")
-        self.assertEqual(self.advances("-m", "mine", PYTHONPATH=str(package.parent)), [{2}, {0}])
+        variables = {"PYTHONPATH": str(package.parent), **NO_JUMPS}
+        self.assertEqual(self.advances("-m", "mine", **variables), [{2}, {0}])
 
     @pytest.mark.slow
     def test_they_can_stay_real_and_another_sitecustomize_runs(self):
         (self.folder / "sitecustomize.py").write_text("open('customized', 'w').close()\n")
-        variables = {"WAGGLE_OWN_PACKAGES": "", "PYTHONPATH": str(self.folder)}
+        variables = {"WAGGLE_OWN_PACKAGES": "", "PYTHONPATH": str(self.folder), **NO_JUMPS}
         self.assertEqual(self.advances(str(HERE / "reads_clocks.py"), **variables), [{0}, {0}])
         self.assertTrue((self.folder / "customized").exists())
 

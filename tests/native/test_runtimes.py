@@ -1,7 +1,10 @@
 """The same correct exporter has the same figures in every language, however it waits."""
 
+import contextlib
 import functools
 import json
+import os
+import subprocess
 import sys
 
 import pytest
@@ -43,6 +46,64 @@ def exporter(language, way, seconds=BACK_OFF, **more):
     else:
         keys = {"type": "stdio", "command": ["node", str(SOURCES / "retrying.mjs")]}
     return json.dumps(keys | {"args": args, "sink": {"service": "it"}} | more)[1:-1]
+
+
+WAYS = {
+    "c": ["event_loop", "sleeping", "timer_thread"],
+    "java": ["latch", "library", "sleep", "virtual-thread", "future", "executor", "ticks"],
+    "python": ["event", "sleep", "executor", "asyncio", "library"],
+    "javascript": ["setTimeout", "scheduler", "signal"],
+}
+ROWS = [
+    pytest.param(language, way, marks=[pytest.mark.costly] * (way != ways[0]))
+    for language, ways in WAYS.items()
+    for way in ways
+]
+
+
+@pytest.fixture
+def bench():
+    made = Clocks()
+    made.setUp()
+    yield made
+    made.doCleanups()
+
+
+@contextlib.contextmanager
+def beside_busy_processes(count):
+    """They share one processor with the test, and leave the others alone."""
+    allowed = os.sched_getaffinity(0)
+    os.sched_setaffinity(0, {max(allowed)})
+    with contextlib.ExitStack() as stack:
+        stack.callback(os.sched_setaffinity, 0, allowed)
+        for _ in range(count):
+            loop = stack.enter_context(subprocess.Popen(["sh", "-c", "while :; do :; done"]))
+            stack.callback(loop.kill)
+        yield
+
+
+def backs_off(bench, keys):
+    figures = f"{FAILS % (ATTEMPTS, ATTEMPTS)}, {RECOVERS % (RECOVERY - 1, RECOVERY + 2)}"
+    bench.run_with(0, keys, f"{OUTAGE}\nexpect: [{figures}]")
+
+
+@pytest.mark.parametrize(("language", "way"), ROWS)
+def test_attempts_and_recovery(bench, language, way):
+    backs_off(bench, exporter(language, way))
+
+
+@pytest.mark.costly
+@pytest.mark.parametrize("language", WAYS)
+def test_they_are_the_same_on_a_busy_machine(bench, language):
+    keys = exporter(language, WAYS[language][0])
+    with beside_busy_processes(8):
+        backs_off(bench, keys)
+
+
+def test_javas_calendars_and_files_agree_with_its_clock(bench):
+    keys = f"className: runtimes.Spooling, classPath: [{classes()}]"
+    unseen = "tolerate: [{ untested: unchecked-output, reason: it stores nothing }]"
+    bench.run_with(0, keys, f"verify: brief\n{unseen}")
 
 
 class Behind(Clocks):

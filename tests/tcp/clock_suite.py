@@ -59,14 +59,14 @@ def skipped_in(waits, **keys):
 
 
 def test_each_kind_of_sleep_is_skipped():
-    found = skipped_in(["sleep", "event", "select", "asyncio"])
+    found = skipped_in(["sleep", "event", "select", "asyncio", "alarm"])
     assert all(0 < seconds < 103 for seconds in found.values()), found
 
 
 @pytest.mark.slow
 def test_nothing_is_skipped_where_that_is_unsafe():
     hazards = ["slow query", "rest of a pipeline", "other server", "busy thread", "child"]
-    found = skipped_in([*hazards, "unknown wait", "sleep", "alarm"])
+    found = skipped_in([*hazards, "unknown wait", "sleep"])
     assert found.pop("sleep") > 1
     found |= skipped_in(["short sleep"], environment={"WAGGLE_CLOCK_JUMPS": "off"})
     assert all(abs(seconds) < 0.1 for seconds in found.values()), found

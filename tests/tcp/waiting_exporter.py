@@ -51,6 +51,12 @@ def sleep_in_asyncio():
     asyncio.run(asyncio.sleep(100))
 
 
+def sleep_past_the_hook():
+    import ctypes  # noqa: PLC0415
+
+    ctypes.CDLL("libc.so.6").usleep(int(SHORT * 1e6))
+
+
 def with_alarm():
     signal.alarm(600)
     time.sleep(SHORT)
@@ -66,7 +72,7 @@ WAITS = {
     "other server": lambda: slow_query(port=args["server"]),
     "busy thread": lambda: beside(compute),
     "child": lambda: subprocess.run(["sleep", str(SHORT)], timeout=60, check=True),
-    "unknown wait": lambda: beside(lambda: signal.sigtimedwait([signal.SIGUSR1], SHORT)),
+    "unknown wait": lambda: beside(sleep_past_the_hook),
     "short sleep": lambda: time.sleep(SHORT),
     "alarm": with_alarm,
 }

@@ -28,11 +28,11 @@ static const struct {
                                    "wait with `poll`, a condition variable or a sleep instead"},
     [SIM_OBSTACLE_SIGNATURES] = {"it may be only 10 minutes ahead of a real HTTP server",
                                  "shorten the scenario, or use a simulated service"},
-    [SIM_OBSTACLE_TOO_MANY] = {"it has over 1,024 descriptors or 256 timers", "use fewer"},
+    [SIM_OBSTACLE_TOO_MANY] = {"it has over 1,024 descriptors, 256 timers, or one in a JVM",
+                               "use fewer, or Netty's NIO transport"},
     [SIM_OBSTACLE_NO_HOOK] = {"Waggle cannot move the clocks of its process",
                               "wait with the protocol's timers, or start it without a launcher"},
-    [SIM_OBSTACLE_OFF] = {"clock jumps are off", "unset WAGGLE_CLOCK_JUMPS"},
-    [SIM_OBSTACLE_RUNTIME] = {"its runtime waits in real time", "wait with the broker's timers"}};
+    [SIM_OBSTACLE_OFF] = {"clock jumps are off", "unset WAGGLE_CLOCK_JUMPS"}};
 
 static void name_system_call(long number, char name[static WG_CLOCK_CALL_BYTES]) {
     static const struct {

@@ -28,7 +28,6 @@ enum sim_obstacle : uint32_t {
     SIM_OBSTACLE_TOO_MANY,   /* sockets or timers for the hook's tables */
     SIM_OBSTACLE_NO_HOOK,
     SIM_OBSTACLE_OFF,
-    SIM_OBSTACLE_RUNTIME,
     SIM_OBSTACLES
 };
 

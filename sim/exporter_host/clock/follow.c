@@ -9,7 +9,9 @@
 #include "sim/exporter_host/sink_access/proxy_internal.h"
 #include "sim/os/real_time.h"
 
+#include <stdio.h>
 #include <sys/param.h>
+#include <sys/stat.h>
 
 #define LONGEST_LAG WG_SECOND /* before other calls than timers catch up too */
 #define SHORTEST_TIMEOUT (1500 * WG_MS)
@@ -18,6 +20,7 @@
 #define ENOUGH_IN_VAIN (5 * WG_MINUTE)
 #define RESERVED_LEAD (8 * WG_MINUTE)
 #define LONGEST_HOLD WG_MINUTE /* of a clock whose process may be waiting for a lease */
+constexpr wg_time PROMPT_ACKNOWLEDGEMENT = 1500 * WG_MS; /* by the first call that asks for it */
 #define FIRST_PAUSE (10 * WG_US)
 #define LONGEST_PAUSE (2 * WG_MS)
 
@@ -27,6 +30,7 @@ enum { WAKES_IN_RUN = 30000, WAKES_PER_FAILURE = 4, WAKES_IN_CALL = 8 };
 enum { FAILURES_PER_THREAD = 8 }; /* without a pause, and so until virtual time ends the fault */
 enum { MOST_OVERRUNS = 2 };       /* then calls stop waiting, until the threads are seen asleep */
 enum { MOST_POLLS = 8 };
+constexpr uint32_t MOST_OVERRUNS_IN_JVM = 8; /* a thread's first request loads many classes */
 
 struct catch_up {
     struct wg_exporter_ctx *ctx;
@@ -37,6 +41,10 @@ struct catch_up {
 
 bool sim_follow_has_budget(const struct sim_jumps *jumps) {
     return jumps->wakes < WAKES_IN_RUN;
+}
+
+static bool is_jvm(const struct sim_program_clock *clock) {
+    return !sim_program_clock_is_native(clock);
 }
 
 static uint64_t failures_of(const struct sim_plugin_port *port) {
@@ -122,6 +130,7 @@ static enum sim_obstacle await_sleep(struct catch_up *up, bool has_woken) {
     struct sim_plugin_port *port = up->ctx->port;
     struct sim_follower *follower = &up->clock->follower;
     struct sim_work_budget budget = {0};
+    uint32_t most_overruns = is_jvm(up->clock) ? MOST_OVERRUNS_IN_JVM : MOST_OVERRUNS;
     int threads = MAX(up->clock->shared->wait_count - 1, 1);
     uint64_t most_failures = failures_of(port) + FAILURES_PER_THREAD * (uint64_t)threads;
     if (has_woken) {
@@ -136,8 +145,8 @@ static enum sim_obstacle await_sleep(struct catch_up *up, bool has_woken) {
         if (failures_of(port) >= most_failures || (port->jumps.is_racing && pause > FIRST_PAUSE)) {
             break;
         }
-        if (follower->overruns >= MOST_OVERRUNS || sim_threads_spend(&budget, port, up->seen)) {
-            follower->overruns += follower->overruns < MOST_OVERRUNS;
+        if (follower->overruns >= most_overruns || sim_threads_spend(&budget, port, up->seen)) {
+            follower->overruns += follower->overruns < most_overruns;
             return obstacle;
         }
         pause = serve_process(up->ctx, pause) ? FIRST_PAUSE : MIN(2 * pause, LONGEST_PAUSE);
@@ -167,17 +176,36 @@ static bool may_wake(const struct catch_up *up, uint32_t wakes) {
     if (up->owed_for < 0) {
         return wakes == 0;
     }
-    return wakes < WAKES_IN_CALL ||
-           (sim_program_clock_is_native(up->clock) &&
-            up->clock->follower.in_vain < ENOUGH_IN_VAIN &&
-            sim_follow_has_budget(&up->ctx->port->jumps));
+    return wakes < WAKES_IN_CALL || (up->clock->follower.in_vain < ENOUGH_IN_VAIN &&
+                                     sim_follow_has_budget(&up->ctx->port->jumps));
 }
 
-/* Native code then gets the time back, because it may only be waiting for a deadline of its own. */
+/* An exporter's own code in a JVM has exact time, so this clock may not matter to it. */
+static bool depends_on_clock(const struct catch_up *up) {
+    return !is_jvm(up->clock) || up->ctx->port->suspicion.has_background_work;
+}
+
+static bool is_prompt(const struct catch_up *up) {
+    return up->owed_for <= PROMPT_ACKNOWLEDGEMENT &&
+           failures_of(up->ctx->port) == up->clock->follower.failures;
+}
+
+/* Java and Python have many periodic threads. While no acknowledgement is waiting for them, the
+ * clock passes all their deadlines in one step, so that each wakes once and late. In a JVM, the
+ * first acknowledgement shows whether they matter at all. */
+static bool may_wake_late(const struct catch_up *up) {
+    if (!is_jvm(up->clock)) {
+        return up->owed_for < 0 && up->clock->shared->is_python;
+    }
+    return depends_on_clock(up) ? is_prompt(up)
+                                : up->ctx->port->jumps.progress > 0 ||
+                                      up->clock->follower.in_vain >= ENOUGH_IN_VAIN;
+}
+
+/* It then gets the time back, because it may only be waiting for a deadline of its own. */
 static bool is_held_for_lease(const struct catch_up *up) {
     const struct sim_follower *follower = &up->clock->follower;
-    return follower->polls >= MOST_POLLS && (!sim_program_clock_is_native(up->clock) ||
-                                             up->ctx->now - follower->polled_at < LONGEST_HOLD);
+    return follower->polls >= MOST_POLLS && up->ctx->now - follower->polled_at < LONGEST_HOLD;
 }
 
 static enum sim_obstacle follow_deadlines(struct catch_up *up) {
@@ -190,27 +218,34 @@ static enum sim_obstacle follow_deadlines(struct catch_up *up) {
         if (obstacle != SIM_OBSTACLE_NONE) {
             return obstacle;
         }
-        if (sim_threads_are_native(up->clock)) {
+        if (is_jvm(up->clock) || sim_threads_are_native(up->clock)) {
             credit_real_time(up->clock, follower);
         }
-        wg_time length = MIN(follower->lag, up->seen.left);
-        bool wakes_thread = length == up->seen.left;
+        bool is_late = may_wake_late(up);
+        wg_time length = is_late ? follower->lag : MIN(follower->lag, up->seen.left);
+        bool wakes_thread = length >= up->seen.left;
         if (is_held_for_lease(up)) {
             return SIM_OBSTACLE_LEASE;
         }
         if (length > allowance_of(port, up->owed_for >= 0)) {
             return SIM_OBSTACLE_SIGNATURES;
         }
-        if (wakes_thread && !may_wake(up, wakes)) {
+        if (wakes_thread && !is_late && !may_wake(up, wakes)) {
             return SIM_OBSTACLE_TICKS;
         }
+        if (MIN(length - up->seen.left, up->owed_for) > TOLERATED_LATENESS) {
+            sim_behind_suspect(up->ctx, SIM_OBSTACLE_TICKS, nullptr, up->seen);
+        }
+        struct sim_sleepers passed = up->seen;
+        passed.left = MAX(passed.left, length);
         struct sim_move move = {
-            .purpose = SIM_MOVE_FOLLOW, .most = length, .clock = up->clock, .seen = &up->seen};
+            .purpose = SIM_MOVE_FOLLOW, .most = length, .clock = up->clock, .seen = &passed};
         length = sim_move_clocks(port, move);
         follower->lag -= length;
         follower->in_vain += length;
         port->jumps.last_jump_at = sim_jumps_now(&port->jumps);
-        if (!wakes_thread || length == 0) {
+        bool is_awaited = !is_late || (up->owed_for >= 0 && depends_on_clock(up));
+        if (!wakes_thread || !is_awaited || length == 0) {
             return SIM_OBSTACLE_NONE;
         }
         port->jumps.wakes += up->owed_for >= 0;
@@ -260,8 +295,10 @@ static void note_events(const struct catch_up *up) {
     uint64_t events = port->jumps.progress + failures_of(port);
     if (follower->excuse != SIM_OBSTACLE_NONE && port->jumps.progress != follower->progress) {
         /* It was not stuck after all. */
-        sim_behind_report(up->ctx, follower->excuse, sim_program_clock_next_wait(up->clock),
-                          up->seen);
+        if (depends_on_clock(up)) {
+            sim_behind_report(up->ctx, follower->excuse, sim_program_clock_next_wait(up->clock),
+                              up->seen);
+        }
         follower->excuse = SIM_OBSTACLE_NONE;
     }
     if (events != follower->events || up->owed_for < 0) {
@@ -271,6 +308,9 @@ static void note_events(const struct catch_up *up) {
     } else if (!is_export && follower->polls < MOST_POLLS && has_polled(up)) {
         follower->polls++;
         follower->polled_at = up->ctx->now;
+    }
+    if (port->jumps.progress != follower->progress) {
+        follower->failures = failures_of(port);
     }
     follower->events = events;
     follower->progress = port->jumps.progress;
@@ -302,8 +342,7 @@ static void note_unseen_waits(const struct catch_up *up, enum sim_obstacle obsta
  * thread should have woken in it, unless the exporter is stuck anyway. */
 static void keep_lag(const struct catch_up *up, enum sim_obstacle obstacle) {
     struct sim_follower *follower = &up->clock->follower;
-    bool is_native = sim_program_clock_is_native(up->clock);
-    bool is_kept = is_native && obstacle != SIM_OBSTACLE_INTENDED;
+    bool is_kept = obstacle != SIM_OBSTACLE_INTENDED;
     follower->lag = is_kept ? MIN(follower->lag, MAX(up->owed_for, 0)) : 0;
     const struct wg_clock_wait *next = sim_program_clock_next_wait(up->clock);
     wg_time left = obstacle == SIM_OBSTACLE_UNKNOWN_WAIT ? 0
@@ -317,6 +356,9 @@ static void keep_lag(const struct catch_up *up, enum sim_obstacle obstacle) {
     }
     if (obstacle == SIM_OBSTACLE_LEASE) {
         follower->excuse = obstacle;
+    } else if (follower->in_vain < ENOUGH_IN_VAIN && !depends_on_clock(up)) {
+        sim_behind_suspect(up->ctx, obstacle, next, up->seen);
+        sim_behind_excuse_stall(up->ctx, obstacle, next, up->seen);
     } else if (follower->in_vain < ENOUGH_IN_VAIN) {
         sim_behind_report(up->ctx, obstacle, next, up->seen);
     } else {
@@ -327,19 +369,25 @@ static void keep_lag(const struct catch_up *up, enum sim_obstacle obstacle) {
 
 static void catch_up(struct wg_exporter_ctx *ctx, struct sim_program_clock *clock) {
     struct catch_up up = {ctx, clock, debt_of_process(ctx), {0}};
-    if (up.owed_for < 0 && !sim_program_clock_is_native(clock)) {
-        clock->follower.lag = 0;
-        return;
+    if (is_jvm(clock) && up.owed_for <= (depends_on_clock(&up) ? -1 : PROMPT_ACKNOWLEDGEMENT)) {
+        clock->follower.lag = MIN(clock->follower.lag, MAX(up.owed_for, 0));
+        ctx->has_followed = false;
+        return; /* observing its many threads would take longer than most calls */
     }
     ctx->is_catching_up = true;
-    ctx->has_followed = sim_program_clock_is_native(clock) && !clock->follower.was_hindered;
+    ctx->has_followed = !clock->follower.was_hindered;
     if (ctx->process == NULL || sim_door_serve(ctx)) {
         note_events(&up);
         enum sim_obstacle obstacle =
             clock->shared->is_unsafe ? SIM_OBSTACLE_TOO_MANY : follow_deadlines(&up);
         if (!ctx->wait.is_cut_off) { /* or its process has gone, with its clock */
             sim_program_clock_wake(clock, SIM_WAKE_ALL);
+            if (is_jvm(clock)) {
+                note_background_work(ctx);
+            }
             keep_lag(&up, obstacle);
+            clock->follower.is_passive = clock->shared->is_python && !up.seen.polls &&
+                                         up.seen.left == WG_CLOCK_NEVER;
             clock->follower.was_hindered = obstacle > SIM_OBSTACLE_TICKS;
             clock->follower.offset = clock->shared->offset;
         }
@@ -347,10 +395,21 @@ static void catch_up(struct wg_exporter_ctx *ctx, struct sim_program_clock *cloc
     ctx->is_catching_up = false;
 }
 
-/* The threads of a JVM or Python follow only until an outage has hit one of their requests. */
-static bool follows(const struct sim_plugin_port *port, const struct sim_program_clock *clock) {
-    return sim_program_clock_is_native(clock) ||
-           (port->outage.clocks.is_down && port->jumps.faults == 0 && clock->link != NULL);
+static bool has_one_thread(pid_t pid) {
+    constexpr nlink_t LINKS_OF_EMPTY_FOLDER = 2;
+    char path[64];
+    struct stat status;
+    snprintf(path, sizeof path, "/proc/%ld/task", (long)pid);
+    return stat(path, &status) == 0 && status.st_nlink == LINKS_OF_EMPTY_FOLDER + 1;
+}
+
+/* There is then nothing to wait for. */
+static bool acts_only_in_calls(const struct sim_program_clock *clock) {
+    if (clock->kind == SIM_CLOCK_OF_PROGRAM) {
+        return clock->follower.is_passive && clock->shared->timers.due == 0 &&
+               has_one_thread(clock->pid);
+    }
+    return !sim_threads_are_native(clock) && clock->shared->socket_count == 0;
 }
 
 /* Other jumps have moved the clock too, such as those over the sleeps of a call. A broker that
@@ -386,7 +445,8 @@ static void leave_behind(struct wg_exporter_ctx *ctx, const struct sim_program_c
         sim_behind_suspect(ctx, obstacle, nullptr, (struct sim_sleepers){});
     }
     if (port->suspicion.has_background_work || port->has_real_clocks ||
-        (ctx->flush_timer.is_idle_call && !clock->is_java) || sim_threads_are_native(clock)) {
+        (ctx->flush_timer.is_idle_call && !clock->is_java) ||
+        (clock->kind != SIM_CLOCK_OF_PROGRAM && sim_threads_are_native(clock))) {
         sim_behind_excuse_stall(ctx, obstacle, nullptr, (struct sim_sleepers){});
     }
 }
@@ -403,15 +463,6 @@ void sim_follow_before_call(struct wg_exporter_ctx *ctx, struct sim_program_cloc
         return;
     }
     struct sim_follower *follower = &clock->follower;
-    if (!follows(port, clock)) {
-        *follower = (struct sim_follower){.has_begun = true,
-                                          .at = ctx->now,
-                                          .offset = clock->shared->offset,
-                                          .skipped = port->jumps.followed};
-        bool has_hook = sim_program_clock_is_attached(clock);
-        leave_behind(ctx, clock, has_hook ? SIM_OBSTACLE_RUNTIME : SIM_OBSTACLE_NO_HOOK);
-        return;
-    }
     sim_jumps_join(&port->jumps, clock);
     add_lag(ctx, clock);
     uint8_t kind = ctx->call->kind;
@@ -419,8 +470,11 @@ void sim_follow_before_call(struct wg_exporter_ctx *ctx, struct sim_program_cloc
         leave_behind(ctx, clock, port->jumps.is_off ? SIM_OBSTACLE_OFF : SIM_OBSTACLE_NO_HOOK);
         return;
     }
-    if (clock->kind != SIM_CLOCK_OF_PROGRAM && !sim_threads_are_native(clock) &&
-        clock->shared->socket_count == 0) { /* there is nothing to wait for */
+    if (is_jvm(clock) && kind == WG_PLUGIN_OPEN && clock->service_count == 0) {
+        sim_sleepers_find_services(clock);
+    }
+    if (acts_only_in_calls(clock)) {
+        ctx->has_followed |= follower->is_passive;
         wg_time allowance = allowance_of(port, debt_of(ctx, ctx->now) >= 0);
         sim_move_clocks(port, (struct sim_move){.purpose = SIM_MOVE_FOLLOW,
                                                 .most = MIN(follower->lag, allowance),

@@ -102,9 +102,6 @@ static bool ask(struct instance *instance, struct stdio_call call,
         !sim_program_talk_prepare(&instance->process->talk, &call)) {
         return false;
     }
-    if (call.kind != STDIO_RESULTS && instance->ctx->call != NULL) {
-        sim_side_channel_set_time(instance->process->talk.pipe.side, instance->ctx->now);
-    }
     instance->programs->awaited = instance->ctx->pid = instance->process->talk.pipe.pid;
     return sim_program_talk_ask(&instance->process->talk, &call, ret_answer);
 }

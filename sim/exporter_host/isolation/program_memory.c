@@ -9,7 +9,7 @@
 
 #define RESPONSE_MS 10000
 
-/* Python responds from a thread of its own, which may need the file tracer meanwhile. */
+/* Python responds in a signal handler, and may need the file tracer meanwhile. */
 static struct sim_memory_sample measure(const struct sim_program_pipe *pipe) {
     struct sim_memory_sample sample = {.is_heap = sim_side_channel_ask_for_heap(pipe->side)};
     if (!sample.is_heap) {

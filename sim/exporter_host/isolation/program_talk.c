@@ -178,12 +178,28 @@ static bool stop(const struct sim_program_talk *talk, const char *message) {
     return false;
 }
 
+/* A clock with the hook catches up only before these calls. */
+static void tell_time(const struct sim_program_pipe *pipe, enum stdio_call_kind kind) {
+    struct wg_exporter_ctx *ctx = pipe->caller;
+    if (pipe->side == nullptr || ctx->call == nullptr || ctx->wait.is_cut_off) {
+        return;
+    }
+    if (pipe->clock->shared == nullptr || !pipe->clock->shared->is_python) {
+        sim_side_channel_set_time(pipe->side, ctx->now);
+    } else if (kind == STDIO_OPEN || kind == STDIO_EXPORT || kind == STDIO_TIMER ||
+               kind == STDIO_IDLE) {
+        sim_side_channel_add_shortfall(pipe->side, ctx->now, sim_program_clock_now(pipe->clock),
+                                       &ctx->port->clock_shortfall);
+    }
+}
+
 bool sim_program_talk_ask(struct sim_program_talk *talk, struct stdio_call *call,
                           struct stdio_answer *ret_answer) {
     struct stdio_error error;
     size_t len;
     if (call->kind != STDIO_RESULTS && call->kind != STDIO_HEAP) {
         sim_follow_before_call(talk->pipe.caller, talk->pipe.clock);
+        tell_time(&talk->pipe, call->kind);
     }
     if (!sim_door_serve(talk->pipe.caller)) { /* what its threads have sent since the last call */
         return false;

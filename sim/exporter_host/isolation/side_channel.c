@@ -5,16 +5,21 @@
 #include "sim/base/text.h"
 #include "sim/os/files.h"
 
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #define FILE_NAME "waggle-side-channel"
 #define MAPS_MAX (4u << 20)
 
+constexpr wg_time USUAL_LAG = 1500 * WG_MS; /* a clock that follows catches up once a second */
+
 /* waggle_hook.py has the same numbers. */
+constexpr int HEAP_SIGNAL = SIGURG;
 enum word {
     MONOTONIC_AHEAD, /* nanoseconds that the runtime adds to its real clocks */
     WALL_AHEAD,
@@ -22,7 +27,7 @@ enum word {
     FIRST_PROCESS, /* likewise: the IDs of the first and the last process that ran the hook */
     LAST_PROCESS,
     MEASURES, /* the heap will be asked for */
-    ASKED,    /* the process that must set HEAP, and then clear this word */
+    ASKED,    /* the process that must set HEAP; it writes -1 when it begins, and then 0 */
     HEAP,
     TRACES,
     NOTES, /* how many the runtime has written to the ring that follows the words */
@@ -35,6 +40,8 @@ struct sim_side_channel {
     int64_t *words;
     uint64_t notes_taken;
     bool has_time;
+    wg_time now, behind, shortfall; /* of sim_side_channel_add_shortfall */
+    int64_t reading;
 };
 
 static bool traces_exceptions;
@@ -167,6 +174,27 @@ void sim_side_channel_set_time(struct sim_side_channel *channel, wg_time now) {
     channel->has_time = true;
 }
 
+void sim_side_channel_add_shortfall(struct sim_side_channel *channel, wg_time now, int64_t reading,
+                                    wg_time *of_run) {
+    if (!channel->has_time || now < channel->now || channel->shortfall > *of_run) { /* a new run */
+        channel->shortfall = *of_run;
+        channel->behind = 0;
+    } else {
+        wg_time missed = (now - channel->now) - (reading - channel->reading);
+        channel->behind = MAX(channel->behind + missed, 0);
+    }
+    if (channel->behind > USUAL_LAG) {
+        set(channel, MONOTONIC_AHEAD, get(channel, MONOTONIC_AHEAD) + channel->behind);
+        channel->shortfall += channel->behind;
+        channel->behind = 0;
+    }
+    *of_run = MAX(*of_run, channel->shortfall);
+    set(channel, WALL_AHEAD, *of_run);
+    channel->now = now;
+    channel->reading = reading;
+    channel->has_time = true;
+}
+
 bool sim_side_channel_ask_for_heap(struct sim_side_channel *channel) {
     if (channel == NULL) {
         return false;
@@ -182,7 +210,11 @@ bool sim_side_channel_ask_for_heap(struct sim_side_channel *channel) {
 }
 
 bool sim_side_channel_take_heap(const struct sim_side_channel *channel, int64_t *ret_bytes) {
-    bool has_responded = get(channel, ASKED) == 0;
+    pid_t asked = (pid_t)get(channel, ASKED);
+    bool has_responded = asked == 0;
+    if (asked > 0) { /* each time, because Python misses a signal that comes just before a wait */
+        tgkill(asked, asked, HEAP_SIGNAL);
+    }
     *ret_bytes = has_responded ? get(channel, HEAP) : -1;
     return has_responded;
 }

@@ -1,5 +1,5 @@
 /* Memory that Waggle shares with the runtime of a program, beside the line protocol. It carries
- * virtual time to Python's clocks, and asks Python for the size of its heap.
+ * the virtual time that the clock hook cannot, and asks Python for the size of its heap.
  *
  * It is a file without a name, which the program opens through /proc, so that a kill leaves nothing
  * behind. After the shared words comes a ZIP archive with exporters/python-hook/waggle_hook.py,
@@ -19,8 +19,12 @@ void sim_side_channel_free(struct sim_side_channel *channel);
 
 /* After the program's first response: whether its clocks follow the channel. */
 bool sim_side_channel_has_clock(const struct sim_side_channel *channel);
-/* Before a call. The time goes back if the process is reused for another run. */
+/* Before a call, without the clock hook. The time goes back if the process gets another run. */
 void sim_side_channel_set_time(struct sim_side_channel *channel, wg_time now);
+/* Instead, if it has the hook, and its monotonic clock shows `reading`: adds only the time that
+ * this has not followed. `of_run` is the largest sum of any process in the run. */
+void sim_side_channel_add_shortfall(struct sim_side_channel *channel, wg_time now, int64_t reading,
+                                    wg_time *of_run);
 
 /* false: the program is not a single Python process with the hook. */
 bool sim_side_channel_ask_for_heap(struct sim_side_channel *channel);

@@ -4,6 +4,7 @@ import asyncio
 import datetime
 import json
 import logging
+import os
 import sys
 import time
 from time import monotonic
@@ -19,6 +20,9 @@ def own():
         "perf_counter": time.perf_counter(),
         "now": datetime.datetime.now().timestamp(),
         "now in UTC": datetime.datetime.now(tz=datetime.UTC).timestamp(),
+        "strftime": float(time.strftime("%s")),
+        "localtime": time.mktime(time.localtime()),
+        "asctime": time.mktime(time.strptime(time.asctime())),
         "today": datetime.datetime.today().timestamp(),
     }
 
@@ -31,6 +35,8 @@ def main():
             call, actions = json.loads(line), []
             if call["do"] == "export":
                 libraries = {"asyncio": loop.time(), "logging": logging.makeLogRecord({}).created}
+                print(end=" ", file=readings, flush=True)
+                libraries["file"] = os.stat(sys.argv[1]).st_mtime
                 print(json.dumps([call["now"] / 1000, own(), libraries]), file=readings)
                 position = call["record"]["position"]
                 actions = [{"do": what, "position": position} for what in ("skip", "ack")]

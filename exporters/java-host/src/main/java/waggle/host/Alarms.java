@@ -42,7 +42,9 @@ final class Alarms {
   private static volatile long callBegan = NEVER; // real time
 
   static {
-    Thread.ofPlatform().daemon().group(CALLER.getThreadGroup().getParent()).start(Alarms::watch);
+    var builder = Thread.ofPlatform().daemon().group(CALLER.getThreadGroup().getParent());
+    builder.start(Alarms::watch);
+    builder.name("waggle-stacks").start(Alarms::offerStacks); // the clock hook knows this name
   }
 
   private Alarms() {}
@@ -88,7 +90,7 @@ final class Alarms {
     QUEUE.remove(alarm);
   }
 
-  static boolean hasOtherThreads() {
+  private static boolean hasOtherThreads() {
     return CALLER.getThreadGroup().activeCount() > 1 || !VirtualThreads.all().isEmpty();
   }
 
@@ -181,8 +183,8 @@ final class Alarms {
     while (true) {
       long began = callBegan;
       long now = System.nanoTime();
-      long blockedFor = began == NEVER ? 0 : now - began - BLOCKED_AFTER;
-      long pause = LONGEST_PAUSE;
+      long blockedFor = (began == NEVER ? 0 : now - began) - BLOCKED_AFTER;
+      long pause = blockedFor < 0 ? -blockedFor : LONGEST_PAUSE; // each wake-up costs a clock jump
       if (blockedFor > 0 && !(IS_DEBUGGED && CALLER.getState() == Thread.State.RUNNABLE)) {
         synchronized (Alarms.class) {
           long passed = IS_DEBUGGED ? TICK : Math.min(now - checked, blockedFor);
@@ -194,8 +196,14 @@ final class Alarms {
         pause = Math.clamp(wanted, TICK, LONGEST_PAUSE);
       }
       checked = now;
-      Waiter.respondIfAsked(began == NEVER ? null : CALLER);
       LockSupport.parkNanos(pause);
+    }
+  }
+
+  private static void offerStacks() {
+    while (true) {
+      Waiter.respondIfAsked(callBegan == NEVER ? null : CALLER);
+      LockSupport.parkNanos(LONGEST_PAUSE / 2);
     }
   }
 }

@@ -78,7 +78,6 @@ final class ExporterController implements Controller {
         metadata = bytes.clone();
         hasNewMetadata = true;
       }
-      notifyAll();
     }
   }
 
@@ -114,12 +113,6 @@ final class ExporterController implements Controller {
     }
     if (task != null) {
       task.run();
-    }
-  }
-
-  synchronized void awaitAbove(long known, long millis) throws InterruptedException {
-    if (position <= known) {
-      wait(millis);
     }
   }
 

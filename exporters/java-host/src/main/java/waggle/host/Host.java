@@ -160,7 +160,9 @@ public final class Host {
         return offer(instance, what, call.path("record"), recordText(line));
       }
       case "timer" -> instance.timer(call.path("timer").asLong());
-      case "idle" -> instance.idle();
+      case "idle" -> {
+        // The response carries what its threads have done.
+      }
       case "purge" -> instance.purge();
       case "close" -> instance.close();
       default -> throw new IllegalStateException("build the Java host again: it lacks " + what);

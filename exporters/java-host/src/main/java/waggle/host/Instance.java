@@ -10,9 +10,6 @@ import java.util.function.Consumer;
 /** One exporter of one partition. Only one thread at a time comes here. */
 final class Instance {
   static final long ALARM_TIMER = 0; // those of the controller count from 1
-  private static final int IDLES_BEFORE_WAITING = 15;
-  private static final int IDLES_WITH_WAITING = 200;
-  private static final long WAIT_MILLIS = 50;
 
   private final JarLoader loader;
   private final Exporter exporter;
@@ -24,8 +21,6 @@ final class Instance {
   private boolean needsClose; // also after an open that has failed
   private long accepted = -1;
   private long armedFor = Alarms.NEVER;
-  private long acknowledgedAtIdle = -1;
-  private int idlesInVain;
 
   Instance(JarLoader loader, JsonNode call) throws Exception {
     this.loader = loader;
@@ -108,20 +103,6 @@ final class Instance {
       armedFor = Alarms.NEVER;
     } else {
       controller.run(timer);
-    }
-  }
-
-  /**
-   * Threads of network clients live in real time, in which virtual minutes pass at once. They get
-   * some ten real seconds for the next acknowledgement before the exporter counts as stuck.
-   */
-  void idle() throws InterruptedException {
-    long acknowledged = controller.getLastExportedRecordPosition();
-    idlesInVain = acknowledged == acknowledgedAtIdle ? idlesInVain + 1 : 0;
-    acknowledgedAtIdle = acknowledged;
-    int waits = idlesInVain - IDLES_BEFORE_WAITING;
-    if (waits >= 0 && waits < IDLES_WITH_WAITING && Alarms.hasOtherThreads()) {
-      controller.awaitAbove(acknowledged, WAIT_MILLIS);
     }
   }
 

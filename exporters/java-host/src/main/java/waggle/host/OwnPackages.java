@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 
-/** Tells exporters from their libraries, which need real time for their networks. */
+/** Tells exporters from their libraries, whose clocks must fit their servers'. */
 final class OwnPackages {
   private static final String NAMED = System.getenv("WAGGLE_OWN_PACKAGES");
   private static final Set<String> PACKAGES = new CopyOnWriteArraySet<>(split(NAMED));

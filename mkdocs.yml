@@ -55,6 +55,7 @@ nav:
       - reference/database-faults.md
       - reference/tcp-faults.md
       - reference/file-faults.md
+      - reference/time.md
       - reference/outages.md
   - "Reference: clusters":
       - reference/scenarios.md

@@ -131,7 +131,7 @@ const struct kit_family kit_families[] = {
      .rank = 760,
      .expected = "gives up a stalled request, and loses nothing of its backlog",
      .limits = "Six points are tried. Two of them stall the first request after a backlog of "
-               "about 2,500 records. Whether a [missing timeout](outages.md#missing-timeouts) "
+               "about 2,500 records. Whether a [missing timeout](time.md#missing-timeouts) "
                "fails the case depends on clock jumps and TCP keep-alive.",
      .slow_points = 4,
      .injections = {{AT("tcp.response", "tcp.stall, times: 1, for: 30s", FULL), AFTER_BACKLOG},

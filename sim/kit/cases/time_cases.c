@@ -111,7 +111,7 @@ static const struct kit_case rows[] = {
      .expected = "survives an outage when it is hours old, and another one hours later",
      .limits = "Outages after three and six hours find retry budgets that are never reset. The "
                "exporter's clocks must follow virtual time, as they do in "
-               "[Java](java.md#virtual-time) and [Python](programs.md#clocks-in-python). Other "
+               "[Java and Python](time.md#own-code). Other "
                "programs must name the [feature `clock`](programs.md#optional-features), and "
                "shared objects must take the time from `now_ms`.",
      .workload = "burst: { size: 6, every: 3h }, until: 21620s",

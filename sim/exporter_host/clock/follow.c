@@ -10,6 +10,7 @@
 #include "sim/os/real_time.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/param.h>
 #include <sys/stat.h>
 
@@ -21,6 +22,7 @@
 #define RESERVED_LEAD (8 * WG_MINUTE)
 #define LONGEST_HOLD WG_MINUTE /* of a clock whose process may be waiting for a lease */
 constexpr wg_time PROMPT_ACKNOWLEDGEMENT = 1500 * WG_MS; /* by the first call that asks for it */
+constexpr wg_time DEADLINE_ROUNDING = 2 * WG_MS; /* of timeouts in milliseconds */
 #define FIRST_PAUSE (10 * WG_US)
 #define LONGEST_PAUSE (2 * WG_MS)
 
@@ -156,13 +158,27 @@ static enum sim_obstacle await_sleep(struct catch_up *up, bool has_woken) {
 
 /* --- moving the clock ------------------------------------------------------------------------- */
 
-/* The real time during which all threads have waited is on their clock already. */
-static void credit_real_time(const struct sim_program_clock *clock, struct sim_follower *follower) {
-    int64_t since = follower->real_at;
+/* When the last thread began its wait. A JVM's service threads keep waking in real time, and an
+ * event loop returns to the same deadline after each call. Neither has worked for the exporter. */
+static int64_t waiting_since(const struct sim_program_clock *clock, struct sim_follower *follower) {
+    const struct wg_clock_wait *next = sim_program_clock_next_wait(clock);
+    int64_t since = follower->real_at, earlier_due = follower->due;
+    follower->due = next != nullptr ? next->due : 0;
+    if (next != nullptr && llabs(follower->due - earlier_due) <= DEADLINE_ROUNDING &&
+        earlier_due > sim_program_clock_now(clock)) {
+        return since;
+    }
     for (int i = 0; i < MIN(clock->shared->wait_count, WG_CLOCK_THREADS); i++) {
         const struct wg_clock_wait *wait = &clock->shared->waits[i];
-        since = wait->due != 0 ? MAX(since, wait->since) : since;
+        bool counts = wait->due != 0 && !(is_jvm(clock) && wait->due == WG_CLOCK_NEVER);
+        since = counts ? MAX(since, wait->since) : since;
     }
+    return since;
+}
+
+/* The real time during which all threads have waited is on their clock already. */
+static void credit_real_time(const struct sim_program_clock *clock, struct sim_follower *follower) {
+    int64_t since = waiting_since(clock, follower);
     follower->real_at = cli_monotonic_ns();
     follower->lag = MAX(follower->lag - MAX(follower->real_at - since, 0), 0);
 }

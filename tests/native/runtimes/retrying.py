@@ -36,7 +36,9 @@ WAYS = {
     "asyncio": with_asyncio,
     "library": with_scheduler,
 }
-pending, stored, arrivals = deque(), deque(), threading.Semaphore(0)
+pending: deque[dict] = deque()
+stored: deque[int] = deque()
+arrivals = threading.Semaphore(0)
 
 
 def post(url, batch):

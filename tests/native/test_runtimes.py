@@ -92,6 +92,11 @@ def test_attempts_and_recovery(bench, language, way):
     backs_off(bench, exporter(language, way))
 
 
+def test_the_real_time_of_calls_does_not_shorten_a_wait(bench):
+    keys = exporter("javascript", "setTimeout").replace('"way"', '"slowCalls": true, "way"')
+    backs_off(bench, keys)
+
+
 @pytest.mark.costly
 @pytest.mark.parametrize("language", WAYS)
 def test_they_are_the_same_on_a_busy_machine(bench, language):

@@ -1,4 +1,5 @@
 // A task posts the records, and waits after each failure in the way that the args name.
+import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { request } from "node:http";
 import { createInterface } from "node:readline";
@@ -36,6 +37,7 @@ for await (const line of createInterface({ input: process.stdin })) {
   const call = JSON.parse(line);
   if (call.do === "configure") args = call.args;
   if (call.do === "export") pending.push(call.record);
+  if (call.do === "idle" && args.slowCalls) execFileSync("sleep", ["0.05"]);
   if (!isWorking) work();
   const actions = stored.splice(0).map((position) => ({ do: "ack", position }));
   console.log(JSON.stringify({ call: call.call, result: "ok", features: ["idle"], actions }));

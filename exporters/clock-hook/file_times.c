@@ -50,8 +50,8 @@ static int64_t offset_at(int64_t real_time) {
 /* A time in the real future was also set by the exporter, perhaps in an earlier process. */
 static void move_time(struct timespec *time, uint64_t inode) {
     int64_t at = hook_nanoseconds(time);
-    if (!hook_is_valid(time) || at == 0 || at > hook_real_now(CLOCK_REALTIME) ||
-        given[slot_of((uint64_t)at)] == at) {
+    if (!hook_is_valid(time) || at <= hook_shared->run_began ||
+        at > hook_real_now(CLOCK_REALTIME) || given[slot_of((uint64_t)at)] == at) {
         return;
     }
     uint64_t key = (uint64_t)at ^ inode << 32;

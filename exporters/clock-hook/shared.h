@@ -68,6 +68,7 @@ struct wg_clock_shared {
     _Atomic uint32_t period_count;
     _Atomic int64_t period_began; /* at that wall offset */
     _Atomic bool is_period_read;
+    _Atomic int64_t run_began; /* by the clock of files; older ones keep their times */
 
     _Atomic int32_t wait_count, socket_count; /* later entries have never been used */
     /* The first is that of the main thread, or of the one that calls the shared objects. */

@@ -111,6 +111,17 @@ def test_javas_calendars_and_files_agree_with_its_clock(bench):
     bench.run_with(0, keys, f"verify: brief\n{unseen}")
 
 
+def test_an_installed_file_keeps_its_time_after_a_restart(bench):
+    """Python would compile all its modules again, and a JVM would reject its class archive."""
+    script = bench.folder / "checking.py"
+    check = "import os\nassert os.stat(__file__).st_mtime == 10**9\n"
+    script.write_text(check + (SOURCES / "retrying.py").read_text())
+    os.utime(script, (10**9, 10**9))
+    keys = exporter("python", "event", command=[sys.executable, str(script)])
+    kill = "faults: [{ at: 5s, fault: broker.kill, target: all, for: 1s }]"
+    bench.run_with(0, keys, f"verify: brief\nservices: [{{ id: it, type: topic }}]\n{kill}")
+
+
 class Behind(Clocks):
     def test_a_clock_that_cannot_follow_misses_no_limit(self):
         keys = exporter("python", "event", 1, environment={"WAGGLE_CLOCK_JUMPS": "off"})

@@ -4,6 +4,7 @@
 #include "waggle/ids.h"
 
 #include <sys/mman.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -22,6 +23,10 @@ static int64_t next_file_time() {
     bool is_read = fstat(fd, &status) == 0 && futimens(fd, nullptr) == 0 && fstat(fd, &status) == 0;
     close(fd);
     return is_read ? status.st_ctim.tv_sec * WG_SECOND + status.st_ctim.tv_nsec : 0;
+}
+
+int64_t sim_file_history_latest_past() {
+    return MAX(next_file_time() - 1, 0);
 }
 
 void sim_file_history_note_move(struct wg_clock_shared *shared, int64_t length, int64_t lead) {

@@ -6,6 +6,7 @@
 #include "sim/exporter_host/clock/jumps.h"
 
 #include "exporters/loader/debugger.h"
+#include "sim/exporter_host/clock/file_history.h"
 #include "sim/exporter_host/clock/move.h"
 #include "sim/exporter_host/clock/native_threads.h"
 #include "sim/exporter_host/plugin_internal.h"
@@ -93,6 +94,8 @@ void sim_jumps_join(struct sim_jumps *jumps, struct sim_program_clock *clock) {
     bool is_own = clock->kind == SIM_CLOCK_OF_WAGGLE; /* a reference run may have borrowed it */
     if (clock->shared != NULL && !(is_own && jumps->has_own_clock)) {
         bool is_program = clock->kind == SIM_CLOCK_OF_PROGRAM;
+        jumps->began = jumps->began != 0 ? jumps->began : sim_file_history_latest_past();
+        clock->shared->run_began = jumps->began;
         clock->shared->wall_offset = jumps->skipped + (is_program ? 0 : jumps->lead);
         clock->shared->period_count = 0;
     }

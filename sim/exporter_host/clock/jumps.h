@@ -15,6 +15,7 @@ struct sim_program_clock;
 struct sim_jumps {
     struct sim_program_clock *clocks;
     wg_time skipped, skipped_in_calls;
+    int64_t began; /* see `run_began` in wg_clock_shared */
     wg_time lead; /* the port's `clock_lead` */
     wg_time last_jump_at;
     wg_time quiet_since; /* the latest fault or response, or the start of `close` */

@@ -104,7 +104,7 @@ void sim_jumps_join(struct sim_jumps *jumps, struct sim_program_clock *clock) {
 
 void sim_jumps_begin_call(struct sim_jumps *jumps, struct sim_program_clock *clock, bool is_close) {
     sim_jumps_join(jumps, clock);
-    bool is_native = sim_program_clock_is_native(clock);
+    bool is_native = sim_program_clock_is_native(clock) && !clock->shared->is_python;
     if (jumps->quiet_since == 0 || is_native) {
         jumps->quiet_since = sim_jumps_now(jumps);
     }

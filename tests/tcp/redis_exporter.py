@@ -5,7 +5,7 @@ usage: redis_exporter.py HOST, with the port in SINK_PORT. Args:
   key         of the list
   design      sync (default); retrying: retries inside the call; threaded: sends from a thread
   timeout     real seconds for each socket operation
-  pause       real seconds after a failure in which it does not reconnect
+  pause       seconds after a failure in which it does not reconnect
   slow_failure  real seconds that a failed batch takes
   linger      real seconds that the thread waits before each batch
   locks       timer calls wait until the thread's current batch is stored

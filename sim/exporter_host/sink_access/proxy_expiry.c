@@ -16,7 +16,7 @@ enum { EXPIRIES_MAX = 100 };
 static bool holds_up_a_call(struct sim_plugin_proxy *proxy, const struct wg_exporter_ctx *caller,
                             wg_time limit) {
     uint64_t call = caller != NULL && caller->call != NULL ? caller->call->call_id : 0;
-    wg_time now = sim_jumps_now(&proxy->port->jumps);
+    wg_time now = sim_jumps_now(&proxy->port->jumps) - proxy->port->jumps.followed;
     if (caller == NULL || caller != proxy->last_caller || call != proxy->last_call) {
         proxy->last_caller = caller;
         proxy->last_call = call;
@@ -57,6 +57,12 @@ static bool has_had_its_time(const struct sim_plugin_proxy *proxy, uint32_t expi
     return silent - MAX(withheld - silent / 30, 0) >= limit;
 }
 
+/* Virtual time costs nothing, and the run needs it to show that the exporter is stuck. */
+static bool has_expired_too_often(const struct sim_plugin_proxy *proxy, uint32_t expiries) {
+    wg_time each = MAX(proxy->port->options.exporters[proxy->exporter].stall_limit, 1);
+    return expiries >= EXPIRIES_MAX + proxy->port->jumps.followed / each;
+}
+
 bool sim_proxy_check_expiry(struct sim_plugin_proxy *proxy, const struct wg_exporter_ctx *ctx,
                             const struct wg_exporter_ctx *caller) {
     const struct sim_plugin_port *port = proxy->port;
@@ -81,7 +87,7 @@ bool sim_proxy_check_expiry(struct sim_plugin_proxy *proxy, const struct wg_expo
         proxy->has_no_timeout = true;
         proxy->ignored_silence = !is_blocked;
         proxy->expiry = expiry;
-    } else if (!is_undecided || is_in_the_way || expiry.count >= EXPIRIES_MAX) {
+    } else if (!is_undecided || is_in_the_way || has_expired_too_often(proxy, expiry.count)) {
         sim_tcp_proxy_reset(proxy->tcp, expiry.connection);
         sim_jumps_expect_wait(&proxy->port->jumps);
     }

@@ -21,8 +21,10 @@ static wg_time limit_of(const struct wg_exporter_ctx *ctx) {
     return ctx->port->options.exporters[ctx->exporter].stall_limit;
 }
 
+/* Without the virtual time that its clock has followed, which has a limit of its own. */
 static int64_t client_ms(const struct wg_exporter_ctx *ctx) {
-    return (sim_jumps_now(&ctx->port->jumps) - ctx->port->jumps.withheld) / WG_MS;
+    const struct sim_jumps *jumps = &ctx->port->jumps;
+    return (sim_jumps_now(jumps) - jumps->followed - jumps->withheld) / WG_MS;
 }
 
 static bool is_decided(const struct wg_exporter_ctx *ctx) {

@@ -365,7 +365,8 @@ static void keep_lag(const struct catch_up *up, enum sim_obstacle obstacle) {
                    : next != NULL ? next->due - sim_program_clock_now(up->clock)
                                   : follower->lag;
     if (follower->lag - MAX(left, 0) <= TOLERATED_LATENESS) {
-        if (follower->lag > TOLERATED_LATENESS && obstacle >= SIM_OBSTACLE_CHILD) {
+        if (follower->lag > TOLERATED_LATENESS && obstacle >= SIM_OBSTACLE_CHILD &&
+            follower->in_vain < ENOUGH_IN_VAIN) {
             note_unseen_waits(up, obstacle);
         }
         return;

@@ -139,6 +139,7 @@ static bool has_waited_for_clock(const struct wg_exporter_ctx *ctx) {
 
 void sim_behind_note_acknowledgement(struct wg_exporter_ctx *ctx) {
     struct sim_plugin_port *port = ctx->port;
+    port->suspicion.has_idle_acknowledgement |= ctx->flush_timer.is_idle_call;
     port->suspicion.has_background_work |= ctx->flush_timer.is_idle_call || port->jumps.granted > 0;
     if (ctx->process != nullptr && sim_plugin_tape_replays(port->options.tape)) {
         sim_behind_replay_next(ctx);

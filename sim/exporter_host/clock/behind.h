@@ -39,6 +39,7 @@ struct sim_suspicion {
     char of_stall[SIM_BEHIND_TEXT_BYTES]; /* of sim_behind_excuse_stall, or empty */
     uint32_t stalled_exporter;
     bool has_background_work; /* an exporter has worked between its calls, or needed real time */
+    bool has_idle_acknowledgement; /* so that work is more than a pool's upkeep */
 };
 
 /* `overdue` is the wait that should have ended, or NULL. */

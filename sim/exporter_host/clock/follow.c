@@ -384,9 +384,16 @@ static void keep_lag(const struct catch_up *up, enum sim_obstacle obstacle) {
     }
 }
 
+/* Behind a proxy, operations between calls may be only those of a connection pool. Until the first
+ * acknowledgement, nothing is known. */
+static bool has_worker(const struct sim_plugin_port *port) {
+    return port->suspicion.has_idle_acknowledgement || port->jumps.progress == 0 ||
+           (port->suspicion.has_background_work && port->proxies == nullptr);
+}
+
 static void catch_up(struct wg_exporter_ctx *ctx, struct sim_program_clock *clock) {
     struct catch_up up = {ctx, clock, debt_of_process(ctx), {0}};
-    if (is_jvm(clock) && up.owed_for <= (depends_on_clock(&up) ? -1 : PROMPT_ACKNOWLEDGEMENT)) {
+    if (is_jvm(clock) && up.owed_for <= (has_worker(ctx->port) ? -1 : PROMPT_ACKNOWLEDGEMENT)) {
         clock->follower.lag = MIN(clock->follower.lag, MAX(up.owed_for, 0));
         ctx->has_followed = false;
         return; /* observing its many threads would take longer than most calls */

@@ -75,7 +75,7 @@ def test_a_worker_that_rarely_gets_a_processor_makes_each_attempt(waggle, tmp_pa
         waggle("run", scenario(tmp_path, path, **keys), "--seed", 1, "--shrink", "off")
 
 
-@pytest.mark.costly
+@pytest.mark.campaign  # it keeps a processor busy for minutes; CI has the test above
 @pytest.mark.parametrize("name", ["worker", *LIBRARIES])
 def test_ten_smoke_tests_pass_in_twice_their_processor_time(waggle, tmp_path, name):
     words = ("test", *traced(name, tmp_path), *SMOKE)

@@ -91,7 +91,7 @@ struct sim_schedule_counters {
 struct sim_schedule_counters sim_schedule_counters(const struct sim_cluster *c);
 /* When the first scheduled backup that became complete was begun; WG_TIME_NEVER if none did. */
 wg_time sim_schedule_first_complete(struct sim_cluster *c);
-/* After healing: takes the schedule's next backup early, because continuous backups hold the log. */
+/* After healing: takes the next backup early, because continuous backups hold the log. */
 void sim_schedule_release_log(struct sim_cluster *c);
 
 /* While a backup is restored no broker runs (c->restoring), but on each machine a process that

@@ -77,7 +77,8 @@ void sim_schedule_release_log(struct sim_cluster *c) {
     struct sim_schedule *schedule = c->operator->schedule;
     (void)sim_schedule_first_complete(c);
     schedule->is_over = true;
-    sim_backup_request(c, SIM_NO_STEP, WG_ADMIN_TAKE_BACKUP, sim_past_next(c), SIM_BACKUP_PLAIN, "");
+    int64_t id = sim_past_next(c);
+    sim_backup_request(c, SIM_NO_STEP, WG_ADMIN_TAKE_BACKUP, id, SIM_BACKUP_PLAIN, "");
 }
 
 static void is_due(struct sim_cluster *c) {

@@ -48,9 +48,11 @@ class Clocks(Native):
 
 class Following(Clocks):
     def test_each_way_to_wait_retries_at_its_own_pace(self):
+        """The outage ends between two attempts, so no race decides which of them succeeds."""
+        outage = OUTAGE.replace("for: 60s", "for: 59s") % (19, 21)
         for way in WAYS:
             with self.subTest(way):
-                self.run_with(0, f"path: {waiting(way, 3000)}, {IN_SERVICE}", OUTAGE % (19, 21))
+                self.run_with(0, f"path: {waiting(way, 3000)}, {IN_SERVICE}", outage)
 
     def test_an_idle_connection_with_a_timeout_does_not_stop_the_clock(self):
         plugin = waiting("event_loop", 3000, "-DFIRST=open_idle_connection")

@@ -4,7 +4,6 @@
 
 #include "sim/base/memory.h"
 #include "sim/exporter_host/clock/follow.h"
-#include "sim/exporter_host/clock/native_threads.h"
 #include "sim/exporter_host/clock/own_clock.h"
 #include "sim/exporter_host/sink_access/crash_contents.h"
 #include "sim/exporter_host/sink_access/database_rewind.h"
@@ -260,8 +259,7 @@ static wg_time back_off_of(const struct wg_exporter_ctx *ctx, struct sim_observe
     const uint8_t *bytes;
     size_t len;
     if (!sim_plugin_tape_replays(tape)) {
-        /* The clocks of native threads move in calls, and would fall behind with fewer of them. */
-        delay = sim_threads_have_native(ctx->port) ? 0 : sim_observer_back_off(observer);
+        delay = sim_follow_needs_calls(&ctx->port->jumps) ? 0 : sim_observer_back_off(observer);
         sim_plugin_tape_put(delay > 0 ? tape : NULL, SIM_TAPE_BACK_OFF, &delay, sizeof delay);
     } else if (sim_plugin_tape_next_is(tape, SIM_TAPE_BACK_OFF) &&
                sim_plugin_tape_take(tape, &kind, &bytes, &len) && len == sizeof delay) {

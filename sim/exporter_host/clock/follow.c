@@ -436,6 +436,14 @@ static bool acts_only_in_calls(const struct sim_program_clock *clock) {
     return !sim_threads_are_native(clock) && clock->shared->socket_count == 0;
 }
 
+bool sim_follow_needs_calls(const struct sim_jumps *jumps) {
+    const struct sim_program_clock *each = jumps->clocks;
+    while (each != nullptr && (!sim_threads_are_native(each) || acts_only_in_calls(each))) {
+        each = each->next;
+    }
+    return each != nullptr;
+}
+
 /* Other jumps have moved the clock too, such as those over the sleeps of a call. A broker that
  * takes over must also reach the time that the others have seen. */
 static void add_lag(const struct wg_exporter_ctx *ctx, struct sim_program_clock *clock) {

@@ -12,5 +12,7 @@ struct sim_jumps;
 void sim_follow_before_call(struct wg_exporter_ctx *ctx, struct sim_program_clock *clock);
 /* Whether the run can still afford to wake threads at each of their deadlines. */
 bool sim_follow_has_budget(const struct sim_jumps *jumps);
+/* Whether threads work between calls, so that their clocks would fall behind with fewer calls. */
+bool sim_follow_needs_calls(const struct sim_jumps *jumps);
 
 #endif

@@ -98,13 +98,22 @@ static bool run_round(struct sim_plugin_port *port, bool may_wait) {
     return has_any || has_request;
 }
 
+/* A refusal is recorded too. If no call comes between two waits, a replay would otherwise give the
+ * first one the rounds of the second. */
+static bool exchange_round(struct sim_plugin_tape *tape, bool has_run) {
+    bool replays = sim_plugin_tape_replays(tape);
+    if ((replays || !has_run) && sim_plugin_tape_exchange_mark(tape, SIM_TAPE_NO_LIBRARY_TIMERS)) {
+        return false;
+    }
+    return sim_plugin_tape_exchange_mark(tape, SIM_TAPE_LIBRARY_TIMERS);
+}
+
 bool sim_library_timers_run(struct sim_plugin_port *port) {
     struct sim_plugin_tape *tape = port->options.tape;
     bool has_run = !sim_plugin_tape_replays(tape) && run_round(port, true);
     port->jumps.has_late_request |=
         has_run && !sim_threads_have_native(port) && sim_threads_have_request(port);
-    return (sim_plugin_tape_replays(tape) || has_run) &&
-           sim_plugin_tape_exchange_mark(tape, SIM_TAPE_LIBRARY_TIMERS);
+    return exchange_round(tape, has_run);
 }
 
 /* The time to the next deadline, if virtual time alone will bring it; otherwise 0. */
@@ -133,8 +142,7 @@ bool sim_library_timers_await(struct sim_plugin_port *port) {
     bool may_be_back_off = jumps->faults + jumps->file_errors > 0;
     bool may_be_flush = left > DISTANT && left <= SIM_LONGEST_FLUSH && !may_be_back_off;
     jumps->virtual_rounds += may_be_flush ? 1 : DISTANT_FACTOR;
-    return jumps->virtual_rounds <= VIRTUAL_ROUNDS * DISTANT_FACTOR &&
-           sim_plugin_tape_exchange_mark(tape, SIM_TAPE_LIBRARY_TIMERS);
+    return exchange_round(tape, jumps->virtual_rounds <= VIRTUAL_ROUNDS * DISTANT_FACTOR);
 }
 
 bool sim_library_timers_hurry(struct sim_plugin_port *port) {

@@ -68,7 +68,7 @@ class CloseLimit(Runs):
 
     def program(self):
         command = json.dumps([sys.executable, "-B", str(ROOT / "tests/kit/to_http.py")])
-        args = '{ batch: 50, url: "${sink.url}", backoffMs: 2, defect: close-hangs }'
+        args = '{ batch: 50, url: "${sink.url}", backoffMs: 100, defect: close-hangs }'
         sink = "{ service: it, stallLimit: 1s }"
         return f"type: stdio, command: {command}, args: {args}, sink: {sink}"
 

@@ -1,5 +1,6 @@
 """The same correct exporter has the same figures in every language, however it waits."""
 
+import collections
 import contextlib
 import functools
 import json
@@ -109,6 +110,38 @@ def test_javas_calendars_and_files_agree_with_its_clock(bench):
     keys = f"className: runtimes.Spooling, classPath: [{classes()}]"
     unseen = "tolerate: [{ untested: unchecked-output, reason: it stores nothing }]"
     bench.run_with(0, keys, f"verify: brief\n{unseen}")
+
+
+MINUTE, YEAR = 60_000, 365 * 86_400_000
+OTHER_CLOCKS = "library", "jdk", "reference", "ticks", "file"
+
+
+def leads_over_own_code(bench, keys="", faults=""):
+    """In milliseconds, by the name of the clock. Its deadlines must hold with any date."""
+    keys = f"className: runtimes.Comparing, classPath: [{classes()}], {keys}"
+    unseen = "tolerate: [{ untested: unchecked-output, reason: it stores nothing }]"
+    bench.run_with(0, keys, f"verify: brief\n{unseen}\n{faults}", "--out", "out", "--keep-storage")
+    (file,) = bench.folder.rglob("clocks")
+    leads = collections.defaultdict(list)
+    for name, millis in map(str.split, file.read_text().splitlines()):
+        leads[name].append(int(millis))
+    assert set(leads["context"]) == {0}
+    assert min(leads["awaitUntil"]) > 0 and min(leads["parkUntil"]) > 0, "a wait ended at once"
+    return leads
+
+
+def test_javas_libraries_see_the_time_of_its_own_code(bench):
+    jump = "faults: [{ at: 2s, fault: clock.jump, target: all, by: 1h, for: 4s }]"
+    leads = leads_over_own_code(bench, faults=jump)
+    for name in OTHER_CLOCKS:  # the kernel's stamps of files are coarse
+        assert min(leads[name]) > -100 and max(leads[name]) < 10 * MINUTE, name
+
+
+@pytest.mark.parametrize(
+    "keys", ["sink: { connectsTo: ['127.0.0.1:1'] }", "args: { login: 'https://127.0.0.1:1' }"]
+)
+def test_they_keep_the_real_date_for_another_server(bench, keys):
+    assert min(leads_over_own_code(bench, keys)["jdk"]) > YEAR
 
 
 def test_an_installed_file_keeps_its_time_after_a_restart(bench):

@@ -90,6 +90,15 @@ static void expect(const char *head, size_t len, const char *ending) {
 
 #define EXPECT(head, ending) expect(head, sizeof(head) - 1, ending)
 
+static void references_to_the_sink_name_no_address(void **) {
+    assert_true(sim_destination_any_is_named("{\"url\":\"https://login.example/token\"}"));
+    assert_true(sim_destination_any_is_named("[\"${sink.url}\",\"vault.example:8200\"]"));
+    assert_true(sim_destination_any_is_named("{\"registryPort\":81}"));
+    assert_false(sim_destination_any_is_named("{\"url\":\"${sink.url}/a\",\"seconds\":14}"));
+    assert_false(sim_destination_any_is_named("jdbc:postgresql://${sink.host}:${sink.port}/a"));
+    assert_false(sim_destination_any_is_named("{\"port\":\"${sink.port}\"} http://"));
+}
+
 static void descriptions_show_text_but_no_credentials(void **state) {
     (void)state;
     EXPECT("Q\0\0\0\013COMMIT\0", ": \"COMMIT\"");
@@ -107,6 +116,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(valid_addresses_are_split),
         cmocka_unit_test(a_text_names_exactly_its_addresses),
+        cmocka_unit_test(references_to_the_sink_name_no_address),
         cmocka_unit_test(invalid_addresses_name_their_mistake),
         cmocka_unit_test(descriptions_show_text_but_no_credentials)};
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -146,7 +146,8 @@ wg_time sim_move_clocks(struct sim_plugin_port *port, struct sim_move move) {
     }
     for (auto each = move.clock != nullptr ? move.clock : port->jumps.clocks; each != nullptr;
          each = next_of(&move, each)) {
-        wg_time lead = port != nullptr ? port->jumps.followed - each->follower.skipped : 0;
+        bool may_trail = port != nullptr && each->follower.date_source != SIM_DATE_OF_BROKER;
+        wg_time lead = may_trail ? port->jumps.followed - each->follower.skipped : 0;
         sim_file_history_note_move(each->shared, length, lead);
         each->shared->wall_offset += length;
         each->shared->offset += length;
@@ -156,4 +157,15 @@ wg_time sim_move_clocks(struct sim_plugin_port *port, struct sim_move move) {
         count(port, &move, length);
     }
     return length;
+}
+
+void sim_move_date(struct sim_program_clock *clock, int64_t date, bool may_go_back) {
+    struct timespec real = sim_file_time_now();
+    int64_t step = date - (real.tv_sec * WG_SECOND + real.tv_nsec + clock->shared->wall_offset);
+    if (step > 0 && !may_go_back) {
+        sim_file_history_note_move(clock->shared, step, 0);
+    }
+    if (step > 0 || may_go_back) {
+        clock->shared->wall_offset += step;
+    }
 }

@@ -1,5 +1,5 @@
-/* The one function that moves the clocks of exporters (docs/contributing/clocks.md). Its callers
- * only say why they want a move, and how long it may be. */
+/* The one place that moves the clocks of exporters (docs/contributing/clocks.md). Its callers only
+ * say why they want a move, and how long it may be. */
 #ifndef SIM_EXPORTER_HOST_MOVE_H
 #define SIM_EXPORTER_HOST_MOVE_H
 
@@ -27,6 +27,9 @@ struct sim_move {
 /* Returns how far the clocks have moved, which is 0 if they must not move now. Without a port, the
  * move counts for no run, and may be made on any thread. */
 wg_time sim_move_clocks(struct sim_plugin_port *port, struct sim_move move);
+/* Sets only the wall clock, in nanoseconds since the epoch. As with a real one, that ends no wait.
+ * A clock that is ahead keeps its lead, unless it may go back. */
+void sim_move_date(struct sim_program_clock *clock, int64_t date, bool may_go_back);
 /* False if the run's clocks will not move for the time being, so that it need not ask. */
 bool sim_move_is_enabled(const struct sim_plugin_port *port);
 /* Whether the run's clocks could move if all threads slept. `polls` is that of sleepers.h. */

@@ -17,6 +17,9 @@ enum sim_clock_kind {
     SIM_CLOCK_OF_WAGGLE    /* this process, for the shared objects in it */
 };
 
+/* What a JVM's wall clock shows (jvm_date.h). */
+enum sim_date_source : uint8_t { SIM_DATE_UNDECIDED, SIM_DATE_OF_MACHINE, SIM_DATE_OF_BROKER };
+
 /* How a clock follows virtual time in one run (follow.h). */
 struct sim_follower {
     bool has_begun, was_hindered;
@@ -37,6 +40,8 @@ struct sim_follower {
     uint64_t failures;                            /* at its latest acknowledgement */
     uint64_t latest_response;                     /* by the same count */
     wg_time skipped_by_then;
+    enum sim_date_source date_source;
+    int64_t broker_ms; /* at its latest call, with SIM_DATE_OF_BROKER; 0 before the first */
 };
 
 constexpr uint32_t SIM_MOST_SERVICES = 16;

@@ -4,6 +4,7 @@
 #include "exporters/loader/debugger.h"
 #include "exporters/loader/launch.h"
 #include "sim/exporter_host/clock/follow.h"
+#include "sim/exporter_host/clock/jvm_date.h"
 #include "sim/exporter_host/isolation/plugin_tape.h"
 #include "sim/exporter_host/isolation/stack_trace.h"
 #include "sim/exporter_host/plugin_internal.h"
@@ -199,6 +200,7 @@ bool sim_program_talk_ask(struct sim_program_talk *talk, struct stdio_call *call
     size_t len;
     if (call->kind != STDIO_RESULTS && call->kind != STDIO_HEAP) {
         sim_follow_before_call(talk->pipe.caller, talk->pipe.clock);
+        sim_jvm_date_update(talk->pipe.caller->port, talk->pipe.clock, call->now_ms);
         tell_time(&talk->pipe, call->kind);
     }
     if (!sim_door_serve(talk->pipe.caller)) { /* what its threads have sent since the last call */

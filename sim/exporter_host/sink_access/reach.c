@@ -4,6 +4,8 @@
 #include "sim/os/files.h"
 #include "sim/os/secrets/environment.h"
 #include "sim/sinks/database/database.h"
+#include "sim/sinks/database/private/private_servers.h"
+#include "sim/sinks/tcp_proxy/destination.h"
 #include "sim/world/spec/scenario.h"
 
 #include <jansson.h>
@@ -155,6 +157,29 @@ void sim_reach_update(struct sim_reach *reach) {
 char *sim_reach_names(const struct sim_reach *reach) {
     return cli_text("%.*s%.*s", TEXT_ARG(text_all(&reach->listed)),
                     TEXT_ARG(text_all(&reach->named)));
+}
+
+/* References to the sink are not replaced in an entry, so they name nothing. */
+bool sim_reach_has_outside_server(const struct sim_exporter_options *entry) {
+    if (entry == nullptr || entry->url != nullptr || entry->proxy != nullptr ||
+        entry->connects_to.count > 0 ||
+        (entry->sink.has_server && sim_private_server_recipe(entry->database) == nullptr)) {
+        return true;
+    }
+    const char *const texts[] = {entry->from_file ? nullptr : entry->args_json,
+                                 entry->program_json,
+                                 entry->contents,
+                                 entry->state,
+                                 entry->rows,
+                                 entry->clear,
+                                 entry->assertion};
+    struct text all = {};
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        add_expanded(&all, texts[i]);
+    }
+    bool has_server = sim_destination_any_is_named(text_terminate(&all));
+    text_free(&all);
+    return has_server;
 }
 
 void sim_reach_done(struct sim_reach *reach) {

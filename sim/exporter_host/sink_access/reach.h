@@ -28,6 +28,9 @@ struct sim_reach {
 void sim_reach_update(struct sim_reach *reach);
 /* All text in which its addresses may occur. To be freed. */
 char *sim_reach_names(const struct sim_reach *reach);
+/* Whether the entry allows a TCP server that Waggle has not started. True for nullptr, which is
+ * not guarded. */
+bool sim_reach_has_outside_server(const struct sim_exporter_options *entry);
 void sim_reach_done(struct sim_reach *reach);
 
 /* The exporters in one process, whose calls cannot be told apart. */

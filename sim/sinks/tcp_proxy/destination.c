@@ -163,12 +163,12 @@ static bool has_host_setting(const char *text, const struct sockaddr_storage *ad
     return false;
 }
 
-/* As in "port": 8081, --port 8081 or REGISTRY_PORT=8081. */
+/* As in "port": 8081, --port 8081 or REGISTRY_PORT=8081. 0 stands for any port. */
 static bool has_port_setting(const char *text, uint16_t port) {
     for (const char *at = text; (at = strcasestr(at, "port")) != NULL;) {
         at += strlen("port");
         at += strspn(at, "\":=, ");
-        if (isdigit((unsigned char)*at) && strtoul(at, NULL, 10) == port) {
+        if (isdigit((unsigned char)*at) && (port == 0 || strtoul(at, NULL, 10) == port)) {
             return true;
         }
     }
@@ -181,7 +181,8 @@ bool sim_destination_is_named(const struct sockaddr_storage *address, const char
         sim_destination_write(address, path);
         return has_socket(text, path);
     }
-    if (has_port_setting(text, sim_destination_port(address)) &&
+    if (sim_destination_port(address) != 0 &&
+        has_port_setting(text, sim_destination_port(address)) &&
         (sim_destination_is_localhost(address) || has_host_setting(text, address))) {
         return true;
     }
@@ -200,4 +201,19 @@ bool sim_destination_is_named(const struct sockaddr_storage *address, const char
         text += len + (text[len] != '\0');
     }
     return false;
+}
+
+bool sim_destination_any_is_named(const char *text) {
+    bool is_found = has_port_setting(text, 0);
+    for (bool is_in_url = false; *text != '\0' && !is_found;) {
+        struct sim_tcp_address named;
+        char word[sizeof named.host + 16];
+        size_t len = strcspn(text, DELIMITERS);
+        snprintf(word, sizeof word, "%.*s", (int)len, text);
+        is_found = is_in_url ? len > 0 && *text != '$'
+                             : sim_tcp_pattern_parse(word, &named) == nullptr;
+        is_in_url = usual_port_after(text) != 0;
+        text += len + (is_in_url ? strlen("//") : text[len] != '\0');
+    }
+    return is_found;
 }

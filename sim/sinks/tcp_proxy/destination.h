@@ -20,5 +20,7 @@ void sim_destination_write(const struct sockaddr_storage *address,
  * whose names end with "port" and, except for localhost, "host". It resolves a host name only if
  * the port fits. */
 bool sim_destination_is_named(const struct sockaddr_storage *address, const char *text);
+/* Whether it contains any TCP address in one of these ways. A host such as ${sink.host} is none. */
+bool sim_destination_any_is_named(const char *text);
 
 #endif

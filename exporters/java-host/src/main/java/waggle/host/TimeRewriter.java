@@ -20,7 +20,8 @@ final class TimeRewriter extends ClassVisitor {
   private static final Set<String> OWNERS = Set.of("java/lang/System", THREAD, "java/time/Clock",
       "java/time/Instant", "java/time/InstantSource", "java/util/concurrent/TimeUnit",
       "java/util/concurrent/Executors", "java/io/File", "java/nio/file/Files",
-      "java/nio/file/attribute/BasicFileAttributes");
+      "java/nio/file/attribute/BasicFileAttributes", "java/util/concurrent/locks/Condition",
+      "java/util/concurrent/locks/LockSupport");
   private static final Map<String, String> SUBCLASSES = Map.of(
       "java/util/Timer", Type.getInternalName(VirtualTimer.class),
       "java/util/concurrent/ScheduledThreadPoolExecutor",

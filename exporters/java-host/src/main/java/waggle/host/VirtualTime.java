@@ -14,9 +14,12 @@ import java.time.InstantSource;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Calendar;
+import java.util.Date;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.LockSupport;
 
 /** Twins of methods of the JDK: TimeRewriter finds them by name and type. */
 @SuppressWarnings("checkstyle:MissingJavadocMethod") // that of the JDK holds
@@ -76,6 +79,24 @@ public final class VirtualTime {
   /** Follows each call that creates a calendar for the present. */
   public static void setToPresent(Calendar calendar) {
     calendar.setTimeInMillis(Alarms.wallMillis());
+  }
+
+  public static boolean awaitUntil(Condition condition, Date deadline) throws InterruptedException {
+    return condition.awaitNanos(nanosUntil(deadline.getTime())) > 0;
+  }
+
+  public static void parkUntil(long deadline) {
+    LockSupport.parkNanos(nanosUntil(deadline));
+  }
+
+  public static void parkUntil(Object blocker, long deadline) {
+    LockSupport.parkNanos(blocker, nanosUntil(deadline));
+  }
+
+  /** The JDK would compare the deadline with the JVM's clock, which may show the real date. */
+  private static long nanosUntil(long deadline) {
+    long now = Alarms.wallMillis();
+    return TimeUnit.MILLISECONDS.toNanos(Math.max(deadline, now) - now);
   }
 
   public static void sleep(long millis) throws InterruptedException {

@@ -126,7 +126,7 @@ def leads_over_own_code(bench, keys="", faults=""):
     for name, millis in map(str.split, file.read_text().splitlines()):
         leads[name].append(int(millis))
     assert set(leads["context"]) == {0}
-    assert min(leads["awaitUntil"]) > 0 and min(leads["parkUntil"]) > 0, "a wait ended at once"
+    assert min(leads["awaitUntil"] + leads["parkUntil"]) >= 100, "a wait ended too early"
     return leads
 
 

@@ -200,7 +200,9 @@ bool sim_program_talk_ask(struct sim_program_talk *talk, struct stdio_call *call
     size_t len;
     if (call->kind != STDIO_RESULTS && call->kind != STDIO_HEAP) {
         sim_follow_before_call(talk->pipe.caller, talk->pipe.clock);
-        sim_jvm_date_update(talk->pipe.caller->port, talk->pipe.clock, call->now_ms);
+        if (call->kind != STDIO_DESTROY) { /* that has the time of the instance's last call */
+            sim_jvm_date_update(talk->pipe.caller->port, talk->pipe.clock, call->now_ms);
+        }
         tell_time(&talk->pipe, call->kind);
     }
     if (!sim_door_serve(talk->pipe.caller)) { /* what its threads have sent since the last call */

@@ -46,6 +46,9 @@ static const struct field {
     FIELD(passes_without_value, FLAG),
     FIELD(usual_errors, STRING),
     FIELD(observed, STRING),
+    FIELD(distinction, STRING),
+    FIELD(retry, STRING),
+    FIELD(logged, STRING),
     FIELD(history, STRING),
     FIELD(set_aside_in, STRING),
     FIELD(partition, NUMBER),
@@ -54,6 +57,8 @@ static const struct field {
     FIELD(is_one_of_several, FLAG),
     FIELD(uses_sqlite, FLAG),
     FIELD(acknowledged_after_failure, FLAG),
+    FIELD(retry_lacks_records, FLAG),
+    FIELD(is_oversized, FLAG),
     FIELD(repeated_committed_write, FLAG),
     FIELD(first_suspect, NUMBER),
     FIELD(last_suspect, NUMBER),
@@ -275,6 +280,10 @@ void wg_evidence_add_usual(struct wg_evidence *evidence, const char *error) {
                     evidence->usual_errors != NULL ? "\n" : "", error);
         free(evidence->usual_errors);
         evidence->usual_errors = text_terminate(&lines);
+    }
+    if (evidence->logged != NULL && wg_is_usual_error(evidence, evidence->logged)) {
+        free(evidence->logged);
+        evidence->logged = NULL;
     }
     if (evidence->signature == NULL && !evidence->is_native && evidence->error != NULL &&
         is_same(wg_error_signature(evidence->error).text, wg_error_signature(error).text)) {

@@ -80,6 +80,9 @@ struct wg_evidence {
     /* What the operations around the record or the fault show. */
     enum wg_fate fate;
     char *observed;              /* the same in words */
+    char *distinction;           /* what the damaged records have, and no intact one */
+    char *retry;                 /* what the requests after the error had */
+    char *logged;                /* the last line before the loss that differs from `error` */
     char *history;               /* lines about the first wrong row */
     char *set_aside_in;          /* the table with the dead letter of one of its events */
     int64_t partition, position; /* of the record that was followed */
@@ -87,6 +90,8 @@ struct wg_evidence {
     bool is_one_of_several;      /* faults, and nothing singles it out */
     bool uses_sqlite;
     bool acknowledged_after_failure; /* without sending anything again */
+    bool retry_lacks_records;
+    bool is_oversized; /* `distinction` is a size */
     bool repeated_committed_write;
     /* For the search for that record. */
     int64_t first_suspect, last_suspect, likely_suspect; /* positions */
@@ -129,8 +134,12 @@ bool wg_same_symptom(const struct wg_run_result *a, const struct wg_run_result *
 
 /* evidence_rows.c */
 
-/* What follows "is stuck: " in a headline. */
+/* What follows "is stuck: " in a headline. It ends with the error. */
 struct wg_phrase wg_stall_phrase(const struct wg_evidence *evidence);
+/* The beginning of an error, for a headline. */
+struct wg_phrase wg_error_excerpt(const char *error);
+/* The errors that the headline does not quote in full, and their places. */
+void wg_add_errors(struct wg_overview *overview, const struct wg_evidence *evidence, int priority);
 /* The error, its place, the record, and the state of a stuck exporter. */
 void wg_add_evidence(struct wg_overview *overview, const struct wg_evidence *evidence,
                      int priority);
@@ -140,6 +149,8 @@ void wg_add_operations(struct wg_overview *overview, const struct wg_evidence *e
  * gdb. `repeat` may be NULL. */
 void wg_add_debug_command(struct wg_overview *overview, const struct wg_evidence *evidence,
                           const char *repeat, int priority);
+/* Whether the damaged records differ from the others, and no fault has touched them. */
+bool wg_lies_in_record(const struct wg_evidence *evidence);
 /* Whether those rows make this line of the exporter's output redundant. */
 bool wg_evidence_covers(const struct wg_evidence *evidence, const char *line);
 

@@ -5,11 +5,39 @@
 #include "reports/findings/replay_line.h"
 #include "sim/base/text.h"
 
+/* Of a longer one, a headline has only half as much, because a row repeats it. */
+constexpr size_t HEADLINE_ERROR_BYTES = 160;
+
 static const char *or_else(const char *text, const char *otherwise) {
     return text != NULL ? text : otherwise;
 }
 
-struct wg_phrase wg_stall_phrase(const struct wg_evidence *evidence) {
+struct wg_phrase wg_error_excerpt(const char *error) {
+    size_t len = strlen(error);
+    if (len <= HEADLINE_ERROR_BYTES) {
+        return wg_phrase("%s", error);
+    }
+    for (len = HEADLINE_ERROR_BYTES / 2; len > 0 && ((unsigned char)error[len] & 0xc0) == 0x80;) {
+        len--;
+    }
+    return wg_phrase("%.*s ...", (int)len, error);
+}
+
+/* The one that keeps the exporter stuck, or NULL. */
+static const char *error_of_stall(const struct wg_evidence *evidence) {
+    bool is_own =
+        evidence->stall == WG_STALL_KEEPS_FAILING || evidence->stall == WG_STALL_THREAD_DIED;
+    return evidence->stall == WG_STALL_REQUEST_REJECTED ? evidence->response
+           : is_own                                     ? evidence->error
+                                                        : NULL;
+}
+
+static bool is_whole_in_headline(const struct wg_evidence *evidence, const char *error) {
+    return error != NULL && error == error_of_stall(evidence) &&
+           strlen(error) <= HEADLINE_ERROR_BYTES;
+}
+
+static struct wg_phrase describe_stall(const struct wg_evidence *evidence) {
     struct wg_phrase attempts = wg_counted((uint64_t)evidence->attempts, "attempt");
     switch (evidence->stall) {
     case WG_STALL_REQUEST_REJECTED:
@@ -35,6 +63,14 @@ struct wg_phrase wg_stall_phrase(const struct wg_evidence *evidence) {
     }
 }
 
+struct wg_phrase wg_stall_phrase(const struct wg_evidence *evidence) {
+    struct wg_phrase text = describe_stall(evidence);
+    if (error_of_stall(evidence) != NULL) {
+        wg_phrase_add(&text, ": %s", wg_error_excerpt(error_of_stall(evidence)).text);
+    }
+    return text;
+}
+
 static void add(struct wg_overview *overview, const char *label, const char *lines, int priority) {
     for (text_view rest = text_of(or_else(lines, "")); rest.len > 0;) {
         text_view line = text_cut(&rest, '\n');
@@ -53,10 +89,9 @@ static bool quotes(const char *text, const char *error) {
     return strstr(text, wg_phrase("%.*s", COMPARED, message).text) != NULL;
 }
 
-static void add_errors(struct wg_overview *overview, const struct wg_evidence *evidence,
-                       int priority) {
+void wg_add_errors(struct wg_overview *overview, const struct wg_evidence *evidence, int priority) {
     bool is_in_headline = evidence->stall == WG_STALL_REQUEST_REJECTED;
-    if (evidence->response != NULL) {
+    if (evidence->response != NULL && !is_whole_in_headline(evidence, evidence->response)) {
         struct wg_phrase origin =
             wg_phrase(" (the response of %s to %s)", or_else(evidence->server, "its sink"),
                       or_else(evidence->request, "a request"));
@@ -64,7 +99,8 @@ static void add_errors(struct wg_overview *overview, const struct wg_evidence *e
                         is_in_headline ? "" : origin.text)
             ->priority = priority;
     }
-    if (!quotes(evidence->error, evidence->response)) {
+    if (!quotes(evidence->error, evidence->response) &&
+        !is_whole_in_headline(evidence, evidence->error)) {
         add(overview, evidence->response != NULL ? "reported" : "error", evidence->error, priority);
     }
     add(overview, "at", evidence->place, priority);
@@ -81,7 +117,12 @@ void wg_add_evidence(struct wg_overview *overview, const struct wg_evidence *evi
     }
     add(overview, "history", evidence->history, priority);
     add(overview, "observed", evidence->observed, priority);
-    add_errors(overview, evidence, priority);
+    add(overview, "differs", evidence->distinction, priority);
+    wg_add_errors(overview, evidence, priority);
+    add(overview, "retry", evidence->retry, priority);
+    if (!quotes(evidence->logged, evidence->error)) {
+        add(overview, "logged", evidence->logged, priority);
+    }
     if (evidence->record != NULL) {
         struct wg_phrase text = wg_phrase("%s", evidence->record);
         if (evidence->field != NULL && evidence->value != NULL) {
@@ -119,8 +160,12 @@ void wg_add_debug_command(struct wg_overview *overview, const struct wg_evidence
         ->priority = priority;
 }
 
+bool wg_lies_in_record(const struct wg_evidence *evidence) {
+    return evidence->distinction != NULL && evidence->began_at_ns == 0;
+}
+
 bool wg_evidence_covers(const struct wg_evidence *evidence, const char *line) {
     return quotes(line, evidence->error) || quotes(line, evidence->response) ||
-           (line != NULL && wg_is_usual_error(evidence, line)) ||
+           quotes(line, evidence->logged) || (line != NULL && wg_is_usual_error(evidence, line)) ||
            (evidence->stall != WG_STALL_NONE && evidence->error != NULL);
 }

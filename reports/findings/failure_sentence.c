@@ -91,9 +91,19 @@ static bool has_rolled_over_in_upgrade(const struct wg_run_result *run) {
     return found;
 }
 
+/* An exporter reports its misconfiguration in its own words, which the rule would hide. */
+static struct wg_phrase damage_of(const struct wg_result_violation *violation) {
+    static const char mark[] = "configuration error: ";
+    if (!wg_has_reason(violation, REASON_MISCONFIGURED) || violation->message == NULL) {
+        return wg_rule_phrase(violation->invariant);
+    }
+    const char *error = strstr(violation->message, mark);
+    return wg_error_excerpt(error != NULL ? error + strlen(mark) : violation->message);
+}
+
 static struct wg_phrase blame_other(const struct wg_run_result *run,
                                     const struct wg_result_violation *violation) {
-    struct wg_phrase what = wg_rule_phrase(violation->invariant);
+    struct wg_phrase what = damage_of(violation);
     const char *who = wg_blames(violation, WG_BLAME_ENGINE)    ? "Waggle's simulated broker"
                       : wg_blames(violation, WG_BLAME_HARNESS) ? "Waggle itself"
                       : wg_blames(violation, WG_BLAME_SINK)    ? "The sink"

@@ -114,6 +114,14 @@ static const char *advice_on_way(const struct wg_evidence *evidence, bool is_los
         return "A part of the batch was committed before the fault, and the retry wrote it again. "
                "Commit the whole batch in one transaction, or make that write idempotent.";
     }
+    if (evidence->retry_lacks_records) {
+        return "The retry lacked records. Check how it is built: the first attempt may have "
+               "consumed a stream, or removed records from the batch.";
+    }
+    if (evidence->is_oversized && evidence->began_at_ns == 0 && fate != WG_FATE_REMOVED) {
+        return "Look for a limit on the size of a record or a request, also in the client library. "
+               "Acknowledge no record that was not stored.";
+    }
     if (evidence->acknowledged_after_failure && evidence->error != NULL) {
         return "After the error, the exporter acknowledged without writing again. Keep a batch "
                "until the sink has confirmed it.";

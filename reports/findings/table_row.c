@@ -31,13 +31,15 @@ static struct wg_phrase declaration_of(const struct wg_result_violation *violati
 }
 
 void wg_add_table_row(struct wg_overview *overview, const struct wg_result_violation *violation,
-                      enum wg_option_style style, int priority) {
+                      const struct wg_evidence *evidence, enum wg_option_style style,
+                      int priority) {
     if (violation == NULL) {
         return;
     }
-    bool has_own = wg_declaration(violation, style).text[0] != '\0';
+    /* No role explains why only large records are missing. */
+    bool is_explained = wg_declaration(violation, style).text[0] != '\0' || evidence->is_oversized;
     struct wg_phrase declaration =
-        has_own ? (struct wg_phrase){""} : declaration_of(violation, style);
+        is_explained ? (struct wg_phrase){""} : declaration_of(violation, style);
     bool is_unnamed = violation->table != NULL &&
                       strstr(violation->message, violation->table) == NULL &&
                       strstr(declaration.text, violation->table) == NULL;

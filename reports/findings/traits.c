@@ -22,6 +22,10 @@ bool wg_blames(const struct wg_result_violation *violation, enum wg_blame blame)
            strcmp(violation->blame, names[blame]) == 0;
 }
 
+bool wg_blames_waggle(const struct wg_result_violation *violation) {
+    return wg_blames(violation, WG_BLAME_ENGINE) || wg_blames(violation, WG_BLAME_HARNESS);
+}
+
 bool wg_has_trait(const struct wg_result_violation *violation, uint32_t traits) {
     return violation != NULL &&
            (sim_traits_of(violation->invariant, violation->reason) & traits) != 0;

@@ -17,6 +17,8 @@ enum wg_blame {
 bool wg_violates(const struct wg_result_violation *violation, enum sim_invariant_code invariant);
 bool wg_has_reason(const struct wg_result_violation *violation, enum sim_reason_code reason);
 bool wg_blames(const struct wg_result_violation *violation, enum wg_blame blame);
+/* Whether the blame is Waggle's own, which nothing that an exporter logs can explain. */
+bool wg_blames_waggle(const struct wg_result_violation *violation);
 /* Whether it has at least one of these values of enum sim_trait. */
 bool wg_has_trait(const struct wg_result_violation *violation, uint32_t traits);
 /* Whether records are missing that its checker knows by their positions, as opposed to rows. */

@@ -11,6 +11,7 @@
 #include "reports/logs.h"
 #include "reports/scenario_line.h"
 #include "reports/findings/table_row.h"
+#include "reports/findings/traits.h"
 #include "sim/base/text.h"
 
 #include <inttypes.h>
@@ -107,8 +108,10 @@ static void add_steps(struct wg_overview *overview, const struct wg_run_result *
     struct story story = {.count = 0};
     struct wg_damaged_record record = wg_damaged_record(run, cause);
     const struct wg_evidence *evidence = wg_evidence_of(run, cause);
-    add_disturbances(&story, run, record, evidence);
-    if (evidence->error == NULL) {
+    if (!wg_lies_in_record(evidence)) {
+        add_disturbances(&story, run, record, evidence);
+    }
+    if (evidence->error == NULL && !wg_blames_waggle(cause)) {
         add_log(&story, run, cause->exporter, cause->at_ns);
     }
     add_step(&story, (struct step){.at_ns = record.violation->at_ns, .is_essential = true});
@@ -272,7 +275,7 @@ void wg_add_story(struct wg_overview *overview, const struct wg_report *part,
         add_steps(overview, run, cause);
         wg_add_operations(overview, wg_evidence_of(run, cause), ESSENTIAL - 1);
         add_damage(overview, run, cause->exporter);
-        wg_add_table_row(overview, cause, WG_AS_KEY, ESSENTIAL);
+        wg_add_table_row(overview, cause, wg_evidence_of(run, cause), WG_AS_KEY, ESSENTIAL);
         add_others(overview, part, group, cause);
         struct wg_phrase declaration = wg_finding_declaration(run, cause, WG_AS_KEY);
         const char *advice =

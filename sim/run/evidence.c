@@ -12,6 +12,7 @@
 #include "sim/exporter_host/evidence/printed.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/storage_checks/storage_checks.h"
+#include "sim/judges/committed_record.h"
 #include "sim/judges/stored.h"
 #include "sim/os/real_time.h"
 #include "sim/run/cluster/run_folder.h"
@@ -98,6 +99,12 @@ static struct wg_evidence *take_recorded(struct sim_plugin_tape *tape) {
     return wg_evidence_from_text((const char *)bytes, len);
 }
 
+static bool is_lost(const struct sim_cluster *c, uint32_t exporter, struct sim_damage damage) {
+    return sim_judges_is_lost(c->judges, exporter, damage.partition, damage.position) ||
+           (c->phase == SIM_PHASE_END &&
+            sim_record_is_lost(c->judges, exporter, damage.partition, damage.position));
+}
+
 /* A checker of records names the first damaged one, and knows the other lost ones. */
 static void report_damage(const struct sim_cluster *c, uint32_t exporter,
                           const struct wg_run_result *result) {
@@ -116,8 +123,7 @@ static void report_damage(const struct sim_cluster *c, uint32_t exporter,
         sim_observe_damage(observer, damage);
     } else if (wg_is_loss(cause) && first.position > 0) {
         for (; damage.position < first.position + FOLLOWING; damage.position++) {
-            if (damage.position == first.position ||
-                sim_judges_is_lost(c->judges, exporter, damage.partition, damage.position)) {
+            if (damage.position == first.position || is_lost(c, exporter, damage)) {
                 sim_observe_damage(observer, damage);
             }
         }

@@ -104,7 +104,7 @@ class Contrast(Bench):
         scenario["exporters"][0]["environment"] = {"PYTHONPATH": packages}
         target.write_text(json.dumps(scenario))
         screen = self.finding(target)["screen"]
-        self.assertRegex(screen, "the fault has ended, but this connection stays .* READONLY ")
+        self.assertRegex(screen, "READONLY .* the fault has ended, but this connection stays ")
         self.assertIn("Reconnect after this error", screen)
         self.assertNotIn("SETINFO", screen)
 

@@ -143,6 +143,35 @@ class Bugs(Courier):
         self.assertIn("ack-before-durable", result["finding"]["failure"])
 
 
+class Evidence(Courier):
+    """A finding of the first stage has the same rows as one of the card."""
+
+    def screen(self, life, *target):
+        self.save([life])
+        said = self.waggle(1, "fuzz", *target, "--replay", "lives", "--leaks", "ignore").stdout
+        self.assertLessEqual(len(said.splitlines()), 24, said)
+        return " ".join(said.split())
+
+    def own_client(self, bug):
+        flags = output_of("pkg-config", "--cflags", "--libs", "jansson", "libcurl")
+        exporter = f"path: '{built(NATIVE / 'with_libcurl.c', f'-DBUG={bug}', *flags)}', "
+        exporter += "sink: { service: hook }, args: { url: '${sink.url}' }"
+        return self.scenario(exporter, "services: [{ id: hook, type: topic }]")
+
+    def test_a_loss_shows_the_response_and_the_last_line_of_the_log(self):
+        life = ["fail busy 0 1", JOB, "wait 2000"]
+        said = self.screen(life, self.own_client("gives_up"))
+        self.assertRegex(said, "error 429 .*too_many_requests.* logged the batch is skipped")
+        self.assertIn("POST > [failure] > response 429 > acknowledges 1", said)
+        self.assertIn("advice After the error", said)
+        self.waggle(0, "fuzz", self.own_client("none"), "--replay", "lives", "--leaks", "ignore")
+
+    def test_a_lost_record_is_shown_with_its_size(self):
+        plugin = built(NATIVE / "courier.c", "-ljansson", "-lsqlite3")
+        said = self.screen([JOB, LARGE], *self.target(plugin, "archive", "drops_large"))
+        self.assertRegex(said, r"differs record 2 has a value of 20\.\d KiB")
+
+
 class CorrectPlugins(Courier):
     def test_slow_flushes_and_long_back_offs(self):
         for mode in ("rare_timer", "counts_ticks", "backs_off", "skips"):
@@ -273,6 +302,11 @@ class WithPostgresql(Courier):
 
     def test_a_search_drops_a_failure_that_needs_a_reused_session(self):
         self.fuzz(0, 40, instrumented("with_libpq.c", "needs_new_session"), *POSTGRESQL)
+
+    def test_the_headline_names_a_rejected_bind_and_its_error(self):
+        life = [JOB, "wait 1000", "fail down 0 1", record(key=8), "wait 1000"]
+        headline = self.replay_with(1, "prepares_once", life)["headline"]
+        self.assertRegex(headline, 'rejects Bind on every retry .*: 26000 .* "insert" does not')
 
     def test_a_loss_is_not_hidden_by_the_rows_of_earlier_inputs(self):
         failing = ["wait 1", "fail error 0 2", JOB, "wait 1000"]

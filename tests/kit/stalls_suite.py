@@ -103,7 +103,7 @@ class Cards(Stalls):
         (case,) = self.failures("odd-texts", self.target("nul", ["JOB"]))
         self.assertIn("odd-texts-shrunk.yaml", case["repeat"])
         summary = (self.folder / "out/card-summary.txt").read_text()
-        self.assertEqual(re.findall(r"^  (\w+)", summary, re.M)[:3], ["error", "at", "record"])
+        self.assertEqual(re.findall(r"^  (\w+)", summary, re.M)[:2], ["at", "record"])
         page = html.unescape(re.sub("<.*?>", "", (self.folder / "out/card.html").read_text()))
         junit = ElementTree.parse(self.folder / "j.xml").find(".//failure").text
         for output in summary, page, junit, json.dumps(case["evidence"]):

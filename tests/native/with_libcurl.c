@@ -3,7 +3,7 @@
 
 #include <curl/curl.h>
 
-enum { none, long_response, lost_headers };
+enum { none, long_response, lost_headers, gives_up };
 #ifndef BUG
 #define BUG none
 #endif
@@ -62,7 +62,10 @@ static int store(struct batch *batch) {
     }
     if (code != CURLE_OK || status / 100 != 2) {
         warn(batch, code != CURLE_OK ? curl_easy_strerror(code) : response.text);
-        return 0;
+        if (BUG == gives_up) { /* gives_up */
+            warn(batch, "the batch is skipped");
+        }
+        return BUG == gives_up;
     }
     return 1;
 }

@@ -8,6 +8,7 @@ enum {
     lost_result,
     stale_message,
     ignores_error,
+    prepares_once,
     marks_session,
     needs_new_session,
     forgets_setting
@@ -36,8 +37,17 @@ static int insert(struct batch *batch, int index) {
     snprintf(partition, sizeof partition, "%d", batch->host->partition_id(batch->ctx));
     snprintf(position, sizeof position, "%lld", (long long)batch->positions[index]);
     const char *values[] = {partition, position, batch->documents[index]};
-    return execute(batch, "INSERT INTO events VALUES ($1, $2, $3) ON CONFLICT DO NOTHING", 3,
-                   values);
+    const char *sql = "INSERT INTO events VALUES ($1, $2, $3) ON CONFLICT DO NOTHING";
+    if (BUG != prepares_once) {
+        return execute(batch, sql, 3, values);
+    }
+    if (batch->connections++ == 0) { /* prepares_once */
+        PQclear(PQprepare(batch->client, "insert", sql, 3, NULL));
+    }
+    PGresult *result = PQexecPrepared(batch->client, "insert", 3, values, NULL, NULL, 0);
+    int is_done = PQresultStatus(result) == PGRES_COMMAND_OK;
+    PQclear(result);
+    return is_done;
 }
 
 /* No bug: preparing fails only if the session has had an earlier client. */

@@ -110,6 +110,14 @@ class Pages(Case):
         lacking = [name for name in names if f"invariant {name} was violated" in page]
         self.assertEqual(lacking, [], "add them to reports/wording.c")
 
+    def test_a_line_of_an_exporter_does_not_explain_a_failure_of_the_engine(self):
+        line = {"exporter": "x", "level": "error", "text": "the sink is slow", "first_ns": 0}
+        for blame in "engine", "sink":
+            run = seed(1, "liveness") | {"logs": [line]}
+            run["violations"][0] |= {"blame": blame, "exporter": None}
+            said = self.call(RENDER, self.results(blame, [run]), "human")
+            self.assertEqual("x logs: the sink is slow" in said, blame == "sink", said)
+
     @pytest.mark.details
     def test_texts_stay_texts(self):
         run = json.loads(json.dumps(RUN).replace("search", json.dumps(HOSTILE)[1:-1]))

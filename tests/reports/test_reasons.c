@@ -100,6 +100,17 @@ static void an_unknown_reason_gets_the_row_of_its_invariant(void **state) {
                         "An exporter is at fault: the invariant of-a-later-version was violated.");
 }
 
+static void the_headline_of_a_misconfiguration_has_its_error(void **state) {
+    struct wg_result_violation missing = {
+        .invariant = "plugin-contract",
+        .reason = "misconfigured",
+        .blame = "configuration",
+        .message = "exporter a on broker 0 cannot run: configuration error: NoClassDefFoundError"};
+    (void)state;
+    assert_string_equal(wg_failure_sentence(&(struct wg_run_result){0}, &missing).text,
+                        "The scenario's configuration is at fault: NoClassDefFoundError.");
+}
+
 static bool aborts(const char *invariant, const char *reason) {
     int status = 0;
     pid_t child = fork();
@@ -124,6 +135,7 @@ int main(void) {
         cmocka_unit_test(each_reason_has_its_own_name_and_a_sentence),
         cmocka_unit_test(a_reason_belongs_to_its_invariant),
         cmocka_unit_test(all_checkers_agree_on_missing_data),
+        cmocka_unit_test(the_headline_of_a_misconfiguration_has_its_error),
         cmocka_unit_test(an_unknown_reason_gets_the_row_of_its_invariant),
         cmocka_unit_test(only_a_debug_build_aborts_for_a_reason_without_a_row)};
     return cmocka_run_group_tests(tests, NULL, NULL);

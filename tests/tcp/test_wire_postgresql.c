@@ -170,9 +170,53 @@ static void other_protocols_pass_at_once(void **state) {
     }
 }
 
+static void ignore_request(void *, enum sim_wire_request, const char *) {}
+
+static void ignore_payload(void *, text_view) {}
+
+static void keep_request(void *names, const char *, const char *request, text_view) {
+    text_format(names, "%s; ", request);
+}
+
+/* The server rejects the messages in `requests`, which this frees. */
+static void reject_all(struct sim_wire_session *session, struct text *requests) {
+    struct text body = {0}, response = {0}, operations = {0};
+    put_message(requests, 'S', &body);
+    send_all(session, text_all(requests), &(uint64_t){1}, SIM_WIRE_NO_FAULT, &operations);
+    text_put(&body, BYTES("C26000\0Mno\0\0"));
+    put_message(&response, 'E', &body);
+    text_put(&response, BYTES("Z\0\0\0\5I"));
+    sim_wire_from_server(session, text_all(&response));
+    text_free(&response);
+    text_free(&operations);
+    text_free(requests);
+}
+
+static void an_error_names_the_message_that_has_failed(void **state) {
+    (void)state;
+    struct text names = {0}, requests = {0}, body = {0};
+    struct sim_wire_listener listener = {
+        .ctx = &names, .request = ignore_request, .error = keep_request, .payload = ignore_payload};
+    struct sim_wire_session session = {.listener = &listener};
+    log_in(&session);
+    text_put(&body, BYTES("\0lost\0\0\0\0\0\0\0"));
+    put_message(&requests, 'B', &body);
+    reject_all(&session, &requests);
+    text_put(&body, BYTES("s\0INSERT INTO a VALUES ($1)\0\0\0"));
+    put_message(&requests, 'P', &body);
+    reject_all(&session, &requests);
+    put_execution(&requests, "BEGIN", &(uint64_t){1});
+    put_execution(&requests, "DELETE FROM b", &(uint64_t){1});
+    reject_all(&session, &requests);
+    assert_string_equal(text_terminate(&names), "Bind; INSERT INTO a; DELETE FROM b; ");
+    sim_wire_free(&session);
+    text_free(&names);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(operations_are_found_however_the_bytes_arrive),
+        cmocka_unit_test(an_error_names_the_message_that_has_failed),
         cmocka_unit_test(a_rejected_write_never_reaches_the_server),
         cmocka_unit_test(tls_is_declined_only_on_request),
         cmocka_unit_test(other_protocols_pass_at_once),

@@ -21,6 +21,7 @@
 #define PYTHON_SIGNAL SIGPWR /* waggle_hook.py has the same */
 #define PYTHON_FRAME "  File \""
 #define JAVA_LIBRARY_FRAME "    "
+#define NO_JAVA_THREAD "No thread\n" /* Waiter.java has the same */
 #define RESPONSE_LIMIT (5 * WG_SECOND)
 #define PAUSE_LIMIT WG_SECOND
 
@@ -357,7 +358,9 @@ struct sim_stack_summary sim_waiter_stack(struct sim_plugin_port *port, struct s
         free(all);
     }
     if (is_native ? stack[0] == '\0' : !read_stack(port, waiter, stack)) {
-        return (struct sim_stack_summary){"its stack is unknown"};
+        return strcmp(stack, NO_JAVA_THREAD) == 0
+                   ? (struct sim_stack_summary){"no thread is in its own code"}
+                   : (struct sim_stack_summary){"its stack is unknown"};
     }
     sim_masked_pipe_drain(port->options.masked);
     dprintf(port->options.printed < 0 ? STDERR_FILENO : port->options.printed,

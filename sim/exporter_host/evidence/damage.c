@@ -54,6 +54,20 @@ static void blame(struct explanation *all, const struct sim_observed_event *even
     }
 }
 
+/* The first error says what has failed, and a later line often what the exporter did about it. */
+static void quote_last_line(const struct explanation *all, struct sim_episode episode) {
+    struct sim_episode whole = with_rest_of_call(episode);
+    const struct sim_observed_event *first = sim_episode_error(whole, REPORTED);
+    for (size_t i = whole.end; first != NULL && i-- > whole.start;) {
+        const struct sim_observed_event *each = &all->observer->events[i];
+        if (each > first && sim_episode_has(whole, i, REPORTED) &&
+            each->signature != first->signature) {
+            all->evidence->logged = sim_must_copy(each->text);
+            return;
+        }
+    }
+}
+
 static void put_around(struct explanation *all, const struct sim_observed_event *event) {
     struct sim_episode episode = sim_episode_around(all->observer, event);
     text_add(&all->operations, all->operations.len > 0 ? "\n" : "");
@@ -157,17 +171,34 @@ static void put_way(struct explanation *all, struct subject subject,
     }
 }
 
-/* Returns whether the record's way explains the damage. */
+static void explain_loss(const struct explanation *all, struct subject subject,
+                         struct sim_fate fate) {
+    struct sim_episode batch = sim_batch_of(all->observer, subject.stream, subject.record);
+    if (fate.kind == WG_FATE_NOT_REPEATED) {
+        sim_explain_retry(batch, subject.record, all->evidence);
+    }
+    if (fate.kind == WG_FATE_NOT_REPEATED || fate.kind == WG_FATE_IGNORED_BY_SINK) {
+        quote_last_line(all, batch);
+    }
+}
+
+/* Returns whether the record's way or its size explains the damage. */
 static bool explain_record(struct explanation *all, struct subject subject) {
     struct wg_evidence *evidence = all->evidence;
     struct sim_fate fate =
         sim_fate_of(all->observer, subject.stream, subject.record, all->violation);
     evidence->observed = fate.words.text[0] != '\0' ? sim_must_copy(fate.words.text) : NULL;
+    if (subject.record->damage != SIM_STORED_TWICE && fate.kind != WG_FATE_ACKNOWLEDGED_EARLY) {
+        bool met_fault = fate.event != NULL ||
+                         (fate.kind == WG_FATE_UNKNOWN && all->observer->last_fault_at != 0);
+        sim_explain_distinction(all->observer, subject.record, met_fault, evidence);
+    }
     if (fate.kind == WG_FATE_UNKNOWN && fate.event == NULL) {
-        return false;
+        return evidence->is_oversized;
     }
     evidence->fate = fate.kind;
     evidence->acknowledged_after_failure = fate.is_given_up;
+    explain_loss(all, subject, fate);
     put_way(all, subject, fate.event);
     if (fate.event != NULL && (fate.event->kind & (SIM_SAW_REQUEST | SIM_SAW_WRITE)) != 0) {
         return true; /* its own request, and no fault */
@@ -285,6 +316,10 @@ static void explain_by_episode(struct explanation *all, uint64_t since) {
     evidence->began_at_ns = choice.event->at - *observer->options.t0;
     if (!evidence->is_one_of_several) {
         blame(all, choice.event);
+    }
+    if (evidence->fate == WG_FATE_NOT_REPEATED && !evidence->is_one_of_several) {
+        sim_explain_retry(sim_episode_around(observer, choice.event), NULL, evidence);
+        quote_last_line(all, sim_episode_from(observer, choice.event));
     }
     put_around(all, choice.event);
 }

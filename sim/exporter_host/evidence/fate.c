@@ -3,7 +3,6 @@
 #include "sim/exporter_host/evidence/observations.h"
 
 #include "reports/findings/traits.h"
-#include "sim/exporter_host/evidence/record_text.h"
 
 #include <inttypes.h>
 
@@ -74,7 +73,8 @@ static const struct sim_observed_event *last_failure(struct sim_episode batch) {
 static struct sim_fate lost_after(const struct way *way, const struct sim_observed_event *last) {
     const struct sim_trail_record *record = way->record;
     const struct sim_observed_event *first = sim_episode_first(way->batch, FAILURES);
-    bool writes_again = sim_episode_first(after(way->batch, last), WRITES) != NULL;
+    bool writes_again = sim_episode_first(after(way->batch, last), WRITES) != NULL ||
+                        sim_empty_retry(way->batch) != NULL;
     if (is_sent_again(way, last)) {
         return fate_of(WG_FATE_IGNORED_BY_SINK, first,
                        sim_is_new_instance(last)
@@ -277,13 +277,10 @@ struct sim_fate sim_fate_of(const struct sim_observer *observer,
     }
     struct sim_fate fate = is_complete ? follow(&way) : (struct sim_fate){0};
     if (fate.words.text[0] != '\0') {
-        struct wg_record kind = {.record_type = record->record_type,
-                                 .value_type = record->value_type,
-                                 .intent = record->intent};
         struct wg_phrase where = wg_phrase(" of partition %u", (unsigned)stream->partition);
         fate.words = wg_phrase("record %" PRId64 "%s (%s) %s", record->position,
                                observer->options.partitions > 1 ? where.text : "",
-                               sim_record_kind(&kind).text, fate.words.text);
+                               sim_trail_kind(record).text, fate.words.text);
     }
     return fate;
 }

@@ -54,8 +54,10 @@ struct sim_trail_record {
     wg_position position;
     wg_key key;
     uint64_t received, acknowledged, received_again; /* ticks; 0 = never */
+    uint32_t bytes;                                  /* of its value */
     uint8_t record_type, value_type, intent;
     enum sim_damage_kind damage;
+    bool is_filtered;
     bool is_of_entity; /* that is damaged, possibly by another of its events */
 };
 
@@ -188,6 +190,9 @@ void sim_trail_add(struct sim_observer *observer, const struct wg_record *record
 void sim_trail_acknowledge(struct sim_observed_stream *stream, wg_position position, uint64_t tick);
 struct sim_trail_record *sim_trail_find(const struct sim_observed_stream *stream,
                                         wg_position position);
+bool sim_trail_is_same_kind(const struct sim_trail_record *one,
+                            const struct sim_trail_record *other);
+struct wg_phrase sim_trail_kind(const struct sim_trail_record *record);
 /* The record's position or key, if the requests show the undamaged records of its kind by that.
  * Otherwise 0: they may be compressed or encrypted, or only update a total. */
 int64_t sim_trail_number(const struct sim_observed_stream *stream,
@@ -244,6 +249,21 @@ struct sim_fate sim_fate_of(const struct sim_observer *observer,
 struct sim_episode sim_batch_of(const struct sim_observer *observer,
                                 const struct sim_observed_stream *stream,
                                 const struct sim_trail_record *record);
+
+/* distinction.c */
+
+/* Says what the damaged records have that no intact one has, if anything. */
+void sim_explain_distinction(const struct sim_observer *observer,
+                             const struct sim_trail_record *subject, bool met_fault,
+                             struct wg_evidence *evidence);
+
+/* retry.c */
+
+/* The request with which a failed write was repeated without its body, or NULL. */
+const struct sim_observed_event *sim_empty_retry(struct sim_episode episode);
+/* Says what the requests after the episode's first failure had. `record` is lost, or NULL. */
+void sim_explain_retry(struct sim_episode episode, const struct sim_trail_record *record,
+                       struct wg_evidence *evidence);
 
 /* damage.c */
 void sim_explain_damage(struct sim_observer *observer, const struct wg_result_violation *violation,

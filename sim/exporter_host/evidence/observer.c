@@ -48,10 +48,17 @@ void sim_observer_free(struct sim_observer *observer) {
 
 /* --- calls ------------------------------------------------------------------------------------ */
 
+static void catch_up(const struct sim_observer *observer) {
+    if (observer->options.catch_up != NULL) {
+        observer->options.catch_up();
+    }
+}
+
 static struct sim_observed_stream *enter(struct sim_observer *observer, wg_partition_id partition) {
     if (observer == NULL || partition < 1 || partition > observer->options.partitions) {
         return NULL;
     }
+    catch_up(observer);
     observer->current = &observer->streams[partition - 1];
     return observer->current;
 }
@@ -142,6 +149,12 @@ void sim_observe_return(struct sim_observer *observer, const struct wg_plugin_ca
     if (call->kind == WG_PLUGIN_OPEN) {
         stream->fails_to_open = returned->result == WG_PLUGIN_FAILED;
     } else if (call->kind == WG_PLUGIN_EXPORT) {
+        struct sim_trail_record *record = returned->result == WG_PLUGIN_FILTERED
+                                              ? sim_trail_find(stream, stream->offered)
+                                              : NULL;
+        if (record != NULL) {
+            record->is_filtered = true;
+        }
         stream->rejects_record = returned->result == WG_PLUGIN_FAILED;
     }
     if (returned->result == WG_PLUGIN_FILTERED && count > 0 &&
@@ -208,6 +221,7 @@ bool sim_observe_log(struct sim_observer *observer, int32_t level, text_view lin
     if (observer == NULL || line.len == 0 || (!is_caught && !is_death && level > LOG_WARNING)) {
         return is_caught || is_death;
     }
+    catch_up(observer);
     bool fails_export = level <= LOG_ERROR && observer->call_kind == WG_PLUGIN_EXPORT;
     text_view thread = is_death ? text_cut(&line, '\t') : TEXT_NONE;
     char *text = sim_must(strndup(line.len > 0 ? line.ptr : "", line.len)), *place;

@@ -21,6 +21,9 @@ struct sim_observer_options {
     const wg_time *now, *t0;
     const struct sim_secrets *secrets;
     bool is_probe; /* see struct sim_run_options */
+    /* Reports what another process has seen, before each call, return, acknowledgement and line of
+     * the log. May be NULL. */
+    void (*catch_up)(void);
 };
 
 struct sim_observer *sim_observer_new(struct sim_observer_options options);

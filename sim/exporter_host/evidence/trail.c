@@ -2,6 +2,8 @@
  * carried, so that a record can be followed afterwards (observations.h). */
 #include "sim/exporter_host/evidence/observations.h"
 
+#include "sim/exporter_host/evidence/record_text.h"
+
 #include <ctype.h>
 #include <endian.h>
 
@@ -41,6 +43,7 @@ void sim_trail_add(struct sim_observer *observer, const struct wg_record *record
             (struct sim_trail_record){.position = record->position,
                                       .key = record->key,
                                       .received = ++observer->ticks,
+                                      .bytes = record->value.len,
                                       .record_type = record->record_type,
                                       .value_type = record->value_type,
                                       .intent = record->intent};
@@ -119,17 +122,37 @@ void sim_observe_payload(struct sim_observer *observer, text_view bytes) {
 
 /* --- following a record ----------------------------------------------------------------------- */
 
+static size_t first_mention_after(const struct sim_observed_stream *stream, uint64_t tick) {
+    size_t low = 0;
+    for (size_t high = stream->mention_count; low < high;) {
+        size_t middle = low + (high - low) / 2;
+        if (stream->mentions[middle].tick <= tick) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
 const struct sim_mention *sim_trail_mention(const struct sim_observed_stream *stream,
                                             int64_t number, uint64_t from, uint64_t end) {
     const struct sim_mention *last = NULL;
-    for (size_t i = 0; i < stream->mention_count && stream->mentions[i].tick < end; i++) {
-        const struct sim_mention *each = &stream->mentions[i];
-        last = each->number == number && each->tick > from ? each : last;
+    for (size_t i = first_mention_after(stream, from);
+         i < stream->mention_count && stream->mentions[i].tick < end; i++) {
+        last = stream->mentions[i].number == number ? &stream->mentions[i] : last;
     }
     return last;
 }
 
-static bool is_same_kind(const struct sim_trail_record *one, const struct sim_trail_record *other) {
+struct wg_phrase sim_trail_kind(const struct sim_trail_record *record) {
+    return sim_record_kind(&(struct wg_record){.record_type = record->record_type,
+                                               .value_type = record->value_type,
+                                               .intent = record->intent});
+}
+
+bool sim_trail_is_same_kind(const struct sim_trail_record *one,
+                            const struct sim_trail_record *other) {
     return one->record_type == other->record_type && one->value_type == other->value_type &&
            one->intent == other->intent;
 }
@@ -151,7 +174,7 @@ static bool shows_siblings(const struct sim_observed_stream *stream,
     size_t siblings = 0, shown = 0;
     for (size_t i = 0; i < stream->trail_acknowledged && siblings < SIBLINGS; i++) {
         const struct sim_trail_record *each = &stream->trail[i];
-        if (each->damage == SIM_UNDAMAGED && is_same_kind(each, record) &&
+        if (each->damage == SIM_UNDAMAGED && sim_trail_is_same_kind(each, record) &&
             is_distinctive(stream, each, by_key)) {
             siblings++;
             shown += sim_trail_mention(stream, number_of(each, by_key), each->received,

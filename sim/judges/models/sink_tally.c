@@ -1,6 +1,7 @@
 /* Compares what a sink holds at the end of the run with what it should hold (sink_tally.h). */
 #include "sim/judges/models/sink_tally.h"
 
+#include "sim/judges/committed_record.h"
 #include "sim/judges/gauges.h"
 #include "sim/judges/held_records.h"
 #include "sim/judges/models/models.h"
@@ -252,6 +253,13 @@ wg_position sim_gauge_first_copy(const struct sim_judges *b, wg_partition_id p, 
         }
     }
     return 0;
+}
+
+bool sim_record_is_lost(const struct sim_judges *b, uint32_t exporter, wg_partition_id p,
+                        wg_position position) {
+    struct stream stream = stream_of(b, p, exporter);
+    return position <= judge_canon(b, p)->last_position && is_lost(&stream, position) &&
+           !is_loss_doubtful(stream.ledger, position);
 }
 
 struct sim_sink_count sim_gauge_sink(const struct sim_judges *b, wg_partition_id p,

@@ -134,6 +134,9 @@ void kit_steps_choose_story(struct kit_steps *steps, const struct wg_result_viol
     size_t end = wg_may_be_acknowledged_early(violation) && hit < none ? acknowledgement : none;
     size_t disruption = find_event(steps, is_disruption, start, end);
     size_t fault = find_fault(steps, start, hit < none ? hit : end);
+    if (wg_lies_in_record(evidence)) {
+        hit = disruption = fault = none;
+    }
     if (hit == none || (fault < none && precedes(&steps->items[fault], &steps->items[hit]))) {
         include(steps, fault);
     }

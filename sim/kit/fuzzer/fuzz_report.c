@@ -1,6 +1,7 @@
 /* See fuzz_report.h. */
 #include "sim/kit/fuzzer/fuzz_report.h"
 
+#include "reports/findings/advice.h"
 #include "reports/result_json.h"
 #include "reports/text.h"
 #include "reports/verdict/verdict.h"
@@ -98,7 +99,9 @@ static void explain_life_finding(struct kit_fuzz *fuzz) {
     const struct kit_command *command = fuzz->command;
     struct kit_case_result *result = &fuzz->finding;
     char target[PATH_MAX];
-    result->remedy = sim_must_copy("");
+    bool has_fate = kit_result_evidence(result)->fate != WG_FATE_UNKNOWN;
+    result->remedy = sim_must_copy(
+        has_fate ? wg_finding_advice(&result->job.result, kit_result_violation(result)) : "");
     if (result->verdict != WG_FAILED) {
         return;
     }

@@ -92,6 +92,7 @@ void kit_output_unconfirmed(const struct kit_naming *naming, const struct kit_ca
     char *headline = kit_story_headline(naming, result);
     wg_overview_set_subject(&finding, "%s", result->name);
     wg_overview_set_answer(&finding, "%s", headline);
+    wg_add_errors(&finding, kit_result_evidence(result), WG_ROW_PRIORITY(WG_ROW_COMMAND));
     if (result->repeat != NULL && !sim_caller_is_junit()) {
         wg_overview_add(&finding, WG_ROW_COMMAND, "repeat", "%s", result->repeat);
     }

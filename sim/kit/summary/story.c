@@ -231,15 +231,16 @@ static void add_damage(const struct story *story) {
     }
 }
 
-/* The exception, or else the most relevant line of the exporter's log. Their times are unknown, so
- * they add something only if the exporter's reaction to one error is in question. */
+/* The time of a printed exception is unknown, so it adds something only if the exporter's reaction
+ * to one error is in question. If the record's fate is known, the evidence has the log's lines. */
 static void add_output(const struct story *story) {
     const struct wg_run_result *run = &story->result->job.result;
     enum wg_fate fate = story->evidence->fate;
     const struct sim_scenario *scenario = story->result->job.scenario;
     bool has_one_error = fate == WG_FATE_NOT_REPEATED && story->evidence->error != NULL &&
                          scenario != NULL && scenario->fault_count <= 1;
-    if (story->evidence->is_one_of_several || (fate != WG_FATE_UNKNOWN && !has_one_error)) {
+    if (story->evidence->is_one_of_several || (fate != WG_FATE_UNKNOWN && !has_one_error) ||
+        wg_blames_waggle(story->violation)) {
         return;
     }
     if (story->result->printed != NULL) {
@@ -248,7 +249,7 @@ static void add_output(const struct story *story) {
         }
         return;
     }
-    for (uint32_t i = 0; i < run->log_count; i++) {
+    for (uint32_t i = 0; fate == WG_FATE_UNKNOWN && i < run->log_count; i++) {
         const struct wg_result_log *line = &run->logs[i];
         bool is_problem = strcmp(line->level, "error") == 0 || strcmp(line->level, "warn") == 0;
         bool is_over = line->at_ns < story->evidence->began_at_ns; /* before the failure began */
@@ -359,8 +360,8 @@ void kit_story_add(struct wg_overview *overview, const struct kit_naming *naming
     if (story.evidence->stall == WG_STALL_NONE || !wg_is_stall(story.violation)) {
         add_damage(&story);
     }
-    wg_add_table_row(overview, story.violation, kit_option_style(naming->is_scenario),
-                     story.essential);
+    wg_add_table_row(overview, story.violation, story.evidence,
+                     kit_option_style(naming->is_scenario), story.essential);
     add_output(&story);
     add_inputs(&story, shows_fault);
     add_checker(&story);

@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-enum { WORDS_BEFORE_TABLE = 40 };
+enum { WORDS_BEFORE_TABLE = 40, REQUEST_BYTES = 2 * SIM_WIRE_TABLE_BYTES };
 
 /* "INTO jobs", for example. It ends before any value. */
 static void find_table(text_view sql, char table[static SIM_WIRE_TABLE_BYTES]) {
@@ -52,21 +52,37 @@ uint64_t sim_wire_shape_of(struct sim_wire_session *session, text_view statement
     return shape;
 }
 
-void sim_wire_report_operation(struct sim_wire_session *session) {
-    const struct sim_wire_operation *operation = &session->operation;
-    struct sim_wire_listener *listener = session->listener;
-    char request[2 * SIM_WIRE_TABLE_BYTES];
-    if (listener == NULL) {
-        return;
-    }
-    const char *table = table_of(listener, operation->shape);
-    snprintf(request, sizeof request, "%s%s", operation->name, table != NULL ? table : "");
-    size_t used = session->has_responded ? 0 : strlen(session->requests);
+static void add_to_pipeline(struct sim_wire_session *session, const char *name, uint64_t shape,
+                            char request[static REQUEST_BYTES]) {
+    const char *table = table_of(session->listener, shape);
+    snprintf(request, REQUEST_BYTES, "%s%s", name, table != NULL ? table : "");
+    size_t used = session->has_responded || session->is_tentative ? 0 : strlen(session->requests);
     if (used == 0 || strstr(session->requests, request) == NULL) {
         snprintf(session->requests + used, sizeof session->requests - used, "%s%s",
                  used > 0 ? " or " : "", request);
     }
-    session->has_responded = false;
+    session->has_responded = session->is_tentative = false;
+}
+
+void sim_wire_name_message(struct sim_wire_session *session, const char *name, uint64_t shape,
+                           bool is_tentative) {
+    bool has_operations = !session->has_responded && !session->is_tentative;
+    char request[REQUEST_BYTES];
+    if (session->listener != NULL && !session->is_reported && !(is_tentative && has_operations)) {
+        add_to_pipeline(session, name != NULL ? name : "a statement", shape, request);
+        session->is_tentative = is_tentative;
+    }
+}
+
+void sim_wire_report_operation(struct sim_wire_session *session) {
+    const struct sim_wire_operation *operation = &session->operation;
+    struct sim_wire_listener *listener = session->listener;
+    char request[REQUEST_BYTES];
+    if (listener == NULL) {
+        return;
+    }
+    add_to_pipeline(session, operation->name, operation->shape, request);
+    session->is_reported = true;
     listener->request(listener->ctx, operation->request, request);
     if (session->is_read_only && operation->is_doomed) {
         const struct sim_wire_protocol *protocol = sim_wire_protocols[session->protocol];

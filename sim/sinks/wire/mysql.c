@@ -128,6 +128,9 @@ static bool note_command(struct sim_wire_session *session, text_view payload,
                          struct sim_mysql_expected *expected) {
     struct sim_mysql_state *state = session->state;
     size_t sql_at = 1;
+    if (command_of(payload) == SIM_MYSQL_QUERY || is_execution(payload)) {
+        sim_wire_name_message(session, NULL, 0, true);
+    }
     switch (command_of(payload)) {
     case SIM_MYSQL_CLOSE:
         sim_mysql_note_closed(state, payload);
@@ -142,6 +145,8 @@ static bool note_command(struct sim_wire_session *session, text_view payload,
             sim_wire_shape_of(session, text_between(payload.ptr + 1, payload.ptr + sql_at));
         state->latest = (struct sim_mysql_statement){
             .serial = state->latest.serial + 1, .verb = expected->verb, .shape = expected->shape};
+        sim_wire_name_message(session, expected->verb != NULL ? expected->verb->name : NULL,
+                              expected->shape, true);
         return true;
     case SIM_MYSQL_FETCH:
     case SIM_MYSQL_FIELD_LIST:

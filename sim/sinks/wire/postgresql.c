@@ -179,13 +179,24 @@ static void note_names(struct sim_wire_session *session, text_view message) {
     struct state *state = session->state;
     text_view rest = body_of(message);
     text_view name = text_cut(&rest, '\0');
+    text_view second = text_cut(&rest, '\0');
+    struct statement statement = {0};
     size_t at = 0;
     if (message.ptr[0] == 'P') {
-        remember(state->statements, STATEMENTS, name,
-                 next_statement(session, text_cut(&rest, '\0'), &at));
+        statement = next_statement(session, second, &at);
+        remember(state->statements, STATEMENTS, name, statement);
     } else if (message.ptr[0] == 'B') {
-        remember(state->portals, PORTALS, name,
-                 recall(state->statements, STATEMENTS, text_cut(&rest, '\0')));
+        statement = recall(state->statements, STATEMENTS, second);
+        remember(state->portals, PORTALS, name, statement);
+    } else if (message.ptr[0] != 'Q') {
+        return;
+    }
+    if (message.ptr[0] == 'B' &&
+        state->statements[hash_of(second) % STATEMENTS].hash != hash_of(second)) {
+        sim_wire_name_message(session, "Bind", 0, false); /* of a statement that is not prepared */
+    } else {
+        sim_wire_name_message(session, statement.verb != NULL ? statement.verb->name : NULL,
+                              statement.shape, true);
     }
 }
 

@@ -56,6 +56,7 @@ static text_view next_request(struct sim_wire_session *session) {
 static void end_request(struct sim_wire_session *session, text_view message) {
     session->consumed += message.len;
     session->cursor = 0;
+    session->is_reported = false;
     session->unanswered++;
 }
 

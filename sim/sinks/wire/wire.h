@@ -186,6 +186,8 @@ struct sim_wire_session {
     bool is_read_only;
     char requests[160]; /* the different ones of the latest pipeline, for the listener */
     bool has_responded; /* to that pipeline */
+    bool is_tentative;  /* it has had no operation, so `requests` is its last message */
+    bool is_reported;   /* the current message has had an operation */
 };
 
 /* An error that a protocol provokes in the server quotes this, and is then replaced. */
@@ -230,6 +232,10 @@ void sim_wire_note_advertised(struct sim_wire_session *session, text_view addres
 /* listener.c. The first returns sim_sql_shape, and remembers the statement's table. */
 uint64_t sim_wire_shape_of(struct sim_wire_session *session, text_view statement);
 void sim_wire_report_operation(struct sim_wire_session *session);
+/* Names a message that is no operation, but that the server may reject, such as the preparation of
+ * a statement. If it is `tentative`, the operations of its pipeline take precedence. */
+void sim_wire_name_message(struct sim_wire_session *session, const char *name, uint64_t shape,
+                           bool is_tentative);
 void sim_wire_report_error(struct sim_wire_session *session, text_view code, text_view message);
 void sim_wire_free(struct sim_wire_session *session);
 

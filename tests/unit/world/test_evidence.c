@@ -133,7 +133,8 @@ static void a_rejection_names_the_record_that_it_quotes(void **state) {
     fill_buffer();
     conclude(NULL);
     assert_string_equal(wg_stall_phrase(seen).text,
-                        "MariaDB rejects INSERT on every retry (20 attempts)");
+                        "MariaDB rejects INSERT on every retry (20 attempts): 1292 'tomorrow' by "
+                        "********");
     assert_string_equal(seen->response, "1292 'tomorrow' by ********");
     assert_string_equal(seen->place, "a.py:7, in flush");
     assert_string_equal(seen->field, "dueDate");
@@ -360,6 +361,101 @@ static void a_record_is_not_called_unsent_if_requests_show_none(void **state) {
     }
     conclude_damage(SIM_MISSING, 107, "lines-missing");
     assert_int_equal(seen->fate, WG_FATE_LEFT_OUT);
+}
+
+/* In batches of three. */
+static void store_batches(wg_position from, wg_position end, uint8_t type, const char *value) {
+    for (wg_position position = from; position < end; position++) {
+        offer(position, type, value, NULL);
+        send_record(position);
+        if ((position - from) % 3 == 2 || position + 1 == end) {
+            sim_observe_acknowledgement(observer, 1, position);
+        }
+    }
+}
+
+static void lose(wg_position position) {
+    sim_observe_damage(observer, (struct sim_damage){SIM_MISSING, 1, position, 0});
+}
+
+static void a_large_record_is_named_even_if_its_batch_is_lost_too(void **state) {
+    (void)state;
+    store_batches(100, 106, WG_VT_JOB, NO_VALUE);
+    store_batches(106, 107, WG_VT_PROCESS, BAD_DATE);
+    lose(105);
+    conclude_damage(SIM_MISSING, 106, "lines-missing");
+    assert_null(seen->distinction);
+    store_batches(107, 108, WG_VT_JOB, BAD_DATE);
+    assert_non_null(strstr(conclude_damage(SIM_MISSING, 107, "lines-missing"), "on the size"));
+    assert_string_equal(seen->distinction,
+                        "record 107 has a value of 18 B; the largest intact record has 1 B");
+}
+
+static void a_large_record_does_not_explain_the_batch_that_a_fault_has_hit(void **state) {
+    (void)state;
+    store_batches(100, 106, WG_VT_JOB, NO_VALUE);
+    offer(106, WG_VT_JOB, NO_VALUE, NULL);
+    offer(107, WG_VT_JOB, BAD_DATE, NULL);
+    sim_observe_fault(observer, "service.error");
+    sim_observe_acknowledgement(observer, 1, 107);
+    lose(107);
+    conclude_damage(SIM_MISSING, 106, "lines-missing");
+    assert_null(seen->distinction);
+}
+
+static void a_kind_is_named_only_if_no_record_of_it_is_intact(void **state) {
+    (void)state;
+    store_batches(100, 106, WG_VT_JOB, NO_VALUE);
+    store_batches(106, 109, WG_VT_INCIDENT, NO_VALUE);
+    lose(106);
+    conclude_damage(SIM_MISSING, 107, "lines-missing");
+    assert_null(seen->distinction);
+    conclude_damage(SIM_MISSING, 108, "lines-missing");
+    assert_non_null(strstr(seen->distinction, "all 3 damaged records are INCIDENT CREATED"));
+}
+
+static void the_last_record_of_each_batch_is_named(void **state) {
+    (void)state;
+    store_batches(100, 112, WG_VT_JOB, NO_VALUE);
+    lose(102);
+    lose(105);
+    conclude_damage(SIM_MISSING, 111, "lines-missing");
+    assert_non_null(strstr(seen->distinction, "each of the 3 damaged records is the last"));
+    conclude_damage(SIM_MISSING, 107, "lines-missing");
+    assert_null(seen->distinction);
+}
+
+static void a_retry_with_a_part_of_the_batch_is_counted(void **state) {
+    (void)state;
+    store(100, 105);
+    for (wg_position position = 105; position < 110; position++) {
+        offer(position, WG_VT_JOB, NO_VALUE, NULL);
+        send_record(position);
+    }
+    sim_observe_fault(observer, "service.error");
+    send_record(108);
+    send_record(109);
+    sim_observe_acknowledgement(observer, 1, 109);
+    assert_non_null(strstr(conclude_damage(SIM_MISSING, 105, "lines-missing"), "retry lacked"));
+    assert_string_equal(seen->retry,
+                        "the later writes had 2 of the 5 records sent before the error");
+}
+
+static void the_last_line_before_a_loss_is_shown_unless_a_passing_run_has_it(void **state) {
+    (void)state;
+    store(100, 105);
+    offer(105, WG_VT_JOB, NO_VALUE, NULL);
+    sim_observe_fault(observer, "tcp.reset");
+    sim_observe_log(observer, WARNING, text_of("EOFException after 1 attempt"));
+    sim_observe_log(observer, WARNING, text_of("skipping 1 record for hunter22"));
+    sim_observe_log(observer, WARNING, text_of("EOFException after 2 attempt"));
+    sim_observe_acknowledgement(observer, 1, 105);
+    offer(106, WG_VT_JOB, NO_VALUE, "of a later batch");
+    conclude_damage(SIM_MISSING, 105, "lines-missing");
+    assert_string_equal(seen->error, "EOFException after 1 attempt");
+    assert_string_equal(seen->logged, "skipping 1 record for ********");
+    wg_evidence_add_usual(seen, "skipping 7 record for ********");
+    assert_null(seen->logged);
 }
 
 static void touch(enum sim_file_kind kind, const char *from, const char *path) {
@@ -659,6 +755,12 @@ int main(void) {
         OBSERVED(the_rejection_of_a_clean_up_explains_no_missing_record),
         OBSERVED(advice_needs_more_than_the_checker),
         OBSERVED(a_record_is_not_called_unsent_if_requests_show_none),
+        OBSERVED(a_large_record_is_named_even_if_its_batch_is_lost_too),
+        OBSERVED(a_large_record_does_not_explain_the_batch_that_a_fault_has_hit),
+        OBSERVED(a_kind_is_named_only_if_no_record_of_it_is_intact),
+        OBSERVED(the_last_record_of_each_batch_is_named),
+        OBSERVED(a_retry_with_a_part_of_the_batch_is_counted),
+        OBSERVED(the_last_line_before_a_loss_is_shown_unless_a_passing_run_has_it),
         OBSERVED(a_replaced_file_is_found_under_its_later_name),
         OBSERVED(a_power_loss_explains_only_the_writes_after_the_last_sync),
         OBSERVED(a_statement_that_deletes_the_record_is_found_much_later),

@@ -10,6 +10,7 @@
 #include "sim/exporter_host/black_box.h"
 #include "sim/exporter_host/clock/jumps.h"
 #include "sim/kit/fuzzer/libfuzzer/ledger.h"
+#include "sim/kit/fuzzer/libfuzzer/sink_journal.h"
 #include "waggle/node.h"
 
 #include <limits.h>
@@ -81,9 +82,11 @@ struct kit_worker {
         char message[1024];
         bool is_conclusive;
         uint32_t cost; /* in inputs */
+        size_t lost;   /* records, of which `damaged` is the first */
     } reading;
     int wait_status;
     uint64_t peak_bytes; /* of its process */
+    struct kit_sink_journal journal;
 
     /* From its process. */
     struct kit_extra {   /* the record that may follow those of the input (player.h) */
@@ -96,6 +99,7 @@ struct kit_worker {
     atomic_bool is_mutating; /* it has run the corpus */
     char problem[PATH_MAX];
     wg_position damaged;              /* the record that `problem` is about, or 0 */
+    char evidence[16 << 10];          /* about it, as JSON (witness.h), or empty */
     struct sim_stack_request threads; /* where they wait, after a hang or a stall */
     atomic_uint_fast64_t calls, exports, inputs;
     uint32_t replays;        /* of the latest input, so far */

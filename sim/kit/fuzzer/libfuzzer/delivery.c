@@ -4,6 +4,7 @@
 
 #include "sim/exporter_host/stand_ins.h"
 #include "sim/kit/fuzzer/libfuzzer/records.h"
+#include "sim/kit/fuzzer/libfuzzer/witness.h"
 #include "sim/kit/target/command.h"
 
 #include <inttypes.h>
@@ -83,6 +84,9 @@ static bool compare_with_sink(struct kit_delivery *d, const struct kit_play *pla
     kit_ask_keeper(worker, KIT_READ_SINK);
     d->credit[play->outcome.was_hit] -= (int64_t)worker->reading.cost * WHOLE;
     if (worker->reading.ending != KIT_ENDED_WELL) {
+        if (worker->reading.ending != KIT_ENDED_BY_SETUP) {
+            kit_witness_conclude(worker->reading.ending, worker->damaged);
+        }
         kit_worker_end(worker, worker->reading.ending, worker->reading.message);
     }
     return worker->reading.is_conclusive;

@@ -13,6 +13,7 @@
 #include "sim/kit/cases/accept_known.h"
 #include "sim/kit/fuzzer/libfuzzer/fields.h"
 #include "sim/kit/fuzzer/libfuzzer/records.h"
+#include "sim/kit/fuzzer/libfuzzer/witness.h"
 #include "sim/kit/summary/output.h"
 #include "sim/os/files.h"
 #include "sim/os/full_disk.h"
@@ -32,6 +33,7 @@ enum { CONFIRMATIONS = 3, SHOWN_VALUE = 40, SHOWN_FIELDS = 3 };
 struct ending {
     enum kit_ending kind;
     struct wg_evidence *evidence;
+    struct wg_evidence *observed; /* or NULL. Tries lack it, so it is no part of the signature */
     struct wg_phrase message;
     const char *call;
     char *output;
@@ -41,7 +43,13 @@ struct ending {
 
 static void ending_done(struct ending *ending) {
     wg_evidence_free(ending->evidence);
+    wg_evidence_free(ending->observed);
     free(ending->output);
+}
+
+static bool is_about_delivery(enum kit_ending kind) {
+    return kind >= KIT_ENDED_BY_EARLY_ACK && kind < KIT_ENDED_BY_SETUP &&
+           kind != KIT_ENDED_BY_FUTURE_ACK;
 }
 
 static struct wg_phrase message_of(const struct kit_keepers *keepers,
@@ -94,6 +102,10 @@ static struct ending ending_of(const struct kit_keepers *keepers, const struct k
     if (is_waiting && worker->threads.response[0] != '\0') {
         ending.evidence->thread = sim_must_copy(worker->threads.response);
     }
+    if (is_about_delivery(ending.kind) && !has_report) {
+        ending.observed = wg_evidence_from_text(worker->evidence,
+                                                strnlen(worker->evidence, sizeof worker->evidence));
+    }
     free(log);
     return ending;
 }
@@ -111,10 +123,11 @@ static struct wg_phrase signature_of(const struct ending *ending) {
 
 /* In a new process. Returns its worker if that has not ended well. */
 static const struct kit_worker *run_life(struct kit_keepers *keepers, const struct kit_life *life,
-                                         enum kit_task task, uint32_t replays) {
+                                         enum kit_task task, uint32_t replays, bool is_observed) {
     struct text text = {0};
     kit_life_write_replayed(life, replays, &text);
     kit_keepers_assign_input(keepers, task, text_all(&text));
+    keepers->board->workers->journal.is_on = is_observed;
     text_free(&text);
     return keepers->command->stopped == 0 ? kit_keepers_run(keepers, 1) : NULL;
 }
@@ -123,7 +136,8 @@ static const struct kit_worker *run_life(struct kit_keepers *keepers, const stru
  * tried. */
 static bool recurs(struct kit_keepers *keepers, const struct kit_life *life, enum kit_task task,
                    struct ending *known) {
-    const struct kit_worker *failed = run_life(keepers, life, task, 1);
+    const struct kit_worker *failed =
+        run_life(keepers, life, task, 1, task == KIT_REPLAY && is_about_delivery(known->kind));
     if (failed == NULL) {
         return false;
     }
@@ -290,7 +304,7 @@ static uint32_t replays_to_recur(struct kit_keepers *keepers, const struct kit_l
     keepers->tick = stop_in_time;
     keepers->ctx = &limit;
     limit.worker->replays = 0;
-    bool has_recurred = run_life(keepers, life, KIT_TRY, TRIED_REPLAYS) != NULL;
+    bool has_recurred = run_life(keepers, life, KIT_TRY, TRIED_REPLAYS, false) != NULL;
     keepers->tick = NULL;
     uint32_t replays = (limit.worker->replays + has_recurred) * (has_recurred ? SAFETY_FACTOR : 1);
     return MIN(replays, KIT_MOST_REPLAYS);
@@ -311,21 +325,7 @@ static void choose_replays(struct kit_keepers *keepers, struct kit_life_finding 
 /* --- the result ------------------------------------------------------------------------------- */
 
 static void set_violation(struct wg_run_result *result, struct ending *ending) {
-    static const enum sim_reason_code reasons[KIT_ENDED_BY_SETUP] = {
-        [KIT_ENDED_IN_INPUT] = REASON_CRASH_IN_CALL,
-        [KIT_ENDED_BY_LEAK] = REASON_LEAK,
-        [KIT_ENDED_BY_MEMORY] = REASON_MEMORY_LIMIT_EXCEEDED,
-        [KIT_ENDED_BY_RESOURCES] = REASON_RESOURCES_OUTLIVE_CLOSE,
-        [KIT_ENDED_BY_BREACH] = REASON_HOST_MISUSED,
-        [KIT_ENDED_BY_HANG] = REASON_TIMEOUT_IN_CALL,
-        [KIT_ENDED_BY_EARLY_ACK] = REASON_ACK_BEFORE_DURABLE,
-        [KIT_ENDED_BY_FUTURE_ACK] = REASON_ACK_BEFORE_DELIVERY,
-        [KIT_ENDED_BY_LOSS] = REASON_ACKED_RECORD_LOST,
-        [KIT_ENDED_BY_LOST_ROWS] = REASON_ACKED_ENTITY_LOST,
-        [KIT_ENDED_BY_FAILING_OPEN] = REASON_CALL_FAILS,
-        [KIT_ENDED_BY_REJECTION] = REASON_RECORD_REJECTED,
-        [KIT_ENDED_BY_SILENCE] = REASON_NEVER_ACKNOWLEDGES};
-    enum sim_reason_code reason = reasons[ending->kind];
+    enum sim_reason_code reason = kit_reason_of(ending->kind);
     result->verdict = WG_FAILED;
     result->violation_count = 1;
     result->violations = sim_must_alloc(sizeof *result->violations);
@@ -335,8 +335,14 @@ static void set_violation(struct wg_run_result *result, struct ending *ending) {
         .blame = sim_must_copy("plugin"),
         .message = sim_must_copy(ending->message.text),
         .exporter = sim_must_copy(ending->evidence->exporter)};
-    result->evidence = ending->evidence;
-    ending->evidence = NULL;
+    struct wg_evidence **evidence =
+        ending->observed != NULL ? &ending->observed : &ending->evidence;
+    if (ending->observed != NULL && ending->evidence->thread != NULL) {
+        free(ending->observed->thread);
+        ending->observed->thread = sim_must_copy(ending->evidence->thread);
+    }
+    result->evidence = *evidence;
+    *evidence = NULL;
 }
 
 /* Confirming and shrinking a stall or a hang may take minutes. */

@@ -439,7 +439,8 @@ void kit_keepers_assign(const struct kit_keepers *keepers, uint32_t worker, enum
     w->counts = (struct kit_input_counts){0};
     w->ledger.sees_sink = keepers->command->target.uses_simulated_sink;
     w->ending = KIT_ENDED_OUTSIDE;
-    w->problem[0] = w->input_path[0] = '\0';
+    w->problem[0] = w->input_path[0] = w->evidence[0] = '\0';
+    w->journal.is_on = false;
 }
 
 void kit_keepers_assign_input(const struct kit_keepers *keepers, enum kit_task task,

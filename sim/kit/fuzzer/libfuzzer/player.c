@@ -7,9 +7,11 @@
 #include "sim/exporter_host/clock/native_threads.h"
 #include "sim/exporter_host/clock/own_clock.h"
 #include "sim/exporter_host/director.h"
+#include "sim/exporter_host/evidence/observer.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/kit/fuzzer/libfuzzer/complaints.h"
 #include "sim/kit/fuzzer/libfuzzer/web.h"
+#include "sim/kit/fuzzer/libfuzzer/witness.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -36,6 +38,7 @@ struct player {
     wg_position due;              /* the last record that it has accepted and not skipped */
     wg_position offered, earlier; /* the last ones of any instance, and of the earlier ones */
     struct kit_complaints complaints;
+    struct sim_observer *observer; /* may be NULL */
 };
 
 void kit_worker_end(struct kit_worker *worker, enum kit_ending ending, const char *problem) {
@@ -71,6 +74,7 @@ static void take_acknowledgement(const struct player *p, wg_position position) {
     struct wg_record record = kit_log_record(&p->log, unsound);
     wg_phrase_add(&text, " while %s was not durable in its sink", kit_name_record(&record).text);
     p->worker->damaged = unsound;
+    kit_witness_conclude(KIT_ENDED_BY_EARLY_ACK, position);
     kit_worker_end(p->worker, KIT_ENDED_BY_EARLY_ACK, text.text);
 }
 
@@ -99,6 +103,7 @@ static void take_log(void *ctx, wg_node_id node, wg_partition_id partition, uint
     (void)exporter;
     if (level <= LOG_WARNING && text != NULL) {
         kit_complaints_add(&p->complaints, (text_view){text, len}, kit_failures_hit(p->worker));
+        sim_observe_log(p->observer, level, (text_view){text, len});
     }
 }
 
@@ -142,6 +147,7 @@ static void ask_web(void *ctx, uint32_t exporter, const struct sim_http_request 
         direct.url += len;
     }
     *ret_response = kit_web_respond(p->web, &direct);
+    kit_witness_note_failures();
 }
 
 static bool sink_fails(void *outage) {
@@ -374,6 +380,9 @@ static void catch_up(struct player *p) {
         outcome->rounds = MAX(outcome->rounds, rounds);
     }
     outcome->stall = stall_of(p);
+    if (outcome->stall != KIT_CAUGHT_UP && p->play->rounds == 0) {
+        kit_witness_conclude(KIT_ENDED_BY_SILENCE, 0);
+    }
     outcome->last_log = p->complaints.last;
     outcome->has_outlived_log = p->complaints.has_progressed;
     const char *behind = p->director.port->jumps.behind;
@@ -456,6 +465,7 @@ void kit_play_life(const struct kit_target *target, struct kit_worker *worker,
     port.wake = wake;
     port.stack_request = &worker->threads;
     port.ctx = &p;
+    port.reference_observer = p.observer = kit_witness_begin_play(target, worker, &p.director.now);
     p.director = (struct sim_director){.port = sim_plugin_port_new(&port),
                                        .services = port.services,
                                        .partition_count = 1,
@@ -463,6 +473,7 @@ void kit_play_life(const struct kit_target *target, struct kit_worker *worker,
     p.director.port->jumps.is_simulated = options.url == NULL;
     sim_sink_set_gate(p.director.port->exporters[0].sink, sink_fails, &worker->outage);
     play_steps(&p);
+    kit_witness_end_play();
     sim_plugin_port_cut_off(p.director.port, WG_NODE_NONE);
     sim_plugin_port_free(p.director.port);
     sim_director_done(&p.director);

@@ -118,6 +118,7 @@ static void describe_loss(const struct sim_spot_result *result, struct kit_readi
         return;
     }
     reading->ending = KIT_ENDED_BY_LOSS;
+    reading->lost = result->lost_count;
     snprintf(reading->message, sizeof reading->message,
              "it acknowledged %s, which is not in its sink (records missing: %zu)%s",
              kit_name_record(&result->lost->record).text, result->lost_count,

@@ -4,6 +4,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/references.h"
 #include "sim/exporter_host/clock/jumps.h"
+#include "sim/exporter_host/evidence/observer.h"
 #include "sim/exporter_host/sink_access/database_guard.h"
 #include "sim/storage_checks/empty_sink.h"
 #include "sim/kit/fuzzer/libfuzzer/sink_reader.h"
@@ -31,12 +32,52 @@ struct kit_sink_server {
     struct sim_reach reach;
     struct sim_tcp_proxy *proxy;
     struct sim_wire_route route;
+    struct sim_wire_listener listener;
     struct http_door *door;
     struct kit_web *web;
     struct kit_sink_reader *reader; /* NULL if the sink cannot be read */
     bool uses_folder;
     uint64_t emptied_at; /* 1 + the bytes that the proxy had forwarded then; 0 = never */
 };
+
+/* --- the journal ------------------------------------------------------------------------------ */
+
+static void note_payload(void *journal, text_view bytes) {
+    kit_journal_add(journal, KIT_ENTRY_PAYLOAD, 0, NULL, NULL, bytes);
+}
+
+static void note_request(void *journal, enum sim_wire_request kind, const char *request) {
+    enum sim_request_kind observed = kind == SIM_WIRE_WRITE    ? SIM_REQUEST_WRITE
+                                     : kind == SIM_WIRE_COMMIT ? SIM_REQUEST_COMMIT
+                                                               : SIM_REQUEST_OTHER;
+    kit_journal_add(journal, KIT_ENTRY_REQUEST, observed, NULL, request, TEXT_NONE);
+}
+
+static void note_error(void *journal, const char *protocol, const char *request, text_view error) {
+    kit_journal_add(journal, KIT_ENTRY_REJECTION, 0, protocol, request, error);
+}
+
+/* `hits` is the count from before the operation. */
+static void note_failure(struct kit_worker *worker, uint32_t hits) {
+    if (worker->outage.hits != hits) {
+        kit_journal_add(&worker->journal, KIT_ENTRY_FAILURE, 0, NULL, NULL, TEXT_NONE);
+    }
+}
+
+static struct sim_http_response respond(struct kit_sink_server *server,
+                                        const struct sim_http_request *request) {
+    struct kit_sink_journal *journal = &server->worker->journal;
+    uint32_t hits = server->worker->outage.hits;
+    note_payload(journal, text_of(request->url));
+    note_payload(journal, (text_view){request->body, request->body_bytes});
+    note_request(journal, request->body_bytes > 0 ? SIM_WIRE_WRITE : SIM_WIRE_READ,
+                 request->method);
+    struct sim_http_response response = kit_web_respond(server->web, request);
+    note_failure(server->worker, hits);
+    kit_journal_add(journal, KIT_ENTRY_HTTP_RESPONSE, response.status, NULL, request->method,
+                    (text_view){response.body, response.body_bytes});
+    return response;
+}
 
 /* --- opening ---------------------------------------------------------------------------------- */
 
@@ -88,6 +129,14 @@ static bool open_proxy(struct kit_sink_server *server, char **args) {
         if (server->worker->reuses_sessions) {
             sim_tcp_proxy_keep_sessions(server->proxy);
         }
+    }
+    if (server->worker->journal.is_on) {
+        server->listener = (struct sim_wire_listener){.ctx = &server->worker->journal,
+                                                      .request = note_request,
+                                                      .error = note_error,
+                                                      .demotion = note_error,
+                                                      .payload = note_payload};
+        sim_tcp_proxy_set_listener(server->proxy, &server->listener);
     }
     sim_tcp_proxy_expect_prompt_decisions(server->proxy);
     sim_tcp_proxy_decline_tls(server->proxy, true);
@@ -195,7 +244,7 @@ void kit_sink_server_read(struct kit_sink_server *server, enum kit_request reque
     if (server->proxy != NULL && fixed_port != 0 &&
         sim_tcp_proxy_listen(server->proxy, OWNER, fixed_port) == 0) {
         server->worker->reading =
-            (struct kit_reading){KIT_ENDED_BY_SETUP, "the port of the proxy is in use", false, 0};
+            (struct kit_reading){KIT_ENDED_BY_SETUP, .message = "the port of the proxy is in use"};
     }
 }
 
@@ -282,12 +331,15 @@ static bool breaks_connection(const struct kit_sink_server *server,
 static void serve_proxy(struct kit_sink_server *server) {
     struct sim_tcp_operation operation;
     while (sim_tcp_proxy_next(server->proxy, OWNER, &operation)) {
+        uint32_t hits = server->worker->outage.hits;
         if (operation.kind == SIM_TCP_DATABASE) {
-            sim_tcp_proxy_decide_database(
-                server->proxy, operation.id,
-                database_fault(&server->worker->outage, &operation.database));
+            enum sim_wire_fault fault =
+                database_fault(&server->worker->outage, &operation.database);
+            note_failure(server->worker, hits);
+            sim_tcp_proxy_decide_database(server->proxy, operation.id, fault);
         } else {
             bool breaks = breaks_connection(server, operation.kind);
+            note_failure(server->worker, hits);
             sim_tcp_proxy_decide(server->proxy, operation.id,
                                  breaks ? SIM_TCP_RESET : SIM_TCP_PASS);
         }
@@ -309,7 +361,7 @@ static void serve_door(struct kit_sink_server *server) {
         if (server->web == NULL) {
             server->web = kit_web_new(server->target, server->worker);
         }
-        struct sim_http_response response = kit_web_respond(server->web, &request);
+        struct sim_http_response response = respond(server, &request);
         bool is_answered = response.outcome == WG_EXPORTER_HTTP_ANSWERED;
         http_door_answer_with(server->door, is_answered ? response.status : 0,
                               response.headers != NULL ? response.headers : "",

@@ -5,7 +5,6 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,6 +16,7 @@ final class Waiter {
   // The length of that file is the request.
   private static final long ONE_THREAD = 1;
   private static final long OWN_THREADS = 2;
+  private static final String NO_THREAD = "No thread\n"; // waiter.c has the same
 
   private Waiter() {}
 
@@ -30,8 +30,10 @@ final class Waiter {
     VirtualThreads.all().forEach(thread -> stacks.put(thread, thread.getStackTrace()));
     String text;
     if (request == ONE_THREAD) {
-      text = describe(Collections.max(stacks.entrySet(),
-          Comparator.comparingInt(each -> rank(each.getKey() == caller, each.getValue()))));
+      text = stacks.entrySet().stream()
+          .filter(each -> caller != null || worksForExporter(each.getValue()))
+          .max(Comparator.comparingInt(each -> rank(each.getKey() == caller, each.getValue())))
+          .map(Waiter::describe).orElse(NO_THREAD);
     } else {
       text = stacks.entrySet().stream()
           .filter(each -> Arrays.stream(each.getValue()).anyMatch(Waiter::isOwn))
@@ -52,6 +54,13 @@ final class Waiter {
           frame.getMethodName(), placeOf(frame)));
     }
     return text.toString();
+  }
+
+  /** Between calls. A selector's thread looks the same whether or not a request is open. */
+  private static boolean worksForExporter(StackTraceElement[] stack) {
+    return Arrays.stream(stack).anyMatch(Waiter::isOwn)
+        || usesSocket(stack) && Arrays.stream(stack).noneMatch(
+            frame -> frame.getClassName().equals("sun.nio.ch.SelectorImpl"));
   }
 
   /** Prefers the exporter's code, then a thread that uses a socket, then the caller. */

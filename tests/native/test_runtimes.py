@@ -93,8 +93,9 @@ def test_attempts_and_recovery(bench, language, way):
     backs_off(bench, exporter(language, way))
 
 
-def test_the_real_time_of_calls_does_not_shorten_a_wait(bench):
-    keys = exporter("javascript", "setTimeout").replace('"way"', '"slowCalls": true, "way"')
+@pytest.mark.parametrize(("language", "way"), [("javascript", "setTimeout"), ("java", "latch")])
+def test_the_real_time_of_calls_does_not_shorten_a_wait(bench, language, way):
+    keys = exporter(language, way).replace('"way"', '"slowCalls": true, "way"')
     backs_off(bench, keys)
 
 

@@ -176,11 +176,19 @@ static int64_t waiting_since(const struct sim_program_clock *clock, struct sim_f
     return since;
 }
 
-/* The real time during which all threads have waited is on their clock already. */
-static void credit_real_time(const struct sim_program_clock *clock, struct sim_follower *follower) {
+/* The real time during which all threads have waited is on their clock already. A JVM always has
+ * threads that wake periodically, so only a failure or an acknowledgement shows work there. */
+static void credit_real_time(const struct sim_plugin_port *port, struct sim_program_clock *clock) {
+    struct sim_follower *follower = &clock->follower;
+    uint64_t outcomes = failures_of(port) + port->jumps.progress;
     int64_t since = waiting_since(clock, follower);
+    since = is_jvm(clock) && outcomes == follower->outcomes ? follower->real_at : since;
+    follower->outcomes = outcomes;
+    wg_time gained = since == follower->real_at ? follower->lead : 0;
     follower->real_at = cli_monotonic_ns();
-    follower->lag = MAX(follower->lag - MAX(follower->real_at - since, 0), 0);
+    gained += MAX(follower->real_at - since, 0);
+    follower->lead = MAX(gained - follower->lag, 0);
+    follower->lag = MAX(follower->lag - gained, 0);
 }
 
 /* Where the clock's lead is limited, time in which nothing is owed must not use it all. */
@@ -235,7 +243,7 @@ static enum sim_obstacle follow_deadlines(struct catch_up *up) {
             return obstacle;
         }
         if (is_jvm(up->clock) || sim_threads_are_native(up->clock)) {
-            credit_real_time(up->clock, follower);
+            credit_real_time(port, up->clock);
         }
         bool is_late = may_wake_late(up);
         wg_time length = is_late ? follower->lag : MIN(follower->lag, up->seen.left);

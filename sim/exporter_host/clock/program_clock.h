@@ -28,6 +28,8 @@ struct sim_follower {
     int64_t offset;           /* the clock's offset then */
     int64_t real_at;          /* when its threads were last seen asleep */
     int64_t due;              /* their first deadline then, or 0 */
+    wg_time lead;             /* of real over virtual time, since those waits began */
+    uint64_t outcomes;        /* failures and acknowledgements until then */
     wg_time unchecked;        /* virtual time since its latest catch-up */
     wg_time lag;              /* that it has yet to follow */
     wg_time skipped;          /* in order to follow */

@@ -8,6 +8,7 @@ import io.camunda.zeebe.exporter.api.context.Context;
 import io.camunda.zeebe.exporter.api.context.Controller;
 import io.camunda.zeebe.protocol.record.Record;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.locks.LockSupport;
 
 /** A worker posts the records, and waits after each failure in the way that the args name. */
 public final class Retrying implements Exporter {
@@ -27,6 +29,7 @@ public final class Retrying implements Exporter {
     public String url;
     public String way;
     public int seconds;
+    public boolean slowCalls;
   }
 
   private record Line(long position, String json) {}
@@ -44,11 +47,25 @@ public final class Retrying implements Exporter {
   public void open(Controller controller) {
     var kind = settings.way.equals("virtual-thread") ? Thread.ofVirtual() : Thread.ofPlatform();
     worker = kind.start(() -> work(controller));
+    if (settings.slowCalls) { // like the upkeep of a pool
+      Thread.ofPlatform().daemon().start(() -> {
+        while (worker.isAlive()) {
+          LockSupport.parkNanos(MILLISECONDS.toNanos(100));
+        }
+      });
+    }
   }
 
   @Override
   public void export(Record<?> record) {
     queue.add(new Line(record.getPosition(), record.toJson()));
+    if (settings.slowCalls) {
+      var threads = ManagementFactory.getThreadMXBean();
+      long end = threads.getCurrentThreadCpuTime() + MILLISECONDS.toNanos(8);
+      while (threads.getCurrentThreadCpuTime() < end) {
+        Thread.onSpinWait();
+      }
+    }
   }
 
   @Override

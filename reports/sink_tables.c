@@ -16,10 +16,11 @@ static const struct role {
     const char *name, *heading;
     int rank;
     const char *declared;
-} roles[] = {{"archive", "archive", 1, "declared"},
-             {"projection", "projection", 0, "declared"},
-             {"dead-letters", "dead letters", 3, "declared"},
-             {"housekeeping", "housekeeping", 2, "declared, so not checked"}};
+} roles[] = {{WG_EMPTY_TABLE, "empty, although the filter accepts its records", 0, "declared"},
+             {"archive", "archive", 2, "declared"},
+             {"projection", "projection", 1, "declared"},
+             {"dead-letters", "dead letters", 4, "declared"},
+             {"housekeeping", "housekeeping", 3, "declared, so not checked"}};
 #define FOR_ROLES(role)                                                                            \
     for (const struct role *role = roles; role < roles + sizeof roles / sizeof *roles; role++)
 

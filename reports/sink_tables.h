@@ -7,6 +7,8 @@
 struct json_t;
 struct wg_overview;
 
+#define WG_EMPTY_TABLE "empty" /* in place of a role, until a run fills the table */
+
 struct wg_sink_table {
     char *name, *role;
     bool is_declared;

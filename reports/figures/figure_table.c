@@ -7,6 +7,8 @@
 #include "reports/figures/step_times.h"
 #include "reports/verdict/steps.h"
 #include "reports/figures/usage.h"
+#include "reports/verdict/not_checked.h"
+#include "sim/base/counter_names.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -257,6 +259,27 @@ static struct wg_figure read_order(const struct wg_run_result *run, const char *
     return wg_run_counter(run, name);
 }
 
+enum { ATTEMPTS, LONGEST_PAUSE };
+
+static struct wg_figure retry_counter(const struct wg_run_result *run, const char *exporter,
+                                      const char *name) {
+    return wg_run_counter(run, wg_phrase("retries.%s.%s", exporter, name).text);
+}
+
+static struct wg_figure read_retries(const struct wg_run_result *run, const char *exporter,
+                                     uint32_t which) {
+    if (wg_slow_clock_of(run) != nullptr) {
+        return unknown;
+    }
+    if (which == LONGEST_PAUSE) {
+        struct wg_figure ms = retry_counter(run, exporter, sim_counter_longest_pause);
+        return (struct wg_figure){ms.value * MILLION, ms.known};
+    }
+    struct wg_figure exact = retry_counter(run, exporter, sim_counter_failed_attempts);
+    uint64_t least = retry_counter(run, exporter, sim_counter_least_attempts).value;
+    return exact.known ? exact : (struct wg_figure){least, false};
+}
+
 enum { COMPLETED, CANCELLED, OPEN, OPEN_INCIDENTS };
 
 static struct wg_figure read_instances(const struct wg_run_result *run, const char *exporter,
@@ -339,6 +362,11 @@ static enum wg_absence explain_latency(const struct wg_run_result *run, const ch
     return is_owed ? WG_NEVER_ENDED : WG_NOTHING_TO_MEASURE;
 }
 
+static enum wg_absence explain_attempts(const struct wg_run_result *run, const char *exporter) {
+    bool has_failed = retry_counter(run, exporter, sim_counter_least_attempts).known;
+    return has_failed ? WG_NOT_MEASURED : WG_NOTHING_TO_MEASURE;
+}
+
 static enum wg_absence explain_steady_size(const struct wg_run_result *run, const char *exporter) {
     bool is_unbounded = wg_figure_is_unbounded(wg_figure_named("sinkSteadySize"), run, exporter);
     return is_unbounded ? WG_NEVER_ENDED : WG_NOT_MEASURED;
@@ -398,6 +426,15 @@ static const struct wg_figure_source
                  true,
                  {"some records were never stored", "there was no record to store"},
                  explain_latency},
+    attempts = {read_retries,
+                true,
+                {[WG_NOTHING_TO_MEASURE] = "no attempt of a user-supplied exporter failed",
+                 "its own retries did not keep step with virtual time"},
+                explain_attempts},
+    pauses = {read_retries,
+              true,
+              {[WG_NOTHING_TO_MEASURE] = "no user-supplied exporter retried"},
+              nullptr},
     backlogs = {read_backlog, true, {"the exporter did not catch up"}, nullptr},
     brokers = {.read = read_brokers},
     growth = {read_sink, true, {[WG_NOT_MEASURED] = "the growth could not be measured"}, nullptr},
@@ -470,6 +507,9 @@ const struct wg_named_figure wg_named_figures[] = {
     {"catchUp", WG_UNIT_NS, &backlogs, CATCH_UP, "time to catch up with the longest backlog"},
     {"backlog", WG_UNIT_COUNT, &backlogs, RECORDS_BEHIND,
      "number of records in the longest backlog"},
+    {"failedAttempts", WG_UNIT_COUNT, &attempts, ATTEMPTS,
+     "number of failed attempts in one outage"},
+    {"longestRetryPause", WG_UNIT_NS, &pauses, LONGEST_PAUSE, "longest pause between two attempts"},
     {"diskFullTime", WG_UNIT_NS, &totals, FULL_TIME, "time for which a disk was full"},
     {"diskPeak", WG_UNIT_BYTES, &brokers, DISK, "peak disk use of a broker"},
     {"brokerLogPeak", WG_UNIT_BYTES, &brokers, LOGS, "peak size of all logs of a broker"},

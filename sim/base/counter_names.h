@@ -43,9 +43,16 @@
     X(documents, "documents")                                                                      \
     X(late_searches, "lateSearches")
 
+/* These follow `retries.ID.`, with an exporter's ID. */
+#define SIM_RETRY_COUNTERS(X)                                                                      \
+    X(failed_attempts, "failedAttempts")                                                           \
+    X(least_attempts, "failedAttemptsAtLeast")                                                     \
+    X(longest_pause, "longestPauseMs")
+
 #define SIM_COUNTER_CONSTANT(constant, name) static const char sim_counter_##constant[] = name;
 SIM_RUN_COUNTERS(SIM_COUNTER_CONSTANT)
 SIM_SERVICE_COUNTERS(SIM_COUNTER_CONSTANT)
+SIM_RETRY_COUNTERS(SIM_COUNTER_CONSTANT)
 #undef SIM_COUNTER_CONSTANT
 
 /* Before a number from 1. Each has an entry of `records`, from 1, that became a dead letter. */

@@ -141,6 +141,8 @@ enum sim_breach {
     SIM_BREACH_MEMORY_GROWS = 31 << 8 | SIM_BREACH_LIMIT,
     SIM_BREACH_STACK_GROWS = 32 << 8 | SIM_BREACH_LIMIT,
     SIM_BREACH_RETRY_GROWS = 33 << 8 | SIM_BREACH_LIMIT,
+    SIM_BREACH_RETRY_STORM = 34 << 8 | SIM_BREACH_LIMIT,
+    SIM_BREACH_BACK_OFF_GROWS = 35 << 8 | SIM_BREACH_LIMIT,
     SIM_BREACH_ERROR_LEAK = 40 << 8 | SIM_BREACH_LIMIT,
 };
 /* What an exporter has done with the contract of newer versions of Zeebe. */

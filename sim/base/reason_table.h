@@ -187,6 +187,14 @@ REASON(STACK_GROWS, PLUGIN_CONTRACT, "stack-grows",
 REASON(CONTRACT_RETRY_GROWS, PLUGIN_CONTRACT, "retry-grows",
        .deed = "sent a larger request with each retry",
        .advice = ADD_ONCE)
+REASON(RETRIES_WITHOUT_PAUSE, PLUGIN_CONTRACT, "retries-without-pause",
+       .deed = "kept retrying without a pause while its sink was down",
+       .advice = "Wait between attempts, or fail the call so that the broker retries it. Such a "
+                 "loop takes a processor from the broker, and floods a sink that is starting.")
+REASON(BACK_OFF_GROWS, PLUGIN_CONTRACT, "back-off-grows",
+       .deed = "kept increasing the pause between its retries",
+       .advice = "Cap the back-off at five minutes or less. Otherwise exporting resumes long after "
+                 "the sink is back, and the broker cannot compact its log until then.")
 REASON(CLOSE_BLOCKS, PLUGIN_CONTRACT, "close-blocks",
        .deed = "did not return from close in time",
        .advice = "Limit how long close waits for the sink. It holds up the broker's shutdown and "
@@ -204,7 +212,8 @@ REASON(RESOURCES_OUTLIVE_CLOSE, PLUGIN_CONTRACT, "resources-outlive-close",
        .traits = TRAIT_SIDE_ISSUE)
 REASON(LEAK_AT_ERRORS, PLUGIN_CONTRACT, "leak-at-errors",
        .deed = "leaked a connection, file or thread at each error of its sink",
-       .advice = "Release what an attempt has opened or borrowed also when it fails.")
+       .advice = "Release what an attempt has opened or borrowed also when it fails. If a bounded "
+                 "pool is filling up, give its size as `sink.poolSize` in the scenario.")
 REASON(CLOSE_WITHOUT_OPEN_FAILS, PLUGIN_CONTRACT, "close-without-open-fails",
        .meaning = "The exporter's close failed for an instance that was never opened.",
        .advice = "Make close succeed when open was never called. The broker logs this error at "

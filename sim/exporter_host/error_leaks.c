@@ -9,7 +9,7 @@
 #include <string.h>
 
 enum { SAMPLE_EVERY = 8 };
-enum { LARGEST_POOL = 50, SPARE = 2, NOTABLE_GROWTH = 4 };
+enum { SPARE = 2, NOTABLE_GROWTH = 4 };
 enum { LINGER_MS = 3000, LINGER_STEP_MS = 50 }; /* a thread may only be waiting to retry */
 
 struct growth {
@@ -33,6 +33,10 @@ static struct growth largest_growth(const struct sim_resources *now,
     return largest;
 }
 
+static uint32_t pool_size(const struct wg_exporter_ctx *ctx) {
+    return ctx->port->options.exporters[ctx->exporter].pool_size;
+}
+
 /* Each instance in the process may have a pool. Waggle's own process also holds the other end of
  * each connection. */
 static uint32_t room_for_pools(const struct wg_exporter_ctx *ctx, struct growth growth) {
@@ -46,7 +50,7 @@ static uint32_t room_for_pools(const struct wg_exporter_ctx *ctx, struct growth 
         }
     }
     bool has_both_ends = ctx->pid == 0 && strstr(growth.kind->name, "`socket:") != NULL;
-    return (pools > 0 ? pools : 1) * LARGEST_POOL * (has_both_ends ? 2 : 1) + SPARE;
+    return (pools > 0 ? pools : 1) * pool_size(ctx) * (has_both_ends ? 2 : 1) + SPARE;
 }
 
 static char *words_for(struct growth growth, uint32_t errors) {
@@ -59,10 +63,11 @@ static void look_for_leak(struct wg_exporter_ctx *ctx) {
     for (int waited = 0;; waited += LINGER_STEP_MS) {
         struct sim_resources now = sim_resources_of(ctx->pid);
         struct growth growth = largest_growth(&now, &leaks->first, &leaks->latest);
-        bool is_suspect = growth.by > LARGEST_POOL && growth.by > room_for_pools(ctx, growth);
+        bool is_suspect = growth.by > pool_size(ctx) && growth.by > room_for_pools(ctx, growth);
         if (is_suspect && waited >= LINGER_MS) {
             char *words = words_for(growth, leaks->errors);
-            leaks->found = cli_text("leaks a %s at errors: %s", growth.kind->name, words);
+            leaks->found = cli_text("leaks a %s at errors: %s; `sink.poolSize` allows a pool of %u",
+                                    growth.kind->name, words, pool_size(ctx));
             leaks->has_leak = true;
             free(words);
         }
@@ -85,7 +90,7 @@ void sim_leaks_note_error(struct wg_exporter_ctx *ctx) {
     }
     if (++leaks->errors == 1) {
         leaks->first = sim_resources_of(ctx->pid);
-    } else if (leaks->errors > LARGEST_POOL && leaks->errors % SAMPLE_EVERY == 1 &&
+    } else if (leaks->errors > pool_size(ctx) && leaks->errors % SAMPLE_EVERY == 1 &&
                !leaks->has_leak) {
         look_for_leak(ctx);
     }

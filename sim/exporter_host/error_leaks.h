@@ -1,7 +1,7 @@
 /* Threads and descriptors that an open instance loses at each error of its sink.
  *
  * A pool may also grow with the errors, but only up to its size. So a leak is a kind whose number
- * has grown by more than a usual pool holds, and still grows. */
+ * has grown by more than `sink.poolSize`, and still grows. */
 #ifndef SIM_EXPORTER_HOST_ERROR_LEAKS_H
 #define SIM_EXPORTER_HOST_ERROR_LEAKS_H
 

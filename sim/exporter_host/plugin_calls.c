@@ -236,6 +236,7 @@ static enum wg_plugin_result report_return(struct sim_plugin_port *port,
         sim_check_backlog(ctx, call->record->position);
     }
     if (port->options.exporters[ctx->exporter].path != NULL) {
+        sim_pace_note_return(ctx);
         sim_flush_note_return(ctx);
         sim_leaks_report(ctx);
     }

@@ -9,6 +9,7 @@
 #include "sim/exporter_host/close_limit.h"
 #include "sim/exporter_host/error_leaks.h"
 #include "sim/exporter_host/outage/outage.h"
+#include "sim/exporter_host/outage/retry_pace.h"
 #include "sim/exporter_host/evidence/observer.h"
 #include "sim/exporter_host/sink_access/plugin_door.h"
 #include "sim/exporter_host/instance_checks.h"
@@ -62,6 +63,7 @@ struct sim_hosted_exporter {
     } replay; /* its requests for one */
     struct sim_growth_finding growth;
     struct sim_flush_habits flushes;
+    struct sim_retry_pace pace;
 };
 
 struct sim_plugin_port {

@@ -155,6 +155,11 @@ struct sim_plugin_counters sim_plugin_port_counters(const struct sim_plugin_port
     return counters;
 }
 
+struct sim_retry_figures sim_plugin_port_retries(const struct sim_plugin_port *port,
+                                                 uint32_t exporter) {
+    return port->exporters[exporter].pace.reported;
+}
+
 struct sim_growth_finding sim_plugin_port_growth(const struct sim_plugin_port *port,
                                                  uint32_t exporter) {
     return port->exporters[exporter].growth;

@@ -32,6 +32,7 @@ struct sim_plugin_exporter {
     const char *proxy; /* these four as in struct sim_exporter_options */
     uint16_t proxy_port;
     wg_time stall_limit, reconnect_limit;
+    uint32_t pool_size; /* see error_leaks.h */
     const struct sim_exporter_options *entry; /* NULL = it is not guarded (reach_guard.h) */
     int64_t clock_lag_ms;          /* of its clock, behind the broker's */
     struct sim_database *database; /* NULL without `sink.database`, and in a replay */
@@ -201,6 +202,17 @@ struct sim_outage_counters {
     enum sim_backlog_memory memory; /* while the backlog last doubled */
     wg_time not_accepting;          /* it blocked or rejected so long before the outage ended */
 };
+
+/* Of all series of an exporter's attempts (outage/retry_pace.h). Recordings hold this structure. */
+struct sim_retry_figures {
+    wg_time longest_pause;
+    uint32_t attempts; /* the most that failed in one series */
+    uint8_t has_failed, has_pause;
+    uint8_t is_lower_bound; /* `attempts` */
+    uint8_t unused;
+};
+struct sim_retry_figures sim_plugin_port_retries(const struct sim_plugin_port *port,
+                                                 uint32_t exporter);
 
 /* What the faults below achieved, over all exporters. */
 struct sim_plugin_counters {

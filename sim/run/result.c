@@ -450,6 +450,23 @@ static void fill_timing_counters(struct sim_plugin_counters seen, struct wg_run_
     }
 }
 
+static void fill_retry_counters(const struct sim_cluster *c, struct wg_run_result *r) {
+    for (uint32_t e = 0; e < c->scenario->exporter_count; e++) {
+        struct sim_retry_figures seen = sim_plugin_port_retries(c->port, e);
+        struct wg_phrase prefix = wg_phrase("retries.%s.", c->exporters[e].id);
+        if (seen.has_failed) {
+            add_counter(r, prefix.text,
+                        seen.is_lower_bound ? sim_counter_least_attempts
+                                            : sim_counter_failed_attempts,
+                        seen.attempts);
+        }
+        if (seen.has_pause) {
+            add_counter(r, prefix.text, sim_counter_longest_pause,
+                        (uint64_t)(seen.longest_pause / WG_MS));
+        }
+    }
+}
+
 static void fill_call_counters(const struct sim_cluster *c, struct wg_run_result *r) {
     if (c->plugins.stand_ins != NULL) {
         add_counter(r, "", sim_counter_stand_ins, sim_stand_ins_count(c->plugins.stand_ins));
@@ -465,6 +482,7 @@ static void fill_call_counters(const struct sim_cluster *c, struct wg_run_result
     if (c->port != NULL) {
         fill_growth_counters(sim_plugin_port_growth(c->port, 0), r);
         fill_timing_counters(sim_plugin_port_counters(c->port), r);
+        fill_retry_counters(c, r);
     }
     if (c->plugins.opened_with_metadata > 0) {
         add_counter(r, "", sim_counter_opened_with_metadata, c->plugins.opened_with_metadata);

@@ -665,6 +665,10 @@ static const struct sim_field sink_rows[] = {
      "The time without progress, by the exporter's own clock, after which it counts as stuck. It "
      "applies with `proxy`, and to threads whose clock Waggle cannot move.",
      "10s", NULL, 0},
+    {"poolSize", sim_read_count, EXPORTER(pool_size), 1, 100000, false, NULL,
+     "The most threads or connections in a pool of one instance. If errors of the sink add more, "
+     "that is a leak (docs/reference/outages.md).",
+     "50", NULL, 0},
     {"latency", sim_read_latency, EXPORTER(sink_latency), 0, NS(HOUR), false, NULL,
      "Flush latency: a minimum (`base`) plus a random delay with mean `jitter`.", "100us", NULL, 0},
     {"contents", sim_read_sink_command, EXPORTER(contents), 0, 0, false, NULL,
@@ -783,6 +787,7 @@ void sim_exporter_defaults(struct sim_exporter_options *exporter) {
     *exporter = (struct sim_exporter_options){.args_json = sim_must_copy("{}"),
                                               .stall_limit = SIM_STALL_LIMIT,
                                               .reconnect_limit = SIM_RECONNECT_LIMIT,
+                                              .pool_size = SIM_POOL_SIZE,
                                               .sink_latency.base = 100 * WG_US};
 }
 

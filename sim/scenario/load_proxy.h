@@ -6,6 +6,7 @@
 
 #define SIM_STALL_LIMIT (30 * WG_SECOND)
 #define SIM_RECONNECT_LIMIT (10 * WG_SECOND)
+constexpr uint32_t SIM_POOL_SIZE = 50;
 
 /* HOST:PORT, into a struct sim_exporter_options, which becomes isolated. */
 SIM_READER(sim_read_proxy);

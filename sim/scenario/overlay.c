@@ -12,7 +12,7 @@
 
 #define CODE_KEYS "type path command jarPath className classPath"
 #define COMMAND_KEYS "contents state rows clear assert"
-#define TIMING_KEYS "latency stallLimit reconnectLimit" /* no option sets them */
+#define TIMING_KEYS "latency stallLimit reconnectLimit poolSize" /* no option sets them */
 
 typedef struct sim_yaml_node node;
 

@@ -64,6 +64,10 @@ enum sim_delivery_change {
     SIM_PACED = 16384    /* each step begins at its time in `clocks_ms` */
 };
 
+struct sim_value_types {
+    bool has_event[UINT8_MAX + 1];
+};
+
 /* Parts of a log, in its order and each of one partition, after which the sink is read. */
 struct sim_feed_steps {
     const size_t *ends; /* indexes into the feed */
@@ -77,6 +81,7 @@ struct sim_feed_steps {
     /* Results. */
     int64_t read_at_ms;  /* for `after`: the exporter's clock */
     uint32_t list_limit; /* that of plugin_proxy.h */
+    struct sim_value_types accepted; /* by the exporter's filter */
     bool has_stalled;    /* it never acknowledged some step, nor any later one of that partition */
 };
 

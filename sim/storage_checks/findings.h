@@ -49,7 +49,8 @@ enum sim_finding_kind {
     SIM_FOUND_HISTORY,       /* `number` is an enum wg_fate; a second line names dead letters */
     SIM_FOUND_LETTER_REASON, /* three lines: the table, a reason, and a record with it */
     SIM_FOUND_CLEAN_UP,      /* two lines: the table, and what is deleted from it */
-    SIM_FOUND_SET_ASIDE      /* entry `number` of `records`, from 1, became a dead letter */
+    SIM_FOUND_SET_ASIDE,     /* entry `number` of `records`, from 1, became a dead letter */
+    SIM_FOUND_EMPTY_TABLE
 };
 
 struct sim_finding {

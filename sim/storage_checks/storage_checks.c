@@ -575,6 +575,8 @@ static void tell_role(struct sim_storage_checks *checks, struct sim_judges *judg
     if ((is_declared || f->kind == SIM_FOUND_ROLE) && f->number > 0 && f->number < SIM_ROLE_COUNT) {
         wg_sink_tables_add(&checks->tables, table, sim_role_name((enum sim_role)f->number),
                            is_declared, 0);
+    } else if (f->kind == SIM_FOUND_EMPTY_TABLE) {
+        wg_sink_tables_add(&checks->tables, table, WG_EMPTY_TABLE, false, 0);
     } else if (f->kind == SIM_FOUND_DEAD_LETTERS) {
         wg_sink_tables_add(&checks->tables, table, sim_role_name(SIM_ROLE_DEAD_LETTERS), false,
                            (uint64_t)f->number);

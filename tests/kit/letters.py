@@ -7,6 +7,7 @@ gives_up     a defect: after any error, the whole batch is set aside
 logs         after any error, the whole batch is set aside, and stored too
 stamps       in SQLite, the projection has the time of each write
 total        in Redis, a string beside those of the clean-up has the number of entities
+variables    in SQLite, the value type that it takes for variables, which get their own table
 every        seconds between clean-ups, each of which takes a lock and notes its time
 """
 
@@ -40,8 +41,14 @@ def name_of(event):
 def write_sqlite(args, good, bad, now):
     with closing(sqlite3.connect(args["file"], isolation_level=None)) as db:
         db.executescript(SCHEMA)
+        if "variables" in args:
+            db.execute("CREATE TABLE IF NOT EXISTS variables (key INT PRIMARY KEY, name TEXT)")
+            db.execute("CREATE TABLE IF NOT EXISTS incidents (key INT PRIMARY KEY)")
         for each in good:
-            if args.get("main") == "archive":
+            if "variables" in args and each["valueType"] == "VARIABLE":
+                if each["valueType"] == args["variables"]:
+                    db.execute("REPLACE INTO variables VALUES (?, ?)", [each["key"], name_of(each)])
+            elif args.get("main") == "archive":
                 row = [each["partitionId"], each["position"], json.dumps(each)]
                 db.execute("REPLACE INTO archive VALUES (?, ?, ?)", row)
             else:

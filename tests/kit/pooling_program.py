@@ -9,7 +9,7 @@ import urllib.parse
 
 from host import SECOND, serve
 
-POOL_SIZES = {"none": 50, "connection": 1000}
+POOL_SIZES = {"none": 50, "large": 100, "connection": 1000}
 
 
 class Pooling:

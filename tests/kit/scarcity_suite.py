@@ -17,13 +17,14 @@ def errors(times):
 
 
 class Pools(Bench):
-    def target(self, defect, **keys):
+    def target(self, defect, sink=(), **keys):
         keys |= {
             "services": [{"id": "events", "type": "topic"}],
             "cluster": {"brokers": 1, "replicationFactor": 1},
             "workload": [{"process": "one-task", "rate": "1/s", "until": "3s"}],
         }
-        args, sink = {"defect": defect, "url": "${sink.url}"}, {"service": "events"}
+        args = {"defect": defect, "url": "${sink.url}"}
+        sink = {"service": "events"} | dict(sink)
         return python_targets.write(self.folder, "pooling_program.py", args, sink, **keys)
 
     def run_of(self, code, defect, times):
@@ -41,6 +42,12 @@ class Pools(Bench):
 
     def test_a_pool_of_fifty_may_fill_with_the_errors(self):
         self.card(0, "none", "--only", "sink-down-for-long", "--require-complete")
+
+    def test_the_finding_says_how_to_allow_a_larger_pool(self):
+        said = self.card(1, "large", "--only", "sink-down-for-long")
+        self.assertIn("`sink.poolSize`", said)
+        target = self.target("large", {"poolSize": 100})
+        self.waggle(0, "test", target, *VERDICT_ONLY, "--only", "sink-down-for-long")
 
     def test_a_leak_of_threads_is_found_and_replayed(self):
         run = self.run_of(1, "thread", 72)

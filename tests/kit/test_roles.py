@@ -95,6 +95,14 @@ def test_dead_letters_are_counted_and_not_taken_for_an_archive():
     assert "dead letters: dead_letter (up to " in row(result, "tables")
 
 
+def test_a_table_that_stays_empty_although_the_filter_accepts_its_records_is_named():
+    """The table `incidents` is empty too, but the filter rejects those."""
+    typo = card("steady", LETTERS, "sqlite", "variables: VARIABEL")
+    assert "empty, although the filter accepts its records: variables;" in row(typo, "tables")
+    right = card("steady", LETTERS, "sqlite", "variables: VARIABLE")
+    assert roles(right) == {"projection": "projection", "variables": "projection"}
+
+
 def test_a_position_in_the_dead_letters_accounts_for_a_record_that_the_archive_lacks():
     result = card("mixed-values", LETTERS, "sqlite", "main: archive, letter: position")
     assert roles(result) == {"archive": "archive", "aside": "dead-letters"}

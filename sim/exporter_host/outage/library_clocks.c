@@ -140,7 +140,9 @@ bool sim_outage_pace_attempt(struct wg_exporter_ctx *ctx) {
         note.was_too_slow = cli_monotonic_ns() - clocks->real_began >= REAL_LIMIT;
         check_stack(ctx, &note);
         sim_outage_apply(ctx, &note);
+        wg_time skipped = ctx->port->jumps.skipped;
         move_clocks(ctx);
+        ctx->port->outage.overtaken += ctx->port->jumps.skipped - skipped;
     }
     clocks->attempt_at = ctx->now + ctx->spent;
     clocks->client_attempt_at = sim_jumps_time_of(ctx);

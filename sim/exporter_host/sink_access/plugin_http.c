@@ -199,6 +199,12 @@ static bool shows_outage(uint32_t status) {
     return status == 0 || status == 401 || status == 403 || status == 429 || status >= 500;
 }
 
+static void note_response(struct wg_exporter_ctx *ctx, uint32_t status) {
+    if (shows_outage(status)) {
+        sim_pace_note_failure(ctx);
+    }
+}
+
 /* false: the broker has died meanwhile. */
 static bool send_and_wait(struct wg_exporter_ctx *ctx, struct sim_http_request request) {
     struct errand *errand = &state_of(ctx)->blocking;
@@ -213,6 +219,7 @@ static bool send_and_wait(struct wg_exporter_ctx *ctx, struct sim_http_request r
     sim_wait_until(ctx, ctx->now + ctx->spent + request.timeout);
     ctx->flush_timer.has_used_sink = true;
     ctx->flush_timer.has_failed |= shows_outage(errand->response.status);
+    note_response(ctx, errand->response.status);
     /* Each exchange takes some virtual time, and within our process it costs little real time. */
     if (ctx->process != NULL && shows_outage(errand->response.status)) {
         sim_retry_note_failure(ctx);
@@ -359,6 +366,7 @@ int32_t sim_plugin_http_take(struct wg_exporter_ctx *ctx, uint32_t timer,
     *shown = errand->response;
     errand->response = (struct sim_http_response){0};
     sim_plugin_http_cancel(ctx, timer);
+    note_response(ctx, shown->status);
     return show(shown, response);
 }
 

@@ -141,6 +141,7 @@ static wg_time decide_tcp(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx
         proxy->was_hit = true;
         sim_jumps_note_fault(ctx);
         sim_leaks_note_error(ctx);
+        sim_pace_note_failure(ctx);
     } else if (operation->kind == SIM_TCP_RESPONSE) {
         sim_jumps_note_response(&ctx->port->jumps);
     }
@@ -165,6 +166,7 @@ static wg_time decide_database(struct sim_plugin_proxy *proxy, struct wg_exporte
         return 0;
     }
     sim_leaks_note_error(ctx);
+    sim_pace_note_failure(ctx);
     ctx->proxy_call.was_rejected = true;
     return sim_close_limit_retry_delay(ctx, ctx->proxy_call.hits++);
 }

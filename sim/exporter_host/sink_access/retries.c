@@ -57,5 +57,6 @@ void sim_retry_await_default_sink(struct wg_exporter_ctx *ctx, wg_position posit
         retries->first_refused = position;
         sim_retry_await(ctx);
         sim_retry_note_failure(ctx);
+        sim_pace_note_failure(ctx);
     }
 }

@@ -144,6 +144,7 @@ const uint64_t *sim_sink_fault_hits(struct wg_exporter_ctx *ctx, uint32_t fault_
                            kind == SIM_FAULT_FILE_LOCKED)) {
         sim_retry_note_failure(ctx);
         sim_leaks_note_error(ctx);
+        sim_pace_note_failure(ctx);
     }
     return params;
 }

@@ -24,6 +24,7 @@ struct kit_card {
     char steady_invariant[64]; /* that it violates, or "" */
     char *unchecked_sink;      /* why `steady` did not confirm the sink that was named, or NULL */
     struct wg_sink_tables sink_tables; /* those of `steady` */
+    int64_t steady_latency_ns;         /* its `timeUntilStored`, or 0 */
     char *sink_model;                  /* that of `steady`, or NULL */
     bool has_reduced_load;             /* because the target is slow */
     bool is_exhaustive, is_interrupted;

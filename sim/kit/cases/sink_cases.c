@@ -216,7 +216,8 @@ static const struct kit_case rows[] = {
      .expected = "keeps retrying for ten minutes, and then catches up",
      .workload = "rate: 1/s, until: 10s",
      .limits = "The outage also lasts [ten minutes for client libraries](outages.md#long-outages), "
-               "and retries must not be recursive. A server later rejects up to 72 requests, "
+               "and retries need [a sensible pace](outages.md#the-pace-of-retries), without "
+               "recursion. A server later rejects up to 72 requests, "
                "which must not [leak connections](outages.md#leaks-at-errors).",
      .yaml = "outage: clocks",
      .keeps_its_times = true,

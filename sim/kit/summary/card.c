@@ -1,6 +1,7 @@
 /* The totals of a report card, and its JSON. */
 #include "sim/kit/summary/card.h"
 
+#include "reports/figures/figure_table.h"
 #include "reports/findings/traits.h"
 #include "reports/logs.h"
 #include "reports/result_json.h"
@@ -101,6 +102,9 @@ void kit_card_note_steady(struct kit_card *card, const struct kit_case_result *s
     card->steady_sees_sink = kit_sink_is_seen(&steady->job.result);
     snprintf(card->steady_invariant, sizeof card->steady_invariant, "%s",
              violation == NULL ? "" : violation->invariant);
+    struct wg_figure latency =
+        wg_figure_read(wg_figure_named("timeUntilStored"), &steady->job.result, card->naming.id);
+    card->steady_latency_ns = latency.known ? (int64_t)latency.value : 0;
     wg_sink_tables_merge(&card->sink_tables, &steady->job.result.sink_tables);
     if (steady->job.result.sink_model != NULL) {
         card->sink_model = sim_must_copy(steady->job.result.sink_model);

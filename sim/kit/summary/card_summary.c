@@ -233,6 +233,42 @@ static void add_order(struct wg_overview *summary, const struct kit_card *card, 
     }
 }
 
+/* The highest value in a case that passed, such as "8 s"; or empty. */
+static struct wg_phrase highest_of(const struct kit_card *card, const char *name) {
+    const struct wg_named_figure *figure = wg_figure_named(name);
+    struct wg_phrase text = {""};
+    uint64_t most = 0;
+    for (const struct kit_case_result *result = card->results; result < card->results + card->count;
+         result++) {
+        struct wg_figure found = wg_figure_read(figure, &result->job.result, card->naming.id);
+        if (result->verdict == WG_PASSED && found.value > most) {
+            most = found.value;
+            text = wg_amount_phrase(figure->unit, found);
+        }
+    }
+    return text;
+}
+
+static void add_pace(struct wg_overview *summary, const struct kit_card *card) {
+    struct wg_phrase attempts = highest_of(card, "failedAttempts");
+    struct wg_phrase pause = highest_of(card, "longestRetryPause");
+    struct wg_phrase text = {""};
+    if (card->steady_latency_ns > 0) {
+        wg_phrase_add(&text, "; stored within %s without faults",
+                      wg_span(card->steady_latency_ns).text);
+    }
+    if (attempts.text[0] != '\0') {
+        wg_phrase_add(&text, "; %s attempts in an outage", attempts.text);
+    }
+    if (pause.text[0] != '\0') {
+        wg_phrase_add(&text, "; pauses of up to %s", pause.text);
+    }
+    if (text.text[0] != '\0') {
+        wg_overview_add(summary, WG_ROW_FIGURE, "pace", "%s", text.text + strlen("; "))->priority =
+            ALWAYS - 1;
+    }
+}
+
 /* --- the whole card --------------------------------------------------------------------------- */
 
 /* Explains the last number of the closing line. */
@@ -270,6 +306,7 @@ struct wg_overview kit_card_summary(const struct kit_card *card, const char *pag
         add_stored_twice(&summary, card);
         add_order(&summary, card, "outOfOrder", "record", "out of order in one run");
         add_order(&summary, card, "splitInstances", "instance", "in several partitions of a topic");
+        add_pace(&summary, card);
         add_roles(&summary, card);
         add_model(&summary, card);
     }

@@ -456,6 +456,7 @@ struct sim_plugin_exporter sim_hosted_exporter(const struct sim_exporter_options
                                         .entry = e,
                                         .stall_limit = e->stall_limit,
                                         .reconnect_limit = e->reconnect_limit,
+                                        .pool_size = e->pool_size,
                                         .lists_records = e->sink.lists_records,
                                         .contents = e->contents,
                                         .place = e->place};

@@ -33,6 +33,7 @@ struct sim_db_reader {
     void (*row)(void *ctx, const char *table, const struct sim_db_cell *cells, size_t count);
     const struct sim_db_names *skipped; /* tables that need not be read; may be NULL */
     int32_t *topic_partition; /* if not NULL, it is set before each message of a topic */
+    struct sim_db_names *tables; /* if not NULL, it gets those that were read, even if empty */
 };
 
 struct sim_db_names {
@@ -46,6 +47,8 @@ void sim_db_names_add_all(struct sim_db_names *names, const struct sim_db_names 
                           const struct sim_db_names *except);
 bool sim_db_names_equal(const struct sim_db_names *one, const struct sim_db_names *other);
 void sim_db_names_free(struct sim_db_names *names);
+/* For a driver with a schema, before it reads a table: false if the reader skips it. */
+bool sim_db_reader_takes(const struct sim_db_reader *reader, const char *table);
 
 /* Runs the user's SQL with the server's default settings. It is used only on private servers, so
  * the invariants above do not apply. */

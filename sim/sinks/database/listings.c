@@ -53,7 +53,8 @@ bool sim_database_read_new(struct sim_database *database, const struct sim_db_re
                            struct text *error) {
     struct sim_db_reader filter = {.ctx = &database->rows,
                                    .row = sim_db_new_rows_filter,
-                                   .topic_partition = reader->topic_partition};
+                                   .topic_partition = reader->topic_partition,
+                                   .tables = reader->tables};
     sim_db_new_rows_begin(&database->rows, reader);
     bool good = sim_database_read_all(database, &filter, error);
     sim_db_new_rows_end(&database->rows);

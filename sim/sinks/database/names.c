@@ -48,3 +48,11 @@ void sim_db_names_free(struct sim_db_names *names) {
     free(names->items);
     *names = (struct sim_db_names){0};
 }
+
+bool sim_db_reader_takes(const struct sim_db_reader *reader, const char *table) {
+    bool takes = !sim_db_names_have(reader->skipped, table);
+    if (takes && reader->tables != nullptr) {
+        sim_db_names_add(reader->tables, table);
+    }
+    return takes;
+}

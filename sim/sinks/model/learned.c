@@ -105,6 +105,7 @@ static const struct member model_members[] = {
     MEMBER(sim_model, declared),
     MEMBER(sim_model, sampled),
     MEMBER(sim_model, diverted),
+    MEMBER(sim_model, empty),
     MEMBER(sim_model, lines),
     MEMBER(sim_model, unchecked),
     MEMBER(sim_model, checked),

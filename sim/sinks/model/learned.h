@@ -103,6 +103,7 @@ struct sim_model {
     json_t *declared;  /* for each name or pattern of tables, its enum sim_role */
     json_t *sampled;   /* the set of the kinds of the sample's records */
     json_t *diverted;  /* for each table that gets only the unusual sample, how many records */
+    json_t *empty;     /* the set of the tables that lack the records for which they are named */
     json_t *lines;     /* an array with the description of each table for users */
     json_t *unchecked; /* an array of the columns that are unknown, or have never varied */
     uint32_t checked;  /* tables that were checked against the log */

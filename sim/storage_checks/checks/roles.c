@@ -126,6 +126,9 @@ void sim_report_learned_roles(const struct sim_subject *subject) {
             report_role(subject, name, (uint32_t)json_integer_value(number), true);
         }
     }
+    json_object_foreach(model->empty, name, number) {
+        sim_subject_find(subject, SIM_FOUND_EMPTY_TABLE, 0, name);
+    }
     json_object_foreach(model->diverted, name, number) {
         enum sim_role declared = sim_declared_role(model->declared, name);
         if (declared == SIM_ROLE_NONE || declared == SIM_ROLE_DEAD_LETTERS) {

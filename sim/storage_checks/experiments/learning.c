@@ -226,6 +226,7 @@ static struct sim_model *conclude(const struct learning *l, const struct sim_sam
                                   : sim_must_zeros(sizeof *model);
     struct text error = {0};
     model->declared = input.declared;
+    model->empty = model->is_learned ? sim_empty_tables(&l->first) : nullptr;
     if (failed != NULL) {
         note_failure(model, &failed->outcome);
     }
@@ -253,6 +254,8 @@ static struct sim_model *learn(const struct sim_subject *subject, const struct s
     }
     l.first = l.second = l.unusual =
         (struct sim_sample_run){.subject = subject, .seen.sample = &l.sample};
+    struct sim_db_names tables = {};
+    l.first.tables = &tables;
     l.second.is_varied = true;
     l.unusual.seen.sample = &l.unusual_sample;
     struct sim_model *model = conclude(&l, run_all(&l));
@@ -263,6 +266,7 @@ static struct sim_model *learn(const struct sim_subject *subject, const struct s
         sim_database_share_emptied(subject->hosted->database,
                                    model->is_learned && has_instances(model, &l));
     }
+    sim_db_names_free(&tables);
     sim_observation_done(&l.first.seen);
     sim_observation_done(&l.second.seen);
     sim_observation_done(&l.unusual.seen);

@@ -343,6 +343,7 @@ static bool scan_database(const struct sim_subject *subject, struct sim_run_name
     struct text error = {0};
     sim_database_set_run(subject->hosted->database, names.folder, names.id);
     struct sim_db_reader recorded = sim_record_scan(reader);
+    recorded.tables = reader->tables;
     bool good = sim_database_read_new(subject->hosted->database, &recorded, &error);
     if (!good) {
         snprintf(message, size, "cannot read the sink: %s", text_terminate(&error));

@@ -53,6 +53,7 @@ struct shared {
     char evidence[SIM_FEED_EVIDENCE_BYTES];
     volatile bool is_waiting, is_settled;
     uint32_t list_limit;
+    struct sim_value_types accepted;
     size_t steps_read;
     int64_t read_at_ms;
     struct sim_feed_counts counts;
@@ -129,6 +130,8 @@ static bool feed_until(struct feeder *feeder, wg_partition_id p, struct progress
             make_time_rise(&record, at);
         }
         enum wg_plugin_result result = sim_director_export(&feeder->director, p, &record);
+        feeder->shared->accepted.has_event[record.value_type] |=
+            result != WG_PLUGIN_FILTERED && record.record_type == WG_EVENT;
         if (result == WG_PLUGIN_FAILED) {
             return false;
         }
@@ -765,6 +768,7 @@ enum sim_feed_end sim_reference_feed(const struct sim_feed_options *options,
     if (options->steps != NULL) {
         options->steps->list_limit = shared->list_limit;
         options->steps->has_stalled = shared->has_stalled;
+        options->steps->accepted = shared->accepted;
     }
     if (options->stream != NULL) {
         options->stream->counts = shared->counts;

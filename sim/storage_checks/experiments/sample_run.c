@@ -30,7 +30,8 @@ static void after_step(void *ctx, struct sim_run_names names, size_t index, bool
     struct progress *progress = ctx;
     struct sim_sample_run *experiment = progress->experiment;
     struct sim_database *database = experiment->subject->hosted->database;
-    struct sim_db_reader reader = {.ctx = &experiment->seen, .row = sim_observation_add};
+    struct sim_db_reader reader = {
+        .ctx = &experiment->seen, .row = sim_observation_add, .tables = experiment->tables};
     char why[sizeof progress->error];
     sim_observation_begin_step(&experiment->seen, progress->order[index], is_settled);
     if (progress->error[0] == '\0' &&
@@ -72,6 +73,7 @@ bool sim_run_sample(struct sim_sample_run *experiment) {
                         (struct sim_trial){&feed, .steps = &steps});
     experiment->seen.list_limit = steps.list_limit;
     experiment->has_stalled = steps.has_stalled;
+    experiment->accepted = steps.accepted;
     if (progress.error[0] != '\0') {
         experiment->outcome = (struct sim_reference){0};
         snprintf(experiment->outcome.problem, sizeof experiment->outcome.problem, "%s",

@@ -12,11 +12,19 @@ struct sim_sample_run {
     struct sim_observation seen;
     bool is_impatient, has_stalled; /* as in struct sim_feed_steps */
     struct sim_reference outcome; /* only its problem */
+    struct sim_value_types accepted;
+    struct sim_db_names *tables; /* as in struct sim_db_reader */
 };
 
 /* Empties the sink first, and replaces the results of an earlier call. false: there is a problem.
  */
 bool sim_run_sample(struct sim_sample_run *experiment);
+
+/* --- empty_tables.c --- */
+
+/* After a run with `tables`: the set of those without any row that are named after a value type
+ * which the exporter's filter accepts. NULL is an empty set. */
+json_t *sim_empty_tables(const struct sim_sample_run *run);
 
 /* --- written_tables.c --- */
 

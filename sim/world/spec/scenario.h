@@ -261,6 +261,7 @@ struct sim_exporter_options {
     uint32_t disposable; /* Waggle may empty that database */
     uint32_t proxy_port; /* on which the proxy listens; 0 = any free port */
     wg_time stall_limit, reconnect_limit; /* real time, with a proxy */
+    uint32_t pool_size;
     char *id;
     char *type;       /* built-in name, or NULL when `path` is given */
     char *path;       /* shared object, absolute, or NULL */

@@ -46,6 +46,8 @@ static const struct {
     {SIM_BREACH_DATABASE_FORGOTTEN, "database-forgotten"},
     {SIM_BREACH_STACK_GROWS, "stack-grows"},
     {SIM_BREACH_RETRY_GROWS, "retry-grows"},
+    {SIM_BREACH_RETRY_STORM, "retries-without-pause"},
+    {SIM_BREACH_BACK_OFF_GROWS, "back-off-grows"},
     {SIM_BREACH_CLOSE_BLOCKS, "close-blocks"},
     {SIM_BREACH_MEMORY_GROWS, "memory-grows"},
 };

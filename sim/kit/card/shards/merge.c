@@ -88,6 +88,9 @@ static bool read_observations(struct merge *merge, json_t *seen) {
     card->has_reduced_load |= flag(seen, "reduced_load");
     card->is_enumerated |= flag(seen, "is_enumerated");
     keep_first(&card->unchecked_sink, json_object_get(seen, "unchecked_sink"));
+    if (card->steady_latency_ns == 0) {
+        card->steady_latency_ns = json_integer_value(json_object_get(seen, "steady_latency_ns"));
+    }
     keep_first(&card->sink_model, json_object_get(seen, "sink_model"));
     if (strncmp(left_out, ", ", 2) == 0 && strlen(left_out) > card->left_out.len) {
         card->left_out.len = 0;

@@ -129,13 +129,14 @@ static json_t *settings_of(const struct kit_test *test) {
 
 static json_t *observations_of(struct kit_test *test) {
     struct kit_card *card = &test->card;
-    return json_pack("{sb sb sb so so ss sI sO? so sb}", "is_whole", kit_known_is_whole(test),
+    return json_pack("{sb sb sb so so ss sI sO? so sb sI}", "is_whole", kit_known_is_whole(test),
                      "sees_sink", card->steady_sees_sink, "is_enumerated", card->is_enumerated,
                      "unchecked_sink", wg_json_text(card->unchecked_sink), "sink_model",
                      wg_json_text(card->sink_model), "left_out", text_terminate(&card->left_out),
                      "variants_tried", (json_int_t)card->variants_tried, "unvaried",
                      card->unvaried, "known", known_failures_of(card->known), "reduced_load",
-                     card->has_reduced_load);
+                     card->has_reduced_load, "steady_latency_ns",
+                     (json_int_t)card->steady_latency_ns);
 }
 
 bool kit_shard_end(struct kit_test *test) {

@@ -446,6 +446,7 @@ void kit_play_life(const struct kit_target *target, struct kit_worker *worker,
                                            .entry = worker->is_watched ? NULL : &options,
                                            .proxy = options.proxy,
                                            .reconnect_limit = options.reconnect_limit,
+                                           .pool_size = options.pool_size,
                                            .sink = p.web != NULL ? SIM_SINK_REAL : SIM_SINK_OWN};
     struct sim_plugin_port_options port;
     options.service = 0;

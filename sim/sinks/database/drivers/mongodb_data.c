@@ -165,7 +165,7 @@ bool sim_mongodb_read(struct sim_mongodb_client *client, const char *database,
     bool is_good = fetch(&source, "listCollections", NULL, 0, &all);
     for (text_view each = TEXT_NONE; is_good && sim_mongodb_next_document(&all, &each);) {
         if (is_internal(each) || is_view(each) ||
-            sim_db_names_have(reader->skipped, name_of(each))) {
+            !sim_db_reader_takes(reader, name_of(each))) {
             continue;
         }
         is_good = fetch(&source, "listIndexes", name_of(each), 0, &indexes) &&

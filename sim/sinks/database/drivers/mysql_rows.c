@@ -255,7 +255,7 @@ bool sim_mysql_read(struct sim_mysql_link *link, const char *database,
         const text_view *table = sim_mysql_row(&tables, i);
         is_done =
             sim_sql_is_one_of(table[SIM_MYSQL_TABLE_TYPE], "VIEW SEQUENCE") ||
-            sim_db_names_have(reader->skipped, table[SIM_MYSQL_TABLE_NAME].ptr) ||
+            !sim_db_reader_takes(reader, table[SIM_MYSQL_TABLE_NAME].ptr) ||
             !sim_sql_is_one_of(table[SIM_MYSQL_TABLE_ENGINE], SIM_MYSQL_LOCAL_ENGINES) ||
             read_table(selection, table[SIM_MYSQL_TABLE_NAME].ptr, reader, error);
     }

@@ -97,7 +97,7 @@ bool sim_pg_read(PGconn *data, const struct sim_db_reader *reader, struct text *
         }
         bool is_readable = table[IS_READABLE] != NULL && table[IS_READABLE][0] == 't';
         good = (reader->most_rows > 0 && !is_readable) ||
-               sim_db_names_have(reader->skipped, table[LABEL]) ||
+               !sim_db_reader_takes(reader, table[LABEL]) ||
                read_table(data, &columns, first, end, reader, error);
     }
     sim_pg_rows_free(&columns);

@@ -322,7 +322,7 @@ bool sim_sqlite_read(sqlite3 *db, const struct sim_db_reader *reader, struct tex
     bool good = true;
     while (good && has_row(tables)) {
         const char *table = text_at(tables, 0);
-        good = sim_db_names_have(reader->skipped, table) || read_table(db, table, reader, error);
+        good = !sim_db_reader_takes(reader, table) || read_table(db, table, reader, error);
     }
     return sim_sqlite_finish(db, tables, error) && good && has_intact_indexes(db, error);
 }

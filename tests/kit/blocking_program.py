@@ -1,10 +1,11 @@
 """Retries within `export` until its sink takes the record. Remembers `keeps` records.
-With `types`, it accepts only those events."""
+With `types`, it accepts only those events. It waits `pause` seconds between attempts."""
 
 import json
 import os
 import socket
 import sys
+import time
 from collections import deque
 
 kept: deque[str] = deque()
@@ -41,6 +42,7 @@ def export(call, args):
         try:
             store(call, args)
         except OSError:
+            time.sleep(args.get("pause", 0))
             continue
         break
     kept.append(call["record"]["text"])

@@ -143,7 +143,7 @@ class Blocking(Card):
         self.assertIn("had not returned from close", mark["happened"])
 
     def test_a_program_behind_the_proxy(self):
-        self.mark(0, "sink-down-for-long", python() | in_redis(attempts=1300, **JOBS))
+        self.mark(0, "sink-down-for-long", python() | in_redis(attempts=1300, pause=0.1, **JOBS))
         self.loses_records("sink-down-for-long", attempts=1000)
 
 

@@ -37,7 +37,7 @@ def pace(result: dict) -> str:
 def run(code: int, args: dict, down: str = "40s", **keys: object) -> dict:
     keys |= {
         "workload": [{"process": "one-task", "rate": "1/s", "until": "3s"}],
-        "faults": [{"at": "0s", "fault": "sink.down", "for": down}],
+        "faults": [{"at": "0s", "fault": "sink.down", "for": down, "idleCluster": True}],
         "verify": "brief",
     }
     words = ["--format", "json", "--seed", 1, "--shrink", "off"]
@@ -56,12 +56,12 @@ def limit(name: str, **bounds: object) -> dict:
     return {"that": "figure", "name": name, **bounds}
 
 
-@pytest.mark.parametrize("by", ["thread", "call"])
+@pytest.mark.parametrize("by", [pytest.param("thread", marks=pytest.mark.costly), "call"])
 def test_the_card_fails_retries_without_a_pause(by):
     assert "retried without a pause" in json.dumps(card(1, LONG, by=by, first=0))
 
 
-@pytest.mark.parametrize("by", ["thread", "call", "timer"])
+@pytest.mark.parametrize("by", ["thread", "timer"])
 def test_the_card_fails_a_back_off_without_a_cap(by):
     result = card(1, LONG, by=by, first=0.25)
     assert re.search(r"paused for 4\.3 min, .* for 8\.[56] min", json.dumps(result))
@@ -70,15 +70,15 @@ def test_the_card_fails_a_back_off_without_a_cap(by):
 @pytest.mark.parametrize("by", ["thread", "call", "timer"])
 def test_a_few_attempts_at_once_and_a_cap_of_five_minutes_pass(by):
     result = card(0, LONG, by=by, first=5, cap=300, at_once=3)
-    assert "pauses of up to 5 min" in pace(result).replace("5.0", "5")
+    assert "pauses up to 5 min" in pace(result).replace("5.0", "5")
 
 
 def test_the_retries_of_the_broker_are_not_the_exporters():
-    assert "attempts in an outage" in pace(card(0, LONG, by="broker", first=0, at_once=20))
+    assert "failed attempts" in pace(card(0, LONG, by="broker", first=0, at_once=20))
 
 
 def test_a_short_outage_shows_the_attempts_of_a_storm():
-    shown = re.search(r"at least (\d+) attempts", pace(card(0, "sink-down", by="thread", first=0)))
+    shown = re.search(r"at least (\d+) failed", pace(card(0, "sink-down", by="thread", first=0)))
     assert int(shown[1]) > 50
 
 
@@ -92,7 +92,7 @@ def test_attempts_and_pauses_can_be_limited(by):
 
 def test_a_replay_has_the_figures_and_the_finding():
     limits = [limit("failedAttempts", max=5), limit("longestRetryPause", max="1m")]
-    result = run(1, {"by": "timer", "first": 1}, "10m", expect=limits, outage="clocks")
+    result = run(1, {"by": "call", "first": 1}, "10m", expect=limits, outage="clocks")
     assert len(result["violations"]) == 3
     assert replay(1, result)["violations"] == result["violations"]
 

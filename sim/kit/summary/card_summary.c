@@ -12,6 +12,7 @@
 #include "sim/sweep/outcome.h"
 
 #include <stdlib.h>
+#include <string.h>
 #include <sys/param.h>
 
 enum {
@@ -258,10 +259,10 @@ static void add_pace(struct wg_overview *summary, const struct kit_card *card) {
                       wg_span(card->steady_latency_ns).text);
     }
     if (attempts.text[0] != '\0') {
-        wg_phrase_add(&text, "; %s attempts in an outage", attempts.text);
+        wg_phrase_add(&text, "; %s failed attempts", attempts.text);
     }
     if (pause.text[0] != '\0') {
-        wg_phrase_add(&text, "; pauses of up to %s", pause.text);
+        wg_phrase_add(&text, "; pauses up to %s", pause.text);
     }
     if (text.text[0] != '\0') {
         wg_overview_add(summary, WG_ROW_FIGURE, "pace", "%s", text.text + strlen("; "))->priority =

@@ -73,6 +73,12 @@ def test_a_few_attempts_at_once_and_a_cap_of_five_minutes_pass(by):
     assert "pauses up to 5 min" in pace(result).replace("5.0", "5")
 
 
+def test_short_pauses_pass_and_give_no_false_figures():
+    text = pace(card(0, LONG, by="thread", first=0.02, cap=0.02))
+    assert "at least" in text
+    assert " min" not in text
+
+
 def test_the_retries_of_the_broker_are_not_the_exporters():
     assert "failed attempts" in pace(card(0, LONG, by="broker", first=0, at_once=20))
 

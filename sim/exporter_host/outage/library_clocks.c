@@ -43,8 +43,8 @@ static bool end_outage(struct sim_plugin_port *port, wg_time now) {
         if (!sim_move_is_possible(port, true)) {
             return false;
         }
-        sim_move_clocks(port,
-                        (struct sim_move){.purpose = SIM_MOVE_OVERTAKE, .most = lag_at(port, now)});
+        port->outage.overtaken += sim_move_clocks(
+            port, (struct sim_move){.purpose = SIM_MOVE_OVERTAKE, .most = lag_at(port, now)});
     }
     return !port->outage.counters.was_too_slow &&
            sim_plugin_tape_exchange_mark(tape, SIM_TAPE_OUTAGE_TIMED);

@@ -30,7 +30,7 @@ struct sim_backlog_sample {
 /* Of a run; all zero at its start. */
 struct sim_outage {
     struct sim_outage_counters counters;
-    wg_time overtaken; /* by which clocks were moved between the attempts of a call */
+    wg_time overtaken; /* by which clocks were moved after an attempt, or at the outage's end */
     struct sim_outage_clocks {
         bool is_down;
         bool is_stack_bounded, is_recursive;

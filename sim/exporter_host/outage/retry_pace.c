@@ -93,7 +93,7 @@ static void find(struct sim_retry_pace *pace, enum sim_breach breach, struct wg_
  * `export`, and an exporter may send each waiting record by itself. */
 static void check_storm(struct wg_exporter_ctx *ctx, struct sim_retry_moment now) {
     struct sim_retry_series *series = &pace_of(ctx)->series;
-    struct sim_retry_moment latest = series->latest;
+    struct sim_retry_moment latest = series->latest_failure;
     bool is_continued = is_same_call(latest, now) || series->is_restless;
     wg_time own = now.own_time - latest.own_time + now.real_time - latest.real_time;
     series->burst.lasted += MAX(own, is_continued ? 0 : now.virtual_time - latest.virtual_time);
@@ -130,37 +130,45 @@ static void check_back_off(struct wg_exporter_ctx *ctx, struct sim_retry_moment 
 
 /* --- following a series ----------------------------------------------------------------------- */
 
-/* It has failed or not. */
-static void note_attempt(struct wg_exporter_ctx *ctx, struct sim_retry_moment now) {
+static void end_pause(struct wg_exporter_ctx *ctx, struct sim_retry_moment now) {
     struct sim_retry_pace *pace = pace_of(ctx);
     struct sim_retry_series *series = &pace->series;
     wg_time pause = pause_until(ctx, now);
     if (is_judged(ctx)) {
         check_back_off(ctx, now, pause);
     }
-    if (series->is_restless || (is_same_call(series->latest, now) && !ctx->is_catching_up)) {
-        series->added += now.virtual_time - series->latest.virtual_time - pause;
+    wg_time passed = now.virtual_time - series->latest.virtual_time;
+    if (series->is_restless || is_same_call(series->latest, now)) {
+        series->added += passed - (ctx->is_catching_up ? 0 : pause);
     }
     series->longest_pause = MAX(series->longest_pause, pause);
     series->latest = now;
     pace->ended.has_pause = true;
 }
 
+static bool is_observed(const struct wg_exporter_ctx *ctx) {
+    return ctx->port->options.hooks != nullptr && ctx->call != nullptr && !ctx->wait.is_cut_off &&
+           ctx->port->options.exporters[ctx->exporter].path != nullptr && !is_from_recording(ctx);
+}
+
+void sim_pace_note_operation(struct wg_exporter_ctx *ctx) {
+    if (pace_of(ctx)->series.attempts > 0 && is_observed(ctx)) {
+        end_pause(ctx, moment_of(ctx));
+    }
+}
+
 void sim_pace_note_failure(struct wg_exporter_ctx *ctx) {
     struct sim_retry_pace *pace = pace_of(ctx);
-    if (ctx->port->options.hooks == nullptr || ctx->call == nullptr || ctx->wait.is_cut_off ||
-        ctx->port->options.exporters[ctx->exporter].path == nullptr || is_from_recording(ctx)) {
+    if (!is_observed(ctx)) {
         return;
     }
     struct sim_retry_moment now = moment_of(ctx);
     if (pace->series.attempts == 0) {
-        pace->series = (struct sim_retry_series){.began = now.virtual_time, .latest = now};
-    } else {
-        if (is_judged(ctx)) {
-            check_storm(ctx, now);
-        }
-        note_attempt(ctx, now);
+        pace->series = (struct sim_retry_series){.began = now.virtual_time};
+    } else if (is_judged(ctx)) {
+        check_storm(ctx, now);
     }
+    pace->series.latest = pace->series.latest_failure = now;
     pace->series.attempts++;
     pace->has_failed_in_call = true;
 }
@@ -215,8 +223,6 @@ static void follow_series(struct wg_exporter_ctx *ctx) {
                                 ctx->acknowledged >= ctx->flush_timer.offered;
     if (ctx->call->kind == WG_PLUGIN_CONFIGURE) { /* a new instance has not paused */
         series->latest = moment_of(ctx);
-    } else if (ctx->flush_timer.has_used_sink && (has_progress || !pace->has_failed_in_call)) {
-        note_attempt(ctx, moment_of(ctx));
     }
     pace->has_failed_in_call = false;
     struct sim_retry_figures figures = with_series(pace->ended, series);

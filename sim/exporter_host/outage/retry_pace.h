@@ -18,7 +18,7 @@ struct sim_retry_moment {
 struct sim_retry_series {
     uint32_t attempts;
     wg_time began;
-    struct sim_retry_moment latest;
+    struct sim_retry_moment latest, latest_failure; /* of operations on the sink */
     wg_time longest_pause;
     wg_time added; /* virtual time that the exporter's clock has not seen; may be negative */
     bool is_restless; /* see sim_pace_note_catch_up */
@@ -37,7 +37,8 @@ struct sim_retry_pace {
     char finding[160];
 };
 
-/* An operation on the sink has failed in the instance's current call. */
+/* An operation on the sink begins in the instance's current call; or it has failed. */
+void sim_pace_note_operation(struct wg_exporter_ctx *ctx);
 void sim_pace_note_failure(struct wg_exporter_ctx *ctx);
 /* After its clock's catch-up (follow.h). `is_restless`: a thread kept failing without sleep. */
 void sim_pace_note_catch_up(struct wg_exporter_ctx *ctx, bool is_restless);

@@ -188,6 +188,7 @@ static void send_off(struct errand *errand, struct sim_http_request request) {
     sim_sequence_note(SIM_SEQUENCE_REQUEST, ctx->exporter, caller.partition, "%s of %zu bytes",
                       request.method, request.body_bytes); /* the URL may hold a secret */
     observe_request(errand, &request);
+    sim_pace_note_operation(ctx);
     if (ctx->port->options.exporters[ctx->exporter].isolated) {
         sim_sink_note_use(ctx->port->options.exporters[ctx->exporter].id);
     }

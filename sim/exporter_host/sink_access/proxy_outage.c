@@ -44,6 +44,7 @@ void sim_proxy_count_hit(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx 
         sim_sink_fault_hits(ctx, fault_kind);
         sim_jumps_note_fault(ctx);
         sim_leaks_note_error(ctx);
+        sim_pace_note_operation(ctx);
         sim_pace_note_failure(ctx);
     }
     proxy->uncounted_hit = 0;

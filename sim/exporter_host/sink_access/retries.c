@@ -52,10 +52,12 @@ void sim_retry_await_default_sink(struct wg_exporter_ctx *ctx, wg_position posit
     ctx->flush_timer.has_used_sink = true;
     ctx->flush_timer.has_failed |= sim_sink_is_down(ctx->session.sink);
     sim_wait_ask_in_vain(ctx);
+    sim_pace_note_operation(ctx);
     if (sim_sink_is_down(ctx->session.sink) &&
         (retries->failures == 0 || position == retries->first_refused)) {
         retries->first_refused = position;
         sim_retry_await(ctx);
+        sim_pace_note_operation(ctx);
         sim_retry_note_failure(ctx);
         sim_pace_note_failure(ctx);
     }

@@ -116,6 +116,7 @@ bool sim_sink_operation(struct wg_exporter_ctx *ctx, uint32_t event, const char 
     if (ctx->wait.is_cut_off) {
         return false;
     }
+    sim_pace_note_operation(ctx);
     bool is_awaited = report_event(ctx, event);
     if (event == SIM_TRIGGER_FILE_WRITE || event == SIM_TRIGGER_FILE_SYNC) {
         event = SIM_TRIGGER_FILE_OPERATION;

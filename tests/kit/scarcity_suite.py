@@ -27,8 +27,8 @@ class Pools(Bench):
         sink = {"service": "events"} | dict(sink)
         return python_targets.write(self.folder, "pooling_program.py", args, sink, **keys)
 
-    def run_of(self, code, defect, times):
-        target = self.target(defect, faults=errors(times), verify="brief")
+    def run_of(self, code, defect, times, sink=()):
+        target = self.target(defect, sink, faults=errors(times), verify="brief")
         (run,) = self.json(code, "run", target, "--seed", 1, "--shrink", "off")["runs"]
         return run
 
@@ -39,15 +39,13 @@ class Pools(Bench):
     def test_the_card_finds_a_connection_that_each_error_leaks(self):
         said = self.card(1, "connection", "--only", "sink-down-for-long")
         self.assertIn("leaks a descriptor `socket:[N]` at errors", said)
+        self.assertIn("`sink.poolSize` allows a pool of 50", said)
 
     def test_a_pool_of_fifty_may_fill_with_the_errors(self):
         self.card(0, "none", "--only", "sink-down-for-long", "--require-complete")
 
-    def test_the_finding_says_how_to_allow_a_larger_pool(self):
-        said = self.card(1, "large", "--only", "sink-down-for-long")
-        self.assertIn("`sink.poolSize`", said)
-        target = self.target("large", {"poolSize": 100})
-        self.waggle(0, "test", target, *VERDICT_ONLY, "--only", "sink-down-for-long")
+    def test_a_larger_pool_passes_if_its_size_is_given(self):
+        self.run_of(0, "large", 72, sink={"poolSize": 100})
 
     def test_a_leak_of_threads_is_found_and_replayed(self):
         run = self.run_of(1, "thread", 72)

@@ -98,7 +98,7 @@ def test_attempts_and_pauses_can_be_limited(by):
 
 def test_a_replay_has_the_figures_and_the_finding():
     limits = [limit("failedAttempts", max=5), limit("longestRetryPause", max="1m")]
-    result = run(1, {"by": "call", "first": 1}, "10m", expect=limits, outage="clocks")
+    result = run(1, {"by": "timer", "first": 1}, "10m", expect=limits, outage="clocks")
     assert len(result["violations"]) == 3
     assert replay(1, result)["violations"] == result["violations"]
 

@@ -418,8 +418,8 @@ static void catch_up(struct wg_exporter_ctx *ctx, struct sim_program_clock *cloc
                 note_background_work(ctx);
             }
             keep_lag(&up, obstacle);
-            sim_pace_note_catch_up(ctx,
-                                   obstacle == SIM_OBSTACLE_INTENDED && !ctx->port->jumps.is_racing);
+            bool is_restless = obstacle == SIM_OBSTACLE_INTENDED && !ctx->port->jumps.is_racing;
+            sim_pace_note_catch_up(ctx, is_restless);
             clock->follower.is_passive = clock->shared->is_python && !up.seen.polls &&
                                          up.seen.left == WG_CLOCK_NEVER;
             clock->follower.was_hindered = obstacle > SIM_OBSTACLE_TICKS;

@@ -266,7 +266,7 @@ static void add_pace(struct wg_overview *summary, const struct kit_card *card) {
     }
     if (text.text[0] != '\0') {
         wg_overview_add(summary, WG_ROW_FIGURE, "pace", "%s", text.text + strlen("; "))->priority =
-            ALWAYS - 1;
+            WG_ROW_PRIORITY(WG_ROW_ADVICE);
     }
 }
 

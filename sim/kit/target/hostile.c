@@ -4,6 +4,7 @@
 
 #include "reports/import/import_value.h"
 #include "sim/base/memory.h"
+#include "sim/base/varied_text.h"
 #include "sim/exporter_host/stand_ins.h"
 #include "sim/scenario/generated_record.h"
 #include "sim/world/spec/domain.h"
@@ -109,6 +110,18 @@ json_t *kit_repeated_text(const char *unit, size_t len) {
     return text;
 }
 
+json_t *kit_long_text(const char *unit, size_t len, uint64_t seed) {
+    constexpr size_t LEAST_VARIED = 16 << 10;
+    if (len < LEAST_VARIED || strcmp(unit, "x") != 0) {
+        return kit_repeated_text(unit, len);
+    }
+    char *bytes = sim_must_alloc(len);
+    sim_fill_varied_text(bytes, len, seed);
+    json_t *text = json_stringn_nocheck(bytes, len);
+    free(bytes);
+    return text;
+}
+
 /* The input's own bytes, up to the first that is not printable. */
 static json_t *verbatim_text(struct kit_input *input) {
     const char *start = input->left == 0 ? "" : (const char *)input->bytes;
@@ -131,7 +144,7 @@ static json_t *make_text(struct maker *maker) {
     }
     size_t len = KIT_PICK(maker->input, lengths);
     maker->long_bytes += len;
-    return kit_repeated_text(KIT_PICK(maker->input, units), len);
+    return kit_long_text(KIT_PICK(maker->input, units), len, maker->long_bytes);
 }
 
 static int64_t make_number(struct kit_input *input) {
@@ -537,9 +550,8 @@ static void add_failing_command(json_t *list, const struct kit_target *target, j
     json_decref(text);
 }
 
-/* One record for each such property, up to `most`. Takes `text` over. */
-static void add_each_huge(json_t *list, const struct kit_target *target, json_t *text,
-                          size_t most) {
+/* One record for each such property, up to `most`, each with a text of its own. */
+static void add_each_huge(json_t *list, const struct kit_target *target, size_t len, size_t most) {
     struct choices types = value_types_of(target);
     for (uint32_t i = 0; i < types.count; i++) {
         uint8_t type = types.numbers[i];
@@ -547,25 +559,26 @@ static void add_each_huge(json_t *list, const struct kit_target *target, json_t 
         for (uint32_t k = 0; k < layout.count && most > 0; k++) {
             const struct wg_property *property = layout.properties[k];
             bool is_cut = domain_of(type, property).max_in_events > 0;
-            json_t *made =
-                may_be_huge(property) && (!is_cut || json_string_length(text) < HUGE_BYTES)
-                    ? fitted(type, property, text, NO_EDGE)
-                    : NULL;
+            if (!may_be_huge(property) || (is_cut && len >= HUGE_BYTES)) {
+                continue;
+            }
+            json_t *text = kit_long_text("x", len, most);
+            json_t *made = fitted(type, property, text, NO_EDGE);
+            json_decref(text);
             if (made != NULL) {
                 add_typical(list, target, type, json_pack("{so}", property->name, made));
                 most--;
             }
         }
     }
-    json_decref(text);
 }
 
 json_t *kit_records_with_long_texts(const struct kit_target *target) {
     json_t *list = json_array();
     add_each_type(list, target, kit_repeated_text("x", 300), NO_EDGE);
     add_each_type(list, target, kit_repeated_text("y", 5000), NO_EDGE);
-    add_each_huge(list, target, kit_repeated_text("x", LARGE_BYTES), LARGE_RECORDS_MAX);
-    add_failing_command(list, target, kit_repeated_text("x", LARGE_BYTES));
+    add_each_huge(list, target, LARGE_BYTES, LARGE_RECORDS_MAX);
+    add_failing_command(list, target, kit_long_text("x", LARGE_BYTES, 0));
     return list;
 }
 
@@ -657,6 +670,6 @@ json_t *kit_records_with_delicate_values(const struct kit_target *target) {
 
 json_t *kit_records_huge(const struct kit_target *target) {
     json_t *list = json_array();
-    add_each_huge(list, target, kit_repeated_text("x", HUGE_BYTES), 1);
+    add_each_huge(list, target, HUGE_BYTES, 1);
     return list;
 }

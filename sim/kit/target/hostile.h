@@ -33,5 +33,7 @@ json_t *kit_records_huge(const struct kit_target *target);
 json_t *kit_odd_text(struct kit_input *input);
 json_t *kit_odd_variable(struct kit_input *input);
 json_t *kit_repeated_text(const char *unit, size_t len);
+/* The same, but a large text of "x" gets varied letters instead, which are hard to compress. */
+json_t *kit_long_text(const char *unit, size_t len, uint64_t seed);
 
 #endif

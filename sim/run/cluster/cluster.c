@@ -117,6 +117,8 @@ static void make_clients(struct sim_cluster *c) {
                                    &c->scenario->cluster, c->choices, &ports);
     if (c->scenario->written_for >= SIM_RELEASE_OF_DEFAULTS) { /* older recordings would not fit */
         sim_workload_pace_ending(c->workload);
+    } else {
+        sim_workload_use_uniform_payloads(c->workload);
     }
 }
 

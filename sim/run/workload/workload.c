@@ -79,8 +79,11 @@ struct sim_workload *sim_workload_new(const struct sim_workload_options *options
     sim_stream_init(&w->work, choices, SIM_CONCERN_WORKLOAD, 2);
     workload_messages_init(w, choices);
     workload_mistakes_init(w, choices);
+    sim_stream_init(&w->payloads, choices, SIM_CONCERN_WORKLOAD, 64);
     return w;
 }
+
+void sim_workload_use_uniform_payloads(struct sim_workload *w) { w->has_uniform_payloads = true; }
 
 void sim_workload_free(struct sim_workload *w) {
     if (w == NULL) {

@@ -69,6 +69,8 @@ void sim_workload_free(struct sim_workload *w);
 /* Many long timers then fire at their own pace after a jump of the clocks, and a process with very
  * many elements gets a slower trickle. */
 void sim_workload_pace_ending(struct sim_workload *w);
+/* Large variables then repeat one letter, as they did until 0.10. */
+void sim_workload_use_uniform_payloads(struct sim_workload *w);
 void sim_workload_start(struct sim_workload *w, wg_time now);
 void sim_workload_on_timer(struct sim_workload *w, uint32_t id, wg_time now);
 /* A message of that name and correlation key has reached an instance, as exported records tell;

@@ -232,7 +232,8 @@ struct sim_workload {
     wg_time longest_timeout;               /* of jobs */
     uint32_t trickles;                     /* instances of the trickle so far */
     struct partition_client *clients; /* [partitions + 1] */
-    struct sim_stream arrivals, work;
+    struct sim_stream arrivals, work, payloads;
+    bool has_uniform_payloads;
     struct request_slot *requests;
     struct job_slot *jobs;
     uint32_t request_slots, job_slots, order_slots, message_slots;

@@ -3,6 +3,7 @@
 #include "sim/run/workload/workload_internal.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/varied_text.h"
 #include "waggle/base/bytes.h"
 #include "waggle/codec/msgpack.h"
 #include "waggle/codec/values.h"
@@ -178,6 +179,15 @@ bool workload_send_deploy(struct sim_workload *w, wg_partition_id partition, wg_
                                  PURPOSE_DEPLOY, NO_SLOT, now);
 }
 
+static void fill_payload(struct sim_workload *w, uint8_t *text, uint32_t bytes) {
+    constexpr uint32_t LEAST_VARIED = 1 << 10;
+    if (bytes < LEAST_VARIED || w->has_uniform_payloads) {
+        memset(text, 'v', bytes);
+    } else {
+        sim_fill_varied_text(text, bytes, sim_choose(&w->payloads, 1, UINT32_MAX));
+    }
+}
+
 bool workload_send_create(struct sim_workload *w, wg_partition_id partition, uint32_t process,
                           uint32_t variable_bytes, uint32_t order, wg_time now) {
     struct wg_value_process_instance_creation value;
@@ -209,7 +219,7 @@ bool workload_send_create(struct sim_workload *w, wg_partition_id partition, uin
     if (variable_bytes > 0 || count > 0) {
         /* The document lies behind the room that the whole value is encoded into. */
         uint8_t *text = w->scratch + w->scratch_size;
-        memset(text, 'v', variable_bytes);
+        fill_payload(w, text, variable_bytes);
         struct wg_writer doc =
             wg_writer_on(text + variable_bytes, variable_bytes + DOCUMENT_ROOM + made.len);
         wg_mp_write_map(&doc, count + (variable_bytes > 0));

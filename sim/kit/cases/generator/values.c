@@ -139,7 +139,7 @@ static json_t *draw_long_text(const struct kit_draw *draw, const char *field,
     const char *unit = kit_may_draw(draw, "odd-texts") ? KIT_PICK(input, units) : "x";
     bits = kit_may_draw(draw, "long-texts") ? bits - (strlen(unit) > 1 ? 2 : 0) : SHORT_BITS;
     size_t count = (size_t)1 << (SHORT_BITS + kit_choose(input, bits - SHORT_BITS + 1));
-    json_t *rest = kit_repeated_text(unit, (count - kit_choose(input, 3)) * strlen(unit));
+    json_t *rest = kit_long_text(unit, (count - kit_choose(input, 3)) * strlen(unit), count);
     json_t *text = json_pack("s+", "L", json_string_value(rest));
     json_decref(rest);
     return text;

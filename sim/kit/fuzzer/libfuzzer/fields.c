@@ -210,7 +210,7 @@ static json_t *resized(text_view old, size_t len, const char *unit) {
     if (len < old.len + strlen(unit)) {
         return json_stringn(old.ptr, len < old.len ? len : old.len);
     }
-    json_t *more = kit_repeated_text(unit, len - old.len);
+    json_t *more = kit_long_text(unit, len - old.len, old.len);
     json_t *string = spliced(old, old.len, 0, view_of(more));
     json_decref(more);
     return string;

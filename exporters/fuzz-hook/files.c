@@ -25,7 +25,8 @@ static const int errors[WG_OUTAGE_KINDS][RENAME + 1] = {
     [WG_OUTAGE_DOWN] = {EIO, EIO, EIO, 0, EIO},   [WG_OUTAGE_ERROR] = {EMFILE, EIO, EIO, 0, EIO},
     [WG_OUTAGE_BUSY] = {0, EAGAIN, 0, EAGAIN, 0}, [WG_OUTAGE_FULL] = {0, ENOSPC, ENOSPC, 0, ENOSPC},
     [WG_OUTAGE_LOST] = {0, 0, EIO, 0, 0},         [WG_OUTAGE_DENIED] = {EACCES, 0, 0, 0, EACCES},
-    [WG_OUTAGE_GARBLED] = {0, EIO, 0, 0, 0}};
+    [WG_OUTAGE_GARBLED] = {0, EIO, 0, 0, 0},      [WG_OUTAGE_REFUSED] = {EIO, 0, 0, 0, 0},
+    [WG_OUTAGE_SILENT] = {0, 0, EIO, 0, 0},       [WG_OUTAGE_STALLED] = {0, 0, EIO, 0, 0}};
 
 /* The identity of the sink's file that each descriptor was opened for, or 0. A descriptor can end
  * without `close`, as in closedir or dup2, and its number then belongs to something else. */

@@ -15,6 +15,9 @@ enum wg_outage_kind : int {
     WG_OUTAGE_LOST,
     WG_OUTAGE_DENIED,
     WG_OUTAGE_GARBLED,
+    WG_OUTAGE_REFUSED,
+    WG_OUTAGE_SILENT,
+    WG_OUTAGE_STALLED,
     WG_OUTAGE_KINDS
 };
 

@@ -52,7 +52,7 @@ struct sim_hosted_exporter {
     uint64_t entity_rows;  /* in a database that lists no records, at its last reading */
     bool has_accepted;     /* a record that arrived after the last rewind */
     bool has_acknowledged; /* only set for an isolated one */
-    bool is_timeout_known; /* silence.c has found out whether it has one */
+    bool is_timeout_known[2]; /* by silence.c; the second is that after a response's headers */
     bool is_unlisted;      /* see sim_plugin_port_saw_no_records */
     struct {
         bool has_copy;

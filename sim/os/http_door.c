@@ -9,6 +9,8 @@
 #include "sim/os/http_door.h"
 
 #include <dlfcn.h>
+#include <errno.h>
+#include <fcntl.h>
 #include <microhttpd.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -16,11 +18,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/epoll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include "sim/base/fatal.h"
 #include "sim/base/memory.h"
+#include "sim/os/loopback.h"
 
 #define CONNECTIONS_MAX 512u
 #define CONNECTION_BYTES ((size_t)256 << 10) /* half of it is read at a time */
@@ -36,6 +40,7 @@
 #define LATE(X)                                                                                    \
     X(MHD_start_daemon)                                                                            \
     X(MHD_stop_daemon)                                                                             \
+    X(MHD_add_connection)                                                                          \
     X(MHD_set_panic_func)                                                                          \
     X(MHD_get_daemon_info)                                                                         \
     X(MHD_get_connection_info)                                                                     \
@@ -72,7 +77,9 @@ struct visit {
 
 struct http_door {
     struct MHD_Daemon *daemon;
-    int socket, epoll;
+    int socket; /* the library would spin on it while it refuses, so only we watch it */
+    int epoll;  /* for the socket, and the library's own descriptor */
+    bool has_callers, is_refusing;
     size_t body_max;
     struct visit *first, *last; /* the line; the first one may have been handed out */
     struct visit *withheld;     /* suspended too */
@@ -166,16 +173,18 @@ static ssize_t read_truncated(void *ctx, uint64_t offset, char *out, size_t room
     return (ssize_t)bytes;
 }
 
+static int socket_of(struct MHD_Connection *connection) {
+    return http.MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
+}
+
 /* The library sends only valid HTTP. If the client has left, there is nothing more to do. */
-static void send_raw(const struct visit *visit) {
-    const union MHD_ConnectionInfo *info =
-        http.MHD_get_connection_info(visit->connection, MHD_CONNECTION_INFO_CONNECTION_FD);
-    (void)send(info->connect_fd, visit->answer, visit->answer_bytes, MSG_NOSIGNAL);
+static void send_raw(const struct visit *visit, const char *bytes, size_t len) {
+    (void)send(socket_of(visit->connection), bytes, len, MSG_NOSIGNAL);
 }
 
 static enum MHD_Result send_response(struct visit *visit) {
     if (visit->status == 0) {
-        send_raw(visit);
+        send_raw(visit, visit->answer, visit->answer_bytes);
         return MHD_NO;
     }
     if (visit->missing_bytes == 0) {
@@ -189,9 +198,7 @@ static enum MHD_Result send_response(struct visit *visit) {
 
 /* Until this acknowledgement, the client's kernel may hold back the rest of a request. */
 static void acknowledge_at_once(struct MHD_Connection *connection) {
-    const union MHD_ConnectionInfo *info =
-        http.MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD);
-    setsockopt(info->connect_fd, IPPROTO_TCP, TCP_QUICKACK, &(int){1}, sizeof(int));
+    setsockopt(socket_of(connection), IPPROTO_TCP, TCP_QUICKACK, &(int){1}, sizeof(int));
 }
 
 static void *begin(void *ctx, const char *uri, struct MHD_Connection *connection) {
@@ -284,8 +291,8 @@ struct http_door *http_door_open(int socket) {
     door->socket = socket;
     door->body_max = HTTP_BODY_MAX;
     door->daemon = http.MHD_start_daemon(
-        MHD_ALLOW_SUSPEND_RESUME | MHD_USE_EPOLL, 0, NULL, NULL, receive, door,
-        MHD_OPTION_LISTEN_SOCKET, socket, MHD_OPTION_CONNECTION_MEMORY_LIMIT, CONNECTION_BYTES,
+        MHD_ALLOW_SUSPEND_RESUME | MHD_USE_EPOLL | MHD_USE_NO_LISTEN_SOCKET, 0, NULL, NULL, receive,
+        door, MHD_OPTION_CONNECTION_MEMORY_LIMIT, CONNECTION_BYTES,
         MHD_OPTION_CONNECTION_LIMIT, CONNECTIONS_MAX, MHD_OPTION_CONNECTION_TIMEOUT, IDLE_SECONDS,
         MHD_OPTION_URI_LOG_CALLBACK, begin, door, MHD_OPTION_NOTIFY_COMPLETED, end, door,
         MHD_OPTION_END);
@@ -293,42 +300,78 @@ struct http_door *http_door_open(int socket) {
         free(door);
         return NULL;
     }
-    door->epoll = http.MHD_get_daemon_info(door->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd;
+    if ((door->epoll = epoll_create1(EPOLL_CLOEXEC)) < 0) {
+        http.MHD_stop_daemon(door->daemon);
+        free(door);
+        return NULL;
+    }
+    int inner = http.MHD_get_daemon_info(door->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd;
+    fcntl(socket, F_SETFL, fcntl(socket, F_GETFL) | O_NONBLOCK);
+    epoll_ctl(door->epoll, EPOLL_CTL_ADD, inner, &(struct epoll_event){EPOLLIN, {.fd = inner}});
+    epoll_ctl(door->epoll, EPOLL_CTL_ADD, socket,
+              &(struct epoll_event){EPOLLIN | EPOLLET, {.fd = socket}});
     return door;
 }
 
 struct http_door *http_door_open_loopback(size_t body_max, uint16_t *ret_port) {
-    struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
-    socklen_t len = sizeof address;
-    int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    uint16_t port = 0;
+    int fd = sim_loopback_listen(&port);
     if (fd < 0) {
-        return NULL;
-    }
-    if (bind(fd, (struct sockaddr *)&address, len) != 0 || listen(fd, SOMAXCONN) != 0 ||
-        getsockname(fd, (struct sockaddr *)&address, &len) != 0) {
-        close(fd);
         return NULL;
     }
     struct http_door *door = http_door_open(fd);
     if (door != NULL) {
         door->body_max = body_max;
-        *ret_port = ntohs(address.sin_port);
+        *ret_port = port;
     }
     return door;
 }
 
 int http_door_descriptor(const struct http_door *door) { return door->epoll; }
 
+static bool has_room(struct http_door *door) {
+    return http.MHD_get_daemon_info(door->daemon, MHD_DAEMON_INFO_CURRENT_CONNECTIONS)
+               ->num_connections < CONNECTIONS_MAX;
+}
+
+static void accept_callers(struct http_door *door) {
+    while (door->has_callers && has_room(door)) {
+        struct sockaddr_storage peer;
+        socklen_t len = sizeof peer;
+        int fd =
+            accept4(door->socket, (struct sockaddr *)&peer, &len, SOCK_NONBLOCK | SOCK_CLOEXEC);
+        if (fd < 0) {
+            door->has_callers = errno != EAGAIN && errno != EINVAL;
+            return;
+        }
+        http.MHD_add_connection(door->daemon, fd, (struct sockaddr *)&peer, len);
+    }
+}
+
 /* The library may have work left that the descriptor does not show. */
-static bool has_work(struct http_door *door) {
+static bool await_work(struct http_door *door, int32_t wait_ms) {
     MHD_UNSIGNED_LONG_LONG timeout;
-    return (http.MHD_get_timeout(door->daemon, &timeout) == MHD_YES && timeout == 0) ||
-           poll(&(struct pollfd){.fd = door->epoll, .events = POLLIN}, 1, 0) > 0;
+    struct epoll_event events[2];
+    bool is_due = http.MHD_get_timeout(door->daemon, &timeout) == MHD_YES && timeout == 0;
+    int count = epoll_wait(door->epoll, events, 2, is_due ? 0 : wait_ms);
+    for (int i = 0; i < count; i++) {
+        door->has_callers |= events[i].data.fd == door->socket;
+    }
+    accept_callers(door);
+    return is_due || count > 0;
 }
 
 void http_door_transfer(struct http_door *door) {
-    for (int i = 0; i < TRANSFER_ROUNDS && has_work(door); i++) {
+    for (int i = 0; i < TRANSFER_ROUNDS && await_work(door, 0); i++) {
         http.MHD_run_wait(door->daemon, 0);
+    }
+}
+
+void http_door_set_refusing(struct http_door *door, bool refuses) {
+    if (refuses != door->is_refusing) {
+        await_work(door, 0);
+        sim_loopback_set_refusing(door->socket, refuses);
+        door->is_refusing = refuses;
     }
 }
 
@@ -337,7 +380,7 @@ const struct http_request *http_door_next(struct http_door *door, int32_t wait_m
         http.MHD_run_wait(door->daemon, SENDING_MS);
     }
     if (door->first == NULL && wait_ms != 0) {
-        http.MHD_run_wait(door->daemon, wait_ms);
+        await_work(door, wait_ms);
     }
     if (door->first == NULL) {
         http_door_transfer(door);
@@ -368,8 +411,18 @@ void http_door_answer_with(struct http_door *door, uint32_t status, const char *
     resume(visit, status, headers, body, body_bytes);
 }
 
-void http_door_withhold(struct http_door *door) {
+/* The library would end the stream in order before it closes the socket. */
+void http_door_reset(struct http_door *door) {
+    struct sockaddr nowhere = {.sa_family = AF_UNSPEC};
+    (void)connect(socket_of(door->first->connection), &nowhere, sizeof nowhere);
+    http_door_answer(door, 0, "");
+}
+
+void http_door_withhold(struct http_door *door, const char *start, size_t start_bytes) {
     struct visit *visit = door->first;
+    if (start_bytes > 0) {
+        send_raw(visit, start, start_bytes);
+    }
     door->first = visit->next;
     visit->next = door->withheld;
     door->withheld = visit;
@@ -377,9 +430,7 @@ void http_door_withhold(struct http_door *door) {
 
 bool http_door_client_has_left(const struct http_request *request) {
     const struct visit *visit = (const struct visit *)request;
-    const union MHD_ConnectionInfo *info =
-        http.MHD_get_connection_info(visit->connection, MHD_CONNECTION_INFO_CONNECTION_FD);
-    return poll(&(struct pollfd){.fd = info->connect_fd, .events = POLLRDHUP}, 1, 0) > 0;
+    return poll(&(struct pollfd){socket_of(visit->connection), POLLRDHUP, 0}, 1, 0) > 0;
 }
 
 bool http_door_has_hangup(struct http_door *door) {
@@ -389,6 +440,15 @@ bool http_door_has_hangup(struct http_door *door) {
         }
     }
     return false;
+}
+
+uint16_t http_door_withheld_port(const struct http_door *door) {
+    struct sockaddr_in peer = {};
+    if (door->withheld != NULL) {
+        getpeername(socket_of(door->withheld->connection), (struct sockaddr *)&peer,
+                    &(socklen_t){sizeof peer});
+    }
+    return ntohs(peer.sin_port);
 }
 
 void http_door_drop_withheld(struct http_door *door) {
@@ -411,5 +471,7 @@ void http_door_close(struct http_door *door) {
         http.MHD_run_wait(door->daemon, SENDING_MS);
     }
     http.MHD_stop_daemon(door->daemon);
+    close(door->socket);
+    close(door->epoll);
     free(door);
 }

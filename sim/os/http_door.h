@@ -32,14 +32,22 @@ void http_door_answer(struct http_door *door, uint32_t status, const char *body)
  * `body` is sent, which must fit the socket's buffer, and the connection is closed. */
 void http_door_answer_with(struct http_door *door, uint32_t status, const char *headers,
                            const char *body, size_t body_bytes, size_t missing_bytes);
+/* Resets the connection of the request that was handed out last. */
+void http_door_reset(struct http_door *door);
 /* Whether the client of a request that was handed out has closed its connection. */
 bool http_door_client_has_left(const struct http_request *request);
-/* Withholds the response to the request that was handed out last; its connection stays open. */
-void http_door_withhold(struct http_door *door);
+/* Withholds the response to the request that was handed out last, except for the bytes of `start`,
+ * which must fit the socket's buffer. Its connection stays open. */
+void http_door_withhold(struct http_door *door, const char *start, size_t start_bytes);
+/* The client's port of the latest such request, or 0. */
+uint16_t http_door_withheld_port(const struct http_door *door);
 /* Whether the client of such a request has closed its connection. */
 bool http_door_has_hangup(struct http_door *door);
 /* Closes the connections of all such requests. */
 void http_door_drop_withheld(struct http_door *door);
+
+/* Whether new connections to a loopback port are refused from now on. */
+void http_door_set_refusing(struct http_door *door, bool refuses);
 
 /* For callers that wait themselves: a descriptor that is readable when there is something to
  * receive or send, and the function that does so without waiting. */

@@ -146,6 +146,7 @@ static const struct sim_cluster_hooks hooks = {
     .wants_trigger = wants_trigger,
     .visit_delay_point = sim_delay_point_visit,
     .fault_hits = sim_fault_hits,
+    .fault_may_hit = sim_fault_may_hit,
     .fault_always_hits = sim_fault_always_hits,
     .take_service_hit = sim_faults_take_service_hit,
     .work_begins = sim_work_begins,

@@ -17,6 +17,7 @@ TIMEOUT = os.environ.get("TIMEOUT", "3")
 connection = http.client.HTTPConnection(
     os.environ["SINK"].removeprefix("http://"), timeout=float(TIMEOUT) if TIMEOUT else None
 )
+unread: list[object] = []
 
 
 def request(record):
@@ -34,6 +35,12 @@ def request(record):
 
 
 def is_confirmed(response, record):
+    if "ignores-body" in HABITS:
+        unread.append((response, connection.sock))
+        connection.__init__(connection.host, connection.port, connection.timeout)
+        return response.status == 200
+    if "patient-after-headers" in HABITS:
+        connection.sock.settimeout(None)
     body = response.read()
     if "receipt" in HABITS:
         got = (response.status, response.getheader("Content-Type"), body.decode())
@@ -49,7 +56,7 @@ def post(record):
     try:
         request(record)
         return is_confirmed(connection.getresponse(), record)
-    except OSError as error:
+    except (OSError, http.client.IncompleteRead) as error:
         print(type(error).__name__, file=sys.stderr, flush=True)
         if "held-up" in HABITS:
             os.system("kill -STOP $PPID; sleep 3; kill -CONT $PPID")

@@ -588,6 +588,30 @@ class Silence(Case):
             self.replays(run)
 
     @pytest.mark.slow
+    def test_a_timeout_must_cover_the_body_unless_the_client_has_no_use_for_it(self):
+        stall = once("truncated", probability="100%", noticed="timeout")
+        self.recorded(own_client(), stall, duration="1m")
+        self.assertEqual(self.printed().split(), ["TimeoutError"])
+        sink = {"service": "s", "stallLimit": "1500ms"}
+        last = {**stall, "after": {"event": "http.sent", "nth": 1}}
+        load = [{"process": "one-task", "rate": "1/s", "until": "1s"}]
+        self.passes(own_client(sink, HABITS="ignores-body"), last, workload=load, duration="2m")
+        self.write(own_client(sink, HABITS="patient-after-headers"), stall)
+        (run,) = self.runs("case.yaml", "--shrink", "off")
+        self.violates(run, "plugin-contract", "plugin", "the body of a response .* no timeout seen")
+        self.replays(run)
+
+    @pytest.mark.slow
+    def test_the_quick_card_stalls_before_and_after_the_headers(self):
+        twins = [({}, 0), ({"TIMEOUT": ""}, 1), ({"HABITS": "patient-after-headers"}, 1)]
+        for variables, code in twins:
+            self.write(own_client(**variables))
+            words = ["--quick", "--only", "service-silent", "--no-code-coverage"]
+            done = self.waggle("test", "case.yaml", *words)
+            self.assertEqual(done.returncode, code, done.stdout)
+            self.assertEqual("no timeout" in " ".join(done.stdout.split()), code == 1, done.stdout)
+
+    @pytest.mark.slow
     def test_a_client_that_is_held_up_does_not_lack_a_timeout(self):
         variables = {"TIMEOUT": "0.1", "HABITS": "held-up", "WAGGLE_CLOCK_JUMPS": "off"}
         client = own_client({"service": "s", "stallLimit": "200ms"}, **variables)

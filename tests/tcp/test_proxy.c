@@ -1,4 +1,5 @@
 /* The proxy between a client and a server that are both sockets of this test. */
+#include "sim/os/loopback.h"
 #include "sim/sinks/tcp_proxy/proxy.h"
 #include "sim/sinks/tcp_proxy/sockets.h"
 
@@ -77,7 +78,7 @@ static void connect_client(struct fixture *f) {
 static struct fixture open_with_limit(int64_t silence_limit) {
     struct sim_tcp_address address = {.host = "localhost"};
     char message[80];
-    struct fixture f = {.listener = sim_tcp_listen(&address.port)};
+    struct fixture f = {.listener = sim_loopback_listen(&address.port)};
     f.proxy = sim_tcp_proxy_new(&address, silence_limit, message, sizeof message);
     assert_non_null(f.proxy);
     close(accept_next(&f)); /* its check */

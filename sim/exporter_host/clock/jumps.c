@@ -29,14 +29,14 @@ enum { POLLS = 8 };
 static bool is_own_port[UINT16_MAX + 1];
 static struct {
     uint16_t port;
-    const _Atomic enum sim_server_state *state;
+    const struct sim_keepers_server *server;
 } keeper;
 
 void sim_jumps_note_own_port(uint16_t number) { is_own_port[number] = number != 0; }
 
-void sim_jumps_note_keepers_port(uint16_t number, const _Atomic enum sim_server_state *state) {
+void sim_jumps_note_keepers_port(uint16_t number, const struct sim_keepers_server *server) {
     keeper.port = number;
-    keeper.state = state;
+    keeper.server = server;
 }
 
 wg_time sim_jumps_now(const struct sim_jumps *jumps) { return cli_monotonic_ns() + jumps->skipped; }
@@ -180,7 +180,10 @@ bool sim_jumps_may_await_server(const struct sim_program_clock *clock, bool poll
     for (int fd = 0; fd < MIN(clock->shared->socket_count, WG_CLOCK_SOCKETS); fd++) {
         const struct wg_clock_socket *socket = &clock->shared->sockets[fd];
         bool is_keepers = keeper.port != 0 && socket->peer_port == keeper.port;
-        int state = is_keepers ? *keeper.state : SIM_SERVER_UNKNOWN;
+        if (is_keepers && socket->own_port != 0 && socket->own_port == keeper.server->silent_port) {
+            continue;
+        }
+        int state = is_keepers ? keeper.server->state : SIM_SERVER_UNKNOWN;
         bool may_get_more = state == SIM_SERVER_BUSY ||
                             (state == SIM_SERVER_UNKNOWN && polls && !socket->sends_datagrams);
         if (socket->inode != 0 && (is_keepers || !is_own_port[socket->peer_port]) &&

@@ -56,9 +56,13 @@ void sim_jumps_begin_call(struct sim_jumps *jumps, struct sim_program_clock *clo
 void sim_jumps_done(struct sim_jumps *jumps);
 /* Waggle itself listens on that port of the loopback interface. */
 void sim_jumps_note_own_port(uint16_t number);
-/* So does another process of Waggle, which keeps `state` up to date. */
+/* So does another process of Waggle, which keeps `server` up to date. */
 enum sim_server_state : int { SIM_SERVER_IDLE, SIM_SERVER_BUSY, SIM_SERVER_UNKNOWN };
-void sim_jumps_note_keepers_port(uint16_t number, const _Atomic enum sim_server_state *state);
+struct sim_keepers_server {
+    _Atomic enum sim_server_state state;
+    _Atomic uint16_t silent_port; /* of a client that will get no response, or 0 */
+};
+void sim_jumps_note_keepers_port(uint16_t number, const struct sim_keepers_server *server);
 /* An operation on the sink has met a fault, or has got its response. */
 void sim_jumps_note_fault(struct wg_exporter_ctx *ctx);
 void sim_jumps_note_response(struct sim_jumps *jumps);

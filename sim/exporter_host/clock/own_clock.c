@@ -31,7 +31,7 @@ static struct wg_clock_shared shared;
 
 static struct {
     struct sim_program_clock clock, in_call; /* the second is how it looks during a call */
-    bool is_off;
+    bool is_off, expects_stall;
     atomic_bool has_keeper;
     atomic_int is_idle; /* the timekeeper, which then waits on this futex */
     _Atomic uint32_t call;
@@ -122,7 +122,8 @@ static void start_keeper(void) {
 }
 
 static void before_wait(int64_t due, int fd) {
-    if (shared.threads > 0 || shared.timers.due != 0) {
+    if (shared.threads > 0 || shared.timers.due != 0 ||
+        (own.expects_stall && fd != WG_CLOCK_NO_DESCRIPTOR)) {
         if (atomic_exchange(&own.is_idle, false)) {
             syscall(SYS_futex, &own.is_idle, FUTEX_WAKE_PRIVATE, 1, NULL, NULL, 0);
         }
@@ -163,6 +164,15 @@ void sim_own_clock_prepare(struct sim_plugin_port *port, const char *path) {
     own.request = port->options.stack_request;
     if (strcmp(own.path, path) != 0) {
         snprintf(own.path, sizeof own.path, "%s", path);
+    }
+}
+
+void sim_own_clock_expect_stall(bool is_expected) {
+    own.expects_stall = is_expected;
+    if (is_expected) {
+        bool was_followed = wg_clock_follow(false);
+        start_keeper();
+        wg_clock_follow(was_followed);
     }
 }
 

@@ -14,6 +14,8 @@ struct sim_stack_request;
 /* Before a broker loads the shared object. */
 void sim_own_clock_prepare(struct sim_plugin_port *port, const char *path);
 struct sim_program_clock *sim_own_clock(void);
+/* A server may stall, so the timekeeper also skips the only thread's waits for a socket. */
+void sim_own_clock_expect_stall(bool is_expected);
 /* Responds with the places at which their threads wait, and prints the whole stacks. */
 void sim_own_clock_show_threads(struct sim_stack_request *request);
 

@@ -12,6 +12,7 @@
 #include "sim/exporter_host/isolation/plugin_tape.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/sink_access/plugin_http.h"
+#include "sim/exporter_host/sink_access/stopped_server.h"
 #include "sim/os/http_door.h"
 #include "sim/os/secrets/masked_pipe.h"
 #include "sim/sinks/services/gateway.h"
@@ -136,22 +137,39 @@ static void pass_on(struct wg_exporter_ctx *ctx, struct http_door *server,
     record(ctx, request);
     sim_plugin_http(ctx, &request, &response);
     note_outcome(ctx, response.status);
-    if (ctx->wait.is_cut_off || (sim_plugin_http_was_silenced(ctx) && sim_silence_begin(ctx))) {
+    if (ctx->wait.is_cut_off) {
         return;
     }
-    text_view raw = sim_plugin_http_raw(ctx);
-    if (raw.len > 0) {
-        http_door_answer_with(server, 0, "", raw.ptr, raw.len, 0);
+    const struct sim_http_response *seen = sim_plugin_http_last(ctx);
+    if (seen->is_silenced && sim_silence_begin(ctx, text_all(&seen->raw))) {
+        return;
+    }
+    if (seen->is_reset && !ctx->port->options.has_faults_of_0_10) {
+        http_door_reset(server);
+    } else if (seen->raw.len > 0) {
+        http_door_answer_with(server, 0, "", seen->raw.ptr, seen->raw.len, 0);
     } else {
         http_door_answer_with(server, (uint32_t)response.status, response.headers.ptr,
-                              response.body.ptr, response.body.len,
-                              sim_plugin_http_missing_bytes(ctx));
+                              response.body.ptr, response.body.len, seen->missing_bytes);
+    }
+}
+
+static void serve_refusal(struct wg_exporter_ctx *ctx) {
+    if (sim_stopped_server_take_refusal(ctx)) {
+        sim_plugin_tape_put(ctx->port->options.tape, SIM_TAPE_REFUSED_CONNECTION, "", 0);
+        sim_plugin_http_report_refusal(ctx);
+        if (!ctx->wait.is_cut_off) {
+            sim_silence_note_request(ctx, true);
+            sim_outage_pace_attempt(ctx);
+            sim_close_limit_watch(ctx);
+        }
     }
 }
 
 static void serve_live(struct wg_exporter_ctx *ctx, struct http_door *server) {
     const struct http_request *came;
     sim_silence_watch(ctx);
+    serve_refusal(ctx);
     while (!ctx->wait.is_cut_off && (came = http_door_next(server, 0)) != NULL) {
         if ((ctx->phase & (SIM_IN_RUNNING | SIM_IN_PURGE)) != 0) {
             uint64_t faults = ctx->port->jumps.faults;
@@ -191,12 +209,20 @@ static bool serve_recorded_request(struct wg_exporter_ctx *ctx, struct sim_plugi
     return true;
 }
 
+static bool serve_recorded_refusal(struct wg_exporter_ctx *ctx, struct sim_plugin_tape *tape) {
+    bool is_next = sim_plugin_tape_exchange_mark(tape, SIM_TAPE_REFUSED_CONNECTION);
+    if (is_next) {
+        sim_plugin_http_report_refusal(ctx);
+    }
+    return is_next;
+}
+
 static void serve_recorded(struct wg_exporter_ctx *ctx, struct sim_plugin_tape *tape) {
     while (!ctx->wait.is_cut_off &&
-           (serve_recorded_request(ctx, tape) || sim_sink_replay_next(ctx) ||
-            sim_proxy_replay_next(ctx) || sim_silence_replay_next(ctx) ||
-            sim_close_limit_replay_next(ctx) || sim_outage_replay_next(ctx) ||
-            sim_behind_replay_next(ctx))) {
+           (serve_recorded_request(ctx, tape) || serve_recorded_refusal(ctx, tape) ||
+            sim_sink_replay_next(ctx) || sim_proxy_replay_next(ctx) ||
+            sim_silence_replay_next(ctx) || sim_close_limit_replay_next(ctx) ||
+            sim_outage_replay_next(ctx) || sim_behind_replay_next(ctx))) {
     }
 }
 
@@ -204,6 +230,9 @@ __attribute__((noinline))
 bool sim_door_serve(struct wg_exporter_ctx *ctx) {
     struct sim_plugin_tape *tape = ctx->port->options.tape;
     sim_masked_pipe_drain(ctx->port->options.masked);
+    if (ctx->port->brokers[ctx->broker].doors != NULL) {
+        sim_door_of(ctx)->is_exposed = (ctx->phase & SIM_IN_RUNNING) != 0;
+    }
     if (ctx->port->proxies != NULL) {
         sim_proxy_begin_call(ctx);
     }

@@ -21,6 +21,8 @@ struct sim_plugin_door {
     struct sim_silence silence;
     struct text last_request; /* as it was recorded */
     bool client_has_left;     /* of the request that is about to be sent */
+    bool is_exposed;          /* to faults, which spare calls such as `configure` */
+    uint32_t refusals;        /* of connections, that no call has reported yet */
 };
 
 /* false: `message` says why not. */

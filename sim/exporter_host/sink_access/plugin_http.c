@@ -185,8 +185,13 @@ static void send_off(struct errand *errand, struct sim_http_request request) {
     caller.has_hung_up = sim_door_of(ctx)->client_has_left;
     sim_door_of(ctx)->client_has_left = false;
     caller.is_refused = !sim_sink_admits(ctx->session.sink, &caller.delay);
-    sim_sequence_note(SIM_SEQUENCE_REQUEST, ctx->exporter, caller.partition, "%s of %zu bytes",
-                      request.method, request.body_bytes); /* the URL may hold a secret */
+    if (request.is_refused_connection) {
+        sim_sequence_note(SIM_SEQUENCE_REQUEST, ctx->exporter, caller.partition, "%s",
+                          request.method);
+    } else { /* the URL may hold a secret */
+        sim_sequence_note(SIM_SEQUENCE_REQUEST, ctx->exporter, caller.partition, "%s of %zu bytes",
+                          request.method, request.body_bytes);
+    }
     observe_request(errand, &request);
     sim_pace_note_operation(ctx);
     if (ctx->port->options.exporters[ctx->exporter].isolated) {
@@ -289,16 +294,18 @@ int32_t sim_plugin_http(struct wg_exporter_ctx *ctx, const struct wg_exporter_ht
     return is_alive ? show(&ctx->http->blocking.response, response) : WG_EXPORTER_RETRY;
 }
 
-bool sim_plugin_http_was_silenced(const struct wg_exporter_ctx *ctx) {
-    return ctx->http != NULL && ctx->http->blocking.response.is_silenced;
+void sim_plugin_http_report_refusal(struct wg_exporter_ctx *ctx) {
+    sim_retry_await(ctx);
+    if (!ctx->wait.is_cut_off) {
+        struct sim_http_request attempt =
+            copy_of(&(struct wg_exporter_http_request){.method = view_of("connect")});
+        attempt.is_refused_connection = true;
+        send_and_wait(ctx, attempt);
+    }
 }
 
-size_t sim_plugin_http_missing_bytes(const struct wg_exporter_ctx *ctx) {
-    return ctx->http == NULL ? 0 : ctx->http->blocking.response.missing_bytes;
-}
-
-text_view sim_plugin_http_raw(const struct wg_exporter_ctx *ctx) {
-    return ctx->http == NULL ? TEXT_NONE : text_all(&ctx->http->blocking.response.raw);
+const struct sim_http_response *sim_plugin_http_last(struct wg_exporter_ctx *ctx) {
+    return &state_of(ctx)->blocking.response;
 }
 
 /* --- without waiting -------------------------------------------------------------------------- */

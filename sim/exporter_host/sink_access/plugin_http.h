@@ -9,12 +9,11 @@
 
 int32_t sim_plugin_http(struct wg_exporter_ctx *ctx, const struct wg_exporter_http_request *request,
                         struct wg_exporter_http_response *response);
-/* Whether a fault of the service withheld the response to the last sim_plugin_http. */
-bool sim_plugin_http_was_silenced(const struct wg_exporter_ctx *ctx);
-/* How many bytes a fault has cut off the body of that response. */
-size_t sim_plugin_http_missing_bytes(const struct wg_exporter_ctx *ctx);
-/* The bytes that a real client gets in place of that response; empty = it is sent as usual. */
-struct wg_exporter_str sim_plugin_http_raw(const struct wg_exporter_ctx *ctx);
+/* The exporter's own client could not connect. That counts as a failed request. */
+void sim_plugin_http_report_refusal(struct wg_exporter_ctx *ctx);
+/* The response to the last sim_plugin_http, with what only a real client can see. */
+struct sim_http_response;
+const struct sim_http_response *sim_plugin_http_last(struct wg_exporter_ctx *ctx);
 int32_t sim_plugin_http_start(struct wg_exporter_ctx *ctx,
                               const struct wg_exporter_http_request *request, uint32_t timer);
 int32_t sim_plugin_http_take(struct wg_exporter_ctx *ctx, uint32_t timer,

@@ -33,6 +33,8 @@ struct sim_proxy_hooks {
     /* As sim_sink_fault_hits, but only for a fault that hits every operation, and without any
      * effect on the run. */
     const uint64_t *(*always_hits)(void *ctx, uint32_t fault_kind, uint32_t exporter);
+    /* Whether such a fault is active, and has not used up its `times`. */
+    bool (*may_hit)(void *ctx, uint32_t fault_kind, uint32_t exporter);
 };
 
 /* What the proxy has seen of one call of an instance. */

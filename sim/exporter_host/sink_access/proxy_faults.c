@@ -3,6 +3,7 @@
 
 #include "sim/exporter_host/sink_access/database_guard.h"
 #include "sim/exporter_host/sink_access/sink_use.h"
+#include "sim/exporter_host/sink_access/stopped_server.h"
 #include "sim/sinks/tcp_proxy/describe.h"
 #include "waggle/base/hash.h"
 
@@ -205,6 +206,24 @@ static void handle(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
     }
 }
 
+void sim_proxy_report_refusal(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx) {
+    if (!sim_stopped_server_take_refusal(ctx)) {
+        return;
+    }
+    proxy->operations++;
+    proxy->was_hit = true;
+    ctx->proxy_progress.idle_timers = 0;
+    sim_sink_note_use(proxy->port->options.exporters[proxy->exporter].id);
+    if (sim_sink_operation(ctx, SIM_TRIGGER_TCP_CONNECT, "opening of a connection") &&
+        sim_proxy_is_refused(proxy, ctx)) {
+        proxy->down_since = proxy->down_since == 0 ? ctx->now : proxy->down_since;
+        wg_time delay = delay_after(ctx, SIM_TCP_CONNECT, SIM_TCP_RESET);
+        if (delay > 0) {
+            record_and_apply(ctx, (struct sim_proxy_note){.delay = delay});
+        }
+    }
+}
+
 /* Faults spare the connections that a call such as `configure` opens. Older ones belong to the
  * threads of other instances. */
 static void decide_outside_work(struct sim_plugin_proxy *proxy,
@@ -315,6 +334,7 @@ void sim_proxy_begin_call(struct wg_exporter_ctx *ctx) {
     }
     if (call->has_begun && call->id == ctx->call->call_id) {
         check_blocked_call(proxy, ctx);
+        sim_proxy_report_refusal(proxy, ctx);
         return;
     }
     bool had_response = call->had_response;
@@ -327,6 +347,7 @@ void sim_proxy_begin_call(struct wg_exporter_ctx *ctx) {
     sim_proxy_count_hit(proxy, ctx);
     uint64_t operations = proxy->operations;
     sim_proxy_serve(proxy, ctx); /* what was sent since the last call */
+    sim_proxy_report_refusal(proxy, ctx);
     proxy->pacing.sends_between_calls |= proxy->operations != operations;
     sim_proxy_pace(proxy, ctx, had_response);
     sim_tcp_proxy_end_requests(proxy->tcp, ctx->broker);

@@ -117,6 +117,8 @@ void sim_proxy_report_expiry(struct sim_plugin_proxy *proxy, const struct wg_exp
                              uint64_t flags);
 /* Updates `is_silent`. */
 void sim_proxy_check_silence(struct sim_plugin_proxy *proxy);
+/* Announces a connection that was refused, if there is one (stopped_server.h). */
+void sim_proxy_report_refusal(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx);
 /* The function of the watcher. */
 void sim_proxy_serve(void *self, struct wg_exporter_ctx *caller);
 /* At the start of a call: gives the exporter's own threads time to send what it has accepted.

@@ -78,6 +78,7 @@ static bool serve(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx, s
         return false;
     }
     sim_watchers_wait(&ctx->port->watchers, ctx, -1, 0, 0);
+    sim_proxy_report_refusal(proxy, ctx);
     if (proxy->operations != before) {
         wait->used_at = sim_jumps_time_of(ctx);
         proxy->pacing.unused = 0;

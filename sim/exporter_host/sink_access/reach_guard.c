@@ -8,6 +8,7 @@
 #include "sim/exporter_host/sink_access/proxy_internal.h"
 #include "sim/exporter_host/sink_access/reach.h"
 #include "sim/exporter_host/sink_access/sink_use.h"
+#include "sim/exporter_host/sink_access/stopped_server.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
 #include "sim/os/own_connections.h"
@@ -290,6 +291,9 @@ int sim_reach_guard_connect(struct sim_reach_guard *guard, struct sim_guarded_pr
     int error = decide_connection(guard, process, connection);
     unlock_guards();
     sim_set_connections_own(were_own);
+    if (error == 0) {
+        sim_stopped_server_admit(guard->port, process.programs, &connection->address);
+    }
     report(guard);
     return error;
 }

@@ -27,17 +27,18 @@ static int64_t client_ms(const struct wg_exporter_ctx *ctx) {
     return (sim_jumps_now(jumps) - jumps->followed - jumps->withheld) / WG_MS;
 }
 
-static bool is_decided(const struct wg_exporter_ctx *ctx) {
-    return ctx->port->exporters[ctx->exporter].is_timeout_known;
+static bool *is_decided(const struct wg_exporter_ctx *ctx, bool has_headers) {
+    return &ctx->port->exporters[ctx->exporter].is_timeout_known[has_headers];
 }
 
-bool sim_silence_begin(struct wg_exporter_ctx *ctx) {
+bool sim_silence_begin(struct wg_exporter_ctx *ctx, struct wg_exporter_str start) {
     struct sim_plugin_door *door = sim_door_of(ctx);
-    if (is_decided(ctx)) {
+    if (*is_decided(ctx, start.len > 0)) {
         return false;
     }
-    http_door_withhold(door->server);
+    http_door_withhold(door->server, start.ptr, start.len);
     door->silence = (struct sim_silence){.is_on = true,
+                                         .has_headers = start.len > 0,
                                          .began_at = ctx->now,
                                          .failed_at = ctx->now,
                                          .call_at = ctx->now,
@@ -52,22 +53,23 @@ void sim_silence_note_request(struct wg_exporter_ctx *ctx, bool has_failed) {
     silence->failed_at = has_failed ? ctx->now : silence->failed_at;
 }
 
-static void report(struct wg_exporter_ctx *ctx) {
+static void report(struct wg_exporter_ctx *ctx, bool has_headers) {
+    const char *awaited = has_headers ? "the body of a response" : "an unresponsive service";
     bool has_jumped = sim_jumps_are_recent(ctx->port, ctx->exporter);
     struct sim_waiter waiter = has_jumped ? sim_waiter_of_call(ctx) : (struct sim_waiter){0};
     struct sim_stack_summary stack = sim_waiter_evidence(ctx->port, waiter);
     if (stack.text[0] != '\0') {
         wg_time limit = sim_jumps_long_limit(ctx->port, ctx->exporter);
         sim_plugin_breach(ctx, SIM_BREACH_NO_TIMEOUT, limit / WG_SECOND,
-                          "was still waiting for an unresponsive service after %g s by its own "
+                          "was still waiting for %s after %g s by its own "
                           "clock (see sink.stallLimit); no timeout seen: %s",
-                          (double)limit / (double)WG_SECOND, stack.text);
+                          awaited, (double)limit / (double)WG_SECOND, stack.text);
         return;
     }
     sim_plugin_breach(ctx, SIM_BREACH_NO_TIMEOUT, limit_of(ctx) / WG_SECOND,
-                      "was still waiting for an unresponsive service after %g s of real time "
+                      "was still waiting for %s after %g s of real time "
                       "(sink.stallLimit): no timeout seen",
-                      (double)limit_of(ctx) / (double)WG_SECOND);
+                      awaited, (double)limit_of(ctx) / (double)WG_SECOND);
 }
 
 bool sim_silence_replay_next(struct wg_exporter_ctx *ctx) {
@@ -79,7 +81,7 @@ bool sim_silence_replay_next(struct wg_exporter_ctx *ctx) {
         !sim_plugin_tape_take(tape, &kind, &bytes, &len)) {
         return false;
     }
-    report(ctx);
+    report(ctx, len > 0);
     return true;
 }
 
@@ -94,16 +96,18 @@ static void check(struct wg_exporter_ctx *ctx, struct sim_plugin_door *door) {
     if (port->heartbeats != NULL && !ctx->port->jumps.is_held_up) { /* else the sweep gives up */
         __atomic_fetch_add(port->heartbeats, 1, __ATOMIC_RELAXED);
     }
-    if (!is_decided(ctx) && !http_door_has_hangup(door->server)) {
+    bool has_headers = door->silence.has_headers;
+    if (!*is_decided(ctx, has_headers) && !http_door_has_hangup(door->server)) {
         if (client_ms(ctx) - door->silence.waiting_since_ms <
             sim_jumps_limit(ctx->port, ctx->exporter) / WG_MS + GRACE_MS) {
             sim_jumps_keep_going(&ctx->port->jumps);
             return;
         }
-        sim_plugin_tape_put(port->tape, SIM_TAPE_NO_TIMEOUT, "", 0);
-        report(ctx);
+        sim_plugin_tape_put(port->tape, SIM_TAPE_NO_TIMEOUT, "", has_headers ? 1 : 0);
+        report(ctx, has_headers);
+        *is_decided(ctx, !has_headers) = true; /* one violation is enough */
     }
-    ctx->port->exporters[ctx->exporter].is_timeout_known = true;
+    *is_decided(ctx, has_headers) = true;
     end(door);
 }
 
@@ -119,7 +123,8 @@ static void await_background(struct wg_exporter_ctx *ctx, struct sim_plugin_door
     }
 }
 
-/* Another request is not enough, because a client may have several under way. */
+/* Another request is not enough, because a client may have several under way. One that has the
+ * status may have no use for the body. */
 static bool has_moved_on(struct wg_exporter_ctx *ctx, const struct sim_silence *silence) {
     struct sim_silence_backlog *backlog = &ctx->silence;
     if (backlog->began_at != silence->began_at) {
@@ -129,7 +134,7 @@ static bool has_moved_on(struct wg_exporter_ctx *ctx, const struct sim_silence *
     if (ctx->call->kind == WG_PLUGIN_EXPORT) {
         backlog->offered = ctx->call->record->position;
     }
-    return silence->has_sent_again &&
+    return (silence->has_sent_again || (silence->has_headers && ctx->now != silence->began_at)) &&
            MAX(ctx->call->last_position, 0) >= backlog->before_silence;
 }
 

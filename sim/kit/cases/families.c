@@ -21,6 +21,12 @@
 #define AFTER_BACKLOG .after_backlog = true
 #define IN_PAIRS .in_pairs = true
 
+/* The sync after a write is one of data. It may be repeated at once or by a timer, and the power
+ * must fail before the next batch writes the same page again. */
+#define LOSES_FAILED_SYNC(delay)                                                                   \
+    AT("file.write", "file.syncError" ONCE, SHORT), .then = AFTER_HIT(delay, POWER_LOSS),          \
+                                                    .only_with = "file.sync", .is_essential = true
+
 #define ON_CONNECT "db.connect"
 #define ON_READ "db.read"
 #define ON_WRITE "db.write"
@@ -74,14 +80,15 @@ const struct kit_family kit_families[] = {
     {.name = "each-file-error",
      .rank = 130,
      .expected = "loses nothing when any file operation fails",
-     .limits = "It injects `EIO`, `ENOSPC` or a failed sync, also followed by a kill or a power "
-               "loss. In SQLite, another client also [holds a lock](file-faults.md#locks).",
+     .limits = "It injects `EIO`, `ENOSPC` or a failed sync, also followed by a kill. A power loss "
+               "follows a failed sync of data, on the quick card too. In SQLite, another client "
+               "also [holds a lock](file-faults.md#locks).",
      .injections = {{AT("file.operation", "file.error, errno: EIO" ONCE, ALL)},
                     {AT("file.newKind", "file.error, errno: EIO" ONCE, FULL | RESTARTED)},
                     {AT("file.operation", "file.error, errno: ENOSPC, for: 3s", SHORT | FULL)},
                     {AT("file.sync", "file.syncError" ONCE, SHORT | FULL)},
-                    {AT("file.sync", "file.syncError" ONCE, SHORT),
-                     .then = AFTER_HIT("1ms", POWER_LOSS)},
+                    {LOSES_FAILED_SYNC("1ms")},
+                    {LOSES_FAILED_SYNC("1200ms")},
                     {AT("file.operation", "file.error, errno: EIO" ONCE, SHORT), THEN_KILL},
                     {AT("file.operation", "file.error, errno: EIO" ONCE, SHORT), THEN_CLOSE},
                     {AT("file.operation", "file.error, errno: EIO" ONCE, FULL), AFTER_BACKLOG},
@@ -199,7 +206,7 @@ const struct kit_family kit_families[] = {
                     {AT("http.sent", "service.reset" CERTAIN ONCE, SHORT | FULL)},
                     {AT("http.sent", "service.answerLoss" CERTAIN ONCE, ALL)},
                     AT_LAST_COMMITS("http.sent", "service.answerLoss" CERTAIN ONCE),
-                    {AT("http.sent", "service.refused" ONCE, SHORT)},
+                    {AT("http.sent", "service.refused, for: 3s", SHORT)},
                     {AT("http.sent", "service.denied" ONCE, SHORT)},
                     {AT("http.sent", "service.error, status: internal" ONCE, SHORT)},
                     {AT("http.sent", "service.tooLarge, limit: 1B" ONCE, SHORT | FULL)},

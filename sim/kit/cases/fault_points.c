@@ -147,14 +147,19 @@ static uint64_t commit_counter(const struct wg_run_result *run,
     return kit_counter(run, counter);
 }
 
+static uint64_t count_of(const struct wg_run_result *run, const char *event) {
+    char counter[64];
+    snprintf(counter, sizeof counter, "reached.%s", event);
+    return kit_counter(run, counter);
+}
+
 /* Up to the last one at which the fault is injected. */
 static uint64_t events_in(const struct wg_run_result *run, const struct kit_injection *injection) {
     if (injection->last_commit_in != NULL) {
         return commit_counter(run, injection, injection->event);
     }
-    char counter[64];
-    snprintf(counter, sizeof counter, "reached.%s", injection->event);
-    return kit_counter(run, counter);
+    bool applies = injection->only_with == NULL || count_of(run, injection->only_with) > 0;
+    return applies ? count_of(run, injection->event) : 0;
 }
 
 uint64_t kit_events_in_steady(const struct kit_injection *injection,

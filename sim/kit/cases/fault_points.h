@@ -35,6 +35,8 @@ struct kit_injection {
     enum kit_replay replay;
     const char *then; /* the keys of a further entry of `faults`, or NULL */
     bool in_pairs;    /* every pair of occurrences; only where runs are cheap */
+    bool is_essential;     /* the quick card always has one of its points */
+    const char *only_with; /* a further event that the log must have, or NULL */
     /* Not at each occurrence, but at the first one after a backlog of several batches. */
     bool after_backlog;
     /* Only at the last commit in this kind of call (observers/commits.h), if that is such an event.

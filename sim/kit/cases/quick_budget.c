@@ -12,6 +12,9 @@ enum { SINGLE_POINTS = 28 };
 /* Lower is better. The first three reach operations that no pack or other case hits. */
 static uint64_t cost_of(const struct kit_point_group *group) {
     const struct kit_injection *injection = group->injection;
+    if (injection->is_essential && group->chosen == 0) {
+        return 0;
+    }
     bool is_rare = injection->after_backlog || injection->last_commit_in != NULL ||
                    strstr(injection->event, ".newKind") != NULL;
     return (is_rare ? 2u : injection->then != NULL ? 3u : 4u) * (group->chosen + 1);

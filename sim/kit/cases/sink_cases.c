@@ -98,13 +98,12 @@ static const struct kit_injection *fitting_rejection(const struct kit_target *ta
 }
 
 /* More of them than a usual pool has connections, also with the broker's back-off of 10 s. They
- * hit new records, so that no batch fails for more than ten minutes. */
-static void add_rejections(json_t *keys, const struct kit_target *target, uint64_t at_seconds) {
+ * hit new records of the first `count` workloads, so that no batch fails for over ten minutes. */
+static void add_errors(json_t *keys, const struct kit_target *target, size_t count,
+                       const char *fault, uint64_t at_seconds) {
     enum { LOAD_SECONDS = 3, LONGEST_FLUSH_SECONDS = 10 };
-    const struct kit_injection *rejection = fitting_rejection(target);
     json_t *loads = json_object_get(keys, "workload");
-    size_t count = json_array_size(loads);
-    if (rejection == NULL || count == 0 || target->flush_seconds > LONGEST_FLUSH_SECONDS) {
+    if (count == 0 || target->flush_seconds > LONGEST_FLUSH_SECONDS) {
         return;
     }
     for (size_t i = 0; i < count; i++) {
@@ -114,8 +113,7 @@ static void add_rejections(json_t *keys, const struct kit_target *target, uint64
                 at_seconds + LOAD_SECONDS);
         json_array_append_new(loads, again);
     }
-    KIT_ADD(keys, "faults", "at: %" PRIu64 "s, fault: %s, times: 72, for: 10m", at_seconds,
-            rejection->fault);
+    KIT_ADD(keys, "faults", "at: %" PRIu64 "s, fault: %s, times: 72, for: 10m", at_seconds, fault);
 }
 
 /* The ten minutes count from the first flush that can meet the outage. */
@@ -123,7 +121,16 @@ static json_t *ten_minute_keys(const struct kit_case *test, const struct kit_tar
     json_t *keys = kit_case_keys(test, target);
     KIT_ADD(keys, "faults", "at: 5s, fault: sink.down, for: %" PRIu64 "s",
             600 + target->flush_seconds);
-    add_rejections(keys, target, 5 + 600 + target->flush_seconds + 60);
+    const struct kit_injection *rejection = fitting_rejection(target);
+    size_t loads = json_array_size(json_object_get(keys, "workload"));
+    uint64_t later = 5 + 600 + target->flush_seconds + 60;
+    if (rejection != NULL) {
+        add_errors(keys, target, loads, rejection->fault, later);
+    }
+    /* In the outage, its own client has never got as far as a request. */
+    if (rejection != NULL && target->exporter->service != 0 && target->exporter->isolated) {
+        add_errors(keys, target, loads, "service.reset, probability: 100%", later + 600 + 20);
+    }
     return keys;
 }
 
@@ -217,8 +224,8 @@ static const struct kit_case rows[] = {
      .workload = "rate: 1/s, until: 10s",
      .limits = "The outage also lasts [ten minutes for client libraries](outages.md#long-outages), "
                "and retries need [a sensible pace](outages.md#the-pace-of-retries), without "
-               "recursion. A server later rejects up to 72 requests, "
-               "which must not [leak connections](outages.md#leaks-at-errors).",
+               "recursion. A server later rejects up to 72 requests, and a service resets as many. "
+               "No error may [leak connections](outages.md#leaks-at-errors).",
      .yaml = "outage: clocks",
      .keeps_its_times = true,
      .keys = ten_minute_keys,
@@ -328,8 +335,16 @@ static const struct kit_case rows[] = {
              ERROR_PAGE("46s", "badGateway") ERROR_PAGE("57s", "gatewayTimeout"),
      .conditions = {KIT_HIT("service.gatewayError"), MET_EACH_STATUS(6)}},
     {.name = "service-silent",
-     .expected = "gives up a request that gets no response, and sends it again",
-     REQUESTS("service.blackHole", "")},
+     .rank = 445,
+     .expected = "gives up a request whose response stalls, and loses nothing",
+     .limits = "The service [stalls](services.md#requests-without-a-response) before a response, "
+               "and then after the headers of the next one that has a body.",
+     .workload = "rate: 1/s, until: 12s",
+     .yaml = "faults:\n"
+             "  - { at: 4s, fault: service.blackHole, for: 12s }\n"
+             "  - { at: 4s, fault: service.truncated, noticed: timeout, probability: 100%, "
+             "times: 1, for: 2m }\n",
+     .conditions = {KIT_HIT("service.blackHole")}},
     {.name = "service-resets",
      .expected = "retries when the connection is reset",
      REQUESTS("service.reset", ", probability: 70%")},

@@ -112,6 +112,11 @@ static struct kit_fit if_growth_is_visible(const struct kit_target *target) {
                        KIT_UNRELATED, "its sink is neither an HTTP service nor behind the proxy");
 }
 
+/* A service must receive the requests to see them grow. */
+static const char *outage_of(const struct kit_target *target) {
+    return target->exporter->service != 0 ? "service.reset, probability: 100%" : "sink.down";
+}
+
 /* The burst fills a batch, so that the broker retries a record too, and not only a timer. */
 static json_t *full_batch_keys(const struct kit_case *test, const struct kit_target *target) {
     uint64_t instances = kit_instances_for(target, BATCH_RECORDS);
@@ -121,7 +126,7 @@ static json_t *full_batch_keys(const struct kit_case *test, const struct kit_tar
     struct kit_case filled = *test;
     filled.workload = load;
     json_t *keys = kit_case_keys(&filled, target);
-    KIT_ADD(keys, "faults", "at: 3900ms, fault: sink.down, for: %" PRIu64 "s",
+    KIT_ADD(keys, "faults", "at: 3900ms, fault: %s, for: %" PRIu64 "s", outage_of(target),
             90 + target->flush_seconds);
     return keys;
 }
@@ -209,7 +214,7 @@ static const struct kit_case rows[] = {
      .keys = full_batch_keys,
      .decide = decide_retries,
      .next_run = confirm_copies,
-     .conditions = {KIT_HIT("sink.down")}},
+     .conditions = {KIT_EXPOSED("outagesThatHit", NULL)}},
 };
 
 const struct kit_case_table kit_size_cases = {"Sizes of requests", rows, KIT_COUNT(rows)};

@@ -53,6 +53,7 @@ struct sim_cluster_hooks {
     bool (*wants_trigger)(const struct sim_cluster *c, uint32_t event);
     const uint64_t *(*fault_hits)(struct sim_cluster *c, uint32_t kind,
                                   const struct sim_operation *operation);
+    bool (*fault_may_hit)(const struct sim_cluster *c, uint32_t kind, uint32_t exporter);
     const uint64_t *(*fault_always_hits)(const struct sim_cluster *c, uint32_t kind,
                                          uint32_t exporter);
     const char *(*take_service_hit)(struct sim_cluster *c, uint32_t service, uint32_t trouble,

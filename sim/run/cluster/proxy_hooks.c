@@ -79,5 +79,11 @@ static const uint64_t *always_hits(void *ctx, uint32_t fault_kind, uint32_t expo
     return c->hooks->fault_always_hits(c, fault_kind, exporter);
 }
 
+static bool may_hit(void *ctx, uint32_t fault_kind, uint32_t exporter) {
+    const struct sim_cluster *c = ctx;
+    return c->hooks->fault_may_hit(c, fault_kind, exporter);
+}
+
 const struct sim_proxy_hooks sim_cluster_proxy_hooks = {
-    expect_delay, no_timeout, not_checked, has_database_faults, saw_protocols, always_hits};
+    expect_delay, no_timeout, not_checked, has_database_faults, saw_protocols, always_hits,
+    may_hit};

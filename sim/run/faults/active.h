@@ -45,7 +45,8 @@ bool sim_fault_has_hits_left(const struct sim_active_fault *fault);
 const uint64_t *sim_fault_hits(struct sim_cluster *c, uint32_t kind,
                                const struct sim_operation *operation);
 
-/* As `always_hits` of struct sim_proxy_hooks. */
+/* As `may_hit` and `always_hits` of struct sim_proxy_hooks. */
+bool sim_fault_may_hit(const struct sim_cluster *c, uint32_t kind, uint32_t exporter);
 const uint64_t *sim_fault_always_hits(const struct sim_cluster *c, uint32_t kind,
                                       uint32_t exporter);
 

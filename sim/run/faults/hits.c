@@ -50,6 +50,14 @@ const uint64_t *sim_fault_hits(struct sim_cluster *c, uint32_t kind,
     return NULL;
 }
 
+bool sim_fault_may_hit(const struct sim_cluster *c, uint32_t kind, uint32_t exporter) {
+    bool any = false;
+    for (uint32_t i = 0; i < c->active_count; i++) {
+        any |= applies(&c->active[i], kind, exporter) && sim_fault_has_hits_left(&c->active[i]);
+    }
+    return any;
+}
+
 const uint64_t *sim_fault_always_hits(const struct sim_cluster *c, uint32_t kind,
                                       uint32_t exporter) {
     for (uint32_t i = 0; i < c->active_count; i++) {

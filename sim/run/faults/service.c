@@ -201,7 +201,8 @@ static void roll_over(struct sim_cluster *c, struct sim_active_fault *fault) {
 
 const struct sim_fault_row sim_faults_of_service[] = {
     {OF_REQUESTS(SIM_FAULT_SERVICE_REFUSED, "service.refused"),
-     .effect = "Connections to the service are refused.",
+     .effect = "New connections to the service are refused, and open ones are closed at their next "
+               "request.",
      .healing = "The service accepts connections again.", .service = {ANY, SIM_TROUBLE_REFUSED},
      .felt = felt_refused},
     {OF_REQUESTS(SIM_FAULT_SERVICE_RESET, "service.reset"),
@@ -251,9 +252,11 @@ const struct sim_fault_row sim_faults_of_service[] = {
     {OF_REQUESTS(SIM_FAULT_SERVICE_TRUNCATED, "service.truncated"),
      .effect = "A request takes effect and returns its status, but the response body is truncated "
                "or empty. An exporter's own HTTP client receives less than `Content-Length`, and "
-               "`sink_flush` fails.",
-     .healing = "Responses are complete again.", .params = {SIM_PARAM_PROBABILITY(30, 100)},
-     .service = {ANY, SIM_TROUBLE_TRUNCATED}, .felt = felt_truncated},
+               "`sink_flush` fails. With `noticed: timeout`, the response stalls after its "
+               "headers, and the connection stays open.",
+     .healing = "Responses are complete again.",
+     .params = {SIM_PARAM_PROBABILITY(30, 100), SIM_PARAM_WORD("noticed", notices)},
+     .undrawn_params = 1u << 1, .service = {ANY, SIM_TROUBLE_TRUNCATED}, .felt = felt_truncated},
     {OF_REQUESTS(SIM_FAULT_SERVICE_ITEM_BUSY, "service.itemBusy"),
      .effect = "Individual items of a bulk are rejected with 429; the others are written.",
      .healing = "All items are accepted again.", .params = {SIM_PARAM_PROBABILITY(10, 100)},

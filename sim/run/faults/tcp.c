@@ -21,8 +21,8 @@ static void end_outage(struct sim_cluster *c, const struct sim_active_fault *fau
 
 const struct sim_fault_row sim_faults_of_tcp[] = {
     {OF_TCP(SIM_FAULT_TCP_REFUSE, "tcp.refuse"),
-     .effect = "New connections to the exporter's server are reset at once, and open ones at their "
-               "next request.",
+     .effect = "New connections to the exporter's server are refused, and open ones are reset at "
+               "their next request.",
      .healing = "The server accepts connections again.", .end = end_outage},
     {OF_TCP(SIM_FAULT_TCP_RESET, "tcp.reset"),
      .effect = "The connection is reset before a request reaches the server, or after half of it.",

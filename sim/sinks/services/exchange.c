@@ -34,6 +34,7 @@ struct sim_exchange {
     uint32_t restarts; /* of the service when the request arrived */
     bool times_out;    /* the timer for that is set */
     bool is_silenced;
+    struct text sent_before_silence;
     uint64_t ordinal;           /* 0 = not sent yet */
     const char *hits[HITS_MAX]; /* names of the faults that have hit it and are not reported yet */
     uint32_t documents, failed_items, first_failed_item, item_status; /* as in its answer */
@@ -125,6 +126,10 @@ void sim_exchange_hit(struct sim_service *service, enum sim_trouble trouble) {
 
 /* The path to a real address is left out: it may be a secret. */
 static void describe_request(const struct sim_exchange *x, struct text *out) {
+    if (x->request.is_refused_connection) {
+        text_add(out, "opening of a connection");
+        return;
+    }
     char *path = sim_must_copy(x->service->type == NULL ? "" : path_of(x->request.url));
     sim_secrets_mask_text(sim_service_scenario(x->service)->secrets, path);
     size_t len = strcspn(path, "?");
@@ -143,6 +148,8 @@ static void describe_response(const struct sim_exchange *x, struct text *out) {
     const struct sim_http_response *response = &x->response;
     if (x->caller.ended == NULL) {
         text_add(out, "no response, as the exporter was gone");
+    } else if (response->is_silenced && response->raw.len > 0) {
+        text_add(out, "the response stalled after its headers");
     } else if (response->outcome != WG_EXPORTER_HTTP_ANSWERED) {
         text_add(out, response->outcome == WG_EXPORTER_HTTP_TIMEOUT ? "no response"
                                                                     : response->body);
@@ -221,6 +228,10 @@ static void turn_back(struct sim_exchange *x, int32_t outcome, const char *why) 
     go_on(x, SIM_DUE_RETURN, 0);
 }
 
+static bool is_for_simulated_service(const struct sim_exchange *x) {
+    return x->service->type != NULL && !x->request.is_refused_connection;
+}
+
 static void end(struct sim_exchange *x) {
     struct sim_exchange_caller caller = x->caller;
     struct sim_http_response response = x->response;
@@ -228,9 +239,11 @@ static void end(struct sim_exchange *x) {
         uint32_t status = response.status == 200 && x->failed_items > 0 ? x->item_status
                                                                         : response.status;
         sim_failed_calls_note_response(x->service->all, &caller, status, x->hits[0] != NULL);
-        sim_retry_growth_note_request(x->service, &caller, kind_of(x), &x->request,
-                                      status == 0 || status >= 300);
-        if (x->service->type != NULL && x->service->type->ended != NULL) {
+        if (!x->request.is_refused_connection) {
+            sim_retry_growth_note_request(x->service, &caller, kind_of(x), &x->request,
+                                          status == 0 || status >= 300);
+        }
+        if (is_for_simulated_service(x) && x->service->type->ended != NULL) {
             struct sim_outgoing_request outgoing = outgoing_of(x);
             x->service->type->ended(x->service->self, &outgoing, status);
         }
@@ -425,7 +438,8 @@ static void leave(struct sim_exchange *x) {
         struct sim_services *all = x->service->all;
         x->service->requests++;
         x->ordinal = ++all->sent;
-        all->is_new_kind = sim_operation_kinds_add(&all->request_kinds, kind_of(x));
+        all->is_new_kind = !x->request.is_refused_connection &&
+                           sim_operation_kinds_add(&all->request_kinds, kind_of(x));
         tell(x, SIM_HTTP_SENT, x->request.body_bytes);
         go_on(x, SIM_DUE_ARRIVE, 0);
     }
@@ -433,11 +447,12 @@ static void leave(struct sim_exchange *x) {
 
 static void arrive(struct sim_exchange *x) {
     struct sim_service *service = x->service;
-    if (is_swallowed(x, true)) {
+    if (!x->request.is_refused_connection && is_swallowed(x, true)) {
         await_timeout(x);
         return;
     }
-    if (x->caller.is_refused || sim_service_suffers(service, SIM_TROUBLE_REFUSED)) {
+    if (x->caller.is_refused || sim_service_suffers(service, SIM_TROUBLE_REFUSED) ||
+        x->request.is_refused_connection) { /* the fault may have ended since */
         turn_back(x, WG_EXPORTER_HTTP_NOT_SENT, "connection refused");
         return;
     }
@@ -455,6 +470,7 @@ static void serve(struct sim_exchange *x) {
     if (x->restarts != x->service->restarts || x->ordinal <= x->service->loaded_after ||
         sim_service_suffers(x->service, SIM_TROUBLE_RESET)) {
         turn_back(x, WG_EXPORTER_HTTP_BROKEN, "connection reset");
+        x->response.is_reset = true;
         return;
     }
     wg_time work = carry_out(x);
@@ -481,6 +497,12 @@ static void come_back(struct sim_exchange *x) {
     } else if (answered && response->body_bytes > 0 && response->raw.len == 0 &&
                !x->caller.has_hung_up && sim_service_suffers(service, SIM_TROUBLE_TRUNCATED)) {
         size_t kept = sim_service_choose(service, (uint32_t)response->body_bytes);
+        if (sim_service_trouble_value(service, SIM_TROUBLE_TRUNCATED) != 0) {
+            x->sent_before_silence = sim_response_start(response, kept);
+            x->is_silenced = true;
+            await_timeout(x);
+            return;
+        }
         response->missing_bytes = response->body_bytes - kept;
         response->body_bytes = kept;
         response->body[kept] = '\0';
@@ -491,6 +513,8 @@ static void come_back(struct sim_exchange *x) {
 static void time_out(struct sim_exchange *x) {
     fail(x, WG_EXPORTER_HTTP_TIMEOUT, "no answer came in time");
     x->response.is_silenced = x->is_silenced;
+    x->response.raw = x->sent_before_silence;
+    x->sent_before_silence = (struct text){};
     end(x);
 }
 
@@ -516,7 +540,7 @@ struct sim_exchange *sim_exchange_begin(struct sim_services *services,
     x->deadline = caller->leaves_at + request.timeout;
     *(struct sim_exchange **)judge_deque_push(&services->exchanges) = x;
     set_timer(x, SIM_DUE_SEND, caller->leaves_at);
-    if (x->service->type != NULL && x->service->type->sending != NULL) {
+    if (is_for_simulated_service(x) && x->service->type->sending != NULL) {
         struct sim_outgoing_request outgoing = outgoing_of(x);
         x->service->type->sending(x->service->self, &outgoing);
     }

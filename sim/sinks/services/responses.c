@@ -50,6 +50,14 @@ void sim_response_add_interim(struct sim_http_response *response) {
     text_put(raw, (text_view){response->body, response->body_bytes});
 }
 
+struct text sim_response_start(const struct sim_http_response *response, size_t body_bytes) {
+    struct text start = {};
+    put_head(&start, response);
+    text_format(&start, "content-length: %zu\r\n\r\n", response->body_bytes);
+    text_put(&start, (text_view){response->body, body_bytes < CHUNK_MAX ? body_bytes : CHUNK_MAX});
+    return start;
+}
+
 /* The first chunk is intact. The body must not be empty. */
 static void put_first_chunk(struct text *out, const struct sim_http_response *response) {
     size_t half = (response->body_bytes + 1) / 2, bytes = half < CHUNK_MAX ? half : CHUNK_MAX;

@@ -94,6 +94,10 @@ wg_position sim_services_deduplicate_to(const struct sim_services *services, uin
 
 /* --- copies ----------------------------------------------------------------------------------- */
 
+bool sim_services_refuse(const struct sim_services *services, uint32_t exporter) {
+    return sim_service_of(services, exporter)->troubles.chance[SIM_TROUBLE_REFUSED] > 0;
+}
+
 bool sim_services_are_unreachable(const struct sim_services *services, uint32_t exporter) {
     const uint32_t *chance = sim_service_of(services, exporter)->troubles.chance;
     return chance[SIM_TROUBLE_REFUSED] >= SIM_CERTAIN || chance[SIM_TROUBLE_RESET] >= SIM_CERTAIN ||

@@ -92,7 +92,7 @@ enum sim_trouble : uint32_t {
     SIM_TROUBLE_TOO_LARGE,   /* value: bytes */
     SIM_TROUBLE_ERROR,       /* value: status; option: ns of Retry-After */
     SIM_TROUBLE_DENIED,      /* value: status */
-    SIM_TROUBLE_TRUNCATED,
+    SIM_TROUBLE_TRUNCATED,   /* value: as for SIM_TROUBLE_ANSWER_LOSS */
     /* A service asks for these itself, where they would strike. */
     SIM_TROUBLE_ITEM_BUSY,        /* an item of a bulk: 429 */
     SIM_TROUBLE_ITEM_ERROR,       /* an item of a bulk: 503, its shard is away */

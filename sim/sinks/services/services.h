@@ -16,6 +16,7 @@ struct sim_http_request {
     char *method, *url, *headers, *user, *password, *body;
     size_t body_bytes;
     bool follows_redirects;
+    bool is_refused_connection; /* a real client has sent nothing, as it could not connect */
     wg_time timeout;
     int64_t *positions;
     size_t *document_bytes; /* as in struct sim_service_request */
@@ -28,8 +29,10 @@ struct sim_http_response {
     char *headers, *body; /* from malloc, or NULL; unless it is answered the body says why */
     size_t body_bytes;
     size_t missing_bytes; /* that a fault has cut off the body */
-    /* If not empty, an exporter's own client receives exactly this, and its connection ends. */
+    /* If not empty, an exporter's own client receives exactly this. Its connection then ends,
+     * unless the response is silenced. */
     struct text raw;
+    bool is_reset;    /* its connection; any other without a response is closed in order */
     bool is_silenced; /* it timed out because a fault of the service withheld the response */
 };
 void sim_http_response_done(struct sim_http_response *response);
@@ -150,6 +153,8 @@ wg_position sim_services_deduplicate_to(const struct sim_services *services, uin
 
 /* --- copies ----------------------------------------------------------------------------------- */
 
+/* Whether a fault makes the exporter's service refuse connections. */
+bool sim_services_refuse(const struct sim_services *services, uint32_t exporter);
 /* Whether a fault lets no request reach the exporter's service. */
 bool sim_services_are_unreachable(const struct sim_services *services, uint32_t exporter);
 /* Replaces the contents of one exporter's service with those of another's, without telling the

@@ -3,6 +3,7 @@
 #include "sim/sinks/tcp_proxy/proxy.h"
 
 #include "sim/base/memory.h"
+#include "sim/os/loopback.h"
 #include "sim/sinks/tcp_proxy/connection.h"
 #include "sim/sinks/tcp_proxy/sockets.h"
 
@@ -26,7 +27,7 @@ struct listener {
     struct listener *next;
     int fd;
     uint32_t owner;
-    bool is_readable;
+    bool is_readable, is_refusing;
 };
 
 struct sim_tcp_proxy {
@@ -82,7 +83,7 @@ static void watch(struct sim_tcp_proxy *proxy, int fd) {
 static void mark_ready(struct sim_tcp_proxy *proxy, int fd) {
     proxy->timer_has_fired |= fd == proxy->timer;
     for (struct listener *each = proxy->listeners; each != NULL; each = each->next) {
-        each->is_readable |= fd == each->fd;
+        each->is_readable |= fd == each->fd && !each->is_refusing;
     }
     EACH_CONNECTION(each, proxy) {
         each->client.is_readable |= fd == each->client.fd;
@@ -406,7 +407,7 @@ void sim_tcp_proxy_deliver_delayed(struct sim_tcp_proxy *proxy) {
 /* --- owners ----------------------------------------------------------------------------------- */
 
 uint16_t sim_tcp_proxy_listen(struct sim_tcp_proxy *proxy, uint32_t owner, uint16_t port) {
-    int fd = sim_tcp_listen(&port);
+    int fd = sim_loopback_listen(&port);
     if (fd < 0) {
         return 0;
     }
@@ -415,6 +416,17 @@ uint16_t sim_tcp_proxy_listen(struct sim_tcp_proxy *proxy, uint32_t owner, uint1
     proxy->listeners = listener;
     watch(proxy, fd);
     return port;
+}
+
+void sim_tcp_proxy_set_refusing(struct sim_tcp_proxy *proxy, uint32_t owner, bool refuses) {
+    for (struct listener *each = proxy->listeners; each != NULL; each = each->next) {
+        if ((each->owner == owner || each->owner == SIM_TCP_SHARED) &&
+            each->is_refusing != refuses) {
+            sim_loopback_set_refusing(each->fd, refuses);
+            each->is_refusing = refuses;
+            each->is_readable = false;
+        }
+    }
 }
 
 static void close_listener(struct listener **link) {
@@ -492,6 +504,15 @@ bool sim_tcp_proxy_is_silent(const struct sim_tcp_proxy *proxy) {
         }
     }
     return false;
+}
+
+uint16_t sim_tcp_proxy_silent_port(const struct sim_tcp_proxy *proxy) {
+    EACH_CONNECTION(each, proxy) {
+        if (is_silent(each)) {
+            return sim_tcp_peer_port(each->client.fd);
+        }
+    }
+    return 0;
 }
 
 bool sim_tcp_proxy_is_idle(const struct sim_tcp_proxy *proxy) {

@@ -89,6 +89,8 @@ int sim_tcp_proxy_fd(const struct sim_tcp_proxy *proxy);
 
 /* Listens on 127.0.0.1; `port` 0 = any. Returns the port, or 0 with errno set. */
 uint16_t sim_tcp_proxy_listen(struct sim_tcp_proxy *proxy, uint32_t owner, uint16_t port);
+/* Whether the owner's port refuses new connections from now on. The proxy does not see those. */
+void sim_tcp_proxy_set_refusing(struct sim_tcp_proxy *proxy, uint32_t owner, bool refuses);
 /* The owner's processes are dead. Closes its listener and connections, and waits briefly until the
  * server has closed its side. A request that was handed out and not decided is lost, and so is any
  * during an outage. */
@@ -127,6 +129,8 @@ void sim_tcp_proxy_deliver_delayed(struct sim_tcp_proxy *proxy);
 
 /* Whether a connection is stalled or half-open. */
 bool sim_tcp_proxy_is_silent(const struct sim_tcp_proxy *proxy);
+/* The client's port of the first such connection, or 0. */
+uint16_t sim_tcp_proxy_silent_port(const struct sim_tcp_proxy *proxy);
 /* Whether the clients have nothing to expect: the server owes no response that they would get. */
 bool sim_tcp_proxy_is_idle(const struct sim_tcp_proxy *proxy);
 /* On the connections of one owner, without heartbeats. A later value outranks the others. */

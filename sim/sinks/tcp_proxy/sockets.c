@@ -78,26 +78,6 @@ bool sim_tcp_resolve(const struct sim_tcp_address *address, struct sim_tcp_endpo
     return found;
 }
 
-int sim_tcp_listen(uint16_t *port) {
-    struct sockaddr_in address = {.sin_family = AF_INET,
-                                  .sin_port = htons(*port),
-                                  .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
-    int fd = socket(AF_INET, SOCK_STREAM | FLAGS, 0);
-    if (fd < 0) {
-        return -1;
-    }
-    if (*port != 0) {
-        setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
-    }
-    if (bind(fd, (const struct sockaddr *)&address, sizeof address) != 0 ||
-        listen(fd, SOMAXCONN) != 0 ||
-        getsockname(fd, (struct sockaddr *)&address, &(socklen_t){sizeof address}) != 0) {
-        return fail_with(fd, errno);
-    }
-    *port = ntohs(address.sin_port);
-    return fd;
-}
-
 int sim_tcp_accept(int listener) { return without_delay(accept4(listener, NULL, NULL, FLAGS)); }
 
 bool sim_tcp_is_local(struct sockaddr_storage address) {

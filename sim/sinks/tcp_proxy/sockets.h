@@ -21,9 +21,8 @@ bool sim_tcp_wait(int fd, short events, int64_t deadline);
 /* Finds the first address of the host that accepts a connection. */
 bool sim_tcp_resolve(const struct sim_tcp_address *address, struct sim_tcp_endpoint *ret_endpoint,
                      char *message, size_t size);
-/* These three return a descriptor, or -1 with errno set. Connecting blocks for up to 5 s. */
+/* These two return a descriptor, or -1 with errno set. Connecting blocks for up to 5 s. */
 int sim_tcp_connect(const struct sim_tcp_endpoint *endpoint);
-int sim_tcp_listen(uint16_t *port);
 int sim_tcp_accept(int listener);
 /* The port of this or the other end of an IPv4 connection, or 0. */
 uint16_t sim_tcp_own_port(int fd);

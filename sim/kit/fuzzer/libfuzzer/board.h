@@ -69,8 +69,8 @@ struct kit_worker {
     /* From its keeper. */
     char args_json[KIT_ARGS_BYTES], folder[PATH_MAX];
     uint16_t server_port, proxy_port, door_port;
-    _Atomic enum sim_server_state server_state; /* of the proxy or the door */
-    char door_url[32];                          /* that ${sink.url} has become, or empty */
+    struct sim_keepers_server server; /* the proxy or the door */
+    char door_url[32];                /* that ${sink.url} has become, or empty */
     int reset_socket;     /* for an enum kit_request; -1 = the sink is always empty */
     bool is_watched;      /* its keeper decides what the plugin may reach */
     bool reuses_sessions; /* of the database, which are not quite like new ones */

@@ -533,7 +533,10 @@ struct wg_phrase kit_describe_life_step(const struct kit_life_step *step) {
         "is full",
         "fails to confirm (no response, or a failed sync)",
         "denies access",
-        "misbehaves (a long error page, a shutdown, or a failed write)"};
+        "misbehaves (a long error page, a shutdown, or a failed write)",
+        "refuses connections",
+        "does not respond",
+        "stalls in the middle of a response"};
     struct wg_phrase after = step->spared > 0 ? wg_phrase(", after %u without error", step->spared)
                                               : (struct wg_phrase){""};
     switch (step->verb) {

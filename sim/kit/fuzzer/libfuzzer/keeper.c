@@ -231,6 +231,9 @@ static int forbids(void *keeper, pid_t, struct sim_connection *connection) {
             kill(k->child, SIGKILL);
         }
     }
+    if (error == 0) {
+        kit_sink_server_admit(k->server, &connection->address);
+    }
     return error;
 }
 

@@ -10,8 +10,9 @@
 
 static const char *const verbs[KIT_LIFE_VERBS] = {"record", "repeat",  "wait",
                                                   "fail",   "restart", "rewind"};
-static const char *const failures[KIT_FAILURES] = {"down", "error",  "busy",    "full",
-                                                   "lost", "denied", "garbled", "memory"};
+static const char *const failures[KIT_FAILURES] = {"down",   "error",   "busy",    "full",
+                                                   "lost",   "denied",  "garbled", "refused",
+                                                   "silent", "stalled", "memory"};
 
 /* Git may have changed the line breaks. */
 static text_view take_line(text_view *rest) {

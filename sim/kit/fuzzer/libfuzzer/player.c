@@ -254,6 +254,10 @@ static void take_step(struct player *p, const struct kit_life_step *step,
         outage->kind = (enum wg_outage_kind)step->failure;
         outage->spared = (int)step->spared;
         outage->left = p->play->skips_failures ? 0 : (int)step->count;
+        bool stalls = step->failure == WG_OUTAGE_SILENT || step->failure == WG_OUTAGE_STALLED;
+        if (stalls && p->worker->proxy_port + p->worker->door_port != 0) {
+            sim_own_clock_expect_stall(true);
+        }
         return;
     }
     if (step->verb >= KIT_LIFE_RESTART && p->play->skips_restarts) {
@@ -417,6 +421,7 @@ static void play_steps(struct player *p) {
     catch_up(p);
     end_instance(p);
     p->worker->outage.is_armed = false;
+    sim_own_clock_expect_stall(false);
     p->play->outcome.was_hit = kit_failures_hit(p->worker) != hits;
     p->play->outcome.was_refused = p->ledger->was_refused;
     p->ledger->clock_ms = sim_director_wall_ms(&p->director);
@@ -451,7 +456,7 @@ void kit_play_life(const struct kit_target *target, struct kit_worker *worker,
     struct sim_plugin_port_options port;
     options.service = 0;
     sim_jumps_note_keepers_port(worker->proxy_port != 0 ? worker->proxy_port : worker->door_port,
-                                &worker->server_state);
+                                &worker->server);
     sim_plugin_port_options_init(&port);
     port.exporters = &exporter;
     port.exporter_count = port.partition_count = 1;

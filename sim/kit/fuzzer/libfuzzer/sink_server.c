@@ -10,11 +10,13 @@
 #include "sim/kit/fuzzer/libfuzzer/sink_reader.h"
 #include "sim/kit/fuzzer/libfuzzer/web.h"
 #include "sim/os/http_door.h"
+#include "sim/os/real_time.h"
 #include "sim/os/secrets/encodings.h"
 #include "sim/os/secrets/environment.h"
 #include "sim/run/cluster/run_folder.h"
 #include "sim/run/cluster/run_options.h"
 #include "sim/sinks/database/database.h"
+#include "sim/sinks/tcp_proxy/destination.h"
 #include "sim/sinks/tcp_proxy/proxy.h"
 #include "sim/world/spec/storage.h"
 
@@ -22,6 +24,11 @@
 #include <stdlib.h>
 
 enum { OWNER = 0, LARGEST_BODY = 256 << 20 };
+/* The plugin's clock jumps to its timeout at once. A client that still waits after this real time
+ * has none, or a clock that cannot jump; the cluster decides that. A search soon stops waiting. */
+constexpr wg_time SILENCE_IN_SEARCH = 50 * WG_MS;
+constexpr wg_time SILENCE_IN_REPLAY = 500 * WG_MS;
+constexpr uint32_t MOST_IGNORED_SILENCES = 16;
 
 struct kit_sink_server {
     const struct kit_target *target;
@@ -38,6 +45,8 @@ struct kit_sink_server {
     struct kit_sink_reader *reader; /* NULL if the sink cannot be read */
     bool uses_folder;
     uint64_t emptied_at; /* 1 + the bytes that the proxy had forwarded then; 0 = never */
+    wg_time silent_since;
+    uint32_t ignored_silences; /* in a row */
 };
 
 /* --- the journal ------------------------------------------------------------------------------ */
@@ -267,6 +276,7 @@ bool kit_sink_server_empty(struct kit_sink_server *server) {
         }
     }
     if (server->door != NULL) {
+        http_door_drop_withheld(server->door);
         kit_web_free(server->web);
         server->web = NULL;
     }
@@ -306,7 +316,8 @@ static enum sim_wire_fault database_fault(struct wg_outage *outage,
         [WG_OUTAGE_DOWN] = SIM_WIRE_NO_FAULT,   [WG_OUTAGE_ERROR] = SIM_WIRE_CONFLICT,
         [WG_OUTAGE_BUSY] = SIM_WIRE_DEADLOCK,   [WG_OUTAGE_FULL] = SIM_WIRE_DISK_FULL,
         [WG_OUTAGE_LOST] = SIM_WIRE_NO_FAULT,   [WG_OUTAGE_DENIED] = SIM_WIRE_READ_ONLY,
-        [WG_OUTAGE_GARBLED] = SIM_WIRE_SHUTDOWN};
+        [WG_OUTAGE_GARBLED] = SIM_WIRE_SHUTDOWN, [WG_OUTAGE_REFUSED] = SIM_WIRE_NO_FAULT,
+        [WG_OUTAGE_SILENT] = SIM_WIRE_NO_FAULT, [WG_OUTAGE_STALLED] = SIM_WIRE_NO_FAULT};
     enum sim_wire_fault fault = first[outage->kind];
     if (operation->is_doomed) {
         return SIM_WIRE_READ_ONLY;
@@ -317,15 +328,75 @@ static enum sim_wire_fault database_fault(struct wg_outage *outage,
     return fault != SIM_WIRE_NO_FAULT && wg_outage_strikes(outage) ? fault : SIM_WIRE_NO_FAULT;
 }
 
+void kit_sink_server_admit(struct kit_sink_server *server, const struct sockaddr_storage *address) {
+    struct kit_worker *worker = server->worker;
+    uint16_t own = server->proxy != NULL ? worker->proxy_port : worker->door_port;
+    if (own == 0 || !sim_destination_is_localhost(address) ||
+        sim_destination_port(address) != own) {
+        return;
+    }
+    uint32_t hits = worker->outage.hits;
+    bool refuses = worker->outage.kind == WG_OUTAGE_REFUSED && worker->outage.spared <= 0 &&
+                   wg_outage_strikes(&worker->outage);
+    note_failure(worker, hits);
+    if (server->proxy != NULL) {
+        sim_tcp_proxy_set_refusing(server->proxy, OWNER, refuses);
+    } else {
+        http_door_set_refusing(server->door, refuses);
+    }
+}
+
+static uint16_t silent_port(const struct kit_sink_server *server) {
+    return server->proxy != NULL  ? sim_tcp_proxy_silent_port(server->proxy)
+           : server->door != NULL ? http_door_withheld_port(server->door)
+                                  : 0;
+}
+
+/* Only one connection is silent at a time. false: this one is to be closed instead. */
+static bool begin_silence(struct kit_sink_server *server) {
+    if (silent_port(server) != 0 ||
+        (server->worker->task == KIT_FUZZ && server->ignored_silences >= MOST_IGNORED_SILENCES)) {
+        return false;
+    }
+    server->silent_since = cli_monotonic_ns();
+    return true;
+}
+
+static void watch_silence(struct kit_sink_server *server) {
+    wg_time limit = server->worker->task == KIT_FUZZ ? SILENCE_IN_SEARCH : SILENCE_IN_REPLAY;
+    if (server->silent_since == 0) {
+        return;
+    }
+    bool is_over =
+        silent_port(server) == 0 || (server->door != NULL && http_door_has_hangup(server->door));
+    if (!is_over && cli_monotonic_ns() - server->silent_since < limit) {
+        return;
+    }
+    server->ignored_silences = is_over ? 0 : server->ignored_silences + 1;
+    server->silent_since = 0;
+    server->worker->server.silent_port = 0;
+    if (server->door != NULL) {
+        http_door_drop_withheld(server->door);
+    } else if (!is_over) {
+        sim_tcp_proxy_reset_all(server->proxy);
+    }
+}
+
 /* With an unknown protocol, the connection is all that can fail. */
-static bool breaks_connection(const struct kit_sink_server *server,
-                              enum sim_tcp_operation_kind at) {
+static enum sim_tcp_action tcp_action(struct kit_sink_server *server,
+                                      enum sim_tcp_operation_kind at) {
     struct wg_outage *outage = &server->worker->outage;
+    enum wg_outage_kind kind = outage->kind;
     bool is_followed = sim_tcp_proxy_sightings(server->proxy).protocols != 0;
-    bool applies = outage->kind == WG_OUTAGE_LOST
+    bool stalls = kind == WG_OUTAGE_SILENT || kind == WG_OUTAGE_STALLED;
+    bool is_down = kind == WG_OUTAGE_DOWN || kind == WG_OUTAGE_REFUSED;
+    bool applies = kind == WG_OUTAGE_LOST || stalls
                        ? at == SIM_TCP_RESPONSE
-                       : at != SIM_TCP_RESPONSE && (outage->kind == WG_OUTAGE_DOWN || !is_followed);
-    return applies && wg_outage_strikes(outage);
+                       : at != SIM_TCP_RESPONSE && (is_down || !is_followed);
+    if (!applies || !wg_outage_strikes(outage)) {
+        return SIM_TCP_PASS;
+    }
+    return stalls && begin_silence(server) ? SIM_TCP_STALL : SIM_TCP_RESET;
 }
 
 static void serve_proxy(struct kit_sink_server *server) {
@@ -338,11 +409,24 @@ static void serve_proxy(struct kit_sink_server *server) {
             note_failure(server->worker, hits);
             sim_tcp_proxy_decide_database(server->proxy, operation.id, fault);
         } else {
-            bool breaks = breaks_connection(server, operation.kind);
+            enum sim_tcp_action action = tcp_action(server, operation.kind);
             note_failure(server->worker, hits);
-            sim_tcp_proxy_decide(server->proxy, operation.id,
-                                 breaks ? SIM_TCP_RESET : SIM_TCP_PASS);
+            sim_tcp_proxy_decide(server->proxy, operation.id, action);
         }
+    }
+}
+
+static void pass_on(struct kit_sink_server *server, const struct sim_http_response *response) {
+    text_view raw = response->raw.len > 0 ? text_all(&response->raw) : text_of("");
+    if (response->outcome == WG_EXPORTER_HTTP_ANSWERED) {
+        http_door_answer_with(server->door, response->status,
+                              response->headers != NULL ? response->headers : "",
+                              response->body != NULL ? response->body : "", response->body_bytes,
+                              0);
+    } else if (response->outcome == WG_EXPORTER_HTTP_TIMEOUT && begin_silence(server)) {
+        http_door_withhold(server->door, raw.ptr, raw.len);
+    } else {
+        http_door_answer_with(server->door, 0, "", raw.ptr, raw.len, 0);
     }
 }
 
@@ -362,11 +446,7 @@ static void serve_door(struct kit_sink_server *server) {
             server->web = kit_web_new(server->target, server->worker);
         }
         struct sim_http_response response = respond(server, &request);
-        bool is_answered = response.outcome == WG_EXPORTER_HTTP_ANSWERED;
-        http_door_answer_with(server->door, is_answered ? response.status : 0,
-                              response.headers != NULL ? response.headers : "",
-                              response.body != NULL ? response.body : "",
-                              is_answered ? response.body_bytes : 0, 0);
+        pass_on(server, &response);
         sim_http_response_done(&response);
     }
     http_door_transfer(server->door);
@@ -381,11 +461,13 @@ static enum sim_server_state state_of(const struct kit_sink_server *server) {
 }
 
 void kit_sink_server_serve(struct kit_sink_server *server) {
-    server->worker->server_state = SIM_SERVER_BUSY;
+    server->worker->server.state = SIM_SERVER_BUSY;
+    watch_silence(server);
     if (server->proxy != NULL) {
         serve_proxy(server);
     } else if (server->door != NULL) {
         serve_door(server);
     }
-    server->worker->server_state = state_of(server);
+    server->worker->server.silent_port = silent_port(server);
+    server->worker->server.state = state_of(server);
 }

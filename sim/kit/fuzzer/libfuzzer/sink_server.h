@@ -17,6 +17,8 @@ bool kit_sink_server_empty(struct kit_sink_server *server);
 void kit_sink_server_read(struct kit_sink_server *server, enum kit_request request);
 /* What the plugin may reach now. */
 struct sim_reach *kit_sink_server_reach(struct kit_sink_server *server);
+/* The plugin is about to connect to any address. The sink's port may then refuse it. */
+void kit_sink_server_admit(struct kit_sink_server *server, const struct sockaddr_storage *address);
 /* Whether a life can leave anything in it. */
 bool kit_sink_server_keeps_data(const struct kit_sink_server *server);
 /* It is readable when there is something to serve; -1 = never. */

@@ -6,6 +6,7 @@
 #include "sim/os/files.h"
 #include "sim/sinks/real_sink/real_sink.h"
 #include "sim/sinks/search/search.h"
+#include "sim/sinks/services/responses.h"
 
 #include <stdlib.h>
 
@@ -173,6 +174,16 @@ static struct sim_http_response serve(struct kit_web *web, const struct sim_http
     return sim_exchange_at_once(web->services, 0, copy);
 }
 
+/* Takes `whole` over. */
+static struct sim_http_response stalled(struct sim_http_response whole) {
+    struct sim_http_response response = no_response(WG_EXPORTER_HTTP_TIMEOUT, "no response");
+    if (whole.outcome == WG_EXPORTER_HTTP_ANSWERED && whole.body_bytes > 0) {
+        response.raw = sim_response_start(&whole, whole.body_bytes / 2);
+    }
+    sim_http_response_done(&whole);
+    return response;
+}
+
 struct sim_http_response kit_web_respond(struct kit_web *web,
                                          const struct sim_http_request *request) {
     if (!wg_outage_strikes(web->outage)) {
@@ -183,7 +194,12 @@ struct sim_http_response kit_web_respond(struct kit_web *web,
         return response;
     }
     switch (atomic_load(&web->outage->kind)) {
+    case WG_OUTAGE_SILENT:
+        return no_response(WG_EXPORTER_HTTP_TIMEOUT, "no response");
+    case WG_OUTAGE_STALLED:
+        return stalled(serve(web, request));
     case WG_OUTAGE_DOWN:
+    case WG_OUTAGE_REFUSED:
         return no_response(WG_EXPORTER_HTTP_NOT_SENT, "connection refused");
     case WG_OUTAGE_ERROR:
         return web->outage->left % 2 == 0 ? error_with(500, JSON_TYPE, "internal_error")

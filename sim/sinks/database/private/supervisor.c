@@ -2,6 +2,7 @@
 #include "sim/sinks/database/private/supervisor.h"
 
 #include "sim/os/files.h"
+#include "sim/os/loopback.h"
 #include "sim/os/scratch_orphans.h"
 #include "sim/sinks/database/driver.h"
 #include "sim/sinks/database/private/dialect.h"
@@ -119,7 +120,7 @@ static bool create_data(const struct sim_private_server *server, struct text *er
 static bool listen_on_free_port(struct sim_private_server *server, struct text *error) {
     for (int attempt = 1;; attempt++) {
         server->port = 0;
-        int probe = sim_tcp_listen(&server->port);
+        int probe = sim_loopback_listen(&server->port);
         if (probe < 0) {
             text_format(error, "cannot open a port: %s", strerror(errno));
             return false;

@@ -24,6 +24,7 @@ def execute(args: Json, sql: str, *values: Any) -> None:
             link.sendall(f"{sql}\n".encode())
         return
     with closing(sqlite3.connect(str(args.get("database", args["usual"])))) as database, database:
+        database.execute("PRAGMA synchronous = EXTRA")
         database.execute(TABLE)
         database.execute(sql, values)
 

@@ -151,9 +151,13 @@ class Batches(Exporter):
         finally:
             os.close(fd)
 
+    written = None
+
     def publish(self, name):
-        with open(name + ".new", "wb", buffering=0) as file:
-            self.write(file.fileno(), self.lines())
+        is_kept = self.defect == "repeats-sync-later" and self.written == name
+        with open(name + ".new", "ab" if is_kept else "wb", buffering=0) as file:
+            self.write(file.fileno(), b"" if is_kept else self.lines())
+            self.written = name
             try:
                 os.fsync(file.fileno())
             except OSError:
@@ -161,6 +165,26 @@ class Batches(Exporter):
                     raise
                 os.fsync(file.fileno())
         os.rename(name + ".new", name)
+
+
+class Compressing(Batches):
+    """A record is lost if its compressed form is truncated."""
+
+    def configure(self, call):
+        super().configure(call)
+        return [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["VARIABLE"]}]
+
+    def export(self, call):
+        actions, zlib = super().export(call), module("zlib")
+        packed = zlib.compress(json.dumps(call["record"]).encode(), 1)
+        unpacker = zlib.decompressobj()
+        unpacker.decompress(packed[: 32 << 10] if self.defect == "one-buffer" else packed)
+        if not unpacker.eof:
+            self.pending[call["record"]["position"]] = None
+        return actions
+
+    def lines(self):
+        return super().lines().replace(b"null\n", b"")
 
 
 class Swapping(Batches):

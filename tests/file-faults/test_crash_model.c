@@ -151,14 +151,25 @@ static void an_undone_rename_brings_back_the_synced_part_of_its_victim(void **st
     assert_true(holds("a", "old") && holds("a.new", "new"));
 }
 
-static void an_unlink_commits_names(void **state) {
+static void remove_name(const char *path) {
+    int removed = sim_crash_model_keep(path);
+    assert_int_equal(unlink(path), 0);
+    sim_crash_model_unlinked(&model, path, removed);
+}
+
+static void an_unlink_commits_earlier_names_and_itself_needs_a_sync(void **state) {
     (void)state;
     put("journal", APPEND, "x");
+    sim_crash_model_sync(&model, "journal");
+    put("journal", APPEND, "not synced");
     put("a", APPEND, "y");
-    sim_crash_model_unlink(&model, "journal");
-    unlink("journal");
+    remove_name("journal");
     drop();
-    assert_true(is_missing("journal") && holds("a", ""));
+    assert_true(holds("journal", "x") && holds("a", ""));
+    remove_name("journal");
+    sim_crash_model_sync(&model, ".");
+    drop();
+    assert_true(is_missing("journal"));
 }
 
 static void folders_are_renamed_back_with_their_files(void **state) {
@@ -423,7 +434,7 @@ int main(void) {
         IN_FOLDER(a_truncation_is_undone),
         IN_FOLDER(a_rename_does_not_sync_data),
         IN_FOLDER(an_undone_rename_brings_back_the_synced_part_of_its_victim),
-        IN_FOLDER(an_unlink_commits_names),
+        IN_FOLDER(an_unlink_commits_earlier_names_and_itself_needs_a_sync),
         IN_FOLDER(folders_are_renamed_back_with_their_files),
         IN_FOLDER(old_names_are_committed_when_too_many_are_pending),
         IN_FOLDER(stores_to_a_mapped_file_are_dropped),

@@ -135,7 +135,7 @@ class Exporter:
             self.pending = {}
             return acknowledge
         with closing(sqlite3.connect(self.folder + "/sink.db")) as db:
-            db.execute("PRAGMA synchronous=" + ("OFF" if self.bug == "no-sync" else "FULL"))
+            db.execute("PRAGMA synchronous=" + ("OFF" if self.bug == "no-sync" else "EXTRA"))
             db.executescript(SCHEMA)
             self.write(db)
             if self.bug == "acks-first":

@@ -18,6 +18,7 @@ for line in sys.stdin:
         actions = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["JOB"]}]
     elif call["do"] == "open":
         database = sqlite3.connect(args["file"], autocommit=True)
+        database.execute("PRAGMA synchronous = EXTRA")
         database.execute(TABLE.format("".join(f", {each}" for each in args.get("columns", []))))
     elif call["do"] == "export":
         record = call["record"]

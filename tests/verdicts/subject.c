@@ -55,6 +55,7 @@ static int32_t configure(void *instance) {
 static bool write_row(const struct subject *s, const struct wg_exporter_record *record) {
     char sql[400];
     snprintf(sql, sizeof sql,
+             "PRAGMA synchronous = EXTRA;"
              "CREATE TABLE IF NOT EXISTS events (part, position, PRIMARY KEY (part, position));"
              "BEGIN; REPLACE INTO events VALUES (%d, %lld); %s",
              s->host->partition_id(s->ctx), (long long)record->position,

@@ -104,9 +104,13 @@ void sim_crash_model_renamed(struct sim_crash_model *model, const char *from, co
                                         .exchanges = exchanges && from != NULL});
 }
 
-void sim_crash_model_unlink(struct sim_crash_model *model, const char *path) {
+void sim_crash_model_unlinked(struct sim_crash_model *model, const char *path, int removed) {
     sim_crash_model_commit_names(model);
-    forget_file(&model->data, path);
+    add(model, (struct sim_name_change){
+                   .path = sim_must_copy(path), .replaced = removed, .removes = true});
+    if (model->has_durable_unlinks) {
+        sim_crash_model_commit_names(model);
+    }
 }
 
 void sim_crash_model_unlink_outside(struct sim_crash_model *model, const char *path) {
@@ -163,7 +167,7 @@ static void undo(struct sim_crash_model *model, const struct sim_name_change *ch
         renameat2(AT_FDCWD, change->path, AT_FDCWD, change->from, RENAME_EXCHANGE);
         return;
     }
-    if (change->from == NULL) {
+    if (change->from == NULL && !change->removes) {
         apply(model, change->path, forget_file);
         cli_remove_folder(change->path);
     }

@@ -19,15 +19,14 @@ static void before_sync(struct sim_crash_model *model, const char *folder,
     }
 }
 
-static void before_unlink(struct sim_crash_model *model,
+static bool before_unlink(struct sim_crash_model *model,
                           const struct sim_file_operation *operation) {
     if (operation->is_outside) {
         sim_crash_model_unlink_outside(model, operation->path);
     } else if (operation->moves_out) {
         sim_crash_model_move_out(model, operation->path);
-    } else {
-        sim_crash_model_unlink(model, operation->path);
     }
+    return !operation->is_outside && !operation->moves_out;
 }
 
 bool sim_model_before(struct sim_crash_model *model, const char *folder,
@@ -57,8 +56,7 @@ bool sim_model_before(struct sim_crash_model *model, const char *folder,
         before_sync(model, folder, operation);
         return false;
     case SIM_FILE_UNLINK:
-        before_unlink(model, operation);
-        return false;
+        return before_unlink(model, operation);
     case SIM_FILE_LINK:
         if (operation->is_outside) {
             sim_unsynced_leave(data, operation->from, true);
@@ -74,6 +72,8 @@ void sim_model_after(struct sim_crash_model *model, const struct sim_file_operat
     const char *from = operation->from[0] != '\0' ? operation->from : NULL;
     if (operation->kind == SIM_FILE_RENAME) {
         sim_crash_model_renamed(model, from, operation->path, replaced, operation->exchanges);
+    } else if (operation->kind == SIM_FILE_UNLINK) {
+        sim_crash_model_unlinked(model, operation->path, replaced);
     } else if (operation->is_hard_link) {
         sim_crash_model_linked(model, operation->path, from == NULL);
     } else if (operation->kind == SIM_FILE_WRITE && operation->is_synchronous) {

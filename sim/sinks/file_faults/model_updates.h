@@ -9,7 +9,7 @@
 bool sim_model_before(struct sim_crash_model *model, const char *folder,
                       const struct sim_file_operation *operation);
 /* After it has returned `result`, which is not negative. Takes over `replaced`, which for a rename
- * is the result of sim_crash_model_keep, and otherwise -1. */
+ * or an unlink is the result of sim_crash_model_keep, and otherwise -1. */
 void sim_model_after(struct sim_crash_model *model, const struct sim_file_operation *operation,
                      int64_t result, int replaced);
 /* Instead of both, if a fault makes it fail. */

@@ -310,10 +310,10 @@ static void begin(struct sim_tracer *tracer, struct sim_task *task,
                   const struct sim_file_operation *operation, bool is_short) {
     if (sim_model_before(&tracer->model, tracer->folder, operation) || is_short ||
         may_fill_disk(tracer, operation)) {
-        bool is_rename = operation->kind == SIM_FILE_RENAME;
+        bool takes_name = operation->kind == SIM_FILE_RENAME || operation->kind == SIM_FILE_UNLINK;
         task->running = sim_must_alloc(sizeof *task->running);
         *task->running = (struct running){
-            *operation, is_rename ? sim_crash_model_keep(operation->path) : -1, is_short};
+            *operation, takes_name ? sim_crash_model_keep(operation->path) : -1, is_short};
     }
 }
 

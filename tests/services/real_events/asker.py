@@ -1,0 +1,44 @@
+"""An exporter that gives a probe one of its `lines` every `period` seconds, and at the last one
+writes what the probe has seen to the file `report`."""
+
+import functools
+import json
+import subprocess
+import sys
+from typing import Any
+
+args: dict[str, Any] = {}
+seen: list[str] = []
+
+
+@functools.cache
+def probe() -> subprocess.Popen[str]:
+    return subprocess.Popen(args["probe"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+
+
+def ask(line: str) -> str:
+    questions, answers = probe().stdin, probe().stdout
+    assert questions and answers
+    print(line.replace("http://127.0.0.1:", ""), file=questions, flush=True)
+    return str(answers.readline().strip())
+
+
+for text in sys.stdin:
+    call, actions = json.loads(text), list[dict[str, Any]]()
+    if call["do"] == "configure":
+        args = call["args"]
+    elif call["do"] == "export":
+        actions = [{"do": "skip", "position": call["record"]["position"]}]
+    elif call["do"] == "open" and "file" in args:
+        open(args["file"], "w").close()
+    elif call["do"] == "timer":
+        seen.append(ask(args["lines"][call["timer"]]))
+        with open(args["report"], "w") as report:
+            json.dump(seen, report)
+    if call["do"] == "open":
+        period = args["period"] * 10**9
+        count = len(args["lines"])
+        actions = [
+            {"do": "schedule", "timer": i, "delayNs": period * (i + 1)} for i in range(count)
+        ]
+    print(json.dumps({"call": call["call"], "result": "ok", "actions": actions}), flush=True)

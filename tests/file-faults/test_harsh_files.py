@@ -11,7 +11,9 @@ def verdict_of(card, exporter, case):
     return card(scenario(exporter), "--quick", "--only", case)[case]["verdict"]
 
 
-@pytest.mark.parametrize("defect", ["repeats-sync", "repeats-sync-later"])
+@pytest.mark.parametrize(
+    "defect", ["repeats-sync", pytest.param("repeats-sync-later", marks=pytest.mark.costly)]
+)
 def test_the_quick_card_follows_a_failed_sync_with_a_power_loss(card, defect):
     assert verdict_of(card, python("Batches", defect=defect), "each-file-error") == "failed"
 

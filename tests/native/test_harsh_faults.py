@@ -92,6 +92,7 @@ def test_the_fuzzer_has_a_step_for_it(waggle, bug, kind, words):
     assert words in waggle("fuzz", with_bug(bug), "--replay", "input.life", code=1).stdout
 
 
+@pytest.mark.costly
 def test_a_search_reaches_the_handler_of_a_timeout(waggle):
     path = scenario(instrumented("with_socket.c", "dropped_at_timeout"))
     waggle("fuzz", path, "--runs", 300, "-j", 1, "--out", "out", code=1)

@@ -562,7 +562,7 @@ static void add_each_huge(json_t *list, const struct kit_target *target, size_t 
             if (!may_be_huge(property) || (is_cut && len >= HUGE_BYTES)) {
                 continue;
             }
-            json_t *text = kit_long_text("x", len, most);
+            json_t *text = kit_long_text("x", len, json_array_size(list));
             json_t *made = fitted(type, property, text, NO_EDGE);
             json_decref(text);
             if (made != NULL) {
@@ -575,7 +575,10 @@ static void add_each_huge(json_t *list, const struct kit_target *target, size_t 
 
 json_t *kit_records_with_long_texts(const struct kit_target *target) {
     json_t *list = json_array();
+    /* The single large records are likely to end up in different batches from the others. */
+    add_each_huge(list, target, LARGE_BYTES, 1);
     add_each_type(list, target, kit_repeated_text("x", 300), NO_EDGE);
+    add_each_huge(list, target, LARGE_BYTES, 1);
     add_each_type(list, target, kit_repeated_text("y", 5000), NO_EDGE);
     add_each_huge(list, target, LARGE_BYTES, LARGE_RECORDS_MAX);
     add_failing_command(list, target, kit_long_text("x", LARGE_BYTES, 0));

@@ -183,7 +183,8 @@ static const struct sim_field workload_rows[] = {
      "timers is due.",
      "0%", NULL, 0},
     {"variables", sim_read_size32, WORKLOAD(variable_bytes), 0, 2 * MIB, false, NULL,
-     "Size of an initial variable; 0B means none. From 1KiB on, its letters are random.",
+     "Size of an initial variable; 0B means none. From 1KiB on, its letters are random if the "
+     "scenario has an exporter of your own.",
      "0B", NULL, 0},
     {"lifetime", sim_read_duration, WORKLOAD(lifetime), NS(WG_SECOND), NS(SIM_LONGEST_LIFETIME),
      false, NULL,

@@ -5,6 +5,7 @@
 #include "sim/base/limit.h"
 #include "sim/base/scratch_file.h"
 #include "sim/world/spec/load_end.h"
+#include "sim/world/spec/payloads.h"
 #include "waggle/codec/process_model.h"
 
 #include <sys/statvfs.h>
@@ -25,6 +26,7 @@
 #define PROGRAM_CPU_NS_PER_BYTE 10.0
 #define SCRATCH_BYTES 30.0
 #define SCRATCH_BYTES_PER_BYTE 0.01
+#define SCRATCH_BYTES_PER_VARIED_BYTE 1.0
 #define SEARCH_SCRATCH_BYTES 50.0 /* per record, for each exporter that writes documents */
 
 #define BASE_MEMORY (300 * MIB)
@@ -72,7 +74,9 @@ static double cpu_ns_of(const struct sim_scenario *scenario, double records, dou
 }
 
 static double scratch_bytes_of(const struct sim_scenario *scenario, double records, double bytes) {
-    double scratch = records * SCRATCH_BYTES + bytes * SCRATCH_BYTES_PER_BYTE;
+    double per_byte =
+        sim_has_varied_payloads(scenario) ? SCRATCH_BYTES_PER_VARIED_BYTE : SCRATCH_BYTES_PER_BYTE;
+    double scratch = records * SCRATCH_BYTES + bytes * per_byte;
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
         scratch += writes_documents(&scenario->exporters[i]) ? records * SEARCH_SCRATCH_BYTES : 0;
     }

@@ -12,6 +12,7 @@
 #include "sim/world/cold_store.h"
 #include "sim/world/shortcuts.h"
 #include "sim/world/sim_store.h"
+#include "sim/world/spec/payloads.h"
 #include "sim/world/spec/quirk_releases.h"
 #include "waggle/cluster_change.h"
 
@@ -117,7 +118,8 @@ static void make_clients(struct sim_cluster *c) {
                                    &c->scenario->cluster, c->choices, &ports);
     if (c->scenario->written_for >= SIM_RELEASE_OF_DEFAULTS) { /* older recordings would not fit */
         sim_workload_pace_ending(c->workload);
-    } else {
+    }
+    if (!sim_has_varied_payloads(c->scenario)) {
         sim_workload_use_uniform_payloads(c->workload);
     }
 }

@@ -1,4 +1,4 @@
-/* See varied_text.h. Each number of a SplitMix64 generator gives eight letters, from A to P or from a to p. */
+/* See varied_text.h. Each number of SplitMix64 gives eight letters, from A to P or a to p. */
 #include "sim/base/varied_text.h"
 
 #include <endian.h>

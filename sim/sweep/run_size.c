@@ -26,7 +26,7 @@
 #define PROGRAM_CPU_NS_PER_BYTE 10.0
 #define SCRATCH_BYTES 30.0
 #define SCRATCH_BYTES_PER_BYTE 0.01
-#define SCRATCH_BYTES_PER_VARIED_BYTE 1.0
+#define SCRATCH_BYTES_PER_VARIED_BYTE 3.4
 #define SEARCH_SCRATCH_BYTES 50.0 /* per record, for each exporter that writes documents */
 
 #define BASE_MEMORY (300 * MIB)

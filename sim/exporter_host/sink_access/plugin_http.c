@@ -225,7 +225,9 @@ static bool send_and_wait(struct wg_exporter_ctx *ctx, struct sim_http_request r
     sim_wait_until(ctx, ctx->now + ctx->spent + request.timeout);
     ctx->flush_timer.has_used_sink = true;
     ctx->flush_timer.has_failed |= shows_outage(errand->response.status);
-    note_response(ctx, errand->response.status);
+    if (!request.is_refused_connection) { /* stopped_server.c has counted it */
+        note_response(ctx, errand->response.status);
+    }
     /* Each exchange takes some virtual time, and within our process it costs little real time. */
     if (ctx->process != NULL && shows_outage(errand->response.status)) {
         sim_retry_note_failure(ctx);

@@ -216,7 +216,6 @@ void sim_proxy_report_refusal(struct sim_plugin_proxy *proxy, struct wg_exporter
     sim_sink_note_use(proxy->port->options.exporters[proxy->exporter].id);
     if (sim_sink_operation(ctx, SIM_TRIGGER_TCP_CONNECT, "opening of a connection") &&
         sim_proxy_is_refused(proxy, ctx)) {
-        sim_pace_note_failure(ctx);
         proxy->down_since = proxy->down_since == 0 ? ctx->now : proxy->down_since;
         wg_time delay = delay_after(ctx, SIM_TCP_CONNECT, SIM_TCP_RESET);
         if (delay > 0) {

@@ -57,6 +57,8 @@ bool sim_stopped_server_take_refusal(struct wg_exporter_ctx *ctx) {
     }
     for (; door->refusals > 0; door->refusals--) {
         sim_leaks_note_error(ctx);
+        sim_pace_note_operation(ctx);
+        sim_pace_note_failure(ctx);
     }
     sim_jumps_note_fault(ctx);
     return true;

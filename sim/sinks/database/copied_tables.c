@@ -58,7 +58,8 @@ static void note_unknown(struct sim_database *database, const struct sim_db_name
 static bool survey(struct sim_database *database, struct text *error) {
     struct sim_db_survey *found = &database->survey;
     for (uint32_t limit = FIRST_ROWS; limit <= SIM_DB_LARGE_ROWS; limit *= 10) {
-        struct sim_db_reader reader = {found, limit + 1, sim_db_survey_add, &found->large, NULL};
+        struct sim_db_reader reader = {found, limit + 1, sim_db_survey_add,
+                                       .skipped = &found->large};
         if (!database->driver->read(database->link, database->url.database, &reader, error)) {
             return false;
         }

@@ -361,7 +361,7 @@ bool sim_database_is_reached_at(const struct sim_database *database,
     const struct sim_db_driver *driver = database->driver;
     struct sim_db_url url = database->url;
     struct sim_db_survey tables = {0};
-    struct sim_db_reader reader = {&tables, 1, sim_db_survey_add, NULL, NULL};
+    struct sim_db_reader reader = {.ctx = &tables, .most_rows = 1, .row = sim_db_survey_add};
     url.address = *address;
     void *link = driver->connect(&url, error);
     if (link == NULL) {
@@ -389,7 +389,7 @@ bool sim_database_reset(struct sim_database *database, struct text *error) {
         return database->options.file != NULL || renew(database, error);
     }
     struct sim_db_survey tables = {0};
-    struct sim_db_reader reader = {&tables, 1, sim_db_survey_add, NULL, NULL};
+    struct sim_db_reader reader = {.ctx = &tables, .most_rows = 1, .row = sim_db_survey_add};
     struct sim_db_names emptied = {0};
     bool good = sim_database_read_all(database, &reader, error);
     for (size_t i = 0; i < tables.filled.count; i++) {

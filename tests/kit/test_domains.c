@@ -211,7 +211,8 @@ static size_t longest_drawn_process_id(uint32_t version) {
         for (size_t i = 0; i < json_array_size(records); i++) {
             const json_t *value = json_object_get(json_array_get(records, i), "value");
             size_t len = strlen(kit_text_in(value, "bpmnProcessId"));
-            bool is_ascii = kit_text_in(value, "bpmnProcessId")[0] == 'x';
+            char first = kit_text_in(value, "bpmnProcessId")[0]; /* large texts are varied */
+            bool is_ascii = first >= 'A' && first <= 'x';
             longest = is_ascii && len > longest ? len : longest;
         }
         json_decref(records);

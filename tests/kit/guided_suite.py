@@ -288,7 +288,7 @@ class WithDefaultSink(Guided):
         record = '{"valueType":"JOB","intent":"CREATED","value":{"retries":86400}}'
         records = f"records: [{{ json: '{record}' }}]"
         target = self.scenario(f"path: '{self.ledger('magic')}'", records)
-        self.expect_line(self.fuzz(1, 90, target), "ledger.c", "magic", "stack-buffer-overflow")
+        self.expect_line(self.fuzz(1, 99, target), "ledger.c", "magic", "stack-buffer-overflow")
 
     def test_a_plugin_without_instrumentation_gets_the_flags(self):
         plain = built(NATIVE / "ledger.c", "-DHOST_SINK", "-ljansson", "-lsqlite3")

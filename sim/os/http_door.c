@@ -414,7 +414,8 @@ void http_door_answer_with(struct http_door *door, uint32_t status, const char *
 /* The library would end the stream in order before it closes the socket. */
 void http_door_reset(struct http_door *door) {
     struct sockaddr nowhere = {.sa_family = AF_UNSPEC};
-    (void)connect(socket_of(door->first->connection), &nowhere, sizeof nowhere);
+    /* NOLINTNEXTLINE(bugprone-unused-return-value): a client that has left needs no reset */
+    connect(socket_of(door->first->connection), &nowhere, sizeof nowhere);
     http_door_answer(door, 0, "");
 }
 

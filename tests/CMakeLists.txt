@@ -73,7 +73,7 @@ wg_command_test(faults_fire ${python} ${here}/cluster/faults_fire.py ${waggle} $
 wg_command_test(scenario_errors ${here}/scenarios/run_suite.sh ${waggle} LABELS sanitized)
 wg_command_test(schema ${python} ${here}/scenarios/schema_suite.py ${waggle} LABELS slow)
 wg_command_test(gallery ${python} ${here}/scenarios/gallery_suite.py ${waggle} ${root} LABELS slow)
-wg_command_test(coverage ${python} ${here}/scenarios/coverage_suite.py ${waggle} ${root} LABELS slow)
+wg_command_test(coverage ${python} ${here}/scenarios/coverage_suite.py ${waggle} ${root} LABELS slow costly)
 set(plugin_errors ${python} ${here}/native/plugin_suite.py ${waggle})
 set(fixtures tests/unit/exporting/fixtures)
 wg_command_test(plugin_errors ${plugin_errors} ${root}/build/check/${fixtures} LABELS slow)

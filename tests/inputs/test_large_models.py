@@ -122,7 +122,7 @@ def test_every_kind_of_element_works_with_a_number_above_255(waggle, name):
 @pytest.mark.parametrize(
     ("shape", "size", "most"),
     [
-        pytest.param("chain", 130, 1.25, marks=pytest.mark.slow),
+        pytest.param("chain", 130, 1.25, marks=pytest.mark.costly),
         pytest.param("parallel", 200, 1.25, marks=pytest.mark.costly),
         pytest.param("exclusive", 200, 1.25, marks=pytest.mark.costly),
         pytest.param("inclusive", 100, 1.25, marks=pytest.mark.costly),

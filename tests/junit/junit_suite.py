@@ -64,6 +64,7 @@ def test_the_template_passes_and_is_packaged(size):
 
 
 @pytest.mark.parametrize("size", SIZES)
+@pytest.mark.costly
 def test_the_tutorial_works_with_only_the_maven_repository_in_the_home_folder(size):
     home, commands = harness.new_folder(), harness.new_folder()
     (home / ".m2").mkdir()
@@ -173,6 +174,7 @@ def gradle():
     run("gradle --stop", home)
 
 
+@pytest.mark.costly
 def test_gradle_with_junit_6_and_an_address_that_is_known_only_at_run_time(gradle, postgresql):
     folder, server = harness.new_folder(), postgresql
     shutil.copytree(HERE / "gradle", folder, dirs_exist_ok=True)
@@ -191,6 +193,7 @@ def test_gradle_with_junit_6_and_an_address_that_is_known_only_at_run_time(gradl
     assert server.query("SELECT count(*) FROM records") == "0\n"
 
 
+@pytest.mark.costly
 def test_gradle_runs_a_test_that_has_passed_again_if_the_advice_is_followed(gradle):
     root, log = harness.new_folder(), harness.new_folder() / "arguments"
     module = shutil.copytree(template(), root / "exporter")

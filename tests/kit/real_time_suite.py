@@ -187,6 +187,7 @@ class RealTime(Card):
         self.assertIn("waggle: still running steady, at ", done.stderr)
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_quiet_shows_no_progress(self):
         done = self.slow_card("--quiet")
         self.assertIn("stopped at the limit", done.stdout)
@@ -216,6 +217,7 @@ class Progress(Card):
         self.assertIn('without any fault: "parameter 6 is not bound"', violation["message"])
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_errors_between_acknowledgements_stop_nothing(self):
         self.run_of(0, mode="slow warns", seconds=1)
 

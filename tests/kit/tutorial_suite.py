@@ -98,11 +98,13 @@ class Guides(Installed):
         self.follow("docs/guides/python-exporter.md", 6)
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_c(self):
         self.need_leak_sanitizer()  # as gdb does, it needs ptrace
         self.follow("docs/guides/c-exporter.md", 13)
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_external_storage(self):
         self.need_leak_sanitizer()  # file faults need ptrace too
         self.follow("docs/guides/external-storage.md", 8)
@@ -129,6 +131,7 @@ class Guides(Installed):
         self.follow("docs/guides/debugging.md", 6)
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_duplicates(self):
         self.follow("docs/guides/duplicates.md", 7)
 

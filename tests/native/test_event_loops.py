@@ -66,6 +66,7 @@ def test_it_tries_once_in_each_second_of_an_outage(waggle, tmp_path, loop):
 
 
 @each_loop
+@pytest.mark.costly
 def test_it_passes_the_quick_card(waggle, tmp_path, loop):
     waggle("test", scenario(tmp_path, plugin(loop)), "--quick", "--no-code-coverage")
 

@@ -35,6 +35,7 @@ def make_repository(folder):
 @pytest.mark.parametrize(
     "compiler", [toolchain.CLANG, pytest.param("gcc", marks=pytest.mark.campaign)]
 )
+@pytest.mark.costly
 def test_a_project_fetches_waggle_and_passes_its_smoke_test(folder, compiler):
     if shutil.which(compiler) is None:
         pytest.skip(f"tool: {compiler} is missing")

@@ -25,6 +25,7 @@ def write_scenario(partitions=1, exporters=RECORDERS[:1], **keys):
     [(8, RECORDERS, {}, 15), (1, [bench_sweeps.EARLY], {"expect": [LIMIT]}, 40)],
     ids=["passing", "failing"],
 )
+@pytest.mark.costly
 def test_ten_times_the_seeds_need_little_more_memory(partitions, exporters, keys, seeds):
     """The additional results have about 6 MiB, which one loop without wg_run_read brings back."""
     if b"__asan_report_load" in WAGGLE.read_bytes():

@@ -52,6 +52,7 @@ class Validators(Case):
         self.check(tool + "github-workflows", READY / "github.yml", "runs-on", "runs")
         self.check(tool + "gitlab-ci", READY / "gitlab.yml", "parallel", "at-once")
 
+    @pytest.mark.costly
     def test_kubernetes(self):
         for name in ("kubernetes-shards.yaml", "kubernetes-merge.yaml"):
             self.check("kubernetes-validate --strict", READY / name, "restartPolicy", "restart")

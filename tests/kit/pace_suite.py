@@ -19,7 +19,6 @@ class Pace(Bench):
         words += ["--args", args, "--contents", f'cat "{FILE}" 2>/dev/null || true']
         return self.json(code, "test", *words, "--", *PROGRAM)
 
-    @pytest.mark.costly
     def test_a_slow_exporter_passes_with_a_smaller_load_and_the_card_says_so(self):
         card = self.card(0.01, "--shard", "1/1")  # the full `steady` would take over 30 s
         self.assertTrue(card["reduced_load"])

@@ -411,11 +411,9 @@ static bool wait_while(struct sim_cluster *c, bool (*is_pending)(const struct si
     return true;
 }
 
-/* Gives each replica a segment that it can delete after its next snapshot. */
+/* Lets each replica delete the ended segment after its next snapshot. A backup must follow the
+ * entries that a compaction keeps. */
 static bool prepare_compaction(struct sim_cluster *c) {
-    if (!sim_segment_ends_demand_compaction(c->segment_ends)) {
-        return true;
-    }
     wg_time pace = sim_workload_thin_trickle(c->workload, 0);
     bool continues =
         wait_while(c, sim_segment_ends_lack_entries, c->scenario->cluster.snapshot_period);
@@ -451,7 +449,8 @@ static bool add_load(struct sim_cluster *c) {
     } else if (c->scenario->verify == SIM_VERIFY_LIGHT) {
         sim_workload_thin_trickle(c->workload, 0); /* the log may have grown since healing */
     }
-    if (!sim_has_small_segments(cluster) && !prepare_compaction(c)) {
+    if (!sim_has_small_segments(cluster) && sim_segment_ends_demand_compaction(c->segment_ends) &&
+        !prepare_compaction(c)) {
         return false;
     }
     wg_time compaction_due = c->now + cluster->snapshot_period + LIGHT_SLACK;
@@ -463,7 +462,10 @@ static bool add_load(struct sim_cluster *c) {
     if (sim_has_small_segments(cluster) && !sim_has_compacted(c) &&
         sim_judges_violation_count(c->judges) == 0 &&
         sim_segment_ends_demand_compaction(c->segment_ends) && cluster->store.continuous != 0) {
-        sim_schedule_release_log(c);
+        sim_workload_resume(c->workload, c->now);
+        if (!prepare_compaction(c)) {
+            return false;
+        }
     }
     return await_compaction(c, compaction_due);
 }

@@ -38,6 +38,12 @@ def test_a_log_that_is_never_compacted_is_a_gap():
     assert NOT_CHECKED not in summary(0, **keys | {"steps": keys["steps"][:1], "tolerate": []})
 
 
+def test_the_backup_that_releases_a_small_segment_follows_the_entries_that_are_kept():
+    cluster = {"logSegmentSize": "1MiB", "snapshotPeriod": "1m", "partitions": 1}
+    load = [{"process": "one-task", "rate": "1/s", "until": "3s", "trickle": "4s"}]
+    assert NOT_CHECKED not in summary(0, cluster=cluster | backups(every="1h"), workload=load)
+
+
 @pytest.mark.parametrize(
     ("off", "on", "reason"),
     [

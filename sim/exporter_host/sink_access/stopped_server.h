@@ -13,8 +13,8 @@
 /* A process of the broker with those `programs` is about to connect to any address. */
 void sim_stopped_server_admit(struct sim_plugin_port *port, const void *programs,
                               const struct sockaddr_storage *address);
-/* Whether a connection of that exporter and broker was refused since the last such call. Several
- * count as one attempt, because threads may have made them while virtual time stood still. */
+/* Whether a connection of that exporter and broker was refused since the last such call. Each
+ * counts as a failed attempt. */
 bool sim_stopped_server_take_refusal(struct wg_exporter_ctx *ctx);
 
 #endif

@@ -590,6 +590,7 @@ static void release(struct sim_services *services, struct sim_exchange *x) {
     *slot_of(services, x->number) = NULL;
     free_request(&x->request);
     sim_http_response_done(&x->response);
+    text_free(&x->sent_before_silence);
     free(x);
     while (services->exchanges.count > 0 && *slot_of(services, services->first_exchange) == NULL) {
         judge_deque_pop_front(&services->exchanges, 1);

@@ -45,6 +45,7 @@ def in_mongodb(mongodb):
 
 
 @pytest.mark.parametrize("server", ["postgresql", "redis", "mariadb", "mongodb"])
+@pytest.mark.costly
 def test_a_correct_exporter_passes_the_smoke_test(server, request):
     exporter = request.getfixturevalue(f"in_{server}")
     # With a filter, a stored position is often behind, and this version of Zeebe has no replays.

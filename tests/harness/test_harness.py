@@ -652,6 +652,7 @@ def test_a_signal_ends_a_long_wait():
 
 
 @pytest.mark.slow
+@pytest.mark.costly
 def test_the_guide_with_an_installed_package(folder):
     prefix = folder / "installed"
     must("cmake", "--install", built.BUILD, "--prefix", prefix)

@@ -90,6 +90,7 @@ SLF4J_PROVIDER = """<dependency><groupId>org.slf4j</groupId><artifactId>slf4j-no
 </exclusion></exclusions></dependency></dependencies>"""
 
 
+@pytest.mark.costly
 def test_the_build_has_no_warning_merges_services_and_fails_if_the_jar_lacks_a_file():
     folder, service = template(), "META-INF/services/org.slf4j.spi.SLF4JServiceProvider"
     files = {f"src/main/resources/{service}": "# ours\n", "src/test/resources/needed.txt": ""}

@@ -61,6 +61,7 @@ def test_another_exception_is_an_error_of_the_test(project):
     assert "blame" not in task.printed, task.printed
 
 
+@pytest.mark.costly
 def test_a_value_that_differs_from_the_approved_state_fails(project):
     task = functools.partial(run, project, "approved", sink_servers.redis())
     task("latest").fails("approved-state", "-Dwaggle.approve")

@@ -60,6 +60,7 @@ class Pools(Bench):
         self.assertRegex(run["evidence"]["growth"], r"socket.* grew by 9, .* during 10 errors")
         self.run_of(0, "pool", 9)
 
+    @pytest.mark.costly
     def test_an_idle_exporter_is_stopped_early_and_shows_where_it_waits(self):
         words = ("--only", "sink-down-for-long", "--case-timeout", "50s")
         said = self.card(1, "pool-in-real-time", *words)

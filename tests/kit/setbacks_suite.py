@@ -60,6 +60,7 @@ class Listings(WithFiles):
         self.after_power_loss(2, "no_sync")
         self.after_power_loss(2, "no_sync", f"state: '{CONTENTS}'")
 
+    @pytest.mark.costly
     def test_a_search_saves_it(self):
         words = (*SINK, "--leaks=ignore")
         result = self.fuzz(1, 30, plain("no_sync"), *words, "--seed", 2, "--save", "saved")

@@ -103,6 +103,7 @@ def test_a_restart_and_a_deletion_wait_until_a_library_has_sent_something():
 
 
 @pytest.mark.parametrize("case", ["mixed-sink-faults", "service-errors"])
+@pytest.mark.costly
 def test_a_library_that_drops_failed_batches_fails(case):
     cases, _ = cases_of(ingester(drops=True), case, code=1)
     assert cases[case]["invariant"] == "ack-soundness"
@@ -169,6 +170,7 @@ def test_correct_dead_letters_pass_in_runs_with_faults():
         assert written.read_text().count("y" * 4001) > 10
 
 
+@pytest.mark.costly
 def test_a_fault_hits_the_writing_of_a_dead_letter():
     target = sets_aside("letter-error-ignored")
     cases, result = cases_of(target, "mixed-values,mixed-sink-faults", code=1)
@@ -181,6 +183,7 @@ def test_a_fault_hits_the_writing_of_a_dead_letter():
     ("defect", "words"),
     [("never-written", "there is no row for VARIABLE"), ("keyed-by-entity", "get only one")],
 )
+@pytest.mark.costly
 def test_each_record_that_is_set_aside_has_its_own_letter(defect, words):
     cases, _ = cases_of(sets_aside(defect), "mixed-values", code=1)
     assert words in cases["mixed-values"]["happened"]

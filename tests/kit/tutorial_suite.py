@@ -110,6 +110,7 @@ class Guides(Installed):
         self.follow("docs/guides/external-storage.md", 8)
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_elasticsearch(self):
         self.follow("docs/guides/elasticsearch.md", 4)
 
@@ -139,6 +140,7 @@ class Guides(Installed):
         self.follow("docs/guides/two-regions.md", 2)
 
     @pytest.mark.slow
+    @pytest.mark.costly
     def test_disk_size(self):
         self.follow("docs/guides/disk-size.md", 8, wanted=lambda line: "run planned" not in line)
 

@@ -179,6 +179,7 @@ class Sanitizers(Native):
 
 
 class Borrowed(Native):
+    @pytest.mark.costly
     def test_a_kept_pointer_is_found_with_and_without_a_sanitizer(self):
         for flags, error in (((), "borrowed memory"), ((ASAN,), "heap-use-after-free")):
             for keys in BOTH:

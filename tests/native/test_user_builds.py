@@ -271,6 +271,7 @@ extern "C" void on_record() {
 }"""
 
 
+@pytest.mark.costly
 def test_the_coverage_of_cpp_has_each_line_once_and_in_order():
     must(toolchain.CLANG, "-c", "-fPIC", f"-I{ROOT}/engine/include", SNIPPET)
     builtins = Path(must(toolchain.CLANG, "--rtlib=compiler-rt", "-print-libgcc-file-name").strip())

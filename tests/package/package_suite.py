@@ -82,6 +82,7 @@ def test_the_header_stands_alone(prefix, folder, compiler, standard):
         pytest.param(toolchain.CLANG, marks=pytest.mark.campaign),
     ],
 )
+@pytest.mark.costly
 def test_the_template_passes_and_rejects_wrong_args(prefix, compiler):
     template = prefix / "share/waggle/template"
     standard, name = ("c++23", "exporter.cpp") if "++" in compiler else ("c23", "exporter.c")

@@ -38,5 +38,6 @@ def test_javascript():
     check("javascript", "node", "exporter.mjs", command, '"spend", { ns: 1 }')
 
 
+@pytest.mark.costly
 def test_go():
     check("go", "go", "exporter.go", ["./exporter"], '"spend", "ns": 1')

@@ -136,6 +136,7 @@ def test_java_in_a_background_thread():
 
 @pytest.mark.slow
 @pytest.mark.parametrize("close", ["HANGS", "RETRIES"])
+@pytest.mark.costly
 def test_java_close_that_never_returns(close):
     mark = card(java(timeoutSeconds=60, close=close), "close-with-sink-down").popitem()[1]
     assert mark["verdict"] == "failed" and "WaitingExporter.close" in mark["happened"], mark

@@ -71,6 +71,7 @@ def test_only_the_listed_topics_are_emptied_and_only_with_consent():
     assert not broker().partitions("missing")
 
 
+@pytest.mark.costly
 def test_a_correct_exporter_passes_the_smoke_test():
     topic = broker().new_topic(max_message_bytes=8 << 20)
     sink = {"database": f"kafka://{broker().address}/{topic}", "disposable": True}

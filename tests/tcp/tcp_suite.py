@@ -319,6 +319,7 @@ def test_redis_thread_gets_real_time_while_it_makes_progress():
     [([3], 4), ([130, 131], 12)],
     ids=["stalls early", "stalls in its backlog"],
 )
+@pytest.mark.costly
 def test_redis_slow_thread_holds_virtual_time_back(folder, stalls, instances) -> None:
     """With its lock, each response arrives in the call that acknowledges, as without a thread.
 

@@ -77,8 +77,18 @@ def reason_to_skip(name, path):
     return None
 
 
+# CI has these rows in the other columns, and these columns in the other rows.
+COSTLY = {
+    paths.junit: ["fault-hits-sometimes", "expected-failure", "loses-everything", "leaks"],
+    paths.fuzz: ["expected-failure", "loses-everything"],
+}
 CELLS = [
-    pytest.param(name, path, id=f"{path.__name__}-{name}")
+    pytest.param(
+        name,
+        path,
+        id=f"{path.__name__}-{name}",
+        marks=[pytest.mark.costly] * (name in COSTLY.get(path, [])),
+    )
     for columns in COLUMNS.values()
     for path in columns
     for name in ROWS

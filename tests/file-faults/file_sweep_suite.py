@@ -2,7 +2,7 @@
 
 import cases
 import pytest
-from file_runs import FAULTS, WAL_FULL, Case, needs_sqlite, python
+from file_runs import FAULTS, POWER_LOSSES, WAL_FULL, Case, needs_sqlite, python
 
 pytestmark = pytest.mark.slow
 
@@ -28,7 +28,12 @@ class Correct(Case):
 
     @needs_sqlite
     def test_sqlite_with_its_defaults(self):
-        self.survives(python("Sqlite"))
+        """A power loss can undo its last commit: it does not sync the journal's removal."""
+        self.survives(python("Sqlite"), [kind for kind in FAULTS if kind not in POWER_LOSSES])
+
+    @needs_sqlite
+    def test_sqlite_with_a_synced_removal_of_the_journal(self):
+        self.survives(python("Sqlite", pragmas="PRAGMA synchronous = EXTRA"), POWER_LOSSES)
 
     @needs_sqlite
     def test_sqlite_with_a_synced_log(self):

@@ -1,7 +1,6 @@
 """An HTTP server that meets the fate that its argument names. It prints its port."""
 
 import os
-import select
 import signal
 import socket
 import sys
@@ -16,13 +15,12 @@ def reach(moment: str) -> None:
 
 
 def serve(connection: socket.socket) -> None:
-    select.select([connection], [], [])
-    reach("before reading")
-    request = b""
-    while not request.endswith(b"{}"):
-        if not (more := connection.recv(4096)):
+    # A client that is still writing would get the reset there, and then read an end of stream.
+    while not (request := connection.recv(4096, socket.MSG_PEEK)).endswith(b"{}"):
+        if not request:
             return
-        request += more
+    reach("before reading")
+    connection.recv(len(request))
     reach("after reading")
     connection.sendall(HEAD + b"{")
     reach("in the body")

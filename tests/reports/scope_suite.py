@@ -3,6 +3,7 @@
 import json
 import re
 
+import built
 import pytest
 from report_case import ROOT, Case
 
@@ -16,6 +17,7 @@ OTHER_LIMITS = [
     "that: records, figure: deliveredAgain, min: 0",
     "that: logBytes, at: peak, min: 0B",
 ]
+POSTER = built.file("tests/services/libservices_poster.so")
 RECORDER = "exporters: [{ id: a, type: recorder }]\n"
 NO_MAJORITY = """faults:
   - { at: 5s, fault: broker.kill, target: { broker: 0 }, for: 20s }
@@ -29,6 +31,11 @@ def load(more=""):
 
 SCENARIOS = {
     "recovery after the load": load() + RECORDER + NO_MAJORITY,
+    "retries of a user's exporter": load()
+    + f"""services: [{{ id: s, type: topic }}]
+exporters: [{{ id: a, path: "{POSTER}", sink: {{ service: s }} }}]
+faults: [{{ at: 5s, fault: service.error, for: 10s }}]
+""",
     "outage of a sink until the disks are full": """
 cluster:
   logSegmentSize: 1MiB

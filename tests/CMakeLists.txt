@@ -89,7 +89,7 @@ list(TRANSFORM sample REPLACE ".+" "scenarios/\\0.yaml")
 set(determinism ${python_in_root} script/determinism --seeds 1..1 --combined)
 wg_command_test(determinism_short ${determinism} --presets check --warm-up 1 scenarios/torn-write-and-power-loss.yaml
                 LABELS slow)
-wg_command_test(determinism ${determinism} --presets check,asan-ubsan ${sample} LABELS slow)
+wg_command_test(determinism ${determinism} --presets check,asan-ubsan ${sample} LABELS slow costly)
 wg_command_test(determinism_of_release ${determinism} --presets check,release ${sample} LABELS slow costly)
 
 get_property(libraries GLOBAL PROPERTY WG_PRODUCT_LIBRARIES)

@@ -17,13 +17,16 @@ def ctest_cases(preset, *marks):
         return
     listing = must("ctest", "--preset", preset, "--show-only=json-v1", cwd=built.ROOT)
     for test in json.loads(listing)["tests"]:
+        if test["name"].endswith("_sanitized") and preset != "asan-ubsan":
+            continue
         settings = {each["name"]: each["value"] for each in test["properties"]}
         own = marks or [getattr(pytest.mark, label) for label in settings.get("LABELS", [])]
         yield pytest.param(preset, test["name"], id=f"{preset}-{test['name']}", marks=own)
 
 
 @pytest.mark.parametrize(
-    ("preset", "name"), [*ctest_cases("check"), *ctest_cases("asan-ubsan", pytest.mark.slow)]
+    ("preset", "name"),
+    [*ctest_cases("check"), *ctest_cases("asan-ubsan", pytest.mark.slow, pytest.mark.costly)],
 )
 def test_ctest(preset, name):
     done = execute("ctest", "--preset", preset, "-R", f"^{name}$", cwd=built.ROOT)
@@ -39,6 +42,7 @@ def files_with_sanitized_tests():
 
 
 @pytest.mark.slow
+@pytest.mark.costly
 @pytest.mark.parametrize("file", files_with_sanitized_tests())
 def test_with_sanitizers(file):
     """In another process, because the suites choose their build when they are imported."""

@@ -32,11 +32,11 @@ class Step(NamedTuple):
 
 QUICK = Step("quick", "unit")
 FAST = Step("fast", "not slow and not costly and not campaign")
-# tests/other_runners_suite.py starts those that are marked `sanitized`.
-SLOW = Step(
-    "slow", "slow and not sanitized and not costly and not campaign", builds=("check", "asan-ubsan")
+SLOW = Step("slow", "slow and not costly and not campaign")
+# tests/other_runners_suite.py repeats those that are marked `sanitized`, with sanitizers.
+COSTLY = Step(
+    "costly", "costly and not campaign", "release", ("check", "release waggle", "asan-ubsan")
 )
-COSTLY = Step("costly", "costly and not campaign", "release", ("check", "release waggle"))
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -44,8 +44,8 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("names", metavar="NAME", nargs="*", help="folders of tests/, or keywords")
     for flags, text in (
         (["--quick"], "only the C unit tests and one simulation"),
-        (["--slow"], "only what is marked slow or sanitized, and not costly"),
-        (["--costly"], "only what is marked costly"),
+        (["--slow"], "only what is marked slow, and not costly"),
+        (["--costly"], "only what is marked costly, and the tests with sanitizers"),
         (["--full"], "every regression test"),
         (["--real"], "the same, and then `script/search real-servers`"),
         (

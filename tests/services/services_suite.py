@@ -18,6 +18,8 @@ import cases
 import pytest
 import small_cluster
 
+pytestmark = pytest.mark.sanitized
+
 WAGGLE, POSTER = str(built.WAGGLE), str(built.file("tests/services/libservices_poster.so"))
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
@@ -167,7 +169,6 @@ class Receiver(http.server.HTTPServer):
             self.socket = tls.wrap_socket(self.socket, server_side=True)
 
 
-@pytest.mark.sanitized
 class Exchanges(Case):
     @pytest.mark.slow
     def test_a_request_outlives_the_broker_that_sent_it(self):
@@ -340,7 +341,6 @@ class Reports(Case):
 SOME_LOSS = [{"that": "figure", "name": "lost", "max": 100}]
 
 
-@pytest.mark.sanitized
 class Webhook(Case):
     def test_no_strategy_holds_up_another_exporter(self):
         services = [{"id": "s", "type": "receiver"}, {"id": "dead", "type": "receiver"}]
@@ -378,7 +378,6 @@ def hook(address, **args):
     return {**built_in("webhook", **args), "sink": {"url": address}}
 
 
-@pytest.mark.sanitized
 class RealSinks(Case):
     @pytest.mark.slow
     def test_each_incident_arrives_with_the_content_of_the_log(self):
@@ -484,7 +483,6 @@ def hits(run):
     return [(hit["fault"], hit["operation"]) for hit in run["fault_hits"]]
 
 
-@pytest.mark.sanitized
 class Hits(Case):
     @pytest.mark.slow
     def test_each_fault_hits_once_and_says_what_the_exporter_got(self):
@@ -558,7 +556,6 @@ class Hits(Case):
         )
 
 
-@pytest.mark.sanitized
 class SharedEngine(Case):
     @pytest.mark.slow
     def test_documents_that_are_no_records_are_reported_as_unchecked(self):

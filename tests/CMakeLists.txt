@@ -77,8 +77,10 @@ wg_command_test(coverage ${python} ${here}/scenarios/coverage_suite.py ${waggle}
 set(plugin_errors ${python} ${here}/native/plugin_suite.py ${waggle})
 set(fixtures tests/unit/exporting/fixtures)
 wg_command_test(plugin_errors ${plugin_errors} ${root}/build/check/${fixtures} LABELS slow)
-wg_command_test(plugin_errors_sanitized ${plugin_errors} ${PROJECT_BINARY_DIR}/${fixtures} sanitized LABELS slow sanitized)
-wg_command_test(rare_sanitized ${waggle} run ${root}/scenarios/rare --seeds 1 --quiet --out rare LABELS slow sanitized)
+if(WG_SANITIZE)
+  wg_command_test(plugin_errors_sanitized ${plugin_errors} ${PROJECT_BINARY_DIR}/${fixtures} sanitized LABELS slow sanitized)
+  wg_command_test(rare_sanitized ${waggle} run ${root}/scenarios/rare --seeds 1 --quiet --out rare LABELS slow sanitized)
+endif()
 
 # The one simulation of `script/test --quick`.
 wg_command_test(smoke_run ${waggle} run ${root}/scenarios/quickstart.yaml --seed 1 --quiet --out smoke LABELS unit)

@@ -17,8 +17,6 @@ def ctest_cases(preset, *marks):
         return
     listing = must("ctest", "--preset", preset, "--show-only=json-v1", cwd=built.ROOT)
     for test in json.loads(listing)["tests"]:
-        if test["name"].endswith("_sanitized") and preset != "asan-ubsan":
-            continue
         settings = {each["name"]: each["value"] for each in test["properties"]}
         own = marks or [getattr(pytest.mark, label) for label in settings.get("LABELS", [])]
         yield pytest.param(preset, test["name"], id=f"{preset}-{test['name']}", marks=own)

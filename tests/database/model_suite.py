@@ -162,7 +162,7 @@ def test_rows_that_wait_in_the_metadata_are_not_lost():
     done, _ = card(mine, "steady,kill-at-acknowledge")
     assert done.returncode == 4 and "no failure in 1 case" in done.stdout, done
     assert "keeps it in its metadata" in " ".join(done.stdout.split()), done
-    assert LINE in done.stdout, done
+    assert LINE in " ".join(done.stdout.split()), done
 
 
 def approved_in_redis(layout, generated):

@@ -8,7 +8,6 @@
 
 import json
 import os
-import signal
 import sys
 import time
 
@@ -116,8 +115,9 @@ def send_as_library():
     try:
         send()
     except OSError:
-        if "real_seconds" in args:  # unlike sleep and select, this does not wait in virtual time
-            signal.sigtimedwait([], args["real_seconds"])
+        end = time.thread_time() + args.get("real_seconds", 0)  # a wait would take virtual time
+        while time.thread_time() < end:
+            pass
         state["down_since"] = state["down_since"] or threading._time()
         state["is_shut_down"] = threading._time() - state["down_since"] > args.get("patience", 1e9)
         raise

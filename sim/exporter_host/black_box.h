@@ -45,10 +45,19 @@ struct sim_boxed_violation {
     uint32_t exporter, partition;
 };
 
+/* Records that a run has handled, over all partitions. It may lag a little. */
+#define SIM_COUNTED_EXPORTERS 8u
+struct sim_work_done {
+    uint64_t counted_at; /* sim_cluster_work */
+    uint64_t committed;
+    uint64_t exported[SIM_COUNTED_EXPORTERS]; /* delivered to the first exporters, or skipped */
+};
+
 struct sim_black_box {
     uint64_t seed;
     int64_t sim_ns;     /* virtual time of the event being handled; must move for a run to live */
     int64_t heals_at_ns; /* the planned end of the chaos phase; 0 before it has begun */
+    struct sim_work_done work;
     /* Not 0 while the first exporter owes acknowledgements and no fault excuses that. It changes
      * whenever the exporter acknowledges something. */
     int64_t stall_mark;

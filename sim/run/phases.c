@@ -52,6 +52,7 @@
 #define WARMUP_CHECK_EVERY (100 * WG_MS)
 #define WARMUP_LIMIT (60 * WG_SECOND)
 #define TRIGGER_LIMIT (60 * WG_SECOND)
+#define COUNT_EVERY 4096u /* units of sim_cluster_work */
 #define SPARSE_EVERY (15 * WG_SECOND)
 #define LIGHT_SLACK (30 * WG_SECOND) /* for the first instances, and the limit of a snapshot */
 
@@ -115,6 +116,20 @@ static void publish_stall(struct sim_cluster *c) {
     c->run->black_box->acknowledgements = sim_plugin_port_counters(c->port).acknowledgements;
 }
 
+/* For the estimate of the time left. A new instance has been delivered nothing yet. */
+static void publish_work(struct sim_cluster *c) {
+    struct sim_work_done work = {.counted_at = sim_cluster_work(c)};
+    for (wg_partition_id p = 1, last = sim_cluster_partitions(c); p <= last; p++) {
+        work.committed += (uint64_t)sim_judges_last_position(c->judges, p);
+        for (uint32_t e = 0; e < c->scenario->exporter_count && e < SIM_COUNTED_EXPORTERS; e++) {
+            struct sim_export_gauge gauge = sim_gauge_export(c->judges, p, e);
+            work.exported[e] +=
+                (uint64_t)(gauge.delivered > gauge.position ? gauge.delivered : gauge.position);
+        }
+    }
+    c->run->black_box->work = work;
+}
+
 static bool stop_at_work_limit(struct sim_cluster *c) {
     if (c->scenario->max_work != 0 && sim_cluster_work(c) > c->scenario->max_work) {
         c->is_out_of_work = true;
@@ -140,6 +155,9 @@ static bool run_to_check(struct sim_cluster *c, wg_time interval) {
     sim_listeners_resume(c);
     sim_judges_tick(c->judges, c->now);
     publish_stall(c);
+    if (sim_cluster_work(c) - c->run->black_box->work.counted_at >= COUNT_EVERY) {
+        publish_work(c);
+    }
     sim_delays_tick(c->delays);
     sim_log_sizes_tick(c->log_sizes);
     sim_usage_tick(c->usage);
@@ -256,6 +274,7 @@ static bool chaos(struct sim_cluster *c) {
     sim_workload_start(c->workload, c->now);
     sim_operator_start(c);
     sim_fault_plan_on_start(c->faults, c->t0);
+    publish_work(c);
     __atomic_store_n(&c->run->black_box->heals_at_ns, chaos_end(c), __ATOMIC_RELAXED);
     struct sim_open_load load = {0};
     while (c->visited || c->now < chaos_end(c) ||

@@ -25,6 +25,7 @@
 #define PLAIN_EVERY_NS INT64_C(10000000000)
 #define LONGEST_SILENCE_NS INT64_C(300000000000) /* CI systems stop jobs that print nothing */
 #define ERASE_LINE "\r\033[K"
+#define NOTICEABLE 0.002 /* of a run */
 #define LONG_AFTER_NS INT64_C(3000000000)
 #define REMIND_AFTER_NS INT64_C(15000000000)
 #define AWAIT_EVERY_MS 5
@@ -162,24 +163,33 @@ void cli_progress_start(struct cli_progress *progress, uint32_t total, bool quie
     note_work(progress->started_ns);
 }
 
-/* Where a long run is, and the time left if the rest is as fast as what has run so far. */
+/* If the rest is as fast as the work so far; 0 = unknown. Nothing counts the work of the final
+ * checks, so the estimate runs down meanwhile. */
+static double seconds_left(const struct cli_progress *progress, int64_t now) {
+    double done = progress->measured;
+    int64_t began = progress->started_ns + progress->preparation_ns;
+    if (progress->running.started_ns == 0 || now - began < LONG_AFTER_NS || done <= 1e-4) {
+        return 0;
+    }
+    double whole = (double)(progress->measured_ns - began) * progress->total / done;
+    return (whole - (double)(now - began)) / SECOND_NS;
+}
+
+/* Where a long run is, and the time left. */
 static struct wg_phrase outlook(const struct cli_progress *progress, int64_t now) {
     const struct cli_running *running = &progress->running;
     struct wg_phrase text = {""};
-    double done = progress->done + running->share;
     if (running->heals_at_ns > 0 && now - running->started_ns >= LONG_AFTER_NS) {
         text = running->virtual_ns < running->heals_at_ns
                    ? wg_phrase(", at %s of %s", wg_clock(running->virtual_ns).text,
                                wg_clock(running->heals_at_ns).text)
-                   : wg_phrase(", at %s, verifying", wg_clock(running->virtual_ns).text);
+                   : wg_phrase(", at %s, %s", wg_clock(running->virtual_ns).text,
+                               running->has_backlog ? "catching up" : "verifying");
     }
-    int64_t spent = now - progress->started_ns - progress->preparation_ns;
-    if (running->started_ns != 0 && spent >= LONG_AFTER_NS && done > 1e-4 &&
-        done < progress->total) {
-        double seconds = (double)spent / SECOND_NS;
-        double left = seconds * (progress->total - done) / done + 1;
+    double left = seconds_left(progress, now);
+    if (left > 0) {
         wg_phrase_add(&text, ", about %s left",
-                      wg_clock((int64_t)(left < 1e9 ? left : 1e9) * SECOND_NS).text);
+                      wg_clock((int64_t)(left < 1e9 ? left + 1 : 1e9) * SECOND_NS).text);
     }
     return text;
 }
@@ -233,6 +243,11 @@ void cli_progress_update(struct cli_progress *progress, uint32_t done, uint32_t 
     progress->done = done;
     progress->failed = failed;
     int64_t now = cli_monotonic_ns();
+    double share = done + running.share, least = NOTICEABLE * (share < 1 ? share : 1);
+    if (share < progress->measured - least || share > progress->measured + least) {
+        progress->measured = share;
+        progress->measured_ns = now;
+    }
     int64_t every = progress->terminal
                         ? TERMINAL_EVERY_NS
                         : plain_interval(PLAIN_EVERY_NS, progress->shown_ns - progress->started_ns);

@@ -13,6 +13,7 @@ struct cli_running {
     double share; /* the sum of their completed fractions */
     /* Of the one that began first: */
     int64_t started_ns, virtual_ns, heals_at_ns;
+    bool has_backlog;
 };
 
 struct cli_progress {
@@ -20,6 +21,8 @@ struct cli_progress {
     uint32_t total, done, failed;
     int64_t started_ns, shown_ns;
     int64_t preparation_ns; /* how long it took until the runs in `total` began */
+    double measured;        /* the runs that were done, with fractions, ... */
+    int64_t measured_ns;    /* ... when that last changed noticeably */
     int shown_len;
     struct cli_running running;
 };

@@ -8,6 +8,8 @@
 #include "sim/world/spec/payloads.h"
 #include "waggle/codec/process_model.h"
 
+#include <math.h>
+#include <string.h>
 #include <sys/statvfs.h>
 
 #define MIB (1024.0 * 1024.0)
@@ -20,14 +22,23 @@
 /* Each pair: for a record, and for a byte of an instance's variables. */
 #define CPU_NS 3500.0
 #define CPU_NS_PER_BYTE 2.5
-#define SEARCH_CPU_NS 3000.0
+#define SEARCH_CPU_NS 2300.0
 #define SEARCH_CPU_NS_PER_BYTE 4.5
+#define ENTITY_CPU_NS 4000.0 /* `camunda`, whose checker follows each entity */
+#define ENTITY_CPU_NS_PER_BYTE 4.5
 #define PROGRAM_CPU_NS 35000.0
 #define PROGRAM_CPU_NS_PER_BYTE 10.0
 #define SCRATCH_BYTES 30.0
 #define SCRATCH_BYTES_PER_BYTE 0.01
 #define SCRATCH_BYTES_PER_VARIED_BYTE 3.4
 #define SEARCH_SCRATCH_BYTES 50.0 /* per record, for each exporter that writes documents */
+
+#define IDLE_CPU_NS 600.0 /* for a replica and a virtual second */
+#define ENDING_CPU_NS 200.0 /* for a record in the final checks */
+#define ENTITY_ENDING_CPU_NS 1000.0
+#define LOG_BYTES_PER_RECORD 700.0
+#define LOG_BYTES_PER_BYTE 8.0
+#define TRUSTED_RECORDS 2000.0 /* from here on, a run's own count outweighs the plan */
 
 #define BASE_MEMORY (300 * MIB)
 #define MEMORY_PER_PARTITION (50 * MIB)
@@ -60,17 +71,112 @@ static bool writes_documents(const struct sim_exporter_options *exporter) {
     return exporter->service != 0;
 }
 
-static double cpu_ns_of(const struct sim_scenario *scenario, double records, double bytes) {
-    double ns = records * CPU_NS + bytes * CPU_NS_PER_BYTE;
+struct amount {
+    double records, bytes;
+};
+
+/* What the workloads are to write up to that time. */
+static struct amount load_until(const struct sim_scenario *scenario, wg_time until) {
+    struct amount planned = {};
+    for (uint32_t i = 0; i < scenario->workload_count; i++) {
+        const struct sim_workload_options *load = &scenario->workloads[i];
+        wg_time end = sim_workload_end(scenario, load);
+        double instances = instances_of(load, until < end ? until : end);
+        planned.records += instances * records_per_instance(scenario, load->process);
+        planned.bytes += instances * load->variable_bytes;
+    }
+    return planned;
+}
+
+/* The full load after healing has at most an instance a second for each partition. */
+static double trickle_records(const struct sim_scenario *scenario, wg_time until) {
+    const struct sim_cluster_options *cluster = &scenario->cluster;
+    struct amount load = load_until(scenario, WG_TIME_NEVER);
+    double log_bytes = load.records * LOG_BYTES_PER_RECORD + load.bytes * LOG_BYTES_PER_BYTE;
+    uint64_t largest = (uint64_t)fmin(log_bytes / cluster->partitions, 1e18);
+    wg_time from = sim_load_end(scenario), length = sim_verify_duration(cluster);
+    bool is_full =
+        scenario->verify == SIM_VERIFY_FULL ||
+        (scenario->verify == SIM_VERIFY_LIGHT && sim_verify_may_compact(cluster, largest));
+    if (!is_full || from == 0 || until <= from) {
+        return 0;
+    }
+    double per_ns =
+        fmin(load.records / (double)from, cluster->partitions * ONE_TASK_RECORDS / WG_SECOND);
+    return per_ns * (double)(until - from < length ? until - from : length);
+}
+
+static struct amount planned_until(const struct sim_scenario *scenario, wg_time until) {
+    struct amount planned = load_until(scenario, until);
+    planned.records += trickle_records(scenario, until);
+    return planned;
+}
+
+static bool writes_entities(const struct sim_exporter_options *exporter) {
+    return exporter->type != NULL && strcmp(exporter->type, "camunda") == 0;
+}
+
+static double cluster_cpu_ns(struct amount amount) {
+    return amount.records * CPU_NS + amount.bytes * CPU_NS_PER_BYTE;
+}
+
+static double exporter_cpu_ns(const struct sim_exporter_options *exporter, struct amount amount) {
+    if (exporter->program_json != NULL) {
+        return amount.records * PROGRAM_CPU_NS + amount.bytes * PROGRAM_CPU_NS_PER_BYTE;
+    }
+    if (writes_entities(exporter)) {
+        return amount.records * ENTITY_CPU_NS + amount.bytes * ENTITY_CPU_NS_PER_BYTE;
+    }
+    bool is_costly = writes_documents(exporter) || exporter->path != NULL;
+    return is_costly ? amount.records * SEARCH_CPU_NS + amount.bytes * SEARCH_CPU_NS_PER_BYTE : 0;
+}
+
+static double idle_cpu_ns(const struct sim_scenario *scenario, wg_time length) {
+    return IDLE_CPU_NS * scenario->cluster.partitions * scenario->cluster.replication_factor *
+           (double)length / WG_SECOND;
+}
+
+static double cpu_ns_of(const struct sim_scenario *scenario, struct amount amount) {
+    double ns = cluster_cpu_ns(amount) + amount.records * ENDING_CPU_NS;
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
-        const struct sim_exporter_options *exporter = &scenario->exporters[i];
-        if (exporter->program_json != NULL) {
-            ns += records * PROGRAM_CPU_NS + bytes * PROGRAM_CPU_NS_PER_BYTE;
-        } else if (writes_documents(exporter)) {
-            ns += records * SEARCH_CPU_NS + bytes * SEARCH_CPU_NS_PER_BYTE;
-        }
+        ns += exporter_cpu_ns(&scenario->exporters[i], amount);
+        ns += writes_entities(&scenario->exporters[i]) ? amount.records * ENTITY_ENDING_CPU_NS : 0;
     }
     return ns;
+}
+
+/* So many records, with their part of the planned bytes. */
+static struct amount part_of(struct amount planned, double records) {
+    return (struct amount){records, planned.bytes * records / (planned.records + 1)};
+}
+
+static double exported_by(const struct sim_work_done *work, uint32_t exporter) {
+    uint64_t count =
+        work->exported[exporter < SIM_COUNTED_EXPORTERS ? exporter : SIM_COUNTED_EXPORTERS - 1];
+    return (double)(count < work->committed ? count : work->committed);
+}
+
+double sim_run_share_done(const struct sim_scenario *scenario, const struct sim_work_done *work,
+                          wg_time at, wg_time heals_at) {
+    struct amount planned = planned_until(scenario, WG_TIME_NEVER);
+    double due = planned_until(scenario, at).records, committed = (double)work->committed;
+    double to_come =
+        (planned.records - due) * (committed + TRUSTED_RECORDS) / (due + TRUSTED_RECORDS);
+    double done = cluster_cpu_ns(part_of(planned, committed)) + idle_cpu_ns(scenario, at);
+    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
+        done += exporter_cpu_ns(&scenario->exporters[i], part_of(planned, exported_by(work, i)));
+    }
+    double whole = cpu_ns_of(scenario, part_of(planned, committed + to_come)) +
+                   idle_cpu_ns(scenario, at > heals_at ? at : heals_at);
+    return whole > 0 ? done / whole : 0;
+}
+
+bool sim_run_has_backlog(const struct sim_scenario *scenario, const struct sim_work_done *work) {
+    bool has_backlog = false;
+    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
+        has_backlog |= exported_by(work, i) < 0.99 * (double)work->committed - TRUSTED_RECORDS;
+    }
+    return has_backlog;
 }
 
 static double scratch_bytes_of(const struct sim_scenario *scenario, double records, double bytes) {
@@ -84,20 +190,19 @@ static double scratch_bytes_of(const struct sim_scenario *scenario, double recor
 }
 
 struct sim_run_size sim_run_size_of(const struct sim_scenario *scenario) {
-    struct sim_run_size size = {0};
-    double bytes = 0;
+    struct amount planned = planned_until(scenario, WG_TIME_NEVER);
+    struct sim_run_size size = {.records = planned.records};
+    double bytes = planned.bytes;
     for (uint32_t i = 0; i < scenario->workload_count; i++) {
         const struct sim_workload_options *load = &scenario->workloads[i];
         double instances = instances_of(load, sim_workload_end(scenario, load));
-        size.records += instances * records_per_instance(scenario, load->process);
-        bytes += instances * load->variable_bytes;
         if (load->process != SIM_PROCESS_ONE_TASK) {
             size.open_bytes += instances * (MEMORY_PER_OPEN_INSTANCE + load->variable_bytes);
         }
     }
     double unspilled = size.records * MEMORY_PER_RECORD + 8 * bytes;
     double spilled = BASE_MEMORY + scenario->cluster.partitions * MEMORY_PER_PARTITION;
-    size.cpu_seconds = cpu_ns_of(scenario, size.records, bytes) / 1e9;
+    size.cpu_seconds = cpu_ns_of(scenario, planned) / 1e9;
     size.memory_bytes = unspilled < spilled ? unspilled : spilled;
     size.scratch_bytes = scratch_bytes_of(scenario, size.records, bytes);
     return size;

@@ -10,6 +10,7 @@
 #include "sim/exporter_host/evidence/printed.h"
 #include "sim/sweep/denied_files.h"
 #include "sim/sweep/idle_processors.h"
+#include "sim/sweep/run_size.h"
 #include "sim/sweep/sweep.h"
 #include "reports/findings/failure.h"
 #include "reports/findings/replay_line.h"
@@ -918,9 +919,10 @@ static struct cli_running running_of(const struct state *state) {
         }
         int64_t length = end - box->log.t0, at = slot->seen_sim_ns - box->log.t0;
         at = at > 0 ? at : 0;
-        running.share += at < length ? (double)at / (double)length : 1;
+        running.share += sim_run_share_done(slot->job->scenario, &box->work, at, length);
         if (slot->started_ns < running.started_ns) {
-            running = (struct cli_running){running.share, slot->started_ns, at, length};
+            running = (struct cli_running){running.share, slot->started_ns, at, length,
+                                           sim_run_has_backlog(slot->job->scenario, &box->work)};
         }
     }
     return running;

@@ -1,5 +1,8 @@
-/* The progress line of a long run. */
+/* The progress line of a long run, and its estimate of the work that remains. */
+#include "sim/run/run.h"
+#include "sim/scenario/scenario_load.h"
 #include "sim/sweep/progress.h"
+#include "sim/sweep/run_size.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -16,8 +19,9 @@
 
 #define MINUTE INT64_C(60000000000)
 
-/* What is shown after 100 real minutes of the first of two runs. */
-static void expect_line(int64_t virtual_ns, double share, const char *wanted) {
+/* What is shown after 100 real minutes of the first of two runs, the last `still` of them without
+ * any counted work. */
+static void expect_line(struct cli_running running, int64_t still, const char *wanted) {
     char line[200] = "";
     struct cli_progress progress;
     FILE *capture = tmpfile();
@@ -25,11 +29,16 @@ static void expect_line(int64_t virtual_ns, double share, const char *wanted) {
     dup2(fileno(capture), STDERR_FILENO);
     cli_progress_start(&progress, 2, false);
     progress.started_ns = progress.shown_ns = progress.started_ns - 100 * MINUTE;
-    cli_progress_update(&progress, 0, 0,
-                        (struct cli_running){share, progress.started_ns, virtual_ns, 600 * MINUTE});
+    running.started_ns = progress.started_ns;
+    running.heals_at_ns = 600 * MINUTE;
+    if (still > 0) {
+        progress.measured = running.share;
+        progress.measured_ns = progress.started_ns + (100 - still) * MINUTE;
+    }
+    cli_progress_update(&progress, 0, 0, running);
     dup2(saved, STDERR_FILENO);
     close(saved);
-    rewind(capture);
+    assert_int_equal(fseek(capture, 0, SEEK_SET), 0);
     assert_non_null(fgets(line, sizeof line, capture));
     fclose(capture);
     assert_non_null(strstr(line, wanted));
@@ -37,8 +46,14 @@ static void expect_line(int64_t virtual_ns, double share, const char *wanted) {
 
 static void shows_virtual_time_and_time_left(void **state) {
     (void)state;
-    expect_line(300 * MINUTE, 0.5, "at 5:00:00 of 10:00:00, about 5:0");
-    expect_line(610 * MINUTE, 1, "at 10:10:00, verifying, about 1:4");
+    struct cli_running early = {.share = 0.5, .virtual_ns = 300 * MINUTE};
+    struct cli_running late = {.share = 1, .virtual_ns = 610 * MINUTE};
+    expect_line(early, 0, "at 5:00:00 of 10:00:00, about 5:0");
+    expect_line(late, 0, "at 10:10:00, verifying, about 1:4");
+    expect_line(late, 33, "at 10:10:00, verifying, about 3");
+    expect_line(late, 60, "at 10:10:00, verifying\n");
+    late.has_backlog = true;
+    expect_line(late, 0, "at 10:10:00, catching up, about 1:4");
 }
 
 /* The number of columns that the same line takes on a terminal. */
@@ -52,7 +67,8 @@ static size_t width_on_terminal(unsigned short columns, char *line, size_t size)
     cli_progress_start(&progress, 2, false);
     progress.started_ns = progress.shown_ns = progress.started_ns - 100 * MINUTE;
     cli_progress_update(&progress, 0, 0,
-                        (struct cli_running){0.5, progress.started_ns, 300 * MINUTE, 600 * MINUTE});
+                        (struct cli_running){0.5, progress.started_ns, 300 * MINUTE, 600 * MINUTE,
+                                             false});
     fputc('\n', stderr);
     dup2(saved, STDERR_FILENO);
     FILE *in = fdopen(terminal, "r");
@@ -73,8 +89,78 @@ static void never_wraps_on_a_terminal(void **state) {
     assert_non_null(strstr(line, "[#######......................."));
 }
 
+#define HEAD                                                                                       \
+    "apiVersion: " SIM_SCENARIO_API "\nname: t\nservices: [{ id: search, type: search }]\n"        \
+    "exporters: [{ id: webapps, type: camunda, sink: { service: search } },\n"                     \
+    "            { id: es, type: elasticsearch, sink: { service: search },\n"                      \
+    "              args: { bulk: { size: 100 } } }]\n"
+
+static struct sim_scenario *parse(const char *text) {
+    struct sim_diagnostics diagnostics = {};
+    struct sim_scenario *scenario = NULL;
+    assert_int_equal(sim_scenario_parse("t.yaml", text, strlen(text), &scenario, &diagnostics), 0);
+    sim_diagnostics_done(&diagnostics);
+    return scenario;
+}
+
+/* The counts of a real run, and the percentage of its CPU time that it had used by then. */
+static void the_estimate_of_an_outage_is_within_a_factor_of_two(void **state) {
+    (void)state;
+    static const struct {
+        double percent;
+        wg_time second;
+        uint64_t committed, exported;
+    } samples[] = {{9.7, 97, 510585, 148185},     {19.5, 238, 1266489, 148185},
+                   {29.1, 378, 2013826, 148185},  {35.7, 395, 2098643, 331851},
+                   {51.9, 405, 2158433, 1085137}, {67.8, 417, 2216182, 1838398},
+                   {74.3, 420, 2238115, 2112286}, {80.6, 717, 2376883, 2376851},
+                   {87.0, 1054, 2538136, 2538100}};
+    struct sim_scenario *scenario =
+        parse(HEAD "cluster: { brokers: 6, partitions: 12, replicationFactor: 3 }\n"
+                   "workload: [{ process: one-task, rate: 150/s, variables: 1KiB }]\n"
+                   "faults: [{ at: 24s, fault: service.refused, service: search, for: 6m }]\n");
+    for (size_t i = 0; i < sizeof samples / sizeof samples[0]; i++) {
+        struct sim_work_done work = {.committed = samples[i].committed,
+                                     .exported = {samples[i].exported, samples[i].exported}};
+        double share =
+            sim_run_share_done(scenario, &work, samples[i].second * WG_SECOND, 414 * WG_SECOND);
+        double estimated = samples[i].percent * (1 - share) / share;
+        assert_in_range((uint64_t)(100 * estimated / (100 - samples[i].percent)), 50, 200);
+    }
+    sim_scenario_free(scenario);
+}
+
+static struct sim_work_done work_until(const struct sim_scenario *scenario, const char *until) {
+    static struct sim_black_box box;
+    struct wg_run_result result;
+    struct sim_run_options options = {
+        .scenario = scenario, .seed = 1, .black_box = &box, .until = until};
+    assert_int_equal(sim_run(&options, &result), SIM_RUN_OK);
+    wg_run_result_done(&result);
+    return box.work;
+}
+
+static void a_run_counts_what_its_exporters_have_left(void **state) {
+    (void)state;
+    struct sim_scenario *scenario =
+        parse(HEAD "verify: brief\ncluster: { partitions: 2 }\n"
+                   "workload: [{ process: one-task, rate: 10/s, until: 30s }]\n"
+                   "faults: [{ at: 1s, fault: service.refused, service: search, for: 40s }]\n");
+    struct sim_work_done work = work_until(scenario, "record:1:1000");
+    assert_in_range(work.committed, 9000, 12000);
+    assert_true(sim_run_has_backlog(scenario, &work));
+    assert_true(sim_run_share_done(scenario, &work, 42 * WG_SECOND, 41 * WG_SECOND) < 0.7);
+    work = work_until(scenario, NULL);
+    assert_false(sim_run_has_backlog(scenario, &work));
+    assert_true(sim_run_share_done(scenario, &work, 60 * WG_SECOND, 41 * WG_SECOND) > 0.8);
+    sim_scenario_free(scenario);
+}
+
 int main(void) {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(shows_virtual_time_and_time_left),
-                                       cmocka_unit_test(never_wraps_on_a_terminal)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(shows_virtual_time_and_time_left),
+        cmocka_unit_test(never_wraps_on_a_terminal),
+        cmocka_unit_test(the_estimate_of_an_outage_is_within_a_factor_of_two),
+        cmocka_unit_test(a_run_counts_what_its_exporters_have_left)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

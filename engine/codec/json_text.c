@@ -142,8 +142,22 @@ static uint32_t plain_run(struct wg_bytes chars, uint32_t at) {
     return at;
 }
 
-void wg_text_string(struct wg_text *text, struct wg_bytes chars) {
-    wg_text_room(text, (size_t)chars.len + 2); /* what it mostly takes, at once */
+/* Copies a short text of plain characters, as most names and values are. False for any other. */
+static bool copy_short(char *out, struct wg_bytes chars) {
+    bool is_plain = chars.len <= 2 * BLOCK_BYTES;
+    for (uint32_t at = 0; chars.len < 8 && at < chars.len; at++) {
+        is_plain &= plain(chars.ptr[at]);
+        out[at] = (char)chars.ptr[at];
+    }
+    for (uint32_t at = 0; chars.len >= 8 && is_plain && at < chars.len; at += 8) {
+        uint32_t from = at + 8 < chars.len ? at : chars.len - 8; /* the last word overlaps */
+        is_plain = plain_word(wg_load_le(chars.ptr + from, 8));
+        memcpy(out + from, chars.ptr + from, 8);
+    }
+    return is_plain;
+}
+
+__attribute__((noinline)) static void put_any_string(struct wg_text *text, struct wg_bytes chars) {
     wg_text_literal(text, "\"");
     uint32_t at = 0;
     while (at < chars.len) {
@@ -157,6 +171,16 @@ void wg_text_string(struct wg_text *text, struct wg_bytes chars) {
         }
     }
     wg_text_literal(text, "\"");
+}
+
+void wg_text_string(struct wg_text *text, struct wg_bytes chars) {
+    char *out = wg_text_room(text, (size_t)chars.len + 2); /* what it mostly takes, at once */
+    if (copy_short(out + 1, chars)) {
+        out[0] = out[chars.len + 1] = '"';
+        text->len += chars.len + 2;
+    } else {
+        put_any_string(text, chars);
+    }
 }
 
 void wg_text_base64(struct wg_text *text, struct wg_bytes bytes) {

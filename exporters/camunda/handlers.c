@@ -14,6 +14,9 @@ enum { UNCONFIRMED = 1 << 3 | 1 << 8 | 1 << 12 | 0x1F << 17 };
 
 enum { MOST_PROPERTIES = 32, LONGEST_ID = 512 };
 
+/* Names are literals, so that measuring, comparing and copying them needs no call. */
+#define INLINE static inline __attribute__((always_inline))
+
 struct event {
     struct camunda *self;
     const struct wg_exporter_record *record;
@@ -23,7 +26,7 @@ struct event {
     struct text *document, *patch;
 };
 
-static text_view property(const struct event *event, const char *name) {
+INLINE text_view property(const struct event *event, const char *name) {
     text_view wanted = text_of(name);
     for (size_t i = 0; i < event->count; i++) {
         if (text_equal(event->names[i], wanted)) {
@@ -38,7 +41,7 @@ static int64_t number(const struct event *event, const char *name) {
 }
 
 /* Begins a member, whose value the caller appends. */
-static struct text *member(struct text *object, const char *name) {
+INLINE struct text *member(struct text *object, const char *name) {
     text_comma(object);
     text_add(object, "\"");
     text_add(object, name);
@@ -46,7 +49,7 @@ static struct text *member(struct text *object, const char *name) {
     return object;
 }
 
-static void put_text(struct text *object, const char *name, text_view text) {
+INLINE void put_text(struct text *object, const char *name, text_view text) {
     text_add(member(object, name), "\"");
     text_put(object, text);
     text_add(object, "\"");
@@ -59,7 +62,7 @@ static void put_date(struct text *object, const char *name, int64_t ms) {
 }
 
 /* Unless the record has nothing there. */
-static void copy(const struct event *event, const char *name, const char *from) {
+INLINE void copy(const struct event *event, const char *name, const char *from) {
     text_view value = property(event, from);
     if (!text_is(value, "null") && !text_is(value, "-1") && !text_is(value, "\"\"")) {
         text_put(member(event->document, name), value);
@@ -178,8 +181,11 @@ static void on_element(const struct event *event) {
     copy(&migrated, "flowNodeId", "elementId");
     copy(event, "type", "bpmnElementType");
     copy(event, "scopeKey", "flowScopeKey");
-    text_format(member(event->document, "treePath"), "\"%lld/%lld\",\"level\":1",
-                (long long)number(event, "processInstanceKey"), (long long)event->record->key);
+    text_add(member(event->document, "treePath"), "\"");
+    text_int(event->document, number(event, "processInstanceKey"));
+    text_add(event->document, "/");
+    text_int(event->document, event->record->key);
+    text_add(event->document, "\",\"level\":1");
     finish(event, CAMUNDA_FLOW_NODE, PATCH);
 }
 
@@ -187,7 +193,7 @@ static void on_element(const struct event *event) {
 
 /* The longest beginning of a JSON string that has at most so many bytes, and whole characters. */
 static text_view preview_of(text_view text, int64_t bytes) {
-    size_t len = 0;
+    size_t len = (int64_t)text.len < bytes ? text.len : 0;
     while (len < text.len) {
         unsigned char first = (unsigned char)text.ptr[len];
         size_t width = first < 0xC0 ? 1 : first < 0xE0 ? 2 : first < 0xF0 ? 3 : 4;
@@ -398,7 +404,7 @@ bool camunda_handle(struct camunda *self, const struct wg_exporter_record *recor
         return client_fail(&self->client, "the value of record %lld cannot be read",
                            (long long)record->position);
     }
-    struct scan next = scan_members(scan_get(event.json, "value"));
+    struct scan next = scan_members_within(event.json, "value");
     for (; event.count < MOST_PROPERTIES && scan_next(&next); event.count++) {
         event.names[event.count] = next.name;
         event.values[event.count] = next.value;

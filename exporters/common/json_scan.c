@@ -1,6 +1,8 @@
 /* The grammar of RFC 8259, as functions that say where something ends. */
 #include "exporters/common/json_scan.h"
 
+#include <stdlib.h>
+
 #ifdef __SSE2__
 #include <emmintrin.h>
 #endif
@@ -187,7 +189,8 @@ struct scan scan_items(text_view array) {
     return (struct scan){.at = first, .end = array.ptr + array.len, .closing = ']'};
 }
 
-__attribute__((flatten)) bool scan_next(struct scan *scan) {
+/* Moves to the start of the next value; scan->at is NULL if the member is malformed. */
+static inline bool begin_next(struct scan *scan) {
     const char *end = scan->end;
     const char *at = scan->at == NULL ? end : scan_space(scan->at, end);
     bool first = scan->value.ptr == NULL;
@@ -201,9 +204,29 @@ __attribute__((flatten)) bool scan_next(struct scan *scan) {
         scan->name = name_end == NULL ? TEXT_NONE : text_between(at + 1, name_end - 1);
         at = behind_colon(name_end, end);
     }
-    scan->at = value_end(at, end, 1);
+    scan->at = at;
+    return true;
+}
+
+static inline bool take_value(struct scan *scan) {
+    const char *at = scan->at;
+    scan->at = value_end(at, scan->end, 1);
     scan->value = scan->at == NULL ? TEXT_NONE : text_between(at, scan->at);
     return scan->at != NULL;
+}
+
+__attribute__((flatten)) bool scan_next(struct scan *scan) {
+    return begin_next(scan) && take_value(scan);
+}
+
+struct scan scan_members_within(text_view object, const char *name) {
+    for (struct scan member = scan_members(object); begin_next(&member) && member.at != NULL;
+         take_value(&member)) {
+        if (text_is(member.name, name)) {
+            return scan_members(text_between(member.at, member.end));
+        }
+    }
+    return scan_members(TEXT_NONE);
 }
 
 __attribute__((flatten, noinline)) text_view scan_find(text_view object, text_view name) {
@@ -254,28 +277,48 @@ bool scan_int(text_view value, int64_t *ret_number) {
 }
 
 static void put_name(struct text *out, text_view name) {
-    text_comma(out);
-    text_add(out, "\"");
-    text_put(out, name);
-    text_add(out, "\":");
+    char *at = text_room(out, name.len + 4);
+    if (at[-1] != '{') {
+        *at++ = ',';
+    }
+    *at++ = '"';
+    memcpy(at, name.ptr, name.len);
+    at += name.len;
+    *at++ = '"';
+    *at++ = ':';
+    out->len = (size_t)(at - out->ptr);
 }
 
-/* One of 64 bits, which tells that a name is not in an object without another walk over it. */
-static uint64_t bit_of(text_view name) {
-    uint64_t first = name.len == 0 ? 0 : (unsigned char)name.ptr[0];
-    return UINT64_C(1) << ((name.len * 11 + first) % 64);
+struct patch {
+    struct patch_member {
+        text_view name, value;
+        bool is_in_base;
+    } *members;
+    size_t count, capacity;
+};
+
+/* The first value of that name. */
+static text_view take_newer(struct patch *patch, text_view name) {
+    text_view newer = TEXT_NONE;
+    for (size_t i = patch->count; i-- > 0;) {
+        if (text_equal(patch->members[i].name, name)) {
+            patch->members[i].is_in_base = true;
+            newer = patch->members[i].value;
+        }
+    }
+    return newer;
 }
 
-void scan_merge(struct text *out, text_view base, text_view patch) {
-    uint64_t in_patch = 0, in_base = 0;
-    for (struct scan member = scan_members(patch); scan_next(&member);) {
-        in_patch |= bit_of(member.name);
+void scan_merge(struct text *out, text_view base, text_view changes) {
+    struct patch patch = {};
+    for (struct scan member = scan_members(changes); scan_next(&member);) {
+        patch.members =
+            sim_must_grow(patch.members, &patch.capacity, patch.count + 1, sizeof *patch.members);
+        patch.members[patch.count++] = (struct patch_member){member.name, member.value, false};
     }
     text_add(out, "{");
     for (struct scan member = scan_members(base); scan_next(&member);) {
-        uint64_t bit = bit_of(member.name);
-        text_view newer = (in_patch & bit) != 0 ? scan_find(patch, member.name) : TEXT_NONE;
-        in_base |= newer.len > 0 ? bit : 0;
+        text_view newer = take_newer(&patch, member.name);
         put_name(out, member.name);
         if (scan_begins(newer, '{') && scan_begins(member.value, '{')) {
             scan_merge(out, member.value, newer);
@@ -283,11 +326,12 @@ void scan_merge(struct text *out, text_view base, text_view patch) {
             text_put(out, newer.len > 0 ? newer : member.value);
         }
     }
-    for (struct scan member = scan_members(patch); scan_next(&member);) {
-        if ((in_base & bit_of(member.name)) == 0 || scan_find(base, member.name).len == 0) {
-            put_name(out, member.name);
-            text_put(out, member.value);
+    for (size_t i = 0; i < patch.count; i++) {
+        if (!patch.members[i].is_in_base) {
+            put_name(out, patch.members[i].name);
+            text_put(out, patch.members[i].value);
         }
     }
     text_add(out, "}");
+    free(patch.members);
 }

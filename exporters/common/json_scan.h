@@ -34,6 +34,8 @@ struct scan {
     char closing;
 };
 struct scan scan_members(text_view object);
+/* The members of the object that `object` has under that name, which is read only once. */
+struct scan scan_members_within(text_view object, const char *name);
 /* Any other value is an array of itself alone. */
 struct scan scan_items(text_view array);
 bool scan_next(struct scan *scan);
@@ -56,7 +58,7 @@ static inline int64_t scan_int_or(text_view value, int64_t otherwise) {
     return scan_int(value, &number) ? number : otherwise;
 }
 
-/* Appends the object `base` with the members of `patch`; objects in both are merged in turn. */
-void scan_merge(struct text *out, text_view base, text_view patch);
+/* Appends the object `base` with the members of `changes`; objects in both are merged in turn. */
+void scan_merge(struct text *out, text_view base, text_view changes);
 
 #endif

@@ -4,6 +4,7 @@ import json
 import os
 import re
 import shutil
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -57,6 +58,18 @@ def cost_of(waggle: str, name: str, changes: dict[str, str]) -> Cost:
     scratch = run["counters"].get("memory.scratchBytes", 0)
     seconds = usage.ru_utime + usage.ru_stime
     return Cost(seconds, usage.ru_maxrss / 1024, scratch / MIB, run["records"]["committed"])
+
+
+def compare(waggle: str, older: str, row: Callable[..., None]) -> None:
+    """`production` with a shorter outage. Both programs run in turn, three times."""
+    changes = {"at: 2m": "at: 20s", "for: 30m": "for: 2m"}
+
+    def per_record(program: str) -> float:
+        cost = cost_of(program, "production", changes)
+        return cost.seconds / cost.records
+
+    ratio = statistics.median(per_record(older) / per_record(waggle) for _ in range(3))
+    row("production, shorter: records per CPU second against the older program", ratio, "x", 2.5)
 
 
 def measure(waggle: str, row: Callable[..., None], is_quick: bool) -> None:

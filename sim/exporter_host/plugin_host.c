@@ -18,6 +18,7 @@
 #include "sim/base/memory.h"
 #include "sim/exporter_host/sink_access/plugin_http.h"
 #include "sim/os/secrets/secrets.h"
+#include "sim/sinks/services/shared_json.h"
 #include "waggle/base/hash.h"
 
 #include <errno.h>
@@ -324,7 +325,7 @@ static struct wg_exporter_str record_json(struct wg_exporter_ctx *ctx,
         return none;
     }
     port->json.len = 0;
-    if (wg_record_json(ctx->call->record, ctx->call->partition, &port->json) != WG_OK) {
+    if (sim_shared_json(ctx->call->record, ctx->call->partition, &port->json) != WG_OK) {
         return none;
     }
     return (struct wg_exporter_str){port->json.ptr, port->json.len};

@@ -4,6 +4,7 @@
 #include "sim/sinks/search/engine.h"
 #include "sim/sinks/search_checks/calendar.h"
 #include "sim/sinks/search_checks/json_walk.h"
+#include "sim/sinks/search_checks/record_text.h"
 #include "waggle/base/hash.h"
 
 #include <fnmatch.h>
@@ -22,9 +23,22 @@ static uint64_t draw(uint64_t bound) {
     return wg_hash_mix(wg_hash_mix(drawn++, 1), 2) % bound;
 }
 
+/* Its marks fall on every place of the reader's blocks. */
+static json_t *draw_long_string(void) {
+    char chars[100];
+    size_t len = draw(sizeof chars);
+    for (size_t i = 0; i < len; i++) {
+        chars[i] = draw(12) > 0 ? 'x' : "\"\\\\{}[]"[draw(7)];
+    }
+    return json_stringn(chars, len);
+}
+
 static json_t *draw_value(uint32_t depth) {
     static const char *const strings[] = {"", "\\", "a\"}],:", "\\\"{[", "\xc5\x81\n"};
     uint64_t kind = draw(depth > 0 ? 6 : 4);
+    if (kind < 4 && draw(3) == 0) {
+        return draw_long_string();
+    }
     if (kind < 4) {
         return kind == 0   ? json_string(strings[draw(5)])
                : kind == 1 ? json_integer((json_int_t)draw(UINT64_MAX))
@@ -171,9 +185,74 @@ static void patterns_match_as_in_a_shell(void **state) {
     }
 }
 
+static void a_finder_finds_the_first_of_many_members(void **unused) {
+    (void)unused;
+    struct text object = {};
+    struct walk_finder finder;
+    text_add(&object, "{");
+    for (int i = 0; i < 2 * WALK_REMEMBERED; i++) {
+        text_format(&object, "\"n%d\":%d,", (int)draw(60), i);
+    }
+    text_add(&object, "\"\":0}");
+    walk_finder_init(&finder, text_all(&object));
+    for (int i = 0; i < 500; i++) {
+        char name[16];
+        snprintf(name, sizeof name, "n%d", (int)draw(70));
+        assert_ptr_equal(walk_finder_get(&finder, name).ptr, walk_get(text_all(&object), name).ptr);
+    }
+    text_free(&object);
+}
+
+static void expect_own_json(const struct wg_record *record, wg_partition_id partition) {
+    struct record_text shared, own;
+    record_text_init(&shared);
+    record_text_init(&own);
+    own.json.env = &own.env;
+    assert_int_equal(wg_record_json(record, partition, &own.json), WG_OK);
+    for (int i = 0; i < 2; i++) {
+        assert_true(text_equal(record_text_of(&shared, partition, record),
+                               (text_view){own.json.ptr, own.json.len}));
+    }
+    record_text_done(&shared);
+    record_text_done(&own);
+}
+
+/* The parts change in place, as those of a reused buffer do. */
+static void shared_json_is_never_that_of_another_record(void **unused) {
+    (void)unused;
+    static uint8_t large[9000] = {0x81, 0xa1, 'a', 0xda, 8994 >> 8, 8994 & 0xff};
+    uint8_t parts[4][4];
+    struct wg_record record;
+    wg_record_init(&record);
+    record.position = 1;
+    memcpy(record.broker_version, (int32_t[]){8, 10, 0}, sizeof record.broker_version);
+    struct wg_bytes *places[] = {&record.value, &record.agent, &record.rejection_reason,
+                                 &record.request_tool_name};
+    for (size_t i = 0; i < 4; i++) {
+        *places[i] = wg_bytes_of(memcpy(parts[i], "\x81\xa1z\x30", 4), 4);
+    }
+    void *changing[] = {&record.position,       &record.key,         &record.source_position,
+                        &record.timestamp_ms,   &record.intent,      &record.record_type,
+                        &record.record_version, &record.operation_reference,
+                        &record.broker_version[2], &parts[0][3],     &parts[1][3],
+                        &parts[2][3],           &parts[3][3]};
+    expect_own_json(&record, 1);
+    for (size_t i = 0; i < sizeof changing / sizeof changing[0]; i++) {
+        ++*(uint8_t *)changing[i];
+        expect_own_json(&record, 1);
+    }
+    for (wg_partition_id partition = 1; partition < 200; partition += 32) {
+        expect_own_json(&record, partition);
+    }
+    record.value = wg_bytes_of(large, sizeof large);
+    expect_own_json(&record, 1);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(values_are_found_in_any_layout),
+        cmocka_unit_test(a_finder_finds_the_first_of_many_members),
+        cmocka_unit_test(shared_json_is_never_that_of_another_record),
         cmocka_unit_test(patterns_match_as_in_a_shell),
         cmocka_unit_test(paths_and_numbers),
         cmocka_unit_test(times_are_written_and_read),

@@ -103,6 +103,22 @@ static void objects_are_merged_in_depth(void **unused) {
     }
 }
 
+static void inner_members_are_those_of_the_found_object(void **unused) {
+    (void)unused;
+    for (uint32_t i = 0; i < 500; i++) {
+        struct text text = {.ptr = NULL};
+        put_object(&text, 2);
+        struct scan wanted = scan_members(scan_get(text_all(&text), "c"));
+        struct scan found = scan_members_within(text_all(&text), "c");
+        while (scan_next(&wanted)) {
+            assert_true(scan_next(&found));
+            assert_ptr_equal(found.value.ptr, wanted.value.ptr);
+        }
+        assert_false(scan_next(&found));
+        text_free(&text);
+    }
+}
+
 static void dates_are_written_and_read(void **unused) {
     (void)unused;
     struct text text = {.ptr = NULL};
@@ -127,6 +143,7 @@ int main(void) {
         cmocka_unit_test(long_strings_end_at_the_right_place),
         cmocka_unit_test(numbers_end_at_the_first_other_character),
         cmocka_unit_test(objects_are_merged_in_depth),
+        cmocka_unit_test(inner_members_are_those_of_the_found_object),
         cmocka_unit_test(dates_are_written_and_read),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -547,6 +547,12 @@ void search_hit_load(const struct search_hits *hits, uint32_t i, struct search_h
     search_index_load(place.index, place.document, place.serial, hit);
 }
 
+void search_hit_load_names(const struct search_hits *hits, uint32_t i, struct search_hit *hit) {
+    struct place place = *(const struct place *)sim_paged_at(&hits->places, i);
+    search_index_load(place.index, place.document, 0, hit);
+    hit->version = search_index_version(place.index, place.serial);
+}
+
 static bool find_in(struct search_call *call, struct search_index *index, text_view query,
                     struct search_hits *hits) {
     struct compiler compiler = {.mapping = index->mapping,

@@ -48,6 +48,8 @@ static inline uint32_t search_hit_count(const struct search_hits *hits) {
     return hits->places.count;
 }
 void search_hit_load(const struct search_hits *hits, uint32_t i, struct search_hit *hit);
+/* The same with an empty source. */
+void search_hit_load_names(const struct search_hits *hits, uint32_t i, struct search_hit *hit);
 /* Adds what a search of those indices sees and the query (none = all) matches. */
 bool search_find(struct search_call *call, text_view indices, text_view query,
                  struct search_hits *hits);

@@ -6,6 +6,8 @@
 #define MINUTE_MS INT64_C(60000)
 #define HOUR_MS (60 * MINUTE_MS)
 #define LONGEST_AGE_DIGITS 10
+#define RECENT_YEAR 2024 /* counting starts here for later dates, ... */
+#define RECENT_YEAR_DAY 19723 /* ... at this day since 1970 */
 
 struct calendar_day {
     int64_t year, month, day, day_of_year; /* the last from 0 */
@@ -22,6 +24,9 @@ static int64_t days_in_month(int64_t year, int64_t month) {
 
 static struct calendar_day calendar_day_of(int64_t days_since_1970) {
     struct calendar_day date = {1970, 1, 0, days_since_1970};
+    if (days_since_1970 >= RECENT_YEAR_DAY) {
+        date = (struct calendar_day){RECENT_YEAR, 1, 0, days_since_1970 - RECENT_YEAR_DAY};
+    }
     for (; date.day_of_year >= days_in_year(date.year); date.year++) {
         date.day_of_year -= days_in_year(date.year);
     }
@@ -32,6 +37,17 @@ static struct calendar_day calendar_day_of(int64_t days_since_1970) {
         }
         date.day -= length;
     }
+}
+
+static void put_padded(struct text *out, int64_t number, size_t width) {
+    if (number < 0) {
+        text_format(out, "%0*lld", (int)width, (long long)number);
+        return;
+    }
+    for (int64_t rest = number / 10; width > 1; width--, rest /= 10) {
+        text_put(out, (text_view){"0", rest == 0});
+    }
+    text_int(out, number);
 }
 
 void calendar_put(struct text *out, text_view pattern, int64_t ms) {
@@ -54,7 +70,7 @@ void calendar_put(struct text *out, text_view pattern, int64_t ms) {
         }
         if (letter != NULL) {
             int64_t part = parts[letter - letters];
-            text_format(out, "%0*lld", (int)width, (long long)(width == 2 ? part % 100 : part));
+            put_padded(out, width == 2 ? part % 100 : part, width);
         } else if (pattern.ptr[i] == '\'') {
             is_quoted = !is_quoted;
         } else {
@@ -105,7 +121,8 @@ static int64_t read_days_since_1970(struct reader *reader) {
     for (int64_t between = year; between < 1970; between++) {
         days -= days_in_year(between);
     }
-    for (int64_t between = 1970; between < year; between++) {
+    days += year >= RECENT_YEAR ? RECENT_YEAR_DAY : 0;
+    for (int64_t between = year >= RECENT_YEAR ? RECENT_YEAR : 1970; between < year; between++) {
         days += days_in_year(between);
     }
     return days;

@@ -58,26 +58,79 @@ static inline size_t string_length(text_view text) {
     return 0;
 }
 
-static size_t container_length(text_view text) {
+enum { BLOCK = 16 };
+
+/* A bit for each character of a block that is of that kind. */
+struct marks {
+    unsigned quotes, backslashes, opening, closing;
+};
+
+static inline unsigned places_of(const char *block, char wanted, char ignored_bits) {
+#ifdef __SSE2__
+    __m128i chars = _mm_or_si128(_mm_loadu_si128((const void *)block), _mm_set1_epi8(ignored_bits));
+    return (unsigned)_mm_movemask_epi8(_mm_cmpeq_epi8(chars, _mm_set1_epi8(wanted)));
+#else
+    unsigned places = 0;
+    for (unsigned i = 0; i < BLOCK; i++) {
+        places |= (unsigned)((block[i] | ignored_bits) == wanted) << i;
+    }
+    return places;
+#endif
+}
+
+static inline struct marks marks_of(text_view text) {
+    char last[BLOCK] = "";
+    const char *block = text.len >= BLOCK ? text.ptr : memcpy(last, text.ptr, text.len);
+    const char square = '{' ^ '[';
+    return (struct marks){places_of(block, '"', 0), places_of(block, '\\', 0),
+                          places_of(block, '{', square), places_of(block, '}', square)};
+}
+
+/* The places from each opening quote up to its closing one. */
+static inline unsigned within_strings(unsigned quotes) {
+    for (unsigned shift = 1; shift < BLOCK; shift *= 2) {
+        quotes ^= quotes << shift;
+    }
+    return quotes;
+}
+
+/* The length of the rest of a string, up to its next quote and the backslashes before that. */
+static size_t plain_length(text_view text) {
+    const char *stop = memchr(text.ptr, '"', text.len);
+    while (stop != NULL && stop > text.ptr && stop[-1] == '\\') {
+        stop--;
+    }
+    return stop == NULL ? text.len : (size_t)(stop - text.ptr);
+}
+
+/* Reads a block at a time, but only up to a backslash. */
+__attribute__((noinline)) static size_t container_length(text_view text) {
     size_t depth = 0;
-    for (size_t at = 0; at < text.len; at++) {
-        enum character_class class = class_at(text, at);
-        if (class == QUOTE) {
-            size_t len = string_length(after(text, at));
-            if (len == 0) {
-                return 0;
-            }
-            at += len - 1;
-        } else if (class == OPENS) {
-            depth++;
-        } else if (class == CLOSES && --depth == 0) {
-            return at + 1;
+    unsigned in_string = 0;
+    for (size_t at = 0; at < text.len;) {
+        struct marks marks = marks_of(after(text, at));
+        if (in_string && (marks.quotes | marks.backslashes) == 0) {
+            at += plain_length(after(text, at));
+            continue;
         }
+        unsigned len = (unsigned)__builtin_ctz(marks.backslashes | 1u << BLOCK);
+        unsigned read = (1u << len) - 1, quoted = within_strings((marks.quotes & read) ^ in_string);
+        for (unsigned brackets = (marks.opening | marks.closing) & read & ~quoted; brackets != 0;
+             brackets &= brackets - 1) {
+            unsigned place = (unsigned)__builtin_ctz(brackets);
+            if ((marks.opening >> place & 1) != 0) {
+                depth++;
+            } else if (--depth == 0) {
+                return at + place + 1;
+            }
+        }
+        in_string = quoted >> (BLOCK - 1) & 1;
+        at += len == BLOCK ? len : len + 1 + in_string;
     }
     return 0;
 }
 
-static size_t value_length(text_view text) {
+static inline size_t value_length(text_view text) {
     size_t len = 0;
     while (len < text.len && class_at(text, len) == PLAIN) {
         len++;
@@ -106,7 +159,7 @@ struct walk walk_items(text_view array) {
     return (struct walk){.rest = walk_begins(array, '[') ? after(array, 1) : array};
 }
 
-bool walk_next(struct walk *walk) {
+__attribute__((flatten)) bool walk_next(struct walk *walk) {
     if (walk->has_names) {
         walk->name = walk_text(take_value(&walk->rest));
     }
@@ -122,18 +175,25 @@ __attribute__((flatten, noinline)) text_view walk_find(text_view object, text_vi
 }
 
 void walk_finder_init(struct walk_finder *finder, text_view object) {
+    finder->object = object;
     finder->unread = walk_members(object);
     finder->count = 0;
+    memset(finder->alike, 0, sizeof finder->alike);
 }
 
-__attribute__((flatten)) text_view walk_finder_get(struct walk_finder *finder, text_view name) {
-    for (uint32_t i = 0; i < finder->count; i++) {
-        if (text_equal(finder->names[i], name)) {
-            return finder->values[i];
+static inline size_t kind_of(text_view name) {
+    return name.len == 0 ? 0 : (name.len * 11 + (unsigned char)name.ptr[0]) % WALK_KINDS;
+}
+
+__attribute__((flatten)) text_view walk_finder_find(struct walk_finder *finder, text_view name) {
+    for (unsigned alike = finder->alike[kind_of(name)]; alike != 0; alike &= alike - 1) {
+        if (text_equal(finder->names[__builtin_ctz(alike)], name)) {
+            return finder->values[__builtin_ctz(alike)];
         }
     }
     for (struct walk member = finder->unread; walk_next(&member);) {
         if (finder->count < WALK_REMEMBERED) {
+            finder->alike[kind_of(member.name)] |= 1u << finder->count;
             finder->names[finder->count] = member.name;
             finder->values[finder->count++] = member.value;
             finder->unread.rest = member.rest;

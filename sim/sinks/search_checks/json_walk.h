@@ -30,14 +30,19 @@ static inline text_view walk_get(text_view object, const char *name) {
     return walk_find(object, text_of(name));
 }
 /* Finds several members of one object, and reads each of its first members only once. */
-enum { WALK_REMEMBERED = 32 };
+enum { WALK_REMEMBERED = 32, WALK_KINDS = 32 };
 struct walk_finder {
+    text_view object;
     struct walk unread;
     uint32_t count;
+    uint32_t alike[WALK_KINDS]; /* by a hash of the name: a bit for each member */
     text_view names[WALK_REMEMBERED], values[WALK_REMEMBERED];
 };
 void walk_finder_init(struct walk_finder *finder, text_view object);
-text_view walk_finder_get(struct walk_finder *finder, text_view name);
+text_view walk_finder_find(struct walk_finder *finder, text_view name);
+static inline text_view walk_finder_get(struct walk_finder *finder, const char *name) {
+    return walk_finder_find(finder, text_of(name));
+}
 /* "a.b.c"; the name of one member may cover several steps. */
 text_view walk_path(text_view object, text_view path);
 /* A string without its quotes; another value as it is. */

@@ -67,8 +67,10 @@ static void compare_sample(struct search_layout *layout, wg_position position, t
         writer->sampled = 0;
     }
     struct walk member = walk_members(is_sampled ? text_all(&writer->sample) : TEXT_NONE);
+    struct walk_finder document;
+    walk_finder_init(&document, source);
     while (walk_next(&member)) {
-        if (!text_equal(walk_find(source, member.name), member.value)) {
+        if (!text_equal(walk_finder_find(&document, member.name), member.value)) {
             layout_report(layout, "record-differs",
                           "wrote record %lld with another `%.*s` than the log has",
                           (long long)position, TEXT_ARG(member.name));

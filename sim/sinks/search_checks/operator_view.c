@@ -166,14 +166,13 @@ complain(struct operator_view *view, const char *reason, const char *format, ...
     }
 }
 
-bool view_next_difference(text_view source, struct walk *members, struct view_difference *ret) {
-    struct walk_finder finder;
-    walk_finder_init(&finder, source);
+bool view_next_difference(struct walk_finder *source, struct walk *members,
+                          struct view_difference *ret) {
     while (walk_next(members)) {
-        text_view found = walk_finder_get(&finder, members->name);
+        text_view found = walk_finder_find(source, members->name);
         if (text_is(members->name, TRUTH_WHOLE_VALUE)) {
-            bool is_cut = text_is(walk_finder_get(&finder, text_of("isPreview")), "true");
-            found = walk_finder_get(&finder, text_of(is_cut ? "fullValue" : "value"));
+            bool is_cut = text_is(walk_finder_get(source, "isPreview"), "true");
+            found = walk_finder_get(source, is_cut ? "fullValue" : "value");
         }
         int64_t ms = 0;
         if (!text_equal(found.len > 0 ? found : text_of("null"), members->value) &&
@@ -188,7 +187,7 @@ bool view_next_difference(text_view source, struct walk *members, struct view_di
 static void compare_members(struct operator_view *view, text_view members) {
     struct walk wanted = walk_bare_members(members);
     struct view_difference difference;
-    if (view_next_difference(view->hit.source, &wanted, &difference)) {
+    if (view_next_difference(&view->document, &wanted, &difference)) {
         text_view found = difference.found.len == 0 ? text_of("missing") : difference.found;
         complain(view, "field-differs", "in %.*s: %.*s is %.*s, but %.*s according to the log",
                  TEXT_ARG(view->hit.index->name), TEXT_ARG(difference.name), QUOTED(found),
@@ -207,7 +206,7 @@ static void compare_mark(struct operator_view *view) {
     if (entity->open_incidents == 0) {
         compare_members(view, text_of("\"incidentKey\":null,\"errorMessage\":null"));
     } else if (has_one && entity->open_incidents == 1 && entity->last_incident != 0 &&
-               (is_flow_node || walk_get(view->hit.source, "activityId").len > 0)) {
+               (is_flow_node || walk_finder_get(&view->document, "activityId").len > 0)) {
         truth_load(&view->truth, entity->last_incident, &view->incident);
         text_view value = text_all(&view->incident.id);
         struct walk member = walk_bare_members(text_all(&view->incident.fixed));
@@ -227,6 +226,7 @@ static void compare(struct operator_view *view, uint32_t number) {
     const struct truth_entity *entity = &view->wanted.entity;
     sim_service_weigh(view->engine->service, RULE_OPERATOR_VIEW);
     truth_load(&view->truth, number, &view->wanted);
+    walk_finder_init(&view->document, view->hit.source);
     truth_edit(&view->truth, number)->found_in = index;
     struct truth_entity *stored_case = truth_edit(&view->truth, entity->of_case);
     stored_case->found_in = stored_case->found_in == NULL ? index : stored_case->found_in;
@@ -261,7 +261,7 @@ static void look_at(struct operator_view *view, enum truth_family family) {
     struct search_hits hits = search_alias(view, family);
     const struct search_hit *hit = &view->hit;
     for (uint32_t i = 0; i < search_hit_count(&hits); i++) {
-        search_hit_load(&hits, i, &view->hit);
+        search_hit_load_names(&hits, i, &view->hit);
         uint32_t number = truth_find(&view->truth, family, hit->id);
         if (number == SEARCH_NO_ID) {
             if (view->tells && view->knows_all && !view_is_stale(view, family, hit->id) &&
@@ -283,6 +283,7 @@ static void look_at(struct operator_view *view, enum truth_family family) {
         view->archived += is_instance && view_is_archive(hit->index);
         if (is_in_question(truth_at(&view->truth, whole)) &&
             !truth_at(&view->truth, number)->is_stale) {
+            search_hit_load(&hits, i, &view->hit);
             compare(view, number);
         }
     }

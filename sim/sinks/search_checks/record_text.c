@@ -2,6 +2,7 @@
 #include "sim/sinks/search_checks/record_text.h"
 
 #include "sim/base/memory.h"
+#include "sim/sinks/services/shared_json.h"
 
 #include <stdlib.h>
 
@@ -30,6 +31,6 @@ text_view record_text_of(struct record_text *text, wg_partition_id partition,
                          const struct wg_record *record) {
     text->json.env = &text->env;
     text->json.len = 0;
-    bool is_read = wg_record_json(record, partition, &text->json) == WG_OK;
+    bool is_read = sim_shared_json(record, partition, &text->json) == WG_OK;
     return is_read ? (text_view){text->json.ptr, text->json.len} : TEXT_NONE;
 }

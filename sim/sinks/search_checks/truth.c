@@ -31,7 +31,8 @@ struct hearing {
     struct truth *truth;
     const struct wg_record *record;
     wg_partition_id partition;
-    text_view value, key, instance;
+    struct walk_finder *value;
+    text_view key, instance;
     uint32_t of_case;
 };
 
@@ -53,11 +54,12 @@ void truth_copy_free(struct truth_copy *copy) {
 void truth_done(struct truth *truth) {
     for (size_t i = 0; i <= TRUTH_FAMILIES; i++) {
         search_id_table_free(&truth->ids[i]);
+        sim_paged_bytes_free(&truth->texts[i]);
     }
     sim_paged_free(&truth->entities);
     sim_paged_free(&truth->states);
     sim_paged_free(&truth->log);
-    sim_paged_bytes_free(&truth->texts);
+    sim_paged_bytes_free(&truth->log_texts);
     truth_copy_free(&truth->open);
     record_text_done(&truth->record);
     text_free(&truth->id);
@@ -75,13 +77,13 @@ uint32_t truth_find(struct truth *truth, enum truth_family family, text_view id)
 
 text_view truth_id(const struct truth *truth, uint32_t number, struct text *buffer) {
     const struct truth_entity *entity = truth_at(truth, number);
-    return sim_paged_text(&truth->texts, entity->text_at, entity->id_len, buffer);
+    return sim_paged_text(&truth->texts[entity->family], entity->text_at, entity->id_len, buffer);
 }
 
 static void load_fixed(const struct truth *truth, uint32_t number, struct truth_copy *copy) {
     copy->number = number;
     copy->entity = *truth_at(truth, number);
-    sim_paged_text(&truth->texts, copy->entity.text_at + copy->entity.id_len,
+    sim_paged_text(&truth->texts[copy->entity.family], copy->entity.text_at + copy->entity.id_len,
                    copy->entity.fixed_len, &copy->fixed);
 }
 
@@ -89,8 +91,9 @@ void truth_load(const struct truth *truth, uint32_t number, struct truth_copy *c
     const struct truth_entity *entity = &copy->entity;
     load_fixed(truth, number, copy);
     truth_id(truth, number, &copy->id);
-    sim_paged_text(&truth->texts, entity->text_at + entity->id_len + entity->fixed_len,
-                   entity->changing_len, &copy->changing);
+    sim_paged_text(&truth->texts[entity->family],
+                   entity->text_at + entity->id_len + entity->fixed_len, entity->changing_len,
+                   &copy->changing);
 }
 
 static struct state state_of(const struct truth_entity *entity) {
@@ -106,10 +109,11 @@ bool truth_load_at(const struct truth *truth, uint32_t number, wg_position posit
     while (state.position > position && state.older != 0) {
         state = *(const struct state *)sim_paged_at(&truth->states, state.older - 1);
     }
+    const struct sim_paged_bytes *texts = &truth->texts[copy->entity.family];
     uint64_t fixed_at = state.text_at + copy->entity.id_len;
     copy->entity.has_ended = state.has_ended;
-    sim_paged_text(&truth->texts, fixed_at, state.fixed_len, &copy->fixed);
-    sim_paged_text(&truth->texts, fixed_at + state.fixed_len, state.changing_len, &copy->changing);
+    sim_paged_text(texts, fixed_at, state.fixed_len, &copy->fixed);
+    sim_paged_text(texts, fixed_at + state.fixed_len, state.changing_len, &copy->changing);
     return state.position == position;
 }
 
@@ -118,17 +122,20 @@ static void store_open(struct truth *truth) {
     if (!truth->is_open) {
         return;
     }
+    struct sim_paged_bytes *texts = &truth->texts[open->entity.family];
     open->entity.id_len = (uint32_t)open->id.len;
     open->entity.fixed_len = (uint32_t)open->fixed.len;
     open->entity.changing_len = (uint32_t)open->changing.len;
-    open->entity.text_at = sim_paged_append(&truth->texts, open->id.ptr, open->id.len);
-    sim_paged_append(&truth->texts, open->fixed.ptr, open->fixed.len);
-    sim_paged_append(&truth->texts, open->changing.ptr, open->changing.len);
+    open->entity.text_at = sim_paged_append(texts, open->id.ptr, open->id.len);
+    sim_paged_append(texts, open->fixed.ptr, open->fixed.len);
+    sim_paged_append(texts, open->changing.ptr, open->changing.len);
     *truth_edit(truth, open->number) = open->entity;
     truth->is_open = false;
 }
 
-static struct text *demand(struct text *members, const char *name) {
+/* Inlined, because names are literals. */
+static inline __attribute__((always_inline)) struct text *demand(struct text *members,
+                                                                 const char *name) {
     text_comma(members);
     text_add(members, "\"");
     text_add(members, name);
@@ -148,8 +155,10 @@ static void demand_word(struct text *members, const char *name, const char *word
 
 /* Of a child of the instance in the list view. */
 static void demand_join(const struct hearing *hearing, struct text *members, const char *name) {
-    text_format(demand(members, "joinRelation"), "{\"name\":\"%s\",\"parent\":\"%.*s\"}", name,
-                TEXT_ARG(hearing->instance));
+    text_add(demand(members, "joinRelation"), "{");
+    demand_word(members, "name", name);
+    demand_text(members, "parent", hearing->instance);
+    text_add(members, "}");
 }
 
 /* `names` has words such as "worker" or "flowNodeId=elementId". */
@@ -157,7 +166,7 @@ static void demand_properties(const struct hearing *hearing, struct text *member
                               const char *names) {
     for (text_view rest = text_of(names); rest.len > 0;) {
         text_view property = text_cut(&rest, ' '), name = text_cut(&property, '=');
-        text_view value = walk_find(hearing->value, property.len > 0 ? property : name);
+        text_view value = walk_finder_find(hearing->value, property.len > 0 ? property : name);
         bool is_set = value.len > 0 && !text_is(value, "-1") && !text_is(value, "\"\"");
         text_comma(members);
         text_add(members, "\"");
@@ -255,8 +264,11 @@ static void hear_element(const struct hearing *hearing) {
         demand_properties(hearing, &copy->changing,
                           OF_PROCESS "flowNodeId=elementId type=bpmnElementType "
                                      "scopeKey=flowScopeKey");
-        text_format(demand(&copy->changing, "treePath"), "\"%.*s/%.*s\"",
-                    TEXT_ARG(hearing->instance), TEXT_ARG(hearing->key));
+        text_add(demand(&copy->changing, "treePath"), "\"");
+        text_put(&copy->changing, hearing->instance);
+        text_add(&copy->changing, "/");
+        text_put(&copy->changing, hearing->key);
+        text_add(&copy->changing, "\"");
         text_add(demand(&copy->changing, "level"), "1");
     }
     if (!copy->entity.has_ended) {
@@ -268,7 +280,7 @@ static void hear_element(const struct hearing *hearing) {
 
 /* The characters of a JSON string that fit completely into that many bytes, escapes resolved. */
 static text_view first_bytes(text_view text, int64_t bytes) {
-    size_t end = 0;
+    size_t end = (int64_t)text.len <= bytes ? text.len : 0;
     for (; end < text.len && bytes > 0; bytes--) {
         end += text.ptr[end] != '\\' ? 1 : text.ptr[end + 1] == 'u' ? 6 : 2;
     }
@@ -280,9 +292,9 @@ static text_view first_bytes(text_view text, int64_t bytes) {
 
 /* Returns whether the value is cut. */
 static bool demand_preview(const struct hearing *hearing, struct text *members, const char *name) {
-    text_view whole = walk_text(walk_get(hearing->value, "value"));
+    text_view whole = walk_text(walk_finder_get(hearing->value, "value"));
     text_view preview = first_bytes(whole, hearing->truth->preview_bytes);
-    text_format(demand(members, name), "\"%.*s\"", TEXT_ARG(preview));
+    demand_text(members, name, preview);
     return preview.len < whole.len;
 }
 
@@ -290,9 +302,9 @@ static void hear_variable(const struct hearing *hearing) {
     bool knows_preview = hearing->truth->preview_bytes > 0;
     struct text *id = &hearing->truth->id;
     id->len = 0;
-    text_put(id, walk_get(hearing->value, "scopeKey"));
+    text_put(id, walk_finder_get(hearing->value, "scopeKey"));
     text_add(id, "-");
-    text_put(id, walk_text(walk_get(hearing->value, "name")));
+    text_put(id, walk_text(walk_finder_get(hearing->value, "name")));
     if (id->len > LONGEST_ID) {
         id->len = 0;
         text_put(id, hearing->key);
@@ -306,7 +318,7 @@ static void hear_variable(const struct hearing *hearing) {
     text_int(demand(members, "position"), hearing->record->position);
     members = &change(hearing, TRUTH_VARIABLE, "variable", text_all(id))->changing;
     demand_properties(hearing, members, OF_PROCESS "scopeKey name");
-    text_put(demand(members, TRUTH_WHOLE_VALUE), walk_get(hearing->value, "value"));
+    text_put(demand(members, TRUTH_WHOLE_VALUE), walk_finder_get(hearing->value, "value"));
     if (knows_preview) {
         bool is_cut = demand_preview(hearing, members, "value");
         text_add(demand(members, "isPreview"), is_cut ? "true" : "false,\"fullValue\":null");
@@ -342,7 +354,7 @@ static void hear_queue_entry(const struct hearing *hearing) {
 
 static void hear_incident(const struct hearing *hearing) {
     bool opens = hearing->record->intent == WG_INCIDENT_CREATED;
-    text_view element = walk_get(hearing->value, "elementInstanceKey");
+    text_view element = walk_finder_get(hearing->value, "elementInstanceKey");
     struct truth_copy *copy = change(hearing, TRUTH_INCIDENT, "incident", hearing->key);
     demand_word(&copy->changing, "state", opens ? "ACTIVE" : "RESOLVED");
     copy->entity.incident_position = hearing->record->position;
@@ -354,7 +366,7 @@ static void hear_incident(const struct hearing *hearing) {
         text_int(demand(&copy->fixed, "creationTime"), hearing->record->timestamp_ms);
     }
     demand_properties(hearing, &copy->changing, OF_PROCESS "flowNodeId=elementId");
-    text_view element_id = walk_text(walk_get(hearing->value, "elementId"));
+    text_view element_id = walk_text(walk_finder_get(hearing->value, "elementId"));
     text_format(demand(&copy->changing, "treePath"), "\"PI_%.*s/FN_%.*s/FNI_%.*s\"",
                 TEXT_ARG(hearing->instance), TEXT_ARG(element_id), TEXT_ARG(element));
     count_incident(hearing, TRUTH_LIST_VIEW, hearing->instance, copy->number);
@@ -367,7 +379,7 @@ static void hear_job(const struct hearing *hearing) {
     struct text *members = &change(hearing, TRUTH_JOB, "job", hearing->key)->changing;
     uint8_t intent = hearing->record->intent;
     bool will_retry =
-        intent == WG_JOB_FAILED && walk_int_or(walk_get(hearing->value, "retries"), 0) > 0;
+        intent == WG_JOB_FAILED && walk_int_or(walk_finder_get(hearing->value, "retries"), 0) > 0;
     demand_word(members, "state", wg_intent_name(WG_VT_JOB, intent));
     demand_properties(hearing, members,
                       OF_PROCESS "retries type worker errorMessage errorCode deadline jobKind "
@@ -377,7 +389,7 @@ static void hear_job(const struct hearing *hearing) {
     demand_end(hearing, members, "endTime",
                intent == WG_JOB_COMPLETED || intent == WG_JOB_CANCELED);
     text_add(demand(members, "jobFailedWithRetriesLeft"), will_retry ? "true" : "false");
-    text_view result = walk_get(hearing->value, "result");
+    text_view result = walk_finder_get(hearing->value, "result");
     bool is_denied = text_is(walk_get(result, "denied"), "true");
     text_add(demand(members, "denied"), is_denied ? "true" : "null");
     text_put(demand(members, "deniedReason"),
@@ -386,7 +398,7 @@ static void hear_job(const struct hearing *hearing) {
 
 /* The record has it as text, possibly with the name of a zone in brackets. */
 static void demand_date(const struct hearing *hearing, struct text *members, const char *name) {
-    text_view text = walk_text(walk_get(hearing->value, name));
+    text_view text = walk_text(walk_finder_get(hearing->value, name));
     int64_t ms = 0;
     if (calendar_time(text_cut(&text, '['), &ms) && ms >= 0) {
         text_int(demand(members, name), ms);
@@ -404,7 +416,7 @@ static bool changes_task(uint8_t intent) {
 
 static void hear_task(const struct hearing *hearing) {
     uint8_t intent = hearing->record->intent;
-    text_view element = walk_get(hearing->value, "elementInstanceKey");
+    text_view element = walk_finder_get(hearing->value, "elementInstanceKey");
     struct text *members = &change(hearing, TRUTH_TASK, "user task", element)->changing;
     bool has_ended = intent == WG_USER_TASK_COMPLETED || intent == WG_USER_TASK_CANCELED;
     demand_properties(hearing, members,
@@ -418,7 +430,8 @@ static void hear_task(const struct hearing *hearing) {
     demand_date(hearing, members, "followUpDate");
     demand_text(members, "flowNodeInstanceId", element);
     demand_text(members, "processInstanceId", hearing->instance);
-    demand_text(members, "processDefinitionId", walk_get(hearing->value, "processDefinitionKey"));
+    demand_text(members, "processDefinitionId",
+                walk_finder_get(hearing->value, "processDefinitionKey"));
     demand_word(members, "implementation", "ZEEBE_USER_TASK");
     /* A task that is being created, or was changed, waits for a user like a new one. */
     bool is_leaving = intent == WG_USER_TASK_CANCELING;
@@ -469,15 +482,17 @@ static uint32_t hear_json(struct truth *truth, wg_partition_id partition,
                           const struct wg_record *record, text_view json) {
     listener listen = listener_of(record);
     truth->effects = (struct truth_effects){.ends_instance = false};
-    struct hearing hearing = {
-        .truth = truth, .record = record, .partition = partition, .of_case = truth->entities.count};
-    struct walk member = walk_members(json);
-    while ((hearing.key.len == 0 || hearing.value.len == 0) && walk_next(&member)) {
-        hearing.key = text_is(member.name, "key") ? member.value : hearing.key;
-        hearing.value = text_is(member.name, "value") ? member.value : hearing.value;
-    }
+    struct walk_finder members, value;
+    walk_finder_init(&members, json);
+    walk_finder_init(&value, walk_finder_get(&members, "value"));
+    struct hearing hearing = {.truth = truth,
+                              .record = record,
+                              .partition = partition,
+                              .value = &value,
+                              .key = walk_finder_get(&members, "key"),
+                              .of_case = truth->entities.count};
     hearing.instance =
-        listen == hear_process ? hearing.key : walk_get(hearing.value, "processInstanceKey");
+        listen == hear_process ? hearing.key : walk_finder_get(&value, "processInstanceKey");
     hearing.of_case = find_or_add(&hearing, TRUTH_CASE, "", hearing.instance);
     if (truth_at(truth, hearing.of_case)->first_position == 0) {
         change(&hearing, TRUTH_CASE, "", hearing.instance); /* stores its id */
@@ -492,7 +507,7 @@ static uint32_t hear_json(struct truth *truth, wg_partition_id partition,
     listen(&hearing);
     store_open(truth);
     if (truth->keeps_log) {
-        uint64_t json_at = sim_paged_append(&truth->texts, json.ptr, json.len);
+        uint64_t json_at = sim_paged_append(&truth->log_texts, json.ptr, json.len);
         *(struct logged_record *)sim_paged_push(&truth->log) =
             (struct logged_record){record->position, record->timestamp_ms, json_at,
                                    (uint32_t)json.len, partition, record->value_type,
@@ -539,7 +554,7 @@ wg_partition_id truth_hear_again(struct truth *truth, const struct truth *from, 
                                      .value_type = logged.value_type,
                                      .intent = logged.intent};
     hear_json(truth, logged.partition, ret_record,
-              sim_paged_text(&from->texts, logged.json_at, logged.json_len, &json));
+              sim_paged_text(&from->log_texts, logged.json_at, logged.json_len, &json));
     text_free(&json);
     return logged.partition;
 }

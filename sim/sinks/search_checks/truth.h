@@ -75,7 +75,8 @@ struct truth {
     struct sim_paged_deque log;    /* the records that were heard, if they are kept */
     bool keeps_log;
     int64_t preview_bytes; /* to which the values of variables are cut; 0 = unknown */
-    struct sim_paged_bytes texts;
+    /* Apart, because the last comparison reads one family after the other. */
+    struct sim_paged_bytes texts[TRUTH_FAMILIES + 1], log_texts;
     struct truth_effects effects;
     struct truth_copy open; /* the entity that a record is changing */
     bool is_open;

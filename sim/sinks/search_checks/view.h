@@ -40,6 +40,7 @@ struct operator_view {
     struct search_id_table stale[TRUTH_FAMILIES]; /* documents that discarded records affected */
     struct truth_copy wanted; /* the entity that is being compared, ... */
     struct search_hit hit;    /* ... and its document */
+    struct walk_finder document; /* on its source */
     struct truth_copy incident; /* that is open there */
     struct text buffer;
     struct partition_view *partitions;
@@ -81,7 +82,8 @@ struct view_difference {
 };
 /* Finds the first of `members` that `source` does not have with that value, and advances `members`
  * past it. `found` is empty if it is missing. */
-bool view_next_difference(text_view source, struct walk *members, struct view_difference *ret);
+bool view_next_difference(struct walk_finder *source, struct walk *members,
+                          struct view_difference *ret);
 
 /* --- view_writes.c --- */
 /* Handler of search_engine.changes. */
@@ -89,7 +91,7 @@ void view_on_change(void *ctx, const struct search_call *call, const struct sear
                     const struct search_version *before, text_view source);
 /* Notes that the entity has this document in that index. */
 void view_note_stored(struct operator_view *view, uint32_t entity, const struct search_index *index,
-                      text_view source);
+                      struct walk_finder *source);
 /* Whether the records of the entity's case are known, and its documents are the exporter's work. */
 bool view_is_followed(const struct operator_view *view, uint32_t entity);
 /* Whether the entity can be compared while the run goes on. */

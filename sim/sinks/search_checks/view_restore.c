@@ -61,7 +61,8 @@ static void note_documents(struct operator_view *view, struct search_index *inde
         search_index_load(index, i, search_index_newest(index, i).serial, &view->hit);
         uint32_t number = truth_find(&view->truth, family, view->hit.id);
         if (number != SEARCH_NO_ID && view->hit.source.len > 0) {
-            view_note_stored(view, number, index, view->hit.source);
+            walk_finder_init(&view->document, view->hit.source);
+            view_note_stored(view, number, index, &view->document);
         }
     }
 }

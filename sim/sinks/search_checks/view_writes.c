@@ -11,8 +11,8 @@ struct change {
     const struct search_index *index;
     uint32_t number;
     struct truth_entity entity;
-    text_view before, after; /* empty = no document */
-    wg_position position;    /* that `after` names */
+    struct walk_finder *before, *after;
+    wg_position position; /* that `after` names */
 };
 
 static bool is_disturbed(const struct operator_view *view) {
@@ -49,25 +49,31 @@ void view_report(struct operator_view *view, uint32_t entity, struct sim_reason 
                         (int32_t)view->exporter, "%s %.*s %s", own.kind, QUOTED(id), what);
 }
 
-static bool has_state(text_view source, const char *quoted) {
-    return text_is(walk_get(source, "state"), quoted);
+static bool exists(const struct walk_finder *source) { return source->object.len > 0; }
+
+static bool has_state(struct walk_finder *source, const char *quoted) {
+    return text_is(walk_finder_get(source, "state"), quoted);
 }
 
-static bool shows_incident(text_view source) {
-    return text_is(walk_get(source, "incident"), "true");
+static bool shows_incident(struct walk_finder *source) {
+    return text_is(walk_finder_get(source, "incident"), "true");
+}
+
+static wg_position position_of(struct walk_finder *source) {
+    return walk_int_or(walk_finder_get(source, "position"), 0);
 }
 
 void view_note_stored(struct operator_view *view, uint32_t entity, const struct search_index *index,
-                      text_view source) {
+                      struct walk_finder *source) {
     struct truth_entity *own = truth_edit(&view->truth, entity);
-    wg_position position = walk_int_or(walk_get(source, "position"), 0);
+    wg_position position = position_of(source);
     own->stored_position = position > own->stored_position ? position : own->stored_position;
     if (view_is_archive(index)) {
-        own->is_archived = own->is_archived || source.len > 0;
+        own->is_archived = own->is_archived || exists(source);
         truth_edit(&view->truth, own->of_case)->is_archived = true;
         return;
     }
-    own->is_in_runtime = source.len > 0;
+    own->is_in_runtime = exists(source);
     if (own->family == TRUTH_PROCESS) {
         own->is_marked = own->is_marked || has_state(source, "\"DELETED\"");
     } else if (own->family == TRUTH_INCIDENT) {
@@ -82,7 +88,7 @@ void view_note_stored(struct operator_view *view, uint32_t entity, const struct 
 /* A runtime document may still lack what another request or a background task will add. */
 static bool may_follow_later(const struct change *change, const struct view_difference *difference,
                              bool is_fixed) {
-    text_view before = walk_find(change->before, difference->name);
+    text_view before = walk_finder_find(change->before, difference->name);
     bool is_pending = change->entity.family == TRUTH_INCIDENT &&
                       text_is(difference->found, "\"PENDING\"") &&
                       text_is(difference->wanted, "\"ACTIVE\"");
@@ -126,7 +132,7 @@ static void check_mark(struct operator_view *view, const struct change *change, 
 }
 
 static void check_state(struct operator_view *view, const struct change *change) {
-    wg_position earlier = walk_int_or(walk_get(change->before, "position"), 0);
+    wg_position earlier = position_of(change->before);
     if (change->position < earlier) {
         view_report(view, change->number,
                     sim_reason_position("document-reverted", change->position),
@@ -216,12 +222,12 @@ static void check(struct operator_view *view, const struct change *change) {
         view_report(view, change->number, sim_reason("written-by-other-partition"),
                     "was changed in %.*s by partition %u", TEXT_ARG(change->index->name),
                     change->call->request->partition);
-    } else if (change->after.len == 0) {
+    } else if (!exists(change->after)) {
         check_deletion(view, change);
     } else if (change->entity.family != TRUTH_PROCESS) {
         if (view_is_archive(change->index)) {
             check_archiving(view, change);
-        } else if (change->entity.is_archived && change->before.len == 0) {
+        } else if (change->entity.is_archived && !exists(change->before)) {
             check_return(view, change);
         }
         check_state(view, change);
@@ -272,18 +278,19 @@ void view_on_change(void *ctx, const struct search_call *call, const struct sear
         }
         return;
     }
+    struct walk_finder older, newer;
+    walk_finder_init(&newer, source);
     if (view_is_watched(view, number)) {
+        walk_finder_init(&older, search_index_source(write->target, before, &view->buffer));
         struct change change = {.call = call,
                                 .index = write->target,
                                 .number = number,
                                 .entity = *truth_at(&view->truth, number),
-                                .after = source,
-                                .position = walk_int_or(walk_get(source, "position"), 0)};
-        if (search_is_alive(before)) {
-            change.before = search_index_source(write->target, before, &view->buffer);
-        }
+                                .before = &older,
+                                .after = &newer,
+                                .position = position_of(&newer)};
         sim_service_weigh(view->engine->service, RULE_OPERATOR_VIEW);
         check(view, &change);
     }
-    view_note_stored(view, number, write->target, source);
+    view_note_stored(view, number, write->target, &newer);
 }

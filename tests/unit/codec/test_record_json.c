@@ -333,25 +333,30 @@ static void escapes(void **state) {
     assert_non_null(strstr(f->text.ptr, "\\b\\t\\n\\u000B\\f\\r\\u000E"));
 }
 
-/* Long strings are scanned in blocks: each special character at each place of one. */
-static void long_strings(void **state) {
-    struct fixture *f = *state;
+static void expect_specials_anywhere(struct fixture *f, uint32_t len) {
     static const char *const specials[] = {"\"", "\\", "\n", "\x1f", "\xc3\xa4"};
-    for (uint32_t i = 0; i < 5 * 140; i++) {
+    for (uint32_t i = 0; i < 5 * (len - 1); i++) {
         char chars[150];
         memset(chars, 'x', sizeof chars);
         memcpy(chars + i / 5, specials[i % 5], strlen(specials[i % 5]));
         f->text.len = 0;
         wg_text_literal(&f->text, " ");
-        wg_text_string(&f->text, wg_bytes_of(chars, sizeof chars));
+        wg_text_string(&f->text, wg_bytes_of(chars, len));
         wg_text_quote(&f->text, 1);
         json_t *outer = json_loadb(f->text.ptr, f->text.len, JSON_DECODE_ANY, NULL);
         assert_non_null(outer);
         json_t *inner = json_loads(json_string_value(outer), JSON_DECODE_ANY, NULL);
-        assert_int_equal(json_string_length(inner), sizeof chars);
-        assert_memory_equal(json_string_value(inner), chars, sizeof chars);
+        assert_int_equal(json_string_length(inner), len);
+        assert_memory_equal(json_string_value(inner), chars, len);
         json_decref(inner);
         json_decref(outer);
+    }
+}
+
+/* Strings are scanned in words and blocks: each special character at each place of one. */
+static void long_strings(void **state) {
+    for (uint32_t len = 2; len <= 150; len += len < 70 ? 1 : 80) {
+        expect_specials_anywhere(*state, len);
     }
 }
 

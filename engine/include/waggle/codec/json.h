@@ -15,7 +15,9 @@ static inline char *wg_text_room(struct wg_text *text, size_t n) {
     }
     return text->ptr + text->len;
 }
-static inline void wg_text_put(struct wg_text *text, const char *chars, size_t n) {
+/* Always inlined, so that a literal is copied without a call. */
+static inline __attribute__((always_inline)) void wg_text_put(struct wg_text *text,
+                                                              const char *chars, size_t n) {
     memcpy(wg_text_room(text, n), chars, n);
     text->len += n;
 }

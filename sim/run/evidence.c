@@ -10,7 +10,9 @@
 #include "sim/exporter_host/evidence/native_report.h"
 #include "sim/exporter_host/evidence/observer.h"
 #include "sim/exporter_host/evidence/printed.h"
+#include "sim/exporter_host/sink_access/crash_contents.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
+#include "sim/os/files.h"
 #include "sim/storage_checks/storage_checks.h"
 #include "sim/judges/committed_record.h"
 #include "sim/judges/stored.h"
@@ -130,6 +132,14 @@ static void report_damage(const struct sim_cluster *c, uint32_t exporter,
     }
 }
 
+/* The records behind the damage are missing too, so their way explains nothing. */
+static void quote_broken_listing(struct wg_evidence *evidence, const char *failure) {
+    free(evidence->observed);
+    evidence->observed =
+        cli_text("the listing breaks off, although it works for earlier files: %s", failure);
+    evidence->fate = WG_FATE_UNKNOWN;
+}
+
 void sim_evidence_fill(const struct sim_cluster *c, struct wg_run_result *result) {
     const struct wg_result_violation *cause = wg_failure_cause(result);
     const struct sim_run_folder *folder = c->run->folder;
@@ -155,6 +165,9 @@ void sim_evidence_fill(const struct sim_cluster *c, struct wg_run_result *result
         return;
     }
     result->evidence = sim_observer_evidence(observer, cause);
+    if (wg_is_loss(cause) && sim_crash_contents_failure(c->port, exporter) != NULL) {
+        quote_broken_listing(result->evidence, sim_crash_contents_failure(c->port, exporter));
+    }
     if (wg_violates(cause, INVARIANT_SINK_STATE)) {
         sim_storage_checks_history(c->plugins.storage_checks, exporter, result->evidence);
     }

@@ -15,6 +15,7 @@
  * warm-up. */
 #include "sim/base/reasons.h"
 #include "sim/exporter_host/clock/flush_timers.h"
+#include "sim/exporter_host/sink_access/crash_contents.h"
 #include "sim/run/cluster/contract_checks.h"
 #include "sim/run/evidence.h"
 #include "sim/run/phases.h"
@@ -82,6 +83,7 @@ void sim_phases_run(struct sim_cluster *c) {
         return;
     }
     if (!c->failed_start) {
+        sim_crash_contents_allow_breaking_off(c->port); /* see sim_plugins_check_sinks */
         sim_plugin_port_finish(c->port);
         sim_file_checks_finish(c);
     }

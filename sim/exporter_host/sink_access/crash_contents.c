@@ -10,6 +10,7 @@
  *
  * A command that fails after a fault is either wrong, or meets files that the exporter has damaged.
  * A copy from an early acknowledgement tells these apart. It is only read if that question arises.
+ * Without a fault, the command must also print some records before it fails.
  */
 #include "sim/exporter_host/sink_access/crash_contents.h"
 
@@ -118,23 +119,50 @@ static bool read_both(const struct reading *reading, bool is_final,
     return good;
 }
 
-/* Whether the command, which has these flaws now, has worked earlier in the run. */
-static bool has_worked(const struct reading *reading, struct sim_contents_flaws flaws) {
-    struct sim_traced_files *files = reading->files;
+/* Whether the command succeeds on the early copy. Sets `has_listed` if it prints a record. */
+static bool read_sample(const struct reading *reading) {
     struct sim_contents_options options = reading->options;
     struct listing sample = {NULL, 0, {false, false}};
     char why[400];
-    if (files->has_listed || files->sample == NULL) {
-        return files->has_listed;
+    if (reading->files->sample == NULL) {
+        return false;
     }
-    options.command.folder = files->sample;
+    options.command.folder = reading->files->sample;
     options.document = NULL;
     options.status = NULL;
     options.flaws = &sample.flaws;
     bool is_read = sim_contents_read(&options, &sample.entries, &sample.count, why, sizeof why);
     free(sample.entries);
-    files->has_listed = sample.count > 0;
-    return files->has_listed || (is_read && !sample.flaws.has_failed && !flaws.has_wrong_line);
+    reading->files->has_listed = sample.count > 0;
+    return is_read && !sample.flaws.has_failed;
+}
+
+/* Whether the command, which has these flaws now, has worked earlier in the run. */
+static bool has_worked(const struct reading *reading, struct sim_contents_flaws flaws) {
+    bool succeeds = !reading->files->has_listed && read_sample(reading);
+    return reading->files->has_listed || (succeeds && !flaws.has_wrong_line);
+}
+
+/* `reading->message` says how the command has just failed. */
+static bool read_until_failure(struct reading *reading, struct listing *listing) {
+    struct sim_traced_files *files = reading->files;
+    const enum sim_read_status *status = reading->options.status;
+    if (!files->broken_off.is_allowed || files->broken_off.command != NULL || status == NULL ||
+        *status != SIM_READ_EXITED || !(files->has_listed || read_sample(reading))) {
+        return false;
+    }
+    reading->is_lenient = true;
+    reading->options.status = NULL;
+    if (!read_image(reading, IN_PLACE, listing)) {
+        return false;
+    }
+    if (listing->count == 0 || !listing->flaws.has_failed) {
+        free(listing->entries);
+        return false;
+    }
+    files->broken_off.command = reading->options.command.command;
+    snprintf(files->broken_off.message, sizeof files->broken_off.message, "%s", reading->message);
+    return true;
 }
 
 /* A kill or a restart may damage files too, although no operation on them has failed. */
@@ -148,8 +176,13 @@ static bool read_after_fault(struct reading *reading, bool is_final,
     if (read_both(reading, is_final, summary, listing)) {
         return true;
     }
-    if (reading->is_lenient || !follows_fault || !summary.has_bytes ||
-        !has_worked(reading, (struct sim_contents_flaws){true, true})) {
+    if (reading->is_lenient || !summary.has_bytes) {
+        return false;
+    }
+    if (!follows_fault) {
+        return read_until_failure(reading, listing);
+    }
+    if (!has_worked(reading, (struct sim_contents_flaws){true, true})) {
         return false;
     }
     reading->files->report.is_disturbed = true;
@@ -187,6 +220,20 @@ bool sim_crash_contents_read(struct sim_traced_files *files,
     *ret_list = listing.entries;
     *ret_count = listing.count;
     return true;
+}
+
+void sim_crash_contents_allow_breaking_off(struct sim_plugin_port *port) {
+    if (port->options.files != NULL) {
+        port->options.files->broken_off.is_allowed = true;
+    }
+}
+
+const char *sim_crash_contents_failure(const struct sim_plugin_port *port, uint32_t exporter) {
+    const struct sim_traced_files *files = port->options.files;
+    const char *command = port->options.exporters[exporter].contents;
+    return files != NULL && command != NULL && command == files->broken_off.command
+               ? files->broken_off.message
+               : NULL;
 }
 
 /* --- when it runs ----------------------------------------------------------------------------- */

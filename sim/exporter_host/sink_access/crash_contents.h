@@ -10,6 +10,12 @@ bool sim_crash_contents_read(struct sim_traced_files *files,
                              const struct sim_contents_options *options, bool is_final,
                              struct sim_stored **ret_list, size_t *ret_count, char *message,
                              size_t size);
+/* From now on, a command that breaks off although no fault has occurred gives the records that it
+ * has printed. Unless one is then missing, the caller must report its failure as an error. */
+void sim_crash_contents_allow_breaking_off(struct sim_plugin_port *port);
+/* That failure of the exporter's command, or NULL. */
+const char *sim_crash_contents_failure(const struct sim_plugin_port *port, uint32_t exporter);
+
 /* The following also work in a replay. */
 
 /* A process has died, or the run is over. false: the files may await repair, so `contents` is not

@@ -33,6 +33,11 @@ struct sim_traced_files {
     bool has_listed;       /* `contents` has printed a record */
     uint64_t acks;         /* until there is a sample */
     char *sample;          /* a copy of the folder at an early acknowledgement, or NULL */
+    struct {
+        bool is_allowed;
+        const char *command; /* NULL = none has broken off */
+        char message[512];
+    } broken_off;
     const struct wg_exporter_ctx *resuming; /* whose first export after a crash comes next */
 };
 

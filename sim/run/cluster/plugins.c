@@ -7,7 +7,9 @@
 #include "sim/exporter_host/evidence/observer.h"
 #include "sim/exporter_host/refusals.h"
 #include "sim/exporter_host/sequence.h"
+#include "sim/exporter_host/sink_access/crash_contents.h"
 #include "sim/exporter_host/sink_access/database_rewind.h"
+#include "sim/judges/stored.h"
 #include "sim/storage_checks/storage_checks.h"
 #include "sim/os/secrets/encodings.h"
 #include "sim/os/secrets/environment.h"
@@ -334,6 +336,16 @@ static void report_gap(struct sim_cluster *c, uint32_t exporter) {
     sim_storage_checks_note_gap(c->plugins.storage_checks, exporter);
 }
 
+/* A listing that breaks off blames the exporter only if it lacks an acknowledged record. */
+static void reject_broken_listings(struct sim_cluster *c) {
+    for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
+        const char *failure = sim_crash_contents_failure(c->port, i);
+        if (failure != NULL && !sim_judges_found_loss(c->judges, i)) {
+            stop_run(c, failure);
+        }
+    }
+}
+
 void sim_plugins_check_sinks(struct sim_cluster *c) {
     char message[512];
     if (c->run->session != NULL) {
@@ -353,6 +365,7 @@ void sim_plugins_check_sinks(struct sim_cluster *c) {
         stop_run(c, message);
     }
     c->run->black_box->waits = 0;
+    reject_broken_listings(c);
 }
 
 void sim_plugins_done(struct sim_cluster *c) {

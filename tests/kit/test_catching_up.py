@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 import python_targets
-from bench import buggy
+from bench import buggy, built
 
 HERE = Path(__file__).resolve().parent
 pytestmark = pytest.mark.slow
@@ -57,6 +57,26 @@ def test_a_buffer_without_a_limit_fails_when_it_exceeds_the_memory(card):
     words = ["--quick", "--only", "steady,long-outage", "--leaks", "ignore", "-j", 1]
     happened = card(*buggy("completes_all"), *words, code=1)["long-outage"]["happened"]
     assert int(re.search(r"accepted more than (\d+) records", happened)[1]) > 64 * 1024
+
+
+def slow_queue(card, *flags, pause="15", backlog=5000):
+    """With 15 ms for each record, it takes fewer than 5,000 in each of the first two floods."""
+    plugin = built(HERE.parent / "native/with_queue.c", f"-DPAUSE_MS={pause}", *flags)
+    words = ["--quick", "--only", "steady,long-outage", "--leaks", "ignore", "--shrink", "off"]
+    return card(plugin, *words, "--max-backlog", backlog, "-j", 1)["long-outage"]
+
+
+def test_a_flood_grows_until_it_exceeds_the_limit_of_a_slow_exporter(card):
+    case = slow_queue(card)
+    assert case["verdict"] == "failed" and "more than 5000 records" in case["happened"]
+    assert buffered(slow_queue(card, "-DLIMIT=4900")) <= 4900
+
+
+def test_if_no_flood_does_the_advice_finds_the_defect(card):
+    pause = "count < 3000 ? 1 : 1000"
+    case = slow_queue(card, pause=pause)
+    assert case["verdict"] == "skipped" and "a lower --max-backlog" in json.dumps(case)
+    assert slow_queue(card, pause=pause, backlog=2500)["verdict"] == "failed"
 
 
 def sink_faults(card, defect, **args):

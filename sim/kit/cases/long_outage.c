@@ -68,6 +68,11 @@ static uint64_t allowed_records(const struct kit_target *target) {
     return MAX(factor * target->max_backlog, records_in_memory_limit(target));
 }
 
+/* The same with the records that it ignores without skipping them. */
+static uint64_t max_backlog_of_flood(const struct kit_target *target) {
+    return allowed_records(target) * kit_backlog_limit(target) / target->max_backlog;
+}
+
 static uint64_t first_flood_instances(const struct kit_target *target) {
     uint64_t records = target->max_backlog + target->max_backlog / 4;
     return kit_instances_for(target, delivered_for(target, records));
@@ -94,7 +99,7 @@ static json_t *sized_flood_keys(const struct kit_case *test, const struct kit_ta
     bool is_feasible = instances <= KIT_INSTANCES_MAX;
     seconds = is_feasible ? MAX(seconds, FLOOD_SECONDS) : FLOOD_SECONDS;
     json_t *keys = outage_keys(test, target, is_feasible ? instances / seconds + 1 : 1, seconds);
-    uint64_t limit = allowed_records(target) * kit_backlog_limit(target) / target->max_backlog;
+    uint64_t limit = max_backlog_of_flood(target);
     if (is_feasible && is_projection(target) && test->yaml == NULL) {
         KIT_SET(keys, "outage: memory, maxBacklog: %" PRIu64, limit);
     } else if (is_feasible && !is_projection(target)) {
@@ -113,10 +118,19 @@ json_t *kit_flood_keys(const struct kit_case *test, const struct kit_target *tar
     return sized_flood_keys(test, target, instances, kit_seconds_for(target, instances));
 }
 
+static uint64_t estimated_instances(const struct kit_target *target) {
+    return MIN(instances_to_exceed(target, max_backlog_of_flood(target)), KIT_INSTANCES_MAX);
+}
+
+static uint64_t large_flood_instances(const struct kit_case *test,
+                                      const struct kit_target *target) {
+    return test->instances > 0 ? test->instances : estimated_instances(target);
+}
+
 static json_t *large_flood_keys(const struct kit_case *test, const struct kit_target *target) {
-    uint64_t instances =
-        MIN(instances_to_exceed(target, allowed_records(target)), KIT_INSTANCES_MAX);
-    return sized_flood_keys(test, target, instances, seconds_to_deliver(target, instances));
+    uint64_t instances = large_flood_instances(test, target), first = estimated_instances(target);
+    uint64_t seconds = seconds_to_deliver(target, first) * instances / first;
+    return sized_flood_keys(test, target, instances, seconds);
 }
 
 /* --- catching up ------------------------------------------------------------------------------ */
@@ -223,6 +237,32 @@ static bool kept_accepting(const struct wg_run_result *run, const struct kit_tar
                (TAIL_SECONDS + 1) * kit_time_factor(target);
 }
 
+/* The estimate from `steady` is too low if many of its records belong to no instance, or if the
+ * exporter accepts records more slowly than they arrive. A flood grows by what the last one lacked,
+ * in both instances and time. */
+static bool flood_again(struct kit_case *next, const struct kit_target *target,
+                        const struct wg_run_result *run) {
+    enum { LARGE_FLOODS = 3 };
+    next->keys = large_flood_keys;
+    if (next->round == 1) {
+        return true;
+    }
+    uint64_t last = large_flood_instances(next, target);
+    uint64_t offered = kit_counter(run, BATCH_RECORDS);
+    uint64_t needed = MAX(delivered_for(target, max_backlog_of_flood(target)), offered);
+    next->instances = (uint32_t)MIN(last * (needed + needed / 4) / offered, KIT_INSTANCES_MAX);
+    return next->round <= LARGE_FLOODS && last < KIT_INSTANCES_MAX;
+}
+
+static void decide_unfilled(struct kit_case_result *result) {
+    struct wg_phrase reason =
+        wg_phrase("it never stopped accepting records, but the longest outage gave it only %" PRIu64
+                  ", which a buffer may hold",
+                  kit_counter(&result->job.result, BATCH_RECORDS));
+    kit_result_not_tested(result, reason.text,
+                          "a lower --max-backlog N, and a buffer of at most N records");
+}
+
 static void decide_unmeasured(struct kit_case_result *result, const struct kit_case *test,
                               const struct kit_target *target) {
     (void)test;
@@ -266,8 +306,7 @@ bool kit_flood_again(struct kit_case *next, const struct kit_target *target,
         return false;
     }
     if (kept_accepting(run, target)) {
-        next->keys = large_flood_keys;
-        return next->round == 1;
+        return flood_again(next, target, run);
     }
     plan_catch_up(next, target, run);
     return true;
@@ -290,8 +329,7 @@ void kit_decide_flood(struct kit_case_result *result, const struct kit_case *tes
         return;
     }
     if (test->yaml == NULL && kept_accepting(&result->job.result, target)) {
-        kit_result_not_tested(result, "the load did not fill its buffer",
-                              "a higher --max-backlog N");
+        decide_unfilled(result);
         return;
     }
     if (test->yaml == NULL) {

@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import os
 import shutil
 import subprocess
 import sys
@@ -17,9 +18,12 @@ HERE = Path(__file__).resolve().parent / "real_events"
 PERIOD = 60  # seconds, of which a silent service takes 30
 PATIENT, HASTY = 120_000, 400  # timeouts in milliseconds
 ALWAYS = {"probability": "100%"}
+SERVICES = {"services": [{"id": "events", "type": "topic"}]}
 # For each fate of a server: what the client in C sees, and the faults of a service or a proxy.
 FATES = {
     "spared": ("complete", [{"fault": "sink.slow"}]),
+    "slow before reading": ("complete", [{"fault": "service.slow", "latency": "2s"}]),
+    "slower before reading": ("head: timeout", []),  # needs a run of its own, like every stall
     "killed at the start": (
         "connect: ECONNREFUSED",
         [
@@ -92,8 +96,10 @@ def real(probe):
     return seen
 
 
-def seen_in_waggle(probe, steps, sink, top=None, **args):
-    """Each step is a fault, and the line that the probe gets during it."""
+def seen_in_waggle(probe, steps, sink, top=None, last=(), **args):
+    """Each step is a fault or None, and the line that the probe gets during it. The faults in
+    `last` follow them."""
+    faults = [*(fault for fault, _ in steps), *last]
     report = Path("report.json").resolve()
     args |= {"probe": probe, "lines": [line for _, line in steps], "period": PERIOD}
     exporter = {"id": "it", "type": "stdio", "command": [sys.executable, "-S", f"{HERE}/asker.py"]}
@@ -105,7 +111,8 @@ def seen_in_waggle(probe, steps, sink, top=None, **args):
         "exporters": [{**exporter, "args": {**args, "report": str(report)}, "sink": sink}],
         "faults": [
             {"at": f"{PERIOD * number - 20}s", "for": "40s", **fault}
-            for number, (fault, _) in enumerate(steps, 1)
+            for number, fault in enumerate(faults, 1)
+            if fault
         ],
         "verify": "brief",
         **(top or {}),
@@ -132,13 +139,63 @@ def compare(probe, real, sink, top=None):
 
 
 def test_faults_of_a_service(probe, real):
-    services = {"services": [{"id": "events", "type": "topic"}]}
-    compare(probe, real, {"service": "events"}, services)
+    compare(probe, real, {"service": "events"}, SERVICES)
 
 
 def test_faults_of_a_connection(probe, real):
     with server("spared") as port:
         compare(probe, real, {"proxy": f"127.0.0.1:{port}"})
+
+
+def test_a_service_that_is_slower_than_the_timeout(probe, real):
+    fate = "slower before reading"
+    steps = [({"fault": "service.slow", "latency": "35s"}, post(fate, "${sink.url}"))]
+    assert seen_in_waggle(probe, steps, {"service": "events"}, SERVICES) == [real[fate]]
+
+
+def on_one_connection(port):
+    """The third request needs a new connection."""
+    return [f"keep {port} {timeout} {PATIENT}" for timeout in (PATIENT, HASTY, PATIENT)]
+
+
+@pytest.fixture(scope="module")
+def partitioned(probe):
+    with server("partitioned after a response") as port:
+        seen = seen_in_reality(probe, on_one_connection(port))
+    assert seen[0] == seen[2] == "complete" and "timeout" in seen[1].lower(), seen
+    return seen
+
+
+def test_a_partition_of_an_open_connection_to_a_service(probe, partitioned):
+    faults = [None, {"fault": "service.blackHole"}, None]
+    steps = list(zip(faults, on_one_connection("${sink.url}"), strict=True))
+    assert seen_in_waggle(probe, steps, {"service": "events"}, SERVICES) == partitioned
+
+
+def test_a_partition_of_an_open_connection_to_a_server(probe, partitioned):
+    faults = [None, {"fault": "tcp.halfOpen", "for": f"{2 * PERIOD}s"}, None]
+    steps = list(zip(faults, on_one_connection("${sink.port}"), strict=True))
+    with server("spared") as port:
+        assert seen_in_waggle(probe, steps, {"proxy": f"127.0.0.1:{port}"}) == partitioned
+
+
+def test_a_failing_disk(probe, folder):
+    """The second sync succeeds and the data can be read, but it is not on the disk."""
+    if not (os.access("/dev/loop-control", os.W_OK) and shutil.which("mkfs.ext4")):
+        pytest.skip("platform: this user cannot put an ext4 on a loop device")
+    steps = [({"fault": "file.syncError", "times": 1}, "sync"), (None, "count")]
+    steps += [({"fault": "file.error", "errno": "EIO"}, "dsync")]
+    disk = folder / "disk"
+    disk.mkdir()
+    lines = "\n".join(f"{verb} {disk}/file" for _, verb in steps)
+    script = ["unshare", "--mount", "sh", HERE / "failing_disk.sh"]
+    real = must(*script, disk, lines, f"count {disk}/file", *probe).splitlines()
+    assert real[0].count("complete") == 2 and real[1::2] == ["count: 8192", "count: 0"], real
+    file = "${run.folder}/file"
+    steps = [(fault, f"{verb} {file}") for fault, verb in steps]
+    power_loss = [{"fault": "cluster.powerLoss", "for": "2s"}]
+    seen = seen_in_waggle(probe, steps, {}, last=power_loss, file=file, later=f"count {file}")
+    assert seen == real
 
 
 def test_a_full_disk(probe, folder):

@@ -6,7 +6,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -15,6 +17,8 @@ import java.util.concurrent.TimeUnit;
 
 /** The same as probe.c, with the JDK's HTTP client and file channels. */
 final class Probe {
+  private static HttpClient kept;
+
   private Probe() {}
 
   /** The kind of the root cause, and its message without numbers. */
@@ -28,8 +32,10 @@ final class Probe {
         .formatted(error.getClass().getSimpleName(), root.getClass().getSimpleName(), message);
   }
 
-  private static String post(String[] words) {
-    HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private static String post(String[] words, boolean keeps) {
+    HttpClient client =
+        kept != null ? kept : HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    kept = null;
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + words[0]))
             .timeout(Duration.ofMillis(Long.parseLong(words[1])))
@@ -42,34 +48,62 @@ final class Probe {
       FutureTask<byte[]> reading = new FutureTask<>(body::readAllBytes);
       Thread.ofPlatform().daemon().start(reading);
       reading.get(Long.parseLong(words[2]), TimeUnit.MILLISECONDS);
+      kept = keeps ? client : null;
       return "complete";
     } catch (Exception error) {
       return part + ": " + describe(error);
     } finally {
-      client.shutdownNow();
+      if (kept == null) {
+        client.shutdownNow();
+      }
     }
   }
 
-  private static String change(String verb, Path path) {
-    ByteBuffer bytes = ByteBuffer.allocate(8192);
+  private static String sync(FileChannel file) {
     try {
-      if (verb.equals("remove")) {
-        Files.delete(path);
-        return "remove: complete";
-      }
-      try (FileChannel file = FileChannel.open(path, StandardOpenOption.APPEND)) {
-        return file.write(bytes) == bytes.capacity() ? "write: complete" : "write: short";
-      }
+      file.force(false);
+      return ", sync: complete";
+    } catch (IOException error) {
+      return ", sync: " + describe(error);
+    }
+  }
+
+  private static String append(String verb, Path path) throws IOException {
+    ByteBuffer bytes = ByteBuffer.wrap("x".repeat(8192).getBytes(StandardCharsets.US_ASCII));
+    OpenOption mode = verb.equals("dsync") ? StandardOpenOption.DSYNC : StandardOpenOption.WRITE;
+    try (FileChannel file = FileChannel.open(path, StandardOpenOption.APPEND, mode)) {
+      String seen = file.write(bytes) == bytes.capacity() ? "write: complete" : "write: short";
+      return verb.equals("sync") ? seen + sync(file) + sync(file) : seen;
+    }
+  }
+
+  private static String use(String verb, Path path) {
+    try {
+      return switch (verb) {
+        case "remove" -> {
+          Files.delete(path);
+          yield "remove: complete";
+        }
+        case "count" -> "count: " + Files.readString(path).chars().filter(c -> c == 'x').count();
+        default -> append(verb, path);
+      };
     } catch (IOException error) {
       return verb + ": " + describe(error);
     }
   }
 
   static void main() {
+    System.setProperty("jdk.httpclient.keepalive.timeout", "3600");
     for (String line = IO.readln(); line != null; line = IO.readln()) {
       String[] words = line.split(" ", 2);
-      boolean posts = words[0].equals("post");
-      IO.println(posts ? post(words[1].split(" ")) : change(words[0], Path.of(words[1])));
+      IO.println(
+          switch (words[0]) {
+            case "post", "keep" -> post(words[1].split(" "), words[0].equals("keep"));
+            default -> use(words[0], Path.of(words[1]));
+          });
+    }
+    if (kept != null) {
+      kept.shutdownNow();
     }
   }
 }

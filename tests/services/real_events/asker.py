@@ -1,10 +1,11 @@
 """An exporter that gives a probe one of its `lines` every `period` seconds, and at the last one
-writes what the probe has seen to the file `report`."""
+writes what the probe has seen to the file `report`. After a restart, it adds the line `later`."""
 
 import functools
 import json
 import subprocess
 import sys
+from pathlib import Path
 from typing import Any
 
 args: dict[str, Any] = {}
@@ -23,19 +24,25 @@ def ask(line: str) -> str:
     return str(answers.readline().strip())
 
 
+def note(line: str) -> None:
+    seen.append(ask(line))
+    Path(args["report"]).write_text(json.dumps(seen))
+
+
 for text in sys.stdin:
     call, actions = json.loads(text), list[dict[str, Any]]()
     if call["do"] == "configure":
         args = call["args"]
     elif call["do"] == "export":
         actions = [{"do": "skip", "position": call["record"]["position"]}]
-    elif call["do"] == "open" and "file" in args:
-        open(args["file"], "w").close()
     elif call["do"] == "timer":
-        seen.append(ask(args["lines"][call["timer"]]))
-        with open(args["report"], "w") as report:
-            json.dump(seen, report)
-    if call["do"] == "open":
+        note(args["lines"][call["timer"]])
+    elif call["do"] == "open" and "later" in args and Path(args["report"]).exists():
+        seen = json.loads(Path(args["report"]).read_text())
+        note(args["later"])
+    elif call["do"] == "open":
+        if "file" in args:
+            open(args["file"], "w").close()
         period = args["period"] * 10**9
         count = len(args["lines"])
         actions = [

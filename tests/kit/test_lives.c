@@ -180,11 +180,42 @@ static void a_compared_value_arrives_in_its_field(void **state) {
         "bpmnProcessId", "order");
 }
 
+/* Without escapes and wide characters, whose bytes also differ when they are repeated. */
+static size_t count_changes_of_byte(const char *text) {
+    size_t changes = 0;
+    for (size_t i = 1; text[0] != '\0' && text[i] != '\0'; i++) {
+        changes += text[i] != text[i - 1] && (unsigned char)text[i] < 0x80 && text[i] != '\\' &&
+                   text[i - 1] != '\\';
+    }
+    return changes;
+}
+
+static void some_long_texts_are_hard_to_compress(void **state) {
+    (void)state;
+    size_t most = 0;
+    for (uint64_t seed = 0; seed < 20'000 && most <= 32 << 10; seed++) {
+        uint64_t bytes[8];
+        for (size_t i = 0; i < KIT_COUNT(bytes); i++) {
+            bytes[i] = wg_hash_mix(wg_hash_mix(0, seed), i);
+        }
+        json_t *record = json_loads(VARIABLE, 0, NULL);
+        kit_edit_any_field(record, wg_zeebe_traits[0].protocol,
+                           &(struct kit_input){(const uint8_t *)bytes, sizeof bytes});
+        char *text = json_dumps(record, 0);
+        size_t changes = count_changes_of_byte(text);
+        most = changes > most ? changes : most;
+        free(text);
+        json_decref(record);
+    }
+    assert_true(most > 32 << 10);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_life_survives_a_round_trip_and_damage_is_located),
         cmocka_unit_test(comments_may_precede_the_header_and_no_damage_makes_an_old_input),
         cmocka_unit_test(mutations_stay_in_the_domains_and_run_in_a_cluster),
-        cmocka_unit_test(a_compared_value_arrives_in_its_field)};
+        cmocka_unit_test(a_compared_value_arrives_in_its_field),
+        cmocka_unit_test(some_long_texts_are_hard_to_compress)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -167,12 +167,18 @@ static bool is_withheld(const struct study *study, const struct sighting *sighti
 /* A constant, such as a flag of 1, equals some field by chance. Among the many events of related
  * entities, so does a small number. */
 static void drop_coincidences(const struct study *study, struct sim_column_rule *rule) {
-    size_t values = sim_count_values(study->table->runs[0].table, rule->name, MANY_VALUES);
+    size_t values = SIZE_MAX; /* counted only if it matters */
     SIM_FOR_FIELDS(field, rule) {
         bool is_time = (field->functions & (SIM_FUNCTION_TIME | SIM_FUNCTION_DATE)) != 0;
         bool is_named = sim_resembles(rule->name, field->name);
-        if (study->is_related ? values < (is_named ? 2 : MANY_VALUES)
-                              : values < 2 && !is_named && !is_time) {
+        if (!study->is_related && (is_named || is_time)) {
+            continue;
+        }
+        if (values == SIZE_MAX) {
+            values = sim_count_values(study->table->runs[0].table, rule->name,
+                                      study->is_related ? MANY_VALUES : 2);
+        }
+        if (values < (study->is_related && !is_named ? MANY_VALUES : 2)) {
             field->functions = 0;
         }
     }
@@ -353,14 +359,6 @@ static void add_related_sources(struct study *study) {
     json_decref(links);
 }
 
-static size_t count_numbers_of(const struct study *all, const struct sim_rules *source,
-                               const char *column) {
-    struct study own = study_of_source(all, source->type, source->link);
-    size_t count = count_numbers(&own, column);
-    free(own.sightings);
-    return count;
-}
-
 static bool is_named_copy(const struct sim_column_rule *rule) {
     bool is_named = false;
     SIM_FOR_FIELDS(field, rule) {
@@ -370,26 +368,46 @@ static bool is_named_copy(const struct sim_column_rule *rule) {
 }
 
 /* If no rule explains the many numbers of one value type, the few of a rare type have matched by
- * chance. So it is with a running number. */
-static void drop_rare_coincidences(const struct study *all, const char *column) {
+ * chance. So it is with a running number. `studies` has one for each source. */
+static void drop_rare_numbers(struct sim_table *table, const struct study *studies,
+                              const char *column) {
     bool is_unexplained = false;
-    SIM_FOR_SOURCES(source, all->table) {
-        is_unexplained = is_unexplained || (sim_rule_of_column(source, column) == NULL &&
-                                            count_numbers_of(all, source, column) >= MANY_VALUES);
+    for (size_t i = 0; i < table->source_count && !is_unexplained; i++) {
+        is_unexplained = sim_rule_of_column(&table->sources[i], column) == NULL &&
+                         count_numbers(&studies[i], column) >= MANY_VALUES;
     }
-    SIM_FOR_SOURCES(source, all->table) {
-        const struct sim_column_rule *rule = sim_rule_of_column(source, column);
-        size_t count = is_unexplained && rule != NULL ? count_numbers_of(all, source, column) : 0;
+    for (size_t i = 0; i < table->source_count && is_unexplained; i++) {
+        const struct sim_column_rule *rule = sim_rule_of_column(&table->sources[i], column);
+        size_t count = rule != NULL ? count_numbers(&studies[i], column) : 0;
         if (count > 0 && count < FEW_RECORDS && !is_named_copy(rule)) {
-            sim_remove_column_rule(source, column);
+            sim_remove_column_rule(&table->sources[i], column);
         }
     }
+}
+
+static void drop_rare_coincidences(const struct study *all) {
+    struct sim_table *table = all->table;
+    struct study *studies = sim_must_zeros(table->source_count * sizeof *studies);
+    const char *column;
+    json_t *unused;
+    for (size_t i = 0; i < table->source_count; i++) {
+        studies[i] = study_of_source(all, table->sources[i].type, table->sources[i].link);
+    }
+    json_object_foreach(table->runs[0].table->columns, column, unused) {
+        if (is_explained(table, column)) {
+            drop_rare_numbers(table, studies, column);
+        }
+    }
+    for (size_t i = 0; i < table->source_count; i++) {
+        free(studies[i].sightings);
+    }
+    free(studies);
 }
 
 void sim_find_columns(struct sim_table *table, struct sim_log *log) {
     struct study study = {.table = table, .log = log};
     json_t *types = sim_must(json_object()), *unused;
-    const char *type, *column;
+    const char *type;
     if (!table->has_batches) {
         collect_sightings(&study);
     }
@@ -399,10 +417,8 @@ void sim_find_columns(struct sim_table *table, struct sim_log *log) {
     json_object_foreach(types, type, unused) {
         add_source(&study, type, table->kind == SIM_TABLE_RECORDS ? "position" : "key");
     }
-    json_object_foreach(table->runs[0].table->columns, column, unused) {
-        if (table->source_count > 1 && is_explained(table, column)) {
-            drop_rare_coincidences(&study, column);
-        }
+    if (table->source_count > 1) {
+        drop_rare_coincidences(&study);
     }
     if (table->kind == SIM_TABLE_ENTITIES) {
         add_related_sources(&study);

@@ -33,9 +33,9 @@ void sim_find_copies(struct sim_table *table) {
 
 size_t sim_count_values(const struct sim_seen_table *table, const char *column, size_t limit) {
     json_t *values = sim_must(json_object());
-    SIM_FOR_ROWS(row, table) {
-        text_view value = sim_only_value(row->values, column);
-        if (json_object_size(values) < limit && !sim_is_unset(value)) {
+    for (size_t i = 0; i < table->count && json_object_size(values) < limit; i++) {
+        text_view value = sim_only_value(table->rows[i].values, column);
+        if (!sim_is_unset(value)) {
             sim_set_add(values, value.ptr);
         }
     }
@@ -155,8 +155,9 @@ static bool stands_for(const char *column, const char *field, const char *value_
 /* The field that the column's name stands for, unless it resembles the one that it copies. */
 static const char *named_field(const struct sim_table *table, const char *column) {
     json_t *fields = json_object_get(table->copies, column);
-    const struct sim_seen_row *row = example_of(table, column);
-    if (fields == NULL || row == NULL || namesake(fields, column) != NULL) {
+    bool is_open = fields != NULL && namesake(fields, column) == NULL;
+    const struct sim_seen_row *row = is_open ? example_of(table, column) : NULL;
+    if (row == NULL) {
         return NULL;
     }
     const struct sim_sample_record *source =
@@ -188,11 +189,12 @@ void sim_check_swaps(const struct sim_table *table, struct sim_table_run run,
     const char *one, *other;
     json_t *in_one, *in_other;
     json_object_foreach(table->copies, one, in_one) {
-        const char *expected =
-            sim_count_values(run.table, one, 2) > 1 ? named_field(table, one) : NULL;
+        const char *expected = named_field(table, one);
+        if (expected == NULL || sim_count_values(run.table, one, 2) < 2) {
+            continue;
+        }
         json_object_foreach(table->copies, other, in_other) {
-            if (expected != NULL && sim_set_has(in_other, expected) &&
-                sim_set_has(in_one, named_field(table, other))) {
+            if (sim_set_has(in_other, expected) && sim_set_has(in_one, named_field(table, other))) {
                 report_swap(table, one, other, found);
             }
         }

@@ -24,9 +24,22 @@ static void pass(struct walk *walk, struct sim_leaf leaf) {
     walk->visit(walk->ctx, &leaf);
 }
 
+/* Most names have only letters, and stay as they are. */
+static bool is_plain_name(text_view name) {
+    size_t at = 0;
+    while (at < name.len && (signed char)name.ptr[at] >= 'A') {
+        at++;
+    }
+    return at == name.len && at <= NAME_WIDTH;
+}
+
 /* Digits after a letter are a part of the name, as in `sha256`, and so is a field's number. */
 static void enter(struct walk *walk, text_view name, bool is_nested) {
     name = text_is(name, SIM_GENERATED) ? text_of("*") : name; /* as before it was left out */
+    if (is_plain_name(name)) {
+        text_put(&walk->column, name);
+        return;
+    }
     const char *done = name.ptr;
     text_view rest = name;
     for (text_view digits; (digits = sim_next_digits(&rest)).len > 0;) {
@@ -77,22 +90,22 @@ static text_view next_document(text_view *rest) {
     return text_between(start, after);
 }
 
-static bool has_only_documents(text_view rest) {
-    bool has_some = false;
-    while (next_document(&rest).len > 0) {
-        has_some = true;
+/* The same, but empty unless only documents follow. */
+static text_view first_document(text_view *rest) {
+    text_view first = next_document(rest), others = *rest;
+    while (next_document(&others).len > 0) {
     }
-    return has_some && rest.len == 0;
+    return others.len == 0 ? first : TEXT_NONE;
 }
 
 static void walk_cell(struct walk walk, const char *name, text_view decoded) {
     enter(&walk, text_of(name), false);
-    if (!is_whole(&walk) && has_only_documents(decoded)) {
-        for (text_view document; (document = next_document(&decoded)).len > 0;) {
-            descend(&walk, document, TEXT_NONE, 0);
-        }
-    } else {
+    text_view rest = decoded, document = is_whole(&walk) ? TEXT_NONE : first_document(&rest);
+    if (document.len == 0) {
         pass(&walk, (struct sim_leaf){.value = decoded});
+    }
+    for (; document.len > 0; document = next_document(&rest)) {
+        descend(&walk, document, TEXT_NONE, 0);
     }
     text_free(&walk.column);
 }
@@ -161,10 +174,11 @@ uint64_t sim_value_hash(text_view decoded) {
     if (decoded.ptr == NULL) {
         return hash;
     }
-    if (!has_only_documents(decoded)) {
+    text_view rest = decoded, document = first_document(&rest);
+    if (document.len == 0) {
         return wg_hash_bytes(decoded.ptr, decoded.len, 0);
     }
-    for (text_view document; (document = next_document(&decoded)).len > 0;) {
+    for (; document.len > 0; document = next_document(&rest)) {
         hash = wg_hash_mix(hash, hash_json(document, 0));
     }
     return hash;

@@ -14,8 +14,21 @@ struct field {
     text_view bytes;
 };
 
+/* The length of a prefix of printable ASCII, in whole words. */
+static size_t skip_ascii(text_view value) {
+    constexpr uint64_t ONES = 0x0101010101010101;
+    size_t at = 0;
+    for (uint64_t word; value.len - at >= sizeof word; at += sizeof word) {
+        memcpy(&word, value.ptr + at, sizeof word);
+        if (((word | (word - ONES * ' ')) & ONES << 7) != 0) {
+            break;
+        }
+    }
+    return at;
+}
+
 bool sim_is_plain_text(text_view value) {
-    for (size_t at = 0, len; at < value.len; at += len) {
+    for (size_t at = skip_ascii(value), len; at < value.len; at += len) {
         unsigned char byte = (unsigned char)value.ptr[at];
         len = byte < 0x80 ? 1 : wg_utf8_length(value.ptr + at, value.len - at);
         if (len == 0 || (byte < ' ' && byte != '\t' && byte != '\n' && byte != '\r')) {

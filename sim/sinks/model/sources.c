@@ -116,12 +116,30 @@ static uint64_t rate_partition(const struct sim_table *table, struct sim_source 
     return has_other && table->position.column != NULL ? 1 + plainness(run, source) : 0;
 }
 
-static struct sim_source best_source(const struct sim_table *table, rating *rating_of) {
+/* How many numbers the column has in more than half of the rows, which `holds` requires. */
+static size_t count_usual_numbers(const struct sim_seen_table *table, const char *column) {
+    size_t rows[NUMBERS_MAX] = {0}, count = 0;
+    SIM_FOR_ROWS(row, table) {
+        text_view rest = sim_view(json_array_get(json_object_get(row->values, column), 0));
+        for (size_t i = 0; i < NUMBERS_MAX && sim_next_digits(&rest).len > 0; i++) {
+            rows[i]++;
+        }
+    }
+    while (count < NUMBERS_MAX && 2 * rows[count] > table->count) {
+        count++;
+    }
+    return count;
+}
+
+/* `numbers` has for each column how many are worth rating; NULL = all. */
+static struct sim_source best_source(const struct sim_table *table, rating *rating_of,
+                                     const size_t *numbers) {
     struct sim_source best = {0}, each;
     uint64_t highest = 0;
     json_t *unused;
     json_object_foreach(table->runs[0].table->columns, each.column, unused) {
-        for (each.index = 0; each.index < NUMBERS_MAX; each.index++) {
+        size_t count = numbers != NULL ? *numbers++ : NUMBERS_MAX;
+        for (each.index = 0; each.index < count; each.index++) {
             uint64_t rated = rating_of(table, each);
             best = rated > highest ? each : best;
             highest = rated > highest ? rated : highest;
@@ -131,7 +149,16 @@ static struct sim_source best_source(const struct sim_table *table, rating *rati
 }
 
 void sim_find_sources(struct sim_table *table) {
-    table->position = best_source(table, rate_position);
-    table->partition = best_source(table, rate_partition);
-    table->key = best_source(table, rate_key);
+    const struct sim_seen_table *seen = table->runs[0].table;
+    size_t *numbers = sim_must_zeros((json_object_size(seen->columns) + 1) * sizeof *numbers);
+    size_t count = 0;
+    const char *column;
+    json_t *unused;
+    json_object_foreach(seen->columns, column, unused) {
+        numbers[count++] = count_usual_numbers(seen, column);
+    }
+    table->position = best_source(table, rate_position, numbers);
+    table->partition = best_source(table, rate_partition, NULL);
+    table->key = best_source(table, rate_key, numbers);
+    free(numbers);
 }

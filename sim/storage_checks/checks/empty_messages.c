@@ -54,8 +54,10 @@ static void visit(void *ctx, const struct sim_leaf *leaf) {
         content->has_position = true;
         sim_set_add(content->positions, leaf->column);
     }
-    content->has_key |= sim_next_key(&value).len > 0;
-    content->exceeds_envelope |= !sim_set_has(content->envelope, leaf->column);
+    if (!content->has_position) { /* or these do not matter */
+        content->has_key |= sim_next_key(&value).len > 0;
+        content->exceeds_envelope |= !sim_set_has(content->envelope, leaf->column);
+    }
 }
 
 static bool is_payload(const struct sim_db_cell *cell) {

@@ -5,6 +5,7 @@
 
 #include "exporters/common/json_scan.h"
 #include "exporters/common/names.h"
+#include "exporters/stdio/json_tree.h"
 #include "sim/base/capabilities.h"
 #include "waggle/record.h"
 
@@ -125,7 +126,7 @@ static json_t *parse_line(const char *line, size_t len, struct stdio_error *erro
         fail(error, STDIO_ERROR_SYNTAX, "each object must be on a single line");
         return NULL;
     }
-    json_t *root = json_loadb(line, len, JSON_REJECT_DUPLICATES | JSON_ALLOW_NUL, &reason);
+    json_t *root = wg_json_tree(line, len, JSON_REJECT_DUPLICATES | JSON_ALLOW_NUL, &reason);
     if (root == NULL) {
         fail(error, STDIO_ERROR_SYNTAX, "column %d: %.90s", reason.position, reason.text);
     } else if (!json_is_object(root)) {

@@ -2,6 +2,7 @@
  * every property, so those that are left out get their defaults. */
 #include "sim/scenario/load_records.h"
 
+#include "exporters/stdio/json_tree.h"
 #include "reports/import/import_value.h"
 #include "sim/scenario/loader.h"
 #include "sim/world/spec/domain.h"
@@ -159,7 +160,7 @@ static void import_entry(struct sim_loader *loader, const struct sim_yaml_node *
                          uint32_t index, struct sim_stand_in *stand_in) {
     const struct sim_cluster_options *cluster = &loader->scenario->cluster;
     json_error_t error;
-    json_t *object = json_loadb(node->text, node->len, JSON_ALLOW_NUL, &error);
+    json_t *object = wg_json_tree(node->text, node->len, JSON_ALLOW_NUL, &error);
     if (object == NULL) {
         sim_load_error(loader, node, SIM_WG_JSON, "invalid JSON at byte %d: %s", error.position,
                        error.text);

@@ -38,7 +38,7 @@ LAYERS = {
     "exporters/rdbms": [*EXPORTER, "engine/base", "engine/codec"],
     "exporters/sqlite": [API],
     "exporters/template": [API],
-    "exporters/stdio": EXPORTER,
+    "exporters/stdio": [*EXPORTER, "engine/base", "engine/codec"],
     "exporters/clock-hook": [],
     "exporters/guard-hook": ["exporters/clock-hook"],
     "exporters/fuzz-hook": [],

@@ -1,6 +1,7 @@
 /* Repairs a document that did not parse and tries again (lenient_json.h). */
 #include "sim/exporter_host/isolation/lenient_json.h"
 
+#include "exporters/stdio/json_tree.h"
 #include "reports/text.h"
 
 #include <ctype.h>
@@ -61,7 +62,7 @@ json_t *sim_json_lenient(text_view text, size_t flags) {
         return NULL;
     }
     flags |= JSON_ALLOW_NUL | JSON_DECODE_ANY;
-    json_t *value = json_loadb(text.ptr, text.len, flags, NULL);
+    json_t *value = wg_json_tree(text.ptr, text.len, flags, NULL);
     if (value != NULL || memchr(text.ptr, '\0', text.len) != NULL) {
         return value;
     }

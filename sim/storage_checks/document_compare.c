@@ -5,6 +5,7 @@
  * record's type and intent must agree, and other values must not be recognisably damaged. */
 #include "sim/storage_checks/document_compare.h"
 
+#include "exporters/common/json_scan.h"
 #include "sim/exporter_host/isolation/lenient_json.h"
 #include "sim/storage_checks/excerpt.h"
 #include "waggle/record.h"
@@ -341,6 +342,22 @@ static bool document_agrees(struct walk *walk, json_t *record, json_t *document)
     return result && members_agree(walk, json_object_get(record, "value"), document);
 }
 
+/* Whether the document is the record with spaces after commas and colons, as Python writes it. */
+static bool is_spaced_copy(text_view record, text_view document) {
+    const char *end = record.ptr + record.len, *copy = document.ptr, *last = copy + document.len;
+    for (const char *at = record.ptr; at < end;) {
+        const char *next = *at == '"' ? scan_string(at, end) : at + 1;
+        if (next == NULL || last - copy < next - at || *at != *copy ||
+            (next > at + 1 && memcmp(at, copy, (size_t)(next - at)) != 0)) {
+            return false;
+        }
+        copy += next - at;
+        copy = *at == ',' || *at == ':' ? scan_space(copy, last) : copy;
+        at = next;
+    }
+    return copy == last;
+}
+
 enum sim_comparison sim_document_compare(text_view record, text_view document,
                                          const struct sim_matchers *ignore,
                                          const struct sim_secrets *secrets, struct text *ret_text) {
@@ -349,6 +366,7 @@ enum sim_comparison sim_document_compare(text_view record, text_view document,
     }
     /* The usual case needs no parsing: the record as it came, perhaps with more properties. */
     if ((document.len == record.len && memcmp(document.ptr, record.ptr, record.len) == 0) ||
+        is_spaced_copy(record, document) ||
         memmem(document.ptr, document.len, record.ptr + 1, record.len - 2) != NULL) {
         return SIM_DOCUMENT_AGREES;
     }

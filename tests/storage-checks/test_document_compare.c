@@ -71,6 +71,26 @@ static void finds_damage(void **state) {
     }
 }
 
+static void spaces_count_only_within_values(void **) {
+    static const char record[] = "{\"valueType\":\"JOB\",\"intent\":\"a,b\",\"key\":12}";
+    static const struct {
+        const char *document;
+        enum sim_comparison result;
+    } cases[] = {
+        {"{\"valueType\": \"JOB\", \"intent\": \"a,b\", \"key\": 12}", SIM_DOCUMENT_AGREES},
+        {"{\"valueType\": \"JOB\", \"intent\": \"a, b\", \"key\": 12}", SIM_DOCUMENT_DIFFERS},
+        {"{\"valueType\": \"JOB\", \"intent\": \"a,b\", \"key\": 13}", SIM_DOCUMENT_DIFFERS},
+        {"{\"valueType\": \"JOB\", \"intent\": \"a,b\", \"key\": 1 2}", SIM_NOT_COMPARED},
+        {"{\"valueType\": \"JOB\", \"intent\": \"a,b\", \"key\": 12", SIM_NOT_COMPARED}};
+    struct text text = {0};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        assert_int_equal(sim_document_compare(text_of(record), text_of(cases[i].document),
+                                              &(struct sim_matchers){0}, NULL, &text),
+                         cases[i].result);
+    }
+    text_free(&text);
+}
+
 static void identity_alone_is_no_comparison(void **state) {
     (void)state;
     expect("{\"partitionId\":1,\"position\":7}", SIM_NOT_COMPARED, "");
@@ -128,6 +148,7 @@ int main(void) {
         cmocka_unit_test(accepts_other_encodings), cmocka_unit_test(finds_damage),
         cmocka_unit_test(identity_alone_is_no_comparison), cmocka_unit_test(names_what_changed),
         cmocka_unit_test(finds_json_without_its_end),
+        cmocka_unit_test(spaces_count_only_within_values),
         cmocka_unit_test(lenient_reader_keeps_the_rest)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

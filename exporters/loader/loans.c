@@ -39,10 +39,20 @@ bool wg_loans_was_recalled(const void *address) {
            (uintptr_t)address - (uintptr_t)ring.pages < (size_t)SLOTS * SLOT_BYTES;
 }
 
+/* Neighbours get different advice, which keeps each slot a mapping of its own. The kernel would
+ * otherwise split and merge the ring's mapping for every call. */
+static char *map_ring(void) {
+    char *pages = map_pages((size_t)SLOTS * SLOT_BYTES, PROT_NONE);
+    for (size_t slot = 0; slot < SLOTS; slot += 2) {
+        madvise(pages + slot * SLOT_BYTES, SLOT_BYTES, MADV_RANDOM);
+    }
+    return pages;
+}
+
 /* NULL if calls that wait hold them all. */
 static char *take_slot(void) {
     if (ring.pages == NULL) {
-        ring.pages = map_pages((size_t)SLOTS * SLOT_BYTES, PROT_NONE);
+        ring.pages = map_ring();
     }
     for (size_t tried = 0; tried < SLOTS; tried++) {
         size_t slot = ring.next++ % SLOTS;

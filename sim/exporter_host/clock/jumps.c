@@ -211,7 +211,10 @@ static bool wait_or_jump(struct sim_plugin_port *port, struct wg_exporter_ctx *c
     if (!sim_jumps_have_reason(port) || !sim_move_is_enabled(port)) {
         return sim_watchers_wait(&port->watchers, caller, fd, events, limit_ms);
     }
-    if (sim_watchers_stay_idle(&port->watchers, fd, events, jumps->pause)) {
+    bool is_idle;
+    bool is_ready =
+        sim_watchers_wait_briefly(&port->watchers, caller, fd, events, jumps->pause, &is_idle);
+    if (is_idle) {
         struct sim_move move = {
             .most = WG_TIME_NEVER, .caller = caller, .fd = fd, .events = events};
         if (sim_move_clocks(port, move) > 0) {
@@ -221,7 +224,7 @@ static bool wait_or_jump(struct sim_plugin_port *port, struct wg_exporter_ctx *c
             jumps->pause = MIN(2 * jumps->pause, LONGEST_PAUSE);
         }
     }
-    return sim_watchers_wait(&port->watchers, caller, fd, events, 0);
+    return is_idle ? sim_watchers_wait(&port->watchers, caller, fd, events, 0) : is_ready;
 }
 
 wg_time sim_jumps_withheld(struct sim_jumps *jumps) {

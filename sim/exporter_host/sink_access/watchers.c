@@ -58,25 +58,45 @@ static struct pollfd *list_descriptors(const struct sim_watchers *watchers, int 
     return polled;
 }
 
-bool sim_watchers_stay_idle(const struct sim_watchers *watchers, int fd, short events, int64_t ns) {
+/* Returns the descriptors, as list_descriptors does. */
+static struct pollfd *poll_briefly(const struct sim_watchers *watchers, int fd, short events,
+                                   int64_t ns, bool *ret_is_idle) {
     int due_ms = 1;
     struct pollfd *polled = list_descriptors(watchers, fd, events, &due_ms);
-    bool is_idle =
-        due_ms > 0 && ppoll(polled, watchers->count + 1, &(struct timespec){0, ns}, NULL) == 0;
-    free(polled);
+    struct timespec limit = {0, due_ms > 0 ? ns : 0};
+    *ret_is_idle = ppoll(polled, watchers->count + 1, &limit, NULL) == 0 && due_ms > 0;
+    return polled;
+}
+
+bool sim_watchers_stay_idle(const struct sim_watchers *watchers, int fd, short events, int64_t ns) {
+    bool is_idle;
+    free(poll_briefly(watchers, fd, events, ns, &is_idle));
     return is_idle;
+}
+
+/* A response goes first: what the exporter does after sending it is not part of the call. */
+static bool respond_or_serve(struct sim_watchers *watchers, struct wg_exporter_ctx *caller,
+                             const struct pollfd *polled) {
+    bool is_ready = polled[watchers->count].revents != 0;
+    if (!is_ready) {
+        serve_ready(watchers, caller, polled, watchers->count);
+    }
+    return is_ready;
+}
+
+bool sim_watchers_wait_briefly(struct sim_watchers *watchers, struct wg_exporter_ctx *caller,
+                               int fd, short events, int64_t ns, bool *ret_is_idle) {
+    struct pollfd *polled = poll_briefly(watchers, fd, events, ns, ret_is_idle);
+    bool is_ready = !*ret_is_idle && respond_or_serve(watchers, caller, polled);
+    free(polled);
+    return is_ready;
 }
 
 bool sim_watchers_wait(struct sim_watchers *watchers, struct wg_exporter_ctx *caller, int fd,
                        short events, int limit_ms) {
     struct pollfd *polled = list_descriptors(watchers, fd, events, &limit_ms);
-    uint32_t count = watchers->count;
-    poll(polled, count + 1, limit_ms);
-    /* A response goes first: what the exporter does after sending it is not part of the call. */
-    bool is_ready = polled[count].revents != 0;
-    if (!is_ready) {
-        serve_ready(watchers, caller, polled, count);
-    }
+    poll(polled, watchers->count + 1, limit_ms);
+    bool is_ready = respond_or_serve(watchers, caller, polled);
     free(polled);
     return is_ready;
 }

@@ -34,5 +34,8 @@ bool sim_watchers_wait(struct sim_watchers *watchers, struct wg_exporter_ctx *ca
                        short events, int limit_ms);
 /* Whether none of that happens for so many nanoseconds, which is less than a second. */
 bool sim_watchers_stay_idle(const struct sim_watchers *watchers, int fd, short events, int64_t ns);
+/* Both at once: it waits for so many nanoseconds, and serves nothing if they stayed idle. */
+bool sim_watchers_wait_briefly(struct sim_watchers *watchers, struct wg_exporter_ctx *caller,
+                               int fd, short events, int64_t ns, bool *ret_is_idle);
 
 #endif

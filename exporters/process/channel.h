@@ -17,6 +17,7 @@ struct wg_channel {
     uint32_t to_exporters_len, to_host_len;
     uint32_t asleep[2]; /* by enum wg_channel_turn: that side waits and does not look */
     uint32_t waits_at_acknowledge; /* the host may kill the process there */
+    uint32_t accepts_puts;         /* for certain, until the host's next turn */
     uint32_t wants_release;        /* from the tracer, for gdb; set at any time */
     struct wg_clock_shared clock;  /* used at any time too */
     uint8_t to_exporters[WG_CHANNEL_ROOM];

@@ -242,7 +242,10 @@ static int32_t use_sink(struct wg_exporter_ctx *ctx, struct wg_ask ask) {
 
 static int32_t sink_put(struct wg_exporter_ctx *ctx, int64_t position,
                         struct wg_exporter_str document) {
-    return use_sink(ctx, (struct wg_ask){.kind = WG_ASK_PUT, .a = position, .x = document});
+    struct wg_ask ask = {.kind = WG_ASK_PUT, .a = position, .x = document};
+    bool plain = ctx->server->channel->accepts_puts != 0 && is_plain(ctx, RUNNING, document.len);
+    ctx->clock_moved = true;
+    return plain ? (int32_t)tell(ctx, ask).number : use_sink(ctx, ask);
 }
 
 static int32_t sink_flush(struct wg_exporter_ctx *ctx) {

@@ -109,12 +109,28 @@ static bool is_slow(void *unused) {
     return true;
 }
 
+/* Whether the process can do something during its turn that the simulator has to serve. */
+static bool is_watched(const struct sim_plugin_process *process) {
+    uint32_t quiet_watchers = sim_reach_guard_is_quiet(process->port->reach) ? 1 : 0;
+    return process->port->watchers->count != quiet_watchers;
+}
+
+/* A put then needs no turn of its own. Nothing else happens in the run before the host carries it
+ * out, so the sink cannot go down meanwhile. After a failure, its time measures the pause. */
+static bool accepts_puts(const struct sim_plugin_process *process) {
+    const struct wg_exporter_ctx *ctx = process->caller;
+    return ctx != NULL && (ctx->phase & SIM_IN_RUNNING) != 0 && !ctx->hangs &&
+           !is_watched(process) &&
+           process->port->exporters[ctx->exporter].sink != SIM_SINK_SERVICE &&
+           sim_sink_accepts_all(ctx->session.sink) &&
+           ctx->port->exporters[ctx->exporter].pace.series.attempts == 0;
+}
+
 /* Most turns are over before it is worth looking at anything else. */
 static bool await_turn(struct sim_plugin_process *process) {
     process->clock.is_called = true;
     process->turn_began = process->caller != NULL ? sim_jumps_time_of(process->caller) : 0;
-    uint32_t quiet_watchers = sim_reach_guard_is_quiet(process->port->reach) ? 1 : 0;
-    bool is_back = (process->port->watchers->count == quiet_watchers &&
+    bool is_back = (!is_watched(process) &&
                     wg_channel_wait(process->channel, WG_TURN_HOST, is_slow, NULL)) ||
                    wg_channel_poll(process->channel, is_gone_after_poll, process);
     process->clock.is_called = false;
@@ -177,6 +193,7 @@ static struct wg_parcel exchange(struct sim_plugin_process *process) {
         take_recorded(process);
     } else {
         channel->to_exporters_len = (uint32_t)process->out.len;
+        channel->accepts_puts = accepts_puts(process);
         wg_channel_give(channel, WG_TURN_EXPORTERS, -1);
         bool is_back = await_turn(process);
         if (is_cut_off(process)) {

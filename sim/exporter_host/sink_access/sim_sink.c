@@ -72,6 +72,7 @@ bool sim_sink_delete_all(struct sim_sink *sink) {
 
 void sim_sink_set_down(struct sim_sink *sink, bool down) { sink->down = down; }
 bool sim_sink_is_down(const struct sim_sink *sink) { return sink->down; }
+bool sim_sink_accepts_all(const struct sim_sink *sink) { return !sink->down && sink->gate == NULL; }
 void sim_sink_set_gate(struct sim_sink *sink, bool (*fails)(void *ctx), void *ctx) {
     sink->gate = fails;
     sink->gate_ctx = ctx;

@@ -24,6 +24,8 @@ void sim_sink_set_meter(struct sim_sink *sink, struct sim_meter *meter);
 /* Faults. While down, put and flush fail; slow adds to every flush, 0 ends it. */
 void sim_sink_set_down(struct sim_sink *sink, bool down);
 bool sim_sink_is_down(const struct sim_sink *sink);
+/* It is up, and has no gate. */
+bool sim_sink_accepts_all(const struct sim_sink *sink);
 /* `fails` decides on each put and flush while the sink is not down. */
 void sim_sink_set_gate(struct sim_sink *sink, bool (*fails)(void *ctx), void *ctx);
 void sim_sink_set_slow(struct sim_sink *sink, wg_time extra);

@@ -16,6 +16,8 @@ import (
 
 type object = map[string]any
 
+const mostQueued = 1 << 16 // bytes of documents that share a line, which has at most 16 MiB
+
 var flushTimer = object{"do": "schedule", "timer": 1, "delayNs": time.Second}
 
 type record struct {
@@ -78,10 +80,14 @@ func (e *exporter) flush(c *call) error {
 
 // store returns nil when the pending records are durable.
 func (e *exporter) store(c *call) error {
+	queued := 0
 	for _, each := range e.pending {
 		c.act(object{"do": "put", "position": each.Position, "document": each.text})
-		if err := c.carryOut(); err != nil { // one at a time: a line has at most 16 MiB
-			return err
+		if queued += len(each.text); queued > mostQueued {
+			queued = 0
+			if err := c.carryOut(); err != nil {
+				return err
+			}
 		}
 	}
 	c.act(object{"do": "flush"})

@@ -7,6 +7,7 @@ import { getHeapCodeStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
 const FLUSH_TIMER = { timer: 1, delayNs: 1e9 };
+const MOST_QUEUED = 1 << 16; // characters of documents that share a line, which has at most 16 MiB
 
 /** One for each partition. An exception fails the call; a record then comes again. */
 class Exporter {
@@ -66,9 +67,14 @@ class Exporter {
 
   /** Returns when the pending records are durable. */
   async store(call) {
+    let queued = 0;
     for (const [position, document] of this.pending) {
       call.do("put", { position, document });
-      await call.carryOut(); // one at a time: a line has at most 16 MiB
+      queued += document.length;
+      if (queued > MOST_QUEUED) {
+        queued = 0;
+        await call.carryOut();
+      }
     }
     call.do("flush");
     await call.carryOut();

@@ -11,6 +11,7 @@ from typing import Any
 Json = dict[str, Any]
 FLUSH_TIMER = 1
 FLUSH_AFTER_NS = 1_000_000_000
+MOST_QUEUED = 1 << 16  # bytes of documents that share a line, which has at most 16 MiB
 
 
 class Call:
@@ -80,13 +81,18 @@ class Exporter:
 
     def store(self, call: Call) -> None:
         """Returns when the pending records are durable."""
+        queued = 0
         for position, record in self.pending.items():
-            call.do("put", position=position, document=json.dumps(record))
-            if not call.succeeds():  # one at a time: a line has at most 16 MiB
-                raise OSError("the sink is unavailable")
+            document = json.dumps(record)
+            call.do("put", position=position, document=document)
+            queued += len(document)
+            if queued > MOST_QUEUED:
+                queued = 0
+                if not call.succeeds():
+                    raise OSError("the sink is unavailable")
         call.do("flush")
         if not call.succeeds():
-            raise OSError("the sink did not flush")
+            raise OSError("the sink is unavailable")
 
 
 def main() -> None:

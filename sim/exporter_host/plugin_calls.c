@@ -260,7 +260,11 @@ static wg_time back_off_of(const struct wg_exporter_ctx *ctx, struct sim_observe
     const uint8_t *bytes;
     size_t len;
     if (!sim_plugin_tape_replays(tape)) {
-        delay = sim_follow_needs_calls(&ctx->port->jumps) ? 0 : sim_observer_back_off(observer);
+        delay = sim_observer_back_off(observer);
+        if (delay > 0) { /* so it is not just waiting for its batch to age */
+            ctx->port->exporters[ctx->exporter].flushes.last_tick = 0;
+        }
+        delay = sim_follow_needs_calls(&ctx->port->jumps) ? 0 : delay;
         sim_plugin_tape_put(delay > 0 ? tape : NULL, SIM_TAPE_BACK_OFF, &delay, sizeof delay);
     } else if (sim_plugin_tape_next_is(tape, SIM_TAPE_BACK_OFF) &&
                sim_plugin_tape_take(tape, &kind, &bytes, &len) && len == sizeof delay) {
@@ -275,7 +279,7 @@ static void back_off(struct wg_exporter_ctx *ctx, struct sim_observer *observer)
         return;
     }
     wg_time least = back_off_of(ctx, observer);
-    ctx->flush_timer.has_failed |= least > 0; /* so it is not just waiting for its batch to age */
+    ctx->flush_timer.has_failed |= least > 0;
     for (uint32_t i = 0; i < ctx->action_count; i++) {
         struct wg_plugin_action *action = &ctx->actions[i];
         if (action->kind == WG_PLUGIN_SCHEDULE && action->timer != SIM_IDLE_TIMER &&

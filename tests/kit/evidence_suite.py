@@ -83,7 +83,6 @@ class Losses(Card):
         self.assertEqual(re.findall("<div><dt>(.*?)<", page), ["Failed"])
 
     @pytest.mark.slow
-    @pytest.mark.costly
     def test_records_that_a_full_queue_drops_are_lost(self):
         target = python_targets.http(self.folder, "queue-full-drops")
         case = self.case(1, "long-outage", target, "--max-backlog", "1500", *VERDICT_ONLY)

@@ -38,7 +38,7 @@ def write(folder, program, args, sink, **keys):
 
 def http(folder, defect="none", types=None, **keys):
     """Returns the path of the scenario. `keys` are added to it; `types` narrows the filter."""
-    args = {"batch": 50, "url": "${sink.url}", "backoffMs": 2, "defect": defect}
+    args = {"batch": 50, "url": "${sink.url}", "backoffMs": 100, "defect": defect}
     args |= {"valueTypes": types} if types else {}
     services = [{"id": "events", "type": "topic"}]
     return write(folder, "to_http.py", args, {"service": "events"}, services=services, **keys)

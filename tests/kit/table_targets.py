@@ -39,7 +39,7 @@ def service(kind, defect, path=HERE / "to_service.py", **args):
 
 
 def http(defect):
-    return service("topic", defect, HERE.parent / "to_http.py", batch=50, backoffMs=2)
+    return service("topic", defect, HERE.parent / "to_http.py", batch=50, backoffMs=100)
 
 
 def with_hook(keys):

@@ -99,6 +99,16 @@ def test_the_real_time_of_calls_does_not_shorten_a_wait(bench, language, way):
     backs_off(bench, keys)
 
 
+def test_a_java_worker_that_has_only_worked_within_calls_keeps_its_pace(bench):
+    backs_off(bench, exporter("java", "ticks").replace('"way"', '"awaitsWorker": true, "way"'))
+
+
+def test_a_slow_open_does_not_lengthen_the_first_wait(bench):
+    keys = exporter("java", "latch").replace('"way"', '"slowOpen": true, "way"')
+    stored = "{ that: figure, name: timeUntilStored, exporter: mine, min: 12s, max: 16s }"
+    bench.run_with(0, keys, f"{OUTAGE.splitlines()[1]}\nverify: brief\nexpect: [{stored}]")
+
+
 @pytest.mark.costly
 @pytest.mark.parametrize("language", WAYS)
 def test_they_are_the_same_on_a_busy_machine(bench, language):
@@ -156,7 +166,7 @@ def test_an_installed_file_keeps_its_time_after_a_restart(bench):
     bench.run_with(0, keys, f"verify: brief\nservices: [{{ id: it, type: topic }}]\n{kill}")
 
 
-class Behind(Clocks):
+class Recorded(Clocks):
     def test_a_clock_that_cannot_follow_misses_no_limit(self):
         keys = exporter("python", "event", 1, environment={"WAGGLE_CLOCK_JUMPS": "off"})
         path = self.scenario(keys, f"{OUTAGE}\nexpect: [{RECOVERS % (0, 3)}]")
@@ -166,3 +176,14 @@ class Behind(Clocks):
         for each in run, again:
             self.assertEqual(each["violations"], [])
             self.assertIn("its clock fell behind virtual time", str(each["not_checked"]))
+
+    def test_a_quick_worker_does_not_hold_up_calls(self):
+        """It makes 200 attempts, and more if its short pause ends in real time. Treated like those
+        of a call that waits for the sink, they would be a tenth of that."""
+        keys = exporter("python", "event", 0.1)
+        outage = OUTAGE.replace("for: 60s", "for: 20s")
+        path = self.scenario(keys, f"{outage}\nexpect: [{FAILS % (180, 300)}]")
+        run = self.json(0, "run", path, "--seed", 1, "--out", "out", "--keep-storage")["runs"][0]
+        (answers,) = self.folder.rglob("answers.bin")
+        (again,) = self.json(0, "replay", path, "--seed", 1, "--answers", answers)["runs"]
+        self.assertEqual(again["hash"], run["hash"])

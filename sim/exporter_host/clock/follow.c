@@ -176,13 +176,25 @@ static int64_t waiting_since(const struct sim_program_clock *clock, struct sim_f
     return since;
 }
 
-/* The real time during which all threads have waited is on their clock already. A JVM always has
- * threads that wake periodically, so only a failure or an acknowledgement shows work there. */
+/* When the oldest timed wait began. Real time before that has shortened none. */
+static int64_t timed_since(const struct sim_program_clock *clock) {
+    int64_t since = INT64_MAX;
+    for (int i = 0; i < MIN(clock->shared->wait_count, WG_CLOCK_THREADS); i++) {
+        const struct wg_clock_wait *wait = &clock->shared->waits[i];
+        since = wait->due != 0 && wait->due != WG_CLOCK_NEVER ? MIN(since, wait->since) : since;
+    }
+    return MAX(since == INT64_MAX ? 0 : since, clock->follower.real_at);
+}
+
+/* The real time during which all threads have waited is on their clock already. In a JVM, periodic
+ * threads keep waking, so one waiting thread suffices unless an attempt has ended meanwhile. */
 static void credit_real_time(const struct sim_plugin_port *port, struct sim_program_clock *clock) {
     struct sim_follower *follower = &clock->follower;
     uint64_t outcomes = failures_of(port) + port->jumps.progress;
     int64_t since = waiting_since(clock, follower);
-    since = is_jvm(clock) && outcomes == follower->outcomes ? follower->real_at : since;
+    if (is_jvm(clock) && outcomes == follower->outcomes) {
+        since = MIN(timed_since(clock), since);
+    }
     follower->outcomes = outcomes;
     wg_time gained = since == follower->real_at ? follower->lead : 0;
     follower->real_at = cli_monotonic_ns();
@@ -216,14 +228,15 @@ static bool is_prompt(const struct catch_up *up) {
 
 /* Java and Python have many periodic threads. While no acknowledgement is waiting for them, the
  * clock passes all their deadlines in one step, so that each wakes once and late. In a JVM, the
- * first acknowledgement shows whether they matter at all. */
+ * first acknowledgement shows whether they matter at all, and after a failure the first retry. */
 static bool may_wake_late(const struct catch_up *up) {
     if (!is_jvm(up->clock)) {
         return up->owed_for < 0 && up->clock->shared->is_python;
     }
+    const struct sim_follower *follower = &up->clock->follower;
+    bool may_have_worker = up->ctx->port->jumps.progress == 0 || follower->setbacks == 1;
     return depends_on_clock(up) ? is_prompt(up)
-                                : up->ctx->port->jumps.progress > 0 ||
-                                      up->clock->follower.in_vain >= ENOUGH_IN_VAIN;
+                                : !may_have_worker || follower->in_vain >= ENOUGH_IN_VAIN;
 }
 
 /* It then gets the time back, because it may only be waiting for a deadline of its own. */
@@ -242,6 +255,7 @@ static enum sim_obstacle follow_deadlines(struct catch_up *up) {
         if (obstacle != SIM_OBSTACLE_NONE) {
             return obstacle;
         }
+        sim_retry_note_pause(up->ctx);
         if (is_jvm(up->clock) || sim_threads_are_native(up->clock)) {
             credit_real_time(port, up->clock);
         }
@@ -257,7 +271,8 @@ static enum sim_obstacle follow_deadlines(struct catch_up *up) {
         if (wakes_thread && !is_late && !may_wake(up, wakes)) {
             return SIM_OBSTACLE_TICKS;
         }
-        if (MIN(length - up->seen.left, up->owed_for) > TOLERATED_LATENESS) {
+        follower->overslept += MAX(MIN(length - up->seen.left, up->owed_for), 0);
+        if (length > up->seen.left && follower->overslept > TOLERATED_LATENESS) {
             sim_behind_suspect(up->ctx, SIM_OBSTACLE_TICKS, nullptr, up->seen);
         }
         struct sim_sleepers passed = up->seen;
@@ -273,7 +288,6 @@ static enum sim_obstacle follow_deadlines(struct catch_up *up) {
             return SIM_OBSTACLE_NONE;
         }
         port->jumps.wakes += up->owed_for >= 0;
-        up->ctx->proxy_call.hits = 0; /* the next attempt comes after its own pause */
         sim_threads_show_life(port);
     }
 }
@@ -335,7 +349,9 @@ static void note_events(const struct catch_up *up) {
     }
     if (port->jumps.progress != follower->progress) {
         follower->failures = failures_of(port);
+        follower->overslept = follower->setbacks = 0;
     }
+    follower->setbacks += failures_of(port) != follower->events - follower->progress;
     follower->events = events;
     follower->progress = port->jumps.progress;
     follower->offers = port->jumps.offers;

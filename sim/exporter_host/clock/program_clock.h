@@ -40,6 +40,8 @@ struct sim_follower {
     enum sim_obstacle excuse; /* if it fell behind while it seemed stuck */
     uint64_t events, progress, responses, offers; /* the run's counts at its latest catch-up */
     uint64_t failures;                            /* at its latest acknowledgement */
+    uint32_t setbacks;  /* catch-ups that found new failures, since its latest acknowledgement */
+    wg_time overslept;  /* by threads that woke late while a record waited, since then */
     uint64_t latest_response;                     /* by the same count */
     wg_time skipped_by_then;
     enum sim_date_source date_source;

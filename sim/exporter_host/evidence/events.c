@@ -132,7 +132,8 @@ static char *copy_or_null(const char *text) {
 }
 
 /* The exception behind a reported error has its root cause and its function. The Java host notes
- * only the first exceptions of a run, so the search starts with the first equal error. */
+ * only the first exceptions of a run, so the search starts with the first equal error. An
+ * exception that another error has reported does not explain this one. */
 static const struct sim_observed_event *exception_behind(const struct sim_observer *observer,
                                                          const struct sim_observed_event *error) {
     const struct sim_observed_event *caught = NULL, *found = error;
@@ -144,6 +145,8 @@ static const struct sim_observed_event *exception_behind(const struct sim_observ
         if (is_near && each->signature == error->signature &&
             (error->place == NULL || strstr(caught->place, error->place) != NULL)) {
             found = caught;
+        } else if (each->kind == error->kind && each->kind != SIM_SAW_CAUGHT && !each->is_usual) {
+            caught = NULL;
         }
     }
     return found;

@@ -70,7 +70,8 @@ enum sim_tape_kind {
     SIM_TAPE_CLOCK_EXCUSE,      /* why its clock may be the cause if the exporter stalls */
     SIM_TAPE_NO_LIBRARY_TIMERS, /* a wait got no further round of SIM_TAPE_LIBRARY_TIMERS */
     SIM_TAPE_RETRY_PACE,        /* the figures of its attempts, and a finding about them */
-    SIM_TAPE_REFUSED_CONNECTION /* at a loopback port for HTTP */
+    SIM_TAPE_REFUSED_CONNECTION, /* at a loopback port for HTTP */
+    SIM_TAPE_RETRY_PAUSE         /* a thread's own back-off has followed its failures */
 };
 
 void sim_plugin_tape_put(struct sim_plugin_tape *tape, enum sim_tape_kind kind, const void *bytes,

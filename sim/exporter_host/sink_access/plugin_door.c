@@ -222,7 +222,8 @@ static void serve_recorded(struct wg_exporter_ctx *ctx, struct sim_plugin_tape *
            (serve_recorded_request(ctx, tape) || serve_recorded_refusal(ctx, tape) ||
             sim_sink_replay_next(ctx) || sim_proxy_replay_next(ctx) ||
             sim_silence_replay_next(ctx) || sim_close_limit_replay_next(ctx) ||
-            sim_outage_replay_next(ctx) || sim_behind_replay_next(ctx))) {
+            sim_outage_replay_next(ctx) || sim_behind_replay_next(ctx) ||
+            sim_retry_replay_next(ctx))) {
     }
 }
 

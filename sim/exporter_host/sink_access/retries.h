@@ -20,6 +20,9 @@ wg_time sim_retry_delay(uint32_t earlier);
 /* Whether a call that begins now may have to wait between attempts. */
 bool sim_retry_is_possible(const struct wg_exporter_ctx *ctx);
 void sim_retry_note_failure(struct wg_exporter_ctx *ctx);
+/* All threads sleep before the call has begun, so it is not waiting for their next attempt. */
+void sim_retry_note_pause(struct wg_exporter_ctx *ctx);
+bool sim_retry_replay_next(struct wg_exporter_ctx *ctx);
 /* Before each operation on files or a service. The broker may die meanwhile. */
 void sim_retry_await(struct wg_exporter_ctx *ctx);
 /* Both of these for the default sink, before a write of that position or, with WG_POSITION_NONE, a

@@ -7,6 +7,15 @@ import java.time.Instant;
 public final class Pauses {
   private Pauses() {}
 
+  /** Takes three real seconds, like the start of a large client. */
+  public static void connect() {
+    try {
+      Thread.sleep(Duration.ofSeconds(3));
+    } catch (InterruptedException closed) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   /** Also fails unless both clocks show the whole pause. */
   public static void sleep(int seconds) throws InterruptedException {
     Duration pause = Duration.ofSeconds(seconds);

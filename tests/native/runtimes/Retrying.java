@@ -20,6 +20,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 
 /** A worker posts the records, and waits after each failure in the way that the args name. */
@@ -30,11 +31,15 @@ public final class Retrying implements Exporter {
     public String way;
     public int seconds;
     public boolean slowCalls;
+    public boolean slowOpen; // and the worker begins with a pause
+    public boolean awaitsWorker; // until an attempt has failed
   }
 
   private record Line(long position, String json) {}
 
   private final BlockingQueue<Line> queue = new LinkedBlockingQueue<>();
+  private final Semaphore attempts = new Semaphore(0);
+  private volatile boolean hasFailed;
   private Settings settings;
   private Thread worker;
 
@@ -45,6 +50,9 @@ public final class Retrying implements Exporter {
 
   @Override
   public void open(Controller controller) {
+    if (settings.slowOpen) {
+      library.Pauses.connect();
+    }
     var kind = settings.way.equals("virtual-thread") ? Thread.ofVirtual() : Thread.ofPlatform();
     worker = kind.start(() -> work(controller));
     if (settings.slowCalls) { // like the upkeep of a pool
@@ -59,6 +67,9 @@ public final class Retrying implements Exporter {
   @Override
   public void export(Record<?> record) {
     queue.add(new Line(record.getPosition(), record.toJson()));
+    if (settings.awaitsWorker && !hasFailed) {
+      attempts.acquireUninterruptibly();
+    }
     if (settings.slowCalls) {
       var threads = ManagementFactory.getThreadMXBean();
       long end = threads.getCurrentThreadCpuTime() + MILLISECONDS.toNanos(8);
@@ -77,13 +88,19 @@ public final class Retrying implements Exporter {
 
   private void work(Controller controller) {
     try {
+      if (settings.slowOpen) {
+        pause(settings.seconds);
+      }
       while (true) {
         List<Line> batch = new ArrayList<>(List.of(queue.take()));
         queue.drainTo(batch);
         while (!post(batch)) {
+          hasFailed = true;
+          attempts.release();
           pause(settings.seconds);
         }
         controller.updateLastExportedRecordPosition(batch.getLast().position());
+        attempts.release();
       }
     } catch (InterruptedException | ExecutionException closed) {
       // The broker delivers the rest again.

@@ -176,24 +176,31 @@ static int64_t waiting_since(const struct sim_program_clock *clock, struct sim_f
     return since;
 }
 
-/* When the oldest timed wait began. Real time before that has shortened none. */
-static int64_t timed_since(const struct sim_program_clock *clock) {
-    int64_t since = INT64_MAX;
+/* A JVM's periodic threads keep waking, so the start of one timed wait decides: the oldest, or
+ * after an attempt the longest that is new, which is its back-off. */
+static int64_t jvm_waiting_since(const struct sim_program_clock *clock, bool has_attempt) {
+    int64_t real_at = clock->follower.real_at, oldest = INT64_MAX, back_off = INT64_MAX, due = 0;
     for (int i = 0; i < MIN(clock->shared->wait_count, WG_CLOCK_THREADS); i++) {
         const struct wg_clock_wait *wait = &clock->shared->waits[i];
-        since = wait->due != 0 && wait->due != WG_CLOCK_NEVER ? MIN(since, wait->since) : since;
+        if (wait->due == 0 || wait->due == WG_CLOCK_NEVER) {
+            continue;
+        }
+        oldest = MIN(oldest, MAX(wait->since, real_at));
+        if (wait->since > real_at && wait->due > due) {
+            back_off = wait->since;
+            due = wait->due;
+        }
     }
-    return MAX(since == INT64_MAX ? 0 : since, clock->follower.real_at);
+    return has_attempt ? back_off : oldest;
 }
 
-/* The real time during which all threads have waited is on their clock already. In a JVM, periodic
- * threads keep waking, so one waiting thread suffices unless an attempt has ended meanwhile. */
+/* The real time during which all threads have waited is on their clock already. */
 static void credit_real_time(const struct sim_plugin_port *port, struct sim_program_clock *clock) {
     struct sim_follower *follower = &clock->follower;
     uint64_t outcomes = failures_of(port) + port->jumps.progress;
     int64_t since = waiting_since(clock, follower);
-    if (is_jvm(clock) && outcomes == follower->outcomes) {
-        since = MIN(timed_since(clock), since);
+    if (is_jvm(clock)) {
+        since = MIN(jvm_waiting_since(clock, outcomes != follower->outcomes), since);
     }
     follower->outcomes = outcomes;
     wg_time gained = since == follower->real_at ? follower->lead : 0;

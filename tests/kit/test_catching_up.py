@@ -72,6 +72,11 @@ def test_a_flood_grows_until_it_exceeds_the_limit_of_a_slow_exporter(card):
     assert buffered(slow_queue(card, "-DLIMIT=4900")) <= 4900
 
 
+def test_taking_less_than_half_of_a_flood_shows_no_limit(card):
+    assert slow_queue(card, pause="40")["verdict"] == "failed"
+    assert slow_queue(card, "-DLIMIT=2000", pause="40")["verdict"] == "passed"
+
+
 def test_if_no_flood_does_the_advice_finds_the_defect(card):
     pause = "count < 3000 ? 1 : 1000"
     case = slow_queue(card, pause=pause)

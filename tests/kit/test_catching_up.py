@@ -75,6 +75,13 @@ def test_a_flood_grows_until_it_exceeds_the_limit_of_a_slow_exporter(card):
 def test_taking_less_than_half_of_a_flood_shows_no_limit(card):
     assert slow_queue(card, pause="40")["verdict"] == "failed"
     assert slow_queue(card, "-DLIMIT=2000", pause="40")["verdict"] == "passed"
+    assert slow_queue(card, pause="5000", backlog=500)["verdict"] != "passed"
+
+
+def test_records_that_come_again_after_a_reopen_are_not_new(card):
+    plugin = built(HERE.parent / "native/with_queue.c", "-DLIMIT=100", "-DPAUSE_MS=100", "-DREOPENS")
+    words = ["--quick", "--only", "steady,long-outage", "--leaks", "ignore"]
+    assert buffered(card(plugin, *words, "--max-backlog", 500, "-j", 1)["long-outage"]) <= 100
 
 
 def test_if_no_flood_does_the_advice_finds_the_defect(card):

@@ -1,5 +1,6 @@
 /* Queues records, and puts them into the simulated sink once a second. -DLIMIT=N bounds the queue.
- * While the sink fails, each record costs PAUSE_MS, an expression of the `count` in the queue. */
+ * While the sink fails, each record costs PAUSE_MS, an expression of the `count` in the queue.
+ * With -DREOPENS, a full queue is dropped, and its records are requested again. */
 #include <waggle/exporter.h>
 
 #include <stdlib.h>
@@ -55,6 +56,10 @@ static int32_t do_nothing(void *instance) {
 
 static int32_t open_it(void *instance) {
     struct queue *queue = instance;
+    if (queue->count > 0) {
+        queue->host->request_replay(queue->ctx, queue->entries[0].position - 1);
+        drop_entries(queue);
+    }
     return queue->host->schedule(queue->ctx, FLUSH_TIMER, SECOND);
 }
 
@@ -78,6 +83,11 @@ static int64_t pause_at(size_t count) {
 
 static int32_t export_record(void *instance, const struct wg_exporter_record *record) {
     struct queue *queue = instance;
+#ifdef REOPENS
+    if (queue->count == LIMIT) {
+        return WG_EXPORTER_REOPEN;
+    }
+#endif
     if (queue->count == LIMIT || !make_room(queue)) {
         return WG_EXPORTER_RETRY;
     }

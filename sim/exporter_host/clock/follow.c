@@ -356,9 +356,11 @@ static void note_events(const struct catch_up *up) {
     }
     if (port->jumps.progress != follower->progress) {
         follower->failures = failures_of(port);
-        follower->overslept = follower->setbacks = 0;
+        follower->overslept = 0;
+        follower->setbacks = up->ctx->flush_timer.has_failed;
+    } else {
+        follower->setbacks += events != follower->events;
     }
-    follower->setbacks += failures_of(port) != follower->events - follower->progress;
     follower->events = events;
     follower->progress = port->jumps.progress;
     follower->offers = port->jumps.offers;

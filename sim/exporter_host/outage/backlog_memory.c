@@ -52,6 +52,18 @@ static bool is_stalled(const struct sim_outage_stall *stall, wg_time now) {
     return stall->is_rejecting || now < stall->busy_until;
 }
 
+/* Earlier records come again after a reopen, and accepting them is no progress. */
+static void note_export(struct sim_outage_stall *stall, const struct wg_exporter_ctx *ctx,
+                        bool has_failed) {
+    wg_position position = ctx->call->record->position;
+    if (stall->is_rejecting && stall->partition == ctx->partition && position < stall->position) {
+        return;
+    }
+    stall->is_rejecting = has_failed;
+    stall->partition = ctx->partition;
+    stall->position = position;
+}
+
 void sim_outage_note_call(struct wg_exporter_ctx *ctx, const struct sim_plugin_outcome *outcome) {
     struct sim_outage_stall *stall = &ctx->port->outage.stall;
     uint32_t kind = ctx->call->kind, result = outcome->returned.result;
@@ -61,9 +73,10 @@ void sim_outage_note_call(struct wg_exporter_ctx *ctx, const struct sim_plugin_o
     stall->since = is_stalled(stall, ctx->now) ? stall->since : ctx->now;
     stall->busy_until = outcome->waits || ctx->hangs ? WG_TIME_NEVER : ctx->now + outcome->spent;
     bool has_failed = result != WG_PLUGIN_OK && result != WG_PLUGIN_FILTERED;
-    if (!outcome->waits && (kind == WG_PLUGIN_EXPORT || (kind == WG_PLUGIN_OPEN && has_failed))) {
-        stall->is_rejecting = has_failed;
+    if (!outcome->waits && kind == WG_PLUGIN_EXPORT) {
+        note_export(stall, ctx, has_failed);
     }
+    stall->is_rejecting |= !outcome->waits && kind == WG_PLUGIN_OPEN && has_failed;
 }
 
 void sim_outage_note_completion(struct wg_exporter_ctx *ctx) {

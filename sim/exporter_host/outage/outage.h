@@ -49,6 +49,8 @@ struct sim_outage {
     struct sim_backlog_sample samples[SIM_BACKLOG_STEPS + 1]; /* the latest is last */
     struct sim_outage_stall {
         bool is_rejecting; /* or the latest record is pending */
+        int32_t partition; /* of that record */
+        wg_position position;
         wg_time since, busy_until;
     } stall;
 };

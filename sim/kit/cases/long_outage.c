@@ -233,10 +233,9 @@ static bool was_overloaded(const struct wg_run_result *run) {
  * estimate, so staying just below the limit shows nothing. Nor does accepting records slowly. */
 static bool kept_accepting(const struct wg_run_result *run, const struct kit_target *target) {
     uint64_t buffered = kit_counter(run, BATCH_RECORDS);
-    uint64_t stopped_for = kit_counter(run, sim_counter_seconds_not_accepting);
-    return buffered > kit_backlog_limit(target) / 2
-               ? stopped_for <= (TAIL_SECONDS + 1) * kit_time_factor(target)
-               : stopped_for == 0 && buffered > accepted_in(run, target) / 2;
+    return buffered > MIN(kit_backlog_limit(target), accepted_in(run, target)) / 2 &&
+           kit_counter(run, sim_counter_seconds_not_accepting) <=
+               (TAIL_SECONDS + 1) * kit_time_factor(target);
 }
 
 /* The estimate from `steady` is too low if many of its records belong to no instance, or if the

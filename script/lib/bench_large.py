@@ -4,11 +4,11 @@ import json
 import os
 import re
 import shutil
-import statistics
 import subprocess
 import sys
 import tempfile
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -61,14 +61,17 @@ def cost_of(waggle: str, name: str, changes: dict[str, str]) -> Cost:
 
 
 def compare(waggle: str, older: str, row: Callable[..., None]) -> None:
-    """`production` with a shorter outage. Both programs run in turn, three times."""
+    """`production` with a shorter outage. Both run at once on one core, to see the same noise."""
     changes = {"at: 2m": "at: 20s", "for: 30m": "for: 2m"}
 
     def per_record(program: str) -> float:
+        os.sched_setaffinity(0, {max(os.sched_getaffinity(0))})  # of this thread and its children
         cost = cost_of(program, "production", changes)
         return cost.seconds / cost.records
 
-    ratio = statistics.median(per_record(older) / per_record(waggle) for _ in range(3))
+    with ThreadPoolExecutor(2) as pool:
+        before, now = pool.map(per_record, [older, waggle])
+    ratio = before / now
     row("production, shorter: records per CPU second against the older program", ratio, "x", 2.5)
 
 

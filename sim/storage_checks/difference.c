@@ -83,21 +83,38 @@ static size_t find(const struct values *sorted, uint64_t hash, size_t row) {
 
 /* --- pairing, within one table ---------------------------------------------------------------- */
 
+struct pair_key {
+    uint64_t key;
+    text_view entity; /* only without a key */
+};
+
+struct pair_candidate {
+    struct pair_key identity;
+    size_t rated_in; /* the number of the latest choice that has rated it */
+};
+
 struct pairing {
     struct sim_row **missing, **extra; /* a row that has been paired is replaced by NULL */
     size_t missing_count, extra_count;
     bool by_key;
-    struct values index, own; /* of all extra rows, and of one missing row */
+    struct values index, own;          /* of all extra rows, and of one missing row */
+    struct pair_key identity;          /* of that one */
+    struct pair_candidate *candidates; /* as `extra` */
+    size_t choices;                    /* begun so far */
 };
 
 struct choice {
     size_t missing, extra, likeness;
 };
 
-static bool have_same_key(const struct sim_row *one, const struct sim_row *other) {
-    return key_of(one) == key_of(other) &&
-           (key_of(one) != 0 || sim_row_entity(one).len == 0 || sim_row_entity(other).len == 0 ||
-            text_equal(sim_row_entity(one), sim_row_entity(other)));
+static struct pair_key identity_of_row(const struct sim_row *row) {
+    uint64_t key = key_of(row);
+    return (struct pair_key){key, key == 0 ? sim_row_entity(row) : TEXT_NONE};
+}
+
+static bool have_same_key(struct pair_key one, struct pair_key other) {
+    return one.key == other.key &&
+           (one.entity.len == 0 || other.entity.len == 0 || text_equal(one.entity, other.entity));
 }
 
 /* A long value, such as a record's key, is less likely to be equal by chance. */
@@ -116,9 +133,11 @@ static size_t likeness_of(const struct pairing *p, size_t extra) {
 static void try_rows(const struct pairing *p, size_t from, size_t end, struct choice *best) {
     for (size_t tried = 0; from < end && tried < CANDIDATES_MAX; from++) {
         size_t extra = p->index.items[from].row;
+        struct pair_candidate *candidate = &p->candidates[extra];
         tried += p->extra[extra] != NULL;
-        if (p->extra[extra] != NULL &&
-            (!p->by_key || have_same_key(p->missing[best->missing], p->extra[extra]))) {
+        if (p->extra[extra] != NULL && candidate->rated_in != p->choices &&
+            (!p->by_key || have_same_key(p->identity, candidate->identity))) {
+            candidate->rated_in = p->choices;
             size_t likeness = likeness_of(p, extra);
             best->extra = likeness > best->likeness ? extra : best->extra;
             best->likeness = likeness > best->likeness ? likeness : best->likeness;
@@ -130,6 +149,8 @@ static void try_rows(const struct pairing *p, size_t from, size_t end, struct ch
 static struct choice choose(struct pairing *p, size_t missing) {
     struct choice best = {missing, NO_ROW, 0};
     size_t rarest = 0, rarest_count = NO_ROW;
+    p->choices++;
+    p->identity = identity_of_row(p->missing[missing]);
     p->own.count = 0;
     add_row(&p->own, p->missing[missing], p->by_key);
     for (size_t i = 0; i < p->own.count; i++) {
@@ -155,7 +176,9 @@ static bool is_more_alike(const void *one, const void *other) {
 static void pair_rows(struct pairing *p, struct sim_difference *into) {
     size_t count = p->missing_count < PAIRS_MAX ? p->missing_count : PAIRS_MAX;
     struct choice *choices = sim_must_zeros(count * sizeof *choices);
+    p->candidates = sim_must_zeros(p->extra_count * sizeof *p->candidates);
     for (p->index.row = 0; p->index.row < p->extra_count; p->index.row++) {
+        p->candidates[p->index.row].identity = identity_of_row(p->extra[p->index.row]);
         add_row(&p->index, p->extra[p->index.row], p->by_key);
     }
     sim_sort(p->index.items, p->index.count, sizeof *p->index.items, is_before);
@@ -175,6 +198,7 @@ static void pair_rows(struct pairing *p, struct sim_difference *into) {
         }
     }
     free(choices);
+    free(p->candidates);
     free(p->index.items);
     free(p->own.items);
 }

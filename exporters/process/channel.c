@@ -18,6 +18,7 @@
 #define LOOKS 5000u
 #define LOOK_AGAIN 64u       /* waits, after looking was in vain */
 #define ASK_EVERY_NS 5000000 /* whether the other side is still there */
+#define IDLE_NS 50000000     /* the same for exporters, which mostly wait on followers */
 #define IN_POLL 2u           /* value of `asleep`; 1 = in the futex */
 
 struct wg_channel *wg_channel_map(int fd) {
@@ -87,7 +88,7 @@ bool wg_channel_wait(struct wg_channel *channel, enum wg_channel_turn mine, bool
     }
     __atomic_store_n(&channel->asleep[mine], 1, __ATOMIC_SEQ_CST);
     while (!is_mine(channel, mine)) {
-        struct timespec limit = {0, ASK_EVERY_NS};
+        struct timespec limit = {0, mine == WG_TURN_HOST ? ASK_EVERY_NS : IDLE_NS};
         syscall(SYS_futex, &channel->turn, FUTEX_WAIT, 1u - mine, &limit, NULL, 0);
         if (!is_mine(channel, mine) && gone(ctx)) {
             return is_mine(channel, mine); /* its last word may have come meanwhile */

@@ -1,4 +1,4 @@
-"""What Camunda's own settings add to a run: the load after healing, and simulated backups.
+"""What Camunda's own settings add to a run: the load after healing, backups and restores.
 
 Each row is a ratio of CPU times. Both sides run in turn, and the median of the rounds counts."""
 
@@ -70,3 +70,8 @@ def measure(waggle: str, row: Callable[..., None], cpu: Cpu, is_quick: bool) -> 
         backups = failover("2/s", "15m", backup={"store": "simulated", "every": "30s"})
         value = ratio(backups, failover("2/s", "15m"), 1)
         row("a backup every 30 s against none, 15m at 2/s", value, "x", 3, True)
+        backup = {"at": "10s", "do": "takeBackup", "backup": 1}
+        restore = {"at": "25s", "do": "restoreBackup"}
+        short = failover("2/s", "40s", partitions=3, backup={"store": "simulated"}) | {"faults": []}
+        value = ratio(short | {"steps": [backup, restore]}, short | {"steps": [backup]}, 1)
+        row("a restore against none, 40s at 2/s", value, "x", 3, True)

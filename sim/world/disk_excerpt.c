@@ -1,7 +1,10 @@
 /* Ranges of files that are passed on without a copy (see disk_excerpt.h). */
 #include "sim/world/disk_excerpt.h"
 
+#include "sim/base/memory.h"
 #include "sim/world/disk_model.h"
+
+#include <stdlib.h>
 
 /* The bytes of the buffer. */
 struct excerpt {
@@ -9,6 +12,7 @@ struct excerpt {
     struct wg_disk *disk;
     struct disk_extents extents; /* the first and last may exceed the range */
     uint64_t offset;
+    struct disk_extent data; /* of a padded one, which has no disk and no other extent */
 };
 
 static struct excerpt *excerpt_of(struct wg_buf *buf) {
@@ -56,7 +60,38 @@ struct wg_buf *sim_excerpt_new(struct wg_disk *disk, const struct disk_extents *
     return buf;
 }
 
-bool sim_is_excerpt(const struct wg_buf *buf) { return buf->env->ops == &excerpt_ops; }
+static void release_padded(struct wg_env *, void *ptr, size_t) {
+    wg_buf_unref(excerpt_of(ptr)->data.buf);
+    free(ptr);
+}
+
+static const struct wg_env_ops padded_ops = {.free = release_padded};
+
+struct wg_buf *sim_excerpt_padded(struct wg_buf *data, uint32_t len) {
+    struct wg_buf *buf = sim_must_alloc(sizeof *buf + sizeof(struct excerpt));
+    struct excerpt *excerpt = excerpt_of(buf);
+    *buf = (struct wg_buf){.env = &excerpt->env, .refs = 1, .len = len};
+    *excerpt = (struct excerpt){
+        .env = {.ops = &padded_ops},
+        .extents = {.items = &excerpt->data, .count = data->len > 0, .end = data->len},
+        .data = {.buf = data, .len = data->len}};
+    return buf;
+}
+
+struct wg_buf *sim_excerpt_unpadded(const struct wg_buf *buf) {
+    const struct excerpt *own = (const void *)buf->bytes;
+    return buf->env->ops == &padded_ops ? own->data.buf : NULL;
+}
+
+bool sim_is_excerpt(const struct wg_buf *buf) {
+    return buf->env->ops == &excerpt_ops || buf->env->ops == &padded_ops;
+}
+
+uint64_t sim_excerpt_data_end(struct wg_buf *excerpt) {
+    const struct excerpt *own = excerpt_of(excerpt);
+    uint64_t end = own->extents.count == 0 ? 0 : own->extents.end - own->offset;
+    return end < excerpt->len ? end : excerpt->len;
+}
 
 void sim_excerpt_read(struct wg_buf *excerpt, uint64_t offset, void *out, uint64_t len) {
     struct excerpt *own = excerpt_of(excerpt);

@@ -269,6 +269,18 @@ static wg_status no_room(struct wg_disk *disk, const struct disk_inode *inode,
     return WG_NO_SPACE;
 }
 
+static void change_size(struct wg_disk *disk, struct disk_inode *inode, uint64_t size) {
+    uint64_t free_before = inode->size == 0 ? sim_disk_free_bytes(disk) + 1 : 0;
+    disk_inode_resize(disk, inode, size);
+    disk_doubt_others(disk);
+    struct sim_fact fact = {.kind = SIM_FACT_DISK_RESIZE,
+                            .a = inode->number,
+                            .b = size,
+                            .c = disk_inode_last_change(inode),
+                            .more = free_before};
+    emit(disk, &fact);
+}
+
 static wg_status disk_resize(struct wg_disk *disk, wg_file file, uint64_t size) {
     struct disk_inode *inode = inode_of(disk, file);
     if (inode == NULL) {
@@ -281,18 +293,9 @@ static wg_status disk_resize(struct wg_disk *disk, wg_file file, uint64_t size) 
     if (!has_room(disk, inode, size)) {
         return no_room(disk, inode, SIM_CALL_RESIZE, size);
     }
-    if (size == inode->size) {
-        return WG_OK;
+    if (size != inode->size) {
+        change_size(disk, inode, size);
     }
-    uint64_t free_before = inode->size == 0 ? sim_disk_free_bytes(disk) + 1 : 0;
-    disk_inode_resize(disk, inode, size);
-    disk_doubt_others(disk);
-    struct sim_fact fact = {.kind = SIM_FACT_DISK_RESIZE,
-                            .a = inode->number,
-                            .b = size,
-                            .c = disk_inode_last_change(inode),
-                            .more = free_before};
-    emit(disk, &fact);
     return WG_OK;
 }
 
@@ -303,6 +306,26 @@ static wg_status disk_size(struct wg_disk *disk, wg_file file, uint64_t *ret_siz
     }
     *ret_size = inode->size;
     return WG_OK;
+}
+
+static void store_bytes(struct wg_disk *disk, struct disk_inode *inode, uint64_t offset,
+                        struct wg_buf *buf, uint32_t from, uint32_t len) {
+    disk_inode_write(disk, inode, offset, wg_buf_ref(buf), from, len);
+    disk_doubt_others(disk);
+    struct sim_fact fact = disk_count_write(disk, inode, offset, buf->bytes + from, len);
+    emit(disk, &fact);
+    disk_seal_if_due(disk); /* a restore writes much and syncs rarely */
+}
+
+/* The padding takes as much time and space as other bytes, but becomes a hole. */
+static void store_padded(struct wg_disk *disk, struct disk_inode *inode, uint64_t offset,
+                         const struct wg_buf *padded) {
+    struct wg_buf *data = sim_excerpt_unpadded(padded);
+    SIM_ASSERT_ON(disk->node, offset >= inode->size);
+    if (data->len > 0) {
+        store_bytes(disk, inode, offset, data, 0, data->len);
+    }
+    change_size(disk, inode, offset + padded->len);
 }
 
 static wg_status __attribute__((noinline))
@@ -319,14 +342,11 @@ write_any(struct wg_disk *disk, wg_file file, uint64_t offset, struct wg_buf *bu
     if (!has_room(disk, inode, offset + len)) {
         return no_room(disk, inode, SIM_CALL_WRITE, offset + len);
     }
-    if (len == 0) {
-        return WG_OK;
+    if (sim_excerpt_unpadded(buf) != NULL) {
+        store_padded(disk, inode, offset, buf);
+    } else if (len > 0) {
+        store_bytes(disk, inode, offset, buf, from, len);
     }
-    disk_inode_write(disk, inode, offset, wg_buf_ref(buf), from, len);
-    disk_doubt_others(disk);
-    struct sim_fact fact = disk_count_write(disk, inode, offset, buf->bytes + from, len);
-    emit(disk, &fact);
-    disk_seal_if_due(disk); /* a restore writes much and syncs rarely */
     return WG_OK;
 }
 

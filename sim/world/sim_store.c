@@ -20,6 +20,7 @@
 #define SITE_DAMAGED_BYTE 11u /* the lower ones: store_faults.c */
 #define PAGE 1000u
 #define SMALL_BYTES 16384u /* manifests and the like do not wait behind segments */
+#define LEAST_PADDING (256u << 10) /* fewer zeros at the end of a response are ordinary bytes */
 #define RESIDENT_BYTES (64u << 20)
 #define FORCED_RESIDENT_BYTES (8u << 10)
 
@@ -305,8 +306,45 @@ static void copy_bytes(const struct object *object, uint64_t from, uint64_t end,
     }
 }
 
+/* A place in from..end from which on that range has only zeros. */
+static uint64_t data_end(const struct object *object, uint64_t from, uint64_t end) {
+    uint64_t found = from;
+    for (uint64_t i = 0, at = 0; i < object->part_count && at < end; at += object->parts[i++].len) {
+        struct wg_buf *part = object->parts[i].buf;
+        uint64_t filled = sim_is_excerpt(part) ? sim_excerpt_data_end(part) : part->len;
+        found = filled > 0 && at + filled > found ? at + filled : found;
+    }
+    return found < end ? found : end;
+}
+
+/* The empty part of a segment is only padding. Where that begins depends on the bytes alone, so it
+ * is the same without shared buffers. */
+static struct wg_buf *read_range(const struct sim_store *store, const struct object *object,
+                                 uint64_t from, uint64_t end) {
+    uint32_t len = (uint32_t)(end - from), used = (uint32_t)(data_end(object, from, end) - from);
+    struct wg_buf *read = wg_buf_new(store->env, len - used < LEAST_PADDING ? len : used);
+    copy_bytes(object, from, from + read->len, read->bytes);
+    while (used > 0 && read->bytes[used - 1] == 0) {
+        used--;
+    }
+    if (len - used < LEAST_PADDING) {
+        return read;
+    }
+    struct wg_buf *data = wg_buf_copy(store->env, read->bytes, used);
+    wg_buf_unref(read);
+    return sim_excerpt_padded(data, len);
+}
+
 /* No text of ours has such a byte, so it is noticed in manifests too. */
-static void damage(struct wg_buf *content, uint64_t at) { content->bytes[at] ^= 0x80; }
+static void damage(const struct sim_store *store, struct wg_buf **content, uint64_t at) {
+    if (sim_is_excerpt(*content)) {
+        struct wg_buf *whole = wg_buf_new(store->env, (*content)->len);
+        sim_excerpt_read(*content, 0, whole->bytes, whole->len);
+        wg_buf_unref(*content);
+        *content = whole;
+    }
+    (*content)->bytes[at] ^= 0x80;
+}
 
 static enum wg_store_result get(const struct sim_store *store, struct sim_errand *errand) {
     const struct wg_store_call *call = &errand->call;
@@ -317,10 +355,9 @@ static enum wg_store_result get(const struct sim_store *store, struct sim_errand
     uint64_t size = size_of_object(object);
     uint64_t end = call->offset + call->length < size ? call->offset + call->length : size;
     uint64_t from = call->offset < end ? call->offset : end;
-    struct wg_buf *content = wg_buf_new(store->env, (uint32_t)(end - from));
-    copy_bytes(object, from, end, content->bytes);
+    struct wg_buf *content = read_range(store, object, from, end);
     if (object->damaged > from && object->damaged <= end) {
-        damage(content, object->damaged - 1 - from);
+        damage(store, &content, object->damaged - 1 - from);
     }
     errand->answer.content = content;
     snprintf(errand->version, sizeof errand->version, "%llu", (unsigned long long)object->number);
@@ -450,7 +487,7 @@ static bool spoil(struct sim_store *store, struct sim_errand *errand) {
     }
     uint64_t at = sim_choose(&store->bad_luck, SITE_DAMAGED_BYTE, (uint32_t)size);
     if (read != NULL) {
-        damage(read, at);
+        damage(store, &errand->answer.content, at);
     } else {
         written->damaged = at + 1;
     }

@@ -183,41 +183,47 @@ static void collect_one(struct collect *collect, struct wg_bytes name, struct wg
     }
 }
 
-static bool is_hidden(const struct wg_state *state, const struct collect *collect, uint32_t at,
-                      struct wg_bytes name) {
+/* The scopes that were visited and have variables, from the inside outwards. */
+struct inner_scopes {
+    const struct wg_state *state;
+    struct collect *collect;
+    wg_key keys[WG_MODEL_DEPTH_MAX + 2];
+    uint32_t count;
+    bool has_variables; /* the scope that is being visited */
+};
+
+static bool is_hidden(const struct inner_scopes *inner, struct wg_bytes name) {
     struct wg_bytes hidden;
     wg_key ignored;
-    for (uint32_t i = 0; i < at; i++) {
-        if (find(state, collect->scopes[i], name, &ignored, &hidden)) {
+    for (uint32_t i = 0; i < inner->count; i++) {
+        if (find(inner->state, inner->keys[i], name, &ignored, &hidden)) {
             return true;
         }
     }
     return false;
 }
 
-/* One scope's variables; those that an inner scope hides are left out. */
-static void collect_scope(const struct wg_state *state, struct collect *collect, uint32_t at) {
-    uint8_t prefix[8];
-    uint8_t key[WG_STATE_MAX_KEY];
-    uint32_t key_len = 8;
-    struct wg_bytes row;
-    wg_state_key_u64(prefix, (uint64_t)collect->scopes[at]);
-    memcpy(key, prefix, 8);
-    while (wg_state_next(state, WG_CF_VARIABLE, wg_bytes_of(prefix, 8), wg_bytes_of(key, key_len),
-                         false, key, &key_len, &row)) {
-        struct wg_bytes name = wg_bytes_of(key + 8, key_len - 8);
-        struct wg_bytes value;
-        wg_key ignored;
-        if (wg_row_tagged(row, &ignored, &value) && is_named(collect->names, name) &&
-            !is_hidden(state, collect, at, name)) {
-            collect_one(collect, name, value);
-        }
+static void collect_row(void *ctx, struct wg_bytes name, struct wg_bytes row) {
+    struct inner_scopes *inner = ctx;
+    struct wg_bytes value;
+    wg_key ignored;
+    inner->has_variables = true;
+    if (wg_row_tagged(row, &ignored, &value) && is_named(inner->collect->names, name) &&
+        !is_hidden(inner, name)) {
+        collect_one(inner->collect, name, value);
     }
 }
 
+/* Variables that an inner scope hides are left out. */
 static void collect_all(const struct wg_state *state, struct collect *collect) {
+    struct inner_scopes inner = {.state = state, .collect = collect};
     for (uint32_t i = 0; i < collect->scope_count; i++) {
-        collect_scope(state, collect, i);
+        inner.has_variables = false;
+        wg_state_each_under(state, WG_CF_VARIABLE, (uint64_t)collect->scopes[i], collect_row,
+                            &inner);
+        if (inner.has_variables) {
+            inner.keys[inner.count++] = collect->scopes[i];
+        }
     }
 }
 

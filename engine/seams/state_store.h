@@ -94,13 +94,19 @@ bool wg_state_remove(struct wg_state *state, uint8_t cf, struct wg_bytes key);
 bool wg_state_next(const struct wg_state *state, uint8_t cf, struct wg_bytes prefix,
                    struct wg_bytes after, bool inclusive, uint8_t *key_buf, uint32_t *ret_key_len,
                    struct wg_bytes *ret_value);
+/* Visits in key order the rows whose keys begin with wg_state_key_u64 of `number`, without a search
+ * for each. The visitor gets the rest of the key, and must not change the state. */
+typedef void wg_state_visitor(void *ctx, struct wg_bytes rest, struct wg_bytes value);
+void wg_state_each_under(const struct wg_state *state, uint8_t cf, uint64_t number,
+                         wg_state_visitor *each, void *ctx);
 
 /* Order-independent hash over all rows but replica-local ones; O(1). */
 uint64_t wg_state_hash(const struct wg_state *state);
 /* Rows and bytes (keys and values), all column families. */
 uint64_t wg_state_rows(const struct wg_state *state);
 uint64_t wg_state_bytes(const struct wg_state *state);
-/* Calls of wg_state_next so far: tests see by it that what a command costs does not grow with the state. */
+/* Steps of iterations so far. Tests see by it that a command's cost does not grow with the state.
+ */
 uint64_t wg_state_walked(const struct wg_state *state);
 
 /* O(1): later changes copy what they touch. */

@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-#define SHARED_FROM 512u /* bytes of a value */
+#define LARGE_VALUE 512u /* bytes */
 
 static size_t row_bytes(const struct wg_row *row) {
     return sizeof *row + row->key_len + row->value_len;
@@ -25,7 +25,10 @@ static inline uint64_t row_hash(const struct wg_row *row) {
 
 /* The equal row that another replica has just written, in place of `row`; or else `row`. */
 static struct wg_row *__attribute__((noinline)) share(struct wg_env *env, struct wg_row *row) {
-    struct wg_row **slot = &env->recent_rows->by_hash[row->hash % WG_RECENT_ROWS], *known = *slot;
+    struct wg_row **slot = row->value_len >= LARGE_VALUE
+                               ? &env->recent_rows->by_hash[row->hash % WG_RECENT_ROWS]
+                               : &env->recent_rows->small[row->hash % WG_RECENT_SMALL_ROWS];
+    struct wg_row *known = *slot;
     if (known != NULL && known->hash == row->hash && known->cf == row->cf &&
         known->key_len == row->key_len && known->value_len == row->value_len &&
         memcmp(known->bytes, row->bytes, (size_t)row->key_len + row->value_len) == 0) {
@@ -41,7 +44,7 @@ static struct wg_row *__attribute__((noinline)) share(struct wg_env *env, struct
 }
 
 struct wg_row *wg_row_new(struct wg_env *env, uint8_t cf, struct wg_bytes key,
-                          struct wg_bytes value) {
+                          struct wg_bytes value, bool of_large_state) {
     struct wg_row *row = wg_alloc(env, sizeof *row + key.len + value.len);
     row->refs = 1;
     row->value_len = value.len;
@@ -50,7 +53,8 @@ struct wg_row *wg_row_new(struct wg_env *env, uint8_t cf, struct wg_bytes key,
     wg_copy_short(row->bytes, key);
     wg_copy_short(row->bytes + key.len, value);
     row->hash = row_hash(row);
-    return value.len >= SHARED_FROM && env->recent_rows != NULL ? share(env, row) : row;
+    bool is_worth_sharing = value.len >= LARGE_VALUE || of_large_state;
+    return is_worth_sharing && env->recent_rows != NULL ? share(env, row) : row;
 }
 
 void wg_row_overwrite(struct wg_row *row, struct wg_bytes value) {

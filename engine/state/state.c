@@ -10,6 +10,7 @@
 #include <string.h>
 
 #define FIRST_UNDO_CAPACITY 64u
+#define LARGE_STATE_ROWS 1024u
 
 struct wg_state *wg_state_new(struct wg_env *env) {
     struct wg_state *state = wg_alloc(env, sizeof *state);
@@ -128,7 +129,7 @@ void wg_state_put(struct wg_state *state, uint8_t cf, struct wg_bytes key, struc
     if (overwrite_in_place(state, cf, key, value)) {
         return;
     }
-    struct wg_row *row = wg_row_new(state->env, cf, key, value);
+    struct wg_row *row = wg_row_new(state->env, cf, key, value, state->rows >= LARGE_STATE_ROWS);
     struct wg_row *before = wg_tree_put(state->env, &state->roots[cf], row);
     count_in(state, row);
     if (before != NULL) {
@@ -196,6 +197,24 @@ bool wg_state_next(const struct wg_state *state, uint8_t cf, struct wg_bytes pre
     *ret_key_len = row->key_len;
     *ret_value = wg_row_value(row);
     return true;
+}
+
+struct visit {
+    const struct wg_state *state;
+    wg_state_visitor *each;
+    void *ctx;
+};
+
+static void visit_row(void *ctx, const struct wg_row *row) {
+    const struct visit *visit = ctx;
+    count_walk(visit->state);
+    visit->each(visit->ctx, wg_bytes_of(row->bytes + 8, row->key_len - 8u), wg_row_value(row));
+}
+
+void wg_state_each_under(const struct wg_state *state, uint8_t cf, uint64_t number,
+                         wg_state_visitor *each, void *ctx) {
+    struct visit visit = {state, each, ctx};
+    wg_tree_each_under(state->roots[cf], number, visit_row, &visit);
 }
 
 uint64_t wg_state_hash(const struct wg_state *state) { return state->hash; }

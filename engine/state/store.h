@@ -16,7 +16,7 @@ struct wg_state_undo {
 struct wg_state {
     struct wg_env *env;
     uint64_t rows, bytes, hash;
-    uint64_t walked; /* calls of wg_state_next */
+    uint64_t walked; /* see wg_state_walked */
     bool in_transaction;
     struct wg_state_undo *undo;
     uint32_t undo_count, undo_capacity;

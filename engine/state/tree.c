@@ -380,3 +380,21 @@ void wg_tree_each(const struct wg_node_page *root,
         }
     }
 }
+
+void wg_tree_each_under(const struct wg_node_page *root, uint64_t number,
+                        void (*each)(void *ctx, const struct wg_row *row), void *ctx) {
+    uint32_t end = root == NULL ? 0 : prefixes_up_to(root, number), first = end;
+    while (first > 0 && root->prefix[first - 1] == number) {
+        first--;
+    }
+    if (first > 0 && root->level > 0) {
+        first--; /* that child may end with such rows */
+    }
+    for (uint32_t i = first; i < end; i++) {
+        if (root->level > 0) {
+            wg_tree_each_under(root->u.child[i], number, each, ctx);
+        } else if (root->u.row[i]->key_len >= 8) {
+            each(ctx, root->u.row[i]);
+        }
+    }
+}

@@ -30,8 +30,9 @@ struct wg_node_page {
     } u;
 };
 
+/* The row may be one that other replicas have too, if it is large or its state is. */
 struct wg_row *wg_row_new(struct wg_env *env, uint8_t cf, struct wg_bytes key,
-                          struct wg_bytes value);
+                          struct wg_bytes value, bool of_large_state);
 void wg_row_unref(struct wg_env *env, struct wg_row *row);
 /* Writes `value`, of the same length, over the one of an unshared row. */
 void wg_row_overwrite(struct wg_row *row, struct wg_bytes value);
@@ -62,5 +63,8 @@ void wg_tree_unref(struct wg_env *env, struct wg_node_page *root);
 /* Calls `each` for all rows in key order. */
 void wg_tree_each(const struct wg_node_page *root,
                   void (*each)(void *ctx, const struct wg_row *row), void *ctx);
+/* Calls `each` in key order for the rows whose keys begin with the eight bytes of `number`. */
+void wg_tree_each_under(const struct wg_node_page *root, uint64_t number,
+                        void (*each)(void *ctx, const struct wg_row *row), void *ctx);
 
 #endif

@@ -56,12 +56,14 @@ struct wg_outbox {
     struct wg_claim *claim, *claims_end;
 };
 
-/* Large rows of the state that were written last, on any broker of a run, so that replicas can
+/* Rows of the state that were written last, on any broker of a run, so that replicas can
  * share them. The brokers must have one allocator, which frees these at its end. All-zero is empty.
  */
 #define WG_RECENT_ROWS 256u
+#define WG_RECENT_SMALL_ROWS 16384u
 struct wg_recent_rows {
     struct wg_row *by_hash[WG_RECENT_ROWS];
+    struct wg_row *small[WG_RECENT_SMALL_ROWS]; /* only of large states */
 };
 
 struct wg_env {

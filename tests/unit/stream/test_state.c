@@ -350,7 +350,7 @@ static void assert_first_byte(const struct wg_state *state, struct wg_bytes key,
 static void replicas_share_large_rows_until_one_changes_them(void **unused) {
     (void)unused;
     struct wg_env *env = test_env_new();
-    struct wg_recent_rows recent = {{NULL}};
+    struct wg_recent_rows recent = {};
     static uint8_t value[10000];
     struct wg_bytes key = wg_bytes_str("key");
     struct wg_state *one = wg_state_new(env), *other = wg_state_new(env);
@@ -376,6 +376,68 @@ static void replicas_share_large_rows_until_one_changes_them(void **unused) {
     test_env_free(env);
 }
 
+enum { NUMBERS = 9, MOST_UNDER_ONE = 1500 };
+
+static uint32_t rows_under(uint64_t number) {
+    return number % 3 == 0 ? (uint32_t)number / 3 : MOST_UNDER_ONE / (uint32_t)number;
+}
+
+static void put_numbered_rows(struct wg_state *state) {
+    static const uint8_t value[100];
+    for (uint64_t i = 0; i < MOST_UNDER_ONE; i++) {
+        for (uint64_t number = 0; number < NUMBERS; number++) {
+            uint8_t key[16];
+            wg_state_key_u64(key, number);
+            wg_state_key_u64(key + 8, i);
+            if (i < rows_under(number)) {
+                wg_state_put(state, 7, wg_bytes_of(key, sizeof key),
+                             wg_bytes_of(value, sizeof value));
+            }
+        }
+    }
+}
+
+static void expect_next_row(void *ctx, struct wg_bytes rest, struct wg_bytes value) {
+    uint8_t expected[8];
+    wg_state_key_u64(expected, (*(uint64_t *)ctx)++);
+    assert_true(wg_bytes_equal(rest, wg_bytes_of(expected, 8)));
+    assert_int_equal(value.len, 100);
+}
+
+static void the_rows_under_a_number_are_visited_in_order(void **) {
+    struct wg_env *env = test_env_new();
+    struct wg_state *state = wg_state_new(env);
+    put_numbered_rows(state);
+    for (uint64_t number = 0; number < NUMBERS; number++) {
+        uint64_t visited = 0;
+        wg_state_each_under(state, 7, number, expect_next_row, &visited);
+        assert_int_equal(visited, rows_under(number));
+    }
+    wg_state_free(state);
+    test_env_free(env);
+}
+
+static void replicas_share_the_small_rows_of_a_large_state(void **) {
+    struct wg_env *env = test_env_new();
+    static struct wg_recent_rows recent;
+    struct wg_state *one = wg_state_new(env), *other = wg_state_new(env);
+    env->recent_rows = &recent;
+    put_numbered_rows(one);
+    size_t of_one = test_env_leaked(env);
+    put_numbered_rows(other);
+    assert_in_range(test_env_leaked(env) - of_one, 1, of_one * 3 / 4);
+    assert_int_equal(wg_state_hash(one), wg_state_hash(other));
+    wg_state_free(one);
+    wg_state_free(other);
+    for (uint32_t i = 0; i < WG_RECENT_SMALL_ROWS; i++) {
+        if (recent.small[i] != NULL) {
+            wg_row_unref(env, recent.small[i]);
+        }
+    }
+    assert_int_equal(test_env_leaked(env), 0);
+    test_env_free(env);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(state_equals_a_sorted_array_when_changed_at_random),
@@ -384,6 +446,8 @@ int main(void) {
         cmocka_unit_test(state_files_differ_in_the_checksum_of_the_whole),
         cmocka_unit_test(state_hash_leaves_out_exporter_rows),
         cmocka_unit_test(state_holds_no_more_memory_in_steady_state),
+        cmocka_unit_test(the_rows_under_a_number_are_visited_in_order),
+        cmocka_unit_test(replicas_share_the_small_rows_of_a_large_state),
         cmocka_unit_test(replicas_share_large_rows_until_one_changes_them),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

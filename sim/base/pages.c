@@ -18,6 +18,7 @@ struct resident {
     uint64_t number;
     uint8_t *bytes;
     uint32_t size, capacity;
+    bool is_pinned;
 };
 
 struct page {
@@ -31,19 +32,32 @@ struct sim_pages {
 };
 
 static struct {
-    TAILQ_HEAD(residents, resident) by_use; /* the most recent comes last */
-    size_t count, bytes;
+    TAILQ_HEAD(residents, resident) by_use, pinned; /* the most recent comes last */
+    size_t count, bytes;                            /* of `by_use`; of both lists */
     uint64_t loads;
-} cache = {.by_use = TAILQ_HEAD_INITIALIZER(cache.by_use)};
+} cache = {.by_use = TAILQ_HEAD_INITIALIZER(cache.by_use),
+           .pinned = TAILQ_HEAD_INITIALIZER(cache.pinned)};
 
 static struct page *page_at(const struct sim_pages *pages, uint64_t number) {
     return judge_deque_at(&pages->table, (uint32_t)(number - pages->first));
 }
 
+static void enlist(struct resident *resident, bool is_pinned) {
+    struct residents *list = is_pinned ? &cache.pinned : &cache.by_use;
+    TAILQ_INSERT_TAIL(list, resident, by_use);
+    resident->is_pinned = is_pinned;
+    cache.count += !is_pinned;
+}
+
+static void unlist(struct resident *resident) {
+    struct residents *list = resident->is_pinned ? &cache.pinned : &cache.by_use;
+    TAILQ_REMOVE(list, resident, by_use);
+    cache.count -= !resident->is_pinned;
+}
+
 static void release(struct page *page) {
     struct resident *resident = page->resident;
-    TAILQ_REMOVE(&cache.by_use, resident, by_use);
-    cache.count--;
+    unlist(resident);
     cache.bytes -= resident->capacity;
     free(resident->bytes);
     free(resident);
@@ -74,12 +88,11 @@ static void reserve(struct resident *resident, uint32_t size) {
     resident->capacity = capacity;
 }
 
-__attribute__((noinline)) static void load(struct sim_pages *pages, uint64_t number) {
+__attribute__((noinline)) static void load(struct sim_pages *pages, uint64_t number, bool pins) {
     struct page *page = page_at(pages, number);
     struct resident *resident = page->resident = sim_must_alloc(sizeof *resident);
     *resident = (struct resident){.owner = pages, .number = number, .size = page->block.size};
-    TAILQ_INSERT_TAIL(&cache.by_use, resident, by_use);
-    cache.count++;
+    enlist(resident, pins);
     if (resident->size > 0) {
         reserve(resident, resident->size);
         sim_scratch_get(page->block, resident->bytes);
@@ -87,19 +100,19 @@ __attribute__((noinline)) static void load(struct sim_pages *pages, uint64_t num
     }
 }
 
-static inline struct page *use(struct sim_pages *pages, uint64_t number) {
+static inline struct page *use(struct sim_pages *pages, uint64_t number, bool pins) {
     struct page *page = page_at(pages, number);
     if (page->resident == NULL) {
-        load(pages, number);
-    } else if (TAILQ_NEXT(page->resident, by_use) != NULL) {
-        TAILQ_REMOVE(&cache.by_use, page->resident, by_use);
-        TAILQ_INSERT_TAIL(&cache.by_use, page->resident, by_use);
+        load(pages, number, pins);
+    } else if (!page->resident->is_pinned && (pins || TAILQ_NEXT(page->resident, by_use) != NULL)) {
+        unlist(page->resident);
+        enlist(page->resident, pins);
     }
     return page;
 }
 
-static inline struct resident *change(struct sim_pages *pages, uint64_t number) {
-    struct page *page = use(pages, number);
+static inline struct resident *change(struct sim_pages *pages, uint64_t number, bool pins) {
+    struct page *page = use(pages, number, pins);
     if (page->block.size > 0) {
         sim_scratch_free(&page->block);
     }
@@ -126,15 +139,26 @@ uint64_t sim_pages_add(struct sim_pages *pages) {
 }
 
 const void *sim_pages_read(struct sim_pages *pages, uint64_t number) {
-    return use(pages, number)->resident->bytes;
+    return use(pages, number, false)->resident->bytes;
 }
 
 void *sim_pages_edit(struct sim_pages *pages, uint64_t number) {
-    return change(pages, number)->bytes;
+    return change(pages, number, false)->bytes;
+}
+
+void *sim_pages_pin(struct sim_pages *pages, uint64_t number) {
+    return change(pages, number, true)->bytes;
+}
+
+void sim_pages_unpin_all(void) {
+    for (struct resident *resident; (resident = TAILQ_FIRST(&cache.pinned)) != NULL;) {
+        unlist(resident);
+        enlist(resident, false);
+    }
 }
 
 void *sim_pages_resize(struct sim_pages *pages, uint64_t number, uint32_t size) {
-    struct resident *resident = change(pages, number);
+    struct resident *resident = change(pages, number, false);
     if (size > resident->capacity) {
         reserve(resident, size);
     }

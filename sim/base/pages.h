@@ -24,6 +24,11 @@ void *sim_pages_edit(struct sim_pages *pages, uint64_t number);
 /* Like edit, and sets the size to at least 1 byte. The caller fills what was added. */
 void *sim_pages_resize(struct sim_pages *pages, uint64_t number, uint32_t size);
 
+/* Like edit, and the page stays in memory until the next sim_pages_unpin_all, beyond the budget if
+ * necessary. Until then, it does not count towards SIM_PAGES_KEPT. */
+void *sim_pages_pin(struct sim_pages *pages, uint64_t number);
+void sim_pages_unpin_all(void);
+
 /* Drop the pages below `number`, and those from `number` on. The others keep their numbers. */
 void sim_pages_drop_before(struct sim_pages *pages, uint64_t number);
 void sim_pages_drop_from(struct sim_pages *pages, uint64_t number);

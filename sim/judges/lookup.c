@@ -36,7 +36,7 @@ static void rehash(struct judge_map *map) {
 }
 
 void judge_map_put(struct judge_map *map, uint64_t key, uint64_t value) {
-    if (2 * (map->count + 1) > map->cap) {
+    if (4 * ((uint64_t)map->count + 1) > 3 * (uint64_t)map->cap) {
         rehash(map);
     }
     uint32_t i = find(map, key);

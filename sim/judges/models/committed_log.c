@@ -2,6 +2,7 @@
 #include "sim/judges/models/committed_log.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/pages.h"
 #include "sim/judges/models/models.h"
 #include "sim/judges/restored.h"
 
@@ -325,6 +326,7 @@ static void tell_judges(struct sim_judges *b, wg_partition_id p, const struct ju
     }
     judge_pace_entry(b, p, entry);
     judge_finished_entry(b, p, entry);
+    sim_pages_unpin_all(); /* no checker holds a row between entries */
     judge_tell_entry(b, p, entry);
     judge_tell_progress(b, p);
     for (uint32_t i = 0; i < entry->count; i++) {

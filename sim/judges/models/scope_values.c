@@ -1,12 +1,10 @@
 /* See scope_values.h. */
 #include "sim/judges/models/scope_values.h"
 
-#include "sim/base/memory.h"
 #include "sim/judges/models/fields.h"
 
 #define NIL 0xC0
 #define TRUE 0xC3 /* and false is one less */
-#define FIRST_VALUES 2 /* most scopes have few, and a deque would begin with room for 16 */
 
 static struct judge_value *named(const struct judge_valued_scope *row, uint64_t name) {
     for (uint32_t i = 0; i < row->values.count; i++) {
@@ -60,13 +58,9 @@ void judge_value_set(struct judge_scopes *scopes, const struct judge_record *rec
     struct judge_value value = value_of(content);
     value.name = judge_text_hash(name);
     value.changed = record->position;
-    if (row->values.cap == 0) {
-        row->values = (struct judge_deque){.data = sim_must_zeros(FIRST_VALUES * sizeof value),
-                                           .elem = sizeof value,
-                                           .cap = FIRST_VALUES};
-    }
     struct judge_value *known = named(row, value.name);
-    *(known != NULL ? known : (struct judge_value *)judge_deque_push(&row->values)) = value;
+    known = known != NULL ? known : judge_scope_list_push(&row->values, sizeof value);
+    *known = value;
 }
 
 struct judge_value judge_value_visible(const struct judge_scopes *scopes, wg_key scope,
@@ -124,10 +118,11 @@ void judge_valued_scope_drop(struct judge_scopes *scopes, wg_key key) {
     }
 }
 
+static void free_values(void *, void *row) {
+    judge_deque_free(&((struct judge_valued_scope *)row)->values);
+}
+
 void judge_valued_scopes_free(void *scopes) {
-    const struct judge_deque *rows = &((struct judge_scopes *)scopes)->rows;
-    for (uint32_t i = 0; i < rows->count; i++) {
-        judge_deque_free(&((struct judge_valued_scope *)judge_deque_at(rows, i))->values);
-    }
+    judge_scopes_each(scopes, free_values, NULL);
     judge_scopes_free(scopes);
 }

@@ -1,47 +1,62 @@
 /* See scopes.h. */
 #include "sim/judges/models/scopes.h"
 
+#include "sim/base/memory.h"
+#include "sim/base/pages.h"
+
 static const struct sim_judge_element unknown = {.id = {(const uint8_t *)"?", 1}};
 
 void *judge_scope_find(const struct judge_scopes *scopes, wg_key key) {
-    uint64_t at;
-    return key > 0 && judge_map_get(&scopes->by_key, (uint64_t)key, &at)
-               ? judge_deque_at(&scopes->rows, (uint32_t)at)
+    uint32_t at;
+    return key > 0 && judge_key_index_get(&scopes->by_key, (uint64_t)key, &at)
+               ? sim_slab_at(&scopes->rows, at)
                : NULL;
 }
 
 void *judge_scope_add(struct judge_scopes *scopes, wg_key key, uint32_t bytes) {
-    struct judge_scope *row = judge_scope_find(scopes, key);
-    if (row != NULL) {
-        return row;
+    uint32_t at;
+    if (judge_key_index_get(&scopes->by_key, (uint64_t)key, &at)) {
+        return sim_slab_at(&scopes->rows, at);
     }
-    scopes->rows.elem = bytes;
-    if (scopes->free == 0) {
-        judge_deque_push(&scopes->rows);
-        scopes->free = scopes->rows.count;
-    }
-    judge_map_put(&scopes->by_key, (uint64_t)key, scopes->free - 1);
-    row = judge_deque_at(&scopes->rows, scopes->free - 1);
-    scopes->free = row->next_free;
+    at = sim_slab_take(&scopes->rows, bytes);
+    judge_key_index_add(&scopes->by_key, (uint64_t)key, at);
+    struct judge_scope *row = sim_slab_at(&scopes->rows, at);
     *row = (struct judge_scope){.key = key, .element = &unknown};
     return row;
 }
 
 void judge_scope_drop(struct judge_scopes *scopes, wg_key key) {
-    uint64_t at;
-    if (judge_map_get(&scopes->by_key, (uint64_t)key, &at)) {
-        struct judge_scope *row = judge_deque_at(&scopes->rows, (uint32_t)at);
-        memset(row, 0, scopes->rows.elem);
-        row->next_free = scopes->free;
-        scopes->free = (uint32_t)at + 1;
-        judge_map_remove(&scopes->by_key, (uint64_t)key);
+    uint32_t at;
+    if (judge_key_index_get(&scopes->by_key, (uint64_t)key, &at)) {
+        sim_slab_give(&scopes->rows, at);
+        judge_key_index_remove(&scopes->by_key, (uint64_t)key);
+    }
+}
+
+void judge_scopes_each(const struct judge_scopes *scopes, void (*visit)(void *ctx, void *row),
+                       void *ctx) {
+    for (uint32_t i = 0; i < scopes->rows.count; i++) {
+        sim_pages_unpin_all();
+        struct judge_scope *row = sim_slab_at(&scopes->rows, i);
+        if (row->key != 0) {
+            visit(ctx, row);
+        }
     }
 }
 
 void judge_scopes_free(struct judge_scopes *scopes) {
-    judge_deque_free(&scopes->rows);
-    judge_map_free(&scopes->by_key);
+    sim_slab_free(&scopes->rows);
+    judge_key_index_free(&scopes->by_key);
     judge_map_free(&scopes->elements);
+}
+
+void *judge_scope_list_push(struct judge_deque *list, uint32_t bytes) {
+    constexpr uint32_t FIRST_ROOM = 2; /* a deque would begin with 16 */
+    if (list->cap == 0) {
+        *list = (struct judge_deque){
+            .data = sim_must_alloc((size_t)FIRST_ROOM * bytes), .elem = bytes, .cap = FIRST_ROOM};
+    }
+    return judge_deque_push(list);
 }
 
 static uint64_t name_of(uint64_t process, uint64_t id, bool body) {

@@ -4,23 +4,23 @@
 #define SIM_JUDGES_MODELS_SCOPES_H
 
 #include "sim/judges/elements.h"
+#include "sim/judges/key_index.h"
 #include "sim/judges/models/models.h"
 
 struct judge_scope {
     wg_key key;            /* 0 = the row is free */
     wg_key around, caller; /* its flow scope; of a process instance, its call; or none */
     const struct sim_judge_element *element; /* one that demands nothing, if its process is plain */
-    uint32_t next_free;
 };
 
 struct judge_scopes {
-    struct judge_deque rows;
-    struct judge_map by_key, elements;
+    struct sim_slab rows;
+    struct judge_key_index by_key;
+    struct judge_map elements;
     uint32_t indexed; /* of the setup's elements */
-    uint32_t free;    /* number + 1; 0 = none */
 };
 
-/* NULL = none. Rows move when one is added. */
+/* NULL = none. Rows move when one is added, and between entries of the log. */
 void *judge_scope_find(const struct judge_scopes *scopes, wg_key key);
 /* The row of that key, zeroed if it is new. */
 void *judge_scope_add(struct judge_scopes *scopes, wg_key key, uint32_t bytes);
@@ -28,7 +28,13 @@ void *judge_scope_add(struct judge_scopes *scopes, wg_key key, uint32_t bytes);
 void *judge_scope_begin(const struct sim_judges *b, struct judge_scopes *scopes,
                         const struct judge_record *record, uint32_t bytes);
 void judge_scope_drop(struct judge_scopes *scopes, wg_key key);
+/* Visits the rows that are in use, without keeping all in memory. Rows of every table may move
+ * between two visits. */
+void judge_scopes_each(const struct judge_scopes *scopes, void (*visit)(void *ctx, void *row),
+                       void *ctx);
 void judge_scopes_free(struct judge_scopes *scopes);
+/* A zeroed element in a list that a row has, such as its variables. Most of those stay short. */
+void *judge_scope_list_push(struct judge_deque *list, uint32_t bytes);
 /* The element of a PROCESS_INSTANCE record, or of a JOB record unless that is a body. */
 const struct sim_judge_element *judge_element_of(const struct sim_judges *b,
                                                  struct judge_scopes *scopes,

@@ -2,7 +2,9 @@
 #include "sim/base/grow.h"
 #include "sim/base/paged_bytes.h"
 #include "sim/base/paged_pairs.h"
+#include "sim/base/pages.h"
 #include "sim/base/scratch.h"
+#include "sim/base/slab.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -189,12 +191,47 @@ static void test_only_large_history_is_spilled_and_only_once(void **state) {
     sim_scratch_reset(SIM_SPILL_AUTO);
 }
 
+/* Each row that is in use holds its number. */
+static void slab_property(uint64_t seed) {
+    struct sim_slab slab = {};
+    uint32_t used[STEPS], count = 0, most = 0;
+    for (uint32_t step = 0; step < STEPS; step++) {
+        sim_pages_unpin_all();
+        if (count > 0 && random_below(&seed, 4) == 0) {
+            uint32_t i = random_below(&seed, count);
+            assert_int_equal(*(uint32_t *)sim_slab_at(&slab, used[i]), used[i]);
+            sim_slab_give(&slab, used[i]);
+            used[i] = used[--count];
+        } else {
+            used[count] = sim_slab_take(&slab, 100);
+            uint32_t *row = sim_slab_at(&slab, used[count]);
+            assert_int_equal(*row, 0);
+            *row = used[count++];
+            most = count > most ? count : most;
+        }
+    }
+    assert_int_equal(slab.count, most);
+    const uint32_t *held[STEPS];
+    for (uint32_t i = 0; i < count; i++) {
+        held[i] = sim_slab_at(&slab, used[i]);
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        assert_int_equal(*held[i], used[i]);
+    }
+    sim_slab_free(&slab);
+}
+
+static void test_rows_of_a_slab_are_reused_and_stay_while_pinned(void **) {
+    in_all_modes(slab_property);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_the_deque_equals_an_array),
         cmocka_unit_test(test_the_bit_set_equals_an_array),
         cmocka_unit_test(test_bytes_come_back_across_pages),
         cmocka_unit_test(test_pairs_equal_a_sorted_array),
+        cmocka_unit_test(test_rows_of_a_slab_are_reused_and_stay_while_pinned),
         cmocka_unit_test(test_only_large_history_is_spilled_and_only_once),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -10,6 +10,7 @@ foreach(identity 0 1) # see judge_world.c
 endforeach()
 wg_test(invariants_sink_content SOURCES judge_world.c test_sink_content.c DEPS sim_judges)
 wg_test(invariants_lag_and_damage SOURCES judge_world.c test_lag_and_damage.c DEPS sim_judges)
+wg_test(invariants_scopes SOURCES test_scopes.c DEPS sim_judges)
 wg_test(invariants_message_judges SOURCES test_message_judges.c DEPS sim_judges)
 wg_test(invariants_backup_judges SOURCES judge_world.c test_backup_judges.c DEPS sim_judges)
 wg_test(invariants_restore_judges SOURCES judge_world.c test_restore_judges.c DEPS sim_judges)

@@ -41,11 +41,13 @@ struct seen {
     const struct judge_record *thrown; /* the ELEMENT_ACTIVATED whose triggers follow, or NULL */
 };
 
+static void free_untriggered(void *, void *row) {
+    judge_deque_free(&((struct row *)row)->untriggered);
+}
+
 static void release(void *state) {
     struct compensation *own = state;
-    for (uint32_t i = 0; i < own->rows.rows.count; i++) {
-        judge_deque_free(&((struct row *)judge_deque_at(&own->rows.rows, i))->untriggered);
-    }
+    judge_scopes_each(&own->rows, free_untriggered, NULL);
     judge_scopes_free(&own->rows);
     judge_scopes_free(&own->subscriptions);
     judge_map_free(&own->handlers);

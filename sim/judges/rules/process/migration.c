@@ -181,7 +181,7 @@ static uint32_t due_result(const struct seen *s) {
     }
     v.may_refuse = own->backlog.last_deferred > s->result->source || own->banned.count > 0;
     for (uint32_t i = 0; i < own->scopes.rows.count; i++) {
-        const struct row *row = judge_deque_at(&own->scopes.rows, i);
+        const struct row *row = sim_slab_at(&own->scopes.rows, i);
         if (row->scope.key != 0 && row->instance == key) {
             judge_element(&v, row);
         }
@@ -351,7 +351,7 @@ static uint64_t new_events(const struct seen *s, const struct row *row) {
     uint64_t sum = 0;
     bool is_interrupted = false;
     for (uint32_t i = 0; i < s->own->scopes.rows.count; i++) {
-        const struct judge_scope *child = judge_deque_at(&s->own->scopes.rows, i);
+        const struct judge_scope *child = sim_slab_at(&s->own->scopes.rows, i);
         is_interrupted |=
             child->key != 0 && child->around == row->scope.key && child->element->interrupts;
     }
@@ -375,7 +375,7 @@ static bool is_called_by(const struct seen *s, const struct row *row, wg_key ins
 /* ANCESTOR_MIGRATED came with the same version as the identity setup. */
 static void migration_ends(const struct seen *s) {
     for (uint32_t i = 0; i < s->own->scopes.rows.count; i++) {
-        const struct row *row = judge_deque_at(&s->own->scopes.rows, i);
+        const struct row *row = sim_slab_at(&s->own->scopes.rows, i);
         bool has_event = row->migrated >= s->began;
         if (row->scope.key != 0 && row->instance == s->result->key) {
             demand(s, has_event, "element-left-behind",

@@ -47,7 +47,7 @@ static struct row *find(const struct seen *s, wg_key key) {
 }
 
 static struct row *row_at(const struct seen *s, uint32_t i) {
-    return i < s->own->scopes.rows.count ? judge_deque_at(&s->own->scopes.rows, i) : NULL;
+    return i < s->own->scopes.rows.count ? sim_slab_at(&s->own->scopes.rows, i) : NULL;
 }
 
 static void each_of(struct seen *s, const char *property,

@@ -482,22 +482,31 @@ static bool is_stuck(const struct process_flow *own, const struct row *row) {
            !awaits_banned_caller(own, row);
 }
 
+struct scan {
+    struct sim_judges *b;
+    wg_partition_id p;
+    struct process_flow *own;
+};
+
+static void check_not_stuck(void *ctx, void *element) {
+    const struct scan *scan = ctx;
+    const struct row *row = element;
+    if (is_stuck(scan->own, row)) {
+        scan->own->next_check = WG_TIME_NEVER;
+        judge_violate(scan->b, RULE_PROCESS_FLOW, sim_reason("element-stuck"), SIM_BLAME_ENGINE,
+                      scan->p, -1, "`%.*s` (key %lld) is open but is not waiting for anything",
+                      (int)row->scope.element->id.len, (const char *)row->scope.element->id.ptr,
+                      (long long)row->scope.key);
+    }
+}
+
 static void __attribute__((noinline)) check_waiting(struct sim_judges *b, wg_partition_id p,
                                                     struct process_flow *own) {
     if (own->asked > own->answered || own->next_check == WG_TIME_NEVER) {
         return;
     }
     own->next_check = judge_next_scan(b->now, own->scopes.rows.count);
-    for (uint32_t i = 0; i < own->scopes.rows.count; i++) {
-        const struct row *row = judge_deque_at(&own->scopes.rows, i);
-        if (row->scope.key != 0 && is_stuck(own, row)) {
-            own->next_check = WG_TIME_NEVER;
-            judge_violate(b, RULE_PROCESS_FLOW, sim_reason("element-stuck"), SIM_BLAME_ENGINE, p,
-                          -1, "`%.*s` (key %lld) is open but is not waiting for anything",
-                          (int)row->scope.element->id.len, (const char *)row->scope.element->id.ptr,
-                          (long long)row->scope.key);
-        }
-    }
+    judge_scopes_each(&own->scopes, check_not_stuck, &(struct scan){b, p, own});
     if (own->wanted_count > 0) {
         own->next_check = WG_TIME_NEVER;
         judge_violate(b, RULE_PROCESS_FLOW, sim_reason("instance-never-started"), SIM_BLAME_ENGINE,

@@ -63,6 +63,8 @@ static void free_row(struct row *row) {
     judge_deque_free(&row->listener_variables);
 }
 
+static void release_row(void *, void *row) { free_row(row); }
+
 static void drop_completions_before(struct process_variables *own, wg_position position) {
     while (own->completions.count > 0) {
         struct completion *first = judge_deque_at(&own->completions, 0);
@@ -78,9 +80,7 @@ static void release(void *state) {
     struct process_variables *own = state;
     drop_completions_before(own, INT64_MAX);
     judge_deque_free(&own->completions);
-    for (uint32_t i = 0; i < own->scopes.rows.count; i++) {
-        free_row(judge_deque_at(&own->scopes.rows, i));
-    }
+    judge_scopes_each(&own->scopes, release_row, NULL);
     judge_scopes_free(&own->scopes);
     judge_deque_free(&own->due);
 }
@@ -111,8 +111,8 @@ static struct variable *named(const struct judge_deque *variables, uint64_t name
 
 static void set(struct judge_deque *variables, struct variable variable) {
     struct variable *known = named(variables, variable.name);
-    variables->elem = sizeof variable;
-    *(known != NULL ? known : (struct variable *)judge_deque_push(variables)) = variable;
+    known = known != NULL ? known : judge_scope_list_push(variables, sizeof variable);
+    *known = variable;
 }
 
 static struct variable variable_of(struct wg_bytes name, struct wg_bytes value) {
@@ -132,16 +132,29 @@ static uint64_t share_of(struct variable variable) {
     return judge_spread((int64_t)variable.name, judge_spread(0, variable.content));
 }
 
+/* Whether a scope from `from` outwards, and inside `owner`, has a variable of that name. */
+static bool is_hidden(const struct seen *s, const struct row *from, const struct row *owner,
+                      uint64_t name) {
+    for (; from != owner; from = find(s, from->scope.around)) {
+        if (named(&from->variables, name) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static uint64_t digest(const struct seen *s, const struct row *from, bool own_only) {
     uint64_t sum = 0;
+    uint32_t inner_count = 0;
     for (const struct row *at = from; at != NULL;
          at = own_only ? NULL : find(s, at->scope.around)) {
         for (uint32_t i = 0; i < at->variables.count; i++) {
             const struct variable *each = judge_deque_at(&at->variables, i);
-            if (at == from || visible(s, from, each->name) == each) {
+            if (inner_count == 0 || !is_hidden(s, from, at, each->name)) {
                 sum += share_of(*each);
             }
         }
+        inner_count += at->variables.count;
     }
     return sum;
 }

@@ -243,7 +243,7 @@ static void element_migrated(const struct seen *s, struct row *row) {
     remember(s, row, OF_ELEMENT & MIGRATED);
     set_paths(s, row, outer_of(s, row));
     for (uint32_t i = 0; row->scope.element->calls && i < s->rows->rows.count; i++) {
-        renew_paths(s, judge_deque_at(&s->rows->rows, i), row);
+        renew_paths(s, sim_slab_at(&s->rows->rows, i), row);
     }
 }
 

@@ -1,11 +1,29 @@
 /* Meets goals one after the other, in a few attempts each. An attempt that misses its goal, or
- * spoils an earlier one, is taken back. */
+ * spoils an earlier one, is taken back. Only a goal that mentions a changed variable can be
+ * spoilt. */
 #include "feel/solver.h"
 
 #include "feel/calendar.h"
 #include "waggle/base/hash.h"
 
 enum { ATTEMPTS = 32, STEPS_PER_GOAL = 300 * 1000, MOST_ITEMS = 2000 };
+
+struct parsed_goal {
+    struct feel_place at;
+    uint64_t names; /* feel_name_bit of each name in it */
+};
+
+uint64_t feel_name_bit(struct wg_bytes name) {
+    return UINT64_C(1) << (wg_hash_bytes(name.ptr, name.len, 0) >> 58);
+}
+
+static uint64_t names_in(const struct feel_node *node) {
+    uint64_t names = node->form == FORM_NAME ? feel_name_bit(node->name) : 0;
+    for (const struct feel_node *child = node->first; child != NULL; child = child->next) {
+        names |= names_in(child);
+    }
+    return names;
+}
 
 uint32_t feel_choose(struct feel_solver *s, uint32_t count) {
     s->choices++;
@@ -94,36 +112,38 @@ static void pursue(struct feel_solver *s, const struct wg_feel_goal *goal, struc
     feel_steer(s, at, aim, goal->want == WG_FEEL_ANY ? FIT_ANY : exact ? FIT_EXACT : FIT_KIND);
 }
 
-static bool attempt(struct feel_solver *s, const struct feel_place *places, uint32_t index) {
+static bool attempt(struct feel_solver *s, const struct parsed_goal *parsed, uint32_t index) {
     const struct wg_feel_goal *goals = s->problem->goals;
-    if (is_met(s, &goals[index], places[index])) {
+    if (is_met(s, &goals[index], parsed[index].at)) {
         return true;
     }
-    pursue(s, &goals[index], places[index]);
-    if (!is_met(s, &goals[index], places[index])) {
+    s->changed = 0;
+    pursue(s, &goals[index], parsed[index].at);
+    if (!is_met(s, &goals[index], parsed[index].at)) {
         return false;
     }
     for (uint32_t i = 0; i < index; i++) {
-        if (goals[i].met) {
-            pursue(s, &goals[i], places[i]);
+        if (goals[i].met && (parsed[i].names & s->changed) != 0) {
+            pursue(s, &goals[i], parsed[i].at);
         }
     }
     for (uint32_t i = 0; i <= index; i++) {
-        if ((goals[i].met || i == index) && !is_met(s, &goals[i], places[i])) {
+        if ((goals[i].met || i == index) && (parsed[i].names & s->changed) != 0 &&
+            !is_met(s, &goals[i], parsed[i].at)) {
             return false;
         }
     }
     return true;
 }
 
-static bool meet(struct feel_solver *s, const struct feel_place *places, uint32_t index) {
+static bool meet(struct feel_solver *s, const struct parsed_goal *parsed, uint32_t index) {
     struct wg_feel *feel = s->run.feel;
     feel->steps = WG_FEEL_MAX_STEPS - STEPS_PER_GOAL;
     for (s->attempt = 0; s->attempt < ATTEMPTS; s->attempt++) {
         const struct feel_binding *variables = s->run.variables;
         struct feel_mark mark = feel_mark(feel);
         uint64_t choices = s->choices;
-        if (attempt(s, places, index) && !feel->failed) {
+        if (attempt(s, parsed, index) && !feel->failed) {
             return true;
         }
         bool hopeless = feel->failed || s->choices == choices;
@@ -141,12 +161,13 @@ bool wg_feel_solve(struct wg_feel *feel, const struct wg_feel_problem *problem,
     struct feel_solver s = {.run = {.feel = feel, .scope = scope, .tentative = true},
                             .problem = problem};
     feel_begin(feel);
-    struct feel_place *places = feel_alloc(feel, problem->goal_count * sizeof *places);
+    struct parsed_goal *parsed = feel_alloc(feel, problem->goal_count * sizeof *parsed);
     for (uint32_t i = 0; i < problem->goal_count && !feel->failed; i++) {
-        places[i] = (struct feel_place){feel_parse(feel, problem->goals[i].text), NULL};
+        const struct feel_node *root = feel_parse(feel, problem->goals[i].text);
+        parsed[i] = (struct parsed_goal){{root, NULL}, root != NULL ? names_in(root) : 0};
     }
     for (uint32_t i = 0; i < problem->goal_count; i++) {
-        problem->goals[i].met = !feel->failed && meet(&s, places, i);
+        problem->goals[i].met = !feel->failed && meet(&s, parsed, i);
     }
     feel->steps = 0;
     struct feel_value document = feel_empty(FEEL_CONTEXT);

@@ -13,6 +13,7 @@ struct feel_solver {
     const struct wg_feel_problem *problem;
     uint32_t attempt;
     uint64_t choices;
+    uint64_t changed; /* feel_name_bit of each variable that this attempt has set */
 };
 
 /* A node with the names that it sees. These are aliases, so they follow the variables. */
@@ -42,6 +43,8 @@ static inline struct feel_value feel_value_at(struct feel_solver *s, struct feel
 
 /* solve.c */
 
+/* One of 64 bits, which many names share. */
+uint64_t feel_name_bit(struct wg_bytes name);
 /* Below `count`; always 0 in the first attempt. */
 uint32_t feel_choose(struct feel_solver *s, uint32_t count);
 /* A value of a type, given by its letter in the tables of built-in functions. */

@@ -130,6 +130,7 @@ static void set_variable(struct feel_solver *s, struct wg_bytes name, struct fee
     struct feel_binding binding = {.outer = s->run.variables, .name = name, .chosen = true};
     binding.value = feel_decode(feel, feel_encode(feel, value));
     s->run.variables = feel_copy(feel, &binding, sizeof binding);
+    s->changed |= feel_name_bit(name);
 }
 
 static void steer_path(struct feel_solver *s, struct feel_place at, struct feel_value aim) {

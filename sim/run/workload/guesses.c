@@ -7,6 +7,7 @@
 #include "sim/base/memory.h"
 #include "sim/run/workload/workload_internal.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 
 #define GOALS_MAX 160u
@@ -16,6 +17,8 @@
 #define CALLS_MAX 32u
 #define FIXED_MAX 512u
 #define NODES_MAX 300u /* that one walk enters, which bounds its time and its depth */
+#define UNREAD_NODES_MAX 32u /* the same behind output mappings whose targets nothing reads */
+#define FALLBACK_GATEWAYS_MAX 8u /* that a response looks ahead on a flow that was not drawn */
 #define TEXTS_ROOM (128u << 10)
 
 enum { SITE_FLOW = 100, SITE_FURTHER_FLOW, SITE_ENOUGH, SITE_TOOL_COUNT, SITE_TOOL };
@@ -45,13 +48,14 @@ struct walk {
     struct plan *plan;
     const struct wg_model *model;
     uint32_t calls_deep;
-    uint32_t nodes;
+    uint32_t nodes_left;
+    uint32_t fallback_gateways; /* on this way, since it first took a flow that was not drawn */
     bool *entered, *left; /* one allocation */
 };
 
 static struct walk new_walk(struct plan *plan, const struct wg_model *model, uint32_t calls_deep) {
     bool *marks = sim_must_zeros(2 * sizeof *marks * model->count);
-    return (struct walk){plan, model, calls_deep, 0, marks, marks + model->count};
+    return (struct walk){plan, model, calls_deep, NODES_MAX, 0, marks, marks + model->count};
 }
 
 static void put(struct plan *plan, const char *before, struct wg_bytes text, const char *behind) {
@@ -301,12 +305,19 @@ static void leave(struct walk *walk, uint32_t element);
 
 /* After the element's output mappings. */
 static void move_on(struct walk *walk, const struct wg_model_element *e) {
+    uint32_t before = walk->fallback_gateways;
     if (decides(e)) {
+        if (walk->plan->answers && before > FALLBACK_GATEWAYS_MAX) {
+            return;
+        }
+        walk->fallback_gateways += before > 0;
         enter(walk, wg_model_at(walk->model, decide(walk, e)).target);
+        walk->fallback_gateways = before + 1;
     }
     for (uint32_t i = 0; i < e->out_count; i++) {
         enter(walk, wg_model_at(walk->model, e->first_out + i).target);
     }
+    walk->fallback_gateways = before;
     if (wg_model_leads_on(e)) {
         enter(walk, e->target);
     } else if (e->out_count == 0 && (e->flags & WG_MODEL_FOR_COMPENSATION) == 0) {
@@ -509,10 +520,10 @@ static void enter(struct walk *walk, uint32_t element) {
     struct wg_model_element e = wg_model_at(walk->model, element);
     struct plan *plan = walk->plan;
     uint32_t bindings = plan->binding_count;
-    if (element == 0 || walk->entered[element] || walk->nodes == NODES_MAX) {
+    if (element == 0 || walk->entered[element] || walk->nodes_left == 0) {
         return;
     }
-    walk->nodes++;
+    walk->nodes_left--;
     walk->entered[element] = true;
     pass_mappings(walk, element, WG_PROP_INPUT_SOURCE, WG_PROP_INPUT_TARGET);
     if (e.kind == WG_MODEL_CALL) {
@@ -561,12 +572,54 @@ static void prepare(struct walk *walk, uint32_t element) {
     }
 }
 
+/* Whether the text has the variable's name, and not only as the start of a longer one. */
+static bool has_name(struct wg_bytes text, struct wg_bytes name) {
+    const uint8_t *end = text.ptr + text.len;
+    for (const uint8_t *at = text.ptr; end - at >= name.len; at++) {
+        if (*at == name.ptr[0] && memcmp(at, name.ptr, name.len) == 0 &&
+            (at + name.len == end || !isalnum(at[name.len]))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether another element may read the variable that an output mapping of `element` sets. */
+static bool may_be_read(const struct wg_model *model, uint32_t element, struct wg_bytes target) {
+    const uint8_t *dot = memchr(target.ptr, '.', target.len);
+    struct wg_bytes name =
+        dot == NULL ? target : wg_bytes_of(target.ptr, (size_t)(dot - target.ptr));
+    for (uint32_t i = 0; i < model->count; i++) {
+        struct wg_reader all = wg_model_values_of(model, i, WG_PROP_NAME).in;
+        if (i != element && (wg_model_at(model, i).kind == WG_MODEL_CALL ||
+                             has_name(wg_bytes_of(all.at, wg_reader_left(&all)), name))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Then no response of the element can influence what comes after it. */
+static bool has_only_unread_outputs(const struct wg_model *model, uint32_t element) {
+    struct wg_model_values targets = wg_model_values_of(model, element, WG_PROP_OUTPUT_TARGET);
+    struct wg_bytes target = wg_model_next_value(&targets);
+    bool has_outputs = target.len > 0;
+    while (target.len > 0 && !may_be_read(model, element, target)) {
+        target = wg_model_next_value(&targets);
+    }
+    return has_outputs && target.len == 0;
+}
+
 static void respond(struct walk *walk, uint32_t element) {
     struct wg_model_element e = wg_model_at(walk->model, element);
     for (uint32_t at = element; at != 0; at = wg_model_at(walk->model, at).scope) {
         fix(walk->plan, wg_model_property(walk->model, at, WG_PROP_ITEM));
     }
     if (walk->plan->guess->occasion == GUESS_RESPONSE) {
+        if (walk->model->count > UNREAD_NODES_MAX &&
+            has_only_unread_outputs(walk->model, element)) {
+            walk->nodes_left = UNREAD_NODES_MAX;
+        }
         leave(walk, element);
     } else if (element != 0) {
         walk->left[element] = true;

@@ -32,11 +32,15 @@ struct change {
     wg_time planned; /* when the last one is or was due */
 };
 
+struct instance_changes {
+    const struct sim_workload_options *by;
+    struct change migration, modification;
+};
+
 /* Something that is open: an element instance, or a job, user task, timer, subscription or
- * incident. */
+ * incident. There may be millions. */
 struct thing {
     wg_key key;
-    uint8_t value_type;
     wg_key holder;     /* the element instance that it belongs to, or is inside of; or none */
     wg_key root;       /* the process instance that nobody has called */
     wg_key caller;     /* of an element instance's process instance, or none */
@@ -54,6 +58,7 @@ struct thing {
     /* Commands for a user task, denials for its element, activations in an ad-hoc sub-process. */
     uint32_t rounds;
     uint32_t rejected_errors;  /* of a job: THROW_ERROR commands that met an invalid state */
+    uint8_t value_type;
     uint8_t listener;          /* of a job: enum wg_listener_event */
     bool planned;              /* a user's next command waits for its time */
     bool is_active_ad_hoc;     /* an ad-hoc sub-process between ACTIVATED and its end */
@@ -61,8 +66,7 @@ struct thing {
     bool ending;               /* a client has asked for that */
     bool banned;
     bool has_waited;           /* the time of its late answer has come */
-    const struct sim_workload_options *changed_by; /* of a root instance; NULL = by nobody */
-    struct change migration, modification;
+    struct instance_changes *changes; /* of a root instance; NULL = nobody changes it */
     TAILQ_ENTRY(thing) in_order, in_ready;
 };
 TAILQ_HEAD(things, thing);

@@ -1,5 +1,6 @@
 /* When clients migrate and modify instances of general processes: soon after a chosen instance
  * first waits, and sometimes again. The command is made again for each attempt to send it. */
+#include "sim/base/memory.h"
 #include "sim/judges/models/instance_changes.h"
 #include "sim/run/workload/guide.h"
 
@@ -28,10 +29,15 @@ void guide_choose_changes(struct sim_workload *w, struct thing *root, wg_time no
         const struct sim_workload_options *o = w->generators[i].options;
         if (o->process == w->processes[root->process].number && now >= w->t0 + o->from &&
             !workload_has_ended(w, o, now)) {
-            root->migration.is_wanted = sim_chance(stream, SITE_CHOSEN, o->migration_per_million);
-            root->modification.is_wanted =
+            if (root->changes == NULL) {
+                root->changes = sim_must_zeros(sizeof *root->changes);
+            }
+            struct instance_changes *changes = root->changes;
+            changes->migration.is_wanted =
+                sim_chance(stream, SITE_CHOSEN, o->migration_per_million);
+            changes->modification.is_wanted =
                 sim_chance(stream, SITE_CHOSEN, o->modification_per_million);
-            root->changed_by = o;
+            changes->by = o;
             return;
         }
     }
@@ -59,16 +65,17 @@ const struct thing *guide_instance_of(const struct guide *g, const struct thing 
 void guide_plan_changes(struct sim_workload *w, const struct thing *element, wg_time now) {
     struct guide *g = w->guide;
     struct thing *root = g->has_changes && element != NULL ? guide_find(g, element->root) : NULL;
-    if (root == NULL || root->changed_by == NULL || w->quiesced) {
+    if (root == NULL || root->changes == NULL || w->quiesced) {
         return;
     }
     bool is_general = wg_model_is_general(&g->models[element->process]);
-    bool migrates_called = is_general && element->caller > 0 && root->migration.sent > 0 &&
+    bool migrates_called = is_general && element->caller > 0 &&
+                           root->changes->migration.sent > 0 &&
                            sim_choose(&g->changes, SITE_CALLED, 2) == 1;
-    plan(w, &root->migration, PURPOSE_MIGRATE,
+    plan(w, &root->changes->migration, PURPOSE_MIGRATE,
          migrates_called ? guide_instance_of(g, element)->key : root->key, now);
     if (is_general && guide_element_to_modify(g, element) != NULL) {
-        plan(w, &root->modification, PURPOSE_MODIFY, element->key, now);
+        plan(w, &root->changes->modification, PURPOSE_MODIFY, element->key, now);
     }
 }
 
@@ -77,11 +84,11 @@ wg_time guide_before_change(struct sim_workload *w, const struct job_slot *j, wg
     const struct thing *element = guide_find(g, j->job);
     struct thing *root = element == NULL ? NULL : guide_find(g, element->root);
     bool migrates = j->purpose == PURPOSE_MIGRATE;
-    if (root == NULL || root->changed_by == NULL || g->giving_up ||
+    if (root == NULL || root->changes == NULL || g->giving_up ||
         (!migrates && guide_element_to_modify(g, element) == NULL)) {
         return WG_TIME_NEVER;
     }
-    (migrates ? &root->migration : &root->modification)->sent += j->attempts == 0;
+    (migrates ? &root->changes->migration : &root->changes->modification)->sent += j->attempts == 0;
     return now;
 }
 

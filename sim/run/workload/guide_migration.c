@@ -119,12 +119,12 @@ static struct wg_bytes write_plan(struct wg_writer out, const struct plan *plan,
 
 /* From a copy, an instance goes back. A called one goes to the newest version of its process. */
 static uint32_t target_process(const struct sim_workload *w, const struct thing *instance) {
-    if (instance->changed_by == NULL) {
+    if (instance->changes == NULL) {
         return instance->process;
     }
     bool returns = w->processes[instance->process].source->is_copy;
     uint32_t number =
-        returns ? instance->changed_by->process : instance->changed_by->migration_target;
+        returns ? instance->changes->by->process : instance->changes->by->migration_target;
     return (uint32_t)(workload_process(w, number) - w->processes);
 }
 

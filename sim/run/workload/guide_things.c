@@ -69,6 +69,7 @@ static void drop(struct guide *g, wg_key key) {
         free_variable(g, thing->variables);
     }
     free(thing->cause);
+    free(thing->changes);
     free(thing);
 }
 
@@ -94,10 +95,17 @@ static struct shared_value *share(struct guide *g, struct wg_bytes value) {
     return shared;
 }
 
+/* The last byte tells most names of one length apart without a call. */
+static bool is_named(const struct variable *variable, struct wg_bytes name) {
+    return variable->name.len == name.len &&
+           (name.len == 0 || (variable->name.ptr[name.len - 1] == name.ptr[name.len - 1] &&
+                              wg_bytes_equal(variable->name, name)));
+}
+
 static void set_variable(struct guide *g, struct thing *thing, struct wg_bytes name,
                          struct wg_bytes value) {
     struct variable **at = &thing->variables;
-    while (*at != NULL && !wg_bytes_equal((*at)->name, name)) {
+    while (*at != NULL && !is_named(*at, name)) {
         at = &(*at)->next;
     }
     struct shared_value *shared = value.len >= SHARED_FROM ? share(g, value) : NULL;
@@ -122,7 +130,7 @@ bool guide_variable(void *owner, struct wg_bytes name, struct wg_bytes *ret_valu
     for (const struct thing *scope = guide_find(view->guide, view->scope); scope != NULL;
          scope = guide_find(view->guide, scope->holder)) {
         for (const struct variable *each = scope->variables; each != NULL; each = each->next) {
-            if (wg_bytes_equal(each->name, name)) {
+            if (is_named(each, name)) {
                 *ret_value = each->value;
                 return true;
             }

@@ -419,6 +419,27 @@ static void earlier_goals_and_fixed_variables_win(void **state) {
     assert_string_equal(json(made), "{\"key\":\"value-99\",\"order\":{\"id\":7,\"sum\":11}}");
 }
 
+/* Each evaluation of such a goal makes a list, so the memory counts the evaluations. */
+static size_t bytes_to_solve(uint32_t count) {
+    static char texts[160][32];
+    struct wg_feel_goal goals[160];
+    struct wg_bytes made;
+    for (uint32_t i = 0; i < count; i++) {
+        snprintf(texts[i], sizeof texts[i], "count([1]) = 1 and v%u > 10", i);
+        goals[i] = (struct wg_feel_goal){wg_bytes_str(texts[i]), WG_FEEL_BOOLEAN, true, false};
+    }
+    struct wg_feel_problem problem = {.goals = goals, .goal_count = count};
+    assert_true(wg_feel_solve(&feel, &problem, &scope, &made));
+    for (uint32_t i = 0; i < count; i++) {
+        assert_true(goals[i].met);
+    }
+    return feel.taken;
+}
+
+static void goals_with_other_variables_are_not_evaluated_again(void **) {
+    assert_in_range(bytes_to_solve(160), 1, 15 * bytes_to_solve(16));
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void) {
@@ -429,6 +450,7 @@ int main(void) {
         TEST(conditions_are_made_true_and_false),    TEST(expressions_are_given_their_types),
         TEST(earlier_goals_and_fixed_variables_win), TEST(ai_parameters_are_listed_in_order),
         TEST(functions_are_inverted),
+        TEST(goals_with_other_variables_are_not_evaluated_again),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
